@@ -1,8 +1,8 @@
-// Package overlay builds programs in which packages time and net and the random packages first ask whose goroutine
-// calls. There unmodified libraries have the clock of the simulated machine that they run on, random numbers that
-// repeat, and connections to the other machines, also those that take no dialer.
+// Package overlay makes the instrumented build. In it the standard library asks which simulated machine is calling, so
+// unmodified code gets that machine's clock, randomness, network and identity, and its goroutines run in a
+// deterministic order.
 //
-// It rewrites the Go tree that is installed, at declarations that the parser finds, and hands the result to the go
-// command as an overlay; the tree itself stays as it is. A declaration that is missing, or that has another type than
-// the one expected, is an error, so that a new release of Go is not rewritten by half.
+// It rewrites declarations of the installed Go tree and passes the result to the go command as an overlay; the tree
+// itself is not changed. A missing declaration, or one with an unexpected type, is an error, so that a new Go release
+// is never half instrumented.
 package overlay

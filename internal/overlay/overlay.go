@@ -53,7 +53,7 @@ func write(module string) (folder string, err error) {
 	}
 	files, err := rewrite(os.DirFS(filepath.Join(root, "src")))
 	if err != nil {
-		return "", fmt.Errorf("%s cannot be given machine clocks: %w; run without them", release, err)
+		return "", fmt.Errorf("%s cannot be instrumented: %w", release, err)
 	}
 	cache, err := os.UserCacheDir()
 	if err != nil {
@@ -66,7 +66,7 @@ func supported(release string) error {
 	if slices.Contains(releases, version.Lang(release)) {
 		return nil
 	}
-	return fmt.Errorf("machine clocks are made for %s, not for %s; run without them",
+	return fmt.Errorf("the instrumented build supports %s, not %s",
 		strings.Join(releases, " and "), release)
 }
 

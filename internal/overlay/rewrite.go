@@ -1,6 +1,7 @@
 package overlay
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -16,11 +17,19 @@ import (
 // aside, and the file that is added to its package declares the old one anew.
 type change struct {
 	name string // of a function, a method as "Type.Method", or a struct
-	was  string // its type, as go/types writes it
+	was  string // its type, as go/types writes it; "" = any
 	// as is the name in the linker of a function that is pushed to another package: that name alone makes way.
 	as string
 	// field is what a struct gets in addition.
 	field string
+	// first is a statement that a function runs before its body. The function keeps its name and its line numbers.
+	first string
+}
+
+// patch is one feature of the instrumented build. Both maps are by paths below src.
+type patch struct {
+	changes map[string][]change
+	added   map[string]string
 }
 
 // changes are by files below src.
@@ -70,15 +79,21 @@ func aside(name string) string { return "true" + strings.ToUpper(name[:1]) + nam
 // rewrite returns the files that a Go tree must have instead of its own or in addition, by their paths below src.
 func rewrite(src fs.FS) (map[string][]byte, error) {
 	files := map[string][]byte{}
-	for name, text := range added {
-		files[name] = []byte(text)
+	all := map[string][]change{}
+	for _, p := range []patch{{changes, added}, turns, process, preemption()} {
+		for name, text := range p.added {
+			files[name] = []byte(text)
+		}
+		for name, more := range p.changes {
+			all[name] = append(all[name], more...)
+		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(changes)) {
+	for _, name := range slices.Sorted(maps.Keys(all)) {
 		text, err := fs.ReadFile(src, name)
 		if err != nil {
 			return nil, err
 		}
-		if files[name], err = rewriteFile(name, text, changes[name]); err != nil {
+		if files[name], err = rewriteFile(name, text, all[name]); err != nil {
 			return nil, err
 		}
 	}
@@ -93,23 +108,26 @@ type edit struct {
 
 func rewriteFile(name string, text []byte, changes []change) ([]byte, error) {
 	fset := token.NewFileSet()
-	file, err := parser.ParseFile(fset, name, text, parser.ParseComments|parser.SkipObjectResolution)
-	if err != nil {
-		return nil, err
-	}
+	// The tree may be newer than this parser. Syntax that it rejects matters only if it hides a declaration.
+	file, syntax := parser.ParseFile(fset, name, text, parser.ParseComments|parser.SkipObjectResolution|parser.AllErrors)
 	var edits []edit
 	for _, c := range changes {
 		more, err := c.edits(file)
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", name, err)
+			return nil, cmp.Or(syntax, fmt.Errorf("%s: %w", name, err))
 		}
 		edits = append(edits, more...)
 	}
-	slices.SortFunc(edits, func(a, b edit) int { return int(b.from - a.from) }) // from the end, so that offsets stay
+	return apply(file, text, edits), nil
+}
+
+// apply makes the edits from the end, so that offsets stay valid.
+func apply(file *ast.File, text []byte, edits []edit) []byte {
+	slices.SortFunc(edits, func(a, b edit) int { return cmp.Or(int(b.from-a.from), int(b.to-a.to)) })
 	for _, e := range edits {
 		text = slices.Replace(text, int(e.from-file.FileStart), int(e.to-file.FileStart), []byte(e.text)...)
 	}
-	return text, nil
+	return text
 }
 
 // edits finds the declaration and says how the file must be edited.
@@ -119,7 +137,9 @@ func (c change) edits(file *ast.File) ([]edit, error) {
 	for _, declaration := range file.Decls {
 		switch d := declaration.(type) {
 		case *ast.FuncDecl:
-			if fullName(d) == c.name {
+			if fullName(d) == c.name && c.first != "" && d.Body != nil {
+				declared, edits = d.Type, []edit{{d.Body.Lbrace + 1, d.Body.Lbrace + 1, c.first + ";"}}
+			} else if fullName(d) == c.name {
 				declared, edits = d.Type, c.rename(d)
 			}
 		case *ast.GenDecl:
@@ -134,7 +154,7 @@ func (c change) edits(file *ast.File) ([]edit, error) {
 	switch {
 	case declared == nil:
 		return nil, fmt.Errorf("%s is missing", c.name)
-	case types.ExprString(declared) != c.was:
+	case c.was != "" && types.ExprString(declared) != c.was:
 		return nil, fmt.Errorf("%s is %s, not %s", c.name, types.ExprString(declared), c.was)
 	case len(edits) == 0:
 		return nil, fmt.Errorf("%s is not linked as %s", c.name, c.as)

@@ -48,6 +48,15 @@ func TestRewriteFile(t *testing.T) {
 			"type Timer struct {\n\tC int // a comment\n}", "type Timer struct {\n\tC int // a comment\n\tmachine bool\n}",
 			"",
 		},
+		{
+			"a first statement",
+			change{name: "Exit", first: "hook()"},
+			"func Exit() {\n\texit()\n}", "func Exit() {hook();\n\texit()\n}", "",
+		},
+		{
+			"syntax of a later release", now,
+			"func (r R) N[T any]() {}\nfunc Now() Time", "func (r R) N[T any]() {}\nfunc trueNow() Time", "",
+		},
 		{"missing", now, "func now() Time", "", "time.go: Now is missing"},
 		{"another type", now, "func Now() (Time, error)", "", "time.go: Now is func() (Time, error), not func() Time"},
 		{"not a function", now, "type Now struct{}", "", "time.go: Now is struct{}, not func() Time"},
@@ -69,7 +78,7 @@ func TestRewriteFile(t *testing.T) {
 }
 
 func TestRewriteWantsEveryFile(t *testing.T) {
-	if _, err := rewrite(fstest.MapFS{}); err == nil || !strings.Contains(err.Error(), "rand.go") {
+	if _, err := rewrite(fstest.MapFS{}); err == nil || !strings.Contains(err.Error(), "context.go") {
 		t.Errorf("error %v, want one that names the file", err)
 	}
 }
@@ -81,7 +90,7 @@ func TestReleases(t *testing.T) {
 		}
 	}
 	for _, release := range []string{"go1.25.9", "go1.28.0", "devel", ""} {
-		want := "machine clocks are made for go1.26 and go1.27, not for " + release + "; run without them"
+		want := "the instrumented build supports go1.26 and go1.27, not " + release
 		if err := supported(release); err == nil || err.Error() != want {
 			t.Errorf("error %v, want %s", err, want)
 		}
