@@ -50,6 +50,7 @@ linters:
           list-mode: strict
           allow:
             - $gostd
+            - github.com/picklock-dev/picklock/internal/lockcode
             - github.com/picklock-dev/picklock/sim
             - github.com/alicebob/miniredis/v2
             - github.com/cespare/xxhash/v2

@@ -59,6 +59,9 @@ func Check(h *history.History, options Options) []Verdict { return NewTimeline(h
 
 // Check judges the history, see the function of the same name.
 func (tl *Timeline) Check(options Options) []Verdict {
+	if verdicts := tl.aborted(); verdicts != nil {
+		return verdicts
+	}
 	options = options.withDefaults()
 	chosen := judges
 	if options.Properties != nil {

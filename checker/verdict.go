@@ -127,7 +127,7 @@ func (p Property) Members() []Property {
 	if p == Liveness {
 		return []Property{Orphan, LostWakeUp, Starvation, Recovery, SessionExpiry}
 	}
-	if slices.Contains(Properties(), p) {
+	if p == LockCode || slices.Contains(Properties(), p) {
 		return []Property{p}
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"sync"
 	"sync/atomic"
 	"testing/synctest"
 )
@@ -40,6 +41,8 @@ type Node struct {
 	ends     []*end     // its open connections, in order of opening
 	links    []*Link    // from here, by the number of the machine that they lead to; nil where there is none yet
 	sequence uint64     // places of its timers
+
+	preemption preemption
 }
 
 // NodeConfig describes a machine.
@@ -238,6 +241,9 @@ type Process struct {
 	idle        []*timer     // of Sleep, for the next one; guarded by World.mutex
 	random      *Stream      // see machineRandom; guarded by World.mutex
 	own         *task        // of the goroutines that nobody gave another
+	said        Output       // its latest; guarded by World.mutex
+	locals      sync.Map     // see local
+	numbered    atomic.Int64 // goroutines that have asked for their number
 }
 
 // Node is the machine.
@@ -329,6 +335,9 @@ func (g *goroutine) end() {
 	p := g.process
 	w := p.node.world
 	cause := recover()
+	if cause != nil && machinePanic(cause) {
+		cause = nil
+	}
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	last := len(p.running) - 1

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/picklock-dev/picklock/internal/lockcode"
 )
 
 // Result is what Run returns.
@@ -23,6 +25,10 @@ type Result struct {
 	Leaks []string
 	// Err is set when the run could not be finished: a panic on a machine, no progress, too many events.
 	Err error
+	// Output is what the machines logged and printed, with Config.Contain and a full trace.
+	Output []Output
+	// Blocked are the goroutines labelled "program" that nothing could wake, with Config.Contain.
+	Blocked []lockcode.Blocked
 }
 
 // errTooManyEvents ends a run that exceeds Config.MaxEvents.
@@ -44,6 +50,8 @@ type stuckError struct {
 
 // HeldMutex is part of the error of a run that a mutex holds up. A build with machine clocks has no such trouble.
 const HeldMutex = "waits for a mutex whose holder waits for the network"
+
+func (e *stuckError) Unwrap() error { return lockcode.ErrHung }
 
 func (e *stuckError) Error() string {
 	if e.Mutex != "" {
@@ -156,7 +164,7 @@ func (r *run) watch() Result {
 				continue
 			}
 			idle++
-			if 1 < idle && idle <= 1+surely && heldMutex(stack(true)) != "" {
+			if !Instrumented() && 1 < idle && idle <= 1+surely && heldMutex(stack(true)) != "" {
 				held++ // or somebody is just about to get the mutex, on a machine that is busy
 			}
 			if idle >= looks || held == surely {
@@ -195,6 +203,9 @@ func (r *run) giveUp() Result {
 			w.failure.put(failure)
 			w.mutex.Unlock()
 		}
+	}
+	if why := hung(failure.Dump, failure.At); why != nil && r.config.Contain && failure.Mutex == "" {
+		return Result{Err: why, End: failure.At}
 	}
 	return Result{Err: failure, End: failure.At}
 }

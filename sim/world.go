@@ -30,6 +30,9 @@ type Config struct {
 	Taps []Tap
 	// Scheduler decides when messages arrive; nil = each takes the latency that is drawn for it.
 	Scheduler Scheduler
+	// Contain says that the machines run code under test: its panics, exits and test failures end the run and not the
+	// program, and its output is collected. Most of that takes the instrumented build.
+	Contain bool
 }
 
 // World is one simulated world. All methods are for the goroutine that Run gave it to (the engine's goroutine: the
@@ -62,6 +65,7 @@ type World struct {
 	// while holding it. The engine also reads these without it while the world is at rest, when nobody can write.
 	mutex    sync.Mutex
 	nodes    []*Node
+	output   []Output
 	sleeping bool
 	progress *atomic.Int64
 }
@@ -207,6 +211,7 @@ func (w *World) finish() Result {
 	}
 	w.trace.mode = ended
 	w.config.Taps = nil
+	waiting := w.waiting()
 	for _, n := range w.nodes {
 		n.shutDown(context.Canceled, errWorldOver)
 	}
@@ -217,6 +222,7 @@ func (w *World) finish() Result {
 	w.mutex.Unlock()
 	return Result{
 		Trace: trace, Hash: trace.hash, Events: trace.count, End: time.Duration(end), Leaks: leaks, Err: w.Failed(),
+		Output: w.output, Blocked: stillWaiting(waiting),
 	}
 }
 

@@ -313,6 +313,16 @@ func (r *underway) stop() {
 	r.settle()
 }
 
+// halt ends a row before a place, and begins no further block of its lock.
+func (r *underway) halt(halted *rowRun, end int) {
+	halted.to = min(halted.to, end)
+	for _, row := range r.rows {
+		if row.Implementation == halted.Implementation && row.cursor < row.to {
+			row.Interrupted, row.to = true, row.cursor
+		}
+	}
+}
+
 // absorb takes in the result of one block. It is over when all blocks are there that go before a catch: the first one
 // is known then. Another error says that the journal cannot be written.
 func (r *underway) absorb(a answer) error {
@@ -334,6 +344,9 @@ func (r *underway) absorb(a answer) error {
 		if err := r.Journal.add(a.block); err != nil {
 			return err
 		}
+	}
+	if a.Halt {
+		r.halt(row, a.Place+a.Ran)
 	}
 	row.waiting[a.Place] = &a.Tally
 	r.done += a.Ran

@@ -3,6 +3,7 @@ package campaign
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/mechanism"
@@ -61,6 +62,7 @@ const (
 	KindLeak        Kind = "leak"              // goroutines are left behind
 	KindNotFound    Kind = "not-found"         // what the scenario says must be found is not
 	KindFailed      Kind = "failed"            // a run could not be finished
+	KindCrashed     Kind = "crashed"           // the lock crashed or hung its process
 	KindUnstable    Kind = "not-deterministic" // a seed ran differently when it was run again
 	KindUntested    Kind = "untested"          // something was not put to the test, or not often enough
 	KindInterrupted Kind = "interrupted"       // the campaign was broken off
@@ -131,6 +133,10 @@ func one(seed uint64) scenarios.Seeds { return scenarios.Seeds{{First: seed, Las
 
 // failures judges the runs that did not end and those that ended in two ways.
 func (j *judging) failures() {
+	for _, crash := range j.row.Crashes.First {
+		headline, _, _ := strings.Cut(crash.Text, "\n")
+		j.add(Violation, KindCrashed, one(crash.Seed), "seed %d: %s", crash.Seed, headline).Property = checker.LockCode
+	}
 	if n := j.row.Failures.Seeds; n > 0 {
 		first := j.row.Failures.First[0]
 		j.add(Broken, KindFailed, one(first.Seed), "seed %d could not be finished%s: %s", first.Seed, others(n), first.Text)

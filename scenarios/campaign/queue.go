@@ -105,7 +105,7 @@ func (q *queue) pass(
 				workers = *a.Workers
 			} else if t, missing := open[spot{a.Row, a.Place}]; !missing {
 				continue // it came before
-			} else if a.Catch == nil && a.Ran != t.Seeds.Len() {
+			} else if a.Catch == nil && !a.Halt && a.Ran != t.Seeds.Len() {
 				_ = q.tasks.Encode(t) // that is no answer
 				continue
 			}

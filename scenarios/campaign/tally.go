@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/lockcode"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 )
@@ -27,6 +29,7 @@ type Tally struct {
 	Failures Remarks `json:"failures,omitzero"` // seeds that could not be finished
 	Leaks    Remarks `json:"leaks,omitzero"`    // seeds that left goroutines behind
 	Unstable Remarks `json:"unstable,omitzero"` // seeds that ran differently when they were run again
+	Crashes  Remarks `json:"crashes,omitzero"`  // seeds in which the lock cost its worker, with the whole report
 }
 
 // Remarks are seeds of which something is to be said: how many they are, and the first ones that it is said of.
@@ -63,8 +66,16 @@ func failed(seed uint64, why string) Tally {
 	return Tally{Ran: 1, Failures: remark(seed, why)}
 }
 
+// crashed is the tally of a seed in which the lock cost its worker.
+func crashed(seed uint64, crash *lockcode.Crash) Tally {
+	return Tally{Ran: 1, Crashes: remark(seed, crash.Report)}
+}
+
 // tallyOf is the tally of one run. The scenario has so many faults.
 func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
+	if crash, is := errors.AsType[*lockcode.Crash](outcome.Err); is {
+		return crashed(seed, crash)
+	}
 	if outcome.Err != nil {
 		t := failed(seed, outcome.Err.Error())
 		t.Hash = outcome.Hash
@@ -142,6 +153,7 @@ func (t *Tally) join(next *Tally) {
 		t.Marks[i] += seeds
 	}
 	t.Failures.join(next.Failures)
+	t.Crashes.join(next.Crashes)
 	t.Leaks.join(next.Leaks)
 	t.Unstable.join(next.Unstable)
 }

@@ -5,17 +5,16 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"os"
 	"os/exec"
 	"regexp"
 	"strings"
-	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/lockcode"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -30,7 +29,7 @@ const (
 
 // Protocol is the version of what is said between a TestBinary and the process that uses it. It rises with every change
 // of Description, Setup, Outcome, task and answer, and of what they are made of.
-const Protocol = 6
+const Protocol = 7
 
 // TestPattern is what the flag -run of a test binary wants for the tests with these full names.
 func TestPattern(tests ...string) string {
@@ -124,6 +123,7 @@ type sentOutcome struct {
 	Outcome runner.Outcome
 	History history.History // of its Timeline
 	Err     string
+	Crash   *lockcode.Crash // the error, if it is one
 }
 
 // run is Run, over there.
@@ -138,28 +138,22 @@ func (b *TestBinary) run(setup runner.Setup) (*runner.Outcome, error) {
 		return nil, errors.New(back.Refused)
 	}
 	back.Outcome.Timeline = checker.NewTimeline(&back.History)
-	if back.Err != "" {
+	if back.Crash != nil {
+		back.Outcome.Err = back.Crash
+	} else if back.Err != "" {
 		back.Outcome.Err = errors.New(back.Err)
 	}
 	return &back.Outcome, nil
 }
 
-// answerRun runs what run has sent.
-func answerRun(setup runner.Setup) (sent *sentOutcome) {
-	defer func() {
-		if cause := recover(); cause != nil {
-			sent = &sentOutcome{Err: fmt.Sprintf("panic: %v", cause)}
-		}
-	}()
-	outcome, err := runner.Run(new(testing.T), setup)
-	if err != nil {
-		return &sentOutcome{Refused: err.Error()}
-	}
-	sent = &sentOutcome{Outcome: *outcome}
+// send prepares an outcome for its way back.
+func send(outcome *runner.Outcome) *sentOutcome {
+	sent := &sentOutcome{Outcome: *outcome}
 	if outcome.Timeline != nil {
 		sent.History, sent.Outcome.Timeline = *outcome.Timeline.History, nil
 	}
 	if outcome.Err != nil {
+		sent.Crash, _ = errors.AsType[*lockcode.Crash](outcome.Err)
 		sent.Err, sent.Outcome.Err = outcome.Err.Error(), nil
 	}
 	return sent

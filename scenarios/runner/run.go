@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/chance"
+	"github.com/picklock-dev/picklock/internal/lockcode"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 	"github.com/picklock-dev/picklock/sim"
@@ -73,6 +75,10 @@ type Outcome struct {
 	Err               error      // the run could not be finished
 	// Origins tells for each fault of a drawn plan from which template of the scenario it was drawn.
 	Origins []int
+	// Output is what a user-supplied lock logged and printed, in the instrumented build and with a full trace.
+	Output []sim.Output
+	// Instrumented says that the instrumented build made the run.
+	Instrumented bool
 }
 
 // preparation is when machines connect before simulated time 0.
@@ -144,7 +150,7 @@ func (r *run) run(t *testing.T) *Outcome {
 	defer r.backend.prepare()()
 	config := sim.Config{
 		Seed: r.setup.Seed, Trace: r.setup.Trace, Latency: r.scenario.Latency, Preparation: preparation,
-		RuntimeTimers: r.setup.Transport == Wire, Taps: []sim.Tap{r.tap},
+		RuntimeTimers: r.setup.Transport == Wire, Taps: []sim.Tap{r.tap}, Contain: r.entry.Library,
 	}
 	if r.schedule != nil {
 		config.Scheduler = r.schedule
@@ -154,7 +160,7 @@ func (r *run) run(t *testing.T) *Outcome {
 		Plan: r.setup.Plan, Origins: r.origins, Marks: r.marks.Counts(),
 		Hash: result.Hash, Events: result.Events, End: r.end, Trace: result.Trace, Leaks: result.Leaks, Err: result.Err,
 		Requests: r.recorder.requests, WakeUps: r.recorder.wakeUps, Exchanges: r.exchanges,
-		Frames: r.frames,
+		Frames: r.frames, Output: result.Output, Instrumented: sim.Instrumented(),
 	}
 	if r.schedule != nil {
 		outcome.Decisions = r.decisions
@@ -163,6 +169,9 @@ func (r *run) run(t *testing.T) *Outcome {
 		outcome.Err = r.failure
 	}
 	if r.foresight != nil {
+		if _, aborted := errors.AsType[*lockcode.Abort](outcome.Err); aborted {
+			outcome.Err = nil // the run itself will report it
+		}
 		return outcome
 	}
 	room.Store(int64(len(r.recorder.history.Events)) * 5 / 4)
@@ -171,6 +180,7 @@ func (r *run) run(t *testing.T) *Outcome {
 		outcome.Err = fmt.Errorf("its history cannot be judged: %w", err)
 	}
 	if outcome.Err != nil {
+		r.recordAbort(outcome, result)
 		return outcome
 	}
 	outcome.Strikes = r.injector.Strikes()
@@ -179,6 +189,7 @@ func (r *run) run(t *testing.T) *Outcome {
 	if !r.entry.Library || r.backend.explains() {
 		outcome.Mechanisms = mechanism.Find(outcome.Timeline, outcome.Verdicts)
 	}
+	r.recordAbort(outcome, result)
 	return outcome
 }
 

@@ -1,0 +1,26 @@
+package checker
+
+import "github.com/picklock-dev/picklock/checker/history"
+
+// LockCode is the property that the lock's code does not panic, exit, deadlock inside its process or fail an assertion.
+// Such a failure ends the run, so the property is not in Properties: a history that ends with one has this verdict
+// alone, and other histories do not have it.
+const LockCode Property = "lock-code"
+
+// aborted is the verdict of a history that ends with history.Abort; nil for any other.
+func (tl *Timeline) aborted() []Verdict {
+	if len(tl.Events) == 0 || tl.Events[len(tl.Events)-1].F != history.Abort {
+		return nil
+	}
+	e := &tl.Events[len(tl.Events)-1]
+	v := Violation{
+		Kind: e.Command, Key: e.Key, Events: []int64{e.Index}, From: e.Time, To: e.Time,
+		Text: sentence("%s on %s at %v: %s", e.Command, e.Node, e.Time, e.Error),
+	}
+	for _, c := range tl.clients {
+		if c.node == e.Node {
+			v.Processes, v.Nodes = []int{c.process}, []string{c.node}
+		}
+	}
+	return []Verdict{{Property: LockCode, Result: Violated, Why: v.Text, Violations: []Violation{v}, Found: 1}}
+}

@@ -1,0 +1,43 @@
+package lockcode
+
+import (
+	"errors"
+	"time"
+)
+
+// ErrHung marks a run that the watchdog gave up.
+var ErrHung = errors.New("the simulation hangs")
+
+// The ways in which the code under test ends a run.
+const (
+	Panic     = "panic"
+	Exit      = "exit"
+	Assertion = "assertion"
+	Deadlock  = "local-deadlock"
+)
+
+// Abort says that code on a simulated machine has failed. The worker survives, so the run can be shrunk.
+type Abort struct {
+	Kind    string
+	Machine string
+	At      time.Duration
+	Message string
+	Stack   string
+}
+
+func (a *Abort) Error() string { return a.Kind + " on " + a.Machine + ": " + a.Message }
+
+// Crash says that the code under test has cost its worker process: by a data race, a fatal runtime error or a loop that
+// never blocks. There is no history to shrink.
+type Crash struct {
+	Report string // one line, then the stack or the last output of the process
+}
+
+func (c *Crash) Error() string { return c.Report }
+
+// Blocked is a goroutine of a running machine that nothing can wake: it was waiting at the end of the workload, and
+// still waited there after every context was cancelled and every connection closed.
+type Blocked struct {
+	Machine string
+	Goroutine
+}

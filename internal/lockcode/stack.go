@@ -1,0 +1,72 @@
+// Package lockcode tells the code under test from the harness around it, in stacks and goroutine dumps.
+package lockcode
+
+import (
+	"fmt"
+	"path"
+	"reflect"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+const module = "github.com/picklock-dev/picklock"
+
+// clients are the client libraries that locks are built on, as prefixes of function names.
+var clients = []string{
+	"github.com/redis/go-redis", "github.com/go-redis/redis/", "github.com/go-redis/redis.", "github.com/gomodule/redigo",
+	"github.com/redis/rueidis.", "github.com/redis/rueidis/internal", "github.com/valkey-io/valkey-go.",
+	"github.com/valkey-io/valkey-go/internal", "github.com/go-zookeeper/zk.", "github.com/samuel/go-zookeeper",
+	"go.uber.org/atomic",
+}
+
+// standardSources is the directory of the standard library, or "." in a build with -trimpath.
+var standardSources = func() string {
+	entry := reflect.ValueOf(strings.ToUpper).Pointer()
+	file, _ := runtime.FuncForPC(entry).FileLine(entry)
+	return path.Dir(path.Dir(file))
+}()
+
+func isStandard(f runtime.Frame) bool {
+	return strings.HasPrefix(f.File, standardSources+"/") ||
+		standardSources == "." && !strings.Contains(strings.Split(f.File, "/")[0], ".")
+}
+
+func isHarness(f runtime.Frame) bool {
+	rest, ours := strings.CutPrefix(f.Function, module)
+	return ours && !strings.HasSuffix(f.File, "_test.go") && !strings.HasPrefix(rest, "/examples/") &&
+		!strings.HasPrefix(rest, "/impl/") && !strings.Contains(rest, "/testdata/")
+}
+
+// Owns reports whether a frame is in the lock itself, and not in Go, picklock or a client library.
+func Owns(f runtime.Frame) bool {
+	return !isStandard(f) && !isHarness(f) &&
+		!slices.ContainsFunc(clients, func(prefix string) bool { return strings.HasPrefix(f.Function, prefix) })
+}
+
+// Site is a frame's position as "lock.go:45".
+func Site(f runtime.Frame) string { return path.Base(f.File) + ":" + strconv.Itoa(f.Line) }
+
+// Stack is the calling goroutine's stack, formatted by Format.
+func Stack() string {
+	var callers [64]uintptr
+	var all []runtime.Frame
+	for frames, more := runtime.CallersFrames(callers[:runtime.Callers(2, callers[:])]), true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		all = append(all, f)
+	}
+	return Format(all)
+}
+
+// Format lists the frames outside Go and picklock. It omits addresses, so the text is the same in every run.
+func Format(frames []runtime.Frame) string {
+	var b strings.Builder
+	for _, f := range frames {
+		if !isStandard(f) && !isHarness(f) {
+			fmt.Fprintf(&b, "%s\n    %s:%d\n", f.Function, f.File, f.Line)
+		}
+	}
+	return b.String()
+}

@@ -1,0 +1,90 @@
+package campaign
+
+import (
+	"cmp"
+	"os"
+	"strconv"
+	"strings"
+
+	"github.com/picklock-dev/picklock/internal/lockcode"
+)
+
+// seedMark begins the line by which a worker announces a seed on its standard error.
+const seedMark = "picklock worker: seed "
+
+// What is kept of a worker's standard error.
+const (
+	maxLineBytes   = 400
+	maxOutputLines = 20 // the last ones before a crash report
+	maxReportLines = 80 // the first ones of that report
+)
+
+// lastWords keeps what explains a worker's death from its standard error.
+type lastWords struct {
+	first   string   // line
+	running bool     // a seed was announced
+	seed    uint64   // the latest
+	output  []string // since then
+	report  []string // of the runtime or the race detector
+	line    []byte   // not yet complete
+}
+
+// text is the reason in one line.
+func (w *lastWords) text() string {
+	if len(w.report) > 0 {
+		return w.report[0]
+	}
+	return cmp.Or(w.first, string(w.line))
+}
+
+func (w *lastWords) Write(p []byte) (int, error) {
+	for _, c := range p {
+		if c == '\n' {
+			w.add(string(w.line))
+			w.line = w.line[:0]
+		} else if len(w.line) < maxLineBytes {
+			w.line = append(w.line, c)
+		}
+	}
+	return len(p), nil
+}
+
+func (w *lastWords) add(line string) {
+	seed, announces := strings.CutPrefix(line, seedMark)
+	switch {
+	case announces:
+		w.seed, _ = strconv.ParseUint(seed, 10, 64)
+		w.running, w.first, w.output, w.report = true, "", nil, nil
+	case len(w.report) > 0, strings.HasPrefix(line, "panic: "), strings.HasPrefix(line, "fatal error: "),
+		line == "WARNING: DATA RACE":
+		if len(w.report) < maxReportLines {
+			w.report = append(w.report, line)
+		}
+	case line != "" && !strings.HasPrefix(line, "==="):
+		w.first = cmp.Or(w.first, line)
+		w.output = append(w.output[max(len(w.output)+1-maxOutputLines, 0):], line)
+	}
+}
+
+// death is the end of a worker that was running user code.
+type death struct {
+	*lockcode.Crash
+	seed uint64
+}
+
+func (d *death) Unwrap() error { return d.Crash }
+
+// death is nil if no user code ran, or if the process was killed from outside.
+func (w *lastWords) death(state *os.ProcessState) *death {
+	if !w.running || !state.Exited() {
+		return nil
+	}
+	lines := w.report
+	if len(lines) == 0 {
+		lines = []string{"the lock failed the test or ended its process (" + state.String() + ")"}
+	}
+	if len(w.output) > 0 {
+		lines = append(append(lines, "", "last output:"), w.output...)
+	}
+	return &death{&lockcode.Crash{Report: strings.TrimPrefix(strings.Join(lines, "\n"), "WARNING: ")}, w.seed}
+}

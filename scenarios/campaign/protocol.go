@@ -1,0 +1,125 @@
+package campaign
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"runtime"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// task is what a worker is to run: a block of seeds, one after the other.
+type task struct {
+	Row            int              `json:"row"`
+	Place          int              `json:"place"`              // of the first seed among those of its row, from 0
+	Scenario       string           `json:"scenario,omitempty"` // the text of its file
+	Implementation string           `json:"implementation"`
+	Transport      runner.Transport `json:"transport"`
+	Strategies     []string         `json:"strategies,omitempty"` // each seed has one, by its number
+	Seeds          scenarios.Seeds  `json:"seeds,omitempty"`
+	Twice          bool             `json:"twice,omitempty"`
+	Until          []runner.Wanted  `json:"until,omitempty"`    // the first seed that shows one of these ends the block
+	Measured       bool             `json:"measured,omitempty"` // the figures of the one seed are wanted
+	// Run is a run by itself, see TestBinary. Of the fields above it has the Implementation only.
+	Run *runner.Setup `json:"run,omitempty"`
+}
+
+// part is a part of the block, by the places in it.
+func (t task) part(from, to int) task {
+	t.Place, t.Seeds = t.Place+from, t.Seeds.Part(from, to)
+	return t
+}
+
+// strategyOf is the strategy with which a seed is run: always the same, whatever other seeds are.
+func strategyOf(seed uint64, strategies []string) string {
+	n := uint64(len(strategies))
+	if n == 0 {
+		return ""
+	}
+	return strategies[(seed+n-1)%n]
+}
+
+// block is the result of a block, as a journal keeps it.
+type block struct {
+	Row   int `json:"row"`
+	Place int `json:"place"`
+	Tally
+}
+
+// answer answers a task.
+type answer struct {
+	block
+	Catch   *Catch           `json:"catch,omitempty"`   // where the block ended early
+	Result  checker.Result   `json:"result,omitempty"`  // of all that the lock guarantees, if it was measured
+	Summary *measure.Summary `json:"summary,omitempty"` // if it was measured
+	Outcome *sentOutcome     `json:"outcome,omitempty"` // of a Run
+	Spent   bool             `json:"spent,omitempty"`   // the process ends with this answer, see mostLeft
+	// Halt says that the lock crashed or hung the worker. The block ended there, and the lock gets no further seeds.
+	Halt bool `json:"halt,omitempty"`
+	// Workers is how many work for a queue by now. It answers nothing.
+	Workers *int `json:"workers,omitempty"`
+}
+
+// ServeWorker is what a worker process does: it runs the tasks that come in until in ends. Every task gets its answer;
+// an error means that the other side cannot be talked to.
+func ServeWorker(in io.Reader, out io.Writer) error {
+	_, err := NewWorker(in, out).Serve("")
+	return err
+}
+
+// Worker runs the tasks that another process sends.
+type Worker struct {
+	// AfterRun is set by a worker that runs user code, and is called after each run. Such a worker announces each seed on
+	// its standard error, so that its death is attributed to that seed.
+	AfterRun func()
+
+	tasks   *json.Decoder
+	results *json.Encoder
+	performer
+	left   *task  // it is for a lock that was not at hand
+	leftBy string // the lock that was, when it came
+}
+
+// mostLeft is how many goroutines earlier runs may leave in a worker. A world that could not be ended keeps its memory,
+// and each look at the stacks of all goroutines takes longer.
+const mostLeft = 500
+
+// NewWorker returns a worker that reads tasks from in and writes results to out.
+func NewWorker(in io.Reader, out io.Writer) *Worker {
+	return &Worker{tasks: json.NewDecoder(in), results: json.NewEncoder(out), performer: newPerformer()}
+}
+
+// Serve runs tasks until there are no more. In a program whose tests describe locks, lock is the one of the test that
+// is running: Serve returns early, with more set, when the next task is for that of another test.
+func (w *Worker) Serve(lock string) (more bool, err error) {
+	for {
+		t := w.left
+		if t == nil {
+			t = &task{}
+			if err := w.tasks.Decode(t); errors.Is(err, io.EOF) {
+				return false, nil
+			} else if err != nil {
+				return false, fmt.Errorf("worker: a task cannot be read: %w", err)
+			}
+		}
+		if w.left = nil; lock != "" && t.Implementation != lock && ofTest(t.Implementation) && w.leftBy != lock {
+			w.left, w.leftBy = t, cmp.Or(w.leftBy, lock)
+			return true, nil
+		}
+		w.leftBy = ""
+		w.afterRun = w.AfterRun
+		a := w.perform(*t)
+		a.Spent = a.Halt || runtime.NumGoroutine() > mostLeft
+		if err := w.results.Encode(a); err != nil {
+			return false, fmt.Errorf("worker: a result cannot be written: %w", err)
+		} else if a.Spent {
+			return false, nil
+		}
+	}
+}

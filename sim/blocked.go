@@ -1,0 +1,69 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/picklock-dev/picklock/internal/lockcode"
+)
+
+// waiting lists the goroutines of Process.Go that wait in the code under test on a running machine.
+func (w *World) waiting() (waiting []lockcode.Blocked) {
+	if !w.config.Contain || w.Failed() != nil {
+		return nil
+	}
+	var dump []lockcode.Goroutine
+	w.eachRunning(func(n *Node, g *goroutine) {
+		if g.process.dead.Load() || g.label != "program" {
+			return
+		}
+		if dump == nil {
+			dump = lockcode.Goroutines(stack(true))
+		}
+		frame := fmt.Sprintf("sim.(*goroutine).run(%p", g)
+		for _, found := range dump {
+			if strings.Contains(found.Text, frame) && slices.ContainsFunc(found.Frames, lockcode.Owns) {
+				waiting = append(waiting, lockcode.Blocked{Machine: n.name, Goroutine: found})
+			}
+		}
+	})
+	return waiting
+}
+
+// stillWaiting keeps the goroutines that the end of the world did not move.
+func stillWaiting(before []lockcode.Blocked) []lockcode.Blocked {
+	if len(before) == 0 {
+		return nil
+	}
+	dump := lockcode.Goroutines(stack(true))
+	return slices.DeleteFunc(before, func(b lockcode.Blocked) bool {
+		return !slices.ContainsFunc(dump, func(g lockcode.Goroutine) bool {
+			return g.ID == b.ID && g.State == b.State && lockcode.Format(g.Frames) == lockcode.Format(b.Frames)
+		})
+	})
+}
+
+// hung explains why a world makes no progress, if the code under test is the reason; otherwise it is nil.
+func hung(dump string, at time.Duration) error {
+	var spinning, outside string
+	for _, g := range lockcode.Goroutines(dump) {
+		switch {
+		case g.Bubble == "" || !slices.ContainsFunc(g.Frames, lockcode.Owns) || strings.Contains(g.Text, "(durable)"):
+		case g.State == "runnable" || g.State == "running":
+			spinning += "\n" + lockcode.Format(g.Frames)
+		default:
+			outside += "\n[" + g.State + "] " + lockcode.Format(g.Frames)
+		}
+	}
+	switch at = max(at, 0).Round(time.Millisecond); {
+	case outside != "":
+		return fmt.Errorf("%w at %v: the lock waits for something outside the simulation, such as a real socket or a "+
+			"channel made outside New: make it in New\n%s", lockcode.ErrHung, at, outside)
+	case spinning != "":
+		return &lockcode.Crash{Report: fmt.Sprintf("spin loop at %v: a goroutine runs without ever blocking, so "+
+			"simulated time cannot advance\n%s", at, spinning)}
+	}
+	return nil
+}

@@ -1,0 +1,148 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"runtime"
+	"strconv"
+	"strings"
+	"time"
+	_ "unsafe" // for go:linkname
+
+	"github.com/picklock-dev/picklock/internal/lockcode"
+)
+
+// These hooks of the instrumented build make a Process look like a process; see internal/overlay/process.go. A crashed
+// process still runs while it unwinds. The hooks swallow what it does then, because a real one would do nothing.
+//
+//go:linkname hookIdentity os.machineIdentity
+//go:linkname hookOutput os.machineOutput
+//go:linkname hookExit os.machineExit
+//go:linkname hookPanic runtime.machinePanic
+//go:linkname hookGoroutine runtime.machineGoroutine
+//go:linkname hookLog testing.machineLog
+//go:linkname hookFail testing.machineFail
+var (
+	hookIdentity  = machineIdentity
+	hookOutput    = machineOutput
+	hookExit      = machineExit
+	hookPanic     = machinePanic
+	hookGoroutine = machineGoroutine
+	hookLog       = machineLog
+	hookFail      = machineFail
+)
+
+// Instrumented reports whether this program is the instrumented build.
+func Instrumented() bool { return runtimeNow != nil }
+
+// Output is something that code on a machine logged or printed.
+type Output struct {
+	At      time.Duration
+	Machine string
+	Text    string
+}
+
+// maxOutput is how many entries a run keeps: the last ones.
+const maxOutput = 10_000
+
+// contained is the calling goroutine's process, crashed or not, if its world has Config.Contain; otherwise nil.
+func contained() *Process {
+	if t := currentTask(); t != nil && t.process.node.world.config.Contain {
+		return t.process
+	}
+	return nil
+}
+
+// PID is the process ID. No two processes of a world have the same.
+func (p *Process) PID() int { return p.incarnation*2000 + p.node.number }
+
+// Abort ends the run because the code on the calling goroutine's machine has found a failure. It reports whether the
+// goroutine is on a machine.
+func Abort(message string) bool {
+	t := currentTask()
+	if t != nil {
+		t.process.abort(lockcode.Assertion, message)
+	}
+	return t != nil
+}
+
+func (p *Process) abort(kind, message string) {
+	if w := p.node.world; !p.dead.Load() {
+		w.fail(&lockcode.Abort{Kind: kind, Machine: p.node.name, At: w.Now(), Message: message, Stack: lockcode.Stack()})
+	}
+}
+
+func machineIdentity() (host string, pid int) {
+	if t := currentTask(); t != nil {
+		return t.process.node.name, t.process.PID()
+	}
+	return "", 0
+}
+
+func machineOutput(text string) bool {
+	p := contained()
+	if p == nil || p.dead.Load() {
+		return p != nil
+	}
+	w := p.node.world
+	line := Output{w.Now(), p.node.name, strings.TrimSuffix(text, "\n")}
+	w.mutex.Lock()
+	p.said = line
+	if w.config.Trace == Full {
+		w.output = append(w.output[max(len(w.output)+1-maxOutput, 0):], line)
+	}
+	w.mutex.Unlock()
+	// The worker's own standard error is all that is left if the process dies.
+	defer setProfLabel(getProfLabel())
+	setProfLabel(nil)
+	fmt.Fprintf(os.Stderr, "%v %s: %s\n", line.At.Round(time.Millisecond), line.Machine, line.Text)
+	return true
+}
+
+func machineLog(text string) bool { return machineOutput(text) }
+
+// justSaid is what the process logged last, if that was in this instant: the message of t.Error or log.Fatal.
+func (p *Process) justSaid() string {
+	w := p.node.world
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	if p.said.At != w.Now() {
+		return ""
+	}
+	return p.said.Text
+}
+
+func machineFail() bool {
+	p := contained()
+	if p != nil {
+		p.abort(lockcode.Assertion, cmp.Or(p.justSaid(), "t.Fail was called"))
+	}
+	return p != nil
+}
+
+func machineExit(code int) {
+	if p := contained(); p != nil {
+		p.abort(lockcode.Exit, strings.TrimSuffix(fmt.Sprintf("os.Exit(%d): %s", code, p.justSaid()), ": "))
+		runtime.Goexit()
+	}
+}
+
+func machinePanic(value any) bool {
+	p := contained()
+	if p != nil {
+		p.abort(lockcode.Panic, fmt.Sprint(value))
+	}
+	return p != nil
+}
+
+// machineGoroutine numbers a process's goroutines in the order in which they ask. As in production, goroutines of
+// different processes have the same numbers.
+func machineGoroutine(id uint64) string {
+	p := contained()
+	if p == nil {
+		return ""
+	}
+	type goroutineID uint64
+	return p.local(goroutineID(id), func() any { return strconv.FormatInt(p.numbered.Add(1), 10) }).(string)
+}

@@ -1,0 +1,91 @@
+package sim
+
+import (
+	"runtime"
+	"sync"
+	"time"
+	_ "unsafe" // for go:linkname
+
+	"github.com/picklock-dev/picklock/internal/lockcode"
+)
+
+//go:linkname hookPreemptAtomic sync/atomic.machinePreempt
+//go:linkname hookPreemptChannel runtime.machinePreempt
+//go:linkname hookPreemptContext context.machinePreempt
+//go:linkname hookPreemptMutex sync.machinePreempt
+var (
+	hookPreemptAtomic  = machinePreempt
+	hookPreemptChannel = machinePreempt
+	hookPreemptContext = machinePreempt
+	hookPreemptMutex   = machinePreempt
+)
+
+// Preempt has stall asked before each mutex, atomic and channel operation of the code under test on this machine, with
+// the position of the operation, such as "lock.go:45". The goroutine then sleeps for the span that stall returns. Only
+// the instrumented build asks.
+func (n *Node) Preempt(stall func(site string) time.Duration) { n.preemption.stall = stall }
+
+// preemption needs no mutex: the instrumented build runs one goroutine of a world at a time.
+type preemption struct {
+	stall  func(site string) time.Duration
+	asking bool          // the hook's own operations are no preemption points
+	until  time.Duration // when the latest stall ends
+	passed int           // preemption points since it began
+}
+
+// maxPassed is how many preemption points a machine passes during a stall before the caller waits for the stall to end.
+// A spin lock whose holder is stalled would otherwise keep simulated time from advancing.
+const maxPassed = 2000
+
+// sites maps a program counter to its position, or to "" outside the code under test.
+var sites sync.Map
+
+//go:norace
+func machinePreempt() {
+	t := currentTask()
+	if t == nil {
+		return
+	}
+	p, state := t.process, &t.process.node.preemption
+	if state.stall == nil || state.asking {
+		return
+	}
+	state.asking = true
+	span := time.Duration(0)
+	if !p.dead.Load() {
+		const skip = 4 // Callers, this function, preemptionPoint, the operation
+		var caller [1]uintptr
+		runtime.Callers(skip, caller[:])
+		if site := siteOf(caller[0]); site != "" {
+			span = state.at(site, p.node.world.Now())
+		}
+	}
+	state.asking = false
+	if span > 0 {
+		<-p.clock.After(span)
+	}
+}
+
+//go:norace
+func (s *preemption) at(site string, now time.Duration) time.Duration {
+	if span := s.stall(site); span > 0 {
+		s.until, s.passed = max(s.until, now+span), 0
+		return span
+	}
+	if s.passed++; s.passed > maxPassed && now < s.until+time.Millisecond {
+		return s.until + time.Millisecond - now
+	}
+	return 0
+}
+
+func siteOf(pc uintptr) string {
+	if site, known := sites.Load(pc); known {
+		return site.(string)
+	}
+	site := ""
+	if frame, _ := runtime.CallersFrames([]uintptr{pc}).Next(); lockcode.Owns(frame) {
+		site = lockcode.Site(frame)
+	}
+	sites.Store(pc, site)
+	return site
+}
