@@ -94,17 +94,17 @@ func startRealPair(t *testing.T) pair {
 
 // TestReplication holds a pair of this package's servers to replies that were recorded from a pair of redis-servers.
 func TestReplication(t *testing.T) {
-	replay(t, func() target { return newSimulatedPair(time.Now, time.Now) })
+	replay(t, func(*testing.T) target { return newSimulatedPair(time.Now, time.Now) })
 }
 
 // TestReplicationRecorded holds the recorded replies to the redis-server that is installed.
 func TestReplicationRecorded(t *testing.T) {
-	replay(t, func() target { return startRealPair(t) })
+	replay(t, func(t *testing.T) target { return startRealPair(t) })
 }
 
-func replay(t *testing.T, start func() target) {
+func replay(t *testing.T, start func(*testing.T) target) {
 	datadriven.Walk(t, filepath.Join("testdata", "replication"), func(t *testing.T, path string) {
-		on := start()
+		on := start(t)
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			return runScript(t, on, d.Input)
 		})
