@@ -7,8 +7,11 @@ import "github.com/picklock-dev/picklock/checker/history"
 // alone, and other histories do not have it.
 const LockCode Property = "lock-code"
 
-// aborted is the verdict of a history that ends with history.Abort; nil for any other.
+// aborted is the verdict of a history that ends with history.Abort or history.Unsupported; nil for any other.
 func (tl *Timeline) aborted() []Verdict {
+	if why := tl.Unsupported(); why != "" {
+		return []Verdict{{Property: MutualExclusion, Result: Unknown, GaveUp: true, Why: why}}
+	}
 	if len(tl.Events) == 0 || tl.Events[len(tl.Events)-1].F != history.Abort {
 		return nil
 	}

@@ -65,6 +65,7 @@ const (
 	KindCrashed     Kind = "crashed"           // the lock crashed or hung its process
 	KindUnstable    Kind = "not-deterministic" // a seed ran differently when it was run again
 	KindUntested    Kind = "untested"          // something was not put to the test, or not often enough
+	KindUnsupported Kind = "unsupported"       // the lock uses a feature that the simulated server lacks
 	KindInterrupted Kind = "interrupted"       // the campaign was broken off
 	KindEndedEarly  Kind = "ended-early"       // the campaign had run long enough
 	KindNothingRan  Kind = "nothing-ran"       // not one seed was run
@@ -99,8 +100,13 @@ func judge(row *Row) Judgement {
 		return j.judgement()
 	}
 	j.failures()
-	j.finds()
-	j.tests()
+	if row.Unsupported.Seeds > 0 {
+		first := row.Unsupported.First[0]
+		j.add(Inconclusive, KindUnsupported, one(first.Seed), "the result is unknown: %s", first.Text)
+	} else {
+		j.finds()
+		j.tests()
+	}
 	if len(row.Expectation.Find) == 0 { // else it is a consequence
 		j.violations()
 		j.leaks()

@@ -30,6 +30,8 @@ type Tally struct {
 	Leaks    Remarks `json:"leaks,omitzero"`    // seeds that left goroutines behind
 	Unstable Remarks `json:"unstable,omitzero"` // seeds that ran differently when they were run again
 	Crashes  Remarks `json:"crashes,omitzero"`  // seeds in which the lock cost its worker, with the whole report
+	// Unsupported are the seeds in which the lock used a feature that the simulated server lacks.
+	Unsupported Remarks `json:"unsupported,omitzero"`
 }
 
 // Remarks are seeds of which something is to be said: how many they are, and the first ones that it is said of.
@@ -82,6 +84,9 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 		return t
 	}
 	t := Tally{Ran: 1, Hash: outcome.Hash, Faults: make([]tally.Fault, faults), Marks: slices.Clone(outcome.Marks)}
+	if tl := outcome.Timeline; tl != nil && tl.Unsupported() != "" {
+		t.Unsupported = remark(seed, tl.Unsupported())
+	}
 	if len(outcome.Leaks) > 0 {
 		t.Leaks = remark(seed, strings.Join(outcome.Leaks, ", "))
 	}
@@ -154,6 +159,7 @@ func (t *Tally) join(next *Tally) {
 	}
 	t.Failures.join(next.Failures)
 	t.Crashes.join(next.Crashes)
+	t.Unsupported.join(next.Unsupported)
 	t.Leaks.join(next.Leaks)
 	t.Unstable.join(next.Unstable)
 }

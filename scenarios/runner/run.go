@@ -112,6 +112,7 @@ type run struct {
 	frames      []Frame
 	end         time.Duration
 	failure     error
+	lacking     string // see unsupported
 }
 
 // Run runs a scenario once and judges what was recorded. The error tells why it could not be set up.
@@ -167,6 +168,10 @@ func (r *run) run(t *testing.T) *Outcome {
 	}
 	if outcome.Err == nil {
 		outcome.Err = r.failure
+	}
+	if r.lacking != "" {
+		r.recordUnsupported(outcome)
+		return outcome
 	}
 	if r.foresight != nil {
 		if _, aborted := errors.AsType[*lockcode.Abort](outcome.Err); aborted {
@@ -347,7 +352,7 @@ func (r *run) play(w *sim.World) {
 
 // over reports whether the run is to be ended before its time.
 func (r *run) over() bool {
-	return r.failure != nil || r.foresight != nil && r.foresight.found
+	return r.failure != nil || r.lacking != "" || r.foresight != nil && r.foresight.found
 }
 
 // build adds the machines.
