@@ -30,8 +30,8 @@ type shrinkFlags struct {
 
 // register adds the flags.
 func (f *shrinkFlags) register(cmd *cobra.Command) {
-	cmd.Flags().DurationVar(&f.budget, "shrink-budget", 10*time.Second, "stop shrinking after this `time`")
-	cmd.Flags().IntVar(&f.runs, "shrink-runs", 0, "stop shrinking after `N` runs (default no limit)")
+	cmd.Flags().DurationVar(&f.budget, "shrink-budget", search.ShrinkTimeCap, "`time` limit for shrinking")
+	cmd.Flags().IntVar(&f.runs, "shrink-runs", 0, "stop shrinking after `N` runs (default: after a million events)")
 }
 
 // check reports flags that make no sense.
@@ -109,7 +109,7 @@ func (f *shrinkFlags) shrink(cmd *cobra.Command, shrink *search.Shrink, name, fo
 	}
 	more := ""
 	if !shrunk.Complete {
-		more = "; more time may make it smaller"
+		more = "\n" + shrunk.Caveat()
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "shrunk from %s to %s, in %s%s\n\n%s\nwritten to %s\nrun it again with: %s\n"+
 		"read it and change it: %s\n", shrunk.Before, shrunk.After, quantity.Plural(shrunk.Runs, "run"), more, run.Story,

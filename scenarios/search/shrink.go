@@ -29,8 +29,10 @@ type Shrink struct {
 	// Setup is the run. Its plan and decisions must be there: ReadReplay makes such a setup.
 	Setup         runner.Setup
 	runner.Wanted // what must still be seen
-	// Runs is the most runs to try; 0 = as many as it takes.
-	Runs int
+	// Runs and Events limit the search to so many runs and simulated events. If both are 0, the limit is a million
+	// events. Neither depends on the machine, so the result does not.
+	Runs   int
+	Events uint64
 	// Enough ends the search early: once it is closed no further run is tried.
 	Enough <-chan struct{}
 	// Progress is told after each run; it may be nil.
@@ -75,6 +77,8 @@ type Shrunk struct {
 	Runs          int
 	// Complete says that nothing is left to try; otherwise the search was ended.
 	Complete bool
+	// Interrupted says that Enough ended the search, so that the result depends on timing.
+	Interrupted bool
 }
 
 // ErrNotRepeated says that a run did not show its violation when it was run again, so there is nothing to shrink.
@@ -104,19 +108,21 @@ const leastLasting = 5 * time.Millisecond
 // shrinking is a Shrink under way.
 type shrinking struct {
 	Shrink
-	t     *testing.T
-	best  *candidate // the smallest that shows what is wanted
-	size  Size       // of best
-	tried map[string]bool
-	shown []mechanism.Finding // by the run as it was
-	runs  int
-	over  bool // the budget is spent
+	t      *testing.T
+	best   *candidate // the smallest that shows what is wanted
+	size   Size       // of best
+	tried  map[string]bool
+	shown  []mechanism.Finding // by the run as it was
+	runs   int
+	events uint64
+	over   bool // the budget is spent
+
+	interrupted bool
 }
 
 // begin makes sure that the run can be repeated, in the form in which it is going to be changed.
 func (r *shrinking) begin(first *candidate) error {
-	r.runs++
-	outcome, err := runner.Finish(r.t, first.Setup)
+	outcome, err := r.spend(first.Setup)
 	if err != nil {
 		return err
 	}
@@ -140,17 +146,6 @@ func (r *shrinking) sameCause(outcome *runner.Outcome) bool {
 		return f.Violation.Kind != checker.KindRemains &&
 			!slices.ContainsFunc(r.shown, func(g mechanism.Finding) bool { return f.Mechanism == g.Mechanism })
 	}))
-}
-
-// enough reports whether no further run may be tried.
-func (r *shrinking) enough() bool {
-	select {
-	case <-r.Enough:
-		r.over = true
-	default:
-	}
-	r.over = r.over || r.Runs > 0 && r.runs >= r.Runs
-	return r.over
 }
 
 // try runs a candidate and takes it over if it shows the target. A candidate that was tried before is not run again.
@@ -184,8 +179,7 @@ const mostGrowth = 2
 
 // run runs a candidate; nil when it does not make a run.
 func (r *shrinking) run(c *candidate) *runner.Outcome {
-	r.runs++
-	outcome, err := runner.Finish(r.t, c.Setup)
+	outcome, err := r.spend(c.Setup)
 	if r.Progress != nil {
 		r.Progress(ShrinkProgress{r.runs, r.size})
 	}
@@ -261,7 +255,7 @@ func (r *shrinking) result(before Size) (*Shrunk, error) {
 	r.expect(setup.Scenario)
 	return &Shrunk{
 		Setup: setup, Outcome: outcome, Choice: choice, Before: before, After: r.best.size(outcome), Runs: r.runs,
-		Complete: !r.over,
+		Complete: !r.over, Interrupted: r.interrupted,
 	}, nil
 }
 

@@ -209,6 +209,21 @@ func TestShrinkIsRepeatable(t *testing.T) {
 	}
 }
 
+func TestEventBudgetEndsShrinkingAtTheSameRun(t *testing.T) {
+	within := func(events uint64) *Shrunk {
+		shrink := firstShrink(t, "paused-holder", "redis/getset", runner.Wanted{Mechanism: "R13"}, "")
+		shrink.Events = events
+		return mustShrink(t, shrink)
+	}
+	a, b, more := within(5000), within(5000), within(15000)
+	if a.Runs != b.Runs || a.Outcome.Hash != b.Outcome.Hash || more.Runs <= a.Runs {
+		t.Errorf("%d and %d runs with one budget, %d with three times as much", a.Runs, b.Runs, more.Runs)
+	}
+	if a.Complete || a.Interrupted || !strings.Contains(a.Caveat(), "budget") {
+		t.Errorf("complete %v, interrupted %v: %s", a.Complete, a.Interrupted, a.Caveat())
+	}
+}
+
 func TestShrinkEnds(t *testing.T) {
 	shrink := firstShrink(t, "dead-record", "redis/getset", runner.Wanted{Mechanism: "R1"}, "")
 	enough := make(chan struct{})
@@ -216,7 +231,7 @@ func TestShrinkEnds(t *testing.T) {
 	shrink.Enough = enough
 	told := 0
 	shrink.Progress = func(ShrinkProgress) { told++ }
-	if shrunk := mustShrink(t, shrink); shrunk.Complete || shrunk.Before != shrunk.After {
+	if shrunk := mustShrink(t, shrink); shrunk.Complete || !shrunk.Interrupted || shrunk.Before != shrunk.After {
 		t.Errorf("without any time it comes from %v to %v", shrunk.Before, shrunk.After)
 	}
 	shrink = firstShrink(t, "dead-record", "redis/getset", runner.Wanted{Mechanism: "R1"}, "")

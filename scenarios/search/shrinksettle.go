@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -43,8 +42,7 @@ func (r *shrinking) writtenDown(c *candidate) *candidate {
 	}
 	setup := c.Setup
 	setup.Everything = true
-	r.runs++
-	outcome, err := runner.Finish(r.t, setup)
+	outcome, err := r.spend(setup)
 	if err != nil {
 		return nil
 	}
