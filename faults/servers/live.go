@@ -3,6 +3,7 @@
 package servers
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -55,6 +56,7 @@ func NewRedis(clients []string, options redis.Options, struck Struck) (*Server, 
 func NewZooKeeper(clients []string, options zookeeper.Options, struck Struck) (*Server, error) {
 	s := newServer()
 	options.Name = ZooKeeper
+	options.ClientIP = cmp.Or(options.ClientIP, "127.0.0.1")
 	m := zookeeper.NewMachine(s.World, options)
 	s.ZooKeeper, s.node = m, m.Node()
 	return s, s.arm(clients, faults.InjectorOptions{

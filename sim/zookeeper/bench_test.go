@@ -32,7 +32,7 @@ func mustExecute(b *testing.B, s *state, c *peer, r *request) *reply {
 // BenchmarkGetData is the state machine alone: reading one node.
 func BenchmarkGetData(b *testing.B) {
 	s, c := stateWithSession(b)
-	mustExecute(b, s, c, &request{Op: opCreate, Path: "/a", Data: []byte("x"), ACL: true, TTL: -1})
+	mustExecute(b, s, c, &request{Op: opCreate, Path: "/a", Data: []byte("x"), ACL: openACL, TTL: -1})
 	r := &request{Op: opGetData, Path: "/a"}
 	for b.Loop() {
 		mustExecute(b, s, c, r)
@@ -42,9 +42,9 @@ func BenchmarkGetData(b *testing.B) {
 // BenchmarkCreateDelete is the state machine alone: creating an ephemeral sequential node and deleting it.
 func BenchmarkCreateDelete(b *testing.B) {
 	s, c := stateWithSession(b)
-	mustExecute(b, s, c, &request{Op: opCreate, Path: "/lock", ACL: true, TTL: -1})
+	mustExecute(b, s, c, &request{Op: opCreate, Path: "/lock", ACL: openACL, TTL: -1})
 	create := &request{
-		Op: opCreate, Path: "/lock/node-", ACL: true, TTL: -1, Flags: flagEphemeral | flagSequential,
+		Op: opCreate, Path: "/lock/node-", ACL: openACL, TTL: -1, Flags: flagEphemeral | flagSequential,
 	}
 	remove := &request{Op: opDelete, Version: -1}
 	for b.Loop() {
@@ -61,7 +61,7 @@ func BenchmarkBytes(b *testing.B) {
 		Elapsed: func() time.Duration { return 0 },
 		After:   func(time.Duration, func()) func() { return func() {} },
 	})
-	c := s.connect(1, discard{})
+	c := s.connect(1, "127.0.0.1", discard{})
 	c.Bytes(connectFrame(0, nil))
 	request := requestFrame(1, opGetData, appendBool(appendString(nil, "/zookeeper"), false))
 	for b.Loop() {

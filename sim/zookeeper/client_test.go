@@ -93,15 +93,24 @@ func TestClientLibraryInAWorld(t *testing.T) {
 			note("multi %v", err)
 			note("event %v", (<-watch).Type)
 			note("auth %v", c.AddAuth("digest", []byte("user:password")))
+			_, err = c.Create("/c", nil, 0, zk.AuthACL(zk.PermAll))
+			note("create %v", err)
+			acl, _, err := c.GetACL("/c")
+			note("acl %v %v", acl, err)
 			_, err = c.CreateContainer("/d", nil, zk.FlagTTL-1, openLibraryACL)
 			note("container %v", err)
 			_, err = c.Sync("/a")
 			note("sync %v", err)
+			_, err = c.Reconfig([]string{"server.1=x"}, -1)
+			note("reconfig %v", err)
 		})
 	})
 	wantNotes(t, got, []string{
 		"create /a <nil>", "create /a/n-0000000000 <nil>", "children [n-0000000000] 1 <nil>", "delete <nil>",
 		"event EventNodeChildrenChanged /a", "exists false <nil>", "multi zk: version conflict", "multi <nil>",
-		"event EventNodeCreated", "auth <nil>", "container <nil>", "sync <nil>",
+		"event EventNodeCreated", "auth <nil>", "create <nil>",
+		"acl [{31 digest user:" + strings.TrimPrefix(digest("user:password").Name, "user:") + "}] <nil>",
+		"container <nil>", "sync <nil>",
+		"reconfig attempts to perform a reconfiguration operation when reconfiguration feature is disabled",
 	})
 }

@@ -44,12 +44,15 @@ var behaviours = []struct {
 		"error zk: connection closed", "the node is there: false", "again: zk: node does not exist",
 	}},
 	{"half-open connection", halfOpen, []string{"error zk: connection closed", "data"}},
+	{"credentials after a cut", credentials, []string{
+		"stranger: zk: not authenticated", "before: <nil>", "after: <nil>",
+	}},
 	{"lock of the library", libraryLock, []string{
 		"first: <nil>", "second waits", "first leaves: <nil>", "second: <nil>", "second leaves: <nil>", "children 0",
 	}},
 	{"every operation", everyOperation, []string{
 		"create /a <nil>", "container /c <nil>", "ttl /t <nil>", "set 1 <nil>", "get x 1 <nil>", "children [a c t] <nil>",
-		"sync /a <nil>", "check, create, set, delete: 4 <nil>",
+		"setACL 1 <nil>", "getACL [{31 world anyone}] <nil>", "sync /a <nil>", "check, create, set, delete: 4 <nil>",
 		"check fails: zk: version conflict", "not empty: zk: node has children", "bad path: zk: invalid path",
 		"below an ephemeral: zk: ephemeral nodes may not have children", "no acl: zk: invalid ACL specified",
 	}},
@@ -367,6 +370,21 @@ func halfOpen(l *laboratory) {
 	l.note("%s", data)
 }
 
+func credentials(l *laboratory) {
+	c, stranger := l.client(), l.client()
+	l.must(c.AddAuth("digest", []byte("user:password")))
+	_, err := c.Create("/secret", nil, 0, zk.DigestACL(zk.PermAll, "user", "password"))
+	l.must(err)
+	_, _, err = stranger.Get("/secret")
+	l.note("stranger: %v", err)
+	_, _, err = c.Get("/secret")
+	l.note("before: %v", err)
+	c.relay.cut()
+	c.until(zk.StateHasSession)
+	_, _, err = c.Get("/secret")
+	l.note("after: %v", err)
+}
+
 func libraryLock(l *laboratory) {
 	c, other := l.client(), l.client()
 	first := zk.NewLock(c.Conn, "/lock", zk.WorldACL(zk.PermAll))
@@ -414,6 +432,10 @@ func everyOperation(l *laboratory) {
 	children, _, err := c.Children("/")
 	slices.Sort(children)
 	l.note("children %v %v", slices.DeleteFunc(children, func(name string) bool { return name == "zookeeper" }), err)
+	stat, err = c.SetACL("/a", open, 0)
+	l.note("setACL %d %v", stat.Aversion, err)
+	list, _, err := c.GetACL("/a")
+	l.note("getACL %v %v", list, err)
 	path, err = c.Sync("/a")
 	l.note("sync %s %v", path, err)
 	results, err := c.Multi(

@@ -54,7 +54,7 @@ func TestConformanceEnsembleRecorded(t *testing.T) {
 // asOne are scripts for one server that an ensemble has to answer alike, with the sessions spread over its servers.
 // That of deletes is not among them: it has a check outside of a multi, which no client sends, and on which an ensemble
 // of ZooKeeper hangs up.
-var asOne = []string{"create", "data", "multi", "paths", "watches"}
+var asOne = []string{"acl", "create", "data", "multi", "paths", "watches"}
 
 // answersAsOne holds an ensemble to what one server has answered.
 func answersAsOne(t *testing.T, r *runner, name, other string) {
@@ -101,6 +101,7 @@ func startOurEnsemble(t *testing.T) *ourEnsemble {
 	for i := range 3 {
 		machine := zookeeper.NewMachine(world, zookeeper.Options{
 			Name: fmt.Sprintf("zookeeper%d", i+1), Settings: zookeeper.Settings{Tick: ensembleTick, CounterSticks: true},
+			ClientIP: "127.0.0.1",
 		})
 		machines = append(machines, machine)
 		e.servers = append(e.servers, &ourServer{

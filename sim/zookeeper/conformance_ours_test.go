@@ -28,7 +28,7 @@ func startOurs(t *testing.T, sweep time.Duration, documented bool) *ourServer {
 	world := sim.NewLive(sim.Config{})
 	s.client = world.NewNode(sim.NodeConfig{Name: "client"})
 	s.machine = zookeeper.NewMachine(world, zookeeper.Options{
-		Name:     "zookeeper",
+		Name: "zookeeper", ClientIP: "127.0.0.1",
 		Settings: zookeeper.Settings{Tick: realTick * time.Millisecond, Sweep: sweep, CounterSticks: !documented},
 	})
 	ctx, cancel := context.WithCancel(context.Background())

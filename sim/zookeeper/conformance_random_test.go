@@ -146,7 +146,7 @@ func (g *generator) script(length int) []string {
 	var lines []string
 	for _, path := range []string{"/a", "/b", "/a/x", "/a/y", "/b/x"} {
 		if g.IntN(3) > 0 {
-			lines = append(lines, g.session()+" create "+path+g.data())
+			lines = append(lines, g.session()+" create "+path+g.data()+g.acl())
 		}
 	}
 	for len(lines) < length {
@@ -185,6 +185,16 @@ func (g *generator) flags() string {
 		" flags=ephemeral,sequential", " flags=container", " flags="+g.pick("7", "5", "6", "9", "-1"))
 }
 
+func (g *generator) acl() string {
+	if g.IntN(8) > 0 {
+		return ""
+	}
+	return " acl=" + g.pick("world:anyone:r", "world:anyone:rw", "world:anyone:rwcd", "world:anyone:rwcda", "creator",
+		"auth::rw", "digest:user:tpUq/4Pn5A64fVZyQ0gOJ8ZWqkY=:rwcda",
+		"digest:user:tpUq/4Pn5A64fVZyQ0gOJ8ZWqkY=:rw|world:anyone:r",
+		"ip:127.0.0.1:rwcda", "ip:10.0.0.0/8:r", "none", "null", "nosuch:x:r", "world:anyone:r|world:anyone:r")
+}
+
 // request makes one request, with the weights that its place in the list gives it.
 func (g *generator) request() string {
 	kinds := []struct {
@@ -194,7 +204,9 @@ func (g *generator) request() string {
 		{40, g.write},
 		{24, g.read},
 		{8, g.multi},
+		{3, g.multiRead},
 		{4, g.pipeline},
+		{4, g.access},
 		{3, g.rewatch},
 		{6, g.connection},
 		{3, g.other},
@@ -215,9 +227,9 @@ func (g *generator) request() string {
 func (g *generator) write() string {
 	switch g.IntN(16) {
 	case 0, 1, 2, 3, 4:
-		return "create " + g.newNode()
+		return "create " + g.newNode() + g.acl()
 	case 5:
-		return "create2 " + g.newNode()
+		return "create2 " + g.newNode() + g.acl()
 	case 6:
 		return "create " + g.pick("/a", "/b") + "/s- flags=" + g.pick("sequential", "ephemeral,sequential")
 	case 7:
@@ -241,12 +253,14 @@ func (g *generator) newNode() string {
 }
 
 func (g *generator) read() string {
-	switch g.IntN(7) {
+	switch g.IntN(8) {
 	case 0, 1:
 		return "exists " + g.path() + g.watch()
 	case 2, 3:
 		return "getData " + g.path() + g.watch()
 	case 4:
+		return "getACL " + g.path()
+	case 5:
 		return "getChildren2 " + g.path() + g.watch()
 	}
 	return "getChildren " + g.path() + g.watch()
@@ -269,6 +283,10 @@ func (g *generator) multi() string {
 	})
 }
 
+func (g *generator) multiRead() string {
+	return "multiRead " + g.list(4, func() string { return g.pick("getData ", "getChildren ") + g.path() })
+}
+
 func (g *generator) pipeline() string {
 	return "pipeline " + g.list(5, func() string {
 		if g.IntN(2) == 0 {
@@ -278,9 +296,22 @@ func (g *generator) pipeline() string {
 	})
 }
 
+func (g *generator) access() string {
+	switch g.IntN(3) {
+	case 0:
+		return "auth digest " + g.pick("user:password", "user:password", "other:one")
+	case 1:
+		return "setACL " + g.path() + g.version() + g.acl()
+	}
+	return "setACL " + g.path() + " acl=world"
+}
+
 func (g *generator) rewatch() string {
+	if g.IntN(3) == 0 {
+		return "addWatch " + g.path() + " " + g.pick("0", "1", "2")
+	}
 	paths := func() string { return g.pick("", "/a", "/a/x,/b", "/a,/b/x,/c") }
-	return fmt.Sprintf("setWatches zxid=%s data=%s exist=%s child=%s",
+	return fmt.Sprintf("%s zxid=%s data=%s exist=%s child=%s", g.pick("setWatches", "setWatches2"),
 		g.pick("0", "1000000", fmt.Sprint(g.IntN(30))), paths(), paths(), paths())
 }
 
@@ -293,12 +324,16 @@ func (g *generator) connection() string {
 
 func (g *generator) other() string {
 	if g.IntN(3) == 0 && !g.cuts {
-		return "removeWatches " + g.path() + g.pick(" 1", " 2", " 3")
+		return g.pick("checkWatches ", "removeWatches ") + g.path() + g.pick(" 1", " 2", " 3")
 	}
-	switch g.IntN(3) {
+	switch g.IntN(5) {
 	case 0:
 		return "sync " + g.path()
 	case 1:
+		return "getEphemerals " + g.path()
+	case 2:
+		return "getAllChildrenNumber " + g.path()
+	case 3:
 		return "check " + g.path() + " 7" // one that succeeds outside of a multi is never answered
 	}
 	return "raw " + g.pick("42", "10", "0")

@@ -105,6 +105,7 @@ func (r *runner) print(format string, args ...any) { fmt.Fprintf(&r.shown, forma
 //	s1 send check /a             (waits for no reply)
 //	s1 raw 42 00ff               (a request of any number with any body, in hex)
 //	s1 bytes 7fffffff            (bytes in place of a frame; the server must close the connection)
+//	word ruok
 //	counter /a 2147483646        (presets what the next sequential child is called; cuts all connections)
 //	restart
 //
@@ -127,6 +128,9 @@ func (r *runner) run(script string) string {
 func (r *runner) line(line string) {
 	words := splitWords(line)
 	switch words[0] {
+	case "word":
+		r.word(words[1])
+		return
 	case "counter":
 		n, _ := strconv.ParseInt(words[2], 10, 32)
 		if err := r.on.setCounter(words[1], int32(n)); err != nil {
@@ -155,7 +159,7 @@ func (r *runner) line(line string) {
 	}
 	rest := strings.TrimSpace(strings.TrimPrefix(line, words[0]))
 	switch words[1] {
-	case "multi":
+	case "multi", "multiRead":
 		text := strings.TrimSpace(strings.TrimPrefix(rest, words[1]))
 		r.exchange(s, []operation{{name: words[1], options: map[string]string{"multi": text}}})
 	case "pipeline":
@@ -561,6 +565,38 @@ func (r *runner) checkTime(name string, zxid, at int64) string {
 		return fmt.Sprintf(" %s=%dms after the transaction's", name, at-known)
 	}
 	return fmt.Sprintf(" %s=%dms after now", name, at-now)
+}
+
+// word sends a four-letter word. Figures that depend on the machine or on the moment are left out.
+func (r *runner) word(word string) {
+	conn, err := r.on.dial()
+	if err != nil {
+		r.t.Fatalf("dial: %v", err)
+	}
+	defer conn.Close()
+	_ = conn.SetDeadline(time.Now().Add(patience))
+	_, _ = conn.Write([]byte(word))
+	answer, err := io.ReadAll(conn)
+	if err != nil && len(answer) == 0 {
+		r.print("%s: %v", word, err)
+		return
+	}
+	lines := strings.SplitAfter(string(answer), "\n")
+	for _, line := range lines {
+		label, _, found := strings.Cut(strings.TrimSpace(line), ":")
+		switch {
+		case line == "":
+		case found && !slices.Contains([]string{"Mode", "Node count", "Zxid", "Connections"}, label):
+			r.print("%s: %s: ...", word, label)
+		case strings.HasSuffix(line, "\n"):
+			r.print("%s: %s", word, strings.TrimSpace(line))
+		default:
+			r.print("%s: %s, without a line end", word, strings.TrimSpace(line))
+		}
+	}
+	if len(answer) == 0 {
+		r.print("%s: closed", word)
+	}
 }
 
 // finish closes every session, so that the server is quiet for the next script.

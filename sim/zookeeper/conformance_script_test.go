@@ -140,19 +140,51 @@ func (op operation) flags(otherwise int32) int32 {
 	return bits
 }
 
-// acl is open to the world unless the request has none or null.
-func (op operation) acl(w *writer) {
-	switch op.options["acl"] {
-	case "null":
-		w.int(-1)
-	case "none":
-		w.int(0)
-	default:
-		w.int(1)
-		w.int(31)
-		w.string("world")
-		w.string("anyone")
+const permissionLetters = "rwcda"
+
+// acl reads scheme:id:permissions entries, separated by |. It is open to the world unless given; creator stands for
+// auth::rwcda.
+func (op operation) acl() []access {
+	text, given := op.options["acl"]
+	switch {
+	case !given || text == "world":
+		return []access{{31, "world", "anyone"}}
+	case text == "creator":
+		return []access{{31, "auth", ""}}
+	case text == "null":
+		return nil
+	case text == "" || text == "none":
+		return []access{}
 	}
+	var list []access
+	for _, entry := range strings.Split(text, "|") {
+		scheme, rest, _ := strings.Cut(entry, ":")
+		end := max(strings.LastIndex(rest, ":"), 0)
+		var perms int32
+		for _, letter := range strings.TrimPrefix(rest[end:], ":") {
+			perms |= 1 << strings.IndexRune(permissionLetters, letter)
+		}
+		list = append(list, access{perms, scheme, rest[:end]})
+	}
+	return list
+}
+
+// showACL formats an ACL in the syntax of the scripts.
+func showACL(list []access) string {
+	var entries []string
+	for _, a := range list {
+		letters := ""
+		for i, letter := range permissionLetters {
+			if a.perms&(1<<i) != 0 {
+				letters += string(letter)
+			}
+		}
+		if a.perms>>len(permissionLetters) != 0 {
+			letters = strconv.Itoa(int(a.perms))
+		}
+		entries = append(entries, a.scheme+":"+a.id+":"+letters)
+	}
+	return strings.Join(entries, "|")
 }
 
 // request says how an operation is sent and how its reply is shown.
@@ -168,24 +200,33 @@ var requests map[string]request
 
 func init() {
 	requests = map[string]request{
-		"create":          {1, 0, encodeCreate(0), showPath},
-		"create2":         {15, 0, encodeCreate(0), showCreated},
-		"createContainer": {19, 0, encodeCreate(4), showCreated},
-		"createTTL":       {21, 0, encodeCreateTTL, showCreated},
-		"delete":          {2, 0, encodeVersioned, showNothing},
-		"check":           {13, 0, encodeVersioned, showNothing},
-		"exists":          {3, 0, encodeWatched, showStat},
-		"getData":         {4, 0, encodeWatched, showData},
-		"setData":         {5, 0, encodeSetData, showStat},
-		"getChildren":     {8, 0, encodeWatched, showChildren},
-		"getChildren2":    {12, 0, encodeWatched, showChildren2},
-		"sync":            {9, 0, encodePath, showPath},
-		"ping":            {11, -2, encodeNothing, showNothing},
-		"multi":           {14, 0, encodeMulti, showMulti},
-		"removeWatches":   {18, 0, encodeTyped, showNothing},
-		"auth":            {100, -4, encodeAuth, showNothing},
-		"setWatches":      {101, -8, encodeSetWatches, showNothing},
-		"close":           {-11, 0, encodeNothing, showNothing},
+		"create":               {1, 0, encodeCreate(0), showPath},
+		"create2":              {15, 0, encodeCreate(0), showCreated},
+		"createContainer":      {19, 0, encodeCreate(4), showCreated},
+		"createTTL":            {21, 0, encodeCreateTTL, showCreated},
+		"delete":               {2, 0, encodeVersioned, showNothing},
+		"check":                {13, 0, encodeVersioned, showNothing},
+		"exists":               {3, 0, encodeWatched, showStat},
+		"getData":              {4, 0, encodeWatched, showData},
+		"setData":              {5, 0, encodeSetData, showStat},
+		"getACL":               {6, 0, encodePath, showAccess},
+		"setACL":               {7, 0, encodeSetACL, showStat},
+		"getChildren":          {8, 0, encodeWatched, showChildren},
+		"getChildren2":         {12, 0, encodeWatched, showChildren2},
+		"sync":                 {9, 0, encodePath, showPath},
+		"ping":                 {11, -2, encodeNothing, showNothing},
+		"multi":                {14, 0, encodeMulti, showMulti},
+		"multiRead":            {22, 0, encodeMulti, showMulti},
+		"reconfig":             {16, 0, encodeReconfig, showData},
+		"checkWatches":         {17, 0, encodeTyped, showNothing},
+		"removeWatches":        {18, 0, encodeTyped, showNothing},
+		"auth":                 {100, -4, encodeAuth, showNothing},
+		"setWatches":           {101, -8, encodeSetWatches, showNothing},
+		"setWatches2":          {105, -8, encodeSetWatches, showNothing},
+		"addWatch":             {106, 0, encodeTyped, showCode},
+		"getEphemerals":        {103, 0, encodePath, showChildren},
+		"getAllChildrenNumber": {104, 0, encodePath, showNumber},
+		"close":                {-11, 0, encodeNothing, showNothing},
 	}
 }
 
@@ -197,7 +238,7 @@ func encodeCreate(flags int32) func(*runner, *writer, operation) {
 	return func(r *runner, w *writer, op operation) {
 		w.string(r.inside(op.arg(0)))
 		w.buffer(op.data())
-		op.acl(w)
+		w.acl(op.acl())
 		w.int(op.flags(flags))
 	}
 }
@@ -223,7 +264,13 @@ func encodeSetData(r *runner, w *writer, op operation) {
 	w.int(op.version())
 }
 
-// encodeTyped is for removeWatches: a path and a number for what kind.
+func encodeSetACL(r *runner, w *writer, op operation) {
+	w.string(r.inside(op.arg(0)))
+	w.acl(op.acl())
+	w.int(op.version())
+}
+
+// encodeTyped is for requests about watches: a path and a number for what kind.
 func encodeTyped(r *runner, w *writer, op operation) {
 	w.string(r.inside(op.arg(0)))
 	kind, _ := strconv.Atoi(op.arg(1))
@@ -236,10 +283,21 @@ func encodeAuth(_ *runner, w *writer, op operation) {
 	w.buffer([]byte(op.arg(1)))
 }
 
+func encodeReconfig(_ *runner, w *writer, op operation) {
+	w.string("")
+	w.string("")
+	w.string(op.arg(0))
+	w.long(-1)
+}
+
 // encodeSetWatches sends what a client watches after it came back, and the last transaction that it has seen.
 func encodeSetWatches(r *runner, w *writer, op operation) {
 	w.long(op.long("zxid") + r.base)
-	for _, kind := range []string{"data", "exist", "child"} {
+	kinds := []string{"data", "exist", "child"}
+	if op.name == "setWatches2" {
+		kinds = append(kinds, "persistent", "recursive")
+	}
+	for _, kind := range kinds {
 		paths := op.list(kind)
 		for i := range paths {
 			paths[i] = r.inside(paths[i])
@@ -275,6 +333,10 @@ func showData(r *runner, in *reader) string {
 	return " data=" + quoteData(in.buffer()) + showStat(r, in)
 }
 
+func showCode(_ *runner, in *reader) string { return " code=" + errorName(in.int()) }
+
+func showNumber(_ *runner, in *reader) string { return fmt.Sprintf(" number=%d", in.int()) }
+
 // showChildren keeps the server's order: ours lists like a ZooKeeper, by the hashes of the names.
 func showChildren(r *runner, in *reader) string {
 	names := in.strings()
@@ -287,6 +349,10 @@ func showChildren(r *runner, in *reader) string {
 }
 
 func showChildren2(r *runner, in *reader) string { return showChildren(r, in) + showStat(r, in) }
+
+func showAccess(r *runner, in *reader) string {
+	return " acl=" + showACL(in.acl()) + showStat(r, in)
+}
 
 // showMulti shows the results of a multi, one a line.
 func showMulti(r *runner, in *reader) string {
@@ -312,6 +378,10 @@ func showMulti(r *runner, in *reader) string {
 			results += showCreated(r, in)
 		case 5:
 			results += showStat(r, in)
+		case 4:
+			results += showData(r, in)
+		case 8:
+			results += showChildren(r, in)
 		}
 	}
 	return results

@@ -47,6 +47,26 @@ func (w *writer) strings(v []string) {
 	}
 }
 
+// access is one entry of an access control list.
+type access struct {
+	perms      int32
+	scheme, id string
+}
+
+// acl writes an access control list; nil is the missing list, whose length is -1.
+func (w *writer) acl(list []access) {
+	if list == nil {
+		w.int(-1)
+		return
+	}
+	w.int(int32(len(list)))
+	for _, a := range list {
+		w.int(a.perms)
+		w.string(a.scheme)
+		w.string(a.id)
+	}
+}
+
 var errShort = errors.New("the reply ends too early")
 
 // reader takes a reply apart. After the first mistake err is set and everything read is zero.
@@ -89,6 +109,15 @@ func (r *reader) strings() []string {
 	list := []string{}
 	for i := int32(0); i < n && r.err == nil; i++ {
 		list = append(list, r.string())
+	}
+	return list
+}
+
+func (r *reader) acl() []access {
+	n := r.int()
+	list := []access{}
+	for i := int32(0); i < n && r.err == nil; i++ {
+		list = append(list, access{r.int(), r.string(), r.string()})
 	}
 	return list
 }

@@ -35,6 +35,7 @@ func (c *conn) Bytes(p []byte) {
 			break
 		}
 		p = rest
+		c.server.received++
 		if m := c.server.member; m != nil {
 			m.take(c, frame)
 		} else {
@@ -51,6 +52,9 @@ func (c *conn) Bytes(p []byte) {
 // nextFrame cuts off one whole frame.
 func (c *conn) nextFrame(p []byte) (frame, rest []byte, ok bool) {
 	if len(p) < 4 {
+		return nil, p, false
+	}
+	if !c.connected && c.fourLetters(p[:4]) {
 		return nil, p, false
 	}
 	length := binary.BigEndian.Uint32(p)
@@ -82,7 +86,7 @@ func (c *conn) handle(frame []byte) {
 	s.settle(c.executed(r, p))
 	if !p.Silent {
 		s.output = appendReply(s.output[:0], p)
-		c.port.Write(s.output)
+		c.write(s.output)
 	}
 	if p.Close {
 		c.close()
@@ -95,6 +99,7 @@ func (c *conn) handle(frame []byte) {
 // executed describes a request that was carried out.
 func (c *conn) executed(r *request, p *reply) Executed {
 	e := Executed{Conn: c.client.Conn, Session: c.client.Session, Op: r.Op, Path: r.Path, Err: p.Err}
+	e.Unsupported = r.unsupported()
 	if r.Op.creates() && p.Err == OK {
 		e.Created = p.Path
 	}
@@ -126,12 +131,17 @@ func (c *conn) attach(r *connectRequest) {
 	}
 	c.connected = true
 	s.output = appendConnectReply(s.output[:0], &reply, r.modern)
-	c.port.Write(s.output)
+	c.write(s.output)
 	if reply.Session == 0 {
 		c.close()
 		return
 	}
 	s.wind()
+}
+
+func (c *conn) write(p []byte) {
+	c.server.sent++
+	c.port.Write(p)
 }
 
 // close ends the connection from this side.

@@ -83,16 +83,14 @@
 //	connections without a    closed after 10 to 20 s             stay
 //	  session
 //	TTL nodes                with extendedTypesEnabled only      always
-//	createTTL with a ttl of  ends the server                     a node without a time to live
+//	createTTL with a ttl of  ends the server                     BadArguments
 //	  -1 and no TTL mode
-//	access lists, auth       checked, and everybody held to      a create must have a list, which nobody is held
-//	                         them                                to; every auth succeeds
-//	getACL, setACL, SASL,    answered                            Unimplemented, and the connection closed
-//	  persistent watches,
-//	  multiRead, reconfig,
-//	  getEphemerals and kin
+//	SASL, createSession as   answered                            Unimplemented, and the connection closed
+//	  a request
+//	an ACL of a null scheme  InvalidACL                          MarshallingError
 //	strings that are not     a replacement character for each    for each byte
 //	  UTF-8                  part
 //	quotas                   kept in /zookeeper/quota            not kept
-//	four-letter words        as the whitelist allows             the connection closed
+//	latencies                measured                            0
+//	four-letter words        as the whitelist allows             ruok, srvr, stat, conf, isro
 package zookeeper

@@ -263,3 +263,24 @@ func disturb(w *sim.World, e *Ensemble, r *sim.Stream, until time.Duration) {
 		}
 	})
 }
+
+// A lagging follower must refuse a write that the others refused, even though the client has authenticated since.
+// ensembleWorld compares the trees.
+func TestLaggingFollowerUsesTheCredentialsOfTheWrite(t *testing.T) {
+	var refused error
+	ensembleWorld(t, 1, func(w *sim.World, e *Ensemble, _ func(string, ...any)) {
+		p := w.NewNode(sim.NodeConfig{Name: "c1"}).Process()
+		w.At(time.Second, func() { w.Link(e.members[0].node, e.members[1].node).Slow(400 * time.Millisecond) })
+		p.Go("main", func() {
+			c, _ := dialEnsemble(p, 5*time.Second, "zk3")
+			defer c.Close()
+			p.Clock().Sleep(3 * time.Second)
+			_, _ = c.Create("/a", nil, 0, zk.DigestACL(zk.PermAll, "user", "password"))
+			_, refused = c.Create("/a/b", nil, 0, openLibraryACL)
+			_ = c.AddAuth("digest", []byte("user:password"))
+		})
+	})
+	if refused != zk.ErrNoAuth {
+		t.Errorf("create without credentials: %v, want %v", refused, zk.ErrNoAuth)
+	}
+}

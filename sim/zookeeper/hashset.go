@@ -1,5 +1,7 @@
 package zookeeper
 
+import "unicode/utf16"
+
 // hashSet is a set of strings that lists its members in the order in which a Java HashSet lists them: by bucket of a
 // table that only grows, and within a bucket by age. ZooKeeper lists children, and removes the ephemeral nodes of a
 // session, in the order of such a set, and a lock that forgets to sort must not be helped by a sorted answer.
@@ -28,11 +30,24 @@ const (
 // javaHash is String.hashCode with its high half folded in, as HashMap does.
 func javaHash(s string) uint32 {
 	h := uint32(0)
-	for _, r := range s { // a unit of UTF-16 each: no name has a character beyond the first plane
-		h = 31*h + uint32(r)
+	for i := range len(s) {
+		if s[i] >= 0x80 {
+			return fold(javaHashWide(s))
+		}
+		h = 31*h + uint32(s[i])
 	}
-	return h ^ h>>16
+	return fold(h)
 }
+
+func javaHashWide(s string) uint32 {
+	h := uint32(0)
+	for _, unit := range utf16.Encode([]rune(s)) {
+		h = 31*h + uint32(unit)
+	}
+	return h
+}
+
+func fold(h uint32) uint32 { return h ^ h>>16 }
 
 // add puts in a key that is not there. buckets is the size of the table when the set is new.
 func (s *hashSet) add(key string, buckets int) {

@@ -96,15 +96,32 @@ func (d *decoder) strings() []string {
 	return list
 }
 
-// acl reads an access list and reports whether it has an entry, which is all that counts here.
-func (d *decoder) acl() bool {
+func (d *decoder) acl() []grant {
 	n := d.count()
-	for i := 0; i < n && !d.failed; i++ {
-		_ = d.int32() // permissions, then the scheme and the name of whom they are for
-		_, _ = d.raw()
-		_, _ = d.raw()
+	var list []grant
+	for range n {
+		if d.failed {
+			return nil
+		}
+		list = append(list, grant{Perms: d.int32(), identity: identity{Scheme: d.scheme(), Name: d.name()}})
 	}
-	return n > 0
+	if len(list) == 1 && list[0] == openACL[0] {
+		return openACL
+	}
+	return list
+}
+
+// scheme and name read the two strings that nearly all requests repeat, without an allocation.
+func (d *decoder) scheme() string { return d.common("world") }
+func (d *decoder) name() string   { return d.common("anyone") }
+
+func (d *decoder) common(usual string) string {
+	ahead := *d
+	if p, null := ahead.raw(); !null && string(p) == usual {
+		*d = ahead
+		return usual
+	}
+	return d.string()
 }
 
 func appendInt32(b []byte, v int32) []byte { return binary.BigEndian.AppendUint32(b, uint32(v)) }
@@ -135,6 +152,16 @@ func appendStrings(b []byte, list []string) []byte {
 	return b
 }
 
+func appendACL(b []byte, list []grant) []byte {
+	b = appendInt32(b, int32(len(list)))
+	for _, a := range list {
+		b = appendInt32(b, a.Perms)
+		b = appendString(b, a.Scheme)
+		b = appendString(b, a.Name)
+	}
+	return b
+}
+
 func appendStat(b []byte, s *Stat) []byte {
 	b = appendInt64(b, s.Czxid)
 	b = appendInt64(b, s.Mzxid)
@@ -142,7 +169,7 @@ func appendStat(b []byte, s *Stat) []byte {
 	b = appendInt64(b, s.Mtime)
 	b = appendInt32(b, s.Version)
 	b = appendInt32(b, s.Cversion)
-	b = appendInt32(b, 0) // changes of the access list
+	b = appendInt32(b, s.Aversion)
 	b = appendInt64(b, s.EphemeralOwner)
 	b = appendInt32(b, s.DataLength)
 	b = appendInt32(b, s.NumChildren)

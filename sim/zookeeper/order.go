@@ -59,7 +59,7 @@ func (m *member) refer(c *conn, frame []byte) bool {
 	if !decodeRequest(frame, &r) {
 		return false
 	}
-	if !m.leads && !slices.Contains(m.touched, *c.client) {
+	if !m.leads && !slices.ContainsFunc(m.touched, func(p peer) bool { return p.Conn == c.client.Conn }) {
 		m.touched = append(m.touched, *c.client)
 	}
 	if r.isRead() && (r.Op != opSync || m.leads) {
@@ -86,7 +86,15 @@ func (m *member) refer(c *conn, frame []byte) bool {
 		case session != nil && session.owner != c.client.Conn:
 			answer("session moved", c.close)
 		default:
-			leader.propose(c, func(s *Server) { c.on(s).handle(frame) })
+			// A server that applies the write late must not see identities that the client has added since.
+			ids := c.client.ids
+			leader.propose(c, func(s *Server) {
+				replica := c.on(s)
+				current := replica.client.ids
+				replica.client.ids = ids
+				replica.handle(frame)
+				replica.client.ids = current
+			})
 		}
 	})
 	return true

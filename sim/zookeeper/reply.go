@@ -11,9 +11,14 @@ type reply struct {
 	Data     []byte
 	Stat     Stat
 	Children []string
+	ACL      []grant
+	Number   int32
 	Results  []reply // of a multi
 	// Silent means that there is no reply, and Close that the server closes the connection after it.
 	Silent, Close bool
+
+	ids       []identity
+	emptyList bool // a failed multiRead still carries an empty result list
 }
 
 // pingXid is the number of the reply to every ping, and eventXid that of events, whatever a client numbers.
@@ -32,7 +37,10 @@ func appendReply(b []byte, p *reply) []byte {
 	b = appendInt32(b, xid)
 	b = appendInt64(b, p.Zxid)
 	b = appendInt32(b, int32(p.Err))
-	if p.Err == OK {
+	switch {
+	case p.emptyList:
+		b = p.appendResults(b)
+	case p.Err == OK:
 		b = p.appendBody(b)
 	}
 	return endFrame(b, start)
@@ -44,16 +52,24 @@ func (p *reply) appendBody(b []byte) []byte {
 		return appendString(b, p.Path)
 	case opCreate2, opCreateContainer, opCreateTTL:
 		return appendStat(appendString(b, p.Path), &p.Stat)
-	case opExists, opSetData:
+	case opExists, opSetData, opSetACL:
 		return appendStat(b, &p.Stat)
 	case opGetData:
 		return appendStat(appendBuffer(b, p.Data), &p.Stat)
-	case opGetChildren:
+	case opGetChildren, opGetEphemerals:
 		return appendStrings(b, p.Children)
 	case opGetChildren2:
 		return appendStat(appendStrings(b, p.Children), &p.Stat)
-	case opMulti:
+	case opGetACL:
+		return appendStat(appendACL(b, p.ACL), &p.Stat)
+	case opGetAllChildrenNumber:
+		return appendInt32(b, p.Number)
+	case opAddWatch:
+		return appendInt32(b, 0)
+	case opMulti, opMultiRead:
 		return p.appendResults(b)
+	case opWhoAmI:
+		return p.appendIDs(b)
 	}
 	return b
 }
@@ -74,6 +90,15 @@ func (p *reply) appendResults(b []byte) []byte {
 
 func appendMultiHeader(b []byte, op Op, done bool, err Code) []byte {
 	return appendInt32(appendBool(appendInt32(b, int32(op)), done), int32(err))
+}
+
+// appendIDs encodes the reply to whoAmI.
+func (p *reply) appendIDs(b []byte) []byte {
+	b = appendInt32(b, int32(len(p.ids)))
+	for _, id := range p.ids {
+		b = appendString(appendString(b, id.Scheme), userOf(id))
+	}
+	return b
 }
 
 // appendEvent writes the frame of an event.

@@ -17,28 +17,31 @@ type request struct {
 
 	Path    string
 	Data    []byte // nil stands for null
-	ACL     bool   // a create has a list of who may do what; nobody is held to it
-	Flags   int32  // of a create
-	TTL     int64  // of a create, milliseconds
-	Version int32  // expected; -1 is any
+	ACL     []grant
+	Flags   int32 // of a create
+	TTL     int64 // of a create, milliseconds
+	Version int32 // expected; -1 is any
 	Watch   bool
-	Kind    int32 // of the watches that removeWatches is for
+	Mode    int32 // of addWatch; type of checkWatches and removeWatches
 	Ops     []request
 
 	Zxid    int64 // of setWatches: the last that the client has seen
-	Watches [3][]string
+	Watches [5][]string
 
-	Scheme string // of auth
+	Scheme string // of auth; the credentials are Data
 
 	// Malformed is set when the header could be read and the rest could not. Such a request is answered like any other.
 	Malformed bool
 }
 
-// The lists of request.Watches, in their order on the wire.
+// The lists of request.Watches, in their order on the wire. Only setWatches2 has the last two.
 const (
 	dataList = iota
 	existList
 	childList
+	persistentList
+	recursiveList
+	watchLists
 )
 
 // decodeRequest reads a frame after the connection was established. It fails when not even the header is there.
@@ -63,21 +66,21 @@ func (r *request) decodeBody(d *decoder) {
 		r.Path, r.Watch = d.string(), d.bool()
 	case opSetData:
 		r.Path, r.Data, r.Version = d.string(), d.buffer(), d.int32()
-	case opSync:
+	case opGetACL, opSync, opGetEphemerals, opGetAllChildrenNumber:
 		r.Path = d.string()
-	case opMulti:
+	case opSetACL:
+		r.Path, r.ACL, r.Version = d.string(), d.acl(), d.int32()
+	case opMulti, opMultiRead:
 		r.decodeMulti(d)
-	case opRemoveWatches:
-		r.Path, r.Kind = d.string(), d.int32()
+	case opReconfig:
+		_, _, _, _ = d.buffer(), d.buffer(), d.buffer(), d.int64()
+	case opCheckWatches, opRemoveWatches, opAddWatch:
+		r.Path, r.Mode = d.string(), d.int32()
 	case opAuth:
 		_ = d.int32()
-		r.Scheme = d.string()
-	case opSetWatches:
-		r.Zxid = d.int64()
-		for i := range r.Watches {
-			r.Watches[i] = d.strings()
-			slices.Sort(r.Watches[i]) // clients send them in the order of a map, which must not leave chance in a run
-		}
+		r.Scheme, r.Data = d.string(), d.buffer()
+	case opSetWatches, opSetWatches2:
+		r.decodeSetWatches(d)
 	}
 }
 
@@ -85,6 +88,18 @@ func (r *request) decodeCreate(d *decoder) {
 	r.Path, r.Data, r.ACL, r.Flags, r.TTL = d.string(), d.buffer(), d.acl(), d.int32(), -1
 	if r.Op == opCreateTTL {
 		r.TTL = d.int64()
+	}
+}
+
+func (r *request) decodeSetWatches(d *decoder) {
+	r.Zxid = d.int64()
+	lists := persistentList
+	if r.Op == opSetWatches2 {
+		lists = watchLists
+	}
+	for i := range lists {
+		r.Watches[i] = d.strings()
+		slices.Sort(r.Watches[i]) // clients send them in map order, which would make the run nondeterministic
 	}
 }
 
@@ -98,13 +113,18 @@ func (r *request) decodeMulti(d *decoder) {
 		if done || d.failed {
 			return
 		}
-		if !sub.Op.creates() && sub.Op != opDelete && sub.Op != opSetData && sub.Op != opCheck {
+		switch sub.Op {
+		case opCreate, opCreate2, opCreateContainer, opCreateTTL, opDelete, opSetData, opCheck, opGetData, opGetChildren:
+			sub.decodeBody(d)
+			sub.Watch = false // multiRead ignores the flag
+			sub.settle()
+		default:
 			d.failed = true
-			return
 		}
-		sub.decodeBody(d)
-		sub.settle()
 		r.Ops = append(r.Ops, sub)
+		if sub.isRead() != r.Ops[0].isRead() {
+			d.failed = true
+		}
 	}
 }
 
@@ -132,10 +152,11 @@ func (r *request) settle() {
 // isRead reports whether the request changes nothing.
 func (r *request) isRead() bool {
 	switch r.Op {
-	case opDelete, opSetData, opCheck, opMulti, opCloseSession:
+	case opCreate, opCreate2, opCreateContainer, opCreateTTL, opDelete, opDeleteContainer, opSetData, opSetACL, opCheck,
+		opMulti, opReconfig, opCloseSession:
 		return false
 	}
-	return !r.Op.creates()
+	return true
 }
 
 // connectRequest opens a connection: with a new session, or with the one that it names.
@@ -204,14 +225,14 @@ func (r *request) words() []string {
 		return append(words, "malformed")
 	}
 	switch r.Op {
-	case opMulti:
+	case opMulti, opMultiRead:
 		for i := range r.Ops {
 			words = append(words, r.Ops[i].words()...)
 		}
 		return words
 	case opAuth:
 		return append(words, r.Scheme)
-	case opSetWatches:
+	case opSetWatches, opSetWatches2:
 		for _, list := range r.Watches {
 			words = append(words, list...)
 		}
@@ -233,7 +254,7 @@ func (r *request) appendDetails(words []string) []string {
 		return appendDataWord(words, r.Data)
 	case opSetData:
 		return appendDataWord(appendVersion(words, r.Version), r.Data)
-	case opDelete, opCheck:
+	case opDelete, opCheck, opSetACL:
 		return appendVersion(words, r.Version)
 	}
 	if r.Watch {

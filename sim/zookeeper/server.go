@@ -28,6 +28,8 @@ type Executed struct {
 	// Created is the path of the node that a create made, with its number if it is sequential.
 	Created string
 	Err     Code
+	// Unsupported names a feature that the request needs, which ZooKeeper has and this server lacks.
+	Unsupported string
 	// Fired are the events that it caused, in the order in which they were sent.
 	Fired []Event
 	// Again says that another server of the ensemble has carried it out before.
@@ -54,6 +56,8 @@ type Server struct {
 	due     int64  // elapsed time for which the timer is set
 	output  []byte
 	request request
+
+	received, sent int64 // frames, for the four-letter words
 }
 
 // newServer makes a server with an empty tree.
@@ -71,9 +75,9 @@ func (s *Server) now() moment {
 	return now
 }
 
-// connect opens a connection. The identity must be unused and not 0.
-func (s *Server) connect(id uint64, port port) *conn {
-	c := &conn{server: s, port: port, client: &peer{Conn: id}}
+// connect opens a connection from an IP address. The identity must be unused and not 0.
+func (s *Server) connect(id uint64, address string, port port) *conn {
+	c := &conn{server: s, port: port, client: newPeer(id, address)}
 	s.conns[id] = c
 	return c
 }
@@ -85,6 +89,7 @@ func (s *Server) Restart(empty bool) {
 		c.gone = true
 	}
 	s.conns = map[uint64]*conn{}
+	s.received, s.sent = 0, 0
 	s.stopTimer()
 	s.state.restart(empty, s.now())
 	if s.member != nil {
@@ -110,7 +115,7 @@ func (s *Server) ExpireSession(id int64) bool {
 	return true
 }
 
-// Delete removes a node as somebody would who knows its version. The node must have no children.
+// Delete removes a childless node, regardless of its ACL and version.
 func (s *Server) Delete(path string) Code {
 	code := s.force(&request{Op: opDelete, Path: path, Version: -1}, s.now())
 	s.settle(Executed{Op: opDelete, Path: path, Err: code})
@@ -133,7 +138,7 @@ func (s *Server) MakePath(path string) bool {
 		if i < len(path) && path[i] != '/' {
 			continue
 		}
-		create := request{Op: opCreate, Path: path[:i], ACL: true, TTL: -1}
+		create := request{Op: opCreate, Path: path[:i], ACL: openACL, TTL: -1}
 		if code := s.force(&create, s.now()); code != OK && code != nodeExists {
 			return false
 		}
@@ -193,7 +198,7 @@ func (s *Server) settle(e Executed) {
 	for _, e := range s.events {
 		if c := s.conns[e.Conn]; c != nil {
 			s.output = appendEvent(s.output[:0], e)
-			c.port.Write(s.output)
+			c.write(s.output)
 		}
 	}
 	for _, id := range s.closing {

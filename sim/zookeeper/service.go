@@ -1,7 +1,9 @@
 package zookeeper
 
 import (
+	"bytes"
 	"encoding/binary"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +15,7 @@ import (
 // stamps nodes, its monotonic clock ends sessions.
 type Machine struct {
 	*Server
+	world   *sim.World
 	node    *sim.Node
 	options Options
 	clients map[uint64]*sim.Node // by connection
@@ -22,6 +25,8 @@ type Machine struct {
 type Options struct {
 	Name string
 	Settings
+	// ClientIP is the address of every client, for "ip" ACLs. If empty, the n-th machine of the world is 10.0.0.n.
+	ClientIP string
 	// OnRequest, when set, sees every executed request, and every session that ends by itself, after its effect and before
 	// its events and its reply leave.
 	OnRequest func(Executed)
@@ -38,7 +43,7 @@ var (
 
 // NewMachine adds a ZooKeeper machine with an empty tree to a world.
 func NewMachine(w *sim.World, options Options) *Machine {
-	m := &Machine{options: options, clients: map[uint64]*sim.Node{}}
+	m := &Machine{world: w, options: options, clients: map[uint64]*sim.Node{}}
 	m.node = w.NewNode(sim.NodeConfig{Name: options.Name, Service: m})
 	m.Server = newServer(config{
 		Settings: options.Settings,
@@ -52,15 +57,10 @@ func (m *Machine) Node() *sim.Node { return m.node }
 
 // Mode is what the server says that it is: "standalone", "leader" or "follower", and nothing while it serves nobody.
 func (m *Machine) Mode() string {
-	switch {
-	case m.member == nil:
-		return "standalone"
-	case !m.member.serving || m.node.Crashed():
+	if m.member != nil && m.node.Crashed() {
 		return ""
-	case m.member.leads:
-		return "leader"
 	}
-	return "follower"
+	return m.mode()
 }
 
 // SessionsOf lists the sessions that a client's connections have spoken for last, in order of their ids. It is how a
@@ -94,11 +94,21 @@ func (m *Machine) Accept(conn *sim.ServiceConn) sim.Session {
 	if m.options.OnAccept != nil {
 		m.options.OnAccept(conn.ID(), client)
 	}
+	address := m.addressOf(client)
 	if hear := m.options.OnBytes; hear != nil {
-		session := m.connect(conn.ID(), heardPort{conn, func(p []byte) { hear(conn.ID(), true, p) }})
+		session := m.connect(conn.ID(), address, heardPort{conn, func(p []byte) { hear(conn.ID(), true, p) }})
 		return heardSession{session, func(p []byte) { hear(conn.ID(), false, p) }}
 	}
-	return m.connect(conn.ID(), conn)
+	return m.connect(conn.ID(), address, conn)
+}
+
+// addressOf returns the address that "ip" ACLs match a client against.
+func (m *Machine) addressOf(client *sim.Node) string {
+	if m.options.ClientIP != "" {
+		return m.options.ClientIP
+	}
+	n := slices.Index(m.world.Nodes(), client) + 1
+	return fmt.Sprintf("10.0.%d.%d", n>>8&0xff, n&0xff)
 }
 
 // heardPort and heardSession let somebody else see the bytes of a connection.
@@ -124,6 +134,9 @@ func (h heardSession) Bytes(p []byte) {
 
 // Describe names the words of bytes that are exactly one request.
 func (m *Machine) Describe(request []byte) []string {
+	if word := bytes.TrimSpace(request); isFourLetterWord(word) {
+		return []string{string(word)}
+	}
 	if m.member != nil && len(request) > 0 && request[0] >= 'a' { // no frame is so long
 		if change, forwarded := strings.CutPrefix(string(request), forward); forwarded {
 			return []string{"FORWARD", change}

@@ -44,7 +44,7 @@ func firstSession(number, elapsed int64) int64 {
 
 // grant is the time-out that a client gets who asks for one, in milliseconds.
 func (s *state) grant(timeout int32) int64 {
-	return min(max(int64(timeout), minTicks*s.tick), maxTicks*s.tick)
+	return min(max(int64(timeout), minTicks*s.tick), s.maxTimeout)
 }
 
 // bucket is the end of the tick that the elapsed time at falls into.

@@ -33,7 +33,7 @@ func newHarness(settings Settings) *harness {
 // open connects a client with a time-out in milliseconds, to a session if there is one.
 func (h *harness) open(timeout int32, old *peer) *peer {
 	h.conns++
-	c := &peer{Conn: h.conns}
+	c := newPeer(h.conns, "10.0.0.1")
 	r := connectRequest{Timeout: timeout}
 	if old != nil {
 		password := passwordOf(old.Session)
@@ -49,9 +49,9 @@ func (h *harness) open(timeout int32, old *peer) *peer {
 func (h *harness) do(c *peer, r request) *reply {
 	switch r.Op {
 	case opCreate, opCreate2, opCreateContainer:
-		r.ACL, r.TTL = true, -1
+		r.ACL, r.TTL = openACL, -1
 	case opCreateTTL:
-		r.ACL = true
+		r.ACL = openACL
 	case opDelete, opSetData:
 		r.Version = -1
 	}
@@ -168,7 +168,7 @@ func TestAttachAgain(t *testing.T) {
 		t.Errorf("expires at %d", at)
 	}
 
-	wrong := &peer{Conn: 9}
+	wrong := newPeer(9, "10.0.0.1")
 	reply, refused := h.state.connect(wrong, &connectRequest{Session: a.Session, Password: make([]byte, 16)}, h.now)
 	if refused || reply != (connectReply{}) || !slices.Equal(h.state.closing, []uint64{again.Conn}) {
 		t.Errorf("wrong password: %v %v, closes %v", reply, refused, h.state.closing)

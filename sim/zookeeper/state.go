@@ -1,9 +1,9 @@
 package zookeeper
 
 import (
+	"cmp"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -22,7 +22,16 @@ type peer struct {
 	Conn uint64
 	// Session is the session that it speaks for, 0 before it has one.
 	Session int64
-	timeout int64 // milliseconds, as this connection has negotiated it
+	timeout int64      // milliseconds, as this connection has negotiated it
+	proved  []identity // in order of authentication
+	ids     []identity // the same, in the order that ZooKeeper lists them
+}
+
+// newPeer returns a connection whose first identity is its IP address.
+func newPeer(conn uint64, address string) *peer {
+	c := &peer{Conn: conn}
+	c.prove(identity{"ip", address})
+	return c
 }
 
 // Event is what a watch tells its connection.
@@ -43,6 +52,7 @@ type state struct {
 	closing []uint64
 
 	tick        int64 // milliseconds
+	maxTimeout  int64 // milliseconds
 	sweepEvery  int64 // milliseconds between two looks at container and TTL nodes
 	sticks      bool  // Settings.CounterSticks
 	tree        tree
@@ -70,6 +80,8 @@ const (
 type Settings struct {
 	// Tick is the unit of session time-outs; DefaultTick when it is not at least a millisecond.
 	Tick time.Duration
+	// MaxSessionTimeout caps the session timeout that clients are granted: 20 ticks if zero, and at least two.
+	MaxSessionTimeout time.Duration
 	// Sweep is the time between two looks at container and TTL nodes; DefaultSweep when not at least a millisecond.
 	Sweep time.Duration
 	// CounterSticks decides what follows after the sequential name with the number 2147483647. ZooKeeper up to 3.5, and
@@ -90,6 +102,7 @@ func newState(settings Settings, now moment) *state {
 		tick: settings.Tick.Milliseconds(), sweepEvery: settings.Sweep.Milliseconds(), sticks: settings.CounterSticks,
 		number: 1,
 	}
+	s.maxTimeout = max(cmp.Or(settings.MaxSessionTimeout.Milliseconds(), maxTicks*s.tick), minTicks*s.tick)
 	s.reset(now)
 	return s
 }
@@ -157,7 +170,8 @@ func (s *state) execute(c *peer, r *request, now moment) *reply {
 	}
 	p := &s.reply
 	if r.Op == opAuth {
-		return p // whoever it is may do everything
+		s.auth(c, r)
+		return p
 	}
 	if !s.touch(c, now) {
 		return nil
@@ -177,41 +191,31 @@ func (s *state) execute(c *peer, r *request, now moment) *reply {
 	return p
 }
 
-// read carries out a request that changes nothing but watches.
-func (s *state) read(c *peer, r *request) {
-	p := &s.reply
-	switch r.Op {
-	case opExists, opGetData, opGetChildren, opGetChildren2:
-		p.Err = s.readNode(c, r)
-	case opSync:
-		p.Path = r.Path
-	case opSetWatches:
-		s.setWatches(c, r)
-	case opRemoveWatches:
-		p.Err = s.removeWatches(c, r)
+// known reports whether the operation is a client request that this server implements.
+func (o Op) known() bool {
+	switch o {
+	case opConnect, opExpire:
+		return false
+	}
+	return opNames[o] != ""
+}
+
+// auth authenticates the connection, or closes it on failure.
+func (s *state) auth(c *peer, r *request) {
+	if r.Malformed {
+		s.reply.Silent, s.reply.Close = true, true
+	} else if !c.authenticate(r.Scheme, r.Data) {
+		s.reply.Err, s.reply.Close = authFailed, true
 	}
 }
 
-// readNode answers what is asked of one node. exists sets its watch whether the node is there or not.
-func (s *state) readNode(c *peer, r *request) Code {
-	if r.Op == opExists && strings.IndexByte(r.Path, 0) >= 0 {
-		return badArguments
+// fire queues an event for the watchers that may read the node. Debian's 3.8.0 has this check; upstream added it later.
+func (s *state) fire(path string, event EventType, told []*peer, acl []grant) {
+	for _, c := range told {
+		if allowed(acl, permRead, c.ids) {
+			s.events = append(s.events, Event{c.Conn, event, path})
+		}
 	}
-	n, p, table := s.tree.nodes[r.Path], &s.reply, s.data
-	if r.Op == opGetChildren || r.Op == opGetChildren2 {
-		table = s.children
-	}
-	if r.Watch && (n != nil || r.Op == opExists) {
-		table.add(r.Path, c.Conn)
-	}
-	if n == nil {
-		return noNode
-	}
-	p.Stat, p.Data = n.stat(), n.data
-	if r.Op != opGetData && r.Op != opExists {
-		p.Children = n.children.list(p.Children)
-	}
-	return OK
 }
 
 // next is the elapsed time in milliseconds at which advance has something to do next, if nothing happens before.
@@ -285,10 +289,10 @@ func (s *state) faded(now moment) (paths []string) {
 	return paths
 }
 
-// force makes one change as somebody would who is no client. It takes a transaction only if it succeeds.
+// force applies one write as a superuser outside any session. It takes a transaction only if it succeeds.
 func (s *state) force(r *request, now moment) Code {
 	s.begin()
-	check := preparation{state: s}
+	check := preparation{state: s, client: &peer{ids: []identity{super}}}
 	change, code := check.prepare(r)
 	if code == OK {
 		s.zxid++

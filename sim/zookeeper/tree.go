@@ -10,6 +10,7 @@ type Stat struct {
 	Mtime          int64
 	Version        int32 // changes of the data
 	Cversion       int32 // changes of the children
+	Aversion       int32 // changes of the ACL
 	EphemeralOwner int64 // session of an ephemeral node, else 0
 	DataLength     int32
 	NumChildren    int32
@@ -34,6 +35,7 @@ func isTTL(owner int64) bool { return owner&ttlMask == ttlMask }
 type node struct {
 	Stat     // but for what the fields below say
 	data     []byte
+	acl      []grant
 	owner    int64 // a session, a mark, or 0
 	creates  int32 // children that were ever created: the number behind sequential names
 	children hashSet
@@ -58,13 +60,15 @@ type tree struct {
 }
 
 func newTree() tree {
-	root, system := &node{data: []byte{}}, &node{data: []byte{}}
+	root := &node{data: []byte{}, acl: openACL}
+	system := &node{data: []byte{}, acl: openACL}
 	root.children.add("zookeeper", childBuckets)
 	system.children.add("quota", childBuckets)
 	system.children.add("config", childBuckets)
 	return tree{
 		nodes: map[string]*node{
-			"": root, rootPath: root, systemPath: system, quotaPath: {data: []byte{}}, configPath: {data: []byte{}},
+			"": root, rootPath: root, systemPath: system, quotaPath: {data: []byte{}, acl: openACL},
+			configPath: {data: []byte{}, acl: readACL, Stat: Stat{Aversion: -1}},
 		},
 		fading: map[string]struct{}{},
 	}

@@ -1,32 +1,50 @@
 package zookeeper
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
-// watches are the connections that want to hear of the next change of a path, each once. A server has two tables: for
-// data and existence, and for children.
+// watchMode is the lifetime and scope of a watch.
+type watchMode uint8
+
+const (
+	oneShot watchMode = iota
+	persistent
+	recursive // persistent, and for everything below its path
+)
+
+// watch is one connection's watch on a path.
+type watch struct {
+	client *peer
+	mode   watchMode
+}
+
+// watches is a table of watches. A server has two: for data and existence, and for children. A connection has at most
+// one watch on a path in each; setting another replaces its mode, as in ZooKeeper.
 //
 // Those who watch the same path are told in the order in which they came; ZooKeeper guarantees none.
-type watches map[string][]uint64
+type watches map[string][]watch
 
-func (t watches) add(path string, conn uint64) {
-	if !slices.Contains(t[path], conn) {
-		t[path] = append(t[path], conn)
+func (t watches) add(path string, c *peer, mode watchMode) {
+	if i := t.find(path, c.Conn); i >= 0 {
+		t[path][i].mode = mode
+		return
 	}
+	t[path] = append(t[path], watch{c, mode})
+}
+
+func (t watches) find(path string, conn uint64) int {
+	return slices.IndexFunc(t[path], func(w watch) bool { return w.client.Conn == conn })
 }
 
 // remove ends the watch of a connection on a path and reports whether there was one.
 func (t watches) remove(path string, conn uint64) bool {
-	list := t[path]
-	i := slices.Index(list, conn)
-	switch {
-	case i < 0:
-		return false
-	case len(list) == 1:
-		delete(t, path)
-	default:
-		t[path] = slices.Delete(list, i, i+1)
+	i := t.find(path, conn)
+	if i >= 0 {
+		t.set(path, slices.Delete(t[path], i, i+1))
 	}
-	return true
+	return i >= 0
 }
 
 // removeConn ends all watches of a connection.
@@ -36,61 +54,38 @@ func (t watches) removeConn(conn uint64) {
 	}
 }
 
-// fire sends the event of a change to those who watch for it, whose watches end with it.
-func (s *state) fire(t watches, path string, event EventType) {
-	if list := t[path]; len(list) > 0 {
-		for _, conn := range list {
-			s.events = append(s.events, Event{conn, event, path})
-		}
+func (t watches) set(path string, list []watch) {
+	if len(list) == 0 {
 		delete(t, path)
+	} else {
+		t[path] = list
 	}
 }
 
-// setWatches registers the watches of a client that comes back. What has changed since the client last heard of it is
-// told at once.
-func (s *state) setWatches(c *peer, r *request) {
-	for _, path := range r.Watches[dataList] {
-		n := s.tree.nodes[path]
-		s.renew(c, s.data, path, n != nil && n.Mzxid <= r.Zxid, changeOf(n, nodeDataChanged))
+// trigger returns the clients to notify of an event, and removes the one-shot watches that fired.
+func (t watches) trigger(path string, event EventType) (told []*peer) {
+	if len(t) == 0 {
+		return nil
 	}
-	for _, path := range r.Watches[existList] {
-		s.renew(c, s.data, path, s.tree.nodes[path] == nil, nodeCreated)
+	if list := t[path]; len(list) > 0 {
+		kept := list[:0]
+		for _, w := range list {
+			if w.mode != recursive || event != nodeChildrenChanged {
+				told = append(told, w.client)
+			}
+			if w.mode != oneShot {
+				kept = append(kept, w)
+			}
+		}
+		t.set(path, kept)
 	}
-	for _, path := range r.Watches[childList] {
-		n := s.tree.nodes[path]
-		s.renew(c, s.children, path, n != nil && n.Pzxid <= r.Zxid, changeOf(n, nodeChildrenChanged))
+	for path != rootPath && event != nodeChildrenChanged {
+		path = watchable(path[:strings.LastIndexByte(path, '/')])
+		for _, w := range t[path] {
+			if w.mode == recursive && !slices.Contains(told, w.client) {
+				told = append(told, w.client)
+			}
+		}
 	}
-}
-
-// renew sets a watch on what is as the client knows it, and tells of what is not.
-func (s *state) renew(c *peer, t watches, path string, unchanged bool, event EventType) {
-	if unchanged {
-		t.add(path, c.Conn)
-		return
-	}
-	s.events = append(s.events, Event{c.Conn, event, path})
-}
-
-// changeOf is what happened to a node that may have been deleted since.
-func changeOf(n *node, change EventType) EventType {
-	if n == nil {
-		return nodeDeleted
-	}
-	return change
-}
-
-// removeWatches ends the client's own watches of a kind on a path.
-func (s *state) removeWatches(c *peer, r *request) Code {
-	const children, data, any = 1, 2, 3
-	if r.Kind < children || r.Kind > any {
-		return marshallingError
-	}
-	found := r.Kind != data && s.children.remove(r.Path, c.Conn)
-	if r.Kind != children && s.data.remove(r.Path, c.Conn) {
-		found = true
-	}
-	if !found {
-		return noWatcher
-	}
-	return OK
+	return told
 }

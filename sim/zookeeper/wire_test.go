@@ -60,7 +60,7 @@ func (b *bench) pass(d time.Duration) {
 
 func (b *bench) dial(id uint64) (*conn, *recorder) {
 	r := &recorder{}
-	return b.connect(id, r), r
+	return b.connect(id, "127.0.0.1", r), r
 }
 
 func (b *bench) dialSession(id uint64) (*conn, *recorder) {
@@ -70,14 +70,9 @@ func (b *bench) dialSession(id uint64) (*conn, *recorder) {
 	return c, r
 }
 
-// appendOpenACL writes the access list that clients send: everybody may do everything.
-func appendOpenACL(b []byte) []byte {
-	return appendString(appendString(appendInt32(appendInt32(b, 1), 31), "world"), "anyone")
-}
-
 func createFrame(xid int32, path string, flags int32) []byte {
 	body := appendBuffer(appendString(nil, path), []byte{})
-	return requestFrame(xid, opCreate, appendInt32(appendOpenACL(body), flags))
+	return requestFrame(xid, opCreate, appendInt32(appendACL(body, openACL), flags))
 }
 
 func pathFrame(xid int32, op Op, path string, watch bool) []byte {
@@ -156,7 +151,7 @@ func TestSweepOfAServer(t *testing.T) {
 	b.state.sweepEvery = 1_000
 	one, _ := b.dialSession(1)
 	body := appendBuffer(appendString(nil, "/box"), nil)
-	one.Bytes(requestFrame(1, opCreateContainer, appendInt32(appendOpenACL(body), modeContainer)))
+	one.Bytes(requestFrame(1, opCreateContainer, appendInt32(appendACL(body, openACL), modeContainer)))
 	one.Bytes(createFrame(2, "/box/child", 0))
 	b.pass(1500 * time.Millisecond)
 	one.Bytes(requestFrame(3, opDelete, appendInt32(appendString(nil, "/box/child"), -1)))
@@ -201,10 +196,10 @@ func TestHooksOfFaults(t *testing.T) {
 }
 
 func TestCounterThatSticks(t *testing.T) {
-	s, c := newState(Settings{CounterSticks: true}, moment{}), &peer{Conn: 1}
+	s, c := newState(Settings{CounterSticks: true}, moment{}), newPeer(1, "127.0.0.1")
 	s.connect(c, &connectRequest{Timeout: 10_000}, moment{})
 	s.SetCounter("/zookeeper", 2147483646)
-	create := &request{Op: opCreate, Path: "/zookeeper/n-", ACL: true, TTL: -1, Flags: flagSequential}
+	create := &request{Op: opCreate, Path: "/zookeeper/n-", ACL: openACL, TTL: -1, Flags: flagSequential}
 	for i, want := range []Code{OK, OK, nodeExists, nodeExists} {
 		if p := s.execute(c, create, moment{}); p.Err != want {
 			t.Errorf("create %d: %v", i, p.Err)
@@ -218,16 +213,34 @@ func TestCounterThatSticks(t *testing.T) {
 	}
 }
 
+func TestFourLetterWords(t *testing.T) {
+	b := newBench()
+	b.dialSession(1)
+	for word, want := range map[string]string{
+		"ruok": "imok", "isro": "rw", "srvr": "Mode: standalone\nNode count: 5\n", "stat": "Clients:\n /127.0.0.1:1[1]",
+		"conf": "tickTime=2000\n",
+	} {
+		c, r := b.dial(2)
+		c.Bytes([]byte(word[:2]))
+		c.Bytes([]byte(word[2:]))
+		if len(r.frames) != 1 || !strings.Contains(string(r.frames[0]), want) || !r.closed {
+			t.Errorf("%s: %q, closed %v", word, r.frames, r.closed)
+		}
+	}
+}
+
 // TestGarbageClosesOneConnection lists what cannot be read, each with the frames that are answered before.
 func TestGarbageClosesOneConnection(t *testing.T) {
 	greeting := connectFrame(0, nil)
 	for name, bytes := range map[string][]byte{
-		"a frame too long":        {0, 0x10, 0, 0},
-		"a negative length":       {0xff, 0xff, 0xff, 0xff},
-		"a short greeting":        {0, 0, 0, 4, 0, 0, 0, 0},
-		"a short header":          slices.Concat(greeting, []byte{0, 0, 0, 7, 0, 0, 0, 0, 0, 0, 0}),
-		"an unknown request":      slices.Concat(greeting, requestFrame(1, 77, nil)),
-		"a frame too long, later": slices.Concat(greeting, []byte{0x7f, 0xff, 0xff, 0xff}),
+		"a frame too long":         {0, 0x10, 0, 0},
+		"a negative length":        {0xff, 0xff, 0xff, 0xff},
+		"a short greeting":         {0, 0, 0, 4, 0, 0, 0, 0},
+		"a short header":           slices.Concat(greeting, []byte{0, 0, 0, 7, 0, 0, 0, 0, 0, 0, 0}),
+		"an unknown request":       slices.Concat(greeting, requestFrame(1, 77, nil)),
+		"a frame too long, later":  slices.Concat(greeting, []byte{0x7f, 0xff, 0xff, 0xff}),
+		"auth that makes no sense": slices.Concat(greeting, requestFrame(-4, opAuth, []byte{1})),
+		"auth of an unknown kind":  slices.Concat(greeting, requestFrame(-4, opAuth, authBody("kerberos", "x"))),
 	} {
 		b := newBench()
 		other, r := b.dialSession(1)

@@ -1,15 +1,19 @@
 package zookeeper
 
-import "fmt"
+import (
+	"slices"
+	"strconv"
+)
 
 // change is a checked request, ready to be applied to the tree.
 type change struct {
 	op           Op
 	path, parent string
 	data         []byte
+	acl          []grant
 	owner        int64
 	creates      int32 // of the parent, after a create
-	version      int32 // new version of the data
+	version      int32 // new version of the data or the ACL
 }
 
 // write carries out a request that takes a transaction, which it does also when it fails.
@@ -21,10 +25,15 @@ func (s *state) write(c *peer, r *request, now moment) {
 		s.close(c)
 	case r.Malformed:
 		p.Err = marshallingError
+		if r.Op == opReconfig {
+			s.zxid-- // ZooKeeper decodes reconfig before it assigns a zxid
+		}
+	case r.Op == opReconfig:
+		p.Err = reconfigDisabled
 	case r.Op == opMulti:
 		s.multi(c, r, now)
 	default:
-		check := preparation{state: s, session: c.Session}
+		check := preparation{state: s, client: c}
 		change, code := check.prepare(r)
 		if p.Err = code; code == OK {
 			s.apply(&change, p, now)
@@ -45,7 +54,11 @@ func (s *state) close(c *peer) {
 // multi carries out all of its requests in one transaction, or none. Each is checked against what those before it would
 // leave.
 func (s *state) multi(c *peer, r *request, now moment) {
-	check := preparation{state: s, session: c.Session, pending: map[string]*node{}}
+	if len(r.Ops) > 0 && r.Ops[0].isRead() {
+		s.reply.Err = marshallingError
+		return
+	}
+	check := preparation{state: s, client: c, pending: map[string]*node{}}
 	changes := make([]change, len(r.Ops))
 	for i := range r.Ops {
 		if r.Ops[i].Malformed {
@@ -87,7 +100,7 @@ func (s *state) abort(requests, failed int, code Code) {
 // pending, which is nil otherwise.
 type preparation struct {
 	state   *state
-	session int64            // that asks for them
+	client  *peer
 	pending map[string]*node // nil for one that is gone; of the children only their number counts
 }
 
@@ -109,12 +122,19 @@ func (p *preparation) note(path string, n *node, change func(n *node)) {
 
 func (p *preparation) prepare(r *request) (change, Code) {
 	switch r.Op {
+	case opCreate, opCreate2, opCreateContainer, opCreateTTL:
+		return p.create(r)
 	case opDelete:
 		return p.delete(r)
-	case opSetData, opCheck:
-		return p.target(r)
+	case opSetData:
+		return p.setData(r)
+	case opSetACL:
+		return p.setACL(r)
+	case opCheck:
+		_, code := p.target(r, permRead)
+		return change{op: r.Op, path: r.Path}, code
 	}
-	return p.create(r)
+	return change{}, badArguments // deleteContainer is internal to the server
 }
 
 func (p *preparation) create(r *request) (change, Code) {
@@ -127,12 +147,16 @@ func (p *preparation) create(r *request) (change, Code) {
 	if !ok {
 		return change{}, badArguments
 	}
+	acl, code := resolveACL(r.ACL, p.client.ids)
+	if code != OK {
+		return change{}, code
+	}
 	above := p.find(parent)
 	switch {
-	case !r.ACL:
-		return change{}, invalidACL
 	case above == nil:
 		return change{}, noNode
+	case !allowed(above.acl, permCreate, p.client.ids):
+		return change{}, noAuth
 	}
 	if m.sequential {
 		path = sequentialName(path, above.creates)
@@ -145,33 +169,40 @@ func (p *preparation) create(r *request) (change, Code) {
 	case ownedBySession(above.owner):
 		return change{}, noChildrenForEphemerals
 	}
-	owner := p.ownerOf(r, m)
-	p.note(parent, above, func(n *node) {
+	return p.created(r, m, change{op: r.Op, path: path, parent: parent, data: r.Data, acl: acl}, above)
+}
+
+// created completes a validated create. As in ZooKeeper, the operation code decides the node type: a plain create with
+// the container mode makes a persistent node.
+func (p *preparation) created(r *request, m mode, c change, parent *node) (change, Code) {
+	switch {
+	case r.Op == opCreateContainer:
+		c.owner = containerOwner
+	case r.Op == opCreateTTL && m.ttl:
+		c.owner = ttlMask | r.TTL
+	case r.Op == opCreateTTL:
+		return c, badArguments
+	case m.ephemeral:
+		c.owner = p.client.Session
+	}
+	c.creates = parent.creates + 1
+	p.note(c.parent, parent, func(n *node) {
 		n.creates++
 		n.children.size++
 	})
-	p.note(path, &node{owner: owner}, func(*node) {})
-	return change{op: r.Op, path: path, parent: parent, data: r.Data, owner: owner, creates: above.creates + 1}, OK
-}
-
-// ownerOf says what kind of node a create makes. A container follows from the type of the request, as in ZooKeeper: a
-// plain create with the mode of a container makes a persistent node.
-func (p *preparation) ownerOf(r *request, m mode) int64 {
-	switch {
-	case r.Op == opCreateContainer:
-		return containerOwner
-	case m.ttl:
-		return ttlMask | r.TTL
-	case m.ephemeral:
-		return p.session
-	}
-	return 0
+	p.note(c.path, &node{acl: c.acl, owner: c.owner}, func(*node) {})
+	return c, OK
 }
 
 // sequentialName appends the number of children that the parent has had, in ten digits. After 2147483647 follows
 // -2147483648, which has eleven characters.
 func sequentialName(prefix string, number int32) string {
-	return fmt.Sprintf("%s%010d", prefix, number)
+	if number < 0 {
+		digits := strconv.Itoa(int(-int64(number)))
+		return prefix + "-" + "000000000"[:max(9-len(digits), 0)] + digits
+	}
+	digits := strconv.Itoa(int(number))
+	return prefix + "0000000000"[:10-len(digits)] + digits
 }
 
 func (p *preparation) delete(r *request) (change, Code) {
@@ -181,7 +212,11 @@ func (p *preparation) delete(r *request) (change, Code) {
 	}
 	above, n := p.find(parent), p.find(r.Path)
 	switch {
-	case above == nil || n == nil:
+	case above == nil:
+		return change{}, noNode
+	case !allowed(above.acl, permDelete, p.client.ids):
+		return change{}, noAuth
+	case n == nil:
 		return change{}, noNode
 	case r.Version != -1 && r.Version != n.Version:
 		return change{}, badVersion
@@ -195,22 +230,50 @@ func (p *preparation) delete(r *request) (change, Code) {
 	return change{op: r.Op, path: r.Path, parent: parent}, OK
 }
 
-// target checks a request that is for a node of a version: setData or check.
-func (p *preparation) target(r *request) (change, Code) {
+func (p *preparation) setData(r *request) (change, Code) {
+	n, code := p.target(r, permWrite)
+	if code != OK {
+		return change{}, code
+	}
+	p.note(r.Path, n, func(n *node) { n.Version++ })
+	return change{op: r.Op, path: r.Path, data: r.Data, version: n.Version + 1}, OK
+}
+
+func (p *preparation) setACL(r *request) (change, Code) {
 	if !validPath(r.Path) {
 		return change{}, badArguments
+	}
+	acl, code := resolveACL(r.ACL, p.client.ids)
+	if code != OK {
+		return change{}, code
+	}
+	n, code := p.target(r, permAdmin)
+	if code != OK {
+		return change{}, code
+	}
+	return change{op: r.Op, path: r.Path, acl: acl, version: n.Aversion + 1}, OK
+}
+
+// target looks up the node of a request and checks the permission and the expected version.
+func (p *preparation) target(r *request, perm int32) (*node, Code) {
+	if !validPath(r.Path) {
+		return nil, badArguments
 	}
 	n := p.find(r.Path)
 	switch {
 	case n == nil:
-		return change{}, noNode
-	case r.Version != -1 && r.Version != n.Version:
-		return change{}, badVersion
+		return nil, noNode
+	case !allowed(n.acl, perm, p.client.ids):
+		return nil, noAuth
 	}
-	if r.Op == opSetData {
-		p.note(r.Path, n, func(n *node) { n.Version++ })
+	version := n.Version
+	if r.Op == opSetACL {
+		version = n.Aversion
 	}
-	return change{op: r.Op, path: r.Path, data: r.Data, version: n.Version + 1}, OK
+	if r.Version != -1 && r.Version != version {
+		return nil, badVersion
+	}
+	return n, OK
 }
 
 // apply makes a change to the tree, tells those who watch for it, and fills in the reply.
@@ -219,19 +282,26 @@ func (s *state) apply(change *change, p *reply, now moment) {
 	switch {
 	case change.op.creates():
 		p.Stat = s.createNode(change, now)
+		return
 	case change.op == opDelete:
 		s.removeNode(change.parent, change.path)
-	case change.op == opSetData:
-		n := s.tree.nodes[change.path]
-		n.data, n.Version, n.Mzxid, n.Mtime = change.data, change.version, s.zxid, now.Wall
-		s.fire(s.data, change.path, nodeDataChanged)
-		p.Stat = n.stat()
+		return
+	case change.op == opCheck:
+		return
 	}
+	n := s.tree.nodes[change.path]
+	if change.op == opSetData {
+		n.data, n.Version, n.Mzxid, n.Mtime = change.data, change.version, s.zxid, now.Wall
+		s.fire(change.path, nodeDataChanged, s.data.trigger(change.path, nodeDataChanged), n.acl)
+	} else {
+		n.acl, n.Aversion = change.acl, change.version
+	}
+	p.Stat = n.stat()
 }
 
 func (s *state) createNode(change *change, now moment) Stat {
 	n := &node{
-		data: change.data, owner: change.owner,
+		data: change.data, acl: change.acl, owner: change.owner,
 		Stat: Stat{Czxid: s.zxid, Mzxid: s.zxid, Pzxid: s.zxid, Ctime: now.Wall, Mtime: now.Wall},
 	}
 	if len(s.tree.fading) == 0 {
@@ -245,21 +315,27 @@ func (s *state) createNode(change *change, now moment) Stat {
 	if ownedBySession(n.owner) {
 		s.sessions[n.owner].ephemerals.add(change.path, defaultBuckets)
 	}
-	s.fire(s.data, change.path, nodeCreated)
-	s.fire(s.children, watchable(change.parent), nodeChildrenChanged)
+	s.fire(change.path, nodeCreated, s.data.trigger(change.path, nodeCreated), n.acl)
+	s.childrenChanged(change.parent)
 	return n.stat()
 }
 
 // removeNode takes out a node in the current transaction. Who watches both its data and its children is told once.
 func (s *state) removeNode(parent, path string) {
-	if session := s.sessions[s.tree.nodes[path].owner]; session != nil {
+	n := s.tree.nodes[path]
+	s.tree.remove(parent, path, s.zxid)
+	if session := s.sessions[n.owner]; session != nil {
 		session.ephemerals.remove(path)
 	}
-	s.tree.remove(parent, path, s.zxid)
-	for _, conn := range s.data[path] {
-		s.children.remove(path, conn)
-	}
-	s.fire(s.data, path, nodeDeleted)
-	s.fire(s.children, path, nodeDeleted)
-	s.fire(s.children, watchable(parent), nodeChildrenChanged)
+	told := s.data.trigger(path, nodeDeleted)
+	s.fire(path, nodeDeleted, told, n.acl)
+	both := s.children.trigger(path, nodeDeleted)
+	isTold := func(c *peer) bool { return slices.Contains(told, c) }
+	s.fire(path, nodeDeleted, slices.DeleteFunc(both, isTold), n.acl)
+	s.childrenChanged(parent)
+}
+
+func (s *state) childrenChanged(parent string) {
+	path := watchable(parent)
+	s.fire(path, nodeChildrenChanged, s.children.trigger(path, nodeChildrenChanged), s.tree.nodes[path].acl)
 }
