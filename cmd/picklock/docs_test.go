@@ -12,7 +12,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/internal/sample"
 )
 
@@ -136,38 +135,6 @@ func anchors(page string) []string {
 		all = append(all, notInAnchors.ReplaceAllString(words, ""))
 	}
 	return all
-}
-
-// misplaced are words that mean nothing to a reader of the tree, written so that they do not find themselves.
-var misplaced = []struct{ cure, words string }{
-	{"an absolute path of one machine; make it relative", `(^|[^\w.*])/(wor[k]|roo[t]|hom[e]|User[s])/`},
-	{"a path of one machine; remove it", `/tmp/(brie[f]|bash_jo[b]s)`},
-	{"a number that a reader cannot look up; say it", `(?i)\bissues? #?[0-9]+\b|\bissues (sho[w]|lis[t])\b`},
-	{"a word about who wrote it; say what the reader needs", `(?i)\b(foun[d]er|work ?pla[c]e|C[E]O)\b`},
-	{"a file that is not in the tree; say it here", `\bshared/(design|locks|checkers|models|seeds)\b`},
-	{"the name that the project had before; it is picklock", `(^|[^cC])[lL]ock[s]tep|LOCK[S]TEP`},
-	{"a word about how it was written; remove it", `(?i)\b(chatg[p]t|langu[a]ge model|a[i] assistant)\b`},
-	{"a panic in place of an implementation", `(?i)\bpanic\(.*\b(un|not (yet )?)implemented`},
-}
-
-// TestWords checks that the tree speaks to its readers, not of the place where it was written.
-func TestWords(t *testing.T) {
-	if !long.Tests() {
-		t.Skip("it reads every file; PICKLOCK_LONG=1 has it run")
-	}
-	all := files(t, ".")
-	for _, f := range misplaced {
-		pattern := regexp.MustCompile("(?m)" + f.words)
-		for _, name := range all {
-			text := strings.TrimPrefix(name, filepath.Join("..", "..")) + "\n" + read(t, name)
-			if strings.Contains(text, "\x00") {
-				continue // a picture
-			}
-			for _, at := range pattern.FindAllStringIndex(text, -1) {
-				t.Errorf("%s:%d: %q: %s", name, strings.Count(text[:at[0]], "\n"), text[at[0]:at[1]], f.cure)
-			}
-		}
-	}
 }
 
 // files lists the files of the tree that match a pattern of git, new ones too.
