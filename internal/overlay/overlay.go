@@ -29,8 +29,27 @@ func Command(module, verb string, arguments ...string) (*exec.Cmd, error) {
 	overlay := "-overlay=" + filepath.Join(folder, list)
 	command := exec.Command(filepath.Join(root, "bin", "go"), append([]string{verb, overlay}, arguments...)...)
 	command.Dir = module
-	command.Env = append(os.Environ(), "GOROOT="+root, "GOTOOLCHAIN=local")
+	command.Env = append(command.Environ(), "GOROOT="+root, "GOTOOLCHAIN=local")
 	return command, nil
+}
+
+// Extend adds to the overlay of a Command: paths with the files that replace them, and paths with their new text, which
+// is written to scratch.
+func Extend(command *exec.Cmd, scratch string, replaced map[string]string, rewritten map[string][]byte) error {
+	flag := &command.Args[2]
+	var overlay struct{ Replace map[string]string }
+	text, err := os.ReadFile(strings.TrimPrefix(*flag, "-overlay="))
+	if err := cmp.Or(err, json.Unmarshal(text, &overlay)); err != nil {
+		return err
+	}
+	maps.Copy(overlay.Replace, replaced)
+	for i, path := range slices.Sorted(maps.Keys(rewritten)) {
+		overlay.Replace[path] = filepath.Join(scratch, fmt.Sprintf("%d.go", i))
+		err = cmp.Or(err, os.WriteFile(overlay.Replace[path], rewritten[path], 0o600))
+	}
+	text, _ = json.Marshal(overlay)
+	*flag = "-overlay=" + filepath.Join(scratch, list)
+	return cmp.Or(err, os.WriteFile(filepath.Join(scratch, list), text, 0o600))
 }
 
 // In the folder of an overlay, beside the sources, are the list for the go command and a link to the Go tree, through

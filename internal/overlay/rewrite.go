@@ -118,14 +118,14 @@ func rewriteFile(name string, text []byte, changes []change) ([]byte, error) {
 		}
 		edits = append(edits, more...)
 	}
-	return apply(file, text, edits), nil
+	return apply(file.FileStart, text, edits), nil
 }
 
-// apply makes the edits from the end, so that offsets stay valid.
-func apply(file *ast.File, text []byte, edits []edit) []byte {
+// apply edits a text that begins at start. It works from the end, so that offsets stay valid.
+func apply(start token.Pos, text []byte, edits []edit) []byte {
 	slices.SortFunc(edits, func(a, b edit) int { return cmp.Or(int(b.from-a.from), int(b.to-a.to)) })
 	for _, e := range edits {
-		text = slices.Replace(text, int(e.from-file.FileStart), int(e.to-file.FileStart), []byte(e.text)...)
+		text = slices.Replace(text, int(e.from-start), int(e.to-start), []byte(e.text)...)
 	}
 	return text
 }

@@ -1,0 +1,121 @@
+package overlay
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Sources is the instrumentation of the user's own packages. Each simulated process gets its own copy of their mutable
+// package-level variables, and their calls of sync/atomic functions become preemption points. Line numbers are kept.
+type Sources struct {
+	Files    map[string][]byte // the rewritten files, by path
+	Isolated []string          // variables that each process has a copy of, as "tries (lock.go:12)"
+	Shared   []string          // variables that should have copies and do not
+}
+
+// hooks is the name under which a rewritten file imports package sync, which has the hooks.
+const hooks = "_picklock"
+
+type sourceFile struct {
+	*ast.File
+	path  string
+	text  []byte
+	edits []edit
+	tail  string // declarations to append
+}
+
+// Add instruments the files of one package.
+func (s *Sources) Add(paths []string) error {
+	fset := token.NewFileSet()
+	var files []*sourceFile
+	for _, path := range paths {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
+		parsed, err := parser.ParseFile(fset, path, text, parser.ParseComments)
+		if err != nil {
+			return err
+		}
+		files = append(files, &sourceFile{File: parsed, path: path, text: text})
+	}
+	scope := analyze(files)
+	var isolated []*variable
+	for _, v := range scope.variables {
+		name := fmt.Sprintf("%s (%s:%d)", v.name, filepath.Base(v.file.path), fset.Position(v.spec.Pos()).Line)
+		if v.perProcess() && v.isolable() {
+			isolated, s.Isolated = append(isolated, v), append(s.Isolated, name)
+		} else if v.perProcess() {
+			s.Shared = append(s.Shared, name)
+		}
+	}
+	maps.DeleteFunc(scope.uses, func(_ *ast.Ident, v *variable) bool { return !slices.Contains(isolated, v) })
+	if s.Files == nil {
+		s.Files = map[string][]byte{}
+	}
+	for _, file := range files {
+		file.hookUses(scope)
+		for _, v := range isolated {
+			file.hookInitializer(v, isolated)
+		}
+		if len(file.edits) > 0 || file.tail != "" {
+			imports := edit{file.Name.End(), file.Name.End(), "; import " + hooks + ` "sync"`}
+			s.Files[file.path] = append(apply(file.FileStart, file.text, append(file.edits, imports)), file.tail...)
+		}
+	}
+	return nil
+}
+
+func local(name string) string { return "(*" + hooks + ".MachineVariable(&" + name + "))" }
+
+var atomicFunction = regexp.MustCompile(`^atomic\.(Load|Store|Add|Swap|CompareAndSwap|And|Or)(Int|Uint|Pointer)`)
+
+func (f *sourceFile) hookUses(s *scope) {
+	for n := range ast.Preorder(f.File) {
+		switch n := n.(type) {
+		case *ast.Ident:
+			if s.uses[n] != nil {
+				f.edits = append(f.edits, edit{n.Pos(), n.End(), local(n.Name)})
+			}
+		case *ast.CallExpr:
+			if atomicFunction.MatchString(callee(n)) && len(n.Args) > 0 {
+				from, to := n.Args[0].Pos(), n.Args[0].End()
+				f.edits = append(f.edits, edit{from, from, hooks + ".MachinePreempt("}, edit{to, to, ")"})
+			}
+		}
+	}
+}
+
+// hookInitializer has each process compute a unique variable again, if this file has the code for that.
+func (f *sourceFile) hookInitializer(v *variable, isolated []*variable) {
+	var body string
+	switch {
+	case v.setBy != nil && slices.Contains(f.Decls, ast.Decl(v.setBy)):
+		body = f.rewritten(v.setBy.Body.Pos(), v.setBy.Body.End())
+	case v.setBy == nil && v.unique && v.file == f:
+		targets := slices.Repeat([]string{"_"}, len(v.spec.Names))
+		for i, name := range v.spec.Names {
+			if slices.ContainsFunc(isolated, func(other *variable) bool { return other.name == name.Name }) {
+				targets[i] = local(name.Name)
+			}
+		}
+		body = "{ " + strings.Join(targets, ", ") + " = " + f.rewritten(v.spec.Values[0].Pos(), v.spec.End()) + " }"
+	default:
+		return
+	}
+	f.tail += fmt.Sprintf("\nfunc init() { %s.MachineInitializer(&%s, func() %s) }\n", hooks, v.name, body)
+}
+
+// rewritten is a part of the file with its edits.
+func (f *sourceFile) rewritten(from, to token.Pos) string {
+	inside := slices.DeleteFunc(slices.Clone(f.edits), func(e edit) bool { return e.from < from || e.to > to })
+	return string(apply(from, slices.Clone(f.text[from-f.FileStart:to-f.FileStart]), inside))
+}
