@@ -2,6 +2,7 @@ package picklock_test
 
 import (
 	"context"
+	"flag"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -12,7 +13,6 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
-	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
 // nothing is a lock that keeps nobody out.
@@ -42,11 +42,14 @@ func TestRunAgain(t *testing.T) {
 // told how it came to that all the same.
 func TestRunAgainByChance(t *testing.T) {
 	if os.Getenv(chosen) != "" {
-		lock, made := replicatedLock(0, false, false), 0
+		lock, made, reruns := replicatedLock(0, false, false), 0, false
 		sound := lock.New
 		lock.New = func(m *picklock.Machine) (picklock.Mutex, error) {
 			const soundRuns = 2
-			if made++; made <= 2*soundRuns && os.Getenv(campaign.ServeVariable) == "" {
+			if made++; made == 1 { // the first worker searches, the second runs the seed again
+				reruns = os.Mkdir(filepath.Join(flag.Lookup("picklock.out").Value.String(), "searched"), 0o777) != nil
+			}
+			if reruns && made <= 2*soundRuns {
 				return sound(m)
 			}
 			return nothing(m)
@@ -55,7 +58,7 @@ func TestRunAgainByChance(t *testing.T) {
 		return
 	}
 	out := fail(t, twoClients(t))
-	if !strings.Contains(out, "Two holders at once") || !strings.Contains(out, "left to chance") {
+	if !strings.Contains(out, "Two holders at once") || !strings.Contains(out, "does not always run like this") {
 		t.Error(out)
 	}
 }

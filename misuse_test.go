@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -41,7 +42,7 @@ var misuses = []struct {
 			return picklock.Mutex{}, nil
 		}})
 	}},
-	{"New fails", "every scenario: runs could not be finished: the New of the lock: no way", func(t *testing.T) {
+	{"New fails", "could not be finished: the New of the lock: no way", func(t *testing.T) {
 		picklock.Test(t, picklock.Lock{New: func(*picklock.Machine) (picklock.Mutex, error) {
 			return picklock.Mutex{}, errors.New("no way")
 		}})
@@ -57,7 +58,7 @@ var misuses = []struct {
 			return picklock.Mutex{}, nil
 		}})
 	}},
-	{"panic", `goroutine "connect" on c1 panicked: oh`, func(t *testing.T) {
+	{"panic", "anic on c1 at 0.000 s: oh", func(t *testing.T) {
 		picklock.Test(t, picklock.Lock{New: func(*picklock.Machine) (picklock.Mutex, error) { panic("oh") }})
 	}},
 	{"Until is long past", "every scenario: mutual-exclusion was not put to the test in any seed", func(t *testing.T) {
@@ -67,11 +68,11 @@ var misuses = []struct {
 		}})
 	}},
 	{
-		"Renews is not set", "the lock renews its holds (EVAL): set Renews, or only the first lease of each hold is judged",
+		"Renews is not set", "the lock renews its holds (EVAL): set Renews, or only the first lease of each hold is checked",
 		func(t *testing.T) { picklock.Test(t, picklock.Lock{Lease: time.Second, New: renewing}) },
 	},
-	{"most runs cannot be finished", "waits for a mutex whose holder waits for the network; the command picklock can " +
-		"run them", func(t *testing.T) {
+	{"a seed needs the other build", "waits for a mutex whose holder waits for the network, or never unlocks it; " +
+		"only the instrumented build can tell", func(t *testing.T) {
 		if err := errors.Join(flag.Set("picklock.seeds", "3"), flag.Set("picklock.scenario", "contention")); err != nil {
 			t.Fatal(err)
 		}
@@ -146,6 +147,9 @@ func renewing(m *picklock.Machine) (picklock.Mutex, error) {
 	}, nil
 }
 
+// message begins each message of a test.
+var message = regexp.MustCompile(`(?m)^ +\w+_test\.go:\d+: `)
+
 // TestMisuse runs each misuse in a process of its own, where it fails with one line.
 func TestMisuse(t *testing.T) {
 	const chosen = "MISUSE"
@@ -157,10 +161,10 @@ func TestMisuse(t *testing.T) {
 			}
 			name := strings.ReplaceAll(t.Name(), " ", "_")
 			c := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+strings.ReplaceAll(name, "/", "$/^")+"$",
-				"-picklock.seeds=1")
+				"-picklock.seeds=1", "-picklock.out="+t.TempDir())
 			c.Env = append(os.Environ(), chosen+"=1")
 			out, err := c.CombinedOutput()
-			if err == nil || strings.Count(string(out), "_test.go:") != 1 || !strings.Contains(string(out), misuse.want) {
+			if err == nil || len(message.FindAll(out, -1)) != 1 || !strings.Contains(string(out), misuse.want) {
 				t.Errorf("%v, want one line with %q:\n%s", err, misuse.want, out)
 			}
 		})

@@ -131,8 +131,7 @@ func (m *Machine) ZooKeeper() *zk.Conn {
 	return m.env.ZooKeeper.(interface{ Library() *zk.Conn }).Library()
 }
 
-// Clock is the machine's clock, which may be wrong and may jump. Package time shows simulated time, unless the test was
-// built with machine clocks: see the command picklock.
+// Clock is the machine's clock, which may be wrong and may jump. In the instrumented build package time shows it too.
 func (m *Machine) Clock() clockwork.Clock { return m.env.Clock }
 
 // Random is where to take the bytes of unique tokens from. Package crypto/rand serves as well.

@@ -54,13 +54,13 @@ func hung(dump string, at time.Duration) error {
 		case g.State == "runnable" || g.State == "running":
 			spinning += "\n" + lockcode.Format(g.Frames)
 		default:
-			outside += "\n[" + g.State + "] " + lockcode.Format(g.Frames)
+			outside = g.State + " at " + lockcode.Site(g.Frames[slices.IndexFunc(g.Frames, lockcode.Owns)])
 		}
 	}
 	switch at = max(at, 0).Round(time.Millisecond); {
 	case outside != "":
-		return fmt.Errorf("%w at %v: the lock waits for something outside the simulation, such as a real socket or a "+
-			"channel made outside New: make it in New\n%s", lockcode.ErrHung, at, outside)
+		return fmt.Errorf("%w at %v: %s waits for something outside the simulation, such as a real socket or a "+
+			"channel made outside New: make it in New", lockcode.ErrHung, at, outside)
 	case spinning != "":
 		return &lockcode.Crash{Report: fmt.Sprintf("spin loop at %v: a goroutine runs without ever blocking, so "+
 			"simulated time cannot advance\n%s", at, spinning)}

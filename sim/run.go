@@ -204,7 +204,10 @@ func (r *run) giveUp() Result {
 			w.mutex.Unlock()
 		}
 	}
-	if why := hung(failure.Dump, failure.At); why != nil && r.config.Contain && failure.Mutex == "" {
+	if r.config.Contain && failure.Mutex != "" {
+		return Result{Err: fmt.Errorf("%w, or never unlocks it; only the instrumented build can tell", failure), End: failure.At}
+	}
+	if why := hung(failure.Dump, failure.At); why != nil && r.config.Contain {
 		return Result{Err: why, End: failure.At}
 	}
 	return Result{Err: failure, End: failure.At}

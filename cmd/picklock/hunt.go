@@ -2,11 +2,11 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
 	"strings"
-	"testing"
 
 	"github.com/spf13/cobra"
 
@@ -17,7 +17,6 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
-	"github.com/picklock-dev/picklock/scenarios/search"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 )
 
@@ -104,6 +103,9 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 	p.end()
 	if err != nil {
 		return err
+	}
+	if writeCrash(cmd.OutOrStdout(), rows) {
+		return exit(exitViolation)
 	}
 	if found := campaign.FirstCatch(rows); found != nil {
 		if len(args) == 0 {
@@ -210,36 +212,33 @@ func writeNotFound(out io.Writer, c *campaign.Campaign, rows []*campaign.Row, ra
 // report runs the seed that was found again and explains it.
 func (h *huntCommand) report(cmd *cobra.Command, c *campaign.Campaign, row *campaign.Row) error {
 	out, catch := cmd.OutOrStdout(), row.Catch
-	setup := rowSetup(row, catch.Seed)
-	setup.Strategy = catch.Strategy
 	place := seedFolder(outputFolder, row.Scenario, row.Implementation, catch.Seed)
-	found, err := runner.Finish(new(testing.T), setup)
-	if err != nil {
-		return internal(fmt.Errorf("seed %d could not be run again: %w", catch.Seed, err))
+	found, err := kept.Reproduce(row, c.Until...)
+	if err != nil && !errors.Is(err, kept.ErrNotReproduced) {
+		return internal(fmt.Errorf("seed %d failed, but %w", catch.Seed, err))
 	}
-	choice, shows := found.Find(c.Until...)
-	if found.Hash != catch.Hash || !shows {
+	if found.Nondeterministic {
 		fmt.Fprintf(out, "seed %d failed, and ran differently when it was run again\n", catch.Seed)
-		showDivergence(out, setup, filepath.Join(outputFolder, place))
+	}
+	if err != nil || found.Nondeterministic && inPackage == nil { // a user's violation counts even so
+		showDivergence(out, found.Setup, filepath.Join(outputFolder, place))
 		return exit(exitNotDeterministic)
 	}
 	fmt.Fprintf(out, "found in seed %d, after %s\n", catch.Seed, quantity.Plural(row.Ran, "seed"))
 	if n := row.Failures.Seeds; n > 0 {
 		fmt.Fprintf(out, "%s before it could not be finished\n", quantity.Plural(n, "seed"))
 	}
-	return h.explain(cmd, place, setup, found, choice)
+	return h.explain(cmd, place, found)
 }
 
 // explain writes the folder of the run that was found, shrinks it and tells the story. Without --out the folder has its
 // place among all runs.
-func (h *huntCommand) explain(
-	cmd *cobra.Command, place string, setup runner.Setup, found *runner.Outcome, choice runner.Choice,
-) error {
+func (h *huntCommand) explain(cmd *cobra.Command, place string, found kept.Finding) error {
 	folder, err := outFolder(cmd, filepath.Join(outputFolder, place))
 	if err != nil {
 		return err
 	}
-	run := kept.Of(setup, found, choice)
+	run := found.Run()
 	if err = writeRun(folder, run); err == nil && !cmd.Flags().Changed("out") {
 		err = publish(outputFolder, place)
 	}
@@ -251,7 +250,5 @@ func (h *huntCommand) explain(
 			again("replay", folder))
 		return exit(exitViolation)
 	}
-	setup.Plan, setup.FixedPlan, setup.Decisions = found.Plan, true, found.Decisions
-	shrink := &search.Shrink{Setup: setup, Wanted: choice.Wanted()}
-	return h.shrinking.shrink(cmd, shrink, folder, filepath.Join(folder, shrunkFolder))
+	return h.shrinking.shrink(cmd, found.Shrink(), folder, filepath.Join(folder, shrunkFolder))
 }

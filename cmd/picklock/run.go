@@ -125,6 +125,7 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+	writeCrash(cmd.ErrOrStderr(), rows)
 	return r.tell(cmd, rows, pinned)
 }
 

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
 	"slices"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/internal/kept"
 	"github.com/picklock-dev/picklock/internal/locktest"
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -25,7 +27,7 @@ var inPackage *locktest.Package
 func takesPackage(cmd *cobra.Command) *cobra.Command {
 	p := &locktest.Package{}
 	cmd.Flags().BoolVar(&p.Clocks, "machine-clocks", true,
-		"with --in, package time shows the clock of the simulated machine")
+		"with --in, use the instrumented build: simulated clocks in package time, deterministic goroutines")
 	cmd.Flags().StringVar(&p.Name, "in", "",
 		"test the locks of this `package`, which its tests describe with picklock.Test")
 	run := cmd.RunE
@@ -44,6 +46,9 @@ func takesPackage(cmd *cobra.Command) *cobra.Command {
 			return &exitError{exitUnknown, "interrupted"}
 		} else if err != nil {
 			return fmt.Errorf("--in %s: %w", p.Name, err)
+		}
+		for _, note := range p.Notes() {
+			writeLine(cmd.ErrOrStderr(), "note: ", note)
 		}
 		inPackage = p
 		defer func() { inPackage = nil }()
@@ -111,6 +116,16 @@ func scenarioFor(word, lock string) (*scenarios.Scenario, error) {
 		}
 	}
 	return nil, err
+}
+
+// writeCrash reports the first seed in which a lock cost its worker, and whether there was one.
+func writeCrash(out io.Writer, rows []*campaign.Row) bool {
+	crash := kept.FirstCrash(rows)
+	if crash != nil {
+		fmt.Fprintf(out, "%s\nrun it again with: %s\n", crash,
+			again("run", crash.Scenario.Word(), "--impl", crash.Implementation, "--seeds", fmt.Sprint(crash.Seed)))
+	}
+	return crash != nil
 }
 
 // again is the command line that runs something again.

@@ -14,7 +14,6 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/internal/kept"
-	"github.com/picklock-dev/picklock/internal/overlay"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -23,9 +22,11 @@ import (
 type Package struct {
 	Name   string                 // a folder or an import path
 	Clocks bool                   // package time shows the clock of the machine that asks
+	Debug  bool                   // build for a debugger
 	Locks  []campaign.Description // those that are tested
 
 	Program string // the test binary, once it is there
+	Variables
 
 	folder    string
 	temporary string
@@ -99,18 +100,23 @@ func (p *Package) find(ctx context.Context) error {
 }
 
 // build makes the test binary.
-func (p *Package) build(ctx context.Context, messages io.Writer) error {
+func (p *Package) build(ctx context.Context, messages io.Writer) (err error) {
+	if p.Clocks {
+		flags := []string{"-ldflags=-w"}
+		if p.Debug {
+			flags = []string{"-ldflags=", "-gcflags=-N -l"}
+		}
+		p.Variables, err = Build{Folder: p.folder, Flags: flags}.Compile(ctx, p.Program, messages)
+		if errors.Is(err, ErrUnavailable) {
+			return fmt.Errorf("%w; --machine-clocks=false uses the plain build", err)
+		}
+		return err
+	}
 	compile := exec.Command("go", "test", "-c", "-o", p.Program, ".")
 	compile.Dir = p.folder
-	if p.Clocks {
-		var err error
-		if compile, err = overlay.Command(p.folder, "test", "-c", "-o", p.Program, "."); err != nil {
-			return fmt.Errorf("%w: --machine-clocks=false", err)
-		}
-	}
 	compile.Env = append(compile.Environ(), "GOTMPDIR="+p.temporary) // what an interrupt leaves goes with it
 	if err := run(ctx, compile, messages); err != nil {
-		return errors.New("its tests do not build")
+		return errCompile
 	}
 	return nil
 }
@@ -166,8 +172,16 @@ func (p *Package) Worker(ctx context.Context) *exec.Cmd {
 		tests = append(tests, lock.Test)
 	}
 	const forEver = "-test.count=1000000000"
-	c := exec.CommandContext(ctx, p.Program, "-test.run="+campaign.TestPattern(tests...), "-test.timeout=0", forEver)
-	c.Dir, c.Env = p.folder, append(campaign.WorkerEnvironment(), campaign.ServeVariable+"=1")
+	return Worker(ctx, p.Program, p.folder, tests, forEver)
+}
+
+// Worker starts a test binary as the worker for the locks of some of its tests.
+func Worker(ctx context.Context, program, folder string, tests []string, flags ...string) *exec.Cmd {
+	// With -test.v the message of t.Error is written at once, before the worker dies of it.
+	own := []string{"-test.run=" + campaign.TestPattern(tests...), "-test.timeout=0", "-test.v", "-test.paniconexit0"}
+	c := exec.CommandContext(ctx, program, append(own, flags...)...)
+	race := "GORACE=" + os.Getenv("GORACE") + " halt_on_error=1 log_path=stderr atexit_sleep_ms=0"
+	c.Dir, c.Env = folder, append(campaign.WorkerEnvironment(), campaign.ServeVariable+"=1", race)
 	return c
 }
 

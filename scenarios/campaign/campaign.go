@@ -332,6 +332,9 @@ func (r *underway) absorb(a answer) error {
 		return nil
 	}
 	row := r.rows[a.Row]
+	if row.finished { // an earlier block halted it
+		return nil
+	}
 	if a.Catch != nil {
 		if place := a.Catch.Place - 1; r.counts(row, place) {
 			r.last = &turnEnd{row.number, place}

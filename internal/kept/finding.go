@@ -1,0 +1,93 @@
+package kept
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/reports"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/search"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// Finding is a failing seed of a campaign, run again with a full trace.
+type Finding struct {
+	Setup   runner.Setup
+	Outcome *runner.Outcome
+	Choice  runner.Choice
+	// Nondeterministic says that the seed did not run as it had in the campaign.
+	Nondeterministic bool
+}
+
+// maxReruns is how often a nondeterministic seed is run in the hope of seeing its violation again.
+const maxReruns = 30
+
+// ErrNotReproduced says that no rerun showed the violation.
+var ErrNotReproduced = errors.New("it did not fail when it was run again")
+
+// Reproduce runs the seed that a row has caught until it shows what was wanted. The Setup is valid after an error too.
+func Reproduce(row *campaign.Row, wanted ...runner.Wanted) (f Finding, err error) {
+	f.Setup = runner.Setup{
+		Scenario: row.Scenario, Implementation: row.Implementation, Seed: row.Catch.Seed, Transport: row.Transport,
+		Strategy: row.Catch.Strategy, Trace: sim.Full,
+	}
+	for range maxReruns {
+		if f.Outcome, err = runner.Finish(new(testing.T), f.Setup); err != nil {
+			return f, fmt.Errorf("it could not be run again: %w", err)
+		}
+		shows := false
+		f.Choice, shows = f.Outcome.Find(wanted...)
+		if f.Nondeterministic = f.Nondeterministic || !shows || f.Outcome.Hash != row.Catch.Hash; shows {
+			return f, nil
+		}
+	}
+	return f, ErrNotReproduced
+}
+
+// Run is the finding as it was found.
+func (f Finding) Run() reports.Run { return Of(f.Setup, f.Outcome, f.Choice) }
+
+// Shrink prepares the search for a smaller run with the same violation.
+func (f Finding) Shrink() *search.Shrink {
+	setup := f.Setup
+	setup.Plan, setup.FixedPlan, setup.Decisions = f.Outcome.Plan, true, f.Outcome.Decisions
+	return &search.Shrink{Setup: setup, Wanted: f.Choice.Wanted()}
+}
+
+// Crash is a seed in which a lock cost its worker process.
+type Crash struct {
+	*campaign.Row
+	campaign.Remark
+}
+
+// FirstCrash is the crash that comes first when scenarios take turns; nil if there is none.
+func FirstCrash(rows []*campaign.Row) (first *Crash) {
+	for _, row := range rows {
+		for _, crash := range row.Crashes.First {
+			if first == nil || crash.Seed < first.Seed {
+				first = &Crash{row, crash}
+			}
+		}
+	}
+	return first
+}
+
+func (c *Crash) String() string {
+	return fmt.Sprintf("%s\n\n(%s failed in seed %d of %s)", Lines(c.Text), visible.Line(c.Implementation), c.Seed,
+		c.Scenario.Name)
+}
+
+// Lines makes a user's text safe for a terminal and a CI log, and keeps its lines.
+func Lines(text string) string {
+	lines := strings.Split(strings.TrimSpace(strings.ReplaceAll(text, "\t", "    ")), "\n")
+	for i, line := range lines {
+		if lines[i] = visible.Line(line); strings.HasPrefix(strings.TrimSpace(line), "::") {
+			lines[i] = "> " + lines[i]
+		}
+	}
+	return strings.Join(lines, "\n")
+}

@@ -1,0 +1,161 @@
+package locktest
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/internal/overlay"
+)
+
+// The names of the two builds, in flags and replay files.
+const (
+	Instrumented = "instrumented"
+	Plain        = "plain"
+)
+
+// ErrUnavailable says that this machine cannot make the instrumented build, whatever the lock is like.
+var ErrUnavailable = errors.New("no instrumented build")
+
+// errCompile is returned after the compiler's messages have been written.
+var errCompile = errors.New("its tests do not build")
+
+// Build describes an instrumented test binary.
+type Build struct {
+	Folder string
+	Flags  []string // for the go command
+	// Overlay is the user's own overlay, which maps paths to their replacements.
+	Overlay map[string]string
+	// Verbatim leaves the user's files as they are. The cover tool needs that: it ignores overlays.
+	Verbatim bool
+}
+
+// Variables says what became of the mutable package-level variables of the user's packages.
+type Variables struct {
+	Isolated, Shared []string
+}
+
+// Notes describes them for a result.
+func (v Variables) Notes() (notes []string) {
+	if len(v.Isolated) > 0 {
+		notes = append(notes, "package variables copied for each simulated process: "+Some(v.Isolated))
+	}
+	if len(v.Shared) > 0 {
+		notes = append(notes, "package variables that all simulated processes share, which can hide or cause a failure: "+
+			Some(v.Shared)+"; keep per-process state in picklock.PerProcess")
+	}
+	return notes
+}
+
+// Some lists the first few names and counts the others.
+func Some(names []string) string {
+	const most = 5
+	if len(names) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	}
+	return strings.Join(names, ", ")
+}
+
+// Compile writes the binary to program. What the compiler says of a failure goes to messages.
+func (b Build) Compile(ctx context.Context, program string, messages io.Writer) (Variables, error) {
+	sources := b.sources(ctx)
+	if len(sources.Files) > 0 && !b.Verbatim {
+		// The rewriting does not know types. If it breaks the build, the variables stay shared and the result says so.
+		if err := b.compile(ctx, program, sources.Files, io.Discard); !errors.Is(err, errCompile) {
+			return Variables{sources.Isolated, sources.Shared}, err
+		}
+	}
+	return Variables{Shared: append(sources.Isolated, sources.Shared...)}, b.compile(ctx, program, nil, messages)
+}
+
+func (b Build) compile(ctx context.Context, program string, files map[string][]byte, messages io.Writer) error {
+	scratch, err := os.MkdirTemp(filepath.Dir(program), "build-") // what an interrupt leaves goes with the program
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(scratch)
+	built := filepath.Join(scratch, filepath.Base(program))
+	command, err := overlay.Command(b.Folder, "test", slices.Concat([]string{"-c", "-vet=off", "-o", built}, b.Flags)...)
+	if err != nil {
+		return fmt.Errorf("%w: %w", ErrUnavailable, err)
+	}
+	if err := overlay.Extend(command, scratch, b.Overlay, files); err != nil {
+		return err
+	}
+	command.Env = append(command.Env, "GOTMPDIR="+scratch)
+	if err := run(ctx, command, messages); ctx.Err() != nil {
+		return ctx.Err()
+	} else if err != nil {
+		return errCompile
+	}
+	return os.Rename(built, program)
+}
+
+// listed is a package as go list describes it.
+type listed struct {
+	Dir, ImportPath   string
+	GoFiles, CgoFiles []string
+	Module            *struct {
+		Path    string
+		Main    bool
+		Replace *struct{ Version string }
+	}
+}
+
+// editable reports whether the package is the user's: the go command allows no overlay in the module cache.
+func (p listed) editable() bool {
+	m := p.Module
+	return m != nil && (m.Main || m.Replace != nil && m.Replace.Version == "") && !strings.HasSuffix(p.ImportPath, ".test")
+}
+
+// sources instruments the user's packages. A package that cannot be read is named as shared.
+func (b Build) sources(ctx context.Context) (sources overlay.Sources) {
+	arguments := []string{"list", "-e", "-deps", "-test", "-json=Dir,ImportPath,GoFiles,CgoFiles,Module"}
+	list := exec.CommandContext(ctx, "go", append(arguments, b.Flags...)...)
+	list.Dir = b.Folder
+	out, err := list.Output()
+	var packages []listed
+	for stream := json.NewDecoder(bytes.NewReader(out)); err == nil && stream.More(); {
+		var p listed
+		if err = stream.Decode(&p); p.editable() {
+			packages = append(packages, p)
+		}
+	}
+	if err != nil {
+		return overlay.Sources{Shared: []string{"all (go list: " + err.Error() + ")"}}
+	}
+	for _, p := range packages {
+		if slices.ContainsFunc(packages, func(q listed) bool { return strings.HasPrefix(q.ImportPath, p.ImportPath+" [") }) {
+			continue // the test's variant of the package is the one that is linked
+		}
+		var paths []string
+		for _, name := range slices.Concat(p.GoFiles, p.CgoFiles) {
+			if p.Module.Path != picklockModule || strings.HasSuffix(name, "_test.go") {
+				paths = append(paths, filepath.Join(p.Dir, name))
+			}
+		}
+		replaced := slices.ContainsFunc(paths, func(path string) bool { _, is := b.Overlay[path]; return is })
+		if replaced || sources.Add(paths) != nil {
+			sources.Shared = append(sources.Shared, "all of "+p.Dir)
+		}
+	}
+	return sources
+}
+
+// Rewrites reports whether the build changes a file that is no test.
+func (b Build) Rewrites(ctx context.Context) bool {
+	for path := range b.sources(ctx).Files {
+		if !strings.HasSuffix(path, "_test.go") {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,181 @@
+package locktest
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// StartFolder is where the test binary was started: under go test, the directory of its package.
+var StartFolder, _ = os.Getwd()
+
+// Self is the instrumented twin of the running test binary.
+type Self struct {
+	Program string
+	// Covering is a second binary that only collects coverage, if Program cannot; see Build.Verbatim.
+	Covering string
+	Variables
+}
+
+// workFolder matches the directory in which go test keeps a test binary until the test ends.
+var workFolder = regexp.MustCompile(`/go-build\d+/b\d+$`)
+
+// BuildSelf builds the running test's package with the flags that it was built with. Under go test that happens once
+// per package; a binary that was started by hand builds for each test, in temporary.
+func BuildSelf(ctx context.Context, temporary func() string) (*Self, error) {
+	executable, err := os.Executable()
+	folder := filepath.Dir(executable)
+	if err != nil || !workFolder.MatchString(filepath.ToSlash(folder)) {
+		folder = temporary()
+	}
+	self := &Self{Program: filepath.Join(folder, "picklock-worker.exe")}
+	record := filepath.Join(folder, "picklock-worker.json")
+	if text, err := os.ReadFile(record); err == nil && json.Unmarshal(text, self) == nil {
+		return self, nil
+	}
+	build, err := ownBuild(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var messages strings.Builder
+	covering := build
+	if covering.Flags = slices.Concat(build.Flags, coverFlags()); testing.CoverMode() != "" && build.Rewrites(ctx) {
+		covering.Verbatim, self.Covering = true, filepath.Join(folder, "picklock-coverage.exe")
+		_, err = covering.Compile(ctx, self.Covering, &messages)
+	} else {
+		build = covering
+	}
+	if err == nil {
+		self.Variables, err = build.Compile(ctx, self.Program, &messages)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w%s", err, strings.TrimRight("\n"+messages.String(), "\n"))
+	}
+	text, _ := json.Marshal(self)
+	return self, os.WriteFile(record, text, 0o600)
+}
+
+// ownBuild reconstructs how the running binary was built.
+func ownBuild(ctx context.Context) (Build, error) {
+	b := Build{Folder: StartFolder}
+	if _, err := exec.LookPath("go"); err != nil {
+		return b, fmt.Errorf("%w: the go command is not in PATH", ErrUnavailable)
+	}
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return b, fmt.Errorf("%w: the test was not built by the go command", ErrUnavailable)
+	}
+	linker := "-ldflags=-w" // debug information is a third of a warm build
+	for _, s := range info.Settings {
+		switch s.Key {
+		case "-tags", "-race", "-msan", "-asan", "-gcflags":
+			b.Flags = append(b.Flags, s.Key+"="+s.Value)
+		case "-ldflags":
+			linker = s.Key + "=" + s.Value
+		}
+	}
+	b.Flags = append(b.Flags, linker)
+	if err := b.inherit(goCommandLine()); err != nil {
+		return b, err
+	}
+	list := exec.CommandContext(ctx, "go", append([]string{"list", "-find"}, b.Flags...)...)
+	list.Dir = b.Folder
+	out, err := list.Output()
+	if ctx.Err() != nil {
+		return b, ctx.Err()
+	}
+	if err != nil || info.Path != strings.TrimSpace(string(out))+".test" && info.Path != "command-line-arguments.test" {
+		return b, fmt.Errorf("%w: the test's sources are not in %s", ErrUnavailable, b.Folder)
+	}
+	return b, nil
+}
+
+// VisibleFlags are the build flags that a command must repeat to see a failure of the running test again.
+func VisibleFlags() (flags []string) {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, s := range info.Settings {
+			if s.Key == "-tags" || s.Key == "-race" {
+				flags = append(flags, strings.TrimSuffix(s.Key+"="+s.Value, "=true"))
+			}
+		}
+	}
+	return flags
+}
+
+// goCommandLine is GOFLAGS and, where /proc shows them, the arguments and directory of the go command that started this
+// process.
+func goCommandLine() (words []string, folder string) {
+	words = strings.Fields(os.Getenv("GOFLAGS"))
+	parent := fmt.Sprintf("/proc/%d/", os.Getppid())
+	line, _ := os.ReadFile(parent + "cmdline")
+	arguments := strings.Split(string(line), "\x00")
+	folder, err := os.Readlink(parent + "cwd")
+	if err != nil || filepath.Base(arguments[0]) != "go" {
+		return words, StartFolder
+	}
+	return append(words, arguments...), folder
+}
+
+// inherit takes the flags that decide which code is tested but that a binary does not record.
+func (b *Build) inherit(words []string, folder string) error {
+	absolute := func(path string) string {
+		if path == "" || filepath.IsAbs(path) {
+			return path
+		}
+		return filepath.Join(folder, path)
+	}
+	for i, word := range words {
+		name, value, joined := strings.Cut(word, "=")
+		if !joined && i+1 < len(words) {
+			value = words[i+1]
+		}
+		switch strings.Replace(name, "--", "-", 1) {
+		case "-args":
+			return nil
+		case "-mod":
+			b.Flags = append(b.Flags, "-mod="+value)
+		case "-modfile":
+			b.Flags = append(b.Flags, "-modfile="+absolute(value))
+		case "-overlay":
+			var list struct{ Replace map[string]string }
+			if err := readJSON(absolute(value), &list); err != nil {
+				return fmt.Errorf("-overlay: %w", err)
+			}
+			b.Overlay = map[string]string{}
+			for path, replacement := range list.Replace {
+				b.Overlay[absolute(path)] = absolute(replacement)
+			}
+		}
+	}
+	return nil
+}
+
+// coverFlags instrument the same packages as in the running binary. Only then does it merge the workers' counters.
+func coverFlags() []string {
+	if testing.CoverMode() == "" {
+		return nil
+	}
+	flags := []string{"-covermode=" + testing.CoverMode()}
+	var selected struct{ ImportPaths []string } // go test writes this file for -coverpkg
+	if readJSON(filepath.Join(flag.Lookup("test.gocoverdir").Value.String(), "metafiles.txt"), &selected) == nil {
+		flags = append(flags, "-coverpkg="+strings.Join(selected.ImportPaths, ","))
+	}
+	return flags
+}
+
+func readJSON(name string, into any) error {
+	text, err := os.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(text, into)
+}

@@ -1,0 +1,61 @@
+package picklock
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+
+	"github.com/picklock-dev/picklock/internal/kept"
+	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/search"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// savedFolder is where regression cases belong. Every text file in it must be one; elsewhere in testdata, files that
+// are not are the user's own business.
+const savedFolder = "testdata/picklock"
+
+// replaySaved runs this lock's saved failures, and describes the first that still fails.
+func (tr *trial) replaySaved() (failure string, err error) {
+	if *scenarioFlag != "" || *seedFlag != "" {
+		return "", nil
+	}
+	err = filepath.WalkDir("testdata", func(path string, entry fs.DirEntry, err error) error {
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil
+		} else if err != nil || entry.IsDir() || filepath.Ext(path) != ".txt" {
+			return err
+		}
+		if failure, err = tr.replay(path); failure != "" {
+			return fs.SkipAll
+		}
+		return err
+	})
+	return failure, err
+}
+
+// replay runs a file if it is a regression case of this lock.
+func (tr *trial) replay(path string) (failure string, err error) {
+	lock, err := search.LockOf(path)
+	if err != nil && filepath.Dir(path) == filepath.FromSlash(savedFolder) {
+		return "", err
+	} else if err != nil || lock != tr.lock.Name {
+		return "", nil
+	}
+	setup, err := search.ReadSetup(path)
+	if err != nil {
+		return "", err
+	}
+	setup.Trace = sim.Full
+	outcome, err := runner.Finish(tr.t, setup)
+	if err != nil {
+		return "", fmt.Errorf("%s: %s", path, kept.Lines(err.Error()))
+	}
+	tr.replayed++
+	if choice, fails := outcome.Find(runner.Wanted{}); fails {
+		return fmt.Sprintf("%s\n(regression case %s)", kept.Of(setup, outcome, choice).Story, visible.Line(path)), nil
+	}
+	return "", nil
+}

@@ -1,0 +1,109 @@
+package picklock
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"os/signal"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/locktest"
+	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// chooseBuild makes the instrumented worker, or falls back to this binary.
+func (tr *trial) chooseBuild(ctx context.Context) (err error) {
+	switch *buildFlag {
+	case locktest.Plain:
+		tr.whyPlain = "as requested"
+	case "", locktest.Instrumented:
+		tr.build, err = locktest.BuildSelf(ctx, tr.t.TempDir)
+		switch {
+		case err == nil:
+			return nil
+		case ctx.Err() != nil:
+			return errors.New("incomplete: -timeout ended during the instrumented build, which compiles the standard " +
+				"library the first time: raise -timeout")
+		case *buildFlag != "" || !errors.Is(err, locktest.ErrUnavailable):
+			return fmt.Errorf("the instrumented build failed (-picklock.build=plain runs without it): %w", err)
+		}
+		tr.whyPlain = err.Error()
+		fmt.Fprintf(os.Stderr, "picklock: %s: %s\n", visible.Line(tr.lock.Name), tr.plainNote()) // seen without -v too
+	default:
+		return fmt.Errorf("-picklock.build %s: want %s or %s", *buildFlag, locktest.Instrumented, locktest.Plain)
+	}
+	tr.build = &locktest.Self{}
+	tr.build.Program, err = os.Executable()
+	return err
+}
+
+func (tr *trial) plainNote() string {
+	return "plain build (" + tr.whyPlain + "); not covered: clock skew in package time, goroutine preemption, " +
+		"process identity and package variables; select and math/rand/v2 are nondeterministic"
+}
+
+// worker starts a test binary for this test alone, with the test's own flags.
+func (tr *trial) worker(program string) func(context.Context) *exec.Cmd {
+	covers := testing.CoverMode() != "" && program == cmp.Or(tr.build.Covering, tr.build.Program)
+	var flags []string
+	flag.Visit(func(f *flag.Flag) {
+		if !strings.HasPrefix(f.Name, "test.") || f.Name == "test.short" || covers && f.Name == "test.gocoverdir" {
+			flags = append(flags, "-"+f.Name+"="+f.Value.String())
+		}
+	})
+	return func(ctx context.Context) *exec.Cmd {
+		c := locktest.Worker(ctx, program, locktest.StartFolder, []string{tr.lock.Test}, flags...)
+		if covers {
+			c.WaitDelay = 30 * time.Second // it writes its counters as it exits
+		}
+		return c
+	}
+}
+
+// serving is this process as a worker, shared by the tests whose locks it runs; nil in any other process.
+var serving = func() *campaign.Worker {
+	if os.Getenv(campaign.ServeVariable) == "" || !testing.Testing() {
+		return nil
+	}
+	signal.Ignore(os.Interrupt) // it reaches all processes of a terminal, and the parent decides
+	// Nothing that the test prints may get between the answers, not even through a logger that already has os.Stdout.
+	answers := *os.Stdout
+	*os.Stdout = *os.Stderr
+	return campaign.NewWorker(os.Stdin, &answers)
+}()
+
+// blockNameLookups keeps machines from resolving names in the real world.
+var blockNameLookups = sync.OnceFunc(func() {
+	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
+		return nil, errors.New("a library that connects by itself needs the instrumented build")
+	}}
+	_, _ = net.LookupHost("picklock") // what the resolver makes at first must not belong to a run
+})
+
+// serve runs seeds for the parent process, as long as they are for this lock.
+func serve(t *testing.T, lock *impl.Entry) error {
+	blockNameLookups()
+	runner.Register(*lock)
+	failedBefore := t.Failed() // the parent has run the same code and reports that
+	serving.AfterRun = func() {
+		if t.Failed() && !failedBefore { // the plain build cannot intercept t.Error
+			os.Exit(1)
+		}
+	}
+	more, err := serving.Serve(lock.Name)
+	if !more { // the process ends as any test does, so that a TestMain can clean up
+		_ = flag.Set("test.count", "1")
+	}
+	return err
+}
