@@ -31,6 +31,7 @@ linters:
             - $gostd
             - github.com/picklock-dev/picklock/impl
             - github.com/picklock-dev/picklock/internal/near
+            - github.com/picklock-dev/picklock/internal/quantity
             - github.com/go-zookeeper/zk
             - github.com/jonboulle/clockwork
             - github.com/redis/go-redis/v9

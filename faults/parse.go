@@ -88,19 +88,19 @@ type token struct {
 	written string
 }
 
-// split cuts a line into words at spaces and tabs.
+// split cuts a line into words. A quantity is one word, even with spaces in it.
 func split(text string) []token {
 	var tokens []token
-	for i := 0; i < len(text); {
-		rest := text[i:]
-		size := strings.IndexAny(rest, " \t\r")
-		if size < 0 {
-			size = len(rest)
+	end := 0
+	for word := range strings.FieldsSeq(text) {
+		start := end + strings.Index(text[end:], word)
+		end = start + len(word)
+		if last := len(tokens) - 1; last >= 0 && quantity.Continues(tokens[last].text, word) {
+			tokens[last].text += word
+			tokens[last].written = text[tokens[last].start:end]
+		} else {
+			tokens = append(tokens, token{text: word, start: start, written: word})
 		}
-		if size > 0 {
-			tokens = append(tokens, token{text: rest[:size], start: i, written: rest[:size]})
-		}
-		i += size + 1
 	}
 	return tokens
 }

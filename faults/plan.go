@@ -9,6 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/near"
 	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/textfile"
 	"github.com/picklock-dev/picklock/internal/visible"
 )
 
@@ -141,10 +142,10 @@ func (p Plan) String() string {
 func ParseTemplates(text string, lease time.Duration) ([]Template, error) {
 	var templates []Template
 	line := 0
-	for content := range strings.SplitSeq(text, "\n") {
+	for content := range strings.SplitSeq(textfile.Clean(text), "\n") {
 		line++
 		content = withoutComment(content)
-		if strings.Trim(content, " \t\r") == "" {
+		if strings.TrimSpace(content) == "" {
 			continue
 		}
 		t, err := parseLine(content, line, true, lease)

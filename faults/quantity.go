@@ -52,11 +52,11 @@ var (
 
 func (q measure) parse(text string) (int64, bool) {
 	if q.duration {
-		d, err := time.ParseDuration(text)
+		d, err := quantity.ParseDuration(text)
 		return int64(d), err == nil
 	}
 	text, begins := strings.CutPrefix(text, q.before)
-	text, ends := strings.CutSuffix(text, q.after)
+	text, ends := strings.CutSuffix(strings.ToLower(text), q.after)
 	value, err := strconv.ParseInt(text, 10, 64)
 	return value, begins && ends && err == nil && (q.signed || text[0] != '+')
 }
@@ -87,14 +87,16 @@ const rangeMark = ".."
 // number reads a value, or an end of a range where the text is a template.
 func (p *parser) number(q measure) int64 {
 	token := p.token()
-	first, second, isRange := strings.Cut(token.text, rangeMark)
+	isRange := strings.Contains(token.text, rangeMark)
 	if isRange && !p.template {
 		p.fail(token, fmt.Sprintf("%q is a range, which only a template may have: "+
 			"write one value", visible.Short(token.written)))
 	}
-	if !isRange {
-		second = first
-	} else if strings.HasPrefix(first, "#") && !strings.HasPrefix(second, "#") {
+	first, second, err := quantity.Ends(token.text)
+	if err != nil {
+		p.fail(token, err.Error())
+	}
+	if strings.HasPrefix(first, "#") && !strings.HasPrefix(second, "#") {
 		second = "#" + second
 	}
 	low, ok := q.parse(first)
@@ -173,6 +175,9 @@ func inLeases(tokens []token, lease time.Duration) []token {
 
 // ofLeases turns a number of leases, or a range, into the text of a duration.
 func ofLeases(number string, lease time.Duration) (string, bool) {
+	if _, _, err := quantity.Ends(number); err != nil {
+		return number, true // left as written for the parser to report
+	}
 	ends := strings.Split(number, rangeMark)
 	for i, end := range ends {
 		d, ok := multiple(end, lease)

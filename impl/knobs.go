@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strconv"
 	"time"
+
+	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
 // KnobReader reads the knobs of one lock and keeps the first error, so that a constructor asks once, at the end.
@@ -22,7 +24,7 @@ func (r *KnobReader) Err() error { return r.err }
 // Duration reads a duration such as "250ms" between least and most.
 func (r *KnobReader) Duration(name string, least, most time.Duration) time.Duration {
 	text := r.Text(name)
-	d, err := time.ParseDuration(text)
+	d, err := quantity.ParseDuration(text)
 	if err != nil || d < least || d > most {
 		r.fail(name, text, fmt.Sprintf("a duration from %v to %v", least, most))
 		return least

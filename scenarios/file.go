@@ -15,6 +15,8 @@ import (
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/document"
 	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/textfile"
+	"github.com/picklock-dev/picklock/internal/upgrade"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -98,10 +100,10 @@ var keys = []key{
 		return err
 	}, func(s *Scenario) string { return faultsText("", s.Faults) }},
 	scalar("strategy", func(s *Scenario, text string) error {
-		if s.Strategy = text; text == "" {
+		if s.Strategy = strings.ToLower(text); text == "" {
 			return nil
 		}
-		return strategy.Check(text)
+		return strategy.Check(s.Strategy)
 	}, func(s *Scenario) string { return s.Strategy }),
 	span("until", func(s *Scenario) *time.Duration { return &s.Until },
 		func(*Scenario) time.Duration { return 30 * time.Second }),
@@ -119,6 +121,7 @@ var keys = []key{
 
 // Parse reads a scenario. An error is one line with the file's name, line and column, and what to do.
 func Parse(name string, source []byte) (*Scenario, error) {
+	source = []byte(textfile.Clean(string(source)))
 	names := make([]string, len(keys))
 	for i, k := range keys {
 		names[i] = k.name
@@ -186,7 +189,7 @@ func choice[T comparable](name string, field func(*Scenario) *T, values ...T) ke
 		words[i] = fmt.Sprint(value)
 	}
 	return scalar(name, func(s *Scenario, text string) error {
-		i := slices.Index(words, cmp.Or(text, words[0]))
+		i := slices.IndexFunc(words, func(word string) bool { return strings.EqualFold(word, cmp.Or(text, words[0])) })
 		if i < 0 {
 			wanted := slices.DeleteFunc(slices.Clone(words), func(word string) bool { return word == "" })
 			return fmt.Errorf("%s %q: want %s", name, text, quantity.Choice(wanted))
@@ -281,11 +284,15 @@ func readLock(s *Scenario, value document.Value) error {
 }
 
 func readDiffer(s *Scenario, value document.Value) error {
-	err := value.Decode(&s.Differ)
-	for _, knobs := range s.Differ { // order-free: each client's by themselves
-		inLeases(knobs, s.Lease)
+	var all map[string]map[string]document.Text
+	if err := value.Decode(&all); err != nil || all == nil {
+		return err
 	}
-	return err
+	s.Differ = map[string]map[string]string{}
+	for client, knobs := range all { // order-free: copies a map
+		s.Differ[client] = readKnobs(knobs, s.Lease)
+	}
+	return nil
 }
 
 func writeDiffer(s *Scenario) string {
@@ -296,24 +303,33 @@ func writeDiffer(s *Scenario) string {
 	return lines.String()
 }
 
-// inLeases settles the durations of knobs that are given in leases.
-func inLeases(knobs map[string]string, lease time.Duration) {
-	for name, value := range knobs { // order-free: each value is changed by itself
-		knobs[name] = faults.InLeases(value, lease)
+// readKnobs returns the options of a lock, with durations in leases converted.
+func readKnobs(written map[string]document.Text, lease time.Duration) map[string]string {
+	if written == nil {
+		return nil
 	}
+	knobs := map[string]string{}
+	for name, text := range written { // order-free: copies a map
+		knobs[name] = faults.InLeases(text.Value, lease)
+	}
+	return knobs
 }
 
-// readFaults reads a block of fault lines and checks the machines that they name. It is a block of text, not a list: in
-// a list, YAML would take the "#2" of a fault for a comment.
+// readFaults reads a block or a list of faults and checks the machines that they name.
 func readFaults(s *Scenario, value document.Value) ([]faults.Template, error) {
-	var block document.Text
-	if err := value.Decode(&block); err != nil {
+	var lines document.Lines
+	if err := value.Decode(&lines); err != nil {
 		return nil, err
 	}
-	all, err := faults.ParseTemplates(block.Value, s.Lease)
+	texts := make([]string, len(lines))
+	for i, line := range lines {
+		texts[i] = line.Value
+	}
+	all, err := faults.ParseTemplates(strings.Join(texts, "\n"), s.Lease)
 	var syntax *faults.SyntaxError
 	if errors.As(err, &syntax) {
-		place := document.Text{Line: block.Line + syntax.Line, Column: block.Indent + syntax.Column}
+		place := lines[syntax.Line-1]
+		place.Column += syntax.Column - 1
 		return nil, document.At(place, fmt.Errorf("fault: %s", syntax.Message))
 	}
 	for _, t := range all {
@@ -361,9 +377,10 @@ func faultsText(indent string, templates []faults.Template) string {
 
 func readExpectations(s *Scenario, value document.Value) error {
 	var all map[string]struct {
-		Knobs  map[string]string
+		Knobs  map[string]document.Text
 		Faults document.Value
 		Find   map[string]document.Text
+		Allow  []document.Text
 		Why    string
 	}
 	if err := value.Decode(&all); err != nil {
@@ -371,20 +388,30 @@ func readExpectations(s *Scenario, value document.Value) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		read := all[name]
-		inLeases(read.Knobs, s.Lease)
-		e := Expectation{Implementation: name, Knobs: read.Knobs, Why: strings.TrimSpace(read.Why)}
+		e := Expectation{Implementation: name, Knobs: readKnobs(read.Knobs, s.Lease), Why: strings.TrimSpace(read.Why)}
 		var err error
-		if read.Faults != (document.Value{}) {
+		if !read.Faults.IsNull() {
 			if e.Faults, err = readFaults(s, read.Faults); err != nil {
 				return read.Faults.At(err)
+			} else if e.Faults == nil {
+				e.Faults = []faults.Template{} // no faults, instead of the scenario's
 			}
+		}
+		if read.Allow != nil {
+			e.Allow = []checker.Property{}
+		}
+		for _, allowed := range read.Allow {
+			if !isProperty(allowed.Value) && allowed.Value != "leaks" {
+				return document.At(allowed, fmt.Errorf("allow %q: want leaks or one of %v", allowed.Value, checker.Properties()))
+			}
+			e.Allow = append(e.Allow, checker.Property(allowed.Value))
 		}
 		for _, what := range slices.Sorted(maps.Keys(read.Find)) {
 			find := MustFind{What: what}
 			if find.Within, err = strconv.Atoi(read.Find[what].Value); err != nil || find.Within < 1 {
 				err = fmt.Errorf("find %s: %q: want the number of seeds within which it must be found", what,
 					read.Find[what].Value)
-			} else if !checker.Property(what).Known() && !mechanism.Known(what) {
+			} else if !isProperty(what) && !mechanism.Known(what) {
 				err = fmt.Errorf("find %s: it is neither a property nor a known mechanism", what)
 			}
 			if err != nil {
@@ -395,6 +422,10 @@ func readExpectations(s *Scenario, value document.Value) error {
 		s.Implementations = append(s.Implementations, e)
 	}
 	return nil
+}
+
+func isProperty(name string) bool {
+	return checker.Property(name).Known() || upgrade.RetiredProperty(name)
 }
 
 func writeExpectations(s *Scenario) string {
@@ -414,6 +445,9 @@ func writeExpectations(s *Scenario) string {
 				finds[i] = fmt.Sprintf("%s: %d", find.What, find.Within)
 			}
 			fmt.Fprintf(&lines, "\n    find: {%s}", strings.Join(finds, ", "))
+		}
+		if e.Allow != nil {
+			fmt.Fprintf(&lines, "\n    allow: %s", strings.ReplaceAll(fmt.Sprint(e.Allow), " ", ", "))
 		}
 		if e.Why != "" {
 			fmt.Fprintf(&lines, "\n    why: %s", document.Quote(e.Why))

@@ -154,7 +154,7 @@ func TestLoad(t *testing.T) {
 		{"dead-recrod", `no scenario is named "dead-recrod": did you mean "dead-record"? see "picklock list"`},
 		{"zzzzzzzzzz", `no scenario is named "zzzzzzzzzz": see "picklock list"`},
 		{"./nowhere.yaml", "no such file"},
-		{"library/", "folder"},
+		{"library/", "directory"},
 	} {
 		if _, err := Load(test.word); err == nil || !strings.Contains(err.Error(), test.want) ||
 			strings.Contains(err.Error(), "\n") {

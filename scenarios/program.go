@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/document"
+	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -76,7 +78,7 @@ func rangeText(r sim.Range) string {
 // ParseStep reads one step: "wait D", "lock [for D] [until answered]", "try", "work D", "lead D", "write", "unlock
 // [until answered]", "nest N..M [for D]". D is a duration or a range of two, "1s..3s".
 func ParseStep(text string) (Step, error) {
-	words := strings.Fields(text)
+	words := quantity.Fields(strings.ToLower(text))
 	if len(words) == 0 {
 		return Step{}, fmt.Errorf("an empty step: want one of %s", verbList())
 	}
@@ -138,9 +140,9 @@ func parseLevels(text string) ([2]int64, error) {
 const MaxSpan = 24 * time.Hour
 
 func parseSpan(text string) (time.Duration, error) {
-	d, err := time.ParseDuration(text)
+	d, err := quantity.ParseDuration(text)
 	if err != nil {
-		return 0, fmt.Errorf("duration %q: want a number with a unit, such as 500ms or 2s", text)
+		return 0, err
 	}
 	if d < 0 || d > MaxSpan {
 		return 0, fmt.Errorf("duration %q: want 0s to %v", text, MaxSpan)
@@ -150,7 +152,7 @@ func parseSpan(text string) (time.Duration, error) {
 
 // parseWait reads how long to try for a lock. What makes no sense is welcome: locks must do with it.
 func parseWait(text string) (time.Duration, error) {
-	d, err := time.ParseDuration(text)
+	d, err := quantity.ParseDuration(text)
 	if err != nil {
 		return 0, fmt.Errorf("duration %q: want a number with a unit, such as 500ms, 0s or -1s, up to %v", text,
 			time.Duration(math.MaxInt64))
@@ -162,10 +164,13 @@ func parseRange(text string) (sim.Range, error) { return parseSpans(text, parseS
 
 // parseSpans reads one duration, or a range of two.
 func parseSpans(text string, parse func(string) (time.Duration, error)) (sim.Range, error) {
-	from, to, isRange := strings.Cut(text, "..")
+	from, to, err := quantity.Ends(text)
+	if err != nil {
+		return sim.Range{}, err
+	}
 	low, err := parse(from)
-	if err != nil || !isRange {
-		return sim.Fixed(low), err
+	if err != nil {
+		return sim.Range{}, err
 	}
 	high, err := parse(to)
 	if err != nil {
@@ -236,7 +241,9 @@ func readPrograms(s *Scenario, value document.Value) error {
 	for _, names := range slices.Sorted(maps.Keys(lists)) {
 		p, err := readProgram(names, lists[names], s.Lease)
 		for name := range strings.SplitSeq(names, ",") {
-			if name = strings.TrimSpace(name); name == "others" {
+			if name = strings.ToLower(strings.TrimSpace(name)); name == "others" && others != nil {
+				err = errors.New("program of others: it has another one")
+			} else if name == "others" {
 				others = &p
 			} else if err == nil {
 				err = s.addProgram(name, p)
@@ -263,10 +270,10 @@ func readPrograms(s *Scenario, value document.Value) error {
 func readProgram(whose string, lines []document.Text, lease time.Duration) (Program, error) {
 	p := Program{Rounds: 1}
 	for i, line := range lines {
-		if i > 0 && i == len(lines)-1 && strings.HasPrefix(line.Value, "repeat") {
-			if line.Value == "repeat" {
+		if text := strings.ToLower(line.Value); i > 0 && i == len(lines)-1 && strings.HasPrefix(text, "repeat") {
+			if text == "repeat" {
 				p.Rounds = 0
-			} else if _, err := fmt.Sscanf(line.Value+"\n", "repeat %d\n", &p.Rounds); err != nil || p.Rounds < 1 {
+			} else if _, err := fmt.Sscanf(text+"\n", "repeat %d\n", &p.Rounds); err != nil || p.Rounds < 1 {
 				return p, document.At(line, fmt.Errorf("step %q: want \"repeat\" or \"repeat 3\"", line.Value))
 			}
 			break

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -75,6 +76,14 @@ type Expectation struct {
 	// Find lists what some seed among the first Within must show.
 	Find []MustFind
 	Why  string
+	// Allow lists the properties that may be violated, and "leaks" if goroutines may be left behind.
+	// It is nil if the scenario has no such list.
+	Allow []checker.Property `json:",omitzero"`
+}
+
+// Allows reports whether Allow lists the property or its group.
+func (e Expectation) Allows(p checker.Property) bool {
+	return slices.ContainsFunc(e.Allow, func(allowed checker.Property) bool { return allowed.Covers(p) })
 }
 
 // MustFind is a property that must be seen violated, or a mechanism that must be recognised, by its name or its R

@@ -1,11 +1,9 @@
 package document
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,6 +11,8 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/token"
+
+	"github.com/picklock-dev/picklock/internal/textfile"
 )
 
 // Text is a scalar that remembers where it stands.
@@ -32,9 +32,12 @@ func (t *Text) UnmarshalYAML(node ast.Node) error {
 			"not a list or a map"))
 	}
 	t.Value = fmt.Sprint(scalar.GetValue())
+	if scalar.Type() == ast.IntegerType && strings.Trim(token.Value, "+-0123456789") == "" {
+		t.Value = token.Value // the library reads 010 as octal
+	}
 	if block, isBlock := node.(*ast.LiteralNode); isBlock {
 		t.Value = block.Value.Value
-		origin := block.Value.GetToken().Origin
+		origin := strings.TrimLeft(block.Value.GetToken().Origin, "\n")
 		t.Indent = len(origin) - len(strings.TrimLeft(origin, " "))
 	}
 	if scalar.Type() == ast.NullType {
@@ -61,32 +64,23 @@ func At(t Text, err error) error {
 	return &placedError{t.Line, t.Column, err}
 }
 
-// Read reads a file that a person has written: something is what it should be, such as "scenario".
+// Read reads a hand-written file. something is what it should be, such as "scenario".
 func Read(name, something string) ([]byte, error) {
-	const most = 1 << 20
-	info, err := os.Stat(name)
-	switch {
-	case err != nil:
-		return nil, fmt.Errorf("%s %s: %w", something, name, errors.Unwrap(err))
-	case info.IsDir():
-		return nil, fmt.Errorf("%s %s: it is a folder; name the file in it", something, name)
-	case info.Size() > most || !info.Mode().IsRegular():
-		return nil, fmt.Errorf("%s %s: it is no file of at most 1 MiB", something, name)
-	}
-	source, err := os.ReadFile(name)
+	text, err := textfile.Read(name, textfile.MaxScenario)
 	if err != nil {
-		return nil, fmt.Errorf("%s %s: %w", something, name, errors.Unwrap(err))
+		return nil, fmt.Errorf("%s %s: %w", something, name, err)
 	}
-	return source, nil
+	return []byte(text), nil
 }
 
 // Decode reads the YAML of something into a document.
 func Decode(source []byte, d any, something string) (err error) {
 	defer Value{}.refusePanic(&err, something)
-	if err = yaml.UnmarshalContext(context.Background(), source, d, yaml.Strict()); err != nil {
+	node, err := parse(source)
+	if err != nil {
 		return oneLine(err)
 	}
-	return nil
+	return Value{node}.Decode(d)
 }
 
 // oneLine makes one line of the library's errors, which quote the source over several lines.
@@ -128,6 +122,9 @@ func (v Value) refusePanic(err *error, something string) {
 			"it is no YAML: a value, a list or a map is cut off; see docs/scenarios.md for what %s looks like", something))
 	}
 }
+
+// IsNull reports whether the value is missing or null, as opposed to an empty string or list.
+func (v Value) IsNull() bool { return v.node == nil || v.node.Type() == ast.NullType }
 
 // Decode reads the value. A value that is not there leaves into as it is.
 func (v Value) Decode(into any) (err error) {

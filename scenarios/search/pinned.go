@@ -7,20 +7,26 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock/internal/textfile"
+	"github.com/picklock-dev/picklock/internal/upgrade"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // PinnedFolder is where a user keeps replay files that are to be run before anything else.
 const PinnedFolder = "scenarios"
 
-// Pinned lists the replay files and scripts below a folder, by path: every text file that begins as one does. A folder
+// Pinned lists the replay files and scripts below a folder, by path: every .txt file that looks like one. A folder
 // that is not there has none. Folders that begin with a dot, and those named testdata, are passed over.
 func Pinned(dir string) ([]string, error) {
 	var files []string
+	if info, err := os.Stat(dir); err == nil && info.IsDir() {
+		dir += string(filepath.Separator) // makes WalkDir follow a symbolic link
+	}
 	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case errors.Is(err, fs.ErrNotExist) && path == dir:
@@ -29,10 +35,10 @@ func Pinned(dir string) ([]string, error) {
 			return err
 		case entry.IsDir() && path != dir && (strings.HasPrefix(entry.Name(), ".") || entry.Name() == "testdata"):
 			return fs.SkipDir
-		case !entry.Type().IsRegular() || filepath.Ext(path) != ".txt":
+		case entry.IsDir() || !strings.EqualFold(filepath.Ext(path), ".txt"):
 			return nil
 		}
-		is, err := beginsAsPinned(path)
+		is, err := looksPinned(path)
 		if is {
 			files = append(files, path)
 		}
@@ -44,18 +50,27 @@ func Pinned(dir string) ([]string, error) {
 	return files, nil
 }
 
-// beginsAsPinned looks at how a file begins. Whether the rest is right is for the parser to judge.
-func beginsAsPinned(path string) (bool, error) {
+// pinnedLine matches lines that only replay files and scripts have.
+var pinnedLine = regexp.MustCompile(`(?m)^(hash [0-9a-f]{16}|run impl=\S+ seed=.*)$`)
+
+// looksPinned reports whether a file is meant as a replay file or script. It accepts damaged ones, so that the parser
+// reports them and no regression case is skipped silently.
+func looksPinned(path string) (bool, error) {
+	if name := filepath.Base(path); strings.EqualFold(name, ReplayFile) || strings.EqualFold(name, ScriptFile) {
+		return true, nil
+	}
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return false, err
+	}
 	file, err := os.Open(path)
 	if err != nil {
 		return false, err
 	}
 	defer file.Close()
-	begin, err := io.ReadAll(io.LimitReader(file, maxReplayBytes))
-	if err != nil {
-		return false, err
-	}
-	return strings.HasPrefix(string(begin), replayFormat) || IsScript(string(begin)), nil
+	start, err := io.ReadAll(io.LimitReader(file, textfile.MaxScenario))
+	text := textfile.Clean(string(start))
+	first := upgrade.Format(newLines(path, text).statement())
+	return strings.HasPrefix(first, replayFormat) || first == scriptScenario || pinnedLine.MatchString(text), err
 }
 
 // PinnedRun is the result of a pinned file.
@@ -122,8 +137,8 @@ func ReadSetup(name string) (runner.Setup, error) {
 
 // isScriptFile reports whether a file is a script.
 func isScriptFile(name string) bool {
-	text, err := os.ReadFile(name)
-	return err == nil && IsScript(string(text))
+	text, err := readFile(name)
+	return err == nil && IsScript(text)
 }
 
 // Violation names the violation that the file is about.

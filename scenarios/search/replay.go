@@ -15,7 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/upgrade"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
@@ -101,19 +101,19 @@ var replayLines = []replayLine{
 		return nil
 	}, func(r *Replay) string { return string(r.Transport) }},
 	{"strategy", "pct", true, func(r *Replay, value string) error {
-		if r.Strategy = value; slices.Contains(strategy.Names(), value) {
+		if r.Strategy = value; slices.Contains(strategy.Names(), value) || value == "exhaustive" {
 			return nil
 		}
 		return fmt.Errorf("want one of %s", strings.Join(strategy.Names(), ", "))
 	}, func(r *Replay) string { return r.Strategy }},
 	{"seed", "17", false, func(r *Replay, value string) (err error) {
-		if r.Seed, err = strconv.ParseUint(value, 10, 64); err != nil || strconv.FormatUint(r.Seed, 10) != value {
+		if r.Seed, err = strconv.ParseUint(value, 10, 64); err != nil {
 			return fmt.Errorf("want a number from 0 to %d", uint64(1<<64-1))
 		}
 		return nil
 	}, func(r *Replay) string { return strconv.FormatUint(r.Seed, 10) }},
 	{"hash", "00c0ffee00c0ffee", false, func(r *Replay, value string) (err error) {
-		if r.Hash, err = strconv.ParseUint(value, 16, 64); err != nil || fmt.Sprintf("%016x", r.Hash) != value {
+		if r.Hash, err = strconv.ParseUint(value, 16, 64); err != nil || len(value) != 16 {
 			return errors.New("want 16 digits of 0-9 and a-f")
 		}
 		return nil
@@ -150,7 +150,7 @@ var replayLines = []replayLine{
 
 // judged reads the property that the file tells of.
 func (r *Replay) judged(value string) error {
-	if r.Property = checker.Property(value); !r.Property.Known() {
+	if r.Property = checker.Property(value); !r.Property.Known() && !upgrade.RetiredProperty(value) {
 		return fmt.Errorf("want one of %v", checker.Properties())
 	}
 	return nil
@@ -185,27 +185,27 @@ func (r *Replay) String() string {
 // ParseReplay reads a replay file. An error is one line with the file's name and the line.
 func ParseReplay(name, text string) (*Replay, error) {
 	p, r := newLines(name, text), &Replay{Setup: runner.Setup{Plan: faults.Plan{}, FixedPlan: true}}
-	version, is := strings.CutPrefix(p.line(), replayFormat)
+	version, is := strings.CutPrefix(upgrade.Format(p.statement()), replayFormat)
 	if !is {
-		return nil, p.fail("it is no replay file: want %q as its first line", replayFormat+replayVersion)
+		return nil, p.fail("not a replay file: want %q as its first line", replayFormat+replayVersion)
 	}
 	if version != replayVersion {
 		return nil, p.fail("it has format %s and this program reads format %s: use the version of picklock that wrote it, "+
 			"or hunt again", quoteShort(version), replayVersion)
 	}
-	line := p.line()
+	line := p.statement()
 	for _, expected := range replayLines {
 		key, value, _ := strings.Cut(line, " ")
 		switch {
 		case key != expected.key && (expected.optional || r.Holds && expected.key == "violated"):
 			continue
-		case key != expected.key || value == "" || strings.TrimSpace(value) != value || !utf8.ValidString(value):
+		case key != expected.key || value == "" || !utf8.ValidString(value):
 			return nil, p.fail("%s: want %q", quoteShort(line), expected.key+" "+expected.example)
 		}
 		if err := expected.read(r, value); err != nil {
 			return nil, p.fail("%s %q: %v", key, value, err)
 		}
-		line = p.line()
+		line = p.statement()
 	}
 	if line != "plan" {
 		return nil, p.fail("%s: want \"plan\" or \"mechanism R1\"", quoteShort(line))
@@ -213,43 +213,36 @@ func ParseReplay(name, text string) (*Replay, error) {
 	if err := r.plan(p); err != nil {
 		return nil, err
 	}
-	for p.more() {
-		if line := p.line(); line != "" {
-			return nil, p.fail("%s: nothing may follow \"end\"", quoteShort(line))
-		}
+	if line := p.statement(); line != "" {
+		return nil, p.fail("%s: nothing may follow \"end\"", quoteShort(line))
 	}
 	return r, nil
 }
 
 // plan reads the faults, the decisions and the end.
 func (r *Replay) plan(p *lines) error {
-	for line := p.line(); line != "end"; line = p.line() {
-		entry, is := strings.CutPrefix(line, planIndent)
+	for line := p.statement(); line != "end"; line = p.statement() {
 		switch {
+		case line == "":
+			return p.fail("the file is truncated: want \"end\" as its last line")
 		case line == "decisions" && r.Decisions == nil:
 			r.Decisions = []strategy.Decision{}
-		case r.Decisions != nil && is:
-			decision, err := strategy.Parse(entry)
+		case r.Decisions != nil:
+			decision, err := strategy.Parse(line)
 			if err != nil {
 				return p.fail("%v", err)
 			}
 			r.Decisions = append(r.Decisions, decision)
-		case is:
-			fault, err := faults.Parse(entry)
+		default:
+			fault, err := faults.Parse(p.lines[p.read-1])
 			var syntax *faults.SyntaxError
 			if errors.As(err, &syntax) {
-				return fmt.Errorf("%s:%d:%d: fault: %s", p.name, p.read, syntax.Column+len(planIndent), syntax.Message)
+				return fmt.Errorf("%s:%d:%d: fault: %s", p.name, p.read, syntax.Column, syntax.Message)
 			}
 			if err != nil {
 				return p.fail("fault: %v", err)
 			}
 			r.Plan = append(r.Plan, fault)
-		default:
-			wanted := "fault"
-			if r.Decisions != nil {
-				wanted = "decision"
-			}
-			return p.fail("%s: want a %s, indented by two spaces, or \"end\"", quoteShort(line), wanted)
 		}
 	}
 	return nil
@@ -291,28 +284,22 @@ func (r *Replay) Play(t *testing.T, setup runner.Setup) (*Played, error) {
 	return played, nil
 }
 
-// maxReplayBytes bounds what is read of a replay file.
-const maxReplayBytes = 1 << 20
-
 // ReadReplay reads a replay file, or the one in a folder, and makes the setup of its run.
 func ReadReplay(name string) (r *Replay, setup runner.Setup, err error) {
 	info, err := os.Stat(name)
 	if err == nil && info.IsDir() {
 		name = filepath.Join(name, ReplayFile)
-		info, err = os.Stat(name)
+		_, err = os.Stat(name)
 	}
 	if err != nil {
 		return nil, setup, fmt.Errorf("replay %s: %w; name a replay file, or a folder that holds %s", name,
 			errors.Unwrap(err), ReplayFile)
 	}
-	if !info.Mode().IsRegular() || info.Size() > maxReplayBytes {
-		return nil, setup, fmt.Errorf("replay %s: it is no file of less than 1 MiB", name)
-	}
-	text, err := os.ReadFile(name)
+	text, err := readFile(name)
 	if err != nil {
-		return nil, setup, fmt.Errorf("replay %s: %w", name, errors.Unwrap(err))
+		return nil, setup, err
 	}
-	if r, err = ParseReplay(name, string(text)); err != nil {
+	if r, err = ParseReplay(name, text); err != nil {
 		return nil, setup, err
 	}
 	if setup, err = r.load(filepath.Dir(name)); err != nil {
@@ -348,50 +335,4 @@ func ReplayOf(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice)
 	r.Transport = cmp.Or(r.Transport, runner.Direct)
 	r.Plan, r.FixedPlan, r.Decisions = outcome.Plan, true, outcome.Decisions
 	return r
-}
-
-// lines reads a replay file or a script, line by line.
-type lines struct {
-	name  string
-	lines []string
-	read  int // how many were read: the number of the latest
-}
-
-func newLines(name, text string) *lines {
-	return &lines{name: name, lines: strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n")}
-}
-
-func (l *lines) more() bool { return l.read < len(l.lines) }
-
-// line reads a line. The end of the text reads as an empty line.
-func (l *lines) line() string {
-	if !l.more() {
-		return ""
-	}
-	l.read++
-	return l.lines[l.read-1]
-}
-
-// block reads the lines up to the next ----.
-func (l *lines) block() (string, error) {
-	from := l.read
-	for l.more() {
-		if l.line() == scriptEnd {
-			return strings.Join(l.lines[from:l.read-1], "\n") + "\n", nil
-		}
-	}
-	return "", l.fail("no line of %s follows", scriptEnd)
-}
-
-// fail makes an error about the line that was read last.
-func (l *lines) fail(format string, args ...any) error {
-	return fmt.Errorf("%s:%d: %s", l.name, max(l.read, 1), fmt.Sprintf(format, args...))
-}
-
-// quoteShort quotes a line of the file, or its beginning.
-func quoteShort(line string) string {
-	if line == "" {
-		return "an empty line"
-	}
-	return strconv.Quote(visible.Short(line))
 }

@@ -64,11 +64,11 @@ func TestParseReplay(t *testing.T) {
 func TestParseReplayErrors(t *testing.T) {
 	for _, test := range []struct{ name, old, new, want string }{
 		{
-			"empty", replayText, "", `1: it is no replay file: want "picklock replay 2" as its first line`,
+			"empty", replayText, "", `1: not a replay file: want "picklock replay 2" as its first line`,
 		},
 		{
 			"other file", "picklock replay 2", "name: x",
-			`1: it is no replay file: want "picklock replay 2" as its first line`,
+			`1: not a replay file: want "picklock replay 2" as its first line`,
 		},
 		{
 			"newer", "replay 2\n", "replay 3\n",
@@ -87,9 +87,7 @@ func TestParseReplayErrors(t *testing.T) {
 			`7: "hash 00c0ffee00c0ffee": want "seed 17"`,
 		},
 		{"no value", "seed 17", "seed", `7: "seed": want "seed 17"`},
-		{"spaces", "seed 17", "seed  17", `7: "seed  17": want "seed 17"`},
 		{"seed", "seed 17", "seed 5-1", `7: seed "5-1": want a number from 0 to 18446744073709551615`},
-		{"padded seed", "seed 17", "seed 017", `7: seed "017": want a number from 0 to 18446744073709551615`},
 		{
 			"scenario", "dead-record", "../x.yaml",
 			`3: scenario "../x.yaml": want the name of a scenario, or scenario.yaml for the file beside this one`,
@@ -100,20 +98,12 @@ func TestParseReplayErrors(t *testing.T) {
 		},
 		{"transport", "transport direct", "transport pigeon", `5: transport "pigeon": want direct or wire`},
 		{"hash", "00c0ffee00c0ffee", "c0ffee", `8: hash "c0ffee": want 16 digits of 0-9 and a-f`},
-		{
-			"hash in capitals", "00c0ffee00c0ffee", "00C0FFEE00C0FFEE",
-			`8: hash "00C0FFEE00C0FFEE": want 16 digits of 0-9 and a-f`,
-		},
 		{"mechanism", "mechanism R1", "mechanism R99", `11: mechanism "R99": want a number such as R1`},
 		{
 			"no plan", "plan\n", "",
-			`12: "  crash c1 on c1 after SETNX or on c1 after EVAL": want "plan" or "mechanism R1"`,
+			`12: "crash c1 on c1 after SETNX or on c1 after EVAL": want "plan" or "mechanism R1"`,
 		},
 		{"fault", "clock c2 step +1.5s", "clock c2 step soon", `14:17: fault: `},
-		{
-			"indent", "  clock", "clock",
-			`14: "clock c2 step +1.5s at 3s": want a fault, indented by two spaces, or "end"`,
-		},
 		{
 			"strategy", "strategy pct", "strategy luck",
 			`6: strategy "luck": want one of uniform`,
@@ -124,9 +114,9 @@ func TestParseReplayErrors(t *testing.T) {
 		},
 		{
 			"decisions twice", "  c2 wait", "decisions\n  c2 wait",
-			`17: "decisions": want a decision, indented by two spaces, or "end"`,
+			`17: decision "decisions": want`,
 		},
-		{"cut off", "end\n", "", `18: an empty line: want a decision, indented by two spaces, or "end"`},
+		{"cut off", "end\n", "", `18: the file is truncated: want "end" as its last line`},
 		{"more", "end\n", "end\nend\n", `19: "end": nothing may follow "end"`},
 		{"more after blank lines", "end\n", "end\n\n\nend\n", `21: "end": nothing may follow "end"`},
 	} {

@@ -3,7 +3,6 @@ package search
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -160,37 +159,29 @@ func eventLine(e *history.Event) string {
 
 // IsScript reports whether a text is a script, and not a replay file: its first line that is neither empty nor a
 // comment is the command "scenario".
-func IsScript(text string) bool {
-	for line := range strings.Lines(text) {
-		if line = strings.TrimRight(line, "\r\n"); line != "" && !strings.HasPrefix(line, "#") {
-			return line == scriptScenario
-		}
-	}
-	return false
-}
+func IsScript(text string) bool { return newLines("", text).statement() == scriptScenario }
 
 // ReadScript reads a script file.
 func ReadScript(name string) (*Script, error) {
-	text, err := os.ReadFile(name)
+	text, err := readFile(name)
 	if err != nil {
 		return nil, err
 	}
-	return ParseScript(name, string(text))
+	return ParseScript(name, text)
 }
 
 // ParseScript reads a script. An error is one line with the file's name and the line.
 func ParseScript(name, text string) (*Script, error) {
 	p, s := newLines(name, text), &Script{Setup: runner.Setup{Transport: runner.Direct}}
-	line := p.line()
-	for ; p.more() && (line == "" || strings.HasPrefix(line, "#")); line = p.line() {
-		if line != "" {
-			s.Prose = append(s.Prose, strings.TrimPrefix(strings.TrimPrefix(line, "#"), " "))
-		}
-	}
-	if line != scriptScenario {
+	if p.statement() != scriptScenario {
 		return nil, p.fail("want \"scenario\", then its lines, then %s", scriptEnd)
 	}
 	before := p.read
+	for _, line := range p.lines[:before] {
+		if _, comment, ok := strings.Cut(line, "#"); ok {
+			s.Prose = append(s.Prose, strings.TrimPrefix(comment, " "))
+		}
+	}
 	source, err := p.block()
 	if err != nil {
 		return nil, err
@@ -205,11 +196,7 @@ func ParseScript(name, text string) (*Script, error) {
 
 // run reads the run and what is expected of it.
 func (s *Script) run(p *lines) error {
-	line := p.line()
-	for p.more() && line == "" {
-		line = p.line()
-	}
-	settings, is := strings.CutPrefix(line, "run ")
+	settings, is := strings.CutPrefix(p.statement(), "run ")
 	if !is {
 		return p.fail("want \"run impl=NAME seed=N\"")
 	}
@@ -224,18 +211,22 @@ func (s *Script) run(p *lines) error {
 	if err := runner.Check(s.Setup); err != nil {
 		return p.fail("%v", err)
 	}
-	for line = p.line(); line != scriptEnd; line = p.line() {
+	for line := p.statement(); line != scriptEnd; line = p.statement() {
 		decision, err := strategy.Parse(line)
-		if !p.more() {
+		if line == "" {
 			return p.fail("no line of %s follows", scriptEnd)
 		} else if err != nil {
 			return p.fail("%v", err)
 		}
 		s.Decisions = append(s.Decisions, decision)
 	}
-	if s.Expected = strings.TrimRight(strings.Join(p.lines[p.read:], "\n"), "\n"); s.Expected != "" {
-		s.Expected += "\n"
+	var expected strings.Builder
+	for p.more() {
+		if line := p.line(); line != "" {
+			expected.WriteString(line + "\n")
+		}
 	}
+	s.Expected = expected.String()
 	return nil
 }
 

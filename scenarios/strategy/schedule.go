@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -293,7 +294,7 @@ func Parse(text string) (d Decision, err error) {
 	wrong := func(format string, args ...any) (Decision, error) {
 		return Decision{}, fmt.Errorf("decision %q: %s", visible.Short(text), fmt.Sprintf(format, args...))
 	}
-	words := strings.Fields(text)
+	words := quantity.Fields(text)
 	if len(words) != 5 || words[3] != "takes" {
 		return wrong("want %s", example)
 	}
@@ -312,7 +313,7 @@ func Parse(text string) (d Decision, err error) {
 	case !numbered || err != nil || nth < 1 || strconv.Itoa(nth) != number:
 		return wrong("%q is no number: want one such as #1", visible.Short(words[2]))
 	}
-	if d.Takes, err = time.ParseDuration(words[4]); err != nil || d.Takes < 0 || d.Takes > maxSpan {
+	if d.Takes, err = quantity.ParseDuration(words[4]); err != nil || d.Takes < 0 || d.Takes > maxSpan {
 		return wrong("%q is no duration from 0s to %v", visible.Short(words[4]), maxSpan)
 	}
 	return d, nil

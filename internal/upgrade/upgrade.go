@@ -1,0 +1,32 @@
+// Package upgrade holds everything that readers need to know about earlier releases. Readers pass names through it and
+// then deal with current names only. Stored files are never altered. See docs/compatibility.md.
+package upgrade
+
+import "strings"
+
+// Format returns the current name of a file format, such as "lockstep replay 2" or "lockstep-history/1". The project
+// was first released as lockstep, and the rename changed no format version.
+func Format(name string) string {
+	if rest, old := strings.CutPrefix(name, "lockstep"); old {
+		return "picklock" + rest
+	}
+	return name
+}
+
+// Guarantee returns the current name of a guarantee.
+func Guarantee(name string) string {
+	if name == "loss-told" {
+		return "notifies-loss"
+	}
+	return name
+}
+
+// RetiredProperty reports whether name was a property of lockstep that no scenario could violate. Scenarios and replay
+// files may still name it.
+func RetiredProperty(name string) bool {
+	switch name {
+	case "deadlock", "fairness", "hand-over", "herd":
+		return true
+	}
+	return false
+}
