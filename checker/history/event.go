@@ -24,6 +24,7 @@ const (
 	Acquire    = "acquire"     // blocking lock; an error is info, and a fail, as others write it, says nothing
 	TryAcquire = "try-acquire" // one attempt or a timed one; fail means refused
 	Release    = "release"     // fail means "not the owner"
+	Extend     = "extend"      // the holder extends its lease; ok carries the new Deadline, and any other outcome extends nothing
 	Write      = "write"       // a write to the protected resource; Accepted tells what it did with it
 	Lost       = "lost"        // the lock told its holder that the hold is gone (type info)
 	Crash      = "crash"       // the process died (type info); its open operations stay open
@@ -99,6 +100,20 @@ type Event struct {
 	Count    int64  `json:"count,omitzero"`    // levels of reentrancy after the event, as the client or the record says
 	Command  string `json:"command,omitzero"`  // what did it: a server command or a fault's text
 	Accepted bool   `json:"accepted,omitzero"` // Write/Applied: accepted by the check on tokens
+	// Assumed says that the lock stated no Deadline: the client derived it from the lease or from its session.
+	Assumed bool `json:"assumed,omitzero"`
+	// Notifies says of a successful acquire that the lock signals the loss of this hold.
+	Notifies bool `json:"notifies,omitzero"`
+	// Read says that an acquire or release is that of a reader of a read-write lock.
+	Read bool `json:"read,omitzero"`
+	// Keys lists, with spaces between them, the keys of the lock that a call is for. Empty means all of the lock.
+	Keys string `json:"keys,omitzero"`
+	// Lease is that of a successful acquire, where it is not the lease of the header.
+	Lease time.Duration `json:"own_lease,omitzero"`
+	// Server is the server that executed a Request, where several keep the lock.
+	Server string `json:"server,omitzero"`
+	// Fault is the fault of a FaultApplied, or the cause of a LeaseClock. Older histories have only its text.
+	Fault *Fault `json:"fault,omitzero"`
 	// Call is of a fact the index of the call whose request caused it; 0 = unknown. Wait is then how long that was on its
 	// way. Served facts always name their call.
 	Call int64 `json:"call,omitzero"`

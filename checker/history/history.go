@@ -26,6 +26,13 @@ type Header struct {
 	// ServerOnly says that the server alone was recorded. Calls are what it saw of them, and nobody knows what clients
 	// were told or believed.
 	ServerOnly bool `json:"server_only,omitzero"`
+	// Opaque says that the lock's data on the server was not interpreted, as for every user-supplied lock.
+	Opaque bool `json:"opaque,omitzero"`
+	// Renews and Replicated are the declared guarantees that decide how long a client may rely on a hold.
+	Renews     bool `json:"renews,omitzero"`
+	Replicated bool `json:"replicated,omitzero"`
+	// Permits is how many clients may hold the lock at once; 0 means 1.
+	Permits int `json:"permits,omitzero"`
 	// Parameters are the values that were drawn for the run, in the order of drawing.
 	Parameters []Parameter `json:"parameters,omitempty"`
 	// Plan holds the faults of the run as text, one each.

@@ -63,6 +63,10 @@ func (r *recorder) fault(index int, fault faults.Fault, machine string) {
 	e := history.Event{
 		Process: history.ProcessFault, Type: history.Info, F: history.FaultApplied, Node: machine,
 		Command: r.history.Header.Plan[index],
+		Fault: &history.Fault{
+			Kind: history.FaultKind(fault.Kind.String()), For: fault.For, By: fault.By, Silent: fault.Silent,
+			From: string(fault.Link.From), To: string(fault.Link.To),
+		},
 	}
 	if fault.Kind == faults.FailOver { // it says by now which replica takes over
 		e.Command, e.Wait = fault.String(), fault.By
