@@ -28,7 +28,7 @@ func (f Fault) Describe(machine string) (who, what string) {
 		"{from}", from, "{to}", to, "{request}", request, "{reply}", reply, "{path}", f.Path,
 		"{by}", quantity.Length(f.By.Abs()), "{for}", quantity.Length(f.For),
 		"{drift}", fmt.Sprint(drift), "{fast}", either(f.Drift < 0, "slow", "fast"),
-		"{count}", strconv.FormatInt(f.Count, 10),
+		"{count}", strconv.FormatInt(f.Count, 10), "{site}", f.site(),
 		"{lost data}", either(f.Empty, " without its data", ""),
 		"{as}", either(f.Anew, " as somebody new", ""),
 		"{back}", either(f.By < 0, "back", "forward"), "{behind}", either(f.By < 0, "behind", "ahead"),

@@ -94,6 +94,8 @@ func TestDescribe(t *testing.T) {
 			"the reply of redis to its renewal request is delayed by 2.000 s",
 		},
 		{"delay write #3 of c1 by 2s", "", "c1", "its write request to a server is delayed by 2.000 s"},
+		{"stall c1 before lock.go:45 for 2s", "c1", "c1", "a goroutine stalls before lock.go:45 for 2.000 s"},
+		{"stall c1 before site #3 for 2s", "c1", "c1", "a goroutine stalls before preemption point 3 for 2.000 s"},
 		{"pause holder for 2s in its section", "c2", "c2", "is paused for 2.000 s"},
 		{"pause holder for 2s before release", "", "holder", "is paused for 2.000 s"},
 	} {

@@ -31,7 +31,8 @@ type Fault struct {
 	By    time.Duration
 	Drift int64         // ClockDrift: parts per million that the clock runs too fast; negative is too slow
 	For   time.Duration // how long the fault stays, for the kinds that end by themselves
-	// Path is what is counted, added or removed on a server: a key or the path of a node.
+	// Path is what is counted, added or removed on a server: a key or the path of a node. Of a Stall it is the
+	// source line; while it is empty, Count says which preemption point is meant.
 	Path  string
 	Count int64 // PresetCounter: the number that the counter shows; FailScript: the write that fails, from 1
 
@@ -73,6 +74,7 @@ const (
 	RollBack      // a server restarts as it was before its last writes
 	ClockUnit     // its wall clock counts another unit than milliseconds
 	FailOver      // a replica takes the place of a server
+	Stall         // goroutines of a client are preempted at one source line, each time they reach it
 )
 
 // Kinds returns all kinds in their order.

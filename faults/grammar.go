@@ -66,6 +66,7 @@ var forms = withClauses([]form{
 		FailOver, "fail over NODE [to NODE] [losing nothing] [while the old one goes on for DURATION] WHEN",
 		"fails over to {replica}{heard}{goes on}", nil,
 	},
+	{Stall, "stall NODE before FILE:LINE|site #N for DURATION [WHEN]", "a goroutine stalls before {site} for {for}", nil},
 })
 
 // requestForms are how faults are written that strike a message by what it is for. Their moment is that of the request,
@@ -90,7 +91,7 @@ type clause struct {
 func withClauses(forms []form) []form {
 	values := []clause{
 		node, successor, connection, path, target, picked, duration, latency, interval, amount, counted, signedAmount, drift,
-		counter, write, manner, emptiness, timeout, list, identity, kept, goesOn, when, whenOrStart,
+		counter, write, manner, emptiness, timeout, list, identity, kept, goesOn, site, when, whenOrStart,
 	}
 	for i := range forms {
 		for rest := forms[i].syntax + " "; rest != ""; {

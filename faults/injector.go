@@ -23,6 +23,7 @@ type Injector struct {
 	holds   map[hold]int               // how many faults keep a machine as it is
 	conns   map[uint64]*conn
 	leases  map[leaseKey]*leaseEnd
+	stalls  map[*sim.Node]*stalls
 	purpose purpose // of the message that Tap looks at
 	healed  bool
 }
@@ -93,7 +94,7 @@ type pair struct{ client, server string }
 func NewInjector(world *sim.World, plan Plan, options InjectorOptions) *Injector {
 	i := &Injector{
 		world: world, options: options, last: map[pair]string{}, cuts: map[*sim.Link]map[bool]int{}, holds: map[hold]int{},
-		conns: map[uint64]*conn{}, leases: map[leaseKey]*leaseEnd{},
+		conns: map[uint64]*conn{}, leases: map[leaseKey]*leaseEnd{}, stalls: map[*sim.Node]*stalls{},
 	}
 	if !plan.any(func(t Trigger) bool { return t.Call != 0 }) {
 		i.options.Call = nil // nobody wants to know

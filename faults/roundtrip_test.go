@@ -176,6 +176,9 @@ func drawFault(t *rapid.T) Fault {
 			*value.Value = drawNumber(t, "number", *quantities[i])
 		}
 	}
+	if f.Kind == Stall && rapid.Bool().Draw(t, "line") {
+		f.Path, f.Count = rapid.StringMatching(`[a-z_]{1,9}\.go:[1-9][0-9]?`).Draw(t, "site"), 0
+	}
 	for range rapid.IntRange(1, maxAlternatives).Draw(t, "alternatives") {
 		f.When = append(f.When, drawTrigger(t, f))
 	}
@@ -236,6 +239,8 @@ func usedBy(kind Kind) [4]*measure {
 		return [4]*measure{nil, &rate}
 	case PresetCounter:
 		return [4]*measure{3: &count}
+	case Stall:
+		return [4]*measure{2: &length, 3: &ordinal}
 	case FailScript:
 		return [4]*measure{3: &ordinal}
 	default:

@@ -13,6 +13,8 @@ func (i *Injector) moment(a *armedFault, m *sim.Message) {
 	case i.healed || a.done || a.waits():
 	case a.Kind == Slow || a.Kind == Cut:
 		i.strikeLink(a)
+	case a.Kind == Stall:
+		i.beginStall(a)
 	case a.Kind.StrikesEvent():
 		a.pending = true
 	case a.Kind.StrikesProgram():

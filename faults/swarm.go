@@ -50,10 +50,11 @@ func (s Swarm) Draw(stream func(kind string) Stream) Plan {
 const mostFaults = 3
 
 // ForSwarms lists the kinds that a Swarm can draw: all but those about keys and nodes, for which it would have to know
-// what a lock keeps where, and the one that makes a server forget, which no lock on one server survives.
+// what a lock keeps where, and the one that makes a server forget, which no lock on one server survives. Stall has
+// scenarios of its own.
 func ForSwarms() []Kind {
 	return slices.DeleteFunc(Kinds(), func(k Kind) bool {
-		return k == PresetCounter || k == AddPath || k == RemovePath || k == RollBack
+		return k == PresetCounter || k == AddPath || k == RemovePath || k == RollBack || k == Stall
 	})
 }
 

@@ -179,7 +179,7 @@ func (s *Server) check(fault faults.Fault) error {
 			s.behind)
 	}
 	switch kind {
-	case faults.StarveTimers, faults.ReorderTimers, faults.CancelCall:
+	case faults.StarveTimers, faults.ReorderTimers, faults.CancelCall, faults.Stall:
 		return fmt.Errorf("%s happens inside of a client, which is a program of its own here", fault.Kind)
 	case faults.FailOver:
 		return errors.New("this server has no replicas")

@@ -351,7 +351,7 @@ func TestEveryKindOfFaultIsUsed(t *testing.T) {
 		}
 	}
 	for _, kind := range faults.Kinds() {
-		if !used[kind] {
+		if !used[kind] && kind != faults.Stall { // it takes the instrumented build: see internal/locktest
 			t.Errorf("no scenario has a fault such as %q", kind.Syntax())
 		}
 	}

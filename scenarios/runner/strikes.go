@@ -42,6 +42,11 @@ func (r *run) act(machine string, fault *faults.Fault) bool {
 
 // struck is told of each strike, before its effect.
 func (r *run) struck(index int, fault faults.Fault, machine string) {
+	if fault.Kind == faults.Stall && r.setup.Plan[index].Path == "" {
+		// The source line survives shrinking; the number of the site would not.
+		r.setup.Plan = slices.Clone(r.setup.Plan)
+		r.setup.Plan[index], r.recorder.history.Header.Plan[index] = fault, fault.String()
+	}
 	r.recorder.fault(index, fault, machine)
 	r.silenced = r.silenced || fault.Silent
 	if fault.Kind == faults.ClockStep && r.isServer(machine) {
