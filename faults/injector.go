@@ -247,7 +247,7 @@ func (i *Injector) fits(a *armedFault, trigger *Trigger, m *sim.Message) bool {
 		if a.Link.To != "" && a.strikesMessage() {
 			place = i.purpose.atServer
 		}
-		return trigger.Call == i.purpose.call && trigger.Request == place
+		return trigger.Call.covers(i.purpose.call) && trigger.Request == place
 	}
 	if !matches(trigger.Command, m.Command()) {
 		return false

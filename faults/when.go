@@ -230,13 +230,22 @@ const (
 	Renewal // extends a hold
 	CleanUp // removes what an acquire left behind that failed or was cancelled
 	Write   // goes to the protected resource
+
+	Reentry      // an Acquire by the holder
+	InnerRelease // a Release after which the lock is still held
+	OuterRelease // the last Release of a hold
 )
 
-var callNames = []string{"acquire", "release", "renewal", "clean-up", "write"}
+var callNames = []string{"acquire", "release", "renewal", "clean-up", "write", "re-entry", "inner-release", "outer-release"}
+
+// covers reports whether a trigger for c counts a request of the given call.
+func (c Call) covers(call Call) bool {
+	return c == call || c == Acquire && call == Reentry || c == Release && (call == InnerRelease || call == OuterRelease)
+}
 
 // String returns the call as it is written in a fault.
 func (c Call) String() string {
-	if c < Acquire || c > Write {
+	if c < Acquire || c > OuterRelease {
 		return fmt.Sprintf("Call(%d)", int(c))
 	}
 	return callNames[c-Acquire]

@@ -42,6 +42,8 @@ type Guarantees struct {
 	Renewed      bool // a hold is extended for as long as its holder lives
 	CleansUp     bool // an acquire that was cancelled leaves nothing behind
 	Replicated   bool // a hold is known to a replica before its holder is told
+	// SharedHandle says that goroutines may contend through one handle.
+	SharedHandle bool `json:",omitzero"`
 }
 
 // Knob is a setting beyond the lease.

@@ -45,6 +45,7 @@ var keys = []key{
 		}
 		return document.Quote(s.About)
 	}),
+	scalar("needs", readNeeds, func(s *Scenario) string { return s.Needs }),
 	choice("server", func(s *Scenario) *string { return &s.Server }, RedisMachine, ZooKeeperMachine),
 	number("servers", func(s *Scenario) *int { return &s.Servers }, 1, 1, mostServers).and(func(s *Scenario) error {
 		if s.Servers > 1 && s.Server != RedisMachine {
@@ -61,8 +62,6 @@ var keys = []key{
 	{"lock", readLock, func(s *Scenario) string {
 		return fmt.Sprintf("{name: %s, lease: %s}", document.Quote(s.Lock), quantity.Literal(s.Lease))
 	}},
-	choice("needs", func(s *Scenario) *string { return &s.Needs }, "",
-		needsRenewal, needsReentry, needsCleanUp, needsMajority),
 	number("seeds", func(s *Scenario) *int { return &s.Seeds }, leastSeeds, 1, maxSeeds),
 	number("clients", func(s *Scenario) *int { return &s.Clients }, 0, 1, mostClients),
 	choice("identity", func(s *Scenario) *Identity { return &s.Identity }, OwnIdentity, SharedIdentity, PrefixIdentity).
@@ -75,6 +74,10 @@ var keys = []key{
 	choice("random", func(s *Scenario) *Identity { return &s.Random }, OwnIdentity, SharedIdentity),
 	choice("threads", func(s *Scenario) *Threads { return &s.Threads }, OwnThreads, SameIdentity, SameHandle),
 	number("retries", func(s *Scenario) *int { return &s.Retries }, 0, 0, 100),
+	choice("production", func(s *Scenario) *bool { return &s.Production }, false, true),
+	choice("warning", func(s *Scenario) *Warning { return &s.Warning }, append([]Warning{""}, Warnings()...)...),
+	number("settle", func(s *Scenario) *int { return &s.Settle }, 0, 0, 1000),
+	scalar("target", readTargets, writeTargets),
 	scalar("swarm", func(s *Scenario, text string) (err error) {
 		if text != "" {
 			s.Swarm, err = faults.ParseKinds(text)
@@ -94,7 +97,7 @@ var keys = []key{
 		return named("network", err)
 	}, func(s *Scenario) string { return rangeText(s.Latency) }),
 	{"program", readPrograms, writePrograms},
-	{"differ", readDiffer, writeDiffer},
+	key{"differ", readDiffer, writeDiffer}.and(checkLeases),
 	{"faults", func(s *Scenario, value document.Value) (err error) {
 		s.Faults, err = readFaults(s, value)
 		return err
@@ -119,14 +122,18 @@ var keys = []key{
 	{"implementations", readExpectations, writeExpectations},
 }
 
-// Parse reads a scenario. An error is one line with the file's name, line and column, and what to do.
-func Parse(name string, source []byte) (*Scenario, error) {
-	source = []byte(textfile.Clean(string(source)))
+func keyNames() []string {
 	names := make([]string, len(keys))
 	for i, k := range keys {
 		names[i] = k.name
 	}
-	values, err := document.Keys(source, "a scenario", names)
+	return names
+}
+
+// Parse reads a scenario. An error is one line with the file's name, line and column, and what to do.
+func Parse(name string, source []byte) (*Scenario, error) {
+	source = []byte(textfile.Clean(string(source)))
+	values, err := document.Keys(source, "a scenario", keyNames())
 	if err != nil {
 		return nil, fmt.Errorf("%s:%w", name, err)
 	}
@@ -273,11 +280,11 @@ func readLock(s *Scenario, value document.Value) error {
 	if s.Lock = lock.Name.Value; s.Server == ZooKeeperMachine && !strings.HasPrefix(s.Lock, "/") {
 		s.Lock = "/" + s.Lock
 	}
-	if s.Lease = 10 * time.Second; lock.Lease.Value == "" {
+	if s.Lease = cmp.Or(s.Lease, 10*time.Second); lock.Lease.Value == "" {
 		return nil
 	}
 	var err error
-	if s.Lease, err = parseSpan(lock.Lease.Value); err != nil {
+	if s.Lease, err = parseSpan(faults.InLeases(lock.Lease.Value, s.Lease)); err != nil {
 		return document.At(lock.Lease, named("lease", err))
 	}
 	return nil
@@ -331,6 +338,9 @@ func readFaults(s *Scenario, value document.Value) ([]faults.Template, error) {
 		place := lines[syntax.Line-1]
 		place.Column += syntax.Column - 1
 		return nil, document.At(place, fmt.Errorf("fault: %s", syntax.Message))
+	}
+	if err == nil {
+		all, err = s.expandServers(all)
 	}
 	for _, t := range all {
 		fault := t.Low()

@@ -45,6 +45,7 @@ type Step struct {
 	Levels [2]int64  // Nest: range of levels
 	Timed  bool      // Lock: it tries for For, which may be nothing or less
 	Retry  bool      // Lock, Unlock: again after an unknown outcome, until it is known
+	Again  bool      // Unlock: once more after an error
 	SkipTo int       // Lock, Try: the step after its unlock
 }
 
@@ -62,6 +63,9 @@ func (s Step) String() string {
 			text += " for " + rangeText(s.For)
 		}
 	}
+	if s.Again {
+		text += " with retry"
+	}
 	if s.Retry {
 		text += " until answered"
 	}
@@ -76,7 +80,7 @@ func rangeText(r sim.Range) string {
 }
 
 // ParseStep reads one step: "wait D", "lock [for D] [until answered]", "try", "work D", "lead D", "write", "unlock
-// [until answered]", "nest N..M [for D]". D is a duration or a range of two, "1s..3s".
+// [until answered|with retry]", "nest N..M [for D]". D is a duration or a range of two, "1s..3s".
 func ParseStep(text string) (Step, error) {
 	words := quantity.Fields(strings.ToLower(text))
 	if len(words) == 0 {
@@ -84,6 +88,9 @@ func ParseStep(text string) (Step, error) {
 	}
 	s := Step{Verb: Verb(words[0])}
 	words = words[1:]
+	if s.Verb == Unlock && slices.Equal(words, []string{"with", "retry"}) {
+		s.Again, words = true, nil
+	}
 	mayRetry := s.Verb == Lock || s.Verb == Unlock
 	if n := len(words); mayRetry && n >= 2 && words[n-2] == "until" && words[n-1] == "answered" {
 		s.Retry = true

@@ -51,7 +51,16 @@ type Scenario struct {
 	// Differ gives single machines other knobs than the implementation's.
 	Differ map[string]map[string]string
 
-	// Needs is the guarantee without which the scenario makes no sense; "" = it is for any lock.
+	// Production gives go-redis its default retries, protocol and timeouts.
+	Production bool
+	// Targets are the request roles of c1 into which the seeds inject each kind of fault in turn.
+	Targets []faults.Call
+	// Settle stops a client once it has acquired the lock so many times after the last fault; 0 = never.
+	Settle int
+	// Warning is the defect that the scenario probes for; "" = none.
+	Warning Warning
+
+	// Needs lists, with commas, what a lock must have for the scenario to be part of its suite.
 	Needs string
 	// Seeds is how many are run where nothing else is said.
 	Seeds int

@@ -42,6 +42,9 @@ func Prey(s *scenarios.Scenario, implementation, property, by string) ([]runner.
 // Portfolio lists the strategies that a hunt uses in turn: the scenario's own first, and the swarm only where there are
 // faults to leave out.
 func Portfolio(s *scenarios.Scenario, implementation string) []string {
+	if s.Strategy == strategy.Mixed {
+		return strategy.Portfolio()
+	}
 	var names []string
 	if s.Strategy != "" {
 		names = append(names, s.Strategy)

@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/strategy"
 )
 
 // task is what a worker is to run: a block of seeds, one after the other.
@@ -42,7 +43,7 @@ func strategyOf(seed uint64, strategies []string) string {
 	if n == 0 {
 		return ""
 	}
-	return strategies[(seed+n-1)%n]
+	return strategy.ForSeed(strategies[(seed+n-1)%n], seed)
 }
 
 // block is the result of a block, as a journal keeps it.

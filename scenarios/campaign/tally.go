@@ -28,6 +28,7 @@ type Tally struct {
 	Marks    []int   `json:"marks,omitempty"`
 	Failures Remarks `json:"failures,omitzero"` // seeds that could not be finished
 	Leaks    Remarks `json:"leaks,omitzero"`    // seeds that left goroutines behind
+	Warned   Remarks `json:"warned,omitzero"`   // seeds that showed the warning of the scenario
 	Unstable Remarks `json:"unstable,omitzero"` // seeds that ran differently when they were run again
 	Crashes  Remarks `json:"crashes,omitzero"`  // seeds in which the lock cost its worker, with the whole report
 	// Unsupported are the seeds in which the lock used a feature that the simulated server lacks.
@@ -86,6 +87,9 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 	t := Tally{Ran: 1, Hash: outcome.Hash, Faults: make([]tally.Fault, faults), Marks: slices.Clone(outcome.Marks)}
 	if tl := outcome.Timeline; tl != nil && tl.Unsupported() != "" {
 		t.Unsupported = remark(seed, tl.Unsupported())
+	}
+	if outcome.Warned != "" {
+		t.Warned = remark(seed, outcome.Warned)
 	}
 	if len(outcome.Leaks) > 0 {
 		t.Leaks = remark(seed, strings.Join(outcome.Leaks, ", "))
@@ -160,6 +164,7 @@ func (t *Tally) join(next *Tally) {
 	t.Failures.join(next.Failures)
 	t.Crashes.join(next.Crashes)
 	t.Unsupported.join(next.Unsupported)
+	t.Warned.join(next.Warned)
 	t.Leaks.join(next.Leaks)
 	t.Unstable.join(next.Unstable)
 }
@@ -226,7 +231,8 @@ func mayBeAbsent(f faults.Fault) bool {
 		return true
 	}
 	return f.Kind.StrikesEvent() || f.Node == faults.Next || slices.ContainsFunc(f.When, func(t faults.Trigger) bool {
-		return t.Call == faults.Renewal || t.Call == faults.CleanUp
+		return t.Call == faults.Renewal || t.Call == faults.CleanUp || t.Call == faults.Reentry ||
+			t.Call == faults.InnerRelease
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -41,6 +42,9 @@ type client struct {
 	machine  int              // place among the client machines
 	thread   *strategy.Thread // decides how long it waits; nil = as drawn
 
+	constructed chan struct{} // closed once lock is set
+	quietHolds  int           // see noteAcquired
+
 	// Engine's: dead once the machine has crashed, finished once the program has ended.
 	dead, finished bool
 
@@ -71,6 +75,7 @@ func (r *run) newClient(node *sim.Node, program string, owner impl.Owner, before
 		machine: slices.Index(r.world.Nodes(), node),
 	}
 	r.processes++
+	c.constructed = make(chan struct{})
 	c.thread = r.schedule.Thread(program)
 	c.store = p.NewDirectClient(sim.DirectConfig{Address: scenarios.StoreMachine})
 	if len(before) > 0 {
@@ -80,16 +85,20 @@ func (r *run) newClient(node *sim.Node, program string, owner impl.Owner, before
 	}
 	environment := impl.Environment{
 		Clock: p.LibraryClock(), Dial: p.Dial, TimeServer: r.timeServerAddress(), Random: r.randomness(program),
-		Go: func(f func()) { p.Go("lock", f) }, Machine: node.Name(), Context: p.Context(),
+		Go: func(f func()) { p.Go("lock", f) }, Machine: node.Name(), Context: c.machineContext(),
 	}
 	var err error
 	if c.link, err = r.backend.connect(c, &environment, before); err != nil {
 		return nil, err
 	}
+	announce := sync.OnceFunc(func() { close(c.constructed) })
 	c.newLock = func() (err error) {
 		c.lock, err = r.entry.New(environment, impl.Settings{
-			Name: r.scenario.Lock, Owner: owner, Lease: r.scenario.Lease, Knobs: r.knobs(node.Name()),
+			Name: r.scenario.Lock, Owner: owner, Lease: r.scenario.LeaseOf(node.Name()), Knobs: r.knobs(node.Name()),
 		})
+		if err == nil {
+			announce()
+		}
 		return err
 	}
 	if r.entry.Library {
@@ -114,6 +123,7 @@ func (r *run) knobs(machine string) map[string]string {
 			knobs = map[string]string{}
 		}
 		maps.Copy(knobs, differ)
+		delete(knobs, scenarios.LeaseOption)
 	}
 	return knobs
 }
@@ -142,7 +152,7 @@ func (c *client) main() {
 	c.construct()
 	for round := 0; c.program.Rounds == 0 || round < c.program.Rounds; round++ {
 		began := c.run.world.Now()
-		if began >= c.run.scenario.Until || c.steps(c.program.Steps) != nil {
+		if began >= c.run.scenario.Until || c.hasSettled() || c.steps(c.program.Steps) != nil {
 			break
 		}
 		if c.run.world.Now() == began {
@@ -168,7 +178,7 @@ func (c *client) steps(steps []scenarios.Step) error {
 		case scenarios.Wait:
 			c.thread.Wait(step.For, c.stream.Duration(step.For), c.wait)
 		case scenarios.Work:
-			c.work(c.thread.Work(step.For, c.stream.Duration(step.For)))
+			c.work(c.withinOwnLease(c.thread.Work(step.For, c.stream.Duration(step.For))))
 		case scenarios.Lead:
 			c.lead(c.thread.Work(step.For, c.stream.Duration(step.For)))
 		case scenarios.Write:
@@ -176,7 +186,7 @@ func (c *client) steps(steps []scenarios.Step) error {
 		case scenarios.Nest:
 			c.nest(c.stream.Between(step.Levels[0], step.Levels[1]), step.For)
 		case scenarios.Unlock:
-			c.unlock(step.Retry)
+			c.unlock(step)
 		default:
 			if !c.acquire(step) {
 				i = step.SkipTo
@@ -193,7 +203,7 @@ func (c *client) nest(levels int64, wait sim.Range) {
 		return
 	}
 	c.nest(levels-1, wait)
-	c.unlock(false)
+	c.unlock(scenarios.Step{})
 }
 
 // acquire runs a lock or try step and reports whether the client now believes it holds one level more.
@@ -275,6 +285,7 @@ func (c *client) entered(e *history.Event) {
 	}
 	if c.depth++; c.depth == 1 {
 		c.won.Store(c.purpose.Load())
+		c.noteAcquired()
 		c.hindered.Store(false)
 	}
 	c.isLost = false
@@ -446,7 +457,8 @@ func (c *client) write() {
 }
 
 // unlock gives up one level.
-func (c *client) unlock(retry bool) {
+func (c *client) unlock(step scenarios.Step) {
+	retry := step.Retry || step.Again
 	c.renewed()
 	c.depth--
 	c.insist(retry, func() (known bool) {
@@ -472,7 +484,9 @@ func (c *client) unlock(retry bool) {
 			}
 		})
 		c.settled(err)
-		return known
+		last := !retry
+		retry = step.Retry
+		return known || last
 	})
 	switch {
 	case c.depth == 0:

@@ -186,6 +186,7 @@ func prefixOwner(number, generation int) impl.Owner {
 func (c *client) share(eldest *client) bool {
 	if c.run.scenario.Threads == scenarios.SameHandle {
 		c.lock = eldest.lock
+		c.newLock = func() error { return c.awaitHandle(eldest) }
 		return true
 	}
 	shared, ok := eldest.lock.(impl.Shared)

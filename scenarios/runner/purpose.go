@@ -18,7 +18,7 @@ import (
 
 // begin makes the context of a call to the lock. Where no fault of the plan ends calls, it is the machine's own.
 func (c *client) begin(what faults.Call) (ctx context.Context, end func()) {
-	p := &purpose{client: c, call: what}
+	p := &purpose{client: c, call: what, nested: c.depth > 0}
 	c.purpose.Store(p)
 	c.do(func() { // at once: the first request may be one that cleans up
 		if latest := c.run.recorder.calls[c.number]; latest != nil {
@@ -65,6 +65,7 @@ func cancelsCalls(plan faults.Plan) bool {
 type purpose struct {
 	client   *client
 	call     faults.Call
+	nested   bool        // a re-entry or an inner release
 	over     atomic.Bool // the call has returned
 	index    int64       // of its invocation in the history
 	requests int64       // sent so far, before it returned
@@ -199,7 +200,7 @@ func (r *run) callOf(m *sim.Message) (call faults.Call, place, atServer int64) {
 	if !m.Reply {
 		request = on.left[len(on.left)-1]
 	}
-	return request.call, max(request.place, 1), max(request.atServer, 1)
+	return request.role(), max(request.place, 1), max(request.atServer, 1)
 }
 
 // changedData takes note that the request which a connection brought last has changed the server's data.

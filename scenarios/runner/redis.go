@@ -202,14 +202,14 @@ func (l redisLinks) open(ctx context.Context) {
 // redis makes a client's way to one Redis machine, over either transport. Nothing is sent before open is called.
 func (c *client) redis(machine string) (server impl.Redis, open func(context.Context)) {
 	retries := c.run.scenario.Retries
+	if retries == 0 && c.run.scenario.Production {
+		retries = 3 // as go-redis
+	}
 	if c.run.setup.Transport == Direct {
 		direct := c.process.NewDirectClient(sim.DirectConfig{Address: machine})
 		return directRedis{direct, retries}, func(ctx context.Context) { _ = direct.Connect(ctx) }
 	}
-	options := RedisOptions(c.process.Context(), c.process.Dial, machine+redisPort)
-	if retries > 0 {
-		options.MaxRetries = retries
-	}
+	options := RedisOptions(c.machineContext(), c.process.Dial, machine+redisPort)
 	wire := goredis.NewClient(options)
 	context.AfterFunc(c.process.Context(), func() { _ = wire.Close() }) // or it goes on dialing a server that is gone
 	return redislock.FromGoRedis(wire), func(ctx context.Context) { _ = wire.Ping(ctx).Err() }
@@ -283,12 +283,12 @@ const clientTimeout = 2 * time.Second
 
 // RedisOptions set up go-redis for a machine, with its context and dialer, and one server. It does nothing by itself:
 // no greeting beyond HELLO, one protocol, no pauses drawn from a generator of the process, and nothing is sent twice.
-// Time-outs are those of the direct transport.
+// Time-outs are those of the direct transport. The scenario keys "production" and "retries" change these settings.
 func RedisOptions(
 	machine context.Context, dial func(ctx context.Context, network, address string) (net.Conn, error), server string,
 ) *goredis.Options {
 	quiet()
-	return &goredis.Options{
+	return applyScenario(machine, &goredis.Options{
 		Addr: "127.0.0.1:6379", Protocol: 2, DisableIdentity: true, MaxRetries: -1, PoolSize: poolSize,
 		MinRetryBackoff: -1, MaxRetryBackoff: -1,
 		ReadTimeout: clientTimeout, WriteTimeout: clientTimeout, DialTimeout: clientTimeout, DialerRetries: 1,
@@ -299,7 +299,7 @@ func RedisOptions(
 			return dial(ctx, network, server)
 		},
 		MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
-	}
+	})
 }
 
 // quiet silences go-redis, which logs what goes wrong with its connections: here that is what is asked for.

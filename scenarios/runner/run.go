@@ -75,6 +75,8 @@ type Outcome struct {
 	Err               error      // the run could not be finished
 	// Origins tells for each fault of a drawn plan from which template of the scenario it was drawn.
 	Origins []int
+	// Warned is the evidence for the Warning of the scenario; "" = there is none.
+	Warned string `json:",omitempty"`
 	// Output is what a user-supplied lock logged and printed, in the instrumented build and with a full trace.
 	Output []sim.Output
 	// Instrumented says that the instrumented build made the run.
@@ -110,6 +112,8 @@ type run struct {
 	patience    time.Duration // by how much clients wait longer than clientTimeout for answers that were lost
 	exchanges   []Exchange
 	frames      []Frame
+	settling    settling
+	spinning    spinning
 	end         time.Duration
 	failure     error
 	lacking     string // see unsupported
@@ -188,6 +192,7 @@ func (r *run) run(t *testing.T) *Outcome {
 		r.recordAbort(outcome, result)
 		return outcome
 	}
+	outcome.Warned = r.probe()
 	outcome.Strikes = r.injector.Strikes()
 	outcome.Judging = r.judging()
 	outcome.Verdicts = outcome.Timeline.Check(outcome.Judging)
@@ -208,6 +213,10 @@ func newRun(setup Setup) (*run, error) {
 	} else if _, err := ParseTransport(string(setup.Transport)); err != nil {
 		return nil, err
 	}
+	if setup.Strategy == "" && !setup.FixedPlan && setup.Scenario.Strategy == strategy.Mixed {
+		setup.Strategy = strategy.Mixed
+	}
+	setup.Strategy = strategy.ForSeed(setup.Strategy, setup.Seed)
 	r := &run{
 		setup: setup, scenario: setup.Scenario, entry: entry,
 		generations: map[string]int{}, recorder: &recorder{}, marks: strategy.NewMarks(),
@@ -275,11 +284,13 @@ func (r *run) draw() {
 		}
 	}
 	r.setup.Plan = append(r.setup.Plan, r.swarm()...)
+	r.setup.Plan = append(r.setup.Plan, r.targeted()...)
 }
 
 func (r *run) tap(point sim.Point, m *sim.Message) {
 	if point == sim.PointSend && !m.Reply {
 		r.send(m)
+		r.noteRequest(m)
 	}
 	if r.injector != nil {
 		r.injector.Tap(point, m)

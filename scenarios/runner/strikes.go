@@ -48,6 +48,7 @@ func (r *run) struck(index int, fault faults.Fault, machine string) {
 		r.setup.Plan[index], r.recorder.history.Header.Plan[index] = fault, fault.String()
 	}
 	r.recorder.fault(index, fault, machine)
+	r.noteInjected(fault)
 	r.silenced = r.silenced || fault.Silent
 	if fault.Kind == faults.ClockStep && r.isServer(machine) {
 		r.setBack += max(-fault.By, 0)

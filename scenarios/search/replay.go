@@ -333,6 +333,7 @@ func ReplayOf(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice)
 		r.Named = scenarios.ScenarioFile
 	}
 	r.Transport = cmp.Or(r.Transport, runner.Direct)
+	r.Strategy = strategy.ForSeed(r.Strategy, r.Seed)
 	r.Plan, r.FixedPlan, r.Decisions = outcome.Plan, true, outcome.Decisions
 	return r
 }

@@ -21,6 +21,18 @@ const (
 	Deadline = "deadline"
 )
 
+// Mixed stands for all strategies of the Portfolio: the seed's number selects one.
+const Mixed = "mixed"
+
+// ForSeed resolves Mixed, and returns any other name as it is.
+func ForSeed(name string, seed uint64) string {
+	if name != Mixed {
+		return name
+	}
+	all := Portfolio()
+	return all[(seed-1)%uint64(len(all))]
+}
+
 // Names lists the strategies that seeds can be run with.
 func Names() []string { return []string{Uniform, Swarm, PCT, Deadline} }
 
@@ -29,8 +41,8 @@ func Portfolio() []string { return []string{Uniform, Deadline, PCT, Swarm} }
 
 // Check reports a name that is no strategy for seeds.
 func Check(name string) error {
-	if !slices.Contains(Names(), name) {
-		return fmt.Errorf("strategy %q: want one of %s", name, strings.Join(Names(), ", "))
+	if name != Mixed && !slices.Contains(Names(), name) {
+		return fmt.Errorf("strategy %q: want one of %s, %s", name, strings.Join(Names(), ", "), Mixed)
 	}
 	return nil
 }

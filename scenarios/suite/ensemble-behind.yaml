@@ -2,6 +2,7 @@ name: ensemble-behind
 about: >
   Of the servers that keep the lock together, those that follow hear late. Who asks one of them for something and loses the
   connection goes on with another one, which has not heard of that yet.
+needs: zookeeper
 replicas: 2
 clients: 3
 program:

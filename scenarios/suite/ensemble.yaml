@@ -1,5 +1,6 @@
 name: ensemble
 about: Of the servers that keep the lock together, some fail, lag, part, or give up the lead.
+needs: zookeeper
 replicas: 2
 seeds: 60
 clients: 3

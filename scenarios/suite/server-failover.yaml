@@ -1,5 +1,6 @@
 name: server-failover
 about: A replica takes the place of the server, and may not have heard of the latest writes.
+needs: redis, user-lock
 replicas: 1
 clients: 3
 program:

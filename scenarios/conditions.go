@@ -1,0 +1,106 @@
+package scenarios
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/scenarios/internal/target"
+)
+
+// Warning names a defect that breaks no declared guarantee.
+type Warning string
+
+// The warnings. Each has a scenario of the same name in the suite.
+const (
+	IgnoresContext Warning = "ignores-context" // Lock goes on waiting after its context has ended
+	BusyWaiting    Warning = "busy-waiting"    // a waiter sends requests without a pause
+	MinorityStall  Warning = "minority-stall"  // nobody acquires while a minority of the servers is silent
+	FragileRenewal Warning = "fragile-renewal" // a hold is given up after one transient error
+	SelfBlocking   Warning = "self-blocking"   // a retried acquire waits for the key that its first attempt wrote
+)
+
+// Warnings lists all warnings.
+func Warnings() []Warning {
+	return []Warning{IgnoresContext, BusyWaiting, MinorityStall, FragileRenewal, SelfBlocking}
+}
+
+// LeaseOption is the entry of Scenario.Differ that gives a client a shorter lease than the scenario's.
+const LeaseOption = "lease"
+
+// LeaseOf is the lease that a client machine asks for.
+func (s *Scenario) LeaseOf(machine string) time.Duration {
+	if text, differs := s.Differ[machine][LeaseOption]; differs {
+		lease, _ := parseSpan(text) // see checkLeases
+		return lease
+	}
+	return s.Lease
+}
+
+// checkLeases refuses a client's lease that the checker, which knows only the scenario's, would misjudge.
+func checkLeases(s *Scenario) error {
+	for _, name := range ProgramNames(s.Programs) {
+		machine, _, _ := strings.Cut(name, "/")
+		text, differs := s.Differ[machine][LeaseOption]
+		lease := s.LeaseOf(machine)
+		switch {
+		case !differs:
+		case s.Server != RedisMachine:
+			return fmt.Errorf("lease of %s: only clients of Redis can have their own", machine)
+		case lease <= 0 || lease > s.Lease:
+			return fmt.Errorf("lease of %s: %q: want a duration up to the scenario's lease, %v", machine, text, s.Lease)
+		case s.Programs[name].longestSection() > lease/2:
+			return fmt.Errorf("lease of %s: its critical sections must end within half of %v; shorten them", machine, lease)
+		}
+	}
+	return nil
+}
+
+// longestSection bounds the time that one round spends in critical sections.
+func (p Program) longestSection() (sum time.Duration) {
+	end := 0
+	for i, step := range p.Steps {
+		if end = max(end, step.SkipTo); i < end && (step.Verb == Wait || step.Verb == Work || step.Verb == Lead) {
+			sum += step.For.Max
+		}
+	}
+	return sum
+}
+
+func readTargets(s *Scenario, text string) error {
+	names := callNames(target.Roles())
+	for _, word := range commaList(strings.ToLower(text)) {
+		i := slices.Index(names, word)
+		if i < 0 {
+			return fmt.Errorf("target %q: want %s", word, quantity.Choice(names))
+		}
+		s.Targets = append(s.Targets, target.Roles()[i])
+	}
+	return nil
+}
+
+func writeTargets(s *Scenario) string { return strings.Join(callNames(s.Targets), ", ") }
+
+func callNames(calls []faults.Call) []string {
+	names := make([]string, len(calls))
+	for i, call := range calls {
+		names[i] = call.String()
+	}
+	return names
+}
+
+// expandServers resolves "server" and "minority" in faults.
+func (s *Scenario) expandServers(templates []faults.Template) ([]faults.Template, error) {
+	var all []faults.Template
+	for _, t := range templates {
+		each := t.ForServers(s.ServerMachines())
+		if len(each) == 0 {
+			return nil, fmt.Errorf("fault %q: a minority needs at least three servers; add \"servers: 3\"", t)
+		}
+		all = append(all, each...)
+	}
+	return all, nil
+}

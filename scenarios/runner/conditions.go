@@ -1,0 +1,84 @@
+package runner
+
+import (
+	"context"
+	"time"
+
+	goredis "github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/target"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// targeted draws the seed's cell of the fault-by-role table.
+func (r *run) targeted() faults.Plan {
+	s := r.scenario
+	return target.Table{
+		Roles: s.Targets, Servers: s.ServerMachines(), Lease: s.Lease,
+		ZooKeeper: s.Server == scenarios.ZooKeeperMachine, Replicas: s.Replicas > 0, Production: s.Production,
+	}.Draw(r.setup.Seed, sim.NewStream(r.setup.Seed, "target"))
+}
+
+// role is the request's call, told apart by nesting.
+func (r sentRequest) role() faults.Call {
+	switch {
+	case r.call == faults.Acquire && r.purpose.nested:
+		return faults.Reentry
+	case r.call == faults.Release && r.purpose.nested:
+		return faults.InnerRelease
+	case r.call == faults.Release:
+		return faults.OuterRelease
+	}
+	return r.call
+}
+
+type scenarioKey struct{}
+
+// machineContext ends with the client's machine, and carries the scenario's client settings to RedisOptions.
+func (c *client) machineContext() context.Context {
+	return context.WithValue(c.process.Context(), scenarioKey{}, c.run.scenario)
+}
+
+// retryBackoff replaces go-redis's random backoff, whose generator is shared by the whole process.
+const retryBackoff = 15 * time.Millisecond
+
+// applyScenario sets the client options that the machine's scenario asks for.
+func applyScenario(machine context.Context, o *goredis.Options) *goredis.Options {
+	s, ok := machine.Value(scenarioKey{}).(*scenarios.Scenario)
+	if !ok {
+		return o
+	}
+	if s.Production { // zero selects the default of the user's version of go-redis
+		o.Protocol, o.MaxRetries, o.DialerRetries, o.ReadTimeout, o.WriteTimeout, o.DialTimeout = 0, 0, 0, 0, 0, 0
+		o.MinRetryBackoff, o.MaxRetryBackoff = retryBackoff, retryBackoff
+	}
+	if s.Retries > 0 {
+		o.MaxRetries = s.Retries
+	}
+	return o
+}
+
+// awaitHandle gives a thread the handle of its machine's first thread, whose New may take time.
+func (c *client) awaitHandle(first *client) error {
+	// ranked: a machine that has ended runs no further step
+	select {
+	case <-first.constructed:
+		c.lock = first.lock
+	case <-c.process.Context().Done():
+	}
+	return nil
+}
+
+// withinOwnLease shortens a critical section for a lock with a built-in lease, where clients have different ones: the
+// section was sized for a lease that this lock never asked for.
+func (c *client) withinOwnLease(span time.Duration) time.Duration {
+	s := c.run.scenario
+	if lock, ok := c.lock.(interface{ FixedLease() time.Duration }); ok && len(s.Differ) > 0 {
+		if fixed := lock.FixedLease(); fixed > 0 && fixed < s.Lease {
+			return min(span, fixed/2)
+		}
+	}
+	return span
+}

@@ -1,0 +1,135 @@
+package scenarios
+
+import (
+	"cmp"
+	"embed"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/document"
+	"github.com/picklock-dev/picklock/internal/quantity"
+)
+
+//go:embed suite/*.yaml
+var suite embed.FS
+
+// Suite returns the scenarios that a lock with these guarantees must pass, fitted to its backend, its number of servers
+// and its lease. Those with the most seeds, which find the most bugs, come first.
+func Suite(lock impl.Entry, servers int, lease time.Duration) []*Scenario {
+	tested := subject{Entry: lock, servers: max(servers, 1), lease: lease}
+	all := embedded(suite, "suite", tested.parse)
+	slices.SortStableFunc(all, func(a, b *Scenario) int { return cmp.Compare(b.Seeds, a.Seeds) })
+	return all
+}
+
+// subject is the lock that the suite is fitted to.
+type subject struct {
+	impl.Entry
+
+	servers int
+	lease   time.Duration
+}
+
+// requirements are the words of the key "needs".
+var requirements = map[string]func(subject) bool{
+	"renewal":       func(l subject) bool { return l.Guarantees.Renewed },
+	"reentry":       func(l subject) bool { return l.Guarantees.Reentrant },
+	"clean-up":      func(l subject) bool { return l.Guarantees.CleansUp },
+	"shared-handle": func(l subject) bool { return l.Guarantees.SharedHandle },
+	"majority":      func(l subject) bool { return l.servers > 2 },
+	"redis":         func(l subject) bool { return l.Backend == RedisMachine },
+	"zookeeper":     func(l subject) bool { return l.Backend == ZooKeeperMachine },
+	"user-lock":     func(l subject) bool { return l.Library },
+	// Hundreds of leases must fit into MaxSpan.
+	"short-lease": func(l subject) bool { return l.lease <= 4*time.Minute },
+}
+
+// commaList splits "a, b" into its words.
+func commaList(text string) []string { return strings.Fields(strings.ReplaceAll(text, ",", " ")) }
+
+func readNeeds(s *Scenario, text string) error {
+	needs := commaList(strings.ToLower(text))
+	for _, need := range needs {
+		if requirements[need] == nil {
+			return fmt.Errorf("needs %q: want %s", need, quantity.Choice(slices.Sorted(maps.Keys(requirements))))
+		}
+	}
+	s.Needs = strings.Join(needs, ", ")
+	return nil
+}
+
+// parse reads a scenario of the suite for this lock. It returns nil if the scenario does not apply.
+func (l subject) parse(name string, source []byte) (*Scenario, error) {
+	values, err := document.Keys(source, "a scenario", keyNames())
+	if err != nil {
+		return nil, fmt.Errorf("%s:%w", name, err)
+	}
+	s := &Scenario{Lease: l.lease}
+	for _, k := range keys {
+		if err := k.read(s, values[k.name]); err != nil {
+			return nil, fmt.Errorf("%s:%w", name, values[k.name].At(err))
+		}
+		if slices.ContainsFunc(commaList(s.Needs), func(need string) bool { return !requirements[need](l) }) {
+			return nil, nil
+		}
+		if values[k.name] == (document.Value{}) {
+			l.supply(s, k.name)
+		}
+	}
+	l.fit(s)
+	s.Source, s.Text = s.Name, s.YAML()
+	return s, nil
+}
+
+// supply sets a key that the file leaves to the lock. Later keys depend on it, so this cannot wait for fit.
+func (l subject) supply(s *Scenario, key string) {
+	switch key {
+	case "server":
+		s.Server = l.Backend
+	case "servers":
+		s.Servers = l.servers
+	case "replicas":
+		if l.Guarantees.Replicated {
+			if s.Replicas = 1; l.Backend == ZooKeeperMachine {
+				s.Replicas = 2
+			}
+		}
+	case "grace":
+		s.Grace = recoveryBound(s)
+	}
+}
+
+// fit removes what cannot happen to this lock.
+func (l subject) fit(s *Scenario) {
+	if l.Backend == ZooKeeperMachine { // it loses no event while the connection lives
+		s.Faults = slices.DeleteFunc(s.Faults, func(t faults.Template) bool { return t.Low().Kind == faults.LoseEvent })
+		s.Swarm = slices.DeleteFunc(s.Swarm, func(k faults.Kind) bool { return k == faults.LoseEvent })
+	}
+}
+
+// The client library's part of the recovery bound.
+const (
+	redisGrace      = 3 * time.Second
+	productionGrace = 25 * time.Second // four attempts of 5 s, each on another half-open connection
+	zooKeeperGrace  = time.Second      // and nine sessions: so long go-zookeeper waits for a lost handshake
+)
+
+// recoveryBound is how long a lock may take to recover once all faults are over: the leases that dead clients have left
+// behind, and the longest timeout of the client library.
+func recoveryBound(s *Scenario) time.Duration {
+	switch {
+	case s.Server == ZooKeeperMachine:
+		return ZooKeeperBound(s.Lease)
+	case s.Production:
+		return 2*s.Lease + productionGrace
+	}
+	return 2*s.Lease + redisGrace
+}
+
+// ZooKeeperBound is how long a lock on ZooKeeper may take to recover from a connection that broke silently.
+func ZooKeeperBound(session time.Duration) time.Duration { return 9*session + zooKeeperGrace }
