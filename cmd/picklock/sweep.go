@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -106,38 +105,49 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+	table, err := disk.NewSpool()
+	if err != nil {
+		return internal(err)
+	}
+	defer table.Close()
 	enough, cancel := s.flags.enough(ctx)
 	defer cancel()
 	sweep.Enough = enough
 	p := newProgress(cmd.ErrOrStderr(), "sweeping")
-	all := 0
+	ran, all := 0, 0
 	sweep.Progress = func(done, total int) {
-		all = total
+		ran, all = done, total
 		p.runs(done, total)
 	}
-	ran, err := sweep.Run(ctx)
+	totals := &chart.SweepTotals{Table: table}
+	err = sweep.Each(ctx, func(run measure.SweepRun) error {
+		if err := totals.Add(run); err != nil {
+			return internal(err)
+		}
+		return nil
+	})
 	p.end()
 	switch {
 	case err != nil:
 		return err
 	case ctx.Err() != nil:
-		return &exitError{exitUnknown, fmt.Sprintf("interrupted after %d of %s; nothing is written", len(ran),
+		return &exitError{exitUnknown, fmt.Sprintf("interrupted after %d of %s; nothing is written", ran,
 			quantity.Plural(all, "run"))}
-	case len(ran) == 0:
+	case ran == 0:
 		return &exitError{exitNothingRan, "the time was over before a run was done; nothing is written"}
 	}
 	out := cmd.OutOrStdout()
-	if len(ran) < all {
-		fmt.Fprintf(out, "the time was over after %d of %s\n\n", len(ran), quantity.Plural(all, "run"))
+	if ran < all {
+		fmt.Fprintf(out, "the time was over after %d of %s\n\n", ran, quantity.Plural(all, "run"))
 	}
 	if !cmd.Flags().Changed("out") {
-		folder = s.ownFolder(folder, ran)
+		folder = s.ownFolder(folder, table)
 	}
 	workload := filepath.Join(folder, scenarios.ScenarioFile)
 	if err := disk.ReplaceText(workload, string(sweep.Entrants[0].Scenario.YAML())); err != nil {
 		return internal(err)
 	}
-	return s.write(out, folder, ran)
+	return s.write(out, folder, totals, table)
 }
 
 // sweep reads the flags and loads the scenario, for each lock the one that is for its server.
@@ -178,14 +188,14 @@ func (s *sweepCommand) sweep(cmd *cobra.Command, word string) (*campaign.Sweep, 
 }
 
 // ownFolder is a folder for this sweep: its quantities name it, and a number if another sweep has that name already.
-func (s *sweepCommand) ownFolder(base string, runs []measure.SweepRun) string {
+func (s *sweepCommand) ownFolder(base string, table *disk.Spool) string {
 	var quantities []string
 	for _, values := range s.vary {
 		quantities = append(quantities, fileName(string(values[0].Quantity)))
 	}
 	base = filepath.Join(base, strings.Join(quantities, "-"))
 	for n, folder := 2, base; ; n++ {
-		if chart.HasSweepTable(folder, sweepFile, runs) {
+		if !table.Conflicts(filepath.Join(folder, sweepFile)) {
 			return folder
 		}
 		folder = fmt.Sprintf("%s-%d", base, n)
@@ -194,29 +204,14 @@ func (s *sweepCommand) ownFolder(base string, runs []measure.SweepRun) string {
 
 // write writes table and plots. Where several quantities were varied and there are several locks, each value of the
 // others has a folder of plots.
-func (s *sweepCommand) write(out io.Writer, folder string, runs []measure.SweepRun) error {
-	failed := chart.WriteSweepText(out, runs)
+func (s *sweepCommand) write(out io.Writer, folder string, totals *chart.SweepTotals, table *disk.Spool) error {
+	failed := totals.WriteText(out)
 	fmt.Fprintln(out)
-	if err := chart.WriteSweepTable(folder, sweepFile, runs); err != nil {
-		return internal(err)
+	if err := disk.Replace(folder, disk.File{Name: sweepFile, Write: table.CopyTo}); err != nil {
+		return internal(fmt.Errorf("cannot write the table %s: %w", filepath.Join(folder, sweepFile), err))
 	}
-	var drawn []string
-	for i := range runs {
-		besides := runs[i].Besides
-		if chart.OneLock(runs) {
-			besides = ""
-		}
-		if slices.Contains(drawn, besides) {
-			continue
-		}
-		drawn = append(drawn, besides)
-		part := slices.DeleteFunc(slices.Clone(runs), func(r measure.SweepRun) bool {
-			return besides != "" && r.Besides != besides
-		})
-		in := filepath.Join(folder, fileName(besides))
-		_, err := s.figures.draw(out, in, chart.SweepKinds(), func(kind string) (*chart.Figure, error) {
-			return chart.DrawSweep(kind, part)
-		})
+	for besides, part := range totals.Parts {
+		_, err := s.figures.draw(out, filepath.Join(folder, fileName(besides)), chart.SweepKinds(), part.Draw)
 		if err != nil {
 			return err
 		}

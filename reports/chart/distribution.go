@@ -41,7 +41,7 @@ func waits(title string, all []pooled) (*Figure, error) {
 		for v, n := range d.Counts {
 			seen += n
 			before := level
-			level = float64(seen) / float64(len(d.Distribution))
+			level = float64(seen) / float64(d.n)
 			line = append(line, plotter.XY{X: onAxis(v), Y: before}, plotter.XY{X: onAxis(v), Y: level})
 		}
 		line = append(line, plotter.XY{X: f.x.high, Y: level})
@@ -89,7 +89,7 @@ func countOf(n int64) string    { return strconv.FormatInt(n, 10) }
 func durationsOf(label string, all []pooled) axis {
 	least, most := int64(math.MaxInt64), int64(0)
 	for _, d := range all {
-		if len(d.Distribution) > 0 {
+		if d.n > 0 {
 			least, most = min(least, d.Quantile(0)), max(most, d.Quantile(1000))
 		}
 	}
@@ -115,13 +115,13 @@ func handoffs(title string, all []pooled) (*Figure, error) {
 		"implementation", "handoffs", "least_s", "p5_s", "p25_s", "p50_s", "p75_s", "p95_s", "p99_s", "greatest_s",
 	}}
 	for i, d := range all {
-		names = append(names, fmt.Sprintf("%s (%d)", fit(d.name, style(labelSize), 130), len(d.Distribution)))
-		row := []string{d.name, strconv.Itoa(len(d.Distribution))}
+		names = append(names, fmt.Sprintf("%s (%d)", fit(d.name, style(labelSize), 130), d.n))
+		row := []string{d.name, strconv.Itoa(d.n)}
 		for _, q := range []int{0, 50, 250, 500, 750, 950, 990, 1000} {
 			row = append(row, secondsOf(d.Quantile(q)))
 		}
 		rows = append(rows, row)
-		if len(d.Distribution) == 0 {
+		if d.n == 0 {
 			continue
 		}
 		y, at := lane(i, len(all)), func(q int) float64 { return onAxis(d.Quantile(q)) }
@@ -164,7 +164,7 @@ func fairnessPlot(samples []Sample) (*Figure, error) {
 		bars := series{name: d.name, fill: curve(i).Color}
 		for v, n := range d.Counts {
 			left := float64(v) - 0.4 + float64(i)*width
-			bars.areas = append(bars.areas, area{left, left + width, 0, float64(n) / float64(len(d.Distribution))})
+			bars.areas = append(bars.areas, area{left, left + width, 0, float64(n) / float64(d.n)})
 		}
 		f.series = append(f.series, bars)
 	}
@@ -211,8 +211,8 @@ func overlapPlot(samples []Sample) (*Figure, error) {
 	most := 0
 	for i, d := range all {
 		counts := make([]int, int(binOf(f.x.high)-first)+1)
-		for _, v := range d.Distribution {
-			counts[int(binOf(onAxis(v))-first)]++
+		for v, n := range d.Counts {
+			counts[int(binOf(onAxis(v))-first)] += n
 		}
 		bars := series{name: d.name, fill: curve(i).Color}
 		for k, count := range counts {

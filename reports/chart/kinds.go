@@ -104,7 +104,7 @@ func overTime(draw func(Sample) (*Figure, error)) func([]Sample) (*Figure, error
 
 // tally says which runs a figure is about.
 type tally struct {
-	seeds         []uint64
+	seeds         seedSet
 	configuration string
 	runs          int
 	failed        int // could not be finished
@@ -115,7 +115,7 @@ func tallyOf(samples []Sample) tally {
 	t := tally{runs: len(samples), results: map[checker.Result]int{}}
 	var parts []string
 	for _, s := range samples {
-		t.seeds = append(t.seeds, s.Header.Seed)
+		t.seeds.add(s.Header.Seed, s.Header.Seed)
 		t.results[s.Result]++
 		h := &s.Header
 		parts = append(parts, h.Scenario, h.Implementation, h.Transport, h.Lock, h.Lease.String())
@@ -134,7 +134,7 @@ func fingerprint(parts []string) string {
 // String is a sentence or two for the caption.
 func (t tally) String() string {
 	noun := "Seed "
-	seeds := seedRanges(t.seeds)
+	seeds := t.seeds.String()
 	if strings.ContainsAny(seeds, "-,") {
 		noun = "Seeds "
 	}
@@ -157,31 +157,6 @@ func (t tally) String() string {
 		}
 	}
 	return text + "; configuration " + t.configuration + "."
-}
-
-// seedRanges renders seeds in order, with ranges: "1-20, 25".
-func seedRanges(seeds []uint64) string {
-	seeds = slices.Clone(seeds)
-	slices.Sort(seeds)
-	seeds = slices.Compact(seeds)
-	const most = 8
-	var parts []string
-	for i := 0; i < len(seeds); {
-		k := i
-		for k+1 < len(seeds) && seeds[k+1] == seeds[k]+1 {
-			k++
-		}
-		part := strconv.FormatUint(seeds[i], 10)
-		if k > i {
-			part += "-" + strconv.FormatUint(seeds[k], 10)
-		}
-		if len(parts) == most {
-			return strings.Join(parts, ", ") + fmt.Sprintf(" and %d more", len(seeds)-i)
-		}
-		parts = append(parts, part)
-		i = k + 1
-	}
-	return strings.Join(parts, ", ")
 }
 
 // group is the runs of one implementation.
@@ -215,25 +190,25 @@ func groups(samples []Sample) []group {
 // pooled is the values of one lock over all of its runs.
 type pooled struct {
 	name string
-	measure.Distribution
+	*histogram
 }
 
 // pool puts together what measures take of the runs of each lock.
 func pool(samples []Sample, take func(*measure.Run) measure.Distribution) []pooled {
 	var all []pooled
 	for _, g := range groups(samples) {
-		var runs []measure.Distribution
+		values := &histogram{exact: true}
 		for _, s := range g.samples {
-			runs = append(runs, take(s.Run))
+			values.addAll(take(s.Run))
 		}
-		all = append(all, pooled{g.name, measure.Merge(runs...)})
+		all = append(all, pooled{g.name, values})
 	}
 	return all
 }
 
 func total(all []pooled) (n int) {
 	for _, d := range all {
-		n += len(d.Distribution)
+		n += d.n
 	}
 	return n
 }
@@ -270,7 +245,7 @@ func distributionRows(column string, all []pooled, render func(int64) string) []
 			seen += n
 			rows = append(rows, []string{
 				d.name, render(v), strconv.Itoa(n),
-				strconv.FormatFloat(float64(seen)/float64(len(d.Distribution)), 'f', 6, 64),
+				strconv.FormatFloat(float64(seen)/float64(d.n), 'f', 6, 64),
 			})
 		}
 	}

@@ -305,7 +305,11 @@ func TestSeedRanges(t *testing.T) {
 		{[]uint64{3, 1, 2, 2, 9}, "1-3, 9"},
 		{[]uint64{1, 3, 5, 7, 9, 11, 13, 15, 17, 19}, "1, 3, 5, 7, 9, 11, 13, 15 and 2 more"},
 	} {
-		if got := seedRanges(test.seeds); got != test.want {
+		var set seedSet
+		for _, seed := range test.seeds {
+			set.add(seed, seed)
+		}
+		if got := set.String(); got != test.want {
 			t.Errorf("the seeds %v are %q, want %q", test.seeds, got, test.want)
 		}
 	}

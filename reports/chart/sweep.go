@@ -43,12 +43,10 @@ var sweepKinds = []sweepKind{
 	},
 	{name: "wait", draw: waitQuantiles},
 	{name: "wait-cdf", greatest: true, draw: func(s *sweep) (*Figure, error) {
-		return waits(s.at("How long an acquire waited", waitsOf))
+		return waits(s.at("How long an acquire waited", func(p *sweepPoint) *histogram { return &p.waits }))
 	}},
 	{name: "handoff", greatest: true, draw: func(s *sweep) (*Figure, error) {
-		return handoffs(s.at("How long a handoff took", func(m *measure.Summary) measure.Distribution {
-			return m.HandOverTimes
-		}))
+		return handoffs(s.at("How long a handoff took", func(p *sweepPoint) *histogram { return &p.handoffs }))
 	}},
 	{
 		name: "requests", title: "Requests that the server executes for a grant", column: "requests_per_grant",
@@ -94,26 +92,34 @@ func SweepKinds() []string {
 // DrawSweep draws one kind of plot of a sweep: a line for each lock against the quantity that was varied, over all
 // seeds. An error says in one line why these runs do not support it.
 func DrawSweep(kind string, runs []measure.SweepRun) (*Figure, error) {
+	return totalsOf(runs).Draw(kind)
+}
+
+// Draw is DrawSweep for the runs that were added.
+func (t *SweepTotals) Draw(kind string) (*Figure, error) {
 	i := slices.Index(SweepKinds(), kind)
 	if i < 0 {
 		return nil, fmt.Errorf("%q is no kind of plot of a sweep: want one of %s", kind, strings.Join(SweepKinds(), ", "))
 	}
 	k := &sweepKinds[i]
-	if k.greatest && len(runs) > 0 {
-		last := slices.MaxFunc(runs, func(a, b measure.SweepRun) int { return cmp.Compare(a.Number, b.Number) })
-		runs = slices.DeleteFunc(slices.Clone(runs), func(r measure.SweepRun) bool { return r.Number < last.Number })
+	if k.greatest && len(t.cells) > 0 {
+		last := slices.MaxFunc(t.cells, func(a, b *sweepCell) int { return cmp.Compare(a.Number, b.Number) })
+		t = t.only(func(c *sweepCell) bool { return c.Number == last.Number })
 	}
-	s, err := newSweep(runs)
+	s, err := newSweep(t)
 	if err != nil {
 		return nil, err
 	}
 	draw := k.draw
 	if draw == nil {
-		draw = k.means
+		draw = func(s *sweep) (*Figure, error) { return k.means(s, i) }
 	}
 	f, err := draw(s)
 	if err != nil {
 		return nil, err
+	}
+	if s.rounded {
+		f.caption += roundedNote
 	}
 	f.tell(s.tally)
 	return f, nil
@@ -127,6 +133,7 @@ type sweep struct {
 	values   []sweepValue // in rising order
 	locks    []sweepLock
 	tally    tally
+	rounded  bool // the plot shows a rounded histogram
 }
 
 type sweepValue struct {
@@ -137,12 +144,10 @@ type sweepValue struct {
 // onAxis is the value on a logarithmic axis, which has no zero.
 func (v sweepValue) onAxis() float64 { return float64(max(v.number, 1)) }
 
-// sweepLock is the runs of one line, mostly those of a lock; those of the i-th value are points[i], and found[i] showed
-// what is counted.
+// sweepLock is one line of a plot, with a point for each value.
 type sweepLock struct {
 	name   string
-	points [][]*measure.Summary
-	found  []int
+	points []sweepPoint
 }
 
 // OneLock reports whether all runs are of one lock. Then a line stands for a value of the further quantities.
@@ -150,19 +155,22 @@ func OneLock(runs []measure.SweepRun) bool {
 	return !slices.ContainsFunc(runs, func(r measure.SweepRun) bool { return r.Name() != runs[0].Name() })
 }
 
-func newSweep(runs []measure.SweepRun) (*sweep, error) {
-	s := &sweep{tally: tally{runs: len(runs), results: map[checker.Result]int{}}}
+func newSweep(t *SweepTotals) (*sweep, error) {
+	s := &sweep{tally: tally{results: map[checker.Result]int{}}}
 	var parts []string
-	for i := range runs {
-		r := &runs[i]
+	for _, r := range t.cells {
 		s.quantity, s.scenario, s.find = r.Quantity, r.Scenario, r.Find
-		s.tally.seeds = append(s.tally.seeds, r.Seed)
+		for _, seeds := range r.seeds {
+			s.tally.seeds.add(seeds.first, seeds.last)
+		}
 		parts = append(parts, r.Scenario, r.Name(), r.Quantity+"="+r.Value, fmt.Sprint(r.Lease, r.LatencyLow, r.LatencyHigh))
-		if r.Summary == nil {
-			s.tally.failed++
+		s.tally.runs += r.runs
+		if s.tally.failed += r.failed; r.measured == 0 {
 			continue
 		}
-		s.tally.results[r.Result]++
+		for result, n := range r.results { // order-free: sums
+			s.tally.results[result] += n
+		}
 		if v := (sweepValue{r.Value, r.Number}); !slices.Contains(s.values, v) {
 			s.values = append(s.values, v)
 		}
@@ -171,11 +179,10 @@ func newSweep(runs []measure.SweepRun) (*sweep, error) {
 		return nil, errors.New("no run has figures, so there is nothing to draw")
 	}
 	s.tally.configuration = fingerprint(parts)
-	ofOneLock := OneLock(runs)
+	ofOneLock := t.oneLock()
 	slices.SortFunc(s.values, func(a, b sweepValue) int { return cmp.Compare(a.number, b.number) })
-	for i := range runs {
-		r := &runs[i]
-		if r.Summary == nil {
+	for _, r := range t.cells {
+		if r.measured == 0 {
 			continue
 		}
 		name := r.Name()
@@ -185,55 +192,34 @@ func newSweep(runs []measure.SweepRun) (*sweep, error) {
 		k := slices.IndexFunc(s.locks, func(l sweepLock) bool { return l.name == name })
 		if k < 0 {
 			k = len(s.locks)
-			s.locks = append(s.locks, sweepLock{
-				name, make([][]*measure.Summary, len(s.values)), make([]int, len(s.values)),
-			})
+			s.locks = append(s.locks, sweepLock{name, make([]sweepPoint, len(s.values))})
 		}
 		at := slices.Index(s.values, sweepValue{r.Value, r.Number})
-		s.locks[k].points[at] = append(s.locks[k].points[at], r.Summary)
-		if r.Found() {
-			s.locks[k].found[at]++
-		}
+		s.locks[k].points[at].merge(&r.sweepPoint)
 	}
 	return s, nil
 }
 
 // at has the title and the values of each lock for a plot about one value of the quantity.
-func (s *sweep) at(title string, take func(*measure.Summary) measure.Distribution) (string, []pooled) {
+func (s *sweep) at(title string, take func(*sweepPoint) *histogram) (string, []pooled) {
 	var all []pooled
 	for _, lock := range s.locks {
-		all = append(all, pooled{lock.name, merged(lock.points[0], take)})
+		values := take(&lock.points[0])
+		all, s.rounded = append(all, pooled{lock.name, values}), s.rounded || values.rounded
 	}
 	return fmt.Sprintf("%s: %s, %s = %s", title, s.scenario, s.quantity, s.values[0].text), all
 }
 
-// merged puts the values of several runs together.
-func merged(summaries []*measure.Summary, take func(*measure.Summary) measure.Distribution) measure.Distribution {
-	var all []measure.Distribution
-	for _, summary := range summaries {
-		all = append(all, take(summary))
-	}
-	return measure.Merge(all...)
-}
-
-func waitsOf(m *measure.Summary) measure.Distribution { return m.Waits }
-
 // means draws a figure of single runs: its mean over seeds, with the least and the greatest.
-func (k *sweepKind) means(s *sweep) (*Figure, error) {
+func (k *sweepKind) means(s *sweep, kind int) (*Figure, error) {
 	f := s.figure(k.title, k.y, k.column)
 	f.caption = k.note + "The mean over seeds; bars reach from the least to the greatest."
 	most := s.addLines(f, func(lock *sweepLock, at int) (mean, low, high float64, known bool) {
-		var values []float64
-		sum := 0.0
-		for _, summary := range lock.points[at] {
-			if v, ok := k.figure(summary); ok {
-				values, sum = append(values, v), sum+v
-			}
-		}
-		if len(values) == 0 {
+		if lock.points[at].measured == 0 {
 			return 0, 0, 0, false
 		}
-		return sum / float64(len(values)), slices.Min(values), slices.Max(values), true
+		v := lock.points[at].figures[kind]
+		return v.sum / float64(v.n), v.low, v.high, v.n > 0
 	})
 	if k.name == "wake-ups" && most == 0 {
 		return nil, errors.New("the server woke nobody: these locks wait on their own")
@@ -251,13 +237,13 @@ func violatedShare(s *sweep) (*Figure, error) {
 	f.caption = "Bars are 95 % confidence intervals (Wilson)."
 	some := false
 	s.addLines(f, func(lock *sweepLock, at int) (share, low, high float64, known bool) {
-		n := len(lock.points[at])
+		n, found := lock.points[at].measured, lock.points[at].found
 		if n == 0 {
 			return 0, 0, 0, false
 		}
-		some = some || lock.found[at] > 0
-		low, high = wilson(lock.found[at], n)
-		return float64(lock.found[at]) / float64(n), low, high, true
+		some = some || found > 0
+		low, high = wilson(found, n)
+		return float64(found) / float64(n), low, high, true
 	})
 	if !some {
 		return nil, errors.New("no run showed it")
@@ -310,9 +296,9 @@ func waitQuantiles(s *sweep) (*Figure, error) {
 		for _, q := range quantiles {
 			line := series{line: curve(i)}
 			line.dot = draw.GlyphStyle{Color: line.line.Color, Radius: 3, Shape: q.shape}
-			for at, summaries := range lock.points {
-				d := merged(summaries, waitsOf)
-				if len(d) == 0 {
+			for at := range lock.points {
+				d := &lock.points[at].waits
+				if s.rounded = s.rounded || d.rounded; d.n == 0 {
 					continue
 				}
 				v := onAxis(d.Quantile(q.thousandths))

@@ -49,35 +49,64 @@ type Sweep struct {
 // Those that had not begun before ctx ended, or Enough was closed, are left out. An error says that it could not be run
 // at all.
 func (s *Sweep) Run(ctx context.Context) ([]measure.SweepRun, error) {
-	tasks, runs, err := s.plan()
+	var runs []measure.SweepRun
+	err := s.Each(ctx, func(run measure.SweepRun) error {
+		runs = append(runs, run)
+		return nil
+	})
 	if err != nil {
 		return nil, err
 	}
-	begun, done := 0, 0
+	return runs, nil
+}
+
+// sweepWindow bounds how far workers may run ahead of a slow seed, since their results wait in memory.
+const sweepWindow = 1024
+
+// Each is Run in constant memory: it passes the runs to each, in the same order, and stops if that fails.
+func (s *Sweep) Each(ctx context.Context, each func(measure.SweepRun) error) error {
+	tasks, labels, err := s.plan()
+	if err != nil {
+		return err
+	}
+	seeds := s.Seeds.Len()
+	all, begun, done := len(tasks)*seeds, 0, 0
+	waiting := map[int]*measure.SweepRun{}
 	err = s.Workers.run(ctx, func() (task, bool) {
-		if begun == len(tasks) || closed(s.Enough) {
+		if begun == all || begun-done == sweepWindow || closed(s.Enough) {
 			return task{}, false
 		}
+		t := tasks[begun/seeds]
+		t.Place, t.Seeds = begun, one(s.Seeds.At(begun%seeds))
 		begun++
-		return tasks[begun-1], true
+		return t, true
 	}, func(a answer) error {
-		run := &runs[a.Place]
-		if run.Summary, run.Result = a.Summary, a.Result; a.Failures.Seeds > 0 {
-			run.Error = a.Failures.First[0].Text
+		if a.Workers != nil {
+			return nil
 		}
-		run.Shown = a.shown()
-		if done++; s.Progress != nil {
-			s.Progress(done, len(runs))
+		run := labels[a.Place/seeds]
+		run.Seed, run.Summary, run.Result, run.Shown = s.Seeds.At(a.Place%seeds), a.Summary, a.Result, a.shown()
+		if problems := slices.Concat(a.Failures.First, a.Crashes.First); len(problems) > 0 {
+			run.Error = problems[0].Text
+		}
+		for waiting[a.Place] = &run; waiting[done] != nil; done++ {
+			if err := each(*waiting[done]); err != nil {
+				return err
+			}
+			delete(waiting, done)
+		}
+		if s.Progress != nil {
+			s.Progress(done+len(waiting), all)
 		}
 		return nil
 	})
-	if err != nil && !errors.Is(err, context.Canceled) {
-		return nil, err
+	if errors.Is(err, context.Canceled) {
+		return nil
 	}
-	return slices.DeleteFunc(runs, func(run measure.SweepRun) bool { return run.Error == "" && run.Summary == nil }), nil
+	return err
 }
 
-// plan lists the seeds to run, with what is known of their runs already, and checks that each can be set up.
+// plan returns a task and the labels of its runs for each lock and combination of values, all without a seed.
 func (s *Sweep) plan() (tasks []task, runs []measure.SweepRun, err error) {
 	for _, e := range s.Entrants {
 		expectation, _ := e.Scenario.Expects(e.Implementation)
@@ -91,19 +120,15 @@ func (s *Sweep) plan() (tasks []task, runs []measure.SweepRun, err error) {
 			if err := runner.Check(runner.Setup{Scenario: varied, Implementation: e.Implementation, Seed: 1}); err != nil {
 				return nil, nil, fmt.Errorf("%s: %w", joined(values), err)
 			}
-			text := string(varied.YAML())
-			for seed := range s.Seeds.All() {
-				tasks = append(tasks, task{
-					Place: len(tasks), Scenario: text, Implementation: e.Implementation, Transport: s.Transport,
-					Seeds: one(seed), Measured: true,
-				})
-				runs = append(runs, measure.SweepRun{
-					Scenario: e.Scenario.Name, Implementation: e.Implementation, Knobs: knobsText(expectation.Knobs),
-					Quantity: string(values[0].Quantity), Value: values[0].Value, Number: values[0].Number(),
-					Besides: joined(values[1:]), Find: s.Find, Clients: varied.Clients, Lease: varied.Lease,
-					LatencyLow: varied.Latency.Min, LatencyHigh: varied.Latency.Max, Seed: seed,
-				})
-			}
+			tasks = append(tasks, task{
+				Scenario: string(varied.YAML()), Implementation: e.Implementation, Transport: s.Transport, Measured: true,
+			})
+			runs = append(runs, measure.SweepRun{
+				Scenario: e.Scenario.Name, Implementation: e.Implementation, Knobs: knobsText(expectation.Knobs),
+				Quantity: string(values[0].Quantity), Value: values[0].Value, Number: values[0].Number(),
+				Besides: joined(values[1:]), Find: s.Find, Clients: varied.Clients, Lease: varied.Lease,
+				LatencyLow: varied.Latency.Min, LatencyHigh: varied.Latency.Max,
+			})
 		}
 	}
 	return tasks, runs, nil
