@@ -164,7 +164,7 @@ func (f *failure) put(err error) { f.first.CompareAndSwap(nil, &err) }
 // call sends conn.args and waits.
 func (c *directConn) call(ctx context.Context) (any, error) {
 	p := c.client.process
-	p.node.world.ask(item{class: itemSend, process: p, lane: c.end.lane(), call: c, purpose: Purpose()})
+	p.node.world.ask(item{class: itemSend, process: p, lane: c.end.lane(), call: c, purpose: p.node.world.sender()})
 	if err := c.wait(ctx); err != nil {
 		return nil, err
 	}
@@ -181,7 +181,8 @@ func (c *directConn) begin(purpose any) {
 		return
 	}
 	m := w.newMessage(c.end, messageCall)
-	m.Args, m.Purpose = c.args, purpose
+	m.Args = c.args
+	m.setSender(purpose)
 	c.arm()
 	w.transmit(m)
 }

@@ -56,6 +56,7 @@ type Message struct {
 	// Purpose is what the goroutine works for that sent the request, see Process.Work; nil when nobody has said.
 	Purpose any
 
+	origin    *Origin
 	delay     time.Duration
 	lost      bool
 	reset     bool

@@ -12,7 +12,8 @@ type task struct {
 	labels  labels
 	label   [1]label // of labels
 	process *Process
-	purpose any // nil = only the machine is known
+	purpose any     // nil = only the machine is known
+	origin  *Origin // see SentFrom
 }
 
 // labels mirrors what a goroutine's labels are to package pprof; TestLabels sees that the mirror is true.
@@ -28,8 +29,9 @@ func getProfLabel() unsafe.Pointer
 func setProfLabel(unsafe.Pointer)
 
 // currentTask is that of the calling goroutine; nil when it has none, or has labels of its own.
-func currentTask() *task {
-	set := (*labels)(getProfLabel())
+func currentTask() *task { return taskOf((*labels)(getProfLabel())) }
+
+func taskOf(set *labels) *task {
 	if set == nil || uintptr(unsafe.Pointer(unsafe.SliceData(set.list))) !=
 		uintptr(unsafe.Pointer(set))+unsafe.Offsetof(task{}.label) {
 		return nil

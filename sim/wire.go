@@ -249,7 +249,7 @@ func (c *wireConn) put(p []byte) error {
 func (c *wireConn) queue(length int) {
 	e := c.end
 	e.node.world.ask(item{
-		class: itemSend, process: e.process, lane: e.lane(), wire: c, length: length, purpose: Purpose(),
+		class: itemSend, process: e.process, lane: e.lane(), wire: c, length: length, purpose: e.node.world.sender(),
 	})
 }
 
@@ -258,7 +258,7 @@ func (c *wireConn) send(length int, purpose any) {
 	e := c.end
 	w := e.node.world
 	m := w.newMessage(e, messageData)
-	m.Purpose = purpose
+	m.setSender(purpose)
 	c.mutex.Lock()
 	m.raw = append(m.raw[:0], c.pending[:length]...)
 	c.pending = append(c.pending[:0], c.pending[length:]...)

@@ -2,6 +2,7 @@ package story
 
 import (
 	"fmt"
+	"path"
 	"regexp"
 	"strings"
 	"time"
@@ -29,8 +30,33 @@ type Story struct {
 	// Mechanism names the known way in which it happened, empty where none is known.
 	Mechanism  string
 	Steps      []Step
-	Omitted    int // how many steps that matter less were left out
-	Conclusion string
+	Omitted    int    // how many steps that matter less were left out
+	Conclusion string // the cause; empty unless the run shows it
+	// Source is the line of the lock to look at first; zero if none is known.
+	Source Source
+	// Sections follow the steps verbatim: the data on the servers, call stacks, the lock's output.
+	Sections []Section
+}
+
+// Section is a block of lines under a title.
+type Section struct {
+	Title string
+	Lines []string
+}
+
+// Source is a line in the code of a lock.
+type Source struct {
+	File     string // as it was compiled, which is an absolute path without -trimpath
+	Line     int
+	Function string
+}
+
+// String renders the position as "lock.go:45", and an unknown one as "".
+func (s Source) String() string {
+	if s.File == "" {
+		return ""
+	}
+	return visible.Line(fmt.Sprintf("%s:%d", path.Base(s.File), s.Line))
 }
 
 // Step is one thing that happened.
@@ -41,6 +67,13 @@ type Step struct {
 	Clock  string        // what a clock showed that matters and that was wrong, such as "own clock 12.003 s"
 	Text   string        // what it did or believed
 	Event  int64         // index of the event in the history, 0 for the end of a lease or of a fault
+
+	Machine string // Who without thread or incarnation
+	Source  Source // where the request was sent from, or where the call is blocked
+	// Of a request, whose Time is that of its execution:
+	Server, Command, Reply string
+	Sent                   time.Duration
+	Detail                 string // the commands of its script or transaction
 }
 
 // Tell tells a violation. The finding says by which mechanism it came about and may be nil. Equal arguments give equal

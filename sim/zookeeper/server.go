@@ -34,6 +34,8 @@ type Executed struct {
 	Fired []Event
 	// Again says that another server of the ensemble has carried it out before.
 	Again bool
+
+	reply *reply // nil if there is none
 }
 
 // port is where a connection's bytes go. The sim package's ServiceConn is one.

@@ -1,0 +1,82 @@
+// Package evidence holds what the servers of a run were asked, what they replied and how their data changed.
+// Counterexamples are made of it. Only a fully traced run collects it, and no verdict depends on it.
+package evidence
+
+import (
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+)
+
+// Log is the evidence of one run.
+type Log struct {
+	// Entries are in the order of their Time.
+	Entries []Entry
+	// Servers is the number of independent servers that keep the lock, without replicas.
+	Servers int
+	// Records decodes those values that are records of a built-in lock.
+	Records map[string]history.Record `json:",omitempty"`
+	// Blocked has the stacks of the calls that had not returned at the end, by the index of their invocation.
+	Blocked map[int64][]Frame `json:",omitempty"`
+}
+
+// Kind says what an Entry is.
+type Kind int
+
+// The kinds of entries.
+const (
+	Executed   Kind = iota // a client's request was executed
+	Unanswered             // a client's request was lost, or still blocked at the end; Time is Sent
+	Expired                // keys reached their TTL, or the session of Client expired
+	Restored               // a restart or replication changed the server's data
+	External               // a third party or the server itself changed data
+	Pushed                 // the server sent Client a watch event or a message, which is in Reply
+)
+
+// Entry is a request or another event at a server.
+type Entry struct {
+	Command
+
+	Kind   Kind
+	Server string
+	Client string `json:",omitempty"` // machine
+	// Call is the index in the history of the call that sent the request or started the goroutine that did; 0 = unknown.
+	Call       int64 `json:",omitempty"`
+	Sent, Time time.Duration
+	// SentAfter and After are the lengths of the history at Sent and just before Time. The entry itself added the events
+	// after After, up to and including Through.
+	SentAfter, After, Through int64
+	Nested                    []Command `json:",omitempty"` // what its script or transaction executed
+	Stack                     []Frame   `json:",omitempty"` // the lock's own frames, innermost first
+	Changes                   []Change  `json:",omitempty"`
+}
+
+// Command is a request and its reply.
+type Command struct {
+	Args  []string `json:",omitempty"`
+	Reply string   `json:",omitempty"`
+}
+
+// Frame is a position in the source of a lock.
+type Frame struct {
+	File     string
+	Line     int
+	Function string
+}
+
+// Change is what an entry did to one key or node. A nil value does not exist.
+type Change struct {
+	// Store is the Redis server, or "" for ZooKeeper, whose servers all apply the same changes.
+	Store, Key    string
+	Before, After *Value `json:",omitempty"`
+}
+
+// Value is the content of a key or node.
+type Value struct {
+	Data string
+	// Deadline is the expiry in Unix milliseconds of the server's clock, 0 = none. TTL is how far off it was when the
+	// value was written.
+	Deadline  int64         `json:",omitempty"`
+	TTL       time.Duration `json:",omitempty"`
+	Ephemeral bool          `json:",omitempty"`
+}

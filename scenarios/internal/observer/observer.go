@@ -1,0 +1,180 @@
+// Package observer collects the evidence of a run. It draws no random numbers and schedules no events, so an observed
+// run has the same trace as an unobserved one. It runs on the engine's goroutine, and a nil Observer does nothing.
+package observer
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// maxEntries bounds the memory of a log. A longer run has no evidence, and is explained from its history alone.
+const maxEntries = 100_000
+
+// Observer follows the requests and the servers of one run.
+type Observer struct {
+	world   *sim.World
+	history *history.History
+	callOf  func(purpose any) int64
+
+	servers  map[string]server
+	entries  []*evidence.Entry
+	pending  map[uint64][]*evidence.Entry // sent and not executed, by connection
+	clients  map[uint64]string            // by connection
+	stores   map[string]store
+	sessions map[int64]string // clients, by ZooKeeper session
+	ended    bool
+}
+
+// server is what differs between the kinds of servers.
+type server interface {
+	// look records the changes that no request has made. It is called before each request, and at the end.
+	look(final bool)
+	// pushed renders a message that answers no request; "" if it is recorded in another way.
+	pushed(m *sim.Message) string
+	// sends reports whether these functions of a client library can be what sent a request.
+	sends(functions, args []string) bool
+}
+
+// store is the data of a server, by key.
+type store map[string]*evidence.Value
+
+// New makes an observer. callOf gives the index in the history of the call that a purpose stands for, or 0.
+func New(world *sim.World, h *history.History, callOf func(purpose any) int64) *Observer {
+	return &Observer{
+		world: world, history: h, callOf: callOf, servers: map[string]server{}, sessions: map[int64]string{},
+		pending: map[uint64][]*evidence.Entry{}, clients: map[uint64]string{}, stores: map[string]store{},
+	}
+}
+
+func (o *Observer) active() bool { return o != nil && !o.ended && len(o.entries) < maxEntries }
+
+func (o *Observer) position() int64 { return int64(len(o.history.Events)) }
+
+// Tap sees each message. current is the purpose of the call that its machine is in, if any.
+func (o *Observer) Tap(point sim.Point, m *sim.Message, current any) {
+	if !o.active() || o.servers[m.Server().Name()] == nil {
+		return
+	}
+	name := m.Server().Name()
+	switch s := o.servers[name]; {
+	case point == sim.PointArrive:
+		s.look(false)
+	case o.servers[m.Client().Name()] != nil:
+	case point == sim.PointSend && !m.Client().Crashed():
+		o.sent(s, m, current)
+	case m.Unasked:
+		if text := s.pushed(m); text != "" {
+			o.push(name, m.Client().Name(), text)
+		}
+	}
+}
+
+func (o *Observer) sent(s server, m *sim.Message, current any) {
+	o.clients[m.Conn()] = m.Client().Name()
+	for _, args := range m.Requests() {
+		if isHousekeeping(args[0]) {
+			continue
+		}
+		e := o.entry(evidence.Unanswered, m.Server().Name())
+		e.Client, e.Args = m.Client().Name(), printable(args)
+		e.Stack, e.Call = o.source(s, m, args, current)
+		o.pending[m.Conn()] = append(o.pending[m.Conn()], e)
+	}
+}
+
+func isHousekeeping(command string) bool {
+	switch strings.ToUpper(command) {
+	case "PING", "HELLO", "CLIENT", "AUTH", "SELECT", "SENTINEL", "CLUSTER", "COMMAND", "CONNECT", "SETWATCHES",
+		"SETWATCHES2":
+		return true
+	}
+	return false
+}
+
+// printable escapes binary data, which would not survive the JSON in which a worker sends the log.
+func printable(args []string) []string {
+	words := make([]string, len(args))
+	for i, arg := range args {
+		words[i] = visible.Text(arg)
+	}
+	return words
+}
+
+func (o *Observer) entry(kind evidence.Kind, server string) *evidence.Entry {
+	now, at := max(o.world.Now(), 0), o.position()
+	return &evidence.Entry{Kind: kind, Server: server, Sent: now, Time: now, SentAfter: at, After: at, Through: at}
+}
+
+func (o *Observer) push(server, client, text string) {
+	e := o.entry(evidence.Pushed, server)
+	e.Client, e.Reply = client, visible.Text(text)
+	o.entries = append(o.entries, e)
+}
+
+// executed records the first pending request of a connection that has this command. Requests in front of it were queued
+// in a transaction. before is the length of the history before the execution.
+func (o *Observer) executed(conn uint64, server string, command evidence.Command, before int64) *evidence.Entry {
+	e, pending := o.entry(evidence.Executed, server), o.pending[conn]
+	e.Client, e.Args = o.clients[conn], command.Args
+	if i := slices.IndexFunc(pending, func(p *evidence.Entry) bool {
+		return strings.EqualFold(p.Args[0], command.Args[0])
+	}); i >= 0 {
+		e, o.pending[conn] = pending[i], pending[i+1:]
+	}
+	e.Kind, e.Time, e.Reply, e.After, e.Through = evidence.Executed, o.world.Now(), command.Reply, before, o.position()
+	o.entries = append(o.entries, e)
+	return e
+}
+
+// update takes over the present data of a store and returns how it differs from before.
+func (o *Observer) update(name string, now store) (changes []evidence.Change) {
+	old := o.stores[name]
+	keys := slices.AppendSeq(slices.Collect(maps.Keys(old)), maps.Keys(now)) // order-free: sorted below
+	slices.Sort(keys)
+	for _, key := range slices.Compact(keys) {
+		before, after := old[key], now[key]
+		if before != nil && after != nil && before.Data == after.Data && before.Deadline == after.Deadline {
+			now[key] = before
+			continue
+		}
+		changes = append(changes, evidence.Change{Store: name, Key: key, Before: before, After: after})
+	}
+	o.stores[name] = now
+	return changes
+}
+
+// changed records changes that no client has made, if there are any.
+func (o *Observer) changed(kind evidence.Kind, server string, changes []evidence.Change) *evidence.Entry {
+	e := o.entry(kind, server)
+	if e.Changes = changes; len(changes) > 0 {
+		o.entries = append(o.entries, e)
+	}
+	return e
+}
+
+// Finish ends the observation. It must be called before the world is taken apart.
+func (o *Observer) Finish() *evidence.Log {
+	if !o.active() {
+		return nil
+	}
+	for _, name := range slices.Sorted(maps.Keys(o.servers)) {
+		o.servers[name].look(true)
+	}
+	for _, conn := range slices.Sorted(maps.Keys(o.pending)) {
+		o.entries = append(o.entries, o.pending[conn]...)
+	}
+	o.ended = true
+	slices.SortStableFunc(o.entries, func(a, b *evidence.Entry) int { return cmp.Compare(a.Time, b.Time) })
+	log := &evidence.Log{Blocked: o.blocked()}
+	for _, e := range o.entries {
+		log.Entries = append(log.Entries, *e)
+	}
+	return log
+}

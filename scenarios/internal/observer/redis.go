@@ -1,0 +1,174 @@
+package observer
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/sim"
+	"github.com/picklock-dev/picklock/sim/redis"
+)
+
+type redisServer struct {
+	*Observer
+
+	name    string
+	machine func() *redis.Machine
+	nested  []evidence.Command // of the script or transaction under way
+	began   int64              // length of the history before it
+	// due is the simulated time at which each key expires, as of the latest look at the server's clock.
+	due    map[*evidence.Value]time.Duration
+	looked time.Duration
+}
+
+// Redis observes the machine that is about to be made with these options.
+func (o *Observer) Redis(options *redis.Options, machine func() *redis.Machine) {
+	s := &redisServer{Observer: o, name: options.Name, machine: machine, due: map[*evidence.Value]time.Duration{}}
+	o.servers[s.name] = s
+	onCommand, onRestart := options.OnCommand, options.OnRestart
+	options.OnCommand = func(e redis.Executed) {
+		if s.nested == nil {
+			s.began = o.position()
+		}
+		onCommand(e)
+		if o.active() {
+			s.command(e)
+		}
+	}
+	options.OnRestart = func(p *sim.Process) {
+		if onRestart != nil {
+			onRestart(p)
+		}
+		if o.active() {
+			s.look(false)
+		}
+	}
+}
+
+func (s *redisServer) command(x redis.Executed) {
+	command := evidence.Command{Args: printable(x.Args), Reply: visible.Text(replyText(x.Reply()))}
+	if x.Nested {
+		s.nested = append(s.nested, command)
+		return
+	}
+	changes := s.inspect(true)
+	switch {
+	case x.Conn == 0:
+		s.changed(evidence.External, s.name, changes).Command = command
+	case s.clients[x.Conn] == "" || isHousekeeping(x.Args[0]):
+		s.changed(evidence.Restored, s.name, changes)
+	default:
+		e := s.executed(x.Conn, s.name, command, s.began)
+		e.Nested, e.Changes = s.nested, changes
+	}
+	s.nested = nil
+}
+
+func (s *redisServer) look(final bool) {
+	s.changed(evidence.Restored, s.name, s.inspect(false))
+	if final { // Redis expires a key only when somebody looks
+		s.expire(nil, s.machine().Node().SteadyWall().UnixMilli())
+	}
+}
+
+// inspect records the keys that have expired, and returns the other changes.
+func (s *redisServer) inspect(afterCommand bool) []evidence.Change {
+	now, node := store{}, s.machine().Node()
+	millis := s.machine().Inspect(func(key, value string, deadline int64) {
+		now[visible.Text(key)] = &evidence.Value{Data: visible.Text(value), Deadline: deadline}
+	})
+	wall := node.SteadyWall()
+	if !afterCommand {
+		millis = wall.UnixMilli()
+	}
+	s.schedule(wall)
+	s.expire(now, millis)
+	changes := s.update(s.name, now)
+	for _, c := range changes {
+		delete(s.due, c.Before)
+		if v := c.After; v != nil && v.Deadline != 0 {
+			v.TTL = time.Duration(v.Deadline-millis) * time.Millisecond
+			s.due[v] = node.TrueTime(max(lifeOf(v, wall), 0))
+		}
+	}
+	s.looked = s.world.Now()
+	return changes
+}
+
+// lifeOf is how long a key has left. It lives through the millisecond of its deadline.
+func lifeOf(v *evidence.Value, wall time.Time) time.Duration {
+	const longest = 50 * 365 * 24 * time.Hour
+	return min(time.UnixMilli(v.Deadline+1).Sub(wall), longest)
+}
+
+// schedule corrects the times of expiry for a fault that may have changed the server's clock.
+func (s *redisServer) schedule(wall time.Time) {
+	fault := s.faultSince(s.looked)
+	for v, due := range s.due { // order-free: each is corrected by itself
+		switch life := lifeOf(v, wall); {
+		case life > 0:
+			s.due[v] = s.machine().Node().TrueTime(life)
+		case fault != nil && fault.Time < due:
+			s.due[v] = max(s.world.Now()+life, fault.Time)
+		}
+	}
+}
+
+// faultSince is the latest fault of the server at or after a time; nil if there is none.
+func (s *redisServer) faultSince(since time.Duration) *history.Event {
+	for i := len(s.history.Events) - 1; i >= 0 && s.history.Events[i].Time >= since; i-- {
+		if e := &s.history.Events[i]; e.F == history.FaultApplied && e.Node == s.name {
+			return e
+		}
+	}
+	return nil
+}
+
+// expire records the keys that are past their deadline and that the server has dropped.
+func (s *redisServer) expire(now store, millis int64) {
+	old := s.stores[s.name]
+	for _, key := range slices.Sorted(maps.Keys(old)) {
+		v := old[key]
+		if v.Deadline == 0 || millis <= v.Deadline || now[key] != nil && now[key].Deadline == v.Deadline {
+			continue
+		}
+		e := s.changed(evidence.Expired, s.name, []evidence.Change{{Store: s.name, Key: key, Before: v}})
+		if e.Time = min(e.Time, s.due[v]); e.Time == s.world.Now() {
+			e.After = s.began
+		}
+		delete(old, key)
+		delete(s.due, v)
+	}
+}
+
+func (s *redisServer) pushed(m *sim.Message) string {
+	return replyText(redis.Executed{Raw: m.Payload()}.Reply())
+}
+
+// sends rules out subscribers, which stay inside the library for as long as they listen.
+func (s *redisServer) sends(functions, args []string) bool {
+	listens := slices.ContainsFunc(functions, func(f string) bool { return strings.HasPrefix(f, "Receive") })
+	return !listens || strings.HasSuffix(strings.ToUpper(args[0]), "SUBSCRIBE")
+}
+
+func replyText(reply any) string {
+	switch reply := reply.(type) {
+	case nil:
+		return "nil"
+	case string:
+		return cmp.Or(reply, `""`)
+	case []any:
+		items := make([]string, len(reply))
+		for i, item := range reply {
+			items[i] = replyText(item)
+		}
+		return "[" + strings.Join(items, " ") + "]"
+	}
+	return fmt.Sprint(reply)
+}

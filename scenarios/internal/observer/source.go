@@ -1,0 +1,95 @@
+package observer
+
+import (
+	"maps"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// source finds the code and the call that a request is from.
+func (o *Observer) source(s server, m *sim.Message, args []string, current any) ([]evidence.Frame, int64) {
+	origin := m.Origin()
+	if origin == nil {
+		return nil, o.callOf(current)
+	}
+	if origin.Foreign {
+		return frames(origin.Stack), o.callOf(current)
+	}
+	if own, _ := lockcode.Request(origin.Stack); own != nil {
+		return frames(own), o.callOf(origin.Purpose)
+	}
+	// The client library writes from a goroutine of its own, so the sender is blocked inside the library.
+	callers := o.callers(s, m, args)
+	if len(callers) == 0 {
+		return nil, o.callOf(current)
+	}
+	// Where several goroutines may have sent it, only what they have in common is known.
+	stack, call := callers[0].Stack, callers[0].Call
+	for _, other := range callers[1:] {
+		n := 0
+		for n < min(len(stack), len(other.Stack)) && stack[n] == other.Stack[n] {
+			n++
+		}
+		if stack = stack[:n]; other.Call != call {
+			call = 0
+		}
+	}
+	return stack, call
+}
+
+// callers lists the goroutines that may have sent a request, without those that wait for an earlier one.
+func (o *Observer) callers(s server, m *sim.Message, args []string) (callers []evidence.Entry) {
+	for _, g := range m.Client().Process().Goroutines() {
+		if own, library := lockcode.Request(g.Stack); own != nil && library != nil && s.sends(library, args) {
+			callers = append(callers, evidence.Entry{Stack: frames(own), Call: o.callOf(g.Purpose)})
+		}
+	}
+	for _, earlier := range o.pending[m.Conn()] {
+		i := slices.IndexFunc(callers, func(c evidence.Entry) bool {
+			return c.Call == earlier.Call && slices.Equal(c.Stack, earlier.Stack)
+		})
+		if i >= 0 && len(callers) > 1 {
+			callers = slices.Delete(callers, i, i+1)
+		}
+	}
+	return callers
+}
+
+// blocked finds the calls that are still inside the lock.
+func (o *Observer) blocked() map[int64][]evidence.Frame {
+	stacks := map[int64][]evidence.Frame{}
+	open := map[int]string{} // machines, by the process that is in a call
+	for i := range o.history.Events {
+		if e := &o.history.Events[i]; e.Type == history.Invoke {
+			open[e.Process] = e.Node
+		} else if e.F == history.Acquire || e.F == history.TryAcquire || e.F == history.Release {
+			delete(open, e.Process)
+		}
+	}
+	const most = 8 // each machine costs a profile of all goroutines
+	machines := slices.Compact(slices.Sorted(maps.Values(open)))
+	for _, machine := range machines[:min(len(machines), most)] {
+		for _, g := range o.world.Node(machine).Process().Goroutines() {
+			inCall := slices.ContainsFunc(g.Stack, func(f runtime.Frame) bool {
+				return strings.HasSuffix(f.Function, "/runner.(*client).main")
+			})
+			if own, _ := lockcode.Request(g.Stack); inCall && own != nil && o.callOf(g.Purpose) != 0 {
+				stacks[o.callOf(g.Purpose)] = frames(own)
+			}
+		}
+	}
+	return stacks
+}
+
+func frames(stack []runtime.Frame) (own []evidence.Frame) {
+	for _, f := range stack {
+		own = append(own, evidence.Frame{File: f.File, Line: f.Line, Function: f.Function})
+	}
+	return own
+}

@@ -1,0 +1,97 @@
+package observer
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/sim"
+	"github.com/picklock-dev/picklock/sim/zookeeper"
+)
+
+type zooKeeperServer struct {
+	*Observer
+
+	name   string
+	latest func() *zookeeper.Machine
+}
+
+// ZooKeeper observes the machine that is about to be made with these options. latest is the member of its ensemble
+// that has applied the most.
+func (o *Observer) ZooKeeper(options *zookeeper.Options, latest func() *zookeeper.Machine) {
+	s := &zooKeeperServer{o, options.Name, latest}
+	o.servers[s.name] = s
+	onRequest, onAccept := options.OnRequest, options.OnAccept
+	options.OnRequest = func(e zookeeper.Executed) {
+		before := o.position()
+		onRequest(e)
+		if o.active() {
+			s.request(e, before)
+		}
+	}
+	options.OnAccept = func(conn uint64, client *sim.Node) {
+		onAccept(conn, client)
+		o.clients[conn] = client.Name()
+	}
+}
+
+var eventNames = map[zookeeper.EventType]string{
+	1: "NodeCreated", 2: "NodeDeleted", 3: "NodeDataChanged", 4: "NodeChildrenChanged",
+}
+
+func (s *zooKeeperServer) request(x zookeeper.Executed, before int64) {
+	if client := s.clients[x.Conn]; client != "" && x.Session != 0 {
+		s.sessions[x.Session] = client
+	}
+	switch op := x.Op.String(); {
+	case x.Again || isHousekeeping(op):
+	case op == "expire":
+		e := s.entry(evidence.Expired, s.name)
+		e.Client, e.After, e.Changes = s.sessions[x.Session], before, s.inspect()
+		s.entries = append(s.entries, e)
+	case x.Conn == 0 || s.world.Now() < 0:
+		s.changed(evidence.External, s.name, s.inspect()).After = before
+	default:
+		command := evidence.Command{Args: printable([]string{op, x.Path}), Reply: visible.Text(x.ReplyText())}
+		s.executed(x.Conn, s.name, command, before).Changes = s.inspect()
+	}
+	for _, event := range x.Fired {
+		if client := s.clients[event.Conn]; client != "" {
+			s.push(s.name, client, eventNames[event.Type]+" "+event.Path)
+		}
+	}
+}
+
+func (s *zooKeeperServer) inspect() []evidence.Change {
+	now, machine := store{}, s.latest()
+	var walk func(parent string)
+	walk = func(parent string) {
+		for _, child := range machine.Children(parent) {
+			node := path.Join(parent, child)
+			if data, stat, ok := machine.Peek(node); ok && node != "/zookeeper" {
+				now[visible.Text(node)] = &evidence.Value{Data: visible.Text(string(data)), Ephemeral: stat.EphemeralOwner != 0}
+				walk(node)
+			}
+		}
+	}
+	walk("/")
+	return s.update("", now)
+}
+
+func (s *zooKeeperServer) look(bool) { s.changed(evidence.Restored, s.name, s.inspect()) }
+
+func (s *zooKeeperServer) pushed(*sim.Message) string { return "" }
+
+// methods are those of go-zookeeper whose names differ from their request's.
+var methods = map[string]string{"getData": "Get", "setData": "Set", "getChildren": "Children", "closeSession": "Close"}
+
+func (s *zooKeeperServer) sends(functions, args []string) bool {
+	method := cmp.Or(methods[args[0]], args[0])
+	if len(args) == 3 && args[2] == "watch" {
+		method += "W"
+	}
+	return slices.ContainsFunc(functions, func(f string) bool { return strings.EqualFold(f, method) })
+}

@@ -1,0 +1,98 @@
+package sim
+
+import (
+	"runtime"
+	"slices"
+	"time"
+)
+
+// Origin is a goroutine of a machine: where it is, and what it works for.
+type Origin struct {
+	Stack   []runtime.Frame // innermost first
+	Purpose any             // see Process.Work
+	Foreign bool            // the stack was given to SentFrom
+}
+
+// WantsSource reports whether the run of the calling goroutine records where requests are sent from. Runs with a Full
+// trace do.
+func WantsSource() bool {
+	p := caller()
+	return p != nil && p.node.world.config.Trace == Full
+}
+
+// SentFrom attributes what the calling goroutine sends, until end is called, to a stack in place of its own. It is for
+// code that relays the requests of a program in another language.
+func SentFrom(stack []runtime.Frame) (end func()) {
+	before := currentTask()
+	if before == nil {
+		return func() {}
+	}
+	t := before.process.newTask(before.purpose)
+	t.origin = &Origin{Stack: stack, Purpose: before.purpose, Foreign: true}
+	t.enter()
+	return before.enter
+}
+
+// sender is what a message gets from the goroutine that sends it: its purpose, or its *Origin in a Full trace.
+func (w *World) sender() any {
+	if w.config.Trace != Full {
+		return Purpose()
+	}
+	if t := currentTask(); t != nil && t.origin != nil {
+		return t.origin
+	}
+	callers := make([]uintptr, 64)
+	return &Origin{Stack: framesAt(callers[:runtime.Callers(2, callers)]), Purpose: Purpose()}
+}
+
+func (m *Message) setSender(sender any) {
+	if m.origin, _ = sender.(*Origin); m.origin != nil {
+		sender = m.origin.Purpose
+	}
+	m.Purpose = sender
+}
+
+func framesAt(callers []uintptr) (stack []runtime.Frame) {
+	frames := runtime.CallersFrames(callers)
+	for more := len(callers) > 0; more; {
+		var frame runtime.Frame
+		frame, more = frames.Next()
+		stack = append(stack, frame)
+	}
+	return stack
+}
+
+// Origin is the goroutine that wrote a request. It is nil without a Full trace, and for what a Service sends.
+func (m *Message) Origin() *Origin { return m.origin }
+
+// Requests lists the whole requests in a message to a server. A pipeline has several.
+func (m *Message) Requests() (requests [][]string) {
+	if len(m.Args) > 0 {
+		return [][]string{slices.Clone(m.Args)}
+	}
+	service := m.Server().service
+	framer, framed := service.(Framer)
+	for rest := m.raw; framed && len(rest) > 0; {
+		n := framer.Frame(rest)
+		if n == 0 {
+			break
+		}
+		if args := service.Describe(rest[:n]); len(args) > 0 {
+			requests = append(requests, slices.Clone(args))
+		}
+		rest = rest[n:]
+	}
+	return requests
+}
+
+// Payload is the bytes of a message. They are valid during the call of a Tap.
+func (m *Message) Payload() []byte { return m.raw }
+
+// SteadyWall is Wall without jitter. It draws no random number, so that observing a run does not change it.
+func (n *Node) SteadyWall() time.Time {
+	w := n.world
+	now := w.sinceStart()
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	return w.base.Add(time.Duration(n.clock.steadyWall(now))).Round(0)
+}
