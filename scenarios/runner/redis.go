@@ -85,6 +85,9 @@ func (r *redises) newMachine(name string, server int) (machine *redis.Machine) {
 	if r.run.setup.Exchanges {
 		kept.listen(&options)
 	}
+	if o := r.run.observer; o != nil {
+		o.Redis(&options, func() *redis.Machine { return machine })
+	}
 	machine = redis.NewMachine(r.run.world, options)
 	kept.machine = machine
 	if r.rollsBack(name) {

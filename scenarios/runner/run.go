@@ -13,8 +13,10 @@ import (
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/chance"
+	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/lockcode"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/observer"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -81,6 +83,8 @@ type Outcome struct {
 	Output []sim.Output
 	// Instrumented says that the instrumented build made the run.
 	Instrumented bool
+	// Evidence is what counterexamples show of requests, replies and source lines; nil without a full trace.
+	Evidence *evidence.Log `json:",omitempty"`
 }
 
 // preparation is when machines connect before simulated time 0.
@@ -115,6 +119,8 @@ type run struct {
 	settling    settling
 	spinning    spinning
 	end         time.Duration
+	observer    *observer.Observer // nil without a full trace
+	evidence    *evidence.Log
 	failure     error
 	lacking     string // see unsupported
 }
@@ -165,7 +171,7 @@ func (r *run) run(t *testing.T) *Outcome {
 		Plan: r.setup.Plan, Origins: r.origins, Marks: r.marks.Counts(),
 		Hash: result.Hash, Events: result.Events, End: r.end, Trace: result.Trace, Leaks: result.Leaks, Err: result.Err,
 		Requests: r.recorder.requests, WakeUps: r.recorder.wakeUps, Exchanges: r.exchanges,
-		Frames: r.frames, Output: result.Output, Instrumented: sim.Instrumented(),
+		Frames: r.frames, Output: result.Output, Instrumented: sim.Instrumented(), Evidence: r.evidence,
 	}
 	if r.schedule != nil {
 		outcome.Decisions = r.decisions
@@ -295,6 +301,9 @@ func (r *run) tap(point sim.Point, m *sim.Message) {
 	if r.injector != nil {
 		r.injector.Tap(point, m)
 	}
+	if r.observer != nil {
+		r.observer.Tap(point, m, r.purposeOf(m))
+	}
 	if point == sim.PointArrive {
 		r.arrive(m)
 		r.marks.Request(m.Client().Name(), m.Server().Name(), m.Command(), r.world.Now())
@@ -314,6 +323,7 @@ func (r *run) play(w *sim.World) {
 	if r.schedule != nil {
 		r.schedule.Enter(w, r.marks)
 	}
+	defer r.observe()()
 	r.build()
 	r.injector = faults.NewInjector(w, r.setup.Plan, faults.InjectorOptions{
 		Role: r.role, Call: r.callOf, BeforeRestart: r.beforeRestart, Act: r.act,

@@ -69,6 +69,9 @@ func (z *zooKeeper) newMachine(name string) (machine *zookeeper.Machine) {
 	if z.run.setup.Exchanges {
 		z.listen(&options)
 	}
+	if o := z.run.observer; o != nil {
+		o.ZooKeeper(&options, z.latest)
+	}
 	machine = zookeeper.NewMachine(z.run.world, options)
 	return machine
 }

@@ -1,0 +1,51 @@
+package runner
+
+import (
+	"strings"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/impl/redislock"
+	"github.com/picklock-dev/picklock/scenarios/internal/observer"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// observe starts to collect evidence if the run is fully traced. finish must be called while the world still stands.
+func (r *run) observe() (finish func()) {
+	if r.setup.Trace != sim.Full {
+		return func() {}
+	}
+	r.observer = observer.New(r.world, &r.recorder.history, func(of any) int64 {
+		if p, _ := of.(*purpose); p != nil {
+			return p.index
+		}
+		return 0
+	})
+	return func() {
+		if r.evidence = r.observer.Finish(); r.evidence != nil {
+			r.evidence.Servers = max(r.scenario.Servers, 1)
+			r.decodeRecords()
+		}
+	}
+}
+
+// decodeRecords decodes the JSON values of the GETSET lock, which are too long to read.
+func (r *run) decodeRecords() {
+	r.evidence.Records = map[string]history.Record{}
+	for i := range r.evidence.Entries {
+		e := &r.evidence.Entries[i]
+		words := append([]string{}, e.Args...)
+		for _, nested := range e.Nested {
+			words = append(words, nested.Args...)
+		}
+		for _, word := range words {
+			if !strings.HasPrefix(word, "{") {
+				continue
+			}
+			if record, err := redislock.ParseRecord(word); err == nil {
+				r.evidence.Records[word] = history.Record{
+					Owner: record.Owner().String(), Count: record.Count, Expires: record.Expires,
+				}
+			}
+		}
+	}
+}
