@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-zookeeper/zk"
@@ -39,6 +40,12 @@ type Lock struct {
 	// survives when that takes the place of a server. Then each server has a replica in all scenarios of the suite. On
 	// ZooKeeper that is always so; it has all of them run on an ensemble.
 	Replicated bool
+	// SharedHandle says that goroutines may contend through one Mutex, as through a sync.Mutex. Some scenarios then call
+	// New once for each machine, and its functions from several goroutines.
+	SharedHandle bool
+
+	// Strict names the warnings that fail the test, such as "ignores-context", or "all". See docs/suite.md.
+	Strict []string
 }
 
 // Mutex is what a test does with a lock. Lock and Unlock must be there; the other fields are for locks that can do
@@ -67,8 +74,9 @@ type Mutex struct {
 
 // Machine is where a lock runs: a simulated machine that looks like any other to the code on it.
 type Machine struct {
-	env      impl.Environment
-	settings impl.Settings
+	env       impl.Environment
+	settings  impl.Settings
+	leaseRead *atomic.Bool
 }
 
 // Name is the machine's, such as "c1".
@@ -81,7 +89,10 @@ func (m *Machine) Owner() impl.Owner { return m.settings.Owner }
 func (m *Machine) Key() string { return m.settings.Name }
 
 // Lease is the lease to ask for. It is not always that of the Lock: some scenarios need a long one.
-func (m *Machine) Lease() time.Duration { return m.settings.Lease }
+func (m *Machine) Lease() time.Duration {
+	m.leaseRead.Store(true)
+	return m.settings.Lease
+}
 
 // Servers are the addresses of the servers that keep the lock, for Dial.
 func (m *Machine) Servers() []string { return m.env.Servers }
@@ -92,8 +103,9 @@ func (m *Machine) Dial(ctx context.Context, network, address string) (net.Conn, 
 	return m.env.Dial(ctx, network, address)
 }
 
-// Redis connects go-redis to the server that keeps the lock. Its time-outs are 2 s, and it sends nothing twice; change
-// may set other options.
+// Redis connects go-redis to the server that keeps the lock. In the suite's production scenarios it has go-redis's
+// default retries, protocol and timeouts; in the others no retries, RESP2 and timeouts of 2 s. Options that change sets
+// apply in all of them.
 func (m *Machine) Redis(change ...func(*redis.Options)) *redis.Client { return m.Redises(change...)[0] }
 
 // Redises connects go-redis to each of the servers that keep the lock.
@@ -118,7 +130,8 @@ func (m *Machine) Failover() *redis.FailoverOptions {
 	o := runner.RedisOptions(m.env.Context, m.env.Dial, "")
 	return &redis.FailoverOptions{
 		MasterName: server, SentinelAddrs: []string{server + ":26379"}, Dialer: m.env.Dial,
-		Protocol: o.Protocol, DisableIdentity: true, MaxRetries: -1, PoolSize: o.PoolSize, DialerRetries: o.DialerRetries,
+		Protocol: o.Protocol, DisableIdentity: true, PoolSize: o.PoolSize, DialerRetries: o.DialerRetries,
+		MaxRetries: o.MaxRetries, MinRetryBackoff: max(o.MinRetryBackoff, 0), MaxRetryBackoff: max(o.MaxRetryBackoff, 0),
 		ReadTimeout: o.ReadTimeout, WriteTimeout: o.WriteTimeout, DialTimeout: o.DialTimeout,
 	}
 }
@@ -178,17 +191,18 @@ func (l Lock) entry(name string) *impl.Entry {
 		Name: name, Backend: "redis", Library: true, Servers: l.Servers > 1,
 		Guarantees: impl.Guarantees{
 			Leased: true, Reentrant: l.Reentrant, Fair: l.Fair, Renewed: l.Renews, CleansUp: l.CleansUp,
-			Replicated: l.Replicated,
+			Replicated: l.Replicated, SharedHandle: l.SharedHandle,
 		},
 		New: func(env impl.Environment, settings impl.Settings) (impl.Lock, error) {
-			mutex, err := l.New(&Machine{env, settings})
+			leaseRead := new(atomic.Bool)
+			mutex, err := l.New(&Machine{env, settings, leaseRead})
 			if err != nil {
 				return nil, err
 			}
 			if mutex.Lock == nil || mutex.Unlock == nil {
 				return nil, errors.New("the Mutex has no Lock or no Unlock: set both")
 			}
-			return &handle{mutex, env.Clock, pause}, nil
+			return &handle{Mutex: mutex, clock: env.Clock, pause: pause, declared: l.Lease, leaseRead: leaseRead}, nil
 		},
 	}
 	if l.ZooKeeper {
@@ -202,6 +216,17 @@ type handle struct {
 	Mutex
 	clock clockwork.Clock
 	pause time.Duration // until a lock that has refused is asked again
+
+	declared  time.Duration // Lock.Lease
+	leaseRead *atomic.Bool
+}
+
+// FixedLease is the lease of a lock that does not take it from Machine.Lease; 0 for one that does.
+func (h *handle) FixedLease() time.Duration {
+	if h.leaseRead.Load() {
+		return 0
+	}
+	return h.declared
 }
 
 func (h *handle) taken(err error) bool { return err != nil && h.Taken != nil && h.Taken(err) }

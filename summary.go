@@ -48,6 +48,7 @@ func (tr *trial) summary(rows []*campaign.Row) string {
 	all := scenariosWhere(rows, func(*campaign.Row) bool { return true })
 	lines := []string{fmt.Sprintf("%s of %s: no guarantee broken (hash %016x)", quantity.Plural(seedsRun(rows), "seed"),
 		quantity.Plural(len(all), "scenario"), campaign.Hash(rows))}
+	lines = append(lines, warningLines(rows)...)
 	if tr.replayed > 0 {
 		lines = append(lines, quantity.Plural(tr.replayed, "regression case")+" replayed")
 	}

@@ -39,20 +39,23 @@ func Test(t *testing.T, lock Lock) {
 	if err := lock.check(); err != nil {
 		t.Fatalf("picklock: %v", err)
 	}
+	strict, err := strictWarnings(lock)
+	if err != nil {
+		t.Fatalf("picklock: %v", err)
+	}
 	chance.Prepare(t)
 	entry := lock.entry(lockName(t))
 	description := campaign.Description{
 		Version: kept.Version(), Test: t.Name(), Name: entry.Name, Backend: entry.Backend, Guarantees: entry.Guarantees,
 		Servers: lock.Servers, Lease: lock.Lease,
 	}
-	var err error
 	switch {
 	case os.Getenv(campaign.DescribeVariable) != "":
 		err = campaign.Describe(description)
 	case os.Getenv(campaign.ServeVariable) != "":
 		err = serve(t, entry)
 	default:
-		err = (&trial{t: t, lock: description}).run()
+		err = (&trial{t: t, lock: description, strict: strict}).run()
 	}
 	if err != nil {
 		t.Fatalf("picklock: %v", err)
@@ -80,6 +83,7 @@ type trial struct {
 	build    *locktest.Self
 	whyPlain string
 
+	strict            []scenarios.Warning
 	budget, shrinking time.Duration
 	replayed          int // saved failures
 }
@@ -109,7 +113,7 @@ func (tr *trial) run() error {
 	if err != nil {
 		return err
 	}
-	failures := tr.failures(rows)
+	failures := append(tr.failures(rows), tr.strictFailures(rows)...)
 	for _, failure := range failures {
 		tr.t.Error(failure)
 	}
@@ -135,10 +139,12 @@ func (tr *trial) configure() (c *campaign.Campaign, err error) {
 	c = &campaign.Campaign{
 		Scenarios: tr.lock.Suite(), Implementations: []string{tr.lock.Name}, Until: []runner.Wanted{{}},
 	}
-	if testing.Short() {
-		c.Seeds = scenarios.SeedsUpTo(shortSeeds)
+	if err = choose(c); testing.Short() {
+		for _, s := range c.Scenarios {
+			s.Seeds = min(s.Seeds, shortSeeds)
+		}
 	}
-	return c, choose(c)
+	return c, err
 }
 
 // beforeTimeout returns a context that is cancelled before go test's -timeout kills the process. It leaves a number of

@@ -28,6 +28,22 @@ func Warnings() []Warning {
 	return []Warning{IgnoresContext, BusyWaiting, MinorityStall, FragileRenewal, SelfBlocking}
 }
 
+// ParseWarnings reads names of warnings with commas between them, or "all".
+func ParseWarnings(text string) ([]Warning, error) {
+	var named []Warning
+	for _, word := range commaList(strings.ToLower(text)) {
+		switch {
+		case word == "all":
+			named = append(named, Warnings()...)
+		case slices.Contains(Warnings(), Warning(word)):
+			named = append(named, Warning(word))
+		default:
+			return nil, fmt.Errorf("no warning is named %q: want all, or some of %v", word, Warnings())
+		}
+	}
+	return named, nil
+}
+
 // LeaseOption is the entry of Scenario.Differ that gives a client a shorter lease than the scenario's.
 const LeaseOption = "lease"
 

@@ -280,11 +280,12 @@ func readLock(s *Scenario, value document.Value) error {
 	if s.Lock = lock.Name.Value; s.Server == ZooKeeperMachine && !strings.HasPrefix(s.Lock, "/") {
 		s.Lock = "/" + s.Lock
 	}
-	if s.Lease = cmp.Or(s.Lease, 10*time.Second); lock.Lease.Value == "" {
+	declared := s.Lease // by the lock that the suite is fitted to
+	if s.Lease = cmp.Or(declared, 10*time.Second); lock.Lease.Value == "" {
 		return nil
 	}
 	var err error
-	if s.Lease, err = parseSpan(faults.InLeases(lock.Lease.Value, s.Lease)); err != nil {
+	if s.Lease, err = parseSpan(faults.InLeases(lock.Lease.Value, declared)); err != nil {
 		return document.At(lock.Lease, named("lease", err))
 	}
 	return nil

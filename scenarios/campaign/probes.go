@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/picklock-dev/picklock/scenarios"
 )
@@ -15,11 +16,14 @@ type Warning struct {
 
 func (w Warning) String() string { return fmt.Sprintf("warning %s: %s", w.Name, w.Text) }
 
-// Warnings lists the warnings of a campaign, at most one for each row.
+// Warnings lists the warnings of a campaign, each once for a lock.
 func Warnings(rows []*Row) []Warning {
 	var all []Warning
 	for _, row := range rows {
-		if len(row.Warned.First) > 0 {
+		known := func(w Warning) bool {
+			return w.Name == row.Scenario.Warning && w.Row.Implementation == row.Implementation
+		}
+		if len(row.Warned.First) > 0 && !slices.ContainsFunc(all, known) {
 			all = append(all, Warning{Name: row.Scenario.Warning, Row: row, Remark: row.Warned.First[0]})
 		}
 	}
