@@ -324,6 +324,9 @@ func drawTemplate(t *rapid.T) Template {
 			widen(t, nth, ordinal)
 		}
 	}
+	if template.low.Kind == Stall && template.low.Path != "" {
+		template.high.Count = 0
+	}
 	if rapid.Bool().Draw(t, "maybe") {
 		template.odds.Total = rapid.Int64Range(1, maxOdds).Draw(t, "total")
 		template.odds.Wins = rapid.Int64Range(1, template.odds.Total).Draw(t, "wins")
