@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"slices"
 
 	"github.com/picklock-dev/picklock/internal/kept"
 	"github.com/picklock-dev/picklock/internal/visible"
@@ -38,7 +39,7 @@ func (tr *trial) replaySaved() (failure string, err error) {
 
 // replay runs a file if it is a regression case of this lock.
 func (tr *trial) replay(path string) (failure string, err error) {
-	lock, err := search.LockOf(path)
+	lock, _, err := search.LockOf(path)
 	if err != nil && filepath.Dir(path) == filepath.FromSlash(savedFolder) {
 		return "", err
 	} else if err != nil || lock != tr.lock.Name {
@@ -56,6 +57,9 @@ func (tr *trial) replay(path string) (failure string, err error) {
 	tr.replayed++
 	if choice, fails := outcome.Find(runner.Wanted{}); fails {
 		return fmt.Sprintf("%s\n(regression case %s)", kept.Of(setup, outcome, choice).Story, visible.Line(path)), nil
+	}
+	if i := slices.Index(outcome.Strikes, 0); i >= 0 {
+		tr.t.Logf("%s may be out of date: its fault %q was not injected", visible.Line(path), outcome.Plan[i])
 	}
 	return "", nil
 }

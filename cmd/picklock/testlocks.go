@@ -18,6 +18,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/search"
 )
 
 // inPackage is the package of --in; nil = there is none. Its locks are registered for the whole process.
@@ -36,6 +37,10 @@ func takesPackage(cmd *cobra.Command) *cobra.Command {
 			return usage("--machine-clocks goes with --in")
 		} else if !cmd.Flags().Changed("in") {
 			return run(cmd, args)
+		}
+		if len(args) == 1 && !cmd.Flags().Changed("machine-clocks") {
+			_, build, _ := search.LockOf(args[0]) // the command itself reports a file that it cannot read
+			p.Clocks = build != locktest.Plain
 		}
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // else "| head" would end the process and leave files behind
 		defer p.Close()

@@ -2,22 +2,53 @@ package search
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 
-	"github.com/picklock-dev/picklock/internal/document"
+	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
-var lockLine = regexp.MustCompile(`(?m)^(?:implementation +|run .*?\bimpl=)(\S+)`)
+var (
+	lockLine  = regexp.MustCompile(`(?m)^\s*(?:implementation\s+|run\s.*?\bimpl=)(\S+)`)
+	buildLine = regexp.MustCompile(`(?m)^\s*(?:build\s+|run\s.*\bbuild=)(\S+)`)
+)
 
-// LockOf names the lock of a replay file or a script. Unlike ReadSetup it works for locks that are not registered.
-func LockOf(name string) (string, error) {
-	text, err := document.Read(name, "replay")
+// LockOf names the lock of a replay file, its directory or a script, and the build that ran it, if the file says.
+// Unlike ReadSetup it works before the lock is registered.
+func LockOf(name string) (lock, build string, err error) {
+	if info, err := os.Stat(name); err == nil && info.IsDir() {
+		name = filepath.Join(name, ReplayFile)
+	}
+	text, err := readFile(name)
 	if err != nil {
-		return "", err
+		return "", "", err
 	}
-	found := lockLine.FindSubmatch(text)
-	if found == nil {
-		return "", fmt.Errorf("%s names no lock: want a %s or a %s as picklock writes them", name, ReplayFile, ScriptFile)
+	if found := buildLine.FindStringSubmatch(text); found != nil {
+		build = found[1]
 	}
-	return string(found[1]), nil
+	if found := lockLine.FindStringSubmatch(text); found != nil {
+		return found[1], build, nil
+	}
+	return "", "", fmt.Errorf("%s names no lock: want a %s or a %s as picklock writes them", name, ReplayFile, ScriptFile)
+}
+
+const instrumented, plain = "instrumented", "plain"
+
+func parseBuild(text string) (string, error) {
+	if text != instrumented && text != plain {
+		return "", fmt.Errorf("want the build %s or %s", instrumented, plain)
+	}
+	return text, nil
+}
+
+// buildOf is empty for a built-in lock, which runs alike in both builds.
+func buildOf(setup runner.Setup, outcome *runner.Outcome) string {
+	switch entry, err := runner.Lookup(setup.Implementation); {
+	case err != nil || !entry.Library:
+		return ""
+	case outcome.Instrumented:
+		return instrumented
+	}
+	return plain
 }

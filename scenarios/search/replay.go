@@ -55,7 +55,9 @@ type Replay struct {
 	Named string
 	// The Strategy of the Setup is the one that found the run.
 	runner.Setup
-	Hash uint64
+	// Build is "instrumented" or "plain" for a user-supplied lock; "" if the file does not say.
+	Build string
+	Hash  uint64
 	// Wanted is the violation, and Holds says that it must not be seen.
 	runner.Wanted
 	Holds bool
@@ -100,6 +102,10 @@ var replayLines = []replayLine{
 		}
 		return nil
 	}, func(r *Replay) string { return string(r.Transport) }},
+	{"build", "instrumented", true, func(r *Replay, value string) (err error) {
+		r.Build, err = parseBuild(value)
+		return err
+	}, func(r *Replay) string { return r.Build }},
 	{"strategy", "pct", true, func(r *Replay, value string) error {
 		if r.Strategy = value; slices.Contains(strategy.Names(), value) || value == "exhaustive" {
 			return nil
@@ -332,7 +338,7 @@ func ReplayOf(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice)
 	if setup.Scenario.Source != "" {
 		r.Named = scenarios.ScenarioFile
 	}
-	r.Transport = cmp.Or(r.Transport, runner.Direct)
+	r.Transport, r.Build = cmp.Or(r.Transport, runner.Direct), buildOf(setup, outcome)
 	r.Strategy = strategy.ForSeed(r.Strategy, r.Seed)
 	r.Plan, r.FixedPlan, r.Decisions = outcome.Plan, true, outcome.Decisions
 	return r

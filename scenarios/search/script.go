@@ -46,6 +46,8 @@ type Script struct {
 	Prose []string
 	runner.Setup
 	Expected string
+	// Build is as in Replay.
+	Build string
 }
 
 // scriptScenario is the command that begins a script.
@@ -69,6 +71,9 @@ func (s *Script) String() string {
 	if s.Transport != runner.Direct {
 		fmt.Fprintf(&b, " transport=%s", s.Transport)
 	}
+	if s.Build != "" {
+		b.WriteString(" build=" + s.Build)
+	}
 	b.WriteString("\n")
 	for _, decision := range s.Decisions {
 		b.WriteString(decision.String() + "\n")
@@ -80,7 +85,7 @@ func (s *Script) String() string {
 // ScriptOf is the script of a run.
 func ScriptOf(setup runner.Setup, outcome *runner.Outcome, prose []string) *Script {
 	setup.Transport = cmp.Or(setup.Transport, runner.Direct)
-	return &Script{prose, setup, Events(outcome)}
+	return &Script{prose, setup, Events(outcome), buildOf(setup, outcome)}
 }
 
 // Play runs the script and returns what comes of it, as Expected has it.
@@ -243,6 +248,8 @@ func (s *Script) set(word string) (err error) {
 		if s.Seed, err = strconv.ParseUint(value, 10, 64); err != nil {
 			return fmt.Errorf("seed %q: want a number from 0 to %d", value, uint64(1<<64-1))
 		}
+	case "build":
+		s.Build, err = parseBuild(value)
 	case "transport":
 		s.Transport, err = runner.ParseTransport(value)
 	default:
