@@ -1,0 +1,206 @@
+package locktest_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	_ "github.com/picklock-dev/picklock" // so that go test keeps no result from before a change of it
+	"github.com/picklock-dev/picklock/internal/long"
+)
+
+// module is a user's module with the locks of testdata.
+type module struct {
+	*testing.T
+	folder string
+	env    []string
+}
+
+func newModule(t *testing.T) *module {
+	if !long.Tests() {
+		t.Skip("it builds the standard library again; PICKLOCK_LONG=1 runs it")
+	}
+	repository, err := filepath.Abs("../..")
+	m := &module{T: t, folder: t.TempDir()}
+	m.check(err)
+	m.check(os.CopyFS(m.folder, os.DirFS("testdata/locks")))
+	for _, name := range []string{"go.mod", "go.sum"} {
+		m.write(name, m.read(filepath.Join(repository, name)))
+	}
+	const path = "github.com/picklock-dev/picklock"
+	m.run("go", "mod", "edit", "-module=locks", "-require="+path+"@v0.0.0", "-replace="+path+"="+repository)
+	return m
+}
+
+func (m *module) check(err error) {
+	m.Helper()
+	if err != nil {
+		m.Fatal(err)
+	}
+}
+
+func (m *module) read(path string) string {
+	text, err := os.ReadFile(path)
+	m.check(err)
+	return string(text)
+}
+
+func (m *module) write(name, text string) {
+	path := filepath.Join(m.folder, name)
+	m.check(os.MkdirAll(filepath.Dir(path), 0o777))
+	m.check(os.WriteFile(path, []byte(text), 0o666))
+}
+
+// run returns what a command prints; the callers look for PASS or FAIL in it.
+func (m *module) run(words ...string) string {
+	c := exec.CommandContext(m.Context(), words[0], words[1:]...)
+	c.Dir = m.folder
+	c.Env = append(append(c.Environ(), "GOWORK=off", "PICKLOCK_BUILD="), m.env...)
+	out, _ := c.CombinedOutput()
+	return string(out)
+}
+
+// expect runs the named tests, and matches what each prints against its pattern.
+func (m *module) expect(patterns map[string]string, flags ...string) {
+	m.Helper()
+	var names []string
+	for name := range patterns {
+		names = append(names, "^Test"+name+"$")
+	}
+	out := m.run(append([]string{"go", "test", "-v", "-count=1", "-run", strings.Join(names, "|")}, flags...)...)
+	for name, pattern := range patterns {
+		_, own, ran := strings.Cut(out, "=== RUN   Test"+name+"\n")
+		if !ran {
+			m.Fatalf("Test%s did not run:\n%s", name, out)
+		}
+		own, _, _ = strings.Cut(own, "=== RUN")
+		m.match(own, pattern)
+		if name != "Exported" && strings.Contains(own, "nondeterministic: look") {
+			m.Errorf("Test%s is nondeterministic:\n%s", name, own)
+		}
+	}
+}
+
+func (m *module) match(text, pattern string) {
+	m.Helper()
+	if !regexp.MustCompile("(?is)" + pattern).MatchString(text) {
+		m.Errorf("want %s in:\n%s", pattern, text)
+	}
+}
+
+const (
+	passes     = `no guarantee broken.*--- PASS`
+	replays    = `.*run it again: go test .*-picklock.scenario=\S+ -picklock.seed=\d+.*--- FAIL`
+	withStack  = `.*/habits_test.go:\d+` + replays
+	twoHolders = `mutual.exclusion violated` + replays
+)
+
+func TestInstrumented(t *testing.T) {
+	newModule(t).expect(map[string]string{
+		"Correct":     passes,
+		"AfterCrash":  passes,
+		"GlobalMutex": passes,
+		"Panic":       `panic on c\d.*my words` + withStack,
+		"GoPanic":     `panic on c\d.*my words` + withStack,
+		"Exit":        `os.Exit\(0\)` + withStack,
+		"LogFatal":    `os.Exit\(1\).*my words` + withStack,
+		"Fatal":       `assertion on c\d.*my words` + withStack,
+		"Errorf":      `assertion on c\d.*my words.*c\d .*INFO my log` + replays,
+		"FatalError":  `fatal error: sync: unlock of unlocked mutex` + withStack,
+		"Deadlock":    `local.deadlock on c\d.*sync.Mutex.Lock` + withStack,
+		"TwoLocks":    `no guarantee broken.*` + twoHolders,
+
+		"Counter":            twoHolders,
+		"GoroutineID":        twoHolders,
+		"PerProcess":         twoHolders,
+		"Exported":           `processes share.*Exported \(process_test.go:\d+\).*PerProcess`,
+		"ProcessID":          passes,
+		"Hostname":           passes,
+		"PID":                passes,
+		"PerProcessLifetime": passes,
+	})
+}
+
+func TestPreemption(t *testing.T) {
+	newModule(t).expect(map[string]string{
+		"CheckThenAct":   `two threads passed the gate.*stall[^\n]* process_test.go:\d+` + replays,
+		"CompareAndSwap": passes,
+	})
+}
+
+func TestSpinLoop(t *testing.T) {
+	newModule(t).expect(map[string]string{"Spin": `spin loop` + withStack}, "-picklock.seed=1")
+}
+
+func TestPlain(t *testing.T) {
+	newModule(t).expect(map[string]string{
+		"Correct":     `plain build \(as requested\); not covered: .*--- PASS`,
+		"Panic":       `my words` + withStack,
+		"GoPanic":     `panic: my words` + withStack,
+		"Exit":        `os.Exit\(0\)` + withStack,
+		"LogFatal":    `exit status 1.*my words` + replays,
+		"Fatal":       `failed the test.*habits_test.go:\d+: my words` + replays,
+		"Errorf":      `failed the test.*habits_test.go:\d+: my words` + replays,
+		"Deadlock":    `incomplete: .*waits for a mutex` + replays,
+		"GlobalMutex": `incomplete: .*waits for a mutex` + replays,
+	}, "-picklock.build=plain")
+}
+
+func TestRace(t *testing.T) {
+	m := newModule(t)
+	if strings.TrimSpace(m.run("go", "env", "CGO_ENABLED")) != "1" {
+		t.Skip("the race detector needs cgo")
+	}
+	m.expect(map[string]string{
+		"Race": `DATA RACE.*/habits_test.go:\d+.*go test -race .*--- FAIL`, "WholeSuite": passes,
+	}, "-race", "-picklock.seeds=1")
+}
+
+func TestCoverage(t *testing.T) {
+	m := newModule(t)
+	m.expect(map[string]string{"Correct": passes}, "-short", "-coverprofile=profile", "-coverpkg=./...")
+	m.match(m.run("go", "tool", "cover", "-func=profile"), `pause\s+100.0%`)
+	// A package variable outside the tests takes a second binary.
+	m.expect(map[string]string{"Correct": passes, "TaggedCounter": twoHolders}, "-tags=counter", "-coverprofile=profile")
+	m.match(m.run("go", "tool", "cover", "-func=profile"), `pause\s+100.0%`)
+}
+
+func TestUsersOverlay(t *testing.T) {
+	m := newModule(t)
+	m.write("mutant.txt", strings.Replace(m.read("testdata/locks/lock.go"), "won ||", "won || true ||", 1))
+	m.write("overlay.json", `{"Replace": {"lock.go": "mutant.txt"}}`)
+	m.env = []string{"GOFLAGS=-overlay=overlay.json"}
+	m.expect(map[string]string{"Correct": twoHolders})
+}
+
+func TestOutputOfOneSeed(t *testing.T) {
+	newModule(t).expect(map[string]string{"Correct": `\d\.\d+ ?s  c1  released.*--- PASS`}, "-picklock.seed=1")
+}
+
+func TestWithoutToolchain(t *testing.T) {
+	m := newModule(t)
+	program := filepath.Join(m.folder, "locks.exe")
+	m.run("go", "test", "-c", "-o", program)
+	m.env = []string{"PATH="}
+	m.match(m.run(program, "-test.run=Correct"), `plain build .*go command is not in PATH.*not covered.*PASS`)
+	m.match(m.run(program, "-test.run=Correct", "-picklock.build=instrumented"), `FAIL.*go command is not in PATH`)
+	m.match(m.run(program, "-test.run=Correct", "-test.timeout=8s", "-picklock.seeds=100000000"),
+		`FAIL.*incomplete: -timeout ended the suite after \d+ of 100000000 seeds`)
+	// However small, a budget does not replace the default seeds.
+	m.match(m.run(program, "-test.run=Correct", "-test.v", "-test.short", "-picklock.budget=1ns"), ` 5 seeds .*PASS`)
+
+	m.match(m.run(program, "-test.run=Saved"), `FAIL.*copy shrunk.txt`)
+	saved, err := filepath.Glob(filepath.Join(m.folder, "picklock-out/*/TestSaved/*/shrunk.txt"))
+	if err != nil || len(saved) != 1 {
+		t.Fatal(saved, err)
+	}
+	m.write("testdata/picklock/shrunk.txt", m.read(saved[0]))
+	m.match(m.run(program, "-test.run=Saved"), `FAIL.*regression case testdata.picklock.shrunk.txt`)
+	m.env = append(m.env, "FIXED=1")
+	m.match(m.run(program, "-test.run=Saved", "-test.v", "-picklock.seeds=1"), `1 regression case replayed.*PASS`)
+	m.write("testdata/picklock/shrunk.txt", "damaged")
+	m.match(m.run(program, "-test.run=Saved"), `FAIL.*shrunk.txt names no lock`)
+}

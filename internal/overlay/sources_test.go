@@ -1,0 +1,55 @@
+package overlay
+
+import (
+	"go/parser"
+	"go/token"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestSources(t *testing.T) {
+	const isolated, shared, untouched = "isolated", "shared", "untouched"
+	for _, test := range []struct{ name, declaration, use, want string }{
+		{"counter", "var x int", "func f() { x++ }", isolated},
+		{"mutex", "var x sync.Mutex", "func f() { x.Lock() }", isolated},
+		{"registry", "var x = map[string]int{}", "func f() { g(x) }", isolated},
+		{"atomic", "var x int32", "func f() { atomic.AddInt32(&x, 1) }", isolated},
+		{"random", "var x = id()", "func id() string { return uuid.NewString() }", isolated},
+		{"two results", "var x, _ = os.Hostname()", "", isolated},
+		{"set by init", "var x int", "func init() { x = os.Getpid() }", isolated},
+		{"set by an init with effects", "var x int", "func init() { x = os.Getpid(); register(x) }", shared},
+		{"exported", "var X int", "func f() { X++ }", shared},
+		{"aliased", "var x sync.Mutex", "var _ = sync.NewCond(&x)\nfunc f() { x.Lock() }", shared},
+		{"declared shared", "var x int " + sharedDirective, "func f() { x++ }", untouched},
+		{"script", `var x = redis.NewScript("")`, "func f() { x.Run() }", untouched},
+		{"sentinel", "var x = &key{}", "func f(k *key) bool { return k == x }", untouched},
+		{"set by a test", "var x int", "func TestF() { x = 1 }", untouched},
+		{"shadowed", "var x int", "func f(x int) { x++; t := T{x: 1}; t.x++ }", untouched},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			var paths []string
+			for _, text := range []string{test.declaration, test.use} {
+				paths = append(paths, filepath.Join(t.TempDir(), "a.go"))
+				if err := os.WriteFile(paths[len(paths)-1], []byte("package p\n"+text+"\n"), 0o600); err != nil {
+					t.Fatal(err)
+				}
+			}
+			var s Sources
+			if err := s.Add(paths); err != nil {
+				t.Fatal(err)
+			}
+			got := strings.Repeat(isolated, len(s.Isolated)) + strings.Repeat(shared, len(s.Shared))
+			if got != strings.TrimPrefix(test.want, untouched) || len(s.Files) > 0 != (got == isolated) {
+				t.Errorf("%q with %d rewritten files, want %s", got, len(s.Files), test.want)
+			}
+			for path, text := range s.Files {
+				fset := token.NewFileSet()
+				if file, err := parser.ParseFile(fset, path, text, 0); err != nil || fset.Position(file.Decls[1].Pos()).Line != 2 {
+					t.Errorf("the rewritten file is invalid, or its lines have moved: %v\n%s", err, text)
+				}
+			}
+		})
+	}
+}
