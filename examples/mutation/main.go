@@ -1,0 +1,113 @@
+// Command mutation measures the suite: it mutates the Go and Lua of the correct locks in ../forms, and prints as JSON
+// lines which scenario kills each mutant. See README.md.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"os/signal"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/scenarios"
+)
+
+// generated is the package with all mutants. The go command leaves it out of "./...".
+const generated = "./_mutants"
+
+var (
+	list     = flag.Bool("list", false, "write "+generated+" and print the mutants without running them")
+	matrix   = flag.Bool("matrix", false, "find the first kill of every scenario, not only the first of all")
+	original = flag.Bool("original", false, "run the unchanged locks: a kill is a false alarm")
+	lease    = flag.Duration("lease", 0, "the lease of the locks (default 10s); shorter is cheaper")
+	seeds    = flag.String("seeds", "", "the seeds of each scenario, such as 1001-1100 (default: those of go test)")
+	only     = flag.String("scenarios", "", "run only these scenarios, with commas")
+	jobs     = flag.Int("jobs", runtime.GOMAXPROCS(0), "worker processes")
+)
+
+func main() {
+	flag.Usage = func() {
+		fmt.Fprintln(os.Stderr, "usage: go run . [flags] [tuning | held-out | FORM | ID]...")
+		flag.PrintDefaults()
+	}
+	flag.Parse()
+	if err := run(); err != nil {
+		fmt.Fprintln(os.Stderr, "mutation:", err)
+		os.Exit(1)
+	}
+}
+
+func run() error {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	defer stop()
+	mutants, err := generate("../forms", generated)
+	if err != nil {
+		return err
+	}
+	b := &bench{jobs: *jobs, matrix: *matrix, only: strings.Fields(strings.ReplaceAll(*only, ",", " "))}
+	if *seeds != "" {
+		if b.seeds, err = scenarios.ParseSeeds(*seeds); err != nil {
+			return fmt.Errorf("-seeds: %w", err)
+		}
+	}
+	if !*list || *original {
+		err := b.open(ctx, lease.String())
+		defer b.tests.Close()
+		if err != nil {
+			return err
+		}
+	}
+	if *original {
+		mutants = nil
+		for _, lock := range b.tests.Locks {
+			mutants = append(mutants, Mutant{Form: strings.TrimPrefix(lock.Name, "TestMutant/")})
+		}
+	}
+	if mutants, err = selected(mutants, flag.Args()); err != nil {
+		return err
+	}
+	return report(ctx, b, mutants)
+}
+
+// selected returns the mutants that any of the words names, or all if there is none.
+func selected(all []Mutant, words []string) ([]Mutant, error) {
+	names := func(word string, m Mutant) bool {
+		return word == m.ID || word == m.Form || word == "held-out" && m.HeldOut || word == "tuning" && !m.HeldOut
+	}
+	for _, word := range words {
+		if !slices.ContainsFunc(all, func(m Mutant) bool { return names(word, m) }) {
+			return nil, fmt.Errorf("%q names no mutant: see -list", word)
+		}
+	}
+	return slices.DeleteFunc(all, func(m Mutant) bool {
+		return len(words) > 0 && !slices.ContainsFunc(words, func(word string) bool { return names(word, m) })
+	}), nil
+}
+
+func report(ctx context.Context, b *bench, mutants []Mutant) (err error) {
+	out, killed := json.NewEncoder(os.Stdout), 0
+	out.SetEscapeHTML(false)
+	for _, m := range mutants {
+		result := Result{Mutant: m}
+		if !*list {
+			if result, err = b.test(ctx, m); err != nil {
+				return err
+			}
+		}
+		killed += min(len(result.Kills), 1)
+		if err := out.Encode(result); err != nil {
+			return err
+		}
+	}
+	switch {
+	case *original && killed > 0:
+		return fmt.Errorf("%d of %d unchanged locks were blamed", killed, len(mutants))
+	case !*list:
+		fmt.Fprintf(os.Stderr, "%d of %d killed\n", killed, len(mutants))
+	}
+	return nil
+}

@@ -1,0 +1,106 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/locktest"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// Result is what the suite found in a mutant.
+type Result struct {
+	Mutant
+
+	Seeds    int                 `json:"seeds"` // run in all
+	Kills    []Kill              `json:"kills,omitempty"`
+	Warnings []scenarios.Warning `json:"warnings,omitempty"`
+	// Incomplete says why a scenario gave no verdict. It fails a user's test, and is not counted as a kill.
+	Incomplete []string `json:"incomplete,omitempty"`
+}
+
+// Kill is the first seed of a scenario that shows a violation.
+type Kill struct {
+	Scenario string           `json:"scenario"`
+	Seed     uint64           `json:"seed"`
+	Property checker.Property `json:"property"`
+}
+
+// bench runs the suite as picklock.Test does, without shrinking.
+type bench struct {
+	tests  *locktest.Package
+	jobs   int
+	seeds  scenarios.Seeds // nil = the default ones
+	only   []string        // scenarios; nil = all
+	matrix bool            // go on with the other scenarios after a kill
+}
+
+func (b *bench) test(ctx context.Context, m Mutant) (Result, error) {
+	result := Result{Mutant: m}
+	i := slices.IndexFunc(b.tests.Locks, func(d campaign.Description) bool { return d.Name == "TestMutant/"+m.Form })
+	if i < 0 {
+		return result, fmt.Errorf("mutant %s: there is no form %q", m.ID, m.Form)
+	}
+	lock := b.tests.Locks[i]
+	suite := slices.DeleteFunc(lock.Suite(), func(s *scenarios.Scenario) bool {
+		return len(b.only) > 0 && !slices.Contains(b.only, s.Name)
+	})
+	together := max(len(suite), 1)
+	if b.matrix {
+		together = 1
+	}
+	for part := range slices.Chunk(suite, together) {
+		c := campaign.Campaign{
+			Scenarios: part, Implementations: []string{lock.Name}, Seeds: b.seeds, Until: []runner.Wanted{{}},
+			Workers: campaign.Workers{Number: b.jobs, Command: func(ctx context.Context) *exec.Cmd {
+				worker := locktest.Worker(ctx, b.tests.Program, generated, []string{lock.Test})
+				worker.Env = append(worker.Env, "MUTANT="+m.ID)
+				return worker
+			}},
+		}
+		rows, err := c.Run(ctx)
+		if err != nil {
+			return result, err
+		}
+		result.add(rows)
+	}
+	return result, ctx.Err()
+}
+
+func (r *Result) add(rows []*campaign.Row) {
+	var incomplete []string
+	kills := len(r.Kills)
+	for _, row := range rows {
+		r.Seeds += row.Ran
+		for _, reason := range row.Judgement.Reasons {
+			if reason.Conclusion == campaign.Violation {
+				r.Kills = append(r.Kills, Kill{row.Scenario.Name, reason.Seeds.At(0), reason.Property})
+				break
+			}
+			if reason.Conclusion != campaign.AsExpected && reason.Kind != campaign.KindLeak {
+				incomplete = append(incomplete, row.Scenario.Name+": "+reason.Text)
+			}
+		}
+	}
+	if len(r.Kills) == kills {
+		r.Incomplete = append(r.Incomplete, incomplete...)
+	}
+	for _, warning := range campaign.Warnings(rows) {
+		r.Warnings = append(r.Warnings, warning.Name)
+	}
+}
+
+// open builds the one binary that has all mutants.
+func (b *bench) open(ctx context.Context, lease string) error {
+	b.tests = &locktest.Package{Name: generated, Clocks: true}
+	if err := os.Setenv("LEASE", lease); err != nil {
+		return err
+	}
+	return b.tests.Open(ctx, os.Stderr)
+}
