@@ -1,5 +1,5 @@
-# Workers for "picklock run --queue 0.0.0.0:4222", which runs where the name picklock-run leads. The image has picklock
-# and picklock-queue. The secret: kubectl create secret generic picklock --from-literal=token=...
+# Workers for "picklock run --queue 0.0.0.0:4222", reachable as picklock-run. The image needs picklock
+# and picklock-queue. Create the secret with: kubectl create secret generic picklock --from-literal=token=...
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -11,9 +11,9 @@ spec:
   backoffLimitPerIndex: 100
   podFailurePolicy:
     rules:
-      - action: Ignore # the node was taken away: that says nothing of the worker
+      - action: Ignore # eviction is not a failure of the worker
         onPodConditions: [{type: DisruptionTarget}]
-      - action: FailJob # another build, or an address that is wrong: it would be so again
+      - action: FailJob # wrong build, address, token or certificate: a retry would fail too
         onExitCodes: {containerName: worker, operator: In, values: [64, 70]}
   template:
     spec:

@@ -7,5 +7,5 @@
 #
 #	sbatch fleet-slurm.sh nats://login1:4222
 #
-# Workers end with the run. Those that have not started by then would find nothing to do.
+# Workers exit when the run ends, and cancel those that are still pending.
 picklock work "$1" --jobs "$SLURM_CPUS_PER_TASK" && scancel --state=PENDING "$SLURM_ARRAY_JOB_ID"

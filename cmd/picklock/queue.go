@@ -1,9 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -45,13 +47,17 @@ func workAddress(queue string) string {
 	if strings.Contains(queue, "://") {
 		return queue
 	}
-	listen, _, _ := strings.Cut(queue, "?")
+	listen, query, _ := strings.Cut(queue, "?")
 	host, port, _ := net.SplitHostPort(listen)
 	switch host {
 	case "":
 		host = "127.0.0.1"
 	case "0.0.0.0", "::":
 		host, _ = os.Hostname()
+	}
+	if files, _ := url.ParseQuery(query); files.Get("cert") != "" {
+		trusted := url.QueryEscape(cmp.Or(files.Get("ca"), files.Get("cert")))
+		return "tls://" + net.JoinHostPort(host, port) + "?ca=" + strings.ReplaceAll(trusted, "%2F", "/")
 	}
 	return "nats://" + net.JoinHostPort(host, port)
 }

@@ -12,7 +12,8 @@ func TestWorkAddress(t *testing.T) {
 	}
 	for queue, want := range map[string]string{
 		":4222":                             "nats://127.0.0.1:4222",
-		"0.0.0.0:4222?cert=a.pem&key=b.pem": "nats://" + host + ":4222",
+		"0.0.0.0:4222?cert=a.pem&key=b.pem": "tls://" + host + ":4222?ca=a.pem",
+		":4222?cert=a&key=b&ca=tls/ca.pem":  "tls://127.0.0.1:4222?ca=tls/ca.pem",
 		"10.0.0.5:4222":                     "nats://10.0.0.5:4222",
 		"tls://a:1,tls://b:2":               "tls://a:1,tls://b:2",
 	} {

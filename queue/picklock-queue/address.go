@@ -4,9 +4,11 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/url"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -34,6 +36,14 @@ func parseAddress(text string) (address, error) {
 		return address{}, fmt.Errorf("%s: %w", text, err)
 	}
 	a := address{cert: files.Get("cert"), key: files.Get("key"), ca: files.Get("ca")}
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if name != "cert" && name != "key" && name != "ca" {
+			return address{}, fmt.Errorf("%s: unknown parameter %q: want cert, key or ca", place, name)
+		}
+	}
+	if (a.cert == "") != (a.key == "") {
+		return address{}, fmt.Errorf("%s: TLS needs both cert and key", place)
+	}
 	if strings.Contains(place, "://") {
 		a.servers = place
 		return a, nil

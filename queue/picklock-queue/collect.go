@@ -60,17 +60,21 @@ func collect(a address, build string, in io.Reader, out io.Writer) error {
 		}
 		defer s.Shutdown()
 		options = append(options, nats.InProcessServer(s))
+		a.ca = "" // it is for the workers
 	}
 	var err error
 	if c.nc, err = a.connect(options...); err != nil {
-		return fmt.Errorf("%s: %w", a, err)
+		return a.explain(err)
 	}
 	defer c.nc.Close()
 	if c.js, err = jetstream.New(c.nc); err != nil {
 		return err
 	}
 	for end := time.Now().Add(2 * patience); ; time.Sleep(beat / 10) { // a cluster takes its time to agree on a leader
-		if err := c.prepare(); err == nil {
+		if err = c.prepare(); err == nil {
+			err = c.purge()
+		}
+		if err == nil {
 			break
 		} else if time.Now().After(end) {
 			return err
@@ -105,6 +109,7 @@ func (c *collector) prepare() error {
 	_, err := c.js.CreateOrUpdateStream(ctx, jetstream.StreamConfig{
 		Name: streamName, Subjects: []string{taskSubject + ">"}, Retention: jetstream.WorkQueuePolicy,
 		Storage: jetstream.MemoryStorage, Replicas: c.replicas,
+		MaxAge:            time.Hour,                                                    // clears up after killed collectors; live ones publish again
 		MaxMsgsPerSubject: 1, Discard: jetstream.DiscardNew, DiscardNewPerSubject: true, // a task is there once
 	})
 	if err == nil {
@@ -116,6 +121,18 @@ func (c *collector) prepare() error {
 		return fmt.Errorf("the queue keeps no tasks: %w", err)
 	}
 	return nil
+}
+
+// purge drops the tasks of an earlier collector with the same name, as in a restarted container. They would be taken
+// for this one's.
+func (c *collector) purge() error {
+	ctx, cancel := context.WithTimeout(context.Background(), beat)
+	defer cancel()
+	stream, err := c.js.Stream(ctx, streamName)
+	if err != nil {
+		return err
+	}
+	return stream.Purge(ctx, jetstream.WithPurgeSubject(taskSubject+c.name+".>"))
 }
 
 // read publishes the tasks that come in. If the last line says that all is over, it sends the workers home.

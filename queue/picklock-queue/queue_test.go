@@ -26,6 +26,8 @@ func TestAddress(t *testing.T) {
 		"localhost:4222":                "nats://127.0.0.1:4222",
 		"10.0.0.5:4222?cert=a&key=b":    "nats://10.0.0.5:4222",
 		"tls://a:1,tls://b:2?ca=ca.pem": "tls://a:1,tls://b:2",
+		":4222?key=b":                   ":4222: TLS needs both cert and key",
+		":4222?crt=a&key=b":             `:4222: unknown parameter "crt": want cert, key or ca`,
 		"4222":                          "4222: want HOST:PORT to listen on, such as :4222, or nats://HOST:PORT",
 		":0":                            ":0: want HOST:PORT to listen on, such as :4222, or nats://HOST:PORT",
 	} {
@@ -93,7 +95,7 @@ func TestTasks(t *testing.T) {
 	port := freePort(t)
 	t.Setenv(tokenVariable, "secret")
 	cert := certificate(t)
-	collector, worker := start(t, fmt.Sprintf("0.0.0.0:%s?cert=%s&key=%[2]s", port, cert),
+	collector, worker := start(t, fmt.Sprintf(":%s?cert=%s&key=%[2]s&ca=%[2]s", port, cert),
 		fmt.Sprintf("tls://127.0.0.1:%s?ca=%s", port, cert), "1")
 	collector.expect(t, `{"workers":2}`)
 	fmt.Fprintln(collector.in, `{"row":1,"place":7,"seeds":[]}`)

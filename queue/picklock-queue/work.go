@@ -34,27 +34,16 @@ type worker struct {
 // all is over.
 func work(a address, build string, jobs int, in io.Reader, out io.Writer) error {
 	ends := make(chan error, jobs+4)
-	nc, err := a.connect(nats.RetryOnFailedConnect(true), nats.ClosedHandler(func(nc *nats.Conn) {
-		err := nc.LastError()
-		if errors.Is(err, nats.ErrAuthorization) {
-			err = fmt.Errorf("%s refuses this machine: set %s to the secret that the other side has", a, tokenVariable)
-		}
-		ends <- err
-	}))
-	if err != nil {
+	w := &worker{build: build, crew: crew{Name: nats.NewInbox(), Jobs: jobs}, running: map[spot]chan []byte{}, out: out}
+	go func() { ends <- w.read(in) }()
+	nc, err := join(a, mostIdle, ends)
+	if nc == nil {
 		return err
 	}
 	defer nc.Close()
-	if !nc.IsConnected() {
-		fmt.Fprintf(os.Stderr, "%s does not answer yet; waiting\n", a)
-	}
-	js, err := jetstream.New(nc)
-	if err != nil {
+	w.nc, w.idle = nc, time.Now()
+	if w.js, err = jetstream.New(nc); err != nil {
 		return err
-	}
-	w := &worker{
-		nc: nc, js: js, build: build, crew: crew{Name: nats.NewInbox(), Jobs: jobs},
-		running: map[spot]chan []byte{}, idle: time.Now(), out: out,
 	}
 	if _, err := nc.Subscribe(overSubject, func(m *nats.Msg) {
 		if w.isFor(string(m.Data)) {
@@ -66,7 +55,6 @@ func work(a address, build string, jobs int, in io.Reader, out io.Writer) error 
 		return err
 	}
 	go func() { ends <- w.greet() }()
-	go func() { ends <- w.read(in) }()
 	for range jobs {
 		go func() { ends <- w.take() }()
 	}
@@ -91,7 +79,9 @@ func (w *worker) greet() error {
 		w.mu.Lock()
 		over := len(w.running) == 0 && time.Since(w.idle) > mostIdle
 		w.mu.Unlock()
-		if over {
+		if over && !w.nc.IsConnected() {
+			return fmt.Errorf("lost the connection to the queue, and got no seeds for %v", mostIdle)
+		} else if over {
 			fmt.Fprintf(os.Stderr, "no seeds for %v: this worker ends\n", mostIdle)
 			return nil
 		}
@@ -142,11 +132,6 @@ func (w *worker) take() error {
 // gets it.
 func (w *worker) perform(m jetstream.Msg) error {
 	from, build := m.Headers().Get(fromHeader), m.Headers().Get(buildHeader)
-	if build != w.build {
-		_ = m.Nak()
-		_ = w.nc.Flush()
-		return fmt.Errorf("the seeds are for picklock %s, and this is picklock %s: install the same build", build, w.build)
-	}
 	var t spot
 	if err := json.Unmarshal(m.Data(), &t); err != nil {
 		return fmt.Errorf("a task cannot be read: %w", err)
@@ -156,6 +141,12 @@ func (w *worker) perform(m jetstream.Msg) error {
 	if err != nil || string(wanted.Data) != "yes" {
 		_ = m.Ack() // if it is wanted, it comes again
 		return nil
+	}
+	// Checked only now, because an interrupted run of an earlier build leaves tasks behind.
+	if build != w.build {
+		_ = m.Nak()
+		_ = w.nc.Flush()
+		return fmt.Errorf("the seeds are for picklock %s, and this is picklock %s: install the same build", build, w.build)
 	}
 	answer := make(chan []byte, 1)
 	w.mu.Lock()
