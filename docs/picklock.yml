@@ -1,6 +1,5 @@
-# A gate for locks on GitHub: copy this file to .github/workflows/ of the module that has the lock.
-#
-# Every change runs the tests, picklock's among them. Every night they search for half an hour.
+# Copy this file to .github/workflows/ in the module that has the lock.
+# Every change runs the default seeds. Every night runs fresh seeds for about half an hour.
 name: picklock
 
 on:
@@ -16,15 +15,16 @@ permissions:
 jobs:
   gate:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90 # more than the limits of the steps together, so that reports are still uploaded
     defaults:
       run:
+        shell: bash
         working-directory: module
     steps:
       - uses: actions/checkout@v4
         with:
           path: module
-      # go.mod replaces picklock by the folder beside the module, as long as it is published nowhere.
+      # Needed only if go.mod replaces picklock with ../picklock.
       - uses: actions/checkout@v4
         with:
           repository: picklock-dev/picklock
@@ -32,15 +32,23 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version-file: module/go.mod
+          cache-dependency-path: module/go.sum
       - name: Tests
-        run: go test ./...
+        timeout-minutes: 20
+        run: go test ./... -timeout 18m
+      # PICKLOCK_BUDGET applies to each test. Short rounds share the time among any number of locks.
       - name: Search
         if: github.event_name == 'schedule'
-        run: go test ./... -timeout 1h
+        timeout-minutes: 60
         env:
-          PICKLOCK_BUDGET: 30m
-          # Seeds that no other night has. The same run, when it is run again, has the same.
-          PICKLOCK_SEED: ${{ github.run_number }}00001-${{ github.run_number }}99999
+          PACKAGES: ./... # narrow this to the packages that call picklock.Test
+          SEARCH_SECONDS: 1800
+        run: |
+          first=$((GITHUB_RUN_NUMBER * 1000000)) # differs every night, and repeats when a job is rerun
+          while ((SECONDS < SEARCH_SECONDS)); do
+            PICKLOCK_SEED="$first-$((first + 49))" go test "$PACKAGES" -count 1 -timeout 25m
+            first=$((first + 50))
+          done
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
