@@ -28,7 +28,6 @@
 //
 // # Formats
 //
-// A file is JSONL: a header with the version of the format, then one event a line. It is read strictly, line by line:
-// an error names the line and what is wrong with it. Nothing is guessed, and no line may be so long that it fills the
-// memory.
+// A file is JSONL: a header with the version of the format, then one event a line. An error names the line and the
+// cause. Unknown keys and operations are listed in History.Ignored.
 package history

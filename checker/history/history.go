@@ -60,6 +60,8 @@ type Parameter struct{ Name, Value string }
 type History struct {
 	Header Header
 	Events []Event
+	// Ignored is what Decode found in a file and no checker will look at.
+	Ignored []Ignored `json:",omitempty"`
 }
 
 // lockOperations are what clients ask of a lock.

@@ -75,10 +75,11 @@ func TestRoundTrip(t *testing.T) {
 				t.Fatalf("not JSON: %s", line)
 			}
 		}
-		got, err := decode(bytes.NewReader(first.Bytes()))
+		got, _, err := decode(bytes.NewReader(first.Bytes()))
 		if err != nil {
 			t.Fatalf("%v\n%s", err, first.Bytes())
 		}
+		got.Ignored = nil
 		if diff := cmp.Diff(h, &got); diff != "" {
 			t.Fatal(diff)
 		}
@@ -107,8 +108,6 @@ func TestReadErrors(t *testing.T) {
 		{"no JSON", "hello", `line 1: jsontext: invalid character 'h'`},
 		{"no schema", "{}", `line 1: the header has no schema: want "schema":"picklock-history/1"`},
 		{"other schema", `{"schema":"picklock-history/2"}`, `line 1: schema: "picklock-history/2": this program reads`},
-		{"header key", `{"schema":"picklock-history/1","sed":1}`, "line 1: sed: unknown"},
-		{"unknown key", headerLine + eventLine + `{"index":1,"when":5}`, "line 3: when: unknown"},
 		{"key in capitals", headerLine + `{"Index":0}`, "Index: unknown"},
 		{"key twice", headerLine + `{"index":0,"index":1}`, `line 2: jsontext: duplicate object member name "index"`},
 		{
@@ -137,7 +136,7 @@ func TestReadErrors(t *testing.T) {
 		{"control character", headerLine + "{\"f\":\"a\tb\"}", "expecting non-control character"},
 		{"bad UTF-8", headerLine + "{\"f\":\"\xff\"}", "invalid UTF-8"},
 		{"more on the line", headerLine + strings.TrimSpace(eventLine) + "x", "invalid character 'x' after top-level value"},
-		{"empty line", headerLine + "\n" + eventLine, "line 2: jsontext: unexpected EOF"},
+		{"after blank lines", headerLine + "\n" + eventLine + "\n" + eventLine, "line 5: event 0 comes after"},
 		{"index repeats", headerLine + eventLine + eventLine, "line 3: event 0 comes after event 0: indices must rise"},
 		{
 			"time falls", headerLine + eventLine + `{"index":1,"time":4,"process":2,"type":"invoke","f":"acquire"}`,
@@ -197,6 +196,24 @@ func TestReadTolerance(t *testing.T) {
 	}
 	if e := h.Events[0]; e.F != Acquire || e.Key != "😀/" {
 		t.Errorf("got %q and %q", e.F, e.Key)
+	}
+}
+
+func TestOtherRecorders(t *testing.T) {
+	h, err := Decode(strings.NewReader(`{"schema":"lockstep-history/1","tool":"x"}
+{"index":1.0,"time":9.007199254740993e15,"process":1,"type":"invoke","f":"Try_Acquire","host":[1],"pid":7}
+
+{"index":2,"time":1e16,"process":2,"type":"invoke","f":"grab","pid":8}`))
+	want := History{
+		Header: Header{Schema: 1},
+		Events: []Event{
+			{Index: 1, Time: 9007199254740993, Process: 1, Type: Invoke, F: TryAcquire},
+			{Index: 2, Time: 1e16, Process: 2, Type: Invoke, F: "grab"},
+		},
+		Ignored: []Ignored{{1, "tool", ""}, {2, "host", ""}, {2, "pid", ""}, {4, "", "grab"}},
+	}
+	if diff := cmp.Diff(want, h); err != nil || diff != "" {
+		t.Error(err, diff)
 	}
 }
 
@@ -275,6 +292,7 @@ func FuzzDecode(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		h.Ignored, again.Ignored = nil, nil
 		if diff := cmp.Diff(h, again); diff != "" {
 			t.Fatal(diff)
 		}

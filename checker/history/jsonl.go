@@ -15,6 +15,9 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 	v1 "github.com/go-json-experiment/json/v1"
+
+	"github.com/picklock-dev/picklock/internal/textfile"
+	"github.com/picklock-dev/picklock/internal/upgrade"
 )
 
 // schemaName is how the version of the format stands in a file.
@@ -23,8 +26,7 @@ const schemaName = "picklock-history/"
 // maxLine bounds one line of a file, so that a file that is no history does not fill the memory.
 const maxLine = 16 << 20
 
-// writing and reading say how values stand in a file: times in nanoseconds, bytes that are not UTF-8 as U+FFFD. What
-// this package would not write again is an error when it is read.
+// writing and reading say how values stand in a file: times in nanoseconds, bytes that are not UTF-8 as U+FFFD.
 var (
 	writing = json.JoinOptions(v1.FormatDurationAsNano(true), jsontext.AllowInvalidUTF8(true))
 	reading = json.JoinOptions(v1.FormatDurationAsNano(true), json.RejectUnknownMembers(true))
@@ -43,7 +45,7 @@ func (s schema) MarshalText() ([]byte, error) {
 
 // UnmarshalText takes the version that this program writes.
 func (s *schema) UnmarshalText(text []byte) error {
-	if string(text) != schemaName+strconv.Itoa(Schema) {
+	if upgrade.Format(string(text)) != schemaName+strconv.Itoa(Schema) {
 		return fmt.Errorf("%q: this program reads \"%s%d\"", text, schemaName, Schema)
 	}
 	*s = Schema
@@ -140,52 +142,56 @@ func Encode(w io.Writer, h *History) error {
 
 // Decode reads a whole history and checks that it is well-formed. Calls without return stay open.
 func Decode(r io.Reader) (History, error) {
-	h, err := decode(r)
+	h, lines, err := decode(r)
 	if err != nil {
 		return History{}, err
 	}
 	if at, err := h.firstFault(); err != nil {
-		const headerLines = 1
-		return History{}, fmt.Errorf("history: line %d: %w", headerLines+at+1, err)
+		return History{}, fmt.Errorf("history: line %d: %w", lines[at], err)
 	}
 	return h, nil
 }
 
-// decode reads a history line by line. That the events fit together is for Validate to say.
-func decode(r io.Reader) (History, error) {
-	const piece = 4096 // events that are copied once, at the end: a slice that grows copies them again and again
-	var h History
+// decode reads a history without validating it, and returns the line number of each event.
+func decode(r io.Reader) (h History, numbers []int, err error) {
+	const piece = 4096 // events are collected in pieces and copied once, which is cheaper than growing one slice
 	var full [][]Event
 	events := make([]Event, 0, 64)
-	lines := bufio.NewScanner(r)
+	lines := bufio.NewScanner(textfile.NewReader(r))
 	lines.Buffer(make([]byte, 0, 1<<16), maxLine)
-	number := 0
-	for lines.Scan() {
-		number++
-		var err error
-		if number == 1 {
-			err = readHeader(lines.Bytes(), &h.Header)
-		} else {
+	number := 1
+	for ; lines.Scan() && lines.Err() == nil; number++ {
+		switch line := bytes.TrimSpace(lines.Bytes()); {
+		case len(line) == 0:
+		case h.Header.Schema == 0:
+			err = h.leniently(number, line, headerKeys, func(text []byte) error { return readHeader(text, &h.Header) })
+		case len(numbers) == textfile.MaxEvents:
+			err = textfile.ErrTooManyEvents
+		default:
 			if len(events) == cap(events) {
 				full, events = append(full, events), make([]Event, 0, piece)
 			}
-			events = append(events, Event{})
-			err = readEvent(lines.Bytes(), &events[len(events)-1])
+			events, numbers = append(events, Event{}), append(numbers, number)
+			e, known := &events[len(events)-1], false
+			err = h.leniently(number, line, eventKeys, func(text []byte) error { return readEvent(text, e) })
+			if e.F, known = Operation(e.F); !known {
+				h.ignore(Ignored{Line: number, Operation: e.F})
+			}
 		}
 		if err != nil {
-			return History{}, fmt.Errorf("history: line %d: %w", number, plain(err))
+			return History{}, nil, fmt.Errorf("history: line %d: %w", number, plain(err))
 		}
 	}
 	switch err := lines.Err(); {
 	case errors.Is(err, bufio.ErrTooLong):
-		return History{}, fmt.Errorf("history: line %d: longer than %d bytes: this is no history", number+1, maxLine)
+		return History{}, nil, fmt.Errorf("history: line %d: longer than %d bytes", number, maxLine)
 	case err != nil:
-		return History{}, fmt.Errorf("history: line %d: %w", number+1, err)
-	case number == 0:
-		return History{}, errors.New("history: line 1: there is no header: the file is empty")
+		return History{}, nil, fmt.Errorf("history: line %d: %w", number, err)
+	case h.Header.Schema == 0:
+		return History{}, nil, errors.New("history: line 1: there is no header: the file is empty")
 	}
 	h.Events = slices.Concat(append(full, events)...)
-	return h, nil
+	return h, numbers, nil
 }
 
 func readHeader(text []byte, h *Header) error {

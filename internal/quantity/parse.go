@@ -2,7 +2,9 @@ package quantity
 
 import (
 	"fmt"
+	"math/big"
 	"regexp"
+	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -85,4 +87,18 @@ func Fields(text string) []string {
 		}
 	}
 	return words
+}
+
+var shortNumber = regexp.MustCompile(`^[+-]?\d{1,30}(\.\d{0,30})?([eE][+-]?\d{1,2})?$`)
+
+// Whole reads a 64-bit integer exactly, even if it is written as 1.0 or 2e9.
+func Whole(text string) (int64, bool) {
+	if n, err := strconv.ParseInt(text, 10, 64); err == nil || !shortNumber.MatchString(text) {
+		return n, err == nil
+	}
+	n, ok := new(big.Rat).SetString(text)
+	if !ok {
+		return 0, false
+	}
+	return n.Num().Int64(), n.IsInt() && n.Num().IsInt64()
 }

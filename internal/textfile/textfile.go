@@ -20,6 +20,12 @@ const (
 	MaxHistory  = 256 << 20 // histories, verdicts and traces
 )
 
+// MaxEvents limits the events of a history file. Short lines take far more memory than their bytes.
+const MaxEvents = 2_000_000
+
+// ErrTooManyEvents reports a history beyond MaxEvents.
+var ErrTooManyEvents = fmt.Errorf("more than the limit of %d events; see docs/limits.md", MaxEvents)
+
 // Clean returns text as UTF-8 with LF line endings and no whitespace at the ends of lines.
 func Clean(text string) string {
 	decoded, _ := io.ReadAll(NewReader(strings.NewReader(text))) // a string cannot fail to be read
