@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"runtime"
 	"slices"
 	"strings"
@@ -92,6 +93,9 @@ func (f *searchFlags) registerBudget(cmd *cobra.Command) {
 func (f *searchFlags) read(cmd *cobra.Command, seeds int) (err error) {
 	if f.locks, err = lookUp(f.locks); err != nil {
 		return err
+	}
+	if f.seeds.Len() == 1 && f.seeds.At(0) > 0 && f.seeds.At(0)%10 == 0 { // a round number is probably meant as a count
+		fmt.Fprintf(cmd.ErrOrStderr(), "note: --seeds %s is one seed; for %[1]s seeds write --seeds 1-%[1]s\n", f.seeds)
 	}
 	if seeds > 0 && len(f.seeds) == 0 {
 		f.seeds = scenarios.SeedsUpTo(seeds)

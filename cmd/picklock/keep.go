@@ -59,9 +59,9 @@ func parseKeeping(text string) (string, error) {
 
 // toKeep lists the seeds of a row that get a folder whatever they show. A single run does: nothing else can be wanted
 // of it.
-func (r *runCommand) toKeep(rows []*campaign.Row, row *campaign.Row) (seeds []uint64) {
+func (r *reporter) toKeep(rows []*campaign.Row, row *campaign.Row) (seeds []uint64) {
 	single := len(rows) == 1 && row.Seeds.Len() == 1
-	for seed := range row.Seeds.Part(0, row.Ran).All() {
+	for seed := range row.OwnSeeds().Part(0, row.Ran).All() {
 		if r.keeping == keepAll || r.keeping == keepFirst && len(seeds) == 0 || r.keeping == "" && single {
 			seeds = append(seeds, seed)
 		}
@@ -71,7 +71,7 @@ func (r *runCommand) toKeep(rows []*campaign.Row, row *campaign.Row) (seeds []ui
 
 // keepRuns runs what is to be kept again, and writes the folders. It returns the violations among them. It tells on the
 // standard error how far it is, where everything is, and which runs could not be kept.
-func (r *runCommand) keepRuns(cmd *cobra.Command, rows []*campaign.Row) (map[*campaign.Row]*keptRun, error) {
+func (r *reporter) keepRuns(cmd *cobra.Command, rows []*campaign.Row) (map[*campaign.Row]*keptRun, error) {
 	errOut, violations := cmd.ErrOrStderr(), map[*campaign.Row]*keptRun{}
 	p := newProgress(errOut, "writing folders")
 	latest, written, missed := "", 0, []string(nil)
@@ -121,7 +121,7 @@ func (r *runCommand) keepRuns(cmd *cobra.Command, rows []*campaign.Row) (map[*ca
 }
 
 // keepRun runs a seed again and writes its folder, with the story of how the property is violated if one is named.
-func (r *runCommand) keepRun(row *campaign.Row, seed uint64, property checker.Property) (*keptRun, error) {
+func (r *reporter) keepRun(row *campaign.Row, seed uint64, property checker.Property) (*keptRun, error) {
 	k := &keptRun{seed: seed, place: seedFolder(r.out, row.Scenario, row.Implementation, seed)}
 	folder, setup := filepath.Join(r.out, k.place), rowSetup(row, seed)
 	outcome, err := runner.Finish(new(testing.T), setup)

@@ -3,7 +3,9 @@ package main
 import (
 	"fmt"
 	"io"
+	"math"
 	"os"
+	"strings"
 	"time"
 
 	"golang.org/x/term"
@@ -12,84 +14,116 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// progress shows how far the work has come: on a terminal in a line that is written anew, elsewhere in a line now and
-// then.
+// progress draws a progress bar on a terminal. Elsewhere it logs an occasional line.
 type progress struct {
-	out      io.Writer
-	task     string
-	terminal bool
-	said     time.Time // when there was a line last
+	out     io.Writer
+	task    string
+	columns int // of the terminal; 0 = out is not one
+	now     func() time.Time
+	budget  time.Duration // 0 = none
 
-	begin time.Time // of a campaign
-	done  int       // seeds that were done when it began
+	begin, printed time.Time
+	resumed        int // units that were done at the first update; -1 before it
 }
+
+const (
+	redrawEvery = 100 * time.Millisecond
+	logEvery    = 30 * time.Second
+	barWidth    = 16
+	eraseLine   = "\r\x1b[K"
+)
 
 func newProgress(out io.Writer, task string) *progress {
-	return &progress{out: out, task: task, terminal: isTerminal(out)}
+	now := time.Now()
+	return &progress{out: out, task: task, columns: terminalWidth(out), now: time.Now, begin: now, printed: now, resumed: -1}
 }
 
-// isTerminal reports whether somebody is watching.
-func isTerminal(out io.Writer) bool {
+// within limits the estimate of the remaining time to a budget.
+func (p *progress) within(budget time.Duration) *progress {
+	p.budget = budget
+	return p
+}
+
+func isTerminal(out io.Writer) bool { return terminalWidth(out) > 0 }
+
+// terminalWidth returns the width of a terminal, or 0 for any other writer.
+func terminalWidth(out io.Writer) int {
 	file, ok := out.(*os.File)
-	return ok && term.IsTerminal(int(file.Fd()))
-}
-
-// eraseLine goes back to the beginning of a terminal's line and empties it.
-const eraseLine = "\r\x1b[K"
-
-// show tells how far it is, if somebody is watching.
-func (p *progress) show(state string) {
-	if p.terminal && time.Since(p.said) > 100*time.Millisecond {
-		p.said = time.Now()
-		fmt.Fprintf(p.out, "%s%s: %s", eraseLine, p.task, state)
+	if !ok || !term.IsTerminal(int(file.Fd())) {
+		return 0
 	}
+	if columns, _, err := term.GetSize(int(file.Fd())); err == nil && columns > 0 {
+		return columns
+	}
+	return helpWidth
 }
 
-// end takes the line away.
+// show reports the state of work whose size is unknown.
+func (p *progress) show(state string) {
+	now, line := p.now(), p.task+": "+state
+	switch since := now.Sub(p.printed); {
+	case p.columns > 0 && since >= redrawEvery:
+		fmt.Fprintf(p.out, "%s%.*s", eraseLine, p.columns-1, line) // a wrapped line could not be erased
+	case p.columns == 0 && since >= max(logEvery, now.Sub(p.begin)/10):
+		fmt.Fprintln(p.out, line)
+	default:
+		return
+	}
+	p.printed = now
+}
+
+// count reports that done of all units are finished.
+func (p *progress) count(done, all int, unit string, details ...string) {
+	if p.resumed < 0 {
+		p.resumed = done
+	}
+	state := fmt.Sprintf("%d of %s", done, quantity.Plural(all, unit))
+	elapsed, share := p.now().Sub(p.begin).Seconds(), float64(done)/float64(max(all, 1))
+	if elapsed >= 1 && done > p.resumed {
+		const longest = 1e9 // seconds; more would overflow a Duration
+		left := min(elapsed*float64(all-done)/float64(done-p.resumed), longest)
+		if budget := p.budget.Seconds(); budget > 0 {
+			left, share = min(left, budget-elapsed), max(share, elapsed/budget)
+		}
+		state += fmt.Sprintf(", %v left", time.Duration(max(math.Ceil(left), 0))*time.Second)
+	}
+	if p.columns > 0 {
+		state = fmt.Sprintf("[%-*s] %s", barWidth, strings.Repeat("=", int(min(share, 1)*barWidth)), state)
+	}
+	p.show(strings.Join(append([]string{state}, details...), ", "))
+}
+
+// end erases the bar.
 func (p *progress) end() {
-	if p.terminal {
+	if p.columns > 0 {
 		fmt.Fprint(p.out, eraseLine)
 	}
 }
 
-// campaign shows how far a campaign is. With workers on other machines it may be a long one: elsewhere than on a
-// terminal it gets a line now and then.
+func (p *progress) runs(done, all int) { p.count(done, all, "run") }
+
 func (p *progress) campaign(now campaign.Progress) {
-	if p.begin.IsZero() {
-		p.begin, p.done = time.Now(), now.Done
-		if !p.terminal {
-			p.said = p.begin
-		}
+	var details []string
+	if now.Failing > 0 {
+		details = append(details, quantity.Plural(now.Failing, "row")+" failing")
 	}
-	state := fmt.Sprintf("%d of %d seeds, %d a second", now.Done, now.All, p.speed(now.Done))
 	if now.Workers > 0 {
-		state += ", " + quantity.Plural(now.Workers, "worker")
+		details = append(details, quantity.Plural(now.Workers, "worker"))
 	}
-	if now.Violated > 0 {
-		state += ", violations in " + quantity.Plural(now.Violated, "row")
-	}
-	if p.show(state); now.Workers > 0 && !p.terminal && time.Since(p.said) > 10*time.Second {
-		p.said = time.Now()
-		fmt.Fprintln(p.out, state)
-	}
+	p.count(now.Done, now.All, "seed", append(details, fmt.Sprintf("%d/s", p.speed(now.Done)))...)
 }
 
-// speed is how many seeds a second were done since the beginning.
+// speed returns the units per second so far.
 func (p *progress) speed(done int) int {
-	return int(float64(done-p.done) / max(time.Since(p.begin).Seconds(), 1))
-}
-
-// runs tells that so many runs of all are done, elsewhere than on a terminal with a line for each tenth.
-func (p *progress) runs(done, all int) {
-	state := fmt.Sprintf("%d of %s", done, quantity.Plural(all, "run"))
-	if p.show(state); !p.terminal && done*10/all > (done-1)*10/all {
-		fmt.Fprintf(p.out, "%s: %s\n", p.task, state)
+	if p.resumed < 0 {
+		return 0
 	}
+	return int(float64(done-p.resumed) / max(p.now().Sub(p.begin), redrawEvery).Seconds())
 }
 
-// row says that a row is finished.
-func (p *progress) row(row *campaign.Row) {
-	if !p.terminal && !row.Interrupted {
+// row logs a finished row if it failed or if all rows are wanted.
+func (p *progress) row(row *campaign.Row, all bool) {
+	if p.columns == 0 && !row.Interrupted && (all || row.Judgement.Conclusion > campaign.Inconclusive) {
 		fmt.Fprintf(p.out, "%s %s: %s after %s in %.1fs\n", row.Scenario.Name, row.Implementation,
 			row.Judgement.Conclusion, quantity.Plural(row.Ran, "seed"), row.Elapsed.Seconds())
 	}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"text/tabwriter"
 
@@ -28,7 +29,10 @@ const libraryFolder = "scenarios/library"
 
 // tell keeps and tells the result of a campaign, and of the pinned runs before it: in words, in files and as an exit
 // code.
-func (r *runCommand) tell(cmd *cobra.Command, rows []*campaign.Row, pinned []ci.Row) error {
+func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, pinned []ci.Row) error {
+	if err := r.updateBaseline(rows); err != nil {
+		return err
+	}
 	violations, err := r.keepRuns(cmd, rows)
 	if err != nil {
 		return internal(err)
@@ -54,8 +58,8 @@ func (r *runCommand) tell(cmd *cobra.Command, rows []*campaign.Row, pinned []ci.
 }
 
 // keepResult writes the result to the folder of the campaign and brings the index up to date.
-func (r *runCommand) keepResult(result *ci.Campaign) error {
-	err := disk.Replace(campaign.Folder(r.out), disk.File{
+func (r *reporter) keepResult(result *ci.Campaign) error {
+	err := disk.Replace(r.shard.Folder(r.out), disk.File{
 		Name: index.ResultFile, Write: func(w io.Writer) error { return ci.WriteJSON(w, result) },
 	})
 	if err == nil && result.Complete {
@@ -75,6 +79,9 @@ func resultOf(rows []*campaign.Row, violations map[*campaign.Row]*keptRun) *ci.C
 	for _, row := range rows {
 		if row.Interrupted {
 			conclusion, result.Complete = max(conclusion, campaign.Inconclusive), false
+		}
+		if !row.Shard.Whole() {
+			result.Shard = row.Shard.String()
 		}
 		r := rowOf(row, violations[row])
 		result.Seeds += r.Ran
@@ -107,17 +114,30 @@ func rowOf(row *campaign.Row, violation *keptRun) ci.Row {
 		Result: row.Judgement.Conclusion.String(), Passed: row.Judgement.Conclusion == campaign.AsExpected,
 		// It counts if it was run to its end, or far enough to fail.
 		LeftOut: row.LeftOut || row.Interrupted && row.Judgement.Conclusion <= campaign.Inconclusive,
-		Seeds:   row.Seeds.String(), Wanted: row.Seeds.Len(), Ran: row.Ran,
-		Hash: fmt.Sprintf("%016x", row.Hash), File: file,
+		Seeds:   row.Seeds.String(), Wanted: row.OwnSeeds().Len(), Ran: row.Ran,
+		Hash: fmt.Sprintf("%016x", row.Hash), File: file, Line: lineOf(row),
 		// Empty lists, which are [] in JSON and not null.
 		Properties: append([]tally.Property{}, row.Properties...),
 		Mechanisms: append([]tally.Mechanism{}, row.Mechanisms...),
 		Faults:     append([]tally.Fault{}, row.Faults...), Problems: []ci.Problem{},
 	}
+	for _, k := range row.Known {
+		r.Known = append(r.Known, ci.Known{Find: k.What, Reason: k.Reason, Shown: row.Shows(k.What)})
+	}
 	for _, reason := range grouped(row.Judgement.Reasons) {
 		r.Problems = append(r.Problems, problemOf(row, reason, violation))
 	}
 	return r
+}
+
+// lineOf returns the line of the scenario file that names the row's lock, or 1.
+func lineOf(row *campaign.Row) int {
+	for i, line := range strings.Split(string(row.Scenario.Text), "\n") {
+		if key, _, _ := strings.Cut(line, ":"); strings.Trim(key, ` "'`) == row.Implementation {
+			return i + 1
+		}
+	}
+	return 1
 }
 
 // grouped puts all violations of a row into the first, which is the gravest: they are one finding to whoever reads it.
@@ -187,7 +207,7 @@ func reproduce(row *campaign.Row, reason campaign.Reason) string {
 }
 
 // writeText tells the result in words. Its last line says how many rows passed and failed.
-func (r *runCommand) writeText(ctx context.Context, out io.Writer, rows []*campaign.Row, result *ci.Campaign) {
+func (r *reporter) writeText(ctx context.Context, out io.Writer, rows []*campaign.Row, result *ci.Campaign) {
 	own, pinned := result.Rows[:len(rows)], result.Rows[len(rows):]
 	for _, row := range pinned {
 		verdict := "FAILED"
@@ -199,7 +219,12 @@ func (r *runCommand) writeText(ctx context.Context, out io.Writer, rows []*campa
 	own = slices.DeleteFunc(slices.Clone(own), func(row ci.Row) bool { return row.LeftOut })
 	r.writeRows(out, own)
 	for i := range own {
-		r.writeNotes(out, &own[i])
+		routine := !slices.ContainsFunc(own[i].Problems, func(p ci.Problem) bool {
+			return p.Kind != string(campaign.KindAlso) && p.Kind != string(campaign.KindEndedEarly)
+		})
+		if !routine || r.verbose || len(own) <= mostListed {
+			r.writeNotes(out, &own[i])
+		}
 	}
 	for _, row := range rows {
 		if row.Unstable.Seeds > 0 && ctx.Err() == nil {
@@ -218,12 +243,19 @@ func (r *runCommand) writeText(ctx context.Context, out io.Writer, rows []*campa
 	if result.LeftOut > 0 {
 		fmt.Fprintf(out, "%s left out: enough had failed\n", quantity.Plural(result.LeftOut, "row"))
 	}
+	if result.Seeds < result.AllSeeds && result.LeftOut == 0 && len(own) > mostListed {
+		fmt.Fprintf(out, "the budget ended after %d of %d seeds\n", result.Seeds, result.AllSeeds)
+	}
+	r.writeBaselineSummary(out, rows)
+	if !r.shard.Whole() {
+		fmt.Fprintf(out, "shard %s: checks that need all seeds are left to \"picklock merge\"\n", r.shard)
+	}
 	fmt.Fprintf(out, "%s, hash %s\n", quantity.Plural(result.Seeds, "seed"), result.Hash)
 	fmt.Fprintf(out, "%d passed, %d failed\n", result.Passed, result.Failed)
 }
 
 // writeInterrupted says how far an interrupted campaign has come, and how it goes on.
-func (r *runCommand) writeInterrupted(out io.Writer, result *ci.Campaign) {
+func (r *reporter) writeInterrupted(out io.Writer, result *ci.Campaign) {
 	so := "nothing failed"
 	if result.Failed > 0 {
 		so = fmt.Sprintf("%d failed", result.Failed)
@@ -232,15 +264,23 @@ func (r *runCommand) writeInterrupted(out io.Writer, result *ci.Campaign) {
 	if r.out != outputFolder {
 		words = append(words, "--out", r.out)
 	}
+	if !r.shard.Whole() {
+		words = append(words, "--shard", r.shard.String())
+	}
+	if r.baseline != nil {
+		words = append(words, "--baseline", r.baseline.Source)
+	}
 	fmt.Fprintf(out, "interrupted after %d of %s, %s; go on with: %s\n", result.Seeds,
 		quantity.Plural(result.AllSeeds, "seed"), so, again(words...))
 }
 
+// mostListed is the number of rows above which those that passed are only counted.
+const mostListed = 20
+
 // writeRows lists the rows; of many only those that are not as expected, unless all are asked for.
-func (r *runCommand) writeRows(out io.Writer, rows []ci.Row) {
-	const most = 20
+func (r *reporter) writeRows(out io.Writer, rows []ci.Row) {
 	all := len(rows)
-	if all > most && !r.verbose {
+	if all > mostListed && !r.verbose {
 		rows = slices.DeleteFunc(slices.Clone(rows), func(row ci.Row) bool { return row.Passed })
 	}
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
@@ -273,7 +313,7 @@ func gravest(words []string) string {
 }
 
 // writeNotes says what is the matter with a row that did not come out as expected, and how to see it.
-func (r *runCommand) writeNotes(out io.Writer, row *ci.Row) {
+func (r *reporter) writeNotes(out io.Writer, row *ci.Row) {
 	if len(row.Problems) > 0 {
 		fmt.Fprintf(out, "\n%s, %s: %s\n", visible.Line(row.Scenario), row.Implementation, row.Result)
 	}

@@ -87,7 +87,8 @@ More:    picklock COMMAND --help`,
 		commands []*cobra.Command
 	}{
 		{"Test a lock", []*cobra.Command{
-			takesPackage(newHunt()), takesPackage(newRun()), takesPackage(newSweep()), newList(),
+			takesPackage(newHunt()), takesPackage(newRun()), takesPackage(newMerge()),
+			takesPackage(newSweep()), newList(),
 		}},
 		{"Understand a run", []*cobra.Command{
 			takesPackage(newReplay()), takesPackage(newConfirm()), newPlot(),

@@ -1,14 +1,10 @@
 package main
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -17,33 +13,23 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/checker/tally"
-	"github.com/picklock-dev/picklock/internal/disk"
-	"github.com/picklock-dev/picklock/internal/kept"
-	"github.com/picklock-dev/picklock/internal/quantity"
-	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/reports/ci"
-	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
-	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 )
 
 // runCommand is "run" with its flags.
 type runCommand struct {
+	reporter
 	flags        searchFlags
-	formatNames  []string
-	formats      []ci.Format
-	verbose      bool
 	twice        bool
 	strategy     string
 	pinned       string // folder of replay files
 	resume       bool
 	next         bool // take seeds that no such run had before
 	mostFailures int
-	keeping      string
-	out          string // the folder of runs
 }
 
 func newRun() *cobra.Command {
@@ -84,9 +70,8 @@ With --in it tests the locks of a package, by default with the whole suite.
 	r.flags.registerBudget(cmd)
 	r.flags.registerQueue(cmd)
 	flags := cmd.Flags()
-	flags.StringSliceVar(&r.formatNames, "format", ci.Formats()[:1],
-		"`formats` of the result, with commas, such as text,junit=junit.xml: "+strings.Join(ci.Formats(), ", "))
-	flags.BoolVarP(&r.verbose, "verbose", "v", false, "list every row, also of many that are as expected")
+	r.register(cmd)
+	parse(cmd, &r.shard, "shard", "run one `part` of the seeds, such as 1/4", campaign.ParseShard)
 	parse(cmd, &r.strategy, "strategy", "`strategy` for all seeds: "+strings.Join(strategy.Names(), ", ")+
 		" (default the scenario's)", func(name string) (string, error) { return name, strategy.Check(name) })
 	flags.BoolVar(&r.twice, "twice", false, "run every seed twice and compare")
@@ -103,22 +88,19 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	if r.formats, err = ci.ParseFormats(r.formatNames); err != nil {
-		return usage("--format %w", err)
-	}
 	pinned, err := r.playPinned(cmd, c.Implementations)
 	if err != nil {
 		return err
 	}
-	if c, err = r.keep(cmd, args, c); err != nil {
+	if c, err = r.attachJournal(cmd, args, c); err != nil {
 		return err
 	}
 	defer c.Journal.Close()
-	c.MostFailures = r.mostFailures
+	c.MostFailures, c.Baseline = r.mostFailures, r.baseline
 	enough, cancel := r.flags.enough(cmd.Context())
 	defer cancel()
 	c.Enough = enough
-	p := newProgress(cmd.ErrOrStderr(), "running")
+	p := newProgress(cmd.ErrOrStderr(), "running").within(r.flags.budget)
 	c.Progress = r.follow(p)
 	rows, err := c.Run(cmd.Context())
 	p.end()
@@ -174,7 +156,7 @@ func (r *runCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Camp
 	}
 	c := &campaign.Campaign{
 		Seeds: r.flags.seeds, Implementations: r.flags.locks, Transport: r.flags.transport, Strategy: r.strategy,
-		Workers: r.flags.workers, Twice: r.twice, Clock: clockwork.NewRealClock(),
+		Workers: r.flags.workers, Twice: r.twice, Shard: r.shard, Clock: clockwork.NewRealClock(),
 	}
 	if cmd.Flags().Changed("max-failures") && r.mostFailures < 1 {
 		return nil, usage("--max-failures %d: want a number above zero", r.mostFailures)
@@ -193,113 +175,7 @@ func (r *runCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Camp
 		}
 		c.Scenarios = append(c.Scenarios, scenario)
 	}
-	r.out, err = outFolder(cmd, outputFolder)
-	return c, err
-}
-
-// The file in the folder of runs that has the last seed of all runs with --seeds next, and how many each takes.
-const (
-	lastSeedFile = "last-seed"
-	nextSeeds    = 1000
-)
-
-// nextSeeds takes seeds that no run with --seeds next has had, and says which, so that they can be run again.
-func (r *runCommand) nextSeeds(errOut io.Writer) (scenarios.Seeds, error) {
-	file := filepath.Join(r.out, lastSeedFile)
-	last := uint64(0)
-	text, err := os.ReadFile(file)
-	if err == nil {
-		last, err = strconv.ParseUint(strings.TrimSpace(string(text)), 10, 63)
-	} else if errors.Is(err, os.ErrNotExist) {
-		err = nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("--seeds next: %s holds no number of a seed: %w", file, cause(err))
-	}
-	seeds := scenarios.Seeds{{First: last + 1, Last: last + nextSeeds}}
-	fmt.Fprintf(errOut, "the next seeds are %s; --seeds %s runs them again\n", seeds, seeds)
-	return seeds, disk.ReplaceText(file, fmt.Sprintln(seeds[0].Last))
-}
-
-// keep gives the campaign a journal: a new one, or the one that is there. Where nothing else says what to run, that is
-// what is run.
-func (r *runCommand) keep(
-	cmd *cobra.Command, args []string, c *campaign.Campaign,
-) (*campaign.Campaign, error) {
-	dir, build := campaign.Folder(r.out), thisBuild()
-	unfinished, _ := filepath.Glob(filepath.Join(dir, ".*.partial-*")) // the pattern is right
-	for _, name := range unfinished {
-		_ = os.Remove(name) // a killed run has left it, and nobody reads it
-	}
-	if !r.resume {
-		return r.begin(cmd, dir, c, build)
-	}
-	journal, err := campaign.ReadJournal(dir)
-	if errors.Is(err, campaign.ErrNoJournal) {
-		fmt.Fprintf(cmd.ErrOrStderr(), "nothing to resume in %s: starting anew\n", visible.Line(dir))
-		return r.begin(cmd, dir, c, build)
-	}
-	if err != nil {
-		return nil, err
-	}
-	kept, err := journal.Campaign()
-	if err != nil {
-		return nil, err
-	}
-	if r.next { // they were taken when it began
-		c.Seeds = kept.Seeds
-	}
-	wanted := kept
-	for _, flag := range []string{"impl", "seeds", "transport", "strategy", "twice"} {
-		if len(args) > 0 || cmd.Flags().Changed(flag) && !(flag == "seeds" && r.next) {
-			wanted = c
-		}
-	}
-	if err := journal.Fits(wanted, build); err != nil {
-		return nil, fmt.Errorf("--resume: %s: %w; run it without --resume to begin anew", dir, err)
-	}
-	kept.Workers, kept.Clock = c.Workers, c.Clock
-	fmt.Fprintf(cmd.ErrOrStderr(), "resuming after %s\n", quantity.Plural(journal.Seeds(), "seed"))
-	return kept, journal.Resume()
-}
-
-// begin gives the campaign a new journal, unless there is nothing to run.
-func (r *runCommand) begin(
-	cmd *cobra.Command, dir string, c *campaign.Campaign, b campaign.Build,
-) (*campaign.Campaign, error) {
-	size, err := c.Size()
-	if err != nil {
-		return nil, err
-	}
-	if size == 0 {
-		why := errors.New("the scenario names no lock; name one with --impl")
-		if len(c.Implementations) > 0 {
-			setup := runner.Setup{Scenario: c.Scenarios[0], Implementation: c.Implementations[0], Seed: 1}
-			why = cmp.Or(runner.Check(setup), why)
-		}
-		return nil, &exitError{exitNothingRan, "nothing ran: " + why.Error()}
-	}
-	if r.next {
-		if c.Seeds, err = r.nextSeeds(cmd.ErrOrStderr()); err != nil {
-			return nil, err
-		}
-	}
-	if err = os.Remove(filepath.Join(dir, index.ResultFile)); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return nil, internal(cause(err))
-	}
-	if c.Journal, err = campaign.BeginJournal(dir, c, b); err != nil {
-		return nil, internal(err)
-	}
-	return c, nil
-}
-
-// thisBuild names this program, and the very build that runs the seeds.
-func thisBuild() campaign.Build {
-	program, _ := os.Executable()
-	if inPackage != nil {
-		program = inPackage.Program
-	}
-	return campaign.BuildOf(kept.Version(), program)
+	return c, r.read(cmd)
 }
 
 // follow shows how far the campaign is, and keeps the result of the rows that are finished in its folder while it runs,
@@ -310,7 +186,7 @@ func (r *runCommand) follow(p *progress) func(campaign.Progress) {
 	return func(now campaign.Progress) {
 		p.campaign(now)
 		if now.Finished != nil {
-			p.row(now.Finished)
+			p.row(now.Finished, r.verbose)
 			finished = append(finished, now.Finished)
 		}
 		if time.Since(written) < time.Second {

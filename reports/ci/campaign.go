@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/upgrade"
 )
 
 // Schema is the version of the JSON form.
@@ -19,6 +20,7 @@ type Campaign struct {
 	Version string `json:"version"` // of the program
 	// Complete says that the campaign has come to its end, if only by its budget.
 	Complete bool   `json:"complete"`
+	Shard    string `json:"shard,omitempty"` // such as 2/4
 	Result   string `json:"result"`
 	ExitCode int    `json:"exit_code"`
 	Seeds    int    `json:"seeds"`     // run, over all rows
@@ -53,6 +55,8 @@ type Row struct {
 	Hash    string `json:"hash"`
 	// File is the scenario's, as seen from where the command was run, with slashes.
 	File       string            `json:"file"`
+	Line       int               `json:"line,omitempty"` // of the implementation in File
+	Known      []Known           `json:"known,omitempty"`
 	Properties []tally.Property  `json:"properties"`
 	Mechanisms []tally.Mechanism `json:"mechanisms"`
 	Faults     []tally.Fault     `json:"faults"`
@@ -77,6 +81,13 @@ func (row *Row) Violated() []string {
 		}
 	}
 	return all
+}
+
+// Known is an entry of the baseline.
+type Known struct {
+	Find   string `json:"find"`
+	Reason string `json:"reason"`
+	Shown  bool   `json:"shown"`
 }
 
 // Severity says how much a problem matters.
@@ -106,6 +117,9 @@ type Problem struct {
 	Plan     []string `json:"plan,omitempty"`
 	Story    string   `json:"-"`
 	Diagram  string   `json:"-"`
+	// File and Line locate the cause in the lock's source, if that is known.
+	File string `json:"file,omitempty"`
+	Line int    `json:"line,omitempty"`
 	// Weight orders the problems of all rows; the heaviest is told first.
 	Weight int `json:"-"`
 }
@@ -136,7 +150,7 @@ func ReadJSON(r io.Reader) (*Campaign, error) {
 	if err := decoder.Decode(&c); err != nil {
 		return nil, fmt.Errorf("the result of a campaign: %w", err)
 	}
-	if c.Schema != Schema {
+	if c.Schema = upgrade.Format(c.Schema); c.Schema != Schema {
 		return nil, fmt.Errorf("the result of a campaign: its schema is %q and this program reads %q", c.Schema, Schema)
 	}
 	return &c, nil
@@ -146,6 +160,14 @@ func ReadJSON(r io.Reader) (*Campaign, error) {
 type placed struct {
 	row     *Row
 	problem *Problem
+}
+
+// location is the line to annotate: in the lock's source if that is known, else in the scenario.
+func (x placed) location() (file string, line int) {
+	if x.problem.File != "" {
+		return x.problem.File, max(x.problem.Line, 1)
+	}
+	return x.row.File, max(x.row.Line, 1)
 }
 
 // problems lists what is more than a note about rows that were not left out, the weightiest first, else in the order of

@@ -102,7 +102,9 @@ func kinds() map[string]*Campaign {
 
 // writers are all formats, by the names of their goldens.
 var writers = map[string]func(io.Writer, *Campaign) error{
-	"result.json": WriteJSON, "junit.xml": WriteJUnit, "summary.md": WriteSummary,
+	"result.json": WriteJSON, "junit.xml": WriteJUnit,
+	"picklock.sarif": WriteSARIF, "annotations.txt": WriteAnnotations,
+	"summary.md": WriteSummary,
 }
 
 func written(t testing.TB, name string, c *Campaign) []byte {

@@ -1,5 +1,5 @@
-// Package ci writes the result of a campaign for the machines of continuous integration: JUnit XML, the summary
-// of a step on GitHub, and JSON for everything else.
+// Package ci writes the result of a campaign for the machines of continuous integration: JUnit XML, SARIF,
+// GitHub's annotations and step summary, and JSON for everything else.
 //
 // A [Campaign] holds what the formats have in common, in plain values. It knows no scenario and runs nothing; whoever
 // has run the campaign fills it in. Equal campaigns give equal bytes in every format: none of them has a time of day,
@@ -21,4 +21,6 @@
 //
 // The step summary is a page of Markdown with a table and the first violation as a Mermaid diagram, and is cut off long
 // before the megabyte at which GitHub drops it as a whole.
+//
+// Annotations and SARIF results point to the lock's source line where that is known, else to the scenario file.
 package ci

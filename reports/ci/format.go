@@ -18,11 +18,12 @@ const (
 	jsonFormat   = "json"
 	junitFormat  = "junit"
 	githubFormat = "github"
+	sarifFormat  = "sarif"
 )
 
 // Formats lists the names of the formats, the one for people first.
 func Formats() []string {
-	return []string{textFormat, jsonFormat, junitFormat, githubFormat}
+	return []string{textFormat, jsonFormat, junitFormat, githubFormat, sarifFormat}
 }
 
 // Format is a format and where it goes: the summary of github without a file is added to that of the step.
@@ -37,11 +38,11 @@ func ParseFormats(words []string) ([]Format, error) {
 	document := ""
 	for _, word := range words {
 		name, file, hasFile := strings.Cut(word, "=")
-		f := Format{strings.TrimSpace(name), file}
+		f := Format{strings.ToLower(strings.TrimSpace(name)), file}
 		if err := f.check(hasFile, formats); err != nil {
 			return nil, fmt.Errorf("%q: %w", word, err)
 		}
-		if formats = append(formats, f); f.file == "" && f.name != textFormat && f.name != githubFormat {
+		if formats = append(formats, f); f.fillsOutput() {
 			document = f.name
 		}
 	}
@@ -50,6 +51,11 @@ func ParseFormats(words []string) ([]Format, error) {
 		return nil, fmt.Errorf("%s would be mixed with other formats on standard output; write %s=FILE", document, document)
 	}
 	return formats, nil
+}
+
+// fillsOutput reports whether the format is a document on standard output, which nothing else may share.
+func (f Format) fillsOutput() bool {
+	return f.file == "" && f.name != textFormat && f.name != githubFormat
 }
 
 // check reports why a format cannot be written beside others.
@@ -68,7 +74,7 @@ func (f Format) check(hasFile bool, others []Format) error {
 		return nil
 	}
 	if info, err := os.Stat(f.file); err == nil && info.IsDir() {
-		return fmt.Errorf("%s is a folder", f.file)
+		return fmt.Errorf("%s is a directory", f.file)
 	}
 	return disk.CheckFolder(filepath.Dir(f.file))
 }
@@ -76,6 +82,12 @@ func (f Format) check(hasFile bool, others []Format) error {
 // Write writes the result in all formats. What goes to standard output ends with the text, whose last line others read;
 // text writes that.
 func Write(out io.Writer, formats []Format, c *Campaign, text func(io.Writer)) error {
+	github := slices.ContainsFunc(formats, func(f Format) bool { return f.name == githubFormat })
+	if github && !slices.ContainsFunc(formats, Format.fillsOutput) {
+		if err := WriteAnnotations(out, c); err != nil {
+			return fmt.Errorf("%s: %w", githubFormat, err)
+		}
+	}
 	for _, last := range []bool{false, true} {
 		for _, f := range formats {
 			if last != (f.name == textFormat) {
@@ -92,7 +104,7 @@ func Write(out io.Writer, formats []Format, c *Campaign, text func(io.Writer)) e
 func (f Format) write(out io.Writer, c *Campaign, text func(io.Writer)) error {
 	write := map[string]func(io.Writer, *Campaign) error{
 		textFormat: func(w io.Writer, _ *Campaign) error { text(w); return nil },
-		jsonFormat: WriteJSON, junitFormat: WriteJUnit, githubFormat: WriteSummary,
+		jsonFormat: WriteJSON, junitFormat: WriteJUnit, githubFormat: WriteSummary, sarifFormat: WriteSARIF,
 	}[f.name]
 	switch {
 	case f.file != "":

@@ -25,6 +25,9 @@ func WriteSummary(w io.Writer, c *Campaign) error {
 	p := &page{}
 	p.add("## picklock: %s\n\n", c.closing())
 	p.add("%d seeds, hash `%s`", c.Seeds, c.Hash)
+	if c.Shard != "" {
+		p.add(", shard %s", markdown(c.Shard))
+	}
 	if !c.Complete {
 		p.add(", **not finished**")
 	}

@@ -150,5 +150,8 @@ func junitOutput(row *Row) string {
 			fmt.Fprintf(&b, "%s is violated in %d seeds, the first is %d\n", p.Property, p.Violated, p.Seed)
 		}
 	}
+	for _, k := range row.Known {
+		fmt.Fprintf(&b, "known: %s: %s\n", k.Find, visible.Line(k.Reason))
+	}
 	return b.String()
 }

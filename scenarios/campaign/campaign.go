@@ -44,6 +44,10 @@ type Campaign struct {
 	Until []runner.Wanted
 	// Strategies, if there are any, take the place of Strategy: the seeds take them in turn, by their numbers.
 	Strategies []string
+	// Shard selects the part of the seeds to run; the zero value is all of them.
+	Shard Shard
+	// Baseline lists accepted violations; it may be nil.
+	Baseline *Baseline
 	// Journal keeps the result of every block; what it holds already is not run again. nil = nothing is kept.
 	Journal *Journal
 	// Clock measures Row.Elapsed; it decides nothing. None = it is not measured.
@@ -56,6 +60,7 @@ type Campaign struct {
 type Progress struct {
 	Done, All int  // seeds
 	Violated  int  // rows with a violation
+	Failing   int  // rows that have failed or are certain to
 	Workers   int  // that work for a queue; 0 without one
 	Finished  *Row // the row that is finished now, nil = none
 }
@@ -68,8 +73,10 @@ type Row struct {
 	// Stated says that the scenario has an expectation for this implementation.
 	Stated    bool
 	Transport runner.Transport
-	Strategy  string          // that the seeds are run with
-	Seeds     scenarios.Seeds // asked for
+	Strategy  string           // that the seeds are run with
+	Seeds     scenarios.Seeds  // asked for
+	Shard     Shard            // the part of Seeds that this campaign runs
+	Known     []KnownViolation // the baseline's entries for this row
 	// Interrupted says that the campaign was broken off before all seeds were run, EndedEarly that it had run long
 	// enough, LeftOut that so many rows before this one had failed that it does not count any more.
 	Interrupted, EndedEarly, LeftOut bool
@@ -140,6 +147,7 @@ func (c *Campaign) rows() ([]*Row, error) {
 			row := &Row{
 				Scenario: s, Implementation: name, Seeds: c.Seeds, Transport: c.Transport,
 				Strategy: cmp.Or(c.Strategy, s.Strategy, strategy.Uniform),
+				Shard:    c.Shard, Known: c.Baseline.of(s.Name, name),
 			}
 			row.Expectation, row.Stated = s.Expects(name)
 			if len(c.Seeds) == 0 {
@@ -185,7 +193,7 @@ func (r *underway) counts(row *rowRun, place int) bool {
 type rowRun struct {
 	*Row
 	number   int
-	to       int            // before this place it ends
+	from, to int            // the half-open range of places to run
 	cursor   int            // the next place to begin
 	counted  int            // the seeds before this place are in the tally
 	waiting  map[int]*Tally // by their first places: blocks that have come before one that goes before them
@@ -205,12 +213,12 @@ func (c *Campaign) begin() (*underway, error) {
 	}
 	r := &underway{Campaign: c}
 	for i, row := range rows {
-		n := row.Seeds.Len()
+		from, to := c.Shard.places(row.Seeds.Len())
 		row.Tally = newTally(row)
 		r.rows = append(r.rows, &rowRun{
-			Row: row, number: i, to: n, waiting: map[int]*Tally{},
+			Row: row, number: i, from: from, to: to, cursor: from, counted: from, waiting: map[int]*Tally{},
 		})
-		r.all += n
+		r.all += to - from
 	}
 	if c.Journal != nil {
 		if err := c.Journal.recall(r); err != nil {
@@ -242,7 +250,7 @@ func (row *rowRun) block() int {
 	if len(row.kept) > 0 {
 		end = row.kept[0].from
 	}
-	return min(max(min(row.cursor, row.to-row.cursor)/100, 1), mostSeeds, end-row.cursor)
+	return min(max(min(row.cursor-row.from, row.to-row.cursor)/100, 1), mostSeeds, end-row.cursor)
 }
 
 // next is the next block to run.
@@ -276,9 +284,9 @@ func (r *underway) next() (task, bool) {
 // seed shows it is the second, so that the first seed of each row is through sooner.
 func (r *underway) checked(row *rowRun) int {
 	if r.Until != nil {
-		return min(1, row.to-1)
+		return min(row.from+1, row.to-1)
 	}
-	return 0
+	return row.from
 }
 
 // turn is the row whose turn it is: the first that has a block to begin or, if they take turns, the one that is
@@ -286,7 +294,8 @@ func (r *underway) checked(row *rowRun) int {
 func (r *underway) turn() (turn *rowRun) {
 	evenly := r.Enough != nil || r.Until != nil
 	for _, row := range r.rows {
-		if row.cursor < row.to && r.counts(row, row.cursor) && (turn == nil || evenly && row.cursor < turn.cursor) {
+		behind := turn == nil || evenly && row.cursor-row.from < turn.cursor-turn.from
+		if row.cursor < row.to && r.counts(row, row.cursor) && behind {
 			turn = row
 		}
 	}
@@ -414,13 +423,18 @@ func (r *underway) tell(finished *Row) {
 	if r.Progress == nil {
 		return
 	}
-	violated := 0
+	violated, failing := 0, r.failed
 	for _, row := range r.rows {
 		if slices.ContainsFunc(row.Properties, func(p tally.Property) bool { return p.Violated > 0 }) {
 			violated++
+			if !row.finished && row.failing() {
+				failing++
+			}
 		}
 	}
-	r.Progress(Progress{Done: r.done, All: r.all, Violated: violated, Workers: r.workers, Finished: finished})
+	r.Progress(Progress{
+		Done: r.done, All: r.all, Violated: violated, Failing: failing, Workers: r.workers, Finished: finished,
+	})
 }
 
 // end judges the rows that are not finished and leaves out those that do not count any more.
@@ -431,7 +445,7 @@ func (r *underway) end(interrupted bool) []*Row {
 		if r.MostFailures > 0 && failed >= r.MostFailures { // it is as if none of its seeds had been run
 			row.Row = &Row{
 				Scenario: row.Scenario, Implementation: row.Implementation, Expectation: row.Expectation, Stated: row.Stated,
-				Transport: row.Transport, Seeds: row.Seeds, LeftOut: true,
+				Transport: row.Transport, Seeds: row.Seeds, Shard: row.Shard, Known: row.Known, LeftOut: true,
 			}
 			row.Judgement = judge(row.Row)
 		} else if !row.finished {

@@ -73,6 +73,7 @@ type journalDocument struct {
 	Scenarios       []journalScenario `json:"scenarios"`
 	Implementations []string          `json:"implementations,omitempty"` // none = those that each scenario names
 	Seeds           string            `json:"seeds,omitempty"`           // "" = what each expectation asks for
+	Shard           Shard             `json:"shard,omitzero"`
 	Transport       runner.Transport  `json:"transport"`
 	Strategy        string            `json:"strategy,omitempty"` // "" = what each scenario says
 	Twice           bool              `json:"twice,omitempty"`
@@ -89,7 +90,7 @@ type journalScenario struct {
 func documentOf(c *Campaign, b Build) journalDocument {
 	d := journalDocument{
 		Schema: journalSchema, Build: b, Implementations: c.Implementations, Seeds: c.Seeds.String(),
-		Transport: c.Transport, Strategy: c.Strategy, Twice: c.Twice,
+		Shard: c.Shard, Transport: c.Transport, Strategy: c.Strategy, Twice: c.Twice,
 	}
 	for _, s := range c.Scenarios {
 		d.Scenarios = append(d.Scenarios, journalScenario{s.Word(), s.Source != "", string(s.Text)})
@@ -150,7 +151,7 @@ func ReadJournal(dir string) (*Journal, error) {
 	if err := decode(text, &j.document); err != nil {
 		return nil, fmt.Errorf("%s: %w; begin the campaign anew", name, err)
 	}
-	if j.document.Schema != journalSchema {
+	if j.document.Schema != journalSchema && j.document.Schema != journalSchemaV1 {
 		return nil, fmt.Errorf("%s: its schema is %q and this program reads %q; use the version that wrote it, or begin the "+
 			"campaign anew", name, j.document.Schema, journalSchema)
 	}
@@ -172,7 +173,10 @@ func (j *Journal) readResults() error {
 		return err
 	}
 	defer file.Close()
-	lines := bufio.NewReader(file)
+	lines, read := bufio.NewReader(file), j.readBlock
+	if j.document.Schema == journalSchemaV1 {
+		read = j.readSeedV1
+	}
 	for number := 1; ; number++ {
 		line, err := lines.ReadBytes('\n')
 		if errors.Is(err, io.EOF) {
@@ -180,16 +184,28 @@ func (j *Journal) readResults() error {
 		} else if err != nil {
 			return err
 		}
-		var b block
-		if err = decode(line, &b); err == nil && b.Ran < 1 {
-			err = errors.New("it is of no seed")
-		}
-		if err != nil {
+		if err := read(line); err != nil {
 			return fmt.Errorf("%s:%d: %w; begin the campaign anew", name, number, err)
 		}
-		j.blocks[b.Row] = append(j.blocks[b.Row], b)
 		j.whole += int64(len(line))
 	}
+	j.sortBlocks()
+	return nil
+}
+
+func (j *Journal) readBlock(line []byte) error {
+	var b block
+	if err := decode(line, &b); err != nil {
+		return err
+	} else if b.Ran < 1 {
+		return errors.New("the block has no seed")
+	}
+	j.blocks[b.Row] = append(j.blocks[b.Row], b)
+	return nil
+}
+
+// sortBlocks orders each row's blocks and drops overlapping ones.
+func (j *Journal) sortBlocks() {
 	for row, blocks := range j.blocks { // order-free: each row by itself
 		slices.SortStableFunc(blocks, func(a, b block) int { return a.Place - b.Place })
 		end := 0
@@ -201,11 +217,13 @@ func (j *Journal) readResults() error {
 			return false
 		})
 	}
-	return nil
 }
 
 // Resume makes a journal that was read ready to be added to.
 func (j *Journal) Resume() error {
+	if j.document.Schema != journalSchema {
+		return fmt.Errorf("%s: a journal in format %s is read-only", j.dir, j.document.Schema)
+	}
 	err := os.Truncate(filepath.Join(j.dir, resultsFile), j.whole)
 	if err == nil {
 		err = j.open()
@@ -215,6 +233,12 @@ func (j *Journal) Resume() error {
 	}
 	return nil
 }
+
+// Dir returns the journal's directory.
+func (j *Journal) Dir() string { return j.dir }
+
+// Build returns the build that wrote the journal.
+func (j *Journal) Build() Build { return j.document.Build }
 
 // Close ends the writing.
 func (j *Journal) Close() error {
@@ -256,7 +280,7 @@ func (j *Journal) recall(r *underway) error {
 		}
 		row := r.rows[number]
 		for _, b := range j.blocks[number] {
-			if b.Place < 0 || b.Ran > row.to-b.Place {
+			if b.Place < row.from || b.Ran > row.to-b.Place {
 				return fmt.Errorf("%s: its results are of another campaign: row %d has no %s from place %d on; begin the "+
 					"campaign anew", j.dir, number, quantity.Plural(b.Ran, "seed"), b.Place)
 			}
@@ -273,6 +297,7 @@ func (j *Journal) Campaign() (*Campaign, error) {
 	d := &j.document
 	c := &Campaign{
 		Implementations: d.Implementations, Transport: d.Transport, Strategy: d.Strategy, Twice: d.Twice, Journal: j,
+		Shard: d.Shard,
 	}
 	var err error
 	if d.Seeds != "" {
@@ -309,13 +334,15 @@ func (d journalDocument) fits(other journalDocument) error {
 	case d.Build.Version != other.Build.Version:
 		return differ("the versions of picklock", d.Build.Version, other.Build.Version)
 	case d.Build.Sum != other.Build.Sum:
-		return errors.New("another build of picklock began it, whose results may be others")
+		return errors.New("it was started by another build, whose results could differ")
 	case !slices.Equal(d.Scenarios, other.Scenarios):
 		return errors.New("the scenarios differ, or what is in their files")
 	case !slices.Equal(d.Implementations, other.Implementations):
 		return differ("the implementations", fmt.Sprint(d.Implementations), fmt.Sprint(other.Implementations))
 	case d.Seeds != other.Seeds:
 		return differ("the seeds", cmp.Or(d.Seeds, standard), cmp.Or(other.Seeds, standard))
+	case d.Shard != other.Shard:
+		return differ("the shards", d.Shard.String(), other.Shard.String())
 	case d.Transport != other.Transport:
 		return differ("the transports", string(d.Transport), string(other.Transport))
 	case d.Strategy != other.Strategy:

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -61,6 +60,8 @@ const (
 	KindViolated    Kind = "violated"          // a property is violated that nobody expects to be
 	KindLeak        Kind = "leak"              // goroutines are left behind
 	KindNotFound    Kind = "not-found"         // what the scenario says must be found is not
+	KindPass        Kind = "unexpected-pass"   // an entry of the baseline did not occur
+	KindAlso        Kind = "also-violated"     // further violations of a lock that is expected to fail
 	KindFailed      Kind = "failed"            // a run could not be finished
 	KindCrashed     Kind = "crashed"           // the lock crashed or hung its process
 	KindUnstable    Kind = "not-deterministic" // a seed ran differently when it was run again
@@ -95,7 +96,7 @@ func judge(row *Row) Judgement {
 		j.add(NothingRan, KindNothingRan, nil, "left out: enough rows before it had failed")
 		return j.judgement()
 	}
-	if row.Ran == 0 && row.Failures.Seeds == 0 {
+	if row.Ran == 0 && row.Failures.Seeds == 0 && (row.Shard.Whole() || len(row.OwnSeeds()) > 0) {
 		j.add(NothingRan, KindNothingRan, nil, "no seed was run")
 		return j.judgement()
 	}
@@ -103,14 +104,12 @@ func judge(row *Row) Judgement {
 	if row.Unsupported.Seeds > 0 {
 		first := row.Unsupported.First[0]
 		j.add(Inconclusive, KindUnsupported, one(first.Seed), "the result is unknown: %s", first.Text)
-	} else {
+	} else if row.Shard.Whole() { // these need all seeds, so a shard leaves them to the merge
 		j.finds()
+		j.staleEntries()
 		j.tests()
 	}
-	if len(row.Expectation.Find) == 0 { // else it is a consequence
-		j.violations()
-		j.leaks()
-	}
+	j.violations()
 	j.ended()
 	return j.judgement()
 }
@@ -161,74 +160,13 @@ func others(n int) string {
 	return fmt.Sprintf(" (and %d more)", n-1)
 }
 
-// finds judges what had to be found.
-func (j *judging) finds() {
-	for _, find := range j.row.Expectation.Find {
-		first, found := j.row.firstOf(find.What)
-		switch place := j.row.Seeds.Place(first); {
-		case found && place <= find.Within:
-		case found:
-			j.add(Unexpected, KindNotFound, one(first), "%s was to be found within %d seeds and is found in the %s, "+
-				"seed %d", find.What, find.Within, ordinal(place), first)
-		case j.row.Ran >= find.Within:
-			j.add(Unexpected, KindNotFound, j.row.Seeds, "%s was to be found within %d seeds and is not found in %d", find.What,
-				find.Within, j.row.Ran)
-		default:
-			j.add(Inconclusive, KindUntested, nil, "%s is to be found within %d seeds and only %d were run; run at "+
-				"least %d", find.What, find.Within, j.row.Ran, find.Within)
-		}
-	}
-}
-
-// firstOf is the first seed that showed a mechanism, by its name or number, or a violation of a property.
-func (row *Row) firstOf(what string) (first uint64, found bool) {
-	for _, p := range row.Properties {
-		if checker.Property(what).Covers(p.Property) && p.Violated > 0 && (!found || p.Seed < first) {
-			first, found = p.Seed, true
-		}
-	}
-	if found {
-		return first, true
-	}
-	for _, m := range row.Mechanisms {
-		if mechanism.Is(m.Number, what) {
-			return m.Seed, true
-		}
-	}
-	return 0, false
-}
-
-// violations judges the violated properties.
-func (j *judging) violations() {
-	conclusion, clause := Violation, ""
-	if j.row.Stated {
-		conclusion, clause = Unexpected, ", which the scenario does not expect"
-	}
-	for _, p := range j.row.Properties {
-		if p.Violated > 0 {
-			reason := j.add(conclusion, KindViolated, one(p.Seed), "%s is violated in seed %d (%d of %d seeds)%s",
-				p.Property, p.Seed, p.Violated, j.row.Ran, clause)
-			reason.Property = p.Property
-		}
-	}
-}
-
-func (j *judging) leaks() {
-	if n := j.row.Leaks.Seeds; n > 0 {
-		first := j.row.Leaks.First[0]
-		reason := j.add(Unexpected, KindLeak, one(first.Seed), "seed %d left goroutines behind%s: %s", first.Seed,
-			others(n), first.Text)
-		reason.Property = Leaks
-	}
-}
-
 // tests judges whether the row put to the test what it claims.
 func (j *judging) tests() {
 	for _, p := range j.row.Properties {
 		if p.GaveUp > 0 {
 			j.add(Inconclusive, KindUntested, nil, "no answer was found about %s in %d of %d seeds", p.Property,
 				p.GaveUp, j.row.Ran)
-		} else if p.Property == checker.MutualExclusion && p.Untested() && len(j.row.Expectation.Find) == 0 {
+		} else if p.Property == checker.MutualExclusion && p.Untested() && len(j.row.Expectation.Find)+len(j.row.Known) == 0 {
 			// Where something else must be found, such as a queue that does not move, there may be no second holder.
 			j.add(Inconclusive, KindUntested, nil, "%s was not put to the test in any seed", p.Property)
 		}
@@ -252,9 +190,9 @@ func (j *judging) fromElsewhere() bool {
 // ended judges a row that was not run to its end.
 func (j *judging) ended() {
 	if j.row.Interrupted {
-		j.add(Inconclusive, KindInterrupted, nil, "interrupted after %d of %d seeds", j.row.Ran, j.row.Seeds.Len())
+		j.add(Inconclusive, KindInterrupted, nil, "interrupted after %d of %d seeds", j.row.Ran, j.row.OwnSeeds().Len())
 	} else if j.row.EndedEarly {
-		j.add(AsExpected, KindEndedEarly, nil, "the budget ended after %d of %d seeds", j.row.Ran, j.row.Seeds.Len())
+		j.add(AsExpected, KindEndedEarly, nil, "the budget ended after %d of %d seeds", j.row.Ran, j.row.OwnSeeds().Len())
 	}
 }
 

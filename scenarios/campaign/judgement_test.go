@@ -42,6 +42,10 @@ func (row *Row) recognise() {
 	}}
 }
 
+func findR1(within int) []scenarios.MustFind {
+	return []scenarios.MustFind{{What: "R1", Within: within}}
+}
+
 func TestJudge(t *testing.T) {
 	for _, test := range []struct {
 		name   string
@@ -63,7 +67,28 @@ func TestJudge(t *testing.T) {
 			r.violate(checker.Resource)
 			r.Leaks = remark(4, "c1/lock")
 			r.Expectation.Find = []scenarios.MustFind{{What: "mutual-exclusion", Within: 3}}
+		}, AsExpected, "allow: [resource, leaks]"},
+		{"a violation that allow does not list", func(r *Row) {
+			r.recognise()
+			r.violate(checker.Resource)
+			r.Expectation = scenarios.Expectation{Find: findR1(3), Allow: []checker.Property{}}
+		}, Unexpected, "resource is violated"},
+		{"a leak that allow does not list", func(r *Row) {
+			r.recognise()
+			r.violate(checker.Resource)
+			r.Leaks = remark(4, "c1/lock")
+			r.Expectation = scenarios.Expectation{Find: findR1(3), Allow: []checker.Property{checker.Resource}}
+		}, Unexpected, "left goroutines behind"},
+		{"a known bug is found late on fresh seeds", func(r *Row) {
+			r.recognise()
+			r.Seeds, r.Expectation.Find = scenarios.Seeds{{First: 2, Last: 51}}, findR1(1)
 		}, AsExpected, ""},
+		{"a known bug is missed on few fresh seeds", func(r *Row) {
+			r.Seeds, r.Expectation.Find = scenarios.Seeds{{First: 2, Last: 51}}, findR1(3)
+		}, AsExpected, "can be chance"},
+		{"a known bug is missed on many fresh seeds", func(r *Row) {
+			r.Seeds, r.Expectation.Find = scenarios.Seeds{{First: 2, Last: 51}}, findR1(2)
+		}, Unexpected, "not found in 50"},
 		{"a property that must be found", func(r *Row) {
 			r.violate(checker.Resource)
 			r.Expectation.Find = []scenarios.MustFind{{What: "resource", Within: 3}}

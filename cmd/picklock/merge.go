@@ -1,0 +1,96 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/reports/ci"
+	"github.com/picklock-dev/picklock/reports/index"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+func newMerge() *cobra.Command {
+	r := &reporter{}
+	cmd := &cobra.Command{
+		Use:   "merge DIR...",
+		Short: "Combine the results of sharded runs",
+		Long: `Merge combines the results of "picklock run --shard" into the result that one
+machine would have reported. Each DIR is the --out directory of such a run; all
+shards must be present. If the shards ran with --in, give it here too.
+
+Given one unsharded run, it reports that run again, for example in another
+format or against another baseline.
+
+` + exitHelp,
+		Example: `  picklock merge picklock-out
+  picklock merge part-1 part-2 part-3 part-4 --format text,junit=junit.xml`,
+		RunE: r.merge,
+	}
+	r.register(cmd)
+	cmd.Flags().String("out", outputFolder, "`directory` for counterexamples and the merged result")
+	return cmd
+}
+
+func (r *reporter) merge(cmd *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return usage("want the output directories of the shards, such as %s", outputFolder)
+	}
+	if err := r.read(cmd); err != nil {
+		return err
+	}
+	var journals []*campaign.Journal
+	for _, dir := range args {
+		found, err := campaign.FindJournals(dir)
+		if err != nil {
+			return err
+		}
+		journals = append(journals, found...)
+	}
+	merged, err := campaign.Merge(journals...)
+	if err != nil {
+		return err
+	}
+	c, err := merged.Campaign()
+	if err != nil {
+		return err
+	}
+	c.Baseline = r.baseline
+	pinned, complete := shardResults(journals)
+	rows, err := c.Judge(complete)
+	if err != nil {
+		return fmt.Errorf("%s: %w; a campaign that ran with --in needs it here too", merged.Dir(), err)
+	}
+	build := thisBuild()
+	if i := slices.IndexFunc(journals, func(j *campaign.Journal) bool { return j.Build() != build }); i >= 0 {
+		writeLine(cmd.ErrOrStderr(), "note: ", journals[i].Dir()+" was recorded by another build; reporting its results")
+	}
+	return r.tell(cmd, rows, pinned)
+}
+
+// shardResults reads what journals lack from the result files next to them: the regression cases, and whether every
+// shard ran to its end or to its budget. A shard without a readable result is incomplete.
+func shardResults(journals []*campaign.Journal) (pinned []ci.Row, complete bool) {
+	complete = true
+	for _, j := range journals {
+		text, _ := os.ReadFile(filepath.Join(j.Dir(), index.ResultFile))
+		result, err := ci.ReadJSON(bytes.NewReader(text))
+		if err != nil {
+			complete = false
+			continue
+		}
+		complete = complete && result.Complete && result.LeftOut == 0
+		for _, row := range result.Rows {
+			same := func(other ci.Row) bool { return other.File == row.File && other.Passed == row.Passed }
+			if len(row.Problems) > 0 && row.Problems[0].Kind == "pinned" && !slices.ContainsFunc(pinned, same) {
+				row.Problems[0].Weight = int(campaign.Unexpected)
+				pinned = append(pinned, row)
+			}
+		}
+	}
+	return pinned, complete
+}

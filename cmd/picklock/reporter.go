@@ -1,0 +1,101 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/internal/disk"
+	"github.com/picklock-dev/picklock/internal/kept"
+	"github.com/picklock-dev/picklock/reports/ci"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// reporter reports the result of a campaign, for run and merge.
+type reporter struct {
+	formatNames  []string
+	formats      []ci.Format
+	baselineFile string
+	baseline     *campaign.Baseline
+	newBaseline  string // file to write
+	shard        campaign.Shard
+	verbose      bool
+	keeping      string
+	out          string // output directory
+}
+
+func (r *reporter) register(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.StringSliceVar(&r.formatNames, "format", ci.Formats()[:1],
+		"output `formats`, such as text,junit=junit.xml: "+strings.Join(ci.Formats(), ", "))
+	flags.StringVar(&r.baselineFile, "baseline", "", "`file` of accepted violations: each must occur, and no other")
+	flags.StringVar(&r.newBaseline, "write-baseline", "", "accept this run's violations and write them to a `file`")
+	flags.BoolVarP(&r.verbose, "verbose", "v", false, "list every row, including those that passed")
+}
+
+// read validates the flags before anything runs.
+func (r *reporter) read(cmd *cobra.Command) (err error) {
+	if r.out, err = outFolder(cmd, outputFolder); err != nil {
+		return err
+	}
+	if r.formats, err = ci.ParseFormats(r.formatNames); err != nil {
+		return usage("--format %w", err)
+	}
+	if r.newBaseline != "" {
+		if err := disk.CheckFolder(filepath.Dir(r.newBaseline)); err != nil {
+			return usage("--write-baseline: %w", err)
+		}
+		if _, err := os.Stat(r.newBaseline); err == nil && r.baselineFile == "" {
+			r.baselineFile = r.newBaseline // keep the reasons that were written into it
+		}
+	}
+	if r.baselineFile != "" {
+		r.baseline, err = campaign.ReadBaseline(r.baselineFile)
+	}
+	return err
+}
+
+// updateBaseline implements --write-baseline, and evaluates the rows under the new baseline.
+func (r *reporter) updateBaseline(rows []*campaign.Row) error {
+	if r.newBaseline == "" {
+		return nil
+	}
+	updated := r.baseline.Updated(rows, "recorded by picklock "+kept.Version()+"; no reason given yet")
+	err := disk.ReplaceText(r.newBaseline, updated.String())
+	if err == nil {
+		r.baseline, err = campaign.ReadBaseline(r.newBaseline)
+	}
+	if err != nil {
+		return internal(fmt.Errorf("--write-baseline: %w", err))
+	}
+	for _, row := range rows {
+		row.Rejudge(r.baseline)
+	}
+	return nil
+}
+
+func (r *reporter) writeBaselineSummary(out io.Writer, rows []*campaign.Row) {
+	if r.baseline == nil {
+		return
+	}
+	tried, occurred := 0, 0
+	for _, row := range rows {
+		for _, k := range row.Known {
+			if row.Ran > 0 {
+				tried++
+			}
+			if row.Shows(k.What) {
+				occurred++
+			}
+		}
+	}
+	text := fmt.Sprintf("%s: %d of %d known violations occurred", r.baseline.Source, occurred, tried)
+	if rest := len(r.baseline.Known) - tried; rest > 0 {
+		text += fmt.Sprintf(", %d more in rows that were not run", rest)
+	}
+	writeLine(out, "baseline ", text)
+}

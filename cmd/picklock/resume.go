@@ -1,0 +1,179 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/internal/disk"
+	"github.com/picklock-dev/picklock/internal/kept"
+	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/reports/index"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// attachJournal returns the campaign to run, with a new journal or, for --resume, with the stored one.
+func (r *runCommand) attachJournal(cmd *cobra.Command, args []string, c *campaign.Campaign) (*campaign.Campaign, error) {
+	dir, build := r.shard.Folder(r.out), thisBuild()
+	unfinished, _ := filepath.Glob(filepath.Join(dir, ".*.partial-*"))
+	for _, name := range unfinished {
+		_ = os.Remove(name) // left by a killed run
+	}
+	if !r.resume {
+		return r.begin(cmd, dir, c, build)
+	}
+	journal, err := campaign.OpenJournal(r.out, r.shard)
+	if errors.Is(err, campaign.ErrNoJournal) {
+		if others, _ := campaign.FindJournals(r.out); len(others) > 0 && !r.namesWork(cmd, args) {
+			return nil, usage("--resume: %s has no campaign, but %s has; give the --out and --shard of that run", dir,
+				others[0].Dir())
+		}
+		what := quantity.Plural(len(c.Scenarios), "scenario")
+		if len(args) == 0 {
+			what = fmt.Sprintf("all %d default scenarios", len(c.Scenarios))
+		}
+		fmt.Fprintf(cmd.ErrOrStderr(), "nothing to resume in %s: starting %s\n", visible.Line(dir), what)
+		return r.begin(cmd, dir, c, build)
+	} else if err != nil {
+		return nil, err
+	}
+	stored, err := journal.Campaign()
+	if err != nil {
+		return nil, err
+	}
+	if r.namesWork(cmd, args) {
+		if r.next {
+			c.Seeds = stored.Seeds // chosen when the campaign started
+		}
+		if err := journal.Fits(c, journal.Build()); err != nil {
+			return nil, fmt.Errorf("--resume: %s: %w; omit --resume to start a new campaign", journal.Dir(), err)
+		}
+	}
+	stored.Workers, stored.Clock, r.next = c.Workers, c.Clock, false
+	if journal.Build() != build {
+		return r.restart(cmd, dir, stored, build)
+	}
+	fmt.Fprintf(cmd.ErrOrStderr(), "resuming after %s\n", quantity.Plural(journal.Seeds(), "seed"))
+	return stored, journal.Resume()
+}
+
+// namesWork reports whether the command line says what to run.
+func (r *runCommand) namesWork(cmd *cobra.Command, args []string) bool {
+	changed := cmd.Flags().Changed
+	return len(args) > 0 || changed("seeds") && !r.next ||
+		slices.ContainsFunc([]string{"impl", "transport", "strategy", "twice"}, changed)
+}
+
+// restart runs a stored campaign from its first seed. Another build's results say nothing about this one, so they
+// are set aside.
+func (r *runCommand) restart(
+	cmd *cobra.Command, dir string, c *campaign.Campaign, build campaign.Build,
+) (*campaign.Campaign, error) {
+	if _, err := c.Size(); err != nil {
+		return nil, fmt.Errorf("--resume: %w", err)
+	}
+	previous := c.Journal.Dir()
+	if previous == dir {
+		var err error
+		if previous, err = setAside(dir); err != nil {
+			return nil, internal(fmt.Errorf("--resume: %w", disk.Plain(err)))
+		}
+	}
+	fmt.Fprintf(cmd.ErrOrStderr(), "another build started this campaign: running it again from its first seed; "+
+		"the results of %s are kept in %s\n", quantity.Plural(c.Journal.Seeds(), "seed"), visible.Line(previous))
+	return r.begin(cmd, dir, c, build)
+}
+
+// setAside moves the files of a directory into a new subdirectory, and returns that.
+func setAside(dir string) (string, error) {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return "", err
+	}
+	for n := 1; ; n++ {
+		target := filepath.Join(dir, fmt.Sprintf("previous-%d", n))
+		if err = os.Mkdir(target, 0o777); errors.Is(err, os.ErrExist) {
+			continue
+		}
+		for _, entry := range entries {
+			if err == nil && !entry.IsDir() {
+				err = os.Rename(filepath.Join(dir, entry.Name()), filepath.Join(target, entry.Name()))
+			}
+		}
+		return target, err
+	}
+}
+
+// The file in the folder of runs that has the last seed of all runs with --seeds next, and how many each takes.
+const (
+	lastSeedFile = "last-seed"
+	nextSeeds    = 1000
+)
+
+// nextSeeds takes seeds that no run with --seeds next has had, and says which, so that they can be run again.
+func (r *runCommand) nextSeeds(errOut io.Writer) (scenarios.Seeds, error) {
+	file := filepath.Join(r.out, lastSeedFile)
+	last := uint64(0)
+	text, err := os.ReadFile(file)
+	if err == nil {
+		last, err = strconv.ParseUint(strings.TrimSpace(string(text)), 10, 63)
+	} else if errors.Is(err, os.ErrNotExist) {
+		err = nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("--seeds next: %s holds no number of a seed: %w", file, cause(err))
+	}
+	seeds := scenarios.Seeds{{First: last + 1, Last: last + nextSeeds}}
+	fmt.Fprintf(errOut, "the next seeds are %s; --seeds %s runs them again\n", seeds, seeds)
+	return seeds, disk.ReplaceText(file, fmt.Sprintln(seeds[0].Last))
+}
+
+// begin gives the campaign a new journal, unless there is nothing to run.
+func (r *runCommand) begin(
+	cmd *cobra.Command, dir string, c *campaign.Campaign, b campaign.Build,
+) (*campaign.Campaign, error) {
+	size, err := c.Size()
+	if err != nil {
+		return nil, err
+	}
+	if size == 0 {
+		why := errors.New("the scenario names no lock; name one with --impl")
+		if len(c.Implementations) > 0 {
+			setup := runner.Setup{Scenario: c.Scenarios[0], Implementation: c.Implementations[0], Seed: 1}
+			why = cmp.Or(runner.Check(setup), why)
+		}
+		return nil, &exitError{exitNothingRan, "nothing ran: " + why.Error()}
+	}
+	if r.next {
+		if c.Seeds, err = r.nextSeeds(cmd.ErrOrStderr()); err != nil {
+			return nil, err
+		}
+	}
+	if err = os.Remove(filepath.Join(dir, index.ResultFile)); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return nil, internal(cause(err))
+	}
+	if c.Journal, err = campaign.BeginJournal(dir, c, b); err != nil {
+		return nil, internal(err)
+	}
+	return c, nil
+}
+
+// thisBuild names this program, and the very build that runs the seeds.
+func thisBuild() campaign.Build {
+	program, _ := os.Executable()
+	if inPackage != nil {
+		program = inPackage.Program
+	}
+	return campaign.BuildOf(kept.Version(), program)
+}

@@ -1,0 +1,198 @@
+package ci
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"io"
+	"net/url"
+	"path"
+	"strings"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/visible"
+)
+
+type (
+	sarifLog struct {
+		Schema  string     `json:"$schema"`
+		Version string     `json:"version"`
+		Runs    []sarifRun `json:"runs"`
+	}
+	sarifRun struct {
+		Tool        sarifTool         `json:"tool"`
+		Invocations []sarifInvocation `json:"invocations"`
+		Results     []sarifResult     `json:"results"`
+		ColumnKind  string            `json:"columnKind"`
+	}
+	sarifTool struct {
+		Driver sarifDriver `json:"driver"`
+	}
+	sarifDriver struct {
+		Name           string      `json:"name"`
+		Version        string      `json:"version"`
+		InformationURI string      `json:"informationUri"`
+		Rules          []sarifRule `json:"rules"`
+	}
+	sarifRule struct {
+		ID               string       `json:"id"`
+		ShortDescription sarifMessage `json:"shortDescription"`
+		FullDescription  sarifMessage `json:"fullDescription"`
+		Help             sarifMessage `json:"help"`
+	}
+	sarifInvocation struct {
+		ExecutionSuccessful bool `json:"executionSuccessful"`
+		ExitCode            int  `json:"exitCode"`
+	}
+	sarifMessage struct {
+		Text string `json:"text"`
+	}
+	sarifResult struct {
+		RuleID       string            `json:"ruleId"`
+		RuleIndex    int               `json:"ruleIndex"`
+		Level        string            `json:"level"`
+		Message      sarifMessage      `json:"message"`
+		Locations    []sarifLocation   `json:"locations"`
+		Fingerprints map[string]string `json:"partialFingerprints"`
+		Properties   sarifBag          `json:"properties"`
+	}
+	sarifLocation struct {
+		Physical sarifPhysical  `json:"physicalLocation"`
+		Logical  []sarifLogical `json:"logicalLocations"`
+	}
+	sarifPhysical struct {
+		Artifact sarifArtifact `json:"artifactLocation"`
+		Region   sarifRegion   `json:"region"`
+	}
+	sarifArtifact struct {
+		URI string `json:"uri"`
+	}
+	sarifRegion struct {
+		StartLine int `json:"startLine"`
+	}
+	sarifLogical struct {
+		FullyQualifiedName string `json:"fullyQualifiedName"`
+		Kind               string `json:"kind"`
+	}
+	sarifBag struct {
+		Scenario       string   `json:"scenario"`
+		Implementation string   `json:"implementation"`
+		Kind           string   `json:"kind"`
+		Seeds          string   `json:"seeds,omitempty"`
+		Command        string   `json:"command,omitempty"`
+		Folder         string   `json:"folder,omitempty"`
+		Plan           []string `json:"plan,omitempty"`
+	}
+)
+
+const (
+	sarifSchema    = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json"
+	sarifVersion   = "2.1.0"
+	informationURI = "https://github.com/picklock-dev/picklock"
+	// fingerprintKey must change whenever the fingerprint's inputs do.
+	fingerprintKey = "picklock/v1"
+	// mostResults is GitHub's limit per run.
+	mostResults = 25_000
+)
+
+// descriptions explain the rules that are not properties.
+var descriptions = map[string]string{
+	"leaks":             "A run leaked goroutines.",
+	"not-found":         "A known bug was not found.",
+	"unexpected-pass":   "A violation in the baseline no longer occurs.",
+	"pinned":            "A regression case does not have its recorded result.",
+	"failed":            "A run could not be finished.",
+	"not-deterministic": "Two runs of one seed differed.",
+	"untested":          "A property or fault was not exercised often enough.",
+	"unsupported":       "The lock uses a feature that the simulated server lacks.",
+	"interrupted":       "The campaign was interrupted.",
+	"nothing-ran":       "No seed was run.",
+}
+
+// WriteSARIF writes the campaign's problems as a SARIF 2.1.0 log.
+func WriteSARIF(w io.Writer, c *Campaign) error {
+	run := sarifRun{
+		Tool: sarifTool{sarifDriver{
+			Name: "picklock", Version: c.Version, InformationURI: informationURI, Rules: []sarifRule{},
+		}},
+		Invocations: []sarifInvocation{{ExecutionSuccessful: c.Complete, ExitCode: c.ExitCode}},
+		Results:     []sarifResult{},
+		ColumnKind:  "unicodeCodePoints",
+	}
+	index := map[string]int{}
+	problems := c.problems()
+	for _, x := range problems[:min(len(problems), mostResults)] {
+		id := x.problem.rule()
+		if _, known := index[id]; !known {
+			index[id] = len(run.Tool.Driver.Rules)
+			run.Tool.Driver.Rules = append(run.Tool.Driver.Rules, sarifRuleOf(id))
+		}
+		run.Results = append(run.Results, sarifOf(x, id, index[id]))
+	}
+	encoder := json.NewEncoder(w)
+	encoder.SetEscapeHTML(false)
+	encoder.SetIndent("", "  ")
+	return encoder.Encode(sarifLog{sarifSchema, sarifVersion, []sarifRun{run}})
+}
+
+func sarifRuleOf(id string) sarifRule {
+	description := descriptions[id]
+	if description == "" {
+		description = "The lock violates " + id + ": " + cmp.Or(checker.Property(id).About(), "see the message") + "."
+	}
+	return sarifRule{
+		ID: id, ShortDescription: sarifMessage{strings.ReplaceAll(id, "-", " ")},
+		FullDescription: sarifMessage{description},
+		Help:            sarifMessage{description + " The command in the message reproduces it."},
+	}
+}
+
+func sarifOf(x placed, rule string, index int) sarifResult {
+	text := visible.Line(x.row.Scenario + ", " + x.row.Implementation + ": " + x.problem.words())
+	if x.problem.Command != "" {
+		text += "\nRun it again: " + visible.Line(x.problem.Command)
+	}
+	file, line := x.location()
+	return sarifResult{
+		RuleID: rule, RuleIndex: index, Level: string(x.problem.Severity), Message: sarifMessage{text},
+		Locations: []sarifLocation{{
+			Physical: sarifPhysical{sarifArtifact{fileURI(file)}, sarifRegion{line}},
+			Logical: []sarifLogical{{
+				FullyQualifiedName: visible.Line(x.row.Scenario + "/" + x.row.Implementation), Kind: "module",
+			}},
+		}},
+		Fingerprints: map[string]string{fingerprintKey: fingerprint(x)},
+		Properties: sarifBag{
+			Scenario: visible.Line(x.row.Scenario), Implementation: visible.Line(x.row.Implementation), Kind: x.problem.Kind,
+			Seeds: x.problem.Seeds, Command: visible.Line(x.problem.Command), Folder: visible.Line(x.problem.Folder),
+			Plan: visibleLines(x.problem.Plan),
+		},
+	}
+}
+
+func visibleLines(texts []string) []string {
+	var lines []string
+	for _, text := range texts {
+		lines = append(lines, visible.Line(text))
+	}
+	return lines
+}
+
+// fingerprint identifies a problem across runs, whatever its seeds, counts and wording.
+func fingerprint(x placed) string {
+	sum := sha256.New()
+	for _, part := range []string{x.row.Scenario, x.row.Implementation, x.problem.Kind, x.problem.Property} {
+		_, _ = io.WriteString(sum, part+"\x00")
+	}
+	return hex.EncodeToString(sum.Sum(nil)[:16])
+}
+
+// fileURI returns a relative URI. A file outside the working directory is reduced to its name.
+func fileURI(file string) string {
+	file = path.Clean(strings.ReplaceAll(file, "\\", "/"))
+	if path.IsAbs(file) || file == ".." || strings.HasPrefix(file, "../") || strings.Contains(file, ":/") {
+		file = path.Base(file)
+	}
+	return (&url.URL{Path: file}).EscapedPath()
+}
