@@ -2,6 +2,8 @@ package index
 
 import (
 	"cmp"
+	"encoding/csv"
+	"io"
 	"io/fs"
 	"path"
 	"slices"
@@ -13,12 +15,32 @@ type Figures struct {
 	Folder string // with slashes, as seen from the index
 	About  string
 	Files  []string // as seen from that folder, the one to look at first in front
+	Plots  []Plot
+	// Table is a sweep's summary, header first. Notice says why it is missing or incomplete.
+	Table  [][]string
+	Notice string
+}
+
+// Plot is a figure that the index shows.
+type Plot struct {
+	File    string // an SVG, relative to the folder
+	Caption string // empty if the figure contains its caption
 }
 
 // The folders beside those of scenarios that hold figures.
 const (
 	plotsFolder  = "plots"
 	sweepsFolder = "sweep"
+)
+
+const (
+	// SummaryFile has one row for each lock and value of a sweep.
+	SummaryFile  = "summary.csv"
+	captionsFile = "captions.txt"
+	leadPlot     = "violated.svg"
+
+	mostRows        = 500
+	mostFigureFiles = 2000
 )
 
 // holdsScenario reports whether a folder may be that of a scenario.
@@ -28,19 +50,27 @@ func holdsScenario(name string) bool {
 
 // figures lists the folders of figures that belong to no scenario.
 func (x *Index) figures(folder fs.FS) error {
-	x.addFigures(folder, plotsFolder, "plots of runs")
+	if _, err := fs.Stat(folder, SummaryFile); err == nil { // written by sweep --out
+		x.addFigures(folder, ".", "Sweep")
+	}
+	x.addFigures(folder, plotsFolder, "Plots of runs")
+	x.addFigures(folder, "herd", "Server load per handoff")
+	x.addFigures(folder, "strategies", "Seeds needed by each search strategy")
 	sweeps, err := folders(folder, sweepsFolder)
 	if err != nil {
 		return err
 	}
 	for _, scenario := range sweeps {
-		quantities, err := folders(folder, path.Join(sweepsFolder, scenario))
+		dir := path.Join(sweepsFolder, scenario)
+		if _, err := fs.Stat(folder, path.Join(dir, "sweep.csv")); err == nil { // lockstep had no folder per quantity
+			x.addFigures(folder, dir, "Sweep of "+scenario)
+		}
+		quantities, err := folders(folder, dir)
 		if err != nil {
 			return err
 		}
 		for _, quantity := range quantities {
-			about := "locks compared in " + scenario + ", by " + quantity
-			x.addFigures(folder, path.Join(sweepsFolder, scenario, quantity), about)
+			x.addFigures(folder, path.Join(dir, quantity), "Sweep of "+scenario+" over "+quantity)
 		}
 	}
 	return nil
@@ -48,17 +78,65 @@ func (x *Index) figures(folder fs.FS) error {
 
 // addFigures lists a folder if there is something in it to look at.
 func (x *Index) addFigures(folder fs.FS, dir, about string) {
-	files := runFiles(folder, dir)
+	files := listFiles(folder, dir, mostFigureFiles, func(string) bool { return true })
 	if len(files) == 0 || slices.Contains(files, verdictFile) { // none, or a run of somebody's own
 		return
 	}
 	rank := func(name string) int {
-		order := []string{".svg", ".csv", ".png"}
-		if i := slices.Index(order, path.Ext(name)); i >= 0 {
-			return 10*strings.Count(name, "/") + i
-		}
-		return 10*strings.Count(name, "/") + len(order)
+		order := []string{leadPlot, ".svg", ".csv", ".png", ""}
+		return 10*strings.Count(name, "/") +
+			slices.IndexFunc(order, func(suffix string) bool { return strings.HasSuffix(name, suffix) })
 	}
 	slices.SortStableFunc(files, func(a, b string) int { return cmp.Compare(rank(a), rank(b)) })
-	x.Figures = append(x.Figures, Figures{Folder: dir, About: about, Files: files})
+	f := Figures{Folder: dir, About: about, Files: files}
+	for _, name := range files {
+		if kind, isPlot := strings.CutSuffix(path.Base(name), ".svg"); isPlot {
+			plot := Plot{File: name}
+			if captions := path.Join(path.Dir(name), captionsFile); slices.Contains(files, captions) {
+				plot.Caption = readCaption(folder, path.Join(dir, captions), kind)
+			}
+			f.Plots = append(f.Plots, plot)
+		}
+	}
+	if slices.Contains(files, SummaryFile) {
+		f.Table, f.Notice = readTable(folder, path.Join(dir, SummaryFile))
+	}
+	x.Figures = append(x.Figures, f)
+}
+
+// readCaption finds the line "kind: caption" that is written beside figures for print.
+func readCaption(folder fs.FS, name, kind string) string {
+	file, err := folder.Open(name)
+	if err != nil {
+		return ""
+	}
+	defer file.Close()
+	text, _ := io.ReadAll(io.LimitReader(file, mostBytes)) // the plot is worth showing without a caption
+	for line := range strings.Lines(strings.TrimPrefix(string(text), "\ufeff")) {
+		if caption, found := strings.CutPrefix(line, kind+": "); found {
+			return strings.TrimSpace(caption)
+		}
+	}
+	return ""
+}
+
+func readTable(folder fs.FS, name string) (rows [][]string, notice string) {
+	file, err := folder.Open(name)
+	if err != nil {
+		return nil, err.Error()
+	}
+	defer file.Close()
+	for reader := csv.NewReader(io.LimitReader(file, mostBytes)); ; {
+		row, err := reader.Read()
+		switch {
+		case err == io.EOF:
+			return rows, ""
+		case err != nil:
+			return nil, SummaryFile + " cannot be read: " + err.Error()
+		case len(rows) > mostRows:
+			return rows, "The table continues in " + SummaryFile + "."
+		}
+		row[0] = strings.TrimPrefix(row[0], "\ufeff") // a spreadsheet may have saved it
+		rows = append(rows, row)
+	}
 }

@@ -27,10 +27,10 @@ var script string
 //go:embed assets/index.html
 var markup string
 
-// Policy is the content security policy of the page: nothing but its own style and script, and where it is served, the
-// page itself to see whether it has changed.
+// Policy is the content security policy of the page. It allows the page's own style and script, local plots and, where
+// it is served, polling for changes.
 var Policy = fmt.Sprintf("default-src 'none'; style-src '%s'; script-src '%s'; connect-src 'self'; base-uri 'none'; "+
-	"form-action 'none'", digest(style), digest(script))
+	"img-src 'self' file:; form-action 'none'", digest(style), digest(script))
 
 // digest names a text of the page in its policy.
 func digest(text string) string {
@@ -45,11 +45,17 @@ var page = template.Must(template.New("index").Funcs(template.FuncMap{
 	"style":   func() template.HTML { return template.HTML("<style>" + style + "</style>") },
 	"script":  func() template.HTML { return template.HTML("<script>" + script + "</script>") },
 	"policy":  func() template.HTMLAttr { return template.HTMLAttr(`content="` + Policy + `"`) },
-	"sign":    sign,
-	"class":   class,
-	"sorted":  worstFirst,
-	"more":    func(all []string) int { return len(all) - 1 },
-	"time":    func(r Run) string { return r.Written.Format("2006-01-02 15:04:05") },
+	"campaigns": func(x *Index) []*Campaign {
+		if x.Campaign != nil {
+			return []*Campaign{x.Campaign}
+		}
+		return x.Shards
+	},
+	"sign":   sign,
+	"class":  class,
+	"sorted": worstFirst,
+	"more":   func(all []string) int { return len(all) - 1 },
+	"time":   func(r Run) string { return r.Written.Format("2006-01-02 15:04:05") },
 }).Parse(markup))
 
 // href is the reference to a file of a folder. Each part is escaped by itself, and none can be taken for a scheme.

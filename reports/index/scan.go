@@ -16,8 +16,9 @@ import (
 
 // Index is what a folder holds.
 type Index struct {
-	Campaign *Campaign // nil = it has none
-	Runs     []Run     // the worst verdicts first, then by scenario, implementation and folder
+	Campaign *Campaign   // nil = it has none
+	Shards   []*Campaign // the results in subfolders, if Campaign is nil
+	Runs     []Run       // the worst verdicts first, then by scenario, implementation and folder
 	// Figures are sweeps, plots and whatever else was drawn over many runs.
 	Figures []Figures
 	// More says that there are more runs than a page lists.
@@ -26,6 +27,7 @@ type Index struct {
 
 // Campaign is the campaign of the folder.
 type Campaign struct {
+	Name   string // of a shard
 	Result *ci.Campaign
 	// Broken says why there is no result; "" = there is one.
 	Broken string
@@ -61,6 +63,7 @@ const (
 // The names of what is read.
 const (
 	verdictFile    = "verdict.json"
+	shrunkFolder   = "shrunk"
 	campaignFolder = "campaign"
 	// ResultFile is the name of the file in the folder of a campaign that has its result so far.
 	ResultFile = "result.json"
@@ -145,20 +148,33 @@ func folders(folder fs.FS, dir string) ([]string, error) {
 	return names, nil
 }
 
-// campaign reads the result of the campaign, if there is one.
+// campaign reads the result of the campaign or, without one, those of its shards.
 func (x *Index) campaign(folder fs.FS) {
-	file, err := folder.Open(path.Join(campaignFolder, ResultFile))
-	if errors.Is(err, fs.ErrNotExist) {
+	if x.Campaign = readCampaign(folder, ""); x.Campaign != nil {
 		return
 	}
-	x.Campaign = &Campaign{}
+	names, _ := folders(folder, campaignFolder) // readCampaign reports an unreadable folder
+	for _, name := range names {
+		if c := readCampaign(folder, name); c != nil {
+			x.Shards = append(x.Shards, c)
+		}
+	}
+}
+
+func readCampaign(folder fs.FS, name string) *Campaign {
+	file, err := folder.Open(path.Join(campaignFolder, name, ResultFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	c := &Campaign{Name: name}
 	if err == nil {
 		defer file.Close()
-		x.Campaign.Result, err = ci.ReadJSON(io.LimitReader(file, mostBytes))
+		c.Result, err = ci.ReadJSON(io.LimitReader(file, mostBytes))
 	}
 	if err != nil {
-		x.Campaign.Broken = err.Error()
+		c.Broken = err.Error()
 	}
+	return c
 }
 
 // runs reads the runs of one implementation in one scenario, in the order of their seeds.
@@ -174,6 +190,9 @@ func (s *Scanner) runs(folder fs.FS, dir string, x *Index) error {
 		return strings.Compare(a, b)
 	})
 	for _, name := range names {
+		if name == "envelope" {
+			x.addFigures(folder, path.Join(dir, name), "Fault envelope of "+dir)
+		}
 		if len(x.Runs) == mostRuns {
 			x.More = true
 			return nil
@@ -186,13 +205,23 @@ func (s *Scanner) runs(folder fs.FS, dir string, x *Index) error {
 	return nil
 }
 
-// run reads the folder of a run, or remembers what it read: such a folder is replaced as a whole.
+// run reads the folder of a run, unless neither it nor its shrunk form has changed since the last scan.
 func (s *Scanner) run(folder fs.FS, dir string, info fs.FileInfo) Run {
-	if known, ok := s.known[dir]; ok && known.Written.Equal(info.ModTime()) {
+	written := info.ModTime()
+	shrunk, err := fs.Stat(folder, path.Join(dir, shrunkFolder, verdictFile))
+	if err == nil && shrunk.ModTime().After(written) {
+		written = shrunk.ModTime()
+	}
+	if known, ok := s.known[dir]; ok && known.Written.Equal(written) {
 		return known
 	}
 	run := readRun(folder, dir)
-	run.Written = info.ModTime().UTC()
+	run.Written = written.UTC()
+	if err == nil { // describe the run that the link opens, under the seed that found it
+		if small := readRun(folder, path.Join(dir, shrunkFolder)); small.Verdict == Violated {
+			run.Why, run.Violated, run.Mechanisms = small.Why, small.Violated, small.Mechanisms
+		}
+	}
 	return run
 }
 
@@ -255,31 +284,35 @@ func readRun(folder fs.FS, dir string) Run {
 	return run
 }
 
-// runFiles lists what is in the folder of a run and one level below it, the page to read first in front.
+// runFiles lists the files of a run, the page to read first in front.
 func runFiles(folder fs.FS, dir string) []string {
-	var files []string
-	list := func(below string) {
-		entries, _ := fs.ReadDir(folder, path.Join(dir, below)) // what cannot be read is not listed
+	files := listFiles(folder, dir, mostFiles, func(name string) bool {
+		return dir != "." || name == plotsFolder || name == "data" || name == shrunkFolder // not the folders of other runs
+	})
+	first := []string{shrunkFolder + "/report.html", "report.html", "story.txt", "replay.txt"}
+	rank := func(name string) int {
+		if i := slices.Index(first, name); i >= 0 {
+			return i
+		}
+		return len(first) + strings.Count(name, "/")
+	}
+	slices.SortStableFunc(files, func(a, b string) int { return rank(a) - rank(b) })
+	return files
+}
+
+// listFiles lists the regular files of dir and of the subdirectories that enter accepts.
+func listFiles(folder fs.FS, dir string, most int, enter func(name string) bool) (files []string) {
+	subdirs, _ := folders(folder, dir)
+	for _, sub := range append([]string{"."}, subdirs...) {
+		if sub != "." && !enter(sub) {
+			continue
+		}
+		entries, _ := fs.ReadDir(folder, path.Join(dir, sub)) // what cannot be read is not listed
 		for _, entry := range entries {
-			if name := path.Join(below, entry.Name()); entry.Type().IsRegular() && len(files) < mostFiles &&
-				!strings.HasPrefix(entry.Name(), ".") {
-				files = append(files, name)
+			if entry.Type().IsRegular() && len(files) < most && !strings.HasPrefix(entry.Name(), ".") {
+				files = append(files, path.Join(sub, entry.Name()))
 			}
 		}
 	}
-	list(".")
-	below, _ := folders(folder, dir)
-	for _, name := range below {
-		if dir != "." || name == "plots" || name == "data" { // not the folders of other runs
-			list(name)
-		}
-	}
-	rank := func(name string) int {
-		if i := slices.Index([]string{"report.html", "story.txt", "replay.txt"}, name); i >= 0 {
-			return i
-		}
-		return 3 + strings.Count(name, "/")
-	}
-	slices.SortStableFunc(files, func(a, b string) int { return rank(a) - rank(b) })
 	return files
 }
