@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -14,6 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/disk"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -30,6 +32,7 @@ type sweepCommand struct {
 const (
 	sweepSeeds    = 10
 	sweepScenario = "contention"
+	findPlot      = "violated"
 	sweepFile     = "sweep.csv"
 )
 
@@ -45,18 +48,18 @@ func newSweep() *cobra.Command {
 		Long: `Sweep runs several locks with the same seeds while a quantity grows. It compares
 throughput, waits, handoffs, requests, wake-ups and fairness: in a table, in
 plots, and in sweep.csv with one row for each run. Without a SCENARIO clients
-want one lock again and again, and nothing goes wrong.
+contend for one lock without faults.
 
 Quantities are clients=2,4,8 (further clients do what the last one does),
-lease=1s,10s, latency=1ms,2ms..5ms, the time that a message travels, and a fault
+lease=1s,10s, latency=1ms,2ms..5ms (one-way message latency), and a fault
 with ? for its number. It replaces the same fault of the scenario, or is added.
 A second --vary runs all combinations, with plots for each of its values.
 
-Sweep counts the runs that break a guarantee, with --find those that show one
-bug, and does not judge them. It exits 0, or 2 if a run failed.`,
+Sweep counts the runs with a violation, or with --find those that show one bug.
+Violations do not change the exit code: it is 0, or 2 if a run failed.`,
 		Example: `  picklock sweep --vary clients=2,4,8,16,32,64
   picklock sweep --vary clients=2,10 --vary latency=1ms,5ms --in ./mylock
-  picklock sweep dead-record --find R1 --vary latency=500us,1ms,2ms,5ms
+  picklock sweep dead-record --find R1 --vary latency=1ms,2ms --seeds 1-400
   picklock sweep renewal --vary 'pause c1 for ? at 1s=500ms,1s,2s'
   picklock sweep zk-herd --vary clients=2,20,200 --seeds 1 --width 85mm`,
 		Args: cobra.MaximumNArgs(1),
@@ -207,17 +210,25 @@ func (s *sweepCommand) ownFolder(base string, table *disk.Spool) string {
 func (s *sweepCommand) write(out io.Writer, folder string, totals *chart.SweepTotals, table *disk.Spool) error {
 	failed := totals.WriteText(out)
 	fmt.Fprintln(out)
-	if err := disk.Replace(folder, disk.File{Name: sweepFile, Write: table.CopyTo}); err != nil {
+	summary := disk.File{Name: index.SummaryFile, Write: totals.WriteSummary}
+	if err := disk.Replace(folder, disk.File{Name: sweepFile, Write: table.CopyTo}, summary); err != nil {
 		return internal(fmt.Errorf("cannot write the table %s: %w", filepath.Join(folder, sweepFile), err))
 	}
+	kinds := chart.SweepKinds()
+	if s.find != "" { // the figure that was asked for comes first
+		kinds = append([]string{findPlot}, slices.DeleteFunc(kinds, func(kind string) bool { return kind == findPlot })...)
+	}
 	for besides, part := range totals.Parts {
-		_, err := s.figures.draw(out, filepath.Join(folder, fileName(besides)), chart.SweepKinds(), part.Draw)
+		_, err := s.figures.draw(out, filepath.Join(folder, fileName(besides)), kinds, part.Draw)
 		if err != nil {
 			return err
 		}
 	}
-	fmt.Fprintf(out, "\nwritten to %s: %s with a row for each run, %s with what was run, and each plot as .svg, .png, "+
-		".pdf and .csv\n", folder, sweepFile, scenarios.ScenarioFile)
+	fmt.Fprintf(out, "\nwritten to %s:\n  %s (one row per run), %s (this table), %s,\n"+
+		"  and each plot as .svg, .png, .pdf and .csv\n", folder, sweepFile, index.SummaryFile, scenarios.ScenarioFile)
+	if s.find != "" {
+		fmt.Fprintf(out, "the plot for --find %s is %q\n", s.find, findPlot)
+	}
 	if failed != nil {
 		return &exitError{exitUnknown, fmt.Sprintf("a run failed: %s, %s, seed %d: %s", failed.Implementation,
 			failed.Varied(), failed.Seed, failed.Error)}

@@ -18,7 +18,7 @@ import (
 
 // waitPlot draws how long those who got a lock had waited for it.
 func waitPlot(samples []Sample) (*Figure, error) {
-	f, err := waits(seriesTitle("How long an acquire waited", samples), pool(samples, (*measure.Run).Waits))
+	f, err := waits(seriesTitle("Acquire latency", samples), pool(samples, (*measure.Run).Waits))
 	if err == nil {
 		f.caption += " Of all acquires" + eachLock(samples, outcomesNote) + "."
 	}
@@ -28,12 +28,12 @@ func waitPlot(samples []Sample) (*Figure, error) {
 // waits draws the share that had got the lock within a time.
 func waits(title string, all []pooled) (*Figure, error) {
 	if total(all) == 0 {
-		return nil, errors.New("nobody got a lock, so nobody's wait has an end")
+		return nil, errors.New("no acquire succeeded")
 	}
 	f := &Figure{
-		title: title, x: durationsOf("time from the call to its return", all),
-		y: shareAxis("share of those that got the lock"), rows: distributionRows("wait_s", all, secondsOf),
-		caption: "Only acquires that got the lock are drawn.",
+		title: title, x: durationsOf("acquire latency", all),
+		y: shareAxis("cumulative share of acquires"), rows: distributionRows("wait_s", all, secondsOf),
+		caption: "Only successful acquires are drawn.",
 	}
 	for i, d := range all {
 		level, seen := 0.0, 0
@@ -60,7 +60,7 @@ func outcomesNote(samples []Sample) string {
 			}
 		}
 	}
-	text := fmt.Sprintf("%d got the lock", count[measure.Done])
+	text := fmt.Sprintf("%d succeeded", count[measure.Done])
 	for _, o := range outcomes[1:] {
 		if count[o.outcome] > 0 {
 			text += fmt.Sprintf(", %d %s", count[o.outcome], o.counted)
@@ -98,18 +98,18 @@ func durationsOf(label string, all []pooled) axis {
 
 // handoffPlot draws how long handoffs took.
 func handoffPlot(samples []Sample) (*Figure, error) {
-	return handoffs(seriesTitle("How long a handoff took", samples), pool(samples, (*measure.Run).HandOverTimes))
+	return handoffs(seriesTitle("Handoff time", samples), pool(samples, (*measure.Run).HandOverTimes))
 }
 
 // handoffs draws a row with a box for each lock.
 func handoffs(title string, all []pooled) (*Figure, error) {
 	if total(all) == 0 {
-		return nil, errors.New("there was no handoff: no hold ended while somebody waited")
+		return nil, errors.New("there was no handoff: no hold ended while a client waited")
 	}
-	whiskers := series{name: "from 5 % to 95 %", line: draw.LineStyle{Color: black, Width: 1}}
+	whiskers := series{name: "p5 to p95", line: draw.LineStyle{Color: black, Width: 1}}
 	boxes := series{name: "quartiles", fill: skyBlue, line: whiskers.line}
 	medians := series{name: "median", line: draw.LineStyle{Color: black, Width: 2.5}}
-	extremes := series{name: "least and greatest", dot: circle(grey, 1.75)}
+	extremes := series{name: "minimum and maximum", dot: circle(grey, 1.75)}
 	var names []string
 	rows := [][]string{{
 		"implementation", "handoffs", "least_s", "p5_s", "p25_s", "p50_s", "p75_s", "p95_s", "p99_s", "greatest_s",
@@ -136,7 +136,7 @@ func handoffs(title string, all []pooled) (*Figure, error) {
 	return &Figure{
 		title: title, x: durationsOf("time", all), y: laneAxis(names), rows: rows,
 		height: frameHeight + 34*vg.Length(max(len(all), 2)), series: []series{whiskers, boxes, medians, extremes},
-		caption: "From the end of a hold to the next grant, while somebody waits. How many there were is in brackets.",
+		caption: "From the end of a hold to the next grant, while a client waits. Sample sizes are in parentheses.",
 	}, nil
 }
 
@@ -144,20 +144,20 @@ func handoffs(title string, all []pooled) (*Figure, error) {
 func fairnessPlot(samples []Sample) (*Figure, error) {
 	all := pool(samples, (*measure.Run).Overtakes)
 	if total(all) == 0 {
-		return nil, errors.New("nobody who waited for a lock got it, so nobody was treated fairly or not")
+		return nil, errors.New("no waiter acquired a lock")
 	}
 	most := int64(1)
 	for _, d := range all {
 		most = max(most, d.Quantile(1000))
 	}
 	f := &Figure{
-		title: seriesTitle("How often a waiter was overtaken", samples),
+		title: seriesTitle("Overtakes per waiter", samples),
 		x: axis{
-			label: "times that somebody who asked later got it first", low: -0.5, high: float64(most) + 0.5, ticks: wholeNumbers,
+			label: "later requests granted first", low: -0.5, high: float64(most) + 0.5, ticks: wholeNumbers,
 		},
-		y: shareAxis("share of those that waited"), rows: distributionRows("overtaken", all, countOf),
+		y: shareAxis("cumulative share of waiters"), rows: distributionRows("overtaken", all, countOf),
 		caption: "Jain's index of grants and of time held" + eachLock(samples, jainNote) +
-			". An index of 1 is even, 1/n says that one of n clients got all.",
+			". An index of 1 means equal shares, 1/n that one of n clients got everything.",
 	}
 	width := 0.8 / float64(len(all))
 	for i, d := range all {
@@ -197,12 +197,12 @@ const overlapBins = 5
 func overlapPlot(samples []Sample) (*Figure, error) {
 	all := pool(samples, (*measure.Run).Overlaps)
 	if total(all) == 0 {
-		return nil, errors.New("no two believed they held the lock at once, so there is no overlap to draw")
+		return nil, errors.New("no holds overlap")
 	}
 	f := &Figure{
-		title: seriesTitle("How long two or more held at once", samples), x: durationsOf("length of an overlap", all),
+		title: seriesTitle("Overlapping holds", samples), x: durationsOf("overlap duration", all),
 		rows:    distributionRows("overlap_s", all, secondsOf),
-		caption: fmt.Sprintf("%s in all; %d bars to a power of ten.", quantity.Plural(total(all), "overlap"), overlapBins),
+		caption: fmt.Sprintf("%s in all; %d bins per decade.", quantity.Plural(total(all), "overlap"), overlapBins),
 	}
 	edge := func(bin float64) float64 { return math.Pow(10, bin/overlapBins) }
 	binOf := func(seconds float64) float64 { return math.Floor(math.Log10(seconds) * overlapBins) }

@@ -98,11 +98,11 @@ func (f *Figure) unlabelled() string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" %s without a label for want of room.", quantity.Plural(int64(n), "fault"))
+	return fmt.Sprintf(" %s unlabelled for lack of space.", quantity.Plural(int64(n), "fault"))
 }
 
 // faultLasts names the shade over the time for which a fault lasts.
-const faultLasts = "while a fault lasts"
+const faultLasts = "fault active"
 
 // faultMarks are the faults as bands, which lie below the data, and as lines, which lie on them.
 func (f *Figure) faultMarks() []series {

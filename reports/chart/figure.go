@@ -6,7 +6,6 @@ import (
 	"image/png"
 	"io"
 	"math"
-	"slices"
 	"sort"
 	"strings"
 	"time"
@@ -26,6 +25,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/table"
 	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
 // The measures of all figures, as they are laid out.
@@ -206,32 +206,13 @@ func (f *Figure) labelAxes(c draw.Canvas) draw.Canvas {
 	}
 	if f.y.label != "" {
 		label.Rotation = math.Pi / 2
-		c.FillText(label, vg.Point{X: c.Min.X + labelSize, Y: (c.Min.Y + textRow + c.Max.Y) / 2}, f.y.label)
-		c = draw.Crop(c, textRow, 0, 0, 0)
+		for _, line := range wrapName(f.y.label, (c.Size().Y-textRow)*smallSize/labelSize) {
+			c.FillText(label, vg.Point{X: c.Min.X + labelSize, Y: (c.Min.Y + textRow + c.Max.Y) / 2}, line)
+			c = draw.Crop(c, textRow, 0, 0, 0)
+		}
 	}
 	return c
 }
-
-// legend lists what explains the marks, in rows that fit.
-func (f *Figure) legend() [][]series {
-	var rows [][]series
-	var used vg.Length
-	var seen []string
-	for _, s := range slices.Concat(f.series, f.faultMarks()) {
-		if s.name == "" || slices.Contains(seen, s.name) {
-			continue
-		}
-		seen = append(seen, s.name)
-		s.name = fit(s.name, style(smallSize), f.inner()-swatchWidth-18)
-		if used += s.legendWidth(); rows == nil || used > f.inner() {
-			rows, used = append(rows, nil), s.legendWidth()
-		}
-		rows[len(rows)-1] = append(rows[len(rows)-1], s)
-	}
-	return rows
-}
-
-func (s *series) legendWidth() vg.Length { return swatchWidth + style(smallSize).Width(s.name) + 18 }
 
 // lines breaks the caption into lines that fit.
 func (f *Figure) lines() []string {
@@ -294,7 +275,7 @@ func style(size vg.Length) text.Style {
 
 // ofRun names a run at the end of a title.
 func ofRun(header *history.Header) string {
-	if name := header.Name(); name != "" {
+	if name := chronicle.RunName(header); name != "" {
 		return ": " + name
 	}
 	return ""

@@ -39,7 +39,7 @@ func TestWritePlots(t *testing.T) {
 		},
 		{"busy", busy(6, 200, "some/lock"), []string{
 			"fairness", "handoff", "holders", "latency", "queue", "wait",
-		}, "There is no plot overlap: no two believed they held"},
+		}, "There is no plot overlap: no holds overlap"},
 		{"malformed", malformed, nil, "There are no plots: "},
 	} {
 		t.Run(test.name, func(t *testing.T) {

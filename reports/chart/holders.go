@@ -51,9 +51,9 @@ func HolderPlot(tl *checker.Timeline, violation *checker.Violation) (*Figure, er
 	}
 	f.height = frameHeight + laneHeight*vg.Length(len(d.machines))
 	if violation != nil {
-		f.caption = "Shown is the run " + quantity.Span(d.from, d.to) + ", around the violation."
+		f.caption = "The run " + quantity.Span(d.from, d.to) + ", around the violation."
 	} else if events > most {
-		f.caption = fmt.Sprintf("Shown is the beginning, until %s: the first %d of %d events.", quantity.Seconds(d.to), most,
+		f.caption = fmt.Sprintf("The run until %s: the first %d of %d events.", quantity.Seconds(d.to), most,
 			events)
 	}
 	f.series = d.series(f.y, words)
@@ -63,17 +63,17 @@ func HolderPlot(tl *checker.Timeline, violation *checker.Violation) (*Figure, er
 
 // nobodyHolds says what it means that nobody gets in, by the kind of violation.
 var nobodyHolds = map[string]string{
-	checker.KindStuck: "nobody holds, somebody waits", checker.KindStarvation: "one waits, others enter",
-	checker.KindPending: "a call takes too long",
+	checker.KindStuck: "waiters but no holder", checker.KindStarvation: "a waiter starves",
+	checker.KindPending: "a call does not return",
 }
 
 // holdWords say what it is to hold.
 type holdWords struct{ title, one, several string }
 
 var (
-	beliefs = holdWords{"Who believed they held ", "believes it holds the lock", "two or more believe so"}
+	beliefs = holdWords{"Holders of ", "client holds the lock", "holds overlap"}
 	// grants are those of a history that only has what the server saw.
-	grants = holdWords{"To whom the server granted ", "has got the lock and not released it", "two or more at once"}
+	grants = holdWords{"Server-side grants of ", "granted and not released", "grants overlap"}
 )
 
 // series are the marks as they are drawn.
@@ -82,10 +82,10 @@ func (d *holding) series(y axis, words holdWords) []series {
 	during := series{fill: pale(vermillion, 40)}
 	without := series{fill: pale(orange, 60)}
 	hold := eachClient(words.one, func(c color.NRGBA) series { return series{fill: c} })
-	lease := eachClient("the record names it, lease running", func(c color.NRGBA) series {
+	lease := eachClient("owner on the server", func(c color.NRGBA) series {
 		return series{fill: pale(c, 110), line: draw.LineStyle{Color: c, Width: 0.5}}
 	})
-	over := eachClient("the record names it, lease over", func(c color.NRGBA) series {
+	over := eachClient("lease expired, key remains", func(c color.NRGBA) series {
 		return series{fill: color.White, line: draw.LineStyle{Color: c, Width: 0.75, Dashes: []vg.Length{2, 1.5}}}
 	})
 	both := series{

@@ -54,7 +54,7 @@ func newHolding(tl *checker.Timeline, violation *checker.Violation) (*holding, e
 	}
 	d := &holding{c: chronicle.Of(tl, chronicle.LockOf(tl, about))}
 	if d.machines = d.c.Callers(); len(d.machines) == 0 {
-		return nil, errors.New("nobody asks for a lock in this history, so there is nothing to draw")
+		return nil, errors.New("this history has no acquire, so there is nothing to draw")
 	}
 	end := tl.Events[len(tl.Events)-1].Time
 	d.to = end

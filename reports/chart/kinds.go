@@ -140,17 +140,15 @@ func (t tally) String() string {
 	}
 	text := noun + seeds + ", " + quantity.Plural(int64(t.runs), "run")
 	if t.failed > 0 {
-		text += fmt.Sprintf(", %d of them failed and left out", t.failed)
-	} else {
-		text += ", none failed"
+		text += fmt.Sprintf(", %d unfinished and excluded", t.failed)
 	}
 	for _, r := range []struct {
 		result checker.Result
 		words  string
 	}{
-		{checker.Violated, "violated"},
+		{checker.Violated, "with a violation of any property"},
 		{checker.Unknown, "unknown"},
-		{"", "not judged"},
+		{"", "not checked"},
 	} {
 		if n := t.results[r.result]; n > 0 {
 			text += fmt.Sprintf(", %d %s", n, r.words)

@@ -166,7 +166,7 @@ func TestEachPlotNamesItsRuns(t *testing.T) {
 			t.Errorf("%s: %v", kind, err)
 			continue
 		}
-		want := fmt.Sprintf("Seed %d, 1 run, none failed, 1 violated; configuration ", s.Header.Seed)
+		want := fmt.Sprintf("Seed %d, 1 run, 1 with a violation of any property; configuration ", s.Header.Seed)
 		if !strings.Contains(f.caption, want) {
 			t.Errorf("%s: the caption %q does not say %q", kind, f.caption, want)
 		}
@@ -196,7 +196,7 @@ func TestPlotsRefuse(t *testing.T) {
 		f, err := DrawPlot(kind, sampleOf(t, served, ""))
 		if drawn := err == nil; drawn != (kind == "holders") {
 			t.Errorf("%s of what only a server has seen: %v", kind, err)
-		} else if drawn && !strings.HasPrefix(f.title, "To whom the server granted") {
+		} else if drawn && !strings.HasPrefix(f.title, "Server-side grants of") {
 			t.Errorf("%s says %q", kind, f.title)
 		}
 	}

@@ -176,7 +176,7 @@ func TestLabelsDoNotOverlap(t *testing.T) {
 		}
 		ends[one.row] = from + need
 	}
-	if want := fmt.Sprintf("%d faults without a label", unlabelled); unlabelled == 0 ||
+	if want := fmt.Sprintf("%d faults unlabelled", unlabelled); unlabelled == 0 ||
 		!strings.Contains(f.unlabelled(), want) {
 		t.Errorf("the caption does not say %q: %s", want, f.unlabelled())
 	}

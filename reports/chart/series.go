@@ -60,6 +60,9 @@ func curve(i int) draw.LineStyle {
 	return draw.LineStyle{Color: colors[i%len(colors)], Width: 1.5, Dashes: dashes[i%len(dashes)]}
 }
 
+// markers tell curves apart in greyscale.
+var markers = []draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}, draw.RingGlyph{}}
+
 func circle(c color.Color, radius vg.Length) draw.GlyphStyle {
 	return glyph(c, radius, draw.CircleGlyph{})
 }
@@ -77,6 +80,9 @@ type series struct {
 	line    draw.LineStyle
 	dot     draw.GlyphStyle
 
+	shift vg.Length // horizontal offset, so that error bars at one x do not cover each other
+	caps  vg.Length // half the width of the caps at the ends of error bars
+
 	areas []area
 	lines []plotter.XYs
 	dots  plotter.XYs
@@ -87,7 +93,8 @@ type area struct{ left, right, bottom, top float64 }
 
 // Plot implements plot.Plotter.
 func (s *series) Plot(c draw.Canvas, p *plot.Plot) {
-	x, y := p.Transforms(&c)
+	unshifted, y := p.Transforms(&c)
+	x := func(v float64) vg.Length { return unshifted(v) + s.shift }
 	for _, a := range s.areas {
 		r := vg.Rectangle{Min: vg.Point{X: x(a.left), Y: y(a.bottom)}, Max: vg.Point{X: x(a.right), Y: y(a.top)}}
 		const least = 0.75 // what was short shall still be seen
@@ -105,6 +112,11 @@ func (s *series) Plot(c draw.Canvas, p *plot.Plot) {
 			points = append(points, next)
 		}
 		c.StrokeLines(s.line, points)
+		if s.caps > 0 {
+			for _, end := range points {
+				c.StrokeLine2(s.line, end.X-s.caps, end.Y, end.X+s.caps, end.Y)
+			}
+		}
 	}
 	for _, at := range s.dots {
 		c.DrawGlyph(s.dot, vg.Point{X: x(at.X), Y: y(at.Y)})

@@ -12,6 +12,7 @@ import (
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/plotter"
+	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -37,19 +38,19 @@ const contended = "Counted from the end of the first hold to the beginning of th
 
 var sweepKinds = []sweepKind{
 	{
-		name: "throughput", title: "How often the lock was granted", y: axis{label: "grants per second", ticks: decimals},
-		column: "grants_per_s", note: "Counted from the first call for the lock to the end of the last hold. ",
+		name: "throughput", title: "Throughput", y: axis{label: "grants per second", ticks: decimals},
+		column: "grants_per_s", note: "Counted from the first acquire to the end of the last hold. ",
 		figure: func(m *measure.Summary) (float64, bool) { return throughput(m), m.Span > 0 },
 	},
 	{name: "wait", draw: waitQuantiles},
 	{name: "wait-cdf", greatest: true, draw: func(s *sweep) (*Figure, error) {
-		return waits(s.at("How long an acquire waited", func(p *sweepPoint) *histogram { return &p.waits }))
+		return waits(s.at("Acquire latency", func(p *sweepPoint) *histogram { return &p.waits }))
 	}},
 	{name: "handoff", greatest: true, draw: func(s *sweep) (*Figure, error) {
-		return handoffs(s.at("How long a handoff took", func(p *sweepPoint) *histogram { return &p.handoffs }))
+		return handoffs(s.at("Handoff time", func(p *sweepPoint) *histogram { return &p.handoffs }))
 	}},
 	{
-		name: "requests", title: "Requests that the server executes for a grant", column: "requests_per_grant",
+		name: "requests", title: "Server requests per grant", column: "requests_per_grant",
 		note: contended,
 		y:    axis{label: "requests per grant (log scale)", logarithmic: true, ticks: logarithmicTicks(countLabel)},
 		figure: func(m *measure.Summary) (float64, bool) {
@@ -57,7 +58,7 @@ var sweepKinds = []sweepKind{
 		},
 	},
 	{
-		name: "wake-ups", title: "Clients that the server wakes for a grant", column: "wake_ups_per_grant", note: contended,
+		name: "wake-ups", title: "Waiters woken per grant", column: "wake_ups_per_grant", note: contended,
 		y: axis{label: "wake-ups per grant", ticks: decimals},
 		figure: func(m *measure.Summary) (float64, bool) {
 			return float64(m.WakeUps) / float64(max(m.Handed, 1)), m.Handed > 0
@@ -65,15 +66,15 @@ var sweepKinds = []sweepKind{
 	},
 	{name: "violated", draw: violatedShare},
 	{
-		name: "jain", title: "How evenly the lock was granted", y: axis{label: "Jain's index", high: 1.04, ticks: decimals},
+		name: "jain", title: "Fairness", y: axis{label: "Jain's fairness index", high: 1.04, ticks: decimals},
 		column: "jain_grants",
-		note:   "Of the number of grants that each client got: 1 is even, 1/n says that one of n clients got all. ",
+		note:   "Over grants per client: 1 means equal shares, 1/n that one of n clients got every grant. ",
 		figure: func(m *measure.Summary) (float64, bool) { return float64(m.JainGrants) / million, m.Got > 0 },
 	},
 	{
-		name: "overtakes", title: "How often a waiter was overtaken at most", y: axis{label: "overtakes", ticks: decimals},
+		name: "overtakes", title: "Most overtakes of a waiter", y: axis{label: "overtakes", ticks: decimals},
 		column: "most_overtakes",
-		note:   "How many who had asked later got the lock before a client that waited, at most in a run. ",
+		note:   "The largest number of later requests that were granted before one waiter. ",
 		figure: func(m *measure.Summary) (float64, bool) {
 			return float64(m.Overtakes.Quantile(1000)), len(m.Overtakes) > 0
 		},
@@ -176,7 +177,7 @@ func newSweep(t *SweepTotals) (*sweep, error) {
 		}
 	}
 	if len(s.values) == 0 {
-		return nil, errors.New("no run has figures, so there is nothing to draw")
+		return nil, errors.New("no run finished, so there is nothing to draw")
 	}
 	s.tally.configuration = fingerprint(parts)
 	ofOneLock := t.oneLock()
@@ -213,7 +214,7 @@ func (s *sweep) at(title string, take func(*sweepPoint) *histogram) (string, []p
 // means draws a figure of single runs: its mean over seeds, with the least and the greatest.
 func (k *sweepKind) means(s *sweep, kind int) (*Figure, error) {
 	f := s.figure(k.title, k.y, k.column)
-	f.caption = k.note + "The mean over seeds; bars reach from the least to the greatest."
+	f.caption = k.note + "Mean over seeds; bars show minimum and maximum."
 	most := s.addLines(f, func(lock *sweepLock, at int) (mean, low, high float64, known bool) {
 		if lock.points[at].measured == 0 {
 			return 0, 0, 0, false
@@ -222,33 +223,9 @@ func (k *sweepKind) means(s *sweep, kind int) (*Figure, error) {
 		return v.sum / float64(v.n), v.low, v.high, v.n > 0
 	})
 	if k.name == "wake-ups" && most == 0 {
-		return nil, errors.New("the server woke nobody: these locks wait on their own")
+		return nil, errors.New("the server notified no waiter")
 	}
 	return f.fitted()
-}
-
-// violatedShare draws in how many of all runs a guarantee was broken, or what was looked for.
-func violatedShare(s *sweep) (*Figure, error) {
-	title := "Runs in which a guarantee was broken"
-	if s.find != "" {
-		title = "Runs that showed " + s.find
-	}
-	f := s.figure(title, shareAxis("share of runs"), "share_of_runs")
-	f.caption = "Bars are 95 % confidence intervals (Wilson)."
-	some := false
-	s.addLines(f, func(lock *sweepLock, at int) (share, low, high float64, known bool) {
-		n, found := lock.points[at].measured, lock.points[at].found
-		if n == 0 {
-			return 0, 0, 0, false
-		}
-		some = some || found > 0
-		low, high = wilson(found, n)
-		return float64(found) / float64(n), low, high, true
-	})
-	if !some {
-		return nil, errors.New("no run showed it")
-	}
-	return f, nil
 }
 
 // addLines adds a line for each lock, with a bar from the least to the greatest at each value of the quantity. It
@@ -258,7 +235,7 @@ func (s *sweep) addLines(f *Figure, point func(lock *sweepLock, at int) (y, low,
 	for i := range s.locks {
 		lock := &s.locks[i]
 		line, bars := series{line: curve(i)}, series{line: draw.LineStyle{Color: curve(i).Color, Width: 0.75}}
-		line.dot = circle(line.line.Color, 3)
+		line.dot = glyph(line.line.Color, 2.5, markers[i%len(markers)])
 		for at, value := range s.values {
 			if y, low, high, known := point(lock, at); known {
 				f.add(&line, lock.name, value, "", [3]float64{y, low, high})
@@ -268,15 +245,20 @@ func (s *sweep) addLines(f *Figure, point func(lock *sweepLock, at int) (y, low,
 		}
 		f.addLock(lock.name, line, bars)
 	}
+	dodge(f.series)
 	return most
 }
 
-// wilson is the 95 % confidence interval of a share of which n runs showed so many.
-func wilson(found, n int) (low, high float64) {
-	const z = 1.959964
-	count, p := float64(n), float64(found)/float64(n)
-	middle, half := p+z*z/(2*count), z*math.Sqrt(p*(1-p)/count+z*z/(4*count*count))
-	return max(0, (middle-half)/(1+z*z/count)), min(1, (middle+half)/(1+z*z/count))
+// dodge puts the points of pairs of series, each a line and its error bars, side by side.
+func dodge(pairs []series) {
+	const widestStep, widestGroup = 5, 18
+	n := vg.Length(len(pairs) / 2)
+	step := min(widestStep, widestGroup/n)
+	for i := range pairs {
+		if pairs[i].shift = step * (vg.Length(i/2) - (n-1)/2); i%2 == 1 {
+			pairs[i].caps = step * 0.45
+		}
+	}
 }
 
 // quantiles are those that a plot of waits shows, with their dots.
@@ -288,8 +270,8 @@ var quantiles = []struct {
 
 // waitQuantiles draws quantiles of the waits of all seeds, with a line for each.
 func waitQuantiles(s *sweep) (*Figure, error) {
-	f := s.figure("How long an acquire waited", axis{
-		label: "wait (log scale)", ticks: logarithmicTicks(durationLabel), logarithmic: true,
+	f := s.figure("Acquire latency", axis{
+		label: "acquire latency (log scale)", ticks: logarithmicTicks(durationLabel), logarithmic: true,
 	}, "wait_s")
 	for i, lock := range s.locks {
 		var lines []series
@@ -311,8 +293,7 @@ func waitQuantiles(s *sweep) (*Figure, error) {
 	for _, q := range quantiles {
 		f.series = append(f.series, series{name: q.name, dot: draw.GlyphStyle{Color: grey, Radius: 3, Shape: q.shape}})
 	}
-	f.caption = "Of the acquires of all seeds that got the lock: half of them waited no longer than p50, 99 % no longer " +
-		"than p99."
+	f.caption = "Median (p50) and 99th percentile (p99) of successful acquires, over all seeds."
 	return f.fitted()
 }
 
@@ -334,9 +315,9 @@ func (f *Figure) addLock(name string, curves ...series) {
 
 // figure is a chart over the quantity that was varied.
 func (s *sweep) figure(title string, y axis, column string) *Figure {
-	const room = 1.12
+	room := max(1.12, math.Pow(s.values[len(s.values)-1].onAxis()/s.values[0].onAxis(), 0.06)) // for dodged points
 	x := axis{
-		label: strings.Replace(s.quantity, "latency", "time that a message travels", 1) + " (log scale)",
+		label: strings.Replace(s.quantity, "latency", "one-way latency", 1) + " (log scale)",
 		low:   s.values[0].onAxis() / room, high: s.values[len(s.values)-1].onAxis() * room, logarithmic: true,
 	}
 	var ticks plot.ConstantTicks
@@ -375,7 +356,7 @@ func (f *Figure) fitted() (*Figure, error) {
 	}
 	switch {
 	case low > high:
-		return nil, errors.New("no run has a figure for it")
+		return nil, errors.New("no run has this measurement")
 	case f.y.logarithmic:
 		f.y.low, f.y.high = low/1.25, high*1.25
 	case f.y.high == 0:

@@ -50,7 +50,7 @@ func TestSweepPlots(t *testing.T) {
 		})
 	}
 	f, err := DrawSweep("throughput", runs)
-	want := "Seeds 1-2, 12 runs, 1 of them failed and left out, 1 violated; configuration "
+	want := "Seeds 1-2, 12 runs, 1 unfinished and excluded, 1 with a violation of any property; configuration "
 	if err != nil || !strings.Contains(f.caption, want) {
 		t.Errorf("the caption does not say %q: %v", want, err)
 	}
@@ -146,4 +146,56 @@ func TestEqualCurves(t *testing.T) {
 			t.Errorf("%s has the curve %q, want %q", kind, got, want)
 		}
 	}
+}
+
+func TestViolatedCaptionCountsWhatIsDrawn(t *testing.T) {
+	runs := sweepOf(t)
+	runs[7].Result, runs[7].Shown = checker.Violated, []string{"liveness"}
+	for i := range runs {
+		runs[i].Find = "R1"
+	}
+	f, err := DrawSweep("violated", runs)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(f.caption, "some/queue 1 of 5, some/polling 0 of 6") || strings.Contains(f.caption, "violation") {
+		t.Errorf("caption: %s", f.caption)
+	}
+	if !strings.Contains(f.y.label, "R1") {
+		t.Errorf("axis: %s", f.y.label)
+	}
+	if a, b := f.series[1], f.series[3]; b.shift-a.shift < a.caps+b.caps {
+		t.Errorf("error bars at offsets %v and %v cover each other", a.shift, b.shift)
+	}
+}
+
+func TestLegendIsComplete(t *testing.T) {
+	name := "redis/getset-repaired = redis/getset-repaired!loser-writes = redis/setnx-px = " + strings.Repeat("é", 90)
+	for _, width := range []vg.Length{50, 85, 180} {
+		f := (&Figure{series: []series{{name: name}, {name: "last"}}}).ForPaper(width*vg.Millimeter, "")
+		shown := ""
+		for _, row := range f.legend() {
+			var used vg.Length
+			for _, s := range row {
+				shown, used = shown+s.name, used+s.legendWidth()
+			}
+			if used > f.inner() {
+				t.Errorf("%v mm: a row is %v wide, the figure %v", width, used, f.inner())
+			}
+		}
+		if strings.ReplaceAll(shown, " ", "") != strings.ReplaceAll(name, " ", "")+"last" {
+			t.Errorf("%v mm: the legend reads %q", width, shown)
+		}
+	}
+}
+
+func TestSweepSummary(t *testing.T) {
+	totals := totalsOf(sweepOf(t))
+	var text, data bytes.Buffer
+	totals.WriteText(&text)
+	if err := totals.WriteSummary(&data); err != nil {
+		t.Fatal(err)
+	}
+	sample.Golden(t, "sweep-summary.txt", text.Bytes())
+	sample.Golden(t, "sweep-summary.csv", data.Bytes())
 }

@@ -28,11 +28,11 @@ func queuePlot(s Sample) (*Figure, error) {
 	waiting := s.Queue()
 	most := slices.Max(append(waiting, 0))
 	if most == 0 {
-		return nil, errors.New("nobody waited for a lock: all asked once and took the answer")
+		return nil, errors.New("no client waited for a lock")
 	}
 	f := &Figure{
-		title: "How many waited" + ofRun(&s.Header), x: timeAxis(0, s.End),
-		y:       axis{label: "clients that wait", high: float64(most) * 1.06, ticks: wholeNumbers},
+		title: "Waiters" + ofRun(&s.Header), x: timeAxis(0, s.End),
+		y:       axis{label: "waiting clients", high: float64(most) * 1.06, ticks: wholeNumbers},
 		rows:    [][]string{{"time_s", "waiting", "least", "greatest"}},
 		caption: fmt.Sprintf("At most %s waited at the same time.", quantity.Plural(most, "client")),
 	}
@@ -68,24 +68,24 @@ var outcomes = []struct {
 	{measure.Done, "done", "", circle(blue, 1.5)},
 	{measure.Reentered, "re-entry", "re-entries", glyph(skyBlue, 2.25, draw.RingGlyph{})},
 	{measure.Refused, "refused", "refused", glyph(orange, 2.5, draw.PlusGlyph{})},
-	{measure.Unknown, "an error", "answered by an error", glyph(vermillion, 2.5, draw.CrossGlyph{})},
-	{measure.Open, "no answer", "never answered", glyph(purple, 2.5, draw.TriangleGlyph{})},
+	{measure.Unknown, "an error", "failed", glyph(vermillion, 2.5, draw.CrossGlyph{})},
+	{measure.Open, "no answer", "never returned", glyph(purple, 2.5, draw.TriangleGlyph{})},
 }
 
 // latencyPlot draws for each call how long it took.
 func latencyPlot(s Sample) (*Figure, error) {
 	if len(s.Calls) == 0 {
-		return nil, errors.New("nobody called anything")
+		return nil, errors.New("this history has no calls")
 	}
 	f := &Figure{
-		title: "How long each call took" + ofRun(&s.Header), x: timeAxis(0, s.End), y: latencyAxis(s),
+		title: "Call latency" + ofRun(&s.Header), x: timeAxis(0, s.End), y: latencyAxis(s),
 		rows:    [][]string{{"asked_s", "took_s", "f", "outcome", "calls"}},
-		caption: "A dot for each call, at the time of the call; a call without an answer counts up to the end.",
+		caption: "One dot per call, at its start; a call that never returned is measured to the end of the run.",
 	}
 	dots := thin(s, f.y)
 	if len(dots) < len(s.Calls) {
-		f.caption = fmt.Sprintf("%d dots stand for %d calls: of those that would lie on each other only the first is drawn. "+
-			"A call without an answer counts up to the end.", len(dots), len(s.Calls))
+		f.caption = fmt.Sprintf("%d dots stand for %d calls: overlapping dots are drawn once. "+
+			"A call that never returned is measured to the end of the run.", len(dots), len(s.Calls))
 	}
 	for _, d := range dots {
 		c := &s.Calls[d.call]
@@ -114,7 +114,7 @@ func latencyAxis(s Sample) axis {
 			low = min(low, s.Calls[i].Took)
 		}
 	}
-	return durationAxis("call to return", min(low, high), high)
+	return durationAxis("latency", min(low, high), high)
 }
 
 // dot is a call that is drawn, and how many it stands for.
