@@ -33,7 +33,7 @@ func (m *pageMaker) addHold(c *chronicle.Lock, claim *checker.Claim) {
 		return // its lease was over before its holder heard of it
 	}
 	lane := m.processLane(claim.Process)
-	text := c.Name(claim.Process) + " believes it holds " + c.Key + " " + quantity.Span(claim.Start, claim.End) + ", " +
+	text := c.Name(claim.Process) + " holds " + c.Key + " " + quantity.Span(claim.Start, claim.End) + ", " +
 		quantity.Length(claim.End-claim.Start) + ": " + string(claim.Ending)
 	m.page.Bars = append(m.page.Bars, spacetime.Bar{
 		Kind: spacetime.Hold, Lane: lane, Owner: lane, From: claim.Start, To: claim.End,
@@ -70,7 +70,7 @@ func (m *pageMaker) addOverlaps(c *chronicle.Lock) {
 			}
 			bar := &m.page.Bars[latest[i]]
 			bar.To, bar.End = o.To, end
-			bar.Detail = c.Name(c.Holds[i].Process) + " believes it holds " + c.Key + " while another does, " +
+			bar.Detail = c.Name(c.Holds[i].Process) + " holds " + c.Key + " while another client does, " +
 				quantity.Span(bar.From, bar.To) + ", " + quantity.Length(bar.To-bar.From)
 		}
 	}
@@ -94,8 +94,8 @@ func (m *pageMaker) addLease(c *chronicle.Lock, l chronicle.Lease) {
 		Kind: spacetime.Lease, Lane: m.serverAt(l.From), Owner: lane(l.Owner), From: l.From, To: l.To,
 		Start: m.row[l.Fact], End: end,
 		Label: fmt.Sprintf("%s ×%d", name, record.Count),
-		Detail: fmt.Sprintf("the record of %s names %s with %s, lease %s", c.Key, name,
-			quantity.Plural(record.Count, "level"), c.Clocks.Until(record, l.From)),
+		Detail: fmt.Sprintf("%s is owned by %s, hold count %d, lease %s", c.Key, name,
+			record.Count, c.Clocks.Until(record, l.From)),
 	}
 	if l.Ends < l.To {
 		if l.Ends > l.From {
@@ -105,7 +105,7 @@ func (m *pageMaker) addLease(c *chronicle.Lock, l chronicle.Lease) {
 			bar.From, bar.Start = l.Ends, spacetime.None
 		}
 		bar.Kind = spacetime.LeaseOver
-		bar.Label += ", lease over"
+		bar.Label += ", expired"
 	}
 	m.page.Bars = append(m.page.Bars, bar)
 }

@@ -221,7 +221,7 @@ func (m *pageMaker) readable(text string) string {
 	}
 	if part := instantText.FindStringSubmatch(text); part != nil && m.c.Clocks.Known {
 		unix, _ := strconv.ParseInt(part[1], 10, 64)
-		return "it is " + quantity.Seconds(m.c.Clocks.At(unix))
+		return "time " + quantity.Seconds(m.c.Clocks.At(unix))
 	}
 	return text
 }
@@ -344,20 +344,20 @@ func (m *pageMaker) eventWords(h int) (spacetime.Kind, string) {
 	case history.LeaseClock:
 		kind, label = spacetime.Note, "leases end "+quantity.Seconds(e.Wait)+" early"
 	case history.Healed:
-		kind, label = spacetime.Phase, "all faults end"
+		kind, label = spacetime.Phase, "faults end"
 		if !slices.ContainsFunc(m.events, func(e history.Event) bool { return e.F == history.FaultApplied }) {
-			label = "from here on the lock has to serve everybody"
+			label = "liveness check starts"
 		}
 	case history.WorkloadEnd:
-		kind, label = spacetime.Phase, "the workload ends"
+		kind, label = spacetime.Phase, "workload ends"
 	case history.Lost:
-		label = "is told: " + e.Key + " is lost"
+		label = "notified: " + e.Key + " lost"
 	case history.Lead:
 		label = "leads"
 	case history.StepDown:
 		label = "steps down"
 	case history.Renew:
-		label = "hold extended"
+		label = "lease renewed"
 	case history.Crash:
 		label = "crashed"
 	default:
@@ -375,18 +375,18 @@ func by(node string) string {
 	if node == "" {
 		return ""
 	}
-	return " of " + node
+	return " by " + node
 }
 
 func (m *pageMaker) recordLabel(h int) string {
 	e := &m.events[h]
 	switch {
 	case e.F == history.RecordGone && e.Command == history.CommandExpire:
-		return "record expired"
+		return "lock expired"
 	case e.F == history.RecordGone:
-		return "record gone by " + e.Command
+		return "lock removed by " + e.Command
 	case e.Record == nil:
-		return "record set"
+		return "lock written"
 	}
 	label := "‹" + m.c.OwnerName(e.Record, h) + fmt.Sprintf(" ×%d", e.Record.Count)
 	if e.Record.Expires != 0 {
@@ -427,11 +427,11 @@ func (m *pageMaker) callLabel(e *history.Event) (spacetime.Kind, string) {
 	}
 	switch {
 	case chronicle.Acquires(e) && e.Count > 1:
-		return spacetime.OK, fmt.Sprintf("has %s ×%d%s", e.Key, e.Count, story.TokenWords(e.Token))
+		return spacetime.OK, fmt.Sprintf("acquired %s ×%d%s", e.Key, e.Count, story.TokenWords(e.Token))
 	case chronicle.Acquires(e):
-		return spacetime.OK, "has " + e.Key + story.TokenWords(e.Token)
+		return spacetime.OK, "acquired " + e.Key + story.TokenWords(e.Token)
 	case e.F == history.Write && !e.Accepted:
-		return spacetime.OK, what + ": turned away"
+		return spacetime.OK, what + ": rejected"
 	}
 	return spacetime.OK, what + ": done"
 }
@@ -451,7 +451,7 @@ func eventDetail(e *history.Event) string {
 	add("error", e.Error)
 	add("owner", e.Owner)
 	if e.Count != 0 {
-		add("levels", strconv.FormatInt(e.Count, 10))
+		add("hold count", strconv.FormatInt(e.Count, 10))
 	}
 	if e.Token != 0 {
 		add("token", strconv.FormatInt(e.Token, 10))
@@ -459,8 +459,8 @@ func eventDetail(e *history.Event) string {
 	if e.Deadline != 0 {
 		add("deadline", quantity.Seconds(e.Deadline)+" of simulated time")
 	}
-	add("record before", recordDetail(e.Previous))
-	add("record now", recordDetail(e.Record))
+	add("previous value", recordDetail(e.Previous))
+	add("new value", recordDetail(e.Record))
 	return strings.Join(lines, "\n")
 }
 
@@ -468,12 +468,12 @@ func recordDetail(r *history.Record) string {
 	if r == nil {
 		return ""
 	}
-	text := fmt.Sprintf("owner %s, levels %d", r.Owner, r.Count)
+	text := fmt.Sprintf("owner %s, hold count %d", r.Owner, r.Count)
 	if r.Expires != 0 {
 		text += fmt.Sprintf(", expires %d", r.Expires)
 	}
 	if r.Now != 0 {
-		text += fmt.Sprintf(", its clock shows %d", r.Now)
+		text += fmt.Sprintf(", server clock %d", r.Now)
 	}
 	return text
 }

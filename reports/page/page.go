@@ -16,8 +16,8 @@ import (
 )
 
 // New makes the space-time page of a run; the story is that of its violation, if it has one. The entries are what the
-// engine has traced; without them the page shows what is in the history, which has no messages. Equal arguments give
-// equal pages.
+// engine has traced; without them the page shows what is in the history, which has no messages. The source files that
+// the story cites are read from disk.
 func New(
 	tl *checker.Timeline, verdicts []checker.Verdict, violation *story.Story, entries []spacetime.Entry,
 ) *spacetime.Page {
@@ -48,7 +48,7 @@ type pageMaker struct {
 
 func newPageMaker(tl *checker.Timeline, entries []spacetime.Entry) *pageMaker {
 	m := &pageMaker{
-		events: tl.Events, entries: entries, page: &spacetime.Page{Title: tl.Header.Name()},
+		events: tl.Events, entries: entries, page: &spacetime.Page{Title: chronicle.RunName(&tl.Header)},
 		lanes: map[string]int{}, row: make([]int, len(tl.Events)), words: map[string]string{},
 	}
 	m.c = chronicle.Of(tl, chronicle.LockOf(tl, checker.Violation{Key: tl.Header.Lock}))
@@ -207,7 +207,9 @@ func (m *pageMaker) describe(verdicts []checker.Verdict, violation *story.Story)
 	}
 	add("scenario", header.Scenario)
 	add("implementation", header.Implementation)
-	add("seed", fmt.Sprint(header.Seed))
+	if !chronicle.Shrunk(header) {
+		add("seed", fmt.Sprint(header.Seed))
+	}
 	add("transport", header.Transport)
 	add("lock", header.Lock)
 	add("resource", header.Resource)
@@ -228,7 +230,7 @@ func (m *pageMaker) describe(verdicts []checker.Verdict, violation *story.Story)
 	}
 	if len(m.entries) == 0 {
 		m.page.Notices = append(m.page.Notices,
-			"The engine's trace of this run was not kept: the page shows what the history tells, without messages.")
+			"This run has no trace: the page shows its history, without messages.")
 	}
 }
 
@@ -249,25 +251,6 @@ func (m *pageMaker) addVerdict(v *checker.Verdict) {
 		}
 	}
 	m.page.Verdicts = append(m.page.Verdicts, verdict)
-}
-
-func (m *pageMaker) addStory(s *story.Story) {
-	told := &spacetime.Story{
-		Headline: s.Headline, Mechanism: s.Mechanism, Omitted: s.Omitted, Conclusion: s.Conclusion, Text: s.String(),
-		Steps: []spacetime.Step{},
-	}
-	for _, step := range s.Steps {
-		who, _, _ := strings.Cut(step.Who, " (")
-		at := spacetime.None
-		if i, known := m.c.Position(step.Event); known {
-			at = m.row[i]
-		}
-		told.Steps = append(told.Steps, spacetime.Step{
-			Number: step.Number, Time: step.Time, Who: step.Who, Lane: m.lane(who), Clock: step.Clock, Text: step.Text,
-			Event: at,
-		})
-	}
-	m.page.Story = told
 }
 
 // clockAt is by how much the clock of a machine was ahead when it was read.

@@ -77,12 +77,12 @@ func TestPageWeavesTraceAndHistory(t *testing.T) {
 		"4 2ms redis [‹c1 ×1 for 0.100 s›] <3 h2 t0",
 		"5 2ms redis [1] <4 h0 t4",
 		"6 3ms c1 [1] <5 h0 t5",
-		"7 3ms c1 [has job] <6 h3 t0",
+		"7 3ms c1 [acquired job] <6 h3 t0",
 		"8 4ms c1 [crash c1] <6 h4 t0",
 		"9 4ms c1 [crashed, its peers see a reset] <8 h5 t6",
 		"10 4ms redis [2] <9 h0 t7",
 		"11 5ms c1 [lost: nobody takes it] <10 h0 t8",
-		"12 200ms - [the workload ends] <-1 h6 t0",
+		"12 200ms - [workload ends] <-1 h6 t0",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("the events are\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))

@@ -20,7 +20,7 @@ var assets embed.FS
 var (
 	frame, style = asset("page.html"), asset("page.css")
 	script       = "\"use strict\";\n(async () => {\n" + asset("data.js") + asset("scale.js") + asset("draw.js") +
-		asset("panel.js") + asset("view.js") + "})();\n"
+		asset("panel.js") + asset("legend.js") + asset("view.js") + "})();\n"
 )
 
 func asset(name string) string {

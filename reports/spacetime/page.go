@@ -40,6 +40,21 @@ type Story struct {
 	Omitted    int    `json:"omitted"`
 	Text       string `json:"text"` // the whole story, to copy
 	Steps      []Step `json:"steps"`
+	// Messages are the Send events of the steps' requests and replies. They are drawn when the page opens.
+	Messages []int `json:"messages,omitempty"`
+	// Source is the line to fix, if it is known.
+	Source *Source `json:"source,omitempty"`
+	// Sections are titled blocks of preformatted text, such as the server's state.
+	Sections []Fact `json:"sections,omitempty"`
+}
+
+// Source is a location in the lock's code, with the lines around it.
+type Source struct {
+	Place    string   `json:"place"` // such as lock.go:45
+	Function string   `json:"function,omitempty"`
+	Line     int      `json:"line"`
+	First    int      `json:"first,omitempty"` // the number of Lines[0]
+	Lines    []string `json:"lines,omitempty"` // nil if the file could not be read
 }
 
 // Step is one step of a story.
@@ -50,7 +65,9 @@ type Step struct {
 	Lane   int           `json:"lane"` // of whom it is told, None if that is no machine
 	Clock  string        `json:"clock"`
 	Text   string        `json:"text"`
-	Event  int           `json:"event"` // None for what is no event, such as the end of a lease
+	Event  int           `json:"event"`            // None for what is no event, such as the end of a lease
+	Detail string        `json:"detail,omitempty"` // such as the commands that a script ran
+	Source *Source       `json:"source,omitempty"`
 }
 
 // Lane is one machine. Clients call, servers answer.

@@ -123,6 +123,7 @@ var zkErrors = map[int32]string{
 	-4: "ConnectionLoss", -6: "Unimplemented", -7: "OperationTimeout", -8: "BadArguments", -101: "NoNode",
 	-102: "NoAuth", -103: "BadVersion", -108: "NoChildrenForEphemerals", -110: "NodeExists", -111: "NotEmpty",
 	-112: "SessionExpired", -113: "InvalidCallback", -114: "InvalidACL", -115: "AuthFailed", -118: "SessionMoved",
+	-121: "NoWatcher", -123: "ReconfigDisabled",
 }
 
 // zkPath matches what a reply has of paths and names of nodes.
@@ -142,7 +143,7 @@ func zooKeeperWords(raw []byte) (string, bool) {
 	if length < len(raw)-4 {
 		more = " and more"
 	}
-	if number(4) == 0 && length+4 == zkConnect+1 || length+4 == zkConnect {
+	if number(4) == 0 && (length+4 == zkConnect+1 || length+4 == zkConnect) {
 		return "session", true
 	}
 	body := raw[zkHeader : length+4]
@@ -151,7 +152,9 @@ func zooKeeperWords(raw []byte) (string, bool) {
 	case zkPing:
 		return "pong" + more, true
 	case zkAuth:
-		return "authenticated" + more, true
+		if failed == 0 {
+			return "authenticated" + more, true
+		}
 	case zkEvent:
 		return "watch event" + names(body) + more, true
 	}

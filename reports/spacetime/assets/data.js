@@ -122,7 +122,7 @@ function sentence(row) {
     case DROP: return `lost on the way from ${peer} to ${who}: ${labelOf(run.cause[row] >= 0 ? run.cause[row] : row)} (${label})`;
     case TIMER: return `${who}: ${label}`;
     case CALL: return `${who} calls ${label}`;
-    case OK: case REFUSED: case UNKNOWN: return `${who} is answered: ${label}`;
+    case OK: case REFUSED: case UNKNOWN: return `${who} returns: ${label}`;
     case RECORD: return `${who}: ${label}` + (peer ? `, by ${peer}` : "");
     case FAULT: return `fault${who ? " at " + who : ""}: ${label}`;
     default: return who ? `${who}: ${label}` : label;

@@ -359,8 +359,10 @@ class Painter {
   // rule is what happened to nobody in particular: a line over all lanes.
   rule(m, row, y) {
     el("line", {class: "rule", x1: this.scene.gutter - this.scrollX, x2: this.scene.right - this.scrollX, y1: y, y2: y}, m);
-    if (this.zoom * ROW < 11) return;
-    el("text", {class: "label", x: this.scene.gutter + 8 - this.scrollX, y: y - 4}, m, labelOf(row));
+    if (this.zoom * ROW < 10.5) return;
+    const right = Math.min(this.scene.right - this.scrollX, this.width) - 4, width = labelOf(row).length * 6.65 + 6;
+    el("rect", {class: "labelback", x: right - width, y: y - 6, width: width + 4, height: 12}, m);
+    el("text", {class: "label left", x: right, y: y + 4}, m, labelOf(row));
   }
 
   glyph(m, row, x, y) {

@@ -70,7 +70,7 @@ function fillStory(goTo) {
     return;
   }
   html("p", {class: "headline"}, panel, story.headline);
-  if (story.mechanism) html("p", {class: "mechanism"}, panel, "How: " + story.mechanism);
+  if (story.mechanism) html("p", {class: "mechanism"}, panel, "Bug pattern: " + story.mechanism);
   const list = html("ol", {id: "steps"}, panel);
   steps.forEach((step, i) => {
     const item = html("li", {}, list);
@@ -82,14 +82,37 @@ function fillStory(goTo) {
     html("span", {}, when, seconds(step.time));
     if (step.clock) html("span", {class: "clock off"}, when, step.clock);
     html("span", {class: "what"}, body, step.text);
+    if (step.source) html("span", {class: "place"}, when, step.source.place);
+    const more = html("div", {class: "more"}, item);
+    if (step.detail) html("pre", {}, more, step.detail);
+    if (step.source) addSource(more, step.source);
     b.addEventListener("click", () => goTo(i));
   });
   if (story.omitted) {
-    html("p", {class: "quiet"}, panel, story.omitted === 1 ? "1 step left out that matters less." :
-      `${story.omitted} steps left out that matter less.`);
+    html("p", {class: "quiet"}, panel, `${story.omitted} less relevant ${story.omitted === 1 ? "step" : "steps"} omitted.`);
   }
   if (story.conclusion) html("p", {class: "conclusion"}, panel, story.conclusion);
-  copyButton(html("p", {}, panel), "Copy the story as text", story.text);
+  if (story.source) addSource(panel, story.source);
+  for (const [title, text] of story.sections ?? []) {
+    html("h3", {}, panel, title);
+    html("pre", {tabindex: "0"}, panel, text);
+  }
+  copyButton(html("p", {}, panel), "Copy as text", story.text);
+}
+
+// addSource shows the lines around a source location, with the location marked.
+function addSource(parent, snippet) {
+  const box = html("figure", {class: "source"}, parent);
+  html("figcaption", {class: "mono"}, box, snippet.place + (snippet.function ? " in " + snippet.function : ""));
+  if (!snippet.lines) {
+    html("p", {class: "quiet"}, box, "The source was not available when this report was written.");
+    return;
+  }
+  const code = html("pre", {tabindex: "0"}, box);
+  snippet.lines.forEach((text, i) => {
+    const line = snippet.first + i;
+    html(line === snippet.line ? "mark" : "span", {"data-line": line}, code, text);
+  });
 }
 
 function fillRun() {
@@ -98,7 +121,7 @@ function fillRun() {
     html("dt", {}, list, name);
     html("dd", {}, list, value);
   }
-  const counts = [["events", count], ["messages", 0], ["lost", 0], ["believed holds", 0], ["overlaps", 0]];
+  const counts = [["events", count], ["messages", 0], ["lost", 0], ["holds", 0], ["overlaps", 0]];
   for (let i = 0; i < count; i++) {
     if (run.kind[i] === SEND) counts[1][1]++;
     if (run.kind[i] === DROP) counts[2][1]++;
@@ -146,15 +169,15 @@ function showDetail(row, select) {
   const detail = texts[run.detail[row]];
   if (detail) html("pre", {tabindex: "0", "aria-label": "In full"}, card, detail);
   addClocks(card, row);
-  addChain(card, "Because of", causesOf(row), 30, select);
+  addChain(card, "Caused by", causesOf(row), 30, select);
   addChain(card, "Led to", effectsOf(row, 21), 20, select);
 }
 
 function addTravel(row, add) {
   const send = run.kind[row] === SEND ? row : run.cause[row], end = send >= 0 ? run.end[send] : -1;
   if (send < 0) return;
-  if (end < 0) add("fate", "still under way when the run ended");
-  else add("fate", `${run.kind[end] === DROP ? "lost" : "arrived"} after ${span(run.time[end] - run.time[send])}`);
+  if (end < 0) add("delivery", "in flight when the run ended");
+  else add("delivery", `${run.kind[end] === DROP ? "lost" : "arrived"} after ${span(run.time[end] - run.time[send])}`);
 }
 
 // addClocks lists what each machine's clock showed at that moment.
@@ -171,7 +194,7 @@ function addClocks(card, row) {
     const off = Math.abs(skew) >= 2e6, tr = html("tr", {class: (off ? "off" : "") + (lane === own ? " own" : "")}, table);
     html("th", {scope: "row"}, tr, name);
     html("td", {}, tr, seconds(run.time[row] + skew, 6));
-    html("td", {}, tr, off ? (skew > 0 ? "+" : "−") + span(Math.abs(skew)) : "right");
+    html("td", {}, tr, off ? (skew > 0 ? "+" : "−") + span(Math.abs(skew)) : "no skew");
   }
 }
 

@@ -6,8 +6,8 @@ const groups = [
   ["Requests and replies", row => isMessage(row) && !run.control[row] || run.kind[row] === NOTE && onServer(row)],
   ["Connections", row => isMessage(row) && run.control[row]],
   ["Timers", row => run.kind[row] === TIMER],
-  ["Calls and answers", row => run.kind[row] >= CALL && run.kind[row] <= UNKNOWN || run.kind[row] === BELIEF],
-  ["Record", row => run.kind[row] === RECORD],
+  ["Calls and returns", row => run.kind[row] >= CALL && run.kind[row] <= UNKNOWN || run.kind[row] === BELIEF],
+  ["Lock state", row => run.kind[row] === RECORD],
   ["Writes to the resource", row => run.kind[row] === APPLIED],
   ["Faults and machines", row => [FAULT, NODE, PHASE, NOTE].includes(run.kind[row])],
 ];
@@ -41,8 +41,19 @@ function matches(row) {
   return state.words.every(w => hay.includes(w));
 }
 
-// told are the rows that the story is about: they are shown with the traffic hidden too.
-const told = new Set(steps.map(s => s.event));
+// The events and messages of the counterexample stay visible while other traffic is hidden.
+const told = new Set([...steps.map(s => s.event), ...story?.messages ?? []]);
+
+// usedLanes are the lanes with something to show. The text filter is ignored, so that lanes do not move during typing.
+function usedLanes() {
+  const used = new Set([...source.bars.map(b => b.lane), ...source.bands.flatMap(b => b.lanes), ...steps.map(s => s.lane)]);
+  for (let i = 0; i < count; i++) {
+    if (state.groupsOff.has(groupOf[i]) && !told.has(i)) continue;
+    used.add(run.lane[i]);
+    if (isMessage(i)) used.add(run.peer[i]);
+  }
+  return used;
+}
 
 function findVisible() {
   const visible = new Uint8Array(count);
@@ -61,7 +72,8 @@ function findVisible() {
 function relayout() {
   const visible = findVisible();
   scene.scale = new Scale(state.linear, visible, extraTimes, diagram.clientHeight);
-  scene.lanes = lanes.map((_, i) => i).filter(i => !state.lanesOff.has(i));
+  const used = usedLanes();
+  scene.lanes = lanes.map((_, i) => i).filter(i => used.has(i) && !state.lanesOff.has(i));
   scene.visible = visible;
   let arrows = 0, lost = 0;
   for (const row of scene.scale.rows) {
@@ -188,6 +200,10 @@ function showRun() {
   fit();
   const room = (diagram.clientHeight - HEAD - 30) / scene.scale.total;
   if (room > READABLE / 2) zoomTo(Math.min(Math.max(room, READABLE), 1.3), 0);
+  if (steps.length) { // if the run does not fit, keep the violation in view
+    const last = scene.scale.yOf(steps.at(-1).time) * state.zoom;
+    diagram.scrollTop = Math.max(last + HEAD + 2 * ROW - diagram.clientHeight, 0);
+  }
 }
 
 function reveal(y, lane, center) {
@@ -263,7 +279,7 @@ function markStep() {
     b.classList.toggle("current", current);
     if (current) b.setAttribute("aria-current", "step");
     else b.removeAttribute("aria-current");
-    if (current && !$("story").hidden) b.scrollIntoView({block: "nearest"});
+    if (current && !$("story").hidden) b.parentElement.scrollIntoView({block: "nearest"});
   }
 }
 
@@ -391,10 +407,10 @@ function setClocks(on) {
 
 const keys = new Map([
   ["ArrowDown", ["next event", () => move(1)]],
-  ["ArrowUp", ["event before", () => move(-1)]],
+  ["ArrowUp", ["previous event", () => move(-1)]],
   ["ArrowLeft", ["what led to the selected event", () => follow(run.cause)]],
   ["ArrowRight", ["what it led to first", () => follow(run.effect)]],
-  ["n", ["next step of the story", () => goToStep(Math.min(state.step + 1, steps.length - 1))]],
+  ["n", ["next step of the counterexample", () => goToStep(Math.min(state.step + 1, steps.length - 1))]],
   ["p", ["step before", () => goToStep(Math.max(state.step - 1, 0))]],
   ["/", ["filter by text", () => $("filter").focus()]],
   ["Escape", ["let go of the selection", () => select(-1)]],
@@ -446,22 +462,6 @@ function moveTab(event) {
   event.preventDefault();
 }
 
-// The marks that the help explains: a sample of each, drawn with the classes of the picture.
-const legend = [
-  ["request that arrives", s => { el("line", {class: "shaft", x1: 2, y1: 8, x2: 38, y2: 8}, el("g", {class: "arrow request"}, s)); el("path", {class: "tip", d: "M40,8 l-7,-3.5 v7 Z"}, el("g", {class: "arrow request"}, s)); }],
-  ["reply", s => { const g = el("g", {class: "arrow reply"}, s); el("line", {class: "shaft", x1: 4, y1: 8, x2: 40, y2: 8}, g); el("path", {class: "tip", d: "M2,8 l7,-3.5 v7 Z"}, g); }],
-  ["message that is lost", s => { const g = el("g", {class: "arrow lost"}, s); el("line", {class: "shaft", x1: 2, y1: 8, x2: 32, y2: 8}, g); el("path", {class: "cross", d: "M28,3 l10,10 M38,3 l-10,10"}, g); }],
-  ["a client believes it holds the lock", s => el("rect", {class: "bar hold own0", x: 2, y: 3, width: 38, height: 10}, s)],
-  ["it does while another does", s => el("rect", {class: "bar overlap", fill: "url(#hatch-overlap)", x: 2, y: 3, width: 38, height: 10}, s)],
-  ["the server’s record names a client", s => el("rect", {class: "bar lease own0", x: 2, y: 3, width: 38, height: 10}, s)],
-  ["its lease is over, the record stands", s => el("rect", {class: "bar lease over own0", x: 2, y: 3, width: 38, height: 10}, s)],
-  ["machine is paused", s => el("rect", {class: "band paused", fill: "url(#hatch-paused)", x: 2, y: 1, width: 38, height: 14}, s)],
-  ["machine has crashed or is away", s => el("rect", {class: "band down", fill: "url(#hatch-down)", x: 2, y: 1, width: 38, height: 14}, s)],
-  ["link is cut", s => el("rect", {class: "band cut", fill: "url(#hatch-cut)", x: 2, y: 1, width: 38, height: 14}, s)],
-  ["link is slow", s => el("rect", {class: "band slow", fill: "url(#hatch-slow)", x: 2, y: 1, width: 38, height: 14}, s)],
-  ["clock is wrong", s => el("rect", {class: "band clocked", fill: "url(#hatch-clocked)", x: 2, y: 1, width: 38, height: 14}, s)],
-];
-
 function fillHelp() {
   const help = $("help");
   html("h2", {}, help, "Keys");
@@ -472,14 +472,9 @@ function fillHelp() {
     html("kbd", {}, html("dt", {}, list), names[key] || key);
     html("dd", {}, list, about);
   }
-  html("p", {class: "quiet"}, help, "Drag or scroll to move, hold Ctrl and scroll to zoom. Times are simulated time; no machine knows it.");
-  html("h2", {}, help, "Marks");
-  const marks = html("ul", {class: "legend"}, help);
-  for (const [name, sample] of legend) {
-    const item = html("li", {}, marks);
-    sample(el("svg", {width: 42, height: 16}, item));
-    html("span", {}, item, name);
-  }
+  html("p", {class: "quiet"}, help, "Drag or scroll to move, hold Ctrl and scroll to zoom. Times are simulated true time, which a machine’s clock may differ from.");
+  html("h2", {}, help, "Legend");
+  fillLegend(html("ul", {class: "legend"}, help), legend);
   html("button", {autofocus: ""}, help, "Close").addEventListener("click", () => help.close());
   help.addEventListener("click", event => { if (event.target === help) help.close(); });
 }
@@ -530,7 +525,7 @@ function beforePrint() {
   }
   if (!story) return;
   const list = html("ol", {}, box);
-  for (const step of steps) html("li", {}, list, `${seconds(step.time)}  ${step.who}  ${step.text}`);
+  for (const step of steps) html("li", {}, list, `${seconds(step.time)}  ${step.who}  ${step.text}  ${step.source?.place ?? ""}`);
   html("p", {}, box, story.conclusion);
 }
 
@@ -547,6 +542,7 @@ function begin() {
   fillRun();
   fillFilters();
   fillHelp();
+  fillLegend($("legend"), legend.filter(entry => entry.used));
   setTheme(themes.includes(theme) ? theme : "auto");
   setClocks(state.clocks);
   markTraffic();

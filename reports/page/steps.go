@@ -1,0 +1,101 @@
+package page
+
+import (
+	"slices"
+	"sort"
+	"strings"
+	"time"
+
+	"github.com/picklock-dev/picklock/reports/spacetime"
+	"github.com/picklock-dev/picklock/reports/story"
+)
+
+// addStory adds the counterexample, and links each step to its event, its messages and its source lines.
+func (m *pageMaker) addStory(s *story.Story) {
+	out := &spacetime.Story{
+		Headline: s.Headline, Mechanism: s.Mechanism, Omitted: s.Omitted, Conclusion: s.Conclusion, Text: s.String(),
+		Steps: []spacetime.Step{}, Source: snippet(s.Source),
+	}
+	for _, section := range s.Sections {
+		out.Sections = append(out.Sections, spacetime.Fact{section.Title, strings.Join(section.Lines, "\n")})
+	}
+	for _, step := range s.Steps {
+		who, _, _ := strings.Cut(step.Who, " (")
+		row := m.rowOfIndex(step.Event)
+		if request := m.requestOf(&step, row); request != spacetime.None {
+			arrival := m.arrivalOf(request)
+			out.Messages = append(out.Messages, request, m.replyTo(arrival, step.Time))
+			if row == spacetime.None {
+				row = request
+				if arrival != spacetime.None && m.page.Events[arrival].Time <= step.Time {
+					row = arrival
+				}
+			}
+		}
+		out.Steps = append(out.Steps, spacetime.Step{
+			Number: step.Number, Time: step.Time, Who: step.Who, Lane: m.lane(who), Clock: step.Clock, Text: step.Text,
+			Event: row, Detail: step.Detail, Source: snippet(step.Source),
+		})
+	}
+	out.Messages = slices.DeleteFunc(out.Messages, func(row int) bool { return row == spacetime.None })
+	m.page.Story = out
+}
+
+// requestOf returns the Send event of a step's request, or None.
+func (m *pageMaker) requestOf(step *story.Step, row int) int {
+	events := m.page.Events
+	if step.Command != "" {
+		name, _, _ := strings.Cut(step.Command, " ")
+		sends := m.sendsAt(step.Sent, m.lane(step.Machine), m.lane(step.Server))
+		if i := slices.IndexFunc(sends, func(send int) bool {
+			sent, _, _ := strings.Cut(events[send].Label, " ")
+			return strings.EqualFold(sent, name)
+		}); len(sends) > 0 {
+			return sends[max(i, 0)] // a pipeline is labelled with its first command
+		}
+	}
+	// Otherwise it is the request whose arrival at a server caused the step's event.
+	for at := row; at != spacetime.None && events[at].Time == events[row].Time; at = events[at].Cause {
+		e := &events[at]
+		if e.Kind == spacetime.Deliver && !e.Control && e.Lane != spacetime.None && m.page.Lanes[e.Lane].Server {
+			return e.Cause
+		}
+	}
+	return spacetime.None
+}
+
+// arrivalOf returns the event at which a message was delivered or dropped, or None.
+func (m *pageMaker) arrivalOf(send int) int {
+	for row := send + 1; row < len(m.page.Events); row++ {
+		if e := &m.page.Events[row]; e.Cause == send && (e.Kind == spacetime.Deliver || e.Kind == spacetime.Drop) {
+			return row
+		}
+	}
+	return spacetime.None
+}
+
+// replyTo returns the Send event of the reply that left when a request was executed, or None.
+func (m *pageMaker) replyTo(arrival int, executed time.Duration) int {
+	if arrival == spacetime.None || m.page.Events[arrival].Kind == spacetime.Drop {
+		return spacetime.None
+	}
+	e := &m.page.Events[arrival]
+	for _, send := range m.sendsAt(executed, e.Lane, e.Peer) {
+		if send > arrival {
+			return send
+		}
+	}
+	return spacetime.None
+}
+
+// sendsAt lists the messages with a payload that one lane sent to another at an instant.
+func (m *pageMaker) sendsAt(at time.Duration, from, to int) (rows []int) {
+	events := m.page.Events
+	row := sort.Search(len(events), func(i int) bool { return events[i].Time >= at })
+	for ; row < len(events) && events[row].Time == at; row++ {
+		if e := &events[row]; e.Kind == spacetime.Send && !e.Control && e.Lane == from && e.Peer == to {
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
