@@ -121,6 +121,9 @@ type Environment struct {
 	// where one lock uses the connection, a channel of its own where several do (see zklock.Watch). The lock empties it
 	// until it is closed.
 	SessionEvents <-chan zk.Event
+	// SessionTimeout returns the session timeout that ZooKeeper has granted (see zklock.WatchTimeout). If it is nil or
+	// returns zero, a lock has to assume Settings.Lease.
+	SessionTimeout func() time.Duration
 	// Dial opens a connection to another machine, as net.Dialer.DialContext does.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// TimeServer is the address (host:port) of the time service, empty where there is none.
@@ -146,4 +149,6 @@ type Settings struct {
 	Knobs map[string]string
 	// Ablations names the safeguards to switch off, see Entry.Ablations.
 	Ablations []string
+	// ACL is given to every node that a ZooKeeper lock creates; nil means open access.
+	ACL []zk.ACL
 }

@@ -62,6 +62,7 @@ var keys = []key{
 	{"lock", readLock, func(s *Scenario) string {
 		return fmt.Sprintf("{name: %s, lease: %s}", document.Quote(s.Lock), quantity.Literal(s.Lease))
 	}},
+	maxSessionTimeoutKey,
 	number("seeds", func(s *Scenario) *int { return &s.Seeds }, leastSeeds, 1, maxSeeds),
 	number("clients", func(s *Scenario) *int { return &s.Clients }, 0, 1, mostClients),
 	choice("identity", func(s *Scenario) *Identity { return &s.Identity }, OwnIdentity, SharedIdentity, PrefixIdentity).

@@ -32,6 +32,8 @@ type Scenario struct {
 	Lock     string // the lock's name
 	Lease    time.Duration
 	Clients  int // machines c1, c2, ...
+	// MaxSessionTimeout is ZooKeeper's maxSessionTimeout; zero grants the lease. See SessionTimeout.
+	MaxSessionTimeout time.Duration
 	// Identity says how the Owners of the clients differ.
 	Identity Identity
 	// Random says whether the locks of all clients draw the same random bytes, as machines do that were started from one

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/go-zookeeper/zk"
+
 	"github.com/picklock-dev/picklock"
 )
 
@@ -26,7 +27,7 @@ type zkNode struct {
 
 func newZooKeeperNode(m *picklock.Machine, lacks Lacks) picklock.Mutex {
 	l := &zkNode{
-		conn: m.ZooKeeper(), path: "/" + strings.Trim(m.Key(), "/"), lease: m.Lease(),
+		conn: m.ZooKeeper(), path: "/" + strings.Trim(m.Key(), "/"), lease: m.SessionTimeout(),
 		running: running(m), lacks: lacks,
 	}
 	l.keeper = &keeper{lease: l.lease, running: l.running, lacks: lacks}

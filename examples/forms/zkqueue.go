@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/go-zookeeper/zk"
+
 	"github.com/picklock-dev/picklock"
 )
 
@@ -38,7 +39,7 @@ func zooKeeperQueue(m *picklock.Machine, lacks Lacks, foreign bool) picklock.Mut
 	l := &zkQueue{
 		conn: m.ZooKeeper(), dir: "/" + strings.Trim(m.Key(), "/"), running: running(m), lacks: lacks, foreign: foreign,
 	}
-	l.keeper = &keeper{lease: m.Lease(), running: l.running, lacks: lacks}
+	l.keeper = &keeper{lease: m.SessionTimeout(), running: l.running, lacks: lacks}
 	mutex := picklock.Mutex{
 		Lock: l.lock, Unlock: l.unlock, Until: l.keeper.Until, Lost: l.keeper.Lost,
 		Taken: func(err error) bool { return errors.Is(err, context.DeadlineExceeded) }, // the wait was in vain

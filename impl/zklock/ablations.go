@@ -21,6 +21,7 @@ const (
 	tokenReused        = "token-reused"
 	deadlineFromAnswer = "deadline-from-answer"
 	staleSearch        = "stale-search"
+	requestedTimeout   = "requested-timeout"
 )
 
 var repairedAblations = []impl.Ablation{
@@ -56,4 +57,6 @@ var repairedAblations = []impl.Ablation{
 		"came: the session may have ended by then; two holders (Z8)"},
 	{Name: staleSearch, About: "a node whose creation was not answered is looked for at a server that may not have " +
 		"heard of it: it is made twice, and one of them stays (Z25)"},
+	{Name: requestedTimeout, About: "the deadline uses the requested session timeout although the server granted a " +
+		"shorter one; two holders"},
 }

@@ -160,7 +160,7 @@ func (a *attempt) join() error {
 		}
 	}
 	a.session = a.zookeeper.SessionID()
-	path, err := a.zookeeper.Create(a.prefix, []byte(a.id), zk.FlagEphemeralSequential, anybody)
+	path, err := a.zookeeper.Create(a.prefix, []byte(a.id), zk.FlagEphemeralSequential, a.acl)
 	switch {
 	case err == nil:
 		a.session = a.zookeeper.SessionID()

@@ -1,6 +1,7 @@
 package zklock
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"sync"
@@ -16,15 +17,16 @@ import (
 // site is what all owners on one object of the repaired lock have in common.
 type site struct {
 	place
-	lease     time.Duration
-	allowance time.Duration // how much earlier than the lease an owner takes its hold as over
-	retry     time.Duration
-	retryMax  time.Duration
-	name      string // of a node, without its number
-	session   func() *Session
-	off       func(ablation string) bool
-	random    io.Reader
-	drawing   chan struct{} // one slot; guards random
+	lease    time.Duration
+	granted  func() time.Duration // may be nil
+	drift    int64                // parts per million
+	retry    time.Duration
+	retryMax time.Duration
+	name     string // of a node, without its number
+	session  func() *Session
+	off      func(ablation string) bool
+	random   io.Reader
+	drawing  chan struct{} // one slot; guards random
 }
 
 // leastMargin is what is kept back of every lease, for good measure.
@@ -37,23 +39,24 @@ func newSite(entry impl.Entry, env impl.Environment, s impl.Settings) (*site, er
 	}
 	drift := knobs.Integer("drift", 0, 999_999)
 	t := &site{
-		place:     p,
-		lease:     s.Lease,
-		allowance: s.Lease/1_000_000*time.Duration(drift) + leastMargin,
-		retry:     knobs.Duration("retry", time.Millisecond, longest),
-		retryMax:  knobs.Duration("retry-max", time.Millisecond, longest),
-		name:      p.prefix[len(p.dir)+1:],
-		session:   sync.OnceValue(func() *Session { return Watch(env.SessionEvents, env.Go) }),
-		off:       func(ablation string) bool { return without(s, ablation) },
-		random:    env.Random,
-		drawing:   make(chan struct{}, 1),
+		place:    p,
+		lease:    s.Lease,
+		granted:  env.SessionTimeout,
+		drift:    drift,
+		retry:    knobs.Duration("retry", time.Millisecond, longest),
+		retryMax: knobs.Duration("retry-max", time.Millisecond, longest),
+		name:     p.prefix[len(p.dir)+1:],
+		session:  sync.OnceValue(func() *Session { return Watch(env.SessionEvents, env.Go) }),
+		off:      func(ablation string) bool { return without(s, ablation) },
+		random:   env.Random,
+		drawing:  make(chan struct{}, 1),
 	}
 	if err := knobs.Err(); err != nil {
 		return nil, err
 	}
-	if t.lease <= t.allowance {
+	if t.lease <= t.allowance(t.lease) {
 		return nil, fmt.Errorf("%s: of a lease of %v, %v are kept back for the clocks and nothing is left; "+
-			"take a longer lease", entry.Name, t.lease, t.allowance)
+			"take a longer lease", entry.Name, t.lease, t.allowance(t.lease))
 	}
 	return t, nil
 }
@@ -71,13 +74,27 @@ func (t *site) deadline(asked time.Time) time.Time {
 	case t.off(noDeadline):
 		return t.clock.Now().Add(1000 * longest)
 	case t.off(deadlineFromAnswer):
-		return t.clock.Now().Add(t.lease)
+		return t.clock.Now().Add(t.timeout())
 	}
-	return asked.Add(t.lease - t.allowance)
+	timeout := t.timeout()
+	return asked.Add(timeout - t.allowance(timeout))
+}
+
+// allowance is the part of a timeout that is reserved for clock drift.
+func (t *site) allowance(timeout time.Duration) time.Duration {
+	return timeout/1_000_000*time.Duration(t.drift) + leastMargin
 }
 
 // period is the time from one proof that a hold stands to the next.
-func (t *site) period() time.Duration { return t.lease / 3 }
+func (t *site) period() time.Duration { return t.timeout() / 3 }
+
+// timeout is how long the session is certain to outlive a request.
+func (t *site) timeout() time.Duration {
+	if t.granted == nil || t.off(requestedTimeout) {
+		return t.lease
+	}
+	return min(cmp.Or(t.granted(), t.lease), t.lease)
+}
 
 // node is a node of the queue that the own session has made.
 type node struct {

@@ -1,6 +1,7 @@
 package zklock
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -18,14 +19,12 @@ func Entries() []impl.Entry {
 
 var nodeKnob = impl.Knob{Name: "node", Default: "lock-", About: "how the names of the lock's nodes begin"}
 
-// anybody may do anything with the nodes.
-var anybody = zk.WorldACL(zk.PermAll)
-
 // place is where a lock stands and what it stands on: what all locks here are made from.
 type place struct {
 	zookeeper impl.ZooKeeper
 	clock     clockwork.Clock
 	start     func(func())
+	acl       []zk.ACL
 	dir       string // the path of the lock, whose children its nodes are
 	prefix    string // the path of its nodes, without the number that the server appends
 }
@@ -39,7 +38,11 @@ func newPlace(entry impl.Entry, env impl.Environment, s impl.Settings) (place, *
 		dir = "/" + dir
 	}
 	knobs := entry.ReadKnobs(s)
-	p := place{zookeeper: env.ZooKeeper, clock: env.Clock, start: env.Go, dir: dir}
+	acl, err := aclOf(s, knobs)
+	if err != nil {
+		return place{}, nil, fmt.Errorf("%s: %w", entry.Name, err)
+	}
+	p := place{zookeeper: env.ZooKeeper, clock: env.Clock, start: env.Go, acl: acl, dir: dir}
 	p.prefix = dir + "/" + knobs.Text(nodeKnob.Name)
 	return p, knobs, nil
 }
@@ -48,12 +51,12 @@ func newPlace(entry impl.Entry, env impl.Environment, s impl.Settings) (place, *
 func (p *place) makeDirectory() error { return p.makePath(p.dir) }
 
 func (p *place) makePath(path string) error {
-	_, err := p.zookeeper.Create(path, nil, 0, anybody)
+	_, err := p.zookeeper.Create(path, nil, 0, p.acl)
 	if parent := path[:strings.LastIndex(path, "/")]; err == zk.ErrNoNode && parent != "" {
 		if err := p.makePath(parent); err != nil {
 			return err
 		}
-		_, err = p.zookeeper.Create(path, nil, 0, anybody)
+		_, err = p.zookeeper.Create(path, nil, 0, p.acl)
 	}
 	if err == zk.ErrNodeExists {
 		return nil

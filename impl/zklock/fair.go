@@ -52,7 +52,7 @@ func fairEntry() impl.Entry {
 		Backend:    "zookeeper",
 		About:      "the published lock on a queue of sequential nodes with watches; broken, kept as it is",
 		Guarantees: impl.Guarantees{Reentrant: true, Fair: true},
-		Knobs: []impl.Knob{nodeKnob, {
+		Knobs: []impl.Knob{nodeKnob, aclKnob, {
 			Name: "latch-delay", Default: "100us",
 			About: "how long a thread takes from setting its watch to making the latch that the watch opens",
 		}},
@@ -146,7 +146,7 @@ func (o *fairObject) init(ctx context.Context) {
 		return exists, err
 	})
 	if err == nil && !exists {
-		_, _ = await(ctx, &o.place, func() (string, error) { return o.zookeeper.Create(o.dir, nil, 0, anybody) })
+		_, _ = await(ctx, &o.place, func() (string, error) { return o.zookeeper.Create(o.dir, nil, 0, o.acl) })
 	}
 }
 
@@ -155,7 +155,7 @@ func (o *fairObject) init(ctx context.Context) {
 func (o *fairObject) enqueue(ctx context.Context) (predecessor string, err error) {
 	if o.id == "" {
 		o.id, err = await(ctx, &o.place, func() (string, error) {
-			return o.zookeeper.Create(o.prefix, nil, zk.FlagEphemeralSequential, anybody)
+			return o.zookeeper.Create(o.prefix, nil, zk.FlagEphemeralSequential, o.acl)
 		})
 		if err != nil {
 			o.id = "" // the client also returns a path with an error

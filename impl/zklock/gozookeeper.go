@@ -31,6 +31,7 @@ func goZooKeeperEntry() impl.Entry {
 		Backend:    "zookeeper",
 		About:      "zk.Lock of the client library go-zookeeper, unmodified",
 		Guarantees: impl.Guarantees{Fair: true},
+		Knobs:      []impl.Knob{aclKnob},
 		New:        func(env impl.Environment, s impl.Settings) (impl.Lock, error) { return NewGoZooKeeper(env, s) },
 	}
 }
@@ -50,7 +51,7 @@ func NewGoZooKeeper(env impl.Environment, settings impl.Settings) (*GoZooKeeper,
 		return nil, fmt.Errorf("%s: Environment.ZooKeeper is a %T; the library's lock works on a *zk.Conn only",
 			entry.Name, env.ZooKeeper)
 	}
-	return &GoZooKeeper{place: p, lock: zk.NewLock(conn, p.dir, anybody), monitor: newMonitor()}, nil
+	return &GoZooKeeper{place: p, lock: zk.NewLock(conn, p.dir, p.acl), monitor: newMonitor()}, nil
 }
 
 // Lock blocks until the lock is held, ctx ends or the library gives up, which may leave a node in the queue.

@@ -31,6 +31,7 @@ func pollingEntry() impl.Entry {
 		About:   "one ephemeral node, and everybody tries to make it again and again",
 		Knobs: []impl.Knob{
 			nodeKnob,
+			aclKnob,
 			{Name: "interval", Default: "100ms", About: "the pause between two attempts"},
 		},
 		New: func(env impl.Environment, s impl.Settings) (impl.Lock, error) { return NewPolling(env, s) },
@@ -85,7 +86,7 @@ func (l *Polling) poll(ctx context.Context, limited bool, wait time.Duration) (b
 // attempt tries to make the node, and the directory where it is missing.
 func (l *Polling) attempt() (bool, error) {
 	for range maxDirectories {
-		_, err := l.zookeeper.Create(l.prefix, nil, zk.FlagEphemeral, anybody)
+		_, err := l.zookeeper.Create(l.prefix, nil, zk.FlagEphemeral, l.acl)
 		switch err {
 		case zk.ErrNodeExists:
 			return false, nil

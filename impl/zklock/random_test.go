@@ -27,6 +27,9 @@ func TestRandomInterleavings(t *testing.T) {
 		}
 	})
 	for _, ablation := range entry.Ablations {
+		if ablation.Name == requestedTimeout {
+			continue // this model grants every timeout; the scenario zk-short-session covers it
+		}
 		if ablation.Name == staleSearch {
 			continue // it takes a second server: the scenario zk-behind has one
 		}

@@ -29,7 +29,8 @@ import (
 //     ordered by their creation. Nodes that no session owns are no contenders.
 //   - The fencing token is the zxid of the node's creation, which rises with each hold and is equal inside one.
 //
-// Settings.Lease has to be the session's time-out as the server has granted it, or less: the client does not tell it.
+// A hold lasts for the shorter of Settings.Lease and Environment.SessionTimeout. Without the latter, Settings.Lease
+// must not exceed the session timeout that the server grants.
 // The knob drift is how much of it is kept back for clocks that run unequally.
 //
 // What no lease can do: a holder that is paused past its deadline learns of it when it wakes, after the harm. Only a
@@ -51,6 +52,7 @@ func repairedEntry() impl.Entry {
 		Guarantees: impl.Guarantees{Reentrant: true, Fenced: true, Leased: true, Fair: true, NotifiesLoss: true},
 		Knobs: []impl.Knob{
 			nodeKnob,
+			aclKnob,
 			{Name: "drift", Default: "10000", About: "how much a clock may go wrong, in parts per million of the lease"},
 			{Name: "retry", Default: "50ms", About: "the first pause after a failure; each further pause is twice as long"},
 			{Name: "retry-max", Default: "1s", About: "the longest pause after a failure"},

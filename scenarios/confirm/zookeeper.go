@@ -85,7 +85,9 @@ const (
 	pingXid      = -2
 	closingXid   = 1 << 30 // no client counts so far
 	closeSession = -11
+	auth         = 100
 	setWatches   = 101
+	setWatches2  = 105
 )
 
 // longSession is the time-out of all sessions, in milliseconds: nothing is to end by itself. A server may grant less.
@@ -204,13 +206,24 @@ func (z *zooKeeper) send(c *zooKeeperConn, frame []byte) error {
 	if xid == pingXid {
 		return nil
 	}
-	if op == setWatches {
+	if op == auth {
+		z.authenticate(r)
+	}
+	if op == setWatches || op == setWatches2 {
 		const zxid = 8
 		binary.BigEndian.PutUint64(frame[zxid:], uint64(z.zxid(int64(binary.BigEndian.Uint64(frame[zxid:])))))
 	}
 	c.asked[xid] = zooKeeperRequest{zookeeper.Op(op), r.string()}
 	z.result.Requests++
 	return c.write(frame)
+}
+
+// authenticate gives the clean-up client the credentials of an auth request, so that it can remove protected nodes.
+func (z *zooKeeper) authenticate(request reader) {
+	request.int32() // type
+	if scheme, credentials := request.string(), request.buffer(); scheme == "digest" && credentials != nil {
+		_ = z.third.AddAuth(scheme, credentials)
+	}
 }
 
 // zxid is the real server's latest transaction when the run's had come to another.
@@ -244,7 +257,9 @@ func (z *zooKeeper) expect(c *zooKeeperConn, ofRun []byte) error {
 		event = fmt.Sprintf("%s %s", request.op, visible.Line(request.path))
 		h := reader{rest: here}
 		h.int32()
-		z.zxids = append(z.zxids, [2]int64{r.int64(), h.int64()})
+		if zxid := r.int64(); zxid > 0 { // the reply to auth has none
+			z.zxids = append(z.zxids, [2]int64{zxid, h.int64()})
+		}
 	}
 	theirs := answer{owner: func(id int64) int64 { return z.inRun(id) }}
 	if a, b := theirs.text(here, request), (answer{}).text(ofRun, request); a != b {
@@ -384,18 +399,25 @@ func (a answer) body(r *reader, op zookeeper.Op) (text string) {
 		return " " + r.string()
 	case 15, 19, 21: // other creates
 		return " " + r.string() + a.stat(r)
-	case 3, 5: // exists, setData
+	case 3, 5, 7: // exists, setData, setACL
 		return a.stat(r)
+	case 6: // getACL
+		for range r.int32() {
+			text += fmt.Sprintf(" %d:%s:%s", r.int32(), r.string(), r.string())
+		}
+		text += a.stat(r)
+	case 104: // getAllChildrenNumber
+		return fmt.Sprintf(" %d", r.int32())
 	case 4: // getData
 		return fmt.Sprintf(" %q%s", r.buffer(), a.stat(r))
-	case 8, 12: // getChildren
+	case 8, 12, 103: // getChildren, getEphemerals
 		for range r.int32() {
 			text += " " + r.string()
 		}
 		if op == 12 {
 			text += a.stat(r)
 		}
-	case 14: // multi
+	case 14, 22: // multi, multiRead
 		for !r.short {
 			kind, done, code := r.int32(), r.byte(), r.int32()
 			if done != 0 {

@@ -39,7 +39,7 @@ func (l *zooKeeperLink) open(context.Context) {
 func (l *zooKeeperLink) settle(error) { l.client.settle(callSettles) }
 
 func (l *zooKeeperLink) session() (time.Time, bool) {
-	return l.alive.until(l.client.run.scenario.Lease), true
+	return l.alive.until(l.client.run.scenario.SessionTimeout()), true
 }
 
 // dial connects with an unmodified client library.

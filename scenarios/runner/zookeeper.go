@@ -58,9 +58,16 @@ func (z *zooKeeper) build() {
 
 func (z *zooKeeper) newMachine(name string) (machine *zookeeper.Machine) {
 	q := z.queue
+	settings := zookeeper.Settings{Tick: z.run.scenario.SessionTimeout() / ticksPerLease}
+	if limit := z.run.scenario.MaxSessionTimeout; limit != 0 {
+		settings.MaxSessionTimeout = max(limit, z.run.scenario.SessionTimeout())
+	}
 	options := zookeeper.Options{
-		Name: name, Settings: zookeeper.Settings{Tick: z.run.scenario.Lease / ticksPerLease},
+		Name: name, Settings: settings,
 		OnRequest: func(e zookeeper.Executed) {
+			if e.Unsupported != "" {
+				z.run.unsupported("ZooKeeper", e.Unsupported)
+			}
 			z.tooEarly(e)
 			q.executed(machine, e)
 		},
@@ -121,6 +128,7 @@ func (z *zooKeeper) connect(c *client, environment *impl.Environment, elder []*c
 	}
 	environment.ZooKeeper = settledZooKeeper{Conn: l.conn, client: c, makers: &z.queue.makers}
 	environment.SessionEvents = l.events.Events()
+	environment.SessionTimeout = z.run.scenario.SessionTimeout
 	return l, nil
 }
 
