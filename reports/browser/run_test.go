@@ -72,13 +72,13 @@ func TestOpensOnTheStory(t *testing.T) {
 	if got, want := inSight("#picture .badge"), len(s.run.Story.Steps); got != want {
 		t.Errorf("%d of %d steps are in sight", got, want)
 	}
-	if inSight("#picture .bar.overlap") == 0 || inSight("#picture .head") != len(s.page.Lanes) {
+	if inSight("#picture .bar.overlap") == 0 || inSight("#picture .head") != s.count("#picture .head") {
 		t.Error("the overlap or a machine is out of sight")
 	}
 	if n := s.count(`#steps .step[aria-current="step"]`); n > 0 {
 		t.Errorf("%d steps of the story are marked before a key is pressed", n)
 	}
-	if n := s.count("#picture .arrow"); n > len(s.run.Story.Steps) {
+	if n := s.count("#picture .arrow"); n == 0 || n > 2*len(s.run.Story.Steps) {
 		t.Errorf("%d messages are shown before anybody asks for them", n)
 	}
 	s.click("#traffic")

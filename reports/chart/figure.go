@@ -75,7 +75,13 @@ func (f *Figure) Caption() string { return f.title + ". " + f.caption }
 func (f *Figure) WriteSVG(w io.Writer) error {
 	canvas := vgsvg.New(f.size())
 	f.draw(canvas)
-	_, err := canvas.WriteTo(w)
+	var svg strings.Builder
+	if _, err := canvas.WriteTo(&svg); err != nil {
+		return err
+	}
+	// The font is not embedded, so name those with the same metrics for systems that lack it.
+	const family = `style="font-family:Liberation Sans`
+	_, err := strings.NewReplacer(family, family+",Arial,Helvetica,sans-serif").WriteString(w, svg.String())
 	return err
 }
 

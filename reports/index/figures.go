@@ -23,7 +23,7 @@ type Figures struct {
 
 // Plot is a figure that the index shows.
 type Plot struct {
-	File    string // an SVG, relative to the folder
+	File    string // relative to the folder; the PNG if there is one, because an SVG depends on installed fonts
 	Caption string // empty if the figure contains its caption
 }
 
@@ -92,6 +92,9 @@ func (x *Index) addFigures(folder fs.FS, dir, about string) {
 	for _, name := range files {
 		if kind, isPlot := strings.CutSuffix(path.Base(name), ".svg"); isPlot {
 			plot := Plot{File: name}
+			if png := strings.TrimSuffix(name, ".svg") + ".png"; slices.Contains(files, png) {
+				plot.File = png
+			}
 			if captions := path.Join(path.Dir(name), captionsFile); slices.Contains(files, captions) {
 				plot.Caption = readCaption(folder, path.Join(dir, captions), kind)
 			}

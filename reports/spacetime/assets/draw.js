@@ -21,6 +21,7 @@ function clipText(text, width, character) {
   return most < 4 ? "" : text.slice(0, most - 1) + "…";
 }
 
+const stepLane = step => step.event >= 0 && run.lane[step.event] >= 0 ? run.lane[step.event] : step.lane;
 const ownerClass = lane => lane >= 0 ? " own" + lane % OWN : " ownless";
 
 // addPatterns adds what must not be told by colour alone. Pictures of one page must not share them: a pattern in one that
@@ -65,6 +66,7 @@ class Painter {
     this.taken = new Map(); // of each lane and side: down to where labels reach
     this.from = scene.scale.firstRow((this.scrollY - 30) / this.zoom);
     this.to = scene.scale.firstRow((this.bottom + 30) / this.zoom);
+    this.badgeLanes = new Set(steps.map(stepLane));
     this.crowded = this.to - this.from > CROWD;
     this.group = name => el("g", {class: name}, svg);
     this.bands();
@@ -385,13 +387,15 @@ class Painter {
   // if wanted, what the machine's clock showed.
   label(m, row, y) {
     const lane = run.lane[row], x = this.x(lane), kind = run.kind[row];
-    const left = kind === SEND && this.shownLane(run.peer[row]) && this.x(run.peer[row]) < x;
-    const text = hasLine(row) && kind !== DROP ? labelOf(row) : "";
+    const leftward = kind === SEND && this.shownLane(run.peer[row]) && this.x(run.peer[row]) < x;
+    const server = lanes[lane].server, left = leftward && !server; // arrows crowd the left side of a server
+    const text = hasLine(row) && kind !== DROP ? (leftward && server ? "← " : "") + labelOf(row) : "";
+    const indent = server && this.badgeLanes.has(lane) ? 19 : 0;
     const reading = this.scene.clocks && this.claim("clock" + lane, y) ? this.reading(row) : null;
     if (!text && !reading || !this.claim(lane + (left ? "left" : "right"), y)) return;
-    const at = left ? x - 10 - this.barsBeside(lane) : x + 10, base = y + (isMessage(row) ? -3 : 4);
+    const at = left ? x - 10 - this.barsBeside(lane) : x + 10 + indent, base = y + (isMessage(row) && !server ? -3 : 4);
     const clockWidth = reading ? (reading.text.length + 1) * 5.8 : 0;
-    const words = clipText(text, this.room(lane, y, left, text.length * 6.65 + clockWidth) - clockWidth, 6.65);
+    const words = clipText(text, this.room(lane, y, left, text.length * 6.65 + clockWidth + indent) - clockWidth - indent, 6.65);
     const length = words.length * 6.65 + clockWidth + 4;
     if (length > 4) el("rect", {class: "labelback", x: left ? at - length + 2 : at - 2, y: base - 9.5, width: length, height: 12}, m);
     const t = el("text", {class: "label" + (left ? " left" : ""), x: at, y: base}, m);
@@ -440,10 +444,11 @@ class Painter {
     for (const [i, step] of steps.entries()) {
       const y = step.event >= 0 ? this.rowY(step.event) : this.timeY(step.time);
       if (this.off(y, y)) continue;
-      const lane = step.event >= 0 && run.lane[step.event] >= 0 ? run.lane[step.event] : step.lane;
+      const lane = stepLane(step);
       let x = this.shownLane(lane) ? this.x(lane) - 19 - this.barsBeside(lane) : this.scene.gutter + 12 - this.scrollX;
       const key = lane + ":" + Math.round(y / 12), before = used.get(key) || 0;
       used.set(key, before + 1);
+      if (this.shownLane(lane) && lanes[lane].server) x = before ? x + 19 : this.x(lane) + 17; // clear of arrowheads
       x -= before * 19;
       const b = el("g", {class: "badge" + ownerClass(step.lane) + (i === this.scene.step ? " current" : ""), "data-step": i}, g);
       el("circle", {cx: x, cy: y, r: 8.5}, b);
