@@ -28,6 +28,8 @@ type Entry struct {
 	// Library says that the lock is ordinary code from elsewhere: it takes the time from package time and brings a client
 	// library, New may connect, and nobody knows what its records look like.
 	Library bool
+	// OwnSession says that a ZooKeeper lock opens its sessions by itself, through Environment.Dial.
+	OwnSession bool
 	// New makes a handle. It connects nothing: the first call that needs a server dials it.
 	New func(env Environment, settings Settings) (Lock, error)
 }

@@ -390,7 +390,7 @@ func (n *Node) Hangs() (longest time.Duration) {
 			}
 		}
 	}
-	return longest
+	return max(longest, n.process.proxyTimeout())
 }
 
 // resetBoth cuts both sides of a connection, as the network does when it gives up on it.

@@ -32,6 +32,9 @@ func prepare(t *testing.T) (ok bool) {
 
 // Seed gives the process its randomness until the next call, or until t ends.
 func Seed(t *testing.T, seed uint64) {
+	if !testing.Testing() {
+		return // the lock is a guest, which has generators of its own
+	}
 	cryptotest.SetGlobalRandom(t, seed)
 	seedMath(int64(seed))
 }

@@ -23,6 +23,7 @@ type Package struct {
 	Name   string                 // a folder or an import path
 	Clocks bool                   // package time shows the clock of the machine that asks
 	Debug  bool                   // build for a debugger
+	Flags  []string               // what a command needs beside --in to find the same locks
 	Locks  []campaign.Description // those that are tested
 
 	Program string // the test binary, once it is there
@@ -30,6 +31,7 @@ type Package struct {
 
 	folder    string
 	temporary string
+	worker    func(context.Context) *exec.Cmd // of Foreign
 	runs      *campaign.TestBinary
 }
 
@@ -56,11 +58,15 @@ func (p *Package) Open(ctx context.Context, messages io.Writer) error {
 	if err := p.describe(ctx, tests, messages); err != nil {
 		return err
 	}
+	p.register()
+	return nil
+}
+
+func (p *Package) register() {
 	p.runs = &campaign.TestBinary{Command: p.Worker}
 	for _, lock := range p.Locks {
 		p.runs.Register(lock)
 	}
-	return nil
 }
 
 // Close ends what Open has begun.
@@ -167,6 +173,9 @@ func (p *Package) describe(ctx context.Context, tests []string, messages io.Writ
 // Worker starts the test binary as a worker. It goes through its tests again and again, so that it comes to each lock
 // whenever a run of that is next.
 func (p *Package) Worker(ctx context.Context) *exec.Cmd {
+	if p.worker != nil {
+		return p.worker(ctx)
+	}
 	var tests []string
 	for _, lock := range p.Locks {
 		tests = append(tests, lock.Test)

@@ -21,6 +21,11 @@ func (r *run) recordAbort(outcome *Outcome, result sim.Result) {
 			return
 		}
 	}
+	if abort.Kind == lockcode.Unsupported {
+		r.lacking = abort.Message
+		r.recordUnsupported(outcome)
+		return
+	}
 	h := &r.recorder.history
 	e := history.Event{
 		Index: 1, Time: max(abort.At, 0), Process: history.ProcessFault, Type: history.Info, F: history.Abort,

@@ -1,0 +1,30 @@
+package locktest
+
+import (
+	"context"
+	"os"
+	"os/exec"
+
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// Foreign are locks that another program than a test binary runs.
+type Foreign struct {
+	Locks  []campaign.Description
+	Worker func(ctx context.Context) *exec.Cmd
+	Build  string // a file that changes whenever the locks do
+}
+
+// OpenForeign is Open for such locks. load is given a directory that lasts until Close.
+func (p *Package) OpenForeign(load func(directory string) (Foreign, error)) (err error) {
+	if p.temporary, err = os.MkdirTemp("", "picklock-"); err != nil {
+		return err
+	}
+	foreign, err := load(p.temporary)
+	if err != nil {
+		return err
+	}
+	p.Locks, p.Program, p.worker = foreign.Locks, foreign.Build, foreign.Worker
+	p.register()
+	return nil
+}

@@ -1,0 +1,61 @@
+package sim
+
+import (
+	"net"
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/internal/lockcode"
+)
+
+// Proxy is a Process whose program runs outside this Go program. It offers what the hooks of the instrumented build do
+// for Go code.
+type Proxy struct{ *Process }
+
+// CurrentProxy returns the process of the calling goroutine, which must run on a machine.
+func CurrentProxy() Proxy { return Proxy{currentTask().process} }
+
+// Fail ends the run with an error.
+func (p Proxy) Fail(err error) { p.node.world.fail(err) }
+
+// Abort ends the run with a failure of the program: a violation that can be shrunk.
+func (p Proxy) Abort(kind, message, stack string) {
+	p.Fail(&lockcode.Abort{Kind: kind, Machine: p.node.name, At: p.node.world.Now(), Message: message, Stack: stack})
+}
+
+// Traced reports whether the run keeps a full trace, and so the program's output.
+func (p Proxy) Traced() bool { return p.node.world.config.Trace == Full }
+
+// Print records a line of the program's output.
+func (p Proxy) Print(text string) {
+	defer p.Work(nil)()
+	machineOutput(text)
+}
+
+// Busy tells the watchdog that the program is still computing. It may be called from outside the world.
+func (p Proxy) Busy() { p.node.world.progress.Add(1) }
+
+// Resolves reports whether a host name leads to a machine.
+func (p Proxy) Resolves(host string) bool { return p.node.world.behind(host) != nil }
+
+// HalfOpen reports whether the connection with this local address delivers nothing any more, although nobody has reset
+// it. That is what TCP keep-alive probes find out.
+func (p Proxy) HalfOpen(local net.Addr) bool {
+	return slices.ContainsFunc(p.node.ends, func(e *end) bool {
+		return e.broken && e.wire != nil && e.wire.LocalAddr() == local
+	})
+}
+
+type timeoutKey struct{}
+
+// SetTimeout gives Node.Hangs the longest running timeout of a program that sets no deadlines on its connections.
+func (p Proxy) SetTimeout(longest func() time.Duration) { p.locals.Store(timeoutKey{}, longest) }
+
+// proxyTimeout is the result of the function of SetTimeout if the process has a half-open connection.
+func (p *Process) proxyTimeout() time.Duration {
+	longest, set := p.locals.Load(timeoutKey{})
+	if !set || !slices.ContainsFunc(p.node.ends, func(e *end) bool { return e.broken }) {
+		return 0
+	}
+	return longest.(func() time.Duration)()
+}
