@@ -51,7 +51,8 @@ type Lock struct {
 // Mutex is what a test does with a lock. Lock and Unlock must be there; the other fields are for locks that can do
 // more. Each is called by one goroutine at a time.
 type Mutex struct {
-	// Lock waits for the lock until ctx ends. A nil error means that it is held.
+	// Lock waits for the lock until ctx ends. A nil error means that it is held; ctx then stays live until
+	// the hold is released.
 	Lock func(ctx context.Context) error
 	// Unlock gives one hold back. An error means that the lock may still be there; some scenarios then call it again.
 	Unlock func(ctx context.Context) error
@@ -249,8 +250,8 @@ func (h *handle) TryLock(ctx context.Context) (bool, error) {
 }
 
 func (h *handle) TryLockFor(ctx context.Context, wait time.Duration) (bool, error) {
-	limited, cancel := context.WithTimeout(ctx, wait)
-	defer cancel()
+	limited, lift := limitWait(ctx, wait)
+	defer lift()
 	err := h.Lock(limited)
 	if h.taken(err) || limited.Err() != nil && ctx.Err() == nil && errors.Is(err, context.DeadlineExceeded) {
 		return false, nil // it has waited in vain

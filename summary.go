@@ -49,6 +49,7 @@ func (tr *trial) summary(rows []*campaign.Row) string {
 	lines := []string{fmt.Sprintf("%s of %s: no guarantee broken (hash %016x)", quantity.Plural(seedsRun(rows), "seed"),
 		quantity.Plural(len(all), "scenario"), campaign.Hash(rows))}
 	lines = append(lines, warningLines(rows)...)
+	lines = append(lines, coverage(rows)...)
 	if tr.replayed > 0 {
 		lines = append(lines, quantity.Plural(tr.replayed, "regression case")+" replayed")
 	}
@@ -58,7 +59,7 @@ func (tr *trial) summary(rows []*campaign.Row) string {
 	lines = append(lines, distinct(rows, func(row *campaign.Row, add func(string)) {
 		for _, p := range row.Properties {
 			if p.Limit != "" {
-				add("a limit of every such lock: " + p.Limit)
+				add("limitation: " + p.Limit)
 			}
 		}
 	})...)

@@ -97,9 +97,12 @@ func (tl *Timeline) judge(p *propertyJudge, options Options, f *findings) Verdic
 	if tl.Header.ServerOnly && !slices.Contains(ServerProperties(), p.property) {
 		return unknown("only the server was recorded, not what its clients were told and did")
 	}
+	if why := tl.undefined(p.property, options.Guarantees); why != "" {
+		return skipped(why)
+	}
 	*f = findings{tl: tl, cap: options.MaxViolations}
 	v := p.judge(tl, options, f)
-	if f.found > 0 && v.Result != Violated {
+	if f.found > 0 && v.Result != Violated && !v.Disagreement {
 		return f.verdict()
 	}
 	return v

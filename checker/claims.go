@@ -23,6 +23,10 @@ func (x instant) before(y instant) bool {
 	return x.position < y.position
 }
 
+func (x instant) compare(y instant) int {
+	return cmp.Or(cmp.Compare(x.time, y.time), cmp.Compare(x.position, y.position))
+}
+
 // byItself says that the hold ended without its holder's doing, and that the holder knows it.
 func (e Ending) byItself() bool { return e == EndsExpired || e == EndsLost }
 
@@ -40,9 +44,11 @@ type claim struct {
 	ending     Ending
 	token      int64
 	deadline   time.Duration // the one that was stated last, 0 = none
-	// undermined says that the clock by which leases end jumped forward while it lasted. Then it was guaranteed for so
-	// much less, and what comes after is a limit of every lease.
-	undermined bool
+	access
+	// Of the parts that protect cuts a hold into: which hold that is, whether the part ends where an exemption begins,
+	// and whether it starts where one ends.
+	hold                int32
+	exempted, continued bool
 }
 
 func (c *claim) empty() bool { return !c.start.before(c.end) }
@@ -60,21 +66,19 @@ type hold struct {
 	claim    int32 // the open claim, none between claims
 	resume   int   // the acquire to go on from when a renewal comes after the deadline
 	resumes  int32 // the levels that are held again then; further stale ones may be those of a dead process
+	lost     bool  // the lock reported the loss: no renewal brings the hold back
 	deadline time.Duration
 }
 
-// findClaims reads all events once and gathers the claims of every lock. They come out sorted by their start.
+// findClaims turns the events into the holds of every lock, sorted by their start, and these into claims.
 func (tl *Timeline) findClaims() {
 	for _, log := range tl.locks {
-		log.claims = make([]claim, 0, log.grants)
+		log.holds = make([]claim, 0, log.grants)
 	}
 	written := map[int64]writes{} // by call
 	for i := range tl.Events {
 		e := &tl.Events[i]
-		switch e.F {
-		case history.LeaseClock:
-			tl.undermine(e, instant{e.Time, i})
-		case history.Request:
+		if e.F == history.Request && len(tl.jumps) > 0 {
 			// Those of Redis are on record because they changed something, of ZooKeeper all are: there a node is the place.
 			if e.Call != 0 && (e.Command == commandCreate || e.Command == strings.ToUpper(e.Command)) {
 				first := written[e.Call].first
@@ -95,11 +99,16 @@ func (tl *Timeline) findClaims() {
 			for k := range p.holds {
 				if h := &p.holds[k]; e.F == history.Crash || e.Key == "" || tl.locks[h.lock].key == e.Key {
 					tl.endAt(h, now, map[string]Ending{history.Crash: EndsCrashed, history.Lost: EndsLost}[e.F])
+					h.lost = true
 				}
 			}
 		case history.Renew:
 			if lock, known := tl.byKey[e.Key]; known {
-				tl.renew(c, tl.holdOf(c, lock), e, now)
+				tl.renew(tl.holdOf(c, lock), e, now)
+			}
+		case history.Extend:
+			if lock, known := tl.byKey[e.Key]; known {
+				tl.extend(tl.holdOf(c, lock), tl.operationAt(i), now)
 			}
 		case history.Acquire, history.TryAcquire:
 			if e.Type != history.Invoke {
@@ -116,37 +125,10 @@ func (tl *Timeline) findClaims() {
 		}
 	}
 	tl.endClaims()
-}
-
-// undermine brings the ends of all holds forward by a jump of the clock by which leases end. One that states no
-// deadline ends there: its record may be gone.
-func (tl *Timeline) undermine(e *history.Event, now instant) {
-	for c := range tl.clients {
-		for k := range tl.clients[c].holds {
-			h := &tl.clients[c].holds[k]
-			tl.expire(h, now)
-			if h.claim != none && tl.concerns(e, c) {
-				tl.locks[h.lock].claims[h.claim].undermined = true
-				h.deadline = max(h.deadline-e.Wait, e.Time)
-			}
-		}
+	tl.findFreezes()
+	for _, log := range tl.locks {
+		tl.protect(log)
 	}
-	tl.jumps = append(tl.jumps, e)
-}
-
-// concerns reports whether a jump of that clock shortens the leases of a client.
-func (tl *Timeline) concerns(jump *history.Event, c int) bool {
-	return tl.byNode[jump.Node] == nil || c != none && tl.clients[c].node == jump.Node
-}
-
-// jumped is by how much that clock jumped for a client between two times, as far as the history has been read.
-func (tl *Timeline) jumped(c int, from, to time.Duration) (by time.Duration) {
-	for _, e := range tl.jumps {
-		if from <= e.Time && e.Time <= to && tl.concerns(e, c) {
-			by += e.Wait
-		}
-	}
-	return by
 }
 
 // endClaims ends what is still open when the history ends.
@@ -196,7 +178,7 @@ func (tl *Timeline) endAt(h *hold, now instant, why Ending) {
 		return
 	}
 	log := tl.locks[h.lock]
-	c := &log.claims[h.claim]
+	c := &log.holds[h.claim]
 	if limit := (instant{h.deadline, none}); h.deadline != 0 && limit.before(now) {
 		now, why = limit, EndsExpired
 	}
@@ -231,7 +213,7 @@ func (tl *Timeline) outlived(h *hold, o *operation, returned bool, now instant) 
 	}
 	log := tl.locks[o.lock]
 	limit := instant{h.deadline, none}
-	if c := &log.claims[o.claim]; c.ending == EndsReleased && (!returned || limit.before(now)) {
+	if c := &log.holds[o.claim]; c.ending == EndsReleased && (!returned || limit.before(now)) {
 		log.expiries = append(log.expiries, expiry{position: tl.firstAt(limit), acquire: c.last})
 	}
 }
@@ -265,10 +247,10 @@ func (tl *Timeline) inherit(h *hold, o *operation) {
 // start opens a claim at now.
 func (tl *Timeline) start(h *hold, now instant, acquire int) {
 	log := tl.locks[h.lock]
-	h.claim = int32(len(log.claims))
-	log.claims = append(log.claims, claim{
+	h.claim = int32(len(log.holds))
+	log.holds = append(log.holds, claim{
 		client: tl.operations[acquire].client, acquire: acquire, last: acquire, start: now, end: now,
-		token: tl.operations[acquire].token,
+		token: tl.operations[acquire].token, access: tl.accessOf(&tl.operations[acquire]),
 	})
 }
 
@@ -282,12 +264,13 @@ func (tl *Timeline) leaseBegan(o *operation, deadline time.Duration, written wri
 		return max(called, written.last)
 	}
 	const margin = 20 // by such a part of its lease a hold may end sooner, because clocks differ
-	began := deadline - tl.Header.Lease
+	lease := cmp.Or(tl.Events[o.ret].Lease, tl.Header.Lease)
+	began := deadline - lease
 	since := written.last
 	if written.first >= began {
 		since = written.first // it may have been that of a session, and not that of the lock
 	}
-	if since = max(called, since); began+tl.Header.Lease/margin < since {
+	if since = max(called, since); began+lease/margin < since {
 		return began // the lease is older than the call, such as that of a session
 	}
 	return since
@@ -308,20 +291,16 @@ func (tl *Timeline) acquired(c, id int, now instant, written writes) {
 		h.doubtful++
 	case history.OK:
 		h.depth++
-		deadline := tl.Events[o.ret].Deadline
-		jumped := tl.jumped(c, tl.leaseBegan(o, deadline, written), now.time)
-		if jumped > 0 { // as in undermine
-			deadline = max(deadline-jumped, now.time)
-		}
-		if h.claim == none {
-			h.deadline = deadline
+		h.lost = false
+		e, inner := &tl.Events[o.ret], h.claim != none
+		if !inner {
 			tl.start(h, now, id)
-			tl.locks[o.lock].claims[h.claim].undermined = jumped > 0
-		} else {
-			tl.locks[o.lock].claims[h.claim].last = id
-			if deadline != 0 {
-				h.deadline = deadline
-			}
+		}
+		tl.locks[o.lock].holds[h.claim].last = id
+		if !inner || e.Deadline != 0 {
+			// Histories without typed faults do not say which deadlines were assumed.
+			uninformed := e.Assumed || len(tl.jumps) > 0 && tl.jumps[0].Fault == nil
+			tl.promised(h, promise{now, tl.leaseBegan(o, e.Deadline, written), e.Deadline, uninformed})
 		}
 	}
 	o.after, o.claim = h.depth, h.claim
@@ -386,19 +365,57 @@ func (tl *Timeline) releaseReturned(c, id int, now instant) {
 	o.after = h.depth
 }
 
-// renew takes the report that a hold was extended. One that comes after the deadline starts a new claim: from here
-// on the client relies on the lock again.
-func (tl *Timeline) renew(c int, h *hold, e *history.Event, now instant) {
+// promised gives an open hold its next deadline.
+func (tl *Timeline) promised(h *hold, p promise) {
+	h.deadline = p.deadline
+	if log := tl.locks[h.lock]; len(tl.jumps) > 0 {
+		if log.promises == nil {
+			log.promises = make(map[int32][]promise)
+		}
+		log.promises[h.claim] = append(log.promises[h.claim], p)
+	}
+}
+
+// renew takes the report that a hold was extended. After its deadline that starts a new hold, since the client relies
+// on the lock again.
+func (tl *Timeline) renew(h *hold, e *history.Event, now instant) {
 	tl.expire(h, now)
-	if e.Deadline == 0 {
+	if e.Deadline == 0 || h.lost {
 		return
 	}
-	// It was set about a lease before it ends. What came too late to extend anything ends the hold now.
-	deadline := e.Deadline - tl.jumped(c, e.Deadline-tl.Header.Lease, now.time)
-	h.deadline = max(deadline, now.time)
-	if levels := min(h.resumes, h.stale); h.claim == none && h.resume != none && levels > 0 && deadline > now.time {
+	h.deadline = max(e.Deadline, now.time)
+	if levels := min(h.resumes, h.stale); h.claim == none && h.resume != none && levels > 0 && e.Deadline > now.time {
 		h.depth, h.stale = levels, h.stale-levels
 		tl.start(h, now, h.resume)
+	}
+	if h.claim != none {
+		began := e.Deadline - tl.relianceOn(&tl.locks[h.lock].holds[h.claim], nil).lease
+		tl.promised(h, promise{now, began, h.deadline, e.Assumed && e.F == history.Renew})
+	}
+}
+
+// extend takes the call or the return of an extension. One that fails ends the hold at its call: the lock may have
+// given the hold up before it returned.
+func (tl *Timeline) extend(h *hold, id int, now instant) {
+	o, log := &tl.operations[id], tl.locks[h.lock]
+	if now.position == o.ret {
+		if o.outcome() == history.OK {
+			tl.renew(h, &tl.Events[o.ret], now)
+		}
+		return
+	}
+	tl.expire(h, now)
+	x := extension{operation: id, acquire: none}
+	if h.claim != none {
+		x.acquire = log.holds[h.claim].last
+		x.standing = o.ret != none && (h.deadline == 0 || tl.Events[o.ret].Time < h.deadline)
+	} else if h.stale > 0 {
+		x.acquire = h.resume
+	}
+	log.extensions = append(log.extensions, x)
+	if o.outcome() != history.OK {
+		tl.endAt(h, now, EndsLost)
+		h.lost = true
 	}
 }
 
@@ -418,6 +435,9 @@ type Claim struct {
 	EndEvent int64
 	Ending   Ending
 	Token    int64 // fencing token, 0 = none
+	// Read and Keys are those of the acquire, see history.Event.
+	Read bool
+	Keys string
 }
 
 // Ending says why a claim ended.
@@ -449,6 +469,7 @@ func (tl *Timeline) export(log *lockLog, c *claim) Claim {
 	exported := Claim{
 		Lock: log.key, Process: p.process, Node: p.node, Start: c.start.time, End: c.end.time,
 		Acquire: tl.Events[tl.operations[c.acquire].ret].Index, Ending: c.ending, Token: c.token,
+		Read: c.read, Keys: tl.Events[tl.operations[c.acquire].call].Keys,
 	}
 	if at := c.end.position; at >= 0 && at < len(tl.Events) {
 		exported.EndEvent = tl.Events[at].Index

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
@@ -16,31 +15,50 @@ import (
 // events: histories from elsewhere have clocks too coarse to tell. One that nothing ended outlasts the history, so that
 // it overlaps all that start after it, at the last time of the history too.
 func (tl *Timeline) judgeExclusion(_ Options, f *findings) Verdict {
-	claims, handovers := 0, 0
-	for _, log := range tl.locks {
-		n, h := countHolds(log.claims)
-		claims += n
-		handovers += h
-		tl.sweep(log, f)
+	decided := tl.decideHolds(false, func(log *lockLog) bool { return tl.sweep(log, f) })
+	if decided.Disagreement {
+		return decided
 	}
-	if f.found > 0 {
-		v := f.verdict()
+	var v Verdict
+	if decided.Result == Violated {
+		v = f.verdict()
 		v.Why = sentence("%s; %s in all, %s in total, the longest %s",
 			v.Violations[0].Text, quantity.Plural(f.found, "overlap"), f.sum, f.longest)
-		return v
+	} else {
+		v = tl.excluded()
+		if v.Exempted = len(tl.exempted); v.Exempted > 0 {
+			v.Limit = tl.exempted[0].Text
+		} else if len(tl.jumps) > 0 && v.Result == Holds {
+			v.Limit = tl.rowOf(tl.jumps[0]).Text
+		}
+	}
+	v.By = decided.By
+	return v
+}
+
+// excluded is the verdict on a history without conflicts.
+func (tl *Timeline) excluded() Verdict {
+	claims, handovers, full := 0, 0, tl.permits() == 1
+	for _, log := range tl.locks {
+		n, h := countHolds(log.claims)
+		claims, handovers = claims+n, handovers+h
+		for c, active := range entries(log.claims) {
+			if full = full || !tl.admits(c.access, append(active, c)); full {
+				break
+			}
+		}
 	}
 	if otherwise, short := tl.unexercised(claims); short {
 		return otherwise
 	}
-	v := holds("%s with %s between clients, no two at once", quantity.Plural(claims, "hold"),
-		quantity.Plural(handovers, "handoff"))
-	if len(tl.jumps) > 0 {
-		v.Limit = "when the server ends a hold before the time that it guaranteed, its holder cannot know"
-		if slices.ContainsFunc(tl.jumps, func(e *history.Event) bool { return e.Command == history.CommandRestart }) {
-			v.Limit = "when a replica takes the place of the server and has not heard of a hold, its holder cannot know"
-		}
+	switch {
+	case !full:
+		return unknown("all %d permits were never taken at once, so the limit was not exercised", tl.permits())
+	case !tl.IsMutex():
+		return holds("%s, none in conflict with another", quantity.Plural(claims, "hold"))
 	}
-	return v
+	return holds("%s with %s between clients, no two at once", quantity.Plural(claims, "hold"),
+		quantity.Plural(handovers, "handoff"))
 }
 
 // countHolds counts claims that lasted, and how often one was followed by that of another client.
@@ -93,32 +111,37 @@ func (tl *Timeline) lockNames() string {
 // over reports whether a claim has ended when another starts at a time.
 func (c *claim) over(at time.Duration) bool { return c.ending != EndsNot && c.end.time <= at }
 
-// sweep finds the overlaps among the claims of one lock: all that are still open when another starts overlap it. These
-// are few, since a client has one claim at a time.
-func (tl *Timeline) sweep(log *lockLog, f *findings) {
-	var active []*claim // in the order of their starts
+// sweep describes the overlaps among the claims of one lock, and reports whether there is one.
+func (tl *Timeline) sweep(log *lockLog, f *findings) (found bool) {
 	var covered instant // up to here too many held, as far as the sweep has come
-	var latest instant  // the latest end of a claim so far
-	for i := range log.claims {
-		c := &log.claims[i]
-		if c.empty() {
+	for c, rivals := range tl.conflicts(log.claims) {
+		found = true
+		end := tl.conflictEnd(c, rivals)
+		f.longest = max(f.longest, end.time-c.start.time)
+		if from := later(c.start, covered); from.before(end) {
+			f.sum += end.time - from.time
+			covered = end
+		}
+		if tl.permits() > 1 {
+			tl.excess(log, append(rivals, c), end, f)
 			continue
 		}
-		active = slices.DeleteFunc(active, func(o *claim) bool { return o.over(c.start.time) })
-		if len(active) > 0 {
-			end := earlier(c.end, latest)
-			f.longest = max(f.longest, end.time-c.start.time)
-			if from := later(c.start, covered); from.before(end) {
-				f.sum += end.time - from.time
-				covered = end
-			}
-		}
-		for _, o := range active {
+		for _, o := range rivals {
 			tl.overlap(log, o, c, f)
 		}
-		latest = later(latest, c.end)
-		active = append(active, c)
 	}
+	return found
+}
+
+// excess describes more holders than permits.
+func (tl *Timeline) excess(log *lockLog, holders []*claim, end instant, f *findings) {
+	v := Violation{Kind: KindOverlap, Key: log.key, From: holders[len(holders)-1].start.time, To: end.time}
+	positions, clients := []int{end.position}, []int(nil)
+	for _, c := range holders {
+		positions, clients = append(positions, tl.operations[c.acquire].ret), append(clients, c.client)
+	}
+	f.add(v, positions, clients, "%s all held %s %s, which has %d permits", quantity.List(tl.names(clients)), log.key,
+		quantity.Span(v.From, v.To), tl.permits())
 }
 
 // overlap describes two claims, the one that started first in front.
@@ -127,11 +150,21 @@ func (tl *Timeline) overlap(log *lockLog, x, y *claim, f *findings) {
 		return
 	}
 	end := earlier(x.end, y.end)
-	positions := []int{tl.operations[x.acquire].ret, tl.operations[y.acquire].ret, y.start.position, end.position}
-	v := Violation{
-		Kind: KindOverlap, Key: log.key, From: y.start.time, To: end.time, Cause: tl.causeOfOverlap(log, x, y),
+	v := Violation{Kind: KindOverlap, Key: log.key, From: y.start.time, To: end.time}
+	positions := []int{tl.operations[x.acquire].ret, tl.operations[y.acquire].ret, end.position}
+	if !y.continued {
+		positions = append(positions, y.start.position)
+	} else if positions[1] < positions[0] { // y overstayed an exemption
+		x, y = y, x
 	}
+	v.Cause = tl.causeOfOverlap(log, x, y)
 	clients := []int{x.client, y.client}
+	if !tl.IsMutex() {
+		f.add(v, positions, clients, "%s held %s while %s held %s, %s", tl.name(x.client),
+			tl.wanted(log, &tl.operations[x.acquire]), tl.name(y.client), tl.wanted(log, &tl.operations[y.acquire]),
+			quantity.Span(v.From, v.To))
+		return
+	}
 	f.add(v, positions, clients, "%s both believed they held %s %s", quantity.List(tl.names(clients)), log.key,
 		quantity.Span(v.From, v.To))
 }
@@ -158,7 +191,7 @@ func sortViolations(violations []Violation) {
 	})
 }
 
-// The words with which the text of a fault begins, as far as they explain violations.
+// The first words of kinds of faults, as far as they explain violations.
 const (
 	faultPause  = "pause"
 	faultClock  = "clock"
@@ -169,7 +202,11 @@ const (
 func (tl *Timeline) faultBetween(kind, node string, from, to int) bool {
 	for _, i := range tl.faults[firstAfter(tl.faults, from-1):firstAfter(tl.faults, to-1)] {
 		e := &tl.Events[i]
-		if word, _, _ := strings.Cut(e.Command, " "); word == kind && (node == "" || e.Node == node) {
+		text := e.Command // all that older histories have
+		if e.Fault != nil {
+			text = string(e.Fault.Kind)
+		}
+		if word, _, _ := strings.Cut(text, " "); word == kind && (node == "" || e.Node == node) {
 			return true
 		}
 	}

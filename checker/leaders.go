@@ -2,6 +2,8 @@ package checker
 
 import (
 	"slices"
+	"sort"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/quantity"
@@ -19,7 +21,8 @@ func (tl *Timeline) judgeLeaders(_ Options, f *findings) Verdict {
 	if len(tl.leads) == 0 {
 		return unknown("nobody led")
 	}
-	changes, late := 0, false
+	changes := 0
+	var exempted []string
 	for _, log := range tl.locks {
 		var lasting []reign // those that another may overlap
 		latest := none
@@ -30,11 +33,12 @@ func (tl *Timeline) judgeLeaders(_ Options, f *findings) Verdict {
 			latest = r.client
 			lasting = slices.DeleteFunc(lasting, func(old reign) bool { return old.to.time <= r.from.time })
 			for _, old := range lasting {
-				if tl.couldNotKnow(log, old, r.from) {
-					late = true
+				from, limit := tl.firstUnexcused(log, old, r)
+				if limit != "" {
+					exempted = append(exempted, limit)
 					continue
 				}
-				v := Violation{Kind: KindTwoLeaders, Key: log.key, From: r.from.time, To: earlier(old.to, r.to).time}
+				v := Violation{Kind: KindTwoLeaders, Key: log.key, From: from, To: earlier(old.to, r.to).time}
 				f.longest = max(f.longest, v.To-v.From)
 				f.add(v, []int{old.from.position, r.from.position, earlier(old.to, r.to).position}, []int{old.client, r.client},
 					"%s and %s both led as holders of %s %s", tl.name(old.client), tl.name(r.client), log.key,
@@ -47,8 +51,8 @@ func (tl *Timeline) judgeLeaders(_ Options, f *findings) Verdict {
 		return unknown("nobody led after another, so nothing was put to the test")
 	}
 	v := holds("%s of leader, no two led at once", quantity.Plural(changes, "change"))
-	if late {
-		v.Limit = "a leader that is paused, or whose hold the server ends early, cannot step down in time"
+	if v.Exempted = len(exempted); v.Exempted > 0 {
+		v.Limit = exempted[0]
 	}
 	return v
 }
@@ -77,19 +81,40 @@ func (tl *Timeline) reigns(key string) []reign {
 	return reigns
 }
 
-// couldNotKnow reports whether a fault, and not the lock, kept a leader from learning that another was to follow.
-func (tl *Timeline) couldNotKnow(log *lockLog, old reign, next instant) bool {
-	k := slices.IndexFunc(log.claims, func(c claim) bool { return old.from.before(c.start) })
-	if k < 0 {
-		k = len(log.claims)
-	}
-	for k--; k >= 0; k-- {
-		c := &log.claims[k]
-		if c.client != old.client {
+// firstUnexcused is when two reigns first overlapped outside of all exemptions. If they never did, limit says why.
+func (tl *Timeline) firstUnexcused(log *lockLog, old, next reign) (at time.Duration, limit string) {
+	var windows []window
+	for _, r := range []reign{old, next} {
+		k := sort.Search(len(log.holds), func(k int) bool { return r.from.before(log.holds[k].start) }) - 1
+		for k >= 0 && log.holds[k].client != r.client {
+			k--
+		}
+		if k < 0 {
 			continue
 		}
-		return c.undermined || tl.faultOf(c, next.position) != "" ||
-			tl.faultBetween(faultStarve, tl.clients[c.client].node, tl.operations[c.acquire].call, next.position)
+		c := log.holds[k]
+		if r == old && tl.untypedFault(&c, next.from.position) {
+			return 0, "a leader that is paused, or whose clock is wrong, cannot step down in time"
+		}
+		c.end = r.to
+		leader := tl.relianceOn(&c, log.promises[int32(k)])
+		leader.leads, leader.notifies = true, true
+		windows = append(windows, tl.exempt(leader)...)
 	}
-	return false
+	slices.SortStableFunc(windows, func(x, y window) int { return x.from.compare(y.from) })
+	at = next.from.time
+	for _, w := range windows {
+		if w.from.time <= at && at <= w.to.time {
+			if at = w.to.time; at >= earlier(old.to, next.to).time {
+				return 0, w.row.Text
+			}
+		}
+	}
+	return at, ""
+}
+
+// untypedFault excuses a leader in a history that does not say how long its faults lasted.
+func (tl *Timeline) untypedFault(c *claim, at int) bool {
+	return len(tl.faults) > 0 && tl.Events[tl.faults[0]].Fault == nil && (tl.faultOf(c, at) != "" ||
+		tl.faultBetween(faultStarve, tl.clients[c.client].node, tl.operations[c.acquire].call, at))
 }

@@ -201,7 +201,7 @@ func (tl *Timeline) judgeUseOf(log *lockLog, s *succession, w *write, f *finding
 	if over == 0 {
 		return 0
 	}
-	if sent.time <= over || c.undermined {
+	if sent.time <= over || c.exempted {
 		return 1
 	}
 	v := Violation{Kind: KindLateWrite, Key: tl.Events[w.fact].Key, From: over, To: sent.time, Cause: tl.faultOf(c, call)}

@@ -9,13 +9,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
-// What Verdict.By says of linearizability: the order in which the server says it worked was replayed, or an order that
-// fits was looked for.
-const (
-	byWitness = "witness"
-	bySearch  = "search"
-)
-
 // linearizer judges the locks of one history.
 type linearizer struct {
 	tl        *Timeline
@@ -28,12 +21,17 @@ type linearizer struct {
 
 // judgeLinearizability asks for each lock whether its answers are those of one lock object.
 func (tl *Timeline) judgeLinearizability(options Options, f *findings) Verdict {
+	if tl.observedOnly() {
+		return tl.observedLinearizability(f)
+	}
 	l := &linearizer{tl: tl, options: options, f: f, explained: tl.explainedRefusals()}
 	var doubt *Verdict
 	grants := 0
 	for _, log := range tl.locks {
 		grants += len(log.claims)
-		if v := l.judge(log); v.Result == Unknown {
+		if v := l.judge(log); v.Disagreement {
+			return v
+		} else if v.Result == Unknown {
 			doubt = &v
 		}
 	}
@@ -46,6 +44,7 @@ func (tl *Timeline) judgeLinearizability(options Options, f *findings) Verdict {
 		return *doubt
 	}
 	if otherwise, short := tl.untried(grants); short {
+		otherwise.By = l.by
 		return otherwise
 	}
 	v := holds("all %d steps of %s fit one lock that handles one call at a time", l.steps, tl.lockNames())
@@ -89,38 +88,51 @@ func (l *linearizer) blind(log *lockLog) bool {
 		})
 }
 
-// judge decides about one lock, by the order of its server if that is on record, and notes what it finds.
+// judge has Porcupine decide about one lock. The order of the server, where it fits, or else the search is the
+// cross-check; they also name the illegal answer, and decide beyond Porcupine's limits.
 func (l *linearizer) judge(log *lockLog) Verdict {
 	tl := l.tl
 	words := tl.phrase(log, l.options, l.explained)
-	steps := words.history()
+	steps, served := words.history(), words.witness()
 	l.steps += len(steps.Steps)
-	if r := words.witness(); r.usable {
-		if r.failing == none {
-			l.decided(byWitness)
-			return holds("")
+	misserved := served.usable && served.failing != none && l.tellsEnds(log)
+	found, by := linearizability.Answer{Result: linearizability.Legal}, byWitness
+	if !served.usable || served.failing != none {
+		if l.blind(log) {
+			return unknown("nothing tells when the leases of %s end: record deadlines with the acquires, or the facts of "+
+				"the server", log.key)
 		}
-		if l.tellsEnds(log) {
-			l.decided(byWitness)
-			x, _ := words.operation(r.failing)
-			l.accuse(log, &x, r.failing, tl.Events[r.at].Time, []linearizability.State{r.state}, r.since)
-			return Verdict{Result: Violated}
+		found, by = steps.Check(), bySearch
+	}
+	answer := steps.Porcupine()
+	switch {
+	case found.Disputed():
+		return disagreement(log, by, linearizability.Legal)
+	case answer != linearizability.Unknown:
+		if found.Result != linearizability.Unknown && found.Result != answer {
+			return disagreement(log, by, answer)
 		}
-	}
-	if l.blind(log) {
-		return unknown("nothing tells when the leases of %s end: record deadlines with the acquires, or the facts of "+
-			"the server", log.key)
-	}
-	found := steps.Check()
-	if found.Result == linearizability.Unknown {
+		by = ByPorcupine
+	case found.Result != linearizability.Unknown:
+		answer = found.Result
+	case misserved:
+		answer, by = linearizability.Illegal, byWitness
+	default:
 		return gaveUp("%s: %s", log.key, found.Limit)
 	}
-	l.decided(bySearch)
-	if found.Result == linearizability.Legal {
+	l.decided(by)
+	switch x := found.Step; {
+	case answer == linearizability.Legal:
 		return holds("")
+	case misserved:
+		o, _ := words.operation(served.failing)
+		l.accuse(log, &o, served.failing, tl.Events[served.at].Time, []linearizability.State{served.state}, served.since)
+	case x != nil:
+		l.accuse(log, &x.Operation, x.ID, tl.Events[x.Return].Time, found.States, tl.since(steps.Steps, x, found.States))
+	default:
+		l.f.add(Violation{Kind: KindIllegalAcquire, Key: log.key, To: tl.Events[len(tl.Events)-1].Time}, nil, nil,
+			"no order of the calls on %s fits their answers", log.key)
 	}
-	x := found.Step
-	l.accuse(log, &x.Operation, x.ID, tl.Events[x.Return].Time, found.States, tl.since(steps.Steps, x, found.States))
 	return Verdict{Result: Violated}
 }
 

@@ -86,9 +86,9 @@ type change struct {
 
 // changes lists all starts and ends between from and to in order, starts before ends at one instant.
 func changes(log *lockLog, waits []wait, from, to instant) []change {
-	list := make([]change, 0, 2*(len(log.claims)+len(waits)))
-	for i := range log.claims {
-		c := &log.claims[i]
+	list := make([]change, 0, 2*(len(log.holds)+len(waits)))
+	for i := range log.holds {
+		c := &log.holds[i]
 		if start, end := later(c.start, from), earlier(c.end, to); !c.empty() && start.before(end) {
 			list = append(list, change{start, 1, 0}, change{end, -1, 0})
 		}
@@ -127,7 +127,11 @@ func (tl *Timeline) judgeStarvation(options Options, f *findings) Verdict {
 				starts = &s
 			}
 			n := starts.latest(w.end) - starts.latest(w.start)
-			if n <= options.Overtakes {
+			if len(tl.keys) > 0 { // holds of other keys overtake nobody
+				entered := slices.Clone(starts.claims[starts.latest(w.start)+1:][:n])
+				n = len(slices.DeleteFunc(entered, func(c claim) bool { return !c.rivals(tl.accessOf(o)) }))
+			}
+			if n <= options.Overtakes*tl.permits() {
 				continue
 			}
 			ret := o.ret
@@ -166,6 +170,9 @@ func (tl *Timeline) judgeWakeUps(options Options, f *findings) Verdict {
 			} else if tl.operations[w.operation].outcome() == history.OK {
 				entered++
 			}
+		}
+		if !tl.IsMutex() {
+			tl.blockedWaits(log, waiting, &m, f)
 		}
 		for _, g := range gaps(log, waiting, &m) {
 			if g.waited > min(longest, m.bound) && !tl.blocked(log, waiting, &g) {
@@ -268,6 +275,9 @@ func (tl *Timeline) stuck(log *lockLog, waits []wait, g *gap, f *findings) {
 	v := Violation{Kind: KindStuck, Key: log.key, From: g.from.time, To: g.to.time}
 	if g.waited < v.To-v.From {
 		length = sentence(" for %s of it", g.waited)
+	}
+	if opposed := tl.opposedOrders(log, waits, g); opposed != "" {
+		v.Kind, record = KindKeyOrder, opposed
 	}
 	if record != "" {
 		record = "; " + record

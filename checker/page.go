@@ -2,11 +2,14 @@ package checker
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/anishathalye/porcupine"
 
@@ -18,6 +21,12 @@ import (
 // those of Check.
 func WritePage(w io.Writer, tl *Timeline, options Options, lock string) (written bool, err error) {
 	log := tl.locks[tl.byKey[lock]]
+	if tl.observedOnly() {
+		if log.key != lock || tl.porcupineOnHolds(log, true) != linearizability.Illegal {
+			return false, nil
+		}
+		return true, tl.drawHolds(w, log)
+	}
 	window := tl.phrase(log, options, tl.explainedRefusals()).history().Check().Window
 	if window == nil || log.key != lock {
 		return false, nil
@@ -36,6 +45,32 @@ func WritePage(w io.Writer, tl *Timeline, options Options, lock string) (written
 		return false, err
 	}
 	return true, steady(w, drawn.Bytes())
+}
+
+// drawHolds writes the page of the hold model.
+func (tl *Timeline) drawHolds(w io.Writer, log *lockLog) error {
+	budget := math.MaxInt // the same search has ended within the limit
+	model := tl.holdModel(&budget)
+	_, info := porcupine.CheckOperationsVerbose(model, tl.holdOperations(log, true), 0)
+	model.DescribeOperation = func(input, _ any) string {
+		step := input.(holdStep)
+		if step.ends {
+			return tl.name(step.claim.client) + ": " + string(step.claim.ending)
+		}
+		return tl.name(step.claim.client) + ": acquire ok"
+	}
+	model.DescribeState = func(state any) string {
+		var names []string
+		for _, c := range state.([]*claim) {
+			names = append(names, tl.name(c.client))
+		}
+		return "held by " + cmp.Or(strings.Join(names, ", "), "nobody")
+	}
+	var drawn bytes.Buffer
+	if err := porcupine.Visualize(model, info, &drawn); err != nil {
+		return err
+	}
+	return steady(w, drawn.Bytes())
 }
 
 // describe renders a step in lock words.

@@ -79,8 +79,8 @@ func (tl *Timeline) judgePending(o *operation, m *aftermath, f *findings) time.D
 func (tl *Timeline) servedOthers(o *operation, m *aftermath) bool {
 	log := tl.locks[o.lock]
 	until := m.from.time + m.bound
-	for k := range log.claims {
-		c := &log.claims[k]
+	for k := range log.holds {
+		c := &log.holds[k]
 		if c.start.time > until {
 			break
 		}
@@ -166,6 +166,7 @@ func (tl *Timeline) calm() int {
 func (tl *Timeline) judgeFailures(_ Options, f *findings) Verdict {
 	answered, calm := 0, tl.calm()
 	for _, log := range tl.locks {
+		tl.failedExtensions(log, f)
 		var others interests
 		leftover := false // of an acquire that did not succeed: a later one may be refused for it
 		for k, id := range log.operations {
@@ -251,44 +252,4 @@ func (tl *Timeline) standing(log *lockLog, o *operation) bool {
 	}
 	held := &log.claims[o.claim]
 	return !held.ending.byItself() && !tl.leaseOver(held, tl.Events[o.ret].Time)
-}
-
-// judgeRenewal finds the holds that ended by themselves although the lock renews them and nothing had gone wrong.
-func (tl *Timeline) judgeRenewal(options Options, f *findings) Verdict {
-	if !options.Guarantees.Renewed {
-		return skipped("the lock does not renew its holds")
-	}
-	longer, calm := 0, tl.calm()
-	for _, log := range tl.locks {
-		for k := range log.claims {
-			c := &log.claims[k]
-			if c.undermined || tl.firstAt(c.end) >= calm {
-				continue
-			}
-			if c.end.time-c.start.time > tl.Header.Lease {
-				longer++
-			}
-			if c.ending.byItself() && !tl.resumed(log, k) {
-				f.add(Violation{Kind: KindNotRenewed, Key: log.key, From: c.start.time, To: c.end.time},
-					[]int{tl.operations[c.acquire].ret, c.end.position}, []int{c.client}, "the hold of %s by %s, won at %s, "+
-						"ended by itself at %s: it was not renewed although nothing had gone wrong", log.key, tl.name(c.client),
-					c.start.time, c.end.time)
-			}
-		}
-	}
-	if longer == 0 {
-		return unknown("no hold lasted for longer than a lease before the first fault")
-	}
-	return holds("%s lasted for longer than a lease", quantity.Plural(longer, "hold"))
-}
-
-// resumed reports whether the client of a claim that ended by itself learned later that it had been renewed in time.
-func (tl *Timeline) resumed(log *lockLog, k int) bool {
-	ended := &log.claims[k]
-	for i := k + 1; i < len(log.claims); i++ {
-		if c := &log.claims[i]; c.client == ended.client {
-			return c.acquire == ended.last
-		}
-	}
-	return false
 }

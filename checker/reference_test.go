@@ -7,9 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"pgregory.net/rapid"
+
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/quantity"
-	"pgregory.net/rapid"
 )
 
 // addClient adds client number c, which acquires a lock at a time.
@@ -32,7 +33,7 @@ func TestSweepReference(t *testing.T) {
 			c := len(tl.clients)
 			addClient(tl, c, time.Duration(now))
 			log.claims = append(log.claims, claim{
-				client: c, acquire: c, start: instant{time.Duration(now), c},
+				access: access{keys: allKeys}, client: c, acquire: c, start: instant{time.Duration(now), c},
 				end:    instant{time.Duration(now + rapid.IntRange(0, 6).Draw(t, "length")), 1000},
 				ending: EndsReleased,
 			})

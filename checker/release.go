@@ -13,6 +13,9 @@ import (
 // judgeRelease asks two things of each lock: that no release touches another's record, and that clients are told the
 // truth about their releases.
 func (tl *Timeline) judgeRelease(options Options, f *findings) Verdict {
+	if tl.observedOnly() {
+		return tl.observedRelease(f)
+	}
 	releases := 0
 	for _, log := range tl.locks {
 		tl.foreignReleases(log, f)
@@ -156,8 +159,11 @@ func (tl *Timeline) takenOver(log *lockLog, o *operation) int {
 	if last == nil {
 		return none
 	}
-	from := tl.operations[last.acquire].ret
-	for _, i := range log.facts[firstAfter(log.facts, from):firstAfter(log.facts, max(from, o.call))] {
+	from, to := tl.operations[last.acquire].ret, o.call
+	if last.ending == EndsReleased { // a retry: the critical section ended with the first call
+		to = last.end.position
+	}
+	for _, i := range log.facts[firstAfter(log.facts, from):firstAfter(log.facts, max(from, to))] {
 		e := &tl.Events[i]
 		if id := tl.operationAt(i); e.F == history.RecordGone && id != none && tl.operations[id].client == o.client &&
 			tl.operations[id].f() == history.Release {
@@ -213,6 +219,9 @@ func firstAfter(positions []int, x int) int { return sort.SearchInts(positions, 
 // judgeReentrancy asks whether record and client count the same levels, as far as the record tells, and whether a hold
 // is freed by the release of its last level and by no other.
 func (tl *Timeline) judgeReentrancy(options Options, f *findings) Verdict {
+	if tl.observedOnly() {
+		return tl.observedReentrancy(options, f)
+	}
 	nested, told := 0, false
 	for _, log := range tl.locks {
 		nested += tl.nested(log)

@@ -72,7 +72,7 @@ type succession struct {
 // nobody.
 func (log *lockLog) reliedOn() []claim {
 	return slices.DeleteFunc(slices.Clone(log.claims), func(c claim) bool {
-		return c.ending == EndsExpired && c.empty() && !c.undermined
+		return c.ending == EndsExpired && c.empty() && !c.exempted
 	})
 }
 
@@ -148,7 +148,7 @@ func (tl *Timeline) judgeWrite(log *lockLog, s *succession, w *write, f *finding
 			tl.name(w.client), e.Key, e.Time, log.key)
 		return false
 	}
-	if mine.undermined && mine.ending == EndsExpired && mine.end.before(called) {
+	if mine.exempted && mine.ending == EndsExpired && mine.end.before(called) {
 		return false // see judgeExclusion
 	}
 	other := s.latestOfOthers(w.client, called)

@@ -60,6 +60,10 @@ func scriptOptions(t *testing.T, d *datadriven.TestData, h *history.History) Opt
 			h.Header.Lease = scriptDuration(t, d, arg.Vals[0])
 		case "overtakes":
 			arg.Scan(t, 0, &o.Overtakes)
+		case "permits":
+			arg.Scan(t, 0, &h.Header.Permits)
+		case "opaque":
+			h.Header.Opaque = true
 		case "max":
 			arg.Scan(t, 0, &o.MaxViolations)
 		case "lock":
@@ -179,6 +183,18 @@ func setField(e *history.Event, name, value string) (err error) {
 		e.Error = value
 	case "accepted":
 		e.Accepted = value == "yes"
+	case "notifies":
+		e.Notifies = value == "yes"
+	case "read":
+		e.Read = value == "yes"
+	case "keys":
+		e.Keys = strings.ReplaceAll(value, ",", " ")
+	case "kind":
+		e.Fault = &history.Fault{Kind: history.FaultKind(strings.ReplaceAll(value, "_", " "))}
+	case "from":
+		e.Fault.From = value
+	case "for":
+		e.Fault.For, err = time.ParseDuration(value)
 	case "token":
 		e.Token, err = strconv.ParseInt(value, 10, 64)
 	case "call":

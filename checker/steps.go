@@ -176,9 +176,8 @@ func (tl *Timeline) explains(log *lockLog, next int, o *operation) bool {
 
 // replay is what came out when the requests on one lock were replayed in the order in which its server executed them.
 //
-// That order is a linearization if there is one at all, and it tells which requests of unknown outcome took effect. So
-// there is nothing to search for, however much was lost. And it asks for more than some order that fits the answers:
-// the order must be the one that the server says it worked in.
+// That order is usually a linearization, and it tells which requests of unknown outcome took effect. So
+// there is nothing to search for, however much was lost. Where it does not fit, another order still may.
 type replay struct {
 	usable  bool // the place of every answer in the order is on record
 	failing int  // the operation that the lock object would not have answered so, none if there is none

@@ -39,7 +39,7 @@ type operation struct {
 
 // The words that operations are about, and their outcomes; the first of each stands for any other.
 var (
-	operationWords = [...]string{"", history.Acquire, history.TryAcquire, history.Release, history.Write}
+	operationWords = [...]string{"", history.Acquire, history.TryAcquire, history.Release, history.Write, history.Extend}
 	outcomeWords   = [...]history.Type{"", history.OK, history.Fail, history.Info}
 )
 
@@ -72,13 +72,16 @@ type client struct {
 // lockLog gathers what concerns one lock.
 type lockLog struct {
 	key        string
-	operations []int // its acquires and releases in the order of their calls
-	returns    []int // those of them that returned, in the order of their returns
-	served     []int // positions of the facts that tell where the server executed them, the latest of each
-	repeated   bool  // served still has facts that are not the latest of their operation
-	facts      []int // positions of its record facts
-	grants     int   // how many acquires succeeded
-	claims     []claim
+	operations []int               // its acquires and releases in the order of their calls
+	returns    []int               // those of them that returned, in the order of their returns
+	served     []int               // positions of the facts that tell where the server executed them, the latest of each
+	repeated   bool                // served still has facts that are not the latest of their operation
+	facts      []int               // positions of its record facts
+	grants     int                 // how many acquires succeeded
+	holds      []claim             // as their clients believed them
+	claims     []claim             // the same without what is exempt: the lock has to protect these
+	promises   map[int32][]promise // by hold; kept only where a server ended leases early
+	extensions []extension
 	expiries   []expiry
 	terms      []term
 	termEnds   []int // the latest end of the terms up to each
@@ -107,7 +110,11 @@ type Timeline struct {
 	faults     []int            // positions of the faults
 	requests   []int            // positions of the requests to servers
 	leads      []int            // positions at which a client began to lead, or stepped down
-	jumps      []*history.Event // of the clock by which leases end
+	jumps      []*history.Event // the LeaseClock events that the exemption table excuses
+	exempted   []*exemption     // the row of each exempted overlap
+	keys       []string         // that calls name, see access
+	readers    bool             // some call is that of a reader
+	multiKey   bool             // some call names several keys
 	healed     int              // position of the last heal, none if there was none
 	end        int              // position of the end of the workload, none if there was none
 }
@@ -117,6 +124,7 @@ type machine struct {
 	clients []int // in order of appearance
 	open    []int // operations that are open right now
 	writes  []int // write operations in order of their calls
+	freezes []freeze
 }
 
 // write is one write that the resource executed.
@@ -144,6 +152,9 @@ func NewTimeline(h *history.History) *Timeline {
 		tl.at[i], tl.cause[i] = none, none
 	}
 	if tl.Err == nil {
+		tl.Err = tl.findKinds()
+	}
+	if tl.Err == nil {
 		tl.read()
 	}
 	return tl
@@ -166,6 +177,8 @@ func (tl *Timeline) read() {
 			tl.requests = append(tl.requests, i)
 		case e.F == history.FaultApplied:
 			tl.faults = append(tl.faults, i)
+		case e.F == history.LeaseClock && tl.rowOf(e) != nil:
+			tl.jumps = append(tl.jumps, e)
 		case e.F == history.Healed:
 			tl.healed = i
 		case e.F == history.WorkloadEnd:

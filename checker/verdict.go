@@ -112,8 +112,7 @@ func ServerProperties() []Property { return []Property{GrantExclusivity, Release
 
 // ofRecords are the properties that only the lock's records tell. Those of a lock from elsewhere nobody can read.
 var ofRecords = []Property{
-	GrantExclusivity, Linearizability, ReleaseByOwner, Reentrancy, NotEarly, UseInLease, TruthfulRefusal, PhantomEffect,
-	Clobber, Orphan, SessionExpiry,
+	GrantExclusivity, NotEarly, UseInLease, TruthfulRefusal, PhantomEffect, Clobber, Orphan, SessionExpiry,
 }
 
 // ClientProperties lists those that can be judged by what clients are told, and by what they do with it.
@@ -142,7 +141,7 @@ func (p Property) Covers(q Property) bool { return p == q || slices.Contains(p.M
 // About says in a few words what a property asks for; it is empty for a name that is none.
 func (p Property) About() string {
 	if p == Liveness {
-		return "the six properties from orphan to session-expiry, without order"
+		return "orphan, lost-wakeup, starvation, recovery and session-expiry"
 	}
 	for i := range judges {
 		if judges[i].property == p {
@@ -200,12 +199,17 @@ type Verdict struct {
 	// GaveUp says that there was something to judge and no answer was found: the search met its limit, two checkers
 	// disagree, or the history is not well-formed. The result is unknown; it tells nothing of the lock.
 	GaveUp bool `json:"gave_up,omitempty"`
+	// Disagreement says that it gave up because Porcupine and picklock's own check disagree: a bug in picklock.
+	Disagreement bool `json:"disagreement,omitempty"`
+	// Exempted counts the overlaps that one of the Limitations covers.
+	Exempted int `json:"exempted,omitempty"`
 	// Why gives the reason in one line, in the words of lock users.
 	Why string `json:"why"`
 	// Limit says what no lock of this kind can prevent and what therefore is no violation; "" = nothing of the sort
 	// happened.
 	Limit string `json:"limit,omitempty"`
-	// By names what decided, where there are several ways: for linearizability the rungs of its ladder.
+	// By names what decided, for mutual exclusion and linearizability: ByPorcupine, or beyond its limits "sweep",
+	// "search" or "witness".
 	By []string `json:"by,omitempty"`
 	// Violations holds the first of them by time, at most Options.MaxViolations for each lock.
 	Violations []Violation `json:"violations,omitempty"`
@@ -251,6 +255,7 @@ const (
 	KindLossUntold         = "loss-untold"          // a release was told that all is well after another had taken over
 	KindNeedlessError      = "needless-error"       // a call failed although nothing had gone wrong
 	KindNotRenewed         = "not-renewed"          // a renewed hold ended although nothing had gone wrong
+	KindLostExtended       = "lost-extended"        // an extension succeeded after another client had held the lock
 	KindWrongCount         = "wrong-count"          // the record counts other levels than its owner
 	KindFreedInside        = "freed-inside"         // a hold was freed while levels of it were left
 	KindTokenFell          = "token-fell"           // a later hold has a lower token
@@ -266,6 +271,8 @@ const (
 	KindPhantomEffect      = "phantom-effect"       // what was answered with a refusal took effect
 	KindClobbered          = "clobbered"            // who was not let in overwrote the record of who was
 	KindStuck              = "stuck"                // nobody holds, somebody waits
+	KindBlocked            = "blocked"              // a client waits although no holder conflicts with it
+	KindKeyOrder           = "key-order"            // nobody holds, and waiters named keys in opposite orders
 	KindOrphan             = "orphan"               // a record without end names somebody who has no use for it
 	KindRemains            = "remains"              // a record that nobody will remove is left behind
 	KindStarvation         = "starvation"           // one waits while others enter again and again
@@ -300,7 +307,7 @@ func (v Verdict) String() string {
 	}
 	text := fmt.Sprintf("%s: %s: %s", v.Property, result, v.Why)
 	if v.Limit != "" {
-		text += "; a limit of every such lock: " + v.Limit
+		text += "; limitation: " + v.Limit
 	}
 	return text
 }

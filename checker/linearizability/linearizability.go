@@ -1,8 +1,9 @@
 // Package linearizability decides whether the answers of one lock are those of a lock object that handled the calls one
 // at a time.
 //
-// A History has the lock object and the steps that were asked of it, and Check follows all orders that fit. Before it
-// says that there is none, Porcupine is asked about the last steps. All limits count steps and not time, so that an
+// A History has the lock object and the steps that were asked of it, and Porcupine decides about it. Check is an
+// independent search, which names the illegal step and scales to millions of steps.
+// All limits count steps and not time, so that an
 // answer is a function of the history.
 package linearizability
 

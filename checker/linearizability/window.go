@@ -1,6 +1,7 @@
 package linearizability
 
 import (
+	"math"
 	"slices"
 
 	"github.com/anishathalye/porcupine"
@@ -62,8 +63,11 @@ func (h *History) window(from anchor, last int) *Window {
 	return w
 }
 
-// mostTried is how many steps of the lock object Porcupine may take: unlike seconds they are the same on every machine.
-const mostTried = 200_000
+// The limits of one check by Porcupine. Unlike a timeout they are the same on every machine.
+const (
+	MaxSteps      = 200_000 // of the model
+	MaxOperations = 10_000  // of one lock; Porcupine's memory grows with their square
+)
 
 // Model is the lock object in Porcupine's terms: the input of an operation is its step. After so many steps none is
 // legal any more, and what Porcupine says means nothing: exhausted tells. Below zero there is no limit.
@@ -101,15 +105,46 @@ func (w *Window) Operations() []porcupine.Operation {
 	return operations
 }
 
-// Porcupine is its opinion on the window, Unknown if it takes too long.
-func (w *Window) Porcupine() Result {
-	model, exhausted := w.Model(mostTried)
-	legal := porcupine.CheckOperations(model, w.Operations())
-	switch {
-	case exhausted():
+// Porcupine is its answer about the whole history, Unknown beyond the limits.
+func (h *History) Porcupine() Result {
+	if len(h.Steps) > MaxOperations {
 		return Unknown
-	case legal:
+	}
+	return h.UpTo(math.MaxInt32).Porcupine()
+}
+
+// Porcupine is its answer about the window, Unknown beyond the limits.
+//
+// A step that need not happen is taken only where it has an effect, or after a closing operation. Otherwise Porcupine
+// would try every subset of these steps before it rejects a history.
+func (w *Window) Porcupine() Result {
+	closed, tried := State{Owner: Nobody, Count: -1}, 0
+	model := porcupine.Model{
+		Init: func() any { return w.Start },
+		Step: func(state, input, _ any) (bool, any) {
+			x, isStep := input.(*Step)
+			if !isStep || state == closed {
+				return true, closed
+			}
+			if tried++; tried > MaxSteps {
+				return false, state
+			}
+			next, legal := w.Lock.Take(state.(State), &x.Operation)
+			if next == state {
+				return legal && !x.optional(), state
+			}
+			return legal, next
+		},
+	}
+	end := 3*int64(w.last) + 6
+	switch {
+	case porcupine.CheckOperations(model, append(w.Operations(), porcupine.Operation{Call: end, Return: end})):
 		return Legal
+	case tried > MaxSteps:
+		return Unknown
 	}
 	return Illegal
 }
+
+// Disputed reports whether the search found no order and Porcupine did, which is a bug in one of them.
+func (a *Answer) Disputed() bool { return a.Limit == disagree }

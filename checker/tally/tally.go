@@ -16,6 +16,10 @@ type Property struct {
 	Skipped  int              `json:"skipped"` // not guaranteed by the lock
 	// GaveUp counts the unknown ones for which there was something to judge.
 	GaveUp int `json:"gave_up,omitempty"`
+	// Porcupine counts the histories that Porcupine decided.
+	Porcupine int `json:"porcupine,omitempty"`
+	// Exempted counts the overlaps that one of checker.Limitations covers.
+	Exempted int `json:"exempted,omitempty"`
 	// Limit is what no lock of this kind can prevent, if that came about.
 	Limit string `json:"limit,omitempty"`
 

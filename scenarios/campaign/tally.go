@@ -113,7 +113,10 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 
 // propertyOf counts one verdict.
 func propertyOf(seed uint64, v checker.Verdict) tally.Property {
-	p := tally.Property{Property: v.Property, Limit: v.Limit}
+	p := tally.Property{Property: v.Property, Limit: v.Limit, Exempted: v.Exempted}
+	if slices.Equal(v.By, []string{checker.ByPorcupine}) {
+		p.Porcupine = 1
+	}
 	if v.GaveUp {
 		p.GaveUp = 1
 	}
@@ -141,6 +144,8 @@ func (t *Tally) join(next *Tally) {
 		mine.Unknown += p.Unknown
 		mine.Skipped += p.Skipped
 		mine.GaveUp += p.GaveUp
+		mine.Porcupine += p.Porcupine
+		mine.Exempted += p.Exempted
 		mine.Limit, mine.First = cmp.Or(mine.Limit, p.Limit), cmp.Or(mine.First, p.First)
 	}
 	for _, m := range next.Mechanisms {

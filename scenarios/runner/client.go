@@ -48,18 +48,13 @@ type client struct {
 	// Engine's: dead once the machine has crashed, finished once the program has ended.
 	dead, finished bool
 
-	depth    int       // levels that it believes it holds
-	ended    int       // how many of these are of a hold that had ended by itself before the lock was entered again
-	deadline time.Time // of the hold, on its own clock; zero = none
-	lost     <-chan struct{}
-	isLost   bool
+	belief
+	contexts []func(timeout bool) // end those of the acquires of the present hold, see policy.contextEnd
 
-	purpose   atomic.Pointer[purpose]            // of its latest call to the lock
-	threaded  bool                               // its machine has several threads
-	won       atomic.Pointer[purpose]            // that won the present hold
-	hindered  atomic.Bool                        // see run.hinder
-	tellsLoss atomic.Bool                        // the lock has a signal for the loss of the present hold
-	under     atomic.Pointer[func(timeout bool)] // the call to the lock that it is in, where faults end calls
+	purpose  atomic.Pointer[purpose]            // of its latest call to the lock
+	threaded bool                               // its machine has several threads
+	won      atomic.Pointer[purpose]            // that won the present hold
+	under    atomic.Pointer[func(timeout bool)] // the call to the lock that it is in, where faults end calls
 }
 
 // errStop ends a program: the machine has crashed or the run is over.
@@ -101,7 +96,7 @@ func (r *run) newClient(node *sim.Node, program string, owner impl.Owner, before
 		}
 		return err
 	}
-	if r.entry.Library {
+	if r.policy.ownClient {
 		return c, nil // it may connect, which takes time: see construct
 	}
 	return c, c.newLock()
@@ -245,7 +240,7 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 	default:
 		held, err = c.lock.TryLock(ctx)
 	}
-	end()
+	end(held)
 	if c.stopped() {
 		return false, errStop
 	}
@@ -258,12 +253,13 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 	default:
 		c.entered(&e)
 	}
-	deadline := c.deadline
+	now := c.belief
 	c.record(e, func() {
 		c.run.recorder.waits(c, false)
 		if held {
 			c.run.foresight.wins(c.purpose.Load())
-			c.run.recorder.hold(c, deadline)
+			c.run.noticeLosses()
+			c.run.recorder.hold(c, now)
 		}
 	})
 	c.settled(err)
@@ -276,92 +272,6 @@ func (c *client) settled(err error) {
 	if err != nil && !c.stopped() {
 		c.link.settle(err)
 	}
-}
-
-// entered takes note of a level that was won, and of what the lock says of the hold.
-func (c *client) entered(e *history.Event) {
-	if c.run.entry.Library && (c.isLost || !c.deadline.IsZero() && c.process.Clock().Until(c.deadline) <= 0) {
-		c.ended = c.depth // the locks of this module refuse to be entered again then
-	}
-	if c.depth++; c.depth == 1 {
-		c.won.Store(c.purpose.Load())
-		c.noteAcquired()
-		c.hindered.Store(false)
-	}
-	c.isLost = false
-	e.Count = int64(c.depth)
-	e.Token = c.token()
-	if notifier, ok := c.lock.(impl.LossNotifier); ok {
-		c.lost = notifier.Lost()
-		c.tellsLoss.Store(c.lost != nil)
-	}
-	e.Deadline = c.readDeadline()
-}
-
-// token is the fencing token of the hold; 0 = none.
-func (c *client) token() int64 {
-	if fenced, ok := c.lock.(impl.Fenced); ok {
-		return fenced.Token()
-	}
-	return 0
-}
-
-// readDeadline asks the lock until when the hold is good and returns that in simulated time, 0 = it does not say.
-func (c *client) readDeadline() time.Duration {
-	c.deadline = c.stated()
-	if p := c.run.entry.Guarantees; c.deadline.IsZero() && c.run.entry.Library && p.Leased && !p.Renewed {
-		c.deadline = c.purpose.Load().deadline(c.run.scenario.Lease, c.process.Clock().Now())
-	}
-	if c.deadline.IsZero() {
-		return 0
-	}
-	rest := min(c.process.Clock().Until(c.deadline), scenarios.MaxSpan)
-	return max(c.node.TrueTime(rest), 1) // one of before the run is over as well, and 0 would be none
-}
-
-// stated is when the hold ends by itself, on the clock of the machine, as the lock says; zero = it does not say. A lock
-// from elsewhere that is kept on ZooKeeper and does not say is taken at its session.
-func (c *client) stated() time.Time {
-	if leased, ok := c.lock.(impl.Leased); ok && !leased.Deadline().IsZero() {
-		return leased.Deadline()
-	}
-	_, session := c.link.session()
-	if c.hindered.Load() || c.run.entry.Library && session && (c.lost == nil || !c.run.entry.Guarantees.Renewed) {
-		return c.kept()
-	}
-	return time.Time{}
-}
-
-// kept is for how long the server keeps the present hold at least, by what it has answered.
-func (c *client) kept() time.Time {
-	if until, has := c.link.session(); has {
-		return until
-	}
-	return c.won.Load().renewed(c.run.scenario.Lease)
-}
-
-// renewed records a deadline that the lock has moved by itself.
-func (c *client) renewed() {
-	if until := c.stated(); c.depth == 0 || c.deadline.Equal(until) || until.IsZero() {
-		return
-	}
-	e := history.Event{Type: history.Info, F: history.Renew, Deadline: c.readDeadline()}
-	deadline := c.deadline
-	c.record(e, func() { c.run.recorder.hold(c, deadline) })
-}
-
-// believes reports whether the client may still rely on its hold: it looks at its clock and at the loss signal.
-func (c *client) believes() bool {
-	select {
-	case <-c.lost:
-		if !c.isLost {
-			c.isLost = true
-			c.record(history.Event{Type: history.Info, F: history.Lost}, func() { c.run.recorder.letGo(c) })
-		}
-	default:
-	}
-	c.renewed()
-	return !c.isLost && (c.deadline.IsZero() || c.process.Clock().Until(c.deadline) > 0)
 }
 
 // lookAhead is how long before its deadline a client looks whether the lock has moved it.
@@ -438,10 +348,14 @@ func (c *client) lead(span time.Duration) {
 
 // write sends one write to the resource, if the client still believes it holds.
 func (c *client) write() {
-	if c.depth == 0 || !c.believes() {
+	if c.depth == 0 {
 		return
 	}
+	// The token comes first: the lock's code may stall.
 	e := history.Event{Type: history.Invoke, F: history.Write, Key: scenarios.StoreMachine, Token: c.token()}
+	if !c.believes() {
+		return
+	}
 	c.record(e, nil)
 	reply, err := c.store.Do(c.process.Context(), "WRITE", strconv.Itoa(c.number), e.Token)
 	if c.stopped() {
@@ -464,8 +378,9 @@ func (c *client) unlock(step scenarios.Step) {
 	c.insist(retry, func() (known bool) {
 		c.record(history.Event{Type: history.Invoke, F: history.Release, Count: int64(c.depth)}, nil)
 		ctx, end := c.begin(faults.Release)
+		c.endContexts(beforeRelease)
 		err := c.lock.Unlock(ctx)
-		end()
+		end(false)
 		if c.stopped() {
 			return false
 		}
@@ -491,22 +406,10 @@ func (c *client) unlock(step scenarios.Step) {
 	switch {
 	case c.depth == 0:
 		c.deadline, c.lost, c.ended = time.Time{}, nil, 0
+		c.endContexts(afterRelease)
 	case c.depth == c.ended:
 		c.outside()
 	}
-}
-
-// outside comes back to the levels of a hold that had ended by itself before the lock was entered again. They can be
-// relied on only if the lock says so.
-func (c *client) outside() {
-	c.ended = 0
-	leased, ok := c.lock.(impl.Leased)
-	if !ok || leased.Deadline().IsZero() {
-		c.isLost = true
-		return
-	}
-	c.deadline = time.Time{} // said of the inner hold
-	c.renewed()
 }
 
 // oneLineText is the text of an error that may consist of several.

@@ -49,7 +49,7 @@ func (r *redises) failOver(server string, fault *faults.Fault) bool {
 		r.lose(server, ahead, unheard > 0)
 		group.FailOver(to, kept, goesOn)
 		r.machines[i] = to
-		if !r.run.entry.Library {
+		if r.run.policy.readsRecords {
 			r.run.recorder.stored[i].machine = to
 			r.run.recorder.stored[i].refresh(history.CommandRestart, nil)
 		}
@@ -57,18 +57,17 @@ func (r *redises) failOver(server string, fault *faults.Fault) bool {
 	return true
 }
 
-// lose records by how much leases end early since another clock judges them, or since the server may not know of them
-// any more. No lock with one primary can help that, but one that waits for its replicas. The locks of this module are
-// held to it all the same: they are there to show what happens.
+// lose records by how much leases end early since another clock judges them, and that the new primary may not know of
+// them. Of a built-in lock the records show it.
 func (r *redises) lose(server string, ahead time.Duration, forgotten bool) {
-	switch {
-	case !r.run.entry.Library:
+	if r.run.policy.readsRecords {
 		return
-	case forgotten && !r.run.entry.Guarantees.Replicated:
-		ahead = r.run.scenario.Lease
+	}
+	if forgotten {
+		r.run.recorder.leasesEnd(server, r.run.longestLease(), faults.FailOver, history.CommandRestart)
 	}
 	if ahead > 0 {
-		r.run.recorder.leasesEnd(server, ahead, history.CommandRestart)
+		r.run.recorder.leasesEnd(server, ahead, faults.ClockStep, history.CommandRestart)
 	}
 }
 
@@ -78,5 +77,9 @@ func (r *redises) served(machine *redis.Machine, server int, e redis.Executed) {
 	if r.groups != nil && machine != r.machines[server] && e.Changed() {
 		r.lose(r.run.scenario.ServerMachines()[server], 0, true)
 	}
-	r.run.recorder.changedData(e)
+	name := ""
+	if len(r.machines) > 1 {
+		name = r.run.scenario.ServerMachines()[server]
+	}
+	r.run.recorder.changedData(e, name)
 }

@@ -43,7 +43,7 @@ type backend interface {
 
 // setBackend finds the backend of the scenario.
 func (r *run) setBackend() {
-	if r.entry.Library {
+	if r.policy.ownClient {
 		r.setup.Transport = Wire // it has no other
 	}
 	r.backend = &redises{run: r}

@@ -16,8 +16,8 @@ import (
 	"github.com/picklock-dev/picklock/sim/redis"
 )
 
-// begin makes the context of a call to the lock. Where no fault of the plan ends calls, it is the machine's own.
-func (c *client) begin(what faults.Call) (ctx context.Context, end func()) {
+// begin makes the context of a call to the lock. end is told whether the call has acquired it.
+func (c *client) begin(what faults.Call) (ctx context.Context, end func(held bool)) {
 	p := &purpose{client: c, call: what, nested: c.depth > 0}
 	c.purpose.Store(p)
 	c.do(func() { // at once: the first request may be one that cleans up
@@ -26,19 +26,34 @@ func (c *client) begin(what faults.Call) (ctx context.Context, end func()) {
 		}
 	})
 	machine, done := c.process.Context(), c.process.Work(p)
-	over := func() {
+	over := func(bool) {
 		p.over.Store(true)
 		done()
 	}
-	if !c.run.cancels {
+	outlives := what == faults.Acquire && c.run.policy.contextEnd != onReturn
+	if !c.run.cancels && !outlives {
 		return machine, over
 	}
 	ctx, cancel := impl.WithEnd(machine)
 	c.under.Store(&cancel)
-	return ctx, func() {
-		over()
+	return ctx, func(held bool) {
+		over(held)
 		c.under.Store(nil)
-		cancel(false)
+		if held && outlives {
+			c.contexts = append(c.contexts, cancel)
+		} else {
+			cancel(false)
+		}
+	}
+}
+
+// endContexts cancels the contexts of a hold's acquires at its outermost release, if the policy says that it is time.
+func (c *client) endContexts(now contextEnd) {
+	if c.depth == 0 && c.run.policy.contextEnd == now {
+		for _, cancel := range c.contexts {
+			cancel(false)
+		}
+		c.contexts = nil
 	}
 }
 
@@ -63,15 +78,16 @@ func cancelsCalls(plan faults.Plan) bool {
 // purpose is what requests are sent for: one call of a client to its lock. Goroutines that the call starts inherit it,
 // and what they send once it has returned is a renewal or a clean-up.
 type purpose struct {
-	client   *client
-	call     faults.Call
-	nested   bool        // a re-entry or an inner release
-	over     atomic.Bool // the call has returned
-	index    int64       // of its invocation in the history
-	requests int64       // sent so far, before it returned
-	atServer []int64     // the same by server, by its place among the machines
-	late     int         // sent after it returned
-	winner   int64       // place of the last request that changed the server's data
+	client    *client
+	call      faults.Call
+	nested    bool        // a re-entry or an inner release
+	over      atomic.Bool // the call has returned
+	index     int64       // of its invocation in the history
+	requests  int64       // sent so far, before it returned
+	atServer  []int64     // the same by server, by its place among the machines
+	late      int         // sent after it returned
+	delegated bool        // its requests come from the goroutine of the acquire
+	winner    int64       // place of the last request that changed the server's data
 	// When the latest request left, and the latest that changed the server's data, on the clock of the machine.
 	sent, changed atomic.Pointer[time.Time]
 }
@@ -118,6 +134,14 @@ const mostLate = 8
 // library, as with ZooKeeper, it is the call that its machine is in.
 func (r *run) purposeOf(m *sim.Message) *purpose {
 	p, ok := m.Purpose.(*purpose)
+	if ok && p.client.won.Load() == p {
+		// A callback-style lock releases on the goroutine that acquired, while its Unlock only waits.
+		latest := p.client.purpose.Load()
+		if latest.call == faults.Release && !latest.over.Load() && (latest.requests == 0 || latest.delegated) {
+			latest.delegated = true
+			return latest
+		}
+	}
 	if ok && p.late <= mostLate {
 		return p
 	}
@@ -145,7 +169,7 @@ func (r *run) send(m *sim.Message) {
 			p.requests++
 			request.call, request.place = p.call, p.requests
 			request.atServer = p.count(slices.Index(r.world.Nodes(), m.Server()))
-			if r.entry.Library && m.Command() != "WAIT" { // that takes no lock, it only asks who has heard
+			if r.policy.ownClient && m.Command() != "WAIT" { // that takes no lock, it only asks who has heard
 				sent := request.sent
 				p.sent.Store(&sent)
 			}
@@ -204,7 +228,7 @@ func (r *run) callOf(m *sim.Message) (call faults.Call, place, atServer int64) {
 }
 
 // changedData takes note that the request which a connection brought last has changed the server's data.
-func (r *recorder) changedData(e redis.Executed) {
+func (r *recorder) changedData(e redis.Executed, server string) {
 	request := r.on(e.Conn).arrived
 	p := request.purpose
 	if p == nil || !e.Changed() {
@@ -212,28 +236,18 @@ func (r *recorder) changedData(e redis.Executed) {
 	}
 	if request.place > 0 {
 		p.winner = request.place
-	}
-	if _, holds := r.holds[p.client]; holds || request.place > 0 { // what comes later is a renewal
 		p.changed.Store(&request.sent)
 	}
 	r.add(history.Event{
 		Process: history.ProcessServer, Type: history.Info, F: history.Request, Key: r.lock, Node: p.client.node.Name(),
 		Owner: p.client.identity, Command: strings.ToUpper(e.Args[0]), Value: strings.Join(e.Args[1:], " "),
-		Call: p.index, Wait: r.world.Now() - request.left,
+		Server: server, Call: p.index, Wait: r.world.Now() - request.left,
 	})
 }
 
 // leaseKept is for how long after its request a hold can be relied on: the lease, less what clocks may run apart and
 // the unit in which servers count.
 func leaseKept(lease time.Duration) time.Duration { return lease - lease/100 - 2*time.Millisecond }
-
-// renewed is until when a hold can be relied on that a call has won and that its lock has renewed since.
-func (p *purpose) renewed(lease time.Duration) time.Time {
-	if changed := p.changed.Load(); changed != nil {
-		return changed.Add(leaseKept(lease))
-	}
-	return time.Time{}
-}
 
 // deadline is until when a hold can be relied on that a call has won, on the clock of its machine, if the lock does not
 // say: no lease began before the request that won it. That is the last one that changed the server's data, or the last

@@ -26,9 +26,8 @@ type recorder struct {
 	tokens     map[string]*client // who put a plain token into the lock's key
 	stored     []*storedRecord    // what the Redis machines have of the lock, in their order
 	majority   *majority          // what they agree on; nil where there is one
-	// holds has who believes it holds, until its last unlock has returned, and the deadline that it relies on, on its own
-	// clock (zero = none).
-	holds   map[*client]time.Time
+	// holds has who believes it holds, until its last unlock has returned.
+	holds   map[*client]belief
 	waiting []*client // who is in a call to acquire, in order of calls
 	// calls is the latest call on the lock of each process, see served.
 	calls map[int]*lockCall
@@ -79,9 +78,10 @@ func (r *recorder) fault(index int, fault faults.Fault, machine string) {
 
 // leasesEnd records that a server ends leases by so much before the time that it guaranteed. Command is
 // CommandRestart if it does so because another machine took its place, else "".
-func (r *recorder) leasesEnd(machine string, by time.Duration, command string) {
+func (r *recorder) leasesEnd(machine string, by time.Duration, cause faults.Kind, command string) {
 	r.add(history.Event{
 		Process: history.ProcessFault, Type: history.Info, F: history.LeaseClock, Node: machine, Wait: by, Command: command,
+		Fault: &history.Fault{Kind: history.FaultKind(cause.String())},
 	})
 }
 
@@ -113,10 +113,10 @@ func (r *recorder) applied(machine string, process int, token int64, accepted bo
 	})
 }
 
-// hold takes note that a client believes it holds until a reading of its clock; zero = until it says otherwise.
-func (r *recorder) hold(c *client, until time.Time) {
-	r.holds[c] = until
-	if !until.IsZero() {
+// hold takes note that a client believes it holds.
+func (r *recorder) hold(c *client, b belief) {
+	r.holds[c] = b
+	if until := b.deadline; !until.IsZero() {
 		r.marks.Deadline(c.node.TrueTime(c.process.Clock().Until(until)))
 	}
 }
@@ -127,7 +127,7 @@ func (r *recorder) letGo(c *client) { delete(r.holds, c) }
 // restate records anew until when a client relies on its hold, after the rate of its clock has changed: events tell
 // deadlines in simulated time, and that follows from the rate.
 func (r *recorder) restate(c *client, why string) {
-	deadline := r.holds[c]
+	deadline := r.holds[c].deadline
 	if deadline.IsZero() || c.dead {
 		return
 	}
@@ -138,6 +138,7 @@ func (r *recorder) restate(c *client, why string) {
 	r.add(history.Event{
 		Process: c.number, Node: c.node.Name(), Type: history.Info, F: history.Renew, Key: r.lock, Owner: c.identity,
 		Clock: c.process.Clock().Now().Round(0), Deadline: c.node.TrueTime(rest), Value: why,
+		Assumed: r.holds[c].assumed,
 	})
 }
 

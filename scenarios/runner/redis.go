@@ -41,11 +41,11 @@ func (r *redises) prepare() (end func()) {
 // build adds the machines, each with a record of its own.
 func (r *redises) build() {
 	recorder, names := r.run.recorder, r.run.scenario.ServerMachines()
-	if len(names) > 1 && !r.run.entry.Library {
+	if len(names) > 1 && r.run.policy.readsRecords {
 		recorder.majority = &majority{lease: r.run.scenario.Lease}
 	}
 	for i, name := range names {
-		if !r.run.entry.Library {
+		if r.run.policy.readsRecords {
 			stored := &storedRecord{recorder: recorder, key: r.run.scenario.Lock, jitter: r.jitter(name)}
 			if len(names) > 1 {
 				stored.key += "@" + name
@@ -53,7 +53,7 @@ func (r *redises) build() {
 			recorder.stored = append(recorder.stored, stored)
 		}
 		r.machines = append(r.machines, r.newMachine(name, i))
-		if !r.run.entry.Library {
+		if r.run.policy.readsRecords {
 			recorder.stored[i].machine = r.machines[i]
 		}
 	}
@@ -68,7 +68,7 @@ func (r *redises) newMachine(name string, server int) (machine *redis.Machine) {
 		OnCommand: recorder.counting(func(e redis.Executed) { r.served(machine, server, e) }),
 		OnAccept:  func(conn uint64, from *sim.Node) { recorder.clients[conn] = r.run.clientOn(from) },
 	}
-	if !r.run.entry.Library {
+	if r.run.policy.readsRecords {
 		stored := recorder.stored[server]
 		options.OnCommand = recorder.counting(func(e redis.Executed) {
 			if stored.machine == machine {
@@ -167,7 +167,7 @@ func (r *redises) connect(c *client, environment *impl.Environment, _ []*client)
 	links := redisLinks{client: c}
 	for _, machine := range r.run.scenario.ServerMachines() {
 		environment.Servers = append(environment.Servers, machine+redisPort)
-		if r.run.entry.Library {
+		if r.run.policy.ownClient {
 			continue // it connects by itself
 		}
 		server, open := c.redis(machine)
@@ -190,7 +190,7 @@ type redisLinks struct {
 
 // settle ends the run for a command that only the simulation lacks: that says nothing about the lock.
 func (l redisLinks) settle(err error) {
-	if r := l.client.run; r.entry.Library && redis.Lacks(err.Error()) {
+	if r := l.client.run; r.policy.ownClient && redis.Lacks(err.Error()) {
 		l.client.do(func() { r.failure = fmt.Errorf("the simulated Redis does not have a command of the lock: %w", err) })
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/chance"
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/lockcode"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -95,6 +94,7 @@ type run struct {
 	setup       Setup
 	scenario    *scenarios.Scenario
 	entry       impl.Entry
+	policy      policy
 	expectation scenarios.Expectation
 	world       *sim.World
 	recorder    *recorder
@@ -155,13 +155,11 @@ func Finish(t *testing.T, setup Setup) (*Outcome, error) {
 
 // run runs the world and judges what it showed.
 func (r *run) run(t *testing.T) *Outcome {
-	if r.entry.Library {
-		chance.Seed(t, r.setup.Seed) // again for each run that looks ahead, or it would be another one
-	}
+	r.policy.seed(t, r.setup.Seed) // again for each run that looks ahead, or it would be another one
 	defer r.backend.prepare()()
 	config := sim.Config{
 		Seed: r.setup.Seed, Trace: r.setup.Trace, Latency: r.scenario.Latency, Preparation: preparation,
-		RuntimeTimers: r.setup.Transport == Wire, Taps: []sim.Tap{r.tap}, Contain: r.entry.Library,
+		RuntimeTimers: r.setup.Transport == Wire, Taps: []sim.Tap{r.tap}, Contain: r.policy.ownClient,
 	}
 	if r.schedule != nil {
 		config.Scheduler = r.schedule
@@ -202,7 +200,10 @@ func (r *run) run(t *testing.T) *Outcome {
 	outcome.Strikes = r.injector.Strikes()
 	outcome.Judging = r.judging()
 	outcome.Verdicts = outcome.Timeline.Check(outcome.Judging)
-	if !r.entry.Library || r.backend.explains() {
+	if i := slices.IndexFunc(outcome.Verdicts, func(v checker.Verdict) bool { return v.Disagreement }); i >= 0 {
+		outcome.Err = errors.New(outcome.Verdicts[i].Why)
+	}
+	if r.policy.readsRecords || r.backend.explains() {
 		outcome.Mechanisms = mechanism.Find(outcome.Timeline, outcome.Verdicts)
 	}
 	r.recordAbort(outcome, result)
@@ -224,7 +225,7 @@ func newRun(setup Setup) (*run, error) {
 	}
 	setup.Strategy = strategy.ForSeed(setup.Strategy, setup.Seed)
 	r := &run{
-		setup: setup, scenario: setup.Scenario, entry: entry,
+		setup: setup, scenario: setup.Scenario, entry: entry, policy: policyFor(&entry),
 		generations: map[string]int{}, recorder: &recorder{}, marks: strategy.NewMarks(),
 	}
 	r.setBackend()
@@ -353,7 +354,7 @@ func (r *run) play(w *sim.World) {
 	// Who still waits was perhaps served by nobody since the others stopped. To tell that from bad luck takes longer than
 	// a lock may take to recover.
 	longer := r.patience
-	if r.entry.Library {
+	if r.policy.ownClient {
 		longer += r.scenario.Grace
 	}
 	if longer > 0 && !done() {
@@ -381,7 +382,7 @@ func (r *run) build() {
 	w, s := r.world, r.scenario
 	*r.recorder = recorder{
 		world: w, marks: r.marks, lock: s.Lock, clients: map[uint64]*client{}, tokens: map[string]*client{},
-		holds: map[*client]time.Time{}, calls: map[int]*lockCall{}, conns: map[uint64]*requests{},
+		holds: map[*client]belief{}, calls: map[int]*lockCall{}, conns: map[uint64]*requests{},
 		history: history.History{Header: r.header(), Events: make([]history.Event, 0, room.Load())},
 	}
 	r.backend.build()
@@ -463,6 +464,7 @@ func (r *run) header() history.Header {
 		Scenario: r.scenario.Name, Implementation: r.setup.Implementation, Seed: r.setup.Seed,
 		Transport: string(r.setup.Transport), Lock: r.scenario.Lock, Resource: scenarios.StoreMachine,
 		Lease: r.scenario.Lease, Plan: plan,
+		Opaque: !r.policy.readsRecords, Renews: r.entry.Guarantees.Renewed, Replicated: r.entry.Guarantees.Replicated,
 	}
 }
 
@@ -476,7 +478,7 @@ func (r *run) judging() checker.Options {
 		},
 		LivenessBound: r.scenario.Grace + r.patience + r.setBack, // a lease lasts for so much longer
 	}
-	if r.entry.Library {
+	if !r.policy.readsRecords {
 		options.Properties = checker.ClientProperties()
 		options.Guarantees.Fenced = slices.ContainsFunc(r.recorder.history.Events,
 			func(e history.Event) bool { return e.Token != 0 })

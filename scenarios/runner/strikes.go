@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -47,15 +48,14 @@ func (r *run) struck(index int, fault faults.Fault, machine string) {
 		r.setup.Plan = slices.Clone(r.setup.Plan)
 		r.setup.Plan[index], r.recorder.history.Header.Plan[index] = fault, fault.String()
 	}
-	r.recorder.fault(index, fault, machine)
+	r.recorder.fault(index, r.resolved(fault), machine)
 	r.noteInjected(fault)
 	r.silenced = r.silenced || fault.Silent
 	if fault.Kind == faults.ClockStep && r.isServer(machine) {
 		r.setBack += max(-fault.By, 0)
 	}
-	r.hinder(fault, machine)
 	if by := r.shortens(fault, machine); by > 0 {
-		r.recorder.leasesEnd(machine, by, "")
+		r.recorder.leasesEnd(machine, by, fault.Kind, "")
 	}
 	switch fault.Kind {
 	case faults.Crash, faults.Down:
@@ -81,35 +81,28 @@ func (r *run) isServer(machine string) bool {
 // otherRate says why a deadline is told anew, see recorder.restate.
 const otherRate = "its clock runs at another rate"
 
-// hinder takes note that a fault may keep a holder from renewing, or from learning that it is too late. A lock that
-// states no deadline guarantees no more then than the lease from its latest renewal. One that has a signal for a loss
-// must give it in time, unless its own machine is paused.
-func (r *run) hinder(fault faults.Fault, machine string) {
-	if !r.entry.Library || !r.entry.Guarantees.Renewed {
-		return
-	}
-	still := false
-	switch fault.Kind {
-	case faults.Pause, faults.StarveTimers, faults.ReorderTimers, faults.ClockStep:
-		still = true
-	}
-	for _, c := range r.clients {
-		name := c.node.Name()
-		names := func(ref faults.NodeRef) bool { return string(ref) == name || ref.IsRole() }
-		touched := machine == name || r.isServer(machine) || names(fault.Link.From) ||
-			names(fault.Link.To)
-		until, holds := r.recorder.holds[c]
-		if touched && holds && until.IsZero() && c.won.Load() != nil && (still || !c.tellsLoss.Load()) {
-			c.hindered.Store(true)
-			r.recorder.hold(c, c.kept())
-			r.recorder.restate(c, "a fault may keep it from renewing")
+// resolved names the machines that play the roles at the ends of a fault's link.
+func (r *run) resolved(fault faults.Fault) faults.Fault {
+	for _, end := range []*faults.NodeRef{&fault.Link.From, &fault.Link.To} {
+		if end.IsRole() {
+			*end = cmp.Or(faults.NodeRef(r.role(*end)), *end)
 		}
 	}
+	return fault
+}
+
+// longestLease is the most that a hold can have left.
+func (r *run) longestLease() time.Duration {
+	longest := r.scenario.Lease
+	for _, c := range r.clients {
+		longest = max(longest, r.scenario.LeaseOf(c.node.Name()))
+	}
+	return longest
 }
 
 // shortens returns by how much a fault has leases end before the time that the server guaranteed.
 func (r *run) shortens(fault faults.Fault, machine string) time.Duration {
-	if !r.entry.Library && !r.entry.Guarantees.Leased {
+	if r.policy.readsRecords && !r.entry.Guarantees.Leased {
 		return 0
 	}
 	switch fault.Kind {
@@ -118,7 +111,7 @@ func (r *run) shortens(fault faults.Fault, machine string) time.Duration {
 			return r.backend.shortened(machine, max(fault.By, 0))
 		}
 	case faults.ExpireSession, faults.RemovePath:
-		return r.scenario.Lease
+		return r.longestLease()
 	}
 	return 0
 }

@@ -91,7 +91,7 @@ func (z *zooKeeper) tooEarly(e zookeeper.Executed) {
 		return
 	}
 	if until, _ := c.link.session(); !until.IsZero() && c.process.Clock().Until(until) > 0 {
-		z.run.recorder.leasesEnd(c.node.Name(), z.run.scenario.Lease, "")
+		z.run.recorder.leasesEnd(c.node.Name(), z.run.scenario.Lease, faults.ExpireSession, "")
 	}
 }
 
@@ -105,7 +105,7 @@ func (z *zooKeeper) judge(options *checker.Options) {
 	if z.run.silenced || z.ensemble != nil {
 		options.LivenessBound = max(options.LivenessBound, scenarios.ZooKeeperBound(z.run.scenario.Lease))
 	}
-	if z.run.entry.Library && slices.ContainsFunc(z.run.clients, func(c *client) bool { return c.threaded }) {
+	if !z.run.policy.readsRecords && slices.ContainsFunc(z.run.clients, func(c *client) bool { return c.threaded }) {
 		// Threads of one machine share a session, and nothing tells whose place a node is.
 		options.Properties = slices.DeleteFunc(options.Properties,
 			func(p checker.Property) bool { return p == checker.Order })

@@ -1,0 +1,163 @@
+package checker
+
+import (
+	"fmt"
+	"iter"
+	"math"
+	"math/bits"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+)
+
+// access is what a hold takes of a lock.
+type access struct {
+	keys uint64 // a bit for each of Timeline.keys
+	read bool
+}
+
+const (
+	allKeys  = math.MaxUint64
+	mostKeys = 64
+)
+
+// rivals reports whether two holds compete: they share a key, and one is no reader.
+func (a access) rivals(b access) bool { return a.keys&b.keys != 0 && (!a.read || !b.read) }
+
+// admits is the conflict rule: a hold may begin beside fewer rivals than there are permits. A mutex has one key, one
+// permit and no readers.
+func (tl *Timeline) admits(a access, holders []*claim) bool {
+	free := tl.permits()
+	for _, c := range holders {
+		if a.rivals(c.access) {
+			free--
+		}
+	}
+	return free > 0
+}
+
+func (tl *Timeline) permits() int { return max(tl.Header.Permits, 1) }
+
+// IsMutex reports whether every hold of a lock excludes every other: there are no readers, permits or keys.
+func (tl *Timeline) IsMutex() bool { return tl.oneWriter() && !tl.readers }
+
+func (tl *Timeline) oneWriter() bool { return tl.permits() == 1 && len(tl.keys) == 0 }
+
+// findKinds notes the modes and keys that calls name, and refuses what the conflict rule does not define.
+func (tl *Timeline) findKinds() error {
+	if tl.Header.Permits < 0 {
+		return fmt.Errorf("the header has %d permits: want 1 or more", tl.Header.Permits)
+	}
+	for i := range tl.Events {
+		e := &tl.Events[i]
+		if !e.Read && e.Keys == "" || e.Type != history.Invoke {
+			continue
+		}
+		for key := range strings.FieldsSeq(e.Keys) {
+			if !slices.Contains(tl.keys, key) {
+				tl.keys = append(tl.keys, key)
+			}
+			if len(tl.keys) > mostKeys {
+				return fmt.Errorf("event %d names one key too many: a history can have %d", e.Index, mostKeys)
+			}
+		}
+		several := e.Keys != "" && bits.OnesCount64(tl.keySet(e.Keys)) > 1
+		if tl.permits() > 1 && (e.Read || several) {
+			return fmt.Errorf("event %d reads or takes several keys of a lock with permits: want one or the other", e.Index)
+		}
+		tl.readers, tl.multiKey = tl.readers || e.Read, tl.multiKey || several
+	}
+	return nil
+}
+
+func (tl *Timeline) keySet(keys string) (set uint64) {
+	for key := range strings.FieldsSeq(keys) {
+		set |= 1 << slices.Index(tl.keys, key)
+	}
+	if set == 0 {
+		return allKeys
+	}
+	return set
+}
+
+func (tl *Timeline) accessOf(o *operation) access {
+	call := &tl.Events[o.call]
+	return access{tl.keySet(call.Keys), call.Read}
+}
+
+// entries yields each claim that lasted, with those that were open when it began. These are few, since a client has one
+// at a time.
+func entries(claims []claim) iter.Seq2[*claim, []*claim] {
+	return func(yield func(*claim, []*claim) bool) {
+		var active []*claim
+		for i := range claims {
+			c := &claims[i]
+			if c.empty() {
+				continue
+			}
+			active = slices.DeleteFunc(active, func(o *claim) bool { return o.over(c.start.time) })
+			if !yield(c, active) {
+				return
+			}
+			active = append(active, c)
+		}
+	}
+}
+
+// conflicts yields each claim that began against the rule, with its rivals in the order of their starts.
+func (tl *Timeline) conflicts(claims []claim) iter.Seq2[*claim, []*claim] {
+	return func(yield func(*claim, []*claim) bool) {
+		for c, active := range entries(claims) {
+			if !tl.admits(c.access, active) &&
+				!yield(c, slices.DeleteFunc(slices.Clone(active), func(o *claim) bool { return !c.rivals(o.access) })) {
+				return
+			}
+		}
+	}
+}
+
+// conflictEnd is when a claim, or enough of its rivals, had ended.
+func (tl *Timeline) conflictEnd(c *claim, rivals []*claim) instant {
+	ends := make([]instant, len(rivals))
+	for i, o := range rivals {
+		ends[i] = o.end
+	}
+	slices.SortFunc(ends, instant.compare)
+	return earlier(c.end, ends[len(ends)-tl.permits()])
+}
+
+// Overlap is a time in which a lock had holders that exclude each other.
+type Overlap struct{ From, To time.Duration }
+
+// Overlaps lists these times for one lock, in order and disjoint.
+func (tl *Timeline) Overlaps(lock string) (all []Overlap) {
+	k, known := tl.byKey[lock]
+	if !known {
+		return nil
+	}
+	for c, rivals := range tl.conflicts(tl.locks[k].claims) {
+		to := tl.conflictEnd(c, rivals).time
+		if last := len(all) - 1; last >= 0 && c.start.time <= all[last].To {
+			all[last].To = max(all[last].To, to)
+		} else {
+			all = append(all, Overlap{c.start.time, to})
+		}
+	}
+	return all
+}
+
+// undefined says why a property has no meaning for this kind of lock; "" if it has.
+func (tl *Timeline) undefined(p Property, guarantees Guarantees) string {
+	switch {
+	case tl.Header.Opaque && slices.Contains(ofRecords, p):
+		return "the server state of a user-supplied lock is not interpreted"
+	case !tl.IsMutex() && (p == Order || p == OneLeader || slices.Contains(ofRecords, p)),
+		!tl.oneWriter() && (p == TokenOrder || p == Resource || p == ResourceFenced):
+		return "it is defined for a lock with one holder at a time"
+	case p == Starvation && (tl.readers || tl.multiKey) && !guarantees.Fair:
+		return "holds that overlap may keep a waiter out of a lock that is not fair"
+	}
+	return ""
+}

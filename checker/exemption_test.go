@@ -1,0 +1,140 @@
+package checker
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/linearizability"
+)
+
+// takeover has c1 acquire at 1s with a lease of 10s. Then come a fault, the grant to c2, and the end of c1's hold.
+type takeover struct{ terms, fault, grant, end string }
+
+func (x takeover) timeline(t *testing.T, change ...func(*history.Header)) *Timeline {
+	t.Helper()
+	h, err := parseScript(fmt.Sprintf(`
+		1s c1 invoke acquire job
+		1s server info request job node=c1 command=SET
+		1s c1 ok acquire job %s
+		1s c1 info lead job
+		1s c2 invoke acquire job
+		%s
+		%[3]s c2 ok acquire job deadline=99s
+		%[3]s c2 info lead job
+		%[4]s c1 info step-down job
+		%[4]s c1 invoke release job
+		90s c2 invoke release job`, x.terms, strings.ReplaceAll(x.fault, ";", "\n"), x.grant, x.end))
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.Header = history.Header{Lease: 10 * time.Second, Opaque: true, Renews: true}
+	for _, f := range change {
+		f(&h.Header)
+	}
+	return NewTimeline(h)
+}
+
+func verdictOn(tl *Timeline, p Property) Verdict {
+	return tl.Check(Options{Properties: []Property{p}, Guarantees: Guarantees{Renewed: true}})[0]
+}
+
+const signals = "notifies=yes"
+
+// TestExemptions tests each row twice: a correct lock needs it, and a lock that overstays it fails.
+func TestExemptions(t *testing.T) {
+	early := func(kind string) [2]takeover {
+		fault := "2s fault info lease-clock wait=10s kind=" + kind
+		return [2]takeover{{signals, fault + ";2.5s server info request job node=c2 command=SET call=4", "3s", "12s"},
+			{signals, fault + ";2.5s server info request job node=c2 command=SET call=4", "3s", "13s"}}
+	}
+	const (
+		pause = "2s fault info fault node=c1 kind=pause for=12s"
+		stall = "10.5s fault info fault node=c1 kind=stall for=1s"
+		cut   = "2s fault info fault kind=cut from=c1 for="
+	)
+	cases := map[string][2]takeover{
+		"server-clock": early("clock_step"), "session-expiry": early("expire_session"), "removal": early("remove"),
+		"eviction": early("evict"), "failover": early("fail_over"),
+		"pause": {{signals, pause, "11s", "14s"}, {signals, pause, "11s", "25s"}},
+		"stall": {{signals, stall, "11s", "11.5s"}, {signals, stall, "11s", "13s"}},
+		"no-loss-signal": {
+			{"", cut + "20s", "11s", "60s"}, {"", cut + "1s;4s server info request job node=c1 command=EVAL", "14s", "60s"},
+		},
+	}
+	for i, row := range exemptions {
+		t.Run(row.Name, func(t *testing.T) {
+			correct, overstays := cases[row.Name][0], cases[row.Name][1]
+			properties := []Property{MutualExclusion}
+			if correct.terms == signals {
+				properties = append(properties, OneLeader)
+			}
+			for _, p := range properties {
+				if v := verdictOn(correct.timeline(t), p); v.Result != Holds || v.Exempted != 1 || v.Limit != row.Text {
+					t.Errorf("correct lock: %d exempted, %v", v.Exempted, v)
+				}
+				if v := verdictOn(overstays.timeline(t), p); v.Result != Violated {
+					t.Errorf("lock that overstays: %v", v)
+				}
+			}
+			defer func(all []exemption) { exemptions = all }(exemptions)
+			exemptions = slices.Delete(slices.Clone(exemptions), i, i+1)
+			if v := verdictOn(correct.timeline(t), MutualExclusion); v.Result != Violated {
+				t.Errorf("correct lock without the row: %v", v)
+			}
+		})
+	}
+}
+
+func TestNotExempt(t *testing.T) {
+	const fault = "2s fault info fault "
+	for name, x := range map[string]takeover{
+		"step of the holder's wall clock": {signals, fault + "node=c1 kind=clock_step", "11s", "12s"},
+		"pause of another machine":        {signals, fault + "node=c2 kind=pause for=8s", "11s", "12s"},
+		"pause with a stated deadline":    {"deadline=13s", fault + "node=c1 kind=pause for=12s", "11s", "14s"},
+		"pause that the heal ended":       {signals, fault + "node=c1 kind=pause for=30s;3s fault info healed", "11s", "20s"},
+		"stall in a fresh lease":          {signals, fault + "node=c1 kind=stall for=1s", "2.5s", "3s"},
+		"partition with a loss signal":    {signals, fault + "kind=cut from=c1 for=20s", "11s", "12s"},
+		"partition of another client":     {"", fault + "kind=cut from=c2 for=5s", "11s", "12s"},
+		"partition before the lease ends": {"", fault + "kind=cut from=c1 for=20s", "5s", "12s"},
+		"one failed renewal":              {"", fault + "kind=lose_request from=c1", "11s", "12s"},
+		"more than the server's step":     {"deadline=11s", "2s fault info lease-clock kind=clock_step wait=1s", "9s", "12s"},
+		"expiry of another session":       {signals, "2s fault info lease-clock kind=expire_session wait=10s node=c2", "3s", "4s"},
+	} {
+		if v := verdictOn(x.timeline(t), MutualExclusion); v.Result != Violated {
+			t.Errorf("%s: %v", name, v)
+		}
+	}
+	failover := takeover{signals, "2s fault info lease-clock kind=fail_over wait=10s", "3s", "4s"}
+	replicated := failover.timeline(t, func(h *history.Header) { h.Replicated = true })
+	if v := verdictOn(replicated, MutualExclusion); v.Result != Violated {
+		t.Errorf("failover of a replicated lock: %v", v)
+	}
+}
+
+func TestLossIsFinal(t *testing.T) {
+	x := takeover{signals, "2s c1 info lost job;3s c1 info renew job deadline=13s", "4s", "5s"}
+	if v := verdictOn(x.timeline(t), MutualExclusion); v.Result != Holds || v.Exempted != 0 {
+		t.Error(v)
+	}
+}
+
+func TestDisagreementIsAnInternalError(t *testing.T) {
+	blind := func(*lockLog) bool { return false }
+	v := takeover{"", "", "3s", "4s"}.timeline(t).decideHolds(false, blind)
+	if !v.Disagreement || !v.GaveUp || v.Result != Unknown {
+		t.Errorf("%+v", v)
+	}
+}
+
+func TestBeyondPorcupinesLimit(t *testing.T) {
+	for operations, want := range map[int]string{100: ByPorcupine, 8 * linearizability.MaxOperations: bySweep} {
+		g := generator{clients: 2, operations: operations, blocking: true}
+		if v := verdictOn(NewTimeline(g.generate(1)), MutualExclusion); v.Result != Holds || v.By[0] != want {
+			t.Errorf("%d operations: by %v, %v", operations, v.By, v)
+		}
+	}
+}

@@ -1,0 +1,145 @@
+package checker
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/linearizability"
+)
+
+// The values of Verdict.By.
+const (
+	ByPorcupine = "porcupine"
+	bySweep     = "sweep"   // over the claims in order of time
+	bySearch    = "search"  // for an order that fits, see package linearizability
+	byWitness   = "witness" // a replay of the order in which the server executed the calls
+)
+
+// holdStep is an operation of the hold model: a claim begins, or it ends by a release, an expiry, a loss or a crash.
+// An acquire of unknown outcome begins none, and a release of unknown outcome ends its claim.
+type holdStep struct {
+	claim *claim
+	ends  bool
+}
+
+// holdModel is the sequential specification of what clients observe. Its state is the open claims, by their start.
+func (tl *Timeline) holdModel(budget *int) porcupine.Model {
+	return porcupine.Model{
+		Init: func() any { return []*claim(nil) },
+		Step: func(state, input, _ any) (bool, any) {
+			holders, step := state.([]*claim), input.(holdStep)
+			if *budget--; *budget < 0 {
+				return false, state
+			}
+			at, open := slices.BinarySearchFunc(holders, step.claim, func(x, y *claim) int {
+				return cmp.Or(x.start.compare(y.start), x.client-y.client)
+			})
+			switch {
+			case step.ends && open:
+				return true, slices.Concat(holders[:at], holders[at+1:])
+			case !step.ends && tl.admits(step.claim.access, holders):
+				return true, slices.Concat(holders[:at], []*claim{step.claim}, holders[at:])
+			}
+			return false, state
+		},
+		Equal: func(x, y any) bool { return slices.Equal(x.([]*claim), y.([]*claim)) },
+	}
+}
+
+// holdOperations renders the claims of a lock for Porcupine. With whole, an acquire or release may take effect anywhere
+// between its call and its return; without, a claim is pinned to its own start and end.
+func (tl *Timeline) holdOperations(log *lockLog, whole bool) []porcupine.Operation {
+	type stamp struct {
+		time time.Duration
+		rank int // at one time: ends of earlier claims, then claims in order, then returns of releases
+		into *int64
+	}
+	operations := make([]porcupine.Operation, 0, 2*len(log.claims))
+	stamps := make([]stamp, 0, 4*len(log.claims))
+	add := func(step holdStep, call, ret stamp) {
+		operations = append(operations, porcupine.Operation{ClientId: step.claim.client, Input: step})
+		o := &operations[len(operations)-1]
+		call.into, ret.into = &o.Call, &o.Return
+		stamps = append(stamps, call, ret)
+	}
+	for k := range log.claims {
+		c := &log.claims[k]
+		if c.empty() {
+			continue
+		}
+		start, end := stamp{time: c.start.time, rank: k + 1}, stamp{time: c.end.time}
+		if end.time == start.time {
+			end = start
+		}
+		called, returned := start, end
+		if o := &tl.operations[c.acquire]; whole && !c.continued && o.ret == c.start.position {
+			called = stamp{time: tl.Events[o.call].Time}
+		}
+		if whole && c.ending == EndsReleased {
+			if o := &tl.operations[tl.operationAt(c.end.position)]; o.outcome() != history.Info {
+				returned = stamp{time: tl.Events[o.ret].Time, rank: forever}
+			}
+		}
+		if add(holdStep{c, false}, called, start); c.ending != EndsNot {
+			add(holdStep{c, true}, end, returned)
+		}
+	}
+	slices.SortStableFunc(stamps, func(x, y stamp) int { return cmp.Or(cmp.Compare(x.time, y.time), x.rank-y.rank) })
+	for i, s := range stamps {
+		*s.into = int64(i)
+	}
+	return operations
+}
+
+// porcupineOnHolds is Porcupine's answer about the claims of a lock, Unknown beyond the limits.
+func (tl *Timeline) porcupineOnHolds(log *lockLog, whole bool) linearizability.Result {
+	if 2*len(log.claims) > linearizability.MaxOperations {
+		return linearizability.Unknown
+	}
+	budget := linearizability.MaxSteps
+	switch {
+	case porcupine.CheckOperations(tl.holdModel(&budget), tl.holdOperations(log, whole)):
+		return linearizability.Legal
+	case budget < 0:
+		return linearizability.Unknown
+	}
+	return linearizability.Illegal
+}
+
+// decideHolds has Porcupine decide whether the claims of each lock obey the conflict rule. The sweep, which reports
+// whether it found a conflict, is the cross-check, describes the violations, and decides beyond Porcupine's limits.
+func (tl *Timeline) decideHolds(whole bool, sweep func(*lockLog) bool) Verdict {
+	v := Verdict{Result: Holds}
+	for _, log := range tl.locks {
+		answer, by := tl.porcupineOnHolds(log, whole), ByPorcupine
+		illegal := answer == linearizability.Illegal
+		switch {
+		case answer == linearizability.Unknown:
+			illegal, by = sweep(log), bySweep
+		case sweep != nil && sweep(log) != illegal:
+			return disagreement(log, bySweep, answer)
+		}
+		if illegal {
+			v.Result = Violated
+		}
+		if !slices.Contains(v.By, by) {
+			v.By = append(v.By, by)
+		}
+	}
+	return v
+}
+
+func disagreement(log *lockLog, other string, answer linearizability.Result) Verdict {
+	says := "accepts"
+	if answer == linearizability.Illegal {
+		says = "rejects"
+	}
+	v := gaveUp("internal error: Porcupine %s the history of %s and picklock's %s does not; please report it", says,
+		log.key, other)
+	v.Disagreement = true
+	return v
+}

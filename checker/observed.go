@@ -1,0 +1,169 @@
+package checker
+
+import (
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/quantity"
+)
+
+// observedOnly reports whether the lock is checked by what its clients observe, without a model of its server state.
+func (tl *Timeline) observedOnly() bool { return tl.Header.Opaque || !tl.IsMutex() }
+
+// observedLinearizability checks the calls against the hold model. A refusal constrains nothing there: a key that a
+// failed call left behind explains it, and no client can see that key.
+func (tl *Timeline) observedLinearizability(f *findings) Verdict {
+	grants := 0
+	decided := tl.decideHolds(true, func(log *lockLog) bool {
+		grants += len(log.claims)
+		for next, rivals := range tl.conflicts(log.claims) {
+			o := &tl.operations[next.acquire]
+			events, clients := []int{o.call, o.ret}, []int{next.client}
+			for _, c := range rivals {
+				events, clients = append(events, tl.operations[c.acquire].ret), append(clients, c.client)
+			}
+			f.add(Violation{Kind: KindIllegalAcquire, Key: log.key, From: next.start.time, To: next.start.time}, events,
+				clients, "no order of the calls lets %s hold %s at %s, when %s held it", tl.name(next.client), log.key,
+				next.start.time, quantity.List(tl.names(clients[1:])))
+			return true
+		}
+		return false
+	})
+	if decided.Disagreement {
+		return decided
+	}
+	v, short := tl.untried(grants)
+	if decided.Result == Violated {
+		v = f.verdict()
+	} else if !short {
+		v = holds("the acquires, releases and expiries of %s fit one lock", quantity.Plural(grants, "hold"))
+	}
+	v.By = decided.By
+	return v
+}
+
+// releasesBeforeOverlaps visits each overlap before which a release was the last call to change the server's data,
+// apart from the acquire that got in.
+func (tl *Timeline) releasesBeforeOverlaps(log *lockLog, visit func(held, next *claim, release *operation, request int)) {
+	if !tl.IsMutex() { // releases of other holders are in order then
+		return
+	}
+	for next, rivals := range tl.conflicts(log.claims) {
+		held := rivals[0]
+		for k := firstAfter(tl.requests, next.start.position) - 1; k >= 0 && tl.requests[k] > held.start.position; k-- {
+			id := tl.CallOf(tl.requests[k])
+			if tl.Events[tl.requests[k]].Call == 0 || id == none || id == next.acquire {
+				continue
+			}
+			if o := &tl.operations[id]; o.f() == history.Release {
+				visit(held, next, o, tl.requests[k])
+			}
+			break
+		}
+	}
+}
+
+// observedRelease finds the releases that freed the lock under a holder that had not called them for this hold.
+func (tl *Timeline) observedRelease(f *findings) Verdict {
+	for _, log := range tl.locks {
+		tl.releasesBeforeOverlaps(log, func(held, next *claim, o *operation, request int) {
+			if at := tl.Events[request].Time; o.client != held.client || o.call < held.start.position {
+				f.add(Violation{Kind: KindForeignRelease, Key: log.key, From: at, To: next.start.time},
+					[]int{tl.operations[held.acquire].ret, o.call, request, next.start.position}, []int{o.client, held.client},
+					"at %s a release by %s changed %s while %s held it, and %s then acquired it", at, tl.name(o.client), log.key,
+					tl.name(held.client), tl.name(next.client))
+			}
+		})
+	}
+	return tl.unlessOverlap("release", "none let a client in beside a holder", func(o *operation) bool {
+		return o.f() == history.Release
+	})
+}
+
+// observedReentrancy finds the inner releases that freed the lock, and the holders that could not re-acquire it before
+// the first fault.
+func (tl *Timeline) observedReentrancy(options Options, f *findings) Verdict {
+	if !options.Guarantees.Reentrant {
+		return skipped("the lock does not guarantee that its holder may enter again")
+	}
+	for _, log := range tl.locks {
+		tl.releasesBeforeOverlaps(log, func(held, next *claim, o *operation, request int) {
+			if at := tl.Events[request].Time; o.client == held.client && o.call > held.start.position && o.before > 1 {
+				f.add(Violation{Kind: KindFreedInside, Key: log.key, From: at, To: next.start.time},
+					[]int{tl.operations[held.acquire].ret, o.call, request, next.start.position}, []int{o.client, next.client},
+					"at %s %s released one of %s of %s, and %s then acquired it", at, tl.name(o.client),
+					quantity.Plural(int(o.before), "level"), log.key, tl.name(next.client))
+			}
+		})
+		tl.refusedReentries(log, f)
+	}
+	return tl.unlessOverlap("re-acquire", "no inner release freed the lock", func(o *operation) bool {
+		return o.acquires() && o.outcome() == history.OK && o.before > 0
+	})
+}
+
+// refusedReentries finds the holders that were refused, or kept waiting until their own lease expired.
+func (tl *Timeline) refusedReentries(log *lockLog, f *findings) {
+	s, ample := newSuccession(log), tl.Header.Lease/2
+	for _, id := range log.operations {
+		o := &tl.operations[id]
+		if !o.acquires() || o.ret == none || o.ret > tl.calm() || o.outcome() == history.OK && o.before > 0 {
+			continue
+		}
+		call := &tl.Events[o.call]
+		c := s.heldBy(o.client, tl.instantOf(o.call))
+		if c == nil || c.access != tl.accessOf(o) || c.end.time < call.Time || o.timed && call.Wait < ample {
+			continue
+		}
+		if c.deadline == 0 && o.before > 0 || c.deadline-call.Time > max(ample, roundTrips) {
+			tl.needless(log, o, KindFalseRefusal, "did not re-enter", "it was the holder", f)
+		}
+	}
+}
+
+// roundTrips is a time in which any re-acquire is answered when there is no fault.
+const roundTrips = 100 * time.Millisecond
+
+// unlessOverlap is the verdict on calls whose misbehaviour clients can observe only as an overlap.
+func (tl *Timeline) unlessOverlap(call, otherwise string, counts func(*operation) bool) Verdict {
+	n := 0
+	for _, log := range tl.locks {
+		for range tl.conflicts(log.claims) {
+			return unknown("holds overlapped, and the history does not show whether a %s caused it", call)
+		}
+		for _, id := range log.operations {
+			if counts(&tl.operations[id]) {
+				n++
+			}
+		}
+	}
+	if n == 0 {
+		return unknown("there was no %s", call)
+	}
+	return holds("%s, %s", quantity.Plural(n, call), otherwise)
+}
+
+// Needs says what a lock or its history must have for the property to be checked; "" if it always is.
+func (p Property) Needs() string {
+	switch p {
+	case OneLeader:
+		return "a renewing mutex with Lost"
+	case Renewal:
+		return "Renews or Extend"
+	case Reentrancy:
+		return "Reentrant"
+	case TokenOrder, ResourceFenced:
+		return "Token, one key and one permit"
+	case Resource:
+		return "one key and one permit"
+	case Order:
+		return "a Fair mutex with a queue on ZooKeeper"
+	case Starvation:
+		return "Fair, if there are readers or multi-key holds"
+	}
+	if slices.Contains(ofRecords, p) {
+		return "the server state of a built-in lock"
+	}
+	return ""
+}

@@ -1,0 +1,180 @@
+package checker
+
+import (
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/quantity"
+)
+
+// judgeRenewal finds holds that were not renewed although they could have been, and lost holds that were extended.
+func (tl *Timeline) judgeRenewal(options Options, f *findings) Verdict {
+	extensions := tl.lostExtensions(f)
+	longer := 0
+	for _, log := range tl.locks {
+		if options.Guarantees.Renewed {
+			longer += tl.unrenewed(log, f)
+			tl.abandoned(log, f)
+		}
+	}
+	switch {
+	case longer > 0:
+		return holds("%s lasted for longer than a lease", quantity.Plural(longer, "hold"))
+	case extensions > 0:
+		return holds("%s, none of a lost hold succeeded", quantity.Plural(extensions, "extension"))
+	case !options.Guarantees.Renewed:
+		return skipped("the lock does not renew its holds")
+	}
+	return unknown("no hold lasted for longer than a lease before the first fault")
+}
+
+// unrenewed finds the holds that ended by themselves before the first fault. It counts those that outlasted a lease.
+func (tl *Timeline) unrenewed(log *lockLog, f *findings) (longer int) {
+	for k := range log.claims {
+		c := &log.claims[k]
+		if c.exempted || tl.firstAt(c.end) >= tl.calm() {
+			continue
+		}
+		if c.end.time-c.start.time > tl.Header.Lease {
+			longer++
+		}
+		if c.ending.byItself() && !tl.resumed(log, k) {
+			f.add(Violation{Kind: KindNotRenewed, Key: log.key, From: c.start.time, To: c.end.time},
+				[]int{tl.operations[c.acquire].ret, c.end.position}, []int{c.client}, "the hold of %s by %s, won at %s, "+
+					"ended by itself at %s: it was not renewed although nothing had gone wrong", log.key, tl.name(c.client),
+				c.start.time, c.end.time)
+		}
+	}
+	return longer
+}
+
+// resumed reports whether the client of a claim that ended by itself learned later that it had been renewed in time.
+func (tl *Timeline) resumed(log *lockLog, k int) bool {
+	ended := &log.claims[k]
+	for i := k + 1; i < len(log.claims); i++ {
+		if c := &log.claims[i]; c.client == ended.client {
+			return c.acquire == ended.last
+		}
+	}
+	return false
+}
+
+// abandoned finds the holds that were taken over because their lock had stopped renewing without saying so.
+func (tl *Timeline) abandoned(log *lockLog, f *findings) {
+	if !tl.Header.Opaque {
+		return
+	}
+	for next, holders := range tl.conflicts(log.claims) {
+		for _, c := range holders {
+			for _, g := range tl.renewalGaps(tl.relianceOn(c, nil)) {
+				if g.write != none && g.lapse <= next.start.time && next.start.time <= g.to {
+					f.add(Violation{Kind: KindNotRenewed, Key: log.key, From: g.sent, To: next.start.time},
+						[]int{tl.operations[c.acquire].ret, g.write, next.start.position}, []int{c.client, next.client},
+						"%s stopped renewing %s after %s although the server was reachable, and %s acquired it at %s",
+						tl.name(c.client), log.key, g.sent, tl.name(next.client), next.start.time)
+					break
+				}
+			}
+		}
+	}
+}
+
+// renewalGap is more than a lease in which a holder changed nothing on a server.
+type renewalGap struct {
+	write           int           // the request before it; none if the acquire changed nothing
+	sent, lapse, to time.Duration // when that was sent, when its lease can have ended, and the end of the gap
+	several         bool          // other servers keep the lock too
+}
+
+// renewalGaps lists the gaps of a hold whose lock reports neither a deadline nor a loss.
+func (tl *Timeline) renewalGaps(r *reliance) (gaps []renewalGap) {
+	if r.deadline != 0 || r.notifies {
+		return nil
+	}
+	o, p := &tl.operations[r.acquire], &tl.clients[r.client]
+	var open []renewalGap // one for each server
+	closeAt := func(g renewalGap, to time.Duration) {
+		if g.to = to; to > max(g.lapse, r.start.time) {
+			gaps = append(gaps, g)
+		}
+	}
+	for _, i := range tl.requests[firstAfter(tl.requests, o.call):] {
+		e := &tl.Events[i]
+		if e.Time > r.end.time {
+			break
+		}
+		if e.Node != p.node || e.Owner != p.owner {
+			continue
+		}
+		g := renewalGap{write: i, sent: e.Time - e.Wait, several: e.Server != ""}
+		g.lapse = g.sent + r.lease - clockMargin(r.lease)
+		if k := slices.IndexFunc(open, func(g renewalGap) bool { return tl.Events[g.write].Server == e.Server }); k >= 0 {
+			closeAt(open[k], e.Time)
+			open[k] = g
+		} else {
+			open = append(open, g)
+		}
+	}
+	if len(open) == 0 {
+		open = append(open, renewalGap{write: none, sent: tl.Events[o.call].Time - r.lease, lapse: r.start.time})
+	}
+	for _, g := range open {
+		closeAt(g, r.end.time)
+	}
+	return gaps
+}
+
+// extension is a call of Extend.
+type extension struct {
+	operation int
+	acquire   int  // of the hold; none if there was none
+	standing  bool // the deadline had not passed when it returned
+}
+
+// lostExtensions finds the extensions that succeeded after another client had held the lock. It counts all.
+func (tl *Timeline) lostExtensions(f *findings) (n int) {
+	for _, log := range tl.locks {
+		n += len(log.extensions)
+		for _, x := range log.extensions {
+			o := &tl.operations[x.operation]
+			if o.outcome() != history.OK || x.acquire == none {
+				continue
+			}
+			won, at := &tl.operations[x.acquire], tl.Events[o.ret].Time
+			if other := tl.intervening(log, won, o.call); other != nil && tl.jumped(o.client, tl.Events[won.call].Time, at) == 0 {
+				f.add(Violation{Kind: KindLostExtended, Key: log.key, From: other.start.time, To: at},
+					[]int{won.ret, tl.operations[other.acquire].ret, o.call, o.ret}, []int{o.client, other.client},
+					"%s extended its hold of %s at %s and was told that it had, although %s had acquired it at %s",
+					tl.name(o.client), log.key, at, tl.name(other.client), other.start.time)
+			}
+		}
+	}
+	return n
+}
+
+// intervening finds a claim, begun between an acquire and a position, that left no room for the hold of that acquire.
+func (tl *Timeline) intervening(log *lockLog, won *operation, before int) *claim {
+	var others []*claim
+	wanted := tl.accessOf(won)
+	first := sort.Search(len(log.claims), func(i int) bool { return log.claims[i].start.position > won.ret })
+	for k := first; k < len(log.claims) && log.claims[k].start.position < before; k++ {
+		if c := &log.claims[k]; c.client != won.client && !c.empty() {
+			others = append(slices.DeleteFunc(others, func(o *claim) bool { return o.over(c.start.time) }), c)
+			if !tl.admits(wanted, others) {
+				return c
+			}
+		}
+	}
+	return nil
+}
+
+// failedExtensions finds the extensions of a valid hold that failed before the first fault.
+func (tl *Timeline) failedExtensions(log *lockLog, f *findings) {
+	for _, x := range log.extensions {
+		if o := &tl.operations[x.operation]; x.standing && o.outcome() != history.OK && o.ret < tl.calm() {
+			tl.needless(log, o, KindNeedlessError, "failed", "its lease had not expired", f)
+		}
+	}
+}

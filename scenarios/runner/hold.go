@@ -1,0 +1,182 @@
+package runner
+
+import (
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/scenarios"
+)
+
+// belief is what the workload knows of its hold, as a careful application would. It never looks at faults: whether
+// one excuses an overlap is for package checker to say.
+type belief struct {
+	depth    int       // hold count
+	ended    int       // how much of it is of a hold that had ended by itself before the lock was re-acquired
+	deadline time.Time // on its own clock; zero = none
+	assumed  bool      // the lock did not state it
+	lost     <-chan struct{}
+	isLost   bool
+}
+
+// entered takes note of a successful acquire, and of what the lock says of the hold.
+func (c *client) entered(e *history.Event) {
+	if c.run.policy.ownClient && !c.valid() {
+		c.ended = c.depth // the built-in locks refuse to be re-acquired then
+	}
+	if c.depth++; c.depth == 1 {
+		c.won.Store(c.purpose.Load())
+		c.noteAcquired()
+	}
+	c.isLost = false
+	e.Count, e.Token = int64(c.depth), c.token()
+	if notifier, ok := c.lock.(impl.LossNotifier); ok {
+		c.lost = notifier.Lost()
+		e.Notifies = c.lost != nil
+	}
+	if lease := c.lease(); lease != c.run.scenario.Lease {
+		e.Lease = lease
+	}
+	c.deadline, c.assumed = c.until(true)
+	c.describeDeadline(e)
+}
+
+// token is the fencing token of the hold; 0 = none.
+func (c *client) token() int64 {
+	if fenced, ok := c.lock.(impl.Fenced); ok {
+		return fenced.Token()
+	}
+	return 0
+}
+
+// lease is the lease that the client's lock asks for.
+func (c *client) lease() time.Duration {
+	s := c.run.scenario
+	if _, session := c.link.session(); session {
+		return s.SessionTimeout()
+	}
+	if lock, ok := c.lock.(interface{ FixedLease() time.Duration }); ok && lock.FixedLease() > 0 {
+		return min(lock.FixedLease(), s.Lease)
+	}
+	return s.LeaseOf(c.node.Name())
+}
+
+// stated is the deadline that the lock states, on the clock of the machine; zero = none.
+func (c *client) stated() time.Time {
+	if leased, ok := c.lock.(impl.Leased); ok {
+		return leased.Deadline()
+	}
+	return time.Time{}
+}
+
+// until is the deadline to go by, see policy.assume.
+func (c *client) until(granted bool) (deadline time.Time, assumed bool) {
+	if deadline = c.stated(); !deadline.IsZero() {
+		return deadline, false
+	}
+	deadline = c.run.policy.assume(c, granted)
+	return deadline, !deadline.IsZero()
+}
+
+// assumeLease relies on a hold for its session, or for one lease from the request that won it.
+func (c *client) assumeLease(granted bool) time.Time {
+	if until, _ := c.link.session(); !until.IsZero() || !granted || !c.run.entry.Guarantees.Leased {
+		return until
+	}
+	if until := c.purpose.Load().deadline(c.lease(), c.process.Clock().Now()); !until.IsZero() {
+		return until
+	}
+	return c.deadline // a call that sent nothing extends nothing
+}
+
+// assumeRenewed relies on a hold until the loss signal, and without one for the session, if there is one.
+func (c *client) assumeRenewed(bool) (until time.Time) {
+	if c.lost == nil {
+		until, _ = c.link.session()
+	}
+	return until
+}
+
+// describeDeadline puts the deadline into an event, in simulated time.
+func (c *client) describeDeadline(e *history.Event) {
+	if !c.deadline.IsZero() {
+		rest := min(c.process.Clock().Until(c.deadline), scenarios.MaxSpan)
+		e.Deadline, e.Assumed = max(c.node.TrueTime(rest), 1), c.assumed // 0 would be none
+	}
+}
+
+// renewed records a deadline that has moved.
+func (c *client) renewed() {
+	until, assumed := c.until(false)
+	if c.depth == 0 || c.deadline.Equal(until) || until.IsZero() {
+		return
+	}
+	if assumed && c.outlived(until) {
+		return
+	}
+	c.deadline, c.assumed = until, assumed
+	e := history.Event{Type: history.Info, F: history.Renew}
+	c.describeDeadline(&e)
+	now := c.belief
+	c.record(e, func() { c.run.recorder.hold(c, now) })
+}
+
+// outlived reports whether a later deadline rests on a request that was sent after the present one had passed. It may
+// be that of a new session, which does not have the hold.
+func (c *client) outlived(until time.Time) bool {
+	return !c.deadline.IsZero() && until.Sub(c.deadline) > leaseKept(c.lease())
+}
+
+func (c *client) valid() bool {
+	return !c.isLost && (c.deadline.IsZero() || c.process.Clock().Until(c.deadline) > 0)
+}
+
+// believes reports whether the client may still rely on its hold: it looks at its clock and at the loss signal.
+func (c *client) believes() bool {
+	if closed(c.lost) && !c.isLost {
+		c.isLost = true
+		c.record(history.Event{Type: history.Info, F: history.Lost}, func() { c.run.recorder.letGo(c) })
+	}
+	c.renewed()
+	return c.valid()
+}
+
+func closed(signal <-chan struct{}) bool {
+	select {
+	case <-signal:
+		return true
+	default:
+		return false
+	}
+}
+
+// outside comes back to the levels of a hold that had ended by itself before the lock was re-acquired. They can be
+// relied on only if the lock says so.
+func (c *client) outside() {
+	c.ended = 0
+	if c.stated().IsZero() {
+		c.isLost = true
+		return
+	}
+	c.deadline = time.Time{} // said of the inner hold
+	c.renewed()
+}
+
+// noticeLosses records the loss signals that holders have not looked at, because they are inside a write or a nested
+// call. The lock has signalled in time if it did so before the next grant.
+func (r *run) noticeLosses() {
+	for _, c := range r.clients {
+		held := r.recorder.holds[c]
+		if call := r.recorder.calls[c.number]; call != nil && call.release && held.depth <= 1 {
+			continue
+		}
+		if held.deadline.IsZero() && cap(held.lost) == 0 && closed(held.lost) {
+			held.lost = nil
+			r.recorder.holds[c] = held
+			r.recorder.add(history.Event{
+				Process: c.number, Node: c.node.Name(), Type: history.Info, F: history.Lost, Key: r.scenario.Lock,
+				Owner: c.identity,
+			})
+		}
+	}
+}
