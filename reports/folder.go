@@ -52,6 +52,7 @@ const (
 	storyFile    = "story.txt"
 	pageFile     = "report.html"
 	diagramFile  = "story.mmd"
+	sequenceFile = "sequence.txt"
 	searchFile   = "linearizability.html"
 	scenarioFile = "scenario.yaml"
 	scriptFile   = "shrunk.txt"
@@ -67,7 +68,7 @@ var editable = []string{replayFile, scenarioFile, scriptFile}
 // runFiles lists all that a run's folder can hold. A folder with anything else in it is somebody else's.
 var runFiles = []string{
 	replayFile, historyFile, traceFile, verdictFile, storyFile, scenarioFile, scriptFile, pageFile, diagramFile,
-	searchFile, plotsFolder, dataFolder, shrunkFolder, sumsFile,
+	sequenceFile, searchFile, plotsFolder, dataFolder, shrunkFolder, sumsFile,
 }
 
 // WriteFolder writes a run's folder. It is written beside dir under another name and renamed once it is complete, so
@@ -250,6 +251,7 @@ func fill(dir string, run Run) error {
 	if run.Story != nil {
 		f.write(storyFile, true, disk.Text(run.Story.String()))
 		f.write(diagramFile, true, disk.Text(page.Mermaid()))
+		f.write(sequenceFile, true, disk.Text(page.Sequence()))
 	}
 	f.writeSearch(&run)
 	f.err = cmp.Or(f.err, disk.Plain(os.Mkdir(filepath.Join(dir, dataFolder), 0o777)))

@@ -74,7 +74,7 @@ func TestWriteFolder(t *testing.T) {
 	}
 	want := append([]string{sumsFile}, dataFiles...)
 	want = append(want, historyFile, searchFile, "plots/", "plots/events.txt")
-	want = append(want, replayFile, pageFile, scenarioFile, diagramFile, storyFile, traceFile, verdictFile)
+	want = append(want, replayFile, pageFile, scenarioFile, sequenceFile, diagramFile, storyFile, traceFile, verdictFile)
 	if diff := cmp.Diff(want, tree(t, dir)); diff != "" {
 		t.Errorf("the folder holds other files than it should (-want +got):\n%s", diff)
 	}

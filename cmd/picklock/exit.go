@@ -6,6 +6,8 @@ import (
 	"runtime"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -113,4 +115,12 @@ func panicPlace() string {
 			return ""
 		}
 	}
+}
+
+// interrupted returns an error if the command was interrupted before it had a result.
+func interrupted(cmd *cobra.Command) error {
+	if cmd.Context().Err() != nil {
+		return &exitError{exitUnknown, "interrupted; nothing was written"}
+	}
+	return nil
 }

@@ -4,15 +4,17 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
 // outputFolder holds what is written without --out.
-const outputFolder = "picklock-out"
+var outputFolder = defaultOutput()
 
 // The names in the folder of a run that are read.
 const (
@@ -20,6 +22,7 @@ const (
 	traceFile   = "trace.jsonl"
 	verdictFile = "verdict.json"
 	diagramFile = "story.mmd"
+	reportFile  = "report.html"
 )
 
 // seedFolder is where what is kept of one run goes by default, seen from the folder of runs. If somebody has edited a
@@ -49,4 +52,11 @@ func cause(err error) error {
 		return path.Err
 	}
 	return err
+}
+
+// holdsRuns reports whether a directory is an output directory with many runs, not that of a single run.
+func holdsRuns(dir string) bool {
+	_, noCampaign := os.Stat(campaign.Folder(dir))
+	_, noLink := os.Readlink(filepath.Join(dir, latestLink))
+	return noCampaign == nil || noLink == nil || filepath.Clean(dir) == outputFolder && reports.Replaceable(dir) != nil
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/kept"
 	"github.com/picklock-dev/picklock/internal/quantity"
-	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -28,6 +27,8 @@ type huntCommand struct {
 	mechanism  string
 	strategies []string
 	noShrink   bool
+	runs       string // output directory
+	folder     string // for the run itself; "" = a directory below runs
 }
 
 // huntSeeds is how many seeds a hunt tries unless it is told otherwise.
@@ -97,7 +98,7 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	enough, cancel := h.flags.enough(cmd.Context())
 	defer cancel()
-	p := newProgress(cmd.ErrOrStderr(), "hunting")
+	p := newProgress(cmd.ErrOrStderr(), "hunting").within(h.flags.budget)
 	c.Enough, c.Progress = enough, p.campaign
 	rows, err := c.Run(cmd.Context())
 	p.end()
@@ -140,8 +141,11 @@ func (h *huntCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Cam
 	if err != nil {
 		return nil, err
 	}
-	if err := reports.Replaceable(folder); err != nil && cmd.Flags().Changed("out") {
-		return nil, usage("--out: %s: %w", folder, err)
+	if h.runs = folder; cmd.Flags().Changed("out") && !holdsRuns(folder) {
+		if err := reports.Replaceable(folder); err != nil {
+			return nil, usage("--out: %s: %w", folder, err)
+		}
+		h.runs, h.folder = outputFolder, folder
 	}
 	c := &campaign.Campaign{
 		Implementations: []string{lock}, Seeds: h.flags.seeds, Transport: h.flags.transport, Workers: h.flags.workers,
@@ -212,7 +216,7 @@ func writeNotFound(out io.Writer, c *campaign.Campaign, rows []*campaign.Row, ra
 // report runs the seed that was found again and explains it.
 func (h *huntCommand) report(cmd *cobra.Command, c *campaign.Campaign, row *campaign.Row) error {
 	out, catch := cmd.OutOrStdout(), row.Catch
-	place := seedFolder(outputFolder, row.Scenario, row.Implementation, catch.Seed)
+	place := seedFolder(h.runs, row.Scenario, row.Implementation, catch.Seed)
 	found, err := kept.Reproduce(row, c.Until...)
 	if err != nil && !errors.Is(err, kept.ErrNotReproduced) {
 		return internal(fmt.Errorf("seed %d failed, but %w", catch.Seed, err))
@@ -221,7 +225,7 @@ func (h *huntCommand) report(cmd *cobra.Command, c *campaign.Campaign, row *camp
 		fmt.Fprintf(out, "seed %d failed, and ran differently when it was run again\n", catch.Seed)
 	}
 	if err != nil || found.Nondeterministic && inPackage == nil { // a user's violation counts even so
-		showDivergence(out, found.Setup, filepath.Join(outputFolder, place))
+		showDivergence(out, found.Setup, filepath.Join(h.runs, place))
 		return exit(exitNotDeterministic)
 	}
 	fmt.Fprintf(out, "found in seed %d, after %s\n", catch.Seed, quantity.Plural(row.Ran, "seed"))
@@ -234,21 +238,26 @@ func (h *huntCommand) report(cmd *cobra.Command, c *campaign.Campaign, row *camp
 // explain writes the folder of the run that was found, shrinks it and tells the story. Without --out the folder has its
 // place among all runs.
 func (h *huntCommand) explain(cmd *cobra.Command, place string, found kept.Finding) error {
-	folder, err := outFolder(cmd, filepath.Join(outputFolder, place))
-	if err != nil {
-		return err
-	}
+	folder := cmp.Or(h.folder, filepath.Join(h.runs, place))
 	run := found.Run()
-	if err = writeRun(folder, run); err == nil && !cmd.Flags().Changed("out") {
-		err = publish(outputFolder, place)
+	err := writeRun(folder, run)
+	if err == nil && h.folder == "" {
+		err = publish(h.runs, place)
 	}
 	if err != nil {
 		return internal(err)
 	}
 	if h.noShrink {
-		fmt.Fprintf(cmd.OutOrStdout(), "\n%s\nwritten to %s\nrun it again with: %s\n", run.Story, visible.Line(folder),
-			again("replay", folder))
+		writeCounterexample(cmd.OutOrStdout(), run, folder)
 		return exit(exitViolation)
 	}
 	return h.shrinking.shrink(cmd, found.Shrink(), folder, filepath.Join(folder, shrunkFolder))
+}
+
+// writeCounterexample prints a saved run's counterexample and where its files are.
+func writeCounterexample(out io.Writer, run reports.Run, folder string) {
+	fmt.Fprintf(out, "\n%s\n", run.Story)
+	writeLine(out, "written to ", folder)
+	writeLine(out, "report: ", filepath.Join(folder, reportFile))
+	fmt.Fprintf(out, "run it again with: %s\n", again("replay", folder))
 }

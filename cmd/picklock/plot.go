@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"io/fs"
@@ -18,6 +19,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/reports/page"
 )
 
 // plotCommand is "plot" with its flags.
@@ -94,9 +96,17 @@ func (p *plotCommand) run(cmd *cobra.Command, args []string) error {
 		}
 		samples = append(samples, sample)
 	}
+	if len(samples) == 1 && slices.Contains(p.kinds, "clock") {
+		trace, err := readTrace(cmd, files[0], "")
+		if err != nil {
+			writeLine(cmd.ErrOrStderr(), "note: clocks are drawn from the history: ", err.Error())
+		} else if trace != nil {
+			samples[0].Page = page.New(samples[0].Timeline, nil, nil, trace)
+		}
+	}
 	out := cmd.OutOrStdout()
 	drawn, err := p.figures.draw(out, folder, p.kinds, func(kind string) (*chart.Figure, error) {
-		return chart.DrawPlot(kind, samples...)
+		return chart.DrawPlot(cmp.Or(plotAliases[kind], kind), samples...)
 	})
 	if err != nil {
 		return err
@@ -144,7 +154,8 @@ func (f *figureFlags) draw(
 func readKinds(text string) ([]string, error) {
 	kinds := strings.Split(text, ",")
 	for i, kind := range kinds {
-		if kinds[i] = strings.TrimSpace(kind); !slices.Contains(chart.PlotKinds(), kinds[i]) {
+		kinds[i] = strings.TrimSpace(kind)
+		if !slices.Contains(chart.PlotKinds(), cmp.Or(plotAliases[kinds[i]], kinds[i])) {
 			return nil, usage("--kind %q: want one of %s", kind, strings.Join(chart.PlotKinds(), ", "))
 		}
 	}

@@ -99,3 +99,23 @@ func (r *reporter) writeBaselineSummary(out io.Writer, rows []*campaign.Row) {
 	}
 	writeLine(out, "baseline ", text)
 }
+
+// repositoryPath returns a source file's path as annotations need it: relative to the root of the enclosing Git
+// checkout, or else to the working directory. It returns "" for a file elsewhere, such as in the module cache.
+func repositoryPath(file string) string {
+	root, err := os.Getwd()
+	if err != nil {
+		return ""
+	}
+	for dir := root; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, err := os.Stat(filepath.Join(dir, ".git")); err == nil {
+			root = dir
+			break
+		}
+	}
+	relative, err := filepath.Rel(root, file)
+	if err != nil || !filepath.IsLocal(relative) {
+		return ""
+	}
+	return filepath.ToSlash(relative)
+}

@@ -182,6 +182,9 @@ func problemOf(row *campaign.Row, reason campaign.Reason, violation *keptRun) ci
 	if violation != nil && reason.Kind == campaign.KindViolated {
 		p.Folder, p.Plan, p.Diagram = filepath.ToSlash(violation.place), violation.plan, violation.diagram
 		p.Sentence, p.Story = violation.story.Headline, violation.story.String()
+		if file := repositoryPath(violation.story.Source.File); file != "" {
+			p.File, p.Line = file, violation.story.Source.Line
+		}
 	}
 	return p
 }

@@ -88,10 +88,10 @@ More:    picklock COMMAND --help`,
 	}{
 		{"Test a lock", []*cobra.Command{
 			takesPackage(newHunt()), takesPackage(newRun()), takesPackage(newMerge()),
-			takesPackage(newSweep()), newList(),
+			takesPackage(newSweep()), takesPackage(newEnvelope()), newList(),
 		}},
 		{"Understand a run", []*cobra.Command{
-			takesPackage(newReplay()), takesPackage(newConfirm()), newPlot(),
+			takesPackage(newReplay()), takesPackage(newConfirm()), newPlot(), newExport(),
 		}},
 		{"Files and servers", []*cobra.Command{newServe(), newServer(), newCheck(), takesPackage(newWork())}},
 	} {
@@ -101,7 +101,10 @@ More:    picklock COMMAND --help`,
 			root.AddCommand(command)
 		}
 	}
-	root.AddCommand(newWorker())
+	for _, command := range append(aliases(), newHerd(), newStrategies(), newWorker()) {
+		command.Hidden = true
+		root.AddCommand(command)
+	}
 	return root
 }
 

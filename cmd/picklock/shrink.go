@@ -14,7 +14,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/disk"
 	"github.com/picklock-dev/picklock/internal/kept"
 	"github.com/picklock-dev/picklock/internal/quantity"
-	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios/search"
 )
@@ -111,8 +110,10 @@ func (f *shrinkFlags) shrink(cmd *cobra.Command, shrink *search.Shrink, name, fo
 	if !shrunk.Complete {
 		more = "\n" + shrunk.Caveat()
 	}
-	fmt.Fprintf(cmd.OutOrStdout(), "shrunk from %s to %s, in %s%s\n\n%s\nwritten to %s\nrun it again with: %s\n"+
-		"read it and change it: %s\n", shrunk.Before, shrunk.After, quantity.Plural(shrunk.Runs, "run"), more, run.Story,
-		visible.Line(folder), again("replay", folder), visible.Line(filepath.Join(folder, search.ScriptFile)))
+	out := cmd.OutOrStdout()
+	fmt.Fprintf(out, "shrunk from %s to %s, in %s%s\n", shrunk.Before, shrunk.After, quantity.Plural(shrunk.Runs, "run"),
+		more)
+	writeCounterexample(out, run, folder)
+	writeLine(out, "editable script: ", filepath.Join(folder, search.ScriptFile))
 	return exit(exitViolation)
 }

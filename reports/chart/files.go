@@ -41,12 +41,13 @@ func WritePlots(dir string, run *reports.Run) error {
 	}
 	summary := measured.Summary()
 	sample := Sample{Run: measured, Result: checker.Overall(run.Verdicts), Violation: FirstViolation(run.Verdicts)}
+	sample.Page = tracedClocks(run)
 	var without strings.Builder
 	for _, kind := range plotKinds {
 		figure, err := DrawPlot(kind.name, sample)
 		if kind.name == holdersKind { // its title names the run
 			figure, err = HolderPlot(run.Timeline, sample.Violation)
-		} else if err == nil && summary.Got < fewest {
+		} else if err == nil && summary.Got < fewest && kind.name != clockKind {
 			err = fmt.Errorf("with %s it would say little", quantity.Plural(summary.Got, "grant"))
 		} else if n := len(summary.Overlaps); err == nil && n < fewest && kind.name == overlapKind {
 			err = fmt.Errorf("with %s it would say little", quantity.Plural(n, "overlap"))

@@ -38,7 +38,7 @@ func TestWritePlots(t *testing.T) {
 			"There is no plot wait: with 2 grants it would say little.",
 		},
 		{"busy", busy(6, 200, "some/lock"), []string{
-			"fairness", "handoff", "holders", "latency", "queue", "wait",
+			"fairness", "handoff", "holders", "latency", "outcomes", "queue", "wait",
 		}, "There is no plot overlap: no holds overlap"},
 		{"malformed", malformed, nil, "There are no plots: "},
 	} {

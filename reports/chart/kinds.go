@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/reports/spacetime"
 )
 
 // Sample is a run that plots are drawn of.
@@ -20,6 +21,8 @@ type Sample struct {
 	Result checker.Result // of all that the lock guarantees, the worst; empty = nobody has judged it
 	// Violation is what the plot of holders is about; nil = the whole run.
 	Violation *checker.Violation
+	// Page supplies the trace for the plot of clocks. If it is nil, the readings in the history are used.
+	Page *spacetime.Page
 }
 
 // plotKind is one kind of plot of runs.
@@ -42,6 +45,8 @@ var plotKinds = []plotKind{
 	{"fairness", fairnessPlot},
 	{"queue", overTime(queuePlot)},
 	{"latency", overTime(latencyPlot)},
+	{"outcomes", overTime(outcomePlot)},
+	{clockKind, overTime(clockPlot)},
 	{overlapKind, overlapPlot},
 }
 

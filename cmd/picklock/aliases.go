@@ -1,0 +1,90 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"strings"
+	"time"
+
+	"github.com/jonboulle/clockwork"
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/impl/timeserver"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim/zookeeper"
+)
+
+// This file keeps the command lines of the first release working. It was named lockstep.
+
+// defaultOutput keeps the old output directory for scripts that call the program by its old name.
+func defaultOutput() string {
+	if programName() == "lockstep" {
+		return "lockstep-out"
+	}
+	return "picklock-out"
+}
+
+// plotAliases maps old names of plots to current ones.
+var plotAliases = map[string]string{"hand-over": "handoff"}
+
+// aliases returns the old spellings of current commands.
+func aliases() []*cobra.Command {
+	return []*cobra.Command{
+		takesPackage(alias("diff A B", "replay A --against B", cobra.ExactArgs(2),
+			func(cmd *cobra.Command, args []string) error { return compareRuns(cmd.OutOrStdout(), args[0], args[1]) })),
+		alias("version", "--version", noArguments, func(cmd *cobra.Command, _ []string) error {
+			_, err := fmt.Fprintln(cmd.OutOrStdout(), programName(), version())
+			return err
+		}),
+		shrinkAlias(), timeServerAlias(), zooKeeperAlias(),
+	}
+}
+
+func alias(use, current string, args cobra.PositionalArgs, run func(*cobra.Command, []string) error) *cobra.Command {
+	return &cobra.Command{Use: use, Long: `This is an older spelling of "picklock ` + current + `".`, Args: args, RunE: run}
+}
+
+func shrinkAlias() *cobra.Command {
+	replay := newReplay()
+	cmd := alias("shrink FILE|DIR", "replay --shrink", replay.Args, replay.RunE)
+	_ = replay.Flags().Set("shrink", "true")
+	for _, name := range []string{"shrink-budget", "shrink-runs", "out"} {
+		flag := *replay.Flags().Lookup(name)
+		flag.Name = strings.TrimPrefix(name, "shrink-")
+		cmd.Flags().AddFlag(&flag)
+	}
+	return takesPackage(cmd)
+}
+
+const listenUsage = "loopback `address` and port; port 0 picks a free one"
+
+func timeServerAlias() *cobra.Command {
+	var listen string
+	cmd := alias("timeserver", "server time", noArguments, func(cmd *cobra.Command, _ []string) error {
+		server := timeserver.Server{Clock: clockwork.NewRealClock()}
+		return serve(cmd, listen, "time server on %s", server.Serve)
+	})
+	cmd.Flags().StringVar(&listen, "listen", onPort(9999), listenUsage)
+	return cmd
+}
+
+func zooKeeperAlias() *cobra.Command {
+	var listen string
+	var settings zookeeper.Settings
+	cmd := alias("zookeeper", "server zookeeper", noArguments, func(cmd *cobra.Command, _ []string) error {
+		if settings.Tick < time.Millisecond || settings.Tick > time.Hour {
+			return usage("--tick %v: want 1ms to 1h", settings.Tick)
+		}
+		server, _, err := runner.RecordZooKeeper("", []string{"client"}, settings, tellFault(cmd))
+		if err != nil {
+			return internal(err)
+		}
+		return serve(cmd, listen, "ZooKeeper on %s", func(ctx context.Context, listener net.Listener) error {
+			return server.Serve(ctx, []net.Listener{listener})
+		})
+	})
+	cmd.Flags().StringVar(&listen, "listen", onPort(2181), listenUsage)
+	cmd.Flags().DurationVar(&settings.Tick, "tick", zookeeper.DefaultTick, "unit of session timeouts")
+	return cmd
+}

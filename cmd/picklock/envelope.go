@@ -1,0 +1,192 @@
+package main
+
+import (
+	"fmt"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/envelope"
+	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/scenarios"
+)
+
+const (
+	envelopeSeeds = 20
+	envelopeName  = "envelope" // of its directory and its files
+)
+
+type envelopeCommand struct {
+	flags                 searchFlags
+	figures               figureFlags
+	vary, from, to        []string
+	property, step, paper string
+	points                []int
+
+	search envelope.Envelope
+	folder string
+}
+
+func newEnvelope() *cobra.Command {
+	e := &envelopeCommand{}
+	cmd := &cobra.Command{
+		Use:   "envelope SCENARIO --vary QUANTITY --from A --to B",
+		Short: "Find the smallest fault that breaks a lock",
+		Long: `Envelope bisects one number of a scenario. It prints the largest value at which
+the property held in every seed and the smallest at which a seed violated it,
+saves both runs, and plots all values that it tried.
+
+A QUANTITY is a fault with ? for its number, such as "pause c1 for ? at 2s". It
+replaces the scenario's fault of the same kind, machine and trigger, or is
+added. Short names are "skew NODE", "drift NODE", "pause NODE", "lease" and
+"latency".
+
+With two quantities, each with its --from and --to, envelope runs all seeds for
+every pair of values and draws a phase diagram.
+
+Exit codes:
+  0   the search has an answer
+  2   there are several thresholds, or the property was not exercised`,
+		Example: `  picklock envelope envelope-clock --impl redis/getset \
+      --vary 'clock timeserver step +? at 1s' --from 0s --to 20s
+  picklock envelope envelope-pause --impl 'redis/setnx-px!no-validity-check' \
+      --vary 'pause c1' --from 0s --to 2s --vary lease --from 1s --to 2s`,
+		Args: oneArgument("one scenario"),
+		RunE: e.run,
+	}
+	e.flags.register(cmd, fmt.Sprintf("`seeds` to run at each value (default 1-%d)", envelopeSeeds),
+		"`lock` to test; see \"picklock list\"", "output `directory` (default "+outputFolder+"/SCENARIO/LOCK/envelope)")
+	e.figures.register(cmd)
+	flags := cmd.Flags()
+	flags.StringArrayVar(&e.vary, "vary", nil, "`quantity` to vary; give two for a phase diagram")
+	flags.StringArrayVar(&e.from, "from", nil, "smallest `value`, one for each --vary")
+	flags.StringArrayVar(&e.to, "to", nil, "largest `value`, one for each --vary")
+	flags.StringVar(&e.step, "step", "", "`resolution` of the bisection (default at most 1/10,000 of the range)")
+	flags.IntSliceVar(&e.points, "points", []int{11}, "`N` values per axis of a phase diagram, or N,M")
+	flags.StringVar(&e.paper, "paper", "", "`formula` of a predicted threshold to draw, such as 'lease - 496ms'")
+	flags.StringVar(&e.property, "property", string(checker.MutualExclusion), "`property` that must hold")
+	return cmd
+}
+
+func (e *envelopeCommand) run(cmd *cobra.Command, args []string) error {
+	if err := e.flags.read(cmd, envelopeSeeds); err != nil {
+		return err
+	}
+	lock, err := e.flags.oneLock()
+	if err != nil {
+		return err
+	}
+	scenario, err := scenarioFor(args[0], lock)
+	if err != nil {
+		return err
+	}
+	e.folder, err = outFolder(cmd, filepath.Join(outputFolder, scenario.Name, fileName(lock), envelopeName))
+	if err != nil {
+		return err
+	}
+	axes, err := e.axes(cmd, scenario, lock)
+	if err != nil {
+		return err
+	}
+	for _, axis := range axes {
+		for _, fault := range axis.Magnitude.Beside(scenario, lock) {
+			fmt.Fprintf(cmd.ErrOrStderr(), "note: the scenario's fault %q applies in addition to %q\n", fault, axis.Magnitude)
+		}
+	}
+	e.search = envelope.Envelope{
+		Scenario: scenario, Implementation: lock, Seeds: e.flags.seeds, Transport: e.flags.transport,
+		Workers: e.flags.workers, Property: checker.Property(e.property),
+	}
+	if len(axes) == 2 {
+		return e.grid(cmd, axes[0], axes[1])
+	} else if e.paper != "" {
+		return usage("--paper needs two --vary flags")
+	}
+	return e.bisect(cmd, axes[0])
+}
+
+func (e *envelopeCommand) axes(
+	cmd *cobra.Command, s *scenarios.Scenario, implementation string,
+) ([]envelope.Axis, error) {
+	if n := len(e.vary); n < 1 || n > 2 {
+		return nil, usage("want one --vary, or two for a phase diagram, not %d", n)
+	}
+	if len(e.from) != len(e.vary) || len(e.to) != len(e.vary) {
+		return nil, usage("want a --from and a --to for each --vary, not %d and %d for %d", len(e.from), len(e.to),
+			len(e.vary))
+	}
+	switch {
+	case len(e.points) > 2 || len(e.points) == 0:
+		return nil, usage("--points: want one number, or one for each --vary")
+	case len(e.vary) == 1 && cmd.Flags().Changed("points"):
+		return nil, usage("--points needs two --vary flags; with one, use --step")
+	case len(e.vary) == 2 && cmd.Flags().Changed("step"):
+		return nil, usage("--step needs one --vary flag; with two, use --points")
+	}
+	var axes []envelope.Axis
+	for i, text := range e.vary {
+		m, err := envelope.ParseMagnitude(text, s, implementation)
+		if err != nil {
+			return nil, usage("--%w", err)
+		}
+		axis := envelope.Axis{Magnitude: m, Points: e.points[min(i, len(e.points)-1)]}
+		for _, value := range []struct {
+			flag, text string
+			into       *int64
+		}{{"from", e.from[i], &axis.From}, {"to", e.to[i], &axis.To}, {"step", e.step, &axis.Step}} {
+			if value.text == "" {
+				continue
+			}
+			if *value.into, err = m.ParseValue(value.text); err != nil {
+				return nil, usage("--%s: %w", value.flag, err)
+			}
+		}
+		if cmd.Flags().Changed("step") && axis.Step <= 0 {
+			return nil, usage("--step %q: want a step above zero, such as 1ms", e.step)
+		}
+		const mostPoints = 100
+		if axis.Points < 2 || axis.Points > mostPoints {
+			return nil, usage("--points %d: want 2 to %d", axis.Points, mostPoints)
+		}
+		axes = append(axes, axis)
+	}
+	return axes, nil
+}
+
+// parsePaper parses the predicted threshold of x as a linear function of y, such as "2*lease - 496ms".
+func parsePaper(text string, x, y envelope.Axis) (*chart.PhaseBound, error) {
+	name := y.Magnitude.String()
+	mistake := usage("--paper %q: want %s as a function of %s, such as %q", text, x.Magnitude, name, name+" - 10ms")
+	bound := &chart.PhaseBound{Factor: 1, Formula: fmt.Sprintf("%s = %s", x.Magnitude, strings.TrimSpace(text))}
+	rest := strings.TrimSpace(text)
+	if factor, after, scaled := strings.Cut(rest, "*"); scaled {
+		n, err := strconv.ParseInt(strings.TrimSpace(factor), 10, 32)
+		if err != nil {
+			return nil, mistake
+		}
+		bound.Factor, rest = n, strings.TrimSpace(after)
+	}
+	rest, known := strings.CutPrefix(rest, name)
+	if !known {
+		return nil, mistake
+	}
+	rest = strings.TrimSpace(rest)
+	if rest == "" {
+		return bound, nil
+	}
+	sign := int64(1)
+	if rest[0] == '-' {
+		sign = -1
+	} else if rest[0] != '+' {
+		return nil, mistake
+	}
+	offset, err := x.Magnitude.ParseValue(strings.TrimSpace(rest[1:]))
+	if err != nil {
+		return nil, mistake
+	}
+	bound.Offset = sign * offset
+	return bound, nil
+}

@@ -1,0 +1,190 @@
+package chart
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"image/color"
+	"math"
+	"slices"
+	"sort"
+	"strconv"
+	"time"
+
+	"gonum.org/v1/plot/plotter"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/picklock-dev/picklock/internal/quantity"
+)
+
+// Phase is the data of a phase diagram: how often a property was violated over two quantities.
+type Phase struct {
+	Subject   string // property, lock and scenario
+	X, Y      PhaseAxis
+	Cells     []PhaseCell // an evenly spaced grid, in any order
+	Predicted *PhaseBound // may be nil
+}
+
+// PhaseAxis is a quantity that is varied.
+type PhaseAxis struct {
+	Name     string
+	Duration bool // values are nanoseconds
+}
+
+// PhaseCell counts the seeds of one pair of values.
+type PhaseCell struct {
+	X, Y                      int64
+	Seeds, Violated, Untested int
+}
+
+// PhaseBound is a predicted threshold, X = Factor*Y + Offset.
+type PhaseBound struct {
+	Factor, Offset int64
+	Formula        string
+}
+
+// Probe is one value that a bisection tried.
+type Probe struct {
+	Value           int64
+	Seeds           int
+	Broke, Untested bool
+	Seed            uint64 // that broke
+}
+
+func (a PhaseAxis) number(value int64) float64 {
+	if a.Duration {
+		return time.Duration(value).Seconds()
+	}
+	return float64(value)
+}
+
+func (a PhaseAxis) text(value int64) string {
+	if a.Duration {
+		return quantity.Decimal(time.Duration(value), 9)
+	}
+	return strconv.FormatInt(value, 10)
+}
+
+// axis covers the values, with half their mean distance on both sides.
+func (a PhaseAxis) axis(values []int64) (covering axis, half float64) {
+	values = slices.Compact(slices.Sorted(slices.Values(values)))
+	low, high, label := a.number(values[0]), a.number(values[len(values)-1]), a.Name
+	if a.Duration {
+		label += " (s)"
+	}
+	half = cmp.Or((high-low)/float64(max(len(values)-1, 1)), 1) / 2
+	return axis{label: label, low: low - half, high: high + half, ticks: decimals}, half
+}
+
+// ThresholdPlot draws the values that a bisection tried, in ascending order, by their result.
+func ThresholdPlot(subject string, x PhaseAxis, probes []Probe) (*Figure, error) {
+	if len(probes) == 0 {
+		return nil, errors.New("no value was tried")
+	}
+	lanes := []string{"violated", "held", "not exercised"}
+	f := &Figure{
+		title: "Threshold: " + subject, y: laneAxis(lanes), height: frameHeight + 100,
+		rows: [][]string{{"value", "seeds", "broke", "seed"}}, caption: "Each mark is a value that was tried.",
+		series: []series{
+			{dot: glyph(vermillion, 3.5, cross{})}, {dot: circle(blue, 3)}, {dot: glyph(grey, 3, draw.RingGlyph{})},
+		},
+	}
+	var values []int64
+	for _, p := range probes {
+		value, seed, result, at := x.text(p.Value), "", 1, x.number(p.Value)
+		if x.Duration {
+			value = quantity.Literal(time.Duration(p.Value))
+		}
+		if p.Broke {
+			seed, result = strconv.FormatUint(p.Seed, 10), 0
+		} else if p.Untested {
+			result = 2
+		}
+		if p.Broke && len(f.series[0].dots) == 0 {
+			f.series = append(f.series, series{
+				name: "first violation at " + value, line: curve(1),
+				lines: []plotter.XYs{{{X: at, Y: f.y.low}, {X: at, Y: f.y.high}}},
+			})
+		}
+		f.series[result].dots = append(f.series[result].dots, plotter.XY{X: at, Y: lane(result, len(lanes))})
+		f.rows = append(f.rows, []string{value, strconv.Itoa(p.Seeds), strconv.FormatBool(p.Broke), seed})
+		values = append(values, p.Value)
+	}
+	f.x, _ = x.axis(values)
+	return f, nil
+}
+
+// phaseShades are the classes of violation rates.
+var phaseShades = []struct {
+	upTo float64
+	name string
+	fill color.NRGBA
+}{
+	{0, "no violation", pale(blue, 30)},
+	{0.1, "up to 10 %", pale(vermillion, 70)},
+	{0.5, "up to 50 %", pale(vermillion, 140)},
+	{math.Nextafter(1, 0), "over 50 %", pale(vermillion, 200)},
+	{1, "every seed", vermillion},
+}
+
+// PhasePlot draws a phase diagram. A cell's shade is the violation rate among the seeds that exercised the property.
+func PhasePlot(phase *Phase) (*Figure, error) {
+	if len(phase.Cells) == 0 {
+		return nil, errors.New("no value was tried")
+	}
+	var xs, ys []int64
+	for _, c := range phase.Cells {
+		xs, ys = append(xs, c.X), append(ys, c.Y)
+	}
+	x, halfWidth := phase.X.axis(xs)
+	y, halfHeight := phase.Y.axis(ys)
+	f := &Figure{
+		title: "Violations of " + phase.Subject, x: x, y: y, series: make([]series, len(phaseShades)+1),
+		rows: [][]string{{phase.X.Name, phase.Y.Name, "seeds", "violated", "untested", "rate", "rate_low", "rate_high"}},
+	}
+	share := func(rate float64) string { return strconv.FormatFloat(rate, 'f', 4, 64) }
+	unseen := 0.0 // the highest rate that a cell without violations may have
+	for _, c := range phase.Cells {
+		class, look := len(phaseShades), series{name: "not exercised", fill: pale(grey, 120), hatched: true}
+		rate, low, high := "", 0.0, 1.0
+		if tested := c.Seeds - c.Untested; tested > 0 {
+			measured := min(float64(c.Violated)/float64(tested), 1)
+			class = sort.Search(len(phaseShades), func(i int) bool { return measured <= phaseShades[i].upTo })
+			look, rate = series{name: phaseShades[class].name, fill: phaseShades[class].fill}, share(measured)
+			if low, high = wilson(c.Violated, tested); c.Violated == 0 {
+				unseen = max(unseen, high)
+			}
+		}
+		x, y := phase.X.number(c.X), phase.Y.number(c.Y)
+		look.line = draw.LineStyle{Color: color.White, Width: 0.5}
+		look.areas = append(f.series[class].areas, area{x - halfWidth, x + halfWidth, y - halfHeight, y + halfHeight})
+		f.series[class] = look
+		f.rows = append(f.rows, []string{
+			phase.X.text(c.X), phase.Y.text(c.Y), strconv.Itoa(c.Seeds), strconv.Itoa(c.Violated), strconv.Itoa(c.Untested),
+			rate, share(low), share(high),
+		})
+	}
+	f.caption = quantity.Plural(phase.Cells[0].Seeds, "seed") + " per cell."
+	if unseen > 0 {
+		f.caption += fmt.Sprintf(" A cell without violations may have a rate of up to %.0f %% (95 %% Wilson interval).",
+			100*unseen)
+	}
+	if phase.Predicted != nil {
+		f.series = append(f.series, phase.prediction(x, y))
+	}
+	return f, nil
+}
+
+// prediction is the predicted threshold, clipped to the axes.
+func (p *Phase) prediction(x, y axis) series {
+	line := series{
+		name: "predicted: " + p.Predicted.Formula, line: draw.LineStyle{Color: black, Width: 1.6, Dashes: []vg.Length{6, 4}},
+	}
+	slope, offset := p.X.number(p.Predicted.Factor)/p.Y.number(1), p.X.number(p.Predicted.Offset)
+	left, right := (x.low-offset)/slope, (x.high-offset)/slope // infinite for a vertical line
+	if from, to := max(y.low, min(left, right)), min(y.high, max(left, right)); from < to {
+		line.lines = []plotter.XYs{{{X: slope*from + offset, Y: from}, {X: slope*to + offset, Y: to}}}
+	}
+	return line
+}
