@@ -156,7 +156,7 @@ func TestHoldModel(t *testing.T) {
 					t.Errorf("%d overlaps exempted, want %d", v.Exempted, test.exempted)
 				}
 				decides := v.Property == checker.MutualExclusion || v.Property == checker.Linearizability
-				if decides && !slices.Equal(v.By, []string{checker.ByPorcupine}) {
+				if decides && v.By[0] != checker.ByPorcupine {
 					t.Errorf("%s was decided by %v", v.Property, v.By)
 				}
 			}

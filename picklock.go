@@ -250,9 +250,9 @@ func (h *handle) TryLock(ctx context.Context) (bool, error) {
 }
 
 func (h *handle) TryLockFor(ctx context.Context, wait time.Duration) (bool, error) {
-	limited, lift := limitWait(ctx, wait)
-	defer lift()
+	limited, done := limitWait(ctx, wait)
 	err := h.Lock(limited)
+	defer done(err == nil)
 	if h.taken(err) || limited.Err() != nil && ctx.Err() == nil && errors.Is(err, context.DeadlineExceeded) {
 		return false, nil // it has waited in vain
 	}

@@ -15,15 +15,20 @@ type waitContext struct {
 	lifted   atomic.Bool
 }
 
-// limitWait is context.WithTimeout, but lift takes the timeout away in the place of cancelling.
-func limitWait(parent context.Context, wait time.Duration) (ctx context.Context, lift func()) {
-	if wait <= 0 {
-		return context.WithTimeout(parent, wait)
-	}
+// limitWait is context.WithTimeout, but done lifts the timeout instead of cancelling if the lock is held.
+func limitWait(parent context.Context, wait time.Duration) (ctx context.Context, done func(held bool)) {
 	inner, end := impl.WithEnd(parent)
 	c := &waitContext{Context: inner, deadline: time.Now().Add(wait)}
+	if wait <= 0 {
+		end(true)
+		return c, func(bool) {}
+	}
 	timer := time.AfterFunc(wait, func() { end(true) })
-	return c, func() { c.lifted.Store(timer.Stop()) }
+	return c, func(held bool) {
+		if c.lifted.Store(timer.Stop() && held); !held {
+			end(false)
+		}
+	}
 }
 
 func (c *waitContext) Deadline() (time.Time, bool) {

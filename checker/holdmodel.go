@@ -113,21 +113,18 @@ func (tl *Timeline) porcupineOnHolds(log *lockLog, whole bool) linearizability.R
 // decideHolds has Porcupine decide whether the claims of each lock obey the conflict rule. The sweep, which reports
 // whether it found a conflict, is the cross-check, describes the violations, and decides beyond Porcupine's limits.
 func (tl *Timeline) decideHolds(whole bool, sweep func(*lockLog) bool) Verdict {
-	v := Verdict{Result: Holds}
+	v := Verdict{Result: Holds, By: []string{ByPorcupine, bySweep}}
 	for _, log := range tl.locks {
-		answer, by := tl.porcupineOnHolds(log, whole), ByPorcupine
+		answer := tl.porcupineOnHolds(log, whole)
 		illegal := answer == linearizability.Illegal
 		switch {
 		case answer == linearizability.Unknown:
-			illegal, by = sweep(log), bySweep
-		case sweep != nil && sweep(log) != illegal:
+			illegal, v.By = sweep(log), []string{bySweep}
+		case sweep(log) != illegal:
 			return disagreement(log, bySweep, answer)
 		}
 		if illegal {
 			v.Result = Violated
-		}
-		if !slices.Contains(v.By, by) {
-			v.By = append(v.By, by)
 		}
 	}
 	return v

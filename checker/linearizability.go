@@ -88,7 +88,7 @@ func (l *linearizer) blind(log *lockLog) bool {
 		})
 }
 
-// judge has Porcupine decide about one lock. The order of the server, where it fits, or else the search is the
+// judge has Porcupine decide about one lock. The order of the server, where it agrees, or else the search is the
 // cross-check; they also name the illegal answer, and decide beyond Porcupine's limits.
 func (l *linearizer) judge(log *lockLog) Verdict {
 	tl := l.tl
@@ -97,14 +97,17 @@ func (l *linearizer) judge(log *lockLog) Verdict {
 	l.steps += len(steps.Steps)
 	misserved := served.usable && served.failing != none && l.tellsEnds(log)
 	found, by := linearizability.Answer{Result: linearizability.Legal}, byWitness
-	if !served.usable || served.failing != none {
-		if l.blind(log) {
-			return unknown("nothing tells when the leases of %s end: record deadlines with the acquires, or the facts of "+
-				"the server", log.key)
-		}
-		found, by = steps.Check(), bySearch
+	fits := served.usable && served.failing == none
+	if !fits && l.blind(log) {
+		return unknown("nothing tells when the leases of %s end: record deadlines with the acquires, or the facts of "+
+			"the server", log.key)
 	}
 	answer := steps.Porcupine()
+	if misserved && answer == linearizability.Illegal {
+		found.Result = answer
+	} else if !fits {
+		found, by = steps.Check(), bySearch
+	}
 	switch {
 	case found.Disputed():
 		return disagreement(log, by, linearizability.Legal)
@@ -112,7 +115,9 @@ func (l *linearizer) judge(log *lockLog) Verdict {
 		if found.Result != linearizability.Unknown && found.Result != answer {
 			return disagreement(log, by, answer)
 		}
-		by = ByPorcupine
+		if l.decided(ByPorcupine); found.Result == linearizability.Unknown {
+			by = ByPorcupine
+		}
 	case found.Result != linearizability.Unknown:
 		answer = found.Result
 	case misserved:

@@ -208,8 +208,8 @@ type Verdict struct {
 	// Limit says what no lock of this kind can prevent and what therefore is no violation; "" = nothing of the sort
 	// happened.
 	Limit string `json:"limit,omitempty"`
-	// By names what decided, for mutual exclusion and linearizability: ByPorcupine, or beyond its limits "sweep",
-	// "search" or "witness".
+	// By names the checkers of mutual exclusion and linearizability. The first decided: ByPorcupine within its limits.
+	// The others, "sweep", "search" or "witness", cross-checked it.
 	By []string `json:"by,omitempty"`
 	// Violations holds the first of them by time, at most Options.MaxViolations for each lock.
 	Violations []Violation `json:"violations,omitempty"`

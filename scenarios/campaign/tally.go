@@ -114,7 +114,7 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 // propertyOf counts one verdict.
 func propertyOf(seed uint64, v checker.Verdict) tally.Property {
 	p := tally.Property{Property: v.Property, Limit: v.Limit, Exempted: v.Exempted}
-	if slices.Equal(v.By, []string{checker.ByPorcupine}) {
+	if slices.Index(v.By, checker.ByPorcupine) == 0 {
 		p.Porcupine = 1
 	}
 	if v.GaveUp {

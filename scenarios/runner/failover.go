@@ -64,7 +64,7 @@ func (r *redises) lose(server string, ahead time.Duration, forgotten bool) {
 		return
 	}
 	if forgotten {
-		r.run.recorder.leasesEnd(server, r.run.longestLease(), faults.FailOver, history.CommandRestart)
+		r.run.recorder.leasesEnd(server, r.run.scenario.Lease, faults.FailOver, history.CommandRestart)
 	}
 	if ahead > 0 {
 		r.run.recorder.leasesEnd(server, ahead, faults.ClockStep, history.CommandRestart)

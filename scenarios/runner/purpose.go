@@ -41,7 +41,7 @@ func (c *client) begin(what faults.Call) (ctx context.Context, end func(held boo
 		c.under.Store(nil)
 		if held && outlives {
 			c.contexts = append(c.contexts, cancel)
-		} else {
+		} else if c.run.cancels {
 			cancel(false)
 		}
 	}

@@ -9,6 +9,28 @@ import (
 	"github.com/picklock-dev/picklock/sim"
 )
 
+// TestCorrectedVerdicts pins two runs that were once blamed: a retried release after a takeover, and answers that fit
+// another order than the server's.
+func TestCorrectedVerdicts(t *testing.T) {
+	for _, test := range []struct {
+		scenario, lock string
+		seed           uint64
+		property       checker.Property
+	}{
+		{"swarm", "redis/setnx-px", 1300, checker.ReleaseByOwner},
+		{"reentry-after-expiry", "redis/getset", 1, checker.Linearizability},
+	} {
+		s, err := scenarios.Load(test.scenario)
+		if err != nil {
+			t.Fatal(err)
+		}
+		verdicts := mustRun(t, Setup{Scenario: s, Implementation: test.lock, Seed: test.seed}).Verdicts
+		if v := verdicts[slices.Index(checker.Properties(), test.property)]; v.Result != checker.Holds {
+			t.Errorf("%s: %v", test.scenario, v)
+		}
+	}
+}
+
 // TestServerOrderDecides checks that the order in which the servers worked is on record in most runs, so that nothing
 // has to be searched for, and what the rest is.
 func TestServerOrderDecides(t *testing.T) {

@@ -91,15 +91,6 @@ func (r *run) resolved(fault faults.Fault) faults.Fault {
 	return fault
 }
 
-// longestLease is the most that a hold can have left.
-func (r *run) longestLease() time.Duration {
-	longest := r.scenario.Lease
-	for _, c := range r.clients {
-		longest = max(longest, r.scenario.LeaseOf(c.node.Name()))
-	}
-	return longest
-}
-
 // shortens returns by how much a fault has leases end before the time that the server guaranteed.
 func (r *run) shortens(fault faults.Fault, machine string) time.Duration {
 	if r.policy.readsRecords && !r.entry.Guarantees.Leased {
@@ -111,7 +102,7 @@ func (r *run) shortens(fault faults.Fault, machine string) time.Duration {
 			return r.backend.shortened(machine, max(fault.By, 0))
 		}
 	case faults.ExpireSession, faults.RemovePath:
-		return r.longestLease()
+		return r.scenario.Lease
 	}
 	return 0
 }

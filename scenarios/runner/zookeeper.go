@@ -116,6 +116,9 @@ func (z *zooKeeper) explains() bool { return false }
 
 // connect has all threads of a machine share one session.
 func (z *zooKeeper) connect(c *client, environment *impl.Environment, elder []*client) (link, error) {
+	if z.run.entry.OwnSession {
+		return followOwnSessions(c, environment, elder), nil
+	}
 	l := &zooKeeperLink{client: c}
 	if len(elder) > 0 {
 		*l = *elder[0].link.(*zooKeeperLink)
