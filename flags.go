@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -72,7 +73,7 @@ func duration(name, text string, least, otherwise time.Duration) (time.Duration,
 	if text == "" {
 		return otherwise, nil
 	}
-	d, err := time.ParseDuration(text)
+	d, err := quantity.ParseDuration(text)
 	if err != nil || d < least {
 		return 0, fmt.Errorf("-picklock.%s %s: want a time, such as 1m", name, text)
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/disk"
+	"github.com/picklock-dev/picklock/internal/textfile"
 )
 
 // ReadRun reads what WriteFolder has written: the history of a run and, unless they were not kept, its verdicts. The
@@ -36,7 +36,7 @@ func ReadRun(source string) (*Run, error) {
 		document := struct {
 			Verdicts *[]checker.Verdict `json:"verdicts"`
 		}{&run.Verdicts}
-		return json.NewDecoder(r).Decode(&document)
+		return json.NewDecoder(textfile.NewReader(r)).Decode(&document)
 	})
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
@@ -46,9 +46,9 @@ func ReadRun(source string) (*Run, error) {
 
 // readInput reads a file. An error names it.
 func readInput(name string, read func(io.Reader) error) error {
-	file, err := os.Open(name)
+	file, err := textfile.Open(name, textfile.MaxHistory)
 	if err != nil {
-		return disk.Plain(err)
+		return fmt.Errorf("%s: %w", name, err)
 	}
 	defer file.Close()
 	if err := read(file); err != nil {

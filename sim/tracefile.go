@@ -2,6 +2,7 @@ package sim
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -18,12 +19,12 @@ func ReadJSONL(r io.Reader) (*Trace, error) {
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, err
 		}
-		if len(line) > 0 {
+		if line = bytes.TrimSpace(line); len(line) > 0 {
 			entry, failure := parseEntry(line)
 			if failure != nil {
 				return nil, fmt.Errorf("line %d: %w", number, failure)
 			}
-			if entry.Index != uint64(number) {
+			if entry.Index != uint64(len(t.Entries)+1) {
 				return nil, fmt.Errorf("line %d: the index is %d; a trace counts its entries from 1", number, entry.Index)
 			}
 			if entry.Cause >= entry.Index {

@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"cmp"
 	"maps"
 	"math/bits"
 	"slices"
@@ -50,14 +51,15 @@ func (r *Run) Summary() *Summary {
 		if c := &r.Calls[i]; c.Acquires() {
 			first = min(first, c.Time)
 			*counts[c.Outcome]++
-			grants[c.Node] += map[bool]int64{true: 1}[c.Outcome == Done]
-			held[c.Node] += 0
+			machine := cmp.Or(c.Node, r.Name(c.Process)) // other tools record no machines
+			grants[machine] += map[bool]int64{true: 1}[c.Outcome == Done]
+			held[machine] += 0
 		}
 	}
 	for i := range r.Holds {
 		h := &r.Holds[i]
 		last = max(last, h.End)
-		held[h.Node] += int64(h.End - h.Start)
+		held[cmp.Or(h.Node, r.Name(h.Process))] += int64(h.End - h.Start)
 	}
 	s.Span = max(last-first, 0)
 	// order-free: the index is the same in any order

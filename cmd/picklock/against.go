@@ -1,13 +1,16 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/textfile"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
 	"github.com/picklock-dev/picklock/sim"
@@ -38,15 +41,15 @@ func traceOf(name string) (*sim.Trace, error) {
 		file = filepath.Join(name, traceFile)
 	}
 	if filepath.Ext(file) == filepath.Ext(traceFile) {
-		if f, err := os.Open(file); err == nil {
+		if f, err := textfile.Open(file, textfile.MaxHistory); err == nil {
 			defer f.Close()
-			trace, err := sim.ReadJSONL(f)
+			trace, err := sim.ReadJSONL(textfile.NewReader(f))
 			if err != nil {
 				return nil, fmt.Errorf("trace %s: %w", file, err)
 			}
 			return trace, nil
-		} else if file == name {
-			return nil, fmt.Errorf("trace %s: %w", file, cause(err))
+		} else if file == name || !errors.Is(err, fs.ErrNotExist) {
+			return nil, fmt.Errorf("trace %s: %w", file, err)
 		}
 	}
 	setup, err := search.ReadSetup(name)

@@ -1,160 +1,187 @@
 package main
 
 import (
+	"cmp"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/recorded"
 	"github.com/picklock-dev/picklock/internal/quantity"
-	"github.com/picklock-dev/picklock/internal/visible"
-	"github.com/picklock-dev/picklock/reports"
+	"github.com/picklock-dev/picklock/internal/upgrade"
 )
 
 // checkCommand is "check" with its flags.
 type checkCommand struct {
-	properties []string
-	guarantees []string
-	liveness   time.Duration
+	recorded.Checker
+	format                           foreign.Format
+	properties, guarantees, promises []string
+	model, output, trim, page        string
+	lease                            time.Duration
 }
 
 func newCheck() *cobra.Command {
 	c := &checkCommand{}
 	cmd := &cobra.Command{
 		Use:   "check FILE...",
-		Short: "Judge recorded histories",
-		Long: `Check judges histories: what "picklock server --record" has written, the
-history.jsonl of a run, or what your own test has recorded in the same form, which
-docs/output.md explains.
+		Short: "Check histories from picklock, Jepsen or your own tests",
+		Long: `Check checks recorded histories. FILE may be a run's directory, or - for
+standard input. docs/histories.md describes the formats and models.
 
-It judges all properties. The history must test mutual-exclusion and
-linearizability, and every property that --property names. Of a server's record
-it judges what the server granted.
+By default it checks all properties, and the history must exercise
+mutual-exclusion and linearizability. It must exercise each one that --property
+names. A recording of "picklock server" is checked for what the server granted.
 
-Exit codes:
-  0   no violation was found
+Exit codes, the first that applies to any file:
   1   a violation was found
-  2   unknown: something was not tested`,
-		Example: `  picklock check run.jsonl
-  picklock check picklock-out/latest --property mutual-exclusion,resource`,
-		Args: cobra.MinimumNArgs(1),
+  64  a file cannot be read
+  2   unknown: something was not exercised
+  0   no violation was found`,
+		Example: `  picklock check picklock-out/latest --property mutual-exclusion,resource
+  picklock check history.edn --model mutex --trim short.jsonl --page page.html`,
 		RunE: c.run,
 	}
 	flags := cmd.Flags()
-	flags.StringSliceVar(&c.properties, "property", nil, "`properties` to judge, with commas (default all)")
-	flags.StringSliceVar(&c.guarantees, "guarantee", nil,
-		"`guarantees` of the lock: reentrant, fenced, leased, fair, notifies-loss")
-	flags.DurationVar(&c.liveness, "liveness-bound", 0,
-		"`time` that a wanted lock may stay free once faults are over (default not judged)")
+	flags.StringSliceVar(&c.properties, "property", nil, "`properties` to check, with commas (default all)")
+	flags.StringSliceVar(&c.guarantees, "guarantee", nil, "`guarantees` of the lock: "+guaranteeNames)
+	flags.StringSliceVar(&c.promises, "promise", nil, "former name of --guarantee")
+	flags.Lookup("promise").Hidden = true
+	flags.StringVar(&c.model, "model", "", "`model` for linearizability, such as mutex, semaphore:3 or register")
+	flags.DurationVar(&c.lease, "lease", 0, "`time` after which a hold expires, if the file does not say")
+	flags.DurationVar(&c.LivenessBound, "liveness-bound", 0,
+		"`time` that a wanted lock may stay free once faults are over (default not checked)")
+	registerHistoryFormat(cmd, &c.format)
+	flags.StringVar(&c.output, "output", "text", "`format` of the result: text, or json with a line per file")
+	flags.StringVar(&c.trim, "trim", "", "write the events that show the first violation to this `file`")
+	flags.StringVar(&c.page, "page", "", "write Porcupine's visualization to this HTML `file`")
 	return cmd
 }
 
-// options reads the flags.
-func (c *checkCommand) options() (options checker.Options, err error) {
-	options.LivenessBound = c.liveness
+const guaranteeNames = "reentrant, fenced, leased, renewed, fair or notifies-loss"
+
+// read validates the command line.
+func (c *checkCommand) read(args []string) (err error) {
+	switch c.output = strings.ToLower(c.output); {
+	case len(args) == 0:
+		return usage("want at least one file, or - for standard input")
+	case c.output != "text" && c.output != "json":
+		return usage("--output %q: want text or json", c.output)
+	case c.lease < 0 || c.LivenessBound < 0:
+		return usage("--lease and --liveness-bound: want a time above zero, such as 2s")
+	case (c.page != "" || c.trim != "") && len(args) > 1:
+		return usage("--trim and --page show one violation: want one file, not %d", len(args))
+	case slices.Contains(args[slices.Index(args, "-")+1:], "-"):
+		return usage("standard input can be read only once")
+	}
 	for _, name := range c.properties {
-		p := checker.Property(strings.TrimSpace(name))
-		if len(p.Members()) == 0 {
-			return options, usage("--property: there is no property %q; docs/verdicts.md lists them", name)
+		p := checker.Property(strings.ToLower(strings.TrimSpace(name)))
+		if !p.Known() && !slices.Contains(recorded.Extra, p) {
+			return usage("--property: there is no property %q; docs/verdicts.md lists them", name)
 		}
-		options.Properties = append(options.Properties, p)
+		c.Properties = append(c.Properties, p)
 	}
-	p := &options.Guarantees
+	if c.Object = foreign.Object(strings.ToLower(c.model)); c.model != "" && c.Object != foreign.Register &&
+		c.Object != foreign.KeyValue {
+		if c.Model, err = checker.ParseModel(c.model); err != nil {
+			return usage("--model: %w", err)
+		}
+		c.Object, c.Guarantees = foreign.Lock, c.Model.Guarantees
+	}
+	g := &c.Guarantees
+	g.Leased = g.Leased || c.lease > 0
 	guarantees := map[string]*bool{
-		"reentrant": &p.Reentrant, "fenced": &p.Fenced, "leased": &p.Leased, "fair": &p.Fair,
-		"notifies-loss": &p.NotifiesLoss,
+		"reentrant": &g.Reentrant, "fenced": &g.Fenced, "leased": &g.Leased, "renewed": &g.Renewed, "fair": &g.Fair,
+		"notifies-loss": &g.NotifiesLoss,
 	}
-	for _, name := range c.guarantees {
-		guaranteed := guarantees[strings.TrimSpace(name)]
+	for _, name := range slices.Concat(c.guarantees, c.promises) {
+		guaranteed := guarantees[upgrade.Guarantee(strings.ToLower(strings.TrimSpace(name)))]
 		if guaranteed == nil {
-			return options, usage("--guarantee %q: want reentrant, fenced, leased, fair or notifies-loss", name)
+			return usage("--guarantee %q: want %s", name, guaranteeNames)
 		}
 		*guaranteed = true
 	}
-	return options, nil
+	return keepsInput(args[0], c.trim, c.page)
 }
 
 func (c *checkCommand) run(cmd *cobra.Command, args []string) error {
-	options, err := c.options()
-	if err != nil {
+	if err := c.read(args); err != nil {
 		return err
 	}
-	code := exitExpected
+	out, code, unread := cmd.OutOrStdout(), exitExpected, 0
 	for i, name := range args {
-		if info, err := os.Stat(name); err == nil && info.IsDir() {
-			name = filepath.Join(name, historyFile)
+		result, err := untilInterrupted(cmd.Context(), func() (*checked, error) { return c.check(cmd.InOrStdin(), name) })
+		if err == nil {
+			if code = worseCheck(code, result.code()); i > 0 && c.output == "text" {
+				fmt.Fprintln(out)
+			}
+			err = c.report(cmd, result)
+		} else if _, failure := outcome(err); failure == exitUsage && !errors.As(err, new(usageError)) {
+			if c.output == "json" {
+				_ = json.NewEncoder(out).Encode(unreadable{name, oneLine(err.Error())}) // the command fails anyway
+			}
+			if len(args) > 1 {
+				fmt.Fprintf(cmd.ErrOrStderr(), "%s: %s\n", programName(), oneLine(err.Error()))
+				code, unread, err = worseCheck(code, exitUsage), unread+1, nil
+			}
 		}
-		run, err := reports.ReadRun(name)
-		if err != nil {
-			return err
+		if message, failure := outcome(err); err != nil {
+			return &exitError{worseCheck(code, failure), message}
 		}
-		judged := options
-		if run.Timeline.Header.ServerOnly && judged.Properties == nil {
-			judged.Properties = checker.ServerProperties()
-		}
-		verdicts := run.Timeline.Check(judged)
-		if i > 0 {
-			fmt.Fprintln(cmd.OutOrStdout())
-		}
-		writeJudged(cmd.OutOrStdout(), name, run.Timeline, verdicts)
-		switch result := judgedResult(verdicts, judged.Properties != nil); {
-		case result == checker.Violated:
-			code = exitViolation
-		case result == checker.Unknown && code == exitExpected:
-			code = exitUnknown
-		}
+	}
+	if unread > 0 {
+		return &exitError{code, fmt.Sprintf("%d of %s could not be read", unread, quantity.Plural(len(args), "file"))}
 	}
 	return exit(code)
 }
 
-// judgedResult is the result for a whole history. Unknown is not a pass, except for a property that was neither asked
-// for nor tested and is not what a lock is for.
-func judgedResult(verdicts []checker.Verdict, asked bool) checker.Result {
-	result := checker.Holds
-	for i := range verdicts {
-		v := &verdicts[i]
-		counts := asked || v.GaveUp || v.Property == checker.MutualExclusion || v.Property == checker.Linearizability
-		if v.Result == checker.Violated {
-			return checker.Violated
-		} else if v.Result == checker.Unknown && counts {
-			result = checker.Unknown
-		}
-	}
-	return result
+// worseCheck merges two exit codes. An unreadable file must not hide a violation in another.
+func worseCheck(a, b int) int {
+	order := []int{exitExpected, exitUnknown, exitUsage, exitViolation, exitInternal}
+	return order[max(slices.Index(order, a), slices.Index(order, b))]
 }
 
-// writeJudged tells the verdicts of a file.
-func writeJudged(out io.Writer, name string, tl *checker.Timeline, verdicts []checker.Verdict) {
-	operations, clients := 0, map[int]bool{}
-	for i := range tl.Events {
-		if e := &tl.Events[i]; e.Process >= 0 && e.Type == history.Invoke {
-			operations, clients[e.Process] = operations+1, true
-		}
+// check reads and checks one file.
+func (c *checkCommand) check(stdin io.Reader, name string) (*checked, error) {
+	r, name, err := readRecording(stdin, name, c.format)
+	if err != nil {
+		return nil, err
 	}
-	writeLine(out, "", fmt.Sprintf("%s: %s by %s on %s", name, quantity.Plural(operations, "operation"),
-		quantity.Plural(len(clients), "client"), quantity.Plural(len(tl.Locks()), "lock")))
-	if tl.Header.ServerOnly {
-		fmt.Fprintln(out, "  of the server alone: what its clients were told and believed is unknown")
+	with := c.Checker
+	if with.Object = cmp.Or(c.Object, r.Object); with.Object != foreign.Lock && (c.trim != "" || c.page != "") {
+		return nil, usage("--trim and --page are only for locks, and %s is the history of a %s", name, with.Object)
 	}
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	for _, v := range verdicts {
-		if !v.Skipped {
-			fmt.Fprintf(table, "%s\t%s\t%s\n", v.Result, v.Property, visible.Line(v.Why))
-		}
+	if r.Header.ServerOnly && with.Properties == nil {
+		with.Properties = checker.ServerProperties()
 	}
-	table.Flush()
-	for _, v := range slices.DeleteFunc(slices.Clone(verdicts), func(v checker.Verdict) bool { return v.Found < 2 }) {
-		fmt.Fprintf(out, "\n%s: %d found\n", v.Property, v.Found)
-		for _, x := range v.Violations[:min(len(v.Violations), 10)] {
-			writeLine(out, "  ", x.Text)
-		}
+	if r.SupplyLease(c.lease); c.lease > 0 && r.Header.Lease != c.lease {
+		r.Assumed = append(r.Assumed, fmt.Sprintf("the file's lease of %v overrides --lease", r.Header.Lease))
 	}
+	r.Header.Permits = cmp.Or(c.Model.Permits, r.Header.Permits)
+	result := newChecked(name, r, with)
+	result.AssumedModel = c.model == ""
+	return result, nil
+}
+
+// report prints a result and writes the files that were asked for.
+func (c *checkCommand) report(cmd *cobra.Command, result *checked) error {
+	if c.output == "text" {
+		result.write(cmd.OutOrStdout())
+	} else if err := json.NewEncoder(cmd.OutOrStdout()).Encode(result); err != nil {
+		return internal(err)
+	}
+	if c.trim == "" && c.page == "" {
+		return nil
+	}
+	_, err := untilInterrupted(cmd.Context(), func() (any, error) {
+		return nil, result.writeEvidence(cmd.ErrOrStderr(), c.trim, c.page)
+	})
+	return err
 }

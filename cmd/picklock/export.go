@@ -10,8 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/export"
 	"github.com/picklock-dev/picklock/internal/disk"
 	"github.com/picklock-dev/picklock/reports"
@@ -61,7 +59,7 @@ func (x *exportCommand) run(cmd *cobra.Command, args []string) error {
 	case changed("out") && x.out == "":
 		return usage("--out: want a file name")
 	}
-	run, err := readExported(cmd, args[0])
+	run, err := readRun(cmd, args[0])
 	if err != nil {
 		return err
 	} else if run.Timeline.Err != nil {
@@ -109,16 +107,4 @@ func readTrace(cmd *cobra.Command, run, name string) ([]spacetime.Entry, error) 
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	return trace, nil
-}
-
-// readExported reads a run directory, a history file or "-".
-func readExported(cmd *cobra.Command, source string) (*reports.Run, error) {
-	if source != "-" {
-		return reports.ReadRun(source)
-	}
-	h, err := history.Decode(cmd.InOrStdin())
-	if err != nil {
-		return nil, fmt.Errorf("standard input: %w", err)
-	}
-	return &reports.Run{Timeline: checker.NewTimeline(&h)}, nil
 }

@@ -53,7 +53,7 @@ func writeHelp(cmd *cobra.Command, _ []string) {
 		list(group.Title, group.ID)
 	}
 	if !cmd.HasParent() {
-		fmt.Fprintf(out, "\n%s\n", cmd.Example)
+		fmt.Fprintln(out, cmd.Example)
 		return
 	}
 	if cmd.HasAvailableSubCommands() {

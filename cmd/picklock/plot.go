@@ -17,7 +17,6 @@ import (
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/disk"
 	"github.com/picklock-dev/picklock/internal/quantity"
-	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/page"
 )
@@ -88,7 +87,7 @@ func (p *plotCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	var samples []chart.Sample
 	for _, file := range files {
-		sample, err := readSample(file)
+		sample, err := untilInterrupted(cmd.Context(), func() (chart.Sample, error) { return readSample(cmd, file) })
 		if cmd.Context().Err() != nil {
 			return &exitError{exitUnknown, "interrupted"}
 		} else if err != nil {
@@ -167,7 +166,7 @@ func findRuns(args []string) ([]string, error) {
 	var runs []string
 	for _, arg := range args {
 		info, err := os.Stat(arg)
-		if err == nil && !info.IsDir() {
+		if arg == "-" || err == nil && !info.IsDir() {
 			runs = append(runs, arg)
 			continue
 		}
@@ -198,8 +197,8 @@ func findRuns(args []string) ([]string, error) {
 }
 
 // readSample reads and measures a run.
-func readSample(source string) (chart.Sample, error) {
-	run, err := reports.ReadRun(source)
+func readSample(cmd *cobra.Command, source string) (chart.Sample, error) {
+	run, err := readRun(cmd, source)
 	if err != nil {
 		return chart.Sample{}, err
 	}

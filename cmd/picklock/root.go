@@ -93,7 +93,7 @@ More:    picklock COMMAND --help`,
 		{"Understand a run", []*cobra.Command{
 			takesPackage(newReplay()), takesPackage(newConfirm()), newPlot(), newExport(),
 		}},
-		{"Files and servers", []*cobra.Command{newServe(), newServer(), newCheck(), takesPackage(newWork())}},
+		{"Files and servers", []*cobra.Command{newServe(), newServer(), newCheck(), newConvert(), takesPackage(newWork())}},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
 		for _, command := range group.commands {
@@ -105,6 +105,7 @@ More:    picklock COMMAND --help`,
 		command.Hidden = true
 		root.AddCommand(command)
 	}
+	relaxDurations(root)
 	return root
 }
 

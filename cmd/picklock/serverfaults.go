@@ -5,16 +5,16 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/faults/servers"
+	"github.com/picklock-dev/picklock/internal/textfile"
 )
 
 // injectLines arms a fault for each line that comes, and answers each with a line.
 func injectLines(server *servers.Server, in io.Reader, out io.Writer) {
-	for lines := bufio.NewScanner(in); lines.Scan(); {
+	for lines := bufio.NewScanner(textfile.NewReader(in)); lines.Scan(); {
 		armed, err := server.Inject(lines.Text())
 		if err != nil {
 			fmt.Fprintln(out, "error: "+oneLine(err.Error()))
@@ -34,11 +34,11 @@ type faultFile struct {
 // inject arms the faults from the first line on that is another than before. A wrong line ends it if wrong returns an
 // error.
 func (f *faultFile) inject(server *servers.Server, wrong func(error) error) error {
-	text, err := os.ReadFile(f.name)
+	text, err := textfile.ReadOnce(f.name, textfile.MaxScenario)
 	if err != nil {
-		return usage("--faults %s: %w", f.name, cause(err))
+		return usage("--faults %s: %w", f.name, err)
 	}
-	lines, before := strings.Split(string(text), "\n"), f.known
+	lines, before := strings.Split(text, "\n"), f.known
 	if before != nil {
 		lines = lines[:len(lines)-1] // what has no end yet is still being written
 	}

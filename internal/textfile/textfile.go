@@ -46,6 +46,11 @@ func Read(name string, limit int64) (string, error) {
 	if info, err := os.Stat(name); err == nil && !info.IsDir() && !info.Mode().IsRegular() {
 		return "", errors.New("not a regular file")
 	}
+	return ReadOnce(name, limit)
+}
+
+// ReadOnce is Read that also accepts a pipe.
+func ReadOnce(name string, limit int64) (string, error) {
 	file, err := Open(name, limit)
 	if err != nil {
 		return "", err

@@ -114,7 +114,7 @@ func playPinnedScript(t *testing.T, file string) (*PinnedRun, error) {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	run := &PinnedRun{
-		script.Implementation, script.Transport, outcome.Hash, events == script.Expected, "the run is as the script says",
+		script.Implementation, script.Transport, outcome.Hash, script.Matches(events), "the run is as the script says",
 	}
 	if !run.AsPinned {
 		run.Text = script.Difference(events)
@@ -160,7 +160,7 @@ func (s *Script) Difference(events string) string {
 	}
 	for i := range max(len(want), len(have)) {
 		if a, b := line(want, i), line(have, i); a != b {
-			return fmt.Sprintf("line %d of the run is %s, and the script says %s", i+1, b, a)
+			return fmt.Sprintf("line %d of the run is %s, and the script says %s", i+1, b, a) + s.stillViolates(events)
 		}
 	}
 	return "the run differs from the script"

@@ -1,0 +1,119 @@
+package foreign
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/visible"
+)
+
+// entry is one operation of a file.
+type entry struct {
+	history.Event
+	line           int
+	indexed, timed bool  // the file gives an index, a time
+	value          value // as written
+}
+
+// newEntry reads the known fields of an operation. Test suites add others, which are ignored.
+func newEntry(v *value, line int) (*entry, error) {
+	e := &entry{line: line}
+	if v.kind != object {
+		return nil, e.fault("want an operation, which is a map, found %q", visible.Short(v.plain()))
+	}
+	if v.tag != "" && !strings.HasSuffix(v.tag, "Op") {
+		return nil, e.fault("want an operation, found a value with the tag #%s", v.tag)
+	}
+	seen := make(map[string]bool)
+	for i := 0; i+1 < len(v.items); i += 2 {
+		key, member := &v.items[i], &v.items[i+1]
+		if !key.named() {
+			continue
+		}
+		if seen[key.text] {
+			return nil, e.fault("%.60q appears twice", key.text)
+		}
+		seen[key.text] = true
+		if want := e.set(key.text, member); want != "" {
+			return nil, e.fault("%s: want %s, found %q", key.text, want, visible.Short(member.plain()))
+		}
+	}
+	for _, needed := range []string{"process", "type", "f"} {
+		if !seen[needed] {
+			return nil, e.fault("the operation has no %s", needed)
+		}
+	}
+	return e, nil
+}
+
+func (e *entry) fault(format string, args ...any) error {
+	return fmt.Errorf("line %d: %s", e.line, visible.Line(fmt.Sprintf(format, args...)))
+}
+
+// set stores one field. If the value does not fit, it says what it should be.
+func (e *entry) set(name string, v *value) (want string) {
+	switch name {
+	case "process":
+		return e.setProcess(v)
+	case "type":
+		return e.setType(v)
+	case "f":
+		e.F = v.text
+		if !v.named() || v.text == "" {
+			return "a name"
+		}
+		return ""
+	case "value":
+		e.value, e.Value = *v, v.plain()
+		return ""
+	case "index":
+		e.indexed = v.kind != null
+	case "time":
+		e.timed = v.kind != null
+	}
+	if field := eventField(&e.Event, name); field.IsValid() {
+		// A test suite may use the name of one of our newer fields for something else.
+		if want := readField(field, v); slices.Contains(baseColumns, name) {
+			return want
+		}
+	}
+	return ""
+}
+
+const (
+	nemesisName = "nemesis"
+	serverName  = "server"
+)
+
+func (e *entry) setProcess(v *value) (want string) {
+	const process = "the number of a client, nemesis or server"
+	if v.named() {
+		switch v.text {
+		case nemesisName:
+			e.Process = history.ProcessFault
+		case serverName:
+			e.Process = history.ProcessServer
+		default:
+			return process
+		}
+		return ""
+	}
+	n, ok := v.integer()
+	if !ok || n < 0 || int64(int(n)) != n {
+		return process
+	}
+	e.Process = int(n)
+	return ""
+}
+
+func (e *entry) setType(v *value) (want string) {
+	switch e.Type = history.Type(strings.ToLower(v.text)); e.Type {
+	case history.Invoke, history.OK, history.Fail, history.Info:
+		if v.named() {
+			return ""
+		}
+	}
+	return "invoke, ok, fail or info"
+}

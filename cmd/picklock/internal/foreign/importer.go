@@ -1,0 +1,303 @@
+package foreign
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/textfile"
+	"github.com/picklock-dev/picklock/internal/visible"
+)
+
+// DefaultLock names the lock of operations without a key.
+const DefaultLock = "lock"
+
+// step separates the events of a file without times.
+const step = time.Millisecond
+
+// importer builds a history from a file's operations.
+type importer struct {
+	format  Format
+	entries []*entry
+	calls   map[int]*entry  // open calls by process
+	crashed map[int]bool    // processes
+	held    map[tenure]bool // AtlasDB's tokens
+	index   int64           // of the entry before
+	assumed []string
+	ignored []history.Ignored
+}
+
+// tenure identifies a process's hold of a lock.
+type tenure struct {
+	process int
+	lock    string
+}
+
+func newImporter(format Format) *importer {
+	return &importer{
+		format: format, calls: make(map[int]*entry), crashed: make(map[int]bool), held: make(map[tenure]bool), index: -1,
+	}
+}
+
+func (m *importer) assume(what string) {
+	if !slices.Contains(m.assumed, what) {
+		m.assumed = append(m.assumed, what)
+	}
+}
+
+// ignore notes the first use of an unknown operation.
+func (m *importer) ignore(e *entry) {
+	const most = 20
+	if len(m.ignored) < most && !slices.ContainsFunc(m.ignored, func(i history.Ignored) bool { return i.Operation == e.F }) {
+		m.ignored = append(m.ignored, history.Ignored{Line: e.line, Operation: e.F})
+	}
+}
+
+func (m *importer) add(v *value, line int) error {
+	e, err := newEntry(v, line)
+	if err != nil {
+		return err
+	}
+	if len(m.entries) >= textfile.MaxEvents {
+		return e.fault("%v", textfile.ErrTooManyEvents)
+	}
+	if err := m.ordered(e); err != nil {
+		return err
+	}
+	switch {
+	case e.Process == history.ProcessFault:
+		m.fault(e)
+	case e.Process == history.ProcessServer, e.F == history.Applied:
+	case m.crashed[e.Process] && e.Type == history.Invoke:
+		return e.fault("process %d calls %s after its crash: a restarted client needs a new process", e.Process, e.F)
+	case e.F == history.Crash && e.Type == history.Info:
+		m.crashed[e.Process] = true
+		delete(m.calls, e.Process)
+	case e.StandsAlone() && e.Type == history.Info:
+		e.Key = cmp.Or(e.Key, DefaultLock)
+	default:
+		return m.client(e)
+	}
+	m.entries = append(m.entries, e)
+	return nil
+}
+
+// ordered checks that indices rise, and that either all operations have an index and a time or none does.
+func (m *importer) ordered(e *entry) error {
+	if len(m.entries) > 0 {
+		const want = "one operation has %s and another has none: want it in all or in none"
+		first := m.entries[0]
+		if first.indexed != e.indexed {
+			return e.fault(want, "an index")
+		}
+		if first.timed != e.timed {
+			return e.fault(want, "a time")
+		}
+	}
+	if e.indexed {
+		if e.Index <= m.index {
+			return e.fault("index %d comes after index %d: indices must rise", e.Index, m.index)
+		}
+		m.index = e.Index
+	}
+	if e.Time < 0 {
+		return e.fault("time %d: want 0 or more", e.Time)
+	}
+	return nil
+}
+
+// fault turns a nemesis operation into a fault, unless picklock wrote it.
+func (m *importer) fault(e *entry) {
+	switch e.F {
+	case history.FaultApplied, history.Healed, history.WorkloadEnd, history.LeaseClock, history.Abort, history.Unsupported:
+		return
+	}
+	e.Command = e.F
+	if e.Value != "" {
+		e.Command += " " + e.Value
+	}
+	e.F = history.FaultApplied
+	e.Type = history.Info
+}
+
+// client adds a call or a return.
+func (m *importer) client(e *entry) error {
+	call := m.calls[e.Process]
+	f, known := history.Operation(e.F)
+	if !known && (f != refresh || m.format != AtlasDB) {
+		m.ignore(e)
+	}
+	if e.Type == history.Invoke {
+		if call != nil {
+			return e.fault("process %d calls %s while its %s of line %d has not returned", e.Process, e.F, call.F,
+				call.line)
+		}
+		e.F = f
+		m.calls[e.Process] = e
+		m.object(e)
+		if m.format == AtlasDB && e.Key == "" {
+			return e.fault("value: want the name of a lock, found %q", visible.Short(e.Value))
+		}
+		m.entries = append(m.entries, e)
+		return nil
+	}
+	switch {
+	case m.crashed[e.Process]: // a late return
+	case call == nil:
+		return e.fault("process %d returns %s without a call", e.Process, e.F)
+	case call.F != f:
+		return e.fault("process %d returns %s but called %s in line %d", e.Process, e.F, call.F, call.line)
+	case e.timed && e.Time < call.Time:
+		return e.fault("process %d returns %s at time %d, before the call of line %d at %d", e.Process, e.F, e.Time,
+			call.line, call.Time)
+	case e.Key != "" && e.Key != call.Key:
+		return e.otherKey(call)
+	}
+	e.F = f
+	delete(m.calls, e.Process)
+	return m.returned(e, call)
+}
+
+func (e *entry) otherKey(call *entry) error {
+	return e.fault("process %d returns %s of %q but called it on %q in line %d", e.Process, e.F, e.Key, call.Key,
+		call.line)
+}
+
+// locks reports whether f is an operation on a lock.
+func locks(f string) bool {
+	return f == history.Acquire || f == history.TryAcquire || f == history.Release || f == history.Extend
+}
+
+// object sets the key of a call.
+func (m *importer) object(e *entry) {
+	if m.format == AtlasDB {
+		if e.Key == "" && e.value.kind == text {
+			e.Key, e.Value = e.Value, ""
+		}
+		return
+	}
+	if !locks(e.F) {
+		return
+	}
+	m.unwrap(e)
+	if e.Key == "" {
+		e.Key = DefaultLock
+		m.assume("all operations without a key are on one lock, named " + DefaultLock)
+	}
+}
+
+// unwrap unpacks the value of a lock operation: a [key value] pair of Jepsen's independent tests, and a map with the
+// client and its fencing token.
+func (m *importer) unwrap(e *entry) {
+	v := e.value
+	if v.isPair() {
+		m.assume("a value that is a pair is [key value]")
+		key := v.items[0]
+		if e.Key == "" {
+			e.Key = key.name()
+		}
+		v = v.items[1]
+		e.Value = v.plain()
+	}
+	if client := v.member("client"); client != nil && e.Owner == "" {
+		e.Owner = client.name()
+	}
+	if fence := v.member("fence"); fence != nil && e.Token == 0 {
+		if n, ok := fence.integer(); ok {
+			e.Token = n
+		}
+	}
+}
+
+// returned adds a return, which need not repeat the key of its call. The call is nil after a crash.
+func (m *importer) returned(e, call *entry) error {
+	if call == nil {
+		m.entries = append(m.entries, e)
+		return nil
+	}
+	if m.format == AtlasDB {
+		return m.answered(e, call)
+	}
+	if locks(e.F) {
+		m.unwrap(e)
+		if e.Key != "" && e.Key != call.Key {
+			return e.otherKey(call)
+		}
+	} else if v := &e.value; v.kind == keyword && e.Error == "" && e.Type != history.OK {
+		e.Error, e.Value = v.text, "" // as in :info :write :timed-out
+	}
+	e.Key = call.Key
+	m.entries = append(m.entries, e)
+	return nil
+}
+
+func (m *importer) recording() (*Recording, error) {
+	if len(m.entries) == 0 {
+		return nil, fmt.Errorf("it has no operations")
+	}
+	if err := m.sort(); err != nil {
+		return nil, err
+	}
+	m.splitRegisters()
+	h := history.History{Events: make([]history.Event, len(m.entries)), Ignored: m.ignored}
+	h.Header.Schema = history.Schema
+	for i, e := range m.entries {
+		h.Events[i] = e.Event
+	}
+	return newRecording(h, m.format, m.assumed), h.Validate()
+}
+
+// sort orders the events by time, stably. Test suites read the clock before they log, so lines can be slightly out of
+// order.
+func (m *importer) sort() error {
+	numbered, timed := m.entries[0].indexed, m.entries[0].timed
+	if !timed {
+		m.assume("no times are known: events are shown a millisecond apart, in the order of the file")
+		for i, e := range m.entries {
+			e.Time = time.Duration(i) * step
+		}
+	}
+	earlier := func(a, b *entry) int { return int(min(max(a.Time-b.Time, -1), 1)) }
+	if !slices.IsSortedFunc(m.entries, earlier) {
+		last := make(map[int]*entry)
+		for _, e := range m.entries {
+			if before := last[e.Process]; e.Process >= 0 && before != nil && e.Time < before.Time {
+				return e.fault("process %d is at time %d, and was at %d in line %d", e.Process, e.Time, before.Time, before.line)
+			}
+			last[e.Process] = e
+		}
+		slices.SortStableFunc(m.entries, earlier)
+		numbered = false
+		m.assume("events were sorted by time and renumbered")
+	}
+	if !numbered || !m.dense() {
+		m.number()
+	}
+	return nil
+}
+
+// number renumbers the events and the references to them.
+func (m *importer) number() {
+	moved := make(map[int64]int64)
+	for i, e := range m.entries {
+		moved[e.Index] = int64(i)
+		e.Index = int64(i)
+	}
+	for _, e := range m.entries {
+		if e.Call != 0 {
+			e.Call = moved[e.Call]
+		}
+	}
+}
+
+// dense reports whether the indices still rise after events were inserted.
+func (m *importer) dense() bool {
+	for i, e := range m.entries {
+		if i > 0 && e.Index <= m.entries[i-1].Index {
+			return false
+		}
+	}
+	return true
+}
