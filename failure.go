@@ -60,8 +60,8 @@ func (tr *trial) counterexample(row *campaign.Row, after int) string {
 	var size string
 	if shrunk, err := shrink.Run(tr.t); err != nil {
 		run, size = found.Run(), fmt.Sprintf("not shrunk: %v", err)
-	} else if run, size = kept.Shrunk(shrunk), "shrunk to "+shrunk.After.String(); limit.Err() != nil {
-		size += " when the time limit for shrinking was hit"
+	} else if run, size = kept.Shrunk(shrunk), "shrunk to "+shrunk.After.String(); !shrunk.Complete {
+		note += "\n" + shrunk.Caveat()
 	}
 	return fmt.Sprintf("%s\n(found in seed %d of %s, after %s, %s)%s\n%s", run.Story, seed, row.Scenario.Name,
 		quantity.Plural(after, "seed"), size, note, tr.save(run, row.Scenario.Name, seed))

@@ -51,7 +51,7 @@ func TestGatePage(t *testing.T) {
 					t.Fatalf("%s: %v, and the page says %q\n%s", command, err, comment, out)
 				} else if breaks {
 					failed++
-					if !strings.Contains(out, "the server executes the DEL job of its unlock") {
+					if !strings.Contains(out, "pattern: late-release (L1)") {
 						t.Errorf("%s does not tell what is wrong with the lock:\n%s", command, out)
 					}
 				}

@@ -18,7 +18,7 @@ func (f Fault) Describe(machine string) (who, what string) {
 	if who = cmp.Or(from, machine, string(f.Node)); f.Kind == Slow || f.Kind == Cut {
 		who = "network"
 	}
-	request, reply := "its request", "the reply that it waits for from "+to
+	request, reply := "its request", "the reply from "+to
 	if name := f.message(); name != "" {
 		request, reply = "its "+name, "the reply of "+to+" to its "+name
 	}
@@ -30,12 +30,12 @@ func (f Fault) Describe(machine string) (who, what string) {
 		"{drift}", fmt.Sprint(drift), "{fast}", either(f.Drift < 0, "slow", "fast"),
 		"{count}", strconv.FormatInt(f.Count, 10), "{site}", f.site(),
 		"{lost data}", either(f.Empty, " without its data", ""),
-		"{as}", either(f.Anew, " as somebody new", ""),
+		"{as}", either(f.Anew, " with a new identity", ""),
 		"{back}", either(f.By < 0, "back", "forward"), "{behind}", either(f.By < 0, "behind", "ahead"),
 		"{link}", either(f.Link.Both, "between "+from+" and "+to, "from "+from+" to "+to),
-		"{cuts}", either(f.Silent, "carries nothing", "breaks and refuses connections"),
+		"{cuts}", either(f.Silent, "", ", with connection resets"),
 		"{replica}", cmp.Or(string(f.Link.To), "a replica"), "{heard}", f.heard(),
-		"{goes on}", either(f.For > 0, "; the old primary goes on for "+quantity.Length(f.For), ""),
+		"{goes on}", either(f.For > 0, "; the old primary keeps serving for "+quantity.Length(f.For), ""),
 		"{list}", either(f.List, "the list ", ""), "{ends}", either(f.Timeout, "times out", "is cancelled"),
 	).Replace(formOf(f.Kind).effect)
 }
@@ -44,11 +44,11 @@ func (f Fault) Describe(machine string) (who, what string) {
 func (f Fault) heard() string {
 	switch {
 	case f.Kept:
-		return ", which has heard of every write"
+		return ", which has every write"
 	case f.By >= time.Millisecond:
-		return ", which has not heard of the last " + quantity.Length(f.By) + " of writes"
+		return ", which lacks the last " + quantity.Length(f.By) + " of writes"
 	case f.By > 0:
-		return ", which has not heard of the latest write"
+		return ", which lacks the latest write"
 	}
 	return ""
 }

@@ -8,7 +8,7 @@ func TestDescribe(t *testing.T) {
 	for _, test := range []struct{ text, machine, who, what string }{
 		{"crash c1 silent at 12s", "c1", "c1", "crashes"},
 		{"restart redis empty at 20s", "redis", "redis", "restarts without its data"},
-		{"restart c1 as new at 15s", "c1", "c1", "restarts as somebody new"},
+		{"restart c1 as new at 15s", "c1", "c1", "restarts with a new identity"},
 		{"restart c1 at 15s", "c1", "c1", "restarts"},
 		{"pause holder for 12s on holder before DEL", "c2", "c2", "is paused for 12.000 s"},
 		{"clock redis step -5s at 3s", "redis", "redis", "its clock jumps back by 5.000 s"},
@@ -35,23 +35,23 @@ func TestDescribe(t *testing.T) {
 		},
 		{"lose request of c1>redis at 1s", "", "c1", "its request to redis is lost before it is executed"},
 		{"delay request of c1>redis by 11s on c1 before GET", "", "c1", "its GET to redis is delayed by 11.000 s"},
-		{"delay reply of c2>redis by 3s at 1s", "", "c2", "the reply that it waits for from redis is delayed by 3.000 s"},
+		{"delay reply of c2>redis by 3s at 1s", "", "c2", "the reply from redis is delayed by 3.000 s"},
 		{
 			"delay reply of c2>redis by 3s on c2 before GET #2", "", "c2",
 			"the reply of redis to its GET is delayed by 3.000 s",
 		},
 		{
 			"slow c1-redis by 400ms for 10s at 5s", "", "network",
-			"is slow between c1 and redis, by 0.400 s, for 10.000 s",
+			"adds 0.400 s between c1 and redis for 10.000 s",
 		},
-		{"slow c1>redis by 400ms for 10s at 5s", "", "network", "is slow from c1 to redis, by 0.400 s, for 10.000 s"},
+		{"slow c1>redis by 400ms for 10s at 5s", "", "network", "adds 0.400 s from c1 to redis for 10.000 s"},
 		{
 			"cut c1-redis for 6s silent on c1 after SETNX", "", "network",
-			"carries nothing between c1 and redis for 6.000 s",
+			"partition between c1 and redis for 6.000 s",
 		},
-		{"cut c1>redis for 6s at 2s", "", "network", "breaks and refuses connections from c1 to redis for 6.000 s"},
-		{"down timeserver for 4s at 8s", "timeserver", "timeserver", "is away for 4.000 s"},
-		{"expire session of holder at 1s", "c2", "c2", "its session is ended by the server"},
+		{"cut c1>redis for 6s at 2s", "", "network", "partition from c1 to redis for 6.000 s, with connection resets"},
+		{"down timeserver for 4s at 8s", "timeserver", "timeserver", "is down for 4.000 s"},
+		{"expire session of holder at 1s", "c2", "c2", "the server expires its session"},
 		{"preset counter of /lock on zookeeper to 7", "zookeeper", "zookeeper", "the counter of /lock shows 7"},
 		{"add /lock/x on zookeeper at 1s", "zookeeper", "zookeeper", "a third party adds /lock/x"},
 		{"add job as list on redis", "redis", "redis", "a third party adds the list job"},
@@ -63,7 +63,7 @@ func TestDescribe(t *testing.T) {
 		{"lose event of c2>redis on c2 after SUBSCRIBE", "", "c2", "the next event that redis sends it gets lost"},
 		{
 			"repeat event of c2>redis after 300ms at 1s", "", "c2",
-			"the next event that redis sends it comes once more 0.300 s later",
+			"the next event that redis sends it is repeated 0.300 s later",
 		},
 		{"starve timers of holder for 3s at 1s", "c1", "c1", "the timers of its lock do not fire for 3.000 s"},
 		{
@@ -71,11 +71,11 @@ func TestDescribe(t *testing.T) {
 			"the timers of its lock do not fire for 3.000 s, and then the last one first",
 		},
 		{"cancel call of next at 1s", "c3", "c3", "its call is cancelled"},
-		{"roll back redis by 2s at 3s", "redis", "redis", "restarts without what it was told in the last 2.000 s"},
+		{"roll back redis by 2s at 3s", "redis", "redis", "restarts without the writes of the last 2.000 s"},
 		{"fail over redis at 3s", "redis", "redis", "fails over to a replica"},
 		{
 			"fail over redis to replica2 losing nothing while the old one goes on for 2s at 3s", "redis", "redis",
-			"fails over to replica2, which has heard of every write; the old primary goes on for 2.000 s",
+			"fails over to replica2, which has every write; the old primary keeps serving for 2.000 s",
 		},
 		{"cancel call of c3 as timeout at deadline of holder +1ms", "c3", "c3", "its call times out"},
 		{

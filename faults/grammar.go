@@ -34,10 +34,10 @@ var forms = withClauses([]form{
 	},
 	{DelayRequest, "delay [request] [of] CLIENT>SERVER by DURATION WHEN", "{request} to {to} is delayed by {by}", nil},
 	{DelayReply, "delay reply [of] CLIENT>SERVER by DURATION WHEN", "{reply} is delayed by {by}", nil},
-	{Slow, "slow NODE>NODE|NODE-NODE by DURATION for DURATION WHEN", "is slow {link}, by {by}, for {for}", nil},
-	{Cut, "cut NODE>NODE|NODE-NODE for DURATION [reset|silent] WHEN", "{cuts} {link} for {for}", nil},
-	{Down, "down NODE for DURATION WHEN", "is away for {for}", nil},
-	{ExpireSession, "expire session [of] NODE WHEN", "its session is ended by the server", nil},
+	{Slow, "slow NODE>NODE|NODE-NODE by DURATION for DURATION WHEN", "adds {by} {link} for {for}", nil},
+	{Cut, "cut NODE>NODE|NODE-NODE for DURATION [reset|silent] WHEN", "partition {link} for {for}{cuts}", nil},
+	{Down, "down NODE for DURATION WHEN", "is down for {for}", nil},
+	{ExpireSession, "expire session [of] NODE WHEN", "the server expires its session", nil},
 	{PresetCounter, "preset counter [of] PATH on NODE to N [WHEN]", "the counter of {path} shows {count}", nil},
 	{AddPath, "add PATH [as list] on NODE [WHEN]", "a third party adds {list}{path}", nil},
 	{RemovePath, "remove PATH on NODE WHEN", "a third party removes {path}", nil},
@@ -48,7 +48,7 @@ var forms = withClauses([]form{
 	{LoseEvent, "lose event [of] CLIENT>SERVER WHEN", "the next event that {to} sends it gets lost", nil},
 	{
 		RepeatEvent, "repeat event [of] CLIENT>SERVER after DURATION WHEN",
-		"the next event that {to} sends it comes once more {by} later", nil,
+		"the next event that {to} sends it is repeated {by} later", nil,
 	},
 	{StarveTimers, "starve timers [of] NODE for DURATION WHEN", "the timers of its lock do not fire for {for}", nil},
 	{
@@ -60,7 +60,7 @@ var forms = withClauses([]form{
 		FailScript, "fail script [of] CLIENT>SERVER at write #N WHEN",
 		"its script fails on {to} at one of its writes, and the earlier ones stay", nil,
 	},
-	{RollBack, "roll back NODE by DURATION WHEN", "restarts without what it was told in the last {by}", nil},
+	{RollBack, "roll back NODE by DURATION WHEN", "restarts without the writes of the last {by}", nil},
 	{ClockUnit, "clock NODE unit UNIT [WHEN]", "its clock counts units of {by} where milliseconds are expected", nil},
 	{
 		FailOver, "fail over NODE [to NODE] [losing nothing] [while the old one goes on for DURATION] WHEN",

@@ -80,6 +80,7 @@ func (a *armedFault) name(m *sim.Message) {
 // failScript arms the server. Whether the script gets as far as the write that fails only the server finds out.
 func (i *Injector) failScript(a *armedFault, m *sim.Message) {
 	i.finish(a)
+	a.name(m)
 	if i.options.FailScript == nil {
 		return
 	}
@@ -101,6 +102,7 @@ func (i *Injector) strikeEvent(a *armedFault, m *sim.Message) {
 	case RepeatEvent:
 		m.Repeat(a.By)
 	}
+	a.name(m)
 	i.struck(a, "")
 }
 
@@ -238,6 +240,7 @@ func (i *Injector) strikeLink(a *armedFault) {
 	if from == nil || to == nil {
 		return
 	}
+	a.Link.From, a.Link.To = NodeRef(from.Name()), NodeRef(to.Name())
 	i.struck(a, "")
 	links := []*sim.Link{i.world.Link(from, to)}
 	if a.Link.Both {

@@ -37,6 +37,8 @@ type Run struct {
 	Scenario []byte
 	// Script is the run as a text to change and to run again; empty = there is none.
 	Script string
+	// Output is what the lock logged and printed; empty = nothing.
+	Output string
 	Hash   uint64
 	Story  *story.Story // nil when nothing was violated
 	// Plots makes the folder of the run's plots; nil = there are none. The command uses chart.WritePlots.
@@ -50,6 +52,7 @@ const (
 	traceFile    = "trace.jsonl"
 	verdictFile  = "verdict.json"
 	storyFile    = "story.txt"
+	outputFile   = "output.txt"
 	pageFile     = "report.html"
 	diagramFile  = "story.mmd"
 	sequenceFile = "sequence.txt"
@@ -68,7 +71,7 @@ var editable = []string{replayFile, scenarioFile, scriptFile}
 // runFiles lists all that a run's folder can hold. A folder with anything else in it is somebody else's.
 var runFiles = []string{
 	replayFile, historyFile, traceFile, verdictFile, storyFile, scenarioFile, scriptFile, pageFile, diagramFile,
-	sequenceFile, searchFile, plotsFolder, dataFolder, shrunkFolder, sumsFile,
+	sequenceFile, searchFile, plotsFolder, dataFolder, shrunkFolder, sumsFile, outputFile,
 }
 
 // WriteFolder writes a run's folder. It is written beside dir under another name and renamed once it is complete, so
@@ -235,6 +238,7 @@ func fill(dir string, run Run) error {
 	f.write(verdictFile, true, func(w io.Writer) error { return writeVerdict(w, &run) })
 	f.write(scenarioFile, run.Scenario != nil, disk.Text(string(run.Scenario)))
 	f.write(scriptFile, run.Script != "", disk.Text(run.Script))
+	f.write(outputFile, run.Output != "", disk.Text(run.Output))
 	f.writeSums()
 	if f.err != nil {
 		return f.err

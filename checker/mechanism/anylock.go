@@ -1,6 +1,7 @@
 package mechanism
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -47,8 +48,7 @@ func renewedBy(c *call, r *history.Event) bool {
 	return c.acquires() && c.outcome() == history.OK && r.Index > c.end.Index && r.Command != "DEL"
 }
 
-// letIn explains how the second of two holders was let in: by the last request of somebody else between the two that
-// won the lock, or by none.
+// letIn explains how the second of two holders acquired the lock.
 func (l *lock) letIn(v checker.Violation) *Finding {
 	if len(v.Processes) != 2 {
 		return nil
@@ -68,65 +68,82 @@ func (l *lock) letIn(v checker.Violation) *Finding {
 		one, two, first, second = two, one, second, first
 	}
 	if r := l.revival(one, v.From); r != nil && r.Index > second.Index {
-		return finding(LateRenewal, []*history.Event{first, second, r}, "the %s of a renewal by %s%s was executed while %s "+
-			"held, and %s took the lock for its own again", command(r), one.name, sentBefore(r), two.name, one.name)
+		return finding(LateRenewal, []*history.Event{first, second, r},
+			"the %s of a renewal by %s%s was executed while %s held the lock", command(r), one.name, sentBefore(r), two.name)
 	}
-	kept := first // the latest request that prolonged the first hold
-	var culprit, cleared *history.Event
-	for _, r := range l.requests {
-		if r.Index <= first.Index || r.Index >= second.Index {
-			continue
-		}
-		switch c := l.byEvent(r); {
-		case c == one:
-			kept = r
-		case c != nil && c != two && (c.releases() || c.end != nil && c.end.Index < r.Index):
-			culprit = l.script(r)[0]
-		case c != nil && c != two && c.end != nil && c.outcome() != history.OK && deletes(r, l.script(first)):
-			culprit = r
-		case c == two && deletes(r, l.script(first)):
-			cleared = r
-		}
+	key, shared := l.contested(first, second)
+	if !shared {
+		return nil
 	}
-	if culprit != nil {
-		return l.culprit(one, two, first, culprit, second)
-	}
-	events := []*history.Event{kept, second}
-	if failover := l.failover(&history.Event{}, first); failover != nil && goesOn(failover) {
-		return finding(TwoPrimaries, append(events, failover), "%s and %s were let in by two primaries, since a replica had "+
-			"taken the place of %s", one.name, two.name, failover.Node)
-	}
-	if failover := l.failover(kept, second); failover != nil {
-		return finding(ReplicaBehind, append(events, failover), "%s went on, and the replica that took the place of %s had "+
-			"not heard of its %s", one.name, failover.Node, command(kept))
-	}
-	if after := second.Time - kept.Time; l.lease > 0 && after >= l.lease-l.lease/slack {
-		return finding(OutlivedLease, events, "%s got the lock %s after the latest request that kept it for %s, with a "+
-			"lease of %s", two.name, rounded(after), one.name, rounded(l.lease))
-	}
-	if cleared != nil { // it made room for the request that won
-		second, events = cleared, []*history.Event{kept, cleared, second}
-	}
-	return finding(TakenWhileHeld, events, "the %s of %s took the lock that %s had", command(second), two.name,
-		one.name)
+	return l.fate(one, two, key, first, second)
 }
 
-// deletes reports whether a request deletes a key that one of others has written. An acquire that fails may clean up
-// before it returns, and what it deletes need not be the lock.
-func deletes(r *history.Event, others []*history.Event) bool {
-	if r.Command != "DEL" && r.Command != "UNLINK" && r.Command != "GETDEL" {
-		return false
+// fate follows the first holder's key up to the request that freed or took it. Whatever happened later found the lock
+// broken already, and is not blamed.
+func (l *lock) fate(one, two *call, key string, first, second *history.Event) *Finding {
+	kept, ttl := first, l.lease // the latest request that set the key's TTL
+	for _, r := range l.requests[slices.Index(l.requests, first):] {
+		c := l.byEvent(r)
+		if c == nil || !touches(r, key) {
+			continue
+		}
+		own, acquiring := c.begin.Process == one.begin.Process, c.acquires() && (c.end == nil || r.Index < c.end.Index)
+		switch {
+		case frees(r) && c == two && acquiring:
+			return finding(TakenWhileHeld, []*history.Event{kept, r, second}, "the %s of %s deleted %s's key", command(r),
+				two.name, one.name)
+		case frees(r) && r.Time != first.Time:
+			return l.culprit(one, two, first, r, second)
+		case !own && acquiring:
+			return l.taken(one, kept, ttl, r)
+		case !own && !isExpire(r):
+			return nil
+		}
+		if set, sets := ttlOf(r); sets {
+			kept, ttl = r, cmp.Or(set, l.lease)
+		}
 	}
-	keys := strings.Fields(r.Value)
-	return slices.ContainsFunc(others, func(other *history.Event) bool {
-		written, _, _ := strings.Cut(other.Value, " ")
-		return other.Command != "DEL" && slices.Contains(keys, written)
-	})
+	return nil
+}
+
+// taken explains a write by another acquire to a key that no request had freed.
+func (l *lock) taken(one *call, kept *history.Event, ttl time.Duration, r *history.Event) *Finding {
+	events, two, after := []*history.Event{kept, r}, l.byEvent(r), r.Time-kept.Time
+	if failover := l.failover(&history.Event{}, r); failover != nil && goesOn(failover) && failover.Index < kept.Index {
+		return finding(TwoPrimaries, append(events, failover), "%s and %s acquired the lock while %s had two primaries",
+			one.name, two.name, failover.Node)
+	}
+	expired := ttl > 0 && after >= ttl-ttl/slack
+	switch by, failover := l.byEvent(kept), l.failover(kept, r); {
+	case expired && by.begin.Process != one.begin.Process:
+		return finding(LateRenewal, events, "the %s of %s set the TTL of %s's key to %s", command(kept), by.name, one.name, ttl)
+	case expired:
+		return finding(OutlivedLease, events, "%s wrote the key %s after %s had last set it, with a lease of %s", two.name,
+			rounded(after), one.name, rounded(ttl))
+	case failover != nil:
+		return finding(ReplicaBehind, append(events, failover), "%s failed over after the %s of %s, and %s acquired the lock",
+			failover.Node, command(kept), one.name, two.name)
+	case needsAbsence(r):
+		return nil // the key was gone, and the history does not say why
+	}
+	return finding(TakenWhileHeld, events, "the %s of %s wrote the key while %s held the lock", command(r), two.name, one.name)
+}
+
+// contested is the key that the winning requests of two acquires both wrote: the lock's name, or else the first.
+func (l *lock) contested(first, second *history.Event) (key string, found bool) {
+	for _, r := range l.script(first) {
+		k := keyOf(r)
+		if !frees(r) && (!found || k == r.Key) &&
+			slices.ContainsFunc(l.script(second), func(other *history.Event) bool { return keyOf(other) == k }) {
+			key, found = k, true
+		}
+	}
+	return key, found
 }
 
 func neverTaken(c *call) *Finding {
-	return finding(NeverTaken, []*history.Event{c.begin, c.end}, "%s was told that it holds, and no request of its "+
-		"acquire had changed anything on the server", c.name)
+	return finding(NeverTaken, []*history.Event{c.begin, c.end},
+		"%s's acquire returned success although none of its requests had changed data", c.name)
 }
 
 // revival is the latest renewal of a hold that had ended and began again at an instant, nil if it did not.
@@ -147,17 +164,15 @@ func (l *lock) revival(c *call, at time.Duration) *history.Event {
 // culprit names the request that let the second holder in.
 func (l *lock) culprit(one, two *call, first, r, second *history.Event) *Finding {
 	c, events := l.byEvent(r), []*history.Event{first, r, second}
-	what := fmt.Sprintf("the %s of %%s by %s%s was executed while %s held, and let %s in", command(r), c.name,
+	what := fmt.Sprintf("the %s of %%s by %s%s freed the lock while %s held it, and %s acquired it", command(r), c.name,
 		sentBefore(r), one.name, two.name)
 	switch {
 	case c.releases() && c.begin.Process == one.begin.Process && c.begin.Index > one.end.Index:
-		return finding(InnerRelease, events, what, "an inner or repeated unlock")
+		return finding(InnerRelease, events, what, "an inner or repeated release")
 	case c.releases():
-		return finding(LateRelease, events, what, "an unlock")
-	case renewedBy(c, r):
-		return finding(LateRenewal, events, what, "a renewal")
+		return finding(LateRelease, events, what, "a release")
 	}
-	return finding(LateCleanUp, events, what, "a clean-up")
+	return finding(LateCleanUp, events, what, "a cleanup")
 }
 
 // command names the command of a request as a reader knows it.
@@ -181,9 +196,10 @@ func sentBefore(r *history.Event) string {
 // got in, if any did.
 func (l *lock) blocked(v checker.Violation) *Finding {
 	var last *history.Event
+	key, known := l.onlyKey()
 	for _, r := range l.requests {
 		c := l.byEvent(r)
-		if r.Time < v.To && c != nil &&
+		if known && touches(r, key) && r.Time < v.To && c != nil &&
 			(c.end != nil && c.end.Time < v.To || !slices.Contains(v.Processes, c.begin.Process)) {
 			last = r
 		}
@@ -194,11 +210,19 @@ func (l *lock) blocked(v checker.Violation) *Finding {
 	script := l.script(last)
 	if first := script[0]; first.Command == "EXPIRE" || first.Command == "PEXPIRE" { // of a record that was there before
 		if f := l.failover(first, &history.Event{Time: v.To}); f != nil && !strings.Contains(f.Command, " losing nothing") {
-			return finding(LeftLocked, []*history.Event{first, f}, "the replica that took the place of %s had not heard of the "+
-				"%s of %s, so the lock has no lease there, and nobody gives it back", f.Node, first.Command, l.byEvent(last).name)
+			return finding(LeftLocked, []*history.Event{first, f},
+				"%s failed over after the %s of %s, and the key was never deleted",
+				f.Node, first.Command, l.byEvent(last).name)
 		}
 	}
-	over := l.lease > 0 && v.To > last.Time+l.lease && slices.ContainsFunc(script, expires)
+	if frees(last) && slices.ContainsFunc(l.requests, func(r *history.Event) bool {
+		return r.Index > last.Index && touches(r, key) && r.Time < v.From+(v.To-v.From)/2
+	}) {
+		return nil // a waiter has written the key since
+	}
+	ttl, expires := ttlOf(last)
+	ttl = cmp.Or(ttl, l.lease)
+	over := expires && ttl > 0 && v.To-(last.Time+ttl) > last.Time+ttl-v.From
 	if c := l.byEvent(last); over && last != l.requests[len(l.requests)-1] && !c.releases() {
 		if !renewedBy(c, last) {
 			return nil
@@ -214,31 +238,30 @@ func (l *lock) unfreed(last, first *history.Event, over bool) *Finding {
 	c, events := l.byEvent(last), []*history.Event{first}
 	who, how := c.name, command(first)
 	switch {
-	case c.releases() && last.Record == nil:
-		return finding(NotWoken, events, "%s gave the lock back, and nobody who waits for it gets in", who)
+	case last.F == history.RecordGone || last.F == history.Request && frees(last):
+		return finding(NotWoken, events, "%s freed the lock, but no waiter acquired it", who)
 	case over:
-		return finding(NotWoken, events, "the lease that began with the %s of %s ended, and nobody who waits for the lock "+
-			"gets in", how, who)
+		return finding(NotWoken, events, "the lease from the %s of %s expired, but no waiter acquired the lock", how, who)
+	case c.releases():
+		return finding(LeftLocked, events, "the %s of a release by %s changed the key but did not delete it", how, who)
 	case renewedBy(c, last):
-		return finding(LeftLocked, events, "the %s of a renewal by %s kept the lock, which nobody held any more", how,
-			who)
+		return finding(LeftLocked, events, "the %s of a renewal by %s kept the key, which was not released", how, who)
 	case c.end == nil:
-		return finding(LeftLocked, events, "the %s of %s had taken the lock, %s crashed, and nobody gives it back", how,
-			who, who)
+		return finding(LeftLocked, events, "the %s of %s wrote the key, but its acquire never returned", how, who)
 	case c.outcome() != history.OK:
-		return finding(LeftLocked, events, "the %s of %s had taken the lock, its acquire did not succeed, and nobody gives "+
-			"it back", how, who)
+		return finding(LeftLocked, events, "the %s of %s wrote the key, but its acquire failed", how, who)
 	}
-	return finding(LeftLocked, events, "the %s of %s had taken the lock, and nobody gives it back", how, who)
+	return finding(LeftLocked, events, "the %s of %s wrote the key, and no release deleted it", how, who)
 }
 
-// expires reports whether a command makes the server delete a key by itself later.
-func expires(r *history.Event) bool {
-	switch r.Command {
-	case "EXPIRE", "PEXPIRE", "SETEX", "PSETEX":
-		return true
+// onlyKey is the key that stands for the lock: its name if that is written, or else the only key that is.
+func (l *lock) onlyKey() (key string, known bool) {
+	key, known = keyOf(l.requests[0]), true
+	for _, r := range l.requests {
+		if keyOf(r) == r.Key {
+			return r.Key, true
+		}
+		known = known && keyOf(r) == key
 	}
-	return r.Command == "SET" && slices.ContainsFunc(strings.Fields(r.Value), func(word string) bool {
-		return strings.EqualFold(word, "EX") || strings.EqualFold(word, "PX")
-	})
+	return key, known
 }

@@ -27,5 +27,5 @@ func Example() {
 		fmt.Printf("%s: %s, %s\n", finding.Property, finding.Mechanism.Ref, finding.Text)
 	}
 	// Output:
-	// mutual-exclusion: R13, the lease of c1 ended, c2 took over, and c1 went on
+	// mutual-exclusion: R13, c1's lease expired and c2 took over while c1 still held the lock
 }

@@ -44,9 +44,11 @@ func (l *lock) outvoted(calls ...*call) *Finding {
 			}
 		}
 		if len(on) == 0 {
-			return finding(NoMajority, events, "%s entered although no server had its record", c.node())
+			return finding(NoMajority, events,
+				"%s acquired the lock although no server had its key", c.node())
 		}
-		return finding(NoMajority, events, "%s entered although only %s had its record", c.node(), quantity.List(on))
+		return finding(NoMajority, events,
+			"%s acquired the lock although only %s had its key", c.node(), quantity.List(on))
 	}
 	return nil
 }
@@ -70,20 +72,21 @@ func (l *lock) forgotten(own, loss *history.Event) *Finding {
 	events, failover := []*history.Event{own, loss}, l.failover(own, loss)
 	switch {
 	case loss.Command == history.CommandRestart && failover != nil && failover.Time == loss.Time && !l.spread:
-		return finding(ReplicaBehind, append(events, failover), "%s went on, and the replica that took the place of %s had "+
-			"not heard of its record", own.Node, failover.Node)
+		return finding(ReplicaBehind, append(events, failover),
+			"%s's key had not been replicated when %s failed over", own.Node, failover.Node)
 	case loss.Command != history.CommandRestart:
-		return finding(RecordLost, events, "a third party removed the record of %s, and %s went on", own.Node,
-			own.Node)
+		return finding(RecordLost, events,
+			"a third party removed %s's lock from the server while %s held it", own.Node, own.Node)
 	case !l.spread:
-		return finding(RecordLost, events, "the server restarted without the record of %s, and %s went on", own.Node,
-			own.Node)
+		return finding(RecordLost, events,
+			"the server restarted without %s's key while %s held the lock", own.Node, own.Node)
 	}
 	how := "a server restarted without its data"
 	if failover != nil && failover.Time == loss.Time {
-		how = "a replica took the place of a server and had not heard of it"
+		how = "a replica without the key was promoted"
 	}
-	return finding(MajorityForgotten, events, "%s, and the record of %s was on no majority any more", how, own.Node)
+	return finding(MajorityForgotten, events,
+		"%s, so %s's key was no longer on a majority", how, own.Node)
 }
 
 // split explains a lock that nobody gets because at time t too few servers were free for a majority.
@@ -99,6 +102,6 @@ func (l *lock) split(t time.Duration) *Finding {
 	if len(taken) == 0 || 2*len(taken) < len(latest) {
 		return nil
 	}
-	return finding(LeftLocked, events, "no majority of the servers was free, since records had stayed on %s",
-		quantity.List(taken))
+	return finding(LeftLocked, events,
+		"no majority of the servers was free, because keys stayed on %s", quantity.List(taken))
 }

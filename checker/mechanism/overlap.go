@@ -37,10 +37,11 @@ func (l *lock) overlap(v checker.Violation) *Finding {
 	case loss != nil:
 		return l.robbed(one, own, loss)
 	case two.begin.Owner == one.begin.Owner && two.node() == one.node():
-		return finding(SharedIdentity, []*history.Event{own}, "two threads of %s go by the identity %s; the record "+
-			"named it, so the second was let in", one.node(), one.begin.Owner)
+		return finding(SharedIdentity, []*history.Event{own},
+			"two threads of %s share the identity %s, so the second counted as the owner", one.node(), one.begin.Owner)
 	case two.begin.Owner == one.begin.Owner:
-		return finding(SharedIdentity, []*history.Event{own}, "%s and %s are both %s; the record named %s, so %s was let in",
+		return finding(SharedIdentity, []*history.Event{own},
+			"%s and %s share the identity %s: the key of %s made %s the owner too",
 			one.node(), two.node(), one.begin.Owner, one.node(), two.node())
 	default:
 		return l.late(two)
@@ -62,8 +63,8 @@ func (l *lock) deposed(calls ...*call) *Finding {
 func goesOn(failover *history.Event) bool { return strings.Contains(failover.Command, " goes on for ") }
 
 func twoPrimaries(c *call, failover, told *history.Event) *Finding {
-	return finding(TwoPrimaries, []*history.Event{failover, told}, "%s was let in by the old primary of %s, after a "+
-		"replica had taken its place", c.node(), failover.Node)
+	return finding(TwoPrimaries, []*history.Event{failover, told},
+		"%s acquired the lock on the old primary of %s after a replica was promoted", c.node(), failover.Node)
 }
 
 // loss is the first fact after own, and before the event limit, after which the record does not name owner any more, or
@@ -86,14 +87,15 @@ func (l *lock) late(c *call) *Finding {
 	}
 	name, events, age := c.node(), []*history.Event{own}, c.end.Time-own.Time
 	if own.Command == "GETSET" && own.Previous != nil && !own.Previous.Lapsed() {
-		return finding(StaleCheck, events, "the GETSET of %s had replaced the live record of another; %s judged that "+
-			"record %s later and took it for expired", name, name, age)
+		return finding(StaleCheck, events,
+			"%s's GETSET overwrote an unexpired lock; %s checked the old deadline %s later, when it had passed",
+			name, name, age)
 	}
 	if loss := l.loss(own, c.begin.Owner, c.end.Index); loss != nil && !own.Record.Lapsed() && !over(own, c.end.Time) {
 		return l.robbed(c, own, loss) // before it knew of its success
 	}
-	return finding(DeadOnArrival, events, "%s took its record for a hold %s after it was written, when its lease had "+
-		"ended", name, age)
+	return finding(DeadOnArrival, events,
+		"%s's acquire returned success %s after its write, when the lease had expired", name, age)
 }
 
 // robbed names the mechanism by which the holder of call one, whose record own was, lost it.
@@ -110,7 +112,8 @@ func (l *lock) robbed(one *call, own, loss *history.Event) *Finding {
 	case robber == victim:
 		return l.ownDelete(one, loss)
 	case robber != "":
-		return finding(ForeignDelete, events, "%s deleted the record of %s with its own unlock", robber, victim)
+		return finding(ForeignDelete, events,
+			"%s deleted %s's key", robber, victim)
 	case loss.Command == history.CommandExpire:
 		return l.takenOver(own, loss)
 	default:
@@ -125,27 +128,30 @@ func (l *lock) overwritten(victim string, began, own, loss *history.Event) *Find
 	plain := loss.Command != "GETSET" && loss.Command != "SETNX"
 	switch {
 	case plain && culprit != nil && culprit.releases():
-		return finding(DecrementResurrects, events, "an inner unlock of %s put its own record, dead since before, over "+
-			"that of %s", robber, victim)
+		return finding(DecrementResurrects, events,
+			"an inner release by %s wrote its expired lock back over %s's", robber, victim)
 	case plain && culprit != nil && loss.Record.Count > 1:
-		return finding(ReentryOverwrites, events, "a re-entry of %s overwrote the record of %s", robber, victim)
+		return finding(ReentryOverwrites, events,
+			"a re-acquire by %s overwrote %s's key", robber, victim)
 	case loss.Previous.Lapsed():
 		return l.takenOver(own, loss)
 	case loss.Command != "GETSET":
-		return finding(TakenWhileHeld, events, "the %s of %s took the lock that %s had", command(loss), robber, victim)
+		return finding(TakenWhileHeld, events,
+			"the %s of %s overwrote %s's unexpired key", command(loss), robber, victim)
 	case culprit != nil && culprit.outcome() == history.OK && !l.wroteAgain(culprit, loss):
-		return finding(StaleCheck, events, "the GETSET of %s replaced the live record of %s; %s judged it after a pause "+
-			"and took it for expired", robber, victim, robber)
+		return finding(StaleCheck, events,
+			"%s's GETSET overwrote %s's unexpired lock, and %s treated the old value as expired",
+			robber, victim, robber)
 	case began.Command == "SETNX":
 		dead := l.metDead(culprit, began, loss)
 		if dead == nil {
 			return l.tooSoon(own, loss)
 		}
-		return finding(LateGetSet, append(events, dead), "the GETSET of %s came late and replaced the fresh record of %s",
-			robber, victim)
+		return finding(LateGetSet, append(events, dead),
+			"%s's GETSET, meant for an expired lock, overwrote %s's new one", robber, victim)
 	default:
-		return finding(LoserEnters, events, "%s lost the race for the dead record, but its GETSET replaced the live record "+
-			"of %s with its own", robber, victim)
+		return finding(LoserEnters, events,
+			"%s lost the race for the expired lock, but its GETSET overwrote %s's unexpired one", robber, victim)
 	}
 }
 
@@ -177,16 +183,16 @@ func (l *lock) takenOver(own, loss *history.Event) *Finding {
 	events := []*history.Event{own, loss}
 	switch {
 	case own.Record.Lapsed():
-		return finding(DeadOnArrival, events, "the record of %s was %d ms past its deadline when it was written",
-			own.Node, own.Record.Now-own.Record.Expires)
+		return finding(DeadOnArrival, events,
+			"%s's lock was %d ms past its deadline when it was written", own.Node, own.Record.Now-own.Record.Expires)
 	case early(own, loss.Time):
 		return l.tooSoon(own, loss)
 	case loss.Node == "":
-		return finding(NoHolderCheck, events, "the lease of %s ended, the server removed its record, and %s went on",
-			own.Node, own.Node)
+		return finding(NoHolderCheck, events,
+			"%s's key expired on the server while %s still held the lock", own.Node, own.Node)
 	default:
-		return finding(NoHolderCheck, events, "the lease of %s ended, %s took over, and %s went on", own.Node, loss.Node,
-			own.Node)
+		return finding(NoHolderCheck, events,
+			"%s's lease expired and %s took over while %s still held the lock", own.Node, loss.Node, own.Node)
 	}
 }
 
@@ -198,8 +204,9 @@ func (l *lock) tooSoon(own, loss *history.Event) *Finding {
 		lease = end - own.Time
 	}
 	events := []*history.Event{own, loss}
-	return finding(ClockForward, events, "the record of %s counted as expired %s after it was written, with a lease of "+
-		"%s", own.Node, rounded(loss.Time-own.Time), rounded(lease))
+	return finding(ClockForward, events,
+		"%s's lock counted as expired %s after it was written, with a lease of %s",
+		own.Node, rounded(loss.Time-own.Time), rounded(lease))
 }
 
 func rounded(d time.Duration) time.Duration { return d.Round(time.Millisecond) }
@@ -208,8 +215,10 @@ func rounded(d time.Duration) time.Duration { return d.Round(time.Millisecond) }
 func (l *lock) ownDelete(one *call, loss *history.Event) *Finding {
 	for _, f := range l.between(one.end.Index, loss.Index) {
 		if f.Node == one.node() && f.Command == "GETSET" && f.Previous != nil && f.Previous.Owner == one.begin.Owner {
-			return finding(CountReset, []*history.Event{f, loss}, "%s took over its own expired record, which said 1 level "+
-				"from then on; its next unlock deleted it", one.node())
+			return finding(CountReset, []*history.Event{f, loss},
+				"%s re-acquired its own expired lock, which reset the hold count to 1; its next release deleted the "+
+					"key",
+				one.node())
 		}
 	}
 	for _, c := range l.byProcess[one.begin.Process] {
@@ -217,8 +226,8 @@ func (l *lock) ownDelete(one *call, loss *history.Event) *Finding {
 			break
 		}
 		if c.begin.Index > one.end.Index && c.releases() && c.outcome() == history.Info {
-			return finding(LostDecrement, []*history.Event{c.begin, loss}, "%s repeated an unlock that had been executed, and "+
-				"released the outer level with it", one.node())
+			return finding(LostDecrement, []*history.Event{c.begin, loss},
+				"%s retried a release that had been executed, which released the outer hold", one.node())
 		}
 	}
 	c := l.byEvent(loss)
@@ -226,13 +235,14 @@ func (l *lock) ownDelete(one *call, loss *history.Event) *Finding {
 	case c == nil:
 		return nil
 	case c.acquires():
-		return finding(LateCleanUp, []*history.Event{loss}, "the %s of a clean-up by %s%s was executed while %s held, and "+
-			"deleted its record", command(loss), c.node(), sentBefore(loss), c.node())
+		return finding(LateCleanUp, []*history.Event{loss},
+			"the %s of a cleanup by %s%s deleted the key while %s held the lock",
+			command(loss), c.node(), sentBefore(loss), c.node())
 	}
 	for _, f := range l.between(c.begin.Index, loss.Index) {
 		if l.byEvent(f) == c {
-			return finding(LostDecrement, []*history.Event{f, loss}, "one unlock of %s was executed twice, and released the "+
-				"outer level as well", c.node())
+			return finding(LostDecrement, []*history.Event{f, loss},
+				"one release by %s was executed twice, which released the outer hold", c.node())
 		}
 	}
 	return nil

@@ -57,8 +57,8 @@ func (l *lock) outOfTurn(v checker.Violation) *Finding {
 		one, two = two, one
 	}
 	if one.node() == two.node() && len(l.requested(two)) == 0 {
-		return finding(ThreadBlind, []*history.Event{one.begin, two.begin}, "a second thread of %s asked while the first "+
-			"held, and was let in without a word to the server", two.node())
+		return finding(ThreadBlind, []*history.Event{one.begin, two.begin},
+			"a second thread of %s acquired the lock without a request while the first held it", two.node())
 	}
 	turn := l.turn(one)
 	if turn == nil {
@@ -67,8 +67,9 @@ func (l *lock) outOfTurn(v checker.Violation) *Finding {
 	if loss := l.loss(turn, one.begin.Owner, two.end.Index); loss != nil {
 		switch {
 		case loss.Command == history.CommandExpire:
-			return finding(SessionLost, []*history.Event{turn, loss}, "the node of %s went away with its session at %s, and %s "+
-				"went on", one.node(), loss.Time, one.node())
+			return finding(SessionLost, []*history.Event{turn, loss},
+				"%s's node was deleted with its session at %s while %s still held the lock",
+				one.node(), loss.Time, one.node())
 		case loss.Node == "":
 			return l.forgotten(turn, loss)
 		}
@@ -111,20 +112,22 @@ func (l *lock) entered(c, other *call) *Finding {
 	}
 	switch {
 	case made == nil && listed:
-		return finding(StalePath, events, "%s made no node and went by the path of one that was gone", name)
+		return finding(StalePath, events,
+			"%s created no node and used the path of a deleted one", name)
 	case made == nil:
-		return finding(FailsOpen, events, "the request of %s for a node did not get through, and %s went on as if it held",
-			name, name)
+		return finding(FailsOpen, events,
+			"no create of %s was executed, but %s's acquire returned success", name, name)
 	case made.Error == "NoNode":
-		return finding(NoDirectory, events, "%s asked for a node in a directory that is not there, and went on as if it "+
-			"held", name)
+		return finding(NoDirectory, events,
+			"%s's create failed with NoNode, but its acquire returned success", name)
 	case made.Error != "" || !listed:
-		return finding(FailsOpen, events, "%s learned nothing of its node, and went on as if it held", name)
+		return finding(FailsOpen, events,
+			"%s's acquire returned success without a successful create and a listing of the queue", name)
 	case looked == nil:
 		return l.sortedFirst(c, other, made)
 	case looked.Error == "NoNode":
-		return finding(AbsentPredecessor, events, "%s found the node in front gone, and did not look who else was there",
-			name)
+		return finding(AbsentPredecessor, events,
+			"%s found its predecessor deleted and did not list the queue again", name)
 	}
 	return l.woken(c, looked, requests, events)
 }
@@ -134,15 +137,17 @@ func (l *lock) woken(c *call, looked *history.Event, requests, events []*history
 	name := c.node()
 	for _, r := range requests {
 		if r.Command == commandEvent && r.Value == looked.Value && r.Index > looked.Index {
-			return finding(WakeUpIsOwnership, append(events, r), "%s woke because %s was gone, and did not look who else was "+
-				"in front", name, looked.Value)
+			return finding(WakeUpIsOwnership, append(events, r),
+				"%s was notified that %s was deleted and did not list the queue again", name, looked.Value)
 		}
 	}
 	if c.begin.Wait > 0 && c.end.Time-c.begin.Time >= c.begin.Wait {
-		return finding(TimedTrySucceeds, events, "%s was ready to wait for %s, waited for %s, and went on as if it held",
+		return finding(TimedTrySucceeds, events,
+			"%s had a timeout of %s, and its acquire returned success after %s",
 			name, c.begin.Wait, (c.end.Time - c.begin.Time).Round(time.Millisecond))
 	}
-	return finding(AnyEventWakes, events, "%s woke although %s was still there", name, looked.Value)
+	return finding(AnyEventWakes, events,
+		"%s stopped waiting without a notification about %s", name, looked.Value)
 }
 
 // sortedFirst explains a client that took its node for the first although another was made before.
@@ -169,8 +174,8 @@ func (l *lock) sortedFirst(c, other *call, made *history.Event) *Finding {
 			mechanism = CounterWrap
 		}
 	}
-	return finding(mechanism, events, "the node %s of %s came after %s and sorts before it", made.Value, c.node(),
-		before.Value)
+	return finding(mechanism, events,
+		"the node %s of %s was created after %s but sorts before it", made.Value, c.node(), before.Value)
 }
 
 // reading is one way to take the name of a sequential node apart.
@@ -227,8 +232,8 @@ func (l *lock) asleep(v checker.Violation) *Finding {
 		return nil
 	}
 	if strings.HasPrefix(first.Record.Owner, "/") {
-		return finding(ForeignChild, []*history.Event{first}, "%s belongs to no client, and everybody waits for it to go "+
-			"away", first.Record.Owner)
+		return finding(ForeignChild, []*history.Event{first},
+			"%s belongs to no client and is first in the queue", first.Record.Owner)
 	}
 	return l.idle(first)
 }
@@ -253,15 +258,20 @@ func (l *lock) idle(first *history.Event) *Finding {
 	last := calls[len(calls)-1]
 	switch {
 	case l.madeAnother(maker, made):
-		return finding(LostCreate, events, "%s does not know that %s is its own, and asked for another", name, first.Value)
+		return finding(LostCreate, events,
+			"%s created %s and then another node in the same acquire", name, first.Value)
 	case maker.end == nil:
-		return finding(LostWakeUp, events, "%s is first with %s and still waits to be woken", name, first.Value)
+		return finding(LostWakeUp, events,
+			"%s is first in the queue with %s but still waits", name, first.Value)
 	case maker.outcome() != history.OK:
-		return finding(FailedTryStays, events, "the attempt of %s failed and left %s behind", name, first.Value)
+		return finding(FailedTryStays, events,
+			"%s's acquire failed and left %s behind", name, first.Value)
 	case len(readings(made.Value)) > 0 && !l.listedAfter(maker, made) && !last.releases():
-		return finding(LostCreate, events, "%s does not know that %s is its own", name, first.Value)
+		return finding(LostCreate, events,
+			"%s created %s and never listed the queue", name, first.Value)
 	case last.releases() || maker != last:
-		return finding(DeleteFails, events, "the unlock of %s is over, but %s is still there", name, first.Value)
+		return finding(DeleteFails, events,
+			"%s's release did not delete %s", name, first.Value)
 	}
 	return nil
 }
@@ -314,6 +324,6 @@ func (l *lock) uselessHandle(v checker.Violation) *Finding {
 		}
 	}
 	return finding(StuckHandle, events,
-		"the unlock of %s at %s failed, and none of its calls has reached the server since",
+		"%s's release at %s failed, and none of its calls has reached the server since",
 		failed.node(), failed.begin.Time)
 }

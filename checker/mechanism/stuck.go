@@ -34,18 +34,21 @@ func (l *lock) stuck(v checker.Violation) *Finding {
 	refused := made.Command == "GETSET" && culprit.outcome() == history.Fail
 	switch {
 	case made.Command == "GETSET" && made.Previous == nil:
-		return finding(NilGetSet, events, "the GETSET of %s met no record, which it took for a lost race; its own record "+
-			"stayed", owner)
+		return finding(NilGetSet, events,
+			"%s's GETSET returned nil, which it treated as a lost race; the key that it wrote stayed", owner)
 	case refused && made.Previous.Lapsed():
-		return finding(ClockBack, events, "%s took over a dead record, and the clock stepped back before it looked at what "+
-			"it had replaced", owner)
+		return finding(ClockBack, events,
+			"%s overwrote an expired lock but treated that as a lost race; the key that it wrote stayed", owner)
 	case refused:
-		return finding(LoserBlocks, events, "%s lost the race for the record, but its GETSET had left its own there", owner)
+		return finding(LoserBlocks, events,
+			"%s lost the race, but the key that its GETSET wrote stayed", owner)
 	case l.unknownAcquire(made, last):
-		return finding(LeftoverLevel, events, "an acquire of %s took effect and %s was not told; the record still counts %d",
+		return finding(LeftoverLevel, events,
+			"an acquire by %s took effect without %s learning of it; the key's hold count is still %d",
 			owner, owner, last.Record.Count)
 	case l.releaseWithoutTime(last):
-		return finding(NoTimeNoRelease, events, "%s could not ask the time server when it unlocked; its record stayed", owner)
+		return finding(NoTimeNoRelease, events,
+			"%s could not reach the time server during its release, and its key stayed", owner)
 	}
 	for _, f := range l.facts { // what became of that record since
 		if f.Index > last.Index && f.Time < v.To && names(f, last.Record.Owner) && f.Node == last.Node {

@@ -18,7 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/reports/story"
+	"github.com/picklock-dev/picklock/internal/kept"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/confirm"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -81,7 +81,7 @@ func (c *confirmCommand) run(cmd *cobra.Command, name string) error {
 		return fmt.Errorf("%s: the violation does not show any more: there is nothing to confirm", name)
 	}
 	choice := played.Choice
-	told := story.Tell(played.Timeline, choice.Property, choice.Violation, choice.Finding)
+	told := kept.Story(played.Outcome, choice)
 	writeLine(cmd.OutOrStdout(), "", told.Headline)
 	ask := c.askRedis
 	if setup.Scenario.Server == scenarios.ZooKeeperMachine {

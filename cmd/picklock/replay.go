@@ -15,7 +15,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/kept"
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/reports"
-	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
 	"github.com/picklock-dev/picklock/sim"
@@ -152,14 +151,14 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 		return err
 	}
 	setup.Transport = cmp.Or(r.transport, setup.Transport)
-	r.traced(&setup)
+	setup.Trace = sim.Full // for the commands and source lines of the counterexample
 	played, err := file.Play(new(testing.T), setup)
 	if err != nil {
 		return internal(fmt.Errorf("replay %s: %w", name, err))
 	}
 	if played.Shows {
 		choice := played.Choice
-		fmt.Fprintf(out, "%s\n", story.Tell(played.Timeline, choice.Property, choice.Violation, choice.Finding))
+		fmt.Fprintf(out, "%s\n", kept.Story(played.Outcome, choice))
 	}
 	sameProgram := file.Program == kept.Version() && inPackage == nil // the lock of a test changes without a version
 	writeSameness(out, file, played, setup.Transport, sameProgram)

@@ -44,8 +44,11 @@ func Of(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice) repor
 	if setup.Scenario.Source != "" {
 		run.Scenario = setup.Scenario.Text
 	}
+	if lines := outputLines(outcome.Output); len(lines) > 0 {
+		run.Output = strings.Join(lines, "\n") + "\n"
+	}
 	if !replay.Holds {
-		story := story.Tell(outcome.Timeline, choice.Property, choice.Violation, choice.Finding)
+		story := Story(outcome, choice)
 		run.Story = &story
 	}
 	return run
@@ -70,7 +73,7 @@ func Shrunk(shrunk *search.Shrunk) reports.Run {
 // prose is a story without its steps, which a script shows itself.
 func prose(story *story.Story) []string {
 	short := *story
-	short.Steps, short.Omitted = nil, 0
+	short.Steps, short.Omitted, short.Sections = nil, 0, nil
 	lines := strings.Split(strings.TrimSpace(short.String()), "\n")
 	return slices.CompactFunc(lines, func(a, b string) bool { return a == "" && b == "" })
 }

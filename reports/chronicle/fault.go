@@ -20,6 +20,9 @@ func FaultWords(e *history.Event) (who, what string) {
 		if fault.Kind == faults.FailOver {
 			fault.By = e.Wait
 		}
+		if f := e.Fault; f != nil && f.From != "" { // the text may name a role, such as holder
+			fault.Link.From, fault.Link.To = faults.NodeRef(f.From), faults.NodeRef(f.To)
+		}
 		return fault.Describe(e.Node)
 	}
 	return cmp.Or(e.Node, "somewhere"), "fault: " + e.Command

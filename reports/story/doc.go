@@ -1,8 +1,8 @@
-// Package story tells a violation in words. [Tell] makes a [Story] of it: what was broken, by which known mechanism,
-// the few steps that led to it, and its consequence. Its text is for somebody who knows locks and leases but has never
-// seen this program:
+// Package story turns a violation into a counterexample: the steps that led to it, the data on the servers, and its
+// cause where the run shows one.
 //
 //	fmt.Print(story.Tell(timeline, verdict.Property, verdict.Violations[0], finding))
 //
-// Equal histories give equal bytes. The package judges nothing: verdicts come from package checker.
+// [Tell] needs only a history. [Explain] adds the commands, replies and source lines of a simulated run. Equal inputs
+// give equal bytes. The package checks nothing: verdicts come from package checker.
 package story

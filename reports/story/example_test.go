@@ -37,13 +37,8 @@ func ExampleTell() {
 	//
 	// mutual-exclusion violated
 	//
-	//  1. 0.000 s  c1  asks for job
-	//  2. 0.003 s  c1  is told that it holds job
-	//  3. 0.004 s  c1  is paused for 2.000 s
-	//  4. 1.000 s  c2  asks for job
-	//  5. 1.500 s  c2  is told that it holds job; c1 still believes the same
-	//  6. 2.004 s  c1  goes on
-	//  7. 2.010 s  c1  stops working under job and unlocks it
-	//
-	// For 0.510 s c1 and c2 both worked under one lock.
+	//  1. 0.003 s  c1  Lock: acquired
+	//  2. 0.004 s  c1  is paused for 2.000 s
+	//  3. 1.000 s  c2  calls Lock
+	//  4. 1.500 s  c2  Lock: acquired; still held by c1
 }

@@ -28,7 +28,7 @@ func shrinkEvery() int {
 	}
 }
 
-// shrinkRuns stands for the ten seconds that a hunt gives the shrinking: in so many runs it has to come to its end.
+// shrinkRuns is within how many runs shrinking has to come to its end.
 const shrinkRuns = 1000
 
 // TestShrunkRunsAreSmall shrinks what must be found and measures what a reader has to follow: at the median at most 3
@@ -49,7 +49,8 @@ func TestShrunkRunsAreSmall(t *testing.T) {
 					continue
 				}
 				c := shrunk.Choice
-				story := Tell(shrunk.Outcome.Timeline, c.Property, c.Violation, c.Finding)
+				story := Explain(shrunk.Outcome.Timeline, c.Property, c.Violation, c.Finding, shrunk.Outcome.Evidence)
+				t.Log(story)
 				t.Logf("%-20s %-42s %-16s %4d runs %5.2fs, %2d steps and %d left out, %v, was %v", s.Name, e.Implementation,
 					find.What, shrunk.Runs, took.Seconds(), len(story.Steps), story.Omitted, shrunk.After, shrunk.Before)
 				if !*shrinkAll && (!shrunk.Complete || shrunk.Runs > shrinkRuns) {

@@ -1,6 +1,8 @@
 package story
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -11,284 +13,230 @@ import (
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
-// step tells one event, if it has a place in the story.
-func (t *teller) step(i int) (ranked, bool) {
-	e := &t.c.Events[i]
-	s := ranked{Step: Step{Time: e.Time, Event: e.Index}, order: i, rank: rounding}
-	ok := false
-	switch {
-	case chronicle.IsFact(e):
-		ok = e.Key == t.c.Key && t.factStep(i, &s) || e.Key != t.c.Key && t.copyStep(i, &s)
-	case isChange(e):
-		ok = i >= t.first && t.changeStep(i, &s)
-	case e.F == history.Request:
-		ok = slices.Contains(t.named, i) && t.requestStep(i, &s)
-	case e.F == history.Applied:
-		ok = t.writeStep(i, &s)
-	case e.F == history.FaultApplied:
-		ok = !t.restarted(i) && t.faultStep(i, &s)
-	case e.F == history.Healed && t.waiting && t.faulty(i):
-		s.Who, s.Text, s.rank, ok = "picklock", "ends all faults; from here on the lock has to work", important, true
-	case e.F == history.WorkloadEnd && t.waiting:
-		s.Who, s.Text, s.rank, ok = "picklock", "ends the run"+t.stillWaiting(i), important, true
-	case e.Process >= 0 && t.involves(e.Process):
-		ok = t.clientStep(i, &s)
+// eventSteps are the steps that stand for events of the history.
+func (t *teller) eventSteps() (steps []ranked) {
+	faulty := false
+	for i := 0; i < len(t.c.Events) && t.c.Events[i].Time <= t.until(); i++ {
+		e := &t.c.Events[i]
+		s := ranked{Step: Step{Time: e.Time, Event: e.Index, Machine: e.Node}, order: orderOf(i), rank: telling}
+		named := slices.Contains(t.named, i)
+		switch {
+		case e.F == history.FaultApplied:
+			faulty = true
+			t.faultStep(i, &s)
+		case e.Time < t.since && !named && i < t.first-farBack:
+		case e.F == history.Abort:
+			s.Who, s.Text, s.Source = cmp.Or(e.Node, "lock"), e.Command+": "+clip(e.Error, 200), t.abortSource()
+		case e.F == history.Healed && t.waiting && faulty:
+			s.Who, s.Text, s.rank = "test", "ends all faults", rounding
+		case e.F == history.Applied && named:
+			s.Who, s.Text = t.c.Name(t.c.Process(i)), appliedText(e)
+		case chronicle.IsFact(e) || e.F == history.Request:
+			t.serverStep(i, &s)
+		case e.Process >= 0 && t.involves(e.Process):
+			t.clientStep(i, &s)
+		}
+		if named && (!t.waiting || e.Type != history.Invoke) {
+			s.rank = vital
+		}
+		if s.Text != "" {
+			steps = append(steps, s)
+		}
 	}
-	if ok && e.ByClient() && s.rank > important && t.beside(i) {
-		s.rank = aside
-	}
-	if ok && slices.Contains(t.named, i) && !(t.waiting && e.Type == history.Invoke) {
-		s.rank = vital
-	}
-	return s, ok && s.Text != ""
+	return steps
 }
 
-// faulty reports whether any fault was injected before an event.
-func (t *teller) faulty(before int) bool {
-	return slices.ContainsFunc(t.c.Events[:before], func(e history.Event) bool { return e.F == history.FaultApplied })
-}
+// farBack is how many events before the window are still worded. A short run is shown whole.
+const farBack = 500
 
-// clientStep tells what a client did or was told.
-func (t *teller) clientStep(i int, s *ranked) bool {
+// clientStep words what a client did or learned.
+func (t *teller) clientStep(i int, s *ranked) {
 	e := &t.c.Events[i]
-	s.Who = t.c.Name(e.Process)
-	s.Clock = t.c.Clocks.Reading("own clock", e.Clock, e.Time)
+	s.Who, s.Clock = t.c.Name(e.Process), t.c.Clocks.Reading("own clock", e.Clock, e.Time)
 	switch e.F {
 	case history.Crash:
-		if t.struckAt(i) {
-			return false
+		if !t.crashedByFault(i) {
+			s.Text, s.rank = "crashes", important
 		}
-		s.Text, s.rank = "crashes"+t.staysBehind(i), important
 	case history.Lost:
-		s.Text, s.rank = "is told by the lock that it has lost "+t.c.Key, important
+		s.Text, s.rank = "is notified that it has lost "+t.c.Key, important
 	case history.Lead:
-		s.Text, s.rank = "leads", telling
+		s.Text = "starts to lead"
 	case history.StepDown:
-		s.Text, s.rank = "steps down", telling
+		s.Text = "steps down"
 	case history.Renew:
-		if e.Deadline != 0 && (e.Deadline <= e.Time || e.Deadline == t.deadlineBefore(i)) {
-			return false
+		if s.Text = "renews its hold"; e.Deadline != 0 {
+			s.Text = "its hold is now " + validity(e)
 		}
-		s.Text = "has extended its hold"
-		if e.Value != "" { // the lock said nothing: something else has changed
-			s.Text = "still has " + t.c.Key
+	case history.Acquire, history.TryAcquire, history.Release, history.Extend:
+		if e.Key == t.c.Key && t.c.CallAt[i] != none {
+			t.callStep(i, s)
 		}
-		if e.Deadline != 0 {
-			s.Text += " and relies on it until " + quantity.Seconds(e.Deadline)
-		}
-	case history.Acquire, history.TryAcquire:
-		if e.Key != t.c.Key {
-			return false
-		}
-		s.Text, s.rank = t.acquireWords(i)
-	case history.Release:
-		if e.Key != t.c.Key {
-			return false
-		}
-		s.Text, s.rank = t.releaseWords(i)
 	case history.Write:
-		if e.Type != history.Invoke || !slices.Contains(t.named, i) {
-			return false
+		if e.Type == history.Invoke && slices.Contains(t.named, i) {
+			s.Text = "sends a write to " + e.Key + TokenWords(e.Token)
 		}
-		s.Text, s.rank = "sends a write to "+e.Key+TokenWords(e.Token), telling
+	}
+	if e.Time < t.since || s.rank > important && t.beside(i) {
+		s.rank = aside
+	}
+}
+
+// method is the name of a call as Go code has it.
+func method(invoke *history.Event) string {
+	name := "Lock"
+	switch invoke.F {
+	case history.Release:
+		name = "Unlock"
+	case history.Extend:
+		return "Extend"
+	}
+	if invoke.Read {
+		name = "R" + name
+	}
+	if invoke.F == history.TryAcquire && invoke.Wait == 0 {
+		name = "Try" + name
+	}
+	if invoke.Keys != "" {
+		name += "(" + invoke.Keys + ")"
+	}
+	return name
+}
+
+// callStep words the invocation or the return of a call.
+func (t *teller) callStep(i int, s *ranked) {
+	e, id := &t.c.Events[i], t.c.CallAt[i]
+	invoke := &t.c.Events[t.calls[id].begin]
+	s.call, s.role, s.label = id, response, method(invoke)
+	switch {
+	case e.Type == history.Invoke:
+		s.role, s.label, s.rank, s.Text = invocation, "", rounding, "calls "+method(e)
+		if e.Wait > 0 {
+			s.Text += " with a timeout of " + quantity.Length(e.Wait)
+		}
+	case e.Error != "":
+		s.Text, s.rank = fmt.Sprintf("returns the error %q", clip(e.Error, 100)), important
+	case e.Type == history.Info:
+		s.Text, s.rank = "returns with an unknown outcome", important
+	case e.Type == history.Fail && !chronicle.Acquires(e):
+		s.Text, s.rank = "refused: not the owner", important
+	case e.Type == history.Fail && invoke.Wait > 0:
+		s.Text = fmt.Sprintf("gives up after %s of %s", quantity.Seconds(e.Time-invoke.Time), quantity.Length(invoke.Wait))
+	case e.Type == history.Fail:
+		s.Text = "refused"
+	case chronicle.Acquires(e):
+		s.Text, s.turning = t.acquiredText(e), true
 	default:
-		return false
-	}
-	return true
-}
-
-// deadlineBefore is until when a process relied on the lock before an event; 0 = nobody knows.
-func (t *teller) deadlineBefore(i int) time.Duration {
-	process := t.c.Events[i].Process
-	for i--; i >= 0; i-- {
-		if e := &t.c.Events[i]; e.Process == process && e.Deadline != 0 {
-			return e.Deadline
+		if s.Text = "returns success"; e.F == history.Release && e.Count > 0 {
+			s.Text += fmt.Sprintf(", hold count %d", e.Count)
+		} else if e.F == history.Extend && e.Deadline != 0 {
+			s.Text += ", " + validity(e)
 		}
 	}
-	return 0
+	if s.role == response && t.data != nil && !t.data.sentDuring(id) {
+		s.notes = append(s.notes, "no request was sent")
+	}
 }
 
-// staysBehind says that the record still names a process that has crashed.
-func (t *teller) staysBehind(i int) string {
-	fact := t.factBefore(i)
-	if fact == none || t.c.Events[fact].Record == nil {
-		return ""
+func (t *teller) acquiredText(e *history.Event) string {
+	text := "acquired" + TokenWords(e.Token)
+	if e.Count > 1 {
+		text += fmt.Sprintf(", hold count %d", e.Count)
 	}
-	if owner := t.c.OwnerOf(t.c.Events[fact].Record, fact); owner == none || t.c.MachineOf[owner] != t.c.Events[i].Node {
-		return ""
+	if e.Deadline != 0 {
+		text += ", " + validity(e)
 	}
-	return "; its record stays"
+	var holders []int
+	for _, hold := range t.c.Holds {
+		if hold.Process != e.Process && hold.Acquire < e.Index && hold.Start <= e.Time && e.Time < hold.End {
+			holders = append(holders, hold.Process)
+		}
+	}
+	if len(holders) > 0 && e.Keys == "" {
+		text += "; still held by " + t.c.Names(holders)
+	}
+	return text
 }
 
-// struckAt reports whether a crash is the doing of a fault that has a step of its own.
-func (t *teller) struckAt(i int) bool {
+func validity(e *history.Event) string {
+	if e.Assumed {
+		return "assumed valid until " + quantity.Seconds(e.Deadline)
+	}
+	return "valid until " + quantity.Seconds(e.Deadline)
+}
+
+func appliedText(e *history.Event) string {
+	text := "its write reaches " + e.Key + TokenWords(e.Token)
+	switch {
+	case e.Accepted:
+		return text + " and is accepted"
+	case e.Token != 0:
+		return text + " and is rejected"
+	}
+	return text
+}
+
+// TokenWords names a fencing token, if there is one.
+func TokenWords(token int64) string {
+	if token == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" with token %d", token)
+}
+
+// crashedByFault reports whether a crash has a fault's step already.
+func (t *teller) crashedByFault(i int) bool {
 	for k := i - 1; k >= 0 && t.c.Events[k].Time == t.c.Events[i].Time; k-- {
-		e := &t.c.Events[k]
-		if e.F != history.FaultApplied || e.Node != t.c.Events[i].Node {
-			continue
-		}
-		if kind := chronicle.ReadFault(e.Command).Kind; kind == faults.Crash || kind == faults.Restart ||
-			kind == faults.Down {
+		if e := &t.c.Events[k]; e.F == history.FaultApplied && e.Node == t.c.Events[i].Node &&
+			slices.Contains([]faults.Kind{faults.Crash, faults.Restart, faults.Down}, chronicle.ReadFault(e.Command).Kind) {
 			return true
 		}
 	}
 	return false
 }
 
-// stillWaiting says who was in a call to acquire when the run ended.
-func (t *teller) stillWaiting(at int) string {
-	var waiting []int
-	for _, c := range t.calls {
-		b := &t.c.Events[c.begin]
-		if b.Key == t.c.Key && chronicle.Acquires(b) && c.begin < at && (c.end == none || c.end > at) &&
-			!t.died(b.Process, at) {
-			waiting = append(waiting, b.Process)
-		}
-	}
-	if len(waiting) == 0 {
-		return ""
-	}
-	return "; " + t.c.Names(waiting) + map[bool]string{true: " still waits", false: " still wait"}[len(waiting) == 1]
-}
-
-func (t *teller) died(process, before int) bool {
-	for i := range before {
-		if e := &t.c.Events[i]; e.Process == process && e.F == history.Crash {
-			return true
-		}
-	}
-	return false
-}
-
-// faultStep tells a fault that struck somebody involved, a server, or the network.
-func (t *teller) faultStep(i int, s *ranked) bool {
+func (t *teller) faultStep(i int, s *ranked) {
 	e := &t.c.Events[i]
-	if !t.concerns(e, t.involved) {
-		return false
-	}
-	s.Who, s.Text = chronicle.FaultWords(e)
-	s.rank = important
 	fault := chronicle.ReadFault(e.Command)
+	s.Who, s.Text = chronicle.FaultWords(e)
+	s.rank, s.turning = important, fault.Kind != faults.Stall
 	switch fault.Kind {
-	case faults.ExpireSession, faults.AddPath, faults.RemovePath:
-		s.order = t.firstAt(e.Time) // what it did to the queue is on record before it
+	case faults.ExpireSession, faults.AddPath, faults.RemovePath, faults.RollBack:
+		s.order = none // its effect is recorded before it
 	}
-	if fault.Kind == faults.Crash {
-		s.Text += t.staysBehind(i)
+	processes := t.c.Nodes[s.Who]
+	if len(processes) > 0 && !slices.ContainsFunc(processes, t.involves) {
+		s.rank = aside
+	} else if !fault.Kind.SetsClock() && chronicle.FaultEnd(t.c.Timeline, i) < t.since {
+		s.rank = telling
 	}
-	if fault.Kind.SetsClock() {
-		if fault.Kind == faults.ClockStep && t.c.Clocks.Known && !e.Clock.IsZero() {
-			from := e.Clock.Sub(t.c.Clocks.Zero)
-			s.Text += ", from " + quantity.Seconds(from) + " to " + quantity.Seconds(from+fault.By)
-		}
-		return true
-	}
-	s.Clock = t.c.Clocks.Reading("own clock", e.Clock, e.Time)
-	return true
 }
 
-// concerns reports whether a fault struck one of these processes' machines, or something that all clients use.
-func (t *teller) concerns(e *history.Event, processes []int) bool {
-	struck := func(machine string) bool {
-		for _, p := range processes {
-			if t.c.MachineOf[p] == machine {
-				return true
+// derived is a step that has no event of its own.
+func derived(at time.Duration, who, text string, rank int) ranked {
+	return ranked{Step: Step{Time: at, Who: who, Text: text}, order: none, rank: rank}
+}
+
+// faultEnds are the ends of pauses and outages.
+func (t *teller) faultEnds() (steps []ranked) {
+	texts := map[faults.Kind]string{faults.Pause: "resumes", faults.Down: "is back up"}
+	for i := range t.last + 1 {
+		if e := &t.c.Events[i]; e.F == history.FaultApplied {
+			text, end := texts[chronicle.ReadFault(e.Command).Kind], chronicle.FaultEnd(t.c.Timeline, i)
+			if who, _ := chronicle.FaultWords(e); text != "" && end > max(e.Time, t.since) {
+				steps = append(steps, derived(end, who, text, rounding))
 			}
 		}
-		return false
-	}
-	if e.Node != "" {
-		_, client := t.c.Nodes[e.Node]
-		return struck(e.Node) || !client
-	}
-	if link := chronicle.ReadFault(e.Command).Link; link != (faults.Link{}) {
-		from, to := string(link.From), string(link.To)
-		_, known := t.c.Nodes[from]
-		_, back := t.c.Nodes[to]
-		return struck(from) || struck(to) || !known && !back
-	}
-	return e.Command != ""
-}
-
-// faultEnds tells when those came back who had been struck for a while.
-func (t *teller) faultEnds() []ranked {
-	var steps []ranked
-	for i := range min(t.last+1, len(t.c.Events)) {
-		e := &t.c.Events[i]
-		if e.F != history.FaultApplied || !t.concerns(e, t.involved) || i < t.first && !t.onThread(i) && !t.lasts(i) {
-			continue
-		}
-		text := map[faults.Kind]string{faults.Pause: "goes on", faults.Down: "is back"}[chronicle.ReadFault(e.Command).Kind]
-		end := chronicle.FaultEnd(t.c.Timeline, i)
-		if text == "" || end == e.Time || end > t.endTime() {
-			continue
-		}
-		who, _ := chronicle.FaultWords(e)
-		steps = append(steps, ranked{Step: Step{Time: end, Who: who, Text: text}, order: t.firstAt(end), rank: important})
 	}
 	return steps
 }
 
-func (t *teller) endTime() time.Duration { return t.c.Events[t.last].Time }
-
-// claimEnds tells when somebody involved stopped relying on the lock by its own reckoning.
-func (t *teller) claimEnds() []ranked {
-	var steps []ranked
-	for _, claim := range t.c.Holds {
-		if claim.Ending != checker.EndsExpired || !t.involves(claim.Process) ||
-			claim.End < t.c.Events[t.first].Time || claim.End > t.endTime() || claim.End == claim.Start {
-			continue
+// holdEnds are the deadlines at which clients stopped relying on the lock.
+func (t *teller) holdEnds() (steps []ranked) {
+	for _, hold := range t.c.Holds {
+		if hold.Ending == checker.EndsExpired && t.involves(hold.Process) && hold.End > max(t.since, hold.Start) {
+			steps = append(steps, derived(hold.End, t.c.Name(hold.Process), "its hold reaches its deadline", rounding))
 		}
-		steps = append(steps, ranked{
-			Step: Step{
-				Time: claim.End, Who: t.c.Name(claim.Process),
-				Text: "stops relying on " + t.c.Key,
-			},
-			order: t.firstAt(claim.End), rank: telling,
-		})
 	}
 	return steps
-}
-
-// leaseEnds tells when the lease of a record ended that nobody had renewed.
-func (t *teller) leaseEnds() []ranked {
-	var steps []ranked
-	for _, i := range t.c.Facts {
-		if i > t.last || i < t.first && i != t.cause && !t.onThread(i) || t.c.Events[i].Record == nil {
-			continue
-		}
-		end, ok := t.c.LeaseEnd(i)
-		if !ok || end > t.endTime() {
-			continue
-		}
-		r := t.c.Events[i].Record
-		owner := t.c.OwnerOf(r, i)
-		s := ranked{
-			Step: Step{Time: end, Who: t.c.OwnerName(r, i)}, order: t.firstAt(end), rank: max(telling, t.factRank(i)),
-		}
-		s.Text = "its lease ends; its record stays"
-		if slices.Contains(t.holding(end, none), owner) {
-			s.Text = "its lease ends while it still believes that it holds " + t.c.Key
-		}
-		steps = append(steps, s)
-	}
-	return steps
-}
-
-// restarted reports whether a fault is the restart of the server that shows as a fact of its own: its record is gone.
-func (t *teller) restarted(i int) bool {
-	for k := i + 1; k < len(t.c.Events) && t.c.Events[k].Time == t.c.Events[i].Time; k++ {
-		if chronicle.IsFact(&t.c.Events[k]) && t.c.Events[k].Command == history.CommandRestart {
-			return true
-		}
-	}
-	return false
-}
-
-// firstAt is the position of the first event at or after an instant: what has no event of its own comes before it.
-func (t *teller) firstAt(at time.Duration) int {
-	i, _ := slices.BinarySearchFunc(t.c.Events, at, func(e history.Event, at time.Duration) int {
-		return int(min(max(e.Time-at, -1), 1))
-	})
-	return i - 1
 }

@@ -1,18 +1,19 @@
 package story
 
 import (
+	"cmp"
 	"fmt"
 	"path"
-	"regexp"
+	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
 // Limits on the length of a story. Once there are more than comfortableSteps, all steps beside the matter go, and then
@@ -76,137 +77,83 @@ type Step struct {
 	Detail                 string // the commands of its script or transaction
 }
 
-// Tell tells a violation. The finding says by which mechanism it came about and may be nil. Equal arguments give equal
-// stories.
+// Tell explains a violation from the history alone. The finding names its bug pattern and may be nil. Equal arguments
+// give equal stories.
 func Tell(
 	tl *checker.Timeline, property checker.Property, violation checker.Violation, finding *mechanism.Finding,
 ) Story {
-	t := newTeller(tl, violation, finding)
-	story := Story{Title: title(&tl.Header, property), Headline: headline(violation)}
-	if finding != nil {
+	return Explain(tl, property, violation, finding, nil)
+}
+
+// Explain is Tell with the Evidence of a simulated run's outcome, which may be nil. With it, steps show commands,
+// replies and source lines, and a cause is derived from the changes to the servers' data.
+func Explain(
+	tl *checker.Timeline, property checker.Property, violation checker.Violation, finding *mechanism.Finding,
+	log *evidence.Log,
+) Story {
+	// The finding of a user-supplied lock is inferred from its commands. It is printed only if the data confirms it.
+	opaque := tl.Header.Opaque || len(chronicle.Of(tl, chronicle.LockOf(tl, violation)).Facts) == 0
+	trusted := finding
+	if log != nil && opaque {
+		trusted = nil
+	}
+	t := newTeller(tl, violation, trusted)
+	var c cause
+	if log != nil && len(tl.Events) > 0 {
+		t.data = newDataLog(t, log)
+		c = t.data.cause()
+		t.data.focus(c)
+	}
+	story := Story{Headline: headline(violation), Conclusion: c.text, Source: c.source}
+	if trusted != nil && trusted.Text != violation.Text && (c.text == "" || trusted.Mechanism != mechanism.ForeignDelete) {
+		story.Conclusion = t.data.short(inSeconds(trusted.Text))
+	}
+	if trusted != nil || finding != nil && slices.Contains(c.patterns, finding.Mechanism) {
 		story.Mechanism = fmt.Sprintf("%s (%s): %s", finding.Mechanism.Name, finding.Mechanism.Ref, finding.Mechanism.About)
 	}
+	if property == checker.LostWakeUp && opaque && log != nil && !slices.Contains(c.patterns, mechanism.NotWoken) {
+		property = checker.Liveness // calls alone cannot tell a lost wake-up from a leaked key
+	}
+	story.Title = title(&tl.Header, property)
 	candidates := t.candidates()
 	kept := trim(candidates)
 	story.Omitted = len(candidates) - len(kept)
 	for i := range kept {
 		kept[i].Number = i + 1
-		story.Steps = append(story.Steps, kept[i].Step)
+		story.Steps = append(story.Steps, kept[i].finished())
 	}
-	story.Conclusion = t.conclusion()
+	story.Sections = t.sections(kept)
+	story.Source = cmp.Or(t.abortSource(), story.Source, lastSource(kept))
 	return story.visible()
 }
 
 // visible renders what others have named, such as locks and scenarios, so that it does nothing where a story is shown.
 func (s Story) visible() Story {
-	s.Title, s.Headline, s.Mechanism = visible.Line(s.Title), visible.Line(s.Headline), visible.Line(s.Mechanism)
-	s.Conclusion = shortNodes(visible.Line(s.Conclusion))
+	texts := []*string{&s.Title, &s.Headline, &s.Mechanism, &s.Conclusion}
 	for i := range s.Steps {
 		step := &s.Steps[i]
-		step.Who, step.Clock = visible.Line(step.Who), visible.Line(step.Clock)
-		step.Text = shortNodes(visible.Line(step.Text))
+		texts = append(texts, &step.Who, &step.Clock, &step.Text, &step.Command, &step.Reply, &step.Detail)
+	}
+	for _, section := range s.Sections {
+		for i := range section.Lines {
+			texts = append(texts, &section.Lines[i])
+		}
+	}
+	for _, text := range texts {
+		*text = visible.Line(*text)
 	}
 	return s
 }
 
-// protected is what go-zookeeper and Curator put in front of the name of a node, to find it again.
-var protected = regexp.MustCompile(`\b_c_([0-9a-f]{4})[0-9a-f]{28}-`)
-
-// shortNodes leaves of each such mark as much as tells one node from another.
-func shortNodes(text string) string { return protected.ReplaceAllString(text, "_c_$1..-") }
-
-// title names the run that a story is from, as far as the history says.
+// title names the run without its seed. That of a shrunk run is not the one that found the violation, so whoever
+// prints the story adds the seed that replays.
 func title(header *history.Header, property checker.Property) string {
-	text, run := string(property)+" violated", header.Name()
+	var run []string
 	if header.Scenario != "" {
-		run = "scenario " + run
+		run = append(run, "scenario "+header.Scenario)
 	}
-	if run != "" {
-		text += ": " + run
+	if header.Implementation != "" {
+		run = append(run, header.Implementation)
 	}
-	return text
-}
-
-// Layout of a story as text.
-const (
-	textWidth  = 104
-	clockTitle = "lease clock"
-)
-
-// String renders the story as plain text that ends with a newline.
-func (s Story) String() string {
-	var b strings.Builder
-	wrap(&b, s.Headline, 0)
-	b.WriteString("\n" + s.Title + "\n")
-	if s.Mechanism != "" {
-		wrap(&b, "How: "+s.Mechanism, 0)
-	}
-	b.WriteByte('\n')
-	s.writeSteps(&b)
-	if s.Omitted > 0 {
-		fmt.Fprintf(&b, "\n(%s left out that matter%s less.)\n", quantity.Plural(int64(s.Omitted), "step"),
-			map[bool]string{true: "s", false: ""}[s.Omitted == 1])
-	}
-	if s.Conclusion != "" {
-		b.WriteByte('\n')
-		wrap(&b, s.Conclusion, 0)
-	}
-	return b.String()
-}
-
-func (s Story) writeSteps(b *strings.Builder) {
-	timeWidth, whoWidth := 0, 0
-	for _, step := range s.Steps {
-		timeWidth = max(timeWidth, len(quantity.Seconds(step.Time)))
-		whoWidth = max(whoWidth, utf8.RuneCountInString(step.Who))
-	}
-	leaseClock := false
-	for _, step := range s.Steps {
-		head := fmt.Sprintf("%2d. %*s  %s%s  ", step.Number, timeWidth, quantity.Seconds(step.Time), step.Who,
-			strings.Repeat(" ", whoWidth-utf8.RuneCountInString(step.Who)))
-		text := step.Text
-		if step.Clock != "" {
-			text += " [" + step.Clock + "]"
-		}
-		leaseClock = leaseClock || strings.Contains(text, clockTitle)
-		b.WriteString(head)
-		wrapFrom(b, text, utf8.RuneCountInString(head))
-	}
-	if leaseClock {
-		b.WriteString(
-			"\nThe lease clock is the clock that decides when a lease is over. The first column is simulated time.\n",
-		)
-	}
-}
-
-// wrap writes a paragraph with an indent.
-func wrap(b *strings.Builder, text string, indent int) {
-	b.WriteString(strings.Repeat(" ", indent))
-	wrapFrom(b, text, indent)
-}
-
-// seconds matches a number with its unit.
-var seconds = regexp.MustCompile(`(\d) (s\b)`)
-
-// wrapFrom writes a paragraph whose first line has already come as far as the indent. It keeps numbers and units
-// together, and begins no line with two colons, where the log of a build would take them for a command.
-func wrapFrom(b *strings.Builder, text string, indent int) {
-	const space = "\x00" // one at which no line ends
-	text = strings.ReplaceAll(seconds.ReplaceAllString(text, "$1"+space+"$2"), " ::", space+"::")
-	column := indent
-	for i, word := range strings.Fields(text) {
-		width := utf8.RuneCountInString(word)
-		switch {
-		case i == 0:
-		case column+1+width > textWidth:
-			b.WriteString("\n" + strings.Repeat(" ", indent))
-			column = indent
-		default:
-			b.WriteByte(' ')
-			column++
-		}
-		b.WriteString(strings.ReplaceAll(word, space, " "))
-		column += width
-	}
-	b.WriteByte('\n')
+	return strings.TrimSuffix(string(property)+" violated: "+strings.Join(run, ", "), ": ")
 }

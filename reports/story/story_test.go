@@ -65,7 +65,8 @@ func TestStoriesAreComplete(t *testing.T) {
 	}
 }
 
-// TestStoryNamesWhatItMust checks that the events which a finding and a violation name are told.
+// TestStoryNamesWhatItMust checks that the events which a finding and a violation name are told, up to the
+// start of the overlap.
 func TestStoryNamesWhatItMust(t *testing.T) {
 	x := sample.Read(t, "loser-enters")
 	if len(x.Findings) == 0 {
@@ -78,7 +79,7 @@ func TestStoryNamesWhatItMust(t *testing.T) {
 		told[step.Event] = true
 	}
 	for _, index := range append(append([]int64{}, f.Events...), f.Violation.Events...) {
-		if !told[index] {
+		if !told[index] && x.History.Events[index-1].Time <= f.Violation.From {
 			t.Errorf("event %d is not told in\n%s", index, story)
 		}
 	}

@@ -1,37 +1,17 @@
 package story
 
 import (
-	"fmt"
 	"slices"
-	"sort"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
-	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
 // none stands for "no such position" wherever a position is kept.
 const none = checker.None
-
-// The ranks of steps: how much the story needs them. The higher ranks go first when there are too many.
-const (
-	vital     = iota // what the violation and the finding name, and the first cause
-	important        // what became of the record, faults, unknown answers
-	telling          // who was let in, whose lease ended
-	rounding         // calls, refusals, writes
-	aside            // holds, also of those involved, in which nothing happened that the violation is about
-	dropped          // left out
-)
-
-// ranked is a step that may become part of the story.
-type ranked struct {
-	Step
-	order int // position of its event, or of the event that it comes before
-	rank  int
-}
 
 // teller picks what a story is made of.
 type teller struct {
@@ -47,12 +27,11 @@ type teller struct {
 	// The window is from first to last, positions of events. The record that was in force at its start was set at
 	// cause, none if there was none.
 	first, last, cause int
-	// threads are what the story picks up from before its window: what befell a process since some position.
-	threads []thread
+	// anchors are the named events and the calls that a cause refers to. Holds without one are beside the point.
+	anchors []int
+	since   time.Duration // what is earlier is left out of a long counterexample
+	data    *dataLog      // nil without evidence
 }
-
-// thread is a process and the position from which on the story follows it.
-type thread struct{ process, from int }
 
 func newTeller(tl *checker.Timeline, violation checker.Violation, finding *mechanism.Finding) *teller {
 	t := &teller{
@@ -80,6 +59,10 @@ func newTeller(tl *checker.Timeline, violation checker.Violation, finding *mecha
 	t.nameHolds()
 	t.findInvolved()
 	t.findWindow()
+	if len(tl.Events) > 0 {
+		t.since = tl.Events[t.first].Time
+	}
+	t.anchors = slices.Clone(t.named)
 	t.findCause()
 	t.findRobbers()
 	return t
@@ -238,7 +221,7 @@ func (t *teller) findCause() {
 		}
 		break
 	}
-	t.cause = cause
+	t.cause, t.anchors = cause, append(t.anchors, cause)
 	t.follow(owner, cause)
 }
 
@@ -250,9 +233,7 @@ func (t *teller) follow(process, from int) {
 	if !t.involves(process) {
 		t.involved = append(t.involved, process)
 	}
-	if from < t.first {
-		t.threads = append(t.threads, thread{process: process, from: from})
-	}
+	t.since = min(t.since, t.c.Events[from].Time)
 }
 
 // findRobbers follows those who took the live record of somebody involved away, from the call on by which they did so.
@@ -278,97 +259,6 @@ func (t *teller) belongs(c call) bool {
 	return !t.waiting || len(c.facts) > 0 || t.c.Events[c.begin].Time >= t.violation.From
 }
 
-// candidates lists the steps in order.
-func (t *teller) candidates() []ranked {
-	if len(t.c.Events) == 0 {
-		return nil
-	}
-	var steps []ranked
-	add := func(i int) {
-		if s, ok := t.step(i); ok {
-			steps = append(steps, s)
-		}
-	}
-	if t.cause != none {
-		add(t.cause)
-	}
-	for i := range t.first {
-		if i != t.cause && (t.onThread(i) || t.lasts(i)) {
-			add(i)
-		}
-	}
-	for i := t.first; i <= t.last; i++ {
-		add(i)
-	}
-	steps = t.joinRepeated(t.joinExtensions(steps))
-	steps = append(steps, t.leaseEnds()...)
-	steps = append(steps, t.faultEnds()...)
-	steps = append(steps, t.claimEnds()...)
-	sort.SliceStable(steps, func(i, j int) bool {
-		if steps[i].Time != steps[j].Time {
-			return steps[i].Time < steps[j].Time
-		}
-		return steps[i].order < steps[j].order
-	})
-	if len(steps) > 0 {
-		steps[0].rank = vital
-	}
-	return steps
-}
-
-// joinExtensions makes one step of each run of extensions of one record: a lock that renews its lease in the
-// background does so over and over.
-func (t *teller) joinExtensions(steps []ranked) []ranked {
-	var joined []ranked
-	last, first, count := none, 0, 0 // the latest extension, the step of the first of its run, and their number
-	for _, s := range steps {
-		switch i, known := t.c.Position(s.Event); {
-		case !known || !chronicle.IsFact(&t.c.Events[i]):
-			joined = append(joined, s)
-		case last != none && t.extends(i) && t.factBefore(i) == last:
-			count++
-			joined[first].rank = min(joined[first].rank, s.rank)
-			joined[first].Text = t.prefix(i) + fmt.Sprintf("extends the lease of its record %d times, at last %s (at %s)", count,
-				t.c.Clocks.Until(t.c.Events[i].Record, s.Time), quantity.Seconds(s.Time))
-			last = i
-		default:
-			last, first, count = none, len(joined), 1
-			if t.extends(i) {
-				last = i
-			}
-			joined = append(joined, s)
-		}
-	}
-	return joined
-}
-
-// onThread reports whether an event from before the window belongs to what the story follows: what struck a process,
-// what it was not told, what it did to the record, and the call with which its thread begins.
-func (t *teller) onThread(i int) bool {
-	e := &t.c.Events[i]
-	for _, thread := range t.threads {
-		if i < thread.from {
-			continue
-		}
-		own := t.c.Process(i) == thread.process
-		switch {
-		case e.F == history.FaultApplied && t.concerns(e, []int{thread.process}),
-			own && i == thread.from,
-			own && chronicle.IsFact(e) && e.Key == t.c.Key,
-			own && e.ByClient() && (e.F == history.Crash || e.F == history.Lost || e.Type == history.Info):
-			return true
-		}
-	}
-	return false
-}
-
-// lasts reports whether an event from before the window is a fault that goes on in it: that of a clock always does.
-func (t *teller) lasts(i int) bool {
-	e := &t.c.Events[i]
-	return e.F == history.FaultApplied && t.concerns(e, t.involved) &&
-		(chronicle.ReadFault(e.Command).Kind.SetsClock() || chronicle.FaultEnd(t.c.Timeline, i) > t.c.Events[t.first].Time)
-}
-
 // beside reports whether an event belongs to a hold, or to an attempt at one, in which nothing is named.
 func (t *teller) beside(i int) bool {
 	from, to := i, i
@@ -381,40 +271,12 @@ func (t *teller) beside(i int) bool {
 			from, to = min(from, s.from), max(to, s.to)
 		}
 	}
-	for _, n := range t.named {
+	for _, n := range t.anchors {
 		if from <= n && n <= to && t.c.Process(n) == process {
 			return false
 		}
 	}
 	return true
-}
-
-// trim leaves out what matters least until the story has a length that can be read. The first and the last step stay;
-// of those that matter as much, the middle ones go first.
-func trim(steps []ranked) []ranked {
-	steps, left := slices.Clone(steps), len(steps)
-	for rank := aside; rank >= vital && left > comfortableSteps; rank-- {
-		var at []int
-		for i := 1; i < len(steps)-1; i++ {
-			if steps[i].rank == rank {
-				at = append(at, i)
-			}
-		}
-		enough := comfortableSteps
-		if rank < rounding {
-			enough = maxSteps
-		}
-		drop := min(len(at), max(left-enough, 0))
-		if rank == aside {
-			drop = len(at) // half a hold is worse than none
-		}
-		left -= drop
-		first := (len(at) - drop + 1) / 2
-		for _, i := range at[first : first+drop] {
-			steps[i].rank = dropped
-		}
-	}
-	return slices.DeleteFunc(steps, func(s ranked) bool { return s.rank == dropped })
 }
 
 // Window is the time that the story of a violation is about. What came long before is left to the story, so that the
@@ -471,3 +333,32 @@ type call struct {
 
 // stretch is a run of events, both ends included.
 type stretch struct{ from, to int }
+
+func (t *teller) endTime() time.Duration { return t.c.Events[t.last].Time }
+
+// until is the time of the last step. An overlap is explained once it has begun.
+func (t *teller) until() time.Duration {
+	if t.overlaps() {
+		return t.violation.From
+	}
+	return max(t.endTime(), t.violation.To)
+}
+
+func (t *teller) overlaps() bool {
+	return t.violation.Kind == checker.KindOverlap || t.violation.Kind == checker.KindTwoLeaders
+}
+
+// lastFactBy is the last fact about the record at or before an instant, none if there is none.
+func (t *teller) lastFactBy(at time.Duration) int {
+	for _, i := range slices.Backward(t.c.Facts) {
+		if t.c.Events[i].Time <= at {
+			return i
+		}
+	}
+	return none
+}
+
+func (t *teller) inRelease(i int) bool {
+	id := t.c.CallAt[i]
+	return id != none && t.c.Events[t.calls[id].begin].F == history.Release
+}

@@ -8,20 +8,13 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-
-	"github.com/picklock-dev/picklock/checker"
 )
 
-// TestEveryKindHasWords reads the kinds of violations from where they are declared: a new one needs a headline, and a
-// conclusion unless it is told by figures.
+// TestEveryKindHasWords reads the kinds of violations from where they are declared: a new one needs a headline.
 func TestEveryKindHasWords(t *testing.T) {
 	file, err := parser.ParseFile(token.NewFileSet(), filepath.Join("..", "..", "checker", "verdict.go"), nil, 0)
 	if err != nil {
 		t.Fatal(err)
-	}
-	byFigures := map[string]bool{
-		checker.KindOverlap: true, checker.KindStuck: true, checker.KindStaleWrite: true,
-		checker.KindWriteWithoutHold: true, checker.KindTokenAccepted: true,
 	}
 	kinds := 0
 	ast.Inspect(file, func(n ast.Node) bool {
@@ -36,9 +29,6 @@ func TestEveryKindHasWords(t *testing.T) {
 		kinds++
 		if labels[kind] == "" {
 			t.Errorf("there is no label for %s: add it to labels", spec.Names[0].Name)
-		}
-		if outcomes[kind] == "" && !byFigures[kind] {
-			t.Errorf("there is no conclusion for %s: add it to outcomes", spec.Names[0].Name)
 		}
 		return true
 	})

@@ -1,0 +1,42 @@
+package kept
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/reports/story"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// shownOutput is how many lines of the lock's output a counterexample shows.
+const shownOutput = 20
+
+// Story is the counterexample of a violation, with what the lock printed up to its end.
+func Story(outcome *runner.Outcome, choice runner.Choice) story.Story {
+	s := story.Explain(outcome.Timeline, choice.Property, choice.Violation, choice.Finding, outcome.Evidence)
+	n := len(outcome.Output)
+	for n > 0 && outcome.Output[n-1].At > choice.Violation.To {
+		n--
+	}
+	title, lines := "output of the lock", outputLines(outcome.Output[:n])
+	if len(lines) > shownOutput {
+		title += fmt.Sprintf(" (last %d of %d lines, see output.txt)", shownOutput, len(lines))
+		lines = lines[len(lines)-shownOutput:]
+	}
+	if len(lines) > 0 {
+		s.Sections = append(s.Sections, story.Section{Title: title, Lines: lines})
+	}
+	return s
+}
+
+func outputLines(output []sim.Output) (lines []string) {
+	for _, o := range output {
+		for line := range strings.SplitSeq(strings.TrimRight(o.Text, "\n"), "\n") {
+			lines = append(lines, visible.Line(fmt.Sprintf("%9s  %s  %s", quantity.Seconds(o.At), o.Machine, line)))
+		}
+	}
+	return lines
+}

@@ -1,0 +1,106 @@
+package story
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+)
+
+// abbreviations maps short forms to what they stand for. Different texts never share one.
+type abbreviations map[string]string
+
+func (a abbreviations) of(text string, length int) string {
+	stem := clip(text, length)
+	for n, short := 2, stem; ; n++ {
+		if known, taken := a[short]; !taken || known == text {
+			a[short] = text
+			return short
+		}
+		short = stem + "#" + strconv.Itoa(n)
+	}
+}
+
+// random matches UUIDs and long runs of letters and digits.
+var random = regexp.MustCompile(`[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}|[\w+/-]{22}==|[[:alnum:]]{16,}`)
+
+const (
+	tokenLength = 4
+	longestWord = 100
+)
+
+// short abbreviates the random tokens in a text.
+func (d *dataLog) short(text string) string {
+	if d == nil {
+		return text
+	}
+	return random.ReplaceAllStringFunc(text, func(token string) string {
+		isWord := !strings.ContainsAny(token, "0123456789=") && token != strings.ToUpper(token)
+		if isWord || !strings.ContainsFunc(token, unicode.IsLetter) {
+			return token
+		}
+		return d.words.of(token, tokenLength)
+	})
+}
+
+// value renders an argument, a reply or stored data.
+func (d *dataLog) value(text string) string {
+	if r, decoded := d.Records[text]; decoded && len(d.t.c.Owners[r.Owner]) > 0 {
+		var machines []string // several may share an identity
+		for _, process := range d.t.c.Owners[r.Owner] {
+			machines = append(machines, d.t.c.Name(process))
+		}
+		return d.t.recordText(strings.Join(machines, "="), &r)
+	}
+	if text = d.short(text); len(text) > longestWord {
+		return d.words.of(text, longestWord)
+	}
+	return text
+}
+
+// verb is the name of a command. A script is the same whether it is cached or not.
+func verb(args []string) string {
+	if len(args) == 0 {
+		return ""
+	}
+	return strings.Replace(strings.ToUpper(args[0]), "EVALSHA", "EVAL", 1)
+}
+
+// command renders a request. Of a script it leaves out the text or digest, and the number of keys.
+func (d *dataLog) command(args []string) string {
+	words := []string{strings.ToUpper(args[0])}
+	if slices.ContainsFunc(args, isQueueNode) && d.isZooKeeper() {
+		words[0] = args[0]
+	}
+	rest := args[1:]
+	if strings.HasPrefix(verb(args), "EVAL") && len(rest) >= 2 {
+		words, rest = append(words, ".."), rest[2:]
+	}
+	for _, arg := range rest {
+		word := d.value(arg)
+		if _, decoded := d.Records[arg]; !decoded && (word == "" || strings.ContainsAny(word, " \n\t")) {
+			word = strconv.Quote(word)
+		}
+		words = append(words, word)
+	}
+	return strings.Join(atMost(words, 16), " ")
+}
+
+func (d *dataLog) isZooKeeper() bool { return len(d.slots) == 0 || d.slots[0].store == "" }
+
+func clip(text string, length int) string {
+	if len(text) <= length {
+		return text
+	}
+	return strings.ToValidUTF8(text[:length], "") + ".."
+}
+
+// atMost cuts a list, and says so.
+func atMost(items []string, n int) []string {
+	if len(items) <= n {
+		return items
+	}
+	return append(items[:n-1:n-1], fmt.Sprintf("and %d more", len(items)-n+1))
+}

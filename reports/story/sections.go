@@ -1,0 +1,117 @@
+package story
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/picklock-dev/picklock/internal/quantity"
+)
+
+// sections are the blocks that follow the steps.
+func (t *teller) sections(steps []ranked) (sections []Section) {
+	if t.data != nil {
+		sections = append(sections, t.data.stateSection(t.stateTime()))
+	}
+	if lines := stackLines(steps); len(lines) > 0 {
+		sections = append(sections, Section{"call stacks", lines})
+	}
+	if e := t.abort(); e != nil && e.Value != "" {
+		sections = append(sections, Section{"stack of the " + e.Command, strings.Split(strings.TrimSpace(e.Value), "\n")})
+	}
+	return sections
+}
+
+// stateTime is when the servers' data shows the violation: at its start, or in the middle of a wait.
+func (t *teller) stateTime() time.Duration {
+	if t.waiting {
+		return t.violation.From + (t.violation.To-t.violation.From)/2
+	}
+	return t.violation.From
+}
+
+func (d *dataLog) stateSection(at time.Duration) Section {
+	var lines []string
+	state := d.state(at)
+	slices.SortStableFunc(state, func(a, b *version) int { return cmp.Compare(a.store, b.store) })
+	for _, v := range state {
+		line := d.place(v.slot)
+		if v.value.Data != "" {
+			line += " = " + d.value(v.value.Data)
+		}
+		if line += ", " + lifetime(v, at); v.writer.isRequest() {
+			line += ", written by " + d.sender(v.writer) + " at " + quantity.Seconds(v.writer.Time)
+		}
+		lines = append(lines, line)
+	}
+	if lines == nil {
+		lines = []string{"empty"}
+	}
+	return Section{"server state at " + quantity.Seconds(at), atMost(lines, 10)}
+}
+
+// lifetime says what will end a value. A TTL is given as it was set, which stays true if the server's clock jumps.
+func lifetime(v *version, at time.Duration) string {
+	switch {
+	case v.value.Ephemeral:
+		return "ephemeral"
+	case v.store == "":
+		return "persistent"
+	case v.value.Deadline == 0:
+		return "no TTL"
+	case at-v.by.Time <= onTime:
+		return "TTL " + quantity.Seconds(v.value.TTL)
+	}
+	return "TTL " + quantity.Seconds(v.value.TTL) + " from " + quantity.Seconds(v.by.Time)
+}
+
+// place names a slot, with its server if there are several.
+func (d *dataLog) place(s slot) string {
+	if s.store != "" && len(d.used) > 1 {
+		return d.short(s.key) + " on " + s.store
+	}
+	return d.short(s.key)
+}
+
+// sender names where a request is from: "c1's Unlock (lock.go:45)".
+func (d *dataLog) sender(e *entry) string {
+	what := d.method(e)
+	if what == "" || what == background {
+		what = strings.TrimSpace(what + " request")
+	}
+	if source := d.source(e).String(); source != "" {
+		what += " (" + source + ")"
+	}
+	return d.who(e) + "'s " + what
+}
+
+// stackLines lists each distinct stack once, behind the numbers of its steps.
+func stackLines(steps []ranked) (lines []string) {
+	numbers, width := map[string]string{}, 0
+	for i := range steps {
+		var frames []string
+		file := ""
+		for _, f := range steps[i].stack {
+			position := Source(f).String()
+			if f.File == file {
+				position = fmt.Sprint(":", f.Line)
+			}
+			frames, file = append(frames, functionName(f)+" "+position), f.File
+		}
+		line := strings.Join(atMost(frames, 8), " < ")
+		if line == "" {
+			continue
+		}
+		if numbers[line] == "" {
+			lines = append(lines, line)
+		}
+		numbers[line] = strings.TrimPrefix(fmt.Sprint(numbers[line], ",", steps[i].Number), ",")
+		width = max(width, len(numbers[line]))
+	}
+	for i, line := range lines {
+		lines[i] = fmt.Sprintf("%-*s  %s", width, numbers[line], line)
+	}
+	return lines
+}

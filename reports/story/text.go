@@ -1,0 +1,95 @@
+package story
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/picklock-dev/picklock/internal/quantity"
+)
+
+const textWidth = 112
+
+// String renders the story as plain text that ends with a newline.
+func (s Story) String() string {
+	var b strings.Builder
+	wrap(&b, s.Headline, 0)
+	b.WriteString("\n" + s.Title + "\n\n")
+	s.writeSteps(&b)
+	if s.Omitted > 0 {
+		fmt.Fprintf(&b, "    (%s omitted)\n", quantity.Plural(s.Omitted, "step"))
+	}
+	for _, section := range s.Sections {
+		b.WriteString("\n" + section.Title + ":\n")
+		for _, line := range section.Lines {
+			b.WriteString("    " + line + "\n")
+		}
+	}
+	if s.Conclusion != "" || s.Mechanism != "" {
+		b.WriteByte('\n')
+	}
+	for _, line := range [][2]string{{"cause: ", s.Conclusion}, {"pattern: ", s.Mechanism}} {
+		if line[1] != "" {
+			b.WriteString(line[0])
+			wrapFrom(&b, line[1], len(line[0]))
+		}
+	}
+	return b.String()
+}
+
+func (s Story) writeSteps(b *strings.Builder) {
+	timeWidth, whoWidth, sourceWidth := 0, 0, 0
+	for _, step := range s.Steps {
+		timeWidth = max(timeWidth, len(quantity.Seconds(step.Time)))
+		whoWidth = max(whoWidth, utf8.RuneCountInString(step.Who))
+		if source := step.Source.String(); source != "" {
+			sourceWidth = max(sourceWidth, utf8.RuneCountInString(source)+2)
+		}
+	}
+	for _, step := range s.Steps {
+		head := fmt.Sprintf("%2d. %*s  %-*s  %-*s", step.Number, timeWidth, quantity.Seconds(step.Time), whoWidth,
+			step.Who, sourceWidth, step.Source)
+		text, indent := step.Text, utf8.RuneCountInString(head)
+		if step.Clock != "" {
+			text += " [" + step.Clock + "]"
+		}
+		b.WriteString(head)
+		wrapFrom(b, text, indent)
+		if step.Detail != "" {
+			wrap(b, "ran "+step.Detail, indent+2)
+		}
+	}
+}
+
+// wrap writes a paragraph with an indent.
+func wrap(b *strings.Builder, text string, indent int) {
+	b.WriteString(strings.Repeat(" ", indent))
+	wrapFrom(b, text, indent)
+}
+
+// seconds matches a number with its unit.
+var seconds = regexp.MustCompile(`(\d) (s\b)`)
+
+// wrapFrom writes a paragraph whose first line has already come as far as the indent. It keeps numbers and units
+// together, and begins no line with two colons, where the log of a build would take them for a command.
+func wrapFrom(b *strings.Builder, text string, indent int) {
+	const space = "\x00" // one at which no line ends
+	text = strings.ReplaceAll(seconds.ReplaceAllString(text, "$1"+space+"$2"), " ::", space+"::")
+	column := indent
+	for i, word := range strings.Fields(text) {
+		width := utf8.RuneCountInString(word)
+		switch {
+		case i == 0:
+		case column+1+width > textWidth:
+			b.WriteString("\n" + strings.Repeat(" ", indent))
+			column = indent
+		default:
+			b.WriteByte(' ')
+			column++
+		}
+		b.WriteString(strings.ReplaceAll(word, space, " "))
+		column += width
+	}
+	b.WriteByte('\n')
+}
