@@ -1,13 +1,16 @@
 package zookeeper_test
 
 import (
+	"bytes"
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -25,6 +28,8 @@ var outcome = regexp.MustCompile(`\b(ok|closed|connected|[A-Z][A-Za-z]+)\b`)
 func TestConformanceRandom(t *testing.T) {
 	const never = 24 * time.Hour // so that nothing happens between two requests
 	theirs, ours := newPlayground(t, startReal(t, never)), newPlayground(t, startOurs(t, never, false))
+	compareRecording(t, theirs, flag.Lookup("rewrite").Value.String() == "true")
+	compareRecording(t, ours, false)
 	seen := map[string]int{} // what the scripts met, so that nobody takes a test of missing nodes for a pass
 	defer func() { t.Logf("met: %v", seen) }()
 	differ := func(lines []string) string {
@@ -52,6 +57,35 @@ func TestConformanceRandom(t *testing.T) {
 		lines = shorten(lines, func(lines []string) bool { return differ(lines) != "" })
 		t.Errorf("script %d (- ZooKeeper, + this package):\n%s\nrun\n%s\n----\n%s", seed, differ(lines),
 			strings.Join(lines, "\n"), theirs.run(strings.Join(lines, "\n")))
+	}
+}
+
+// TestConformanceRandomReplay needs no real server. TestConformanceRandom with -rewrite makes its recording.
+func TestConformanceRandomReplay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		compareRecording(t, newPlayground(t, startOurs(t, 24*time.Hour, false)), false)
+	})
+}
+
+func compareRecording(t *testing.T, on *playground, rewrite bool) {
+	t.Helper()
+	const name, firstSeed, scripts = "testdata/random.txt", 1 << 32, 20
+	var got bytes.Buffer
+	for i := range uint64(scripts) {
+		script := strings.Join(newGenerator(firstSeed+i).script(30), "\n")
+		fmt.Fprintf(&got, "\nrun\n%s\n----\n%s", script, on.run(script))
+	}
+	if rewrite {
+		if err := os.WriteFile(name, got.Bytes(), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(string(want), got.String()); diff != "" {
+		t.Errorf("%T differs from %s (-recorded +got):\n%s", on.on, name, diff)
 	}
 }
 
@@ -207,9 +241,9 @@ func (g *generator) request() string {
 		{3, g.multiRead},
 		{4, g.pipeline},
 		{4, g.access},
-		{3, g.rewatch},
+		{6, g.rewatch},
 		{6, g.connection},
-		{3, g.other},
+		{8, g.other},
 	}
 	total := 0
 	for _, kind := range kinds {
@@ -307,12 +341,13 @@ func (g *generator) access() string {
 }
 
 func (g *generator) rewatch() string {
-	if g.IntN(3) == 0 {
+	if g.IntN(2) == 0 {
 		return "addWatch " + g.path() + " " + g.pick("0", "1", "2")
 	}
 	paths := func() string { return g.pick("", "/a", "/a/x,/b", "/a,/b/x,/c") }
-	return fmt.Sprintf("%s zxid=%s data=%s exist=%s child=%s", g.pick("setWatches", "setWatches2"),
-		g.pick("0", "1000000", fmt.Sprint(g.IntN(30))), paths(), paths(), paths())
+	return fmt.Sprintf("%s zxid=%s data=%s exist=%s child=%s%s", g.pick("setWatches", "setWatches2"),
+		g.pick("0", "1000000", fmt.Sprint(g.IntN(30))), paths(), paths(), paths(),
+		g.pick("", " persistent=/a", " recursive=/a", " persistent=/b recursive=/a/x"))
 }
 
 func (g *generator) connection() string {

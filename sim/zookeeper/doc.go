@@ -68,29 +68,6 @@
 //
 // # Differences from ZooKeeper
 //
-// testdata/conformance holds requests with the replies of ZooKeeper 3.8.0; the tests hold this server to them, hold an
-// installed ZooKeeper to them, and send random requests to both. What is different on purpose:
-//
-//	subject                  ZooKeeper 3.8.0                     here
-//	the counter at its end   see Settings.CounterSticks          wraps, unless told to stick
-//	watchers of one path     told in any order                   in the order in which they came
-//	the lists of setWatches  in their order                      sorted
-//	sessions of one tick     end in any order                    in the order in which they began
-//	containers, TTL nodes    swept in any order                  by path
-//	more than 8 children     listed in the order of a tree       in the order in which they came
-//	  in one hash bucket
-//	connections of a client  60 for each address                 any number
-//	connections without a    closed after 10 to 20 s             stay
-//	  session
-//	TTL nodes                with extendedTypesEnabled only      always
-//	createTTL with a ttl of  ends the server                     BadArguments
-//	  -1 and no TTL mode
-//	SASL, createSession as   answered                            Unimplemented, and the connection closed
-//	  a request
-//	an ACL of a null scheme  InvalidACL                          MarshallingError
-//	strings that are not     a replacement character for each    for each byte
-//	  UTF-8                  part
-//	quotas                   kept in /zookeeper/quota            not kept
-//	latencies                measured                            0
-//	four-letter words        as the whitelist allows             ruok, srvr, stat, conf, isro
+// docs/zookeeper.md lists the supported operations and the known differences. testdata holds replies recorded from
+// ZooKeeper 3.8.0, which the tests compare with this server and with an installed one.
 package zookeeper
