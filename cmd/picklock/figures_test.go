@@ -1,0 +1,72 @@
+package main
+
+import (
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/sample"
+	"github.com/picklock-dev/picklock/reports/chart"
+)
+
+// TestFigurePages runs the console blocks of the pages about figures. An image whose title is a path must equal the
+// file that the commands wrote there; -rewrite copies it.
+func TestFigurePages(t *testing.T) {
+	blocks, images := regexp.MustCompile("(?s)```console(\n.*?)\n```"), regexp.MustCompile(`\((\S+\.png) "(\S+)"\)`)
+	for _, name := range []string{"getset-race.md", "plots.md"} {
+		t.Run(name, func(t *testing.T) {
+			page, folder := strings.ReplaceAll(read(t, filepath.Join(docs, name)), "\\\n", ""), t.TempDir()
+			if !blocks.MatchString(page) || !images.MatchString(page) {
+				t.Fatal("the page has no commands or no generated image")
+			}
+			for _, block := range blocks.FindAllStringSubmatch(page, -1) {
+				for _, example := range strings.Split(block[1], "\n$ ")[1:] {
+					checkConsoleExample(t, folder, example)
+				}
+			}
+			for _, image := range images.FindAllStringSubmatch(page, -1) {
+				shown, drawn := filepath.Join(docs, image[1]), read(t, filepath.Join(folder, image[2]))
+				if sample.Rewrite() {
+					write(t, shown, drawn)
+				} else if read(t, shown) != drawn {
+					t.Errorf("%s is out of date; run this test with -rewrite", shown)
+				}
+			}
+		})
+	}
+}
+
+// checkConsoleExample runs the first line and matches the others, in which "..." stands for any text.
+func checkConsoleExample(t *testing.T, folder, example string) {
+	t.Helper()
+	command, shown, _ := strings.Cut(example, "\n")
+	words := strings.Fields(command)
+	printed, code, want := "", exitExpected, exitExpected
+	switch {
+	case words[0] == "cat":
+		printed = read(t, filepath.Join(folder, words[1]))
+	case words[1] == "sweep" && !long.Tests():
+		t.Skip("the rest of the page sweeps; set PICKLOCK_LONG=1")
+	default:
+		printed, code = run(t, folder, words[1:]...)
+	}
+	if words[1] == "hunt" || words[1] == "replay" {
+		want = exitViolation
+	}
+	pattern := regexp.MustCompile("(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(shown), `\.\.\.`, ".*") + "\n?$")
+	if code != want || !pattern.MatchString(printed) {
+		t.Errorf("%s exits %d (want %d) and prints\n%s\nThe page shows\n%s", command, code, want, printed, shown)
+	}
+}
+
+func TestPlotsPageNamesEveryKind(t *testing.T) {
+	page := read(t, filepath.Join(docs, "plots.md"))
+	for _, kind := range slices.Concat(chart.PlotKinds(), chart.SweepKinds()) {
+		if !strings.Contains(page, "`"+kind+"`") {
+			t.Errorf("docs/plots.md does not describe the plot %s", kind)
+		}
+	}
+}
