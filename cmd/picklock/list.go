@@ -5,12 +5,12 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/table"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -88,11 +88,11 @@ func wholeSuite() (all []*scenarios.Scenario) {
 func listScenario(out io.Writer, s *scenarios.Scenario) {
 	fmt.Fprintf(out, "\n%s\n", s.Name)
 	writeWrapped(out, "  ", "", s.About)
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	var rows [][]string
 	for _, e := range s.Implementations {
-		fmt.Fprintf(table, "    %s\t%s\n", e.Implementation, expectationText(e))
+		rows = append(rows, []string{"    " + e.Implementation, expectationText(e)})
 	}
-	table.Flush()
+	table.Text(out, nil, rows)
 }
 
 // expectationText says in a few words what must come out.
@@ -110,7 +110,7 @@ func expectationText(e scenarios.Expectation) string {
 func listImplementation(out io.Writer, e impl.Entry) {
 	fmt.Fprintf(out, "\n%s\n", e.Name)
 	writeWrapped(out, "  ", "", e.About)
-	fmt.Fprintf(out, "  guarantees: %s\n", guaranteesText(e.Guarantees))
+	writeWrapped(out, "  ", "  ", "guarantees: "+guaranteesText(e.Guarantees))
 	if len(e.Knobs) > 0 {
 		fmt.Fprintln(out, "  knobs:")
 	}
@@ -145,23 +145,7 @@ func guaranteesText(p impl.Guarantees) string {
 	return strings.Join(guarantees, ", ")
 }
 
-// writeWrapped writes a text in lines of at most 100 columns: the first is indented, the others are by hang more.
+// writeWrapped writes an indented paragraph whose continuation lines are indented by hang more.
 func writeWrapped(out io.Writer, indent, hang, text string) {
-	const width = 100
-	line := indent
-	empty := true
-	for _, word := range strings.Fields(text) {
-		if !empty && len(line)+1+len(word) > width {
-			fmt.Fprintln(out, line)
-			line, empty = indent+hang, true
-		}
-		if !empty {
-			line += " "
-		}
-		line += word
-		empty = false
-	}
-	if !empty {
-		fmt.Fprintln(out, line)
-	}
+	table.Wrap(out, indent, indent+hang, text)
 }

@@ -163,7 +163,7 @@ func (s *shown) leases() {
 	var want []string
 	for _, e := range s.run.Timeline.Events {
 		if e.F == history.RecordSet {
-			want = append(want, "names "+e.Node+" with")
+			want = append(want, "is owned by "+e.Node+",")
 		}
 	}
 	got := s.texts("#picture .bar.lease title")
@@ -320,7 +320,7 @@ func (s *shown) filterMachine() {
 	s.click(`#machinelist input[data-name="c1"]`)
 	s.click("#kinds summary")
 	s.click(`#kindlist input[data-name="Requests and replies"]`)
-	control := 0
+	control := len(s.page.Story.Messages) // the counterexample's stay
 	for _, e := range s.entries {
 		if e.Kind == spacetime.Send && slices.Contains([]string{"open", "opened", "end", "reset"}, e.Text) {
 			control++

@@ -338,7 +338,8 @@ func (m *pageMaker) eventWords(h int) (spacetime.Kind, string) {
 	case history.Served:
 		kind, label = spacetime.Note, servedText(e)
 	case history.Applied:
-		kind, label = spacetime.Applied, "write"+by(e.Node)+map[bool]string{true: " accepted", false: " refused"}[e.Accepted]
+		kind, label = spacetime.Applied, strings.TrimSpace(e.Node+" write")+
+			map[bool]string{true: " accepted", false: " refused"}[e.Accepted]
 	case history.FaultApplied:
 		kind, label = spacetime.Fault, chronicle.FaultLabel(e.Command, e.Node)
 	case history.LeaseClock:
@@ -369,13 +370,6 @@ func (m *pageMaker) eventWords(h int) (spacetime.Kind, string) {
 // servedText says what the server decided.
 func servedText(e *history.Event) string {
 	return fmt.Sprintf("decides call %d: %s", e.Call, map[bool]string{true: "done", false: "no"}[e.Type == history.OK])
-}
-
-func by(node string) string {
-	if node == "" {
-		return ""
-	}
-	return " by " + node
 }
 
 func (m *pageMaker) recordLabel(h int) string {

@@ -37,7 +37,8 @@ func (m *pageMaker) addStory(s *story.Story) {
 			Event: row, Detail: step.Detail, Source: snippet(step.Source),
 		})
 	}
-	out.Messages = slices.DeleteFunc(out.Messages, func(row int) bool { return row == spacetime.None })
+	slices.Sort(out.Messages)
+	out.Messages = slices.DeleteFunc(slices.Compact(out.Messages), func(row int) bool { return row == spacetime.None })
 	m.page.Story = out
 }
 

@@ -392,8 +392,11 @@ class Painter {
     const text = hasLine(row) && kind !== DROP ? (leftward && server ? "← " : "") + labelOf(row) : "";
     const indent = server && this.badgeLanes.has(lane) ? 19 : 0;
     const reading = this.scene.clocks && this.claim("clock" + lane, y) ? this.reading(row) : null;
-    if (!text && !reading || !this.claim(lane + (left ? "left" : "right"), y)) return;
-    const at = left ? x - 10 - this.barsBeside(lane) : x + 10 + indent, base = y + (isMessage(row) && !server ? -3 : 4);
+    const side = lane + (left ? "left" : "right");
+    if (!text && !reading) return;
+    const raised = isMessage(row) && !server && this.claim(side, y - 7); // above its arrow, if that line is free
+    if (!raised && !this.claim(side, y)) return;
+    const at = left ? x - 10 - this.barsBeside(lane) : x + 10 + indent, base = y + (raised ? -3 : 4);
     const clockWidth = reading ? (reading.text.length + 1) * 5.8 : 0;
     const words = clipText(text, this.room(lane, y, left, text.length * 6.65 + clockWidth + indent) - clockWidth - indent, 6.65);
     const length = words.length * 6.65 + clockWidth + 4;
@@ -421,7 +424,7 @@ class Painter {
     while (width < wanted) {
       i += left ? -1 : 1;
       const other = order[i];
-      if (other === undefined) return left ? width : width + 24;
+      if (other === undefined) return left ? width : width + 22 - this.scene.laneIn;
       const at = Math.round(y / 6);
       if ([-2, -1, 0, 1, 2].some(d => this.busy.has(other * 1e5 + at + d))) break;
       if (this.inTheWay.some(([bar, y0, y1]) => bar === other && y0 < y + 8 && y1 > y - 12)) break;
