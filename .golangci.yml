@@ -57,6 +57,7 @@ linters:
             - github.com/cespare/xxhash/v2
             - github.com/jonboulle/clockwork
             - github.com/yuin/gopher-lua
+            - github.com/zeebo/xxh3
         faults:
           files: ["${config-path}/faults/**", "!$test"]
           list-mode: strict

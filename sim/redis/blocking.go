@@ -16,12 +16,21 @@ type waiter struct {
 	keys []keyOf
 	// kind is the type of key that can serve the waiter, "" for a waiter that only waits for time.
 	kind string
+	// ready replaces kind for a waiter that needs more than a key of some type.
+	ready func(key string) bool
 	// serve answers from a key that has something.
 	serve func(c *conn, key string)
 	// onTimeout answers when the time is over.
 	onTimeout func(c *conn)
 	copies    int64  // of WAIT: how many replicas have to have heard
 	cancel    func() // the timer, nil without one
+}
+
+func (w *waiter) canServe(k keyOf) bool {
+	if w.ready != nil {
+		return w.ready(k.key)
+	}
+	return w.conn.server.db(k.db).Type(k.key) == w.kind
 }
 
 func (w *waiter) stopTimer() {
@@ -78,7 +87,7 @@ func (s *server) finish(w *waiter, answer func(c *conn)) {
 func (s *server) collectReady() {
 	for _, w := range s.blocked {
 		for _, key := range w.keys {
-			if s.db(key.db).Type(key.key) == w.kind && !slices.Contains(s.ready, key) {
+			if w.canServe(key) && !slices.Contains(s.ready, key) {
 				s.ready = append(s.ready, key)
 			}
 		}
@@ -92,14 +101,14 @@ func (s *server) serveReady() {
 		key := s.ready[0]
 		s.ready = s.ready[1:]
 		for _, w := range slices.Clone(s.blocked) {
-			if s.db(key.db).Type(key.key) != w.kind || !slices.Contains(w.keys, key) || w.conn.waiting != w {
+			if !w.canServe(key) || !slices.Contains(w.keys, key) || w.conn.waiting != w {
 				continue
 			}
 			cmd, _ := lookup(w.args)
 			s.woken++
 			s.finish(w, func(c *conn) {
 				c.record(w.args)
-				s.noteChanges(c, keysOf(cmd, w.args), func() { w.serve(c, key.key) })
+				s.noteChanges(c, cmd, w.args, func() { w.serve(c, key.key) })
 			})
 			s.collectReady()
 		}
@@ -171,13 +180,9 @@ func blockingPop(kind, pop string) handler {
 }
 
 func blmove(c *conn, args []string) {
-	for _, side := range args[3:5] {
-		if !strings.EqualFold(side, "LEFT") && !strings.EqualFold(side, "RIGHT") {
-			c.writeError(errSyntax)
-			return
-		}
+	if c.validSides(args[3:5]) {
+		c.blockingMove(args, args[3], args[4], args[5])
 	}
-	c.blockingMove(args, args[3], args[4], args[5])
 }
 
 func brpoplpush(c *conn, args []string) { c.blockingMove(args, "RIGHT", "LEFT", args[3]) }
@@ -188,7 +193,7 @@ func (c *conn) blockingMove(args []string, from, to, seconds string) {
 		return
 	}
 	destination := args[2]
-	serve := func(c *conn, key string) { c.dispatch("LMOVE", key, destination, from, to) }
+	serve := func(c *conn, key string) { lmove(c, []string{"LMOVE", key, destination, from, to}) }
 	c.blockOn(args[1:2], waiter{args: args, kind: "list", serve: serve}, timeout, (*conn).writeNull)
 }
 

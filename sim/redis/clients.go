@@ -176,7 +176,12 @@ func clientKill(c *conn, args []string) {
 		case "ADDR":
 			keep(func(o *conn) bool { return o.from() == value })
 		case "TYPE":
-			keep(func(o *conn) bool { return o.kind() == strings.ToLower(value) })
+			kinds := "normal master replica slave pubsub" + either(c.version().has(never, 800), " primary", "")
+			if indexOf(strings.Fields(kinds), value) < 0 {
+				c.writeError("ERR Unknown client type '" + value + "'")
+				return
+			}
+			keep(func(o *conn) bool { return o.kind() == strings.Replace(strings.ToLower(value), "slave", "replica", 1) })
 		case "USER":
 			keep(func(*conn) bool { return value == "default" })
 		case "SKIPME":
@@ -203,13 +208,4 @@ func clientKill(c *conn, args []string) {
 		o.forget()
 		o.port.Close()
 	}
-}
-
-// commandTable is COMMAND. Of its documentation there is none.
-func commandTable(c *conn, args []string) {
-	if len(args) > 1 && strings.EqualFold(args[1], "DOCS") {
-		c.writeLen('%', 0)
-		return
-	}
-	delegate(c, args)
 }

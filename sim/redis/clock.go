@@ -24,8 +24,7 @@ type wallClock struct {
 	millis   int64
 	base     int64 // milliseconds, see above
 	earliest int64 // no key's deadline is before this
-	// fieldExpiry is set once a hash field was given a deadline. The store counts those down from the present, and
-	// then base must follow the clock from command to command.
+	// fieldExpiry is set once a hash field was given a deadline. Until then rebase skips the fields.
 	fieldExpiry bool
 }
 
@@ -48,7 +47,7 @@ func (s *server) tick() {
 		s.clock.millis = millis
 		s.store.SetTime(time.UnixMilli(millis).UTC())
 	}
-	if (millis > s.clock.earliest || s.clock.fieldExpiry) && !s.follows() {
+	if millis > s.clock.earliest && !s.follows() {
 		s.rebase()
 	}
 }
@@ -72,9 +71,13 @@ func (s *server) rebase() {
 		for _, key := range db.Keys() {
 			switch deadline, expires := s.deadline(db, key); {
 			case expires && s.clock.millis > deadline:
-				s.changed(keyOf{i, key}, nil)
+				s.expired(keyOf{i, key}, "expired")
+				continue
 			case expires:
 				s.clock.earliest = min(s.clock.earliest, deadline)
+			}
+			if s.clock.fieldExpiry {
+				s.expireFields(keyOf{i, key})
 			}
 		}
 	}
@@ -98,15 +101,13 @@ func (s *server) setDeadline(db *miniredis.RedisDB, key string, millis int64) {
 		db.Del(key)
 		return
 	}
-	ahead := min(max(millis-s.clock.base, -horizon), horizon)
-	db.SetTTL(key, time.Duration(ahead)*time.Millisecond+tick)
-	s.clock.earliest = min(s.clock.earliest, s.clock.base+ahead)
-	s.cycle()
+	db.SetTTL(key, s.schedule(millis))
 }
 
-// withFieldExpiry lets the store answer a command on the expiry of hash fields.
-func withFieldExpiry(c *conn, args []string) {
-	c.server.rebase()
-	delegate(c, args)
-	c.server.clock.fieldExpiry = true
+// schedule registers a deadline and returns it as the store keeps it.
+func (s *server) schedule(millis int64) time.Duration {
+	ahead := min(max(millis-s.clock.base, -horizon), horizon)
+	s.clock.earliest = min(s.clock.earliest, s.clock.base+ahead)
+	s.cycle()
+	return time.Duration(ahead)*time.Millisecond + tick
 }

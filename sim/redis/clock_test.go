@@ -133,6 +133,8 @@ func TestHashFieldsExpireByTheClock(t *testing.T) {
 	b.clock.move(-5 * time.Second)
 	b.want("HTTL h FIELDS 1 f", []any{int64(15)})
 	b.clock.move(15 * time.Second)
+	b.want("HPTTL h FIELDS 1 f", []any{int64(0)}) // like a key, it lives through the millisecond of its deadline
+	b.clock.move(time.Millisecond)
 	b.want("HGET h f", nil)
 	b.want("HGET h g", "w")
 }

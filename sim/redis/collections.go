@@ -2,6 +2,7 @@ package redis
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -53,9 +54,14 @@ func lrem(c *conn, args []string) {
 func paired(c *conn, args []string) {
 	start := len(c.out)
 	delegate(c, args)
-	isPairs := slices.ContainsFunc(args, func(arg string) bool { return strings.EqualFold(arg, "WITHSCORES") })
+	if indexOf(args[2:], "WITHSCORES") >= 0 {
+		c.nestPairs(start)
+	}
+}
+
+func (c *conn) nestPairs(start int) {
 	all, rest, _ := cutElement(slices.Clone(c.out[start:]))
-	if !c.resp3 || !isPairs || all.kind != '*' {
+	if !c.resp3 || all.kind != '*' {
 		return
 	}
 	c.out = c.out[:start]
@@ -106,4 +112,90 @@ func (c *conn) takingAway(args []string, run func()) {
 			db.HDel(key, args[2])
 		}
 	}
+}
+
+// lmove is LMOVE. The store would drop the deadline of a list whose only element is rotated.
+func lmove(c *conn, args []string) {
+	if !c.validSides(args[3:5]) {
+		return
+	}
+	db, start := c.database(), len(c.out)
+	remaining := db.TTL(args[2])
+	if delegate(c, args); c.failedSince(start) || c.out[start] == '_' || c.out[start+1] == '-' {
+		return
+	}
+	if remaining != 0 {
+		db.SetTTL(args[2], remaining)
+	}
+	c.event(strings.ToLower(args[4][:1]) + "push")
+	c.event(strings.ToLower(args[3][:1]) + "pop")
+}
+
+func rpoplpush(c *conn, args []string) {
+	lmove(c, []string{"LMOVE", args[1], args[2], "RIGHT", "LEFT"})
+}
+
+// smove is SMOVE, which changes nothing within one set.
+func smove(c *conn, args []string) {
+	if args[1] == args[2] {
+		c.dispatch("SISMEMBER", args[1], args[3])
+		return
+	}
+	present, _ := c.database().IsMember(args[2], args[3])
+	c.event(either(present, "", "sadd"))
+	delegate(c, args)
+}
+
+func (c *conn) validSides(sides []string) bool {
+	for _, side := range sides {
+		if !strings.EqualFold(side, "LEFT") && !strings.EqualFold(side, "RIGHT") {
+			c.writeError(errSyntax)
+			return false
+		}
+	}
+	return true
+}
+
+// changeMembers makes SADD and SREM. To the store each is a change, also one that adds or removes nothing.
+func changeMembers(add bool) handler {
+	return func(c *conn, args []string) {
+		if slices.ContainsFunc(args[2:], func(member string) bool {
+			present, err := c.database().IsMember(args[1], member)
+			return err != nil || present != add
+		}) {
+			delegate(c, args)
+		} else {
+			c.writeInt(0)
+		}
+	}
+}
+
+func spop(c *conn, args []string) {
+	start := len(c.out)
+	if seeded(c, args); c.resp3 && c.out[start] == '*' {
+		c.out[start] = '~'
+	}
+}
+
+// scan is SCAN, HSCAN, SSCAN and ZSCAN. The first call returns everything: the store's cursor is an index, which would
+// skip elements when earlier ones are deleted.
+func scan(c *conn, args []string) {
+	cursor := either(strings.EqualFold(args[0], "SCAN"), 1, 2)
+	if _, err := strconv.ParseUint(args[cursor], 10, 64); err != nil {
+		c.writeError("ERR invalid cursor")
+		return
+	}
+	request := append(slices.Clone(args[:cursor]), "0")
+	for option := range slices.Chunk(args[cursor+1:], 2) {
+		if n, _ := parseInteger(option[len(option)-1]); !strings.EqualFold(option[0], "COUNT") {
+			request = append(request, option...)
+		} else if n < 1 {
+			c.writeError(errSyntax)
+			return
+		}
+	}
+	resp3 := c.resp3
+	c.resp3 = false // scores are strings in both protocols
+	c.dispatch(request...)
+	c.resp3 = resp3
 }

@@ -1,6 +1,7 @@
 package redis
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -9,9 +10,11 @@ import (
 
 // Flags of a command, as COMMAND of Redis 7.0.15 reports them.
 const (
-	flagWrite    = 1 << iota // may change the data
-	flagReadOnly             // reads the data and never changes it
-	flagNoScript             // refused inside a script
+	flagWrite     = 1 << iota // may change the data
+	flagReadOnly              // reads the data and never changes it
+	flagNoScript              // refused inside a script
+	flagBlocks                // refused inside a script before Redis 7.2
+	flagContainer             // has subcommands
 )
 
 // handler executes a command and appends exactly one reply to c.out. The arguments include the command's name.
@@ -23,9 +26,14 @@ type command struct {
 	arity int    // number of words, name included; negative for a minimum
 	flags int
 	run   handler // nil for a container, such as SCRIPT
+	spec  spec
 }
 
 func (cmd *command) is(flag int) bool { return cmd.flags&flag != 0 }
+
+func (cmd *command) runsScript() bool {
+	return strings.HasPrefix(cmd.name, "eval") || strings.HasPrefix(cmd.name, "fcall")
+}
 
 // arityFits reports whether a request of n words can be this command.
 func (cmd *command) arityFits(n int) bool { return n == cmd.arity || cmd.arity < 0 && n >= -cmd.arity }
@@ -36,16 +44,22 @@ var table = []struct {
 	flags int
 	run   handler
 }{
-	{`append 3 getdel 2 getset 3 hdel -3 hmset -4 hset -4 hsetnx 4 incrbyfloat 3 linsert 5 lmove 5 lmpop -4 lpush -3
-		lpushx -3 lset 4 ltrim 4 persist 2 rename 3 renamenx 3 rpoplpush 3 rpush -3 rpushx -3 sadd -3 setrange 4 smove 4
-		srem -3 zadd -4 zincrby 4 zinterstore -4 zmpop -4 zpopmax -2 zpopmin -2 zrem -3 zremrangebyrank 4
-		zremrangebyscore 4 zunionstore -4`, flagWrite, delegate},
-	{`dbsize 1 getrange 4 hexists 3 hget 3 hgetall 2 hkeys 2 hlen 2 hmget -3 hscan -3 hstrlen 3 hvals 2
-		keys 2 lindex 3 llen 2 lpos -3 lrange 4 mget -2 scan -2 scard 2 sismember 3 smembers 2 smismember -3
-		sscan -3 strlen 2 type 2 zcard 2 zcount 4 zmscore -3 zrank 3 zrevrank 3 zscan -3 zscore 3`, flagReadOnly, delegate},
-	{"command -1", 0, commandTable},
+	{`append 3 getdel 2 getset 3 hsetnx 4 incrbyfloat 3 linsert 5 lmpop -4 lpush -3
+		lpushx -3 lset 4 ltrim 4 persist 2 rename 3 renamenx 3 rpush -3 rpushx -3
+		zmpop -4 zrem -3 zremrangebyrank 4
+		zremrangebyscore 4`, flagWrite, delegate},
+	{`dbsize 1 hexists 3 hget 3 hgetall 2 hkeys 2 hlen 2 hmget -3 hstrlen 3 hvals 2
+		keys 2 lindex 3 llen 2 lpos -3 lrange 4 mget -2 scard 2 sismember 3 smembers 2 smismember -3
+		strlen 2 type 2 zcard 2 zcount 4 zmscore -3 zscore 3`, flagReadOnly, delegate},
+	{"command -1", flagContainer, commandInfo},
+	{"command|info -2", 0, commandInfo},
+	{"command|count 2", 0, commandCount},
+	{"command|docs -2", 0, commandDocs},
+	{"command|getkeys -3", 0, commandGetKeys},
 
 	{"get 2", flagReadOnly, get},
+	{"getrange 4", flagReadOnly, getrange},
+	{"setrange 4", flagWrite, setrange},
 	{"set -3", flagWrite, set},
 	{"setex 4", flagWrite, setWithExpiry("EX")},
 	{"psetex 4", flagWrite, setWithExpiry("PX")},
@@ -56,7 +70,10 @@ var table = []struct {
 	{"decr 2 decrby 3", flagWrite, increment(-1)},
 
 	{"del -2 unlink -2", flagWrite, forEachKey((*miniredis.RedisDB).Del)},
-	{"exists -2", flagReadOnly, forEachKey((*miniredis.RedisDB).Exists)},
+	{"delex -2", flagWrite, delex},
+	{"delifeq 3", flagWrite, delifeq},
+	{"digest 2", flagReadOnly, digest},
+	{"exists -2 touch -2", flagReadOnly, forEachKey((*miniredis.RedisDB).Exists)},
 	{"expire -3", flagWrite, expire("EX")},
 	{"expireat -3", flagWrite, expire("EXAT")},
 	{"pexpire -3", flagWrite, expire("PX")},
@@ -68,23 +85,68 @@ var table = []struct {
 	{"select 2", 0, selectDB},
 	{"flushall -1 flushdb -1", flagWrite, flush},
 
-	{"hexpire -6 hpersist -5 hsetex -6", flagWrite, withFieldExpiry},
-	{"hpttl -5 httl -5", flagReadOnly, withFieldExpiry},
+	{"hexpire -6", flagWrite, hexpire("EX")},
+	{"hexpireat -6", flagWrite, hexpire("EXAT")},
+	{"hpexpire -6", flagWrite, hexpire("PX")},
+	{"hpexpireat -6", flagWrite, hexpire("PXAT")},
+	{"httl -5", flagReadOnly, httl("EX")},
+	{"hexpiretime -5", flagReadOnly, httl("EXAT")},
+	{"hpttl -5", flagReadOnly, httl("PX")},
+	{"hpexpiretime -5", flagReadOnly, httl("PXAT")},
+	{"hpersist -5", flagWrite, hpersist},
+	{"hgetdel -5", flagWrite, hgetdel},
+	{"hgetex -5", flagWrite, hgetex},
+	{"hsetex -6", flagWrite, hsetex},
+	{"hmset -4 hset -4", flagWrite, overwritingFields(2)},
+	{"hdel -3", flagWrite, overwritingFields(1)},
+	{"lmove 5", flagWrite, lmove},
+	{"rpoplpush 3", flagWrite, rpoplpush},
+	{"smove 4", flagWrite, smove},
+	{"zrank -3 zrevrank -3", flagReadOnly, zrank},
 	{"hincrby 4", flagWrite, hincrby},
 	{"lpop -2 rpop -2", flagWrite, pop},
 	{"lrem 4", flagWrite, lrem},
-	{"spop -2", flagWrite, seeded},
+	{"spop -2", flagWrite, spop},
+	{"sadd -3", flagWrite, changeMembers(true)},
+	{"srem -3", flagWrite, changeMembers(false)},
+	{"zadd -4", flagWrite, zadd},
+	{"zincrby 4", flagWrite, zincrby},
+	{"zpopmax -2 zpopmin -2", flagWrite, zpop},
+	{"zinterstore -4 zunionstore -4", flagWrite, zstore},
+	{"scan -2 hscan -3 sscan -3 zscan -3", flagReadOnly, scan},
 	{"zrange -4 zrangebyscore -4 zrevrange -4 zrevrangebyscore -4", flagReadOnly, paired},
 
-	{"blpop -3", flagNoScript | flagWrite, blockingPop("list", "LPOP")},
-	{"brpop -3", flagNoScript | flagWrite, blockingPop("list", "RPOP")},
-	{"bzpopmax -3", flagNoScript | flagWrite, blockingPop("zset", "ZPOPMAX")},
-	{"bzpopmin -3", flagNoScript | flagWrite, blockingPop("zset", "ZPOPMIN")},
-	{"blmove 6", flagNoScript | flagWrite, blmove},
-	{"brpoplpush 4", flagNoScript | flagWrite, brpoplpush},
+	{"xadd -5", flagWrite, onStream(2, xadd)},
+	{"xdel -3", flagWrite, onStream(2, xdel)},
+	{"xtrim -4", flagWrite, onStream(2, xtrim)},
+	{"xsetid -3", flagWrite, onStream(2, xsetid)},
+	{"xlen 2", flagReadOnly, onStream(2, xlen)},
+	{"xrange -4 xrevrange -4", flagReadOnly, onStream(2, xrange)},
+	{"xread -4", flagReadOnly, onStream(1, xread)},
+	{"xreadgroup -7", flagWrite, onStream(1, xread)},
+	{"xack -4", flagWrite, onStream(2, xack)},
+	{"xpending -3", flagReadOnly, onStream(2, xpending)},
+	{"xclaim -6", flagWrite, onStream(2, xclaim)},
+	{"xautoclaim -6", flagWrite, onStream(2, xautoclaim)},
+	{"xgroup|create -5", flagWrite, onStream(2, xgroupCreate)},
+	{"xgroup|destroy 4", flagWrite, onStream(2, xgroupDestroy)},
+	{"xgroup|setid -5", flagWrite, onStream(2, xgroupSetID)},
+	{"xgroup|createconsumer 5", flagWrite, onStream(2, xgroupCreateConsumer)},
+	{"xgroup|delconsumer 5", flagWrite, onStream(2, xgroupDelConsumer)},
+	{"xinfo|stream -3", flagReadOnly, onStream(2, xinfoStream)},
+	{"xinfo|groups 3", flagReadOnly, onStream(2, xinfoGroups)},
+	{"xinfo|consumers 4", flagReadOnly, onStream(2, xinfoConsumers)},
+
+	{"blpop -3", flagBlocks | flagWrite, blockingPop("list", "LPOP")},
+	{"brpop -3", flagBlocks | flagWrite, blockingPop("list", "RPOP")},
+	{"bzpopmax -3", flagBlocks | flagWrite, blockingPop("zset", "ZPOPMAX")},
+	{"bzpopmin -3", flagBlocks | flagWrite, blockingPop("zset", "ZPOPMIN")},
+	{"blmove 6", flagBlocks | flagWrite, blmove},
+	{"brpoplpush 4", flagBlocks | flagWrite, brpoplpush},
 	{"blmpop -5", flagWrite, blockingMultiPop("list", "LMPOP")},
 	{"bzmpop -5", flagWrite, blockingMultiPop("zset", "ZMPOP")},
-	{"wait 3", flagNoScript, wait},
+	{"wait 3", flagBlocks, wait},
+	{"waitaof 4", 0, waitAOF},
 	{"psync -3", flagNoScript, psync},
 	{"replconf -1", flagNoScript, replconf},
 	{"sentinel -1", flagNoScript, sentinel},
@@ -99,10 +161,16 @@ var table = []struct {
 	{"evalsha -3", flagNoScript, eval((*conn).findScript, false)},
 	{"eval_ro -3", flagNoScript | flagReadOnly, eval((*conn).loadScript, true)},
 	{"evalsha_ro -3", flagNoScript | flagReadOnly, eval((*conn).findScript, true)},
-	{"script -2 client -2 config -2", 0, nil},
+	{"fcall -3", flagNoScript, eval((*conn).findFunction, false)},
+	{"fcall_ro -3", flagNoScript | flagReadOnly, eval((*conn).findFunction, true)},
+	{"client -2 cluster -2 config -2 function -2 pubsub -2 script -2 xgroup -2 xinfo -2", flagContainer, nil},
+	{"function|load -3", flagNoScript | flagWrite, functionLoad},
+	{"function|delete 3", flagNoScript | flagWrite, functionDelete},
+	{"function|flush -2", flagNoScript | flagWrite, functionFlush},
+	{"function|list -2", flagNoScript, functionList},
 	{"script|exists -3", flagNoScript, scriptExists},
 	{"script|flush -2", flagNoScript, scriptFlush},
-	{"script|kill 2", flagNoScript, scriptKill},
+	{"script|kill 2 function|kill 2", flagNoScript, scriptKill},
 	{"script|load 3", flagNoScript, scriptLoad},
 
 	{"subscribe -2", flagNoScript, subscribe(channels)},
@@ -113,8 +181,13 @@ var table = []struct {
 	{"sunsubscribe -1", flagNoScript, unsubscribe(shards)},
 	{"publish 3", 0, publish},
 	{"spublish 3", 0, spublish},
+	{"pubsub|channels -2", 0, listTopics(channels)},
+	{"pubsub|shardchannels -2", 0, listTopics(shards)},
+	{"pubsub|numsub -2", 0, countSubscribers(channels)},
+	{"pubsub|shardnumsub -2", 0, countSubscribers(shards)},
+	{"pubsub|numpat 2", 0, countPatterns},
 
-	{"auth -2", flagNoScript, delegate},
+	{"auth -2", flagNoScript, auth},
 	{"hello -1", flagNoScript, hello},
 	{"reset 1", flagNoScript, reset},
 	{"quit 1", flagNoScript, quit},
@@ -132,7 +205,14 @@ var table = []struct {
 	{"client|no-evict 3 client|no-touch 3 client|setinfo 4", flagNoScript, accept},
 	{"config|get -3", flagNoScript, configGet},
 	{"config|set -4", flagNoScript, configSet},
-	{"cluster -2", 0, clusterDisabled},
+	{"cluster|slots 2", 0, inCluster(clusterSlots)},
+	{"cluster|shards 2", 0, inCluster(clusterShards)},
+	{"cluster|nodes 2", 0, inCluster(clusterNodes)},
+	{"cluster|info 2", 0, inCluster(clusterInfo)},
+	{"cluster|myid 2", 0, inCluster(clusterMyID)},
+	{"cluster|keyslot 3", 0, inCluster(clusterKeySlot)},
+	{"asking 1", 0, inCluster(asking)},
+	{"readonly 1 readwrite 1", 0, readMode},
 	{"info -1", 0, info},
 	{"role 1", flagNoScript, role},
 	{"time 1", 0, timeOfDay},
@@ -149,13 +229,20 @@ func init() {
 			if err != nil { // the table is a constant
 				panic(err)
 			}
-			cmd := &command{words[i], arity, row.flags, row.run}
+			spec, _ := specOf(words[i])
+			cmd := &command{words[i], arity, row.flags, row.run, spec}
 			if strings.Contains(cmd.name, "|") {
 				subcommands[cmd.name] = cmd
 				continue
 			}
 			commands[cmd.name] = cmd
 			commands[strings.ToUpper(cmd.name)] = cmd
+		}
+	}
+	for _, missing := range missingOptions {
+		for name := range strings.FieldsSeq(missing.commands) {
+			cmd := cmp.Or(commands[name], subcommands[name])
+			cmd.run = missing.guard(name, cmd.run)
 		}
 	}
 }
@@ -168,13 +255,17 @@ func lookup(args []string) (*command, string) {
 			return nil, unknownCommand(args)
 		}
 	}
-	if cmd.run != nil || len(args) < 2 {
+	if !cmd.is(flagContainer) || len(args) < 2 {
 		return cmd, ""
 	}
 	if sub := subcommands[cmd.name+"|"+strings.ToLower(args[1])]; sub != nil {
 		return sub, ""
 	}
-	return nil, "ERR unknown subcommand '" + clip(args[1], 128) + "'. Try " + strings.ToUpper(cmd.name) + " HELP."
+	return nil, unknownSubcommand(args)
+}
+
+func unknownSubcommand(args []string) string {
+	return "ERR unknown subcommand '" + clip(args[1], 128) + "'. Try " + strings.ToUpper(args[0]) + " HELP."
 }
 
 // unknownCommand words the refusal of a command that does not exist, with the first arguments as Redis shows them.
@@ -189,6 +280,7 @@ func unknownCommand(args []string) string {
 }
 
 // Lacks reports whether an error has the refusal of a command that does not exist here, from a script or outside.
+// [Options].OnUnsupported also reports options, Lua functions and errors that the client hides.
 func Lacks(text string) bool {
 	return strings.Contains(text, "ERR unknown command '") || strings.Contains(text, errScriptUnknown)
 }

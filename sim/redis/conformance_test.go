@@ -140,13 +140,26 @@ func startReal(t *testing.T, options ...string) *real {
 	if text, err := osexec.Command(path, "--version").Output(); err != nil || !strings.Contains(string(text), "v=7.0.") {
 		unavailable(t, "redis-server is not of version 7.0: "+strings.TrimSpace(string(text)))
 	}
+	return startProgram(t, path, options...)
+}
+
+// debian is the version that startReal starts.
+var debian = Version{release: 700, patch: 15}
+
+func freePort(t *testing.T) string {
 	free, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	address := free.Addr().String()
-	_ = free.Close()
-	_, port, _ := net.SplitHostPort(address)
+	defer free.Close()
+	_, port, _ := net.SplitHostPort(free.Addr().String())
+	return port
+}
+
+func startProgram(t *testing.T, path string, options ...string) *real {
+	t.Helper()
+	port := freePort(t)
+	address := "127.0.0.1:" + port
 	arguments := append([]string{
 		"--port", port, "--bind", "127.0.0.1", "--save", "", "--appendonly", "no",
 		"--dir", t.TempDir(),
@@ -356,7 +369,7 @@ func shape(reply string) string {
 // TestConformance holds this server to scripts whose replies were recorded from redis-server 7.0.15.
 func TestConformance(t *testing.T) {
 	datadriven.Walk(t, filepath.Join("testdata", "conformance"), func(t *testing.T, path string) {
-		server := newSimulated(config{now: time.Now})
+		server := newSimulated(config{now: time.Now, version: debian})
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			return runScript(t, server, d.Input)
 		})
@@ -401,7 +414,7 @@ func TestConformanceRandom(t *testing.T) {
 		seeds = 60
 	}
 	for seed := range seeds {
-		ours := newSimulated(config{now: time.Now})
+		ours := newSimulated(config{now: time.Now, version: debian})
 		theirs.send(999, []string{"FLUSHALL"})
 		theirs.receive(999)
 		theirs.send(999, []string{"SCRIPT", "FLUSH"})
@@ -577,9 +590,6 @@ func (g generator) next() (conn int, args []string) {
 		args = g.line(transactionLines)
 	case 7, 8:
 		args = g.line(collectionLines)
-		if g.tracking && args[0] == "ZADD" { // one that changes nothing is a change to the store, see the package's comment
-			args[2] = strconv.Itoa(g.IntN(1 << 30))
-		}
 	default:
 		args = g.trackingCommand()
 	}

@@ -40,6 +40,9 @@ type conn struct {
 	subscriptions subscriptions
 	failure       *scriptFailure // of the next script that gets so far
 
+	effect               effect // of the running command
+	asking, readsReplica bool   // ASKING and READONLY, in a cluster
+
 	toSentinel bool     // it has asked for the primary
 	latest     *command // that it has sent
 
@@ -156,14 +159,11 @@ func without[T comparable](all []T, one T) []T {
 // execute carries out one request and appends its reply, unless the connection has to wait for it.
 func (c *conn) execute(args []string) {
 	start := len(c.out)
-	cmd, refusal := lookup(args)
-	if cmd != nil && !cmd.arityFits(len(args)) {
-		refusal = errArity(cmd.name)
-	}
-	if refusal == "" && cmd.is(flagWrite) && c.server.follows() {
-		refusal = errReadOnly
-	}
+	cmd, refusal, redirected := c.admit(args)
 	switch {
+	case redirected && cmd.name == "exec":
+		c.endTransaction()
+		c.writeError(refusal)
 	case refusal != "" && cmd != nil && cmd.name == "exec":
 		c.abort(refusal)
 	case refusal != "":
@@ -184,15 +184,36 @@ func (c *conn) execute(args []string) {
 	if c.waiting == nil {
 		c.observe(args, start)
 	}
+	c.asking = c.asking && (c.transaction != nil || cmd != nil && cmd.name == "asking")
 	if c.server.tracked {
 		c.server.current = nil
 		c.finishTracked(cmd)
 	}
-	if c.server.replication != nil && (cmd == nil || cmd.name != "wait") {
+	if c.server.replication != nil && (cmd == nil || cmd.name != "wait" && cmd.name != "waitaof") {
 		c.server.gather()
 		c.wrote = c.server.replication.offset
 	}
 	c.server.serveReady() // before the next command of a pipeline, which must not find what others waited for
+}
+
+// admit finds the command of a request and the error that keeps it from running, if any.
+func (c *conn) admit(args []string) (cmd *command, refusal string, redirected bool) {
+	if cmd, refusal = c.resolve(args); cmd == nil {
+		return nil, refusal, false
+	}
+	if !cmd.arityFits(len(args)) || cmd.name == "zrank" && len(args) > 3 && !c.version().has(702, 702) {
+		return cmd, errArity(cmd.name), false
+	}
+	if !c.server.usage.accessedData && c.port != nil {
+		c.server.usage.accessedData = cmd.spec.first > 0 || cmd.runsScript()
+	}
+	if refusal = c.route(cmd, args); refusal != "" {
+		return cmd, refusal, true
+	}
+	if cmd.is(flagWrite) && c.server.follows() {
+		return cmd, errReadOnly, false
+	}
+	return cmd, c.underPressure(cmd), false
 }
 
 // perform runs a command whose number of arguments is right.
@@ -223,9 +244,9 @@ func (c *conn) observe(args []string, start int) {
 	if c.scripted {
 		id = c.server.caller.id
 	}
-	woken := c.server.woken
-	c.server.woken = 0
-	hook(Executed{Conn: id, Args: args, Raw: c.out[start:], Nested: c.scripted || c.executing, Woken: woken})
+	woken, effect := c.server.woken, c.effect
+	c.server.woken, c.effect = 0, asReplied
+	hook(Executed{Conn: id, Args: args, Raw: c.out[start:], Nested: c.scripted || c.executing, Woken: woken, effect: effect})
 }
 
 // delegate lets the store answer a command as it was sent.
@@ -248,7 +269,8 @@ func (c *conn) dispatch(args ...string) {
 		_ = s.writer.Flush()
 	}
 	start := len(c.out)
-	c.peer.Resp3 = c.resp3
+	scored := args[0][0]|0x20 == 'z'
+	c.peer.Resp3 = c.resp3 || scored
 	s.sink.out = &c.out
 	if takesAway(args[0]) {
 		c.takingAway(args, func() { s.table.Dispatch(c.peer, args) })
@@ -256,6 +278,9 @@ func (c *conn) dispatch(args ...string) {
 		s.table.Dispatch(c.peer, args)
 	}
 	_ = s.writer.Flush() // writes to memory
+	if scored {
+		c.rewriteScores(start)
+	}
 	if c.resp3 && string(c.out[start:]) == "*-1\r\n" {
 		c.out = append(c.out[:start], "_\r\n"...) // the store knows no null array of RESP3
 	}
@@ -291,6 +316,7 @@ func (s *server) settle() {
 	}
 	s.broadcast()
 	s.stream()
+	s.checkpoint()
 	for len(s.dirty) > 0 {
 		c := s.dirty[0]
 		s.dirty = slices.Delete(s.dirty, 0, 1)

@@ -2,13 +2,22 @@ package redis
 
 import (
 	"fmt"
+	"maps"
 	"strconv"
 	"strings"
 	"time"
 )
 
-// version is the Redis that this server says it is and is compared with.
-const version = "7.0.15"
+// auth accepts any credentials, so that a client can keep its production settings.
+func auth(c *conn, args []string) {
+	if len(args) > 3 {
+		c.writeError(errSyntax)
+		return
+	}
+	c.writeOK()
+}
+
+func (s *server) mode() string { return either(s.shard == nil, "standalone", "cluster") }
 
 func ping(c *conn, args []string) {
 	switch {
@@ -53,11 +62,7 @@ func hello(c *conn, args []string) {
 	for len(options) > 0 {
 		switch option := strings.ToUpper(options[0]); {
 		case option == "AUTH" && len(options) >= 3:
-			if options[1] != "default" {
-				c.writeError("WRONGPASS invalid username-password pair or user is disabled.")
-				return
-			}
-			options = options[3:] // the default user has no password: any is right
+			options = options[3:] // see auth
 		case option == "SETNAME" && len(options) >= 2:
 			if !validName(options[1]) {
 				c.writeError(errClientName)
@@ -71,7 +76,7 @@ func hello(c *conn, args []string) {
 	}
 	c.resp3, c.name = protocol == 3, name
 	c.writeLen('%', 7)
-	c.writeBulk("server", "redis", "version", version, "proto")
+	c.writeBulk("server", either(c.version().since(never, 800), "valkey", "redis"), "version", c.version().number(), "proto")
 	c.writeInt(protocol)
 	c.writeBulk("id")
 	c.writeInt(c.clientID)
@@ -79,7 +84,7 @@ func hello(c *conn, args []string) {
 	if c.server.follows() {
 		role = "replica"
 	}
-	c.writeBulk("mode", "standalone", "role", role, "modules")
+	c.writeBulk("mode", c.server.mode(), "role", role, "modules")
 	c.writeLen('*', 0)
 }
 
@@ -87,7 +92,7 @@ func reset(c *conn, _ []string) {
 	c.endTransaction()
 	c.server.topics.dropAll(c)
 	c.tracking = tracking{}
-	c.db, c.resp3, c.name = 0, false, ""
+	c.db, c.resp3, c.name, c.readsReplica = 0, false, "", false
 	c.writeStatus("RESET")
 }
 
@@ -122,33 +127,37 @@ func accept(c *conn, _ []string) { c.writeOK() }
 // settings are the answers to CONFIG GET.
 var settings = map[string]string{
 	"appendonly": "yes", "databases": strconv.Itoa(databases), "maxmemory": "0", "maxmemory-policy": "noeviction",
-	"notify-keyspace-events": "", "save": "", "timeout": "0",
+	"cluster-enabled": "no", "notify-keyspace-events": "", "save": "", "timeout": "0",
 }
 
 func configGet(c *conn, args []string) {
+	values := maps.Clone(settings)
+	values["notify-keyspace-events"] = c.server.events.wanted
+	values["cluster-enabled"] = either(c.server.shard == nil, "no", "yes")
 	var found []string
 	for _, name := range args[2:] {
-		if value, known := settings[strings.ToLower(name)]; known {
+		if value, known := values[strings.ToLower(name)]; known {
 			found = append(found, strings.ToLower(name), value)
+		} else {
+			c.server.unsupported(fmt.Sprintf("CONFIG GET %.40q", name))
 		}
 	}
 	c.writeLen('%', len(found)/2)
 	c.writeBulk(found...)
 }
 
-// configSet knows one setting that can be changed: which events of keys are told.
 func configSet(c *conn, args []string) {
-	if len(args) != 4 || !strings.EqualFold(args[2], "notify-keyspace-events") {
+	switch {
+	case len(args)%2 != 0:
+		c.writeError(errSyntax)
+	case len(args) > 4:
+		c.refuseUnsupported("CONFIG SET with several parameters")
+	case strings.EqualFold(args[2], "notify-keyspace-events"):
+		c.setEvents(args[3])
+	default:
+		c.server.unsupported(fmt.Sprintf("CONFIG SET %.40q", args[2]))
 		c.writeError("ERR Unknown option or number of arguments for CONFIG SET - '" + strings.ToLower(args[2]) + "'")
-		return
 	}
-	c.server.events.wanted, c.server.tracked = args[3], true
-	c.server.cycle()
-	c.writeOK()
-}
-
-func clusterDisabled(c *conn, _ []string) {
-	c.writeError("ERR This instance has cluster support disabled")
 }
 
 // timeOfDay is TIME: the machine's wall clock.
@@ -182,13 +191,20 @@ func role(c *conn, _ []string) {
 	}
 }
 
-// info tells what clients look for, in all sections whichever they ask for: the version, the role, and who is
-// connected.
-func info(c *conn, _ []string) {
-	c.writeBulk(fmt.Sprintf("# Server\r\nredis_version:%s\r\nredis_mode:standalone\r\narch_bits:64\r\n\r\n"+
+// info always answers with the same sections: the version, the clients, the role and the mode.
+func info(c *conn, args []string) {
+	for _, section := range args[1:] {
+		if indexOf(strings.Fields("server clients replication cluster default all everything"), section) < 0 {
+			c.server.unsupported(fmt.Sprintf("the section %.40q of INFO", section))
+		}
+	}
+	s, v := c.server, c.version()
+	c.writeBulk(fmt.Sprintf("# Server\r\nredis_version:%s\r\n%s%s_mode:%s\r\narch_bits:64\r\n\r\n"+
 		"# Clients\r\nconnected_clients:%d\r\nblocked_clients:%d\r\n\r\n"+
-		"# Replication\r\n%s\r\n# Cluster\r\ncluster_enabled:0\r\n",
-		version, len(c.server.conns), len(c.server.blocked), c.server.replicationInfo()))
+		"# Replication\r\n%s\r\n# Cluster\r\ncluster_enabled:%d\r\n",
+		v.asRedis().number(), either(v.valkey, "server_name:valkey\r\nvalkey_version:"+v.number()+"\r\n", ""),
+		either(v.since(never, 800), "server", "redis"), s.mode(), len(s.conns), len(s.blocked), s.replicationInfo(),
+		either(s.shard == nil, 0, 1)))
 }
 
 func (s *server) replicationInfo() string {

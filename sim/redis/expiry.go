@@ -11,6 +11,8 @@ import (
 // The four ways to tell a time are named as the options of SET: EX and PX count seconds and milliseconds from now, EXAT
 // and PXAT count them from 1970.
 
+var timeUnits = []string{"EX", "PX", "EXAT", "PXAT"}
+
 func inSeconds(unit string) bool { return strings.HasPrefix(unit, "EX") }
 
 func isAbsolute(unit string) bool { return strings.HasSuffix(unit, "AT") }
@@ -70,12 +72,18 @@ func expire(unit string) handler {
 			c.writeInt(0)
 			return
 		case when <= c.server.clock.millis:
-			db.Del(key)
+			c.expireNow(key)
 		default:
 			c.server.setDeadline(db, key, when)
 		}
 		c.writeInt(1)
 	}
+}
+
+// expireNow deletes a key that was given a deadline in the past.
+func (c *conn) expireNow(key string) {
+	c.database().Del(key)
+	c.event(either(c.version().since(never, 801), "expired", "del"))
 }
 
 // timeLeft makes TTL, PTTL, EXPIRETIME and PEXPIRETIME.
@@ -117,6 +125,8 @@ func selectDB(c *conn, args []string) {
 	switch {
 	case !ok:
 		c.writeError(errNotInteger)
+	case n != 0 && c.server.shard != nil:
+		c.writeError("ERR SELECT is not allowed in cluster mode")
 	case n < 0 || n >= databases:
 		c.writeError("ERR DB index is out of range")
 	default:

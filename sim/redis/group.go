@@ -154,8 +154,16 @@ const switched = "+switch-master"
 // group, or of the machine that is in none.
 func sentinel(c *conn, args []string) {
 	m := c.server.machine
-	if m == nil || len(args) != 3 {
+	if m == nil || len(args) < 2 {
 		c.writeError(unknownCommand(args))
+		return
+	}
+	if indexOf(strings.Fields("get-master-addr-by-name master replicas slaves sentinels"), args[1]) < 0 {
+		c.refuseUnsupported(fmt.Sprintf("SENTINEL %.40q", args[1]))
+		return
+	}
+	if len(args) != 3 {
+		c.writeError(errArity("sentinel|" + args[1]))
 		return
 	}
 	c.toSentinel = true
@@ -182,8 +190,6 @@ func sentinel(c *conn, args []string) {
 		}
 	case what == "sentinels":
 		c.writeLen('*', 0) // there is no other that has to be known
-	default:
-		c.writeError("ERR unknown subcommand '" + clip(args[1], 128) + "'. Try SENTINEL HELP.")
 	}
 }
 

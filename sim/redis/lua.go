@@ -4,10 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"sync"
 
 	lua "github.com/yuin/gopher-lua"
+
+	"github.com/picklock-dev/picklock/sim/redis/internal/lua51"
 )
 
 // interpreter is a Lua machine with the libraries that Redis offers. Making one costs a hundred times what a lock's
@@ -18,12 +19,17 @@ type interpreter struct {
 	onError   *lua.LFunction
 	budget    budget
 	globals   *lua.LTable // what scripts see through the read-only environment
+	redis     *lua.LTable
+	os        lua.LValue
+	version   Version
 	protected map[*lua.LTable]bool
 	words     []string // scratch for the arguments of redis.call
 	// spent tells that the machine must not be used again: its coroutines may be in any state.
 	spent bool
 
 	// Of the running script:
+	server   *server
+	script   *script
 	caller   *conn
 	nested   *conn // runs what the script calls
 	readOnly bool
@@ -61,41 +67,56 @@ func (b *budget) Err() error {
 	return nil
 }
 
-// runScript executes a script and appends its reply.
+// runScript executes a script or function and appends its reply.
 func (c *conn) runScript(s *script, keys, argv []string, readOnly bool) {
 	server, nested := c.server, c.server.nested
 	server.caller, server.keys = c, keys
 	nested.db, nested.out = c.db, nested.out[:0]
 
-	in, ok := interpreters.Get().(*interpreter)
-	if !ok {
-		in = newInterpreter()
+	in := s.interpreter()
+	in.prepare(server)
+	in.script, in.caller, in.nested, in.readOnly, in.writes = s, c, nested, readOnly, 0
+	var result lua.LValue
+	var err error
+	if s.library != nil {
+		result, err = in.execute(s.function, in.list(keys), in.list(argv))
+	} else {
+		in.globals.RawSetString("KEYS", in.list(keys))
+		in.globals.RawSetString("ARGV", in.list(argv))
+		result, err = in.execute(in.state.NewFunctionFromProto(s.body))
 	}
-	in.caller, in.nested, in.readOnly, in.writes = c, nested, readOnly, 0
-	in.budget.left = server.config.scriptBudget
-	in.globals.RawSetString("KEYS", in.list(keys))
-	in.globals.RawSetString("ARGV", in.list(argv))
-	result, err := in.execute(s)
 	switch {
 	case err == nil:
 		in.reply(result, 0)
 	case in.budget.left < 0:
 		in.spent = true
 		c.writeError(fmt.Sprintf("BUSY the script was stopped after %d instructions. script: %s",
-			server.config.scriptBudget, s.sha))
+			server.config.scriptBudget, s.name))
 	default:
-		c.writeError(in.errorText(err, s.sha))
+		c.writeError(in.errorText(err, s.name))
 	}
-	in.caller, in.nested = nil, nil
-	if in.spent {
+	in.server, in.caller, in.nested = nil, nil, nil
+	switch {
+	case s.library != nil:
+	case in.spent:
 		in.state.Close()
-		return
+	default:
+		interpreters.Put(in)
 	}
-	interpreters.Put(in)
+}
+
+func (s *script) interpreter() *interpreter {
+	if s.library != nil {
+		return s.library.interpreter
+	}
+	if in, ok := interpreters.Get().(*interpreter); ok {
+		return in
+	}
+	return newInterpreter()
 }
 
 // execute runs the body of a script. The machine panics when its stack is full in the midst of handling an error.
-func (in *interpreter) execute(s *script) (result lua.LValue, err error) {
+func (in *interpreter) execute(body *lua.LFunction, arguments ...lua.LValue) (result lua.LValue, err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			in.spent = true
@@ -104,8 +125,11 @@ func (in *interpreter) execute(s *script) (result lua.LValue, err error) {
 	}()
 	L := in.state
 	defer L.SetTop(0)
-	L.Push(L.NewFunctionFromProto(s.body))
-	if err := L.PCall(0, 1, in.onError); err != nil {
+	L.Push(body)
+	for _, argument := range arguments {
+		L.Push(argument)
+	}
+	if err := L.PCall(len(arguments), 1, in.onError); err != nil {
 		return nil, err
 	}
 	return L.Get(-1), nil
@@ -134,7 +158,7 @@ func (in *interpreter) errorText(err error, sha string) string {
 		text = string(message)
 	}
 	if source, line := thrown.RawGetString("source"), thrown.RawGetString("line"); line != lua.LNil {
-		text += " script: " + sha + ", on " + source.String() + ":" + line.String() + "."
+		text += fmt.Sprintf(" script: %son %s:%s.", either(in.version.since(never, 901), "", sha+", "), source, line)
 	}
 	return text
 }
@@ -143,7 +167,7 @@ func (in *interpreter) errorText(err error, sha string) string {
 func (in *interpreter) handleError(L *lua.LState) int {
 	thrown, ok := L.Get(1).(*lua.LTable)
 	if !ok {
-		thrown = in.field("err", lua.LString("ERR "+luaText(L.Get(1))))
+		thrown = in.field("err", lua.LString("ERR "+lua51.Text(L.Get(1))))
 	}
 	for level := 1; level <= 3; level++ {
 		if source, line := position(L, level); line > 0 {
@@ -164,12 +188,4 @@ func position(L *lua.LState, level int) (source string, line int) {
 		}
 	}
 	return "", 0
-}
-
-// luaText is tostring: numbers have 14 significant digits, as in Lua.
-func luaText(v lua.LValue) string {
-	if n, ok := v.(lua.LNumber); ok {
-		return strconv.FormatFloat(float64(n), 'g', 14, 64)
-	}
-	return v.String()
 }

@@ -3,13 +3,15 @@ package redis
 import (
 	"encoding/json"
 	"fmt"
-	"iter"
 	"maps"
 	"math"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	lua "github.com/yuin/gopher-lua"
+
+	"github.com/picklock-dev/picklock/sim/redis/internal/lua51"
 )
 
 // cjsonNull stands for JSON's null, which Lua's nil cannot be inside a table. It is one value for all machines and is
@@ -30,7 +32,7 @@ func cjsonTable(L *lua.LState) *lua.LTable {
 		},
 		"decode": func(L *lua.LState) int {
 			var value any
-			if err := json.Unmarshal([]byte(L.CheckString(1)), &value); err != nil {
+			if err := json.Unmarshal(escapeBytes(L.CheckString(1)), &value); err != nil {
 				at := int64(1)
 				if malformed, ok := err.(*json.SyntaxError); ok {
 					at = max(at, malformed.Offset)
@@ -47,6 +49,29 @@ func cjsonTable(L *lua.LState) *lua.LTable {
 	return table
 }
 
+// byteRunes is where the private-use code points begin that carry bytes through encoding/json, which would replace
+// invalid UTF-8 such as a binary token.
+const byteRunes = 0x10ff00
+
+func escapeBytes(text string) (out []byte) {
+	for _, char := range []byte(text) {
+		out = utf8.AppendRune(out, rune(char)+either[rune](char < utf8.RuneSelf, 0, byteRunes))
+	}
+	return out
+}
+
+func unescapeBytes(text string) string {
+	var out []byte
+	for _, r := range text {
+		if r >= byteRunes+utf8.RuneSelf {
+			out = append(out, byte(r))
+		} else {
+			out = utf8.AppendRune(out, r)
+		}
+	}
+	return string(out)
+}
+
 // fromJSON converts what was decoded. The keys of an object come in sorted order.
 func fromJSON(L *lua.LState, value any, depth int) lua.LValue {
 	if depth > maxJSONDepth {
@@ -58,7 +83,7 @@ func fromJSON(L *lua.LState, value any, depth int) lua.LValue {
 	case float64:
 		return lua.LNumber(v)
 	case string:
-		return lua.LString(v)
+		return lua.LString(unescapeBytes(v))
 	case []any:
 		table := L.CreateTable(len(v), 0)
 		for _, item := range v {
@@ -68,21 +93,11 @@ func fromJSON(L *lua.LState, value any, depth int) lua.LValue {
 	case map[string]any:
 		table := L.CreateTable(0, len(v))
 		for _, key := range slices.Sorted(maps.Keys(v)) {
-			table.RawSetString(key, fromJSON(L, v[key], depth+1))
+			table.RawSetString(unescapeBytes(key), fromJSON(L, v[key], depth+1))
 		}
 		return table
 	}
 	return cjsonNull
-}
-
-// entries goes through a table in the order in which its keys were set. LTable.ForEach has no order.
-func entries(table *lua.LTable) iter.Seq2[lua.LValue, lua.LValue] {
-	return func(yield func(key, value lua.LValue) bool) {
-		key, value := table.Next(lua.LNil)
-		for key != lua.LNil && yield(key, value) {
-			key, value = table.Next(key)
-		}
-	}
 }
 
 // jsonEncoder builds a text. What has no place in JSON is an error of the script.
@@ -101,7 +116,7 @@ func (e *jsonEncoder) value(value lua.LValue, depth int) {
 		if f := float64(v); math.IsNaN(f) || math.IsInf(f, 0) {
 			e.L.RaiseError("Cannot serialise number: must not be NaN or Inf")
 		}
-		e.WriteString(luaText(v))
+		e.WriteString(lua51.Text(v))
 	case lua.LString:
 		e.WriteString(`"` + jsonEscapes.Replace(string(v)) + `"`)
 	case *lua.LTable:
@@ -131,7 +146,7 @@ func (e *jsonEncoder) table(table *lua.LTable, depth int) {
 		e.L.RaiseError("Cannot serialise, excessive depth (%d)", depth)
 	}
 	items, length, isList := 0, 0, true
-	for key := range entries(table) {
+	for key := range lua51.Entries(table) {
 		items++
 		index, ok := key.(lua.LNumber)
 		isList = isList && ok && index >= 1 && index <= math.MaxInt32 && index == lua.LNumber(int(index))
@@ -152,11 +167,11 @@ func (e *jsonEncoder) table(table *lua.LTable, depth int) {
 	}
 	e.WriteByte('{')
 	separator := ""
-	for key, value := range entries(table) {
+	for key, value := range lua51.Entries(table) {
 		if key.Type() != lua.LTString && key.Type() != lua.LTNumber {
 			e.L.RaiseError("Cannot serialise table: table key must be a number or string")
 		}
-		e.WriteString(separator + `"` + jsonEscapes.Replace(luaText(key)) + `":`)
+		e.WriteString(separator + `"` + jsonEscapes.Replace(lua51.Text(key)) + `":`)
 		e.value(value, depth)
 		separator = ","
 	}

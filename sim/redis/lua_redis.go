@@ -1,10 +1,11 @@
 package redis
 
 import (
-	"math"
 	"strings"
 
 	lua "github.com/yuin/gopher-lua"
+
+	"github.com/picklock-dev/picklock/sim/redis/internal/lua51"
 )
 
 // This file is what the table "redis" of the scripts has to do with commands, and the conversion between the values of
@@ -20,17 +21,32 @@ const (
 	errScriptArgType = "ERR Lua redis lib command arguments must be strings or integers"
 )
 
+var valkeyWording = strings.NewReplacer("This Redis", "This Valkey", "Redis ", "", "Lua redis lib c", "C",
+	"redis lib ", "")
+
 func (in *interpreter) redisTable() *lua.LTable {
-	table := in.state.SetFuncs(in.state.NewTable(), map[string]lua.LGFunction{
+	return in.state.SetFuncs(in.state.NewTable(), map[string]lua.LGFunction{
 		"call":  func(L *lua.LState) int { return in.call(L, true) },
 		"pcall": func(L *lua.LState) int { return in.call(L, false) },
 		"sha1hex": func(L *lua.LState) int {
-			L.Push(lua.LString(sha1Hex(luaText(L.Get(1)))))
+			L.Push(lua.LString(sha1Hex(lua51.Text(L.Get(1)))))
 			return 1
 		},
+		"setresp": func(L *lua.LState) int {
+			if protocol := L.CheckInt(1); protocol == 3 {
+				return in.unsupported(L, "redis.setresp(3)")
+			} else if protocol != 2 {
+				L.RaiseError("RESP version must be 2 or 3.")
+			}
+			return 0
+		},
+		"set_repl": func(L *lua.LState) int {
+			if L.Get(1) != in.redis.RawGetString("REPL_ALL") && (in.server.replication != nil || in.server.journal != nil) {
+				return in.unsupported(L, "redis.set_repl")
+			}
+			return 0
+		},
 	})
-	table.RawSetString("REDIS_VERSION", lua.LString(version))
-	return table
 }
 
 // call is redis.call and redis.pcall.
@@ -38,6 +54,9 @@ func (in *interpreter) call(L *lua.LState, raise bool) int {
 	c := in.nested
 	c.out = c.out[:0]
 	if cmd, words, refusal := in.request(L); refusal != "" {
+		if in.version.since(never, 800) {
+			refusal = valkeyWording.Replace(refusal)
+		}
 		c.writeError(refusal)
 	} else {
 		c.perform(cmd, words)
@@ -64,26 +83,30 @@ func (in *interpreter) request(L *lua.LState) (cmd *command, words []string, ref
 		case lua.LString:
 			words = append(words, string(word))
 		case lua.LNumber:
-			words = append(words, formatDouble(float64(word)))
+			words = append(words, in.version.formatDouble(float64(word)))
 		default:
 			return nil, nil, errScriptArgType
 		}
 	}
 	in.words = words
-	cmd, _ = lookup(words)
+	cmd, _ = in.nested.resolve(words)
 	switch {
 	case cmd == nil:
 		refusal = errScriptUnknown
 	case !cmd.arityFits(len(words)):
 		refusal = errScriptArity
-	case cmd.is(flagNoScript):
+	case cmd.is(flagNoScript), cmd.is(flagBlocks) && !in.version.has(702, 702):
 		refusal = errScriptDenied
 	case in.readOnly && cmd.is(flagWrite):
 		refusal = errScriptWrites
-	case cmd.is(flagWrite) && in.nested.server.follows():
+	case cmd.is(flagWrite) && in.server.follows():
 		refusal = errReadOnly
-	case cmd.is(flagWrite) && in.fails():
-		refusal = errScriptFailed
+	case in.server.under(OutOfMemory) && !in.script.declared && in.writes == 0 && cmd.grows(in.version):
+		refusal = errOutOfMemory // a script that has written is never stopped halfway
+	default:
+		if refusal = in.route(cmd, words); refusal == "" && cmd.is(flagWrite) && in.fails() {
+			refusal = errScriptFailed
+		}
 	}
 	return cmd, words, refusal
 }
@@ -137,7 +160,7 @@ func (in *interpreter) reply(value lua.LValue, depth int) {
 	case lua.LString:
 		c.writeBulk(string(v))
 	case lua.LNumber:
-		c.writeInt(truncate(float64(v)))
+		c.writeInt(lua51.Truncate(float64(v)))
 	case lua.LBool:
 		if v {
 			c.writeInt(1)
@@ -151,14 +174,6 @@ func (in *interpreter) reply(value lua.LValue, depth int) {
 	}
 }
 
-// truncate converts as a C cast does on the processors that Redis runs on.
-func truncate(f float64) int64 {
-	if f >= math.MaxInt64 || f < math.MinInt64 || math.IsNaN(f) {
-		return math.MinInt64
-	}
-	return int64(f)
-}
-
 // replyTable appends a list, or the error or status that a table has in its only field.
 func (in *interpreter) replyTable(table *lua.LTable, depth int) {
 	c := in.caller
@@ -169,6 +184,12 @@ func (in *interpreter) replyTable(table *lua.LTable, depth int) {
 	if text, ok := table.RawGetString("ok").(lua.LString); ok {
 		c.writeStatus(string(text))
 		return
+	}
+	for _, kind := range []string{"double", "map", "set", "big_number", "verbatim_string"} {
+		if table.RawGetString(kind) != lua.LNil {
+			c.refuseUnsupported("a script that returns {" + kind + "=...}")
+			return
+		}
 	}
 	n := 0
 	for table.RawGetInt(n+1) != lua.LNil {

@@ -7,6 +7,8 @@ import (
 	"strconv"
 
 	lua "github.com/yuin/gopher-lua"
+
+	"github.com/picklock-dev/picklock/sim/redis/internal/lua51"
 )
 
 // allowedGlobals are the functions of Lua that scripts may use as they are. What a script could use to read the machine
@@ -24,10 +26,10 @@ local string, redis = ...
 
 redis.LOG_DEBUG, redis.LOG_VERBOSE, redis.LOG_NOTICE, redis.LOG_WARNING = 0, 1, 2, 3
 redis.REPL_NONE, redis.REPL_AOF, redis.REPL_SLAVE, redis.REPL_REPLICA, redis.REPL_ALL = 0, 1, 2, 2, 3
-redis.REDIS_VERSION_NUM = 0x7000f
 function redis.replicate_commands() return true end
-function redis.log() end -- there is no log file, and nobody to replicate to
-function redis.set_repl() end
+function redis.log() end -- there is no log file
+function redis.debug() end
+function redis.breakpoint() return false end
 
 local function reply_of(kind)
 	return function(...)
@@ -64,14 +66,18 @@ func newInterpreter() *interpreter {
 		in.globals.RawSetString(name, L.G.Global.RawGetString(name))
 	}
 	in.replaceBuiltins()
+	in.declareMissing(libraries)
+	lua51.Install(L, in.globals)
 	for _, name := range slices.Sorted(maps.Keys(libraries)) {
 		in.globals.RawSetString(name, in.readOnlyView(libraries[name]))
 	}
 	in.globals.RawSetString("_VERSION", lua.LString("Lua 5.1"))
+	in.redis, in.os = libraries["redis"], in.globals.RawGetString("os")
+	in.imitate(Version{})
 
 	// Scripts see an empty table that finds everything in globals and takes no assignment.
 	in.globals.Metatable = in.field("__index", L.NewFunction(func(L *lua.LState) int {
-		L.RaiseError("Script attempted to access nonexistent global variable '%s'", luaText(L.Get(2)))
+		L.RaiseError("Script attempted to access nonexistent global variable '%s'", lua51.Text(L.Get(2)))
 		return 0
 	}))
 	environment := in.readOnlyView(in.globals)
@@ -100,6 +106,10 @@ func (in *interpreter) openLibraries() map[string]*lua.LTable {
 		"math":      open(lua.MathLibName, lua.OpenMath),
 		"coroutine": open(lua.CoroutineLibName, lua.OpenCoroutine),
 		"cjson":     cjsonTable(L),
+		"cmsgpack":  lua51.MessagePack(L),
+		"struct":    lua51.Struct(L),
+		"bit":       lua51.Bit(L),
+		"os":        L.NewTable(),
 		"redis":     in.redisTable(),
 	}
 	compiled, err := L.LoadString(prelude)
@@ -110,13 +120,10 @@ func (in *interpreter) openLibraries() map[string]*lua.LTable {
 	L.Push(libraries["string"])
 	L.Push(libraries["redis"])
 	L.Call(2, 0)
-	// Methods of strings ("x"):len() look in the library itself; nobody may replace it.
-	if methods, ok := L.GetMetatable(lua.LString("")).(*lua.LTable); ok {
-		methods.RawSetString("__metatable", lua.LFalse)
-	}
 	in.limitStrings(libraries["string"])
 	in.countCoroutines(libraries["coroutine"])
 	in.seedMath(libraries["math"])
+	lua51.Correct(L)
 	return libraries
 }
 
@@ -147,7 +154,7 @@ func (in *interpreter) replaceBuiltins() {
 	}
 	in.replace(in.globals, "tostring", func(L *lua.LState, tostring lua.LGFunction) int {
 		if n, ok := L.Get(1).(lua.LNumber); ok {
-			L.Push(lua.LString(luaText(n)))
+			L.Push(lua.LString(lua51.Text(n)))
 			return 1
 		}
 		return tostring(L)
@@ -184,12 +191,9 @@ func (in *interpreter) replaceBuiltins() {
 	})
 }
 
-// maxText bounds the strings that one library call can make, which costs a script one instruction only.
-const maxText = 64 << 20
-
 func (in *interpreter) limitStrings(library *lua.LTable) {
 	in.replace(library, "rep", func(L *lua.LState, rep lua.LGFunction) int {
-		if n := L.CheckInt(2); n > 0 && len(L.CheckString(1)) > maxText/n {
+		if n := L.CheckInt(2); n > 0 && len(L.CheckString(1)) > lua51.MaxText/n {
 			L.RaiseError("resulting string too large")
 		}
 		return rep(L)
@@ -220,7 +224,7 @@ func (in *interpreter) countCoroutines(library *lua.LTable) {
 func (in *interpreter) seedMath(library *lua.LTable) {
 	const span = 1<<31 - 1
 	in.replace(library, "random", func(L *lua.LState, _ lua.LGFunction) int {
-		state := &in.nested.server.random
+		state := &in.server.random
 		*state = (*state*0x5deece66d + 0xb) & (1<<48 - 1)
 		r := float64(*state>>17%span) / span
 		low, high := 1, 0
@@ -242,7 +246,7 @@ func (in *interpreter) seedMath(library *lua.LTable) {
 		return 1
 	})
 	in.replace(library, "randomseed", func(L *lua.LState, _ lua.LGFunction) int {
-		in.nested.server.random = uint64(uint32(L.CheckInt(1)))<<16 | 0x330e
+		in.server.random = uint64(uint32(L.CheckInt(1)))<<16 | 0x330e
 		return 0
 	})
 }

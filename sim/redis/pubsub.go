@@ -118,8 +118,41 @@ func (c *conn) confirm(kind topicKind, verb string, name ...string) {
 func publish(c *conn, args []string) {
 	received := c.server.post(args[1], args[2])
 	c.server.gather(args...)
+	if shard := c.server.shard; shard != nil && (c.port != nil || c.scripted) {
+		shard.forward(args[1], args[2])
+	}
 	c.writeInt(int64(received))
 }
+
+// listTopics makes PUBSUB CHANNELS and SHARDCHANNELS.
+func listTopics(kind topicKind) handler {
+	return func(c *conn, args []string) {
+		if len(args) > 3 {
+			c.writeError(errArity("pubsub|" + args[1]))
+			return
+		}
+		var names []string
+		for _, topic := range c.server.topics[kind] {
+			if len(args) == 2 || globMatches(args[2], topic.name) {
+				names = append(names, topic.name)
+			}
+		}
+		c.writeRequest(names...)
+	}
+}
+
+// countSubscribers makes PUBSUB NUMSUB and SHARDNUMSUB.
+func countSubscribers(kind topicKind) handler {
+	return func(c *conn, args []string) {
+		c.writeLen('*', 2*len(args[2:]))
+		for _, name := range args[2:] {
+			c.writeBulk(name)
+			c.writeInt(int64(len(c.server.topics.find(kind, name).subscribers)))
+		}
+	}
+}
+
+func countPatterns(c *conn, _ []string) { c.writeInt(int64(len(c.server.topics[patterns]))) }
 
 // post gives a message to whoever listens to a channel, and counts them.
 func (s *server) post(name, message string) int {

@@ -2,7 +2,6 @@ package redis
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -54,7 +53,7 @@ func (s *server) gather(message ...string) {
 	}
 	r, c := s.replication, s.newConn(0, nil)
 	for _, key := range r.changed {
-		c.writeState(key)
+		c.writeState(key, 0)
 	}
 	r.changed = r.changed[:0]
 	if len(message) > 0 {
@@ -88,63 +87,6 @@ func (c *conn) writeRequest(words ...string) {
 	c.writeBulk(words...)
 }
 
-// writeState appends the requests that give a key the state that it has here, whatever it was.
-func (c *conn) writeState(key keyOf) {
-	if key.db != 0 {
-		c.writeRequest("SELECT", strconv.Itoa(key.db))
-		defer c.writeRequest("SELECT", "0")
-	}
-	c.db = key.db
-	db, name := c.database(), key.key
-	deadline, expires := c.server.deadline(db, name)
-	at := strconv.FormatInt(deadline, 10)
-	if value, err := db.Get(name); err == nil {
-		words := []string{"SET", name, value}
-		if expires {
-			words = append(words, "PXAT", at)
-		}
-		c.writeRequest(words...)
-		return
-	}
-	c.writeRequest("DEL", name)
-	words := c.items(db.Type(name), name)
-	if len(words) == 0 {
-		return
-	}
-	if c.writeRequest(words...); expires {
-		c.writeRequest("PEXPIREAT", name, at)
-	}
-}
-
-// items is the request that makes a key of several items; nil for one that is not there.
-func (c *conn) items(kind, name string) []string {
-	var read []string
-	var write string
-	switch kind {
-	case "hash":
-		read, write = []string{"HGETALL", name}, "HSET"
-	case "list":
-		read, write = []string{"LRANGE", name, "0", "-1"}, "RPUSH"
-	case "set":
-		read, write = []string{"SMEMBERS", name}, "SADD"
-	case "zset":
-		read, write = []string{"ZRANGE", name, "0", "-1", "WITHSCORES"}, "ZADD"
-	default:
-		return nil
-	}
-	items, _ := decode([]byte(c.silently(read...))).([]any)
-	words := []string{write, name}
-	for _, item := range items {
-		words = append(words, fmt.Sprint(item))
-	}
-	if kind == "zset" {
-		for pair := range slices.Chunk(words[2:], 2) { // ZADD wants the score first
-			slices.Reverse(pair)
-		}
-	}
-	return words
-}
-
 // psync is PSYNC, with which a replica begins: it gets all that there is, and from then on the stream.
 func psync(c *conn, args []string) {
 	s := c.server
@@ -159,18 +101,9 @@ func psync(c *conn, args []string) {
 
 // snapshot is everything that there is, as a replica takes it.
 func (s *server) snapshot() []byte {
-	c := s.newConn(0, nil)
-	c.writeRequest("FLUSHALL")
-	for i, db := range s.dbs[:databases] {
-		if db == nil {
-			continue
-		}
-		for _, key := range db.Keys() {
-			c.writeState(keyOf{i, key})
-		}
-	}
-	begin := s.replication.offset - int64(len(c.out)) // so that who has taken all of it is where the stream is
-	return append(fmt.Appendf(nil, "+FULLRESYNC %s %d\r\n", strings.Repeat("0", 40), begin), c.out...)
+	dump := s.dump()
+	begin := s.replication.offset - int64(len(dump)) // so that who has taken all of it is where the stream is
+	return append(fmt.Appendf(nil, "+FULLRESYNC %s %d\r\n", strings.Repeat("0", 40), begin), dump...)
 }
 
 // replconf is REPLCONF: a replica says how far it has heard.
@@ -183,7 +116,7 @@ func replconf(c *conn, args []string) {
 	s := c.server
 	for _, w := range slices.Clone(s.blocked) {
 		if w.copies > 0 && s.copiesOf(w.conn) >= w.copies {
-			s.finish(w, (*conn).writeCopies)
+			s.finish(w, w.onTimeout)
 		}
 	}
 }
@@ -192,6 +125,9 @@ func replconf(c *conn, args []string) {
 func (s *server) copiesOf(c *conn) (n int64) {
 	if s.replication == nil {
 		return 0
+	}
+	if c.scripted {
+		c = s.caller
 	}
 	for _, replica := range s.replication.copies {
 		if replica.heard >= c.wrote {
@@ -207,33 +143,46 @@ const errWaitOnReplica = "ERR WAIT cannot be used with replica instances. Please
 	"replica is configured to be writable (which is not the default) writes to replicas are just local and are not " +
 	"propagated."
 
-// wait is WAIT: it answers how many replicas have heard of what the connection wrote, once they are enough or the time
-// is over.
-func wait(c *conn, args []string) {
-	if c.server.follows() {
-		c.writeError(errWaitOnReplica)
-		return
-	}
-	replicas, ok := parseInteger(args[1])
-	if !ok {
-		c.writeError(errNotInteger)
-		return
-	}
-	millis, ok := parseInteger(args[2])
+// wait is WAIT: it answers how many replicas have the connection's writes, once they are enough or the time is over.
+func wait(c *conn, args []string) { c.waitForReplicas(args, (*conn).writeCopies) }
+
+// waitAOF is WAITAOF. Every server has an append-only file and flushes it on demand.
+func waitAOF(c *conn, args []string) {
 	switch {
-	case !ok:
+	case args[1] != "0" && args[1] != "1":
+		c.writeError("ERR value is out of range, value must between 0 and 1")
+	case strings.HasPrefix(args[2], "-"):
+		c.writeError("ERR value is out of range, must be positive")
+	default:
+		c.waitForReplicas(args, func(c *conn) {
+			if j := c.server.journal; j != nil {
+				j.synced = c.server.config.now()
+			}
+			c.writeValue([]any{1, c.server.copiesOf(c)})
+		})
+	}
+}
+
+// waitForReplicas serves a request that ends with a number of replicas and a timeout.
+func (c *conn) waitForReplicas(args []string, answer func(*conn)) {
+	replicas, isCount := parseInteger(args[len(args)-2])
+	millis, isTime := parseInteger(args[len(args)-1])
+	switch {
+	case c.server.follows():
+		c.writeError(errWaitOnReplica)
+	case !isCount:
+		c.writeError(errNotInteger)
+	case !isTime:
 		c.writeError("ERR timeout is not an integer or out of range")
 	case millis < 0:
 		c.writeError("ERR timeout is negative")
 	case c.server.copiesOf(c) >= replicas || !c.mayWait():
-		c.writeCopies()
+		answer(c)
 	default:
 		if r := c.server.replication; r != nil {
-			ask := c.server.newConn(0, nil)
-			ask.writeRequest("REPLCONF", "GETACK", "*")
-			r.add(ask.out)
+			r.add(requestOf("REPLCONF", "GETACK", "*"))
 		}
-		w := &waiter{args: args, copies: replicas, onTimeout: (*conn).writeCopies}
+		w := &waiter{args: args, copies: replicas, onTimeout: answer}
 		c.wait(w, time.Duration(min(millis, maxMillis))*time.Millisecond)
 	}
 }
@@ -313,7 +262,11 @@ func (l *source) Bytes(p []byte) {
 		if err != nil || words == nil {
 			break
 		}
-		l.apply(words)
+		if words[0] == "REPLCONF" {
+			l.acknowledge()
+		} else {
+			l.conn.apply(words)
+		}
 		s.replication.offset += int64(before - len(l.input)) // an answer to GETACK is about what came before
 	}
 	s.settle()
@@ -328,7 +281,7 @@ func (l *source) begins() bool {
 	words := strings.Fields(string(line))
 	l.input = l.input[n:]
 	l.server.replication.offset, _ = parseInteger(words[len(words)-1])
-	l.synced, l.server.replication.joined = true, true
+	l.synced, l.server.replication.joined, l.server.libraries = true, true, nil
 	return true
 }
 
@@ -341,24 +294,6 @@ func requestOf(words ...string) []byte {
 	var c conn
 	c.writeRequest(words...)
 	return c.out
-}
-
-// apply carries out a request of the stream. No deadline counts as passed, whatever the clock says: a replica is told
-// when a key is over.
-func (l *source) apply(words []string) {
-	if words[0] == "REPLCONF" {
-		l.acknowledge()
-		return
-	}
-	cmd, _ := lookup(words)
-	if cmd == nil {
-		return
-	}
-	s := l.server
-	now := s.clock.millis
-	s.clock.millis, l.conn.out = math.MinInt64, l.conn.out[:0]
-	l.conn.perform(cmd, words)
-	s.clock.millis = now
 }
 
 // hiding runs a read. On a replica it finds no key that is over by the clock there, although the key stays until the

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/alicebob/miniredis/v2/fpconv"
 )
 
 // ReplyError is an error that the server answered: the request was received and refused.
@@ -72,8 +74,56 @@ func (c *conn) writeLen(kind byte, n int) {
 	c.out = append(strconv.AppendInt(append(c.out, kind), int64(n), 10), "\r\n"...)
 }
 
-// formatDouble writes a number with 17 significant digits, as Redis 7.0 does: also inf, -inf and nan.
-func formatDouble(f float64) string {
+func (c *conn) writeFlag(set bool) { c.writeInt(either[int64](set, 1, 0)) }
+
+// Aggregates for writeValue, besides []any.
+type (
+	replyMap  []any // keys and values in turn
+	statusSet []string
+)
+
+func (c *conn) writeMap(pairs ...any) { c.writeValue(replyMap(pairs)) }
+
+// writeValue appends a nested reply.
+func (c *conn) writeValue(value any) {
+	var items []any
+	switch v := value.(type) {
+	case nil:
+		c.writeNull()
+	case int:
+		c.writeInt(int64(v))
+	case int64:
+		c.writeInt(v)
+	case entry:
+		c.writeEntry(v)
+	case []any:
+		c.writeLen('*', len(v))
+		items = v
+	case replyMap:
+		c.writeLen('%', len(v)/2)
+		items = v
+	case statusSet:
+		c.writeLen('~', len(v))
+		for _, text := range v {
+			c.writeStatus(text)
+		}
+	default:
+		c.writeBulk(fmt.Sprint(v))
+	}
+	for _, item := range items {
+		c.writeValue(item)
+	}
+}
+
+// formatDouble writes a number with 17 significant digits, or since 7.2 with as few as identify it.
+func (v Version) formatDouble(f float64) string {
+	modern := v.since(702, 702)
+	switch {
+	case f == math.Trunc(f) && either(modern, math.Abs(f) <= 1<<62, f != 0 && math.Abs(f) < 1e17):
+		return strconv.FormatInt(int64(f), 10)
+	case modern && !math.IsInf(f, 0) && !math.IsNaN(f):
+		return fpconv.Dtoa(f)
+	}
 	return strings.ToLower(strings.TrimPrefix(strconv.FormatFloat(f, 'g', 17, 64), "+"))
 }
 

@@ -3,11 +3,13 @@ package redis
 import (
 	"crypto/sha1"
 	"encoding/hex"
+	"slices"
 	"strings"
 	"sync"
 
 	lua "github.com/yuin/gopher-lua"
-	"github.com/yuin/gopher-lua/parse"
+
+	"github.com/picklock-dev/picklock/sim/redis/internal/lua51"
 )
 
 // defaultScriptBudget is how many instructions of the Lua machine a script may take: some tenths of a second of real
@@ -18,10 +20,16 @@ const errNoScript = "NOSCRIPT No matching script. Please use EVAL."
 
 // script is a compiled script. Compiled code holds no state, so all servers of the process share it.
 type script struct {
-	sha      string
+	name     string // the digest, or the name of a function
 	body     *lua.FunctionProto
-	readOnly bool   // the header says no-writes
+	declared bool // it has a header or is a function, so that its flags count
+	flags    []string
 	refusal  string // what is wrong with the source, when body is nil
+
+	// Of a function, which belongs to one server:
+	library     *library
+	function    *lua.LFunction
+	description any // a string or nil
 }
 
 // compiled keeps compiled scripts by their source. Nothing is evicted singly: programs have few scripts, and a
@@ -54,22 +62,60 @@ func sha1Hex(text string) string {
 }
 
 func translate(source string) *script {
-	made := &script{sha: sha1Hex(source)}
-	body := source
-	if strings.HasPrefix(source, "#!") { // such as "#!lua flags=no-writes"
-		header, rest, _ := strings.Cut(source, "\n")
-		made.readOnly = strings.Contains(header, "no-writes")
-		body = "\n" + rest // the lines keep their numbers
+	made := &script{name: sha1Hex(source), declared: strings.HasPrefix(source, "#!")}
+	if made.declared {
+		header, rest, complete := strings.Cut(source, "\n")
+		made.refusal = either(complete, made.readHeader(strings.Fields(header)), "ERR Invalid script shebang")
+		if made.refusal != "" {
+			return made
+		}
+		source = "\n" + rest // the lines keep their numbers
 	}
-	chunk, err := parse.Parse(strings.NewReader(body), chunkName)
-	if err == nil {
-		made.body, err = lua.Compile(chunk, chunkName)
-	}
-	if err != nil {
+	var err error
+	if made.body, err = lua51.Compile(source, chunkName); err != nil {
 		made.body = nil
 		made.refusal = "ERR Error compiling script (new function): " + parseErrorText(err)
 	}
 	return made
+}
+
+var scriptFlags = []string{"no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys"}
+
+// readHeader reads a line such as "#!lua flags=no-writes".
+func (s *script) readHeader(words []string) (refusal string) {
+	if words[0] != "#!lua" {
+		return "ERR Unexpected engine in script shebang: " + words[0]
+	}
+	for _, word := range words[1:] {
+		flags, ok := strings.CutPrefix(word, "flags=")
+		if !ok {
+			return "ERR Unknown lua shebang option: " + word
+		}
+		for flag := range strings.SplitSeq(flags, ",") {
+			if s.flags = append(s.flags, flag); flags != "" && !slices.Contains(scriptFlags, flag) {
+				return "ERR Unexpected flag in script shebang: " + flag
+			}
+		}
+	}
+	return ""
+}
+
+func (s *script) has(flag string) bool { return slices.Contains(s.flags, flag) }
+
+// start runs a script unless its declared flags rule that out.
+func (c *conn) start(s *script, keys, argv []string, readOnly bool) {
+	switch writes := s.declared && !s.has("no-writes"); {
+	case c.server.shard != nil && s.has("no-cluster"):
+		c.writeError("ERR Can not run script on cluster, 'no-cluster' flag is set.")
+	case writes && c.server.under(OutOfMemory) && !s.has("allow-oom"):
+		c.writeError(errOutOfMemory)
+	case writes && c.server.follows():
+		c.writeError(errReadOnly)
+	case writes && readOnly:
+		c.writeError("ERR Can not execute a script with write flag using *_ro command.")
+	default:
+		c.runScript(s, keys, argv, readOnly || s.has("no-writes"))
+	}
 }
 
 // chunkName is what positions in error texts begin with.
@@ -85,7 +131,7 @@ func parseErrorText(err error) string {
 	return strings.Join(strings.Fields(text), " ")
 }
 
-// eval makes EVAL and EVALSHA. find returns a script, or nil once it has answered why there is none.
+// eval makes EVAL, EVALSHA and FCALL. find returns a script, or nil once it has answered why there is none.
 func eval(find func(c *conn, text string) *script, readOnly bool) handler {
 	return func(c *conn, args []string) {
 		keys, ok := parseInteger(args[2])
@@ -98,7 +144,7 @@ func eval(find func(c *conn, text string) *script, readOnly bool) handler {
 			c.writeError("ERR Number of keys can't be negative")
 		default:
 			if s := find(c, args[1]); s != nil {
-				c.runScript(s, args[3:3+keys], args[3+keys:], readOnly || s.readOnly)
+				c.start(s, args[3:3+keys], args[3+keys:], readOnly)
 			}
 		}
 	}
@@ -108,7 +154,7 @@ func eval(find func(c *conn, text string) *script, readOnly bool) handler {
 func (c *conn) findScript(sha string) *script {
 	s := c.server.scripts[strings.ToLower(sha)]
 	if s == nil {
-		c.writeError(errNoScript)
+		c.writeError(either(c.version().since(never, 800), "NOSCRIPT No matching script.", errNoScript))
 	}
 	return s
 }
@@ -123,13 +169,13 @@ func (c *conn) loadScript(source string) *script {
 	if c.server.scripts == nil {
 		c.server.scripts = map[string]*script{}
 	}
-	c.server.scripts[s.sha] = s
+	c.server.scripts[s.name] = s
 	return s
 }
 
 func scriptLoad(c *conn, args []string) {
 	if s := c.loadScript(args[2]); s != nil {
-		c.writeBulk(s.sha)
+		c.writeBulk(s.name)
 	}
 }
 
@@ -153,4 +199,8 @@ func scriptFlush(c *conn, args []string) {
 	c.writeOK()
 }
 
-func scriptKill(c *conn, _ []string) { c.writeError("NOTBUSY No scripts in execution right now.") }
+func scriptKill(c *conn, _ []string) {
+	c.writeError(either(c.server.under(Busy),
+		"UNKILLABLE Sorry the script already executed write commands against the dataset.",
+		"NOTBUSY No scripts in execution right now."))
+}

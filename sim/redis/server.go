@@ -20,9 +20,11 @@ type config struct {
 	now func() time.Time
 	// after calls f once the duration has passed on the machine, unless cancelled before. It serves the time-outs of
 	// blocking commands; without it they wait for ever.
-	after     func(d time.Duration, f func()) (cancel func())
-	seed      uint64 // decides what SPOP takes
-	onCommand func(Executed)
+	after         func(d time.Duration, f func()) (cancel func())
+	seed          uint64 // decides what SPOP takes
+	onCommand     func(Executed)
+	onUnsupported func(feature string)
+	version       Version
 	// scriptBudget bounds the instructions of one script. 0 means defaultScriptBudget.
 	scriptBudget int
 }
@@ -38,7 +40,18 @@ type Executed struct {
 	// Woken is how many clients have got something since the last command for which they waited: a message that they did
 	// not ask for, or the answer to a command that blocked.
 	Woken int
+
+	effect effect
 }
+
+// effect is what a handler says about its write when the reply does not show it.
+type effect uint8
+
+const (
+	asReplied effect = iota
+	changed
+	unchanged
+)
 
 // Changed reports whether the command has changed data, as far as its reply says. The reply of HSET counts new fields
 // only, so it counts as a change in any case.
@@ -47,9 +60,12 @@ func (e Executed) Changed() bool {
 	if cmd == nil || !cmd.is(flagWrite) || len(e.Raw) == 0 {
 		return false
 	}
+	if e.effect != asReplied {
+		return e.effect == changed
+	}
 	switch reply, _, _ := strings.Cut(string(e.Raw), "\r"); reply {
 	case "$-1", "*-1", "_":
-		return false
+		return cmd.name == "getset"
 	case ":0":
 		return cmd.name == "hset"
 	}
@@ -83,8 +99,13 @@ type server struct {
 	journal     *journal     // nil = none is kept
 	replication *replication // nil = it has no replicas and is none
 	machine     *Machine     // nil = it is on none
-	isSeeded    bool         // the store's generator follows the seed
-	uses        int          // worlds served
+	shard       *shard       // nil = it is in no cluster
+	streams     streams
+	libraries   []*library
+	pressure    pressure
+	usage       usage
+	isSeeded    bool // the store's generator follows the seed
+	uses        int  // worlds served
 	process
 }
 
@@ -108,6 +129,7 @@ type process struct {
 	random  uint64             // the state of math.random
 
 	events    events // of keys, see keyevents.go
+	unnoticed []*unnoticed
 	tracked   bool   // somebody wants to know which keys change, see tracking.go
 	untold    bool   // there are changes to broadcast
 	current   *conn  // whose command runs
@@ -168,7 +190,7 @@ func takeServer(config config) *server {
 // releaseServer gives back a server. It and its connections must not be used afterwards.
 func releaseServer(s *server) {
 	s.Restart(true)
-	s.config, s.replication, s.machine = config{}, nil, nil
+	s.config, s.replication, s.machine, s.shard, s.journal = config{}, nil, nil, nil, nil
 	if s.uses++; s.uses < maxUses {
 		pool.Put(s)
 	}
@@ -179,7 +201,7 @@ func (s *server) begin(config config) {
 	if config.scriptBudget == 0 {
 		config.scriptBudget = defaultScriptBudget
 	}
-	s.config = config
+	s.config, s.pressure, s.usage = config, pressure{}, usage{}
 	s.isSeeded, s.journal, s.replication, s.machine = false, nil, nil, nil
 	s.startProcess()
 	s.startClock()
@@ -225,6 +247,13 @@ func (s *server) Restart(empty bool) {
 	s.startProcess()
 	if empty {
 		s.store.FlushAll()
+		s.streams, s.libraries = streams{}, nil
+		if s.journal != nil { // or a later rollback would bring the data back
+			s.KeepJournal()
+		}
+	}
+	for i, l := range s.libraries { // their local variables start over
+		s.libraries[i], _ = s.newLibrary(l.source)
 	}
 }
 
@@ -299,4 +328,18 @@ func seeded(c *conn, args []string) {
 		s.store.Seed(int(rand.New(rand.NewPCG(s.config.seed, 0x5eed0f7ed15)).Int64()))
 	}
 	delegate(c, args)
+}
+
+// touch makes the store count a change of a key, for WATCH and noteChanges.
+func (s *server) touch(k keyOf) {
+	db := s.db(k.db)
+	if !db.Exists(k.key) {
+		return
+	}
+	remaining := db.TTL(k.key)
+	if db.SetTTL(k.key, remaining); remaining == 0 {
+		c := s.newConn(0, nil)
+		c.db = k.db
+		c.silently("PERSIST", k.key)
+	}
 }

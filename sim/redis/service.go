@@ -13,6 +13,7 @@ type Machine struct {
 	*server
 	Protocol
 
+	world   *sim.World
 	node    *sim.Node
 	options Options
 
@@ -32,6 +33,10 @@ type Options struct {
 	OnAccept func(conn uint64, client *sim.Node)
 	// OnRestart is told after the machine came back from a crash.
 	OnRestart func(*sim.Process)
+	// OnUnsupported is told when a client uses a feature that the real server has and this one lacks.
+	OnUnsupported func(feature string)
+	// Version is the flavour and release to imitate.
+	Version Version
 }
 
 var (
@@ -41,10 +46,11 @@ var (
 
 // NewMachine adds a Redis machine to a world. Its server comes from a pool, see Release.
 func NewMachine(w *sim.World, options Options) *Machine {
-	m := &Machine{options: options}
+	m := &Machine{world: w, options: options}
 	m.node = w.NewNode(sim.NodeConfig{Name: options.Name, Service: m, OnRestart: options.OnRestart})
 	m.server = takeServer(config{
 		now: m.node.Wall, after: m.node.After, seed: options.Seed, onCommand: options.OnCommand,
+		onUnsupported: options.OnUnsupported, version: options.Version,
 	})
 	m.machine, m.address = m, options.Name
 	return m

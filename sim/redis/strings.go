@@ -49,7 +49,8 @@ func putKeeping(db *miniredis.RedisDB, key, value string) {
 
 // setOptions are the options of SET and GETEX. Those of one family exclude each other.
 type setOptions struct {
-	condition string // NX or XX
+	condition string // NX, XX or one of the comparisons
+	operand   string // of a comparison
 	get       string
 	expiry    string // EX, PX, EXAT, PXAT, KEEPTTL or PERSIST
 	isTimed   bool   // by one of the first four
@@ -57,7 +58,7 @@ type setOptions struct {
 }
 
 var (
-	optionsOfSet   = []string{"NX", "XX", "GET", "EX", "PX", "EXAT", "PXAT", "KEEPTTL"}
+	optionsOfSet   = []string{"NX", "XX", "GET", "EX", "PX", "EXAT", "PXAT", "KEEPTTL", "IFEQ", "IFNE", "IFDEQ", "IFDNE"}
 	optionsOfGetEx = []string{"EX", "PX", "EXAT", "PXAT", "PERSIST"}
 )
 
@@ -69,6 +70,11 @@ func parseSetOptions(options, known []string) (o setOptions, ok bool) {
 		switch option {
 		case "NX", "XX":
 			family = &o.condition
+		case "IFEQ", "IFNE", "IFDEQ", "IFDNE":
+			if i++; i == len(options) {
+				return o, false
+			}
+			family, o.operand = &o.condition, options[i]
 		case "GET":
 			family = &o.get
 		case "EX", "PX", "EXAT", "PXAT":
@@ -88,7 +94,8 @@ func parseSetOptions(options, known []string) (o setOptions, ok bool) {
 func set(c *conn, args []string) {
 	db, key, value := c.database(), args[1], args[2]
 	o, ok := parseSetOptions(args[3:], optionsOfSet)
-	if !ok {
+	compares := strings.HasPrefix(o.condition, "IF")
+	if !ok || compares && !c.version().has(804, either(o.condition == "IFEQ", 801, never)) {
 		c.writeError(errSyntax)
 		return
 	}
@@ -98,10 +105,18 @@ func set(c *conn, args []string) {
 			return
 		}
 	}
+	applies := true
+	if compares {
+		if applies, ok = c.compare(key, o.condition, o.operand); !ok {
+			return
+		}
+	} else if o.condition != "" {
+		applies = db.Exists(key) == (o.condition == "XX")
+	}
 	if o.get != "" && !c.answerGet(key) {
 		return
 	}
-	if o.condition != "" && db.Exists(key) != (o.condition == "XX") {
+	if c.effect = either(applies, changed, unchanged); !applies {
 		if o.get == "" {
 			c.writeNull()
 		}
@@ -112,7 +127,8 @@ func set(c *conn, args []string) {
 	} else {
 		put(db, key, value)
 	}
-	if o.isTimed {
+	if c.event("set"); o.isTimed {
+		c.event("expire")
 		c.server.setDeadline(db, key, deadline)
 	}
 	if o.get == "" {
@@ -155,9 +171,10 @@ func getex(c *conn, args []string) {
 	c.answerGet(key)
 	switch {
 	case o.expiry == "PERSIST":
+		c.event("persist")
 		c.silently("PERSIST", key)
 	case o.isTimed && deadline <= c.server.clock.millis:
-		db.Del(key)
+		c.expireNow(key)
 	case o.isTimed:
 		c.server.setDeadline(db, key, deadline)
 	}
@@ -211,4 +228,21 @@ func add(text string, by int64, notInteger string) (sum int64, refusal string) {
 		return 0, errOverflow
 	}
 	return n + by, ""
+}
+
+func getrange(c *conn, args []string) {
+	first, _ := parseInteger(args[2])
+	if last, _ := parseInteger(args[3]); first < 0 && last < first {
+		args = []string{args[0], args[1], "1", "0"} // empty, although both ends are clamped to 0
+	}
+	delegate(c, args)
+}
+
+// setrange bounds the string, which the store would allocate at any size.
+func setrange(c *conn, args []string) {
+	if offset, _ := parseInteger(args[2]); offset > maxBulk {
+		c.refuseUnsupported("strings above 64 MiB")
+		return
+	}
+	delegate(c, args)
 }

@@ -138,14 +138,14 @@ func (c *conn) remember(keys []string) {
 // runTracked runs a command where somebody wants to know which keys change.
 func (c *conn) runTracked(cmd *command, args []string) {
 	s := c.server
-	s.events.cause = args
+	c.noticeExpiry(cmd, args)
 	if !cmd.is(flagWrite) {
 		s.hiding(cmd, func() { cmd.run(c, args) })
 	} else {
-		s.noteChanges(c, keysOf(cmd, args), func() { cmd.run(c, args) })
+		s.noteChanges(c, cmd, args, func() { cmd.run(c, args) })
 	}
 	switch {
-	case !cmd.is(flagReadOnly) || strings.HasPrefix(cmd.name, "eval"):
+	case !cmd.is(flagReadOnly) || cmd.runsScript():
 	case c.scripted:
 		s.caller.remember(s.keys)
 	default:
@@ -155,21 +155,27 @@ func (c *conn) runTracked(cmd *command, args []string) {
 
 // noteChanges runs f for a connection, and then tells of those keys that it has changed. The store counts changes, and
 // says of a watched key only whether there was one.
-func (s *server) noteChanges(by *conn, keys []string, f func()) {
+func (s *server) noteChanges(by *conn, cmd *command, args []string, f func()) {
 	if !s.tracked {
 		f()
 		return
 	}
+	keys := keysOf(cmd, args)
 	watchers := make([]*conn, len(keys))
 	for i, key := range keys {
 		watchers[i] = s.newConn(0, nil)
 		watchers[i].watch(keyOf{by.db, key})
 	}
 	f()
+	var changed []string
 	for i, w := range watchers {
-		if w.watchedChanged() {
-			s.changed(keyOf{by.db, keys[i]}, by)
+		if w.watchedChanged() && (cmd.spec.step == 2 || !slices.Contains(changed, keys[i])) { // MSET can set a key twice
+			changed = append(changed, keys[i])
 		}
+	}
+	by.notify(cmd, args, changed)
+	for _, key := range changed {
+		s.changed(keyOf{by.db, key}, by)
 	}
 }
 
@@ -177,7 +183,6 @@ func (s *server) noteChanges(by *conn, keys []string, f func()) {
 // all scripts for a script, and nil for a key that expired.
 func (s *server) changed(k keyOf, by *conn) {
 	s.tell(k)
-	s.notify(k, by == nil)
 	key := k.key
 	for _, c := range s.conns {
 		t := &c.tracking
@@ -267,37 +272,4 @@ func (s *server) cycle() {
 		s.settle()
 		s.cycle()
 	})
-}
-
-// keysOf returns the keys that a request names.
-func keysOf(cmd *command, args []string) []string {
-	switch cmd.name {
-	case "dbsize", "flushall", "flushdb", "keys", "scan":
-		return nil
-	case "del", "exists", "mget", "unlink", "watch":
-		return args[1:]
-	case "blpop", "brpop", "bzpopmax", "bzpopmin":
-		return args[1 : len(args)-1]
-	case "blmove", "brpoplpush", "lmove", "rename", "renamenx", "rpoplpush", "smove":
-		return args[1:3]
-	case "mset", "msetnx":
-		var keys []string
-		for i := 1; i < len(args); i += 2 {
-			keys = append(keys, args[i])
-		}
-		return keys
-	case "lmpop", "zmpop":
-		return counted(args[1:])
-	case "blmpop", "bzmpop", "eval", "evalsha", "eval_ro", "evalsha_ro":
-		return counted(args[2:])
-	case "zinterstore", "zunionstore":
-		return append(args[1:2:2], counted(args[2:])...)
-	}
-	return args[1:2]
-}
-
-// counted returns the keys that follow their number.
-func counted(args []string) []string {
-	n, _ := parseInteger(args[0])
-	return args[1 : 1+min(max(n, 0), int64(len(args)-1))]
 }

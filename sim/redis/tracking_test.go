@@ -26,6 +26,8 @@ func TestKeysOf(t *testing.T) {
 		words := []string{name, "a", "b", "c", "d", "e", "f", "g"}
 		if cmd.arity > 0 {
 			words = words[:cmd.arity]
+		} else if strings.HasSuffix(cmd.name, "rank") { // WITHSCORE came with 7.2
+			words = words[:3]
 		}
 		requests = append(requests, strings.Join(words, " "))
 	}

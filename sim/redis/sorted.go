@@ -1,0 +1,128 @@
+package redis
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// This file has the commands on sorted sets that the store answers differently from Redis.
+
+// zadd is ZADD. The store ignores GT and LT with INCR, and counts an unchanged score as a change.
+func zadd(c *conn, args []string) {
+	db, key, pairs := c.database(), args[1], args[2:]
+	for len(pairs) > 0 && indexOf([]string{"NX", "XX", "GT", "LT", "CH", "INCR"}, pairs[0]) >= 0 {
+		pairs = pairs[1:]
+	}
+	has := func(option string) bool { return indexOf(args[2:len(args)-len(pairs)], option) >= 0 }
+	if refusal := zaddRefusal(db.Type(key), pairs, has); refusal != "" {
+		c.writeError(refusal)
+		return
+	}
+	count, applied := int64(0), false
+	c.effect = unchanged
+	for pair := range slices.Chunk(pairs, 2) {
+		score, _ := strconv.ParseFloat(pair[0], 64)
+		old, _ := db.ZScore(key, pair[1])
+		exists := decode([]byte(c.silently("ZSCORE", key, pair[1]))) != nil
+		if score += either(has("INCR"), old, 0); math.IsNaN(score) {
+			c.writeError("ERR resulting score is not a number (NaN)")
+			return
+		}
+		applied = !has(either(exists, "NX", "XX")) && !(exists && (has("GT") && score <= old || has("LT") && score >= old))
+		if applied && (!exists || score != old) {
+			_, _ = db.ZAdd(key, score, pair[1]) // the type is checked above
+			c.effect, count = changed, count+either[int64](!exists || has("CH"), 1, 0)
+		}
+	}
+	switch {
+	case !has("INCR"):
+		c.writeInt(count)
+	case applied:
+		c.event("zincr")
+		c.dispatch("ZSCORE", key, pairs[1])
+	default:
+		c.writeNull()
+	}
+}
+
+func zaddRefusal(kind string, pairs []string, has func(option string) bool) string {
+	switch {
+	case len(pairs) == 0 || len(pairs)%2 != 0:
+		return errSyntax
+	case has("NX") && has("XX"):
+		return "ERR XX and NX options at the same time are not compatible"
+	case has("GT") && has("LT"), has("NX") && (has("GT") || has("LT")):
+		return "ERR GT, LT, and/or NX options at the same time are not compatible"
+	case has("INCR") && len(pairs) > 2:
+		return "ERR INCR option supports a single increment-element pair"
+	}
+	for pair := range slices.Chunk(pairs, 2) {
+		if score, err := strconv.ParseFloat(pair[0], 64); err != nil || math.IsNaN(score) {
+			return "ERR value is not a valid float"
+		}
+	}
+	return either(kind == "" || kind == "zset", "", errWrongType)
+}
+
+func zincrby(c *conn, args []string) { zadd(c, []string{"ZADD", args[1], "INCR", args[2], args[3]}) }
+
+// zpop is ZPOPMIN and ZPOPMAX.
+func zpop(c *conn, args []string) {
+	start := len(c.out)
+	if len(args) == 3 && args[2] == "0" {
+		c.dispatch("ZRANGE", args[1], "1", "0")
+	} else if pop(c, args); len(args) == 3 {
+		c.nestPairs(start)
+	}
+}
+
+// rewriteScores converts a RESP3 reply of the store, which marks the scores, to the connection's protocol and the
+// version's number format. The store writes a round timestamp as 1.79e+12.
+func (c *conn) rewriteScores(start int) {
+	raw := slices.Clone(c.out[start:])
+	for c.out = c.out[:start]; len(raw) > 0; {
+		e, rest, _ := cutElement(raw)
+		switch e.kind {
+		case '_':
+			c.writeNull()
+		case ',':
+			score, _ := strconv.ParseFloat(string(e.text), 64)
+			if text := c.version().formatDouble(score); c.resp3 {
+				c.writeLine(',', text)
+			} else {
+				c.writeBulk(text)
+			}
+		default:
+			c.out = append(c.out, raw[:len(raw)-len(rest)]...)
+		}
+		raw = rest
+	}
+}
+
+// zstore is ZUNIONSTORE and ZINTERSTORE. The store clears the destination before it has checked or read the sources,
+// and keeps an empty result, so it writes to a scratch key.
+func zstore(c *conn, args []string) {
+	const scratch = "\x00scratch"
+	db, start := c.database(), len(c.out)
+	defer db.Del(scratch)
+	c.dispatch(slices.Concat([]string{args[0], scratch}, args[2:])...)
+	switch {
+	case c.failedSince(start):
+	case strings.HasPrefix(string(c.out[start:]), ":0"):
+		c.event("del")
+		db.Del(args[1])
+	default:
+		c.silently("RENAME", scratch, args[1])
+	}
+}
+
+// zrank is ZRANK and ZREVRANK.
+func zrank(c *conn, args []string) {
+	if len(args) > either(c.version().has(702, 702), 4, 3) {
+		c.writeError(errArity(args[0]))
+		return
+	}
+	delegate(c, args)
+}
