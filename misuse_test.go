@@ -14,8 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/redis/go-redis/v9"
-
 	"github.com/picklock-dev/picklock"
 )
 
@@ -78,12 +76,11 @@ var misuses = []struct {
 		}
 		picklock.Test(t, picklock.Lock{Lease: time.Second, New: sometimesStuck})
 	}},
-	{"a command of a real Redis", "could not be finished: the simulated Redis does not have a command of the lock: ERR " +
-		"unknown command 'xadd', with args beginning with: 'job'", func(t *testing.T) {
+	{"a command of a real Redis", "unknown: the simulated Redis does not support the command PFADD", func(t *testing.T) {
 		picklock.Test(t, picklock.Lock{New: func(m *picklock.Machine) (picklock.Mutex, error) {
 			client := m.Redis()
 			add := func(ctx context.Context) error {
-				return client.XAdd(ctx, &redis.XAddArgs{Stream: m.Key(), ID: "1-1"}).Err()
+				return client.PFAdd(ctx, m.Key()).Err()
 			}
 			return picklock.Mutex{Lock: add, Unlock: add}, nil
 		}})

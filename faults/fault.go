@@ -75,6 +75,13 @@ const (
 	ClockUnit     // its wall clock counts another unit than milliseconds
 	FailOver      // a replica takes the place of a server
 	Stall         // goroutines of a client are preempted at one source line, each time they reach it
+
+	Evict        // a Redis evicts keys that have a time to live
+	Loading      // a Redis answers LOADING for a while
+	OutOfMemory  // a Redis answers OOM to writes for a while
+	Busy         // a Redis answers BUSY for a while
+	DelayExpiry  // a Redis announces expired keys late
+	MigrateSlots // a shard of a Redis Cluster hands its used slots to another
 )
 
 // Kinds returns all kinds in their order.
@@ -112,8 +119,11 @@ func (k Kind) SetsClock() bool {
 // StrikesProgram says that only the program of the machine can carry the fault out: see InjectorOptions.Act.
 func (k Kind) StrikesProgram() bool {
 	return k == ExpireSession || k == PresetCounter || k == AddPath || k == RemovePath || k == CancelCall ||
-		k == FailOver
+		k == FailOver || slices.Contains(redisKinds, k)
 }
+
+// redisKinds are the production conditions of a Redis. A swarm draws them only if it names them.
+var redisKinds = []Kind{Evict, Loading, OutOfMemory, Busy, DelayExpiry, MigrateSlots}
 
 // NodeRef is the name of a machine, or a role that some machine plays when the fault strikes.
 //
@@ -194,7 +204,8 @@ func (f Fault) Mentions() []NodeRef {
 // for a whole link and for what only happens to servers.
 func (f Fault) struck() NodeRef {
 	switch f.Kind {
-	case Slow, Cut, PresetCounter, AddPath, RemovePath, RollBack, FailOver:
+	case Slow, Cut, PresetCounter, AddPath, RemovePath, RollBack, FailOver,
+		Evict, Loading, OutOfMemory, Busy, DelayExpiry, MigrateSlots:
 		return ""
 	}
 	return f.Node + f.Link.From // one of them is empty

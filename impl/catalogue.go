@@ -23,6 +23,8 @@ type Entry struct {
 	Ablations []Ablation
 	// Servers says that the lock can be kept on several servers, and then uses Environment.Redises.
 	Servers bool
+	// ServerVersion is the flavour and release that the simulated Redis imitates, such as "valkey 9.1".
+	ServerVersion string `json:",omitzero"`
 	// TimeServer says that the lock asks the time service of Environment.TimeServer.
 	TimeServer bool
 	// Library says that the lock is ordinary code from elsewhere: it takes the time from package time and brings a client
@@ -44,6 +46,8 @@ type Guarantees struct {
 	Renewed      bool // a hold is extended for as long as its holder lives
 	CleansUp     bool // an acquire that was cancelled leaves nothing behind
 	Replicated   bool // a hold is known to a replica before its holder is told
+	// Cluster says that the lock works on a Redis Cluster, on which it is then run.
+	Cluster bool `json:",omitzero"`
 	// SharedHandle says that goroutines may contend through one handle.
 	SharedHandle bool `json:",omitzero"`
 }

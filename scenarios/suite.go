@@ -44,6 +44,7 @@ var requirements = map[string]func(subject) bool{
 	"majority":      func(l subject) bool { return l.servers > 2 },
 	"redis":         func(l subject) bool { return l.Backend == RedisMachine },
 	"zookeeper":     func(l subject) bool { return l.Backend == ZooKeeperMachine },
+	"cluster":       func(l subject) bool { return l.Guarantees.Cluster },
 	"user-lock":     func(l subject) bool { return l.Library },
 	// Hundreds of leases must fit into MaxSpan.
 	"short-lease": func(l subject) bool { return l.lease <= 4*time.Minute },

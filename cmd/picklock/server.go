@@ -18,6 +18,7 @@ import (
 	"github.com/picklock-dev/picklock/impl/timeserver"
 	"github.com/picklock-dev/picklock/internal/disk"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim/redis"
 	"github.com/picklock-dev/picklock/sim/zookeeper"
 )
 
@@ -40,7 +41,7 @@ as the lines of --faults say.`,
 
 func newServerRedis() *cobra.Command {
 	var f serverFlags
-	var to string
+	var to, release string
 	cmd := &cobra.Command{
 		Use:   "redis",
 		Short: "Run a Redis that fails on demand",
@@ -51,14 +52,27 @@ what is wrong, and ends with its input.`,
   lose reply of client>redis on client before SET`,
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if to != "" {
+			version, err := redis.ParseVersion(release)
+			options := redis.Options{Version: version, OnUnsupported: func(feature string) {
+				fmt.Fprintf(cmd.ErrOrStderr(), "redis: unsupported: %s\n", feature)
+			}}
+			switch {
+			case err != nil:
+				return usage("--server-version: %w", err)
+			case to != "" && release != "":
+				return usage("--server-version: the Redis at %s has a version of its own", to)
+			case to != "":
 				return f.relay(cmd, to)
+			case f.record == "":
+				server, err := servers.NewRedis(f.clients, options, tellFault(cmd))
+				return f.serve(cmd, server, nil, err)
 			}
-			server, recording, err := runner.RecordRedis(f.lock, f.clients, tellFault(cmd))
+			server, recording, err := runner.RecordRedisWith(f.lock, f.clients, options, tellFault(cmd))
 			return f.serve(cmd, server, recording, err)
 		},
 	}
 	f.register(cmd, 6379)
+	cmd.Flags().StringVar(&release, "server-version", "", "`release` to imitate, such as redis-8.8 or valkey-9.1")
 	cmd.Flags().StringVar(&to, "to", "", "`address` of a Redis to stand in front of, such as 127.0.0.1:6379")
 	return cmd
 }

@@ -183,7 +183,10 @@ func (s *Server) check(fault faults.Fault) error {
 		return fmt.Errorf("%s happens inside of a client, which is a program of its own here", fault.Kind)
 	case faults.FailOver:
 		return errors.New("this server has no replicas")
-	case faults.RollBack, faults.FailScript:
+	case faults.MigrateSlots:
+		return errors.New("this server is not part of a cluster")
+	case faults.RollBack, faults.FailScript, faults.Evict, faults.Loading, faults.OutOfMemory, faults.Busy,
+		faults.DelayExpiry:
 		if server != Redis {
 			return fmt.Errorf("%s is for a Redis", fault.Kind)
 		}

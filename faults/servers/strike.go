@@ -14,6 +14,10 @@ import (
 // foreign is what a third party writes.
 const foreign = "foreign"
 
+var conditions = map[faults.Kind]redis.Condition{
+	faults.Loading: redis.Loading, faults.OutOfMemory: redis.OutOfMemory, faults.Busy: redis.Busy,
+}
+
 // StrikeRedis carries out a fault that is about what a Redis knows, and reports whether there was something to strike.
 func StrikeRedis(m *redis.Machine, fault faults.Fault) bool {
 	did := func(args ...string) bool {
@@ -23,6 +27,16 @@ func StrikeRedis(m *redis.Machine, fault faults.Fault) bool {
 	switch fault.Kind {
 	case faults.RollBack:
 		return m.RollBack(fault.By)
+	case faults.Evict:
+		return m.Evict(fault.Path)
+	case faults.Loading, faults.OutOfMemory, faults.Busy:
+		m.Refuse(conditions[fault.Kind], fault.For)
+		return true
+	case faults.DelayExpiry:
+		m.DelayExpiry(fault.By)
+		return true
+	case faults.MigrateSlots:
+		return m.MigrateSlots(fault.For)
 	case faults.AddPath:
 		if fault.List {
 			return !did("EXISTS", fault.Path) && did("RPUSH", fault.Path, foreign)

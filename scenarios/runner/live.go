@@ -34,11 +34,19 @@ type Recording struct {
 
 // RecordRedis makes a server as servers.NewRedis does and records a lock, the key that is there while it is taken.
 func RecordRedis(lock string, clients []string, struck servers.Struck) (*servers.Server, *Recording, error) {
+	return RecordRedisWith(lock, clients, redis.Options{}, struck)
+}
+
+// RecordRedisWith is RecordRedis for a server with these options. It replaces OnCommand and OnAccept.
+func RecordRedisWith(
+	lock string, clients []string, options redis.Options, struck servers.Struck,
+) (*servers.Server, *Recording, error) {
 	r := newRecording(lock)
+	options.OnCommand, options.OnAccept = r.command, r.accept
 	r.stored = &storedRecord{recorder: &r.recorder, key: lock, opaque: true}
 	r.recorder.stored = []*storedRecord{r.stored}
 	r.changed = func() { r.stored.refresh(history.CommandRestart, nil) }
-	server, err := servers.NewRedis(clients, redis.Options{OnCommand: r.command, OnAccept: r.accept}, r.struck(struck))
+	server, err := servers.NewRedis(clients, options, r.struck(struck))
 	if err != nil {
 		return nil, nil, err
 	}

@@ -1,12 +1,14 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	goredis "github.com/redis/go-redis/v9"
@@ -28,6 +30,12 @@ type redises struct {
 	all      []*redis.Machine // with replicas
 	groups   []*redis.Group   // nil where there are none
 	leaving  map[int]bool     // servers whose place is about to be taken
+	erred    atomic.Bool      // the lock has returned an error
+
+	cluster   *redis.Cluster   // nil for standalone servers
+	elsewhere []*redis.Machine // of the other shards
+	seedNodes []string
+	findsSlot bool // see findLockSlot
 }
 
 func (r *redises) prepare() (end func()) {
@@ -58,15 +66,21 @@ func (r *redises) build() {
 		}
 	}
 	r.replicate(names)
+	if r.run.entry.Guarantees.Cluster {
+		r.buildCluster()
+	}
 }
 
 // newMachine adds a machine of a server. The lock's record is what the primary has.
 func (r *redises) newMachine(name string, server int) (machine *redis.Machine) {
 	recorder := r.run.recorder
+	version, err := redis.ParseVersion(r.run.entry.ServerVersion)
+	r.run.failure = cmp.Or(r.run.failure, err)
 	options := redis.Options{
-		Name: name, Seed: r.run.setup.Seed,
-		OnCommand: recorder.counting(func(e redis.Executed) { r.served(machine, server, e) }),
-		OnAccept:  func(conn uint64, from *sim.Node) { recorder.clients[conn] = r.run.clientOn(from) },
+		Name: name, Seed: r.run.setup.Seed, Version: version,
+		OnUnsupported: func(feature string) { r.run.unsupported("Redis", feature) },
+		OnCommand:     recorder.counting(func(e redis.Executed) { r.served(machine, server, e) }),
+		OnAccept:      func(conn uint64, from *sim.Node) { recorder.clients[conn] = r.run.clientOn(from) },
 	}
 	if r.run.policy.readsRecords {
 		stored := recorder.stored[server]
@@ -141,6 +155,7 @@ func (r *redises) act(machine string, fault *faults.Fault) bool {
 		return r.failOver(machine, fault)
 	}
 	server := r.machine(machine)
+	fault.For = min(fault.For, max(r.run.scenario.Heal-r.run.world.Now(), 0))
 	return server != nil && servers.StrikeRedis(server, *fault)
 }
 
@@ -164,7 +179,11 @@ func (r *redises) failScript(machine string, conn uint64, n int64, strike func()
 const redisPort = ":6379"
 
 func (r *redises) connect(c *client, environment *impl.Environment, _ []*client) (link, error) {
-	links := redisLinks{client: c}
+	links := redisLinks{client: c, servers: r}
+	if r.cluster != nil {
+		environment.Servers = slices.Clone(r.seedNodes)
+		return links, nil
+	}
 	for _, machine := range r.run.scenario.ServerMachines() {
 		environment.Servers = append(environment.Servers, machine+redisPort)
 		if r.run.policy.ownClient {
@@ -184,14 +203,17 @@ func (r *redises) connect(c *client, environment *impl.Environment, _ []*client)
 type redisLinks struct {
 	noLink
 
-	client *client
-	opens  []func(context.Context)
+	client  *client
+	servers *redises
+	opens   []func(context.Context)
 }
 
-// settle ends the run for a command that only the simulation lacks: that says nothing about the lock.
+// settle gives the benefit of the doubt to a lock that fails with a command that no known release has, unless it has
+// chosen a release: the command may be that of a module or of a newer server.
 func (l redisLinks) settle(err error) {
-	if r := l.client.run; r.policy.ownClient && redis.Lacks(err.Error()) {
-		l.client.do(func() { r.failure = fmt.Errorf("the simulated Redis does not have a command of the lock: %w", err) })
+	l.servers.erred.Store(true)
+	if r := l.client.run; r.policy.ownClient && r.entry.ServerVersion == "" && redis.Lacks(err.Error()) {
+		l.client.do(func() { r.unsupported("Redis", "a command of the lock: "+err.Error()) })
 	}
 }
 

@@ -49,6 +49,8 @@ type Setup struct {
 
 	// Everything makes the outcome's decisions complete: those of Decisions, and what is as drawn.
 	Everything bool
+
+	lockSlot int // in a Redis Cluster, see findLockSlot
 }
 
 // Outcome is the result of a run.
@@ -136,6 +138,11 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	if remote := remotes[r.entry.Name]; remote != nil {
 		return remote(setup)
 	}
+	if r.entry.Guarantees.Cluster {
+		if r.setup.lockSlot, err = findLockSlot(t, r.setup); err != nil {
+			return nil, err
+		}
+	}
 	if r.setup.Plan.Winning() {
 		if r.setup.Plan, err = foresee(t, r.setup); err != nil {
 			return nil, err
@@ -176,6 +183,9 @@ func (r *run) run(t *testing.T) *Outcome {
 	}
 	if outcome.Err == nil {
 		outcome.Err = r.failure
+	}
+	if servers, ok := r.backend.(*redises); ok {
+		servers.checkClusterClient(outcome.Err != nil)
 	}
 	if r.lacking != "" {
 		r.recordUnsupported(outcome)

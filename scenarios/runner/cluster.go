@@ -1,0 +1,57 @@
+package runner
+
+import (
+	"cmp"
+	"slices"
+	"testing"
+
+	"github.com/picklock-dev/picklock/sim/redis"
+)
+
+// otherShards complete a cluster. The scenario's server is the shard that has the lock, so that its faults matter.
+var otherShards = []string{"shard2", "shard3"}
+
+// buildCluster makes the server one shard of a Redis Cluster.
+func (r *redises) buildCluster() {
+	groups, before := slices.Clone(r.groups), len(r.all)
+	if groups == nil {
+		groups = append(groups, redis.NewGroup(r.run.world, r.machines[0]))
+	}
+	for _, name := range otherShards {
+		machines := []*redis.Machine{r.newMachine(name, 0)}
+		for _, replica := range r.run.scenario.ReplicasOf(name) {
+			machines = append(machines, r.newMachine(name+"."+replica, 0))
+		}
+		groups = append(groups, redis.NewGroup(r.run.world, machines...))
+	}
+	r.cluster, r.elsewhere = redis.NewCluster(r.run.setup.lockSlot, groups...), r.all[before:]
+	for _, g := range groups {
+		r.seedNodes = append(r.seedNodes, g.Primary().Address())
+	}
+}
+
+// findLockSlot runs a scenario without faults up to the lock's first write. The lock may add a prefix to its name, so
+// only a run shows its slot.
+func findLockSlot(t *testing.T, setup Setup) (int, error) {
+	setup.Plan, setup.FixedPlan, setup.Trace = nil, true, 0
+	r, err := newRun(setup)
+	if err != nil {
+		return 0, err
+	}
+	r.foresight = &foresight{sent: map[string][]sentRequest{}, won: map[string]int64{}}
+	backend := &redises{run: r, findsSlot: true}
+	r.backend = backend
+	if outcome := r.run(t); outcome.Err != nil {
+		return 0, outcome.Err
+	}
+	slot, _ := backend.cluster.FirstWrite()
+	return slot, nil
+}
+
+// checkClusterClient tells the user of a cluster client that a standalone server cannot serve it.
+func (r *redises) checkClusterClient(failed bool) {
+	if (failed || r.run.setup.Plan == nil || r.erred.Load()) && len(r.machines) > 0 &&
+		!slices.ContainsFunc(r.machines, func(m *redis.Machine) bool { return !m.WantedCluster() }) {
+		r.run.lacking = cmp.Or(r.run.lacking, "the lock's client expects a Redis Cluster: set Cluster in the Lock")
+	}
+}
