@@ -88,7 +88,7 @@ More:    picklock COMMAND --help`,
 	}{
 		{"Test a lock", []*cobra.Command{
 			takesPackage(newHunt()), takesPackage(newRun()), takesPackage(newMerge()),
-			takesPackage(newSweep()), takesPackage(newEnvelope()), newList(),
+			takesPackage(newSweep()), takesPackage(newEnvelope()), newList(), newInit(),
 		}},
 		{"Understand a run", []*cobra.Command{
 			takesPackage(newReplay()), takesPackage(newConfirm()), newPlot(), newExport(),

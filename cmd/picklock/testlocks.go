@@ -30,9 +30,14 @@ func takesPackage(cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().BoolVar(&p.Clocks, "machine-clocks", true,
 		"with --in, use the instrumented build: simulated clocks in package time, deterministic goroutines")
 	cmd.Flags().StringVar(&p.Name, "in", "",
-		"test the locks of this `package`, which its tests describe with picklock.Test")
+		"test the locks of this Go `package` (see picklock.Test), or of this file in another language")
+	var guests guestFlags
+	guests.add(cmd)
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := guests.check(p); err != nil {
+			return err
+		}
 		if !cmd.Flags().Changed("in") && cmd.Flags().Changed("machine-clocks") {
 			return usage("--machine-clocks goes with --in")
 		} else if !cmd.Flags().Changed("in") {
@@ -44,10 +49,7 @@ func takesPackage(cmd *cobra.Command) *cobra.Command {
 		}
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // else "| head" would end the process and leave files behind
 		defer p.Close()
-		if isTerminal(cmd.ErrOrStderr()) {
-			fmt.Fprintln(cmd.ErrOrStderr(), "building the tests; the first time takes a minute")
-		}
-		if err := p.Open(cmd.Context(), cmd.ErrOrStderr()); cmd.Context().Err() != nil {
+		if err := guests.open(cmd.Context(), p, cmd.ErrOrStderr()); cmd.Context().Err() != nil {
 			return &exitError{exitUnknown, "interrupted"}
 		} else if err != nil {
 			return fmt.Errorf("--in %s: %w", p.Name, err)
@@ -137,7 +139,7 @@ func writeCrash(out io.Writer, rows []*campaign.Row) bool {
 func again(words ...string) string {
 	words = append([]string{programName()}, words...)
 	if inPackage != nil {
-		words = append(words, "--in", inPackage.Name)
+		words = append(append(words, "--in", inPackage.Name), inPackage.Flags...)
 		if !inPackage.Clocks {
 			words = append(words, "--machine-clocks=false")
 		}

@@ -14,7 +14,7 @@ import (
 
 // newWorker is the command that others start this program with, once for each worker.
 func newWorker() *cobra.Command {
-	return &cobra.Command{
+	worker := &cobra.Command{
 		Use:    "worker",
 		Short:  "Runs seeds for another picklock process",
 		Hidden: true,
@@ -28,6 +28,8 @@ func newWorker() *cobra.Command {
 			return nil
 		},
 	}
+	worker.AddCommand(newGuestWorker())
+	return worker
 }
 
 // workers starts this program again, or the test binary of --in, each time on one processor.

@@ -1,0 +1,135 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/internal/guest"
+	"github.com/picklock-dev/picklock/internal/locktest"
+	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// guestFlags are the flags for a file of --in that is not Go.
+type guestFlags struct{ guest.File }
+
+func (f *guestFlags) add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.Runtime, "runtime", "", "with --in FILE, the `program` that runs it, if not the one in PATH")
+	cmd.Flags().StringVar(&f.Classpath, "classpath", "", "with --in FILE.java, the class `path` of its libraries")
+	cmd.Flags().StringSliceVar(&f.Shared, "shared", nil,
+		"with --in FILE, `packages` to load once for all simulated machines")
+}
+
+// words repeats the flags that were given.
+func (f *guestFlags) words() (words []string) {
+	for _, flag := range [][]string{
+		{"--runtime", f.Runtime}, {"--classpath", f.Classpath}, {"--shared", strings.Join(f.Shared, ",")},
+	} {
+		if flag[1] != "" {
+			words = append(words, flag...)
+		}
+	}
+	return words
+}
+
+// check refuses flags that would have no effect on what --in names.
+func (f *guestFlags) check(p *locktest.Package) error {
+	switch words, isGuest := f.words(), guest.Handles(p.Name); {
+	case !isGuest && len(words) > 0:
+		return usage("%s goes with --in and a file that is not Go", words[0])
+	case isGuest && !p.Clocks:
+		return usage("--machine-clocks is for Go packages; other languages always have simulated clocks")
+	}
+	return nil
+}
+
+// open registers the locks of --in, in whichever language they are.
+func (f *guestFlags) open(ctx context.Context, p *locktest.Package, messages io.Writer) error {
+	if !guest.Handles(p.Name) {
+		if isTerminal(messages) {
+			fmt.Fprintln(messages, "building the tests; the first time takes a minute")
+		}
+		return p.Open(ctx, messages)
+	}
+	f.Path, p.Flags, p.Clocks = p.Name, f.words(), true
+	err := p.OpenForeign(func(directory string) (locktest.Foreign, error) { return f.load(ctx, directory) })
+	if failure, is := errors.AsType[*guest.LoadError](err); is && ctx.Err() == nil {
+		for line := range strings.Lines(strings.ReplaceAll(failure.Detail, "\t", "    ")) {
+			fmt.Fprintln(messages, visible.Line(strings.TrimSuffix(line, "\n")))
+		}
+	}
+	return err
+}
+
+func (f *guestFlags) load(ctx context.Context, directory string) (foreign locktest.Foreign, err error) {
+	program, err := os.Executable()
+	if err != nil {
+		return foreign, err
+	}
+	launch, err := f.Prepare(ctx, directory)
+	if err != nil {
+		return foreign, err
+	}
+	g, err := guest.Start(ctx, launch)
+	if err != nil {
+		return foreign, err
+	}
+	g.Close()
+	for _, lock := range g.Locks {
+		foreign.Locks = append(foreign.Locks, lock.Description)
+	}
+	argument, err := json.Marshal(launch)
+	if err != nil {
+		return foreign, err
+	}
+	foreign.Worker = func(ctx context.Context) *exec.Cmd {
+		c := exec.CommandContext(ctx, program, "worker", "guest", string(argument))
+		c.Args[0], c.Env = os.Args[0], campaign.WorkerEnvironment()
+		return c
+	}
+	// Resumed campaigns and queues compare builds. Paths stay out, because they differ between computers.
+	var sums []string
+	for _, file := range append(g.Sources, program) {
+		sums = append(sums, campaign.BuildOf("", file).Sum)
+	}
+	slices.Sort(sums)
+	foreign.Build = filepath.Join(directory, "build")
+	return foreign, os.WriteFile(foreign.Build, fmt.Append(nil, sums, f.Shared), 0o600)
+}
+
+// newGuestWorker is the worker for the locks of a guest.
+func newGuestWorker() *cobra.Command {
+	return &cobra.Command{
+		Use:    "guest LAUNCH",
+		Hidden: true,
+		Args:   oneArgument("the command of a guest"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			signal.Ignore(os.Interrupt) // the parent decides
+			var launch guest.Launch
+			if err := json.Unmarshal([]byte(args[0]), &launch); err != nil || len(launch.Args) == 0 {
+				return usage("only picklock itself starts this command")
+			}
+			g, err := guest.Start(cmd.Context(), launch)
+			if err != nil {
+				return err
+			}
+			defer g.Close()
+			for _, lock := range g.Locks {
+				runner.Register(lock.Entry)
+			}
+			return campaign.ServeWorker(cmd.InOrStdin(), cmd.OutOrStdout())
+		},
+	}
+}

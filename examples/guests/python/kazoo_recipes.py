@@ -1,0 +1,37 @@
+"""The lock recipes of kazoo."""
+
+import threading
+
+from kazoo.client import KazooClient
+from kazoo.exceptions import LockTimeout
+
+client = None  # one for each machine, like every global variable
+starting = threading.Lock()
+
+
+def connect(m):
+    global client
+    with starting:
+        client = client or KazooClient(m.servers, timeout=m.lease)
+        client.start()
+    return client
+
+
+def acquire(recipe, call):
+    try:
+        return recipe.acquire(timeout=call.wait)
+    except LockTimeout:
+        return False
+
+
+class Lock:
+    zookeeper = True
+
+    def __init__(self, m):
+        self.mutex = connect(m).Lock(m.key)
+
+    def lock(self, call):
+        return acquire(self.mutex, call)
+
+    def unlock(self):
+        self.mutex.release()

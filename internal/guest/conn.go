@@ -1,0 +1,139 @@
+package guest
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"strings"
+	"time"
+
+	"github.com/jonboulle/clockwork"
+
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// conn is a simulated connection that the guest has dialed.
+type conn struct {
+	machine   *machine
+	id        int64
+	abandon   context.CancelFunc // ends the dial
+	wire      net.Conn           // nil until it is open
+	keepAlive time.Duration
+	probe     clockwork.Timer
+}
+
+func (m *machine) dial(a *action) {
+	address := net.JoinHostPort(a.text, decimal(a.number))
+	if !m.process.Resolves(a.text) {
+		m.refuse(fmt.Sprintf("the host of %s is not simulated: connect to the machine's servers (%s)",
+			address, strings.Join(m.on.Servers(), ", ")), "")
+		return
+	}
+	ctx, abandon := context.WithCancel(m.process.Context())
+	c := &conn{machine: m, id: a.id, abandon: abandon}
+	m.conns[c.id] = c
+	m.process.Go("guest connection", func() { c.serve(ctx, address) })
+}
+
+// serve dials, and delivers all that arrives.
+func (c *conn) serve(ctx context.Context, address string) {
+	wire, err := c.machine.on.Dial(ctx, "tcp", address)
+	if err != nil {
+		c.deliver(nil, "closed", "refused")
+		return
+	}
+	c.deliver(wire, "open")
+	buffer := make([]byte, 4096)
+	for err == nil {
+		var n int
+		switch n, err = wire.Read(buffer); {
+		case err == nil:
+			c.deliver(wire, "data", hex.EncodeToString(buffer[:n]))
+		case errors.Is(err, io.EOF):
+			c.deliver(wire, "closed", "eof")
+		case !errors.Is(err, net.ErrClosed):
+			c.deliver(wire, "closed", "reset")
+		}
+	}
+}
+
+func (c *conn) deliver(wire net.Conn, verb string, fields ...string) {
+	m := c.machine
+	m.guest.mutex.Lock()
+	defer m.guest.mutex.Unlock()
+	if c.wire = wire; m.conns[c.id] == nil {
+		c.close() // the guest gave up during the dial
+		return
+	}
+	c.restartProbe()
+	m.stepLocked(newEvent(verb, c.id, fields...))
+}
+
+func (c *conn) perform(a *action) {
+	switch a.verb {
+	case "write":
+		c.write(a)
+	case "keepalive":
+		c.keepAlive = micros(a.number)
+		c.restartProbe()
+	case "close":
+		c.close()
+	}
+}
+
+func (c *conn) write(a *action) {
+	if c.wire == nil {
+		return
+	}
+	var purpose any
+	if call := c.machine.callNumbered(a.number); call != nil {
+		purpose = call.purpose
+	}
+	defer c.machine.process.Work(purpose)()
+	if c.machine.process.Traced() {
+		defer sim.SentFrom(parseStack(a.detail))()
+	}
+	_, _ = c.wire.Write([]byte(a.text)) // an error shows in the read
+}
+
+func (c *conn) close() {
+	delete(c.machine.conns, c.id)
+	c.abandon()
+	c.keepAlive = 0
+	c.restartProbe()
+	if c.wire != nil {
+		_ = c.wire.Close()
+	}
+}
+
+// restartProbe begins a new keep-alive period.
+func (c *conn) restartProbe() {
+	switch off := c.keepAlive <= 0 || c.wire == nil || c.machine.process.Context().Err() != nil; {
+	case off && c.probe != nil:
+		c.probe.Stop()
+	case off:
+	case c.probe == nil:
+		c.probe = c.machine.clock.AfterFunc(c.keepAlive, c.probed)
+	default:
+		c.probe.Reset(c.keepAlive)
+	}
+}
+
+// probed ends a connection whose peer has answered no keep-alive probe.
+func (c *conn) probed() {
+	m := c.machine
+	if m.process.Context().Err() != nil {
+		return
+	}
+	m.guest.mutex.Lock()
+	defer m.guest.mutex.Unlock()
+	if !m.process.HalfOpen(c.wire.LocalAddr()) {
+		c.restartProbe()
+		return
+	}
+	c.close()
+	m.stepLocked(newEvent("closed", c.id, "timeout"))
+}

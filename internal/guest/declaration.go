@@ -1,0 +1,78 @@
+package guest
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/internal/near"
+)
+
+// The default leases are short, because the cost of a run grows with the number of polls in a lease.
+const (
+	redisLease     = time.Second
+	zooKeeperLease = 4 * time.Second
+)
+
+// declaration is what a file says about one of its locks.
+type declaration struct {
+	name string
+	picklock.Lock
+}
+
+// options are keyed in lower case without underscores, which fits the spelling of every language.
+func (d *declaration) options() map[string]any {
+	return map[string]any{
+		"lease": &d.Lease, "servers": &d.Servers, "zookeeper": &d.ZooKeeper, "renews": &d.Renews,
+		"reentrant": &d.Reentrant, "fair": &d.Fair, "cleansup": &d.CleansUp, "replicated": &d.Replicated,
+	}
+}
+
+// set reads an option. Unless strict, an unknown name is an error only if it looks like a misspelled guarantee, which
+// would otherwise go untested.
+func (d *declaration) set(name, value string, strict bool) error {
+	key, options := strings.ToLower(strings.ReplaceAll(name, "_", "")), d.options()
+	if key == "sharedhandle" {
+		return fmt.Errorf("%s is for Go locks only: here each thread has a lock object of its own", name)
+	}
+	truth, errTruth := strconv.ParseBool(value)
+	number, errNumber := strconv.ParseFloat(value, 64)
+	positive := errNumber == nil && number > 0 && number <= math.MaxInt32
+	switch option := options[key].(type) {
+	case *bool:
+		if *option = truth; errTruth != nil {
+			return fmt.Errorf("%s is %s: want true or false", name, value)
+		}
+	case *int:
+		if *option = int(number); !positive || number != math.Trunc(number) {
+			return fmt.Errorf("%s is %s: want a positive integer", name, value)
+		}
+	case *time.Duration: // in milliseconds
+		if *option = time.Duration(math.Round(number)) * time.Millisecond; !positive || *option == 0 {
+			return fmt.Errorf("%s is out of range: want a number that stands for 1ms to 1h", name)
+		}
+	default:
+		known := slices.Sorted(maps.Keys(options))
+		if meant := near.Meant(key, known); meant != "" && (strict || errTruth == nil && errNumber != nil) {
+			return fmt.Errorf("unknown option %q; %s", name, meant)
+		} else if strict {
+			return fmt.Errorf("unknown option %q; known: %s", name, strings.Join(known, ", "))
+		}
+	}
+	return nil
+}
+
+func (d *declaration) withDefaults() picklock.Lock {
+	lock := d.Lock
+	if lock.Lease == 0 && lock.ZooKeeper {
+		lock.Lease = zooKeeperLease
+	} else if lock.Lease == 0 {
+		lock.Lease = redisLease
+	}
+	return lock
+}

@@ -1,0 +1,52 @@
+// Package guest runs locks written in other languages in the simulator.
+//
+// A guest is a process of the language's runtime that plays all client machines, run after run. A shim in it replaces
+// sockets, clocks, threads and randomness. To the runner the guest is an ordinary picklock.Lock. Reading from a pipe
+// is not a durable block, so simulated time stands still while the guest computes.
+//
+// # Protocol
+//
+// The host writes one event to the guest's descriptor 3. The guest runs the event's machine until nothing on it can
+// proceed, and writes actions to descriptor 4, the last of which is idle. That is a step. Events and actions are lines
+// of fields with single spaces between them. Times are microseconds; fields in <angle brackets> are hexadecimal.
+// A stack has the form of lockcode.Format.
+//
+// An event is "MACHINE MONOTONIC WALL" and one of these:
+//
+//	boot 0 SEED NAME PID TRACED   start a machine; TRACED 1 asks for output and source lines
+//	end 0                         discard it
+//	describe 0                    load the file and list its locks
+//	tick 0                        its earliest timer is due
+//	timers LIMIT                  ask for its latest timer that is due by LIMIT
+//	new CALL <LOCK> LEASE PERMITS SERVER,... <KEY>...
+//	                              make a handle, which is then known by the number of this call
+//	call CALL HANDLE METHOD WAIT  lock, trylock, rlock, unlock, runlock or extend; WAIT -1 is no limit
+//	cancel CALL now|deadline      the caller gives up; a call that has read its WAIT ignores deadline
+//	open CONN
+//	data CONN <BYTES>
+//	closed CONN eof|reset|refused|timeout
+//
+// The actions are:
+//
+//	lock 0 <NAME>                 answers describe, as do the next three
+//	declare 0 <NAME> <VALUE>      an option of the latest lock
+//	attribute 0 <NAME> <VALUE>    the same, but it may also be the lock's own business
+//	source 0 <PATH>               a file whose change makes it another lock
+//	latest TIME                   answers timers
+//	dial CONN <HOST> PORT
+//	write CONN CALL <BYTES> <STACK>
+//	keepalive CONN SPAN           how long a half-open connection lasts; 0 is for ever
+//	close CONN
+//	return CALL ok|busy|cancelled|error <TEXT>
+//	                              after new, TEXT lists the handle's methods, and "lost" if it reports losses
+//	until CALL SPAN               the hold of this call ends SPAN from now
+//	token CALL NUMBER
+//	lost CALL
+//	log 0 <TEXT>
+//	abort 0 KIND <TEXT> <STACK>   the lock's code has failed; KIND is one of package lockcode
+//	refuse 0 <TEXT> <STACK>       the file cannot be tested as it is
+//	idle TIME                     its earliest timer, or -1
+//
+// When its standard input ends, a guest writes the stack of the code that is running to standard error and exits. That
+// explains a hang, and ends the guest if the host is killed.
+package guest

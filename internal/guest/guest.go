@@ -1,0 +1,120 @@
+package guest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/adapter"
+	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// timeoutVariable sets how much real time one step may take.
+const timeoutVariable = "PICKLOCK_GUEST_TIMEOUT"
+
+// Guest is a process that has loaded a file of locks. It serves one run at a time.
+type Guest struct {
+	Locks   []Lock
+	Sources []string // the files that the locks were loaded from
+
+	mutex    sync.Mutex // held during a step; guards the machines and all that they own
+	process  *process
+	machines []*machine
+	booted   int64
+}
+
+// Lock is one lock of a file.
+type Lock struct {
+	Entry       impl.Entry
+	Description campaign.Description
+}
+
+// LoadError says why a file cannot be loaded.
+type LoadError struct {
+	Message string
+	Detail  string // a stack, or the compiler's messages
+}
+
+func (e *LoadError) Error() string { return e.Message }
+
+// Start starts a guest and has it load its file. The end of ctx interrupts the loading.
+func Start(ctx context.Context, launch Launch) (*Guest, error) {
+	timeout := 20 * time.Second
+	if text := os.Getenv(timeoutVariable); text != "" {
+		var err error
+		if timeout, err = time.ParseDuration(text); err != nil || timeout <= 0 {
+			return nil, fmt.Errorf("%s is %q: want a duration such as 1m", timeoutVariable, text)
+		}
+	}
+	command := exec.Command(launch.Args[0], launch.Args[1:]...)
+	command.Env = append(append(os.Environ(), "TZ=UTC"), launch.Env...)
+	p, err := startProcess(command, timeout)
+	if err != nil {
+		return nil, err
+	}
+	defer context.AfterFunc(ctx, func() { kill(command) })()
+	g := &Guest{process: p}
+	if err := g.describe(launch.Language); err != nil {
+		g.Close()
+		if crash, died := errors.AsType[*lockcode.Crash](err); died {
+			headline, output, _ := strings.Cut(crash.Report, "\n")
+			err = &LoadError{"while loading, " + headline, output}
+		}
+		return nil, err
+	}
+	return g, nil
+}
+
+// Close ends the process and returns the CPU time that it has used.
+func (g *Guest) Close() time.Duration { return g.process.close() }
+
+// describe loads the file on a machine that belongs to no run. That also loads the libraries ahead of the first run.
+func (g *Guest) describe(language string) error {
+	at := stamp{wall: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro()}
+	var actions []action
+	for _, e := range []event{newEvent("boot", 0, "0", "c0", "1", "0"), newEvent("describe", 0), newEvent("end", 0)} {
+		more, err := g.process.step(at, e)
+		if err != nil {
+			return err
+		}
+		actions = append(actions, more...)
+	}
+	var declared []*declaration
+	for _, a := range actions {
+		switch a.verb {
+		case "abort", "refuse":
+			return &LoadError{a.text, a.detail}
+		case "source":
+			g.Sources = append(g.Sources, a.text)
+		case "lock":
+			declared = append(declared, &declaration{name: a.text})
+		case "declare", "attribute":
+			d := declared[len(declared)-1]
+			if err := d.set(a.text, a.detail, a.verb == "declare"); err != nil {
+				return fmt.Errorf("%s: %w", d.name, err)
+			}
+		}
+	}
+	if len(declared) == 0 {
+		return errors.New("the file waits for a server or a timer while it loads; do that where the lock is constructed")
+	}
+	for _, d := range declared {
+		lock := d.withDefaults()
+		lock.New = func(on *picklock.Machine) (picklock.Mutex, error) { return g.machine(on).newMutex(d, on) }
+		entry, description, err := adapter.Entry(lock, language+"/"+d.name)
+		if err != nil {
+			return fmt.Errorf("%s: %w", d.name, err)
+		}
+		entry.OwnSession = true
+		g.Locks = append(g.Locks, Lock{*entry, description})
+	}
+	return nil
+}

@@ -1,0 +1,64 @@
+package guest
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+)
+
+const pythonLock = "class Lock:\n  def lock(self, call): pass\n  def unlock(self): pass\n"
+
+func TestFilesThatCannotBeLoaded(t *testing.T) {
+	for _, c := range []struct{ file, text, want string }{
+		{"syntax.py", "\ndef (", `^SyntaxError: .*syntax.py, line 2`},
+		{"import.py", "\nimport no_such_module", `^ModuleNotFoundError(?s:.*)import.py:2`},
+		{"empty.py", "", `defines no class Lock`},
+		{"typo.py", pythonLock + "  renew = True", `^Lock: unknown option "renew"; did you mean "renews"`},
+		{"lease.py", pythonLock + "  lease = '1s'", `^Lock: lease is out of range`},
+		{"both.py", pythonLock + "  zookeeper = True\n  servers = 3", `ZooKeeper and several Servers`},
+		{"waits.py", "import time\ntime.sleep(1)", `waits for a server or a timer while it loads`},
+		{"syntax.js", "\nlet (;", `^SyntaxError: .*\n.*syntax.js:2`},
+		{"syntax.mjs", "\nexport (", `^SyntaxError: .*\n.*syntax.mjs:2`},
+		{"require.js", "\nrequire('./missing')", `Cannot find module(?s:.*)require.js:2`},
+		{"empty.js", "", `exports no function named lock`},
+		{"typo.js", "export const lock = () => {}, options = {ttl: 1}", `^lock: unknown option "ttl"; known: `},
+	} {
+		t.Run(c.file, func(t *testing.T) {
+			needRuntime(t, c.file)
+			path := filepath.Join(t.TempDir(), c.file)
+			if err := os.WriteFile(path, []byte(c.text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			launch, err := File{Path: path}.Prepare(t.Context(), t.TempDir())
+			if err == nil {
+				var g *Guest
+				if g, err = Start(t.Context(), launch); err == nil {
+					g.Close()
+				}
+			}
+			skipOtherVersion(t, err)
+			got := fmt.Sprint(err)
+			if failure, is := errors.AsType[*LoadError](err); is {
+				got += "\n" + failure.Detail
+			}
+			if !regexp.MustCompile(c.want).MatchString(got) {
+				t.Errorf("want %s, got %s", c.want, got)
+			}
+		})
+	}
+}
+
+func TestParseAction(t *testing.T) {
+	got, err := parseAction("write 3 4 00ff \n")
+	if want := (action{verb: "write", id: 3, number: 4, text: "\x00\xff"}); got != want || err != nil {
+		t.Errorf("got %+v, %v", got, err)
+	}
+	for _, line := range []string{"", "idle", "idle x", "idle 1 2", "log 0 zz", "hello 0", "token 1 99999999999999999999"} {
+		if a, err := parseAction(line); err == nil {
+			t.Errorf("%q is read as %+v", line, a)
+		}
+	}
+}

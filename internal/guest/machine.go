@@ -1,0 +1,171 @@
+package guest
+
+import (
+	"context"
+	"encoding/binary"
+	"slices"
+	"strconv"
+	"sync/atomic"
+	"time"
+
+	"github.com/jonboulle/clockwork"
+
+	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// maxTimeout is the longest timeout that a run waits for. A lock that takes longer to notice a half-open connection is
+// reported as stuck.
+const maxTimeout = 2 * time.Minute
+
+const noTimer = -1
+
+// machine is one incarnation of a client machine, which the guest plays.
+type machine struct {
+	guest   *Guest
+	id      int64
+	on      *picklock.Machine
+	process sim.Proxy
+	clock   clockwork.Clock
+	origin  time.Time   // of its monotonic clock
+	ended   atomic.Bool // as its context says, which later runs must not touch
+
+	timer  clockwork.Timer
+	wakeAt int64
+	conns  map[int64]*conn
+	calls  []*call // by number, from 1
+}
+
+// machine finds or boots the machine of the calling goroutine.
+func (g *Guest) machine(on *picklock.Machine) *machine {
+	g.mutex.Lock()
+	defer g.mutex.Unlock()
+	process := sim.CurrentProxy()
+	g.process.world.Store(&process)
+	g.machines = slices.DeleteFunc(g.machines, func(m *machine) bool {
+		ended := m.ended.Load()
+		if ended {
+			_, _ = g.process.step(stamp{machine: m.id}, newEvent("end", 0)) // an error comes again in the next step
+		}
+		return ended
+	})
+	if i := slices.IndexFunc(g.machines, func(m *machine) bool { return m.process == process }); i >= 0 {
+		return g.machines[i]
+	}
+	g.booted++
+	m := &machine{
+		guest: g, id: g.booted, on: on, process: process, clock: on.Clock(), wakeAt: noTimer, conns: map[int64]*conn{},
+	}
+	g.machines = append(g.machines, m)
+	m.boot()
+	return m
+}
+
+func (m *machine) boot() {
+	var random [8]byte
+	_, _ = m.on.Random().Read(random[:]) // a seeded stream never fails
+	seed := int64(binary.BigEndian.Uint64(random[:]) >> 1)
+	uptime := time.Duration(100+seed%1000) * time.Second // monotonic clocks of two machines are not comparable
+	m.origin = m.clock.Now().Add(-uptime)
+	context.AfterFunc(m.process.Context(), func() { m.ended.Store(true) })
+	m.timer = m.clock.NewTimer(time.Hour)
+	m.timer.Stop()
+	m.process.Go("guest timer", m.tick)
+	m.process.SetTimeout(m.longestTimeout)
+	traced := "0"
+	if m.process.Traced() {
+		traced = "1"
+	}
+	m.stepLocked(newEvent("boot", 0, decimal(seed), m.on.Name(), strconv.Itoa(m.process.PID()), traced))
+}
+
+// tick delivers the machine's only timer: the guest has its own queue and names the earliest entry.
+func (m *machine) tick() {
+	for ended := m.process.Context().Done(); ; {
+		// ranked: a step does nothing once the machine has ended
+		select {
+		case <-ended:
+			return
+		case <-m.timer.Chan():
+			m.step(newEvent("tick", 0))
+		}
+	}
+}
+
+func (m *machine) step(e event) {
+	m.guest.mutex.Lock()
+	defer m.guest.mutex.Unlock()
+	m.stepLocked(e)
+}
+
+// stepLocked delivers an event and performs the actions that follow.
+func (m *machine) stepLocked(e event) []action {
+	if m.process.Context().Err() != nil {
+		return nil
+	}
+	if e.verb == "tick" {
+		m.wakeAt = noTimer
+	}
+	now := m.clock.Now()
+	actions, err := m.guest.process.step(stamp{m.id, now.Sub(m.origin).Microseconds(), now.UnixMicro()}, e)
+	if err != nil {
+		m.process.Fail(err)
+	}
+	for i := range actions {
+		m.perform(&actions[i], now)
+	}
+	return actions
+}
+
+func (m *machine) perform(a *action, now time.Time) {
+	switch a.verb {
+	case "idle":
+		m.wake(a.id, now)
+	case "dial":
+		m.dial(a)
+	case "write", "keepalive", "close":
+		if c := m.conns[a.id]; c != nil {
+			c.perform(a)
+		}
+	case "return", "until", "token", "lost":
+		if c := m.callNumbered(a.id); c != nil {
+			c.perform(a, now)
+		}
+	case "log":
+		m.process.Print(a.text)
+	case "abort":
+		m.process.Abort(a.word, a.text, a.detail)
+	case "refuse":
+		m.refuse(a.text, a.detail)
+	}
+}
+
+func (m *machine) wake(at int64, now time.Time) {
+	if at == m.wakeAt {
+		return
+	}
+	if m.wakeAt = at; at == noTimer {
+		m.timer.Stop()
+	} else {
+		m.timer.Reset(micros(at) - now.Sub(m.origin))
+	}
+}
+
+// longestTimeout bounds how long the machine takes to notice a half-open connection. Any of its timers may be the one
+// that ends the wait.
+func (m *machine) longestTimeout() (longest time.Duration) {
+	m.guest.mutex.Lock()
+	defer m.guest.mutex.Unlock()
+	now := m.clock.Since(m.origin)
+	for _, a := range m.stepLocked(newEvent("timers", (now + maxTimeout).Microseconds())) {
+		if a.verb == "latest" {
+			longest = max(micros(a.id)-now, 0)
+		}
+	}
+	for _, c := range m.conns { // order-free: a maximum
+		if c.keepAlive <= maxTimeout {
+			longest = max(longest, c.keepAlive)
+		}
+	}
+	return longest
+}

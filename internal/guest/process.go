@@ -1,0 +1,154 @@
+package guest
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// exitGrace is how long a guest may take to write its stack before it is killed.
+const exitGrace = 5 * time.Second
+
+// process is a running guest. It is started outside of any simulated world, because its watchdog needs the real clock.
+type process struct {
+	command  *exec.Cmd
+	lifeline io.Closer // its standard input
+	events   *os.File
+	replies  *os.File
+	reader   *bufio.Reader
+	output   tail // complete once exited is closed
+	exited   chan struct{}
+	timeout  atomic.Int64 // of a step, in nanoseconds
+
+	steps   atomic.Int64 // odd during a step
+	world   atomic.Pointer[sim.Proxy]
+	hung    atomic.Bool
+	failure error
+
+	line    []byte
+	actions []action
+}
+
+func startProcess(command *exec.Cmd, timeout time.Duration) (*process, error) {
+	p := &process{command: command, exited: make(chan struct{})}
+	p.timeout.Store(int64(timeout))
+	theirEvents, events, errEvents := os.Pipe()
+	replies, theirReplies, errReplies := os.Pipe()
+	lifeline, errInput := command.StdinPipe()
+	defer theirEvents.Close()
+	defer theirReplies.Close()
+	command.ExtraFiles = []*os.File{theirEvents, theirReplies}
+	command.Stdout, command.Stderr, command.WaitDelay = &p.output, &p.output, time.Second
+	err := errors.Join(errEvents, errReplies, errInput, detach(command))
+	if err == nil {
+		err = command.Start()
+	}
+	if err != nil {
+		_, _ = events.Close(), replies.Close()
+		return nil, err
+	}
+	p.lifeline, p.events, p.replies, p.reader = lifeline, events, replies, bufio.NewReader(replies)
+	go func() {
+		_ = command.Wait() // ProcessState tells
+		close(p.exited)
+	}()
+	go p.watch()
+	return p, nil
+}
+
+// watch ends a guest that spends too long in one step. It counts ticks, so a suspended computer is no hang.
+func (p *process) watch() {
+	const period = 250 * time.Millisecond
+	tick := time.NewTicker(period)
+	defer tick.Stop()
+	for last, spent := int64(0), time.Duration(0); ; {
+		// ranked: a tick after the exit changes nothing
+		select {
+		case <-p.exited:
+			return
+		case <-tick.C:
+		}
+		step := p.steps.Load()
+		if spent += period; step != last || step%2 == 0 {
+			last, spent = step, 0
+			continue
+		}
+		if world := p.world.Load(); world != nil {
+			world.Busy()
+		}
+		if timeout := time.Duration(p.timeout.Load()); spent >= timeout+exitGrace {
+			kill(p.command)
+		} else if spent >= timeout {
+			p.hung.Store(true)
+			_ = p.lifeline.Close()
+		}
+	}
+}
+
+// step sends an event and returns the actions that follow, which are valid until the next step. An error is final.
+func (p *process) step(at stamp, e event) ([]action, error) {
+	if p.failure != nil {
+		return nil, p.failure
+	}
+	p.steps.Add(1)
+	defer p.steps.Add(1)
+	p.line, p.actions = e.appendTo(p.line[:0], at), p.actions[:0]
+	_, _ = p.events.Write(p.line) // a dead guest shows in the read
+	for {
+		line, err := p.reader.ReadString('\n')
+		if err != nil {
+			p.failure = p.death()
+			return nil, p.failure
+		}
+		a, err := parseAction(line)
+		if err != nil {
+			p.failure = fmt.Errorf("the guest sent a %w", err)
+			return nil, p.failure
+		}
+		if p.actions = append(p.actions, a); a.verb == "idle" {
+			return p.actions, nil
+		}
+	}
+}
+
+// death waits for a guest whose replies have ended, and explains its end.
+func (p *process) death() error {
+	<-p.exited
+	headline := fmt.Sprintf("the lock's process died (%v)", p.command.ProcessState)
+	if p.hung.Load() {
+		headline = fmt.Sprintf("the lock hangs: it ran for %v without waiting for anything simulated (%s sets this limit)",
+			time.Duration(p.timeout.Load()), timeoutVariable)
+	}
+	return &lockcode.Crash{Report: strings.TrimSpace(headline + "\n" + string(p.output))}
+}
+
+// close ends the guest and returns the CPU time that it has used.
+func (p *process) close() time.Duration {
+	select {
+	case <-p.exited:
+	default:
+		kill(p.command)
+		<-p.exited
+	}
+	_, _ = p.events.Close(), p.replies.Close()
+	return p.command.ProcessState.UserTime() + p.command.ProcessState.SystemTime()
+}
+
+// tail keeps the end of what is written to it.
+type tail []byte
+
+func (t *tail) Write(p []byte) (int, error) {
+	const size = 8 << 10
+	*t = append(*t, p...)
+	*t = (*t)[max(len(*t)-size, 0):]
+	return len(p), nil
+}

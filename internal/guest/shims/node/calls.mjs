@@ -1,0 +1,103 @@
+// The user's locks: what they declare, and the calls to them.
+import { decode, encode } from './host.mjs';
+import { machine, purpose } from './machine.mjs';
+import * as modules from './modules.mjs';
+import { abort, isDefect, refusal, stackOf } from './stacks.mjs';
+
+/** @type {Record<string, string>} */
+const METHODS = Object.fromEntries(
+  ['lock', 'tryLock', 'rlock', 'unlock', 'runlock', 'extend'].map((name) => [name.toLowerCase(), name]),
+);
+
+/** Lists the exported functions named lock or lockSomething. */
+export async function describe() {
+  const exports = await modules.main();
+  const names = Object.keys(exports).filter((name) => /^lock([A-Z_\d]\w*)?$/.test(name) && exports[name]?.call);
+  if (names.length === 0) refusal('it exports no function named lock; "picklock init node" writes one');
+  for (const name of names) {
+    machine.send(`lock 0 ${encode(name)}`);
+    for (const [option, value] of Object.entries({ ...exports.options, ...exports[name] })) {
+      machine.send(`declare 0 ${encode(option)} ${encode(String(value))}`);
+    }
+  }
+  for (const file of modules.sources()) machine.send(`source 0 ${encode(file)}`);
+}
+
+/**
+ * @param {number} id
+ * @param {string} result
+ */
+function finish(id, result, text = '') {
+  machine.cancels.delete(id);
+  machine.send(`return ${id} ${result} ${encode(text)}`);
+}
+
+/**
+ * @param {number} id
+ * @param {string[]} fields
+ */
+export async function construct(id, [name, lease, permits, addresses, ...keys]) {
+  const servers = addresses.split(',').map((at) => ({ host: at.split(':')[0], port: Number(at.split(':')[1]) }));
+  try {
+    const exports = await modules.main();
+    const handle = await exports[decode(name)]({
+      name: machine.name,
+      key: decode(keys[0]),
+      keys: keys.map(decode),
+      lease: Math.ceil(Number(lease) / 1000),
+      permits: Number(permits),
+      server: servers[0],
+      servers,
+    });
+    machine.handles.set(id, handle);
+    const methods = Object.keys(METHODS).filter((verb) => typeof handle?.[METHODS[verb]] === 'function');
+    finish(id, 'ok', [...methods, handle?.tellsLoss ? 'lost' : ''].join(' '));
+  } catch (error) {
+    if (isDefect(error)) abort(error);
+    else finish(id, 'error', `${error}\n${stackOf(error)}`);
+  }
+}
+
+/**
+ * Makes the argument of a lock's method.
+ * @param {number} id
+ * @param {number} wait
+ */
+function newCall(id, wait) {
+  const home = machine;
+  const controller = new AbortController();
+  let timed = false;
+  home.cancels.set(id, (why) => (why === 'deadline' && timed) || purpose.run(id, () => controller.abort()));
+  return {
+    get signal() {
+      return controller.signal;
+    },
+    get wait() {
+      timed = true;
+      return wait < 0 ? Infinity : wait / 1000;
+    },
+    lost: () => home.send(`lost ${id}`),
+    token: (/** @type {number | bigint | string} */ number) => home.send(`token ${id} ${BigInt(number)}`),
+    /** @param {number | Date} deadline as Date.now() or performance.now() will show it */
+    until(deadline) {
+      const [wall, monotonic] = [home.wall, home.monotonic].map((now) => Math.floor(Number(deadline) * 1000 - now));
+      if (!Number.isSafeInteger(wall)) throw new TypeError(`until(${deadline}): want a time in milliseconds`);
+      home.send(`until ${id} ${Math.abs(wall) < Math.abs(monotonic) ? wall : monotonic}`);
+    },
+  };
+}
+
+/**
+ * @param {number} id
+ * @param {string[]} fields
+ */
+export async function invoke(id, [handle, verb, wait]) {
+  const call = newCall(id, Number(wait));
+  try {
+    const result = await purpose.run(id, () => machine.handles.get(Number(handle))[METHODS[verb]](call));
+    finish(id, result || result === undefined || verb.endsWith('unlock') ? 'ok' : 'busy');
+  } catch (/** @type {any} */ error) {
+    if (isDefect(error)) abort(error);
+    else finish(id, call.signal.aborted && error?.name === 'AbortError' ? 'cancelled' : 'error', String(error));
+  }
+}

@@ -1,0 +1,26 @@
+// Every way to read the time, on the machine's clocks.
+import os from 'node:os';
+import { machine, patch } from './machine.mjs';
+
+const now = () => Math.floor(machine.wall / 1000);
+const uptime = () => machine.monotonic / 1e6;
+
+function hrtime([seconds, nanoseconds] = [0, 0]) {
+  const span = machine.monotonic * 1000 - seconds * 1e9 - nanoseconds;
+  return [Math.floor(span / 1e9), span % 1e9];
+}
+hrtime.bigint = () => BigInt(machine.monotonic) * 1000n;
+
+export function install() {
+  const SimulatedDate = new Proxy(Date, {
+    construct: (RealDate, args, target) => Reflect.construct(RealDate, args.length ? args : [now()], target),
+    apply: (RealDate) => new RealDate(now()).toString(),
+  });
+  patch(Date, { now });
+  patch(Date.prototype, { constructor: SimulatedDate });
+  patch(globalThis, { Date: SimulatedDate });
+  patch(performance, { now: () => machine.monotonic / 1000 });
+  Object.defineProperty(performance, 'timeOrigin', { get: () => (machine.wall - machine.monotonic) / 1000 });
+  patch(process, { hrtime, uptime });
+  patch(os, { uptime });
+}

@@ -1,0 +1,64 @@
+// Reads the host's events and applies them to machines.
+import * as calls from './calls.mjs';
+import * as host from './host.mjs';
+import { Machine, machine, switchTo } from './machine.mjs';
+import { traceCallers } from './stacks.mjs';
+import { earliest } from './timers.mjs';
+
+/** Node's own: its callback runs when no tick and no promise reaction is left. */
+const whenSettled = setImmediate;
+
+/** @type {Map<string, Machine>} */
+const machines = new Map();
+
+function nextEvent() {
+  const [key, monotonic, wall, verb, subject, ...fields] = host.receive();
+  const id = Number(subject);
+  if (verb === 'boot') machines.set(key, new Machine(...fields));
+  switchTo(/** @type {Machine} */ (machines.get(key)));
+  machine.monotonic = Number(monotonic);
+  machine.wall = Number(wall);
+  switch (verb) {
+    case 'data':
+    case 'open':
+    case 'closed':
+      return machine.sockets.get(id)?.deliver(verb, fields[0]);
+    case 'tick':
+      return fireDueTimer();
+    case 'call':
+      return calls.invoke(id, fields);
+    case 'cancel':
+      return machine.cancels.get(id)?.(fields[0]);
+    case 'new':
+      return calls.construct(id, fields);
+    case 'timers':
+      return host.send(`latest ${Math.max(0, ...[...machine.timers].map((t) => t.at).filter((at) => at <= id))}`);
+    case 'describe':
+      return calls.describe();
+    case 'boot':
+      return traceCallers(machine.traced);
+    case 'end':
+      return machines.delete(key);
+  }
+}
+
+function fireDueTimer() {
+  const timer = earliest();
+  if (timer && timer.at <= machine.monotonic) timer.fire();
+}
+
+/** Runs one immediate or, if there is none, ends the step and begins the next. */
+function turn(first = false) {
+  whenSettled(turn); // before anything that may throw
+  const [immediate] = machine.immediates;
+  if (immediate) {
+    immediate.fire();
+    return;
+  }
+  if (!first) host.idle(earliest()?.at ?? -1);
+  nextEvent();
+}
+
+export function serve() {
+  whenSettled(turn, true);
+}

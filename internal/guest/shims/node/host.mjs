@@ -1,0 +1,35 @@
+// The pipes to picklock.
+import { readSync, writeSync } from 'node:fs';
+
+const buffer = Buffer.alloc(1 << 16);
+let actions = '';
+
+/** Ends this process. process.exit would wait for the thread that reads standard input. */
+export const die = process.kill.bind(process, process.pid, 'SIGKILL');
+
+export const encode = (/** @type {string} */ text) => Buffer.from(text).toString('hex');
+export const decode = (/** @type {string} */ field) => Buffer.from(field, 'hex').toString();
+
+/** @param {string} action */
+export function send(action) {
+  actions += action + '\n';
+}
+
+/**
+ * Ends a step.
+ * @param {number} wakeAt
+ */
+export function idle(wakeAt) {
+  send(`idle ${wakeAt}`);
+  while (actions) actions = actions.slice(writeSync(4, actions));
+}
+
+export function receive() {
+  let line = '';
+  while (!line.endsWith('\n')) {
+    const length = readSync(3, buffer, 0, buffer.length, null);
+    if (length === 0) die();
+    line += buffer.toString('latin1', 0, length);
+  }
+  return line.slice(0, -1).split(' ');
+}

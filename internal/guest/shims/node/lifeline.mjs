@@ -1,0 +1,23 @@
+// Reports the running stack and exits when standard input ends. That takes a second thread, since the first may hang.
+import { readSync, writeSync } from 'node:fs';
+import { isMainThread, Worker } from 'node:worker_threads';
+import { die } from './host.mjs';
+import { here } from './stacks.mjs';
+
+export function watch() {
+  Object.defineProperty(globalThis, 'picklockLastWords', {
+    value() {
+      writeSync(2, here());
+      die();
+    },
+  });
+  new Worker(new URL(import.meta.url), { stdout: true, stderr: true, execArgv: [] }).unref();
+}
+
+if (!isMainThread) {
+  readSync(0, Buffer.alloc(1));
+  setTimeout(die, 3000);
+  const session = new (await import('node:inspector')).Session();
+  session.connectToMainThread();
+  session.post('Runtime.evaluate', { expression: 'picklockLastWords()' }); // interrupts running code
+}

@@ -1,0 +1,114 @@
+// The state of the simulated machines.
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { createHash } from 'node:crypto';
+import { EventEmitter } from 'node:events';
+import * as host from './host.mjs';
+
+/**
+ * The number of the call that the running code works for.
+ * @type {AsyncLocalStorage<number>}
+ */
+export const purpose = new AsyncLocalStorage();
+
+/** A seeded stream of bytes. */
+export class Entropy {
+  #pool = Buffer.alloc(0);
+  #refills = 0;
+
+  /** @param {string} seed */
+  constructor(seed) {
+    this.seed = seed;
+  }
+
+  /** @param {number} size */
+  bytes(size) {
+    if (this.#pool.length < size) {
+      const hash = createHash('shake128', { outputLength: size + 1024 });
+      this.#pool = hash.update(`${this.seed}/${this.#refills++}`).digest();
+    }
+    const drawn = this.#pool.subarray(0, size);
+    this.#pool = this.#pool.subarray(size);
+    return drawn;
+  }
+}
+
+/** One process on a client machine. Times are in microseconds. */
+export class Machine {
+  monotonic = 0;
+  wall = 0;
+  lastId = 0;
+  /** Where the lock last called its client library. */
+  site = '';
+  /** The listeners of its process object. */
+  events = new EventEmitter();
+  /** @type {Set<import('./timers.mjs').Timer>} */
+  timers = new Set();
+  /** @type {Set<import('./timers.mjs').Timer>} */
+  immediates = new Set();
+  /** @type {Map<number, import('./network.mjs').Socket>} */
+  sockets = new Map();
+  /** @type {Map<number, any>} */
+  handles = new Map();
+  /** @type {Map<number, (why: string) => void>} */
+  cancels = new Map();
+  /** @type {Record<string, unknown>} What it added to globalThis, while another machine runs. */
+  globals = {};
+
+  constructor(seed = '', name = '', pid = '0', traced = '0') {
+    this.entropy = new Entropy(seed);
+    this.name = name;
+    this.pid = Number(pid);
+    this.traced = traced === '1';
+  }
+
+  /** @param {string} action */
+  send(action) {
+    if (this === machine) host.send(action);
+  }
+}
+
+/** The machine whose step this is. */
+export let machine = new Machine();
+
+const sharedGlobals = new Set(Object.keys(globalThis));
+
+/** @param {Machine} next */
+export function switchTo(next) {
+  if (next === machine) return;
+  machine.globals = {};
+  for (const name of Object.keys(globalThis)) {
+    if (sharedGlobals.has(name)) continue;
+    machine.globals[name] = Reflect.get(globalThis, name);
+    Reflect.deleteProperty(globalThis, name);
+  }
+  Object.assign(globalThis, next.globals);
+  machine = next;
+}
+
+/**
+ * Loads code for all machines. What it draws must not depend on the run that needs it first, nor change that run.
+ * @template T
+ * @param {() => T} load
+ */
+export function forAllMachines(load) {
+  const { entropy } = machine;
+  const before = Object.keys(globalThis);
+  machine.entropy = new Entropy('shared');
+  try {
+    return load();
+  } finally {
+    machine.entropy = entropy;
+    for (const name of Object.keys(globalThis)) if (!before.includes(name)) sharedGlobals.add(name);
+  }
+}
+
+/**
+ * Replaces properties, also read-only ones.
+ * @param {object} target
+ * @param {Record<PropertyKey, unknown>} replacements
+ */
+export function patch(target, replacements) {
+  for (const name of Reflect.ownKeys(replacements)) {
+    Object.defineProperty(target, name, { value: replacements[name], writable: true });
+  }
+}

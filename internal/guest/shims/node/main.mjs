@@ -1,0 +1,23 @@
+// Plays the client machines of picklock's runs: main.mjs FILE SHARED. The Go package guest documents the protocol.
+import { syncBuiltinESMExports } from 'node:module';
+import * as clocks from './clocks.mjs';
+import * as entropy from './entropy.mjs';
+import * as escapes from './escapes.mjs';
+import * as events from './events.mjs';
+import * as lifeline from './lifeline.mjs';
+import * as modules from './modules.mjs';
+import * as network from './network.mjs';
+import * as identity from './process.mjs';
+import * as timers from './timers.mjs';
+
+const [major, minor] = process.versions.node.split('.').map(Number);
+if (major < 20 || (major === 20 && minor < 12)) {
+  console.error('picklock needs Node.js 20.12 or later');
+  process.exit(1);
+}
+
+lifeline.watch();
+modules.install(process.argv[2], process.argv[3].split(','));
+for (const part of [escapes, clocks, timers, entropy, network, identity]) part.install();
+syncBuiltinESMExports();
+events.serve();

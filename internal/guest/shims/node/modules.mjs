@@ -1,0 +1,194 @@
+// Gives each machine its own instances of the lock's modules, and so its own variables. Node's loaders keep one
+// instance per process, so they only resolve names here, and load the shared packages.
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import Module from 'node:module';
+import { dirname, extname, join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import vm from 'node:vm';
+import { forAllMachines, machine, patch } from './machine.mjs';
+import { LIBRARIES, refusal, unsupported } from './stacks.mjs';
+
+const { createRequire, isBuiltin } = Module;
+const nodeRequire = createRequire(import.meta.url);
+const spawn = spawnSync;
+const sharedPackages = [...LIBRARIES];
+let mainFile = '';
+
+/**
+ * @template T
+ * @param {(key: string) => T} compute
+ * @param {Map<string, T>} known
+ */
+function memoize(compute, known = new Map()) {
+  return (/** @type {string} */ key) => {
+    if (!known.has(key)) known.set(key, compute(key));
+    return /** @type {T} */ (known.get(key));
+  };
+}
+
+/** @type {Map<string, string>} */
+const texts = new Map();
+const read = memoize((file) => readFileSync(file, 'utf8').replace(/^\uFEFF/, ''), texts);
+const isShared = memoize((id) => isBuiltin(id) || sharedPackages.some((name) => id.includes(`/node_modules/${name}/`)));
+const requireShared = memoize((id) => forAllMachines(() => nodeRequire(id)));
+const requireResolver = memoize((parent) => memoize(createRequire(parent).resolve));
+const importResolver = memoize((parent) =>
+  memoize((specifier) => {
+    const url = import.meta.resolve(specifier, pathToFileURL(parent).href);
+    return url.startsWith('file:') ? fileURLToPath(url) : url;
+  }),
+);
+
+/** @type {(directory: string) => string | undefined} */
+const packageType = memoize((directory) => {
+  const file = join(directory, 'package.json');
+  if (existsSync(file)) return JSON.parse(read(file)).type;
+  return directory === dirname(directory) ? undefined : packageType(dirname(directory));
+});
+
+const compile = memoize((file) =>
+  vm.compileFunction(read(file), ['exports', 'require', 'module', '__filename', '__dirname'], {
+    filename: file,
+    importModuleDynamically: importerFor(file),
+  }),
+);
+
+const isESModule = memoize((file) => {
+  if (extname(file) !== '.js') return extname(file) === '.mjs';
+  const type = packageType(dirname(file));
+  try {
+    if (!type) compile(file);
+  } catch (error) {
+    return /import|export|await/.test(String(error));
+  }
+  return type === 'module';
+});
+
+/** V8 keeps the position of a module's syntax error to itself, so another process has to find it. */
+function syntaxError(/** @type {string} */ file, /** @type {unknown} */ error) {
+  const args = ['--check', `--input-type=${isESModule(file) ? 'module' : 'commonjs'}`];
+  const [excerpt] = spawn(process.execPath, args, { input: read(file), encoding: 'utf8' }).stderr.split('\n\n');
+  return refusal(String(error), excerpt.replace('[stdin]', file));
+}
+
+/** The modules of one machine. */
+class Registry {
+  /** @type {Record<string, {exports: any}>} */
+  commonJS = {};
+  esModule = memoize(instantiate);
+  linking = Promise.resolve();
+}
+
+/** @type {WeakMap<object, Registry>} */
+const registries = new WeakMap();
+
+function registry() {
+  const found = registries.get(machine) ?? new Registry();
+  registries.set(machine, found);
+  return found;
+}
+
+/** @param {string} parent */
+function requireFor(parent) {
+  const resolve = requireResolver(parent);
+  return Object.assign((/** @type {string} */ id) => requireFile(resolve(id)), { resolve, cache: registry().commonJS });
+}
+
+/**
+ * @param {string} file
+ * @returns {any}
+ */
+function requireFile(file) {
+  if (isShared(file)) return requireShared(file);
+  const { commonJS } = registry();
+  if (file in commonJS) return commonJS[file].exports;
+  if (extname(file) === '.json') return (commonJS[file] = { exports: JSON.parse(read(file)) }).exports;
+  if (extname(file) === '.node') throw unsupported(`the native addon ${file}`);
+  if (isESModule(file)) throw refusal(`${file} is an ES module: load it with import, not with require`);
+  let body;
+  try {
+    body = compile(file);
+  } catch (error) {
+    throw error instanceof SyntaxError ? syntaxError(file, error) : error;
+  }
+  const module = { exports: {}, id: file, filename: file, require: requireFor(file) };
+  commonJS[file] = module;
+  try {
+    body.call(module.exports, module.exports, module.require, module, file, dirname(file));
+  } catch (error) {
+    delete commonJS[file];
+    throw error;
+  }
+  return module.exports;
+}
+
+/**
+ * @param {string} file
+ * @returns {vm.Module}
+ */
+function instantiate(file) {
+  if (!isESModule(file)) return wrap(requireFile(file));
+  const text = read(file);
+  const url = pathToFileURL(file).href;
+  const resolve = (/** @type {string} */ specifier) => import.meta.resolve(specifier, url);
+  try {
+    return new vm.SourceTextModule(text, {
+      identifier: file,
+      initializeImportMeta: (meta) => Object.assign(meta, { url, filename: file, dirname: dirname(file), resolve }),
+      importModuleDynamically: importerFor(file),
+    });
+  } catch (error) {
+    throw syntaxError(file, error);
+  }
+}
+
+/** Presents the exports of a CommonJS module as an ES module. */
+function wrap(/** @type {any} */ exports) {
+  const names = Object.keys(exports ?? {}).filter((name) => name !== 'default');
+  return new vm.SyntheticModule(['default', ...names], function () {
+    this.setExport('default', exports);
+    for (const name of names) this.setExport(name, exports[name]);
+  });
+}
+
+/**
+ * @param {string} parent
+ * @returns {any}
+ */
+function importerFor(parent) {
+  return (/** @type {string} */ specifier) => importFile(importResolver(parent)(specifier));
+}
+
+/** @param {string} file */
+async function importFile(file) {
+  const modules = registry();
+  const module = modules.esModule(file);
+  const link = async () => {
+    if (module.status !== 'unlinked') return;
+    await module.link((specifier, parent) => modules.esModule(importResolver(parent.identifier)(specifier)));
+  };
+  await (modules.linking = modules.linking.then(link, link)); // one at a time, since graphs overlap
+  await module.evaluate();
+  return module;
+}
+
+/** The exports of the running machine's instance of the user's file. */
+export async function main() {
+  return isESModule(mainFile) ? (await importFile(mainFile)).namespace : requireFile(mainFile);
+}
+
+export const sources = () => [...texts.keys(), ...Object.keys(nodeRequire.cache)];
+
+/**
+ * @param {string} file
+ * @param {string[]} shared
+ */
+export function install(file, shared) {
+  mainFile = realpathSync(file);
+  sharedPackages.push(...shared);
+  process.argv.splice(2);
+  patch(Module, {
+    createRequire: (/** @type {string | URL} */ at) => requireFor(`${at}`[0] === '/' ? `${at}` : fileURLToPath(at)),
+  });
+}

@@ -1,0 +1,173 @@
+// TCP client sockets.
+import dns from 'node:dns';
+import net from 'node:net';
+import { Duplex } from 'node:stream';
+import { encode } from './host.mjs';
+import { machine, patch, purpose } from './machine.mjs';
+import { refusal, site, unsupported } from './stacks.mjs';
+import { Timer } from './timers.mjs';
+
+/** @typedef {(error?: Error | null) => void} Done */
+
+/** @type {Record<string, string>} */
+const CODES = { refused: 'ECONNREFUSED', reset: 'ECONNRESET', timeout: 'ETIMEDOUT' };
+
+// In seconds. Node sends ten probes, one a second; without a delay of its own it leaves that of Linux.
+const PROBING = 10;
+const DEFAULT_IDLE = 7200;
+
+/** Stands in for net.Socket. */
+export class Socket extends Duplex {
+  #home = machine;
+  #id = ++machine.lastId;
+  #keepAlive = 0;
+  /** @type {Timer | undefined} */
+  #inactivity;
+  connecting = false;
+  pending = true;
+  localAddress = machine.name;
+
+  /** @param {{signal?: AbortSignal, timeout?: number, keepAlive?: boolean, keepAliveInitialDelay?: number}} options */
+  constructor({ signal, timeout, keepAlive, keepAliveInitialDelay } = {}) {
+    super({ allowHalfOpen: false, signal });
+    this.setTimeout(timeout).setKeepAlive(keepAlive, keepAliveInitialDelay);
+  }
+
+  /** @param {any[]} args (options) or (port, host), and a listener */
+  connect(...args) {
+    if (typeof args.at(-1) === 'function') this.once('connect', args.pop());
+    const { port, host = 'localhost', path } = typeof args[0] === 'object' ? args[0] : { port: args[0], host: args[1] };
+    if (path || !Number.isInteger(Number(port))) throw unsupported('a Unix socket');
+    if (this.#home.sockets.has(this.#id)) throw unsupported('connecting a socket for the second time');
+    this.remoteAddress = host;
+    this.remotePort = Number(port);
+    this.connecting = true;
+    this.#home.sockets.set(this.#id, this);
+    this.#home.send(`dial ${this.#id} ${encode(host)} ${this.remotePort}`);
+    this.#home.send(`keepalive ${this.#id} ${this.#keepAlive}`);
+    return this;
+  }
+
+  /**
+   * Takes an event of the host.
+   * @param {string} verb
+   * @param {string} field
+   */
+  deliver(verb, field) {
+    this.#inactivity?.refresh();
+    if (verb === 'data') {
+      this.push(Buffer.from(field, 'hex'));
+    } else if (verb === 'open') {
+      this.connecting = this.pending = false;
+      this.emit('connect');
+      this.emit('ready');
+    } else if (field === 'eof') {
+      this.push(null);
+      this.read(0);
+    } else {
+      const syscall = this.connecting ? 'connect' : 'read';
+      this.destroy(Object.assign(new Error(`${syscall} ${CODES[field]}`), { code: CODES[field], syscall }));
+    }
+  }
+
+  _read() {}
+
+  /**
+   * @param {{chunk: Buffer}[]} chunks
+   * @param {Done} done
+   */
+  _writev(chunks, done) {
+    if (this.#home !== machine) {
+      throw refusal('two machines use one connection, which a shared package keeps in a global variable');
+    }
+    const data = chunks.map(({ chunk }) => chunk.toString('hex')).join('');
+    const action = `write ${this.#id} ${purpose.getStore() ?? 0} ${data} ${machine.traced ? encode(site()) : ''}`;
+    const send = () => {
+      machine.send(action);
+      this.#inactivity?.refresh();
+      done();
+    };
+    if (this.pending) this.once('connect', send);
+    else send();
+  }
+
+  /**
+   * The simulator has no half-closed connections, so replies that are still under way are lost.
+   * @param {Done} done
+   */
+  _final(done) {
+    this.#home.send(`close ${this.#id}`);
+    done();
+    this.deliver('closed', 'eof');
+  }
+
+  /**
+   * @param {Error | null} error
+   * @param {Done} done
+   */
+  _destroy(error, done) {
+    this.connecting = false;
+    this.#inactivity?.close();
+    this.#home.send(`close ${this.#id}`);
+    done(error);
+  }
+
+  /**
+   * @param {string | symbol} event
+   * @param {any[]} args
+   */
+  emit(event, ...args) {
+    return event === 'close' ? super.emit(event, Boolean(this.errored)) : super.emit(event, ...args);
+  }
+
+  get readyState() {
+    return this.connecting ? 'opening' : this.destroyed ? 'closed' : 'open';
+  }
+
+  /** @param {() => void} [listener] */
+  setTimeout(milliseconds = 0, listener) {
+    this.#inactivity?.close();
+    this.#inactivity = milliseconds ? new Timer('timeout', () => this.emit('timeout'), milliseconds) : undefined;
+    if (!listener) return this;
+    return milliseconds ? this.once('timeout', listener) : this.off('timeout', listener);
+  }
+
+  setKeepAlive(enable = false, milliseconds = 0) {
+    this.#keepAlive = enable ? 1e6 * ((Math.trunc(milliseconds / 1000) || DEFAULT_IDLE) + PROBING) : 0;
+    this.#home.send(`keepalive ${this.#id} ${this.#keepAlive}`);
+    return this;
+  }
+
+  setNoDelay() {
+    return this;
+  }
+
+  ref() {
+    return this;
+  }
+
+  unref() {
+    return this;
+  }
+}
+
+/** @param {any[]} args */
+function connect(...args) {
+  return new Socket(typeof args[0] === 'object' ? args[0] : {}).connect(...args);
+}
+
+/** A machine's address is its name. */
+async function resolve(address = '', { all = false } = {}) {
+  return all ? [{ address, family: 4 }] : { address, family: 4 };
+}
+
+/** @param {any[]} args options, and a callback */
+function lookup(address = '', ...args) {
+  setImmediate(args.at(-1), null, args[0].all ? [{ address, family: 4 }] : address, 4);
+}
+
+export function install() {
+  patch(net, { Socket, Stream: Socket, connect, createConnection: connect });
+  patch(dns, { lookup });
+  patch(dns.promises, { lookup: resolve });
+}

@@ -1,0 +1,83 @@
+// Tells the lock's own code from Node, the shim and the client libraries, and reports failures.
+import { fileURLToPath } from 'node:url';
+import { promiseHooks } from 'node:v8';
+import { encode } from './host.mjs';
+import { machine } from './machine.mjs';
+
+/** The client libraries, and common helpers without state. They are loaded once for all machines. */
+export const LIBRARIES = ['ioredis', 'iovalkey', 'redis', '@redis', 'bluebird', 'debug', 'lodash', 'tslib'];
+
+const SHIM = fileURLToPath(new URL('.', import.meta.url));
+const LIBRARY = new RegExp(`/node_modules/(${LIBRARIES.join('|')}|redis-parser|standard-as-callback)/`);
+const FRAME = /^ +at (?:async )?(?:(.+?) \()?((?:file:\/\/)?\/.+):(\d+):\d+\)?$/gm;
+
+// What these say is wrong with the code, like a panic in Go. Any other exception is the error result of a call.
+const DEFECTS = ['AssertionError', 'RangeError', 'ReferenceError', 'SyntaxError', 'TypeError'];
+
+/** @typedef {{name: string, file: string, line: string}} Frame */
+
+/** @param {any} error */
+function framesOf(error) {
+  return [...String(error?.stack).matchAll(FRAME)]
+    .map(([, name = '<anonymous>', at, line]) => ({ name, file: at[0] === '/' ? at : fileURLToPath(at), line }))
+    .filter(({ file }) => !file.startsWith(SHIM));
+}
+
+function runningFrames() {
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = 50;
+  const frames = framesOf(new Error());
+  Error.stackTraceLimit = limit;
+  return frames;
+}
+
+const isOwn = (/** @type {Frame} */ frame) => !LIBRARY.test(frame.file);
+const format = (/** @type {Frame[]} */ frames) => frames.map((f) => `${f.name}\n    ${f.file}:${f.line}\n`).join('');
+
+export const here = () => format(runningFrames());
+export const stackOf = (/** @type {unknown} */ error) => format(framesOf(error));
+
+/** The lock's own frames behind a write. */
+export const site = () => format(runningFrames().filter(isOwn)) || machine.site;
+
+/** @type {Function | undefined} */
+let stopTracing;
+
+/**
+ * Clients may write after their caller has left the stack. The promise that they return shows who that was.
+ * @param {boolean} on
+ */
+export function traceCallers(on) {
+  stopTracing?.();
+  stopTracing = on ? promiseHooks.onInit(noteCaller) : undefined;
+}
+
+function noteCaller() {
+  const frames = runningFrames();
+  if (frames.findIndex(isOwn) > 0) machine.site = format(frames.filter(isOwn));
+}
+
+/** @param {any} error */
+export function isDefect(error) {
+  return DEFECTS.includes(error?.name) && framesOf(error).slice(0, 1).every(isOwn);
+}
+
+/**
+ * Ends the run with a failure of the lock's code.
+ * @param {any} error
+ */
+export function abort(error, kind = error?.name === 'AssertionError' ? 'assertion' : 'panic') {
+  const [headline] = String(error).split('\n');
+  machine.send(`abort 0 ${kind} ${encode(headline)} ${encode(stackOf(error))}`);
+}
+
+/**
+ * Ends the run without a verdict, whether or not the lock catches the returned error.
+ * @param {string} message
+ */
+export function refusal(message, detail = here()) {
+  machine.send(`refuse 0 ${encode(message)} ${encode(detail)}`);
+  return new Error(message);
+}
+
+export const unsupported = (/** @type {string} */ what) => refusal(`${what} is not simulated`);

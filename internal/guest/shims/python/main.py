@@ -1,0 +1,13 @@
+"""Plays the client machines of picklock's runs: main.py FILE SHARED. The Go package guest documents the protocol."""
+
+import sys
+
+if sys.hexversion < 0x030A0000:
+    sys.exit("picklock needs Python 3.10 or later")
+
+from picklock_shim import clocks, entropy, events, modules, network, process, threads
+
+for part in (threads, clocks, entropy, network, process):
+    part.install()
+modules.install(sys.argv[1], sys.argv[2].split(","))
+events.serve()

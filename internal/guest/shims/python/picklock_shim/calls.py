@@ -1,0 +1,150 @@
+"""The user's lock classes: what they declare, and the calls to them."""
+
+from __future__ import annotations
+
+import contextvars
+import inspect
+from collections import deque
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+from typing import Any
+
+from . import host, modules, scheduler, stacks, threads
+
+_METHODS = {name.replace("_", ""): name for name in ("lock", "try_lock", "rlock", "unlock", "runlock", "extend")}
+
+
+@dataclass(frozen=True)
+class Machine:
+    """The argument of a lock's constructor."""
+
+    name: str
+    key: str
+    keys: list[str]
+    lease: float
+    permits: int
+    servers: str
+    addresses: list[tuple[str, int]]
+    host: str
+    port: int
+
+
+class Call:
+    """The argument of lock, try_lock, rlock and extend."""
+
+    def __init__(self, number: int, method: str = "new", wait: int = -1) -> None:
+        self.number, self.method = number, method
+        self.cancelled = False
+        self.interrupt: Callable[[], object] = lambda: None
+        self._machine, self._wait, self._timed = scheduler.machine, wait, False
+
+    @property
+    def wait(self) -> float | None:
+        """How long the caller waits, in seconds; None means no limit."""
+        self._timed = True
+        return None if self._wait < 0 else self._wait / 1e6
+
+    def lost(self, *_: object) -> None:
+        """Reports that the hold is gone."""
+        self._machine.send(f"lost {self.number}")
+
+    def until(self, deadline: float) -> None:
+        """Reports when the hold ends, as a value of time.time() or of time.monotonic()."""
+        spans = (int(deadline * 1e6) - now for now in (self._machine.wall, self._machine.monotonic))
+        self._machine.send(f"until {self.number} {min(spans, key=abs)}")
+
+    def token(self, number: int) -> None:
+        """Reports the fencing token of the hold."""
+        self._machine.send(f"token {self.number} {int(number)}")
+
+    def cancel(self, why: str) -> None:
+        if why != "deadline" or not self._timed:
+            self.cancelled = True
+            self.interrupt()
+
+    def finish(self, result: str, text: str = "") -> None:
+        self._machine.calls.pop(self.number, None)
+        self._machine.send(f"return {self.number} {result} {host.encode(text)}")
+
+
+class Handle:
+    """A lock object and the thread that makes all calls to it, since locks know their owners by thread."""
+
+    def __init__(self, number: int, name: str, lease: str, permits: str, servers: str, *keys: str) -> None:
+        self.pending: deque[Call] = deque()
+        self._lock: Any = None
+        self._task: Any = None  # a coroutines.Caller, if the lock uses asyncio
+        addresses = [(server.split(":")[0], int(server.split(":")[1])) for server in servers.split(",")]
+        names = [host.decode(key) for key in keys]
+        seconds = int(lease) / 1e6
+        on = Machine(scheduler.machine.name, names[0], names, seconds, int(permits), servers, addresses, *addresses[0])
+        contextvars.Context().run(threads.spawn, self._serve, (Call(number), host.decode(name), on))
+
+    def _serve(self, new: Call, name: str, on: Machine) -> None:
+        self._attempt(new, lambda call: self._construct(call, name, on))
+        while self._lock is not None and scheduler.block(lambda: self.pending):
+            call = self.pending.popleft()
+            scheduler.purpose.set(call.number)
+            self._attempt(call, self._invoke)
+
+    def _attempt(self, call: Call, action: Callable[[Call], None]) -> None:
+        try:
+            action(call)
+        except scheduler.Killed:
+            raise
+        except BaseException as error:
+            if isinstance(error, SystemExit) or stacks.is_defect(error):
+                stacks.abort(error)
+            elif call.method == "new":
+                call.finish("error", f"{stacks.describe(error)}\n{stacks.of_error(error)}")
+            else:
+                call.finish(
+                    "cancelled" if type(error).__name__ == "CancelledError" else "error", stacks.describe(error)
+                )
+
+    def _construct(self, call: Call, name: str, on: Machine) -> None:
+        cls = getattr(modules.main(), name)
+        if any(inspect.iscoroutinefunction(getattr(cls, method, None)) for method in _METHODS.values()):
+            from .coroutines import Caller  # asyncio takes long to import
+
+            self._task = Caller()
+        self._lock = self._run(call, lambda: cls(on))
+        methods = [verb for verb, method in _METHODS.items() if callable(getattr(self._lock, method, None))]
+        if getattr(self._lock, "tells_loss", False):
+            methods.append("lost")
+        call.finish("ok", " ".join(methods))
+
+    def _invoke(self, call: Call) -> None:
+        method = getattr(self._lock, _METHODS[call.method])
+        releases = call.method.endswith("unlock")
+        result = self._run(call, method if releases else lambda: method(call))
+        if isinstance(result, Awaitable):
+            stacks.refuse(f"{_METHODS[call.method]} returned an awaitable: define it with async def, and await that")
+        if not releases and result is None:
+            stacks.refuse(f"{_METHODS[call.method]} returned None: return True if it succeeded and False if not")
+        call.finish("ok" if releases or result else "busy")
+
+    def _run(self, call: Call, function: Callable[[], Any]) -> Any:
+        return self._task.run(call, function) if self._task else function()
+
+
+def describe() -> None:
+    """Lists the class Lock of the user's file and its subclasses."""
+    send = scheduler.machine.send
+    try:
+        members = vars(modules.main())
+    except BaseException as error:
+        stacks.abort(error)
+        return
+    base = members.get("Lock")
+    if not isinstance(base, type) or not hasattr(base, "lock") or not hasattr(base, "unlock"):
+        stacks.refuse('it defines no class Lock with the methods lock and unlock; "picklock init python" writes one')
+    for name, cls in members.items():
+        if isinstance(cls, type) and issubclass(cls, base) and not name.startswith("_"):
+            send(f"lock 0 {host.encode(name)}")
+            for option, value in inspect.getmembers(cls):
+                if option.islower() and not option.startswith("_") and not hasattr(value, "__get__"):
+                    text = repr(value * 1000 if option == "lease" and isinstance(value, int | float) else value)
+                    send(f"attribute 0 {host.encode(option)} {host.encode(text)}")
+    for path in modules.sources():
+        send(f"source 0 {host.encode(path)}")

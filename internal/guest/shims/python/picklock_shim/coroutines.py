@@ -1,0 +1,68 @@
+"""Calls to asyncio locks. The event loop is asyncio's own, on simulated sockets and clocks."""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+from collections.abc import Callable
+from concurrent.futures import Future
+from typing import TYPE_CHECKING, Any
+
+from . import scheduler, stacks, threads
+
+if TYPE_CHECKING:
+    from .calls import Call
+
+
+def _watched_task(loop: asyncio.AbstractEventLoop, coroutine: Any, **options: Any) -> asyncio.Task[Any]:
+    task: asyncio.Task[Any] = asyncio.Task(coroutine, loop=loop, **options)
+    task.add_done_callback(_check)
+    return task
+
+
+def _check(task: asyncio.Task[Any]) -> None:
+    """Reports a defect in a background task, which asyncio would mention only when the task is collected."""
+    error = None if task.cancelled() else task.exception()
+    if error and stacks.is_defect(error):
+        stacks.abort(error)
+
+
+def _run(loop: asyncio.AbstractEventLoop) -> None:
+    try:
+        loop.run_forever()
+    except SystemExit as error:
+        stacks.abort(error)
+
+
+class Caller:
+    """One asyncio task that makes all calls to a lock object, since asyncio locks know their owners by task."""
+
+    def __init__(self) -> None:
+        machine = scheduler.machine
+        if not machine.loop:
+            machine.loop = asyncio.SelectorEventLoop()
+            machine.loop.set_task_factory(_watched_task)
+            threads.spawn(_run, (machine.loop,))
+        self._loop = machine.loop
+        self._queue: asyncio.Queue[tuple[Call, Callable[[], Any], Future[Any]]] = asyncio.Queue()
+        self._task = self._loop.create_task(self._serve())
+
+    def run(self, call: Call, function: Callable[[], Any]) -> Any:
+        """Calls function on the loop, awaits its result and returns that."""
+        outcome: Future[Any] = Future()
+        call.interrupt = lambda: self._loop.call_soon_threadsafe(lambda: outcome.running() and self._task.cancel())
+        self._loop.call_soon_threadsafe(self._queue.put_nowait, (call, function, outcome))
+        return outcome.result()
+
+    async def _serve(self) -> None:
+        while True:
+            call, function, outcome = await self._queue.get()
+            scheduler.purpose.set(0 if call.method == "new" else call.number)
+            outcome.set_running_or_notify_cancel()
+            try:
+                result = function()
+                outcome.set_result(await result if inspect.isawaitable(result) else result)
+            except (Exception, asyncio.CancelledError) as error:
+                outcome.set_exception(error)
+            if hasattr(self._task, "uncancel"):
+                self._task.uncancel()

@@ -1,0 +1,75 @@
+"""Reads the host's events and applies them to machines."""
+
+import gc
+import os
+import sys
+from _thread import start_new_thread
+
+from . import calls, host, modules, scheduler, stacks, threads
+
+_FULL_COLLECTION = 50  # runs
+
+_machines: dict[str, scheduler.Machine] = {}
+_runs = 0
+
+
+def _collect() -> None:
+    """Collects garbage between runs only: finalizers close sockets, at moments that earlier runs would decide."""
+    global _runs
+    _runs += 1
+    gc.collect(2 if _runs % _FULL_COLLECTION == 0 else 1)
+
+
+def _next_event() -> None:
+    key, monotonic, wall, verb, subject, *fields = host.receive()
+    if verb == "boot":
+        if not _machines:
+            _collect()
+        seed, name, pid, traced = fields
+        _machines[key] = scheduler.Machine(int(seed), name, int(pid), traced == "1")
+    machine, number = _machines[key], int(subject)
+    if machine is not scheduler.machine:
+        modules.switch(scheduler.machine, machine)
+        scheduler.machine = machine
+    machine.monotonic, machine.wall, machine.site = int(monotonic), int(wall), ""
+    match verb:
+        case "data" | "open" | "closed":
+            machine.sockets[number].deliver(verb, *fields)
+        case "tick":
+            machine.ticked = machine.monotonic
+        case "call":
+            handle, method, wait = fields
+            machine.calls[number] = calls.Call(number, method, int(wait))
+            machine.handles[int(handle)].pending.append(machine.calls[number])
+        case "cancel" if number in machine.calls:
+            machine.calls[number].cancel(*fields)
+        case "new":
+            machine.handles[number] = calls.Handle(number, *fields)
+        case "timers":
+            host.send(f"latest {max((t.wake_at for t in machine.tasks if t.wake_at <= number), default=0)}")
+        case "describe":
+            threads.spawn(calls.describe)
+        case "end":
+            _machines.pop(key).ended = True
+
+
+def _note_site() -> None:
+    """Remembers the caller for a client that writes from a thread of its own."""
+    scheduler.machine.site = stacks.site() or scheduler.machine.site
+
+
+def _begin() -> None:
+    _next_event()
+    scheduler.hand_over()
+
+
+def serve() -> None:
+    gc.disable()
+    scheduler.next_event, scheduler.before_blocking = _next_event, _note_site
+    start_new_thread(_begin, ())
+    try:
+        os.read(0, 1)
+        if task := scheduler.running:
+            os.write(2, stacks.of_frame(sys._current_frames()[task.carrier.ident]).encode())
+    finally:
+        host.exit_now(1)

@@ -1,0 +1,66 @@
+"""The identity and output of a simulated process, and the ways out of the simulation, which are closed."""
+
+import _posixsubprocess
+import atexit
+import faulthandler
+import io
+import os
+import platform
+import signal
+import sys
+from collections.abc import Callable
+
+from . import host, patch, scheduler, stacks
+
+# Audit events come from C, so they also catch code that bypasses the patched modules.
+_ESCAPES = {
+    **dict.fromkeys(
+        ("subprocess.Popen", "os.system", "os.fork", "os.forkpty", "os.exec", "os.posix_spawn"), "a subprocess"
+    ),
+    **dict.fromkeys(("socket.connect", "socket.bind", "socket.sendto", "socket.sendmsg"), "a native socket"),
+    **dict.fromkeys(
+        ("socket.getaddrinfo", "socket.gethostbyname", "socket.gethostbyaddr", "socket.getnameinfo"), "a DNS query"
+    ),
+    **dict.fromkeys(("os.kill", "os.killpg"), "a signal"),
+    "ctypes.dlopen": "a native library",
+}
+
+
+class _Output(io.TextIOBase):
+    encoding = "utf-8"
+
+    def write(self, text: str) -> int:
+        machine = scheduler.machine
+        if machine.traced:
+            *lines, machine.output = (machine.output + text).split("\n")
+            for line in lines:
+                machine.send(f"log 0 {host.encode(line)}")
+        return len(text)
+
+
+def _audit(event: str, _: object) -> None:
+    if event in _ESCAPES:
+        stacks.unsupported(f"{_ESCAPES[event]} ({event})")
+
+
+def _refusing(what: str) -> Callable[..., None]:
+    return lambda *_: stacks.unsupported(what)
+
+
+def install() -> None:
+    faulthandler.enable(2, all_threads=False)
+    system = os.uname()
+    patch(sys, stdin=io.StringIO(), stdout=_Output(), stderr=_Output(), unraisablehook=lambda _: None)
+    patch(
+        os,
+        getpid=lambda: scheduler.machine.pid,
+        getppid=lambda: 1,
+        uname=lambda: os.uname_result((system[0], scheduler.machine.name, *system[2:])),
+        _exit=lambda code: stacks.stop("abort 0 exit", f"os._exit({code})"),
+    )
+    patch(platform, node=lambda: scheduler.machine.name)
+    patch(atexit, register=lambda function, *_, **__: function)  # machines crash; they never exit
+    patch(signal, signal=lambda *_: signal.SIG_DFL)
+    patch(signal, alarm=_refusing("signal.alarm"), setitimer=_refusing("signal.setitimer"))
+    patch(_posixsubprocess, fork_exec=_refusing("a subprocess"))
+    sys.addaudithook(_audit)

@@ -1,0 +1,93 @@
+"""Tells the lock's own code from Python, the shim and the client libraries, and reports failures."""
+
+import functools
+import os
+import re
+import sys
+import traceback
+from collections.abc import Iterable
+from types import FrameType
+from typing import NoReturn
+
+from . import host, scheduler
+
+_SHIM = os.path.dirname(os.path.dirname(__file__))
+_STANDARD = os.path.dirname(os.__file__)
+_INSTALLED = re.compile(r".*/(?:site|dist)-packages/")
+_CLIENT = re.compile(r"(redis|valkey)/(?!(asyncio/)?lock\.py)|kazoo/(?!recipe/)|async_timeout/")
+
+# What these say is wrong with the code, like a panic in Go. Any other exception is the error result of a call.
+_DEFECTS = (
+    ArithmeticError,
+    AssertionError,
+    AttributeError,
+    ImportError,
+    LookupError,
+    NameError,
+    RecursionError,
+    SyntaxError,
+    TypeError,
+)
+
+
+def _is_runtime(path: str) -> bool:
+    return path.startswith((_SHIM, _STANDARD, "<")) and not _INSTALLED.match(path)
+
+
+@functools.cache
+def _is_own(path: str) -> bool:
+    """Whether a file is part of the lock itself."""
+    if installed := _INSTALLED.match(path):
+        return not _CLIENT.match(path, installed.end())
+    return not _is_runtime(path)
+
+
+def site() -> str:
+    """The lock's own frames on the running stack."""
+    return _format(entry for entry in traceback.walk_stack(sys._getframe()) if _is_own(entry[0].f_code.co_filename))
+
+
+def _format(frames: Iterable[tuple[FrameType, int]]) -> str:
+    visible = [(frame.f_code, line) for frame, line in frames if not _is_runtime(frame.f_code.co_filename)]
+    return "".join(f"{code.co_name}\n    {code.co_filename}:{line}\n" for code, line in visible[:40])
+
+
+def of_frame(frame: FrameType) -> str:
+    return _format(traceback.walk_stack(frame))
+
+
+def of_error(error: BaseException) -> str:
+    return _format(reversed(list(traceback.walk_tb(error.__traceback__))))
+
+
+def describe(error: BaseException) -> str:
+    text = re.sub(r" at 0x[0-9a-f]+", "", str(error))  # addresses differ between runs
+    return f"{type(error).__name__}: {text}".removesuffix(": ")
+
+
+def is_defect(error: BaseException) -> bool:
+    if not isinstance(error, _DEFECTS):
+        return False
+    paths = [frame.f_code.co_filename for frame, _ in traceback.walk_tb(error.__traceback__)]
+    return next((_is_own(path) for path in reversed(paths) if not _is_runtime(path)), True)
+
+
+def abort(error: BaseException) -> None:
+    """Ends the run with a failure of the lock's code."""
+    kind = "exit" if isinstance(error, SystemExit) else "assertion" if isinstance(error, AssertionError) else "panic"
+    scheduler.machine.send(f"abort 0 {kind} {host.encode(describe(error))} {host.encode(of_error(error))}")
+
+
+def stop(action: str, message: str) -> NoReturn:
+    """Ends the run from here, in a way that the lock cannot catch."""
+    scheduler.machine.send(f"{action} {host.encode(message)} {host.encode(of_frame(sys._getframe()))}")
+    scheduler.block(lambda: False)
+    raise scheduler.Killed
+
+
+def refuse(message: str) -> NoReturn:
+    stop("refuse 0", message)
+
+
+def unsupported(what: str) -> NoReturn:
+    refuse(f"{what} is not simulated")
