@@ -50,6 +50,9 @@ type Setup struct {
 	// Everything makes the outcome's decisions complete: those of Decisions, and what is as drawn.
 	Everything bool
 
+	// BreakAt is the instant at which a debugger stops; nil = there is no debugger.
+	BreakAt *time.Duration `json:",omitempty"`
+
 	lockSlot int // in a Redis Cluster, see findLockSlot
 }
 
@@ -171,7 +174,8 @@ func (r *run) run(t *testing.T) *Outcome {
 	if r.schedule != nil {
 		config.Scheduler = r.schedule
 	}
-	result := sim.Run(t, config, r.play)
+	body := r.debuggable(&config)
+	result := sim.Run(t, config, body)
 	outcome := &Outcome{
 		Plan: r.setup.Plan, Origins: r.origins, Marks: r.marks.Counts(),
 		Hash: result.Hash, Events: result.Events, End: r.end, Trace: result.Trace, Leaks: result.Leaks, Err: result.Err,
