@@ -67,6 +67,12 @@ var forms = withClauses([]form{
 		"fails over to {replica}{heard}{goes on}", nil,
 	},
 	{Stall, "stall NODE before FILE:LINE|site #N for DURATION [WHEN]", "a goroutine stalls before {site} for {for}", nil},
+	{Evict, "evict PATH on NODE WHEN", "evicts the keys with a time to live that match {path}", nil},
+	{Loading, "loading NODE for DURATION WHEN", "answers LOADING for {for}", nil},
+	{OutOfMemory, "oom NODE for DURATION WHEN", "answers OOM to writes for {for}", nil},
+	{Busy, "busy NODE for DURATION WHEN", "answers BUSY for {for}", nil},
+	{DelayExpiry, "delay expiry on NODE by DURATION [WHEN]", "announces expired keys {by} late", nil},
+	{MigrateSlots, "migrate slots [of] NODE for DURATION WHEN", "migrates its slots to another shard over {for}", nil},
 })
 
 // requestForms are how faults are written that strike a message by what it is for. Their moment is that of the request,

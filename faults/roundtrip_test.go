@@ -161,7 +161,7 @@ func drawFault(t *rapid.T) Fault {
 		if !f.Empty {
 			f.Anew = rapid.Bool().Draw(t, "anew")
 		}
-	case PresetCounter, AddPath, RemovePath:
+	case PresetCounter, AddPath, RemovePath, Evict:
 		f.Path = rapid.StringMatching(`[!"$-~][!-~]{0,20}`).Draw(t, "path")
 	case CancelCall:
 		f.Timeout = rapid.Bool().Draw(t, "timeout")
@@ -223,11 +223,11 @@ func drawRequest(t *rapid.T, trigger Trigger) Trigger {
 // usedBy tells which of the numbers By, Drift, For and Count a kind uses, in the order of values.
 func usedBy(kind Kind) [4]*measure {
 	switch kind {
-	case Pause, Cut, Down, StarveTimers, ReorderTimers, FailOver:
+	case Pause, Cut, Down, StarveTimers, ReorderTimers, FailOver, Loading, OutOfMemory, Busy, MigrateSlots:
 		return [4]*measure{nil, nil, &length}
 	case Slow:
 		return [4]*measure{&length, nil, &length}
-	case DelayRequest, DelayReply, DelayEvent, RepeatEvent, RollBack:
+	case DelayRequest, DelayReply, DelayEvent, RepeatEvent, RollBack, DelayExpiry:
 		return [4]*measure{&length}
 	case ClockStep, ClockOffset:
 		return [4]*measure{&shift}

@@ -51,10 +51,11 @@ const mostFaults = 3
 
 // ForSwarms lists the kinds that a Swarm can draw: all but those about keys and nodes, for which it would have to know
 // what a lock keeps where, and the one that makes a server forget, which no lock on one server survives. Stall has
-// scenarios of its own.
+// scenarios of its own. These kinds are what "all" means; a pool can also name the production conditions of a Redis.
 func ForSwarms() []Kind {
 	return slices.DeleteFunc(Kinds(), func(k Kind) bool {
-		return k == PresetCounter || k == AddPath || k == RemovePath || k == RollBack || k == Stall
+		return k == PresetCounter || k == AddPath || k == RemovePath || k == RollBack || k == Stall ||
+			slices.Contains(redisKinds, k)
 	})
 }
 
@@ -74,7 +75,11 @@ func ParseKinds(text string) ([]Kind, error) {
 		}
 		named = append(named, kind)
 	}
-	return slices.DeleteFunc(ForSwarms(), func(k Kind) bool { return slices.Contains(named, k) == without }), nil
+	pool := ForSwarms()
+	if !without {
+		pool = append(pool, redisKinds...)
+	}
+	return slices.DeleteFunc(pool, func(k Kind) bool { return slices.Contains(named, k) == without }), nil
 }
 
 // KindsText writes a pool as ParseKinds reads it.
@@ -90,7 +95,7 @@ func KindsText(kinds []Kind) string {
 }
 
 func kindNamed(word string) (Kind, error) {
-	all := ForSwarms()
+	all := append(ForSwarms(), redisKinds...)
 	names := make([]string, len(all))
 	for i, kind := range all {
 		if names[i] = kind.String(); names[i] == word {
@@ -121,7 +126,9 @@ func (d *drawing) fault(kind Kind) Fault {
 		if f.Node = NodeRef(d.Servers[0]); !d.Ensemble {
 			f.Node = d.server()
 		}
-	case Down:
+	case Evict:
+		f.Node, f.Path = d.server(), "*"
+	case Down, Loading, OutOfMemory, Busy, DelayExpiry, MigrateSlots:
 		f.Node = d.server()
 	case Pause, ClockStep, ClockOffset, ClockDrift, ClockJitter, ClockUnit:
 		if f.Node = d.client(); d.oneOf(4) {
@@ -134,11 +141,11 @@ func (d *drawing) fault(kind Kind) Fault {
 		}
 	}
 	switch kind {
-	case Pause, Down, Slow, Cut, StarveTimers, ReorderTimers:
+	case Pause, Down, Slow, Cut, StarveTimers, ReorderTimers, Loading, OutOfMemory, Busy, MigrateSlots:
 		f.For = d.span()
 	}
 	switch kind {
-	case Slow, DelayRequest, DelayReply, DelayEvent, RepeatEvent, ClockJitter:
+	case Slow, DelayRequest, DelayReply, DelayEvent, RepeatEvent, ClockJitter, DelayExpiry:
 		f.By = d.span()
 	case ClockStep, ClockOffset:
 		f.By = d.either(d.span())

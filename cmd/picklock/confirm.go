@@ -106,7 +106,10 @@ func (c *confirmCommand) run(cmd *cobra.Command, name string) error {
 func confirmable(setup runner.Setup) error {
 	for _, fault := range setup.Plan {
 		empty := fault.Kind == faults.Restart && fault.Empty && fault.Node == scenarios.ZooKeeperMachine
-		if empty || slices.Contains([]faults.Kind{faults.RollBack, faults.FailScript, faults.PresetCounter}, fault.Kind) {
+		if empty || slices.Contains([]faults.Kind{
+			faults.RollBack, faults.FailScript, faults.PresetCounter, faults.Loading, faults.OutOfMemory, faults.Busy,
+			faults.DelayExpiry, faults.MigrateSlots,
+		}, fault.Kind) {
 			return &exitError{exitUnknown, fmt.Sprintf("a real server cannot be told to %q", fault)}
 		}
 	}

@@ -189,7 +189,7 @@ func TestPage(t *testing.T) {
 	}
 	redis, _ := NewRedis([]string{"client"}, redis.Options{}, nil)
 	zooKeeper, _ := NewZooKeeper([]string{"client"}, zookeeper.Options{}, nil)
-	listed := regexp.MustCompile("(?m)^\\| `([^`]+)`").FindAllStringSubmatch(string(page), -1)
+	listed := regexp.MustCompile("(?m)^\\| `([^-`][^`]+)`").FindAllStringSubmatch(string(page), -1)
 	for _, line := range listed {
 		_, first := redis.Inject(line[1])
 		if _, second := zooKeeper.Inject(line[1]); first != nil && second != nil {

@@ -74,7 +74,10 @@ func (r *redises) lose(server string, ahead time.Duration, forgotten bool) {
 // served is told of what a machine has done for clients whose lock nobody can read. What a primary grants after another
 // has taken its place is worth nothing.
 func (r *redises) served(machine *redis.Machine, server int, e redis.Executed) {
-	if r.groups != nil && machine != r.machines[server] && e.Changed() {
+	if r.findsSlot {
+		_, r.run.foresight.found = r.cluster.FirstWrite()
+	}
+	if r.groups != nil && machine != r.machines[server] && !slices.Contains(r.elsewhere, machine) && e.Changed() {
 		r.lose(r.run.scenario.ServerMachines()[server], 0, true)
 	}
 	name := ""

@@ -101,7 +101,7 @@ func (r *run) shortens(fault faults.Fault, machine string) time.Duration {
 		if r.isServer(machine) {
 			return r.backend.shortened(machine, max(fault.By, 0))
 		}
-	case faults.ExpireSession, faults.RemovePath:
+	case faults.ExpireSession, faults.RemovePath, faults.Evict:
 		return r.scenario.Lease
 	}
 	return 0

@@ -1,6 +1,7 @@
 package redis
 
 import (
+	"strings"
 	"testing"
 	"time"
 )
@@ -88,4 +89,48 @@ func TestRollBackOfWait(t *testing.T) {
 	b.want("SMEMBERS s", left)
 	b.want("RPUSH l y", 1)
 	b.want("LLEN l", 1)
+}
+
+// TestJournalIsBounded writes three generations, and rolls back within, beyond and to the start.
+func TestJournalIsBounded(t *testing.T) {
+	var reported []string
+	b := newBench(t, config{onUnsupported: func(feature string) { reported = append(reported, feature) }})
+	b.server.KeepJournal()
+	b.want("SET lock a EX 1000", "OK")
+	b.want("HSETEX h EX 500 FIELDS 1 f v", 1)
+	b.want(`FUNCTION LOAD "#!lua name=l\nredis.register_function('f', function() return 7 end)"`, "l")
+	filler := strings.Repeat("x", generationSize/100)
+	for range 350 {
+		b.clock.move(time.Second)
+		b.conn.Command([]string{"SET", "filler", filler})
+		b.do("INCR n")
+	}
+	if j := b.server.journal; len(j.previous.writes)+len(j.current.writes) > 2*generationSize {
+		t.Error("the journal holds more than two generations")
+	}
+	b.want("TTL lock", 650)
+	if b.server.RollBack(200*time.Second) || len(reported) != 1 {
+		t.Errorf("a rollback beyond the journal was reported as %q", reported)
+	}
+	b.server.RollBack(100 * time.Second)
+	b.conn = b.server.connect(2, &recorder{})
+	b.want("GET n", "250")
+	b.want("TTL lock", 650)
+	b.want("HTTL h FIELDS 1 f", []any{int64(150)})
+	b.want("FCALL f 0", 7)
+	b.server.RollBack(time.Hour)
+	b.conn = b.server.connect(3, &recorder{})
+	b.want("DBSIZE", 0)
+}
+
+func TestRollBackKeepsFlushedWrites(t *testing.T) {
+	b := newBench(t, config{})
+	b.server.KeepJournal()
+	b.want("INCR n", 1)
+	b.want("WAITAOF 1 0 0", []any{int64(1), int64(0)})
+	b.clock.move(time.Millisecond)
+	b.want("INCR n", 2)
+	b.server.RollBack(time.Second)
+	b.conn = b.server.connect(2, &recorder{})
+	b.want("GET n", "1")
 }
