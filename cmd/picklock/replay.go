@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -13,6 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/disk"
 	"github.com/picklock-dev/picklock/internal/kept"
+	"github.com/picklock-dev/picklock/internal/textfile"
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -85,8 +86,8 @@ func (r *replayCommand) run(cmd *cobra.Command, args []string) error {
 			return usage("--out: %s: %w", r.out, err)
 		}
 	}
-	text, _ := os.ReadFile(name) // whoever reads it next says what is wrong
-	switch script := search.IsScript(string(text)); {
+	text, _ := textfile.Read(name, textfile.MaxReplay) // whoever reads it next says what is wrong
+	switch script := search.IsScript(text); {
 	case r.against != "":
 		return compareRuns(out, name, r.against)
 	case r.shrink:
@@ -160,8 +161,8 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 		choice := played.Choice
 		fmt.Fprintf(out, "%s\n", kept.Story(played.Outcome, choice))
 	}
-	sameProgram := file.Program == kept.Version() && inPackage == nil // the lock of a test changes without a version
-	writeSameness(out, file, played, setup.Transport, sameProgram)
+	sameProgram := isThisBuild(file.Program) && inPackage == nil // the lock of a test changes without a version
+	writeSameness(out, file, played, setup.Transport)
 	switch {
 	case played.Shows:
 		writeLine(out, "the violation shows again: ", file.Violation())
@@ -176,11 +177,24 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	switch {
 	case !played.Same && sameProgram && setup.Transport == file.Transport && !file.Holds:
 		return exit(exitNotDeterministic)
+	case !played.Same && inPackage == nil && !repeats(setup, played.Hash):
+		return &exitError{exitNotDeterministic, "a second replay gave yet another run"}
 	case played.Shows:
 		return exit(exitViolation)
 	default:
 		return nil
 	}
+}
+
+// isThisBuild reports whether a version identifies this very program. Unversioned builds all share one name.
+func isThisBuild(version string) bool {
+	return version == kept.Version() && version != "devel" && !strings.HasSuffix(version, "+dirty")
+}
+
+// repeats tells a changed simulator from a nondeterministic one.
+func repeats(setup runner.Setup, hash uint64) bool {
+	outcome, err := runner.Finish(new(testing.T), setup)
+	return err == nil && outcome.Hash == hash
 }
 
 // replayScript runs a script and holds what comes out against what it says.
@@ -194,7 +208,7 @@ func (r *replayCommand) replayScript(out io.Writer, name string) error {
 	if err != nil {
 		return internal(fmt.Errorf("replay %s: %w", name, err))
 	}
-	same := events == script.Expected
+	same := events == script.Expected || !r.rewrite && script.Matches(events)
 	fmt.Fprint(out, events)
 	if err := r.keep(out, script.Setup, outcome); err != nil {
 		return err
@@ -220,9 +234,7 @@ func (r *replayCommand) replayScript(out io.Writer, name string) error {
 }
 
 // writeSameness says whether it was the run of the file.
-func writeSameness(
-	out io.Writer, file *search.Replay, played *search.Played, over runner.Transport, sameProgram bool,
-) {
+func writeSameness(out io.Writer, file *search.Replay, played *search.Played, over runner.Transport) {
 	why := "the file, its scenario or picklock has changed"
 	switch {
 	case played.Same:
@@ -233,7 +245,7 @@ func writeSameness(
 		return
 	case inPackage != nil:
 		why = "the lock, the scenario or picklock has changed"
-	case !sameProgram:
+	case file.Program != kept.Version():
 		why = fmt.Sprintf("picklock %s wrote it and this is %s", visible.Line(file.Program), kept.Version())
 	}
 	fmt.Fprintf(out, "another run: hash %016x, and the file has %016x; %s\n", played.Hash, file.Hash, why)
