@@ -6,8 +6,9 @@ import (
 	"errors"
 	"time"
 
-	"github.com/picklock-dev/picklock"
 	"github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock"
 )
 
 // hashChannel is a reentrant lock whose record has the owner and his levels. Only the server knows whether a hold is
@@ -142,7 +143,7 @@ redis.call('DEL', KEYS[1])
 return redis.call('PUBLISH', KEYS[1] .. ':free', '')`)
 
 func (l *hashChannel) unlock(ctx context.Context) error {
-	l.levels--
+	l.levels = max(l.levels-1, 0) // a failed Unlock may be called again
 	script, levels := leaveHash, l.levels
 	if l.lacks(ownerOnRelease) || l.lacks(levelInRequest) {
 		script = leaveUnchecked

@@ -3,10 +3,12 @@ package forms
 import (
 	"context"
 	"crypto/rand"
+	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock"
 	"github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock"
 )
 
 // observedLock needs no clock on the server. Its holder writes a new version of the record again and again. Who has
@@ -55,7 +57,7 @@ func (l *observedLock) replace(ctx context.Context, token string) (bool, error) 
 			whatever = "any"
 		}
 	}
-	found, err := replaceVersion.Run(ctx, l.redis, []string{l.key}, token+" "+rand.Text(), dead, whatever).Text()
+	found, err := replaceVersion.Run(ctx, l.redis, []string{l.key}, token+" "+l.version(), dead, whatever).Text()
 	if err != nil {
 		return false, err
 	}
@@ -66,12 +68,17 @@ func (l *observedLock) replace(ctx context.Context, token string) (bool, error) 
 	return found == "", nil
 }
 
+// version is unique and names the holder's lease, which may differ from that of a waiter.
+func (l *observedLock) version() string { return rand.Text() + "/" + l.lease.String() }
+
 // patience is how long a version must be seen. It is more than the lease that its holder relies on.
 func (l *observedLock) patience() time.Duration {
+	_, text, _ := strings.Cut(l.seen, "/")
+	lease, _ := time.ParseDuration(text)
 	if l.lacks(margin) {
-		return l.lease * 9 / 10
+		return lease * 9 / 10
 	}
-	return l.lease
+	return lease
 }
 
 func (l *observedLock) same(found string) bool {
@@ -95,7 +102,7 @@ redis.call('SET', KEYS[1], ARGV[1] .. ' ' .. ARGV[2])
 return 1`)
 
 func (l *observedLock) renew(ctx context.Context, token string) (bool, error) {
-	return l.run(ctx, changeVersion, token, rand.Text())
+	return l.run(ctx, changeVersion, token, l.version())
 }
 
 func (l *observedLock) remove(ctx context.Context, token string) (bool, error) {

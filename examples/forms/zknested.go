@@ -29,7 +29,7 @@ func newZooKeeperNested(m *picklock.Machine, lacks Lacks) picklock.Mutex {
 		}
 	}
 	mutex.Unlock = func(ctx context.Context) error {
-		if levels--; levels > 0 && !lacks(lastLevelFrees) {
+		if levels = max(levels-1, 0); levels > 0 && !lacks(lastLevelFrees) {
 			return nil
 		}
 		return unlock(ctx)

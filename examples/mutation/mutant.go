@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"go/ast"
@@ -26,10 +25,6 @@ type Mutant struct {
 	Changed  string `json:"changed"` // "" = deleted
 	// HeldOut marks the third, chosen by the hash, that is not used to tune the suite.
 	HeldOut bool `json:"heldOut"`
-}
-
-func (m Mutant) String() string {
-	return fmt.Sprintf("%s %s:%d %s: %s => %s", m.ID, m.File, m.Line, m.Function, m.Original, cmp.Or(m.Changed, "(deleted)"))
 }
 
 // source is a file that gets all its mutants compiled in. Text is only inserted, and never a newline, so positions in
@@ -171,7 +166,7 @@ func mutantValue[T any](id string, changed, original T) T {
 func TestMutant(t *testing.T) {
 	for _, form := range Forms {
 		t.Run(form.Name, func(t *testing.T) {
-			lock := form.Without(os.Getenv("WITHOUT"))
+			lock := form.Without("")
 			if lock.Lease == 0 {
 				lock.Lease, _ = time.ParseDuration(os.Getenv("LEASE"))
 			}

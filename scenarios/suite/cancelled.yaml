@@ -1,5 +1,6 @@
 name: cancelled
 about: Calls are cancelled before and after their request was executed.
+seeds: 4
 clients: 4
 program:
   c1, c2: [wait 0.002..0.2 leases, lock, write, work 0.02..0.3 leases, write, unlock, repeat]

@@ -1,5 +1,6 @@
 name: client-clocks
 about: The clocks of two clients are wrong, and one jumps.
+seeds: 6
 clients: 3
 program:
   others: [wait 0.002..0.2 leases, lock for 16 leases, write, work 0.02..0.3 leases, write, unlock, repeat]

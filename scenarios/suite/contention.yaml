@@ -1,5 +1,6 @@
 name: contention
 about: All clients want one lock again and again, and nothing goes wrong.
+seeds: 2
 clients: 4
 program:
   others: [wait 0.002..0.02 leases, lock for 16 leases, write, work 0.004..0.02 leases, write, unlock, repeat]

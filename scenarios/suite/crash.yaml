@@ -1,5 +1,6 @@
 name: crash
 about: A holder dies, another dies while it asks, and one comes back as who it was.
+seeds: 4
 clients: 4
 program:
   others: [wait 0.002..0.2 leases, lock for 16 leases, write, work 0.02..0.3 leases, write, unlock, repeat]

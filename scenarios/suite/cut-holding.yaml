@@ -1,5 +1,6 @@
 name: cut-holding
 about: A holder hears slowly from the server, and then nothing for longer than the lease.
+seeds: 4
 clients: 3
 program:
   others: [wait 0.002..0.2 leases, lock for 16 leases, write, work 0.5..3 leases, write, work 0.1 leases, write, unlock, repeat]

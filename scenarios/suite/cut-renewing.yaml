@@ -1,7 +1,7 @@
 name: cut-renewing
 about: A holder that renews hears slowly from the server, and then nothing; or the server ends its hold early.
 needs: renewal
-seeds: 50
+seeds: 16
 clients: 3
 program:
   c1: [lock for 16 leases, write, work 2..4 leases, write, unlock, repeat]

@@ -1,5 +1,6 @@
 name: cut-waiting
 about: Who waits is cut off from the server for a while.
+seeds: 4
 clients: 4
 program:
   c2: [wait 0.002..0.2 leases, lock, write, work 0.02..0.3 leases, write, unlock, repeat]

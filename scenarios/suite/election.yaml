@@ -1,6 +1,7 @@
 name: election
 about: Clients lead for as long as they hold, and a leader that is cut off has to hear of its end before another leads.
 needs: renewal
+seeds: 4
 clients: 3
 program:
   others: [wait 0.002..0.2 leases, lock for 16 leases, write, lead 0.5..3 leases, write, unlock, repeat]

@@ -4,6 +4,7 @@ about: >
   connection goes on with another one, which has not heard of that yet.
 needs: zookeeper
 replicas: 2
+seeds: 20
 clients: 3
 program:
   others: [wait 0.002..0.2 leases, lock for 16 leases, write, work 0.02..0.1 leases, write, unlock, repeat]

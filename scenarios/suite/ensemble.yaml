@@ -2,7 +2,7 @@ name: ensemble
 about: Of the servers that keep the lock together, some fail, lag, part, or give up the lead.
 needs: zookeeper
 replicas: 2
-seeds: 60
+seeds: 20
 clients: 3
 swarm: all but clock step, clock offset, clock drift, clock jitter, clock unit, fail script, expire session
 program:

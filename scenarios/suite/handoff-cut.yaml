@@ -2,6 +2,7 @@ name: handoff-cut
 about: One holds and one waits, whose connection breaks.
 needs: clean-up
 lock: {lease: 60s}
+seeds: 20
 clients: 2
 program:
   c1: [lock, write, work 1ms..100ms, unlock, wait 10s]

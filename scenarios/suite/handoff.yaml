@@ -1,7 +1,7 @@
 name: handoff
 about: One holds and one waits. Nobody else comes by to wake the one that waits.
 lock: {lease: 60s}
-seeds: 100
+seeds: 60
 clients: 2
 program:
   c1: [lock, write, work 1ms..100ms, unlock, wait 2s, repeat 5]

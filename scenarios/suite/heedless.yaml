@@ -1,5 +1,6 @@
 name: heedless
 about: Threads do not look at the time, and give back a lock that has gone on to another.
+seeds: 6
 clients: 2
 program:
   c1, c1/2, c2, c2/2: [wait 0.002..0.2 leases, lock for 16 leases, write, wait 0.2..1.8 leases, unlock, repeat]

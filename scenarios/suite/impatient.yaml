@@ -1,5 +1,6 @@
 name: impatient
 about: Some try once, or give up after a short wait.
+seeds: 4
 clients: 4
 program:
   c1, c2: [wait 0.002..0.2 leases, try, write, work 0.02..0.3 leases, write, unlock, repeat]

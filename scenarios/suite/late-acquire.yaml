@@ -1,5 +1,6 @@
 name: late-acquire
 about: A request to acquire arrives late, or the answer to it.
+seeds: 4
 clients: 3
 program:
   c2: [wait 0.002..0.2 leases, lock for 16 leases, write, work 0.02..1 leases, write, unlock, repeat]

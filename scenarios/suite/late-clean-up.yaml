@@ -1,5 +1,6 @@
 name: late-clean-up
 about: What cleans up after an acquire that failed arrives when the same client holds again.
+seeds: 4
 clients: 3
 program:
   c1: [lock for 16 leases, write, work 0.3..0.6 leases, write, unlock, repeat]

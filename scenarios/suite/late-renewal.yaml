@@ -2,6 +2,7 @@ name: late-renewal
 about: The lease is long, and a renewal arrives when the hold was given back. Nobody must need the end of a lease to get in.
 needs: renewal
 lock: {lease: 60s}
+seeds: 12
 clients: 3
 program:
   c1: [lock, write, work 0.3..0.7 leases, write, unlock, wait 1 lease]

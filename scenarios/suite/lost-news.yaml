@@ -1,5 +1,6 @@
 name: lost-news
 about: Who waits misses what the server tells it, or hears it late or twice.
+seeds: 4
 clients: 4
 program:
   others: [wait 0.002..0.2 leases, lock for 16 leases, write, work 0.02..0.3 leases, write, unlock, repeat]

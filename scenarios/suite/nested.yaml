@@ -1,6 +1,7 @@
 name: nested
 about: Owners lock again inside of their sections.
 needs: reentry
+seeds: 4
 clients: 3
 program:
   others: [wait 0.002..0.2 leases, lock for 16 leases, write, nest 1..3 for 1 lease, work 0.02..0.2 leases, write, unlock, repeat]

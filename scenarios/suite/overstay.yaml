@@ -1,5 +1,6 @@
 name: overstay
 about: Sections end at the edge of the lease, clocks differ by half a percent, and one hears late that it has won.
+seeds: 4
 clients: 3
 program:
   others: [wait 0.002..0.2 leases, lock for 16 leases, write, work 0.9..1.1 leases, write, unlock, repeat]

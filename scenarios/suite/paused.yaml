@@ -1,5 +1,6 @@
 name: paused
 about: A holder is paused for longer than its lease, in its section or with a request on its way out.
+seeds: 4
 clients: 3
 program:
   others: [wait 0.002..0.2 leases, lock for 16 leases, write, work 0.02..0.3 leases, write, unlock, repeat]

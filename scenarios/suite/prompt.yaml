@@ -2,6 +2,7 @@ name: prompt
 about: The lease is long and sections are short. Nobody must need the end of a lease to get in.
 needs: clean-up
 lock: {lease: 60s}
+seeds: 20
 clients: 4
 program:
   c1: [wait 1ms..100ms, lock for 50ms..1s, write, work 10ms..150ms, write, unlock, repeat]

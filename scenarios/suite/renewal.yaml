@@ -1,6 +1,7 @@
 name: renewal
 about: Sections last longer than the lease, and a renewal is lost or late.
 needs: renewal
+seeds: 4
 clients: 3
 program:
   others: [wait 0.002..0.2 leases, lock for 16 leases, write, work 0.5..3 leases, write, work 0.1 leases, write, unlock, repeat]

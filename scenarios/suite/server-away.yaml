@@ -1,5 +1,6 @@
 name: server-away
 about: The server is away for a while and comes back with its data.
+seeds: 4
 clients: 3
 program:
   others: [wait 0.002..0.2 leases, lock for 16 leases, write, work 0.02..0.3 leases, write, unlock, repeat]

@@ -1,5 +1,6 @@
 name: server-clock
 about: The clock of a server jumps forward or back.
+seeds: 4
 clients: 3
 program:
   others: [wait 0.002..0.2 leases, lock for 16 leases, write, work 0.02..0.3 leases, write, unlock, repeat]

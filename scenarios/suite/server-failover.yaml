@@ -2,6 +2,7 @@ name: server-failover
 about: A replica takes the place of the server, and may not have heard of the latest writes.
 needs: redis, user-lock
 replicas: 1
+seeds: 8
 clients: 3
 program:
   others: [wait 0.002..0.2 leases, lock for 16 leases, write, work 0.02..0.3 leases, write, unlock, repeat]

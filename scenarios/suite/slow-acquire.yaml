@@ -1,5 +1,6 @@
 name: slow-acquire
 about: Requests to acquire arrive late, or their answers, but before the client gives up; sections end with the lease.
+seeds: 4
 clients: 3
 program:
   c1: [wait 0.002..0.2 leases, lock for 16 leases, write, work 0.02..0.3 leases, write, unlock, repeat]

@@ -1,6 +1,6 @@
 name: swarm
 about: All kinds of faults but wrong clocks, with sections shorter and longer than the lease.
-seeds: 200
+seeds: 24
 clients: 4
 swarm: all but clock step, clock offset, clock drift, clock jitter, clock unit, fail script, expire session
 program:

@@ -1,5 +1,6 @@
 name: threads
 about: Two threads of each machine want the lock.
+seeds: 4
 clients: 2
 program:
   c1, c1/2, c2, c2/2: [wait 0.002..0.2 leases, lock for 16 leases, write, work 0.02..0.3 leases, write, unlock, repeat]

@@ -1,0 +1,13 @@
+name: acquire-faults
+about: Each kind of fault hits a request of an acquire.
+seeds: 76
+target: acquire
+strategy: mixed
+settle: 2
+clients: 3
+program:
+  c1: [wait 0.001..0.05 leases, lock, write, work 0.02..0.15 leases, write, unlock, repeat]
+  c2: [wait 0.002..0.1 leases, lock for 16 leases, write, work 0.05..0.3 leases, write, unlock, repeat]
+  c3: [wait 0.05..0.6 leases, lock, write, work 0.005..0.03 leases, write, unlock, repeat]
+heal: 4 leases
+until: 8 leases

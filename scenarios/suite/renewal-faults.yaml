@@ -1,0 +1,13 @@
+name: renewal-faults
+about: Each kind of fault hits a renewal while the holder leads.
+needs: renewal
+seeds: 76
+target: renewal
+settle: 1
+strategy: mixed
+clients: 2
+program:
+  c1: [wait 0.001..0.05 leases, lock, write, lead 1.5..2.5 leases, write, unlock, repeat]
+  c2: [wait 0.05..0.3 leases, lock, write, work 0.02..0.2 leases, write, unlock, repeat]
+heal: 5 leases
+until: 8 leases
