@@ -1,117 +1,101 @@
 package forms
 
 import (
+	"context"
 	"flag"
-	"fmt"
 	"os"
 	"os/exec"
-	"regexp"
-	"strconv"
-	"strings"
-	"syscall"
+	"runtime"
 	"testing"
-	"time"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/internal/locktest"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
 )
+
+var lease = flag.Duration("lease", 0, "the lease in TestForms (default 10s); shorter is cheaper")
 
 func TestForms(t *testing.T) {
 	for _, form := range Forms {
 		t.Run(form.Name, func(t *testing.T) {
-			picklock.Test(t, form.Without(""))
+			lock := form.Without("")
+			if lock.Lease == 0 {
+				lock.Lease = *lease
+			}
+			picklock.Test(t, lock)
 		})
 	}
 }
 
-// missed has the safeguards whose absence picklock does not notice yet, by form, and why not. They are skipped without
-// the flag -missed.
-var missed = map[string]string{
-	"fenced" + countAtOnce:   "tokens are not compared where calls overlap, even if the holds do not",
-	"zk-queue" + sessionLoss: "a lock that tells nothing of its holds is relied on for its session only",
-	"zk-queue" + fallback:    "only a lost event needs it, and ZooKeeper loses none",
-}
-
-var runMissed = flag.Bool("missed", false, "also test without the safeguards whose absence is not noticed yet")
-
-// broken is set in the environment of a process that is to test a lock without one of its safeguards, and to fail.
+// broken is set in the environment to give the mutants to picklock.Test, which then fails.
 const broken = "BROKEN"
 
-var rewrite = flag.Bool("rewrite", false, "write into README.md what is found now")
-
-// TestSafeguards expects what README.md says. With -short it takes one safeguard of ten.
+// TestSafeguards expects the default suite to show each mutant's symptom, and not just any violation. With -short it
+// takes one mutant of ten.
 func TestSafeguards(t *testing.T) {
+	program := ""
+	if os.Getenv(broken) == "" {
+		self, err := locktest.BuildSelf(t.Context(), t.TempDir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		program = self.Program
+	}
 	number := 0
 	for _, form := range Forms {
 		for _, safeguard := range form.Safeguards {
 			number++
 			t.Run(form.Name+"/"+safeguard, func(t *testing.T) {
-				if os.Getenv(broken) != "" {
+				switch why := missed[form.Name+safeguard]; {
+				case program == "":
 					picklock.Test(t, form.Without(safeguard))
-					t.Logf("%d ms", searched(t).Milliseconds())
-					return
-				}
-				if testing.Short() && number%10 != 1 {
-					t.Skip("-short")
-				}
-				if why := missed[form.Name+safeguard]; why != "" && !*runMissed {
+				case why != "":
 					t.Skip(why)
+				case testing.Short() && number%10 != 1:
+					t.Skip("-short")
+				default:
+					expectSymptom(t, program, symptomOf(t, form.Name, safeguard))
 				}
-				if !*rewrite { // which goes through the file one by one
-					t.Parallel()
-				}
-				f := find(t)
-				t.Logf("%s, seed %s of %s, after %d seeds in %.1f s", f.property, f.seed, f.scenario, f.seeds, f.took.Seconds())
-				expect(t, form.Name+safeguard, f)
 			})
 		}
 	}
 }
 
-// searched is for how long one processor has run seeds: the workers of this process do that, and it shrinks by itself.
-func searched(t *testing.T) time.Duration {
-	var used syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_CHILDREN, &used); err != nil {
+// expectSymptom runs the suite on the lock of the present test until the symptom shows.
+func expectSymptom(t *testing.T, program string, want symptom) {
+	worker := func(ctx context.Context) *exec.Cmd {
+		command := locktest.Worker(ctx, program, ".", []string{t.Name()})
+		command.Env = append(command.Env, broken+"=1")
+		return command
+	}
+	lock := describe(t, program)
+	(&campaign.TestBinary{Command: worker}).Register(lock)
+	suite := campaign.Campaign{
+		Scenarios: lock.Suite(), Implementations: []string{lock.Name}, Until: []runner.Wanted{{Property: want.property}},
+		Workers: campaign.Workers{Number: runtime.GOMAXPROCS(0), Command: worker},
+	}
+	rows, err := suite.Run(t.Context())
+	if err != nil {
 		t.Fatal(err)
 	}
-	return time.Duration(used.Utime.Nano() + used.Stime.Nano())
-}
-
-// finding is what came out when a lock was tested without one of its safeguards.
-type finding struct {
-	property, scenario, seed string
-	seeds                    int           // run until then
-	took                     time.Duration // of one processor, without shrinking
-}
-
-var (
-	violated = regexp.MustCompile(`([a-z-]+) violated: `)
-	seedOf   = regexp.MustCompile(`\(found in seed (\d+) of ([a-z0-9-]+), after (\d+) seed`)
-	timeOf   = regexp.MustCompile(`: (\d+) ms\n`)
-)
-
-// find runs the present test in a process of its own, where it must fail with a story.
-func find(t *testing.T) finding {
-	command := exec.Command(os.Args[0], "-test.run="+pattern(t.Name()), "-test.timeout=0", "-picklock.out="+t.TempDir())
-	flag.Visit(func(f *flag.Flag) {
-		if strings.HasPrefix(f.Name, "picklock.") {
-			command.Args = append(command.Args, fmt.Sprintf("-%s=%s", f.Name, f.Value))
-		}
-	})
-	command.Env = append(os.Environ(), broken+"=1")
-	output, err := command.CombinedOutput()
-	if err == nil {
-		t.Fatal("the test of the broken lock passed")
+	row := campaign.FirstCatch(rows)
+	if row == nil {
+		t.Fatalf("no seed shows the symptom: %s (%s)", want.text, want.property)
 	}
-	property, seed, took := violated.FindSubmatch(output), seedOf.FindSubmatch(output), timeOf.FindSubmatch(output)
-	if property == nil || seed == nil || took == nil {
-		t.Fatalf("the test of the broken lock told no story:\n%s", output)
-	}
-	seeds, _ := strconv.Atoi(string(seed[3]))
-	ms, _ := strconv.Atoi(string(took[1]))
-	return finding{string(property[1]), string(seed[2]), string(seed[1]), seeds, time.Duration(ms) * time.Millisecond}
+	t.Logf("%s: seed %d of %s", want.text, row.Catch.Seed, row.Scenario.Name)
 }
 
-// pattern is what the flag -test.run wants for one test.
-func pattern(name string) string {
-	return "^" + strings.ReplaceAll(regexp.QuoteMeta(name), "/", "$/^") + "$"
+func describe(t *testing.T, program string) campaign.Description {
+	file := t.TempDir() + "/lock.json"
+	command := exec.CommandContext(t.Context(), program, "-test.run="+campaign.TestPattern(t.Name()))
+	command.Env = append(os.Environ(), broken+"=1", campaign.DescribeVariable+"="+file)
+	if output, err := command.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, output)
+	}
+	locks, err := campaign.ReadDescriptions(file)
+	if err != nil || len(locks) != 1 {
+		t.Fatalf("%d locks described: %v", len(locks), err)
+	}
+	return locks[0]
 }

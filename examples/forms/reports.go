@@ -16,18 +16,18 @@ type KnownBug struct {
 // KnownBugs are the bugs of public reports, by how they came about.
 var KnownBugs = []KnownBug{
 	{"hash", ownerOnEntry, []Report{
-		{"Redisson", "redisson/redisson#84", "who enters again writes over the record of the next holder"},
+		{"Redisson", "redisson/redisson#84", "a re-entry overwrites the key of the next holder"},
 	}},
 	{"channel", subscribeFirst, []Report{
 		{"Redisson", "redisson/redisson#1763", "the unlock falls between a failed try and the subscription"},
 	}},
 	{"hash-renewing", levelInRequest, []Report{
 		{"Redisson", "redisson/redisson#1966", "an acquire that is sent again counts twice, and one unlock is not enough"},
-		{"Redisson", "redisson/redisson#4109", "an acquire without an answer has counted, and is never given back"},
+		{"Redisson", "redisson/redisson#4109", "an acquire without a reply has counted, and is never released"},
 		{"Redisson", "redisson/redisson#4822,4706,4621", "each try that fails for want of a replica adds a level"},
 	}},
 	{"queue", deadEntries, []Report{
-		{"Redisson", "redisson/redisson#1104,2099", "a dead waiter at the head of the queue holds up all behind him"},
+		{"Redisson", "redisson/redisson#1104,2099", "a dead waiter at the head of the queue blocks the rest"},
 	}},
 	{"channel", fallback, []Report{
 		{"Redisson", "redisson/redisson#2883,3730", "no message tells that a lease is over, so the waiters sleep on"},
@@ -51,23 +51,23 @@ var KnownBugs = []KnownBug{
 		{"Redisson", "redisson/redisson#7251", "the renewal of a lock goes on after its last unlock"},
 	}},
 	{"redlock3", releaseEverywhere, []Report{
-		{"Redisson", "redisson/redisson#1606", "a server that took the lock and lost the answer is not unlocked"},
+		{"Redisson", "redisson/redisson#1606", "a server that took the lock and lost the reply is not unlocked"},
 	}},
 	{"redlock-replicated", replicaHeard, []Report{
 		{"Redisson", "redisson/redisson#1445", "one server of a bare majority restarts empty"},
 	}},
 	{"redlock5", startBeforeRequest, []Report{
-		{"redsync", "go-redsync/redsync#72", "the votes count although the last answer came after the lease"},
+		{"redsync", "go-redsync/redsync#72", "the votes count although the last reply came after the lease"},
 	}},
 	{"wrapped", sentOnce, []Report{
-		{"go-redis", "redis/go-redis#2985", "SETNX is sent again and refused by the record it has made itself"},
+		{"go-redis", "redis/go-redis#2985", "SETNX is sent again and refused by the key it has made itself"},
 	}},
 	{"renewing", refusedRenewal, []Report{
 		{"redislock", "bsm/redislock#88", "a hold that is gone is refreshed again and again while its holder works on"},
 		{"cozy-stack", "linagora/cozy-stack#4911", "the worker is not told that the renewal was refused"},
 	}},
 	{"wrapped", fullWait, []Report{
-		{"redislock", "bsm/redislock#28,74", "who waits gives up after one lease, whatever he was told"},
+		{"redislock", "bsm/redislock#28,74", "a waiter gives up after one lease, whatever its timeout"},
 	}},
 	{"hash", threadInName, []Report{
 		{"redislock", "bsm/redislock#51", "two workers with the same token both get in"},
@@ -91,8 +91,8 @@ var KnownBugs = []KnownBug{
 		{"Hazelcast", "hazelcast/hazelcast#7343", "a call that timed out has taken the lock"},
 	}},
 	{"alarm", noRevival, []Report{
-		{"redlock-rb", "leandromoreira/redlock-rb#36", "extending a hold that is over makes a new record"},
-		{"RedLock.net", "samcook/RedLock.net#64", "an extension that arrives after the unlock makes the record again"},
+		{"redlock-rb", "leandromoreira/redlock-rb#36", "extending a hold that is over makes a new key"},
+		{"RedLock.net", "samcook/RedLock.net#64", "an extension that arrives after the unlock makes the key again"},
 		{"RedLock.net", "samcook/RedLock.net#48,93", "a holder that was replaced extends, and believes it holds again"},
 	}},
 	{"shared", tokenForEachThread, []Report{
@@ -100,23 +100,23 @@ var KnownBugs = []KnownBug{
 		{"aredis", "NoneGG/aredis#119", "a task unlocks with the token of another task of its thread"},
 	}},
 	{"transaction", watchOnRelease, []Report{
-		{"redis-py", "redis/redis-py#1031", "the record is watched, but not deleted in a transaction"},
+		{"redis-py", "redis/redis-py#1031", "the key is watched, but not deleted in a transaction"},
 	}},
 	{"prefix", leaseAtOnce, []Report{
-		{"redis-py", "redis/redis-py#818,902", "a client dies between making the record and giving it a lease"},
+		{"redis-py", "redis/redis-py#818,902", "a client dies between making the key and giving it a lease"},
 	}},
 	{"zk-node", tokenUntilReleased, []Report{
 		{"redis-py", "redis/redis-py#4258", "the token is gone before the release has worked"},
 	}},
 	{"brief", wholeLease, []Report{
-		{"redis-py", "redis/redis-py#4279", "renewing with a lease of zero deletes the record"},
-		{"reinhardt", "kent8192/reinhardt-web#2719", "half a second is cut down to zero, and the record is gone at once"},
+		{"redis-py", "redis/redis-py#4279", "renewing with a lease of zero deletes the key"},
+		{"reinhardt", "kent8192/reinhardt-web#2719", "half a second is cut down to zero, and the key is gone at once"},
 	}},
 	{"renewing", ownerOnRenewal, []Report{
 		{"redbeat", "sibson/redbeat#128", "a scheduler that has lost the lock extends the hold of the next one"},
 	}},
 	{"replicated", replicaHeard, []Report{
-		{"redbeat", "sibson/redbeat#163", "a replica takes over that has not heard of the lock"},
+		{"redbeat", "sibson/redbeat#163", "a replica takes over that has not replicated the lock"},
 	}},
 	{"registry", localRelease, []Report{
 		{"Spring", "spring-projects/spring-integration#1888", "after a lease has run out the process locks itself out"},
@@ -131,26 +131,26 @@ var KnownBugs = []KnownBug{
 		{"ShedLock", "lukas-krecan/ShedLock#2584", "a job that took too long deletes the lock of the next one"},
 	}},
 	{"deadline", winnersRecord, []Report{
-		{"jedis-lock", "abelaska/jedis-lock#5,8,9", "the loser's GETSET leaves his name, and he enters as the owner"},
-		{"DistributedLock", "winflex/DistributedLock#1,2", "after a crash several threads take the dead record over"},
+		{"jedis-lock", "abelaska/jedis-lock#5,8,9", "the loser's GETSET leaves its name, and it re-enters as the owner"},
+		{"DistributedLock", "winflex/DistributedLock#1,2", "after a crash several threads take the expired key over"},
 		{"DistributeLearning", "appleappleapple/DistributeLearning#2", "a take-over writes a deadline that has passed"},
 	}},
 	{"deadline", takeOverAtOnce, []Report{
-		{"YiiRedis", "phpnode/YiiRedis#18", "a dead record is deleted, when it is already the new holder's"},
+		{"YiiRedis", "phpnode/YiiRedis#18", "an expired key is deleted, when it is already the new holder's"},
 		{
 			"redis-mutex, redis-lock", "kenn/redis-mutex#6 errorception/redis-lock#4",
-			"a record that has just gone is taken for a dead one, and overwritten",
+			"a key that has just gone is taken for an expired one, and overwritten",
 		},
 		{
 			"a snippet in many blogs", "https://blog.csdn.net/NetSnake_/article/details/81227269",
-			"a record without a lease is taken for a dead one, and overwritten",
+			"a key without a lease is taken for an expired one, and overwritten",
 		},
 	}},
 	{"brief", someLease, []Report{
-		{"phpredis", "phpredis/phpredis#640", "a lease of zero is dropped, and the record stays for ever"},
+		{"phpredis", "phpredis/phpredis#640", "a lease of zero is dropped, and the key stays for ever"},
 	}},
 	{"string", errorsAreNoSuccess, []Report{
-		{"sim", "simstudioai/sim#6864,4722", "who gets an error instead of the lock works without it"},
+		{"sim", "simstudioai/sim#6864,4722", "an error is treated as success"},
 		{"libkv", "docker/libkv#186", "after an error a second write is taken for success"},
 	}},
 	{"observed", compareAndSwap, []Report{
@@ -160,14 +160,14 @@ var KnownBugs = []KnownBug{
 		},
 	}},
 	{"zk-nested", failedRenewal, []Report{
-		{"Curator", "apache/curator#727", "a holder that is cut off works on while the next one enters"},
+		{"Curator", "apache/curator#727", "a holder that is partitioned works on while the next one enters"},
 		{"Vespa", "vespa-engine/vespa#3340", "a new session takes over quietly, and the holder works on without the lock"},
 		{"go-zookeeper, libkv", "samuel/go-zookeeper#20 docker/libkv#156", "a holder is never told that its lock is gone"},
 	}},
 	{"zk-queue", leaveQueue, []Report{
 		{"Curator", "apache/curator#600", "a thread that is interrupted leaves its node in the queue"},
 		{"kazoo", "python-zk/kazoo#429", "a try that fails keeps its place in the queue"},
-		{"zk, Twitter Commons", "zk-ruby/zk#49 twitter-archive/commons#99", "who gives up waiting leaves his node"},
+		{"zk, Twitter Commons", "zk-ruby/zk#49 twitter-archive/commons#99", "a waiter that gives up leaves its node"},
 	}},
 	{"zk-queue", cleanUpAgain, []Report{
 		{"Curator", "apache/curator#726", "a second interrupt ends the clean-up after the first"},
@@ -182,7 +182,7 @@ var KnownBugs = []KnownBug{
 		{"Curator", "apache/curator#155", "the connection breaks after the node was made, and nobody deletes it"},
 		{"kazoo", "python-zk/kazoo#170", "after an outage clients wait for nodes of their own"},
 		{"go-zookeeper", "samuel/go-zookeeper#229,237", "a call that fails forgets the node it has made"},
-		{"Accumulo", "apache/accumulo#637,1866", "a node that was made without an answer is made again"},
+		{"Accumulo", "apache/accumulo#637,1866", "a node that was made without a reply is made again"},
 	}},
 	{"zk-queue", syncFirst, []Report{
 		{"Curator", "apache/curator#784", "a server that lags does not show the first node, and a second is made"},
@@ -197,12 +197,12 @@ var KnownBugs = []KnownBug{
 		{"zk", "zk-ruby/zk#34", "a client that was away deletes a node of the same name, which is another's"},
 	}},
 	{"zk-queue", sessionWakes, []Report{
-		{"Twitter Commons", "twitter-archive/commons#20", "a waiter ignores that his session has ended, and sleeps on"},
+		{"Twitter Commons", "twitter-archive/commons#20", "a waiter ignores that its session has ended, and sleeps on"},
 		{"etcd", "etcd-io/etcd#19597", "a waiter whose lease has ended is not told"},
 	}},
 	{"zk-queue", watchedNodeExists, []Report{
 		{"Helix", "apache/helix#44", "the node before goes while it is about to be watched, and the waiter sleeps on"},
-		{"a blog's recipe", "draveness/blog-comments#114", "a waiter watches the number before his, which has left"},
+		{"a blog's recipe", "draveness/blog-comments#114", "a waiter watches the number before its own, which has left"},
 	}},
 	{"zk-queue", orderByNumber, []Report{
 		{"ZooKeeper", "apache/zookeeper#413", "the queue is in the order of sessions, not of arrival"},
@@ -234,8 +234,8 @@ type Unbuilt struct {
 }
 
 const (
-	countsNoRequests = "a lock that only asks too often passes: requests are measured, not judged"
-	noOverflow       = "the suite does not begin near the last number"
+	countsNoRequests = "extra requests break no guarantee; a waiter that never pauses gets a warning"
+	noOverflow       = "the suite does not begin near the largest sequence number"
 )
 
 // OtherReports are those.
@@ -248,7 +248,7 @@ var OtherReports = []Unbuilt{
 	},
 	{
 		Report{"redsync", "go-redsync/redsync#149", "each server that restarts empty is lost to the extension"},
-		"a hold may end when servers lose their records, if its holder is told",
+		"a hold may end when servers lose their keys, if its holder is told",
 	},
 	{
 		Report{"Hazelcast", "hazelcast/hazelcast#15927,14961", "members that rejoin keep the lock of a dead one"},
@@ -258,20 +258,20 @@ var OtherReports = []Unbuilt{
 	{Report{"go-zookeeper", "go-zookeeper/zk#65", "negative numbers of nodes lose their sign"}, noOverflow},
 	{
 		Report{"redsync", "go-redsync/redsync#81", "unlock does not say why it found nothing"},
-		"what errors say is not judged",
+		"error texts are not checked",
 	},
 	{
 		Report{"Spring", "spring-projects/spring-integration#2557", "each try leaves a node that nobody waits for"},
-		"what is left behind is judged by whom it keeps out",
+		"leftovers count only if they block a client",
 	},
-	{Report{"kazoo", "python-zk/kazoo#490", "watches for nodes that are gone pile up"}, "memory is not judged"},
+	{Report{"kazoo", "python-zk/kazoo#490", "watches for nodes that are gone pile up"}, "memory is not checked"},
 	{
 		Report{"Accumulo", "apache/accumulo#6197", "an event that comes late makes its handler fail"},
 		"the lock itself is right; its program dies",
 	},
 	{
 		Report{"etcd", "etcd-io/etcd#11457", "a write arrives after the lease and undoes that of the next holder"},
-		"no lock can prevent that where no token is checked: the suite tells it as a limit",
+		"no lock can prevent that where no token is checked: the suite logs it as a limitation",
 	},
 }
 
