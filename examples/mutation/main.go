@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/picklock-dev/picklock/scenarios"
 )
@@ -26,6 +27,7 @@ var (
 	lease    = flag.Duration("lease", 0, "the lease of the locks (default 10s); shorter is cheaper")
 	seeds    = flag.String("seeds", "", "the seeds of each scenario, such as 1001-1100 (default: those of go test)")
 	only     = flag.String("scenarios", "", "run only these scenarios, with commas")
+	timeout  = flag.Duration("timeout", 10*time.Minute, "the time limit for each mutant")
 	jobs     = flag.Int("jobs", runtime.GOMAXPROCS(0), "worker processes")
 )
 
@@ -48,7 +50,8 @@ func run() error {
 	if err != nil {
 		return err
 	}
-	b := &bench{jobs: *jobs, matrix: *matrix, only: strings.Fields(strings.ReplaceAll(*only, ",", " "))}
+	b := &bench{jobs: *jobs, timeout: *timeout, matrix: *matrix}
+	b.only = strings.Fields(strings.ReplaceAll(*only, ",", " "))
 	if *seeds != "" {
 		if b.seeds, err = scenarios.ParseSeeds(*seeds); err != nil {
 			return fmt.Errorf("-seeds: %w", err)

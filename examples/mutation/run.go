@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/locktest"
@@ -34,15 +35,18 @@ type Kill struct {
 
 // bench runs the suite as picklock.Test does, without shrinking.
 type bench struct {
-	tests  *locktest.Package
-	jobs   int
-	seeds  scenarios.Seeds // nil = the default ones
-	only   []string        // scenarios; nil = all
-	matrix bool            // go on with the other scenarios after a kill
+	tests   *locktest.Package
+	timeout time.Duration
+	jobs    int
+	seeds   scenarios.Seeds // nil = the default ones
+	only    []string        // scenarios; nil = all
+	matrix  bool            // go on with the other scenarios after a kill
 }
 
 func (b *bench) test(ctx context.Context, m Mutant) (Result, error) {
 	result := Result{Mutant: m}
+	limited, cancel := context.WithTimeout(ctx, b.timeout)
+	defer cancel()
 	i := slices.IndexFunc(b.tests.Locks, func(d campaign.Description) bool { return d.Name == "TestMutant/"+m.Form })
 	if i < 0 {
 		return result, fmt.Errorf("mutant %s: there is no form %q", m.ID, m.Form)
@@ -64,8 +68,11 @@ func (b *bench) test(ctx context.Context, m Mutant) (Result, error) {
 				return worker
 			}},
 		}
-		rows, err := c.Run(ctx)
-		if err != nil {
+		rows, err := c.Run(limited)
+		if limited.Err() != nil {
+			result.Incomplete = append(result.Incomplete, "no verdict within "+b.timeout.String())
+			break
+		} else if err != nil {
 			return result, err
 		}
 		result.add(rows)

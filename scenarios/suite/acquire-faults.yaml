@@ -1,6 +1,6 @@
 name: acquire-faults
 about: Each kind of fault hits a request of an acquire.
-seeds: 76
+seeds: 80
 target: acquire
 strategy: mixed
 settle: 2

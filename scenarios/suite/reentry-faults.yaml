@@ -1,7 +1,7 @@
 name: reentry-faults
 about: Each kind of fault hits a re-entry, an inner release or the outer release.
 needs: reentry
-seeds: 114
+seeds: 120
 target: re-entry, inner-release, outer-release
 strategy: mixed
 settle: 2

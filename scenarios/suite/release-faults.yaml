@@ -1,6 +1,6 @@
 name: release-faults
 about: Each kind of fault hits a request of the release that frees the lock.
-seeds: 76
+seeds: 80
 target: outer-release
 strategy: mixed
 settle: 2

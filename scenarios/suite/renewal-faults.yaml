@@ -1,7 +1,7 @@
 name: renewal-faults
 about: Each kind of fault hits a renewal while the holder leads.
 needs: renewal
-seeds: 76
+seeds: 80
 target: renewal
 settle: 1
 strategy: mixed

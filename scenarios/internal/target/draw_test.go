@@ -16,6 +16,8 @@ var untargeted = map[faults.Kind]string{
 	faults.RemovePath:    "needs the lock's layout on the server",
 	faults.RollBack:      "no lock on one server survives it",
 	faults.ClockUnit:     "is a bug of a program, not an event",
+	faults.DelayExpiry:   "concerns no request",
+	faults.MigrateSlots:  "needs a cluster, and has a scenario of its own",
 	faults.Stall:         "targets a source line",
 }
 
