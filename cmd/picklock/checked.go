@@ -7,7 +7,6 @@ import (
 	"slices"
 	"sort"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
@@ -15,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/recorded"
 	"github.com/picklock-dev/picklock/internal/disk"
 	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/table"
 	"github.com/picklock-dev/picklock/internal/visible"
 )
 
@@ -106,15 +106,15 @@ func (c *checked) write(out io.Writer) {
 	} else {
 		writeLine(out, "  model: ", model)
 	}
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	var rows [][]string
 	for _, v := range c.Verdicts {
 		if !v.Skipped {
-			fmt.Fprintf(table, "%s\t%s\t%s\n", v.Result, v.Property, visible.Line(v.Why))
+			rows = append(rows, []string{string(v.Result), string(v.Property), visible.Line(v.Why)})
 		} else if slices.Contains(c.with.Properties, v.Property) {
-			fmt.Fprintf(table, "skipped\t%s\t%s\n", v.Property, visible.Line(v.Why))
+			rows = append(rows, []string{"skipped", string(v.Property), visible.Line(v.Why)})
 		}
 	}
-	table.Flush()
+	table.Text(out, nil, rows)
 	for _, v := range c.Verdicts {
 		if v.Found > 0 {
 			fmt.Fprintf(out, "\n%s: %d found\n", v.Property, v.Found)

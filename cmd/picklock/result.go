@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/disk"
 	"github.com/picklock-dev/picklock/internal/kept"
 	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/table"
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/reports/index"
@@ -286,19 +286,17 @@ func (r *reporter) writeRows(out io.Writer, rows []ci.Row) {
 	if all > mostListed && !r.verbose {
 		rows = slices.DeleteFunc(slices.Clone(rows), func(row ci.Row) bool { return row.Passed })
 	}
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	for i, row := range rows {
-		if i == 0 {
-			fmt.Fprintln(table, "RESULT\tSCENARIO\tIMPLEMENTATION\tSEEDS\tFOUND\tVIOLATED")
-		}
+	var cells [][]string
+	for _, row := range rows {
 		seeds := fmt.Sprint(row.Ran)
 		if row.Ran < row.Wanted {
 			seeds += fmt.Sprintf(" of %d", row.Wanted)
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", row.Result, row.Scenario, row.Implementation, seeds,
-			gravest(row.Found()), gravest(row.Violated()))
+		cells = append(cells, []string{
+			row.Result, row.Scenario, row.Implementation, seeds, gravest(row.Found()), gravest(row.Violated()),
+		})
 	}
-	table.Flush()
+	table.Text(out, []string{"RESULT", "SCENARIO", "IMPLEMENTATION", "SEEDS", "FOUND", "VIOLATED"}, cells)
 	if rest := all - len(rows); rest > 0 {
 		fmt.Fprintf(out, "%s as expected; -v lists them\n", quantity.Plural(rest, "row"))
 	}

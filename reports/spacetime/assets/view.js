@@ -551,6 +551,8 @@ function begin() {
   connect();
   const wanted = /^#event=(\d+)$/.exec(location.hash);
   if (wanted && Number(wanted[1]) < count) select(Number(wanted[1]), {center: true});
+  const linked = /^#step=(\d+)$/.exec(location.hash);
+  if (linked) goToStep(Number(linked[1]) - 1);
   picture.dataset.ready = "true";
 }
 
