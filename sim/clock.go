@@ -22,6 +22,8 @@ type bentClock struct {
 	// unit is what the wall clock counts where milliseconds are expected, in nanoseconds, and epoch the start of the
 	// world since 1970, from where it counts; a unit of 0 is none.
 	unit, epoch int64
+	// tick is the resolution of both clocks; see Config.Tick.
+	tick int64
 }
 
 // The slowest and the fastest clock: it never stands still nor turns back, and no reading overflows within 2 years.
@@ -40,11 +42,19 @@ func scale(d, ppm int64) int64 {
 	return d/1_000_000*ppm + d%1_000_000*ppm/1_000_000
 }
 
-func (c *bentClock) readMonotonic(now int64) int64 { return c.monotonic + c.elapsed(now) }
+func (c *bentClock) readMonotonic(now int64) int64 { return c.whole(c.monotonic + c.elapsed(now)) }
+
+// whole rounds a reading down to a tick.
+func (c *bentClock) whole(reading int64) int64 {
+	if c.tick == 0 {
+		return reading
+	}
+	return reading - (reading%c.tick+c.tick)%c.tick
+}
 
 // steadyWall is the wall reading without jitter.
 func (c *bentClock) steadyWall(now int64) int64 {
-	reading := c.wall + c.elapsed(now)
+	reading := c.whole(c.wall + c.elapsed(now))
 	if c.unit == 0 {
 		return reading
 	}
@@ -72,8 +82,14 @@ func (c *bentClock) settle(now int64) {
 
 // when is the first simulated time, not before the last bend, at which the monotonic clock shows at least reading.
 func (c *bentClock) when(reading int64) int64 {
+	if c.tick > 0 {
+		reading = c.whole(reading + c.tick - 1)
+	}
 	return min(c.bentAt+c.trueSpan(reading-c.monotonic), farFuture)
 }
+
+// fires returns when a timer fires. That is mid-tick, so that messages of the same tick can precede or follow it.
+func (c *bentClock) fires(reading int64) int64 { return c.when(reading) + c.tick/2 }
 
 // trueSpan is the least simulated time in which the monotonic clock advances by at least local.
 func (c *bentClock) trueSpan(local int64) int64 {
@@ -184,8 +200,11 @@ func (n *Node) TrueTime(span time.Duration) time.Duration {
 	now := w.sinceStart()
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	if span < 0 {
+	switch {
+	case span < 0:
 		return time.Duration(now) + span
+	case n.clock.tick > 0:
+		return time.Duration(n.clock.when(n.clock.readMonotonic(now) + int64(span)))
 	}
 	return time.Duration(now + n.clock.trueSpan(int64(span)))
 }
@@ -381,7 +400,7 @@ func (w *World) queueTimerLocked(t *timer) {
 	n := t.process.node
 	n.sequence++
 	t.queued, t.place = t.generation, n.sequence
-	t.at = slot(max(n.clock.when(t.deadline), w.now.Load()), n.timers)
+	t.at = slot(max(n.clock.fires(t.deadline), w.now.Load()), n.timers)
 	if t.event == 0 || t.at < t.eventAt {
 		w.pushTimer(t)
 	}

@@ -62,7 +62,7 @@ func (w *World) NewNode(config NodeConfig) *Node {
 	n := &Node{
 		world: w, name: config.Name, number: len(w.nodes) + 1, timers: w.newStreamNumber(),
 		service: config.Service, onRestart: config.OnRestart,
-		clock: bentClock{stream: streamOf(w.config.Seed, "clock/", config.Name)},
+		clock: bentClock{stream: streamOf(w.config.Seed, "clock/", config.Name), tick: int64(w.config.Tick)},
 	}
 	w.keyed = append(w.keyed, &n.clock.stream)
 	n.clock.bentAt = w.now.Load()

@@ -28,6 +28,8 @@ type Config struct {
 	MaxEvents uint64
 	// Taps see every request and reply; see Tap.
 	Taps []Tap
+	// Tick is the resolution of all machine clocks; 0 = nanoseconds. The runtime's own clock is not affected.
+	Tick time.Duration
 	// Scheduler decides when messages arrive; nil = each takes the latency that is drawn for it.
 	Scheduler Scheduler
 	// Contain says that the machines run code under test: its panics, exits and test failures end the run and not the

@@ -19,6 +19,7 @@ type recorder struct {
 	marks   *strategy.Marks
 	history history.History
 	closed  bool
+	memory  *memory // nil outside an exhaustive search
 
 	lock       string
 	timeServer *sim.Node          // judges the deadlines of JSON records; nil = redis does
@@ -52,6 +53,9 @@ func (r *recorder) add(e history.Event) {
 	e.Time = r.world.Now()
 	r.called(&e)
 	r.history.Events = append(r.history.Events, e)
+	if r.memory != nil {
+		r.memory.event(&r.history.Events[e.Index-1])
+	}
 }
 
 // room is for how many events a history has room at once: for somewhat more than the latest run had.

@@ -50,6 +50,9 @@ type Setup struct {
 	// Everything makes the outcome's decisions complete: those of Decisions, and what is as drawn.
 	Everything bool
 
+	// Explorer, if set, schedules the run as part of an exhaustive search. It needs a fixed plan and a built-in lock.
+	Explorer *strategy.Explorer `json:"-"`
+
 	// BreakAt is the instant at which a debugger stops; nil = there is no debugger.
 	BreakAt *time.Duration `json:",omitempty"`
 
@@ -106,6 +109,7 @@ type run struct {
 	injector    *faults.Injector
 	origins     []int              // for each fault that was drawn from a template, which one; the swarm's follow
 	schedule    *strategy.Schedule // nil = messages take what is drawn
+	memory      *memory            // nil without an Explorer
 	decisions   []strategy.Decision
 	marks       *strategy.Marks
 	backend     backend
@@ -171,7 +175,7 @@ func (r *run) run(t *testing.T) *Outcome {
 		Seed: r.setup.Seed, Trace: r.setup.Trace, Latency: r.scenario.Latency, Preparation: preparation,
 		RuntimeTimers: r.setup.Transport == Wire, Taps: []sim.Tap{r.tap}, Contain: r.policy.ownClient,
 	}
-	if r.schedule != nil {
+	if r.explore(&config); r.schedule != nil {
 		config.Scheduler = r.schedule
 	}
 	body := r.debuggable(&config)
@@ -213,6 +217,9 @@ func (r *run) run(t *testing.T) *Outcome {
 	outcome.Warned = r.probe()
 	outcome.Strikes = r.injector.Strikes()
 	outcome.Judging = r.judging()
+	if e := r.setup.Explorer; e != nil {
+		outcome.Judging.Properties = e.Properties
+	}
 	outcome.Verdicts = outcome.Timeline.Check(outcome.Judging)
 	if i := slices.IndexFunc(outcome.Verdicts, func(v checker.Verdict) bool { return v.Disagreement }); i >= 0 {
 		outcome.Err = errors.New(outcome.Verdicts[i].Why)
@@ -388,7 +395,7 @@ func (r *run) play(w *sim.World) {
 
 // over reports whether the run is to be ended before its time.
 func (r *run) over() bool {
-	return r.failure != nil || r.lacking != "" || r.foresight != nil && r.foresight.found
+	return r.failure != nil || r.lacking != "" || r.foresight != nil && r.foresight.found || r.schedule.GivenUp()
 }
 
 // build adds the machines.
@@ -399,6 +406,7 @@ func (r *run) build() {
 		holds: map[*client]belief{}, calls: map[int]*lockCall{}, conns: map[uint64]*requests{},
 		history: history.History{Header: r.header(), Events: make([]history.Event, 0, room.Load())},
 	}
+	r.recorder.memory = r.memory
 	r.backend.build()
 	if s.TimeServer {
 		r.timeServer = &timeService{}

@@ -53,6 +53,7 @@ type flight struct {
 	sent    time.Duration
 	ready   time.Duration // when it may arrive
 	by      time.Duration // when it has to
+	explored
 }
 
 // pause is a span of a program that is to be decided.
@@ -232,7 +233,9 @@ func (s *Schedule) Everything() { s.everything = true }
 func (s *Schedule) Decisions() []Decision {
 	all := append([]Decision{}, s.decisions...) // never nil: a run with a schedule is told from one without
 	for _, f := range s.flights {
-		if waited := s.world.Now() - f.sent; f.drawn <= waited {
+		if s.GivenUp() {
+			all = append(all, f.decision(f.ready-f.sent)) // a replay continues from here
+		} else if waited := s.world.Now() - f.sent; f.drawn <= waited {
 			all = append(all, f.decision(waited+time.Second))
 		}
 	}

@@ -1,0 +1,108 @@
+package runner
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// explore gives the run the schedule of its Explorer, if it has one.
+func (r *run) explore(config *sim.Config) {
+	e := r.setup.Explorer
+	if e == nil {
+		return
+	}
+	m := &memory{run: r, tick: config.Tick, clients: map[*sim.Node]*recollection{}, before: map[uint64][2]uint64{}}
+	switch backend := r.backend.(type) {
+	case *redises:
+		m.servers = &redisState{redises: backend, memory: m}
+	case *zooKeeper:
+		m.servers, m.tokensTold = zooKeeperState{backend}, true
+	}
+	if r.memory, r.schedule = m, e.Leases(m); config.Tick == 0 {
+		r.schedule = e.Orders(m, r.scenario.Server)
+	}
+}
+
+// serverState hashes the servers' data, and separately its timestamps relative to now.
+type serverState interface {
+	contents() (content, times uint64)
+	// answer is called when a request is delivered, and hashes the part on which its reply depends.
+	answer(request *sim.Message) (content, times uint64)
+}
+
+type redisState struct {
+	*redises
+	memory  *memory
+	scripts []uint64 // cached by the servers, sorted
+}
+
+func (r *redisState) contents() (content, times uint64) {
+	content = fold(r.scripts...)
+	for _, machine := range r.all {
+		content = fold(content)
+		for _, key := range machine.Keys() {
+			value, ttl, exists := machine.Peek(key)
+			if !exists {
+				value, ttl, exists = machine.PeekHash(key)
+			}
+			if exists {
+				text, left := r.memory.split(value)
+				content, times = fold(content, hashText(key), hashText(text)), fold(times, uint64(ttl), left)
+			}
+		}
+	}
+	return content, times
+}
+
+func (r *redisState) answer(request *sim.Message) (content, times uint64) {
+	content, times = r.contents()
+	if len(request.Args) > 1 && strings.EqualFold(request.Args[0], "EVAL") {
+		script := fold(hashText(request.To().Name()), hashText(request.Args[1]))
+		if i, cached := slices.BinarySearch(r.scripts, script); !cached {
+			r.scripts = slices.Insert(r.scripts, i, script)
+		}
+	}
+	return content, times
+}
+
+type zooKeeperState struct{ *zooKeeper }
+
+func (z zooKeeperState) contents() (content, times uint64) {
+	return z.tree("/"), 0
+}
+
+func (z zooKeeperState) answer(request *sim.Message) (content, times uint64) {
+	state := z.machine
+	if z.ensemble != nil {
+		return z.contents()
+	}
+	if len(request.Args) < 2 || !strings.HasPrefix(request.Args[1], "/") {
+		return uint64(len(state.SessionsOf(request.From()))), 0
+	}
+	place := request.Args[1]
+	data, stat, there := state.Peek(place)
+	if !there {
+		_, parent, exists := state.Peek(path.Dir(place))
+		if !exists {
+			return 0, 0
+		}
+		return fold(uint64(parent.Cversion + parent.NumChildren)), 0 // determines the next sequence number
+	}
+	children := strings.Join(state.Children(place), " ")
+	return fold(hashText(string(data)), hashText(children), uint64(stat.EphemeralOwner)), 0
+}
+
+// tree hashes a subtree, without times.
+func (z zooKeeperState) tree(place string) uint64 {
+	state := z.latest()
+	data, stat, _ := state.Peek(place)
+	sum := fold(hashText(place), hashText(string(data)), uint64(stat.Version), uint64(stat.Cversion),
+		uint64(stat.EphemeralOwner))
+	for _, name := range state.Children(place) {
+		sum = fold(sum, z.tree(path.Join(place, name)))
+	}
+	return sum
+}
