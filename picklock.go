@@ -44,6 +44,14 @@ type Lock struct {
 	// New once for each machine, and its functions from several goroutines.
 	SharedHandle bool
 
+	// ReadWrite says that the Mutex has RLock and RUnlock, Extends that it has Extend.
+	ReadWrite, Extends bool
+	// Permits makes the lock a semaphore that so many clients may hold at once. New takes it from [Machine.Permits].
+	Permits int
+	// Keys is the most keys that one hold takes. With 1, clients also use different values of [Machine.Key], which must
+	// not disturb each other. With more, Lock takes all of [Machine.Keys] or none.
+	Keys int
+
 	// Strict names the warnings that fail the test, such as "ignores-context", or "all". See docs/suite.md.
 	Strict []string
 }
@@ -70,6 +78,16 @@ type Mutex struct {
 	// Token is the fencing token of the present hold.
 	Token func() int64
 
+	// RLock, RUnlock and the optional TryRLock are Lock, Unlock and TryLock for a reader. See [Lock.ReadWrite].
+	RLock, RUnlock func(ctx context.Context) error
+	TryRLock       func(ctx context.Context) (bool, error)
+	// Extend gives the present hold a full lease from now, and must fail if the hold is gone. See [Lock.Extends].
+	Extend func(ctx context.Context) error
+
+	// Section is your own critical section. It runs on a goroutine of its own whenever a holder that is no reader works,
+	// and Unlock waits for it. ctx is cancelled when the hold expires or is lost. Report with [Machine.Failf].
+	Section func(ctx context.Context)
+
 	ownClock bool // Until is a reading of the machine's clock, not of package time
 }
 
@@ -86,7 +104,8 @@ func (m *Machine) Name() string { return m.env.Machine }
 // Owner is who makes the lock: a thread of a process of this machine. A machine that restarts can be the same again.
 func (m *Machine) Owner() impl.Owner { return m.settings.Owner }
 
-// Key is the name of the lock: all machines use the same. On ZooKeeper it is a path, such as /job.
+// Key is the name of the lock: all machines use the same, but see [Lock.Keys].
+// On ZooKeeper it is a path, such as /job.
 func (m *Machine) Key() string { return m.settings.Name }
 
 // Lease is the lease to ask for. It is not always that of the Lock: some scenarios need a long one.
@@ -181,6 +200,11 @@ func (l Lock) check() error {
 		return errors.New("the Lock has ZooKeeper and several Servers, which are for Redis: leave Servers out")
 	case l.Servers < 0 || l.Servers > mostServers:
 		return fmt.Errorf("the Lock has %d Servers: want 1 to %d", l.Servers, mostServers)
+	case l.ZooKeeper && l.Extends:
+		return errors.New("the Lock has ZooKeeper and Extends, but a session has no lease to extend: leave Extends out")
+	}
+	if err := l.entry("").Guarantees.Check(); err != nil {
+		return fmt.Errorf("the Lock has %w", err)
 	}
 	return nil
 }
@@ -193,6 +217,7 @@ func (l Lock) entry(name string) *impl.Entry {
 		Guarantees: impl.Guarantees{
 			Leased: true, Reentrant: l.Reentrant, Fair: l.Fair, Renewed: l.Renews, CleansUp: l.CleansUp,
 			Replicated: l.Replicated, SharedHandle: l.SharedHandle,
+			ReadWrite: l.ReadWrite, Extends: l.Extends, Permits: l.Permits, Keys: l.Keys,
 		},
 		New: func(env impl.Environment, settings impl.Settings) (impl.Lock, error) {
 			leaseRead := new(atomic.Bool)
@@ -202,6 +227,9 @@ func (l Lock) entry(name string) *impl.Entry {
 			}
 			if mutex.Lock == nil || mutex.Unlock == nil {
 				return nil, errors.New("the Mutex has no Lock or no Unlock: set both")
+			}
+			if err := l.checkMutex(mutex); err != nil {
+				return nil, err
 			}
 			return &handle{Mutex: mutex, clock: env.Clock, pause: pause, declared: l.Lease, leaseRead: leaseRead}, nil
 		},
@@ -279,6 +307,8 @@ func (h *handle) Lost() <-chan struct{} {
 	}
 	return h.Mutex.Lost()
 }
+
+func (h *handle) CriticalSection() func(context.Context) { return h.Section }
 
 func (h *handle) Token() int64 {
 	if h.Mutex.Token == nil {

@@ -58,16 +58,17 @@ func (c *claim) givenUp() bool { return c.ending == EndsReleased || c.ending == 
 
 // hold is where one client stands with one lock while the history is read.
 type hold struct {
-	lock     int
-	depth    int32 // levels of the open claim
-	stale    int32 // levels that the client has yet to release of claims that ended by themselves
-	doubtful int32
-	unsure   bool  // the latest operation was a release of unknown outcome
-	claim    int32 // the open claim, none between claims
-	resume   int   // the acquire to go on from when a renewal comes after the deadline
-	resumes  int32 // the levels that are held again then; further stale ones may be those of a dead process
-	lost     bool  // the lock reported the loss: no renewal brings the hold back
-	deadline time.Duration
+	lock      int
+	depth     int32 // levels of the open claim
+	stale     int32 // levels that the client has yet to release of claims that ended by themselves
+	inherited int32 // those of them that were a dead process's, which the client does not count
+	doubtful  int32
+	unsure    bool  // the latest operation was a release of unknown outcome
+	claim     int32 // the open claim, none between claims
+	resume    int   // the acquire to go on from when a renewal comes after the deadline
+	resumes   int32 // the levels that are held again then; further stale ones may be those of a dead process
+	lost      bool  // the lock reported the loss: no renewal brings the hold back
+	deadline  time.Duration
 }
 
 // findClaims turns the events into the holds of every lock, sorted by their start, and these into claims.
@@ -237,7 +238,7 @@ func (tl *Timeline) inherit(h *hold, o *operation) {
 		for k := range p.holds {
 			x := &p.holds[k]
 			if x.lock == o.lock && x.depth > 0 && (x.deadline == 0 || x.deadline > tl.Events[o.call].Time) {
-				h.stale, x.depth = h.stale+x.depth, 0
+				h.stale, h.inherited, x.depth = h.stale+x.depth, h.inherited+x.depth, 0
 				log.expiries = append(log.expiries, expiry{position: o.call, acquire: x.resume})
 			}
 		}
@@ -315,7 +316,7 @@ func (tl *Timeline) releaseCalled(c, id int, now instant) {
 	h := tl.holdOf(c, o.lock)
 	tl.expire(h, now)
 	if left := min(tl.Events[o.call].Count, 1<<30); left > 0 && h.claim != none {
-		h.depth = max(1, int32(left)+1-h.stale)
+		h.depth = max(1, int32(left)+1-h.stale+h.inherited)
 	}
 	o.before, o.stale, o.doubtful, o.claim = h.depth, h.stale, h.doubtful, h.claim
 	o.again = h.unsure && o.before == 0
@@ -358,6 +359,7 @@ func (tl *Timeline) releaseReturned(c, id int, now instant) {
 	case h.doubtful > 0:
 		h.doubtful--
 	}
+	h.inherited = min(h.inherited, h.stale)
 	if h.depth == 0 {
 		// A renewal that came while the release was under way had opened the claim again.
 		tl.endAt(h, now, EndsReleased)

@@ -128,6 +128,27 @@ func (tl *Timeline) conflictEnd(c *claim, rivals []*claim) instant {
 	return earlier(c.end, ends[len(ends)-tl.permits()])
 }
 
+// readersAlone reports whether all holds were those of readers, one after the other.
+func (tl *Timeline) readersAlone() bool {
+	for _, log := range tl.locks {
+		for c, active := range entries(log.claims) {
+			if !c.read || len(active) > 0 {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// Conflicts reports whether a claim of this timeline cannot be open together with some others of its lock.
+func (tl *Timeline) Conflicts(c Claim, others []Claim) bool {
+	holders := make([]*claim, len(others))
+	for i := range others {
+		holders[i] = &claim{access: access{tl.keySet(others[i].Keys), others[i].Read}}
+	}
+	return !tl.admits(access{tl.keySet(c.Keys), c.Read}, holders)
+}
+
 // Overlap is a time in which a lock had holders that exclude each other.
 type Overlap struct{ From, To time.Duration }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
@@ -54,6 +55,8 @@ func (tl *Timeline) excluded() Verdict {
 	switch {
 	case !full:
 		return unknown("all %d permits were never taken at once, so the limit was not exercised", tl.permits())
+	case tl.readersAlone():
+		return unknown("there were only readers and no two held the lock at once, so sharing was not exercised")
 	case !tl.IsMutex():
 		return holds("%s, none in conflict with another", quantity.Plural(claims, "hold"))
 	}
@@ -159,6 +162,11 @@ func (tl *Timeline) overlap(log *lockLog, x, y *claim, f *findings) {
 	}
 	v.Cause = tl.causeOfOverlap(log, x, y)
 	clients := []int{x.client, y.client}
+	if !y.continued && tl.Events[y.start.position].F == history.Extend {
+		f.add(v, positions, clients, "%s's extension of an expired hold succeeded at %s, while %s held %s",
+			tl.name(y.client), v.From, tl.name(x.client), log.key)
+		return
+	}
 	if !tl.IsMutex() {
 		f.add(v, positions, clients, "%s held %s while %s held %s, %s", tl.name(x.client),
 			tl.wanted(log, &tl.operations[x.acquire]), tl.name(y.client), tl.wanted(log, &tl.operations[y.acquire]),

@@ -50,6 +50,11 @@ type Guarantees struct {
 	Cluster bool `json:",omitzero"`
 	// SharedHandle says that goroutines may contend through one handle.
 	SharedHandle bool `json:",omitzero"`
+
+	ReadWrite bool `json:",omitzero"` // it is a ReadWriter
+	Extends bool `json:",omitzero"` // it is an Extender
+	Permits int `json:",omitzero"` // how many may hold it at once; 0 means 1
+	Keys int `json:",omitzero"` // the most keys that one hold takes; 0 = all clients use one name
 }
 
 // Knob is a setting beyond the lease.

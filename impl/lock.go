@@ -145,6 +145,9 @@ type Settings struct {
 	Name  string // the key or path of the lock
 	Owner Owner
 	Lease time.Duration
+	// Permits is the size of a semaphore. Keys are those that each hold takes, the first of which is Name; nil = Name.
+	Permits int
+	Keys    []string
 	// Knobs holds values for Entry.Knobs by name; a missing name means the default.
 	Knobs map[string]string
 	// Ablations names the safeguards to switch off, see Entry.Ablations.

@@ -13,6 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/document"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/internal/textfile"
@@ -97,7 +98,8 @@ var keys = []key{
 		}
 		return named("network", err)
 	}, func(s *Scenario) string { return rangeText(s.Latency) }),
-	{"program", readPrograms, writePrograms},
+	number("permits", func(s *Scenario) *int { return &s.Permits }, 0, 0, impl.MaxPermits),
+	key{"program", readPrograms, writePrograms}.and(checkKeys),
 	key{"differ", readDiffer, writeDiffer}.and(checkLeases),
 	{"faults", func(s *Scenario, value document.Value) (err error) {
 		s.Faults, err = readFaults(s, value)

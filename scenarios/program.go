@@ -34,6 +34,7 @@ const (
 	Work   Verb = "work"   // do something for a while, as long as the lock is believed to be held
 	Lead   Verb = "lead"   // lead for a while, until told that the lock is lost
 	Write  Verb = "write"  // write to the protected resource, if the lock is believed to be held
+	Extend Verb = "extend" // extend the lease by hand, whether or not the hold is still valid
 	Unlock Verb = "unlock" // release one level
 	Nest   Verb = "nest"   // enter up to Levels levels deeper, each "lock for For", and leave them again
 )
@@ -46,6 +47,8 @@ type Step struct {
 	Timed  bool      // Lock: it tries for For, which may be nothing or less
 	Retry  bool      // Lock, Unlock: again after an unknown outcome, until it is known
 	Again  bool      // Unlock: once more after an error
+	Read   bool      `json:",omitzero"` // Lock, Try: as a reader
+	Keys   string    `json:",omitzero"` // Lock, Try: the keys to take, with spaces between them
 	SkipTo int       // Lock, Try: the step after its unlock
 }
 
@@ -69,6 +72,12 @@ func (s Step) String() string {
 	if s.Retry {
 		text += " until answered"
 	}
+	if s.Read {
+		text = "read " + text
+	}
+	if s.Keys != "" {
+		text += " on " + s.Keys
+	}
 	return text
 }
 
@@ -81,13 +90,17 @@ func rangeText(r sim.Range) string {
 
 // ParseStep reads one step: "wait D", "lock [for D] [until answered]", "try", "work D", "lead D", "write", "unlock
 // [until answered|with retry]", "nest N..M [for D]". D is a duration or a range of two, "1s..3s".
+// There is also "extend", and a lock or try may begin with "read" and end with "on KEY...".
 func ParseStep(text string) (Step, error) {
 	words := quantity.Fields(strings.ToLower(text))
 	if len(words) == 0 {
 		return Step{}, fmt.Errorf("an empty step: want one of %s", verbList())
 	}
 	s := Step{Verb: Verb(words[0])}
-	words = words[1:]
+	words, err := s.parseAccess(words[1:])
+	if err != nil {
+		return Step{}, fmt.Errorf("step %q: %w", text, err)
+	}
 	if s.Verb == Unlock && slices.Equal(words, []string{"with", "retry"}) {
 		s.Again, words = true, nil
 	}
@@ -96,7 +109,6 @@ func ParseStep(text string) (Step, error) {
 		s.Retry = true
 		words = words[:n-2]
 	}
-	var err error
 	switch s.Verb {
 	case Wait, Work, Lead:
 		if len(words) != 1 {
@@ -119,7 +131,7 @@ func ParseStep(text string) (Step, error) {
 			s.Timed = s.Verb == Lock
 			words = nil
 		}
-	case Try, Write, Unlock:
+	case Try, Write, Unlock, Extend:
 	default:
 		return Step{}, fmt.Errorf("step %q: %q is no step: want one of %s", text, s.Verb, verbList())
 	}
@@ -132,7 +144,7 @@ func ParseStep(text string) (Step, error) {
 	return s, nil
 }
 
-func verbList() string { return "wait, lock, try, work, lead, write, unlock, nest" }
+func verbList() string { return "wait, lock, try, work, lead, write, unlock, nest, extend, read lock" }
 
 func parseLevels(text string) ([2]int64, error) {
 	var low, high int64
@@ -195,6 +207,9 @@ func (p *Program) Link() error {
 	for i := range p.Steps {
 		switch p.Steps[i].Verb {
 		case Lock, Try:
+			if err := p.checkAccess(i, open); err != nil {
+				return err
+			}
 			open = append(open, i)
 		case Unlock:
 			if len(open) == 0 {

@@ -34,6 +34,8 @@ type Scenario struct {
 	Clients  int // machines c1, c2, ...
 	// MaxSessionTimeout is ZooKeeper's maxSessionTimeout; zero grants the lease. See SessionTimeout.
 	MaxSessionTimeout time.Duration
+	// Permits is the size of a semaphore; 0 = the one that the lock declares.
+	Permits int
 	// Identity says how the Owners of the clients differ.
 	Identity Identity
 	// Random says whether the locks of all clients draw the same random bytes, as machines do that were started from one

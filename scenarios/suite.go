@@ -22,7 +22,10 @@ var suite embed.FS
 // and its lease. Those with the most seeds, which find the most bugs, come first.
 func Suite(lock impl.Entry, servers int, lease time.Duration) []*Scenario {
 	tested := subject{Entry: lock, servers: max(servers, 1), lease: lease}
-	all := embedded(suite, "suite", tested.parse)
+	var all []*Scenario
+for _, s := range embedded(suite, "suite", tested.parse) {
+all = append(all, tested.forKind(s)...)
+}
 	slices.SortStableFunc(all, func(a, b *Scenario) int { return cmp.Compare(b.Seeds, a.Seeds) })
 	return all
 }
@@ -46,6 +49,12 @@ var requirements = map[string]func(subject) bool{
 	"zookeeper":     func(l subject) bool { return l.Backend == ZooKeeperMachine },
 	"cluster":       func(l subject) bool { return l.Guarantees.Cluster },
 	"user-lock":     func(l subject) bool { return l.Library },
+	"fair": func(l subject) bool { return l.Guarantees.Fair },
+	"readers": func(l subject) bool { return l.Guarantees.ReadWrite },
+	"permits": func(l subject) bool { return l.Guarantees.Permits > 1 },
+	"keys": func(l subject) bool { return l.Guarantees.Keys > 0 },
+	"multi-key": func(l subject) bool { return l.Guarantees.Keys > 1 },
+	"extension": func(l subject) bool { return l.Guarantees.Extends },
 	// Hundreds of leases must fit into MaxSpan.
 	"short-lease": func(l subject) bool { return l.lease <= 4*time.Minute },
 }
@@ -99,6 +108,10 @@ func (l subject) supply(s *Scenario, key string) {
 			if s.Replicas = 1; l.Backend == ZooKeeperMachine {
 				s.Replicas = 2
 			}
+		}
+	case "lock":
+		if s.Needs == "permits" { // much longer than the grace, and no shorter than a lease that the lock has built in
+			s.Lease = max(s.Lease, time.Minute)
 		}
 	case "grace":
 		s.Grace = recoveryBound(s)

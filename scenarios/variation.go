@@ -23,6 +23,12 @@ const (
 	VaryLatency Quantity = "latency" // how long one message travels: a duration or a range
 )
 
+// The quantities of a semaphore and of a read-write lock.
+const (
+	VaryPermits Quantity = "permits"
+	VaryReaders Quantity = "readers" // the share of the clients that read, such as 75%
+)
+
 // Variation is a scenario with one quantity set to something else.
 type Variation struct {
 	Quantity Quantity `json:"quantity"`
@@ -57,7 +63,7 @@ func (v Variation) String() string { return string(v.Quantity) + "=" + v.Value }
 // Number is the value as a number, of nanoseconds if it is a time; of a range, its middle. It is for axes and for
 // order.
 func (v Variation) Number() int64 {
-	if n, err := strconv.ParseInt(strings.TrimSuffix(v.Value, "ppm"), 10, 64); err == nil {
+	if n, err := strconv.ParseInt(strings.TrimSuffix(strings.TrimSuffix(v.Value, "ppm"), "%"), 10, 64); err == nil {
 		return n
 	}
 	r, _ := parseRange(v.Value)
@@ -74,6 +80,8 @@ func (v Variation) Apply(s *Scenario) (*Scenario, error) {
 			return nil, fmt.Errorf("clients=%s: want numbers from 1 to %d", v.Value, mostClients)
 		}
 		return s.withClients(n), nil
+	case VaryPermits, VaryReaders:
+		return v.withKind(s)
 	case VaryLease:
 		lease, err := parseSpan(v.Value)
 		if err != nil || lease == 0 {

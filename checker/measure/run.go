@@ -164,25 +164,15 @@ func (r *Run) waited(lock string) func(at time.Duration) bool {
 	}
 }
 
-// Overlaps is how long each stretch lasted in which two or more believed to hold one lock.
+// Overlaps is how long each stretch lasted in which a lock had holders that exclude each other.
 func (r *Run) Overlaps() Distribution {
 	var all Distribution
-	var from, to, end time.Duration // the stretch, and the end of the hold that lasts longest so far
-	for i := range r.Holds {
-		h := &r.Holds[i]
-		if i == 0 || h.Lock != r.Holds[i-1].Lock {
-			from, to, end = 0, -1, -1
-		}
-		if both := min(end, h.End); h.Start < both {
-			if h.Start <= to {
-				all = all[:len(all)-1] // it goes on
-			} else {
-				from = h.Start
+	for _, lock := range r.Locks() {
+		for _, o := range r.Timeline.Overlaps(lock) {
+			if o.From < o.To {
+				all = append(all, int64(o.To-o.From))
 			}
-			to = max(to, both)
-			all = append(all, int64(to-from))
 		}
-		end = max(end, h.End)
 	}
 	return Merge(all)
 }

@@ -53,6 +53,7 @@ contend for one lock without faults.
 Quantities are clients=2,4,8 (further clients do what the last one does),
 lease=1s,10s, latency=1ms,2ms..5ms (one-way message latency), and a fault
 with ? for its number. It replaces the same fault of the scenario, or is added.
+A semaphore also has permits=1,2,4, and a read-write lock readers=0%,50%,100%.
 A second --vary runs all combinations, with plots for each of its values.
 
 Sweep counts the runs with a violation, or with --find those that show one bug.

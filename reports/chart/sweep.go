@@ -143,7 +143,15 @@ type sweepValue struct {
 }
 
 // onAxis is the value on a logarithmic axis, which has no zero.
-func (v sweepValue) onAxis() float64 { return float64(max(v.number, 1)) }
+func (v sweepValue) onAxis() float64 {
+	if v.isShare() {
+		return float64(v.number)
+	}
+	return float64(max(v.number, 1))
+}
+
+// isShare says that the value is a percentage, which has a linear axis.
+func (v sweepValue) isShare() bool { return strings.HasSuffix(v.text, "%") }
 
 // sweepLock is one line of a plot, with a point for each value.
 type sweepLock struct {
@@ -319,6 +327,9 @@ func (s *sweep) figure(title string, y axis, column string) *Figure {
 	x := axis{
 		label: strings.Replace(s.quantity, "latency", "one-way latency", 1) + " (log scale)",
 		low:   s.values[0].onAxis() / room, high: s.values[len(s.values)-1].onAxis() * room, logarithmic: true,
+	}
+	if s.values[0].isShare() {
+		x = axis{label: "share of " + s.quantity, low: -6, high: 106}
 	}
 	var ticks plot.ConstantTicks
 	for _, v := range s.values {

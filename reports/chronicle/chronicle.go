@@ -274,6 +274,22 @@ type Overlap struct {
 	Holders  []int // places in Holds
 }
 
+// conflicting leaves out the holders that may be there: readers among readers, and holders of other keys or of a permit.
+func (c *Lock) conflicting(holders []int) []int {
+	if c.IsMutex() {
+		return holders
+	}
+	return slices.DeleteFunc(slices.Clone(holders), func(i int) bool {
+		var others []checker.Claim
+		for _, k := range holders {
+			if k != i {
+				others = append(others, c.Holds[k])
+			}
+		}
+		return !c.Conflicts(c.Holds[i], others)
+	})
+}
+
 // Overlaps lists them in order.
 func (c *Lock) Overlaps() []Overlap {
 	var overlaps []Overlap
@@ -293,8 +309,8 @@ func (c *Lock) Overlaps() []Overlap {
 				holders = append(holders, next)
 			}
 		}
-		if len(holders) > 1 {
-			overlaps = append(overlaps, Overlap{edges[k], edges[k+1], holders})
+		if rivals := c.conflicting(holders); len(rivals) > 1 {
+			overlaps = append(overlaps, Overlap{edges[k], edges[k+1], rivals})
 		}
 	}
 	return overlaps

@@ -112,7 +112,7 @@ func (s *Sweep) plan() (tasks []task, runs []measure.SweepRun, err error) {
 		expectation, _ := e.Scenario.Expects(e.Implementation)
 		for _, values := range combinations(s.Variations) {
 			varied := e.Scenario
-			for _, v := range values {
+			for _, v := range readersLast(values) {
 				if varied, err = v.Apply(varied); err != nil {
 					return nil, nil, err
 				}
@@ -160,6 +160,15 @@ func combinations(quantities [][]scenarios.Variation) [][]scenarios.Variation {
 		all = longer
 	}
 	return all
+}
+
+// readersLast orders variations so that a share of readers is one of the final number of clients.
+func readersLast(values []scenarios.Variation) []scenarios.Variation {
+	i := slices.IndexFunc(values, func(v scenarios.Variation) bool { return v.Quantity == scenarios.VaryReaders })
+	if i < 0 {
+		return values
+	}
+	return slices.Concat(values[:i], values[i+1:], values[i:i+1])
 }
 
 func joined(values []scenarios.Variation) string {

@@ -88,9 +88,9 @@ func (r *run) newClient(node *sim.Node, program string, owner impl.Owner, before
 	}
 	announce := sync.OnceFunc(func() { close(c.constructed) })
 	c.newLock = func() (err error) {
-		c.lock, err = r.entry.New(environment, impl.Settings{
+		c.lock, err = r.entry.New(environment, c.withKind(impl.Settings{
 			Name: r.scenario.Lock, Owner: owner, Lease: r.scenario.LeaseOf(node.Name()), Knobs: r.knobs(node.Name()),
-		})
+		}))
 		if err == nil {
 			announce()
 		}
@@ -178,6 +178,8 @@ func (c *client) steps(steps []scenarios.Step) error {
 			c.lead(c.thread.Work(step.For, c.stream.Duration(step.For)))
 		case scenarios.Write:
 			c.write()
+		case scenarios.Extend:
+			c.extend()
 		case scenarios.Nest:
 			c.nest(c.stream.Between(step.Levels[0], step.Levels[1]), step.For)
 		case scenarios.Unlock:
@@ -221,6 +223,9 @@ func (c *client) insist(again bool, try func() (known bool)) {
 }
 
 func (c *client) attempt(step scenarios.Step) (bool, error) {
+	if c.depth == 0 {
+		c.reads = step.Read
+	}
 	wait := time.Duration(0)
 	f := history.TryAcquire
 	if step.Verb == scenarios.Lock && !step.Timed {
@@ -233,12 +238,12 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 	ctx, end := c.begin(faults.Acquire)
 	switch {
 	case f == history.Acquire:
-		err = c.lock.Lock(ctx)
+		err = c.side().Lock(ctx)
 		held = err == nil
 	case step.Timed:
-		held, err = c.lock.TryLockFor(ctx, wait)
+		held, err = c.side().TryLockFor(ctx, wait)
 	default:
-		held, err = c.lock.TryLock(ctx)
+		held, err = c.side().TryLock(ctx)
 	}
 	end(held)
 	if c.stopped() {
@@ -284,7 +289,7 @@ func (c *client) work(span time.Duration) {
 	if c.depth > 0 {
 		c.do(func() { c.run.injector.InSection(c.node.Name()) })
 	}
-	c.heed(end)
+	c.runSection(end)
 }
 
 // wait passes time, also inside a section and after the end of its hold.
@@ -292,18 +297,18 @@ func (c *client) wait(span time.Duration) {
 	clock := c.process.Clock()
 	if c.depth > 0 {
 		end := clock.Now().Add(span)
-		c.heed(end)
+		c.heed(end, nil)
 		span = clock.Until(end)
 	}
 	clock.Sleep(span)
 }
 
-// heed takes note of what the lock says of its hold, until that is over or the end has come.
-func (c *client) heed(end time.Time) {
+// heed takes note of what the lock says of its hold, until that is over, the end has come or done is closed.
+func (c *client) heed(end time.Time, done <-chan struct{}) {
 	clock := c.process.Clock()
 	for !c.stopped() && c.believes() {
 		rest := clock.Until(end)
-		if rest <= 0 {
+		if rest <= 0 || closed(done) {
 			return
 		}
 		if !c.deadline.IsZero() {
@@ -313,17 +318,19 @@ func (c *client) heed(end time.Time) {
 			}
 			rest = min(rest, untilDeadline)
 		}
-		c.nap(rest)
+		c.nap(rest, done)
 	}
 }
 
 // nap passes time until the lock tells that it is lost.
-func (c *client) nap(span time.Duration) {
+func (c *client) nap(span time.Duration, done <-chan struct{}) {
 	timer := c.process.Clock().NewTimer(span)
 	// ranked: the loss is looked for again by believes
 	select {
 	case <-timer.Chan():
 	case <-c.lost:
+		timer.Stop()
+	case <-done:
 		timer.Stop()
 	}
 }
@@ -340,13 +347,13 @@ func (c *client) lead(span time.Duration) {
 	c.record(history.Event{Type: history.Info, F: history.Lead}, nil)
 	c.work(span)
 	for !c.stopped() && !c.isLost && clock.Until(end) > 0 {
-		c.nap(clock.Until(end))
+		c.nap(clock.Until(end), nil)
 		c.believes()
 	}
 	c.record(history.Event{Type: history.Info, F: history.StepDown}, nil)
 }
 
-// write sends one write to the resource, if the client still believes it holds.
+// write sends one write to the resource, if the client still believes it holds. A reader reads it.
 func (c *client) write() {
 	if c.depth == 0 {
 		return
@@ -354,6 +361,10 @@ func (c *client) write() {
 	// The token comes first: the lock's code may stall.
 	e := history.Event{Type: history.Invoke, F: history.Write, Key: scenarios.StoreMachine, Token: c.token()}
 	if !c.believes() {
+		return
+	}
+	if c.reads {
+		_, _ = c.store.Do(c.process.Context(), "READ")
 		return
 	}
 	c.record(e, nil)
@@ -379,7 +390,7 @@ func (c *client) unlock(step scenarios.Step) {
 		c.record(history.Event{Type: history.Invoke, F: history.Release, Count: int64(c.depth)}, nil)
 		ctx, end := c.begin(faults.Release)
 		c.endContexts(beforeRelease)
-		err := c.lock.Unlock(ctx)
+		err := c.side().Unlock(ctx)
 		end(false)
 		if c.stopped() {
 			return false
@@ -422,6 +433,7 @@ func (c *client) record(e history.Event, also func()) {
 	if e.Key == "" {
 		e.Key = c.run.scenario.Lock
 	}
+	c.describeAccess(&e)
 	e.Clock = c.process.Clock().Now().Round(0)
 	c.do(func() {
 		c.run.recorder.add(e)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/sim"
 	"github.com/picklock-dev/picklock/sim/redis"
 	"github.com/picklock-dev/picklock/sim/zookeeper"
@@ -14,14 +15,15 @@ import (
 
 // Exchange is a request that a Redis machine executed and what it answered: enough to ask another server the same.
 type Exchange struct {
-	At     time.Duration // simulated time
-	Server string
-	Clock  time.Time // what the server's clock showed
-	Conn   uint64    // on which connection it came; 0 = from nobody who is a machine of the run
-	Client string    // the machine that sent it; "" = none
-	Args   []string
-	Queued [][]string // of an EXEC, what it executed
-	Reply  string     // as ReplyText renders it
+	At      time.Duration // simulated time
+	Server  string
+	Clock   time.Time // what the server's clock showed
+	Conn    uint64    // on which connection it came; 0 = from nobody who is a machine of the run
+	Client  string    // the machine that sent it; "" = none
+	Args    []string
+	Queued  [][]string // of an EXEC, what it executed
+	Reply   string     // as ReplyText renders it
+	Section bool       `json:",omitzero"` // the user's critical section sent it, not the lock
 	// Left is how long each key that expires had still to live; one below 0 has ended since the exchange before.
 	Left map[string]time.Duration
 }
@@ -63,6 +65,7 @@ func (x *exchanges) executed(e redis.Executed) {
 	exchange := Exchange{Conn: e.Conn, Args: slices.Clone(e.Args), Reply: ReplyText(e.Reply())}
 	if c := x.run.recorder.clients[e.Conn]; c != nil {
 		exchange.Client = c.node.Name()
+		exchange.Section = x.run.recorder.on(e.Conn).arrived.call == faults.Write
 	}
 	if strings.EqualFold(e.Args[0], "EXEC") {
 		exchange.Queued = x.queued
@@ -131,7 +134,7 @@ func Renewal(exchanges []Exchange) (renewal Exchange, found bool) {
 	const jitter = 5 * time.Millisecond // of deadlines in whole milliseconds that were computed twice
 	for i, x := range exchanges {
 		at := slices.IndexFunc(exchanges[i+1:], func(later Exchange) bool { return later.Server == x.Server })
-		if at < 0 {
+		if at < 0 || x.Section {
 			continue
 		}
 		next := exchanges[i+1+at]

@@ -17,6 +17,7 @@ type belief struct {
 	assumed  bool      // the lock did not state it
 	lost     <-chan struct{}
 	isLost   bool
+	reads    bool
 }
 
 // entered takes note of a successful acquire, and of what the lock says of the hold.
@@ -43,7 +44,7 @@ func (c *client) entered(e *history.Event) {
 
 // token is the fencing token of the hold; 0 = none.
 func (c *client) token() int64 {
-	if fenced, ok := c.lock.(impl.Fenced); ok {
+	if fenced, ok := c.lock.(impl.Fenced); ok && !c.reads {
 		return fenced.Token()
 	}
 	return 0

@@ -141,8 +141,11 @@ func (s *storeService) Restart(empty bool) {
 	}
 }
 
-// Command executes "WRITE process token". Nobody sends anything else: only client.write talks to it.
+// Command executes "READ" or "WRITE process token". Nobody sends anything else: only client.write talks to it.
 func (s *storeSession) Command(args []string) (any, []byte, bool) {
+	if args[0] == "READ" {
+		return "read", []byte("read"), false
+	}
 	process, _ := strconv.Atoi(args[1])
 	token, _ := strconv.ParseInt(args[2], 10, 64)
 	accepted := token == 0 || token >= s.store.highest

@@ -159,7 +159,7 @@ func (r *run) send(m *sim.Message) {
 		return
 	}
 	var request sentRequest
-	if m.Server().Name() == scenarios.StoreMachine {
+	if m.Server().Name() == scenarios.StoreMachine || m.Purpose == (inSection{}) {
 		request.call = faults.Write
 	} else if p := r.purposeOf(m); p != nil && !p.client.dead {
 		request.purpose, request.sent, request.left = p, p.client.process.Clock().Now(), r.world.Now()

@@ -44,7 +44,7 @@ func (z *zooKeeper) prepare() (end func()) { return seedGUIDs(z.run.setup.Seed) 
 func (z *zooKeeper) build() {
 	r := z.run
 	z.queue = &queue{
-		recorder: r.recorder, latest: z.latest, lock: r.scenario.Lock,
+		recorder: r.recorder, latest: z.latest, lock: r.scenario.Lock, mutex: r.isMutex(),
 		owners: map[uint64]*client{}, sessions: map[int64]*client{},
 	}
 	var machines []*zookeeper.Machine
@@ -159,6 +159,7 @@ type queue struct {
 	recorder *recorder
 	latest   func() *zookeeper.Machine
 	lock     string
+	mutex    bool               // the first node is the only holder
 	owners   map[uint64]*client // by connection
 	sessions map[int64]*client
 	makers   sync.Map    // by the data of a node, the *client that made it
@@ -184,10 +185,11 @@ func (q *queue) executed(machine *zookeeper.Machine, e zookeeper.Executed) {
 	}
 	op, before := e.Op.String(), q.head
 	ends := op == "closeSession" || op == "expire"
-	if e.Path == q.lock || strings.HasPrefix(e.Path, q.lock+"/") || ends || len(e.Fired) > 0 {
+	ofKey := !q.mutex && strings.HasPrefix(e.Path, q.lock+keySeparator)
+	if e.Path == q.lock || strings.HasPrefix(e.Path, q.lock+"/") || ofKey || ends || len(e.Fired) > 0 {
 		q.request(e, op, owner)
 	}
-	if e.Err == zookeeper.OK && e.Created != "" && path.Dir(e.Created) == q.lock {
+	if q.mutex && e.Err == zookeeper.OK && e.Created != "" && path.Dir(e.Created) == q.lock {
 		if _, stat, ok := q.latest().Peek(e.Created); ok && (stat.EphemeralOwner != 0 || owner == nil) {
 			q.nodes = append(q.nodes, queueNode{e.Created, owner})
 		}

@@ -1,0 +1,51 @@
+package forms
+
+import (
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock"
+)
+
+func TestKinds(t *testing.T) {
+	for _, kind := range Kinds {
+		t.Run(kind.Name, func(t *testing.T) { picklock.Test(t, kind.Without("")) })
+	}
+}
+
+// TestKindBugs expects each bug in the scenario that is written for it, with its own symptom. Those named after a
+// public report model its mechanism.
+func TestKindBugs(t *testing.T) {
+	for _, bug := range []struct{ name, kind, without, scenario, want string }{
+		{"redisson-2144", "read-write", longestLease, "readers-leases", `held job as a reader while c. held job`},
+		{"readers-exclude", "read-write", readersShare, "readers-share", `held it only for reading`},
+		{"writer-starves", "read-write", "", "readers-stream", `starvation violated`},
+		{"redis-semaphore-155", "semaphore", tokenPerPermit, "permits-shared-handle", `c1/2.* which has 3 permits`},
+		{"permit-leaks", "semaphore", permitsExpire, "permits-recovered", `did not take all 3 permits`},
+		{"medusa-16285", "keys", sortedKeys, "keys-order", `asked for job \[. .\] and c. for job \[. .\]`},
+		{"partial-acquire", "keys", rollBack, "keys-partial", `waited for job \[a\] .* held only other keys`},
+		{"keys-interfere", "keys", ownKey, "keys-independent", `held only other keys`},
+		{"redsync-61", "extend", extendChecked, "extend-late", `extension of an expired hold succeeded|extended its hold of job`},
+	} {
+		t.Run(bug.name, func(t *testing.T) {
+			if os.Getenv(broken) != "" {
+				lock := Kinds[slices.IndexFunc(Kinds, func(f Form) bool { return f.Name == bug.kind })].Without(bug.without)
+				lock.Fair = bug.without == "" // its bug is to claim that
+				picklock.Test(t, lock)
+				return
+			}
+			command := exec.Command(os.Args[0], "-test.run="+pattern(t.Name()), "-picklock.scenario="+bug.scenario,
+				"-picklock.shrink=0s", "-picklock.out="+t.TempDir())
+			command.Env = append(os.Environ(), broken+"=1")
+			output, err := command.CombinedOutput()
+			t.Logf("%s", output)
+			if err == nil || !regexp.MustCompile(bug.want).MatchString(strings.Join(strings.Fields(string(output)), " ")) {
+				t.Errorf("want a failure with %q", bug.want)
+			}
+		})
+	}
+}

@@ -1,0 +1,44 @@
+package picklock
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/picklock-dev/picklock/impl"
+)
+
+// Permits is how many clients may hold the lock at once: [Lock.Permits], unless a scenario or a sweep sets another
+// number.
+func (m *Machine) Permits() int { return max(m.settings.Permits, 1) }
+
+// Keys are the keys that each hold of this Mutex takes, in the order in which its caller names them. See [Lock.Keys].
+func (m *Machine) Keys() []string {
+	if len(m.settings.Keys) == 0 {
+		return []string{m.Key()}
+	}
+	return slices.Clone(m.settings.Keys)
+}
+
+// checkMutex reports functions that are declared and missing, or present and would go untested.
+func (l Lock) checkMutex(m Mutex) error {
+	switch {
+	case l.ReadWrite && (m.RLock == nil || m.RUnlock == nil):
+		return errors.New("the Lock is ReadWrite and the Mutex has no RLock or no RUnlock: set both")
+	case !l.ReadWrite && (m.RLock != nil || m.RUnlock != nil):
+		return errors.New("the Mutex has RLock or RUnlock: set ReadWrite in the Lock")
+	case l.Extends && m.Extend == nil:
+		return errors.New("the Lock Extends and the Mutex has no Extend: set it")
+	case !l.Extends && m.Extend != nil:
+		return errors.New("the Mutex has Extend: set Extends in the Lock")
+	}
+	return nil
+}
+
+func (h *handle) Reader() impl.Lock {
+	reader := *h
+	reader.Mutex.Lock, reader.Mutex.Unlock, reader.Mutex.TryLock = h.RLock, h.RUnlock, h.TryRLock
+	return &reader
+}
+
+func (h *handle) Extend(ctx context.Context) error { return h.Mutex.Extend(ctx) }

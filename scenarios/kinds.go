@@ -1,0 +1,193 @@
+package scenarios
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// parseAccess takes "read" from the start of an acquire, and "on" with its keys from the end.
+func (s *Step) parseAccess(words []string) ([]string, error) {
+	if s.Verb == "read" {
+		if len(words) == 0 || Verb(words[0]) != Lock && Verb(words[0]) != Try {
+			return nil, fmt.Errorf("want %q or %q", "read lock", "read try")
+		}
+		s.Read, s.Verb, words = true, Verb(words[0]), words[1:]
+	}
+	on := slices.Index(words, "on")
+	if on < 0 || s.Verb != Lock && s.Verb != Try {
+		return words, nil
+	}
+	keys := words[on+1:]
+	bad := len(keys) == 0
+	for i, key := range keys {
+		bad = bad || !IsName(key) || key == "for" || key == "until" || slices.Contains(keys[:i], key)
+	}
+	if bad {
+		return nil, fmt.Errorf("want different keys at its end, as in %q", "lock for 1s on a b")
+	}
+	s.Keys = strings.Join(keys, " ")
+	return words[:on], nil
+}
+
+func (s Step) acquires() bool { return s.Verb == Lock || s.Verb == Try }
+
+// Keys lists the keys that the program's acquires name, with spaces between them.
+func (p Program) Keys() string {
+	if i := slices.IndexFunc(p.Steps, Step.acquires); i >= 0 {
+		return p.Steps[i].Keys
+	}
+	return ""
+}
+
+// checkAccess reports an acquire that the handle of its thread cannot make. open are the acquires around it.
+func (p Program) checkAccess(i int, open []int) error {
+	switch step := p.Steps[i]; {
+	case step.Keys != p.Keys():
+		return fmt.Errorf("step %d, %s: all acquires of a thread name the same keys; add a thread such as c1/2", i+1, step)
+	case len(open) > 0 && p.Steps[open[0]].Read != step.Read:
+		return fmt.Errorf("step %d, %s: upgrades and downgrades are not supported; unlock first", i+1, step)
+	}
+	return nil
+}
+
+// checkKeys refuses a scenario in which it is undefined whether two holds conflict.
+func checkKeys(s *Scenario) error {
+	named, plain := "", ""
+	for _, name := range ProgramNames(s.Programs) {
+		machine, _, _ := strings.Cut(name, "/")
+		switch p := s.Programs[name]; {
+		case !slices.ContainsFunc(p.Steps, Step.acquires):
+		case s.Threads == SameHandle && p.Keys() != s.Programs[machine].Keys():
+			return fmt.Errorf("program of %s: it shares the handle of %s and must name the same keys", name, machine)
+		case p.Keys() == "":
+			plain = name
+		default:
+			named = name
+		}
+	}
+	if named != "" && plain != "" {
+		return fmt.Errorf("program of %s: %s names keys, so all must; write \"lock on a\"", plain, named)
+	}
+	return nil
+}
+
+// Lacks names the declaration without which a lock cannot run the scenario; "" if it can.
+func (s *Scenario) Lacks(g impl.Guarantees) string {
+	var reads, extends bool
+	keys := 0
+	for _, p := range s.Programs { // order-free: a maximum
+		keys = max(keys, len(strings.Fields(p.Keys())))
+		for _, step := range p.Steps {
+			reads, extends = reads || step.Read, extends || step.Verb == Extend
+		}
+	}
+	switch {
+	case s.Permits > 1 && g.Permits < 2:
+		return "Permits"
+	case reads && !g.ReadWrite:
+		return "ReadWrite"
+	case extends && !g.Extends:
+		return "Extends"
+	case keys > g.Keys:
+		return fmt.Sprintf("Keys: %d", keys)
+	}
+	return ""
+}
+
+// withAcquires returns the scenario with each acquire changed. Threads are numbered from 0.
+func (s *Scenario) withAcquires(change func(thread int, step *Step)) *Scenario {
+	varied := *s
+	varied.Programs = maps.Clone(s.Programs)
+	for thread, name := range ProgramNames(s.Programs) {
+		p := s.Programs[name]
+		p.Steps = slices.Clone(p.Steps)
+		for i := range p.Steps {
+			if p.Steps[i].acquires() {
+				change(thread, &p.Steps[i])
+			}
+		}
+		varied.Programs[name] = p
+	}
+	return &varied
+}
+
+// withKind applies a variation of permits or readers.
+func (v Variation) withKind(s *Scenario) (*Scenario, error) {
+	if v.Quantity == VaryPermits {
+		n, err := strconv.Atoi(v.Value)
+		if err != nil || n < 1 || n > impl.MaxPermits {
+			return nil, fmt.Errorf("permits=%s: want numbers from 1 to %d", v.Value, impl.MaxPermits)
+		}
+		varied := *s
+		varied.Permits = n
+		return &varied, nil
+	}
+	number, percent := strings.CutSuffix(v.Value, "%")
+	share, err := strconv.Atoi(number)
+	if err != nil || !percent || share < 0 || share > 100 {
+		return nil, fmt.Errorf("readers=%s: want shares from 0%% to 100%%", v.Value)
+	}
+	if n := len(s.Programs); n*share%100 != 0 {
+		return nil, fmt.Errorf("readers=%s: that is no whole number of %d clients; vary clients too", v.Value, n)
+	}
+	return s.withAcquires(func(thread int, step *Step) { step.Read = 100*thread < share*len(s.Programs) }), nil
+}
+
+// kindNeeds are the words of "needs" that mark a scenario written for one kind of lock.
+var kindNeeds = []string{"readers", "permits", "keys", "multi-key"}
+
+// forKind turns a scenario of the suite into those for this kind of lock. For a mutex that is the scenario itself.
+func (l subject) forKind(s *Scenario) []*Scenario {
+	g, all := l.Guarantees, []*Scenario{s}
+	if g.Permits < 2 && !g.ReadWrite && g.Keys == 0 {
+		return all
+	}
+	variant := func(suffix string, change func(int, *Step)) {
+		v := s.withAcquires(change)
+		v.Name, v.Seeds = s.Name+suffix, (s.Seeds+1)/2
+		all = append(all, v)
+	}
+	dedicated := slices.ContainsFunc(commaList(s.Needs), func(need string) bool { return slices.Contains(kindNeeds, need) })
+	switch {
+	case g.Permits > 1 && (dedicated || s.Name == "contention"): // written for two permits
+		all[0] = s.withClients(s.Clients + g.Permits - 2)
+	case g.Permits > 1:
+		s.occupy(g.Permits - 1)
+	case !dedicated && s.Warning == "" && s.Threads != SameHandle:
+		if g.ReadWrite { // most faults aim at c1
+			variant("-read", func(thread int, step *Step) { step.Read = thread != 1 })
+		}
+		if g.Keys > 1 {
+			sets := []string{"a ab", "ab a", "ab", "b a"}
+			if g.Keys > 2 {
+				sets[1] = "ab b a"
+			}
+			variant("-keys", func(thread int, step *Step) { step.Keys = sets[thread%len(sets)] })
+		}
+	}
+	for _, v := range all {
+		v.Source, v.Text = v.Name, v.YAML()
+	}
+	return all
+}
+
+// occupy adds clients that keep permits taken. The scenario's own clients contend for the last one as for a mutex, so
+// every fault meets a semaphore at its limit.
+func (s *Scenario) occupy(permits int) {
+	hold := min(s.Lease*9/10, s.Until)
+	for range permits {
+		s.Clients++
+		s.Programs[Client(s.Clients)] = Program{Steps: []Step{
+			{Verb: Lock, SkipTo: 3},
+			{Verb: Work, For: sim.Range{Min: hold * 2 / 3, Max: hold}},
+			{Verb: Unlock},
+			{Verb: Wait, For: sim.Range{Min: hold / 100, Max: hold / 20}},
+		}}
+	}
+}

@@ -1,0 +1,63 @@
+package picklock
+
+import (
+	"context"
+	"crypto/rand"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+)
+
+// counting protects a read-then-write of a counter, whose TTL it also refreshes. The section lasts for a span, and
+// heeds its context or not.
+func counting(span time.Duration, heeds bool) Lock {
+	return Lock{Lease: time.Second, New: func(m *Machine) (Mutex, error) {
+		db, token := m.Redis(), ""
+		return Mutex{
+			Lock: func(ctx context.Context) error {
+				token = rand.Text()
+				_, err := pollSetNX(ctx, m, db, token)
+				return err
+			},
+			Unlock: func(ctx context.Context) error { return db.Eval(ctx, expireIfOwned, []string{m.Key()}, token, 0).Err() },
+			Section: func(ctx context.Context) {
+				if !heeds {
+					ctx = context.WithoutCancel(ctx)
+				}
+				read, _ := db.Get(ctx, "counter").Int64()
+				m.Clock().Sleep(span)
+				if written, err := db.Incr(ctx, "counter").Result(); err == nil && written != read+1 {
+					m.Failf("lost update: read %d, wrote %d", read, written)
+				}
+				db.Expire(ctx, "counter", time.Hour)
+			},
+		}, nil
+	}}
+}
+
+func TestSection(t *testing.T) {
+	for _, test := range []struct {
+		name, want string
+		lock       Lock
+	}{
+		{"short", "no guarantee broken", counting(100*time.Millisecond, false)},
+		{"cancelled", "no guarantee broken", counting(1500*time.Millisecond, true)},
+		{"overstays", "lost update: read 0, wrote 2", counting(1500*time.Millisecond, false)},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			if os.Getenv("SECTION") != "" {
+				Test(t, test.lock)
+				return
+			}
+			c := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestSection$/^"+test.name+"$", "-test.v",
+				"-picklock.scenario=contention", "-picklock.seeds=2", "-picklock.shrink=1s", "-picklock.out="+t.TempDir())
+			c.Env = append(os.Environ(), "SECTION=1")
+			out, _ := c.CombinedOutput()
+			if t.Logf("%s", out); !strings.Contains(string(out), test.want) {
+				t.Errorf("want %q", test.want)
+			}
+		})
+	}
+}
