@@ -47,6 +47,8 @@ type Scenario struct {
 	Retries    int
 	TimeServer bool
 	Latency    sim.Range
+	// Tick is the resolution of all machine clocks; 0 = nanoseconds.
+	Tick time.Duration
 	// Strategy is the one that campaigns run its seeds with; "" = strategy.Uniform.
 	Strategy string
 	// Programs says what each client does, by machine name. "c1/2" is the second thread of c1, which shares the lock

@@ -8,8 +8,9 @@ import (
 	"github.com/picklock-dev/picklock/sim"
 )
 
-// explore gives the run the schedule of its Explorer, if it has one.
+// explore applies the scenario's tick, and gives the run the schedule of its Explorer, if it has one.
 func (r *run) explore(config *sim.Config) {
+	config.Tick = r.scenario.Tick
 	e := r.setup.Explorer
 	if e == nil {
 		return
