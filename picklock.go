@@ -31,6 +31,11 @@ type Lock struct {
 	Servers int
 	// ZooKeeper says that the lock is kept there and not on Redis.
 	ZooKeeper bool
+	// Cluster says that the lock is kept on a Redis Cluster of three shards. See [Machine.Cluster].
+	Cluster bool
+	// ServerVersion is the flavour and release of Redis, such as "redis 7.2", "redis 8.8" or "valkey 9.1". When it is
+	// empty, the server accepts the commands of all releases and reports Redis 7.0.15.
+	ServerVersion string
 
 	Renews    bool // a hold is extended until its unlock, for as long as its holder lives
 	Reentrant bool // a holder may lock again, and as many unlocks free the lock
@@ -191,6 +196,9 @@ func (m *Machine) Environment() impl.Environment {
 // check reports what no scenario can be made for.
 func (l Lock) check() error {
 	const mostServers = 15
+	if err := l.checkRedis(); err != nil {
+		return err
+	}
 	switch {
 	case l.New == nil:
 		return errors.New("the Lock has no New, which makes the lock on a machine")
@@ -213,10 +221,10 @@ func (l Lock) check() error {
 func (l Lock) entry(name string) *impl.Entry {
 	pause := min(max(l.Lease/1000, time.Millisecond), 10*time.Millisecond)
 	e := &impl.Entry{
-		Name: name, Backend: "redis", Library: true, Servers: l.Servers > 1,
+		Name: name, Backend: "redis", Library: true, Servers: l.Servers > 1, ServerVersion: l.ServerVersion,
 		Guarantees: impl.Guarantees{
 			Leased: true, Reentrant: l.Reentrant, Fair: l.Fair, Renewed: l.Renews, CleansUp: l.CleansUp,
-			Replicated: l.Replicated, SharedHandle: l.SharedHandle,
+			Replicated: l.Replicated, Cluster: l.Cluster, SharedHandle: l.SharedHandle,
 			ReadWrite: l.ReadWrite, Extends: l.Extends, Permits: l.Permits, Keys: l.Keys,
 		},
 		New: func(env impl.Environment, settings impl.Settings) (impl.Lock, error) {

@@ -232,6 +232,9 @@ func newTally(row *Row) Tally {
 // mayBeAbsent reports whether a fault strikes what not every lock has: a renewal, a clean-up, a message that nobody
 // asked for, or one who is next in a queue.
 func mayBeAbsent(f faults.Fault) bool {
+	if f.Kind == faults.Evict { // its keys may have no time to live
+		return true
+	}
 	if f.Kind == faults.Stall { // a lock may have fewer preemption points, or none
 		return true
 	}

@@ -1,0 +1,49 @@
+package picklock
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	simredis "github.com/picklock-dev/picklock/sim/redis"
+)
+
+// Cluster connects go-redis to the Redis Cluster of a Lock that sets Cluster. Protocol and timeouts are those of
+// [Machine.Redis]. Like any ClusterClient it follows redirections and resends after network errors, up to MaxRedirects
+// times. Other cluster clients take [Machine.Servers] and [Machine.Dial].
+func (m *Machine) Cluster(change ...func(*redis.ClusterOptions)) *redis.ClusterClient {
+	o := runner.RedisOptions(m.env.Context, m.env.Dial, "")
+	options := &redis.ClusterOptions{
+		Addrs: m.Servers(),
+		Dialer: func(ctx context.Context, network, address string) (net.Conn, error) {
+			return runner.RedisOptions(m.env.Context, m.env.Dial, address).Dialer(ctx, network, address)
+		},
+		Protocol: o.Protocol, DisableIdentity: true, PoolSize: o.PoolSize, DialerRetries: o.DialerRetries,
+		MinRetryBackoff: o.MinRetryBackoff, MaxRetryBackoff: o.MaxRetryBackoff,
+		ReadTimeout: o.ReadTimeout, WriteTimeout: o.WriteTimeout, DialTimeout: o.DialTimeout,
+		MaintNotificationsConfig: o.MaintNotificationsConfig,
+	}
+	for _, f := range change {
+		f(options)
+	}
+	client := redis.NewClusterClient(options)
+	m.Cleanup(func() { _ = client.Close() })
+	return client
+}
+
+// checkRedis validates the fields that describe the Redis deployment.
+func (l Lock) checkRedis() error {
+	switch _, err := simredis.ParseVersion(l.ServerVersion); {
+	case l.ZooKeeper && (l.Cluster || l.ServerVersion != ""):
+		return errors.New("the Lock has ZooKeeper, but Cluster and ServerVersion are for Redis: leave them out")
+	case l.Cluster && l.Servers > 1:
+		return errors.New("the Lock has Cluster and several Servers: a cluster counts as one, so leave Servers out")
+	case err != nil:
+		return fmt.Errorf("the Lock's ServerVersion: %w", err)
+	}
+	return nil
+}
