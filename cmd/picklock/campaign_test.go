@@ -65,7 +65,7 @@ func TestCampaignPage(t *testing.T) {
 	if commands < 6 {
 		t.Errorf("the page has %d commands", commands)
 	}
-	for _, name := range []string{"junit.xml", "result.json"} {
+	for _, name := range []string{"junit.xml", "result.json", "picklock.sarif", "known.yaml"} {
 		if info, err := os.Stat(filepath.Join(dir, name)); err != nil || info.Size() == 0 {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -74,7 +74,7 @@ func TestCampaignPage(t *testing.T) {
 
 // TestExitCodes checks that the page gives each exit code that there is.
 func TestExitCodes(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(docs, "campaign.md"))
+	text, err := os.ReadFile(filepath.Join(docs, "commands.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -190,7 +190,7 @@ func listing(t *testing.T, folder string) map[string]string {
 func TestOutputPage(t *testing.T) {
 	page := outputPage(t)
 	files := everyFile(t)
-	same(t, "the folder of a run", page["The folder of a run"], slices.Collect(maps.Keys(files)))
+	same(t, "the folder of a run", page["The run directory"], slices.Collect(maps.Keys(files)))
 	for name, path := range files {
 		if filepath.Ext(name) == ".csv" {
 			sameColumns(t, name, page[name], path)
@@ -269,7 +269,7 @@ func TestOutputPageOfCommands(t *testing.T) {
 		case strings.Contains(name, "/seed-"):
 			inside := name[strings.Index(name, "/seed-")+1:]
 			_, inside, _ = strings.Cut(inside, "/")
-			if !slices.Contains(page["The folder of a run"], inside) && filepath.Ext(inside) != ".txt" {
+			if !slices.Contains(page["The run directory"], inside) && filepath.Ext(inside) != ".txt" {
 				t.Errorf("a run leaves %s, and the page does not tell of it", inside)
 			}
 		case slices.Contains([]string{".svg", ".png", ".pdf"}, filepath.Ext(name)): // beside a table of the same name
@@ -286,7 +286,7 @@ func TestOutputPageOfCommands(t *testing.T) {
 		}
 	}
 	slices.Sort(left)
-	same(t, "the folder of runs", page["The folder of runs"], slices.Compact(left))
+	same(t, "the folder of runs", page["The output directory"], slices.Compact(left))
 	var all []string
 	for _, base := range slices.Sorted(maps.Keys(seen)) {
 		all = append(all, seen[base]...)
