@@ -113,6 +113,7 @@ var keys = []key{
 	}, func(s *Scenario) string { return s.Strategy }),
 	span("until", func(s *Scenario) *time.Duration { return &s.Until },
 		func(*Scenario) time.Duration { return 30 * time.Second }),
+	span("tick", func(s *Scenario) *time.Duration { return &s.Tick }, func(*Scenario) time.Duration { return 0 }),
 	span("heal", func(s *Scenario) *time.Duration { return &s.Heal },
 		func(s *Scenario) time.Duration { return s.Until }).and(func(s *Scenario) error {
 		if s.Heal > s.Until {
