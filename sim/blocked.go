@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -66,4 +67,45 @@ func hung(dump string, at time.Duration) error {
 			"simulated time cannot advance\n%s", at, spinning)}
 	}
 	return nil
+}
+
+// A machine is spinning once it has started maxExpired timers that were already due, each within expiredGap of the one
+// before. The watchdog would take their events for progress.
+const (
+	maxExpired = 100_000
+	expiredGap = 100 * time.Microsecond
+)
+
+// spin counts such timers; guarded by World.mutex.
+type spin struct {
+	count int
+	last  time.Duration
+}
+
+// startsTimer ends the run if the caller loops on timers that do not wait.
+func (p *Process) startsTimer(d time.Duration) {
+	w := p.node.world
+	if d > 0 || !w.config.Contain {
+		return
+	}
+	w.mutex.Lock()
+	if w.Now()-p.spin.last > expiredGap {
+		p.spin.count = 0
+	}
+	p.spin = spin{p.spin.count + 1, w.Now()}
+	spinning := p.spin.count == maxExpired
+	w.mutex.Unlock()
+	if spinning {
+		p.abort(lockcode.Spin, "a loop keeps waiting for timers that are already due")
+	}
+}
+
+// maxTimersAfterCrash is how many timers a crashed process may start before the caller is ended. A loop that ignores
+// errors would otherwise go on for as long as the world unwinds, or for ever.
+const maxTimersAfterCrash = 2000
+
+func endIfRunaway() {
+	if p := contained(); p != nil && p.lateTimers.Add(1) > maxTimersAfterCrash {
+		runtime.Goexit()
+	}
 }

@@ -68,14 +68,21 @@ func machineTimer(c chan time.Time, f func(), d, period time.Duration) (
 ) {
 	p := caller()
 	if p == nil {
+		endIfRunaway()
 		return nil, nil
 	}
 	t := &timer{process: p, library: true, channel: c, function: f}
 	if f != nil {
 		t.task = p.inherited()
 	}
-	t.start(d, period)
-	return t.Stop, t.start
+	reset = func(d, period time.Duration) bool {
+		if p.startsTimer(d); p.dead.Load() && caller() == nil {
+			endIfRunaway()
+		}
+		return t.start(d, period)
+	}
+	reset(d, period)
+	return t.Stop, reset
 }
 
 // machineRandom draws from a stream that the libraries of an incarnation share.

@@ -243,6 +243,8 @@ type Process struct {
 	own         *task        // of the goroutines that nobody gave another
 	said        Output       // its latest; guarded by World.mutex
 	locals      sync.Map     // see local
+	spin        spin
+	lateTimers  atomic.Int64 // started after its crash
 	numbered    atomic.Int64 // goroutines that have asked for their number
 }
 

@@ -1,5 +1,5 @@
 package history
 
 // Abort is the F of the last event of a run that the lock's own code ended (ProcessFault). Command is "panic", "exit",
-// "assertion" or "local-deadlock", Node is the machine, Error the message and Value the stack.
+// "assertion", "spin-loop" or "local-deadlock", Node is the machine, Error the message and Value the stack.
 const Abort = "abort"

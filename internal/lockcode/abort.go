@@ -13,6 +13,7 @@ const (
 	Panic     = "panic"
 	Exit      = "exit"
 	Assertion = "assertion"
+	Spin      = "spin-loop"
 	Deadlock  = "local-deadlock"
 )
 
