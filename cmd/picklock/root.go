@@ -91,7 +91,7 @@ More:    picklock COMMAND --help`,
 			takesPackage(newSweep()), takesPackage(newEnvelope()), newList(), newInit(),
 		}},
 		{"Understand a run", []*cobra.Command{
-			takesPackage(newReplay()), takesPackage(newConfirm()), newPlot(), newExport(),
+			takesPackage(newReplay()), takesPackage(newDebug()), takesPackage(newConfirm()), newPlot(), newExport(),
 		}},
 		{"Files and servers", []*cobra.Command{newServe(), newServer(), newCheck(), newConvert(), takesPackage(newWork())}},
 	} {

@@ -26,7 +26,7 @@ var inPackage *locktest.Package
 
 // takesPackage gives a command the flag --in. The test binary is there while the command runs.
 func takesPackage(cmd *cobra.Command) *cobra.Command {
-	p := &locktest.Package{}
+	p := &locktest.Package{Debug: cmd.Name() == "debug"}
 	cmd.Flags().BoolVar(&p.Clocks, "machine-clocks", true,
 		"with --in, use the instrumented build: simulated clocks in package time, deterministic goroutines")
 	cmd.Flags().StringVar(&p.Name, "in", "",

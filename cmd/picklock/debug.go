@@ -1,0 +1,77 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os/exec"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/internal/kept"
+	"github.com/picklock-dev/picklock/internal/locktest"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/search"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+func newDebug() *cobra.Command {
+	step := 0
+	cmd := &cobra.Command{
+		Use:   "debug FILE|DIRECTORY --in PACKAGE",
+		Short: "Replay a run of a Go lock under Delve",
+		Long: `Debug prints the counterexample of a saved run, replays the run under Delve and
+stops at one of its steps. There is no watchdog, and stepping does not change
+the run. The command dlv must be in PATH.`,
+		Example: "  picklock debug picklock-out/cut-holding/TestLock/seed-1 --in . --step 3",
+		Args:    oneArgument("one replay file or script, or a directory with a replay file"),
+		PreRunE: func(cmd *cobra.Command, _ []string) error {
+			if !cmd.Flags().Changed("in") {
+				return usage("name the package of the lock's test with --in")
+			}
+			if _, err := exec.LookPath("dlv"); err != nil {
+				return errors.New("dlv is not in PATH: go install github.com/go-delve/delve/cmd/dlv@latest")
+			}
+			return nil
+		},
+		RunE: func(cmd *cobra.Command, args []string) error { return debugRun(cmd, args[0], step) },
+	}
+	cmd.Flags().IntVar(&step, "step", 0, "stop at step `N` of the counterexample (default at the start of the run)")
+	return cmd
+}
+
+func debugRun(cmd *cobra.Command, name string, step int) error {
+	setup, err := search.ReadSetup(name)
+	if err != nil {
+		return err
+	}
+	setup.Trace = sim.Full
+	outcome, err := runner.Finish(new(testing.T), setup)
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	stops := []locktest.Stop{{}}
+	if choice, fails := outcome.Find(runner.Wanted{}); fails {
+		story := kept.Story(outcome, choice)
+		fmt.Fprintln(cmd.OutOrStdout(), story)
+		for _, s := range story.Steps {
+			stop := locktest.Stop{At: s.Time, Machine: s.Machine, File: s.Source.File, Line: s.Source.Line}
+			if s.Command != "" {
+				stop.At = s.Sent
+			}
+			stops = append(stops, stop)
+		}
+	}
+	if step < 0 || step >= len(stops) {
+		return usage("--step %d: the counterexample of this run has %d steps", step, len(stops)-1)
+	}
+	delve, err := inPackage.Delve(setup, stops[step])
+	if err != nil {
+		return err
+	}
+	delve.Stdin, delve.Stdout, delve.Stderr = cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr()
+	if err := delve.Run(); err != nil {
+		return internal(fmt.Errorf("dlv: %w", err))
+	}
+	return nil
+}
