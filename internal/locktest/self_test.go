@@ -17,6 +17,7 @@ type module struct {
 	*testing.T
 	folder string
 	env    []string
+	input  string
 }
 
 func newModule(t *testing.T) *module {
@@ -57,7 +58,7 @@ func (m *module) write(name, text string) {
 // run returns what a command prints; the callers look for PASS or FAIL in it.
 func (m *module) run(words ...string) string {
 	c := exec.CommandContext(m.Context(), words[0], words[1:]...)
-	c.Dir = m.folder
+	c.Dir, c.Stdin = m.folder, strings.NewReader(m.input)
 	c.Env = append(append(c.Environ(), "GOWORK=off", "PICKLOCK_BUILD="), m.env...)
 	out, _ := c.CombinedOutput()
 	return string(out)
@@ -128,11 +129,15 @@ func TestPreemption(t *testing.T) {
 	newModule(t).expect(map[string]string{
 		"CheckThenAct":   `two threads passed the gate.*stall[^\n]* process_test.go:\d+` + replays,
 		"CompareAndSwap": passes,
+		"WatchdogRaces":  `stall[^\n]* watchdog_test.go:\d+` + replays,
+		"WatchdogWaits":  passes,
 	})
 }
 
 func TestSpinLoop(t *testing.T) {
-	newModule(t).expect(map[string]string{"Spin": `spin loop` + withStack}, "-picklock.seed=1")
+	newModule(t).expect(map[string]string{
+		"Spin": `spin loop` + withStack, "TimerSpin": `spin-loop on c\d` + withStack,
+	}, "-picklock.seed=1", "-picklock.shrink=0s")
 }
 
 func TestPlain(t *testing.T) {
@@ -174,6 +179,23 @@ func TestUsersOverlay(t *testing.T) {
 	m.write("overlay.json", `{"Replace": {"lock.go": "mutant.txt"}}`)
 	m.env = []string{"GOFLAGS=-overlay=overlay.json"}
 	m.expect(map[string]string{"Correct": twoHolders})
+}
+
+func TestDelve(t *testing.T) {
+	m := newModule(t)
+	if _, err := exec.LookPath("dlv"); err != nil && os.Getenv("CI") != "true" {
+		t.Skip(err)
+	}
+	program := filepath.Join(m.folder, "picklock.exe")
+	m.run("go", "build", "-o", program, "github.com/picklock-dev/picklock/cmd/picklock")
+	out := m.run(program, "hunt", "late-release", "--in", ".", "--impl", "TestSaved", "--out", "found")
+	step := regexp.MustCompile(`(?m)^ *(\d+) .* (c\d) .*DEL job.* (habits_test.go:\d+)`).FindStringSubmatch(out)
+	if step == nil {
+		t.Fatalf("no step deletes the key:\n%s", out)
+	}
+	m.input = "print l.Key\ngoroutine\nquit\n"
+	m.match(m.run(program, "debug", "found/shrunk", "--in", ".", "--step", step[1]),
+		`> \[line\] [^\n]*`+step[3]+`.*"job".*"machine":"`+step[2])
 }
 
 func TestOutputOfOneSeed(t *testing.T) {

@@ -136,3 +136,11 @@ func TestSaved(t *testing.T) {
 		}
 	})
 }
+
+func TestTimerSpin(t *testing.T) {
+	onError(t, func() {
+		for {
+			<-time.After(0)
+		}
+	})
+}
