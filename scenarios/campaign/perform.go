@@ -127,8 +127,11 @@ func (p performer) attempt(setup runner.Setup) (outcome *runner.Outcome) {
 }
 
 // halts reports whether a user-supplied lock has hung the simulation. Its goroutines cannot be ended, and each further
-// seed would cost the watchdog's patience again.
+// seed would cost the watchdog's patience again. A run that exceeds the event limit halts its row too.
 func halts(setup runner.Setup, outcome *runner.Outcome) bool {
+	if errors.Is(outcome.Err, runner.ErrTooLong) {
+		return true
+	}
 	_, crashed := errors.AsType[*lockcode.Crash](outcome.Err)
 	return (crashed || errors.Is(outcome.Err, lockcode.ErrHung)) && ofTest(setup.Implementation)
 }

@@ -131,6 +131,7 @@ type run struct {
 	observer    *observer.Observer // nil without a full trace
 	evidence    *evidence.Log
 	failure     error
+	eventLimit  int
 	lacking     string // see unsupported
 }
 
@@ -250,6 +251,9 @@ func newRun(setup Setup) (*run, error) {
 		generations: map[string]int{}, recorder: &recorder{}, marks: strategy.NewMarks(),
 	}
 	r.setBackend()
+	if r.eventLimit, err = eventLimit(); err != nil {
+		return nil, err
+	}
 	if r.schedule, err = setup.schedule(); err != nil {
 		return nil, err
 	}
@@ -395,6 +399,7 @@ func (r *run) play(w *sim.World) {
 
 // over reports whether the run is to be ended before its time.
 func (r *run) over() bool {
+	r.enforceEventLimit()
 	return r.failure != nil || r.lacking != "" || r.foresight != nil && r.foresight.found || r.schedule.GivenUp()
 }
 
