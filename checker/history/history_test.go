@@ -203,12 +203,13 @@ func TestOtherRecorders(t *testing.T) {
 	h, err := Decode(strings.NewReader(`{"schema":"lockstep-history/1","tool":"x"}
 {"index":1.0,"time":9.007199254740993e15,"process":1,"type":"invoke","f":"Try_Acquire","host":[1],"pid":7}
 
-{"index":2,"time":1e16,"process":2,"type":"invoke","f":"grab","pid":8}`))
+{"index":2,"time":1e16,"process":2,"type":"invoke","f":"grab","pid":8,` +
+		`"clock":"1970-01-01 01:00:00.5+0100","record":{"now":2.0}}`))
 	want := History{
 		Header: Header{Schema: 1},
 		Events: []Event{
 			{Index: 1, Time: 9007199254740993, Process: 1, Type: Invoke, F: TryAcquire},
-			{Index: 2, Time: 1e16, Process: 2, Type: Invoke, F: "grab"},
+			{Index: 2, Time: 1e16, Process: 2, Type: Invoke, F: "grab", Clock: time.Unix(0, 5e8), Record: &Record{Now: 2}},
 		},
 		Ignored: []Ignored{{1, "tool", ""}, {2, "host", ""}, {2, "pid", ""}, {4, "", "grab"}},
 	}

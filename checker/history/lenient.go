@@ -1,12 +1,12 @@
 package history
 
 import (
-	"bytes"
 	"maps"
 	"reflect"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -74,7 +74,7 @@ func keysOf[T any]() map[string]bool {
 	return keys
 }
 
-// leniently reads a line. If that fails, it tries again without unknown keys and with 1.0 written as 1.
+// leniently reads a line. If that fails, it tries again without unknown keys and with normalized values.
 func (h *History) leniently(number int, line []byte, keys map[string]bool, read func([]byte) error) error {
 	err := read(line)
 	if err == nil {
@@ -85,7 +85,7 @@ func (h *History) leniently(number int, line []byte, keys map[string]bool, read 
 		return err
 	}
 	for _, key := range slices.Sorted(maps.Keys(members)) {
-		if members[key] = wholeNumber(members[key]); !keys[strings.ToLower(key)] {
+		if members[key] = normalizeObject(normalize(key, members[key])); !keys[strings.ToLower(key)] {
 			h.ignore(Ignored{Line: number, Key: key})
 			delete(members, key)
 		}
@@ -96,12 +96,29 @@ func (h *History) leniently(number int, line []byte, keys map[string]bool, read 
 	return read(line)
 }
 
-// wholeNumber rewrites a value such as 1.0 or 2e9 as an integer.
-func wholeNumber(value jsontext.Value) jsontext.Value {
-	if value.Kind() == '0' && bytes.ContainsAny(value, ".eE") {
+// normalize rewrites a number such as 1.0 or 2e9 as an integer, and a clock as RFC 3339.
+func normalize(key string, value jsontext.Value) jsontext.Value {
+	if value.Kind() == '0' {
 		if n, whole := quantity.Whole(string(value)); whole {
 			return strconv.AppendInt(nil, n, 10)
 		}
+	} else if key == "clock" {
+		if t, err := quantity.ParseTime(strings.Trim(string(value), `"`)); err == nil {
+			return strconv.AppendQuote(nil, t.Format(time.RFC3339Nano))
+		}
 	}
+	return value
+}
+
+// normalizeObject normalizes the members of a nested object, such as a record.
+func normalizeObject(value jsontext.Value) jsontext.Value {
+	var members map[string]jsontext.Value
+	if value.Kind() != '{' || json.Unmarshal(value, &members) != nil {
+		return value
+	}
+	for key, member := range members { // order-free: each member by itself
+		members[key] = normalize(key, member)
+	}
+	value, _ = json.Marshal(members, json.Deterministic(true)) // it was valid JSON
 	return value
 }

@@ -133,19 +133,20 @@ func TestDecodingByteByByte(t *testing.T) {
 func TestScenarioSpellings(t *testing.T) {
 	const crash, rows = "crash c1 on c1 after SET", "implementations:\n  redis/getset:\n    "
 	for written, want := range map[string]string{
-		"until: 200 ms":             "until: 200ms",
-		"until: 200MS":              "until: 200ms",
-		"until: 1min":               "until: 1m",
-		"until: 1,5s":               `error: x:4:8: until: duration "1,5s": want a number with a unit, such as 500ms or 1.5s`,
-		"network: 1..2ms":           "network: 1ms..2ms",
-		"network: 1 ms .. 3 ms":     "network: 1ms..3ms",
-		"network: 0.1...9 leases":   "is ambiguous",
-		"retries: 010":              "retries: 10",
-		"server: ZooKeeper":         "server: zookeeper",
-		"differ: {c1: {n: 010}}":    `"010"`,
-		"until: &t 2s\ngrace: *t":   "grace: 2s",
-		"grace: *t":                 `error: x:4:8: alias "t" has no anchor`,
-		"---\n# no second document": "[lock for 2s, work 1ms..5ms, unlock, repeat 2]",
+		"until: 200 ms":                     "until: 200ms",
+		"lock:\n\u00a0\u00a0lease:\u00a03s": "lease: 3s",
+		"until: 200MS":                      "until: 200ms",
+		"until: 1min":                       "until: 1m",
+		"until: 1,5s":                       `error: x:4:8: until: duration "1,5s": want a number with a unit, such as 500ms or 1.5s`,
+		"network: 1..2ms":                   "network: 1ms..2ms",
+		"network: 1 ms .. 3 ms":             "network: 1ms..3ms",
+		"network: 0.1...9 leases":           "is ambiguous",
+		"retries: 010":                      "retries: 10",
+		"server: ZooKeeper":                 "server: zookeeper",
+		"differ: {c1: {n: 010}}":            `"010"`,
+		"until: &t 2s\ngrace: *t":           "grace: 2s",
+		"grace: *t":                         `error: x:4:8: alias "t" has no anchor`,
+		"---\n# no second document":         "[lock for 2s, work 1ms..5ms, unlock, repeat 2]",
 
 		"faults: " + crash + " #2 # twice":               crash + " #2\n",
 		"faults: " + crash + " # 2nd try":                crash + "\n",
@@ -223,6 +224,21 @@ func TestHugeFilesAreRefused(t *testing.T) {
 	}
 	if _, err := io.ReadAll(textfile.Limit(strings.NewReader("four"), 3)); err == nil {
 		t.Error("a stream beyond its limit was truncated silently")
+	}
+}
+
+func TestChangedHashOfTheSameVersionIsNondeterminism(t *testing.T) {
+	defer func(version string) { thisVersion = version }(thisVersion)
+	file := filepath.Join(t.TempDir(), "replay.txt")
+	for version, want := range map[string]int{"v1.0.0": exitNotDeterministic, "v1.0.0+dirty": exitViolation} {
+		thisVersion = version
+		text := strings.NewReplacer("devel", version, "hash 6", "hash 0").Replace(fixture(t, "stored/f77446a/run/replay.txt"))
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got := execute(t.Context(), []string{"replay", file}, streams{out: io.Discard, err: io.Discard}); got != want {
+			t.Errorf("%s: exit %d, want %d", version, got, want)
+		}
 	}
 }
 

@@ -186,9 +186,11 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	}
 }
 
+var thisVersion = kept.Version()
+
 // isThisBuild reports whether a version identifies this very program. Unversioned builds all share one name.
 func isThisBuild(version string) bool {
-	return version == kept.Version() && version != "devel" && !strings.HasSuffix(version, "+dirty")
+	return version == thisVersion && version != "devel" && !strings.HasSuffix(version, "+dirty")
 }
 
 // repeats tells a changed simulator from a nondeterministic one.
@@ -245,8 +247,8 @@ func writeSameness(out io.Writer, file *search.Replay, played *search.Played, ov
 		return
 	case inPackage != nil:
 		why = "the lock, the scenario or picklock has changed"
-	case file.Program != kept.Version():
-		why = fmt.Sprintf("picklock %s wrote it and this is %s", visible.Line(file.Program), kept.Version())
+	case file.Program != thisVersion:
+		why = fmt.Sprintf("picklock %s wrote it and this is %s", visible.Line(file.Program), thisVersion)
 	}
 	fmt.Fprintf(out, "another run: hash %016x, and the file has %016x; %s\n", played.Hash, file.Hash, why)
 }

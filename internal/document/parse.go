@@ -3,6 +3,8 @@ package document
 import (
 	"errors"
 	"fmt"
+	"regexp"
+	"strings"
 
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/lexer"
@@ -18,9 +20,16 @@ const (
 	maxValues = 1 << 20 // with aliases expanded
 )
 
+// pastedSpace matches where text copied from a web page has no-break spaces: in the indentation and after a key.
+var pastedSpace = regexp.MustCompile(`(?m)^[ \x{a0}]*(?:[\w/!-]+:[ \x{a0}]*)?`)
+
 // parse returns the file's only document with its aliases resolved, or nil if it is empty.
 func parse(source []byte) (ast.Node, error) {
-	tokens := lexer.Tokenize(textfile.Clean(string(source)))
+	text := textfile.Clean(string(source))
+	if strings.Contains(text, "\u00a0") {
+		text = pastedSpace.ReplaceAllStringFunc(text, strings.NewReplacer("\u00a0", " ").Replace)
+	}
+	tokens := lexer.Tokenize(text)
 	if err := checkStructure(tokens); err != nil {
 		return nil, err
 	}

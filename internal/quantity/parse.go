@@ -102,3 +102,12 @@ func Whole(text string) (int64, bool) {
 	}
 	return n.Num().Int64(), n.IsInt() && n.Num().IsInt64()
 }
+
+// ParseTime reads an RFC 3339 time. It also accepts a space for the T and an offset without a colon.
+func ParseTime(text string) (time.Time, error) {
+	text = strings.Replace(text, " ", "T", 1)
+	if t, err := time.Parse("2006-01-02T15:04:05Z0700", text); err == nil {
+		return t, nil
+	}
+	return time.Parse(time.RFC3339, text)
+}

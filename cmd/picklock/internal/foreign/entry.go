@@ -40,6 +40,9 @@ func newEntry(v *value, line int) (*entry, error) {
 			return nil, e.fault("%s: want %s, found %q", key.text, want, visible.Short(member.plain()))
 		}
 	}
+	if seen["schema"] && !seen["process"] {
+		return nil, e.fault("this is the header of picklock's format, which needs one object per line and no array")
+	}
 	for _, needed := range []string{"process", "type", "f"} {
 		if !seen[needed] {
 			return nil, e.fault("the operation has no %s", needed)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
 // baseColumns are the fields of the first release, in the order in which they are written.
@@ -62,7 +63,7 @@ func readField(field reflect.Value, v *value) (want string) {
 	case field.Kind() == reflect.Pointer:
 		return readStruct(field, v)
 	case field.Type() == reflect.TypeFor[time.Time]():
-		t, err := time.Parse(time.RFC3339Nano, v.text)
+		t, err := quantity.ParseTime(v.text)
 		if t = t.UTC(); err != nil || t.Year() < 0 || t.Year() > 9999 {
 			return "a time such as 2024-01-31T10:00:00.5Z"
 		}
