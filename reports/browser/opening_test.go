@@ -36,6 +36,13 @@ func TestOpensOnTheRace(t *testing.T) {
 			t.Errorf("no arrow is labelled %q:\n%s", want, labels)
 		}
 	}
+	cited := s.texts("#picture .mark.cited .label")
+	if len(cited) != 2 || !strings.HasPrefix(cited[0], "GETSET") || !strings.HasPrefix(cited[1], "GETSET") {
+		t.Errorf("the highlighted requests are %q, want both GETSETs", cited)
+	}
+	if line := s.text("#story > .source mark"); !strings.Contains(strings.ToUpper(line), "GETSET") {
+		t.Errorf("the cited line is %q", line)
+	}
 	if covered := s.collisions("#picture .label", "#picture .bar, #picture .badge circle"); len(covered) > 0 {
 		t.Errorf("covered labels: %q", covered)
 	}

@@ -69,11 +69,15 @@ func TestOpensOnTheStory(t *testing.T) {
 				.filter(e => e.top >= d.top && e.bottom <= d.bottom && e.left >= d.left && e.right <= d.right).length;
 		})()`, selector))
 	}
-	if got, want := inSight("#picture .badge"), len(s.run.Story.Steps); got != want {
-		t.Errorf("%d of %d steps are in sight", got, want)
+	if got := inSight("#picture .mark.cited .label"); got != 2 {
+		t.Errorf("%d of the 2 deciding requests are in sight in a small window", got)
 	}
 	if inSight("#picture .bar.overlap") == 0 || inSight("#picture .head") != s.count("#picture .head") {
 		t.Error("the overlap or a machine is out of sight")
+	}
+	s.visit("file://"+writePage(t, s.page), `#picture[data-ready="true"]`, 1440, 900)
+	if got, want := inSight("#picture .badge"), len(s.run.Story.Steps); got != want {
+		t.Errorf("%d of %d steps are in sight", got, want)
 	}
 	if n := s.count(`#steps .step[aria-current="step"]`); n > 0 {
 		t.Errorf("%d steps of the story are marked before a key is pressed", n)

@@ -70,8 +70,11 @@ func (s *sample) tell() {
 					}
 				}
 				if (finding != nil) == explained {
-					story := story.Tell(s.run.Timeline, verdict.Property, v, finding)
-					s.run.Story = &story
+					told := story.Tell(s.run.Timeline, verdict.Property, v, finding)
+					if s.outcome != nil {
+						told = story.Explain(s.run.Timeline, verdict.Property, v, finding, s.outcome.Evidence)
+					}
+					s.run.Story = &told
 					return
 				}
 			}

@@ -21,7 +21,8 @@ func snippet(at story.Source) *spacetime.Source {
 	if at.File == "" {
 		return nil
 	}
-	s := &spacetime.Source{Place: at.String(), Function: at.Function, Line: at.Line}
+	s := &spacetime.Source{Place: at.String(), Line: at.Line}
+	s.Function = at.Function[strings.LastIndexByte(at.Function, '/')+1:]
 	if lines := readLines(at.File); at.Line >= 1 && at.Line <= len(lines) {
 		s.First = max(at.Line-contextLines, 1)
 		s.Lines = dedent(lines[s.First-1 : min(at.Line+contextLines, len(lines))])

@@ -25,12 +25,17 @@ func (m *pageMaker) addStory(s *story.Story) {
 		if request := m.requestOf(&step, row); request != spacetime.None {
 			arrival := m.arrivalOf(request)
 			out.Messages = append(out.Messages, request, m.replyTo(arrival, step.Time))
+			if out.Source != nil && step.Source == s.Source {
+				out.Cited = append(out.Cited, request)
+			}
 			if row == spacetime.None {
 				row = request
 				if arrival != spacetime.None && m.page.Events[arrival].Time <= step.Time {
 					row = arrival
 				}
 			}
+		} else {
+			out.Messages = append(out.Messages, m.pushesAt(step.Time, m.lane(who))...)
 		}
 		out.Steps = append(out.Steps, spacetime.Step{
 			Number: step.Number, Time: step.Time, Who: step.Who, Lane: m.lane(who), Clock: step.Clock, Text: step.Text,
@@ -87,6 +92,19 @@ func (m *pageMaker) replyTo(arrival int, executed time.Duration) int {
 		}
 	}
 	return spacetime.None
+}
+
+// pushesAt lists what a server sent to clients at an instant, such as watch events.
+func (m *pageMaker) pushesAt(at time.Duration, server int) (rows []int) {
+	if server == spacetime.None || !m.page.Lanes[server].Server {
+		return nil
+	}
+	for to, lane := range m.page.Lanes {
+		if !lane.Server {
+			rows = append(rows, m.sendsAt(at, server, to)...)
+		}
+	}
+	return rows
 }
 
 // sendsAt lists the messages with a payload that one lane sent to another at an instant.

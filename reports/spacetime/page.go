@@ -44,6 +44,8 @@ type Story struct {
 	Messages []int `json:"messages,omitempty"`
 	// Source is the line to fix, if it is known.
 	Source *Source `json:"source,omitempty"`
+	// Cited are the requests among Messages that were sent from Source.
+	Cited []int `json:"cited,omitempty"`
 	// Sections are titled blocks of preformatted text, such as the server's state.
 	Sections []Fact `json:"sections,omitempty"`
 }

@@ -21,6 +21,7 @@ function clipText(text, width, character) {
   return most < 4 ? "" : text.slice(0, most - 1) + "…";
 }
 
+const cited = new Set(story?.cited);
 const stepLane = step => step.event >= 0 && run.lane[step.event] >= 0 ? run.lane[step.event] : step.lane;
 const ownerClass = lane => lane >= 0 ? " own" + lane % OWN : " ownless";
 
@@ -237,10 +238,16 @@ class Painter {
       const label = texts[bar.label], length = label.length * 6;
       if (bar.kind >= LEASE && height > length + 14) {
         const middle = (Math.max(top, HEAD) + Math.min(top + height, this.height)) / 2;
+        if (!this.crowded && this.hasMark(bar.lane, middle - length / 2 - 4, middle + length / 2 + 4)) continue;
         const lx = x + BAR / 2 + 3.5;
         el("text", {class: "barlabel", x: lx, y: middle, transform: `rotate(-90 ${lx} ${middle})`}, g, label);
       }
     }
+  }
+
+  hasMark(lane, y0, y1) {
+    const rows = this.scene.scale.rows.slice(this.from, this.to);
+    return rows.some(row => run.lane[row] === lane && this.rowY(row) > y0 && this.rowY(row) < y1);
   }
 
   // arrows draws the messages; in a crowd only those that were lost.
@@ -266,7 +273,7 @@ class Painter {
       const a = this.line(row), end = run.end[row];
       const linked = chain && (chain.has(row) && (end < 0 || chain.has(end)));
       const name = "arrow" + (run.control[row] ? " control" : lanes[run.lane[row]].server ? " reply" : " request") +
-        (a.lost ? " lost" : "") + (a.open ? " open" : "") + (linked ? " linked" : "");
+        (a.lost ? " lost" : "") + (a.open ? " open" : "") + (linked ? " linked" : "") + (cited.has(row) ? " cited" : "");
       const m = el("g", {class: name, "data-row": row}, g);
       el("line", {class: "reach", x1: a.x0, y1: a.y0, x2: a.x1, y2: a.y1}, m);
       el("line", {class: "shaft", x1: a.x0, y1: a.y0, x2: a.x1, y2: a.y1}, m);
@@ -336,7 +343,7 @@ class Painter {
       const y = this.rowY(row);
       if (lane >= 0 && !this.shownLane(lane)) continue;
       const name = "mark " + kindNames[run.kind[row]] + (run.control[row] ? " control" : "") +
-        (chain && chain.has(row) ? " linked" : "") + (row === selected ? " selected" : "");
+        (chain && chain.has(row) ? " linked" : "") + (row === selected ? " selected" : "") + (cited.has(row) ? " cited" : "");
       const m = el("g", {class: name, "data-row": row}, g);
       el("title", {}, m, `${seconds(run.time[row], 6)}  ${sentence(row)}`);
       if (lane < 0) {
@@ -398,7 +405,9 @@ class Painter {
     if (!raised && !this.claim(side, y)) return;
     const at = left ? x - 10 - this.barsBeside(lane) : x + 10 + indent, base = y + (raised ? -3 : 4);
     const clockWidth = reading ? (reading.text.length + 1) * 5.8 : 0;
-    const words = clipText(text, this.room(lane, y, left, text.length * 6.65 + clockWidth + indent) - clockWidth - indent, 6.65);
+    const room = this.room(lane, y, left, text.length * 6.65 + clockWidth + indent) - indent;
+    const toEdge = left ? Infinity : this.scene.right + 8 - this.scrollX - at;
+    const words = clipText(text, Math.min(room, toEdge) - clockWidth, 6.65);
     const length = words.length * 6.65 + clockWidth + 4;
     if (length > 4) el("rect", {class: "labelback", x: left ? at - length + 2 : at - 2, y: base - 9.5, width: length, height: 12}, m);
     const t = el("text", {class: "label" + (left ? " left" : ""), x: at, y: base}, m);
@@ -424,7 +433,7 @@ class Painter {
     while (width < wanted) {
       i += left ? -1 : 1;
       const other = order[i];
-      if (other === undefined) return left ? width : width + 22 - this.scene.laneIn;
+      if (other === undefined) return left ? width : width + 24;
       const at = Math.round(y / 6);
       if ([-2, -1, 0, 1, 2].some(d => this.busy.has(other * 1e5 + at + d))) break;
       if (this.inTheWay.some(([bar, y0, y1]) => bar === other && y0 < y + 8 && y1 > y - 12)) break;

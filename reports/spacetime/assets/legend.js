@@ -22,6 +22,7 @@ function bandEntry(name, kind) {
 
 const legend = [
   arrowEntry("request", "request", {class: "tip", d: "M28,8 l-7,-3.5 v7 Z"}, run.kind.includes(SEND)),
+  arrowEntry("sent from " + (story?.source?.place ?? "the cited line"), "cited", {class: "tip", d: "M28,8 l-7,-3.5 v7 Z"}, cited.size > 0),
   arrowEntry("reply", "reply", {class: "tip", d: "M1,8 l7,-3.5 v7 Z"}, run.kind.includes(SEND)),
   arrowEntry("lost message", "lost", {class: "cross", d: "M19,3 l10,10 M29,3 l-10,10"}, run.kind.includes(DROP)),
   areaEntry("client holds the lock", {class: "bar hold own0"}, hasBar(HOLD)),

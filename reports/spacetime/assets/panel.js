@@ -70,6 +70,8 @@ function fillStory(goTo) {
     return;
   }
   html("p", {class: "headline"}, panel, story.headline);
+  if (story.conclusion) html("p", {class: "conclusion"}, panel, "Cause: " + story.conclusion);
+  if (story.source) addSource(panel, story.source);
   if (story.mechanism) html("p", {class: "mechanism"}, panel, "Bug pattern: " + story.mechanism);
   const list = html("ol", {id: "steps"}, panel);
   steps.forEach((step, i) => {
@@ -91,8 +93,6 @@ function fillStory(goTo) {
   if (story.omitted) {
     html("p", {class: "quiet"}, panel, `${story.omitted} less relevant ${story.omitted === 1 ? "step" : "steps"} omitted.`);
   }
-  if (story.conclusion) html("p", {class: "conclusion"}, panel, story.conclusion);
-  if (story.source) addSource(panel, story.source);
   for (const [title, text] of story.sections ?? []) {
     html("h3", {}, panel, title);
     html("pre", {tabindex: "0"}, panel, text);

@@ -201,8 +201,10 @@ function showRun() {
   const room = (diagram.clientHeight - HEAD - 30) / scene.scale.total;
   if (room > READABLE / 2) zoomTo(Math.min(Math.max(room, READABLE), 1.3), 0);
   if (steps.length) { // if the run does not fit, keep the violation in view
-    const last = scene.scale.yOf(steps.at(-1).time) * state.zoom;
-    diagram.scrollTop = Math.max(last + HEAD + 2 * ROW - diagram.clientHeight, 0);
+    const {time} = steps.at(-1), height = diagram.clientHeight - HEAD;
+    const overlap = source.bars.find(bar => bar.kind === OVERLAP && bar.to >= time);
+    const [step, end] = [time, overlap?.to ?? time].map(t => scene.scale.yOf(t) * state.zoom);
+    diagram.scrollTop = Math.max(Math.min(end, step + height / 3) + 2 * ROW - height, 0);
   }
 }
 
