@@ -143,6 +143,7 @@ func TestHoldModel(t *testing.T) {
 		{"notices an early end", watchdog{signals: true}, removal, 1, ""},
 		{"ignores an early end", watchdog{signals: true, deaf: true}, removal, 0, checker.MutualExclusion},
 		{"silent in a partition", watchdog{}, partition, 1, ""},
+		{"silent and paused", watchdog{}, "pause c1 for 1s at 500ms", 1, ""},
 		{"silent and retrying", watchdog{}, lostReply, 0, ""},
 		{"silent and giving up", watchdog{givesUp: true}, lostReply, 0, checker.Renewal},
 	} {

@@ -26,6 +26,8 @@
 // crash. Mutual exclusion asks whether claims overlap in simulated time. Linearizability asks something else, whether
 // the answers fit one lock object; a lease lock that hands the lock on in time can pass the one and fail the other.
 //
+// The times that Limitations lists are cut out of a claim. Readers, permits and keys decide which claims conflict.
+//
 // # Order
 //
 // A lock that guarantees it (Guarantees.Fair) must let its clients in in the order in which they asked. To ask is not
@@ -36,9 +38,9 @@
 //
 // # Linearizability
 //
-// Whether the answers of a lock fit one lock object that handled the calls one at a time: the order in which the server
-// executed the requests (Served) is replayed, and where that is not on record all orders that fit are followed, see
-// package linearizability. Verdict.By names what decided. Holds also end where the history says that they did. A
+// Porcupine decides whether the answers of a lock fit one lock object that handled the calls one at a time, and whether
+// claims conflict. This package's own checks cross-check it and decide beyond its limits; Verdict.By names both.
+// Holds also end where the history says that they did. A
 // release that repeats one of unknown outcome and is told that all is well may find the lock held or not.
 //
 // # Limits

@@ -228,15 +228,17 @@ type freeze struct {
 	from, to time.Duration
 }
 
+func freezes(k history.FaultKind) bool {
+	return k == history.FaultPause || k == history.FaultStarveTimers || k == history.FaultReorderTimers ||
+		k == history.FaultStall
+}
+
 // findFreezes gives each client machine its freezes, in order.
 func (tl *Timeline) findFreezes() {
 	for _, i := range tl.faults {
 		e := &tl.Events[i]
-		if m := tl.byNode[e.Node]; m != nil && e.Fault != nil {
-			switch e.Fault.Kind {
-			case history.FaultPause, history.FaultStarveTimers, history.FaultReorderTimers, history.FaultStall:
-				m.freezes = append(m.freezes, freeze{e.Fault.Kind, e.Time, tl.faultEnd(i)})
-			}
+		if m := tl.byNode[e.Node]; m != nil && e.Fault != nil && freezes(e.Fault.Kind) {
+			m.freezes = append(m.freezes, freeze{e.Fault.Kind, e.Time, tl.faultEnd(i)})
 		}
 	}
 }
@@ -323,6 +325,10 @@ func (tl *Timeline) hinders(i int, r *reliance, g renewalGap) bool {
 		return false
 	case f.Kind == history.FaultCancelCall: // renewals may be tied to the context of the acquire
 		return tl.operations[r.acquire].call < i && e.Time <= r.start.time
+	case e.Node == node && freezes(f.Kind):
+		// A short freeze only postpones a renewal, for which the lease has room.
+		from := max(g.sent, e.Time)
+		return g.sent <= tl.faultEnd(i) && tl.afterRunning(r.client, from, r.lease*3/4) > from+r.lease
 	case !f.Silent && (f.Kind == history.FaultLoseRequest || f.Kind == history.FaultLoseReply):
 		// The error came at once. This early in the lease, the lock's own schedule has room for another attempt.
 		return e.Time > g.sent+r.lease*2/5

@@ -48,8 +48,10 @@ const signals = "notifies=yes"
 func TestExemptions(t *testing.T) {
 	early := func(kind string) [2]takeover {
 		fault := "2s fault info lease-clock wait=10s kind=" + kind
-		return [2]takeover{{signals, fault + ";2.5s server info request job node=c2 command=SET call=4", "3s", "12s"},
-			{signals, fault + ";2.5s server info request job node=c2 command=SET call=4", "3s", "13s"}}
+		return [2]takeover{
+			{signals, fault + ";2.5s server info request job node=c2 command=SET call=4", "3s", "12s"},
+			{signals, fault + ";2.5s server info request job node=c2 command=SET call=4", "3s", "13s"},
+		}
 	}
 	const (
 		pause = "2s fault info fault node=c1 kind=pause for=12s"
@@ -100,6 +102,7 @@ func TestNotExempt(t *testing.T) {
 		"partition with a loss signal":    {signals, fault + "kind=cut from=c1 for=20s", "11s", "12s"},
 		"partition of another client":     {"", fault + "kind=cut from=c2 for=5s", "11s", "12s"},
 		"partition before the lease ends": {"", fault + "kind=cut from=c1 for=20s", "5s", "12s"},
+		"short stall of a silent lock":    {"", fault + "node=c1 kind=stall for=1s", "11s", "12s"},
 		"one failed renewal":              {"", fault + "kind=lose_request from=c1", "11s", "12s"},
 		"more than the server's step":     {"deadline=11s", "2s fault info lease-clock kind=clock_step wait=1s", "9s", "12s"},
 		"expiry of another session":       {signals, "2s fault info lease-clock kind=expire_session wait=10s node=c2", "3s", "4s"},

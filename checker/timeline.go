@@ -121,10 +121,11 @@ type Timeline struct {
 
 // machine keeps track of what the clients of one node do while the history is read.
 type machine struct {
-	clients []int // in order of appearance
-	open    []int // operations that are open right now
-	writes  []int // write operations in order of their calls
-	freezes []freeze
+	clients  []int // in order of appearance
+	numbered []int // the same by process, which is the order of the threads in a scenario
+	open     []int // operations that are open right now
+	writes   []int // write operations in order of their calls
+	freezes  []freeze
 }
 
 // write is one write that the resource executed.
@@ -250,6 +251,8 @@ func (tl *Timeline) addClient(i int, e *history.Event) int {
 	*tl.numbers.Of(e.Process) = c + 1
 	m := tl.machineOf(e.Node)
 	m.clients = append(m.clients, c)
+	at := sort.Search(len(m.numbered), func(k int) bool { return tl.clients[m.numbered[k]].process > e.Process })
+	m.numbered = slices.Insert(m.numbered, at, c)
 	tl.clients = append(tl.clients, client{
 		process: e.Process, node: e.Node, machine: m, first: i, crashed: none, open: none,
 	})
@@ -500,7 +503,7 @@ func (tl *Timeline) name(c int) string {
 		return fmt.Sprintf("process %d", p.process)
 	}
 	thread, restarts, crash := 1, 0, none
-	for _, earlier := range tl.byNode[p.node].clients {
+	for _, earlier := range tl.byNode[p.node].numbered {
 		if earlier == c {
 			break
 		}

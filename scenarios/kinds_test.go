@@ -1,0 +1,68 @@
+package scenarios
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/impl"
+)
+
+func TestKindSteps(t *testing.T) {
+	for _, text := range []string{"read try", "extend", "try on a", "read lock for 1s until answered on b a"} {
+		if step, err := ParseStep(text); err != nil || step.String() != text {
+			t.Errorf("%q is read as %q: %v", text, step, err)
+		}
+	}
+	for program, want := range map[string]string{
+		"read unlock":                          `want "read lock"`,
+		"lock on, unlock":                      "want different keys",
+		"lock on a a, unlock":                  "want different keys",
+		"lock on a for 1s, unlock":             "keys at its end",
+		"lock on a, unlock, lock on b, unlock": "the same keys",
+		"read lock, lock, unlock, unlock":      "upgrades",
+		"lock on a, unlock":                    "c1 names keys, so all must",
+	} {
+		_, err := Parse("x.yaml", []byte("{name: x, clients: 2, program: {c2: [lock, unlock], c1: ["+program+"]}}"))
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", program, err, want)
+		}
+	}
+}
+
+// TestSuiteOfKinds checks that workers can read each fitted scenario, and that the lock can run it.
+func TestSuiteOfKinds(t *testing.T) {
+	for want, g := range map[string]impl.Guarantees{
+		"swarm-read": {ReadWrite: true, Reentrant: true, Extends: true, Keys: 3}, "keys-threads": {Keys: 1},
+		"permits-all": {Permits: 5, SharedHandle: true, Renewed: true},
+	} {
+		found := false
+		for _, s := range Suite(impl.Entry{Backend: RedisMachine, Library: true, Guarantees: g}, 1, time.Second) {
+			found = found || s.Name == want
+			if read, err := Parse(s.Name, s.Text); err != nil {
+				t.Error(err)
+			} else if read.Lacks(g) != "" || len(read.Programs) <= g.Permits {
+				t.Errorf("%s has %d threads and needs %q", s.Name, len(read.Programs), read.Lacks(g))
+			}
+		}
+		if !found {
+			t.Errorf("the suite of %+v has no %s", g, want)
+		}
+	}
+}
+
+func TestVaryKinds(t *testing.T) {
+	s, err := Parse("x.yaml", []byte("{name: x, clients: 4, program: {others: [lock, unlock]}}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for v, want := range map[Variation]string{
+		{VaryReaders, "75%"}: "c1, c2, c3: [read lock", {VaryPermits, "3"}: "permits: 3",
+		{VaryReaders, "10%"}: "no whole number of 4", {VaryReaders, "2"}: "0% to 100%", {VaryPermits, "0"}: "1 to 64",
+	} {
+		varied, err := v.Apply(s)
+		if err != nil && !strings.Contains(err.Error(), want) || err == nil && !strings.Contains(string(varied.YAML()), want) {
+			t.Errorf("%s: error %v, want %q", v, err, want)
+		}
+	}
+}
