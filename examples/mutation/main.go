@@ -28,6 +28,7 @@ var (
 	seeds    = flag.String("seeds", "", "the seeds of each scenario, such as 1001-1100 (default: those of go test)")
 	only     = flag.String("scenarios", "", "run only these scenarios, with commas")
 	timeout  = flag.Duration("timeout", 10*time.Minute, "the time limit for each mutant")
+	kinds    = flag.Bool("kinds", false, "mutate the read-write locks, semaphores, multi-key and extendable locks")
 	jobs     = flag.Int("jobs", runtime.GOMAXPROCS(0), "worker processes")
 )
 
@@ -46,6 +47,9 @@ func main() {
 func run() error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
+	if *kinds {
+		subjects = kindSubjects
+	}
 	mutants, err := generate("../forms", generated)
 	if err != nil {
 		return err

@@ -164,7 +164,7 @@ func mutantValue[T any](id string, changed, original T) T {
 }
 
 func TestMutant(t *testing.T) {
-	for _, form := range Forms {
+	for _, form := range append(Forms, Kinds...) {
 		t.Run(form.Name, func(t *testing.T) {
 			lock := form.Without("")
 			if lock.Lease == 0 {

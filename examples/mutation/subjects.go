@@ -7,6 +7,16 @@ type subject struct {
 	only, except string
 }
 
+// kindSubjects are measured apart from the mutexes, with -kinds.
+var kindSubjects = []subject{
+	{form: "read-write", file: "kinds.go", only: "enterMode newReadWrite"},
+	{form: "semaphore", file: "kinds.go", only: "takePermit newSemaphore"},
+	{form: "keys", file: "kinds.go", only: "takeKey freeKeys newKeys"},
+	{form: "extend", file: "kinds.go", only: "extendKey newExtend"},
+	{form: "zk-read-write", file: "zkkinds.go", only: "rivals"},
+	{form: "zk-semaphore", file: "zkkinds.go", only: "enter"},
+}
+
 // Code that only a lock without a safeguard runs is left out.
 var subjects = []subject{
 	{form: "string", file: "client.go", except: "newClient running"},

@@ -38,22 +38,22 @@ const seedsOfProof = 30
 
 var capabilities = []capability{
 	{
-		name: "TTL", does: "a lease ends, also between two commands of one call",
+		name: "TTL", does: "a lease expires, also between two commands of one call",
 		scenario: "overstay", implementation: "redis/getset", shows: "R13",
 		neutral: func(s *scenarios.Scenario) { s.Lease = time.Hour }, without: "a lease of an hour",
 	},
 	{
-		name: "YIELD", does: "clients take turns between any two requests",
+		name: "YIELD", does: "clients interleave between any two requests",
 		scenario: "zk-lost-wakeup", implementation: "zk/fair", shows: "Z16",
 		neutral: func(s *scenarios.Scenario) { s.Latency = sim.Fixed(time.Millisecond) }, without: "every message takes 1 ms",
 	},
 	{
-		name: "LIVENESS", does: "it is judged whether a lock that is wanted gets held",
+		name: "LIVENESS", does: "checks that a waiter eventually acquires the lock",
 		scenario: "zk-lost-wakeup", implementation: "zk/fair", shows: "liveness",
 		judged: []checker.Property{checker.Liveness}, without: "safety alone",
 	},
 	{
-		name: "LOSTREPLY", does: "a request is executed and its answer lost",
+		name: "LOSTREPLY", does: "a request is executed and its reply lost",
 		scenario: "zk-lost-create", implementation: "zk/fair-repaired!create-untracked", shows: "liveness",
 		kinds: []faults.Kind{faults.LoseReply},
 	},
@@ -63,12 +63,12 @@ var capabilities = []capability{
 		kinds: []faults.Kind{faults.Pause},
 	},
 	{
-		name: "TIMERS", does: "the timers of a lock fire late or in another order, and nothing else is late",
+		name: "TIMERS", does: "the timers of a lock fire late or out of order while the machine runs",
 		scenario: "starved-timers", implementation: "redis/setnx-px!deadline-untold", shows: "mutual-exclusion",
 		kinds: []faults.Kind{faults.StarveTimers, faults.ReorderTimers},
 	},
 	{
-		name: "TIMERS", does: "the timers of a lock fire in another order, by itself",
+		name: "TIMERS", does: "the timers of a lock fire out of order",
 		scenario: "starved-timers", implementation: "redis/setnx-px!deadline-untold", shows: "mutual-exclusion",
 		kinds: []faults.Kind{faults.ReorderTimers}, apart: []faults.Kind{faults.StarveTimers},
 	},
@@ -78,42 +78,42 @@ var capabilities = []capability{
 		kinds: []faults.Kind{faults.LoseRequest},
 	},
 	{
-		name: "SESSION", does: "the server ends a session before its time",
+		name: "SESSION", does: "the server expires a session early",
 		scenario: "zk-session-lost", implementation: "zk/fair", shows: "Z8",
 		kinds: []faults.Kind{faults.ExpireSession},
 	},
 	{
-		name: "CRASH", does: "a process dies at any step, and comes back as itself or as somebody new",
+		name: "CRASH", does: "a process crashes at any step and restarts with the same or a new identity",
 		scenario: "abandoned", implementation: "redis/getset", shows: "R20",
 		kinds: []faults.Kind{faults.Crash},
 	},
 	{
-		name: "WATCH", does: "every watch hears that the connection is gone, and its event is not the one waited for",
+		name: "WATCH", does: "a disconnect fires every watch with an unexpected event",
 		scenario: "zk-blip", implementation: "zk/fair", shows: "mutual-exclusion",
 		kinds: []faults.Kind{faults.Cut},
 	},
 	{
-		name: "WATCH", does: "the event of a watch is late, lost or sent twice; no real server loses one",
+		name: "WATCH", does: "a watch event is delayed, lost or duplicated; no real server loses one",
 		scenario: "zk-lost-event", implementation: "zk/go-zookeeper", shows: "liveness",
 		kinds: []faults.Kind{faults.LoseEvent, faults.DelayEvent, faults.RepeatEvent},
 	},
 	{
-		name: "PARTITION", does: "a link carries nothing, in one direction or both, with a reset or silently",
+		name: "PARTITION", does: "a link is partitioned in one direction or both, with a reset or silently",
 		scenario: "zk-partition", implementation: "zk/fair-repaired!no-deadline", shows: "mutual-exclusion",
 		kinds: []faults.Kind{faults.Cut},
 	},
 	{
-		name: "PARTITION", does: "a connection is reset and cannot be made again for a while",
+		name: "PARTITION", does: "a connection is reset and cannot be reopened for a while",
 		scenario: "pubsub-cut-off", implementation: "redis/pubsub!broken-subscription-ignored", shows: "liveness",
 		kinds: []faults.Kind{faults.Cut},
 	},
 	{
-		name: "PARTITION", does: "a link carries nothing in one direction, and still carries the other",
+		name: "PARTITION", does: "a link is partitioned in one direction only",
 		scenario: "zk-slow-answer", implementation: "zk/fair-repaired!deadline-from-answer", shows: "mutual-exclusion",
 		kinds: []faults.Kind{faults.Cut},
 	},
 	{
-		name: "BADARG", does: "waits that make no sense: none, less than none, the longest that there is",
+		name: "BADARG", does: "timeouts are zero, negative or the maximum",
 		scenario: "odd-waits", implementation: "redis/getset", shows: "truthful-refusal",
 		neutral: func(s *scenarios.Scenario) {
 			programs := maps.Clone(s.Programs)
@@ -125,17 +125,17 @@ var capabilities = []capability{
 		without: "all wait as c1 does",
 	},
 	{
-		name: "BADARG", does: "clients give their nodes names that begin differently",
+		name: "BADARG", does: "clients use different prefixes for their nodes",
 		scenario: "zk-prefixes", implementation: "zk/fair", shows: "Z11",
-		neutral: func(s *scenarios.Scenario) { s.Differ = nil }, without: "names that begin alike",
+		neutral: func(s *scenarios.Scenario) { s.Differ = nil }, without: "equal prefixes",
 	},
 	{
-		name: "BADARG", does: "a node of somebody else stands where the lock keeps its own",
+		name: "BADARG", does: "a foreign node is among those of the lock",
 		scenario: "zk-foreign-child", implementation: "zk/fair-repaired!foreign-nodes-counted", shows: "liveness",
 		kinds: []faults.Kind{faults.AddPath},
 	},
 	{
-		name: "BADARG", does: "arguments that nobody expects: odd waits, foreign keys and children, alike or equal tokens",
+		name: "BADARG", does: "clients generate equal tokens",
 		scenario: "shared-random", implementation: "redis/setnx-px", shows: "mutual-exclusion",
 		neutral: func(s *scenarios.Scenario) { s.Random = scenarios.OwnIdentity }, without: "tokens that differ",
 	},
@@ -150,17 +150,17 @@ var capabilities = []capability{
 		kinds: []faults.Kind{faults.CancelCall},
 	},
 	{
-		name: "CANCEL", does: "a call times out between the execution of its request and the answer",
+		name: "CANCEL", does: "a call times out between the execution of its request and the reply",
 		scenario: "cancelled-acquire", implementation: "redis/getset-repaired!no-cleanup-after-unknown", shows: "liveness",
 		kinds: []faults.Kind{faults.CancelCall},
 	},
 	{
-		name: "PUBSUB", does: "the message of a channel is late, lost or sent twice, or nobody listens yet",
+		name: "PUBSUB", does: "a pub/sub message is delayed, lost, duplicated or has no subscriber yet",
 		scenario: "pubsub-lost-message", implementation: "redis/pubsub!no-fallback-timer", shows: "liveness",
 		kinds: []faults.Kind{faults.LoseEvent, faults.DelayEvent, faults.RepeatEvent},
 	},
 	{
-		name: "MULTI", does: "several servers keep one lock, and each fails by itself",
+		name: "MULTI", does: "several servers keep one lock, and fail independently",
 		scenario: "redlock-forgotten", implementation: "redis/redlock", shows: "mutual-exclusion",
 		kinds: []faults.Kind{faults.Restart, faults.ClockStep},
 	},
@@ -170,12 +170,12 @@ var capabilities = []capability{
 		kinds: []faults.Kind{faults.DelayRequest},
 	},
 	{
-		name: "AUTORETRY", does: "the client library sends a request again by itself",
+		name: "AUTORETRY", does: "the client library retries a request",
 		scenario: "resent-release", implementation: "redis/getset-repaired", shows: "linearizability",
 		neutral: func(s *scenarios.Scenario) { s.Retries = 0 }, without: "no retries",
 	},
 	{
-		name: "CLOCKSKEW", does: "the clock of a client is ahead, behind, or runs at another rate",
+		name: "CLOCKSKEW", does: "the clock of a client has an offset or drifts",
 		scenario: "client-clock", implementation: "redis/getset-repaired!expiry-by-client-clock", shows: "mutual-exclusion",
 		kinds: []faults.Kind{faults.ClockOffset, faults.ClockDrift},
 	},
@@ -190,17 +190,17 @@ var capabilities = []capability{
 		kinds: []faults.Kind{faults.ClockStep},
 	},
 	{
-		name: "TIMESRV", does: "the time server is away or slow",
+		name: "TIMESRV", does: "the time server is unavailable or slow",
 		scenario: "time-server-down", implementation: "redis/getset", shows: "R18",
 		kinds: []faults.Kind{faults.Down},
 	},
 	{
-		name: "TIMESRV", does: "the time server is stopped and started, and closes its connections in good order",
+		name: "TIMESRV", does: "the time server restarts and closes its connections gracefully",
 		scenario: "time-server-restart", implementation: "redis/getset", shows: "mutual-exclusion",
 		kinds: []faults.Kind{faults.Restart},
 	},
 	{
-		name: "TIMESRV", does: "the time server contradicts itself",
+		name: "TIMESRV", does: "the time server's clock is not monotonic",
 		scenario: "time-jitter", implementation: "redis/getset", shows: "mutual-exclusion",
 		kinds: []faults.Kind{faults.ClockJitter},
 	},
@@ -210,27 +210,27 @@ var capabilities = []capability{
 		kinds: []faults.Kind{faults.RemovePath, faults.AddPath},
 	},
 	{
-		name: "NODERESTART", does: "a server comes back without its data",
+		name: "NODERESTART", does: "a server restarts without its data",
 		scenario: "empty-restart", implementation: "redis/getset-repaired", shows: "mutual-exclusion",
 		kinds: []faults.Kind{faults.Restart},
 	},
 	{
-		name: "NODERESTART", does: "a server comes back without its last writes",
+		name: "NODERESTART", does: "a server restarts without its last writes",
 		scenario: "rolled-back", implementation: "redis/setnx-px", shows: "mutual-exclusion",
 		kinds: []faults.Kind{faults.RollBack},
 	},
 	{
-		name: "FAILOVER", does: "a replica takes the place of a server, and has not heard of its latest writes",
+		name: "FAILOVER", does: "a replica is promoted before it has replicated the latest writes",
 		scenario: "failover", implementation: "redis/setnx-px", shows: "R14",
 		kinds: []faults.Kind{faults.FailOver},
 	},
 	{
-		name: "FOLLOWERLAG", does: "a server of an ensemble lags, and its clients read what was",
+		name: "FOLLOWERLAG", does: "a follower lags and serves stale reads",
 		scenario: "zk-behind", implementation: "zk/fair-repaired!stale-search", shows: "reentrancy",
 		kinds: []faults.Kind{faults.Slow},
 	},
 	{
-		name: "SEQPRESET", does: "the counter of sequential nodes stands near its end",
+		name: "SEQPRESET", does: "the counter of sequential nodes is about to overflow",
 		scenario: "zk-counter-wrap", implementation: "zk/fair", shows: "Z12",
 		kinds: []faults.Kind{faults.PresetCounter},
 	},
@@ -240,7 +240,7 @@ var capabilities = []capability{
 		kinds: []faults.Kind{faults.FailScript},
 	},
 	{
-		name: "RESOURCE", does: "it is judged who writes to what the lock protects, with and without a check of tokens",
+		name: "RESOURCE", does: "checks writes to the protected resource, with and without fencing tokens",
 		scenario: "reentry-after-expiry", implementation: "redis/getset-repaired!reentry-after-loss", shows: "resource",
 		judged: []checker.Property{checker.Resource, checker.ResourceFenced}, without: "the lock alone",
 	},
@@ -385,11 +385,11 @@ func TestCapabilities(t *testing.T) {
 	}
 }
 
-var capabilityHead = fmt.Sprintf(`# What can go wrong
+var capabilityHead = fmt.Sprintf(`# Capabilities
 
-Each row is something that picklock can do to a lock, or judge about it, and the proof that this matters: in the
-scenario it alone makes the lock fail. With it, the first seed that shows the failure is given; without it, no guarantee
-is broken in %d seeds from the first on. Where the capability is a judgement, that seed breaks no other guarantee.
+Each row is a fault or a check, with a scenario that finds a bug only because of it. With the capability, the listed
+seed is the first to fail. Without it, the first %d seeds break no guarantee. If the capability is a check, that seed
+violates no other property. A test generates this page.
 
 | capability | what it does | scenario | lock | shows | first seed | without it |
 | --- | --- | --- | --- | --- | --- | --- |

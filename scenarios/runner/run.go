@@ -265,6 +265,9 @@ func newRun(setup Setup) (*run, error) {
 		return nil, fmt.Errorf("%s keeps its lock on one server and scenario %s has %d", setup.Implementation,
 			r.scenario.Name, r.scenario.Servers)
 	}
+	if err := checkKind(r.scenario, &entry); err != nil {
+		return nil, err
+	}
 	r.expectation, _ = setup.Scenario.Expects(setup.Implementation)
 	if r.entry.TimeServer && !r.scenario.TimeServer {
 		return nil, fmt.Errorf("%s asks a time server and scenario %s has none", setup.Implementation, r.scenario.Name)
@@ -491,7 +494,8 @@ func (r *run) header() history.Header {
 		Scenario: r.scenario.Name, Implementation: r.setup.Implementation, Seed: r.setup.Seed,
 		Transport: string(r.setup.Transport), Lock: r.scenario.Lock, Resource: scenarios.StoreMachine,
 		Lease: r.scenario.Lease, Plan: plan,
-		Opaque: !r.policy.readsRecords, Renews: r.entry.Guarantees.Renewed, Replicated: r.entry.Guarantees.Replicated,
+		Permits: r.permits(),
+		Opaque:  !r.policy.readsRecords, Renews: r.entry.Guarantees.Renewed, Replicated: r.entry.Guarantees.Replicated,
 	}
 }
 
