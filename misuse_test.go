@@ -51,6 +51,15 @@ var misuses = []struct {
 		}
 		picklock.Test(t, picklock.Lock{New: renewing})
 	}},
+	{"unknown warning", `no warning is named "slow": want all, or some of [ignores-context`, func(t *testing.T) {
+		picklock.Test(t, picklock.Lock{New: renewing, Strict: []string{"slow"}})
+	}},
+	{"strict warning", "warning self-blocking: after a lost reply", func(t *testing.T) {
+		if err := flag.Set("picklock.scenario", "self-blocking"); err != nil {
+			t.Fatal(err)
+		}
+		picklock.Test(t, picklock.Lock{New: renewing, Renews: true, Strict: []string{"all"}})
+	}},
 	{"no Unlock", "the Mutex has no Lock or no Unlock: set both", func(t *testing.T) {
 		picklock.Test(t, picklock.Lock{New: func(*picklock.Machine) (picklock.Mutex, error) {
 			return picklock.Mutex{}, nil

@@ -30,6 +30,7 @@ type runCommand struct {
 	resume       bool
 	next         bool // take seeds that no such run had before
 	mostFailures int
+	strict       []scenarios.Warning
 }
 
 func newRun() *cobra.Command {
@@ -74,6 +75,7 @@ With --in it tests the locks of a package, by default with the whole suite.
 	parse(cmd, &r.shard, "shard", "run one `part` of the seeds, such as 1/4", campaign.ParseShard)
 	parse(cmd, &r.strategy, "strategy", "`strategy` for all seeds: "+strings.Join(strategy.Names(), ", ")+
 		" (default the scenario's)", func(name string) (string, error) { return name, strategy.Check(name) })
+	parse(cmd, &r.strict, "strict", "`warnings` that fail the run: all, or names with commas", scenarios.ParseWarnings)
 	flags.BoolVar(&r.twice, "twice", false, "run every seed twice and compare")
 	flags.BoolVar(&r.resume, "resume", false, "continue the run in the folder of --out")
 	flags.IntVar(&r.mostFailures, "max-failures", 0, "stop after `N` rows have failed (default never)")
@@ -96,7 +98,7 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	defer c.Journal.Close()
-	c.MostFailures, c.Baseline = r.mostFailures, r.baseline
+	c.MostFailures, c.Baseline, c.Strict = r.mostFailures, r.baseline, r.strict
 	enough, cancel := r.flags.enough(cmd.Context())
 	defer cancel()
 	c.Enough = enough

@@ -48,6 +48,8 @@ type Campaign struct {
 	Shard Shard
 	// Baseline lists accepted violations; it may be nil.
 	Baseline *Baseline
+	// Strict lists the warnings that count as violations.
+	Strict []scenarios.Warning
 	// Journal keeps the result of every block; what it holds already is not run again. nil = nothing is kept.
 	Journal *Journal
 	// Clock measures Row.Elapsed; it decides nothing. None = it is not measured.
@@ -87,6 +89,8 @@ type Row struct {
 	Catch *Catch
 
 	Judgement Judgement
+
+	strict bool // the warning of its scenario is a violation
 }
 
 // Catch is a seed that showed what was looked for.
@@ -149,6 +153,7 @@ func (c *Campaign) rows() ([]*Row, error) {
 				Strategy: cmp.Or(c.Strategy, s.Strategy, strategy.Uniform),
 				Shard:    c.Shard, Known: c.Baseline.of(s.Name, name),
 			}
+			row.strict = slices.Contains(c.Strict, s.Warning)
 			row.Expectation, row.Stated = s.Expects(name)
 			if len(c.Seeds) == 0 {
 				row.Seeds = s.DefaultSeeds(row.Expectation)

@@ -110,6 +110,7 @@ func judge(row *Row) Judgement {
 		j.tests()
 	}
 	j.violations()
+	j.warning()
 	j.ended()
 	return j.judgement()
 }

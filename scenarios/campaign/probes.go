@@ -16,6 +16,19 @@ type Warning struct {
 
 func (w Warning) String() string { return fmt.Sprintf("warning %s: %s", w.Name, w.Text) }
 
+// KindWarning is the kind of reason that reports a Warning.
+const KindWarning Kind = "warning"
+
+func (j *judging) warning() {
+	for _, w := range Warnings([]*Row{j.row}) {
+		conclusion := AsExpected
+		if j.row.strict {
+			conclusion = Violation
+		}
+		j.add(conclusion, KindWarning, one(w.Seed), "%s", w)
+	}
+}
+
 // Warnings lists the warnings of a campaign, each once for a lock.
 func Warnings(rows []*Row) []Warning {
 	var all []Warning

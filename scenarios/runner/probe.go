@@ -60,18 +60,18 @@ func (r *run) ignoresContext(calls []probedCall) string {
 	return ""
 }
 
-// burst is a series of requests from one client to one server, each sent within a round trip of the one before.
+// burst is a series of requests from one client, each sent within a round trip of the one before.
 type burst struct {
 	first, last time.Duration
 	requests    int
 }
 
-// busyBurst is more round trips than any one attempt to acquire needs.
+// busyBurst is more requests to each server than any one attempt to acquire needs.
 const busyBurst = 50
 
 // spinning watches for busy waiting.
 type spinning struct {
-	bursts   map[[2]*sim.Node]burst
+	bursts   map[*sim.Node]burst
 	evidence string
 }
 
@@ -82,18 +82,18 @@ func (r *run) noteRequest(m *sim.Message) {
 		return
 	}
 	if s.bursts == nil {
-		s.bursts = map[[2]*sim.Node]burst{}
+		s.bursts = map[*sim.Node]burst{}
 	}
-	link, now := [2]*sim.Node{m.Client(), m.Server()}, r.world.Now()
-	b := s.bursts[link]
+	now := r.world.Now()
+	b := s.bursts[m.Client()]
 	if b.requests == 0 || now-b.last > 3*r.scenario.Latency.Max {
 		b = burst{first: now}
 	}
-	if b.last, b.requests = now, b.requests+1; b.requests == busyBurst {
-		s.evidence = fmt.Sprintf("%s sent %d requests in %v without a pause while it waited", m.Client().Name(), busyBurst,
+	if b.last, b.requests = now, b.requests+1; b.requests == busyBurst*r.scenario.Servers {
+		s.evidence = fmt.Sprintf("%s sent %d requests in %v without a pause while it waited", m.Client().Name(), b.requests,
 			millis(now-b.first))
 	}
-	s.bursts[link] = b
+	s.bursts[m.Client()] = b
 }
 
 func (r *run) busyWaiting([]probedCall) string { return r.spinning.evidence }
@@ -127,8 +127,9 @@ func (r *run) fragileRenewal(calls []probedCall) string {
 }
 
 func (r *run) selfBlocking(calls []probedCall) string {
-	for _, c := range calls {
-		if took := c.returned - c.called; r.settling.injected > 0 && took > r.scenario.Lease*9/10 {
+	if r.settling.injected > 0 && len(calls) > 0 {
+		c := calls[0]
+		if took := c.returned - c.called; took > r.scenario.Lease*9/10 {
 			return fmt.Sprintf("after a lost reply and a retry by go-redis, %s waited %v for a lock that nobody else wanted",
 				c.node, millis(took))
 		}
