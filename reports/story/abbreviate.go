@@ -6,7 +6,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode"
+
+	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
 // abbreviations maps short forms to what they stand for. Different texts never share one.
@@ -41,6 +44,9 @@ func (d *dataLog) short(text string) string {
 		if isWord || !strings.ContainsFunc(token, unicode.IsLetter) {
 			return token
 		}
+		if strings.HasPrefix(token, "0x") {
+			return d.words.of(token, len("0x")+tokenLength)
+		}
 		return d.words.of(token, tokenLength)
 	})
 }
@@ -54,10 +60,21 @@ func (d *dataLog) value(text string) string {
 		}
 		return d.t.recordText(strings.Join(machines, "="), &r)
 	}
-	if text = d.short(text); len(text) > longestWord {
+	if text = unixMillis.ReplaceAllStringFunc(d.short(text), d.timestamp); len(text) > longestWord {
 		return d.words.of(text, longestWord)
 	}
 	return text
+}
+
+var unixMillis = regexp.MustCompile(`\b\d{12,13}\b`)
+
+// timestamp renders Unix milliseconds near the time of the run in seconds since its start.
+func (d *dataLog) timestamp(digits string) string {
+	millis, _ := strconv.ParseInt(digits, 10, 64)
+	if at := d.t.c.Clocks.At(millis); d.t.c.Clocks.Known && at.Abs() < 24*time.Hour {
+		return "@" + quantity.Decimal(at, 3) + "s"
+	}
+	return digits
 }
 
 // verb is the name of a command. A script is the same whether it is cached or not.

@@ -62,7 +62,8 @@ func (d *dataLog) grantOf(process int) *grant {
 	for _, e := range d.entries {
 		during := e.isRequest() && begin.Index <= e.After && e.After < end.Index
 		g.changed = g.changed || during && len(e.versions) > 0
-		if !d.from(e, process) || e.SentAfter < begin.Index || e.Time > d.t.violation.From || e.call != none && e.call < g.call {
+		if !d.from(e, process) || e.SentAfter < begin.Index || e.Sent > d.t.violation.From ||
+			e.call != none && e.call < g.call {
 			continue
 		}
 		if g.latest = e; !during {
@@ -113,11 +114,11 @@ func (d *dataLog) overlapCause(a, b *grant) cause {
 }
 
 func (d *dataLog) unwritten(a, b *grant) cause {
-	if len(b.writes) > 0 || len(a.writes) == 0 {
+	if len(b.writes) > 0 {
 		return cause{}
 	}
 	// A release may hand the lock over by writing the successor's name, so the other's data must be untouched.
-	intact := !slices.ContainsFunc(a.writes, func(w *version) bool {
+	intact := len(a.writes) > 0 && !slices.ContainsFunc(a.writes, func(w *version) bool {
 		now := d.at(w.slot, d.t.violation.From)
 		return !now.exists() || now.writer != w.writer
 	})

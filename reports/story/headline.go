@@ -49,9 +49,9 @@ var labels = map[string]string{
 	checker.KindErrors:             "A client gets nothing but errors",
 	checker.KindSessionRemains:     "A lock outlived its session",
 
-	"lost-extended": "A lost hold was extended",
-	"blocked":       "A waiter was kept out without a conflict",
-	"key-order":     "Keys were acquired in opposite orders",
+	checker.KindLostExtended: "A lost hold was extended",
+	checker.KindBlocked:      "A waiter was kept out without a conflict",
+	checker.KindKeyOrder:     "Keys were acquired in opposite orders",
 
 	lockcode.Panic:     "The lock's code failed",
 	lockcode.Exit:      "The lock's code failed",

@@ -19,10 +19,10 @@ func (t *teller) requestSteps() (steps []ranked) {
 		return nil
 	}
 	for _, e := range d.entries {
-		if e.Time > t.until() {
-			break
+		if e.Time > t.until() && e.isRequest() && e.Sent+onTime < t.until() {
+			e = e.inFlight()
 		}
-		if e.Time < 0 || d.isNoise(e) {
+		if e.Time < 0 || e.Time > t.until() || d.isNoise(e) {
 			continue
 		}
 		s := ranked{
@@ -42,6 +42,16 @@ func (t *teller) requestSteps() (steps []ranked) {
 		steps = append(steps, s)
 	}
 	return steps
+}
+
+// inFlight is a request as it stood before it was executed.
+func (e *entry) inFlight() *entry {
+	sent := *e
+	sent.versions, sent.Entry = nil, &evidence.Entry{
+		Command: evidence.Command{Args: e.Args, Reply: "no reply yet"}, Kind: evidence.Unanswered, Server: e.Server,
+		Client: e.Client, Call: e.Call, Sent: e.Sent, Time: e.Sent, SentAfter: e.SentAfter, After: e.SentAfter, Stack: e.Stack,
+	}
+	return &sent
 }
 
 // isNoise reports whether an entry is routine: an idle replica's work, a directory, or a script that is not cached yet
@@ -121,7 +131,7 @@ func (d *dataLog) requestStep(e *entry, s *ranked) {
 	}
 	s.Detail = strings.Join(atMost(nested, 10), "; ")
 	if e.Kind == evidence.Unanswered {
-		s.Reply, s.rank = "no reply", important
+		s.Reply, s.rank = cmp.Or(e.Reply, "no reply"), important
 	} else if e.Time-e.Sent > onTime {
 		s.notes = append(s.notes, "issued at "+quantity.Seconds(e.Sent))
 	}

@@ -47,7 +47,7 @@ func (d *dataLog) stateSection(at time.Duration) Section {
 		lines = append(lines, line)
 	}
 	if lines == nil {
-		lines = []string{"empty"}
+		lines = []string{"no lock data"}
 	}
 	return Section{"server state at " + quantity.Seconds(at), atMost(lines, 10)}
 }

@@ -160,7 +160,7 @@ func preferNew(steps []ranked) {
 	seen := map[string]bool{}
 	for i := range steps {
 		s := &steps[i]
-		shape := s.shape
+		shape := fmt.Sprint(s.shape, s.repeats > 0)
 		if !s.turning {
 			shape = strings.TrimPrefix(shape, s.Who)
 		}

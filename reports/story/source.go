@@ -14,8 +14,8 @@ import (
 	"github.com/picklock-dev/picklock/internal/lockcode"
 )
 
-// findHelpers finds the lines that send different commands for different callers, such as a wrapper around the client
-// library. Their callers are the lines to show.
+// findHelpers finds the lines that send different commands for different callers, or whose function is named
+// after its command: wrappers around the client library. Their callers are the lines to show.
 func findHelpers(log *evidence.Log) map[evidence.Frame]bool {
 	type use struct {
 		at   evidence.Frame
@@ -37,6 +37,9 @@ func findHelpers(log *evidence.Log) map[evidence.Frame]bool {
 			if known, seen := first[u]; !seen {
 				first[u] = sending{command, callers}
 			} else if known.command != command && !slices.Equal(known.callers, callers) {
+				helpers[frame] = true
+			}
+			if strings.EqualFold(functionName(frame), verb(e.Args)) || functionName(frame) == "SetNX" {
 				helpers[frame] = true
 			}
 			path += Source(frame).String()

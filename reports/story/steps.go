@@ -33,7 +33,7 @@ func (t *teller) eventSteps() (steps []ranked) {
 			s.Who, s.Text = t.c.Name(t.c.Process(i)), appliedText(e)
 		case chronicle.IsFact(e) || e.F == history.Request:
 			t.serverStep(i, &s)
-		case e.Process >= 0 && t.involves(e.Process):
+		case e.Process >= 0:
 			t.clientStep(i, &s)
 		}
 		if named && (!t.waiting || e.Type != history.Invoke) {
@@ -77,7 +77,7 @@ func (t *teller) clientStep(i int, s *ranked) {
 			s.Text = "sends a write to " + e.Key + TokenWords(e.Token)
 		}
 	}
-	if e.Time < t.since || s.rank > important && t.beside(i) {
+	if e.Time < t.since || !t.involves(e.Process) || s.rank > important && t.beside(i) {
 		s.rank = aside
 	}
 }
@@ -121,7 +121,7 @@ func (t *teller) callStep(i int, s *ranked) {
 	case e.Type == history.Fail && !chronicle.Acquires(e):
 		s.Text, s.rank = "refused: not the owner", important
 	case e.Type == history.Fail && invoke.Wait > 0:
-		s.Text = fmt.Sprintf("gives up after %s of %s", quantity.Seconds(e.Time-invoke.Time), quantity.Length(invoke.Wait))
+		s.Text = "gives up after " + quantity.Seconds(e.Time-invoke.Time) + ", with a timeout of " + quantity.Length(invoke.Wait)
 	case e.Type == history.Fail:
 		s.Text = "refused"
 	case chronicle.Acquires(e):

@@ -30,7 +30,8 @@ type Shrink struct {
 	Setup         runner.Setup
 	runner.Wanted // what must still be seen
 	// Runs and Events limit the search to so many runs and simulated events. If both are 0, the limit is a million
-	// events. Neither depends on the machine, so the result does not.
+	// events; those of a user-supplied lock count threefold.
+	// Neither depends on the machine, so the result does not.
 	Runs   int
 	Events uint64
 	// Enough ends the search early: once it is closed no further run is tried.

@@ -14,6 +14,7 @@ const ShrinkTimeCap = 2 * time.Minute
 const (
 	defaultEvents = 1_000_000
 	setupEvents   = 200 // what setting up a run is charged, so that tiny runs are not free
+	userWeight    = 3   // events of a user-supplied lock cost more: its real client runs over the wire, in a worker
 )
 
 // spend runs a setup and charges it to the budget.
@@ -21,7 +22,11 @@ func (r *shrinking) spend(setup runner.Setup) (*runner.Outcome, error) {
 	outcome, err := runner.Finish(r.t, setup)
 	r.runs++
 	r.events += setupEvents
-	if outcome != nil {
+	switch {
+	case outcome == nil:
+	case outcome.Timeline != nil && outcome.Timeline.Header.Opaque:
+		r.events += userWeight * outcome.Events
+	default:
 		r.events += outcome.Events
 	}
 	return outcome, err

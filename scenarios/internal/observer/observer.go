@@ -4,6 +4,7 @@ package observer
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -70,8 +71,8 @@ func (o *Observer) Tap(point sim.Point, m *sim.Message, current any) {
 	case point == sim.PointSend && !m.Client().Crashed():
 		o.sent(s, m, current)
 	case m.Unasked:
-		if text := s.pushed(m); text != "" {
-			o.push(name, m.Client().Name(), text)
+		if message := s.pushed(m); message != "" {
+			o.push(name, m.Client().Name(), message)
 		}
 	}
 }
@@ -98,11 +99,18 @@ func isHousekeeping(command string) bool {
 	return false
 }
 
-// printable escapes binary data, which would not survive the JSON in which a worker sends the log.
+// text writes binary data in hexadecimal. It would not survive the JSON in which a worker sends the log.
+func text(data string) string {
+	if visible.Text(data) != data {
+		return fmt.Sprintf("%#x", data)
+	}
+	return data
+}
+
 func printable(args []string) []string {
 	words := make([]string, len(args))
 	for i, arg := range args {
-		words[i] = visible.Text(arg)
+		words[i] = text(arg)
 	}
 	return words
 }
@@ -112,9 +120,9 @@ func (o *Observer) entry(kind evidence.Kind, server string) *evidence.Entry {
 	return &evidence.Entry{Kind: kind, Server: server, Sent: now, Time: now, SentAfter: at, After: at, Through: at}
 }
 
-func (o *Observer) push(server, client, text string) {
+func (o *Observer) push(server, client, message string) {
 	e := o.entry(evidence.Pushed, server)
-	e.Client, e.Reply = client, visible.Text(text)
+	e.Client, e.Reply = client, message
 	o.entries = append(o.entries, e)
 }
 

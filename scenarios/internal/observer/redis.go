@@ -52,7 +52,7 @@ func (o *Observer) Redis(options *redis.Options, machine func() *redis.Machine) 
 }
 
 func (s *redisServer) command(x redis.Executed) {
-	command := evidence.Command{Args: printable(x.Args), Reply: visible.Text(replyText(x.Reply()))}
+	command := evidence.Command{Args: printable(x.Args), Reply: replyText(x.Reply())}
 	if x.Nested {
 		s.nested = append(s.nested, command)
 		return
@@ -81,7 +81,7 @@ func (s *redisServer) look(final bool) {
 func (s *redisServer) inspect(afterCommand bool) []evidence.Change {
 	now, node := store{}, s.machine().Node()
 	millis := s.machine().Inspect(func(key, value string, deadline int64) {
-		now[visible.Text(key)] = &evidence.Value{Data: visible.Text(value), Deadline: deadline}
+		now[text(key)] = &evidence.Value{Data: text(value), Deadline: deadline}
 	})
 	wall := node.SteadyWall()
 	if !afterCommand {
@@ -162,7 +162,7 @@ func replyText(reply any) string {
 	case nil:
 		return "nil"
 	case string:
-		return cmp.Or(reply, `""`)
+		return cmp.Or(text(reply), `""`)
 	case []any:
 		items := make([]string, len(reply))
 		for i, item := range reply {
@@ -170,5 +170,5 @@ func replyText(reply any) string {
 		}
 		return "[" + strings.Join(items, " ") + "]"
 	}
-	return fmt.Sprint(reply)
+	return visible.Text(fmt.Sprint(reply))
 }

@@ -72,7 +72,7 @@ func (s *zooKeeperServer) inspect() []evidence.Change {
 		for _, child := range machine.Children(parent) {
 			node := path.Join(parent, child)
 			if data, stat, ok := machine.Peek(node); ok && node != "/zookeeper" {
-				now[visible.Text(node)] = &evidence.Value{Data: visible.Text(string(data)), Ephemeral: stat.EphemeralOwner != 0}
+				now[text(node)] = &evidence.Value{Data: text(string(data)), Ephemeral: stat.EphemeralOwner != 0}
 				walk(node)
 			}
 		}
