@@ -22,6 +22,7 @@ type cause struct {
 
 func (d *dataLog) cause() cause {
 	switch v := d.t.violation; {
+	case !d.exclusive: // which data belongs to which of several holders is not known
 	case d.t.overlaps() && len(v.Processes) == 2:
 		return d.overlapCause(d.grantOf(v.Processes[0]), d.grantOf(v.Processes[1]))
 	case v.Kind == checker.KindStuck || v.Kind == checker.KindPending:
@@ -99,6 +100,9 @@ func (d *dataLog) overlapCause(a, b *grant) cause {
 	if a == nil || b == nil {
 		return cause{}
 	}
+	if c := d.falselyExtended(); c.text != "" {
+		return c
+	}
 	if len(a.writes) == 0 || len(b.writes) > 0 && b.writes[0].by.number < a.writes[0].by.number {
 		a, b = b, a
 	}
@@ -108,6 +112,20 @@ func (d *dataLog) overlapCause(a, b *grant) cause {
 				c.entries = append(c.entries, w.by)
 			}
 			return c
+		}
+	}
+	return cause{}
+}
+
+// falselyExtended finds an overlap that begins with the success of an Extend.
+func (d *dataLog) falselyExtended() cause {
+	v := d.t.violation
+	for _, e := range slices.Backward(d.entries) {
+		r := d.result(e.call)
+		if r != nil && r.F == history.Extend && r.Type == history.OK && r.Time == v.From && e.SentAfter < r.Index &&
+			slices.Contains(v.Processes, r.Process) {
+			return d.blame(e, fmt.Sprintf("%s returned success at %s, while another client held the lock", d.sender(e),
+				quantity.Seconds(r.Time)))
 		}
 	}
 	return cause{}

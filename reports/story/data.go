@@ -23,6 +23,7 @@ type dataLog struct {
 	used        map[string]time.Duration   // servers, with the time of their first request
 	sent        map[string][]time.Duration // when each machine sent requests, sorted
 	helpers     map[evidence.Frame]bool
+	exclusive   bool // the lock is a plain mutex
 	words       abbreviations
 }
 
@@ -64,7 +65,7 @@ func newDataLog(t *teller, log *evidence.Log) *dataLog {
 	d := &dataLog{
 		Log: log, t: t, versions: map[slot][]*version{}, directories: map[string]bool{},
 		used: map[string]time.Duration{}, sent: map[string][]time.Duration{}, helpers: findHelpers(log),
-		words: abbreviations{},
+		words: abbreviations{}, exclusive: t.c.IsMutex(),
 	}
 	writers := map[[2]string]*entry{} // by key and data
 	for i := range log.Entries {

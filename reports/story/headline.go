@@ -64,7 +64,11 @@ func Label(kind string) string { return cmp.Or(labels[kind], "Violated") }
 
 // headline says what was violated.
 func headline(v checker.Violation) string {
-	return Label(v.Kind) + ": " + strings.TrimSuffix(v.Text, ".") + "."
+	label := Label(v.Kind)
+	if v.Kind == checker.KindOverlap && len(v.Processes) > 2 {
+		label = "Too many holders"
+	}
+	return label + ": " + strings.TrimSuffix(v.Text, ".") + "."
 }
 
 // inSeconds writes the durations in a text as the steps do.

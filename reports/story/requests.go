@@ -164,6 +164,7 @@ func (d *dataLog) interference(v *version) string {
 		}
 	}
 	switch action := v.action(); {
+	case !d.exclusive: // holders may share a key
 	case v.store == "":
 		return action.present + " " + whose + "node"
 	case v.key == d.t.c.Key, old.value.Deadline != 0 && len(e.versions) == 1 && action != modifies:
