@@ -14,6 +14,8 @@ type Log struct {
 	Entries []Entry
 	// Servers is the number of independent servers that keep the lock, without replicas.
 	Servers int
+	// GrantedTimeout is the session timeout that ZooKeeper granted, if that is less than the lease.
+	GrantedTimeout time.Duration `json:",omitempty"`
 	// Records decodes those values that are records of a built-in lock.
 	Records map[string]history.Record `json:",omitempty"`
 	// Blocked has the stacks of the calls that had not returned at the end, by the index of their invocation.

@@ -17,6 +17,10 @@ const shownOutput = 20
 // Story is the counterexample of a violation, with what the lock printed up to its end.
 func Story(outcome *runner.Outcome, choice runner.Choice) story.Story {
 	s := story.Explain(outcome.Timeline, choice.Property, choice.Violation, choice.Finding, outcome.Evidence)
+	if log := outcome.Evidence; log != nil && log.GrantedTimeout > 0 {
+		s.Sections = append(s.Sections, story.Section{Title: "session timeout", Lines: []string{fmt.Sprintf(
+			"%v requested, %v granted (see Machine.SessionTimeout)", outcome.Timeline.Header.Lease, log.GrantedTimeout)}})
+	}
 	n := len(outcome.Output)
 	for n > 0 && outcome.Output[n-1].At > choice.Violation.To {
 		n--

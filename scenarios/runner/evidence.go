@@ -23,6 +23,9 @@ func (r *run) observe() (finish func()) {
 	return func() {
 		if r.evidence = r.observer.Finish(); r.evidence != nil {
 			r.evidence.Servers = max(r.scenario.Servers, 1)
+			if granted := r.scenario.SessionTimeout(); granted < r.scenario.Lease {
+				r.evidence.GrantedTimeout = granted
+			}
 			r.decodeRecords()
 		}
 	}
