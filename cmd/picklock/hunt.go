@@ -27,6 +27,8 @@ type huntCommand struct {
 	mechanism  string
 	strategies []string
 	noShrink   bool
+	deviations int
+	all        bool
 	runs       string // output directory
 	folder     string // for the run itself; "" = a directory below runs
 }
@@ -74,8 +76,10 @@ Exit codes:
 	flags.StringVar(&h.property, "property", "", "find only violations of this `property`, such as mutual-exclusion")
 	flags.StringVar(&h.mechanism, "find", "", "find only this known `bug`, such as R1")
 	parse(cmd, &h.strategies, "strategy", "`strategies` to take in turn: "+strings.Join(strategy.Names(), ", ")+
-		" (default those that suit the scenario)", readStrategies)
+		"; or "+exhaustiveStrategy+" (default those that suit the scenario)", readStrategies)
 	flags.BoolVar(&h.noShrink, "no-shrink", false, "explain the run as it was found")
+	flags.IntVar(&h.deviations, "deviations", 0, "limit an exhaustive search to `N` deviations from the fastest schedule")
+	flags.BoolVar(&h.all, "all", false, "continue an exhaustive search and count all violations")
 	h.shrinking.register(cmd)
 	return cmd
 }
@@ -84,17 +88,23 @@ Exit codes:
 func readStrategies(text string) ([]string, error) {
 	names := strings.Split(text, ",")
 	for _, name := range names {
-		if err := strategy.Check(name); err != nil {
-			return nil, err
+		if err := strategy.Check(name); err != nil && text != exhaustiveStrategy {
+			return nil, fmt.Errorf("%w, or %s alone", err, exhaustiveStrategy)
 		}
 	}
 	return names, nil
 }
 
 func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
+	if err := h.checkExhaustive(cmd); err != nil {
+		return err
+	}
 	c, err := h.campaign(cmd, args)
 	if err != nil {
 		return err
+	}
+	if h.isExhaustive() {
+		return h.exhaust(cmd, c)
 	}
 	enough, cancel := h.flags.enough(cmd.Context())
 	defer cancel()

@@ -1,0 +1,98 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/exhaustive"
+	"github.com/picklock-dev/picklock/internal/kept"
+	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/table"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// exhaustiveStrategy is the value of --strategy that enumerates schedules instead of running seeds.
+const exhaustiveStrategy = "exhaustive"
+
+func (h *huntCommand) isExhaustive() bool { return slices.Contains(h.strategies, exhaustiveStrategy) }
+
+// checkExhaustive refuses flags that do not apply to the chosen kind of search.
+func (h *huntCommand) checkExhaustive(cmd *cobra.Command) error {
+	flags, problem := []string{"deviations", "all"}, "needs"
+	if h.isExhaustive() {
+		flags, problem = []string{"seeds", "jobs", "queue", "in"}, "cannot be used with"
+	}
+	if i := slices.IndexFunc(flags, cmd.Flags().Changed); i >= 0 {
+		return usage("--%s %s --strategy %s", flags[i], problem, exhaustiveStrategy)
+	}
+	if h.deviations < 0 {
+		return usage("--deviations %d: want zero or more", h.deviations)
+	}
+	return nil
+}
+
+// exhaust searches the campaign's scenario exhaustively and reports the first violation.
+func (h *huntCommand) exhaust(cmd *cobra.Command, c *campaign.Campaign) error {
+	ctx, out, p := cmd.Context(), cmd.OutOrStdout(), newProgress(cmd.ErrOrStderr(), "searching")
+	if h.flags.budget > 0 {
+		limited, cancel := context.WithTimeout(ctx, h.flags.budget)
+		defer cancel()
+		ctx = limited
+	}
+	x := &exhaustive.Search{
+		Scenario: c.Scenarios[0], Implementation: c.Implementations[0], Transport: c.Transport, All: h.all,
+		Wanted:   runner.Wanted{Property: checker.Property(h.property), Mechanism: h.mechanism},
+		Progress: func(runs, states int) { p.show(fmt.Sprintf("%d runs, %d states", runs, states)) },
+	}
+	if cmd.Flags().Changed("deviations") {
+		x.Bound = &h.deviations
+	}
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // a simulation is fastest on one processor
+	r, err := x.Run(ctx)
+	if p.end(); err != nil {
+		return err
+	}
+	size := quantity.Plural(r.Runs, "run") + " and " + quantity.Plural(r.States, "state")
+	if h.mechanism != "" {
+		r.Properties += " by " + h.mechanism
+	}
+	say := func(format string, args ...any) { table.Wrap(out, "", "  ", fmt.Sprintf(format, args...)) }
+	switch {
+	case r.Complete():
+		say("complete after %s: %s never violates %s in %s, with %s", size, x.Implementation, r.Properties,
+			x.Scenario.Name, r.Schedules)
+		say("cross-check: random runs reached %s, all of them explored", quantity.Plural(r.Walked, "state"))
+		say("the lock's random backoff was not enumerated; only the cross-check varied it")
+		return nil
+	case r.Found == nil && r.Doubt != "":
+		say("unknown after %s: %s", size, r.Doubt)
+		return exit(exitUnknown)
+	case r.Found == nil:
+		say("not complete: no violation of %s in %s with %s", r.Properties, size, r.Bounded)
+		return nil
+	case r.Missed:
+		say("found by the random cross-check, after %s without a violation", size)
+	case h.all:
+		say("found in %d of %s", r.Violations, size)
+	default:
+		say("found after %s", size)
+	}
+	found, shows := kept.Finding{Setup: *r.Found}, false
+	found.Setup.Trace = sim.Full
+	if found.Outcome, err = runner.Finish(new(testing.T), found.Setup); err != nil {
+		return internal(err)
+	}
+	if found.Choice, shows = found.Outcome.Find(r.Wanted); !shows {
+		return &exitError{exitNotDeterministic, "the violation did not recur when its run was replayed"}
+	}
+	return h.explain(cmd, filepath.Join(x.Scenario.Name, fileName(x.Implementation), "schedule"), found)
+}
