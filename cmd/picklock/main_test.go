@@ -34,7 +34,7 @@ func TestMain(m *testing.M) {
 	if slices.Equal(os.Args[1:], []string{"worker"}) { // of a test that ran the command in its own process
 		os.Exit(command())
 	}
-	testscript.Main(m, map[string]func(){"picklock": func() { os.Exit(command()) }})
+	testscript.Main(m, map[string]func(){"picklock": main, "lockstep": main})
 }
 
 // TestScripts runs the scripts of testdata/script. Beside the commands of testscript they have
@@ -44,6 +44,9 @@ func TestMain(m *testing.M) {
 //	truncated FILE N TO            copy N lines of a file and half of the next one
 //	hostile VARIABLE               write a scenario full of hostile texts; the variable gets its hostile name
 //	tame FOLDER                    no text in a folder may act on a terminal or in the log of a build
+//	copydir FROM TO                copy a directory
+//	freeport VARIABLE              set the variable to a free loopback port
+//	await PORT [REQUEST REPLY]     wait for a server on loopback; send it a line and expect a reply with this prefix
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	testscript.Run(t, testscript.Params{
@@ -64,6 +67,9 @@ func TestScripts(t *testing.T) {
 			"lines":     lines,
 			"truncated": truncated,
 			"hostile":   hostile,
+			"copydir":   copyDir,
+			"freeport":  freePort,
+			"await":     await,
 			"tame":      tame,
 		},
 		Setup: func(env *testscript.Env) error {

@@ -1,0 +1,78 @@
+package main
+
+import (
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rogpeppe/go-internal/testscript"
+)
+
+// TestReleasedCommandLines checks that a release's script uses each of its commands with each of its flags. TestScripts
+// runs the scripts.
+func TestReleasedCommandLines(t *testing.T) {
+	lists, _ := filepath.Glob(filepath.Join("testdata", "stored", "*", "commands.txt"))
+	if len(lists) < 2 {
+		t.Fatalf("found only %v", lists)
+	}
+	for _, list := range lists {
+		release := filepath.Base(filepath.Dir(list))
+		script := read(t, filepath.Join("testdata", "script", "release-"+release+".txtar"))
+		for line := range strings.Lines(read(t, list)) {
+			name, flags, _ := strings.Cut(line, ":")
+			cmd, rest, err := newRoot(streams{}).Find(strings.Fields(name))
+			if err != nil || len(rest) > 0 {
+				t.Errorf("%s: the command %q is gone", release, name)
+				continue
+			}
+			use := `(?m)^(\[.*\] )?(exec|exits [0-3]) (picklock|lockstep) ` + name
+			if !regexp.MustCompile(use + `\b`).MatchString(script) {
+				t.Errorf("%s: the script does not run %s", release, name)
+			}
+			for flag := range strings.FieldsSeq(flags) {
+				if cmd.Flags().Lookup(flag[2:]) == nil {
+					t.Errorf("%s: %s %s is gone", release, name, flag)
+				} else if !regexp.MustCompile(use + ` (.* )?` + flag + `([ =]|$)`).MatchString(script) {
+					t.Errorf("%s: the script does not run %s %s", release, name, flag)
+				}
+			}
+		}
+	}
+}
+
+func copyDir(ts *testscript.TestScript, _ bool, args []string) {
+	ts.Check(os.CopyFS(ts.MkAbs(args[1]), os.DirFS(ts.MkAbs(args[0]))))
+}
+
+func freePort(ts *testscript.TestScript, _ bool, args []string) {
+	listener, err := net.Listen("tcp", onPort(0))
+	ts.Check(err)
+	ts.Setenv(args[0], strconv.Itoa(listener.Addr().(*net.TCPAddr).Port))
+	ts.Check(listener.Close())
+}
+
+func await(ts *testscript.TestScript, _ bool, args []string) {
+	address, deadline := net.JoinHostPort("127.0.0.1", args[0]), time.Now().Add(time.Minute)
+	conn, err := net.Dial("tcp", address)
+	for ; err != nil && time.Now().Before(deadline); conn, err = net.Dial("tcp", address) {
+		time.Sleep(10 * time.Millisecond)
+	}
+	ts.Check(err)
+	defer conn.Close()
+	if len(args) == 1 {
+		return
+	}
+	ts.Check(conn.SetDeadline(deadline))
+	_, err = io.WriteString(conn, args[1]+"\r\n")
+	ts.Check(err)
+	reply := make([]byte, len(args[2]))
+	if _, err := io.ReadFull(conn, reply); err != nil || string(reply) != args[2] {
+		ts.Fatalf("%s: got %q, %v; want %q", args[1], reply, err, args[2])
+	}
+}
