@@ -68,7 +68,7 @@ var misuses = []struct {
 	{"panic", "anic on c1 at 0.000 s: oh", func(t *testing.T) {
 		picklock.Test(t, picklock.Lock{New: func(*picklock.Machine) (picklock.Mutex, error) { panic("oh") }})
 	}},
-	{"Until is long past", "every scenario: mutual-exclusion was not put to the test in any seed", func(t *testing.T) {
+	{"Until is long past", "every scenario: mutual-exclusion was not exercised in any seed", func(t *testing.T) {
 		picklock.Test(t, picklock.Lock{Lease: time.Second, New: func(*picklock.Machine) (picklock.Mutex, error) {
 			nothing := func(context.Context) error { return nil }
 			return picklock.Mutex{Lock: nothing, Unlock: nothing, Until: func() time.Time { return time.Unix(1, 0) }}, nil

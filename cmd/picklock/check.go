@@ -75,7 +75,7 @@ func (c *checkCommand) read(args []string) (err error) {
 	case c.output != "text" && c.output != "json":
 		return usage("--output %q: want text or json", c.output)
 	case c.lease < 0 || c.LivenessBound < 0:
-		return usage("--lease and --liveness-bound: want a time above zero, such as 2s")
+		return usage("--lease and --liveness-bound: want a positive duration, such as 2s")
 	case (c.page != "" || c.trim != "") && len(args) > 1:
 		return usage("--trim and --page show one violation: want one file, not %d", len(args))
 	case slices.Contains(args[slices.Index(args, "-")+1:], "-"):

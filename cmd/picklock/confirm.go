@@ -28,28 +28,26 @@ import (
 func newConfirm() *cobra.Command {
 	c := &confirmCommand{}
 	cmd := &cobra.Command{
-		Use:   "confirm FILE|FOLDER",
-		Short: "Hold a violation against a real Redis or ZooKeeper",
-		Long: `Confirm runs a violation again and asks a real server what the simulated one was
-asked: the same requests in the same order, from as many connections. If all
-answers are the same, the clients would have done the same, and the violation is
-no fault of the simulation.
+		Use:   "confirm FILE|DIR",
+		Short: "Replay a violation against a real Redis or ZooKeeper",
+		Long: `Confirm replays a violation's requests against a real server, in the same order
+and on the same number of connections. If every reply matches, the violation is
+not an artifact of the simulation.
 
-It starts redis-server for that, one for each server of the run, or ZooKeeper as
-Debian's package has it, or takes those of --redis or --zookeeper, which must be
-empty and are empty again afterwards. Redis is asked at the times of the run,
-which takes as long as that: shrink it first. ZooKeeper is told to close a
-session where the session has run out.
+It starts one redis-server per simulated server, or Debian's ZooKeeper. Servers
+given with --redis or --zookeeper must be empty, and are left empty. Redis
+requests are sent in real time, so shrink the run first. An expired ZooKeeper
+session is closed explicitly.
 
 Exit codes:
   0   confirmed
-  1   the real server gave another answer, which is printed
-  2   these faults cannot be had from a real server, the machine is too busy to
-      keep to the times of the run, or it was interrupted`,
+  1   a reply of the real server differs, and is printed
+  2   the faults cannot be injected into a real server, the machine is too busy
+      to keep the timing, or the command was interrupted`,
 		Example: `  picklock confirm picklock-out/latest
   picklock confirm picklock-out/latest --redis 127.0.0.1:7777
   picklock confirm picklock-out/swarm/TestMyLock/seed-3 --in ./mylock`,
-		Args: oneArgument("one replay file, or a folder with one"),
+		Args: oneArgument("one replay file, or a directory with one"),
 	}
 	cmd.Flags().StringSliceVar(&c.redis, "redis", nil,
 		"`addresses` of empty Redis servers, with commas (default new ones)")
@@ -78,7 +76,7 @@ func (c *confirmCommand) run(cmd *cobra.Command, name string) error {
 		return internal(fmt.Errorf("confirm %s: %w", name, err))
 	}
 	if !played.Shows {
-		return fmt.Errorf("%s: the violation does not show any more: there is nothing to confirm", name)
+		return fmt.Errorf("%s: the violation no longer occurs: there is nothing to confirm", name)
 	}
 	choice := played.Choice
 	told := kept.Story(played.Outcome, choice)
@@ -110,11 +108,11 @@ func confirmable(setup runner.Setup) error {
 			faults.RollBack, faults.FailScript, faults.PresetCounter, faults.Loading, faults.OutOfMemory, faults.Busy,
 			faults.DelayExpiry, faults.MigrateSlots,
 		}, fault.Kind) {
-			return &exitError{exitUnknown, fmt.Sprintf("a real server cannot be told to %q", fault)}
+			return &exitError{exitUnknown, fmt.Sprintf("cannot inject into a real server: %q", fault)}
 		}
 	}
 	if setup.Scenario.Replicas > 0 {
-		return &exitError{exitUnknown, "a run with replicas cannot be asked of servers that have none"}
+		return &exitError{exitUnknown, "a run with replicas cannot be confirmed"}
 	}
 	return nil
 }
@@ -151,7 +149,7 @@ func (c *confirmCommand) askZooKeeper(ctx context.Context, run *runner.Outcome) 
 func startRedis(ctx context.Context) (socket string, stop func(), err error) {
 	program, err := exec.LookPath("redis-server")
 	if err != nil {
-		return "", nil, errors.New("there is no redis-server on this machine: install it, or name a server with --redis")
+		return "", nil, errors.New("redis-server was not found: install it, or name a server with --redis")
 	}
 	dir, err := os.MkdirTemp("", "picklock-redis-")
 	if err != nil {
@@ -172,7 +170,7 @@ const zooKeeperArchive = "/usr/share/java/zookeeper.jar"
 // startZooKeeper starts a server that listens on a port of the loopback interface.
 func startZooKeeper(ctx context.Context) (address string, stop func(), err error) {
 	if _, err := os.Stat(zooKeeperArchive); err != nil {
-		return "", nil, fmt.Errorf("there is no ZooKeeper on this machine (%s): install Debian's package, or name a server "+
+		return "", nil, fmt.Errorf("ZooKeeper was not found (%s): install Debian's package, or name a server "+
 			"with --zookeeper", zooKeeperArchive)
 	}
 	free, err := net.Listen("tcp", "127.0.0.1:0")
@@ -213,7 +211,7 @@ func launch(ctx context.Context, server *exec.Cmd, dir string, ready func() bool
 	for limit := time.Now().Add(time.Minute); !ready(); time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(limit) || ctx.Err() != nil {
 			stop()
-			return nil, fmt.Errorf("%s was started and does not answer", server.Path)
+			return nil, fmt.Errorf("%s was started but does not respond", server.Path)
 		}
 	}
 	return stop, nil

@@ -27,12 +27,12 @@ const (
 const exitHelp = `Exit codes:
   0   every result is the expected one
   1   a violation was found
-  2   unknown: something was not tested, or not often enough
-  3   a result differs from what the scenario expects
+  2   unknown: something was not exercised often enough
+  3   a result differs from the scenario's expectation or the baseline
   4   nothing ran
-  5   a seed did not run the same way twice
-  64  the command line or a file is wrong
-  70  picklock itself failed`
+  5   two runs of one seed differed
+  64  invalid command line or input file
+  70  internal error`
 
 // exitCode is the exit code for a conclusion.
 func exitCode(c campaign.Conclusion) int {

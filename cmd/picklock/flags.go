@@ -85,7 +85,7 @@ func (f *searchFlags) readSeeds(text string) (scenarios.Seeds, error) {
 // registerBudget adds the flag that ends a search by time, to the commands whose result is worth something then.
 func (f *searchFlags) registerBudget(cmd *cobra.Command) {
 	cmd.Flags().DurationVar(&f.budget, "budget", 0,
-		"begin nothing new after this `time`, such as 30s or 5m (default no limit)")
+		"start no new run after this `time`, such as 30s or 5m (default no limit)")
 }
 
 // read looks at what no flag shows by itself. Without --seeds it takes the first so many; 0 leaves that to the
@@ -101,13 +101,13 @@ func (f *searchFlags) read(cmd *cobra.Command, seeds int) (err error) {
 		f.seeds = scenarios.SeedsUpTo(seeds)
 	}
 	if cmd.Flags().Changed("budget") && f.budget <= 0 {
-		return usage("--budget %v: want a time above zero, such as 30s", f.budget)
+		return usage("--budget %v: want a positive duration, such as 30s", f.budget)
 	}
 	if inPackage != nil && cmd.Flags().Changed("transport") && f.transport == runner.Direct {
 		return usage("--transport direct: a lock of --in uses its real client, which needs wire; leave the flag out")
 	}
 	if f.queue != "" && cmd.Flags().Changed("jobs") {
-		return usage("--jobs does not go with --queue: \"picklock work\" has it")
+		return usage("--jobs cannot be used with --queue: \"picklock work\" has it")
 	}
 	if err := f.readJobs(); err != nil {
 		return err
@@ -170,7 +170,7 @@ func outFolder(cmd *cobra.Command, otherwise string) (string, error) {
 	folder := otherwise
 	if flag := cmd.Flags().Lookup("out"); flag.Changed {
 		if folder = flag.Value.String(); folder == "" {
-			return "", usage("--out: want the name of a folder")
+			return "", usage("--out: want a directory name")
 		}
 	}
 	if err := disk.CheckFolder(folder); err != nil {

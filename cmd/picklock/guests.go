@@ -48,7 +48,7 @@ func (f *guestFlags) words() (words []string) {
 func (f *guestFlags) check(p *locktest.Package) error {
 	switch words, isGuest := f.words(), guest.Handles(p.Name); {
 	case !isGuest && len(words) > 0:
-		return usage("%s goes with --in and a file that is not Go", words[0])
+		return usage("%s needs --in and a file that is not Go", words[0])
 	case isGuest && !p.Clocks:
 		return usage("--machine-clocks is for Go packages; other languages always have simulated clocks")
 	}

@@ -39,10 +39,10 @@ func writeHelp(cmd *cobra.Command, _ []string) {
 		cmd.DisableFlagsInUseLine = true // they are listed
 		fmt.Fprintf(out, "Usage: %s\n\n%s\n\n%s\n", cmd.UseLine(), cmd.Example, cmd.Long)
 	} else {
-		fmt.Fprintln(out, cmd.Long)
+		fmt.Fprintf(out, "%s\n\n", cmd.Long)
 	}
 	list := func(title, group string) {
-		fmt.Fprintf(out, "\n%s:\n", title)
+		fmt.Fprintf(out, "%s:\n", title)
 		for _, c := range cmd.Commands() {
 			if c.IsAvailableCommand() && c.GroupID == group {
 				fmt.Fprintf(out, "  %-11s%s\n", c.Name(), c.Short)
@@ -57,7 +57,7 @@ func writeHelp(cmd *cobra.Command, _ []string) {
 		return
 	}
 	if cmd.HasAvailableSubCommands() {
-		list("Commands", "")
+		list("\nCommands", "")
 	}
 	fmt.Fprintf(out, "\nFlags:\n%s", cmd.LocalFlags().FlagUsagesWrapped(helpWidth))
 }
@@ -69,7 +69,7 @@ func unknownCommand(root *cobra.Command, word string) error {
 		near = []string{"--" + word}
 	}
 	if len(near) > 0 {
-		return usage("there is no command %q; did you mean %q?", word, near[0])
+		return usage("unknown command %q; did you mean %q?", word, near[0])
 	}
 	var names []string
 	for _, c := range root.Commands() {
@@ -77,7 +77,7 @@ func unknownCommand(root *cobra.Command, word string) error {
 			names = append(names, c.Name())
 		}
 	}
-	return usage("there is no command %q: want one of %s", word, strings.Join(names, ", "))
+	return usage("unknown command %q: want one of %s", word, strings.Join(names, ", "))
 }
 
 // flagError words an error about a flag, with the one that may have been meant.

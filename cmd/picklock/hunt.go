@@ -41,20 +41,19 @@ func newHunt() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hunt [SCENARIO] --impl LOCK | --in PACKAGE",
 		Short: "Find a seed that breaks a lock, and shrink it",
-		Long: `Hunt runs one seed after another until the lock fails. Then it drops from the
-run what the failure does not need, explains the steps that are left, and writes
-a folder with the replay file, history, trace, verdicts, page and plots.
+		Long: `Hunt runs seeds until one violates a property. It shrinks that run, prints the
+counterexample, and saves the replay file, history, trace and HTML report.
 
-With --in it tests the lock that a test of a package describes with
-picklock.Test. Without a SCENARIO it tries the whole suite, which every lock
-must pass.
+With --in it tests a lock that a package's test passes to picklock.Test. Without
+a SCENARIO it then searches the whole suite.
 
-Strategies decide when messages arrive; the seeds take them in turn.
+With a SCENARIO, seeds rotate through the scheduling strategies.
+--strategy exhaustive enumerates the schedules of a small scenario instead.
 
 Exit codes:
-  0   nothing found
-  1   found
-  2   the seeds did not test the lock, or the hunt was interrupted`,
+  0   no violation was found
+  1   a violation was found
+  2   the lock was not exercised, or the search was interrupted`,
 		Example: `  picklock hunt --in ./mylock
   picklock hunt dead-record --impl redis/getset
   picklock hunt late-release --in ./mylock --seeds 1-10000
@@ -69,15 +68,15 @@ Exit codes:
 		RunE: h.run,
 	}
 	h.flags.register(cmd, fmt.Sprintf("`seeds` to try, such as 1-500 (default 1-%d)", huntSeeds),
-		"`lock` to test; see \"picklock list\"", "`folder` to write (default "+outputFolder+"/SCENARIO/LOCK/seed-N)")
+		"`lock` to test; see \"picklock list\"", "output `directory` (default "+outputFolder+"/SCENARIO/LOCK/seed-N)")
 	h.flags.registerBudget(cmd)
 	h.flags.registerQueue(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&h.property, "property", "", "find only violations of this `property`, such as mutual-exclusion")
 	flags.StringVar(&h.mechanism, "find", "", "find only this known `bug`, such as R1")
-	parse(cmd, &h.strategies, "strategy", "`strategies` to take in turn: "+strings.Join(strategy.Names(), ", ")+
+	parse(cmd, &h.strategies, "strategy", "`strategies` to rotate through: "+strings.Join(strategy.Names(), ", ")+
 		"; or "+exhaustiveStrategy+" (default those that suit the scenario)", readStrategies)
-	flags.BoolVar(&h.noShrink, "no-shrink", false, "explain the run as it was found")
+	flags.BoolVar(&h.noShrink, "no-shrink", false, "report the run without shrinking it")
 	flags.IntVar(&h.deviations, "deviations", 0, "limit an exhaustive search to `N` deviations from the fastest schedule")
 	flags.BoolVar(&h.all, "all", false, "continue an exhaustive search and count all violations")
 	h.shrinking.register(cmd)
@@ -163,7 +162,7 @@ func (h *huntCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Cam
 	if len(args) == 0 {
 		for _, flag := range []string{"property", "find", "strategy"} {
 			if cmd.Flags().Changed(flag) {
-				return nil, usage("--%s is for a hunt with one scenario: name it", flag)
+				return nil, usage("--%s needs a SCENARIO argument", flag)
 			}
 		}
 		c.Until = []runner.Wanted{{}}

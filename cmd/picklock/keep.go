@@ -73,12 +73,12 @@ func (r *reporter) toKeep(rows []*campaign.Row, row *campaign.Row) (seeds []uint
 // standard error how far it is, where everything is, and which runs could not be kept.
 func (r *reporter) keepRuns(cmd *cobra.Command, rows []*campaign.Row) (map[*campaign.Row]*keptRun, error) {
 	errOut, violations := cmd.ErrOrStderr(), map[*campaign.Row]*keptRun{}
-	p := newProgress(errOut, "writing folders")
+	p := newProgress(errOut, "writing directories")
 	latest, written, missed := "", 0, []string(nil)
 	keep := func(row *campaign.Row, seed uint64, property checker.Property) *keptRun {
 		k, err := r.keepRun(row, seed, property)
 		if err != nil {
-			missed = append(missed, fmt.Sprintf("seed %d of %s could not be kept: %v", seed, row.Implementation, err))
+			missed = append(missed, fmt.Sprintf("seed %d of %s could not be saved: %v", seed, row.Implementation, err))
 			return nil
 		}
 		latest = k.place
@@ -110,7 +110,7 @@ func (r *reporter) keepRuns(cmd *cobra.Command, rows []*campaign.Row) (map[*camp
 	if written > 0 {
 		where := "to " + filepath.Join(r.out, latest)
 		if written > 1 {
-			where = "to folders in " + r.out + ", all on one page in " + filepath.Join(r.out, index.File)
+			where = "to directories in " + r.out + ", indexed in " + filepath.Join(r.out, index.File)
 		}
 		fmt.Fprintf(errOut, "%s written %s\n", quantity.Plural(written, "run"), visible.Line(where))
 	}
@@ -132,7 +132,7 @@ func (r *reporter) keepRun(row *campaign.Row, seed uint64, property checker.Prop
 		return k, err
 	}
 	if k.story == nil {
-		return nil, fmt.Errorf("%s does not show when it is run again", property)
+		return nil, fmt.Errorf("%s was not violated when the seed was rerun", property)
 	}
 	for _, fault := range outcome.Plan {
 		k.plan = append(k.plan, fault.String())

@@ -19,17 +19,16 @@ func newList() *cobra.Command {
 	return &cobra.Command{
 		Use:   "list [NAME]",
 		Short: "List scenarios and locks",
-		Long: `List prints every scenario with the bugs it must find, and every lock with its
-guarantees, its knobs, and the safeguards that can be switched off. With a NAME
-it prints only those that have it in their names, also of the suite for locks of
-any module, and the file of a scenario that has just that name.`,
+		Long: `List prints the built-in scenarios with their known bugs, and the built-in locks
+with their guarantees, options and mutants. NAME filters by substring and also
+searches the suite. If it is a scenario's exact name, its file is printed.`,
 		Example: `  picklock list
   picklock list dead-record
   picklock list redis/`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			out, name, found := cmd.OutOrStdout(), strings.Join(args, ""), false
-			title := "SCENARIOS, with the result that each lock must have\n"
+			title := "SCENARIOS, with the expected result of each lock\n"
 			wanted := func(candidate string) bool {
 				if !strings.Contains(candidate, name) {
 					return false
@@ -46,7 +45,7 @@ any module, and the file of a scenario that has just that name.`,
 					fmt.Fprintf(out, "\n%s", s.Text)
 				}
 			}
-			title = "\nTHE SUITE, for locks of any module\n"
+			title = "\nTHE SUITE, for user-supplied locks\n"
 			for _, s := range wholeSuite() {
 				if name != "" && wanted(s.Name) {
 					fmt.Fprintf(out, "\n%s", s.Text)
@@ -112,13 +111,13 @@ func listImplementation(out io.Writer, e impl.Entry) {
 	writeWrapped(out, "  ", "", e.About)
 	writeWrapped(out, "  ", "  ", "guarantees: "+guaranteesText(e.Guarantees))
 	if len(e.Knobs) > 0 {
-		fmt.Fprintln(out, "  knobs:")
+		fmt.Fprintln(out, "  options:")
 	}
 	for _, knob := range e.Knobs {
 		writeWrapped(out, "    ", "  ", fmt.Sprintf("%s (default %s): %s", knob.Name, knob.Default, knob.About))
 	}
 	if len(e.Ablations) > 0 {
-		fmt.Fprintf(out, "  with a safeguard switched off (quote the names in a shell):\n")
+		fmt.Fprintf(out, "  mutants (quote the names in a shell):\n")
 	}
 	for _, a := range e.Ablations {
 		writeWrapped(out, "    ", "  ", fmt.Sprintf("%s!%s: %s", e.Name, a.Name, a.About))
@@ -134,7 +133,7 @@ func guaranteesText(p impl.Guarantees) string {
 		{p.Reentrant, "reentrancy"},
 		{p.Leased, "a lease"},
 		{p.Fenced, "fencing tokens"},
-		{p.NotifiesLoss, "notice of loss"},
+		{p.NotifiesLoss, "loss notification"},
 		{p.Fair, "fairness"},
 		{p.Replicated, "holds that survive a failover"},
 	} {

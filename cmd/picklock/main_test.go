@@ -250,7 +250,7 @@ func TestInterrupt(t *testing.T) {
 		t.Errorf("the exit code is %d, want %d", code, exitUnknown)
 	}
 	want := regexp.MustCompile(`(?s)^RESULT[^\n]*\nas expected[^\n]*\n\n` +
-		`interrupted after [12]\d\d\d of 3000 seeds, nothing failed; go on with: picklock run --resume\n$`)
+		`interrupted after [12]\d\d\d of 3000 seeds, nothing failed; resume with: picklock run --resume\n$`)
 	if !want.Match(text) {
 		t.Errorf("it prints\n%s", text)
 	}
@@ -268,7 +268,7 @@ func TestInterruptAtOnce(t *testing.T) {
 	if code != exitUnknown || stderr.Len() > 0 {
 		t.Errorf("the exit code is %d, want %d; it says %q", code, exitUnknown, stderr.String())
 	}
-	want := regexp.MustCompile(`^interrupted after 0 of \d+ seeds, nothing failed; go on with: \S+ run --resume\n$`)
+	want := regexp.MustCompile(`^interrupted after 0 of \d+ seeds, nothing failed; resume with: \S+ run --resume\n$`)
 	if !want.MatchString(stdout.String()) {
 		t.Errorf("it prints\n%s", stdout.String())
 	}

@@ -90,7 +90,7 @@ func same(t *testing.T, what string, page, written []string) {
 		}
 	}
 	if len(written) == 0 {
-		t.Errorf("%s: nothing is written", what)
+		t.Errorf("%s: nothing was written", what)
 	}
 	for i, name := range page {
 		if slices.Contains(page[:i], name) {
@@ -447,8 +447,10 @@ func structKeys(types map[string]*ast.StructType, s *ast.StructType, at string) 
 			of = pointer.X
 		}
 		if word, isName := of.(*ast.Ident); isName && types[word.Name] != nil {
-			keys = append(keys, structKeys(types, types[word.Name], at+key+brackets+".")...)
-			continue
+			if inner := structKeys(types, types[word.Name], at+key+brackets+"."); inner != nil { // else it marshals as text
+				keys = append(keys, inner...)
+				continue
+			}
 		}
 		keys = append(keys, at+key)
 	}

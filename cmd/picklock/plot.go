@@ -34,7 +34,7 @@ type figureFlags struct {
 }
 
 func (f *figureFlags) register(cmd *cobra.Command) {
-	parse(cmd, &f.width, "width", "`width` on paper, such as 85mm, with type of 7 pt; captions.txt has the captions",
+	parse(cmd, &f.width, "width", "`width` on paper, such as 85mm, with 7 pt text; captions.txt has the captions",
 		readWidth)
 	cmd.Flags().StringVar(&f.title, "title", "", "with --width, the `title` of the figures (default none)")
 }
@@ -50,9 +50,9 @@ func readWidth(text string) (vg.Length, error) {
 func newPlot() *cobra.Command {
 	p := &plotCommand{}
 	cmd := &cobra.Command{
-		Use:   "plot FOLDER|FILE...",
+		Use:   "plot DIR|FILE...",
 		Short: "Plot waits, handoffs, queues and fairness",
-		Long: `Plot draws histories: of a run, of every run below a folder, or of a file such
+		Long: `Plot draws histories: of a run, of every run below a directory, or of a file such
 as history.jsonl, also from another tool. It writes each plot as SVG, PNG,
 PDF and CSV. Plots that compare locks combine all runs of each; those over time
 take one run.
@@ -65,7 +65,7 @@ It exits 0 if it drew something, and 2 if not.`,
 	flags := cmd.Flags()
 	p.kinds = chart.PlotKinds()
 	parse(cmd, &p.kinds, "kind", "`kinds` of plots: "+strings.Join(p.kinds, ", ")+" (default all)", readKinds)
-	flags.String("out", "", "`folder` to write (default "+filepath.ToSlash(plotFolder())+")")
+	flags.String("out", "", "output `directory` (default "+filepath.ToSlash(plotFolder())+")")
 	p.figures.register(cmd)
 	return cmd
 }
@@ -75,7 +75,7 @@ func plotFolder() string { return filepath.Join(outputFolder, "plots") }
 
 func (p *plotCommand) run(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
-		return usage("want the folder of a run, or a file as history.jsonl is")
+		return usage("want the directory of a run, or a history file")
 	}
 	folder, err := outFolder(cmd, plotFolder())
 	if err != nil {
@@ -190,7 +190,7 @@ func findRuns(args []string) ([]string, error) {
 			return nil, disk.Plain(err)
 		}
 		if len(runs) == found {
-			return nil, fmt.Errorf("%s: there is no %s in it or below it; name the folder of a run", arg, historyFile)
+			return nil, fmt.Errorf("%s: there is no %s in it or below it; name the directory of a run", arg, historyFile)
 		}
 	}
 	return runs, nil

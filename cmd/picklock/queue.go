@@ -94,9 +94,8 @@ func newWork() *cobra.Command {
 		Short: "Run seeds for picklock on another machine",
 		// The list of commands has to fit on a terminal, and "run --queue" says this one.
 		Hidden: true,
-		Long: `Work runs the seeds that "picklock run --queue" shares out, until none are left.
-Start it on as many machines as you like, before or after the run, and kill it
-whenever you like: what it was running goes to another one.
+		Long: `Work runs seeds from the queue of "picklock run --queue" until none are left.
+Workers can start and stop at any time; unfinished seeds are reassigned.
 
 Every machine needs the same build of picklock, and with --in the same package.`,
 		Example: `  picklock work nats://10.0.0.5:4222

@@ -32,39 +32,38 @@ type replayCommand struct {
 func newReplay() *cobra.Command {
 	r := &replayCommand{}
 	cmd := &cobra.Command{
-		Use:        "replay FILE|FOLDER",
-		Short:      "Run a violation again; shrink it; compare two runs",
+		Use:        "replay FILE|DIR",
+		Short:      "Replay, shrink or compare saved runs",
 		SuggestFor: []string{"shrink", "diff"},
-		Long: `Replay runs again what hunt has found or run has kept, and explains the
-violation step by step. The same file always gives the same run.
+		Long: `Replay repeats a saved run and prints its counterexample. The run is identical
+if the lock is deterministic and neither it nor picklock has changed.
 
---shrink drops from the run what the violation does not need: faults, clients,
-operations. What is left is a run of its own, with a script to read and to
-change, shrunk.txt.
+--shrink removes the faults, clients and operations that the violation does not
+need, and saves the result with an editable script, shrunk.txt.
 
---against shows the first event at which two runs differ, and what led to it.
-Both can be a folder, a replay file, a script or a trace (trace.jsonl).
+--against shows the first event at which two runs differ, and its causes. Each
+can be a run directory, a replay file, a script or a trace.
 
-A script says what its run must print; --rewrite updates that.
+A script includes its expected output; --rewrite updates that.
 
 Exit codes:
   0   no violation, or the runs are the same
-  1   the violation appears again, or the runs differ
-  3   a script printed something else
-  5   the same file and the same picklock gave another run`,
+  1   the violation was reproduced, or the runs differ
+  3   a script's output differs from what it expects
+  5   the run was nondeterministic`,
 		Example: `  picklock replay picklock-out/latest
   picklock replay picklock-out/latest --shrink
   picklock replay replay.txt --against trace.jsonl
   picklock replay shrunk.txt --rewrite
   picklock replay picklock-out/late-release/TestMyLock/seed-3 --in ./mylock`,
-		Args: oneArgument("one replay file or script, or a folder with a replay file"),
+		Args: oneArgument("one replay file or script, or a directory with a replay file"),
 		RunE: r.run,
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&r.shrink, "shrink", false, "shrink the run")
 	r.shrinking.register(cmd)
 	flags.StringVar(&r.out, "out", "",
-		"`folder` to write with page, story and plots (default with --shrink "+shrunkFolder+
+		"`directory` for the report and plots (default with --shrink "+shrunkFolder+
 			" beside the replay file, else none)")
 	flags.StringVar(&r.against, "against", "", "compare with this `run`")
 	flags.BoolVar(&r.rewrite, "rewrite", false, "update the script")
@@ -80,7 +79,7 @@ func (r *replayCommand) run(cmd *cobra.Command, args []string) error {
 	out, name := cmd.OutOrStdout(), args[0]
 	if r.out != "" && !r.shrink {
 		if sameFolder(r.out, name) || sameFolder(r.out, filepath.Dir(name)) {
-			return usage("--out: %s holds the run that is to be replayed; want another folder", r.out)
+			return usage("--out: %s contains the run to replay; choose another directory", r.out)
 		}
 		if err := reports.Replaceable(r.out); err != nil {
 			return usage("--out: %s: %w", r.out, err)
@@ -97,7 +96,7 @@ func (r *replayCommand) run(cmd *cobra.Command, args []string) error {
 	case script:
 		return r.replayScript(out, name)
 	case r.rewrite:
-		return usage("--rewrite is for scripts, and %s is none", name)
+		return usage("--rewrite needs a script, and %s is not one", name)
 	}
 	return r.replay(out, name)
 }
@@ -130,11 +129,11 @@ func (r *replayCommand) check(cmd *cobra.Command) error {
 		}
 	}
 	if len(given) > 1 {
-		return usage("--%s and --%s do not go together", given[0], given[1])
+		return usage("--%s and --%s cannot be used together", given[0], given[1])
 	}
 	for _, name := range []string{"shrink-budget", "shrink-runs"} {
 		if cmd.Flags().Changed(name) && !r.shrink {
-			return usage("--%s goes with --shrink", name)
+			return usage("--%s needs --shrink", name)
 		}
 	}
 	if cmd.Flags().Changed("out") && !r.shrink {
@@ -165,11 +164,11 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	writeSameness(out, file, played, setup.Transport)
 	switch {
 	case played.Shows:
-		writeLine(out, "the violation shows again: ", file.Violation())
+		writeLine(out, "violation reproduced: ", file.Violation())
 	case file.Holds:
 		writeLine(out, "not violated, as the file says: ", file.Violation())
 	default:
-		writeLine(out, "the violation does not show: ", file.Violation())
+		writeLine(out, "violation not reproduced: ", file.Violation())
 	}
 	if err := r.keep(out, setup, played.Outcome); err != nil {
 		return err

@@ -244,7 +244,7 @@ func (r *reporter) writeText(ctx context.Context, out io.Writer, rows []*campaig
 		return
 	}
 	if result.LeftOut > 0 {
-		fmt.Fprintf(out, "%s left out: enough had failed\n", quantity.Plural(result.LeftOut, "row"))
+		fmt.Fprintf(out, "%s skipped because of --max-failures\n", quantity.Plural(result.LeftOut, "row"))
 	}
 	if result.Seeds < result.AllSeeds && result.LeftOut == 0 && len(own) > mostListed {
 		fmt.Fprintf(out, "the budget ended after %d of %d seeds\n", result.Seeds, result.AllSeeds)
@@ -273,7 +273,7 @@ func (r *reporter) writeInterrupted(out io.Writer, result *ci.Campaign) {
 	if r.baseline != nil {
 		words = append(words, "--baseline", r.baseline.Source)
 	}
-	fmt.Fprintf(out, "interrupted after %d of %s, %s; go on with: %s\n", result.Seeds,
+	fmt.Fprintf(out, "interrupted after %d of %s, %s; resume with: %s\n", result.Seeds,
 		quantity.Plural(result.AllSeeds, "seed"), so, again(words...))
 }
 
@@ -341,7 +341,7 @@ func showDivergence(out io.Writer, setup runner.Setup, dir string) {
 		writeLine(out, "", err.Error())
 		return
 	case difference == "":
-		fmt.Fprintf(out, "seed %d ran the same way %d times in one process; its difference does not show there\n",
+		fmt.Fprintf(out, "seed %d ran the same way %d times in one process; the difference was not reproduced\n",
 			setup.Seed, tries+1)
 		return
 	}
@@ -349,7 +349,7 @@ func showDivergence(out io.Writer, setup runner.Setup, dir string) {
 	err = disk.Replace(dir, disk.File{Name: "run-1.jsonl", Write: one.Trace.WriteJSONL},
 		disk.File{Name: "run-2.jsonl", Write: other.Trace.WriteJSONL})
 	if err != nil {
-		writeLine(out, "", "the traces could not be kept: "+err.Error())
+		writeLine(out, "", "the traces could not be saved: "+err.Error())
 		return
 	}
 	writeLine(out, "", "both traces are in "+dir)

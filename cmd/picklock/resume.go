@@ -132,7 +132,7 @@ func (r *runCommand) nextSeeds(errOut io.Writer) (scenarios.Seeds, error) {
 		err = nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("--seeds next: %s holds no number of a seed: %w", file, cause(err))
+		return nil, fmt.Errorf("--seeds next: %s does not contain a seed number: %w", file, cause(err))
 	}
 	seeds := scenarios.Seeds{{First: last + 1, Last: last + nextSeeds}}
 	fmt.Fprintf(errOut, "the next seeds are %s; --seeds %s runs them again\n", seeds, seeds)

@@ -118,7 +118,7 @@ func version() string {
 // noArguments refuses arguments.
 func noArguments(_ *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return usage("%q: there is nothing to name here", args[0])
+		return usage("%q: this command takes no arguments", args[0])
 	}
 	return nil
 }

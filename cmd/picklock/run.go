@@ -38,22 +38,19 @@ func newRun() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run [SCENARIO...]",
 		Short: "Run scenarios and check the results",
-		Long: `Run is the gate for CI. It runs each scenario against the locks that it names,
-many seeds each, and fails if a known bug is missed or a new violation appears.
-A SCENARIO is a name from "picklock list" or a YAML file; the default is every
-scenario that comes with picklock.
+		Long: `Run tests each scenario against its locks with many seeds, for CI. It fails if
+there is an unexpected violation or a known bug is missed. A SCENARIO is a name
+from "picklock list" or a YAML file. The default is every built-in scenario, or
+with --in the suite for that package's locks.
 
-It replays pinned runs first: the replay files and scripts below the folder
-scenarios. Once a bug is fixed, change "violated" to "holds" in its replay file.
+Regression cases run first: the replay files and scripts below the directory
+"scenarios". After fixing a bug, change "violated" to "holds" in its file.
 
-The first unexpected violation of each row, up to five, goes to a folder with
-its story, page and plots; --keep writes more. The last line counts the rows
-that passed and failed. The hash above it is the same on every machine.
+A row is one lock in one scenario. The first unexpected violation of up to five
+rows is saved with its counterexample and HTML report; --keep saves more.
 
---resume continues a run that was interrupted, even killed. With --queue
-other machines run the seeds.
-
-With --in it tests the locks of a package, by default with the whole suite.
+--resume continues an interrupted or killed run. To use several machines, run
+--shard on each and then "picklock merge", or use --queue.
 
 ` + exitHelp,
 		Example: `  picklock run
@@ -64,10 +61,10 @@ With --in it tests the locks of a package, by default with the whole suite.
 		RunE: r.run,
 	}
 	r.flags.next = &r.next
-	r.flags.register(cmd, "`seeds` to run, such as 1-500 or 7,9, or next: 1000 that no run with next "+
-		"had before (default as many as each scenario needs)",
+	r.flags.register(cmd, "`seeds` to run, such as 1-500 or 7,9, or next: 1000 that earlier runs have not "+
+		"used (default as many as each scenario needs)",
 		"`locks` to test, with commas (default those that the scenario names)",
-		"`folder` for runs, and for --resume (default "+outputFolder+")")
+		"output `directory`, also for --resume (default "+outputFolder+")")
 	r.flags.registerBudget(cmd)
 	r.flags.registerQueue(cmd)
 	flags := cmd.Flags()
@@ -77,11 +74,11 @@ With --in it tests the locks of a package, by default with the whole suite.
 		" (default the scenario's)", func(name string) (string, error) { return name, strategy.Check(name) })
 	parse(cmd, &r.strict, "strict", "`warnings` that fail the run: all, or names with commas", scenarios.ParseWarnings)
 	flags.BoolVar(&r.twice, "twice", false, "run every seed twice and compare")
-	flags.BoolVar(&r.resume, "resume", false, "continue the run in the folder of --out")
+	flags.BoolVar(&r.resume, "resume", false, "continue the run in the directory of --out")
 	flags.IntVar(&r.mostFailures, "max-failures", 0, "stop after `N` rows have failed (default never)")
-	parse(cmd, &r.keeping, "keep", "`runs` that get a folder: unexpected (violations), first (also the first of "+
-		"each row) or all (default unexpected; a single run always does)", parseKeeping)
-	flags.StringVar(&r.pinned, "pinned", search.PinnedFolder, "`folder` of pinned runs to replay first (\"\" = none)")
+	parse(cmd, &r.keeping, "keep", "`runs` to save: unexpected (violations), first (also the first of "+
+		"each row) or all (default unexpected; a single run is always saved)", parseKeeping)
+	flags.StringVar(&r.pinned, "pinned", search.PinnedFolder, "`directory` of regression cases (\"\" = none)")
 	return cmd
 }
 
@@ -120,7 +117,7 @@ func (r *runCommand) playPinned(cmd *cobra.Command, locks []string) (rows []ci.R
 		return nil, nil
 	}
 	if info, err := os.Stat(r.pinned); cmd.Flags().Changed("pinned") && (err != nil || !info.IsDir()) {
-		return nil, usage("--pinned: there is no folder %s", r.pinned)
+		return nil, usage("--pinned: there is no directory %s", r.pinned)
 	}
 	files, err := search.Pinned(r.pinned)
 	if err != nil {

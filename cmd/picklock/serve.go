@@ -20,11 +20,11 @@ import (
 func newServe() *cobra.Command {
 	var listen string
 	cmd := &cobra.Command{
-		Use:   "serve [FOLDER]",
+		Use:   "serve [DIR]",
 		Short: "Show runs in a browser",
-		Long: `Serve shows a folder of runs, by default ` + outputFolder + `, in a browser on this
+		Long: `Serve shows a directory of runs, by default ` + outputFolder + `, in a browser on this
 machine: an index by verdict, the progress of campaigns, and every file of a
-run. It writes nothing, and shows nothing outside the folder.`,
+run. It writes nothing, and shows nothing outside the directory.`,
 		Example: `  picklock serve
   picklock serve picklock-out --listen 127.0.0.1:0`,
 		Args: cobra.ArbitraryArgs,
@@ -33,7 +33,7 @@ run. It writes nothing, and shows nothing outside the folder.`,
 			if len(args) == 1 {
 				folder = args[0]
 			} else if len(args) > 1 {
-				return usage("want one folder, not %d", len(args))
+				return usage("want one directory, not %d", len(args))
 			}
 			return serveFolder(cmd, folder, listen)
 		},
@@ -59,7 +59,7 @@ func serve(cmd *cobra.Command, listen, line string, run func(context.Context, ne
 func serveFolder(cmd *cobra.Command, folder, listen string) error {
 	root, err := os.OpenRoot(folder)
 	if err != nil {
-		return fmt.Errorf("%s: %w; want a folder of runs", folder, cause(err))
+		return fmt.Errorf("%s: %w; want a directory of runs", folder, cause(err))
 	}
 	defer root.Close()
 	return serve(cmd, listen, "http://%s/ shows "+visible.Line(folder),

@@ -25,11 +25,10 @@ import (
 func newServer() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:        "server",
-		Short:      "Run a Redis or ZooKeeper that fails on demand",
+		Short:      "Run a Redis or ZooKeeper with fault injection",
 		SuggestFor: []string{"redis", "timeserver", "zookeeper"},
-		Long: `Server runs the Redis or the ZooKeeper of the simulated runs in real time, for
-programs on this machine. It starts empty, keeps everything in memory, and fails
-as the lines of --faults say.`,
+		Long: `Server runs the simulated Redis or ZooKeeper in real time, on loopback. It
+starts empty, keeps its data in memory, and injects the faults of --faults.`,
 		Example: `  picklock server redis --port 7777 --faults -
   picklock server zookeeper --clients c1,c2 --faults faults.txt`,
 		Args: cobra.ArbitraryArgs,
@@ -44,10 +43,10 @@ func newServerRedis() *cobra.Command {
 	var to, release string
 	cmd := &cobra.Command{
 		Use:   "redis",
-		Short: "Run a Redis that fails on demand",
-		Long: `Server redis runs a Redis in memory, or stands in front of the one at --to. With
---faults - it reads a fault from each line of standard input, answers "ok" or
-what is wrong, and ends with its input.`,
+		Short: "Run a Redis with fault injection",
+		Long: `Server redis runs an in-memory Redis, or a proxy for the one at --to. With
+--faults - it reads one fault per line from standard input, replies "ok" or an
+error, and exits when the input ends.`,
 		Example: `  picklock server redis --port 7777 --faults -
   lose reply of client>redis on client before SET`,
 		Args: noArguments,
@@ -73,7 +72,7 @@ what is wrong, and ends with its input.`,
 	}
 	f.register(cmd, 6379)
 	cmd.Flags().StringVar(&release, "server-version", "", "`release` to imitate, such as redis-8.8 or valkey-9.1")
-	cmd.Flags().StringVar(&to, "to", "", "`address` of a Redis to stand in front of, such as 127.0.0.1:6379")
+	cmd.Flags().StringVar(&to, "to", "", "`address` of a Redis to proxy, such as 127.0.0.1:6379")
 	return cmd
 }
 
@@ -82,10 +81,10 @@ func newServerZooKeeper() *cobra.Command {
 	var tick time.Duration
 	cmd := &cobra.Command{
 		Use:   "zookeeper",
-		Short: "Run a ZooKeeper that fails on demand",
-		Long: `Server zookeeper runs a ZooKeeper in memory. With --faults - it reads a fault
-from each line of standard input, answers "ok" or what is wrong, and ends with
-its input.`,
+		Short: "Run a ZooKeeper with fault injection",
+		Long: `Server zookeeper runs an in-memory ZooKeeper. With --faults - it reads one fault
+per line from standard input, replies "ok" or an error, and exits when the input
+ends.`,
 		Example: `  picklock server zookeeper --port 7777 --faults -
   expire session of client`,
 		Args: noArguments,
@@ -107,9 +106,9 @@ func newServerTime() *cobra.Command {
 	var port int
 	cmd := &cobra.Command{
 		Use:   "time",
-		Short: "Tell the time to the published Redis lock",
-		Long: `Server time runs the time server of the published Redis lock, which judges its
-leases by that clock. Simulated runs bring their own.`,
+		Short: "Run the time server of the GETSET lock",
+		Long: `Server time runs the time server by which the GETSET lock measures its leases.
+Simulated runs have their own.`,
 		Example: "  picklock server time",
 		Args:    noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -139,17 +138,17 @@ type serverFlags struct {
 func (f *serverFlags) register(cmd *cobra.Command, port int) {
 	registerPort(cmd, &f.port, port)
 	cmd.Flags().StringSliceVar(&f.clients, "clients", []string{"client"},
-		"`names` for faults to tell clients apart: each has a port, from --port on")
+		"`names` of clients, for faults; they get consecutive ports from --port")
 	cmd.Flags().StringVar(&f.faults, "faults", "",
-		"`file` with a fault on each line, to which more can be added; - reads standard input")
-	cmd.Flags().StringVar(&f.record, "record", "", "`file` to write what the server granted, for picklock check")
-	cmd.Flags().StringVar(&f.lock, "lock", "", "`name` of the lock to record: its key, or the node above those who wait")
+		"`file` with one fault per line, watched for additions; - reads standard input")
+	cmd.Flags().StringVar(&f.record, "record", "", "`file` for the history of grants, for picklock check")
+	cmd.Flags().StringVar(&f.lock, "lock", "", "`name` of the lock to record: its key, or the parent node of its waiters")
 }
 
 // relay stands in front of the Redis at an address.
 func (f *serverFlags) relay(cmd *cobra.Command, to string) error {
 	if f.record != "" {
-		return usage("--record: what the Redis at %s grants is not known here", to)
+		return usage("--record: cannot record through a proxy to %s", to)
 	}
 	probe, err := net.DialTimeout("tcp", to, 5*time.Second)
 	if err != nil {
@@ -211,7 +210,7 @@ func (f *serverFlags) serve(
 // write writes what was recorded, if that is wanted.
 func (f *serverFlags) write(recording *runner.Recording) error {
 	if (f.record == "") != (f.lock == "") {
-		return usage("--record FILE and --lock NAME go together")
+		return usage("--record FILE and --lock NAME must be used together")
 	}
 	if f.record == "" {
 		return nil

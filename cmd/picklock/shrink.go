@@ -36,7 +36,7 @@ func (f *shrinkFlags) register(cmd *cobra.Command) {
 // check reports flags that make no sense.
 func (f *shrinkFlags) check() error {
 	if f.budget <= 0 {
-		return usage("--shrink-budget %v: want a time above zero, such as 10s", f.budget)
+		return usage("--shrink-budget %v: want a positive duration, such as 10s", f.budget)
 	}
 	if f.runs < 0 {
 		return usage("--shrink-runs %d: want a number of runs, such as 500", f.runs)
@@ -60,14 +60,14 @@ func (r *replayCommand) shrinkReplay(cmd *cobra.Command, name string) error {
 	out := filepath.Join(folder, shrunkFolder)
 	if cmd.Flags().Changed("out") {
 		if out = r.out; out == "" {
-			return usage("--out: want the name of a folder")
+			return usage("--out: want a directory name")
 		}
 	}
 	if err := disk.CheckFolder(out); err != nil {
 		return usage("--out: %w", err)
 	}
 	if sameFolder(out, folder) {
-		return usage("--out: %s holds the run that is to be shrunk; want another folder", out)
+		return usage("--out: %s contains the run to shrink; choose another directory", out)
 	}
 	if err := reports.Replaceable(out); err != nil {
 		return usage("--out: %s: %w", out, err)

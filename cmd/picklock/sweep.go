@@ -44,7 +44,7 @@ func newSweep() *cobra.Command {
 	s := &sweepCommand{}
 	cmd := &cobra.Command{
 		Use:   "sweep [SCENARIO] --vary clients=2,4,8",
-		Short: "Compare locks while clients, latency or a fault grow",
+		Short: "Compare locks as clients, latency or a fault vary",
 		Long: `Sweep runs several locks with the same seeds while a quantity grows. It compares
 throughput, waits, handoffs, requests, wake-ups and fairness: in a table, in
 plots, and in sweep.csv with one row for each run. Without a SCENARIO clients
@@ -68,10 +68,10 @@ Violations do not change the exit code: it is 0, or 2 if a run failed.`,
 	}
 	s.flags.register(cmd, fmt.Sprintf("`seeds` of each combination (default 1-%d)", sweepSeeds),
 		"`locks` to compare, with commas (default those that the scenario names, or "+strings.Join(sweepLocks, ", ")+")",
-		"`folder` to write (default "+outputFolder+"/sweep/SCENARIO/QUANTITY)")
+		"output `directory` (default "+outputFolder+"/sweep/SCENARIO/QUANTITY)")
 	s.flags.registerBudget(cmd)
 	s.figures.register(cmd)
-	parse(cmd, &s.find, "find", "count only runs that break this `property`, or by this known bug, such as R1",
+	parse(cmd, &s.find, "find", "count only runs that violate this `property` or show this bug pattern, such as R1",
 		knownFinding)
 	parse(cmd, &s.vary, "vary", "`quantity` to vary and its values, such as clients=2,4,8", s.another)
 	return cmd
@@ -135,14 +135,14 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	case err != nil:
 		return err
 	case ctx.Err() != nil:
-		return &exitError{exitUnknown, fmt.Sprintf("interrupted after %d of %s; nothing is written", ran,
+		return &exitError{exitUnknown, fmt.Sprintf("interrupted after %d of %s; nothing was written", ran,
 			quantity.Plural(all, "run"))}
 	case ran == 0:
-		return &exitError{exitNothingRan, "the time was over before a run was done; nothing is written"}
+		return &exitError{exitNothingRan, "the budget ended before any run finished; nothing was written"}
 	}
 	out := cmd.OutOrStdout()
 	if ran < all {
-		fmt.Fprintf(out, "the time was over after %d of %s\n\n", ran, quantity.Plural(all, "run"))
+		fmt.Fprintf(out, "the budget ended after %d of %s\n\n", ran, quantity.Plural(all, "run"))
 	}
 	if !cmd.Flags().Changed("out") {
 		folder = s.ownFolder(folder, table)

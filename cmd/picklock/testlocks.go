@@ -39,7 +39,7 @@ func takesPackage(cmd *cobra.Command) *cobra.Command {
 			return err
 		}
 		if !cmd.Flags().Changed("in") && cmd.Flags().Changed("machine-clocks") {
-			return usage("--machine-clocks goes with --in")
+			return usage("--machine-clocks needs --in")
 		} else if !cmd.Flags().Changed("in") {
 			return run(cmd, args)
 		}

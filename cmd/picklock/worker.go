@@ -16,7 +16,7 @@ import (
 func newWorker() *cobra.Command {
 	worker := &cobra.Command{
 		Use:    "worker",
-		Short:  "Runs seeds for another picklock process",
+		Short:  "Run seeds for another picklock process",
 		Hidden: true,
 		Args:   noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {

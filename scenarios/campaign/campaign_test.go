@@ -318,7 +318,7 @@ func TestFaultThatNeverStrikes(t *testing.T) {
 		withFault("maybe 1/2 pause c1 for 100ms at 50ms"))
 	c.Implementations = []string{"redis/setnx-px"}
 	rows := runCampaign(t, c)
-	if got := rows[0].Judgement; got.Conclusion != Inconclusive || !strings.Contains(got.Reasons[0].Text, "never struck") {
+	if got := rows[0].Judgement; got.Conclusion != Inconclusive || !strings.Contains(got.Reasons[0].Text, "never injected") {
 		t.Errorf("a fault that cannot strike: %+v", got)
 	}
 	if got := rows[1].Faults[0]; got.Planned != 12 || got.Struck != 12 {
@@ -577,7 +577,7 @@ func TestHunt(t *testing.T) {
 func TestPreyErrors(t *testing.T) {
 	s := mustLoad(t, "dead-record")
 	for _, test := range []struct{ property, by, want string }{
-		{"", "R99", `no mechanism is named "R99"`},
+		{"", "R99", `no bug pattern is named "R99"`},
 		{"peace", "", `no property is named "peace"`},
 	} {
 		_, err := Prey(s, "redis/getset", test.property, test.by)

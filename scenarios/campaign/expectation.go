@@ -25,16 +25,16 @@ func (j *judging) finds() {
 		switch place := row.Seeds.Place(first); {
 		case found && (fresh || place <= find.Within):
 		case found:
-			j.add(Unexpected, KindNotFound, one(first), "%s was to be found within %d seeds and is found in the %s, "+
+			j.add(Unexpected, KindNotFound, one(first), "%s was expected within %d seeds but first occurred in the %s, "+
 				"seed %d", find.What, find.Within, ordinal(place), first)
 		case row.Ran < find.Within:
-			j.add(Inconclusive, KindUntested, nil, "%s is to be found within %d seeds and only %d were run; run at "+
+			j.add(Inconclusive, KindUntested, nil, "%s is expected within %d seeds and only %d were run; run at "+
 				"least %d", find.What, find.Within, row.Ran, find.Within)
 		case fresh && row.Ran/freshFactor < find.Within:
 			j.add(AsExpected, KindNotFound, nil, "%s did not occur in these %d seeds, which can be chance: it must occur in "+
 				"seeds 1-%d, or in any %d", find.What, row.Ran, find.Within, freshFactor*find.Within)
 		default:
-			j.add(Unexpected, KindNotFound, row.Seeds, "%s was to be found within %d seeds and is not found in %d", find.What,
+			j.add(Unexpected, KindNotFound, row.Seeds, "%s was expected within %d seeds but was not found in %d", find.What,
 				find.Within, row.Ran)
 		}
 	}
@@ -119,7 +119,7 @@ func (j *judging) violations() {
 	}
 	if n := row.Leaks.Seeds; n > 0 && fails(Leaks) {
 		first := row.Leaks.First[0]
-		j.add(Unexpected, KindLeak, one(first.Seed), "seed %d left goroutines behind%s: %s", first.Seed,
+		j.add(Unexpected, KindLeak, one(first.Seed), "seed %d leaked goroutines%s: %s", first.Seed,
 			others(n), first.Text).Property = Leaks
 	}
 	if len(tolerated) > 0 {

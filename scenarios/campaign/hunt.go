@@ -15,7 +15,7 @@ import (
 // most telling first, and where it says nothing, any broken guarantee.
 func Prey(s *scenarios.Scenario, implementation, property, by string) ([]runner.Wanted, error) {
 	if by != "" && !mechanism.Known(by) {
-		return nil, fmt.Errorf("no mechanism is named %q: want a number or a name, such as %s or %s", by,
+		return nil, fmt.Errorf("no bug pattern is named %q: want a number or a name, such as %s or %s", by,
 			mechanism.LoserEnters.Ref, mechanism.LoserEnters.Name)
 	}
 	if property != "" && !checker.Property(property).Known() {

@@ -102,7 +102,7 @@ func documentOf(c *Campaign, b Build) journalDocument {
 func BeginJournal(dir string, c *Campaign, b Build) (*Journal, error) {
 	j := &Journal{dir: dir, document: documentOf(c, b)}
 	if err := j.begin(); err != nil {
-		return nil, fmt.Errorf("the campaign cannot be kept: %w", err)
+		return nil, fmt.Errorf("the campaign cannot be saved: %w", err)
 	}
 	return j, nil
 }
@@ -149,11 +149,11 @@ func ReadJournal(dir string) (*Journal, error) {
 		return nil, err
 	}
 	if err := decode(text, &j.document); err != nil {
-		return nil, fmt.Errorf("%s: %w; begin the campaign anew", name, err)
+		return nil, fmt.Errorf("%s: %w; start a new campaign", name, err)
 	}
 	if j.document.Schema != journalSchema && j.document.Schema != journalSchemaV1 {
-		return nil, fmt.Errorf("%s: its schema is %q and this program reads %q; use the version that wrote it, or begin the "+
-			"campaign anew", name, j.document.Schema, journalSchema)
+		return nil, fmt.Errorf("%s: its schema is %q and this program reads %q; use the version that wrote it, or start a "+
+			"new campaign", name, j.document.Schema, journalSchema)
 	}
 	return j, j.readResults()
 }
@@ -185,7 +185,7 @@ func (j *Journal) readResults() error {
 			return err
 		}
 		if err := read(line); err != nil {
-			return fmt.Errorf("%s:%d: %w; begin the campaign anew", name, number, err)
+			return fmt.Errorf("%s:%d: %w; start a new campaign", name, number, err)
 		}
 		j.whole += int64(len(line))
 	}
@@ -229,7 +229,7 @@ func (j *Journal) Resume() error {
 		err = j.open()
 	}
 	if err != nil {
-		return fmt.Errorf("the campaign cannot be kept: %w", err)
+		return fmt.Errorf("the campaign cannot be saved: %w", err)
 	}
 	return nil
 }
@@ -266,7 +266,7 @@ func (j *Journal) add(b block) error {
 		_, err = j.file.Write(append(line, '\n'))
 	}
 	if err != nil {
-		return fmt.Errorf("the campaign cannot be kept: %w", err)
+		return fmt.Errorf("the campaign cannot be saved: %w", err)
 	}
 	return nil
 }
@@ -275,14 +275,14 @@ func (j *Journal) add(b block) error {
 func (j *Journal) recall(r *underway) error {
 	for _, number := range slices.Sorted(maps.Keys(j.blocks)) {
 		if number < 0 || number >= len(r.rows) {
-			return fmt.Errorf("%s: its results are of another campaign: there is no row %d; begin the campaign anew", j.dir,
+			return fmt.Errorf("%s: its results belong to another campaign: there is no row %d; start a new campaign", j.dir,
 				number)
 		}
 		row := r.rows[number]
 		for _, b := range j.blocks[number] {
 			if b.Place < row.from || b.Ran > row.to-b.Place {
-				return fmt.Errorf("%s: its results are of another campaign: row %d has no %s from place %d on; begin the "+
-					"campaign anew", j.dir, number, quantity.Plural(b.Ran, "seed"), b.Place)
+				return fmt.Errorf("%s: its results belong to another campaign: row %d has no %s from place %d on; start a "+
+					"new campaign", j.dir, number, quantity.Plural(b.Ran, "seed"), b.Place)
 			}
 			row.kept = append(row.kept, span{b.Place, b.Place + b.Ran})
 			row.waiting[b.Place] = &b.Tally

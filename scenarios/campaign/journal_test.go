@@ -231,7 +231,7 @@ func TestEvenly(t *testing.T) {
 func TestReadJournalErrors(t *testing.T) {
 	for _, test := range []struct{ name, campaign, results, want string }{
 		{"nothing", "", "", "it holds no campaign"},
-		{"no JSON", "{", "", "campaign.json: unexpected EOF; begin the campaign anew"},
+		{"no JSON", "{", "", "campaign.json: unexpected EOF; start a new campaign"},
 		{"another schema", `{"schema":"picklock-campaign/9"}`, "", `its schema is "picklock-campaign/9" and this`},
 		{"an unknown key", `{"schema":"picklock-campaign/4","x":1}`, "", `unknown field "x"`},
 		{"no results", `{"schema":"picklock-campaign/4"}`, "", "results.jsonl: no such file or directory"},
@@ -266,7 +266,7 @@ func TestJournalCannotBeKept(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.Journal.Close()
-	if _, err := c.Run(t.Context()); err == nil || !strings.Contains(err.Error(), "the campaign cannot be kept") {
+	if _, err := c.Run(t.Context()); err == nil || !strings.Contains(err.Error(), "the campaign cannot be saved") {
 		t.Errorf("the error is %v", err)
 	}
 	file := filepath.Join(t.TempDir(), "file")

@@ -165,16 +165,16 @@ func others(n int) string {
 func (j *judging) tests() {
 	for _, p := range j.row.Properties {
 		if p.GaveUp > 0 {
-			j.add(Inconclusive, KindUntested, nil, "no answer was found about %s in %d of %d seeds", p.Property,
+			j.add(Inconclusive, KindUntested, nil, "the checker gave up on %s in %d of %d seeds", p.Property,
 				p.GaveUp, j.row.Ran)
 		} else if p.Property == checker.MutualExclusion && p.Untested() && len(j.row.Expectation.Find)+len(j.row.Known) == 0 {
 			// Where something else must be found, such as a queue that does not move, there may be no second holder.
-			j.add(Inconclusive, KindUntested, nil, "%s was not put to the test in any seed", p.Property)
+			j.add(Inconclusive, KindUntested, nil, "%s was not exercised in any seed", p.Property)
 		}
 	}
 	for _, f := range j.row.Faults {
 		if f.Planned > 0 && f.Struck == 0 && !f.Optional && (f.Planned >= enoughToStrike || !j.fromElsewhere()) {
-			j.add(Inconclusive, KindUntested, nil, "its fault never struck (%d seeds planned it): %s", f.Planned, f.Text)
+			j.add(Inconclusive, KindUntested, nil, "a fault was never injected (%d seeds planned it): %s", f.Planned, f.Text)
 		}
 	}
 }

@@ -78,7 +78,7 @@ func TestJudge(t *testing.T) {
 			r.violate(checker.Resource)
 			r.Leaks = remark(4, "c1/lock")
 			r.Expectation = scenarios.Expectation{Find: findR1(3), Allow: []checker.Property{checker.Resource}}
-		}, Unexpected, "left goroutines behind"},
+		}, Unexpected, "leaked goroutines"},
 		{"a known bug is found late on fresh seeds", func(r *Row) {
 			r.recognise()
 			r.Seeds, r.Expectation.Find = scenarios.Seeds{{First: 2, Last: 51}}, findR1(1)
@@ -104,21 +104,21 @@ func TestJudge(t *testing.T) {
 		{"found too late", func(r *Row) {
 			r.violate(checker.Resource)
 			r.Expectation.Find = []scenarios.MustFind{{What: "resource", Within: 2}}
-		}, Unexpected, "resource was to be found within 2 seeds and is found in the 3rd, seed 3"},
+		}, Unexpected, "resource was expected within 2 seeds but first occurred in the 3rd, seed 3"},
 		{"not found", func(r *Row) {
 			r.Expectation.Find = []scenarios.MustFind{{What: "R1", Within: 50}}
-		}, Unexpected, "R1 was to be found within 50 seeds and is not found in 50"},
+		}, Unexpected, "R1 was expected within 50 seeds but was not found in 50"},
 		{"not found in too few seeds", func(r *Row) {
 			r.Ran = 20
 			r.Expectation.Find = []scenarios.MustFind{{What: "R1", Within: 50}}
-		}, Inconclusive, "R1 is to be found within 50 seeds and only 20 were run; run at least 50"},
+		}, Inconclusive, "R1 is expected within 50 seeds and only 20 were run; run at least 50"},
 		{"no answer in one seed", func(r *Row) {
 			i := slices.Index(checker.Properties(), checker.Linearizability)
 			r.Properties[i].Unknown, r.Properties[i].GaveUp = 1, 1
-		}, Inconclusive, "no answer was found about linearizability in 1 of 50 seeds"},
+		}, Inconclusive, "the checker gave up on linearizability in 1 of 50 seeds"},
 		{"mutual exclusion never tested", func(r *Row) {
 			r.Properties[0] = tally.Property{Property: checker.MutualExclusion, Unknown: 50}
-		}, Inconclusive, "mutual-exclusion was not put to the test in any seed"},
+		}, Inconclusive, "mutual-exclusion was not exercised in any seed"},
 		{"another property never tested", func(r *Row) {
 			r.Properties[6] = tally.Property{Property: checker.NotEarly, Unknown: 50}
 		}, AsExpected, ""},
@@ -127,13 +127,13 @@ func TestJudge(t *testing.T) {
 		}, AsExpected, ""},
 		{"a fault that never struck", func(r *Row) {
 			r.Faults[0].Struck = 0
-		}, Inconclusive, "its fault never struck (50 seeds planned it): crash c1 at 1s"},
+		}, Inconclusive, "a fault was never injected (50 seeds planned it): crash c1 at 1s"},
 		{"a fault that no plan held", func(r *Row) {
 			r.Faults[0] = tally.Fault{Text: "crash c1 at 1s"}
 		}, AsExpected, ""},
 		{"a leak", func(r *Row) {
 			r.Leaks = Remarks{2, []Remark{{4, "c1/lock"}}}
-		}, Unexpected, "seed 4 left goroutines behind (and 1 more): c1/lock"},
+		}, Unexpected, "seed 4 leaked goroutines (and 1 more): c1/lock"},
 		{"a run that differs", func(r *Row) {
 			r.Unstable = remark(8, "")
 		}, NotDeterministic, "seed 8 ran differently when it was run again"},
