@@ -165,6 +165,7 @@ func (r *run) send(m *sim.Message) {
 		request.purpose, request.sent, request.left = p, p.client.process.Clock().Now(), r.world.Now()
 		if p.over.Load() {
 			p.late++
+			r.sentOnBehalf(p.client, request.sent)
 		} else {
 			p.requests++
 			request.call, request.place = p.call, p.requests
@@ -181,6 +182,19 @@ func (r *run) send(m *sim.Message) {
 	}
 	on := r.recorder.on(m.Conn())
 	on.left = append(on.left, request)
+}
+
+// sentOnBehalf dates the lease of an acquire that sends nothing itself. A client library such as rueidis may start its
+// writer goroutine during one call, whose purpose the next requests then carry.
+func (r *run) sentOnBehalf(origin *client, sent time.Time) {
+	if !r.policy.ownClient || r.scenario.Server != scenarios.RedisMachine || r.unasked(origin.node) == faults.Renewal {
+		return
+	}
+	for _, c := range r.clients {
+		if p := c.purpose.Load(); c.node == origin.node && p != nil && !p.over.Load() && p.requests == 0 {
+			p.sent.Store(&sent)
+		}
+	}
 }
 
 // unasked is what a machine sends a request for while it is in no call.
@@ -200,7 +214,7 @@ func isHousekeeping(m *sim.Message) bool {
 	case "":
 		return m.What() != "data"
 	case "PING", "HELLO", "CLIENT", "AUTH", "SELECT", "CONNECT", "CLOSE", "PSYNC", "REPLCONF", "SENTINEL", "QUORUM",
-		"FORWARD":
+		"FORWARD", "CLUSTER", "COMMAND", "ASKING", "READONLY":
 		return true
 	}
 	return false
