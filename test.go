@@ -18,6 +18,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/search"
 )
 
 // defaultLease is the lease of a Lock that states none.
@@ -130,7 +131,7 @@ func (tr *trial) run() error {
 
 // configure reads the options.
 func (tr *trial) configure() (c *campaign.Campaign, err error) {
-	if tr.shrinking, err = duration("shrink", *shrinkFlag, 0, time.Minute); err != nil {
+	if tr.shrinking, err = duration("shrink", *shrinkFlag, 0, search.ShrinkTimeCap); err != nil {
 		return nil, err
 	}
 	if tr.budget, err = duration("budget", *budgetFlag, 1, 0); err != nil {

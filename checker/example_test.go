@@ -27,6 +27,6 @@ func ExampleCheck() {
 	}
 	// Output:
 	// mutual-exclusion violated false
-	// c1 and c2 both believed they held job from 4.000 s to 5.000 s
+	// c1 and c2 both held job from 4.000 s to 5.000 s
 	// resource-fenced unknown true
 }

@@ -173,7 +173,7 @@ func (tl *Timeline) overlap(log *lockLog, x, y *claim, f *findings) {
 			quantity.Span(v.From, v.To))
 		return
 	}
-	f.add(v, positions, clients, "%s both believed they held %s %s", quantity.List(tl.names(clients)), log.key,
+	f.add(v, positions, clients, "%s both held %s %s", quantity.List(tl.names(clients)), log.key,
 		quantity.Span(v.From, v.To))
 }
 

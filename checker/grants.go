@@ -161,7 +161,7 @@ func (tl *Timeline) ungranted(log *lockLog, o *operation, f *findings) {
 		return false
 	})
 	f.add(v, []int{o.call, o.ret, from}, []int{o.client, other},
-		"%s was told at %s that it holds %s, although the record had not named it since it asked%s", tl.name(o.client), v.To,
+		"%s's acquire at %s of %s succeeded, although the server had not granted it%s", tl.name(o.client), v.To,
 		log.key, named)
 }
 
@@ -174,10 +174,10 @@ func (tl *Timeline) grantOverlap(log *lockLog, x, y *grantTold, f *findings) {
 	ended, at := "", none
 	if x.term.to < y.at {
 		at = x.term.to
-		ended = sentence("; %s had %s its record at %s", tl.sender(at),
+		ended = sentence("; %s had %s its key at %s", tl.sender(at),
 			map[termEnding]string{overwritten: "replaced", robbed: "taken away"}[x.term.ending], tl.Events[at].Time)
 	}
 	f.add(v, []int{x.at, y.at, second.ret, at}, []int{second.client, first.client},
-		"the server granted %s to %s at %s although the grant of %s of %s went on%s", log.key, tl.name(second.client), v.From,
+		"the server granted %s to %s at %s although the grant to %s at %s was still valid%s", log.key, tl.name(second.client), v.From,
 		tl.name(first.client), tl.Events[x.at].Time, ended)
 }

@@ -308,13 +308,13 @@ func (tl *Timeline) recordIn(log *lockLog, g *gap) (string, int) {
 	}
 	e := &tl.Events[i]
 	if e.F == history.RecordGone {
-		return "its record named nobody", i
+		return "it was free on the server", i
 	}
 	owner, count := e.Owner, e.Count
 	if e.Record != nil {
 		owner, count = e.Record.Owner, e.Record.Count
 	}
-	text := "its record named " + tl.ownerName(owner, tl.causeOf(i))
+	text := "on the server it belonged to " + tl.ownerName(owner, tl.causeOf(i))
 	if count > 1 {
 		text += fmt.Sprintf(" (count %d)", count)
 	}

@@ -78,7 +78,7 @@ func (tl *Timeline) judgeIdle(log *lockLog, m *aftermath, f *findings) {
 			state, crash = "which had crashed", p.crashed
 		}
 		f.add(Violation{Kind: KindOrphan, Key: log.key, From: since.time, To: to.time, Cause: CauseAlgorithm},
-			[]int{t.from, crash}, []int{t.client}, "the record of %s named %s, %s, %s, and has no end of its own", log.key,
+			[]int{t.from, crash}, []int{t.client}, "%s belonged to %s, %s, %s, and does not expire", log.key,
 			tl.name(t.client), state, quantity.Span(since.time, to.time))
 	}
 }
@@ -141,7 +141,7 @@ func (tl *Timeline) judgeRemains(log *lockLog, to instant, bound time.Duration, 
 	e := &tl.Events[i]
 	if deadline := leaseOver(e); e.F == history.RecordSet && deadline != 0 && to.time-deadline > bound {
 		f.add(Violation{Kind: KindRemains, Key: log.key, From: deadline, To: to.time}, []int{i}, []int{tl.causeOf(i)},
-			"the record of %s in %s was over at %s and was still there at the end, at %s",
+			"the lease of %s on %s expired at %s but its key still existed at %s",
 			tl.ownerName(e.Record.Owner, tl.causeOf(i)), log.key, deadline, to.time)
 	}
 }
@@ -198,7 +198,7 @@ func (tl *Timeline) judgeSession(log *lockLog, k int, options Options, f *findin
 		owning = 1
 		f.add(Violation{Kind: KindSessionRemains, Key: log.key, From: e.Time, To: end, Cause: CauseAlgorithm},
 			[]int{t.from, i}, []int{t.client},
-			"the session of %s ended at %s, and the record of %s named it for %s after that", tl.name(t.client), e.Time, log.key,
+			"the session of %s ended at %s, but it owned %s for another %s", tl.name(t.client), e.Time, log.key,
 			end-from)
 		return true
 	})

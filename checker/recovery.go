@@ -69,7 +69,7 @@ func (tl *Timeline) judgePending(o *operation, m *aftermath, f *findings) time.D
 	}
 	call := &tl.Events[o.call]
 	f.add(Violation{Kind: KindPending, Key: call.Key, From: m.from.time, To: end.time}, []int{o.call, tl.healed, ret},
-		[]int{o.client}, "the %s of %s by %s, called at %s, was under way at the heal and for %s after it", o.f(), call.Key,
+		[]int{o.client}, "the %s of %s by %s, called at %s, was still pending %s after the faults had ended", o.f(), call.Key,
 		tl.name(o.client), call.Time, took)
 	return took
 }
@@ -144,7 +144,7 @@ func (tl *Timeline) judgeErrors(log *lockLog, f *findings) {
 		}
 		f.add(Violation{Kind: KindErrors, Key: log.key, From: tl.Events[first.call].Time, To: tl.Events[last.ret].Time},
 			[]int{first.call, first.ret, last.call, last.ret}, []int{c},
-			"%s asked for %s %d times%s after the heal and got an error each time", tl.name(c), log.key, n, inRow)
+			"%s requested %s %d times%s after the faults had ended and got an error each time", tl.name(c), log.key, n, inRow)
 	}
 }
 
@@ -182,10 +182,10 @@ func (tl *Timeline) judgeFailures(_ Options, f *findings) Verdict {
 			answered++
 			switch {
 			case alone && refused:
-				tl.needless(log, o, KindFalseRefusal, "was refused", "nobody else wanted it", f)
+				tl.needless(log, o, KindFalseRefusal, "was refused", "there was no contention", f)
 			case alone && o.acquires() && o.outcome() == history.Info,
 				o.f() == history.Release && o.outcome() != history.OK && tl.standing(log, o):
-				tl.needless(log, o, KindNeedlessError, "failed", "nothing had gone wrong", f)
+				tl.needless(log, o, KindNeedlessError, "failed", "no fault had occurred", f)
 			}
 		}
 	}

@@ -240,11 +240,11 @@ func (tl *Timeline) phantom(log *lockLog, o *operation, fact int, f *findings) {
 	what := "its request had taken effect"
 	switch {
 	case e.F == history.RecordSet && fact < o.ret:
-		what = sentence("the record that it had put there at %s stayed", e.Time)
+		what = sentence("the key that it had written at %s stayed", e.Time)
 	case e.F == history.RecordSet:
-		what = sentence("the record named it from %s on", e.Time)
+		what = sentence("it owned the key from %s on", e.Time)
 	case e.F == history.RecordGone:
-		what = "its request had removed its record"
+		what = "its request had deleted its key"
 	}
 	v := Violation{
 		Kind: KindPhantomEffect, Key: log.key, Cause: CauseAlgorithm, From: min(e.Time, told), To: max(e.Time, told),
@@ -276,7 +276,7 @@ func (tl *Timeline) judgeClobber(_ Options, f *findings) Verdict {
 			}
 			f.add(Violation{Kind: KindClobbered, Key: log.key, From: e.Time, To: e.Time, Cause: CauseAlgorithm},
 				[]int{set, i, tl.callBehind(i)}, []int{tl.causeOf(i), setter},
-				"at %s %s, which was not let in by that, %s the live record of %s in %s", e.Time, tl.sender(i), what,
+				"at %s %s, without acquiring the lock, %s the unexpired lock of %s in %s", e.Time, tl.sender(i), what,
 				tl.ownerName(e.Previous.Owner, setter), log.key)
 		}
 	}

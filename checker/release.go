@@ -49,7 +49,7 @@ func (tl *Timeline) foreignReleases(log *lockLog, f *findings) {
 		}
 		f.add(Violation{Kind: KindForeignRelease, Key: log.key, From: e.Time, To: e.Time},
 			[]int{set, i, tl.callBehind(i)}, []int{tl.causeOf(i), setter},
-			"at %s a release by %s %s the record of %s that named %s", e.Time, tl.sender(i), what, log.key,
+			"at %s a release by %s %s the key %s, which belonged to %s", e.Time, tl.sender(i), what, log.key,
 			tl.ownerName(e.Previous.Owner, setter))
 	}
 }
@@ -129,10 +129,10 @@ func (tl *Timeline) answers(log *lockLog, guarantees Guarantees, f *findings) in
 		}
 		switch {
 		case o.outcome() == history.OK && !tl.heldBefore(o):
-			add(KindReleaseWithoutHold, none, "%s released %s at %s without holding it, and was told that it had", v.To)
+			add(KindReleaseWithoutHold, none, "%s released %s at %s without holding it, and got no error", v.To)
 		case guarantees.NotifiesLoss && o.outcome() == history.OK && (o.stale > 0 || o.before == 1):
 			if taken := tl.takenOver(log, o); taken != none {
-				add(KindLossUntold, taken, "%s released %s at %s and was told that all is well, but %s had taken it over at %s",
+				add(KindLossUntold, taken, "%s released %s at %s without an error, but %s had taken it over at %s",
 					v.To, tl.ownerName(tl.Events[taken].Record.Owner, tl.causeOf(taken)), tl.Events[taken].Time)
 			}
 		case o.outcome() == history.Fail && o.before > 0 && o.doubtful == 0 && !tl.excused(log, o):
@@ -292,7 +292,7 @@ func (tl *Timeline) counts(log *lockLog, f *findings) {
 		}
 		v := Violation{Kind: KindWrongCount, Key: log.key, From: tl.Events[o.call].Time, To: tl.Events[o.ret].Time}
 		f.add(v, []int{i, o.call, o.ret}, []int{o.client},
-			"after its %s at %s %s holds %s of %s but its record counts %d", o.f(), v.To, tl.name(o.client),
+			"after its %s at %s %s holds %s of %s but the server counts %d", o.f(), v.To, tl.name(o.client),
 			quantity.Plural(int(o.after), "level"), log.key, count)
 	}
 }

@@ -42,8 +42,8 @@ func (tl *Timeline) unrenewed(log *lockLog, f *findings) (longer int) {
 		}
 		if c.ending.byItself() && !tl.resumed(log, k) {
 			f.add(Violation{Kind: KindNotRenewed, Key: log.key, From: c.start.time, To: c.end.time},
-				[]int{tl.operations[c.acquire].ret, c.end.position}, []int{c.client}, "the hold of %s by %s, won at %s, "+
-					"ended by itself at %s: it was not renewed although nothing had gone wrong", log.key, tl.name(c.client),
+				[]int{tl.operations[c.acquire].ret, c.end.position}, []int{c.client}, "the hold of %s by %s, acquired at %s, "+
+					"expired at %s: it was not renewed although no fault had occurred", log.key, tl.name(c.client),
 				c.start.time, c.end.time)
 		}
 	}
@@ -146,7 +146,7 @@ func (tl *Timeline) lostExtensions(f *findings) (n int) {
 			if other := tl.intervening(log, won, o.call); other != nil && tl.jumped(o.client, tl.Events[won.call].Time, at) == 0 {
 				f.add(Violation{Kind: KindLostExtended, Key: log.key, From: other.start.time, To: at},
 					[]int{won.ret, tl.operations[other.acquire].ret, o.call, o.ret}, []int{o.client, other.client},
-					"%s extended its hold of %s at %s and was told that it had, although %s had acquired it at %s",
+					"%s extended its hold of %s at %s without an error, although %s had acquired it at %s",
 					tl.name(o.client), log.key, at, tl.name(other.client), other.start.time)
 			}
 		}

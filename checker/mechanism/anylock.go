@@ -123,10 +123,20 @@ func (l *lock) taken(one *call, kept *history.Event, ttl time.Duration, r *histo
 	case failover != nil:
 		return finding(ReplicaBehind, append(events, failover), "%s failed over after the %s of %s, and %s acquired the lock",
 			failover.Node, command(kept), one.name, two.name)
+	case l.isCounter(keyOf(r)):
+		return nil
 	case needsAbsence(r):
 		return nil // the key was gone, and the history does not say why
 	}
 	return finding(TakenWhileHeld, events, "the %s of %s wrote the key while %s held the lock", command(r), two.name, one.name)
+}
+
+// isCounter reports whether a key has another name than the lock, and never expires or gets deleted.
+func (l *lock) isCounter(key string) bool {
+	return key != "" && !slices.ContainsFunc(l.requests, func(r *history.Event) bool {
+		_, expires := ttlOf(r)
+		return key == r.Key || touches(r, key) && (expires || frees(r))
+	})
 }
 
 // contested is the key that the winning requests of two acquires both wrote: the lock's name, or else the first.

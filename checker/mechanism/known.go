@@ -100,7 +100,7 @@ var (
 var (
 	LateRelease = known("L1", "late-release", "a release frees the lock of a later holder")
 	LateCleanUp = known("L2", "late-clean-up",
-		"the cleanup of an earlier or failed acquire frees a holder's lock")
+		"the cleanup of an acquire frees a holder's lock")
 	LateRenewal    = known("L3", "late-renewal", "a former holder's renewal changes the next holder's key")
 	InnerRelease   = known("L4", "inner-release", "an inner or repeated release frees the lock")
 	OutlivedLease  = known("L5", "outlived-lease", "a holder relies on the lock after its key has expired")

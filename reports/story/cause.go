@@ -143,7 +143,7 @@ func (d *dataLog) unwritten(a, b *grant) cause {
 	if b.changed && !intact {
 		return cause{}
 	}
-	return d.blame(b.last, fmt.Sprintf("%s's %s returned success, but had stored nothing on the server", b.name,
+	return d.blame(b.last, fmt.Sprintf("%s's %s returned success, but had left no new data on the server", b.name,
 		method(d.invocation(b.call))), mechanism.NeverTaken)
 }
 
@@ -251,7 +251,7 @@ func (d *dataLog) withRevival(c cause, a, b *grant) cause {
 // ignored finds a holder's key or node that was still there when the other acquired the lock.
 func (d *dataLog) ignored(a, b *grant) cause {
 	for _, w := range a.writes {
-		if w.key != a.writes[0].key {
+		if w.key != a.writes[0].key || !d.mayBeLock(w) {
 			return cause{} // which of them is the lock is not known
 		}
 	}
@@ -276,6 +276,11 @@ func (d *dataLog) ignored(a, b *grant) cause {
 		}
 	}
 	return cause{}
+}
+
+// mayBeLock rules out counters: keys with another name than the lock's that never expire or get deleted.
+func (d *dataLog) mayBeLock(v *version) bool {
+	return v.key == d.t.c.Key || v.value.Deadline != 0 || v.value.Ephemeral || v.end() != nil
 }
 
 // unreplicated finds a key that two holders wrote on a primary and on its successor.

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/kept"
 	"github.com/picklock-dev/picklock/internal/sample"
 	"github.com/picklock-dev/picklock/reports/story"
@@ -33,9 +34,10 @@ func TestCauses(t *testing.T) {
 		{"no-owner-check", threeClients + "faults: cut holder-redis for 1500ms silent at 8ms", overlap, "deleted job", "L1"},
 		{"overwrites", twoClients, overlap, "overwrote job", "L6"},
 		{"short-ttl", twoClients, overlap, "a TTL of 0.050 s", "L5"},
-		{"ignores-reply", twoClients, overlap, "had stored nothing", "L9"},
+		{"ignores-reply", twoClients, overlap, "had left no new data", "L9"},
 		{"minority", twoClients + "servers: 3", overlap, "only 1 of 3 servers", ""},
 		{"own-key", twoClients, overlap, "", ""},
+		{"counter", twoClients, overlap, "", ""},
 		{"no-ttl", twoClients + "faults: crash c1 at 100ms", stuck, "c1 crashed", "L7"},
 		{"sleeps", twoClients, stuck, "sent no further request", "L8"},
 		{"no-queue", onZooKeeper, overlap, "c1's older node", ""},
@@ -51,7 +53,7 @@ func TestCauses(t *testing.T) {
 			if strings.HasPrefix(s.Title, "lost-wakeup") != (test.bug == "sleeps") {
 				t.Errorf("the title is %q", s.Title)
 			}
-			if line := sourceLine(t, s.Source); test.bug != "own-key" && !slices.Contains(strings.Fields(line), test.bug) {
+			if line := sourceLine(t, s.Source); !slices.Contains(strings.Fields(line), test.bug) {
 				t.Errorf("%s is blamed: %s", s.Source, line)
 			}
 			text := strings.ReplaceAll(s.String(), filepath.Dir(s.Source.File), ".")
@@ -84,7 +86,22 @@ func counterexample(t *testing.T, bug, text string, property checker.Property) s
 	if !found {
 		t.Fatalf("%s is not violated", property)
 	}
+	checkAgainstTrace(t, outcome)
 	return kept.Story(outcome, choice)
+}
+
+// checkAgainstTrace finds each executed request, with its times, among the messages that the engine traced.
+func checkAgainstTrace(t *testing.T, outcome *runner.Outcome) {
+	t.Helper()
+	trace := outcome.Trace.Entries
+	for _, e := range outcome.Evidence.Entries {
+		if e.Kind == evidence.Executed && !slices.ContainsFunc(trace, func(m sim.Entry) bool {
+			return m.Kind == sim.KindDeliver && m.Time == e.Time && m.From == e.Client && m.To == e.Server &&
+				m.Text == strings.Join(e.Args, " ") && trace[m.Cause-1].Time == e.Sent
+		}) {
+			t.Errorf("the trace does not have %+v", e)
+		}
+	}
 }
 
 func sourceLine(t *testing.T, source story.Source) string {

@@ -33,7 +33,7 @@ func ExampleTell() {
 		}
 	}
 	// Output:
-	// Two holders at once: c1 and c2 both believed they held job from 1.500 s to 2.010 s.
+	// Two holders at once: c1 and c2 both held job from 1.500 s to 2.010 s.
 	//
 	// mutual-exclusion violated
 	//

@@ -71,7 +71,9 @@ func (l *brokenLock) TryLock(ctx context.Context) (bool, error) {
 	case "short-ttl":
 		return r.SetNX(ctx, l.key, l.token, 50*time.Millisecond).Result() // blame: short-ttl
 	case "own-key":
-		return r.SetNX(ctx, l.token, 1, time.Second).Result()
+		return r.SetNX(ctx, l.token, 1, time.Second).Result() // blame: own-key
+	case "counter":
+		return true, r.Incr(ctx, "fence").Err() // blame: counter
 	case "panics":
 		panic(fmt.Sprint("got ", r.Incr(ctx, l.key).Val())) // blame: panics
 	}

@@ -73,7 +73,8 @@ func (d *dataLog) resent(e *entry) bool {
 		if next.Time-e.Time > onTime {
 			break
 		}
-		if next.isRequest() && next.Call == e.Call && next.Server == e.Server && strings.EqualFold(next.Args[0], "EVAL") {
+		if next.isRequest() && next.Call == e.Call && next.Server == e.Server && len(next.Args) > 1 &&
+			strings.EqualFold(next.Args[0], "EVAL") && digest(next.Args) == digest(e.Args) {
 			return true
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
@@ -24,12 +25,16 @@ func (t *teller) sections(steps []ranked) (sections []Section) {
 	return sections
 }
 
-// stateTime is when the servers' data shows the violation: at its start, or in the middle of a wait.
+// stateTime is when the servers' data shows the violation: at the start of an overlap, in the middle of a lasting
+// condition, and otherwise at its end.
 func (t *teller) stateTime() time.Duration {
-	if t.waiting {
-		return t.violation.From + (t.violation.To-t.violation.From)/2
+	switch v := t.violation; {
+	case t.overlaps():
+		return v.From
+	case t.waiting, v.Kind == checker.KindOrphan, v.Kind == checker.KindSessionRemains:
+		return v.From + (v.To-v.From)/2
 	}
-	return t.violation.From
+	return t.violation.To
 }
 
 func (d *dataLog) stateSection(at time.Duration) Section {

@@ -125,7 +125,9 @@ func joinCalls(steps []ranked) []ranked {
 		if s.role != other && s.rank != dropped {
 			latest[s.call] = i
 		}
-		if s.turning {
+		if s.turning && s.rank == dropped {
+			turned = latest[s.call]
+		} else if s.turning {
 			turned = i
 		}
 	}

@@ -126,6 +126,9 @@ func (t *teller) callStep(i int, s *ranked) {
 		s.Text = "refused"
 	case chronicle.Acquires(e):
 		s.Text, s.turning = t.acquiredText(e), true
+		if invoke.Wait > 0 && e.Time-invoke.Time >= invoke.Wait {
+			s.Text += "; its timeout of " + quantity.Length(invoke.Wait) + " had passed"
+		}
 	default:
 		if s.Text = "returns success"; e.F == history.Release && e.Count > 0 {
 			s.Text += fmt.Sprintf(", hold count %d", e.Count)

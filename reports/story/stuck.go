@@ -60,8 +60,11 @@ func (d *dataLog) waits(e *entry) bool {
 func (d *dataLog) obstructs(v *version) bool {
 	from, to := d.t.violation.From, d.t.violation.To
 	gone := to
-	if end := v.end(); end != nil {
-		gone = min(gone, end.by.Time)
+	for next := v; next != nil; next = next.next {
+		if next.writer != v.writer {
+			gone = min(gone, next.by.Time)
+			break
+		}
 	}
 	if 2*(gone-max(v.writer.Time, from)) < to-from {
 		return false

@@ -52,7 +52,7 @@ func newTeller(tl *checker.Timeline, violation checker.Violation, finding *mecha
 		t.spans[claim.Process] = append(t.spans[claim.Process], t.spanOf(claim))
 	}
 	switch violation.Kind {
-	case checker.KindStuck, checker.KindStarvation, checker.KindPending:
+	case checker.KindStuck, checker.KindStarvation, checker.KindPending, checker.KindBlocked, checker.KindKeyOrder:
 		t.waiting = true
 	}
 	t.nameEvents()
