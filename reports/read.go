@@ -46,7 +46,7 @@ func ReadRun(source string) (*Run, error) {
 
 // readInput reads a file. An error names it.
 func readInput(name string, read func(io.Reader) error) error {
-	file, err := textfile.Open(name, textfile.MaxHistory)
+	file, err := textfile.Open(name, textfile.MaxHistory())
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}

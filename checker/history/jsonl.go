@@ -159,14 +159,14 @@ func decode(r io.Reader) (h History, numbers []int, err error) {
 	events := make([]Event, 0, 64)
 	lines := bufio.NewScanner(textfile.NewReader(r))
 	lines.Buffer(make([]byte, 0, 1<<16), maxLine)
-	number := 1
+	number, limit := 1, textfile.MaxEvents()
 	for ; lines.Scan() && lines.Err() == nil; number++ {
 		switch line := bytes.TrimSpace(lines.Bytes()); {
 		case len(line) == 0:
 		case h.Header.Schema == 0:
 			err = h.leniently(number, line, headerKeys, func(text []byte) error { return readHeader(text, &h.Header) })
-		case len(numbers) == textfile.MaxEvents:
-			err = textfile.ErrTooManyEvents
+		case len(numbers) == limit:
+			err = textfile.TooManyEvents()
 		default:
 			if len(events) == cap(events) {
 				full, events = append(full, events), make([]Event, 0, piece)

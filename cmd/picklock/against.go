@@ -41,7 +41,7 @@ func traceOf(name string) (*sim.Trace, error) {
 		file = filepath.Join(name, traceFile)
 	}
 	if filepath.Ext(file) == filepath.Ext(traceFile) {
-		if f, err := textfile.Open(file, textfile.MaxHistory); err == nil {
+		if f, err := textfile.Open(file, textfile.MaxHistory()); err == nil {
 			defer f.Close()
 			trace, err := sim.ReadJSONL(textfile.NewReader(f))
 			if err != nil {

@@ -211,7 +211,7 @@ func TestStoredVerdictsAreReadWhole(t *testing.T) {
 
 func TestHugeFilesAreRefused(t *testing.T) {
 	huge := filepath.Join(t.TempDir(), "huge.jsonl")
-	if err := cmp.Or(os.WriteFile(huge, nil, 0o600), os.Truncate(huge, textfile.MaxHistory+1)); err != nil {
+	if err := cmp.Or(os.WriteFile(huge, nil, 0o600), os.Truncate(huge, textfile.MaxHistory()+1)); err != nil {
 		t.Fatal(err)
 	}
 	t.Chdir(t.TempDir())

@@ -30,12 +30,12 @@ func historyPath(name string) string {
 
 // readRecording reads a history from a file, a run's directory or "-". It also returns a name for messages.
 func readRecording(stdin io.Reader, name string, format foreign.Format) (*foreign.Recording, string, error) {
-	in := textfile.Limit(stdin, textfile.MaxHistory)
+	in := textfile.Limit(stdin, textfile.MaxHistory())
 	if name == "-" {
 		name = "standard input"
 	} else {
 		name = historyPath(name)
-		file, err := textfile.Open(name, textfile.MaxHistory)
+		file, err := textfile.Open(name, textfile.MaxHistory())
 		if err != nil {
 			return nil, "", fmt.Errorf("%s: %w", name, err)
 		}

@@ -13,19 +13,6 @@ import (
 	"unicode"
 )
 
-// Size limits, in bytes as stored.
-const (
-	MaxScenario = 1 << 20   // scenarios, fault files and other hand-written files
-	MaxReplay   = 16 << 20  // replay files and scripts, which have a line per message or event
-	MaxHistory  = 256 << 20 // histories, verdicts and traces
-)
-
-// MaxEvents limits the events of a history file. Short lines take far more memory than their bytes.
-const MaxEvents = 2_000_000
-
-// ErrTooManyEvents reports a history beyond MaxEvents.
-var ErrTooManyEvents = fmt.Errorf("more than the limit of %d events; see docs/limits.md", MaxEvents)
-
 // Clean returns text as UTF-8 with LF line endings and no whitespace at the ends of lines.
 func Clean(text string) string {
 	decoded, _ := io.ReadAll(NewReader(strings.NewReader(text))) // a string cannot fail to be read

@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"os"
 	"strconv"
+	"time"
+
+	"github.com/picklock-dev/picklock/internal/textfile"
 )
 
 // ErrTooLong is wrapped by the error of a run that records more events than the limit allows.
@@ -13,7 +16,7 @@ var ErrTooLong = errors.New("the run is too long")
 // defaultEventLimit bounds a run's history, which is kept in memory to be checked.
 const defaultEventLimit = 500_000
 
-const eventLimitVariable = "PICKLOCK_MAX_EVENTS"
+const eventLimitVariable = textfile.EventLimitVariable
 
 func eventLimit() (int, error) {
 	text := os.Getenv(eventLimitVariable)
@@ -27,10 +30,25 @@ func eventLimit() (int, error) {
 	return limit, nil
 }
 
-// enforceEventLimit fails a run whose history has outgrown the limit.
+// enforceEventLimit fails a run whose history has outgrown the limit. A run that is on course for ten times the limit
+// fails at a tenth of it, so that the refusal is quick.
 func (r *run) enforceEventLimit() {
-	if r.failure == nil && len(r.recorder.history.Events) > r.eventLimit {
-		r.failure = fmt.Errorf("%w: it reached the limit of %d history events at %.0fs of %v; lower until or clients, "+
-			"or raise %s", ErrTooLong, r.eventLimit, r.world.Now().Seconds(), r.scenario.Until, eventLimitVariable)
+	n := len(r.recorder.history.Events)
+	if r.failure != nil || n <= r.eventLimit/10 {
+		return
 	}
+	if n > r.eventLimit || r.world.Now() < r.scenario.Until/100 && r.repeatsToTheEnd() {
+		r.failure = fmt.Errorf("%w: %d history events after %v of %v, and the limit is %d; lower until or clients, or "+
+			"raise %s", ErrTooLong, n, r.world.Now().Round(time.Millisecond), r.scenario.Until, r.eventLimit,
+			eventLimitVariable)
+	}
+}
+
+func (r *run) repeatsToTheEnd() bool {
+	for _, program := range r.scenario.Programs { // order-free: all must repeat
+		if program.Rounds != 0 {
+			return false
+		}
+	}
+	return true
 }

@@ -13,13 +13,14 @@ import (
 type entry struct {
 	history.Event
 	line           int
-	indexed, timed bool  // the file gives an index, a time
-	value          value // as written
+	indexed, timed bool   // the file gives an index, a time
+	value          *value // as written; only while the entry is being added
+	pair           bool   // the value is a pair
 }
 
 // newEntry reads the known fields of an operation. Test suites add others, which are ignored.
 func newEntry(v *value, line int) (*entry, error) {
-	e := &entry{line: line}
+	e := &entry{line: line, value: &value{}}
 	if v.kind != object {
 		return nil, e.fault("want an operation, which is a map, found %q", visible.Short(v.plain()))
 	}
@@ -69,7 +70,7 @@ func (e *entry) set(name string, v *value) (want string) {
 		}
 		return ""
 	case "value":
-		e.value, e.Value = *v, v.plain()
+		e.value, e.Value, e.pair = v, v.plain(), v.isPair()
 		return ""
 	case "index":
 		e.indexed = v.kind != null

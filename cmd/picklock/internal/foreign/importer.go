@@ -20,6 +20,7 @@ const step = time.Millisecond
 // importer builds a history from a file's operations.
 type importer struct {
 	format  Format
+	limit   int
 	entries []*entry
 	calls   map[int]*entry  // open calls by process
 	crashed map[int]bool    // processes
@@ -38,6 +39,7 @@ type tenure struct {
 func newImporter(format Format) *importer {
 	return &importer{
 		format: format, calls: make(map[int]*entry), crashed: make(map[int]bool), held: make(map[tenure]bool), index: -1,
+		limit: textfile.MaxEvents(),
 	}
 }
 
@@ -60,8 +62,9 @@ func (m *importer) add(v *value, line int) error {
 	if err != nil {
 		return err
 	}
-	if len(m.entries) >= textfile.MaxEvents {
-		return e.fault("%v", textfile.ErrTooManyEvents)
+	defer func() { e.value = nil }() // a parsed value takes many times the memory of its text
+	if len(m.entries) >= m.limit {
+		return e.fault("%v", textfile.TooManyEvents())
 	}
 	if err := m.ordered(e); err != nil {
 		return err
@@ -198,7 +201,7 @@ func (m *importer) unwrap(e *entry) {
 		if e.Key == "" {
 			e.Key = key.name()
 		}
-		v = v.items[1]
+		v = &v.items[1]
 		e.Value = v.plain()
 	}
 	if client := v.member("client"); client != nil && e.Owner == "" {
@@ -225,7 +228,7 @@ func (m *importer) returned(e, call *entry) error {
 		if e.Key != "" && e.Key != call.Key {
 			return e.otherKey(call)
 		}
-	} else if v := &e.value; v.kind == keyword && e.Error == "" && e.Type != history.OK {
+	} else if v := e.value; v.kind == keyword && e.Error == "" && e.Type != history.OK {
 		e.Error, e.Value = v.text, "" // as in :info :write :timed-out
 	}
 	e.Key = call.Key
@@ -246,6 +249,7 @@ func (m *importer) recording() (*Recording, error) {
 	for i, e := range m.entries {
 		h.Events[i] = e.Event
 	}
+	m.entries = nil
 	return newRecording(h, m.format, m.assumed), h.Validate()
 }
 

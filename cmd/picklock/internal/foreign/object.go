@@ -1,6 +1,8 @@
 package foreign
 
 import (
+	"strings"
+
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
@@ -40,7 +42,7 @@ func (m *importer) splitRegisters() {
 	keyed := false
 	for _, e := range m.entries {
 		if e.ByClient() && e.Type == history.Invoke {
-			if e.Key != "" || !e.value.isPair() {
+			if e.Key != "" || !e.pair {
 				return
 			}
 			keyed = keyed || e.F == "read"
@@ -55,8 +57,8 @@ func (m *importer) splitRegisters() {
 		if !e.ByClient() {
 			continue
 		}
-		if e.value.isPair() {
-			keys[e.Process], e.Value = e.value.items[0].name(), e.value.items[1].plain()
+		if key, value, ok := Pair(e.Value); ok {
+			keys[e.Process], e.Value = strings.TrimPrefix(key, ":"), value
 		}
 		e.Key = keys[e.Process]
 	}
