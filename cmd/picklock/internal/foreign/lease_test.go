@@ -27,7 +27,7 @@ func TestSupplyLease(t *testing.T) {
 		told       string
 	}{
 		{"none", calls, 0, false, []time.Duration{0, 0, 0, 0, 77, 0, 0}, ""},
-		{"some", calls, 100, true, []time.Duration{0, 105, 112, 0, 77, 0, 0}, "expires 100ns after the call"},
+		{"some", calls, 100, true, []time.Duration{0, 105, 112, 0, 77, 0, 0}, "expires 100ns after its acquire"},
 		{
 			"longer than time lasts", calls, 1<<63 - 1, true,
 			[]time.Duration{0, 1<<63 - 1, 1<<63 - 1, 0, 77, 0, 0},
