@@ -20,6 +20,7 @@ func TestSources(t *testing.T) {
 		{"two results", "var x, _ = os.Hostname()", "", isolated},
 		{"set by init", "var x int", "func init() { x = os.Getpid() }", isolated},
 		{"set by an init with effects", "var x int", "func init() { x = os.Getpid(); register(x) }", shared},
+		{"numbers the machines", "var x atomic.Int64", "func f() (picklock.Mutex, error) { x.Add(1) }", shared},
 		{"exported", "var X int", "func f() { X++ }", shared},
 		{"aliased", "var x sync.Mutex", "var _ = sync.NewCond(&x)\nfunc f() { x.Lock() }", shared},
 		{"declared shared", "var x int " + sharedDirective, "func f() { x++ }", untouched},

@@ -3,6 +3,7 @@ package overlay
 import (
 	"go/ast"
 	"go/token"
+	"go/types"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,6 +22,7 @@ type variable struct {
 	assigned       bool // while a lock may be running
 	stateful       bool // it is a container, or its address or a method of it is used
 	compared       bool // with another variable, perhaps by identity
+	numbersClients bool // a test's New counts in it, probably to tell machines apart
 	aliased        bool // the initializer of another variable refers to it
 	// unique says that each real process would start with another value. setBy is the init function that sets it, or nil
 	// for its own initializer.
@@ -33,9 +35,10 @@ func (v *variable) perProcess() bool {
 	return !v.declaredShared && (v.unique || v.assigned || v.stateful && !v.compared && !v.madeElsewhere())
 }
 
-// isolable reports whether rewriting its own package reaches every use.
+// isolable reports whether rewriting its own package reaches every use, and keeps what the test meant.
 func (v *variable) isolable() bool {
-	return !token.IsExported(v.name) && (!v.aliased || v.unique) && (v.setBy == nil || repeatable(v.setBy))
+	return !token.IsExported(v.name) && !v.numbersClients && (!v.aliased || v.unique) &&
+		(v.setBy == nil || repeatable(v.setBy))
 }
 
 // madeElsewhere reports whether another package constructs the value, as for errors, scripts, flags and metrics.
@@ -217,6 +220,7 @@ func (s *scope) classify(file *sourceFile) {
 		case deferred || inFunction && !isInit && !strings.HasPrefix(f.Name.Name, "Test"):
 			s.each(written, func(v *variable) { v.assigned = true })
 			s.each(touched, func(v *variable) { v.stateful = true })
+			s.each(counter(n), func(v *variable) { v.numbersClients = v.numbersClients || inNew(stack) })
 			s.each(compared, func(v *variable) { v.compared = true })
 		case isInit && len(written) > 0 && s.differs(f.Body, map[ast.Node]bool{}):
 			s.each(written, func(v *variable) { v.unique, v.setBy = true, f })
@@ -227,6 +231,37 @@ func (s *scope) classify(file *sourceFile) {
 		}
 		return true
 	})
+}
+
+// counter is the operand that a node increments; nil if there is none.
+func counter(n ast.Node) []ast.Expr {
+	switch n := n.(type) {
+	case *ast.IncDecStmt:
+		return []ast.Expr{n.X}
+	case *ast.CallExpr:
+		if strings.HasSuffix(callee(n), ".Add") {
+			return []ast.Expr{n.Fun}
+		}
+		if strings.HasPrefix(callee(n), "atomic.Add") && len(n.Args) > 0 {
+			_, addressed, _ := effects(n.Args[0])
+			return addressed
+		}
+	}
+	return nil
+}
+
+// inNew reports whether the innermost function of a stack is the New of a picklock.Lock.
+func inNew(stack []ast.Node) bool {
+	var results *ast.FieldList
+	for _, n := range stack {
+		switch n := n.(type) {
+		case *ast.FuncDecl:
+			results = n.Type.Results
+		case *ast.FuncLit:
+			results = n.Type.Results
+		}
+	}
+	return results.NumFields() > 0 && types.ExprString(results.List[0].Type) == "picklock.Mutex"
 }
 
 func (s *scope) each(operands []ast.Expr, mark func(*variable)) {
