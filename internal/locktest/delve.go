@@ -26,7 +26,7 @@ func (s Stop) script() string {
 	text := "break " + picklockModule + "/scenarios/runner.breakpoint\ncontinue\n"
 	if s.File != "" {
 		const sim = picklockModule + "/sim"
-		onMachine := fmt.Sprintf("(*%q.task)(runtime.curg.labels).process.node.name == %q", sim, s.Machine)
+		onMachine := fmt.Sprintf("(*%q)(uintptr(runtime.curg.labels)).process.node.name == %q", sim+".task", s.Machine)
 		// A client that had to connect first passed the line in an earlier instant.
 		text += fmt.Sprintf("break line %s:%d\nbreak write %s.(*wireConn).Write\n", s.File, s.Line, sim)
 		text += fmt.Sprintf("condition line %s\ncondition write %[1]s\ncontinue\n", onMachine)
@@ -43,11 +43,12 @@ func (p *Package) Delve(setup runner.Setup, stop Stop) (*exec.Cmd, error) {
 	task, err := json.Marshal(map[string]any{"implementation": setup.Implementation, "run": setup})
 	input, script := filepath.Join(p.temporary, "task.json"), filepath.Join(p.temporary, "delve.txt")
 	err = errors.Join(err, os.WriteFile(input, task, 0o600), os.WriteFile(script, []byte(stop.script()), 0o600))
+	p.Choose([]string{setup.Implementation})
 	worker := p.Worker(context.Background())
 	delve := exec.Command("dlv", append([]string{
 		"exec", "--allow-non-terminal-interactive", "--init", script, "-r", "stdin:" + input, "-r", "stdout:" + os.DevNull,
 		p.Program, "--",
-	}, worker.Args[1:]...)...)
+	}, append(worker.Args[1:], "-test.v=false")...)...)
 	delve.Dir, delve.Env = worker.Dir, worker.Env
 	return delve, err
 }

@@ -189,13 +189,16 @@ func TestDelve(t *testing.T) {
 	program := filepath.Join(m.folder, "picklock.exe")
 	m.run("go", "build", "-o", program, "github.com/picklock-dev/picklock/cmd/picklock")
 	out := m.run(program, "hunt", "late-release", "--in", ".", "--impl", "TestSaved", "--out", "found")
-	step := regexp.MustCompile(`(?m)^ *(\d+) .* (c\d) .*DEL job.* (habits_test.go:\d+)`).FindStringSubmatch(out)
+	step := regexp.MustCompile(`(?m)^ *(\d+)\..* (c2) +(lock.go:\d+) .*SET job`).FindStringSubmatch(out)
 	if step == nil {
-		t.Fatalf("no step deletes the key:\n%s", out)
+		t.Fatalf("no step of c2 sets the key:\n%s", out)
 	}
 	m.input = "print l.Key\ngoroutine\nquit\n"
-	m.match(m.run(program, "debug", "found/shrunk", "--in", ".", "--step", step[1]),
-		`> \[line\] [^\n]*`+step[3]+`.*"job".*"machine":"`+step[2])
+	out = m.run(program, "debug", "found/shrunk", "--in", ".", "--step", step[1])
+	if strings.Contains(out, "delve.txt") {
+		t.Errorf("Delve rejects a command:\n%s", out)
+	}
+	m.match(out, `> \[line\] [^\n]*`+step[3]+`.*"job".*"machine":"`+step[2])
 }
 
 func TestOutputOfOneSeed(t *testing.T) {

@@ -57,6 +57,7 @@ var labels = map[string]string{
 	lockcode.Exit:      "The lock's code failed",
 	lockcode.Assertion: "An assertion failed",
 	lockcode.Deadlock:  "A call never returns",
+	lockcode.Spin:      "The lock's code failed",
 }
 
 // Label says in a few words what a kind of violation is.
