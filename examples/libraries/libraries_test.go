@@ -1,6 +1,7 @@
 package libraries
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"regexp"
@@ -17,37 +18,38 @@ var libraries = []struct {
 	name     string
 	lock     picklock.Lock
 	scenario string // that shows the flaw
+	seed     int
 	flaw     string
 }{
 	{name: "redsync", lock: picklock.Lock{New: Redsync}},
 	{name: "redsync-3-servers", lock: picklock.Lock{New: Redsync, Servers: 3}},
 	{
-		name: "redsync-timeouts", lock: picklock.Lock{New: RedsyncTimeouts}, scenario: "swarm",
-		flaw: `mutual-exclusion violated.* is told that it holds.* the server executes the DEL .* is told that it holds`,
+		name: "redsync-timeouts", lock: picklock.Lock{New: RedsyncTimeouts}, scenario: "swarm", seed: 100,
+		flaw: `mutual-exclusion violated.* cause: .* deleted job .* late-clean-up`,
 	},
 	{
-		name: "redsync-clean-up", lock: picklock.Lock{New: Redsync, CleansUp: true}, scenario: "prompt",
-		flaw: `lost-wakeup violated.* the reply is lost .* is refused job`,
+		name: "redsync-clean-up", lock: picklock.Lock{New: Redsync, CleansUp: true}, scenario: "prompt", seed: 5,
+		flaw: `liveness violated.* the reply is lost .* and that call failed`,
 	},
 	{name: "redislock", lock: picklock.Lock{New: Redislock}},
 	{
-		name: "rueidislock", lock: picklock.Lock{New: Rueidislock, Renews: true}, scenario: "server-clock",
-		flaw: `mutual-exclusion violated.* redis its clock jumps forward .* still believes the same`,
+		name: "rueidislock", lock: picklock.Lock{New: Rueidislock, Renews: true}, scenario: "server-clock", seed: 2,
+		flaw: `mutual-exclusion violated.* clock jumps forward .* still held by`,
 	},
 	{
-		name: "rueidislock", lock: picklock.Lock{New: Rueidislock, Renews: true}, scenario: "server-away",
-		flaw: `lost-wakeup violated.* ends all faults`,
+		name: "rueidislock", lock: picklock.Lock{New: Rueidislock, Renews: true}, scenario: "server-away", seed: 4,
+		flaw: `liveness violated.* is still in Lock`,
 	},
 	{
-		name: "rueidislock", lock: picklock.Lock{New: Rueidislock, Renews: true}, scenario: "cut-holding",
-		flaw: `mutual-exclusion violated.* between c. and redis .* still believes the same`,
+		name: "rueidislock", lock: picklock.Lock{New: Rueidislock, Renews: true}, scenario: "cut-holding", seed: 10,
+		flaw: `mutual-exclusion violated.* between c. and redis .* still held by`,
 	},
 	{
-		name: "zookeeper", lock: picklock.Lock{New: ZooKeeper, ZooKeeper: true}, scenario: "cut-waiting",
-		flaw: `its record named .* lost-wakeup violated.* gets an error .* still waits`,
+		name: "zookeeper", lock: picklock.Lock{New: ZooKeeper, ZooKeeper: true}, scenario: "cut-waiting", seed: 1,
+		flaw: `liveness violated.* returns the error .* and that call failed`,
 	},
 	{
-		name: "zookeeper", lock: picklock.Lock{New: ZooKeeper, ZooKeeper: true}, scenario: "paused",
+		name: "zookeeper", lock: picklock.Lock{New: ZooKeeper, ZooKeeper: true}, scenario: "paused", seed: 1,
 		flaw: `A client gets nothing but errors.* recovery violated`,
 	},
 }
@@ -63,7 +65,7 @@ func TestLibraries(t *testing.T) {
 				picklock.Test(t, l.lock)
 				return
 			}
-			story := tell(t, l.scenario)
+			story := tell(t, l.scenario, l.seed)
 			if !regexp.MustCompile(l.flaw).MatchString(strings.Join(strings.Fields(story), " ")) {
 				t.Errorf("the story is not that of the known flaw, %s:\n%s", l.flaw, story)
 			}
@@ -72,9 +74,10 @@ func TestLibraries(t *testing.T) {
 }
 
 // tell runs the present test in a process of its own, where it must fail, and returns what that says.
-func tell(t *testing.T, scenario string) string {
+func tell(t *testing.T, scenario string, seed int) string {
 	test := "^" + strings.ReplaceAll(regexp.QuoteMeta(t.Name()), "/", "$/^") + "$"
-	command := exec.Command(os.Args[0], "-test.run="+test, "-picklock.scenario="+scenario, "-picklock.out="+t.TempDir())
+	command := exec.Command(os.Args[0], "-test.run="+test, "-picklock.scenario="+scenario,
+		fmt.Sprint("-picklock.seed=", seed), "-picklock.out="+t.TempDir())
 	command.Env = append(os.Environ(), flawed+"=1")
 	output, err := command.CombinedOutput()
 	if err == nil {
