@@ -1,6 +1,5 @@
-// Package picklock tests distributed locks. It runs a lock as ordinary Go, with its real client, on simulated machines
-// that crash, pause and disagree about the time, and fails the test with the shortest story of how two clients came to
-// hold it at once:
+// Package picklock tests distributed locks. It runs a lock and its real Redis or ZooKeeper client on simulated machines
+// that crash, pause and have skewed clocks, checks each history, and fails the test with a shrunk counterexample:
 //
 //	func TestLock(t *testing.T) {
 //		picklock.Test(t, picklock.Lock{
@@ -12,6 +11,6 @@
 //		})
 //	}
 //
-// A run is a function of the lock, a scenario and a seed, so a failure names the line that repeats it. The command
-// cmd/picklock does more with the same lock. README.md shows both, and ARCHITECTURE.md says how it works.
+// A run is a function of the lock, a scenario and a seed, so a failure ends with the command that repeats it. The
+// command cmd/picklock searches, replays and plots the same lock. The manual begins in README.md.
 package picklock
