@@ -155,7 +155,7 @@ func fairnessPlot(samples []Sample) (*Figure, error) {
 		x: axis{
 			label: "later requests granted first", low: -0.5, high: float64(most) + 0.5, ticks: wholeNumbers,
 		},
-		y: shareAxis("cumulative share of waiters"), rows: distributionRows("overtaken", all, countOf),
+		y: shareAxis("share of waiters"), rows: distributionRows("overtaken", all, countOf),
 		caption: "Jain's index of grants and of time held" + eachLock(samples, jainNote) +
 			". An index of 1 means equal shares, 1/n that one of n clients got everything.",
 	}

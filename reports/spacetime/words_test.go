@@ -79,3 +79,16 @@ func FuzzWords(f *testing.F) {
 		}
 	})
 }
+
+func TestZooKeeperReplyIsNotMistaken(t *testing.T) {
+	zxid := strings.Repeat("\x00", 8)
+	for want, frame := range map[string]string{
+		"AuthFailed": "\x00\x00\x00\x10\xff\xff\xff\xfc" + zxid + "\xff\xff\xff\x8d",
+		// As long as a connect response.
+		"ok /job/n0000000001": "\x00\x00\x00\x24\x00\x00\x00\x01" + zxid + "\x00\x00\x00\x00\x00\x00\x00\x10/job/n0000000001",
+	} {
+		if got := bytesWords(frame); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
