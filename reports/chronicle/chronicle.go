@@ -274,7 +274,7 @@ type Overlap struct {
 	Holders  []int // places in Holds
 }
 
-// conflicting leaves out the holders that may be there: readers among readers, and holders of other keys or of a permit.
+// conflicting omits the holders that may be there: readers among readers, and holders of other keys or of a permit.
 func (c *Lock) conflicting(holders []int) []int {
 	if c.IsMutex() {
 		return holders

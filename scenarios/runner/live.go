@@ -60,7 +60,9 @@ func RecordZooKeeper(
 	lock string, clients []string, settings zookeeper.Settings, struck servers.Struck,
 ) (*servers.Server, *Recording, error) {
 	r := newRecording(lock)
-	q := &queue{recorder: &r.recorder, lock: lock, owners: r.recorder.clients, sessions: map[int64]*client{}}
+	q := &queue{
+		recorder: &r.recorder, lock: lock, owners: r.recorder.clients, sessions: map[int64]*client{}, mutex: true,
+	}
 	r.changed = func() { q.refresh(zookeeper.Executed{}, "expire", nil) }
 	server, err := servers.NewZooKeeper(clients, zookeeper.Options{
 		Settings: settings, OnAccept: r.accept,
