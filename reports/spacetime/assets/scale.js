@@ -15,7 +15,7 @@ class Scale {
     this.placeInstants(this.gatherTimes(extraTimes));
     if (linear) this.total = Math.max(height - 90, 200);
     for (let i = 0; i < count; i++) if (linear || !visible[i]) this.y[i] = this.yOf(run.time[i]);
-    this.indexMessages(visible);
+    this.indexMessages();
   }
 
   gatherTimes(extraTimes) {
@@ -110,7 +110,7 @@ class Scale {
 
   // indexMessages keeps, for each block of messages, how far down they reach, so that one that crosses the window from
   // far above is found.
-  indexMessages(visible) {
+  indexMessages() {
     this.messages = [];
     for (const row of this.rows) if (run.kind[row] === SEND) this.messages.push(row);
     this.reach = [];
