@@ -52,10 +52,9 @@ func newPlot() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "plot DIR|FILE...",
 		Short: "Plot waits, handoffs, queues and fairness",
-		Long: `Plot draws histories: of a run, of every run below a directory, or of a file such
-as history.jsonl, also from another tool. It writes each plot as SVG, PNG,
-PDF and CSV. Plots that compare locks combine all runs of each; those over time
-take one run.
+		Long: `Plot draws one run, every run below a directory, or a history file, which may
+come from another tool. It writes each plot as SVG, PNG, PDF and CSV. Plots that
+compare locks combine all runs of each lock; plots over time need a single run.
 
 It exits 0 if it drew something, and 2 if not.`,
 		Example: `  picklock plot picklock-out/latest

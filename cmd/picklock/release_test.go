@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"io"
 	"net"
 	"os"
@@ -69,7 +70,14 @@ func await(ts *testscript.TestScript, _ bool, args []string) {
 		return
 	}
 	ts.Check(conn.SetDeadline(deadline))
-	_, err = io.WriteString(conn, args[1]+"\r\n")
+	request := args[1] + "\r\n"
+	if words := strings.Fields(args[1]); len(words) > 1 { // a Redis command
+		request = fmt.Sprintf("*%d\r\n", len(words))
+		for _, word := range words {
+			request += fmt.Sprintf("$%d\r\n%s\r\n", len(word), word)
+		}
+	}
+	_, err = io.WriteString(conn, request)
 	ts.Check(err)
 	reply := make([]byte, len(args[2]))
 	if _, err := io.ReadFull(conn, reply); err != nil || string(reply) != args[2] {
