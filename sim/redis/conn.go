@@ -207,13 +207,18 @@ func (c *conn) admit(args []string) (cmd *command, refusal string, redirected bo
 	if !c.server.usage.accessedData && c.port != nil {
 		c.server.usage.accessedData = cmd.spec.first > 0 || cmd.runsScript()
 	}
-	if refusal = c.route(cmd, args); refusal != "" {
-		return cmd, refusal, true
+	if c.server.shard != nil {
+		if refusal = c.route(cmd, args); refusal != "" {
+			return cmd, refusal, true
+		}
 	}
 	if cmd.is(flagWrite) && c.server.follows() {
 		return cmd, errReadOnly, false
 	}
-	return cmd, c.underPressure(cmd), false
+	if c.server.pressure.conditions != [Busy + 1]int{} {
+		refusal = c.underPressure(cmd)
+	}
+	return cmd, refusal, false
 }
 
 // perform runs a command whose number of arguments is right.

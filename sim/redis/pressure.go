@@ -38,7 +38,7 @@ var valkeyAllowsBusy = strings.Fields(`select client|caching client|getname clie
 // underPressure returns the error with which a condition refuses a command, or "".
 func (c *conn) underPressure(cmd *command) string {
 	s := c.server
-	if s.pressure.conditions == [Busy + 1]int{} || c.port == nil || cmd.name == "psync" || cmd.name == "sentinel" {
+	if c.port == nil || cmd.name == "psync" || cmd.name == "sentinel" {
 		return ""
 	}
 	grows, needsData := cmd.grows(c.version()), !cmd.spec.flagged("loading")

@@ -70,7 +70,8 @@ func TestReplicaGetsFieldsStreamsAndFunctions(t *testing.T) {
 
 // TestManual generates the lists at the end of docs/redis.md.
 func TestManual(t *testing.T) {
-	const path, marker = "../../docs/redis.md", "<!-- Generated from here on: go test ./sim/redis -run Manual -rewrite -->\n"
+	const path = "../../docs/redis.md"
+	const marker = "<!-- Generated from here on: go test ./sim/redis -run Manual -rewrite -->\n"
 	since := func(redis, valkey int) string {
 		return strings.ReplaceAll(fmt.Sprintf("%d.%d | %d.%d", redis/100, redis%100, valkey/100, valkey%100), "99.99", "no")
 	}
