@@ -27,6 +27,7 @@ type starter struct {
 
 var starters = map[string]starter{
 	"go":     {"picklock_test.go", "picklock_test.go.txt", []string{"go mod tidy", "go test"}},
+	"java":   {"MyLock.java", "MyLock.java", []string{"picklock run --in MyLock.java"}},
 	"node":   {"lock.js", "lock.js", []string{"npm install ioredis", "picklock run --in lock.js"}},
 	"python": {"lock.py", "lock.py", []string{"python3 -m pip install redis", "picklock run --in lock.py"}},
 }

@@ -23,7 +23,7 @@ import (
 )
 
 // conformanceFiles have one lock each, which needs no library. Its key selects a case, and it prints what it sees.
-var conformanceFiles = []string{"conformance.py", "conformance.mjs"}
+var conformanceFiles = []string{"conformance.py", "conformance.mjs", "Conformance.java"}
 
 // subject is a shim under test.
 type subject struct {
@@ -131,6 +131,7 @@ var conformanceCases = []struct{ key, program, fault, want string }{
 	{"ping", "lock", "lose reply of c1>redis silent on c1 before PING", `^timeout\n(?s:.*)\n30.0s acquire`},
 	{"keepalive", "lock", "lose reply of c1>redis silent on c1 before PING", `^timeout\n(?s:.*)\n20.0s acquire`},
 	{"report", "lock, work 1s", "", `0.0s acquire ok token=7 until=0.5s.*\n0.2s lost`},
+	{"kinds", "read lock, unlock, lock, extend", "", `^rlock kinds 1\nrunlock\nextend\n--`},
 	{"patient", "lock for 300ms", "", `^300\n--\n0.3s \S+ fail`},
 	{"cancellable", "lock", "cancel call of c1 at 200ms", `\n0.2s acquire info`},
 	{"error", "lock", "", `acquire info .*no luck`},

@@ -30,6 +30,7 @@ func (d *declaration) options() map[string]any {
 	return map[string]any{
 		"lease": &d.Lease, "servers": &d.Servers, "zookeeper": &d.ZooKeeper, "renews": &d.Renews,
 		"reentrant": &d.Reentrant, "fair": &d.Fair, "cleansup": &d.CleansUp, "replicated": &d.Replicated,
+		"readwrite": &d.ReadWrite, "extendable": &d.Extends, "permits": &d.Permits, "keys": &d.Keys,
 	}
 }
 
@@ -75,4 +76,17 @@ func (d *declaration) withDefaults() picklock.Lock {
 		lock.Lease = redisLease
 	}
 	return lock
+}
+
+// checkMethods compares a lock object with the options. A method without its option would never be tested.
+func (d *declaration) checkMethods(has func(method string) bool) error {
+	switch {
+	case !has("lock") || !has("unlock"):
+		return fmt.Errorf("%s needs the methods lock and unlock", d.name)
+	case has("rlock") != d.ReadWrite || has("runlock") != d.ReadWrite:
+		return fmt.Errorf("%s: the option readWrite and the methods rlock and runlock go together", d.name)
+	case has("extend") != d.Extends:
+		return fmt.Errorf("%s: the option extendable and the method extend go together", d.name)
+	}
+	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -24,15 +25,18 @@ type handle struct {
 // newMutex constructs a lock object in the guest, and offers the methods that it has.
 func (m *machine) newMutex(d *declaration, on *picklock.Machine) (picklock.Mutex, error) {
 	h := &handle{machine: m, reentrant: d.Reentrant, hold: newHold()}
-	fields := []string{encode(d.name), decimal(on.Lease().Microseconds()), "1", strings.Join(on.Servers(), ",")}
-	fields = append(fields, encode(on.Key()))
+	fields := []string{
+		encode(d.name), decimal(on.Lease().Microseconds()), strconv.Itoa(on.Permits()), strings.Join(on.Servers(), ","),
+	}
+	for _, key := range on.Keys() {
+		fields = append(fields, encode(key))
+	}
 	made, methods, err := h.invoke(context.Background(), h.hold, "new", fields...)
 	if err != nil {
 		return picklock.Mutex{}, err
 	}
 	has := func(method string) bool { return slices.Contains(strings.Fields(methods), method) }
-	if !has("lock") || !has("unlock") {
-		err := errors.New(d.name + " needs the methods lock and unlock")
+	if err := d.checkMethods(has); err != nil {
 		m.refuse(err.Error(), "")
 		return picklock.Mutex{}, err
 	}
@@ -48,6 +52,12 @@ func (m *machine) newMutex(d *declaration, on *picklock.Machine) (picklock.Mutex
 	}
 	if has("trylock") {
 		mutex.TryLock = h.tryLock
+	}
+	if d.ReadWrite {
+		mutex.RLock, mutex.RUnlock = h.acquire("rlock"), h.release("runlock")
+	}
+	if d.Extends {
+		mutex.Extend = h.extend
 	}
 	if h.tellsLoss {
 		mutex.Lost = func() <-chan struct{} { return h.current().lost }
@@ -101,6 +111,14 @@ func (h *handle) release(method string) func(context.Context) error {
 		_, err := h.call(ctx, method, h.hold)
 		return err
 	}
+}
+
+func (h *handle) extend(ctx context.Context) error {
+	_, err := h.call(ctx, "extend", h.hold)
+	if errors.Is(err, errBusy) {
+		return errors.New("extend returned false")
+	}
+	return err
 }
 
 func (h *handle) current() hold {

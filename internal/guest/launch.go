@@ -14,7 +14,7 @@ import (
 	"strings"
 )
 
-//go:embed shims/python/*.py shims/python/picklock_shim/*.py shims/node/*.mjs
+//go:embed shims/python/*.py shims/python/picklock_shim/*.py shims/node/*.mjs shims/java
 var shims embed.FS
 
 // File is a source file that defines locks, and how to run it.
@@ -44,6 +44,7 @@ type language struct {
 var languages = []language{
 	{"python", []string{".py"}, "python3", launchPython},
 	{"node", []string{".js", ".cjs", ".mjs"}, "node", launchNode},
+	{"java", []string{".java"}, "java", launchJava},
 }
 
 func languageOf(path string) *language {

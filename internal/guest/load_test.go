@@ -25,6 +25,8 @@ func TestFilesThatCannotBeLoaded(t *testing.T) {
 		{"require.js", "\nrequire('./missing')", `Cannot find module(?s:.*)require.js:2`},
 		{"empty.js", "", `exports no function named lock`},
 		{"typo.js", "export const lock = () => {}, options = {ttl: 1}", `^lock: unknown option "ttl"; known: `},
+		{"Syntax.java", "\nclass {", `does not compile.*\n.*Syntax.java:2`},
+		{"Empty.java", "package a.b; class Empty {}", `no class in it implements picklock.Lock`},
 	} {
 		t.Run(c.file, func(t *testing.T) {
 			needRuntime(t, c.file)

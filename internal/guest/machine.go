@@ -56,12 +56,14 @@ func (g *Guest) machine(on *picklock.Machine) *machine {
 	m := &machine{
 		guest: g, id: g.booted, on: on, process: process, clock: on.Clock(), wakeAt: noTimer, conns: map[int64]*conn{},
 	}
-	g.machines = append(g.machines, m)
-	m.boot()
+	if m.boot() {
+		g.machines = append(g.machines, m)
+	}
 	return m
 }
 
-func (m *machine) boot() {
+// boot reports whether the guest knows the machine now. It does not if that has crashed already.
+func (m *machine) boot() bool {
 	var random [8]byte
 	_, _ = m.on.Random().Read(random[:]) // a seeded stream never fails
 	seed := int64(binary.BigEndian.Uint64(random[:]) >> 1)
@@ -76,7 +78,7 @@ func (m *machine) boot() {
 	if m.process.Traced() {
 		traced = "1"
 	}
-	m.stepLocked(newEvent("boot", 0, decimal(seed), m.on.Name(), strconv.Itoa(m.process.PID()), traced))
+	return m.stepLocked(newEvent("boot", 0, decimal(seed), m.on.Name(), strconv.Itoa(m.process.PID()), traced)) != nil
 }
 
 // tick delivers the machine's only timer: the guest has its own queue and names the earliest entry.

@@ -35,3 +35,23 @@ class Lock:
 
     def unlock(self):
         self.mutex.release()
+
+
+class ReadWrite(Lock):
+    read_write = True
+
+    def __init__(self, m):
+        self.mutex, self.reader = connect(m).WriteLock(m.key), connect(m).ReadLock(m.key)
+
+    def rlock(self, call):
+        return acquire(self.reader, call)
+
+    def runlock(self):
+        self.reader.release()
+
+
+class Semaphore(Lock):
+    permits = 2
+
+    def __init__(self, m):
+        self.mutex = connect(m).Semaphore(m.key, max_leases=m.permits)

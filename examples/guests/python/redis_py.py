@@ -17,6 +17,13 @@ class Lock:
         self.mutex.release()
 
 
+class Extendable(Lock):
+    extendable = True
+
+    def extend(self, call):
+        return self.mutex.reacquire()
+
+
 class Asyncio(Lock):
     client = redis.asyncio.Redis
 

@@ -64,6 +64,7 @@ const cases = {
     until(Date.now() + 500);
     setTimeout(lost, 200);
   },
+  kinds() {},
   patient(m, { wait }) {
     print(wait);
     return sleep(wait, false);
@@ -87,9 +88,16 @@ const cases = {
   },
 };
 
-export const options = { lease: 2500, cleansUp: true };
+export const options = { lease: 2500, cleansUp: true, readWrite: true, extendable: true };
 
 export function lock(m) {
   const [name, port] = m.key.split('-');
-  return { tellsLoss: true, lock: (call) => cases[name](m, call, Number(port)), unlock() {} };
+  return {
+    tellsLoss: true,
+    lock: (call) => cases[name](m, call, Number(port)),
+    unlock() {},
+    rlock: () => console.log('rlock', ...m.keys, m.permits),
+    runlock: () => print('runlock'),
+    extend: () => print('extend'),
+  };
 }

@@ -95,6 +95,10 @@ def case_report(m, call):
     threading.Timer(0.2, call.lost).start()
 
 
+def case_kinds(m, call):
+    pass
+
+
 def case_patient(m, call):
     print(round(call.wait * 1000))
     time.sleep(call.wait)
@@ -160,7 +164,7 @@ def case_spin(m, call):
 
 class Lock:
     lease = 2.5
-    cleans_up = True
+    cleans_up = read_write = extendable = True
     tells_loss = True
 
     def __init__(self, m):
@@ -172,3 +176,14 @@ class Lock:
 
     def unlock(self):
         pass
+
+    def rlock(self, call):
+        print("rlock", *self.m.keys, self.m.permits)
+        return True
+
+    def runlock(self):
+        print("runlock")
+
+    def extend(self, call):
+        print("extend")
+        return True

@@ -1,0 +1,127 @@
+package guest
+
+import (
+	"flag"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+var runs = flag.Int("runs", 4, "runs of each lock in TestExamples")
+
+// example prepares a file of examples/guests, in a directory where its libraries are installed.
+func example(t *testing.T, file string) Launch {
+	directory := os.Getenv("PICKLOCK_GUEST_EXAMPLES")
+	if directory == "" {
+		t.Skip("the examples need their libraries: run .ci/guests")
+	}
+	return prepare(t, File{Path: filepath.Join(directory, file)})
+}
+
+// named finds a lock by the name that it has in every language.
+func (g *Guest) named(name string) Lock {
+	return g.Locks[slices.IndexFunc(g.Locks, func(l Lock) bool {
+		own := path.Base(l.Entry.Name)
+		return strings.EqualFold(own, name) || own == "lock"+name
+	})]
+}
+
+// play returns the hash of a run, and the property that it violates, if any.
+func play(t *testing.T, lock Lock, scenario *scenarios.Scenario, seed uint64) (hash uint64, violated string) {
+	t.Helper()
+	runner.Register(lock.Entry)
+	strategy := []string{"deadline", "uniform", "swarm", "pct"}[seed%4]
+	outcome, err := runner.Finish(t, runner.Setup{
+		Scenario: scenario, Implementation: lock.Entry.Name, Seed: seed, Strategy: strategy,
+	})
+	if err != nil {
+		t.Fatalf("%s, %s, seed %d: %v", lock.Entry.Name, scenario.Name, seed, err)
+	} else if why := outcome.Timeline.Unsupported(); why != "" {
+		t.Fatal(why)
+	}
+	found, _ := outcome.Find(runner.Wanted{})
+	return outcome.Hash, string(found.Property)
+}
+
+func TestPairs(t *testing.T) {
+	for _, file := range []string{"python/pairs.py", "node/pairs.js", "java/Pairs.java"} {
+		t.Run(file, func(t *testing.T) {
+			s := start(t, example(t, file))
+			for _, pair := range []struct{ broken, correct, scenario string }{
+				{"BrokenCheckThenDelete", "Lock", "release-faults"},
+				{"BrokenSeparateExpiry", "Lock", "acquire-faults"},
+				{"BrokenProcessToken", "Lock", "thread-faults"},
+				{"BrokenDeadlineFromReply", "Deadline", "late-acquire"},
+				{"BrokenWatchdogWithoutAlarm", "Watchdog", "election"},
+			} {
+				broken, correct := s.named(pair.broken), s.named(pair.correct)
+				suite := broken.Description.Suite()
+				scenario := suite[slices.IndexFunc(suite, func(s *scenarios.Scenario) bool { return s.Name == pair.scenario })]
+				seed, violated := uint64(0), ""
+				for violated == "" && seed < uint64(scenario.Seeds) {
+					seed++
+					_, violated = play(t, broken, scenario, seed)
+				}
+				_, alarm := play(t, correct, scenario, seed)
+				t.Logf("%s seed %d: %s violates %q, %s violates %q", scenario.Name, seed, pair.broken, violated, pair.correct, alarm)
+				if violated == "" || violated == "lock-code" || alarm != "" {
+					t.Fail()
+				}
+			}
+		})
+	}
+}
+
+// TestExamples plays runs from all over the suite, and plays them again in reverse order in another guest.
+func TestExamples(t *testing.T) {
+	correct := []string{
+		"python/pairs.py", "python/redis_py.py", "node/pairs.js", "node/node-redis.mjs", "node/redlock4.js",
+		"java/Pairs.java", "java/SessionLock.java",
+	}
+	flawed := []string{"python/kazoo_recipes.py", "node/redlock5.mjs", "node/redis-semaphore.js", "java/Curator.java"}
+	for _, file := range slices.Concat(correct, flawed) {
+		t.Run(file, func(t *testing.T) {
+			first := start(t, example(t, file))
+			second := start(t, first.launch)
+			for i, lock := range first.Locks {
+				if !strings.Contains(lock.Entry.Name, "Broken") {
+					t.Run(path.Base(lock.Entry.Name), func(t *testing.T) {
+						playTwice(t, lock, second.Locks[i], slices.Contains(correct, file))
+					})
+				}
+			}
+		})
+	}
+}
+
+func playTwice(t *testing.T, lock, again Lock, correct bool) {
+	// Each scenario has the share of the runs that it has in the default suite.
+	var weighted []*scenarios.Scenario
+	for _, s := range lock.Description.Suite() {
+		if s.Warning == "" {
+			weighted = append(weighted, slices.Repeat([]*scenarios.Scenario{s}, s.Seeds)...)
+		}
+	}
+	scenarioOf := func(run int) *scenarios.Scenario { return weighted[run*len(weighted) / *runs] }
+	hashes := make([]uint64, *runs)
+	for i := range hashes {
+		var violated string
+		if hashes[i], violated = play(t, lock, scenarioOf(i), uint64(i+1)); violated != "" {
+			t.Logf("%s seed %d violates %s", scenarioOf(i).Name, i+1, violated)
+			if correct {
+				t.Fail()
+			}
+		}
+	}
+	for i, want := range slices.Backward(hashes) {
+		if hash, _ := play(t, again, scenarioOf(i), uint64(i+1)); hash != want {
+			t.Errorf("%s seed %d is nondeterministic", scenarioOf(i).Name, i+1)
+		}
+	}
+}

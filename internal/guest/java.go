@@ -1,0 +1,149 @@
+package guest
+
+import (
+	"archive/zip"
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/internal/disk"
+)
+
+// jdkInternals are the packages that the shim needs. Later JDKs than those of supportedJDK replace the first two.
+var jdkInternals = []string{
+	"--add-exports=java.base/jdk.internal.org.objectweb.asm=ALL-UNNAMED",
+	"--add-exports=java.base/jdk.internal.org.objectweb.asm.tree=ALL-UNNAMED",
+	"--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
+}
+
+var supportedJDK = regexp.MustCompile(`javac (17|18|19|20|21)\b`)
+
+var jvmOptions = []string{
+	"-ea", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xms64m",
+	"-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2", // equal identity hashes: the order of hash tables repeats
+	"-Djava.util.concurrent.ForkJoinPool.common.parallelism=1", // CompletableFuture then starts a thread per task
+	"-Djdk.net.hosts.file=/dev/null",                           // no name is looked up outside
+	"-Dzookeeper.sasl.client=false", "-Duser.timezone=UTC",
+}
+
+func launchJava(ctx context.Context, f File, shim string) (Launch, error) {
+	javac, err := findCompiler(f.Runtime)
+	if err != nil {
+		return Launch{}, err
+	}
+	agent, err := buildAgent(ctx, javac, shim)
+	if err != nil {
+		return Launch{}, err
+	}
+	classes := shim + "-user"
+	classpath := strings.TrimSuffix(classes+":"+cmp.Or(f.Classpath, os.Getenv("CLASSPATH")), ":")
+	err = compile(ctx, javac, "-d", classes, "-cp", agent+":"+classpath, "-sourcepath", filepath.Dir(f.Path), f.Path)
+	if err != nil {
+		return Launch{}, err
+	}
+	main, err := findClass(classes, strings.TrimSuffix(filepath.Base(f.Path), ".java"))
+	return Launch{Args: slices.Concat([]string{f.Runtime}, jvmOptions, jdkInternals, []string{
+		"-Xbootclasspath/a:" + agent, "-javaagent:" + agent, "-cp", classpath, "picklock.shim.Main", f.Path, main,
+	})}, err
+}
+
+// findCompiler finds the javac that belongs to a java.
+func findCompiler(java string) (string, error) {
+	resolved, _ := filepath.EvalSymlinks(java)
+	for _, beside := range []string{resolved, java} {
+		if javac, err := exec.LookPath(filepath.Join(filepath.Dir(beside), "javac")); err == nil {
+			return javac, nil
+		}
+	}
+	return "", fmt.Errorf("there is no javac beside %s: install a JDK, or name its java with --runtime", java)
+}
+
+func compile(ctx context.Context, javac string, args ...string) error {
+	// Inline concatenation spares every machine the linking of each call site.
+	options := []string{"-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-g", "-encoding", "UTF-8", "-XDstringConcat=inline"}
+	if output, err := exec.CommandContext(ctx, javac, append(options, args...)...).CombinedOutput(); err != nil {
+		return &LoadError{"it does not compile; libraries go in --classpath", cmp.Or(string(output), err.Error())}
+	}
+	return nil
+}
+
+// filesBelow lists the files whose names have a suffix, relative to a directory.
+func filesBelow(directory, suffix string) (files []string) {
+	_ = fs.WalkDir(os.DirFS(directory), ".", func(path string, _ fs.DirEntry, err error) error {
+		if strings.HasSuffix("/"+path, suffix) {
+			files = append(files, path)
+		}
+		return err
+	})
+	return files
+}
+
+// findClass returns the qualified name of a compiled class.
+func findClass(classes, name string) (string, error) {
+	found := filesBelow(classes, "/"+name+".class")
+	if len(found) == 0 {
+		return "", fmt.Errorf("it defines no class %s", name)
+	}
+	return strings.ReplaceAll(strings.TrimSuffix(found[0], ".class"), "/", "."), nil
+}
+
+// buildAgent compiles the shim to a jar. The user's cache keeps that for the same sources and compiler.
+func buildAgent(ctx context.Context, javac, shim string) (string, error) {
+	version, _ := exec.CommandContext(ctx, javac, "-J-XX:TieredStopAtLevel=1", "-version").CombinedOutput()
+	if !supportedJDK.Match(version) {
+		return "", fmt.Errorf("picklock needs JDK 17 to 21, and this is %q; name another java with --runtime",
+			bytes.TrimSpace(version))
+	}
+	classes, sum := shim+"-classes", sha256.New()
+	args := append([]string{"-d", classes, "-proc:none"}, jdkInternals...)
+	sum.Write(version)
+	for _, source := range filesBelow(shim, ".java") {
+		text, err := os.ReadFile(filepath.Join(shim, source))
+		if err != nil {
+			return "", err
+		}
+		sum.Write(text)
+		args = append(args, filepath.Join(shim, source))
+	}
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		cache = shim
+	}
+	cached := filepath.Join(cache, "picklock", fmt.Sprintf("shim-%.8x.jar", sum.Sum(nil)))
+	if jar, err := zip.OpenReader(cached); err == nil {
+		return cached, jar.Close()
+	}
+	if err := compile(ctx, javac, args...); err != nil {
+		return "", err
+	}
+	jar, err := agentJar(classes)
+	if err != nil {
+		return "", err
+	}
+	if os.MkdirAll(filepath.Dir(cached), 0o777) == nil {
+		_ = disk.ReplaceText(cached, string(jar)) // without a cache it is compiled each time
+	}
+	return shim + ".jar", os.WriteFile(shim+".jar", jar, 0o600)
+}
+
+func agentJar(classes string) ([]byte, error) {
+	var jar bytes.Buffer
+	archive := zip.NewWriter(&jar)
+	manifest, err := archive.Create("META-INF/MANIFEST.MF")
+	if err != nil {
+		return nil, err
+	}
+	_, err = manifest.Write([]byte("Premain-Class: picklock.shim.Agent\nCan-Retransform-Classes: true\n"))
+	err = errors.Join(err, archive.AddFS(os.DirFS(classes)), archive.Close())
+	return jar.Bytes(), err
+}

@@ -1,0 +1,38 @@
+package picklock;
+
+import java.util.List;
+
+/** The simulated machine that a lock object runs on. */
+public interface Machine {
+    String name();
+
+    /** The name of the lock; on ZooKeeper, a path. */
+    default String key() {
+        return keys().get(0);
+    }
+
+    List<String> keys();
+
+    /** The lease or session timeout to ask for. */
+    int leaseMillis();
+
+    int permits();
+
+    /** All servers, as {@code host:port,host:port}. */
+    String servers();
+
+    /** The host of the first server. */
+    default String host() {
+        return servers().split("[:,]")[0];
+    }
+
+    default int port() {
+        return Integer.parseInt(servers().split("[:,]")[1]);
+    }
+
+    /** Reports when the hold of the latest acquire ends, in milliseconds of either clock of {@link System}. */
+    void until(long deadline);
+
+    /** Reports the fencing token of the hold of the latest acquire. */
+    void token(long token);
+}

@@ -1,0 +1,38 @@
+package picklock;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/** Where a lock is kept and what it guarantees. Zero stands for the default. */
+@Inherited
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.TYPE)
+public @interface Options {
+    /** In milliseconds. */
+    int lease() default 0;
+
+    int servers() default 0;
+
+    int permits() default 0;
+
+    int keys() default 0;
+
+    boolean readWrite() default false;
+
+    boolean extendable() default false;
+
+    boolean zookeeper() default false;
+
+    boolean renews() default false;
+
+    boolean reentrant() default false;
+
+    boolean fair() default false;
+
+    boolean cleansUp() default false;
+
+    boolean replicated() default false;
+}

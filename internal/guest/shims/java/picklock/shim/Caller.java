@@ -1,0 +1,132 @@
+package picklock.shim;
+
+import java.lang.reflect.InvocationTargetException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picklock.Lock;
+import picklock.Machine;
+
+/** A lock object and the thread that makes all calls to it, since locks know their owners by thread. */
+final class Caller implements Machine {
+    /** The wait of a call without a limit: 24 days, which survives a cast to int and an addition to a clock. */
+    private static final long NO_LIMIT = Integer.MAX_VALUE;
+
+    private final Node node = Scheduler.node;
+    private final int leaseMillis;
+    private final int permits;
+    private final String servers;
+    private final List<String> keys;
+    private final Task task;
+    private Lock lock;
+    private Call current;
+    private long latestAcquire;
+
+    private record Call(long id, String method, long millis) {}
+
+    /** Takes the fields of the event "new". */
+    Caller(long id, String[] fields) {
+        leaseMillis = (int) ((Long.parseLong(fields[1]) + 999) / 1000);
+        permits = Integer.parseInt(fields[2]);
+        servers = fields[3];
+        keys = Arrays.stream(fields).skip(4).map(Host::decode).toList();
+        task = Scheduler.spawn("client-" + id, () -> serve(id, Host.decode(fields[0])));
+    }
+
+    void submit(long id, String method, long micros) {
+        current = new Call(id, method, micros < 0 ? NO_LIMIT : micros / 1000);
+    }
+
+    void cancel(long id) {
+        task.interrupted |= current != null && current.id() == id;
+    }
+
+    private void serve(long id, String name) {
+        answer(id, () -> construct(name));
+        while (lock != null && Scheduler.block(() -> current != null, Scheduler.NEVER, false)) {
+            task.purpose = current.id();
+            answer(current.id(), () -> invoke(current) ? "ok " : "busy ");
+            current = null;
+            Thread.interrupted();
+        }
+    }
+
+    private void answer(long id, Callable<String> action) {
+        try {
+            node.send("return " + id + " " + action.call());
+        } catch (Exception thrown) {
+            Throwable error = thrown instanceof InvocationTargetException ? thrown.getCause() : thrown;
+            if (Stacks.isDefect(error)) {
+                Stacks.abort(error);
+                return;
+            }
+            String text = error + (lock == null ? "\n" + Stacks.format(error.getStackTrace()) : "");
+            String result = error instanceof InterruptedException ? " cancelled " : " error ";
+            node.send("return " + id + result + Host.encode(text));
+        }
+    }
+
+    private String construct(String name) throws ReflectiveOperationException {
+        lock = (Lock) Declarations.load(name).getConstructor(Machine.class).newInstance(this);
+        return "ok " + Host.encode(Declarations.methods(lock.getClass()) + (lock.tellsLoss() ? " lost" : ""));
+    }
+
+    private boolean invoke(Call call) throws Exception {
+        return switch (call.method()) {
+            case "lock" -> lock.lock(call.millis(), beginHold(call));
+            case "rlock" -> lock.rlock(call.millis(), beginHold(call));
+            case "trylock" -> lock.tryLock(beginHold(call));
+            case "extend" -> lock.extend();
+            case "runlock" -> {
+                lock.runlock();
+                yield true;
+            }
+            default -> {
+                lock.unlock();
+                yield true;
+            }
+        };
+    }
+
+    private Runnable beginHold(Call call) {
+        latestAcquire = call.id();
+        return () -> node.send("lost " + call.id());
+    }
+
+    @Override
+    public void until(long deadline) {
+        long wall = deadline * 1000 - node.wall;
+        long monotonic = deadline * 1000 - node.monotonic;
+        node.send("until " + latestAcquire + " " + (Math.abs(wall) < Math.abs(monotonic) ? wall : monotonic));
+    }
+
+    @Override
+    public void token(long token) {
+        node.send("token " + latestAcquire + " " + token);
+    }
+
+    @Override
+    public String name() {
+        return node.name;
+    }
+
+    @Override
+    public List<String> keys() {
+        return keys;
+    }
+
+    @Override
+    public int leaseMillis() {
+        return leaseMillis;
+    }
+
+    @Override
+    public int permits() {
+        return permits;
+    }
+
+    @Override
+    public String servers() {
+        return servers;
+    }
+}

@@ -1,0 +1,86 @@
+package picklock.shim;
+
+import java.io.File;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
+import picklock.Lock;
+import picklock.Machine;
+import picklock.Options;
+
+/** Finds the locks of the user's file: its class and the classes nested in it. */
+final class Declarations {
+    private static final Map<String, String> BINARY_NAMES = new HashMap<>();
+
+    private Declarations() {}
+
+    /** The running machine's copy of a lock's class. */
+    static Class<?> load(String name) throws ClassNotFoundException {
+        return Scheduler.node.loader.loadClass(BINARY_NAMES.get(name));
+    }
+
+    /** The methods of Lock that a class implements. */
+    static String methods(Class<?> c) throws NoSuchMethodException {
+        StringJoiner names = new StringJoiner(" ");
+        for (Method method : Lock.class.getMethods()) {
+            if (c.getMethod(method.getName(), method.getParameterTypes()).getDeclaringClass() != Lock.class) {
+                names.add(method.getName().toLowerCase(Locale.ROOT));
+            }
+        }
+        return names.toString();
+    }
+
+    static void describe(String mainClass) {
+        try {
+            Class<?>[] classes = Scheduler.node.loader.loadClass(mainClass).getNestMembers();
+            Arrays.sort(classes, Comparator.comparing(Class::getName));
+            for (Class<?> c : classes) {
+                if (Lock.class.isAssignableFrom(c) && !Modifier.isAbstract(c.getModifiers()) && !c.isAnonymousClass()) {
+                    describe(c);
+                }
+            }
+            listSources();
+        } catch (ReflectiveOperationException | IOException e) {
+            throw Stacks.refuse(e.toString());
+        }
+        if (BINARY_NAMES.isEmpty()) {
+            throw Stacks.refuse("no class in it implements picklock.Lock; \"picklock init java\" writes one");
+        }
+    }
+
+    private static void describe(Class<?> c) throws ReflectiveOperationException {
+        Class<?>[] wanted = {Machine.class};
+        if (!Modifier.isPublic(c.getModifiers())
+                || Stream.of(c.getConstructors()).noneMatch(made -> Arrays.equals(made.getParameterTypes(), wanted))) {
+            throw Stacks.refuse(c.getSimpleName() + " must be public, with a public constructor that takes a Machine");
+        }
+        BINARY_NAMES.put(c.getSimpleName(), c.getName());
+        Host.send("lock 0 " + Host.encode(c.getSimpleName()));
+        Options options = c.getAnnotation(Options.class);
+        for (Method option : Options.class.getDeclaredMethods()) {
+            if (options != null && !option.invoke(options).equals(option.getDefaultValue())) {
+                String value = option.invoke(options).toString();
+                Host.send("declare 0 " + Host.encode(option.getName()) + " " + Host.encode(value));
+            }
+        }
+    }
+
+    private static void listSources() throws IOException {
+        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
+            try (Stream<Path> files = Files.exists(Path.of(entry)) ? Files.walk(Path.of(entry)) : Stream.empty()) {
+                files.map(Path::toString)
+                        .filter(file -> file.endsWith(".class") || file.endsWith(".jar"))
+                        .forEach(file -> Host.send("source 0 " + Host.encode(file)));
+            }
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package picklock.shim;
+
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import jdk.internal.org.objectweb.asm.ClassReader;
+import jdk.internal.org.objectweb.asm.Type;
+import jdk.internal.org.objectweb.asm.tree.ClassNode;
+import jdk.internal.org.objectweb.asm.tree.MethodNode;
+
+/** The index of the methods that are marked with {@link Hook}. */
+final class Hooks {
+    /** The classes that have a method whose body is changed. */
+    static final Set<String> OWNERS = new HashSet<>();
+
+    private static final Map<String, Target> BODIES = new HashMap<>();
+    private static final Map<String, Target> CALLS = new HashMap<>();
+
+    /** A hook, and the class whose method it replaces. */
+    record Target(String owner, String name, String descriptor, Hook.Place place, String replaced) {}
+
+    static {
+        for (Class<?> hooks : List.of(Threads.class, Monitors.class, Clocks.class, Entropy.class, Processes.class,
+                Network.class, Escapes.class)) {
+            for (Method method : hooks.getMethods()) {
+                if (method.isAnnotationPresent(Hook.class)) {
+                    add(method, method.getAnnotation(Hook.class));
+                }
+            }
+        }
+        for (String method : Escapes.FORBIDDEN.keySet()) {
+            OWNERS.add(method.substring(0, method.indexOf('.')));
+        }
+    }
+
+    private Hooks() {}
+
+    private static void add(Method method, Hook hook) {
+        Type[] all = Type.getArgumentTypes(method);
+        Type[] parameters = Arrays.copyOfRange(all, hook.receiver() ? 1 : 0, all.length);
+        String name = hook.name().isEmpty() ? method.getName() : hook.name();
+        String signature = name + Type.getMethodDescriptor(Type.getReturnType(method), parameters);
+        Target target = new Target(Type.getInternalName(method.getDeclaringClass()), method.getName(),
+                Type.getMethodDescriptor(method), hook.at(), hook.value());
+        if (hook.at() == Hook.Place.CALLS) {
+            CALLS.put(signature, target);
+        } else {
+            BODIES.put(hook.value() + "." + signature, target);
+            OWNERS.add(hook.value());
+        }
+    }
+
+    static Target forBody(String owner, MethodNode method) {
+        return BODIES.get(owner + "." + method.name + method.desc);
+    }
+
+    static Target forCall(String owner, String signature) {
+        Target target = CALLS.get(signature);
+        return target != null && resolves(owner, signature, target.replaced()) ? target : null;
+    }
+
+    /** Whether a call reaches the method of a class. A subclass of Thread calls sleep under its own name. */
+    private static boolean resolves(String owner, String signature, String declaring) {
+        if (owner.equals(declaring) || declaring.equals("java/lang/Object")) {
+            return true;
+        }
+        if (owner.startsWith("java/")) {
+            return false;
+        }
+        ClassNode c = new ClassNode();
+        try {
+            new ClassReader(owner).accept(c, ClassReader.SKIP_CODE);
+        } catch (IOException absent) { // an optional dependency
+            return false;
+        }
+        for (MethodNode method : c.methods) {
+            if (signature.equals(method.name + method.desc)) {
+                return false;
+            }
+        }
+        return resolves(c.superName, signature, declaring);
+    }
+}

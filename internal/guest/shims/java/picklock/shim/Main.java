@@ -1,0 +1,72 @@
+package picklock.shim;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Plays the client machines of picklock's runs: Main FILE CLASS SHARED. The Go package guest documents the protocol. */
+public final class Main {
+    private static final Map<String, Node> NODES = new HashMap<>();
+    private static String mainClass;
+
+    private Main() {}
+
+    @SuppressWarnings("deprecation") // nothing replaces setSocketImplFactory for sockets that others construct
+    public static void main(String[] arguments) throws IOException {
+        Stacks.sources = Path.of(arguments[0]).getParent();
+        mainClass = arguments[1];
+        NodeLoader.SHARED.addAll(List.of(arguments[2].split(",")));
+        Host.open();
+        Processes.captureOutput();
+        Socket.setSocketImplFactory(() -> new BlockingSocket(new Connection()));
+        InputStream lifeline = System.in;
+        System.setIn(InputStream.nullInputStream());
+        nextEvent();
+        Scheduler.handOver();
+
+        lifeline.read();
+        Task task = Scheduler.running;
+        throw Host.die(task == null ? "" : Stacks.format(task.thread.getStackTrace()));
+    }
+
+    static void nextEvent() {
+        String[] event = Host.exchange();
+        String verb = event[3];
+        String[] fields = Arrays.copyOfRange(event, 5, event.length);
+        if (verb.equals("boot")) {
+            long seed = Long.parseLong(fields[0]);
+            NODES.put(event[0], new Node(seed, fields[1], Long.parseLong(fields[2]), fields[3].equals("1")));
+        }
+        Node node = verb.equals("end") ? NODES.remove(event[0]) : NODES.get(event[0]);
+        Scheduler.node = node;
+        node.monotonic = Long.parseLong(event[1]);
+        node.wall = Long.parseLong(event[2]);
+        node.site = "";
+        apply(node, verb, Long.parseLong(event[4]), fields);
+    }
+
+    private static void apply(Node node, String verb, long id, String[] fields) {
+        switch (verb) {
+            case "open" -> node.connections.get((int) id).deliver(verb, "");
+            case "data", "closed" -> node.connections.get((int) id).deliver(verb, fields[0]);
+            case "tick" -> node.ticked = node.monotonic;
+            case "new" -> node.callers.put(id, new Caller(id, fields));
+            case "call" -> node.callers.get(Long.parseLong(fields[0])).submit(id, fields[1], Long.parseLong(fields[2]));
+            case "cancel" -> {
+                if (fields[0].equals("now")) { // every call knows its deadline
+                    node.callers.values().forEach(caller -> caller.cancel(id));
+                }
+            }
+            case "timers" -> Host.send(
+                    "latest " + node.tasks.stream().mapToLong(t -> t.wakeAt).filter(at -> at <= id).max().orElse(0));
+            case "describe" -> Scheduler.spawn("main", () -> Declarations.describe(mainClass));
+            case "end" -> node.ended = true;
+            default -> { }
+        }
+    }
+}

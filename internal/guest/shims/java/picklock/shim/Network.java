@@ -1,0 +1,51 @@
+package picklock.shim;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Name resolution, and the factories of channels. */
+public final class Network {
+    private static final String ADDRESS = "java/net/InetAddress";
+    private static final Map<String, String> NAMES = new HashMap<>();
+
+    private Network() {}
+
+    /** The machine behind a name, or behind an address that was made up for it. */
+    static String nameOf(String host) {
+        return NAMES.getOrDefault(host, host);
+    }
+
+    @Hook(ADDRESS)
+    public static InetAddress[] getAllByName(String host) throws UnknownHostException {
+        String name = host == null ? "localhost" : nameOf(host);
+        byte[] loopback = ByteBuffer.allocate(4).putInt(name.hashCode()).put(0, (byte) 127).array();
+        InetAddress address = InetAddress.getByAddress(name, loopback);
+        NAMES.put(address.getHostAddress(), name);
+        return new InetAddress[] {address};
+    }
+
+    @Hook(ADDRESS)
+    public static InetAddress getLocalHost() throws UnknownHostException {
+        return getAllByName(Stacks.initializesSharedClass() ? null : Scheduler.node.name)[0];
+    }
+
+    @Hook(value = ADDRESS, receiver = true)
+    public static String getCanonicalHostName(InetAddress address) {
+        return nameOf(address.getHostAddress());
+    }
+
+    @Hook(value = "java/nio/channels/Selector", name = "open")
+    public static Selector openSelector() {
+        return new ChannelSelector();
+    }
+
+    @Hook(value = "java/nio/channels/SocketChannel", name = "open")
+    public static SocketChannel openChannel() {
+        return new Channel();
+    }
+}

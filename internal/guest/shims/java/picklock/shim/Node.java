@@ -1,0 +1,44 @@
+package picklock.shim;
+
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.ScheduledExecutorService;
+
+/** One process on a client machine. Times are in microseconds. */
+final class Node {
+    final Random entropy;
+    final String name;
+    final long pid;
+    final boolean traced;
+    final ClassLoader loader = new NodeLoader();
+    final List<Task> tasks = new ArrayList<>();
+    final List<Connection> connections = new ArrayList<>();
+    final Map<Long, Caller> callers = new HashMap<>();
+    final List<Thread> numberedThreads = new ArrayList<>();
+    final ByteArrayOutputStream outputLine = new ByteArrayOutputStream();
+    ScheduledExecutorService delayer;
+    long monotonic;
+    long wall;
+    long ticked;
+    boolean ended;
+
+    /** Where the lock's own code blocked last. */
+    String site = "";
+
+    Node(long seed, String name, long pid, boolean traced) {
+        this.entropy = new Random(seed);
+        this.name = name;
+        this.pid = pid;
+        this.traced = traced;
+    }
+
+    void send(String action) {
+        if (this == Scheduler.node && !ended) {
+            Host.send(action);
+        }
+    }
+}

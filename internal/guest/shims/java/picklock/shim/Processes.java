@@ -1,0 +1,58 @@
+package picklock.shim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.OutputStream;
+import java.io.PrintStream;
+
+/** The identity, output and end of a simulated process. */
+public final class Processes {
+    private static final String RUNTIME = "java/lang/Runtime";
+
+    private Processes() {}
+
+    private static final class Output extends OutputStream {
+        @Override
+        public void write(int b) {
+            Node node = Scheduler.node;
+            if (!Scheduler.simulated() || !node.traced) {
+                return;
+            }
+            if (b != '\n') {
+                node.outputLine.write(b);
+                return;
+            }
+            node.send("log 0 " + Host.HEX.formatHex(node.outputLine.toByteArray()));
+            node.outputLine.reset();
+        }
+    }
+
+    static void captureOutput() {
+        System.setOut(new PrintStream(new Output(), true, UTF_8));
+        System.setErr(System.out);
+    }
+
+    @Hook(value = "java/lang/ProcessHandleImpl", receiver = true)
+    public static long pid(Object process) {
+        return Scheduler.node.pid;
+    }
+
+    @Hook(value = "sun/management/VMManagementImpl", receiver = true)
+    public static String getVmId(Object management) {
+        return Scheduler.node.pid + "@" + Scheduler.node.name;
+    }
+
+    @Hook(value = RUNTIME, receiver = true)
+    public static void exit(Runtime runtime, int status) {
+        throw Stacks.stop("abort 0 exit", "System.exit(" + status + ")");
+    }
+
+    @Hook(value = RUNTIME, receiver = true)
+    public static void halt(Runtime runtime, int status) {
+        exit(runtime, status);
+    }
+
+    /** Does nothing: machines crash, they never exit. */
+    @Hook(value = RUNTIME, receiver = true)
+    public static void addShutdownHook(Runtime runtime, Thread hook) {}
+}

@@ -1,0 +1,91 @@
+package picklock.shim;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.ConcurrentModificationException;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Tells the lock's own code from the JDK, the shim and the client libraries, and reports failures. */
+final class Stacks {
+    private static final StackWalker WALKER = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+    private static final Pattern CLIENT = Pattern.compile(
+            "org\\.apache\\.(zookeeper|jute|curator|commons)\\.(?!(framework\\.)?recipes)|redis\\.clients|com\\.google");
+
+    /** What these say is wrong with the code, like a panic in Go. Any other exception is the result of a call. */
+    private static final List<Class<?>> DEFECTS = List.of(NullPointerException.class, ClassCastException.class,
+            IndexOutOfBoundsException.class, ArithmeticException.class, ConcurrentModificationException.class);
+
+    /** The directory of the user's file. */
+    static Path sources;
+
+    private Stacks() {}
+
+    private static boolean isVisible(StackTraceElement frame) {
+        return frame.getModuleName() == null && frame.getLineNumber() > 0
+                && !frame.getClassName().startsWith("picklock.");
+    }
+
+    private static boolean isOwn(StackTraceElement frame) {
+        return isVisible(frame) && !CLIENT.matcher(frame.getClassName()).lookingAt();
+    }
+
+    private static String format(StackTraceElement frame) {
+        Path beside = sources.resolve(String.valueOf(frame.getFileName()));
+        Path file = Files.exists(beside) ? beside : beside.getFileName();
+        return frame.getClassName() + "." + frame.getMethodName() + "\n    " + file + ":" + frame.getLineNumber() + "\n";
+    }
+
+    private static String format(StackTraceElement[] frames, Predicate<StackTraceElement> wanted) {
+        return Arrays.stream(frames).filter(wanted).limit(40).map(Stacks::format).collect(Collectors.joining());
+    }
+
+    static String format(StackTraceElement[] frames) {
+        return format(frames, Stacks::isVisible);
+    }
+
+    /** The lock's own frames on this stack or, in a client's own thread, where the lock blocked last. */
+    static String site() {
+        String own = format(new Throwable().getStackTrace(), Stacks::isOwn);
+        return own.isEmpty() ? Scheduler.node.site : own;
+    }
+
+    static boolean initializesSharedClass() {
+        return WALKER.walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("<clinit>")
+                && !(frame.getDeclaringClass().getClassLoader() instanceof NodeLoader)));
+    }
+
+    static boolean isDefect(Throwable error) {
+        if (error instanceof Error) {
+            return !(error instanceof Scheduler.Killed);
+        }
+        return DEFECTS.stream().anyMatch(kind -> kind.isInstance(error))
+                && Arrays.stream(error.getStackTrace()).filter(Stacks::isVisible).limit(1).allMatch(Stacks::isOwn);
+    }
+
+    /** Ends the run with a failure of the lock's code. */
+    static void abort(Throwable thrown) {
+        Throwable error = thrown instanceof ExceptionInInitializerError ? thrown.getCause() : thrown;
+        String stack = Host.encode(format(error.getStackTrace()));
+        if (error instanceof LinkageError) {
+            Scheduler.node.send("refuse 0 " + Host.encode(error + ": check --classpath") + " " + stack);
+        } else {
+            String kind = error instanceof AssertionError ? "assertion" : "panic";
+            Scheduler.node.send("abort 0 " + kind + " " + Host.encode(error.toString()) + " " + stack);
+        }
+    }
+
+    /** Ends the run, whether or not the lock catches the returned error. */
+    static Error stop(String action, String message) {
+        String stack = format(new Throwable().getStackTrace());
+        Scheduler.node.send(action + " " + Host.encode(message) + " " + Host.encode(stack));
+        return new Scheduler.Killed();
+    }
+
+    static Error refuse(String message) {
+        return stop("refuse 0", message);
+    }
+}

@@ -1,0 +1,38 @@
+package picklock.shim;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** A simulated thread. */
+final class Task {
+    final Thread thread;
+    final Node node = Scheduler.node;
+    final List<Object> monitors = new ArrayList<>();
+
+    /** The number of the call that it works for. */
+    long purpose;
+
+    BooleanSupplier ready = () -> true;
+    long wakeAt = Scheduler.NEVER;
+    boolean interruptible;
+
+    /** The interrupt flag while it is blocked. The real one would keep its thread from parking. */
+    boolean interrupted;
+
+    boolean permit;
+    int kills;
+
+    /** The monitor that it has given up in {@code wait}, and whether it has been notified since. */
+    Object waitsOn;
+    boolean notified;
+
+    Task(Thread thread, long purpose) {
+        this.thread = thread;
+        this.purpose = purpose;
+    }
+
+    boolean canRun() {
+        return node.ended || wakeAt <= node.ticked || interruptible && interrupted || ready.getAsBoolean();
+    }
+}
