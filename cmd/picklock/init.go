@@ -36,9 +36,9 @@ func newInit() *cobra.Command {
 	languages := slices.Sorted(maps.Keys(starters))
 	return &cobra.Command{
 		Use:       "init " + strings.Join(languages, "|"),
-		Short:     "Writes a starter test for your own lock",
-		Long:      "Writes a working test of a small lock into the current directory. It overwrites nothing.",
-		Example:   "Example: picklock init python",
+		Short:     "Write a starter test for your own lock",
+		Long:      "Init writes a working test of a small lock into the current directory.\nIt overwrites nothing.",
+		Example:   "  picklock init python",
 		ValidArgs: languages,
 		Args:      oneArgument("one language (" + strings.Join(languages, ", ") + ")"),
 		RunE: func(cmd *cobra.Command, args []string) error {

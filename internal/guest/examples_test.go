@@ -56,7 +56,7 @@ func TestPairs(t *testing.T) {
 			for _, pair := range []struct{ broken, correct, scenario string }{
 				{"BrokenCheckThenDelete", "Lock", "release-faults"},
 				{"BrokenSeparateExpiry", "Lock", "acquire-faults"},
-				{"BrokenProcessToken", "Lock", "thread-faults"},
+				{"BrokenConstantToken", "Lock", "late-release"},
 				{"BrokenDeadlineFromReply", "Deadline", "late-acquire"},
 				{"BrokenWatchdogWithoutAlarm", "Watchdog", "election"},
 			} {

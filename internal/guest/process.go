@@ -65,12 +65,14 @@ func startProcess(command *exec.Cmd, timeout time.Duration) (*process, error) {
 	return p, nil
 }
 
-// watch ends a guest that spends too long in one step. It counts ticks, so a suspended computer is no hang.
+// watch ends a guest that spends too long in one step. Time in which it waits for a processor does not count, so
+// neither a busy computer nor a suspended one causes a false alarm.
 func (p *process) watch() {
 	const period = 250 * time.Millisecond
 	tick := time.NewTicker(period)
 	defer tick.Stop()
-	for last, spent := int64(0), time.Duration(0); ; {
+	var spent, used time.Duration
+	for last := int64(0); ; {
 		// ranked: a tick after the exit changes nothing
 		select {
 		case <-p.exited:
@@ -78,10 +80,15 @@ func (p *process) watch() {
 		case <-tick.C:
 		}
 		step := p.steps.Load()
-		if spent += period; step != last || step%2 == 0 {
+		if step != last || step%2 == 0 {
 			last, spent = step, 0
 			continue
 		}
+		cpu, runnable := usage(p.command.Process.Pid)
+		if spent += period; runnable {
+			spent -= period - min(max(cpu-used, 0), period)
+		}
+		used = cpu
 		if world := p.world.Load(); world != nil {
 			world.Busy()
 		}

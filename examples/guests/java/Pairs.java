@@ -80,14 +80,14 @@ public class Pairs {
         }
     }
 
-    public static class BrokenProcessToken extends Lock {
-        public BrokenProcessToken(Machine m) {
+    public static class BrokenConstantToken extends Lock {
+        public BrokenConstantToken(Machine m) {
             super(m);
         }
 
         @Override
         String newToken() {
-            return String.valueOf(ProcessHandle.current().pid());
+            return "locked";
         }
     }
 

@@ -44,9 +44,9 @@ class BrokenSeparateExpiry extends Lock {
   }
 }
 
-class BrokenProcessToken extends Lock {
+class BrokenConstantToken extends Lock {
   newToken() {
-    return String(process.pid);
+    return 'locked';
   }
 }
 
@@ -109,7 +109,7 @@ module.exports = {
   lock: factory(Lock),
   lockBrokenCheckThenDelete: factory(BrokenCheckThenDelete),
   lockBrokenSeparateExpiry: factory(BrokenSeparateExpiry),
-  lockBrokenProcessToken: factory(BrokenProcessToken),
+  lockBrokenConstantToken: factory(BrokenConstantToken),
   lockDeadline: factory(Deadline),
   lockBrokenDeadlineFromReply: factory(BrokenDeadlineFromReply),
   lockWatchdog: factory(Watchdog),

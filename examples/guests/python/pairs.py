@@ -1,6 +1,5 @@
 """Correct Redis locks. Each class named Broken... differs from its base class by one mistake."""
 
-import os
 import threading
 import time
 import uuid
@@ -44,9 +43,9 @@ class BrokenSeparateExpiry(Lock):
         return self.redis.setnx(self.key, self.token) and self.redis.pexpire(self.key, self.millis)
 
 
-class BrokenProcessToken(Lock):
+class BrokenConstantToken(Lock):
     def new_token(self):
-        return str(os.getpid())
+        return "locked"
 
 
 class Deadline(Lock):

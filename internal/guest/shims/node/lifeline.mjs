@@ -1,5 +1,5 @@
 // Reports the running stack and exits when standard input ends. That takes a second thread, since the first may hang.
-import { readSync, writeSync } from 'node:fs';
+import { closeSync, readSync, writeSync } from 'node:fs';
 import { isMainThread, Worker } from 'node:worker_threads';
 import { die } from './host.mjs';
 import { here } from './stacks.mjs';
@@ -8,6 +8,7 @@ export function watch() {
   Object.defineProperty(globalThis, 'picklockLastWords', {
     value() {
       writeSync(2, here());
+      closeSync(2); // or the inspector adds a line of its own
       die();
     },
   });
@@ -16,7 +17,7 @@ export function watch() {
 
 if (!isMainThread) {
   readSync(0, Buffer.alloc(1));
-  setTimeout(die, 3000);
+  setTimeout(die, 5000);
   const session = new (await import('node:inspector')).Session();
   session.connectToMainThread();
   session.post('Runtime.evaluate', { expression: 'picklockLastWords()' }); // interrupts running code
