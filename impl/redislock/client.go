@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/redis/go-redis/v9"
 
@@ -48,10 +49,12 @@ func (g goRedis) Do(ctx context.Context, args ...any) (any, error) {
 	return nil, err
 }
 
-// refused reports whether err is the server's answer, so that the command certainly had no effect.
+// refused reports whether err is the server's final answer, so that the command had no effect. A server that is
+// temporarily unavailable counts as one that did not answer: a release must be sent again.
 func refused(err error) bool {
-	var refusal impl.RedisError
-	return errors.As(err, &refusal)
+	refusal, answered := errors.AsType[impl.RedisError](err)
+	code, _, _ := strings.Cut(string(refusal), " ")
+	return answered && code != "LOADING" && code != "BUSY" && code != "OOM"
 }
 
 // text reads a reply that is a string or nil.

@@ -251,7 +251,9 @@ func (c *conn) observe(args []string, start int) {
 	}
 	woken, effect := c.server.woken, c.effect
 	c.server.woken, c.effect = 0, asReplied
-	hook(Executed{Conn: id, Args: args, Raw: c.out[start:], Nested: c.scripted || c.executing, Woken: woken, effect: effect})
+	hook(Executed{
+		Conn: id, Args: args, Raw: c.out[start:], Nested: c.scripted || c.executing, Woken: woken, effect: effect,
+	})
 }
 
 // delegate lets the store answer a command as it was sent.

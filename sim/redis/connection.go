@@ -76,7 +76,8 @@ func hello(c *conn, args []string) {
 	}
 	c.resp3, c.name = protocol == 3, name
 	c.writeLen('%', 7)
-	c.writeBulk("server", either(c.version().since(never, 800), "valkey", "redis"), "version", c.version().number(), "proto")
+	c.writeBulk("server", either(c.version().since(never, 800), "valkey", "redis"))
+	c.writeBulk("version", c.version().number(), "proto")
 	c.writeInt(protocol)
 	c.writeBulk("id")
 	c.writeInt(c.clientID)
