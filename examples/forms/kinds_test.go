@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
 func TestKinds(t *testing.T) {
@@ -38,7 +39,10 @@ func TestKindBugs(t *testing.T) {
 				picklock.Test(t, lock)
 				return
 			}
-			command := exec.Command(os.Args[0], "-test.run="+pattern(t.Name()), "-picklock.scenario="+bug.scenario,
+			if os.Getenv(campaign.DescribeVariable) != "" {
+				t.Skip("the command only asks for the locks of this package")
+			}
+			command := exec.Command(os.Args[0], "-test.run=^TestKindBugs$/^"+bug.name+"$", "-picklock.scenario="+bug.scenario,
 				"-picklock.shrink=0s", "-picklock.out="+t.TempDir())
 			command.Env = append(os.Environ(), broken+"=1")
 			output, err := command.CombinedOutput()

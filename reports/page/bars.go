@@ -33,12 +33,19 @@ func (m *pageMaker) addHold(c *chronicle.Lock, claim *checker.Claim) {
 		return // its lease was over before its holder heard of it
 	}
 	lane := m.processLane(claim.Process)
-	text := c.Name(claim.Process) + " holds " + c.Key + " " + quantity.Span(claim.Start, claim.End) + ", " +
+	label := "holds " + c.Key
+	if claim.Keys != "" {
+		label += " [" + claim.Keys + "]"
+	}
+	if claim.Read {
+		label += " as a reader"
+	}
+	text := c.Name(claim.Process) + " " + label + " " + quantity.Span(claim.Start, claim.End) + ", " +
 		quantity.Length(claim.End-claim.Start) + ": " + string(claim.Ending)
 	m.page.Bars = append(m.page.Bars, spacetime.Bar{
 		Kind: spacetime.Hold, Lane: lane, Owner: lane, From: claim.Start, To: claim.End,
 		Start: m.rowOfIndex(claim.Acquire), End: m.rowOfIndex(claim.EndEvent),
-		Label: "holds " + c.Key, Detail: text + story.TokenWords(claim.Token),
+		Label: label, Detail: text + story.TokenWords(claim.Token),
 	})
 }
 
