@@ -58,7 +58,7 @@ var misuses = []struct {
 		if err := flag.Set("picklock.scenario", "self-blocking"); err != nil {
 			t.Fatal(err)
 		}
-		picklock.Test(t, picklock.Lock{New: renewing, Renews: true, Strict: []string{"all"}})
+		picklock.Test(t, picklock.Lock{New: renewing, Lease: time.Second, Renews: true, Strict: []string{"all"}})
 	}},
 	{"no Unlock", "the Mutex has no Lock or no Unlock: set both", func(t *testing.T) {
 		picklock.Test(t, picklock.Lock{New: func(*picklock.Machine) (picklock.Mutex, error) {

@@ -1,5 +1,5 @@
 name: cancelled
-about: Calls are cancelled before and after their request was executed.
+about: Calls are cancelled before and after their request is executed.
 seeds: 4
 clients: 4
 program:

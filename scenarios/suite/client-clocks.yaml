@@ -1,5 +1,5 @@
 name: client-clocks
-about: The clocks of two clients are wrong, and one jumps.
+about: Two clients have skewed clocks, and the clock of a holder steps back.
 seeds: 6
 clients: 3
 program:

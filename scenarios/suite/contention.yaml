@@ -1,5 +1,5 @@
 name: contention
-about: All clients want one lock again and again, and nothing goes wrong.
+about: Four clients contend without faults.
 seeds: 2
 clients: 4
 program:

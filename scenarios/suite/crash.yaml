@@ -1,5 +1,5 @@
 name: crash
-about: A holder dies, another dies while it asks, and one comes back as who it was.
+about: A holder crashes, another client crashes during an acquire, and a third restarts with its old identity.
 seeds: 4
 clients: 4
 program:

@@ -1,5 +1,5 @@
 name: cut-holding
-about: A holder hears slowly from the server, and then nothing for longer than the lease.
+about: A holder has a slow link, and is then partitioned for longer than the lease.
 seeds: 4
 clients: 3
 program:

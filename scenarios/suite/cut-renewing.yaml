@@ -1,5 +1,5 @@
 name: cut-renewing
-about: A holder that renews hears slowly from the server, and then nothing; or the server ends its hold early.
+about: A renewing holder has a slow link and is then partitioned, or the server ends its lease early.
 needs: renewal
 seeds: 16
 clients: 3

@@ -1,5 +1,5 @@
 name: cut-waiting
-about: Who waits is cut off from the server for a while.
+about: Waiters are partitioned from the server.
 seeds: 4
 clients: 4
 program:

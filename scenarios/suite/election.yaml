@@ -1,5 +1,5 @@
 name: election
-about: Clients lead for as long as they hold, and a leader that is cut off has to hear of its end before another leads.
+about: A partitioned leader must be told of the loss before another one leads.
 needs: renewal
 seeds: 4
 clients: 3

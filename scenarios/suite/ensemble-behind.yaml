@@ -1,7 +1,5 @@
 name: ensemble-behind
-about: >
-  Of the servers that keep the lock together, those that follow hear late. Who asks one of them for something and loses the
-  connection goes on with another one, which has not heard of that yet.
+about: Followers lag, and a client reconnects to one that has not replicated its write.
 needs: zookeeper
 replicas: 2
 seeds: 20

@@ -1,5 +1,5 @@
 name: ensemble
-about: Of the servers that keep the lock together, some fail, lag, part, or give up the lead.
+about: Servers of an ensemble crash, lag, are partitioned or lose the leadership.
 needs: zookeeper
 replicas: 2
 seeds: 20

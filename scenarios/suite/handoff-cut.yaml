@@ -1,5 +1,5 @@
 name: handoff-cut
-about: One holds and one waits, whose connection breaks.
+about: The connection of the only waiter breaks.
 needs: clean-up
 lock: {lease: 60s}
 seeds: 20

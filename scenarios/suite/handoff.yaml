@@ -1,5 +1,5 @@
 name: handoff
-about: One holds and one waits. Nobody else comes by to wake the one that waits.
+about: One holder and one waiter under a long lease. No third client can hide a lost wake-up.
 lock: {lease: 60s}
 seeds: 60
 clients: 2

@@ -1,5 +1,5 @@
 name: heedless
-about: Threads do not look at the time, and give back a lock that has gone on to another.
+about: Threads overstay their lease, and release a lock that has a new holder.
 seeds: 6
 clients: 2
 program:

@@ -1,5 +1,5 @@
 name: impatient
-about: Some try once, or give up after a short wait.
+about: Clients try once, or give up after a short wait.
 seeds: 4
 clients: 4
 program:

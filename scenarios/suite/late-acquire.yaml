@@ -1,5 +1,5 @@
 name: late-acquire
-about: A request to acquire arrives late, or the answer to it.
+about: An acquire request or its reply is delayed.
 seeds: 4
 clients: 3
 program:

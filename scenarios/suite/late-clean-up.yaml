@@ -1,5 +1,5 @@
 name: late-clean-up
-about: What cleans up after an acquire that failed arrives when the same client holds again.
+about: The cleanup of a failed acquire arrives when the same client holds again.
 seeds: 4
 clients: 3
 program:

@@ -1,5 +1,5 @@
 name: late-release
-about: A release arrives late, or the answer to it.
+about: A release request or its reply is delayed.
 seeds: 4
 clients: 3
 program:

@@ -1,5 +1,5 @@
 name: late-renewal
-about: The lease is long, and a renewal arrives when the hold was given back. Nobody must need the end of a lease to get in.
+about: Under a long lease, a renewal arrives after the release and must not revive the key.
 needs: renewal
 lock: {lease: 60s}
 seeds: 12

@@ -1,5 +1,5 @@
 name: lost-acquire
-about: A request to acquire is lost, or the answer to it.
+about: An acquire request or its reply is lost.
 seeds: 4
 clients: 3
 program:

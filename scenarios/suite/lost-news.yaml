@@ -1,5 +1,5 @@
 name: lost-news
-about: Who waits misses what the server tells it, or hears it late or twice.
+about: A notification to a waiter is lost, delayed or repeated.
 seeds: 4
 clients: 4
 program:

@@ -1,5 +1,5 @@
 name: lost-release
-about: A release is lost, or the answer to it.
+about: A release request or its reply is lost.
 seeds: 4
 clients: 3
 program:

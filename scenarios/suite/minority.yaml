@@ -1,5 +1,5 @@
 name: minority
-about: The lease is long, and a minority of the servers is gone for good. The others must be enough.
+about: Under a long lease, a minority of the servers crashes for good.
 needs: majority
 lock: {lease: 60s}
 seeds: 4

@@ -1,5 +1,5 @@
 name: nested-overstay
-about: Owners lock again when their lease is about to end, or over.
+about: Holders re-enter just before or after their lease ends.
 needs: reentry
 seeds: 4
 clients: 3

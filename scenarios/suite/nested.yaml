@@ -1,5 +1,5 @@
 name: nested
-about: Owners lock again inside of their sections.
+about: Holders re-enter while requests are lost or delayed.
 needs: reentry
 seeds: 4
 clients: 3

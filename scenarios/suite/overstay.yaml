@@ -1,5 +1,5 @@
 name: overstay
-about: Sections end at the edge of the lease, clocks differ by half a percent, and one hears late that it has won.
+about: Critical sections end with the lease, clocks drift by half a percent, and a winning reply is late.
 seeds: 4
 clients: 3
 program:

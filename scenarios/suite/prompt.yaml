@@ -1,5 +1,5 @@
 name: prompt
-about: The lease is long and sections are short. Nobody must need the end of a lease to get in.
+about: Under a long lease, failed and cancelled acquires must not make anybody wait for an expiry.
 needs: clean-up
 lock: {lease: 60s}
 seeds: 20

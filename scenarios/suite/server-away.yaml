@@ -1,5 +1,5 @@
 name: server-away
-about: The server is away for a while and comes back with its data.
+about: The server is unavailable for a while and keeps its data.
 seeds: 4
 clients: 3
 program:

@@ -1,5 +1,5 @@
 name: server-failover
-about: A replica takes the place of the server, and may not have heard of the latest writes.
+about: A replica is promoted, and may lack the latest writes.
 needs: redis, user-lock
 replicas: 1
 seeds: 8

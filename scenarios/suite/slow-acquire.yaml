@@ -1,5 +1,5 @@
 name: slow-acquire
-about: Requests to acquire arrive late, or their answers, but before the client gives up; sections end with the lease.
+about: Acquires are delayed by less than the client timeout, and critical sections last the whole lease.
 seeds: 4
 clients: 3
 program:
