@@ -52,7 +52,8 @@ func LibraryText(name string) ([]byte, error) { return library.ReadFile("library
 // Load finds a scenario: by name among those that come with the program, or by path when the word has a slash or ends
 // in .yaml or .yml.
 func Load(word string) (*Scenario, error) {
-	if strings.ContainsAny(word, "/\\") || strings.HasSuffix(word, ".yaml") || strings.HasSuffix(word, ".yml") {
+	lower := strings.ToLower(word)
+	if strings.ContainsAny(word, "/\\") || strings.HasSuffix(lower, ".yaml") || strings.HasSuffix(lower, ".yml") {
 		return loadFile(word)
 	}
 	if text, err := LibraryText(word); err == nil {

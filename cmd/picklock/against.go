@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/picklock-dev/picklock/internal/quantity"
@@ -40,7 +41,7 @@ func traceOf(name string) (*sim.Trace, error) {
 	if info, err := os.Stat(name); err == nil && info.IsDir() {
 		file = filepath.Join(name, traceFile)
 	}
-	if filepath.Ext(file) == filepath.Ext(traceFile) {
+	if strings.EqualFold(filepath.Ext(file), filepath.Ext(traceFile)) {
 		if f, err := textfile.Open(file, textfile.MaxHistory()); err == nil {
 			defer f.Close()
 			trace, err := sim.ReadJSONL(textfile.NewReader(f))

@@ -194,6 +194,18 @@ func TestLockstepScenariosLoad(t *testing.T) {
 	}
 }
 
+// This row violates the property errors, which lockstep did not have.
+func TestLockstepAllowListStillPasses(t *testing.T) {
+	archive := txtar.Parse([]byte(fixture(t, "stored/277a72d/scenarios.txtar")))
+	dir := t.TempDir()
+	if err := txtar.Write(archive, dir); err != nil {
+		t.Fatal(err)
+	}
+	if out, code := run(t, dir, "run", "shared-random.yaml", "--impl", "redis/setnx-px"); code != exitExpected {
+		t.Errorf("exit %d:\n%s", code, out)
+	}
+}
+
 func TestStoredVerdictsAreReadWhole(t *testing.T) {
 	for _, dir := range []string{"277a72d/run", "277a72d/run/shrunk", "f77446a/run", "f77446a/run/shrunk"} {
 		run, err := reports.ReadRun(filepath.Join("testdata", "stored", dir))

@@ -21,7 +21,7 @@ const (
 )
 
 // pastedSpace matches where text copied from a web page has no-break spaces: in the indentation and after a key.
-var pastedSpace = regexp.MustCompile(`(?m)^[ \x{a0}]*(?:[\w/!-]+:[ \x{a0}]*)?`)
+var pastedSpace = regexp.MustCompile(`(?m)^[- \x{a0}]*(?:[\w/!-]+:[ \x{a0}]*)?`)
 
 // parse returns the file's only document with its aliases resolved, or nil if it is empty.
 func parse(source []byte) (ast.Node, error) {
