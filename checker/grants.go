@@ -178,6 +178,7 @@ func (tl *Timeline) grantOverlap(log *lockLog, x, y *grantTold, f *findings) {
 			map[termEnding]string{overwritten: "replaced", robbed: "taken away"}[x.term.ending], tl.Events[at].Time)
 	}
 	f.add(v, []int{x.at, y.at, second.ret, at}, []int{second.client, first.client},
-		"the server granted %s to %s at %s although the grant to %s at %s was still valid%s", log.key, tl.name(second.client), v.From,
+		"the server granted %s to %s at %s although the grant to %s at %s was still valid%s", log.key,
+		tl.name(second.client), v.From,
 		tl.name(first.client), tl.Events[x.at].Time, ended)
 }

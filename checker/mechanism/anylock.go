@@ -116,7 +116,8 @@ func (l *lock) taken(one *call, kept *history.Event, ttl time.Duration, r *histo
 	expired := ttl > 0 && after >= ttl-ttl/slack
 	switch by, failover := l.byEvent(kept), l.failover(kept, r); {
 	case expired && by.begin.Process != one.begin.Process:
-		return finding(LateRenewal, events, "the %s of %s set the TTL of %s's key to %s", command(kept), by.name, one.name, ttl)
+		return finding(LateRenewal, events, "the %s of %s set the TTL of %s's key to %s", command(kept), by.name,
+			one.name, ttl)
 	case expired:
 		return finding(OutlivedLease, events, "%s wrote the key %s after %s had last set it, with a lease of %s", two.name,
 			rounded(after), one.name, rounded(ttl))
@@ -128,7 +129,8 @@ func (l *lock) taken(one *call, kept *history.Event, ttl time.Duration, r *histo
 	case needsAbsence(r):
 		return nil // the key was gone, and the history does not say why
 	}
-	return finding(TakenWhileHeld, events, "the %s of %s wrote the key while %s held the lock", command(r), two.name, one.name)
+	return finding(TakenWhileHeld, events, "the %s of %s wrote the key while %s held the lock", command(r),
+		two.name, one.name)
 }
 
 // isCounter reports whether a key has another name than the lock, and never expires or gets deleted.

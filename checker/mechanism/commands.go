@@ -17,12 +17,17 @@ func keyOf(r *history.Event) string {
 }
 
 func touches(r *history.Event, key string) bool {
-	return keyOf(r) == key || (r.Command == "DEL" || r.Command == "UNLINK") && slices.Contains(strings.Fields(r.Value), key)
+	return keyOf(r) == key ||
+		(r.Command == "DEL" || r.Command == "UNLINK") && slices.Contains(strings.Fields(r.Value), key)
 }
 
 // frees reports whether a command removes a key, or an owner from it.
 func frees(r *history.Event) bool {
-	return slices.Contains([]string{"DEL", "UNLINK", "GETDEL", "DELEX", "DELIFEQ", "HDEL", "SREM", "ZREM", "LREM"}, r.Command)
+	switch r.Command {
+	case "DEL", "UNLINK", "GETDEL", "DELEX", "DELIFEQ", "HDEL", "SREM", "ZREM", "LREM":
+		return true
+	}
+	return false
 }
 
 func isExpire(r *history.Event) bool { return strings.Contains(r.Command, "EXPIRE") }

@@ -50,7 +50,9 @@ type Entry struct {
 	SentAfter, After, Through int64
 	Nested                    []Command `json:",omitempty"` // what its script or transaction executed
 	Stack                     []Frame   `json:",omitempty"` // the lock's own frames, innermost first
-	Changes                   []Change  `json:",omitempty"`
+	// Caller is where the call was waiting, if a goroutine that it had started sent the request.
+	Caller  []Frame  `json:",omitempty"`
+	Changes []Change `json:",omitempty"`
 }
 
 // Command is a request and its reply.

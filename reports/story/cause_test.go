@@ -33,6 +33,7 @@ func TestCauses(t *testing.T) {
 	}{
 		{"no-owner-check", threeClients + "faults: cut holder-redis for 1500ms silent at 8ms", overlap, "deleted job", "L1"},
 		{"overwrites", twoClients, overlap, "overwrote job", "L6"},
+		{"fan-out", twoClients, overlap, "overwrote job", "L6"},
 		{"short-ttl", twoClients, overlap, "a TTL of 0.050 s", "L5"},
 		{"ignores-reply", twoClients, overlap, "had left no new data", "L9"},
 		{"minority", twoClients + "servers: 3", overlap, "only 1 of 3 servers", ""},

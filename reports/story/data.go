@@ -208,6 +208,9 @@ func (d *dataLog) focus(c cause) {
 	if state := d.state(t.stateTime()); len(entries) == 0 {
 		for _, v := range state[:min(len(state), 3)] {
 			entries = append(entries, v.by)
+			if t.waiting {
+				entries = append(entries, v.created.by)
+			}
 		}
 	}
 	for _, e := range entries {

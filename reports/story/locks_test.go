@@ -74,6 +74,10 @@ func (l *brokenLock) TryLock(ctx context.Context) (bool, error) {
 		return r.SetNX(ctx, l.token, 1, time.Second).Result() // blame: own-key
 	case "counter":
 		return true, r.Incr(ctx, "fence").Err() // blame: counter
+	case "fan-out":
+		done := make(chan error)
+		go func() { done <- r.Set(ctx, l.key, l.token, time.Second).Err() }() // blame: fan-out
+		return true, <-done
 	case "panics":
 		panic(fmt.Sprint("got ", r.Incr(ctx, l.key).Val())) // blame: panics
 	}

@@ -49,7 +49,8 @@ func (e *entry) inFlight() *entry {
 	sent := *e
 	sent.versions, sent.Entry = nil, &evidence.Entry{
 		Command: evidence.Command{Args: e.Args, Reply: "no reply yet"}, Kind: evidence.Unanswered, Server: e.Server,
-		Client: e.Client, Call: e.Call, Sent: e.Sent, Time: e.Sent, SentAfter: e.SentAfter, After: e.SentAfter, Stack: e.Stack,
+		Client: e.Client, Call: e.Call, Sent: e.Sent, Time: e.Sent, SentAfter: e.SentAfter, After: e.SentAfter,
+		Stack: e.Stack, Caller: e.Caller,
 	}
 	return &sent
 }
@@ -121,7 +122,7 @@ func (d *dataLog) events(e *entry) (positions []int) {
 
 func (d *dataLog) requestStep(e *entry, s *ranked) {
 	s.Command, s.Reply, s.Sent, s.label = d.command(e.Args), d.value(e.Reply), e.Sent, d.method(e)
-	s.stack = d.stack(e.Stack)
+	s.stack, s.caller = d.stack(e.Stack), e.Caller
 	s.Source, s.shape = sourceOf(s.stack), fmt.Sprint(e.Stack, verb(e.Args))
 	if s.label != "" && s.label != background {
 		s.role, s.call = request, e.call
@@ -130,7 +131,7 @@ func (d *dataLog) requestStep(e *entry, s *ranked) {
 	for _, c := range e.Nested {
 		nested, s.shape = append(nested, d.command(c.Args)+" -> "+d.value(c.Reply)), s.shape+c.Args[0]
 	}
-	s.Detail = strings.Join(atMost(nested, 10), "; ")
+	s.Detail = strings.Join(atMost(nested, 16), "; ")
 	if e.Kind == evidence.Unanswered {
 		s.Reply, s.rank = cmp.Or(e.Reply, "no reply"), important
 	} else if e.Time-e.Sent > onTime {

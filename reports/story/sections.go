@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
@@ -96,16 +97,10 @@ func (d *dataLog) sender(e *entry) string {
 func stackLines(steps []ranked) (lines []string) {
 	numbers, width := map[string]string{}, 0
 	for i := range steps {
-		var frames []string
-		file := ""
-		for _, f := range steps[i].stack {
-			position := Source(f).String()
-			if f.File == file {
-				position = fmt.Sprint(":", f.Line)
-			}
-			frames, file = append(frames, functionName(f)+" "+position), f.File
+		line := stackText(steps[i].stack)
+		if caller := stackText(steps[i].caller); caller != "" {
+			line += ", while the call is in " + caller
 		}
-		line := strings.Join(atMost(frames, 8), " < ")
 		if line == "" {
 			continue
 		}
@@ -119,4 +114,17 @@ func stackLines(steps []ranked) (lines []string) {
 		lines[i] = fmt.Sprintf("%-*s  %s", width, numbers[line], line)
 	}
 	return lines
+}
+
+func stackText(stack []evidence.Frame) string {
+	var frames []string
+	file := ""
+	for _, f := range stack {
+		position := Source(f).String()
+		if f.File == file {
+			position = fmt.Sprint(":", f.Line)
+		}
+		frames, file = append(frames, functionName(f)+" "+position), f.File
+	}
+	return strings.Join(atMost(frames, 8), " < ")
 }

@@ -26,13 +26,13 @@ const (
 type ranked struct {
 	Step
 
-	order int // among steps of one instant, see orderOf
-	rank  int
-	role  role
-	call  int      // the call that it is part of, unless its role is other
-	label string   // in front of the text: the method that sent a request
-	notes []string // behind the text
-	stack []evidence.Frame
+	order         int // among steps of one instant, see orderOf
+	rank          int
+	role          role
+	call          int      // the call that it is part of, unless its role is other
+	label         string   // in front of the text: the method that sent a request
+	notes         []string // behind the text
+	stack, caller []evidence.Frame
 	// shape is equal for steps that repeat each other. A turning point, such as a key that is deleted, ends a repetition.
 	shape   string
 	turning bool
@@ -71,6 +71,9 @@ func (t *teller) candidates() []ranked {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.order, b.order))
 	})
 	steps = foldRepeats(joinCalls(joinVotes(steps)))
+	if n := len(steps) - 1; n > 0 && steps[n].role == invocation && steps[n].rank != vital && steps[n].Time == t.until() {
+		steps = steps[:n] // the workload's next call, in the instant of the violation
+	}
 	preferNew(steps)
 	return steps
 }

@@ -121,7 +121,8 @@ func (t *teller) callStep(i int, s *ranked) {
 	case e.Type == history.Fail && !chronicle.Acquires(e):
 		s.Text, s.rank = "refused: not the owner", important
 	case e.Type == history.Fail && invoke.Wait > 0:
-		s.Text = "gives up after " + quantity.Seconds(e.Time-invoke.Time) + ", with a timeout of " + quantity.Length(invoke.Wait)
+		s.Text = "gives up after " + quantity.Seconds(e.Time-invoke.Time) + ", with a timeout of " +
+			quantity.Length(invoke.Wait)
 	case e.Type == history.Fail:
 		s.Text = "refused"
 	case chronicle.Acquires(e):

@@ -65,6 +65,7 @@ func newTeller(tl *checker.Timeline, violation checker.Violation, finding *mecha
 	t.anchors = slices.Clone(t.named)
 	t.findCause()
 	t.findRobbers()
+	t.findLeadUp()
 	return t
 }
 
@@ -249,6 +250,18 @@ func (t *teller) findRobbers() {
 		robber := t.c.Process(i)
 		if victim := t.c.OwnerOf(e.Previous, t.factBefore(i)); victim != robber && t.involves(victim) {
 			t.follow(robber, t.calls[t.c.CallAt[i]].begin)
+		}
+	}
+}
+
+// findLeadUp follows the last calls of a machine whose code has failed.
+func (t *teller) findLeadUp() {
+	abort, wanted := t.abort(), 3
+	for id := len(t.calls) - 1; abort != nil && id >= 0 && wanted > 0; id-- {
+		if begin := t.calls[id].begin; t.c.Events[begin].Node == abort.Node && t.c.Events[begin].Key == t.c.Key {
+			t.anchors = append(t.anchors, begin)
+			t.follow(t.c.Events[begin].Process, begin)
+			wanted--
 		}
 	}
 }

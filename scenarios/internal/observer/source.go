@@ -61,6 +61,27 @@ func (o *Observer) callers(s server, m *sim.Message, args []string) (callers []e
 	return callers
 }
 
+// inCall reports whether a goroutine is one on which the workload calls the lock.
+func inCall(stack []runtime.Frame) bool {
+	return slices.ContainsFunc(stack, func(f runtime.Frame) bool {
+		return strings.HasSuffix(f.Function, "/runner.(*client).main")
+	})
+}
+
+// caller is where a request's call is waiting while another goroutine sends it, as in a fan-out to several servers.
+func (o *Observer) caller(m *sim.Message, e *evidence.Entry) []evidence.Frame {
+	if origin := m.Origin(); origin == nil || origin.Foreign || e.Call == 0 || len(e.Stack) == 0 || inCall(origin.Stack) {
+		return nil
+	}
+	for _, g := range m.Client().Process().Goroutines() {
+		if own, _ := lockcode.Request(g.Stack); inCall(g.Stack) && o.callOf(g.Purpose) == e.Call &&
+			!slices.Equal(frames(own), e.Stack) {
+			return frames(own)
+		}
+	}
+	return nil
+}
+
 // blocked finds the calls that are still inside the lock.
 func (o *Observer) blocked() map[int64][]evidence.Frame {
 	stacks := map[int64][]evidence.Frame{}
@@ -76,10 +97,7 @@ func (o *Observer) blocked() map[int64][]evidence.Frame {
 	machines := slices.Compact(slices.Sorted(maps.Values(open)))
 	for _, machine := range machines[:min(len(machines), most)] {
 		for _, g := range o.world.Node(machine).Process().Goroutines() {
-			inCall := slices.ContainsFunc(g.Stack, func(f runtime.Frame) bool {
-				return strings.HasSuffix(f.Function, "/runner.(*client).main")
-			})
-			if own, _ := lockcode.Request(g.Stack); inCall && own != nil && o.callOf(g.Purpose) != 0 {
+			if own, _ := lockcode.Request(g.Stack); inCall(g.Stack) && own != nil && o.callOf(g.Purpose) != 0 {
 				stacks[o.callOf(g.Purpose)] = frames(own)
 			}
 		}
