@@ -235,6 +235,9 @@ func gaps(log *lockLog, waits []wait, m *aftermath) []gap {
 // blocked reports whether the record stood in the way for the longest part of a gap: it named somebody who did not
 // wait.
 func (tl *Timeline) blocked(log *lockLog, waits []wait, g *gap) bool {
+	if tl.observedOnly() { // Orphan is not checked, so the gap counts here
+		return false
+	}
 	_, at := tl.recordIn(log, g)
 	if at == none || tl.Events[at].F != history.RecordSet {
 		return false
