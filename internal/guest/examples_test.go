@@ -104,6 +104,11 @@ func playTwice(t *testing.T, lock, again Lock, correct bool) {
 	// Each scenario has the share of the runs that it has in the default suite.
 	var weighted []*scenarios.Scenario
 	for _, s := range lock.Description.Suite() {
+		if s.Name == "threads" { // it has no faults, so the flawed libraries pass too
+			if _, violated := play(t, lock, s, 1); violated != "" {
+				t.Errorf("%s violates %s", s.Name, violated)
+			}
+		}
 		if s.Warning == "" {
 			weighted = append(weighted, slices.Repeat([]*scenarios.Scenario{s}, s.Seeds)...)
 		}
