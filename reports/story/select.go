@@ -138,7 +138,7 @@ func joinCalls(steps []ranked) []ranked {
 }
 
 // varying matches what differs between repetitions: times, TTLs, sequence numbers and tokens.
-var varying = regexp.MustCompile(`\w+\.\.|\d[\d.]+`)
+var varying = regexp.MustCompile(`\w+\.\.(#\d+)?|\d[\d.]+`)
 
 // foldRepeats makes one step of polling, renewals and retries.
 func foldRepeats(steps []ranked) []ranked {

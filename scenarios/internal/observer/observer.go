@@ -5,6 +5,7 @@ package observer
 import (
 	"cmp"
 	"fmt"
+	"hash/crc32"
 	"maps"
 	"slices"
 	"strings"
@@ -137,9 +138,19 @@ func (o *Observer) executed(conn uint64, server string, command evidence.Command
 	}); i >= 0 {
 		e, o.pending[conn] = pending[i], pending[i+1:]
 	}
-	e.Kind, e.Time, e.Reply, e.After, e.Through = evidence.Executed, o.world.Now(), command.Reply, before, o.position()
+	e.Kind, e.Time, e.After, e.Through = evidence.Executed, o.world.Now(), before, o.position()
+	e.Reply = bounded(command.Reply)
 	o.entries = append(o.entries, e)
 	return e
+}
+
+// bounded cuts a long reply, such as the listing of a queue that keeps growing. A checksum tells cut replies apart.
+func bounded(reply string) string {
+	const longest = 1024
+	if len(reply) <= longest {
+		return reply
+	}
+	return fmt.Sprintf("%s..%08x", strings.ToValidUTF8(reply[:longest], ""), crc32.ChecksumIEEE([]byte(reply)))
 }
 
 // update takes over the present data of a store and returns how it differs from before.
