@@ -74,7 +74,7 @@ func (l *flawed) lock(ctx context.Context) error {
 			time.Sleep(30 * time.Millisecond)
 		}
 	}
-	return ctx.Err()
+	return errors.New("timed out") // not every lock wraps the error of its context
 }
 
 func (l *flawed) reenter() error {

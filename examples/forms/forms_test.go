@@ -36,6 +36,9 @@ const broken = "BROKEN"
 func TestSafeguards(t *testing.T) {
 	program := ""
 	if os.Getenv(broken) == "" {
+		if os.Getenv(campaign.DescribeVariable) != "" {
+			t.Skip("picklock run --in lists only the correct locks")
+		}
 		self, err := locktest.BuildSelf(t.Context(), t.TempDir)
 		if err != nil {
 			t.Fatal(err)

@@ -8,5 +8,6 @@ clients: 2
 program:
   c1: [lock, write, lead 280..300 leases, write, unlock]
   c2: [wait 10..30 leases, lock for 0.1 leases, write, work 0.1 leases, unlock, repeat]
-heal: 0s
-until: 305 leases
+# c2 may report each timeout as an error, so recovery is checked only once the lock is free.
+heal: 300 leases
+until: 335 leases

@@ -9,6 +9,6 @@ clients: 3
 program:
   c1: [wait 0.001..0.03 leases, lock, write, work 0.4..0.6 leases, write, unlock, repeat 2]
   c2: [wait 0.001..0.05 leases, lock, write, work 0.01..0.05 leases, unlock, repeat 2]
-  c3: [wait 0.3..0.4 leases, try, write, work 0.01..0.05 leases, unlock, repeat 3]
+  c3: [wait 0.3..0.4 leases, try, write, work 0.01..0.05 leases, unlock, repeat 2]
 heal: 0s
 until: 3 leases

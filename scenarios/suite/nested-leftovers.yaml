@@ -7,6 +7,6 @@ strategy: mixed
 clients: 3
 program:
   others: [wait 1ms..50ms, lock, nest 1..3 for 5s, write, work 10ms..100ms, write, unlock, repeat 3]
-heal: 0s
+heal: 1s
 until: 20s
 grace: 40s

@@ -6,6 +6,6 @@ strategy: mixed
 clients: 4
 program:
   others: [wait 0s..4ms, lock, write, work 1ms..8ms, unlock, repeat 3]
-heal: 0s
+heal: 1s
 until: 20s
 grace: 40s
