@@ -147,9 +147,12 @@ func run(ctx context.Context, c *exec.Cmd, messages io.Writer) error {
 // describe asks the tests for their locks.
 func (p *Package) describe(ctx context.Context, tests []string, messages io.Writer) error {
 	file := p.Program + ".locks"
-	ask := exec.Command(p.Program, "-test.run="+campaign.TestPattern(tests...), "-test.timeout=1m")
+	ask := exec.Command(p.Program, "-test.run="+campaign.TestPattern(tests...), "-test.timeout=10m")
 	ask.Dir, ask.Env = p.folder, append(os.Environ(), campaign.DescribeVariable+"="+file)
 	failure := run(ctx, ask, messages)
+	if exit, is := errors.AsType[*exec.ExitError](failure); is && exit.ExitCode() != 1 { // 1 is a failed assertion
+		return errors.New("its tests crashed or timed out while their locks were listed, so some may be missing")
+	}
 	var err error
 	if p.Locks, err = campaign.ReadDescriptions(file); err != nil {
 		return err
