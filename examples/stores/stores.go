@@ -30,7 +30,7 @@ var errTaken = errors.New("somebody else has the lock")
 func isTaken(err error) bool { return errors.Is(err, errTaken) }
 
 // machines counts those that have connected: go-zero shares a client between all who name the same address.
-var machines atomic.Int64
+var machines atomic.Int64 //picklock:shared
 
 func init() { logx.Disable() }
 
@@ -72,6 +72,15 @@ func (dialer) ProcessPipelineHook(next goredis.ProcessPipelineHook) goredis.Proc
 // back.
 func ValkeyrieRedis(m *picklock.Machine) (picklock.Mutex, error) {
 	keys, err := valkeyredis.NewWithCodec(context.Background(), m.Servers(), nil, nil)
+	if err != nil {
+		return picklock.Mutex{}, err
+	}
+	return valkeyrie(m, keys), nil
+}
+
+// ValkeyrieRedisRaw is the same with the default codec.
+func ValkeyrieRedisRaw(m *picklock.Machine) (picklock.Mutex, error) {
+	keys, err := valkeyredis.New(context.Background(), m.Servers(), nil)
 	if err != nil {
 		return picklock.Mutex{}, err
 	}
