@@ -5,10 +5,12 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/sample"
 )
 
 // block finds the fenced blocks of a page, each with the file that the text before it names, if it does.
@@ -51,6 +53,7 @@ func TestGatePage(t *testing.T) {
 					t.Fatalf("%s: %v, and the page says %q\n%s", command, err, comment, out)
 				} else if breaks {
 					failed++
+					checkReadme(t, out)
 					if !strings.Contains(out, "pattern: late-release (L1)") {
 						t.Errorf("%s does not tell what is wrong with the lock:\n%s", command, out)
 					}
@@ -60,6 +63,28 @@ func TestGatePage(t *testing.T) {
 	}
 	if failed != 1 {
 		t.Errorf("the broken lock failed %d times", failed)
+	}
+}
+
+var (
+	shownFailure   = regexp.MustCompile("(?s)\n\\$ go test\n(.*?)```")
+	printedFailure = regexp.MustCompile(`(?s)mylock_test.go:\d+: (.*run it again: [^\n]*\n)`)
+)
+
+// checkReadme compares the README's first example with the failure of the page's lock.
+func checkReadme(t *testing.T, out string) {
+	text, err := os.ReadFile("README.md")
+	at, found := shownFailure.FindSubmatchIndex(text), printedFailure.FindStringSubmatch(out)
+	if at == nil || found == nil {
+		t.Fatalf("the README shows no failure, or none was printed: %v\n%s", err, out)
+	}
+	printed := strings.ReplaceAll(found[1], "\n        ", "\n")
+	if sample.Rewrite() {
+		if err := os.WriteFile("README.md", slices.Concat(text[:at[2]], []byte(printed), text[at[3]:]), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	} else if printed != string(text[at[2]:at[3]]) {
+		t.Errorf("the README's first example differs from this; -rewrite updates it:\n%s", printed)
 	}
 }
 
