@@ -36,6 +36,8 @@ func Lookup(name string) (impl.Entry, error) {
 	entry, err := Catalogue().Lookup(name)
 	if err != nil && strings.HasPrefix(name, "Test") {
 		err = fmt.Errorf("%s is the lock of a test: name the package of the test with --in", name)
+	} else if err != nil && slices.Contains([]string{"python", "node", "java"}, strings.Split(name, "/")[0]) {
+		err = fmt.Errorf("%s is not loaded: name the file that defines it with --in", name)
 	}
 	return entry, err
 }

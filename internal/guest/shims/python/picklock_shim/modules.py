@@ -59,8 +59,8 @@ def _load_shared(spec: ModuleSpec) -> Any:
     global _loading_shared
     machine = scheduler.machine
     generators = machine.entropy, machine.random
+    _loading_shared = True  # first, because seeding may import a hash function
     machine.entropy = machine.random = random.Random(spec.name)
-    _loading_shared = True
     try:
         return _load_unlocked(spec)
     finally:

@@ -33,6 +33,9 @@ final class Hooks {
                 }
             }
         }
+        // The executors of JDK 21 start their threads through this overload.
+        BODIES.put("java/lang/Thread.start(Ljdk/internal/vm/ThreadContainer;)V",
+                BODIES.get("java/lang/Thread.start()V"));
         for (String method : Escapes.FORBIDDEN.keySet()) {
             OWNERS.add(method.substring(0, method.indexOf('.')));
         }
