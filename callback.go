@@ -1,8 +1,8 @@
 package picklock
 
 import (
-	"context"
 	"cmp"
+	"context"
 	"errors"
 	"time"
 
@@ -15,8 +15,9 @@ import (
 //		return locker.WithLock(ctx, m.Key(), section)
 //	}), nil
 //
-// Pass section the context that the lock gives its callback, or ctx if it gives none. A context that the lock can cancel
-// is its loss signal, see [Mutex.Lost]. A nested Lock gets that context's values, so a reentrant lock can find its hold.
+// Pass section the context that the lock gives its callback, or ctx if it gives none. A context that the lock can
+// cancel is its loss signal, see [Mutex.Lost]. A nested Lock gets that context's values, so a reentrant lock can find
+// its hold.
 func Callback(m *Machine, withLock func(ctx context.Context, section func(context.Context)) error) Mutex {
 	c := &callback{machine: m.env.Context, withLock: withLock}
 	return Mutex{Lock: c.lock, Unlock: c.unlock, Lost: c.lost}

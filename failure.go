@@ -141,7 +141,9 @@ func (tr *trial) undeclaredRenewal() []string {
 	held, err := scenarios.Parse("held.yaml", fmt.Appendf(nil, text, max(tr.lock.Servers, 1), tr.lock.Lease))
 	var outcome *runner.Outcome
 	if err == nil {
-		outcome, err = runner.Finish(tr.t, runner.Setup{Scenario: held, Implementation: tr.lock.Name, Seed: 1, Exchanges: true})
+		outcome, err = runner.Finish(tr.t, runner.Setup{
+			Scenario: held, Implementation: tr.lock.Name, Seed: 1, Exchanges: true,
+		})
 	}
 	if err != nil {
 		return []string{"incomplete: a single long hold could not be finished: " + kept.Lines(err.Error())}

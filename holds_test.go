@@ -70,7 +70,9 @@ func pollSetNX(ctx context.Context, m *Machine, db *redis.Client, token string) 
 	}
 }
 
-func (w watchdog) keep(ctx context.Context, m *Machine, db *redis.Client, token string, won time.Time, lost chan struct{}) {
+func (w watchdog) keep(
+	ctx context.Context, m *Machine, db *redis.Client, token string, won time.Time, lost chan struct{},
+) {
 	clock := m.Clock()
 	var renewed atomic.Pointer[time.Time]
 	renewed.Store(&won)

@@ -26,7 +26,8 @@ func TestContradictoryKinds(t *testing.T) {
 		"set Extends":                {mutex: Mutex{Extend: call}},
 	} {
 		test.lock.Lease, test.lock.New = time.Second, func(*Machine) (Mutex, error) { return test.mutex, nil }
-		if err := cmp.Or(test.lock.check(), test.lock.checkMutex(test.mutex)); err == nil || !strings.Contains(err.Error(), want) {
+		if err := cmp.Or(test.lock.check(), test.lock.checkMutex(test.mutex)); err == nil ||
+			!strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}

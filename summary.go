@@ -68,7 +68,8 @@ func (tr *trial) summary(rows []*campaign.Row) string {
 		meets  func(*campaign.Row) bool
 	}{
 		{"a planned fault was never injected, because its trigger did not occur, in %s", func(row *campaign.Row) bool {
-			return !row.EndedEarly && slices.ContainsFunc(row.Faults, func(f tally.Fault) bool { return f.Planned > 0 && f.Struck == 0 })
+			return !row.EndedEarly &&
+				slices.ContainsFunc(row.Faults, func(f tally.Fault) bool { return f.Planned > 0 && f.Struck == 0 })
 		}},
 		{"the budget ended in %s", func(row *campaign.Row) bool { return row.EndedEarly }},
 		{"goroutines outlived their machine in %s; Machine.Cleanup can end them", func(row *campaign.Row) bool {

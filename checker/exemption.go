@@ -267,8 +267,8 @@ func (tl *Timeline) afterRunning(c int, from, span time.Duration) time.Duration 
 	return end
 }
 
-// paused covers the freezes of a holder that has no deadline to look at. A freeze also postpones the timers and timeouts
-// that the lock was about to set, so a loss signal within the next lease may be late by as much.
+// paused covers the freezes of a holder that has no deadline to look at. A freeze also postpones the timers and
+// timeouts that the lock was about to set, so a loss signal within the next lease may be late by as much.
 func (tl *Timeline) paused(row *exemption, r *reliance) (windows []window) {
 	if !r.leads && (r.deadline != 0 || !tl.Header.Opaque) {
 		return nil

@@ -105,7 +105,10 @@ func TestNotExempt(t *testing.T) {
 		"short stall of a silent lock":    {"", fault + "node=c1 kind=stall for=1s", "11s", "12s"},
 		"one failed renewal":              {"", fault + "kind=lose_request from=c1", "11s", "12s"},
 		"more than the server's step":     {"deadline=11s", "2s fault info lease-clock kind=clock_step wait=1s", "9s", "12s"},
-		"expiry of another session":       {signals, "2s fault info lease-clock kind=expire_session wait=10s node=c2", "3s", "4s"},
+		"expiry of another session": {
+			signals,
+			"2s fault info lease-clock kind=expire_session wait=10s node=c2", "3s", "4s",
+		},
 	} {
 		if v := verdictOn(x.timeline(t), MutualExclusion); v.Result != Violated {
 			t.Errorf("%s: %v", name, v)

@@ -45,7 +45,9 @@ func (tl *Timeline) observedLinearizability(f *findings) Verdict {
 
 // releasesBeforeOverlaps visits each overlap before which a release was the last call to change the server's data,
 // apart from the acquire that got in.
-func (tl *Timeline) releasesBeforeOverlaps(log *lockLog, visit func(held, next *claim, release *operation, request int)) {
+func (tl *Timeline) releasesBeforeOverlaps(
+	log *lockLog, visit func(held, next *claim, release *operation, request int),
+) {
 	if !tl.IsMutex() { // releases of other holders are in order then
 		return
 	}

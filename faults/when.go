@@ -236,7 +236,9 @@ const (
 	OuterRelease // the last Release of a hold
 )
 
-var callNames = []string{"acquire", "release", "renewal", "clean-up", "write", "re-entry", "inner-release", "outer-release"}
+var callNames = []string{
+	"acquire", "release", "renewal", "clean-up", "write", "re-entry", "inner-release", "outer-release",
+}
 
 // covers reports whether a trigger for c counts a request of the given call.
 func (c Call) covers(call Call) bool {

@@ -52,9 +52,9 @@ type Guarantees struct {
 	SharedHandle bool `json:",omitzero"`
 
 	ReadWrite bool `json:",omitzero"` // it is a ReadWriter
-	Extends bool `json:",omitzero"` // it is an Extender
-	Permits int `json:",omitzero"` // how many may hold it at once; 0 means 1
-	Keys int `json:",omitzero"` // the most keys that one hold takes; 0 = all clients use one name
+	Extends   bool `json:",omitzero"` // it is an Extender
+	Permits   int  `json:",omitzero"` // how many may hold it at once; 0 means 1
+	Keys      int  `json:",omitzero"` // the most keys that one hold takes; 0 = all clients use one name
 }
 
 // Knob is a setting beyond the lease.

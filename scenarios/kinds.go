@@ -153,7 +153,9 @@ func (l subject) forKind(s *Scenario) []*Scenario {
 		v.Name, v.Seeds = s.Name+suffix, (s.Seeds+1)/2
 		all = append(all, v)
 	}
-	dedicated := slices.ContainsFunc(commaList(s.Needs), func(need string) bool { return slices.Contains(kindNeeds, need) })
+	dedicated := slices.ContainsFunc(commaList(s.Needs), func(need string) bool {
+		return slices.Contains(kindNeeds, need)
+	})
 	switch {
 	case g.Permits > 1 && (dedicated || s.Name == "contention"): // written for two permits
 		all[0] = s.withClients(s.Clients + g.Permits - 2)

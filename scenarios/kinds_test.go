@@ -61,7 +61,8 @@ func TestVaryKinds(t *testing.T) {
 		{VaryReaders, "10%"}: "no whole number of 4", {VaryReaders, "2"}: "0% to 100%", {VaryPermits, "0"}: "1 to 64",
 	} {
 		varied, err := v.Apply(s)
-		if err != nil && !strings.Contains(err.Error(), want) || err == nil && !strings.Contains(string(varied.YAML()), want) {
+		if err != nil &&
+			!strings.Contains(err.Error(), want) || err == nil && !strings.Contains(string(varied.YAML()), want) {
 			t.Errorf("%s: error %v, want %q", v, err, want)
 		}
 	}

@@ -23,9 +23,9 @@ var suite embed.FS
 func Suite(lock impl.Entry, servers int, lease time.Duration) []*Scenario {
 	tested := subject{Entry: lock, servers: max(servers, 1), lease: lease}
 	var all []*Scenario
-for _, s := range embedded(suite, "suite", tested.parse) {
-all = append(all, tested.forKind(s)...)
-}
+	for _, s := range embedded(suite, "suite", tested.parse) {
+		all = append(all, tested.forKind(s)...)
+	}
 	slices.SortStableFunc(all, func(a, b *Scenario) int { return cmp.Compare(b.Seeds, a.Seeds) })
 	return all
 }
@@ -49,12 +49,12 @@ var requirements = map[string]func(subject) bool{
 	"zookeeper":     func(l subject) bool { return l.Backend == ZooKeeperMachine },
 	"cluster":       func(l subject) bool { return l.Guarantees.Cluster },
 	"user-lock":     func(l subject) bool { return l.Library },
-	"fair": func(l subject) bool { return l.Guarantees.Fair },
-	"readers": func(l subject) bool { return l.Guarantees.ReadWrite },
-	"permits": func(l subject) bool { return l.Guarantees.Permits > 1 },
-	"keys": func(l subject) bool { return l.Guarantees.Keys > 0 },
-	"multi-key": func(l subject) bool { return l.Guarantees.Keys > 1 },
-	"extension": func(l subject) bool { return l.Guarantees.Extends },
+	"fair":          func(l subject) bool { return l.Guarantees.Fair },
+	"readers":       func(l subject) bool { return l.Guarantees.ReadWrite },
+	"permits":       func(l subject) bool { return l.Guarantees.Permits > 1 },
+	"keys":          func(l subject) bool { return l.Guarantees.Keys > 0 },
+	"multi-key":     func(l subject) bool { return l.Guarantees.Keys > 1 },
+	"extension":     func(l subject) bool { return l.Guarantees.Extends },
 	// Hundreds of leases must fit into MaxSpan.
 	"short-lease": func(l subject) bool { return l.lease <= 4*time.Minute },
 }

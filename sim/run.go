@@ -205,7 +205,9 @@ func (r *run) giveUp() Result {
 		}
 	}
 	if r.config.Contain && failure.Mutex != "" {
-		return Result{Err: fmt.Errorf("%w, or never unlocks it; only the instrumented build can tell", failure), End: failure.At}
+		return Result{
+			Err: fmt.Errorf("%w, or never unlocks it; only the instrumented build can tell", failure), End: failure.At,
+		}
 	}
 	if why := hung(failure.Dump, failure.At); why != nil && r.config.Contain {
 		return Result{Err: why, End: failure.At}

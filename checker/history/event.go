@@ -24,7 +24,7 @@ const (
 	Acquire    = "acquire"     // blocking lock; an error is info, and a fail, as others write it, says nothing
 	TryAcquire = "try-acquire" // one attempt or a timed one; fail means refused
 	Release    = "release"     // fail means "not the owner"
-	Extend     = "extend"      // the holder extends its lease; ok carries the new Deadline, and any other outcome extends nothing
+	Extend     = "extend"      // the holder extends its lease; only ok extends it, and carries the new Deadline
 	Write      = "write"       // a write to the protected resource; Accepted tells what it did with it
 	Lost       = "lost"        // the lock told its holder that the hold is gone (type info)
 	Crash      = "crash"       // the process died (type info); its open operations stay open

@@ -42,7 +42,9 @@ func aliases() []*cobra.Command {
 }
 
 func alias(use, current string, args cobra.PositionalArgs, run func(*cobra.Command, []string) error) *cobra.Command {
-	return &cobra.Command{Use: use, Long: `This is an older spelling of "picklock ` + current + `".`, Args: args, RunE: run}
+	return &cobra.Command{
+		Use: use, Long: `This is an older spelling of "picklock ` + current + `".`, Args: args, RunE: run,
+	}
 }
 
 func shrinkAlias() *cobra.Command {

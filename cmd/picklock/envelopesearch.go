@@ -39,7 +39,8 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 	case bound.Held == nil:
 		fmt.Fprintf(out, "  already broken at the start of the range, %s\n", text(axis.From))
 	case bound.Held.Untested:
-		fmt.Fprintf(out, "  unknown at %s: the property was not exercised, or no fault was injected\n", text(bound.Held.Value))
+		fmt.Fprintf(out, "  unknown at %s: the property was not exercised, or no fault was injected\n",
+			text(bound.Held.Value))
 		code = exitUnknown
 	default:
 		fmt.Fprintf(out, "  holds up to %s, run it with: %s\n", text(bound.Held.Value), again("replay", held))
@@ -118,7 +119,8 @@ func (e *envelopeCommand) grid(cmd *cobra.Command, x, y envelope.Axis) (err erro
 		broken, violated, untested, runs = broken+min(c.Violated, 1), violated+c.Violated, untested+c.Untested, runs+c.Ran
 	}
 	out := cmd.OutOrStdout()
-	fmt.Fprintf(out, "%s: violated at %d of %d points, in %d of %d runs\n", e.subject(), broken, len(cells), violated, runs)
+	fmt.Fprintf(out, "%s: violated at %d of %d points, in %d of %d runs\n", e.subject(), broken, len(cells),
+		violated, runs)
 	err = e.figures.write(out, e.folder, envelopeName, func() (*chart.Figure, error) { return chart.PhasePlot(phase) })
 	if err == nil && untested == runs {
 		return &exitError{exitUnknown, fmt.Sprintf("no run exercised %s", e.search.Property)}

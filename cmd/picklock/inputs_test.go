@@ -137,16 +137,17 @@ func TestScenarioSpellings(t *testing.T) {
 		"lock:\n\u00a0\u00a0lease:\u00a03s": "lease: 3s",
 		"until: 200MS":                      "until: 200ms",
 		"until: 1min":                       "until: 1m",
-		"until: 1,5s":                       `error: x:4:8: until: duration "1,5s": want a number with a unit, such as 500ms or 1.5s`,
-		"network: 1..2ms":                   "network: 1ms..2ms",
-		"network: 1 ms .. 3 ms":             "network: 1ms..3ms",
-		"network: 0.1...9 leases":           "is ambiguous",
-		"retries: 010":                      "retries: 10",
-		"server: ZooKeeper":                 "server: zookeeper",
-		"differ: {c1: {n: 010}}":            `"010"`,
-		"until: &t 2s\ngrace: *t":           "grace: 2s",
-		"grace: *t":                         `error: x:4:8: alias "t" has no anchor`,
-		"---\n# no second document":         "[lock for 2s, work 1ms..5ms, unlock, repeat 2]",
+		"until: 1,5s": `error: x:4:8: until: duration "1,5s": want a number with a unit, ` +
+			`such as 500ms or 1.5s`,
+		"network: 1..2ms":           "network: 1ms..2ms",
+		"network: 1 ms .. 3 ms":     "network: 1ms..3ms",
+		"network: 0.1...9 leases":   "is ambiguous",
+		"retries: 010":              "retries: 10",
+		"server: ZooKeeper":         "server: zookeeper",
+		"differ: {c1: {n: 010}}":    `"010"`,
+		"until: &t 2s\ngrace: *t":   "grace: 2s",
+		"grace: *t":                 `error: x:4:8: alias "t" has no anchor`,
+		"---\n# no second document": "[lock for 2s, work 1ms..5ms, unlock, repeat 2]",
 
 		"faults: " + crash + " #2 # twice":               crash + " #2\n",
 		"faults: " + crash + " # 2nd try":                crash + "\n",
@@ -227,7 +228,9 @@ func TestHugeFilesAreRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Chdir(t.TempDir())
-	for _, command := range [][]string{{"run"}, {"replay"}, {"check"}, {"plot"}, {"convert"}, {"replay", huge, "--against"}} {
+	for _, command := range [][]string{
+		{"run"}, {"replay"}, {"check"}, {"plot"}, {"convert"}, {"replay", huge, "--against"},
+	} {
 		var out strings.Builder
 		code := execute(t.Context(), append(command, huge), streams{out: &out, err: &out})
 		if code != exitUsage || !regexp.MustCompile(`^.*larger than the limit of \d+ MiB.*\n$`).MatchString(out.String()) {
@@ -261,8 +264,9 @@ func TestRealHistories(t *testing.T) {
 		t.Skip("PICKLOCK_HISTORIES does not name a directory with the histories in docs/histories.md")
 	}
 	for file, want := range map[string]string{
-		"knossos-etcd-mutex.edn": `563 operations.*holds +mutual-exclusion +132 .*violated +linearizability.*release: 2 found`,
-		"atlasdb-lock.json":      `1405 operations.* 4 locks.*holds +mutual-exclusion +54 `,
+		"knossos-etcd-mutex.edn": `563 operations.*holds +mutual-exclusion +132 ` +
+			`.*violated +linearizability.*release: 2 found`,
+		"atlasdb-lock.json": `1405 operations.* 4 locks.*holds +mutual-exclusion +54 `,
 	} {
 		var out strings.Builder
 		execute(t.Context(), []string{"check", filepath.Join(dir, file), "--model", "mutex"}, streams{out: &out, err: &out})

@@ -35,7 +35,9 @@ const (
 
 func newProgress(out io.Writer, task string) *progress {
 	now := time.Now()
-	return &progress{out: out, task: task, columns: terminalWidth(out), now: time.Now, begin: now, printed: now, resumed: -1}
+	return &progress{
+		out: out, task: task, columns: terminalWidth(out), now: time.Now, begin: now, printed: now, resumed: -1,
+	}
 }
 
 // within limits the estimate of the remaining time to a budget.

@@ -24,7 +24,9 @@ import (
 )
 
 // attachJournal returns the campaign to run, with a new journal or, for --resume, with the stored one.
-func (r *runCommand) attachJournal(cmd *cobra.Command, args []string, c *campaign.Campaign) (*campaign.Campaign, error) {
+func (r *runCommand) attachJournal(
+	cmd *cobra.Command, args []string, c *campaign.Campaign,
+) (*campaign.Campaign, error) {
 	dir, build := r.shard.Folder(r.out), thisBuild()
 	unfinished, _ := filepath.Glob(filepath.Join(dir, ".*.partial-*"))
 	for _, name := range unfinished {

@@ -85,7 +85,9 @@ func (s subject) run(t *testing.T, key, program, fault string, seed uint64) *run
 	}
 	entry := s.Locks[0].Entry
 	runner.Register(entry)
-	outcome, err := runner.Run(t, runner.Setup{Scenario: scenario, Implementation: entry.Name, Seed: seed, Trace: sim.Full})
+	outcome, err := runner.Run(t, runner.Setup{
+		Scenario: scenario, Implementation: entry.Name, Seed: seed, Trace: sim.Full,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -230,7 +232,8 @@ func (s subject) testDeath(t *testing.T) {
 
 func (s subject) wantCrash(t *testing.T, key, want string) {
 	outcome := s.run(t, key, "lock", "", 1)
-	if crash, is := errors.AsType[*lockcode.Crash](outcome.Err); !is || !regexp.MustCompile(want).MatchString(crash.Report) {
+	if crash, is := errors.AsType[*lockcode.Crash](outcome.Err); !is ||
+		!regexp.MustCompile(want).MatchString(crash.Report) {
 		t.Errorf("want %s, got %v", want, outcome.Err)
 	}
 	if s.process.command.ProcessState == nil {

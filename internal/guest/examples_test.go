@@ -69,7 +69,8 @@ func TestPairs(t *testing.T) {
 					_, violated = play(t, broken, scenario, seed)
 				}
 				_, alarm := play(t, correct, scenario, seed)
-				t.Logf("%s seed %d: %s violates %q, %s violates %q", scenario.Name, seed, pair.broken, violated, pair.correct, alarm)
+				t.Logf("%s seed %d: %s violates %q, %s violates %q", scenario.Name, seed, pair.broken, violated,
+					pair.correct, alarm)
 				if violated == "" || violated == "lock-code" || alarm != "" {
 					t.Fail()
 				}

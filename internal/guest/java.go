@@ -70,7 +70,9 @@ func findCompiler(java string) (string, error) {
 
 func compile(ctx context.Context, javac string, args ...string) error {
 	// Inline concatenation spares every machine the linking of each call site.
-	options := []string{"-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-g", "-encoding", "UTF-8", "-XDstringConcat=inline"}
+	options := []string{
+		"-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-g", "-encoding", "UTF-8", "-XDstringConcat=inline",
+	}
 	if output, err := exec.CommandContext(ctx, javac, append(options, args...)...).CombinedOutput(); err != nil {
 		return &LoadError{"it does not compile; libraries go in --classpath", cmp.Or(string(output), err.Error())}
 	}

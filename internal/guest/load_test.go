@@ -58,7 +58,9 @@ func TestParseAction(t *testing.T) {
 	if want := (action{verb: "write", id: 3, number: 4, text: "\x00\xff"}); got != want || err != nil {
 		t.Errorf("got %+v, %v", got, err)
 	}
-	for _, line := range []string{"", "idle", "idle x", "idle 1 2", "log 0 zz", "hello 0", "token 1 99999999999999999999"} {
+	for _, line := range []string{
+		"", "idle", "idle x", "idle 1 2", "log 0 zz", "hello 0", "token 1 99999999999999999999",
+	} {
 		if a, err := parseAction(line); err == nil {
 			t.Errorf("%q is read as %+v", line, a)
 		}

@@ -174,8 +174,6 @@ func isContainer(e ast.Expr) bool {
 }
 
 // resolve finds the uses of the variables. The parser has resolved every name that a function declares.
-//
-//nolint:staticcheck // SA1019: go/types would need the export data of every import
 func (s *scope) resolve(file *sourceFile) {
 	free := map[*ast.Ident]bool{}
 	for _, name := range file.Unresolved {

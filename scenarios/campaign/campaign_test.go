@@ -318,7 +318,8 @@ func TestFaultThatNeverStrikes(t *testing.T) {
 		withFault("maybe 1/2 pause c1 for 100ms at 50ms"))
 	c.Implementations = []string{"redis/setnx-px"}
 	rows := runCampaign(t, c)
-	if got := rows[0].Judgement; got.Conclusion != Inconclusive || !strings.Contains(got.Reasons[0].Text, "never injected") {
+	if got := rows[0].Judgement; got.Conclusion != Inconclusive ||
+		!strings.Contains(got.Reasons[0].Text, "never injected") {
 		t.Errorf("a fault that cannot strike: %+v", got)
 	}
 	if got := rows[1].Faults[0]; got.Planned != 12 || got.Struck != 12 {

@@ -53,7 +53,8 @@ func (j *Journal) readSeedV1(line []byte) error {
 		j.blocks[s.Row] = append(blocks, block{Row: s.Row, Place: s.Place, Tally: s.tally()})
 		return nil
 	}
-	if i := slices.IndexFunc(blocks, func(b block) bool { return b.Place == s.Place }); i >= 0 && blocks[i].Hash != s.Hash {
+	if i := slices.IndexFunc(blocks, func(b block) bool { return b.Place == s.Place }); i >= 0 &&
+		blocks[i].Hash != s.Hash {
 		blocks[i].Unstable = remark(s.Seed, "")
 	}
 	return nil

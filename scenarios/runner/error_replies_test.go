@@ -11,7 +11,8 @@ func TestBuiltInLocksRecoverFromErrorReplies(t *testing.T) {
 	for lock, servers := range map[string]string{
 		"redis/setnx-px": "1", "redis/getset-repaired": "1", "redis/pubsub": "1", "redis/redlock": "3",
 	} {
-		scenario, err := scenarios.Parse("test.yaml", []byte(`{name: test, lock: {lease: 1s}, clients: 3, servers: `+servers+`,
+		scenario, err := scenarios.Parse("test.yaml",
+			[]byte(`{name: test, lock: {lease: 1s}, clients: 3, servers: `+servers+`,
   program: {others: [wait 2..200ms, lock for 8s, write, work 20..300ms, unlock, repeat]},
   faults: loading server for 10..1500ms before release of c1, swarm: "oom, busy, delay expiry",
   heal: 4s, until: 8s, grace: 5s}`))

@@ -104,7 +104,8 @@ func (r *run) minorityStall(calls []probedCall) string {
 			return ""
 		}
 	}
-	return fmt.Sprintf("nobody acquired the lock in the %v for which a minority of the servers was silent", r.scenario.Heal)
+	return fmt.Sprintf("nobody acquired the lock in the %v for which a minority of the servers was silent",
+		r.scenario.Heal)
 }
 
 // fragileRenewal looks for a holder that lost the lock, or had to stop, before the faults were healed.

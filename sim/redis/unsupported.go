@@ -26,7 +26,7 @@ var bundledModules = []string{"bf", "cf", "cms", "ft", "json", "tdigest", "topk"
 // resolve is lookup for a client's request: it hides the commands of other releases and reports unsupported ones.
 func (c *conn) resolve(args []string) (cmd *command, refusal string) {
 	v := c.version()
-	if cmd, refusal = lookup(args); cmd != nil && cmd.spec.in(v) {
+	if cmd, _ = lookup(args); cmd != nil && cmd.spec.in(v) {
 		return cmd, ""
 	}
 	name := strings.ToLower(args[0])

@@ -97,7 +97,10 @@ func (p *paper) check(t *testing.T, lease, latency time.Duration) {
 	if axis.To, err = m.ParseValue(p.to); err != nil {
 		t.Fatal(err)
 	}
-	e := Envelope{Scenario: &s, Implementation: p.implementation, Seeds: scenarios.SeedsUpTo(1), Property: cmp.Or(p.property, checker.MutualExclusion)}
+	e := Envelope{
+		Scenario: &s, Implementation: p.implementation, Seeds: scenarios.SeedsUpTo(1),
+		Property: cmp.Or(p.property, checker.MutualExclusion),
+	}
 	bound, err := e.Bisect(t.Context(), axis)
 	if err != nil {
 		t.Fatalf("%s: %v", p.name, err)
@@ -133,7 +136,9 @@ func TestGrid(t *testing.T) {
 		a.To, _ = m.ParseValue(to)
 		return a
 	}
-	e := Envelope{Scenario: s, Implementation: "redis/getset", Seeds: scenarios.SeedsUpTo(2), Property: checker.MutualExclusion}
+	e := Envelope{
+		Scenario: s, Implementation: "redis/getset", Seeds: scenarios.SeedsUpTo(2), Property: checker.MutualExclusion,
+	}
 	x, y := axis("clock timeserver step +? at 1s", "2s", "8s", 3), axis("lease", "4s", "8s", 3)
 	cells, err := e.Grid(t.Context(), x, y)
 	if err != nil {

@@ -78,7 +78,8 @@ func shortMagnitude(what, node string, s *scenarios.Scenario, implementation str
 		return strings.Join(words, " "), nil
 	}
 	if form.plain == "" {
-		return "", fmt.Errorf("vary %q: scenario %s has no such fault, so its trigger is unknown; write it in full, such as %q",
+		return "", fmt.Errorf("vary %q: scenario %s has no such fault, so its trigger is unknown; "+
+			"write it in full, such as %q",
 			what+" "+node, s.Name, what+" "+node+" for ? at 2s")
 	}
 	return form.plain, nil

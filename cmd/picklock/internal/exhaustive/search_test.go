@@ -97,7 +97,9 @@ func TestAgreesWithRandomSearch(t *testing.T) {
 		worlds, family, seeds = []string{tiny, tinyZooKeeper}, "", 40
 	}
 	if *everyScenario {
-		worlds, family, seeds = []string{"small-crash", "small-lost", "small-twice", "small-zk-once", "small-zk-twice"}, "", 100
+		worlds, family, seeds = []string{
+			"small-crash", "small-lost", "small-twice", "small-zk-once", "small-zk-twice",
+		}, "", 100
 	}
 	for _, text := range worlds {
 		s := world(t, text)
@@ -132,7 +134,8 @@ func TestAgreesWithRandomSearch(t *testing.T) {
 // locksFor lists the built-in locks and mutants that can run in a scenario.
 func locksFor(s *scenarios.Scenario, family string) (locks []string) {
 	for _, entry := range runner.Catalogue().List() {
-		if strings.HasPrefix(entry.Name, family) && runner.Check(runner.Setup{Scenario: s, Implementation: entry.Name}) == nil {
+		if strings.HasPrefix(entry.Name, family) &&
+			runner.Check(runner.Setup{Scenario: s, Implementation: entry.Name}) == nil {
 			locks = append(locks, entry.Name)
 			for _, a := range entry.Ablations {
 				locks = append(locks, entry.Name+"!"+a.Name)

@@ -52,7 +52,8 @@ func (m *importer) assume(what string) {
 // ignore notes the first use of an unknown operation.
 func (m *importer) ignore(e *entry) {
 	const most = 20
-	if len(m.ignored) < most && !slices.ContainsFunc(m.ignored, func(i history.Ignored) bool { return i.Operation == e.F }) {
+	if len(m.ignored) < most &&
+		!slices.ContainsFunc(m.ignored, func(i history.Ignored) bool { return i.Operation == e.F }) {
 		m.ignored = append(m.ignored, history.Ignored{Line: e.line, Operation: e.F})
 	}
 }

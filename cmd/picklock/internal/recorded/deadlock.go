@@ -57,7 +57,8 @@ func checkDeadlock(tl *checker.Timeline, bound time.Duration) checker.Verdict {
 	case v.Found > 0:
 		v.Result, v.Why = checker.Violated, v.Violations[0].Text
 	case nested > 0:
-		v.Result, v.Why = checker.Holds, quantity.Plural(nested, "wait")+" while holding another lock, none in a lasting cycle"
+		v.Result, v.Why = checker.Holds, quantity.Plural(nested,
+			"wait")+" while holding another lock, none in a lasting cycle"
 	default:
 		v.Why = "no client waited for one lock while holding another"
 	}
@@ -78,7 +79,8 @@ func (g *waitGraph) cycle(call checker.Call) checker.Violation {
 	var waits []string
 	for waiting := true; waiting; {
 		e := &g.Events[call.Begin]
-		if g.holders[e.Key] = live(g.holders[e.Key], now); len(g.holders[e.Key]) != 1 || slices.Contains(x.Processes, e.Process) {
+		if g.holders[e.Key] = live(g.holders[e.Key], now); len(g.holders[e.Key]) != 1 ||
+			slices.Contains(x.Processes, e.Process) {
 			break
 		}
 		holder := g.holders[e.Key][0]

@@ -66,7 +66,8 @@ func (c Checker) Trim(h *history.History, p checker.Property, v checker.Violatio
 }
 
 // group partitions the events' positions into those that must stay and units that are dropped whole. A call goes with
-// its return and its server events, and an acquire with what ended its hold, so that no hold appears longer than it was.
+// its return and its server events, and an acquire with what ended its hold, so that no hold appears longer than it
+// was.
 func group(h *history.History, v checker.Violation) (pinned []int, units [][]int) {
 	type holder struct {
 		process int
