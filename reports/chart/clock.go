@@ -8,9 +8,11 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"time"
 
 	"gonum.org/v1/plot/plotter"
 
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 	"github.com/picklock-dev/picklock/reports/page"
@@ -62,9 +64,29 @@ func clockTracks(p *spacetime.Page) (tracks []clockTrack, traced bool) {
 	return slices.DeleteFunc(tracks, func(t clockTrack) bool { return len(t.points) == 0 }), traced
 }
 
+var errAccurate = errors.New("no clock was off by a millisecond or more")
+
+// clocksAgree reports whether all clock readings of a history put its start within half a millisecond of the first.
+func clocksAgree(events []history.Event) bool {
+	var start time.Time
+	for i := range events {
+		switch e := &events[i]; {
+		case e.Clock.IsZero():
+		case start.IsZero():
+			start = e.Clock.Add(-e.Time)
+		case (e.Clock.Sub(start) - e.Time).Abs() >= time.Millisecond/2:
+			return false
+		}
+	}
+	return true
+}
+
 // clockPlot draws the offset of each machine's wall clock.
 func clockPlot(s Sample) (*Figure, error) {
 	if s.Page == nil {
+		if clocksAgree(s.Timeline.Events) { // a page is expensive for a long history
+			return nil, errAccurate
+		}
 		s.Page = page.New(s.Timeline, nil, nil, nil)
 	}
 	tracks, traced := clockTracks(s.Page)
@@ -89,7 +111,7 @@ func clockPlot(s Sample) (*Figure, error) {
 	const visible = 0.001
 	tracks = slices.DeleteFunc(tracks, func(t clockTrack) bool { return t.largestOffset() < visible })
 	if len(tracks) == 0 {
-		return nil, errors.New("no clock was off by a millisecond or more")
+		return nil, errAccurate
 	}
 	f.y = axis{label: "clock ahead by (s)", low: low - (high-low)*0.06, high: high + (high-low)*0.06, ticks: decimals}
 	if f.caption += " Accurate clocks are not drawn."; len(tracks) > maxClocks {

@@ -365,8 +365,8 @@ func TestPlotsOfLongHistories(t *testing.T) {
 	cost := func(operations int) int64 {
 		s := lengthy(t, operations)
 		runtime.ReadMemStats(&before)
-		if n := drawAll(t, s); n != 6 {
-			t.Fatalf("%d kinds of plots are drawn, want 6", n)
+		if n := drawAll(t, s); n != 7 {
+			t.Fatalf("%d kinds of plots are drawn, want 7", n)
 		}
 		runtime.ReadMemStats(&after)
 		return int64(after.TotalAlloc - before.TotalAlloc)
