@@ -45,10 +45,43 @@ func TestConformanceEnsemble(t *testing.T) {
 // -rewrite it records.
 func TestConformanceEnsembleRecorded(t *testing.T) {
 	datadriven.Walk(t, filepath.Join("testdata", "ensemble"), func(t *testing.T, path string) {
-		r := newRunner(t, startRealEnsemble(t))
-		r.base = 1 << 32 // the first leader's
-		datadriven.RunTest(t, path, func(_ *testing.T, d *datadriven.TestData) string { return r.run(d.Input) })
+		onRealEnsemble(t, path, func(r *runner, d *datadriven.TestData) string { return r.run(d.Input) })
 	})
+}
+
+// silence is the panic of a runner whose real ensemble does not reply.
+type silence string
+
+// onRealEnsemble runs a file of scripts. On a busy machine a real ensemble sometimes leaves a sync unanswered, so
+// silence starts the file again on new servers. A different reply fails at once.
+func onRealEnsemble(t *testing.T, path string, run func(*runner, *datadriven.TestData) string) {
+	const attempts = 6
+	var silent silence
+	for range attempts {
+		silent = ""
+		t.Run("attempt", func(t *testing.T) {
+			r := newRunner(t, startRealEnsemble(t))
+			r.base = 1 << 32 // the first leader's
+			datadriven.RunTest(t, path, func(_ *testing.T, d *datadriven.TestData) (replies string) {
+				defer func() {
+					if cause := recover(); cause != nil {
+						if silent, _ = cause.(silence); silent == "" {
+							panic(cause)
+						}
+					}
+				}()
+				if replies = d.Expected; silent == "" {
+					replies = run(r, d)
+				}
+				return replies
+			})
+		})
+		if silent == "" {
+			return
+		}
+		t.Log(silent)
+	}
+	t.Fatalf("the ensemble fell silent %d times", attempts)
 }
 
 // asOne are scripts for one server that an ensemble has to answer alike, with the sessions spread over its servers.
@@ -77,9 +110,11 @@ func TestConformanceEnsembleAsOne(t *testing.T) {
 func TestConformanceEnsembleAsOneReal(t *testing.T) {
 	for _, name := range asOne {
 		t.Run(name, func(t *testing.T) {
-			r := newRunner(t, startRealEnsemble(t))
-			r.base = 1 << 32
-			answersAsOne(t, r, name, "ours")
+			path := filepath.Join("testdata", "conformance", name+".txt")
+			onRealEnsemble(t, path, func(r *runner, d *datadriven.TestData) string {
+				r.spread = true
+				return script(r, d, "ours")
+			})
 		})
 	}
 }

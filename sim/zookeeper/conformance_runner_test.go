@@ -85,6 +85,9 @@ func (r *runner) outside(path string) string {
 
 // hung ends the test: a server that neither answers nor closes the connection is wrong in any case.
 func (r *runner) hung(who string) {
+	if _, real := r.on.(*realEnsemble); real {
+		panic(silence(fmt.Sprintf("%s got no reply at %q", who, r.at)))
+	}
 	r.t.Fatalf("%s: neither a reply nor the end of the connection from %T at %q, after\n%s", who, r.on, r.at,
 		r.shown.String())
 }
