@@ -1,6 +1,6 @@
 name: production-reentry
 about: go-redis has its default settings, and resends the requests of nested calls.
-needs: redis, reentry
+needs: redis, reentry, user-lock # the built-in locks require a client without retries
 seeds: 72
 target: inner-release, re-entry, acquire, outer-release
 production: true

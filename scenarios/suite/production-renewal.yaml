@@ -1,6 +1,6 @@
 name: production-renewal
 about: go-redis has its default settings, so a renewal can block for longer than the lease.
-needs: redis, renewal
+needs: redis, renewal, user-lock # the built-in locks require a client without retries
 seeds: 20
 target: renewal
 production: true

@@ -1,6 +1,6 @@
 name: production
 about: go-redis has its default settings, and resends acquires and releases.
-needs: redis
+needs: redis, user-lock # the built-in locks require a client without retries
 seeds: 40
 target: acquire, outer-release
 production: true

@@ -1,6 +1,6 @@
 name: reentry-faults
 about: Each kind of fault hits a re-entry, an inner release or the outer release.
-needs: reentry
+needs: reentry, user-lock # the built-in locks require a failed inner release to be retried
 seeds: 120
 target: re-entry, inner-release, outer-release
 strategy: mixed
