@@ -90,7 +90,8 @@ type Row struct {
 
 	Judgement Judgement
 
-	strict bool // the warning of its scenario is a violation
+	// Strict says that the warning of its scenario is a violation.
+	Strict bool
 }
 
 // Catch is a seed that showed what was looked for.
@@ -153,7 +154,7 @@ func (c *Campaign) rows() ([]*Row, error) {
 				Strategy: cmp.Or(c.Strategy, s.Strategy, strategy.Uniform),
 				Shard:    c.Shard, Known: c.Baseline.of(s.Name, name),
 			}
-			row.strict = slices.Contains(c.Strict, s.Warning)
+			row.Strict = slices.Contains(c.Strict, s.Warning)
 			row.Expectation, row.Stated = s.Expects(name)
 			if len(c.Seeds) == 0 {
 				row.Seeds = s.DefaultSeeds(row.Expectation)

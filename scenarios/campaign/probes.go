@@ -22,7 +22,7 @@ const KindWarning Kind = "warning"
 func (j *judging) warning() {
 	for _, w := range Warnings([]*Row{j.row}) {
 		conclusion := AsExpected
-		if j.row.strict {
+		if j.row.Strict {
 			conclusion = Violation
 		}
 		j.add(conclusion, KindWarning, one(w.Seed), "%s", w)

@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/sim"
@@ -338,10 +339,15 @@ func (c *capability) words() string {
 	return text
 }
 
-// TestEveryKindOfFaultIsUsed wants each kind in some scenario of the library by name, not only in pools.
+// TestEveryKindOfFaultIsUsed wants each kind in some scenario of the library or the suite by name, not only in pools.
 func TestEveryKindOfFaultIsUsed(t *testing.T) {
 	used := map[faults.Kind]bool{}
-	for _, s := range scenarios.Library() {
+	all := scenarios.Library()
+	for _, cluster := range []bool{false, true} {
+		lock := impl.Entry{Backend: "redis", Library: true, Guarantees: impl.Guarantees{Cluster: cluster}}
+		all = append(all, scenarios.Suite(lock, 1, time.Second)...)
+	}
+	for _, s := range all {
 		templates := slices.Clone(s.Faults)
 		for _, e := range s.Implementations {
 			templates = append(templates, e.Faults...)
@@ -351,7 +357,7 @@ func TestEveryKindOfFaultIsUsed(t *testing.T) {
 		}
 	}
 	for _, kind := range faults.Kinds() {
-		if !used[kind] && kind != faults.Stall { // it takes the instrumented build: see internal/locktest
+		if !used[kind] {
 			t.Errorf("no scenario has a fault such as %q", kind.Syntax())
 		}
 	}

@@ -24,7 +24,7 @@ func (r *redises) buildCluster() {
 		}
 		groups = append(groups, redis.NewGroup(r.run.world, machines...))
 	}
-	r.cluster, r.elsewhere = redis.NewCluster(r.run.setup.lockSlot, groups...), r.all[before:]
+	r.cluster, r.elsewhere = redis.NewCluster(r.run.lockSlot, groups...), r.all[before:]
 	for _, g := range groups {
 		r.seedNodes = append(r.seedNodes, g.Primary().Address())
 	}

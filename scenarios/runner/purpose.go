@@ -305,7 +305,7 @@ type foresight struct {
 }
 
 // foresee replaces the winning requests of a plan by their numbers, as far as the run comes to them.
-func foresee(t *testing.T, setup Setup) (faults.Plan, error) {
+func foresee(t *testing.T, setup Setup, lockSlot int) (faults.Plan, error) {
 	plan := slices.Clone(setup.Plan)
 	for plan.Winning() {
 		f := &foresight{plan: plan, sent: map[string][]sentRequest{}, won: map[string]int64{}}
@@ -315,7 +315,7 @@ func foresee(t *testing.T, setup Setup) (faults.Plan, error) {
 		if err != nil {
 			return nil, err
 		}
-		r.foresight = f
+		r.foresight, r.lockSlot = f, lockSlot
 		if outcome := r.run(t); outcome.Err != nil {
 			return nil, outcome.Err
 		}

@@ -55,8 +55,6 @@ type Setup struct {
 
 	// BreakAt is the instant at which a debugger stops; nil = there is no debugger.
 	BreakAt *time.Duration `json:",omitempty"`
-
-	lockSlot int // in a Redis Cluster, see findLockSlot
 }
 
 // Outcome is the result of a run.
@@ -113,6 +111,7 @@ type run struct {
 	decisions   []strategy.Decision
 	marks       *strategy.Marks
 	backend     backend
+	lockSlot    int        // in a Redis Cluster, see findLockSlot
 	cancels     bool       // a fault of the plan ends calls
 	foresight   *foresight // nil but in a run that is to show which requests win
 	timeServer  *timeService
@@ -147,12 +146,12 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 		return remote(setup)
 	}
 	if r.entry.Guarantees.Cluster {
-		if r.setup.lockSlot, err = findLockSlot(t, r.setup); err != nil {
+		if r.lockSlot, err = findLockSlot(t, r.setup); err != nil {
 			return nil, err
 		}
 	}
 	if r.setup.Plan.Winning() {
-		if r.setup.Plan, err = foresee(t, r.setup); err != nil {
+		if r.setup.Plan, err = foresee(t, r.setup, r.lockSlot); err != nil {
 			return nil, err
 		}
 	}
