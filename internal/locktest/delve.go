@@ -26,7 +26,8 @@ func (s Stop) script() string {
 	text := "break " + picklockModule + "/scenarios/runner.breakpoint\ncontinue\n"
 	if s.File != "" {
 		const sim = picklockModule + "/sim"
-		onMachine := fmt.Sprintf("(*%q)(uintptr(runtime.curg.labels)).process.node.name == %q", sim+".task", s.Machine)
+		onMachine := fmt.Sprintf("(*(**%q)(uintptr(&runtime.curg.labels))).process.node.name == %q",
+			sim+".task", s.Machine)
 		// A client that had to connect first passed the line in an earlier instant.
 		text += fmt.Sprintf("break line %s:%d\nbreak write %s.(*wireConn).Write\n", s.File, s.Line, sim)
 		text += fmt.Sprintf("condition line %s\ncondition write %[1]s\ncontinue\n", onMachine)

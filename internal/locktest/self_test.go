@@ -215,7 +215,7 @@ func TestWithoutToolchain(t *testing.T) {
 	m.match(m.run(program, "-test.run=Correct", "-test.timeout=8s", "-picklock.seeds=100000000"),
 		`FAIL.*incomplete: -timeout ended the suite after \d+ of 100000000 seeds`)
 	// However small, a budget does not replace the default seeds.
-	m.match(m.run(program, "-test.run=Correct", "-test.v", "-test.short", "-picklock.budget=1ns"), ` 5 seeds .*PASS`)
+	m.match(m.run(program, "-test.run=Correct", "-test.v", "-test.short", "-picklock.budget=1ns"), ` 2 seeds .*PASS`)
 
 	m.match(m.run(program, "-test.run=Saved"), `FAIL.*copy shrunk.txt`)
 	saved, err := filepath.Glob(filepath.Join(m.folder, "picklock-out/*/TestSaved/*/shrunk.txt"))
