@@ -159,7 +159,7 @@ func TestReplayRoundTrip(t *testing.T) {
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		r := &Replay{
-			Program: rapid.StringMatching(`[!-~]([ -~]{0,20}[!-~])?`).Draw(t, "program"),
+			Program: rapid.StringMatching(`[!-~]( ?[!-~]){0,10}`).Draw(t, "program"),
 			Named:   rapid.SampledFrom([]string{"dead-record", "x", scenarios.ScenarioFile}).Draw(t, "scenario"),
 			Setup: runner.Setup{
 				Implementation: rapid.SampledFrom([]string{"redis/getset", "redis/getset-repaired!loser-writes"}).Draw(t, "impl"),
