@@ -142,8 +142,8 @@ func files(t *testing.T, pattern string) []string {
 	t.Helper()
 	list := exec.Command("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--", pattern)
 	list.Dir = filepath.Join("..", "..")
-	if _, err := os.Stat(filepath.Join(list.Dir, ".git")); err != nil {
-		t.Skip("only git knows which files belong to the tree: ", err)
+	if _, err := os.Stat(filepath.Join(list.Dir, ".git")); err != nil || list.Err != nil {
+		t.Skip("only git knows which files belong to the tree: ", errors.Join(err, list.Err))
 	}
 	out, err := list.Output()
 	if err != nil || len(out) == 0 {
