@@ -17,7 +17,11 @@ import (
 // nodes on a server in this process.
 func TestZkCli(t *testing.T) {
 	const script = "/usr/share/zookeeper/bin/zkCli.sh"
-	if _, err := os.Stat(script); err != nil {
+	_, err := os.Stat(script)
+	if err == nil {
+		_, err = exec.LookPath("java")
+	}
+	if err != nil {
 		if os.Getenv("CI") == "true" {
 			t.Fatalf("%v: install the package zookeeper", err)
 		}
