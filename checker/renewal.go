@@ -34,14 +34,15 @@ func (tl *Timeline) judgeRenewal(options Options, f *findings) Verdict {
 func (tl *Timeline) unrenewed(log *lockLog, f *findings) (longer int) {
 	for k := range log.claims {
 		c := &log.claims[k]
-		if c.exempted || tl.firstAt(c.end) >= tl.calm() {
+		// A deadline can lie before its acquire, and so before the fault that caused that.
+		if c.exempted || max(tl.firstAt(c.end), tl.operations[c.acquire].ret) >= tl.calm() {
 			continue
 		}
 		if c.end.time-c.start.time > tl.Header.Lease {
 			longer++
 		}
 		if c.ending.byItself() && !tl.resumed(log, k) {
-			f.add(Violation{Kind: KindNotRenewed, Key: log.key, From: c.start.time, To: c.end.time},
+			f.add(Violation{Kind: KindNotRenewed, Key: log.key, From: c.start.time, To: max(c.end.time, c.start.time)},
 				[]int{tl.operations[c.acquire].ret, c.end.position}, []int{c.client}, "the hold of %s by %s, acquired at %s, "+
 					"expired at %s: it was not renewed although no fault had occurred", log.key, tl.name(c.client),
 				c.start.time, c.end.time)

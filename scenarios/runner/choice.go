@@ -36,7 +36,7 @@ type Wanted struct {
 func (w Wanted) Covers(p checker.Property) bool { return w.Property == "" || w.Property.Covers(p) }
 
 func (w Wanted) fits(p checker.Property, v checker.Violation) bool {
-	return w.Covers(p) && (w.Kind == "" || v.Kind == w.Kind) && v.To-v.From >= w.Lasting
+	return w.Covers(p) && (w.Kind == "" || v.Kind == w.Kind) && max(v.To-v.From, 0) >= w.Lasting
 }
 
 // Find picks the violation that fits the first of what is wanted for which there is one: the first that a mechanism
