@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"time"
 
 	"github.com/picklock-dev/picklock"
 	"github.com/redis/go-redis/v9"
@@ -20,7 +21,7 @@ func newChannel(m *picklock.Machine, lacks Lacks) picklock.Mutex {
 		}
 		messages := c.redis.Subscribe(ctx, c.key+":free")
 		defer messages.Close()
-		if _, err := messages.Receive(ctx); err != nil { // the server's confirmation
+		if _, err := messages.ReceiveTimeout(ctx, 2*time.Second); err != nil { // the confirmation, which can be lost
 			return err
 		}
 		look := !lacks(subscribeFirst)

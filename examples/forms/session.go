@@ -20,6 +20,8 @@ type sessionLock struct {
 
 func newSession(m *picklock.Machine, lacks Lacks) picklock.Mutex {
 	c := newClient(m, lacks)
+	// All holds of a session have one value. A resent release would succeed while the first can still free a later hold.
+	c.redis = m.Redis(func(o *redis.Options) { o.ContextTimeoutEnabled, o.MaxRetries = true, -1 })
 	l := &sessionLock{client: c, keeper: &keeper{lease: c.lease, running: c.running, lacks: lacks}}
 	return picklock.Mutex{
 		Lock:    func(ctx context.Context) error { return poll(ctx, l.tryLock) },
