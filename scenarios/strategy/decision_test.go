@@ -59,6 +59,13 @@ func TestParseRefuses(t *testing.T) {
 	}
 }
 
+func TestOnlyTheDurationIsJoined(t *testing.T) {
+	d, err := Parse("c1>redis .. #1 takes 2 ms")
+	if err != nil || d.What != ".." || d.Takes != 2*time.Millisecond {
+		t.Errorf("%+v, %v", d, err)
+	}
+}
+
 // TestDecisionsRoundTrip writes decisions and reads them back.
 func TestDecisionsRoundTrip(t *testing.T) {
 	name := rapid.StringMatching(`[a-zA-Z0-9._/-]{1,12}`)

@@ -297,7 +297,10 @@ func Parse(text string) (d Decision, err error) {
 	wrong := func(format string, args ...any) (Decision, error) {
 		return Decision{}, fmt.Errorf("decision %q: %s", visible.Short(text), fmt.Sprintf(format, args...))
 	}
-	words := quantity.Fields(text)
+	words := strings.Fields(text)
+	if len(words) > 5 { // only the duration may have spaces; a name can look like a number or a range
+		words = append(words[:4], quantity.Fields(strings.Join(words[4:], " "))...)
+	}
 	if len(words) != 5 || words[3] != "takes" {
 		return wrong("want %s", example)
 	}
