@@ -136,17 +136,25 @@ func childrenOf(pid int) (children []int) {
 	return children
 }
 
-// TestKilled kills workers, the server and the collector at random, and starts them again. What the campaign tells in
+// TestKilled kills workers, the server and the collector in turn, and starts them again. What the campaign tells in
 // the end is what it tells on one machine, byte for byte.
 func TestKilled(t *testing.T) {
-	picklock, one, many := programs(t), t.TempDir(), t.TempDir()
+	// A fast machine may finish before the last kill.
+	for picklock, n := programs(t), *seeds; !killedCampaign(t, picklock, n) && !t.Failed(); n *= 2 {
+		t.Logf("%d seeds were over before the last kill", n)
+	}
+}
+
+// killedCampaign reports whether the campaign lasted for all kills.
+func killedCampaign(t *testing.T, picklock string, seeds int) bool {
+	one, many := t.TempDir(), t.TempDir()
 	for _, dir := range []string{one, many} {
 		if err := os.WriteFile(filepath.Join(dir, "killed.yaml"), []byte(scenario), 0o666); err != nil {
 			t.Fatal(err)
 		}
 	}
 	run := []string{
-		"run", *which, "--seeds", "1-" + strconv.Itoa(*seeds), "--format", "text,json=result.json,junit=junit.xml",
+		"run", *which, "--seeds", "1-" + strconv.Itoa(seeds), "--format", "text,json=result.json,junit=junit.xml",
 	}
 	f := &fleet{t: t, running: map[string]*os.Process{}}
 	defer f.end()
@@ -164,14 +172,14 @@ func TestKilled(t *testing.T) {
 		defer close(over)
 		got = f.keep("collector", many, picklock, append(run, "--resume", "--queue", ":"+port)...)
 	})
-	killed := map[string]int{}
+	killed, random := map[string]int{}, rand.New(rand.NewPCG(1, 2))
 	for n := 0; n < *kills; {
 		select {
 		case <-over:
-			t.Fatalf("it was over after %d kills: give it more seeds", n)
-		case <-time.After(time.Duration(rand.Int64N(int64(2 * *pause)))):
+			return false
+		case <-time.After(time.Duration(random.Int64N(int64(2 * *pause)))):
 		}
-		if name := names[rand.IntN(len(names))]; f.kill(name) {
+		if name := names[n%len(names)]; f.kill(name) {
 			killed[name]++
 			n++
 		}
@@ -188,4 +196,5 @@ func TestKilled(t *testing.T) {
 			t.Errorf("%s differs: %v, %v", name, err, err2)
 		}
 	}
+	return true
 }

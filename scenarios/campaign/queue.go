@@ -25,7 +25,10 @@ func (w Workers) relay(ctx context.Context, tasks <-chan task, answers chan<- an
 	why := ""
 	for inVain := 0; inVain < queueTries; inVain++ {
 		q, err := openQueue(w.Queue())
-		if err != nil {
+		if errors.Is(err, errQueueKilled) {
+			why = err.Error()
+			continue
+		} else if err != nil {
 			return err
 		}
 		if q.pass(ctx, open, tasks, answers) {
@@ -43,6 +46,9 @@ func (w Workers) relay(ctx context.Context, tasks <-chan task, answers chan<- an
 // queueTries is how many programs in a row may end without an answer. Then the next one would as well.
 const queueTries = 5
 
+// errQueueKilled is no refusal, so the next program may well start.
+var errQueueKilled = errors.New("it was killed while it started")
+
 // queue is the program under way.
 type queue struct {
 	*process
@@ -58,8 +64,15 @@ func openQueue(command *exec.Cmd) (*queue, error) {
 	}
 	q := &queue{started, make(chan answer), make(chan struct{})}
 	if err := q.answers.Decode(new(answer)); err != nil {
-		_ = command.Process.Kill()
-		return nil, fmt.Errorf("the queue cannot be used: %s", q.close(false))
+		ended := errors.Is(err, io.EOF)
+		if !ended {
+			_ = command.Process.Kill()
+		}
+		why := q.close(false)
+		if ended && !command.ProcessState.Exited() {
+			return nil, errQueueKilled
+		}
+		return nil, fmt.Errorf("the queue cannot be used: %s", why)
 	}
 	go func() {
 		defer close(q.results)
