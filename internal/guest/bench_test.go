@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
 	"syscall"
 	"testing"
 	"time"
@@ -57,6 +58,7 @@ func playSuite(b *testing.B, lock Lock, seed uint64) (int, time.Duration) {
 // and its JIT compiler are included, so the ratio falls with the number of iterations.
 func BenchmarkTextbook(b *testing.B) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // as in a worker
+	defer debug.SetGCPercent(debug.SetGCPercent(400))
 	entry, description, err := adapter.Entry(picklock.Lock{New: textbook, Lease: redisLease}, "go")
 	if err != nil {
 		b.Fatal(err)

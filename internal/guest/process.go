@@ -24,6 +24,7 @@ type process struct {
 	lifeline io.Closer // its standard input
 	events   *os.File
 	replies  *os.File
+	writer   io.Writer
 	reader   *bufio.Reader
 	output   tail // complete once exited is closed
 	exited   chan struct{}
@@ -56,7 +57,8 @@ func startProcess(command *exec.Cmd, timeout time.Duration) (*process, error) {
 		_, _ = events.Close(), replies.Close()
 		return nil, err
 	}
-	p.lifeline, p.events, p.replies, p.reader = lifeline, events, replies, bufio.NewReader(replies)
+	p.lifeline, p.events, p.replies = lifeline, events, replies
+	p.writer, p.reader = quick(events), bufio.NewReader(quick(replies))
 	go func() {
 		_ = command.Wait() // ProcessState tells
 		close(p.exited)
@@ -109,7 +111,7 @@ func (p *process) step(at stamp, e event) ([]action, error) {
 	p.steps.Add(1)
 	defer p.steps.Add(1)
 	p.line, p.actions = e.appendTo(p.line[:0], at), p.actions[:0]
-	_, _ = p.events.Write(p.line) // a dead guest shows in the read
+	_, _ = p.writer.Write(p.line) // a dead guest shows in the read
 	for {
 		line, err := p.reader.ReadString('\n')
 		if err != nil {
