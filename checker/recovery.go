@@ -1,6 +1,8 @@
 package checker
 
 import (
+	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -123,7 +125,7 @@ func (tl *Timeline) judgeErrors(log *lockLog, f *findings) {
 			continue
 		}
 		r.answered++
-		if o.outcome() != history.Info {
+		if o.outcome() != history.Info || tl.timedOut(o) && tl.heldMeanwhile(log, o) {
 			r.row = nil
 			continue
 		}
@@ -146,6 +148,24 @@ func (tl *Timeline) judgeErrors(log *lockLog, f *findings) {
 			[]int{first.call, first.ret, last.call, last.ret}, []int{c},
 			"%s requested %s %d times%s after the faults had ended and got an error each time", tl.name(c), log.key, n, inRow)
 	}
+}
+
+// timedOut reports whether an acquire used all its time. Locks report that with errors of their own, or their client's.
+func (tl *Timeline) timedOut(o *operation) bool {
+	call := &tl.Events[o.call]
+	return call.Wait > 0 && tl.Events[o.ret].Time-call.Time >= call.Wait-call.Wait/100
+}
+
+// heldMeanwhile reports whether another client held the lock during a call.
+func (tl *Timeline) heldMeanwhile(log *lockLog, o *operation) bool {
+	from, to := tl.instantOf(o.call), tl.instantOf(o.ret)
+	begun := sort.Search(len(log.holds), func(k int) bool { return !log.holds[k].start.before(to) })
+	for _, c := range slices.Backward(log.holds[:begun]) {
+		if c.client != o.client && from.before(c.end) {
+			return true
+		}
+	}
+	return false
 }
 
 // Before the first fault nothing is wrong with the servers, the network, the clocks or the machines. What goes wrong
@@ -183,7 +203,7 @@ func (tl *Timeline) judgeFailures(_ Options, f *findings) Verdict {
 			switch {
 			case alone && refused:
 				tl.needless(log, o, KindFalseRefusal, "was refused", "there was no contention", f)
-			case alone && o.acquires() && o.outcome() == history.Info,
+			case alone && o.acquires() && o.outcome() == history.Info && !tl.timedOut(o),
 				o.f() == history.Release && o.outcome() != history.OK && tl.standing(log, o):
 				tl.needless(log, o, KindNeedlessError, "failed", "no fault had occurred", f)
 			}

@@ -71,7 +71,11 @@ func (tl *Timeline) tokensOf(log *lockLog) []grantedToken {
 	for i := range log.claims {
 		c := &log.claims[i]
 		if o := &tl.operations[c.acquire]; c.token != 0 && c.start.position == o.ret {
-			grants = append(grants, grantedToken{claim: c, call: o.call, ret: o.ret})
+			g := grantedToken{claim: c, call: o.call, ret: o.ret}
+			if tl.Header.Opaque && c.deadline != 0 && !c.empty() && len(tl.jumps) == 0 {
+				g.call = o.ret // it was still valid then, so no later grant can have returned before
+			}
+			grants = append(grants, g)
 		}
 	}
 	slices.SortFunc(grants, func(x, y grantedToken) int { return cmp.Compare(x.call, y.call) })

@@ -49,7 +49,6 @@ func symptomOf(t *testing.T, form, safeguard string) symptom {
 
 // missed has the mutants that the suite does not detect, with the reason.
 var missed = map[string]string{
-	"fenced" + countAtOnce:   "tokens are not compared where calls overlap, even if the holds do not",
 	"zk-queue" + sessionLoss: "a lock with neither `Until` nor `Lost` is relied on only while its session is certain",
 	"zk-queue" + fallback:    "only a lost event needs it, and ZooKeeper loses none",
 }
