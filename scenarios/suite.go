@@ -55,6 +55,11 @@ var requirements = map[string]func(subject) bool{
 	"keys":          func(l subject) bool { return l.Guarantees.Keys > 0 },
 	"multi-key":     func(l subject) bool { return l.Guarantees.Keys > 1 },
 	"extension":     func(l subject) bool { return l.Guarantees.Extends },
+	// A waiter of such a lock has nothing on the server that it could leave behind, or has promised to remove it.
+	"tidy-waiters": func(l subject) bool {
+		g := l.Guarantees
+		return g.CleansUp || !g.Fair && !g.ReadWrite && g.Keys < 2
+	},
 	// Hundreds of leases must fit into MaxSpan.
 	"short-lease": func(l subject) bool { return l.lease <= 4*time.Minute },
 }

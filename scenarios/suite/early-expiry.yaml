@@ -2,7 +2,7 @@ name: early-expiry
 about: The server ends a lease early. Its holder must notice at the next renewal, although the lock has a new holder.
 needs: renewal
 seeds: 8
-settle: 1
+settle: 2
 strategy: mixed
 clients: 2
 program:

@@ -1,7 +1,7 @@
 name: late-reentry
 about: Faults hit a re-entry late in the lease, and the holder then relies on the extended lease.
 needs: reentry
-seeds: 20
+seeds: 24
 target: re-entry
 settle: 1
 strategy: mixed
