@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 	"sort"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/quantity"
@@ -69,11 +70,11 @@ func (tl *Timeline) judgeOrder(options Options, f *findings) Verdict {
 	}
 	switch {
 	case len(unplaced) > 0:
-		return unknown("no doorway on record: nothing tells in which order %s was asked for", some(unplaced))
+		return unknown("the history has no doorway events to show in which order %s was asked for", some(unplaced))
 	case len(tl.locks) == 0:
-		return unknown("nobody used a lock")
+		return unknown("no client used a lock")
 	case !overlapped:
-		return unknown("no two acquires of %s waited at one time, so nothing was put to the test", tl.lockNames())
+		return unknown("no two acquires of %s waited at one time, so the property was not exercised", tl.lockNames())
 	}
 	doubt := ""
 	if omitted > 0 {
@@ -222,11 +223,22 @@ func (tl *Timeline) placesByChange(log *lockLog, changes map[int]int) (places []
 		if !ok || !asked || len(tl.faults) > 0 && tl.faults[0] < entry {
 			continue
 		}
+		earliest, latest := tl.doorway(o, door)
 		places = append(places, place{
-			operation: id, earliest: door, latest: door, entry: entry, waitsUntil: entry, entered: entered,
+			operation: id, earliest: earliest, latest: latest, entry: entry, waitsUntil: entry, entered: entered,
 		})
 	}
 	return places
+}
+
+// doorway bounds when an acquire joined the queue. A lock without a queue changes nothing until it wins, and would
+// never be out of order, so half a lease of waiting counts as a place. Threads may queue inside their process first.
+func (tl *Timeline) doorway(o *operation, change int) (earliest, latest int) {
+	called, lease := tl.Events[o.call].Time, max(tl.Header.Lease, 400*time.Millisecond)
+	if !tl.Header.Opaque || len(tl.clients[o.client].machine.clients) > 1 || tl.Events[change].Time <= called+lease/4 {
+		return change, change
+	}
+	return o.call, min(change, tl.firstAt(instant{called + lease/2, none})-1)
 }
 
 // overlap reports whether two places, one of which was entered, were waited for at one time: without that, order is not
@@ -308,6 +320,9 @@ func (tl *Timeline) overtaken(log *lockLog, p *place, later []*place, n int, f *
 		times = fmt.Sprintf(" (overtaken %s)", quantity.Plural(n, "time"))
 	}
 	v := Violation{Kind: KindOvertaken, Key: log.key, From: tl.Events[p.latest].Time, To: tl.Events[p.entry].Time}
+	if p.earliest == o.call {
+		v.From, positions[1] = tl.Events[o.call].Time, none
+	}
 	f.add(v, positions, append([]int{o.client}, clients[:min(len(clients), namesTold)]...),
 		"%s asked for %s at %s, before %s did, and %s%s", tl.name(o.client), log.key, v.From, some(tl.names(clients)),
 		outcome, times)
