@@ -16,6 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/chance"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim"
 )
 
 const expireIfOwned = `return redis.call('GET',KEYS[1])==ARGV[1] and redis.call('PEXPIRE',KEYS[1],ARGV[2]) or 0`
@@ -113,7 +114,7 @@ func runHere(t *testing.T, lock Lock, first, faults string) *runner.Outcome {
 	chance.Prepare(t)
 	lock.Lease = time.Second
 	runner.Register(*lock.entry(t.Name()))
-	outcome, err := runner.Finish(t, runner.Setup{Scenario: scenario, Implementation: t.Name(), Seed: 1})
+	outcome, err := runner.Finish(t, runner.Setup{Scenario: scenario, Implementation: t.Name(), Seed: 1, Trace: sim.Full})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -42,3 +42,12 @@ func (h *handle) Reader() impl.Lock {
 }
 
 func (h *handle) Extend(ctx context.Context) error { return h.Mutex.Extend(ctx) }
+
+// Methods lets a counterexample point at a call that sent no request.
+func (h *handle) Methods() map[string]any {
+	m := h.Mutex
+	return map[string]any{
+		"Lock": m.Lock, "TryLock": m.TryLock, "Unlock": m.Unlock, "Extend": m.Extend,
+		"RLock": m.RLock, "TryRLock": m.TryRLock, "RUnlock": m.RUnlock,
+	}
+}

@@ -25,15 +25,14 @@ func (tl *Timeline) blockedWaits(log *lockLog, waits []wait, m *aftermath, f *fi
 		for _, c := range holders {
 			events, clients = append(events, tl.operations[c.acquire].ret), append(clients, c.client)
 		}
-		why := "held only other keys"
+		why := "only other keys were held"
 		if a := tl.accessOf(o); tl.permits() > 1 {
-			why = sentence("did not take all %d permits", tl.permits())
+			why = sentence("fewer than %d permits were held", tl.permits())
 		} else if a.keys&holders[0].keys != 0 {
-			why = "held it only for reading"
+			why = "it was held only for reading"
 		}
 		f.add(Violation{Kind: KindBlocked, Key: log.key, From: from, To: to}, events, clients,
-			"%s waited for %s %s although %s %s", tl.name(o.client), tl.wanted(log, o), quantity.Span(from, to),
-			quantity.List(tl.names(clients[1:])), why)
+			"%s waited for %s %s although %s", tl.name(o.client), tl.wanted(log, o), quantity.Span(from, to), why)
 	}
 }
 

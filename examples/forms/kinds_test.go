@@ -18,18 +18,26 @@ func TestKinds(t *testing.T) {
 	}
 }
 
+var kindCauses = map[string]string{
+	"redisson-2144":       `cause: job expired .* c.'s RLock \(kinds.go:\d+\) had shortened its TTL`,
+	"redis-semaphore-155": `cause: c1\S* Lock \(kinds.go:\d+\) added no member to job`,
+	"medusa-16285":        `cause: c.'s Lock\(. .\) \S+ had \S+ and waited for \S+ while c.'s Lock`,
+	"partial-acquire":     `cause: job-a still existed .* and that call failed`,
+	"redsync-61":          `cause: c.'s Extend \(kinds.go:\d+\) returned success`,
+}
+
 // TestKindBugs expects each bug in the scenario that is written for it, with its own symptom. Those named after a
 // public report model its mechanism.
 func TestKindBugs(t *testing.T) {
 	for _, bug := range []struct{ name, kind, without, scenario, want string }{
 		{"redisson-2144", "read-write", longestLease, "readers-leases", `held job as a reader while c. held job`},
-		{"readers-exclude", "read-write", readersShare, "readers-share", `held it only for reading`},
+		{"readers-exclude", "read-write", readersShare, "readers-share", `held only for reading`},
 		{"writer-starves", "read-write", "", "readers-stream", `starvation violated`},
 		{"redis-semaphore-155", "semaphore", tokenPerPermit, "permits-shared-handle", `c1/2.* which has 3 permits`},
-		{"permit-leaks", "semaphore", permitsExpire, "permits-recovered", `did not take all 3 permits`},
+		{"permit-leaks", "semaphore", permitsExpire, "permits-recovered", `fewer than 3 permits`},
 		{"medusa-16285", "keys", sortedKeys, "keys-order", `asked for job \[. .\] and c. for job \[. .\]`},
-		{"partial-acquire", "keys", rollBack, "keys-partial", `waited for job \[a\] .* held only other keys`},
-		{"keys-interfere", "keys", ownKey, "keys-independent", `held only other keys`},
+		{"partial-acquire", "keys", rollBack, "keys-partial", `waited for job \[a\] .* only other keys were held`},
+		{"keys-interfere", "keys", ownKey, "keys-independent", `only other keys were held`},
 		{"redsync-61", "extend", extendChecked, "extend-late", `extension of an expired hold succeeded|extended its hold of job`},
 	} {
 		t.Run(bug.name, func(t *testing.T) {
@@ -47,8 +55,10 @@ func TestKindBugs(t *testing.T) {
 			command.Env = append(os.Environ(), broken+"=1")
 			output, err := command.CombinedOutput()
 			t.Logf("%s", output)
-			if err == nil || !regexp.MustCompile(bug.want).MatchString(strings.Join(strings.Fields(string(output)), " ")) {
-				t.Errorf("want a failure with %q", bug.want)
+			for _, want := range []string{bug.want, kindCauses[bug.name]} {
+				if err == nil || !regexp.MustCompile(want).MatchString(strings.Join(strings.Fields(string(output)), " ")) {
+					t.Errorf("want a failure with %q", want)
+				}
 			}
 		})
 	}

@@ -20,6 +20,8 @@ type Log struct {
 	Records map[string]history.Record `json:",omitempty"`
 	// Blocked has the stacks of the calls that had not returned at the end, by the index of their invocation.
 	Blocked map[int64][]Frame `json:",omitempty"`
+	// Methods says where the lock's Lock, Unlock and so on are defined.
+	Methods map[string]Frame `json:",omitempty"`
 }
 
 // Kind says what an Entry is.
@@ -44,6 +46,7 @@ type Entry struct {
 	Client string `json:",omitempty"` // machine
 	// Call is the index in the history of the call that sent the request or started the goroutine that did; 0 = unknown.
 	Call       int64 `json:",omitempty"`
+	Direct     bool  `json:",omitempty"` // the goroutine of the call itself sent it
 	Sent, Time time.Duration
 	// SentAfter and After are the lengths of the history at Sent and just before Time. The entry itself added the events
 	// after After, up to and including Through.

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
 // cause is a change of the servers' data that explains a violation. The zero value says that none was found.
@@ -22,7 +24,14 @@ type cause struct {
 
 func (d *dataLog) cause() cause {
 	switch v := d.t.violation; {
-	case !d.exclusive: // which data belongs to which of several holders is not known
+	case v.Kind == checker.KindKeyOrder:
+		return d.deadlock()
+	case v.Kind == checker.KindBlocked:
+		return d.abandoned()
+	case v.Kind == checker.KindLostExtended:
+		return d.extendedAt(v.To, "after another client had acquired the lock")
+	case d.t.overlaps() && !d.exclusive:
+		return d.sharedCause()
 	case d.t.overlaps() && len(v.Processes) == 2:
 		return d.overlapCause(d.grantOf(v.Processes[0]), d.grantOf(v.Processes[1]))
 	case v.Kind == checker.KindStuck || v.Kind == checker.KindPending:
@@ -59,6 +68,7 @@ func (d *dataLog) grantOf(process int) *grant {
 	if d.result(g.call) == nil {
 		return nil
 	}
+	g.call = d.reacquired(g.call, process)
 	begin, end := d.invocation(g.call), d.result(g.call)
 	for _, e := range d.entries {
 		during := e.isRequest() && begin.Index <= e.After && e.After < end.Index
@@ -80,6 +90,20 @@ func (d *dataLog) grantOf(process int) *grant {
 	}
 	g.writes = d.lockKeys(g.writes)
 	return g
+}
+
+// reacquired is the latest re-entry that created the lock's key anew, or else the given acquire.
+func (d *dataLog) reacquired(call, process int) int {
+	creates := func(v *version) bool { return v.exists() && v.created == v && v.key == d.t.c.Key }
+	for _, e := range d.entries {
+		r := d.result(e.call)
+		if e.call > call && e.process == process && r != nil && r.Type == history.OK && chronicle.Acquires(r) &&
+			r.Time <= d.t.violation.From && d.method(e) != background &&
+			slices.ContainsFunc(e.versions, creates) {
+			call = e.call
+		}
+	}
+	return call
 }
 
 // lockKeys narrows versions down to those that stand for the lock, as opposed to its counters and queues.
@@ -119,13 +143,16 @@ func (d *dataLog) overlapCause(a, b *grant) cause {
 
 // falselyExtended finds an overlap that begins with the success of an Extend.
 func (d *dataLog) falselyExtended() cause {
+	return d.extendedAt(d.t.violation.From, "while another client held the lock")
+}
+
+func (d *dataLog) extendedAt(at time.Duration, although string) cause {
 	v := d.t.violation
 	for _, e := range slices.Backward(d.entries) {
 		r := d.result(e.call)
-		if r != nil && r.F == history.Extend && r.Type == history.OK && r.Time == v.From && e.SentAfter < r.Index &&
+		if r != nil && r.F == history.Extend && r.Type == history.OK && r.Time == at && e.SentAfter < r.Index &&
 			slices.Contains(v.Processes, r.Process) {
-			return d.blame(e, fmt.Sprintf("%s returned success at %s, while another client held the lock", d.sender(e),
-				quantity.Seconds(r.Time)))
+			return d.blame(e, fmt.Sprintf("%s returned success at %s, %s", d.sender(e), quantity.Seconds(at), although))
 		}
 	}
 	return cause{}
@@ -204,7 +231,15 @@ func (d *dataLog) removal(holder, rival *grant, end *version) (c cause) {
 	case e.Kind == evidence.Expired && end.store == "":
 		c = d.blame(holder.latest, fmt.Sprintf("%s was deleted when its session expired at %s%s", key, at, held))
 	case e.Kind == evidence.Expired && old.by.isRequest():
-		text := fmt.Sprintf("%s expired at %s%s; %s had left it with a TTL of %s at %s", key, at, held, d.sender(old.by),
+		for !d.from(old.by, holder.process) && old.previous.exists() && old.previous.by.isRequest() &&
+			old.previous.value.Deadline == old.value.Deadline {
+			old = old.previous // another client that left the TTL alone is not to blame
+		}
+		did := "left it with a TTL of"
+		if old.previous.exists() && old.previous.value.Deadline > old.value.Deadline {
+			did = "shortened its TTL to"
+		}
+		text := fmt.Sprintf("%s expired at %s%s; %s had %s %s at %s", key, at, held, d.sender(old.by), did,
 			quantity.Seconds(old.value.TTL), quantity.Seconds(old.by.Time))
 		if c = d.blame(holder.latest, text, mechanism.OutlivedLease); !d.from(old.by, holder.process) {
 			c = d.blame(old.by, text, mechanism.LateRenewal)

@@ -19,9 +19,10 @@ type dataLog struct {
 	entries     []*entry
 	slots       []slot // in the order of their first change
 	versions    map[slot][]*version
-	directories map[string]bool            // nodes that have children at some time
-	used        map[string]time.Duration   // servers, with the time of their first request
-	sent        map[string][]time.Duration // when each machine sent requests, sorted
+	directories map[string]bool          // nodes that have children at some time
+	used        map[string]time.Duration // servers, with the time of their first request
+	lastUsed    map[string]time.Duration
+	sent        map[string][]*entry // the requests of each machine, by when they were sent
 	helpers     map[evidence.Frame]bool
 	exclusive   bool // the lock is a plain mutex
 	words       abbreviations
@@ -64,8 +65,8 @@ func (v *version) end() *version {
 func newDataLog(t *teller, log *evidence.Log) *dataLog {
 	d := &dataLog{
 		Log: log, t: t, versions: map[slot][]*version{}, directories: map[string]bool{},
-		used: map[string]time.Duration{}, sent: map[string][]time.Duration{}, helpers: findHelpers(log),
-		words: abbreviations{}, exclusive: t.c.IsMutex(),
+		used: map[string]time.Duration{}, sent: map[string][]*entry{}, helpers: findHelpers(log),
+		lastUsed: map[string]time.Duration{}, words: abbreviations{}, exclusive: t.c.IsMutex(),
 	}
 	writers := map[[2]string]*entry{} // by key and data
 	for i := range log.Entries {
@@ -74,7 +75,8 @@ func newDataLog(t *teller, log *evidence.Log) *dataLog {
 			e.call, e.process = t.c.CallAt[at], t.c.Events[at].Process
 		}
 		if e.isRequest() {
-			d.sent[e.Client] = append(d.sent[e.Client], e.Sent)
+			d.sent[e.Client] = append(d.sent[e.Client], e)
+			d.lastUsed[e.Server] = e.Time
 			if _, known := d.used[e.Server]; !known {
 				d.used[e.Server] = e.Time
 			}
@@ -92,8 +94,8 @@ func newDataLog(t *teller, log *evidence.Log) *dataLog {
 			writers[content] = v.writer
 		}
 	}
-	for _, times := range d.sent { // order-free: each is sorted by itself
-		slices.Sort(times)
+	for _, sent := range d.sent { // order-free: each is sorted by itself
+		slices.SortFunc(sent, func(a, b *entry) int { return cmp.Compare(a.Sent, b.Sent) })
 	}
 	return d
 }
@@ -142,6 +144,16 @@ func (d *dataLog) inUse(store string, instant time.Duration) bool {
 	return store == "" || used && since <= instant
 }
 
+// demoted reports whether the clients had left a server for good, and gone to one that they had not used before.
+func (d *dataLog) demoted(store string, instant time.Duration) bool {
+	for _, since := range d.used { // order-free: any will do
+		if store != "" && d.Servers == 1 && d.lastUsed[store] < since && since <= instant {
+			return true
+		}
+	}
+	return false
+}
+
 func (e *entry) isRequest() bool { return e.Kind == evidence.Executed || e.Kind == evidence.Unanswered }
 
 // commands are those that the entry executed: its script's, or its own.
@@ -187,7 +199,7 @@ func (d *dataLog) result(id int) *history.Event {
 func (d *dataLog) method(e *entry) string {
 	if e.call == none {
 		return ""
-	} else if r := d.result(e.call); r != nil && r.Index <= e.SentAfter {
+	} else if r := d.result(e.call); r != nil && r.Index <= e.SentAfter && !e.Direct {
 		return background
 	}
 	return method(d.invocation(e.call))
@@ -195,11 +207,19 @@ func (d *dataLog) method(e *entry) string {
 
 const background = "background"
 
-// sentDuring reports whether the machine of a call that has returned sent any request meanwhile.
+// sentDuring reports whether the machine of a call that has returned sent a request meanwhile, but for later calls.
 func (d *dataLog) sentDuring(id int) bool {
-	times := d.sent[d.invocation(id).Node]
-	i, _ := slices.BinarySearch(times, d.invocation(id).Time)
-	return i < len(times) && times[i] <= d.result(id).Time
+	sent := d.sent[d.invocation(id).Node]
+	first := sort.Search(len(sent), func(i int) bool { return sent[i].Sent >= d.invocation(id).Time })
+	for _, e := range sent[first:] {
+		if e.Sent > d.result(id).Time {
+			break
+		}
+		if e.Call < d.result(id).Index {
+			return true
+		}
+	}
+	return false
 }
 
 // focus makes sure that the steps show what the cause and the final state refer to.

@@ -50,7 +50,7 @@ func (e *entry) inFlight() *entry {
 	sent.versions, sent.Entry = nil, &evidence.Entry{
 		Command: evidence.Command{Args: e.Args, Reply: "no reply yet"}, Kind: evidence.Unanswered, Server: e.Server,
 		Client: e.Client, Call: e.Call, Sent: e.Sent, Time: e.Sent, SentAfter: e.SentAfter, After: e.SentAfter,
-		Stack: e.Stack, Caller: e.Caller,
+		Stack: e.Stack, Caller: e.Caller, Direct: e.Direct,
 	}
 	return &sent
 }
@@ -66,7 +66,7 @@ func (d *dataLog) isNoise(e *entry) bool {
 	case e.Kind == evidence.Executed:
 		return len(e.Args) > 1 && strings.HasPrefix(e.Args[0], "create") && d.directories[e.Args[1]]
 	}
-	return len(e.Changes) > 0 && !d.inUse(e.Changes[0].Store, e.Time)
+	return len(e.Changes) > 0 && (!d.inUse(e.Changes[0].Store, e.Time) || d.demoted(e.Changes[0].Store, e.Time))
 }
 
 func (d *dataLog) resent(e *entry) bool {

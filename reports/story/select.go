@@ -120,7 +120,8 @@ func joinCalls(steps []ranked) []ranked {
 			switch before := &steps[k]; {
 			case before.role == invocation:
 				s.absorb(before)
-			case before.role == request && s.role == response && turned <= k && s.Clock == "":
+			case before.role == request && s.role == response && turned <= k && s.Clock == "" &&
+				(before.caller == nil || s.rank > important || s.turning): // another goroutine's request need not explain it
 				before.notes = append(before.notes, s.Text)
 				before.absorb(s)
 			}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -139,6 +140,8 @@ func (t *teller) callStep(i int, s *ranked) {
 	}
 	if s.role == response && t.data != nil && !t.data.sentDuring(id) {
 		s.notes = append(s.notes, "no request was sent")
+		name, _, _ := strings.Cut(method(invoke), "(")
+		s.Source = Source(cmp.Or(t.data.Methods[name], t.data.Methods[strings.TrimPrefix(name, "Try")]))
 	}
 }
 
@@ -156,8 +159,10 @@ func (t *teller) acquiredText(e *history.Event) string {
 			holders = append(holders, hold.Process)
 		}
 	}
-	if len(holders) > 0 && e.Keys == "" {
+	if len(holders) > 0 && t.c.IsMutex() {
 		text += "; still held by " + t.c.Names(holders)
+	} else if len(holders) > 0 && e.Keys == "" {
+		text += "; also held by " + t.c.Names(holders)
 	}
 	return text
 }

@@ -36,6 +36,9 @@ func (d *dataLog) stuckCause() cause {
 		2*len(obstacles) < d.Servers {
 		return cause{}
 	}
+	if !d.exclusive && first.writer != first.created.by {
+		return cause{} // the last writer of a shared key need not be the one that leaked it
+	}
 	c := d.leaked(first)
 	if first.store != "" && len(obstacles) > 1 {
 		c.text += "; the key also stayed on " + quantity.Plural(len(obstacles)-1, "other server")
@@ -161,6 +164,9 @@ func (d *dataLog) asleep() cause {
 		}
 		if freed == nil || !d.waits(last) || 2*(woke-max(last.Sent, freed.by.Time, v.From)) < v.To-v.From {
 			continue
+		}
+		if r := d.result(last.call); r != nil && r.Time <= freed.by.Time {
+			continue // it had left by then
 		}
 		c := d.blame(last, fmt.Sprintf("%s was gone at %s, but %s sent no further request %s", d.place(freed.slot),
 			quantity.Seconds(freed.by.Time), d.sender(last), quantity.Span(last.Sent, woke)), mechanism.NotWoken)

@@ -245,6 +245,7 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 	default:
 		held, err = c.side().TryLock(ctx)
 	}
+	held = held && err == nil // a caller looks at the error first
 	end(held)
 	if c.stopped() {
 		return false, errStop

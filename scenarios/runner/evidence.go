@@ -5,6 +5,8 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/impl/redislock"
+	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/lockcode"
 	"github.com/picklock-dev/picklock/scenarios/internal/observer"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -27,7 +29,25 @@ func (r *run) observe() (finish func()) {
 				r.evidence.GrantedTimeout = granted
 			}
 			r.decodeRecords()
+			r.locateMethods()
 		}
+	}
+}
+
+func (r *run) locateMethods() {
+	r.evidence.Methods = map[string]evidence.Frame{}
+	for _, c := range r.clients {
+		if !closed(c.constructed) {
+			continue
+		}
+		if lock, ok := c.lock.(interface{ Methods() map[string]any }); ok {
+			for name, method := range lock.Methods() { // order-free: fills a map
+				if f, found := lockcode.Definition(method); found {
+					r.evidence.Methods[name] = evidence.Frame{File: f.File, Line: f.Line, Function: f.Function}
+				}
+			}
+		}
+		return
 	}
 }
 

@@ -87,7 +87,7 @@ func (o *Observer) sent(s server, m *sim.Message, current any) {
 		e := o.entry(evidence.Unanswered, m.Server().Name())
 		e.Client, e.Args = m.Client().Name(), printable(args)
 		e.Stack, e.Call = o.source(s, m, args, current)
-		e.Caller = o.caller(m, e)
+		e.Caller, e.Direct = o.caller(m, e), m.Origin() != nil && inCall(m.Origin().Stack)
 		o.pending[m.Conn()] = append(o.pending[m.Conn()], e)
 	}
 }

@@ -1,0 +1,51 @@
+package picklock
+
+import (
+	"context"
+	"errors"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/kept"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+type offline struct{}
+
+//go:noinline
+func (*offline) lock(context.Context) error { return errors.New("offline") }
+
+func offlineLock() Lock {
+	return Lock{New: func(*Machine) (Mutex, error) {
+		return Mutex{
+			Lock:    new(offline).lock,
+			TryLock: func(context.Context) (bool, error) { return true, errors.New("offline") },
+			Unlock:  func(context.Context) error { return nil },
+		}, nil
+	}}
+}
+
+func TestCallWithoutRequestHasSource(t *testing.T) {
+	source, err := os.ReadFile("calls_test.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for program, want := range map[string]string{"lock, unlock": "func (*offline) lock", "try, unlock": "TryLock: func"} {
+		outcome := runHere(t, offlineLock(), program, "")
+		choice, _ := outcome.Find(runner.Wanted{})
+		s := kept.Story(outcome, choice)
+		if s.Source.Line == 0 || !strings.Contains(strings.Split(string(source), "\n")[s.Source.Line-1], want) {
+			t.Errorf("want the line of %q:\n%s", want, s)
+		}
+	}
+}
+
+func TestTryLockWithErrorHasNotAcquired(t *testing.T) {
+	for _, e := range runHere(t, offlineLock(), "try, unlock", "").Timeline.Events {
+		if e.F == history.Release {
+			t.Fatalf("the workload released a lock that it did not have: %+v", e)
+		}
+	}
+}
