@@ -37,15 +37,28 @@ func (k *keeper) keep(start time.Time, extend func(context.Context) (bool, error
 	if k.lacks(earlyRenewal) {
 		pause = k.lease
 	}
+	lose := sync.OnceFunc(func() { close(lost) })
+	extend = k.alarmed(extend, lose)
 	go func() {
 		for sleep(ctx, min(pause, time.Until(k.Until()))) == nil {
 			if !k.extend(ctx, extend) {
 				k.ended.Store(true)
-				close(lost)
+				lose()
 				return
 			}
 		}
 	}()
+}
+
+// alarmed reports the loss on time even if the request overruns its context. go-redis compares that deadline with its
+// own timeout on the wall clock, so a backward step can make it wait for the later one.
+func (k *keeper) alarmed(extend attempt, lose func()) attempt {
+	return func(ctx context.Context) (bool, error) {
+		if !k.lacks(failedRenewal) {
+			defer time.AfterFunc(time.Until(k.Until()), lose).Stop()
+		}
+		return extend(ctx)
+	}
 }
 
 // extend makes one attempt, and reports whether the hold goes on.
