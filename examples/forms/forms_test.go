@@ -58,21 +58,21 @@ func TestSafeguards(t *testing.T) {
 				case testing.Short() && number%10 != 1:
 					t.Skip("-short")
 				default:
-					expectSymptom(t, program, symptomOf(t, form.Name, safeguard))
+					expectSymptom(t, program, t.Name(), symptomOf(t, form.Name, safeguard))
 				}
 			})
 		}
 	}
 }
 
-// expectSymptom runs the suite on the lock of the present test until the symptom shows.
-func expectSymptom(t *testing.T, program string, want symptom) {
+// expectSymptom runs the suite on the lock of a test until the symptom shows.
+func expectSymptom(t testing.TB, program, test string, want symptom) {
 	worker := func(ctx context.Context) *exec.Cmd {
-		command := locktest.Worker(ctx, program, ".", []string{t.Name()})
+		command := locktest.Worker(ctx, program, ".", []string{test})
 		command.Env = append(command.Env, broken+"=1")
 		return command
 	}
-	lock := describe(t, program)
+	lock := describe(t, program, test)
 	(&campaign.TestBinary{Command: worker}).Register(lock)
 	suite := campaign.Campaign{
 		Scenarios: lock.Suite(), Implementations: []string{lock.Name}, Until: []runner.Wanted{{Property: want.property}},
@@ -89,9 +89,9 @@ func expectSymptom(t *testing.T, program string, want symptom) {
 	t.Logf("%s: seed %d of %s", want.text, row.Catch.Seed, row.Scenario.Name)
 }
 
-func describe(t *testing.T, program string) campaign.Description {
+func describe(t testing.TB, program, test string) campaign.Description {
 	file := t.TempDir() + "/lock.json"
-	command := exec.CommandContext(t.Context(), program, "-test.run="+campaign.TestPattern(t.Name()))
+	command := exec.CommandContext(t.Context(), program, "-test.run="+campaign.TestPattern(test))
 	command.Env = append(os.Environ(), broken+"=1", campaign.DescribeVariable+"="+file)
 	if output, err := command.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, output)

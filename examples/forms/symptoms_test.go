@@ -35,7 +35,7 @@ var symptoms = []symptom{
 	{"waiters are overtaken", checker.Order, []string{headOfQueue}},
 }
 
-func symptomOf(t *testing.T, form, safeguard string) symptom {
+func symptomOf(t testing.TB, form, safeguard string) symptom {
 	for _, name := range []string{form + safeguard, safeguard} {
 		for _, s := range symptoms {
 			if slices.Contains(s.safeguards, name) {

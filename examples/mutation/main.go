@@ -26,6 +26,7 @@ var (
 	original = flag.Bool("original", false, "run the unchanged locks: a kill is a false alarm")
 	lease    = flag.Duration("lease", 0, "the lease of the locks (default 10s); shorter is cheaper")
 	seeds    = flag.String("seeds", "", "the seeds of each scenario, such as 1001-1100 (default: those of go test)")
+	total    = flag.Int("total", 0, "run this many of -seeds per lock, in the proportions of the default seeds")
 	only     = flag.String("scenarios", "", "run only these scenarios, with commas")
 	timeout  = flag.Duration("timeout", 10*time.Minute, "the time limit for each mutant")
 	kinds    = flag.Bool("kinds", false, "mutate the read-write locks, semaphores, multi-key and extendable locks")
@@ -54,12 +55,15 @@ func run() error {
 	if err != nil {
 		return err
 	}
-	b := &bench{jobs: *jobs, timeout: *timeout, matrix: *matrix}
+	b := &bench{jobs: *jobs, timeout: *timeout, matrix: *matrix || *total > 0, total: *total}
 	b.only = strings.Fields(strings.ReplaceAll(*only, ",", " "))
 	if *seeds != "" {
 		if b.seeds, err = scenarios.ParseSeeds(*seeds); err != nil {
 			return fmt.Errorf("-seeds: %w", err)
 		}
+	}
+	if *total > b.seeds.Len() {
+		return fmt.Errorf("-total %d needs as many -seeds to choose from, such as 10001-%d", *total, 10000+*total)
 	}
 	if !*list || *original {
 		err := b.open(ctx, lease.String())

@@ -39,6 +39,7 @@ type bench struct {
 	timeout time.Duration
 	jobs    int
 	seeds   scenarios.Seeds // nil = the default ones
+	total   int             // how many of them all scenarios run together; 0 = each runs all
 	only    []string        // scenarios; nil = all
 	matrix  bool            // go on with the other scenarios after a kill
 }
@@ -55,13 +56,21 @@ func (b *bench) test(ctx context.Context, m Mutant) (Result, error) {
 	suite := slices.DeleteFunc(lock.Suite(), func(s *scenarios.Scenario) bool {
 		return len(b.only) > 0 && !slices.Contains(b.only, s.Name)
 	})
+	defaults := 0
+	for _, s := range lock.Suite() {
+		defaults += s.Seeds
+	}
 	together := max(len(suite), 1)
 	if b.matrix {
 		together = 1
 	}
 	for part := range slices.Chunk(suite, together) {
+		seeds := b.seeds
+		if b.total > 0 {
+			seeds = seeds.Part(0, (part[0].Seeds*b.total+defaults-1)/defaults)
+		}
 		c := campaign.Campaign{
-			Scenarios: part, Implementations: []string{lock.Name}, Seeds: b.seeds, Until: []runner.Wanted{{}},
+			Scenarios: part, Implementations: []string{lock.Name}, Seeds: seeds, Until: []runner.Wanted{{}},
 			Workers: campaign.Workers{Number: b.jobs, Command: func(ctx context.Context) *exec.Cmd {
 				worker := locktest.Worker(ctx, b.tests.Program, generated, []string{lock.Test})
 				worker.Env = append(worker.Env, "MUTANT="+m.ID)
