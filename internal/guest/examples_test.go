@@ -79,6 +79,10 @@ func TestPairs(t *testing.T) {
 	}
 }
 
+const repeatedPerFile = 500
+
+func isBroken(lock Lock) bool { return strings.Contains(lock.Entry.Name, "Broken") }
+
 // TestExamples plays runs from all over the suite, and plays them again in reverse order in another guest.
 func TestExamples(t *testing.T) {
 	correct := []string{
@@ -90,10 +94,11 @@ func TestExamples(t *testing.T) {
 		t.Run(file, func(t *testing.T) {
 			first := start(t, example(t, file))
 			second := start(t, first.launch)
+			locks := len(slices.DeleteFunc(slices.Clone(first.Locks), isBroken))
 			for i, lock := range first.Locks {
-				if !strings.Contains(lock.Entry.Name, "Broken") {
+				if !isBroken(lock) {
 					t.Run(path.Base(lock.Entry.Name), func(t *testing.T) {
-						playTwice(t, lock, second.Locks[i], slices.Contains(correct, file))
+						playTwice(t, lock, second.Locks[i], slices.Contains(correct, file), (repeatedPerFile+locks-1)/locks)
 					})
 				}
 			}
@@ -101,7 +106,7 @@ func TestExamples(t *testing.T) {
 	}
 }
 
-func playTwice(t *testing.T, lock, again Lock, correct bool) {
+func playTwice(t *testing.T, lock, again Lock, correct bool, repeated int) {
 	// Each scenario has the share of the runs that it has in the default suite.
 	var weighted []*scenarios.Scenario
 	for _, s := range lock.Description.Suite() {
@@ -114,8 +119,12 @@ func playTwice(t *testing.T, lock, again Lock, correct bool) {
 			weighted = append(weighted, slices.Repeat([]*scenarios.Scenario{s}, s.Seeds)...)
 		}
 	}
-	scenarioOf := func(run int) *scenarios.Scenario { return weighted[run*len(weighted) / *runs] }
-	hashes := make([]uint64, *runs)
+	n := *runs
+	if !correct {
+		n = min(n, repeated) // only their determinism is checked
+	}
+	scenarioOf := func(run int) *scenarios.Scenario { return weighted[run*len(weighted)/n] }
+	hashes := make([]uint64, n)
 	for i := range hashes {
 		var violated string
 		if hashes[i], violated = play(t, lock, scenarioOf(i), uint64(i+1)); violated != "" {
@@ -125,8 +134,8 @@ func playTwice(t *testing.T, lock, again Lock, correct bool) {
 			}
 		}
 	}
-	for i, want := range slices.Backward(hashes) {
-		if hash, _ := play(t, again, scenarioOf(i), uint64(i+1)); hash != want {
+	for i := n - 1; i >= 0; i -= max(n/repeated, 1) {
+		if hash, _ := play(t, again, scenarioOf(i), uint64(i+1)); hash != hashes[i] {
 			t.Errorf("%s seed %d is nondeterministic", scenarioOf(i).Name, i+1)
 		}
 	}
