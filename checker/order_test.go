@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/picklock-dev/picklock/checker/history"
+	_ "github.com/picklock-dev/picklock/internal/seeded"
 	"pgregory.net/rapid"
 )
 

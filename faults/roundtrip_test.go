@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/picklock-dev/picklock/internal/long"
+	_ "github.com/picklock-dev/picklock/internal/seeded"
 )
 
 // roundTrips is how many random plans TestPlanRoundTrip tries. The long run is

@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/picklock-dev/picklock/faults"
+	_ "github.com/picklock-dev/picklock/internal/seeded"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -79,6 +80,7 @@ func TestParseErrors(t *testing.T) {
 		{"unlock without lock", "[lock, work", "[work", "program of c1: step 3, unlock: nothing is locked there"},
 		{"unknown client", "  c1: [", "  c9: [", `program of "c9": want c1 to c2, c1/2 for a second thread, or others`},
 		{"thread without a number", "  c1: [", "  c1/x: [", `program of "c1/x": want c1 to c2, c1/2 for a second thread`},
+		{"tenth thread", "  c1: [", "  c1/10: [", `program of "c1/10": a machine has at most 9 threads`},
 		{"identity", "clients: 2", "clients: 2\nidentity: equal", `5:11: identity "equal": want own, shared or prefixes`},
 		{"many prefixes", "clients: 2", "clients: 19\nidentity: prefixes", "5:11: identity prefixes: it is for 18 clients"},
 		{"random", "clients: 2", "clients: 2\nrandom: none", `5:9: random "none": want own or shared`},
@@ -97,7 +99,7 @@ func TestParseErrors(t *testing.T) {
 		{
 			"failover of ZooKeeper", smallScenario, "name: a\nserver: zookeeper\nreplicas: 2\nclients: 1\n" +
 				"program: {c1: [lock, unlock]}\nfaults: |\n  fail over zookeeper losing nothing at 1s\n",
-			"the servers elect who leads, and lose nothing",
+			"the servers elect a leader, and lose nothing",
 		},
 		{"failover without replicas", "crash c1 on c1", "fail over redis on c1", `no replica that could take its place`},
 		{"client without program", "  others: [", "  c1, c1: [", "program of c1: it has another one"},

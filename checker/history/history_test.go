@@ -11,6 +11,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
+
+	_ "github.com/picklock-dev/picklock/internal/seeded"
 )
 
 // drawText draws text as it may come from anywhere: quotes, control characters, all of Unicode.

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	_ "github.com/picklock-dev/picklock/internal/seeded"
 )
 
 func TestNames(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	_ "github.com/picklock-dev/picklock/internal/seeded"
 	"github.com/picklock-dev/picklock/internal/visible"
 	"pgregory.net/rapid"
 )

@@ -6,6 +6,8 @@ import (
 	"unicode/utf8"
 
 	"pgregory.net/rapid"
+
+	_ "github.com/picklock-dev/picklock/internal/seeded"
 )
 
 // TestAnything checks that nothing that acts is left of any text, and that a rendered text stays as it is.

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	_ "github.com/picklock-dev/picklock/internal/seeded"
 )
 
 // small is a page with one of everything.

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	_ "github.com/picklock-dev/picklock/internal/seeded"
 )
 
 func TestParse(t *testing.T) {

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	_ "github.com/picklock-dev/picklock/internal/seeded"
 )
 
 // TestHashSetOrder replays what a Java HashSet was seen to do: a line with the buckets at the start and the names put

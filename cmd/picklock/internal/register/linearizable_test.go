@@ -17,6 +17,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/register"
 	"github.com/picklock-dev/picklock/internal/long"
+	_ "github.com/picklock-dev/picklock/internal/seeded"
 )
 
 // logs returns the directory of Porcupine's test histories.
