@@ -168,8 +168,6 @@ linters:
       - {path: ^scenarios/, linters: [depguard], text: "'(crypto/rand|os/exec|testing)'"}
       # In the bubble the runtime's clock is virtual and follows the engine; the watchdog of run.go lives outside.
       - {path: '^sim/(run|wire|world)\.go$', linters: [forbidigo], text: the real clock}
-      # A real server is asked, whose answers have to come in real time.
-      - {path: '^scenarios/confirm/zookeeper\.go$', linters: [forbidigo], text: the real clock}
       - {source: '://', linters: [lll]} # an address cannot be broken
 
 formatters:

@@ -39,7 +39,7 @@ type Lock struct {
 
 	Renews    bool // a hold is extended until its unlock, for as long as its holder lives
 	Reentrant bool // a holder may lock again, and as many unlocks free the lock
-	Fair      bool // who asks first gets in first
+	Fair      bool // waiters acquire in the order of their requests
 	CleansUp  bool // an acquire that was cancelled leaves nothing behind for others to wait for
 	// Replicated says that a replica has heard of each hold before its holder is told, as by WAIT, so that the hold
 	// survives when that takes the place of a server. Then each server has a replica in all scenarios of the suite. On

@@ -95,7 +95,7 @@ func (tl *Timeline) judge(p *propertyJudge, options Options, f *findings) Verdic
 		return gaveUp("the history is not well-formed: %v", tl.Err)
 	}
 	if tl.Header.ServerOnly && !slices.Contains(ServerProperties(), p.property) {
-		return unknown("only the server was recorded, not what its clients were told and did")
+		return unknown("only the server was recorded, not the clients' calls")
 	}
 	if why := tl.undefined(p.property, options.Guarantees); why != "" {
 		return skipped(why)

@@ -84,17 +84,17 @@ func countHolds(claims []claim) (n, handovers int) {
 // unexercised gives the verdict for histories in which clients could not get in each other's way.
 func (tl *Timeline) unexercised(n int) (Verdict, bool) {
 	if len(tl.locks) == 0 {
-		return unknown("nobody used a lock"), true
+		return unknown("no client used a lock"), true
 	}
 	if n == 0 {
-		return unknown("nobody ever held %s", tl.lockNames()), true
+		return unknown("no client ever held %s", tl.lockNames()), true
 	}
 	for _, log := range tl.locks {
 		if _, handovers := countHolds(log.claims); handovers > 0 {
 			return Verdict{}, false
 		}
 	}
-	return unknown("no lock passed from one client to another, so nothing was put to the test (%s)",
+	return unknown("no lock passed from one client to another, so the property was not exercised (%s)",
 		quantity.Plural(n, "hold")), true
 }
 

@@ -34,13 +34,13 @@ func (tl *Timeline) judgeGrants(_ Options, f *findings) Verdict {
 	}
 	switch {
 	case len(tl.locks) == 0:
-		return unknown("nobody used a lock")
+		return unknown("no client used a lock")
 	case terms == 0:
-		return unknown("no fact of a server is on record, so nothing tells what it granted")
+		return unknown("the history has no server events, so its grants are unknown")
 	case granted == 0:
-		return unknown("nobody ever got %s", tl.lockNames())
+		return unknown("no client ever acquired %s", tl.lockNames())
 	case !passed:
-		return unknown("the server granted no lock to one client after another, so nothing was put to the test")
+		return unknown("the server granted no lock to one client after another, so the property was not exercised")
 	case unsure > 0:
 		return unknown("%s replaced that of another, which had no time to live: the lock may know that it was over",
 			quantity.Plural(unsure, "record"))

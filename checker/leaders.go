@@ -48,7 +48,7 @@ func (tl *Timeline) judgeLeaders(_ Options, f *findings) Verdict {
 		}
 	}
 	if changes == 0 {
-		return unknown("nobody led after another, so nothing was put to the test")
+		return unknown("the leader never changed, so the property was not exercised")
 	}
 	v := holds("%s of leader, no two led at once", quantity.Plural(changes, "change"))
 	if v.Exempted = len(exempted); v.Exempted > 0 {

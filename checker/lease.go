@@ -29,9 +29,9 @@ func (tl *Timeline) judgeEarly(options Options, f *findings) Verdict {
 	case leases == 0 && !options.Guarantees.Leased:
 		return skipped("the lock has no lease")
 	case leases == 0:
-		return unknown("nothing tells how long the leases of %s are", tl.lockNames())
+		return unknown("it is unknown how long the leases of %s are", tl.lockNames())
 	case ended == 0:
-		return unknown("none of %s passed to another before it was released, so nothing was put to the test",
+		return unknown("none of %s passed to another before it was released, so the property was not exercised",
 			quantity.Plural(leases, "lease"))
 	}
 	return holds("%s passed to another unreleased, none before its time", quantity.Plural(ended, "lease"))
@@ -177,7 +177,7 @@ func (tl *Timeline) judgeUse(options Options, f *findings) Verdict {
 	case judged == 0:
 		return unknown("no write was sent under a hold whose lease is known")
 	case !slices.ContainsFunc(tl.locks, tl.leaseEnded):
-		return unknown("no lease ended before its hold was released, so nothing was put to the test")
+		return unknown("no lease ended before its hold was released, so the property was not exercised")
 	}
 	return holds("%s sent before the lease was over", quantity.Plural(judged, "write"))
 }

@@ -58,10 +58,10 @@ func (tl *Timeline) judgeLinearizability(options Options, f *findings) Verdict {
 // untried gives the verdict for histories in which at most one client got an answer that says something.
 func (tl *Timeline) untried(grants int) (Verdict, bool) {
 	if len(tl.locks) == 0 {
-		return unknown("nobody used a lock"), true
+		return unknown("no client used a lock"), true
 	}
 	if grants == 0 {
-		return unknown("nobody ever got %s", tl.lockNames()), true
+		return unknown("no client ever acquired %s", tl.lockNames()), true
 	}
 	for _, log := range tl.locks {
 		first := none
@@ -76,7 +76,7 @@ func (tl *Timeline) untried(grants int) (Verdict, bool) {
 			}
 		}
 	}
-	return unknown("no lock was used by more than one client, so nothing was put to the test"), true
+	return unknown("no lock was used by more than one client, so the property was not exercised"), true
 }
 
 // blind reports whether nothing in the history tells when the leases of a lock end.
@@ -99,7 +99,7 @@ func (l *linearizer) judge(log *lockLog) Verdict {
 	found, by := linearizability.Answer{Result: linearizability.Legal}, byWitness
 	fits := served.usable && served.failing == none
 	if !fits && l.blind(log) {
-		return unknown("nothing tells when the leases of %s end: record deadlines with the acquires, or the facts of "+
+		return unknown("it is unknown when the leases of %s end: record deadlines with the acquires, or events of "+
 			"the server", log.key)
 	}
 	answer := steps.Porcupine()
@@ -136,7 +136,7 @@ func (l *linearizer) judge(log *lockLog) Verdict {
 		l.accuse(log, &x.Operation, x.ID, tl.Events[x.Return].Time, found.States, tl.since(steps.Steps, x, found.States))
 	default:
 		l.f.add(Violation{Kind: KindIllegalAcquire, Key: log.key, To: tl.Events[len(tl.Events)-1].Time}, nil, nil,
-			"no order of the calls on %s fits their answers", log.key)
+			"no order of the calls on %s fits their results", log.key)
 	}
 	return Verdict{Result: Violated}
 }

@@ -28,7 +28,7 @@ func (m *aftermath) short() Verdict {
 
 // quiet says that nobody asked for a lock in the aftermath.
 func (m *aftermath) quiet() Verdict {
-	return unknown("nobody asked for a lock between the heal at %s and the end at %s", m.from.time, m.to.time)
+	return unknown("no client requested a lock between the heal at %s and the end at %s", m.from.time, m.to.time)
 }
 
 // aftermath finds the time to judge, or says why there is none.

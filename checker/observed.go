@@ -87,7 +87,7 @@ func (tl *Timeline) observedRelease(f *findings) Verdict {
 // the first fault.
 func (tl *Timeline) observedReentrancy(options Options, f *findings) Verdict {
 	if !options.Guarantees.Reentrant {
-		return skipped("the lock does not guarantee that its holder may enter again")
+		return skipped("the lock does not guarantee reentrancy")
 	}
 	for _, log := range tl.locks {
 		tl.releasesBeforeOverlaps(log, func(held, next *claim, o *operation, request int) {
@@ -160,7 +160,7 @@ func (p Property) Needs() string {
 	case Resource:
 		return "one key and one permit"
 	case Order:
-		return "a Fair mutex with a queue on ZooKeeper"
+		return "a Fair mutex"
 	case Starvation:
 		return "Fair, if there are readers or multi-key holds"
 	}

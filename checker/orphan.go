@@ -41,13 +41,13 @@ func (tl *Timeline) judgeOrphans(options Options, f *findings) Verdict {
 	}
 	switch {
 	case !told:
-		return unknown("no fact of a server is on record, so nothing tells what was left behind")
+		return unknown("the history has no server events, so leaked keys are unknown")
 	case m.length() <= m.bound:
 		return m.short()
 	case records == 0:
-		return holds("no record was left behind")
+		return holds("no key or node was leaked")
 	}
-	return holds("after the heal at %s none of %s stayed for longer than somebody had use for it", m.from.time,
+	return holds("after the heal at %s none of %s was leaked", m.from.time,
 		quantity.Plural(records, "record"))
 }
 
@@ -150,7 +150,7 @@ func (tl *Timeline) judgeRemains(log *lockLog, to instant, bound time.Duration, 
 // requests after that has another session, and what it has by then may be of that one.
 func (tl *Timeline) judgeSessions(options Options, f *findings) Verdict {
 	if options.LivenessBound <= 0 {
-		return unknown("no bound was given for how long a record may outlive its session")
+		return unknown("no bound was given for how long a node may outlive its session")
 	}
 	ended, owning := 0, 0
 	for k, i := range tl.requests {
@@ -166,9 +166,9 @@ func (tl *Timeline) judgeSessions(options Options, f *findings) Verdict {
 	case ended == 0:
 		return unknown("no session ended")
 	case owning == 0:
-		return unknown("%s ended, none of them with a record", quantity.Plural(ended, "session"))
+		return unknown("%s ended, none of them with a node", quantity.Plural(ended, "session"))
 	}
-	return holds("%s ended, and the records of %s with them", quantity.Plural(ended, "session"),
+	return holds("%s ended, and the nodes of %s with them", quantity.Plural(ended, "session"),
 		quantity.Plural(owning, "session"))
 }
 

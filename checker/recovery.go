@@ -42,16 +42,17 @@ func (tl *Timeline) judgeRecovery(options Options, f *findings) Verdict {
 	}
 	switch {
 	case pending == 0 && asked > 0 && answered == 0:
-		return unknown("no call was under way when the faults stopped at %s, and none of %s after it was answered",
+		return unknown("no call was pending when the faults stopped at %s, and none of %s after it returned",
 			m.from.time, quantity.Plural(asked, "acquire"))
 	case pending == 0 && asked == 0:
-		return unknown("no call was under way when the faults stopped at %s, and nobody asked for a lock later", m.from.time)
+		return unknown("no call was pending when the faults stopped at %s, and no client requested a lock later",
+			m.from.time)
 	case pending > 0 && longest == 0 && m.length() <= m.bound:
 		return m.short()
 	case pending == 0:
-		return holds("%s after the heal, nobody got nothing but errors", quantity.Plural(answered, "answer"))
+		return holds("%s after the heal, and no client got only errors", quantity.Plural(answered, "answer"))
 	}
-	return holds("%s under way at the heal at %s came to its end, the last after %s", quantity.Plural(pending, "call"),
+	return holds("%s pending at the heal at %s returned, the last after %s", quantity.Plural(pending, "call"),
 		m.from.time, longest)
 }
 
@@ -210,7 +211,7 @@ func (tl *Timeline) judgeFailures(_ Options, f *findings) Verdict {
 		}
 	}
 	if answered == 0 {
-		return unknown("no call was answered before the first fault")
+		return unknown("no call returned before the first fault")
 	}
 	return holds("%s before the first fault, none failed without a reason", quantity.Plural(answered, "call"))
 }

@@ -135,9 +135,9 @@ func (tl *Timeline) judgePhantoms(_ Options, f *findings) Verdict {
 	case refusals == 0:
 		return unknown("no call was refused")
 	case !told:
-		return unknown("no fact of a server is on record, so nothing tells what refused calls did")
+		return unknown("the history has no server events, so the effects of refused calls are unknown")
 	case open:
-		return unknown("the record of a refused call still stood at the end, but for no longer than a lease")
+		return unknown("the key of a refused call still existed at the end, but for no longer than a lease")
 	}
 	return holds("%s without an effect", quantity.Plural(refusals, "refusal"))
 }
@@ -282,9 +282,9 @@ func (tl *Timeline) judgeClobber(_ Options, f *findings) Verdict {
 	}
 	switch {
 	case !told:
-		return unknown("no fact of a server is on record")
+		return unknown("the history has no server events")
 	case met == 0:
-		return unknown("no request wrote over the record of another, so nothing was put to the test")
+		return unknown("no request overwrote another client's key, so the property was not exercised")
 	}
 	return holds("%s written over, each after its lease was over or by the next holder", quantity.Plural(met, "record"))
 }

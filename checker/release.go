@@ -22,7 +22,7 @@ func (tl *Timeline) judgeRelease(options Options, f *findings) Verdict {
 		releases += tl.answers(log, options.Guarantees, f)
 	}
 	if len(tl.locks) == 0 {
-		return unknown("nobody used a lock")
+		return unknown("no client used a lock")
 	}
 	if releases == 0 {
 		return unknown("no release of %s was answered", tl.lockNames())
@@ -231,13 +231,13 @@ func (tl *Timeline) judgeReentrancy(options Options, f *findings) Verdict {
 	}
 	switch {
 	case !options.Guarantees.Reentrant:
-		return skipped("the lock does not guarantee that its holder may enter again")
+		return skipped("the lock does not guarantee reentrancy")
 	case nested == 0:
-		return unknown("nobody entered a lock that it held already")
+		return unknown("no holder re-acquired its lock")
 	case !told:
-		return unknown("no fact of a server is on record, so nothing tells how many levels it counts")
+		return unknown("the history has no server events, so its hold counts are unknown")
 	}
-	return holds("%s of holders that entered again, counted right", quantity.Plural(nested, "acquire"))
+	return holds("%s of holders that re-acquired, counted correctly", quantity.Plural(nested, "acquire"))
 }
 
 // nested counts the acquires of a lock by those who held it already.

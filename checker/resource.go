@@ -20,10 +20,10 @@ func (tl *Timeline) judgeResource(options Options, f *findings) Verdict {
 		w := &tl.writes[k]
 		e := &tl.Events[w.fact]
 		if _, known := tl.guard(e.Key); !known {
-			return unknown("the history does not tell which lock protects %s: name it in the header", e.Key)
+			return unknown("the history does not say which lock protects %s: name it in the header", e.Key)
 		}
 		if w.client == none {
-			return unknown("nobody knows who wrote to %s at %s: event %d names no client", e.Key, e.Time, e.Index)
+			return unknown("it is unknown who wrote to %s at %s: event %d names no client", e.Key, e.Time, e.Index)
 		}
 	}
 	successions, claims := make([]succession, len(tl.locks)), 0
@@ -205,7 +205,7 @@ func (tl *Timeline) judgeFencing(options Options, f *findings) Verdict {
 	case tokens == 0:
 		return unknown("no write carried a token")
 	case len(writers) < 2:
-		return unknown("fewer than two clients had a write accepted, so nothing was put to the test")
+		return unknown("fewer than two clients had a write accepted, so the property was not exercised")
 	}
 	return holds("%s of %d accepted, their tokens never fell", quantity.Plural(accepted, "write"), len(tl.writes))
 }

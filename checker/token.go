@@ -42,7 +42,7 @@ func (tl *Timeline) judgeTokens(options Options, f *findings) Verdict {
 	}
 	if len(holders) < 2 {
 		only := slices.Collect(maps.Keys(holders)) // order-free: there is one
-		return unknown("only %s got tokens, so nothing was put to the test", tl.name(only[0]))
+		return unknown("only %s got tokens, so the property was not exercised", tl.name(only[0]))
 	}
 	return holds("the tokens of %s rise", quantity.Plural(granted, "hold"))
 }

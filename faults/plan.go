@@ -200,7 +200,7 @@ func unknownMachine(name string, machines []string) string {
 	}
 	switch {
 	case len(machines) == 0:
-		return message + ": this world has none"
+		return message + ": the scenario has none"
 	case len(machines) > listed:
 		return message + fmt.Sprintf("; there are %s and %d more",
 			strings.Join(machines[:listed], ", "), len(machines)-listed)

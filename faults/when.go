@@ -207,11 +207,11 @@ func (p *parser) addressable(start token, f Fault, t Trigger) {
 		if t.Call != 0 {
 			who = "... of %s"
 		}
-		message = fmt.Sprintf("this names a message of %s, but the fault strikes one of %s: write %q",
+		message = fmt.Sprintf("this names a message of %s, but the fault applies to one of %s: write %q",
 			t.Node, f.Link, fmt.Sprintf(who, f.Link.From))
 	case t.Moment == AfterExecution && f.Kind.StrikesRequest():
 		message = "\"after\" is too late for the request, it was executed by then: " +
-			"write \"before\", or strike the reply"
+			"write \"before\", or name the reply"
 	default:
 		return
 	}

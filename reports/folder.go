@@ -78,7 +78,7 @@ var runFiles = []string{
 // that dir never holds half a run. Parent folders are made. What stands there is replaced if Replaceable allows it.
 func WriteFolder(dir string, run Run) error {
 	if err := writeFolder(filepath.Clean(dir), run); err != nil {
-		return fmt.Errorf("cannot write the run's folder %s: %w", dir, err)
+		return fmt.Errorf("cannot write the run's directory %s: %w", dir, err)
 	}
 	return nil
 }
@@ -143,20 +143,20 @@ func Replaceable(dir string) error {
 	}
 	for _, entry := range entries {
 		if !slices.Contains(runFiles, entry.Name()) {
-			return fmt.Errorf("it holds %s, which no run has written: name another folder or move that away",
+			return fmt.Errorf("it holds %s, which no run has written: name another directory or move it away",
 				entry.Name())
 		}
 	}
 	if sums, err := os.ReadFile(filepath.Join(dir, sumsFile)); err == nil {
 		for _, name := range editable {
 			if text, err := os.ReadFile(filepath.Join(dir, name)); err == nil && !bytes.Contains(sums, []byte(sum(name, text))) {
-				return fmt.Errorf("its %s has been edited: name another folder or move that away", name)
+				return fmt.Errorf("its %s has been edited: name another directory or move it away", name)
 			}
 		}
 	}
 	if slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == shrunkFolder }) {
 		if err := Replaceable(filepath.Join(dir, shrunkFolder)); err != nil {
-			return fmt.Errorf("in its folder %s: %w", shrunkFolder, err)
+			return fmt.Errorf("in its directory %s: %w", shrunkFolder, err)
 		}
 	}
 	return nil

@@ -27,7 +27,7 @@ func ReadRun(source string) (*Run, error) {
 		return err
 	})
 	if folder != "" && errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%s is not the folder of a run: it has no %s", folder, historyFile)
+		return nil, fmt.Errorf("%s is not the directory of a run: it has no %s", folder, historyFile)
 	}
 	if err != nil || folder == "" {
 		return run, err

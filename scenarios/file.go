@@ -265,7 +265,7 @@ func checkName(name string) error {
 	case !IsName(name):
 		return fmt.Errorf("name %q: want small letters, digits and dashes, such as dead-record", name)
 	case slices.Contains(reservedNames, name):
-		return fmt.Errorf("name %q: it is taken in the folder of runs; want another one", name)
+		return fmt.Errorf("name %q: it is reserved in the output directory; want another one", name)
 	}
 	return nil
 }
@@ -364,11 +364,11 @@ func (s *Scenario) checkFailover(fault faults.Fault) error {
 	ensemble := s.Server == ZooKeeperMachine
 	switch {
 	case s.Replicas == 0 && ensemble:
-		return fmt.Errorf("fault %q: nobody else could lead; add \"replicas: 2\"", fault)
+		return fmt.Errorf("fault %q: there is no replica to promote; add \"replicas: 2\"", fault)
 	case s.Replicas == 0:
 		return fmt.Errorf("fault %q: %s has no replica that could take its place; add \"replicas: 1\"", fault, fault.Node)
 	case ensemble && (fault.Link.To != "" || fault.Kept || fault.For > 0):
-		return fmt.Errorf("fault %q: the servers elect who leads, and lose nothing; write \"fail over %s\" and when",
+		return fmt.Errorf("fault %q: the servers elect a leader, and lose nothing; write \"fail over %s\" and when",
 			fault, fault.Node)
 	}
 	return nil

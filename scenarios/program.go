@@ -316,7 +316,10 @@ func readProgram(whose string, lines []document.Text, lease time.Duration) (Prog
 func (s *Scenario) addProgram(name string, p Program) error {
 	machine, thread, isThread := strings.Cut(name, "/")
 	number, err := strconv.Atoi(thread)
-	badThread := isThread && (err != nil || number < 2 || number > 9)
+	badThread := isThread && (err != nil || number < 2)
+	if isThread && number > 9 {
+		return fmt.Errorf("program of %q: a machine has at most 9 threads", name)
+	}
 	if !slices.Contains(s.Machines(), machine) || !strings.HasPrefix(machine, "c") || badThread {
 		return fmt.Errorf("program of %q: want c1 to c%d, c1/2 for a second thread, or others", name, s.Clients)
 	}

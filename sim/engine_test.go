@@ -303,7 +303,7 @@ func TestSkipNowInTheBodyLeavesTheTest(t *testing.T) {
 
 func TestBodyThatBlocksForEver(t *testing.T) {
 	r := Run(t, steady(Config{}), func(*World) { <-make(chan int) })
-	if r.Err == nil || !strings.Contains(r.Err.Error(), "waits for something outside of the world") {
+	if r.Err == nil || !strings.Contains(r.Err.Error(), "waits for something outside the simulation") {
 		t.Errorf("error %v", r.Err)
 	}
 }

@@ -32,7 +32,7 @@ type Result struct {
 }
 
 // errTooManyEvents ends a run that exceeds Config.MaxEvents.
-var errTooManyEvents = errors.New("too many events: the world does not come to rest")
+var errTooManyEvents = errors.New("too many events: the run does not settle")
 
 // stuckError tells that the world made no progress in real time: some goroutine neither ran to a wait that the world
 // can see nor ended. Waiting for a sync.Mutex whose holder waits for the network is the usual reason.
@@ -58,7 +58,7 @@ func (e *stuckError) Error() string {
 		return e.Mutex + " " + HeldMutex
 	}
 	names := strings.Join(e.Names, ", ")
-	return fmt.Sprintf("the world made no progress at %v; goroutines that hold it up: %s", e.At, names)
+	return fmt.Sprintf("the run made no progress at %v; goroutines that hold it up: %s", e.At, names)
 }
 
 // Run makes a world, hands it to body and takes it apart again. body adds machines and lets time pass with RunUntil.
@@ -106,7 +106,7 @@ func (r *run) inBubble(t *testing.T) {
 		switch {
 		case cause == nil:
 		case !r.finished:
-			r.result.Err = fmt.Errorf("the run's own goroutine waits for something outside of the world: %v", cause)
+			r.result.Err = fmt.Errorf("the run's own goroutine waits for something outside the simulation: %v", cause)
 		case len(r.result.Leaks) == 0:
 			r.result.Leaks = []string{fmt.Sprintf("a library's goroutine (%v)", cause)}
 		}

@@ -19,7 +19,7 @@ const slots = 512
 
 // Why a search gave up.
 const (
-	tooManyOpen   = "too many operations are under way or of unknown outcome at one time"
+	tooManyOpen   = "too many operations are pending or of unknown outcome at one time"
 	tooManyOrders = "too many orders are possible"
 	disagree      = "the search finds no order that fits and Porcupine does: one of them is wrong"
 )

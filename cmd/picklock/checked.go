@@ -102,7 +102,7 @@ func (c *checked) write(out io.Writer) {
 		writeLine(out, "  assumed: ", assumed)
 	}
 	if c.history.Header.ServerOnly {
-		fmt.Fprintln(out, "  of the server alone: what its clients were told and believed is unknown")
+		fmt.Fprintln(out, "  server events only: the clients' calls and holds are unknown")
 	} else {
 		writeLine(out, "  model: ", model)
 	}

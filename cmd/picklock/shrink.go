@@ -98,7 +98,7 @@ func (f *shrinkFlags) shrink(cmd *cobra.Command, shrink *search.Shrink, name, fo
 	shrunk, err := shrink.Run(new(testing.T))
 	p.end()
 	if errors.Is(err, search.ErrNotRepeated) {
-		return &exitError{exitNotDeterministic, fmt.Sprintf("%s: %v; \"picklock replay\" tells more", name, err)}
+		return &exitError{exitNotDeterministic, fmt.Sprintf("%s: %v; \"picklock replay\" shows details", name, err)}
 	} else if err != nil {
 		return internal(fmt.Errorf("%s could not be shrunk: %w", name, err))
 	}

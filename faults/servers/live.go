@@ -164,7 +164,7 @@ func (s *Server) check(fault faults.Fault) error {
 	server := s.node.Name()
 	for _, name := range fault.Mentions() {
 		if string(name) != server && !slices.Contains(clients, string(name)) {
-			return fmt.Errorf("there is no %q here: write %s, or %s for who connects", name, server, clients[0])
+			return fmt.Errorf("there is no %q here: write %s, or %s for any client", name, server, clients[0])
 		}
 	}
 	for _, trigger := range fault.When {

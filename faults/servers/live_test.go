@@ -56,7 +56,7 @@ func TestInject(t *testing.T) {
 		{relay, "remove job on redis", "is a program of its own"},
 		{relay, "roll back redis by 1s", "is a program of its own"},
 		{redis, "pause redis", `expected "for"`},
-		{redis, "pause client for 2s", `there is no "client" here: write redis, or c1 for who connects`},
+		{redis, "pause client for 2s", `there is no "client" here: write redis, or c1 for any client`},
 		{redis, "pause holder for 2s", `there is no "holder" here`},
 		{redis, "pause c1 for 2s", "c1 is a program of its own here: only redis can pause"},
 		{redis, "lose release of c1", "the server does not know the lock"},

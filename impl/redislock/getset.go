@@ -45,7 +45,7 @@ func getSetEntry() impl.Entry {
 		Guarantees: impl.Guarantees{Reentrant: true},
 		TimeServer: true,
 		Knobs: []impl.Knob{
-			{Name: "time-timeout", Default: "2s", About: "how long one question to the time server may take"},
+			{Name: "time-timeout", Default: "2s", About: "the timeout of a request to the time server"},
 			{Name: "time-published", Default: "off", About: "ask for the time as the published client does: on one " +
 				"connection for good, whose end makes it return its own machine's clock once"},
 		},

@@ -52,7 +52,7 @@ func redlockEntry() impl.Entry {
 		Knobs: append([]impl.Knob{
 			{Name: "renew", Default: "off", About: "on: extend the lease in the background every third of it"},
 			{Name: "ask", Default: "parallel", About: "parallel: ask all servers at once; sequential: one after the other"},
-			{Name: "ask-timeout", Default: "50ms", About: "how long to wait for the answer of one server"},
+			{Name: "ask-timeout", Default: "50ms", About: "how long to wait for one server's reply"},
 		}, leaseKnobs...),
 		Ablations: redlockAblations,
 		New:       func(env impl.Environment, s impl.Settings) (impl.Lock, error) { return NewRedlock(env, s) },

@@ -83,7 +83,7 @@ func MakeBeside(path, purpose string, make func(name string) error) (string, err
 			return name, err
 		}
 	}
-	return "", fmt.Errorf("%d unfinished folders .%s.%s-N lie beside it: remove them",
+	return "", fmt.Errorf("%d unfinished directories .%s.%s-N lie beside it: remove them",
 		attempts, filepath.Base(path), purpose)
 }
 
@@ -129,7 +129,7 @@ func CheckFolder(dir string) error {
 	for {
 		info, err := os.Stat(existing)
 		if err == nil && !info.IsDir() {
-			return fmt.Errorf("%s is a file, not a folder", existing)
+			return fmt.Errorf("%s is a file, not a directory", existing)
 		}
 		if err == nil {
 			break

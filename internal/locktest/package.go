@@ -85,7 +85,7 @@ func (p *Package) find(ctx context.Context) error {
 	isFolder := err == nil && info.IsDir()
 	if build.IsLocalImport(p.Name) || filepath.IsAbs(p.Name) {
 		if !isFolder {
-			return errors.New("there is no such folder; want one package, as its folder or its import path")
+			return errors.New("there is no such directory; want one package, as a directory or an import path")
 		}
 		p.folder = p.Name
 		return nil
@@ -96,7 +96,7 @@ func (p *Package) find(ctx context.Context) error {
 	folder, err := list.Output()
 	switch p.folder = strings.TrimSpace(string(folder)); {
 	case err != nil && isFolder:
-		return fmt.Errorf("there is no package of this name; for the folder, write ./%s", p.Name)
+		return fmt.Errorf("there is no package of this name; for the directory, write ./%s", p.Name)
 	case err != nil:
 		return errors.New(strings.TrimSpace(message.String()))
 	case strings.Contains(p.folder, "\n"):
@@ -168,7 +168,7 @@ func (p *Package) describe(ctx context.Context, tests []string, messages io.Writ
 	theirs, ours := p.Locks[0], kept.Version()
 	if theirs.Protocol != campaign.Protocol || theirs.Version != ours && theirs.Version != built && ours != built {
 		return fmt.Errorf("its module requires picklock %s and this is %s; run "+
-			"\"go run github.com/picklock-dev/picklock/cmd/picklock\" in its folder", theirs.Version, ours)
+			"\"go run github.com/picklock-dev/picklock/cmd/picklock\" in its directory", theirs.Version, ours)
 	}
 	return nil
 }

@@ -93,7 +93,7 @@ func (p *page) table(c *Campaign) {
 		}
 	}
 	if rest := len(c.Rows) - c.LeftOut - shown; rest > 0 {
-		p.add("\nand %d more rows, which passed or are told below\n", rest)
+		p.add("\nand %d more rows, which passed or are listed below\n", rest)
 	}
 	if c.LeftOut > 0 && !c.Complete {
 		p.add("\nNot run to the end: %d.\n", c.LeftOut)

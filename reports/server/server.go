@@ -114,7 +114,7 @@ func (h *Handler) serveIndex(w http.ResponseWriter, r *http.Request) {
 		err = x.WriteHTML(&page)
 	}
 	if err != nil {
-		http.Error(w, "the folder cannot be read", http.StatusInternalServerError)
+		http.Error(w, "the directory cannot be read", http.StatusInternalServerError)
 		return
 	}
 	sum := sha256.Sum256(page.Bytes())
@@ -154,7 +154,7 @@ func (h *Handler) serveFile(w http.ResponseWriter, r *http.Request, name string)
 	http.ServeContent(w, r, "", info.ModTime(), file)
 }
 
-var errNoFile = errors.New("neither a file nor a folder")
+var errNoFile = errors.New("neither a file nor a directory")
 
 // open opens a file or a folder below the root; a link that leads out of it is an error.
 func (h *Handler) open(name string) (*os.File, fs.FileInfo, error) {

@@ -407,7 +407,7 @@ func TestWorkerDies(t *testing.T) {
 func TestWorkerUseless(t *testing.T) {
 	for mode, want := range map[string]string{
 		"die at once":   "exit status 3: fatal error: nobody knows",
-		"talk nonsense": "what it said is no answer",
+		"talk nonsense": "its output is malformed",
 	} {
 		c := testCampaign(t, testWorkers(1, mode), calm)
 		c.Implementations, c.Seeds = []string{"redis/setnx-px"}, scenarios.SeedsUpTo(3)

@@ -143,8 +143,8 @@ func TestJudge(t *testing.T) {
 			r.Unstable = remark(8, "")
 		}, NotDeterministic, "seed 8 ran differently when it was run again"},
 		{"a run that fails", func(r *Row) {
-			r.Failures = remark(6, "the world made no progress")
-		}, Broken, "seed 6 could not be finished: the world made no progress"},
+			r.Failures = remark(6, "the run made no progress")
+		}, Broken, "seed 6 could not be finished: the run made no progress"},
 		{"the first run fails", func(r *Row) {
 			r.Ran, r.Failures = 0, remark(1, "boom")
 		}, Broken, "seed 1 could not be finished: boom"},

@@ -98,7 +98,7 @@ func (p *workerProcess) perform(ctx context.Context, t task) (result answer, err
 			return result, d
 		}
 		if !errors.Is(err, io.EOF) {
-			why = fmt.Sprintf("what it said is no answer: %v", err)
+			why = fmt.Sprintf("its output is malformed: %v", err)
 		}
 		if line := died.errors.text(); line != "" {
 			why += ": " + line

@@ -161,7 +161,7 @@ func (w Workers) Serve(ctx context.Context, in io.Reader, out io.Writer) error {
 		select {
 		case a := <-answers:
 			if err := results.Encode(a); err != nil {
-				return fmt.Errorf("the queue cannot be told a result: %w", err)
+				return fmt.Errorf("a result cannot be sent to the queue: %w", err)
 			}
 		case err := <-read:
 			return err

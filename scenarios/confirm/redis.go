@@ -38,7 +38,7 @@ func (r *Result) String() string {
 	if !r.Confirmed() {
 		return r.Server + " differs: " + r.Difference
 	}
-	return fmt.Sprintf("confirmed on %s: it gives the same answers to %s on %s", r.Server,
+	return fmt.Sprintf("confirmed on %s: it gives the same replies to %s on %s", r.Server,
 		quantity.Plural(r.Requests, "request"), quantity.Plural(r.Connections, "connection"))
 }
 

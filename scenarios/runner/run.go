@@ -208,7 +208,7 @@ func (r *run) run(t *testing.T) *Outcome {
 	room.Store(int64(len(r.recorder.history.Events)) * 5 / 4)
 	outcome.Timeline = checker.NewTimeline(&r.recorder.history)
 	if err := outcome.Timeline.Err; err != nil && outcome.Err == nil {
-		outcome.Err = fmt.Errorf("its history cannot be judged: %w", err)
+		outcome.Err = fmt.Errorf("its history cannot be checked: %w", err)
 	}
 	if outcome.Err != nil {
 		r.recordAbort(outcome, result)

@@ -298,7 +298,7 @@ func ReadReplay(name string) (r *Replay, setup runner.Setup, err error) {
 		_, err = os.Stat(name)
 	}
 	if err != nil {
-		return nil, setup, fmt.Errorf("replay %s: %w; name a replay file, or a folder that holds %s", name,
+		return nil, setup, fmt.Errorf("replay %s: %w; name a replay file, or a directory with %s", name,
 			errors.Unwrap(err), ReplayFile)
 	}
 	text, err := readFile(name)
