@@ -61,6 +61,7 @@ func (l *zooKeeperLink) dial() error {
 			if err != nil {
 				return nil, err
 			}
+			l.alive.connected()
 			return zkConn{Conn: conn, process: p, alive: l.alive}, nil
 		}),
 		zk.WithHostProvider(provider),
@@ -267,14 +268,21 @@ type zkConn struct {
 // was answered.
 type aliveness struct {
 	mutex          sync.Mutex
-	sent, answered time.Time // the oldest request without an answer, and the latest one with
+	sent, answered time.Time   // the oldest request without an answer, and the latest one with
+	pending        []time.Time // the unanswered requests of the present connection, which are answered in order
+}
+
+func (a *aliveness) connected() {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	a.pending = nil
 }
 
 // request takes note of a request that leaves.
 func (a *aliveness) request(now time.Time) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	if a.sent.IsZero() {
+	if a.pending = append(a.pending, now); a.sent.IsZero() {
 		a.sent = now
 	}
 }
@@ -291,6 +299,12 @@ func (a *aliveness) answer(p []byte) {
 	}
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
+	if len(a.pending) > 0 {
+		if a.pending[0].Before(a.sent) { // on a slow link a later request has left meanwhile
+			a.sent = a.pending[0]
+		}
+		a.pending = a.pending[1:]
+	}
 	if !a.sent.IsZero() {
 		a.answered, a.sent = a.sent, time.Time{}
 	}

@@ -45,3 +45,16 @@ func TestZKConnAfterTheEnd(t *testing.T) {
 		})
 	}
 }
+
+func TestReplyIsCreditedToItsOwnRequest(t *testing.T) {
+	var a aliveness
+	reply := make([]byte, 16)
+	a.request(time.Unix(1, 0))
+	a.request(time.Unix(2, 0))
+	a.answer(reply)
+	a.request(time.Unix(3, 0))
+	a.answer(reply)
+	if got := a.answered.Unix(); got != 2 {
+		t.Errorf("the second reply was credited to request %d", got)
+	}
+}
