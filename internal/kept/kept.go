@@ -62,10 +62,10 @@ func Shrunk(shrunk *search.Shrunk) reports.Run {
 	run.Replay, run.Scenario = replay.String(), shrunk.Setup.Scenario.Text
 	again := "Run it again with: picklock replay " + search.ScriptFile
 	if entry, err := runner.Catalogue().Lookup(shrunk.Setup.Implementation); err == nil && entry.Library {
-		again += " --in PACKAGE, which is that of " + entry.Name
+		again += " --in PACKAGE (the package of " + entry.Name + ")"
 	}
 	prose := append(prose(run.Story), "", again,
-		"Change what you like, and take over what comes out then with --rewrite.")
+		"After editing, record the new result with --rewrite.")
 	run.Script = search.ScriptOf(shrunk.Setup, shrunk.Outcome, prose).String()
 	return run
 }

@@ -281,6 +281,7 @@ type candidate struct{ runner.Setup }
 func newCandidate(setup runner.Setup) *candidate {
 	setup.Scenario = setup.Scenario.Alone(setup.Implementation)
 	setup.Scenario.Strategy, setup.Scenario.Swarm = "", nil // the plan and the decisions say what they have done
+	setup.Scenario.Targets = nil
 	setup.Strategy, setup.Trace = "", sim.HashOnly
 	return (&candidate{setup}).clone()
 }

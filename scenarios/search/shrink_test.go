@@ -78,6 +78,17 @@ func TestShrink(t *testing.T) {
 	}
 }
 
+// A script that kept the target would draw a second fault beside the one that it lists.
+func TestShrunkScriptHasNoTarget(t *testing.T) {
+	file := t.TempDir() + "/targeted.yaml"
+	writeTestFile(t, file, "{name: targeted, lock: {lease: 200ms}, target: acquire, clients: 3, heal: 1s, until: 2s,\n"+
+		"program: {others: [wait 1ms..9ms, lock, work 20ms, unlock, repeat 4]}}\n")
+	shrunk := mustShrink(t, firstShrink(t, file, "redis/getset", runner.Wanted{Property: checker.MutualExclusion}, ""))
+	if asFile(t, "targeted", shrunk); len(shrunk.Setup.Scenario.Targets) > 0 {
+		t.Errorf("it still targets %v", shrunk.Setup.Scenario.Targets)
+	}
+}
+
 // asFile runs a shrunk run from its files alone.
 func asFile(t *testing.T, name string, shrunk *Shrunk) {
 	t.Helper()
