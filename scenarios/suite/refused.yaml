@@ -6,7 +6,7 @@ seeds: 3
 clients: 3
 program: # without TryLock the try waits for 1s, and so acquires
   c1: [lock, write, work 400ms, unlock]
-  c2: [wait 150ms..300ms, try, work 10ms, unlock]
+  c2: [wait 150ms..300ms, try, work 10ms, unlock, wait 15s, lock, write, work 10ms, unlock]
   c3: [wait 2s, lock, write, work 10ms, unlock]
 heal: 0s
 until: 20s
