@@ -11,6 +11,9 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
+// declared are the properties that are skipped, and not merely unknown, where the lock lacks what they need.
+var declared = []checker.Property{checker.Renewal, checker.Reentrancy, checker.Order, checker.Resource}
+
 // coverage says what Porcupine decided, which properties no seed checked, and how many overlaps were exempted.
 func coverage(rows []*campaign.Row) []string {
 	sums, exempted := map[checker.Property]tally.Property{}, 0
@@ -18,6 +21,7 @@ func coverage(rows []*campaign.Row) []string {
 		for _, p := range row.Properties {
 			sum := sums[p.Property]
 			sum.Holds, sum.Porcupine = sum.Holds+p.Holds, sum.Porcupine+p.Porcupine
+			sum.Unknown += p.Unknown
 			sums[p.Property], exempted = sum, exempted+p.Exempted
 		}
 	}
@@ -30,7 +34,7 @@ func coverage(rows []*campaign.Row) []string {
 			continue
 		}
 		why := "not exercised"
-		if needs := p.Needs(); needs != "" {
+		if needs := p.Needs(); needs != "" && (sums[p].Unknown == 0 || !slices.Contains(declared, p)) {
 			why = "needs " + needs
 		}
 		if unchecked[why] = append(unchecked[why], string(p)); !slices.Contains(reasons, why) {

@@ -26,6 +26,8 @@ func (tr *trial) replaySaved() (failure string, err error) {
 	err = filepath.WalkDir("testdata", func(path string, entry fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil
+		} else if err == nil && entry.Type().IsRegular() && filepath.ToSlash(path) == savedFolder {
+			return fmt.Errorf("%s is a file: make it a directory, and put the case into it as NAME.txt", savedFolder)
 		} else if err != nil || entry.IsDir() || filepath.Ext(path) != ".txt" {
 			return err
 		}
@@ -59,7 +61,8 @@ func (tr *trial) replay(path string) (failure string, err error) {
 		return fmt.Sprintf("%s\n(regression case %s)", kept.Of(setup, outcome, choice).Story, visible.Line(path)), nil
 	}
 	if i := slices.Index(outcome.Strikes, 0); i >= 0 {
-		tr.t.Logf("%s may be out of date: its fault %q was not injected", visible.Line(path), outcome.Plan[i])
+		tr.t.Logf("%s passes, but its fault %q was not injected; that is expected if a fix removed the request",
+			visible.Line(path), outcome.Plan[i])
 	}
 	return "", nil
 }

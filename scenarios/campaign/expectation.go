@@ -126,7 +126,7 @@ func (j *judging) violations() {
 			others(n), first.Text).Property = Leaks
 	}
 	if len(tolerated) > 0 {
-		j.add(AsExpected, KindAlso, nil, "also violated, and not in allow: [%s]",
+		j.add(AsExpected, KindAlso, nil, "also violated, which does not fail a known bug: [%s]",
 			strings.Join(tolerated, ", "))
 	}
 }

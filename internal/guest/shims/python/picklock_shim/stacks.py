@@ -62,6 +62,8 @@ def of_error(error: BaseException) -> str:
 
 def describe(error: BaseException) -> str:
     text = re.sub(r" at 0x[0-9a-f]+", "", str(error))  # addresses differ between runs
+    if isinstance(error, ModuleNotFoundError):
+        text += f" (install it for {sys.executable}, or name another interpreter with --runtime)"
     return f"{type(error).__name__}: {text}".removesuffix(": ")
 
 
