@@ -228,4 +228,7 @@ func TestWithoutToolchain(t *testing.T) {
 	m.match(m.run(program, "-test.run=Saved", "-test.v", "-picklock.seeds=1"), `1 regression case replayed.*PASS`)
 	m.write("testdata/picklock/shrunk.txt", "damaged")
 	m.match(m.run(program, "-test.run=Saved"), `FAIL.*shrunk.txt names no lock`)
+	m.check(os.RemoveAll(filepath.Join(m.folder, "testdata", "picklock")))
+	m.write("testdata/picklock", m.read(saved[0]))
+	m.match(m.run(program, "-test.run=Saved"), `FAIL.*testdata/picklock is a file`)
 }

@@ -16,18 +16,20 @@ import (
 
 // eventSteps are the steps that stand for events of the history.
 func (t *teller) eventSteps() (steps []ranked) {
-	faulty := false
+	faulty, planned := false, time.Duration(0) // until when faults were to last
 	for i := 0; i < len(t.c.Events) && t.c.Events[i].Time <= t.until(); i++ {
 		e := &t.c.Events[i]
 		s := ranked{Step: Step{Time: e.Time, Event: e.Index, Machine: e.Node}, order: orderOf(i), rank: telling}
 		named := slices.Contains(t.named, i)
 		switch {
 		case e.F == history.FaultApplied:
-			faulty = true
+			faulty, planned = true, max(planned, e.Time+chronicle.ReadFault(e.Command).For)
 			t.faultStep(i, &s)
 		case e.Time < t.since && !named && i < t.first-farBack:
 		case e.F == history.Abort:
 			s.Who, s.Text, s.Source = cmp.Or(e.Node, "lock"), e.Command+": "+clip(e.Error, 200), t.abortSource()
+		case e.F == history.Healed && planned > e.Time:
+			s.Who, s.Text, s.rank = "test", "ends all faults", important
 		case e.F == history.Healed && t.waiting && faulty:
 			s.Who, s.Text, s.rank = "test", "ends all faults", rounding
 		case e.F == history.Applied && named:

@@ -66,6 +66,7 @@ func newTeller(tl *checker.Timeline, violation checker.Violation, finding *mecha
 	t.findCause()
 	t.findRobbers()
 	t.findLeadUp()
+	t.findFirstErrors()
 	return t
 }
 
@@ -263,6 +264,28 @@ func (t *teller) findLeadUp() {
 			t.follow(t.c.Events[begin].Process, begin)
 			wanted--
 		}
+	}
+}
+
+// findFirstErrors goes back to where a client that gets nothing but errors began to fail.
+func (t *teller) findFirstErrors() {
+	if t.violation.Kind != checker.KindErrors {
+		return
+	}
+	process := t.violation.Processes[0]
+	var calls []int // its last successful acquire, and those after it
+	for _, c := range t.calls {
+		if c.end == none || t.c.Events[c.begin].Process != process || t.c.Events[c.begin].F == history.Write {
+			continue
+		}
+		if e := &t.c.Events[c.end]; chronicle.Acquires(e) && e.Type == history.OK {
+			calls = nil
+		}
+		calls = append(calls, c.begin)
+	}
+	for _, begin := range calls[:min(len(calls), 3)] {
+		t.anchors = append(t.anchors, begin)
+		t.follow(process, begin)
 	}
 }
 
