@@ -67,7 +67,7 @@ func TestJudge(t *testing.T) {
 			r.violate(checker.Resource)
 			r.Leaks = remark(4, "c1/lock")
 			r.Expectation.Find = []scenarios.MustFind{{What: "mutual-exclusion", Within: 3}}
-		}, AsExpected, "allow: [resource, leaks]"},
+		}, AsExpected, "known bug: [resource, leaks]"},
 		{"a violation that allow does not list", func(r *Row) {
 			r.recognise()
 			r.violate(checker.Resource)
