@@ -49,3 +49,17 @@ func TestTryLockWithErrorHasNotAcquired(t *testing.T) {
 		}
 	}
 }
+
+func idleWatchdog(machine context.Context) { <-machine.Done() }
+
+func TestOverlapShowsTheWatchdog(t *testing.T) {
+	lock := Lock{Renews: true, New: func(m *Machine) (Mutex, error) {
+		go idleWatchdog(m.env.Context)
+		return recipe{}.lock().New(m)
+	}}
+	outcome := runHere(t, lock, "lock, work 3s, unlock", "")
+	choice, _ := outcome.Find(runner.Wanted{})
+	if s := kept.Story(outcome, choice).String(); !strings.Contains(s, "c1  idleWatchdog calls_test.go:") {
+		t.Error(s)
+	}
+}

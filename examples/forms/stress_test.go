@@ -87,6 +87,7 @@ type stress struct {
 
 // runStress returns the first violation, or context.DeadlineExceeded.
 func runStress(socket string, lock picklock.Lock, limit time.Duration) error {
+	lock.Lease = stressLease
 	entry, _, err := adapter.Entry(lock, "stress")
 	if err != nil {
 		return err

@@ -20,8 +20,17 @@ type Log struct {
 	Records map[string]history.Record `json:",omitempty"`
 	// Blocked has the stacks of the calls that had not returned at the end, by the index of their invocation.
 	Blocked map[int64][]Frame `json:",omitempty"`
+	// Background has the goroutines of a holder's lock at each time that another client acquired.
+	Background []Goroutine `json:",omitempty"`
 	// Methods says where the lock's Lock, Unlock and so on are defined.
 	Methods map[string]Frame `json:",omitempty"`
+}
+
+// Goroutine is where a goroutine that a lock had started was waiting.
+type Goroutine struct {
+	Time    time.Duration
+	Machine string
+	Stack   []Frame
 }
 
 // Kind says what an Entry is.

@@ -20,10 +20,27 @@ func (t *teller) sections(steps []ranked) (sections []Section) {
 	if lines := stackLines(steps); len(lines) > 0 {
 		sections = append(sections, Section{"call stacks", lines})
 	}
+	if lines := t.backgroundLines(); len(lines) > 0 {
+		sections = append(sections, Section{"background goroutines at " + quantity.Seconds(t.violation.From), lines})
+	}
 	if e := t.abort(); e != nil && e.Value != "" {
 		sections = append(sections, Section{"stack of the " + e.Command, strings.Split(strings.TrimSpace(e.Value), "\n")})
 	}
 	return sections
+}
+
+// backgroundLines show where the renewal of a holder was waiting when an overlap began.
+func (t *teller) backgroundLines() (lines []string) {
+	if t.data == nil || !t.overlaps() {
+		return nil
+	}
+	for _, g := range t.data.Background {
+		if g.Time == t.violation.From && slices.Contains(t.violation.Nodes, g.Machine) {
+			lines = append(lines, g.Machine+"  "+stackText(g.Stack))
+		}
+	}
+	slices.Sort(lines)
+	return atMost(slices.Compact(lines), 6)
 }
 
 // stateTime is when the servers' data shows the violation: at the start of an overlap, in the middle of a lasting

@@ -265,6 +265,7 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 		if held {
 			c.run.foresight.wins(c.purpose.Load())
 			c.run.noticeLosses()
+			c.run.noteBackground(c)
 			c.run.recorder.hold(c, now)
 		}
 	})

@@ -30,6 +30,20 @@ func (r *run) observe() (finish func()) {
 			}
 			r.decodeRecords()
 			r.locateMethods()
+			r.evidence.Background = r.background
+		}
+	}
+}
+
+// noteBackground records what the locks of the other holders are doing when a client acquires.
+func (r *run) noteBackground(next *client) {
+	const most = 256 // each look costs a profile of all goroutines
+	if r.observer == nil || !r.policy.ownClient || !r.entry.Guarantees.Renewed || len(r.background) > most {
+		return
+	}
+	for _, c := range r.clients {
+		if _, holds := r.recorder.holds[c]; holds && c != next && !c.dead {
+			r.background = append(r.background, r.observer.Background(c.node.Name())...)
 		}
 	}
 }

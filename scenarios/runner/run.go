@@ -129,6 +129,7 @@ type run struct {
 	end         time.Duration
 	observer    *observer.Observer // nil without a full trace
 	evidence    *evidence.Log
+	background  []evidence.Goroutine
 	failure     error
 	eventLimit  int
 	lacking     string // see unsupported

@@ -82,6 +82,16 @@ func (o *Observer) caller(m *sim.Message, e *evidence.Entry) []evidence.Frame {
 	return nil
 }
 
+// Background lists the goroutines of a machine's lock, other than those of the workload's calls.
+func (o *Observer) Background(machine string) (all []evidence.Goroutine) {
+	for _, g := range o.world.Node(machine).Process().Goroutines() {
+		if own, _ := lockcode.Request(g.Stack); own != nil && !inCall(g.Stack) {
+			all = append(all, evidence.Goroutine{Time: o.world.Now(), Machine: machine, Stack: frames(own)})
+		}
+	}
+	return all
+}
+
 // blocked finds the calls that are still inside the lock.
 func (o *Observer) blocked() map[int64][]evidence.Frame {
 	stacks := map[int64][]evidence.Frame{}
