@@ -250,7 +250,8 @@ func (m *member) acknowledge() {
 // dismiss parts with a follower.
 func (m *member) dismiss(f *side) {
 	f.close()
-	m.followers = slices.DeleteFunc(m.followers, func(other *side) bool { return other == f })
+	// A copy, because a write to a broken connection gets here from inside a loop over the followers.
+	m.followers = slices.DeleteFunc(slices.Clone(m.followers), func(other *side) bool { return other == f })
 	if len(m.followers) == 0 {
 		m.withdraw()
 	}
