@@ -150,7 +150,7 @@ func (tl *Timeline) phantomRecords(log *lockLog, f *findings) (open bool) {
 		t := &log.terms[k]
 		if id := tl.operationAt(t.from); id != none {
 			if o := &tl.operations[id]; tl.refusedAt(t.from) && t.to > o.ret && tl.termIsOf(t, o.client) {
-				open = tl.leftOver(log, t, o, o.ret, f) || open
+				open = tl.leftOver(log, t, o, max(o.ret, t.from), f) || open
 			}
 			continue
 		}
@@ -178,7 +178,11 @@ func (tl *Timeline) phantomRecords(log *lockLog, f *findings) (open bool) {
 // counted from the end of the faults, is as harmless as what a client leaves behind that dies.
 func (tl *Timeline) leftOver(log *lockLog, t *term, o *operation, since int, f *findings) (open bool) {
 	since, to := max(since, tl.healed), min(t.to, len(tl.Events)-1)
-	if tl.Events[to].Time-tl.Events[since].Time > tl.Header.Lease {
+	limit := tl.Header.Lease
+	if t.over == 0 && tl.Events[to].Command == history.CommandExpire {
+		limit += limit / 2 // a session expires at the server's next tick, which is at most half a timeout later
+	}
+	if tl.Events[to].Time-tl.Events[since].Time > limit {
 		tl.phantom(log, o, t.from, f)
 		return false
 	}

@@ -228,7 +228,7 @@ func (l *lock) asleep(v checker.Violation) *Finding {
 			return nil
 		}
 	}
-	if first == nil {
+	if first == nil || first.Time > v.From+(v.To-v.From)/2 { // such a node explains little of the wait
 		return nil
 	}
 	if strings.HasPrefix(first.Record.Owner, "/") {

@@ -73,3 +73,25 @@ func suiteHolds(t *testing.T, lock, scenario string, seeds scenarios.Seeds, tran
 		}
 	}
 }
+
+func TestRareZooKeeperSeeds(t *testing.T) {
+	for _, test := range []struct {
+		scenario string
+		seed     uint64
+		why      string
+	}{
+		{"zk-swarm", 10561, "a refused call's create arrives late, and is undone at once"},
+		{"zk-swarm", 11012, "a refused call's node goes with its session, a tick after the timeout"},
+		{"zk-swarm", 10268, "a handshake is delayed beyond the heal"},
+		{"zk-ensemble", 12772, "the leader loses a follower while it proposes"},
+	} {
+		outcome, err := runner.Finish(t, runner.Setup{
+			Scenario: mustLoad(t, test.scenario), Implementation: "zk/fair-repaired", Seed: test.seed,
+		})
+		if err != nil {
+			t.Errorf("%s: %v", test.why, err)
+		} else if choice, found := outcome.Find(runner.Wanted{}); found {
+			t.Errorf("%s: %s", test.why, choice.Violation.Text)
+		}
+	}
+}

@@ -120,6 +120,7 @@ type run struct {
 	generations map[string]int
 	unfinished  int
 	silenced    bool          // a fault left a connection half-open
+	overdue     time.Duration // how long after the heal a delayed message can still arrive
 	setBack     time.Duration // by how much clocks of servers were set back
 	patience    time.Duration // by how much clients wait longer than clientTimeout for answers that were lost
 	exchanges   []Exchange

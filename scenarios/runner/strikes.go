@@ -51,6 +51,10 @@ func (r *run) struck(index int, fault faults.Fault, machine string) {
 	r.recorder.fault(index, r.resolved(fault), machine)
 	r.noteInjected(fault)
 	r.silenced = r.silenced || fault.Silent
+	switch fault.Kind {
+	case faults.DelayRequest, faults.DelayReply, faults.DelayEvent, faults.Slow:
+		r.overdue = max(r.overdue, min(r.world.Now()+fault.For-r.scenario.Heal, 0)+fault.By)
+	}
 	if fault.Kind == faults.ClockStep && r.isServer(machine) {
 		r.setBack += max(-fault.By, 0)
 	}

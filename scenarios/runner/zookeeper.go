@@ -102,6 +102,9 @@ func (z *zooKeeper) failScript(string, uint64, int64, func() bool) {}
 func (z *zooKeeper) shortened(_ string, by time.Duration) time.Duration { return by }
 
 func (z *zooKeeper) judge(options *checker.Options) {
+	if z.run.policy.readsRecords { // the client waits for a delayed handshake; the suite's grace allows for that already
+		options.LivenessBound += z.run.overdue
+	}
 	if z.run.silenced || z.ensemble != nil {
 		options.LivenessBound = max(options.LivenessBound, scenarios.ZooKeeperBound(z.run.scenario.Lease))
 	}
