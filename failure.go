@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/picklock-dev/picklock/internal/covered"
 	"github.com/picklock-dev/picklock/internal/kept"
 	"github.com/picklock-dev/picklock/internal/locktest"
 	"github.com/picklock-dev/picklock/internal/quantity"
@@ -30,7 +31,10 @@ func (tr *trial) failures(rows []*campaign.Row) []string {
 	if problems := tr.incomplete(rows); len(problems) > 0 {
 		return problems
 	}
-	return tr.undeclaredRenewal()
+	if err := covered.CheckRenewal(tr.t, tr.lock); err != nil {
+		return []string{kept.Lines(err.Error())}
+	}
+	return nil
 }
 
 // nondeterminism says why runs of one seed differ, and what to do.
@@ -129,28 +133,4 @@ func (tr *trial) incomplete(rows []*campaign.Row) (problems []string) {
 		problems[i] = "incomplete: " + names + ": " + text
 	}
 	return problems
-}
-
-// undeclaredRenewal fails a lock that extends its holds without saying so.
-func (tr *trial) undeclaredRenewal() []string {
-	if tr.lock.Guarantees.Renewed || tr.lock.Backend == scenarios.ZooKeeperMachine {
-		return nil
-	}
-	const text = "name: held\nservers: %d\nlock: {lease: %v}\nclients: 1\nprogram: {c1: [lock, work 3 leases, unlock]}\n" +
-		"until: 4 leases\n"
-	held, err := scenarios.Parse("held.yaml", fmt.Appendf(nil, text, max(tr.lock.Servers, 1), tr.lock.Lease))
-	var outcome *runner.Outcome
-	if err == nil {
-		outcome, err = runner.Finish(tr.t, runner.Setup{
-			Scenario: held, Implementation: tr.lock.Name, Seed: 1, Exchanges: true,
-		})
-	}
-	if err != nil {
-		return []string{"incomplete: a single long hold could not be finished: " + kept.Lines(err.Error())}
-	}
-	if renewal, found := runner.Renewal(outcome.Exchanges); found {
-		return []string{fmt.Sprintf("the lock renews its holds (%s): set Renews, or only the first lease of each hold is "+
-			"checked", strings.ToUpper(renewal.Args[0]))}
-	}
-	return nil
 }

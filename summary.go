@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/covered"
 	"github.com/picklock-dev/picklock/internal/kept"
 	"github.com/picklock-dev/picklock/internal/locktest"
 	"github.com/picklock-dev/picklock/internal/quantity"
@@ -22,55 +22,23 @@ func seedsRun(rows []*campaign.Row) (seeds int) {
 	return seeds
 }
 
-// distinct lists each text that the rows yield once, in order.
-func distinct(rows []*campaign.Row, texts func(row *campaign.Row, add func(string))) (all []string) {
-	for _, row := range rows {
-		texts(row, func(text string) {
-			if text != "" && !slices.Contains(all, text) {
-				all = append(all, text)
-			}
-		})
-	}
-	return all
-}
-
-// scenariosWhere names the scenarios of the rows that meet a condition.
-func scenariosWhere(rows []*campaign.Row, meets func(*campaign.Row) bool) []string {
-	return distinct(rows, func(row *campaign.Row, add func(string)) {
-		if meets(row) {
-			add(row.Scenario.Name)
-		}
-	})
-}
-
 // summary says what a pass covered and what it did not.
 func (tr *trial) summary(rows []*campaign.Row) string {
-	all := scenariosWhere(rows, func(*campaign.Row) bool { return true })
+	all := covered.Scenarios(rows, func(*campaign.Row) bool { return true })
 	lines := []string{fmt.Sprintf("%s of %s: no guarantee broken (hash %016x)", quantity.Plural(seedsRun(rows), "seed"),
 		quantity.Plural(len(all), "scenario"), campaign.Hash(rows))}
 	lines = append(lines, warningLines(rows)...)
-	lines = append(lines, coverage(rows)...)
+	lines = append(lines, covered.Lines(rows)...)
 	if tr.replayed > 0 {
 		lines = append(lines, quantity.Plural(tr.replayed, "regression case")+" replayed")
 	}
 	if tr.whyPlain != "" {
 		lines = append(lines, tr.plainNote())
 	}
-	lines = append(lines, distinct(rows, func(row *campaign.Row, add func(string)) {
-		for _, p := range row.Properties {
-			if p.Limit != "" {
-				add("limitation: " + p.Limit)
-			}
-		}
-	})...)
 	for _, note := range []struct {
 		format string
 		meets  func(*campaign.Row) bool
 	}{
-		{"a planned fault was never injected, because its trigger did not occur, in %s", func(row *campaign.Row) bool {
-			return !row.EndedEarly &&
-				slices.ContainsFunc(row.Faults, func(f tally.Fault) bool { return f.Planned > 0 && f.Struck == 0 })
-		}},
 		{"the budget ended in %s", func(row *campaign.Row) bool { return row.EndedEarly }},
 		{"goroutines outlived their machine in %s; Machine.Cleanup can end them", func(row *campaign.Row) bool {
 			return row.Leaks.Seeds > 0
@@ -79,7 +47,7 @@ func (tr *trial) summary(rows []*campaign.Row) string {
 			return row.Unstable.Seeds > 0
 		}},
 	} {
-		if names := scenariosWhere(rows, note.meets); len(names) > 0 {
+		if names := covered.Scenarios(rows, note.meets); len(names) > 0 {
 			lines = append(lines, fmt.Sprintf(note.format, locktest.Some(names)))
 		}
 	}

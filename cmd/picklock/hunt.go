@@ -73,7 +73,7 @@ Exit codes:
 	h.flags.registerQueue(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&h.property, "property", "", "find only violations of this `property`, such as mutual-exclusion")
-	flags.StringVar(&h.mechanism, "find", "", "find only this known `bug`, such as R1")
+	flags.StringVar(&h.mechanism, "find", "", "find only this known `bug`, such as R1, or a property")
 	parse(cmd, &h.strategies, "strategy", "`strategies` to rotate through: "+strings.Join(strategy.Names(), ", ")+
 		"; or "+exhaustiveStrategy+" (default those that suit the scenario)", readStrategies)
 	flags.BoolVar(&h.noShrink, "no-shrink", false, "report the run without shrinking it")
@@ -131,6 +131,7 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 		return &exitError{exitUnknown, fmt.Sprintf("interrupted after %d of %s, nothing found", ran,
 			quantity.Plural(own, "seed"))}
 	}
+	checkDeclarations(rows)
 	return writeNotFound(cmd.OutOrStdout(), c, rows, ran)
 }
 

@@ -54,8 +54,8 @@ func newInit() *cobra.Command {
 			} else if err != nil {
 				return err
 			}
-			if args[0] == "go" && !inModule() {
-				s.next = append([]string{"go mod init example.com/lock"}, s.next...)
+			if args[0] == "go" {
+				s.next = append(moduleSetup(), s.next...)
 			}
 			fmt.Fprintf(cmd.OutOrStdout(), "wrote %s; run it with:\n  %s\n", s.file, strings.Join(s.next, "\n  "))
 			return nil
@@ -80,8 +80,18 @@ func (s starter) write() error {
 	return errors.Join(err, file.Close())
 }
 
-// inModule reports whether the current directory is in a Go module.
-func inModule() bool { return findAbove("go.mod") != "" }
+// moduleSetup lists the commands after which the current directory is in a Go module that finds picklock.
+func moduleSetup() (commands []string) {
+	const module = "github.com/picklock-dev/picklock"
+	text, err := os.ReadFile(findAbove("go.mod"))
+	if err != nil {
+		commands = append(commands, "go mod init example.com/lock")
+	}
+	if !slices.Contains(strings.Fields(string(text)), module) { // there is no tagged release to download
+		commands = append(commands, "go mod edit -require "+module+"@v0.0.0 -replace "+module+"=/path/to/picklock")
+	}
+	return commands
+}
 
 // inESPackage reports whether Node takes a .js file in the current directory for an ES module.
 func inESPackage() bool {

@@ -34,7 +34,7 @@ func (r *reporter) register(cmd *cobra.Command) {
 		"output `formats`, such as text,junit=junit.xml: "+strings.Join(ci.Formats(), ", "))
 	flags.StringVar(&r.baselineFile, "baseline", "", "`file` of accepted violations: each must occur, and no other")
 	flags.StringVar(&r.newBaseline, "write-baseline", "", "accept this run's violations and write them to a `file`")
-	flags.BoolVarP(&r.verbose, "verbose", "v", false, "list every row, including those that passed")
+	flags.BoolVarP(&r.verbose, "verbose", "v", false, "list every row, and with --in what a pass did not check")
 }
 
 // read validates the flags before anything runs.

@@ -33,6 +33,7 @@ func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, pinned []ci.Ro
 	if err := r.updateBaseline(rows); err != nil {
 		return err
 	}
+	checkDeclarations(rows)
 	violations, err := r.keepRuns(cmd, rows)
 	if err != nil {
 		return internal(err)
@@ -235,6 +236,9 @@ func (r *reporter) writeText(ctx context.Context, out io.Writer, rows []*campaig
 			fmt.Fprintln(out)
 			showDivergence(out, setup, filepath.Join(r.out, seedFolder(r.out, row.Scenario, row.Implementation, setup.Seed)))
 		}
+	}
+	if r.verbose {
+		writeCoverage(out, rows)
 	}
 	if result.Complete || len(own) > 0 {
 		fmt.Fprintln(out)

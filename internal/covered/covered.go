@@ -1,4 +1,5 @@
-package picklock
+// Package covered says what a passing campaign did and did not check, for picklock.Test and the command.
+package covered
 
 import (
 	"fmt"
@@ -7,6 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/locktest"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -14,10 +16,43 @@ import (
 // declared are the properties that are skipped, and not merely unknown, where the lock lacks what they need.
 var declared = []checker.Property{checker.Renewal, checker.Reentrancy, checker.Order, checker.Resource}
 
-// coverage says what Porcupine decided, which properties no seed checked, and how many overlaps were exempted.
-func coverage(rows []*campaign.Row) []string {
-	sums, exempted := map[checker.Property]tally.Property{}, 0
+// Lines describes the coverage of one lock's rows.
+func Lines(rows []*campaign.Row) []string {
+	lines := properties(rows)
 	for _, row := range rows {
+		for _, p := range row.Properties {
+			if line := "limitation: " + p.Limit; p.Limit != "" && !slices.Contains(lines, line) {
+				lines = append(lines, line)
+			}
+		}
+	}
+	if names := Scenarios(rows, missedFault); len(names) > 0 {
+		lines = append(lines, "a planned fault was never injected, because its trigger did not occur, in "+
+			locktest.Some(names))
+	}
+	return lines
+}
+
+func missedFault(row *campaign.Row) bool {
+	return !row.EndedEarly &&
+		slices.ContainsFunc(row.Faults, func(f tally.Fault) bool { return f.Planned > 0 && f.Struck == 0 })
+}
+
+// Scenarios names the scenarios of the rows that meet a condition, each once.
+func Scenarios(rows []*campaign.Row, meets func(*campaign.Row) bool) (names []string) {
+	for _, row := range rows {
+		if meets(row) && !slices.Contains(names, row.Scenario.Name) {
+			names = append(names, row.Scenario.Name)
+		}
+	}
+	return names
+}
+
+// properties says what Porcupine decided, which properties no seed checked, and how many overlaps were exempted.
+func properties(rows []*campaign.Row) []string {
+	sums, exempted, seeds := map[checker.Property]tally.Property{}, 0, 0
+	for _, row := range rows {
+		seeds += row.Ran
 		for _, p := range row.Properties {
 			sum := sums[p.Property]
 			sum.Holds, sum.Porcupine = sum.Holds+p.Holds, sum.Porcupine+p.Porcupine
@@ -26,7 +61,7 @@ func coverage(rows []*campaign.Row) []string {
 		}
 	}
 	lines := []string{fmt.Sprintf("Porcupine checked %d of %d histories for mutual exclusion and linearizability",
-		min(sums[checker.MutualExclusion].Porcupine, sums[checker.Linearizability].Porcupine), seedsRun(rows))}
+		min(sums[checker.MutualExclusion].Porcupine, sums[checker.Linearizability].Porcupine), seeds)}
 	var reasons []string
 	unchecked := map[string][]string{}
 	for _, p := range checker.Properties() {

@@ -1,0 +1,51 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"iter"
+	"slices"
+	"testing"
+
+	"github.com/picklock-dev/picklock/internal/covered"
+	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// passingLocks yields the locks of --in whose rows have all passed, with those rows.
+func passingLocks(rows []*campaign.Row) iter.Seq2[campaign.Description, []*campaign.Row] {
+	return func(yield func(campaign.Description, []*campaign.Row) bool) {
+		if inPackage == nil {
+			return
+		}
+		for _, lock := range inPackage.Locks {
+			own := slices.DeleteFunc(slices.Clone(rows), func(row *campaign.Row) bool {
+				return row.Implementation != lock.Name
+			})
+			if campaign.Conclude(own) == campaign.AsExpected && !yield(lock, own) {
+				return
+			}
+		}
+	}
+}
+
+// checkDeclarations makes a pass unknown if the lock renews without declaring it, as picklock.Test does.
+func checkDeclarations(rows []*campaign.Row) {
+	for lock, own := range passingLocks(rows) {
+		if err := covered.CheckRenewal(new(testing.T), lock); err != nil {
+			j := &own[0].Judgement
+			reason := campaign.Reason{Conclusion: campaign.Inconclusive, Kind: campaign.KindUntested, Text: err.Error()}
+			j.Conclusion, j.Reasons = reason.Conclusion, slices.Insert(j.Reasons, 0, reason)
+		}
+	}
+}
+
+// writeCoverage says what the passes of --in did and did not check.
+func writeCoverage(out io.Writer, rows []*campaign.Row) {
+	for lock, own := range passingLocks(rows) {
+		fmt.Fprintf(out, "\n%s:\n", visible.Line(lock.Name))
+		for _, line := range covered.Lines(own) {
+			writeLine(out, "  ", line)
+		}
+	}
+}

@@ -1,0 +1,39 @@
+package covered
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// CheckRenewal returns an error if a lock extends its holds without declaring it. The suite would pass such a lock
+// without testing its renewal.
+func CheckRenewal(t *testing.T, lock campaign.Description) error {
+	if lock.Guarantees.Renewed || lock.Backend == scenarios.ZooKeeperMachine {
+		return nil
+	}
+	const text = "name: held\nservers: %d\nlock: {lease: %v}\nclients: 1\nprogram: {c1: [lock, work 3 leases, unlock]}\n" +
+		"until: 4 leases\n"
+	held, err := scenarios.Parse("held.yaml", fmt.Appendf(nil, text, max(lock.Servers, 1), lock.Lease))
+	var outcome *runner.Outcome
+	if err == nil {
+		outcome, err = runner.Finish(t, runner.Setup{Scenario: held, Implementation: lock.Name, Seed: 1, Exchanges: true})
+	}
+	if err != nil {
+		return fmt.Errorf("incomplete: a single long hold could not be finished: %w", err)
+	}
+	renewal, found := runner.Renewal(outcome.Exchanges)
+	if !found {
+		return nil
+	}
+	option := "Renews"
+	if lock.Test == "" { // not a Go test
+		option = "the option renews"
+	}
+	return fmt.Errorf("the lock renews its holds (%s): set %s, or only the first lease of each hold is checked",
+		strings.ToUpper(renewal.Args[0]), option)
+}
