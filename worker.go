@@ -104,6 +104,9 @@ func serve(t *testing.T, lock *impl.Entry) error {
 	more, err := serving.Serve(lock.Name)
 	if !more { // the process ends as any test does, so that a TestMain can clean up
 		_ = flag.Set("test.count", "1")
+		if os.Getenv(locktest.DebugVariable) != "" { // the worker's PASS would read as the lock's verdict
+			os.Stdout, _ = os.OpenFile(os.DevNull, os.O_WRONLY, 0)
+		}
 	}
 	return err
 }

@@ -13,6 +13,9 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
+// DebugVariable is set in a worker that runs under a debugger.
+const DebugVariable = "PICKLOCK_DEBUGGED"
+
 // Stop is where a debugger stops: at an instant, and then at a machine's source line if File is set.
 type Stop struct {
 	At      time.Duration
@@ -50,6 +53,6 @@ func (p *Package) Delve(setup runner.Setup, stop Stop) (*exec.Cmd, error) {
 		"exec", "--allow-non-terminal-interactive", "--init", script, "-r", "stdin:" + input, "-r", "stdout:" + os.DevNull,
 		p.Program, "--",
 	}, append(worker.Args[1:], "-test.v=false")...)...)
-	delve.Dir, delve.Env = worker.Dir, worker.Env
+	delve.Dir, delve.Env = worker.Dir, append(worker.Env, DebugVariable+"=1")
 	return delve, err
 }

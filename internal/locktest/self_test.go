@@ -193,10 +193,13 @@ func TestDelve(t *testing.T) {
 	if step == nil {
 		t.Fatalf("no step of c2 sets the key:\n%s", out)
 	}
-	m.input = "print l.Key\ngoroutine\nquit\n"
+	m.input = "print l.Key\ngoroutine\ncontinue\nquit\n"
 	out = m.run(program, "debug", "found/shrunk", "--in", ".", "--step", step[1])
 	if strings.Contains(out, "delve.txt") {
 		t.Errorf("Delve rejects a command:\n%s", out)
+	}
+	if strings.Contains(out, "PASS") || strings.Contains(out, "worker: seed") || !strings.Contains(out, "has exited") {
+		t.Errorf("want the run to end without the worker's own output:\n%s", out)
 	}
 	m.match(out, `> \[line\] [^\n]*`+step[3]+`.*"job".*"machine":"`+step[2])
 }

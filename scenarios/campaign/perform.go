@@ -110,7 +110,7 @@ func (p performer) isNew(setup runner.Setup, one *Tally) (isNew bool) {
 
 // attempt runs a seed once. A panic is an answer as well: it must not cost the other seeds.
 func (p performer) attempt(setup runner.Setup) (outcome *runner.Outcome) {
-	if p.afterRun != nil {
+	if p.afterRun != nil && setup.BreakAt == nil { // under a debugger no parent reads this
 		fmt.Fprintf(os.Stderr, "\n%s%d\n", seedMark, setup.Seed)
 		defer p.afterRun()
 	}
