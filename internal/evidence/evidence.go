@@ -24,6 +24,8 @@ type Log struct {
 	Background []Goroutine `json:",omitempty"`
 	// Methods says where the lock's Lock, Unlock and so on are defined.
 	Methods map[string]Frame `json:",omitempty"`
+	// Absent names the optional methods that the lock does not have.
+	Absent map[string]bool `json:",omitempty"`
 }
 
 // Goroutine is where a goroutine that a lock had started was waiting.

@@ -171,7 +171,7 @@ func (d *dataLog) unwritten(a, b *grant) cause {
 		return cause{}
 	}
 	return d.blame(b.last, fmt.Sprintf("%s's %s returned success, but had left no new data on the server", b.name,
-		method(d.invocation(b.call))), mechanism.NeverTaken)
+		d.t.method(d.invocation(b.call))), mechanism.NeverTaken)
 }
 
 func (d *dataLog) minority(a, b *grant) cause {

@@ -73,13 +73,24 @@ func TestManualShowsARealCounterexample(t *testing.T) {
 
 func counterexample(t *testing.T, bug, text string, property checker.Property) story.Story {
 	t.Helper()
+	s := exampleScenario(t, text)
+	registerBroken(bug, s.Server)
+	return explain(t, bug, s, property)
+}
+
+func exampleScenario(t *testing.T, text string) *scenarios.Scenario {
+	t.Helper()
 	s, err := scenarios.Parse("example.yaml", []byte("name: example\nlock: {lease: 1s}\nnetwork: 1ms\n"+
 		"heal: 2s\nuntil: 3s\n"+text))
 	if err != nil {
 		t.Fatal(err)
 	}
-	registerBroken(bug, s.Server)
-	outcome, err := runner.Finish(t, runner.Setup{Scenario: s, Implementation: bug, Seed: 1, Trace: sim.Full})
+	return s
+}
+
+func explain(t *testing.T, lock string, s *scenarios.Scenario, property checker.Property) story.Story {
+	t.Helper()
+	outcome, err := runner.Finish(t, runner.Setup{Scenario: s, Implementation: lock, Seed: 1, Trace: sim.Full})
 	if err != nil {
 		t.Fatal(err)
 	}

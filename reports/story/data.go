@@ -202,7 +202,7 @@ func (d *dataLog) method(e *entry) string {
 	} else if r := d.result(e.call); r != nil && r.Index <= e.SentAfter && !e.Direct {
 		return background
 	}
-	return method(d.invocation(e.call))
+	return d.t.method(d.invocation(e.call))
 }
 
 const background = "background"

@@ -235,7 +235,8 @@ func (t *teller) blockedSteps() (steps []ranked) {
 		if c.end != none || e.Key != t.c.Key || !slices.Contains(t.violation.Processes, e.Process) || t.crashed(e.Process) {
 			continue
 		}
-		s := derived(t.c.Events[end].Time, t.c.Name(e.Process), "is still in "+method(e)+" when the run ends", telling)
+		s := derived(t.c.Events[end].Time, t.c.Name(e.Process), "is still in "+t.method(e)+" when the run ends",
+			telling)
 		if s.order, s.Machine = orderOf(end), e.Node; t.data != nil {
 			s.stack = t.data.stack(t.data.Blocked[e.Index])
 			s.Source = sourceOf(s.stack)

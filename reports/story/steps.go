@@ -85,8 +85,8 @@ func (t *teller) clientStep(i int, s *ranked) {
 	}
 }
 
-// method is the name of a call as Go code has it.
-func method(invoke *history.Event) string {
+// method is the name of a call as Go code has it. A lock without TryLock is tried through Lock.
+func (t *teller) method(invoke *history.Event) string {
 	name := "Lock"
 	switch invoke.F {
 	case history.Release:
@@ -97,7 +97,7 @@ func method(invoke *history.Event) string {
 	if invoke.Read {
 		name = "R" + name
 	}
-	if invoke.F == history.TryAcquire && invoke.Wait == 0 {
+	if invoke.F == history.TryAcquire && invoke.Wait == 0 && (t.data == nil || !t.data.Absent["Try"+name]) {
 		name = "Try" + name
 	}
 	if invoke.Keys != "" {
@@ -110,10 +110,10 @@ func method(invoke *history.Event) string {
 func (t *teller) callStep(i int, s *ranked) {
 	e, id := &t.c.Events[i], t.c.CallAt[i]
 	invoke := &t.c.Events[t.calls[id].begin]
-	s.call, s.role, s.label = id, response, method(invoke)
+	s.call, s.role, s.label = id, response, t.method(invoke)
 	switch {
 	case e.Type == history.Invoke:
-		s.role, s.label, s.rank, s.Text = invocation, "", rounding, "calls "+method(e)
+		s.role, s.label, s.rank, s.Text = invocation, "", rounding, "calls "+t.method(e)
 		if e.Wait > 0 {
 			s.Text += " with a timeout of " + quantity.Length(e.Wait)
 		}
@@ -142,8 +142,8 @@ func (t *teller) callStep(i int, s *ranked) {
 	}
 	if s.role == response && t.data != nil && !t.data.sentDuring(id) {
 		s.notes = append(s.notes, "no request was sent")
-		name, _, _ := strings.Cut(method(invoke), "(")
-		s.Source = Source(cmp.Or(t.data.Methods[name], t.data.Methods[strings.TrimPrefix(name, "Try")]))
+		name, _, _ := strings.Cut(t.method(invoke), "(")
+		s.Source = Source(t.data.Methods[name])
 	}
 }
 

@@ -130,7 +130,7 @@ func (d *dataLog) addFate(c *cause, writer *entry) {
 	}
 	switch {
 	case d.result(release) != nil:
-		c.text += fmt.Sprintf(", and the %s at %s did not delete it", method(d.invocation(release)),
+		c.text += fmt.Sprintf(", and the %s at %s did not delete it", d.t.method(d.invocation(release)),
 			quantity.Seconds(d.invocation(release).Time))
 		for _, e := range slices.Backward(d.entries) {
 			if e.call == release && d.method(e) != background {

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"reflect"
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -49,14 +50,16 @@ func (r *run) noteBackground(next *client) {
 }
 
 func (r *run) locateMethods() {
-	r.evidence.Methods = map[string]evidence.Frame{}
+	r.evidence.Methods, r.evidence.Absent = map[string]evidence.Frame{}, map[string]bool{}
 	for _, c := range r.clients {
 		if !closed(c.constructed) {
 			continue
 		}
 		if lock, ok := c.lock.(interface{ Methods() map[string]any }); ok {
 			for name, method := range lock.Methods() { // order-free: fills a map
-				if f, found := lockcode.Definition(method); found {
+				if reflect.ValueOf(method).IsNil() {
+					r.evidence.Absent[name] = true
+				} else if f, found := lockcode.Definition(method); found {
 					r.evidence.Methods[name] = evidence.Frame{File: f.File, Line: f.Line, Function: f.Function}
 				}
 			}

@@ -1,0 +1,96 @@
+package story_test
+
+import (
+	"context"
+	"errors"
+	"regexp"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/adapter"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// scripted makes a lock whose acquire is one script, which returns 1 if it succeeds. After a failed release, each
+// acquire fails.
+func scripted(acquire string) func(*picklock.Machine) (picklock.Mutex, error) {
+	return func(m *picklock.Machine) (picklock.Mutex, error) {
+		client, errTaken := m.Redis(), errors.New("taken")
+		var failure error
+		return picklock.Mutex{
+			Taken: func(err error) bool { return errors.Is(err, errTaken) },
+			Lock: func(ctx context.Context) error {
+				if failure != nil {
+					return errors.New("still locked")
+				}
+				won, err := client.Eval(ctx, acquire, []string{m.Key()}, m.Name()).Bool()
+				if err == nil && !won {
+					return errTaken
+				}
+				return err
+			},
+			Unlock: func(ctx context.Context) error {
+				failure = client.Del(ctx, m.Key()).Err()
+				return failure
+			},
+		}, nil
+	}
+}
+
+func TestCounterexamplesOfUserLocks(t *testing.T) {
+	const (
+		three = "clients: 3\nprogram: {c1: [lock, work 500ms, unlock], c2: [wait 20ms, lock, work 500ms, unlock], " +
+			"c3: [wait 40ms, try, work 50ms, unlock]}\n"
+		join     = "redis.call('RPUSH', KEYS[1], ARGV[1]) "
+		shortTTL = "return redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', 90) and 1 or 0"
+	)
+	for name, test := range map[string]struct {
+		lock           picklock.Lock
+		scenario       string
+		property       checker.Property
+		want, unwanted string
+	}{
+		"no-limit": {
+			picklock.Lock{Permits: 2, New: scripted(join + "return 1")},
+			three, checker.MutualExclusion,
+			`cause: c3's Lock .* returned success while the server still had what c1 and c2`, `TryLock`,
+		},
+		"evicts-a-member": {
+			picklock.Lock{Permits: 2, New: scripted(join + "redis.call('LTRIM', KEYS[1], -2, -1) return 1")},
+			three, checker.MutualExclusion, `cause: c3's Lock .* removed c1 from job`, `TryLock`,
+		},
+		"reentry-recreates": {
+			picklock.Lock{Reentrant: true, New: scripted(shortTTL)},
+			"clients: 2\nprogram: {c1: [lock, work 200ms, lock, work 500ms, unlock, unlock], " +
+				"c2: [wait 400ms, lock, work 50ms, unlock]}\n",
+			checker.MutualExclusion, `cause: job expired at 0\.29`, `cause: job expired at 0\.09`,
+		},
+		"after-failover": {
+			picklock.Lock{New: scripted(shortTTL)},
+			"replicas: 1\nclients: 2\nprogram: {c1: [lock, work 500ms, unlock], c2: [wait 50ms, lock, work 5ms, unlock]}\n" +
+				"faults: fail over redis losing nothing at 30ms\n",
+			checker.MutualExclusion, `replica1 +job expires`, `redis +job expires`,
+		},
+		"only-errors": {
+			picklock.Lock{New: scripted(shortTTL)},
+			"clients: 1\nprogram: {c1: [wait 100ms, lock, work 5ms, unlock, repeat]}\nfaults: lose release of c1\n",
+			checker.Recovery, `0\.1\d+ s +c1 .*Unlock: `, `cause:`,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			test.lock.Lease = time.Second
+			entry, _, err := adapter.Entry(test.lock, name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			runner.Register(*entry)
+			text := explain(t, name, exampleScenario(t, test.scenario), test.property).String()
+			t.Log(text)
+			if !regexp.MustCompile(test.want).MatchString(text) || regexp.MustCompile(test.unwanted).MatchString(text) {
+				t.Errorf("want a match of %q, and none of %q", test.want, test.unwanted)
+			}
+		})
+	}
+}
