@@ -76,7 +76,11 @@ func suite(name string) ([]*scenarios.Scenario, error) {
 // loadScenario finds a scenario: in the suite of the locks of --in, or as scenarios.Load does.
 func loadScenario(word string) (*scenarios.Scenario, error) {
 	if inPackage == nil {
-		return scenarios.Load(word)
+		scenario, err := scenarios.Load(word)
+		if err != nil && slices.ContainsFunc(wholeSuite(), func(s *scenarios.Scenario) bool { return s.Name == word }) {
+			err = usage("%s is a scenario of the suite for user-supplied locks: name the lock's package or file with --in", word)
+		}
+		return scenario, err
 	}
 	if own, err := suite(word); err != nil {
 		return nil, err

@@ -93,7 +93,7 @@ func Conclude(rows []*Row) Conclusion {
 func judge(row *Row) Judgement {
 	j := &judging{row: row}
 	if row.LeftOut {
-		j.add(NothingRan, KindNothingRan, nil, "left out: enough rows before it had failed")
+		j.add(NothingRan, KindNothingRan, nil, "skipped: the limit of failed rows was reached")
 		return j.judgement()
 	}
 	if row.Ran == 0 && row.Failures.Seeds == 0 && (row.Shard.Whole() || len(row.OwnSeeds()) > 0) {
@@ -173,7 +173,7 @@ func (j *judging) tests() {
 		}
 	}
 	for _, f := range j.row.Faults {
-		if f.Planned > 0 && f.Struck == 0 && !f.Optional && (f.Planned >= enoughToStrike || !j.fromElsewhere()) {
+		if f.Planned > 0 && f.Struck == 0 && !f.Optional && (f.Planned >= enoughToStrike || !userSupplied(j.row)) {
 			j.add(Inconclusive, KindUntested, nil, "a fault was never injected (%d seeds planned it): %s", f.Planned, f.Text)
 		}
 	}
@@ -183,8 +183,8 @@ func (j *judging) tests() {
 // elsewhere. The scenarios of this module are made for their locks; those of the suite are for any.
 const enoughToStrike = 20
 
-func (j *judging) fromElsewhere() bool {
-	entry, err := runner.Catalogue().Lookup(j.row.Implementation)
+func userSupplied(row *Row) bool {
+	entry, err := runner.Catalogue().Lookup(row.Implementation)
 	return err == nil && entry.Library
 }
 

@@ -224,19 +224,19 @@ func newTally(row *Row) Tally {
 		t.property(p)
 	}
 	for _, template := range row.Scenario.FaultsFor(row.Expectation) {
-		t.Faults = append(t.Faults, tally.Fault{Text: template.String(), Optional: mayBeAbsent(template.Low())})
+		t.Faults = append(t.Faults, tally.Fault{Text: template.String(), Optional: mayBeAbsent(template.Low(), row)})
 	}
 	return t
 }
 
 // mayBeAbsent reports whether a fault strikes what not every lock has: a renewal, a clean-up, a message that nobody
 // asked for, or one who is next in a queue.
-func mayBeAbsent(f faults.Fault) bool {
+func mayBeAbsent(f faults.Fault, row *Row) bool {
 	if f.Kind == faults.Evict { // its keys may have no time to live
 		return true
 	}
-	if f.Kind == faults.Stall { // a lock may have fewer preemption points, or none
-		return true
+	if f.Kind == faults.Stall { // a user's lock may have fewer preemption points, but a named line must be reached
+		return f.Path == "" && userSupplied(row)
 	}
 	return f.Kind.StrikesEvent() || f.Node == faults.Next || slices.ContainsFunc(f.When, func(t faults.Trigger) bool {
 		return t.Call == faults.Renewal || t.Call == faults.CleanUp || t.Call == faults.Reentry ||
