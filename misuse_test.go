@@ -40,7 +40,7 @@ var misuses = []struct {
 			return picklock.Mutex{}, nil
 		}})
 	}},
-	{"New fails", "could not be finished: the New of the lock: no way", func(t *testing.T) {
+	{"New fails", "could not be finished: constructing the lock: no way", func(t *testing.T) {
 		picklock.Test(t, picklock.Lock{New: func(*picklock.Machine) (picklock.Mutex, error) {
 			return picklock.Mutex{}, errors.New("no way")
 		}})
@@ -94,13 +94,13 @@ var misuses = []struct {
 			return picklock.Mutex{Lock: add, Unlock: add}, nil
 		}})
 	}},
-	{"New connects by itself", "the New of the lock: dial tcp: lookup redis", func(t *testing.T) {
+	{"New connects by itself", "constructing the lock: dial tcp: lookup redis", func(t *testing.T) {
 		picklock.Test(t, picklock.Lock{New: func(m *picklock.Machine) (picklock.Mutex, error) {
 			_, err := net.Dial("tcp", m.Servers()[0])
 			return picklock.Mutex{}, err
 		}})
 	}},
-	{"parallel", "picklock: the randomness of the process is the run's, so this test cannot be a parallel one: " +
+	{"parallel", "picklock: Test seeds the global random generators, so it cannot run in parallel: " +
 		"remove t.Parallel here and in the tests around it", func(t *testing.T) {
 		t.Parallel()
 		picklock.Test(t, picklock.Lock{New: func(*picklock.Machine) (picklock.Mutex, error) { panic("never") }})

@@ -62,7 +62,7 @@ type Lock struct {
 }
 
 // Mutex is what a test does with a lock. Lock and Unlock must be there; the other fields are for locks that can do
-// more. Each is called by one goroutine at a time.
+// more. Each is called by one goroutine at a time, unless the Lock has SharedHandle.
 type Mutex struct {
 	// Lock waits for the lock until ctx ends. A nil error means that it is held; ctx then stays live until
 	// the hold is released.

@@ -103,7 +103,7 @@ func (tl *Timeline) opposedOrders(log *lockLog, waits []wait, g *gap) string {
 		for i, a := range keys {
 			for _, b := range keys[i+1:] {
 				if other := first[[2]string{b, a}]; other != nil && other.client != o.client {
-					return sentence("%s asked for %s and %s for %s", tl.name(other.client), tl.wanted(log, other),
+					return sentence("%s requested %s and %s requested %s", tl.name(other.client), tl.wanted(log, other),
 						tl.name(o.client), tl.wanted(log, o))
 				}
 				first[[2]string{a, b}] = o

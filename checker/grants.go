@@ -42,7 +42,7 @@ func (tl *Timeline) judgeGrants(_ Options, f *findings) Verdict {
 	case !passed:
 		return unknown("the server granted no lock to one client after another, so the property was not exercised")
 	case unsure > 0:
-		return unknown("%s replaced that of another, which had no time to live: the lock may know that it was over",
+		return unknown("%s replaced another client's, which had no TTL and may have expired by the lock's own rule",
 			quantity.Plural(unsure, "record"))
 	}
 	return holds("%s of the server, never more than 1 at once", quantity.Plural(granted, "grant"))

@@ -31,10 +31,10 @@ func (tl *Timeline) judgeEarly(options Options, f *findings) Verdict {
 	case leases == 0:
 		return unknown("it is unknown how long the leases of %s are", tl.lockNames())
 	case ended == 0:
-		return unknown("none of %s passed to another before it was released, so the property was not exercised",
+		return unknown("none of %s passed to another client before it was released, so the property was not exercised",
 			quantity.Plural(leases, "lease"))
 	}
-	return holds("%s passed to another unreleased, none before its time", quantity.Plural(ended, "lease"))
+	return holds("%s taken over without a release, none before its lease had expired", quantity.Plural(ended, "lease"))
 }
 
 // earlyTerms judges the terms of one lock. It counts those with a lease, and those after which another came though

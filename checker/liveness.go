@@ -139,7 +139,7 @@ func (tl *Timeline) judgeStarvation(options Options, f *findings) Verdict {
 				ret = none
 			}
 			f.add(Violation{Kind: KindStarvation, Key: log.key, From: w.start.time, To: w.end.time}, []int{o.call, ret},
-				[]int{o.client}, "%s waited for %s %s while others entered %d times", tl.name(o.client), log.key,
+				[]int{o.client}, "%s waited for %s %s while others acquired it %d times", tl.name(o.client), log.key,
 				quantity.Span(w.start.time, w.end.time), n)
 		}
 	}

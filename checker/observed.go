@@ -78,7 +78,7 @@ func (tl *Timeline) observedRelease(f *findings) Verdict {
 			}
 		})
 	}
-	return tl.unlessOverlap("release", "none let a client in beside a holder", func(o *operation) bool {
+	return tl.unlessOverlap("release", "none freed another client's hold", func(o *operation) bool {
 		return o.f() == history.Release
 	})
 }

@@ -70,7 +70,7 @@ func (tl *Timeline) judgeOrder(options Options, f *findings) Verdict {
 	}
 	switch {
 	case len(unplaced) > 0:
-		return unknown("the history has no doorway events to show in which order %s was asked for", some(unplaced))
+		return unknown("the history has no doorway events to show in which order %s was requested", some(unplaced))
 	case len(tl.locks) == 0:
 		return unknown("no client used a lock")
 	case !overlapped:
@@ -78,9 +78,9 @@ func (tl *Timeline) judgeOrder(options Options, f *findings) Verdict {
 	}
 	doubt := ""
 	if omitted > 0 {
-		doubt = fmt.Sprintf(" (without a doorway on record: %d more)", omitted)
+		doubt = fmt.Sprintf(" (without a doorway event: %d more)", omitted)
 	}
-	return holds("%s in the order of asking%s", quantity.Plural(compared, "grant"), doubt)
+	return holds("%s in request order%s", quantity.Plural(compared, "grant"), doubt)
 }
 
 // findDoors gathers the requests of each lock; nil for a lock on whose queue there are none.
@@ -314,7 +314,7 @@ func (tl *Timeline) overtaken(log *lockLog, p *place, later []*place, n int, f *
 	}
 	outcome, times := "was left waiting while "+they+" got in", ""
 	if p.entered {
-		outcome = "got in after " + them
+		outcome = "acquired it after " + them
 	}
 	if n > len(clients) {
 		times = fmt.Sprintf(" (overtaken %s)", quantity.Plural(n, "time"))
@@ -324,7 +324,7 @@ func (tl *Timeline) overtaken(log *lockLog, p *place, later []*place, n int, f *
 		v.From, positions[1] = tl.Events[o.call].Time, none
 	}
 	f.add(v, positions, append([]int{o.client}, clients[:min(len(clients), namesTold)]...),
-		"%s asked for %s at %s, before %s did, and %s%s", tl.name(o.client), log.key, v.From, some(tl.names(clients)),
+		"%s requested %s at %s, before %s did, and %s%s", tl.name(o.client), log.key, v.From, some(tl.names(clients)),
 		outcome, times)
 }
 

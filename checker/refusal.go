@@ -290,7 +290,7 @@ func (tl *Timeline) judgeClobber(_ Options, f *findings) Verdict {
 	case met == 0:
 		return unknown("no request overwrote another client's key, so the property was not exercised")
 	}
-	return holds("%s written over, each after its lease was over or by the next holder", quantity.Plural(met, "record"))
+	return holds("%s overwritten, each after its lease had expired or by the next holder", quantity.Plural(met, "record"))
 }
 
 // clobbers reports whether fact number k of a lock, which wrote over the live record of another, did not let its sender

@@ -25,7 +25,7 @@ func (tl *Timeline) judgeRelease(options Options, f *findings) Verdict {
 		return unknown("no client used a lock")
 	}
 	if releases == 0 {
-		return unknown("no release of %s was answered", tl.lockNames())
+		return unknown("no release of %s returned", tl.lockNames())
 	}
 	return holds("%s, each by the holder", quantity.Plural(releases, "release"))
 }

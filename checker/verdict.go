@@ -79,14 +79,14 @@ var judges = []propertyJudge{
 	{GrantExclusivity, "the server never has two grants at once", (*Timeline).judgeGrants},
 	{Linearizability, "the results are those of one lock object", (*Timeline).judgeLinearizability},
 	{ReleaseByOwner, "no client releases another's hold", (*Timeline).judgeRelease},
-	{Errors, "no call fails while nothing goes wrong", (*Timeline).judgeFailures},
-	{Renewal, "a renewed hold lasts until its unlock while nothing goes wrong", (*Timeline).judgeRenewal},
+	{Errors, "no call fails without a fault", (*Timeline).judgeFailures},
+	{Renewal, "without a fault, a renewed hold lasts until its release", (*Timeline).judgeRenewal},
 	{Reentrancy, "hold counts are correct, and only the last release frees the lock", (*Timeline).judgeReentrancy},
 	{TokenOrder, "fencing tokens rise from hold to hold", (*Timeline).judgeTokens},
-	{NotEarly, "no hold passes on before its lease is over", (*Timeline).judgeEarly},
+	{NotEarly, "no hold is taken over before its lease expires", (*Timeline).judgeEarly},
 	{UseInLease, "no write is sent after the lease is over", (*Timeline).judgeUse},
 	{Resource, "each write is sent while its writer is the latest holder", (*Timeline).judgeResource},
-	{ResourceFenced, "the check on tokens lets no old write pass", (*Timeline).judgeFencing},
+	{ResourceFenced, "the token check accepts no stale write", (*Timeline).judgeFencing},
 	{TruthfulRefusal, "a try is refused only while another has the lock", (*Timeline).judgeRefusals},
 	{PhantomEffect, "a refused acquire leaves nothing behind", (*Timeline).judgePhantoms},
 	{Clobber, "a refused acquire does not overwrite the lock key", (*Timeline).judgeClobber},
@@ -95,7 +95,7 @@ var judges = []propertyJudge{
 	{Starvation, "no waiter is overtaken indefinitely", (*Timeline).judgeStarvation},
 	{Order, "waiters acquire in the order of their requests", (*Timeline).judgeOrder},
 	{Recovery, "calls end and clients are served once the faults are over", (*Timeline).judgeRecovery},
-	{SessionExpiry, "what belonged to a session goes with it", (*Timeline).judgeSessions},
+	{SessionExpiry, "a session's nodes are deleted when it ends", (*Timeline).judgeSessions},
 }
 
 // Properties lists all properties in the order in which Check judges them.

@@ -20,7 +20,7 @@ func (f Fault) Describe(machine string) (who, what string) {
 	}
 	request, reply := "its request", "the reply from "+to
 	if name := f.message(); name != "" {
-		request, reply = "its "+name, "the reply of "+to+" to its "+name
+		request, reply = "its "+name, "the reply from "+to+" to its "+name
 	}
 	const percent = 10_000                        // parts per million
 	drift := math.Abs(float64(f.Drift)) / percent // float: for words
@@ -53,11 +53,14 @@ func (f Fault) heard() string {
 	return ""
 }
 
+// callTerms turns the grammar's names of calls into prose.
+var callTerms = strings.NewReplacer("outer-release", "release", "inner-release", "nested release")
+
 // message names the request that is picked, or whose reply is: by what it is for, or by its command. It is empty where
 // the moment of the fault does not tell.
 func (f Fault) message() string {
 	if _, ok := f.requestForm(); ok {
-		return f.When[0].Call.String() + " request"
+		return callTerms.Replace(f.When[0].Call.String()) + " request"
 	}
 	name := ""
 	for _, trigger := range f.When {

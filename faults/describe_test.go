@@ -38,7 +38,7 @@ func TestDescribe(t *testing.T) {
 		{"delay reply of c2>redis by 3s at 1s", "", "c2", "the reply from redis is delayed by 3.000 s"},
 		{
 			"delay reply of c2>redis by 3s on c2 before GET #2", "", "c2",
-			"the reply of redis to its GET is delayed by 3.000 s",
+			"the reply from redis to its GET is delayed by 3.000 s",
 		},
 		{
 			"slow c1-redis by 400ms for 10s at 5s", "", "network",
@@ -88,10 +88,11 @@ func TestDescribe(t *testing.T) {
 			"its acquire request is executed by redis, but the reply is lost",
 		},
 		{"lose release of c1 to redis2", "", "c1", "its release request to redis2 is lost before it is executed"},
+		{"delay outer-release of c1 to redis by 50ms", "", "c1", "its release request to redis is delayed by 0.050 s"},
 		{"delay clean-up of c1 to redis by 50ms", "", "c1", "its clean-up request to redis is delayed by 0.050 s"},
 		{
 			"delay reply to renewal of c1 to redis by 2s", "", "c1",
-			"the reply of redis to its renewal request is delayed by 2.000 s",
+			"the reply from redis to its renewal request is delayed by 2.000 s",
 		},
 		{"delay write #3 of c1 by 2s", "", "c1", "its write request to a server is delayed by 2.000 s"},
 		{"evict j* on redis at 1s", "redis", "redis", "evicts the keys with a time to live that match j*"},

@@ -301,7 +301,7 @@ func (p *parser) link(such string, bothAllowed bool) Link {
 	case !fromOK, !toOK, link.Both && !bothAllowed:
 		p.reject(such)
 	case from == to:
-		p.fail(p.token(), fmt.Sprintf("%s is no link: both ends are the same", link))
+		p.fail(p.token(), fmt.Sprintf("%s is not a link: both ends are the same", link))
 	}
 	p.advance()
 	return link

@@ -92,7 +92,7 @@ func (t Template) String() string {
 func (p *parser) odds(t *Template) {
 	if !p.template {
 		if found := p.token(); strings.EqualFold(found.text, "maybe") {
-			p.fail(found, "odds belong to a template: a fault of a plan is there or it is not")
+			p.fail(found, "odds are only allowed in a scenario, not in a drawn fault plan")
 		}
 		return
 	}
@@ -107,7 +107,7 @@ func (p *parser) odds(t *Template) {
 	case errWins != nil || errTotal != nil:
 		p.reject("odds such as 1/2")
 	case w < 1 || w > n || n > maxOdds:
-		p.fail(token, fmt.Sprintf("%q are no odds: write wins/total with wins from 1 to total, "+
+		p.fail(token, fmt.Sprintf("%q are not valid odds: write wins/total with wins from 1 to total, "+
 			"and total up to %d", visible.Short(token.text), maxOdds))
 	}
 	t.odds = Odds{Wins: w, Total: n}

@@ -102,7 +102,7 @@ func kindNamed(word string) (Kind, error) {
 			return kind, nil
 		}
 	}
-	message := fmt.Sprintf("%q is no kind of fault that can be drawn", visible.Short(word))
+	message := fmt.Sprintf("%q is not a kind of fault that swarm can draw", visible.Short(word))
 	if meant := near.Meant(word, names); meant != "" {
 		return 0, fmt.Errorf("%s; %s", message, meant)
 	}

@@ -107,10 +107,10 @@ func TestParseKinds(t *testing.T) {
 		{text: "pause", want: "pause"},
 		{text: "  Lose   Reply,pause ", want: "pause, lose reply"},
 		{text: "all but " + KindsText(ForSwarms()[3:]), want: "crash, restart, pause"},
-		{text: "puase", err: `"puase" is no kind of fault that can be drawn; did you mean "pause"?`},
-		{text: "pause,", err: `"" is no kind of fault that can be drawn: want all, or of crash, `},
-		{text: "add", err: `"add" is no kind`},
-		{text: "all but", err: `"all but" is no kind`},
+		{text: "puase", err: `"puase" is not a kind of fault that swarm can draw; did you mean "pause"?`},
+		{text: "pause,", err: `"" is not a kind of fault that swarm can draw: want all, or of crash, `},
+		{text: "add", err: `"add" is not a kind`},
+		{text: "all but", err: `"all but" is not a kind`},
 	} {
 		kinds, err := ParseKinds(test.text)
 		switch {

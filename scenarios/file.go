@@ -50,13 +50,13 @@ var keys = []key{
 	choice("server", func(s *Scenario) *string { return &s.Server }, RedisMachine, ZooKeeperMachine),
 	number("servers", func(s *Scenario) *int { return &s.Servers }, 1, 1, mostServers).and(func(s *Scenario) error {
 		if s.Servers > 1 && s.Server != RedisMachine {
-			return fmt.Errorf("servers %d: only Redis has several machines that know nothing of each other", s.Servers)
+			return fmt.Errorf("servers %d: only Redis can have several independent servers", s.Servers)
 		}
 		return nil
 	}),
 	number("replicas", func(s *Scenario) *int { return &s.Replicas }, 0, 0, mostReplicas).and(func(s *Scenario) error {
 		if s.Replicas%2 == 1 && s.Server == ZooKeeperMachine {
-			return fmt.Errorf("replicas %d: more than half of an ensemble have to agree; want 2 or 4", s.Replicas)
+			return fmt.Errorf("replicas %d: an ensemble needs an odd number of servers; want 2 or 4", s.Replicas)
 		}
 		return nil
 	}),
@@ -263,7 +263,7 @@ var reservedNames = []string{"campaign", "latest", "plots", "sweep"}
 func checkName(name string) error {
 	switch {
 	case !IsName(name):
-		return fmt.Errorf("name %q: want small letters, digits and dashes, such as dead-record", name)
+		return fmt.Errorf("name %q: want lowercase letters, digits and dashes, such as dead-record", name)
 	case slices.Contains(reservedNames, name):
 		return fmt.Errorf("name %q: it is reserved in the output directory; want another one", name)
 	}
@@ -366,7 +366,7 @@ func (s *Scenario) checkFailover(fault faults.Fault) error {
 	case s.Replicas == 0 && ensemble:
 		return fmt.Errorf("fault %q: there is no replica to promote; add \"replicas: 2\"", fault)
 	case s.Replicas == 0:
-		return fmt.Errorf("fault %q: %s has no replica that could take its place; add \"replicas: 1\"", fault, fault.Node)
+		return fmt.Errorf("fault %q: %s has no replica to promote; add \"replicas: 1\"", fault, fault.Node)
 	case ensemble && (fault.Link.To != "" || fault.Kept || fault.For > 0):
 		return fmt.Errorf("fault %q: the servers elect a leader, and lose nothing; write \"fail over %s\" and when",
 			fault, fault.Node)
@@ -427,7 +427,7 @@ func readExpectations(s *Scenario, value document.Value) error {
 				err = fmt.Errorf("find %s: %q: want the number of seeds within which it must be found", what,
 					read.Find[what].Value)
 			} else if !isProperty(what) && !mechanism.Known(what) {
-				err = fmt.Errorf("find %s: it is neither a property nor a known mechanism", what)
+				err = fmt.Errorf("find %s: it is neither a property nor a bug pattern", what)
 			}
 			if err != nil {
 				return document.At(read.Find[what], err)

@@ -37,7 +37,7 @@ func embedded(files embed.FS, folder string, parse func(name string, text []byte
 			s, err = parse(entry.Name(), text)
 		}
 		if err != nil {
-			panic(fmt.Sprintf("a scenario that comes with the program is broken: %v", err)) // the tests parse every one
+			panic(fmt.Sprintf("a built-in scenario is invalid: %v", err)) // the tests parse every one
 		}
 		if s != nil {
 			all = append(all, s)

@@ -118,7 +118,7 @@ func ParseStep(text string) (Step, error) {
 		words = nil
 	case Nest:
 		if len(words) == 0 {
-			return Step{}, fmt.Errorf("step %q: want the number of levels, such as \"nest 0..4 for 5s\"", text)
+			return Step{}, fmt.Errorf("step %q: want the nesting depth, such as \"nest 0..4 for 5s\"", text)
 		}
 		if s.Levels, err = parseLevels(words[0]); err != nil {
 			return Step{}, fmt.Errorf("step %q: %w", text, err)
@@ -133,13 +133,13 @@ func ParseStep(text string) (Step, error) {
 		}
 	case Try, Write, Unlock, Extend:
 	default:
-		return Step{}, fmt.Errorf("step %q: %q is no step: want one of %s", text, s.Verb, verbList())
+		return Step{}, fmt.Errorf("step %q: %q is not a step: want one of %s", text, s.Verb, verbList())
 	}
 	if err != nil {
 		return Step{}, fmt.Errorf("step %q: %w", text, err)
 	}
 	if len(words) > 0 {
-		return Step{}, fmt.Errorf("step %q: %q is too much after %q", text, strings.Join(words, " "), s.Verb)
+		return Step{}, fmt.Errorf("step %q: %q is unexpected after %q", text, strings.Join(words, " "), s.Verb)
 	}
 	return s, nil
 }
@@ -264,7 +264,7 @@ func readPrograms(s *Scenario, value document.Value) error {
 		p, err := readProgram(names, lists[names], s.Lease)
 		for name := range strings.SplitSeq(names, ",") {
 			if name = strings.ToLower(strings.TrimSpace(name)); name == "others" && others != nil {
-				err = errors.New("program of others: it has another one")
+				err = errors.New("program of others: it is defined twice")
 			} else if name == "others" {
 				others = &p
 			} else if err == nil {
@@ -324,7 +324,7 @@ func (s *Scenario) addProgram(name string, p Program) error {
 		return fmt.Errorf("program of %q: want c1 to c%d, c1/2 for a second thread, or others", name, s.Clients)
 	}
 	if _, twice := s.Programs[name]; twice {
-		return fmt.Errorf("program of %s: it has another one", name)
+		return fmt.Errorf("program of %s: it is defined twice", name)
 	}
 	s.Programs[name] = p
 	return nil

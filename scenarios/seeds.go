@@ -51,14 +51,14 @@ func parseSeedRange(text string) (SeedRange, error) {
 	from, to, isRange := strings.Cut(text, "-")
 	first, err := strconv.ParseUint(from, 10, 64)
 	if err != nil {
-		return SeedRange{}, fmt.Errorf("%q is no seed: want a number, or a range such as 1-500", text)
+		return SeedRange{}, fmt.Errorf("%q is not a seed: want a number, or a range such as 1-500", text)
 	}
 	if !isRange {
 		return SeedRange{first, first}, nil
 	}
 	last, err := strconv.ParseUint(to, 10, 64)
 	if err != nil {
-		return SeedRange{}, fmt.Errorf("%q is no number: want a range such as 1-500", to)
+		return SeedRange{}, fmt.Errorf("%q is not a number: want a range such as 1-500", to)
 	}
 	if last < first {
 		return SeedRange{}, fmt.Errorf("the range %s ends before it begins: write %d-%d", text, last, first)

@@ -112,7 +112,7 @@ func (v Variation) withFault(s *Scenario) (*Scenario, error) {
 	}
 	fault, err := faults.ParseTemplate(before + v.Value + after)
 	if err != nil {
-		return nil, fmt.Errorf("%s: with %s it is no fault: %w", v.Quantity, v.Value, err)
+		return nil, fmt.Errorf("%s: with %s it is not a valid fault: %w", v.Quantity, v.Value, err)
 	} else if v.Number() <= 0 {
 		return nil, fmt.Errorf("%s=%s: want whole numbers or durations above zero", v.Quantity, v.Value)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"runtime"
+	"strings"
 	"testing"
 	"time"
 
@@ -162,7 +163,7 @@ func TestFirstDifferenceNamesItsCauses(t *testing.T) {
 		return &r.Trace
 	}
 	a, b := play("LEFT"), play("RIGHT")
-	const want = `the runs part at entry 9:
+	const want = `the runs diverge at entry 9:
   one run:   9       0.004014 s send    c1>server #1           LEFT (cause 8)
       because of 8       0.004014 s deliver server>c1 #1           "SAME" (cause 7)
       because of 7       0.003011 s send    server>c1 #1           "SAME" (cause 6)
@@ -181,7 +182,7 @@ func TestFirstDifferenceNamesItsCauses(t *testing.T) {
 		t.Errorf("a run differs from itself: %s", got)
 	}
 	short := &Trace{Entries: a.Entries[:4]}
-	if got := FirstDifference(a, short); len(got) < 20 || got[:31] != "the runs part at entry 5:\n  one" {
+	if got := FirstDifference(a, short); !strings.HasPrefix(got, "the runs diverge at entry 5:\n  one") {
 		t.Errorf("a run that goes on differs: %s", got)
 	}
 }

@@ -58,7 +58,7 @@ func (e *stuckError) Error() string {
 		return e.Mutex + " " + HeldMutex
 	}
 	names := strings.Join(e.Names, ", ")
-	return fmt.Sprintf("the run made no progress at %v; goroutines that hold it up: %s", e.At, names)
+	return fmt.Sprintf("the run made no progress at %v; blocked goroutines: %s", e.At, names)
 }
 
 // Run makes a world, hands it to body and takes it apart again. body adds machines and lets time pass with RunUntil.

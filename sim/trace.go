@@ -179,7 +179,7 @@ func FirstDifference(a, b *Trace) string {
 		if i < len(a.Entries) && i < len(b.Entries) && a.Entries[i] == b.Entries[i] {
 			continue
 		}
-		return fmt.Sprintf("the runs part at entry %d:\n  one run:   %s\n  the other: %s",
+		return fmt.Sprintf("the runs diverge at entry %d:\n  one run:   %s\n  the other: %s",
 			i+1, a.explain(i), b.explain(i))
 	}
 	return ""

@@ -46,7 +46,7 @@ func parseEntry(line []byte) (e Entry, err error) {
 		err = unknownKind("")
 	}
 	if _, isKind := err.(unknownKind); err != nil && !isKind {
-		err = errors.New("it is no entry of a trace: want a JSON object, one in a line")
+		err = errors.New("not a trace entry: want one JSON object per line")
 	}
 	return e, err
 }

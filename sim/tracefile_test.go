@@ -43,7 +43,7 @@ func TestTraceFile(t *testing.T) {
 func TestTraceFileErrors(t *testing.T) {
 	const first = `{"index":1,"time":5,"kind":"note"}` + "\n"
 	for text, want := range map[string]string{
-		first + "hello\n": "line 2: it is no entry",
+		first + "hello\n": "line 2: not a trace entry",
 		first + `{"index":3,"time":5,"kind":"note"}`:           "line 2: the index is 3",
 		first + `{"index":2,"time":5,"kind":"rumour"}`:         `line 2: there is no kind "rumour"`,
 		first + `{"index":2,"time":5,"kind":"note","cause":2}`: "line 2: its cause, 2, does not come before it",

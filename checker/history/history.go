@@ -133,7 +133,7 @@ func inOrder(a, b *Event) error {
 	}
 	if b.Time < a.Time {
 		return fmt.Errorf(
-			"event %d at %d ns is earlier than event %d at %d ns: sort the events by time and number them anew",
+			"event %d at %d ns is earlier than event %d at %d ns: sort the events by time and renumber them",
 			b.Index, b.Time.Nanoseconds(), a.Index, a.Time.Nanoseconds())
 	}
 	return nil

@@ -30,6 +30,9 @@ func (f *guestFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.Classpath, "classpath", "", "with --in FILE.java, the class `path` of its libraries")
 	cmd.Flags().StringSliceVar(&f.Shared, "shared", nil,
 		"with --in FILE, `packages` to load once for all simulated machines")
+	for _, name := range []string{"runtime", "classpath", "shared"} {
+		cmd.Flags().Lookup(name).Hidden = cmd.Name() == "debug" // it is for Go only
+	}
 }
 
 // words repeats the flags that were given.
@@ -59,7 +62,7 @@ func (f *guestFlags) check(p *locktest.Package) error {
 func (f *guestFlags) open(ctx context.Context, p *locktest.Package, messages io.Writer) error {
 	if !guest.Handles(p.Name) {
 		if isTerminal(messages) {
-			fmt.Fprintln(messages, "building the tests; the first time takes a minute")
+			fmt.Fprintln(messages, "building the tests; the first time takes a minute or two")
 		}
 		return p.Open(ctx, messages)
 	}

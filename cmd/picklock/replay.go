@@ -177,7 +177,7 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	case !played.Same && sameProgram && setup.Transport == file.Transport && !file.Holds:
 		return exit(exitNotDeterministic)
 	case !played.Same && inPackage == nil && !repeats(setup, played.Hash):
-		return &exitError{exitNotDeterministic, "a second replay gave yet another run"}
+		return &exitError{exitNotDeterministic, "the run is nondeterministic: two replays had different traces"}
 	case played.Shows:
 		return exit(exitViolation)
 	default:
@@ -242,12 +242,12 @@ func writeSameness(out io.Writer, file *search.Replay, played *search.Played, ov
 		fmt.Fprintf(out, "the same run: hash %016x\n", played.Hash)
 		return
 	case over != file.Transport:
-		fmt.Fprintf(out, "another run: over %s, and the file's was over %s\n", over, file.Transport)
+		fmt.Fprintf(out, "the trace differs: this run used the transport %s, and the recorded one %s\n", over, file.Transport)
 		return
 	case inPackage != nil:
 		why = "the lock, the scenario or picklock has changed"
 	case file.Program != thisVersion:
 		why = fmt.Sprintf("picklock %s wrote it and this is %s", visible.Line(file.Program), thisVersion)
 	}
-	fmt.Fprintf(out, "another run: hash %016x, and the file has %016x; %s\n", played.Hash, file.Hash, why)
+	fmt.Fprintf(out, "the trace differs: hash %016x, recorded %016x; %s\n", played.Hash, file.Hash, why)
 }

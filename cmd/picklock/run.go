@@ -71,7 +71,8 @@ rows is saved with its counterexample and HTML report; --keep saves more.
 	r.register(cmd)
 	parse(cmd, &r.shard, "shard", "run one `part` of the seeds, such as 1/4", campaign.ParseShard)
 	parse(cmd, &r.strategy, "strategy", "`strategy` for all seeds: "+strings.Join(strategy.Names(), ", ")+
-		" (default the scenario's)", func(name string) (string, error) { return name, strategy.Check(name) })
+		", "+strategy.Mixed+" (default the scenario's)",
+		func(name string) (string, error) { return name, strategy.Check(name) })
 	parse(cmd, &r.strict, "strict", "`warnings` that fail the run: all, or names with commas", scenarios.ParseWarnings)
 	flags.BoolVar(&r.twice, "twice", false, "run every seed twice and compare")
 	flags.BoolVar(&r.resume, "resume", false, "continue the run in the directory of --out")

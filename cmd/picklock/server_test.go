@@ -106,7 +106,7 @@ func TestServerRedis(t *testing.T) {
 	if got, err := c.DBSize(t.Context()).Result(); err == nil && got != 0 {
 		t.Errorf("a server that lost its data has %d keys", got)
 	}
-	if got := s.fault("pause client for 1s"); !strings.HasPrefix(got, "error: client is a program of its own") {
+	if got := s.fault("pause client for 1s"); !strings.HasPrefix(got, "error: client is an external program") {
 		t.Errorf("a client that is to be paused: %s", got)
 	}
 }

@@ -104,7 +104,7 @@ loose in places: bugs of etcd, Consul and Hazelcast are modelled on Redis or Zoo
 
     go test -run TestForms . -lease 1s                            # every correct lock passes
     go test -run TestSafeguards -v .                              # every mutant shows its symptom; logs the seeds
-    BROKEN=1 go test -run 'TestSafeguards/^deadline/who_loses' .  # one counterexample
+    BROKEN=1 go test -run 'TestSafeguards/^deadline/the_loser' .  # one counterexample
     go test -timeout 0 -run TestForms . -picklock.seed=2001-2125  # over 5,000 further seeds for each lock; takes hours
 
 ## Mutants that model a report

@@ -175,12 +175,12 @@ func (s *Server) check(fault faults.Fault) error {
 	struck, kind := string(fault.Node), fault.Kind
 	if s.behind != "" && (kind.SetsClock() || kind.StrikesProgram() || kind == faults.RollBack ||
 		kind == faults.FailScript || fault.Empty) {
-		return fmt.Errorf("%s: the Redis at %s is a program of its own: only what clients send it and get can fail", kind,
+		return fmt.Errorf("%s: the Redis at %s is an external server: only requests and replies can fail", kind,
 			s.behind)
 	}
 	switch kind {
 	case faults.StarveTimers, faults.ReorderTimers, faults.CancelCall, faults.Stall:
-		return fmt.Errorf("%s happens inside of a client, which is a program of its own here", fault.Kind)
+		return fmt.Errorf("%s happens inside a client, which is an external program here", fault.Kind)
 	case faults.FailOver:
 		return errors.New("this server has no replicas")
 	case faults.MigrateSlots:
@@ -192,13 +192,13 @@ func (s *Server) check(fault faults.Fault) error {
 		}
 	case faults.ExpireSession:
 		if server != ZooKeeper || struck == server {
-			return fmt.Errorf("a ZooKeeper ends sessions, of its clients: expire session of %s", clients[0])
+			return fmt.Errorf("only a ZooKeeper client has a session: expire session of %s", clients[0])
 		}
 		return nil
 	}
 	switch link := fault.Link; {
 	case struck != "" && struck != server:
-		return fmt.Errorf("%s is a program of its own here: only %s can %s", struck, server, fault.Kind)
+		return fmt.Errorf("%s is an external program here: only %s can %s", struck, server, fault.Kind)
 	case struck == "" && (string(link.From) == server) == (string(link.To) == server),
 		fault.Kind != faults.Cut && fault.Kind != faults.Slow && string(link.From) == server:
 		return fmt.Errorf("%s: want %s>%s", link, clients[0], server)

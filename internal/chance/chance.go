@@ -13,7 +13,7 @@ import (
 func Prepare(t *testing.T) {
 	t.Helper()
 	if !prepare(t) {
-		t.Fatal("picklock: the randomness of the process is the run's, so this test cannot be a parallel one: " +
+		t.Fatal("picklock: Test seeds the global random generators, so it cannot run in parallel: " +
 			"remove t.Parallel here and in the tests around it")
 	}
 	t.Cleanup(func() { seedMath(time.Now().UnixNano()) })

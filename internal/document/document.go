@@ -119,7 +119,7 @@ func (v *Value) UnmarshalYAML(node ast.Node) error {
 func (v Value) refusePanic(err *error, something string) {
 	if cause := recover(); cause != nil {
 		*err = v.At(fmt.Errorf(
-			"it is no YAML: a value, a list or a map is cut off; see docs/scenarios.md for what %s looks like", something))
+			"invalid YAML: a value, a list or a map is incomplete; see docs/scenarios.md for what %s looks like", something))
 	}
 }
 

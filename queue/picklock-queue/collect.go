@@ -118,7 +118,7 @@ func (c *collector) prepare() error {
 		})
 	}
 	if err != nil {
-		return fmt.Errorf("the queue keeps no tasks: %w", err)
+		return fmt.Errorf("the queue cannot store tasks: %w", err)
 	}
 	return nil
 }

@@ -27,7 +27,7 @@ func join(a address, wait time.Duration, ends chan error) (*nats.Conn, error) {
 		case time.Now().After(deadline):
 			return nil, fmt.Errorf("cannot connect to %s within %v: %w", a, wait, err)
 		case first:
-			fmt.Fprintf(os.Stderr, "%s does not answer yet (%v); retrying for %v\n", a, err, wait)
+			fmt.Fprintf(os.Stderr, "%s does not respond yet (%v); retrying for %v\n", a, err, wait)
 		}
 		select {
 		case err := <-ends:

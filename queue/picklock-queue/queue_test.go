@@ -171,7 +171,7 @@ func TestServerGone(t *testing.T) {
 	s.Shutdown()
 	select {
 	case err := <-collector.ended:
-		if err == nil || !strings.HasPrefix(err.Error(), "the queue keeps no tasks: ") {
+		if err == nil || !strings.HasPrefix(err.Error(), "the queue cannot store tasks: ") {
 			t.Errorf("it ends with %v", err)
 		}
 	case <-time.After(4 * patience):

@@ -96,7 +96,7 @@ func (w *worker) read(in io.Reader) error {
 		if err := lines.Decode(&text); errors.Is(err, io.EOF) {
 			return nil
 		} else if err = errors.Join(err, json.Unmarshal(text, &t)); err != nil {
-			return fmt.Errorf("an answer cannot be read: %w", err)
+			return fmt.Errorf("a result cannot be read: %w", err)
 		}
 		w.mu.Lock()
 		if answer := w.running[t]; answer != nil {

@@ -48,9 +48,9 @@ func WritePlots(dir string, run *reports.Run) error {
 		if kind.name == holdersKind { // its title names the run
 			figure, err = HolderPlot(run.Timeline, sample.Violation)
 		} else if err == nil && summary.Got < fewest && kind.name != clockKind {
-			err = fmt.Errorf("with %s it would say little", quantity.Plural(summary.Got, "grant"))
+			err = fmt.Errorf("there is too little data (%s)", quantity.Plural(summary.Got, "grant"))
 		} else if n := len(summary.Overlaps); err == nil && n < fewest && kind.name == overlapKind {
-			err = fmt.Errorf("with %s it would say little", quantity.Plural(n, "overlap"))
+			err = fmt.Errorf("there is too little data (%s)", quantity.Plural(n, "overlap"))
 		}
 		if err != nil {
 			fmt.Fprintf(&without, "There is no plot %s: %v.\n", kind.name, err)
@@ -61,7 +61,7 @@ func WritePlots(dir string, run *reports.Run) error {
 	if without.Len() == 0 {
 		return nil
 	}
-	return disk.Replace(dir, missing(without.String()+"\"picklock plot\" draws what there is, however little.\n"))
+	return disk.Replace(dir, missing(without.String()+"\"picklock plot\" also draws plots with little data.\n"))
 }
 
 // fewest is how many grants of the lock, or overlaps, make plots of waits, queues and the like worth a look.

@@ -35,7 +35,7 @@ func TestWritePlots(t *testing.T) {
 		{
 			"small", sample.Read(t, "loser-enters").History,
 			[]string{"holders"},
-			"There is no plot wait: with 2 grants it would say little.",
+			"There is no plot wait: there is too little data (2 grants).",
 		},
 		{"busy", busy(6, 200, "some/lock"), []string{
 			"fairness", "handoff", "holders", "latency", "outcomes", "queue", "wait",

@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/reports/chronicle"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 )
 
@@ -64,7 +65,7 @@ func PlotKinds() []string {
 func DrawPlot(kind string, samples ...Sample) (*Figure, error) {
 	k := slices.IndexFunc(plotKinds, func(k plotKind) bool { return k.name == kind })
 	if k < 0 {
-		return nil, fmt.Errorf("%q is no kind of plot: want one of %s", kind, strings.Join(PlotKinds(), ", "))
+		return nil, fmt.Errorf("%q is not a kind of plot: want one of %s", kind, strings.Join(PlotKinds(), ", "))
 	}
 	if len(samples) == 0 {
 		return nil, fmt.Errorf("there is no run to draw")
@@ -112,6 +113,7 @@ type tally struct {
 	seeds         seedSet
 	configuration string
 	runs          int
+	shrunk        int // their seeds mean nothing
 	failed        int // could not be finished
 	results       map[checker.Result]int
 }
@@ -120,7 +122,11 @@ func tallyOf(samples []Sample) tally {
 	t := tally{runs: len(samples), results: map[checker.Result]int{}}
 	var parts []string
 	for _, s := range samples {
-		t.seeds.add(s.Header.Seed, s.Header.Seed)
+		if chronicle.Shrunk(&s.Header) {
+			t.shrunk++
+		} else {
+			t.seeds.add(s.Header.Seed, s.Header.Seed)
+		}
 		t.results[s.Result]++
 		h := &s.Header
 		parts = append(parts, h.Scenario, h.Implementation, h.Transport, h.Lock, h.Lease.String())
@@ -144,6 +150,11 @@ func (t tally) String() string {
 		noun = "Seeds "
 	}
 	text := noun + seeds + ", " + quantity.Plural(int64(t.runs), "run")
+	if t.shrunk > 0 && len(t.seeds) == 0 {
+		text = quantity.Plural(t.shrunk, "shrunk run")
+	} else if t.shrunk > 0 {
+		text += fmt.Sprintf(", %d of them shrunk", t.shrunk)
+	}
 	if t.failed > 0 {
 		text += fmt.Sprintf(", %d unfinished and excluded", t.failed)
 	}

@@ -100,7 +100,7 @@ func DrawSweep(kind string, runs []measure.SweepRun) (*Figure, error) {
 func (t *SweepTotals) Draw(kind string) (*Figure, error) {
 	i := slices.Index(SweepKinds(), kind)
 	if i < 0 {
-		return nil, fmt.Errorf("%q is no kind of plot of a sweep: want one of %s", kind, strings.Join(SweepKinds(), ", "))
+		return nil, fmt.Errorf("%q is not a kind of sweep plot: want one of %s", kind, strings.Join(SweepKinds(), ", "))
 	}
 	k := &sweepKinds[i]
 	if k.greatest && len(t.cells) > 0 {

@@ -98,7 +98,7 @@ func (p *page) table(c *Campaign) {
 	if c.LeftOut > 0 && !c.Complete {
 		p.add("\nNot run to the end: %d.\n", c.LeftOut)
 	} else if c.LeftOut > 0 {
-		p.add("\nLeft out because enough others had failed: %d.\n", c.LeftOut)
+		p.add("\nSkipped after the limit of failed rows: %d.\n", c.LeftOut)
 	}
 }
 

@@ -97,7 +97,7 @@ func junitOf(row *Row) junitSuite {
 	property("hash", row.Hash)
 	if row.LeftOut {
 		suite.Skipped = 1
-		suite.Case.Skipped = &junitWords{Type: "left-out", Message: "left out: enough rows before it had failed"}
+		suite.Case.Skipped = &junitWords{Type: "left-out", Message: "skipped: the limit of failed rows was reached"}
 		if len(row.Problems) > 0 {
 			suite.Case.Skipped.Message = visible.Line(row.Problems[0].Text)
 		}

@@ -62,11 +62,11 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	header.Set("Cache-Control", "no-cache")
 	if r.Method != http.MethodGet && r.Method != http.MethodHead {
 		header.Set("Allow", "GET, HEAD")
-		http.Error(w, "this server only shows what is there", http.StatusMethodNotAllowed)
+		http.Error(w, "this server is read-only", http.StatusMethodNotAllowed)
 		return
 	}
 	if !isLoopback(r.Host) {
-		http.Error(w, "this server answers to loopback addresses only", http.StatusForbidden)
+		http.Error(w, "this server accepts only loopback host names", http.StatusForbidden)
 		return
 	}
 	name, ok := nameOf(r.URL.Path)

@@ -28,7 +28,7 @@ var entryKinds = []string{Send: "send", Deliver: "deliver", Drop: "drop", Timer:
 func (k *Kind) UnmarshalText(text []byte) error {
 	place := slices.Index(entryKinds, string(text))
 	if *k = Kind(place); place < 0 {
-		return fmt.Errorf("%q is no kind of entry", text)
+		return fmt.Errorf("%q is not a kind of trace entry", text)
 	}
 	return nil
 }

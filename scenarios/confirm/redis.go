@@ -56,7 +56,7 @@ func Redis(
 		}
 		late = r.late
 	}
-	return nil, fmt.Errorf("%w: in each of %d attempts an answer differed and a request had come too late, at last by %s",
+	return nil, fmt.Errorf("%w: in each of %d attempts a reply differed and a request was late, in the last one by %s",
 		ErrBusy, attempts, quantity.Length(late))
 }
 
@@ -149,7 +149,7 @@ func (r *asking) begin(ctx context.Context, exchanges []runner.Exchange) error {
 		client := r.client(r.addresses[i])
 		keys, err := client.DBSize(ctx).Result()
 		if err != nil {
-			return fmt.Errorf("%s: no Redis answers there: %w", r.addresses[i], err)
+			return fmt.Errorf("%s: no Redis responds there: %w", r.addresses[i], err)
 		}
 		if keys > 0 {
 			return fmt.Errorf("%s: it holds %s, and must be empty", r.addresses[i], quantity.Plural(keys, "key"))
@@ -206,7 +206,7 @@ func (r *asking) ask(ctx context.Context, x runner.Exchange) (difference string,
 	if err != nil || command == "PUBLISH" || same(x.Reply, answer) { // how many listen depends on who is gone
 		return "", err
 	}
-	return fmt.Sprintf("it answers %s, and the simulated one %s", visible.Short(answer), visible.Short(x.Reply)), nil
+	return fmt.Sprintf("it replies %s, and the simulated one %s", visible.Short(answer), visible.Short(x.Reply)), nil
 }
 
 func (r *asking) sleep(ctx context.Context, d time.Duration) error {
@@ -238,7 +238,7 @@ func (r *asking) outlive(ctx context.Context, client *goredis.Client, key string
 		case err != nil:
 			return "", err
 		case left == -1:
-			return fmt.Sprintf("the key %s lives for ever, and it has ended in the run", visible.Line(key)), nil
+			return fmt.Sprintf("the key %s has no TTL, but expired in the run", visible.Line(key)), nil
 		case left < 0:
 			r.start = r.start.Add(r.clock.Since(from))
 			return "", nil

@@ -112,7 +112,7 @@ func TestRedisDiffers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if text := result.String(); !strings.Contains(text, "it answers 1, and the simulated one 0") {
+	if text := result.String(); !strings.Contains(text, "it replies 1, and the simulated one 0") {
 		t.Error(text)
 	}
 	exchanges = exchangesOf(t, "dead-record", "redis/getset", 5)

@@ -107,7 +107,7 @@ func (z *zooKeeper) begin() error {
 	nodes, _, err := third.Children("/")
 	if err != nil {
 		third.Close()
-		return fmt.Errorf("%s: no ZooKeeper answers there: %w", z.address, err)
+		return fmt.Errorf("%s: no ZooKeeper responds there: %w", z.address, err)
 	}
 	if len(nodes) > 1 {
 		third.Close()
@@ -244,7 +244,7 @@ func (z *zooKeeper) expect(c *zooKeeperConn, ofRun []byte) error {
 	}
 	here, err := c.next()
 	if err != nil {
-		z.result.Difference = fmt.Sprintf("it does not answer (%v), and the simulated one does", err)
+		z.result.Difference = fmt.Sprintf("it does not reply (%v), and the simulated one does", err)
 		return nil
 	}
 	if !c.greeted {
@@ -263,7 +263,7 @@ func (z *zooKeeper) expect(c *zooKeeperConn, ofRun []byte) error {
 	}
 	theirs := answer{owner: func(id int64) int64 { return z.inRun(id) }}
 	if a, b := theirs.text(here, request), (answer{}).text(ofRun, request); a != b {
-		z.result.Difference = fmt.Sprintf("%s: it answers %s, and the simulated one %s", event, visible.Short(a),
+		z.result.Difference = fmt.Sprintf("%s: it replies %s, and the simulated one %s", event, visible.Short(a),
 			visible.Short(b))
 	}
 	return nil

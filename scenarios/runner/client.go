@@ -130,7 +130,7 @@ func (c *client) connect() {
 	_ = c.store.Connect(ctx)
 	if c.lock == nil {
 		if err := c.newLock(); err != nil {
-			c.do(func() { c.run.failure = fmt.Errorf("the New of the lock: %w", err) })
+			c.do(func() { c.run.failure = fmt.Errorf("constructing the lock: %w", err) })
 		}
 	}
 }

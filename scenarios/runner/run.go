@@ -271,7 +271,7 @@ func newRun(setup Setup) (*run, error) {
 	}
 	r.expectation, _ = setup.Scenario.Expects(setup.Implementation)
 	if r.entry.TimeServer && !r.scenario.TimeServer {
-		return nil, fmt.Errorf("%s asks a time server and scenario %s has none", setup.Implementation, r.scenario.Name)
+		return nil, fmt.Errorf("%s needs a time server and scenario %s has none", setup.Implementation, r.scenario.Name)
 	}
 	settings := impl.Settings{Name: r.scenario.Lock, Lease: r.scenario.Lease, Knobs: r.expectation.Knobs}
 	if err := r.entry.Validate(settings); err != nil {

@@ -111,7 +111,7 @@ func TestParseReplayErrors(t *testing.T) {
 		},
 		{"kind", "kind overlap", "kind Over lap", `10: kind "Over lap": want a kind of violation, such as overlap`},
 		{
-			"decision", "takes 163ms", "takes ages", `17: decision "c2 wait #1 takes ages": "ages" is no duration`,
+			"decision", "takes 163ms", "takes ages", `17: decision "c2 wait #1 takes ages": "ages" is not a duration`,
 		},
 		{
 			"decisions twice", "  c2 wait", "decisions\n  c2 wait",

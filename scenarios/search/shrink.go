@@ -83,13 +83,13 @@ type Shrunk struct {
 }
 
 // ErrNotRepeated says that a run did not show its violation when it was run again, so there is nothing to shrink.
-var ErrNotRepeated = errors.New("the violation does not show when it is run again")
+var ErrNotRepeated = errors.New("the violation did not recur when the run was repeated")
 
 // Run shrinks. t is what Run wants. ErrNotRepeated says that the violation does not show to begin with.
 func (s *Shrink) Run(t *testing.T) (*Shrunk, error) {
 	r := &shrinking{Shrink: *s, t: t, tried: map[string]bool{}}
 	if !s.Setup.FixedPlan {
-		return nil, errors.New("a run is shrunk by its plan, and it has none: take the setup of a replay file")
+		return nil, errors.New("shrinking needs a fault plan: use the setup of a replay file")
 	}
 	first := newCandidate(s.Setup)
 	r.best = first
@@ -250,7 +250,7 @@ func (r *shrinking) result(before Size) (*Shrunk, error) {
 	}
 	choice, shows := outcome.Find(r.Wanted)
 	if outcome.Err != nil || !shows {
-		return nil, fmt.Errorf("the shrunk run does not show the violation once it is a file: %w",
+		return nil, fmt.Errorf("the shrunk run loses the violation when it is saved and reloaded: %w",
 			errors.Join(outcome.Err, ErrNotRepeated))
 	}
 	r.expect(setup.Scenario)
@@ -305,7 +305,7 @@ func (c *candidate) file() *scenarios.Scenario {
 	if len(origin)+len(suffix) <= longest {
 		s.Name = origin + suffix
 	}
-	s.About = fmt.Sprintf("A run of %s, made as small as it goes.", origin)
+	s.About = fmt.Sprintf("A shrunk run of %s.", origin)
 	s.Faults = nil
 	for _, fault := range c.Plan {
 		s.Faults = append(s.Faults, faults.Fixed(fault))

@@ -313,14 +313,14 @@ func Parse(text string) (d Decision, err error) {
 	case !isName(from) || isMessage && !isName(to):
 		return wrong("%q names no machines: want %s", visible.Short(words[0]), example)
 	case !isName(d.What):
-		return wrong("%q is no command: want %s", visible.Short(d.What), example)
+		return wrong("%q is not a command: want %s", visible.Short(d.What), example)
 	case !isMessage && d.What != Wait && d.What != Work:
 		return wrong("a program decides how long to %s or to %s, not %q", Wait, Work, visible.Short(d.What))
 	case !numbered || err != nil || nth < 1 || strconv.Itoa(nth) != number:
-		return wrong("%q is no number: want one such as #1", visible.Short(words[2]))
+		return wrong("%q is not a number: want one such as #1", visible.Short(words[2]))
 	}
 	if d.Takes, err = quantity.ParseDuration(words[4]); err != nil || d.Takes < 0 || d.Takes > maxSpan {
-		return wrong("%q is no duration from 0s to %v", visible.Short(words[4]), maxSpan)
+		return wrong("%q is not a duration from 0s to %v", visible.Short(words[4]), maxSpan)
 	}
 	return d, nil
 }

@@ -98,7 +98,7 @@ mutual-exclusion is violated in 10 seeds, the first is 5
       <property name="hash" value="0000000000000000"></property>
     </properties>
     <testcase name="&lt;/failure&gt;]]&gt;&lt;script&gt;alert(1)&lt;/script&gt;&#34;&#39;&amp;%0A::error::x\n::error::y\x0d|`${x}`\x1b[31m../../etc\u202e\x00\xff```@me" classname="&lt;/failure&gt;]]&gt;&lt;script&gt;alert(1)&lt;/script&gt;&#34;&#39;&amp;%0A::error::x\n::error::y\x0d|`${x}`\x1b[31m../../etc\u202e\x00\xff```@me">
-      <skipped type="left-out" message="left out: enough rows before it had failed"></skipped>
+      <skipped type="left-out" message="skipped: the limit of failed rows was reached"></skipped>
       <system-out><![CDATA[0 of 30 seeds, hash 0000000000000000
 ]]></system-out>
     </testcase>

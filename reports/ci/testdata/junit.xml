@@ -88,7 +88,7 @@ seed 7 ran differently when it was run again
       <property name="hash" value="0000000000000000"></property>
     </properties>
     <testcase name="zk/polling" classname="mine">
-      <skipped type="left-out" message="left out: enough rows before it had failed"></skipped>
+      <skipped type="left-out" message="skipped: the limit of failed rows was reached"></skipped>
       <system-out><![CDATA[0 of 30 seeds, hash 0000000000000000
 ]]></system-out>
     </testcase>

@@ -31,7 +31,7 @@ func (x *Search) obstacle() string {
 	case x.Transport == runner.Wire:
 		return "the direct transport"
 	case s.Replicas > 0 || len(s.Swarm) > 0 || len(s.Targets) > 0:
-		return "a scenario without replicas, swarm or targets"
+		return "a scenario without replicas, swarm or target"
 	case ordered && s.Lease < minSession:
 		return "a session timeout of at least " + quantity.Literal(minSession)
 	case !ordered && (s.Latency.Min%time.Millisecond+s.Latency.Max%time.Millisecond > 0 || s.Latency.Min == 0):
