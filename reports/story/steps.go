@@ -244,9 +244,13 @@ func (t *teller) faultEnds() (steps []ranked) {
 
 // holdEnds are the deadlines at which clients stopped relying on the lock.
 func (t *teller) holdEnds() (steps []ranked) {
+	text := "its hold reaches its deadline"
+	if t.violation.Kind == checker.KindTwoLeaders {
+		text += " without a loss signal, which a leader waits for"
+	}
 	for _, hold := range t.c.Holds {
 		if hold.Ending == checker.EndsExpired && t.involves(hold.Process) && hold.End > max(t.since, hold.Start) {
-			steps = append(steps, derived(hold.End, t.c.Name(hold.Process), "its hold reaches its deadline", rounding))
+			steps = append(steps, derived(hold.End, t.c.Name(hold.Process), text, rounding))
 		}
 	}
 	return steps

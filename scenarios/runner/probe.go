@@ -131,7 +131,7 @@ func (r *run) selfBlocking(calls []probedCall) string {
 	if r.settling.injected > 0 && len(calls) > 0 {
 		c := calls[0]
 		if took := c.returned - c.called; took > r.scenario.Lease*9/10 {
-			return fmt.Sprintf("after a lost reply and a retry by go-redis, %s waited %v for a lock that nobody else wanted",
+			return fmt.Sprintf("after a lost reply and a retry by the client, %s waited %v for a lock that nobody else wanted",
 				c.node, millis(took))
 		}
 	}
