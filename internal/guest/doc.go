@@ -28,10 +28,11 @@
 //
 // The actions are:
 //
-//	lock 0 <NAME>                 answers describe, as do the next three
+//	lock 0 <NAME>                 answers describe, as do the next four
 //	declare 0 <NAME> <VALUE>      an option of the latest lock
 //	attribute 0 <NAME> <VALUE>    the same, but it may also be the lock's own business
 //	source 0 <PATH>               a file whose change makes it another lock
+//	described 0                   the list is complete
 //	latest TIME                   answers timers
 //	dial CONN <HOST> PORT
 //	write CONN CALL <BYTES> <STACK>

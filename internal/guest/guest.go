@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -103,7 +104,7 @@ func (g *Guest) describe(language string) error {
 			}
 		}
 	}
-	if len(declared) == 0 {
+	if !slices.ContainsFunc(actions, func(a action) bool { return a.verb == "described" }) {
 		return errors.New("the file waits for a server or a timer while it loads; do that where the lock is constructed")
 	}
 	for _, d := range declared {

@@ -33,7 +33,8 @@ func (m *machine) newMutex(d *declaration, on *picklock.Machine) (picklock.Mutex
 	}
 	made, methods, err := h.invoke(context.Background(), h.hold, "new", fields...)
 	if err != nil {
-		return picklock.Mutex{}, err
+		message, stack, _ := strings.Cut(err.Error(), "\n")
+		return picklock.Mutex{}, errors.New(message + stackEnds(stack))
 	}
 	has := func(method string) bool { return slices.Contains(strings.Fields(methods), method) }
 	if err := d.checkMethods(has); err != nil {

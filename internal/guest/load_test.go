@@ -20,6 +20,10 @@ func TestFilesThatCannotBeLoaded(t *testing.T) {
 		{"lease.py", pythonLock + "  lease = '1s'", `^Lock: lease is out of range`},
 		{"both.py", pythonLock + "  zookeeper = True\n  servers = 3", `ZooKeeper and several Servers`},
 		{"waits.py", "import time\ntime.sleep(1)", `waits for a server or a timer while it loads`},
+		{
+			"partial.py", pythonLock + "class Odd:\n  def __repr__(self): raise OSError('no repr')\nclass B(Lock): x = Odd()",
+			`^OSError: no repr`,
+		},
 		{"syntax.js", "\nlet (;", `^SyntaxError: .*\n.*syntax.js:2`},
 		{"syntax.mjs", "\nexport (", `^SyntaxError: .*\n.*syntax.mjs:2`},
 		{"require.js", "\nrequire('./missing')", `Cannot find module(?s:.*)require.js:2`},

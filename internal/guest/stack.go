@@ -20,13 +20,19 @@ func parseStack(text string) (frames []runtime.Frame) {
 	return frames
 }
 
-// refuse ends the run without a verdict. The reason is one line, so it has only the two ends of the stack.
+// refuse ends the run without a verdict.
 func (m *machine) refuse(reason, stack string) {
-	switch frames := parseStack(stack); {
-	case len(frames) == 1:
-		reason += fmt.Sprintf(" (%s)", lockcode.Site(frames[0]))
-	case len(frames) > 1:
-		reason += fmt.Sprintf(" (%s, called from %s)", lockcode.Site(frames[0]), lockcode.Site(frames[len(frames)-1]))
+	m.process.Abort(lockcode.Unsupported, reason+stackEnds(stack), stack)
+}
+
+// stackEnds is as much of a stack as fits into a message of one line.
+func stackEnds(stack string) string {
+	switch frames := parseStack(stack); len(frames) {
+	case 0:
+		return ""
+	case 1:
+		return fmt.Sprintf(" (%s)", lockcode.Site(frames[0]))
+	default:
+		return fmt.Sprintf(" (%s, called from %s)", lockcode.Site(frames[0]), lockcode.Site(frames[len(frames)-1]))
 	}
-	m.process.Abort(lockcode.Unsupported, reason, stack)
 }

@@ -21,6 +21,7 @@ export async function describe() {
     }
   }
   for (const file of modules.sources()) machine.send(`source 0 ${encode(file)}`);
+  machine.send('described 0');
 }
 
 /**

@@ -9,5 +9,10 @@ from picklock_shim import clocks, entropy, events, modules, network, process, th
 
 for part in (threads, clocks, entropy, network, process):
     part.install()
+
+from picklock_shim import coroutines, stdlib  # noqa: E402 - what these import must see the replacements
+
+coroutines.install()
+stdlib.install()
 modules.install(sys.argv[1], sys.argv[2].split(","))
 events.serve()

@@ -105,7 +105,7 @@ class Handle:
     def _construct(self, call: Call, name: str, on: Machine) -> None:
         cls = getattr(modules.main(), name)
         if any(inspect.iscoroutinefunction(getattr(cls, method, None)) for method in _METHODS.values()):
-            from .coroutines import Caller  # asyncio takes long to import
+            from .coroutines import Caller  # asyncio must be imported after the replacements
 
             self._task = Caller()
         self._lock = self._run(call, lambda: cls(on))
@@ -129,21 +129,27 @@ class Handle:
 
 
 def describe() -> None:
-    """Lists the class Lock of the user's file and its subclasses."""
-    send = scheduler.machine.send
     try:
-        members = vars(modules.main())
+        _list_locks()
     except BaseException as error:
         stacks.abort(error)
-        return
+    else:
+        scheduler.machine.send("described 0")
+
+
+def _list_locks() -> None:
+    """Lists the class Lock of the user's file and its subclasses."""
+    send = scheduler.machine.send
+    members = vars(modules.main())
     base = members.get("Lock")
     if not isinstance(base, type) or not hasattr(base, "lock") or not hasattr(base, "unlock"):
         stacks.refuse('it defines no class Lock with the methods lock and unlock; "picklock init python" writes one')
     for name, cls in members.items():
-        if isinstance(cls, type) and issubclass(cls, base) and not name.startswith("_"):
+        # Unlike isinstance, this does not wake a lazy proxy such as Django's settings.
+        if issubclass(type(cls), type) and issubclass(cls, base) and not name.startswith("_"):
             send(f"lock 0 {host.encode(name)}")
             for option, value in inspect.getmembers(cls):
-                if option.islower() and not option.startswith("_") and not hasattr(value, "__get__"):
+                if option.islower() and not option.startswith("_") and not hasattr(type(value), "__get__"):
                     text = repr(value * 1000 if option == "lease" and isinstance(value, int | float) else value)
                     send(f"attribute 0 {host.encode(option)} {host.encode(text)}")
     for path in modules.sources():

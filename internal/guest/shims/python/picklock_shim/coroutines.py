@@ -8,10 +8,35 @@ from collections.abc import Callable
 from concurrent.futures import Future
 from typing import TYPE_CHECKING, Any
 
-from . import scheduler, stacks, threads
+from . import patch, scheduler, stacks, threads
 
 if TYPE_CHECKING:
     from .calls import Call
+
+_create_task = asyncio.BaseEventLoop.create_task
+_log_exception = asyncio.BaseEventLoop.default_exception_handler
+
+
+def _create_named_task(loop: asyncio.BaseEventLoop, coroutine: Any, **options: Any) -> asyncio.Task[Any]:
+    """Numbers tasks per machine. A client may write from a task of its own, so the task inherits its creator's site."""
+    machine = scheduler.machine
+    options["name"] = options.get("name") or f"Task-{next(machine.task_numbers)}"
+    token = stacks.origin.set((stacks.site() or stacks.origin.get()) if machine.traced else "")
+    try:
+        return _create_task(loop, coroutine, **options)
+    finally:
+        stacks.origin.reset(token)
+
+
+def _handle_exception(loop: asyncio.BaseEventLoop, context: dict[str, Any]) -> None:
+    """Reports a defect in a callback, which asyncio would only log."""
+    if "handle" in context and "exception" in context and stacks.is_defect(context["exception"]):
+        stacks.abort(context["exception"])
+    _log_exception(loop, context)
+
+
+def install() -> None:
+    patch(asyncio.BaseEventLoop, create_task=_create_named_task, default_exception_handler=_handle_exception)
 
 
 def _watched_task(loop: asyncio.AbstractEventLoop, coroutine: Any, **options: Any) -> asyncio.Task[Any]:

@@ -33,8 +33,8 @@ def _next_event() -> None:
         scheduler.machine = machine
     machine.monotonic, machine.wall, machine.site = int(monotonic), int(wall), ""
     match verb:
-        case "data" | "open" | "closed":
-            machine.sockets[number].deliver(verb, *fields)
+        case "data" | "open" | "closed" if socket := machine.sockets.get(number):
+            socket.deliver(verb, *fields)
         case "tick":
             machine.ticked = machine.monotonic
         case "call":

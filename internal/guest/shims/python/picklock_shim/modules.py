@@ -16,10 +16,12 @@ from . import patch, scheduler, stacks
 
 _MAIN = "picklock_main"
 _CLIENTS = ("redis", "valkey", "kazoo", "hiredis", "libvalkey")
+# Their native code only computes.
+_ACCELERATED = ("markupsafe", "msgpack", "orjson", "pydantic_core", "simplejson", "ujson", "wrapt", "yaml")
 
 _bootstrap: Any = sys.modules["_frozen_importlib"]
 _load_unlocked = _bootstrap._load_unlocked
-_shared = dict.fromkeys((*sys.stdlib_module_names, *_CLIENTS), True)  # by top-level package
+_shared = dict.fromkeys((*sys.stdlib_module_names, *_CLIENTS, *_ACCELERATED), True)  # by top-level package
 _loading_shared = False
 _path = ""
 
@@ -62,10 +64,20 @@ def _load_shared(spec: ModuleSpec) -> Any:
     _loading_shared = True  # first, because seeding may import a hash function
     machine.entropy = machine.random = random.Random(spec.name)
     try:
-        return _load_unlocked(spec)
+        module = _load_unlocked(spec)
+        _register_lock_scripts()
+        return module
     finally:
         _loading_shared = False
         machine.entropy, machine.random = generators
+
+
+def _register_lock_scripts() -> None:
+    """redis-py's Lock class keeps its first client for ever. That would leave a connection open in one run only."""
+    for package, name in (("redis", "Redis"), ("valkey", "Valkey")):
+        lock = getattr(sys.modules.get(f"{package}.lock"), "Lock", None)
+        if getattr(lock, "lua_release", True) is None:
+            getattr(sys.modules[package], name)().lock("")
 
 
 def switch(old: scheduler.Machine, new: scheduler.Machine) -> None:

@@ -117,7 +117,7 @@ class Socket:
         if self._twin:
             self._twin._inbox += view
         else:
-            site = host.encode(stacks.site() or self._home.site) if self._home.traced else ""
+            site = host.encode(stacks.site() or stacks.origin.get() or self._home.site) if self._home.traced else ""
             host.send(f"write {self._id} {scheduler.purpose.get()} {view.hex()} {site}")
         return view.nbytes
 
@@ -151,7 +151,7 @@ class Socket:
     def __enter__(self) -> Socket:
         return self
 
-    __exit__ = close
+    __exit__ = __del__ = close
 
     def bind(self, address: object) -> None:
         """Does nothing: libraries bind a socket to find out whether there is IPv6."""
@@ -198,7 +198,7 @@ class Socket:
         """Does nothing: there are no child processes."""
 
     def getsockname(self) -> tuple[str, int]:
-        return self._home.name, 1024 + self._id % 60000
+        return _resolve(self._home.name), 1024 + self._id % 60000
 
     def getpeername(self) -> tuple[str, int]:
         if not self._address:
@@ -217,7 +217,11 @@ def _find(file: Any) -> Socket:
     number = file if isinstance(file, int) else file.fileno()
     if number < 0:
         raise ValueError("file descriptor cannot be a negative integer (-1)")
-    return scheduler.machine.sockets.get(number) or stacks.unsupported("waiting for a file or a pipe")
+    if number < scheduler.FIRST_ID:
+        stacks.unsupported("waiting for a file or a pipe")
+    if found := scheduler.machine.sockets.get(number):
+        return found
+    raise _error(errno.EBADF)
 
 
 def _select(
@@ -230,8 +234,16 @@ def _select(
     return [file for file, ready in reads if ready()], [file for file, ready in writes if ready()], []
 
 
+def _resolve(name: str) -> str:
+    """The machine's own name has an IP address, which locks use as an identity. A server's address is its name."""
+    if name != scheduler.machine.name:
+        return name
+    high, low = divmod(int(name[1:]), 256)
+    return f"10.1.{high}.{low}"
+
+
 def _getaddrinfo(host: str, port: int | str | None, *_: object, **__: object) -> list[tuple[object, ...]]:
-    return [(socket.AF_INET, socket.SOCK_STREAM, socket.IPPROTO_TCP, "", (host, int(port or 0)))]
+    return [(socket.AF_INET, socket.SOCK_STREAM, socket.IPPROTO_TCP, "", (_resolve(host), int(port or 0)))]
 
 
 def _tls(*_: object, **__: object) -> None:
@@ -239,7 +251,7 @@ def _tls(*_: object, **__: object) -> None:
 
 
 def install() -> None:
-    patch(socket, socket=Socket, socketpair=_socketpair, getaddrinfo=_getaddrinfo, gethostbyname=lambda name: name)
+    patch(socket, socket=Socket, socketpair=_socketpair, getaddrinfo=_getaddrinfo, gethostbyname=_resolve)
     patch(socket, gethostname=lambda: scheduler.machine.name, getfqdn=lambda name="": name or scheduler.machine.name)
     patch(ssl.SSLContext, wrap_socket=_tls, wrap_bio=_tls)
     patch(select, select=_select)

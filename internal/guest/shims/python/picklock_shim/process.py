@@ -9,6 +9,7 @@ import platform
 import signal
 import sys
 from collections.abc import Callable
+from typing import Any
 
 from . import host, patch, scheduler, stacks
 
@@ -26,16 +27,19 @@ _ESCAPES = {
 }
 
 
-class _Output(io.TextIOBase):
-    encoding = "utf-8"
+class _Output(io.BytesIO):
+    """The standard output and error of whichever machine is running."""
 
-    def write(self, text: str) -> int:
+    def write(self, data: Any) -> int:
         machine = scheduler.machine
         if machine.traced:
-            *lines, machine.output = (machine.output + text).split("\n")
+            *lines, machine.output = (machine.output + data).split(b"\n")
             for line in lines:
-                machine.send(f"log 0 {host.encode(line)}")
-        return len(text)
+                machine.send(f"log 0 {host.encode(line.decode(errors='replace'))}")
+        return len(data)
+
+    def close(self) -> None:
+        """Does nothing: other machines still need it."""
 
 
 def _audit(event: str, _: object) -> None:
@@ -50,7 +54,8 @@ def _refusing(what: str) -> Callable[..., None]:
 def install() -> None:
     faulthandler.enable(2, all_threads=False)
     system = os.uname()
-    patch(sys, stdin=io.StringIO(), stdout=_Output(), stderr=_Output(), unraisablehook=lambda _: None)
+    output = io.TextIOWrapper(_Output(), "utf-8", "backslashreplace", write_through=True)
+    patch(sys, stdin=io.StringIO(), stdout=output, stderr=output, unraisablehook=lambda _: None)
     patch(
         os,
         getpid=lambda: scheduler.machine.pid,
@@ -58,9 +63,10 @@ def install() -> None:
         uname=lambda: os.uname_result((system[0], scheduler.machine.name, *system[2:])),
         _exit=lambda code: stacks.stop("abort 0 exit", f"os._exit({code})"),
     )
-    patch(platform, node=lambda: scheduler.machine.name)
+    patch(platform, uname=lambda: platform.uname_result(*os.uname()))
+    patch(platform.uname_result, processor=system.machine)  # the original asks a subprocess
     patch(atexit, register=lambda function, *_, **__: function)  # machines crash; they never exit
-    patch(signal, signal=lambda *_: signal.SIG_DFL)
+    patch(signal, signal=lambda *_: signal.SIG_DFL, set_wakeup_fd=lambda *_, **__: -1)
     patch(signal, alarm=_refusing("signal.alarm"), setitimer=_refusing("signal.setitimer"))
     patch(_posixsubprocess, fork_exec=_refusing("a subprocess"))
     sys.addaudithook(_audit)

@@ -7,10 +7,12 @@ there is none, it ends the step and reads the next event.
 from __future__ import annotations
 
 import contextvars
+import itertools
 import math
 import random
 import sys
 import traceback
+import weakref
 from _thread import allocate_lock, get_ident, start_new_thread
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
@@ -26,6 +28,7 @@ if TYPE_CHECKING:
     from .network import Socket
 
 NEVER = math.inf
+FIRST_ID = 1 << 20  # no real file descriptor is this high
 _MAX_TIMEOUT = 1e7  # seconds; anything longer is for ever
 _MAX_KILLS = 100
 
@@ -47,7 +50,7 @@ class Machine:
         self.monotonic = self.wall = self.ticked = 0
         self.ended = False
         self.tasks: list[Task] = []
-        self.sockets: dict[int, Socket] = {}
+        self.sockets: weakref.WeakValueDictionary[int, Socket] = weakref.WeakValueDictionary()
         self.handles: dict[int, Handle] = {}
         self.calls: dict[int, Call] = {}
         self.module_names: set[str] = set()
@@ -56,9 +59,11 @@ class Machine:
         self.loading = False
         self.loop: asyncio.AbstractEventLoop | None = None
         self.uuid_timestamp: int | None = None
-        self.output = ""  # an incomplete line
+        self.task_numbers, self.executor_numbers = itertools.count(1), itertools.count()
+        self.lists: dict[tuple[object, str], list[object]] = {}  # attributes of objects that all machines share
+        self.output = b""  # an incomplete line
         self.site = ""  # where the lock's own code blocked last
-        self._last_id = 1 << 20  # no real file descriptor is this high
+        self._last_id = FIRST_ID
 
     def next_id(self) -> int:
         self._last_id += 1
@@ -156,6 +161,7 @@ def block(ready: Callable[[], object], timeout: float | None = None) -> bool:
         if successor is not task:
             successor.carrier.gate.release()
             task.carrier.gate.acquire()
+        task.ready = bool  # or it would keep a dropped socket open
     check_alive()
     return bool(ready())
 

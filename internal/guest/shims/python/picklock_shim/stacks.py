@@ -1,5 +1,6 @@
 """Tells the lock's own code from Python, the shim and the client libraries, and reports failures."""
 
+import contextvars
 import functools
 import os
 import re
@@ -28,6 +29,9 @@ _DEFECTS = (
     SyntaxError,
     TypeError,
 )
+
+origin = contextvars.ContextVar("origin", default="")
+"""Where the lock's own code started the running asyncio task."""
 
 
 def _is_runtime(path: str) -> bool:

@@ -55,6 +55,7 @@ final class Declarations {
         if (BINARY_NAMES.isEmpty()) {
             throw Stacks.refuse("no class in it implements picklock.Lock; \"picklock init java\" writes one");
         }
+        Host.send("described 0");
     }
 
     private static void describe(Class<?> c) throws ReflectiveOperationException {
