@@ -168,12 +168,25 @@ func (d *dataLog) asleep() cause {
 		if r := d.result(last.call); r != nil && r.Time <= freed.by.Time {
 			continue // it had left by then
 		}
+		if d.silentlyLost(last) {
+			return d.blame(last, fmt.Sprintf("%s got no reply to its request, and sent no other %s", d.sender(last),
+				quantity.Span(last.Sent, woke)))
+		}
 		c := d.blame(last, fmt.Sprintf("%s was gone at %s, but %s sent no further request %s", d.place(freed.slot),
 			quantity.Seconds(freed.by.Time), d.sender(last), quantity.Span(last.Sent, woke)), mechanism.NotWoken)
 		c.entries = append(c.entries, freed.by, freed.previous.writer)
 		return c
 	}
 	return cause{}
+}
+
+// silentlyLost reports whether a request or its reply was lost without a reset, so that only a timeout ends the wait.
+func (d *dataLog) silentlyLost(e *entry) bool {
+	return slices.ContainsFunc(d.t.c.Events, func(event history.Event) bool {
+		f := event.Fault
+		return f != nil && f.Silent && f.From == e.Client && e.Sent <= event.Time && event.Time <= e.Time &&
+			(f.Kind == history.FaultLoseRequest || f.Kind == history.FaultLoseReply)
+	})
 }
 
 // freed is the removal of another client's key that a request refers to, if that is absent during the violation.

@@ -7,17 +7,19 @@ import (
 	"testing"
 	"time"
 
+	"github.com/redis/go-redis/v9"
+
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/adapter"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
-// scripted makes a lock whose acquire is one script, which returns 1 if it succeeds. After a failed release, each
-// acquire fails.
+// scripted makes a lock whose acquire is one script, which returns 1 if it succeeds. It has no read timeout, and
+// after a failed release each acquire fails.
 func scripted(acquire string) func(*picklock.Machine) (picklock.Mutex, error) {
 	return func(m *picklock.Machine) (picklock.Mutex, error) {
-		client, errTaken := m.Redis(), errors.New("taken")
+		client, errTaken := m.Redis(func(o *redis.Options) { o.ReadTimeout = -1 }), errors.New("taken")
 		var failure error
 		return picklock.Mutex{
 			Taken: func(err error) bool { return errors.Is(err, errTaken) },
@@ -72,6 +74,11 @@ func TestCounterexamplesOfUserLocks(t *testing.T) {
 			"replicas: 1\nclients: 2\nprogram: {c1: [lock, work 500ms, unlock], c2: [wait 50ms, lock, work 5ms, unlock]}\n" +
 				"faults: fail over redis losing nothing at 30ms\n",
 			checker.MutualExclusion, `replica1 +job expires`, `redis +job expires`,
+		},
+		"no-read-timeout": {
+			picklock.Lock{New: scripted(shortTTL)},
+			twoClients + "faults: lose reply of c2>redis silent on c2 before EVAL\n",
+			checker.Liveness, `cause: c2's Lock .* got no reply to its request`, `not-woken`,
 		},
 		"only-errors": {
 			picklock.Lock{New: scripted(shortTTL)},
