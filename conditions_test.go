@@ -25,6 +25,8 @@ type flawed struct {
 	lease   time.Duration
 	nests   bool
 	renews  bool
+	now     func() time.Time
+	began   time.Time // of the latest attempt
 
 	mu    sync.Mutex
 	token string
@@ -62,6 +64,9 @@ func (l *flawed) lock(ctx context.Context) error {
 	}
 	for ctx.Err() == nil || l.has("ignores ctx") {
 		token := rand.Text()
+		l.mu.Lock()
+		l.began = l.now()
+		l.mu.Unlock()
 		won, err := l.ask(script, token)
 		if won {
 			l.swap(token, 1)
@@ -75,6 +80,18 @@ func (l *flawed) lock(ctx context.Context) error {
 		}
 	}
 	return errors.New("timed out") // not every lock wraps the error of its context
+}
+
+func (l *flawed) until() time.Time {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	switch deadline := l.began.Add(l.lease * 9 / 10); {
+	case l.has("wall-clock deadline"):
+		return deadline.Round(0)
+	case l.has("monotonic deadline"):
+		return deadline
+	}
+	return time.Time{}
 }
 
 func (l *flawed) reenter() error {
@@ -134,7 +151,8 @@ func runFlawed(t *testing.T, lock Lock, scenario string, flaws ...string) *campa
 		if !l.has("built-in lease") {
 			l.lease = m.Lease()
 		}
-		return Mutex{Lock: l.lock, Unlock: l.unlock}, nil
+		l.now = m.Clock().Now
+		return Mutex{Lock: l.lock, Unlock: l.unlock, Until: l.until, ownClock: true}, nil
 	}
 	entry := lock.entry(lockName(t))
 	runner.Register(*entry)
@@ -164,6 +182,7 @@ func TestProductionConditions(t *testing.T) {
 		{"production-reentry", "counts on the server", Lock{Reentrant: true}, []string{"counts on the server", "no retries"}},
 		{"mixed-leases", "caps the holder's TTL", Lock{}, nil},
 		{"mixed-leases", "caps the holder's TTL", Lock{}, []string{"built-in lease"}},
+		{"clock-step-back", "wall-clock deadline", Lock{}, []string{"monotonic deadline"}},
 		{"retried-unlock", "second unlock panics", Lock{}, nil},
 		{"shared-handle", "clears its token late", Lock{SharedHandle: true}, nil},
 		{"long-hold", "renews 256 times", Lock{Renews: true}, nil},
