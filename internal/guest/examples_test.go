@@ -15,13 +15,17 @@ import (
 
 var runs = flag.Int("runs", 4, "runs of each lock in TestExamples")
 
-// example prepares a file of examples/guests, in a directory where its libraries are installed.
-func example(t *testing.T, file string) Launch {
+// needLibraries returns a copy of examples/guests whose libraries are installed.
+func needLibraries(t *testing.T) string {
 	directory := os.Getenv("PICKLOCK_GUEST_EXAMPLES")
 	if directory == "" {
 		t.Skip("the examples need their libraries: run .ci/guests")
 	}
-	return prepare(t, File{Path: filepath.Join(directory, file)})
+	return directory
+}
+
+func example(t *testing.T, file string) Launch {
+	return prepare(t, File{Path: filepath.Join(needLibraries(t), file)})
 }
 
 // named finds a lock by the name that it has in every language.
@@ -86,10 +90,12 @@ func isBroken(lock Lock) bool { return strings.Contains(lock.Entry.Name, "Broken
 // TestExamples plays runs from all over the suite, and plays them again in reverse order in another guest.
 func TestExamples(t *testing.T) {
 	correct := []string{
-		"python/pairs.py", "python/redis_py.py", "node/pairs.js", "node/node-redis.mjs", "node/redlock4.js",
-		"java/Pairs.java", "java/SessionLock.java",
+		"python/pairs.py", "python/redis_py.py", "node/pairs.js", "node/node-redis.mjs", "java/Pairs.java",
+		"java/SessionLock.java",
 	}
-	flawed := []string{"python/kazoo_recipes.py", "node/redlock5.mjs", "node/redis-semaphore.js", "java/Curator.java"}
+	flawed := []string{
+		"python/kazoo_recipes.py", "node/redlock4.js", "node/redlock5.mjs", "node/redis-semaphore.js", "java/Curator.java",
+	}
 	for _, file := range slices.Concat(correct, flawed) {
 		t.Run(file, func(t *testing.T) {
 			first := start(t, example(t, file))

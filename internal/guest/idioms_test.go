@@ -2,9 +2,9 @@ package guest
 
 import (
 	"encoding/json"
-	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"testing"
 )
 
@@ -21,6 +21,18 @@ var idioms = map[string]map[string]string{
 		"callback":    `abort info .* panic AttributeError`,
 		"delegated":   `"send"`,
 		"constructor": `constructing the lock: OSError: no luck \(idioms.py:\d+\)`,
+	},
+	"idioms.cjs": {
+		"required":    `^1 2\n`,
+		"entry":       `^false true true\n`,
+		"descriptors": `^first\nsecond\n7\n`,
+		"files":       `^The Node\nENOENT\n`,
+		"handle":      `unsupported .*fs.promises.open is not simulated .*idioms.cjs`,
+	},
+	"app/Idioms.java": {
+		"beans":   `acquire ok`,
+		"sockets": `^\+PONG true 2000\n`,
+		"memory":  `unsupported .*OutOfMemoryError`,
 	},
 }
 
@@ -48,16 +60,46 @@ func (s subject) testTwice(t *testing.T, key, want string) {
 }
 
 func TestRedisClientPerCall(t *testing.T) {
-	example(t, "python/redis_py.py") // skips without redis-py
+	needLibraries(t)
 	const text = `import redis
 class Lock:
   def __init__(self, m): self.m = m
   def lock(self, call): return redis.Redis(self.m.host, self.m.port).lock(self.m.name).acquire()
   def unlock(self): pass
 `
-	path := filepath.Join(t.TempDir(), "lock.py")
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	path := writeFile(t, "lock.py", text)
 	start(t, prepare(t, File{Path: path})).testTwice(t, "job", `acquire ok`)
+}
+
+func TestJavaUnloadsEndedMachines(t *testing.T) {
+	s := start(t, prepare(t, File{Path: "testdata/app/Idioms.java"}))
+	const runs = 15
+	for range runs {
+		s.run(t, "copies", "lock", "", 1)
+	}
+	outcome := s.run(t, "copies", "lock", "", 1)
+	if copies, err := strconv.Atoi(printed(outcome, "c1")[0]); err != nil || copies >= runs {
+		t.Errorf("the classes of too many machines are still loaded: %s", transcript(outcome))
+	}
+}
+
+func TestAsynchronousLogback(t *testing.T) {
+	needLibraries(t)
+	settings := writeFile(t, "logback.xml", `<configuration>
+<appender name="console" class="ch.qos.logback.core.ConsoleAppender">
+  <encoder><pattern>%m%n</pattern></encoder>
+</appender>
+<appender name="queue" class="ch.qos.logback.classic.AsyncAppender"><appender-ref ref="console"/></appender>
+<root><appender-ref ref="queue"/></root>
+</configuration>`)
+	path := writeFile(t, "Logs.java", `public class Logs implements picklock.Lock {
+  public Logs(picklock.Machine m) {}
+  public boolean lock(long wait, Runnable lost) { org.slf4j.LoggerFactory.getLogger("app").info("hi"); return true; }
+  public void unlock() {}
+}`)
+	classpath := filepath.Dir(settings)
+	for _, jar := range []string{"logback-classic", "logback-core", "slf4j-api"} {
+		classpath += ":/usr/share/java/" + jar + ".jar"
+	}
+	start(t, prepare(t, File{Path: path, Classpath: classpath})).testTwice(t, "job", `^hi\n--\n.*acquire ok`)
 }

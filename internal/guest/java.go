@@ -47,7 +47,7 @@ func launchJava(ctx context.Context, f File, shim string) (Launch, error) {
 	}
 	classes := shim + "-user"
 	classpath := strings.TrimSuffix(classes+":"+cmp.Or(f.Classpath, os.Getenv("CLASSPATH")), ":")
-	err = compile(ctx, javac, "-d", classes, "-cp", agent+":"+classpath, "-sourcepath", filepath.Dir(f.Path), f.Path)
+	err = compile(ctx, javac, "-d", classes, "-cp", agent+":"+classpath, "-sourcepath", sourcePath(f.Path), f.Path)
 	if err != nil {
 		return Launch{}, err
 	}
@@ -55,6 +55,20 @@ func launchJava(ctx context.Context, f File, shim string) (Launch, error) {
 	return Launch{Args: slices.Concat([]string{f.Runtime}, jvmOptions, jdkInternals, []string{
 		"-Xbootclasspath/a:" + agent, "-javaagent:" + agent, "-cp", classpath, "picklock.shim.Main", f.Path, main,
 	})}, err
+}
+
+var packageClause = regexp.MustCompile(`(?m)^\s*package\s+([^\s;]+)\s*;`)
+
+// sourcePath is where javac finds the sources that a file uses: the root of its package, or else its directory.
+func sourcePath(file string) string {
+	directory := filepath.Dir(file)
+	text, _ := os.ReadFile(file) // javac reports a file that cannot be read
+	if match := packageClause.FindSubmatch(text); match != nil {
+		if root, found := strings.CutSuffix(directory, "/"+strings.ReplaceAll(string(match[1]), ".", "/")); found {
+			return root + "/"
+		}
+	}
+	return directory
 }
 
 // findCompiler finds the javac that belongs to a java.

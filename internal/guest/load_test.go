@@ -11,6 +11,15 @@ import (
 
 const pythonLock = "class Lock:\n  def lock(self, call): pass\n  def unlock(self): pass\n"
 
+func writeFile(t *testing.T, name, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), name)
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
 func TestFilesThatCannotBeLoaded(t *testing.T) {
 	for _, c := range []struct{ file, text, want string }{
 		{"syntax.py", "\ndef (", `^SyntaxError: .*syntax.py, line 2`},
@@ -34,10 +43,7 @@ func TestFilesThatCannotBeLoaded(t *testing.T) {
 	} {
 		t.Run(c.file, func(t *testing.T) {
 			needRuntime(t, c.file)
-			path := filepath.Join(t.TempDir(), c.file)
-			if err := os.WriteFile(path, []byte(c.text), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			path := writeFile(t, c.file, c.text)
 			launch, err := File{Path: path}.Prepare(t.Context(), t.TempDir())
 			if err == nil {
 				var g *Guest

@@ -11,7 +11,7 @@ const METHODS = Object.fromEntries(
 
 /** Lists the exported functions named lock or lockSomething. */
 export async function describe() {
-  const exports = await modules.main();
+  const exports = await modules.firstLoad();
   const names = Object.keys(exports).filter((name) => /^lock([A-Z_\d]\w*)?$/.test(name) && exports[name]?.call);
   if (names.length === 0) refusal('it exports no function named lock; "picklock init node" writes one');
   for (const name of names) {

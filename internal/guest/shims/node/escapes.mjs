@@ -7,9 +7,9 @@ import dns from 'node:dns';
 import fs from 'node:fs';
 import net from 'node:net';
 import tls from 'node:tls';
-import { callbackify } from 'node:util';
 import workers from 'node:worker_threads';
 import zlib from 'node:zlib';
+import { WITH_HANDLES } from './files.mjs';
 import { patch } from './machine.mjs';
 import { unsupported } from './stacks.mjs';
 
@@ -47,14 +47,12 @@ export function install() {
   forbid('a signal', process, /^kill$/);
   forbid('Atomics.wait', Atomics, /^wait/);
   forbid('crypto.subtle', Object.getPrototypeOf(crypto.subtle), /^(?!constructor)/);
+  for (const name of WITH_HANDLES) forbid(`fs.promises.${name}`, fs.promises, new RegExp(`^${name}$`));
+  forbid('fs.opendir', fs, /^opendir$/);
   forbidCallbacks('crypto', crypto);
   forbidCallbacks('zlib', zlib);
   for (const target of [dns, dns.promises]) forbid('a DNS query', target, /^(resolve|reverse|lookupService|Resolver)/);
 
-  /** @type {(path: string, options: any) => Promise<unknown>} */
-  const readFile = async (path, options) => fs.readFileSync(path, options);
-  patch(fs.promises, { readFile });
-  patch(fs, { readFile: callbackify(readFile) });
   createHook({
     init(_, type) {
       if (type !== 'PROMISE' && BACKGROUND_WORK.test(type)) unsupported(`asynchronous I/O (${type})`);

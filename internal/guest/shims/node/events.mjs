@@ -1,5 +1,6 @@
 // Reads the host's events and applies them to machines.
 import * as calls from './calls.mjs';
+import { closeAll } from './files.mjs';
 import * as host from './host.mjs';
 import { Machine, machine, switchTo } from './machine.mjs';
 import { traceCallers } from './stacks.mjs';
@@ -38,6 +39,7 @@ function nextEvent() {
     case 'boot':
       return traceCallers(machine.traced);
     case 'end':
+      closeAll();
       return machines.delete(key);
   }
 }

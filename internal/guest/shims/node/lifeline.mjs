@@ -1,8 +1,10 @@
 // Reports the running stack and exits when standard input ends. That takes a second thread, since the first may hang.
-import { closeSync, readSync, writeSync } from 'node:fs';
+import fs from 'node:fs';
 import { isMainThread, Worker } from 'node:worker_threads';
 import { die } from './host.mjs';
 import { here } from './stacks.mjs';
+
+const { closeSync, readSync, writeSync } = fs; // Node's own, before they are replaced
 
 export function watch() {
   Object.defineProperty(globalThis, 'picklockLastWords', {

@@ -47,6 +47,8 @@ export class Machine {
   immediates = new Set();
   /** @type {Map<number, import('./network.mjs').Socket>} */
   sockets = new Map();
+  /** @type {Set<number>} The descriptors that it has opened asynchronously. */
+  files = new Set();
   /** @type {Map<number, any>} */
   handles = new Map();
   /** @type {Map<number, (why: string) => void>} */

@@ -4,6 +4,7 @@ import * as clocks from './clocks.mjs';
 import * as entropy from './entropy.mjs';
 import * as escapes from './escapes.mjs';
 import * as events from './events.mjs';
+import * as files from './files.mjs';
 import * as lifeline from './lifeline.mjs';
 import * as modules from './modules.mjs';
 import * as network from './network.mjs';
@@ -18,6 +19,6 @@ if (major < 20 || (major === 20 && minor < 12)) {
 
 lifeline.watch();
 modules.install(process.argv[2], process.argv[3].split(','));
-for (const part of [escapes, clocks, timers, entropy, network, identity]) part.install();
+for (const part of [escapes, clocks, timers, entropy, files, network, identity]) part.install();
 syncBuiltinESMExports();
 events.serve();

@@ -92,7 +92,33 @@ function registry() {
 /** @param {string} parent */
 function requireFor(parent) {
   const resolve = requireResolver(parent);
-  return Object.assign((/** @type {string} */ id) => requireFile(resolve(id)), { resolve, cache: registry().commonJS });
+  const properties = { resolve, cache: registry().commonJS, main: entryPoint() };
+  return Object.assign((/** @type {string} */ id) => requireFile(resolve(id)), properties);
+}
+
+/** Stands for the program that has loaded the user's file. */
+const entryPoint = () => ({ id: '.', filename: mainFile, path: dirname(mainFile) });
+
+/**
+ * The ES modules that are loaded with require. Linking is asynchronous, so firstLoad finds them and main links them.
+ * @type {Set<string>}
+ */
+const required = new Set();
+let discovering = false;
+
+/** @param {string} file */
+function requireESModule(file) {
+  const module = registry().esModule(file);
+  if (module.status === 'unlinked' && discovering && !required.has(file)) {
+    required.add(file);
+    throw new Error(`${file} is not linked yet`);
+  }
+  if (module.status === 'linked') module.evaluate().catch(() => {}); // synchronous, and a failure is thrown below
+  if (module.status === 'errored') throw module.error;
+  if (module.status !== 'evaluated') throw refusal(`${file} is an ES module: import it, or require it at the top level`);
+  const { namespace } = module;
+  if ('module.exports' in namespace) return namespace['module.exports'];
+  return 'default' in namespace ? { __esModule: true, ...namespace } : namespace;
 }
 
 /**
@@ -105,14 +131,14 @@ function requireFile(file) {
   if (file in commonJS) return commonJS[file].exports;
   if (extname(file) === '.json') return (commonJS[file] = { exports: JSON.parse(read(file)) }).exports;
   if (extname(file) === '.node') throw unsupported(`the native addon ${file}`);
-  if (isESModule(file)) throw refusal(`${file} is an ES module: load it with import, not with require`);
+  if (isESModule(file)) return requireESModule(file);
   let body;
   try {
     body = compile(file);
   } catch (error) {
     throw error instanceof SyntaxError ? syntaxError(file, error) : error;
   }
-  const module = { exports: {}, id: file, filename: file, require: requireFor(file) };
+  const module = { exports: {}, id: file, filename: file, parent: entryPoint(), require: requireFor(file) };
   commonJS[file] = module;
   try {
     body.call(module.exports, module.exports, module.require, module, file, dirname(file));
@@ -161,7 +187,7 @@ function importerFor(parent) {
 }
 
 /** @param {string} file */
-async function importFile(file) {
+async function linkFile(file) {
   const modules = registry();
   const module = modules.esModule(file);
   const link = async () => {
@@ -169,13 +195,33 @@ async function importFile(file) {
     await module.link((specifier, parent) => modules.esModule(importResolver(parent.identifier)(specifier)));
   };
   await (modules.linking = modules.linking.then(link, link)); // one at a time, since graphs overlap
+  return module;
+}
+
+/** @param {string} file */
+async function importFile(file) {
+  const module = await linkFile(file);
   await module.evaluate();
   return module;
 }
 
 /** The exports of the running machine's instance of the user's file. */
 export async function main() {
+  for (const file of [...required].reverse()) await linkFile(file);
   return isESModule(mainFile) ? (await importFile(mainFile)).namespace : requireFile(mainFile);
+}
+
+/** Loads the user's file again and again, until it requires no further ES module. */
+export async function firstLoad() {
+  discovering = true;
+  for (;;) {
+    const known = required.size;
+    const loading = main();
+    await loading.catch(() => {});
+    discovering = required.size > known;
+    if (!discovering) return loading;
+    registries.delete(machine);
+  }
 }
 
 export const sources = () => [...texts.keys(), ...Object.keys(nodeRequire.cache)];

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ScheduledExecutorService;
+import javax.management.MBeanServer;
 
 /** One process on a client machine. Times are in microseconds. */
 final class Node {
@@ -21,6 +22,7 @@ final class Node {
     final List<Thread> numberedThreads = new ArrayList<>();
     final ByteArrayOutputStream outputLine = new ByteArrayOutputStream();
     ScheduledExecutorService delayer;
+    MBeanServer beans;
     long monotonic;
     long wall;
     long ticked;

@@ -1,5 +1,7 @@
 package picklock.shim;
 
+import java.security.AccessController;
+import java.security.PrivilegedAction;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -50,8 +52,11 @@ public final class Scheduler {
         return task;
     }
 
+    /** The caller may be a thread of another machine, whose access control context would keep its classes loaded. */
+    @SuppressWarnings("removal")
     static Task spawn(String name, Runnable work) {
-        Thread thread = new Thread(null, work, name, 0, false);
+        PrivilegedAction<Thread> create = () -> new Thread(null, work, name, 0, false);
+        Thread thread = AccessController.doPrivileged(create);
         thread.setContextClassLoader(node.loader);
         Task task = adopt(thread, 0);
         thread.start();

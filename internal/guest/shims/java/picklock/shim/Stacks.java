@@ -72,6 +72,8 @@ final class Stacks {
         String stack = Host.encode(format(error.getStackTrace()));
         if (error instanceof LinkageError) {
             Scheduler.node.send("refuse 0 " + Host.encode(error + ": check --classpath") + " " + stack);
+        } else if (error instanceof OutOfMemoryError) { // all machines and runs share the memory
+            Scheduler.node.send("refuse 0 " + Host.encode(error.toString()) + " " + stack);
         } else {
             String kind = error instanceof AssertionError ? "assertion" : "panic";
             Scheduler.node.send("abort 0 " + kind + " " + Host.encode(error.toString()) + " " + stack);

@@ -17,6 +17,8 @@ public final class Threads {
     private static final String SUPPORT = "java/util/concurrent/locks/LockSupport";
     private static final long SHORTEST_SLEEP = 100_000; // nanoseconds; yielding in a loop must let time pass
 
+    private static String sharedThread;
+
     private Threads() {}
 
     @Hook(value = THREAD, receiver = true, at = ENTRY)
@@ -172,7 +174,15 @@ public final class Threads {
         } else if (task.node == Scheduler.node) {
             task.permit = true;
         } else {
-            throw Stacks.refuse("two machines use one thread, which a shared package keeps in a static field");
+            sharedThread = thread.getName();
+            checkNoneShared();
+        }
+    }
+
+    /** A shared thread dies with its first machine, so no later run of this JVM can be trusted either. */
+    static void checkNoneShared() {
+        if (sharedThread != null) {
+            throw Stacks.refuse("two machines use the thread " + sharedThread + " of a shared package");
         }
     }
 

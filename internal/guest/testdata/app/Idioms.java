@@ -1,0 +1,44 @@
+package app;
+
+import java.lang.management.ManagementFactory;
+import java.lang.ref.WeakReference;
+import java.util.Properties;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import javax.management.ObjectName;
+import javax.management.timer.Timer;
+
+/** The Java cases of TestIdioms, by the lock's key. It is in a package, and uses the source beside it. */
+public class Idioms implements picklock.Lock {
+    private static final ScheduledExecutorService EXECUTOR = Executors.newScheduledThreadPool(1);
+    private final picklock.Machine machine;
+
+    public Idioms(picklock.Machine machine) {
+        this.machine = machine;
+    }
+
+    @Override
+    public boolean lock(long wait, Runnable lost) throws Exception {
+        switch (machine.key()) {
+            case "beans" -> ManagementFactory.getPlatformMBeanServer()
+                    .registerMBean(new Timer(), new ObjectName("app:type=Pool"));
+            case "sockets" -> System.out.println(TunedSocket.ping(machine.servers()));
+            case "memory" -> throw new OutOfMemoryError("Metaspace");
+            default -> System.out.println(countLoadedCopies());
+        }
+        return true;
+    }
+
+    /** Counts the machines whose classes are still loaded. Only the system properties outlive a run. */
+    private static long countLoadedCopies() {
+        EXECUTOR.scheduleAtFixedRate(() -> { }, 1, 1, TimeUnit.SECONDS);
+        Properties kept = System.getProperties();
+        kept.put("copy" + kept.size(), new WeakReference<>(Idioms.class));
+        System.gc();
+        return kept.values().stream().filter(v -> v instanceof WeakReference<?> copy && copy.get() != null).count();
+    }
+
+    @Override
+    public void unlock() {}
+}

@@ -1,0 +1,20 @@
+// The Node cases of TestIdioms, by the lock's key.
+const fs = require('node:fs');
+const { promisify } = require('node:util');
+const { next } = require('./sequence.mjs');
+
+const cases = {
+  required: () => console.log(next(), next()),
+  entry: () => console.log(require.main === module, Boolean(module.parent), require.main.filename === __filename),
+  async descriptors() {
+    fs.writeSync(2, 'first\n');
+    console.log((await promisify(fs.write)(1, 'second\n')).bytesWritten);
+  },
+  async files() {
+    for await (const chunk of fs.createReadStream(__filename, { start: 3, end: 10 })) console.log(String(chunk));
+    await fs.promises.stat(`${__filename}.missing`).catch(({ code }) => console.log(code));
+  },
+  handle: () => fs.promises.open(__filename),
+};
+
+exports.lock = (m) => ({ lock: cases[m.key], unlock() {} });
