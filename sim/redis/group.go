@@ -158,11 +158,15 @@ func sentinel(c *conn, args []string) {
 		c.writeError(unknownCommand(args))
 		return
 	}
-	if indexOf(strings.Fields("get-master-addr-by-name master replicas slaves sentinels"), args[1]) < 0 {
+	if indexOf(strings.Fields("get-master-addr-by-name master masters replicas slaves sentinels"), args[1]) < 0 {
 		c.refuseUnsupported(fmt.Sprintf("SENTINEL %.40q", args[1]))
 		return
 	}
-	if len(args) != 3 {
+	what, arity := strings.ToLower(args[1]), 3
+	if what == "masters" {
+		arity = 2
+	}
+	if len(args) != arity {
 		c.writeError(errArity("sentinel|" + args[1]))
 		return
 	}
@@ -172,8 +176,10 @@ func sentinel(c *conn, args []string) {
 		name, primary = g.name, g.primary
 		replicas = slices.DeleteFunc(slices.Clone(g.machines), func(m *Machine) bool { return m.primary != primary })
 	}
-	what := strings.ToLower(args[1])
 	switch {
+	case what == "masters":
+		c.writeLen('*', 1)
+		c.describe(primary, name, "master", "num-other-sentinels", "0") // redis-py reads this field
 	case name != args[2] && what == "get-master-addr-by-name":
 		c.writeNullArray()
 	case name != args[2]:
@@ -194,10 +200,11 @@ func sentinel(c *conn, args []string) {
 }
 
 // describe tells of a machine what clients of Sentinel ask for.
-func (c *conn) describe(m *Machine, name, flags string) {
+func (c *conn) describe(m *Machine, name, flags string, more ...string) {
 	if m.node.Crashed() {
 		flags += ",s_down,disconnected"
 	}
-	c.writeLen('%', 4)
+	c.writeLen('%', 4+len(more)/2)
 	c.writeBulk("name", name, "ip", m.address, "port", strconv.Itoa(portOfAll), "flags", flags)
+	c.writeBulk(more...)
 }
