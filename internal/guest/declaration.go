@@ -21,7 +21,8 @@ const (
 
 // declaration is what a file says about one of its locks.
 type declaration struct {
-	name string
+	name   string
+	stated []string // the keys of its options
 	picklock.Lock
 }
 
@@ -34,10 +35,13 @@ func (d *declaration) options() map[string]any {
 	}
 }
 
+func optionKey(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
+
 // set reads an option. Unless strict, an unknown name is an error only if it looks like a misspelled guarantee, which
 // would otherwise go untested.
 func (d *declaration) set(name, value string, strict bool) error {
-	key, options := strings.ToLower(strings.ReplaceAll(name, "_", "")), d.options()
+	key, options := optionKey(name), d.options()
+	d.stated = append(d.stated, key)
 	if key == "sharedhandle" {
 		return fmt.Errorf("%s is for Go locks only: here each thread has a lock object of its own", name)
 	}
@@ -87,6 +91,19 @@ func (d *declaration) checkMethods(has func(method string) bool) error {
 		return fmt.Errorf("%s: the option readWrite and the methods rlock and runlock go together", d.name)
 	case has("extend") != d.Extends:
 		return fmt.Errorf("%s: the option extendable and the method extend go together", d.name)
+	}
+	return nil
+}
+
+// checkProperties refuses a guarantee that is set on the lock object only. The suite is chosen before there is one.
+func (d *declaration) checkProperties(members []string) error {
+	for _, member := range members {
+		name, isTrue := strings.CutSuffix(member, "=true")
+		_, isGuarantee := d.options()[optionKey(name)].(*bool)
+		if isTrue && isGuarantee && !slices.Contains(d.stated, optionKey(name)) {
+			return fmt.Errorf("%s: %s is set on the lock object, where it has no effect: declare it as a class attribute "+
+				"(Python) or in the export options (Node)", d.name, name)
+		}
 	}
 	return nil
 }

@@ -39,7 +39,8 @@
 //	keepalive CONN SPAN           how long a half-open connection lasts; 0 is for ever
 //	close CONN
 //	return CALL ok|busy|cancelled|error <TEXT>
-//	                              after new, TEXT lists the handle's methods, and "lost" if it reports losses
+//	                              after new, TEXT lists the handle's methods, "lost" if it reports losses,
+//	                              and NAME=true for its properties that are true
 //	until CALL SPAN               the hold of this call ends SPAN from now
 //	token CALL NUMBER
 //	lost CALL

@@ -96,6 +96,9 @@ func (g *Guest) describe(language string) error {
 		case "source":
 			g.Sources = append(g.Sources, a.text)
 		case "lock":
+			if slices.ContainsFunc(declared, func(d *declaration) bool { return d.name == a.text }) {
+				return fmt.Errorf("two locks are named %s: rename one", a.text)
+			}
 			declared = append(declared, &declaration{name: a.text})
 		case "declare", "attribute":
 			d := declared[len(declared)-1]

@@ -36,8 +36,9 @@ func (m *machine) newMutex(d *declaration, on *picklock.Machine) (picklock.Mutex
 		message, stack, _ := strings.Cut(err.Error(), "\n")
 		return picklock.Mutex{}, errors.New(message + stackEnds(stack))
 	}
-	has := func(method string) bool { return slices.Contains(strings.Fields(methods), method) }
-	if err := d.checkMethods(has); err != nil {
+	members := strings.Fields(methods)
+	has := func(method string) bool { return slices.Contains(members, method) }
+	if err := cmp.Or(d.checkProperties(members), d.checkMethods(has)); err != nil {
 		m.refuse(err.Error(), "")
 		return picklock.Mutex{}, err
 	}

@@ -20,6 +20,8 @@ var idioms = map[string]map[string]string{
 		"handled":     `acquire ok`,
 		"callback":    `abort info .* panic AttributeError`,
 		"delegated":   `"send"`,
+		"misplaced":   `unsupported .*fair is set on the lock object`,
+		"misspelled":  `unsupported .*name it try_lock`,
 		"constructor": `constructing the lock: OSError: no luck \(idioms.py:\d+\)`,
 	},
 	"idioms.cjs": {
@@ -27,6 +29,7 @@ var idioms = map[string]map[string]string{
 		"entry":       `^false true true\n`,
 		"descriptors": `^first\nsecond\n7\n`,
 		"files":       `^The Node\nENOENT\n`,
+		"misplaced":   `unsupported .*fair is set on the lock object`,
 		"handle":      `unsupported .*fs.promises.open is not simulated .*idioms.cjs`,
 	},
 	"app/Idioms.java": {
@@ -59,16 +62,20 @@ func (s subject) testTwice(t *testing.T, key, want string) {
 	}
 }
 
-func TestRedisClientPerCall(t *testing.T) {
+func TestRedisPyClients(t *testing.T) {
 	needLibraries(t)
 	const text = `import redis
+def direct(m): return redis.Redis(m.host, m.port)
+def sentinel(m): return redis.Sentinel([(m.host, 26379)]).master_for(m.host)
 class Lock:
   def __init__(self, m): self.m = m
-  def lock(self, call): return redis.Redis(self.m.host, self.m.port).lock(self.m.name).acquire()
+  def lock(self, call): return globals()[self.m.key](self.m).lock(self.m.name).acquire()
   def unlock(self): pass
 `
-	path := writeFile(t, "lock.py", text)
-	start(t, prepare(t, File{Path: path})).testTwice(t, "job", `acquire ok`)
+	s := start(t, prepare(t, File{Path: writeFile(t, "lock.py", text)}))
+	for _, key := range []string{"direct", "sentinel"} { // each call makes a client and drops it
+		s.testTwice(t, key, `acquire ok`)
+	}
 }
 
 func TestJavaUnloadsEndedMachines(t *testing.T) {

@@ -11,6 +11,12 @@ import (
 
 const pythonLock = "class Lock:\n  def lock(self, call): pass\n  def unlock(self): pass\n"
 
+const javaLock = `public static class L implements picklock.Lock {
+  public L(picklock.Machine m) {}
+  public boolean lock(long wait, Runnable lost) { return true; }
+  public void unlock() {}
+}`
+
 func writeFile(t *testing.T, name, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)
@@ -26,6 +32,7 @@ func TestFilesThatCannotBeLoaded(t *testing.T) {
 		{"import.py", "\nimport no_such_module", `^ModuleNotFoundError(?s:.*)import.py:2`},
 		{"empty.py", "", `defines no class Lock`},
 		{"typo.py", pythonLock + "  renew = True", `^Lock: unknown option "renew"; did you mean "renews"`},
+		{"camel.py", pythonLock + "  cleansUp = 'yes'", `^Lock: cleansUp is 'yes': want true or false`},
 		{"lease.py", pythonLock + "  lease = '1s'", `^Lock: lease is out of range`},
 		{"both.py", pythonLock + "  zookeeper = True\n  servers = 3", `ZooKeeper and several Servers`},
 		{"waits.py", "import time\ntime.sleep(1)", `waits for a server or a timer while it loads`},
@@ -39,6 +46,7 @@ func TestFilesThatCannotBeLoaded(t *testing.T) {
 		{"empty.js", "", `exports no function named lock`},
 		{"typo.js", "export const lock = () => {}, options = {ttl: 1}", `^lock: unknown option "ttl"; known: `},
 		{"Syntax.java", "\nclass {", `does not compile.*\n.*Syntax.java:2`},
+		{"Two.java", "class Two { class A {" + javaLock + "} class B {" + javaLock + "} }", `^two locks are named L`},
 		{"Empty.java", "package a.b; class Empty {}", `no class in it implements picklock.Lock`},
 	} {
 		t.Run(c.file, func(t *testing.T) {

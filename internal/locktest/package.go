@@ -83,6 +83,9 @@ func (p *Package) Close() {
 func (p *Package) find(ctx context.Context) error {
 	info, err := os.Stat(p.Name)
 	isFolder := err == nil && info.IsDir()
+	if err == nil && !isFolder && filepath.Ext(p.Name) != "" && filepath.Ext(p.Name) != ".go" {
+		return errors.New("want the directory of a Go package, or a file that ends in .py, .js, .cjs, .mjs or .java")
+	}
 	if build.IsLocalImport(p.Name) || filepath.IsAbs(p.Name) {
 		if !isFolder {
 			return errors.New("there is no such directory; want one package, as a directory or an import path")

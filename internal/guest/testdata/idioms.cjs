@@ -17,4 +17,4 @@ const cases = {
   handle: () => fs.promises.open(__filename),
 };
 
-exports.lock = (m) => ({ lock: cases[m.key], unlock() {} });
+exports.lock = (m) => ({ lock: cases[m.key], fair: m.key === 'misplaced', unlock() {} });

@@ -90,6 +90,9 @@ def delegated(m):
 class Lock:
     def __init__(self, m):
         self.m = m
+        self.fair = m.key == "misplaced"
+        if m.key == "misspelled":
+            self.tryLock = self.lock
         if m.key == "constructor":
             raise OSError("no luck")
 

@@ -52,7 +52,9 @@ export async function construct(id, [name, lease, permits, addresses, ...keys]) 
     });
     machine.handles.set(id, handle);
     const methods = Object.keys(METHODS).filter((verb) => typeof handle?.[METHODS[verb]] === 'function');
-    finish(id, 'ok', [...methods, handle?.tellsLoss ? 'lost' : ''].join(' '));
+    const properties = Object.entries(Object.getOwnPropertyDescriptors(handle ?? {})); // calls no getter
+    const flags = properties.filter(([, { value }]) => value === true).map(([key]) => `${key}=true`);
+    finish(id, 'ok', [...methods, ...flags, handle?.tellsLoss ? 'lost' : ''].join(' '));
   } catch (error) {
     if (isDefect(error)) abort(error);
     else finish(id, 'error', `${error}\n${stackOf(error)}`);

@@ -112,7 +112,10 @@ class Handle:
         methods = [verb for verb, method in _METHODS.items() if callable(getattr(self._lock, method, None))]
         if getattr(self._lock, "tells_loss", False):
             methods.append("lost")
-        call.finish("ok", " ".join(methods))
+        if hasattr(self._lock, "tryLock") and "trylock" not in methods:
+            stacks.refuse("tryLock would never be called: name it try_lock")
+        flags = [f"{name}=true" for name, value in getattr(self._lock, "__dict__", {}).items() if value is True]
+        call.finish("ok", " ".join(methods + flags))
 
     def _invoke(self, call: Call) -> None:
         method = getattr(self._lock, _METHODS[call.method])
@@ -149,7 +152,7 @@ def _list_locks() -> None:
         if issubclass(type(cls), type) and issubclass(cls, base) and not name.startswith("_"):
             send(f"lock 0 {host.encode(name)}")
             for option, value in inspect.getmembers(cls):
-                if option.islower() and not option.startswith("_") and not hasattr(type(value), "__get__"):
+                if option[0].islower() and not hasattr(type(value), "__get__"):
                     text = repr(value * 1000 if option == "lease" and isinstance(value, int | float) else value)
                     send(f"attribute 0 {host.encode(option)} {host.encode(text)}")
     for path in modules.sources():
