@@ -35,7 +35,7 @@ func TestKindBugs(t *testing.T) {
 		{"writer-starves", "read-write", "", "readers-stream", `starvation violated`},
 		{"redis-semaphore-155", "semaphore", tokenPerPermit, "permits-shared-handle", `c1/2.* which has 3 permits`},
 		{"permit-leaks", "semaphore", permitsExpire, "permits-recovered", `fewer than 3 permits`},
-		{"medusa-16285", "keys", sortedKeys, "keys-order", `asked for job \[. .\] and c. for job \[. .\]`},
+		{"medusa-16285", "keys", sortedKeys, "keys-order", `requested job \[. .\] and c. requested job \[. .\]`},
 		{"partial-acquire", "keys", rollBack, "keys-partial", `waited for job \[a\] .* only other keys were held`},
 		{"keys-interfere", "keys", ownKey, "keys-independent", `only other keys were held`},
 		{"redsync-61", "extend", extendChecked, "extend-late", `extension of an expired hold succeeded|extended its hold of job`},
