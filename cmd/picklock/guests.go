@@ -129,6 +129,7 @@ func newGuestWorker() *cobra.Command {
 				return err
 			}
 			defer g.Close()
+			g.ShareProcessor()
 			for _, lock := range g.Locks {
 				runner.Register(lock.Entry)
 			}

@@ -70,6 +70,7 @@ func BenchmarkTextbook(b *testing.B) {
 			if err != nil {
 				b.Skipf("the example's libraries are needed: %v", err)
 			}
+			g.ShareProcessor()
 			lock := g.named("Lock")
 			var seeds int
 			var inGo, inWorker time.Duration

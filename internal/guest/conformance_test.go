@@ -126,6 +126,7 @@ var conformanceCases = []struct{ key, program, fault, want string }{
 	{"timers", "lock", "", `^first\nsecond\nthird\n--\n0.3s acquire ok`},
 	{"globals", "lock, unlock, lock", "", `^1 1\n2 2\n--`},
 	{"globals", "lock, wait 1s", "restart c1 at 100ms", `^1 1\n1 1\n--`},
+	{"processors", "lock", "", `^(2\n)+--`},
 	{"ping", "lock", "", `^\+PONG\n--\n0.0s acquire ok`},
 	{"ping", "lock", "lose reply of c1>redis on c1 before PING", `^reset\n`},
 	{"ping", "wait 1ms, lock", "crash redis at 0s", `^refused\n`},

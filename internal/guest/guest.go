@@ -74,6 +74,12 @@ func Start(ctx context.Context, launch Launch) (*Guest, error) {
 	return g, nil
 }
 
+// ShareProcessor keeps this process and the guest on one processor until Close. It is for a process that does nothing
+// but serve this guest.
+func (g *Guest) ShareProcessor() {
+	g.process.affinity = newAffinity(os.Getpid(), g.process.command.Process.Pid)
+}
+
 // Close ends the process and returns the CPU time that it has used.
 func (g *Guest) Close() time.Duration { return g.process.close() }
 

@@ -31,6 +31,7 @@ var supportedJDK = regexp.MustCompile(`javac (17|18|19|20|21)\b`)
 var jvmOptions = []string{
 	"-ea", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xms64m",
 	"-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2", // equal identity hashes: the order of hash tables repeats
+	"-XX:ActiveProcessorCount=2",                               // as in the other shims
 	"-Djava.util.concurrent.ForkJoinPool.common.parallelism=1", // CompletableFuture then starts a thread per task
 	"-Djdk.net.hosts.file=/dev/null",                           // no name is looked up outside
 	"-Dzookeeper.sasl.client=false", "-Duser.timezone=UTC",

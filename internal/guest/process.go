@@ -29,6 +29,7 @@ type process struct {
 	output   tail // complete once exited is closed
 	exited   chan struct{}
 	timeout  atomic.Int64 // of a step, in nanoseconds
+	affinity *affinity    // may be nil
 
 	steps   atomic.Int64 // odd during a step
 	world   atomic.Pointer[sim.Proxy]
@@ -108,6 +109,9 @@ func (p *process) step(at stamp, e event) ([]action, error) {
 	if p.failure != nil {
 		return nil, p.failure
 	}
+	if p.affinity != nil {
+		p.affinity.step()
+	}
 	p.steps.Add(1)
 	defer p.steps.Add(1)
 	p.line, p.actions = e.appendTo(p.line[:0], at), p.actions[:0]
@@ -142,6 +146,9 @@ func (p *process) death() error {
 
 // close ends the guest and returns the CPU time that it has used.
 func (p *process) close() time.Duration {
+	if p.affinity != nil {
+		p.affinity.end()
+	}
 	select {
 	case <-p.exited:
 	default:

@@ -152,6 +152,7 @@ public class Conformance implements picklock.Lock {
                     new SecureRandom().nextLong(), new SplittableRandom().nextLong(), UUID.randomUUID());
             case "identity" -> print(ProcessHandle.current().pid(), InetAddress.getLocalHost().getHostName(),
                     InetAddress.getLocalHost().getHostAddress(), ManagementFactory.getRuntimeMXBean().getName());
+            case "processors" -> print(Runtime.getRuntime().availableProcessors());
             case "ping" -> ask(PING, 30_000);
             case "keepalive" -> ask(PING, 0);
             case "store" -> ask("*2\r\n$4\r\nINCR\r\n$5\r\nstore\r\n", 0);

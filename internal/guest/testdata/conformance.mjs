@@ -4,7 +4,7 @@ import { getRandomValues, randomBytes, randomInt, randomUUID } from 'node:crypto
 import { once } from 'node:events';
 import http from 'node:http';
 import net from 'node:net';
-import { hostname } from 'node:os';
+import { availableParallelism, cpus, hostname } from 'node:os';
 import { scheduler, setTimeout as sleep } from 'node:timers/promises';
 import tls from 'node:tls';
 import { promisify } from 'node:util';
@@ -56,6 +56,7 @@ const cases = {
     print(getRandomValues(new Uint32Array(2)), crypto.getRandomValues(new Uint32Array(2)));
   },
   identity: () => print(process.pid, hostname()),
+  processors: () => print(availableParallelism(), cpus().length),
   ping: (m) => ask({ ...m.server, timeout: 30e3 }),
   keepalive: (m) => ask({ ...m.server, keepAlive: true, keepAliveInitialDelay: 10e3 }),
   store: (m) => ask(m.server, '*2\r\n$4\r\nINCR\r\n$5\r\nstore\r\n'),

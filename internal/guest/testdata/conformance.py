@@ -68,6 +68,10 @@ def case_identity(m, call):
     print(os.getpid(), socket.gethostname(), platform.node(), os.uname().nodename, uuid.getnode(), sep="\n")
 
 
+def case_processors(m, call):
+    print(os.cpu_count(), len(os.sched_getaffinity(0)), sep="\n")
+
+
 def case_ping(m, call, timeout=30, request=b"*1\r\n$4\r\nPING\r\n"):
     try:
         with socket.create_connection((m.host, m.port), timeout) as s:

@@ -6,6 +6,9 @@ import { encode } from './host.mjs';
 import { machine, patch } from './machine.mjs';
 import { abort } from './stacks.mjs';
 
+const PROCESSORS = 2; // pools are sized by this number, so it must not depend on the computer
+const processor = () => ({ model: 'simulated', speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } });
+
 const output = new Writable({
   write(chunk, _, done) {
     if (machine.traced) for (const line of String(chunk).trimEnd().split('\n')) machine.send(`log 0 ${encode(line)}`);
@@ -43,6 +46,10 @@ export function install() {
   }
   Object.defineProperty(process, 'pid', { get: () => machine.pid });
   patch(process, { ppid: 1, exit, stdout: output, stderr: output });
-  patch(os, { hostname: () => machine.name });
+  patch(os, {
+    hostname: () => machine.name,
+    availableParallelism: () => PROCESSORS,
+    cpus: () => Array.from({ length: PROCESSORS }, processor),
+  });
   Object.assign(console, new Console(output));
 }

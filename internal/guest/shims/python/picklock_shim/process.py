@@ -13,6 +13,8 @@ from typing import Any
 
 from . import host, patch, scheduler, stacks
 
+_PROCESSORS = 2  # pools are sized by this number, so it must not depend on the computer
+
 # Audit events come from C, so they also catch code that bypasses the patched modules.
 _ESCAPES = {
     **dict.fromkeys(
@@ -60,6 +62,9 @@ def install() -> None:
         os,
         getpid=lambda: scheduler.machine.pid,
         getppid=lambda: 1,
+        cpu_count=lambda: _PROCESSORS,
+        process_cpu_count=lambda: _PROCESSORS,
+        sched_getaffinity=lambda _: set(range(_PROCESSORS)),
         uname=lambda: os.uname_result((system[0], scheduler.machine.name, *system[2:])),
         _exit=lambda code: stacks.stop("abort 0 exit", f"os._exit({code})"),
     )
