@@ -212,6 +212,7 @@ func (w *World) HealLinks() {
 // conn is a connection; each end is one side of it.
 type conn struct {
 	id             uint64
+	host           string // the name that was dialed, if any
 	client, server end
 	request        []string // the last request that was executed: what the next reply answers
 }
@@ -591,7 +592,7 @@ func (e *end) execute(m *Message) {
 func (e *end) open(m *Message) {
 	w := e.node.world
 	e.process = e.node.process
-	if e.node.service == nil {
+	if e.node.service == nil || e.conn.host != "" && w.behind(e.conn.host) != e.node {
 		e.gone = true
 		w.transmitControl(e, messageReset)
 		return
@@ -710,6 +711,7 @@ func (p *Process) dial(address string, transport func(*end)) error {
 		return fmt.Errorf("%w as %q", errNoMachine, host)
 	}
 	c := p.connTo(server)
+	c.host = host
 	transport(&c.client)
 	p.node.world.ask(item{class: itemDial, process: p, lane: uint64(server.number), action: c.begin})
 	return nil
@@ -725,7 +727,7 @@ func (p *Process) connTo(server *Node) *conn {
 }
 
 // Lead has whoever dials a name from now on reach a machine, as a change in the DNS does. The name may be that of
-// another machine, and connections stay as they are.
+// another machine. Open connections stay as they are; a dial that is still on its way to the former machine is refused.
 func (w *World) Lead(name string, to *Node) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()

@@ -190,3 +190,17 @@ func TestReplicasCatchUp(t *testing.T) {
 		"10.0.0.2 [GET key]: stopped <nil>", "10.0.0.2 [GET key]: restarted <nil>", "10.0.0.2 [GET key]: <nil> <nil>",
 	})
 }
+
+func TestDialDuringFailOverDoesNotReachAReplica(t *testing.T) {
+	got := group(t, sim.Config{Seed: 1}, func(p *sim.Process, g *Group, note func(string, ...any)) {
+		w := g.world
+		p.Do(0, func() {
+			w.Link(p.Node(), g.machines[0].node).Slow(time.Second)
+			w.At(w.Now()+time.Second/2, func() { g.FailOver(g.machines[1], true, 0) })
+		})
+		primary := do(p, note, "redis")
+		primary("SET", "k", "1")
+		primary("SET", "k", "2")
+	})
+	wantNotes(t, got, []string{"redis [SET k 1]: <nil> dial redis: connection refused", "redis [SET k 2]: OK <nil>"})
+}
