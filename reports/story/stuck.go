@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
@@ -168,9 +169,13 @@ func (d *dataLog) asleep() cause {
 		if r := d.result(last.call); r != nil && r.Time <= freed.by.Time {
 			continue // it had left by then
 		}
-		if d.silentlyLost(last) {
+		if len(d.silentLosses(last.Client, last.Sent, last.Time)) > 0 {
 			return d.blame(last, fmt.Sprintf("%s got no reply to its request, and sent no other %s", d.sender(last),
 				quantity.Span(last.Sent, woke)))
+		}
+		if lost, found := d.lostHandshake(last, at); found {
+			return d.blame(last, fmt.Sprintf("%s got no reply while it reconnected at %s, and sent no request until %s",
+				d.sender(last), quantity.Seconds(lost), quantity.Seconds(woke)))
 		}
 		c := d.blame(last, fmt.Sprintf("%s was gone at %s, but %s sent no further request %s", d.place(freed.slot),
 			quantity.Seconds(freed.by.Time), d.sender(last), quantity.Span(last.Sent, woke)), mechanism.NotWoken)
@@ -180,13 +185,27 @@ func (d *dataLog) asleep() cause {
 	return cause{}
 }
 
-// silentlyLost reports whether a request or its reply was lost without a reset, so that only a timeout ends the wait.
-func (d *dataLog) silentlyLost(e *entry) bool {
-	return slices.ContainsFunc(d.t.c.Events, func(event history.Event) bool {
-		f := event.Fault
-		return f != nil && f.Silent && f.From == e.Client && e.Sent <= event.Time && event.Time <= e.Time &&
-			(f.Kind == history.FaultLoseRequest || f.Kind == history.FaultLoseReply)
-	})
+// silentLosses are the times at which a machine's request or its reply was lost without a reset, so that only a timeout
+// ends the wait.
+func (d *dataLog) silentLosses(client string, from, to time.Duration) (times []time.Duration) {
+	for _, event := range d.t.c.Events {
+		if f := event.Fault; f != nil && f.Silent && f.From == client && from <= event.Time && event.Time <= to &&
+			(f.Kind == history.FaultLoseRequest || f.Kind == history.FaultLoseReply) {
+			times = append(times, event.Time)
+		}
+	}
+	return times
+}
+
+// lostHandshake finds a silent loss after a waiter's last request that hit no entry. Handshakes are no entries.
+func (d *dataLog) lostHandshake(last *entry, until time.Duration) (time.Duration, bool) {
+	for _, lost := range d.silentLosses(last.Client, last.Time, until) {
+		hit := func(e *entry) bool { return e.isRequest() && e.Client == last.Client && e.Sent <= lost && lost <= e.Time }
+		if !slices.ContainsFunc(d.entries, hit) {
+			return lost, true
+		}
+	}
+	return 0, false
 }
 
 // freed is the removal of another client's key that a request refers to, if that is absent during the violation.

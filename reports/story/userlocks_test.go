@@ -80,6 +80,12 @@ func TestCounterexamplesOfUserLocks(t *testing.T) {
 			twoClients + "faults: lose reply of c2>redis silent on c2 before EVAL\n",
 			checker.Liveness, `cause: c2's Lock .* got no reply to its request`, `not-woken`,
 		},
+		"handshake-lost": {
+			picklock.Lock{New: scripted(shortTTL)},
+			twoClients + "retries: 1\nfaults: |\n  lose reply of c2>redis on c2 before EVAL\n" +
+				"  lose reply of c2>redis silent on c2 before HELLO #2\n",
+			checker.Liveness, `cause: c2's Lock .* got no reply while it reconnected`, `not-woken`,
+		},
 		"only-errors": {
 			picklock.Lock{New: scripted(shortTTL)},
 			"clients: 1\nprogram: {c1: [wait 100ms, lock, work 5ms, unlock, repeat]}\nfaults: lose release of c1\n",
