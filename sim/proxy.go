@@ -59,3 +59,27 @@ func (p *Process) proxyTimeout() time.Duration {
 	}
 	return longest.(func() time.Duration)()
 }
+
+type backOffKey struct{}
+
+type backOff struct{ from, to time.Duration }
+
+// BackOff records that the program's client library sleeps for a span before it retries.
+func (p Proxy) BackOff(span time.Duration) {
+	now := p.node.world.Now()
+	p.locals.Store(backOffKey{}, append(p.backOffs(), backOff{now, now + span}))
+}
+
+// LongestBackOff is the longest part of one BackOff that lies after a time.
+func (p Proxy) LongestBackOff(after time.Duration) (longest time.Duration) {
+	for _, b := range p.backOffs() {
+		longest = max(longest, b.to-max(b.from, after))
+	}
+	return longest
+}
+
+func (p Proxy) backOffs() []backOff {
+	stored, _ := p.locals.Load(backOffKey{})
+	list, _ := stored.([]backOff)
+	return list
+}

@@ -38,6 +38,7 @@
 //	write CONN CALL <BYTES> <STACK>
 //	keepalive CONN SPAN           how long a half-open connection lasts; 0 is for ever
 //	close CONN
+//	backoff SPAN                  the client library sleeps for this long before it retries
 //	return CALL ok|busy|cancelled|error <TEXT>
 //	                              after new, TEXT lists the handle's methods, "lost" if it reports losses,
 //	                              and NAME=true for its properties that are true

@@ -14,8 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/sim"
 )
 
-// maxTimeout is the longest timeout that a run waits for. A lock that takes longer to notice a half-open connection is
-// reported as stuck.
+// maxTimeout is the longest timeout or backoff that a run waits for. A lock that takes longer is reported as stuck.
 const maxTimeout = 2 * time.Minute
 
 const noTimer = -1
@@ -133,6 +132,8 @@ func (m *machine) perform(a *action, now time.Time) {
 		if c := m.callNumbered(a.id); c != nil {
 			c.perform(a, now)
 		}
+	case "backoff":
+		m.process.BackOff(min(micros(a.id), maxTimeout))
 	case "log":
 		m.process.Print(a.text)
 	case "abort":

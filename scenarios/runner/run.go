@@ -122,7 +122,7 @@ type run struct {
 	silenced    bool          // a fault left a connection half-open
 	overdue     time.Duration // how long after the heal a delayed message can still arrive
 	setBack     time.Duration // by how much clocks of servers were set back
-	patience    time.Duration // by how much clients wait longer than clientTimeout for answers that were lost
+	patience    time.Duration // what long timeouts and backoff of the clients add to the liveness bound
 	exchanges   []Exchange
 	frames      []Frame
 	settling    settling
@@ -379,16 +379,13 @@ func (r *run) play(w *sim.World) {
 		}
 	})
 	done := func() bool { return r.over() || r.unfinished == 0 && w.Now() >= r.scenario.Heal }
-	w.RunUntil(r.scenario.Until+r.scenario.Grace, done)
-	// Who still waits was perhaps served by nobody since the others stopped. To tell that from bad luck takes longer than
-	// a lock may take to recover.
-	longer := r.patience
-	if r.policy.ownClient {
-		longer += r.scenario.Grace
+	end := r.scenario.Until + r.scenario.Grace
+	w.RunUntil(end, done)
+	for !done() && end < r.extendedEnd() {
+		end = r.extendedEnd()
+		w.RunUntil(end, done)
 	}
-	if longer > 0 && !done() {
-		w.RunUntil(r.scenario.Until+r.scenario.Grace+longer, done)
-	}
+	r.patience += r.backOff()
 	r.recorder.lookAgain()
 	r.recorder.phase(history.WorkloadEnd)
 	r.end = w.Now()
@@ -399,6 +396,25 @@ func (r *run) play(w *sim.World) {
 	if r.schedule != nil {
 		r.decisions = r.schedule.Decisions()
 	}
+}
+
+// extendedEnd is when a run ends in which a client still waits. Perhaps nobody has served it since the others stopped,
+// and to tell that from bad luck takes longer than a lock may take to recover.
+func (r *run) extendedEnd() time.Duration {
+	end := r.scenario.Until + r.scenario.Grace + r.patience + r.backOff()
+	if r.policy.ownClient {
+		end += r.scenario.Grace
+	}
+	return end
+}
+
+// backOff is the longest sleep of a client library before a retry, after the heal. No lock can shorten it. One sleep is
+// enough, because the retry then finds the faults gone.
+func (r *run) backOff() (longest time.Duration) {
+	for _, c := range r.clients {
+		longest = max(longest, sim.Proxy{Process: c.process}.LongestBackOff(r.scenario.Heal))
+	}
+	return longest
 }
 
 // over reports whether the run is to be ended before its time.

@@ -4,11 +4,12 @@ import ctypes
 import datetime
 import gc
 import queue
+import sys
 import threading
 import time
 from collections.abc import Callable
 
-from . import patch, scheduler
+from . import patch, scheduler, stacks
 
 _SHORTEST_SLEEP = 1e-4  # seconds; sleep(0) in a loop must let time pass
 
@@ -29,6 +30,7 @@ def _nanoseconds(clock: int) -> int:
 def _sleep(seconds: float) -> None:
     if seconds < 0:
         raise ValueError("sleep length must be non-negative")
+    stacks.note_sleep(sys._getframe(1), seconds)
     scheduler.block(bool, seconds or _SHORTEST_SLEEP)
 
 

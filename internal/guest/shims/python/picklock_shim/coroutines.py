@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import inspect
+import sys
 from collections.abc import Callable
 from concurrent.futures import Future
 from typing import TYPE_CHECKING, Any
@@ -15,6 +16,7 @@ if TYPE_CHECKING:
 
 _create_task = asyncio.BaseEventLoop.create_task
 _log_exception = asyncio.BaseEventLoop.default_exception_handler
+_sleep = asyncio.sleep
 
 
 def _create_named_task(loop: asyncio.BaseEventLoop, coroutine: Any, **options: Any) -> asyncio.Task[Any]:
@@ -35,7 +37,13 @@ def _handle_exception(loop: asyncio.BaseEventLoop, context: dict[str, Any]) -> N
     _log_exception(loop, context)
 
 
+async def _noted_sleep(delay: float, result: Any = None) -> Any:
+    stacks.note_sleep(sys._getframe(1), delay)
+    return await _sleep(delay, result)
+
+
 def install() -> None:
+    patch(asyncio, sleep=_noted_sleep)
     patch(asyncio.BaseEventLoop, create_task=_create_named_task, default_exception_handler=_handle_exception)
 
 

@@ -16,6 +16,7 @@ _SHIM = os.path.dirname(os.path.dirname(__file__))
 _STANDARD = os.path.dirname(os.__file__)
 _INSTALLED = re.compile(r".*/(?:site|dist)-packages/")
 _CLIENT = re.compile(r"(redis|valkey)/(?!(asyncio/)?lock\.py)|kazoo/(?!recipe/)|async_timeout/")
+_RETRY = re.compile(r"/(redis|valkey)/(asyncio/)?retry\.py$")
 
 # What these say is wrong with the code, like a panic in Go. Any other exception is the error result of a call.
 _DEFECTS = (
@@ -49,6 +50,17 @@ def _is_own(path: str) -> bool:
 def site() -> str:
     """The lock's own frames on the running stack."""
     return _format(entry for entry in traceback.walk_stack(sys._getframe()) if _is_own(entry[0].f_code.co_filename))
+
+
+def note_sleep(caller: FrameType, seconds: float) -> None:
+    """Reports a sleep that is the backoff of a client library."""
+    if _is_retry(caller.f_code.co_filename):
+        scheduler.machine.send(f"backoff {int(min(seconds, 1e7) * 1e6)}")
+
+
+@functools.cache
+def _is_retry(path: str) -> bool:
+    return bool(_RETRY.search(path))
 
 
 def _format(frames: Iterable[tuple[FrameType, int]]) -> str:
