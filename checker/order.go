@@ -312,7 +312,7 @@ func (tl *Timeline) overtaken(log *lockLog, p *place, later []*place, n int, f *
 	if len(clients) == 1 {
 		them, they = "it", "it"
 	}
-	outcome, times := "was left waiting while "+they+" got in", ""
+	outcome, times := "was left waiting while "+they+" acquired the lock", ""
 	if p.entered {
 		outcome = "acquired it after " + them
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/internal/table"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -98,10 +99,10 @@ func listScenario(out io.Writer, s *scenarios.Scenario) {
 func expectationText(e scenarios.Expectation) string {
 	var parts []string
 	for _, find := range e.Find {
-		parts = append(parts, fmt.Sprintf("%s in %d", find.What, find.Within))
+		parts = append(parts, find.What+" in "+quantity.Plural(find.Within, "seed"))
 	}
 	if len(parts) > 0 {
-		return "must find " + strings.Join(parts, ", ") + " seeds"
+		return "must find " + strings.Join(parts, ", ")
 	}
 	return "holds"
 }

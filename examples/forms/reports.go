@@ -30,7 +30,7 @@ var KnownBugs = []KnownBug{
 		{"Redisson", "redisson/redisson#1104,2099", "a dead waiter at the head of the queue blocks the rest"},
 	}},
 	{"channel", fallback, []Report{
-		{"Redisson", "redisson/redisson#2883,3730", "no message tells that a lease is over, so the waiters sleep on"},
+		{"Redisson", "redisson/redisson#2883,3730", "lease expiry publishes no message, so waiters are not woken"},
 	}},
 	{"signal", fallback, []Report{
 		{"Redisson", "redisson/redisson#5761", "a waiter that leaves uses up the signal, and the next one sleeps on"},
@@ -64,19 +64,19 @@ var KnownBugs = []KnownBug{
 	}},
 	{"renewing", refusedRenewal, []Report{
 		{"redislock", "bsm/redislock#88", "a hold that is gone is refreshed again and again while its holder works on"},
-		{"cozy-stack", "linagora/cozy-stack#4911", "the worker is not told that the renewal was refused"},
+		{"cozy-stack", "linagora/cozy-stack#4911", "the worker is not notified that the renewal was refused"},
 	}},
 	{"wrapped", fullWait, []Report{
 		{"redislock", "bsm/redislock#28,74", "a waiter gives up after one lease, whatever its timeout"},
 	}},
 	{"hash", threadInName, []Report{
-		{"redislock", "bsm/redislock#51", "two workers with the same token both get in"},
+		{"redislock", "bsm/redislock#51", "two workers with the same token both acquire the lock"},
 	}},
 	{"wrapped", contextOfRelease, []Report{
 		{"ncps", "kalbasit/ncps#913", "the unlock uses the context of a request that has ended"},
 	}},
 	{"deadline", serversClock, []Report{
-		{"machinery", "RichardKnop/machinery#741", "each worker judges the deadline by its own clock"},
+		{"machinery", "RichardKnop/machinery#741", "each worker checks the deadline against its own clock"},
 		{"retools", "bbangert/retools#18", "a client whose clock is ahead takes a live lock over"},
 		{"redis-lock", "errorception/redis-lock#30", "how long a dead lock lives depends on the clocks of two machines"},
 	}},
@@ -125,7 +125,7 @@ var KnownBugs = []KnownBug{
 		{"Spring", "spring-projects/spring-integration#8572,11044,11113", "two threads of one process count as one owner"},
 	}},
 	{"wrapped", timeForTry, []Report{
-		{"Spring", "spring-projects/spring-integration#1863,1913", "a try that may not wait never gets in"},
+		{"Spring", "spring-projects/spring-integration#1863,1913", "a try with a zero timeout never succeeds"},
 	}},
 	{"string", ownerOnRelease, []Report{
 		{"ShedLock", "lukas-krecan/ShedLock#2584", "a job that took too long deletes the lock of the next one"},
@@ -162,7 +162,7 @@ var KnownBugs = []KnownBug{
 	{"zk-nested", failedRenewal, []Report{
 		{"Curator", "apache/curator#727", "a holder that is partitioned works on while the next one enters"},
 		{"Vespa", "vespa-engine/vespa#3340", "a new session takes over quietly, and the holder works on without the lock"},
-		{"go-zookeeper, libkv", "samuel/go-zookeeper#20 docker/libkv#156", "a holder is never told that its lock is gone"},
+		{"go-zookeeper, libkv", "samuel/go-zookeeper#20 docker/libkv#156", "a holder is never notified of a lost lock"},
 	}},
 	{"zk-queue", leaveQueue, []Report{
 		{"Curator", "apache/curator#600", "a thread that is interrupted leaves its node in the queue"},
@@ -198,7 +198,7 @@ var KnownBugs = []KnownBug{
 	}},
 	{"zk-queue", sessionWakes, []Report{
 		{"Twitter Commons", "twitter-archive/commons#20", "a waiter ignores that its session has ended, and sleeps on"},
-		{"etcd", "etcd-io/etcd#19597", "a waiter whose lease has ended is not told"},
+		{"etcd", "etcd-io/etcd#19597", "a waiter whose lease has expired is not notified"},
 	}},
 	{"zk-queue", watchedNodeExists, []Report{
 		{"Helix", "apache/helix#44", "the node before goes while it is about to be watched, and the waiter sleeps on"},
@@ -214,7 +214,7 @@ var KnownBugs = []KnownBug{
 		{"etcd", "etcd-io/etcd#11456,9921,11429", "a waiter gets the lock after its own lease has ended"},
 	}},
 	{"renewing", failedRenewal, []Report{
-		{"Consul", "hashicorp/consul#18271,8736", "renewals fail, and the holder is not told for minutes"},
+		{"Consul", "hashicorp/consul#18271,8736", "renewals fail, and the holder is not notified for minutes"},
 	}},
 	{"alarm", stopOnUnlock, []Report{
 		{"Consul", "hashicorp/consul#4935", "the holder has given up, and the renewal goes on"},
@@ -248,7 +248,7 @@ var OtherReports = []Unbuilt{
 	},
 	{
 		Report{"redsync", "go-redsync/redsync#149", "each server that restarts empty is lost to the extension"},
-		"a hold may end when servers lose their keys, if its holder is told",
+		"a hold may end when servers lose their keys, if its holder is notified",
 	},
 	{
 		Report{"Hazelcast", "hazelcast/hazelcast#15927,14961", "members that rejoin keep the lock of a dead one"},

@@ -83,13 +83,13 @@ var pubSubAblations = []impl.Ablation{
 		"wake all waiters and can be stale; two holders (S3)"},
 	{Name: publishBeforeDelete, About: "unlock publishes before it deletes, so the woken waiter finds the key and " +
 		"sleeps again (S4)"},
-	{Name: brokenSubscriptionIgnored, About: "a waiter does not notice that its subscription has ended: it misses what " +
-		"is published from then on (S5)"},
+	{Name: brokenSubscriptionIgnored, About: "a waiter does not notice that its subscription has ended, so it misses " +
+		"all later messages (S5)"},
 }
 
 var redlockAblations = []impl.Ablation{
-	{Name: halfIsEnough, About: "half of the servers, rounded down, is enough to win: two attempts may both have that " +
-		"many; two holders (M1)"},
+	{Name: halfIsEnough, About: "the quorum is half of the servers, rounded down, so two clients can both reach " +
+		"it; two holders (M1)"},
 	{Name: answersCounted, About: "votes are counted per reply, so a retried server counts twice; two holders (M1)"},
 	{Name: noValidityCheck, About: "the lease is counted from the last reply, by when the first keys may have " +
 		"expired; two holders (M3)"},
@@ -101,8 +101,8 @@ var redlockAblations = []impl.Ablation{
 		"lease (M6)"},
 	{Name: cleanupOfGrantedOnly, About: "a failed attempt releases only acknowledged keys, so a key whose reply was " +
 		"lost stays for a lease (M7)"},
-	{Name: idReused, About: "all attempts of one call use one value: the late release of a failed one deletes the keys " +
-		"of the one that won; two holders (M8)"},
+	{Name: idReused, About: "all attempts of a call share one value, so the delayed cleanup of a failed attempt " +
+		"deletes the keys of the successful one; two holders (M8)"},
 	{Name: releaseWithoutCompare, About: "unlock does not check the owner, so a delayed one deletes the next " +
 		"holder's key; two holders (M9)"},
 	{Name: extensionWithoutQuorum, About: "with renew=on: a renewal on one server counts as success, while the other " +

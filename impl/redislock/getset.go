@@ -41,13 +41,13 @@ func getSetEntry() impl.Entry {
 	return impl.Entry{
 		Name:       "redis/getset",
 		Backend:    "redis",
-		About:      "the published reentrant lock on SETNX, GET and GETSET with a time server; broken, kept as it is",
+		About:      "the GETSET lock: reentrant, built on SETNX, GET, GETSET and a time server; its bugs are preserved",
 		Guarantees: impl.Guarantees{Reentrant: true},
 		TimeServer: true,
 		Knobs: []impl.Knob{
 			{Name: "time-timeout", Default: "2s", About: "the timeout of a request to the time server"},
-			{Name: "time-published", Default: "off", About: "ask for the time as the published client does: on one " +
-				"connection for good, whose end makes it return its own machine's clock once"},
+			{Name: "time-published", Default: "off", About: "on: use the original time client, which keeps one " +
+				"connection and never reconnects; when that closes, it returns the local time once"},
 		},
 		New: func(env impl.Environment, s impl.Settings) (impl.Lock, error) { return NewGetSet(env, s) },
 	}

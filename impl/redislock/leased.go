@@ -19,9 +19,9 @@ import (
 
 // leaseKnobs are the knobs of every leased lock here.
 var leaseKnobs = []impl.Knob{
-	{Name: "retry", Default: "10ms", About: "the first pause between two attempts; each further pause is twice as long"},
-	{Name: "retry-max", Default: "160ms", About: "the longest pause between two attempts"},
-	{Name: "drift", Default: "10000", About: "how much a clock may go wrong, in parts per million of the lease"},
+	{Name: "retry", Default: "10ms", About: "the initial backoff between attempts; it doubles each time"},
+	{Name: "retry-max", Default: "160ms", About: "the maximum backoff between attempts"},
+	{Name: "drift", Default: "10000", About: "the clock drift allowance, in parts per million of the lease"},
 }
 
 // leased is what the leased locks here have in common: their clock, how they wait, and the hold of one owner. Each says

@@ -32,7 +32,7 @@ func pubSubEntry() impl.Entry {
 	return impl.Entry{
 		Name:       "redis/pubsub",
 		Backend:    "redis",
-		About:      "SET NX PX whose waiters subscribe to a channel and are woken by the unlock",
+		About:      "SET NX PX with pub/sub: waiters subscribe to a channel, and unlock publishes to it",
 		Guarantees: impl.Guarantees{Fenced: true, Leased: true, NotifiesLoss: true},
 		Knobs:      setNXEntry().Knobs,
 		Ablations:  pubSubAblations,

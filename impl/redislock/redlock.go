@@ -50,8 +50,8 @@ func redlockEntry() impl.Entry {
 		About:      "Redlock: the key on a majority of several independent servers, with optional renewal",
 		Guarantees: impl.Guarantees{Leased: true, NotifiesLoss: true},
 		Knobs: append([]impl.Knob{
-			{Name: "renew", Default: "off", About: "on: extend the lease in the background every third of it"},
-			{Name: "ask", Default: "parallel", About: "parallel: ask all servers at once; sequential: one after the other"},
+			{Name: "renew", Default: "off", About: "on: renew in the background, three times per lease"},
+			{Name: "ask", Default: "parallel", About: "parallel: query all servers at once; sequential: one at a time"},
 			{Name: "ask-timeout", Default: "50ms", About: "how long to wait for one server's reply"},
 		}, leaseKnobs...),
 		Ablations: redlockAblations,

@@ -47,7 +47,7 @@ func repairedEntry() impl.Entry {
 	return impl.Entry{
 		Name:       "redis/getset-repaired",
 		Backend:    "redis",
-		About:      "the published lock's record and calls with every transition atomic, checked and fenced",
+		About:      "the GETSET lock's value format and API, with atomic scripts, validity checks and fencing tokens",
 		Guarantees: impl.Guarantees{Reentrant: true, Fenced: true, Leased: true, NotifiesLoss: true},
 		Knobs:      leaseKnobs,
 		Ablations:  repairedAblations,

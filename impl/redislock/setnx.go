@@ -40,7 +40,7 @@ func setNXEntry() impl.Entry {
 		About:      "SET NX PX and compare-and-delete, with a fencing token and optional renewal",
 		Guarantees: impl.Guarantees{Fenced: true, Leased: true, NotifiesLoss: true},
 		Knobs: append([]impl.Knob{
-			{Name: "renew", Default: "off", About: "on: extend the lease in the background every third of it"},
+			{Name: "renew", Default: "off", About: "on: renew in the background, three times per lease"},
 		}, leaseKnobs...),
 		Ablations: setNXAblations,
 		New:       func(env impl.Environment, s impl.Settings) (impl.Lock, error) { return NewSetNX(env, s) },

@@ -25,11 +25,11 @@ const (
 )
 
 var repairedAblations = []impl.Ablation{
-	{Name: errorEnters, About: "an error or the end of the context ends Lock as if the lock had been won; two " +
+	{Name: errorEnters, About: "Lock reports success after an error or a cancelled context; two " +
 		"holders (Z1, Z13, Z15)"},
-	{Name: waitIgnored, About: "a timed try succeeds when its time is over; two holders (Z2)"},
+	{Name: waitIgnored, About: "a timed try reports success when it times out; two holders (Z2)"},
 	{Name: noRecheck, About: "any wake-up counts as the release, although the predecessor may have left the queue or " +
-		"a connection come back; two holders (Z3, Z4)"},
+		"the client may have reconnected; two holders (Z3, Z4)"},
 	{Name: absentEnters, About: "a predecessor that is gone before it is watched is assumed to have been the last " +
 		"one; two holders (Z5)"},
 	{Name: ownNodeUnverified, About: "after an unlock of unknown outcome the client assumes that its node is still " +
@@ -39,8 +39,8 @@ var repairedAblations = []impl.Ablation{
 	{Name: noLossReport, About: "a lost hold is not reported: the channel stays open and unlock returns nil (Z8)"},
 	{Name: ownerBlind, About: "all threads of one lock object share its hold, release each other's, and wait for " +
 		"each other's calls; two holders (Z9, Z10, Z21)"},
-	{Name: stringOrder, About: "nodes are put in order as strings: another prefix, or a number past the end of the " +
-		"counter, sorts in front of the holder; two holders (Z11, Z12)"},
+	{Name: stringOrder, About: "nodes are sorted as strings, so another prefix or an overflowed sequence number " +
+		"sorts before the holder; two holders (Z11, Z12)"},
 	{Name: eventBeforeWait, About: "an event between setting a watch and waiting for it is lost, which blocks the " +
 		"waiter and the queue behind it (Z16)"},
 	{Name: createUntracked, About: "a node whose create reply was lost is not searched for, so its client waits " +

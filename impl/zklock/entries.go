@@ -17,7 +17,7 @@ func Entries() []impl.Entry {
 	return []impl.Entry{fairEntry(), pollingEntry(), repairedEntry(), goZooKeeperEntry()}
 }
 
-var nodeKnob = impl.Knob{Name: "node", Default: "lock-", About: "how the names of the lock's nodes begin"}
+var nodeKnob = impl.Knob{Name: "node", Default: "lock-", About: "the name prefix of the lock's nodes"}
 
 // place is where a lock stands and what it stands on: what all locks here are made from.
 type place struct {

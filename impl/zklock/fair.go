@@ -50,11 +50,11 @@ func fairEntry() impl.Entry {
 	return impl.Entry{
 		Name:       "zk/fair",
 		Backend:    "zookeeper",
-		About:      "the published lock on a queue of sequential nodes with watches; broken, kept as it is",
+		About:      "the original fair lock: a queue of sequential nodes with watches; its bugs are preserved",
 		Guarantees: impl.Guarantees{Reentrant: true, Fair: true},
 		Knobs: []impl.Knob{nodeKnob, aclKnob, {
 			Name: "latch-delay", Default: "100us",
-			About: "how long a thread takes from setting its watch to making the latch that the watch opens",
+			About: "the delay between setting a watch and creating the latch that the watch opens",
 		}},
 		New: func(env impl.Environment, s impl.Settings) (impl.Lock, error) { return NewFair(env, s) },
 	}

@@ -28,11 +28,11 @@ func pollingEntry() impl.Entry {
 	return impl.Entry{
 		Name:    "zk/polling",
 		Backend: "zookeeper",
-		About:   "one ephemeral node, and everybody tries to make it again and again",
+		About:   "a single ephemeral node, which waiters try to create at a fixed interval",
 		Knobs: []impl.Knob{
 			nodeKnob,
 			aclKnob,
-			{Name: "interval", Default: "100ms", About: "the pause between two attempts"},
+			{Name: "interval", Default: "100ms", About: "the delay between attempts"},
 		},
 		New: func(env impl.Environment, s impl.Settings) (impl.Lock, error) { return NewPolling(env, s) },
 	}

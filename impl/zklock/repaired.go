@@ -48,14 +48,14 @@ func repairedEntry() impl.Entry {
 	return impl.Entry{
 		Name:       "zk/fair-repaired",
 		Backend:    "zookeeper",
-		About:      "the published fair lock's nodes and calls with every place proved, leased and fenced",
+		About:      "the nodes and API of zk/fair, with verified queue positions, a lease and fencing tokens",
 		Guarantees: impl.Guarantees{Reentrant: true, Fenced: true, Leased: true, Fair: true, NotifiesLoss: true},
 		Knobs: []impl.Knob{
 			nodeKnob,
 			aclKnob,
-			{Name: "drift", Default: "10000", About: "how much a clock may go wrong, in parts per million of the lease"},
-			{Name: "retry", Default: "50ms", About: "the first pause after a failure; each further pause is twice as long"},
-			{Name: "retry-max", Default: "1s", About: "the longest pause after a failure"},
+			{Name: "drift", Default: "10000", About: "the clock drift allowance, in parts per million of the lease"},
+			{Name: "retry", Default: "50ms", About: "the initial backoff after a failure; it doubles each time"},
+			{Name: "retry-max", Default: "1s", About: "the maximum backoff after a failure"},
 		},
 		Ablations: repairedAblations,
 		New:       func(env impl.Environment, s impl.Settings) (impl.Lock, error) { return NewRepaired(env, s) },
