@@ -1,6 +1,7 @@
 package guest
 
 import (
+	"encoding/json"
 	"flag"
 	"os"
 	"path"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim"
 )
 
 var runs = flag.Int("runs", 4, "runs of each lock in TestExamples")
@@ -34,6 +36,11 @@ func (g *Guest) named(name string) Lock {
 		own := path.Base(l.Entry.Name)
 		return strings.EqualFold(own, name) || own == "lock"+name
 	})]
+}
+
+func (l Lock) scenario(name string) *scenarios.Scenario {
+	suite := l.Description.Suite()
+	return suite[slices.IndexFunc(suite, func(s *scenarios.Scenario) bool { return s.Name == name })]
 }
 
 // play returns the hash of a run, and the property that it violates, if any.
@@ -65,8 +72,7 @@ func TestPairs(t *testing.T) {
 				{"BrokenWatchdogWithoutAlarm", "Watchdog", "election"},
 			} {
 				broken, correct := s.named(pair.broken), s.named(pair.correct)
-				suite := broken.Description.Suite()
-				scenario := suite[slices.IndexFunc(suite, func(s *scenarios.Scenario) bool { return s.Name == pair.scenario })]
+				scenario := broken.scenario(pair.scenario)
 				seed, violated := uint64(0), ""
 				for violated == "" && seed < uint64(scenario.Seeds) {
 					seed++
@@ -144,5 +150,22 @@ func playTwice(t *testing.T, lock, again Lock, correct bool, repeated int) {
 		if hash, _ := play(t, again, scenarioOf(i), uint64(i+1)); hash != hashes[i] {
 			t.Errorf("%s seed %d is nondeterministic", scenarioOf(i).Name, i+1)
 		}
+	}
+}
+
+// Curator reads the ensemble's members in the background after it reconnects. That request has no line in the lock.
+func TestCuratorEvidence(t *testing.T) {
+	lock := start(t, example(t, "java/Curator.java")).named("Mutex")
+	runner.Register(lock.Entry)
+	outcome, err := runner.Run(t, runner.Setup{
+		Scenario: lock.scenario("session-expiry"), Implementation: lock.Entry.Name, Seed: 1, Trace: sim.Full,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	evidence, err := json.Marshal(outcome.Evidence)
+	if text := string(evidence); err != nil || !strings.Contains(text, "LockInternals.java") ||
+		strings.Contains(text, "/zookeeper/config") {
+		t.Errorf("want the lock's requests only, got (%v) %.2000s", err, text)
 	}
 }

@@ -81,7 +81,7 @@ func (o *Observer) Tap(point sim.Point, m *sim.Message, current any) {
 func (o *Observer) sent(s server, m *sim.Message, current any) {
 	o.clients[m.Conn()] = m.Client().Name()
 	for _, args := range m.Requests() {
-		if isHousekeeping(args[0]) {
+		if isHousekeeping(args...) {
 			continue
 		}
 		e := o.entry(evidence.Unanswered, m.Server().Name())
@@ -92,8 +92,10 @@ func (o *Observer) sent(s server, m *sim.Message, current any) {
 	}
 }
 
-func isHousekeeping(command string) bool {
-	switch strings.ToUpper(command) {
+func isHousekeeping(args ...string) bool {
+	switch strings.ToUpper(args[0]) {
+	case "GETDATA": // Curator follows the ensemble's members
+		return len(args) > 1 && args[1] == "/zookeeper/config"
 	case "PING", "HELLO", "CLIENT", "AUTH", "SELECT", "SENTINEL", "CLUSTER", "COMMAND", "CONNECT", "SETWATCHES",
 		"SETWATCHES2":
 		return true

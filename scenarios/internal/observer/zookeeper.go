@@ -47,7 +47,7 @@ func (s *zooKeeperServer) request(x zookeeper.Executed, before int64) {
 		s.sessions[x.Session] = client
 	}
 	switch op := x.Op.String(); {
-	case x.Again || isHousekeeping(op):
+	case x.Again || isHousekeeping(op, x.Path):
 	case op == "expire":
 		e := s.entry(evidence.Expired, s.name)
 		e.Client, e.After, e.Changes = s.sessions[x.Session], before, s.inspect()
