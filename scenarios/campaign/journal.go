@@ -86,6 +86,31 @@ type journalScenario struct {
 	Text string `json:"text"`
 }
 
+func (s journalScenario) parse() (*scenarios.Scenario, error) {
+	name := s.Word
+	if !s.Own {
+		name += ".yaml"
+	}
+	return scenarios.Parse(name, []byte(s.Text))
+}
+
+// same ignores the descriptions of a built-in scenario, which a later release may have reworded.
+func (s journalScenario) same(other journalScenario) bool {
+	return s == other || !s.Own && !other.Own && s.Word == other.Word && s.withoutProse() == other.withoutProse()
+}
+
+func (s journalScenario) withoutProse() string {
+	scenario, err := s.parse()
+	if err != nil {
+		return s.Text
+	}
+	scenario.About = ""
+	for i := range scenario.Implementations {
+		scenario.Implementations[i].Why = ""
+	}
+	return string(scenario.YAML())
+}
+
 // documentOf is what a campaign's journal says of it.
 func documentOf(c *Campaign, b Build) journalDocument {
 	d := journalDocument{
@@ -306,11 +331,7 @@ func (j *Journal) Campaign() (*Campaign, error) {
 		}
 	}
 	for _, kept := range d.Scenarios {
-		name := kept.Word
-		if !kept.Own {
-			name += ".yaml"
-		}
-		s, err := scenarios.Parse(name, []byte(kept.Text))
+		s, err := kept.parse()
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", j.dir, err)
 		}
@@ -335,7 +356,7 @@ func (d journalDocument) fits(other journalDocument) error {
 		return differ("the versions of picklock", d.Build.Version, other.Build.Version)
 	case d.Build.Sum != other.Build.Sum:
 		return errors.New("it was started by another build, whose results could differ")
-	case !slices.Equal(d.Scenarios, other.Scenarios):
+	case !slices.EqualFunc(d.Scenarios, other.Scenarios, journalScenario.same):
 		return errors.New("the scenarios differ, or what is in their files")
 	case !slices.Equal(d.Implementations, other.Implementations):
 		return differ("the implementations", fmt.Sprint(d.Implementations), fmt.Sprint(other.Implementations))

@@ -311,3 +311,22 @@ func FuzzJournal(f *testing.F) {
 		}
 	})
 }
+
+func TestOnlyProseOfBuiltInScenariosMayChange(t *testing.T) {
+	const text = "name: s\nabout: old\nclients: 2\nprogram: {others: [lock, unlock]}\n" +
+		"implementations: {redis/setnx-px: {why: old}}\n"
+	for _, c := range []struct {
+		from, to  string
+		own, same bool
+	}{
+		{"old", "new", false, true},
+		{"old", "new", true, false},
+		{"clients: 2", "clients: 3", false, false},
+		{"clients", "unreadable", false, false},
+	} {
+		stored := journalScenario{"s", c.own, text}
+		if stored.same(journalScenario{"s", c.own, strings.ReplaceAll(text, c.from, c.to)}) != c.same {
+			t.Errorf("wrong for %+v", c)
+		}
+	}
+}
