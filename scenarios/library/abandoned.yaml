@@ -1,7 +1,7 @@
 name: abandoned
 about: >
-  The last one to use a lock crashes while it holds, and nobody ever asks for that lock again. What is left behind must
-  go away by itself, or a server fills with the names of locks that nobody uses any more.
+  The last client to use a lock crashes as it acquires it, and no client requests the lock again. The key must expire by
+  itself, or unused keys accumulate on the server.
 lock: {name: job, lease: 500ms}
 clients: 3
 program:
@@ -15,7 +15,7 @@ grace: 1s
 implementations:
   redis/getset:
     find: {R20: 20, liveness: 20}
-    why: the deadline is in the value, so Redis does not know of it
+    why: the deadline is stored in the value, and the key has no TTL
   redis/getset-repaired: {}
   redis/setnx-px: {}
   redis/getset-repaired!record-without-ttl:

@@ -1,7 +1,7 @@
 name: alike-identities
 about: >
-  The owners are threads 1, 11 and 111 of one process, so that the name of each begins with that of another. Whoever
-  compares less than all of a name takes one for the other.
+  The owners are threads 1, 11 and 111 of one process, so their IDs are prefixes of each other. A lock that compares
+  only part of an ID confuses them.
 lock: {name: job, lease: 2s}
 clients: 3
 identity: prefixes

@@ -1,8 +1,7 @@
 name: cancelled-acquire
 about: >
-  The call of a client is cancelled when its request to acquire has been executed and the answer has not arrived. In
-  half of the seeds the call that would clean up is cancelled too. What is left behind must not block the others until
-  the lease ends.
+  An acquire times out after its request is executed and before the reply arrives. In half of the seeds a second
+  client's call is cancelled too. A leftover key must not block the other clients until the lease expires.
 lock: {name: job, lease: 2s}
 clients: 3
 program:
@@ -20,7 +19,7 @@ implementations:
       cancel call of c1 as timeout on c1 after SETNX
       maybe 1/2 cancel call of c2 on c2 before GET #1..6
     find: {R16: 20, liveness: 20}
-    why: nothing takes back what an acquisition has written whose caller has gone
+    why: a cancelled acquire does not delete the key that it wrote
   redis/getset-repaired: {}
   redis/setnx-px: {}
   redis/getset-repaired!no-cleanup-after-unknown:

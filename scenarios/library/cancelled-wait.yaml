@@ -1,6 +1,6 @@
 name: cancelled-wait
 about: >
-  The call of the next in line is cancelled while it waits. The published lock returns as if it had been let in.
+  The acquire of the next waiter in the queue is cancelled. zk/fair returns as if it had acquired the lock.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 3
@@ -15,7 +15,7 @@ grace: 3s
 implementations:
   zk/fair:
     find: {mutual-exclusion: 20}
-    why: an interrupt ends the wait and nothing looks whether the turn has come
+    why: an interrupt ends the wait, and Lock reports success without checking the queue
   zk/fair-repaired: {}
   zk/polling:
     faults: |

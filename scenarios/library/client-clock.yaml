@@ -1,7 +1,7 @@
 name: client-clock
 about: >
-  The clock of one client is ahead. A lock that lets each client judge deadlines by its own clock is taken over early; a
-  lock that leaves that to the server does not notice.
+  One client's clock is ahead by more than the lease. If clients check expiry against their own clocks, it takes over a
+  valid lock. Locks that use a server's clock are unaffected.
 lock: {name: job, lease: 1s}
 clients: 3
 program:

@@ -1,8 +1,7 @@
 name: clock-unit
 about: >
-  One client takes seconds for milliseconds when it reads its clock. A lock that lets each client judge deadlines by its
-  own clock writes deadlines that were over long ago, and is taken over at once; a lock that leaves that to the server
-  does not notice.
+  One client's clock returns seconds where milliseconds are expected. If clients use their own clocks, it writes
+  deadlines far in the past and its lock is taken over at once. Locks that use a server's clock are unaffected.
 lock: {name: job, lease: 1s}
 clients: 3
 program:

@@ -1,7 +1,7 @@
 name: dead-on-arrival
 about: >
-  The request to acquire stays in the network for longer than the lease. The deadline in the record was computed before,
-  so it has passed when the record is written, and the client does not look at it again.
+  An acquire is delayed for longer than the lease, so the lock has expired when the call returns. For the GETSET lock,
+  which computes its deadline before sending, the request is delayed; for the other locks, the reply.
 lock: {name: job, lease: 300ms}
 clients: 3
 program:
@@ -15,7 +15,7 @@ grace: 1s
 implementations:
   redis/getset:
     find: {R4: 50, mutual-exclusion: 50}
-    why: nothing is checked after success
+    why: the deadline is not checked after a successful acquire
   redis/getset-repaired: &slow-answer
     faults: |
       delay reply of c1>redis by 350ms..600ms on c1 before EVAL or on c1 before EVALSHA #2

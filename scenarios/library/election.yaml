@@ -1,7 +1,8 @@
 name: election
 about: >
-  Clients elect a leader by a lock that renews itself. The leader is cut off, or crashes, and another takes its place. It
-  leads until the lock tells that it is lost: that has to come before the other is let in.
+  Clients elect a leader with a lock, which redis/setnx-px renews in the background. A leader is partitioned, and in
+  half of the seeds one crashes. A leader acts until its lock signals the loss, which must happen before the next leader
+  is elected.
 lock: {name: leader, lease: 300ms}
 clients: 3
 program:

@@ -1,7 +1,7 @@
 name: empty-restart
 about: >
-  The Redis machine comes back without its data while a holder works. Its record is gone, and so is the counter of the
-  tokens: nothing that a client or a resource can do makes up for that, only a server that keeps what it was told.
+  Redis restarts without its data while the lock is held. The lock key and the fencing token counter are both lost, so
+  neither the clients nor the resource can compensate; only persistence prevents this.
 lock: {name: job, lease: 1s}
 clients: 3
 program:
@@ -14,8 +14,8 @@ grace: 1500ms
 implementations:
   redis/getset:
     find: {mutual-exclusion: 50}
-    why: the server forgot who holds
+    why: the server lost the lock key
   redis/getset-repaired: &forgotten
     find: {mutual-exclusion: 50}
-    why: the server forgot who holds, and which tokens it gave out
+    why: the server lost the lock key and the fencing token counter
   redis/setnx-px: *forgotten

@@ -10,8 +10,8 @@
 # mutual exclusion is put to the test.
 name: envelope-clock
 about: >
-  The clock of the time server jumps ahead between the reading of a holder and that of a contender, as if the contender
-  asked another time server. A reading that is ahead by what is left of the lease makes a live record a dead one.
+  The time server's clock jumps forward between the holder's reading and a contender's, as if they used different time
+  servers. A jump of at least the remaining lease makes a valid lock look expired.
 lock: {name: job, lease: 10s}
 clients: 2
 network: 1ms
@@ -26,4 +26,4 @@ grace: 10s
 implementations:
   redis/getset:
     find: {R12: 1, mutual-exclusion: 1}
-    why: the lock believes its time source
+    why: the lock trusts its time source

@@ -9,8 +9,8 @@
 #     D = 1 - (lease - A) / (lease + 1 ms + 6 L)
 name: envelope-drift
 about: >
-  The clock of a holder runs too slow, so that it believes it holds for longer than its key lasts. A safety allowance
-  covers some of that.
+  The holder's clock runs slow, so it considers the lock held after its key has expired. The drift allowance covers only
+  part of the error.
 lock: {name: job, lease: 2s}
 clients: 2
 network: 1ms
@@ -27,4 +27,4 @@ implementations:
   redis/setnx-px:
     knobs: {retry: 10s, retry-max: 10s}
     find: {mutual-exclusion: 1}
-    why: the allowance is one percent of the lease, and the clock is wrong by two
+    why: the allowance is 1% of the lease, and the clock is 2% slow

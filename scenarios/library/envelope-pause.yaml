@@ -12,7 +12,8 @@
 # With the check no pause breaks it: the hold ends one lease after the client asked, whenever it learns of that.
 name: envelope-pause
 about: >
-  A client is paused between the execution of its request and the answer. When it wakes, much of its lease is over.
+  A client is paused after its acquire is executed and before the reply arrives. When it resumes, much of its lease has
+  elapsed.
 lock: {name: job, lease: 1s}
 clients: 2
 network: 1ms
@@ -30,4 +31,4 @@ implementations:
   redis/setnx-px!no-validity-check:
     knobs: {retry: 10s, retry-max: 10s}
     find: {mutual-exclusion: 1}
-    why: the hold is counted from the answer, and the key from the request
+    why: the client counts the lease from the reply, and the server from the request

@@ -8,8 +8,8 @@
 #     P = E - 11 L,    E = (floor((9 L + time-out) / tick) + 1) tick
 name: envelope-session
 about: >
-  A holder is paused with a write on its way out, past the end of its session. The write arrives when another holds
-  the lock.
+  A holder is paused as it sends a write, until after its session has expired. The write arrives while another client
+  holds the lock.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 2

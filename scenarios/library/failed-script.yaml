@@ -1,6 +1,6 @@
 name: failed-script
 about: >
-  A script on the server fails at one of its writes, and what it has written stays: a script is not rolled back.
+  A Lua script fails at one of its writes. Redis does not roll scripts back, so the earlier writes remain.
 lock: {name: job, lease: 2s}
 clients: 3
 program:
@@ -15,6 +15,5 @@ implementations:
   redis/getset-repaired:
     find: {liveness: 20}
     why: >
-      the record is written before the name of its hold, and an error that the server answers is taken to mean that
-      nothing was written
+      the lock key is written before the hold ID, and the client assumes that an error reply means nothing was written
   redis/setnx-px: {}

@@ -1,7 +1,7 @@
 name: failover-split
 about: >
-  A replica takes the place of the Redis primary with every write, but the old primary goes on for a while: who is still
-  connected to it gets a lock that others get from the new one.
+  A fully synchronized replica is promoted, but the old primary keeps serving for a while (split brain). Clients still
+  connected to it acquire the lock there, while others acquire it on the new primary.
 replicas: 1
 lock: {name: job, lease: 1s}
 clients: 4
@@ -16,4 +16,4 @@ grace: 2s
 implementations:
   redis/setnx-px:
     find: {R35: 50}
-    why: two primaries grant the lock, each by itself
+    why: two primaries grant the lock independently

@@ -1,7 +1,7 @@
 name: failover
 about: >
-  The Redis primary fails over to a replica right after it has granted the lock. The replica has not heard of that: the next
-  client gets the lock too.
+  The Redis primary fails over right after granting the lock. The promoted replica has not replicated the key, so a
+  second client acquires the lock too.
 replicas: 2
 lock: {name: job, lease: 1s}
 clients: 3
@@ -15,6 +15,6 @@ grace: 2s
 implementations:
   redis/getset-repaired: &forgotten
     find: {R14: 20}
-    why: the replica does not know who holds
+    why: replication is asynchronous, so the promoted replica lacks the lock key
   redis/pubsub: *forgotten
   redis/setnx-px: *forgotten

@@ -1,7 +1,6 @@
 name: foreign-key
 about: >
-  Somebody else keeps a list under the lock's name, and takes it away later. Until then nobody can get in, and nobody may
-  believe that he has.
+  A third party stores a list under the lock's key and later deletes it. Until then, no acquire may report success.
 lock: {name: job, lease: 500ms}
 clients: 2
 program:

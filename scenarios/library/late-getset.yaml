@@ -1,7 +1,7 @@
 name: late-getset
 about: >
-  A contender has read the dead record of a crashed holder, and its GETSET stays in the network. It arrives when a fresh
-  owner holds, or when the lock is free.
+  A waiter reads the expired lock of a crashed holder, and its GETSET is delayed. It arrives when the lock has a new
+  holder or is free. For the other locks an acquire script is delayed.
 lock: {name: job, lease: 500ms}
 clients: 4
 program:
@@ -18,7 +18,7 @@ grace: 300ms
 implementations:
   redis/getset:
     find: {R2: 200, R3: 100, mutual-exclusion: 50}
-    why: GETSET writes whatever it meets
+    why: GETSET overwrites the key unconditionally
   redis/getset-repaired: &delayed
     faults: |
       crash c1 on c1 after EVAL

@@ -1,7 +1,7 @@
 name: late-write
 about: >
-  A holder sends a write while it holds, and its machine is paused before the write is out. The write arrives when the
-  lease is over and another holds. The lock has done nothing wrong: only a resource that checks tokens can refuse it.
+  A holder is paused as it sends a write. The write arrives after the lease has expired, when another client has
+  acquired the lock. No lock can prevent this; only a resource that checks fencing tokens can reject the write.
 lock: {name: job, lease: 500ms}
 clients: 2
 program:

@@ -1,7 +1,6 @@
 name: lease-edge
 about: >
-  A holder is paused for a moment just before, at or just after the last millisecond of its lease, while it is about
-  to unlock.
+  A holder that is about to release is paused briefly, within milliseconds of the end of its lease.
 lock: {name: job, lease: 200ms}
 clients: 3
 program:
@@ -15,7 +14,7 @@ grace: 1s
 implementations:
   redis/getset:
     find: {mutual-exclusion: 50}
-    why: GET and DEL are two commands, and the lease may end between them
+    why: GET and DEL are separate commands, and the lease can expire between them
   redis/getset-repaired: &before
     faults: |
       pause c1 for 20ms..60ms at deadline of c1 -12ms..-3ms

@@ -1,7 +1,7 @@
 name: loser-blocks
 about: >
-  Contenders that make one attempt only race for a dead record. The loser's GETSET leaves its own record there, and it
-  goes away: for a whole lease nobody gets in, and nobody works.
+  Three clients race for an expired lock with one attempt each. A loser's GETSET overwrites the winner's value and the
+  loser leaves, so the lock is unused but blocked for a whole lease.
 lock: {name: job, lease: 1s}
 clients: 5
 program:
@@ -16,6 +16,6 @@ grace: 500ms
 implementations:
   redis/getset:
     find: {R19: 100, liveness: 100}
-    why: the loser of a GETSET race has written all the same
+    why: the loser of a GETSET race still overwrites the key
   redis/getset-repaired: {}
   redis/setnx-px: {}

@@ -1,7 +1,7 @@
 name: lost-reply
 about: >
-  The server executes a request and the reply is lost, so its client does not know the result: of an acquire, or
-  of an inner unlock that is then repeated.
+  The server executes a request and the reply is lost, so the client does not know the outcome. This hits an acquire, or
+  an inner release that is then retried.
 lock: {name: job, lease: 2s}
 clients: 3
 program:
@@ -16,7 +16,7 @@ grace: 500ms
 implementations:
   redis/getset:
     find: {R9: 50, R16: 50, mutual-exclusion: 50}
-    why: nothing tells a repeated request from a new one
+    why: a retried request is indistinguishable from a new one
   redis/getset-repaired:
     faults: &unanswered |
       maybe 1/2 lose reply of c1>redis on c1 before EVAL

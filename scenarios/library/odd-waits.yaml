@@ -1,6 +1,6 @@
 name: odd-waits
 about: >
-  Clients ask for the lock with waits that make no sense: none, less than none, and the longest that there is.
+  Clients acquire with edge-case timeouts: zero, negative and the maximum duration.
 lock: {name: job, lease: 1s}
 clients: 4
 program:
@@ -14,6 +14,6 @@ grace: 2s
 implementations:
   redis/getset:
     find: {truthful-refusal: 20}
-    why: where no time is left it refuses without having asked
+    why: with a negative timeout the acquire fails without contacting the server
   redis/getset-repaired: {}
   redis/setnx-px: {}

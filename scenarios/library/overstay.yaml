@@ -1,7 +1,7 @@
 name: overstay
 about: >
-  A section takes longer than the lease. Nothing goes wrong but that the lease ends, and a lock that does not make its
-  holder look at it lets the next one in beside it.
+  A critical section outlasts the lease, without any faults. If the holder does not check its lease, it overlaps with
+  the next holder.
 lock: {name: job, lease: 200ms}
 clients: 2
 program:
@@ -13,6 +13,6 @@ grace: 1s
 implementations:
   redis/getset:
     find: {R13: 20, mutual-exclusion: 20}
-    why: nothing makes a holder look at its lease
+    why: the holder does not check its lease
   redis/getset-repaired: {}
   redis/setnx-px: {}

@@ -1,7 +1,7 @@
 name: paused-holder
 about: >
-  A machine is paused for longer than the lease: the holder in its section, a contender between its GETSET and the
-  check of what it replaced, or a holder with a write on its way out.
+  A client is paused for longer than the lease: in its critical section, as it sends a write, or (GETSET lock only)
+  between a GETSET and the check of the old value. With the GETSET lock the first holder may also crash.
 lock: {name: job, lease: 500ms}
 clients: 4
 program:
@@ -19,7 +19,7 @@ grace: 1s
 implementations:
   redis/getset:
     find: {R11: 200, R13: 50, mutual-exclusion: 50}
-    why: nothing makes a holder look at its lease
+    why: the holder does not check its lease
   redis/getset-repaired: &stood-still
     faults: &stops |
       maybe 1/2 pause holder for 600ms..1200ms at 50ms..300ms

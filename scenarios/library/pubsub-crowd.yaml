@@ -1,7 +1,7 @@
 name: pubsub-crowd
 about: >
-  Several wait for one message. It wakes all of them, it may come late, when the lock has long been taken again, and it
-  may come twice.
+  Several waiters subscribe to the release message, which wakes all of them. It may be duplicated, or delayed until the
+  lock has a new holder.
 lock: {name: job, lease: 1s}
 clients: 4
 program:
@@ -15,6 +15,6 @@ until: 5s
 grace: 1200ms
 implementations:
   redis/pubsub:
-    why: a message is a reason to ask once more, and nothing else
+    why: a message only triggers another attempt
   redis/pubsub!message-is-grant:
     find: {mutual-exclusion: 20}

@@ -1,6 +1,6 @@
 name: pubsub-cut-off
 about: >
-  The connection over which a waiter listens breaks. What is published until it listens again it never hears.
+  A waiter's subscription connection breaks. It misses all messages published before it resubscribes.
 lock: {name: job, lease: 2s}
 clients: 2
 program:
@@ -13,6 +13,6 @@ until: 3s
 grace: 500ms
 implementations:
   redis/pubsub:
-    why: a waiter notices that it listens to nothing, asks once more and subscribes anew
+    why: the waiter detects the broken subscription, retries and resubscribes
   redis/pubsub!broken-subscription-ignored:
     find: {liveness: 20}

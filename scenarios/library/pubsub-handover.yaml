@@ -1,7 +1,7 @@
 name: pubsub-handover
 about: >
-  One waits for the message that the lock is free. Its subscription may come late: what was published before is heard
-  by nobody.
+  One waiter subscribes to the release message. Its SUBSCRIBE may be delayed, and it misses a message published before
+  then.
 lock: {name: job, lease: 2s}
 clients: 2
 program:
@@ -14,7 +14,7 @@ until: 3s
 grace: 500ms
 implementations:
   redis/pubsub:
-    why: a waiter asks once more when it has subscribed, and the unlock publishes in one step with the deletion
+    why: the waiter retries after subscribing, and unlock deletes and publishes atomically
   redis/pubsub!subscribe-late:
     find: {liveness: 50}
   redis/pubsub!publish-before-delete:

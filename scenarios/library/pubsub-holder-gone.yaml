@@ -1,6 +1,6 @@
 name: pubsub-holder-gone
 about: >
-  The holder dies. Its lease ends by itself, and nobody publishes that.
+  The holder crashes. Its lease expires, and no release message is published.
 lock: {name: job, lease: 500ms}
 clients: 3
 program:
@@ -13,6 +13,6 @@ until: 3s
 grace: 1s
 implementations:
   redis/pubsub:
-    why: a waiter sleeps no longer than the lease that it was refused for still ran
+    why: a waiter sleeps no longer than the holder's remaining lease
   redis/pubsub!no-fallback-timer:
     find: {liveness: 20}

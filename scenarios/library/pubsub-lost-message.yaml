@@ -1,6 +1,6 @@
 name: pubsub-lost-message
 about: >
-  The server publishes that the lock is free, and the message gets lost. Nobody sends it again.
+  The release message to a waiter is lost and is not redelivered.
 lock: {name: job, lease: 500ms}
 clients: 2
 program:
@@ -13,6 +13,6 @@ until: 3s
 grace: 700ms
 implementations:
   redis/pubsub:
-    why: the wait ends with the lease at the latest
+    why: the waiter retries when the holder's lease would expire, at the latest
   redis/pubsub!no-fallback-timer:
     find: {liveness: 20}

@@ -1,7 +1,7 @@
 name: race-dead-record
 about: >
-  As dead-record, but nobody knows when the lease ends: each contender asks for a moment, at some time within seconds. Two have
-  to meet the dead record within milliseconds of each other, so this is a matter for a strategy that steers to deadlines.
+  Like dead-record, but each contender tries for 120ms at a random time within 4s. Both must find the expired lock
+  within milliseconds of each other, so the scenario uses the deadline strategy.
 lock: {name: job, lease: 1s}
 clients: 3
 network: 500us..5ms
@@ -17,7 +17,7 @@ grace: 1s
 implementations:
   redis/getset:
     find: {R1: 50, mutual-exclusion: 50}
-    why: the loser of the race for the dead record ends up as its owner
+    why: the loser of the race for the expired lock ends up as its owner
   redis/getset-repaired: &first
     faults: |
       crash c1 on c1 after EVAL

@@ -1,8 +1,7 @@
 name: race-unlock
 about: >
-  A holder unlocks at some time within seconds, its lease ends within them, and others ask for the lock meanwhile. The
-  holder's release has to reach the server after the end of the lease, when another holds already. No message is lost and no clock is
-  wrong.
+  A holder releases at a random time while others try to acquire. The bug needs a release that reaches the server after
+  the lease has expired and another client has acquired the lock. There are no clock or network faults.
 lock: {name: job, lease: 1s}
 clients: 3
 network: 1ms..25ms

@@ -1,7 +1,7 @@
 name: redis-clock-back
 about: >
-  The clock of the Redis machine steps back while a record stands, so that the record of a holder that dies stays for
-  so much longer. No lock can help that, and nothing is broken by it.
+  The Redis clock steps back by 10s, and a holder crashes. A key written before the step expires that much later. No
+  lock can prevent the delay, and it is not a violation.
 lock: {name: job, lease: 1s}
 clients: 3
 program:

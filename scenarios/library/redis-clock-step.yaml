@@ -1,7 +1,7 @@
 name: redis-clock-step
 about: >
-  The clock of the Redis machine jumps forward while a holder works: its key expires early, and the next client gets in.
-  No lease lock can notice that by itself; the resource that checks tokens stays safe.
+  The Redis clock jumps forward while the lock is held, so the key expires early and another client acquires it. No
+  lease-based lock can detect this in time; a resource that checks fencing tokens stays safe.
 lock: {name: job, lease: 1s}
 clients: 3
 program:

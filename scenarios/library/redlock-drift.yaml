@@ -1,6 +1,6 @@
 name: redlock-drift
 about: >
-  The clock of the holder is slow and those of the servers are fast, each by less than what is kept back for that.
+  The holder's clock runs slow and the servers' clocks run fast. Their combined drift is within the drift allowance.
 servers: 3
 lock: {name: job, lease: 1s}
 clients: 3
@@ -18,7 +18,7 @@ grace: 2s
 implementations:
   redis/redlock:
     knobs: {retry: 1ms, retry-max: 2ms}
-    why: of each lease 1 % is kept back for the clocks
+    why: 1% of each lease is reserved for clock drift
   redis/redlock!no-drift-allowance:
     knobs: {retry: 1ms, retry-max: 2ms}
     find: {mutual-exclusion: 50}

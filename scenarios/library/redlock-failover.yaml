@@ -1,6 +1,7 @@
 name: redlock-failover
 about: >
-  Each of five servers has a replica. One fails over to a replica that has not heard of the holder, and the majority stands.
+  Each of five servers has a replica. One fails over to a replica that lacks the holder's key, and the holder still has
+  a majority.
 servers: 5
 replicas: 1
 lock: {name: job, lease: 1s}

@@ -1,7 +1,7 @@
 name: redlock-forgotten
 about: >
-  The holder has a bare majority, since two of five servers were down when it asked. One of the three restarts empty:
-  the next client finds a majority without it.
+  The holder has a bare majority, because it was partitioned from two of five servers when it acquired. In half of the
+  seeds one of its three servers restarts empty, and a second client gets a majority too.
 servers: 5
 lock: {name: job, lease: 1s}
 clients: 3
@@ -18,4 +18,4 @@ grace: 2s
 implementations:
   redis/redlock:
     find: {M2: 50, mutual-exclusion: 20}
-    why: a server that forgets has to stay away for a lease; the lock cannot know that it did not
+    why: a server that loses its data must stay down for one lease, which the lock cannot enforce

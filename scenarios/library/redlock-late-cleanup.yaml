@@ -1,7 +1,7 @@
 name: redlock-late-cleanup
 about: >
-  An attempt fails, and the release of what it had got stays long in the network. Meanwhile the next attempt of the
-  same call has won.
+  An attempt fails, and its cleanup request to one server is delayed. It can arrive after a later attempt of the same
+  call has succeeded.
 servers: 3
 lock: {name: job, lease: 2s}
 clients: 3
@@ -17,6 +17,6 @@ until: 4s
 grace: 2s
 implementations:
   redis/redlock:
-    why: each attempt has a value of its own, so the release of one does not find the key of the next
+    why: each attempt uses a new value, so its cleanup cannot delete a later attempt's key
   redis/redlock!id-reused:
     find: {mutual-exclusion: 50}

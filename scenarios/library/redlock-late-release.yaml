@@ -1,6 +1,6 @@
 name: redlock-late-release
 about: >
-  A release arrives late, when another has the lock, or when its sender has it again.
+  A release is delayed beyond the lease, and arrives when another client may hold the lock.
 servers: 3
 lock: {name: job, lease: 300ms}
 clients: 4
@@ -14,7 +14,7 @@ until: 3s
 grace: 1s
 implementations:
   redis/redlock:
-    why: a release deletes the key of its own hold only
+    why: a release deletes a key only if it has the value of that hold
   redis/redlock!release-without-compare:
     faults: |
       delay c1>redis1 by 350ms..700ms on c1 before EVAL #2

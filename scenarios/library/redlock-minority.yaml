@@ -1,7 +1,7 @@
 name: redlock-minority
 about: >
-  Five Redis servers keep the lock. Of two of them anything may be wrong: they are down, cut off, slow, and lose what
-  they answer. The other three are a majority.
+  Two of five Redis servers may be down, partitioned or slow, or lose requests and replies, and a client may crash. The
+  other three servers form a majority.
 servers: 5
 lock: {name: job, lease: 1s}
 clients: 3
@@ -21,6 +21,6 @@ until: 6s
 grace: 2s
 implementations:
   redis/redlock:
-    why: two of five servers decide nothing
+    why: two of five servers are not a quorum
   redis/redlock!half-is-enough:
     find: {M1: 50, mutual-exclusion: 50}

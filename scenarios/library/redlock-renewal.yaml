@@ -1,7 +1,7 @@
 name: redlock-renewal
 about: >
-  A section is longer than the lease. The holder extends on a majority or not at all: two servers of three cannot be
-  reached for a while.
+  Critical sections can outlast the lease, and one client is partitioned from two of three servers. A renewal must count
+  only if it succeeds on a majority.
 servers: 3
 lock: {name: job, lease: 300ms}
 clients: 3
@@ -16,7 +16,7 @@ grace: 1s
 implementations:
   redis/redlock:
     knobs: {renew: "on"}
-    why: without a majority the deadline stays where it is
+    why: without a majority the deadline is not extended
   redis/redlock!extension-without-quorum:
     knobs: {renew: "on"}
     find: {mutual-exclusion: 50}

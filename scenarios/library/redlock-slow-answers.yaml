@@ -1,6 +1,7 @@
 name: redlock-slow-answers
 about: >
-  Asking takes so long that the first keys are nearly gone, or gone, when the last answer of a majority comes.
+  One client has slow links to two of three servers, so much of its first key's lease has elapsed when it reaches a
+  majority.
 servers: 3
 lock: {name: job, lease: 300ms}
 clients: 2
@@ -16,7 +17,7 @@ grace: 1s
 implementations:
   redis/redlock: &patient
     knobs: {ask-timeout: 290ms, retry-max: 20ms}
-    why: the hold is valid for the lease from before the first request
+    why: validity is counted from before the first request
   redis/redlock!no-validity-check:
     knobs: {ask-timeout: 290ms, retry-max: 20ms}
     find: {mutual-exclusion: 50}

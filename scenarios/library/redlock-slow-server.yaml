@@ -1,6 +1,7 @@
 name: redlock-slow-server
 about: >
-  A server is so slow that it is asked twice, and both answers come in time. Another client has the other two.
+  One server is so slow that the client resends its request, and both replies arrive within the timeout. Another client
+  holds the other two servers.
 servers: 3
 lock: {name: job, lease: 1s}
 clients: 2
@@ -15,6 +16,6 @@ until: 4s
 grace: 2s
 implementations:
   redis/redlock:
-    why: a server has one vote, however often it is asked
+    why: each server has one vote, however many replies it sends
   redis/redlock!answers-counted:
     find: {M1: 50, mutual-exclusion: 50}

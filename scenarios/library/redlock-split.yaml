@@ -1,7 +1,7 @@
 name: redlock-split
 about: >
-  Attempts that meet split the servers, and an attempt that lost answers does not know what it has. What they leave
-  behind blocks everybody for a lease.
+  Concurrent attempts split the vote, and lost replies leave a client unsure which keys it has set. Keys that are not
+  cleaned up block all clients for a lease.
 servers: 3
 lock: {name: job, lease: 2s}
 clients: 3
@@ -17,7 +17,7 @@ until: 4s
 grace: 500ms
 implementations:
   redis/redlock:
-    why: an attempt that has not won gives back what it has and what it may have
+    why: a failed attempt releases every key that it has or may have set
   redis/redlock!no-cleanup:
     find: {liveness: 50}
   redis/redlock!cleanup-of-granted-only:

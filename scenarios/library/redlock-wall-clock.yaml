@@ -1,6 +1,6 @@
 name: redlock-wall-clock
 about: >
-  The wall clock of a client steps back while it asks the servers. Its monotonic clock does not.
+  A client's wall clock steps back during an acquire. Its monotonic clock is unaffected.
 servers: 3
 lock: {name: job, lease: 300ms}
 clients: 2
@@ -15,7 +15,7 @@ grace: 1s
 implementations:
   redis/redlock:
     knobs: {retry-max: 20ms}
-    why: readings that validity counts from carry the monotonic clock
+    why: validity is measured on the monotonic clock
   redis/redlock!wall-clock-validity:
     knobs: {retry-max: 20ms}
     find: {mutual-exclusion: 20}

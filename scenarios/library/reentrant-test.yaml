@@ -1,8 +1,7 @@
 name: reentrant-test
 about: >
-  The test that was published with the GETSET lock: five clients enter the lock again and again, each time up to four
-  levels deeper, for sixty seconds. Nothing goes wrong, and the sections are over long before the lease is, so the test
-  sees none of the lock's faults.
+  The GETSET lock's original test: for 60s, five clients repeatedly acquire the lock and re-acquire it up to four times.
+  There are no faults and critical sections are far shorter than the lease, so it finds none of the lock's bugs.
 lock: {name: lock.lock, lease: 10s}
 clients: 5
 network: 500us..2ms

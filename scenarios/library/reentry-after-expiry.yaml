@@ -1,7 +1,7 @@
 name: reentry-after-expiry
 about: >
-  A holder enters again when its lease has ended, or while it ends: over the record of the next owner, or over its own
-  dead record, which then counts from one again.
+  A holder re-acquires as its lease expires, or afterwards. The GETSET lock then overwrites the next holder's key, or
+  takes over its own expired lock and resets the hold count to one.
 lock: {name: job, lease: 300ms}
 clients: 3
 program:
@@ -15,7 +15,7 @@ grace: 1s
 implementations:
   redis/getset:
     find: {R6: 100, R8: 100, mutual-exclusion: 50}
-    why: re-entry is GET and SET with a pause between, and an expired own record is taken over like any other
+    why: re-entry is a non-atomic GET and SET, and a client takes over its own expired lock like any other
   redis/getset-repaired: &entered
     faults: |
       maybe 1/2 pause c1 for 350ms..600ms on c1 before EVALSHA #3..4

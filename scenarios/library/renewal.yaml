@@ -1,7 +1,7 @@
 name: renewal
 about: >
-  A section is longer than the lease, and the lock renews itself. The renewal must keep the hold alive, and must end
-  with it.
+  Critical sections can outlast the lease, and the lock renews in the background. Renewal must keep the hold alive even
+  if a request is delayed, and must stop on release.
 lock: {name: job, lease: 300ms}
 clients: 3
 program:

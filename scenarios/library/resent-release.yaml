@@ -1,7 +1,7 @@
 name: resent-release
 about: >
-  The client library sends a request again when no answer came, as go-redis does unless it is told not to. A lost answer
-  so has a request executed twice, and the second answer contradicts the first.
+  The client library resends a request whose reply is lost, as go-redis does by default. The request is executed twice,
+  and the caller sees only the second reply.
 lock: {name: job, lease: 2s}
 clients: 3
 retries: 3
@@ -16,7 +16,7 @@ grace: 500ms
 implementations:
   redis/getset-repaired:
     find: {linearizability: 20}
-    why: the first execution has freed the lock, the second finds nothing and is taken for the answer
+    why: the first execution releases the lock; the second finds no key, and its reply is returned
   redis/getset-repaired!relative-count:
     find: {mutual-exclusion: 20}
-    why: a count that goes down once more for each time that the request is executed
+    why: each execution of the request decrements the hold count

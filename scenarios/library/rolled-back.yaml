@@ -1,7 +1,7 @@
 name: rolled-back
 about: >
-  The Redis machine fails and comes back without its last writes, as from a log that is flushed once a second. A lock that
-  was granted since then is free again.
+  Redis restarts and loses its most recent writes, as with a log that is flushed once a second. A lock granted in that
+  window is free again.
 lock: {name: job, lease: 1s}
 clients: 3
 program:
@@ -14,5 +14,5 @@ grace: 1500ms
 implementations:
   redis/getset-repaired: &forgotten
     find: {mutual-exclusion: 50}
-    why: the server forgot who holds, and which tokens it gave out
+    why: the server lost the lock key and the latest fencing tokens
   redis/setnx-px: *forgotten

@@ -1,7 +1,7 @@
 name: same-identity
 about: >
-  Two machines were cloned from one image: same MAC address, same process number, same thread number. To the published
-  lock they are one owner, and one enters the other's hold. Nothing goes wrong on the way.
+  Two machines cloned from one image have the same MAC address, process ID and thread ID. The GETSET lock treats them as
+  one owner, so one re-enters the other's hold. No faults are injected.
 lock: {name: job, lease: 2s}
 clients: 2
 identity: shared
@@ -13,7 +13,7 @@ grace: 1s
 implementations:
   redis/getset:
     find: {R10: 20, mutual-exclusion: 20}
-    why: the owner is told by numbers that a clone has as well
+    why: the owner ID consists of values that clones share
   redis/getset-repaired: {}
   redis/setnx-px: {}
   redis/getset-repaired!owner-by-name-only:

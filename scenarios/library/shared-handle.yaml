@@ -1,7 +1,7 @@
 name: shared-handle
 about: >
-  Two threads of one process use one lock object, which is made for one owner. To the object they are one, and a lock
-  that its owner may enter again lets both in.
+  Two threads share a lock object that is meant for one owner. A reentrant lock treats the second thread's acquire as a
+  re-entry, so both hold the lock.
 lock: {name: job, lease: 2s}
 clients: 2
 threads: handle
@@ -15,4 +15,4 @@ grace: 3s
 implementations:
   redis/getset:
     find: {mutual-exclusion: 20}
-    why: it is reentrant, and the owner is a property of the object
+    why: the lock is reentrant, and the owner ID belongs to the object, not the thread

@@ -1,7 +1,7 @@
 name: shared-random
 about: >
-  Machines that were started from one image draw the same random bytes. Tokens that should be unique are equal, and each
-  takes the key of the other for its own.
+  Machines started from one image generate the same random bytes. Their lock values collide, so a client can mistake
+  another's key for its own.
 lock: {name: job, lease: 2s}
 clients: 3
 random: shared
@@ -14,5 +14,5 @@ implementations:
   redis/getset: {}
   redis/setnx-px:
     find: {mutual-exclusion: 20}
-    why: a hold is known by its random value alone
+    why: a hold is identified only by its random value
   redis/getset-repaired: {}

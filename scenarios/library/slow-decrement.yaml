@@ -1,7 +1,7 @@
 name: slow-decrement
 about: >
-  A holder two levels deep reads its record for the inner unlock and is paused until another has taken over. Then it
-  writes its old record back, with its old deadline: dead, and an invitation to take over at once.
+  A holder with a hold count of two is paused during its inner release, until another client has taken over. The GETSET
+  lock then writes back its old value with the expired deadline, so a third client can take over at once.
 lock: {name: job, lease: 300ms}
 clients: 4
 program:
@@ -15,7 +15,7 @@ grace: 1s
 implementations:
   redis/getset:
     find: {R7: 50, mutual-exclusion: 50}
-    why: the record is read, changed and written back in three steps
+    why: the hold count is decremented by a non-atomic read-modify-write
   redis/getset-repaired:
     faults: |
       pause c1 for 350ms..600ms on c1 before EVALSHA #3

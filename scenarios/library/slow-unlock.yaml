@@ -1,7 +1,7 @@
 name: slow-unlock
 about: >
-  A holder reads its own record to unlock, is paused until its lease has ended and another has taken over, and then
-  deletes what it finds.
+  A holder is paused during its release, until its lease has expired and another client has taken over. The GETSET lock
+  has already checked the owner, and deletes the new holder's key.
 lock: {name: job, lease: 300ms}
 clients: 4
 program:
@@ -15,7 +15,7 @@ grace: 1s
 implementations:
   redis/getset:
     find: {R5: 50, mutual-exclusion: 50}
-    why: GET and DEL are two commands, and the lease may end between them
+    why: GET and DEL are separate commands, and the lease can expire between them
   redis/getset-repaired: &held-back
     faults: |
       pause c1 for 350ms..700ms on c1 before EVAL #2 or on c1 before EVALSHA #3

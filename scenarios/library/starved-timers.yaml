@@ -1,7 +1,7 @@
 name: starved-timers
 about: >
-  A section is longer than the lease and the lock renews itself. For a while none of its timers fires, neither that of
-  the renewal nor that which would tell of the loss, while the program works on.
+  A critical section outlasts the lease, and the lock renews in the background. For a while neither its renewal timer
+  nor its loss timer fires, while the workload keeps running. Overdue timers may fire in reverse order.
 lock: {name: job, lease: 300ms}
 clients: 3
 program:
@@ -19,4 +19,4 @@ implementations:
   redis/setnx-px!deadline-untold:
     knobs: {renew: "on"}
     find: {mutual-exclusion: 20}
-    why: the renewal and the watch over it hang on the same timers
+    why: renewal and loss detection depend on the same timers

@@ -1,7 +1,7 @@
 name: swarm
 about: >
-  Each seed draws what goes wrong: some kinds of faults are left out, the others strike once or in storms, shortly or
-  for long. Only clocks that are wrong and a server that forgets are left out of the pool, since no lease survives those.
+  Each seed draws a subset of the fault kinds and injects each once or repeatedly, for short or long periods. Clock
+  faults and server data loss are excluded, because no lease survives them.
 lock: {name: job, lease: 500ms}
 clients: 4
 swarm: all but clock step, clock offset, clock drift, clock jitter, clock unit
@@ -13,6 +13,6 @@ grace: 2s
 implementations:
   redis/getset:
     find: {mutual-exclusion: 50}
-    why: whatever breaks it is in the pool
+    why: the pool includes the faults that trigger its bugs
   redis/getset-repaired: {}
   redis/setnx-px: {}

@@ -1,7 +1,7 @@
 name: time-jitter
 about: >
-  The time server answers inconsistently: each answer is off by up to half a second, so that a record with a lease of a
-  second may count as over while its owner works.
+  Each reading of the time server is off by up to half a second, so a lock with a one-second lease can look expired
+  while it is held.
 lock: {name: job, lease: 1s}
 clients: 3
 program:
@@ -14,6 +14,6 @@ grace: 1500ms
 implementations:
   redis/getset:
     find: {mutual-exclusion: 50}
-    why: the lock believes the time server, and asks it twice for one decision
+    why: the lock trusts the time server, and reads it twice for one decision
   redis/getset-repaired: {}
   redis/setnx-px: {}

@@ -1,7 +1,7 @@
 name: time-server-down
 about: >
-  The time server is away when a holder wants to unlock. The published lock asks it before it deletes its record, so the
-  record stays until the lease ends, long after the time server is back.
+  The time server is unavailable when a holder releases. The GETSET lock reads the time before it deletes its key, so
+  the key stays until the lease expires, long after the time server is back.
 lock: {name: job, lease: 5s}
 clients: 3
 program:
@@ -15,6 +15,6 @@ grace: 1s
 implementations:
   redis/getset:
     find: {R18: 50, liveness: 50}
-    why: without the time there is no lock and no unlock; and who waits until the lease ends meets a dead record
+    why: acquire and release both need the time server, and waiters then race for the expired lock
   redis/getset-repaired: {}
   redis/setnx-px: {}

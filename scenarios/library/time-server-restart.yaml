@@ -1,8 +1,8 @@
 name: time-server-restart
 about: >
-  The time server is stopped and started between two holds of a client whose clock is behind. The published time client
-  keeps its first connection for good. It reads nothing where that has ended, takes the clock of its own machine for the
-  time, and so writes a deadline that is over.
+  The time server restarts between two holds of a client whose clock is behind. The GETSET lock's original time client
+  never reconnects: on the closed connection it falls back to the local clock, so the lock writes a deadline in the
+  past.
 lock: {name: job, lease: 1s}
 clients: 2
 program:
@@ -18,6 +18,6 @@ implementations:
   redis/getset:
     knobs: {time-published: "on"}
     find: {mutual-exclusion: 1}
-    why: the first question after the end of the connection is answered by the clock of the machine that asks
+    why: the first time request after the connection closes returns the client's local time
   redis/getset-repaired: {}
   redis/setnx-px: {}

@@ -1,7 +1,7 @@
 name: time-step
 about: >
-  The clock that judges leases jumps. Forward, every record counts as expired while its owner works; back, between a
-  take-over and its check, the taker believes that it has lost.
+  The time server's clock jumps. After a forward step, a held lock looks expired. After a backward step between a GETSET
+  and the check of the old value, the client that took over concludes that it failed.
 lock: {name: job, lease: 1s}
 clients: 4
 program:
@@ -18,7 +18,7 @@ grace: 800ms
 implementations:
   redis/getset:
     find: {R12: 50, R17: 50, mutual-exclusion: 50}
-    why: the lock believes the time server
+    why: the lock trusts the time server
   redis/getset-repaired: &independent
     faults: |
       crash c1 on c1 after EVAL

@@ -1,7 +1,7 @@
 name: zk-behind
 about: >
-  The leader is heard late. A client asks a follower for a change and loses the connection. It goes on with another server,
-  which has not heard of that change yet.
+  Followers lag behind the leader. A client sends a write through one follower, loses the connection, and reconnects to
+  a server that may not have replicated the write.
 server: zookeeper
 replicas: 2
 lock: {name: /lock, lease: 1s}
@@ -22,7 +22,7 @@ implementations:
   zk/fair-repaired: {}
   zk/fair-repaired!stale-search:
     find: {reentrancy: 100}
-    why: a server that lags does not show the node that was made, and a second one is made
+    why: a lagging server does not list the created node, so a second one is created
   zk/polling:
     find: {mutual-exclusion: 50}
-    why: an unlock without an answer is sent again, and deletes the node of the next holder
+    why: an unlock without a reply is retried, and deletes the next holder's node

@@ -1,6 +1,7 @@
 name: zk-blip
 about: >
-  A waiter's connection breaks for a moment, and its session goes on. The news of it opens the latch as if the turn had come.
+  A waiter is disconnected briefly, and its session survives. zk/fair treats the connection event as its predecessor's
+  release.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 3
@@ -15,7 +16,7 @@ grace: 4s
 implementations:
   zk/fair:
     find: {Z4: 20, mutual-exclusion: 20}
-    why: any event wakes
+    why: any event ends the wait
   zk/fair-repaired: {}
   zk/polling: {}
   zk/go-zookeeper: {}

@@ -1,7 +1,6 @@
 name: zk-counter-wrap
 about: >
-  The counter behind the names of the nodes is at its end and goes on below zero. By their names, the late comers stand
-  in front.
+  The sequence counter overflows and becomes negative, so later nodes sort before the holder's.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 3
@@ -20,6 +19,6 @@ implementations:
   zk/fair-repaired: {}
   zk/go-zookeeper:
     find: {mutual-exclusion: 20}
-    why: the library compares signed numbers, and the newest is the lowest
+    why: the library compares signed numbers, so a node created after the overflow comes first
   zk/fair-repaired!string-order:
     find: {mutual-exclusion: 50}

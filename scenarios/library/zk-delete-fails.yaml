@@ -1,7 +1,7 @@
 name: zk-delete-fails
 about: >
-  The request to delete a node is lost with its connection, and the session lives on. The published lock believes that it
-  has released; the others wait for the end of that session.
+  The connection breaks before a release's delete is executed, and the session survives. zk/fair reports success, and
+  the waiter is blocked until that session ends.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 2
@@ -16,7 +16,7 @@ grace: 2s
 implementations:
   zk/fair:
     find: {Z20: 20, liveness: 20}
-    why: the error of a delete is logged and dropped
+    why: the error from the delete is ignored
   zk/fair-repaired: {}
   zk/fair-repaired!release-once:
     find: {liveness: 50}

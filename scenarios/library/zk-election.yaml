@@ -1,7 +1,7 @@
 name: zk-election
 about: >
-  Clients elect a leader by their places in a queue. The leader is cut off, or crashes, and the next takes its place once the
-  session is over. It leads until the lock tells that it is lost: that has to come before.
+  Clients elect a leader through the lock's queue. A leader is partitioned, and in half of the seeds one crashes; the
+  next client leads once the session expires. A leader acts until its lock signals the loss, which must happen first.
 server: zookeeper
 lock: {name: /leader, lease: 2s}
 clients: 3
@@ -16,7 +16,7 @@ grace: 4s
 implementations:
   zk/fair:
     find: {mutual-exclusion: 20}
-    why: nothing tells a holder that its session is over
+    why: the holder is not notified when its session expires
   zk/fair-repaired: {}
   zk/fair-repaired!no-loss-report:
     find: {one-leader: 20}

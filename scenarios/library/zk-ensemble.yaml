@@ -1,6 +1,7 @@
 name: zk-ensemble
 about: >
-  Each seed draws what goes wrong with three servers and their clients: servers lag, fail, part, and give up the lead.
+  Each seed draws faults for a three-server ensemble and its clients, including lag, outages, partitions and leader
+  changes.
 server: zookeeper
 replicas: 2
 lock: {name: /lock, lease: 1s}

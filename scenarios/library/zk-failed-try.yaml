@@ -1,6 +1,7 @@
 name: zk-failed-try
 about: >
-  A client makes one attempt while another holds, and goes away. Its node stays in the queue, and nobody stands behind it.
+  A client's single attempt fails while another holds the lock, and it leaves. If its node stays in the queue, it blocks
+  the next waiter.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 3
@@ -14,7 +15,7 @@ grace: 2s
 implementations:
   zk/fair:
     find: {Z18: 20, liveness: 20}
-    why: a failed attempt does not take its node back
+    why: a failed attempt does not delete its node
   zk/fair-repaired: {}
   zk/polling: {}
   zk/fair-repaired!tried-node-stays:

@@ -1,6 +1,7 @@
 name: zk-fails-open
 about: >
-  A client's connection breaks while it asks for its node. The published lock logs the error and returns as if it held.
+  A client's connection breaks before its node is created. zk/fair ignores the error and returns as if it had acquired
+  the lock.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 3
@@ -15,7 +16,7 @@ grace: 3s
 implementations:
   zk/fair:
     find: {Z1: 20, mutual-exclusion: 20}
-    why: every error ends in success
+    why: Lock reports success after any error
   zk/fair-repaired: {}
   zk/polling: {}
   zk/go-zookeeper: {}

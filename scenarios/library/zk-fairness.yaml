@@ -1,7 +1,7 @@
 name: zk-fairness
 about: >
-  Eight clients ask for one lock again and again. Who has made its node first gets in first: the queue is what these locks
-  are for. The polling lock makes no such guarantee.
+  Eight clients contend repeatedly for one lock. The queue locks must grant it in the order in which the nodes were
+  created; zk/polling does not guarantee this.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 8
@@ -13,7 +13,7 @@ grace: 3s
 implementations:
   zk/fair:
     find: {liveness: 20}
-    why: a lost wake-up may stop the queue
+    why: a lost wake-up can block the queue
   zk/fair-repaired: {}
   zk/go-zookeeper: {}
   zk/polling: {}

@@ -1,6 +1,6 @@
 name: zk-foreign-child
 about: >
-  Somebody keeps a node of another kind in the lock's directory, and its name sorts in front.
+  A third party creates an unrelated node in the lock's directory, and its name sorts first.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 2
@@ -14,7 +14,7 @@ grace: 2s
 implementations:
   zk/fair:
     find: {Z19: 20, liveness: 20}
-    why: every child counts as a node of the queue
+    why: every child node counts as a contender
   zk/fair-repaired: {}
   zk/polling: {}
   zk/fair-repaired!foreign-nodes-counted:

@@ -1,7 +1,7 @@
 name: zk-herd
 about: >
-  Everybody asks for one lock while its first holder works, and then each holds it for a few milliseconds. Nothing goes
-  wrong: it is about what a handoff costs the server when many wait.
+  All other clients queue up during the first hold, and then each holds the lock for a few milliseconds. There are no
+  faults; the scenario measures the server load per handoff with many waiters (herd effect).
 server: zookeeper
 lock: {name: /lock, lease: 10s}
 clients: 20

@@ -1,7 +1,6 @@
 name: zk-late-event
 about: >
-  The event that tells a waiter of its turn takes its time. It waits longer than it must, and so does everybody behind it;
-  nothing else happens.
+  The watch event that wakes a waiter is delayed. This delays that waiter and the queue behind it, but violates nothing.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 3

@@ -1,6 +1,7 @@
 name: zk-leaver
 about: >
-  The second in the queue dies. The third was watching its node, wakes, and takes that for its turn.
+  The second client in the queue crashes. The third, which watches its node, is woken while the first still holds the
+  lock.
 server: zookeeper
 lock: {name: /lock, lease: 1s}
 clients: 3
@@ -16,7 +17,7 @@ grace: 3s
 implementations:
   zk/fair:
     find: {Z3: 20, mutual-exclusion: 20}
-    why: nobody looks again after a wake-up
+    why: the queue is not checked again after a wake-up
   zk/fair-repaired: {}
   zk/polling: {}
   zk/go-zookeeper: {}

@@ -1,7 +1,7 @@
 name: zk-lost-create
 about: >
-  A node is made and the reply is lost. Nobody knows whose it is, its session lives, and when its turn has come everybody
-  waits for it, its owner included.
+  A node is created and the reply is lost, but the session survives. Unless its client finds the node, it reaches the
+  head of the queue and blocks every waiter, including that client.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 3
@@ -17,7 +17,7 @@ grace: 2s
 implementations:
   zk/fair:
     find: {Z17: 20, liveness: 20}
-    why: the path of the node is known only from the reply
+    why: the client learns its node's path only from the reply
   zk/fair-repaired: {}
   zk/go-zookeeper: {}
   zk/fair-repaired!create-untracked:

@@ -1,7 +1,7 @@
 name: zk-lost-event
 about: >
-  The event that tells a waiter of its turn is never sent, and its connection lives on. A real server does not do this;
-  it is the plainest way to see who looks again without being told.
+  The watch event that would wake a waiter is dropped, and the connection stays open. A real server does not do this;
+  the scenario shows whether a lock rechecks the queue without an event.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 3
@@ -16,6 +16,6 @@ grace: 2s
 implementations:
   zk/fair: &asleep
     find: {liveness: 20}
-    why: whoever waits for an event that does not come waits for good, and so does everybody behind
+    why: the waiter blocks forever without the event, and so does the queue behind it
   zk/fair-repaired: *asleep
   zk/go-zookeeper: *asleep

@@ -1,7 +1,7 @@
 name: zk-lost-wakeup
 about: >
-  The node in front goes away just after the watch on it was set and before there is a latch to open. The wake-up is lost,
-  and with it the whole queue. Nothing goes wrong: it is a matter of a tenth of a millisecond.
+  The predecessor's node is deleted after zk/fair sets its watch and before it creates the latch. The wake-up is lost,
+  which blocks the whole queue. No faults are needed; the window is 100us.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 4
@@ -13,7 +13,7 @@ grace: 2s
 implementations:
   zk/fair:
     find: {Z16: 100, liveness: 100}
-    why: the watcher looks for a latch that is made afterwards
+    why: the watch can fire before the latch exists
   zk/fair-repaired: {}
   zk/go-zookeeper: {}
   zk/fair-repaired!event-before-wait-lost:

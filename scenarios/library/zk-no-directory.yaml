@@ -1,7 +1,7 @@
 name: zk-no-directory
 about: >
-  The request that makes the lock's directory is lost. The published lock logs that, asks for a node in a directory that
-  is not there, logs that too, and holds.
+  The request that creates the lock's directory is lost. zk/fair ignores the error, fails to create its node in the
+  missing directory, ignores that too, and reports success.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 2
@@ -16,5 +16,5 @@ grace: 3s
 implementations:
   zk/fair:
     find: {Z15: 20, mutual-exclusion: 20}
-    why: the constructor drops its errors
+    why: errors during initialization are ignored
   zk/fair-repaired: {}

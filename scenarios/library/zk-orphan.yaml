@@ -1,7 +1,7 @@
 name: zk-orphan
 about: >
-  A connection breaks between the making of a node and the list of the queue. The library's lock gives up, forgets its
-  node, and its session keeps it.
+  A connection breaks after a client creates its node and before it lists the queue. zk/go-zookeeper returns an error
+  and leaves the node, which stays as long as the session.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 2

@@ -1,7 +1,7 @@
 name: zk-partition
 about: >
-  A holder is cut off without a word. The server ends its session and lets the next one in; the holder hears nothing of
-  that, and has only its own clock to know that its time is over.
+  A holder is silently partitioned. The server expires its session, and the next client acquires the lock. The holder
+  gets no notification, and can detect the expiry only by its own clock.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 2
@@ -16,7 +16,7 @@ grace: 4s
 implementations:
   zk/fair:
     find: {Z8: 20, mutual-exclusion: 20}
-    why: a holder that hears nothing goes on
+    why: the hold has no deadline, so a partitioned holder continues
   zk/fair-repaired: {}
   zk/fair-repaired!no-deadline:
     find: {mutual-exclusion: 50}

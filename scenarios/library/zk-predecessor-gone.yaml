@@ -1,6 +1,7 @@
 name: zk-predecessor-gone
 about: >
-  The node in front goes away between the list of the queue and the look at it. The published lock takes that for its turn.
+  A waiter's predecessor disappears after the waiter lists the queue and before it sets the watch. zk/fair then acquires
+  the lock, although the first client still holds it.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 3
@@ -16,7 +17,7 @@ grace: 4s
 implementations:
   zk/fair:
     find: {Z5: 20, mutual-exclusion: 20}
-    why: an absent predecessor counts as a free lock
+    why: a missing predecessor is treated as a free lock
   zk/fair-repaired: {}
   zk/go-zookeeper: {}
   zk/fair-repaired!absent-predecessor-enters:

@@ -1,6 +1,7 @@
 name: zk-prefixes
 about: >
-  Two programs use one lock with different names for their nodes. The published lock orders nodes by their whole names.
+  Two clients use one lock with different node name prefixes. zk/fair sorts nodes by full name instead of sequence
+  number.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 2
@@ -16,5 +17,5 @@ grace: 3s
 implementations:
   zk/fair:
     find: {Z11: 20, mutual-exclusion: 20}
-    why: b-0000000000 comes after a-0000000001
+    why: b-0000000000 sorts after a-0000000001
   zk/fair-repaired: {}

@@ -1,7 +1,7 @@
 name: zk-removed
 about: >
-  A third party removes the node of the holder. The next one gets in at once; the holder finds out when it looks at its
-  node, and until then two believe that they hold. The token stops its writes.
+  A third party deletes the holder's node, and the next client acquires the lock at once. The holds overlap until the
+  first holder checks its node; only fencing tokens can stop its writes.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 2
@@ -16,5 +16,5 @@ grace: 3s
 implementations:
   zk/fair:
     find: {mutual-exclusion: 20}
-    why: a holder does not look at its node again
+    why: the holder never checks its node again
   zk/fair-repaired: {}

@@ -1,7 +1,7 @@
 name: zk-restart
 about: >
-  The ZooKeeper machine is paused for a while, and later starts again with its data. Sessions and nodes live on; every
-  client loses its connection and comes back.
+  ZooKeeper is paused briefly, and later restarts with its data. Sessions and nodes survive; every client is
+  disconnected and reconnects.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 3
@@ -16,11 +16,11 @@ grace: 4s
 implementations:
   zk/fair:
     find: {mutual-exclusion: 50}
-    why: the news of the lost connection wakes every waiter
+    why: the disconnect event ends every waiter's wait
   zk/fair-repaired: {}
   zk/polling:
     find: {liveness: 20}
-    why: an unlock whose answer is lost is not repeated
+    why: an unlock that fails with a lost connection is not retried
   zk/go-zookeeper:
     find: {liveness: 50}
     why: an error after the create leaves the node behind

@@ -1,7 +1,7 @@
 name: zk-session-lost
 about: >
-  The server ends the session of a holder, and its node with it. The next one gets in; the holder is not told, and enters
-  once more by counting to two.
+  The server expires the holder's session and deletes its node, and the next client acquires the lock. zk/fair does not
+  notice, and its holder re-enters by incrementing a local hold count.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 2
@@ -16,7 +16,7 @@ grace: 3s
 implementations:
   zk/fair:
     find: {Z8: 20, mutual-exclusion: 20}
-    why: nothing connects the session with the lock
+    why: the lock does not monitor its session
   zk/fair-repaired: {}
   zk/fair-repaired!no-loss-report:
     find: {release: 50}

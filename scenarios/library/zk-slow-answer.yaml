@@ -1,7 +1,7 @@
 name: zk-slow-answer
 about: >
-  The answer that makes a client the holder takes its time, and nothing that the client sends after the question gets
-  through. Its session is as old as the question, not as the answer.
+  The reply that confirms an acquire is delayed, and the client's later messages are blocked. The session timeout runs
+  from the request, not from the reply.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 2

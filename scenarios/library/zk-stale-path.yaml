@@ -1,7 +1,7 @@
 name: zk-stale-path
 about: >
-  A release is executed and its reply is lost. The published lock keeps the path of the node that is gone, and goes by it
-  the next time.
+  A release is executed and its reply is lost. zk/fair keeps the path of the deleted node, and reuses it in its next
+  acquire.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 2
@@ -16,7 +16,7 @@ grace: 4s
 implementations:
   zk/fair:
     find: {Z7: 20, mutual-exclusion: 20}
-    why: nobody checks that the own node is in the list
+    why: the client does not check that its own node is in the queue
   zk/fair-repaired: {}
   zk/polling: {}
   zk/fair-repaired!own-node-unverified:

@@ -1,7 +1,7 @@
 name: zk-stuck-object
 about: >
-  The session of a holder ends. The library's lock cannot be unlocked, because its node is gone, nor locked, because it
-  believes that it holds.
+  A holder's session expires. zk/go-zookeeper then cannot unlock, because its node is gone, and cannot lock, because it
+  still considers itself held.
 server: zookeeper
 lock: {name: /lock, lease: 1s}
 clients: 2
@@ -16,5 +16,5 @@ grace: 2s
 implementations:
   zk/go-zookeeper:
     find: {G2: 20, mutual-exclusion: 20, liveness: 20}
-    why: nothing tells a holder that its session has ended, and its handle is of no use any more
+    why: the holder is not notified when its session expires, and its lock object becomes unusable
   zk/fair-repaired: {}

@@ -1,7 +1,7 @@
 name: zk-swarm
 about: >
-  Each seed draws what goes wrong on ZooKeeper: some kinds of faults are left out, the others strike once or in storms.
-  What ends a session before its time, or drops an event, is left out of the pool, since no lock survives that.
+  Each seed draws a subset of the fault kinds on ZooKeeper and injects each once or repeatedly. Clock faults, early
+  session expiry and lost watch events are excluded, because no lock survives them.
 server: zookeeper
 lock: {name: /lock, lease: 1s}
 clients: 4
@@ -14,5 +14,5 @@ grace: 3s
 implementations:
   zk/fair:
     find: {mutual-exclusion: 50}
-    why: whatever breaks it is in the pool
+    why: the pool includes the faults that trigger its bugs
   zk/fair-repaired: {}

@@ -1,6 +1,6 @@
 name: zk-threads
 about: >
-  Two threads of one machine share a lock object. To the published lock the second one enters again.
+  Two threads of one machine share a lock object. zk/fair treats the second thread's acquire as a re-entry.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 2
@@ -14,7 +14,7 @@ grace: 3s
 implementations:
   zk/fair:
     find: {Z9: 20, mutual-exclusion: 20}
-    why: the counter does not know whose levels it counts
+    why: the hold count is not tracked per thread
   zk/fair-repaired: {}
   zk/fair-repaired!owner-blind:
     find: {mutual-exclusion: 50}

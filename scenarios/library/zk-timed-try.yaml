@@ -1,6 +1,7 @@
 name: zk-timed-try
 about: >
-  A client is ready to wait for a short while only. The published lock forgets to look whether it was woken or gave up.
+  Clients acquire with a timeout that is shorter than the current hold. zk/fair reports success whether it was woken or
+  timed out.
 server: zookeeper
 lock: {name: /lock, lease: 2s}
 clients: 4
@@ -14,7 +15,7 @@ grace: 3s
 implementations:
   zk/fair:
     find: {Z2: 20, mutual-exclusion: 20}
-    why: the outcome of the timed wait is not looked at
+    why: the result of the timed wait is ignored
   zk/fair-repaired: {}
   zk/polling: {}
   zk/fair-repaired!wait-ignored:

@@ -1,5 +1,5 @@
 name: mixed-leases
-about: Two clients ask for a quarter of the lease that the third one has.
+about: Two clients use a lease a quarter as long as the third client's.
 needs: redis, user-lock
 seeds: 4
 lock: {lease: 4 leases}

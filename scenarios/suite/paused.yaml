@@ -1,5 +1,5 @@
 name: paused
-about: A holder is paused for longer than its lease, in its section or with a request on its way out.
+about: A holder is paused for longer than its lease, in its critical section or as it sends a request.
 seeds: 4
 clients: 3
 program:

@@ -1,5 +1,5 @@
 name: readers-stream
-about: Readers overlap without a break. A fair lock must still let the writer in.
+about: Readers overlap without a break. With a fair lock the writer must still acquire.
 needs: readers, fair
 lock: {lease: 60s}
 seeds: 2

@@ -1,5 +1,5 @@
 name: readers-woken
-about: A writer releases while several readers wait. All must get in, and a writer only after the last has left.
+about: A writer releases while several readers wait. All must acquire, and a writer only after the last releases.
 needs: readers
 lock: {lease: 60s}
 seeds: 6

@@ -1,5 +1,5 @@
 name: threads
-about: Two threads of each machine want the lock.
+about: Two threads on each machine contend for the lock.
 seeds: 4
 clients: 2
 program:
