@@ -123,9 +123,12 @@ func TestServerZooKeeper(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.inject("expire session of client")
-	for event := range events {
-		if event.State == zk.StateExpired {
-			break
+	// Between the two states the client refuses requests.
+	for _, state := range []zk.State{zk.StateExpired, zk.StateHasSession} {
+		for event := range events {
+			if event.State == state {
+				break
+			}
 		}
 	}
 	if there, _, err := c.Exists("/a"); there || err != nil {
