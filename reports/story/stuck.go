@@ -200,7 +200,9 @@ func (d *dataLog) silentLosses(client string, from, to time.Duration) (times []t
 // lostHandshake finds a silent loss after a waiter's last request that hit no entry. Handshakes are no entries.
 func (d *dataLog) lostHandshake(last *entry, until time.Duration) (time.Duration, bool) {
 	for _, lost := range d.silentLosses(last.Client, last.Time, until) {
-		hit := func(e *entry) bool { return e.isRequest() && e.Client == last.Client && e.Sent <= lost && lost <= e.Time }
+		hit := func(e *entry) bool {
+			return e.isRequest() && e.Client == last.Client && e.Sent <= lost && lost <= e.Time
+		}
 		if !slices.ContainsFunc(d.entries, hit) {
 			return lost, true
 		}
