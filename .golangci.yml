@@ -92,6 +92,23 @@ linters:
             - github.com/picklock-dev/picklock/reports
             - golang.org/x/image
             - gonum.org/v1/plot
+        # The helpers of internal are below every other package, and internal/harness is above all but the entry points.
+        helpers:
+          files: ["${config-path}/internal/**", "!${config-path}/internal/{harness,lint,sample}/**", "!$test"]
+          list-mode: strict
+          allow:
+            - $gostd
+            - github.com/picklock-dev/picklock/checker/history
+            - github.com/picklock-dev/picklock/internal
+            - github.com/goccy/go-yaml
+            - pgregory.net/rapid
+        harness:
+          files:
+            - "!$test"
+            - "!${config-path}/*.go"
+            - "!${config-path}/{cmd,examples,internal/harness,queue}/**"
+          deny:
+            - {pkg: github.com/picklock-dev/picklock/internal/harness, desc: "it is built on scenarios and reports"}
         # What a run and its verdict depend on stays away from the process and from the world outside.
         guarded:
           files:

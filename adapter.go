@@ -2,7 +2,7 @@ package picklock
 
 import (
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/adapter"
+	"github.com/picklock-dev/picklock/internal/harness/adapter"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 

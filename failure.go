@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/covered"
-	"github.com/picklock-dev/picklock/internal/kept"
-	"github.com/picklock-dev/picklock/internal/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/covered"
+	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/reports"

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/covered"
-	"github.com/picklock-dev/picklock/internal/kept"
-	"github.com/picklock-dev/picklock/internal/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/covered"
+	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"

@@ -13,8 +13,8 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/chance"
-	"github.com/picklock-dev/picklock/internal/kept"
-	"github.com/picklock-dev/picklock/internal/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"

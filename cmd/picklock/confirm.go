@@ -18,7 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/kept"
+	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/confirm"
 	"github.com/picklock-dev/picklock/scenarios/runner"

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/covered"
+	"github.com/picklock-dev/picklock/internal/harness/covered"
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/picklock-dev/picklock/internal/kept"
-	"github.com/picklock-dev/picklock/internal/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
 	"github.com/picklock-dev/picklock/sim"

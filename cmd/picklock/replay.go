@@ -12,7 +12,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/disk"
-	"github.com/picklock-dev/picklock/internal/kept"
+	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/textfile"
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/reports"

@@ -13,7 +13,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/disk"
-	"github.com/picklock-dev/picklock/internal/kept"
+	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/internal/table"
 	"github.com/picklock-dev/picklock/internal/visible"

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/kept"
+	"github.com/picklock-dev/picklock/internal/harness/kept"
 )
 
 // streams are the standard streams.

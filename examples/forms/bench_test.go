@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/locktest"
 )
 
 var stressLimit = flag.Duration("stress", 2*time.Minute, "the time limit of each stress test")

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock"
-	"github.com/picklock-dev/picklock/internal/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )

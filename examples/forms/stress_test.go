@@ -17,7 +17,7 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/adapter"
+	"github.com/picklock-dev/picklock/internal/harness/adapter"
 )
 
 // The stress test is what one would write without a simulator: real time, a real Redis, and random faults.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/internal/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/evidence"
-	"github.com/picklock-dev/picklock/internal/kept"
+	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/sample"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/internal/adapter"
+	"github.com/picklock-dev/picklock/internal/harness/adapter"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
-	"github.com/picklock-dev/picklock/internal/adapter"
+	"github.com/picklock-dev/picklock/internal/harness/adapter"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -66,7 +66,7 @@ func BenchmarkTextbook(b *testing.B) {
 	for _, file := range []string{"python/pairs.py", "node/pairs.js", "java/Pairs.java"} {
 		b.Run(filepath.Dir(file), func(b *testing.B) {
 			runtime.GOMAXPROCS(1)
-			g, err := Start(b.Context(), prepare(b, File{Path: filepath.Join("../../examples/guests", file)}))
+			g, err := Start(b.Context(), prepare(b, File{Path: filepath.Join("../../../examples/guests", file)}))
 			if err != nil {
 				b.Skipf("the example's libraries are needed: %v", err)
 			}

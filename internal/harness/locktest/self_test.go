@@ -24,7 +24,7 @@ func newModule(t *testing.T) *module {
 	if !long.Tests() {
 		t.Skip("it builds the standard library again; PICKLOCK_LONG=1 runs it")
 	}
-	repository, err := filepath.Abs("../..")
+	repository, err := filepath.Abs("../../..")
 	m := &module{T: t, folder: t.TempDir()}
 	m.check(err)
 	m.check(os.CopyFS(m.folder, os.DirFS("testdata/locks")))

@@ -8,7 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
-	"github.com/picklock-dev/picklock/internal/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
