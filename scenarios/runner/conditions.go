@@ -8,18 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/scenarios/internal/target"
-	"github.com/picklock-dev/picklock/sim"
 )
-
-// targeted draws the seed's cell of the fault-by-role table.
-func (r *run) targeted() faults.Plan {
-	s := r.scenario
-	return target.Table{
-		Roles: s.Targets, Servers: s.ServerMachines(), Lease: s.Lease,
-		ZooKeeper: s.Server == scenarios.ZooKeeperMachine, Replicas: s.Replicas > 0, Production: s.Production,
-	}.Draw(r.setup.Seed, sim.NewStream(r.setup.Seed, "target"))
-}
 
 // role is the request's call, told apart by nesting.
 func (r sentRequest) role() faults.Call {

@@ -102,6 +102,7 @@ func (r *redises) newMachine(name string, server int) (machine *redis.Machine) {
 	if o := r.run.observer; o != nil {
 		o.Redis(&options, func() *redis.Machine { return machine })
 	}
+	r.run.limitRedis(&options)
 	machine = redis.NewMachine(r.run.world, options)
 	kept.machine = machine
 	if r.rollsBack(name) {

@@ -20,78 +20,6 @@ import (
 	"github.com/picklock-dev/picklock/sim"
 )
 
-// Transport says how clients talk to Redis.
-type Transport string
-
-// Direct hands requests over without encoding, Wire runs unmodified go-redis over simulated connections.
-const (
-	Direct Transport = "direct"
-	Wire   Transport = "wire"
-)
-
-// Setup is everything that a run is a function of.
-type Setup struct {
-	Scenario       *scenarios.Scenario
-	Implementation string
-	Seed           uint64
-	Transport      Transport
-	// Plan replaces what the seed would draw, when FixedPlan is set.
-	Plan      faults.Plan
-	FixedPlan bool
-	// Strategy decides when messages arrive and how long programs wait; "" = strategy.Uniform.
-	Strategy string
-	// Decisions, if not nil, replace what the strategy would decide: those of another run are made again.
-	Decisions []strategy.Decision
-	Trace     sim.TraceMode
-
-	// Exchanges has the outcome tell what the servers were asked and answered.
-	Exchanges bool
-
-	// Everything makes the outcome's decisions complete: those of Decisions, and what is as drawn.
-	Everything bool
-
-	// Explorer, if set, schedules the run as part of an exhaustive search. It needs a fixed plan and a built-in lock.
-	Explorer *strategy.Explorer `json:"-"`
-
-	// BreakAt is the instant at which a debugger stops; nil = there is no debugger.
-	BreakAt *time.Duration `json:",omitempty"`
-}
-
-// Outcome is the result of a run.
-type Outcome struct {
-	Timeline   *checker.Timeline
-	Judging    checker.Options // with which the verdicts came about
-	Verdicts   []checker.Verdict
-	Mechanisms []mechanism.Finding
-	Plan       faults.Plan
-	Strikes    []int // how often each fault of the plan struck
-	// Decisions are the strategy's, as far as they differ from what the seed draws; nil = it makes none.
-	Decisions []strategy.Decision
-	// Marks counts how often the run came to where locks break, in the order of strategy.AllMarks.
-	Marks  []int
-	Hash   uint64
-	Events uint64
-	End    time.Duration // when the workload ended, in simulated time
-	Trace  sim.Trace
-	Leaks  []string
-	// Requests is when Redis executed a command of a client, WakeUps when it woke one. What ZooKeeper did is in the
-	// history.
-	Requests, WakeUps []time.Duration
-	Exchanges         []Exchange // with Redis machines; nil unless the setup asks for them
-	Frames            []Frame    // the same of the ZooKeeper machine
-	Err               error      // the run could not be finished
-	// Origins tells for each fault of a drawn plan from which template of the scenario it was drawn.
-	Origins []int
-	// Warned is the evidence for the Warning of the scenario; "" = there is none.
-	Warned string `json:",omitempty"`
-	// Output is what a user-supplied lock logged and printed, in the instrumented build and with a full trace.
-	Output []sim.Output
-	// Instrumented says that the instrumented build made the run.
-	Instrumented bool
-	// Evidence is what counterexamples show of requests, replies and source lines; nil without a full trace.
-	Evidence *evidence.Log `json:",omitempty"`
-}
-
 // preparation is when machines connect before simulated time 0.
 const preparation = time.Second
 
@@ -105,7 +33,7 @@ type run struct {
 	world       *sim.World
 	recorder    *recorder
 	injector    *faults.Injector
-	origins     []int              // for each fault that was drawn from a template, which one; the swarm's follow
+	drawn       drawn
 	schedule    *strategy.Schedule // nil = messages take what is drawn
 	memory      *memory            // nil without an Explorer
 	decisions   []strategy.Decision
@@ -144,7 +72,7 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
-	if remote := remotes[r.entry.Name]; remote != nil {
+	if remote := setup.Locks.remote(r.entry.Name); remote != nil {
 		return remote(setup)
 	}
 	if r.entry.Guarantees.Cluster {
@@ -183,11 +111,13 @@ func (r *run) run(t *testing.T) *Outcome {
 	body := r.debuggable(&config)
 	result := sim.Run(t, config, body)
 	outcome := &Outcome{
-		Plan: r.setup.Plan, Origins: r.origins, Marks: r.marks.Counts(),
+		Plan: r.setup.Plan, Marks: r.marks.Counts(),
 		Hash: result.Hash, Events: result.Events, End: r.end, Trace: result.Trace, Leaks: result.Leaks, Err: result.Err,
-		Requests: r.recorder.requests, WakeUps: r.recorder.wakeUps, Exchanges: r.exchanges,
-		Frames: r.frames, Output: result.Output, Instrumented: sim.Instrumented(), Evidence: r.evidence,
+		Exchanges: r.exchanges,
+		Frames:    r.frames, Output: result.Output, Instrumented: sim.Instrumented(), Evidence: r.evidence,
 	}
+	r.drawn.describe(outcome)
+	r.measureLoad(outcome)
 	if r.schedule != nil {
 		outcome.Decisions = r.decisions
 	}
@@ -234,7 +164,7 @@ func (r *run) run(t *testing.T) *Outcome {
 }
 
 func newRun(setup Setup) (*run, error) {
-	entry, err := catalogue.Lookup(setup.Implementation)
+	entry, err := setup.Locks.lookup(setup.Implementation)
 	if err != nil {
 		return nil, err
 	}
@@ -299,28 +229,6 @@ func (s *Setup) schedule() (*strategy.Schedule, error) {
 		return nil, nil
 	}
 	return strategy.New(s.Strategy, s.Seed), strategy.Check(s.Strategy)
-}
-
-// draw settles the scenario's faults for the seed. Each template has a stream of its own, so that what the swarm leaves
-// out moves no other.
-func (r *run) draw() {
-	off := map[faults.Kind]bool{}
-	swarm := sim.NewStream(r.setup.Seed, "swarm")
-	for i, template := range r.scenario.FaultsFor(r.expectation) {
-		fault, in := template.Draw(sim.NewStream(r.setup.Seed, "fault/"+template.String()))
-		if kind := template.Low().Kind; r.setup.Strategy == strategy.Swarm {
-			if _, known := off[kind]; !known {
-				off[kind] = swarm.Chance(1, 2)
-			}
-			in = in && !off[kind]
-		}
-		if in {
-			r.setup.Plan = append(r.setup.Plan, fault)
-			r.origins = append(r.origins, i)
-		}
-	}
-	r.setup.Plan = append(r.setup.Plan, r.swarm()...)
-	r.setup.Plan = append(r.setup.Plan, r.targeted()...)
 }
 
 func (r *run) tap(point sim.Point, m *sim.Message) {
@@ -533,14 +441,6 @@ func (r *run) judging() checker.Options {
 	}
 	r.backend.judge(&options)
 	return options
-}
-
-// ParseTransport reads the name of a transport.
-func ParseTransport(text string) (Transport, error) {
-	if t := Transport(text); t == Direct || t == Wire {
-		return t, nil
-	}
-	return "", fmt.Errorf("transport %q: want direct or wire", text)
 }
 
 // Check reports why a run cannot be set up.

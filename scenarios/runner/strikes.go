@@ -8,7 +8,6 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/sim"
 )
 
 // This file is what the injector asks of a run, such as who plays a role, and what follows from a fault for the history
@@ -139,22 +138,4 @@ func (r *run) crashed(machine string) {
 			Owner: c.identity,
 		})
 	}
-}
-
-// swarm draws what the scenario's pool adds to the plan.
-func (r *run) swarm() faults.Plan {
-	pool := faults.Swarm{
-		Kinds: r.scenario.Swarm, Servers: r.scenario.ServerMachines(), Horizon: r.scenario.Heal, Lease: r.scenario.Lease,
-	}
-	if r.scenario.Server == scenarios.ZooKeeperMachine && r.scenario.Replicas > 0 {
-		pool.Servers, pool.Ensemble = r.scenario.Ensemble(), true
-	}
-	pool.Kinds = slices.DeleteFunc(slices.Clone(pool.Kinds), func(k faults.Kind) bool { // what there is nothing for
-		return k == faults.ExpireSession && r.scenario.Server != scenarios.ZooKeeperMachine ||
-			k == faults.FailOver && r.scenario.Replicas == 0
-	})
-	for i := 1; i <= r.scenario.Clients; i++ {
-		pool.Clients = append(pool.Clients, scenarios.Client(i))
-	}
-	return pool.Draw(func(kind string) faults.Stream { return sim.NewStream(r.setup.Seed, "swarm/"+kind) })
 }

@@ -79,6 +79,7 @@ func (z *zooKeeper) newMachine(name string) (machine *zookeeper.Machine) {
 	if o := z.run.observer; o != nil {
 		o.ZooKeeper(&options, z.latest)
 	}
+	z.run.limitZooKeeper(&options)
 	machine = zookeeper.NewMachine(z.run.world, options)
 	return machine
 }

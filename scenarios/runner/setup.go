@@ -1,0 +1,96 @@
+package runner
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/strategy"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// Transport says how clients talk to Redis.
+type Transport string
+
+// Direct hands requests over without encoding, Wire runs unmodified go-redis over simulated connections.
+const (
+	Direct Transport = "direct"
+	Wire   Transport = "wire"
+)
+
+// Setup is everything that a run is a function of.
+type Setup struct {
+	Scenario       *scenarios.Scenario
+	Implementation string
+	// Locks has the implementation; nil = the catalogue of this program.
+	Locks     *Locks `json:"-"`
+	Seed      uint64
+	Transport Transport
+	// Plan replaces what the seed would draw, when FixedPlan is set.
+	Plan      faults.Plan
+	FixedPlan bool
+	// Strategy decides when messages arrive and how long programs wait; "" = strategy.Uniform.
+	Strategy string
+	// Decisions, if not nil, replace what the strategy would decide: those of another run are made again.
+	Decisions []strategy.Decision
+	Trace     sim.TraceMode
+
+	// Exchanges has the outcome tell what the servers were asked and answered.
+	Exchanges bool
+
+	// Everything makes the outcome's decisions complete: those of Decisions, and what is as drawn.
+	Everything bool
+
+	// Explorer, if set, schedules the run as part of an exhaustive search. It needs a fixed plan and a built-in lock.
+	Explorer *strategy.Explorer `json:"-"`
+
+	// BreakAt is the instant at which a debugger stops; nil = there is no debugger.
+	BreakAt *time.Duration `json:",omitempty"`
+}
+
+// Outcome is the result of a run.
+type Outcome struct {
+	Timeline   *checker.Timeline
+	Judging    checker.Options // with which the verdicts came about
+	Verdicts   []checker.Verdict
+	Mechanisms []mechanism.Finding
+	Plan       faults.Plan
+	Strikes    []int // how often each fault of the plan struck
+	// Decisions are the strategy's, as far as they differ from what the seed draws; nil = it makes none.
+	Decisions []strategy.Decision
+	// Marks counts how often the run came to where locks break, in the order of strategy.AllMarks.
+	Marks  []int
+	Hash   uint64
+	Events uint64
+	End    time.Duration // when the workload ended, in simulated time
+	Trace  sim.Trace
+	Leaks  []string
+	// Requests is when Redis executed a command of a client, WakeUps when it woke one. What ZooKeeper did is in the
+	// history.
+	Requests, WakeUps []time.Duration
+	Exchanges         []Exchange // with Redis machines; nil unless the setup asks for them
+	Frames            []Frame    // the same of the ZooKeeper machine
+	Err               error      // the run could not be finished
+	// Origins tells for each fault of a drawn plan from which template of the scenario it was drawn.
+	Origins []int
+	// Warned is the evidence for the Warning of the scenario; "" = there is none.
+	Warned string `json:",omitempty"`
+	// Output is what a user-supplied lock logged and printed, in the instrumented build and with a full trace.
+	Output []sim.Output
+	// Instrumented says that the instrumented build made the run.
+	Instrumented bool
+	// Evidence is what counterexamples show of requests, replies and source lines; nil without a full trace.
+	Evidence *evidence.Log `json:",omitempty"`
+}
+
+// ParseTransport reads the name of a transport.
+func ParseTransport(text string) (Transport, error) {
+	if t := Transport(text); t == Direct || t == Wire {
+		return t, nil
+	}
+	return "", fmt.Errorf("transport %q: want direct or wire", text)
+}
