@@ -21,6 +21,7 @@ type attempt struct {
 	doubtful    bool      // a node may have been made without an answer
 	node        *node     // in the queue, nil = none
 	czxid       int64     // of the node, 0 = not known yet
+	inspected   string    // the path of the predecessor that zk/herd read last
 	directories int       // how often the directory was made
 	failing     time.Time // since when no request was answered, zero = the last one was
 	pause       time.Duration
@@ -110,7 +111,7 @@ func (a *attempt) advance() (*hold, error) {
 	case <-a.nudge: // a change of the session that the list will show
 	default:
 	}
-	names, _, err := a.zookeeper.Children(a.dir)
+	names, err := a.list()
 	if err == zk.ErrNoNode { // somebody has deleted the directory
 		a.abandonNode()
 		return nil, nil
@@ -131,6 +132,8 @@ func (a *attempt) advance() (*hold, error) {
 		return a.prove()
 	case a.once:
 		return nil, a.refuse(predecessor)
+	case a.parent != nil:
+		return nil, a.waitForChildren(predecessor)
 	default:
 		return a.wait(predecessor)
 	}
@@ -241,6 +244,15 @@ func (a *attempt) wait(predecessor string) (*hold, error) {
 			watch = nil
 		}
 	}
+	a.block(watch)
+	if a.off(noRecheck) && a.ctx.Err() == nil {
+		return a.prove()
+	}
+	return nil, nil
+}
+
+// block returns when the watch fires, the session changes or the context ends.
+func (a *attempt) block(watch <-chan zk.Event) {
 	// ranked: all three lead to a new look, and ctx is looked at first
 	select {
 	case <-watch:
@@ -248,10 +260,6 @@ func (a *attempt) wait(predecessor string) (*hold, error) {
 	case <-a.nudge:
 	case <-a.ctx.Done():
 	}
-	if a.off(noRecheck) && a.ctx.Err() == nil {
-		return a.prove()
-	}
-	return nil, nil
 }
 
 // moveTo takes over an earlier node of this attempt, which came to light only now, and gives up the present one.

@@ -27,6 +27,7 @@ type site struct {
 	off      func(ablation string) bool
 	random   io.Reader
 	drawing  chan struct{} // one slot; guards random
+	parent   childWatcher  // set only for zk/herd
 }
 
 // leastMargin is what is kept back of every lease, for good measure.

@@ -1,8 +1,9 @@
-// Package zklock has four locks on ZooKeeper.
+// Package zklock has five locks on ZooKeeper.
 //
 //   - [Fair], "zk/fair": the published fair lock on a queue of sequential nodes with watches, with its faults.
 //   - [Polling], "zk/polling": the simple lock that it was written to improve on: one node, and everybody tries.
 //   - [Repaired], "zk/fair-repaired": the nodes and calls of the first; every place is proved, leased and fenced.
+//   - "zk/herd": [Repaired] with a watch on the parent node, for measuring the herd effect.
 //   - [GoZooKeeper], "zk/go-zookeeper": the lock of the client library, unmodified.
 //
 // FAULTS.md numbers the faults of the others; testdata/interleavings plays them, and what the repaired lock makes of

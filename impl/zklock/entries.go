@@ -14,7 +14,7 @@ import (
 
 // Entries returns what the catalogue is to know of this package.
 func Entries() []impl.Entry {
-	return []impl.Entry{fairEntry(), pollingEntry(), repairedEntry(), goZooKeeperEntry()}
+	return []impl.Entry{fairEntry(), pollingEntry(), repairedEntry(), herdEntry(), goZooKeeperEntry()}
 }
 
 var nodeKnob = impl.Knob{Name: "node", Default: "lock-", About: "the name prefix of the lock's nodes"}

@@ -76,7 +76,7 @@ func TestEntriesKeepTheirPromises(t *testing.T) {
 	catalogue := impl.NewCatalogue(Entries()...)
 	for _, entry := range catalogue.List() {
 		env := environment(&refuser{})
-		if entry.Name == "zk/go-zookeeper" {
+		if entry.Name == "zk/go-zookeeper" || entry.Name == "zk/herd" {
 			env.ZooKeeper = &zk.Conn{}
 		}
 		lock, err := entry.New(env, jobSettings())

@@ -163,7 +163,7 @@ func must(t *testing.T, err error) {
 // TestTakingTurns has four owners that enter ten times each, and nobody else inside.
 func TestTakingTurns(t *testing.T) {
 	onEachServer(t, func(t *testing.T, address string) {
-		for _, name := range []string{"zk/polling", "zk/fair-repaired", "zk/go-zookeeper"} {
+		for _, name := range []string{"zk/polling", "zk/fair-repaired", "zk/herd", "zk/go-zookeeper"} {
 			t.Run(strings.ReplaceAll(name, "/", " "), func(t *testing.T) {
 				const owners, turns = 4, 10
 				var inside, entered, token atomic.Int64

@@ -15,5 +15,6 @@ implementations:
   zk/fair: {}
   zk/fair-repaired: {}
   zk/go-zookeeper: {}
+  zk/herd: {}
   zk/polling:
     knobs: {interval: 10ms}

@@ -16,3 +16,4 @@ implementations:
     find: {mutual-exclusion: 50}
     why: the pool includes the faults that trigger its bugs
   zk/fair-repaired: {}
+  zk/herd: {}
