@@ -98,6 +98,7 @@ var keys = []key{
 		}
 		return named("network", err)
 	}, func(s *Scenario) string { return rangeText(s.Latency) }),
+	profileKey,
 	number("permits", func(s *Scenario) *int { return &s.Permits }, 0, 0, impl.MaxPermits),
 	key{"program", readPrograms, writePrograms}.and(checkKeys),
 	key{"differ", readDiffer, writeDiffer}.and(checkLeases),
@@ -135,27 +136,20 @@ func keyNames() []string {
 }
 
 // Parse reads a scenario. An error is one line with the file's name, line and column, and what to do.
-func Parse(name string, source []byte) (*Scenario, error) {
-	source = []byte(textfile.Clean(string(source)))
-	values, err := document.Keys(source, "a scenario", keyNames())
-	if err != nil {
-		return nil, fmt.Errorf("%s:%w", name, err)
-	}
-	s := &Scenario{Source: name, Text: source}
-	for _, k := range keys {
-		if err := k.read(s, values[k.name]); err != nil {
-			return nil, fmt.Errorf("%s:%w", name, values[k.name].At(err))
-		}
-	}
-	return s, nil
+func Parse(name string, source []byte) (*Scenario, error) { return fileOrigin(name, source).read() }
+
+func fileOrigin(name string, source []byte) origin {
+	return origin{name: name, source: []byte(textfile.Clean(string(source)))}
 }
 
 // YAML writes the scenario as a file that Parse reads back to an equal one, whatever file it was read from: a scenario
 // that was changed in memory is a file again. It has no comments.
-func (s *Scenario) YAML() []byte {
+func (s *Scenario) YAML() []byte { return writeKeys(func(k key) string { return k.write(s) }) }
+
+func writeKeys(write func(key) string) []byte {
 	var out []byte
 	for _, k := range keys {
-		if value := k.write(s); value != "" {
+		if value := write(k); value != "" {
 			out = fmt.Appendf(out, "%s:%s\n", k.name, beside(value))
 		}
 	}
@@ -284,7 +278,7 @@ func readLock(s *Scenario, value document.Value) error {
 	if s.Lock = lock.Name.Value; s.Server == ZooKeeperMachine && !strings.HasPrefix(s.Lock, "/") {
 		s.Lock = "/" + s.Lock
 	}
-	declared := s.Lease // by the lock that the suite is fitted to
+	declared := s.Lease // by the lock that the scenario is fitted to
 	if s.Lease = cmp.Or(declared, 10*time.Second); lock.Lease.Value == "" {
 		return nil
 	}
@@ -486,7 +480,7 @@ func mapText(m map[string]string) string {
 // AsFile makes the scenario one that was read from a file, so that workers and replay files can be given it.
 func (s *Scenario) AsFile() {
 	s.Text = s.YAML()
-	s.Source = ScenarioFile
+	s.Source, s.origin = ScenarioFile, nil
 }
 
 // MarshalText writes the scenario as its file.

@@ -52,8 +52,7 @@ func LibraryText(name string) ([]byte, error) { return library.ReadFile("library
 // Load finds a scenario: by name among those that come with the program, or by path when the word has a slash or ends
 // in .yaml or .yml.
 func Load(word string) (*Scenario, error) {
-	lower := strings.ToLower(word)
-	if strings.ContainsAny(word, "/\\") || strings.HasSuffix(lower, ".yaml") || strings.HasSuffix(lower, ".yml") {
+	if isPath(word) {
 		return loadFile(word)
 	}
 	if text, err := LibraryText(word); err == nil {
@@ -73,6 +72,11 @@ func Load(word string) (*Scenario, error) {
 	}
 	return nil, fmt.Errorf("no scenario is named %q: %ssee \"picklock list\", or name the path of a .yaml file", word,
 		meant)
+}
+
+func isPath(word string) bool {
+	lower := strings.ToLower(word)
+	return strings.ContainsAny(word, "/\\") || strings.HasSuffix(lower, ".yaml") || strings.HasSuffix(lower, ".yml")
 }
 
 func loadFile(name string) (*Scenario, error) {

@@ -21,6 +21,8 @@ type Scenario struct {
 	Source string
 	// Text is the file itself.
 	Text []byte
+	// origin is set where Text was derived from another file.
+	origin *origin
 
 	// Server is the machine that keeps the lock, and so the backend of the implementations that can run: RedisMachine
 	// or ZooKeeperMachine.
@@ -47,6 +49,8 @@ type Scenario struct {
 	Retries    int
 	TimeServer bool
 	Latency    sim.Range
+	// Profile gives the servers that keep the lock their service times.
+	Profile Profile
 	// Tick is the resolution of all machine clocks; 0 = nanoseconds.
 	Tick time.Duration
 	// Strategy is the one that campaigns run its seeds with; "" = strategy.Uniform.

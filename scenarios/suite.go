@@ -11,7 +11,6 @@ import (
 
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/document"
 	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
@@ -24,13 +23,17 @@ func Suite(lock impl.Entry, servers int, lease time.Duration) []*Scenario {
 	tested := subject{Entry: lock, servers: max(servers, 1), lease: lease}
 	var all []*Scenario
 	for _, s := range embedded(suite, "suite", tested.parse) {
-		all = append(all, tested.forKind(s)...)
+		for _, v := range tested.forKind(s) {
+			from := *s.origin
+			from.suite, v.origin = v.Name, &from
+			all = append(all, v)
+		}
 	}
 	slices.SortStableFunc(all, func(a, b *Scenario) int { return cmp.Compare(b.Seeds, a.Seeds) })
 	return all
 }
 
-// subject is the lock that the suite is fitted to.
+// subject is the lock that a scenario is fitted to.
 type subject struct {
 	impl.Entry
 
@@ -80,32 +83,18 @@ func readNeeds(s *Scenario, text string) error {
 
 // parse reads a scenario of the suite for this lock. It returns nil if the scenario does not apply.
 func (l subject) parse(name string, source []byte) (*Scenario, error) {
-	values, err := document.Keys(source, "a scenario", keyNames())
-	if err != nil {
-		return nil, fmt.Errorf("%s:%w", name, err)
-	}
-	s := &Scenario{Lease: l.lease}
-	for _, k := range keys {
-		if err := k.read(s, values[k.name]); err != nil {
-			return nil, fmt.Errorf("%s:%w", name, values[k.name].At(err))
-		}
-		if slices.ContainsFunc(commaList(s.Needs), func(need string) bool { return !requirements[need](l) }) {
-			return nil, nil
-		}
-		if values[k.name] == (document.Value{}) {
-			l.supply(s, k.name)
-		}
-	}
-	l.fit(s)
-	s.Source, s.Text = s.Name, s.YAML()
-	return s, nil
+	return origin{name: name, source: source, lock: &l, suite: name}.read()
 }
 
-// supply sets a key that the file leaves to the lock. Later keys depend on it, so this cannot wait for fit.
-func (l subject) supply(s *Scenario, key string) {
+func (l subject) meets(needs string) bool {
+	return !slices.ContainsFunc(commaList(needs), func(need string) bool { return !requirements[need](l) })
+}
+
+// supplyServers sets a key about the servers that a file leaves to the lock.
+func (l subject) supplyServers(s *Scenario, key string) {
 	switch key {
 	case "server":
-		s.Server = l.Backend
+		s.Server = cmp.Or(l.Backend, s.Server)
 	case "servers":
 		s.Servers = l.servers
 	case "replicas":
@@ -114,6 +103,12 @@ func (l subject) supply(s *Scenario, key string) {
 				s.Replicas = 2
 			}
 		}
+	}
+}
+
+// supply sets a key that a file of the suite leaves to the lock. Later keys depend on it, so this cannot wait for fit.
+func (l subject) supply(s *Scenario, key string) {
+	switch l.supplyServers(s, key); key {
 	case "lock":
 		if s.Needs == "permits" { // much longer than the grace, and no shorter than a lease that the lock has built in
 			s.Lease = max(s.Lease, time.Minute)

@@ -1,26 +1,31 @@
 package scenarios
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/sim"
 )
 
-// Quantity is what a Sweep can vary of a scenario: one of the constants, or the text of a fault with [varied] in place
-// of a number, such as "pause c1 for ? at 2s".
+// Quantity is what can be varied of a scenario:
+//   - one of the constants;
+//   - the text of a fault with ? in place of a number, such as "pause c1 for ? at 2s";
+//   - "skew NODE", "drift NODE" or "pause NODE", which stand for such a fault (see Resolve);
+//   - the name of a lock's option, such as "retry".
 type Quantity string
-
-// varied stands for the number of a fault.
-const varied = "?"
 
 // The quantities that every scenario has. Further clients do what the last one of the scenario does.
 const (
 	VaryClients Quantity = "clients"
 	VaryLease   Quantity = "lease"
 	VaryLatency Quantity = "latency" // how long one message travels: a duration or a range
+	VaryWork    Quantity = "work"    // each work or lead step: a duration or a range
+	VaryThink   Quantity = "think"   // each wait step outside a critical section: a duration or a range
 )
 
 // The quantities of a semaphore and of a read-write lock.
@@ -29,6 +34,25 @@ const (
 	VaryReaders Quantity = "readers" // the share of the clients that read, such as 75%
 )
 
+var settings = []Quantity{VaryClients, VaryLease, VaryLatency, VaryWork, VaryThink, VaryPermits, VaryReaders}
+
+// ParseQuantity reads a quantity without values. Whether a lock has an option is known only when it runs.
+func ParseQuantity(text string) (Quantity, error) {
+	q := Quantity(strings.Join(strings.Fields(text), " "))
+	switch _, _, short := q.shortFault(); {
+	case strings.Count(text, varied) > 1:
+		return "", fmt.Errorf("%q: want one %s, in the place of the number to vary", q, varied)
+	case short, strings.Contains(text, varied), IsName(string(q)):
+		return q, nil
+	}
+	return "", fmt.Errorf("%q cannot be varied: want %s, a lock's option, \"skew NODE\", \"drift NODE\", \"pause NODE\", "+
+		"or a fault with ? for its number, such as %q", q, strings.Trim(strings.ReplaceAll(fmt.Sprint(settings), " ", ", "),
+		"[]"), "pause c1 for ? at 2s")
+}
+
+// IsOption reports whether the quantity is an option of the lock.
+func (q Quantity) IsOption() bool { return IsName(string(q)) && !slices.Contains(settings, q) }
+
 // Variation is a scenario with one quantity set to something else.
 type Variation struct {
 	Quantity Quantity `json:"quantity"`
@@ -36,16 +60,20 @@ type Variation struct {
 }
 
 // ParseVariations reads a quantity with its values, such as "clients=2,4,8", "lease=1s,10s", "latency=1ms,2ms..5ms" or
-// "pause c1 for ? at 2s=500ms,1s". They come back in rising order.
+// "pause c1 for ? at 2s=0s,500ms,1s". They come back in rising order.
 func ParseVariations(text string) ([]Variation, error) {
-	quantity, list, ok := strings.Cut(text, "=")
+	name, list, ok := strings.Cut(text, "=")
 	if !ok {
 		return nil, fmt.Errorf("%q: want a quantity and its values, such as clients=2,4,8", text)
 	}
+	q, err := ParseQuantity(name)
+	if err != nil {
+		return nil, err
+	}
 	var all []Variation
 	for word := range strings.SplitSeq(list, ",") {
-		v := Variation{Quantity(strings.TrimSpace(quantity)), strings.TrimSpace(word)}
-		if _, err := v.Apply(&Scenario{Programs: map[string]Program{}}); err != nil {
+		v := Variation{q, strings.TrimSpace(word)}
+		if err := v.check(); err != nil {
 			return nil, err
 		}
 		if slices.Contains(all, v) {
@@ -53,88 +81,146 @@ func ParseVariations(text string) ([]Variation, error) {
 		}
 		all = append(all, v)
 	}
-	slices.SortStableFunc(all, func(a, b Variation) int { return int(min(max(a.Number()-b.Number(), -1), 1)) })
+	slices.SortStableFunc(all, func(a, b Variation) int { return cmp.Compare(a.Number(), b.Number()) })
 	return all, nil
+}
+
+// check finds what is wrong with the value in any scenario.
+func (v Variation) check() (err error) {
+	_, _, short := v.Quantity.shortFault()
+	switch _, numeric := v.number(); {
+	case short && !numeric:
+		err = fmt.Errorf("%s: want durations or whole numbers", v)
+	case short:
+	case v.Quantity == VaryLease, v.Quantity == VaryWork, v.Quantity == VaryThink:
+		_, err = v.span()
+	default:
+		_, err = v.Apply(&Scenario{Programs: map[string]Program{}})
+	}
+	return err
 }
 
 // String renders the variation as "clients=4".
 func (v Variation) String() string { return string(v.Quantity) + "=" + v.Value }
 
 // Number is the value as a number, of nanoseconds if it is a time; of a range, its middle. It is for axes and for
-// order.
+// order. A word, such as an option's "on", is 0.
 func (v Variation) Number() int64 {
-	if n, err := strconv.ParseInt(strings.TrimSuffix(strings.TrimSuffix(v.Value, "ppm"), "%"), 10, 64); err == nil {
-		return n
-	}
-	r, _ := parseRange(v.Value)
-	return int64(r.Min+r.Max) / 2
+	n, _ := v.number()
+	return n
 }
 
-// Apply returns the scenario varied. A grace of two leases, which a scenario has when it does not say, stays that.
+func (v Variation) number() (n int64, ok bool) {
+	if n, err := strconv.ParseInt(strings.TrimSuffix(strings.TrimSuffix(v.Value, "ppm"), "%"), 10, 64); err == nil {
+		return n, true
+	}
+	r, err := parseSpans(v.Value, quantity.ParseDuration)
+	return int64(r.Min/2 + r.Max/2 + (r.Min%2+r.Max%2)/2), err == nil
+}
+
+// span reads the value of a quantity that is a time.
+func (v Variation) span() (sim.Range, error) {
+	r, err := parseRange(v.Value)
+	switch {
+	case v.Quantity == VaryLease && (err != nil || r.Min != r.Max || r.Min == 0):
+		return r, fmt.Errorf("%s: want durations above zero, such as 500ms", v)
+	case err != nil:
+		return r, fmt.Errorf("%s: want durations or ranges, such as 1ms or 1ms..3ms", v)
+	}
+	return r, nil
+}
+
+// Vary returns the scenario with several quantities set for one lock, in whichever order they are given.
+func (s *Scenario) Vary(implementation string, values ...Variation) (*Scenario, error) {
+	// The lease comes first, since a key that was changed no longer follows it. A share of readers is one of the final
+	// number of clients.
+	stage := map[Quantity]int{VaryLease: -2, VaryClients: -1, VaryReaders: 1}
+	values = slices.Clone(values)
+	slices.SortStableFunc(values, func(a, b Variation) int { return stage[a.Quantity] - stage[b.Quantity] })
+	for _, v := range values {
+		var err error
+		if v.Quantity, err = v.Quantity.Resolve(s, implementation); err != nil {
+			return nil, err
+		}
+		if _, listed := s.Expects(implementation); !listed && v.Quantity.IsOption() {
+			s = s.Alone(implementation)
+		}
+		if s, err = v.Apply(s); err != nil {
+			return nil, err
+		}
+	}
+	return s, nil
+}
+
+// Apply returns the scenario varied. What its file gives in leases follows a varied lease, and so does a grace that
+// the file omits. An option is set for each lock that the scenario lists.
 func (v Variation) Apply(s *Scenario) (*Scenario, error) {
-	varied := *s
 	switch v.Quantity {
 	case VaryClients:
 		n, err := strconv.Atoi(v.Value)
 		if err != nil || n < 1 || n > mostClients {
-			return nil, fmt.Errorf("clients=%s: want numbers from 1 to %d", v.Value, mostClients)
+			return nil, fmt.Errorf("%s: want numbers from 1 to %d", v, mostClients)
 		}
 		return s.withClients(n), nil
 	case VaryPermits, VaryReaders:
 		return v.withKind(s)
+	case VaryLease, VaryLatency, VaryWork, VaryThink:
+		return v.withSpan(s)
+	}
+	if v.Quantity.IsOption() {
+		return v.withOption(s)
+	}
+	return v.withFault(s)
+}
+
+func (v Variation) withSpan(s *Scenario) (*Scenario, error) {
+	r, err := v.span()
+	if err != nil {
+		return nil, err
+	}
+	varied := *s
+	switch v.Quantity {
 	case VaryLease:
-		lease, err := parseSpan(v.Value)
-		if err != nil || lease == 0 {
-			return nil, fmt.Errorf("lease=%s: want durations above zero, such as 500ms", v.Value)
-		}
-		if varied.Lease = lease; s.Grace == 2*s.Lease {
-			varied.Grace = 2 * lease
-		}
+		rescaled, err := s.withLease(r.Min)
+		return rescaled, named(v.String(), err)
 	case VaryLatency:
-		latency, err := parseRange(v.Value)
-		if err != nil || latency.Max == 0 {
-			return nil, fmt.Errorf("latency=%s: want durations or ranges above zero, such as 1ms or 1ms..3ms", v.Value)
+		varied.Latency = r
+		return &varied, nil
+	}
+	found := false
+	varied.Programs = maps.Clone(s.Programs)
+	for _, name := range ProgramNames(s.Programs) {
+		p, sectionEnd := s.Programs[name], 0
+		p.Steps = slices.Clone(p.Steps)
+		for i, step := range p.Steps {
+			sectionEnd = max(sectionEnd, step.SkipTo)
+			if v.Quantity == VaryWork && (step.Verb == Work || step.Verb == Lead) ||
+				v.Quantity == VaryThink && step.Verb == Wait && i >= sectionEnd {
+				p.Steps[i].For, found = r, true
+			}
 		}
-		varied.Latency = latency
-	default:
-		return v.withFault(s)
+		varied.Programs[name] = p
+	}
+	if !found {
+		step := map[Quantity]string{VaryWork: "work step", VaryThink: "wait step outside a critical section"}[v.Quantity]
+		return nil, fmt.Errorf("%s: scenario %s has no %s; add one", v, s.Name, step)
 	}
 	return &varied, nil
 }
 
-// withFault is the scenario with a fault of this size. It takes the place of those that differ in nothing but that, or
-// is added.
-func (v Variation) withFault(s *Scenario) (*Scenario, error) {
-	before, after, found := strings.Cut(string(v.Quantity), varied)
-	if !found {
-		return nil, fmt.Errorf("%q cannot be varied: want %s, %s, %s or a fault with ? for its number, such as %q",
-			v.Quantity, VaryClients, VaryLease, VaryLatency, "pause c1 for ? at 2s")
+func (v Variation) withOption(s *Scenario) (*Scenario, error) {
+	if v.Value == "" {
+		return nil, fmt.Errorf("%s: want the values of the option, with commas between them", v)
 	}
-	fault, err := faults.ParseTemplate(before + v.Value + after)
-	if err != nil {
-		return nil, fmt.Errorf("%s: with %s it is not a valid fault: %w", v.Quantity, v.Value, err)
-	} else if v.Number() <= 0 {
-		return nil, fmt.Errorf("%s=%s: want whole numbers or durations above zero", v.Quantity, v.Value)
+	varied := *s
+	varied.Implementations = slices.Clone(s.Implementations)
+	for i, e := range s.Implementations {
+		knobs := map[string]string{}
+		maps.Copy(knobs, e.Knobs)
+		knobs[string(v.Quantity)] = v.Value
+		varied.Implementations[i].Knobs = knobs
 	}
-	replace := func(all []faults.Template) []faults.Template {
-		same := func(f faults.Template) bool {
-			text := f.String()
-			return strings.Contains(text, before) && strings.HasSuffix(text, after) // "maybe 1/2" may stand in front
-		}
-		place := slices.IndexFunc(all, same)
-		if place < 0 {
-			place = len(all)
-		}
-		return slices.Insert(slices.DeleteFunc(slices.Clone(all), same), place, fault)
-	}
-	with := *s
-	with.Faults, with.Implementations = replace(s.Faults), slices.Clone(s.Implementations)
-	for i := range with.Implementations {
-		if own := &with.Implementations[i]; own.Faults != nil {
-			own.Faults = replace(own.Faults)
-		}
-	}
-	return &with, nil
+	return &varied, nil
 }
 
 // withClients is the scenario with another number of clients.

@@ -111,11 +111,9 @@ func (s *Sweep) plan() (tasks []task, runs []measure.SweepRun, err error) {
 	for _, e := range s.Entrants {
 		expectation, _ := e.Scenario.Expects(e.Implementation)
 		for _, values := range combinations(s.Variations) {
-			varied := e.Scenario
-			for _, v := range readersLast(values) {
-				if varied, err = v.Apply(varied); err != nil {
-					return nil, nil, err
-				}
+			varied, err := e.Scenario.Vary(e.Implementation, values...)
+			if err != nil {
+				return nil, nil, err
 			}
 			if err := runner.Check(runner.Setup{Scenario: varied, Implementation: e.Implementation, Seed: 1}); err != nil {
 				return nil, nil, fmt.Errorf("%s: %w", joined(values), err)
@@ -160,15 +158,6 @@ func combinations(quantities [][]scenarios.Variation) [][]scenarios.Variation {
 		all = longer
 	}
 	return all
-}
-
-// readersLast orders variations so that a share of readers is one of the final number of clients.
-func readersLast(values []scenarios.Variation) []scenarios.Variation {
-	i := slices.IndexFunc(values, func(v scenarios.Variation) bool { return v.Quantity == scenarios.VaryReaders })
-	if i < 0 {
-		return values
-	}
-	return slices.Concat(values[:i], values[i+1:], values[i:i+1])
 }
 
 func joined(values []scenarios.Variation) string {

@@ -53,8 +53,8 @@ func TestParseVariations(t *testing.T) {
 	for _, bad := range []string{
 		"", "clients", "clients=", "clients=2,", "clients=0", "clients=1001", "clients=2,2", "clients=x", "lease=0s",
 		"lease=-1s",
-		"lease=1", "latency=3ms..1ms", "latency=0s", "colour=red",
-		"pause c1 for ? at 2s=0s", "pause c1 for ? at 2s=much", "pause c1 fro ? at 2s=1s", "pause c1 for ? at ?=1s",
+		"lease=1", "latency=3ms..1ms", "two words=red", "retry=", "work=soon", "skew c2=much",
+		"pause c1 for ? at 2s=much", "pause c1 fro ? at 2s=1s", "pause c1 for ? at ?=1s",
 	} {
 		if got, err := scenarios.ParseVariations(bad); err == nil || strings.Contains(err.Error(), "\n") {
 			t.Errorf("ParseVariations(%q) returns %v, %v", bad, got, err)
@@ -89,7 +89,6 @@ func FuzzParseVariations(f *testing.F) {
 
 func TestVariationsApply(t *testing.T) {
 	s := mustLoad(t, "zk-herd")
-	s.Grace = 2 * s.Lease
 	clients, err := variations(t, "clients=22")[0].Apply(s)
 	if err != nil || clients.Clients != 22 || s.Clients != 20 {
 		t.Errorf("clients: %v, %v", clients.Clients, err)
@@ -101,7 +100,7 @@ func TestVariationsApply(t *testing.T) {
 		t.Error("the scenario itself has got more clients")
 	}
 	lease, err := variations(t, "lease=1s")[0].Apply(s)
-	if err != nil || lease.Lease != time.Second || lease.Grace != 2*time.Second || s.Lease != 10*time.Second {
+	if err != nil || lease.Lease != time.Second || lease.Grace != s.Grace || s.Lease != 10*time.Second {
 		t.Errorf("lease: %v, %v, %v", lease.Lease, lease.Grace, err)
 	}
 	latency, err := variations(t, "latency=1ms..4ms")[0].Apply(s)

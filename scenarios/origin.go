@@ -1,0 +1,137 @@
+package scenarios
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/document"
+)
+
+// origin is the file that a scenario was read from, and what was given to it from outside. Reading it again with other
+// values is the only way to tell "2 leases" from "2s", or an omitted key from one that states its default.
+type origin struct {
+	name   string
+	source []byte
+	// lock supplies the keys that the file omits; nil leaves them at their defaults.
+	lock *subject
+	// suite names the scenario among those that the suite makes of the file; "" for any other file.
+	suite string
+	// lease replaces the file's, unless it is zero.
+	lease time.Duration
+}
+
+// read parses the file. It returns nil for a scenario of the suite that does not apply to the lock.
+func (o origin) read() (*Scenario, error) {
+	values, err := document.Keys(o.source, "a scenario", keyNames())
+	if err != nil {
+		return nil, fmt.Errorf("%s:%w", o.name, err)
+	}
+	s := &Scenario{Source: o.name, Text: o.source}
+	if o.lock != nil {
+		s.Lease = o.lock.lease
+	}
+	for _, k := range keys {
+		if err := k.read(s, values[k.name]); err != nil {
+			return nil, fmt.Errorf("%s:%w", o.name, values[k.name].At(err))
+		}
+		omitted := values[k.name] == (document.Value{})
+		switch {
+		case o.suite != "" && !o.lock.meets(s.Needs):
+			return nil, nil
+		case omitted && o.suite != "":
+			o.lock.supply(s, k.name)
+		case omitted && o.lock != nil:
+			o.lock.supplyServers(s, k.name)
+		}
+		if k.name == "lock" && o.lease != 0 {
+			s.Lease = o.lease
+		}
+	}
+	if o.suite != "" {
+		o.lock.fit(s)
+		s.Source = s.Name
+	}
+	if o.lock != nil || o.lease != 0 {
+		s.Text, s.origin = s.YAML(), &o
+	}
+	return s, nil
+}
+
+// reread is read for a scenario that was read before.
+func (o origin) reread() (*Scenario, error) {
+	s, err := o.read()
+	if err != nil || o.suite == "" {
+		return s, err
+	}
+	variants := o.lock.forKind(s)
+	return variants[slices.IndexFunc(variants, func(v *Scenario) bool { return v.Name == o.suite })], nil
+}
+
+// derive reads the scenario's file again with a changed origin. Keys that were changed in memory keep their values.
+func (s *Scenario) derive(change func(*origin)) (*Scenario, error) {
+	from := origin{name: s.Word(), source: s.Text}
+	if s.origin != nil {
+		from = *s.origin
+	} else if s.Text == nil {
+		from.source = s.YAML()
+	}
+	to := from
+	change(&to)
+	before, err := from.reread()
+	if err != nil {
+		return nil, err
+	}
+	after, err := to.reread()
+	if err != nil {
+		return nil, err
+	}
+	if to.lease != from.lease {
+		before.Lease = s.Lease // the new lease also replaces one that was set in memory
+	}
+	merged, err := Parse(s.Word(), writeKeys(func(k key) string {
+		if mine := k.write(s); mine != k.write(before) {
+			return mine
+		}
+		return k.write(after)
+	}))
+	if err != nil {
+		return nil, err
+	}
+	merged.Source, merged.origin = s.Source, &to
+	return merged, nil
+}
+
+// withLease is the scenario as if its file stated this lease: what the file gives in leases changes with it.
+func (s *Scenario) withLease(lease time.Duration) (*Scenario, error) {
+	return s.derive(func(o *origin) { o.lease = lease })
+}
+
+// LoadFor is Load for one lock. Where a file omits server, servers, replicas or the lease, they are the lock's; with
+// servers or lease zero, that default stays. Built-in scenarios are returned as they are.
+func LoadFor(word string, lock impl.Entry, servers int, lease time.Duration) (*Scenario, error) {
+	if !isPath(word) {
+		return Load(word)
+	}
+	text, err := document.Read(word, "scenario")
+	if err != nil {
+		return nil, err
+	}
+	return ParseFor(word, text, lock, servers, lease)
+}
+
+// ParseFor is Parse for one lock; see LoadFor. The scenario's Text states the lock's values, unless they are the
+// defaults.
+func ParseFor(name string, source []byte, lock impl.Entry, servers int, lease time.Duration) (*Scenario, error) {
+	o := fileOrigin(name, source)
+	o.lock = &subject{Entry: lock, servers: max(servers, 1), lease: lease}
+	s, err := o.read()
+	if err != nil {
+		return nil, err
+	}
+	if plain, err := Parse(name, source); err == nil && slices.Equal(plain.YAML(), s.Text) {
+		s.Text = plain.Text
+	}
+	return s, nil
+}
