@@ -208,7 +208,10 @@ func TestLockstepAllowListStillPasses(t *testing.T) {
 }
 
 func TestStoredVerdictsAreReadWhole(t *testing.T) {
-	for _, dir := range []string{"277a72d/run", "277a72d/run/shrunk", "f77446a/run", "f77446a/run/shrunk"} {
+	for _, dir := range []string{
+		"277a72d/run", "277a72d/run/shrunk", "f77446a/run", "f77446a/run/shrunk",
+		"54cd2670/run", "54cd2670/run/shrunk", "54cd2670/python-lock", "54cd2670/semaphore",
+	} {
 		run, err := reports.ReadRun(filepath.Join("testdata", "stored", dir))
 		if err != nil {
 			t.Fatal(err)

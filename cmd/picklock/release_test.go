@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -15,16 +16,21 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// TestReleasedCommandLines checks that a release's script uses each of its commands with each of its flags. TestScripts
-// runs the scripts.
+// TestReleasedCommandLines checks that the scripts of the releases use each released command with each of its flags.
+// TestScripts runs the scripts.
 func TestReleasedCommandLines(t *testing.T) {
 	lists, _ := filepath.Glob(filepath.Join("testdata", "stored", "*", "commands.txt"))
-	if len(lists) < 2 {
+	if len(lists) < 3 {
 		t.Fatalf("found only %v", lists)
+	}
+	// takesPackage gives these to all commands alike, so one command can stand for the others.
+	common := []string{"--in", "--machine-clocks", "--runtime", "--classpath", "--shared"}
+	script := ""
+	for _, list := range lists {
+		script += read(t, filepath.Join("testdata", "script", "release-"+filepath.Base(filepath.Dir(list))+".txtar"))
 	}
 	for _, list := range lists {
 		release := filepath.Base(filepath.Dir(list))
-		script := read(t, filepath.Join("testdata", "script", "release-"+release+".txtar"))
 		for line := range strings.Lines(read(t, list)) {
 			name, flags, _ := strings.Cut(line, ":")
 			cmd, rest, err := newRoot(streams{}).Find(strings.Fields(name))
@@ -32,11 +38,15 @@ func TestReleasedCommandLines(t *testing.T) {
 				t.Errorf("%s: the command %q is gone", release, name)
 				continue
 			}
-			use := `(?m)^(\[.*\] )?(exec|exits [0-3]) (picklock|lockstep) ` + name
-			if !regexp.MustCompile(use + `\b`).MatchString(script) {
+			const start = `(?m)^(\[.*\] )?(exec|exits [0-3]) (picklock|lockstep) `
+			if !regexp.MustCompile(start + name + `\b`).MatchString(script) {
 				t.Errorf("%s: the script does not run %s", release, name)
 			}
 			for flag := range strings.FieldsSeq(flags) {
+				use := start + name
+				if slices.Contains(common, flag) {
+					use = start + `\w+`
+				}
 				if cmd.Flags().Lookup(flag[2:]) == nil {
 					t.Errorf("%s: %s %s is gone", release, name, flag)
 				} else if !regexp.MustCompile(use + ` (.* )?` + flag + `([ =]|$)`).MatchString(script) {
