@@ -15,7 +15,7 @@ import (
 // one that it was injected into, where that is known.
 func (f Fault) Describe(machine string) (who, what string) {
 	from, to := string(f.Link.From), cmp.Or(string(f.Link.To), "a server")
-	if who = cmp.Or(from, machine, string(f.Node)); f.Kind == Slow || f.Kind == Cut {
+	if who = cmp.Or(from, machine, string(f.Node)); f.Kind.Has(ofLink) {
 		who = "network"
 	}
 	request, reply := "its request", "the reply from "+to

@@ -82,11 +82,13 @@ const (
 	Busy         // a Redis answers BUSY for a while
 	DelayExpiry  // a Redis announces expired keys late
 	MigrateSlots // a shard of a Redis Cluster hands its used slots to another
+
+	endOfKinds
 )
 
 // Kinds returns all kinds in their order.
 func Kinds() []Kind {
-	kinds := make([]Kind, 0, len(forms))
+	kinds := make([]Kind, 0, endOfKinds)
 	for _, form := range forms {
 		kinds = append(kinds, form.kind)
 	}
@@ -100,30 +102,6 @@ func (k Kind) String() string {
 
 // Syntax returns how a fault of this kind is written, such as "pause NODE for DURATION WHEN".
 func (k Kind) Syntax() string { return formOf(k).syntax }
-
-// StrikesRequest says that the fault picks one request of its Link: the one that its When names.
-func (k Kind) StrikesRequest() bool { return k == LoseRequest || k == DelayRequest || k == FailScript }
-
-// StrikesReply says that the fault picks one reply on its Link: the one to the request that its When names.
-func (k Kind) StrikesReply() bool { return k == LoseReply || k == DelayReply }
-
-// StrikesEvent says that the fault picks one message that the server of its Link sends unasked: the event of a watch,
-// or a message of a channel. It is the next one once its When has come.
-func (k Kind) StrikesEvent() bool { return k == DelayEvent || k == LoseEvent || k == RepeatEvent }
-
-// SetsClock says that the fault changes what a clock shows.
-func (k Kind) SetsClock() bool {
-	return k == ClockStep || k == ClockOffset || k == ClockDrift || k == ClockJitter || k == ClockUnit
-}
-
-// StrikesProgram says that only the program of the machine can carry the fault out: see InjectorOptions.Act.
-func (k Kind) StrikesProgram() bool {
-	return k == ExpireSession || k == PresetCounter || k == AddPath || k == RemovePath || k == CancelCall ||
-		k == FailOver || slices.Contains(redisKinds, k)
-}
-
-// redisKinds are the production conditions of a Redis. A swarm draws them only if it names them.
-var redisKinds = []Kind{Evict, Loading, OutOfMemory, Busy, DelayExpiry, MigrateSlots}
 
 // NodeRef is the name of a machine, or a role that some machine plays when the fault strikes.
 //
@@ -203,9 +181,7 @@ func (f Fault) Mentions() []NodeRef {
 // struck is the machine that the fault strikes, of a picked message the client. It is empty where that is no client:
 // for a whole link and for what only happens to servers.
 func (f Fault) struck() NodeRef {
-	switch f.Kind {
-	case Slow, Cut, PresetCounter, AddPath, RemovePath, RollBack, FailOver,
-		Evict, Loading, OutOfMemory, Busy, DelayExpiry, MigrateSlots:
+	if f.Kind.Has(ofLink | ofServer) {
 		return ""
 	}
 	return f.Node + f.Link.From // one of them is empty

@@ -5,76 +5,6 @@ import (
 	"strings"
 )
 
-// form is how faults of one kind are written, and what they do. Text is read and written from it, faults are told in
-// plain words, and docs/faults.md is checked against it: a new kind of fault is a new line in forms.
-type form struct {
-	kind   Kind
-	syntax string
-	// effect says what it does to the one that it is injected into. What stands in braces is filled in, see Describe.
-	effect  string
-	clauses []clause // the parts of the syntax
-}
-
-// forms lists the kinds in their order.
-var forms = withClauses([]form{
-	{Crash, "crash NODE [reset|silent] WHEN", "crashes", nil},
-	{Restart, "restart NODE [empty] [as same|as new] WHEN", "restarts{lost data}{as}", nil},
-	{Pause, "pause NODE for DURATION WHEN", "is paused for {for}", nil},
-	{ClockStep, "clock NODE step +-DURATION WHEN", "its clock jumps {back} by {by}", nil},
-	{ClockOffset, "clock NODE offset +-DURATION [WHEN]", "its clock is set {by} {behind}", nil},
-	{ClockDrift, "clock NODE drift +-Nppm [WHEN]", "its clock runs {drift} % too {fast}", nil},
-	{ClockJitter, "clock NODE jitter DURATION [WHEN]", "each reading of its clock is off by up to {by}", nil},
-	{
-		LoseRequest, "lose request [of] CLIENT>SERVER [reset|silent] WHEN",
-		"{request} to {to} is lost before it is executed", nil,
-	},
-	{
-		LoseReply, "lose reply [of] CLIENT>SERVER [reset|silent] WHEN",
-		"{request} is executed by {to}, but the reply is lost", nil,
-	},
-	{DelayRequest, "delay [request] [of] CLIENT>SERVER by DURATION WHEN", "{request} to {to} is delayed by {by}", nil},
-	{DelayReply, "delay reply [of] CLIENT>SERVER by DURATION WHEN", "{reply} is delayed by {by}", nil},
-	{Slow, "slow NODE>NODE|NODE-NODE by DURATION for DURATION WHEN", "adds {by} {link} for {for}", nil},
-	{Cut, "cut NODE>NODE|NODE-NODE for DURATION [reset|silent] WHEN", "partition {link} for {for}{cuts}", nil},
-	{Down, "down NODE for DURATION WHEN", "is down for {for}", nil},
-	{ExpireSession, "expire session [of] NODE WHEN", "the server expires its session", nil},
-	{PresetCounter, "preset counter [of] PATH on NODE to N [WHEN]", "the counter of {path} shows {count}", nil},
-	{AddPath, "add PATH [as list] on NODE [WHEN]", "a third party adds {list}{path}", nil},
-	{RemovePath, "remove PATH on NODE WHEN", "a third party removes {path}", nil},
-	{
-		DelayEvent, "delay event [of] CLIENT>SERVER by DURATION WHEN",
-		"the next event that {to} sends it is delayed by {by}", nil,
-	},
-	{LoseEvent, "lose event [of] CLIENT>SERVER WHEN", "the next event that {to} sends it gets lost", nil},
-	{
-		RepeatEvent, "repeat event [of] CLIENT>SERVER after DURATION WHEN",
-		"the next event that {to} sends it is repeated {by} later", nil,
-	},
-	{StarveTimers, "starve timers [of] NODE for DURATION WHEN", "the timers of its lock do not fire for {for}", nil},
-	{
-		ReorderTimers, "reorder timers [of] NODE for DURATION WHEN",
-		"the timers of its lock do not fire for {for}, and then the last one first", nil,
-	},
-	{CancelCall, "cancel call [of] NODE [as timeout] WHEN", "its call {ends}", nil},
-	{
-		FailScript, "fail script [of] CLIENT>SERVER at write #N WHEN",
-		"its script fails on {to} at one of its writes, and the earlier ones stay", nil,
-	},
-	{RollBack, "roll back NODE by DURATION WHEN", "restarts without the writes of the last {by}", nil},
-	{ClockUnit, "clock NODE unit UNIT [WHEN]", "its clock counts units of {by} where milliseconds are expected", nil},
-	{
-		FailOver, "fail over NODE [to NODE] [losing nothing] [while the old one goes on for DURATION] WHEN",
-		"fails over to {replica}{heard}{goes on}", nil,
-	},
-	{Stall, "stall NODE before FILE:LINE|site #N for DURATION [WHEN]", "a goroutine stalls before {site} for {for}", nil},
-	{Evict, "evict PATH on NODE WHEN", "evicts the keys with a time to live that match {path}", nil},
-	{Loading, "loading NODE for DURATION WHEN", "answers LOADING for {for}", nil},
-	{OutOfMemory, "oom NODE for DURATION WHEN", "answers OOM to writes for {for}", nil},
-	{Busy, "busy NODE for DURATION WHEN", "answers BUSY for {for}", nil},
-	{DelayExpiry, "delay expiry on NODE by DURATION [WHEN]", "announces expired keys {by} late", nil},
-	{MigrateSlots, "migrate slots [of] NODE for DURATION WHEN", "migrates its slots to another shard over {for}", nil},
-})
-
 // requestForms are how faults are written that strike a message by what it is for. Their moment is that of the request,
 // so they have no WHEN.
 var requestForms = withClauses([]form{
@@ -117,19 +47,21 @@ func withClauses(forms []form) []form {
 }
 
 // formOf finds the form of a kind; one without clauses where there is no such kind.
-func formOf(kind Kind) form {
+func formOf(kind Kind) *form {
 	if kind < 1 || int(kind) > len(forms) {
-		return form{}
+		return &unknownForm
 	}
-	return forms[kind-1]
+	return &forms[kind-1]
 }
+
+var unknownForm form
 
 // form is how the fault is written.
 func (f Fault) form() form {
 	if form, ok := f.requestForm(); ok {
 		return form
 	}
-	return formOf(f.Kind)
+	return *formOf(f.Kind)
 }
 
 // title returns the words that tell the form from others, such as "clock step".

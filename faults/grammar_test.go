@@ -15,8 +15,8 @@ func TestFormsListEveryKindOnceInOrder(t *testing.T) {
 			t.Errorf("form %d is for kind %d, want %d", i, form.kind, want)
 		}
 	}
-	if last := forms[len(forms)-1].kind; last != MigrateSlots {
-		t.Errorf("the last form is for %v, but the last kind is %v", last, MigrateSlots)
+	if len(forms) != int(endOfKinds)-1 {
+		t.Errorf("%d forms for %d kinds", len(forms), int(endOfKinds)-1)
 	}
 }
 

@@ -32,7 +32,7 @@ func TestRedisKindsAreDrawnByName(t *testing.T) {
 			drawn[fault.Kind] = true
 		}
 	}
-	if len(drawn) != len(redisKinds) {
+	if len(drawn) != len(kinds) {
 		t.Errorf("drawn: %v", drawn)
 	}
 }

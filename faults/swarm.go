@@ -49,14 +49,15 @@ func (s Swarm) Draw(stream func(kind string) Stream) Plan {
 // mostFaults is the binary logarithm of how many faults of one kind a seed can have.
 const mostFaults = 3
 
-// ForSwarms lists the kinds that a Swarm can draw: all but those about keys and nodes, for which it would have to know
-// what a lock keeps where, and the one that makes a server forget, which no lock on one server survives. Stall has
-// scenarios of its own. These kinds are what "all" means; a pool can also name the production conditions of a Redis.
+// ForSwarms lists the kinds that "all" means in the pool of a Swarm. A pool can also name the production conditions of
+// a Redis.
 func ForSwarms() []Kind {
-	return slices.DeleteFunc(Kinds(), func(k Kind) bool {
-		return k == PresetCounter || k == AddPath || k == RemovePath || k == RollBack || k == Stall ||
-			slices.Contains(redisKinds, k)
-	})
+	return slices.DeleteFunc(Kinds(), func(k Kind) bool { return !formOf(k).swarm.inAll })
+}
+
+// drawable lists the kinds that a pool can name.
+func drawable() []Kind {
+	return slices.DeleteFunc(Kinds(), func(k Kind) bool { return formOf(k).swarm.draws == nil })
 }
 
 // ParseKinds reads the pool of a swarm: kinds by their words, with commas between them ("pause, lose reply"), "all", or
@@ -77,7 +78,7 @@ func ParseKinds(text string) ([]Kind, error) {
 	}
 	pool := ForSwarms()
 	if !without {
-		pool = append(pool, redisKinds...)
+		pool = drawable()
 	}
 	return slices.DeleteFunc(pool, func(k Kind) bool { return slices.Contains(named, k) == without }), nil
 }
@@ -95,7 +96,7 @@ func KindsText(kinds []Kind) string {
 }
 
 func kindNamed(word string) (Kind, error) {
-	all := append(ForSwarms(), redisKinds...)
+	all := drawable()
 	names := make([]string, len(all))
 	for i, kind := range all {
 		if names[i] = kind.String(); names[i] == word {
@@ -119,80 +120,11 @@ type drawing struct {
 // fault draws one fault.
 func (d *drawing) fault(kind Kind) Fault {
 	f := Fault{Kind: kind}
-	switch kind {
-	case Crash, CancelCall, ExpireSession, StarveTimers, ReorderTimers, Restart:
-		f.Node = d.client()
-	case FailOver:
-		if f.Node = NodeRef(d.Servers[0]); !d.Ensemble {
-			f.Node = d.server()
-		}
-	case Evict:
-		f.Node, f.Path = d.server(), "*"
-	case Down, Loading, OutOfMemory, Busy, DelayExpiry, MigrateSlots:
-		f.Node = d.server()
-	case Pause, ClockStep, ClockOffset, ClockDrift, ClockJitter, ClockUnit:
-		if f.Node = d.client(); d.oneOf(4) {
-			f.Node = d.server()
-		}
-	default:
-		f.Link = Link{From: d.client(), To: d.server()}
-		if d.Ensemble && (kind == Slow || kind == Cut) && d.oneOf(2) {
-			d.between(&f.Link)
-		}
-	}
-	switch kind {
-	case Pause, Down, Slow, Cut, StarveTimers, ReorderTimers, Loading, OutOfMemory, Busy, MigrateSlots:
-		f.For = d.span()
-	}
-	switch kind {
-	case Slow, DelayRequest, DelayReply, DelayEvent, RepeatEvent, ClockJitter, DelayExpiry:
-		f.By = d.span()
-	case ClockStep, ClockOffset:
-		f.By = d.either(d.span())
-	case ClockUnit:
-		f.By = d.wide(time.Duration(unit.least), time.Duration(unit.most))
-	case ClockDrift:
-		f.Drift = int64(d.either(d.wide(1, time.Duration(-rate.least))))
-	case FailScript:
-		f.Count = d.stream.Between(1, 4)
-	case CancelCall:
-		f.Timeout = d.oneOf(2)
-	case Restart:
-		f.Anew = d.stream.Between(0, 1) == 1
-	case FailOver:
-		if d.Ensemble {
-			break // it loses nothing, and has one leader at a time
-		}
-		if f.Kept = d.oneOf(4); d.oneOf(4) {
-			f.For = d.span()
-		}
-	}
-	switch kind {
-	case Crash, LoseRequest, LoseReply, Cut:
-		f.Silent = d.stream.Between(0, 1) == 1
-	}
-	if kind == Slow || kind == Cut {
-		d.turn(&f.Link)
+	for _, draw := range formOf(kind).swarm.draws {
+		draw(d, &f)
 	}
 	f.When = When{d.trigger(&f)}
 	return f
-}
-
-// between makes a link one of two servers.
-func (d *drawing) between(l *Link) {
-	first := d.stream.Between(0, int64(len(d.Servers)-1))
-	second := (first + d.stream.Between(1, int64(len(d.Servers)-1))) % int64(len(d.Servers))
-	l.From, l.To = NodeRef(d.Servers[first]), NodeRef(d.Servers[second])
-}
-
-// turn makes a link of a client and its server a direction of either kind, or both.
-func (d *drawing) turn(l *Link) {
-	switch d.stream.Between(1, 3) {
-	case 1:
-		l.From, l.To = l.To, l.From
-	case 2:
-		l.Both = true
-	}
 }
 
 // trigger draws the moment: a time, the end of a lease or a tick beside it, or a request of somebody.

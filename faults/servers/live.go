@@ -173,24 +173,21 @@ func (s *Server) check(fault faults.Fault) error {
 		}
 	}
 	struck, kind := string(fault.Node), fault.Kind
-	if s.behind != "" && (kind.SetsClock() || kind.StrikesProgram() || kind == faults.RollBack ||
-		kind == faults.FailScript || fault.Empty) {
+	needs := func(part faults.Topology) bool { return kind.Needs()&part != 0 }
+	if s.behind != "" && (kind.SetsClock() || kind.StrikesProgram() || needs(faults.WithSimulatedServer) || fault.Empty) {
 		return fmt.Errorf("%s: the Redis at %s is an external server: only requests and replies can fail", kind,
 			s.behind)
 	}
-	switch kind {
-	case faults.StarveTimers, faults.ReorderTimers, faults.CancelCall, faults.Stall:
+	switch {
+	case needs(faults.WithSimulatedClients):
 		return fmt.Errorf("%s happens inside a client, which is an external program here", fault.Kind)
-	case faults.FailOver:
+	case needs(faults.WithReplicas):
 		return errors.New("this server has no replicas")
-	case faults.MigrateSlots:
+	case needs(faults.WithCluster):
 		return errors.New("this server is not part of a cluster")
-	case faults.RollBack, faults.FailScript, faults.Evict, faults.Loading, faults.OutOfMemory, faults.Busy,
-		faults.DelayExpiry:
-		if server != Redis {
-			return fmt.Errorf("%s is for a Redis", fault.Kind)
-		}
-	case faults.ExpireSession:
+	case needs(faults.WithRedis) && server != Redis:
+		return fmt.Errorf("%s is for a Redis", fault.Kind)
+	case needs(faults.WithZooKeeper):
 		if server != ZooKeeper || struck == server {
 			return fmt.Errorf("only a ZooKeeper client has a session: expire session of %s", clients[0])
 		}
