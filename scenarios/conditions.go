@@ -8,7 +8,6 @@ import (
 
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/quantity"
-	"github.com/picklock-dev/picklock/scenarios/internal/target"
 )
 
 // Warning names a defect that breaks no declared guarantee.
@@ -79,21 +78,26 @@ func checkLeases(s *Scenario) error {
 func (p Program) longestSection() (sum time.Duration) {
 	end := 0
 	for i, step := range p.Steps {
-		if end = max(end, step.SkipTo); i < end && (step.Verb == Wait || step.Verb == Work || step.Verb == Lead) {
+		if end = max(end, step.SkipTo); i < end && step.Verb.row().lasts {
 			sum += step.For.Max
 		}
 	}
 	return sum
 }
 
+// targetRoles are the columns of the fault-by-role table.
+var targetRoles = []faults.Call{
+	faults.Acquire, faults.Reentry, faults.InnerRelease, faults.OuterRelease, faults.Renewal, faults.CleanUp,
+}
+
 func readTargets(s *Scenario, text string) error {
-	names := callNames(target.Roles())
+	names := callNames(targetRoles)
 	for _, word := range commaList(strings.ToLower(text)) {
 		i := slices.Index(names, word)
 		if i < 0 {
 			return fmt.Errorf("target %q: want %s", word, quantity.Choice(names))
 		}
-		s.Targets = append(s.Targets, target.Roles()[i])
+		s.Targets = append(s.Targets, targetRoles[i])
 	}
 	return nil
 }
@@ -106,6 +110,20 @@ func callNames(calls []faults.Call) []string {
 		names[i] = call.String()
 	}
 	return names
+}
+
+// Topology is what the scenario's faults can be injected into. Whether the servers are a cluster depends on the lock.
+func (s *Scenario) Topology() faults.Topology {
+	has := faults.WithSimulatedClients | faults.WithSimulatedServer
+	if s.Server == ZooKeeperMachine {
+		has |= faults.WithZooKeeper
+	} else {
+		has |= faults.WithRedis
+	}
+	if s.Replicas > 0 {
+		has |= faults.WithReplicas
+	}
+	return has
 }
 
 // expandServers resolves "server" and "minority" in faults.

@@ -11,32 +11,6 @@ import (
 	"github.com/picklock-dev/picklock/sim"
 )
 
-// parseAccess takes "read" from the start of an acquire, and "on" with its keys from the end.
-func (s *Step) parseAccess(words []string) ([]string, error) {
-	if s.Verb == "read" {
-		if len(words) == 0 || Verb(words[0]) != Lock && Verb(words[0]) != Try {
-			return nil, fmt.Errorf("want %q or %q", "read lock", "read try")
-		}
-		s.Read, s.Verb, words = true, Verb(words[0]), words[1:]
-	}
-	on := slices.Index(words, "on")
-	if on < 0 || s.Verb != Lock && s.Verb != Try {
-		return words, nil
-	}
-	keys := words[on+1:]
-	bad := len(keys) == 0
-	for i, key := range keys {
-		bad = bad || !IsName(key) || key == "for" || key == "until" || slices.Contains(keys[:i], key)
-	}
-	if bad {
-		return nil, fmt.Errorf("want different keys at its end, as in %q", "lock for 1s on a b")
-	}
-	s.Keys = strings.Join(keys, " ")
-	return words[:on], nil
-}
-
-func (s Step) acquires() bool { return s.Verb == Lock || s.Verb == Try }
-
 // Keys lists the keys that the program's acquires name, with spaces between them.
 func (p Program) Keys() string {
 	if i := slices.IndexFunc(p.Steps, Step.acquires); i >= 0 {
@@ -79,21 +53,21 @@ func checkKeys(s *Scenario) error {
 
 // Lacks names the declaration without which a lock cannot run the scenario; "" if it can.
 func (s *Scenario) Lacks(g impl.Guarantees) string {
-	var reads, extends bool
-	keys := 0
-	for _, p := range s.Programs { // order-free: a maximum
+	reads, keys, used := false, 0, map[Verb]bool{}
+	for _, p := range s.Programs { // order-free: a maximum and a set
 		keys = max(keys, len(strings.Fields(p.Keys())))
 		for _, step := range p.Steps {
-			reads, extends = reads || step.Read, extends || step.Verb == Extend
+			reads, used[step.Verb] = reads || step.Read, true
 		}
 	}
+	lacking := slices.IndexFunc(verbs, func(v verb) bool { return used[v.name] && v.needs.lackedBy(g) })
 	switch {
 	case s.Permits > 1 && g.Permits < 2:
 		return "Permits"
 	case reads && !g.ReadWrite:
 		return "ReadWrite"
-	case extends && !g.Extends:
-		return "Extends"
+	case lacking >= 0:
+		return verbs[lacking].needs.name
 	case keys > g.Keys:
 		return fmt.Sprintf("Keys: %d", keys)
 	}
@@ -139,9 +113,6 @@ func (v Variation) withKind(s *Scenario) (*Scenario, error) {
 	return s.withAcquires(func(thread int, step *Step) { step.Read = 100*thread < share*len(s.Programs) }), nil
 }
 
-// kindNeeds are the words of "needs" that mark a scenario written for one kind of lock.
-var kindNeeds = []string{"readers", "permits", "keys", "multi-key"}
-
 // forKind turns a scenario of the suite into those for this kind of lock. For a mutex that is the scenario itself.
 func (l subject) forKind(s *Scenario) []*Scenario {
 	g, all := l.Guarantees, []*Scenario{s}
@@ -153,11 +124,9 @@ func (l subject) forKind(s *Scenario) []*Scenario {
 		v.Name, v.Seeds = s.Name+suffix, (s.Seeds+1)/2
 		all = append(all, v)
 	}
-	dedicated := slices.ContainsFunc(commaList(s.Needs), func(need string) bool {
-		return slices.Contains(kindNeeds, need)
-	})
+	dedicated := slices.ContainsFunc(s.needs(), func(need requirement) bool { return need.ofKind })
 	switch {
-	case g.Permits > 1 && (dedicated || s.Name == "contention"): // written for two permits
+	case g.Permits > 1 && (dedicated || s.onlyContends()): // written for two permits
 		all[0] = s.withClients(s.Clients + g.Permits - 2)
 	case g.Permits > 1:
 		s.occupy(g.Permits - 1)
@@ -177,6 +146,17 @@ func (l subject) forKind(s *Scenario) []*Scenario {
 		v.Source, v.Text = v.Name, v.YAML()
 	}
 	return all
+}
+
+// onlyContends reports whether the scenario is plain contention: equal clients of one thread each that repeat a
+// program, on any lock and with nothing else going on. More of them fill a semaphore.
+func (s *Scenario) onlyContends() bool {
+	first := s.Programs[Client(1)]
+	differs := slices.ContainsFunc(ProgramNames(s.Programs), func(name string) bool {
+		return s.Programs[name].String() != first.String()
+	})
+	return !differs && first.Rounds == 0 && len(s.Programs) == s.Clients && s.Needs == "" && s.Warning == "" &&
+		len(s.Faults)+len(s.Swarm)+len(s.Targets) == 0
 }
 
 // occupy adds clients that keep permits taken. The scenario's own clients contend for the last one as for a mutex, so

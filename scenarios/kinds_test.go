@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -48,6 +49,20 @@ func TestSuiteOfKinds(t *testing.T) {
 		if !found {
 			t.Errorf("the suite of %+v has no %s", g, want)
 		}
+	}
+}
+
+// A semaphore gets more contenders where nothing else goes on, and elsewhere clients that occupy its further permits.
+func TestSemaphoreSuiteFillsThePermits(t *testing.T) {
+	lock := impl.Entry{Backend: RedisMachine, Library: true, Guarantees: impl.Guarantees{Permits: 3}}
+	var contended []string
+	for _, s := range Suite(lock, 1, time.Second) {
+		if s.Needs == "" && s.Programs[Client(s.Clients)].String() == s.Programs[Client(s.Clients-2)].String() {
+			contended = append(contended, s.Name)
+		}
+	}
+	if !slices.Equal(contended, []string{"contention"}) {
+		t.Errorf("more contenders in %v", contended)
 	}
 }
 

@@ -23,22 +23,6 @@ type Program struct {
 	Rounds int
 }
 
-// Verb says what a Step does.
-type Verb string
-
-// The verbs of steps. An acquire that is refused or fails skips everything up to its unlock.
-const (
-	Wait   Verb = "wait"   // do nothing for a while
-	Lock   Verb = "lock"   // acquire; with For, for at most that long
-	Try    Verb = "try"    // one attempt
-	Work   Verb = "work"   // do something for a while, as long as the lock is believed to be held
-	Lead   Verb = "lead"   // lead for a while, until told that the lock is lost
-	Write  Verb = "write"  // write to the protected resource, if the lock is believed to be held
-	Extend Verb = "extend" // extend the lease by hand, whether or not the hold is still valid
-	Unlock Verb = "unlock" // release one level
-	Nest   Verb = "nest"   // enter up to Levels levels deeper, each "lock for For", and leave them again
-)
-
 // Step is one thing that a client does.
 type Step struct {
 	Verb   Verb
@@ -55,31 +39,18 @@ type Step struct {
 // String renders the step as it is written in a scenario.
 func (s Step) String() string {
 	text := string(s.Verb)
-	switch s.Verb {
-	case Wait, Work, Lead:
-		text += " " + rangeText(s.For)
-	case Nest:
-		text += fmt.Sprintf(" %d..%d", s.Levels[0], s.Levels[1])
-		fallthrough
-	case Lock:
-		if s.Timed || s.For != (sim.Range{}) {
-			text += " for " + rangeText(s.For)
-		}
-	}
-	if s.Again {
-		text += " with retry"
-	}
-	if s.Retry {
-		text += " until answered"
-	}
 	if s.Read {
 		text = "read " + text
 	}
-	if s.Keys != "" {
-		text += " on " + s.Keys
+	for _, operand := range s.Verb.row().operands {
+		if words := operand.write(s); words != "" {
+			text += " " + words
+		}
 	}
 	return text
 }
+
+func (s Step) acquires() bool { return s.Verb.row().depth > 0 }
 
 func rangeText(r sim.Range) string {
 	if r.Min == r.Max {
@@ -96,55 +67,34 @@ func ParseStep(text string) (Step, error) {
 	if len(words) == 0 {
 		return Step{}, fmt.Errorf("an empty step: want one of %s", verbList())
 	}
-	s := Step{Verb: Verb(words[0])}
-	words, err := s.parseAccess(words[1:])
-	if err != nil {
+	var s Step
+	if err := s.read(words); err != nil {
 		return Step{}, fmt.Errorf("step %q: %w", text, err)
-	}
-	if s.Verb == Unlock && slices.Equal(words, []string{"with", "retry"}) {
-		s.Again, words = true, nil
-	}
-	mayRetry := s.Verb == Lock || s.Verb == Unlock
-	if n := len(words); mayRetry && n >= 2 && words[n-2] == "until" && words[n-1] == "answered" {
-		s.Retry = true
-		words = words[:n-2]
-	}
-	switch s.Verb {
-	case Wait, Work, Lead:
-		if len(words) != 1 {
-			return Step{}, fmt.Errorf("step %q: want %q and a duration, such as %q", text, s.Verb, string(s.Verb)+" 1s..3s")
-		}
-		s.For, err = parseRange(words[0])
-		words = nil
-	case Nest:
-		if len(words) == 0 {
-			return Step{}, fmt.Errorf("step %q: want the nesting depth, such as \"nest 0..4 for 5s\"", text)
-		}
-		if s.Levels, err = parseLevels(words[0]); err != nil {
-			return Step{}, fmt.Errorf("step %q: %w", text, err)
-		}
-		words = words[1:]
-		fallthrough
-	case Lock:
-		if len(words) == 2 && words[0] == "for" {
-			s.For, err = parseSpans(words[1], parseWait)
-			s.Timed = s.Verb == Lock
-			words = nil
-		}
-	case Try, Write, Unlock, Extend:
-	default:
-		return Step{}, fmt.Errorf("step %q: %q is not a step: want one of %s", text, s.Verb, verbList())
-	}
-	if err != nil {
-		return Step{}, fmt.Errorf("step %q: %w", text, err)
-	}
-	if len(words) > 0 {
-		return Step{}, fmt.Errorf("step %q: %q is unexpected after %q", text, strings.Join(words, " "), s.Verb)
 	}
 	return s, nil
 }
 
-func verbList() string { return "wait, lock, try, work, lead, write, unlock, nest, extend, read lock" }
+func (s *Step) read(words []string) (err error) {
+	if s.Read = words[0] == "read"; s.Read {
+		if words = words[1:]; len(words) == 0 || Verb(words[0]).row().depth <= 0 {
+			return fmt.Errorf("want %q or %q", "read lock", "read try")
+		}
+	}
+	s.Verb, words = Verb(words[0]), words[1:]
+	row := s.Verb.row()
+	if row.name == "" {
+		return fmt.Errorf("%q is not a step: want one of %s", s.Verb, verbList())
+	}
+	for _, operand := range row.operands {
+		if words, err = operand.read(s, words); err != nil {
+			return err
+		}
+	}
+	if len(words) > 0 {
+		return fmt.Errorf("%q is unexpected after %q", strings.Join(words, " "), s.Verb)
+	}
+	return nil
+}
 
 func parseLevels(text string) ([2]int64, error) {
 	var low, high int64
@@ -205,16 +155,16 @@ func parseSpans(text string, parse func(string) (time.Duration, error)) (sim.Ran
 func (p *Program) Link() error {
 	var open []int
 	for i := range p.Steps {
-		switch p.Steps[i].Verb {
-		case Lock, Try:
-			if err := p.checkAccess(i, open); err != nil {
+		row := p.Steps[i].Verb.row()
+		if row.precondition != nil {
+			if err := row.precondition(*p, i, open); err != nil {
 				return err
 			}
+		}
+		switch {
+		case row.depth > 0:
 			open = append(open, i)
-		case Unlock:
-			if len(open) == 0 {
-				return fmt.Errorf("step %d, unlock: nothing is locked there", i+1)
-			}
+		case row.depth < 0:
 			p.Steps[open[len(open)-1]].SkipTo = i + 1
 			open = open[:len(open)-1]
 		}

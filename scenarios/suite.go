@@ -41,30 +41,48 @@ type subject struct {
 	lease   time.Duration
 }
 
+// requirement is what a word of the key "needs" means.
+type requirement struct {
+	met func(subject) bool
+	// ofKind marks a scenario as written for one kind of lock, so that forKind derives no variants from it.
+	ofKind bool
+	// leastLease is the shortest lease that such a scenario takes over from the lock.
+	leastLease time.Duration
+}
+
 // requirements are the words of the key "needs".
-var requirements = map[string]func(subject) bool{
-	"renewal":       func(l subject) bool { return l.Guarantees.Renewed },
-	"reentry":       func(l subject) bool { return l.Guarantees.Reentrant },
-	"clean-up":      func(l subject) bool { return l.Guarantees.CleansUp },
-	"shared-handle": func(l subject) bool { return l.Guarantees.SharedHandle },
-	"majority":      func(l subject) bool { return l.servers > 2 },
-	"redis":         func(l subject) bool { return l.Backend == RedisMachine },
-	"zookeeper":     func(l subject) bool { return l.Backend == ZooKeeperMachine },
-	"cluster":       func(l subject) bool { return l.Guarantees.Cluster },
-	"user-lock":     func(l subject) bool { return l.Library },
-	"fair":          func(l subject) bool { return l.Guarantees.Fair },
-	"readers":       func(l subject) bool { return l.Guarantees.ReadWrite },
-	"permits":       func(l subject) bool { return l.Guarantees.Permits > 1 },
-	"keys":          func(l subject) bool { return l.Guarantees.Keys > 0 },
-	"multi-key":     func(l subject) bool { return l.Guarantees.Keys > 1 },
-	"extension":     func(l subject) bool { return l.Guarantees.Extends },
+var requirements = map[string]requirement{
+	"renewal":       {met: func(l subject) bool { return l.Guarantees.Renewed }},
+	"reentry":       {met: func(l subject) bool { return l.Guarantees.Reentrant }},
+	"clean-up":      {met: func(l subject) bool { return l.Guarantees.CleansUp }},
+	"shared-handle": {met: func(l subject) bool { return l.Guarantees.SharedHandle }},
+	"majority":      {met: func(l subject) bool { return l.servers > 2 }},
+	"redis":         {met: func(l subject) bool { return l.Backend == RedisMachine }},
+	"zookeeper":     {met: func(l subject) bool { return l.Backend == ZooKeeperMachine }},
+	"cluster":       {met: func(l subject) bool { return l.Guarantees.Cluster }},
+	"user-lock":     {met: func(l subject) bool { return l.Library }},
+	"fair":          {met: func(l subject) bool { return l.Guarantees.Fair }},
+	"readers":       {met: func(l subject) bool { return l.Guarantees.ReadWrite }, ofKind: true},
+	// A minute is much longer than the grace, and no shorter than a lease that the lock has built in.
+	"permits":   {met: func(l subject) bool { return l.Guarantees.Permits > 1 }, ofKind: true, leastLease: time.Minute},
+	"keys":      {met: func(l subject) bool { return l.Guarantees.Keys > 0 }, ofKind: true},
+	"multi-key": {met: func(l subject) bool { return l.Guarantees.Keys > 1 }, ofKind: true},
+	"extension": {met: func(l subject) bool { return l.Guarantees.Extends }},
 	// A waiter of such a lock has nothing on the server that it could leave behind, or has promised to remove it.
-	"tidy-waiters": func(l subject) bool {
+	"tidy-waiters": {met: func(l subject) bool {
 		g := l.Guarantees
 		return g.CleansUp || !g.Fair && !g.ReadWrite && g.Keys < 2
-	},
+	}},
 	// Hundreds of leases must fit into MaxSpan.
-	"short-lease": func(l subject) bool { return l.lease <= 4*time.Minute },
+	"short-lease": {met: func(l subject) bool { return l.lease <= 4*time.Minute }},
+}
+
+// needs are the requirements that the scenario names.
+func (s *Scenario) needs() (all []requirement) {
+	for _, word := range commaList(s.Needs) {
+		all = append(all, requirements[word])
+	}
+	return all
 }
 
 // commaList splits "a, b" into its words.
@@ -73,7 +91,7 @@ func commaList(text string) []string { return strings.Fields(strings.ReplaceAll(
 func readNeeds(s *Scenario, text string) error {
 	needs := commaList(strings.ToLower(text))
 	for _, need := range needs {
-		if requirements[need] == nil {
+		if requirements[need].met == nil {
 			return fmt.Errorf("needs %q: want %s", need, quantity.Choice(slices.Sorted(maps.Keys(requirements))))
 		}
 	}
@@ -87,7 +105,7 @@ func (l subject) parse(name string, source []byte) (*Scenario, error) {
 }
 
 func (l subject) meets(needs string) bool {
-	return !slices.ContainsFunc(commaList(needs), func(need string) bool { return !requirements[need](l) })
+	return !slices.ContainsFunc(commaList(needs), func(need string) bool { return !requirements[need].met(l) })
 }
 
 // supplyServers sets a key about the servers that a file leaves to the lock.
@@ -110,8 +128,8 @@ func (l subject) supplyServers(s *Scenario, key string) {
 func (l subject) supply(s *Scenario, key string) {
 	switch l.supplyServers(s, key); key {
 	case "lock":
-		if s.Needs == "permits" { // much longer than the grace, and no shorter than a lease that the lock has built in
-			s.Lease = max(s.Lease, time.Minute)
+		for _, need := range s.needs() {
+			s.Lease = max(s.Lease, need.leastLease)
 		}
 	case "grace":
 		s.Grace = recoveryBound(s)
@@ -120,10 +138,9 @@ func (l subject) supply(s *Scenario, key string) {
 
 // fit removes what cannot happen to this lock.
 func (l subject) fit(s *Scenario) {
-	if l.Backend == ZooKeeperMachine { // it loses no event while the connection lives
-		s.Faults = slices.DeleteFunc(s.Faults, func(t faults.Template) bool { return t.Low().Kind == faults.LoseEvent })
-		s.Swarm = slices.DeleteFunc(s.Swarm, func(k faults.Kind) bool { return k == faults.LoseEvent })
-	}
+	unrealistic := func(k faults.Kind) bool { return !k.Realistic(s.Topology()) }
+	s.Faults = slices.DeleteFunc(s.Faults, func(t faults.Template) bool { return unrealistic(t.Low().Kind) })
+	s.Swarm = slices.DeleteFunc(s.Swarm, unrealistic)
 }
 
 // The client library's part of the recovery bound.

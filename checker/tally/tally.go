@@ -46,3 +46,12 @@ type Fault struct {
 	// Optional says that it strikes what not every lock has: a renewal, a clean-up, or a message that nobody asked for.
 	Optional bool `json:"-"`
 }
+
+// Drawn counts the faults that were drawn in one way.
+type Drawn struct {
+	From     string `json:"from"`  // the scenario's key: faults, swarm or target
+	Seeds    int    `json:"seeds"` // that planned any
+	Idle     int    `json:"idle"`  // seeds that planned some and injected none
+	Planned  int    `json:"planned"`
+	Injected int    `json:"injected"`
+}

@@ -24,6 +24,7 @@ type Tally struct {
 	Properties []tally.Property  `json:"properties,omitempty"` // of a row in the order of checker.Properties
 	Mechanisms []tally.Mechanism `json:"mechanisms,omitempty"` // those found; of a row in the order of mechanism.All
 	Faults     []tally.Fault     `json:"faults,omitempty"`     // in the order of the scenario; only a row has their texts
+	Drawn      []tally.Drawn     `json:"drawn,omitempty"`      // sorted by From
 	// Marks counts, in the order of strategy.AllMarks, the seeds that came to where locks break.
 	Marks    []int   `json:"marks,omitempty"`
 	Failures Remarks `json:"failures,omitzero"` // seeds that could not be finished
@@ -97,6 +98,7 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 	for i, origin := range outcome.Origins {
 		t.Faults[origin] = tally.Fault{Planned: 1, Struck: min(outcome.Strikes[i], 1)}
 	}
+	t.Drawn = drawnOf(outcome)
 	for i := range t.Marks {
 		t.Marks[i] = min(t.Marks[i], 1)
 	}
@@ -109,6 +111,39 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 		m.Properties = union(m.Properties, []checker.Property{f.Property})
 	}
 	return t
+}
+
+// drawnOf counts the faults of one run.
+func drawnOf(outcome *runner.Outcome) (all []tally.Drawn) {
+	strikes := outcome.Strikes
+	for _, d := range []tally.Drawn{
+		{From: "faults", Planned: len(outcome.Origins)},
+		{From: "swarm", Planned: outcome.Swarmed},
+		{From: "target", Planned: outcome.Targeted},
+	} {
+		for _, n := range strikes[:d.Planned] {
+			d.Injected += min(n, 1)
+		}
+		if strikes = strikes[d.Planned:]; d.Planned > 0 {
+			d.Seeds, d.Idle = 1, 1-min(d.Injected, 1)
+			all = append(all, d)
+		}
+	}
+	return all
+}
+
+func (t *Tally) joinDrawn(next tally.Drawn) {
+	i, found := slices.BinarySearchFunc(t.Drawn, next.From, func(d tally.Drawn, from string) int {
+		return strings.Compare(d.From, from)
+	})
+	if !found {
+		t.Drawn = slices.Insert(t.Drawn, i, tally.Drawn{From: next.From})
+	}
+	mine := &t.Drawn[i]
+	mine.Seeds += next.Seeds
+	mine.Idle += next.Idle
+	mine.Planned += next.Planned
+	mine.Injected += next.Injected
 }
 
 // propertyOf counts one verdict.
@@ -159,6 +194,9 @@ func (t *Tally) join(next *Tally) {
 		}
 		t.Faults[i].Planned += f.Planned
 		t.Faults[i].Struck += f.Struck
+	}
+	for _, d := range next.Drawn {
+		t.joinDrawn(d)
 	}
 	for i, seeds := range next.Marks {
 		if i == len(t.Marks) {
@@ -229,19 +267,10 @@ func newTally(row *Row) Tally {
 	return t
 }
 
-// mayBeAbsent reports whether a fault strikes what not every lock has: a renewal, a clean-up, a message that nobody
-// asked for, or one who is next in a queue.
+// mayBeAbsent reports whether a fault aims at what this lock need not have. A built-in lock has the preemption points
+// that its scenarios name.
 func mayBeAbsent(f faults.Fault, row *Row) bool {
-	if f.Kind == faults.Evict { // its keys may have no time to live
-		return true
-	}
-	if f.Kind == faults.Stall { // a user's lock may have fewer preemption points, but a named line must be reached
-		return f.Path == "" && userSupplied(row)
-	}
-	return f.Kind.StrikesEvent() || f.Node == faults.Next || slices.ContainsFunc(f.When, func(t faults.Trigger) bool {
-		return t.Call == faults.Renewal || t.Call == faults.CleanUp || t.Call == faults.Reentry ||
-			t.Call == faults.InnerRelease
-	})
+	return f.MayMiss() && (f.Kind != faults.Stall || userSupplied(row))
 }
 
 // inOrder puts the mechanisms of a row into the order in which they are known.

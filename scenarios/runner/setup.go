@@ -77,6 +77,8 @@ type Outcome struct {
 	Err               error      // the run could not be finished
 	// Origins tells for each fault of a drawn plan from which template of the scenario it was drawn.
 	Origins []int
+	// Swarmed and Targeted count the faults that follow those: from the scenario's swarm, then from its targets.
+	Swarmed, Targeted int `json:",omitzero"`
 	// Warned is the evidence for the Warning of the scenario; "" = there is none.
 	Warned string `json:",omitempty"`
 	// Output is what a user-supplied lock logged and printed, in the instrumented build and with a full trace.

@@ -13,9 +13,9 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
-	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -279,9 +279,8 @@ func (r *shrinking) expect(s *scenarios.Scenario) {
 type candidate struct{ runner.Setup }
 
 func newCandidate(setup runner.Setup) *candidate {
-	setup.Scenario = setup.Scenario.Alone(setup.Implementation)
-	setup.Scenario.Strategy, setup.Scenario.Swarm = "", nil // the plan and the decisions say what they have done
-	setup.Scenario.Targets = nil
+	// The plan and the decisions say what the scenario's faults and strategy have done.
+	setup.Scenario = plan.Fixed(setup.Scenario.Alone(setup.Implementation), nil)
 	setup.Strategy, setup.Trace = "", sim.HashOnly
 	return (&candidate{setup}).clone()
 }
@@ -299,19 +298,15 @@ func (c *candidate) clone() *candidate {
 
 // file is the candidate's scenario as a file: its faults are those of the plan, as far as they are fixed text.
 func (c *candidate) file() *scenarios.Scenario {
-	s := *c.Scenario
+	s := plan.Fixed(c.Scenario, c.Plan)
 	const suffix, longest = "-shrunk", 64
 	origin := strings.TrimSuffix(s.Name, suffix)
 	if len(origin)+len(suffix) <= longest {
 		s.Name = origin + suffix
 	}
 	s.About = fmt.Sprintf("A shrunk run of %s.", origin)
-	s.Faults = nil
-	for _, fault := range c.Plan {
-		s.Faults = append(s.Faults, faults.Fixed(fault))
-	}
 	s.AsFile()
-	return &s
+	return s
 }
 
 // key tells candidates apart.
