@@ -31,7 +31,7 @@ func (tr *trial) failures(rows []*campaign.Row) []string {
 	if problems := tr.incomplete(rows); len(problems) > 0 {
 		return problems
 	}
-	if err := covered.CheckRenewal(tr.t, tr.lock); err != nil {
+	if err := covered.CheckRenewal(tr.t, nil, tr.lock); err != nil {
 		return []string{kept.Lines(err.Error())}
 	}
 	return nil

@@ -13,17 +13,16 @@ import (
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/internal/textfile"
 	"github.com/picklock-dev/picklock/scenarios/runner"
-	"github.com/picklock-dev/picklock/scenarios/search"
 	"github.com/picklock-dev/picklock/sim"
 )
 
 // compareRuns shows the first event at which two runs part, and what led to it.
-func compareRuns(out io.Writer, name, against string) error {
-	one, err := traceOf(name)
+func (in *lockSource) compareRuns(out io.Writer, name, against string) error {
+	one, err := in.traceOf(name)
 	if err != nil {
 		return err
 	}
-	other, err := traceOf(against)
+	other, err := in.traceOf(against)
 	if err != nil {
 		return err
 	}
@@ -36,7 +35,7 @@ func compareRuns(out io.Writer, name, against string) error {
 }
 
 // traceOf finds the trace of a run: a file, or what comes out when the run is run.
-func traceOf(name string) (*sim.Trace, error) {
+func (in *lockSource) traceOf(name string) (*sim.Trace, error) {
 	file := name
 	if info, err := os.Stat(name); err == nil && info.IsDir() {
 		file = filepath.Join(name, traceFile)
@@ -53,7 +52,7 @@ func traceOf(name string) (*sim.Trace, error) {
 			return nil, fmt.Errorf("trace %s: %w", file, err)
 		}
 	}
-	setup, err := search.ReadSetup(name)
+	setup, err := in.files().ReadSetup(name)
 	if err != nil {
 		return nil, err
 	}

@@ -31,13 +31,12 @@ var plotAliases = map[string]string{"hand-over": "handoff"}
 // aliases returns the old spellings of current commands.
 func aliases() []*cobra.Command {
 	return []*cobra.Command{
-		takesPackage(alias("diff A B", "replay A --against B", cobra.ExactArgs(2),
-			func(cmd *cobra.Command, args []string) error { return compareRuns(cmd.OutOrStdout(), args[0], args[1]) })),
+		takesPackage(diffAlias),
 		alias("version", "--version", noArguments, func(cmd *cobra.Command, _ []string) error {
 			_, err := fmt.Fprintln(cmd.OutOrStdout(), programName(), version())
 			return err
 		}),
-		shrinkAlias(), timeServerAlias(), zooKeeperAlias(),
+		takesPackage(shrinkAlias), timeServerAlias(), zooKeeperAlias(),
 	}
 }
 
@@ -47,8 +46,14 @@ func alias(use, current string, args cobra.PositionalArgs, run func(*cobra.Comma
 	}
 }
 
-func shrinkAlias() *cobra.Command {
-	replay := newReplay()
+func diffAlias(in *lockSource) *cobra.Command {
+	return alias("diff A B", "replay A --against B", cobra.ExactArgs(2), func(cmd *cobra.Command, args []string) error {
+		return in.compareRuns(cmd.OutOrStdout(), args[0], args[1])
+	})
+}
+
+func shrinkAlias(in *lockSource) *cobra.Command {
+	replay := newReplay(in)
 	cmd := alias("shrink FILE|DIR", "replay --shrink", replay.Args, replay.RunE)
 	_ = replay.Flags().Set("shrink", "true")
 	for _, name := range []string{"shrink-budget", "shrink-runs", "out"} {
@@ -56,7 +61,7 @@ func shrinkAlias() *cobra.Command {
 		flag.Name = strings.TrimPrefix(name, "shrink-")
 		cmd.Flags().AddFlag(&flag)
 	}
-	return takesPackage(cmd)
+	return cmd
 }
 
 const listenUsage = "loopback `address` and port; port 0 picks a free one"

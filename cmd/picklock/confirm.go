@@ -22,11 +22,10 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/confirm"
 	"github.com/picklock-dev/picklock/scenarios/runner"
-	"github.com/picklock-dev/picklock/scenarios/search"
 )
 
-func newConfirm() *cobra.Command {
-	c := &confirmCommand{}
+func newConfirm(in *lockSource) *cobra.Command {
+	c := &confirmCommand{in: in}
 	cmd := &cobra.Command{
 		Use:   "confirm FILE|DIR",
 		Short: "Replay a violation against a real Redis or ZooKeeper",
@@ -57,13 +56,14 @@ Exit codes:
 }
 
 type confirmCommand struct {
+	in        *lockSource
 	redis     []string
 	zooKeeper string
 }
 
 // run runs a replay file again, here and on a real server.
 func (c *confirmCommand) run(cmd *cobra.Command, name string) error {
-	file, setup, err := search.ReadReplay(name)
+	file, setup, err := c.in.files().ReadReplay(name)
 	if err != nil {
 		return err
 	}

@@ -13,12 +13,12 @@ import (
 )
 
 // passingLocks yields the locks of --in whose rows have all passed, with those rows.
-func passingLocks(rows []*campaign.Row) iter.Seq2[campaign.Description, []*campaign.Row] {
+func (in *lockSource) passingLocks(rows []*campaign.Row) iter.Seq2[campaign.Description, []*campaign.Row] {
 	return func(yield func(campaign.Description, []*campaign.Row) bool) {
-		if inPackage == nil {
+		if in.pkg == nil {
 			return
 		}
-		for _, lock := range inPackage.Locks {
+		for _, lock := range in.pkg.Locks {
 			own := slices.DeleteFunc(slices.Clone(rows), func(row *campaign.Row) bool {
 				return row.Implementation != lock.Name
 			})
@@ -30,9 +30,9 @@ func passingLocks(rows []*campaign.Row) iter.Seq2[campaign.Description, []*campa
 }
 
 // checkDeclarations makes a pass unknown if the lock renews without declaring it, as picklock.Test does.
-func checkDeclarations(rows []*campaign.Row) {
-	for lock, own := range passingLocks(rows) {
-		if err := covered.CheckRenewal(new(testing.T), lock); err != nil {
+func (in *lockSource) checkDeclarations(rows []*campaign.Row) {
+	for lock, own := range in.passingLocks(rows) {
+		if err := covered.CheckRenewal(new(testing.T), in.locks, lock); err != nil {
 			j := &own[0].Judgement
 			reason := campaign.Reason{Conclusion: campaign.Inconclusive, Kind: campaign.KindUntested, Text: err.Error()}
 			j.Conclusion, j.Reasons = reason.Conclusion, slices.Insert(j.Reasons, 0, reason)
@@ -41,8 +41,8 @@ func checkDeclarations(rows []*campaign.Row) {
 }
 
 // writeCoverage says what the passes of --in did and did not check.
-func writeCoverage(out io.Writer, rows []*campaign.Row) {
-	for lock, own := range passingLocks(rows) {
+func (in *lockSource) writeCoverage(out io.Writer, rows []*campaign.Row) {
+	for lock, own := range in.passingLocks(rows) {
 		fmt.Fprintf(out, "\n%s:\n", visible.Line(lock.Name))
 		for _, line := range covered.Lines(own) {
 			writeLine(out, "  ", line)

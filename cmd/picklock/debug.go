@@ -11,11 +11,10 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios/runner"
-	"github.com/picklock-dev/picklock/scenarios/search"
 	"github.com/picklock-dev/picklock/sim"
 )
 
-func newDebug() *cobra.Command {
+func newDebug(in *lockSource) *cobra.Command {
 	step := 0
 	cmd := &cobra.Command{
 		Use:   "debug FILE|DIRECTORY --in PACKAGE",
@@ -34,14 +33,14 @@ the run. The command dlv must be in PATH.`,
 			}
 			return nil
 		},
-		RunE: func(cmd *cobra.Command, args []string) error { return debugRun(cmd, args[0], step) },
+		RunE: func(cmd *cobra.Command, args []string) error { return in.debugRun(cmd, args[0], step) },
 	}
 	cmd.Flags().IntVar(&step, "step", 0, "stop at step `N` of the counterexample (default at the start of the run)")
 	return cmd
 }
 
-func debugRun(cmd *cobra.Command, name string, step int) error {
-	setup, err := search.ReadSetup(name)
+func (in *lockSource) debugRun(cmd *cobra.Command, name string, step int) error {
+	setup, err := in.files().ReadSetup(name)
 	if err != nil {
 		return err
 	}
@@ -65,7 +64,7 @@ func debugRun(cmd *cobra.Command, name string, step int) error {
 	if step < 0 || step >= len(stops) {
 		return usage("--step %d: the counterexample of this run has %d steps", step, len(stops)-1)
 	}
-	delve, err := inPackage.Delve(setup, stops[step])
+	delve, err := in.pkg.Delve(setup, stops[step])
 	if err != nil {
 		return err
 	}

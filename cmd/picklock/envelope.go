@@ -30,8 +30,8 @@ type envelopeCommand struct {
 	folder string
 }
 
-func newEnvelope() *cobra.Command {
-	e := &envelopeCommand{}
+func newEnvelope(in *lockSource) *cobra.Command {
+	e := &envelopeCommand{flags: searchFlags{in: in}}
 	cmd := &cobra.Command{
 		Use:   "envelope SCENARIO --vary QUANTITY --from A --to B",
 		Short: "Find the smallest fault that breaks a lock",
@@ -79,7 +79,7 @@ func (e *envelopeCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	scenario, err := scenarioFor(args[0], lock)
+	scenario, err := e.flags.in.scenarioFor(args[0], lock)
 	if err != nil {
 		return err
 	}
@@ -98,7 +98,7 @@ func (e *envelopeCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	e.search = envelope.Envelope{
 		Scenario: scenario, Implementation: lock, Seeds: e.flags.seeds, Transport: e.flags.transport,
-		Workers: e.flags.workers, Property: checker.Property(e.property),
+		Workers: e.flags.workers, Property: checker.Property(e.property), Locks: e.flags.in.locks,
 	}
 	if len(axes) == 2 {
 		return e.grid(cmd, axes[0], axes[1])

@@ -43,10 +43,11 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 			text(bound.Held.Value))
 		code = exitUnknown
 	default:
-		fmt.Fprintf(out, "  holds up to %s, run it with: %s\n", text(bound.Held.Value), again("replay", held))
+		fmt.Fprintf(out, "  holds up to %s, run it with: %s\n", text(bound.Held.Value), e.flags.in.again("replay", held))
 	}
 	if b := bound.Broke; b != nil {
-		fmt.Fprintf(out, "  breaks from %s (seed %d), run it with: %s\n", text(b.Value), b.Seed, again("replay", broke))
+		fmt.Fprintf(out, "  breaks from %s (seed %d), run it with: %s\n", text(b.Value), b.Seed,
+			e.flags.in.again("replay", broke))
 	} else {
 		fmt.Fprintf(out, "no violation up to %s\n", text(axis.To))
 	}
@@ -81,7 +82,7 @@ func (e *envelopeCommand) save(folder string, probe *envelope.Probe) error {
 	}
 	setup := runner.Setup{
 		Scenario: probe.Scenario, Implementation: e.search.Implementation, Seed: probe.Seed, Transport: e.search.Transport,
-		Strategy: cmp.Or(probe.Scenario.Strategy, strategy.Uniform), Trace: sim.Full,
+		Strategy: cmp.Or(probe.Scenario.Strategy, strategy.Uniform), Trace: sim.Full, Locks: e.search.Locks,
 	}
 	outcome, err := runner.Finish(new(testing.T), setup)
 	if err != nil {

@@ -46,6 +46,7 @@ func parse[T any](cmd *cobra.Command, into *T, name, usage string, read func(str
 
 // searchFlags are the flags of the commands that run many seeds.
 type searchFlags struct {
+	in        *lockSource
 	seeds     scenarios.Seeds
 	next      *bool // whether --seeds says next; nil = the command does not know that
 	jobs      int
@@ -91,7 +92,7 @@ func (f *searchFlags) registerBudget(cmd *cobra.Command) {
 // read looks at what no flag shows by itself. Without --seeds it takes the first so many; 0 leaves that to the
 // scenarios.
 func (f *searchFlags) read(cmd *cobra.Command, seeds int) (err error) {
-	if f.locks, err = lookUp(f.locks); err != nil {
+	if f.locks, err = f.in.lookUp(f.locks); err != nil {
 		return err
 	}
 	if f.seeds.Len() == 1 && f.seeds.At(0) > 0 && f.seeds.At(0)%10 == 0 { // a round number is probably meant as a count
@@ -103,7 +104,7 @@ func (f *searchFlags) read(cmd *cobra.Command, seeds int) (err error) {
 	if cmd.Flags().Changed("budget") && f.budget <= 0 {
 		return usage("--budget %v: want a positive duration, such as 30s", f.budget)
 	}
-	if inPackage != nil && cmd.Flags().Changed("transport") && f.transport == runner.Direct {
+	if f.in.pkg != nil && cmd.Flags().Changed("transport") && f.transport == runner.Direct {
 		return usage("--transport direct: a lock of --in uses its real client, which needs wire; leave the flag out")
 	}
 	if f.queue != "" && cmd.Flags().Changed("jobs") {
@@ -121,7 +122,7 @@ func (f *searchFlags) readJobs() (err error) {
 	if f.jobs < 1 || f.jobs > mostJobs {
 		return usage("--jobs %d: want a number from 1 to %d", f.jobs, mostJobs)
 	}
-	f.workers, err = workers(f.jobs)
+	f.workers, err = f.in.workers(f.jobs)
 	return err
 }
 
@@ -130,8 +131,8 @@ func (f *searchFlags) oneLock() (string, error) {
 	switch {
 	case len(f.locks) == 1:
 		return f.locks[0], nil
-	case inPackage != nil:
-		return "", usage("want one lock, and %s has %s; name one with --impl", inPackage.Name, strings.Join(f.locks, ", "))
+	case f.in.pkg != nil:
+		return "", usage("want one lock, and %s has %s; name one with --impl", f.in.pkg.Name, strings.Join(f.locks, ", "))
 	}
 	return "", usage("want one lock, such as --impl redis/getset, not %d", len(f.locks))
 }
@@ -147,13 +148,13 @@ func (f *searchFlags) enough(ctx context.Context) (<-chan struct{}, context.Canc
 
 // lookUp looks up the names of locks, so that a wrong one is reported before anything runs, and writes them as the
 // catalogue does.
-func lookUp(names []string) ([]string, error) {
-	if inPackage != nil {
-		names = inPackage.Choose(names)
+func (in *lockSource) lookUp(names []string) ([]string, error) {
+	if in.pkg != nil {
+		names = in.pkg.Choose(names)
 	}
 	var known []string
 	for _, name := range names {
-		entry, err := runner.Catalogue().Lookup(strings.TrimSpace(name))
+		entry, err := in.locks.Catalogue().Lookup(strings.TrimSpace(name))
 		if err != nil {
 			return nil, usage("--impl: %w", err)
 		}

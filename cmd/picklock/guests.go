@@ -19,7 +19,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
-	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // guestFlags are the flags for a file of --in that is not Go.
@@ -130,10 +129,12 @@ func newGuestWorker() *cobra.Command {
 			}
 			defer g.Close()
 			g.ShareProcessor()
+			worker := campaign.NewWorker(cmd.InOrStdin(), cmd.OutOrStdout())
 			for _, lock := range g.Locks {
-				runner.Register(lock.Entry)
+				worker.Locks = worker.Locks.With(lock.Entry)
 			}
-			return campaign.ServeWorker(cmd.InOrStdin(), cmd.OutOrStdout())
+			_, err = worker.Serve("")
+			return err
 		},
 	}
 }

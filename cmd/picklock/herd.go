@@ -62,7 +62,7 @@ func (h *herdCommand) setups() (setups []runner.Setup, err error) {
 	if err != nil {
 		return nil, internal(err)
 	}
-	if h.locks, err = lookUp(h.locks); err != nil {
+	if h.locks, err = new(lockSource).lookUp(h.locks); err != nil {
 		return nil, err
 	} else if len(h.locks) == 0 {
 		for _, e := range scenario.Implementations {

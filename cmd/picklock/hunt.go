@@ -36,8 +36,8 @@ type huntCommand struct {
 // huntSeeds is how many seeds a hunt tries unless it is told otherwise.
 const huntSeeds = 1000
 
-func newHunt() *cobra.Command {
-	h := &huntCommand{}
+func newHunt(in *lockSource) *cobra.Command {
+	h := &huntCommand{flags: searchFlags{in: in}, shrinking: shrinkFlags{in: in}}
 	cmd := &cobra.Command{
 		Use:   "hunt [SCENARIO] --impl LOCK | --in PACKAGE",
 		Short: "Find a seed that breaks a lock, and shrink it",
@@ -114,7 +114,7 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	if writeCrash(cmd.OutOrStdout(), rows) {
+	if h.flags.in.writeCrash(cmd.OutOrStdout(), rows) {
 		return exit(exitViolation)
 	}
 	if found := campaign.FirstCatch(rows); found != nil {
@@ -131,7 +131,7 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 		return &exitError{exitUnknown, fmt.Sprintf("interrupted after %d of %s, nothing found", ran,
 			quantity.Plural(own, "seed"))}
 	}
-	checkDeclarations(rows)
+	h.flags.in.checkDeclarations(rows)
 	return writeNotFound(cmd.OutOrStdout(), c, rows, ran)
 }
 
@@ -159,6 +159,7 @@ func (h *huntCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Cam
 	}
 	c := &campaign.Campaign{
 		Implementations: []string{lock}, Seeds: h.flags.seeds, Transport: h.flags.transport, Workers: h.flags.workers,
+		Locks: h.flags.in.locks,
 	}
 	if len(args) == 0 {
 		for _, flag := range []string{"property", "find", "strategy"} {
@@ -167,10 +168,10 @@ func (h *huntCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Cam
 			}
 		}
 		c.Until = []runner.Wanted{{}}
-		c.Scenarios, err = suite("")
+		c.Scenarios, err = h.flags.in.suite("")
 		return c, err
 	}
-	scenario, err := loadScenario(args[0])
+	scenario, err := h.flags.in.loadScenario(args[0])
 	if err != nil {
 		return nil, err
 	}
@@ -181,7 +182,7 @@ func (h *huntCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Cam
 	if c.Until, err = campaign.Prey(scenario, lock, h.property, h.mechanism); err != nil {
 		return nil, err
 	}
-	return c, runner.Check(runner.Setup{Scenario: scenario, Implementation: lock, Seed: 1})
+	return c, runner.Check(runner.Setup{Scenario: scenario, Implementation: lock, Locks: c.Locks, Seed: 1})
 }
 
 // writeNotFound says that the seeds do not show what the hunt is for, what else they show, and of one scenario how near
@@ -234,7 +235,7 @@ func (h *huntCommand) report(cmd *cobra.Command, c *campaign.Campaign, row *camp
 	if found.Nondeterministic {
 		fmt.Fprintf(out, "seed %d failed, and ran differently when it was run again\n", catch.Seed)
 	}
-	if err != nil || found.Nondeterministic && inPackage == nil { // a user's violation counts even so
+	if err != nil || found.Nondeterministic && h.flags.in.pkg == nil { // a user's violation counts even so
 		showDivergence(out, found.Setup, filepath.Join(h.runs, place))
 		return exit(exitNotDeterministic)
 	}
@@ -258,16 +259,16 @@ func (h *huntCommand) explain(cmd *cobra.Command, place string, found kept.Findi
 		return internal(err)
 	}
 	if h.noShrink {
-		writeCounterexample(cmd.OutOrStdout(), run, folder)
+		h.flags.in.writeCounterexample(cmd.OutOrStdout(), run, folder)
 		return exit(exitViolation)
 	}
 	return h.shrinking.shrink(cmd, found.Shrink(), folder, filepath.Join(folder, shrunkFolder))
 }
 
 // writeCounterexample prints a saved run's counterexample and where its files are.
-func writeCounterexample(out io.Writer, run reports.Run, folder string) {
+func (in *lockSource) writeCounterexample(out io.Writer, run reports.Run, folder string) {
 	fmt.Fprintf(out, "\n%s\n", run.Story)
 	writeLine(out, "written to ", folder)
 	writeLine(out, "report: ", filepath.Join(folder, reportFile))
-	fmt.Fprintf(out, "run it again with: %s\n", again("replay", folder))
+	fmt.Fprintf(out, "run it again with: %s\n", in.again("replay", folder))
 }

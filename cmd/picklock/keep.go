@@ -37,10 +37,9 @@ type keptRun struct {
 
 // rowSetup is the run of one seed of a row, with all that there is to see of it.
 func rowSetup(row *campaign.Row, seed uint64) runner.Setup {
-	return runner.Setup{
-		Scenario: row.Scenario, Implementation: row.Implementation, Seed: seed, Transport: row.Transport,
-		Strategy: row.Strategy, Trace: sim.Full,
-	}
+	setup := row.Setup(seed)
+	setup.Trace = sim.Full
+	return setup
 }
 
 // The runs of a campaign that get a folder.

@@ -14,8 +14,8 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-func newMerge() *cobra.Command {
-	r := &reporter{}
+func newMerge(in *lockSource) *cobra.Command {
+	r := &reporter{in: in}
 	cmd := &cobra.Command{
 		Use:   "merge DIR...",
 		Short: "Combine the results of sharded runs",
@@ -59,13 +59,13 @@ func (r *reporter) merge(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	c.Baseline = r.baseline
+	c.Baseline, c.Locks = r.baseline, r.in.locks
 	pinned, complete := shardResults(journals)
 	rows, err := c.Judge(complete)
 	if err != nil {
 		return fmt.Errorf("%s: %w; a campaign that ran with --in needs it here too", merged.Dir(), err)
 	}
-	build := thisBuild()
+	build := r.in.build()
 	if i := slices.IndexFunc(journals, func(j *campaign.Journal) bool { return j.Build() != build }); i >= 0 {
 		writeLine(cmd.ErrOrStderr(), "note: ", journals[i].Dir()+" was recorded by another build; reporting its results")
 	}

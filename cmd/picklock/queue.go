@@ -37,8 +37,8 @@ func (f *searchFlags) shareOut(errOut io.Writer) error {
 	if err != nil {
 		return err
 	}
-	f.workers.Queue = func() *exec.Cmd { return exec.Command(program, "collect", f.queue, buildName()) }
-	fmt.Fprintf(errOut, "waiting for workers; start them with: %s\n", again("work", workAddress(f.queue)))
+	f.workers.Queue = func() *exec.Cmd { return exec.Command(program, "collect", f.queue, f.in.buildName()) }
+	fmt.Fprintf(errOut, "waiting for workers; start them with: %s\n", f.in.again("work", workAddress(f.queue)))
 	return nil
 }
 
@@ -82,13 +82,13 @@ func findQueueProgram() (string, error) {
 }
 
 // buildName tells the build whose results count from all others.
-func buildName() string {
-	b := thisBuild()
+func (in *lockSource) buildName() string {
+	b := in.build()
 	return visible.Line(strings.TrimSpace(b.Version + " " + b.Sum))
 }
 
-func newWork() *cobra.Command {
-	var f searchFlags
+func newWork(in *lockSource) *cobra.Command {
+	f := searchFlags{in: in}
 	cmd := &cobra.Command{
 		Use:   "work ADDRESS",
 		Short: "Run seeds for picklock on another machine",
@@ -109,7 +109,7 @@ Every machine needs the same build of picklock, and with --in the same package.`
 			if err != nil {
 				return err
 			}
-			queue := exec.Command(program, "work", args[0], buildName(), strconv.Itoa(f.jobs))
+			queue := exec.Command(program, "work", args[0], in.buildName(), strconv.Itoa(f.jobs))
 			return f.work(cmd, queue)
 		},
 	}

@@ -23,14 +23,15 @@ import (
 
 // replayCommand is "replay" with its flags.
 type replayCommand struct {
+	in              *lockSource
 	transport       runner.Transport
 	against, out    string
 	rewrite, shrink bool
 	shrinking       shrinkFlags
 }
 
-func newReplay() *cobra.Command {
-	r := &replayCommand{}
+func newReplay(in *lockSource) *cobra.Command {
+	r := &replayCommand{in: in, shrinking: shrinkFlags{in: in}}
 	cmd := &cobra.Command{
 		Use:        "replay FILE|DIR",
 		Short:      "Replay, shrink or compare saved runs",
@@ -88,7 +89,7 @@ func (r *replayCommand) run(cmd *cobra.Command, args []string) error {
 	text, _ := textfile.Read(name, textfile.MaxReplay) // whoever reads it next says what is wrong
 	switch script := search.IsScript(text); {
 	case r.against != "":
-		return compareRuns(out, name, r.against)
+		return r.in.compareRuns(out, name, r.against)
 	case r.shrink:
 		return r.shrinkReplay(cmd, name)
 	case script && r.transport != "":
@@ -146,7 +147,7 @@ func (r *replayCommand) check(cmd *cobra.Command) error {
 
 // replay runs a replay file and tells the result.
 func (r *replayCommand) replay(out io.Writer, name string) error {
-	file, setup, err := search.ReadReplay(name)
+	file, setup, err := r.in.files().ReadReplay(name)
 	if err != nil {
 		return err
 	}
@@ -160,8 +161,8 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 		choice := played.Choice
 		fmt.Fprintf(out, "%s\n", kept.Story(played.Outcome, choice))
 	}
-	sameProgram := isThisBuild(file.Program) && inPackage == nil // the lock of a test changes without a version
-	writeSameness(out, file, played, setup.Transport)
+	sameProgram := isThisBuild(file.Program) && r.in.pkg == nil // the lock of a test changes without a version
+	r.writeSameness(out, file, played, setup.Transport)
 	switch {
 	case played.Shows:
 		writeLine(out, "violation reproduced: ", file.Violation())
@@ -176,7 +177,7 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	switch {
 	case !played.Same && sameProgram && setup.Transport == file.Transport && !file.Holds:
 		return exit(exitNotDeterministic)
-	case !played.Same && inPackage == nil && !repeats(setup, played.Hash):
+	case !played.Same && r.in.pkg == nil && !repeats(setup, played.Hash):
 		return &exitError{exitNotDeterministic, "the run is nondeterministic: two replays had different traces"}
 	case played.Shows:
 		return exit(exitViolation)
@@ -200,7 +201,7 @@ func repeats(setup runner.Setup, hash uint64) bool {
 
 // replayScript runs a script and holds what comes out against what it says.
 func (r *replayCommand) replayScript(out io.Writer, name string) error {
-	script, err := search.ReadScript(name)
+	script, err := r.in.files().ReadScript(name)
 	if err != nil {
 		return err
 	}
@@ -225,7 +226,7 @@ func (r *replayCommand) replayScript(out io.Writer, name string) error {
 		writeLine(out, "\n", "updated "+name)
 	default:
 		fmt.Fprintf(out, "\n%s\nupdate the script with: %s\n", script.Difference(events),
-			again("replay", name, "--rewrite"))
+			r.in.again("replay", name, "--rewrite"))
 		return exit(exitDiffers)
 	}
 	if checker.Overall(outcome.Verdicts) == checker.Violated {
@@ -235,7 +236,9 @@ func (r *replayCommand) replayScript(out io.Writer, name string) error {
 }
 
 // writeSameness says whether it was the run of the file.
-func writeSameness(out io.Writer, file *search.Replay, played *search.Played, over runner.Transport) {
+func (r *replayCommand) writeSameness(
+	out io.Writer, file *search.Replay, played *search.Played, over runner.Transport,
+) {
 	why := "the file, its scenario or picklock has changed"
 	switch {
 	case played.Same:
@@ -244,7 +247,7 @@ func writeSameness(out io.Writer, file *search.Replay, played *search.Played, ov
 	case over != file.Transport:
 		fmt.Fprintf(out, "the trace differs: this run used the transport %s, and the recorded one %s\n", over, file.Transport)
 		return
-	case inPackage != nil:
+	case r.in.pkg != nil:
 		why = "the lock, the scenario or picklock has changed"
 	case file.Program != thisVersion:
 		why = fmt.Sprintf("picklock %s wrote it and this is %s", visible.Line(file.Program), thisVersion)

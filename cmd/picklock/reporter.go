@@ -17,6 +17,7 @@ import (
 
 // reporter reports the result of a campaign, for run and merge.
 type reporter struct {
+	in           *lockSource
 	formatNames  []string
 	formats      []ci.Format
 	baselineFile string
@@ -54,7 +55,7 @@ func (r *reporter) read(cmd *cobra.Command) (err error) {
 		}
 	}
 	if r.baselineFile != "" {
-		r.baseline, err = campaign.ReadBaseline(r.baselineFile)
+		r.baseline, err = campaign.ReadBaselineFor(r.in.locks, r.baselineFile)
 	}
 	return err
 }
@@ -67,7 +68,7 @@ func (r *reporter) updateBaseline(rows []*campaign.Row) error {
 	updated := r.baseline.Updated(rows, "recorded by picklock "+kept.Version()+"; no reason given yet")
 	err := disk.ReplaceText(r.newBaseline, updated.String())
 	if err == nil {
-		r.baseline, err = campaign.ReadBaseline(r.newBaseline)
+		r.baseline, err = campaign.ReadBaselineFor(r.in.locks, r.newBaseline)
 	}
 	if err != nil {
 		return internal(fmt.Errorf("--write-baseline: %w", err))

@@ -33,12 +33,12 @@ func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, pinned []ci.Ro
 	if err := r.updateBaseline(rows); err != nil {
 		return err
 	}
-	checkDeclarations(rows)
+	r.in.checkDeclarations(rows)
 	violations, err := r.keepRuns(cmd, rows)
 	if err != nil {
 		return internal(err)
 	}
-	result := resultOf(rows, violations)
+	result := r.resultOf(rows, violations)
 	for _, row := range pinned {
 		if result.Rows = append(result.Rows, row); row.Passed {
 			result.Passed++
@@ -73,7 +73,7 @@ func (r *reporter) keepResult(result *ci.Campaign) error {
 }
 
 // resultOf is the result of the rows in the form that the formats of continuous integration have in common.
-func resultOf(rows []*campaign.Row, violations map[*campaign.Row]*keptRun) *ci.Campaign {
+func (r *reporter) resultOf(rows []*campaign.Row, violations map[*campaign.Row]*keptRun) *ci.Campaign {
 	conclusion := campaign.Conclude(rows)
 	result := &ci.Campaign{Schema: ci.Schema, Version: kept.Version(), Complete: true, Rows: []ci.Row{}}
 	var counted []*campaign.Row
@@ -84,28 +84,28 @@ func resultOf(rows []*campaign.Row, violations map[*campaign.Row]*keptRun) *ci.C
 		if !row.Shard.Whole() {
 			result.Shard = row.Shard.String()
 		}
-		r := rowOf(row, violations[row])
-		result.Seeds += r.Ran
-		result.AllSeeds += r.Wanted
+		own := r.in.rowOf(row, violations[row])
+		result.Seeds += own.Ran
+		result.AllSeeds += own.Wanted
 		switch {
-		case r.LeftOut:
+		case own.LeftOut:
 			result.LeftOut++
-		case r.Passed:
+		case own.Passed:
 			result.Passed++
 		default:
 			result.Failed++
 		}
-		if !r.LeftOut {
+		if !own.LeftOut {
 			counted = append(counted, row)
 		}
-		result.Rows = append(result.Rows, r)
+		result.Rows = append(result.Rows, own)
 	}
 	result.Hash = fmt.Sprintf("%016x", campaign.Hash(counted))
 	result.Result, result.ExitCode = conclusion.String(), exitCode(conclusion)
 	return result
 }
 
-func rowOf(row *campaign.Row, violation *keptRun) ci.Row {
+func (in *lockSource) rowOf(row *campaign.Row, violation *keptRun) ci.Row {
 	file := filepath.ToSlash(row.Scenario.Word())
 	if row.Scenario.Source == "" {
 		file = libraryFolder + "/" + row.Scenario.Name + ".yaml"
@@ -126,7 +126,7 @@ func rowOf(row *campaign.Row, violation *keptRun) ci.Row {
 		r.Known = append(r.Known, ci.Known{Find: k.What, Reason: k.Reason, Shown: row.Shows(k.What)})
 	}
 	for _, reason := range grouped(row.Judgement.Reasons) {
-		r.Problems = append(r.Problems, problemOf(row, reason, violation))
+		r.Problems = append(r.Problems, in.problemOf(row, reason, violation))
 	}
 	return r
 }
@@ -172,13 +172,13 @@ func severity(c campaign.Conclusion) ci.Severity {
 	}
 }
 
-func problemOf(row *campaign.Row, reason campaign.Reason, violation *keptRun) ci.Problem {
+func (in *lockSource) problemOf(row *campaign.Row, reason campaign.Reason, violation *keptRun) ci.Problem {
 	p := ci.Problem{
 		Kind: string(reason.Kind), Property: string(reason.Property), Severity: severity(reason.Conclusion),
 		Text: reason.Text, Weight: int(reason.Conclusion),
 	}
 	if len(reason.Seeds) > 0 {
-		p.Seeds, p.Command = reason.Seeds.String(), reproduce(row, reason)
+		p.Seeds, p.Command = reason.Seeds.String(), in.reproduce(row, reason)
 	}
 	if violation != nil && reason.Kind == campaign.KindViolated {
 		p.Folder, p.Plan, p.Diagram = filepath.ToSlash(violation.place), violation.plan, violation.diagram
@@ -191,7 +191,7 @@ func problemOf(row *campaign.Row, reason campaign.Reason, violation *keptRun) ci
 }
 
 // reproduce is the command that shows what a reason is about.
-func reproduce(row *campaign.Row, reason campaign.Reason) string {
+func (in *lockSource) reproduce(row *campaign.Row, reason campaign.Reason) string {
 	violated := reason.Kind == campaign.KindViolated
 	words := []string{"run", row.Scenario.Word()}
 	if violated {
@@ -207,7 +207,7 @@ func reproduce(row *campaign.Row, reason campaign.Reason) string {
 	if reason.Conclusion == campaign.NotDeterministic {
 		words = append(words, "--twice")
 	}
-	return again(words...)
+	return in.again(words...)
 }
 
 // writeText tells the result in words. Its last line says how many rows passed and failed.
@@ -238,7 +238,7 @@ func (r *reporter) writeText(ctx context.Context, out io.Writer, rows []*campaig
 		}
 	}
 	if r.verbose {
-		writeCoverage(out, rows)
+		r.in.writeCoverage(out, rows)
 	}
 	if result.Complete || len(own) > 0 {
 		fmt.Fprintln(out)
@@ -278,7 +278,7 @@ func (r *reporter) writeInterrupted(out io.Writer, result *ci.Campaign) {
 		words = append(words, "--baseline", r.baseline.Source)
 	}
 	fmt.Fprintf(out, "interrupted after %d of %s, %s; resume with: %s\n", result.Seeds,
-		quantity.Plural(result.AllSeeds, "seed"), so, again(words...))
+		quantity.Plural(result.AllSeeds, "seed"), so, r.in.again(words...))
 }
 
 // mostListed is the number of rows above which those that passed are only counted.

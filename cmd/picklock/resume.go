@@ -27,7 +27,7 @@ import (
 func (r *runCommand) attachJournal(
 	cmd *cobra.Command, args []string, c *campaign.Campaign,
 ) (*campaign.Campaign, error) {
-	dir, build := r.shard.Folder(r.out), thisBuild()
+	dir, build := r.shard.Folder(r.out), r.in.build()
 	unfinished, _ := filepath.Glob(filepath.Join(dir, ".*.partial-*"))
 	for _, name := range unfinished {
 		_ = os.Remove(name) // left by a killed run
@@ -62,7 +62,7 @@ func (r *runCommand) attachJournal(
 			return nil, fmt.Errorf("--resume: %s: %w; omit --resume to start a new campaign", journal.Dir(), err)
 		}
 	}
-	stored.Workers, stored.Clock, r.next = c.Workers, c.Clock, false
+	stored.Locks, stored.Workers, stored.Clock, r.next = c.Locks, c.Workers, c.Clock, false
 	if journal.Build() != build {
 		return r.restart(cmd, dir, stored, build)
 	}
@@ -152,7 +152,7 @@ func (r *runCommand) begin(
 	if size == 0 {
 		why := errors.New("the scenario names no lock; name one with --impl")
 		if len(c.Implementations) > 0 {
-			setup := runner.Setup{Scenario: c.Scenarios[0], Implementation: c.Implementations[0], Seed: 1}
+			setup := runner.Setup{Scenario: c.Scenarios[0], Implementation: c.Implementations[0], Locks: c.Locks, Seed: 1}
 			why = cmp.Or(runner.Check(setup), why)
 		}
 		return nil, &exitError{exitNothingRan, "nothing ran: " + why.Error()}
@@ -171,11 +171,11 @@ func (r *runCommand) begin(
 	return c, nil
 }
 
-// thisBuild names this program, and the very build that runs the seeds.
-func thisBuild() campaign.Build {
+// build names this program, and the very build that runs the seeds.
+func (in *lockSource) build() campaign.Build {
 	program, _ := os.Executable()
-	if inPackage != nil {
-		program = inPackage.Program
+	if in.pkg != nil {
+		program = in.pkg.Program
 	}
 	return campaign.BuildOf(kept.Version(), program)
 }

@@ -87,13 +87,13 @@ More:    picklock COMMAND --help`,
 		commands []*cobra.Command
 	}{
 		{"Test a lock", []*cobra.Command{
-			takesPackage(newHunt()), takesPackage(newRun()), takesPackage(newMerge()),
-			takesPackage(newSweep()), takesPackage(newEnvelope()), newList(), newInit(),
+			takesPackage(newHunt), takesPackage(newRun), takesPackage(newMerge),
+			takesPackage(newSweep), takesPackage(newEnvelope), newList(), newInit(),
 		}},
 		{"Understand a run", []*cobra.Command{
-			takesPackage(newReplay()), takesPackage(newDebug()), takesPackage(newConfirm()), newPlot(), newExport(),
+			takesPackage(newReplay), takesPackage(newDebug), takesPackage(newConfirm), newPlot(), newExport(),
 		}},
-		{"Files and servers", []*cobra.Command{newServe(), newServer(), newCheck(), newConvert(), takesPackage(newWork())}},
+		{"Files and servers", []*cobra.Command{newServe(), newServer(), newCheck(), newConvert(), takesPackage(newWork)}},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
 		for _, command := range group.commands {

@@ -33,8 +33,8 @@ type runCommand struct {
 	strict       []scenarios.Warning
 }
 
-func newRun() *cobra.Command {
-	r := &runCommand{}
+func newRun(in *lockSource) *cobra.Command {
+	r := &runCommand{reporter: reporter{in: in}, flags: searchFlags{in: in}}
 	cmd := &cobra.Command{
 		Use:   "run [SCENARIO...]",
 		Short: "Run scenarios and check the results",
@@ -107,7 +107,7 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	writeCrash(cmd.ErrOrStderr(), rows)
+	r.in.writeCrash(cmd.ErrOrStderr(), rows)
 	return r.tell(cmd, rows, pinned)
 }
 
@@ -125,12 +125,16 @@ func (r *runCommand) playPinned(cmd *cobra.Command, locks []string) (rows []ci.R
 		return nil, err
 	}
 	for _, file := range files {
-		run, err := search.PlayPinned(new(testing.T), file)
+		c, err := r.in.files().ReadCase(file)
 		if err != nil {
 			return nil, err
 		}
-		if len(locks) > 0 && !slices.Contains(locks, run.Implementation) {
+		if len(locks) > 0 && !slices.Contains(locks, c.Implementation) {
 			continue
+		}
+		run, _, err := c.Play(new(testing.T))
+		if err != nil {
+			return nil, err
 		}
 		result, name := campaign.Unexpected, filepath.ToSlash(file)
 		if run.AsPinned {
@@ -141,7 +145,7 @@ func (r *runCommand) playPinned(cmd *cobra.Command, locks []string) (rows []ci.R
 			Result: result.String(), Passed: run.AsPinned, Wanted: 1, Ran: 1, Hash: fmt.Sprintf("%016x", run.Hash),
 			Properties: []tally.Property{}, Mechanisms: []tally.Mechanism{}, Faults: []tally.Fault{},
 			Problems: []ci.Problem{{
-				Kind: "pinned", Severity: severity(result), Text: run.Text, Weight: int(result), Command: again("replay", file),
+				Kind: "pinned", Severity: severity(result), Text: run.Text, Weight: int(result), Command: r.in.again("replay", file),
 			}},
 		})
 	}
@@ -156,20 +160,20 @@ func (r *runCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Camp
 	}
 	c := &campaign.Campaign{
 		Seeds: r.flags.seeds, Implementations: r.flags.locks, Transport: r.flags.transport, Strategy: r.strategy,
-		Workers: r.flags.workers, Twice: r.twice, Shard: r.shard, Clock: clockwork.NewRealClock(),
+		Workers: r.flags.workers, Twice: r.twice, Shard: r.shard, Clock: clockwork.NewRealClock(), Locks: r.in.locks,
 	}
 	if cmd.Flags().Changed("max-failures") && r.mostFailures < 1 {
 		return nil, usage("--max-failures %d: want a number above zero", r.mostFailures)
 	}
-	if len(args) == 0 && inPackage != nil {
-		if c.Scenarios, err = suite(""); err != nil {
+	if len(args) == 0 && r.in.pkg != nil {
+		if c.Scenarios, err = r.in.suite(""); err != nil {
 			return nil, err
 		}
 	} else if len(args) == 0 {
 		c.Scenarios = scenarios.Library()
 	}
 	for _, word := range args {
-		scenario, err := loadScenario(word)
+		scenario, err := r.in.loadScenario(word)
 		if err != nil {
 			return nil, err
 		}
@@ -193,7 +197,7 @@ func (r *runCommand) follow(p *progress) func(campaign.Progress) {
 			return
 		}
 		written = time.Now()
-		result := resultOf(finished, nil)
+		result := r.resultOf(finished, nil)
 		result.Complete, result.Seeds, result.AllSeeds = false, now.Done, now.All
 		result.Now = &ci.Now{Speed: p.speed(now.Done), Workers: now.Workers, Violated: now.Violated}
 		_ = r.keepResult(result) // the last one counts

@@ -23,6 +23,7 @@ const shrunkFolder = "shrunk"
 
 // shrinkFlags are the flags of the commands that shrink.
 type shrinkFlags struct {
+	in     *lockSource
 	budget time.Duration
 	runs   int
 }
@@ -46,7 +47,7 @@ func (f *shrinkFlags) check() error {
 
 // shrinkReplay shrinks the run of a replay file.
 func (r *replayCommand) shrinkReplay(cmd *cobra.Command, name string) error {
-	file, setup, err := search.ReadReplay(name)
+	file, setup, err := r.in.files().ReadReplay(name)
 	if err != nil {
 		return err
 	}
@@ -113,7 +114,7 @@ func (f *shrinkFlags) shrink(cmd *cobra.Command, shrink *search.Shrink, name, fo
 	out := cmd.OutOrStdout()
 	fmt.Fprintf(out, "shrunk from %s to %s, in %s%s\n", shrunk.Before, shrunk.After, quantity.Plural(shrunk.Runs, "run"),
 		more)
-	writeCounterexample(out, run, folder)
+	f.in.writeCounterexample(out, run, folder)
 	writeLine(out, "editable script: ", filepath.Join(folder, search.ScriptFile))
 	return exit(exitViolation)
 }

@@ -64,7 +64,7 @@ in at least half of the ranges. "portfolio" rotates strategies as hunt does.`,
 
 // bugs validates the flags and lists the bugs to search for.
 func (s *strategiesCommand) bugs(args []string) (bugs []knownBug, err error) {
-	if s.locks, err = lookUp(s.locks); err != nil {
+	if s.locks, err = new(lockSource).lookUp(s.locks); err != nil {
 		return nil, err
 	}
 	for _, name := range s.strategies {

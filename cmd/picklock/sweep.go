@@ -40,8 +40,8 @@ const (
 // is woken.
 var sweepLocks = []string{"redis/setnx-px", "redis/pubsub", "zk/polling", "zk/fair-repaired"}
 
-func newSweep() *cobra.Command {
-	s := &sweepCommand{}
+func newSweep(in *lockSource) *cobra.Command {
+	s := &sweepCommand{flags: searchFlags{in: in}}
 	cmd := &cobra.Command{
 		Use:   "sweep [SCENARIO] --vary clients=2,4,8",
 		Short: "Compare locks as clients, latency or a fault vary",
@@ -164,7 +164,7 @@ func (s *sweepCommand) sweep(cmd *cobra.Command, word string) (*campaign.Sweep, 
 	}
 	locks := s.flags.locks
 	if len(locks) == 0 && word != sweepScenario {
-		scenario, err := loadScenario(word)
+		scenario, err := s.flags.in.loadScenario(word)
 		if err != nil {
 			return nil, err
 		}
@@ -179,10 +179,10 @@ func (s *sweepCommand) sweep(cmd *cobra.Command, word string) (*campaign.Sweep, 
 	}
 	sweep := &campaign.Sweep{
 		Variations: s.vary, Seeds: s.flags.seeds, Transport: s.flags.transport, Workers: s.flags.workers,
-		Find: s.find,
+		Find: s.find, Locks: s.flags.in.locks,
 	}
 	for _, lock := range locks {
-		scenario, err := scenarioFor(word, lock)
+		scenario, err := s.flags.in.scenarioFor(word, lock)
 		if err != nil {
 			return nil, err
 		}

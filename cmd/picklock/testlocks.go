@@ -21,11 +21,16 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/search"
 )
 
-// inPackage is the package of --in; nil = there is none. Its locks are registered for the whole process.
-var inPackage *locktest.Package
+// lockSource is where a command's locks come from. The zero value has the built-in ones.
+type lockSource struct {
+	pkg   *locktest.Package // of --in; nil = there is none
+	locks *runner.Locks
+}
 
-// takesPackage gives a command the flag --in. The test binary is there while the command runs.
-func takesPackage(cmd *cobra.Command) *cobra.Command {
+// takesPackage makes a command with the flag --in. Its lockSource is valid while it runs.
+func takesPackage(newCommand func(*lockSource) *cobra.Command) *cobra.Command {
+	in := &lockSource{}
+	cmd := newCommand(in)
 	p := &locktest.Package{Debug: cmd.Name() == "debug"}
 	cmd.Flags().BoolVar(&p.Clocks, "machine-clocks", true,
 		"with --in, use the instrumented build: simulated clocks in package time, deterministic goroutines")
@@ -57,16 +62,18 @@ func takesPackage(cmd *cobra.Command) *cobra.Command {
 		for _, note := range p.Notes() {
 			writeLine(cmd.ErrOrStderr(), "note: ", note)
 		}
-		inPackage = p
-		defer func() { inPackage = nil }()
+		*in = lockSource{p, p.Catalogue}
 		return run(cmd, args)
 	}
 	return cmd
 }
 
+// files reads the saved runs of these locks.
+func (in *lockSource) files() search.Files { return search.Files{Locks: in.locks} }
+
 // suite returns the scenarios of the suite for the locks of --in, or the one of this name; none = it has no such.
-func suite(name string) ([]*scenarios.Scenario, error) {
-	all, err := inPackage.Suite(name)
+func (in *lockSource) suite(name string) ([]*scenarios.Scenario, error) {
+	all, err := in.pkg.Suite(name)
 	if err != nil {
 		return nil, usage("--impl: %w", err)
 	}
@@ -74,15 +81,15 @@ func suite(name string) ([]*scenarios.Scenario, error) {
 }
 
 // loadScenario finds a scenario: in the suite of the locks of --in, or as scenarios.Load does.
-func loadScenario(word string) (*scenarios.Scenario, error) {
-	if inPackage == nil {
+func (in *lockSource) loadScenario(word string) (*scenarios.Scenario, error) {
+	if in.pkg == nil {
 		scenario, err := scenarios.Load(word)
 		if err != nil && slices.ContainsFunc(wholeSuite(), func(s *scenarios.Scenario) bool { return s.Name == word }) {
 			err = usage("%s is a scenario of the suite for user-supplied locks: name the lock's package or file with --in", word)
 		}
 		return scenario, err
 	}
-	if own, err := suite(word); err != nil {
+	if own, err := in.suite(word); err != nil {
 		return nil, err
 	} else if len(own) > 0 {
 		return own[0], nil
@@ -90,7 +97,7 @@ func loadScenario(word string) (*scenarios.Scenario, error) {
 	scenario, err := scenarios.Load(word)
 	if err != nil && !strings.ContainsAny(word, "./\\") {
 		var names []string
-		for _, s := range inPackage.Locks[0].Suite() {
+		for _, s := range in.pkg.Locks[0].Suite() {
 			names = append(names, s.Name)
 		}
 		return nil, fmt.Errorf("%w; the suite has %s", err, strings.Join(names, ", "))
@@ -100,20 +107,20 @@ func loadScenario(word string) (*scenarios.Scenario, error) {
 
 // scenarioFor finds a scenario for one lock: as loadScenario does, or for a lock that comes with picklock in the suite.
 // Beside locks of --in that has their lease.
-func scenarioFor(word, lock string) (*scenarios.Scenario, error) {
+func (in *lockSource) scenarioFor(word, lock string) (*scenarios.Scenario, error) {
 	lease := time.Second
-	if inPackage != nil {
-		if lease = inPackage.Locks[0].Lease; slices.ContainsFunc(inPackage.Locks, func(d campaign.Description) bool {
+	if in.pkg != nil {
+		if lease = in.pkg.Locks[0].Lease; slices.ContainsFunc(in.pkg.Locks, func(d campaign.Description) bool {
 			return d.Name == lock
 		}) {
-			return loadScenario(word)
+			return in.loadScenario(word)
 		}
 	}
 	scenario, err := scenarios.Load(word)
 	if err == nil {
 		return scenario, nil
 	}
-	entry, unknown := runner.Catalogue().Lookup(lock)
+	entry, unknown := in.locks.Catalogue().Lookup(lock)
 	if unknown != nil {
 		return nil, unknown
 	}
@@ -130,21 +137,21 @@ func scenarioFor(word, lock string) (*scenarios.Scenario, error) {
 }
 
 // writeCrash reports the first seed in which a lock cost its worker, and whether there was one.
-func writeCrash(out io.Writer, rows []*campaign.Row) bool {
+func (in *lockSource) writeCrash(out io.Writer, rows []*campaign.Row) bool {
 	crash := kept.FirstCrash(rows)
 	if crash != nil {
 		fmt.Fprintf(out, "%s\nrun it again with: %s\n", crash,
-			again("run", crash.Scenario.Word(), "--impl", crash.Implementation, "--seeds", fmt.Sprint(crash.Seed)))
+			in.again("run", crash.Scenario.Word(), "--impl", crash.Implementation, "--seeds", fmt.Sprint(crash.Seed)))
 	}
 	return crash != nil
 }
 
 // again is the command line that runs something again.
-func again(words ...string) string {
+func (in *lockSource) again(words ...string) string {
 	words = append([]string{programName()}, words...)
-	if inPackage != nil {
-		words = append(append(words, "--in", inPackage.Name), inPackage.Flags...)
-		if !inPackage.Clocks {
+	if in.pkg != nil {
+		words = append(append(words, "--in", in.pkg.Name), in.pkg.Flags...)
+		if !in.pkg.Clocks {
 			words = append(words, "--machine-clocks=false")
 		}
 	}

@@ -33,9 +33,9 @@ func newWorker() *cobra.Command {
 }
 
 // workers starts this program again, or the test binary of --in, each time on one processor.
-func workers(number int) (campaign.Workers, error) {
-	if inPackage != nil {
-		return campaign.Workers{Number: number, Command: inPackage.Worker}, nil
+func (in *lockSource) workers(number int) (campaign.Workers, error) {
+	if in.pkg != nil {
+		return campaign.Workers{Number: number, Command: in.pkg.Worker}, nil
 	}
 	program, err := os.Executable()
 	if err != nil {

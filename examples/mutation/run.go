@@ -71,6 +71,7 @@ func (b *bench) test(ctx context.Context, m Mutant) (Result, error) {
 		}
 		c := campaign.Campaign{
 			Scenarios: part, Implementations: []string{lock.Name}, Seeds: seeds, Until: []runner.Wanted{{}},
+			Locks: b.tests.Catalogue,
 			Workers: campaign.Workers{Number: b.jobs, Command: func(ctx context.Context) *exec.Cmd {
 				worker := locktest.Worker(ctx, b.tests.Program, generated, []string{lock.Test})
 				worker.Env = append(worker.Env, "MUTANT="+m.ID)

@@ -29,16 +29,23 @@ type KnownViolation struct {
 }
 
 // ReadBaseline reads a baseline file.
-func ReadBaseline(name string) (*Baseline, error) {
+func ReadBaseline(name string) (*Baseline, error) { return ReadBaselineFor(nil, name) }
+
+// ReadBaselineFor reads a baseline file that names these locks.
+func ReadBaselineFor(locks *runner.Locks, name string) (*Baseline, error) {
 	source, err := document.Read(name, "baseline")
 	if err != nil {
 		return nil, err
 	}
-	return ParseBaseline(name, source)
+	return parseBaseline(locks, name, source)
 }
 
 // ParseBaseline parses a baseline. An error starts with file, line and column.
 func ParseBaseline(name string, source []byte) (*Baseline, error) {
+	return parseBaseline(nil, name, source)
+}
+
+func parseBaseline(locks *runner.Locks, name string, source []byte) (*Baseline, error) {
 	var d struct{ Known []baselineEntry }
 	err := document.Decode(source, &d, "a baseline")
 	if err != nil && strings.TrimSpace(string(source)) != "" {
@@ -46,7 +53,7 @@ func ParseBaseline(name string, source []byte) (*Baseline, error) {
 	}
 	b := &Baseline{Source: name}
 	for _, entry := range d.Known {
-		k, err := entry.read()
+		k, err := entry.read(locks)
 		if i := slices.IndexFunc(b.Known, k.same); err == nil && i >= 0 {
 			err = document.At(entry.Scenario, fmt.Errorf("%s, %s, %s is listed twice; the other is at %s", k.Scenario,
 				k.Implementation, k.What, b.Known[i].place))
@@ -63,7 +70,7 @@ func ParseBaseline(name string, source []byte) (*Baseline, error) {
 type baselineEntry struct{ Scenario, Implementation, Find, Reason document.Text }
 
 // read validates the entry. A missing key is reported at the position of the entry.
-func (e *baselineEntry) read() (KnownViolation, error) {
+func (e *baselineEntry) read(locks *runner.Locks) (KnownViolation, error) {
 	k := KnownViolation{
 		Scenario: e.Scenario.Value, Implementation: e.Implementation.Value, What: e.Find.Value,
 		Reason: strings.Join(strings.Fields(e.Reason.Value), " "),
@@ -75,7 +82,7 @@ func (e *baselineEntry) read() (KnownViolation, error) {
 	if !scenarios.IsName(k.Scenario) {
 		return wrong(e.Scenario, "scenario %q: want the name of a scenario", k.Scenario)
 	}
-	lock, err := runner.Catalogue().Lookup(k.Implementation)
+	lock, err := locks.Catalogue().Lookup(k.Implementation)
 	if err != nil {
 		return wrong(e.Implementation, "implementation: %w", err)
 	}

@@ -25,6 +25,8 @@ type Campaign struct {
 	Scenarios []*scenarios.Scenario
 	// Implementations to run in every scenario; none = those for which the scenario states an expectation.
 	Implementations []string
+	// Locks has the implementations; nil = the catalogue of this program.
+	Locks *runner.Locks
 	// Seeds to run; none = for each row what its expectation asks for, see DefaultSeeds.
 	Seeds     scenarios.Seeds
 	Transport runner.Transport
@@ -92,6 +94,17 @@ type Row struct {
 
 	// Strict says that the warning of its scenario is a violation.
 	Strict bool
+
+	// Locks are those of the campaign.
+	Locks *runner.Locks `json:"-"`
+}
+
+// Setup is the run of one of the row's seeds.
+func (row *Row) Setup(seed uint64) runner.Setup {
+	return runner.Setup{
+		Scenario: row.Scenario, Implementation: row.Implementation, Locks: row.Locks, Seed: seed,
+		Transport: row.Transport, Strategy: row.Strategy,
+	}
 }
 
 // Catch is a seed that showed what was looked for.
@@ -109,7 +122,7 @@ func (c *Campaign) Run(ctx context.Context) ([]*Row, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = c.Workers.run(ctx, r.next, r.absorb)
+	err = c.Workers.run(ctx, c.Locks, r.next, r.absorb)
 	if err != nil && !errors.Is(err, context.Canceled) {
 		return nil, err
 	}
@@ -143,16 +156,16 @@ func (c *Campaign) rows() ([]*Row, error) {
 			}
 		}
 		for _, name := range names {
-			if len(c.Implementations) > 0 && keepsElsewhere(s, name) {
+			if len(c.Implementations) > 0 && c.keepsElsewhere(s, name) {
 				continue
 			}
-			if err := runner.Check(runner.Setup{Scenario: s, Implementation: name, Seed: 1}); err != nil {
+			if err := runner.Check(runner.Setup{Scenario: s, Implementation: name, Locks: c.Locks, Seed: 1}); err != nil {
 				return nil, err
 			}
 			row := &Row{
 				Scenario: s, Implementation: name, Seeds: c.Seeds, Transport: c.Transport,
 				Strategy: cmp.Or(c.Strategy, s.Strategy, strategy.Uniform),
-				Shard:    c.Shard, Known: c.Baseline.of(s.Name, name),
+				Shard:    c.Shard, Known: c.Baseline.of(s.Name, name), Locks: c.Locks,
 			}
 			row.Strict = slices.Contains(c.Strict, s.Warning)
 			row.Expectation, row.Stated = s.Expects(name)
@@ -170,8 +183,8 @@ func (c *Campaign) rows() ([]*Row, error) {
 
 // keepsElsewhere reports whether a lock is kept on a server that the scenario does not have: a choice of locks for all
 // scenarios means each where it can run.
-func keepsElsewhere(s *scenarios.Scenario, implementation string) bool {
-	entry, err := runner.Catalogue().Lookup(implementation)
+func (c *Campaign) keepsElsewhere(s *scenarios.Scenario, implementation string) bool {
+	entry, err := c.Locks.Catalogue().Lookup(implementation)
 	return err == nil && (entry.Backend != s.Server || s.Servers > 1 && !entry.Servers)
 }
 
@@ -452,6 +465,7 @@ func (r *underway) end(interrupted bool) []*Row {
 			row.Row = &Row{
 				Scenario: row.Scenario, Implementation: row.Implementation, Expectation: row.Expectation, Stated: row.Stated,
 				Transport: row.Transport, Seeds: row.Seeds, Shard: row.Shard, Known: row.Known, LeftOut: true,
+				Locks: row.Locks,
 			}
 			row.Judgement = judge(row.Row)
 		} else if !row.finished {

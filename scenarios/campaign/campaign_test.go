@@ -81,7 +81,7 @@ func dieAtSeed(seed uint64) {
 			fmt.Fprintln(os.Stderr, "fatal error: all goroutines are asleep\nand more")
 			os.Exit(2)
 		}
-		results.Encode(here.perform(next))
+		results.Encode(here.perform(nil, next))
 	}
 }
 
@@ -95,8 +95,8 @@ func beQueue(most int) {
 		if tasks.Decode(&next) != nil || next.Seeds == nil {
 			return
 		}
-		answers.Encode(here.perform(next))
-		answers.Encode(here.perform(next))
+		answers.Encode(here.perform(nil, next))
+		answers.Encode(here.perform(nil, next))
 	}
 	os.Exit(1)
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // Conclusion is what is to be said of a row, or of a whole campaign. The constants come in rising order of weight.
@@ -184,7 +183,7 @@ func (j *judging) tests() {
 const enoughToStrike = 20
 
 func userSupplied(row *Row) bool {
-	entry, err := runner.Catalogue().Lookup(row.Implementation)
+	entry, err := row.Locks.Lookup(row.Implementation)
 	return err == nil && entry.Library
 }
 

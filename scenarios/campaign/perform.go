@@ -31,9 +31,10 @@ func newPerformer() performer {
 }
 
 // perform runs the task.
-func (p performer) perform(t task) answer {
+func (p performer) perform(locks *runner.Locks, t task) answer {
 	a := answer{block: block{Row: t.Row, Place: t.Place}}
 	if t.Run != nil {
+		t.Run.Locks = locks
 		if err := runner.Check(*t.Run); err != nil {
 			a.Outcome = &sentOutcome{Refused: err.Error()}
 			return a
@@ -56,7 +57,7 @@ func (p performer) perform(t task) answer {
 	}
 	for seed := range t.Seeds.All() {
 		setup := runner.Setup{
-			Scenario: s, Implementation: t.Implementation, Seed: seed, Transport: t.Transport,
+			Scenario: s, Implementation: t.Implementation, Locks: locks, Seed: seed, Transport: t.Transport,
 			Strategy: strategyOf(seed, t.Strategies), Trace: sim.HashOnly,
 		}
 		outcome := p.run(&a, setup, t.Twice)
@@ -133,7 +134,7 @@ func halts(setup runner.Setup, outcome *runner.Outcome) bool {
 		return true
 	}
 	_, crashed := errors.AsType[*lockcode.Crash](outcome.Err)
-	return (crashed || errors.Is(outcome.Err, lockcode.ErrHung)) && ofTest(setup.Implementation)
+	return (crashed || errors.Is(outcome.Err, lockcode.ErrHung)) && ofTest(setup.Locks, setup.Implementation)
 }
 
 // measure notes the figures of a run.

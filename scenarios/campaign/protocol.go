@@ -79,6 +79,8 @@ type Worker struct {
 	// AfterRun is set by a worker that runs user code, and is called after each run. Such a worker announces each seed on
 	// its standard error, so that its death is attributed to that seed.
 	AfterRun func()
+	// Locks are those that it can run; nil = the catalogue of this program.
+	Locks *runner.Locks
 
 	tasks   *json.Decoder
 	results *json.Encoder
@@ -109,13 +111,13 @@ func (w *Worker) Serve(lock string) (more bool, err error) {
 				return false, fmt.Errorf("worker: a task cannot be read: %w", err)
 			}
 		}
-		if w.left = nil; lock != "" && t.Implementation != lock && ofTest(t.Implementation) && w.leftBy != lock {
+		if w.left = nil; lock != "" && t.Implementation != lock && ofTest(w.Locks, t.Implementation) && w.leftBy != lock {
 			w.left, w.leftBy = t, cmp.Or(w.leftBy, lock)
 			return true, nil
 		}
 		w.leftBy = ""
 		w.afterRun = w.AfterRun
-		a := w.perform(*t)
+		a := w.perform(w.Locks, *t)
 		a.Spent = a.Halt || runtime.NumGoroutine() > mostLeft
 		if err := w.results.Encode(a); err != nil {
 			return false, fmt.Errorf("worker: a result cannot be written: %w", err)

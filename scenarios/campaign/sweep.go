@@ -32,6 +32,8 @@ type Entrant struct {
 // depend on how many workers there are.
 type Sweep struct {
 	Entrants []Entrant
+	// Locks has the entrants' implementations; nil = the catalogue of this program.
+	Locks *runner.Locks
 	// Variations has the values of each quantity. Every combination is run; plots have the first quantity as their axis.
 	Variations [][]scenarios.Variation
 	Seeds      scenarios.Seeds
@@ -72,7 +74,7 @@ func (s *Sweep) Each(ctx context.Context, each func(measure.SweepRun) error) err
 	seeds := s.Seeds.Len()
 	all, begun, done := len(tasks)*seeds, 0, 0
 	waiting := map[int]*measure.SweepRun{}
-	err = s.Workers.run(ctx, func() (task, bool) {
+	err = s.Workers.run(ctx, s.Locks, func() (task, bool) {
 		if begun == all || begun-done == sweepWindow || closed(s.Enough) {
 			return task{}, false
 		}
@@ -115,7 +117,8 @@ func (s *Sweep) plan() (tasks []task, runs []measure.SweepRun, err error) {
 			if err != nil {
 				return nil, nil, err
 			}
-			if err := runner.Check(runner.Setup{Scenario: varied, Implementation: e.Implementation, Seed: 1}); err != nil {
+			setup := runner.Setup{Scenario: varied, Implementation: e.Implementation, Locks: s.Locks, Seed: 1}
+			if err := runner.Check(setup); err != nil {
 				return nil, nil, fmt.Errorf("%s: %w", joined(values), err)
 			}
 			tasks = append(tasks, task{

@@ -98,8 +98,8 @@ func (d *Description) entry() *impl.Entry {
 }
 
 // ofTest reports whether a lock is one that a test describes.
-func ofTest(implementation string) bool {
-	entry, err := runner.Catalogue().Lookup(implementation)
+func ofTest(locks *runner.Locks, implementation string) bool {
+	entry, err := locks.Lookup(implementation)
 	return err != nil || entry.Library
 }
 
@@ -111,7 +111,12 @@ type TestBinary struct {
 	process workerProcess
 }
 
-// Register adds a lock of the program to those that scenarios can run.
+// Add returns locks with one more, which this binary runs.
+func (b *TestBinary) Add(locks *runner.Locks, d Description) *runner.Locks {
+	return locks.WithRemote(*d.entry(), b.run)
+}
+
+// Register is Add for the catalogue of this program.
 func (b *TestBinary) Register(d Description) { runner.RegisterRemote(*d.entry(), b.run) }
 
 // Close ends the process. It must be called.

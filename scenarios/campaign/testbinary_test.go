@@ -23,6 +23,7 @@ func TestTestBinary(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	setup := runner.Setup{Scenario: scenario, Implementation: name, Seed: 3, Trace: sim.Full}
 	same := func(what string, run func() any) {
 		t.Helper()
 		here := run()
@@ -30,8 +31,8 @@ func TestTestBinary(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		runner.RegisterRemote(entry, binary.run)
-		defer runner.Register(entry)
+		setup.Locks = setup.Locks.WithRemote(entry, binary.run)
+		defer func() { setup.Locks = nil }()
 		options := []cmp.Option{
 			cmpopts.EquateEmpty(),
 			cmpopts.IgnoreUnexported(sim.Trace{}, checker.Options{}), cmp.AllowUnexported(runner.Outcome{}),
@@ -41,7 +42,6 @@ func TestTestBinary(t *testing.T) {
 			t.Errorf("%s: the test binary differs:\n%.2000s", what, difference)
 		}
 	}
-	setup := runner.Setup{Scenario: scenario, Implementation: name, Seed: 3, Trace: sim.Full}
 	var found *runner.Outcome
 	for _, setup.Strategy = range []string{"pct", ""} {
 		same("a run with strategy "+setup.Strategy, func() any {

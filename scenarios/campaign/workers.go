@@ -8,6 +8,8 @@ import (
 	"os"
 	"os/exec"
 	"sync"
+
+	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // Workers runs seeds in processes of their own, each on one processor. One world gains nothing from a second processor,
@@ -39,9 +41,11 @@ func WorkerEnvironment() []string {
 // run has the workers perform what next offers and hands every answer to absorb, both from the calling goroutine. next
 // is asked again after each answer, since answers can lead to new tasks; when it has none and no answer is missing, run
 // returns. An error of absorb, and the end of ctx, end everything at once; errOver is no failure.
-func (w Workers) run(ctx context.Context, next func() (task, bool), absorb func(answer) error) (err error) {
+func (w Workers) run(
+	ctx context.Context, locks *runner.Locks, next func() (task, bool), absorb func(answer) error,
+) (err error) {
 	if w.Command == nil && w.Queue == nil {
-		return runHere(ctx, next, absorb)
+		return runHere(ctx, locks, next, absorb)
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	tasks, answers, failed, wait := w.begin(ctx)
@@ -106,13 +110,13 @@ func (w Workers) begin(ctx context.Context) (tasks chan task, answers chan answe
 }
 
 // runHere is run without any process.
-func runHere(ctx context.Context, next func() (task, bool), absorb func(answer) error) error {
+func runHere(ctx context.Context, locks *runner.Locks, next func() (task, bool), absorb func(answer) error) error {
 	here := newPerformer()
 	for t, some := next(); some; t, some = next() {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		if err := absorb(here.perform(t)); errors.Is(err, errOver) {
+		if err := absorb(here.perform(locks, t)); errors.Is(err, errOver) {
 			return nil
 		} else if err != nil {
 			return err

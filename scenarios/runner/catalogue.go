@@ -3,6 +3,7 @@ package runner
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -11,44 +12,33 @@ import (
 	"github.com/picklock-dev/picklock/impl/zklock"
 )
 
-// Locks is a set of locks that scenarios can run. A nil *Locks is the catalogue of this program.
+// Locks is an immutable set of locks that scenarios can run. A nil *Locks is the catalogue of this program: the
+// built-in locks and those of Register.
 type Locks struct {
 	catalogue *impl.Catalogue
 	remotes   map[string]func(Setup) (*Outcome, error) // run the locks that this program does not have
 }
 
-var global = &Locks{
-	catalogue: impl.NewCatalogue(append(redislock.Entries(), zklock.Entries()...)...),
-	remotes:   map[string]func(Setup) (*Outcome, error){},
-}
+var global = &Locks{catalogue: impl.NewCatalogue(append(redislock.Entries(), zklock.Entries()...)...)}
 
-func (l *Locks) lookup(name string) (impl.Entry, error) {
-	return cmp.Or(l, global).catalogue.Lookup(name)
-}
+// Catalogue lists the locks.
+func (l *Locks) Catalogue() *impl.Catalogue { return cmp.Or(l, global).catalogue }
 
-func (l *Locks) remote(name string) func(Setup) (*Outcome, error) {
-	return cmp.Or(l, global).remotes[name]
-}
+// With returns the set with one more lock, which replaces one of the same name.
+func (l *Locks) With(entry impl.Entry) *Locks { return l.WithRemote(entry, nil) }
 
-// Catalogue lists every implementation that scenarios can run: those that come with picklock and those of Register.
-func Catalogue() *impl.Catalogue { return global.catalogue }
-
-// Register adds a lock from elsewhere to those that scenarios can run, in the place of one with the same name.
-func Register(entry impl.Entry) {
-	others := slices.DeleteFunc(global.catalogue.List(), func(e impl.Entry) bool { return e.Name == entry.Name })
-	global.catalogue = impl.NewCatalogue(append(others, entry)...)
-	delete(global.remotes, entry.Name)
-}
-
-// RegisterRemote adds a lock that this program does not have: Run hands its setups over to run.
-func RegisterRemote(entry impl.Entry, run func(Setup) (*Outcome, error)) {
-	Register(entry)
-	global.remotes[entry.Name] = run
+// WithRemote is With for a lock that this program does not have: Run hands its setups over to run.
+func (l *Locks) WithRemote(entry impl.Entry, run func(Setup) (*Outcome, error)) *Locks {
+	others := slices.DeleteFunc(l.Catalogue().List(), func(e impl.Entry) bool { return e.Name == entry.Name })
+	remotes := map[string]func(Setup) (*Outcome, error){}
+	maps.Copy(remotes, cmp.Or(l, global).remotes)
+	remotes[entry.Name] = run
+	return &Locks{impl.NewCatalogue(append(others, entry)...), remotes}
 }
 
 // Lookup finds a lock that a file names.
-func Lookup(name string) (impl.Entry, error) {
-	entry, err := Catalogue().Lookup(name)
+func (l *Locks) Lookup(name string) (impl.Entry, error) {
+	entry, err := l.lookup(name)
 	if err != nil && strings.HasPrefix(name, "Test") {
 		err = fmt.Errorf("%s is the lock of a test: name the package of the test with --in", name)
 	} else if err != nil && slices.Contains([]string{"python", "node", "java"}, strings.Split(name, "/")[0]) {
@@ -56,3 +46,23 @@ func Lookup(name string) (impl.Entry, error) {
 	}
 	return entry, err
 }
+
+func (l *Locks) lookup(name string) (impl.Entry, error) { return l.Catalogue().Lookup(name) }
+
+func (l *Locks) remote(name string) func(Setup) (*Outcome, error) {
+	return cmp.Or(l, global).remotes[name]
+}
+
+// Catalogue lists the catalogue of this program.
+func Catalogue() *impl.Catalogue { return global.Catalogue() }
+
+// Register adds a lock to the catalogue of this program. Unlike [Locks.With] it is not safe for concurrent use.
+func Register(entry impl.Entry) { global = global.With(entry) }
+
+// RegisterRemote is Register for a lock that this program does not have; see [Locks.WithRemote].
+func RegisterRemote(entry impl.Entry, run func(Setup) (*Outcome, error)) {
+	global = global.WithRemote(entry, run)
+}
+
+// Lookup finds a lock that a file names in the catalogue of this program.
+func Lookup(name string) (impl.Entry, error) { return global.Lookup(name) }

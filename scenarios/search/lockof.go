@@ -44,7 +44,7 @@ func parseBuild(text string) (string, error) {
 
 // buildOf is empty for a built-in lock, which runs alike in both builds.
 func buildOf(setup runner.Setup, outcome *runner.Outcome) string {
-	switch entry, err := runner.Lookup(setup.Implementation); {
+	switch entry, err := setup.Locks.Lookup(setup.Implementation); {
 	case err != nil || !entry.Library:
 		return ""
 	case outcome.Instrumented:

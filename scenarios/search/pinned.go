@@ -82,57 +82,62 @@ type PinnedRun struct {
 	Text           string // what was seen
 }
 
-// PlayPinned runs a pinned file, a replay file or a script.
-func PlayPinned(t *testing.T, file string) (*PinnedRun, error) {
-	if isScriptFile(file) {
-		return playPinnedScript(t, file)
-	}
-	r, setup, err := ReadReplay(file)
-	if err != nil {
-		return nil, err
-	}
-	played, err := r.Play(t, setup)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", file, err)
-	}
-	shows := "shows"
-	if !played.Shows {
-		shows = "does not show"
-	}
-	return &PinnedRun{
-		r.Implementation, setup.Transport, played.Hash, played.Shows != r.Holds, r.Violation() + " " + shows,
-	}, nil
+// Case is a regression case: a run, and what its file expects of it.
+type Case struct {
+	File string
+	runner.Setup
+	// compare reports whether an outcome is the expected one, and what was seen.
+	compare func(*runner.Outcome) (bool, string)
 }
 
-func playPinnedScript(t *testing.T, file string) (*PinnedRun, error) {
-	script, err := ReadScript(file)
+// ReadCase reads a replay file or a script.
+func (f Files) ReadCase(name string) (*Case, error) {
+	if isScriptFile(name) {
+		script, err := f.ReadScript(name)
+		if err != nil {
+			return nil, err
+		}
+		return &Case{name, script.Setup, script.compare}, nil
+	}
+	replay, setup, err := f.ReadReplay(name)
 	if err != nil {
 		return nil, err
 	}
-	outcome, events, err := script.Play(t)
+	return &Case{name, setup, replay.compare}, nil
+}
+
+// Play runs the case.
+func (c *Case) Play(t *testing.T) (*PinnedRun, *runner.Outcome, error) {
+	outcome, err := runner.Finish(t, c.Setup)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", file, err)
+		return nil, nil, fmt.Errorf("%s: %w", c.File, err)
 	}
-	run := &PinnedRun{
-		script.Implementation, script.Transport, outcome.Hash, script.Matches(events), "the run is as the script says",
+	run := &PinnedRun{Implementation: c.Implementation, Transport: c.Transport, Hash: outcome.Hash}
+	run.AsPinned, run.Text = c.compare(outcome)
+	return run, outcome, nil
+}
+
+func (r *Replay) compare(outcome *runner.Outcome) (bool, string) {
+	if _, shows := outcome.Find(r.Wanted); shows {
+		return !r.Holds, r.Violation() + " shows"
 	}
-	if !run.AsPinned {
-		run.Text = script.Difference(events)
+	return r.Holds, r.Violation() + " does not show"
+}
+
+func (s *Script) compare(outcome *runner.Outcome) (bool, string) {
+	if events := Events(outcome); !s.Matches(events) {
+		return false, s.Difference(events)
 	}
-	return run, nil
+	return true, "the run is as the script says"
 }
 
 // ReadSetup reads the run of a replay file or of a script.
-func ReadSetup(name string) (runner.Setup, error) {
-	if isScriptFile(name) {
-		script, err := ReadScript(name)
-		if err != nil {
-			return runner.Setup{}, err
-		}
-		return script.Setup, nil
+func (f Files) ReadSetup(name string) (runner.Setup, error) {
+	c, err := f.ReadCase(name)
+	if err != nil {
+		return runner.Setup{}, err
 	}
-	_, setup, err := ReadReplay(name)
-	return setup, err
+	return c.Setup, nil
 }
 
 // isScriptFile reports whether a file is a script.

@@ -93,7 +93,7 @@ var replayLines = []replayLine{
 	}, func(r *Replay) string { return r.Named }},
 	{"implementation", "redis/getset", false, func(r *Replay, value string) error {
 		r.Implementation = value
-		_, err := runner.Lookup(value)
+		_, err := r.Locks.Lookup(value)
 		return err
 	}, func(r *Replay) string { return r.Implementation }},
 	{"transport", "direct", false, func(r *Replay, value string) error {
@@ -188,9 +188,8 @@ func (r *Replay) String() string {
 	return b.String()
 }
 
-// ParseReplay reads a replay file. An error is one line with the file's name and the line.
-func ParseReplay(name, text string) (*Replay, error) {
-	p, r := newLines(name, text), &Replay{Setup: runner.Setup{Plan: faults.Plan{}, FixedPlan: true}}
+func (f Files) parseReplay(name, text string) (*Replay, error) {
+	p, r := newLines(name, text), &Replay{Setup: runner.Setup{Locks: f.Locks, Plan: faults.Plan{}, FixedPlan: true}}
 	version, is := strings.CutPrefix(upgrade.Format(p.statement()), replayFormat)
 	if !is {
 		return nil, p.fail("not a replay file: want %q as its first line", replayFormat+replayVersion)
@@ -291,7 +290,7 @@ func (r *Replay) Play(t *testing.T, setup runner.Setup) (*Played, error) {
 }
 
 // ReadReplay reads a replay file, or the one in a folder, and makes the setup of its run.
-func ReadReplay(name string) (r *Replay, setup runner.Setup, err error) {
+func (f Files) ReadReplay(name string) (r *Replay, setup runner.Setup, err error) {
 	info, err := os.Stat(name)
 	if err == nil && info.IsDir() {
 		name = filepath.Join(name, ReplayFile)
@@ -305,7 +304,7 @@ func ReadReplay(name string) (r *Replay, setup runner.Setup, err error) {
 	if err != nil {
 		return nil, setup, err
 	}
-	if r, err = ParseReplay(name, text); err != nil {
+	if r, err = f.parseReplay(name, text); err != nil {
 		return nil, setup, err
 	}
 	if setup, err = r.load(filepath.Dir(name)); err != nil {

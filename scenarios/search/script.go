@@ -167,17 +167,16 @@ func eventLine(e *history.Event) string {
 func IsScript(text string) bool { return newLines("", text).statement() == scriptScenario }
 
 // ReadScript reads a script file.
-func ReadScript(name string) (*Script, error) {
+func (f Files) ReadScript(name string) (*Script, error) {
 	text, err := readFile(name)
 	if err != nil {
 		return nil, err
 	}
-	return ParseScript(name, text)
+	return f.parseScript(name, text)
 }
 
-// ParseScript reads a script. An error is one line with the file's name and the line.
-func ParseScript(name, text string) (*Script, error) {
-	p, s := newLines(name, text), &Script{Setup: runner.Setup{Transport: runner.Direct}}
+func (f Files) parseScript(name, text string) (*Script, error) {
+	p, s := newLines(name, text), &Script{Setup: runner.Setup{Locks: f.Locks, Transport: runner.Direct}}
 	if p.statement() != scriptScenario {
 		return nil, p.fail("want \"scenario\", then its lines, then %s", scriptEnd)
 	}
@@ -241,7 +240,7 @@ func (s *Script) set(word string) (err error) {
 	value = strings.TrimSuffix(strings.TrimPrefix(value, "("), ")")
 	switch key {
 	case "impl":
-		entry, err := runner.Lookup(value)
+		entry, err := s.Locks.Lookup(value)
 		s.Implementation = entry.Name
 		return err
 	case "seed":

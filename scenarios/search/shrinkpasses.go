@@ -9,7 +9,6 @@ import (
 
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -294,7 +293,7 @@ func (r *shrinking) dropTriggers() {
 
 // plain takes out of the scenario what is not needed: the time server, replicas, what clients share, other knobs.
 func (r *shrinking) plain() {
-	entry, err := runner.Catalogue().Lookup(r.best.Implementation)
+	entry, err := r.best.Locks.Lookup(r.best.Implementation)
 	if err == nil && !entry.TimeServer {
 		r.change(func(c *candidate) { c.Scenario.TimeServer = false })
 	}

@@ -12,7 +12,7 @@ import (
 
 // CheckRenewal returns an error if a lock extends its holds without declaring it. The suite would pass such a lock
 // without testing its renewal.
-func CheckRenewal(t *testing.T, lock campaign.Description) error {
+func CheckRenewal(t *testing.T, locks *runner.Locks, lock campaign.Description) error {
 	if lock.Guarantees.Renewed || lock.Backend == scenarios.ZooKeeperMachine {
 		return nil
 	}
@@ -21,7 +21,9 @@ func CheckRenewal(t *testing.T, lock campaign.Description) error {
 	held, err := scenarios.Parse("held.yaml", fmt.Appendf(nil, text, max(lock.Servers, 1), lock.Lease))
 	var outcome *runner.Outcome
 	if err == nil {
-		outcome, err = runner.Finish(t, runner.Setup{Scenario: held, Implementation: lock.Name, Seed: 1, Exchanges: true})
+		outcome, err = runner.Finish(t, runner.Setup{
+			Scenario: held, Implementation: lock.Name, Locks: locks, Seed: 1, Exchanges: true,
+		})
 	}
 	if err != nil {
 		return fmt.Errorf("incomplete: a single long hold could not be finished: %w", err)

@@ -31,10 +31,8 @@ var ErrNotReproduced = errors.New("it did not fail when it was run again")
 
 // Reproduce runs the seed that a row has caught until it shows what was wanted. The Setup is valid after an error too.
 func Reproduce(row *campaign.Row, wanted ...runner.Wanted) (f Finding, err error) {
-	f.Setup = runner.Setup{
-		Scenario: row.Scenario, Implementation: row.Implementation, Seed: row.Catch.Seed, Transport: row.Transport,
-		Strategy: row.Catch.Strategy, Trace: sim.Full,
-	}
+	f.Setup = row.Setup(row.Catch.Seed)
+	f.Setup.Strategy, f.Setup.Trace = row.Catch.Strategy, sim.Full
 	for range maxReruns {
 		if f.Outcome, err = runner.Finish(new(testing.T), f.Setup); err != nil {
 			return f, fmt.Errorf("it could not be run again: %w", err)

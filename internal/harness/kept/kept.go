@@ -61,7 +61,7 @@ func Shrunk(shrunk *search.Shrunk) reports.Run {
 	replay.Program, replay.Decisions = Version(), shrunk.Setup.Decisions
 	run.Replay, run.Scenario = replay.String(), shrunk.Setup.Scenario.Text
 	again := "Run it again with: picklock replay " + search.ScriptFile
-	if entry, err := runner.Catalogue().Lookup(shrunk.Setup.Implementation); err == nil && entry.Library {
+	if entry, err := shrunk.Setup.Locks.Lookup(shrunk.Setup.Implementation); err == nil && entry.Library {
 		again += " --in PACKAGE (the package of " + entry.Name + ")"
 	}
 	prose := append(prose(run.Story), "", again,

@@ -16,6 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // Package is a package whose tests describe locks.
@@ -26,7 +27,8 @@ type Package struct {
 	Flags  []string               // what a command needs beside --in to find the same locks
 	Locks  []campaign.Description // those that are tested
 
-	Program string // the test binary, once it is there
+	Program   string        // the test binary, once it is there
+	Catalogue *runner.Locks // the built-in locks and its own
 	Variables
 
 	folder    string
@@ -35,8 +37,8 @@ type Package struct {
 	runs      *campaign.TestBinary
 }
 
-// Open builds the test binary, and registers its locks for the whole process. What the compiler or a test says goes to
-// messages. Close ends the processes and removes the files, also after an error.
+// Open builds the test binary and asks it for its locks. What the compiler or a test says goes to messages.
+// Close ends the processes and removes the files, also after an error.
 func (p *Package) Open(ctx context.Context, messages io.Writer) error {
 	if _, err := exec.LookPath("go"); err != nil {
 		return errors.New("building its tests needs the go command, which is not in PATH")
@@ -65,7 +67,7 @@ func (p *Package) Open(ctx context.Context, messages io.Writer) error {
 func (p *Package) register() {
 	p.runs = &campaign.TestBinary{Command: p.Worker}
 	for _, lock := range p.Locks {
-		p.runs.Register(lock)
+		p.Catalogue = p.runs.Add(p.Catalogue, lock)
 	}
 }
 

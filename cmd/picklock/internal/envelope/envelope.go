@@ -21,6 +21,7 @@ import (
 type Envelope struct {
 	Scenario       *scenarios.Scenario
 	Implementation string
+	Locks          *runner.Locks
 	Seeds          scenarios.Seeds
 	Transport      runner.Transport
 	Workers        campaign.Workers
@@ -209,6 +210,7 @@ func (e *Envelope) Grid(ctx context.Context, x, y Axis) ([]Cell, error) {
 	var cells []Cell
 	c := &campaign.Campaign{
 		Implementations: []string{e.Implementation}, Seeds: e.Seeds, Transport: e.Transport, Workers: e.Workers,
+		Locks: e.Locks,
 	}
 	for _, axis := range []*Axis{&x, &y} {
 		if err := axis.check(); err != nil {
@@ -271,7 +273,7 @@ func (e *Envelope) check() error {
 	if !e.Property.Known() {
 		return fmt.Errorf("no property is named %q: want one of %v", e.Property, checker.Properties())
 	}
-	return runner.Check(runner.Setup{Scenario: e.Scenario, Implementation: e.Implementation, Seed: 1})
+	return runner.Check(runner.Setup{Scenario: e.Scenario, Implementation: e.Implementation, Locks: e.Locks, Seed: 1})
 }
 
 // try runs seeds until one violates the property.
@@ -279,6 +281,7 @@ func (e *Envelope) try(ctx context.Context, s *scenarios.Scenario) (*Probe, erro
 	s.AsFile()
 	c := campaign.Campaign{
 		Scenarios: []*scenarios.Scenario{s}, Seeds: e.Seeds, Transport: e.Transport, Workers: e.Workers,
+		Locks: e.Locks,
 		Until: []runner.Wanted{{Property: e.Property}},
 	}
 	rows, err := c.Run(ctx)
