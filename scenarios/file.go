@@ -78,6 +78,7 @@ var keys = []key{
 	number("retries", func(s *Scenario) *int { return &s.Retries }, 0, 0, 100),
 	choice("production", func(s *Scenario) *bool { return &s.Production }, false, true),
 	choice("warning", func(s *Scenario) *Warning { return &s.Warning }, append([]Warning{""}, Warnings()...)...),
+	number("grants", func(s *Scenario) *int { return &s.Grants }, 0, 0, 1_000_000),
 	number("settle", func(s *Scenario) *int { return &s.Settle }, 0, 0, 1000),
 	scalar("target", readTargets, writeTargets),
 	scalar("swarm", func(s *Scenario, text string) (err error) {

@@ -41,7 +41,7 @@ func TestVaryEqualsEditedFile(t *testing.T) {
 		"clients=3; lease=50ms":    {"lease: 1s", "lease: 50ms", "clients: 2", "clients: 3"},
 		"work=0s; lease=2s":        {"lease: 1s", "lease: 2s", "work 5ms", "work 0s"},
 		"think=1ms..2ms":           {"wait 0.8..1.02 leases", "wait 1ms..2ms"},
-		"latency=0s":               {"0.001 leases", "0s"},
+		"latency=0s":               {"0.001 leases", "0s..1ns"},
 		"retry=3ms":                {"0.01 leases", "3ms"},
 		"renew=on":                 {"{retry", "{renew: on, retry"},
 		"skew c2=1s":               {"-5ms", "-1s"},

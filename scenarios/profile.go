@@ -107,8 +107,10 @@ func parseProfile(name string, source []byte) (Profile, error) {
 
 func builtInProfile(name string) (Profile, error) {
 	switch strings.ToLower(name) {
-	case "", NoProfile:
+	case "":
 		return Profile{}, nil
+	case NoProfile:
+		return Profile{Name: NoProfile}, nil
 	case DefaultProfile:
 		return loopback, nil
 	}
@@ -144,7 +146,7 @@ func readTimes(value document.Value) (Profile, error) {
 		*times[name] = d
 	}
 	if !p.Covers(RedisMachine) && !p.Covers(ZooKeeperMachine) {
-		return Profile{}, nil
+		p.Name = NoProfile
 	}
 	return p, nil
 }
@@ -172,7 +174,7 @@ var profileKey = key{"profile", func(s *Scenario, value document.Value) (err err
 	return err
 }, func(s *Scenario) string {
 	if !s.Profile.Covers(RedisMachine) && !s.Profile.Covers(ZooKeeperMachine) {
-		return ""
+		return s.Profile.Name
 	}
 	return strings.ReplaceAll("\n"+strings.TrimSpace(string(s.Profile.YAML())), "\n", "\n  ")
 }}

@@ -9,7 +9,7 @@ import (
 func TestProfileKey(t *testing.T) {
 	const file = "name: x\nclients: 1\nprogram: {c1: [lock, unlock]}\nprofile: "
 	for value, want := range map[string]Profile{
-		"none": {}, "loopback": loopback, "{redis-command: 0s}": {},
+		"": {}, "none": {Name: NoProfile}, "loopback": loopback, "{redis-command: 0s}": {Name: NoProfile},
 		"{zookeeper-sync: 2ms}": {Name: "custom", ZooKeeper: ZooKeeperTimes{Sync: 2 * time.Millisecond}},
 	} {
 		s := mustParse(t, file+value)
@@ -30,7 +30,7 @@ func FuzzParseProfile(f *testing.F) {
 	f.Add([]byte("- a"))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		p, err := parseProfile("p.yaml", text)
-		if err != nil || p == (Profile{}) {
+		if err != nil || p.Name == NoProfile {
 			return
 		}
 		if again, err := parseProfile("p.yaml", p.YAML()); err != nil || again != p {

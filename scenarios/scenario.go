@@ -67,6 +67,8 @@ type Scenario struct {
 	Targets []faults.Call
 	// Settle stops a client once it has acquired the lock so many times after the last fault; 0 = never.
 	Settle int
+	// Grants stops a run in full flow after so many successful acquires per thread, on average; 0 = never.
+	Grants int
 	// Warning is the defect that the scenario probes for; "" = none.
 	Warning Warning
 

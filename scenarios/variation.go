@@ -184,7 +184,7 @@ func (v Variation) withSpan(s *Scenario) (*Scenario, error) {
 		rescaled, err := s.withLease(r.Min)
 		return rescaled, named(v.String(), err)
 	case VaryLatency:
-		varied.Latency = r
+		varied.Latency = sim.Range{Min: r.Min, Max: max(r.Max, 1)} // to the engine, the zero range means its default
 		return &varied, nil
 	}
 	found := false

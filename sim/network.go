@@ -334,6 +334,9 @@ func (w *World) tapSend(m *Message) {
 // that a loss moves no later draw.
 func (w *World) travel(l *Link, m *Message) {
 	e := m.from
+	if e.node.processor.keeps(m) {
+		return
+	}
 	now := w.now.Load()
 	latency := l.stream.Duration(l.latency)
 	if w.config.Scheduler != nil && now >= 0 {
@@ -476,8 +479,17 @@ func (m *Message) text() string {
 	}
 }
 
-// arrive delivers a message, unless its machine or connection cannot take it.
+// arrive delivers a message, in its turn if the machine has a Processor.
 func (w *World) arrive(e event) {
+	if p := e.message.To().processor; p != nil {
+		p.enqueue(e)
+		return
+	}
+	w.deliver(e)
+}
+
+// deliver hands a message over, unless its machine or connection cannot take it.
+func (w *World) deliver(e event) {
 	m := e.message
 	to := m.from.peer
 	if to.node.defers(e) {

@@ -43,6 +43,7 @@ type Node struct {
 	sequence uint64     // places of its timers
 
 	preemption preemption
+	processor  *Processor
 }
 
 // NodeConfig describes a machine.
@@ -52,6 +53,8 @@ type NodeConfig struct {
 	Service Service
 	// OnRestart starts the program of a new incarnation after Restart. Optional.
 	OnRestart func(*Process)
+	// Processor makes a Service take time. Optional.
+	Processor *Processor
 }
 
 // NewNode adds a machine to the world. Names are unique. Its first incarnation runs at once.
@@ -63,6 +66,9 @@ func (w *World) NewNode(config NodeConfig) *Node {
 		world: w, name: config.Name, number: len(w.nodes) + 1, timers: w.newStreamNumber(),
 		service: config.Service, onRestart: config.OnRestart,
 		clock: bentClock{stream: streamOf(w.config.Seed, "clock/", config.Name), tick: int64(w.config.Tick)},
+	}
+	if n.processor = config.Processor; n.processor != nil {
+		n.processor.world = w
 	}
 	w.keyed = append(w.keyed, &n.clock.stream)
 	n.clock.bentAt = w.now.Load()

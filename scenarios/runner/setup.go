@@ -75,6 +75,8 @@ type Outcome struct {
 	Exchanges         []Exchange // with Redis machines; nil unless the setup asks for them
 	Frames            []Frame    // the same of the ZooKeeper machine
 	Err               error      // the run could not be finished
+	// Busy has, for each server with a service time, the periods in which it worked.
+	Busy [][]sim.Range `json:"-"`
 	// Origins tells for each fault of a drawn plan from which template of the scenario it was drawn.
 	Origins []int
 	// Swarmed and Targeted count the faults that follow those: from the scenario's swarm, then from its targets.

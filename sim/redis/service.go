@@ -37,6 +37,8 @@ type Options struct {
 	OnUnsupported func(feature string)
 	// Version is the flavour and release to imitate.
 	Version Version
+	// Processor queues requests; OnCommand tells it their cost. Without one they take no time.
+	Processor *sim.Processor
 }
 
 var (
@@ -47,7 +49,9 @@ var (
 // NewMachine adds a Redis machine to a world. Its server comes from a pool, see Release.
 func NewMachine(w *sim.World, options Options) *Machine {
 	m := &Machine{world: w, options: options}
-	m.node = w.NewNode(sim.NodeConfig{Name: options.Name, Service: m, OnRestart: options.OnRestart})
+	m.node = w.NewNode(sim.NodeConfig{
+		Name: options.Name, Service: m, OnRestart: options.OnRestart, Processor: options.Processor,
+	})
 	m.server = takeServer(config{
 		now: m.node.Wall, after: m.node.After, seed: options.Seed, onCommand: options.OnCommand,
 		onUnsupported: options.OnUnsupported, version: options.Version,

@@ -34,6 +34,8 @@ type Options struct {
 	OnAccept func(conn uint64, client *sim.Node)
 	// OnBytes, when set, sees all bytes in the order in which they come and leave. They are good for the call.
 	OnBytes func(conn uint64, leave bool, bytes []byte)
+	// Processor queues requests; OnRequest tells it their cost. Without one they take no time.
+	Processor *sim.Processor
 }
 
 var (
@@ -44,7 +46,7 @@ var (
 // NewMachine adds a ZooKeeper machine with an empty tree to a world.
 func NewMachine(w *sim.World, options Options) *Machine {
 	m := &Machine{world: w, options: options, clients: map[uint64]*sim.Node{}}
-	m.node = w.NewNode(sim.NodeConfig{Name: options.Name, Service: m})
+	m.node = w.NewNode(sim.NodeConfig{Name: options.Name, Service: m, Processor: options.Processor})
 	m.Server = newServer(config{
 		Settings: options.Settings,
 		Wall:     m.node.Wall, Elapsed: m.Elapsed, After: m.node.After, OnRequest: options.OnRequest,

@@ -1,0 +1,67 @@
+package runner
+
+import (
+	"time"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/scenarios"
+)
+
+// window follows a run that Scenario.Grants ends.
+type window struct {
+	seen   int // events of the history
+	grants int
+	latest time.Duration // of a grant
+	stall  time.Duration
+}
+
+// closed reports whether a run has made its grants. It also ends one whose lock is stuck, and one that nears the event
+// limit, which bounds the cost of a saturated server.
+func (w *window) closed(r *run) bool {
+	if r.scenario.Grants == 0 {
+		return false
+	}
+	events := r.recorder.history.Events
+	for ; w.seen < len(events); w.seen++ {
+		if e := &events[w.seen]; e.Type == history.OK && (e.F == history.Acquire || e.F == history.TryAcquire) {
+			w.grants, w.latest = w.grants+1, e.Time
+		}
+	}
+	if w.stall == 0 {
+		w.stall = 2*r.scenario.Grace + longestRound(r.scenario)
+	}
+	return w.grants >= r.scenario.Grants*len(r.scenario.Programs) || r.world.Now() > w.latest+w.stall ||
+		len(events)+len(r.recorder.requests) > r.eventLimit/5*4
+}
+
+// longestRound bounds the time that a client spends on one round, apart from waiting for the lock.
+func longestRound(s *scenarios.Scenario) (longest time.Duration) {
+	for _, program := range s.Programs { // order-free: a maximum
+		round := s.Lease
+		for _, step := range program.Steps {
+			if round += 2 * s.Latency.Max; step.SkipTo == 0 {
+				round += step.For.Max
+			}
+		}
+		longest = max(longest, round)
+	}
+	return longest
+}
+
+// withinWindow drops the verdicts that a run stopped in full flow cannot give. Its clients never let up, so an unfair
+// lock must starve some, and the last calls have no time to end. A lock that is stuck is still reported.
+func withinWindow(s *scenarios.Scenario, verdicts []checker.Verdict) []checker.Verdict {
+	if s.Grants == 0 {
+		return verdicts
+	}
+	for i, v := range verdicts {
+		undecided := v.Result == checker.Unknown && !v.GaveUp && checker.Liveness.Covers(v.Property)
+		if undecided || v.Property == checker.Starvation || v.Property == checker.Recovery {
+			verdicts[i] = checker.Verdict{
+				Property: v.Property, Result: checker.Unknown, Skipped: true, Why: "the run was stopped under load",
+			}
+		}
+	}
+	return verdicts
+}
