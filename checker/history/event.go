@@ -131,6 +131,8 @@ type Record struct {
 	Expires int64 `json:"expires,omitzero"`
 	// Now is that clock's reading at this event.
 	Now int64 `json:"now,omitzero"`
+	// Judge is the client machine that has that clock; empty = it is a server's.
+	Judge string `json:"judge,omitzero"`
 }
 
 // Lapsed reports whether the record, if there is one, had passed its deadline by the clock that judges it.

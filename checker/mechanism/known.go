@@ -52,6 +52,10 @@ var (
 		"the key has no TTL, so a crashed holder's key stays until the next acquire")
 	TwoPrimaries = known("R35", "two-primaries",
 		"the old primary still grants the lock after a replica was promoted")
+	ClientClockAhead = known("R36", "client-clock-ahead",
+		"a client whose clock is ahead of the writer's treats a valid lock as expired")
+	ExpiryAhead = known("R37", "expiry-ahead",
+		"a client whose clock is ahead writes an expiry time that blocks the others beyond the lease")
 )
 
 // The mechanisms of locks that queue with nodes on ZooKeeper.

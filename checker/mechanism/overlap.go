@@ -71,7 +71,7 @@ func twoPrimaries(c *call, failover, told *history.Event) *Finding {
 // names it by the GETSET of another that goes by the same name.
 func (l *lock) loss(own *history.Event, owner string, limit int64) *history.Event {
 	for _, f := range l.between(own.Index, limit) {
-		if !names(f, owner) || f.Node != own.Node && f.Command == "GETSET" {
+		if !names(f, owner) || f.Node != own.Node && f.Command == "GETSET" && f.Owner == owner {
 			return f
 		}
 	}
@@ -100,6 +100,9 @@ func (l *lock) late(c *call) *Finding {
 
 // robbed names the mechanism by which the holder of call one, whose record own was, lost it.
 func (l *lock) robbed(one *call, own, loss *history.Event) *Finding {
+	if loss.Record != nil && loss.Previous.Lapsed() && loss.Previous.Judge != "" {
+		return l.expiredByClient(own, l.latest(own, loss), loss)
+	}
 	began := l.beginning(l.latest(own, loss))
 	own = l.latest(own, loss)
 	victim, robber := one.node(), loss.Node

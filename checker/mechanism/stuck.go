@@ -25,6 +25,9 @@ func (l *lock) stuck(v checker.Violation) *Finding {
 		}
 		return nil
 	}
+	if f := l.expiryAhead(v, last); f != nil {
+		return f
+	}
 	made := l.beginning(last)
 	culprit := l.byEvent(made)
 	if culprit == nil {

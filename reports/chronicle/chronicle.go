@@ -170,7 +170,7 @@ func (c *Lock) LeaseEnd(i int) (time.Duration, bool) {
 	if n.F == history.RecordGone && n.Command == history.CommandExpire {
 		return 0, false
 	}
-	if n.Previous == nil || n.Previous.Now == 0 || n.Previous.Expires != e.Record.Expires {
+	if n.Previous == nil || n.Previous.Now == 0 || n.Previous.Judge != "" || n.Previous.Expires != e.Record.Expires {
 		return end, end <= n.Time
 	}
 	if !n.Previous.Lapsed() {

@@ -1,6 +1,7 @@
 package chronicle
 
 import (
+	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -62,6 +63,9 @@ func (c clocks) LeaseReading(r *history.Record, at time.Duration) string {
 	if r == nil || r.Now == 0 {
 		return ""
 	}
+	if r.Judge != "" {
+		return c.Reading(r.Judge+"'s clock", time.UnixMilli(r.Now), at)
+	}
 	return c.Reading("lease clock", time.UnixMilli(r.Now), at)
 }
 
@@ -79,4 +83,16 @@ func (c clocks) Until(r *history.Record, at time.Duration) string {
 		return "until " + quantity.Seconds(c.At(r.Expires)) + " on the lease clock"
 	}
 	return "until " + quantity.Seconds(c.At(r.Expires))
+}
+
+// ReplacedExpired reports whether the record that a fact replaced had expired. Where each client decides that with its
+// own clock, what counts is whether the lease had really passed.
+func (c *Lock) ReplacedExpired(fact int) bool {
+	e := &c.Events[fact]
+	if k, _ := slices.BinarySearch(c.Facts, fact); k > 0 && e.Previous != nil && e.Previous.Judge != "" {
+		if set := &c.Events[c.Facts[k-1]]; set.Record.Judged() {
+			return e.Time > set.Time+set.Record.Left()
+		}
+	}
+	return e.Previous.Lapsed()
 }

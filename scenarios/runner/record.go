@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -118,7 +119,7 @@ func (s *storedRecord) changed(command string, by *client, value string, now *hi
 	var before *history.Record
 	if s.record != nil {
 		previous := *s.record
-		previous.Now = s.judge(s.value).Wall().UnixMilli()
+		s.readClock(&previous, s.value, by)
 		before = &previous
 	}
 	if now == nil {
@@ -127,7 +128,7 @@ func (s *storedRecord) changed(command string, by *client, value string, now *hi
 	s.record, s.value = now, value
 	r.fact(s.key, command, by, before, now, s.machine.Node())
 	if now != nil {
-		r.deadline(s.judge(value), now)
+		r.deadline(s.judge(value, by), now)
 	}
 	s.follow(by, now)
 	r.agree(command, by)
@@ -163,7 +164,7 @@ func (s *storedRecord) follow(by *client, now *history.Record) {
 		s.leased = ""
 	}
 	if now != nil && by != nil && now.Expires != 0 {
-		judge := s.judge(s.value)
+		judge := s.judge(s.value, by)
 		s.leased = by.node.Name()
 		rest := time.UnixMilli(now.Expires).Sub(judge.Wall().Round(0))
 		injector.Lease(name, s.leased, judge.TrueTime(rest))
@@ -177,18 +178,24 @@ func (r *recorder) deadline(judge *sim.Node, now *history.Record) {
 	}
 }
 
-// judge is the machine whose clock judges the deadline of a record.
-func (s *storedRecord) judge(value string) *sim.Node {
+// judge is the machine whose clock judges the deadline of a record when a client, or nil, touches it.
+func (s *storedRecord) judge(value string, by *client) *sim.Node {
+	if s.clientJudges(value) {
+		return cmp.Or(by, s.recorder.tokens[value]).node
+	}
 	if s.recorder.timeServer != nil && strings.HasPrefix(value, "{") {
 		return s.recorder.timeServer
 	}
 	return s.machine.Node()
 }
 
-// decode reads a record: the JSON of the published lock, or a token that some client put there.
+// decode reads a record: the JSON of the GETSET lock, a bare expiry time, or a token that some client put there.
 func (s *storedRecord) decode(value string, ttl time.Duration, by *client) *history.Record {
 	r := s.recorder
-	now := s.judge(value).Wall().UnixMilli()
+	if record := s.decodeExpiry(value, by); record != nil {
+		return record
+	}
+	now := s.judge(value, by).Wall().UnixMilli()
 	if parsed, err := redislock.ParseRecord(value); err == nil && !s.opaque {
 		return &history.Record{Owner: parsed.Owner().String(), Count: parsed.Count, Expires: parsed.Expires, Now: now}
 	}
