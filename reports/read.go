@@ -14,8 +14,8 @@ import (
 	"github.com/picklock-dev/picklock/internal/textfile"
 )
 
-// ReadRun reads what WriteFolder has written: the history of a run and, unless they were not kept, its verdicts. The
-// file of a history will do as well. Nothing else is filled in.
+// ReadRun reads what WriteFolder has written: the history of a run and, unless they were not kept, its verdicts and
+// the steps of its counterexample. The file of a history will do as well. Nothing else is filled in.
 func ReadRun(source string) (*Run, error) {
 	run, folder := &Run{}, ""
 	if info, err := os.Stat(source); err == nil && info.IsDir() {
@@ -33,10 +33,13 @@ func ReadRun(source string) (*Run, error) {
 		return run, err
 	}
 	err = readInput(filepath.Join(folder, verdictFile), func(r io.Reader) error {
-		document := struct {
-			Verdicts *[]checker.Verdict `json:"verdicts"`
-		}{&run.Verdicts}
-		return json.NewDecoder(textfile.NewReader(r)).Decode(&document)
+		var document struct {
+			Verdicts       []checker.Verdict `json:"verdicts"`
+			Counterexample *storyDocument    `json:"counterexample"`
+		}
+		err := json.NewDecoder(textfile.NewReader(r)).Decode(&document)
+		run.Verdicts, run.Story = document.Verdicts, document.Counterexample.story()
+		return err
 	})
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err

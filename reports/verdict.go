@@ -24,6 +24,7 @@ type verdictDocument struct {
 	Plan           []string            `json:"plan"` // the faults, one each
 	Verdicts       []checker.Verdict   `json:"verdicts"`
 	Mechanisms     []mechanismDocument `json:"mechanisms"`
+	Counterexample *storyDocument      `json:"counterexample,omitzero"`
 }
 
 // mechanismDocument is one violation explained.
@@ -46,7 +47,7 @@ func writeVerdict(w io.Writer, run *Run) error {
 		Schema: verdictSchema, Scenario: header.Scenario, Implementation: header.Implementation, Seed: header.Seed,
 		Transport: header.Transport, Hash: fmt.Sprintf("%016x", run.Hash), Result: checker.Overall(run.Verdicts),
 		Plan: append([]string{}, header.Plan...), Verdicts: append([]checker.Verdict{}, run.Verdicts...),
-		Mechanisms: []mechanismDocument{},
+		Mechanisms: []mechanismDocument{}, Counterexample: documentStory(run.Story),
 	}
 	for _, f := range run.Findings {
 		document.Mechanisms = append(document.Mechanisms, mechanismDocument{

@@ -201,7 +201,7 @@ func readSample(cmd *cobra.Command, source string) (chart.Sample, error) {
 	if err != nil {
 		return chart.Sample{}, err
 	}
-	sample := chart.Sample{Violation: chart.FirstViolation(run.Verdicts)}
+	sample := chart.Sample{Violation: chart.FirstViolation(run.Verdicts), Story: run.Story}
 	if len(run.Verdicts) > 0 {
 		sample.Result = checker.Overall(run.Verdicts)
 	}

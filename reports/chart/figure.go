@@ -54,10 +54,17 @@ type Figure struct {
 	height  vg.Length // of the plot with title and axes; 0 = plotHeight
 	series  []series  // each lies on those before it
 	faults  []fault
+	diagram diagram // drawn in place of axes and series; nil = there is none
 	caption string
 	rows    [][]string // of the CSV, the names of the columns first
 
 	paper vg.Length // the width on paper; 0 = it is for a screen
+}
+
+// diagram is a drawing without axes, whose height follows from its width.
+type diagram interface {
+	height(width vg.Length) vg.Length
+	draw(c draw.Canvas)
 }
 
 // ForPaper returns the figure as it stands in a publication: so wide, with type of at least 7 pt. It has no caption,
@@ -147,8 +154,11 @@ func (f *Figure) size() (width, height vg.Length) {
 // layout is the width and the height in which the figure is laid out, and how much smaller it is drawn.
 func (f *Figure) layout() (width, height, scale vg.Length) {
 	width = f.inner() + 2*f.edge()
-	height = cmp.Or(f.height, min(plotHeight, width*2/3)) + 2*f.edge() + labelHeight*vg.Length(f.labelRows()) +
-		textRow*vg.Length(len(f.legend())+len(f.lines()))
+	height = cmp.Or(f.height, min(plotHeight, width*2/3))
+	if f.diagram != nil {
+		height = f.diagram.height(f.inner()) + f.diagramTitle()
+	}
+	height = height + 2*f.edge() + labelHeight*vg.Length(f.labelRows()) + textRow*vg.Length(len(f.legend())+len(f.lines()))
 	if f.paper > 0 {
 		return width, height, paperScale
 	}
@@ -183,7 +193,7 @@ func (f *Figure) draw(canvas vg.Canvas) {
 	c = draw.Crop(c, f.edge(), -f.edge(), f.edge(), -f.edge())
 	legend, lines := f.legend(), f.lines()
 	y := c.Min.Y + textRow*vg.Length(len(legend)+len(lines))
-	f.plot().Draw(f.labelAxes(draw.Crop(c, 0, 0, y-c.Min.Y, 0)))
+	f.drawBody(draw.Crop(c, 0, 0, y-c.Min.Y, 0))
 	for _, row := range legend {
 		y -= textRow
 		x := c.Min.X
@@ -199,6 +209,26 @@ func (f *Figure) draw(canvas vg.Canvas) {
 		y -= textRow
 		c.FillText(caption, vg.Point{X: c.Min.X, Y: y + 3}, line)
 	}
+}
+
+// drawBody draws the title and the plot or diagram.
+func (f *Figure) drawBody(c draw.Canvas) {
+	if f.diagram == nil {
+		f.plot().Draw(f.labelAxes(c))
+		return
+	}
+	title := bold(titleSize)
+	title.XAlign, title.YAlign = text.XCenter, text.YTop
+	c.FillText(title, vg.Point{X: c.Center().X, Y: c.Max.Y}, fit(f.title, title, f.inner()))
+	f.diagram.draw(draw.Crop(c, 0, 0, 0, -f.diagramTitle()))
+}
+
+// diagramTitle is the height of the title above a diagram.
+func (f *Figure) diagramTitle() vg.Length {
+	if f.title == "" {
+		return 0
+	}
+	return titleSize + margin
 }
 
 // labelAxes writes the labels of the axes and returns the area that is left. gonum/plot would waste room on a label

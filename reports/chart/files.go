@@ -41,13 +41,13 @@ func WritePlots(dir string, run *reports.Run) error {
 	}
 	summary := measured.Summary()
 	sample := Sample{Run: measured, Result: checker.Overall(run.Verdicts), Violation: FirstViolation(run.Verdicts)}
-	sample.Page = tracedClocks(run)
+	sample.Page, sample.Story = tracedClocks(run), run.Story
 	var without strings.Builder
 	for _, kind := range plotKinds {
 		figure, err := DrawPlot(kind.name, sample)
 		if kind.name == holdersKind { // its title names the run
 			figure, err = HolderPlot(run.Timeline, sample.Violation)
-		} else if err == nil && summary.Got < fewest && kind.name != clockKind {
+		} else if err == nil && summary.Got < fewest && kind.name != clockKind && kind.name != sequenceKind {
 			err = fmt.Errorf("there is too little data (%s)", quantity.Plural(summary.Got, "grant"))
 		} else if n := len(summary.Overlaps); err == nil && n < fewest && kind.name == overlapKind {
 			err = fmt.Errorf("there is too little data (%s)", quantity.Plural(n, "overlap"))

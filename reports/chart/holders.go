@@ -26,7 +26,7 @@ const (
 
 // HolderPlot draws who believed they held the lock when, around a violation or, if it is nil, in a whole run: a lane
 // for each client with its holds and, below them, the lease of the server's record while that names it. Overlaps of
-// holds are marked, and so are faults and crashes.
+// holds are marked, and so are GETSET requests, faults and crashes.
 func HolderPlot(tl *checker.Timeline, violation *checker.Violation) (*Figure, error) {
 	const most = 20_000 // events of a whole run
 	events := len(tl.Events)
@@ -79,7 +79,9 @@ var (
 // series are the marks as they are drawn.
 func (d *holding) series(y axis, words holdWords) []series {
 	away := series{name: faultLasts, fill: pale(grey, 70)}
-	during := series{fill: pale(vermillion, 40)}
+	during := series{ // behind the holds, which keep their colours
+		name: words.several, fill: pale(vermillion, 85), hatched: true, line: draw.LineStyle{Color: vermillion, Width: 0.6},
+	}
 	without := series{fill: pale(orange, 60)}
 	hold := eachClient(words.one, func(c color.NRGBA) series { return series{fill: c} })
 	lease := eachClient("owner on the server", func(c color.NRGBA) series {
@@ -88,8 +90,10 @@ func (d *holding) series(y axis, words holdWords) []series {
 	over := eachClient("lease expired, key remains", func(c color.NRGBA) series {
 		return series{fill: color.White, line: draw.LineStyle{Color: c, Width: 0.75, Dashes: []vg.Length{2, 1.5}}}
 	})
-	both := series{
-		name: words.several, fill: vermillion, hatched: true, line: draw.LineStyle{Color: vermillion, Width: 0.9},
+	swaps := map[string]*series{
+		overExpired: {name: "GETSET on an expired lock", dot: glyph(black, 4.5, draw.TriangleGlyph{})},
+		overValid:   {name: "GETSET on a valid lock", dot: glyph(vermillion, 4.5, draw.PyramidGlyph{})},
+		overNothing: {name: "GETSET on no key", dot: glyph(black, 3, draw.RingGlyph{})},
 	}
 	crash := series{name: "crash", dot: draw.GlyphStyle{Color: black, Radius: 4.5, Shape: cross{}}}
 	clip := func(t time.Duration) float64 { return min(max(t, d.from), d.to).Seconds() }
@@ -112,16 +116,13 @@ func (d *holding) series(y axis, words holdWords) []series {
 			put(colored(over, m), m, leaseBottom, leaseTop)
 		case m.kind == overlap:
 			put(&during, m, 0, 0)
-			for _, part := range d.marks {
-				part.from, part.to = max(part.from, m.from), min(part.to, m.to)
-				if part.kind == claimed && part.from < part.to {
-					put(&both, part, holdBottom, holdTop)
-				}
-			}
 		case m.kind == nobody:
 			without.name = nobodyHolds[m.detail]
 			put(&without, m, 0, 0)
 		case m.lane < 0:
+		case m.kind == swapped:
+			middle := lane(m.lane, len(d.machines)) + (leaseTop+leaseBottom)/2
+			swaps[m.detail].dots = append(swaps[m.detail].dots, plotter.XY{X: clip(m.from), Y: middle})
 		case m.kind == crashed:
 			middle := lane(m.lane, len(d.machines)) + (holdTop+holdBottom)/2
 			crash.dots = append(crash.dots, plotter.XY{X: clip(m.from), Y: middle})
@@ -135,7 +136,7 @@ func (d *holding) series(y axis, words holdWords) []series {
 			all = append(append(all, marks...), layer[len(clients)]) // which explains them
 		}
 	}
-	return append(all, marked(both, crash)...)
+	return append(all, marked(*swaps[overExpired], *swaps[overValid], *swaps[overNothing], crash)...)
 }
 
 // eachClient is a kind of mark in the colour of each client. What it means is explained once, in grey, by the last one.

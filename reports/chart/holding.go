@@ -23,6 +23,14 @@ const (
 	nobody    = "nobody" // the violation, if it is that nobody holds or that somebody never does
 	faulted   = "fault"
 	crashed   = "crash"
+	swapped   = "getset"
+)
+
+// The details of a GETSET: what it replaced.
+const (
+	overExpired = "expired"
+	overValid   = "valid"
+	overNothing = "absent"
 )
 
 // mark is something that lasted or, if both times are equal, happened at one instant.
@@ -71,6 +79,7 @@ func newHolding(tl *checker.Timeline, violation *checker.Violation) (*holding, e
 		})
 	}
 	d.addLeases()
+	d.addSwaps()
 	d.addOverlaps()
 	if _, waits := nobodyHolds[about.Kind]; waits {
 		d.add(mark{kind: nobody, lane: -1, process: -1, from: about.From, to: about.To, detail: about.Kind})
@@ -108,6 +117,23 @@ func (d *holding) addLeases() {
 			m.kind, m.from, m.to = leaseOver, l.Ends, l.To
 			d.add(m)
 		}
+	}
+}
+
+// addSwaps adds each GETSET on the lane of its sender.
+func (d *holding) addSwaps() {
+	for _, i := range d.c.Facts {
+		e, process := &d.c.Events[i], d.c.Process(i)
+		if e.Command != "GETSET" || process == checker.None {
+			continue
+		}
+		m := mark{kind: swapped, lane: d.lane(process), process: process, from: e.Time, to: e.Time, detail: overValid}
+		if e.Previous == nil {
+			m.detail = overNothing
+		} else if d.c.ReplacedExpired(i) {
+			m.detail = overExpired
+		}
+		d.add(m)
 	}
 }
 

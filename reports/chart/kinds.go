@@ -14,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 	"github.com/picklock-dev/picklock/reports/spacetime"
+	"github.com/picklock-dev/picklock/reports/story"
 )
 
 // Sample is a run that plots are drawn of.
@@ -24,6 +25,8 @@ type Sample struct {
 	Violation *checker.Violation
 	// Page supplies the trace for the plot of clocks. If it is nil, the readings in the history are used.
 	Page *spacetime.Page
+	// Story is the counterexample that the sequence diagram shows; nil = there is none.
+	Story *story.Story
 }
 
 // plotKind is one kind of plot of runs.
@@ -32,15 +35,18 @@ type plotKind struct {
 	draw func(samples []Sample) (*Figure, error)
 }
 
-// The kinds that are worth a look also where little happened: who held when, and how long two did so at once.
+// The kinds that are worth a look also where little happened: who held when, what led to a violation, and how
+// long two held at once.
 const (
-	holdersKind = "holders"
-	overlapKind = "overlap"
+	sequenceKind = "sequence"
+	holdersKind  = "holders"
+	overlapKind  = "overlap"
 )
 
 // plotKinds lists the kinds of plots in the order in which they are drawn.
 var plotKinds = []plotKind{
 	{holdersKind, ofOneRun(func(s Sample) (*Figure, error) { return HolderPlot(s.Timeline, s.Violation) })},
+	{sequenceKind, ofOneRun(sequencePlot)},
 	{"wait", waitPlot},
 	{"handoff", handoffPlot},
 	{"fairness", fairnessPlot},

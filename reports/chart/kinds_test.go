@@ -156,8 +156,8 @@ func TestEachPlotNamesItsRuns(t *testing.T) {
 	story := sampleOf(t, sample.Read(t, "loser-enters").History, checker.Violated)
 	turns := sampleOf(t, busy(6, 90, "some/queue"), checker.Violated)
 	for _, kind := range PlotKinds() {
-		if kind == clockKind {
-			continue // this run has accurate clocks
+		if kind == clockKind || kind == sequenceKind {
+			continue // this run has accurate clocks, and no counterexample
 		}
 		s := turns
 		f, err := DrawPlot(kind, s)

@@ -59,7 +59,7 @@ func (t *teller) factText(i int) string {
 		if t.queue {
 			noun = "node"
 		} else if e.Previous.Judged() && e.Command != history.CommandExpire {
-			noun = freshness(e.Previous) + " lock"
+			noun = t.freshnessAt(i) + " lock"
 		}
 		old = t.c.OwnerName(e.Previous, t.factBefore(i)) + "'s " + noun
 	}
@@ -80,8 +80,9 @@ func (t *teller) factText(i int) string {
 	return "deletes " + old
 }
 
-func freshness(r *history.Record) string {
-	if r.Lapsed() {
+// freshnessAt says whether the record that a fact replaced had expired.
+func (t *teller) freshnessAt(i int) string {
+	if t.c.ReplacedExpired(i) {
 		return "expired"
 	}
 	return "unexpired"
@@ -102,11 +103,10 @@ func (t *teller) recordText(owner string, r *history.Record) string {
 
 // leaseEnds are the moments at which a deadline that is stored in the lock's value passed.
 func (t *teller) leaseEnds() (steps []ranked) {
-	if t.data != nil && len(t.data.Records) == 0 {
-		return nil // its keys have a TTL, and their expiry is a step already
-	}
+	hasTTL := t.data != nil && len(t.data.Records) == 0 // the expiry of such a key is a step already
 	for _, i := range t.c.Facts {
-		if e := &t.c.Events[i]; i <= t.last && e.Time >= t.since && e.Record != nil {
+		if e := &t.c.Events[i]; i <= t.last && e.Time >= t.since && e.Record != nil &&
+			(!hasTTL || e.Record.Judge != "") {
 			if end, ends := t.c.LeaseEnd(i); ends {
 				steps = append(steps, derived(end, t.c.OwnerName(e.Record, i), "its lease expires", telling))
 			}

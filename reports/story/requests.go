@@ -18,6 +18,7 @@ func (t *teller) requestSteps() (steps []ranked) {
 	if d == nil {
 		return nil
 	}
+	var entries []*entry
 	for _, e := range d.entries {
 		if e.Time > t.until() && e.isRequest() && e.Sent+onTime < t.until() {
 			e = e.inFlight()
@@ -39,8 +40,9 @@ func (t *teller) requestSteps() (steps []ranked) {
 			s.votes = []vote{{e.Server, s.Reply}}
 		}
 		d.rank(e, &s)
-		steps = append(steps, s)
+		steps, entries = append(steps, s), append(entries, e)
 	}
+	d.keepDecidingReads(entries, steps)
 	return steps
 }
 
@@ -157,12 +159,11 @@ func (d *dataLog) interference(v *version) string {
 		}
 		whose = "a later call's "
 	}
-	if _, decoded := d.Records[old.value.Data]; decoded {
-		for _, i := range d.events(e) {
-			if r := d.t.c.Events[i].Previous; r.Judged() {
-				whose += freshness(r) + " "
-				break
-			}
+	_, decoded := d.Records[old.value.Data]
+	for _, i := range d.events(e) {
+		if r := d.t.c.Events[i].Previous; r.Judged() && (decoded || r.Judge != "") {
+			whose += d.t.freshnessAt(i) + " "
+			break
 		}
 	}
 	switch action := v.action(); {

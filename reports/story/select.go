@@ -214,7 +214,8 @@ func (s *ranked) finished() Step {
 	}
 	switch {
 	case s.Command != "":
-		step.Text = s.Command + " -> " + cmp.Or(strings.Join(replies, ", "), s.Reply)
+		step.Reply = cmp.Or(strings.Join(replies, ", "), s.Reply)
+		step.Text = s.Command + " -> " + step.Reply
 	case len(servers) > 1:
 		notes = append(notes, "on "+quantity.List(servers))
 	}
@@ -224,8 +225,8 @@ func (s *ranked) finished() Step {
 	if s.repeats > 0 {
 		notes = append(notes, fmt.Sprintf("%d more like it until %s", s.repeats, quantity.Seconds(s.lastAt)))
 	}
-	if len(notes) > 0 {
-		step.Text += " (" + strings.Join(notes, "; ") + ")"
+	if step.Notes = strings.Join(notes, "; "); len(notes) > 0 {
+		step.Text += " (" + step.Notes + ")"
 	}
 	return step
 }

@@ -37,6 +37,8 @@ type Story struct {
 	Source Source
 	// Sections follow the steps verbatim: the data on the servers, call stacks, the lock's output.
 	Sections []Section
+	// Violation is what the story explains.
+	Violation checker.Violation
 }
 
 // Section is a block of lines under a title.
@@ -75,6 +77,7 @@ type Step struct {
 	Server, Command, Reply string
 	Sent                   time.Duration
 	Detail                 string // the commands of its script or transaction
+	Notes                  string // what Text says of it in parentheses
 }
 
 // Tell explains a violation from the history alone. The finding names its bug pattern and may be nil. Equal arguments
@@ -104,7 +107,7 @@ func Explain(
 		c = t.data.cause()
 		t.data.focus(c)
 	}
-	story := Story{Headline: headline(violation), Conclusion: c.text, Source: c.source}
+	story := Story{Headline: headline(violation), Conclusion: c.text, Source: c.source, Violation: violation}
 	if trusted != nil && trusted.Text != violation.Text && (c.text == "" || trusted.Mechanism != mechanism.ForeignDelete) {
 		story.Conclusion = t.data.short(inSeconds(trusted.Text))
 	}
@@ -132,7 +135,7 @@ func (s Story) visible() Story {
 	texts := []*string{&s.Title, &s.Headline, &s.Mechanism, &s.Conclusion}
 	for i := range s.Steps {
 		step := &s.Steps[i]
-		texts = append(texts, &step.Who, &step.Clock, &step.Text, &step.Command, &step.Reply, &step.Detail)
+		texts = append(texts, &step.Who, &step.Clock, &step.Text, &step.Command, &step.Reply, &step.Detail, &step.Notes)
 	}
 	for _, section := range s.Sections {
 		for i := range section.Lines {

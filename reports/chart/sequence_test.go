@@ -1,0 +1,93 @@
+package chart
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"gonum.org/v1/plot/vg"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/reports/story"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// getSetRace is a run of the GETSET race with its counterexample; false if the seed has no race.
+func getSetRace(t *testing.T, seed uint64) (Sample, bool) {
+	t.Helper()
+	scenario, err := scenarios.Load("dead-record")
+	if err != nil {
+		t.Fatal(err)
+	}
+	o, err := runner.Run(t, runner.Setup{Scenario: scenario, Implementation: "redis/getset", Seed: seed, Trace: sim.Full})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range o.Mechanisms {
+		if f.Mechanism.Ref == "R1" {
+			told := story.Explain(o.Timeline, f.Property, f.Violation, &f, o.Evidence)
+			s := sampleOf(t, o.Timeline.History, checker.Violated)
+			s.Story, s.Violation = &told, &f.Violation
+			return s, true
+		}
+	}
+	return Sample{}, false
+}
+
+// TestSequenceShowsTheDecidingReads wants before each GETSET of a race, as its client's previous step, the one GET that
+// found the expired value.
+func TestSequenceShowsTheDecidingReads(t *testing.T) {
+	swaps := 0
+	for seed := range uint64(30) {
+		s, raced := getSetRace(t, seed+1)
+		if !raced {
+			continue
+		}
+		previous := map[string]story.Step{}
+		for _, step := range s.Story.Steps {
+			if read := previous[step.Who]; strings.HasPrefix(step.Command, "GETSET ") {
+				if swaps++; read.Command != "GET job" || read.Notes != "" || step.Sent-read.Time > 10e6 {
+					t.Errorf("seed %d: before step %d comes %q", seed+1, step.Number, read.Text)
+				}
+			}
+			previous[step.Who] = step
+		}
+	}
+	if swaps < 10 {
+		t.Errorf("only %d GETSET steps were seen", swaps)
+	}
+}
+
+func TestSequence(t *testing.T) {
+	s, _ := getSetRace(t, 5)
+	sameTwice(t, "sequence-race", func() (*Figure, error) {
+		f, err := DrawPlot(sequenceKind, s)
+		if err != nil {
+			return nil, err
+		}
+		return f.ForPaper(85*vg.Millimeter, ""), nil
+	})
+	f, _ := DrawPlot(sequenceKind, s)
+	diagram := f.diagram.(*sequence)
+	var holders []string
+	for _, h := range diagram.holds {
+		if h.to > len(s.Story.Steps) {
+			holders = append(holders, diagram.clients[h.client])
+		}
+	}
+	if slices.Sort(holders); !slices.Equal(holders, []string{"c2", "c3"}) {
+		t.Errorf("the holds that reach the violation are those of %v", holders)
+	}
+	for _, name := range []string{"<script>\n\x1b[31m\u202e", strings.Repeat("W", 400), ""} {
+		step := &s.Story.Steps[0]
+		step.Who, step.Machine, step.Server, step.Command, step.Reply, step.Notes = name, name, name, name, name, name
+		if f, err := DrawPlot(sequenceKind, s); err != nil {
+			t.Error(err)
+		} else {
+			wellDrawn(t, name, f)
+			wellDrawn(t, name, f.ForPaper(50*vg.Millimeter, name))
+		}
+	}
+}
