@@ -154,7 +154,7 @@ func runFlawed(t *testing.T, lock Lock, scenario string, flaws ...string) *campa
 		l.now = m.Clock().Now
 		return Mutex{Lock: l.lock, Unlock: l.unlock, Until: l.until, ownClock: true}, nil
 	}
-	entry := lock.entry(lockName(t))
+	entry := lock.entry(t.Name())
 	runner.Register(*entry)
 	suite := campaign.Campaign{
 		Implementations: []string{entry.Name}, Until: []runner.Wanted{{}},

@@ -80,7 +80,8 @@ func ExampleOf() {
 
 func TestExamples(test *testing.T) {
 	t = test
-	runOneSeed(t)
+	t.Setenv("PICKLOCK_SCENARIO", "contention")
+	t.Setenv("PICKLOCK_SEEDS", "1")
 	ExampleTest()
 	ExampleOf()
 }

@@ -32,6 +32,8 @@ type Entry struct {
 	Library bool
 	// OwnSession says that a ZooKeeper lock opens its sessions by itself, through Environment.Dial.
 	OwnSession bool
+	// Strict names the warnings that fail the lock, with commas between them, or is "all".
+	Strict string `json:",omitzero"`
 	// New makes a handle. It connects nothing: the first call that needs a server dials it.
 	New func(env Environment, settings Settings) (Lock, error)
 }

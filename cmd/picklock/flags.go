@@ -163,6 +163,9 @@ func (in *lockSource) lookUp(names []string) ([]string, error) {
 		}
 		known = append(known, entry.Name)
 	}
+	in.chosen = slices.DeleteFunc(slices.Clone(in.described()), func(d campaign.Description) bool {
+		return !slices.Contains(known, d.Name)
+	})
 	return known, nil
 }
 

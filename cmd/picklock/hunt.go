@@ -7,9 +7,11 @@ import (
 	"io"
 	"path/filepath"
 	"strings"
+	"testing"
 
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/reports"
@@ -114,10 +116,11 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	if h.flags.in.writeCrash(cmd.OutOrStdout(), rows) {
+	result := h.decide(rows)
+	if h.flags.in.writeCrash(cmd.OutOrStdout(), result.Crash) {
 		return exit(exitViolation)
 	}
-	if found := campaign.FirstCatch(rows); found != nil {
+	if found := result.Catch; found != nil {
 		if len(args) == 0 {
 			fmt.Fprintf(cmd.OutOrStdout(), "%s breaks %s\n", found.Scenario.Name, found.Implementation)
 		}
@@ -131,8 +134,21 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 		return &exitError{exitUnknown, fmt.Sprintf("interrupted after %d of %s, nothing found", ran,
 			quantity.Plural(own, "seed"))}
 	}
-	h.flags.in.checkDeclarations(rows)
-	return writeNotFound(cmd.OutOrStdout(), c, rows, ran)
+	writeNotFound(cmd.OutOrStdout(), c, rows, ran)
+	writeBesides(cmd.OutOrStdout(), h.flags.in.failedTests())
+	return exit(exitCode(result.Conclusion))
+}
+
+// decide tolerates what the hunt is not for.
+func (h *huntCommand) decide(rows []*campaign.Row) decide.Result {
+	o := decide.Options{
+		Locks: h.flags.in.described(), Besides: concludeBesides(h.flags.in.failedTests()),
+		Tolerate: []campaign.Kind{campaign.KindViolated, campaign.KindLeak},
+	}
+	if h.property != "" || h.mechanism != "" {
+		o.Tolerate = append(o.Tolerate, campaign.KindWarning)
+	}
+	return decide.Rows(new(testing.T), rows, o)
 }
 
 // campaign reads the flags and loads the scenario, or the suite of --in.
@@ -187,8 +203,8 @@ func (h *huntCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Cam
 
 // writeNotFound says that the seeds do not show what the hunt is for, what else they show, and of one scenario how near
 // they came to where locks break, so that nobody takes a search that never came there for a pass.
-func writeNotFound(out io.Writer, c *campaign.Campaign, rows []*campaign.Row, ran int) error {
-	with, conclusion := quantity.Plural(len(rows), "scenario"), campaign.AsExpected
+func writeNotFound(out io.Writer, c *campaign.Campaign, rows []*campaign.Row, ran int) {
+	with := quantity.Plural(len(rows), "scenario")
 	if len(rows) == 1 {
 		with = rows[0].Scenario.Name
 	}
@@ -199,8 +215,8 @@ func writeNotFound(out io.Writer, c *campaign.Campaign, rows []*campaign.Row, ra
 	what, end := "nothing found", ""
 	for _, row := range rows {
 		for _, reason := range row.Judgement.Reasons {
-			if reason.Conclusion != campaign.Violation && reason.Conclusion != campaign.Unexpected { // else not hunted for
-				conclusion = max(conclusion, reason.Conclusion)
+			if reason.Kind == campaign.KindWarning && reason.Conclusion != campaign.AsExpected && end == "" {
+				end = ", but a strict warning:"
 			}
 			if reason.Kind == campaign.KindViolated && wants[0] != "" {
 				what, end = strings.Join(wants, ", ")+" not found", ", but other violations:"
@@ -221,7 +237,6 @@ func writeNotFound(out io.Writer, c *campaign.Campaign, rows []*campaign.Row, ra
 			fmt.Fprintf(out, "  %s: in %d of %s\n", strategy.AllMarks()[i], seeds, quantity.Plural(ran, "seed"))
 		}
 	}
-	return exit(exitCode(conclusion))
 }
 
 // report runs the seed that was found again and explains it.

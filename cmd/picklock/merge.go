@@ -59,8 +59,8 @@ func (r *reporter) merge(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	c.Baseline, c.Locks = r.baseline, r.in.locks
-	pinned, complete := shardResults(journals)
+	c.Baseline, c.Strict, c.Locks = r.baseline, r.strict, r.in.locks
+	others, complete := shardResults(journals)
 	rows, err := c.Judge(complete)
 	if err != nil {
 		return fmt.Errorf("%s: %w; a campaign that ran with --in needs it here too", merged.Dir(), err)
@@ -69,12 +69,12 @@ func (r *reporter) merge(cmd *cobra.Command, args []string) error {
 	if i := slices.IndexFunc(journals, func(j *campaign.Journal) bool { return j.Build() != build }); i >= 0 {
 		writeLine(cmd.ErrOrStderr(), "note: ", journals[i].Dir()+" was recorded by another build; reporting its results")
 	}
-	return r.tell(cmd, rows, pinned)
+	return r.tell(cmd, rows, others)
 }
 
-// shardResults reads what journals lack from the result files next to them: the regression cases, and whether every
-// shard ran to its end or to its budget. A shard without a readable result is incomplete.
-func shardResults(journals []*campaign.Journal) (pinned []ci.Row, complete bool) {
+// shardResults reads what journals lack from the result files next to them: the regression cases and failed tests,
+// and whether every shard ran to its end or to its budget. A shard without a readable result is incomplete.
+func shardResults(journals []*campaign.Journal) (others []ci.Row, complete bool) {
 	complete = true
 	for _, j := range journals {
 		text, _ := os.ReadFile(filepath.Join(j.Dir(), index.ResultFile))
@@ -85,12 +85,14 @@ func shardResults(journals []*campaign.Journal) (pinned []ci.Row, complete bool)
 		}
 		complete = complete && result.Complete && result.LeftOut == 0
 		for _, row := range result.Rows {
-			same := func(other ci.Row) bool { return other.File == row.File && other.Passed == row.Passed }
-			if len(row.Problems) > 0 && row.Problems[0].Kind == "pinned" && !slices.ContainsFunc(pinned, same) {
-				row.Problems[0].Weight = int(campaign.Unexpected)
-				pinned = append(pinned, row)
+			same := func(other ci.Row) bool {
+				return other.File == row.File && other.Implementation == row.Implementation && other.Passed == row.Passed
+			}
+			if len(row.Problems) > 0 && besides[row.Problems[0].Kind] != 0 && !slices.ContainsFunc(others, same) {
+				row.Problems[0].Weight = int(besides[row.Problems[0].Kind])
+				others = append(others, row)
 			}
 		}
 	}
-	return pinned, complete
+	return others, complete
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/disk"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/reports/ci"
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -24,6 +25,7 @@ type reporter struct {
 	baseline     *campaign.Baseline
 	newBaseline  string // file to write
 	shard        campaign.Shard
+	strict       []scenarios.Warning
 	verbose      bool
 	keeping      string
 	out          string // output directory
@@ -35,6 +37,7 @@ func (r *reporter) register(cmd *cobra.Command) {
 		"output `formats`, such as text,junit=junit.xml: "+strings.Join(ci.Formats(), ", "))
 	flags.StringVar(&r.baselineFile, "baseline", "", "`file` of accepted violations: each must occur, and no other")
 	flags.StringVar(&r.newBaseline, "write-baseline", "", "accept this run's violations and write them to a `file`")
+	parse(cmd, &r.strict, "strict", "`warnings` that fail the run: all, or names with commas", scenarios.ParseWarnings)
 	flags.BoolVarP(&r.verbose, "verbose", "v", false, "list every row, and with --in what a pass did not check")
 }
 
@@ -43,8 +46,8 @@ func (r *reporter) read(cmd *cobra.Command) (err error) {
 	if r.out, err = outFolder(cmd, outputFolder); err != nil {
 		return err
 	}
-	if r.formats, err = ci.ParseFormats(r.formatNames); err != nil {
-		return usage("--format %w", err)
+	if err := r.readFormats(); err != nil {
+		return err
 	}
 	if r.newBaseline != "" {
 		if err := disk.CheckFolder(filepath.Dir(r.newBaseline)); err != nil {
@@ -58,6 +61,13 @@ func (r *reporter) read(cmd *cobra.Command) (err error) {
 		r.baseline, err = campaign.ReadBaselineFor(r.in.locks, r.baselineFile)
 	}
 	return err
+}
+
+func (r *reporter) readFormats() (err error) {
+	if r.formats, err = ci.ParseFormats(r.formatNames); err != nil {
+		return usage("--format %w", err)
+	}
+	return nil
 }
 
 // updateBaseline implements --write-baseline, and evaluates the rows under the new baseline.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/disk"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/internal/table"
@@ -27,27 +28,19 @@ import (
 // libraryFolder is where the scenarios that come with the program lie in its source.
 const libraryFolder = "scenarios/library"
 
-// tell keeps and tells the result of a campaign, and of the pinned runs before it: in words, in files and as an exit
+// tell keeps and tells the result of a campaign, and of the other rows before it: in words, in files and as an exit
 // code.
-func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, pinned []ci.Row) error {
+func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, others []ci.Row) error {
 	if err := r.updateBaseline(rows); err != nil {
 		return err
 	}
-	r.in.checkDeclarations(rows)
+	decided := decide.Rows(new(testing.T), rows, decide.Options{Locks: r.in.described(), Besides: concludeBesides(others)})
 	violations, err := r.keepRuns(cmd, rows)
 	if err != nil {
 		return internal(err)
 	}
-	result := r.resultOf(rows, violations)
-	for _, row := range pinned {
-		if result.Rows = append(result.Rows, row); row.Passed {
-			result.Passed++
-			continue
-		}
-		result.Failed++
-		conclusion := max(campaign.Conclude(rows), campaign.Unexpected)
-		result.Result, result.ExitCode = conclusion.String(), exitCode(conclusion)
-	}
+	result := r.resultOf(rows, violations, decided)
+	addBesides(result, others)
 	text := func(out io.Writer) { r.writeText(cmd.Context(), out, rows, result) }
 	if err := ci.Write(cmd.OutOrStdout(), r.formats, result, text); err != nil {
 		return internal(fmt.Errorf("--format %w", err))
@@ -73,14 +66,12 @@ func (r *reporter) keepResult(result *ci.Campaign) error {
 }
 
 // resultOf is the result of the rows in the form that the formats of continuous integration have in common.
-func (r *reporter) resultOf(rows []*campaign.Row, violations map[*campaign.Row]*keptRun) *ci.Campaign {
-	conclusion := campaign.Conclude(rows)
-	result := &ci.Campaign{Schema: ci.Schema, Version: kept.Version(), Complete: true, Rows: []ci.Row{}}
+func (r *reporter) resultOf(
+	rows []*campaign.Row, violations map[*campaign.Row]*keptRun, decided decide.Result,
+) *ci.Campaign {
+	result := &ci.Campaign{Schema: ci.Schema, Version: kept.Version(), Complete: decided.Complete, Rows: []ci.Row{}}
 	var counted []*campaign.Row
 	for _, row := range rows {
-		if row.Interrupted {
-			conclusion, result.Complete = max(conclusion, campaign.Inconclusive), false
-		}
 		if !row.Shard.Whole() {
 			result.Shard = row.Shard.String()
 		}
@@ -101,7 +92,7 @@ func (r *reporter) resultOf(rows []*campaign.Row, violations map[*campaign.Row]*
 		result.Rows = append(result.Rows, own)
 	}
 	result.Hash = fmt.Sprintf("%016x", campaign.Hash(counted))
-	result.Result, result.ExitCode = conclusion.String(), exitCode(conclusion)
+	result.Result, result.ExitCode = decided.Conclusion.String(), exitCode(decided.Conclusion)
 	return result
 }
 
@@ -212,14 +203,8 @@ func (in *lockSource) reproduce(row *campaign.Row, reason campaign.Reason) strin
 
 // writeText tells the result in words. Its last line says how many rows passed and failed.
 func (r *reporter) writeText(ctx context.Context, out io.Writer, rows []*campaign.Row, result *ci.Campaign) {
-	own, pinned := result.Rows[:len(rows)], result.Rows[len(rows):]
-	for _, row := range pinned {
-		verdict := "FAILED"
-		if row.Passed {
-			verdict = "as pinned"
-		}
-		fmt.Fprintf(out, "%s: %s, %s: %s\n", verdict, row.File, row.Implementation, row.Problems[0].Text)
-	}
+	own := result.Rows[:len(rows)]
+	writeBesides(out, result.Rows[len(rows):])
 	own = slices.DeleteFunc(slices.Clone(own), func(row ci.Row) bool { return row.LeftOut })
 	r.writeRows(out, own)
 	for i := range own {

@@ -1,18 +1,15 @@
 package main
 
 import (
-	"fmt"
-	"os"
-	"path/filepath"
-	"slices"
+	"cmp"
 	"strings"
-	"testing"
 	"time"
 
 	"github.com/jonboulle/clockwork"
 	"github.com/spf13/cobra"
 
-	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -30,7 +27,6 @@ type runCommand struct {
 	resume       bool
 	next         bool // take seeds that no such run had before
 	mostFailures int
-	strict       []scenarios.Warning
 }
 
 func newRun(in *lockSource) *cobra.Command {
@@ -60,7 +56,7 @@ rows is saved with its counterexample and HTML report; --keep saves more.
   picklock run --format text,junit=junit.xml --budget 5m`,
 		RunE: r.run,
 	}
-	r.flags.next = &r.next
+	r.flags.next, in.onFailedTests = &r.next, r.tellFailedTests
 	r.flags.register(cmd, "`seeds` to run, such as 1-500 or 7,9, or next: 1000 that earlier runs have not "+
 		"used (default as many as each scenario needs)",
 		"`locks` to test, with commas (default those that the scenario names)",
@@ -73,7 +69,6 @@ rows is saved with its counterexample and HTML report; --keep saves more.
 	parse(cmd, &r.strategy, "strategy", "`strategy` for all seeds: "+strings.Join(strategy.Names(), ", ")+
 		", "+strategy.Mixed+" (default the scenario's)",
 		func(name string) (string, error) { return name, strategy.Check(name) })
-	parse(cmd, &r.strict, "strict", "`warnings` that fail the run: all, or names with commas", scenarios.ParseWarnings)
 	flags.BoolVar(&r.twice, "twice", false, "run every seed twice and compare")
 	flags.BoolVar(&r.resume, "resume", false, "continue the run in the directory of --out")
 	flags.IntVar(&r.mostFailures, "max-failures", 0, "stop after `N` rows have failed (default never)")
@@ -107,49 +102,8 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	r.in.writeCrash(cmd.ErrOrStderr(), rows)
-	return r.tell(cmd, rows, pinned)
-}
-
-// playPinned runs the replay files and scripts of a folder, without those of locks that are not chosen. Each is a row
-// of the result.
-func (r *runCommand) playPinned(cmd *cobra.Command, locks []string) (rows []ci.Row, err error) {
-	if r.pinned == "" {
-		return nil, nil
-	}
-	if info, err := os.Stat(r.pinned); cmd.Flags().Changed("pinned") && (err != nil || !info.IsDir()) {
-		return nil, usage("--pinned: there is no directory %s", r.pinned)
-	}
-	files, err := search.Pinned(r.pinned)
-	if err != nil {
-		return nil, err
-	}
-	for _, file := range files {
-		c, err := r.in.files().ReadCase(file)
-		if err != nil {
-			return nil, err
-		}
-		if len(locks) > 0 && !slices.Contains(locks, c.Implementation) {
-			continue
-		}
-		run, _, err := c.Play(new(testing.T))
-		if err != nil {
-			return nil, err
-		}
-		result, name := campaign.Unexpected, filepath.ToSlash(file)
-		if run.AsPinned {
-			result = campaign.AsExpected
-		}
-		rows = append(rows, ci.Row{
-			Scenario: name, File: name, Implementation: run.Implementation, Transport: string(run.Transport),
-			Result: result.String(), Passed: run.AsPinned, Wanted: 1, Ran: 1, Hash: fmt.Sprintf("%016x", run.Hash),
-			Properties: []tally.Property{}, Mechanisms: []tally.Mechanism{}, Faults: []tally.Fault{},
-			Problems: []ci.Problem{{
-				Kind: "pinned", Severity: severity(result), Text: run.Text, Weight: int(result), Command: r.in.again("replay", file),
-			}},
-		})
-	}
-	return rows, nil
+	r.in.writeCrash(cmd.ErrOrStderr(), kept.FirstCrash(rows))
+	return r.tell(cmd, rows, append(r.in.failedTests(), pinned...))
 }
 
 // campaign reads the flags and loads the scenarios.
@@ -179,7 +133,10 @@ func (r *runCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Camp
 		}
 		c.Scenarios = append(c.Scenarios, scenario)
 	}
-	return c, r.read(cmd)
+	if len(args) > 0 {
+		err = r.in.checkFit(c)
+	}
+	return c, cmp.Or(r.read(cmd), err)
 }
 
 // follow shows how far the campaign is, and keeps the result of the rows that are finished in its folder while it runs,
@@ -197,7 +154,7 @@ func (r *runCommand) follow(p *progress) func(campaign.Progress) {
 			return
 		}
 		written = time.Now()
-		result := r.resultOf(finished, nil)
+		result := r.resultOf(finished, nil, decide.Rows(nil, finished, decide.Options{}))
 		result.Complete, result.Seeds, result.AllSeeds = false, now.Done, now.All
 		result.Now = &ci.Now{Speed: p.speed(now.Done), Workers: now.Workers, Violated: now.Violated}
 		_ = r.keepResult(result) // the last one counts

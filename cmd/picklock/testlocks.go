@@ -1,21 +1,18 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/signal"
-	"slices"
-	"strings"
 	"syscall"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/internal/visible"
-	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
@@ -25,6 +22,10 @@ import (
 type lockSource struct {
 	pkg   *locktest.Package // of --in; nil = there is none
 	locks *runner.Locks
+	// chosen are the locks of --in that the command runs, once lookUp has been called.
+	chosen []campaign.Description
+	// onFailedTests is called instead of the command if failed tests have left no lock; it may be nil.
+	onFailedTests func(*cobra.Command) error
 }
 
 // takesPackage makes a command with the flag --in. Its lockSource is valid while it runs.
@@ -54,91 +55,37 @@ func takesPackage(newCommand func(*lockSource) *cobra.Command) *cobra.Command {
 		}
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // else "| head" would end the process and leave files behind
 		defer p.Close()
+		in.pkg = p
 		if err := guests.open(cmd.Context(), p, cmd.ErrOrStderr()); cmd.Context().Err() != nil {
 			return &exitError{exitUnknown, "interrupted"}
 		} else if err != nil {
-			return fmt.Errorf("--in %s: %w", p.Name, err)
+			if err = fmt.Errorf("--in %s: %w", p.Name, err); len(p.Failed) > 0 && in.onFailedTests != nil {
+				err = errors.Join(err, in.onFailedTests(cmd))
+			}
+			return err
 		}
 		for _, note := range p.Notes() {
 			writeLine(cmd.ErrOrStderr(), "note: ", note)
 		}
-		*in = lockSource{p, p.Catalogue}
+		in.locks = p.Catalogue
 		return run(cmd, args)
 	}
 	return cmd
 }
 
+// described are the locks of --in.
+func (in *lockSource) described() []campaign.Description {
+	if in.pkg == nil {
+		return nil
+	}
+	return in.pkg.Locks
+}
+
 // files reads the saved runs of these locks.
 func (in *lockSource) files() search.Files { return search.Files{Locks: in.locks} }
 
-// suite returns the scenarios of the suite for the locks of --in, or the one of this name; none = it has no such.
-func (in *lockSource) suite(name string) ([]*scenarios.Scenario, error) {
-	all, err := in.pkg.Suite(name)
-	if err != nil {
-		return nil, usage("--impl: %w", err)
-	}
-	return all, nil
-}
-
-// loadScenario finds a scenario: in the suite of the locks of --in, or as scenarios.Load does.
-func (in *lockSource) loadScenario(word string) (*scenarios.Scenario, error) {
-	if in.pkg == nil {
-		scenario, err := scenarios.Load(word)
-		if err != nil && slices.ContainsFunc(wholeSuite(), func(s *scenarios.Scenario) bool { return s.Name == word }) {
-			err = usage("%s is a scenario of the suite for user-supplied locks: name the lock's package or file with --in", word)
-		}
-		return scenario, err
-	}
-	if own, err := in.suite(word); err != nil {
-		return nil, err
-	} else if len(own) > 0 {
-		return own[0], nil
-	}
-	scenario, err := scenarios.Load(word)
-	if err != nil && !strings.ContainsAny(word, "./\\") {
-		var names []string
-		for _, s := range in.pkg.Locks[0].Suite() {
-			names = append(names, s.Name)
-		}
-		return nil, fmt.Errorf("%w; the suite has %s", err, strings.Join(names, ", "))
-	}
-	return scenario, err
-}
-
-// scenarioFor finds a scenario for one lock: as loadScenario does, or for a lock that comes with picklock in the suite.
-// Beside locks of --in that has their lease.
-func (in *lockSource) scenarioFor(word, lock string) (*scenarios.Scenario, error) {
-	lease := time.Second
-	if in.pkg != nil {
-		if lease = in.pkg.Locks[0].Lease; slices.ContainsFunc(in.pkg.Locks, func(d campaign.Description) bool {
-			return d.Name == lock
-		}) {
-			return in.loadScenario(word)
-		}
-	}
-	scenario, err := scenarios.Load(word)
-	if err == nil {
-		return scenario, nil
-	}
-	entry, unknown := in.locks.Catalogue().Lookup(lock)
-	if unknown != nil {
-		return nil, unknown
-	}
-	servers := 1
-	if entry.Servers {
-		servers = 5
-	}
-	for _, s := range scenarios.Suite(entry, servers, lease) {
-		if s.Name == word {
-			return s, nil
-		}
-	}
-	return nil, err
-}
-
 // writeCrash reports the first seed in which a lock cost its worker, and whether there was one.
-func (in *lockSource) writeCrash(out io.Writer, rows []*campaign.Row) bool {
-	crash := kept.FirstCrash(rows)
+func (in *lockSource) writeCrash(out io.Writer, crash *kept.Crash) bool {
 	if crash != nil {
 		fmt.Fprintf(out, "%s\nrun it again with: %s\n", crash,
 			in.again("run", crash.Scenario.Word(), "--impl", crash.Implementation, "--seeds", fmt.Sprint(crash.Seed)))

@@ -17,7 +17,6 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/harness/adapter"
 )
 
 // The stress test is what one would write without a simulator: real time, a real Redis, and random faults.
@@ -88,14 +87,14 @@ type stress struct {
 // runStress returns the first violation, or context.DeadlineExceeded.
 func runStress(socket string, lock picklock.Lock, limit time.Duration) error {
 	lock.Lease = stressLease
-	entry, _, err := adapter.Entry(lock, "stress")
+	entry, err := lock.Entry("stress")
 	if err != nil {
 		return err
 	}
 	limited, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	ctx, stop := context.WithCancelCause(limited)
-	s := &stress{socket: socket, key: crypto.Text(), entry: entry, stop: stop}
+	s := &stress{socket: socket, key: crypto.Text(), entry: &entry, stop: stop}
 	s.stuck = time.AfterFunc(stuckAfter, func() { stop(errStuck) })
 	defer s.stuck.Stop()
 	for client := range stressClients {

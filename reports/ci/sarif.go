@@ -101,6 +101,7 @@ var descriptions = map[string]string{
 	"leaks":             "A run leaked goroutines.",
 	"not-found":         "A known bug was not found.",
 	"unexpected-pass":   "A violation in the baseline no longer occurs.",
+	"test-failed":       "A test failed before its lock could run.",
 	"pinned":            "A regression case does not have its recorded result.",
 	"failed":            "A run could not be finished.",
 	"not-deterministic": "Two runs of one seed differed.",

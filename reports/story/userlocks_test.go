@@ -11,7 +11,6 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/internal/harness/adapter"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -94,11 +93,11 @@ func TestCounterexamplesOfUserLocks(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			test.lock.Lease = time.Second
-			entry, _, err := adapter.Entry(test.lock, name)
+			entry, err := test.lock.Entry(name)
 			if err != nil {
 				t.Fatal(err)
 			}
-			runner.Register(*entry)
+			runner.Register(entry)
 			text := explain(t, name, exampleScenario(t, test.scenario), test.property).String()
 			t.Log(text)
 			if !regexp.MustCompile(test.want).MatchString(text) || regexp.MustCompile(test.unwanted).MatchString(text) {

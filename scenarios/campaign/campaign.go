@@ -50,7 +50,7 @@ type Campaign struct {
 	Shard Shard
 	// Baseline lists accepted violations; it may be nil.
 	Baseline *Baseline
-	// Strict lists the warnings that count as violations.
+	// Strict lists the warnings that count as violations, beside those that a lock names itself.
 	Strict []scenarios.Warning
 	// Journal keeps the result of every block; what it holds already is not run again. nil = nothing is kept.
 	Journal *Journal
@@ -167,7 +167,11 @@ func (c *Campaign) rows() ([]*Row, error) {
 				Strategy: cmp.Or(c.Strategy, s.Strategy, strategy.Uniform),
 				Shard:    c.Shard, Known: c.Baseline.of(s.Name, name), Locks: c.Locks,
 			}
-			row.Strict = slices.Contains(c.Strict, s.Warning)
+			strict, err := c.strictFor(name)
+			if err != nil {
+				return nil, err
+			}
+			row.Strict = slices.Contains(strict, s.Warning)
 			row.Expectation, row.Stated = s.Expects(name)
 			if len(c.Seeds) == 0 {
 				row.Seeds = s.DefaultSeeds(row.Expectation)
@@ -179,6 +183,16 @@ func (c *Campaign) rows() ([]*Row, error) {
 		}
 	}
 	return rows, nil
+}
+
+// strictFor lists the warnings that fail a lock.
+func (c *Campaign) strictFor(implementation string) ([]scenarios.Warning, error) {
+	entry, err := c.Locks.Lookup(implementation)
+	if err != nil {
+		return nil, err
+	}
+	own, err := scenarios.ParseWarnings(entry.Strict)
+	return append(own, c.Strict...), err
 }
 
 // keepsElsewhere reports whether a lock is kept on a server that the scenario does not have: a choice of locks for all

@@ -29,7 +29,7 @@ const (
 
 // Protocol is the version of what is said between a TestBinary and the process that uses it. It rises with every change
 // of Description, Setup, Outcome, task and answer, and of what they are made of.
-const Protocol = 7
+const Protocol = 8
 
 // TestPattern is what the flag -run of a test binary wants for the tests with these full names.
 func TestPattern(tests ...string) string {
@@ -54,6 +54,14 @@ type Description struct {
 	Guarantees impl.Guarantees
 	Servers    int
 	Lease      time.Duration
+	Strict     string // as in impl.Entry
+}
+
+// DescriptionOf describes a lock with its number of servers and its lease.
+func DescriptionOf(e impl.Entry, servers int, lease time.Duration) Description {
+	return Description{
+		Name: e.Name, Backend: e.Backend, Guarantees: e.Guarantees, Servers: servers, Lease: lease, Strict: e.Strict,
+	}
 }
 
 // Describe adds a lock to the file that DescribeVariable names.
@@ -88,9 +96,15 @@ func (d *Description) Suite() []*scenarios.Scenario {
 	return scenarios.Suite(*d.entry(), d.Servers, d.Lease)
 }
 
+// Load is scenarios.LoadFor for the lock.
+func (d *Description) Load(word string) (*scenarios.Scenario, error) {
+	return scenarios.LoadFor(word, *d.entry(), d.Servers, d.Lease)
+}
+
 func (d *Description) entry() *impl.Entry {
 	return &impl.Entry{
 		Name: d.Name, Backend: d.Backend, Guarantees: d.Guarantees, Library: true, Servers: d.Servers > 1,
+		Strict: d.Strict,
 		New: func(impl.Environment, impl.Settings) (impl.Lock, error) {
 			return nil, errors.New("the lock is in another program") // see TestBinary
 		},

@@ -8,8 +8,8 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
-	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -26,16 +26,25 @@ func Lines(rows []*campaign.Row) []string {
 			}
 		}
 	}
-	if names := Scenarios(rows, missedFault); len(names) > 0 {
-		lines = append(lines, "a planned fault was never injected, because its trigger did not occur, in "+
-			locktest.Some(names))
+	for _, row := range rows {
+		lines = append(lines, missedFaults(row)...)
 	}
 	return lines
 }
 
-func missedFault(row *campaign.Row) bool {
-	return !row.EndedEarly &&
-		slices.ContainsFunc(row.Faults, func(f tally.Fault) bool { return f.Planned > 0 && f.Struck == 0 })
+// missedFaults names the faults of a user's file that were never injected. The suite is written for any lock, so it
+// always has some triggers that a given lock never meets.
+func missedFaults(row *campaign.Row) (lines []string) {
+	if s := row.Scenario; row.EndedEarly || s.Source == "" || s.Source == s.Name {
+		return nil
+	}
+	for _, f := range row.Faults {
+		if f.Planned > 0 && f.Struck == 0 {
+			lines = append(lines, visible.Line(fmt.Sprintf("%s: %q was never injected: correct its trigger, or run more seeds",
+				row.Scenario.Source, f.Text)))
+		}
+	}
+	return lines
 }
 
 // Scenarios names the scenarios of the rows that meet a condition, each once.

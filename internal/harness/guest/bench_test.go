@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
-	"github.com/picklock-dev/picklock/internal/harness/adapter"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -59,7 +58,7 @@ func playSuite(b *testing.B, lock Lock, seed uint64) (int, time.Duration) {
 func BenchmarkTextbook(b *testing.B) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // as in a worker
 	defer debug.SetGCPercent(debug.SetGCPercent(400))
-	entry, description, err := adapter.Entry(picklock.Lock{New: textbook, Lease: redisLease}, "go")
+	reference, err := newLock(picklock.Lock{New: textbook, Lease: redisLease}, "go")
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -75,7 +74,7 @@ func BenchmarkTextbook(b *testing.B) {
 			var seeds int
 			var inGo, inWorker time.Duration
 			for seed := uint64(1); b.Loop(); seed++ {
-				n, reference := playSuite(b, Lock{*entry, description}, seed)
+				n, reference := playSuite(b, reference, seed)
 				_, worker := playSuite(b, lock, seed)
 				seeds, inGo, inWorker = seeds+n, inGo+reference, inWorker+worker
 			}

@@ -32,6 +32,7 @@ func (d *declaration) options() map[string]any {
 		"lease": &d.Lease, "servers": &d.Servers, "zookeeper": &d.ZooKeeper, "renews": &d.Renews,
 		"reentrant": &d.Reentrant, "fair": &d.Fair, "cleansup": &d.CleansUp, "replicated": &d.Replicated,
 		"readwrite": &d.ReadWrite, "extendable": &d.Extends, "permits": &d.Permits, "keys": &d.Keys,
+		"strict": &d.Strict,
 	}
 }
 
@@ -61,7 +62,14 @@ func (d *declaration) set(name, value string, strict bool) error {
 		if *option = time.Duration(math.Round(number)) * time.Millisecond; !positive || *option == 0 {
 			return fmt.Errorf("%s is out of range: want a number that stands for 1ms to 1h", name)
 		}
+	case *[]string: // a string or a list; an attribute of another type is the lock's own
+		if strict || strings.Contains(value, "'") {
+			*option = strings.FieldsFunc(value, func(r rune) bool { return strings.ContainsRune("[](){}', ", r) })
+		}
 	default:
+		if !strict {
+			delete(options, "strict") // no truth value is a misspelling of it
+		}
 		known := slices.Sorted(maps.Keys(options))
 		if meant := near.Meant(key, known); meant != "" && (strict || errTruth == nil && errNumber != nil) {
 			return fmt.Errorf("unknown option %q; %s", name, meant)

@@ -13,7 +13,6 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/harness/adapter"
 	"github.com/picklock-dev/picklock/internal/lockcode"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -36,6 +35,11 @@ type Guest struct {
 type Lock struct {
 	Entry       impl.Entry
 	Description campaign.Description
+}
+
+func newLock(lock picklock.Lock, name string) (Lock, error) {
+	entry, err := lock.Entry(name)
+	return Lock{entry, campaign.DescriptionOf(entry, lock.Servers, lock.Lease)}, err
 }
 
 // LoadError says why a file cannot be loaded.
@@ -119,12 +123,12 @@ func (g *Guest) describe(language string) error {
 	for _, d := range declared {
 		lock := d.withDefaults()
 		lock.New = func(on *picklock.Machine) (picklock.Mutex, error) { return g.machine(on).newMutex(d, on) }
-		entry, description, err := adapter.Entry(lock, language+"/"+d.name)
+		named, err := newLock(lock, language+"/"+d.name)
 		if err != nil {
 			return fmt.Errorf("%s: %w", d.name, err)
 		}
-		entry.OwnSession = true
-		g.Locks = append(g.Locks, Lock{*entry, description})
+		named.Entry.OwnSession = true
+		g.Locks = append(g.Locks, named)
 	}
 	return nil
 }

@@ -26,6 +26,7 @@ type Package struct {
 	Debug  bool                   // build for a debugger
 	Flags  []string               // what a command needs beside --in to find the same locks
 	Locks  []campaign.Description // those that are tested
+	Failed []FailedTest
 
 	Program   string        // the test binary, once it is there
 	Catalogue *runner.Locks // the built-in locks and its own
@@ -152,11 +153,18 @@ func run(ctx context.Context, c *exec.Cmd, messages io.Writer) error {
 // describe asks the tests for their locks.
 func (p *Package) describe(ctx context.Context, tests []string, messages io.Writer) error {
 	file := p.Program + ".locks"
-	ask := exec.Command(p.Program, "-test.run="+campaign.TestPattern(tests...), "-test.timeout=10m")
+	ask := exec.Command(p.Program, "-test.run="+campaign.TestPattern(tests...), "-test.timeout=10m", framed)
 	ask.Dir, ask.Env = p.folder, append(os.Environ(), campaign.DescribeVariable+"="+file)
-	failure := run(ctx, ask, messages)
-	if exit, is := errors.AsType[*exec.ExitError](failure); is && exit.ExitCode() != 1 { // 1 is a failed assertion
+	var printed strings.Builder
+	failure := run(ctx, ask, &printed)
+	if exit, is := errors.AsType[*exec.ExitError](failure); is && exit.ExitCode() == 1 { // a failed assertion
+		p.Failed = failedTests(printed.String())
+	} else if failure != nil {
+		fmt.Fprint(messages, strings.ReplaceAll(printed.String(), frameMark, ""))
 		return errors.New("its tests crashed or timed out while their locks were listed, so some may be missing")
+	}
+	for _, f := range p.Failed {
+		fmt.Fprintln(messages, kept.Lines("--- FAIL: "+f.Name+"\n"+f.Output))
 	}
 	var err error
 	if p.Locks, err = campaign.ReadDescriptions(file); err != nil {
@@ -202,8 +210,8 @@ func Worker(ctx context.Context, program, folder string, tests []string, flags .
 	return c
 }
 
-// Choose leaves only the locks with these names, if one of them is there, and returns the names of all that are left
-// where there is no name.
+// Choose leaves only the locks with these names, if one of them is there, and only the failures of their tests. Without
+// names it returns those of all locks.
 func (p *Package) Choose(names []string) []string {
 	chosen := slices.DeleteFunc(slices.Clone(p.Locks), func(d campaign.Description) bool {
 		return !slices.Contains(names, d.Name)
@@ -211,6 +219,9 @@ func (p *Package) Choose(names []string) []string {
 	if len(chosen) > 0 {
 		p.Locks = chosen
 	}
+	p.Failed = slices.DeleteFunc(p.Failed, func(f FailedTest) bool {
+		return len(names) > 0 && !slices.ContainsFunc(chosen, func(d campaign.Description) bool { return f.Concerns(d.Test) })
+	})
 	if len(names) == 0 {
 		for _, lock := range p.Locks {
 			names = append(names, lock.Name)

@@ -35,4 +35,7 @@ public @interface Options {
     boolean cleansUp() default false;
 
     boolean replicated() default false;
+
+    /** The warnings that fail the lock, with commas between them, or "all". */
+    String strict() default "";
 }

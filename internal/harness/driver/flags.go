@@ -1,4 +1,4 @@
-package picklock
+package driver
 
 import (
 	"flag"
@@ -11,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // A test's options. Each can also be set in the environment, as PICKLOCK_SEEDS and so on.
@@ -20,20 +21,44 @@ var (
 	shrinkFlag   = setting("shrink", "time limit for shrinking a failure, such as 10s (default 2m)")
 	seedFlag     = setting("seed", "the seed to run, as a failure names it, or a range such as 1001-2000")
 	scenarioFlag = setting("scenario", "the scenario to run: a name from the suite, or a file")
+	strictFlag   = setting("strict", "the warnings that fail the test: all, or names with commas")
 	outFlag      = setting("out", "the directory for failure reports (default picklock-out beside the test)")
 	buildFlag    = setting("build", "instrumented or plain (default instrumented, or plain where that cannot be built)")
 )
 
-func setting(name, about string) *string {
-	return flag.String("picklock."+name, os.Getenv("PICKLOCK_"+strings.ToUpper(name)), about)
+// option is a flag that defaults to a variable. The variable is read when the value is needed: go test knows only of
+// what is read while the tests run, and would otherwise reuse a pass after the variable has changed.
+type option struct {
+	variable string
+	value    *string // nil until the flag is set
+}
+
+func setting(name, about string) *option {
+	o := &option{variable: "PICKLOCK_" + strings.ToUpper(name)}
+	flag.Var(o, "picklock."+name, about)
+	return o
+}
+
+func (o *option) String() string {
+	if o.value != nil {
+		return *o.value
+	}
+	return os.Getenv(o.variable)
+}
+
+func (o *option) Get() any { return o.String() }
+
+func (o *option) Set(value string) error {
+	o.value = &value
+	return nil
 }
 
 // shortSeeds is how many seeds of each scenario run with -short.
 const shortSeeds = 5
 
 // choose picks what the flags name.
-func choose(c *campaign.Campaign) error {
-	if name := *scenarioFlag; name != "" {
+func choose(c *campaign.Campaign, lock campaign.Description) error {
+	if name := scenarioFlag.String(); name != "" {
 		var chosen []*scenarios.Scenario
 		var names []string
 		for _, s := range c.Scenarios {
@@ -44,24 +69,28 @@ func choose(c *campaign.Campaign) error {
 		if len(chosen) == 0 && !strings.ContainsAny(name, "./\\") {
 			return fmt.Errorf("-picklock.scenario %s: the suite has %s", name, strings.Join(names, ", "))
 		} else if len(chosen) == 0 {
-			s, err := scenarios.Load(name)
+			s, err := lock.Load(name)
 			if err != nil {
 				return err
+			}
+			if err := runner.Check(runner.Setup{Scenario: s, Implementation: lock.Name, Locks: c.Locks, Seed: 1}); err != nil {
+				return fmt.Errorf("-picklock.scenario %s does not fit: %w; correct the file, or choose the test with -run",
+					name, err)
 			}
 			chosen = append(chosen, s)
 		}
 		c.Scenarios = chosen
 	}
-	if *seedFlag != "" {
-		seeds, err := scenarios.ParseSeeds(*seedFlag)
+	if seedFlag.String() != "" {
+		seeds, err := scenarios.ParseSeeds(seedFlag.String())
 		if err != nil {
 			return fmt.Errorf("-picklock.seed: %w", err)
 		}
 		c.Seeds = seeds
-	} else if *seedsFlag != "" {
-		n, err := strconv.Atoi(*seedsFlag)
+	} else if seedsFlag.String() != "" {
+		n, err := strconv.Atoi(seedsFlag.String())
 		if err != nil || n < 1 {
-			return fmt.Errorf("-picklock.seeds %s: want a number of seeds, such as 1000", *seedsFlag)
+			return fmt.Errorf("-picklock.seeds %s: want a number of seeds, such as 1000", seedsFlag.String())
 		}
 		c.Seeds = scenarios.SeedsUpTo(n)
 	}

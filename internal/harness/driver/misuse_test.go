@@ -1,4 +1,4 @@
-package picklock_test
+package driver_test
 
 import (
 	"context"
@@ -59,6 +59,11 @@ var misuses = []struct {
 			t.Fatal(err)
 		}
 		picklock.Test(t, picklock.Lock{New: renewing, Lease: time.Second, Renews: true, Strict: []string{"all"}})
+	}},
+	{"a scenario for another server", "does not fit: TestMisuse/a_scenario_for_another_server keeps its lock on " +
+		"zookeeper and scenario both has redis", func(t *testing.T) {
+		t.Setenv("PICKLOCK_SCENARIO", scenarioFile(t, "server: redis\n"))
+		picklock.Test(t, picklock.Lock{New: renewing, ZooKeeper: true})
 	}},
 	{"no Unlock", "the Mutex has no Lock or no Unlock: set both", func(t *testing.T) {
 		picklock.Test(t, picklock.Lock{New: func(*picklock.Machine) (picklock.Mutex, error) {
@@ -123,7 +128,7 @@ func sometimesStuck(m *picklock.Machine) (picklock.Mutex, error) {
 		}()
 		mutex.Lock()
 	}
-	return replicatedLock(0, false, false).New(m)
+	return soundLock().New(m)
 }
 
 // renewing makes a lock that extends a hold once, after half of its lease.

@@ -1,4 +1,4 @@
-package picklock
+package driver
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -19,12 +20,11 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
-	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // chooseBuild makes the instrumented worker, or falls back to this binary.
 func (tr *trial) chooseBuild(ctx context.Context) (err error) {
-	switch *buildFlag {
+	switch buildFlag.String() {
 	case locktest.Plain:
 		tr.whyPlain = "as requested"
 	case "", locktest.Instrumented:
@@ -35,13 +35,13 @@ func (tr *trial) chooseBuild(ctx context.Context) (err error) {
 		case ctx.Err() != nil:
 			return errors.New("incomplete: -timeout ended during the instrumented build, which compiles the standard " +
 				"library the first time: raise -timeout")
-		case *buildFlag != "" || !errors.Is(err, locktest.ErrUnavailable):
+		case buildFlag.String() != "" || !errors.Is(err, locktest.ErrUnavailable):
 			return fmt.Errorf("the instrumented build failed (-picklock.build=plain runs without it): %w", err)
 		}
 		tr.whyPlain = err.Error()
 		fmt.Fprintf(os.Stderr, "picklock: %s: %s\n", visible.Line(tr.lock.Name), tr.plainNote()) // seen without -v too
 	default:
-		return fmt.Errorf("-picklock.build %s: want %s or %s", *buildFlag, locktest.Instrumented, locktest.Plain)
+		return fmt.Errorf("-picklock.build %s: want %s or %s", buildFlag.String(), locktest.Instrumented, locktest.Plain)
 	}
 	tr.build = &locktest.Self{}
 	tr.build.Program, err = os.Executable()
@@ -63,7 +63,8 @@ func (tr *trial) worker(program string) func(context.Context) *exec.Cmd {
 		}
 	})
 	return func(ctx context.Context) *exec.Cmd {
-		c := locktest.Worker(ctx, program, locktest.StartFolder, []string{tr.lock.Test}, flags...)
+		c := locktest.Worker(ctx, program, locktest.StartFolder, []string{tr.lock.Test},
+			slices.Concat(flags, tr.inputs.flags())...)
 		if covers {
 			c.WaitDelay = 30 * time.Second // it writes its counters as it exits
 		}
@@ -92,9 +93,10 @@ var blockNameLookups = sync.OnceFunc(func() {
 })
 
 // serve runs seeds for the parent process, as long as they are for this lock.
-func serve(t *testing.T, lock *impl.Entry) error {
+func serve(t *testing.T, lock impl.Entry) error {
 	blockNameLookups()
-	runner.Register(*lock)
+	defer flushInputs()
+	serving.Locks = serving.Locks.With(lock)
 	failedBefore := t.Failed() // the parent has run the same code and reports that
 	serving.AfterRun = func() {
 		if t.Failed() && !failedBefore { // the plain build cannot intercept t.Error

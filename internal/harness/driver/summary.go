@@ -1,4 +1,4 @@
-package picklock
+package driver
 
 import (
 	"fmt"
@@ -27,7 +27,9 @@ func (tr *trial) summary(rows []*campaign.Row) string {
 	all := covered.Scenarios(rows, func(*campaign.Row) bool { return true })
 	lines := []string{fmt.Sprintf("%s of %s: no guarantee broken (hash %016x)", quantity.Plural(seedsRun(rows), "seed"),
 		quantity.Plural(len(all), "scenario"), campaign.Hash(rows))}
-	lines = append(lines, warningLines(rows)...)
+	for _, w := range campaign.Warnings(rows) {
+		lines = append(lines, fmt.Sprintf("%s (-picklock.strict=%s makes this a failure)", w, w.Name))
+	}
 	lines = append(lines, covered.Lines(rows)...)
 	if tr.replayed > 0 {
 		lines = append(lines, quantity.Plural(tr.replayed, "regression case")+" replayed")
@@ -40,9 +42,6 @@ func (tr *trial) summary(rows []*campaign.Row) string {
 		meets  func(*campaign.Row) bool
 	}{
 		{"the budget ended in %s", func(row *campaign.Row) bool { return row.EndedEarly }},
-		{"goroutines outlived their machine in %s; Machine.Cleanup can end them", func(row *campaign.Row) bool {
-			return row.Leaks.Seeds > 0
-		}},
 		{"a seed ran differently the second time in %s; " + tr.nondeterminism(), func(row *campaign.Row) bool {
 			return row.Unstable.Seeds > 0
 		}},
@@ -59,10 +58,9 @@ func (tr *trial) output(rows []*campaign.Row) (lines []string) {
 	if seedsRun(rows) != 1 || !testing.Verbose() {
 		return nil
 	}
-	row := rows[0]
-	outcome, err := runner.Finish(tr.t, runner.Setup{
-		Scenario: row.Scenario, Implementation: tr.lock.Name, Seed: row.Seeds.At(0), Strategy: row.Strategy, Trace: sim.Full,
-	})
+	setup := rows[0].Setup(rows[0].Seeds.At(0))
+	setup.Trace = sim.Full
+	outcome, err := runner.Finish(tr.t, setup)
 	if err != nil {
 		return []string{"the lock's output could not be collected: " + kept.Lines(err.Error())}
 	}

@@ -1,4 +1,4 @@
-package picklock
+package driver
 
 import (
 	"cmp"
@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/harness/covered"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/internal/quantity"
@@ -20,21 +20,28 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/search"
 )
 
-// failures are the reasons for which the test fails; none for a pass.
-func (tr *trial) failures(rows []*campaign.Row) []string {
-	if crash := kept.FirstCrash(rows); crash != nil {
+// failures say why the test fails, apart from strict warnings.
+func (tr *trial) failures(rows []*campaign.Row, result decide.Result) []string {
+	if crash := result.Crash; crash != nil {
 		return []string{crash.String() + "\n" + tr.footer(crash.Scenario, crash.Seed)}
 	}
-	if row := campaign.FirstCatch(rows); row != nil {
+	if row := result.Catch; row != nil {
 		return []string{tr.counterexample(row, seedsRun(rows)) + "\n" + tr.footer(row.Scenario, row.Catch.Seed)}
 	}
-	if problems := tr.incomplete(rows); len(problems) > 0 {
-		return problems
+	return tr.incomplete(rows, result)
+}
+
+// strictFailures report the warnings that fail the test, each once.
+func (tr *trial) strictFailures(result decide.Result) (failures []string) {
+	var told []scenarios.Warning
+	for _, p := range result.Problems {
+		if name := p.Row.Scenario.Warning; p.Kind == campaign.KindWarning && !slices.Contains(told, name) {
+			told = append(told, name)
+			failures = append(failures, fmt.Sprintf("%s\n%s -picklock.strict=%s", p.Text,
+				tr.footer(p.Row.Scenario, p.Seeds.At(0)), name))
+		}
 	}
-	if err := covered.CheckRenewal(tr.t, nil, tr.lock); err != nil {
-		return []string{kept.Lines(err.Error())}
-	}
-	return nil
+	return failures
 }
 
 // nondeterminism says why runs of one seed differ, and what to do.
@@ -74,7 +81,7 @@ func (tr *trial) counterexample(row *campaign.Row, after int) string {
 // save writes a failure's directory and says where it is.
 func (tr *trial) save(run reports.Run, scenario string, seed uint64) string {
 	lock := strings.ReplaceAll(tr.lock.Name, "/", "-")
-	folder := filepath.Join(cmp.Or(*outFlag, "picklock-out"), scenario, lock, fmt.Sprintf("seed-%d", seed))
+	folder := filepath.Join(cmp.Or(outFlag.String(), "picklock-out"), scenario, lock, fmt.Sprintf("seed-%d", seed))
 	if err := reports.WriteFolder(folder, run); err != nil {
 		return err.Error()
 	}
@@ -98,7 +105,7 @@ func (tr *trial) footer(s *scenarios.Scenario, seed uint64) string {
 }
 
 // incomplete lists what kept scenarios from a result, each reason once.
-func (tr *trial) incomplete(rows []*campaign.Row) (problems []string) {
+func (tr *trial) incomplete(rows []*campaign.Row, result decide.Result) (problems []string) {
 	wanted := 0
 	for _, row := range rows {
 		if wanted += row.Seeds.Len(); row.Failures.Seeds > 0 {
@@ -107,30 +114,26 @@ func (tr *trial) incomplete(rows []*campaign.Row) (problems []string) {
 				row.Scenario.Name, kept.Lines(first.Text), tr.footer(row.Scenario, first.Seed))}
 		}
 	}
-	if slices.ContainsFunc(rows, func(row *campaign.Row) bool { return row.Interrupted }) {
+	if !result.Complete {
 		return []string{fmt.Sprintf("incomplete: -timeout ended the suite after %d of %d seeds: raise -timeout, or ask "+
 			"for fewer seeds with -short or -picklock.seeds", seedsRun(rows), wanted)}
 	}
 	where := map[string][]string{}
-	for _, row := range rows {
-		for _, reason := range row.Judgement.Reasons {
-			// The summary reports these two: neither run of such a seed broke a guarantee, and goroutines die with a process.
-			noted := reason.Kind == campaign.KindUnstable || reason.Kind == campaign.KindLeak
-			if reason.Conclusion == campaign.AsExpected || noted {
-				continue
-			}
-			if where[reason.Text] == nil {
-				problems = append(problems, reason.Text)
-			}
-			where[reason.Text] = append(where[reason.Text], row.Scenario.Name)
+	for _, p := range result.Problems {
+		if p.Kind == campaign.KindWarning {
+			continue
 		}
+		if where[p.Text] == nil {
+			problems = append(problems, p.Text)
+		}
+		where[p.Text] = append(where[p.Text], p.Row.Scenario.Name)
 	}
 	for i, text := range problems {
 		names := strings.Join(where[text], ", ")
 		if len(where[text]) == len(rows) && len(rows) > 1 {
 			names = "every scenario"
 		}
-		problems[i] = "incomplete: " + names + ": " + text
+		problems[i] = "incomplete: " + names + ": " + kept.Lines(text)
 	}
 	return problems
 }

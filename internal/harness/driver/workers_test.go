@@ -1,9 +1,8 @@
-package picklock_test
+package driver_test
 
 import (
 	"context"
 	"errors"
-	"flag"
 	"os"
 	"testing"
 	"time"
@@ -26,20 +25,9 @@ func TestWorkersCleanUp(t *testing.T) {
 	}
 	defer os.Remove(server.Name())
 	runOneSeed(t)
-	picklock.Test(t, replicatedLock(0, false, false))
+	picklock.Test(t, soundLock())
 	if left, err := os.ReadDir(folder); err != nil || len(left) != 1 {
 		t.Errorf("beside the server of this process there are others still: %v, %v", left, err)
-	}
-}
-
-// runOneSeed has a test run one seed of the scenario contention.
-func runOneSeed(t *testing.T) {
-	t.Helper()
-	for name, value := range map[string]string{"picklock.scenario": "contention", "picklock.seeds": "1"} {
-		if err := flag.Set(name, value); err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = flag.Set(name, "") })
 	}
 }
 
@@ -47,7 +35,7 @@ func runOneSeed(t *testing.T) {
 // the time of a test.
 func TestRefusedLock(t *testing.T) {
 	runOneSeed(t)
-	lock := replicatedLock(0, false, false)
+	lock := soundLock()
 	lock.Lease = 10 * time.Second
 	newMutex := lock.New
 	lock.New = func(m *picklock.Machine) (picklock.Mutex, error) {

@@ -1,4 +1,4 @@
-package picklock_test
+package driver_test
 
 import (
 	"context"
@@ -42,7 +42,7 @@ func TestRunAgain(t *testing.T) {
 // told how it came to that all the same.
 func TestRunAgainByChance(t *testing.T) {
 	if os.Getenv(chosen) != "" {
-		lock, made, reruns := replicatedLock(0, false, false), 0, false
+		lock, made, reruns := soundLock(), 0, false
 		sound := lock.New
 		lock.New = func(m *picklock.Machine) (picklock.Mutex, error) {
 			const soundRuns = 2
@@ -66,7 +66,7 @@ func TestRunAgainByChance(t *testing.T) {
 // TestChanceIsToldOnce has a sound lock wait as long as chance will have it, in each scenario of the suite.
 func TestChanceIsToldOnce(t *testing.T) {
 	if os.Getenv(chosen) != "" {
-		lock := replicatedLock(0, false, false)
+		lock := soundLock()
 		sound := lock.New
 		lock.New = func(m *picklock.Machine) (picklock.Mutex, error) {
 			mutex, err := sound(m)
@@ -104,12 +104,17 @@ func fail(t *testing.T, flags string) string {
 	return string(out)
 }
 
-// twoClients writes a scenario for two clients, and returns the flags that run a seed of it.
+// twoClients returns the flags that run a seed of a scenario for two clients.
 func twoClients(t *testing.T) string {
+	return "-picklock.seeds=1 -picklock.scenario=" + scenarioFile(t, "")
+}
+
+// scenarioFile writes a scenario for two clients, with some more keys.
+func scenarioFile(t *testing.T, keys string) string {
 	file := filepath.Join(t.TempDir(), "mine.yaml")
-	scenario := "name: both\nclients: 2\nprogram:\n  others: [lock, work 5ms, unlock]\nuntil: 1s\n"
+	scenario := "name: both\nclients: 2\nprogram:\n  others: [lock, work 5ms, unlock]\nuntil: 1s\n" + keys
 	if err := os.WriteFile(file, []byte(scenario), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	return "-picklock.seeds=1 -picklock.scenario=" + file
+	return file
 }

@@ -1,4 +1,4 @@
-package covered
+package decide
 
 import (
 	"fmt"
@@ -10,9 +10,9 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
-// CheckRenewal returns an error if a lock extends its holds without declaring it. The suite would pass such a lock
+// checkRenewal returns an error if a lock extends its holds without declaring it. The suite would pass such a lock
 // without testing its renewal.
-func CheckRenewal(t *testing.T, locks *runner.Locks, lock campaign.Description) error {
+func checkRenewal(t *testing.T, locks *runner.Locks, lock campaign.Description) error {
 	if lock.Guarantees.Renewed || lock.Backend == scenarios.ZooKeeperMachine {
 		return nil
 	}
@@ -26,7 +26,7 @@ func CheckRenewal(t *testing.T, locks *runner.Locks, lock campaign.Description) 
 		})
 	}
 	if err != nil {
-		return fmt.Errorf("incomplete: a single long hold could not be finished: %w", err)
+		return fmt.Errorf("a single long hold could not be finished: %w", err)
 	}
 	renewal, found := runner.Renewal(outcome.Exchanges)
 	if !found {

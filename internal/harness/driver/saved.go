@@ -1,4 +1,4 @@
-package picklock
+package driver
 
 import (
 	"errors"
@@ -20,7 +20,7 @@ const savedFolder = "testdata/picklock"
 
 // replaySaved runs this lock's saved failures, and describes the first that still fails.
 func (tr *trial) replaySaved() (failure string, err error) {
-	if *scenarioFlag != "" || *seedFlag != "" {
+	if scenarioFlag.String() != "" || seedFlag.String() != "" {
 		return "", nil
 	}
 	err = filepath.WalkDir("testdata", func(path string, entry fs.DirEntry, err error) error {
@@ -47,18 +47,18 @@ func (tr *trial) replay(path string) (failure string, err error) {
 	} else if err != nil || lock != tr.lock.Name {
 		return "", nil
 	}
-	setup, err := search.ReadSetup(path)
+	c, err := search.Files{Locks: tr.locks}.ReadCase(path)
 	if err != nil {
 		return "", err
 	}
-	setup.Trace = sim.Full
-	outcome, err := runner.Finish(tr.t, setup)
+	c.Trace = sim.Full
+	_, outcome, err := c.Play(tr.t) // whatever the file has recorded, the lock must now pass
 	if err != nil {
-		return "", fmt.Errorf("%s: %s", path, kept.Lines(err.Error()))
+		return "", errors.New(kept.Lines(err.Error()))
 	}
 	tr.replayed++
 	if choice, fails := outcome.Find(runner.Wanted{}); fails {
-		return fmt.Sprintf("%s\n(regression case %s)", kept.Of(setup, outcome, choice).Story, visible.Line(path)), nil
+		return fmt.Sprintf("%s\n(regression case %s)", kept.Of(c.Setup, outcome, choice).Story, visible.Line(path)), nil
 	}
 	if i := slices.Index(outcome.Strikes, 0); i >= 0 {
 		tr.t.Logf("%s passes, but its fault %q was not injected; that is expected if a fix removed the request",

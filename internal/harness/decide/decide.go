@@ -1,0 +1,85 @@
+// Package decide turns the rows of a campaign into its result, for picklock.Test and the command alike.
+package decide
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// Options are all that differs between the entry points.
+type Options struct {
+	// Locks are the user-supplied ones. Each passes only if it has declared what it does.
+	Locks []campaign.Description
+	// Tolerate lists the kinds of reasons that do not keep a row from passing.
+	Tolerate []campaign.Kind
+	// Besides is the conclusion about what has no row, such as regression cases.
+	Besides campaign.Conclusion
+}
+
+// Result is what a campaign comes to. It is a pass if its conclusion is AsExpected.
+type Result struct {
+	Conclusion campaign.Conclusion
+	// Complete says that no row was interrupted.
+	Complete bool
+	// Crash is the first seed that cost a worker, and Catch the row of the first that ended a search; nil if none did.
+	Crash *kept.Crash
+	Catch *campaign.Row
+	// Problems are the reasons against a pass, in the order of the rows.
+	Problems []Problem
+}
+
+// Problem is a reason for which a row does not pass.
+type Problem struct {
+	Row *campaign.Row
+	campaign.Reason
+}
+
+// Rows decides the result. If a lock passes only because it has not declared its renewal, its first row is given that
+// as a reason.
+func Rows(t *testing.T, rows []*campaign.Row, o Options) Result {
+	r := o.sum(rows)
+	for _, lock := range o.Locks {
+		own := Of(rows, lock.Name)
+		if r.Catch != nil || o.sum(own).Conclusion != campaign.AsExpected {
+			continue
+		}
+		if err := checkRenewal(t, own[0].Locks, lock); err != nil {
+			j := &own[0].Judgement
+			reason := campaign.Reason{Conclusion: campaign.Inconclusive, Kind: campaign.KindUntested, Text: err.Error()}
+			j.Conclusion, j.Reasons = max(j.Conclusion, reason.Conclusion), slices.Insert(j.Reasons, 0, reason)
+			r = o.sum(rows)
+		}
+	}
+	r.Conclusion = max(r.Conclusion, o.Besides)
+	return r
+}
+
+// Of returns the rows of one lock.
+func Of(rows []*campaign.Row, lock string) []*campaign.Row {
+	return slices.DeleteFunc(slices.Clone(rows), func(row *campaign.Row) bool { return row.Implementation != lock })
+}
+
+func (o Options) sum(rows []*campaign.Row) Result {
+	r := Result{Complete: true, Crash: kept.FirstCrash(rows), Catch: campaign.FirstCatch(rows)}
+	var counted []*campaign.Row
+	for _, row := range rows {
+		conclusion := campaign.AsExpected
+		for _, reason := range row.Judgement.Reasons {
+			if reason.Conclusion != campaign.AsExpected && !slices.Contains(o.Tolerate, reason.Kind) {
+				r.Problems = append(r.Problems, Problem{row, reason})
+				conclusion = max(conclusion, reason.Conclusion)
+			}
+		}
+		if row.Interrupted {
+			r.Complete, conclusion = false, max(conclusion, campaign.Inconclusive)
+		}
+		counted = append(counted, &campaign.Row{Judgement: campaign.Judgement{Conclusion: conclusion}})
+	}
+	if r.Conclusion = campaign.Conclude(counted); r.Catch != nil {
+		r.Conclusion = campaign.Violation // the search ended there, so the other rows are partial
+	}
+	return r
+}

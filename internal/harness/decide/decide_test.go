@@ -1,0 +1,44 @@
+package decide
+
+import (
+	"testing"
+
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+func TestRows(t *testing.T) {
+	type rows = []*campaign.Row
+	row := func(reasons ...campaign.Reason) *campaign.Row {
+		return &campaign.Row{Judgement: campaign.Judgement{Reasons: reasons}}
+	}
+	var (
+		leak     = campaign.Reason{Conclusion: campaign.Unexpected, Kind: campaign.KindLeak}
+		untested = campaign.Reason{Conclusion: campaign.Inconclusive, Kind: campaign.KindUntested}
+		idle     = campaign.Reason{Conclusion: campaign.NothingRan, Kind: campaign.KindNothingRan}
+		warning  = campaign.Reason{Conclusion: campaign.AsExpected, Kind: campaign.KindWarning}
+		strict   = campaign.Reason{Conclusion: campaign.Violation, Kind: campaign.KindWarning}
+		lenient  = Options{Tolerate: []campaign.Kind{campaign.KindLeak}}
+	)
+	for name, test := range map[string]struct {
+		rows     rows
+		options  Options
+		want     campaign.Conclusion
+		problems int
+	}{
+		"no row":            {nil, Options{}, campaign.NothingRan, 0},
+		"a warning":         {rows{row(warning)}, Options{}, campaign.AsExpected, 0},
+		"a strict warning":  {rows{row(), row(strict)}, lenient, campaign.Violation, 1},
+		"a leak":            {rows{row(leak)}, Options{}, campaign.Unexpected, 1},
+		"a tolerated leak":  {rows{row(leak)}, lenient, campaign.AsExpected, 0},
+		"hidden by a leak":  {rows{row(leak, untested)}, lenient, campaign.Inconclusive, 1},
+		"a row without run": {rows{row(), row(idle)}, Options{}, campaign.Inconclusive, 1},
+		"interrupted":       {rows{{Interrupted: true}}, Options{}, campaign.Inconclusive, 0},
+		"caught":            {rows{{Catch: &campaign.Catch{}}, row(idle)}, Options{}, campaign.Violation, 1},
+		"a regression case": {rows{row()}, Options{Besides: campaign.Unexpected}, campaign.Unexpected, 0},
+	} {
+		got := Rows(t, test.rows, test.options)
+		if got.Conclusion != test.want || len(got.Problems) != test.problems || got.Complete == (name == "interrupted") {
+			t.Errorf("%s: got %+v, want %v with %d problems", name, got, test.want, test.problems)
+		}
+	}
+}

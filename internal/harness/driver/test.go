@@ -1,0 +1,204 @@
+// Package driver is what picklock.Test does: it reads the options, starts workers, runs the suite and reports.
+package driver
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/chance"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/search"
+)
+
+// Test tests a lock, or does what the process that started this one asks for. servers and lease are the lock's.
+func Test(t *testing.T, entry impl.Entry, servers int, lease time.Duration) {
+	t.Helper()
+	strict, err := scenarios.ParseWarnings(strictFlag.String())
+	if err != nil {
+		t.Fatalf("picklock: -picklock.strict: %v", err)
+	}
+	chance.Prepare(t)
+	description := campaign.DescriptionOf(entry, servers, lease)
+	description.Version, description.Test = kept.Version(), t.Name()
+	switch {
+	case os.Getenv(campaign.DescribeVariable) != "":
+		err = campaign.Describe(description)
+	case os.Getenv(campaign.ServeVariable) != "":
+		err = serve(t, entry)
+	default:
+		err = (&trial{t: t, lock: description, strict: strict}).run()
+	}
+	if err != nil {
+		t.Fatalf("picklock: %v", err)
+	}
+}
+
+// calls counts the calls of Test in each running test.
+var calls = map[*testing.T]int{} // tests that get here are not parallel
+
+// LockName names a lock after its test. A test's further locks are numbered, or a worker would run the first for all.
+func LockName(t *testing.T) string {
+	name := strings.NewReplacer("!", "-", "+", "-").Replace(t.Name())
+	if calls[t]++; calls[t] > 1 {
+		return fmt.Sprintf("%s.%d", name, calls[t])
+	}
+	t.Cleanup(func() { delete(calls, t) })
+	return name
+}
+
+// trial is one call of Test in the process that go test started.
+type trial struct {
+	t     *testing.T
+	lock  campaign.Description
+	locks *runner.Locks // run the lock in a worker
+	// build is the workers' binary. If that is the plain build, whyPlain gives the reason.
+	build    *locktest.Self
+	whyPlain string
+	inputs   *workerInputs
+
+	strict            []scenarios.Warning
+	budget, shrinking time.Duration
+	replayed          int // saved failures
+}
+
+// run fails the test for what it finds. An error says that it could not look.
+func (tr *trial) run() error {
+	tr.t.Helper()
+	single := &campaign.TestBinary{}
+	tr.locks = single.Add(nil, tr.lock)
+	suite, err := tr.configure()
+	if err != nil {
+		return err
+	}
+	ctx := tr.beforeTimeout(2)
+	if err := tr.chooseBuild(ctx); err != nil {
+		return err
+	}
+	if logsInputs() {
+		tr.inputs = &workerInputs{folder: tr.t.TempDir()}
+	}
+	single.Command = tr.worker(tr.build.Program)
+	defer single.Close()
+	suite.Workers = campaign.Workers{Number: runtime.GOMAXPROCS(0), Command: single.Command}
+	if err := tr.test(ctx, *suite); err != nil {
+		return err
+	}
+	single.Close()
+	return tr.inputs.adopt()
+}
+
+// test runs the regression cases and then the suite.
+func (tr *trial) test(ctx context.Context, suite campaign.Campaign) error {
+	tr.t.Helper()
+	if failure, err := tr.replaySaved(); err != nil {
+		return err
+	} else if failure != "" {
+		tr.t.Error(failure)
+		return nil
+	}
+	rows, err := tr.search(ctx, suite)
+	if err != nil {
+		return err
+	}
+	if result := tr.decide(rows); result.Conclusion != campaign.AsExpected {
+		for _, failure := range append(tr.failures(rows, result), tr.strictFailures(result)...) {
+			tr.t.Error(failure)
+		}
+		tr.t.Fail()
+		return nil
+	}
+	tr.t.Log(tr.summary(rows))
+	if tr.build.Covering != "" {
+		suite.Workers.Command = tr.worker(tr.build.Covering)
+		_, err = suite.Run(ctx)
+	}
+	return err
+}
+
+// decide passes a seed that ran in two ways, since neither broke a guarantee, and goroutines that a real process would
+// take with it.
+func (tr *trial) decide(rows []*campaign.Row) decide.Result {
+	return decide.Rows(tr.t, rows, decide.Options{
+		Locks: []campaign.Description{tr.lock}, Tolerate: []campaign.Kind{campaign.KindUnstable, campaign.KindLeak},
+	})
+}
+
+// configure reads the options.
+func (tr *trial) configure() (c *campaign.Campaign, err error) {
+	if tr.shrinking, err = duration("shrink", shrinkFlag.String(), 0, search.ShrinkTimeCap); err != nil {
+		return nil, err
+	}
+	if tr.budget, err = duration("budget", budgetFlag.String(), 1, 0); err != nil {
+		return nil, err
+	}
+	c = &campaign.Campaign{
+		Scenarios: tr.lock.Suite(), Implementations: []string{tr.lock.Name}, Until: []runner.Wanted{{}},
+		Locks: tr.locks, Strict: tr.strict,
+	}
+	if err = choose(c, tr.lock); testing.Short() {
+		for _, s := range c.Scenarios {
+			s.Seeds = min(s.Seeds, shortSeeds)
+		}
+	}
+	return c, err
+}
+
+// beforeTimeout returns a context that is cancelled before go test's -timeout kills the process. It leaves a number of
+// reserves, each a twentieth of the remaining time and between 1 and 15 seconds.
+func (tr *trial) beforeTimeout(reserves time.Duration) context.Context {
+	ctx, cancel := context.WithCancel(tr.t.Context())
+	tr.t.Cleanup(cancel)
+	if deadline, limited := tr.t.Deadline(); limited {
+		left := time.Until(deadline)
+		time.AfterFunc(left-min(reserves*min(max(left/20, time.Second), 15*time.Second), left/2), cancel)
+	}
+	return ctx
+}
+
+// extraSeeds are those of each scenario that a budget adds. They lie beyond all default seeds.
+var extraSeeds = scenarios.Seeds{{First: 1001, Last: 100_000_000}}
+
+// search runs the suite. A budget limits the seeds that an option asks for, and adds to the default ones.
+func (tr *trial) search(ctx context.Context, suite campaign.Campaign) ([]*campaign.Row, error) {
+	if tr.budget == 0 {
+		return suite.Run(ctx)
+	}
+	spent, cancel := context.WithTimeout(ctx, tr.budget)
+	defer cancel()
+	if seedFlag.String() != "" || seedsFlag.String() != "" {
+		suite.Enough = spent.Done()
+		return suite.Run(ctx)
+	}
+	rows, err := suite.Run(ctx)
+	if err != nil || tr.decide(rows).Conclusion != campaign.AsExpected {
+		return rows, err
+	}
+	suite.Seeds, suite.Enough = extraSeeds, spent.Done()
+	more, err := suite.Run(tr.t.Context())
+	for _, row := range more {
+		if row.Ran > 0 {
+			row.Judgement.Reasons = slices.DeleteFunc(row.Judgement.Reasons, func(r campaign.Reason) bool {
+				return r.Kind == campaign.KindUntested && !gaveUp(row) // the default seeds have exercised the scenario
+			})
+			rows = append(rows, row)
+		}
+	}
+	return rows, err
+}
+
+func gaveUp(row *campaign.Row) bool {
+	return slices.ContainsFunc(row.Properties, func(p tally.Property) bool { return p.GaveUp > 0 })
+}
