@@ -35,18 +35,19 @@ jobs:
           cache-dependency-path: module/go.sum
       - name: Tests
         timeout-minutes: 20
-        run: go test ./... -timeout 18m
+        run: go test ./... -count=1 -timeout 18m
       # PICKLOCK_BUDGET applies to each test. Short rounds share the time among any number of locks.
       - name: Search
         if: github.event_name == 'schedule'
         timeout-minutes: 60
         env:
-          PACKAGES: ./... # narrow this to the packages that call picklock.Test
+          PACKAGES: ./... # narrow this to the packages that call picklock.Test, with spaces between them
           SEARCH_SECONDS: 1800
         run: |
           first=$((GITHUB_RUN_NUMBER * 1000000)) # differs every night, and repeats when a job is rerun
+          read -ra packages <<<"$PACKAGES"
           while ((SECONDS < SEARCH_SECONDS)); do
-            PICKLOCK_SEED="$first-$((first + 49))" go test "$PACKAGES" -count 1 -timeout 25m
+            PICKLOCK_SEED="$first-$((first + 49))" go test "${packages[@]}" -count=1 -timeout 25m
             first=$((first + 50))
           done
       - if: failure()
