@@ -49,6 +49,8 @@ type Run struct {
 	// Requests and WakeUps are when the server executed a request and when it sent the event of a watch. The history of a
 	// run on Redis does not have them all; runner.Outcome has.
 	Requests, WakeUps []time.Duration
+	// Busy has the periods in which each server worked, if servers take time.
+	Busy [][]Period
 }
 
 // Of measures a run.
@@ -107,6 +109,17 @@ func (r *Run) Waits() Distribution {
 	var all Distribution
 	for i := range r.Calls {
 		if c := &r.Calls[i]; c.Outcome == Done && c.Acquires() {
+			all = append(all, int64(c.Took))
+		}
+	}
+	return Merge(all)
+}
+
+// Unfinished is how long those had waited who gave up, failed, crashed or were still waiting at the end.
+func (r *Run) Unfinished() Distribution {
+	var all Distribution
+	for i := range r.Calls {
+		if c := &r.Calls[i]; c.Waits() && c.Outcome != Done && c.Outcome != Reentered {
 			all = append(all, int64(c.Took))
 		}
 	}

@@ -34,13 +34,19 @@ type Summary struct {
 	Handed   int `json:"handed"`
 	Requests int `json:"requests"`
 	WakeUps  int `json:"wake_ups"`
+	// Unfinished is how long the waits had lasted that ended without the lock, or not at all.
+	Unfinished Distribution `json:"unfinished,omitempty"`
+	// Busy is how much of the Span the busiest server worked.
+	Busy time.Duration `json:"busy,omitzero"`
+	// Steady says that these are the figures of Run.SteadyState.
+	Steady bool `json:"steady,omitzero"`
 }
 
 // Summary takes the figures of the run.
 func (r *Run) Summary() *Summary {
 	s := &Summary{
 		Waits: r.Waits(), HandOverTimes: r.HandOverTimes(), Overlaps: r.Overlaps(), Overtakes: r.Overtakes(),
-		MostWaiting: slices.Max(append(r.Queue(), 0)),
+		MostWaiting: slices.Max(append(r.Queue(), 0)), Unfinished: r.Unfinished(),
 	}
 	counts := [...]*int{
 		Done: &s.Got, Reentered: &s.Reentered, Refused: &s.Refused, Unknown: &s.Unknown, Open: &s.Open,
@@ -61,7 +67,7 @@ func (r *Run) Summary() *Summary {
 		last = max(last, h.End)
 		held[cmp.Or(h.Node, r.Name(h.Process))] += int64(h.End - h.Start)
 	}
-	s.Span = max(last-first, 0)
+	s.Span, s.Busy = max(last-first, 0), r.busiest(first, last)
 	// order-free: the index is the same in any order
 	s.JainGrants, s.JainHeld = jain(slices.Collect(maps.Values(grants))), jain(slices.Collect(maps.Values(held)))
 	s.contended(r)
@@ -77,21 +83,21 @@ func (s *Summary) contended(r *Run) {
 	for i := range r.Holds {
 		from, to = min(from, r.Holds[i].End), max(to, r.Holds[i].Start)
 	}
-	within := func(times []time.Duration) int {
-		n := 0
-		for _, t := range times {
-			if from <= t && t <= to {
-				n++
-			}
-		}
-		return n
-	}
 	for i := range r.Holds {
 		if from <= r.Holds[i].Start {
 			s.Handed++
 		}
 	}
-	s.Requests, s.WakeUps = within(r.Requests), within(r.WakeUps)
+	s.Requests, s.WakeUps = within(r.Requests, from, to), within(r.WakeUps, from, to)
+}
+
+func within(times []time.Duration, from, to time.Duration) (n int) {
+	for _, t := range times {
+		if from <= t && t <= to {
+			n++
+		}
+	}
+	return n
 }
 
 // jain is the fairness index of Jain, (sum x)^2 / (n * sum x^2), in parts per million: 1,000,000 where all have the

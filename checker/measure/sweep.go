@@ -25,15 +25,22 @@ type SweepRun struct {
 	Seed           uint64
 	Result         checker.Result // of all that the lock guarantees; empty where the run failed
 	Shown          []string       // the guarantees that it broke, and the mechanisms by which
-	Find           string         // what is counted: a property or a mechanism; empty = any broken guarantee
+	Find           string         // what is counted: properties or mechanisms, with commas; empty = any broken guarantee
 	Error          string         // why it failed
 	Summary        *Summary       // nil where it failed
+	Profile        string         // names the service times of the simulated servers; empty = they take none
+	// Real says that the run was made on a real server and in real time. Saturated says that the load generator
+	// limited it.
+	Real, Saturated bool
 }
 
 // Found reports whether the run showed what is counted.
-func (r *SweepRun) Found() bool {
-	return r.Find == "" && len(r.Shown) > 0 || r.Find != "" && slices.ContainsFunc(r.Shown, func(shown string) bool {
-		return mechanism.Is(shown, r.Find) || checker.Property(r.Find).Covers(checker.Property(shown))
+func (r *SweepRun) Found() bool { return slices.ContainsFunc(strings.Split(r.Find, ","), r.Shows) }
+
+// Shows reports whether the run showed a property violated, or a mechanism; with "", anything.
+func (r *SweepRun) Shows(find string) bool {
+	return slices.ContainsFunc(r.Shown, func(shown string) bool {
+		return find == "" || mechanism.Is(shown, find) || checker.Property(find).Covers(checker.Property(shown))
 	})
 }
 

@@ -101,7 +101,7 @@ More:    picklock COMMAND --help`,
 			root.AddCommand(command)
 		}
 	}
-	for _, command := range append(aliases(), newHerd(), newStrategies(), newWorker()) {
+	for _, command := range append(aliases(), newHerd(), newCalibrate(), newStrategies(), newWorker()) {
 		command.Hidden = true
 		root.AddCommand(command)
 	}

@@ -1,0 +1,84 @@
+package measure
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker"
+)
+
+// FairnessGrants is the number of grants per client over which the fairness of a steady state is measured. Jain's index
+// of an unfair lock rises towards 1 with the length of its window, so only equal windows compare.
+const FairnessGrants = 10
+
+// warmUpShare says that the first of so many parts of a run's grants is its warm-up.
+const warmUpShare = 5
+
+// WithWarmUp is how many grants a run needs for SteadyState to measure a window of so many.
+func WithWarmUp(window int) int { return window + (window+warmUpShare-2)/(warmUpShare-1) }
+
+// SteadyState takes the figures of a run that was stopped under load. The first fifth of its grants is a warm-up. Rates
+// count what happened after that, and waits are those of the acquires that began after it.
+func (r *Run) SteadyState() *Summary {
+	var grants []*Call
+	clients := map[int]int{} // their numbers, by process
+	for i := range r.Calls {
+		c := &r.Calls[i]
+		if _, known := clients[c.Process]; !known && c.Acquires() {
+			clients[c.Process] = len(clients)
+		}
+		if c.Acquires() && c.Outcome == Done {
+			grants = append(grants, c)
+		}
+	}
+	slices.SortFunc(grants, func(a, b *Call) int { return cmp.Compare(a.end, b.end) })
+	from := time.Duration(0)
+	if n := len(grants) / warmUpShare; n > 0 {
+		from, grants = grants[n-1].Time+grants[n-1].Took, grants[n:]
+	}
+	window := *r
+	window.Calls = slices.DeleteFunc(slices.Clone(r.Calls), func(c Call) bool { return c.Time < from })
+	window.Holds = slices.DeleteFunc(slices.Clone(r.Holds), func(h checker.Claim) bool { return h.Start < from })
+	s := window.Summary()
+	window.Calls = r.Calls // those that began earlier wait too
+	s.HandOverTimes, s.MostWaiting = window.HandOverTimes(), slices.Max(append(r.Queue(), 0))
+	s.Steady, s.Span, s.Got, s.Handed = true, r.End-from, len(grants), len(grants)
+	s.Requests, s.WakeUps = within(r.Requests, from, r.End), within(r.WakeUps, from, r.End)
+	s.Busy = r.busiest(from, r.End)
+	s.JainGrants = blockFairness(grants, clients)
+	return s
+}
+
+// blockFairness is the mean of Jain's index over blocks of FairnessGrants per client, or that of all grants if they are
+// fewer.
+func blockFairness(grants []*Call, clients map[int]int) int64 {
+	size := min(FairnessGrants*len(clients), len(grants))
+	if size == 0 {
+		return million
+	}
+	blocks, sum := len(grants)/size, int64(0)
+	for block := range slices.Chunk(grants[:blocks*size], size) {
+		counts := make([]int64, len(clients))
+		for _, c := range block {
+			counts[clients[c.Process]]++
+		}
+		sum += jain(counts)
+	}
+	return sum / int64(blocks)
+}
+
+// Period is a stretch of time in which a server worked.
+type Period struct{ From, To time.Duration }
+
+// busiest is the longest time that one server worked between two instants.
+func (r *Run) busiest(from, to time.Duration) (most time.Duration) {
+	for _, periods := range r.Busy {
+		var sum time.Duration
+		for _, p := range periods {
+			sum += max(min(p.To, to)-max(p.From, from), 0)
+		}
+		most = max(most, sum)
+	}
+	return most
+}

@@ -1,0 +1,89 @@
+package main
+
+import (
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/realload"
+	"github.com/picklock-dev/picklock/internal/disk"
+	"github.com/picklock-dev/picklock/scenarios"
+)
+
+// addressFlags name real servers.
+type addressFlags struct{ redis, zooKeeper string }
+
+func (f *addressFlags) register(cmd *cobra.Command, purpose string) {
+	cmd.Flags().StringVar(&f.redis, "redis", "", "`address` or URL of a Redis server "+purpose)
+	cmd.Flags().StringVar(&f.zooKeeper, "zookeeper", "", "`address` of a ZooKeeper server "+purpose)
+}
+
+func (f *addressFlags) servers() (all []realload.Server) {
+	if f.redis != "" {
+		all = append(all, realload.Server{Kind: scenarios.RedisMachine, Address: f.redis})
+	}
+	if f.zooKeeper != "" {
+		all = append(all, realload.Server{Kind: scenarios.ZooKeeperMachine, Address: f.zooKeeper})
+	}
+	return all
+}
+
+type calibrateCommand struct {
+	addressFlags
+
+	name   string
+	budget time.Duration
+}
+
+const profileFile = "profile.yaml"
+
+func newCalibrate() *cobra.Command {
+	c := &calibrateCommand{}
+	cmd := &cobra.Command{
+		Use:   "calibrate --redis ADDRESS",
+		Short: "Measure the service times of a real server",
+		Long: `Calibrate measures how long a real Redis or ZooKeeper takes for each kind of
+request, and writes a profile for "sweep --profile" and for scenarios.
+
+It saturates the server, so use one that nothing else needs meanwhile. It writes
+only keys and nodes with a random name, and removes them, also after Ctrl-C.
+It exits 2 if a server cannot be measured.`,
+		Example: `  picklock calibrate --redis 127.0.0.1:6379 --zookeeper 127.0.0.1:2181`,
+		Args: noArguments,
+		RunE: c.run,
+	}
+	c.register(cmd, "to measure")
+	cmd.Flags().StringVar(&c.name, "name", "calibrated", "`name` of the profile in captions")
+	cmd.Flags().DurationVar(&c.budget, "budget", 10*time.Second, "`time` to spend on each server")
+	cmd.Flags().String("out", "", "output `directory` (default "+outputFolder+")")
+	return cmd
+}
+
+func (c *calibrateCommand) run(cmd *cobra.Command, _ []string) error {
+	switch {
+	case len(c.servers()) == 0:
+		return usage("want the address of a server, such as --redis 127.0.0.1:6379")
+	case c.budget < 100*time.Millisecond || c.budget > 10*time.Minute:
+		return usage("--budget %v: want 100ms to 10m", c.budget)
+	case !scenarios.IsName(c.name) || c.name == scenarios.NoProfile || c.name == scenarios.DefaultProfile:
+		return usage("--name %q: want lowercase letters, digits and dashes, and not a built-in profile's name", c.name)
+	}
+	folder, err := outFolder(cmd, outputFolder)
+	if err != nil {
+		return err
+	}
+	profile := scenarios.Profile{Name: c.name}
+	for _, server := range c.servers() {
+		if err := server.Calibrate(cmd.Context(), c.budget, &profile); err != nil {
+			return &exitError{exitUnknown, err.Error()}
+		}
+	}
+	file := filepath.Join(folder, profileFile)
+	if err := disk.ReplaceText(file, string(profile.YAML())); err != nil {
+		return internal(err)
+	}
+	fmt.Fprintf(cmd.OutOrStdout(), "%s\nwritten to %s\n", profile.YAML(), file)
+	return nil
+}

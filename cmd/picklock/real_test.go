@@ -1,0 +1,82 @@
+package main
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/go-zookeeper/zk"
+	"github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/scenarios"
+)
+
+// realServers starts Debian's Redis and ZooKeeper on loopback, or skips.
+func realServers(tb testing.TB) addressFlags {
+	tb.Helper()
+	_, noRedis := exec.LookPath("redis-server")
+	if _, noZooKeeper := os.Stat(zooKeeperArchive); noRedis != nil || noZooKeeper != nil {
+		tb.Skip("it needs redis-server and Debian's ZooKeeper")
+	}
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		tb.Fatal(err)
+	}
+	servers := addressFlags{redis: free.Addr().String()}
+	port := fmt.Sprint(free.Addr().(*net.TCPAddr).Port)
+	_ = free.Close()
+	stop, err := launch(tb.Context(), exec.Command("redis-server", "--bind", "127.0.0.1", "--port", port, "--save", ""),
+		tb.TempDir(), func() bool {
+			conn, err := net.Dial("tcp", servers.redis)
+			return err == nil && conn.Close() == nil
+		})
+	if err != nil {
+		tb.Fatal(err)
+	}
+	tb.Cleanup(stop)
+	if servers.zooKeeper, stop, err = startZooKeeper(tb.Context()); err != nil {
+		tb.Fatal(err)
+	}
+	tb.Cleanup(stop)
+	return servers
+}
+
+// TestRealServersAreLeftAsFound calibrates servers that hold other data.
+func TestRealServersAreLeftAsFound(t *testing.T) {
+	if !long.Tests() {
+		t.Skip("it starts real servers; PICKLOCK_LONG=1 has it run")
+	}
+	servers, folder := realServers(t), t.TempDir()
+	client := redis.NewClient(&redis.Options{Addr: servers.redis})
+	defer client.Close()
+	conn, _, err := zk.Connect([]string{servers.zooKeeper}, time.Minute, zk.WithLogInfo(false))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	client.Set(t.Context(), "theirs", 1, 0)
+
+	addresses := []string{"--redis", servers.redis, "--zookeeper", servers.zooKeeper}
+	if printed, code := run(t, folder, append(addresses, "calibrate", "--budget", "1s")...); code != exitExpected {
+		t.Fatalf("calibrate exits %d\n%s", code, printed)
+	}
+	p, err := scenarios.LoadProfile(filepath.Join(folder, outputFolder, profileFile))
+	if err != nil || p.Redis.Command <= 0 || p.ZooKeeper.Read <= 0 || p.ZooKeeper.Write <= 0 {
+		t.Errorf("the profile is %+v, %v", p, err)
+	}
+
+	keys, err := client.Keys(t.Context(), "*").Result()
+	if !slices.Equal(keys, []string{"theirs"}) {
+		t.Errorf("Redis has the keys %q, %v", keys, err)
+	}
+	nodes, _, err := conn.Children("/")
+	if !slices.Equal(nodes, []string{"zookeeper"}) {
+		t.Errorf("ZooKeeper has the nodes %q, %v", nodes, err)
+	}
+}
