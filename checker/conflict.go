@@ -174,6 +174,8 @@ func (tl *Timeline) undefined(p Property, guarantees Guarantees) string {
 	switch {
 	case tl.Header.Opaque && slices.Contains(ofRecords, p):
 		return "the server state of a user-supplied lock is not interpreted"
+	case p == Order && sharesSessions(&tl.Header):
+		return "the threads of a machine share a session"
 	case !tl.IsMutex() && (p == Order || p == OneLeader || slices.Contains(ofRecords, p)),
 		!tl.oneWriter() && (p == TokenOrder || p == Resource || p == ResourceFenced):
 		return "it is defined for a lock with one holder at a time"

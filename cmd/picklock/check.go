@@ -57,7 +57,7 @@ Exit codes, the first that applies to any file:
 	flags.StringVar(&c.model, "model", "", "`model` for linearizability, such as mutex, semaphore:3 or register")
 	flags.DurationVar(&c.lease, "lease", 0, "`time` after which a hold expires, if the file does not say")
 	flags.DurationVar(&c.LivenessBound, "liveness-bound", 0,
-		"`time` that a wanted lock may stay free once faults are over (default not checked)")
+		"`time` that a wanted lock may stay free once faults are over (default that of the run, or not checked)")
 	registerHistoryFormat(cmd, &c.format)
 	flags.StringVar(&c.output, "output", "text", "`format` of the result: text, or json with a line per file")
 	flags.StringVar(&c.trim, "trim", "", "write the events that show the first violation to this `file`")
@@ -160,6 +160,10 @@ func (c *checkCommand) check(stdin io.Reader, name string) (*checked, error) {
 	}
 	if r.Header.ServerOnly && with.Properties == nil {
 		with.Properties = checker.ServerProperties()
+	}
+	if recorded := checker.RecordedOptions(&r.History); c.model == "" {
+		with.Guarantees = cmp.Or(with.Guarantees, recorded.Guarantees)
+		with.LivenessBound, with.Margin = cmp.Or(with.LivenessBound, recorded.LivenessBound), recorded.Margin
 	}
 	if r.SupplyLease(c.lease); c.lease > 0 && r.Header.Lease != c.lease {
 		r.Assumed = append(r.Assumed, fmt.Sprintf("the file's lease of %v overrides --lease", r.Header.Lease))

@@ -349,6 +349,8 @@ func (m *pageMaker) eventWords(h int) (spacetime.Kind, string) {
 		if !slices.ContainsFunc(m.events, func(e history.Event) bool { return e.F == history.FaultApplied }) {
 			label = "liveness check starts"
 		}
+	case history.Allowance:
+		kind, label = spacetime.Note, "liveness allowance: "+e.Command+", "+quantity.Seconds(e.Wait)
 	case history.WorkloadEnd:
 		kind, label = spacetime.Phase, "workload ends"
 	case history.Lost:

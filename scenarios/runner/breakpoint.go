@@ -8,7 +8,7 @@ import (
 
 // debuggable returns the body of the run. For a debugger it also turns the watchdog off and adds the breakpoint.
 func (r *run) debuggable(config *sim.Config) func(*sim.World) {
-	if r.setup.BreakAt == nil || r.foresight != nil {
+	if r.setup.BreakAt == nil {
 		return r.play
 	}
 	config.Patience = math.MaxInt64

@@ -15,6 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -45,15 +46,15 @@ type client struct {
 	constructed chan struct{} // closed once lock is set
 	quietHolds  int           // see noteAcquired
 
-	// Engine's: dead once the machine has crashed, finished once the program has ended.
-	dead, finished bool
+	// Engine's:
+	finished bool  // its program has ended
+	invoked  int64 // the index of its latest invocation in the history
 
 	belief
 	contexts []func(timeout bool) // end those of the acquires of the present hold, see policy.contextEnd
 
-	purpose  atomic.Pointer[purpose]            // of its latest call to the lock
+	calls    requests.Thread
 	threaded bool                               // its machine has several threads
-	won      atomic.Pointer[purpose]            // that won the present hold
 	under    atomic.Pointer[func(timeout bool)] // the call to the lock that it is in, where faults end calls
 }
 
@@ -65,11 +66,12 @@ func (r *run) newClient(node *sim.Node, program string, owner impl.Owner, before
 	p := node.Process()
 	defer p.Work(nil)() // what libraries start here belongs to the machine
 	c := &client{
-		run: r, node: node, process: p, owner: owner, identity: owner.String(), number: r.processes,
+		run: r, node: node, process: p, owner: owner, identity: owner.String(), number: len(r.recorder.threads),
 		program: r.scenario.Programs[program], stream: r.world.Stream("workload/" + program), link: noLink{},
 		machine: slices.Index(r.world.Nodes(), node),
 	}
-	r.processes++
+	c.calls.Process, c.calls.Machine, c.calls.Clock = c.number, node.Name(), p.Clock().Now
+	r.recorder.threads = append(r.recorder.threads, c)
 	c.constructed = make(chan struct{})
 	c.thread = r.schedule.Thread(program)
 	c.store = p.NewDirectClient(sim.DirectConfig{Address: scenarios.StoreMachine})
@@ -96,10 +98,7 @@ func (r *run) newClient(node *sim.Node, program string, owner impl.Owner, before
 		}
 		return err
 	}
-	if r.policy.ownClient {
-		return c, nil // it may connect, which takes time: see construct
-	}
-	return c, c.newLock()
+	return c, r.policy.construct(c)
 }
 
 // randomness is where the lock of one thread takes its unique tokens from.
@@ -130,7 +129,7 @@ func (c *client) connect() {
 	_ = c.store.Connect(ctx)
 	if c.lock == nil {
 		if err := c.newLock(); err != nil {
-			c.do(func() { c.run.failure = fmt.Errorf("constructing the lock: %w", err) })
+			c.do(func() { c.run.fail(fmt.Errorf("constructing the lock: %w", err)) })
 		}
 	}
 }
@@ -184,10 +183,12 @@ func (c *client) steps(steps []scenarios.Step) error {
 			c.nest(c.stream.Between(step.Levels[0], step.Levels[1]), step.For)
 		case scenarios.Unlock:
 			c.unlock(step)
-		default:
+		case scenarios.Lock, scenarios.Try:
 			if !c.acquire(step) {
 				i = step.SkipTo
 			}
+		default:
+			panic(fmt.Sprintf("the step %q has no effect", step.Verb))
 		}
 	}
 	return nil
@@ -233,7 +234,7 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 	} else if step.Verb == scenarios.Lock {
 		wait = c.stream.Duration(step.For)
 	}
-	c.record(history.Event{Type: history.Invoke, F: f, Wait: max(wait, 0)}, func() { c.run.recorder.waits(c, true) })
+	c.invoke(history.Event{F: f, Wait: max(wait, 0)}, func() { c.run.recorder.waits(c, true) })
 	held, err := false, error(nil)
 	ctx, end := c.begin(faults.Acquire)
 	switch {
@@ -263,9 +264,9 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 	c.record(e, func() {
 		c.run.recorder.waits(c, false)
 		if held {
-			c.run.foresight.wins(c.purpose.Load())
+			c.run.foresight.wins(c.calls.Latest())
 			c.run.noticeLosses()
-			c.run.noteBackground(c)
+			c.run.policy.acquired(c)
 			c.run.recorder.hold(c, now)
 		}
 	})
@@ -389,7 +390,7 @@ func (c *client) unlock(step scenarios.Step) {
 	c.renewed()
 	c.depth--
 	c.insist(retry, func() (known bool) {
-		c.record(history.Event{Type: history.Invoke, F: history.Release, Count: int64(c.depth)}, nil)
+		c.invoke(history.Event{F: history.Release, Count: int64(c.depth)}, nil)
 		ctx, end := c.begin(faults.Release)
 		c.endContexts(beforeRelease)
 		err := c.side().Unlock(ctx)

@@ -32,26 +32,22 @@ func (r *redises) buildCluster() {
 
 // findLockSlot runs a scenario without faults up to the lock's first write. The lock may add a prefix to its name, so
 // only a run shows its slot.
-func findLockSlot(t *testing.T, setup Setup) (int, error) {
-	setup.Plan, setup.FixedPlan, setup.Trace = nil, true, 0
-	r, err := newRun(setup)
-	if err != nil {
-		return 0, err
-	}
-	r.foresight = &foresight{sent: map[string][]sentRequest{}, won: map[string]int64{}}
+func (c *testCase) findLockSlot(t *testing.T) (int, error) {
+	r := c.rehearsal(nil)
 	backend := &redises{run: r, findsSlot: true}
 	r.backend = backend
-	if outcome := r.run(t); outcome.Err != nil {
-		return 0, outcome.Err
+	if err := r.execute(t).harnessError(); err != nil {
+		return 0, err
 	}
 	slot, _ := backend.cluster.FirstWrite()
 	return slot, nil
 }
 
-// checkClusterClient tells the user of a cluster client that a standalone server cannot serve it.
-func (r *redises) checkClusterClient(failed bool) {
-	if (failed || r.run.setup.Plan == nil || r.erred.Load()) && len(r.machines) > 0 &&
+// finish tells the user of a cluster client that a standalone server cannot serve it.
+func (r *redises) finish() {
+	rec := &r.run.recording
+	if (rec.outcome.Err != nil || r.run.setup.Plan == nil || r.erred.Load()) && len(r.machines) > 0 &&
 		!slices.ContainsFunc(r.machines, func(m *redis.Machine) bool { return !m.WantedCluster() }) {
-		r.run.lacking = cmp.Or(r.run.lacking, "the lock's client expects a Redis Cluster: set Cluster in the Lock")
+		rec.unsupported = cmp.Or(rec.unsupported, "the lock's client expects a Redis Cluster: set Cluster in the Lock")
 	}
 }

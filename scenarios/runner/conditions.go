@@ -6,22 +6,8 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
-	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios"
 )
-
-// role is the request's call, told apart by nesting.
-func (r sentRequest) role() faults.Call {
-	switch {
-	case r.call == faults.Acquire && r.purpose.nested:
-		return faults.Reentry
-	case r.call == faults.Release && r.purpose.nested:
-		return faults.InnerRelease
-	case r.call == faults.Release:
-		return faults.OuterRelease
-	}
-	return r.call
-}
 
 type scenarioKey struct{}
 

@@ -17,40 +17,33 @@ func (r *run) observe() (finish func()) {
 	if r.setup.Trace != sim.Full {
 		return func() {}
 	}
-	r.observer = observer.New(r.world, &r.recorder.history, func(of any) int64 {
-		if p, _ := of.(*purpose); p != nil {
-			return p.index
-		}
-		return 0
-	})
+	r.observer = observer.New(r.world, &r.recorder.history)
 	return func() {
-		if r.evidence = r.observer.Finish(); r.evidence != nil {
-			r.evidence.Servers = max(r.scenario.Servers, 1)
-			if granted := r.scenario.SessionTimeout(); granted < r.scenario.Lease {
-				r.evidence.GrantedTimeout = granted
-			}
-			r.decodeRecords()
-			r.locateMethods()
-			r.evidence.Background = r.background
+		log := r.observer.Finish()
+		if log == nil {
+			return
 		}
+		log.Servers = max(r.scenario.Servers, 1)
+		if granted := r.scenario.SessionTimeout(); granted < r.scenario.Lease {
+			log.GrantedTimeout = granted
+		}
+		decodeRecords(log)
+		r.locateMethods(log)
+		r.recording.outcome.Evidence = log
 	}
 }
 
 // noteBackground records what the locks of the other holders are doing when a client acquires.
 func (r *run) noteBackground(next *client) {
-	const most = 256 // each look costs a profile of all goroutines
-	if r.observer == nil || !r.policy.ownClient || !r.entry.Guarantees.Renewed || len(r.background) > most {
-		return
-	}
 	for _, c := range r.clients {
-		if _, holds := r.recorder.holds[c]; holds && c != next && !c.dead {
-			r.background = append(r.background, r.observer.Background(c.node.Name())...)
+		if _, holds := r.recorder.holds[c]; holds && c != next && !c.calls.Dead {
+			r.observer.NoteBackground(c.node.Name())
 		}
 	}
 }
 
-func (r *run) locateMethods() {
-	r.evidence.Methods, r.evidence.Absent = map[string]evidence.Frame{}, map[string]bool{}
+func (r *run) locateMethods(log *evidence.Log) {
+	log.Methods, log.Absent = map[string]evidence.Frame{}, map[string]bool{}
 	for _, c := range r.clients {
 		if !closed(c.constructed) {
 			continue
@@ -58,9 +51,9 @@ func (r *run) locateMethods() {
 		if lock, ok := c.lock.(interface{ Methods() map[string]any }); ok {
 			for name, method := range lock.Methods() { // order-free: fills a map
 				if reflect.ValueOf(method).IsNil() {
-					r.evidence.Absent[name] = true
+					log.Absent[name] = true
 				} else if f, found := lockcode.Definition(method); found {
-					r.evidence.Methods[name] = evidence.Frame{File: f.File, Line: f.Line, Function: f.Function}
+					log.Methods[name] = evidence.Frame{File: f.File, Line: f.Line, Function: f.Function}
 				}
 			}
 		}
@@ -69,10 +62,10 @@ func (r *run) locateMethods() {
 }
 
 // decodeRecords decodes the JSON values of the GETSET lock, which are too long to read.
-func (r *run) decodeRecords() {
-	r.evidence.Records = map[string]history.Record{}
-	for i := range r.evidence.Entries {
-		e := &r.evidence.Entries[i]
+func decodeRecords(log *evidence.Log) {
+	log.Records = map[string]history.Record{}
+	for i := range log.Entries {
+		e := &log.Entries[i]
 		words := append([]string{}, e.Args...)
 		for _, nested := range e.Nested {
 			words = append(words, nested.Args...)
@@ -82,7 +75,7 @@ func (r *run) decodeRecords() {
 				continue
 			}
 			if record, err := redislock.ParseRecord(word); err == nil {
-				r.evidence.Records[word] = history.Record{
+				log.Records[word] = history.Record{
 					Owner: record.Owner().String(), Count: record.Count, Expires: record.Expires,
 				}
 			}

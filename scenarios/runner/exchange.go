@@ -47,9 +47,7 @@ func (x *exchanges) listen(options *redis.Options) {
 		x.executed(e)
 	}
 	options.OnRestart = func(p *sim.Process) {
-		if onRestart != nil {
-			onRestart(p)
-		}
+		onRestart(p)
 		x.add(Exchange{Args: []string{"SCRIPT", "FLUSH"}, Reply: "OK"})
 		if len(x.machine.Keys()) == 0 {
 			x.add(Exchange{Args: []string{"FLUSHDB"}, Reply: "OK"})
@@ -65,7 +63,7 @@ func (x *exchanges) executed(e redis.Executed) {
 	exchange := Exchange{Conn: e.Conn, Args: slices.Clone(e.Args), Reply: ReplyText(e.Reply())}
 	if c := x.run.recorder.clients[e.Conn]; c != nil {
 		exchange.Client = c.node.Name()
-		exchange.Section = x.run.recorder.on(e.Conn).arrived.call == faults.Write
+		exchange.Section = x.run.recorder.log.Arrived(e.Conn).Role == faults.Write
 	}
 	if strings.EqualFold(e.Args[0], "EXEC") {
 		exchange.Queued = x.queued
@@ -82,7 +80,8 @@ func (x *exchanges) add(e Exchange) {
 		e.Left[key] = deadline.Sub(e.Clock.Truncate(time.Millisecond))
 	}
 	x.deadlines = x.machine.Deadlines()
-	x.run.exchanges = append(x.run.exchanges, e)
+	o := x.run.recording.outcome
+	o.Exchanges = append(o.Exchanges, e)
 }
 
 // Frame is a message between a client and the ZooKeeper machine, or something that happened there without one.
@@ -98,7 +97,8 @@ type Frame struct {
 
 // listen has a ZooKeeper machine that is about to be made keep its frames.
 func (z *zooKeeper) listen(options *zookeeper.Options) {
-	add := func(f Frame) { z.run.frames = append(z.run.frames, f) }
+	o := z.run.recording.outcome
+	add := func(f Frame) { o.Frames = append(o.Frames, f) }
 	type way struct {
 		conn  uint64
 		leave bool

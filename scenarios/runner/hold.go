@@ -22,11 +22,9 @@ type belief struct {
 
 // entered takes note of a successful acquire, and of what the lock says of the hold.
 func (c *client) entered(e *history.Event) {
-	if c.run.policy.ownClient && !c.valid() {
-		c.ended = c.depth // the built-in locks refuse to be re-acquired then
-	}
+	c.run.policy.entered(c)
 	if c.depth++; c.depth == 1 {
-		c.won.Store(c.purpose.Load())
+		c.calls.Keep()
 		c.noteAcquired()
 	}
 	c.isLost = false
@@ -40,6 +38,13 @@ func (c *client) entered(e *history.Event) {
 	}
 	c.deadline, c.assumed = c.until(true)
 	c.describeDeadline(e)
+}
+
+// noteEndedLevels notes a re-acquire after the hold has ended by itself. The built-in locks refuse that.
+func (c *client) noteEndedLevels() {
+	if !c.valid() {
+		c.ended = c.depth
+	}
 }
 
 // token is the fencing token of the hold; 0 = none.
@@ -84,7 +89,7 @@ func (c *client) assumeLease(granted bool) time.Time {
 	if until, _ := c.link.session(); !until.IsZero() || !granted || !c.run.entry.Guarantees.Leased {
 		return until
 	}
-	if until := c.purpose.Load().deadline(c.lease(), c.process.Clock().Now()); !until.IsZero() {
+	if until := deadlineOf(c.calls.Latest(), c.lease(), c.process.Clock().Now()); !until.IsZero() {
 		return until
 	}
 	return c.deadline // a call that sent nothing extends nothing

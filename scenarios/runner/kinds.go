@@ -2,13 +2,11 @@ package runner
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/scenarios"
 )
 
 // keySeparator joins the name of the lock and a key of a scenario. On ZooKeeper that makes a sibling, which needs no
@@ -16,11 +14,11 @@ import (
 const keySeparator = "-"
 
 // permits is how many clients may hold the lock at once; 0 for a lock that is no semaphore.
-func (r *run) permits() int { return cmp.Or(r.scenario.Permits, r.entry.Guarantees.Permits) }
+func (c *testCase) permits() int { return cmp.Or(c.scenario.Permits, c.entry.Guarantees.Permits) }
 
 // isMutex reports whether the lock has one holder at a time in every scenario.
-func (r *run) isMutex() bool {
-	g := r.entry.Guarantees
+func (c *testCase) isMutex() bool {
+	g := c.entry.Guarantees
 	return g.Permits < 2 && !g.ReadWrite && g.Keys == 0
 }
 
@@ -58,14 +56,10 @@ func (c *client) extend() {
 		return
 	}
 	c.believes()
-	var index int64
-	c.record(history.Event{Type: history.Invoke, F: history.Extend}, func() {
-		index = int64(len(c.run.recorder.history.Events))
-	})
+	c.invoke(history.Event{F: history.Extend}, nil)
 	ctx, end := c.begin(faults.Renewal)
-	p, called := c.purpose.Load(), c.process.Clock().Now()
-	p.sent.Store(&called) // a success without a request promises a lease too
-	c.do(func() { p.index = index })
+	called := c.process.Clock().Now()
+	c.calls.Latest().Sent.Store(&called) // a success without a request promises a lease too
 	err := c.lock.(impl.Extender).Extend(ctx)
 	end(false)
 	if c.stopped() {
@@ -85,12 +79,4 @@ func (c *client) extend() {
 		}
 	})
 	c.settled(err)
-}
-
-// checkKind refuses a scenario for another kind of lock.
-func checkKind(s *scenarios.Scenario, entry *impl.Entry) error {
-	if lacks := s.Lacks(entry.Guarantees); lacks != "" {
-		return fmt.Errorf("scenario %s needs a lock that declares %s, and %s does not", s.Name, lacks, entry.Name)
-	}
-	return nil
 }

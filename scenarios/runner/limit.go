@@ -34,13 +34,13 @@ func eventLimit() (int, error) {
 // fails at a tenth of it, so that the refusal is quick.
 func (r *run) enforceEventLimit() {
 	n := len(r.recorder.history.Events)
-	if r.failure != nil || n <= r.eventLimit/10 {
+	if r.recording.outcome.Err != nil || n <= r.eventLimit/10 {
 		return
 	}
-	if n > r.eventLimit || r.world.Now() < r.scenario.Until/100 && r.repeatsToTheEnd() {
-		r.failure = fmt.Errorf("%w: %d history events after %v of %v, and the limit is %d; lower until or clients, or "+
+	if n > r.eventLimit || r.scenario.Grants == 0 && r.world.Now() < r.scenario.Until/100 && r.repeatsToTheEnd() {
+		r.fail(fmt.Errorf("%w: %d history events after %v of %v, and the limit is %d; lower until or clients, or "+
 			"raise %s", ErrTooLong, n, r.world.Now().Round(time.Millisecond), r.scenario.Until, r.eventLimit,
-			eventLimitVariable)
+			eventLimitVariable))
 	}
 }
 

@@ -82,7 +82,7 @@ func newRecording(lock string) *Recording {
 	return &Recording{
 		recorder: recorder{
 			marks: strategy.NewMarks(), lock: lock, clients: map[uint64]*client{}, tokens: map[string]*client{},
-			calls: map[int]*lockCall{}, conns: map[uint64]*requests{},
+			calls: map[int]*lockCall{},
 		},
 		holds: map[*client]bool{}, shared: map[string]bool{},
 		history: history.History{Header: history.Header{Lock: lock, ServerOnly: true}},

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/timeserver"
@@ -35,22 +34,10 @@ type backend interface {
 	// shortened is by how much earlier the lease of a holder ends if the clock of a server jumps ahead.
 	shortened(machine string, by time.Duration) time.Duration
 
-	// judge adds to what the lock is held to what follows from its servers.
-	judge(options *checker.Options)
-	// explains reports whether requests show by which mechanism a lock from elsewhere broke.
-	explains() bool
-}
-
-// setBackend finds the backend of the scenario.
-func (r *run) setBackend() {
-	if r.policy.ownClient {
-		r.setup.Transport = Wire // it has no other
-	}
-	r.backend = &redises{run: r}
-	if r.scenario.Server == scenarios.ZooKeeperMachine {
-		r.setup.Transport = Wire
-		r.backend = &zooKeeper{run: r}
-	}
+	// injected is told of each fault, and records the allowances that follow from it for these servers.
+	injected(fault faults.Fault)
+	// finish is called when the world has ended.
+	finish()
 }
 
 // link is a client's way to the servers.

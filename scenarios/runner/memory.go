@@ -175,7 +175,7 @@ func (m *memory) State() uint64 {
 func (m *memory) client(c *client) uint64 {
 	r := m.of(c.node)
 	switch {
-	case c.dead:
+	case c.calls.Dead:
 		return 1
 	case c.finished && m.rests(c.node, r):
 		return 2

@@ -4,24 +4,39 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/requests"
+	"github.com/picklock-dev/picklock/sim"
+
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/chance"
 )
 
 // policy is all that a run does differently for a built-in and a user-supplied lock. It is chosen once.
 type policy struct {
-	// ownClient says that the lock brings a client library. It then speaks the wire protocol, is constructed on its
-	// machine since it may connect, and may fail or back off in ways of its own.
-	ownClient bool
-	// readsRecords says that the recorder interprets the lock's data. Otherwise it records which requests changed data.
-	readsRecords bool
+	// transport replaces that of the setup, unless it is empty.
+	transport Transport
+	// contain makes the lock's panics and exits verdicts; opaque is history.Header.Opaque.
+	contain, opaque bool
 	// seed makes the randomness of the process that of the run.
 	seed func(t *testing.T, seed uint64)
+	// construct makes a client's lock at once, or leaves that to its machine if it may connect.
+	construct func(c *client) error
+	// watch makes what records the lock's state on Redis.
+	watch func(r *redises) watcher
+	// sent is told of each request.
+	sent func(r *run, m *sim.Message, request requests.Request)
+	// entered is told of a successful acquire before it is counted, acquired when the engine records it.
+	entered, acquired func(c *client)
 	// assume is the deadline by which the workload goes where the lock states none; zero = it relies on the hold until
 	// the lock signals a loss. granted says that the latest call has begun or extended a lease.
 	assume func(c *client, granted bool) time.Time
 	// contextEnd is when the context of a successful acquire is cancelled.
 	contextEnd contextEnd
+	// leasesEnd says that a server can end the lock's holds by itself.
+	leasesEnd bool
+	// explains reports whether the history shows by which bug pattern the lock broke.
+	explains func(s *scenarios.Scenario) bool
 }
 
 type contextEnd int
@@ -33,14 +48,42 @@ const (
 )
 
 func policyFor(entry *impl.Entry) policy {
-	if !entry.Library {
-		return policy{
-			readsRecords: true, seed: func(*testing.T, uint64) {}, assume: func(*client, bool) time.Time { return time.Time{} },
-		}
+	if entry.Library {
+		return userSupplied(entry)
 	}
-	p := policy{ownClient: true, seed: chance.Seed, assume: (*client).assumeLease, contextEnd: beforeRelease}
+	p := policy{
+		seed:      func(*testing.T, uint64) {},
+		construct: func(c *client) error { return c.newLock() },
+		watch:     watchRecords,
+		sent:      func(*run, *sim.Message, requests.Request) {},
+		entered:   func(*client) {},
+		acquired:  func(*client) {},
+		assume:    func(*client, bool) time.Time { return time.Time{} },
+		leasesEnd: entry.Guarantees.Leased,
+		explains:  func(*scenarios.Scenario) bool { return true },
+	}
+	if entry.Backend == scenarios.ZooKeeperMachine {
+		p.transport = Wire
+	}
+	return p
+}
+
+// userSupplied is the policy for a lock that brings its own client library.
+func userSupplied(entry *impl.Entry) policy {
+	p := policy{
+		transport: Wire, contain: true, opaque: true, leasesEnd: true,
+		seed:      chance.Seed,
+		construct: func(*client) error { return nil },
+		watch:     watchWrites,
+		sent:      (*run).date,
+		entered:   (*client).noteEndedLevels,
+		acquired:  func(*client) {},
+		assume:    (*client).assumeLease, contextEnd: beforeRelease,
+		explains: func(s *scenarios.Scenario) bool { return s.Server == scenarios.RedisMachine && s.Servers <= 1 },
+	}
 	if entry.Guarantees.Renewed {
 		p.assume, p.contextEnd = (*client).assumeRenewed, afterRelease
+		p.acquired = func(c *client) { c.run.noteBackground(c) }
 	}
 	return p
 }

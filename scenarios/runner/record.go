@@ -33,7 +33,7 @@ func (s *storedRecord) executed(e redis.Executed) {
 		return
 	}
 	r := s.recorder
-	r.executing = r.on(e.Conn).arrived
+	r.executing = r.log.Arrived(e.Conn)
 	by := r.sender(e.Conn)
 	r.caused = nil
 	command := strings.ToUpper(e.Args[0])
@@ -50,8 +50,8 @@ func (s *storedRecord) executed(e redis.Executed) {
 		if r.caused != nil {
 			what = changeOf(r.caused, by.identity)
 		}
-		if p := r.executing.purpose; what == gained && p != nil && r.executing.place > 0 {
-			p.winner = r.executing.place
+		if p := r.executing.Call; what == gained && p != nil && r.executing.Place > 0 {
+			p.Winner = r.executing.Place
 		}
 		r.served(by, what, r.holder())
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 	"github.com/picklock-dev/picklock/sim"
 	"github.com/picklock-dev/picklock/sim/redis"
@@ -31,12 +32,15 @@ type recorder struct {
 	holds   map[*client]belief
 	waiting []*client // who is in a call to acquire, in order of calls
 	// calls is the latest call on the lock of each process, see served.
-	calls map[int]*lockCall
-	conns map[uint64]*requests // by connection, see on
+	calls   map[int]*lockCall
+	log     requests.Log
+	threads []*client // all that ever ran, by process
 	// executing is the request that Redis executes right now.
-	executing sentRequest
+	executing requests.Request
 	// caused is the latest fact about the lock that the request under way has caused; nil = none yet.
 	caused *history.Event
+
+	allowances []history.Event // added to the history when the workload ends
 
 	injector *faults.Injector // where a fault waits for the end of a lease
 	// requests is when a Redis machine executed a command of a client, from simulated time 0 on.
@@ -52,6 +56,9 @@ func (r *recorder) add(e history.Event) {
 	e.Index = int64(len(r.history.Events)) + 1
 	e.Time = r.world.Now()
 	r.called(&e)
+	if checks := r.history.Header.Checks; e.Token != 0 && r.history.Header.Opaque {
+		checks.Fenced = true
+	}
 	r.history.Events = append(r.history.Events, e)
 	if r.memory != nil {
 		r.memory.event(&r.history.Events[e.Index-1])
@@ -89,6 +96,15 @@ func (r *recorder) leasesEnd(machine string, by time.Duration, cause faults.Kind
 	})
 }
 
+// allow records an allowance to the liveness bound, see checker.BoundsOf.
+func (r *recorder) allow(cause string, length time.Duration) {
+	if length > 0 {
+		r.allowances = append(r.allowances, history.Event{
+			Process: history.ProcessFault, Type: history.Info, F: history.Allowance, Command: cause, Wait: length,
+		})
+	}
+}
+
 // phase records an event of the harness itself.
 func (r *recorder) phase(f string) {
 	r.add(history.Event{Process: history.ProcessFault, Type: history.Info, F: f})
@@ -119,20 +135,23 @@ func (r *recorder) applied(machine string, process int, token int64, accepted bo
 
 // hold takes note that a client believes it holds.
 func (r *recorder) hold(c *client, b belief) {
-	r.holds[c] = b
+	r.holds[c], c.calls.Holds = b, true
 	if until := b.deadline; !until.IsZero() {
 		r.marks.Deadline(c.node.TrueTime(c.process.Clock().Until(until)))
 	}
 }
 
 // letGo takes note that a client does not believe they hold any more.
-func (r *recorder) letGo(c *client) { delete(r.holds, c) }
+func (r *recorder) letGo(c *client) {
+	delete(r.holds, c)
+	c.calls.Holds = false
+}
 
 // restate records anew until when a client relies on its hold, after the rate of its clock has changed: events tell
 // deadlines in simulated time, and that follows from the rate.
 func (r *recorder) restate(c *client, why string) {
 	deadline := r.holds[c].deadline
-	if deadline.IsZero() || c.dead {
+	if deadline.IsZero() || c.calls.Dead {
 		return
 	}
 	rest := c.process.Clock().Until(deadline)
@@ -310,4 +329,20 @@ func (r *recorder) holder() string {
 		return ""
 	}
 	return record.Owner
+}
+
+// sender is the client whose request a connection to Redis brought last. Where nobody knows for which call that was, it
+// is the first thread of the machine.
+func (r *recorder) sender(conn uint64) *client {
+	if call := r.log.Arrived(conn).Call; call != nil {
+		return r.threads[call.Thread.Process]
+	}
+	return r.clients[conn]
+}
+
+// sentFor names in a fact the call whose request caused it, and how long that was on its way.
+func (r *recorder) sentFor(e *history.Event, by *client) {
+	if call := r.executing.Call; call != nil && call.Thread == &by.calls {
+		e.Call, e.Wait = call.Index, r.world.Now()-r.executing.Left
+	}
 }

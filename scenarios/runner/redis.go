@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,7 +13,6 @@ import (
 	goredis "github.com/redis/go-redis/v9"
 	"github.com/redis/go-redis/v9/maintnotifications"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/faults/servers"
 	"github.com/picklock-dev/picklock/impl"
@@ -26,6 +24,7 @@ import (
 // redises are the Redis machines of a run: one, or several that know nothing of each other.
 type redises struct {
 	run      *run
+	watcher  watcher
 	machines []*redis.Machine // of each server the primary
 	all      []*redis.Machine // with replicas
 	groups   []*redis.Group   // nil where there are none
@@ -46,25 +45,17 @@ func (r *redises) prepare() (end func()) {
 	}
 }
 
-// build adds the machines, each with a record of its own.
+// build adds the machines.
 func (r *redises) build() {
-	recorder, names := r.run.recorder, r.run.scenario.ServerMachines()
-	if len(names) > 1 && r.run.policy.readsRecords {
-		recorder.majority = &majority{lease: r.run.scenario.Lease}
-	}
+	names := r.run.scenario.ServerMachines()
 	for i, name := range names {
-		if r.run.policy.readsRecords {
-			stored := &storedRecord{recorder: recorder, key: r.run.scenario.Lock, jitter: r.jitter(name)}
-			if len(names) > 1 {
-				stored.key += "@" + name
-			}
-			recorder.stored = append(recorder.stored, stored)
-		}
 		r.machines = append(r.machines, r.newMachine(name, i))
-		if r.run.policy.readsRecords {
-			recorder.stored[i].machine = r.machines[i]
-		}
 	}
+	if len(names) > 1 {
+		// When a majority's lease ends is put together from the clocks of several servers, each read in milliseconds.
+		r.run.recorder.history.Header.Checks.Margin = 2 * time.Millisecond
+	}
+	r.watcher = r.run.policy.watch(r)
 	r.replicate(names)
 	if r.run.entry.Guarantees.Cluster {
 		r.buildCluster()
@@ -75,25 +66,13 @@ func (r *redises) build() {
 func (r *redises) newMachine(name string, server int) (machine *redis.Machine) {
 	recorder := r.run.recorder
 	version, err := redis.ParseVersion(r.run.entry.ServerVersion)
-	r.run.failure = cmp.Or(r.run.failure, err)
+	r.run.fail(err)
 	options := redis.Options{
 		Name: name, Seed: r.run.setup.Seed, Version: version,
 		OnUnsupported: func(feature string) { r.run.unsupported("Redis", feature) },
-		OnCommand:     recorder.counting(func(e redis.Executed) { r.served(machine, server, e) }),
+		OnCommand:     recorder.counting(func(e redis.Executed) { r.watcher.executed(machine, server, e) }),
+		OnRestart:     func(*sim.Process) { r.watcher.restarted(machine, server) },
 		OnAccept:      func(conn uint64, from *sim.Node) { recorder.clients[conn] = r.run.clientOn(from) },
-	}
-	if r.run.policy.readsRecords {
-		stored := recorder.stored[server]
-		options.OnCommand = recorder.counting(func(e redis.Executed) {
-			if stored.machine == machine {
-				stored.executed(e)
-			}
-		})
-		options.OnRestart = func(*sim.Process) {
-			if stored.machine == machine {
-				stored.refresh("RESTART", nil)
-			}
-		}
 	}
 	kept := &exchanges{run: r.run}
 	if r.run.setup.Exchanges {
@@ -142,14 +121,7 @@ func (r *redises) shortened(machine string, by time.Duration) time.Duration {
 	return by
 }
 
-func (r *redises) judge(options *checker.Options) {
-	if len(r.machines) > 1 {
-		// When a majority's lease ends is put together from the clocks of several servers, each read in milliseconds.
-		options.Margin = 2 * time.Millisecond
-	}
-}
-
-func (r *redises) explains() bool { return len(r.machines) == 1 }
+func (r *redises) injected(faults.Fault) {}
 
 func (r *redises) act(machine string, fault *faults.Fault) bool {
 	if fault.Kind == faults.FailOver {
@@ -187,16 +159,8 @@ func (r *redises) connect(c *client, environment *impl.Environment, _ []*client)
 	}
 	for _, machine := range r.run.scenario.ServerMachines() {
 		environment.Servers = append(environment.Servers, machine+redisPort)
-		if r.run.policy.ownClient {
-			continue // it connects by itself
-		}
-		server, open := c.redis(machine)
-		links.opens = append(links.opens, open)
-		environment.Redises = append(environment.Redises, server)
 	}
-	if len(environment.Redises) == 1 {
-		environment.Redis = environment.Redises[0]
-	}
+	links.opens = r.watcher.connect(c, environment)
 	return links, nil
 }
 
@@ -209,13 +173,9 @@ type redisLinks struct {
 	opens   []func(context.Context)
 }
 
-// settle gives the benefit of the doubt to a lock that fails with a command that no known release has, unless it has
-// chosen a release: the command may be that of a module or of a newer server.
 func (l redisLinks) settle(err error) {
 	l.servers.erred.Store(true)
-	if r := l.client.run; r.policy.ownClient && r.entry.ServerVersion == "" && redis.Lacks(err.Error()) {
-		l.client.do(func() { r.unsupported("Redis", "a command of the lock: "+err.Error()) })
-	}
+	l.servers.watcher.failed(l.client, err)
 }
 
 // open connects ahead of the first command. A failure shows there.

@@ -49,21 +49,17 @@ func (r *run) struck(index int, fault faults.Fault, machine string) {
 	}
 	r.recorder.fault(index, r.resolved(fault), machine)
 	r.noteInjected(fault)
-	r.silenced = r.silenced || fault.Silent
-	switch fault.Kind {
-	case faults.DelayRequest, faults.DelayReply, faults.DelayEvent, faults.Slow:
-		r.overdue = max(r.overdue, min(r.world.Now()+fault.For-r.scenario.Heal, 0)+fault.By)
-	}
+	r.backend.injected(fault)
 	if fault.Kind == faults.ClockStep && r.isServer(machine) {
-		r.setBack += max(-fault.By, 0)
+		r.recorder.allow(history.AllowSetBack, -fault.By)
 	}
 	if by := r.shortens(fault, machine); by > 0 {
 		r.recorder.leasesEnd(machine, by, fault.Kind, "")
 	}
-	switch fault.Kind {
-	case faults.Crash, faults.Down:
+	switch {
+	case fault.Kind.Has(faults.StopsMachine):
 		r.crashed(machine)
-	case faults.ClockDrift:
+	case fault.Kind == faults.ClockDrift:
 		r.world.At(r.world.Now(), func() { // once it has taken effect
 			for _, c := range r.clients {
 				if c.node.Name() == machine {
@@ -96,15 +92,11 @@ func (r *run) resolved(fault faults.Fault) faults.Fault {
 
 // shortens returns by how much a fault has leases end before the time that the server guaranteed.
 func (r *run) shortens(fault faults.Fault, machine string) time.Duration {
-	if r.policy.readsRecords && !r.entry.Guarantees.Leased {
-		return 0
-	}
-	switch fault.Kind {
-	case faults.ClockStep:
-		if r.isServer(machine) {
-			return r.backend.shortened(machine, max(fault.By, 0))
-		}
-	case faults.ExpireSession, faults.RemovePath, faults.Evict:
+	switch {
+	case !r.policy.leasesEnd:
+	case fault.Kind == faults.ClockStep && r.isServer(machine):
+		return r.backend.shortened(machine, max(fault.By, 0))
+	case fault.Kind.Has(faults.EndsLeases):
 		return r.scenario.Lease
 	}
 	return 0
@@ -119,23 +111,4 @@ func (r *run) beforeRestart(machine string, fault faults.Fault) {
 		r.generations[machine]++
 	}
 	r.crashed(machine)
-}
-
-// crashed records the end of a client's incarnation.
-func (r *run) crashed(machine string) {
-	for _, c := range r.clients {
-		if c.node.Name() != machine || c.dead {
-			continue
-		}
-		c.dead = true
-		if !c.finished {
-			r.unfinished--
-		}
-		r.recorder.letGo(c)
-		r.recorder.waits(c, false)
-		r.recorder.add(history.Event{
-			Process: c.number, Node: machine, Type: history.Info, F: history.Crash, Key: r.scenario.Lock,
-			Owner: c.identity,
-		})
-	}
 }

@@ -3,7 +3,6 @@ package runner
 import (
 	"context"
 	"crypto/rand"
-	"encoding/binary"
 	"hash/fnv"
 	"io"
 	"net"
@@ -15,6 +14,8 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/zklock"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/requests"
+	"github.com/picklock-dev/picklock/scenarios/internal/session"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -23,11 +24,11 @@ const bufferBytes = 64 << 10
 
 // zooKeeperLink is a client's connection to the machine.
 type zooKeeperLink struct {
-	client *client
-	conn   *zk.Conn
-	events *zklock.Session
-	alive  *aliveness
-	shared bool // an elder thread opens it
+	client   *client
+	conn     *zk.Conn
+	events   *zklock.Session
+	sessions *session.Tracker
+	shared   bool // an elder thread opens it
 }
 
 func (l *zooKeeperLink) open(context.Context) {
@@ -39,13 +40,38 @@ func (l *zooKeeperLink) open(context.Context) {
 func (l *zooKeeperLink) settle(error) { l.client.settle(callSettles) }
 
 func (l *zooKeeperLink) session() (time.Time, bool) {
-	return l.alive.until(l.client.run.scenario.SessionTimeout()), true
+	return l.sessions.Until(leaseKept), true
+}
+
+// ownSessions is the link of a lock that connects to ZooKeeper by itself.
+type ownSessions struct {
+	noLink
+
+	sessions *session.Tracker
+}
+
+func (l ownSessions) session() (time.Time, bool) { return l.sessions.Until(leaseKept), true }
+
+// followOwnSessions gives a client a dialer whose connections are observed.
+func followOwnSessions(c *client, environment *impl.Environment, elder []*client) link {
+	l := ownSessions{sessions: session.NewTracker(c.process.Clock())}
+	if len(elder) > 0 {
+		l = elder[0].link.(ownSessions)
+	}
+	environment.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := c.process.Dial(ctx, network, address)
+		if err != nil {
+			return nil, err
+		}
+		return l.sessions.Follow(conn), nil
+	}
+	return l
 }
 
 // dial connects with an unmodified client library.
 func (l *zooKeeperLink) dial() error {
 	c, p := l.client, l.client.process
-	l.alive = &aliveness{}
+	l.sessions = session.NewTracker(p.Clock())
 	provider := c.hosts()
 	conn, events, err := zk.Connect([]string{scenarios.ZooKeeperMachine}, c.run.scenario.Lease,
 		zk.WithDialer(func(network, address string, timeout time.Duration) (net.Conn, error) {
@@ -61,8 +87,7 @@ func (l *zooKeeperLink) dial() error {
 			if err != nil {
 				return nil, err
 			}
-			l.alive.connected()
-			return zkConn{Conn: conn, process: p, alive: l.alive}, nil
+			return zkConn{Conn: l.sessions.Follow(conn), process: p}, nil
 		}),
 		zk.WithHostProvider(provider),
 		zk.WithLogger(zkSilence{}), zk.WithLogInfo(false),
@@ -172,8 +197,8 @@ func (c *client) settleCall(call string, err error) {
 }
 
 func (s settledZooKeeper) Create(path string, data []byte, flags int32, acl []zk.ACL) (string, error) {
-	if p, ok := sim.Purpose().(*purpose); ok && len(data) > 0 {
-		s.makers.Store(string(data), p.client)
+	if call, ok := sim.Purpose().(*requests.Call); ok && len(data) > 0 {
+		s.makers.Store(string(data), call.Thread)
 	}
 	created, err := s.Conn.Create(path, data, flags, acl)
 	s.client.settleCall("create "+path, err)
@@ -214,6 +239,12 @@ func (s settledZooKeeper) Children(path string) ([]string, *zk.Stat, error) {
 	children, stat, err := s.Conn.Children(path)
 	s.client.settleCall("children "+path, err)
 	return children, stat, err
+}
+
+func (s settledZooKeeper) ChildrenW(path string) ([]string, *zk.Stat, <-chan zk.Event, error) {
+	children, stat, events, err := s.Conn.ChildrenW(path)
+	s.client.settleCall("childrenw "+path, err)
+	return children, stat, events, err
 }
 
 func (s settledZooKeeper) Sync(path string) (string, error) {
@@ -261,73 +292,9 @@ func (r *lockedReader) Read(p []byte) (int, error) {
 type zkConn struct {
 	net.Conn
 	process *sim.Process
-	alive   *aliveness
-}
-
-// aliveness is what a client can know of its session: it lasts for its time-out from when the latest request left that
-// was answered.
-type aliveness struct {
-	mutex          sync.Mutex
-	sent, answered time.Time   // the oldest request without an answer, and the latest one with
-	pending        []time.Time // the unanswered requests of the present connection, which are answered in order
-}
-
-func (a *aliveness) connected() {
-	a.mutex.Lock()
-	defer a.mutex.Unlock()
-	a.pending = nil
-}
-
-// request takes note of a request that leaves.
-func (a *aliveness) request(now time.Time) {
-	a.mutex.Lock()
-	defer a.mutex.Unlock()
-	if a.pending = append(a.pending, now); a.sent.IsZero() {
-		a.sent = now
-	}
-}
-
-// answer takes note of what has come from the server. The client library reads the length of each message, and then the
-// message. One that begins with this number is the event of a watch, which answers nothing.
-func (a *aliveness) answer(p []byte) {
-	const (
-		event  = 1<<32 - 1
-		length = 4 // bytes
-	)
-	if len(p) <= length || binary.BigEndian.Uint32(p) == event {
-		return
-	}
-	a.mutex.Lock()
-	defer a.mutex.Unlock()
-	if len(a.pending) > 0 {
-		if a.pending[0].Before(a.sent) { // on a slow link a later request has left meanwhile
-			a.sent = a.pending[0]
-		}
-		a.pending = a.pending[1:]
-	}
-	if !a.sent.IsZero() {
-		a.answered, a.sent = a.sent, time.Time{}
-	}
-}
-
-// until is for how long a client can rely on its session.
-func (a *aliveness) until(timeout time.Duration) time.Time {
-	a.mutex.Lock()
-	defer a.mutex.Unlock()
-	if a.answered.IsZero() {
-		return time.Time{}
-	}
-	return a.answered.Add(leaseKept(timeout))
-}
-
-func (c zkConn) Read(p []byte) (int, error) {
-	n, err := c.Conn.Read(p)
-	c.alive.answer(p[:n])
-	return n, err
 }
 
 func (c zkConn) Write(p []byte) (int, error) {
-	c.alive.request(c.process.Clock().Now())
 	n, err := c.Conn.Write(p)
 	if err != nil && c.process.Context().Err() != nil {
 		return len(p), nil

@@ -30,7 +30,7 @@ func TestZKConnAfterTheEnd(t *testing.T) {
 						t.Error(err)
 						return
 					}
-					c := zkConn{Conn: conn, process: client, alive: &aliveness{}}
+					c := zkConn{Conn: conn, process: client}
 					_, _ = c.Read(make([]byte, 1)) // until the connection is cut
 					if n, err := c.Write([]byte("ping")); !errors.Is(err, test.want) || err == nil && n != 4 {
 						t.Errorf("Write = %d, %v; want the error %v", n, err, test.want)
@@ -43,18 +43,5 @@ func TestZKConnAfterTheEnd(t *testing.T) {
 				t.Errorf("error %v, leaks %v", result.Err, result.Leaks)
 			}
 		})
-	}
-}
-
-func TestReplyIsCreditedToItsOwnRequest(t *testing.T) {
-	var a aliveness
-	reply := make([]byte, 16)
-	a.request(time.Unix(1, 0))
-	a.request(time.Unix(2, 0))
-	a.answer(reply)
-	a.request(time.Unix(3, 0))
-	a.answer(reply)
-	if got := a.answered.Unix(); got != 2 {
-		t.Errorf("the second reply was credited to request %d", got)
 	}
 }

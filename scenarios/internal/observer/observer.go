@@ -13,6 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -23,15 +24,15 @@ const maxEntries = 100_000
 type Observer struct {
 	world   *sim.World
 	history *history.History
-	callOf  func(purpose any) int64
 
-	servers  map[string]server
-	entries  []*evidence.Entry
-	pending  map[uint64][]*evidence.Entry // sent and not executed, by connection
-	clients  map[uint64]string            // by connection
-	stores   map[string]store
-	sessions map[int64]string // clients, by ZooKeeper session
-	ended    bool
+	servers    map[string]server
+	entries    []*evidence.Entry
+	pending    map[uint64][]*evidence.Entry // sent and not executed, by connection
+	clients    map[uint64]string            // by connection
+	stores     map[string]store
+	sessions   map[int64]string // clients, by ZooKeeper session
+	background []evidence.Goroutine
+	ended      bool
 }
 
 // server is what differs between the kinds of servers.
@@ -47,10 +48,10 @@ type server interface {
 // store is the data of a server, by key.
 type store map[string]*evidence.Value
 
-// New makes an observer. callOf gives the index in the history of the call that a purpose stands for, or 0.
-func New(world *sim.World, h *history.History, callOf func(purpose any) int64) *Observer {
+// New makes an observer.
+func New(world *sim.World, h *history.History) *Observer {
 	return &Observer{
-		world: world, history: h, callOf: callOf, servers: map[string]server{}, sessions: map[int64]string{},
+		world: world, history: h, servers: map[string]server{}, sessions: map[int64]string{},
 		pending: map[uint64][]*evidence.Entry{}, clients: map[uint64]string{}, stores: map[string]store{},
 	}
 }
@@ -59,8 +60,8 @@ func (o *Observer) active() bool { return o != nil && !o.ended && len(o.entries)
 
 func (o *Observer) position() int64 { return int64(len(o.history.Events)) }
 
-// Tap sees each message. current is the purpose of the call that its machine is in, if any.
-func (o *Observer) Tap(point sim.Point, m *sim.Message, current any) {
+// Tap sees each message. request is its entry in the request log, if it is a request that leaves now.
+func (o *Observer) Tap(point sim.Point, m *sim.Message, request requests.Request) {
 	if !o.active() || o.servers[m.Server().Name()] == nil {
 		return
 	}
@@ -70,7 +71,7 @@ func (o *Observer) Tap(point sim.Point, m *sim.Message, current any) {
 		s.look(false)
 	case o.servers[m.Client().Name()] != nil:
 	case point == sim.PointSend && !m.Client().Crashed():
-		o.sent(s, m, current)
+		o.sent(s, m, request)
 	case m.Unasked:
 		if message := s.pushed(m); message != "" {
 			o.push(name, m.Client().Name(), message)
@@ -78,7 +79,7 @@ func (o *Observer) Tap(point sim.Point, m *sim.Message, current any) {
 	}
 }
 
-func (o *Observer) sent(s server, m *sim.Message, current any) {
+func (o *Observer) sent(s server, m *sim.Message, request requests.Request) {
 	o.clients[m.Conn()] = m.Client().Name()
 	for _, args := range m.Requests() {
 		if isHousekeeping(args...) {
@@ -86,7 +87,7 @@ func (o *Observer) sent(s server, m *sim.Message, current any) {
 		}
 		e := o.entry(evidence.Unanswered, m.Server().Name())
 		e.Client, e.Args = m.Client().Name(), printable(args)
-		e.Stack, e.Call = o.source(s, m, args, current)
+		e.Stack, e.Call = o.source(s, m, args, request)
 		e.Caller, e.Direct = o.caller(m, e), m.Origin() != nil && inCall(m.Origin().Stack)
 		o.pending[m.Conn()] = append(o.pending[m.Conn()], e)
 	}
@@ -194,7 +195,7 @@ func (o *Observer) Finish() *evidence.Log {
 	}
 	o.ended = true
 	slices.SortStableFunc(o.entries, func(a, b *evidence.Entry) int { return cmp.Compare(a.Time, b.Time) })
-	log := &evidence.Log{Blocked: o.blocked()}
+	log := &evidence.Log{Blocked: o.blocked(), Background: o.background}
 	for _, e := range o.entries {
 		log.Entries = append(log.Entries, *e)
 	}

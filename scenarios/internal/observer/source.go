@@ -9,25 +9,26 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/sim"
 )
 
 // source finds the code and the call that a request is from.
-func (o *Observer) source(s server, m *sim.Message, args []string, current any) ([]evidence.Frame, int64) {
+func (o *Observer) source(s server, m *sim.Message, args []string, request requests.Request) ([]evidence.Frame, int64) {
 	origin := m.Origin()
 	if origin == nil {
-		return nil, o.callOf(current)
+		return nil, indexOf(request.Call)
 	}
 	if origin.Foreign {
-		return frames(origin.Stack), o.callOf(current)
+		return frames(origin.Stack), indexOf(request.Call)
 	}
 	if own, _ := lockcode.Request(origin.Stack); own != nil {
-		return frames(own), o.callOf(origin.Purpose)
+		return frames(own), indexOf(origin.Purpose)
 	}
 	// The client library writes from a goroutine of its own, so the sender is blocked inside the library.
 	callers := o.callers(s, m, args)
 	if len(callers) == 0 {
-		return nil, o.callOf(current)
+		return nil, indexOf(request.Call)
 	}
 	// Where several goroutines may have sent it, only what they have in common is known.
 	stack, call := callers[0].Stack, callers[0].Call
@@ -47,7 +48,7 @@ func (o *Observer) source(s server, m *sim.Message, args []string, current any) 
 func (o *Observer) callers(s server, m *sim.Message, args []string) (callers []evidence.Entry) {
 	for _, g := range m.Client().Process().Goroutines() {
 		if own, library := lockcode.Request(g.Stack); own != nil && library != nil && s.sends(library, args) {
-			callers = append(callers, evidence.Entry{Stack: frames(own), Call: o.callOf(g.Purpose)})
+			callers = append(callers, evidence.Entry{Stack: frames(own), Call: indexOf(g.Purpose)})
 		}
 	}
 	for _, earlier := range o.pending[m.Conn()] {
@@ -74,7 +75,7 @@ func (o *Observer) caller(m *sim.Message, e *evidence.Entry) []evidence.Frame {
 		return nil
 	}
 	for _, g := range m.Client().Process().Goroutines() {
-		if own, _ := lockcode.Request(g.Stack); inCall(g.Stack) && o.callOf(g.Purpose) == e.Call &&
+		if own, _ := lockcode.Request(g.Stack); inCall(g.Stack) && indexOf(g.Purpose) == e.Call &&
 			!slices.Equal(frames(own), e.Stack) {
 			return frames(own)
 		}
@@ -82,14 +83,25 @@ func (o *Observer) caller(m *sim.Message, e *evidence.Entry) []evidence.Frame {
 	return nil
 }
 
-// Background lists the goroutines of a machine's lock, other than those of the workload's calls.
-func (o *Observer) Background(machine string) (all []evidence.Goroutine) {
+// NoteBackground records the goroutines of a machine's lock, other than those of the workload's calls.
+func (o *Observer) NoteBackground(machine string) {
+	const most = 256 // each look costs a profile of all goroutines
+	if !o.active() || len(o.background) > most {
+		return
+	}
 	for _, g := range o.world.Node(machine).Process().Goroutines() {
 		if own, _ := lockcode.Request(g.Stack); own != nil && !inCall(g.Stack) {
-			all = append(all, evidence.Goroutine{Time: o.world.Now(), Machine: machine, Stack: frames(own)})
+			o.background = append(o.background, evidence.Goroutine{Time: o.world.Now(), Machine: machine, Stack: frames(own)})
 		}
 	}
-	return all
+}
+
+// indexOf is the index in the history of the call that a purpose stands for, or 0.
+func indexOf(purpose any) int64 {
+	if call, _ := purpose.(*requests.Call); call != nil {
+		return call.Index
+	}
+	return 0
 }
 
 // blocked finds the calls that are still inside the lock.
@@ -107,8 +119,8 @@ func (o *Observer) blocked() map[int64][]evidence.Frame {
 	machines := slices.Compact(slices.Sorted(maps.Values(open)))
 	for _, machine := range machines[:min(len(machines), most)] {
 		for _, g := range o.world.Node(machine).Process().Goroutines() {
-			if own, _ := lockcode.Request(g.Stack); inCall(g.Stack) && own != nil && o.callOf(g.Purpose) != 0 {
-				stacks[o.callOf(g.Purpose)] = frames(own)
+			if own, _ := lockcode.Request(g.Stack); inCall(g.Stack) && own != nil && indexOf(g.Purpose) != 0 {
+				stacks[indexOf(g.Purpose)] = frames(own)
 			}
 		}
 	}

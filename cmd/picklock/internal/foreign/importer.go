@@ -115,7 +115,8 @@ func (m *importer) ordered(e *entry) error {
 // fault turns a nemesis operation into a fault, unless picklock wrote it.
 func (m *importer) fault(e *entry) {
 	switch e.F {
-	case history.FaultApplied, history.Healed, history.WorkloadEnd, history.LeaseClock, history.Abort, history.Unsupported:
+	case history.FaultApplied, history.Healed, history.WorkloadEnd, history.LeaseClock, history.Abort, history.Unsupported,
+		history.Allowance:
 		return
 	}
 	e.Command = e.F

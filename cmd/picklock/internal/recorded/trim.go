@@ -95,7 +95,8 @@ func group(h *history.History, v checker.Violation) (pinned []int, units [][]int
 	units = slices.DeleteFunc(units, func(unit []int) bool {
 		stays := slices.ContainsFunc(unit, func(i int) bool {
 			e := &h.Events[i]
-			return slices.Contains(v.Events, e.Index) || e.F == history.Healed || e.F == history.WorkloadEnd
+			return slices.Contains(v.Events, e.Index) || e.F == history.Healed || e.F == history.WorkloadEnd ||
+				e.F == history.Allowance
 		})
 		if stays {
 			pinned = append(pinned, unit...)

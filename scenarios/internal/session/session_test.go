@@ -1,4 +1,4 @@
-package runner
+package session
 
 import (
 	"encoding/binary"
@@ -8,31 +8,32 @@ import (
 	"github.com/jonboulle/clockwork"
 )
 
-func TestOwnSessionsFollowTheWire(t *testing.T) {
+func TestTrackerFollowsTheWire(t *testing.T) {
 	clock := clockwork.NewFakeClock()
-	start, l := clock.Now(), &ownSessions{clock: clock}
+	start, l := clock.Now(), NewTracker(clock)
 	frame := func(fields ...int32) []byte {
 		data, _ := binary.Append(nil, binary.BigEndian, append([]int32{int32(4 * len(fields))}, fields...))
 		return data
 	}
-	ask := func(c *sessionConn, op int32) { // takes a second
+	ask := func(c *conn, op int32) { // takes a second
 		eachFrame(frame(1, op), c.request)
 		clock.Advance(time.Second)
 	}
-	answer := func(c *sessionConn, fields ...int32) {
+	answer := func(c *conn, fields ...int32) {
 		for _, b := range frame(fields...) {
 			c.in = eachFrame(append(c.in, b), c.reply)
 		}
 	}
-	connect := func(timeout, session int32) *sessionConn {
-		c := &sessionConn{link: l}
+	connect := func(timeout, session int32) *conn {
+		c := &conn{tracker: l}
 		ask(c, 0)
 		answer(c, 0, timeout, 0, session)
 		return c
 	}
+	half := func(timeout time.Duration) time.Duration { return timeout / 2 }
 	want := func(second time.Duration, why string) {
 		t.Helper()
-		if until, _ := l.session(); until.Sub(start) != second*time.Second+leaseKept(4*time.Second) {
+		if until := l.Until(half); until.Sub(start) != (second+2)*time.Second {
 			t.Errorf("%s: the session lasts until %v", why, until.Sub(start))
 		}
 	}

@@ -1,0 +1,98 @@
+package checker
+
+import (
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+)
+
+// allowance is time for which a correct lock may stay without a holder, beyond the grace of its scenario.
+type allowance struct {
+	cause string
+	// combine makes one length of several of this cause.
+	combine func(a, b time.Duration) time.Duration
+	// floor says that the length is a least bound, and no addition.
+	floor bool
+	// prolongs says that clients are still waiting meanwhile, so that the run goes on for as much longer.
+	prolongs bool
+	applies  func(*history.Header) bool // nil = to every lock
+}
+
+func longest(a, b time.Duration) time.Duration { return max(a, b) }
+func total(a, b time.Duration) time.Duration   { return a + b }
+
+// allowances is the only place that lengthens the liveness bound.
+var allowances = []allowance{
+	{cause: history.AllowTimeout, combine: longest, prolongs: true},
+	// One sleep is enough, because the retry then finds the faults gone.
+	{cause: history.AllowBackOff, combine: longest, prolongs: true},
+	{cause: history.AllowSetBack, combine: total},
+	// The grace of the suite, which user-supplied locks run, covers these messages already.
+	{cause: history.AllowOverdue, combine: longest, applies: func(h *history.Header) bool { return !h.Opaque }},
+	{cause: history.AllowHandshake, combine: longest, floor: true},
+}
+
+// Bounds are the limits in time that follow from a scenario's grace and a run's allowances.
+type Bounds struct {
+	// Liveness is Options.LivenessBound.
+	Liveness time.Duration
+	// Overtime is for how long a run goes on after its clients have stopped to begin calls, if one still waits.
+	Overtime time.Duration
+}
+
+// BoundsOf derives the bounds from a header with Checks, and from the history.Allowance events among events.
+func BoundsOf(h *history.Header, events []history.Event) Bounds {
+	lengths := make([]time.Duration, len(allowances))
+	for i := range events {
+		if e := &events[i]; e.F == history.Allowance {
+			if k := slices.IndexFunc(allowances, func(a allowance) bool { return a.cause == e.Command }); k >= 0 {
+				lengths[k] = allowances[k].combine(lengths[k], e.Wait)
+			}
+		}
+	}
+	b, floor := Bounds{h.Checks.Grace, h.Checks.Grace}, time.Duration(0)
+	if h.Opaque { // without the server's records, only a longer wait tells a stuck lock from bad luck
+		b.Overtime += h.Checks.Grace
+	}
+	for k, a := range allowances {
+		switch {
+		case a.applies != nil && !a.applies(h):
+		case a.floor:
+			floor = max(floor, lengths[k])
+		case a.prolongs:
+			b.Liveness, b.Overtime = b.Liveness+lengths[k], b.Overtime+lengths[k]
+		default:
+			b.Liveness += lengths[k]
+		}
+	}
+	b.Liveness = max(b.Liveness, floor)
+	return b
+}
+
+// RecordedOptions are the options with which the run that recorded a history checked it. They are zero for a history
+// that does not say, such as one that was recorded elsewhere.
+func RecordedOptions(h *history.History) Options {
+	c := h.Header.Checks
+	if c == nil {
+		return Options{}
+	}
+	options := Options{
+		Guarantees: Guarantees{
+			Reentrant: c.Reentrant, Fenced: c.Fenced, Leased: c.Leased, Fair: c.Fair, NotifiesLoss: c.NotifiesLoss,
+			Renewed: h.Header.Renews,
+		},
+		LivenessBound: BoundsOf(&h.Header, h.Events).Liveness, Margin: c.Margin,
+	}
+	if h.Header.Opaque {
+		options.Properties = slices.DeleteFunc(ClientProperties(), func(p Property) bool {
+			return p == Order && sharesSessions(&h.Header)
+		})
+	}
+	return options
+}
+
+// sharesSessions reports whether nothing tells whose place in a queue a node is.
+func sharesSessions(h *history.Header) bool {
+	return h.Opaque && h.Checks != nil && h.Checks.SharedSessions
+}

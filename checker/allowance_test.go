@@ -1,0 +1,43 @@
+package checker
+
+import (
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+)
+
+func TestBoundsFollowFromAllowances(t *testing.T) {
+	const s = time.Second
+	type allowed struct {
+		cause  string
+		length time.Duration
+	}
+	for name, c := range map[string]struct {
+		opaque bool
+		events []allowed
+		want   Bounds
+	}{
+		"none":                 {want: Bounds{5 * s, 5 * s}},
+		"a user-supplied lock": {opaque: true, want: Bounds{5 * s, 10 * s}},
+		"the longest timeout and backoff": {
+			events: []allowed{{history.AllowTimeout, s}, {history.AllowTimeout, 3 * s}, {history.AllowBackOff, 2 * s}},
+			want:   Bounds{10 * s, 10 * s},
+		},
+		"steps back add up": {
+			events: []allowed{{history.AllowSetBack, s}, {history.AllowSetBack, 2 * s}}, want: Bounds{8 * s, 5 * s},
+		},
+		"an overdue message":      {events: []allowed{{history.AllowOverdue, s}}, want: Bounds{6 * s, 5 * s}},
+		"the suite covers it":     {opaque: true, events: []allowed{{history.AllowOverdue, s}}, want: Bounds{5 * s, 10 * s}},
+		"a floor above the bound": {events: []allowed{{history.AllowHandshake, 9 * s}}, want: Bounds{9 * s, 5 * s}},
+		"a floor below it":        {events: []allowed{{history.AllowHandshake, s}}, want: Bounds{5 * s, 5 * s}},
+	} {
+		var events []history.Event
+		for _, a := range c.events {
+			events = append(events, history.Event{F: history.Allowance, Command: a.cause, Wait: a.length})
+		}
+		if got := BoundsOf(&history.Header{Opaque: c.opaque, Checks: &history.Checks{Grace: 5 * s}}, events); got != c.want {
+			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
+		}
+	}
+}

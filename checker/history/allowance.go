@@ -1,0 +1,32 @@
+package history
+
+import "time"
+
+// Allowance is the F of an event (ProcessFault) that adds to the liveness bound. Command is its cause, and Wait its
+// length.
+const Allowance = "allowance"
+
+// The causes of allowances.
+const (
+	AllowTimeout   = "timeout"        // a read on a half-open connection has a long timeout
+	AllowBackOff   = "backoff"        // a client library slept before a retry
+	AllowSetBack   = "clock-set-back" // a server's clock was set back, so its leases last longer
+	AllowOverdue   = "overdue"        // a delayed ZooKeeper message can arrive after the heal
+	AllowHandshake = "handshake"      // a ZooKeeper client may wait for a lost handshake
+)
+
+// Checks says how the run that recorded a history checked it.
+type Checks struct {
+	// Grace is the liveness bound without allowances.
+	Grace time.Duration `json:"grace"`
+	// Margin is by how much a lease may end early; 0 = the default.
+	Margin time.Duration `json:"margin,omitzero"`
+
+	Reentrant    bool `json:"reentrant,omitzero"`
+	Fenced       bool `json:"fenced,omitzero"`
+	Leased       bool `json:"leased,omitzero"`
+	Fair         bool `json:"fair,omitzero"`
+	NotifiesLoss bool `json:"notifies_loss,omitzero"`
+	// SharedSessions says that threads share a ZooKeeper session, and that nothing tells whose place a node is.
+	SharedSessions bool `json:"shared_sessions,omitzero"`
+}

@@ -1,0 +1,92 @@
+// Package requests is the request log of a run. It ties each request to the call of the lock that it was sent for.
+//
+// A goroutine carries the call that started it (see sim.Process.Work), so most requests name their call. The others
+// come from a goroutine of a client library, and belong to the call that their machine is in.
+package requests
+
+import (
+	"sync/atomic"
+	"time"
+
+	"github.com/picklock-dev/picklock/faults"
+)
+
+// Thread is a thread of a client machine. Begin, Keep and Latest are for its own goroutine, the fields for the engine's.
+type Thread struct {
+	Process int // its number in the history
+	Machine string
+	Clock   func() time.Time
+	// Holds says that it relies on a hold, Dead that its machine has crashed.
+	Holds, Dead bool
+
+	latest, won atomic.Pointer[Call]
+}
+
+// Begin starts a call. Nested is a re-acquire or an inner release.
+func (t *Thread) Begin(kind faults.Call, nested bool) *Call {
+	c := &Call{Thread: t, Kind: kind, Nested: nested}
+	t.latest.Store(c)
+	return c
+}
+
+// Latest is the thread's latest call; nil before the first.
+func (t *Thread) Latest() *Call { return t.latest.Load() }
+
+// Keep says that the latest call has begun a hold.
+func (t *Thread) Keep() { t.won.Store(t.Latest()) }
+
+// Call is one call of a thread to its lock. Its fields after Nested are the engine's.
+type Call struct {
+	Thread *Thread
+	Kind   faults.Call
+	Nested bool
+	// Index is that of its invocation in the history.
+	Index int64
+	// Requests counts those that it sent before it returned.
+	Requests int64
+	// Winner is the place of the last of them that changed the server's data.
+	Winner int64
+
+	returned  atomic.Bool
+	atServer  []serverCount
+	late      int  // requests sent after it returned
+	delegated bool // its requests come from the goroutine of the acquire
+
+	// When the latest request left, and the latest that changed the server's data, on the clock of the machine.
+	Sent, Changed atomic.Pointer[time.Time]
+}
+
+type serverCount struct {
+	server   string
+	requests int64
+}
+
+// Return ends the call. What its goroutines send from now on is a renewal or a cleanup.
+func (c *Call) Return() { c.returned.Store(true) }
+
+func (c *Call) open() bool { return c != nil && !c.returned.Load() }
+
+// count counts a request to a server, and returns how many that makes.
+func (c *Call) count(server string) int64 {
+	for i := range c.atServer {
+		if at := &c.atServer[i]; at.server == server {
+			at.requests++
+			return at.requests
+		}
+	}
+	c.atServer = append(c.atServer, serverCount{server, 1})
+	return 1
+}
+
+// role tells the roles of nested calls from those of outer ones.
+func (c *Call) role() faults.Call {
+	switch {
+	case c.Kind == faults.Acquire && c.Nested:
+		return faults.Reentry
+	case c.Kind == faults.Release && c.Nested:
+		return faults.InnerRelease
+	case c.Kind == faults.Release:
+		return faults.OuterRelease
+	}
+	return c.Kind
+}

@@ -1,0 +1,158 @@
+package requests
+
+import (
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/faults"
+)
+
+// Message is a request as it leaves its machine.
+type Message struct {
+	Conn           uint64
+	Client, Server string
+	Left           time.Duration // simulated time
+	// Purpose is what the sending goroutine works for, see sim.Message.
+	Purpose any
+	// Housekeeping says that client libraries or replicas send it by themselves, ToResource that it is for the protected
+	// resource.
+	Housekeeping, ToResource bool
+}
+
+// Request is an entry of the log.
+type Request struct {
+	Client, Server string
+	Left           time.Duration
+	// Call is nil if nobody knows.
+	Call *Call
+	// Role is what the triggers of faults call the request; 0 for housekeeping.
+	Role faults.Call
+	// Place and AtServer number it among the requests of its call, from 1; 0 = it was sent after the call returned.
+	Place, AtServer int64
+	// Sent is Left on the clock of the machine, if there is a Call.
+	Sent time.Time
+}
+
+// Log follows the requests of one run, on the engine's goroutine. The zero value is an empty log.
+type Log struct {
+	// Keeps says that All is wanted. A long run sends millions of requests.
+	Keeps bool
+	// All are the requests in the order in which they left.
+	All []Request
+
+	threads map[string][]*Thread // of the present incarnations
+	conns   map[uint64]*connection
+}
+
+// connection delivers requests in order.
+type connection struct {
+	underWay []Request
+	arrived  Request // the latest
+}
+
+// Boot gives a machine its threads, in place of those of an earlier incarnation.
+func (l *Log) Boot(machine string, threads []*Thread) {
+	if l.threads == nil {
+		l.threads = map[string][]*Thread{}
+	}
+	l.threads[machine] = threads
+}
+
+// Send logs a request.
+func (l *Log) Send(m Message) Request {
+	r := Request{Client: m.Client, Server: m.Server, Left: m.Left}
+	if !m.Housekeeping {
+		l.attribute(&r, m)
+		c := l.connection(m.Conn)
+		c.underWay = append(c.underWay, r)
+	}
+	if l.Keeps {
+		l.All = append(l.All, r)
+	}
+	return r
+}
+
+func (l *Log) attribute(r *Request, m Message) {
+	if m.ToResource {
+		r.Role = faults.Write
+		return
+	}
+	if call := l.callOf(m); call != nil && !call.Thread.Dead {
+		r.Call, r.Sent = call, call.Thread.Clock()
+		if call.open() {
+			call.Requests++
+			r.Role, r.Place, r.AtServer = call.role(), call.Requests, call.count(m.Server)
+			return
+		}
+		call.late++
+	}
+	r.Role = faults.CleanUp
+	if slices.ContainsFunc(l.threads[m.Client], func(t *Thread) bool { return t.Holds }) {
+		r.Role = faults.Renewal
+	}
+}
+
+// mostLate is how many requests a call can leave to goroutines that outlive it. A goroutine that sends more is taken
+// for one of the client library, which that call happened to start. The triggers of released seeds count by this rule.
+const mostLate = 8
+
+// callOf is the call that a request is sent for; nil when nobody knows.
+func (l *Log) callOf(m Message) *Call {
+	call, named := m.Purpose.(*Call)
+	if named && call.Thread.won.Load() == call {
+		// A callback-style lock releases on the goroutine that acquired, while its Unlock only waits.
+		latest := call.Thread.Latest()
+		if latest.Kind == faults.Release && latest.open() && (latest.Requests == 0 || latest.delegated) {
+			latest.delegated = true
+			return latest
+		}
+	}
+	if named && call.late <= mostLate {
+		return call
+	}
+	for _, t := range l.threads[m.Client] {
+		if latest := t.Latest(); latest.open() {
+			return latest
+		}
+	}
+	return call
+}
+
+// Idle lists the open calls of a machine that have sent nothing themselves.
+func (l *Log) Idle(machine string) (calls []*Call) {
+	for _, t := range l.threads[machine] {
+		if latest := t.Latest(); latest.open() && latest.Requests == 0 {
+			calls = append(calls, latest)
+		}
+	}
+	return calls
+}
+
+// Arrive notes that the oldest request on a connection has reached its server. It is not for housekeeping.
+func (l *Log) Arrive(conn uint64) {
+	if c := l.connection(conn); len(c.underWay) > 0 {
+		c.arrived = c.underWay[0]
+		c.underWay = slices.Delete(c.underWay, 0, 1)
+	}
+}
+
+// Arrived is the latest request that a connection has delivered: the one that is executed, or answered.
+func (l *Log) Arrived(conn uint64) Request { return l.connection(conn).arrived }
+
+// Leaving is the request that was just sent on a connection.
+func (l *Log) Leaving(conn uint64) Request {
+	underWay := l.connection(conn).underWay
+	return underWay[len(underWay)-1]
+}
+
+func (l *Log) connection(conn uint64) *connection {
+	c := l.conns[conn]
+	if c == nil {
+		if l.conns == nil {
+			l.conns = map[uint64]*connection{}
+		}
+		c = &connection{}
+		l.conns[conn] = c
+	}
+	return c
+}

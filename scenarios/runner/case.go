@@ -1,0 +1,118 @@
+package runner
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/plan"
+	"github.com/picklock-dev/picklock/scenarios/internal/requests"
+	"github.com/picklock-dev/picklock/scenarios/strategy"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// testCase is a Setup with nothing left to draw or look up.
+type testCase struct {
+	setup       Setup
+	scenario    *scenarios.Scenario
+	entry       impl.Entry
+	policy      policy
+	expectation scenarios.Expectation
+	drawn       plan.Case // zero for a fixed plan
+	eventLimit  int
+	lockSlot    int // in a Redis Cluster, see findLockSlot
+}
+
+func newCase(setup Setup) (*testCase, error) {
+	entry, err := setup.Locks.lookup(setup.Implementation)
+	if err != nil {
+		return nil, err
+	}
+	if setup.Transport, err = ParseTransport(string(cmp.Or(setup.Transport, Direct))); err != nil {
+		return nil, err
+	}
+	if setup.Strategy == "" && !setup.FixedPlan && setup.Scenario.Strategy == strategy.Mixed {
+		setup.Strategy = strategy.Mixed
+	}
+	setup.Strategy = strategy.ForSeed(setup.Strategy, setup.Seed)
+	c := &testCase{setup: setup, scenario: setup.Scenario, entry: entry, policy: policyFor(&entry)}
+	c.setup.Transport = cmp.Or(c.policy.transport, setup.Transport)
+	c.expectation, _ = setup.Scenario.Expects(setup.Implementation)
+	if c.eventLimit, err = eventLimit(); err != nil {
+		return nil, err
+	}
+	if setup.Strategy != "" && setup.Decisions == nil && !setup.Everything {
+		if err := strategy.Check(setup.Strategy); err != nil {
+			return nil, err
+		}
+	}
+	if err := c.fits(); err != nil {
+		return nil, err
+	}
+	if setup.FixedPlan {
+		return c, faults.Validate(setup.Plan, c.scenario.Machines())
+	}
+	c.drawn = plan.Draw(c.scenario, c.expectation, setup.Seed, setup.Strategy)
+	c.setup.Plan = slices.Concat(setup.Plan, c.drawn.Faults)
+	return c, nil
+}
+
+// fits reports why the lock cannot run in the scenario.
+func (c *testCase) fits() error {
+	s, name := c.scenario, c.setup.Implementation
+	switch lacks := s.Lacks(c.entry.Guarantees); {
+	case c.entry.Backend != s.Server:
+		return fmt.Errorf("%s keeps its lock on %s and scenario %s has %s", name, c.entry.Backend, s.Name, s.Server)
+	case s.Servers > 1 && !c.entry.Servers:
+		return fmt.Errorf("%s keeps its lock on one server and scenario %s has %d", name, s.Name, s.Servers)
+	case lacks != "":
+		return fmt.Errorf("scenario %s needs a lock that declares %s, and %s does not", s.Name, lacks, c.entry.Name)
+	case c.entry.TimeServer && !s.TimeServer:
+		return fmt.Errorf("%s needs a time server and scenario %s has none", name, s.Name)
+	}
+	if err := c.entry.Validate(impl.Settings{Name: s.Lock, Lease: s.Lease, Knobs: c.expectation.Knobs}); err != nil {
+		return fmt.Errorf("scenario %s: %w", s.Name, err)
+	}
+	return nil
+}
+
+// rehearse completes the case with what only running the lock can show.
+func (c *testCase) rehearse(t *testing.T) (err error) {
+	if c.entry.Guarantees.Cluster {
+		if c.lockSlot, err = c.findLockSlot(t); err != nil {
+			return err
+		}
+	}
+	if c.setup.Plan.Winning() {
+		c.setup.Plan, err = c.foresee(t)
+	}
+	return err
+}
+
+// rehearsal makes a run of the case, with another plan, that is not checked.
+func (c *testCase) rehearsal(plan faults.Plan) *run {
+	ahead := *c
+	ahead.setup.Plan, ahead.setup.Trace, ahead.setup.BreakAt = plan, sim.HashOnly, nil
+	r := newRun(&ahead)
+	r.foresight = &foresight{plan: plan, sent: map[string][]requests.Request{}, won: map[string]int64{}}
+	return r
+}
+
+// schedule makes the schedule of a run; nil where messages take what is drawn.
+func (s *Setup) schedule() *strategy.Schedule {
+	switch {
+	case s.Everything:
+		schedule := strategy.Follow(s.Decisions)
+		schedule.Everything()
+		return schedule
+	case s.Decisions != nil:
+		return strategy.Follow(s.Decisions)
+	case s.Strategy == "":
+		return nil
+	}
+	return strategy.New(s.Strategy, s.Seed)
+}

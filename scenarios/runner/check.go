@@ -1,0 +1,60 @@
+package runner
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/scenarios/internal/warning"
+)
+
+// check gives a recording its verdicts. It runs nothing.
+func (c *testCase) check(rec *recording) *Outcome {
+	o := rec.outcome
+	if rec.unsupported != "" {
+		return rec.endUnsupported(rec.unsupported)
+	}
+	room.Store(int64(len(rec.history.Events)) * 5 / 4)
+	o.Timeline = checker.NewTimeline(rec.history)
+	if err := o.Timeline.Err; err != nil && o.Err == nil {
+		o.Err = fmt.Errorf("its history cannot be checked: %w", err)
+	}
+	if o.Err != nil {
+		return rec.endAborted()
+	}
+	o.Warned = warning.Probe(&warning.Recording{Scenario: c.scenario, Events: rec.history.Events, Requests: rec.requests})
+	o.Judging = checker.RecordedOptions(rec.history)
+	if e := c.setup.Explorer; e != nil {
+		o.Judging.Properties = e.Properties
+	}
+	o.Verdicts = withinWindow(c.scenario, o.Timeline.Check(o.Judging))
+	if i := slices.IndexFunc(o.Verdicts, func(v checker.Verdict) bool { return v.Disagreement }); i >= 0 {
+		o.Err = errors.New(o.Verdicts[i].Why)
+	}
+	if c.policy.explains(c.scenario) {
+		o.Mechanisms = mechanism.Find(o.Timeline, o.Verdicts)
+	}
+	return rec.endAborted()
+}
+
+// endUnsupported makes the result unknown, whatever the lock did with the error of a simulated server.
+func (rec *recording) endUnsupported(lacking string) *Outcome {
+	return rec.endWith(history.Event{F: history.Unsupported, Error: lacking})
+}
+
+// endWith checks the history again with a last event that explains why the run ended.
+func (rec *recording) endWith(e history.Event) *Outcome {
+	h, o := rec.history, rec.outcome
+	e.Index, e.Process, e.Type, e.Key = 1, history.ProcessFault, history.Info, h.Header.Lock
+	if n := len(h.Events); n > 0 {
+		e.Index, e.Time = h.Events[n-1].Index+1, max(e.Time, h.Events[n-1].Time)
+	}
+	h.Events = append(h.Events, e)
+	o.Err, o.Leaks, o.Mechanisms = nil, nil, nil
+	o.Timeline = checker.NewTimeline(h)
+	o.Verdicts = o.Timeline.Check(o.Judging)
+	return o
+}

@@ -1,0 +1,230 @@
+package runner
+
+import (
+	"cmp"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/observer"
+	"github.com/picklock-dev/picklock/scenarios/internal/requests"
+	"github.com/picklock-dev/picklock/scenarios/strategy"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// preparation is when machines connect before simulated time 0.
+const preparation = time.Second
+
+// run executes a case and records what happens.
+type run struct {
+	testCase
+	crew
+
+	world      *sim.World
+	backend    backend
+	timeServer *timeService
+	injector   *faults.Injector
+	schedule   *strategy.Schedule // nil = messages take what is drawn
+	marks      *strategy.Marks
+	memory     *memory            // nil without an Explorer
+	foresight  *foresight         // nil but in a rehearsal
+	observer   *observer.Observer // nil without a full trace
+	window     window
+	settling   settling
+	// cancelsCalls says that a fault of the plan ends calls.
+	cancelsCalls bool
+
+	recorder  *recorder
+	recording recording
+}
+
+// recording is all that a run leaves for its check.
+type recording struct {
+	history  *history.History
+	requests []requests.Request // in a scenario with a Warning
+	blocked  []lockcode.Blocked
+	// unsupported names what a simulated server lacked, if that ended the run.
+	unsupported string
+	// outcome has what is reported as it was recorded.
+	outcome *Outcome
+}
+
+func newRun(c *testCase) *run {
+	r := &run{testCase: *c, schedule: c.setup.schedule(), marks: strategy.NewMarks(), recorder: &recorder{}}
+	r.generations, r.recording.outcome = map[string]int{}, &Outcome{}
+	r.cancelsCalls = cancelsCalls(c.setup.Plan)
+	if r.backend = (&redises{run: r}); c.scenario.Server == scenarios.ZooKeeperMachine {
+		r.backend = &zooKeeper{run: r}
+	}
+	return r
+}
+
+// execute runs the world.
+func (r *run) execute(t *testing.T) *recording {
+	r.policy.seed(t, r.setup.Seed) // again for each rehearsal, or it would be another run
+	defer r.backend.prepare()()
+	config := sim.Config{
+		Seed: r.setup.Seed, Trace: r.setup.Trace, Latency: r.scenario.Latency, Preparation: preparation,
+		RuntimeTimers: r.setup.Transport == Wire, Taps: []sim.Tap{r.tap}, Contain: r.policy.contain,
+	}
+	if r.explore(&config); r.schedule != nil {
+		config.Scheduler = r.schedule
+	}
+	body := r.debuggable(&config)
+	result := sim.Run(t, config, body)
+	rec, o := &r.recording, r.recording.outcome
+	o.Plan, o.Origins, o.Swarmed, o.Targeted = r.setup.Plan, r.drawn.Templates, r.drawn.Swarmed, r.drawn.Targeted
+	o.Hash, o.Events, o.Trace, o.Output, o.Leaks = result.Hash, result.Events, result.Trace, result.Output, result.Leaks
+	o.Marks, o.Instrumented, o.Err = r.marks.Counts(), sim.Instrumented(), cmp.Or(result.Err, o.Err)
+	if r.injector != nil {
+		o.Strikes = r.injector.Strikes()
+	}
+	r.measureLoad(o)
+	r.backend.finish()
+	rec.history, rec.requests, rec.blocked = &r.recorder.history, r.recorder.log.All, result.Blocked
+	return rec
+}
+
+// fail ends the run with an error, unless it has one.
+func (r *run) fail(err error) { r.recording.outcome.Err = cmp.Or(r.recording.outcome.Err, err) }
+
+// over reports whether the run is to be ended before its time.
+func (r *run) over() bool {
+	r.enforceEventLimit()
+	return r.recording.outcome.Err != nil || r.recording.unsupported != "" || r.foresight != nil && r.foresight.found ||
+		r.schedule.GivenUp() || r.window.closed(r)
+}
+
+// play runs the world from the first machine to the last event.
+func (r *run) play(w *sim.World) {
+	r.world = w
+	if r.schedule != nil {
+		r.schedule.Enter(w, r.marks)
+	}
+	defer r.observe()()
+	r.build()
+	r.injector = faults.NewInjector(w, r.setup.Plan, faults.InjectorOptions{
+		Role: r.role, Call: r.roleOf, BeforeRestart: r.beforeRestart, Act: r.act,
+		FailScript: r.backend.failScript,
+		Struck:     r.struck,
+	})
+	if r.injector.FollowsLeases() {
+		r.recorder.injector = r.injector
+	}
+	w.At(0, func() {
+		for _, c := range r.clients {
+			c.process.Go("program", c.main)
+		}
+	})
+	w.At(r.scenario.Heal, r.heal)
+	done := func() bool { return r.over() || r.unfinished == 0 && w.Now() >= r.scenario.Heal }
+	end := r.scenario.Until + r.scenario.Grace
+	w.RunUntil(end, done)
+	for !done() && end < r.scenario.Until+r.bounds().Overtime {
+		end = r.scenario.Until + r.bounds().Overtime
+		w.RunUntil(end, done)
+	}
+	r.endWorkload()
+	// What is still on its way when the last program has ended arrives: a write that was sent under a hold may be
+	// executed long after.
+	w.RunUntil(r.scenario.Until+r.scenario.Grace, r.over)
+	r.recorder.closed = true
+	if r.schedule != nil {
+		r.recording.outcome.Decisions = r.schedule.Decisions()
+	}
+}
+
+func (r *run) heal() {
+	r.injector.Heal()
+	for _, c := range r.clients {
+		r.recorder.allow(history.AllowTimeout, c.node.Hangs()-clientTimeout)
+	}
+	r.recorder.phase(history.Healed)
+	for _, c := range r.clients {
+		r.recorder.restate(c, otherRate)
+	}
+}
+
+// bounds follow from the allowances so far.
+func (r *run) bounds() checker.Bounds {
+	backOff := history.Event{F: history.Allowance, Command: history.AllowBackOff, Wait: r.backOff()}
+	return checker.BoundsOf(&r.recorder.history.Header, append(slices.Clip(r.recorder.allowances), backOff))
+}
+
+// backOff is the longest sleep of a client library before a retry, after the heal.
+func (r *run) backOff() (longest time.Duration) {
+	for _, c := range r.clients {
+		longest = max(longest, sim.Proxy{Process: c.process}.LongestBackOff(r.scenario.Heal))
+	}
+	return longest
+}
+
+func (r *run) endWorkload() {
+	r.recorder.lookAgain()
+	r.recorder.allow(history.AllowBackOff, r.backOff())
+	for _, e := range r.recorder.allowances {
+		r.recorder.add(e)
+	}
+	r.recorder.phase(history.WorkloadEnd)
+	r.recording.outcome.End = r.world.Now()
+}
+
+// build adds the machines.
+func (r *run) build() {
+	w, s := r.world, r.scenario
+	*r.recorder = recorder{
+		world: w, marks: r.marks, lock: s.Lock, clients: map[uint64]*client{}, tokens: map[string]*client{},
+		holds: map[*client]belief{}, calls: map[int]*lockCall{}, memory: r.memory,
+		history: history.History{Header: r.header(), Events: make([]history.Event, 0, room.Load())},
+		log:     requests.Log{Keeps: s.Warning != ""},
+	}
+	r.backend.build()
+	if s.TimeServer {
+		r.timeServer = &timeService{}
+		r.timeServer.node = w.NewNode(sim.NodeConfig{Name: scenarios.TimeServerMachine, Service: r.timeServer})
+		if r.entry.TimeServer {
+			r.recorder.timeServer = r.timeServer.node
+		}
+	}
+	w.NewNode(sim.NodeConfig{Name: scenarios.StoreMachine, Service: &storeService{applied: r.recorder.applied}})
+	var nodes []*sim.Node
+	for i := 1; i <= s.Clients; i++ {
+		nodes = append(nodes, r.addClient(i))
+	}
+	// Only now, since a client library may dial at once, from a goroutine of its own: the world must have all machines.
+	for i, node := range nodes {
+		for _, c := range r.boot(node, i+1) {
+			c.process.Go("connect", c.connect)
+		}
+	}
+}
+
+func (c *testCase) header() history.Header {
+	plan := make([]string, len(c.setup.Plan))
+	for i, fault := range c.setup.Plan {
+		plan[i] = fault.String()
+	}
+	g := c.entry.Guarantees
+	return history.Header{
+		Scenario: c.scenario.Name, Implementation: c.setup.Implementation, Seed: c.setup.Seed,
+		Transport: string(c.setup.Transport), Lock: c.scenario.Lock, Resource: scenarios.StoreMachine,
+		Lease: c.scenario.Lease, Plan: plan, Permits: c.permits(),
+		Opaque: c.policy.opaque, Renews: g.Renewed, Replicated: g.Replicated,
+		Checks: &history.Checks{
+			Grace: c.scenario.Grace, Reentrant: g.Reentrant, Fenced: g.Fenced, Leased: g.Leased, Fair: g.Fair,
+			NotifiesLoss: g.NotifiesLoss,
+		},
+	}
+}
+
+func (r *run) timeServerAddress() string {
+	if r.timeServer == nil {
+		return ""
+	}
+	return scenarios.TimeServerMachine + ":9999"
+}
