@@ -40,6 +40,21 @@ func (h *huntCommand) checkExhaustive(cmd *cobra.Command) error {
 	return nil
 }
 
+// exhaustive shows the share of sampled states that is explored. That grows too unevenly to predict the time left.
+func (p *progress) exhaustive(now exhaustive.Progress) {
+	state := fmt.Sprintf("%d runs, %d states", now.Runs, now.States)
+	switch {
+	case now.Checked > 0:
+		p.show(p.bar(float64(now.Checked)/float64(now.Checks)) +
+			fmt.Sprintf("cross-check %d of %d", now.Checked, now.Checks))
+	case now.Sampled > 0:
+		share := float64(now.Covered) / float64(now.Sampled)
+		p.show(p.bar(share) + fmt.Sprintf("%s, %d %% of a sample", state, int(100*share)))
+	default:
+		p.show(state)
+	}
+}
+
 // exhaust searches the campaign's scenario exhaustively and reports the first violation.
 func (h *huntCommand) exhaust(cmd *cobra.Command, c *campaign.Campaign) error {
 	ctx, out, p := cmd.Context(), cmd.OutOrStdout(), newProgress(cmd.ErrOrStderr(), "searching")
@@ -51,7 +66,7 @@ func (h *huntCommand) exhaust(cmd *cobra.Command, c *campaign.Campaign) error {
 	x := &exhaustive.Search{
 		Scenario: c.Scenarios[0], Implementation: c.Implementations[0], Transport: c.Transport, All: h.all,
 		Wanted:   runner.Wanted{Property: checker.Property(h.property), Mechanism: h.mechanism},
-		Progress: func(runs, states int) { p.show(fmt.Sprintf("%d runs, %d states", runs, states)) },
+		Progress: p.exhaustive,
 	}
 	if cmd.Flags().Changed("deviations") {
 		x.Bound = &h.deviations
@@ -70,7 +85,7 @@ func (h *huntCommand) exhaust(cmd *cobra.Command, c *campaign.Campaign) error {
 	case r.Complete():
 		say("complete after %s: %s never violates %s in %s, with %s", size, x.Implementation, r.Properties,
 			x.Scenario.Name, r.Schedules)
-		say("cross-check: random runs reached %s, all of them explored", quantity.Plural(r.Walked, "state"))
+		say("cross-check: random walks reached %d of these states, and no other", r.Walked)
 		say("the lock's random backoff was not enumerated; only the cross-check varied it")
 		return nil
 	case r.Found == nil && r.Doubt != "":

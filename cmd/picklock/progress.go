@@ -89,10 +89,15 @@ func (p *progress) count(done, all int, unit string, details ...string) {
 		}
 		state += fmt.Sprintf(", %v left", time.Duration(max(math.Ceil(left), 0))*time.Second)
 	}
-	if p.columns > 0 {
-		state = fmt.Sprintf("[%-*s] %s", barWidth, strings.Repeat("=", int(min(share, 1)*barWidth)), state)
+	p.show(p.bar(share) + strings.Join(append([]string{state}, details...), ", "))
+}
+
+// bar draws a share on a terminal, and nothing elsewhere.
+func (p *progress) bar(share float64) string {
+	if p.columns == 0 {
+		return ""
 	}
-	p.show(strings.Join(append([]string{state}, details...), ", "))
+	return fmt.Sprintf("[%-*s] ", barWidth, strings.Repeat("=", int(min(share, 1)*barWidth)))
 }
 
 // end erases the bar.

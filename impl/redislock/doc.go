@@ -7,8 +7,8 @@
 //   - [PubSub], "redis/pubsub": the same, with waiters that listen to a channel instead of asking again and again.
 //   - [Redlock], "redis/redlock": the key on a majority of several independent servers.
 //
-// FAULTS.md numbers the faults of the first two, and what the last two must not do; testdata/interleavings plays most of
-// them, and what the others make of the same moments.
+// FAULTS.md numbers the faults of the first two, and what the last two must not do; testdata/interleavings plays most
+// of them, and what the others make of the same moments.
 //
 // [Entries] is what the catalogue is told of them. [Record] is the value that GetSet and Repaired keep on the server.
 // [FromGoRedis] makes a go-redis client serve any of them:

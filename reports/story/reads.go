@@ -10,8 +10,8 @@ import (
 )
 
 // keepDecidingReads makes the reads vital on which a vital outcome rests: the one before a blind write to the same key,
-// and the last one of an acquire that succeeded on it. Such a read looks like the polling before it, and would be folded
-// into that. Steps[i] is the step of entries[i].
+// and the last one of an acquire that succeeded on it. Such a read looks like the polling before it, and would be
+// folded into that. Steps[i] is the step of entries[i].
 func (d *dataLog) keepDecidingReads(entries []*entry, steps []ranked) {
 	latest := map[int]int{} // request, by call
 	for i, e := range entries {

@@ -1,7 +1,7 @@
 name: small-dead-record
 about: >
   A holder crashes, and two clients request the lock shortly before its lease expires.
-  Small enough for an exhaustive search.
+  An exhaustive search finds the race here; for one that completes, use small-race.
 lock: {name: job, lease: 100ms}
 clients: 3
 network: 1ms..5ms

@@ -30,8 +30,11 @@ func TestCausesOfTheClassicLock(t *testing.T) {
 		{"server ahead", hold, "clock redis offset +1s", nil, false},
 		{
 			"late GETSET",
-			"  c1: [lock, work 1s, unlock]\n  c2: [wait 300ms, lock for 1s, work 150ms, unlock]\n  c3: [wait 210ms, lock for 1s, unlock]\n",
-			"crash c1 at 10ms\n  pause c3 for 120ms on c3 before GETSET #1", []string{"R3"}, true,
+			"  c1: [lock, work 1s, unlock]\n  c2: [wait 300ms, lock for 1s, work 150ms, unlock]\n" +
+				"  c3: [wait 210ms, lock for 1s, unlock]\n",
+			"crash c1 at 10ms\n  pause c3 for 120ms on c3 before GETSET #1",
+			[]string{"R3"},
+			true,
 		},
 	} {
 		s, err := scenarios.Parse("classic.yaml", []byte("name: classic\nlock: {name: job, lease: 200ms}\nclients: 3\n"+

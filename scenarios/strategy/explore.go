@@ -21,10 +21,13 @@ type Explorer struct {
 	leads   map[uint64]uint64 // the state that follows a step, which is a state and a choice
 	step    uint64            // the latest one; 0 = none yet
 	walk    *sim.Stream       // not nil during a random walk
+	walked  map[uint64]bool   // the states that walks have reached
+	sample  map[uint64]bool   // the states that walks reached before the search began
+	covered int               // of the sample
 
 	Runs int // including abandoned ones
-	// Met counts the states that random walks reached. Unknown counts those that contradict the search: they were not
-	// visited, or the same step had led elsewhere.
+	// Met counts the distinct states that random walks reached after the search. Unknown counts the visits that contradict
+	// the search: the state was not visited, or the same step had led elsewhere.
 	Met, Unknown int
 	// Narrowed says that only the smallest value of some range was tried.
 	Narrowed bool
@@ -45,24 +48,32 @@ type choice struct {
 
 // NewExplorer returns an explorer without a bound.
 func NewExplorer() *Explorer {
-	return &Explorer{Bound: -1, visited: map[uint64]int{}, leads: map[uint64]uint64{}}
+	return &Explorer{
+		Bound: -1, visited: map[uint64]int{}, leads: map[uint64]uint64{}, walked: map[uint64]bool{},
+		sample: map[uint64]bool{},
+	}
 }
 
 // States returns the number of visited states.
 func (e *Explorer) States() int { return len(e.visited) }
+
+// Coverage estimates the progress of the search: of the states that walks reached before it began, how many it has
+// visited. The size of the whole is not known before the end.
+func (e *Explorer) Coverage() (visited, sampled int) { return e.covered, len(e.sample) }
 
 // Next prepares the next run. It returns false when none is left.
 func (e *Explorer) Next() bool {
 	if e.begun && !e.advance() {
 		return false
 	}
-	e.begun = true
+	e.begun, e.walk = true, nil
 	e.at, e.step, e.spent, e.givenUp = 0, 0, 0, false
 	e.Runs++
 	return true
 }
 
-// Walk makes the next run a random one that is never abandoned. Call it after Next has returned false.
+// Walk makes the next run a random one that is never abandoned. After Next has returned false it tests the search.
+// Before the first Next it samples states for Coverage.
 func (e *Explorer) Walk(seed uint64) {
 	e.walk, e.at, e.step, e.givenUp = sim.NewStream(seed, "strategy/walk"), 0, 0, false
 }
@@ -121,8 +132,12 @@ func (e *Explorer) choose(ways int, state func() uint64) int {
 func (e *Explorer) come(state uint64) bool {
 	before, stepped := e.leads[e.step]
 	spent, known := e.visited[state]
-	if e.walk != nil {
-		e.Met++
+	if e.walk != nil && !e.begun {
+		e.sample[state] = true
+		return true
+	} else if e.walk != nil {
+		e.walked[state] = true
+		e.Met = len(e.walked)
 		if !known || stepped && before != state {
 			e.Unknown++
 		}
@@ -133,6 +148,9 @@ func (e *Explorer) come(state uint64) bool {
 	}
 	if known && spent <= e.spent {
 		return false
+	}
+	if !known && e.sample[state] {
+		e.covered++
 	}
 	e.visited[state] = e.spent
 	return true

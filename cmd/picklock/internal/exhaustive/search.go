@@ -23,6 +23,8 @@ const (
 	defaultBound = 3
 	// crossChecks is the number of random walks, and of ordinary seeds, that test a search without a violation.
 	crossChecks = 500
+	// sampleWalks is the number of random walks whose states measure the progress of a search.
+	sampleWalks = 50
 	// maxStates limits memory use.
 	maxStates = 10_000_000
 )
@@ -33,16 +35,25 @@ type Search struct {
 	Implementation string
 	Transport      runner.Transport
 	Wanted         runner.Wanted
-	Bound          *int // on deviations; nil = none where a complete search is possible
-	All            bool // continue after a violation
-	Progress       func(runs, states int)
+	Bound          *int           // on deviations; nil = none where a complete search is possible
+	All            bool           // continue after a violation
+	Progress       func(Progress) // may be nil
+}
+
+// Progress is the state of a running search.
+type Progress struct {
+	Runs, States int
+	// Of Sampled states from random walks, Covered have been explored. Both are 0 for a search that will not reach all.
+	Covered, Sampled int
+	// Checked counts the finished cross-checks, of Checks; they follow the search.
+	Checked, Checks int
 }
 
 // Result is the result of a search.
 type Result struct {
 	Schedules, Properties    string // what was explored and checked
 	Runs, States, Violations int
-	Walked                   int // states that random walks reached
+	Walked                   int // distinct states that random walks reached
 	// Found replays the first violation, which Wanted describes. Missed says that only a cross-check found it.
 	Found  *runner.Setup
 	Wanted runner.Wanted
@@ -73,6 +84,9 @@ func (x *Search) Run(ctx context.Context) (*Result, error) {
 	setup := runner.Setup{
 		Scenario: model, Implementation: x.Implementation, Transport: x.Transport, Seed: 1, Explorer: e, FixedPlan: true,
 	}
+	if err := x.sample(setup); err != nil {
+		return nil, err
+	}
 	for (r.Found == nil || x.All) && e.Next() {
 		if ctx.Err() != nil || r.States > maxStates {
 			r.Doubt = "the search was stopped by its budget, an interrupt or its limit of states"
@@ -81,9 +95,8 @@ func (x *Search) Run(ctx context.Context) (*Result, error) {
 		if err := x.try(setup, r); err != nil {
 			return nil, fmt.Errorf("run %d of the exhaustive search: %w", e.Runs, err)
 		}
-		if r.Runs, r.States = e.Runs, e.States(); x.Progress != nil {
-			x.Progress(r.Runs, r.States)
-		}
+		r.Runs, r.States = e.Runs, e.States()
+		x.report(e, 0)
 	}
 	switch bound := "at most " + quantity.Plural(e.Bound, "deviation"); {
 	case r.Found != nil:
@@ -100,6 +113,25 @@ func (x *Search) Run(ctx context.Context) (*Result, error) {
 		r.Doubt = "the scenario has ranges of durations, of which only the lower end was tried"
 	}
 	return r, x.crossCheck(ctx, setup, r)
+}
+
+// sample makes the walks by which the progress of an unbounded search is measured.
+func (x *Search) sample(walk runner.Setup) error {
+	for seed := uint64(1); seed <= sampleWalks && x.Progress != nil && walk.Explorer.Bound < 0; seed++ {
+		walk.Explorer.Walk(seed)
+		if err := x.try(walk, &Result{}); err != nil {
+			return fmt.Errorf("a random walk before the exhaustive search: %w", err)
+		}
+	}
+	return nil
+}
+
+func (x *Search) report(e *strategy.Explorer, checked int) {
+	if x.Progress != nil {
+		p := Progress{Runs: e.Runs, States: e.States(), Checked: checked, Checks: crossChecks}
+		p.Covered, p.Sampled = e.Coverage()
+		x.Progress(p)
+	}
 }
 
 // try makes one run and records its violation.
@@ -164,6 +196,7 @@ func (x *Search) crossCheck(ctx context.Context, walk runner.Setup, r *Result) e
 		if r.Walked, r.Missed = e.Met, r.Found != nil; e.Unknown > 0 {
 			r.Doubt = "a random run reached an unexplored state: the lock keeps more state than the search assumes"
 		}
+		x.report(e, i+1)
 	}
 	return nil
 }

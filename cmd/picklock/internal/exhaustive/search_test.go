@@ -151,9 +151,13 @@ func TestCorrectLocksAreComplete(t *testing.T) {
 		cases = append(cases, [2]string{tiny, "redis/getset-repaired"}, [2]string{tinyZooKeeper, "zk/fair-repaired"})
 	}
 	for _, c := range cases {
-		r := run(t, Search{Scenario: world(t, c[0]), Implementation: c[1]})
-		if t.Logf("%s: %d runs", c[1], r.Runs); !r.Complete() || r.Walked < crossChecks || r.States < 100 {
+		var last Progress
+		r := run(t, Search{Scenario: world(t, c[0]), Implementation: c[1], Progress: func(p Progress) { last = p }})
+		if t.Logf("%s: %d runs", c[1], r.Runs); !r.Complete() || r.Walked < 50 || r.Walked > r.States || r.States < 100 {
 			t.Errorf("%s: %+v", c[1], r)
+		}
+		if last.Sampled == 0 || last.Covered != last.Sampled || last.Checked != last.Checks || last.States != r.States {
+			t.Errorf("%s: the progress ends at %+v", c[1], last)
 		}
 	}
 }
