@@ -1,8 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -33,27 +35,28 @@ type envelopeCommand struct {
 func newEnvelope(in *lockSource) *cobra.Command {
 	e := &envelopeCommand{flags: searchFlags{in: in}}
 	cmd := &cobra.Command{
-		Use:   "envelope SCENARIO --vary QUANTITY --from A --to B",
+		Use:   "envelope SCENARIO --vary QUANTITY=FROM,TO",
 		Short: "Find the smallest fault that breaks a lock",
 		Long: `Envelope bisects one number of a scenario. It prints the largest value at which
-the property held in every seed and the smallest at which a seed violated it,
-saves both runs, and plots all values that it tried.
+the property held in every seed, the smallest at which a seed violated it, and
+the failure rate that so many seeds can miss. It saves both runs, and plots all
+values that it tried.
 
-A QUANTITY is a fault with ? for its number, such as "pause c1 for ? at 2s". It
-replaces the scenario's fault of the same kind, machine and trigger, or is
-added. Short names are "skew NODE", "drift NODE", "pause NODE", "lease" and
-"latency".
+A QUANTITY is any that "picklock sweep" varies: lease, latency, work, think,
+clients, a numeric option of the lock, "skew NODE", "drift NODE", "pause NODE",
+or a fault with ? for its number, such as "pause c1 for ? at 2s". The ends of
+its range follow it, or are given as --from and --to.
 
-With two quantities, each with its --from and --to, envelope runs all seeds for
-every pair of values and draws a phase diagram.
+With two quantities, envelope runs all seeds for every pair of values and draws
+a phase diagram.
 
 Exit codes:
   0   the search has an answer
   2   there are several thresholds, or the property was not exercised`,
 		Example: `  picklock envelope envelope-clock --impl redis/getset \
-      --vary 'clock timeserver step +? at 1s' --from 0s --to 20s
+      --vary 'clock timeserver step +? at 1s=0s,20s'
   picklock envelope envelope-pause --impl 'redis/setnx-px!no-validity-check' \
-      --vary 'pause c1' --from 0s --to 2s --vary lease --from 1s --to 2s`,
+      --vary 'pause c1=0s,2s' --vary lease=1s,2s`,
 		Args: oneArgument("one scenario"),
 		RunE: e.run,
 	}
@@ -61,9 +64,9 @@ Exit codes:
 		"`lock` to test; see \"picklock list\"", "output `directory` (default "+outputFolder+"/SCENARIO/LOCK/envelope)")
 	e.figures.register(cmd)
 	flags := cmd.Flags()
-	flags.StringArrayVar(&e.vary, "vary", nil, "`quantity` to vary; give two for a phase diagram")
-	flags.StringArrayVar(&e.from, "from", nil, "smallest `value`, one for each --vary")
-	flags.StringArrayVar(&e.to, "to", nil, "largest `value`, one for each --vary")
+	flags.StringArrayVar(&e.vary, "vary", nil, "`quantity=from,to` to vary; give two for a phase diagram")
+	flags.StringArrayVar(&e.from, "from", nil, "smallest `value`, one for each --vary without =")
+	flags.StringArrayVar(&e.to, "to", nil, "largest `value`, one for each --vary without =")
 	flags.StringVar(&e.step, "step", "", "`resolution` of the bisection (default at most 1/10,000 of the range)")
 	flags.IntSliceVar(&e.points, "points", []int{11}, "`N` values per axis of a phase diagram, or N,M")
 	flags.StringVar(&e.paper, "paper", "", "`formula` of a predicted threshold to draw, such as 'lease - 496ms'")
@@ -114,9 +117,9 @@ func (e *envelopeCommand) axes(
 	if n := len(e.vary); n < 1 || n > 2 {
 		return nil, usage("want one --vary, or two for a phase diagram, not %d", n)
 	}
-	if len(e.from) != len(e.vary) || len(e.to) != len(e.vary) {
-		return nil, usage("want a --from and a --to for each --vary, not %d and %d for %d", len(e.from), len(e.to),
-			len(e.vary))
+	lock, err := e.flags.in.locks.Lookup(implementation)
+	if err = cmp.Or(err, e.splitRanges()); err != nil {
+		return nil, err
 	}
 	switch {
 	case len(e.points) > 2 || len(e.points) == 0:
@@ -128,7 +131,7 @@ func (e *envelopeCommand) axes(
 	}
 	var axes []envelope.Axis
 	for i, text := range e.vary {
-		m, err := envelope.ParseMagnitude(text, s, implementation)
+		m, err := envelope.ParseMagnitude(text, s, lock)
 		if err != nil {
 			return nil, usage("--%w", err)
 		}
@@ -154,6 +157,27 @@ func (e *envelopeCommand) axes(
 		axes = append(axes, axis)
 	}
 	return axes, nil
+}
+
+// splitRanges moves the ends of each QUANTITY=FROM,TO to their places among --from and --to.
+func (e *envelopeCommand) splitRanges() error {
+	bare := len(slices.DeleteFunc(slices.Clone(e.vary), func(text string) bool { return strings.Contains(text, "=") }))
+	if len(e.from) != bare || len(e.to) != bare {
+		return usage("want a --from and a --to for each --vary without =FROM,TO, not %d and %d for %d", len(e.from),
+			len(e.to), bare)
+	}
+	for i, text := range e.vary {
+		name, values, inline := strings.Cut(text, "=")
+		if !inline {
+			continue
+		}
+		ends := strings.Split(strings.ReplaceAll(values, " ", ""), ",")
+		if len(ends) != 2 || slices.Contains(ends, "") {
+			return usage("--vary %q: want the two ends of a range, such as lease=1s,10s; sweep takes a list", text)
+		}
+		e.vary[i], e.from, e.to = name, slices.Insert(e.from, i, ends[0]), slices.Insert(e.to, i, ends[1])
+	}
+	return nil
 }
 
 // parsePaper parses the predicted threshold of x as a linear function of y, such as "2*lease - 496ms".

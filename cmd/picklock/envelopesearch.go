@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"testing"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/envelope"
 	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/table"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -21,7 +23,7 @@ import (
 // bisect finds the threshold of one quantity and reports it.
 func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 	p := newProgress(cmd.ErrOrStderr(), "searching")
-	e.search.Progress = func(done, all int) { p.count(done, all, "value") }
+	e.search.Progress = p.runs
 	bound, err := e.search.Bisect(cmd.Context(), axis)
 	p.end()
 	if err := cmp.Or(interrupted(cmd), err); err != nil {
@@ -38,12 +40,12 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 	switch {
 	case bound.Held == nil:
 		fmt.Fprintf(out, "  already broken at the start of the range, %s\n", text(axis.From))
-	case bound.Held.Untested:
+	case bound.Held.Tested == 0:
 		fmt.Fprintf(out, "  unknown at %s: the property was not exercised, or no fault was injected\n",
 			text(bound.Held.Value))
 		code = exitUnknown
 	default:
-		fmt.Fprintf(out, "  holds up to %s, run it with: %s\n", text(bound.Held.Value), e.flags.in.again("replay", held))
+		fmt.Fprintf(out, "  held up to %s, run it with: %s\n", text(bound.Held.Value), e.flags.in.again("replay", held))
 	}
 	if b := bound.Broke; b != nil {
 		fmt.Fprintf(out, "  breaks from %s (seed %d), run it with: %s\n", text(b.Value), b.Seed,
@@ -55,13 +57,25 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 		fmt.Fprintf(out, "there are several thresholds, or too few seeds: no violation at %s\n", text(bound.Against[0].Value))
 		code = exitUnknown
 	}
+	sayConfidence(out, bound.Probes)
 	var probes []chart.Probe
 	for _, p := range bound.Probes {
-		probes = append(probes, chart.Probe{Value: p.Value, Seeds: p.Ran, Broke: p.Broke, Untested: p.Untested, Seed: p.Seed})
+		probes = append(probes, chart.Probe{
+			Value: p.Value, Seeds: p.Ran, Tested: p.Tested, Broke: p.Broke, Untested: p.Tested == 0, Seed: p.Seed,
+		})
 	}
 	return cmp.Or(e.figures.write(out, e.folder, envelopeName, func() (*chart.Figure, error) {
 		return chart.ThresholdPlot(e.subject(), phaseAxis(axis), probes)
 	}), exit(code))
+}
+
+// sayConfidence states how often a value may fail although none of its seeds did.
+func sayConfidence(out io.Writer, probes []*envelope.Probe) {
+	if seeds, rate := envelope.Confidence(probes); seeds > 0 {
+		table.Wrap(out, "", "  ", fmt.Sprintf("confidence: a value that held may still fail in up to %s of runs "+
+			"(95 %% Wilson interval, %s that exercised the property); more --seeds narrow that",
+			quantity.PercentUp(rate), quantity.Plural(seeds, "seed")))
+	}
 }
 
 func (e *envelopeCommand) subject() string {
@@ -113,7 +127,9 @@ func (e *envelopeCommand) grid(cmd *cobra.Command, x, y envelope.Axis) (err erro
 		return err
 	}
 	broken, violated, untested, runs := 0, 0, 0, 0
+	var probes []*envelope.Probe
 	for _, c := range cells {
+		probes = append(probes, &envelope.Probe{Broke: c.Violated > 0, Tested: c.Ran - c.Untested})
 		phase.Cells = append(phase.Cells, chart.PhaseCell{
 			X: c.X, Y: c.Y, Seeds: c.Ran, Violated: c.Violated, Untested: c.Untested,
 		})
@@ -122,6 +138,7 @@ func (e *envelopeCommand) grid(cmd *cobra.Command, x, y envelope.Axis) (err erro
 	out := cmd.OutOrStdout()
 	fmt.Fprintf(out, "%s: violated at %d of %d points, in %d of %d runs\n", e.subject(), broken, len(cells),
 		violated, runs)
+	sayConfidence(out, probes)
 	err = e.figures.write(out, e.folder, envelopeName, func() (*chart.Figure, error) { return chart.PhasePlot(phase) })
 	if err == nil && untested == runs {
 		return &exitError{exitUnknown, fmt.Sprintf("no run exercised %s", e.search.Property)}

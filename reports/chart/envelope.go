@@ -50,6 +50,7 @@ type Probe struct {
 	Seeds           int
 	Broke, Untested bool
 	Seed            uint64 // that broke
+	Tested          int    // seeds that exercised the property; 0 = all, unless Untested
 }
 
 func (a PhaseAxis) number(value int64) float64 {
@@ -82,24 +83,28 @@ func ThresholdPlot(subject string, x PhaseAxis, probes []Probe) (*Figure, error)
 	if len(probes) == 0 {
 		return nil, errors.New("no value was tried")
 	}
-	lanes := []string{"violated", "held", "not exercised"}
+	lanes := slices.DeleteFunc(slices.Clone(probeResults), func(result string) bool {
+		return !slices.ContainsFunc(probes, func(p Probe) bool { return p.result() == result })
+	})
 	f := &Figure{
-		title: "Threshold: " + subject, y: laneAxis(lanes), height: frameHeight + 100,
+		title: "Threshold: " + subject, y: laneAxis(lanes), height: frameHeight + 30*vg.Length(len(lanes)),
 		rows: [][]string{{"value", "seeds", "broke", "seed"}}, caption: "Each mark is a value that was tried.",
 		series: []series{
 			{dot: glyph(vermillion, 3.5, cross{})}, {dot: circle(blue, 3)}, {dot: glyph(grey, 3, draw.RingGlyph{})},
 		},
 	}
 	var values []int64
+	unseen := 0.0 // the highest rate that a value without violations may have
 	for _, p := range probes {
-		value, seed, result, at := x.text(p.Value), "", 1, x.number(p.Value)
+		value, seed, at := x.text(p.Value), "", x.number(p.Value)
 		if x.Duration {
 			value = quantity.Literal(time.Duration(p.Value))
 		}
 		if p.Broke {
-			seed, result = strconv.FormatUint(p.Seed, 10), 0
-		} else if p.Untested {
-			result = 2
+			seed = strconv.FormatUint(p.Seed, 10)
+		} else if tested := cmp.Or(p.Tested, p.Seeds); !p.Untested && tested > 0 {
+			_, high := wilson(0, tested)
+			unseen = max(unseen, high)
 		}
 		if p.Broke && len(f.series[0].dots) == 0 {
 			f.series = append(f.series, series{
@@ -107,12 +112,36 @@ func ThresholdPlot(subject string, x PhaseAxis, probes []Probe) (*Figure, error)
 				lines: []plotter.XYs{{{X: at, Y: f.y.low}, {X: at, Y: f.y.high}}},
 			})
 		}
-		f.series[result].dots = append(f.series[result].dots, plotter.XY{X: at, Y: lane(result, len(lanes))})
+		marks := &f.series[slices.Index(probeResults, p.result())]
+		marks.dots = append(marks.dots, plotter.XY{X: at, Y: lane(slices.Index(lanes, p.result()), len(lanes))})
 		f.rows = append(f.rows, []string{value, strconv.Itoa(p.Seeds), strconv.FormatBool(p.Broke), seed})
 		values = append(values, p.Value)
 	}
 	f.x, _ = x.axis(values)
+	f.caption += unseenRate("value", unseen)
 	return f, nil
+}
+
+// probeResults are the rows of a threshold plot.
+var probeResults = []string{"violated", "held", "not exercised"}
+
+func (p Probe) result() string {
+	switch {
+	case p.Broke:
+		return probeResults[0]
+	case p.Untested:
+		return probeResults[2]
+	}
+	return probeResults[1]
+}
+
+// unseenRate is the sentence of a caption that bounds the violations which no seed showed.
+func unseenRate(place string, rate float64) string {
+	if rate == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" A %s without violations may have a rate of up to %s (95 %% Wilson interval).", place,
+		quantity.PercentUp(rate))
 }
 
 // phaseShades are the classes of violation rates.
@@ -165,11 +194,7 @@ func PhasePlot(phase *Phase) (*Figure, error) {
 			rate, share(low), share(high),
 		})
 	}
-	f.caption = quantity.Plural(phase.Cells[0].Seeds, "seed") + " per cell."
-	if unseen > 0 {
-		f.caption += fmt.Sprintf(" A cell without violations may have a rate of up to %.0f %% (95 %% Wilson interval).",
-			100*unseen)
-	}
+	f.caption = quantity.Plural(phase.Cells[0].Seeds, "seed") + " per cell." + unseenRate("cell", unseen)
 	if phase.Predicted != nil {
 		f.series = append(f.series, phase.prediction(x, y))
 	}

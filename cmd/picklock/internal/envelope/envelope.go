@@ -26,7 +26,7 @@ type Envelope struct {
 	Transport      runner.Transport
 	Workers        campaign.Workers
 	Property       checker.Property
-	Progress       func(done, all int) // may be nil
+	Progress       func(done, all int) // in runs; may be nil
 }
 
 // Axis is a magnitude and its range.
@@ -58,7 +58,7 @@ type Probe struct {
 	Scenario *scenarios.Scenario
 	Ran      int
 	Broke    bool
-	Untested bool   // no seed exercised the property, or no fault was injected
+	Tested   int    // seeds that exercised the property; 0 also if no fault was injected
 	Seed     uint64 // the failing seed, or else the first
 }
 
@@ -67,6 +67,18 @@ type Bound struct {
 	Held, Broke *Probe   // the two sides of the lowest threshold; nil if not in the range
 	Probes      []*Probe // in ascending order
 	Against     []*Probe // values that held above one that broke
+}
+
+// Confidence is what the values without a violation prove. Seeds is the fewest seeds that exercised the property at one
+// of them, 0 if there is none. Rate is the upper end of the 95 % Wilson interval of its violation rate.
+func Confidence(probes []*Probe) (seeds int, rate float64) {
+	for _, p := range probes {
+		if !p.Broke && p.Tested > 0 && (seeds == 0 || p.Tested < seeds) {
+			seeds = p.Tested
+		}
+	}
+	const z = 1.959964
+	return seeds, z * z / (float64(seeds) + z*z)
 }
 
 // checks is how many extra values are tried on each side of a threshold, to detect a second one.
@@ -159,20 +171,24 @@ func (b *bisection) probe(ctx context.Context, steps int64) (*Probe, error) {
 	if known {
 		return b.probes[i], nil
 	}
-	s := b.envelope.Scenario.Alone(b.envelope.Implementation)
-	if err := b.axis.Magnitude.apply(s, value); err != nil {
+	s, err := b.envelope.scenarioAt(b.axis.Magnitude.at(value))
+	if err != nil {
 		return nil, err
 	}
-	p, err := b.envelope.try(ctx, s)
+	p, err := b.envelope.try(ctx, s, b.progress)
 	if err != nil {
 		return nil, err
 	}
 	p.Value = value
 	b.probes = slices.Insert(b.probes, i, p)
-	if b.envelope.Progress != nil {
-		b.envelope.Progress(len(b.probes), max(b.all, len(b.probes)))
-	}
 	return p, nil
+}
+
+// progress counts all seeds of a finished value as run, also if one of them ended it early.
+func (b *bisection) progress(current campaign.Progress) {
+	if seeds := b.envelope.Seeds.Len(); b.envelope.Progress != nil {
+		b.envelope.Progress(len(b.probes)*seeds+current.Done, max(b.all, len(b.probes)+1)*seeds)
+	}
 }
 
 func (b *bisection) bound() *Bound {
@@ -219,22 +235,18 @@ func (e *Envelope) Grid(ctx context.Context, x, y Axis) ([]Cell, error) {
 		if axis.Points < 2 {
 			return nil, fmt.Errorf("vary %q: a grid needs at least 2 values", axis.Magnitude)
 		}
+		axis.Points = int(min(int64(axis.Points), axis.To-axis.From+1)) // of a few clients, each number once
 	}
 	if x.Magnitude.same(y.Magnitude) {
 		return nil, fmt.Errorf("vary %q and %q: they are the same number; want two that differ", x.Magnitude, y.Magnitude)
 	}
 	for j := range y.Points {
 		for i := range x.Points {
-			cell := Cell{X: x.value(i), Y: y.value(j), Scenario: e.Scenario.Alone(e.Implementation)}
-			if err := x.Magnitude.apply(cell.Scenario, cell.X); err != nil {
+			s, err := e.scenarioAt(x.Magnitude.at(x.value(i)), y.Magnitude.at(y.value(j)))
+			if err != nil {
 				return nil, err
 			}
-			if err := y.Magnitude.apply(cell.Scenario, cell.Y); err != nil {
-				return nil, err
-			}
-			cell.Scenario.AsFile()
-			cells = append(cells, cell)
-			c.Scenarios = append(c.Scenarios, cell.Scenario)
+			cells, c.Scenarios = append(cells, Cell{X: x.value(i), Y: y.value(j), Scenario: s}), append(c.Scenarios, s)
 		}
 	}
 	if e.Progress != nil {
@@ -277,11 +289,10 @@ func (e *Envelope) check() error {
 }
 
 // try runs seeds until one violates the property.
-func (e *Envelope) try(ctx context.Context, s *scenarios.Scenario) (*Probe, error) {
-	s.AsFile()
+func (e *Envelope) try(ctx context.Context, s *scenarios.Scenario, progress func(campaign.Progress)) (*Probe, error) {
 	c := campaign.Campaign{
 		Scenarios: []*scenarios.Scenario{s}, Seeds: e.Seeds, Transport: e.Transport, Workers: e.Workers,
-		Locks: e.Locks,
+		Locks: e.Locks, Progress: progress,
 		Until: []runner.Wanted{{Property: e.Property}},
 	}
 	rows, err := c.Run(ctx)
@@ -290,7 +301,7 @@ func (e *Envelope) try(ctx context.Context, s *scenarios.Scenario) (*Probe, erro
 	}
 	row := rows[0]
 	_, tested := e.count(row)
-	p := &Probe{Scenario: s, Ran: row.Ran, Broke: row.Catch != nil, Untested: tested == 0, Seed: e.Seeds.At(0)}
+	p := &Probe{Scenario: s, Ran: row.Ran, Broke: row.Catch != nil, Tested: tested, Seed: e.Seeds.At(0)}
 	if p.Broke {
 		p.Seed = row.Catch.Seed
 	}

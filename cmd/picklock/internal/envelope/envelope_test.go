@@ -2,6 +2,7 @@ package envelope
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -83,7 +85,7 @@ func (p *paper) check(t *testing.T, lease, latency time.Duration) {
 	t.Helper()
 	s := *mustLoad(t, p.scenario)
 	s.Lease, s.Latency = lease, sim.Fixed(latency)
-	m, err := ParseMagnitude(p.vary, &s, p.implementation)
+	m, err := parse(t, p.vary, &s, p.implementation)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -127,7 +129,7 @@ func (p *paper) check(t *testing.T, lease, latency time.Duration) {
 func TestGrid(t *testing.T) {
 	s := mustLoad(t, "envelope-clock")
 	axis := func(text, from, to string, points int) Axis {
-		m, err := ParseMagnitude(text, s, "redis/getset")
+		m, err := parse(t, text, s, "redis/getset")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -158,6 +160,7 @@ func TestGrid(t *testing.T) {
 
 func TestMagnitudes(t *testing.T) {
 	s := mustLoad(t, "paused-holder")
+	e := Envelope{Scenario: s, Implementation: "redis/getset"}
 	for _, test := range []struct{ text, value, want string }{
 		{"pause holder", "1500ms", "pause holder for 1.5s at 50ms..300ms"},
 		{"pause c2", "700ms", "pause c2 for 700ms on c2 after GETSET"},
@@ -167,7 +170,7 @@ func TestMagnitudes(t *testing.T) {
 		{"slow c1>redis by ? for 900ms at 1s", "5ms", "slow c1>redis by 5ms for 900ms at 1s"},
 		{"crash c1 on c1 before GET #?", "3", "crash c1 on c1 before GET #3"},
 	} {
-		m, err := ParseMagnitude(test.text, s, "redis/getset")
+		m, err := parse(t, test.text, s, "redis/getset")
 		if err != nil {
 			t.Errorf("%s: %v", test.text, err)
 			continue
@@ -177,8 +180,8 @@ func TestMagnitudes(t *testing.T) {
 			t.Errorf("%s: %v", test.text, err)
 			continue
 		}
-		c := s.Alone("redis/getset")
-		if err := m.apply(c, value); err != nil {
+		c, err := e.scenarioAt(m.at(value))
+		if err != nil {
 			t.Errorf("%s: %v", test.text, err)
 			continue
 		}
@@ -195,30 +198,74 @@ func TestMagnitudes(t *testing.T) {
 			t.Errorf("%s: the scenario is no file: %v", test.text, err)
 		}
 	}
-	c := s.Alone("redis/getset")
-	if m, err := ParseMagnitude("pause holder", s, "redis/getset"); err != nil || m.apply(c, 0) != nil ||
-		len(c.Faults) != len(s.Faults)-1 {
-		t.Errorf("a pause of no length leaves the faults %v (%v)", c.Faults, err)
+	m, err := parse(t, "pause holder", s, "redis/getset")
+	if err != nil {
+		t.Fatal(err)
 	}
+	if c, err := e.scenarioAt(m.at(0)); err != nil || len(c.Faults) != len(s.Faults)-1 {
+		t.Errorf("a pause of no length leaves the scenario %v (%v)", c, err)
+	}
+}
+
+// TestSharedQuantities varies what sweep varies.
+func TestSharedQuantities(t *testing.T) {
+	const lock = "redis/getset-classic"
+	e := Envelope{Scenario: mustLoad(t, "dead-record"), Implementation: lock}
+	for _, test := range []struct{ text, value, want string }{
+		{"lease", "1s", "wait 800ms..1.02s"},
+		{"work", "7ms", "work 7ms"},
+		{"clients", "5", "clients: 5"},
+		{"retry", "9ms", "retry: 9ms"},
+	} {
+		m, err := parse(t, test.text, e.Scenario, lock)
+		if err != nil {
+			t.Fatal(err)
+		}
+		value, err := m.ParseValue(test.value)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if s, err := e.scenarioAt(m.at(value)); err != nil {
+			t.Error(err)
+		} else if !strings.Contains(string(s.Text), test.want) {
+			t.Errorf("%s=%s gives no %q:\n%s", test.text, test.value, test.want, s.Text)
+		}
+	}
+}
+
+func TestConfidence(t *testing.T) {
+	probes := []*Probe{{Tested: 0}, {Tested: 20}, {Tested: 40}, {Tested: 3, Broke: true}}
+	if seeds, rate := Confidence(probes); seeds != 20 || math.Abs(rate-0.1611) > 1e-4 {
+		t.Errorf("%d seeds bound the rate at %v, want 20 and 0.1611", seeds, rate)
+	}
+}
+
+func parse(t *testing.T, text string, s *scenarios.Scenario, implementation string) (*Magnitude, error) {
+	t.Helper()
+	lock, err := runner.Catalogue().Lookup(implementation)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return ParseMagnitude(text, s, lock)
 }
 
 func TestMagnitudeErrors(t *testing.T) {
 	s := mustLoad(t, "dead-record")
 	for _, test := range []struct{ text, want string }{
-		{"", `vary "": want a fault with ?`},
-		{"weather", `vary "weather": want a fault with ?`},
-		{"wind c1", `vary "wind c1": want a fault with ?`},
+		{"", `vary "" cannot be varied`},
+		{"weather", `a numeric option of redis/getset, which has time-timeout`},
+		{"wind c1", `vary "wind c1" cannot be varied`},
 		{"pause c1", `scenario dead-record has no such fault, so its trigger is unknown; write it in full`},
 		{"skew c9", `there is no machine "c9"`},
 		{"pause c1 for ? at ?", "want one ?"},
-		{"pause c1 fro ? at 1s", "invalid fault with 1s for the ?: column 10"},
+		{"pause c1 fro ? at 1s", "with 1s it is not a valid fault: column 10"},
 	} {
-		if _, err := ParseMagnitude(test.text, s, "redis/getset"); err == nil || !strings.Contains(err.Error(), test.want) ||
+		if _, err := parse(t, test.text, s, "redis/getset"); err == nil || !strings.Contains(err.Error(), test.want) ||
 			strings.Contains(err.Error(), "\n") {
 			t.Errorf("%q: the error is %v, want one with %q", test.text, err, test.want)
 		}
 	}
-	m, err := ParseMagnitude("lease", s, "redis/getset")
+	m, err := parse(t, "lease", s, "redis/getset")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -242,7 +289,7 @@ func TestBeside(t *testing.T) {
 		{"pause c1 for ? at 2s", nil},
 		{"lease", nil},
 	} {
-		m, err := ParseMagnitude(test.vary, s, "redis/getset")
+		m, err := parse(t, test.vary, s, "redis/getset")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -270,7 +317,7 @@ func TestSameMagnitude(t *testing.T) {
 		var both [2]*Magnitude
 		for i, text := range []string{test.a, test.b} {
 			var err error
-			if both[i], err = ParseMagnitude(text, s, "redis/setnx-px"); err != nil {
+			if both[i], err = parse(t, text, s, "redis/setnx-px"); err != nil {
 				t.Fatal(err)
 			}
 		}
