@@ -148,13 +148,13 @@ func (v *visitor) Bytes(p []byte) {
 	}
 }
 
-// Closed ends the connection as it ended in the world: in good order or by a reset.
+// Closed ends the connection as it ended in the world: in good order or by a reset. What has arrived before still goes
+// out first, or a fault would lose more replies than it names.
 func (v *visitor) Closed() {
 	if wasCut := v.conn == nil || v.conn.end.closed; wasCut {
 		if tcp, ok := v.socket.(*net.TCPConn); ok {
 			_ = tcp.SetLinger(0) // so that closing it sends a reset
 		}
-		_ = v.socket.Close()
 	}
 	v.Close()
 }
