@@ -196,6 +196,36 @@ func (c *conn) announce(write func()) {
 	c.markDirty()
 }
 
+// StillWanted returns the messages of a segment that Redis could send now: none of a subscription that has ended, and
+// no invalidation once tracking is off. See sim.Message.Repeat.
+func (c *conn) StillWanted(segment []byte) (wanted []byte) {
+	for len(segment) > 0 {
+		value, rest, err := decodeReply(segment)
+		if err != nil {
+			break
+		}
+		if c.wants(value) {
+			wanted = append(wanted, segment[:len(segment)-len(rest)]...)
+		}
+		segment = rest
+	}
+	return wanted
+}
+
+var topicOfMessage = map[any]topicKind{"message": channels, "pmessage": patterns, "smessage": shards}
+
+func (c *conn) wants(message any) bool {
+	words, _ := message.([]any)
+	if len(words) < 2 {
+		return true
+	}
+	if kind, published := topicOfMessage[words[0]]; published {
+		name, _ := words[1].(string)
+		return slices.Contains(c.subscriptions[kind], name)
+	}
+	return words[0] != "invalidate" || c.tracking.on
+}
+
 // allowedWhileSubscribed are the commands that a RESP2 connection may send while it has subscriptions.
 var allowedWhileSubscribed = map[string]bool{
 	"subscribe": true, "psubscribe": true, "ssubscribe": true, "unsubscribe": true, "punsubscribe": true,
