@@ -46,11 +46,15 @@ func stillWaiting(before []lockcode.Blocked) []lockcode.Blocked {
 	})
 }
 
-// hung explains why a world makes no progress, if the code under test is the reason; otherwise it is nil.
+// hung explains why a world makes no progress, if the code under test or a simulated server is the reason; otherwise it
+// is nil.
 func hung(dump string, at time.Duration) error {
 	var spinning, outside string
+	serving := false
 	for _, g := range lockcode.Goroutines(dump) {
 		switch {
+		case g.Bubble != "" && slices.ContainsFunc(g.Frames, isEngine): // its libraries are not the lock's
+			serving = serving || g.State == "runnable" || g.State == "running"
 		case g.Bubble == "" || !slices.ContainsFunc(g.Frames, lockcode.Owns) || strings.Contains(g.Text, "(durable)"):
 		case g.State == "runnable" || g.State == "running":
 			spinning += "\n" + lockcode.Format(g.Frames)
@@ -59,6 +63,9 @@ func hung(dump string, at time.Duration) error {
 		}
 	}
 	switch at = max(at, 0).Round(time.Millisecond); {
+	case serving:
+		return fmt.Errorf("%w at %v: picklock's own simulator is too slow for one request, which is no defect of the "+
+			"lock: test with fewer members or keys", lockcode.ErrHung, at)
 	case outside != "":
 		return fmt.Errorf("%w at %v: %s waits for something outside the simulation, such as a real socket or a "+
 			"channel made outside New: make it in New", lockcode.ErrHung, at, outside)
@@ -68,6 +75,8 @@ func hung(dump string, at time.Duration) error {
 	}
 	return nil
 }
+
+func isEngine(f runtime.Frame) bool { return strings.HasSuffix(f.Function, "/sim.(*run).play") }
 
 // A machine is spinning once it has started maxExpired timers that were already due, each within expiredGap of the one
 // before. The watchdog would take their events for progress.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"io"
 	"net"
+	"strconv"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -54,6 +55,22 @@ func BenchmarkServerCommand(b *testing.B) {
 			words = delWords
 		}
 		c.Command(words)
+	}
+}
+
+// BenchmarkSortedSet adds and removes one member. The time should not grow with the set.
+func BenchmarkSortedSet(b *testing.B) {
+	for _, size := range []int{10, 8000} {
+		b.Run(strconv.Itoa(size), func(b *testing.B) {
+			c := newServer(config{now: fixedClock}).connect(1, nil)
+			for i := range size {
+				c.Command([]string{"ZADD", "set", "1", strconv.Itoa(i)})
+			}
+			for b.Loop() {
+				c.Command([]string{"ZADD", "set", "1", "member"})
+				c.Command([]string{"ZREM", "set", "member"})
+			}
+		})
 	}
 }
 

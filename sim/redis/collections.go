@@ -89,27 +89,24 @@ func takesAway(name string) bool {
 func (c *conn) takingAway(args []string, run func()) {
 	cmd, _ := lookup(args)
 	db, keys := c.database(), keysOf(cmd, args)
-	size := func(key string) int {
-		if fields, err := db.HKeys(key); err == nil {
-			return len(fields)
-		}
-		members, _ := db.ZMembers(key)
-		return len(members)
+	size := func(key string) string {
+		return c.silently(either(db.Type(key) == "hash", "HLEN", "ZCARD"), key)
 	}
-	before := make([]int, len(keys))
+	before := make([]string, len(keys))
 	for i, key := range keys {
 		before[i] = size(key)
 	}
 	run()
 	for i, key := range keys {
-		if left := size(key); left == 0 || left == before[i] {
-			continue
-		}
-		if members, err := db.ZMembers(key); err == nil {
-			score, _ := db.ZScore(key, members[0])
-			_, _ = db.ZAdd(key, score, members[0])
-		} else {
+		switch {
+		case !db.Exists(key) || size(key) == before[i]:
+		case db.Type(key) == "hash":
 			db.HDel(key, args[2])
+		default: // any member serves, and finding one that is there would sort the set
+			score, _ := db.ZScore(key, "")
+			if added, _ := db.ZAdd(key, score, ""); added {
+				_, _ = db.ZRem(key, "")
+			}
 		}
 	}
 }

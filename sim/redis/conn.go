@@ -277,14 +277,17 @@ func (c *conn) dispatch(args ...string) {
 	}
 	start := len(c.out)
 	scored := args[0][0]|0x20 == 'z'
-	c.peer.Resp3 = c.resp3 || scored
-	s.sink.out = &c.out
-	if takesAway(args[0]) {
-		c.takingAway(args, func() { s.table.Dispatch(c.peer, args) })
-	} else {
+	run := func() {
+		c.peer.Resp3 = c.resp3 || scored
+		s.sink.out = &c.out
 		s.table.Dispatch(c.peer, args)
+		_ = s.writer.Flush() // writes to memory
 	}
-	_ = s.writer.Flush() // writes to memory
+	if takesAway(args[0]) {
+		c.takingAway(args, run)
+	} else {
+		run()
+	}
 	if scored {
 		c.rewriteScores(start)
 	}

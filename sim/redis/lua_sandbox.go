@@ -20,6 +20,9 @@ var allowedGlobals = []string{
 
 const errReadOnlyTable = "Attempt to modify a readonly table"
 
+// maxCStack is how many arguments and results a library function of Lua 5.1 can have together.
+const maxCStack = 8000
+
 // prelude has what scripts find in the library of Redis and is written in Lua.
 const prelude = `
 local string, redis = ...
@@ -158,6 +161,13 @@ func (in *interpreter) replaceBuiltins() {
 			return 1
 		}
 		return tostring(L)
+	})
+	in.replace(in.globals, "unpack", func(L *lua.LState, unpack lua.LGFunction) int {
+		from, to := L.OptInt(2, 1), L.OptInt(3, L.CheckTable(1).Len())
+		if from <= to && uint(to-from) >= uint(max(maxCStack-L.GetTop(), 0)) {
+			L.RaiseError("too many results to unpack")
+		}
+		return unpack(L)
 	})
 	// The position in front of a text is that of the caller, if the caller is written in Lua.
 	in.replace(in.globals, "error", func(L *lua.LState, _ lua.LGFunction) int {

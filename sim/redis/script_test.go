@@ -1,6 +1,7 @@
 package redis
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -46,6 +47,22 @@ func TestScriptsThatAskForTooMuch(t *testing.T) {
 			}
 			b.want(`EVAL "return 1" 0`, 1)
 		})
+	}
+}
+
+// The limits are those of Redis 7.0.15.
+func TestUnpackHasTheLimitOfLua(t *testing.T) {
+	const table = "local t = {} for i = 1, ARGV[1] do t[i] = i end "
+	for call, most := range map[string]int{"unpack(t)": 7999, "unpack(t, 1)": 7998, "unpack(t, 1, #t)": 7997} {
+		b := newBench(t, config{})
+		run := func(n int) any {
+			reply, _, _ := b.conn.Command([]string{"EVAL", table + "return #{" + call + "}", "0", strconv.Itoa(n)})
+			return reply
+		}
+		refusal, _ := run(most + 1).(ReplyError)
+		if got := run(most); got != int64(most) || !strings.Contains(string(refusal), "user_script:1: too many results") {
+			t.Errorf("%s: %v for %d values, and %q for one more", call, got, most, refusal)
+		}
 	}
 }
 
