@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from . import host, modules, scheduler, stacks, threads
+from .call import Call
 
 _METHODS = {name.replace("_", ""): name for name in ("lock", "try_lock", "rlock", "unlock", "runlock", "extend")}
 
@@ -27,44 +28,6 @@ class Machine:
     addresses: list[tuple[str, int]]
     host: str
     port: int
-
-
-class Call:
-    """The argument of lock, try_lock, rlock and extend."""
-
-    def __init__(self, number: int, method: str = "new", wait: int = -1) -> None:
-        self.number, self.method = number, method
-        self.cancelled = False
-        self.interrupt: Callable[[], object] = lambda: None
-        self._machine, self._wait, self._timed = scheduler.machine, wait, False
-
-    @property
-    def wait(self) -> float | None:
-        """How long the caller waits, in seconds; None means no limit."""
-        self._timed = True
-        return None if self._wait < 0 else self._wait / 1e6
-
-    def lost(self, *_: object) -> None:
-        """Reports that the hold is gone."""
-        self._machine.send(f"lost {self.number}")
-
-    def until(self, deadline: float) -> None:
-        """Reports when the hold ends, as a value of time.time() or of time.monotonic()."""
-        spans = (int(deadline * 1e6) - now for now in (self._machine.wall, self._machine.monotonic))
-        self._machine.send(f"until {self.number} {min(spans, key=abs)}")
-
-    def token(self, number: int) -> None:
-        """Reports the fencing token of the hold."""
-        self._machine.send(f"token {self.number} {int(number)}")
-
-    def cancel(self, why: str) -> None:
-        if why != "deadline" or not self._timed:
-            self.cancelled = True
-            self.interrupt()
-
-    def finish(self, result: str, text: str = "") -> None:
-        self._machine.calls.pop(self.number, None)
-        self._machine.send(f"return {self.number} {result} {host.encode(text)}")
 
 
 class Handle:
@@ -129,6 +92,9 @@ class Handle:
 
     def _run(self, call: Call, function: Callable[[], Any]) -> Any:
         return self._task.run(call, function) if self._task else function()
+
+
+handles: scheduler.Local[dict[int, Handle]] = scheduler.Local(dict)
 
 
 def describe() -> None:

@@ -7,12 +7,10 @@ import inspect
 import sys
 from collections.abc import Callable
 from concurrent.futures import Future
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from . import patch, scheduler, stacks, threads
-
-if TYPE_CHECKING:
-    from .calls import Call
+from .call import Call
 
 _create_task = asyncio.BaseEventLoop.create_task
 _log_exception = asyncio.BaseEventLoop.default_exception_handler

@@ -5,7 +5,8 @@ import os
 import sys
 from _thread import start_new_thread
 
-from . import calls, host, modules, scheduler, stacks, threads
+from . import calls, host, modules, network, scheduler, stacks, threads
+from .call import Call, open_calls
 
 _FULL_COLLECTION = 50  # runs
 
@@ -33,18 +34,18 @@ def _next_event() -> None:
         scheduler.machine = machine
     machine.monotonic, machine.wall, machine.site = int(monotonic), int(wall), ""
     match verb:
-        case "data" | "open" | "closed" if socket := machine.sockets.get(number):
+        case "data" | "open" | "closed" if socket := network.sockets.of(machine).get(number):
             socket.deliver(verb, *fields)
         case "tick":
             machine.ticked = machine.monotonic
         case "call":
             handle, method, wait = fields
-            machine.calls[number] = calls.Call(number, method, int(wait))
-            machine.handles[int(handle)].pending.append(machine.calls[number])
-        case "cancel" if number in machine.calls:
-            machine.calls[number].cancel(*fields)
+            call = open_calls.of(machine)[number] = Call(number, method, int(wait))
+            calls.handles.of(machine)[int(handle)].pending.append(call)
+        case "cancel" if number in open_calls.of(machine):
+            open_calls.of(machine)[number].cancel(*fields)
         case "new":
-            machine.handles[number] = calls.Handle(number, *fields)
+            calls.handles.of(machine)[number] = calls.Handle(number, *fields)
         case "timers":
             host.send(f"latest {max((t.wake_at for t in machine.tasks if t.wake_at <= number), default=0)}")
         case "describe":

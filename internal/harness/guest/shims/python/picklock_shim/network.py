@@ -9,10 +9,13 @@ import select
 import selectors
 import socket
 import ssl
+import weakref
 from collections.abc import Callable, Iterable
 from typing import Any
 
 from . import host, patch, scheduler, stacks
+
+sockets: scheduler.Local[weakref.WeakValueDictionary[int, Socket]] = scheduler.Local(weakref.WeakValueDictionary)
 
 _ERRORS = {"refused": errno.ECONNREFUSED, "reset": errno.ECONNRESET, "timeout": errno.ETIMEDOUT}
 _KEEP_IDLE = getattr(socket, "TCP_KEEPIDLE", None) or vars(socket)["TCP_KEEPALIVE"]
@@ -33,7 +36,7 @@ class Socket:
         self._is_tcp = family != socket.AF_UNIX and type in (-1, socket.SOCK_STREAM) and fileno is None
         self._home = scheduler.machine
         self._id = self._home.next_id()
-        self._home.sockets[self._id] = self
+        sockets.of(self._home)[self._id] = self
         self._timeout = socket.getdefaulttimeout()
         self._options: dict[tuple[int, int], Any] = {}
         self._address: tuple[str, int] | None = None
@@ -219,7 +222,7 @@ def _find(file: Any) -> Socket:
         raise ValueError("file descriptor cannot be a negative integer (-1)")
     if number < scheduler.FIRST_ID:
         stacks.unsupported("waiting for a file or a pipe")
-    if found := scheduler.machine.sockets.get(number):
+    if found := sockets.of(scheduler.machine).get(number):
         return found
     raise _error(errno.EBADF)
 
@@ -261,4 +264,4 @@ def install() -> None:
         vars(select).pop(name, None)
         vars(selectors).pop(name.title() + "Selector", None)
     real = fcntl.fcntl
-    patch(fcntl, fcntl=lambda f, *a: 0 if isinstance(f, Socket) or f in scheduler.machine.sockets else real(f, *a))
+    patch(fcntl, fcntl=lambda f, *a: 0 if isinstance(f, Socket) or f in sockets.of(scheduler.machine) else real(f, *a))

@@ -12,10 +12,9 @@ import math
 import random
 import sys
 import traceback
-import weakref
 from _thread import allocate_lock, get_ident, start_new_thread
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from . import host
 
@@ -24,8 +23,7 @@ if TYPE_CHECKING:
     import threading
     from types import ModuleType
 
-    from .calls import Call, Handle
-    from .network import Socket
+_T = TypeVar("_T")
 
 NEVER = math.inf
 FIRST_ID = 1 << 20  # no real file descriptor is this high
@@ -50,9 +48,7 @@ class Machine:
         self.monotonic = self.wall = self.ticked = 0
         self.ended = False
         self.tasks: list[Task] = []
-        self.sockets: weakref.WeakValueDictionary[int, Socket] = weakref.WeakValueDictionary()
-        self.handles: dict[int, Handle] = {}
-        self.calls: dict[int, Call] = {}
+        self.locals: dict[object, Any] = {}  # see Local
         self.module_names: set[str] = set()
         self.modules: dict[str, ModuleType] = {}  # while another machine runs
         self.import_locks: dict[str, Any] = {}
@@ -72,6 +68,19 @@ class Machine:
     def send(self, action: str) -> None:
         if self is machine and not self.ended:
             host.send(action)
+
+
+class Local(Generic[_T]):
+    """A variable of another module that has one value for each machine."""
+
+    def __init__(self, create: Callable[[], _T]) -> None:
+        self._create = create
+
+    def of(self, owner: Machine) -> _T:
+        if self not in owner.locals:
+            owner.locals[self] = self._create()
+        value: _T = owner.locals[self]
+        return value
 
 
 class Task:
