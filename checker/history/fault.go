@@ -15,6 +15,8 @@ type Fault struct {
 	To   string `json:"to,omitzero"`
 	// Silent says that peers got no connection reset.
 	Silent bool `json:"silent,omitzero"`
+	// Kept says of a failover whether the new primary was given every write. Earlier releases did not record it.
+	Kept *bool `json:"kept,omitzero"`
 }
 
 // FaultKind names a kind of fault.

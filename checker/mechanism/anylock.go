@@ -221,7 +221,7 @@ func (l *lock) blocked(v checker.Violation) *Finding {
 	}
 	script := l.script(last)
 	if first := script[0]; first.Command == "EXPIRE" || first.Command == "PEXPIRE" { // of a record that was there before
-		if f := l.failover(first, &history.Event{Time: v.To}); f != nil && !strings.Contains(f.Command, " losing nothing") {
+		if f := l.failover(first, &history.Event{Time: v.To}); f != nil && !losesNothing(f) {
 			return finding(LeftLocked, []*history.Event{first, f},
 				"%s failed over after the %s of %s, and the key was never deleted",
 				f.Node, first.Command, l.byEvent(last).name)

@@ -3,7 +3,6 @@ package mechanism
 import (
 	"slices"
 	"sort"
-	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -101,7 +100,7 @@ func index(tl *checker.Timeline) map[string]*lock {
 			l := of(e.Key)
 			l.requests = append(l.requests, e)
 		case history.FaultApplied:
-			if strings.HasPrefix(e.Command, "fail over ") {
+			if is, _, _ := readFailover(e); is {
 				failovers = append(failovers, e)
 			}
 		}

@@ -3,7 +3,6 @@ package mechanism
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -58,9 +57,6 @@ func (l *lock) deposed(calls ...*call) *Finding {
 	}
 	return nil
 }
-
-// goesOn reports whether a server that failed over went on for those who were connected.
-func goesOn(failover *history.Event) bool { return strings.Contains(failover.Command, " goes on for ") }
 
 func twoPrimaries(c *call, failover, told *history.Event) *Finding {
 	return finding(TwoPrimaries, []*history.Event{failover, told},

@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -104,10 +103,7 @@ func (c *confirmCommand) run(cmd *cobra.Command, name string) error {
 func confirmable(setup runner.Setup) error {
 	for _, fault := range setup.Plan {
 		empty := fault.Kind == faults.Restart && fault.Empty && fault.Node == scenarios.ZooKeeperMachine
-		if empty || slices.Contains([]faults.Kind{
-			faults.RollBack, faults.FailScript, faults.PresetCounter, faults.Loading, faults.OutOfMemory, faults.Busy,
-			faults.DelayExpiry, faults.MigrateSlots,
-		}, fault.Kind) {
+		if empty || fault.Kind.Needs()&faults.WithSimulatedServer != 0 {
 			return &exitError{exitUnknown, fmt.Sprintf("cannot inject into a real server: %q", fault)}
 		}
 	}

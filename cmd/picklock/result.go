@@ -111,7 +111,7 @@ func (in *lockSource) rowOf(row *campaign.Row, violation *keptRun) ci.Row {
 		// Empty lists, which are [] in JSON and not null.
 		Properties: append([]tally.Property{}, row.Properties...),
 		Mechanisms: append([]tally.Mechanism{}, row.Mechanisms...),
-		Faults:     append([]tally.Fault{}, row.Faults...), Problems: []ci.Problem{},
+		Faults:     append([]tally.Fault{}, row.Faults...), Drawn: row.Drawn, Problems: []ci.Problem{},
 	}
 	for _, k := range row.Known {
 		r.Known = append(r.Known, ci.Known{Find: k.What, Reason: k.Reason, Shown: row.Shows(k.What)})

@@ -30,3 +30,10 @@ func RetiredProperty(name string) bool {
 	}
 	return false
 }
+
+// Failover reads what earlier releases recorded only in the text of a fault: whether it is a failover, whether that
+// lost nothing, and whether the old primary kept serving.
+func Failover(text string) (is, kept, goesOn bool) {
+	return strings.HasPrefix(text, "fail over "), strings.Contains(text, " losing nothing"),
+		strings.Contains(text, " goes on for ")
+}

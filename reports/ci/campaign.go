@@ -60,6 +60,7 @@ type Row struct {
 	Properties []tally.Property  `json:"properties"`
 	Mechanisms []tally.Mechanism `json:"mechanisms"`
 	Faults     []tally.Fault     `json:"faults"`
+	Drawn      []tally.Drawn     `json:"drawn,omitempty"`
 	Problems   []Problem         `json:"problems"` // the weightiest first
 }
 
