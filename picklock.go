@@ -17,6 +17,7 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/redislock"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim"
 )
 
 // Lock is a distributed lock to test: how to make one, and what it guarantees beyond mutual exclusion. It is held to
@@ -175,8 +176,8 @@ func (m *Machine) Clock() clockwork.Clock { return m.env.Clock }
 // Random is where to take the bytes of unique tokens from. Package crypto/rand serves as well.
 func (m *Machine) Random() io.Reader { return m.env.Random }
 
-// Cleanup has f called when the machine ends.
-func (m *Machine) Cleanup(f func()) { context.AfterFunc(m.env.Context, f) }
+// Cleanup has f called when the machine ends. f sees the variables of the process that has ended.
+func (m *Machine) Cleanup(f func()) { context.AfterFunc(m.env.Context, sim.Inherit(f)) }
 
 // Environment is what the locks of this module ask of a machine, see Of.
 func (m *Machine) Environment() impl.Environment {

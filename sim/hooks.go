@@ -21,6 +21,7 @@ import (
 //go:linkname hookExit os.machineExit
 //go:linkname hookPanic runtime.machinePanic
 //go:linkname hookGoroutine runtime.machineGoroutine
+//go:linkname hookAfterFunc context.machineAfterFunc
 //go:linkname hookLog testing.machineLog
 //go:linkname hookFail testing.machineFail
 var (
@@ -29,6 +30,7 @@ var (
 	hookExit      = machineExit
 	hookPanic     = machinePanic
 	hookGoroutine = machineGoroutine
+	hookAfterFunc = machineAfterFunc
 	hookLog       = machineLog
 	hookFail      = machineFail
 )
@@ -145,4 +147,13 @@ func machineGoroutine(id uint64) string {
 	}
 	type goroutineID uint64
 	return p.local(goroutineID(id), func() any { return strconv.FormatInt(p.numbered.Add(1), 10) }).(string)
+}
+
+// machineAfterFunc keeps a function that the lock gives to context.AfterFunc on its machine. Otherwise it would run on
+// that of whoever ends the context, which for a crash or a cancelled call is none.
+func machineAfterFunc(f func()) func() {
+	if contained() == nil || !lockcode.Owns(lockcode.Caller(1)) {
+		return f
+	}
+	return Inherit(f)
 }

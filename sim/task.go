@@ -72,3 +72,19 @@ func (p *Process) inherited() *task {
 	}
 	return nil
 }
+
+// Inherit returns a function that runs f on the calling goroutine's machine, as a go statement would here, whichever
+// goroutine calls it.
+func Inherit(f func()) func() {
+	t := currentTask()
+	if t == nil {
+		return f
+	}
+	return func() {
+		if t.process.inherited() == nil {
+			defer setProfLabel(getProfLabel())
+			t.enter()
+		}
+		f()
+	}
+}

@@ -216,6 +216,7 @@ func (c *wireConn) readError(err error) error {
 
 // Write hands p to the network as one segment. It never waits: the network's buffer is as large as it takes.
 func (c *wireConn) Write(p []byte) (int, error) {
+	c.checkWriter()
 	process := c.end.process
 	err := process.alive()
 	if err == nil {

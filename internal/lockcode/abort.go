@@ -8,6 +8,12 @@ import (
 // ErrHung marks a run that the watchdog gave up.
 var ErrHung = errors.New("the simulation hangs")
 
+// ErrShared marks a run in which simulated processes shared what real ones cannot.
+var ErrShared = errors.New("the lock cannot be tested")
+
+// PerProcessDirective in a variable's comment has each simulated process run the variable's initializer for itself.
+const PerProcessDirective = "//picklock:per-process"
+
 // The ways in which the code under test ends a run.
 const (
 	Panic     = "panic"

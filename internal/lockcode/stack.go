@@ -40,9 +40,22 @@ func isHarness(f runtime.Frame) bool {
 }
 
 // Owns reports whether a frame is in the lock itself, and not in Go, picklock or a client library.
-func Owns(f runtime.Frame) bool {
-	return !isStandard(f) && !isHarness(f) &&
-		!slices.ContainsFunc(clients, func(prefix string) bool { return strings.HasPrefix(f.Function, prefix) })
+func Owns(f runtime.Frame) bool { return !isStandard(f) && !isHarness(f) && !InClient(f) }
+
+// InClient reports whether a frame is in a client library.
+func InClient(f runtime.Frame) bool {
+	return slices.ContainsFunc(clients, func(prefix string) bool { return strings.HasPrefix(f.Function, prefix) })
+}
+
+// Caller is the first frame outside the standard library, above the skip frames from the calling function on.
+func Caller(skip int) (f runtime.Frame) {
+	var callers [8]uintptr
+	for frames, more := runtime.CallersFrames(callers[:runtime.Callers(2+skip, callers[:])]), true; more; {
+		if f, more = frames.Next(); !isStandard(f) {
+			break
+		}
+	}
+	return f
 }
 
 // Site is a frame's position as "lock.go:45".

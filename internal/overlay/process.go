@@ -4,6 +4,10 @@ package overlay
 // and its own way to die. The hooks are set by sim/hooks.go.
 var process = patch{
 	changes: map[string][]change{
+		"context/context.go": {{
+			name: "AfterFunc", was: "func(ctx Context, f func()) (stop func() bool)",
+			first: "if machineAfterFunc != nil { f = machineAfterFunc(f) }",
+		}},
 		"os/exec.go": {{name: "Getpid", was: "func() int", first: "if _, pid := identity(); pid != 0 { return pid }"}},
 		"os/sys.go": {{
 			name: "Hostname", was: "func() (name string, err error)",
@@ -22,6 +26,13 @@ var process = patch{
 		},
 	},
 	added: map[string]string{
+		"context/machine.go": `package context
+
+import _ "unsafe"
+
+//go:linkname machineAfterFunc
+var machineAfterFunc func(f func()) func()
+`,
 		"os/machine.go": `package os
 
 import _ "unsafe"
@@ -48,7 +59,10 @@ func (f *File) captured(b []byte) bool {
 `,
 		"runtime/machine_process.go": `package runtime
 
-import _ "unsafe"
+import (
+	"internal/stringslite"
+	_ "unsafe"
+)
 
 //go:linkname machinePanic
 var machinePanic func(value any) bool
@@ -64,22 +78,24 @@ func containPanic(p *_panic) {
 	}
 }
 
-// Stack numbers goroutines per simulated process, for locks that derive their owner from that number.
+// Stack begins as in a real process, for locks that derive their owner from its first line: goroutines are numbered per
+// simulated process, and neither the bubble, the labels nor this function shows.
 func Stack(buf []byte, all bool) int {
-	const prefix = len("goroutine ")
-	n := trueStack(buf, all)
-	if all || machineGoroutine == nil || n <= prefix {
-		return n
+	local := ""
+	if machineGoroutine != nil {
+		local = machineGoroutine(getg().goid)
 	}
-	local := machineGoroutine(getg().goid)
 	if local == "" {
-		return n
+		return trueStack(buf, all)
 	}
-	end := prefix
-	for end < n && buf[end] != ' ' {
-		end++
+	const hidden = 1024 // more than is cut off
+	trace := make([]byte, len(buf)+hidden)
+	_, frames, _ := stringslite.Cut(string(trace[:trueStack(trace, all)]), "\n")
+	if stringslite.HasPrefix(frames, "runtime.Stack(") {
+		_, frames, _ = stringslite.Cut(frames, "\n")
+		_, frames, _ = stringslite.Cut(frames, "\n")
 	}
-	return prefix + copy(buf[prefix:], local+string(buf[end:n]))
+	return copy(buf, "goroutine "+local+" [running]:\n"+frames)
 }
 `,
 		"sync/machine_variables.go": `package sync

@@ -1,10 +1,13 @@
 package overlay
 
 import (
+	"bytes"
 	"fmt"
 	"go/ast"
+	"go/build/constraint"
 	"go/parser"
 	"go/token"
+	"go/version"
 	"maps"
 	"os"
 	"path/filepath"
@@ -32,8 +35,8 @@ type sourceFile struct {
 	tail  string // declarations to append
 }
 
-// Add instruments the files of one package.
-func (s *Sources) Add(paths []string) error {
+// Add instruments the files of one package. language is the version in the go line of its module, such as "1.17".
+func (s *Sources) Add(paths []string, language string) error {
 	fset := token.NewFileSet()
 	var files []*sourceFile
 	for _, path := range paths {
@@ -68,10 +71,29 @@ func (s *Sources) Add(paths []string) error {
 		}
 		if len(file.edits) > 0 || file.tail != "" {
 			imports := edit{file.Name.End(), file.Name.End(), "; import " + hooks + ` "sync"`}
-			s.Files[file.path] = append(apply(file.FileStart, file.text, append(file.edits, imports)), file.tail...)
+			edits := append(file.allowGenerics(language), append(file.edits, imports)...)
+			s.Files[file.path] = append(apply(file.FileStart, file.text, edits), file.tail...)
 		}
 	}
 	return nil
+}
+
+// allowGenerics raises the language of a file that is too old for the hooks. Up to Go 1.21 no version has changed the
+// meaning of a program. The file is part of the build, so its own constraint is no longer needed.
+func (f *sourceFile) allowGenerics(language string) []edit {
+	const raised = "//go:build go1.21"
+	if f.GoVersion != "" || version.Compare("go"+language, "go1.18") >= 0 { // a file's own version is at least 1.21
+		return nil
+	}
+	for _, group := range f.Comments {
+		for _, c := range group.List {
+			if c.Pos() < f.Package && constraint.IsGoBuild(c.Text) {
+				return []edit{{c.Pos(), c.End(), raised}}
+			}
+		}
+	}
+	mark := len(f.text) - len(bytes.TrimPrefix(f.text, []byte("\ufeff")))
+	return []edit{{f.FileStart, f.FileStart + token.Pos(mark), raised + "\n\n//line " + f.path + ":1:1\n"}}
 }
 
 func local(name string) string { return "(*" + hooks + ".MachineVariable(&" + name + "))" }

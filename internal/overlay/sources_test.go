@@ -24,6 +24,7 @@ func TestSources(t *testing.T) {
 		{"exported", "var X int", "func f() { X++ }", shared},
 		{"aliased", "var x sync.Mutex", "var _ = sync.NewCond(&x)\nfunc f() { x.Lock() }", shared},
 		{"declared shared", "var x int " + sharedDirective, "func f() { x++ }", untouched},
+		{"declared per process", "var x = pool.NewManager() //picklock:per-process", "func f() { x.Get() }", isolated},
 		{"script", `var x = redis.NewScript("")`, "func f() { x.Run() }", untouched},
 		{"sentinel", "var x = &key{}", "func f(k *key) bool { return k == x }", untouched},
 		{"set by a test", "var x int", "func TestF() { x = 1 }", untouched},
@@ -38,7 +39,7 @@ func TestSources(t *testing.T) {
 				}
 			}
 			var s Sources
-			if err := s.Add(paths); err != nil {
+			if err := s.Add(paths, "1.26.0"); err != nil {
 				t.Fatal(err)
 			}
 			got := strings.Repeat(isolated, len(s.Isolated)) + strings.Repeat(shared, len(s.Shared))

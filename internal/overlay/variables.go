@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/picklock-dev/picklock/internal/lockcode"
 )
 
 // sharedDirective in a variable's comment keeps it shared by all simulated processes.
@@ -145,7 +147,10 @@ func (s *scope) declare(file *sourceFile) {
 				}
 				v := &variable{
 					name: name.Name, file: file, spec: spec, stateful: slices.ContainsFunc(spec.Values, isContainer),
-					declaredShared: slices.ContainsFunc([]*ast.CommentGroup{d.Doc, spec.Doc, spec.Comment}, saysShared),
+					declaredShared: says(sharedDirective, d.Doc, spec.Doc, spec.Comment),
+				}
+				if says(lockcode.PerProcessDirective, d.Doc, spec.Doc, spec.Comment) {
+					v.assigned, v.unique = true, len(spec.Values) > 0
 				}
 				s.variables, s.named[v.name] = append(s.variables, v), v
 			}
@@ -153,9 +158,11 @@ func (s *scope) declare(file *sourceFile) {
 	}
 }
 
-func saysShared(group *ast.CommentGroup) bool {
-	return group != nil &&
-		slices.ContainsFunc(group.List, func(c *ast.Comment) bool { return strings.HasPrefix(c.Text, sharedDirective) })
+func says(directive string, comments ...*ast.CommentGroup) bool {
+	return slices.ContainsFunc(comments, func(group *ast.CommentGroup) bool {
+		return group != nil &&
+			slices.ContainsFunc(group.List, func(c *ast.Comment) bool { return strings.HasPrefix(c.Text, directive) })
+	})
 }
 
 // isContainer reports whether an initializer makes something that can be changed through a copy of the variable.

@@ -82,7 +82,9 @@ func (p performer) run(a *answer, setup runner.Setup, twice bool) *runner.Outcom
 	expectation, _ := setup.Scenario.Expects(setup.Implementation)
 	one := tallyOf(setup.Seed, outcome, len(setup.Scenario.FaultsFor(expectation)))
 	if outcome.Err == nil && (p.isNew(setup, &one) || twice) {
-		if again := p.attempt(setup); again.Err != nil || again.Hash != outcome.Hash {
+		if again := p.attempt(setup); errors.Is(again.Err, lockcode.ErrShared) { // it names what the first run left
+			outcome, one = again, tallyOf(setup.Seed, again, 0)
+		} else if again.Err != nil || again.Hash != outcome.Hash {
 			one.Unstable = remark(setup.Seed, "")
 		}
 	}
@@ -134,7 +136,8 @@ func halts(setup runner.Setup, outcome *runner.Outcome) bool {
 		return true
 	}
 	_, crashed := errors.AsType[*lockcode.Crash](outcome.Err)
-	return (crashed || errors.Is(outcome.Err, lockcode.ErrHung)) && ofTest(setup.Locks, setup.Implementation)
+	unfit := errors.Is(outcome.Err, lockcode.ErrHung) || errors.Is(outcome.Err, lockcode.ErrShared)
+	return (crashed || unfit) && ofTest(setup.Locks, setup.Implementation)
 }
 
 // measure notes the figures of a run.

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -66,14 +67,60 @@ func Some(names []string) string {
 
 // Compile writes the binary to program. What the compiler says of a failure goes to messages.
 func (b Build) Compile(ctx context.Context, program string, messages io.Writer) (Variables, error) {
-	sources := b.sources(ctx)
-	if len(sources.Files) > 0 && !b.Verbatim {
-		// The rewriting does not know types. If it breaks the build, the variables stay shared and the result says so.
-		if err := b.compile(ctx, program, sources.Files, io.Discard); !errors.Is(err, errCompile) {
-			return Variables{sources.Isolated, sources.Shared}, err
+	packages := b.sources(ctx)
+	if b.Verbatim {
+		for _, p := range packages {
+			p.share("")
 		}
 	}
-	return Variables{Shared: append(sources.Isolated, sources.Shared...)}, b.compile(ctx, program, nil, messages)
+	for {
+		var all Variables
+		files := map[string][]byte{}
+		for _, p := range packages {
+			all.Isolated, all.Shared = append(all.Isolated, p.Isolated...), append(all.Shared, p.Shared...)
+			maps.Copy(files, p.Files)
+		}
+		if len(files) == 0 {
+			return all, b.compile(ctx, program, nil, messages)
+		}
+		var said strings.Builder
+		if err := b.compile(ctx, program, files, &said); !errors.Is(err, errCompile) {
+			return all, err
+		}
+		shareBroken(packages, said.String())
+	}
+}
+
+// rewritten is the instrumentation of one package.
+type rewritten struct {
+	importPath string
+	overlay.Sources
+}
+
+// share gives the instrumentation up.
+func (p *rewritten) share(why string) {
+	for _, name := range p.Isolated {
+		p.Shared, why = append(p.Shared, name+why), ""
+	}
+	p.Isolated, p.Files = nil, nil
+}
+
+// shareBroken gives up the packages that the compiler has refused, or all if it names none. The rewriting does not know
+// types, so it can break a build.
+func shareBroken(packages []*rewritten, messages string) {
+	found := false
+	for _, p := range packages {
+		if _, rest, named := strings.Cut("\n"+messages, "\n# "+p.importPath+"\n"); named && len(p.Files) > 0 {
+			first, _, _ := strings.Cut(rest, "\n")
+			p.share(" (its rewritten package does not compile: " + first + ")")
+			found = true
+		}
+	}
+	for _, p := range packages {
+		if !found {
+			p.share(" (the rewritten program does not build)")
+		}
+	}
 }
 
 func (b Build) compile(ctx context.Context, program string, files map[string][]byte, messages io.Writer) error {
@@ -104,9 +151,9 @@ type listed struct {
 	Dir, ImportPath   string
 	GoFiles, CgoFiles []string
 	Module            *struct {
-		Path    string
-		Main    bool
-		Replace *struct{ Version string }
+		Path, GoVersion string
+		Main            bool
+		Replace         *struct{ Version string }
 	}
 }
 
@@ -117,7 +164,7 @@ func (p listed) editable() bool {
 }
 
 // sources instruments the user's packages. A package that cannot be read is named as shared.
-func (b Build) sources(ctx context.Context) (sources overlay.Sources) {
+func (b Build) sources(ctx context.Context) (all []*rewritten) {
 	arguments := []string{"list", "-e", "-deps", "-test", "-json=Dir,ImportPath,GoFiles,CgoFiles,Module"}
 	list := exec.CommandContext(ctx, "go", append(arguments, b.Flags...)...)
 	list.Dir = b.Folder
@@ -130,7 +177,7 @@ func (b Build) sources(ctx context.Context) (sources overlay.Sources) {
 		}
 	}
 	if err != nil {
-		return overlay.Sources{Shared: []string{"all (go list: " + err.Error() + ")"}}
+		return []*rewritten{{Sources: overlay.Sources{Shared: []string{"all (go list: " + err.Error() + ")"}}}}
 	}
 	for _, p := range packages {
 		if slices.ContainsFunc(packages, func(q listed) bool { return strings.HasPrefix(q.ImportPath, p.ImportPath+" [") }) {
@@ -143,18 +190,21 @@ func (b Build) sources(ctx context.Context) (sources overlay.Sources) {
 			}
 		}
 		replaced := slices.ContainsFunc(paths, func(path string) bool { _, is := b.Overlay[path]; return is })
-		if replaced || sources.Add(paths) != nil {
+		sources := &rewritten{importPath: p.ImportPath}
+		if all = append(all, sources); replaced || sources.Add(paths, p.Module.GoVersion) != nil {
 			sources.Shared = append(sources.Shared, "all of "+p.Dir)
 		}
 	}
-	return sources
+	return all
 }
 
 // Rewrites reports whether the build changes a file that is no test.
 func (b Build) Rewrites(ctx context.Context) bool {
-	for path := range b.sources(ctx).Files {
-		if !strings.HasSuffix(path, "_test.go") {
-			return true
+	for _, p := range b.sources(ctx) {
+		for path := range p.Files {
+			if !strings.HasSuffix(path, "_test.go") {
+				return true
+			}
 		}
 	}
 	return false

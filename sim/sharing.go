@@ -1,0 +1,55 @@
+package sim
+
+import (
+	"fmt"
+	"runtime"
+	"unsafe"
+
+	"github.com/picklock-dev/picklock/internal/lockcode"
+)
+
+// Real processes share no memory. A run in which one uses the client of another tests nothing that could happen, so it
+// ends with an error instead of a verdict. See internal/overlay/sharing.go for the hooks.
+//
+//go:linkname hookOwner runtime.machineOwner
+//go:linkname hookForeignChannel runtime.machineForeignChannel
+var (
+	hookOwner          = machineOwner
+	hookForeignChannel = machineForeignChannel
+)
+
+//go:linkname runtimeObject runtime.machineObject
+var runtimeObject lockcode.Memory
+
+func machineOwner() uintptr { return uintptr(unsafe.Pointer(contained())) }
+
+// machineForeignChannel leaves a test free to pass messages between its machines, but not through a client library.
+// Using a channel of an earlier run would be fatal to the worker.
+func machineForeignChannel(channel uintptr, stale bool) {
+	if p := contained(); stale {
+		p.sharesState("a channel of an earlier run", channel)
+		runtime.Goexit()
+	} else if lockcode.InClient(lockcode.Caller(1)) {
+		p.sharesState("the client of another simulated process", channel)
+	}
+}
+
+// checkWriter finds clients without channels.
+func (c *wireConn) checkWriter() {
+	if p := contained(); p != nil && p != c.end.process && lockcode.InClient(lockcode.Caller(2)) {
+		p.sharesState("the connection of another simulated process", uintptr(unsafe.Pointer(c)))
+	}
+}
+
+func (p *Process) sharesState(what string, address uintptr) {
+	w := p.node.world
+	if p.dead.Load() || w.Failed() != nil {
+		return
+	}
+	remedy := ": make it in New, or keep it in picklock.PerProcess"
+	if variable := lockcode.VariableLeadingTo(address, runtimeObject); variable != "" {
+		remedy = " through the package variable " + variable + ": comment its declaration with " +
+			lockcode.PerProcessDirective + " (for a dependency, in a local copy that go.mod replaces it with)"
+	}
+	w.fail(fmt.Errorf("%w: %s uses %s%s", lockcode.ErrShared, p.node.name, what, remedy))
+}
