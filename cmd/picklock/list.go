@@ -17,76 +17,126 @@ import (
 )
 
 func newList() *cobra.Command {
-	return &cobra.Command{
+	verbose := false
+	cmd := &cobra.Command{
 		Use:   "list [NAME]",
-		Short: "List scenarios and locks",
-		Long: `List prints the built-in scenarios with their known bugs, and the built-in locks
-with their guarantees, options and mutants. NAME filters by substring and also
-searches the suite. If it is a scenario's exact name, its file is printed.`,
+		Short: "List scenarios and locks, or print one",
+		Long: `List prints a line for each scenario and built-in lock whose name contains NAME.
+
+The exact name of a scenario prints only its file. If a built-in scenario has
+the same name as one of the suite, write suite/NAME for the latter. The exact
+name of a lock prints its guarantees, options and mutants.`,
 		Example: `  picklock list
-  picklock list dead-record
-  picklock list redis/`,
+  picklock list dead-record > mine.yaml
+  picklock list redis/getset
+  picklock list zk- --verbose`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			out, name, found := cmd.OutOrStdout(), strings.Join(args, ""), false
-			title := "SCENARIOS, with the expected result of each lock\n"
-			wanted := func(candidate string) bool {
-				if !strings.Contains(candidate, name) {
-					return false
-				}
-				fmt.Fprint(out, title)
-				title, found = "", true
-				return true
-			}
-			for _, s := range scenarios.Library() {
-				if wanted(s.Name) {
-					listScenario(out, s)
-				}
-				if s.Name == name {
-					fmt.Fprintf(out, "\n%s", s.Text)
-				}
-			}
-			title = "\nTHE SUITE, for user-supplied locks\n"
-			for _, s := range wholeSuite() {
-				if name != "" && wanted(s.Name) {
-					fmt.Fprintf(out, "\n%s", s.Text)
-				}
-			}
-			title = "\nLOCKS\n"
-			for _, entry := range runner.Catalogue().List() {
-				if wanted(entry.Name) {
-					listImplementation(out, entry)
-				}
-			}
-			if !found {
-				return usage("no scenario and no lock has %q in its name", name)
-			}
-			return nil
+			return list(cmd.OutOrStdout(), strings.Join(args, ""), verbose)
 		},
 	}
+	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "show expected results, guarantees, options and mutants")
+	return cmd
 }
 
-// wholeSuite is the suite for locks on Redis, and what it has for those on ZooKeeper or on several servers alone.
-func wholeSuite() (all []*scenarios.Scenario) {
-	for _, kept := range []struct {
-		on      string
-		servers int
-	}{{scenarios.RedisMachine, 1}, {scenarios.RedisMachine, 3}, {scenarios.ZooKeeperMachine, 1}} {
-		lock := impl.Entry{
-			Library: true, Backend: kept.on,
-			Guarantees: impl.Guarantees{Renewed: true, Reentrant: true, CleansUp: true},
+// listed is a scenario or a lock.
+type listed struct {
+	section, name, about string
+	file                 []byte // of a scenario
+	details              func(io.Writer)
+}
+
+// isVariantOf reports whether the suite has derived the item from another, for readers or for several keys.
+func (l listed) isVariantOf(other listed) bool {
+	return l.section == suiteSection && l.about == other.about && strings.HasPrefix(l.name, other.name+"-")
+}
+
+const suiteSection = "THE SUITE, for user-supplied locks"
+
+func allListed() (all []listed) {
+	add := func(section string, some []*scenarios.Scenario) {
+		for _, s := range some {
+			all = append(all, listed{section, s.Name, s.About, s.Text, func(out io.Writer) { listScenario(out, s) }})
 		}
-		for _, s := range scenarios.Suite(lock, kept.servers, time.Second) {
-			if !slices.ContainsFunc(all, func(other *scenarios.Scenario) bool { return other.Name == s.Name }) {
-				all = append(all, s)
-			}
-		}
+	}
+	add("SCENARIOS, for built-in locks", scenarios.Library())
+	add(suiteSection, wholeSuite())
+	for _, e := range runner.Catalogue().List() {
+		all = append(all, listed{"LOCKS", e.Name, e.About, nil, func(out io.Writer) { listImplementation(out, e) }})
 	}
 	return all
 }
 
+func list(out io.Writer, name string, verbose bool) error {
+	name, ofSuite := strings.CutPrefix(name, "suite/")
+	items := slices.DeleteFunc(allListed(), func(item listed) bool {
+		return !strings.Contains(item.name, name) || ofSuite && item.section != suiteSection
+	})
+	if len(items) == 0 {
+		return usage("no scenario and no lock has %q in its name", name)
+	}
+	if i := slices.IndexFunc(items, func(item listed) bool { return item.name == name }); i >= 0 && !verbose {
+		if items[i].file == nil {
+			items[i].details(out)
+			return nil
+		}
+		_, err := out.Write(items[i].file)
+		return err
+	}
+	all := slices.Clone(items)
+	items = slices.DeleteFunc(items, func(item listed) bool { return slices.ContainsFunc(all, item.isVariantOf) })
+	for i, item := range items {
+		if i == 0 {
+			fmt.Fprintln(out, item.section)
+		} else if item.section != items[i-1].section {
+			fmt.Fprintf(out, "\n%s\n", item.section)
+		}
+		if verbose {
+			fmt.Fprintln(out)
+			item.details(out)
+		} else {
+			fmt.Fprintln(out, clipped(fmt.Sprintf("%-26s %s", item.name, strings.Join(strings.Fields(item.about), " "))))
+		}
+	}
+	return nil
+}
+
+// clipped ends a line that is too long after its last word that fits.
+func clipped(line string) string {
+	const more = " ..."
+	if len(line) <= table.Width {
+		return line
+	}
+	return line[:max(strings.LastIndex(line[:table.Width-len(more)+1], " "), 0)] + more
+}
+
+// wholeSuite has the scenarios of the suite for any lock, each fitted to the simplest lock that it applies to.
+func wholeSuite() (all []*scenarios.Scenario) {
+	every := impl.Guarantees{Renewed: true, Reentrant: true, CleansUp: true, Fair: true, SharedHandle: true, Extends: true}
+	readers, permits, keys, cluster := every, every, every, every
+	readers.ReadWrite, permits.Permits, keys.Keys, cluster.Cluster = true, 2, 2, true
+	for _, g := range []impl.Guarantees{{}, every, cluster, readers, permits, keys} {
+		for _, on := range []struct {
+			backend string
+			servers int
+		}{{scenarios.RedisMachine, 1}, {scenarios.RedisMachine, 3}, {scenarios.ZooKeeperMachine, 1}} {
+			lock := impl.Entry{Library: true, Backend: on.backend, Guarantees: g}
+			if g.Cluster && (on.servers > 1 || on.backend != scenarios.RedisMachine) {
+				continue
+			}
+			for _, s := range scenarios.Suite(lock, on.servers, time.Second) {
+				if !slices.ContainsFunc(all, func(other *scenarios.Scenario) bool { return other.Name == s.Name }) {
+					all = append(all, s)
+				}
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b *scenarios.Scenario) int { return strings.Compare(a.Name, b.Name) })
+	return all
+}
+
 func listScenario(out io.Writer, s *scenarios.Scenario) {
-	fmt.Fprintf(out, "\n%s\n", s.Name)
+	fmt.Fprintf(out, "%s\n", s.Name)
 	writeWrapped(out, "  ", "", s.About)
 	var rows [][]string
 	for _, e := range s.Implementations {
@@ -108,7 +158,7 @@ func expectationText(e scenarios.Expectation) string {
 }
 
 func listImplementation(out io.Writer, e impl.Entry) {
-	fmt.Fprintf(out, "\n%s\n", e.Name)
+	fmt.Fprintf(out, "%s\n", e.Name)
 	writeWrapped(out, "  ", "", e.About)
 	writeWrapped(out, "  ", "  ", "guarantees: "+guaranteesText(e.Guarantees))
 	if len(e.Knobs) > 0 {
