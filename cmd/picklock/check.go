@@ -25,7 +25,7 @@ type checkCommand struct {
 	format                           foreign.Format
 	properties, guarantees, promises []string
 	model, output, trim, page        string
-	lease                            time.Duration
+	lease, unit                      time.Duration
 }
 
 func newCheck() *cobra.Command {
@@ -59,6 +59,8 @@ Exit codes, the first that applies to any file:
 	flags.DurationVar(&c.LivenessBound, "liveness-bound", 0,
 		"`time` that a wanted lock may stay free once faults are over (default that of the run, or not checked)")
 	registerHistoryFormat(cmd, &c.format)
+	parse(cmd, &c.unit, "time-unit", "`unit` of the times in other tools' formats: ns, us, ms or s (default ns)",
+		foreign.ParseTimeUnit)
 	flags.StringVar(&c.output, "output", "text", "`format` of the result: text, or json with a line per file")
 	flags.StringVar(&c.trim, "trim", "", "write the events that show the first violation to this `file`")
 	flags.StringVar(&c.page, "page", "", "write Porcupine's visualization to this HTML `file`")
@@ -153,6 +155,9 @@ func (c *checkCommand) check(stdin io.Reader, name string) (*checked, error) {
 	r, name, err := readRecording(stdin, name, c.format)
 	if err != nil {
 		return nil, err
+	}
+	if err := r.SetTimeUnit(c.unit); err != nil {
+		return nil, fmt.Errorf("%s: --time-unit: %w", name, err)
 	}
 	with := c.Checker
 	if with.Object = cmp.Or(c.Object, r.Object); with.Object != foreign.Lock && (c.trim != "" || c.page != "") {

@@ -7,7 +7,11 @@ import (
 	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
-const noLease = "no lease is known: a hold lasts until it is released or reported lost"
+const (
+	noLease    = "no lease is known: a hold lasts until it is released or reported lost"
+	noTimes    = "no times are known: events are shown a millisecond apart, in the order of the file"
+	ignoredKey = "line %d: the unknown key %.60q is ignored"
+)
 
 // newRecording adds the assumptions that do not depend on the format.
 func newRecording(h history.History, format Format, assumed []string) *Recording {
@@ -15,7 +19,7 @@ func newRecording(h history.History, format Format, assumed []string) *Recording
 	assume := func(text string, args ...any) { r.Assumed = append(r.Assumed, fmt.Sprintf(text, args...)) }
 	for _, ignored := range h.Ignored {
 		if ignored.Operation == "" {
-			assume("line %d: the unknown key %.60q is ignored", ignored.Line, ignored.Key)
+			assume(ignoredKey, ignored.Line, ignored.Key)
 		} else if r.Object == Lock {
 			assume("line %d: the unknown operation %.60q does not affect a lock and is not checked", ignored.Line,
 				ignored.Operation)

@@ -13,9 +13,10 @@ import (
 type entry struct {
 	history.Event
 	line           int
-	indexed, timed bool   // the file gives an index, a time
-	value          *value // as written; only while the entry is being added
-	pair           bool   // the value is a pair
+	indexed, timed bool     // the file gives an index, a time
+	value          *value   // as written; only while the entry is being added
+	unknown        []string // keys that mean nothing here
+	pair           bool     // the value is a pair
 }
 
 // newEntry reads the known fields of an operation. Test suites add others, which are ignored.
@@ -82,6 +83,8 @@ func (e *entry) set(name string, v *value) (want string) {
 		if want := readField(field, v); slices.Contains(baseColumns, name) {
 			return want
 		}
+	} else {
+		e.unknown = append(e.unknown, name)
 	}
 	return ""
 }

@@ -27,6 +27,7 @@ type importer struct {
 	held    map[tenure]bool // AtlasDB's tokens
 	index   int64           // of the entry before
 	assumed []string
+	keys    []string // unknown ones that were noted
 	ignored []history.Ignored
 }
 
@@ -58,12 +59,24 @@ func (m *importer) ignore(e *entry) {
 	}
 }
 
+// ignoreKeys notes the first use of each unknown key, which may be a misspelled field.
+func (m *importer) ignoreKeys(e *entry) {
+	const most = 20
+	for _, key := range e.unknown {
+		if len(m.keys) < most && !slices.Contains(m.keys, key) && (m.format != AtlasDB || key != "query-params") {
+			m.keys = append(m.keys, key)
+			m.assume(fmt.Sprintf(ignoredKey, e.line, key))
+		}
+	}
+}
+
 func (m *importer) add(v *value, line int) error {
 	e, err := newEntry(v, line)
 	if err != nil {
 		return err
 	}
-	defer func() { e.value = nil }() // a parsed value takes many times the memory of its text
+	m.ignoreKeys(e)
+	defer func() { e.value, e.unknown = nil, nil }() // a parsed value takes many times the memory of its text
 	if len(m.entries) >= m.limit {
 		return e.fault("%v", textfile.TooManyEvents())
 	}
@@ -260,7 +273,7 @@ func (m *importer) recording() (*Recording, error) {
 func (m *importer) sort() error {
 	numbered, timed := m.entries[0].indexed, m.entries[0].timed
 	if !timed {
-		m.assume("no times are known: events are shown a millisecond apart, in the order of the file")
+		m.assume(noTimes)
 		for i, e := range m.entries {
 			e.Time = time.Duration(i) * step
 		}
