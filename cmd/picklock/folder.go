@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/picklock-dev/picklock/reports"
@@ -35,6 +36,21 @@ func seedFolder(out string, s *scenarios.Scenario, implementation string, seed u
 		}
 		place = fmt.Sprintf("%s-%d", base, n)
 	}
+}
+
+// rowFolder is seedFolder for one of a campaign's rows. Scenarios that share a name are numbered, as in gate.2.
+func rowFolder(out string, rows []*campaign.Row, row *campaign.Row, seed uint64) string {
+	var namesakes []*scenarios.Scenario
+	for _, other := range rows {
+		if s := other.Scenario; strings.EqualFold(s.Name, row.Scenario.Name) && !slices.Contains(namesakes, s) {
+			namesakes = append(namesakes, s)
+		}
+	}
+	named := *row.Scenario
+	if i := slices.Index(namesakes, row.Scenario); i > 0 {
+		named.Name += fmt.Sprintf(".%d", i+1)
+	}
+	return seedFolder(out, &named, row.Implementation, seed)
 }
 
 // mostBeside bounds how many folders of one seed lie side by side.

@@ -75,7 +75,7 @@ func (r *reporter) keepRuns(cmd *cobra.Command, rows []*campaign.Row) (map[*camp
 	p := newProgress(errOut, "writing directories")
 	latest, written, missed := "", 0, []string(nil)
 	keep := func(row *campaign.Row, seed uint64, property checker.Property) *keptRun {
-		k, err := r.keepRun(row, seed, property)
+		k, err := r.keepRun(rowFolder(r.out, rows, row, seed), row, seed, property)
 		if err != nil {
 			missed = append(missed, fmt.Sprintf("seed %d of %s could not be saved: %v", seed, row.Implementation, err))
 			return nil
@@ -120,8 +120,8 @@ func (r *reporter) keepRuns(cmd *cobra.Command, rows []*campaign.Row) (map[*camp
 }
 
 // keepRun runs a seed again and writes its folder, with the story of how the property is violated if one is named.
-func (r *reporter) keepRun(row *campaign.Row, seed uint64, property checker.Property) (*keptRun, error) {
-	k := &keptRun{seed: seed, place: seedFolder(r.out, row.Scenario, row.Implementation, seed)}
+func (r *reporter) keepRun(place string, row *campaign.Row, seed uint64, property checker.Property) (*keptRun, error) {
+	k := &keptRun{seed: seed, place: place}
 	folder, setup := filepath.Join(r.out, k.place), rowSetup(row, seed)
 	outcome, err := runner.Finish(new(testing.T), setup)
 	if err != nil {

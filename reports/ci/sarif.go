@@ -5,9 +5,11 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/url"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -122,14 +124,22 @@ func WriteSARIF(w io.Writer, c *Campaign) error {
 		ColumnKind:  "unicodeCodePoints",
 	}
 	index := map[string]int{}
-	problems := c.problems()
+	problems, rows := c.problems(), map[string][]*Row{}
 	for _, x := range problems[:min(len(problems), mostResults)] {
 		id := x.problem.rule()
 		if _, known := index[id]; !known {
 			index[id] = len(run.Tool.Driver.Rules)
 			run.Tool.Driver.Rules = append(run.Tool.Driver.Rules, sarifRuleOf(id))
 		}
-		run.Results = append(run.Results, sarifOf(x, id, index[id]))
+		result := sarifOf(x, id, index[id])
+		sum := result.Fingerprints[fingerprintKey]
+		if !slices.Contains(rows[sum], x.row) {
+			rows[sum] = append(rows[sum], x.row)
+		}
+		if i := slices.Index(rows[sum], x.row); i > 0 { // scenarios share a name
+			result.Fingerprints[fingerprintKey] = fmt.Sprintf("%s:%d", sum, i+1)
+		}
+		run.Results = append(run.Results, result)
 	}
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
