@@ -70,6 +70,20 @@ func (r *runCommand) attachJournal(
 	return stored, journal.Resume()
 }
 
+// stored is the campaign of --in that --resume continues if the command line names none; otherwise nil. attachJournal
+// reports a journal that cannot be read.
+func (r *runCommand) stored(cmd *cobra.Command, args []string) *campaign.Campaign {
+	if !r.resume || r.namesWork(cmd, args) || r.in.pkg == nil {
+		return nil
+	}
+	journal, err := campaign.OpenJournal(cmp.Or(cmd.Flag("out").Value.String(), outputFolder), r.shard)
+	if err != nil {
+		return nil
+	}
+	c, _ := journal.Campaign()
+	return c
+}
+
 // namesWork reports whether the command line says what to run.
 func (r *runCommand) namesWork(cmd *cobra.Command, args []string) bool {
 	changed := cmd.Flags().Changed
@@ -175,7 +189,7 @@ func (r *runCommand) begin(
 func (in *lockSource) build() campaign.Build {
 	program, _ := os.Executable()
 	if in.pkg != nil {
-		program = in.pkg.Program
+		program = in.pkg.Build
 	}
 	return campaign.BuildOf(kept.Version(), program)
 }

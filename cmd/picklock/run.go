@@ -108,6 +108,10 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 
 // campaign reads the flags and loads the scenarios.
 func (r *runCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Campaign, error) {
+	stored := r.stored(cmd, args)
+	if stored != nil {
+		r.flags.locks = stored.Implementations // the package's other locks may have other suites
+	}
 	err := r.flags.read(cmd, 0)
 	if err != nil {
 		return nil, err
@@ -119,7 +123,9 @@ func (r *runCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Camp
 	if cmd.Flags().Changed("max-failures") && r.mostFailures < 1 {
 		return nil, usage("--max-failures %d: want a number above zero", r.mostFailures)
 	}
-	if len(args) == 0 && r.in.pkg != nil {
+	if stored != nil {
+		c.Scenarios = stored.Scenarios
+	} else if len(args) == 0 && r.in.pkg != nil {
 		if c.Scenarios, err = r.in.suite(""); err != nil {
 			return nil, err
 		}

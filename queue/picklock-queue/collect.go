@@ -157,17 +157,24 @@ func (c *collector) read(in io.Reader) error {
 		c.mu.Lock()
 		c.open[t.spot] = text
 		c.mu.Unlock()
-		c.publish(t.spot, text)
+		if err := c.publish(t.spot, text); err != nil {
+			return err
+		}
 	}
 }
 
-// publish adds a task to the queue. It is refused if it is there, and that it got lost shows later, see care.
-func (c *collector) publish(t spot, text []byte) {
+// publish adds a task to the queue. It is refused if it is there, and that it got lost shows later, see care. An
+// error says that it can never be added.
+func (c *collector) publish(t spot, text []byte) error {
 	m := nats.NewMsg(fmt.Sprintf("%s%s.%d.%d", taskSubject, c.name, t.Row, t.Place))
 	m.Data = text
 	m.Header.Set(buildHeader, c.build)
 	m.Header.Set(fromHeader, c.name)
-	_, _ = c.js.PublishMsgAsync(m)
+	if _, err := c.js.PublishMsgAsync(m); errors.Is(err, nats.ErrMaxPayload) {
+		return fmt.Errorf("a task with its scenario has %d bytes, and the NATS server takes %d: shorten the scenario, or "+
+			"use a server with a higher max_payload", len(text), c.nc.MaxPayload())
+	}
+	return nil
 }
 
 // mostLost is how long the servers may be gone, or without a leader.
@@ -196,7 +203,9 @@ func (c *collector) care() error {
 		}
 		c.mu.Unlock()
 		for t, text := range open {
-			c.publish(t, text)
+			if err := c.publish(t, text); err != nil {
+				return err
+			}
 		}
 		c.count()
 	}

@@ -89,6 +89,18 @@ func start(t *testing.T, from, to, build string) (collector, worker *talk) {
 	return collector, begin(func(in io.Reader, out io.Writer) error { return work(b, build, 2, in, out) })
 }
 
+func TestTaskTooLarge(t *testing.T) {
+	a, err := parseAddress(":" + freePort(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	task := fmt.Sprintf(`{"row":0,"place":0,"scenario":%q}`, strings.Repeat("x", 1<<20))
+	if err := collect(a, "1", strings.NewReader(task), io.Discard); err == nil ||
+		!strings.Contains(err.Error(), "max_payload") {
+		t.Errorf("the collector ended with %v", err)
+	}
+}
+
 // TestTasks passes tasks to a worker and answers back. What comes after a catch is not handed out any more, and the
 // worker ends with the collector's work.
 func TestTasks(t *testing.T) {

@@ -163,6 +163,10 @@ func (w *worker) perform(m jetstream.Msg) error {
 	delete(w.running, t)
 	w.idle = time.Now()
 	w.mu.Unlock()
+	if limit := w.nc.MaxPayload(); limit > 0 && int64(len(text)) > limit {
+		return fmt.Errorf("a result has %d bytes, and the NATS server takes %d: use a server with a higher max_payload",
+			len(text), limit)
+	}
 	w.tell(from, text)
 	_ = m.Ack()
 	return nil

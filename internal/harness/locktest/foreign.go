@@ -24,7 +24,7 @@ func (p *Package) OpenForeign(load func(directory string) (Foreign, error)) (err
 	if err != nil {
 		return err
 	}
-	p.Locks, p.Program, p.worker = foreign.Locks, foreign.Build, foreign.Worker
+	p.Locks, p.Build, p.worker = foreign.Locks, foreign.Build, foreign.Worker
 	p.register()
 	return nil
 }

@@ -29,6 +29,7 @@ type Package struct {
 	Failed []FailedTest
 
 	Program   string        // the test binary, once it is there
+	Build     string        // a file that changes whenever the locks do
 	Catalogue *runner.Locks // the built-in locks and its own
 	Variables
 
@@ -55,7 +56,7 @@ func (p *Package) Open(ctx context.Context, messages io.Writer) error {
 		return err
 	}
 	p.Program = filepath.Join(p.temporary, "locks.test.exe") // Windows wants the ending
-	if err := p.build(ctx, messages); err != nil {
+	if err := p.buildAndIdentify(ctx, messages); err != nil {
 		return err
 	}
 	if err := p.describe(ctx, tests, messages); err != nil {
@@ -112,11 +113,14 @@ func (p *Package) find(ctx context.Context) error {
 }
 
 // build makes the test binary.
-func (p *Package) build(ctx context.Context, messages io.Writer) (err error) {
+func (p *Package) build(ctx context.Context, goFlags string, messages io.Writer) (err error) {
 	if p.Clocks {
 		flags := []string{"-ldflags=-w"}
 		if p.Debug {
 			flags = []string{"-ldflags=", "-gcflags=-N -l"}
+		}
+		if strings.Contains(goFlags, "-ldflags") {
+			flags = flags[1:] // ours would replace the user's
 		}
 		p.Variables, err = Build{Folder: p.folder, Flags: flags}.Compile(ctx, p.Program, messages)
 		if errors.Is(err, ErrUnavailable) {

@@ -75,15 +75,20 @@ func ownBuild(ctx context.Context) (Build, error) {
 		return b, fmt.Errorf("%w: the test was not built by the go command", ErrUnavailable)
 	}
 	linker := "-ldflags=-w" // debug information is a third of a warm build
+	recorded := true        // with -trimpath, the linker's flags are only in GOFLAGS or on the command line
 	for _, s := range info.Settings {
 		switch s.Key {
 		case "-tags", "-race", "-msan", "-asan", "-gcflags":
 			b.Flags = append(b.Flags, s.Key+"="+s.Value)
 		case "-ldflags":
 			linker = s.Key + "=" + s.Value
+		case "-trimpath":
+			recorded = false
 		}
 	}
-	b.Flags = append(b.Flags, linker)
+	if recorded {
+		b.Flags = append(b.Flags, linker)
+	}
 	if err := b.inherit(goCommandLine()); err != nil {
 		return b, err
 	}
@@ -143,6 +148,8 @@ func (b *Build) inherit(words []string, folder string) error {
 			return nil
 		case "-mod":
 			b.Flags = append(b.Flags, "-mod="+value)
+		case "-ldflags":
+			b.Flags = append(b.Flags, "-ldflags="+value)
 		case "-modfile":
 			b.Flags = append(b.Flags, "-modfile="+absolute(value))
 		case "-overlay":
