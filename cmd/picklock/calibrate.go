@@ -51,8 +51,8 @@ It saturates the server, so use one that nothing else needs meanwhile. It writes
 only keys and nodes with a random name, and removes them, also after Ctrl-C.
 It exits 2 if a server cannot be measured.`,
 		Example: `  picklock calibrate --redis 127.0.0.1:6379 --zookeeper 127.0.0.1:2181`,
-		Args:    noArguments,
-		RunE:    c.run,
+		Args: noArguments,
+		RunE: c.run,
 	}
 	c.register(cmd, "to measure")
 	cmd.Flags().StringVar(&c.name, "name", "calibrated", "`name` of the profile in captions")

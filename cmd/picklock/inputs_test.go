@@ -87,7 +87,9 @@ func TestReadersIgnoreEncodingAndSpacing(t *testing.T) {
 			text, _ := os.ReadFile(name)
 			return faults.ParseTemplates(string(text), time.Second)
 		}},
-		"trace.jsonl":   {fixture(t, "run/trace.jsonl"), func(name string) (any, error) { return new(lockSource).traceOf(name) }},
+		"trace.jsonl": {fixture(t, "run/trace.jsonl"), func(name string) (any, error) {
+			return new(lockSource).traceOf(name)
+		}},
 		"history.jsonl": {stored("run/history.jsonl"), readHistory},
 		"history.edn":   {"; é\n[{:process 0 :type :invoke\n:f :lock}\n{:process 0 :type :ok :f :lock}]\n", readHistory},
 		"history.json":  {"[\n{\"process\":0,\n\"type\":\"invoke\",\"f\":\"lock\"\n}]\n", readHistory},

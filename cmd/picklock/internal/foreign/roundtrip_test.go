@@ -160,8 +160,9 @@ func TestCSV(t *testing.T) {
 	}
 	want := map[string]string{
 		"index": strconv.FormatInt(full.Index, 10), "process": "server", "accepted": "true",
-		"value": `with "quotes",\nand lines\x1b[31m` + "\tand tabs",
-		"clock": "2023-11-14T22:13:20.000000005Z", "record": `{:owner "some Owner" :count 101 :expires 102 :now 103}`,
+		"value":  `with "quotes",\nand lines\x1b[31m` + "\tand tabs",
+		"clock":  "2023-11-14T22:13:20.000000005Z",
+		"record": `{:owner "some Owner" :count 101 :expires 102 :now 103 :judge "some Judge"}`,
 	}
 	for column, name := range rows[0] {
 		if text, known := want[name]; known && rows[1][column] != text {

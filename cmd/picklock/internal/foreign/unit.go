@@ -12,7 +12,9 @@ import (
 
 // ParseTimeUnit reads the name of a unit of time.
 func ParseTimeUnit(name string) (time.Duration, error) {
-	units := map[string]time.Duration{"ns": time.Nanosecond, "us": time.Microsecond, "ms": time.Millisecond, "s": time.Second}
+	units := map[string]time.Duration{
+		"ns": time.Nanosecond, "us": time.Microsecond, "ms": time.Millisecond, "s": time.Second,
+	}
 	if unit, known := units[strings.ToLower(name)]; known {
 		return unit, nil
 	}
@@ -26,7 +28,8 @@ func (r *Recording) SetTimeUnit(unit time.Duration) error {
 	switch {
 	case unit == 0 && unknown:
 		span := r.Events[len(r.Events)-1].Time - r.Events[0].Time
-		r.Assumed = append(r.Assumed, fmt.Sprintf("times are nanoseconds, so the history spans %v; --time-unit changes that", span))
+		r.Assumed = append(r.Assumed,
+			fmt.Sprintf("times are nanoseconds, so the history spans %v; --time-unit changes that", span))
 		return nil
 	case unit == 0:
 		return nil
