@@ -83,6 +83,22 @@ func (s *sequence) findLanes(lock *chronicle.Lock) {
 		slices.SortFunc(*lanes, chronicle.CompareNames)
 		*lanes = slices.Compact(*lanes)
 	}
+	if slices.ContainsFunc(s.story.Steps, func(step story.Step) bool {
+		return step.Command != "" && strings.Contains(step.Reply, step.Server+": ")
+	}) {
+		s.servers = []string{allServers}
+	}
+}
+
+// allServers is the one lane of the servers where a step's request may go to several. Its reply then names each.
+const allServers = "servers"
+
+// serverLane is the place among the servers of the one that executed a step, negative if there is none.
+func (s *sequence) serverLane(step *story.Step) int {
+	if step.Server != "" && slices.Equal(s.servers, []string{allServers}) {
+		return 0
+	}
+	return slices.Index(s.servers, step.Server)
 }
 
 func (s *sequence) findHolds(lock *chronicle.Lock) {

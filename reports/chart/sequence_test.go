@@ -80,6 +80,10 @@ func TestSequence(t *testing.T) {
 	if slices.Sort(holders); !slices.Equal(holders, []string{"c2", "c3"}) {
 		t.Errorf("the holds that reach the violation are those of %v", holders)
 	}
+	s.Story.Steps[0] = story.Step{Machine: "c1", Server: "redis1", Command: "GET job", Reply: "redis1: 1, redis2: 1"}
+	if f, _ = DrawPlot(sequenceKind, s); !slices.Equal(f.diagram.(*sequence).servers, []string{allServers}) {
+		t.Errorf("a request to two servers has the lanes %v", f.diagram.(*sequence).servers)
+	}
 	for _, name := range []string{"<script>\n\x1b[31m\u202e", strings.Repeat("W", 400), ""} {
 		step := &s.Story.Steps[0]
 		step.Who, step.Machine, step.Server, step.Command, step.Reply, step.Notes = name, name, name, name, name, name

@@ -2,6 +2,7 @@ package chart
 
 import (
 	"image/color"
+	"regexp"
 	"slices"
 	"strconv"
 
@@ -24,6 +25,9 @@ const (
 	numberWidth  = 12 * vg.Length(1)
 	headerHeight = 14 * vg.Length(1)
 )
+
+// unitSpace matches the space between a number and its unit, at which no line may end.
+var unitSpace = regexp.MustCompile(`(\d) (s\b)`)
 
 // sequenceLayout places a sequence diagram. Distances are from its left edge and down from its top.
 type sequenceLayout struct {
@@ -75,7 +79,7 @@ func (s *sequence) layout(width vg.Length) *sequenceLayout {
 		if line == "" {
 			return nil
 		}
-		return wrapName(visible.Line(line), l.textRight-l.textLeft)
+		return wrapName(unitSpace.ReplaceAllString(visible.Line(line), "$1\u00a0$2"), l.textRight-l.textLeft)
 	}
 	l.bottom = headerHeight
 	add := func(row sequenceRow) {
@@ -179,7 +183,7 @@ func (s *sequence) drawStep(p *sequencePen, step *story.Step, row sequenceRow) {
 	number.XAlign, time.XAlign = text.XRight, text.XRight
 	p.write(number, numberWidth-1, down, strconv.Itoa(step.Number))
 	p.write(time, p.timeRight, down, quantity.Decimal(step.Time, 3))
-	client, server := slices.Index(s.clients, machineOf(step)), slices.Index(s.servers, step.Server)
+	client, server := slices.Index(s.clients, machineOf(step)), s.serverLane(step)
 	remark := style(smallSize)
 	if step.Command == "" || server < 0 {
 		if client >= 0 {
