@@ -1,0 +1,3 @@
+package redislock
+
+var OnEachServer = onEachServer
