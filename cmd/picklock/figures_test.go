@@ -15,7 +15,8 @@ import (
 // TestFigurePages runs the console blocks of the pages about figures. An image whose title is a path must equal the
 // file that the commands wrote there; -rewrite copies it.
 func TestFigurePages(t *testing.T) {
-	blocks, images := regexp.MustCompile("(?s)```console(\n.*?)\n```"), regexp.MustCompile(`\((\S+\.png) "(\S+)"\)`)
+	blocks := regexp.MustCompile("(?s)```console(\n.*?)\n```")
+	images := regexp.MustCompile(`(?:\(|src=")([\w-]+\.png)(?: |" title=)"(\S+)"`)
 	for _, name := range []string{"getset-race.md", "plots.md"} {
 		t.Run(name, func(t *testing.T) {
 			page, folder := strings.ReplaceAll(read(t, filepath.Join(docs, name)), "\\\n", ""), t.TempDir()
@@ -43,7 +44,10 @@ func TestFigurePages(t *testing.T) {
 func checkConsoleExample(t *testing.T, folder, example string) {
 	t.Helper()
 	command, shown, _ := strings.Cut(example, "\n")
-	words := strings.Fields(command)
+	words := regexp.MustCompile(`'[^']*'|\S+`).FindAllString(command, -1)
+	for i := range words {
+		words[i] = strings.Trim(words[i], "'")
+	}
 	printed, code, want := "", exitExpected, exitExpected
 	switch {
 	case words[0] == "cat":
@@ -53,7 +57,7 @@ func checkConsoleExample(t *testing.T, folder, example string) {
 	default:
 		printed, code = run(t, folder, words[1:]...)
 	}
-	if words[1] == "hunt" || words[1] == "replay" {
+	if words[1] == "hunt" && !strings.HasPrefix(shown, "complete ") || words[1] == "replay" {
 		want = exitViolation
 	}
 	pattern := regexp.MustCompile("(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(shown), `\.\.\.`, ".*") + "\n?$")
