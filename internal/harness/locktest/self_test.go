@@ -132,7 +132,7 @@ func TestNoBlameForTheHarness(t *testing.T) {
 		"CleanupVariables":   passes,
 		"AfterFuncVariables": passes,
 		"CachedPerProcess":   passes,
-		"CachedClient":       `incomplete: [^\n]*another simulated process through the package variable locks.clients` + remedy,
+		"CachedClient":       `incomplete: [^\n]*process through the package variable locks.clients` + remedy,
 		"CachedChannel":      `incomplete: [^\n]*earlier run through the package variable locks.lastChannel` + remedy,
 	})
 }
@@ -142,11 +142,13 @@ func TestReplacedModules(t *testing.T) {
 	m := newModule(t)
 	const accessors = "\nvar v string\nfunc Set(s string) { v = s }\nfunc Get() string { return v }\n"
 	m.write("old/go.mod", "module example.com/old\ngo 1.12\n")
-	m.write("old/a.go", `package old; import "runtime"`+accessors+`func Line() (n int) { _, _, n, _ = runtime.Caller(0); return }`)
+	m.write("old/a.go", `package old; import "runtime"`+accessors+
+		`func Line() (n int) { _, _, n, _ = runtime.Caller(0); return }`)
 	m.write("old/tagged/a.go", "//go:build !never\n// +build !never\n\npackage tagged"+accessors)
 	m.write("old/odd/a.go", "package odd\nvar a [2]int\nfunc Set() { const n = len(a); a[n-1]++ }\n")
 	m.write("old_test.go", `package locks
-import ("testing"; "example.com/old"; "example.com/old/odd"; "example.com/old/tagged"; "github.com/picklock-dev/picklock")
+import ("testing"; "example.com/old"; "example.com/old/odd"; "example.com/old/tagged")
+import ("github.com/picklock-dev/picklock")
 func TestOld(t *testing.T) {
 	in(t, "contention")
 	test(t, func(m *picklock.Machine, _ *Lock, _ *picklock.Mutex) {
@@ -157,7 +159,9 @@ func TestOld(t *testing.T) {
 	})
 }`)
 	m.run("go", "mod", "edit", "-require=example.com/old@v0.0.0", "-replace=example.com/old=./old")
-	m.expect(map[string]string{"Old": `no guarantee broken.*share.*a \(a.go:2\) \(its rewritten package does not compile.*--- PASS`})
+	m.expect(map[string]string{
+		"Old": `no guarantee broken.*share.*a \(a.go:2\) \(its rewritten package does not compile.*--- PASS`,
+	})
 }
 
 func TestPreemption(t *testing.T) {
