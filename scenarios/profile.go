@@ -50,12 +50,12 @@ const (
 var loopback = Profile{
 	Name: DefaultProfile,
 	Redis: RedisTimes{
-		Command: 10 * time.Microsecond, Script: 10 * time.Microsecond, Call: 2 * time.Microsecond,
-		Kilobyte: time.Microsecond, Subscriber: 5 * time.Microsecond,
+		Command: 11 * time.Microsecond, Script: 1800 * time.Nanosecond, Call: 610 * time.Nanosecond,
+		Kilobyte: 450 * time.Nanosecond, Subscriber: 6900 * time.Nanosecond,
 	},
 	ZooKeeper: ZooKeeperTimes{
-		Read: 50 * time.Microsecond, Write: 100 * time.Microsecond, Sync: 500 * time.Microsecond,
-		Child: 200 * time.Nanosecond, Watch: 20 * time.Microsecond,
+		Read: 280 * time.Microsecond, Write: 450 * time.Microsecond, Sync: 2500 * time.Microsecond,
+		Child: 530 * time.Nanosecond, Watch: 150 * time.Microsecond,
 	},
 }
 

@@ -50,7 +50,8 @@ request, and writes a profile for "sweep --profile" and for scenarios.
 It saturates the server, so use one that nothing else needs meanwhile. It writes
 only keys and nodes with a random name, and removes them, also after Ctrl-C.
 It exits 2 if a server cannot be measured.`,
-		Example: `  picklock calibrate --redis 127.0.0.1:6379 --zookeeper 127.0.0.1:2181`,
+		Example: `  picklock calibrate --redis 127.0.0.1:6379 --zookeeper 127.0.0.1:2181
+  picklock sweep --profile picklock-out/profile.yaml`,
 		Args: noArguments,
 		RunE: c.run,
 	}

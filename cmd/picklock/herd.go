@@ -32,6 +32,7 @@ type herdCommand struct {
 	locks   []string
 	clients []int
 	seed    uint64
+	figures figureFlags
 }
 
 func newHerd() *cobra.Command {
@@ -53,6 +54,7 @@ It exits 2 and writes nothing if the clients did not acquire the lock in turn.`,
 	flags.IntSliceVar(&h.clients, "clients", []int{2, 5, 10, 20, 50, 100, 200}, "`numbers` of clients")
 	flags.Uint64Var(&h.seed, "seed", 1, "`seed` of all runs")
 	flags.String("out", "", "output `directory` (default "+outputFolder+"/herd)")
+	h.figures.register(cmd)
 	return cmd
 }
 
@@ -132,7 +134,7 @@ func (h *herdCommand) run(cmd *cobra.Command, _ []string) error {
 	}
 	p.end()
 	table.Text(cmd.OutOrStdout(), []string{"LOCK", "CLIENTS", "REQUESTS EACH", "WAKE-UPS EACH", "MEAN HANDOFF"}, rows)
-	return new(figureFlags).write(cmd.OutOrStdout(), folder, "herd", curves.Figure)
+	return h.figures.write(cmd.OutOrStdout(), folder, "herd", curves.Figure)
 }
 
 // measureHerd counts the server's work from the first release to the last grant, and averages the handoff time.

@@ -258,7 +258,8 @@ func TestOutputPageOfCommands(t *testing.T) {
 	command("sweep", "dead-record", "--impl", "redis/getset", "--vary", "latency=500us,1ms", "--seeds", "1-9") // broken
 	for _, vary := range []string{"clients=2,3", "lease=1s,2s", "latency=1ms,2ms"} {
 		name, _, _ := strings.Cut(vary, "=")
-		command("sweep", "zk-herd", "--impl", "zk/fair,zk/polling", "--vary", vary, "--seeds", "1", "--out",
+		command("sweep", "zk-herd", "--impl", "zk/fair,zk/polling", "--vary", vary, "--seeds", "1",
+			"--profile", "loopback", "--out",
 			filepath.Join(outputFolder, "sweep", name))
 	}
 	var left []string

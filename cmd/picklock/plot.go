@@ -24,6 +24,7 @@ import (
 // plotCommand is "plot" with its flags.
 type plotCommand struct {
 	kinds   []string
+	labels  []string
 	figures figureFlags
 }
 
@@ -56,14 +57,19 @@ func newPlot() *cobra.Command {
 come from another tool. It writes each plot as SVG, PNG, PDF and CSV. Plots that
 compare locks combine all runs of each lock; plots over time need a single run.
 
+Given the directory of a sweep, it draws that sweep's figures again, for example
+with --label and --width.
+
 It exits 0 if it drew something, and 2 if not.`,
 		Example: `  picklock plot picklock-out/latest
-  picklock plot picklock-out --kind wait,fairness --out compared`,
+  picklock plot picklock-out --kind wait,fairness --out compared
+  picklock plot picklock-out/sweep/contention/clients --label zk/herd=Herd`,
 		RunE: p.run,
 	}
 	flags := cmd.Flags()
-	p.kinds = chart.PlotKinds()
-	parse(cmd, &p.kinds, "kind", "`kinds` of plots: "+strings.Join(p.kinds, ", ")+" (default all)", readKinds)
+	flags.StringSliceVar(&p.kinds, "kind", nil, "`kinds` of plots: "+strings.Join(chart.PlotKinds(), ", ")+
+		", or those of a sweep (default all)")
+	registerLabels(cmd, &p.labels)
 	flags.String("out", "", "output `directory` (default "+filepath.ToSlash(plotFolder())+")")
 	p.figures.register(cmd)
 	return cmd
@@ -78,6 +84,14 @@ func (p *plotCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	folder, err := outFolder(cmd, plotFolder())
 	if err != nil {
+		return err
+	}
+	if file := savedSweep(args[0]); file != "" && len(args) == 1 {
+		return p.redraw(cmd, file, folder)
+	} else if len(p.labels) > 0 {
+		return usage("--label: want the directory of one sweep, with its %s", savedSweepFile)
+	}
+	if p.kinds, err = p.kindsAmong(cmd, chart.PlotKinds()); err != nil {
 		return err
 	}
 	files, err := findRuns(args)
@@ -148,14 +162,17 @@ func (f *figureFlags) draw(
 	return drawn, publishFigures(folder)
 }
 
-// readKinds reads kinds of plots with commas between them.
-func readKinds(text string) ([]string, error) {
-	kinds := strings.Split(text, ",")
-	for i, kind := range kinds {
-		kinds[i] = strings.TrimSpace(kind)
-		if !slices.Contains(chart.PlotKinds(), cmp.Or(plotAliases[kinds[i]], kinds[i])) {
-			return nil, usage("--kind %q: want one of %s", kind, strings.Join(chart.PlotKinds(), ", "))
+// kindsAmong checks the kinds of plots that were asked for; without the flag they are all.
+func (p *plotCommand) kindsAmong(cmd *cobra.Command, all []string) (kinds []string, err error) {
+	if !cmd.Flags().Changed("kind") {
+		return all, nil
+	}
+	for kind := range strings.SplitSeq(strings.Join(p.kinds, ","), ",") {
+		kind = strings.TrimSpace(kind)
+		if !slices.Contains(all, kind) && !slices.Contains(all, plotAliases[kind]) {
+			return nil, usage("--kind %q: want one of %s", kind, strings.Join(all, ", "))
 		}
+		kinds = append(kinds, kind)
 	}
 	return kinds, nil
 }
@@ -188,7 +205,9 @@ func findRuns(args []string) ([]string, error) {
 		if err != nil {
 			return nil, disk.Plain(err)
 		}
-		if len(runs) == found {
+		if _, err := os.Stat(filepath.Join(folder, sweepFile)); err == nil && len(runs) == found {
+			return nil, fmt.Errorf("%s: name a sweep alone; if it has no %s, run it again", arg, savedSweepFile)
+		} else if len(runs) == found {
 			return nil, fmt.Errorf("%s: there is no %s in it or below it; name the directory of a run", arg, historyFile)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -47,7 +48,7 @@ func realServers(tb testing.TB) addressFlags {
 	return servers
 }
 
-// TestRealServersAreLeftAsFound calibrates servers that hold other data.
+// TestRealServersAreLeftAsFound calibrates and sweeps servers that hold other data.
 func TestRealServersAreLeftAsFound(t *testing.T) {
 	if !long.Tests() {
 		t.Skip("it starts real servers; PICKLOCK_LONG=1 has it run")
@@ -69,6 +70,12 @@ func TestRealServersAreLeftAsFound(t *testing.T) {
 	p, err := scenarios.LoadProfile(filepath.Join(folder, outputFolder, profileFile))
 	if err != nil || p.Redis.Command <= 0 || p.ZooKeeper.Read <= 0 || p.ZooKeeper.Write <= 0 {
 		t.Errorf("the profile is %+v, %v", p, err)
+	}
+
+	printed, code := run(t, folder, append(addresses, "sweep", "--impl", "redis/pubsub,zk/herd", "--vary", "clients=3",
+		"--seeds", "1", "--real-time", "500ms")...)
+	if code != exitExpected || strings.Count(printed, ", real server") != 2 {
+		t.Errorf("sweep exits %d\n%s", code, printed)
 	}
 
 	keys, err := client.Keys(t.Context(), "*").Result()

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -81,7 +82,8 @@ func (in *lockSource) checkFit(c *campaign.Campaign) error {
 			return err
 		}
 		why := runner.Check(runner.Setup{Scenario: some[0], Implementation: locks[0], Locks: c.Locks, Seed: 1})
-		return &exitError{exitNothingRan, fmt.Sprintf("nothing ran: %v; correct the scenario, or choose locks with --impl", why)}
+		return &exitError{exitNothingRan, fmt.Sprintf(
+			"nothing ran: %v; correct the scenario, or choose locks with --impl", why)}
 	}
 	var err error
 	for i := range c.Scenarios {
@@ -94,7 +96,7 @@ func (in *lockSource) checkFit(c *campaign.Campaign) error {
 }
 
 // scenarioFor finds a scenario for one lock: as loadScenario does, or for a lock that comes with picklock in the suite.
-// Beside locks of --in that has their lease.
+// Beside locks of --in that has their lease. A file without a server has the lock's.
 func (in *lockSource) scenarioFor(word, lock string) (*scenarios.Scenario, error) {
 	lease := time.Second
 	if in.pkg != nil {
@@ -105,13 +107,17 @@ func (in *lockSource) scenarioFor(word, lock string) (*scenarios.Scenario, error
 			return in.loadScenario(word)
 		}
 	}
-	scenario, err := scenarios.Load(word)
+	entry, err := in.locks.Catalogue().Lookup(lock)
+	if err != nil {
+		return nil, err
+	}
+	var omitted time.Duration // the lease of a file that states none
+	if in.pkg != nil {
+		omitted = lease
+	}
+	scenario, err := scenarios.LoadFor(word, impl.Entry{Backend: entry.Backend}, 1, omitted)
 	if err == nil {
 		return scenario, nil
-	}
-	entry, unknown := in.locks.Catalogue().Lookup(lock)
-	if unknown != nil {
-		return nil, unknown
 	}
 	servers := 1
 	if entry.Servers {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"io"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -24,56 +23,75 @@ import (
 type sweepCommand struct {
 	flags   searchFlags
 	figures figureFlags
+	real    realSweep
 	vary    [][]scenarios.Variation
 	find    string
+	labels  []string
+	grants  int
+	profile scenarios.Profile
 }
 
 // What a sweep takes by default, and the table that it writes.
 const (
-	sweepSeeds    = 10
-	sweepScenario = "contention"
-	findPlot      = "violated"
-	sweepFile     = "sweep.csv"
+	sweepSeeds     = 10
+	steadySeeds    = 3 // each run has hundreds of grants
+	sweepScenario  = "contention"
+	sweepVariation = "clients=2,4,8,16,32,64"
+	sweepFile      = "sweep.csv"
 )
 
 // sweepLocks are compared where neither the scenario nor a flag names locks: on each server one that polls and one that
-// is woken.
-var sweepLocks = []string{"redis/setnx-px", "redis/pubsub", "zk/polling", "zk/fair-repaired"}
+// wakes all waiters, and one that wakes only the next.
+var sweepLocks = []string{"redis/setnx-px", "redis/pubsub", "zk/polling", "zk/herd", "zk/fair-repaired"}
+
+const sweepHelp = `Sweep runs several locks with the same seeds while a quantity grows. It compares
+throughput, waits, requests, server utilization and fairness: in a table, in
+plots, and in one HTML page. Without a SCENARIO clients contend for one lock.
+
+Quantities are clients=2,4,8 (further clients do what the last one does),
+lease=1s,10s, latency=1ms,2ms..5ms (one-way), work=0s,10ms, think=1ms,1s, a
+lock's option such as retry=1ms,10ms, "skew c2", and a fault with ? for its
+number. It replaces the same fault of the scenario, or is added; 0s is none.
+A semaphore also has permits=1,2,4, and a read-write lock readers=0%,50%,100%.
+A second --vary runs all combinations, and draws heat maps.
+
+Where clients repeat for ever without faults, a sweep measures a steady state,
+on servers that take time. "picklock calibrate" measures that time on yours.
+
+Sweep counts the runs with a violation, or with --find those that show a bug.
+Violations do not change the exit code: it is 0, or 2 if a run failed or the
+sweep was interrupted. Finished runs are kept.`
 
 func newSweep(in *lockSource) *cobra.Command {
 	s := &sweepCommand{flags: searchFlags{in: in}}
 	cmd := &cobra.Command{
 		Use:   "sweep [SCENARIO] --vary clients=2,4,8",
-		Short: "Compare locks as clients, latency or a fault vary",
-		Long: `Sweep runs several locks with the same seeds while a quantity grows. It compares
-throughput, waits, handoffs, requests, wake-ups and fairness: in a table, in
-plots, and in sweep.csv with one row for each run. Without a SCENARIO clients
-contend for one lock without faults.
-
-Quantities are clients=2,4,8 (further clients do what the last one does),
-lease=1s,10s, latency=1ms,2ms..5ms (one-way message latency), and a fault
-with ? for its number. It replaces the same fault of the scenario, or is added.
-A semaphore also has permits=1,2,4, and a read-write lock readers=0%,50%,100%.
-A second --vary runs all combinations, with plots for each of its values.
-
-Sweep counts the runs with a violation, or with --find those that show one bug.
-Violations do not change the exit code: it is 0, or 2 if a run failed.`,
+		Short: "Compare locks as clients, times, options or faults vary",
+		Long:  sweepHelp,
 		Example: `  picklock sweep --vary clients=2,4,8,16,32,64
-  picklock sweep --vary clients=2,10 --vary latency=1ms,5ms --in ./mylock
+  picklock sweep --vary clients=2,10 --vary work=1ms,50ms --in ./mylock
+  picklock sweep --impl zk/polling:interval=5ms,zk/polling:interval=50ms
   picklock sweep dead-record --find R1 --vary latency=1ms,2ms --seeds 1-400
-  picklock sweep renewal --vary 'pause c1 for ? at 1s=500ms,1s,2s'
-  picklock sweep zk-herd --vary clients=2,20,200 --seeds 1 --width 85mm`,
+  picklock sweep renewal --vary 'pause c1 for ? at 1s=0s,500ms,1s,2s'
+  picklock sweep --impl redis/pubsub --redis 127.0.0.1:6379 --width 85mm`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: s.run,
 	}
-	s.flags.register(cmd, fmt.Sprintf("`seeds` of each combination (default 1-%d)", sweepSeeds),
-		"`locks` to compare, with commas (default those that the scenario names, or "+strings.Join(sweepLocks, ", ")+")",
+	s.flags.register(cmd, fmt.Sprintf("`seeds` of each combination (default 1-%d, or 1-%d for a steady state)", sweepSeeds,
+		steadySeeds), "`locks` to compare, with commas, each as LOCK or LOCK:OPTION=VALUE (default those that the "+
+		"scenario names, or "+strings.Join(sweepLocks, ", ")+")",
 		"output `directory` (default "+outputFolder+"/sweep/SCENARIO/QUANTITY)")
 	s.flags.registerBudget(cmd)
 	s.figures.register(cmd)
-	parse(cmd, &s.find, "find", "count only runs that violate this `property` or show this bug pattern, such as R1",
-		knownFinding)
+	s.real.register(cmd)
+	registerLabels(cmd, &s.labels)
+	parse(cmd, &s.find, "find", "count only runs that violate these `properties` or show these bug patterns, such as "+
+		"R1,clobber", knownFindings)
 	parse(cmd, &s.vary, "vary", "`quantity` to vary and its values, such as clients=2,4,8", s.another)
+	parse(cmd, &s.profile, "profile", "service `times` of the servers: none, loopback or a file (default loopback for a "+
+		"steady state)", scenarios.LoadProfile)
+	cmd.Flags().IntVar(&s.grants, "grants", measure.FairnessGrants,
+		"measure a steady state over `N` grants per client; 0 measures whole runs")
 	return cmd
 }
 
@@ -83,6 +101,18 @@ func knownFinding(name string) (string, error) {
 		return "", fmt.Errorf("want a property, or a bug such as R1; docs/verdicts.md and FAULTS.md have them")
 	}
 	return name, nil
+}
+
+func knownFindings(text string) (string, error) {
+	names := strings.Split(strings.ReplaceAll(text, " ", ""), ",")
+	for i, name := range names {
+		if _, err := knownFinding(name); err != nil {
+			return "", err
+		} else if slices.Contains(names[:i], name) {
+			return "", fmt.Errorf("%s is named twice", name)
+		}
+	}
+	return strings.Join(names, ","), nil
 }
 
 // another reads one more quantity to vary.
@@ -114,90 +144,66 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 		return internal(err)
 	}
 	defer table.Close()
-	enough, cancel := s.flags.enough(ctx)
+	totals := &chart.SweepTotals{Table: table}
+	names := slices.Concat(sweep.Names(), s.quantities(), strings.Split(s.find, ","))
+	if totals.Labels, err = chart.ParseLabels(s.labels, names); err != nil {
+		return usage("--label %w", err)
+	}
+	if err := s.real.prepare(cmd, sweep); err != nil {
+		return err
+	}
+	ran, all, err := s.perform(cmd, sweep, totals)
+	progress := fmt.Sprintf("after %d of %s", ran, quantity.Plural(all, "run"))
+	switch {
+	case err != nil:
+		return err
+	case ran == 0 && ctx.Err() != nil:
+		return &exitError{exitUnknown, "interrupted before any run finished; nothing was written"}
+	case ran == 0:
+		return &exitError{exitNothingRan, "the budget ended before any run finished; nothing was written"}
+	case ran < all && ctx.Err() == nil:
+		fmt.Fprintf(cmd.OutOrStdout(), "the budget ended %s\n\n", progress)
+	}
+	if !cmd.Flags().Changed("out") {
+		folder = s.ownFolder(folder, table)
+	}
+	if err = s.write(cmd, folder, sweep, totals, table); err == nil && ctx.Err() != nil {
+		return &exitError{exitUnknown, "interrupted " + progress + ", which were written"}
+	}
+	return err
+}
+
+// perform runs the sweep, and returns how many of its simulations finished.
+func (s *sweepCommand) perform(cmd *cobra.Command, sweep *campaign.Sweep, totals *chart.SweepTotals) (
+	ran, all int, err error,
+) {
+	enough, cancel := s.flags.enough(cmd.Context())
 	defer cancel()
-	sweep.Enough = enough
 	p := newProgress(cmd.ErrOrStderr(), "sweeping")
-	ran, all := 0, 0
-	sweep.Progress = func(done, total int) {
+	defer p.end()
+	sweep.Enough, sweep.Progress = enough, func(done, total int) {
 		ran, all = done, total
 		p.runs(done, total)
 	}
-	totals := &chart.SweepTotals{Table: table}
-	err = sweep.Each(ctx, func(run measure.SweepRun) error {
+	err = sweep.Each(cmd.Context(), func(run measure.SweepRun) error {
 		if err := totals.Add(run); err != nil {
 			return internal(err)
 		}
 		return nil
 	})
-	p.end()
-	switch {
-	case err != nil:
-		return err
-	case ctx.Err() != nil:
-		return &exitError{exitUnknown, fmt.Sprintf("interrupted after %d of %s; nothing was written", ran,
-			quantity.Plural(all, "run"))}
-	case ran == 0:
-		return &exitError{exitNothingRan, "the budget ended before any run finished; nothing was written"}
-	}
-	out := cmd.OutOrStdout()
-	if ran < all {
-		fmt.Fprintf(out, "the budget ended after %d of %s\n\n", ran, quantity.Plural(all, "run"))
-	}
-	if !cmd.Flags().Changed("out") {
-		folder = s.ownFolder(folder, table)
-	}
-	workload := filepath.Join(folder, scenarios.ScenarioFile)
-	if err := disk.ReplaceText(workload, string(sweep.Entrants[0].Scenario.YAML())); err != nil {
-		return internal(err)
-	}
-	return s.write(out, folder, totals, table)
+	return ran, all, err
 }
 
-// sweep reads the flags and loads the scenario, for each lock the one that is for its server.
-func (s *sweepCommand) sweep(cmd *cobra.Command, word string) (*campaign.Sweep, error) {
-	if err := s.flags.read(cmd, sweepSeeds); err != nil {
-		return nil, err
+func (s *sweepCommand) quantities() (names []string) {
+	for _, values := range s.vary {
+		names = append(names, string(values[0].Quantity))
 	}
-	if len(s.vary) == 0 {
-		return nil, usage("--vary: want a quantity and its values, such as clients=2,4,8")
-	}
-	locks := s.flags.locks
-	if len(locks) == 0 && word != sweepScenario {
-		scenario, err := s.flags.in.loadScenario(word)
-		if err != nil {
-			return nil, err
-		}
-		for _, e := range scenario.Implementations {
-			locks = append(locks, e.Implementation)
-		}
-		if len(locks) == 0 {
-			return nil, usage("--impl: scenario %s names no lock; name some", scenario.Name)
-		}
-	} else if len(locks) == 0 {
-		locks = sweepLocks
-	}
-	sweep := &campaign.Sweep{
-		Variations: s.vary, Seeds: s.flags.seeds, Transport: s.flags.transport, Workers: s.flags.workers,
-		Find: s.find, Locks: s.flags.in.locks,
-	}
-	for _, lock := range locks {
-		scenario, err := s.flags.in.scenarioFor(word, lock)
-		if err != nil {
-			return nil, err
-		}
-		sweep.Entrants = append(sweep.Entrants, campaign.Entrant{Scenario: scenario, Implementation: lock})
-	}
-	return sweep, nil
+	return names
 }
 
 // ownFolder is a folder for this sweep: its quantities name it, and a number if another sweep has that name already.
 func (s *sweepCommand) ownFolder(base string, table *disk.Spool) string {
-	var quantities []string
-	for _, values := range s.vary {
-		quantities = append(quantities, fileName(string(values[0].Quantity)))
-	}
-	base = filepath.Join(base, strings.Join(quantities, "-"))
+	base = filepath.Join(base, fileName(strings.Join(s.quantities(), " ")))
 	for n, folder := 2, base; ; n++ {
 		if !table.Conflicts(filepath.Join(folder, sweepFile)) {
 			return folder
@@ -206,27 +212,29 @@ func (s *sweepCommand) ownFolder(base string, table *disk.Spool) string {
 	}
 }
 
-// write writes table and plots. Where several quantities were varied and there are several locks, each value of the
-// others has a folder of plots.
-func (s *sweepCommand) write(out io.Writer, folder string, totals *chart.SweepTotals, table *disk.Spool) error {
+// write writes the tables and the figures.
+func (s *sweepCommand) write(
+	cmd *cobra.Command, folder string, sweep *campaign.Sweep, totals *chart.SweepTotals, table *disk.Spool,
+) error {
+	out := cmd.OutOrStdout()
 	failed := totals.WriteText(out)
 	fmt.Fprintln(out)
-	summary := disk.File{Name: index.SummaryFile, Write: totals.WriteSummary}
-	if err := disk.Replace(folder, disk.File{Name: sweepFile, Write: table.CopyTo}, summary); err != nil {
+	err := disk.Replace(folder, disk.File{Name: sweepFile, Write: table.CopyTo},
+		disk.File{Name: index.SummaryFile, Write: totals.WriteSummary}, disk.File{Name: savedSweepFile, Write: totals.Save},
+		disk.File{Name: scenarios.ScenarioFile, Write: disk.Text(string(sweep.Entrants[0].Scenario.YAML()))})
+	if err != nil {
 		return internal(fmt.Errorf("cannot write the table %s: %w", filepath.Join(folder, sweepFile), err))
 	}
 	kinds := chart.SweepKinds()
 	if s.find != "" { // the figure that was asked for comes first
 		kinds = append([]string{findPlot}, slices.DeleteFunc(kinds, func(kind string) bool { return kind == findPlot })...)
 	}
-	for besides, part := range totals.Parts {
-		_, err := s.figures.draw(out, filepath.Join(folder, fileName(besides)), kinds, part.Draw)
-		if err != nil {
-			return err
-		}
+	if _, err := s.figures.drawSweep(out, folder, totals, kinds); err != nil {
+		return err
 	}
 	fmt.Fprintf(out, "\nwritten to %s:\n  %s (one row per run), %s (this table), %s,\n"+
-		"  and each plot as .svg, .png, .pdf and .csv\n", folder, sweepFile, index.SummaryFile, scenarios.ScenarioFile)
+		"  each plot as .svg, .png, .pdf and .csv, and all of them in %s\n", folder, sweepFile, index.SummaryFile,
+		scenarios.ScenarioFile, sweepPageFile)
 	if s.find != "" {
 		fmt.Fprintf(out, "the plot for --find %s is %q\n", s.find, findPlot)
 	}

@@ -18,6 +18,7 @@ var (
 	grey       = color.NRGBA{R: 110, G: 110, B: 110, A: 255}
 	paleGrey   = color.NRGBA{R: 225, G: 225, B: 225, A: 255}
 	blue       = color.NRGBA{R: 0, G: 114, B: 178, A: 255}
+	darkBlue   = color.NRGBA{R: 0, G: 68, B: 124, A: 255}
 	skyBlue    = color.NRGBA{R: 86, G: 180, B: 233, A: 255}
 	green      = color.NRGBA{R: 0, G: 158, B: 115, A: 255}
 	orange     = color.NRGBA{R: 230, G: 159, B: 0, A: 255}
@@ -60,9 +61,6 @@ func curve(i int) draw.LineStyle {
 	return draw.LineStyle{Color: colors[i%len(colors)], Width: 1.5, Dashes: dashes[i%len(dashes)]}
 }
 
-// markers tell curves apart in greyscale.
-var markers = []draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}, draw.RingGlyph{}}
-
 func circle(c color.Color, radius vg.Length) draw.GlyphStyle {
 	return glyph(c, radius, draw.CircleGlyph{})
 }
@@ -80,12 +78,20 @@ type series struct {
 	line    draw.LineStyle
 	dot     draw.GlyphStyle
 
-	shift vg.Length // horizontal offset, so that error bars at one x do not cover each other
-	caps  vg.Length // half the width of the caps at the ends of error bars
+	caps vg.Length // half the width of the caps at the ends of error bars
 
 	areas []area
 	lines []plotter.XYs
 	dots  plotter.XYs
+	texts []placedText
+}
+
+// placedText is written at a point, or beside it.
+type placedText struct {
+	at     plotter.XY
+	text   string
+	color  color.Color
+	beside bool
 }
 
 // area is a rectangle between two corners.
@@ -93,8 +99,7 @@ type area struct{ left, right, bottom, top float64 }
 
 // Plot implements plot.Plotter.
 func (s *series) Plot(c draw.Canvas, p *plot.Plot) {
-	unshifted, y := p.Transforms(&c)
-	x := func(v float64) vg.Length { return unshifted(v) + s.shift }
+	x, y := p.Transforms(&c)
 	for _, a := range s.areas {
 		r := vg.Rectangle{Min: vg.Point{X: x(a.left), Y: y(a.bottom)}, Max: vg.Point{X: x(a.right), Y: y(a.top)}}
 		const least = 0.75 // what was short shall still be seen
@@ -120,6 +125,13 @@ func (s *series) Plot(c draw.Canvas, p *plot.Plot) {
 	}
 	for _, at := range s.dots {
 		c.DrawGlyph(s.dot, vg.Point{X: x(at.X), Y: y(at.Y)})
+	}
+	for _, t := range s.texts {
+		look, at := style(smallSize), vg.Point{X: x(t.at.X), Y: y(t.at.Y)}
+		if look.Color, look.XAlign, look.YAlign = t.color, draw.XCenter, draw.YCenter; t.beside {
+			look.XAlign, at.X = draw.XLeft, at.X+5
+		}
+		c.FillText(look, at, fit(t.text, look, 80))
 	}
 }
 

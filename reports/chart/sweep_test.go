@@ -28,8 +28,9 @@ func sweepOf(t testing.TB) []measure.SweepRun {
 			for seed := range uint64(2) {
 				summary := sampleOf(t, busy(clients, 40*clients+int(seed), name), "").Summary()
 				summary.Requests, summary.WakeUps = summary.Handed*(1+i*clients), summary.Handed*(1-i)
+				summary.Busy = summary.Span * time.Duration(1+i*clients) / 20
 				runs = append(runs, measure.SweepRun{
-					Scenario: "busy", Implementation: name, Quantity: "clients", Value: strconv.Itoa(clients),
+					Profile: "some", Scenario: "busy", Implementation: name, Quantity: "clients", Value: strconv.Itoa(clients),
 					Number: int64(clients), Clients: clients, Lease: time.Second, LatencyLow: time.Millisecond,
 					LatencyHigh: 2 * time.Millisecond, Seed: seed + 1, Result: checker.Holds, Summary: summary,
 				})
@@ -164,8 +165,8 @@ func TestViolatedCaptionCountsWhatIsDrawn(t *testing.T) {
 	if !strings.Contains(f.y.label, "R1") {
 		t.Errorf("axis: %s", f.y.label)
 	}
-	if a, b := f.series[1], f.series[3]; b.shift-a.shift < a.caps+b.caps {
-		t.Errorf("error bars at offsets %v and %v cover each other", a.shift, b.shift)
+	if a, b := f.series[1], f.series[4]; a.caps == b.caps {
+		t.Errorf("the error bars of both locks have caps of %v", a.caps)
 	}
 }
 

@@ -2,6 +2,7 @@ package chart
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +11,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/disk"
@@ -41,7 +43,7 @@ func sweepRows(runs []measure.SweepRun) [][]string {
 	rows := [][]string{append([]string{
 		"varied", "scenario", "implementation", "knobs", "clients", "lease_s", "latency_least_s", "latency_most_s", "seed",
 		"result", "shown", "error",
-	}, names...)}
+	}, append(names, "server")...)}
 	for i := range runs {
 		r := &runs[i]
 		result, figures := "failed", none
@@ -53,7 +55,7 @@ func sweepRows(runs []measure.SweepRun) [][]string {
 			r.Varied(), r.Scenario, r.Implementation, r.Knobs, strconv.Itoa(r.Clients), quantity.Decimal(r.Lease, 9),
 			quantity.Decimal(r.LatencyLow, 9), quantity.Decimal(r.LatencyHigh, 9), strconv.FormatUint(r.Seed, 10), result,
 			strings.Join(r.Shown, " "), r.Error,
-		}, figures...))
+		}, append(figures, serverText(r.Profile, r.Real, r.Saturated))...))
 	}
 	return rows
 }
@@ -85,10 +87,33 @@ func sweepFigures(s *measure.Summary) (names, values []string) {
 	count("contended_grants", s.Handed)
 	count("contended_requests", s.Requests)
 	count("contended_wake_ups", s.WakeUps)
+	count("unfinished", len(s.Unfinished))
+	add("unfinished_greatest_s", secondsOf(s.Unfinished.Quantile(1000)))
+	add("utilization", utilization(s.Busy, s.Span))
+	add("steady", strconv.FormatBool(s.Steady))
 	return names, values
 }
 
-// throughput is how many grants a second there were, from the first call to the end of the last hold.
+// utilization is empty where servers take no time.
+func utilization(busy, span time.Duration) string {
+	if busy == 0 {
+		return ""
+	}
+	return ratio(float64(busy), float64(span), 4)
+}
+
+// serverText says on what a run was made.
+func serverText(profile string, real, saturated bool) string {
+	switch {
+	case saturated:
+		return "real, generator-bound"
+	case real:
+		return "real"
+	}
+	return "profile " + cmp.Or(profile, "none")
+}
+
+// throughput is how many grants a second there were in the span.
 func throughput(s *measure.Summary) float64 {
 	if s.Span <= 0 {
 		return 0

@@ -1,8 +1,10 @@
 package chart
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,100 +20,176 @@ func WriteSweepText(out io.Writer, runs []measure.SweepRun) (failed *measure.Swe
 	return totalsOf(runs).WriteText(out)
 }
 
+// textColumn is a column of the printed table. One whose cells are all empty is left out.
+type textColumn struct {
+	header, key string
+	cell        func(*sweepCell) string
+}
+
+func (t *SweepTotals) textColumns() []textColumn {
+	first := t.cells[0]
+	value := textColumn{"  " + strings.ToUpper(first.Quantity), "", func(c *sweepCell) string { return "  " + c.Value }}
+	if strings.Contains(first.Quantity, "?") {
+		value.header, value.key = "  VALUE", "the ? in: "+visible.Line(first.Quantity)
+	}
+	columns := []textColumn{value, {"RUNS", "", func(c *sweepCell) string { return strconv.Itoa(c.Runs) }}}
+	if finds := first.finds(); len(finds) > 1 {
+		for _, find := range finds {
+			columns = append(columns, textColumn{strings.ToUpper(find), "runs " + countedRuns(find), func(c *sweepCell) string {
+				return strconv.Itoa(c.FoundBy[find])
+			}})
+		}
+		return append(columns, textColumn{"UNDECIDED", "", (*sweepCell).undecided})
+	}
+	return append(columns, []textColumn{
+		{"GRANTS/S", "", func(c *sweepCell) string { return ratio(float64(c.Got), c.Span.Seconds(), 2) }},
+		{"WAIT P50", "", func(c *sweepCell) string { return c.waitText(500) }},
+		{"P99", "", func(c *sweepCell) string { return c.waitText(990) }},
+		{"OPEN", "waits that had not ended in a grant; the percentiles allow for them", func(c *sweepCell) string {
+			return percent(float64(c.Unfinished.n), float64(c.Unfinished.n+c.Waits.n))
+		}},
+		{"REQUESTS", "server requests per grant", func(c *sweepCell) string {
+			return ratio(float64(c.Requests), float64(c.Handed), 2)
+		}},
+		{"BUSY", "server utilization", func(c *sweepCell) string { return percent(float64(c.Busy), float64(c.Span)) }},
+		{"JAIN", "Jain's fairness index of grants per client; 1 means equal shares", (*sweepCell).fairness},
+		{"FOUND", t.foundKey(), func(c *sweepCell) string {
+			if c.Real {
+				return ""
+			}
+			return strconv.Itoa(c.Found)
+		}},
+		{"UNDECIDED", "", (*sweepCell).undecided},
+	}...)
+}
+
 // WriteText is WriteSweepText for the runs that were added.
 func (t *SweepTotals) WriteText(out io.Writer) (failed *measure.SweepRun) {
 	if len(t.cells) == 0 {
 		return nil
 	}
-	var headings []string
-	groups := map[string][][]string{}
-	for _, c := range t.cells {
-		heading := visible.Line(strings.TrimSuffix(c.Name()+", "+c.Besides, ", "))
-		if groups[heading] == nil {
-			headings, groups[heading] = append(headings, heading), [][]string{{heading}}
+	columns := slices.DeleteFunc(t.textColumns(), func(column textColumn) bool {
+		return !t.some(func(c *sweepCell) bool { return column.cell(c) != "" })
+	})
+	var header []string
+	var rows, key [][]string
+	for _, column := range columns {
+		if header = append(header, column.header); column.key != "" {
+			key = append(key, []string{strings.TrimSpace(column.header), column.key})
 		}
-		row := slices.Concat([]string{"  " + c.Value}, c.measures(milliseconds, "-"), []string{c.undecided()})
-		groups[heading] = append(groups[heading], row)
 	}
-	var rows [][]string
-	for _, heading := range headings {
-		rows = append(rows, groups[heading]...)
-	}
-	first := t.cells[0]
-	varied, isFault := strings.ToUpper(first.Quantity), strings.Contains(first.Quantity, "?")
-	if isFault {
-		varied = "VALUE"
-	}
-	header := []string{"  " + varied, "RUNS", "GRANTS/S", "WAIT P50", "WAIT P99", "REQUESTS", "FAIRNESS", "FOUND", ""}
-	if slices.ContainsFunc(t.cells, func(c *sweepCell) bool { return c.undecided() != "" }) {
-		header[len(header)-1] = "UNDECIDED"
+	for _, heading := range t.distinct((*sweepCell).heading) {
+		rows = append(rows, []string{heading})
+		for _, c := range t.only(func(c *sweepCell) bool { return c.heading() == heading }).cells {
+			var row []string
+			for _, column := range columns {
+				row = append(row, cmp.Or(column.cell(c), "-"))
+			}
+			rows = append(rows, row)
+		}
 	}
 	table.Text(out, header, rows)
 	fmt.Fprintln(out)
-	t.writeKey(out, isFault)
+	table.Text(out, nil, key)
+	if t.some(func(c *sweepCell) bool { return c.Steady || c.Profile != "" }) {
+		table.Wrap(out, "", "", t.windowNote()+" "+visible.Line(t.capacityNote()))
+	}
 	return t.failed
 }
 
-// writeKey explains the columns, and warns if there are too few seeds to estimate a share.
-func (t *SweepTotals) writeKey(out io.Writer, isFault bool) {
-	first := t.cells[0]
-	var key [][]string
-	if isFault {
-		key = append(key, []string{"VALUE", "the ? in: " + visible.Line(first.Quantity)})
+func (c *sweepCell) heading() string {
+	heading := strings.TrimSuffix(c.Lock+", "+c.Besides, ", ")
+	if c.Saturated {
+		heading += ", real server, limited by the load generator"
+	} else if c.Real {
+		heading += ", real server"
 	}
-	found, widest := "runs "+countedRuns(first.Find), 0.0
+	return visible.Line(heading)
+}
+
+// foundKey names what was found, and warns if there are too few seeds to estimate a share.
+func (t *SweepTotals) foundKey() string {
+	key, widest, shown := "runs "+countedRuns(t.cells[0].Find), 0.0, map[string]int{}
 	for _, c := range t.cells {
-		if c.found > 0 {
-			low, high := wilson(c.found, c.measured)
+		if c.Found > 0 {
+			low, high := wilson(c.Found, c.Measured)
 			widest = max(widest, high-low)
 		}
+		maps.Copy(shown, c.Shown)
+	}
+	if t.cells[0].Find == "" && len(shown) > 0 {
+		key += " (" + visible.Line(strings.Join(slices.Sorted(maps.Keys(shown)), ", ")) + ")"
 	}
 	if widest > 0.2 {
-		found += fmt.Sprintf("; the 95%% intervals are up to %.0f points wide, and at most 10 with --seeds 1-400", 100*widest)
+		key += fmt.Sprintf("; the 95%% intervals are up to %.0f points wide, and at most 10 with --seeds 1-400", 100*widest)
 	}
-	table.Text(out, nil, append(key,
-		[]string{"REQUESTS", "server requests per grant"},
-		[]string{"FAIRNESS", "Jain's index of grants per client; 1 means equal shares"},
-		[]string{"FOUND", found}))
+	return key
 }
 
 // WriteSummary writes the table of WriteText as CSV, with times in seconds.
-func (t *SweepTotals) WriteSummary(w io.Writer) error {
+func (t *SweepTotals) WriteSummary(w io.Writer) error { return table.Write(w, t.summary()) }
+
+func (t *SweepTotals) summary() [][]string {
 	rows := [][]string{{
 		"implementation", "varied", "runs", "grants_per_s", "wait_p50_s", "wait_p99_s", "requests_per_grant",
-		"jain_fairness", "found", "unknown", "failed",
+		"jain_fairness", "found", "unknown", "failed", "waits", "unfinished", "lower_bounds", "utilization", "server",
 	}}
-	seconds := func(ns int64) string { return decimal(time.Duration(ns).Seconds(), 6) }
 	for _, c := range t.cells {
-		rows = append(rows, slices.Concat([]string{c.Name(), c.Varied()}, c.measures(seconds, ""),
-			[]string{strconv.Itoa(c.unknown), strconv.Itoa(c.failed)}))
+		var waits, bounds []string
+		for _, thousandths := range []int{500, 990} {
+			ns, atLeast := c.waitQuantile(thousandths)
+			if c.Waits.n+c.Unfinished.n == 0 {
+				waits = append(waits, "")
+			} else if waits = append(waits, decimal(time.Duration(ns).Seconds(), 6)); atLeast {
+				bounds = append(bounds, fmt.Sprint("p", thousandths/10))
+			}
+		}
+		rows = append(rows, []string{
+			c.Lock, c.varied(), strconv.Itoa(c.Runs), ratio(float64(c.Got), c.Span.Seconds(), 2), waits[0], waits[1],
+			ratio(float64(c.Requests), float64(c.Handed), 2), c.fairness(), strconv.Itoa(c.Found), strconv.Itoa(c.Unknown),
+			strconv.Itoa(c.Runs - c.Measured), strconv.Itoa(c.Waits.n + c.Unfinished.n), strconv.Itoa(c.Unfinished.n),
+			strings.Join(bounds, " "), utilization(c.Busy, c.Span), serverText(c.Profile, c.Real, c.Saturated),
+		})
 	}
-	return table.Write(w, rows)
+	return rows
 }
 
-// measures are the columns that the text and the CSV share. What was not measured is written as missing.
-func (c *sweepCell) measures(duration func(ns int64) string, missing string) []string {
-	per := func(a, b float64) string {
-		if b == 0 {
-			return missing
-		}
-		return decimal(a/b, 2)
+// ratio is empty for what was not measured.
+func ratio(a, b float64, digits int) string {
+	if b == 0 {
+		return ""
 	}
-	p50, p99 := missing, missing
-	if c.got > 0 {
-		p50, p99 = duration(c.waits.Quantile(500)), duration(c.waits.Quantile(990))
+	return decimal(a/b, digits)
+}
+
+// percent is empty for nothing.
+func percent(part, whole float64) string {
+	switch {
+	case part == 0 || whole == 0:
+		return ""
+	case part < whole/100:
+		return "<1%"
 	}
-	return []string{
-		strconv.Itoa(c.runs), per(float64(c.got), c.span.Seconds()), p50, p99, per(float64(c.requests), float64(c.handed)),
-		per(float64(c.jain)/million, float64(c.measured)), strconv.Itoa(c.found),
+	return decimal(100*part/whole, 0) + "%"
+}
+
+func (c *sweepCell) fairness() string { return ratio(float64(c.Jain)/million, float64(c.Measured), 2) }
+
+func (c *sweepCell) waitText(thousandths int) string {
+	if c.Waits.n+c.Unfinished.n == 0 {
+		return ""
 	}
+	ns, atLeast := c.waitQuantile(thousandths)
+	text := strings.ReplaceAll(durationLabel(rounded(time.Duration(ns).Seconds(), 3)), " ", "")
+	if atLeast {
+		return ">" + text
+	}
+	return text
 }
 
 func (c *sweepCell) undecided() string {
-	if c.unknown+c.failed == 0 {
-		return ""
+	if failed := c.Runs - c.Measured; c.Unknown+failed > 0 {
+		return fmt.Sprintf("%d unknown, %d failed", c.Unknown, failed)
 	}
-	return fmt.Sprintf("%d unknown, %d failed", c.unknown, c.failed)
+	return ""
 }
-
-func milliseconds(ns int64) string { return decimal(1e3*time.Duration(ns).Seconds(), 2) + "ms" }

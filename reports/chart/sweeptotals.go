@@ -1,8 +1,10 @@
 package chart
 
 import (
+	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -15,55 +17,57 @@ import (
 type SweepTotals struct {
 	// Table, if set, receives the CSV of WriteSweepTable as runs are added.
 	Table io.Writer
+	// Labels replaces names in figures; see ParseLabels.
+	Labels map[string]string
 
 	cells  []*sweepCell
 	failed *measure.SweepRun // the first
 }
 
-// sweepCell totals consecutive runs of one lock with one combination of values.
+// sweepCell totals consecutive runs of one lock with one combination of values. Save stores it.
 type sweepCell struct {
-	measure.SweepRun // the first, for its labels
-	sweepPoint
+	Scenario string `json:"scenario"`
+	Lock     string `json:"lock"`
+	Quantity string `json:"quantity"`
+	Value    string `json:"value"`
+	Number   int64  `json:"number"`
+	Besides  string `json:"besides,omitempty"`
+	Find     string `json:"find,omitempty"`
+	Profile  string `json:"profile,omitempty"`
+	// Timing is the lease and the latency, for the fingerprint.
+	Timing    string `json:"timing"`
+	Clients   int    `json:"clients"`
+	Steady    bool   `json:"steady,omitzero"`
+	Real      bool   `json:"real,omitzero"`
+	Saturated bool   `json:"saturated,omitzero"`
 
-	seeds                                        seedSet
-	results                                      map[checker.Result]int
-	runs, unknown, failed, got, requests, handed int
-	span                                         time.Duration
-	jain                                         int64
+	Seeds    seedSet                `json:"seeds"`
+	Results  map[checker.Result]int `json:"results"`
+	Shown    map[string]int         `json:"shown"` // runs by property or mechanism
+	Runs     int                    `json:"runs"`
+	Measured int                    `json:"measured"`
+	Found    int                    `json:"found"`
+	FoundBy  map[string]int         `json:"found_by"` // by the words of Find
+	Unknown  int                    `json:"unknown"`
+
+	Got      int           `json:"got"`
+	Requests int           `json:"requests"`
+	Handed   int           `json:"handed"`
+	Span     time.Duration `json:"span"`
+	Busy     time.Duration `json:"busy"`
+	Jain     int64         `json:"jain"`
+
+	Waits      histogram         `json:"waits"`
+	Unfinished histogram         `json:"unfinished"`
+	Handoffs   histogram         `json:"handoffs"`
+	Figures    map[string]spread `json:"figures"` // by kind of plot
 }
 
-// sweepPoint is what a plot needs of the runs behind one point.
-type sweepPoint struct {
-	measured, found int
-	waits, handoffs histogram
-	figures         []spread // in the order of sweepKinds
+func (c *sweepCell) varied() string {
+	return strings.TrimSpace(c.Quantity + "=" + c.Value + " " + c.Besides)
 }
 
-// spread summarizes one figure over seeds.
-type spread struct {
-	n              int
-	sum, low, high float64
-}
-
-func (s *spread) merge(other spread) {
-	if s.n == 0 {
-		*s = other
-	} else if other.n > 0 {
-		*s = spread{s.n + other.n, s.sum + other.sum, min(s.low, other.low), max(s.high, other.high)}
-	}
-}
-
-func (p *sweepPoint) merge(other *sweepPoint) {
-	p.measured, p.found = p.measured+other.measured, p.found+other.found
-	p.waits.merge(&other.waits)
-	p.handoffs.merge(&other.handoffs)
-	if p.figures == nil {
-		p.figures = make([]spread, len(other.figures))
-	}
-	for i, figure := range other.figures {
-		p.figures[i].merge(figure)
-	}
-}
+func (c *sweepCell) finds() []string { return strings.Split(c.Find, ",") }
 
 func totalsOf(runs []measure.SweepRun) *SweepTotals {
 	t := &SweepTotals{}
@@ -82,39 +86,61 @@ func (t *SweepTotals) Add(r measure.SweepRun) error {
 	return table.Write(t.Table, sweepRows([]measure.SweepRun{r})[skipHeader:])
 }
 
-func (t *SweepTotals) count(r *measure.SweepRun) {
-	if n := len(t.cells); n == 0 || t.cells[n-1].Name() != r.Name() || t.cells[n-1].Varied() != r.Varied() {
-		t.cells = append(t.cells, &sweepCell{
-			SweepRun: *r, results: map[checker.Result]int{}, sweepPoint: sweepPoint{figures: make([]spread, len(sweepKinds))},
-		})
+func (t *SweepTotals) cellOf(r *measure.SweepRun) *sweepCell {
+	for _, c := range slices.Backward(t.cells) {
+		if c.Value == r.Value && c.Besides == r.Besides && c.Real == r.Real && c.Lock == r.Name() {
+			return c
+		}
 	}
-	c, m := t.cells[len(t.cells)-1], r.Summary
-	c.runs++
-	c.seeds.add(r.Seed, r.Seed)
+	c := &sweepCell{
+		Scenario: r.Scenario, Lock: r.Name(), Quantity: r.Quantity, Value: r.Value, Number: r.Number, Besides: r.Besides,
+		Find: r.Find, Profile: r.Profile, Timing: fmt.Sprint(r.Lease, r.LatencyLow, r.LatencyHigh), Clients: r.Clients,
+		Real: r.Real, Results: map[checker.Result]int{}, Shown: map[string]int{}, FoundBy: map[string]int{},
+		Figures: map[string]spread{},
+	}
+	t.cells = append(t.cells, c)
+	return c
+}
+
+func (t *SweepTotals) count(r *measure.SweepRun) {
+	c, m := t.cellOf(r), r.Summary
+	c.Runs++
+	c.Seeds.add(r.Seed, r.Seed)
 	if m == nil {
-		if c.failed++; t.failed == nil {
+		if t.failed == nil {
 			t.failed = r
 		}
 		return
 	}
-	c.measured++
-	c.results[r.Result]++
+	c.Measured++
+	c.Results[r.Result]++
 	if r.Found() {
-		c.found++
+		c.Found++
 	} else if r.Result == checker.Unknown {
-		c.unknown++
+		c.Unknown++
 	}
-	c.got += m.Got
-	c.span += m.Span
-	c.requests += m.Requests
-	c.handed += m.Handed
-	c.jain += m.JainGrants
-	c.waits.addAll(m.Waits)
-	c.handoffs.addAll(m.HandOverTimes)
+	for _, find := range c.finds() {
+		if r.Shows(find) {
+			c.FoundBy[find]++
+		}
+	}
+	for _, shown := range r.Shown {
+		c.Shown[shown]++
+	}
+	c.Steady, c.Saturated = m.Steady, c.Saturated || r.Saturated
+	c.Got += m.Got
+	c.Span += m.Span
+	c.Busy += m.Busy
+	c.Requests += m.Requests
+	c.Handed += m.Handed
+	c.Jain += m.JainGrants
+	c.Waits.addAll(m.Waits)
+	c.Unfinished.addAll(m.Unfinished)
+	c.Handoffs.addAll(m.HandOverTimes)
 	for i := range sweepKinds {
-		if figure := sweepKinds[i].figure; figure != nil {
-			if v, known := figure(m); known {
-				c.figures[i].merge(spread{1, v, v, v})
+		if k := &sweepKinds[i]; k.ofRun != nil && !(r.Real && k.simulated) {
+			if v, known := k.ofRun(m); known {
+				c.Figures[k.name] = c.Figures[k.name].with(v)
 			}
 		}
 	}
@@ -127,18 +153,32 @@ func (t *SweepTotals) Parts(yield func(besides string, part *SweepTotals) bool) 
 		yield("", t)
 		return
 	}
-	for _, cell := range t.cells {
-		part := t.only(func(c *sweepCell) bool { return c.Besides == cell.Besides })
-		if part.cells[0] == cell && !yield(cell.Besides, part) {
+	for _, besides := range t.distinct(func(c *sweepCell) string { return c.Besides }) {
+		if !yield(besides, t.only(func(c *sweepCell) bool { return c.Besides == besides })) {
 			return
 		}
 	}
 }
 
-func (t *SweepTotals) only(keep func(*sweepCell) bool) *SweepTotals {
-	return &SweepTotals{cells: slices.DeleteFunc(slices.Clone(t.cells), func(c *sweepCell) bool { return !keep(c) })}
+// distinct lists the different values of a label in order of appearance.
+func (t *SweepTotals) distinct(label func(*sweepCell) string) (all []string) {
+	for _, c := range t.cells {
+		if !slices.Contains(all, label(c)) {
+			all = append(all, label(c))
+		}
+	}
+	return all
 }
 
-func (t *SweepTotals) oneLock() bool {
-	return !slices.ContainsFunc(t.cells, func(c *sweepCell) bool { return c.Name() != t.cells[0].Name() })
+func (t *SweepTotals) only(keep func(*sweepCell) bool) *SweepTotals {
+	cells := slices.DeleteFunc(slices.Clone(t.cells), func(c *sweepCell) bool { return !keep(c) })
+	return &SweepTotals{Labels: t.Labels, cells: cells}
 }
+
+func (t *SweepTotals) some(is func(*sweepCell) bool) bool { return slices.ContainsFunc(t.cells, is) }
+
+func (t *SweepTotals) locks() []string {
+	return t.distinct(func(c *sweepCell) string { return c.Lock })
+}
+
+func (t *SweepTotals) oneLock() bool { return len(t.locks()) <= 1 }

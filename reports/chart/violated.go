@@ -3,15 +3,17 @@ package chart
 import (
 	"errors"
 	"fmt"
-	"math"
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 )
 
-// countedRuns completes "runs ..." for what a sweep counts: a bug pattern, a property, or any violation.
+// countedRuns completes "runs ..." for what a sweep counts: bug patterns, properties, or any violation.
 func countedRuns(find string) string {
+	if first, rest, several := strings.Cut(find, ","); several {
+		return countedRuns(first) + " or " + countedRuns(rest)
+	}
 	if m, known := mechanism.Named(find); known {
 		return fmt.Sprintf("with bug %s (%s)", m.Ref, m.Name)
 	}
@@ -21,40 +23,48 @@ func countedRuns(find string) string {
 	return "with a violation"
 }
 
-// violatedShare plots the share of runs that show what the sweep counts.
-func violatedShare(s *sweep) (*Figure, error) {
-	what := countedRuns(s.find)
-	f := s.figure("Runs "+what, shareAxis("runs "+what), "share_of_runs")
-	f.y.low = -0.03 // keeps a line at zero off the axis
-	var counts []string
-	total := 0
-	for _, lock := range s.locks {
-		found, runs := 0, 0
-		for _, p := range lock.points {
-			found, runs = found+p.found, runs+p.measured
-		}
-		counts, total = append(counts, fmt.Sprintf("%s %d of %d", lock.name, found, runs)), total+found
+// shareShowing estimates the share of a cell's runs that show something.
+func shareShowing(find string) func(*sweepCell) (estimate, bool) {
+	return func(c *sweepCell) (estimate, bool) {
+		e := exactly(float64(c.FoundBy[find]) / float64(c.Measured))
+		e.low, e.high = wilson(c.FoundBy[find], c.Measured)
+		e.least, e.greatest = e.low, e.high
+		return e, true
 	}
-	if total == 0 {
-		return nil, errors.New("there is no run " + what)
-	}
-	s.addLines(f, func(lock *sweepLock, at int) (share, low, high float64, known bool) {
-		n, found := lock.points[at].measured, lock.points[at].found
-		if n == 0 {
-			return 0, 0, 0, false
-		}
-		low, high = wilson(found, n)
-		return float64(found) / float64(n), low, high, true
-	})
-	f.caption = "Bars are 95 % Wilson confidence intervals. Counted: " + strings.Join(counts, ", ") + "."
-	delete(s.tally.results, checker.Violated) // it includes violations that the figure does not count
-	return f, nil
 }
 
-// wilson is the 95 % confidence interval of a proportion.
-func wilson(found, n int) (low, high float64) {
-	const z = 1.959964
-	count, p := float64(n), float64(found)/float64(n)
-	middle, half := p+z*z/(2*count), z*math.Sqrt(p*(1-p)/count+z*z/(4*count*count))
-	return max(0, (middle-half)/(1+z*z/count)), min(1, (middle+half)/(1+z*z/count))
+// violatedShare plots the share of runs that show what the sweep counts, with a line for each lock and each such thing.
+func violatedShare(s *sweep, k *sweepKind) (*Figure, error) {
+	finds, what := s.first.finds(), countedRuns(s.first.Find)
+	if !s.some(func(c *sweepCell) bool { return c.Found > 0 }) {
+		return nil, errors.New("there is no run " + what)
+	}
+	y := shareAxis(s.label(finds[0], "runs "+what))
+	if y.low = -0.03; len(finds) > 1 { // keeps a line at zero off the axis
+		y.label = "share of runs"
+	}
+	l, places := s.overQuantity(k, "Runs "+what, y)
+	var counts []string
+	for i, line := range s.lines {
+		for j, find := range finds {
+			points := line.points(places, shareShowing(find))
+			name, figure := line.name, ""
+			if len(finds) > 1 {
+				name, figure = line.name+": "+s.label(find, find), find
+			}
+			l.tabulate(line.name, figure, points)
+			if len(finds) > 1 && len(s.lines) == 1 {
+				name = s.label(find, find)
+			}
+			l.add(i*len(finds)+j, name, points)
+			found, runs := 0, 0
+			for _, p := range points {
+				found, runs = found+p.cell.FoundBy[find], runs+p.cell.Measured
+			}
+			counts = append(counts, fmt.Sprintf("%s %d of %d", name, found, runs))
+		}
+	}
+	l.caption = "Bars are 95 % Wilson confidence intervals. Counted: " + strings.Join(counts, ", ") + "."
+	delete(s.tally.results, checker.Violated) // it includes violations that the figure does not count
+	return l.fitted()
 }

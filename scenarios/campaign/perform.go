@@ -65,7 +65,7 @@ func (p performer) perform(locks *runner.Locks, t task) answer {
 			break
 		}
 		if outcome.Err == nil && t.Measured {
-			a.measure(seed, outcome)
+			a.measure(s, seed, outcome)
 		}
 		if _, shows := outcome.Find(t.Until...); shows && outcome.Err == nil {
 			a.Catch = &Catch{seed, t.Place + a.Ran, setup.Strategy, outcome.Hash}
@@ -141,9 +141,9 @@ func halts(setup runner.Setup, outcome *runner.Outcome) bool {
 }
 
 // measure notes the figures of a run.
-func (a *answer) measure(seed uint64, outcome *runner.Outcome) {
+func (a *answer) measure(s *scenarios.Scenario, seed uint64, outcome *runner.Outcome) {
 	var err error
-	if a.Summary, err = summarise(outcome); err != nil {
+	if a.Summary, err = summarise(s, outcome); err != nil {
 		a.Failures = remark(seed, err.Error())
 	}
 	a.Result = checker.Overall(outcome.Verdicts)

@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,6 +27,8 @@ func knobsText(knobs map[string]string) string {
 type Entrant struct {
 	Scenario       *scenarios.Scenario
 	Implementation string
+	// Options replace those that the scenario gives the lock.
+	Options map[string]string
 }
 
 // Sweep runs several locks while quantities are varied, many seeds each, and measures every run. The result does not
@@ -39,8 +42,14 @@ type Sweep struct {
 	Seeds      scenarios.Seeds
 	Transport  runner.Transport
 	Workers    Workers
-	// Find is the property or the mechanism whose violations are counted; "" = any.
+	// Find lists, with commas, the properties or mechanisms whose violations are counted; "" = any.
 	Find string
+	// Grants, if not zero, has each run measure a steady state: after a warm-up, so many grants per client, and more
+	// where clients are few. See CanBeSteady. A scenario that states its grants keeps them.
+	Grants int
+	// Real, if set, is called for each lock and combination after all simulations. It fills in the run from a real
+	// server, and reports whether it has one for this lock.
+	Real func(ctx context.Context, s *scenarios.Scenario, run *measure.SweepRun) bool
 	// Enough ends the sweep early: once it is closed no further seed is begun.
 	Enough <-chan struct{}
 	// Progress is told how many runs of all are done; it may be nil.
@@ -48,8 +57,8 @@ type Sweep struct {
 }
 
 // Run runs the sweep. The runs come by lock, by the values of further quantities, by those of the first and by seed.
-// Those that had not begun before ctx ended, or Enough was closed, are left out. An error says that it could not be run
-// at all.
+// Those that had not finished before ctx ended, or not begun before Enough was closed, are left out. An error says that
+// it could not be run at all.
 func (s *Sweep) Run(ctx context.Context) ([]measure.SweepRun, error) {
 	var runs []measure.SweepRun
 	err := s.Each(ctx, func(run measure.SweepRun) error {
@@ -67,18 +76,34 @@ const sweepWindow = 1024
 
 // Each is Run in constant memory: it passes the runs to each, in the same order, and stops if that fails.
 func (s *Sweep) Each(ctx context.Context, each func(measure.SweepRun) error) error {
-	tasks, labels, err := s.plan()
+	cells, err := s.plan()
 	if err != nil {
 		return err
 	}
+	if err := s.simulate(ctx, cells, each); err != nil || s.Real == nil {
+		return err
+	}
+	for _, c := range cells {
+		run := c.labels
+		run.Real, run.Profile = true, ""
+		if ctx.Err() == nil && !closed(s.Enough) && s.Real(ctx, c.scenario, &run) && ctx.Err() == nil {
+			if err := each(run); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (s *Sweep) simulate(ctx context.Context, cells []sweepCell, each func(measure.SweepRun) error) error {
 	seeds := s.Seeds.Len()
-	all, begun, done := len(tasks)*seeds, 0, 0
+	all, begun, done := len(cells)*seeds, 0, 0
 	waiting := map[int]*measure.SweepRun{}
-	err = s.Workers.run(ctx, s.Locks, func() (task, bool) {
+	err := s.Workers.run(ctx, s.Locks, func() (task, bool) {
 		if begun == all || begun-done == sweepWindow || closed(s.Enough) {
 			return task{}, false
 		}
-		t := tasks[begun/seeds]
+		t := cells[begun/seeds].task
 		t.Place, t.Seeds = begun, one(s.Seeds.At(begun%seeds))
 		begun++
 		return t, true
@@ -86,7 +111,7 @@ func (s *Sweep) Each(ctx context.Context, each func(measure.SweepRun) error) err
 		if a.Workers != nil {
 			return nil
 		}
-		run := labels[a.Place/seeds]
+		run := cells[a.Place/seeds].labels
 		run.Seed, run.Summary, run.Result, run.Shown = s.Seeds.At(a.Place%seeds), a.Summary, a.Result, a.shown()
 		if problems := slices.Concat(a.Failures.First, a.Crashes.First); len(problems) > 0 {
 			run.Error = problems[0].Text
@@ -102,37 +127,112 @@ func (s *Sweep) Each(ctx context.Context, each func(measure.SweepRun) error) err
 		}
 		return nil
 	})
-	if errors.Is(err, context.Canceled) {
-		return nil
+	if !errors.Is(err, context.Canceled) {
+		return err
 	}
-	return err
+	for _, place := range slices.Sorted(maps.Keys(waiting)) { // finished ahead of one that was interrupted
+		if err := each(*waiting[place]); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// plan returns a task and the labels of its runs for each lock and combination of values, all without a seed.
-func (s *Sweep) plan() (tasks []task, runs []measure.SweepRun, err error) {
+// sweepCell is one lock with one combination of values. Its task and labels lack the seed.
+type sweepCell struct {
+	scenario *scenarios.Scenario
+	task     task
+	labels   measure.SweepRun
+}
+
+func (s *Sweep) plan() (cells []sweepCell, err error) {
 	for _, e := range s.Entrants {
-		expectation, _ := e.Scenario.Expects(e.Implementation)
 		for _, values := range combinations(s.Variations) {
-			varied, err := e.Scenario.Vary(e.Implementation, values...)
+			varied, err := e.vary(values)
+			if err == nil && s.Grants > 0 {
+				varied, err = steady(varied, e.Implementation, s.Grants)
+			}
 			if err != nil {
-				return nil, nil, err
+				return nil, err
 			}
 			setup := runner.Setup{Scenario: varied, Implementation: e.Implementation, Locks: s.Locks, Seed: 1}
 			if err := runner.Check(setup); err != nil {
-				return nil, nil, fmt.Errorf("%s: %w", joined(values), err)
+				return nil, fmt.Errorf("%s: %w", joined(values), err)
 			}
-			tasks = append(tasks, task{
-				Scenario: string(varied.YAML()), Implementation: e.Implementation, Transport: s.Transport, Measured: true,
-			})
-			runs = append(runs, measure.SweepRun{
-				Scenario: e.Scenario.Name, Implementation: e.Implementation, Knobs: knobsText(expectation.Knobs),
+			labels := measure.SweepRun{
+				Scenario: e.Scenario.Name, Implementation: e.Implementation, Knobs: s.knobsOf(e),
 				Quantity: string(values[0].Quantity), Value: values[0].Value, Number: values[0].Number(),
 				Besides: joined(values[1:]), Find: s.Find, Clients: varied.Clients, Lease: varied.Lease,
 				LatencyLow: varied.Latency.Min, LatencyHigh: varied.Latency.Max,
-			})
+			}
+			if varied.Profile.Covers(varied.Server) {
+				labels.Profile = varied.Profile.Name
+			}
+			cells = append(cells, sweepCell{varied, task{
+				Scenario: string(varied.YAML()), Implementation: e.Implementation, Transport: s.Transport, Measured: true,
+			}, labels})
 		}
 	}
-	return tasks, runs, nil
+	return cells, nil
+}
+
+func (e Entrant) vary(values []scenarios.Variation) (*scenarios.Scenario, error) {
+	values = slices.Clone(values)
+	for _, name := range slices.Sorted(maps.Keys(e.Options)) {
+		if !scenarios.Quantity(name).IsOption() {
+			return nil, fmt.Errorf("%s: %s is no option of a lock; vary it instead", e.Implementation, name)
+		}
+		values = append(values, scenarios.Variation{Quantity: scenarios.Quantity(name), Value: e.Options[name]})
+	}
+	return e.Scenario.Vary(e.Implementation, values...)
+}
+
+// knobsOf renders the options of an entrant that are not varied.
+func (s *Sweep) knobsOf(e Entrant) string {
+	expectation, _ := e.Scenario.Expects(e.Implementation)
+	knobs := map[string]string{}
+	maps.Copy(knobs, expectation.Knobs)
+	maps.Copy(knobs, e.Options)
+	for _, values := range s.Variations {
+		delete(knobs, string(values[0].Quantity))
+	}
+	return knobsText(knobs)
+}
+
+// Names lists the entrants as their runs name them.
+func (s *Sweep) Names() (names []string) {
+	for _, e := range s.Entrants {
+		names = append(names, (&measure.SweepRun{Implementation: e.Implementation, Knobs: s.knobsOf(e)}).Name())
+	}
+	return names
+}
+
+// CanBeSteady reports whether Grants may be set: in every combination all clients repeat for ever, without faults.
+func (s *Sweep) CanBeSteady() bool {
+	trial := *s
+	trial.Grants = 1
+	_, err := trial.plan()
+	return err == nil
+}
+
+// fewestGrants keeps the window of a run with few clients from being mostly noise.
+const fewestGrants = 200
+
+// steady is the scenario stopped by its number of grants instead of by the clock.
+func steady(s *scenarios.Scenario, implementation string, window int) (*scenarios.Scenario, error) {
+	e, _ := s.Expects(implementation)
+	if len(s.FaultsFor(e))+len(s.Swarm)+len(s.Targets)+s.Settle > 0 {
+		return nil, fmt.Errorf("scenario %s has faults, and so no steady state", s.Name)
+	}
+	for _, name := range scenarios.ProgramNames(s.Programs) {
+		if s.Programs[name].Rounds != 0 {
+			return nil, fmt.Errorf("scenario %s has no steady state: the program of %s must end in \"repeat\"", s.Name, name)
+		}
+	}
+	stopped := *s
+	stopped.Heal, stopped.Until = 0, scenarios.MaxSpan/2
+	stopped.Grants = cmp.Or(s.Grants, measure.WithWarmUp(max(window, fewestGrants/len(s.Programs))))
+	return &stopped, nil
 }
 
 // shown lists the guarantees that a run broke, and the mechanisms by which.
@@ -173,13 +273,23 @@ func joined(values []scenarios.Variation) string {
 
 // summarise measures a run. The requests of ZooKeeper are in its history, those of Redis only as far as they matter
 // there.
-func summarise(outcome *runner.Outcome) (*measure.Summary, error) {
+func summarise(s *scenarios.Scenario, outcome *runner.Outcome) (*measure.Summary, error) {
 	run, err := measure.Of(outcome.Timeline)
 	if err != nil {
 		return nil, err
 	}
 	if len(outcome.Requests) > 0 {
 		run.Requests, run.WakeUps = outcome.Requests, outcome.WakeUps
+	}
+	for _, ranges := range outcome.Busy {
+		periods := make([]measure.Period, len(ranges))
+		for i, r := range ranges {
+			periods[i] = measure.Period{From: r.Min, To: r.Max}
+		}
+		run.Busy = append(run.Busy, periods)
+	}
+	if s.Grants > 0 {
+		return run.SteadyState(), nil
 	}
 	return run.Summary(), nil
 }

@@ -1,0 +1,137 @@
+package main
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// mostGrants is the largest window per client.
+const mostGrants = 100_000
+
+// sweep reads the flags and loads the scenario, for each lock the one that is for its server.
+func (s *sweepCommand) sweep(cmd *cobra.Command, word string) (*campaign.Sweep, error) {
+	written := s.flags.locks
+	s.flags.locks = nil
+	for _, text := range written {
+		if lock, _ := splitOptions(text); lock == text || !slices.Contains(s.flags.locks, lock) &&
+			!slices.Contains(written, lock) {
+			s.flags.locks = append(s.flags.locks, lock)
+		}
+	}
+	if err := s.flags.read(cmd, sweepSeeds); err != nil {
+		return nil, err
+	}
+	if len(s.vary) == 0 && word != sweepScenario {
+		return nil, usage("--vary: want a quantity and its values, such as clients=2,4,8")
+	} else if len(s.vary) == 0 {
+		s.vary, _ = s.another(sweepVariation)
+	}
+	locks, err := s.locks(word, written)
+	if err != nil {
+		return nil, err
+	}
+	sweep := &campaign.Sweep{
+		Variations: s.vary, Seeds: s.flags.seeds, Transport: s.flags.transport, Workers: s.flags.workers,
+		Find: s.find, Locks: s.flags.in.locks,
+	}
+	for _, lock := range locks {
+		entrant, err := s.entrant(word, lock)
+		if err != nil {
+			return nil, err
+		}
+		sweep.Entrants = append(sweep.Entrants, entrant)
+		if names := sweep.Names(); slices.Index(names, names[len(names)-1]) < len(names)-1 {
+			return nil, usage("--impl: %s is named twice", names[len(names)-1])
+		}
+	}
+	return sweep, s.chooseMeasurement(cmd, sweep)
+}
+
+// locks lists what is compared, as the user writes it.
+func (s *sweepCommand) locks(word string, written []string) (locks []string, err error) {
+	switch {
+	case len(written) > 0:
+		return written, nil
+	case len(s.flags.locks) > 0: // those of --in
+		return s.flags.locks, nil
+	case word == sweepScenario:
+		return sweepLocks, nil
+	}
+	scenario, err := s.flags.in.loadScenario(word)
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range scenario.Implementations {
+		locks = append(locks, e.Implementation)
+	}
+	if len(locks) == 0 {
+		return nil, usage("--impl: scenario %s names no lock; name some", scenario.Name)
+	}
+	return locks, nil
+}
+
+// optionStart lets a value have colons, as an ACL does.
+var optionStart = regexp.MustCompile(`:([a-z][a-z0-9-]*)=`)
+
+// splitOptions reads "redis/setnx-px:retry=1ms:renew=on".
+func splitOptions(text string) (lock string, options map[string]string) {
+	parts, options := optionStart.Split(text, -1), map[string]string{}
+	for i, match := range optionStart.FindAllStringSubmatch(text, -1) {
+		options[match[1]] = parts[i+1]
+	}
+	if len(options) == 0 {
+		return text, nil
+	}
+	return parts[0], options
+}
+
+func (s *sweepCommand) entrant(word, written string) (campaign.Entrant, error) {
+	name, options := splitOptions(written)
+	entry, err := s.flags.in.locks.Catalogue().Lookup(strings.TrimSpace(name))
+	if err != nil {
+		return campaign.Entrant{}, err
+	}
+	scenario, err := s.flags.in.scenarioFor(word, entry.Name)
+	if err != nil {
+		return campaign.Entrant{}, err
+	}
+	for _, option := range slices.Sorted(maps.Keys(options)) {
+		if slices.Contains(s.quantities(), option) {
+			return campaign.Entrant{}, usage("--impl %s: %s is also varied; give it once", written, option)
+		}
+	}
+	return campaign.Entrant{Scenario: scenario, Implementation: entry.Name, Options: options}, nil
+}
+
+// chooseMeasurement decides between a steady state and whole runs, and gives the servers their service times. The
+// scenarios of the library keep theirs, which are zero.
+func (s *sweepCommand) chooseMeasurement(cmd *cobra.Command, sweep *campaign.Sweep) error {
+	flags := cmd.Flags()
+	if s.grants < 0 || s.grants > mostGrants {
+		return usage("--grants %d: want a number from 0 to %d", s.grants, mostGrants)
+	}
+	if flags.Changed("grants") || s.find == "" && sweep.CanBeSteady() {
+		sweep.Grants = s.grants
+	}
+	if sweep.Grants > 0 && !flags.Changed("seeds") {
+		sweep.Seeds = scenarios.SeedsUpTo(steadySeeds)
+	}
+	for _, e := range sweep.Entrants {
+		if flags.Changed("grants") {
+			e.Scenario.Grants = 0
+		}
+		if flags.Changed("profile") {
+			e.Scenario.Profile = s.profile
+		} else if sweep.Grants > 0 && e.Scenario.Source != "" && e.Scenario.Profile.Name == "" {
+			e.Scenario.Profile, _ = scenarios.LoadProfile(scenarios.DefaultProfile)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,109 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/internal/disk"
+	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/textfile"
+	"github.com/picklock-dev/picklock/reports/chart"
+)
+
+const (
+	findPlot       = "violated"
+	savedSweepFile = "sweep.json"
+	sweepPageFile  = "sweep.html"
+
+	largestSavedSweep = 256 << 20
+)
+
+func registerLabels(cmd *cobra.Command, labels *[]string) {
+	cmd.Flags().StringArrayVar(labels, "label", nil, "`NAME=LABEL` relabels a lock, a quantity, a --find, or the "+
+		"vertical axis of a kind of plot in a sweep's figures; repeatable")
+}
+
+// drawSweep writes the figures of a sweep and their page, and counts them. Where several quantities were varied and
+// there are several locks, each value of the others has a folder of plots.
+func (f *figureFlags) drawSweep(out io.Writer, folder string, totals *chart.SweepTotals, kinds []string) (int, error) {
+	maps, names := map[string]*chart.Figure{}, []string{}
+	for _, m := range totals.HeatMaps() {
+		if kind, _, _ := strings.Cut(m.Name, "-map"); slices.Contains(kinds, kind) {
+			maps[fileName(m.Name)], names = m.Figure, append(names, fileName(m.Name))
+		}
+	}
+	var all []chart.NamedFigure
+	drawIn := func(sub string, names []string, part *chart.SweepTotals) error {
+		_, err := f.draw(out, filepath.Join(folder, sub), names, func(name string) (figure *chart.Figure, err error) {
+			if figure = maps[name]; figure == nil {
+				figure, err = part.Draw(name)
+			}
+			if err == nil {
+				all = append(all, chart.NamedFigure{Name: path.Join(sub, name), Figure: figure})
+			}
+			return figure, err
+		})
+		return err
+	}
+	for besides, part := range totals.Parts {
+		if besides == "" {
+			kinds, names = append(kinds, names...), nil
+		}
+		if err := drawIn(fileName(besides), kinds, part); err != nil {
+			return 0, err
+		}
+	}
+	if err := drawIn("", names, nil); err != nil {
+		return 0, err
+	}
+	page := disk.File{Name: sweepPageFile, Write: func(w io.Writer) error { return totals.WritePage(w, all) }}
+	if err := disk.Replace(folder, page); err != nil {
+		return 0, internal(err)
+	}
+	return len(all), publishFigures(folder)
+}
+
+// savedSweep finds the file of the sweep that an argument of plot names; "" if it names none.
+func savedSweep(arg string) string {
+	for _, file := range []string{filepath.Join(arg, savedSweepFile), arg} {
+		if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() && filepath.Base(file) == savedSweepFile {
+			return file
+		}
+	}
+	return ""
+}
+
+// redraw draws the figures of a saved sweep.
+func (p *plotCommand) redraw(cmd *cobra.Command, file, folder string) error {
+	text, err := textfile.Read(file, largestSavedSweep)
+	if err != nil {
+		return fmt.Errorf("%s: %w", file, err)
+	}
+	totals, err := chart.ReadSweep([]byte(text))
+	if err != nil {
+		return fmt.Errorf("%s: %w", file, err)
+	}
+	if totals.Labels, err = chart.ParseLabels(p.labels, totals.Names()); err != nil {
+		return usage("--label %w", err)
+	}
+	kinds, err := p.kindsAmong(cmd, chart.SweepKinds())
+	if err != nil {
+		return err
+	}
+	drawn, err := p.figures.drawSweep(cmd.OutOrStdout(), folder, totals, kinds)
+	if err != nil {
+		return err
+	} else if drawn == 0 {
+		return exit(exitUnknown)
+	}
+	fmt.Fprintf(cmd.OutOrStdout(), "\n%s written to %s, each as .svg, .png, .pdf and .csv, and all in %s\n",
+		quantity.Plural(drawn, "plot"), folder, sweepPageFile)
+	return nil
+}

@@ -1,0 +1,139 @@
+package chart
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"gonum.org/v1/plot"
+)
+
+type sweepValue struct {
+	text   string
+	number int64
+}
+
+// label is the value as an axis shows it.
+func (v sweepValue) label() string {
+	if d, err := time.ParseDuration(v.text); err != nil || v.text == "0" {
+		return v.text
+	} else if d < 0 {
+		return "-" + durationLabel(-d.Seconds())
+	} else if d > 0 {
+		return durationLabel(d.Seconds())
+	}
+	return "0"
+}
+
+// quantityAxis places the values: on a logarithmic scale if all are above zero, on a linear one if that keeps them
+// apart, and otherwise at equal distances.
+func quantityAxis(label string, values []sweepValue) (x axis, places []float64) {
+	first, last := float64(values[0].number), float64(values[len(values)-1].number)
+	closest := math.Inf(1)
+	for i, v := range values {
+		if places = append(places, float64(v.number)); i > 0 {
+			closest = min(closest, places[i]-places[i-1])
+		}
+	}
+	switch {
+	case first > 0 && closest > 0 && !strings.HasSuffix(values[0].text, "%"):
+		room := max(1.12, math.Pow(last/first, 0.04))
+		x = axis{label: label + " (log scale)", low: first / room, high: last * room, logarithmic: true}
+	case last > first && closest >= (last-first)/20:
+		x = axis{label: label, low: first - (last-first)/25, high: last + (last-first)/25}
+	default:
+		if last > first {
+			label += " (not to scale)"
+		}
+		return ordinalAxis(label, values), ordinals(len(values))
+	}
+	x.ticks = ticksAt(places, values)
+	return x, places
+}
+
+// ordinalAxis has the values at 0, 1, 2 and so on.
+func ordinalAxis(label string, values []sweepValue) axis {
+	return axis{label: label, low: -0.5, high: float64(len(values)) - 0.5, ticks: ticksAt(ordinals(len(values)), values)}
+}
+
+func ordinals(n int) (places []float64) {
+	for i := range n {
+		places = append(places, float64(i))
+	}
+	return places
+}
+
+func ticksAt(places []float64, values []sweepValue) (ticks plot.ConstantTicks) {
+	for i, v := range values {
+		ticks = append(ticks, plot.Tick{Value: places[i], Label: fit(v.label(), style(labelSize), 120)})
+	}
+	return ticks
+}
+
+// label is the user's label for a name, or the usual one.
+func (t *SweepTotals) label(name, usual string) string {
+	if own, given := t.Labels[name]; given {
+		return own
+	}
+	return usual
+}
+
+func (t *SweepTotals) quantityLabel(quantity string) string {
+	usual, known := map[string]string{
+		"latency": "one-way latency", "work": "work per critical section", "think": "think time",
+		"readers": "share of readers",
+	}[quantity]
+	if !known {
+		usual = quantity
+	}
+	return t.label(quantity, usual)
+}
+
+// besidesLabel names the values of the further quantities.
+func (t *SweepTotals) besidesLabel(besides string) string {
+	if quantity, value, _ := strings.Cut(besides, "="); t.Labels[quantity] != "" {
+		return t.Labels[quantity] + " = " + value
+	}
+	return besides
+}
+
+// Names lists what a label can replace: locks, the first two quantities, and what is counted.
+func (t *SweepTotals) Names() []string {
+	if len(t.cells) == 0 {
+		return nil
+	}
+	first := t.cells[0]
+	second, _, _ := strings.Cut(first.Besides, "=")
+	return slices.Concat(t.locks(), []string{first.Quantity, second}, first.finds())
+}
+
+// ParseLabels reads texts such as "redis/getset=GETSET lock". Each begins with one of the names, or with a kind of plot,
+// which stands for its vertical axis.
+func ParseLabels(texts, names []string) (map[string]string, error) {
+	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "" })
+	labels := map[string]string{}
+	for _, text := range texts {
+		name := ""
+		for _, known := range slices.Concat(names, SweepKinds()) {
+			if strings.HasPrefix(text, known+"=") && len(known) > len(name) {
+				name = known
+			}
+		}
+		label := strings.TrimSpace(strings.TrimPrefix(text, name+"="))
+		if name == "" || label == "" {
+			return nil, fmt.Errorf("%q: want NAME=LABEL, where NAME is a kind of plot or one of %q", text, names)
+		}
+		for _, other := range names {
+			if other != name && labels[other] == label {
+				return nil, fmt.Errorf("%q: %s has that label already", text, other)
+			}
+		}
+		if slices.Contains(names, label) && label != name {
+			return nil, fmt.Errorf("%q: that label is the name of something else in the figures", text)
+		}
+		labels[name] = label
+	}
+	return labels, nil
+}
