@@ -18,7 +18,7 @@ const realWorkload = `{name: real, lock: {lease: 5s}, clients: %d, grants: %d, h
 // BenchmarkAgainstRealServers calibrates real servers, and logs how far the simulation is from them.
 func BenchmarkAgainstRealServers(b *testing.B) {
 	if testing.Short() {
-		b.Skip("it loads real servers for two minutes")
+		b.Skip("it loads real servers for minutes")
 	}
 	addresses := realServers(b)
 	profile := scenarios.Profile{Name: "calibrated"}
@@ -28,18 +28,18 @@ func BenchmarkAgainstRealServers(b *testing.B) {
 		}
 	}
 	fmt.Printf("%s", profile.YAML())
-	for b.Loop() {
-		for _, server := range addresses.servers() {
-			trip, err := server.RoundTrip(b.Context())
-			if err != nil {
-				b.Fatal(err)
-			}
-			fmt.Printf("%s: round trip %v\n", server.Kind, trip)
-			for _, name := range sweepLocks {
+	for _, server := range addresses.servers() {
+		trip, err := server.RoundTrip(b.Context())
+		if err != nil {
+			b.Fatal(err)
+		}
+		fmt.Printf("%s: round trip %v\n", server.Kind, trip)
+		for _, name := range sweepLocks {
+			b.Run(name, func(b *testing.B) {
 				for _, clients := range []int{2, 16, 64, 256} {
 					compareWithReal(b, server, profile, trip, name, clients)
 				}
-			}
+			})
 		}
 	}
 }

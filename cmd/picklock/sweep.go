@@ -28,7 +28,7 @@ type sweepCommand struct {
 	find    string
 	labels  []string
 	grants  int
-	profile scenarios.Profile
+	profile string
 }
 
 // What a sweep takes by default, and the table that it writes.
@@ -88,8 +88,8 @@ func newSweep(in *lockSource) *cobra.Command {
 	parse(cmd, &s.find, "find", "count only runs that violate these `properties` or show these bug patterns, such as "+
 		"R1,clobber", knownFindings)
 	parse(cmd, &s.vary, "vary", "`quantity` to vary and its values, such as clients=2,4,8", s.another)
-	parse(cmd, &s.profile, "profile", "service `times` of the servers: none, loopback or a file (default loopback for a "+
-		"steady state)", scenarios.LoadProfile)
+	cmd.Flags().StringVar(&s.profile, "profile", "",
+		"service `times` of the servers: none, loopback or a file (default loopback for a steady state)")
 	cmd.Flags().IntVar(&s.grants, "grants", measure.FairnessGrants,
 		"measure a steady state over `N` grants per client; 0 measures whole runs")
 	return cmd

@@ -39,9 +39,10 @@ func (s *sweepCommand) sweep(cmd *cobra.Command, word string) (*campaign.Sweep, 
 	}
 	sweep := &campaign.Sweep{
 		Variations: s.vary, Seeds: s.flags.seeds, Transport: s.flags.transport, Workers: s.flags.workers,
-		Find: s.find, Locks: s.flags.in.locks,
+		Find: s.find, Locks: s.flags.in.locks, Options: map[int]map[string]string{},
 	}
-	for _, lock := range locks {
+	for i, lock := range locks {
+		_, sweep.Options[i] = splitOptions(lock)
 		entrant, err := s.entrant(word, lock)
 		if err != nil {
 			return nil, err
@@ -107,13 +108,17 @@ func (s *sweepCommand) entrant(word, written string) (campaign.Entrant, error) {
 			return campaign.Entrant{}, usage("--impl %s: %s is also varied; give it once", written, option)
 		}
 	}
-	return campaign.Entrant{Scenario: scenario, Implementation: entry.Name, Options: options}, nil
+	return campaign.Entrant{Scenario: scenario, Implementation: entry.Name}, nil
 }
 
 // chooseMeasurement decides between a steady state and whole runs, and gives the servers their service times. The
 // scenarios of the library keep theirs, which are zero.
 func (s *sweepCommand) chooseMeasurement(cmd *cobra.Command, sweep *campaign.Sweep) error {
 	flags := cmd.Flags()
+	profile, err := scenarios.LoadProfile(s.profile)
+	if err != nil {
+		return usage("--profile: %w", err)
+	}
 	if s.grants < 0 || s.grants > mostGrants {
 		return usage("--grants %d: want a number from 0 to %d", s.grants, mostGrants)
 	}
@@ -128,7 +133,7 @@ func (s *sweepCommand) chooseMeasurement(cmd *cobra.Command, sweep *campaign.Swe
 			e.Scenario.Grants = 0
 		}
 		if flags.Changed("profile") {
-			e.Scenario.Profile = s.profile
+			e.Scenario.Profile = profile
 		} else if sweep.Grants > 0 && e.Scenario.Source != "" && e.Scenario.Profile.Name == "" {
 			e.Scenario.Profile, _ = scenarios.LoadProfile(scenarios.DefaultProfile)
 		}

@@ -102,8 +102,9 @@ func (h heat) draw(s *sweep, least, most float64) *Figure {
 	}
 	lock := s.label(s.first.Lock, s.first.Lock)
 	f := &Figure{
-		title: lock + ": " + h.title, caption: "Scenario " + s.first.Scenario + ". Darker is greater, on one scale for all locks.",
-		x: ordinalAxis(s.quantityLabel(s.first.Quantity), s.values), y: ordinalAxis(s.quantityLabel(second), rows),
+		title:   lock + ": " + h.title,
+		caption: "Scenario " + s.first.Scenario + ". Darker is greater, on one scale for all locks.",
+		x:       ordinalAxis(s.quantityLabel(s.first.Quantity), s.values), y: ordinalAxis(s.quantityLabel(second), rows),
 		rows: [][]string{{"implementation", s.first.Quantity, second, h.kind.column, "ci_low", "ci_high"}},
 	}
 	for _, c := range s.cells {

@@ -227,7 +227,8 @@ func (t *SweepTotals) tally() tally {
 
 // finish adds to the caption how the runs were measured, and under which assumptions.
 func (s *sweep) finish(f *Figure, k *sweepKind) {
-	if s.some(func(c *sweepCell) bool { return c.Waits.rounded || c.Handoffs.rounded }) && (k.quantile > 0 || k.greatest) {
+	inexact := s.some(func(c *sweepCell) bool { return c.Waits.rounded || c.Handoffs.rounded })
+	if inexact && (k.quantile > 0 || k.greatest) {
 		f.caption += roundedNote
 	}
 	if k.name != violatedKind || s.first.Steady || s.first.Profile != "" {

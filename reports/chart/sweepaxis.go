@@ -109,8 +109,8 @@ func (t *SweepTotals) Names() []string {
 	return slices.Concat(t.locks(), []string{first.Quantity, second}, first.finds())
 }
 
-// ParseLabels reads texts such as "redis/getset=GETSET lock". Each begins with one of the names, or with a kind of plot,
-// which stands for its vertical axis.
+// ParseLabels reads texts such as "redis/getset=GETSET lock". Each begins with one of the names, or with a kind of
+// plot, which stands for its vertical axis.
 func ParseLabels(texts, names []string) (map[string]string, error) {
 	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "" })
 	labels := map[string]string{}

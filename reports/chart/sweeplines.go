@@ -99,7 +99,7 @@ func decimalsOf(values ...float64) (texts []string) {
 	return texts
 }
 
-// add draws the i-th line. One that equals an earlier line is not drawn over it: the legend says that the two are equal.
+// add draws the i-th line. One that equals an earlier line is not drawn over it: the legend says so.
 func (l *lines) add(i int, name string, points []point) {
 	look, shape := curve(i), shapes[i%len(shapes)]
 	line := series{name: name, line: look, dot: glyph(look.Color, 2.75, shape)}

@@ -21,7 +21,8 @@ func polling(t *testing.T, until string, grants int) *measure.Summary {
 		t.Fatal(err)
 	}
 	sweep := &Sweep{
-		Entrants:   []Entrant{{s, "redis/setnx-px", map[string]string{"retry": "1ms", "retry-max": "1ms"}}},
+		Entrants:   []Entrant{{s, "redis/setnx-px"}},
+		Options:    map[int]map[string]string{0: {"retry": "1ms", "retry-max": "1ms"}},
 		Variations: [][]scenarios.Variation{variations(t, "clients=32")}, Seeds: scenarios.SeedsUpTo(1),
 		Workers: testWorkers(1, "serve"), Grants: grants,
 	}

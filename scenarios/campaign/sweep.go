@@ -27,14 +27,14 @@ func knobsText(knobs map[string]string) string {
 type Entrant struct {
 	Scenario       *scenarios.Scenario
 	Implementation string
-	// Options replace those that the scenario gives the lock.
-	Options map[string]string
 }
 
 // Sweep runs several locks while quantities are varied, many seeds each, and measures every run. The result does not
 // depend on how many workers there are.
 type Sweep struct {
 	Entrants []Entrant
+	// Options replace, by the index of an entrant, those that its scenario gives the lock.
+	Options map[int]map[string]string
 	// Locks has the entrants' implementations; nil = the catalogue of this program.
 	Locks *runner.Locks
 	// Variations has the values of each quantity. Every combination is run; plots have the first quantity as their axis.
@@ -146,9 +146,9 @@ type sweepCell struct {
 }
 
 func (s *Sweep) plan() (cells []sweepCell, err error) {
-	for _, e := range s.Entrants {
+	for i, e := range s.Entrants {
 		for _, values := range combinations(s.Variations) {
-			varied, err := e.vary(values)
+			varied, err := e.vary(values, s.Options[i])
 			if err == nil && s.Grants > 0 {
 				varied, err = steady(varied, e.Implementation, s.Grants)
 			}
@@ -160,7 +160,7 @@ func (s *Sweep) plan() (cells []sweepCell, err error) {
 				return nil, fmt.Errorf("%s: %w", joined(values), err)
 			}
 			labels := measure.SweepRun{
-				Scenario: e.Scenario.Name, Implementation: e.Implementation, Knobs: s.knobsOf(e),
+				Scenario: e.Scenario.Name, Implementation: e.Implementation, Knobs: s.knobsOf(i),
 				Quantity: string(values[0].Quantity), Value: values[0].Value, Number: values[0].Number(),
 				Besides: joined(values[1:]), Find: s.Find, Clients: varied.Clients, Lease: varied.Lease,
 				LatencyLow: varied.Latency.Min, LatencyHigh: varied.Latency.Max,
@@ -176,23 +176,24 @@ func (s *Sweep) plan() (cells []sweepCell, err error) {
 	return cells, nil
 }
 
-func (e Entrant) vary(values []scenarios.Variation) (*scenarios.Scenario, error) {
+func (e Entrant) vary(values []scenarios.Variation, options map[string]string) (*scenarios.Scenario, error) {
 	values = slices.Clone(values)
-	for _, name := range slices.Sorted(maps.Keys(e.Options)) {
+	for _, name := range slices.Sorted(maps.Keys(options)) {
 		if !scenarios.Quantity(name).IsOption() {
 			return nil, fmt.Errorf("%s: %s is no option of a lock; vary it instead", e.Implementation, name)
 		}
-		values = append(values, scenarios.Variation{Quantity: scenarios.Quantity(name), Value: e.Options[name]})
+		values = append(values, scenarios.Variation{Quantity: scenarios.Quantity(name), Value: options[name]})
 	}
 	return e.Scenario.Vary(e.Implementation, values...)
 }
 
 // knobsOf renders the options of an entrant that are not varied.
-func (s *Sweep) knobsOf(e Entrant) string {
+func (s *Sweep) knobsOf(i int) string {
+	e := s.Entrants[i]
 	expectation, _ := e.Scenario.Expects(e.Implementation)
 	knobs := map[string]string{}
 	maps.Copy(knobs, expectation.Knobs)
-	maps.Copy(knobs, e.Options)
+	maps.Copy(knobs, s.Options[i])
 	for _, values := range s.Variations {
 		delete(knobs, string(values[0].Quantity))
 	}
@@ -201,8 +202,8 @@ func (s *Sweep) knobsOf(e Entrant) string {
 
 // Names lists the entrants as their runs name them.
 func (s *Sweep) Names() (names []string) {
-	for _, e := range s.Entrants {
-		names = append(names, (&measure.SweepRun{Implementation: e.Implementation, Knobs: s.knobsOf(e)}).Name())
+	for i, e := range s.Entrants {
+		names = append(names, (&measure.SweepRun{Implementation: e.Implementation, Knobs: s.knobsOf(i)}).Name())
 	}
 	return names
 }
