@@ -19,6 +19,7 @@ import (
 // cancel is its loss signal, see [Mutex.Lost]. A nested Lock gets that context's values, so a reentrant lock can find
 // its hold.
 func Callback(m *Machine, withLock func(ctx context.Context, section func(context.Context)) error) Mutex {
+	m.callback = true
 	c := &callback{machine: m.env.Context, withLock: withLock}
 	return Mutex{Lock: c.lock, Unlock: c.unlock, Lost: c.lost}
 }

@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/declared"
+
 	"github.com/go-zookeeper/zk"
 	"github.com/jonboulle/clockwork"
 	"github.com/redis/go-redis/v9"
@@ -28,6 +30,9 @@ type Lock struct {
 	New func(m *Machine) (Mutex, error)
 	// Lease is how long a hold lasts that nobody renews; on ZooKeeper it is the session's time-out. 10 s when zero.
 	Lease time.Duration
+	// Recovery is how long the client may need to work again after a fault, such as the time for which its circuit breaker
+	// stays open. Errors in that time are no violation, and waiters get that much longer.
+	Recovery time.Duration
 	// Servers is how many independent Redis servers keep the lock, for one that counts a majority; 1 when zero.
 	Servers int
 	// ZooKeeper says that the lock is kept there and not on Redis.
@@ -102,6 +107,7 @@ type Machine struct {
 	env       impl.Environment
 	settings  impl.Settings
 	leaseRead *atomic.Bool
+	callback  bool // its Mutex is made by Callback
 }
 
 // Name is the machine's, such as "c1".
@@ -205,6 +211,8 @@ func (l Lock) check() error {
 		return errors.New("the Lock has no New, which makes the lock on a machine")
 	case l.Lease < time.Millisecond || l.Lease > time.Hour:
 		return fmt.Errorf("the Lock has a Lease of %v: want 1ms to 1h", l.Lease)
+	case l.Recovery < 0 || l.Recovery > time.Hour:
+		return fmt.Errorf("the Lock has a Recovery of %v: want 0 to 1h", l.Recovery)
 	case l.ZooKeeper && l.Servers > 1:
 		return errors.New("the Lock has ZooKeeper and several Servers, which are for Redis: leave Servers out")
 	case l.Servers < 0 || l.Servers > mostServers:
@@ -223,14 +231,15 @@ func (l Lock) entry(name string) *impl.Entry {
 	pause := min(max(l.Lease/1000, time.Millisecond), 10*time.Millisecond)
 	e := &impl.Entry{
 		Name: name, Backend: "redis", Library: true, Servers: l.Servers > 1, ServerVersion: l.ServerVersion,
+		Lease: l.Lease, Recovery: l.Recovery,
 		Guarantees: impl.Guarantees{
 			Leased: true, Reentrant: l.Reentrant, Fair: l.Fair, Renewed: l.Renews, CleansUp: l.CleansUp,
 			Replicated: l.Replicated, Cluster: l.Cluster, SharedHandle: l.SharedHandle,
 			ReadWrite: l.ReadWrite, Extends: l.Extends, Permits: l.Permits, Keys: l.Keys,
 		},
 		New: func(env impl.Environment, settings impl.Settings) (impl.Lock, error) {
-			leaseRead := new(atomic.Bool)
-			mutex, err := l.New(&Machine{env, settings, leaseRead})
+			m := &Machine{env: env, settings: settings, leaseRead: new(atomic.Bool)}
+			mutex, err := l.New(m)
 			if err != nil {
 				return nil, err
 			}
@@ -240,7 +249,7 @@ func (l Lock) entry(name string) *impl.Entry {
 			if err := l.checkMutex(mutex); err != nil {
 				return nil, err
 			}
-			return &handle{Mutex: mutex, clock: env.Clock, pause: pause, declared: l.Lease, leaseRead: leaseRead}, nil
+			return &handle{Mutex: mutex, machine: m, clock: env.Clock, pause: pause, never: make(chan struct{})}, nil
 		},
 	}
 	if l.ZooKeeper {
@@ -255,16 +264,15 @@ type handle struct {
 	clock clockwork.Clock
 	pause time.Duration // until a lock that has refused is asked again
 
-	declared  time.Duration // Lock.Lease
-	leaseRead *atomic.Bool
+	machine *Machine
+	never   chan struct{} // is not closed
 }
 
-// FixedLease is the lease of a lock that does not take it from Machine.Lease; 0 for one that does.
-func (h *handle) FixedLease() time.Duration {
-	if h.leaseRead.Load() {
-		return 0
+func (h *handle) Traits() declared.Traits {
+	return declared.Traits{
+		TryLock: h.Mutex.TryLock != nil, Token: h.Mutex.Token != nil, Callback: h.machine.callback,
+		IgnoresLease: !h.machine.leaseRead.Load(),
 	}
-	return h.declared
 }
 
 func (h *handle) taken(err error) bool { return err != nil && h.Taken != nil && h.Taken(err) }
@@ -314,7 +322,10 @@ func (h *handle) Lost() <-chan struct{} {
 	if h.Mutex.Lost == nil {
 		return nil
 	}
-	return h.Mutex.Lost()
+	if lost := h.Mutex.Lost(); lost != nil || h.machine.callback {
+		return lost
+	}
+	return h.never // to an application a nil channel is a signal that never comes
 }
 
 func (h *handle) CriticalSection() func(context.Context) { return h.Section }

@@ -27,6 +27,8 @@ var allowances = []allowance{
 	{cause: history.AllowTimeout, combine: longest, prolongs: true},
 	// One sleep is enough, because the retry then finds the faults gone.
 	{cause: history.AllowBackOff, combine: longest, prolongs: true},
+	{cause: history.AllowRecovery, combine: longest, prolongs: true},
+	{cause: history.AllowPolling, combine: longest, prolongs: true},
 	{cause: history.AllowSetBack, combine: total},
 	// The grace of the suite, which user-supplied locks run, covers these messages already.
 	{cause: history.AllowOverdue, combine: longest, applies: func(h *history.Header) bool { return !h.Opaque }},
@@ -85,8 +87,8 @@ func RecordedOptions(h *history.History) Options {
 		LivenessBound: BoundsOf(&h.Header, h.Events).Liveness, Margin: c.Margin,
 	}
 	if h.Header.Opaque {
-		options.Properties = slices.DeleteFunc(ClientProperties(), func(p Property) bool {
-			return p == Order && sharesSessions(&h.Header)
+		options.Properties = slices.DeleteFunc(Properties(), func(p Property) bool {
+			return slices.Contains(ofRecords, p) && !probedOnly(p) || p == Order && sharesSessions(&h.Header)
 		})
 	}
 	return options

@@ -97,11 +97,17 @@ func (tl *Timeline) judge(p *propertyJudge, options Options, f *findings) Verdic
 	if tl.Header.ServerOnly && !slices.Contains(ServerProperties(), p.property) {
 		return unknown("only the server was recorded, not the clients' calls")
 	}
-	if why := tl.undefined(p.property, options.Guarantees); why != "" {
-		return skipped(why)
-	}
 	*f = findings{tl: tl, cap: options.MaxViolations}
-	v := p.judge(tl, options, f)
+	var v Verdict
+	why := tl.undefined(p.property, options.Guarantees)
+	if why == "" {
+		v = p.judge(tl, options, f)
+	} else {
+		v = skipped(why)
+	}
+	if passed := tl.judgeProbes(p.property, f); passed != "" && why != "" {
+		v = holds("%s", passed)
+	}
 	if f.found > 0 && v.Result != Violated && !v.Disagreement {
 		return f.verdict()
 	}

@@ -79,7 +79,7 @@ func (tl *Timeline) findClaims() {
 	written := map[int64]writes{} // by call
 	for i := range tl.Events {
 		e := &tl.Events[i]
-		if e.F == history.Request && len(tl.jumps) > 0 {
+		if e.F == history.Request && !e.Aside && len(tl.jumps) > 0 {
 			// Those of Redis are on record because they changed something, of ZooKeeper all are: there a node is the place.
 			if e.Call != 0 && (e.Command == commandCreate || e.Command == strings.ToUpper(e.Command)) {
 				first := written[e.Call].first
@@ -184,6 +184,9 @@ func (tl *Timeline) endAt(h *hold, now instant, why Ending) {
 		now, why = limit, EndsExpired
 	}
 	c.end, c.ending, c.deadline = now, why, h.deadline
+	if why == EndsLost && now.time == c.start.time {
+		c.end = c.start // it was lost when its acquire returned
+	}
 	h.claim = none
 	if why.byItself() {
 		h.resume, h.resumes = c.last, h.depth

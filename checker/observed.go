@@ -161,6 +161,12 @@ func (p Property) Needs() string {
 		return "one key and one permit"
 	case Order:
 		return "a Fair mutex"
+	case TruthfulRefusal:
+		return "TryLock"
+	case PhantomEffect, Clobber:
+		return "TryLock and one permit"
+	case Orphan:
+		return ""
 	case Starvation:
 		return "Fair, if there are readers or multi-key holds"
 	}

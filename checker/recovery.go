@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 	"strings"
@@ -122,7 +123,7 @@ func (tl *Timeline) judgeErrors(log *lockLog, f *findings) {
 			asking = append(asking, o.client)
 		}
 		r.got = r.got || o.outcome() == history.OK
-		if o.call < tl.healed {
+		if o.call < tl.healed || tl.Events[o.call].Time < tl.Events[tl.healed].Time+tl.recovery {
 			continue
 		}
 		r.answered++
@@ -184,19 +185,23 @@ func (tl *Timeline) calm() int {
 // for no reason. An acquire may fail where others want the lock, since not every lock tells "somebody else has it" from
 // an error, and where the caller has a hold to give back that ended by itself. A release may fail once its lease is
 // over.
-func (tl *Timeline) judgeFailures(_ Options, f *findings) Verdict {
+func (tl *Timeline) judgeFailures(options Options, f *findings) Verdict {
 	answered, calm := 0, tl.calm()
 	for _, log := range tl.locks {
 		tl.failedExtensions(log, f)
+		tl.needlessLosses(log, f)
 		var others interests
-		leftover := false // of an acquire that did not succeed: a later one may be refused for it
+		leftUntil := time.Duration(-1) // an acquire that did not succeed may leave something that a later one is refused for
 		for k, id := range log.operations {
 			o := &tl.operations[id]
 			alone := others.after(o.client) <= o.call && o.stale == 0 &&
 				(k+1 == len(log.operations) || tl.operations[log.operations[k+1]].call > o.ret)
 			others.add(o.client, tl.interestEnd(log, o))
-			refused := o.f() == history.TryAcquire && !o.timed && o.outcome() == history.Fail && o.before == 0 && !leftover
-			leftover = leftover || o.acquires() && o.outcome() != history.OK
+			refused := o.f() == history.TryAcquire && !o.timed && o.outcome() == history.Fail && o.before == 0 &&
+				tl.Events[o.call].Time > leftUntil
+			if o.acquires() && o.outcome() != history.OK {
+				leftUntil = max(leftUntil, tl.leftoverEnd(o, options))
+			}
 			if o.ret == none || o.ret > calm || tl.end != none && o.ret > tl.end {
 				continue
 			}
@@ -214,6 +219,32 @@ func (tl *Timeline) judgeFailures(_ Options, f *findings) Verdict {
 		return unknown("no call returned before the first fault")
 	}
 	return holds("%s before the first fault, none failed without a reason", quantity.Plural(answered, "call"))
+}
+
+// leftoverEnd is when nothing can be left of an acquire that did not succeed.
+func (tl *Timeline) leftoverEnd(o *operation, options Options) time.Duration {
+	if o.ret == none || options.LivenessBound <= 0 {
+		return never.time
+	}
+	return tl.Events[o.ret].Time + max(options.LivenessBound, 2*tl.Header.Lease)
+}
+
+// needlessLosses finds the loss signals that came early in a lease, before the first fault. Such a signal would
+// otherwise excuse every overlap.
+func (tl *Timeline) needlessLosses(log *lockLog, f *findings) {
+	for k := range log.holds {
+		c := &log.holds[k]
+		o := &tl.operations[c.acquire]
+		lease := cmp.Or(tl.Events[o.ret].Lease, tl.Header.Lease)
+		if !tl.Header.Opaque || c.ending != EndsLost || c.end.position >= tl.calm() ||
+			tl.Events[c.end.position].F == history.Extend || c.end.time >= tl.Events[o.call].Time+lease/2 {
+			continue
+		}
+		f.add(Violation{Kind: KindNeedlessError, Key: log.key, From: c.start.time, To: c.end.time},
+			[]int{o.ret, c.end.position}, []int{c.client},
+			"%s acquired %s at %s and got the loss signal at %s, although no fault had occurred", tl.name(c.client), log.key,
+			c.start.time, c.end.time)
+	}
 }
 
 // needless adds a call that failed for no reason.

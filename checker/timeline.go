@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 )
@@ -108,7 +109,9 @@ type Timeline struct {
 	latest     int // the lock that lockOf found last
 	writes     []write
 	faults     []int            // positions of the faults
-	requests   []int            // positions of the requests to servers
+	requests   []int            // positions of the requests to servers, without those that are Aside
+	probes     []int            // positions of the results of the recovery check
+	recovery   time.Duration    // see history.AllowRecovery
 	leads      []int            // positions at which a client began to lead, or stepped down
 	jumps      []*history.Event // the LeaseClock events that the exemption table excuses
 	exempted   []*exemption     // the row of each exempted overlap
@@ -175,7 +178,13 @@ func (tl *Timeline) read() {
 		case e.F == history.Served:
 			tl.servedFact(i, e)
 		case e.F == history.Request:
-			tl.requests = append(tl.requests, i)
+			if !e.Aside {
+				tl.requests = append(tl.requests, i)
+			}
+		case e.F == history.Probe:
+			tl.probes = append(tl.probes, i)
+		case e.F == history.Allowance && e.Command == history.AllowRecovery:
+			tl.recovery = e.Wait
 		case e.F == history.FaultApplied:
 			tl.faults = append(tl.faults, i)
 		case e.F == history.LeaseClock && tl.rowOf(e) != nil:

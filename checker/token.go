@@ -38,6 +38,7 @@ func (tl *Timeline) judgeTokens(options Options, f *findings) Verdict {
 		tl.unknownTokens(f)
 	}
 	if granted == 0 {
+		tl.zeroTokens(f)
 		return unknown("no hold carried a token")
 	}
 	if len(holders) < 2 {
@@ -45,6 +46,22 @@ func (tl *Timeline) judgeTokens(options Options, f *findings) Verdict {
 		return unknown("only %s got tokens, so the property was not exercised", tl.name(only[0]))
 	}
 	return holds("the tokens of %s rise", quantity.Plural(granted, "hold"))
+}
+
+// zeroTokens finds the holds of a user-supplied lock whose Token gives nothing but 0, which events leave out.
+func (tl *Timeline) zeroTokens(f *findings) {
+	for _, log := range tl.locks {
+		var first *claim
+		for i := range log.claims {
+			switch c := &log.claims[i]; {
+			case !tl.Header.Opaque || c.read || c.empty():
+			case first == nil:
+				first = c
+			case c.client != first.client:
+				tl.tokenViolation(log, KindTokenReused, first, c, f)
+			}
+		}
+	}
 }
 
 // insideHolds finds nested acquires that got another token than their hold.

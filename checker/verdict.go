@@ -256,6 +256,7 @@ const (
 	KindNeedlessError      = "needless-error"       // a call failed although nothing had gone wrong
 	KindNotRenewed         = "not-renewed"          // a renewed hold ended although nothing had gone wrong
 	KindLostExtended       = "lost-extended"        // an extension succeeded after another client had held the lock
+	KindNotExtended        = "not-extended"         // an extension of a valid hold failed, or extended nothing
 	KindWrongCount         = "wrong-count"          // the record counts other levels than its owner
 	KindFreedInside        = "freed-inside"         // a hold was freed while levels of it were left
 	KindTokenFell          = "token-fell"           // a later hold has a lower token
@@ -279,6 +280,7 @@ const (
 	KindOvertaken          = "overtaken"            // one asked sooner and got in later
 	KindPending            = "pending"              // a call that was under way at the heal does not return in time
 	KindErrors             = "errors"               // a live client gets nothing but errors
+	KindUnrecovered        = "unrecovered"          // a handle no longer excludes others, or a permit is gone
 	KindSessionRemains     = "session-remains"      // a record outlived the session that it belongs to
 )
 

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/picklock-dev/picklock/internal/near"
 )
@@ -30,6 +31,10 @@ type Entry struct {
 	// Library says that the lock is ordinary code from elsewhere: it takes the time from package time and brings a client
 	// library, New may connect, and nobody knows what its records look like.
 	Library bool
+	// Lease is the one that such a lock declares, and Recovery how long its client may need after a fault.
+	Lease, Recovery time.Duration `json:",omitzero"`
+	// Guest says that it is in another language, where every lock can state a token and none has to.
+	Guest bool `json:",omitzero"`
 	// OwnSession says that a ZooKeeper lock opens its sessions by itself, through Environment.Dial.
 	OwnSession bool
 	// Strict names the warnings that fail the lock, with commas between them, or is "all".

@@ -13,7 +13,7 @@ import (
 // Warning names a defect that breaks no declared guarantee.
 type Warning string
 
-// The warnings. Each has a scenario of the same name in the suite.
+// The warnings that have a scenario of the same name in the suite.
 const (
 	IgnoresContext Warning = "ignores-context" // Lock goes on waiting after its context has ended
 	BusyWaiting    Warning = "busy-waiting"    // a waiter sends requests without a pause
@@ -22,9 +22,31 @@ const (
 	SelfBlocking   Warning = "self-blocking"   // a retried acquire waits for the key that its first attempt wrote
 )
 
+// The warnings that any scenario can raise for a user-supplied lock.
+const (
+	LongLease          Warning = "long-lease"          // a crashed holder keeps others out for several declared leases
+	FixedLease         Warning = "fixed-lease"         // the lock ignores the long lease that a scenario needs
+	SlowPolling        Warning = "slow-polling"        // a waiter looks only every few seconds
+	UnknownDeadline    Warning = "unknown-deadline"    // a holder cannot know when its hold is over
+	UnretryableRelease Warning = "unretryable-release" // a release that has failed cannot be tried again
+
+	// Something accumulates.
+	LeakedKeys          Warning = "leaked-keys"
+	LeakedSubscriptions Warning = "leaked-subscriptions"
+	LeakedSessions      Warning = "leaked-sessions"
+	LeakedNodes         Warning = "leaked-nodes"
+	LeakedWatches       Warning = "leaked-watches"
+	LeakedConnections   Warning = "leaked-connections"
+	LeakedGoroutines    Warning = "leaked-goroutines"
+)
+
 // Warnings lists all warnings.
 func Warnings() []Warning {
-	return []Warning{IgnoresContext, BusyWaiting, MinorityStall, FragileRenewal, SelfBlocking}
+	return []Warning{
+		IgnoresContext, BusyWaiting, MinorityStall, FragileRenewal, SelfBlocking,
+		LongLease, FixedLease, SlowPolling, UnknownDeadline, UnretryableRelease,
+		LeakedKeys, LeakedSubscriptions, LeakedSessions, LeakedNodes, LeakedWatches, LeakedConnections, LeakedGoroutines,
+	}
 }
 
 // ParseWarnings reads names of warnings with commas between them, or "all".

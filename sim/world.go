@@ -48,6 +48,7 @@ type World struct {
 	memory
 
 	trace   Trace
+	sealed  *sealed // nil before Seal
 	names   map[string]*Node
 	led     map[string]*Node // names that lead elsewhere, see Lead; guarded by mutex
 	order   []*Link          // links in order of creation
@@ -206,10 +207,10 @@ func key(stream uint32, place uint64) uint64 { return uint64(stream)<<40 | place
 
 // finish ends all machines, lets their goroutines unwind and sums up.
 func (w *World) finish() Result {
-	end := w.now.Load()
-	trace := w.trace
-	for _, s := range w.keyed {
-		trace.hash = mix(trace.hash ^ s.draws)
+	w.Seal(true)
+	end, trace, recorded := w.sealed.end, w.sealed.trace, w.trace.mode != ended
+	if recorded {
+		trace.Entries = w.trace.Entries
 	}
 	w.trace.mode = ended
 	w.config.Taps = nil
@@ -220,11 +221,14 @@ func (w *World) finish() Result {
 	w.unwind()
 	defer w.leaveMemory()
 	w.mutex.Lock()
-	leaks := w.runningLocked()
+	leaks, output := w.runningLocked(), w.sealed.output
+	if recorded {
+		output = w.output
+	}
 	w.mutex.Unlock()
 	return Result{
 		Trace: trace, Hash: trace.hash, Events: trace.count, End: time.Duration(end), Leaks: leaks, Err: w.Failed(),
-		Output: w.output, Blocked: stillWaiting(waiting),
+		Output: output, Blocked: stillWaiting(waiting),
 	}
 }
 

@@ -12,6 +12,8 @@ const (
 	AllowBackOff   = "backoff"        // a client library slept before a retry
 	AllowSetBack   = "clock-set-back" // a server's clock was set back, so its leases last longer
 	AllowOverdue   = "overdue"        // a delayed ZooKeeper message can arrive after the heal
+	AllowRecovery  = "recovery"       // the lock states how long its client needs to recover
+	AllowPolling   = "polling"        // a waiter polls slowly, where the grace is shorter than the lease
 	AllowHandshake = "handshake"      // a ZooKeeper client may wait for a lost handshake
 )
 

@@ -33,6 +33,8 @@ type Header struct {
 	Replicated bool `json:"replicated,omitzero"`
 	// Permits is how many clients may hold the lock at once; 0 means 1.
 	Permits int `json:"permits,omitzero"`
+	// LockKeys are the keys on Redis that are such a lock, if fault-free runs have shown which they are.
+	LockKeys []string `json:"lock_keys,omitempty"`
 	// Checks is nil unless a run of picklock recorded the history.
 	Checks *Checks `json:"checks,omitzero"`
 	// Parameters are the values that were drawn for the run, in the order of drawing.

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -349,6 +350,8 @@ func (m *pageMaker) eventWords(h int) (spacetime.Kind, string) {
 		if !slices.ContainsFunc(m.events, func(e history.Event) bool { return e.F == history.FaultApplied }) {
 			label = "liveness check starts"
 		}
+	case history.Probe:
+		kind, label = spacetime.Note, "recovery check, "+e.Command+": "+cmp.Or(e.Error, "passed")
 	case history.Allowance:
 		kind, label = spacetime.Note, "liveness allowance: "+e.Command+", "+quantity.Seconds(e.Wait)
 	case history.WorkloadEnd:

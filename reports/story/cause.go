@@ -245,6 +245,9 @@ func (d *dataLog) removal(holder, rival *grant, end *version) (c cause) {
 			c = d.blame(old.by, text, mechanism.LateRenewal)
 		}
 		c.entries = append(c.entries, old.by)
+		if d.result(holder.call).Assumed {
+			c.text += "; the lock states no deadline, so one was assumed: set Until if it knows an earlier one"
+		}
 	default:
 		c = d.blame(holder.latest, fmt.Sprintf("%s was gone by %s although no client had deleted it%s", key, at, held),
 			mechanism.RecordLost)

@@ -49,6 +49,8 @@ var labels = map[string]string{
 	checker.KindErrors:             "A client gets nothing but errors",
 	checker.KindSessionRemains:     "A lock outlived its session",
 
+	checker.KindNotExtended:  "A hold was not extended",
+	checker.KindUnrecovered:  "The lock has not recovered",
 	checker.KindLostExtended: "A lost hold was extended",
 	checker.KindBlocked:      "A waiter was kept out without a conflict",
 	checker.KindKeyOrder:     "Keys were acquired in opposite orders",

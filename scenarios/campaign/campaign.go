@@ -94,6 +94,8 @@ type Row struct {
 
 	// Strict says that the warning of its scenario is a violation.
 	Strict bool
+	// StrictWarnings are all warnings that are.
+	StrictWarnings []scenarios.Warning
 
 	// Locks are those of the campaign.
 	Locks *runner.Locks `json:"-"`
@@ -171,7 +173,7 @@ func (c *Campaign) rows() ([]*Row, error) {
 			if err != nil {
 				return nil, err
 			}
-			row.Strict = slices.Contains(strict, s.Warning)
+			row.Strict, row.StrictWarnings = slices.Contains(strict, s.Warning), strict
 			row.Expectation, row.Stated = s.Expects(name)
 			if len(c.Seeds) == 0 {
 				row.Seeds = s.DefaultSeeds(row.Expectation)

@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -22,7 +23,7 @@ const KindWarning Kind = "warning"
 func (j *judging) warning() {
 	for _, w := range Warnings([]*Row{j.row}) {
 		conclusion := AsExpected
-		if j.row.Strict {
+		if j.row.Fails(w.Name) {
 			conclusion = Violation
 		}
 		j.add(conclusion, KindWarning, one(w.Seed), "%s", w)
@@ -33,12 +34,49 @@ func (j *judging) warning() {
 func Warnings(rows []*Row) []Warning {
 	var all []Warning
 	for _, row := range rows {
-		known := func(w Warning) bool {
-			return w.Name == row.Scenario.Warning && w.Row.Implementation == row.Implementation
-		}
-		if len(row.Warned.First) > 0 && !slices.ContainsFunc(all, known) {
-			all = append(all, Warning{Name: row.Scenario.Warning, Row: row, Remark: row.Warned.First[0]})
+		for _, name := range scenarios.Warnings() {
+			remarks := row.Showing(name)
+			known := func(w Warning) bool { return w.Name == name && w.Row.Implementation == row.Implementation }
+			if len(remarks.First) > 0 && !slices.ContainsFunc(all, known) {
+				all = append(all, Warning{Name: name, Row: row, Remark: remarks.First[0]})
+			}
 		}
 	}
 	return all
+}
+
+// Fails reports whether a warning is a violation in this row.
+func (r *Row) Fails(name scenarios.Warning) bool {
+	return r.Strict && name == r.Scenario.Warning || slices.Contains(r.StrictWarnings, name)
+}
+
+// Warned are the seeds that showed a warning.
+type Warned struct {
+	Name scenarios.Warning `json:"name"`
+	Remarks
+}
+
+// Showing returns the seeds of the row that showed a warning.
+func (r *Row) Showing(name scenarios.Warning) Remarks {
+	if name == r.Scenario.Warning {
+		return r.Warned
+	}
+	if i, found := r.findWarning(name); found {
+		return r.Warnings[i].Remarks
+	}
+	return Remarks{}
+}
+
+func (t *Tally) findWarning(name scenarios.Warning) (int, bool) {
+	return slices.BinarySearchFunc(t.Warnings, name, func(w Warned, name scenarios.Warning) int {
+		return cmp.Compare(w.Name, name)
+	})
+}
+
+func (t *Tally) warn(name scenarios.Warning, next Remarks) {
+	i, found := t.findWarning(name)
+	if !found {
+		t.Warnings = slices.Insert(t.Warnings, i, Warned{Name: name})
+	}
+	t.Warnings[i].join(next)
 }

@@ -32,6 +32,8 @@ type Tally struct {
 	Warned   Remarks `json:"warned,omitzero"`   // seeds that showed the warning of the scenario
 	Unstable Remarks `json:"unstable,omitzero"` // seeds that ran differently when they were run again
 	Crashes  Remarks `json:"crashes,omitzero"`  // seeds in which the lock cost its worker, with the whole report
+	// Warnings are the seeds that showed other warnings than that of the scenario.
+	Warnings []Warned `json:"warnings,omitempty"` // sorted by name
 	// Unsupported are the seeds in which the lock used a feature that the simulated server lacks.
 	Unsupported Remarks `json:"unsupported,omitzero"`
 }
@@ -91,6 +93,9 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 	}
 	if outcome.Warned != "" {
 		t.Warned = remark(seed, outcome.Warned)
+	}
+	for name, text := range outcome.Warnings { // order-free: warn sorts
+		t.warn(name, remark(seed, text))
 	}
 	if len(outcome.Leaks) > 0 {
 		t.Leaks = remark(seed, strings.Join(outcome.Leaks, ", "))
@@ -208,6 +213,9 @@ func (t *Tally) join(next *Tally) {
 	t.Crashes.join(next.Crashes)
 	t.Unsupported.join(next.Unsupported)
 	t.Warned.join(next.Warned)
+	for _, w := range next.Warnings {
+		t.warn(w.Name, w.Remarks)
+	}
 	t.Leaks.join(next.Leaks)
 	t.Unstable.join(next.Unstable)
 }

@@ -25,6 +25,9 @@ type testCase struct {
 	drawn       plan.Case // zero for a fixed plan
 	eventLimit  int
 	lockSlot    int // in a Redis Cluster, see findLockSlot
+	footprint   footprint
+	// recordsRecovery says that the calls of the recovery check are recorded, because it has failed before.
+	recordsRecovery bool
 }
 
 func newCase(setup Setup) (*testCase, error) {
@@ -41,6 +44,9 @@ func newCase(setup Setup) (*testCase, error) {
 	setup.Strategy = strategy.ForSeed(setup.Strategy, setup.Seed)
 	c := &testCase{setup: setup, scenario: setup.Scenario, entry: entry, policy: policyFor(&entry)}
 	c.setup.Transport = cmp.Or(c.policy.transport, setup.Transport)
+	if setup.WorkloadOnly {
+		c.policy.learn, c.policy.afterwards = learnNothing, endThere
+	}
 	c.expectation, _ = setup.Scenario.Expects(setup.Implementation)
 	if c.eventLimit, err = eventLimit(); err != nil {
 		return nil, err
@@ -97,6 +103,7 @@ func (c *testCase) rehearse(t *testing.T) (err error) {
 func (c *testCase) rehearsal(plan faults.Plan) *run {
 	ahead := *c
 	ahead.setup.Plan, ahead.setup.Trace, ahead.setup.BreakAt = plan, sim.HashOnly, nil
+	ahead.policy.afterwards = endThere
 	r := newRun(&ahead)
 	r.foresight = &foresight{plan: plan, sent: map[string][]requests.Request{}, won: map[string]int64{}}
 	return r

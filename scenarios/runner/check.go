@@ -8,6 +8,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 )
 
@@ -25,7 +26,7 @@ func (c *testCase) check(rec *recording) *Outcome {
 	if o.Err != nil {
 		return rec.endAborted()
 	}
-	o.Warned = warning.Probe(&warning.Recording{Scenario: c.scenario, Events: rec.history.Events, Requests: rec.requests})
+	c.warn(rec)
 	o.Judging = checker.RecordedOptions(rec.history)
 	if e := c.setup.Explorer; e != nil {
 		o.Judging.Properties = e.Properties
@@ -38,6 +39,23 @@ func (c *testCase) check(rec *recording) *Outcome {
 		o.Mechanisms = mechanism.Find(o.Timeline, o.Verdicts)
 	}
 	return rec.endAborted()
+}
+
+func (c *testCase) warn(rec *recording) {
+	o := rec.outcome
+	for _, w := range warning.Find(&warning.Recording{
+		History: rec.history, Scenario: c.scenario, Requests: rec.requests, SilentRetries: rec.silentRetries,
+		Habits: c.footprint.Habits, Growth: rec.growth, Inspected: c.inspected(),
+	}) {
+		switch {
+		case w.Name == c.scenario.Warning:
+			o.Warned = w.Text
+		case o.Warnings == nil:
+			o.Warnings = map[scenarios.Warning]string{w.Name: w.Text}
+		default:
+			o.Warnings[w.Name] = w.Text
+		}
+	}
 }
 
 // endUnsupported makes the result unknown, whatever the lock did with the error of a simulated server.

@@ -44,6 +44,7 @@ type client struct {
 	thread   *strategy.Thread // decides how long it waits; nil = as drawn
 
 	constructed chan struct{} // closed once lock is set
+	owed        int           // inner releases that failed, and were not tried again with success
 	quietHolds  int           // see noteAcquired
 
 	// Engine's:
@@ -178,11 +179,11 @@ func (c *client) steps(steps []scenarios.Step) error {
 		case scenarios.Write:
 			c.write()
 		case scenarios.Extend:
-			c.extend()
+			_ = c.extend() // errors are in the history
 		case scenarios.Nest:
 			c.nest(c.stream.Between(step.Levels[0], step.Levels[1]), step.For)
 		case scenarios.Unlock:
-			c.unlock(step)
+			_ = c.unlock(step)
 		case scenarios.Lock, scenarios.Try:
 			if !c.acquire(step) {
 				i = step.SkipTo
@@ -201,7 +202,7 @@ func (c *client) nest(levels int64, wait sim.Range) {
 		return
 	}
 	c.nest(levels-1, wait)
-	c.unlock(scenarios.Step{})
+	_ = c.unlock(scenarios.Step{})
 }
 
 // acquire runs a lock or try step and reports whether the client now believes it holds one level more.
@@ -270,6 +271,9 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 			c.run.recorder.hold(c, now)
 		}
 	})
+	if held && closed(c.lost) {
+		c.believes() // the hold is empty, even if the program releases it without looking
+	}
 	c.settled(err)
 	return held, err
 }
@@ -385,7 +389,7 @@ func (c *client) write() {
 }
 
 // unlock gives up one level.
-func (c *client) unlock(step scenarios.Step) {
+func (c *client) unlock(step scenarios.Step) (err error) {
 	retry := step.Retry || step.Again
 	c.renewed()
 	c.depth--
@@ -393,7 +397,9 @@ func (c *client) unlock(step scenarios.Step) {
 		c.invoke(history.Event{F: history.Release, Count: int64(c.depth)}, nil)
 		ctx, end := c.begin(faults.Release)
 		c.endContexts(beforeRelease)
-		err := c.side().Unlock(ctx)
+		repeated, call, began := err != nil, c.calls.Latest(), c.run.world.Now()
+		err = c.side().Unlock(ctx)
+		repeated = repeated && c.run.world.Now() == began // a dial that fails sends no request either, but takes time
 		end(false)
 		if c.stopped() {
 			return false
@@ -411,12 +417,18 @@ func (c *client) unlock(step scenarios.Step) {
 			if over {
 				c.run.recorder.letGo(c)
 			}
+			if rec := &c.run.recording; repeated && call.Requests == 0 && !call.Nested {
+				rec.silentRetries = append(rec.silentRetries, call.Index)
+			}
 		})
 		c.settled(err)
 		last := !retry
 		retry = step.Retry
 		return known || last
 	})
+	if err != nil && c.depth > 0 {
+		c.owed++
+	}
 	switch {
 	case c.depth == 0:
 		c.deadline, c.lost, c.ended = time.Time{}, nil, 0
@@ -424,6 +436,7 @@ func (c *client) unlock(step scenarios.Step) {
 	case c.depth == c.ended:
 		c.outside()
 	}
+	return err
 }
 
 // oneLineText is the text of an error that may consist of several.

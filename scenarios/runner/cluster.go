@@ -22,7 +22,7 @@ func (r *redises) buildCluster() {
 		for _, replica := range r.run.scenario.ReplicasOf(name) {
 			machines = append(machines, r.newMachine(name+"."+replica, 0))
 		}
-		groups = append(groups, redis.NewGroup(r.run.world, machines...))
+		groups, r.shards = append(groups, redis.NewGroup(r.run.world, machines...)), append(r.shards, machines[0])
 	}
 	r.cluster, r.elsewhere = redis.NewCluster(r.run.lockSlot, groups...), r.all[before:]
 	for _, g := range groups {

@@ -49,11 +49,8 @@ func (c *client) awaitHandle(first *client) error {
 // withinOwnLease shortens a critical section for a lock with a built-in lease, where clients have different ones: the
 // section was sized for a lease that this lock never asked for.
 func (c *client) withinOwnLease(span time.Duration) time.Duration {
-	s := c.run.scenario
-	if lock, ok := c.lock.(interface{ FixedLease() time.Duration }); ok && len(s.Differ) > 0 {
-		if fixed := lock.FixedLease(); fixed > 0 && fixed < s.Lease {
-			return min(span, fixed/2)
-		}
+	if fixed, s := c.fixedLease(), c.run.scenario; len(s.Differ) > 0 && fixed > 0 && fixed < s.Lease {
+		return min(span, fixed/2)
 	}
 	return span
 }

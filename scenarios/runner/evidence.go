@@ -12,25 +12,26 @@ import (
 	"github.com/picklock-dev/picklock/sim"
 )
 
-// observe starts to collect evidence if the run is fully traced. finish must be called while the world still stands.
-func (r *run) observe() (finish func()) {
-	if r.setup.Trace != sim.Full {
-		return func() {}
+// observe starts to collect evidence if the run is fully traced.
+func (r *run) observe() {
+	if r.setup.Trace == sim.Full {
+		r.observer = observer.New(r.world, &r.recorder.history)
 	}
-	r.observer = observer.New(r.world, &r.recorder.history)
-	return func() {
-		log := r.observer.Finish()
-		if log == nil {
-			return
-		}
-		log.Servers = max(r.scenario.Servers, 1)
-		if granted := r.scenario.SessionTimeout(); granted < r.scenario.Lease {
-			log.GrantedTimeout = granted
-		}
-		decodeRecords(log)
-		r.locateMethods(log)
-		r.recording.outcome.Evidence = log
+}
+
+// finishEvidence ends that, once. It must be called while the world still stands.
+func (r *run) finishEvidence() {
+	log := r.observer.Finish()
+	if log == nil {
+		return
 	}
+	log.Servers = max(r.scenario.Servers, 1)
+	if granted := r.scenario.SessionTimeout(); granted < r.scenario.Lease {
+		log.GrantedTimeout = granted
+	}
+	decodeRecords(log)
+	r.locateMethods(log)
+	r.recording.outcome.Evidence = log
 }
 
 // noteBackground records what the locks of the other holders are doing when a client acquires.

@@ -74,6 +74,9 @@ func (x *exchanges) executed(e redis.Executed) {
 
 // add adds an exchange of this instant.
 func (x *exchanges) add(e Exchange) {
+	if x.run.recording.sealed && !x.run.recordsRecovery {
+		return
+	}
 	e.At, e.Server, e.Clock = x.run.world.Now(), x.machine.Node().Name(), x.machine.Node().Wall()
 	e.Left = map[string]time.Duration{}
 	for key, deadline := range x.deadlines { // order-free: it fills a map
@@ -98,7 +101,11 @@ type Frame struct {
 // listen has a ZooKeeper machine that is about to be made keep its frames.
 func (z *zooKeeper) listen(options *zookeeper.Options) {
 	o := z.run.recording.outcome
-	add := func(f Frame) { o.Frames = append(o.Frames, f) }
+	add := func(f Frame) {
+		if !z.run.recording.sealed || z.run.recordsRecovery {
+			o.Frames = append(o.Frames, f)
+		}
+	}
 	type way struct {
 		conn  uint64
 		leave bool

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/scenarios/internal/warning"
+
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
@@ -36,6 +38,7 @@ type run struct {
 	observer   *observer.Observer // nil without a full trace
 	window     window
 	settling   settling
+	exposed    exposure
 	// cancelsCalls says that a fault of the plan ends calls.
 	cancelsCalls bool
 
@@ -48,6 +51,11 @@ type recording struct {
 	history  *history.History
 	requests []requests.Request // in a scenario with a Warning
 	blocked  []lockcode.Blocked
+	// silentRetries are the indices of the repeated releases that sent no request.
+	silentRetries []int64
+	growth        warning.Growth
+	// sealed says that the recovery check has begun, unrecovered that it has failed.
+	sealed, unrecovered bool
 	// unsupported names what a simulated server lacked, if that ended the run.
 	unsupported string
 	// outcome has what is reported as it was recorded.
@@ -80,7 +88,7 @@ func (r *run) execute(t *testing.T) *recording {
 	rec, o := &r.recording, r.recording.outcome
 	o.Plan, o.Origins, o.Swarmed, o.Targeted = r.setup.Plan, r.drawn.Templates, r.drawn.Swarmed, r.drawn.Targeted
 	o.Hash, o.Events, o.Trace, o.Output, o.Leaks = result.Hash, result.Events, result.Trace, result.Output, result.Leaks
-	o.Marks, o.Instrumented, o.Err = r.marks.Counts(), sim.Instrumented(), cmp.Or(result.Err, o.Err)
+	o.Instrumented, o.Err = sim.Instrumented(), cmp.Or(result.Err, o.Err)
 	if r.injector != nil {
 		o.Strikes = r.injector.Strikes()
 	}
@@ -106,7 +114,8 @@ func (r *run) play(w *sim.World) {
 	if r.schedule != nil {
 		r.schedule.Enter(w, r.marks)
 	}
-	defer r.observe()()
+	r.observe()
+	defer r.finishEvidence()
 	r.build()
 	r.injector = faults.NewInjector(w, r.setup.Plan, faults.InjectorOptions{
 		Role: r.role, Call: r.roleOf, BeforeRestart: r.beforeRestart, Act: r.act,
@@ -137,12 +146,18 @@ func (r *run) play(w *sim.World) {
 	if r.schedule != nil {
 		r.recording.outcome.Decisions = r.schedule.Decisions()
 	}
+	r.recording.outcome.Marks = r.marks.Counts()
+	r.policy.afterwards(r)
 }
 
 func (r *run) heal() {
 	r.injector.Heal()
 	for _, c := range r.clients {
 		r.recorder.allow(history.AllowTimeout, c.node.Hangs()-clientTimeout)
+	}
+	r.recorder.allow(history.AllowRecovery, r.entry.Recovery)
+	if s := r.scenario; s.Grace < s.Lease {
+		r.recorder.allow(history.AllowPolling, min(2*r.footprint.Poll, s.Lease/3)) // twice, as the pause may be random
 	}
 	r.recorder.phase(history.Healed)
 	for _, c := range r.clients {
@@ -181,7 +196,7 @@ func (r *run) build() {
 		world: w, marks: r.marks, lock: s.Lock, clients: map[uint64]*client{}, tokens: map[string]*client{},
 		holds: map[*client]belief{}, calls: map[int]*lockCall{}, memory: r.memory,
 		history: history.History{Header: r.header(), Events: make([]history.Event, 0, room.Load())},
-		log:     requests.Log{Keeps: s.Warning != ""},
+		log:     requests.Log{Keeps: s.Warning != "", Relayed: r.footprint.relayed && s.Server == scenarios.RedisMachine},
 	}
 	r.backend.build()
 	if s.TimeServer {
@@ -214,7 +229,7 @@ func (c *testCase) header() history.Header {
 		Scenario: c.scenario.Name, Implementation: c.setup.Implementation, Seed: c.setup.Seed,
 		Transport: string(c.setup.Transport), Lock: c.scenario.Lock, Resource: scenarios.StoreMachine,
 		Lease: c.scenario.Lease, Plan: plan, Permits: c.permits(),
-		Opaque: c.policy.opaque, Renews: g.Renewed, Replicated: g.Replicated,
+		Opaque: c.policy.opaque, LockKeys: c.footprint.keys, Renews: g.Renewed, Replicated: g.Replicated,
 		Checks: &history.Checks{
 			Grace: c.scenario.Grace, Reentrant: g.Reentrant, Fenced: g.Fenced, Leased: g.Leased, Fair: g.Fair,
 			NotifiesLoss: g.NotifiesLoss,

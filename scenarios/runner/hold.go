@@ -3,6 +3,8 @@ package runner
 import (
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/declared"
+
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -55,16 +57,32 @@ func (c *client) token() int64 {
 	return 0
 }
 
+// noteToken has tokens checked once the lock has given one, or has declared them.
+func (c *client) noteToken() {
+	h := &c.run.recorder.history
+	if h.Events[len(h.Events)-1].Token != 0 || declared.Of(c.lock).Token && !c.run.entry.Guest {
+		h.Header.Checks.Fenced = true
+	}
+}
+
 // lease is the lease that the client's lock asks for.
 func (c *client) lease() time.Duration {
 	s := c.run.scenario
 	if _, session := c.link.session(); session {
 		return s.SessionTimeout()
 	}
-	if lock, ok := c.lock.(interface{ FixedLease() time.Duration }); ok && lock.FixedLease() > 0 {
-		return min(lock.FixedLease(), s.Lease)
+	if fixed := c.fixedLease(); fixed > 0 {
+		return min(fixed, s.Lease)
 	}
 	return s.LeaseOf(c.node.Name())
+}
+
+// fixedLease is the lease of a lock that keeps the one it declares; 0 for one that takes that of the scenario.
+func (c *client) fixedLease() time.Duration {
+	if c.run.footprint.Fixed || declared.Of(c.lock).IgnoresLease {
+		return c.run.entry.Lease
+	}
+	return 0
 }
 
 // stated is the deadline that the lock states, on the clock of the machine; zero = none.
@@ -84,13 +102,17 @@ func (c *client) until(granted bool) (deadline time.Time, assumed bool) {
 	return deadline, !deadline.IsZero()
 }
 
-// assumeLease relies on a hold for its session, or for one lease from the request that won it.
+// assumeLease relies on a hold for one lease from the request that won it. A session renews itself.
 func (c *client) assumeLease(granted bool) time.Time {
-	if until, _ := c.link.session(); !until.IsZero() || !granted || !c.run.entry.Guarantees.Leased {
-		return until
+	if _, session := c.link.session(); session {
+		return c.assumeRenewed(granted)
 	}
-	if until := deadlineOf(c.calls.Latest(), c.lease(), c.process.Clock().Now()); !until.IsZero() {
-		return until
+	if !granted || !c.run.entry.Guarantees.Leased {
+		return time.Time{}
+	}
+	c.process.Clock().Now() // under clock jitter each reading is a draw, which the hashes of released seeds count
+	if start := c.calls.Latest().Lease.Start(max(c.run.scenario.Servers, 1)); !start.IsZero() {
+		return start.Add(leaseKept(c.lease()))
 	}
 	return c.deadline // a call that sent nothing extends nothing
 }
@@ -186,3 +208,7 @@ func (r *run) noticeLosses() {
 		}
 	}
 }
+
+// leaseKept is for how long after its request a hold can be relied on: the lease, less what clocks may run apart and
+// the unit in which servers count.
+func leaseKept(lease time.Duration) time.Duration { return lease - lease/100 - 2*time.Millisecond }

@@ -51,19 +51,18 @@ func (c *client) describeAccess(e *history.Event) {
 }
 
 // extend extends the hold by hand, whether or not it is still valid. After an error the client stops relying on it.
-func (c *client) extend() {
+func (c *client) extend() error {
 	if c.depth == 0 {
-		return
+		return nil
 	}
 	c.believes()
 	c.invoke(history.Event{F: history.Extend}, nil)
 	ctx, end := c.begin(faults.Renewal)
-	called := c.process.Clock().Now()
-	c.calls.Latest().Sent.Store(&called) // a success without a request promises a lease too
+	c.calls.Latest().Lease.Asked(c.process.Clock().Now()) // a success without a request promises a lease too
 	err := c.lock.(impl.Extender).Extend(ctx)
 	end(false)
 	if c.stopped() {
-		return
+		return errStop
 	}
 	e := history.Event{Type: history.OK, F: history.Extend}
 	if err != nil {
@@ -79,4 +78,5 @@ func (c *client) extend() {
 		}
 	})
 	c.settled(err)
+	return err
 }

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/picklock-dev/picklock/scenarios/internal/warning"
+
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/timeserver"
@@ -36,6 +38,13 @@ type backend interface {
 
 	// injected is told of each fault, and records the allowances that follow from it for these servers.
 	injected(fault faults.Fault)
+	// available reports whether no server that the lock needs is down for good.
+	available() bool
+	// contents are the keys on Redis.
+	contents() snapshot
+	// census counts what the servers keep for clients, sessionCensus only what ends with a session.
+	census() warning.Census
+	sessionCensus() warning.Census
 	// finish is called when the world has ended.
 	finish()
 }

@@ -5,8 +5,6 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/scenarios/internal/requests"
-	"github.com/picklock-dev/picklock/sim"
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/chance"
@@ -24,8 +22,9 @@ type policy struct {
 	construct func(c *client) error
 	// watch makes what records the lock's state on Redis.
 	watch func(r *redises) watcher
-	// sent is told of each request.
-	sent func(r *run, m *sim.Message, request requests.Request)
+	// learn finds the lock's footprint before the run. afterwards goes on when the workload is over.
+	learn      func(c *testCase, t *testing.T) error
+	afterwards func(r *run)
 	// entered is told of a successful acquire before it is counted, acquired when the engine records it.
 	entered, acquired func(c *client)
 	// assume is the deadline by which the workload goes where the lock states none; zero = it relies on the hold until
@@ -52,15 +51,16 @@ func policyFor(entry *impl.Entry) policy {
 		return userSupplied(entry)
 	}
 	p := policy{
-		seed:      func(*testing.T, uint64) {},
-		construct: func(c *client) error { return c.newLock() },
-		watch:     watchRecords,
-		sent:      func(*run, *sim.Message, requests.Request) {},
-		entered:   func(*client) {},
-		acquired:  func(*client) {},
-		assume:    func(*client, bool) time.Time { return time.Time{} },
-		leasesEnd: entry.Guarantees.Leased,
-		explains:  func(*scenarios.Scenario) bool { return true },
+		seed:       func(*testing.T, uint64) {},
+		construct:  func(c *client) error { return c.newLock() },
+		watch:      watchRecords,
+		learn:      learnNothing,
+		afterwards: endThere,
+		entered:    func(*client) {},
+		acquired:   func(*client) {},
+		assume:     func(*client, bool) time.Time { return time.Time{} },
+		leasesEnd:  entry.Guarantees.Leased,
+		explains:   func(*scenarios.Scenario) bool { return true },
 	}
 	if entry.Backend == scenarios.ZooKeeperMachine {
 		p.transport = Wire
@@ -72,18 +72,25 @@ func policyFor(entry *impl.Entry) policy {
 func userSupplied(entry *impl.Entry) policy {
 	p := policy{
 		transport: Wire, contain: true, opaque: true, leasesEnd: true,
-		seed:      chance.Seed,
-		construct: func(*client) error { return nil },
-		watch:     watchWrites,
-		sent:      (*run).date,
-		entered:   (*client).noteEndedLevels,
-		acquired:  func(*client) {},
-		assume:    (*client).assumeLease, contextEnd: beforeRelease,
+		seed:       chance.Seed,
+		construct:  func(*client) error { return nil },
+		watch:      watchWrites,
+		learn:      (*testCase).learn,
+		afterwards: (*run).checkRecovery,
+		entered:    (*client).noteEndedLevels,
+		acquired:   (*client).noteToken,
+		assume:     (*client).assumeLease, contextEnd: beforeRelease,
 		explains: func(s *scenarios.Scenario) bool { return s.Server == scenarios.RedisMachine && s.Servers <= 1 },
 	}
 	if entry.Guarantees.Renewed {
 		p.assume, p.contextEnd = (*client).assumeRenewed, afterRelease
-		p.acquired = func(c *client) { c.run.noteBackground(c) }
+		p.acquired = func(c *client) {
+			c.noteToken()
+			c.run.noteBackground(c)
+		}
 	}
 	return p
 }
+
+func learnNothing(*testCase, *testing.T) error { return nil }
+func endThere(*run)                            {}

@@ -40,6 +40,11 @@ type recorder struct {
 	// caused is the latest fact about the lock that the request under way has caused; nil = none yet.
 	caused *history.Event
 
+	// handed is the latest release that set the TTL of a lock key: its time, and the length of the history then.
+	handed struct {
+		at    time.Duration
+		after int64
+	}
 	allowances []history.Event // added to the history when the workload ends
 
 	injector *faults.Injector // where a fault waits for the end of a lease
@@ -56,9 +61,6 @@ func (r *recorder) add(e history.Event) {
 	e.Index = int64(len(r.history.Events)) + 1
 	e.Time = r.world.Now()
 	r.called(&e)
-	if checks := r.history.Header.Checks; e.Token != 0 && r.history.Header.Opaque {
-		checks.Fenced = true
-	}
 	r.history.Events = append(r.history.Events, e)
 	if r.memory != nil {
 		r.memory.event(&r.history.Events[e.Index-1])
@@ -79,7 +81,7 @@ func (r *recorder) fault(index int, fault faults.Fault, machine string) {
 		},
 	}
 	if fault.Kind == faults.FailOver { // it says by now which replica takes over
-		e.Command, e.Wait = fault.String(), fault.By
+		e.Command, e.Wait, e.Fault.Kept = fault.String(), fault.By, &fault.Kept
 	}
 	if node := r.world.Node(machine); node != nil {
 		e.Clock = node.Wall().Round(0)

@@ -33,6 +33,7 @@ type redises struct {
 
 	cluster   *redis.Cluster   // nil for standalone servers
 	elsewhere []*redis.Machine // of the other shards
+	shards    []*redis.Machine // their primaries
 	seedNodes []string
 	findsSlot bool // see findLockSlot
 }
@@ -119,6 +120,14 @@ func (r *redises) shortened(machine string, by time.Duration) time.Duration {
 		return r.run.recorder.shortened(machine, by)
 	}
 	return by
+}
+
+func (r *redises) available() bool {
+	needed := r.machines
+	if r.run.entry.Guarantees.Replicated {
+		needed = r.all
+	}
+	return !slices.ContainsFunc(needed, func(m *redis.Machine) bool { return m.Node().Crashed() })
 }
 
 func (r *redises) injected(faults.Fault) {}

@@ -1,6 +1,11 @@
 package runner
 
-import "testing"
+import (
+	"errors"
+	"testing"
+
+	"github.com/picklock-dev/picklock/internal/lockcode"
+)
 
 // Run runs a scenario once and judges what was recorded. The error tells why it could not be set up.
 //
@@ -13,10 +18,18 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	if remote := setup.Locks.remote(c.entry.Name); remote != nil {
 		return remote(setup)
 	}
+	if err := c.policy.learn(c, t); err != nil {
+		return &Outcome{Err: err}, nil
+	}
 	if err := c.rehearse(t); err != nil {
 		return nil, err
 	}
-	return c.check(newRun(c).execute(t)), nil
+	rec := newRun(c).execute(t)
+	if _, aborted := errors.AsType[*lockcode.Abort](rec.outcome.Err); rec.unrecovered || aborted && rec.sealed {
+		c.recordsRecovery = true
+		rec = newRun(c).execute(t)
+	}
+	return c.check(rec), nil
 }
 
 // Finish is Run for who has no use for a run that could not be finished: that is an error too.

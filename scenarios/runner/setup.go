@@ -42,6 +42,9 @@ type Setup struct {
 	// Exchanges has the outcome tell what the servers were asked and answered.
 	Exchanges bool
 
+	// WorkloadOnly leaves out the runs that learn the keys of a user-supplied lock, and its recovery check.
+	WorkloadOnly bool `json:",omitempty"`
+
 	// Everything makes the outcome's decisions complete: those of Decisions, and what is as drawn.
 	Everything bool
 
@@ -83,6 +86,8 @@ type Outcome struct {
 	Swarmed, Targeted int `json:",omitzero"`
 	// Warned is the evidence for the Warning of the scenario; "" = there is none.
 	Warned string `json:",omitempty"`
+	// Warnings has the evidence for the other warnings of the run.
+	Warnings map[scenarios.Warning]string `json:",omitempty"`
 	// Output is what a user-supplied lock logged and printed, in the instrumented build and with a full trace.
 	Output []sim.Output
 	// Instrumented says that the instrumented build made the run.

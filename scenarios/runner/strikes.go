@@ -49,6 +49,7 @@ func (r *run) struck(index int, fault faults.Fault, machine string) {
 	}
 	r.recorder.fault(index, r.resolved(fault), machine)
 	r.noteInjected(fault)
+	r.expose(r.resolved(fault), machine)
 	r.backend.injected(fault)
 	if fault.Kind == faults.ClockStep && r.isServer(machine) {
 		r.recorder.allow(history.AllowSetBack, -fault.By)

@@ -1,8 +1,6 @@
 package runner
 
 import (
-	"time"
-
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
@@ -19,7 +17,7 @@ func (r *run) tap(point sim.Point, m *sim.Message) {
 			ToResource:   m.Server().Name() == scenarios.StoreMachine || m.Purpose == (inSection{}),
 		})
 		r.foresight.sends(request)
-		r.policy.sent(r, m, request)
+		r.date(request)
 	}
 	if r.injector != nil {
 		r.injector.Tap(point, m)
@@ -58,32 +56,15 @@ func (r *run) roleOf(m *sim.Message) (role faults.Call, place, atServer int64) {
 	return request.Role, max(request.Place, 1), max(request.AtServer, 1)
 }
 
-// date notes when a call has sent its latest request.
-func (r *run) date(m *sim.Message, request requests.Request) {
-	switch {
-	case request.Place > 0 && m.Command() != "WAIT": // that takes no lock, it only asks who has heard
-		request.Call.Sent.Store(&request.Sent)
-	case request.Place == 0 && request.Call != nil && request.Role != faults.Renewal &&
-		r.scenario.Server == scenarios.RedisMachine:
-		// A client library such as rueidis may start its writer goroutine during one call, and send the next from there.
-		for _, call := range r.recorder.log.Idle(request.Client) {
-			call.Sent.Store(&request.Sent)
-		}
+// date notes a request as evidence of when its call's lease began. An acquire that writes no lock key has been handed
+// the lock by a release, whose write began the lease.
+func (r *run) date(request requests.Request) {
+	if request.Place == 0 {
+		return
 	}
-}
-
-// leaseKept is for how long after its request a hold can be relied on: the lease, less what clocks may run apart and
-// the unit in which servers count.
-func leaseKept(lease time.Duration) time.Duration { return lease - lease/100 - 2*time.Millisecond }
-
-// deadlineOf is until when a hold can be relied on that a call has won, on the clock of its machine, if the lock does
-// not say. Zero means that the call sent nothing.
-func deadlineOf(call *requests.Call, lease time.Duration, now time.Time) time.Time {
-	var until time.Time
-	for _, left := range []*time.Time{call.Sent.Load(), call.Changed.Load()} {
-		if left != nil && (until.IsZero() || left.Add(leaseKept(lease)).After(now)) {
-			until = left.Add(leaseKept(lease))
-		}
+	call, sent := request.Call, request.Sent
+	if handed := r.recorder.handed; call.Kind == faults.Acquire && !call.Nested && handed.after >= call.Index {
+		sent = sent.Add(handed.at - request.Left)
 	}
-	return until
+	call.Lease.Asked(sent)
 }

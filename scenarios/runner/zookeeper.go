@@ -23,6 +23,7 @@ const ticksPerLease = 4
 type zooKeeper struct {
 	run      *run
 	machine  *zookeeper.Machine
+	machines []*zookeeper.Machine
 	ensemble *zookeeper.Ensemble // nil = the machine is alone
 	queue    *queue
 }
@@ -43,12 +44,11 @@ func (z *zooKeeper) build() {
 		recorder: r.recorder, latest: z.latest, lock: r.scenario.Lock, mutex: r.isMutex(),
 		owners: map[uint64]*client{}, sessions: map[int64]*client{},
 	}
-	var machines []*zookeeper.Machine
 	for _, name := range r.scenario.Ensemble() {
-		machines = append(machines, z.newMachine(name))
+		z.machines = append(z.machines, z.newMachine(name))
 	}
-	if z.machine = machines[0]; len(machines) > 1 {
-		z.ensemble = zookeeper.NewEnsemble(machines...)
+	if z.machine = z.machines[0]; len(z.machines) > 1 {
+		z.ensemble = zookeeper.NewEnsemble(z.machines...)
 		z.allowHandshake()
 	}
 }
@@ -111,6 +111,10 @@ func (z *zooKeeper) injected(fault faults.Fault) {
 
 func (z *zooKeeper) allowHandshake() {
 	z.run.recorder.allow(history.AllowHandshake, scenarios.ZooKeeperBound(z.run.scenario.Lease))
+}
+
+func (z *zooKeeper) available() bool {
+	return !slices.ContainsFunc(z.machines, func(m *zookeeper.Machine) bool { return m.Node().Crashed() })
 }
 
 func (z *zooKeeper) finish() {

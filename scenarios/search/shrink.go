@@ -325,10 +325,12 @@ func (c *candidate) key() string {
 func (c *candidate) size(o *runner.Outcome) Size {
 	size := Size{Faults: len(c.Plan), Decisions: len(c.Decisions)}
 	busy := map[string]bool{}
+	workload := true // the recovery check after it cannot be shrunk
 	for _, e := range o.Timeline.Events {
-		if e.Type == history.Invoke {
-			size.Operations++
-			busy[e.Node] = true
+		if workload = workload && e.F != history.WorkloadEnd; e.Type == history.Invoke {
+			if busy[e.Node] = true; workload {
+				size.Operations++
+			}
 		}
 	}
 	size.Clients = len(busy)

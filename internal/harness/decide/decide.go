@@ -2,6 +2,7 @@
 package decide
 
 import (
+	"cmp"
 	"slices"
 	"testing"
 
@@ -37,7 +38,7 @@ type Problem struct {
 	campaign.Reason
 }
 
-// Rows decides the result. If a lock passes only because it has not declared its renewal, its first row is given that
+// Rows decides the result. If a lock passes only because a check was switched off, its first row is given that
 // as a reason.
 func Rows(t *testing.T, rows []*campaign.Row, o Options) Result {
 	r := o.sum(rows)
@@ -46,7 +47,7 @@ func Rows(t *testing.T, rows []*campaign.Row, o Options) Result {
 		if r.Catch != nil || o.sum(own).Conclusion != campaign.AsExpected {
 			continue
 		}
-		if err := checkRenewal(t, own[0].Locks, lock); err != nil {
+		if err := cmp.Or(checkRenewal(t, own[0].Locks, lock), checkCleanUp(own, lock)); err != nil {
 			j := &own[0].Judgement
 			reason := campaign.Reason{Conclusion: campaign.Inconclusive, Kind: campaign.KindUntested, Text: err.Error()}
 			j.Conclusion, j.Reasons = max(j.Conclusion, reason.Conclusion), slices.Insert(j.Reasons, 0, reason)

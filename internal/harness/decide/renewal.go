@@ -2,8 +2,11 @@ package decide
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -27,6 +30,11 @@ func checkRenewal(t *testing.T, locks *runner.Locks, lock campaign.Description) 
 	}
 	if err != nil {
 		return fmt.Errorf("a single long hold could not be finished: %w", err)
+	}
+	if keys := outcome.Timeline.Header.LockKeys; keys != nil { // a heartbeat on another key is no renewal
+		for _, x := range outcome.Exchanges {
+			maps.DeleteFunc(x.Left, func(key string, _ time.Duration) bool { return !slices.Contains(keys, key) })
+		}
 	}
 	renewal, found := runner.Renewal(outcome.Exchanges)
 	if !found {

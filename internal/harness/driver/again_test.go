@@ -46,6 +46,9 @@ func TestRunAgainByChance(t *testing.T) {
 		sound := lock.New
 		lock.New = func(m *picklock.Machine) (picklock.Mutex, error) {
 			const soundRuns = 2
+			if m.Lease() != twoClientsLease { // a run that learns the lock keys
+				return sound(m)
+			}
 			if made++; made == 1 { // the first worker searches, the second runs the seed again
 				reruns = os.Mkdir(filepath.Join(flag.Lookup("picklock.out").Value.String(), "searched"), 0o777) != nil
 			}
@@ -112,9 +115,12 @@ func twoClients(t *testing.T) string {
 // scenarioFile writes a scenario for two clients, with some more keys.
 func scenarioFile(t *testing.T, keys string) string {
 	file := filepath.Join(t.TempDir(), "mine.yaml")
-	scenario := "name: both\nclients: 2\nprogram:\n  others: [lock, work 5ms, unlock]\nuntil: 1s\n" + keys
+	scenario := "name: both\nlock: {lease: 7s}\nclients: 2\nprogram:\n  others: [lock, work 5ms, unlock]\nuntil: 1s\n" + keys
 	if err := os.WriteFile(file, []byte(scenario), 0o666); err != nil {
 		t.Fatal(err)
 	}
 	return file
 }
+
+// twoClientsLease is that of the scenario of twoClients.
+const twoClientsLease = 7 * time.Second

@@ -33,12 +33,15 @@ func (tr *trial) failures(rows []*campaign.Row, result decide.Result) []string {
 
 // strictFailures report the warnings that fail the test, each once.
 func (tr *trial) strictFailures(result decide.Result) (failures []string) {
-	var told []scenarios.Warning
+	var rows []*campaign.Row
 	for _, p := range result.Problems {
-		if name := p.Row.Scenario.Warning; p.Kind == campaign.KindWarning && !slices.Contains(told, name) {
-			told = append(told, name)
-			failures = append(failures, fmt.Sprintf("%s\n%s -picklock.strict=%s", p.Text,
-				tr.footer(p.Row.Scenario, p.Seeds.At(0)), name))
+		if p.Kind == campaign.KindWarning {
+			rows = append(rows, p.Row)
+		}
+	}
+	for _, w := range campaign.Warnings(rows) {
+		if w.Row.Fails(w.Name) {
+			failures = append(failures, fmt.Sprintf("%s\n%s -picklock.strict=%s", w, tr.footer(w.Row.Scenario, w.Seed), w.Name))
 		}
 	}
 	return failures

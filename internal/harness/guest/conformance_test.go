@@ -86,7 +86,7 @@ func (s subject) run(t *testing.T, key, program, fault string, seed uint64) *run
 	entry := s.Locks[0].Entry
 	runner.Register(entry)
 	outcome, err := runner.Run(t, runner.Setup{
-		Scenario: scenario, Implementation: entry.Name, Seed: seed, Trace: sim.Full,
+		Scenario: scenario, Implementation: entry.Name, Seed: seed, Trace: sim.Full, WorkloadOnly: true, // a case is no lock
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -32,7 +32,7 @@ func (d *declaration) options() map[string]any {
 		"lease": &d.Lease, "servers": &d.Servers, "zookeeper": &d.ZooKeeper, "renews": &d.Renews,
 		"reentrant": &d.Reentrant, "fair": &d.Fair, "cleansup": &d.CleansUp, "replicated": &d.Replicated,
 		"readwrite": &d.ReadWrite, "extendable": &d.Extends, "permits": &d.Permits, "keys": &d.Keys,
-		"strict": &d.Strict,
+		"strict": &d.Strict, "recovery": &d.Recovery,
 	}
 }
 

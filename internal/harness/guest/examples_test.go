@@ -46,10 +46,20 @@ func (l Lock) scenario(name string) *scenarios.Scenario {
 // play returns the hash of a run, and the property that it violates, if any.
 func play(t *testing.T, lock Lock, scenario *scenarios.Scenario, seed uint64) (hash uint64, violated string) {
 	t.Helper()
-	runner.Register(lock.Entry)
+	return player(t, lock)(scenario, seed)
+}
+
+// player is play for many runs, which share what is learned of the lock.
+func player(t *testing.T, lock Lock) func(*scenarios.Scenario, uint64) (uint64, string) {
+	locks := (*runner.Locks)(nil).With(lock.Entry)
+	return func(s *scenarios.Scenario, seed uint64) (uint64, string) { return playIn(t, locks, lock, s, seed) }
+}
+
+func playIn(t *testing.T, locks *runner.Locks, lock Lock, scenario *scenarios.Scenario, seed uint64) (uint64, string) {
+	t.Helper()
 	strategy := []string{"deadline", "uniform", "swarm", "pct"}[seed%4]
 	outcome, err := runner.Finish(t, runner.Setup{
-		Scenario: scenario, Implementation: lock.Entry.Name, Seed: seed, Strategy: strategy,
+		Scenario: scenario, Implementation: lock.Entry.Name, Locks: locks, Seed: seed, Strategy: strategy,
 	})
 	if err != nil {
 		t.Fatalf("%s, %s, seed %d: %v", lock.Entry.Name, scenario.Name, seed, err)
@@ -136,10 +146,11 @@ func playTwice(t *testing.T, lock, again Lock, correct bool, repeated int) {
 		n = min(n, repeated) // only their determinism is checked
 	}
 	scenarioOf := func(run int) *scenarios.Scenario { return weighted[run*len(weighted)/n] }
+	first, second := player(t, lock), player(t, again)
 	hashes := make([]uint64, n)
 	for i := range hashes {
 		var violated string
-		if hashes[i], violated = play(t, lock, scenarioOf(i), uint64(i+1)); violated != "" {
+		if hashes[i], violated = first(scenarioOf(i), uint64(i+1)); violated != "" {
 			t.Logf("%s seed %d violates %s", scenarioOf(i).Name, i+1, violated)
 			if correct {
 				t.Fail()
@@ -147,7 +158,7 @@ func playTwice(t *testing.T, lock, again Lock, correct bool, repeated int) {
 		}
 	}
 	for i := n - 1; i >= 0; i -= max(n/repeated, 1) {
-		if hash, _ := play(t, again, scenarioOf(i), uint64(i+1)); hash != hashes[i] {
+		if hash, _ := second(scenarioOf(i), uint64(i+1)); hash != hashes[i] {
 			t.Errorf("%s seed %d is nondeterministic", scenarioOf(i).Name, i+1)
 		}
 	}

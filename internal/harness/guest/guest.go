@@ -39,6 +39,7 @@ type Lock struct {
 
 func newLock(lock picklock.Lock, name string) (Lock, error) {
 	entry, err := lock.Entry(name)
+	entry.Guest = true
 	return Lock{entry, campaign.DescriptionOf(entry, lock.Servers, lock.Lease)}, err
 }
 

@@ -23,6 +23,9 @@ func (o *Observer) source(s server, m *sim.Message, args []string, request reque
 		return frames(origin.Stack), indexOf(request.Call)
 	}
 	if own, _ := lockcode.Request(origin.Stack); own != nil {
+		if waiting := o.waitingFor(m, request); waiting != nil {
+			return waiting, request.Call.Index
+		}
 		return frames(own), indexOf(origin.Purpose)
 	}
 	// The client library writes from a goroutine of its own, so the sender is blocked inside the library.
@@ -42,6 +45,19 @@ func (o *Observer) source(s server, m *sim.Message, args []string, request reque
 		}
 	}
 	return stack, call
+}
+
+// waitingFor is where a call waits while a writer goroutine of the lock sends its request; nil for other requests.
+func (o *Observer) waitingFor(m *sim.Message, request requests.Request) []evidence.Frame {
+	if !request.Relayed {
+		return nil
+	}
+	for _, g := range m.Client().Process().Goroutines() {
+		if own, _ := lockcode.Request(g.Stack); g.Purpose == request.Call && inCall(g.Stack) {
+			return frames(own)
+		}
+	}
+	return nil
 }
 
 // callers lists the goroutines that may have sent a request, without those that wait for an earlier one.
@@ -65,7 +81,8 @@ func (o *Observer) callers(s server, m *sim.Message, args []string) (callers []e
 // inCall reports whether a goroutine is one on which the workload calls the lock.
 func inCall(stack []runtime.Frame) bool {
 	return slices.ContainsFunc(stack, func(f runtime.Frame) bool {
-		return strings.HasSuffix(f.Function, "/runner.(*client).main")
+		return strings.HasSuffix(f.Function, "/runner.(*client).main") ||
+			strings.HasSuffix(f.Function, "/runner.(*client).direct")
 	})
 }
 

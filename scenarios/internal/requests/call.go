@@ -42,18 +42,17 @@ type Call struct {
 	Nested bool
 	// Index is that of its invocation in the history.
 	Index int64
-	// Requests counts those that it sent before it returned.
-	Requests int64
+	// Requests counts those that it sent before it returned, Own those of them that came from its own goroutines.
+	Requests, Own int64
 	// Winner is the place of the last of them that changed the server's data.
 	Winner int64
+	// Lease is also for the goroutine of the thread.
+	Lease Lease
 
 	returned  atomic.Bool
 	atServer  []serverCount
 	late      int  // requests sent after it returned
 	delegated bool // its requests come from the goroutine of the acquire
-
-	// When the latest request left, and the latest that changed the server's data, on the clock of the machine.
-	Sent, Changed atomic.Pointer[time.Time]
 }
 
 type serverCount struct {

@@ -31,12 +31,19 @@ type Request struct {
 	Place, AtServer int64
 	// Sent is Left on the clock of the machine, if there is a Call.
 	Sent time.Time
+	// Relayed says that the goroutine that sent it is known to send for others.
+	Relayed bool
+	// Beside are the open calls of the machine that had sent nothing, if it came from a call that had returned. A client
+	// library such as rueidis may start its writer during one call, and send the requests of the next from there.
+	Beside []*Call
 }
 
 // Log follows the requests of one run, on the engine's goroutine. The zero value is an empty log.
 type Log struct {
 	// Keeps says that All is wanted. A long run sends millions of requests.
 	Keeps bool
+	// Relayed says that the lock sends the requests of its calls from a goroutine that they share.
+	Relayed bool
 	// All are the requests in the order in which they left.
 	All []Request
 
@@ -82,6 +89,10 @@ func (l *Log) attribute(r *Request, m Message) {
 		if call.open() {
 			call.Requests++
 			r.Role, r.Place, r.AtServer = call.role(), call.Requests, call.count(m.Server)
+			if m.Purpose == call {
+				call.Own++
+			}
+			r.Relayed = l.Relayed && m.Purpose != call
 			return
 		}
 		call.late++
@@ -89,6 +100,12 @@ func (l *Log) attribute(r *Request, m Message) {
 	r.Role = faults.CleanUp
 	if slices.ContainsFunc(l.threads[m.Client], func(t *Thread) bool { return t.Holds }) {
 		r.Role = faults.Renewal
+	}
+	if r.Call == nil || r.Role == faults.Renewal && !l.Relayed {
+		return
+	}
+	if r.Beside = l.idle(m.Client); l.Relayed && len(r.Beside) == 1 {
+		r.Call, r.Relayed = r.Beside[0], true // Role and Place stay, as the triggers of released seeds count by them
 	}
 }
 
@@ -118,8 +135,8 @@ func (l *Log) callOf(m Message) *Call {
 	return call
 }
 
-// Idle lists the open calls of a machine that have sent nothing themselves.
-func (l *Log) Idle(machine string) (calls []*Call) {
+// idle lists the open calls of a machine that have sent nothing themselves.
+func (l *Log) idle(machine string) (calls []*Call) {
 	for _, t := range l.threads[machine] {
 		if latest := t.Latest(); latest.open() && latest.Requests == 0 {
 			calls = append(calls, latest)

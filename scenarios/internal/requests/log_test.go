@@ -108,3 +108,17 @@ func TestConnectionsDeliverInOrder(t *testing.T) {
 	m.want(m.Arrived(1), b, faults.OuterRelease, 1)
 	m.want(m.Arrived(2), nil, 0, 0)
 }
+
+func TestWriterThatAnEarlierCallStarted(t *testing.T) {
+	m := boot(t, 1)
+	first := m.threads[0].Begin(faults.Acquire, false)
+	first.Return()
+	second := m.threads[0].Begin(faults.Acquire, false)
+	if r := m.send("redis", first); r.Call != first || len(r.Beside) != 1 || r.Beside[0] != second {
+		t.Errorf("it may be a cleanup, or a request of the second call: got %+v", r)
+	}
+	m.Relayed = true
+	if r := m.send("redis", first); r.Call != second || !r.Relayed {
+		t.Errorf("the lock is known to have a writer: got %+v", r)
+	}
+}

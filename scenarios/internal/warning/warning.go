@@ -12,27 +12,55 @@ import (
 
 // Recording is what a run has shown.
 type Recording struct {
+	*history.History
+
 	Scenario *scenarios.Scenario
-	Events   []history.Event
 	// Requests is needed only in a scenario with a Warning.
 	Requests []requests.Request
+	// SilentRetries are the indices of the repeated releases that sent no request.
+	SilentRetries []int64
+	Habits        Habits
+	Growth        Growth
+	// Inspected says that this is the run of its scenario that reports what every run would show.
+	Inspected bool
 }
 
-// probes need the workload of a scenario that names them. Each returns its evidence, or "".
-var probes = map[scenarios.Warning]func(*Recording) string{
-	scenarios.IgnoresContext: ignoresContext,
-	scenarios.BusyWaiting:    busyWaiting,
-	scenarios.MinorityStall:  minorityStall,
-	scenarios.FragileRenewal: fragileRenewal,
-	scenarios.SelfBlocking:   selfBlocking,
+// Finding is a warning with its evidence.
+type Finding struct {
+	Name scenarios.Warning
+	Text string
 }
 
-// Probe returns the evidence for the warning that the scenario looks for, or "".
-func Probe(r *Recording) string {
-	if probe := probes[r.Scenario.Warning]; probe != nil {
-		return probe(r)
+// detectors return their evidence, or "".
+var detectors = []struct {
+	name   scenarios.Warning
+	detect func(*Recording) string
+	// probe says that it needs the workload of a scenario that names it.
+	probe bool
+}{
+	{scenarios.IgnoresContext, ignoresContext, true},
+	{scenarios.BusyWaiting, busyWaiting, true},
+	{scenarios.MinorityStall, minorityStall, true},
+	{scenarios.FragileRenewal, fragileRenewal, true},
+	{scenarios.SelfBlocking, selfBlocking, true},
+	{scenarios.LongLease, longLease, false},
+	{scenarios.FixedLease, fixedLease, false},
+	{scenarios.SlowPolling, slowPolling, false},
+	{scenarios.UnknownDeadline, unknownDeadline, false},
+	{scenarios.UnretryableRelease, unretryableRelease, false},
+}
+
+// Find lists the warnings of a run.
+func Find(r *Recording) (found []Finding) {
+	for _, d := range detectors {
+		if d.probe && d.name != r.Scenario.Warning || !d.probe && !r.Header.Opaque {
+			continue
+		}
+		if text := d.detect(r); text != "" {
+			found = append(found, Finding{d.name, text})
+		}
 	}
-	return ""
+	return append(found, r.leaked()...)
 }
 
 func (r *Recording) first(f string) int {

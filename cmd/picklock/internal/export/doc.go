@@ -26,6 +26,7 @@
 //	fault      b, e  the duration of a fault, on each affected machine
 //	lease      i     a server expires leases early
 //	phase      i     the end of faults or of the workload
+//	check      i     an allowance to the liveness bound, or a result of the recovery check
 //	violation  b, e  a violation
 //	count      C     the numbers of holders and waiters
 //	clock      C     a wall clock's offset from simulated time, in nanoseconds

@@ -61,6 +61,8 @@ func (t *tracer) addRows() {
 			t.mark(on(faultThread), t.label(e), "lease", e.Time, eventArguments(e))
 		case e.F == history.Healed || e.F == history.WorkloadEnd:
 			t.mark(thread{lane: spacetime.None, title: faultThread}, t.label(e), "phase", e.Time, eventArguments(e))
+		case e.F == history.Allowance || e.F == history.Probe:
+			t.mark(thread{lane: spacetime.None, title: faultThread}, t.label(e), "check", e.Time, eventArguments(e))
 		case !byClient(e):
 			t.mark(on(recordThread), named(e.F, e.Key), "record", e.Time, eventArguments(e))
 		}

@@ -60,6 +60,12 @@ func readField(field reflect.Value, v *value) (want string) {
 			return "true or false"
 		}
 		field.SetBool(v.text == "true")
+	case field.Type() == reflect.TypeFor[*bool]():
+		read := new(bool)
+		if want = readField(reflect.ValueOf(read).Elem(), v); want != "" {
+			return want
+		}
+		field.Set(reflect.ValueOf(read))
 	case field.Kind() == reflect.Pointer:
 		return readStruct(field, v)
 	case field.Type() == reflect.TypeFor[time.Time]():
@@ -96,6 +102,8 @@ func fieldValue(field reflect.Value) value {
 	case field.IsZero():
 	case field.Kind() == reflect.String:
 		return value{kind: text, text: field.String()}
+	case field.Type() == reflect.TypeFor[*bool]():
+		return fieldValue(field.Elem())
 	case field.Kind() == reflect.Pointer:
 		v := value{kind: object}
 		for i, name := range fieldsOf(field.Type().Elem()) {

@@ -129,7 +129,7 @@ func (m *importer) ordered(e *entry) error {
 func (m *importer) fault(e *entry) {
 	switch e.F {
 	case history.FaultApplied, history.Healed, history.WorkloadEnd, history.LeaseClock, history.Abort, history.Unsupported,
-		history.Allowance:
+		history.Allowance, history.Probe:
 		return
 	}
 	e.Command = e.F

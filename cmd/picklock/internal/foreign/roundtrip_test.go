@@ -103,6 +103,8 @@ func fill(t *testing.T, v reflect.Value) {
 			field.SetInt(int64(100 + i))
 		case field.Kind() == reflect.Bool:
 			field.SetBool(true)
+		case field.Type() == reflect.TypeFor[*bool]():
+			field.Set(reflect.ValueOf(new(true)))
 		case field.Kind() == reflect.Pointer:
 			field.Set(reflect.New(field.Type().Elem()))
 			fill(t, field.Elem())

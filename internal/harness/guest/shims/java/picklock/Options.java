@@ -14,6 +14,9 @@ public @interface Options {
     /** In milliseconds. */
     int lease() default 0;
 
+    /** How long the client may need to work again after a fault, in milliseconds. */
+    int recovery() default 0;
+
     int servers() default 0;
 
     int permits() default 0;

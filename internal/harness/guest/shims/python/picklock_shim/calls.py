@@ -119,7 +119,8 @@ def _list_locks() -> None:
             send(f"lock 0 {host.encode(name)}")
             for option, value in inspect.getmembers(cls):
                 if option[0].islower() and not hasattr(type(value), "__get__"):
-                    text = repr(value * 1000 if option == "lease" and isinstance(value, int | float) else value)
+                    in_seconds = option in ("lease", "recovery")
+                    text = repr(value * 1000 if in_seconds and isinstance(value, int | float) else value)
                     send(f"attribute 0 {host.encode(option)} {host.encode(text)}")
     for path in modules.sources():
         send(f"source 0 {host.encode(path)}")

@@ -1,0 +1,21 @@
+package history
+
+// Probe is the F of a result of the recovery check (ProcessFault), which follows the workload of a user-supplied lock.
+// Command names the probe. Type is OK, or Fail if it failed in every attempt: then Call is the call that failed last,
+// Error says how, and Count is the number of attempts. The calls of the check are in the history only after a failure.
+const Probe = "probe"
+
+// The probes.
+const (
+	ProbeAcquire   = "acquire"   // an uncontended acquire succeeds
+	ProbeReturn    = "return"    // a call returns
+	ProbeRelease   = "release"   // a valid hold can be released
+	ProbeLeftover  = "leftover"  // a successful release leaves nothing in a rival's way
+	ProbeTry       = "try"       // a try of a free lock succeeds
+	ProbeRefusal   = "refusal"   // a refused try leaves nothing in a rival's way
+	ProbeClobber   = "clobber"   // nor does it replace the holder's data
+	ProbeExclusion = "exclusion" // a rival waits for a holder
+	ProbePermits   = "permits"   // all permits can be held at once
+	ProbeRenewal   = "renewal"   // a hold outlasts its lease
+	ProbeExtend    = "extend"    // Extend moves the deadline
+)

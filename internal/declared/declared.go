@@ -1,0 +1,24 @@
+// Package declared carries what a user's Mutex offers to the runner. The handle around a Mutex has every optional
+// method of package impl, whether or not the Mutex does.
+package declared
+
+// Traits are the facts about one handle that its methods do not show.
+type Traits struct {
+	// TryLock and Token say that the Mutex has these functions.
+	TryLock, Token bool
+	// Callback says that the lock runs the critical section itself.
+	Callback bool
+	// IgnoresLease says that it has not asked its machine for the lease so far.
+	IgnoresLease bool
+}
+
+// Handle is the lock that is made of a Mutex.
+type Handle interface{ Traits() Traits }
+
+// Of returns the traits of a lock. One that is no Handle has none.
+func Of(lock any) Traits {
+	if h, ok := lock.(Handle); ok {
+		return h.Traits()
+	}
+	return Traits{}
+}

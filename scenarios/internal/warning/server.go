@@ -1,0 +1,164 @@
+package warning
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/scenarios"
+)
+
+// Habits is what fault-free runs have shown of a user-supplied lock.
+type Habits struct {
+	// Lease is the declared one. Fixed says that the lock keeps it, whatever a scenario asks for.
+	Lease time.Duration
+	Fixed bool
+	// Overlong is for how long a crashed holder kept a rival out, if that was too long to wait for the end.
+	Overlong time.Duration
+	// TTL is the shortest of its keys after an acquire; 0 = none.
+	TTL time.Duration
+	// Poll is the pause between a waiter's attempts under a long lease, if it is long and nothing else wakes the waiter.
+	Poll time.Duration
+	// Callback says that the lock runs the critical section itself.
+	Callback bool
+}
+
+// Census counts what a lock has on its servers and machines, by the warning about its growth.
+type Census map[scenarios.Warning]int
+
+// Growth is the censuses before some rounds of contention, and after them and a long rest.
+type Growth struct {
+	Before, After Census
+	Rounds        int
+}
+
+// leaks are the warnings about a census, with what they count.
+var leaks = []struct {
+	name scenarios.Warning
+	what string
+}{
+	{scenarios.LeakedKeys, "keys without a TTL"},
+	{scenarios.LeakedSubscriptions, "subscriptions"},
+	{scenarios.LeakedSessions, "sessions"},
+	{scenarios.LeakedNodes, "nodes"},
+	{scenarios.LeakedWatches, "watches"},
+	{scenarios.LeakedConnections, "connections"},
+	{scenarios.LeakedGoroutines, "goroutines"},
+}
+
+// Exceeds lists what a census has more of than another.
+func (c Census) Exceeds(other Census) (names []scenarios.Warning) {
+	for _, leak := range leaks {
+		if c[leak.name] > other[leak.name] {
+			names = append(names, leak.name)
+		}
+	}
+	return names
+}
+
+func (r *Recording) leaked() (found []Finding) {
+	for _, leak := range leaks {
+		before, after := r.Growth.Before[leak.name], r.Growth.After[leak.name]
+		switch {
+		case after <= before:
+		case r.Growth.Rounds == 0:
+			found = append(found, Finding{leak.name, fmt.Sprintf(
+				"%d more %s than without faults remained after all holds were released", after-before, leak.what)})
+		default:
+			found = append(found, Finding{leak.name, fmt.Sprintf(
+				"%s accumulate: %d more after %d rounds of contention", leak.what, after-before, r.Growth.Rounds)})
+		}
+	}
+	return found
+}
+
+func longLease(r *Recording) string {
+	h := r.Habits
+	if h.Overlong == 0 || !r.Inspected {
+		return ""
+	}
+	text := fmt.Sprintf("the lease is %v, but a crashed holder kept others out for more than %v", h.Lease, h.Overlong)
+	if h.TTL > 0 {
+		text += fmt.Sprintf("; its key has a TTL of %v", h.TTL.Round(h.Lease/10))
+	}
+	return text
+}
+
+// fixedLease reports a scenario that looks for waits until an expiry, and cannot tell them from prompt ones.
+func fixedLease(r *Recording) string {
+	if h, s := r.Habits, r.Scenario; !h.Fixed || h.Lease > s.Grace || s.Lease <= s.Grace {
+		return ""
+	}
+	return fmt.Sprintf("the lock keeps a lease of %v where a scenario asks for a long one, so leftovers and lost "+
+		"wake-ups that end with the lease go unnoticed; take the lease from the machine", r.Habits.Lease)
+}
+
+func slowPolling(r *Recording) string {
+	if r.Habits.Poll == 0 || !r.Inspected {
+		return ""
+	}
+	return fmt.Sprintf("under a long lease a waiter looks only every %v, and nothing wakes it; a free lock stays unused "+
+		"for that long", r.Habits.Poll.Round(time.Second))
+}
+
+// unknownDeadline is about holders that cannot time themselves: the lock renews out of their sight, or runs them.
+func unknownDeadline(r *Recording) string {
+	if !r.Inspected || !r.Header.Renews && !r.Habits.Callback {
+		return ""
+	}
+	holds := 0
+	for i := range r.Events {
+		if e := &r.Events[i]; e.Type == history.OK && (e.F == history.Acquire || e.F == history.TryAcquire) {
+			if holds++; e.Notifies || e.Deadline != 0 && !e.Assumed {
+				return ""
+			}
+		}
+	}
+	switch {
+	case holds == 0:
+		return ""
+	case r.Habits.Callback:
+		return "the lock does not end the context of its callback when the hold is over, so a long critical section " +
+			"runs beside the next holder"
+	}
+	return "the lock has neither a deadline nor a loss signal, so a holder cannot know that its renewal has failed"
+}
+
+// unretryableRelease finds a second release that sent nothing, while the lock key of its hold was still there and stayed.
+func unretryableRelease(r *Recording) string {
+	if r.Habits.Callback || len(r.Header.LockKeys) == 0 { // a callback offers no second release
+		return ""
+	}
+	for _, retry := range r.SilentRetries {
+		again := &r.Events[retry-1]
+		ours := func(e *history.Event) bool { return e.Node == again.Node && e.Owner == again.Owner }
+		before, after := r.lastChange(int(retry)), r.nextChange(int(retry))
+		if before == nil || before.F != history.Request || !ours(before) || r.Events[before.Call-1].F == history.Release ||
+			again.Time-before.Time > r.Scenario.Lease/2 || after != nil && ours(after) && after.Call <= retry {
+			continue
+		}
+		return fmt.Sprintf("after Unlock on %s had failed, a second Unlock sent no request, and the key stayed", again.Node)
+	}
+	return ""
+}
+
+func changesLock(e history.Event) bool {
+	return e.F == history.Request && !e.Aside || e.F == history.LeaseClock
+}
+
+func (r *Recording) lastChange(before int) *history.Event {
+	for i, e := range slices.Backward(r.Events[:before]) {
+		if changesLock(e) {
+			return &r.Events[i]
+		}
+	}
+	return nil
+}
+
+func (r *Recording) nextChange(from int) *history.Event {
+	if i := slices.IndexFunc(r.Events[from:], changesLock); i >= 0 {
+		return &r.Events[from+i]
+	}
+	return nil
+}

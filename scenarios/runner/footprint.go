@@ -1,0 +1,121 @@
+package runner
+
+import (
+	"maps"
+	"slices"
+	"testing"
+
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/warning"
+	"github.com/picklock-dev/picklock/sim/redis"
+)
+
+// footprint is what fault-free runs have shown of a user-supplied lock, see lesson. The zero value knows nothing.
+type footprint struct {
+	// keys are the lock on Redis: deleting one lets a rival in. Nil if they are not known.
+	keys []string
+	// relayed says that a goroutine of the client library sends the requests of its calls.
+	relayed bool
+	// valid says that a new handle can rely on its hold when the acquire returns.
+	valid bool
+	// idle is the sessions and ephemeral nodes of one handle that holds nothing.
+	idle warning.Census
+	warning.Habits
+}
+
+func (f *footprint) known() bool { return f.keys != nil }
+
+// subject is all that a footprint depends on, so that a run does not depend on the runs before it.
+type subject struct {
+	implementation, name string
+	servers, permits     int
+	read                 bool
+	keys                 string // of the workload
+}
+
+// learn gives the case the footprint of its lock, in all the ways in which its programs acquire.
+func (c *testCase) learn(t *testing.T) error {
+	plain := subject{implementation: c.entry.Name, name: c.scenario.Lock, servers: c.scenario.Servers, permits: c.permits()}
+	subjects := []subject{plain}
+	for _, name := range scenarios.ProgramNames(c.scenario.Programs) {
+		s := plain
+		s.keys = c.scenario.Programs[name].Keys()
+		for _, s.read = range []bool{false, c.entry.Guarantees.ReadWrite} {
+			if !slices.Contains(subjects, s) {
+				subjects = append(subjects, s)
+			}
+		}
+	}
+	learned := c.setup.Locks.footprints()
+	for i, s := range subjects {
+		f, has := learned[s]
+		if !has {
+			var err error
+			if f, err = c.study(t, s); err != nil {
+				return err
+			}
+			learned[s] = f
+		}
+		switch {
+		case i == 0:
+			c.footprint = f
+		case f.known() && c.footprint.known():
+			c.footprint.keys = slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.footprint.keys, f.keys))))
+		default:
+			c.footprint.keys = nil
+		}
+	}
+	return nil
+}
+
+// snapshot is keys on the servers.
+type snapshot map[serverKey]redis.Stored
+
+type serverKey struct {
+	server int
+	key    string
+}
+
+// primaries are the machines that serve clients, those of other shards included.
+func (r *redises) primaries() []*redis.Machine { return slices.Concat(r.machines, r.shards) }
+
+func (r *redises) contents() snapshot {
+	all := snapshot{}
+	for i, m := range r.primaries() {
+		for key, stored := range m.Contents() { // order-free: fills a map
+			all[serverKey{i, key}] = stored
+		}
+	}
+	return all
+}
+
+func (*zooKeeper) contents() snapshot { return nil }
+
+// lockState is the lock keys that exist.
+func (r *run) lockState() snapshot {
+	state := r.backend.contents()
+	maps.DeleteFunc(state, func(k serverKey, _ redis.Stored) bool { return !slices.Contains(r.footprint.keys, k.key) })
+	return state
+}
+
+func (s snapshot) names() (keys []string) {
+	for k := range s { // order-free: sorted below
+		keys = append(keys, k.key)
+	}
+	slices.Sort(keys)
+	return slices.Compact(keys)
+}
+
+func (s snapshot) equal(other snapshot) bool {
+	return maps.EqualFunc(s, other, func(a, b redis.Stored) bool { return a.Value == b.Value && a.Deadline == b.Deadline })
+}
+
+// within reports whether a later snapshot still has all members of the keys.
+func (s snapshot) within(later snapshot) bool {
+	for k, stored := range s { // order-free: all must be
+		if slices.ContainsFunc(stored.Members, func(m string) bool { return !slices.Contains(later[k].Members, m) }) {
+			return false
+		}
+	}
+	return true
+}
