@@ -46,8 +46,8 @@ func Warnings(rows []*Row) []Warning {
 }
 
 // Fails reports whether a warning is a violation in this row.
-func (r *Row) Fails(name scenarios.Warning) bool {
-	return r.Strict && name == r.Scenario.Warning || slices.Contains(r.StrictWarnings, name)
+func (row *Row) Fails(name scenarios.Warning) bool {
+	return row.Strict && name == row.Scenario.Warning || slices.Contains(row.StrictWarnings, name)
 }
 
 // Warned are the seeds that showed a warning.
@@ -57,12 +57,12 @@ type Warned struct {
 }
 
 // Showing returns the seeds of the row that showed a warning.
-func (r *Row) Showing(name scenarios.Warning) Remarks {
-	if name == r.Scenario.Warning {
-		return r.Warned
+func (row *Row) Showing(name scenarios.Warning) Remarks {
+	if name == row.Scenario.Warning {
+		return row.Warned
 	}
-	if i, found := r.findWarning(name); found {
-		return r.Warnings[i].Remarks
+	if i, found := row.findWarning(name); found {
+		return row.Warnings[i].Remarks
 	}
 	return Remarks{}
 }

@@ -35,7 +35,9 @@ type subject struct {
 
 // learn gives the case the footprint of its lock, in all the ways in which its programs acquire.
 func (c *testCase) learn(t *testing.T) error {
-	plain := subject{implementation: c.entry.Name, name: c.scenario.Lock, servers: c.scenario.Servers, permits: c.permits()}
+	plain := subject{
+		implementation: c.entry.Name, name: c.scenario.Lock, servers: c.scenario.Servers, permits: c.permits(),
+	}
 	subjects := []subject{plain}
 	for _, name := range scenarios.ProgramNames(c.scenario.Programs) {
 		s := plain

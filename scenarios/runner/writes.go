@@ -77,9 +77,11 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 	r.add(fact)
 }
 
-// date tells the calls that a request can be of what it did to lock keys, and reports whether it changed one. Where those
-// are not known, all keys count as one.
-func (w writeWatcher) date(machine *redis.Machine, server int, e redis.Executed, request requests.Request) (ofLock bool) {
+// date tells the calls that a request can be of what it did to lock keys, and reports whether it changed one. Where
+// those are not known, all keys count as one.
+func (w writeWatcher) date(
+	machine *redis.Machine, server int, e redis.Executed, request requests.Request,
+) (ofLock bool) {
 	f, calls := &w.run.footprint, request.Beside
 	if request.Place > 0 {
 		calls = []*requests.Call{request.Call}
@@ -89,7 +91,8 @@ func (w writeWatcher) date(machine *redis.Machine, server int, e redis.Executed,
 			continue
 		}
 		ofLock = true
-		write := requests.Write{Server: server, Key: key, Effect: w.effect(machine, serverKey{server, key}), Sent: request.Sent}
+		effect := w.effect(machine, serverKey{server, key})
+		write := requests.Write{Server: server, Key: key, Effect: effect, Sent: request.Sent}
 		if !f.known() {
 			write.Key, write.Effect = "", max(write.Effect, requests.Changed)
 		}

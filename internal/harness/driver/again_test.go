@@ -115,7 +115,8 @@ func twoClients(t *testing.T) string {
 // scenarioFile writes a scenario for two clients, with some more keys.
 func scenarioFile(t *testing.T, keys string) string {
 	file := filepath.Join(t.TempDir(), "mine.yaml")
-	scenario := "name: both\nlock: {lease: 7s}\nclients: 2\nprogram:\n  others: [lock, work 5ms, unlock]\nuntil: 1s\n" + keys
+	scenario := "name: both\nlock: {lease: 7s}\nclients: 2\nprogram:\n  others: [lock, work 5ms, unlock]\nuntil: 1s\n" +
+		keys
 	if err := os.WriteFile(file, []byte(scenario), 0o666); err != nil {
 		t.Fatal(err)
 	}

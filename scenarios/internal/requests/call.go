@@ -11,7 +11,8 @@ import (
 	"github.com/picklock-dev/picklock/faults"
 )
 
-// Thread is a thread of a client machine. Begin, Keep and Latest are for its own goroutine, the fields for the engine's.
+// Thread is a thread of a client machine. Begin, Keep and Latest are for its own goroutine, and the fields for the
+// engine's.
 type Thread struct {
 	Process int // its number in the history
 	Machine string

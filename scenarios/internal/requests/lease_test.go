@@ -16,10 +16,14 @@ func TestLeaseStart(t *testing.T) {
 		"the TTL beats a later write": {1, []Write{{0, "a", Leased, at(1)}, {0, "a", Changed, at(2)}}, 1},
 		"the latest TTL":              {1, []Write{{0, "a", Leased, at(1)}, {0, "a", Leased, at(2)}}, 2},
 		"the first key to expire":     {1, []Write{{0, "a", Leased, at(1)}, {0, "b", Leased, at(2)}}, 1},
-		"an undone attempt":           {1, []Write{{0, "a", Leased, at(1)}, {0, "a", Removed, at(2)}, {0, "b", Changed, at(3)}}, 3},
-		"a majority":                  {3, []Write{{0, "a", Leased, at(1)}, {1, "a", Leased, at(2)}, {2, "a", Leased, at(3)}}, 2},
-		"a bare majority":             {3, []Write{{0, "a", Leased, at(1)}, {2, "a", Leased, at(3)}}, 1},
-		"a minority":                  {5, []Write{{4, "a", Leased, at(3)}}, 3},
+		"an undone attempt": {
+			1, []Write{{0, "a", Leased, at(1)}, {0, "a", Removed, at(2)}, {0, "b", Changed, at(3)}}, 3,
+		},
+		"a majority": {
+			3, []Write{{0, "a", Leased, at(1)}, {1, "a", Leased, at(2)}, {2, "a", Leased, at(3)}}, 2,
+		},
+		"a bare majority": {3, []Write{{0, "a", Leased, at(1)}, {2, "a", Leased, at(3)}}, 1},
+		"a minority":      {5, []Write{{4, "a", Leased, at(3)}}, 3},
 	} {
 		var l Lease
 		l.Asked(at(9))

@@ -125,7 +125,7 @@ func unknownDeadline(r *Recording) string {
 	return "the lock has neither a deadline nor a loss signal, so a holder cannot know that its renewal has failed"
 }
 
-// unretryableRelease finds a second release that sent nothing, while the lock key of its hold was still there and stayed.
+// unretryableRelease finds a second release that sent nothing, although the lock key of its hold stayed.
 func unretryableRelease(r *Recording) string {
 	if r.Habits.Callback || len(r.Header.LockKeys) == 0 { // a callback offers no second release
 		return ""
