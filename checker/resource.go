@@ -72,7 +72,7 @@ type succession struct {
 // nobody.
 func (log *lockLog) reliedOn() []claim {
 	return slices.DeleteFunc(slices.Clone(log.claims), func(c claim) bool {
-		return c.ending == EndsExpired && c.empty() && !c.exempted
+		return c.ending.byItself() && c.empty() && !c.exempted
 	})
 }
 
@@ -120,7 +120,7 @@ func (s *succession) latestOfOthers(c int, now instant) *claim {
 		switch x := &s.claims[i]; {
 		case x.client == c:
 			i = s.different[i]
-		case x.ending == EndsExpired && x.empty():
+		case x.ending.byItself() && x.empty():
 			i--
 		default:
 			return x
