@@ -132,7 +132,7 @@ func TestNoBlameForTheHarness(t *testing.T) {
 		"CleanupVariables":   passes,
 		"AfterFuncVariables": passes,
 		"CachedPerProcess":   passes,
-		"CachedClient":       `incomplete: [^\n]*process through the package variable locks.clients` + remedy,
+		"CachedClient":       `incomplete: [^\n]*run through the package variable locks.clients` + remedy,
 		"CachedChannel":      `incomplete: [^\n]*earlier run through the package variable locks.lastChannel` + remedy,
 	})
 }
