@@ -163,7 +163,13 @@ func (in *interpreter) replaceBuiltins() {
 		return tostring(L)
 	})
 	in.replace(in.globals, "unpack", func(L *lua.LState, unpack lua.LGFunction) int {
-		from, to := L.OptInt(2, 1), L.OptInt(3, L.CheckTable(1).Len())
+		bound := func(n, otherwise int) int {
+			if L.Get(n) == lua.LNil {
+				return otherwise
+			}
+			return int(L.CheckNumber(n)) // unlike OptInt it takes "2" for 2, as Lua does
+		}
+		from, to := bound(2, 1), bound(3, L.CheckTable(1).Len())
 		if from <= to && uint(to-from) >= uint(max(maxCStack-L.GetTop(), 0)) {
 			L.RaiseError("too many results to unpack")
 		}
