@@ -107,6 +107,8 @@ func (tl *Timeline) judge(p *propertyJudge, options Options, f *findings) Verdic
 	}
 	if passed := tl.judgeProbes(p.property, f); passed != "" && why != "" {
 		v = holds("%s", passed)
+	} else if left := tl.unprobed(); left != "" && p.property == Recovery && v.Result == Holds {
+		v.Why += "; the recovery check was left out, since " + left
 	}
 	if f.found > 0 && v.Result != Violated && !v.Disagreement {
 		return f.verdict()

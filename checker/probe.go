@@ -24,6 +24,7 @@ var probes = []probe{
 	{history.ProbePermits, Recovery, KindUnrecovered, ""},
 	{history.ProbeRenewal, Renewal, KindNotRenewed, ""},
 	{history.ProbeExtend, Renewal, KindNotExtended, ""},
+	{history.ProbeToken, TokenOrder, KindTokenFell, ""},
 	{history.ProbeLeftover, Orphan, KindOrphan, "a successful release left nothing in a rival's way"},
 	{history.ProbeTry, TruthfulRefusal, KindFalseRefusal, "every try of the free lock succeeded"},
 	{history.ProbeRefusal, PhantomEffect, KindPhantomEffect, "a refused try left nothing in a rival's way"},
@@ -49,6 +50,14 @@ func (tl *Timeline) judgeProbes(property Property, f *findings) (passed string) 
 		}
 	}
 	return passed
+}
+
+// unprobed says why the recovery check was left out, or is "".
+func (tl *Timeline) unprobed() string {
+	if len(tl.probes) == 1 && tl.Events[tl.probes[0]].Type == history.Info {
+		return tl.Events[tl.probes[0]].Error
+	}
+	return ""
 }
 
 func (tl *Timeline) failedProbe(at int, kind string, f *findings) {

@@ -29,6 +29,8 @@ const (
 	SlowPolling        Warning = "slow-polling"        // a waiter looks only every few seconds
 	UnknownDeadline    Warning = "unknown-deadline"    // a holder cannot know when its hold is over
 	UnretryableRelease Warning = "unretryable-release" // a release that has failed cannot be tried again
+	WaitingTry         Warning = "waiting-try"         // TryLock waits for the holder
+	RepeatedToken      Warning = "repeated-token"      // a restarted client uses the tokens of its earlier process again
 
 	// Something accumulates.
 	LeakedKeys          Warning = "leaked-keys"
@@ -44,7 +46,7 @@ const (
 func Warnings() []Warning {
 	return []Warning{
 		IgnoresContext, BusyWaiting, MinorityStall, FragileRenewal, SelfBlocking,
-		LongLease, FixedLease, SlowPolling, UnknownDeadline, UnretryableRelease,
+		LongLease, FixedLease, SlowPolling, UnknownDeadline, UnretryableRelease, WaitingTry, RepeatedToken,
 		LeakedKeys, LeakedSubscriptions, LeakedSessions, LeakedNodes, LeakedWatches, LeakedConnections, LeakedGoroutines,
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 	"github.com/picklock-dev/picklock/sim"
@@ -20,7 +19,7 @@ const (
 // inspected reports whether the run looks for what needs no fault. Once in a scenario is enough for that.
 func (c *testCase) inspected() bool { return len(c.setup.Plan) == 0 && c.setup.Seed == 1 }
 
-// takeCensus looks for leaks. They are warnings, so it fails only if a call does not return.
+// takeCensus looks for leaks. They are warnings, so it fails only if a call does.
 func (k *recovery) takeCensus() *failure {
 	if k.inspected() {
 		return k.measureGrowth()
@@ -36,7 +35,7 @@ func (k *recovery) measureGrowth() *failure {
 	var counts []warning.Census
 	for len(counts) < 3 {
 		for range censusRounds {
-			if f := k.round(c); f != nil && f.probe == history.ProbeReturn {
+			if f := k.round(c); f != nil {
 				return f
 			}
 		}
@@ -62,9 +61,21 @@ func (k *recovery) measureGrowth() *failure {
 	return nil
 }
 
-// round takes the lock through its paths: an acquire, a wait that is given up, and a wait that is served. The last
-// begins just as the holder releases.
+// round takes the lock through its paths: a hold that outlasts its lease, and then contention.
 func (k *recovery) round(c *client) *failure {
+	if _, f := k.acquire(c, lockStep); f != nil {
+		return f
+	}
+	k.pass(c.lease() + c.lease()/4)
+	if f := k.release(c); f != nil {
+		return f
+	}
+	return k.contention(c)
+}
+
+// contention is an acquire, a wait that is given up, and a wait that is served. The last begins just as the holder
+// releases.
+func (k *recovery) contention(c *client) *failure {
 	if _, f := k.acquire(c, lockStep); f != nil {
 		return f
 	}

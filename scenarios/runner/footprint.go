@@ -18,6 +18,8 @@ type footprint struct {
 	relayed bool
 	// valid says that a new handle can rely on its hold when the acquire returns.
 	valid bool
+	// tries says that the lock has a try of its own.
+	tries bool
 	// idle is the sessions and ephemeral nodes of one handle that holds nothing.
 	idle warning.Census
 	warning.Habits
@@ -94,10 +96,12 @@ func (r *redises) contents() snapshot {
 func (*zooKeeper) contents() snapshot { return nil }
 
 // lockState is the lock keys that exist.
-func (r *run) lockState() snapshot {
-	state := r.backend.contents()
-	maps.DeleteFunc(state, func(k serverKey, _ redis.Stored) bool { return !slices.Contains(r.footprint.keys, k.key) })
-	return state
+func (r *run) lockState() snapshot { return r.backend.contents().of(r.footprint.keys) }
+
+// of drops all other keys.
+func (s snapshot) of(keys []string) snapshot {
+	maps.DeleteFunc(s, func(k serverKey, _ redis.Stored) bool { return !slices.Contains(keys, k.key) })
+	return s
 }
 
 func (s snapshot) names() (keys []string) {

@@ -20,6 +20,7 @@ type belief struct {
 	lost     <-chan struct{}
 	isLost   bool
 	reads    bool
+	fence    int64 // the token that the latest acquire was given
 }
 
 // entered takes note of a successful acquire, and of what the lock says of the hold.
@@ -30,7 +31,8 @@ func (c *client) entered(e *history.Event) {
 		c.noteAcquired()
 	}
 	c.isLost = false
-	e.Count, e.Token = int64(c.depth), c.token()
+	c.fence = c.token()
+	e.Count, e.Token = int64(c.depth), c.fence
 	if notifier, ok := c.lock.(impl.LossNotifier); ok {
 		c.lost = notifier.Lost()
 		e.Notifies = c.lost != nil

@@ -22,8 +22,6 @@ const (
 	mostKeys = 16
 	// slowPoll is a pause between attempts that is close to the shortest grace of those scenarios.
 	slowPoll = 4 * time.Second
-	// overlong is after how many leases a crashed holder's lease counts as far longer than declared.
-	overlong = 3
 )
 
 // lesson is a short run without faults in which all permits are held, and one rival wants the lock too.
@@ -48,14 +46,15 @@ func (c *testCase) study(t *testing.T, s subject) (f footprint, err error) {
 	var ttls, longTTLs map[string]time.Duration
 	excludes := false
 	teach(f.Lease, 1, func(l *lesson) {
-		held, ttls, f.idle = l.backend.contents(), l.ttls(), l.idle()
+		held, ttls, f.idle = l.backend.contents(), l.ttls(l.rival), l.idle()
 		traits := declared.Of(l.holders[0].lock)
+		f.tries = traits.TryLock
 		f.Fixed, f.Callback = traits.IgnoresLease && c.entry.Backend == scenarios.RedisMachine, traits.Callback
 		f.valid, f.relayed, excludes = l.won.valid, l.won.call.Own == 0, !l.getsIn(f.Lease)
 	})
 	if c.entry.Backend == scenarios.RedisMachine {
 		teach(max(longLease, 3*f.Lease), 2, func(l *lesson) {
-			again, longTTLs, f.Poll = l.backend.contents(), l.ttls(), l.poll()
+			again, longTTLs, f.Poll = l.backend.contents(), l.ttls(l.rival), l.poll()
 		})
 	}
 	if names := held.names(); excludes && len(names) <= mostKeys {
@@ -74,8 +73,8 @@ func (c *testCase) study(t *testing.T, s subject) (f footprint, err error) {
 	if names := again.names(); slices.ContainsFunc(f.keys, func(key string) bool { return !slices.Contains(names, key) }) {
 		f.keys = nil // their names differ from holder to holder
 	}
-	if f.TTL > 2*f.Lease || f.TTL == 0 && (c.entry.Backend == scenarios.RedisMachine || c.entry.OwnSession) {
-		teach(f.Lease, 1, func(l *lesson) { f.Overlong = l.outlasts(overlong * f.Lease) })
+	if s.keys == "" && !s.read { // the habits of the other subjects are not used
+		c.studyHabits(&f, teach)
 	}
 	return f, err
 }
@@ -126,9 +125,8 @@ func (l *lesson) begin(read bool) bool {
 	if l.over() || len(threads) < l.scenario.Clients {
 		return false
 	}
-	succeeds := func(d *directed) bool { return l.await(d, l.bound()) && d.err == nil }
 	for _, c := range threads {
-		if !succeeds(l.lock(c, lockStep)) || !succeeds(l.unlock(c)) {
+		if !l.succeeds(l.lock(c, lockStep)) || !l.succeeds(l.unlock(c)) {
 			return false
 		}
 		l.pass(breath)
@@ -138,12 +136,14 @@ func (l *lesson) begin(read bool) bool {
 	}
 	l.rival, l.holders = threads[0], threads[1:]
 	for _, c := range l.holders {
-		if l.won = l.lock(c, scenarios.Step{Verb: scenarios.Lock, Read: read}); !succeeds(l.won) {
+		if l.won = l.lock(c, scenarios.Step{Verb: scenarios.Lock, Read: read}); !l.succeeds(l.won) {
 			return false
 		}
 	}
 	return true
 }
+
+func (l *lesson) succeeds(d *directed) bool { return l.await(d, l.bound()) && d.err == nil }
 
 // idle is the sessions and ephemeral nodes of one handle.
 func (l *lesson) idle() warning.Census {
@@ -153,9 +153,10 @@ func (l *lesson) idle() warning.Census {
 	return l.before
 }
 
-func (l *lesson) ttls() map[string]time.Duration {
-	ttls, now := map[string]time.Duration{}, l.rival.node.SteadyWall().UnixMilli()
-	for k, stored := range l.backend.contents() { // order-free: a maximum
+// ttls are those of all keys, by the clock of a client in a run without faults.
+func (r *run) ttls(c *client) map[string]time.Duration {
+	ttls, now := map[string]time.Duration{}, c.node.SteadyWall().UnixMilli()
+	for k, stored := range r.backend.contents() { // order-free: a maximum
 		if stored.Deadline != 0 {
 			ttls[k.key] = max(ttls[k.key], time.Duration(stored.Deadline-now)*time.Millisecond)
 		}
@@ -171,18 +172,6 @@ func (l *lesson) getsIn(lease time.Duration) bool {
 	}
 	d := l.lock(l.rival, lockStep)
 	return l.await(d, min(lease/2, time.Second)) && d.ok
-}
-
-// outlasts returns span if crashed holders keep the rival out for so long, and otherwise 0.
-func (l *lesson) outlasts(span time.Duration) time.Duration {
-	for _, c := range l.holders {
-		l.crashed(c.node.Name())
-		c.node.Crash(true)
-	}
-	if l.await(l.lock(l.rival, lockStep), span) || l.over() {
-		return 0
-	}
-	return span
 }
 
 // poll returns the pause between the rival's attempts, if that is slow and the rival listens for nothing. A pause of

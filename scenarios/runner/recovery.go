@@ -25,13 +25,14 @@ type recovery struct {
 // checkRecovery follows the workload. The run's hash is fixed before, and its calls are recorded only when the run is
 // repeated because they have failed.
 func (r *run) checkRecovery() {
-	if r.over() || r.world.Failed() != nil || r.unfinished > 0 || r.scenario.Grants > 0 || !r.backend.available() {
+	if r.over() || r.world.Failed() != nil || r.scenario.Grants > 0 {
+		return
+	}
+	if why := r.unprobeable(); why != "" {
+		r.addProbe(history.Event{Type: history.Info, Time: r.lastEvent(), Error: why})
 		return
 	}
 	k := &recovery{run: r, fastest: scenarios.MaxSpan}
-	if len(k.survivors()) == 0 {
-		return
-	}
 	end := r.seal()
 	for _, trial := range k.trials() {
 		if !k.insist(trial) {
@@ -44,13 +45,34 @@ func (r *run) checkRecovery() {
 	if r.recordsRecovery {
 		end = r.world.Now()
 	}
-	h := &r.recorder.history
 	for _, probe := range k.passed {
-		h.Events = append(h.Events, history.Event{
-			Index: int64(len(h.Events)) + 1, Time: end, Process: history.ProcessFault, Type: history.OK, F: history.Probe,
-			Command: probe,
-		})
+		r.addProbe(history.Event{Type: history.OK, Time: end, Command: probe})
 	}
+}
+
+// unprobeable says what keeps the recovery check from being made, or is "".
+func (r *run) unprobeable() string {
+	switch {
+	case r.unfinished > 0:
+		return "a client had not finished its program"
+	case !r.backend.available():
+		return "a server was down for good"
+	case len(r.survivors()) == 0:
+		return "a client still held the lock, or none was left"
+	}
+	return ""
+}
+
+// addProbe adds a result, also to a history that is closed.
+func (r *run) addProbe(e history.Event) {
+	h := &r.recorder.history
+	e.Index, e.Process, e.F = int64(len(h.Events))+1, history.ProcessFault, history.Probe
+	h.Events = append(h.Events, e)
+}
+
+func (r *run) lastEvent() time.Duration {
+	events := r.recorder.history.Events
+	return events[len(events)-1].Time
 }
 
 // seal ends what a run reports of its workload. It returns the time of the last event.
@@ -60,8 +82,7 @@ func (r *run) seal() time.Duration {
 	if !r.recordsRecovery {
 		r.finishEvidence()
 	}
-	events := r.recorder.history.Events
-	return events[len(events)-1].Time
+	return r.lastEvent()
 }
 
 // insist makes a trial until it passes, and records the failure if it never does.
@@ -86,7 +107,13 @@ func (k *recovery) insist(trial func() *failure) (passed bool) {
 			continue
 		}
 		k.recording.unrecovered = true
-		k.recorder.add(f.event(k.scenario.Lock, attempt))
+		e := f.event(k.scenario.Lock, attempt)
+		if k.recordsRecovery {
+			k.recorder.add(e)
+		} else {
+			e.Call, e.Time = 0, k.lastEvent()
+			k.addProbe(e)
+		}
 		return false
 	}
 }

@@ -25,11 +25,19 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 		return nil, err
 	}
 	rec := newRun(c).execute(t)
-	if _, aborted := errors.AsType[*lockcode.Abort](rec.outcome.Err); rec.unrecovered || aborted && rec.sealed {
+	if rec.failedRecovery() {
 		c.recordsRecovery = true
-		rec = newRun(c).execute(t)
+		// A lock that is not deterministic may pass the second time. Its failure stands, without the calls.
+		if again := newRun(c).execute(t); again.failedRecovery() {
+			rec = again
+		}
 	}
 	return c.check(rec), nil
+}
+
+func (rec *recording) failedRecovery() bool {
+	_, aborted := errors.AsType[*lockcode.Abort](rec.outcome.Err)
+	return rec.unrecovered || aborted && rec.sealed
 }
 
 // Finish is Run for who has no use for a run that could not be finished: that is an error too.

@@ -23,6 +23,7 @@ type directed struct {
 	err         error
 	// valid says that the client relied on its hold when the call returned.
 	valid bool
+	token int64 // of the client's latest hold
 }
 
 // pass lets time go by.
@@ -38,9 +39,9 @@ func (r *run) start(c *client, f func() (bool, error)) *directed {
 // direct is to a directed call what main is to the workload. Package observer knows both by name.
 func (c *client) direct(d *directed, f func() (bool, error)) {
 	ok, err := f()
-	valid := c.valid()
+	valid, token := c.valid(), c.fence
 	c.do(func() {
-		d.returned, d.ok, d.err, d.valid = true, ok, err, valid
+		d.returned, d.ok, d.err, d.valid, d.token = true, ok, err, valid, token
 		d.call, d.took = c.calls.Latest(), c.run.world.Now()-d.began
 	})
 }

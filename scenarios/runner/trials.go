@@ -45,6 +45,7 @@ func (k *recovery) trials() (all []func() *failure) {
 	each(k.permits() > 1, threads[:1], k.allPermits)
 	each(!calm, exposed, k.handover)
 	each(g.Renewed && !calm, exposed, k.longHold)
+	each(k.inspected() && k.recorder.history.Header.Checks.Fenced, threads[:1], k.idle)
 	return append(all, k.takeCensus)
 }
 
@@ -302,4 +303,35 @@ func (k *recovery) longHold(c *client) *failure {
 	}
 	k.note(history.ProbeRenewal)
 	return k.release(c)
+}
+
+// longestIdle bounds the time for which the lock is left unused.
+const longestIdle = 400 * 24 * time.Hour
+
+// idle leaves the lock unused until its keys have expired. Its tokens must not start again. All wall clocks skip that
+// time together, which costs nothing.
+func (k *recovery) idle(c *client) *failure {
+	before, f := k.acquire(c, lockStep)
+	if f != nil {
+		return f
+	} else if f = k.release(c); f != nil {
+		return f
+	}
+	span := time.Duration(0)
+	for _, ttl := range k.ttls(c) { // order-free: a maximum
+		span = max(span, min(ttl, longestIdle))
+	}
+	for _, node := range k.world.Nodes() {
+		node.StepClock(span)
+	}
+	k.pass(breath)
+	after, f := k.acquire(c, lockStep)
+	if f != nil {
+		return f
+	}
+	if k.note(history.ProbeToken); after.token <= before.token {
+		f = after.fails(history.ProbeToken, fmt.Sprintf("got token %d and, after the lock had been unused for %s, token %d",
+			before.token, quantity.Length(span.Round(time.Second)), after.token))
+	}
+	return worse(f, k.release(c))
 }

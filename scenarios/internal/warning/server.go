@@ -16,6 +16,12 @@ type Habits struct {
 	Fixed bool
 	// Overlong is for how long a crashed holder kept a rival out, if that was too long to wait for the end.
 	Overlong time.Duration
+	// Prolonged says that this happened only after renewals, extensions or re-entries.
+	Prolonged bool
+	// TryWaited is how long a try of a held lock went on without a refusal, if that was long.
+	TryWaited time.Duration
+	// RepeatsTokens says that what tells a client's holds apart on the server recurs after its restart.
+	RepeatsTokens bool
 	// TTL is the shortest of its keys after an acquire; 0 = none.
 	TTL time.Duration
 	// Poll is the pause between a waiter's attempts under a long lease, if it is long and nothing else wakes the waiter.
@@ -79,7 +85,9 @@ func longLease(r *Recording) string {
 		return ""
 	}
 	text := fmt.Sprintf("the lease is %v, but a crashed holder kept others out for more than %v", h.Lease, h.Overlong)
-	if h.TTL > 0 {
+	if h.Prolonged {
+		text += " after renewals, extensions or re-entries; each should set the lease, not add to it"
+	} else if h.TTL > 0 {
 		text += fmt.Sprintf("; its key has a TTL of %v", h.TTL.Round(h.Lease/10))
 	}
 	return text
@@ -100,6 +108,22 @@ func slowPolling(r *Recording) string {
 	}
 	return fmt.Sprintf("under a long lease a waiter looks only every %v, and nothing wakes it; a free lock stays unused "+
 		"for that long", r.Habits.Poll.Round(time.Second))
+}
+
+func waitingTry(r *Recording) string {
+	if r.Habits.TryWaited == 0 || !r.Inspected {
+		return ""
+	}
+	return fmt.Sprintf("TryLock waited at least %v for the holder instead of reporting that the lock is taken",
+		millis(r.Habits.TryWaited))
+}
+
+func repeatedToken(r *Recording) string {
+	if !r.Habits.RepeatsTokens || !r.Inspected {
+		return ""
+	}
+	return "a restarted client writes the same tokens as its earlier process, so a delayed release of that process can " +
+		"free a new hold"
 }
 
 // unknownDeadline is about holders that cannot time themselves: the lock renews out of their sight, or runs them.

@@ -48,6 +48,8 @@ var detectors = []struct {
 	{scenarios.SlowPolling, slowPolling, false},
 	{scenarios.UnknownDeadline, unknownDeadline, false},
 	{scenarios.UnretryableRelease, unretryableRelease, false},
+	{scenarios.WaitingTry, waitingTry, false},
+	{scenarios.RepeatedToken, repeatedToken, false},
 }
 
 // Find lists the warnings of a run.
