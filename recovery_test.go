@@ -1,11 +1,12 @@
 package picklock
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
-	"maps"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -24,12 +25,15 @@ type basic struct {
 	db          *redis.Client
 	token       string
 	lease, poll time.Duration
+	sent        time.Time // of the latest attempt
 }
 
 func (l *basic) try(ctx context.Context) (bool, error) {
-	l.token = rand.Text()
+	l.token, l.sent = rand.Text(), time.Now()
 	return l.db.SetNX(ctx, l.Key(), l.token, l.lease).Result()
 }
+
+func (l *basic) until() time.Time { return l.sent.Add(l.lease * 95 / 100) }
 
 func (l *basic) wait(try func(context.Context) (bool, error)) func(context.Context) error {
 	return func(ctx context.Context) error {
@@ -49,13 +53,16 @@ func (l *basic) expire(ctx context.Context, token string, after time.Duration) e
 // alteration changes the lock if on is set, and otherwise makes its twin.
 type alteration func(l *basic, m *Mutex, on bool)
 
-// playAltered runs the first seeds of a scenario of the suite, and returns what they violate and warn of.
-func playAltered(t *testing.T, lock Lock, alter alteration, on bool, scenario string, seeds uint64) (found []string) {
+// playerOf returns a function that runs one seed of the suite, and returns what that violates and warns of.
+func playerOf(t *testing.T, lock Lock, alter alteration, on bool) func(string, uint64) (violated, warned []string) {
 	t.Helper()
 	chance.Prepare(t)
-	lock.Lease = time.Second
+	lock.Lease = cmp.Or(lock.Lease, time.Second)
 	lock.New = func(m *Machine) (Mutex, error) {
-		l := &basic{Machine: m, db: m.Redis(), lease: m.Lease(), poll: 50 * time.Millisecond}
+		l := &basic{Machine: m, lease: m.Lease(), poll: 50 * time.Millisecond}
+		if !lock.ZooKeeper {
+			l.db = m.Redis()
+		}
 		mutex := Mutex{Lock: l.wait(l.try), Unlock: func(ctx context.Context) error { return l.expire(ctx, l.token, 0) }}
 		alter(l, &mutex, on)
 		return mutex, nil
@@ -64,9 +71,9 @@ func playAltered(t *testing.T, lock Lock, alter alteration, on bool, scenario st
 	if err != nil {
 		t.Fatal(err)
 	}
-	suite, locks, seen := scenarios.Suite(entry, 1, lock.Lease), (*runner.Locks)(nil).With(entry), map[string]bool{}
-	s := suite[slices.IndexFunc(suite, func(s *scenarios.Scenario) bool { return s.Name == scenario })]
-	for seed := uint64(1); seed <= seeds; seed++ {
+	suite, locks := scenarios.Suite(entry, 1, lock.Lease), (*runner.Locks)(nil).With(entry)
+	return func(scenario string, seed uint64) (violated, warned []string) {
+		s := suite[slices.IndexFunc(suite, func(s *scenarios.Scenario) bool { return s.Name == scenario })]
 		setup := runner.Setup{Scenario: s, Implementation: entry.Name, Locks: locks, Seed: seed, Trace: sim.HashOnly}
 		o, err := runner.Finish(t, setup)
 		if err != nil {
@@ -74,23 +81,40 @@ func playAltered(t *testing.T, lock Lock, alter alteration, on bool, scenario st
 		}
 		for _, v := range checker.Check(o.Timeline.History, checker.RecordedOptions(o.Timeline.History)) {
 			if v.Result == checker.Violated {
-				seen[string(v.Property)] = true
+				violated = append(violated, string(v.Property))
 			}
 		}
 		for name := range o.Warnings {
-			seen[string(name)] = true
+			warned = append(warned, string(name))
 		}
+		if o.Warned != "" {
+			warned = append(warned, string(s.Warning))
+		}
+		return violated, warned
 	}
-	return slices.Sorted(maps.Keys(seen))
 }
 
-var defects = []struct {
+// playAltered runs the first seeds of a scenario, and returns what they violate and warn of.
+func playAltered(t *testing.T, lock Lock, alter alteration, on bool, scenario string, seeds uint64) (found []string) {
+	t.Helper()
+	play := playerOf(t, lock, alter, on)
+	for seed := uint64(1); seed <= seeds; seed++ {
+		violated, warned := play(scenario, seed)
+		found = slices.Concat(found, violated, warned)
+	}
+	slices.Sort(found)
+	return slices.Compact(found)
+}
+
+type defect struct {
 	name, scenario string
 	seeds          uint64
 	lock           Lock
 	want           string
 	alter          alteration
-}{
+}
+
+var defects = []defect{
 	{"script loaded once", "server-away", 4, Lock{}, "recovery", func(l *basic, m *Mutex, on bool) {
 		if sha := l.db.ScriptLoad(context.Background(), expireIfOwned).Val(); on {
 			m.Unlock = func(ctx context.Context) error { return l.db.EvalSha(ctx, sha, []string{l.Key()}, l.token, 0).Err() }
@@ -217,7 +241,7 @@ var defects = []struct {
 }
 
 func TestDefectsAreFoundAndTheirTwinsPass(t *testing.T) {
-	for _, d := range defects {
+	for _, d := range slices.Concat(defects, silenced, plausible) {
 		t.Run(d.name, func(t *testing.T) {
 			if found := playAltered(t, d.lock, d.alter, true, d.scenario, d.seeds); !slices.Contains(found, d.want) {
 				t.Errorf("found %v, want %s", found, d.want)
@@ -230,6 +254,27 @@ func TestDefectsAreFoundAndTheirTwinsPass(t *testing.T) {
 				t.Errorf("the twin has %v", found)
 			}
 		})
+	}
+}
+
+// A fault that the first run of a seed meets must not be lost because the second does not.
+func TestFailedRecoveryStandsIfItDoesNotRecur(t *testing.T) {
+	var failures atomic.Int32
+	tries := func(l *basic, m *Mutex, _ bool) {
+		m.TryLock = func(ctx context.Context) (bool, error) {
+			if failures.Add(-1) >= 0 {
+				return false, nil
+			}
+			return l.try(ctx)
+		}
+	}
+	play := playerOf(t, Lock{}, tries, true)
+	if violated, _ := play("contention", 2); len(violated) > 0 {
+		t.Fatal(violated)
+	}
+	failures.Store(7) // enough for all attempts of one probe, but not twice
+	if violated, _ := play("contention", 2); !slices.Equal(violated, []string{"truthful-refusal"}) {
+		t.Errorf("violated %v", violated)
 	}
 }
 
