@@ -154,7 +154,7 @@ func (l *zkQueue) before(nodes []string, own string) string {
 
 // watch waits until something happens to a node, or to the session, and reports whether it had to.
 func (l *zkQueue) watch(ctx context.Context, node string) bool {
-	there, _, event, err := l.conn.ExistsW(l.dir + "/" + node)
+	there, event, err := l.watchIfThere(l.dir + "/" + node)
 	if err != nil || !there && !l.lacks(watchedNodeExists) {
 		_ = sleep(ctx, shortPause)
 		return false
@@ -170,6 +170,15 @@ func (l *zkQueue) watch(ctx context.Context, node string) bool {
 		}
 		return ctx.Err() == nil
 	}
+}
+
+// watchIfThere sets no watch on a node that is gone. ExistsW would, and that watch would last as long as the session.
+func (l *zkQueue) watchIfThere(path string) (bool, <-chan zk.Event, error) {
+	_, _, event, err := l.conn.GetW(path)
+	if errors.Is(err, zk.ErrNoNode) {
+		return false, nil, nil
+	}
+	return true, event, err
 }
 
 // lookAnyway is for an event that never comes. ZooKeeper loses none, but who waits for ever trusts all that is

@@ -30,6 +30,7 @@ var (
 	only     = flag.String("scenarios", "", "run only these scenarios, with commas")
 	timeout  = flag.Duration("timeout", 10*time.Minute, "the time limit for each mutant")
 	kinds    = flag.Bool("kinds", false, "mutate the read-write locks, semaphores, multi-key and extendable locks")
+	until    = flag.Bool("until", true, "keep the locks' Until; without it the suite dates their holds")
 	jobs     = flag.Int("jobs", runtime.GOMAXPROCS(0), "worker processes")
 )
 

@@ -170,6 +170,13 @@ func TestMutant(t *testing.T) {
 			if lock.Lease == 0 {
 				lock.Lease, _ = time.ParseDuration(os.Getenv("LEASE"))
 			}
+			if create := lock.New; os.Getenv("UNTIL") == "false" {
+				lock.New = func(m *picklock.Machine) (picklock.Mutex, error) {
+					mutex, err := create(m)
+					mutex.Until = nil
+					return mutex, err
+				}
+			}
 			picklock.Test(t, lock)
 		})
 	}

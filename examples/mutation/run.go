@@ -74,7 +74,7 @@ func (b *bench) test(ctx context.Context, m Mutant) (Result, error) {
 			Locks: b.tests.Catalogue,
 			Workers: campaign.Workers{Number: b.jobs, Command: func(ctx context.Context) *exec.Cmd {
 				worker := locktest.Worker(ctx, b.tests.Program, generated, []string{lock.Test})
-				worker.Env = append(worker.Env, "MUTANT="+m.ID)
+				worker.Env = append(worker.Env, "MUTANT="+m.ID, fmt.Sprint("UNTIL=", *until))
 				return worker
 			}},
 		}
