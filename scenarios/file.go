@@ -32,7 +32,7 @@ type key struct {
 }
 
 // keys are in the order in which they are written and read. What one says can rest on those before it.
-var keys = []key{
+var keys = unlessDrawn([]key{
 	scalar("name", func(s *Scenario, text string) error {
 		s.Name = text
 		return checkName(text)
@@ -47,6 +47,8 @@ var keys = []key{
 		return document.Quote(s.About)
 	}),
 	scalar("needs", readNeeds, func(s *Scenario) string { return s.Needs }),
+	choice("cases", func(s *Scenario) *Cases { return &s.Cases }, "", Crossed, Generated),
+	conditionsKey,
 	choice("server", func(s *Scenario) *string { return &s.Server }, RedisMachine, ZooKeeperMachine),
 	number("servers", func(s *Scenario) *int { return &s.Servers }, 1, 1, mostServers).and(func(s *Scenario) error {
 		if s.Servers > 1 && s.Server != RedisMachine {
@@ -74,8 +76,11 @@ var keys = []key{
 			return nil
 		}),
 	choice("random", func(s *Scenario) *Identity { return &s.Random }, OwnIdentity, SharedIdentity),
+	choice("pid", func(s *Scenario) *Identity { return &s.PID }, OwnIdentity, SharedIdentity),
+	choice("hostname", func(s *Scenario) *Identity { return &s.Hostname }, OwnIdentity, SharedIdentity),
 	choice("threads", func(s *Scenario) *Threads { return &s.Threads }, OwnThreads, SameIdentity, SameHandle),
 	number("retries", func(s *Scenario) *int { return &s.Retries }, 0, 0, 100),
+	number("pool", func(s *Scenario) *int { return &s.Pool }, 0, 0, 1000),
 	choice("production", func(s *Scenario) *bool { return &s.Production }, false, true),
 	choice("warning", func(s *Scenario) *Warning { return &s.Warning }, append([]Warning{""}, Warnings()...)...),
 	number("grants", func(s *Scenario) *int { return &s.Grants }, 0, 0, 1_000_000),
@@ -126,7 +131,7 @@ var keys = []key{
 	span("grace", func(s *Scenario) *time.Duration { return &s.Grace },
 		func(s *Scenario) time.Duration { return 2 * s.Lease }),
 	{"implementations", readExpectations, writeExpectations},
-}
+})
 
 func keyNames() []string {
 	names := make([]string, len(keys))

@@ -13,6 +13,8 @@ import (
 type operand struct {
 	read  func(s *Step, words []string) (rest []string, err error)
 	write func(Step) string // "" leaves it out
+	// draw fills it in for a random program; nil leaves it out there.
+	draw func(*Step, *dice)
 }
 
 // howLong is "D".
@@ -25,6 +27,7 @@ var howLong = operand{
 		return nil, err
 	},
 	write: func(s Step) string { return rangeText(s.For) },
+	draw:  func(s *Step, d *dice) { s.For = d.span(false) },
 }
 
 // timeout is "[for D]".
@@ -43,6 +46,17 @@ var timeout = operand{
 		}
 		return "for " + rangeText(s.For)
 	},
+	draw: func(s *Step, d *dice) {
+		switch {
+		case d.Chance(1, 2):
+			return
+		case d.depth > 0: // a re-entry must succeed, so it needs time for its requests
+			s.For = sim.Fixed(d.lease)
+		default:
+			s.For = d.span(false)
+		}
+		s.Timed = s.Verb == Lock
+	},
 }
 
 // levels is "N..M".
@@ -55,6 +69,7 @@ var levels = operand{
 		return words[1:], err
 	},
 	write: func(s Step) string { return fmt.Sprintf("%d..%d", s.Levels[0], s.Levels[1]) },
+	draw:  func(s *Step, d *dice) { s.Levels = [2]int64{1, d.Between(1, 3)} },
 }
 
 // onKeys is "[on KEY...]".
@@ -80,6 +95,7 @@ var onKeys = operand{
 		}
 		return "on " + s.Keys
 	},
+	draw: func(s *Step, d *dice) { s.Keys = d.keys },
 }
 
 var (
@@ -96,6 +112,8 @@ var retries = operand{
 		return untilAnswered.read(s, words)
 	},
 	write: func(s Step) string { return cmp.Or(untilAnswered.write(s), withRetry.write(s)) },
+	// No lock can tell a repeated inner release from the next one.
+	draw: func(s *Step, d *dice) { s.Again = d.depth == 0 && d.Chance(1, 4) },
 }
 
 // phrase is optional words that set a field.

@@ -24,6 +24,11 @@ type Scenario struct {
 	// origin is set where Text was derived from another file.
 	origin *origin
 
+	// Cases, unless it is empty, has each seed draw the workload, the faults and the settings.
+	Cases Cases
+	// Conditions name the circumstances of production that each seed adds to the settings and the faults.
+	Conditions []string
+
 	// Server is the machine that keeps the lock, and so the backend of the implementations that can run: RedisMachine
 	// or ZooKeeperMachine.
 	Server string
@@ -43,6 +48,10 @@ type Scenario struct {
 	// Random says whether the locks of all clients draw the same random bytes, as machines do that were started from one
 	// image and seed: OwnIdentity or SharedIdentity.
 	Random Identity
+	// PID and Hostname say whether all clients have the same, as in containers: OwnIdentity or SharedIdentity.
+	PID, Hostname Identity
+	// Pool is the size of go-redis's connection pool in the instrumented build; 0 = more than a lock needs.
+	Pool int
 	// Threads says what the threads of one machine share.
 	Threads Threads
 	// Retries is how often the client library of Redis sends a command again when no answer came.

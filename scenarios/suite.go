@@ -18,7 +18,7 @@ import (
 var suite embed.FS
 
 // Suite returns the scenarios that a lock with these guarantees must pass, fitted to its backend, its number of servers
-// and its lease. Those with the most seeds, which find the most bugs, come first.
+// and its lease. Those with the most seeds, which find the most bugs, come first, and those that draw their cases last.
 func Suite(lock impl.Entry, servers int, lease time.Duration) []*Scenario {
 	tested := subject{Entry: lock, servers: max(servers, 1), lease: lease}
 	var all []*Scenario
@@ -29,7 +29,9 @@ func Suite(lock impl.Entry, servers int, lease time.Duration) []*Scenario {
 			all = append(all, v)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b *Scenario) int { return cmp.Compare(b.Seeds, a.Seeds) })
+	slices.SortStableFunc(all, func(a, b *Scenario) int {
+		return cmp.Or(cmp.Compare(a.Cases, b.Cases), cmp.Compare(b.Seeds, a.Seeds))
+	})
 	return all
 }
 
@@ -132,7 +134,7 @@ func (l subject) supply(s *Scenario, key string) {
 			s.Lease = max(s.Lease, need.leastLease)
 		}
 	case "grace":
-		s.Grace = recoveryBound(s)
+		s.Grace = s.RecoveryBound()
 	}
 }
 
@@ -150,9 +152,9 @@ const (
 	zooKeeperGrace  = time.Second      // and nine sessions: so long go-zookeeper waits for a lost handshake
 )
 
-// recoveryBound is how long a lock may take to recover once all faults are over: the leases that dead clients have left
+// RecoveryBound is how long a lock may take to recover once all faults are over: the leases that dead clients have left
 // behind, and the longest timeout of the client library.
-func recoveryBound(s *Scenario) time.Duration {
+func (s *Scenario) RecoveryBound() time.Duration {
 	switch {
 	case s.Server == ZooKeeperMachine:
 		return ZooKeeperBound(s.Lease)

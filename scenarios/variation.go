@@ -155,6 +155,9 @@ func (s *Scenario) Vary(implementation string, values ...Variation) (*Scenario, 
 // Apply returns the scenario varied. What its file gives in leases follows a varied lease, and so does a grace that
 // the file omits. An option is set for each lock that the scenario lists.
 func (v Variation) Apply(s *Scenario) (*Scenario, error) {
+	if s.Cases != "" {
+		return nil, fmt.Errorf("%s: each seed of %s draws its own workload; choose another scenario", v, s.Name)
+	}
 	switch v.Quantity {
 	case VaryClients:
 		n, err := strconv.Atoi(v.Value)

@@ -35,6 +35,7 @@ type verb struct {
 	// precondition reports why step i cannot stand there. open are the acquires around it.
 	precondition func(p Program, i int, open []int) error
 	needs        guarantee // without which a lock cannot run it
+	suits        guarantee // without which a random program does not take it
 }
 
 // verbs is the table of workload verbs. Preconditions consult it, so it cannot have an initializer.
@@ -46,10 +47,16 @@ func init() {
 		{name: Lock, operands: []operand{timeout, untilAnswered, onKeys}, depth: 1, precondition: Program.checkAccess},
 		{name: Try, operands: []operand{onKeys}, depth: 1, precondition: Program.checkAccess},
 		{name: Work, operands: []operand{howLong}, lasts: true},
-		{name: Lead, operands: []operand{howLong}, lasts: true},
+		{
+			name: Lead, operands: []operand{howLong}, lasts: true,
+			suits: guarantee{"Renews", func(g impl.Guarantees) bool { return g.Renewed }},
+		},
 		{name: Write},
 		{name: Unlock, operands: []operand{retries}, depth: -1, precondition: Program.checkHeld},
-		{name: Nest, operands: []operand{levels, timeout}},
+		{
+			name: Nest, operands: []operand{levels, timeout},
+			suits: guarantee{"Reentrant", func(g impl.Guarantees) bool { return g.Reentrant }},
+		},
 		{name: Extend, needs: guarantee{"Extends", func(g impl.Guarantees) bool { return g.Extends }}},
 	}
 }

@@ -56,8 +56,11 @@ func contained() *Process {
 	return nil
 }
 
-// PID is the process ID. No two processes of a world have the same.
-func (p *Process) PID() int { return p.incarnation*2000 + p.node.number }
+// PID is the process ID. No two processes of a world have the same, unless their machines' Identity says so.
+func (p *Process) PID() int { return cmp.Or(p.node.identity.PID, p.incarnation*2000+p.node.number) }
+
+// Hostname is the name of the process's machine, unless its Identity gives another.
+func (p *Process) Hostname() string { return cmp.Or(p.node.identity.Hostname, p.node.name) }
 
 // Abort ends the run because the code on the calling goroutine's machine has found a failure. It reports whether the
 // goroutine is on a machine.
@@ -77,7 +80,7 @@ func (p *Process) abort(kind, message string) {
 
 func machineIdentity() (host string, pid int) {
 	if t := currentTask(); t != nil {
-		return t.process.node.name, t.process.PID()
+		return t.process.Hostname(), t.process.PID()
 	}
 	return "", 0
 }

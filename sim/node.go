@@ -27,6 +27,8 @@ type Node struct {
 	clock   bentClock
 	service Service
 
+	identity Identity
+
 	process      *Process   // the current incarnation
 	incarnations []*Process // it and the earlier ones of which goroutines may be left; guarded by World.mutex
 	onRestart    func(*Process)
@@ -55,6 +57,15 @@ type NodeConfig struct {
 	OnRestart func(*Process)
 	// Processor makes a Service take time. Optional.
 	Processor *Processor
+	// Identity is what code on the machine is told of its process. Optional.
+	Identity Identity
+}
+
+// Identity is a process ID and a host name that several machines can have in common, as containers do. What is zero
+// differs from machine to machine.
+type Identity struct {
+	PID      int
+	Hostname string
 }
 
 // NewNode adds a machine to the world. Names are unique. Its first incarnation runs at once.
@@ -64,7 +75,7 @@ func (w *World) NewNode(config NodeConfig) *Node {
 	}
 	n := &Node{
 		world: w, name: config.Name, number: len(w.nodes) + 1, timers: w.newStreamNumber(),
-		service: config.Service, onRestart: config.OnRestart,
+		service: config.Service, onRestart: config.OnRestart, identity: config.Identity,
 		clock: bentClock{stream: streamOf(w.config.Seed, "clock/", config.Name), tick: int64(w.config.Tick)},
 	}
 	if n.processor = config.Processor; n.processor != nil {

@@ -39,6 +39,7 @@ const (
 	FaultExpireSession FaultKind = "expire session"
 	FaultRemove        FaultKind = "remove"
 	FaultEvict         FaultKind = "evict"
+	FaultRestart       FaultKind = "restart"
 	FaultFailOver      FaultKind = "fail over"
 )
 

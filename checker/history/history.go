@@ -39,6 +39,8 @@ type Header struct {
 	Checks *Checks `json:"checks,omitzero"`
 	// Parameters are the values that were drawn for the run, in the order of drawing.
 	Parameters []Parameter `json:"parameters,omitempty"`
+	// Conditions are those that the run was under. A shrunk run keeps the ones that its violation needs.
+	Conditions []string `json:"conditions,omitempty"`
 	// Plan holds the faults of the run as text, one each.
 	Plan []string `json:"plan,omitempty"`
 }

@@ -42,7 +42,11 @@ func newCase(setup Setup) (*testCase, error) {
 		setup.Strategy = strategy.Mixed
 	}
 	setup.Strategy = strategy.ForSeed(setup.Strategy, setup.Seed)
-	c := &testCase{setup: setup, scenario: setup.Scenario, entry: entry, policy: policyFor(&entry)}
+	concrete, added, err := plan.Concrete(setup.Scenario, entry.Guarantees, setup.Seed)
+	if err != nil {
+		return nil, err
+	}
+	c := &testCase{setup: setup, scenario: concrete, entry: entry, policy: policyFor(&entry)}
 	c.setup.Transport = cmp.Or(c.policy.transport, setup.Transport)
 	if setup.WorkloadOnly {
 		c.policy.learn, c.policy.afterwards = learnNothing, endThere
@@ -63,7 +67,8 @@ func newCase(setup Setup) (*testCase, error) {
 		return c, faults.Validate(setup.Plan, c.scenario.Machines())
 	}
 	c.drawn = plan.Draw(c.scenario, c.expectation, setup.Seed, setup.Strategy)
-	c.setup.Plan = slices.Concat(setup.Plan, c.drawn.Faults)
+	c.setup.Plan = slices.Concat(setup.Plan, c.drawn.Faults, added)
+	c.drawn.Targeted += len(added)
 	return c, nil
 }
 
@@ -88,6 +93,7 @@ func (c *testCase) fits() error {
 
 // rehearse completes the case with what only running the lock can show.
 func (c *testCase) rehearse(t *testing.T) (err error) {
+	c.keepFixedLease()
 	if c.entry.Guarantees.Cluster {
 		if c.lockSlot, err = c.findLockSlot(t); err != nil {
 			return err

@@ -7,6 +7,7 @@ import (
 	goredis "github.com/redis/go-redis/v9"
 
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/sim"
 )
 
 type scenarioKey struct{}
@@ -28,6 +29,9 @@ func applyScenario(machine context.Context, o *goredis.Options) *goredis.Options
 	if s.Production { // zero selects the default of the user's version of go-redis
 		o.Protocol, o.MaxRetries, o.DialerRetries, o.ReadTimeout, o.WriteTimeout, o.DialTimeout = 0, 0, 0, 0, 0, 0
 		o.MinRetryBackoff, o.MaxRetryBackoff = retryBackoff, retryBackoff
+	}
+	if s.Pool > 0 && sim.Instrumented() { // see poolSize
+		o.PoolSize = s.Pool
 	}
 	if s.Retries > 0 {
 		o.MaxRetries = s.Retries

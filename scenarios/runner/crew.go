@@ -18,11 +18,14 @@ type crew struct {
 
 // addClient adds the i-th client machine.
 func (r *run) addClient(i int) *sim.Node {
-	return r.world.NewNode(sim.NodeConfig{Name: scenarios.Client(i), OnRestart: func(p *sim.Process) {
-		for _, c := range r.boot(p.Node(), i) {
-			p.Go("program", c.main)
-		}
-	}})
+	return r.world.NewNode(sim.NodeConfig{
+		Name: scenarios.Client(i), Identity: container(r.scenario),
+		OnRestart: func(p *sim.Process) {
+			for _, c := range r.boot(p.Node(), i) {
+				p.Go("program", c.main)
+			}
+		},
+	})
 }
 
 // boot makes the threads of a client machine's new incarnation.

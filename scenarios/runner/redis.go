@@ -270,7 +270,7 @@ func (s directSubscription) Receive() (string, error) {
 }
 
 // poolSize is more connections than a client ever has: where it has to wait for one, go-redis takes a timer from a pool
-// that all runs of the process share.
+// that all runs of a process share, unless the build is instrumented.
 const poolSize = 1000
 
 // clientTimeout is how long clients of Redis wait for an answer, unless a lock from elsewhere sets another time-out.

@@ -13,7 +13,8 @@
 //
 // An event is "MACHINE MONOTONIC WALL" and one of these:
 //
-//	boot 0 SEED NAME PID TRACED   start a machine; TRACED 1 asks for output and source lines
+//	boot 0 SEED NAME PID TRACED HOSTNAME
+//	                              start a machine; TRACED 1 asks for output and source lines
 //	end 0                         discard it
 //	describe 0                    load the file and list its locks
 //	tick 0                        its earliest timer is due

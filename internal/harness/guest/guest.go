@@ -92,7 +92,8 @@ func (g *Guest) Close() time.Duration { return g.process.close() }
 func (g *Guest) describe(language string) error {
 	at := stamp{wall: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro()}
 	var actions []action
-	for _, e := range []event{newEvent("boot", 0, "0", "c0", "1", "0"), newEvent("describe", 0), newEvent("end", 0)} {
+	boot := newEvent("boot", 0, "0", "c0", "1", "0", "c0")
+	for _, e := range []event{boot, newEvent("describe", 0), newEvent("end", 0)} {
 		more, err := g.process.step(at, e)
 		if err != nil {
 			return err

@@ -77,7 +77,8 @@ func (m *machine) boot() bool {
 	if m.process.Traced() {
 		traced = "1"
 	}
-	return m.stepLocked(newEvent("boot", 0, decimal(seed), m.on.Name(), strconv.Itoa(m.process.PID()), traced)) != nil
+	pid := strconv.Itoa(m.process.PID())
+	return m.stepLocked(newEvent("boot", 0, decimal(seed), m.on.Name(), pid, traced, m.process.Hostname())) != nil
 }
 
 // tick delivers the machine's only timer: the guest has its own queue and names the earliest entry.

@@ -42,7 +42,7 @@ func Of(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice) repor
 		Trace: outcome.Trace.WriteJSONL, Replay: replay.String(), Hash: outcome.Hash,
 	}
 	if setup.Scenario.Source != "" {
-		run.Scenario = setup.Scenario.Text
+		run.Scenario = setup.Concrete().Text
 	}
 	if lines := outputLines(outcome.Output); len(lines) > 0 {
 		run.Output = strings.Join(lines, "\n") + "\n"

@@ -62,10 +62,7 @@ func (t targets) draw(seed uint64, stream faults.Stream) faults.Plan {
 		cell = (cell + pass) % cells // strategies rotate by seed too, and each cell must meet them all
 	}
 	role := t.roles[int(cell)%len(t.roles)]
-	plan := d.inject(rows[int(cell)/len(t.roles)], d.triggers(role))
-	if role == faults.CleanUp {
-		plan = append(plan, d.inject(pick(stream, provocations), faults.When{request(faults.Acquire, faults.Winning, 1)})...)
-	}
+	plan := d.cell(rows[int(cell)/len(t.roles)], role)
 	if pass > 0 && d.even() {
 		second := pick(stream, []faults.Call{role, faults.Acquire, faults.OuterRelease})
 		plan = append(plan, d.inject(pick(stream, rows), d.triggers(second))...)
@@ -77,6 +74,16 @@ type drawing struct {
 	targets
 
 	stream faults.Stream
+}
+
+// cell draws the fault of a row for a request of a role, and what it takes for a cleanup to be sent.
+func (d drawing) cell(r row, role faults.Call) faults.Plan {
+	plan := d.inject(r, d.triggers(role))
+	if role == faults.CleanUp {
+		winning := faults.When{request(faults.Acquire, faults.Winning, 1)}
+		plan = append(plan, d.inject(pick(d.stream, provocations), winning)...)
+	}
+	return plan
 }
 
 func (d drawing) even() bool { return d.stream.Between(0, 1) == 0 }

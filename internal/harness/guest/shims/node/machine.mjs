@@ -56,9 +56,10 @@ export class Machine {
   /** @type {Record<string, unknown>} What it added to globalThis, while another machine runs. */
   globals = {};
 
-  constructor(seed = '', name = '', pid = '0', traced = '0') {
+  constructor(seed = '', name = '', pid = '0', traced = '0', hostname = '') {
     this.entropy = new Entropy(seed);
     this.name = name;
+    this.hostname = hostname;
     this.pid = Number(pid);
     this.traced = traced === '1';
   }

@@ -47,7 +47,7 @@ export function install() {
   Object.defineProperty(process, 'pid', { get: () => machine.pid });
   patch(process, { ppid: 1, exit, stdout: output, stderr: output });
   patch(os, {
-    hostname: () => machine.name,
+    hostname: () => machine.hostname,
     availableParallelism: () => PROCESSORS,
     cpus: () => Array.from({ length: PROCESSORS }, processor),
   });

@@ -26,8 +26,8 @@ def _next_event() -> None:
     if verb == "boot":
         if not _machines:
             _collect()
-        seed, name, pid, traced = fields
-        _machines[key] = scheduler.Machine(int(seed), name, int(pid), traced == "1")
+        seed, name, pid, traced, hostname = fields
+        _machines[key] = scheduler.Machine(int(seed), name, int(pid), traced == "1", hostname)
     machine, number = _machines[key], int(subject)
     if machine is not scheduler.machine:
         modules.switch(scheduler.machine, machine)

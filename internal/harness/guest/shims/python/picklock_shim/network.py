@@ -239,9 +239,9 @@ def _select(
 
 def _resolve(name: str) -> str:
     """The machine's own name has an IP address, which locks use as an identity. A server's address is its name."""
-    if name != scheduler.machine.name:
+    if name not in (scheduler.machine.name, scheduler.machine.hostname):
         return name
-    high, low = divmod(int(name[1:]), 256)
+    high, low = divmod(int(scheduler.machine.name[1:]), 256)
     return f"10.1.{high}.{low}"
 
 
@@ -255,7 +255,8 @@ def _tls(*_: object, **__: object) -> None:
 
 def install() -> None:
     patch(socket, socket=Socket, socketpair=_socketpair, getaddrinfo=_getaddrinfo, gethostbyname=_resolve)
-    patch(socket, gethostname=lambda: scheduler.machine.name, getfqdn=lambda name="": name or scheduler.machine.name)
+    patch(socket, gethostname=lambda: scheduler.machine.hostname)
+    patch(socket, getfqdn=lambda name="": name or scheduler.machine.hostname)
     patch(ssl.SSLContext, wrap_socket=_tls, wrap_bio=_tls)
     patch(select, select=_select)
     patch(selectors.SelectSelector, _select=staticmethod(_select))

@@ -65,7 +65,7 @@ def install() -> None:
         cpu_count=lambda: _PROCESSORS,
         process_cpu_count=lambda: _PROCESSORS,
         sched_getaffinity=lambda _: set(range(_PROCESSORS)),
-        uname=lambda: os.uname_result((system[0], scheduler.machine.name, *system[2:])),
+        uname=lambda: os.uname_result((system[0], scheduler.machine.hostname, *system[2:])),
         _exit=lambda code: stacks.stop("abort 0 exit", f"os._exit({code})"),
     )
     patch(platform, uname=lambda: platform.uname_result(*os.uname()))

@@ -41,8 +41,8 @@ class Killed(SystemExit):
 class Machine:
     """One process on a client machine. Times are in microseconds."""
 
-    def __init__(self, seed: int, name: str, pid: int, traced: bool) -> None:
-        self.seed, self.name, self.pid, self.traced = seed, name, pid, traced
+    def __init__(self, seed: int, name: str, pid: int, traced: bool, hostname: str) -> None:
+        self.seed, self.name, self.pid, self.traced, self.hostname = seed, name, pid, traced, hostname
         self.entropy = random.Random(seed)
         self.random = random.Random(seed + 1)  # apart, so that random.seed leaves os.urandom alone
         self.monotonic = self.wall = self.ticked = 0
@@ -124,7 +124,7 @@ class _Carrier:
             host.exit_now(70)
 
 
-machine = Machine(0, "", 0, False)
+machine = Machine(0, "", 0, False, "")
 running: Task | None = None
 next_event: Callable[[], object] = object  # both are set by events.serve
 before_blocking: Callable[[], object] = object

@@ -40,7 +40,8 @@ public final class Main {
         String[] fields = Arrays.copyOfRange(event, 5, event.length);
         if (verb.equals("boot")) {
             long seed = Long.parseLong(fields[0]);
-            NODES.put(event[0], new Node(seed, fields[1], Long.parseLong(fields[2]), fields[3].equals("1")));
+            long pid = Long.parseLong(fields[2]);
+            NODES.put(event[0], new Node(seed, fields[1], pid, fields[3].equals("1"), fields[4]));
         }
         Node node = verb.equals("end") ? NODES.remove(event[0]) : NODES.get(event[0]);
         Scheduler.node = node;

@@ -31,12 +31,16 @@ public final class Network {
 
     @Hook(ADDRESS)
     public static InetAddress getLocalHost() throws UnknownHostException {
-        return getAllByName(Stacks.initializesSharedClass() ? null : Scheduler.node.name)[0];
+        if (Stacks.initializesSharedClass()) {
+            return getAllByName(null)[0];
+        }
+        return InetAddress.getByAddress(Scheduler.node.hostname, getAllByName(Scheduler.node.name)[0].getAddress());
     }
 
     @Hook(value = ADDRESS, receiver = true)
     public static String getCanonicalHostName(InetAddress address) {
-        return nameOf(address.getHostAddress());
+        String name = nameOf(address.getHostAddress());
+        return !Stacks.initializesSharedClass() && name.equals(Scheduler.node.name) ? Scheduler.node.hostname : name;
     }
 
     @Hook(value = "java/nio/channels/Selector", name = "open")

@@ -13,6 +13,7 @@ import javax.management.MBeanServer;
 final class Node {
     final Random entropy;
     final String name;
+    final String hostname;
     final long pid;
     final boolean traced;
     final ClassLoader loader = new NodeLoader();
@@ -31,9 +32,10 @@ final class Node {
     /** Where the lock's own code blocked last. */
     String site = "";
 
-    Node(long seed, String name, long pid, boolean traced) {
+    Node(long seed, String name, long pid, boolean traced, String hostname) {
         this.entropy = new Random(seed);
         this.name = name;
+        this.hostname = hostname;
         this.pid = pid;
         this.traced = traced;
     }

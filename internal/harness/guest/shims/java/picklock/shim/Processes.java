@@ -39,7 +39,7 @@ public final class Processes {
 
     @Hook(value = "sun/management/VMManagementImpl", receiver = true)
     public static String getVmId(Object management) {
-        return Scheduler.node.pid + "@" + Scheduler.node.name;
+        return Scheduler.node.pid + "@" + Scheduler.node.hostname;
     }
 
     @Hook(value = RUNTIME, receiver = true)

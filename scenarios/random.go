@@ -1,0 +1,105 @@
+package scenarios
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// RandomPrograms draws the programs of some threads from all the steps that a lock with these guarantees can take.
+func RandomPrograms(stream *sim.Stream, threads int, g impl.Guarantees, lease time.Duration) []Program {
+	d := &dice{Stream: stream, lock: g, lease: lease}
+	// Each case leaves some verbs out, so that the others come up often.
+	for _, v := range verbs {
+		if !v.needs.lackedBy(g) && !v.suits.lackedBy(g) && (v.name == Lock || v.depth < 0 || d.Chance(3, 4)) {
+			d.verbs = append(d.verbs, v)
+		}
+	}
+	keyed, readers := g.Keys > 0 && d.Chance(3, 4), g.ReadWrite && d.Chance(3, 4)
+	programs := make([]Program, threads)
+	for i := range programs {
+		if d.readers = readers; keyed {
+			d.keys = d.someKeys()
+		}
+		programs[i] = d.program()
+	}
+	return programs
+}
+
+// dice draws the steps of one case.
+type dice struct {
+	*sim.Stream
+
+	lock    impl.Guarantees
+	lease   time.Duration
+	verbs   []verb
+	readers bool
+	keys    string // of the present thread
+	depth   int    // of the present step
+}
+
+func (d *dice) program() Program {
+	for {
+		p := Program{Rounds: int(d.Between(0, 2))}
+		for range d.Between(1, 3) {
+			p.Steps = append(p.Steps, Step{Verb: Wait, For: d.span(p.Rounds == 0)})
+			p.Steps = append(p.Steps, d.section(d.readers && d.Chance(1, 2))...)
+		}
+		if p.Link() == nil { // otherwise a step's precondition is not met
+			return p
+		}
+	}
+}
+
+// section is an acquire, some steps and a release.
+func (d *dice) section(read bool) []Step {
+	steps := []Step{d.step(1)}
+	steps[0].Read = read
+	d.depth++
+	for range d.Between(0, 4) {
+		if d.lock.Reentrant && d.depth < 3 && d.Chance(1, 6) {
+			steps = append(steps, d.section(read)...)
+		} else if slices.ContainsFunc(d.verbs, func(v verb) bool { return v.depth == 0 }) {
+			steps = append(steps, d.step(0))
+		}
+	}
+	d.depth--
+	return append(steps, d.step(-1))
+}
+
+// step draws one of the verbs that change the depth by so much, and its operands.
+func (d *dice) step(depth int) Step {
+	some := slices.DeleteFunc(slices.Clone(d.verbs), func(v verb) bool { return v.depth != depth })
+	v := some[d.Between(0, int64(len(some)-1))]
+	step := Step{Verb: v.name}
+	for _, o := range v.operands {
+		if o.draw != nil {
+			o.draw(&step, d)
+		}
+	}
+	return step
+}
+
+// span is a range of any magnitude up to a lease and a half, or one around a point at which leases are renewed or end.
+// A pause is long enough to keep an endless program from running thousands of rounds.
+func (d *dice) span(pause bool) sim.Range {
+	thousandths := [][2]time.Duration{{1, 10}, {10, 60}, {60, 300}, {300, 1500}, {320, 345}, {485, 515}, {970, 1030}}
+	if pause {
+		thousandths = thousandths[2:]
+	}
+	r := thousandths[d.Between(0, int64(len(thousandths)-1))]
+	return sim.Range{Min: d.lease * r[0] / 1000, Max: d.lease * r[1] / 1000}
+}
+
+// someKeys draws different keys in any order. One is a prefix of another.
+func (d *dice) someKeys() string {
+	left, keys := []string{"a", "ab", "b"}, []string(nil)
+	for range d.Between(1, int64(min(d.lock.Keys, len(left)))) {
+		i := int(d.Between(0, int64(len(left)-1)))
+		keys, left = append(keys, left[i]), slices.Delete(left, i, i+1)
+	}
+	return strings.Join(keys, " ")
+}
