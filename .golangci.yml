@@ -37,7 +37,7 @@ linters:
             - github.com/redis/go-redis/v9
         # Judges any history, also one that was recorded elsewhere.
         checker:
-          files: ["${config-path}/checker/**", "!$test"]
+          files: ["${config-path}/checker/**", "${config-path}/internal/cause/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd
@@ -94,7 +94,7 @@ linters:
             - gonum.org/v1/plot
         # The helpers of internal are below every other package, and internal/harness is above all but the entry points.
         helpers:
-          files: ["${config-path}/internal/**", "!${config-path}/internal/{harness,lint,sample}/**", "!$test"]
+          files: ["${config-path}/internal/**", "!${config-path}/internal/{cause,harness,lint,sample}/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd

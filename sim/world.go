@@ -71,6 +71,8 @@ type World struct {
 	output   []Output
 	sleeping bool
 	progress *atomic.Int64
+
+	onReply func(*Message)
 }
 
 // Numbers of event streams that no machine or link has. They come first in their instant, in this order.

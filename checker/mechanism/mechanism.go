@@ -64,28 +64,33 @@ func Find(tl *checker.Timeline, verdicts []checker.Verdict) []Finding {
 			if locks == nil {
 				locks = index(tl)
 			}
-			f := explain(locks, v.Property, violation)
-			if f == nil || seen[f.Mechanism.Name] {
-				continue
+			for _, f := range explain(tl, locks[violation.Key], v.Property, violation) {
+				if f != nil && !seen[f.Mechanism.Name] {
+					seen[f.Mechanism.Name] = true
+					f.Property, f.Violation = v.Property, violation
+					found = append(found, *f)
+				}
 			}
-			seen[f.Mechanism.Name] = true
-			f.Property, f.Violation = v.Property, violation
-			found = append(found, *f)
 		}
 	}
 	return found
 }
 
-// explain returns nil for what no mechanism explains.
-func explain(locks map[string]*lock, property checker.Property, v checker.Violation) *Finding {
-	l := locks[v.Key]
+func explain(tl *checker.Timeline, l *lock, property checker.Property, v checker.Violation) []*Finding {
 	switch {
 	case l == nil:
 		return nil
-	case property == checker.MutualExclusion && l.isOpaque():
-		return l.letIn(v)
-	case v.Kind == checker.KindStuck && l.isOpaque():
-		return l.blocked(v)
+	case !l.isOpaque():
+		return []*Finding{l.decoded(property, v)}
+	case property == checker.MutualExclusion, v.Kind == checker.KindStuck:
+		return l.inferred(tl, v)
+	}
+	return nil
+}
+
+// decoded explains a violation by the lock's records. It returns nil for what no mechanism explains.
+func (l *lock) decoded(property checker.Property, v checker.Violation) *Finding {
+	switch {
 	case v.Kind == checker.KindErrors && l.isQueue():
 		return l.uselessHandle(v)
 	case property == checker.MutualExclusion && l.isQueue():

@@ -3,6 +3,7 @@ package mechanism
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -262,4 +263,26 @@ func finding(m Mechanism, events []*history.Event, format string, args ...any) *
 	slices.Sort(f.Events)
 	f.Events = slices.Compact(f.Events)
 	return f
+}
+
+func neverTaken(c *call) *Finding {
+	return finding(NeverTaken, []*history.Event{c.begin, c.end},
+		"%s's acquire returned success although none of its requests had changed data", c.name)
+}
+
+// command names the command of a request as a reader knows it.
+func command(r *history.Event) string {
+	if strings.HasPrefix(r.Command, "EVAL") || strings.HasPrefix(r.Command, "FCALL") {
+		return "script"
+	}
+	return r.Command
+}
+
+// sentBefore says how long a request was on its way, if something held it up.
+func sentBefore(r *history.Event) string {
+	const onTime = 10 * time.Millisecond
+	if r.Wait <= onTime {
+		return ""
+	}
+	return fmt.Sprintf(", sent %s before,", rounded(r.Wait))
 }

@@ -299,7 +299,7 @@ func (l *lock) listedAfter(c *call, made *history.Event) bool {
 // uselessHandle explains a client that is told of an error each time it asks although nothing is wrong: an unlock of it
 // failed before, and nothing was sent to the server since.
 func (l *lock) uselessHandle(v checker.Violation) *Finding {
-	if len(v.Processes) == 0 || l.isOpaque() { // of such a lock only the requests that changed something are known
+	if len(v.Processes) == 0 {
 		return nil
 	}
 	var failed *call

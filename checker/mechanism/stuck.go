@@ -21,7 +21,7 @@ func (l *lock) stuck(v checker.Violation) *Finding {
 	}
 	if last.Record == nil {
 		if c := l.byEvent(last); c != nil && c.releases() {
-			return l.unfreed(last, last, false)
+			return l.unfreed(last, false)
 		}
 		return nil
 	}
@@ -62,7 +62,7 @@ func (l *lock) stuck(v checker.Violation) *Finding {
 		last = made
 	}
 	end, ends := due(last)
-	return l.unfreed(last, last, ends && v.To-end > end-v.From)
+	return l.unfreed(last, ends && v.To-end > end-v.From)
 }
 
 // inTheWay is the fact by which the record came to be that stood in the way: the one that the violation names, or else
@@ -105,4 +105,35 @@ func (l *lock) releaseWithoutTime(record *history.Event) bool {
 // remains explains a record that is still there long after it was over.
 func (l *lock) remains(v checker.Violation) *Finding {
 	return finding(DeadRecordStays, l.named(v), "%s", v.Text)
+}
+
+// unfreed says what the last request did that changed a lock which nobody holds and nobody gets. Over says that its
+// lease has ended and changed nothing.
+func (l *lock) unfreed(last *history.Event, over bool) *Finding {
+	c, events := l.byEvent(last), []*history.Event{last}
+	who, how := c.name, command(last)
+	switch {
+	case last.F == history.RecordGone:
+		return finding(NotWoken, events, "%s freed the lock, but no waiter acquired it", who)
+	case over:
+		return finding(NotWoken, events, "the lease from the %s of %s expired, but no waiter acquired the lock", how, who)
+	case c.releases():
+		return finding(LeftLocked, events, "the %s of a release by %s changed the key but did not delete it", how, who)
+	case renewedBy(c, last):
+		return finding(LeftLocked, events, "the %s of a renewal by %s kept the key, which was not released", how, who)
+	case c.end == nil:
+		return finding(LeftLocked, events, "the %s of %s wrote the key, but its acquire never returned", how, who)
+	case c.outcome() != history.OK:
+		return finding(LeftLocked, events, "the %s of %s wrote the key, but its acquire failed", how, who)
+	}
+	return finding(LeftLocked, events, "the %s of %s wrote the key, and no release deleted it", how, who)
+}
+
+// renewedBy reports whether a request did no more than extend a record, or came after its acquire had returned to renew
+// what that had won.
+func renewedBy(c *call, r *history.Event) bool {
+	if old := r.Previous; old != nil && names(r, old.Owner) && r.Record.Count == old.Count && !old.Lapsed() {
+		return true
+	}
+	return c.acquires() && c.outcome() == history.OK && r.Index > c.end.Index && r.Command != "DEL"
 }

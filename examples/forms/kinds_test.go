@@ -19,11 +19,11 @@ func TestKinds(t *testing.T) {
 }
 
 var kindCauses = map[string]string{
-	"redisson-2144":       `cause: job expired .* c.'s RLock \(kinds.go:\d+\) had shortened its TTL`,
-	"redis-semaphore-155": `cause: c1\S* Lock \(kinds.go:\d+\) added no member to job`,
-	"medusa-16285":        `cause: c.'s Lock\(. .\) \S+ had \S+ and waited for \S+ while c.'s Lock`,
-	"partial-acquire":     `cause: job-a still existed .* and that call failed`,
-	"redsync-61":          `cause: c.'s Extend \(kinds.go:\d+\) returned success`,
+	"redisson-2144":       `cause: another client shortens .* c.'s RLock \(kinds.go:\d+\) gave job a TTL`,
+	"redis-semaphore-155": `cause: .* c1\S* Lock \(kinds.go:\d+\) added no member to job`,
+	"medusa-16285":        `cause: .* c.'s Lock\(. .\) \S+ had \S+ and waited for \S+ while c.'s Lock`,
+	"partial-acquire":     `cause: an acquire that fails or gives up .* job-a .* stayed`,
+	"redsync-61":          `cause: .* c.'s Extend \(kinds.go:\d+\) returned success`,
 }
 
 // TestKindBugs expects each bug in the scenario that is written for it, with its own symptom. Those named after a

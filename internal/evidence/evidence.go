@@ -22,17 +22,22 @@ type Log struct {
 	Blocked map[int64][]Frame `json:",omitempty"`
 	// Background has the goroutines of a holder's lock at each time that another client acquired.
 	Background []Goroutine `json:",omitempty"`
+	// Spawned says that an acquire of a renewing lock left a goroutine running.
+	Spawned bool `json:",omitempty"`
+	// WritesOnly says that the log was reconstructed from a history, which has neither reads nor replies.
+	WritesOnly bool `json:",omitempty"`
 	// Methods says where the lock's Lock, Unlock and so on are defined.
 	Methods map[string]Frame `json:",omitempty"`
 	// Absent names the optional methods that the lock does not have.
 	Absent map[string]bool `json:",omitempty"`
 }
 
-// Goroutine is where a goroutine that a lock had started was waiting.
+// Goroutine is where a goroutine that a lock had started was waiting. Without a Stack it says that there was none.
 type Goroutine struct {
 	Time    time.Duration
 	Machine string
 	Stack   []Frame
+	Call    int64 `json:",omitempty"` // that started it, as in Entry
 }
 
 // Kind says what an Entry is.
@@ -59,6 +64,8 @@ type Entry struct {
 	Call       int64 `json:",omitempty"`
 	Direct     bool  `json:",omitempty"` // the goroutine of the call itself sent it
 	Sent, Time time.Duration
+	// Arrived is when the reply, or what was pushed, reached the client's connection; 0 = never.
+	Arrived time.Duration `json:",omitempty"`
 	// SentAfter and After are the lengths of the history at Sent and just before Time. The entry itself added the events
 	// after After, up to and including Through.
 	SentAfter, After, Through int64
@@ -97,4 +104,6 @@ type Value struct {
 	Deadline  int64         `json:",omitempty"`
 	TTL       time.Duration `json:",omitempty"`
 	Ephemeral bool          `json:",omitempty"`
+	// Collection says that Data lists members in braces or brackets.
+	Collection bool `json:",omitempty"`
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
@@ -53,7 +54,7 @@ func (d *dataLog) short(text string) string {
 
 // value renders an argument, a reply or stored data.
 func (d *dataLog) value(text string) string {
-	if r, decoded := d.Records[text]; decoded && len(d.t.c.Owners[r.Owner]) > 0 {
+	if r, decoded := d.Log.Records[text]; decoded && len(d.t.c.Owners[r.Owner]) > 0 {
 		var machines []string // several may share an identity
 		for _, process := range d.t.c.Owners[r.Owner] {
 			machines = append(machines, d.t.c.Name(process))
@@ -77,35 +78,25 @@ func (d *dataLog) timestamp(digits string) string {
 	return digits
 }
 
-// verb is the name of a command. A script is the same whether it is cached or not.
-func verb(args []string) string {
-	if len(args) == 0 {
-		return ""
-	}
-	return strings.Replace(strings.ToUpper(args[0]), "EVALSHA", "EVAL", 1)
-}
-
 // command renders a request. Of a script it leaves out the text or digest, and the number of keys.
 func (d *dataLog) command(args []string) string {
 	words := []string{strings.ToUpper(args[0])}
-	if slices.ContainsFunc(args, isQueueNode) && d.isZooKeeper() {
+	if slices.ContainsFunc(args, isQueueNode) && d.OnZooKeeper() {
 		words[0] = args[0]
 	}
 	rest := args[1:]
-	if strings.HasPrefix(verb(args), "EVAL") && len(rest) >= 2 {
+	if strings.HasPrefix(cause.Verb(args), "EVAL") && len(rest) >= 2 {
 		words, rest = append(words, ".."), rest[2:]
 	}
 	for _, arg := range rest {
 		word := d.value(arg)
-		if _, decoded := d.Records[arg]; !decoded && (word == "" || strings.ContainsAny(word, " \n\t")) {
+		if _, decoded := d.Log.Records[arg]; !decoded && (word == "" || strings.ContainsAny(word, " \n\t")) {
 			word = strconv.Quote(word)
 		}
 		words = append(words, word)
 	}
 	return strings.Join(atMost(words, 16), " ")
 }
-
-func (d *dataLog) isZooKeeper() bool { return len(d.slots) == 0 || d.slots[0].store == "" }
 
 func clip(text string, length int) string {
 	if len(text) <= length {

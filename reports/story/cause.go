@@ -1,337 +1,345 @@
 package story
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
+	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
-// cause is a change of the servers' data that explains a violation. The zero value says that none was found.
-type cause struct {
-	text     string
-	source   Source
-	entries  []*entry              // that the text refers to
-	patterns []mechanism.Mechanism // that it confirms
+// wording puts a cause into words. It states what the run has recorded, and infers nothing.
+type wording struct {
+	*dataLog
+
+	c cause.Cause
 }
 
-func (d *dataLog) cause() cause {
-	switch v := d.t.violation; {
-	case v.Kind == checker.KindKeyOrder:
-		return d.deadlock()
-	case v.Kind == checker.KindBlocked:
-		return d.abandoned()
-	case v.Kind == checker.KindLostExtended:
-		return d.extendedAt(v.To, "after another client had acquired the lock")
-	case d.t.overlaps() && !d.exclusive:
-		return d.sharedCause()
-	case d.t.overlaps() && len(v.Processes) == 2:
-		return d.overlapCause(d.grantOf(v.Processes[0]), d.grantOf(v.Processes[1]))
-	case v.Kind == checker.KindStuck || v.Kind == checker.KindPending:
-		return d.stuckCause()
+// word is the defect of a cause, and then what shows it; "" if there is no cause, or the headline says it all.
+func (d *dataLog) word(c cause.Cause) string {
+	if c.Kind == nil || cause.Abort(d.t.c.Timeline) != nil {
+		return ""
 	}
-	return cause{}
+	w := wording{d, c}
+	facts := map[string]func() string{
+		"deleted": w.changed, "overwritten": w.changed, "identity": w.identity, "expired": w.expired,
+		"unrenewed": w.unrenewed, "lost": w.lost, "unchecked": w.unchecked, "leaked": w.leaked, "asleep": w.asleep,
+		"retrying": w.retrying, "deadlock": w.deadlock, "handle": w.handle, "needless": w.needless, "counted": w.counted,
+	}[c.Kind.Family()]()
+	return c.Kind.About + ": " + facts
 }
 
-// blame makes a cause that points at the line of a request.
-func (d *dataLog) blame(e *entry, text string, patterns ...mechanism.Mechanism) cause {
-	if e == nil {
-		return cause{text: text, patterns: patterns}
-	}
-	return cause{text, d.source(e), []*entry{e}, patterns}
-}
-
-// grant is a successful acquire, and what it left on the servers.
-type grant struct {
-	name          string
-	process, call int
-	writes        []*version // in the order in which they were made
-	changed       bool       // somebody's request changed data during the call
-	last, latest  *entry     // its last request before it returned, and before the violation
-}
-
-// grantOf finds the acquire by which a process held at the violation; nil if there is none.
-func (d *dataLog) grantOf(process int) *grant {
-	g := &grant{name: d.t.c.Name(process), process: process, call: none}
-	for _, hold := range d.t.c.Holds {
-		if at, known := d.t.c.Position(hold.Acquire); known && hold.Process == process && hold.Start <= d.t.violation.From {
-			g.call = d.t.c.CallAt[at]
+// say is fmt.Sprintf with words for requests, calls, keys and times.
+func (w wording) say(format string, args ...any) string {
+	for i, arg := range args {
+		switch arg := arg.(type) {
+		case time.Duration:
+			args[i] = quantity.Seconds(arg)
+		case *cause.Entry:
+			args[i] = w.sender(arg)
+		case *cause.Version:
+			args[i] = w.place(arg.Slot)
+		case *history.Event:
+			args[i] = w.t.c.Name(arg.Process) + "'s " + w.t.method(w.Invocation(w.Op(arg)))
 		}
 	}
-	if d.result(g.call) == nil {
-		return nil
-	}
-	g.call = d.reacquired(g.call, process)
-	begin, end := d.invocation(g.call), d.result(g.call)
-	for _, e := range d.entries {
-		during := e.isRequest() && begin.Index <= e.After && e.After < end.Index
-		g.changed = g.changed || during && len(e.versions) > 0
-		if !d.from(e, process) || e.SentAfter < begin.Index || e.Sent > d.t.violation.From ||
-			e.call != none && e.call < g.call {
-			continue
-		}
-		if g.latest = e; !during {
-			continue
-		}
-		g.last = e
-		for _, v := range e.versions {
-			g.writes = slices.DeleteFunc(g.writes, func(w *version) bool { return w.slot == v.slot })
-			if v.exists() && !d.directories[v.key] {
-				g.writes = append(g.writes, v)
-			}
-		}
-	}
-	g.writes = d.lockKeys(g.writes)
-	return g
+	return fmt.Sprintf(format, args...)
 }
 
-// reacquired is the latest re-entry that created the lock's key anew, or else the given acquire.
-func (d *dataLog) reacquired(call, process int) int {
-	creates := func(v *version) bool { return v.exists() && v.created == v && v.key == d.t.c.Key }
-	for _, e := range d.entries {
-		r := d.result(e.call)
-		if e.call > call && e.process == process && r != nil && r.Type == history.OK && chronicle.Acquires(r) &&
-			r.Time <= d.t.violation.From && d.method(e) != background &&
-			slices.ContainsFunc(e.versions, creates) {
-			call = e.call
-		}
+func (w wording) holder() string { return w.t.c.Names(w.c.Holders) }
+
+// others counts the further servers on which the same happened.
+func (w wording) others(what string) string {
+	if w.c.Count == 0 {
+		return ""
 	}
-	return call
+	return "; " + what + " on " + quantity.Plural(w.c.Count, "other server")
 }
 
-// lockKeys narrows versions down to those that stand for the lock, as opposed to its counters and queues.
-func (d *dataLog) lockKeys(versions []*version) []*version {
-	for _, unlikely := range []func(*version) bool{
-		func(v *version) bool { return v.key != d.t.c.Key },
-		func(v *version) bool { return v.value.Deadline == 0 && !v.value.Ephemeral },
-	} {
-		if rest := slices.DeleteFunc(slices.Clone(versions), unlikely); len(rest) > 0 {
-			return rest
-		}
+// fault words the fault of the cause, if it has one.
+func (w wording) fault() string {
+	if w.c.Fault == nil {
+		return ""
 	}
-	return versions
+	who, what := chronicle.FaultWords(w.c.Fault)
+	return w.say(" (fault at %s, %s: %s)", w.c.Fault.Time, who, what)
 }
 
-// overlapCause explains why the data of one holder did not keep the other out.
-func (d *dataLog) overlapCause(a, b *grant) cause {
-	if a == nil || b == nil {
-		return cause{}
-	}
-	if c := d.falselyExtended(); c.text != "" {
-		return c
-	}
-	if len(a.writes) == 0 || len(b.writes) > 0 && b.writes[0].by.number < a.writes[0].by.number {
-		a, b = b, a
-	}
-	for _, find := range []func(a, b *grant) cause{d.unwritten, d.minority, d.removed, d.ignored, d.unreplicated} {
-		if c := find(a, b); c.text != "" {
-			for _, w := range slices.Concat(a.writes, b.writes) {
-				c.entries = append(c.entries, w.by)
-			}
-			return c
-		}
-	}
-	return cause{}
-}
-
-// falselyExtended finds an overlap that begins with the success of an Extend.
-func (d *dataLog) falselyExtended() cause {
-	return d.extendedAt(d.t.violation.From, "while another client held the lock")
-}
-
-func (d *dataLog) extendedAt(at time.Duration, although string) cause {
-	v := d.t.violation
-	for _, e := range slices.Backward(d.entries) {
-		r := d.result(e.call)
-		if r != nil && r.F == history.Extend && r.Type == history.OK && r.Time == at && e.SentAfter < r.Index &&
-			slices.Contains(v.Processes, r.Process) {
-			return d.blame(e, fmt.Sprintf("%s returned success at %s, %s", d.sender(e), quantity.Seconds(at), although))
-		}
-	}
-	return cause{}
-}
-
-func (d *dataLog) unwritten(a, b *grant) cause {
-	if len(b.writes) > 0 {
-		return cause{}
-	}
-	// A release may hand the lock over by writing the successor's name, so the other's data must be untouched.
-	intact := len(a.writes) > 0 && !slices.ContainsFunc(a.writes, func(w *version) bool {
-		now := d.at(w.slot, d.t.violation.From)
-		return !now.exists() || now.writer != w.writer
-	})
-	if b.changed && !intact {
-		return cause{}
-	}
-	return d.blame(b.last, fmt.Sprintf("%s's %s returned success, but had left no new data on the server", b.name,
-		d.t.method(d.invocation(b.call))), mechanism.NeverTaken)
-}
-
-func (d *dataLog) minority(a, b *grant) cause {
-	for _, g := range []*grant{b, a} {
-		var servers []string
-		for _, w := range g.writes {
-			servers = append(servers, w.store)
-		}
-		slices.Sort(servers)
-		if servers = slices.Compact(servers); len(servers) > 0 && 2*len(servers) <= d.Servers {
-			return d.blame(g.last, fmt.Sprintf("%s returned success after writing to only %d of %d servers (%s)",
-				d.sender(g.last), len(servers), d.Servers, quantity.List(servers)), mechanism.NoMajority)
-		}
-	}
-	return cause{}
-}
-
-// removed finds a holder's key that was gone when the other created it, or its ephemeral node that was gone.
-func (d *dataLog) removed(a, b *grant) cause {
-	var found []cause
-	keys := map[string]bool{}
-	for _, pair := range [][2]*grant{{a, b}, {b, a}} {
-		holder, rival := pair[0], pair[1]
-		for _, w := range holder.writes {
-			end := w.end()
-			if end == nil || end.by.Time > d.t.violation.From {
-				continue
-			}
-			if w.value.Ephemeral && len(holder.writes) == 1 || slices.ContainsFunc(rival.writes, func(r *version) bool {
-				return r.slot == w.slot && r.by.number >= end.by.number
-			}) {
-				found, keys[w.key] = append(found, d.removal(holder, rival, end)), true
-			}
-		}
-	}
-	if len(keys) != 1 {
-		return cause{}
-	}
-	c := found[0]
-	if len(found) > 1 {
-		c.text += "; the key was also gone on " + quantity.Plural(len(found)-1, "other server")
-	}
-	for _, more := range found[1:] {
-		c.entries = append(c.entries, more.entries...)
-	}
-	return d.withRevival(c, a, b)
-}
-
-func (d *dataLog) removal(holder, rival *grant, end *version) (c cause) {
-	e, old, at := end.by, end.previous, quantity.Seconds(end.by.Time)
-	key := d.place(end.slot)
-	held := fmt.Sprintf(", but %s still held the lock at %s", holder.name, quantity.Seconds(d.t.violation.From))
+// returned says how a call ended.
+func (w wording) returned(e *history.Event) string {
 	switch {
-	case e.isRequest():
-		return d.blame(e, fmt.Sprintf("%s deleted %s at %s, which %s had written", d.sender(e), key, at,
-			d.sender(old.writer)), d.deletionPattern(e, holder, rival))
-	case e.Kind == evidence.Expired && end.store == "":
-		c = d.blame(holder.latest, fmt.Sprintf("%s was deleted when its session expired at %s%s", key, at, held))
-	case e.Kind == evidence.Expired && old.by.isRequest():
-		for !d.from(old.by, holder.process) && old.previous.exists() && old.previous.by.isRequest() &&
-			old.previous.value.Deadline == old.value.Deadline {
-			old = old.previous // another client that left the TTL alone is not to blame
+	case e.Type == history.OK:
+		return w.say("%s returned success at %s", e, e.Time)
+	case e.Error != "":
+		return w.say("%s returned the error %q at %s", e, clip(e.Error, 100), e.Time)
+	case e.Type == history.Fail:
+		return w.say("%s was refused at %s", e, e.Time)
+	}
+	return w.say("%s failed at %s", e, e.Time)
+}
+
+// call is returned for the call of the cause, with its line.
+func (w wording) call() string {
+	text := w.returned(w.c.Call)
+	if site := Source(w.c.Source).String(); site != "" {
+		name := w.say("%s", w.c.Call)
+		text = name + " (" + site + ")" + strings.TrimPrefix(text, name)
+	}
+	if !w.sentDuring(w.Op(w.c.Call)) {
+		text += " without sending a request"
+	}
+	return text
+}
+
+// changed words a request that deleted or changed another hold's data.
+func (w wording) changed() string {
+	c, end := w.c, w.c.End
+	if !end.By.IsRequest() { // it changed the TTL
+		return w.lapsed()
+	}
+	text := w.say("%s %s %s at %s, which %s had written", end.By, actionOf(end).past, end, end.By.Time, end.Previous.Writer)
+	switch {
+	case c.Member != "":
+		text = w.say("%s removed %s from %s at %s, which %s had added", end.By, w.value(c.Member), end, end.By.Time,
+			c.Value.By)
+	case c.Other != nil && c.Other != end.By:
+		text += w.say("; the same call had changed it at %s", c.Other.Time)
+	}
+	if end.By.Time-end.By.Sent > onTime {
+		text += w.say("; the request was issued at %s", end.By.Sent)
+	}
+	return text + w.others("the key was also gone")
+}
+
+func (w wording) identity() string {
+	c := w.c
+	switch {
+	case c.End != nil:
+		return w.changed() + "; both requests carried the same token"
+	case c.Member != "":
+		return w.say("%s added no member to %s: it wrote %s, as %s had", c.Request, c.Value, w.value(c.Member), c.Value.By)
+	}
+	return w.say("%s succeeded with the token that %s had written to %s", c.Request, c.Value.Writer, c.Value)
+}
+
+func (w wording) expired() string {
+	c := w.c
+	switch {
+	case c.End == nil:
+		return w.call() + ", and had not set the key's TTL"
+	case c.End.By.IsRequest():
+		return w.changed() + w.fault()
+	case c.Kind == cause.SessionEnded:
+		return w.say("%s was deleted when its session expired at %s, but %s still held the lock at %s", c.End,
+			c.End.By.Time, w.holder(), w.t.violation.From)
+	}
+	text := w.lapsed()
+	switch c.Kind {
+	case cause.NotRefreshed:
+		text += "; " + w.call() + " and left the TTL as it was"
+	case cause.LateStart:
+		text += w.say("; that request was issued at %s", c.Request.Sent)
+		if c.Request.Arrived != 0 {
+			text += w.say(", and its reply arrived at %s", c.Request.Arrived)
 		}
-		did := "left it with a TTL of"
-		if old.previous.exists() && old.previous.value.Deadline > old.value.Deadline {
-			did = "shortened its TTL to"
+	}
+	if c.Call != nil && c.Call.Assumed || c.Kind == cause.ShortTTL && w.assumed() {
+		text += "; the lock states no deadline, so one was assumed: set Until if it knows an earlier one"
+	}
+	return text + w.fault() + w.others("the key was also gone")
+}
+
+// assumed reports whether picklock derived the deadlines of the run.
+func (w wording) assumed() bool {
+	for i := range w.t.c.Events {
+		if e := &w.t.c.Events[i]; e.Assumed {
+			return true
 		}
-		text := fmt.Sprintf("%s expired at %s%s; %s had %s %s at %s", key, at, held, d.sender(old.by), did,
-			quantity.Seconds(old.value.TTL), quantity.Seconds(old.by.Time))
-		if c = d.blame(holder.latest, text, mechanism.OutlivedLease); !d.from(old.by, holder.process) {
-			c = d.blame(old.by, text, mechanism.LateRenewal)
-		}
-		c.entries = append(c.entries, old.by)
-		if d.result(holder.call).Assumed {
-			c.text += "; the lock states no deadline, so one was assumed: set Until if it knows an earlier one"
-		}
+	}
+	return false
+}
+
+// lapsed says who last set the TTL of a key, and that it then ran out.
+func (w wording) lapsed() string {
+	c := w.c
+	text := w.say("%s had a TTL of %s from %s", c.Value, c.Value.Value.TTL, c.Value.By.Time)
+	if c.Value.By.IsRequest() {
+		text = w.say("%s gave %s a TTL of %s at %s", c.Value.By, c.Value, c.Value.Value.TTL, c.Value.By.Time)
+	}
+	switch {
+	case c.End == nil:
+		return text
+	case c.End.By.Kind != evidence.Expired:
+		return text + w.say("; it was gone by %s", c.End.By.Time)
+	}
+	return text + w.say("; it expired at %s, but %s still held the lock at %s", c.End.By.Time, w.holder(),
+		cause.StateTime(w.t.violation))
+}
+
+func (w wording) unrenewed() string {
+	c, text := w.c, w.lapsed()
+	e := c.Request
+	switch {
+	case c.Kind == cause.NeverRenewed:
+		return text + "; no renewal was sent in the whole run"
+	case c.Kind == cause.Refused:
+		return text + w.say("; %s got the reply %s at %s, and no loss signal followed at once", e, w.value(e.Reply), e.Arrived)
+	case e == nil:
+		text += "; no later renewal reached the network"
+	case e.Arrived != 0 && e.Arrived <= c.To:
+		text += w.say("; its last renewal, %s at %s, got the reply %s", e, e.Sent, w.value(e.Reply))
 	default:
-		c = d.blame(holder.latest, fmt.Sprintf("%s was gone by %s although no client had deleted it%s", key, at, held),
-			mechanism.RecordLost)
+		text += w.say("; its last renewal, %s at %s, had got no reply", e, e.Sent)
 	}
-	c.entries = append(c.entries, e)
-	return c
+	if c.Kind == cause.GaveUp && e != nil {
+		text += ", and none was sent afterwards"
+	}
+	if c.Fault != nil && c.Kind != cause.TooLate {
+		text += w.fault()
+	}
+	return text
 }
 
-func (d *dataLog) deletionPattern(e *entry, holder, rival *grant) mechanism.Mechanism {
+func (w wording) lost() string {
+	c := w.c
+	if c.End == nil {
+		return w.say("%s wrote %s, but %s did not have the key when %s wrote it there", c.Value.By, c.Value,
+			c.Other.Server, w.who(c.Other))
+	}
+	return w.say("%s was gone by %s although no client had deleted it, but %s still held the lock at %s", c.End,
+		c.End.By.Time, w.holder(), w.t.violation.From) + w.others("the key was also gone")
+}
+
+func (w wording) unchecked() string {
+	switch c := w.c; c.Kind {
+	case cause.NoWrite:
+		return w.call() + ", and had left no new data on the server"
+	case cause.Minority:
+		return w.say("%s returned success after writing to only %d of %d servers (%s)", c.Request, len(c.Servers),
+			w.Log.Servers, quantity.List(c.Servers))
+	case cause.OverLimit:
+		return w.say("%s returned success while the server still had what %s had written", c.Request, w.holder())
+	case cause.OwnNode:
+		return w.say("%s was gone at %s, before %s returned success", c.End, c.End.By.Time, c.Request)
+	case cause.Extended:
+		return w.call()
+	}
+	return w.say("%s returned success while %s's older node %s still existed", w.c.Request, w.holder(), w.c.Value)
+}
+
+func (w wording) leaked() string {
+	c, v := w.c, w.c.Value
+	if c.Kind == cause.Permit && c.Member == "" {
+		return w.say("%s changed %s by %d at %s; that hold or attempt was over by %s, and the change had not been undone",
+			c.Request, v, c.Count, v.By.Time, cause.StateTime(w.t.violation))
+	}
+	until := "until the end of the run"
+	if c.End != nil {
+		until = "until " + quantity.Seconds(c.End.By.Time)
+	}
+	text, writer := w.say("%s (%s) stayed %s", v, lifetime(v, cause.StateTime(w.t.violation)), until), v.Writer
+	if c.Member != "" {
+		text = w.say("%s stayed in %s %s", w.value(c.Member), v, until)
+	}
+	if c.Other != nil {
+		writer = c.Other
+	}
+	if !writer.IsRequest() {
+		return text + "; no client had written it"
+	}
+	text += w.say("; %s wrote it at %s", writer, writer.Time)
 	switch {
-	case e.call == none:
-		return mechanism.Mechanism{}
-	case e.call == rival.call:
-		return mechanism.TakenWhileHeld
-	case d.invocation(e.call).F != history.Release:
-		return mechanism.LateCleanUp
-	case e.process == holder.process && e.call > holder.call:
-		return mechanism.InnerRelease
+	case c.Kind == cause.StillRenewed && c.Request != writer:
+		text += w.say("; %s renewed it at %s, after the hold had ended", c.Request, c.Request.Time)
+	case c.Kind == cause.StillRenewed:
+		text += ", after the hold had ended"
+	case c.Kind == cause.LostReply:
+		text += ", and did not get the reply in time"
 	}
-	return mechanism.LateRelease
+	switch e := c.Call; {
+	case e == nil:
+	case e.F == history.Crash:
+		text += w.say("; %s crashed at %s", w.t.c.Name(e.Process), e.Time)
+	case c.Kind == cause.LeftByRelease, c.Kind == cause.FailedRelease:
+		text += "; " + w.call()
+	default:
+		text += "; " + w.returned(e)
+	}
+	return text + w.fault() + w.others("the key also stayed")
 }
 
-// withRevival adds that a former holder wrote to its successor's key.
-func (d *dataLog) withRevival(c cause, a, b *grant) cause {
-	for _, w := range b.writes {
-		for v := w.next; v.exists() && v.by.Time <= d.t.violation.From; v = v.next {
-			if d.from(v.by, a.process) {
-				revival := d.blame(v.by, fmt.Sprintf("%s %s %s at %s, after %s had lost the key and %s had written it",
-					d.sender(v.by), v.action().past, d.place(v.slot), quantity.Seconds(v.by.Time), a.name, b.name),
-					mechanism.LateRenewal)
-				revival.entries = append(revival.entries, c.entries...)
-				return revival
-			}
+func (w wording) asleep() string {
+	c, silence := w.c, quantity.Span(w.c.From, w.c.To)
+	switch {
+	case c.Request == nil && c.Kind == cause.NoReply:
+		return w.say("%s got no reply while it connected at %s, and sent no request until %s", c.Call, c.From, c.To)
+	case c.Request == nil:
+		return w.say("%s sent no request %s", c.Call, silence)
+	case c.Kind == cause.NoReply && c.From == c.Request.Sent:
+		return w.say("%s got no reply to its request, and sent no other %s", c.Request, silence)
+	case c.Kind == cause.NoReply:
+		return w.say("%s got no reply while it reconnected at %s, and sent no request until %s", c.Request, c.From, c.To)
+	case c.Kind == cause.NoSession:
+		return w.say("the session of %s expired at %s, but %s sent no further request %s", c.Other.Client, c.Other.Time,
+			c.Request, silence)
+	}
+	text := w.say("%s was gone at %s", c.End, c.End.By.Time)
+	switch c.Kind {
+	case cause.Notified:
+		text += w.say(" and a notification arrived at %s", c.Other.Arrived)
+	case cause.MissedRelease:
+		text += w.say(", before the %s at %s", c.Request.Args[0], c.Request.Time)
+	}
+	return text + w.say(", but %s sent no further request %s", c.Request, silence)
+}
+
+func (w wording) retrying() string {
+	c := w.c
+	if c.Kind == cause.Livelock {
+		return w.say("waiters removed their own write %d times, first %s at %s", c.Count, c.Request, c.Request.Time)
+	}
+	return w.say("%s was gone at %s; %s sent a request at %s and did not acquire the lock", c.End, c.End.By.Time,
+		c.Request, c.Request.Sent)
+}
+
+func (w wording) deadlock() string {
+	return w.say("%s had %s and waited for %s, while %s had %[3]s and waited for %[2]s", w.c.Request, w.c.Value, w.c.End,
+		w.c.Other)
+}
+
+func (w wording) handle() string {
+	text := w.call()
+	if len(w.c.Shown) > 0 {
+		text = w.say("its key or session had expired at %s; ", w.c.Shown[0].Time) + text
+	}
+	if w.c.Count > 0 {
+		text += "; " + quantity.Plural(w.c.Count, "later call") + " failed too"
+		if w.c.Other == nil {
+			text += ", the last without sending a request"
 		}
 	}
-	return c
+	return text
 }
 
-// ignored finds a holder's key or node that was still there when the other acquired the lock.
-func (d *dataLog) ignored(a, b *grant) cause {
-	for _, w := range a.writes {
-		if w.key != a.writes[0].key || !d.mayBeLock(w) {
-			return cause{} // which of them is the lock is not known
-		}
+func (w wording) needless() string {
+	if e := w.c.Call; e.F == history.Lost {
+		return w.say("%s got the signal at %s, before any fault", w.t.c.Name(e.Process), e.Time)
 	}
-	for _, w := range a.writes {
-		for _, r := range b.writes {
-			switch {
-			case r.created == w.created && r.by.number > w.by.number:
-				first := w.next // the first change that was not the holder's own
-				for first != r && d.from(first.by, a.process) {
-					first = first.next
-				}
-				if !first.by.isRequest() || !d.from(first.by, b.process) && first.action() != overwrites {
-					return cause{}
-				}
-				return d.blame(first.by, fmt.Sprintf("%s %s %s at %s, while it had the value that %s had written",
-					d.sender(first.by), first.action().past, d.place(w.slot), quantity.Seconds(first.by.Time),
-					d.who(first.previous.writer)), mechanism.TakenWhileHeld)
-			case w.store == "" && r.slot != w.slot && d.at(w.slot, d.result(b.call).Time).exists():
-				return d.blame(b.last, fmt.Sprintf("%s returned success while %s's older node %s still existed",
-					d.sender(b.last), a.name, d.place(w.slot)))
-			}
-		}
-	}
-	return cause{}
+	return w.call()
 }
 
-// mayBeLock rules out counters: keys with another name than the lock's that never expire or get deleted.
-func (d *dataLog) mayBeLock(v *version) bool {
-	return v.key == d.t.c.Key || v.value.Deadline != 0 || v.value.Ephemeral || v.end() != nil
-}
-
-// unreplicated finds a key that two holders wrote on a primary and on its successor.
-func (d *dataLog) unreplicated(a, b *grant) cause {
-	if len(a.writes) != 1 || len(b.writes) != 1 {
-		return cause{}
+func (w wording) counted() string {
+	switch c := w.c; c.Kind {
+	case cause.TokenApart:
+		return w.say("%s got token %d at %s, and %s won the lock at %s", c.Request, c.Call.Token, c.Request.Time, c.Other,
+			c.Other.Time)
+	case cause.CounterLost:
+		return w.say("%s was %s at %s, and %s set it to %s at %s", c.Value, w.value(c.Value.Value.Data), c.Value.By.Time,
+			c.Request, w.value(c.End.Value.Data), c.End.By.Time)
 	}
-	w, r := a.writes[0], b.writes[0]
-	if w.key != r.key || w.store == r.store || slices.ContainsFunc(d.versions[r.slot], func(v *version) bool {
-		return v.exists() && v.by.number < r.by.number && v.writer == w.writer
-	}) || d.at(r.slot, r.by.Time).previous.exists() {
-		return cause{}
-	}
-	return d.blame(cmp.Or(a.last, w.by), fmt.Sprintf("%s wrote %s, but %s did not have the key when %s wrote it there",
-		d.sender(w.by), d.place(w.slot), r.store, b.name), mechanism.ReplicaBehind, mechanism.TwoPrimaries)
+	return w.call() + w.say(" with token %d, which was in none of its replies", w.c.Call.Token)
 }

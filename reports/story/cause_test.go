@@ -42,7 +42,7 @@ func TestCauses(t *testing.T) {
 		{"no-ttl", twoClients + "faults: crash c1 at 100ms", stuck, "c1 crashed", "L7"},
 		{"sleeps", twoClients, stuck, "sent no further request", "L8"},
 		{"no-queue", onZooKeeper, overlap, "c1's older node", ""},
-		{"wrong-node", onZooKeeper, stuck, "did not delete it", ""},
+		{"wrong-node", onZooKeeper, stuck, "returned the error", ""},
 		{"panics", twoClients, checker.LockCode, "", ""},
 	} {
 		t.Run(test.bug, func(t *testing.T) {

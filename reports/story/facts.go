@@ -103,7 +103,7 @@ func (t *teller) recordText(owner string, r *history.Record) string {
 
 // leaseEnds are the moments at which a deadline that is stored in the lock's value passed.
 func (t *teller) leaseEnds() (steps []ranked) {
-	hasTTL := t.data != nil && len(t.data.Records) == 0 // the expiry of such a key is a step already
+	hasTTL := t.data != nil && len(t.data.Log.Records) == 0 // the expiry of such a key is a step already
 	for _, i := range t.c.Facts {
 		if e := &t.c.Events[i]; i <= t.last && e.Time >= t.since && e.Record != nil &&
 			(!hasTTL || e.Record.Judge != "") {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
@@ -12,21 +13,21 @@ import (
 // keepDecidingReads makes the reads vital on which a vital outcome rests: the one before a blind write to the same key,
 // and the last one of an acquire that succeeded on it. Such a read looks like the polling before it, and would be
 // folded into that. Steps[i] is the step of entries[i].
-func (d *dataLog) keepDecidingReads(entries []*entry, steps []ranked) {
+func (d *dataLog) keepDecidingReads(entries []*cause.Entry, steps []ranked) {
 	latest := map[int]int{} // request, by call
 	for i, e := range entries {
-		if !e.isRequest() || steps[i].role != request {
+		if !e.IsRequest() || steps[i].role != request {
 			continue
 		}
-		if k, known := latest[e.call]; known && steps[i].rank == vital && e.actsOn(entries[k]) {
+		if k, known := latest[e.Op]; known && steps[i].rank == vital && actsOn(e, entries[k]) {
 			steps[k].rank = vital
 		}
-		latest[e.call] = i
+		latest[e.Op] = i
 	}
 	for _, at := range d.t.named {
 		e := &d.t.c.Events[at]
 		if k, known := latest[d.t.c.CallAt[at]]; known && chronicle.Acquires(e) && e.Type == history.OK &&
-			len(entries[k].versions) == 0 {
+			len(entries[k].Versions) == 0 {
 			steps[k].rank = vital
 		}
 	}
@@ -34,9 +35,9 @@ func (d *dataLog) keepDecidingReads(entries []*entry, steps []ranked) {
 
 // actsOn reports whether a request changed a key that an earlier one had only read, without a check of its own as a
 // script or NX makes.
-func (e *entry) actsOn(read *entry) bool {
-	checks := len(e.Nested) > 0 || verb(e.Args) == "SETNX" ||
+func actsOn(e, read *cause.Entry) bool {
+	checks := len(e.Nested) > 0 || cause.Verb(e.Args) == "SETNX" ||
 		slices.ContainsFunc(e.Args, func(arg string) bool { return strings.EqualFold(arg, "NX") })
-	return !checks && read.Kind == evidence.Executed && len(read.versions) == 0 &&
-		slices.ContainsFunc(e.versions, func(v *version) bool { return read.mentions(v.key) })
+	return !checks && read.Kind == evidence.Executed && len(read.Versions) == 0 &&
+		slices.ContainsFunc(e.Versions, func(v *cause.Version) bool { return read.Mentions(v.Key) })
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
@@ -18,10 +19,10 @@ func (t *teller) requestSteps() (steps []ranked) {
 	if d == nil {
 		return nil
 	}
-	var entries []*entry
-	for _, e := range d.entries {
-		if e.Time > t.until() && e.isRequest() && e.Sent+onTime < t.until() {
-			e = e.inFlight()
+	var entries []*cause.Entry
+	for _, e := range d.Entries {
+		if e.Time > t.until() && e.IsRequest() && e.Sent+onTime < t.until() {
+			e = inFlight(e)
 		}
 		if e.Time < 0 || e.Time > t.until() || d.isNoise(e) {
 			continue
@@ -30,13 +31,13 @@ func (t *teller) requestSteps() (steps []ranked) {
 			Step:  Step{Time: e.Time, Who: d.who(e), Machine: cmp.Or(e.Client, e.Server), Server: e.Server},
 			order: 2 * int(e.After), rank: telling,
 		}
-		s.turning = slices.ContainsFunc(e.versions, func(v *version) bool { return v.exists() != v.previous.exists() })
-		if e.isRequest() {
+		s.turning = slices.ContainsFunc(e.Versions, func(v *cause.Version) bool { return v.Exists() != v.Previous.Exists() })
+		if e.IsRequest() {
 			d.requestStep(e, &s)
 		} else {
 			d.serverStep(e, &s)
 		}
-		if len(d.used) > 1 && (e.isRequest() || e.Client == "") {
+		if d.Spread() && (e.IsRequest() || e.Client == "") {
 			s.votes = []vote{{e.Server, s.Reply}}
 		}
 		d.rank(e, &s)
@@ -47,9 +48,9 @@ func (t *teller) requestSteps() (steps []ranked) {
 }
 
 // inFlight is a request as it stood before it was executed.
-func (e *entry) inFlight() *entry {
+func inFlight(e *cause.Entry) *cause.Entry {
 	sent := *e
-	sent.versions, sent.Entry = nil, &evidence.Entry{
+	sent.Versions, sent.Entry = nil, &evidence.Entry{
 		Command: evidence.Command{Args: e.Args, Reply: "no reply yet"}, Kind: evidence.Unanswered, Server: e.Server,
 		Client: e.Client, Call: e.Call, Sent: e.Sent, Time: e.Sent, SentAfter: e.SentAfter, After: e.SentAfter,
 		Stack: e.Stack, Caller: e.Caller, Direct: e.Direct,
@@ -59,41 +60,41 @@ func (e *entry) inFlight() *entry {
 
 // isNoise reports whether an entry is routine: an idle replica's work, a directory, or a script that is not cached yet
 // and is sent in full next.
-func (d *dataLog) isNoise(e *entry) bool {
+func (d *dataLog) isNoise(e *cause.Entry) bool {
 	switch {
-	case e.decisive:
+	case d.decisive[e.Number]:
 		return false
 	case strings.HasPrefix(e.Reply, "NOSCRIPT"):
 		return e.Time-e.Sent <= onTime && d.resent(e)
 	case e.Kind == evidence.Executed:
-		return len(e.Args) > 1 && strings.HasPrefix(e.Args[0], "create") && d.directories[e.Args[1]]
+		return len(e.Args) > 1 && strings.HasPrefix(e.Args[0], "create") && d.Directories[e.Args[1]]
 	}
-	return len(e.Changes) > 0 && (!d.inUse(e.Changes[0].Store, e.Time) || d.demoted(e.Changes[0].Store, e.Time))
+	return len(e.Changes) > 0 && (!d.InUse(e.Changes[0].Store, e.Time) || d.Demoted(e.Changes[0].Store, e.Time))
 }
 
-func (d *dataLog) resent(e *entry) bool {
-	for _, next := range d.entries[e.number+1:] {
+func (d *dataLog) resent(e *cause.Entry) bool {
+	for _, next := range d.Entries[e.Number+1:] {
 		if next.Time-e.Time > onTime {
 			break
 		}
-		if next.isRequest() && next.Call == e.Call && next.Server == e.Server && len(next.Args) > 1 &&
-			strings.EqualFold(next.Args[0], "EVAL") && digest(next.Args) == digest(e.Args) {
+		if next.IsRequest() && next.Call == e.Call && next.Server == e.Server && len(next.Args) > 1 &&
+			strings.EqualFold(next.Args[0], "EVAL") && cause.Digest(next.Args) == cause.Digest(e.Args) {
 			return true
 		}
 	}
 	return false
 }
 
-func (d *dataLog) rank(e *entry, s *ranked) {
+func (d *dataLog) rank(e *cause.Entry, s *ranked) {
 	t := d.t
 	involved := e.Client == "" || slices.ContainsFunc(t.c.Nodes[e.Client], t.involves)
 	switch {
-	case e.decisive:
+	case d.decisive[e.Number]:
 		s.rank = vital
 	case e.Time < t.since:
 		s.rank = aside
 	case s.rank == important:
-	case !involved, e.call != none && t.beside(t.calls[e.call].begin):
+	case !involved, e.Op != none && t.beside(t.calls[e.Op].begin):
 		if s.rank = aside; s.turning {
 			s.rank = rounding
 		}
@@ -113,7 +114,7 @@ func (d *dataLog) rank(e *entry, s *ranked) {
 }
 
 // events are the positions of what an entry added to the history.
-func (d *dataLog) events(e *entry) (positions []int) {
+func (d *dataLog) events(e *cause.Entry) (positions []int) {
 	for index := e.After + 1; index <= e.Through; index++ {
 		if i, known := d.t.c.Position(index); known {
 			positions = append(positions, i)
@@ -122,12 +123,12 @@ func (d *dataLog) events(e *entry) (positions []int) {
 	return positions
 }
 
-func (d *dataLog) requestStep(e *entry, s *ranked) {
+func (d *dataLog) requestStep(e *cause.Entry, s *ranked) {
 	s.Command, s.Reply, s.Sent, s.label = d.command(e.Args), d.value(e.Reply), e.Sent, d.method(e)
-	s.stack, s.caller = d.stack(e.Stack), e.Caller
-	s.Source, s.shape = sourceOf(s.stack), fmt.Sprint(e.Stack, verb(e.Args))
+	s.stack, s.caller = d.Stack(e.Stack), e.Caller
+	s.Source, s.shape = sourceOf(s.stack), fmt.Sprint(e.Stack, cause.Verb(e.Args))
 	if s.label != "" && s.label != background {
-		s.role, s.call = request, e.call
+		s.role, s.call = request, e.Op
 	}
 	var nested []string
 	for _, c := range e.Nested {
@@ -136,41 +137,59 @@ func (d *dataLog) requestStep(e *entry, s *ranked) {
 	s.Detail = strings.Join(atMost(nested, 16), "; ")
 	if e.Kind == evidence.Unanswered {
 		s.Reply, s.rank = cmp.Or(e.Reply, "no reply"), important
-	} else if e.Time-e.Sent > onTime {
-		s.notes = append(s.notes, "issued at "+quantity.Seconds(e.Sent))
+	} else {
+		d.timing(e, s)
 	}
-	for _, v := range e.versions {
+	for _, v := range e.Versions {
 		if note := d.interference(v); note != "" && !slices.Contains(s.notes, note) {
 			s.notes, s.rank = append(s.notes, note), important
 		}
 	}
 }
 
+// timing notes what was unusual about the way of an executed request and of its reply. A reply that its client did not
+// get in time to act on is not shown.
+func (d *dataLog) timing(e *cause.Entry, s *ranked) {
+	r := d.Result(e.Op)
+	switch late := r != nil && r.Index <= e.After && !d.Late(e); {
+	case late:
+		s.notes, s.role = append(s.notes, "issued at "+quantity.Seconds(e.Sent)+", before the call returned"), other
+	case e.Time-e.Sent > onTime:
+		s.notes = append(s.notes, "issued at "+quantity.Seconds(e.Sent))
+	}
+	switch {
+	case e.Arrived == 0:
+		s.Reply, s.rank = "executed, but no reply arrived", min(s.rank, important)
+	case e.Arrived-e.Time > onTime:
+		s.notes = append(s.notes, "the reply arrives at "+quantity.Seconds(e.Arrived))
+	}
+}
+
 // interference says what a request did to data that another client, or a later call, had written.
-func (d *dataLog) interference(v *version) string {
-	if !v.previous.exists() || !v.previous.writer.isRequest() {
+func (d *dataLog) interference(v *cause.Version) string {
+	if !v.Previous.Exists() || !v.Previous.Writer.IsRequest() {
 		return ""
 	}
-	e, old := v.by, v.previous
-	whose := d.who(old.writer) + "'s "
-	if sameClient(e, old.writer) {
-		if e.call == none || old.writer.Call <= e.Call || v.exists() {
+	e, old := v.By, v.Previous
+	whose := d.who(old.Writer) + "'s "
+	if cause.SameClient(e, old.Writer) {
+		if e.Op == none || old.Writer.Call <= e.Call || v.Exists() {
 			return ""
 		}
 		whose = "a later call's "
 	}
-	_, decoded := d.Records[old.value.Data]
+	_, decoded := d.Log.Records[old.Value.Data]
 	for _, i := range d.events(e) {
 		if r := d.t.c.Events[i].Previous; r.Judged() && (decoded || r.Judge != "") {
 			whose += d.t.freshnessAt(i) + " "
 			break
 		}
 	}
-	switch action := v.action(); {
+	switch action := actionOf(v); {
 	case !d.exclusive: // holders may share a key
-	case v.store == "":
+	case v.Store == "":
 		return action.present + " " + whose + "node"
-	case v.key == d.t.c.Key, old.value.Deadline != 0 && len(e.versions) == 1 && action != modifies:
+	case v.Key == d.t.c.Key, old.Value.Deadline != 0 && len(e.Versions) == 1 && action != modifies:
 		return action.present + " " + whose + "key"
 	}
 	return "" // queues and counters belong to nobody
@@ -186,30 +205,27 @@ var (
 	modifies   = action{"modifies", "modified"}
 )
 
-func (v *version) action() action {
+func actionOf(v *cause.Version) action {
 	switch {
-	case !v.exists():
+	case !v.Exists():
 		return deletes
-	case v.writer != v.by:
+	case v.Writer != v.By:
 		return retimes
-	case slices.ContainsFunc(v.by.commands(), func(c evidence.Command) bool {
-		return slices.Contains([]string{"SET", "GETSET", "SETEX", "PSETEX", "SETDATA"}, verb(c.Args)) &&
-			slices.Contains(c.Args, v.key)
-	}):
+	case v.Overwrote():
 		return overwrites
 	}
 	return modifies
 }
 
-func (d *dataLog) serverStep(e *entry, s *ranked) {
+func (d *dataLog) serverStep(e *cause.Entry, s *ranked) {
 	var changes []string
-	for _, v := range e.versions {
-		switch key := d.short(v.key); {
-		case v.exists() && v.store == "":
+	for _, v := range e.Versions {
+		switch key := d.short(v.Key); {
+		case v.Exists() && v.Store == "":
 			changes = append(changes, key+" exists now")
-		case v.exists():
-			changes = append(changes, key+" is now "+d.value(v.value.Data))
-		case e.Kind == evidence.Expired && v.store != "":
+		case v.Exists():
+			changes = append(changes, key+" is now "+d.value(v.Value.Data))
+		case e.Kind == evidence.Expired && v.Store != "":
 			changes = append(changes, key+" expires")
 		default:
 			changes = append(changes, key+" is gone")
@@ -219,6 +235,9 @@ func (d *dataLog) serverStep(e *entry, s *ranked) {
 	switch {
 	case e.Kind == evidence.Pushed:
 		s.Text = "sends " + e.Client + " the notification " + d.value(e.Reply)
+		if e.Arrived == 0 {
+			s.Text += ", which does not arrive"
+		}
 	case e.Kind == evidence.Expired && (e.Client != "" || s.Text == ""):
 		s.Text = strings.TrimSuffix("the session of "+cmp.Or(e.Client, "a client")+" expires: "+s.Text, ": ")
 	}
@@ -239,7 +258,7 @@ func (t *teller) blockedSteps() (steps []ranked) {
 		s := derived(t.c.Events[end].Time, t.c.Name(e.Process), "is still in "+t.method(e)+" when the run ends",
 			telling)
 		if s.order, s.Machine = orderOf(end), e.Node; t.data != nil {
-			s.stack = t.data.stack(t.data.Blocked[e.Index])
+			s.stack = t.data.Stack(t.data.Log.Blocked[e.Index])
 			s.Source = sourceOf(s.stack)
 		}
 		steps = append(steps, s)

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/quantity"
 )
@@ -15,7 +15,7 @@ import (
 // sections are the blocks that follow the steps.
 func (t *teller) sections(steps []ranked) (sections []Section) {
 	if t.data != nil {
-		sections = append(sections, t.data.stateSection(t.stateTime()))
+		sections = append(sections, t.data.stateSection(cause.StateTime(t.violation)))
 	}
 	if lines := stackLines(steps); len(lines) > 0 {
 		sections = append(sections, Section{"call stacks", lines})
@@ -23,7 +23,7 @@ func (t *teller) sections(steps []ranked) (sections []Section) {
 	if lines := t.backgroundLines(); len(lines) > 0 {
 		sections = append(sections, Section{"background goroutines at " + quantity.Seconds(t.violation.From), lines})
 	}
-	if e := t.abort(); e != nil && e.Value != "" {
+	if e := cause.Abort(t.c.Timeline); e != nil && e.Value != "" {
 		sections = append(sections, Section{"stack of the " + e.Command, strings.Split(strings.TrimSpace(e.Value), "\n")})
 	}
 	return sections
@@ -34,8 +34,8 @@ func (t *teller) backgroundLines() (lines []string) {
 	if t.data == nil || !t.overlaps() {
 		return nil
 	}
-	for _, g := range t.data.Background {
-		if g.Time == t.violation.From && slices.Contains(t.violation.Nodes, g.Machine) {
+	for _, g := range t.data.Log.Background {
+		if g.Time == t.violation.From && len(g.Stack) > 0 && slices.Contains(t.violation.Nodes, g.Machine) {
 			lines = append(lines, g.Machine+"  "+stackText(g.Stack))
 		}
 	}
@@ -43,29 +43,17 @@ func (t *teller) backgroundLines() (lines []string) {
 	return atMost(slices.Compact(lines), 6)
 }
 
-// stateTime is when the servers' data shows the violation: at the start of an overlap, in the middle of a lasting
-// condition, and otherwise at its end.
-func (t *teller) stateTime() time.Duration {
-	switch v := t.violation; {
-	case t.overlaps():
-		return v.From
-	case t.waiting, v.Kind == checker.KindOrphan, v.Kind == checker.KindSessionRemains:
-		return v.From + (v.To-v.From)/2
-	}
-	return t.violation.To
-}
-
 func (d *dataLog) stateSection(at time.Duration) Section {
 	var lines []string
-	state := d.state(at)
-	slices.SortStableFunc(state, func(a, b *version) int { return cmp.Compare(a.store, b.store) })
+	state := d.State(at)
+	slices.SortStableFunc(state, func(a, b *cause.Version) int { return cmp.Compare(a.Store, b.Store) })
 	for _, v := range state {
-		line := d.place(v.slot)
-		if v.value.Data != "" {
-			line += " = " + d.value(v.value.Data)
+		line := d.place(v.Slot)
+		if v.Value.Data != "" {
+			line += " = " + d.value(v.Value.Data)
 		}
-		if line += ", " + lifetime(v, at); v.writer.isRequest() {
-			line += ", written by " + d.sender(v.writer) + " at " + quantity.Seconds(v.writer.Time)
+		if line += ", " + lifetime(v, at); v.Writer.IsRequest() {
+			line += ", written by " + d.sender(v.Writer) + " at " + quantity.Seconds(v.Writer.Time)
 		}
 		lines = append(lines, line)
 	}
@@ -76,35 +64,35 @@ func (d *dataLog) stateSection(at time.Duration) Section {
 }
 
 // lifetime says what will end a value. A TTL is given as it was set, which stays true if the server's clock jumps.
-func lifetime(v *version, at time.Duration) string {
+func lifetime(v *cause.Version, at time.Duration) string {
 	switch {
-	case v.value.Ephemeral:
+	case v.Value.Ephemeral:
 		return "ephemeral"
-	case v.store == "":
+	case v.Store == "":
 		return "persistent"
-	case v.value.Deadline == 0:
+	case v.Value.Deadline == 0:
 		return "no TTL"
-	case at-v.by.Time <= onTime:
-		return "TTL " + quantity.Seconds(v.value.TTL)
+	case at-v.By.Time <= onTime:
+		return "TTL " + quantity.Seconds(v.Value.TTL)
 	}
-	return "TTL " + quantity.Seconds(v.value.TTL) + " from " + quantity.Seconds(v.by.Time)
+	return "TTL " + quantity.Seconds(v.Value.TTL) + " from " + quantity.Seconds(v.By.Time)
 }
 
 // place names a slot, with its server if there are several.
-func (d *dataLog) place(s slot) string {
-	if s.store != "" && len(d.used) > 1 {
-		return d.short(s.key) + " on " + s.store
+func (d *dataLog) place(s cause.Slot) string {
+	if s.Store != "" && d.Spread() {
+		return d.short(s.Key) + " on " + s.Store
 	}
-	return d.short(s.key)
+	return d.short(s.Key)
 }
 
 // sender names where a request is from: "c1's Unlock (lock.go:45)".
-func (d *dataLog) sender(e *entry) string {
+func (d *dataLog) sender(e *cause.Entry) string {
 	what := d.method(e)
 	if what == "" || what == background {
 		what = strings.TrimSpace(what + " request")
 	}
-	if source := d.source(e).String(); source != "" {
+	if source := Source(d.Source(e)).String(); source != "" {
 		what += " (" + source + ")"
 	}
 	return d.who(e) + "'s " + what
@@ -141,7 +129,7 @@ func stackText(stack []evidence.Frame) string {
 		if f.File == file {
 			position = fmt.Sprint(":", f.Line)
 		}
-		frames, file = append(frames, functionName(f)+" "+position), f.File
+		frames, file = append(frames, cause.FunctionName(f)+" "+position), f.File
 	}
 	return strings.Join(atMost(frames, 8), " < ")
 }

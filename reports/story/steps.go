@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
@@ -85,22 +85,10 @@ func (t *teller) clientStep(i int, s *ranked) {
 	}
 }
 
-// method is the name of a call as Go code has it. A lock without TryLock is tried through Lock.
+// method is the name of a call as Go code has it, with its keys.
 func (t *teller) method(invoke *history.Event) string {
-	name := "Lock"
-	switch invoke.F {
-	case history.Release:
-		name = "Unlock"
-	case history.Extend:
-		return "Extend"
-	}
-	if invoke.Read {
-		name = "R" + name
-	}
-	if invoke.F == history.TryAcquire && invoke.Wait == 0 && (t.data == nil || !t.data.Absent["Try"+name]) {
-		name = "Try" + name
-	}
-	if invoke.Keys != "" {
+	name := cause.Method(invoke, t.log())
+	if invoke.Keys != "" && invoke.F != history.Extend {
 		name += "(" + invoke.Keys + ")"
 	}
 	return name
@@ -142,8 +130,7 @@ func (t *teller) callStep(i int, s *ranked) {
 	}
 	if s.role == response && t.data != nil && !t.data.sentDuring(id) {
 		s.notes = append(s.notes, "no request was sent")
-		name, _, _ := strings.Cut(t.method(invoke), "(")
-		s.Source = Source(t.data.Methods[name])
+		s.Source = Source(t.data.Log.Methods[cause.Method(invoke, t.data.Log)])
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/reports/chronicle"
@@ -101,20 +102,22 @@ func Explain(
 		trusted = nil
 	}
 	t := newTeller(tl, violation, trusted)
-	var c cause
+	var c cause.Cause
+	story := Story{Headline: headline(violation), Violation: violation}
 	if log != nil && len(tl.Events) > 0 {
 		t.data = newDataLog(t, log)
-		c = t.data.cause()
+		c = t.data.Explain(violation)
 		t.data.focus(c)
+		story.Conclusion, story.Source = t.data.word(c), Source(c.Source)
 	}
-	story := Story{Headline: headline(violation), Conclusion: c.text, Source: c.source, Violation: violation}
-	if trusted != nil && trusted.Text != violation.Text && (c.text == "" || trusted.Mechanism != mechanism.ForeignDelete) {
+	if trusted != nil && trusted.Text != violation.Text &&
+		(c.Kind == nil || trusted.Mechanism != mechanism.ForeignDelete) {
 		story.Conclusion = t.data.short(inSeconds(trusted.Text))
 	}
-	if trusted != nil || finding != nil && slices.Contains(c.patterns, finding.Mechanism) {
+	if trusted != nil || finding != nil && slices.Contains(c.Patterns, finding.Mechanism.Ref) {
 		story.Mechanism = fmt.Sprintf("%s (%s): %s", finding.Mechanism.Name, finding.Mechanism.Ref, finding.Mechanism.About)
 	}
-	if property == checker.LostWakeUp && opaque && log != nil && !slices.Contains(c.patterns, mechanism.NotWoken) {
+	if property == checker.LostWakeUp && opaque && log != nil && !slices.Contains(c.Patterns, mechanism.NotWoken.Ref) {
 		property = checker.Liveness // calls alone cannot tell a lost wake-up from a leaked key
 	}
 	story.Title = title(&tl.Header, property)

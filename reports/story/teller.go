@@ -7,6 +7,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
@@ -257,7 +258,7 @@ func (t *teller) findRobbers() {
 
 // findLeadUp follows the last calls of a machine whose code has failed.
 func (t *teller) findLeadUp() {
-	abort, wanted := t.abort(), 3
+	abort, wanted := cause.Abort(t.c.Timeline), 3
 	for id := len(t.calls) - 1; abort != nil && id >= 0 && wanted > 0; id-- {
 		if begin := t.calls[id].begin; t.c.Events[begin].Node == abort.Node && t.c.Events[begin].Key == t.c.Key {
 			t.anchors = append(t.anchors, begin)

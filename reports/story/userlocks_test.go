@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -56,17 +57,17 @@ func TestCounterexamplesOfUserLocks(t *testing.T) {
 		"no-limit": {
 			picklock.Lock{Permits: 2, New: scripted(join + "return 1")},
 			three, checker.MutualExclusion,
-			`cause: c3's Lock .* returned success while the server still had what c1 and c2`, `TryLock`,
+			`c3's Lock .* returned success while the server still had what c1 and c2`, `TryLock`,
 		},
 		"evicts-a-member": {
 			picklock.Lock{Permits: 2, New: scripted(join + "redis.call('LTRIM', KEYS[1], -2, -1) return 1")},
-			three, checker.MutualExclusion, `cause: c3's Lock .* removed c1 from job`, `TryLock`,
+			three, checker.MutualExclusion, `c3's Lock .* removed c1 from job`, `TryLock`,
 		},
 		"reentry-recreates": {
 			picklock.Lock{Reentrant: true, New: scripted(shortTTL)},
 			"clients: 2\nprogram: {c1: [lock, work 200ms, lock, work 500ms, unlock, unlock], " +
 				"c2: [wait 400ms, lock, work 50ms, unlock]}\n",
-			checker.MutualExclusion, `cause: job expired at 0\.29`, `cause: job expired at 0\.09`,
+			checker.MutualExclusion, `it expired at 0\.29`, `it expired at 0\.09`,
 		},
 		"after-failover": {
 			picklock.Lock{New: scripted(shortTTL)},
@@ -77,18 +78,18 @@ func TestCounterexamplesOfUserLocks(t *testing.T) {
 		"no-read-timeout": {
 			picklock.Lock{New: scripted(shortTTL)},
 			twoClients + "faults: lose reply of c2>redis silent on c2 before EVAL\n",
-			checker.Liveness, `cause: c2's Lock .* got no reply to its request`, `not-woken`,
+			checker.Liveness, `c2's Lock .* got no reply to its request`, `not-woken`,
 		},
 		"handshake-lost": {
 			picklock.Lock{New: scripted(shortTTL)},
 			twoClients + "retries: 1\nfaults: |\n  lose reply of c2>redis on c2 before EVAL\n" +
 				"  lose reply of c2>redis silent on c2 before HELLO #2\n",
-			checker.Liveness, `cause: c2's Lock .* got no reply while it reconnected`, `not-woken`,
+			checker.Liveness, `c2's Lock .* got no reply while it reconnected`, `not-woken`,
 		},
 		"only-errors": {
 			picklock.Lock{New: scripted(shortTTL)},
 			"clients: 1\nprogram: {c1: [wait 100ms, lock, work 5ms, unlock, repeat]}\nfaults: lose release of c1\n",
-			checker.Recovery, `0\.1\d+ s +c1 .*Unlock: `, `cause:`,
+			checker.Recovery, `0\.1\d+ s +c1 .*Unlock: `, `omitted`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -100,6 +101,7 @@ func TestCounterexamplesOfUserLocks(t *testing.T) {
 			runner.Register(entry)
 			text := explain(t, name, exampleScenario(t, test.scenario), test.property).String()
 			t.Log(text)
+			text = strings.ReplaceAll(text, "\n       ", " ")
 			if !regexp.MustCompile(test.want).MatchString(text) || regexp.MustCompile(test.unwanted).MatchString(text) {
 				t.Errorf("want a match of %q, and none of %q", test.want, test.unwanted)
 			}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/internal/cause"
 )
 
 // Choice is the violation of an outcome that is worth telling.
@@ -13,11 +14,13 @@ type Choice struct {
 	Violation checker.Violation
 	// Finding explains the violation; nil when no known mechanism does.
 	Finding *mechanism.Finding
+	// Defect is zero unless the violation was chosen by its defect.
+	Defect cause.Defect `json:",omitzero"`
 }
 
 // Wanted is what a violation has to be like to be the same again.
 func (c Choice) Wanted() Wanted {
-	w := Wanted{Property: c.Property, Kind: c.Violation.Kind}
+	w := Wanted{Property: c.Property, Kind: c.Violation.Kind, Defect: c.Defect.Name}
 	if c.Finding != nil {
 		w.Mechanism = c.Finding.Mechanism.Ref
 	}
@@ -30,6 +33,8 @@ type Wanted struct {
 	Kind      string
 	Mechanism string        // by which it comes about: its name or number
 	Lasting   time.Duration // how long it lasts at least
+	// Defect is the name of its defect, which only a fully traced run shows.
+	Defect string `json:",omitempty"`
 }
 
 // Covers reports whether a violation of the property may be the one.
@@ -51,10 +56,13 @@ func (o *Outcome) Find(wanted ...Wanted) (choice Choice, found bool) {
 }
 
 func (o *Outcome) find(w Wanted) (Choice, bool) {
+	if w.Defect != "" {
+		return o.findDefect(w)
+	}
 	for i := range o.Mechanisms {
 		f := &o.Mechanisms[i]
 		if w.fits(f.Property, f.Violation) && (w.Mechanism == "" || mechanism.Is(f.Mechanism.Ref, w.Mechanism)) {
-			return Choice{f.Property, f.Violation, f}, true
+			return Choice{Property: f.Property, Violation: f.Violation, Finding: f}, true
 		}
 	}
 	for _, verdict := range o.Verdicts {

@@ -36,6 +36,7 @@ func (r *run) finishEvidence() {
 
 // noteBackground records what the locks of the other holders are doing when a client acquires.
 func (r *run) noteBackground(next *client) {
+	r.observer.NoteSpawned(next.node.Name())
 	for _, c := range r.clients {
 		if _, holds := r.recorder.holds[c]; holds && c != next && !c.calls.Dead {
 			r.observer.NoteBackground(c.node.Name())

@@ -87,9 +87,12 @@ var ErrNotRepeated = errors.New("the violation did not recur when the run was re
 
 // Run shrinks. t is what Run wants. ErrNotRepeated says that the violation does not show to begin with.
 func (s *Shrink) Run(t *testing.T) (*Shrunk, error) {
-	r := &shrinking{Shrink: *s, t: t, tried: map[string]bool{}}
 	if !s.Setup.FixedPlan {
 		return nil, errors.New("shrinking needs a fault plan: use the setup of a replay file")
+	}
+	r := &shrinking{Shrink: *s, t: t, tried: map[string]bool{}, defect: s.Defect}
+	if r.Defect = ""; r.defect != "" {
+		r.Mechanism = "" // the name says more
 	}
 	first := newCandidate(s.Setup)
 	r.best = first
@@ -117,6 +120,8 @@ type shrinking struct {
 	runs   int
 	events uint64
 	over   bool // the budget is spent
+	// defect is the name to keep. It is not in Wanted, which untraced runs are searched for.
+	defect string
 
 	interrupted bool
 }
@@ -131,10 +136,19 @@ func (r *shrinking) begin(first *candidate) error {
 	if !shows {
 		return ErrNotRepeated
 	}
-	r.Wanted = choice.Wanted()
+	if r.defect == "" {
+		r.Wanted = choice.Wanted()
+	} else {
+		r.Property, r.Kind = choice.Property, choice.Violation.Kind
+	}
 	r.Lasting = min(choice.Violation.To-choice.Violation.From, leastLasting)
 	r.shown = outcome.Mechanisms
 	r.size = first.size(outcome)
+	if r.defect != "" {
+		if r.Lasting = leastLasting; !r.sameDefect(first) { // the violation with that name is a shorter one
+			r.Lasting = 0
+		}
+	}
 	return nil
 }
 
@@ -143,7 +157,7 @@ func (r *shrinking) begin(first *candidate) error {
 // record that stays has no consequences.
 func (r *shrinking) sameCause(outcome *runner.Outcome) bool {
 	_, shows := outcome.Find(r.Wanted)
-	return shows && (r.Mechanism != "" || !slices.ContainsFunc(outcome.Mechanisms, func(f mechanism.Finding) bool {
+	return shows && (r.Mechanism != "" || r.defect != "" || !slices.ContainsFunc(outcome.Mechanisms, func(f mechanism.Finding) bool {
 		return f.Violation.Kind != checker.KindRemains &&
 			!slices.ContainsFunc(r.shown, func(g mechanism.Finding) bool { return f.Mechanism == g.Mechanism })
 	}))
@@ -167,11 +181,33 @@ func (r *shrinking) try(c *candidate) bool {
 		return false
 	}
 	size := c.size(outcome)
-	if size.Operations > mostGrowth*r.size.Operations {
+	if size.Operations > mostGrowth*r.size.Operations || !r.sameDefect(c) {
 		return false
 	}
 	r.best, r.size = c, size
 	return true
+}
+
+// sameDefect runs a candidate again with evidence, if the name of a defect is to be kept.
+func (r *shrinking) sameDefect(c *candidate) bool {
+	if r.defect == "" {
+		return true
+	}
+	setup := c.Setup
+	setup.Trace = sim.Full
+	outcome, err := r.spend(setup)
+	if err != nil {
+		return false
+	}
+	_, shows := outcome.Find(r.named())
+	return shows
+}
+
+// named is what a fully traced run must show.
+func (r *shrinking) named() runner.Wanted {
+	w := r.Wanted
+	w.Defect = r.defect
+	return w
 }
 
 // mostGrowth is how many times more operations a run may have once something is left out. Without its pauses, a program
@@ -248,7 +284,7 @@ func (r *shrinking) result(before Size) (*Shrunk, error) {
 	if err != nil {
 		return nil, err
 	}
-	choice, shows := outcome.Find(r.Wanted)
+	choice, shows := outcome.Find(r.named())
 	if outcome.Err != nil || !shows {
 		return nil, fmt.Errorf("the shrunk run loses the violation when it is saved and reloaded: %w",
 			errors.Join(outcome.Err, ErrNotRepeated))

@@ -31,7 +31,10 @@ type Observer struct {
 	clients    map[uint64]string            // by connection
 	stores     map[string]store
 	sessions   map[int64]string // clients, by ZooKeeper session
+	replies    replies
 	background []evidence.Goroutine
+	spawned    bool
+	looks      int // for a spawned goroutine
 	ended      bool
 }
 
@@ -50,10 +53,13 @@ type store map[string]*evidence.Value
 
 // New makes an observer.
 func New(world *sim.World, h *history.History) *Observer {
-	return &Observer{
-		world: world, history: h, servers: map[string]server{}, sessions: map[int64]string{},
+	o := &Observer{
+		replies: replies{due: map[lane][]*evidence.Entry{}, underWay: map[message][]*evidence.Entry{}},
+		world:   world, history: h, servers: map[string]server{}, sessions: map[int64]string{},
 		pending: map[uint64][]*evidence.Entry{}, clients: map[uint64]string{}, stores: map[string]store{},
 	}
+	world.OnReply(o.arrived)
+	return o
 }
 
 func (o *Observer) active() bool { return o != nil && !o.ended && len(o.entries) < maxEntries }
@@ -74,8 +80,11 @@ func (o *Observer) Tap(point sim.Point, m *sim.Message, request requests.Request
 		o.sent(s, m, request)
 	case m.Unasked:
 		if message := s.pushed(m); message != "" {
-			o.push(name, m.Client().Name(), message)
+			o.push(m.Conn(), name, m.Client().Name(), message)
 		}
+		o.replies.leave(m)
+	case point == sim.PointReply:
+		o.replies.leave(m)
 	}
 }
 
@@ -125,9 +134,10 @@ func (o *Observer) entry(kind evidence.Kind, server string) *evidence.Entry {
 	return &evidence.Entry{Kind: kind, Server: server, Sent: now, Time: now, SentAfter: at, After: at, Through: at}
 }
 
-func (o *Observer) push(server, client, message string) {
+func (o *Observer) push(conn uint64, server, client, message string) {
 	e := o.entry(evidence.Pushed, server)
 	e.Client, e.Reply = client, message
+	o.replies.owe(lane{conn, true}, e)
 	o.entries = append(o.entries, e)
 }
 
@@ -143,6 +153,7 @@ func (o *Observer) executed(conn uint64, server string, command evidence.Command
 	}
 	e.Kind, e.Time, e.After, e.Through = evidence.Executed, o.world.Now(), before, o.position()
 	e.Reply = bounded(command.Reply)
+	o.replies.owe(lane{conn, false}, e)
 	o.entries = append(o.entries, e)
 	return e
 }
@@ -195,7 +206,7 @@ func (o *Observer) Finish() *evidence.Log {
 	}
 	o.ended = true
 	slices.SortStableFunc(o.entries, func(a, b *evidence.Entry) int { return cmp.Compare(a.Time, b.Time) })
-	log := &evidence.Log{Blocked: o.blocked(), Background: o.background}
+	log := &evidence.Log{Blocked: o.blocked(), Background: o.background, Spawned: o.spawned}
 	for _, e := range o.entries {
 		log.Entries = append(log.Entries, *e)
 	}

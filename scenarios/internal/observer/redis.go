@@ -81,7 +81,7 @@ func (s *redisServer) look(final bool) {
 func (s *redisServer) inspect(afterCommand bool) []evidence.Change {
 	now, node := store{}, s.machine().Node()
 	millis := s.machine().Inspect(func(key, value string, deadline int64) {
-		now[text(key)] = &evidence.Value{Data: text(value), Deadline: deadline}
+		now[text(key)] = &evidence.Value{Data: text(value), Deadline: deadline, Collection: isCollection(text(value))}
 	})
 	wall := node.SteadyWall()
 	if !afterCommand {
@@ -99,6 +99,12 @@ func (s *redisServer) inspect(afterCommand bool) []evidence.Change {
 	}
 	s.looked = s.world.Now()
 	return changes
+}
+
+// isCollection tells the members that Inspect lists from a string, which may be JSON.
+func isCollection(value string) bool {
+	return len(value) > 1 && (value[0] == '{' && value[len(value)-1] == '}' || value[0] == '[' && value[len(value)-1] == ']') &&
+		!strings.Contains(value, `":`)
 }
 
 // lifeOf is how long a key has left. It lives through the millisecond of its deadline.

@@ -106,11 +106,31 @@ func (o *Observer) NoteBackground(machine string) {
 	if !o.active() || len(o.background) > most {
 		return
 	}
+	found := o.goroutines(machine)
+	if len(found) == 0 && o.spawned { // else their absence says nothing: timers do not show, nor other languages
+		found = []evidence.Goroutine{{Time: o.world.Now(), Machine: machine}}
+	}
+	o.background = append(o.background, found...)
+}
+
+// NoteSpawned records whether the lock of a machine that has just acquired has a goroutine running.
+func (o *Observer) NoteSpawned(machine string) {
+	const most = 4
+	if o.active() && !o.spawned && o.looks < most {
+		o.looks++
+		o.spawned = slices.ContainsFunc(o.goroutines(machine), func(g evidence.Goroutine) bool { return g.Call != 0 })
+	}
+}
+
+func (o *Observer) goroutines(machine string) (found []evidence.Goroutine) {
 	for _, g := range o.world.Node(machine).Process().Goroutines() {
 		if own, _ := lockcode.Request(g.Stack); own != nil && !inCall(g.Stack) {
-			o.background = append(o.background, evidence.Goroutine{Time: o.world.Now(), Machine: machine, Stack: frames(own)})
+			found = append(found, evidence.Goroutine{
+				Time: o.world.Now(), Machine: machine, Stack: frames(own), Call: indexOf(g.Purpose),
+			})
 		}
 	}
+	return found
 }
 
 // indexOf is the index in the history of the call that a purpose stands for, or 0.

@@ -60,7 +60,7 @@ func (s *zooKeeperServer) request(x zookeeper.Executed, before int64) {
 	}
 	for _, event := range x.Fired {
 		if client := s.clients[event.Conn]; client != "" {
-			s.push(s.name, client, eventNames[event.Type]+" "+event.Path)
+			s.push(event.Conn, s.name, client, eventNames[event.Type]+" "+event.Path)
 		}
 	}
 }

@@ -1,0 +1,81 @@
+package cause
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strconv"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/visible"
+)
+
+// Defect is what the seeds that fail for one reason have in common.
+type Defect struct {
+	// Name is "violation/cause/detail". It has no lines or functions, so moving code does not change it.
+	Name string
+	// About says in one line what the name means.
+	About string
+	// Source is the line of the lock to look at first; zero if none is known.
+	Source evidence.Frame `json:",omitzero"`
+}
+
+// Site renders the source as "lock.go:45", and an unknown one as "".
+func (d Defect) Site() string {
+	if d.Source.File == "" {
+		return ""
+	}
+	return visible.Line(path.Base(d.Source.File) + ":" + strconv.Itoa(d.Source.Line))
+}
+
+// Defect names the cause of a violation, or says that it is unknown.
+func (c Cause) Defect(p checker.Property, v checker.Violation) Defect {
+	class := classOf(p, v.Kind)
+	if c.Kind == nil {
+		return Defect{Name: class + "/" + unknown + "/" + v.Kind, About: string(p) + " is violated; no cause was found"}
+	}
+	return Defect{c.Kind.nameIn(class), c.Kind.About, c.Source}
+}
+
+// OfPattern is the defect of a built-in lock, whose decoded data shows a bug pattern.
+func OfPattern(p checker.Property, v checker.Violation, name, about string) Defect {
+	return Defect{Name: classOf(p, v.Kind) + "/" + pattern + "/" + name, About: about}
+}
+
+// OfCrash is the defect of a run that has no violation to explain: lockcode.Spin, DataRace or Leak. Any other kind
+// says that the process died.
+func OfCrash(kind string) Defect {
+	k := cmp.Or(failures[kind], died)
+	return Defect{Name: k.Name, About: k.About}
+}
+
+// Violated is a violation with its property.
+type Violated struct {
+	Property  checker.Property
+	Violation checker.Violation
+}
+
+// Candidates orders the violations by which a run may be named: overlaps and stuck locks by their time, and then the
+// others, which mostly follow from those.
+func Candidates(verdicts []checker.Verdict, counts func(checker.Property) bool) (all []Violated) {
+	const most = 4 // of each property
+	for _, verdict := range verdicts {
+		if !verdict.Skipped && (counts == nil || counts(verdict.Property)) {
+			for _, v := range verdict.Violations[:min(len(verdict.Violations), most)] {
+				all = append(all, Violated{verdict.Property, v})
+			}
+		}
+	}
+	rank := func(x Violated) int {
+		switch x.Violation.Kind {
+		case checker.KindOverlap, checker.KindTwoLeaders, checker.KindStuck, checker.KindBlocked, checker.KindKeyOrder:
+			return 0
+		}
+		return 1
+	}
+	slices.SortStableFunc(all, func(a, b Violated) int {
+		return cmp.Or(rank(a)-rank(b), cmp.Compare(a.Violation.From, b.Violation.From))
+	})
+	return all
+}

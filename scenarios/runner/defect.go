@@ -1,0 +1,65 @@
+package runner
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/internal/cause"
+	"github.com/picklock-dev/picklock/internal/evidence"
+)
+
+// Defect picks the violation that names a failing run, among the properties that count; nil counts all. It is the
+// first whose cause is found, or else the first. The run must have had a full trace.
+func (o *Outcome) Defect(counts func(checker.Property) bool) (choice Choice, found bool) {
+	name := o.namer()
+	for _, v := range cause.Candidates(o.Verdicts, counts) {
+		if next := name(v); cause.HasCause(next.Defect.Name) {
+			return next, true
+		} else if !found {
+			choice, found = next, true
+		}
+	}
+	return choice, found
+}
+
+func (o *Outcome) findDefect(w Wanted) (Choice, bool) {
+	name := o.namer()
+	for _, v := range cause.Candidates(o.Verdicts, w.Covers) {
+		if !w.fits(v.Property, v.Violation) {
+			continue
+		}
+		if choice := name(v); choice.Defect.Name == w.Defect {
+			return choice, true
+		}
+	}
+	return Choice{}, false
+}
+
+// namer returns what gives the violations of the outcome their defects.
+func (o *Outcome) namer() func(cause.Violated) Choice {
+	var data *cause.Data
+	return func(v cause.Violated) Choice {
+		choice := Choice{Property: v.Property, Violation: v.Violation}
+		if i := slices.IndexFunc(o.Mechanisms, func(f mechanism.Finding) bool {
+			return f.Property == v.Property && f.Violation.Kind == v.Violation.Kind &&
+				slices.Equal(f.Violation.Events, v.Violation.Events)
+		}); i >= 0 {
+			choice.Finding = &o.Mechanisms[i]
+		}
+		if data == nil {
+			data = cause.Join(o.Timeline, o.Timeline.Header.Lock, cmp.Or(o.Evidence, &evidence.Log{WritesOnly: true}))
+		}
+		var c cause.Cause
+		if o.Evidence != nil || v.Property == checker.LockCode {
+			c = data.Explain(v.Violation)
+		}
+		choice.Defect = c.Defect(v.Property, v.Violation)
+		if f := choice.Finding; f != nil && !o.Timeline.Header.Opaque {
+			choice.Defect = cause.OfPattern(v.Property, v.Violation, f.Mechanism.Name, f.Mechanism.About)
+			choice.Defect.Source = c.Source
+		}
+		return choice
+	}
+}
