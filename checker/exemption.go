@@ -80,6 +80,13 @@ var exemptions = []exemption{
 	},
 	{
 		Limitation: Limitation{
+			"empty-restart", "all, under the condition of that name", "the restart", untilLeaseEnds,
+			"a server that restarts without its data can cost a holder its majority",
+		},
+		causes: []history.FaultKind{history.FaultRestart}, windows: (*Timeline).endedEarly, byServer: true,
+	},
+	{
+		Limitation: Limitation{
 			"pause", withoutDeadline, "the pause", "its end; the loss signal may be late by its length",
 			"a lock cannot signal a loss while its machine is paused or its timers do not fire",
 		},

@@ -58,6 +58,3 @@ var conditionsKey = scalar("conditions", func(s *Scenario, text string) error {
 	}
 	return nil
 }, func(s *Scenario) string { return strings.Join(s.Conditions, ", ") })
-
-// EmptyRestart is the warning that one server which restarts without its data lets a rival in.
-const EmptyRestart Warning = "empty-restart"

@@ -29,6 +29,7 @@ const (
 	SlowPolling        Warning = "slow-polling"        // a waiter looks only every few seconds
 	UnknownDeadline    Warning = "unknown-deadline"    // a holder cannot know when its hold is over
 	UnretryableRelease Warning = "unretryable-release" // a release that has failed cannot be tried again
+	EmptyRestart       Warning = "empty-restart"       // one server that restarts without its data lets a rival in
 	WaitingTry         Warning = "waiting-try"         // TryLock waits for the holder
 	RepeatedToken      Warning = "repeated-token"      // a restarted client uses the tokens of its earlier process again
 
@@ -46,7 +47,7 @@ const (
 func Warnings() []Warning {
 	return []Warning{
 		IgnoresContext, BusyWaiting, MinorityStall, FragileRenewal, SelfBlocking,
-		LongLease, FixedLease, SlowPolling, UnknownDeadline, UnretryableRelease, WaitingTry, RepeatedToken,
+		LongLease, FixedLease, SlowPolling, UnknownDeadline, UnretryableRelease, EmptyRestart, WaitingTry, RepeatedToken,
 		LeakedKeys, LeakedSubscriptions, LeakedSessions, LeakedNodes, LeakedWatches, LeakedConnections, LeakedGoroutines,
 	}
 }

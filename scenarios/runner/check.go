@@ -35,6 +35,7 @@ func (c *testCase) check(rec *recording) *Outcome {
 	if i := slices.IndexFunc(o.Verdicts, func(v checker.Verdict) bool { return v.Disagreement }); i >= 0 {
 		o.Err = errors.New(o.Verdicts[i].Why)
 	}
+	warnOfEmptyRestart(o)
 	if c.policy.explains(c.scenario) {
 		o.Mechanisms = mechanism.Find(o.Timeline, o.Verdicts)
 	}

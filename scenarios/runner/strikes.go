@@ -97,7 +97,7 @@ func (r *run) shortens(fault faults.Fault, machine string) time.Duration {
 	case !r.policy.leasesEnd:
 	case fault.Kind == faults.ClockStep && r.isServer(machine):
 		return r.backend.shortened(machine, max(fault.By, 0))
-	case fault.Kind.Has(faults.EndsLeases):
+	case fault.Kind.Has(faults.EndsLeases), r.losesData(fault):
 		return r.scenario.Lease
 	}
 	return 0
