@@ -228,7 +228,7 @@ func (c *testCase) header() history.Header {
 	return history.Header{
 		Scenario: c.scenario.Name, Implementation: c.setup.Implementation, Seed: c.setup.Seed,
 		Transport: string(c.setup.Transport), Lock: c.scenario.Lock, Resource: scenarios.StoreMachine,
-		Lease: c.scenario.Lease, Plan: plan, Permits: c.permits(),
+		Lease: c.scenario.Lease, Plan: plan, Permits: c.permits(), Conditions: c.scenario.Conditions,
 		Opaque: c.policy.opaque, LockKeys: c.footprint.keys, Renews: g.Renewed, Replicated: g.Replicated,
 		Checks: &history.Checks{
 			Grace: c.scenario.Grace, Reentrant: g.Reentrant, Fenced: g.Fenced, Leased: g.Leased, Fair: g.Fair,
