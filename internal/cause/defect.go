@@ -57,13 +57,14 @@ type Violated struct {
 }
 
 // Candidates orders the violations by which a run may be named: overlaps and stuck locks by their time, and then the
-// others, which mostly follow from those.
-func Candidates(verdicts []checker.Verdict, counts func(checker.Property) bool) (all []Violated) {
-	const most = 4 // of each property
+// others, which mostly follow from those. It takes at most so many of each property; 0 = all.
+func Candidates(verdicts []checker.Verdict, counts func(checker.Property) bool, most int) (all []Violated) {
 	for _, verdict := range verdicts {
 		if !verdict.Skipped && (counts == nil || counts(verdict.Property)) {
-			for _, v := range verdict.Violations[:min(len(verdict.Violations), most)] {
-				all = append(all, Violated{verdict.Property, v})
+			for i, v := range verdict.Violations {
+				if most == 0 || i < most {
+					all = append(all, Violated{verdict.Property, v})
+				}
 			}
 		}
 	}

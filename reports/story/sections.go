@@ -10,10 +10,18 @@ import (
 	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
 // sections are the blocks that follow the steps.
 func (t *teller) sections(steps []ranked) (sections []Section) {
+	if h := &t.c.Header; len(h.Conditions) > 0 {
+		title := "conditions"
+		if chronicle.Shrunk(h) {
+			title = "conditions that shrinking could not remove"
+		}
+		sections = append(sections, Section{title, []string{strings.Join(h.Conditions, ", ")}})
+	}
 	if t.data != nil {
 		sections = append(sections, t.data.stateSection(cause.StateTime(t.violation)))
 	}

@@ -10,11 +10,14 @@ import (
 	"github.com/picklock-dev/picklock/internal/evidence"
 )
 
+// mostCandidates is how many violations of each property are tried for a cause.
+const mostCandidates = 4
+
 // Defect picks the violation that names a failing run, among the properties that count; nil counts all. It is the
 // first whose cause is found, or else the first. The run must have had a full trace.
 func (o *Outcome) Defect(counts func(checker.Property) bool) (choice Choice, found bool) {
 	name := o.namer()
-	for _, v := range cause.Candidates(o.Verdicts, counts) {
+	for _, v := range cause.Candidates(o.Verdicts, counts, mostCandidates) {
 		if next := name(v); cause.HasCause(next.Defect.Name) {
 			return next, true
 		} else if !found {
@@ -26,7 +29,7 @@ func (o *Outcome) Defect(counts func(checker.Property) bool) (choice Choice, fou
 
 func (o *Outcome) findDefect(w Wanted) (Choice, bool) {
 	name := o.namer()
-	for _, v := range cause.Candidates(o.Verdicts, w.Covers) {
+	for _, v := range cause.Candidates(o.Verdicts, w.Covers, 0) {
 		if !w.fits(v.Property, v.Violation) {
 			continue
 		}

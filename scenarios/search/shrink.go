@@ -90,10 +90,7 @@ func (s *Shrink) Run(t *testing.T) (*Shrunk, error) {
 	if !s.Setup.FixedPlan {
 		return nil, errors.New("shrinking needs a fault plan: use the setup of a replay file")
 	}
-	r := &shrinking{Shrink: *s, t: t, tried: map[string]bool{}, defect: s.Defect}
-	if r.Defect = ""; r.defect != "" {
-		r.Mechanism = "" // the name says more
-	}
+	r := &shrinking{Shrink: *s, t: t, tried: map[string]bool{}}
 	first := newCandidate(s.Setup)
 	r.best = first
 	r.tried[first.key()] = true
@@ -128,7 +125,11 @@ type shrinking struct {
 
 // begin makes sure that the run can be repeated, in the form in which it is going to be changed.
 func (r *shrinking) begin(first *candidate) error {
-	outcome, err := r.spend(first.Setup)
+	setup := first.Setup
+	if r.Defect != "" {
+		setup.Trace = sim.Full
+	}
+	outcome, err := r.spend(setup)
 	if err != nil {
 		return err
 	}
@@ -136,19 +137,13 @@ func (r *shrinking) begin(first *candidate) error {
 	if !shows {
 		return ErrNotRepeated
 	}
-	if r.defect == "" {
-		r.Wanted = choice.Wanted()
-	} else {
-		r.Property, r.Kind = choice.Property, choice.Violation.Kind
+	r.Wanted = choice.Wanted()
+	if r.defect, r.Defect = r.Defect, ""; r.defect != "" && outcome.Timeline.Header.Opaque {
+		r.Mechanism = "" // the name says more
 	}
 	r.Lasting = min(choice.Violation.To-choice.Violation.From, leastLasting)
 	r.shown = outcome.Mechanisms
 	r.size = first.size(outcome)
-	if r.defect != "" {
-		if r.Lasting = leastLasting; !r.sameDefect(first) { // the violation with that name is a shorter one
-			r.Lasting = 0
-		}
-	}
 	return nil
 }
 
@@ -168,6 +163,7 @@ func (r *shrinking) try(c *candidate) bool {
 	if c == nil || r.enough() {
 		return false
 	}
+	c.Scenario.Conditions = plan.Present(c.Scenario, c.Plan) // or the plan stage would put back what was dropped
 	key := c.key()
 	if r.tried[key] {
 		return false
@@ -190,7 +186,7 @@ func (r *shrinking) try(c *candidate) bool {
 
 // sameDefect runs a candidate again with evidence, if the name of a defect is to be kept.
 func (r *shrinking) sameDefect(c *candidate) bool {
-	if r.defect == "" {
+	if r.defect == "" || r.Mechanism != "" { // a built-in lock's defect is named after its bug pattern
 		return true
 	}
 	setup := c.Setup
@@ -257,12 +253,12 @@ func (r *shrinking) tryAny(c *candidate) bool {
 
 // search applies every pass until none of them finds anything more.
 func (r *shrinking) search() {
-	r.repeat(r.dropFaults, r.dropClients, r.dropRounds, r.dropSteps)
+	r.repeat(r.dropConditions, r.dropFaults, r.dropClients, r.dropRounds, r.dropSteps)
 	r.settle()
 	r.repeat(
 		r.dropFaults, r.dropClients, r.dropRounds, r.dropSteps, r.dropTriggers, r.dropDecisions, r.plain,
 	)
-	r.repeat(r.dropFaults, r.dropSteps, r.dropDecisions, r.roundNumbers, r.renumber, r.plain)
+	r.repeat(r.dropConditions, r.dropFaults, r.dropSteps, r.dropDecisions, r.roundNumbers, r.renumber, r.plain)
 }
 
 // repeat applies passes until a round of them changes nothing.
@@ -289,7 +285,7 @@ func (r *shrinking) result(before Size) (*Shrunk, error) {
 		return nil, fmt.Errorf("the shrunk run loses the violation when it is saved and reloaded: %w",
 			errors.Join(outcome.Err, ErrNotRepeated))
 	}
-	r.expect(setup.Scenario)
+	r.expect(setup.Scenario, choice)
 	return &Shrunk{
 		Setup: setup, Outcome: outcome, Choice: choice, Before: before, After: r.best.size(outcome), Runs: r.runs,
 		Complete: !r.over, Interrupted: r.interrupted,
@@ -302,11 +298,14 @@ const seedsOfExpectation = 100
 // expect writes into the scenario of a shrunk run what it must show, so that it is a scenario like any other: the
 // violation within the seed at which it was found. A run that depends on decisions states nothing: without them it is
 // another one.
-func (r *shrinking) expect(s *scenarios.Scenario) {
+func (r *shrinking) expect(s *scenarios.Scenario, choice runner.Choice) {
 	if len(r.best.Decisions) > 0 || r.best.Seed > seedsOfExpectation {
 		return
 	}
 	what := cmp.Or(r.Mechanism, string(r.Property))
+	if r.defect != "" {
+		what = cmp.Or(choice.Wanted().Mechanism, what)
+	}
 	s.Implementations[0].Find = []scenarios.MustFind{{What: what, Within: max(int(r.best.Seed), 1)}}
 	s.AsFile()
 }
@@ -315,6 +314,7 @@ func (r *shrinking) expect(s *scenarios.Scenario) {
 type candidate struct{ runner.Setup }
 
 func newCandidate(setup runner.Setup) *candidate {
+	setup.Scenario = setup.Concrete()
 	// The plan and the decisions say what the scenario's faults and strategy have done.
 	setup.Scenario = plan.Fixed(setup.Scenario.Alone(setup.Implementation), nil)
 	setup.Strategy, setup.Trace = "", sim.HashOnly
