@@ -227,7 +227,7 @@ var defects = []defect{
 			return lock(ctx)
 		}
 	}},
-	{"release forgets its token", "retried-unlock", 24, Lock{}, "unretryable-release", func(l *basic, m *Mutex, on bool) {
+	{"release forgets its token", "handoff", 1, Lock{}, "unretryable-release", func(l *basic, m *Mutex, on bool) {
 		m.Unlock = func(ctx context.Context) error {
 			token := l.token
 			if token == "" {

@@ -163,6 +163,22 @@ func mutantValue[T any](id string, changed, original T) T {
 	return original
 }
 
+// withoutUntil hides the deadline. Where a late grant showed only by that, it now shows by the loss signal.
+func withoutUntil(m picklock.Mutex) picklock.Mutex {
+	if until, lost := m.Until, m.Lost; until != nil && lost != nil {
+		m.Lost = func() <-chan struct{} {
+			if time.Until(until()) > 0 {
+				return lost()
+			}
+			over := make(chan struct{})
+			close(over)
+			return over
+		}
+	}
+	m.Until = nil
+	return m
+}
+
 func TestMutant(t *testing.T) {
 	for _, form := range append(Forms, Kinds...) {
 		t.Run(form.Name, func(t *testing.T) {
@@ -173,8 +189,7 @@ func TestMutant(t *testing.T) {
 			if create := lock.New; os.Getenv("UNTIL") == "false" {
 				lock.New = func(m *picklock.Machine) (picklock.Mutex, error) {
 					mutex, err := create(m)
-					mutex.Until = nil
-					return mutex, err
+					return withoutUntil(mutex), err
 				}
 			}
 			picklock.Test(t, lock)

@@ -397,9 +397,7 @@ func (c *client) unlock(step scenarios.Step) (err error) {
 		c.invoke(history.Event{F: history.Release, Count: int64(c.depth)}, nil)
 		ctx, end := c.begin(faults.Release)
 		c.endContexts(beforeRelease)
-		repeated, call, began := err != nil, c.calls.Latest(), c.run.world.Now()
 		err = c.side().Unlock(ctx)
-		repeated = repeated && c.run.world.Now() == began // a dial that fails sends no request either, but takes time
 		end(false)
 		if c.stopped() {
 			return false
@@ -416,9 +414,6 @@ func (c *client) unlock(step scenarios.Step) (err error) {
 		c.record(e, func() {
 			if over {
 				c.run.recorder.letGo(c)
-			}
-			if rec := &c.run.recording; repeated && call.Requests == 0 && !call.Nested {
-				rec.silentRetries = append(rec.silentRetries, call.Index)
 			}
 		})
 		c.settled(err)

@@ -51,9 +51,7 @@ type recording struct {
 	history  *history.History
 	requests []requests.Request // in a scenario with a Warning
 	blocked  []lockcode.Blocked
-	// silentRetries are the indices of the repeated releases that sent no request.
-	silentRetries []int64
-	growth        warning.Growth
+	growth   warning.Growth
 	// sealed says that the recovery check has begun, unrecovered that it has failed.
 	sealed, unrecovered bool
 	// unsupported names what a simulated server lacked, if that ended the run.

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/sim"
 )
 
 const (
@@ -35,6 +36,9 @@ func (c *testCase) studyHabits(f *footprint, teach teacher) {
 	}
 	if f.known() {
 		teach(f.Lease, 1, func(l *lesson) { f.RepeatsTokens = l.repeatsTokens(f.keys) })
+	}
+	if f.known() && !f.Callback { // a callback offers no second release
+		teach(max(longLease, f.Lease), 1, func(l *lesson) { f.ForgetsRelease = l.forgetsRelease(f.keys, f.Lease/8) })
 	}
 }
 
@@ -100,4 +104,36 @@ func (l *lesson) repeatsTokens(keys []string) bool {
 		return false
 	}
 	return acquire() && release() && acquire() && second.within(members())
+}
+
+// forgetsRelease has a release fail for want of a connection, and reports whether the hold is still on the server after
+// several more, one pause apart.
+func (l *lesson) forgetsRelease(keys []string, pause time.Duration) bool {
+	c, held := l.holders[0], l.backend.contents().of(keys)
+	release := func() *directed {
+		return l.start(c, func() (bool, error) {
+			c.depth = 1
+			return true, c.unlock(scenarios.Step{})
+		})
+	}
+	var links []*sim.Link
+	for _, m := range l.backend.(*redises).primaries() {
+		links = append(links, l.world.Link(c.node, m.Node()), l.world.Link(m.Node(), c.node))
+	}
+	for _, link := range links {
+		link.Cut(true)
+	}
+	if d := release(); !l.await(d, l.scenario.Lease/4) || d.err == nil {
+		return false
+	}
+	for _, link := range links {
+		link.Heal()
+	}
+	for range attempts {
+		if !l.await(release(), l.bound()) || !held.within(l.backend.contents()) {
+			return false
+		}
+		l.pass(pause)
+	}
+	return held.within(l.backend.contents())
 }

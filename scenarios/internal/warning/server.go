@@ -2,7 +2,6 @@ package warning
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -22,6 +21,8 @@ type Habits struct {
 	TryWaited time.Duration
 	// RepeatsTokens says that what tells a client's holds apart on the server recurs after its restart.
 	RepeatsTokens bool
+	// ForgetsRelease says that a release that has failed does not free the lock when it is repeated.
+	ForgetsRelease bool
 	// TTL is the shortest of its keys after an acquire; 0 = none.
 	TTL time.Duration
 	// Poll is the pause between a waiter's attempts under a long lease, if it is long and nothing else wakes the waiter.
@@ -149,40 +150,9 @@ func unknownDeadline(r *Recording) string {
 	return "the lock has neither a deadline nor a loss signal, so a holder cannot know that its renewal has failed"
 }
 
-// unretryableRelease finds a second release that sent nothing, although the lock key of its hold stayed.
 func unretryableRelease(r *Recording) string {
-	if r.Habits.Callback || len(r.Header.LockKeys) == 0 { // a callback offers no second release
+	if !r.Habits.ForgetsRelease || !r.Inspected {
 		return ""
 	}
-	for _, retry := range r.SilentRetries {
-		again := &r.Events[retry-1]
-		ours := func(e *history.Event) bool { return e.Node == again.Node && e.Owner == again.Owner }
-		before, after := r.lastChange(int(retry)), r.nextChange(int(retry))
-		if before == nil || before.F != history.Request || !ours(before) || r.Events[before.Call-1].F == history.Release ||
-			again.Time-before.Time > r.Scenario.Lease/2 || after != nil && ours(after) && after.Call <= retry {
-			continue
-		}
-		return fmt.Sprintf("after Unlock on %s had failed, a second Unlock sent no request, and the key stayed", again.Node)
-	}
-	return ""
-}
-
-func changesLock(e history.Event) bool {
-	return e.F == history.Request && !e.Aside || e.F == history.LeaseClock
-}
-
-func (r *Recording) lastChange(before int) *history.Event {
-	for i, e := range slices.Backward(r.Events[:before]) {
-		if changesLock(e) {
-			return &r.Events[i]
-		}
-	}
-	return nil
-}
-
-func (r *Recording) nextChange(from int) *history.Event {
-	if i := slices.IndexFunc(r.Events[from:], changesLock); i >= 0 {
-		return &r.Events[from+i]
-	}
-	return nil
+	return "after Unlock had failed, calling it again with the server back did not free the lock"
 }

@@ -17,10 +17,8 @@ type Recording struct {
 	Scenario *scenarios.Scenario
 	// Requests is needed only in a scenario with a Warning.
 	Requests []requests.Request
-	// SilentRetries are the indices of the repeated releases that sent no request.
-	SilentRetries []int64
-	Habits        Habits
-	Growth        Growth
+	Habits   Habits
+	Growth   Growth
 	// Inspected says that this is the run of its scenario that reports what every run would show.
 	Inspected bool
 }
