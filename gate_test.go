@@ -54,7 +54,7 @@ func TestGatePage(t *testing.T) {
 				} else if breaks {
 					failed++
 					checkReadme(t, out)
-					if !strings.Contains(out, "pattern: late-release (L1)") {
+					if !twoDefects.MatchString(out) {
 						t.Errorf("%s does not tell what is wrong with the lock:\n%s", command, out)
 					}
 				}
@@ -67,11 +67,12 @@ func TestGatePage(t *testing.T) {
 }
 
 var (
+	twoDefects     = regexp.MustCompile(`(?s)2 defects .* overlap/deleted/release .* stuck/leaked/no-ttl .*\(L1\)`)
 	shownFailure   = regexp.MustCompile("(?s)\n\\$ go test\n(.*?)```")
-	printedFailure = regexp.MustCompile(`(?s)mylock_test.go:\d+: (.*run it again: [^\n]*\n)`)
+	printedFailure = regexp.MustCompile(`(?s)mylock_test.go:\d+: (.*?run it again: [^\n]*\n)`)
 )
 
-// checkReadme compares the README's first example with the failure of the page's lock.
+// checkReadme compares the README's first example with the failure of the page's lock, up to its first defect's end.
 func checkReadme(t *testing.T, out string) {
 	text, err := os.ReadFile("README.md")
 	at, found := shownFailure.FindSubmatchIndex(text), printedFailure.FindStringSubmatch(out)

@@ -65,6 +65,8 @@ type Lock struct {
 
 	// Strict names the warnings that fail the test, such as "ignores-context", or "all". See docs/suite.md.
 	Strict []string
+	// Known lists the defects and warnings that are accepted for now. Any other fails the test. See docs/defects.md.
+	Known []Defect
 }
 
 // Mutex is what a test does with a lock. Lock and Unlock must be there; the other fields are for locks that can do

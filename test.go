@@ -16,9 +16,10 @@ import (
 const defaultLease = 10 * time.Second
 
 // Test runs the suite on a lock: hundreds of seeds of scenarios in which machines crash and pause, clocks are skewed,
-// and requests and replies are delayed or lost. If the lock breaks a guarantee, the test fails with a shrunk
-// counterexample and the command that replays it. It also fails if the suite could not be completed. With -v a pass
-// logs what it covered; -short runs fewer seeds.
+// and requests and replies are delayed or lost. If the lock breaks a guarantee, the test fails with a list
+// of its defects, and for each a shrunk counterexample and the command that replays it. It also fails if the suite
+// could not be completed. With -v a pass logs what it covered; -short runs fewer seeds, and -failfast stops at the
+// first defect.
 //
 // The lock runs only in worker processes: copies of the test binary, rebuilt with an instrumented standard library.
 // Each worker runs the calling test function again, and what the lock stores in variables stays in the worker. Report
@@ -45,6 +46,10 @@ func (l Lock) Entry(name string) (impl.Entry, error) {
 	entry.Strict = strings.Join(l.Strict, ",")
 	if _, err := scenarios.ParseWarnings(entry.Strict); err != nil {
 		return impl.Entry{}, fmt.Errorf("the Lock's Strict: %w", err)
+	}
+	var err error
+	if entry.Known, err = l.known(); err != nil {
+		return impl.Entry{}, err
 	}
 	return entry, nil
 }

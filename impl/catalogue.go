@@ -39,6 +39,8 @@ type Entry struct {
 	OwnSession bool
 	// Strict names the warnings that fail the lock, with commas between them, or is "all".
 	Strict string `json:",omitzero"`
+	// Known lists the defects and warnings that do not fail it.
+	Known []KnownDefect `json:",omitzero"`
 	// New makes a handle. It connects nothing: the first call that needs a server dials it.
 	New func(env Environment, settings Settings) (Lock, error)
 }

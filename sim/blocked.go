@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"errors"
 	"fmt"
 	"runtime"
 	"slices"
@@ -50,6 +51,7 @@ func stillWaiting(before []lockcode.Blocked) []lockcode.Blocked {
 // is nil.
 func hung(dump string, at time.Duration) error {
 	var spinning, outside string
+	crash := &lockcode.Crash{Kind: lockcode.Spin}
 	serving := false
 	for _, g := range lockcode.Goroutines(dump) {
 		switch {
@@ -58,6 +60,8 @@ func hung(dump string, at time.Duration) error {
 		case g.Bubble == "" || !slices.ContainsFunc(g.Frames, lockcode.Owns) || strings.Contains(g.Text, "(durable)"):
 		case g.State == "runnable" || g.State == "running":
 			spinning += "\n" + lockcode.Format(g.Frames)
+			own := slices.DeleteFunc(slices.Clone(g.Frames), func(f runtime.Frame) bool { return !lockcode.Owns(f) })
+			crash.Source, crash.Loop = lockcode.Site(own[0]), own[len(own)-1].Function
 		default:
 			outside = g.State + " at " + lockcode.Site(g.Frames[slices.IndexFunc(g.Frames, lockcode.Owns)])
 		}
@@ -70,10 +74,17 @@ func hung(dump string, at time.Duration) error {
 		return fmt.Errorf("%w at %v: %s waits for something outside the simulation, such as a real socket or a "+
 			"channel made outside New: make it in New", lockcode.ErrHung, at, outside)
 	case spinning != "":
-		return &lockcode.Crash{Report: fmt.Sprintf("spin loop at %v: a goroutine runs without ever blocking, so "+
-			"simulated time cannot advance\n%s", at, spinning)}
+		crash.Report = fmt.Sprintf("spin loop at %v: a goroutine runs without ever blocking, so simulated time cannot "+
+			"advance\n%s", at, spinning)
+		return crash
 	}
 	return nil
+}
+
+// inExpectedLoop reports whether the code under test is in a loop that has spun for ever in an earlier run.
+func inExpectedLoop() bool {
+	crash, spins := errors.AsType[*lockcode.Crash](hung(stack(true), 0))
+	return spins && slices.Contains(lockcode.ExpectedLoops(), crash.Loop)
 }
 
 func isEngine(f runtime.Frame) bool { return strings.HasSuffix(f.Function, "/sim.(*run).play") }

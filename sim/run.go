@@ -149,15 +149,30 @@ const (
 	surely = 3
 )
 
+// glancePause is the time between two looks for a loop that is known to be endless.
+const glancePause = 40 * time.Millisecond
+
 // watch waits for the end of the run, and gives up when real time passes without progress.
 func (r *run) watch() Result {
 	tick := time.NewTicker(max(r.config.Patience/looks, time.Millisecond))
 	defer tick.Stop()
 	last, idle, held := int64(-1), 0, 0
+	var glance <-chan time.Time
+	if r.config.Contain && len(lockcode.ExpectedLoops()) > 0 {
+		glance = time.After(glancePause)
+	}
+	glanced, spun := int64(-1), 0
 	for {
 		select {
 		case <-r.done:
 			return r.leave()
+		case <-glance:
+			if now := r.progress.Load(); now != glanced || !inExpectedLoop() {
+				glanced, spun = now, 0
+			} else if spun++; spun == surely {
+				return r.giveUp()
+			}
+			glance = time.After(glancePause) // no ticker: the world must get its turn between two glances
 		case <-tick.C:
 			if now := r.progress.Load(); now != last {
 				last, idle, held = now, 0, 0

@@ -16,6 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -33,6 +34,15 @@ type keptRun struct {
 	plan    []string
 	story   *story.Story // of the violation that it is kept for; nil = it is kept whatever it shows
 	diagram string       // of that, in Mermaid's language; "" = there is none
+}
+
+// describe adds the run to the problem that it was kept for.
+func (k *keptRun) describe(p *ci.Problem) {
+	p.Folder, p.Plan, p.Diagram = filepath.ToSlash(k.place), k.plan, k.diagram
+	p.Sentence, p.Story = k.story.Headline, k.story.String()
+	if file := repositoryPath(k.story.Source.File); file != "" {
+		p.File, p.Line = file, k.story.Source.Line
+	}
 }
 
 // rowSetup is the run of one seed of a row, with all that there is to see of it.

@@ -75,6 +75,7 @@ func TestScripts(t *testing.T) {
 		Setup: func(env *testscript.Env) error {
 			// One worker, however many processors the machine has, unless a script says otherwise.
 			env.Setenv("GOMAXPROCS", "1")
+			env.Setenv(shrinkVariable, "0s")
 			return letBuild(env)
 		},
 	})

@@ -6,14 +6,18 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/internal/disk"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/search"
 )
 
 // reporter reports the result of a campaign, for run and merge.
@@ -29,14 +33,17 @@ type reporter struct {
 	verbose      bool
 	keeping      string
 	out          string // output directory
+	shrinkBudget time.Duration
 }
 
 func (r *reporter) register(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringSliceVar(&r.formatNames, "format", ci.Formats()[:1],
 		"output `formats`, such as text,junit=junit.xml: "+strings.Join(ci.Formats(), ", "))
-	flags.StringVar(&r.baselineFile, "baseline", "", "`file` of accepted violations: each must occur, and no other")
-	flags.StringVar(&r.newBaseline, "write-baseline", "", "accept this run's violations and write them to a `file`")
+	flags.StringVar(&r.baselineFile, "baseline", "", "`file` of accepted defects: each must occur, and no other")
+	flags.StringVar(&r.newBaseline, "write-baseline", "", "accept this run's defects and write them to a `file`")
+	flags.DurationVar(&r.shrinkBudget, "shrink-budget", search.ShrinkTimeCap,
+		"`time` limit for shrinking the counterexamples of all defects; 0s for none")
 	parse(cmd, &r.strict, "strict", "`warnings` that fail the run: all, or names with commas", scenarios.ParseWarnings)
 	flags.BoolVarP(&r.verbose, "verbose", "v", false, "list every row, and with --in what a pass did not check")
 }
@@ -47,6 +54,9 @@ func (r *reporter) read(cmd *cobra.Command) (err error) {
 		return err
 	}
 	if err := r.readFormats(); err != nil {
+		return err
+	}
+	if err := r.readShrinkBudget(cmd); err != nil {
 		return err
 	}
 	if r.newBaseline != "" {
@@ -63,6 +73,21 @@ func (r *reporter) read(cmd *cobra.Command) (err error) {
 	return err
 }
 
+// shrinkVariable is the default of --shrink-budget, as it is of the option in a test.
+const shrinkVariable = "PICKLOCK_SHRINK"
+
+func (r *reporter) readShrinkBudget(cmd *cobra.Command) (err error) {
+	name, text := "--shrink-budget", r.shrinkBudget.String()
+	if value := os.Getenv(shrinkVariable); value != "" && !cmd.Flags().Changed("shrink-budget") {
+		name, text = shrinkVariable, value
+		r.shrinkBudget, err = quantity.ParseDuration(value)
+	}
+	if err != nil || r.shrinkBudget < 0 {
+		return usage("%s %s: want a duration, such as 10s", name, text)
+	}
+	return nil
+}
+
 func (r *reporter) readFormats() (err error) {
 	if r.formats, err = ci.ParseFormats(r.formatNames); err != nil {
 		return usage("--format %w", err)
@@ -75,7 +100,8 @@ func (r *reporter) updateBaseline(rows []*campaign.Row) error {
 	if r.newBaseline == "" {
 		return nil
 	}
-	updated := r.baseline.Updated(rows, "recorded by picklock "+kept.Version()+"; no reason given yet")
+	updated := decide.Accepting(r.baseline, rows, decide.Options{Locks: r.in.described()},
+		"recorded by picklock "+kept.Version()+"; no reason given yet")
 	err := disk.ReplaceText(r.newBaseline, updated.String())
 	if err == nil {
 		r.baseline, err = campaign.ReadBaselineFor(r.in.locks, r.newBaseline)
@@ -90,7 +116,7 @@ func (r *reporter) updateBaseline(rows []*campaign.Row) error {
 }
 
 func (r *reporter) writeBaselineSummary(out io.Writer, rows []*campaign.Row) {
-	if r.baseline == nil {
+	if r.baseline == nil || len(r.baseline.Known) == 0 && len(r.baseline.Defects) > 0 {
 		return
 	}
 	tried, occurred := 0, 0

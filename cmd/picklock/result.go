@@ -39,9 +39,17 @@ func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, others []ci.Ro
 	if err != nil {
 		return internal(err)
 	}
+	examples, err := r.keepDefects(cmd, rows, decided.Defects, violations)
+	if err != nil {
+		return internal(err)
+	}
 	result := r.resultOf(rows, violations, decided)
+	r.addDefects(result, rows, decided.Defects, examples)
 	addBesides(result, others)
-	text := func(out io.Writer) { r.writeText(cmd.Context(), out, rows, result) }
+	text := func(out io.Writer) {
+		r.writeDefects(out, rows, result, decided.Defects, examples)
+		r.writeText(cmd.Context(), out, rows, result, decided.Defects)
+	}
 	if err := ci.Write(cmd.OutOrStdout(), r.formats, result, text); err != nil {
 		return internal(fmt.Errorf("--format %w", err))
 	}
@@ -141,6 +149,7 @@ func grouped(reasons []campaign.Reason) []campaign.Reason {
 	for i, reason := range reasons {
 		if isViolation(reason) && i > first {
 			besides = append(besides, string(reason.Property))
+			all[first].Defects = slices.Compact(slices.Sorted(slices.Values(slices.Concat(all[first].Defects, reason.Defects))))
 		} else {
 			all = append(all, reason)
 		}
@@ -166,17 +175,13 @@ func severity(c campaign.Conclusion) ci.Severity {
 func (in *lockSource) problemOf(row *campaign.Row, reason campaign.Reason, violation *keptRun) ci.Problem {
 	p := ci.Problem{
 		Kind: string(reason.Kind), Property: string(reason.Property), Severity: severity(reason.Conclusion),
-		Text: reason.Text, Weight: int(reason.Conclusion),
+		Text: reason.Text, Weight: int(reason.Conclusion), Defects: reason.Defects,
 	}
 	if len(reason.Seeds) > 0 {
 		p.Seeds, p.Command = reason.Seeds.String(), in.reproduce(row, reason)
 	}
 	if violation != nil && reason.Kind == campaign.KindViolated {
-		p.Folder, p.Plan, p.Diagram = filepath.ToSlash(violation.place), violation.plan, violation.diagram
-		p.Sentence, p.Story = violation.story.Headline, violation.story.String()
-		if file := repositoryPath(violation.story.Source.File); file != "" {
-			p.File, p.Line = file, violation.story.Source.Line
-		}
+		violation.describe(&p)
 	}
 	return p
 }
@@ -202,13 +207,15 @@ func (in *lockSource) reproduce(row *campaign.Row, reason campaign.Reason) strin
 }
 
 // writeText tells the result in words. Its last line says how many rows passed and failed.
-func (r *reporter) writeText(ctx context.Context, out io.Writer, rows []*campaign.Row, result *ci.Campaign) {
+func (r *reporter) writeText(
+	ctx context.Context, out io.Writer, rows []*campaign.Row, result *ci.Campaign, all []decide.Defect,
+) {
 	own := result.Rows[:len(rows)]
 	writeBesides(out, result.Rows[len(rows):])
 	own = slices.DeleteFunc(slices.Clone(own), func(row ci.Row) bool { return row.LeftOut })
 	r.writeRows(out, own)
 	for i := range own {
-		routine := !slices.ContainsFunc(own[i].Problems, func(p ci.Problem) bool {
+		routine := explained(own[i]) || !slices.ContainsFunc(own[i].Problems, func(p ci.Problem) bool {
 			return p.Kind != string(campaign.KindAlso) && p.Kind != string(campaign.KindEndedEarly)
 		})
 		if !routine || r.verbose || len(own) <= mostListed {
@@ -238,6 +245,7 @@ func (r *reporter) writeText(ctx context.Context, out io.Writer, rows []*campaig
 	if result.Seeds < result.AllSeeds && result.LeftOut == 0 && len(own) > mostListed {
 		fmt.Fprintf(out, "the budget ended after %d of %d seeds\n", result.Seeds, result.AllSeeds)
 	}
+	writeEntries(out, all)
 	r.writeBaselineSummary(out, rows)
 	if !r.shard.Whole() {
 		fmt.Fprintf(out, "shard %s: checks that need all seeds are left to \"picklock merge\"\n", r.shard)
@@ -271,9 +279,12 @@ const mostListed = 20
 
 // writeRows lists the rows; of many only those that are not as expected, unless all are asked for.
 func (r *reporter) writeRows(out io.Writer, rows []ci.Row) {
-	all := len(rows)
-	if all > mostListed && !r.verbose {
+	passed, failed := 0, 0
+	if all := len(rows); all > mostListed && !r.verbose {
 		rows = slices.DeleteFunc(slices.Clone(rows), func(row ci.Row) bool { return row.Passed })
+		passed = all - len(rows)
+		rows = slices.DeleteFunc(rows, explained)
+		failed = all - passed - len(rows)
 	}
 	var cells [][]string
 	for _, row := range rows {
@@ -286,9 +297,19 @@ func (r *reporter) writeRows(out io.Writer, rows []ci.Row) {
 		})
 	}
 	table.Text(out, []string{"RESULT", "SCENARIO", "IMPLEMENTATION", "SEEDS", "FOUND", "VIOLATED"}, cells)
-	if rest := all - len(rows); rest > 0 {
-		fmt.Fprintf(out, "%s as expected; -v lists them\n", quantity.Plural(rest, "row"))
+	if failed > 0 {
+		fmt.Fprintf(out, "%s failed by the listed defects alone; -v lists them\n", quantity.Plural(failed, "row"))
 	}
+	if passed > 0 {
+		fmt.Fprintf(out, "%s as expected; -v lists them\n", quantity.Plural(passed, "row"))
+	}
+}
+
+// explained reports whether a row fails, and by nothing but defects.
+func explained(row ci.Row) bool {
+	return !row.Passed && !slices.ContainsFunc(row.Problems, func(p ci.Problem) bool {
+		return p.Severity != ci.Note && len(p.Defects) == 0
+	})
 }
 
 // gravest is the first of a list, with how many more there are.

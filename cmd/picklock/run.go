@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/internal/harness/decide"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -42,8 +41,9 @@ with --in the suite for that package's locks.
 Regression cases run first: the replay files and scripts below the directory
 "scenarios". After fixing a bug, change "violated" to "holds" in its file.
 
-A row is one lock in one scenario. The first unexpected violation of up to five
-rows is saved with its counterexample and HTML report; --keep saves more.
+A failing run lists its defects, each with a shrunk counterexample and an HTML
+report. A row is one lock in one scenario. The first unexpected violation of up
+to five rows is saved too; --keep saves more.
 
 --resume continues an interrupted or killed run. To use several machines, run
 --shard on each and then "picklock merge", or use --queue.
@@ -94,7 +94,7 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 	c.MostFailures, c.Baseline, c.Strict = r.mostFailures, r.baseline, r.strict
 	enough, cancel := r.flags.enough(cmd.Context())
 	defer cancel()
-	c.Enough = enough
+	c.Enough, c.NameDefects = enough, true
 	p := newProgress(cmd.ErrOrStderr(), "running").within(r.flags.budget)
 	c.Progress = r.follow(p)
 	rows, err := c.Run(cmd.Context())
@@ -102,7 +102,6 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	r.in.writeCrash(cmd.ErrOrStderr(), kept.FirstCrash(rows))
 	return r.tell(cmd, rows, append(r.in.failedTests(), pinned...))
 }
 
@@ -160,7 +159,7 @@ func (r *runCommand) follow(p *progress) func(campaign.Progress) {
 			return
 		}
 		written = time.Now()
-		result := r.resultOf(finished, nil, decide.Rows(nil, finished, decide.Options{}))
+		result := r.resultOf(finished, nil, decide.Rows(nil, finished, decide.Options{Partial: true}))
 		result.Complete, result.Seeds, result.AllSeeds = false, now.Done, now.All
 		result.Now = &ci.Now{Speed: p.speed(now.Done), Workers: now.Workers, Violated: now.Violated}
 		_ = r.keepResult(result) // the last one counts

@@ -38,6 +38,9 @@ func (a *Abort) Error() string { return a.Kind + " on " + a.Machine + ": " + a.M
 // never blocks. There is no history to shrink.
 type Crash struct {
 	Report string // one line, then the stack or the last output of the process
+	Kind   string // Spin or cause.DataRace; "" = the process died of something else
+	Source string // the lock's line, such as lock.go:45, if it is known
+	Loop   string // of a Spin: identifies the code that spins, see ExpectLoops
 }
 
 func (c *Crash) Error() string { return c.Report }

@@ -19,7 +19,7 @@ func WriteAnnotations(w io.Writer, c *Campaign) error {
 		if x.problem.Command != "" {
 			message += "\nRun it again: " + x.problem.Command
 		}
-		properties := []string{"title=" + commandProperty("picklock: "+x.problem.rule())}
+		properties := []string{"title=" + commandProperty("picklock: "+x.title())}
 		if file, line := x.location(); file != "" {
 			properties = append(properties, "file="+commandProperty(file), fmt.Sprintf("line=%d", line))
 		}

@@ -50,7 +50,7 @@ func TestFingerprint(t *testing.T) {
 	of := func(change func(*Row, *Problem)) string {
 		row := example().Rows[1]
 		change(&row, &row.Problems[0])
-		return fingerprint(placed{&row, &row.Problems[0]})
+		return fingerprint(placed{row: &row, problem: &row.Problems[0]})
 	}
 	want := of(func(*Row, *Problem) {})
 	same := of(func(r *Row, p *Problem) {

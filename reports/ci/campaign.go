@@ -30,7 +30,9 @@ type Campaign struct {
 	Failed   int    `json:"failed"`
 	LeftOut  int    `json:"left_out"` // rows that neither passed nor failed
 	Rows     []Row  `json:"rows"`
-	Now      *Now   `json:"now,omitempty"` // while it runs
+	// Defects are those that fail a lock, the most frequent first, and then the accepted ones.
+	Defects []Defect `json:"defects,omitempty"`
+	Now     *Now     `json:"now,omitempty"` // while it runs
 }
 
 // Now says how a campaign under way gets on.
@@ -121,6 +123,8 @@ type Problem struct {
 	// File and Line locate the cause in the lock's source, if that is known.
 	File string `json:"file,omitempty"`
 	Line int    `json:"line,omitempty"`
+	// Defects names the defects that it comes from.
+	Defects []string `json:"defects,omitempty"`
 	// Weight orders the problems of all rows; the heaviest is told first.
 	Weight int `json:"-"`
 }
@@ -161,6 +165,7 @@ func ReadJSON(r io.Reader) (*Campaign, error) {
 type placed struct {
 	row     *Row
 	problem *Problem
+	defect  *Defect // nil = the problem is the row's own
 }
 
 // location is the line to annotate: in the lock's source if that is known, else in the scenario.
@@ -171,14 +176,15 @@ func (x placed) location() (file string, line int) {
 	return x.row.File, max(x.row.Line, 1)
 }
 
-// problems lists what is more than a note about rows that were not left out, the weightiest first, else in the order of
-// rows.
+// problems lists the failing defects, and what else is more than a note about rows that were not left out. The
+// weightiest come first.
 func (c *Campaign) problems() []placed {
-	var all []placed
+	all := c.defects()
 	for i := range c.Rows {
 		for j := range c.Rows[i].Problems {
-			if p := &c.Rows[i].Problems[j]; p.Severity != Note && !c.Rows[i].LeftOut {
-				all = append(all, placed{&c.Rows[i], p})
+			p := &c.Rows[i].Problems[j]
+			if listed := len(p.Defects) > 0 && len(c.Defects) > 0; p.Severity != Note && !c.Rows[i].LeftOut && !listed {
+				all = append(all, placed{row: &c.Rows[i], problem: p})
 			}
 		}
 	}

@@ -2,7 +2,9 @@ package ci
 
 import (
 	"bytes"
+	"encoding/json"
 	"encoding/xml"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -95,9 +97,63 @@ func hostile() *Campaign {
 	return c
 }
 
+// withDefects is the example with two rows that fail by one defect, a second defect in one of them, and an accepted one.
+func withDefects(text string) *Campaign {
+	c := example()
+	c.Rows = []Row{c.Rows[1], c.Rows[1]}
+	c.Passed, c.Failed, c.LeftOut, c.Rows[1].Scenario = 0, 2, 0, "other"
+	for i, name := range []string{"overlap/deleted/release", "overlap/deleted/clean-up"} {
+		p := c.Rows[0].Problems[0]
+		p.Defects, p.Text, p.File, p.Line = []string{name}, name+" in 10 seeds: "+text, "lock.go", 34+i
+		c.Defects = append(c.Defects, Defect{
+			Name: name, Implementation: "redis/mine", Status: "new", Seeds: 10, About: text, Source: "lock.go:34", Problem: &p,
+		})
+	}
+	for i := range c.Rows {
+		p := c.Rows[i].Problems[0]
+		p.Defects = []string{c.Defects[0].Name, c.Defects[1].Name}[:2-i]
+		c.Rows[i].Problems = []Problem{p}
+	}
+	c.Defects = append(c.Defects, Defect{
+		Name: "busy-waiting", Implementation: "redis/mine", Status: "accepted", Seeds: 3, About: text, Reason: text,
+	})
+	return c
+}
+
+// TestDefectsAreTheUnit checks that a defect is reported once, however many rows it fails.
+func TestDefectsAreTheUnit(t *testing.T) {
+	c := withDefects("a cause")
+	var log sarifLog
+	var suites junitSuites
+	err := errors.Join(json.Unmarshal(written(t, "picklock.sarif", c), &log),
+		xml.Unmarshal(written(t, "junit.xml", c), &suites))
+	if err != nil {
+		t.Fatal(err)
+	}
+	results := log.Runs[0].Results
+	if len(results) != 2 || results[1].Properties.Defect != "overlap/deleted/clean-up" {
+		t.Fatalf("got the results %+v", results)
+	}
+	for _, key := range []string{fingerprintKey, defectKey} {
+		if results[0].Fingerprints[key] == results[1].Fingerprints[key] {
+			t.Errorf("two defects of one row share the fingerprint %s", key)
+		}
+	}
+	if s := suites.Suites; len(s) != 5 || s[0].Case.Name != "overlap/deleted/release" || s[0].Failures != 1 ||
+		s[2].Skipped != 1 {
+		t.Errorf("got the suites %+v", s)
+	}
+	if text := string(written(t, "annotations.txt", c)); strings.Count(text, "::error ") != 2 ||
+		!strings.Contains(text, "overlap/deleted/clean-up,file=lock.go,line=35::") {
+		t.Errorf("got the annotations\n%s", text)
+	}
+}
+
 // kinds are campaigns of all kinds.
 func kinds() map[string]*Campaign {
-	return map[string]*Campaign{"example": example(), "hostile": hostile(), "empty": {}, "crowd": crowd(20)}
+	return map[string]*Campaign{
+		"example": example(), "hostile": hostile(), "empty": {}, "crowd": crowd(20), "defects": withDefects(evil),
+	}
 }
 
 // writers are all formats, by the names of their goldens.

@@ -32,6 +32,7 @@ func WriteSummary(w io.Writer, c *Campaign) error {
 		p.add(", **not finished**")
 	}
 	p.add("\n\n")
+	p.defects(c)
 	p.table(c)
 	problems := c.problems()
 	told := problems[:min(len(problems), mostProblems)]
@@ -74,6 +75,19 @@ func (p *page) add(format string, args ...any) {
 	default:
 		p.text.WriteString(block)
 	}
+}
+
+// defects lists the defects, those that fail first.
+func (p *page) defects(c *Campaign) {
+	if len(c.Defects) == 0 {
+		return
+	}
+	p.add("| defect | implementation | status | seeds | cause | source |\n| --- | --- | --- | --- | --- | --- |\n")
+	for _, d := range c.Defects {
+		p.add("| %s | %s | %s | %d | %s | %s |\n", markdown(d.Name), markdown(d.Implementation), markdown(d.Status), d.Seeds,
+			markdown(d.About), markdown(d.Source))
+	}
+	p.add("\n")
 }
 
 // table shows the rows that did not pass, then the others as far as there is room.

@@ -57,12 +57,16 @@ var junitErrors = map[string]bool{"failed": true, "not-deterministic": true}
 // WriteJUnit writes the campaign as JUnit XML.
 func WriteJUnit(w io.Writer, c *Campaign) error {
 	document := junitSuites{Name: "picklock"}
+	for i := range c.Defects {
+		document.Suites = append(document.Suites, junitOfDefect(&c.Defects[i]))
+	}
 	for i := range c.Rows {
-		suite := junitOf(&c.Rows[i])
+		document.Suites = append(document.Suites, junitOf(&c.Rows[i]))
+	}
+	for _, suite := range document.Suites {
 		document.Tests++
 		document.Failures += suite.Failures
 		document.Errors += suite.Errors
-		document.Suites = append(document.Suites, suite)
 	}
 	if _, err := io.WriteString(w, xml.Header); err != nil {
 		return err
@@ -76,6 +80,28 @@ func WriteJUnit(w io.Writer, c *Campaign) error {
 	return err
 }
 
+// junitOfDefect is the suite of a defect. An accepted one is skipped, as expected failures are in other tools.
+func junitOfDefect(d *Defect) junitSuite {
+	lock := visible.Line(d.Implementation)
+	suite := junitSuite{Name: d.Name + " " + lock, Tests: 1, Case: junitCase{Name: d.Name, Class: lock}}
+	suite.property("defect", d.Name)
+	suite.property("implementation", d.Implementation)
+	suite.property("status", d.Status)
+	if d.Problem == nil {
+		suite.Skipped, suite.Case.Skipped = 1, &junitWords{Type: d.Status, Message: visible.Line(d.Reason)}
+		return suite
+	}
+	suite.File = visible.Line(d.Problem.File)
+	suite.fail([]Problem{*d.Problem})
+	return suite
+}
+
+func (s *junitSuite) property(name, value string) {
+	if value != "" {
+		s.Properties = append(s.Properties, junitProperty{name, visible.Line(value)})
+	}
+}
+
 // junitOf is the suite of a row.
 func junitOf(row *Row) junitSuite {
 	suite := junitSuite{
@@ -84,11 +110,7 @@ func junitOf(row *Row) junitSuite {
 	suite.Case = junitCase{
 		Name: visible.Line(row.Implementation), Class: visible.Line(row.Scenario), Out: &junitText{junitOutput(row)},
 	}
-	property := func(name, value string) {
-		if value != "" {
-			suite.Properties = append(suite.Properties, junitProperty{name, visible.Line(value)})
-		}
-	}
+	property := suite.property
 	property("scenario", row.Scenario)
 	property("implementation", row.Implementation)
 	property("transport", row.Transport)
@@ -103,27 +125,32 @@ func junitOf(row *Row) junitSuite {
 		}
 		return suite
 	}
-	if row.Passed || len(row.Problems) == 0 {
-		return suite
-	}
-	worst := row.Problems[0]
-	property("seed", worst.Seeds)
-	property("fault", strings.Join(worst.Plan, "; "))
-	property("replay", worst.Command)
-	property("folder", worst.Folder)
-	words := &junitWords{Type: worst.rule(), Message: visible.Line(worst.words()), Text: junitProblems(row)}
-	if junitErrors[worst.Kind] {
-		suite.Errors, suite.Case.Error = 1, words
-	} else {
-		suite.Failures, suite.Case.Failure = 1, words
+	if !row.Passed && len(row.Problems) > 0 {
+		suite.fail(row.Problems)
 	}
 	return suite
 }
 
-// junitProblems lists all problems of a row, each with the command that shows it.
-func junitProblems(row *Row) string {
+// fail makes the case fail by some problems, of which the first is the worst.
+func (s *junitSuite) fail(problems []Problem) {
+	worst := problems[0]
+	s.property("seed", worst.Seeds)
+	s.property("fault", strings.Join(worst.Plan, "; "))
+	s.property("replay", worst.Command)
+	s.property("folder", worst.Folder)
+	s.property("defects", strings.Join(worst.Defects, " "))
+	words := &junitWords{Type: worst.rule(), Message: visible.Line(worst.words()), Text: junitProblems(problems)}
+	if junitErrors[worst.Kind] {
+		s.Errors, s.Case.Error = 1, words
+	} else {
+		s.Failures, s.Case.Failure = 1, words
+	}
+}
+
+// junitProblems lists problems, each with the command that shows it.
+func junitProblems(problems []Problem) string {
 	var b strings.Builder
-	for _, p := range row.Problems {
+	for _, p := range problems {
 		fmt.Fprintf(&b, "\n%s\n", visible.Line(p.Text))
 		for _, fault := range p.Plan {
 			fmt.Fprintf(&b, "  fault: %s\n", visible.Line(fault))

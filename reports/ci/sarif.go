@@ -81,6 +81,7 @@ type (
 		Scenario       string   `json:"scenario"`
 		Implementation string   `json:"implementation"`
 		Kind           string   `json:"kind"`
+		Defect         string   `json:"defect,omitempty"`
 		Seeds          string   `json:"seeds,omitempty"`
 		Command        string   `json:"command,omitempty"`
 		Folder         string   `json:"folder,omitempty"`
@@ -94,6 +95,8 @@ const (
 	informationURI = "https://github.com/picklock-dev/picklock"
 	// fingerprintKey must change whenever the fingerprint's inputs do.
 	fingerprintKey = "picklock/v1"
+	// defectKey has a fingerprint that does not depend on the scenario either.
+	defectKey = "picklockDefect/v1"
 	// mostResults is GitHub's limit per run.
 	mostResults = 25_000
 )
@@ -103,6 +106,8 @@ var descriptions = map[string]string{
 	"leaks":             "A run leaked goroutines.",
 	"not-found":         "A known bug was not found.",
 	"unexpected-pass":   "A violation in the baseline no longer occurs.",
+	"more-frequent":     "An accepted defect occurs far more often than its entry says.",
+	"warning":           "The lock has a defect outside its guarantees, and is strict about it.",
 	"test-failed":       "A test failed before its lock could run.",
 	"pinned":            "A regression case does not have its recorded result.",
 	"failed":            "A run could not be finished.",
@@ -124,7 +129,7 @@ func WriteSARIF(w io.Writer, c *Campaign) error {
 		ColumnKind:  "unicodeCodePoints",
 	}
 	index := map[string]int{}
-	problems, rows := c.problems(), map[string][]*Row{}
+	problems, uses := c.problems(), map[string][]placed{}
 	for _, x := range problems[:min(len(problems), mostResults)] {
 		id := x.problem.rule()
 		if _, known := index[id]; !known {
@@ -133,10 +138,11 @@ func WriteSARIF(w io.Writer, c *Campaign) error {
 		}
 		result := sarifOf(x, id, index[id])
 		sum := result.Fingerprints[fingerprintKey]
-		if !slices.Contains(rows[sum], x.row) {
-			rows[sum] = append(rows[sum], x.row)
+		use := placed{row: x.row, defect: x.defect}
+		if !slices.Contains(uses[sum], use) {
+			uses[sum] = append(uses[sum], use)
 		}
-		if i := slices.Index(rows[sum], x.row); i > 0 { // scenarios share a name
+		if i := slices.Index(uses[sum], use); i > 0 { // scenarios share a name, or defects a row
 			result.Fingerprints[fingerprintKey] = fmt.Sprintf("%s:%d", sum, i+1)
 		}
 		run.Results = append(run.Results, result)
@@ -165,7 +171,7 @@ func sarifOf(x placed, rule string, index int) sarifResult {
 		text += "\nRun it again: " + visible.Line(x.problem.Command)
 	}
 	file, line := x.location()
-	return sarifResult{
+	result := sarifResult{
 		RuleID: rule, RuleIndex: index, Level: string(x.problem.Severity), Message: sarifMessage{text},
 		Locations: []sarifLocation{{
 			Physical: sarifPhysical{sarifArtifact{fileURI(file)}, sarifRegion{line}},
@@ -180,6 +186,10 @@ func sarifOf(x placed, rule string, index int) sarifResult {
 			Plan: visibleLines(x.problem.Plan),
 		},
 	}
+	if d := x.defect; d != nil {
+		result.Properties.Defect, result.Fingerprints[defectKey] = d.Name, digest(d.Implementation, d.Name)
+	}
+	return result
 }
 
 func visibleLines(texts []string) []string {
@@ -192,8 +202,12 @@ func visibleLines(texts []string) []string {
 
 // fingerprint identifies a problem across runs, whatever its seeds, counts and wording.
 func fingerprint(x placed) string {
+	return digest(x.row.Scenario, x.row.Implementation, x.problem.Kind, x.problem.Property)
+}
+
+func digest(parts ...string) string {
 	sum := sha256.New()
-	for _, part := range []string{x.row.Scenario, x.row.Implementation, x.problem.Kind, x.problem.Property} {
+	for _, part := range parts {
 		_, _ = io.WriteString(sum, part+"\x00")
 	}
 	return hex.EncodeToString(sum.Sum(nil)[:16])

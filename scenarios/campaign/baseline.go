@@ -3,6 +3,8 @@ package campaign
 import (
 	"cmp"
 	"fmt"
+	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -18,13 +20,16 @@ import (
 type Baseline struct {
 	Source string // file name
 	Known  []KnownViolation
+	// Defects are accepted by name, in all scenarios.
+	Defects []KnownDefect
 }
 
-// KnownViolation is one entry of a baseline.
+// KnownViolation is an entry of a baseline for one row.
 type KnownViolation struct {
 	Scenario, Implementation string
 	What                     string // a property, a bug pattern by name or code, or Leaks
 	Reason                   string
+	File                     string // limits the entry to the scenario in this file; "" = all with the name
 	place                    string // file:line:column
 }
 
@@ -46,7 +51,10 @@ func ParseBaseline(name string, source []byte) (*Baseline, error) {
 }
 
 func parseBaseline(locks *runner.Locks, name string, source []byte) (*Baseline, error) {
-	var d struct{ Known []baselineEntry }
+	var d struct {
+		Known   []baselineEntry
+		Defects []defectEntry
+	}
 	err := document.Decode(source, &d, "a baseline")
 	if err != nil && strings.TrimSpace(string(source)) != "" {
 		return nil, fmt.Errorf("%s:%w", name, err)
@@ -64,16 +72,23 @@ func parseBaseline(locks *runner.Locks, name string, source []byte) (*Baseline, 
 		k.place = fmt.Sprintf("%s:%d:%d", name, entry.Scenario.Line, entry.Scenario.Column)
 		b.Known = append(b.Known, k)
 	}
+	for _, entry := range d.Defects {
+		k, err := entry.read(locks, name, b.Defects)
+		if err != nil {
+			return nil, fmt.Errorf("%s:%w", name, err)
+		}
+		b.Defects = append(b.Defects, k)
+	}
 	return b, nil
 }
 
-type baselineEntry struct{ Scenario, Implementation, Find, Reason document.Text }
+type baselineEntry struct{ Scenario, File, Implementation, Find, Reason document.Text }
 
 // read validates the entry. A missing key is reported at the position of the entry.
 func (e *baselineEntry) read(locks *runner.Locks) (KnownViolation, error) {
 	k := KnownViolation{
 		Scenario: e.Scenario.Value, Implementation: e.Implementation.Value, What: e.Find.Value,
-		Reason: strings.Join(strings.Fields(e.Reason.Value), " "),
+		Reason: strings.Join(strings.Fields(e.Reason.Value), " "), File: e.File.Value,
 	}
 	wrong := func(what document.Text, format string, args ...any) (KnownViolation, error) {
 		place := cmp.Or(what, e.Scenario, e.Implementation, e.Find, e.Reason, document.Text{Line: 1, Column: 1})
@@ -97,17 +112,25 @@ func (e *baselineEntry) read(locks *runner.Locks) (KnownViolation, error) {
 }
 
 func (k KnownViolation) same(other KnownViolation) bool {
-	return k.Scenario == other.Scenario && k.Implementation == other.Implementation && k.What == other.What
+	return k.Scenario == other.Scenario && k.Implementation == other.Implementation && k.What == other.What &&
+		k.File == other.File
 }
 
+func (k KnownViolation) isFor(s *scenarios.Scenario, implementation string) bool {
+	return k.Scenario == s.Name && k.Implementation == implementation &&
+		(k.File == "" || path.Clean(k.File) == fileOf(s))
+}
+
+func fileOf(s *scenarios.Scenario) string { return path.Clean(filepath.ToSlash(s.Word())) }
+
 // of returns the entries of a row. A nil baseline has none.
-func (b *Baseline) of(scenario, implementation string) []KnownViolation {
+func (b *Baseline) of(s *scenarios.Scenario, implementation string) []KnownViolation {
 	if b == nil {
 		return nil
 	}
 	var known []KnownViolation
 	for _, k := range b.Known {
-		if k.Scenario == scenario && k.Implementation == implementation {
+		if k.isFor(s, implementation) {
 			known = append(known, k)
 		}
 	}
@@ -116,24 +139,30 @@ func (b *Baseline) of(scenario, implementation string) []KnownViolation {
 
 // Updated returns the baseline under which the rows pass. It adds their unexpected violations with the given reason
 // and removes entries that did not occur in a completed row. Entries of other rows are kept. The receiver may be nil.
+// Violations that have the name of a defect are left to Defects, which it copies.
 func (b *Baseline) Updated(rows []*Row, reason string) *Baseline {
 	updated := &Baseline{}
 	if b != nil {
-		updated.Source = b.Source
+		updated.Source, updated.Defects = b.Source, slices.Clone(b.Defects)
 		updated.Known = slices.DeleteFunc(slices.Clone(b.Known), func(k KnownViolation) bool {
 			return slices.ContainsFunc(rows, func(row *Row) bool {
-				return row.Scenario.Name == k.Scenario && row.Implementation == k.Implementation && row.complete() &&
-					!row.Shows(k.What)
+				return k.isFor(row.Scenario, row.Implementation) && row.complete() && !row.Shows(k.What)
 			})
 		})
+		updated.Known = append(updated.Known, b.narrowed(rows, updated.Known)...)
 	}
 	for _, row := range rows {
 		for _, r := range row.Judgement.Reasons {
-			if r.Kind != KindViolated && r.Kind != KindLeak {
+			if r.Kind != KindViolated && r.Kind != KindLeak || len(r.Defects) > 0 {
 				continue
 			}
 			k := KnownViolation{
 				Scenario: row.Scenario.Name, Implementation: row.Implementation, What: string(r.Property), Reason: reason,
+			}
+			if slices.ContainsFunc(rows, func(other *Row) bool {
+				return other.Scenario.Name == k.Scenario && fileOf(other.Scenario) != fileOf(row.Scenario)
+			}) {
+				k.File = fileOf(row.Scenario)
 			}
 			if !slices.ContainsFunc(updated.Known, k.same) {
 				updated.Known = append(updated.Known, k)
@@ -144,6 +173,21 @@ func (b *Baseline) Updated(rows []*Row, reason string) *Baseline {
 		return slices.Compare([]string{x.Scenario, x.Implementation, x.What}, []string{y.Scenario, y.Implementation, y.What})
 	})
 	return updated
+}
+
+// narrowed keeps a removed entry for those files of its scenario's name in which it did occur.
+func (b *Baseline) narrowed(rows []*Row, kept []KnownViolation) (narrow []KnownViolation) {
+	for _, k := range b.Known {
+		for _, row := range rows {
+			own := k
+			own.File = fileOf(row.Scenario)
+			if k.isFor(row.Scenario, row.Implementation) && row.Shows(k.What) && !slices.ContainsFunc(kept, k.same) &&
+				!slices.ContainsFunc(slices.Concat(kept, narrow), own.same) {
+				narrow = append(narrow, own)
+			}
+		}
+	}
+	return narrow
 }
 
 func (row *Row) complete() bool { return row.Ran > 0 && row.Ran == row.Seeds.Len() }
@@ -162,6 +206,12 @@ func (b *Baseline) String() string {
 	var text strings.Builder
 	text.WriteString("# Known and accepted violations. picklock run --baseline fails if one of them no longer\n" +
 		"# occurs, or if there is a violation that is not listed.\n")
+	if len(b.Defects) > 0 {
+		text.WriteString("defects:\n")
+	}
+	for _, k := range b.Defects {
+		k.write(&text)
+	}
 	if len(b.Known) == 0 {
 		text.WriteString("known: []\n")
 		return text.String()
@@ -170,13 +220,16 @@ func (b *Baseline) String() string {
 	for _, k := range b.Known {
 		fmt.Fprintf(&text, "  - scenario: %s\n    implementation: %s\n    find: %s\n    reason: %s\n",
 			document.Quote(k.Scenario), document.Quote(k.Implementation), k.What, document.Quote(k.Reason))
+		if k.File != "" {
+			fmt.Fprintf(&text, "    file: %s\n", document.Quote(k.File))
+		}
 	}
 	return text.String()
 }
 
 // Rejudge evaluates the row again under another baseline.
 func (row *Row) Rejudge(b *Baseline) {
-	row.Known = b.of(row.Scenario.Name, row.Implementation)
+	row.Known, row.Accepted = b.of(row.Scenario, row.Implementation), b.acceptedFor(row)
 	row.Judgement = judge(row)
 }
 

@@ -102,6 +102,7 @@ func TestBaselineJudges(t *testing.T) {
 func FuzzBaseline(f *testing.F) {
 	f.Add("known:\n  - {scenario: a, implementation: redis/getset, find: R1, reason: x}\n")
 	f.Add("known: []\n")
+	f.Add("defects:\n  - {implementation: redis/getset, name: stuck/unknown/x, seeds: 3, in: a 1-9, reason: x}\n")
 	f.Add("known:\n  - scenario: [\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		b, err := ParseBaseline("b.yaml", []byte(text))

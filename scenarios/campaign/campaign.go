@@ -38,6 +38,8 @@ type Campaign struct {
 	// Enough ends the campaign early: once it is closed no further block is begun. Where there is one the rows take turns,
 	// so that each has its share, and otherwise one row is run after the other.
 	Enough <-chan struct{}
+	// TakeTurns has the rows take turns without Enough too, so that an interrupted campaign has seeds of each.
+	TakeTurns bool
 	// MostFailures ends the campaign once so many rows have not come out as expected; 0 = it goes on whatever happens.
 	// The rows behind the last of them, in the order of the table, are left out.
 	MostFailures int
@@ -52,6 +54,9 @@ type Campaign struct {
 	Baseline *Baseline
 	// Strict lists the warnings that count as violations, beside those that a lock names itself.
 	Strict []scenarios.Warning
+	// NameDefects fills Tally.Defects: each seed that fails unexpectedly is run again to find its cause. A crash is then
+	// the defect of its seed, and does not stop the lock's other seeds. It is implied for a lock with accepted defects.
+	NameDefects bool
 	// Journal keeps the result of every block; what it holds already is not run again. nil = nothing is kept.
 	Journal *Journal
 	// Clock measures Row.Elapsed; it decides nothing. None = it is not measured.
@@ -81,6 +86,7 @@ type Row struct {
 	Seeds     scenarios.Seeds  // asked for
 	Shard     Shard            // the part of Seeds that this campaign runs
 	Known     []KnownViolation // the baseline's entries for this row
+	Accepted  []KnownDefect    // for its lock, by that lock or by the baseline
 	// Interrupted says that the campaign was broken off before all seeds were run, EndedEarly that it had run long
 	// enough, LeftOut that so many rows before this one had failed that it does not count any more.
 	Interrupted, EndedEarly, LeftOut bool
@@ -167,8 +173,9 @@ func (c *Campaign) rows() ([]*Row, error) {
 			row := &Row{
 				Scenario: s, Implementation: name, Seeds: c.Seeds, Transport: c.Transport,
 				Strategy: cmp.Or(c.Strategy, s.Strategy, strategy.Uniform),
-				Shard:    c.Shard, Known: c.Baseline.of(s.Name, name), Locks: c.Locks,
+				Shard:    c.Shard, Known: c.Baseline.of(s, name), Locks: c.Locks,
 			}
+			row.Accepted = c.Baseline.acceptedFor(row)
 			strict, err := c.strictFor(name)
 			if err != nil {
 				return nil, err
@@ -211,6 +218,8 @@ type underway struct {
 	done, all int
 	workers   int // of a queue
 	failed    int // rows that are finished and did not come out as expected
+	// crashes counts the crashed seeds of each lock; -1 once another seed has ended.
+	crashes map[string]int
 	// last is the seed that the campaign ends with, as far as it is known: the first that has shown what was looked for,
 	// in the order in which rows take turns. Blocks behind it do not count. nil = none has.
 	last *turnEnd
@@ -246,7 +255,7 @@ func (c *Campaign) begin() (*underway, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &underway{Campaign: c}
+	r := &underway{Campaign: c, crashes: map[string]int{}}
 	for i, row := range rows {
 		from, to := c.Shard.places(row.Seeds.Len())
 		row.Tally = newTally(row)
@@ -307,6 +316,12 @@ func (r *underway) next() (task, bool) {
 		Transport: r.Transport, Strategies: r.Strategies, Seeds: row.Seeds.Part(row.cursor, end),
 		Twice: r.Twice || row.cursor == r.checked(row), Until: r.Until,
 	}
+	if r.Until == nil || slices.Equal(r.Until, []runner.Wanted{{}}) { // a search for one violation takes it by any name
+		t.Named = r.NameDefects || len(row.Accepted) > 0
+		for _, k := range row.Accepted {
+			t.Accepted = append(t.Accepted, k.Name)
+		}
+	}
 	if t.Strategies == nil {
 		t.Strategies = []string{row.Strategy}
 	}
@@ -327,7 +342,7 @@ func (r *underway) checked(row *rowRun) int {
 // turn is the row whose turn it is: the first that has a block to begin or, if they take turns, the one that is
 // furthest behind; nil = all that count were begun.
 func (r *underway) turn() (turn *rowRun) {
-	evenly := r.Enough != nil || r.Until != nil
+	evenly := r.TakeTurns || r.Enough != nil || r.Until != nil
 	for _, row := range r.rows {
 		behind := turn == nil || evenly && row.cursor-row.from < turn.cursor-turn.from
 		if row.cursor < row.to && r.counts(row, row.cursor) && behind {
@@ -367,6 +382,20 @@ func (r *underway) halt(halted *rowRun, end int) {
 	}
 }
 
+// mostCrashes is how many seeds a lock may crash before any other has ended. Each costs a process, and a lock that gets
+// through none has nothing else to show.
+const mostCrashes = 50
+
+// onlyCrashes counts a block, and reports whether its lock has reached mostCrashes.
+func (r *underway) onlyCrashes(lock string, t *Tally) bool {
+	if t.Crashes.Seeds < t.Ran {
+		r.crashes[lock] = -1
+	} else if r.crashes[lock] >= 0 {
+		r.crashes[lock] += t.Ran
+	}
+	return r.crashes[lock] >= mostCrashes
+}
+
 // absorb takes in the result of one block. It is over when all blocks are there that go before a catch: the first one
 // is known then. Another error says that the journal cannot be written.
 func (r *underway) absorb(a answer) error {
@@ -392,8 +421,9 @@ func (r *underway) absorb(a answer) error {
 			return err
 		}
 	}
-	if a.Halt {
-		r.halt(row, a.Place+a.Ran)
+	if end := a.Place + a.Ran; a.Halt || r.onlyCrashes(row.Implementation, &a.Tally) {
+		row.Interrupted = row.Interrupted || !a.Halt && end < row.to // the crashes may be accepted
+		r.halt(row, end)
 	}
 	row.waiting[a.Place] = &a.Tally
 	r.done += a.Ran
@@ -481,7 +511,7 @@ func (r *underway) end(interrupted bool) []*Row {
 			row.Row = &Row{
 				Scenario: row.Scenario, Implementation: row.Implementation, Expectation: row.Expectation, Stated: row.Stated,
 				Transport: row.Transport, Seeds: row.Seeds, Shard: row.Shard, Known: row.Known, LeftOut: true,
-				Locks: row.Locks,
+				Locks: row.Locks, Accepted: row.Accepted,
 			}
 			row.Judgement = judge(row.Row)
 		} else if !row.finished {

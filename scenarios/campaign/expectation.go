@@ -91,7 +91,8 @@ func (row *Row) tolerates(p checker.Property) bool {
 // failing reports whether a violation so far fails the row.
 func (row *Row) failing() bool {
 	return slices.ContainsFunc(row.Properties, func(p tally.Property) bool {
-		return p.Violated > 0 && !row.tolerates(p.Property) && !row.accepts(p.Property)
+		_, excused := row.unaccepted(p.Property)
+		return p.Violated > 0 && !row.tolerates(p.Property) && !row.accepts(p.Property) && !excused
 	})
 }
 
@@ -105,7 +106,7 @@ func (j *judging) violations() {
 	}
 	var tolerated []string
 	fails := func(p checker.Property) bool {
-		if row.accepts(p) {
+		if _, excused := row.unaccepted(p); excused || row.accepts(p) {
 			return false
 		}
 		if row.tolerates(p) {
@@ -116,14 +117,18 @@ func (j *judging) violations() {
 	}
 	for _, p := range row.Properties {
 		if p.Violated > 0 && fails(p.Property) {
-			j.add(conclusion, KindViolated, one(p.Seed), "%s is violated in seed %d (%d of %d seeds)%s",
-				p.Property, p.Seed, p.Violated, row.Ran, clause).Property = p.Property
+			r := j.add(conclusion, KindViolated, one(p.Seed), "%s is violated in seed %d (%d of %d seeds)%s",
+				p.Property, p.Seed, p.Violated, row.Ran, clause)
+			r.Property = p.Property
+			r.Defects, _ = row.unaccepted(p.Property)
 		}
 	}
 	if n := row.Leaks.Seeds; n > 0 && fails(Leaks) {
 		first := row.Leaks.First[0]
-		j.add(Unexpected, KindLeak, one(first.Seed), "seed %d leaked goroutines%s: %s", first.Seed,
-			others(n), first.Text).Property = Leaks
+		r := j.add(Unexpected, KindLeak, one(first.Seed), "seed %d leaked goroutines%s: %s", first.Seed,
+			others(n), first.Text)
+		r.Property = Leaks
+		r.Defects, _ = row.unaccepted(Leaks)
 	}
 	if len(tolerated) > 0 {
 		j.add(AsExpected, KindAlso, nil, "also violated, which does not fail a known bug: [%s]",

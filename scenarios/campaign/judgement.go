@@ -49,6 +49,8 @@ type Reason struct {
 	Property checker.Property
 	// Kind names what is the matter in one word that stays the same whatever the seeds are.
 	Kind Kind
+	// Defects names the unaccepted defects, or the warning, that the reason comes from.
+	Defects []string
 }
 
 // Kind is a kind of reason.
@@ -60,6 +62,7 @@ const (
 	KindLeak        Kind = "leak"              // goroutines are left behind
 	KindNotFound    Kind = "not-found"         // what the scenario says must be found is not
 	KindPass        Kind = "unexpected-pass"   // an entry of the baseline did not occur
+	KindFrequent    Kind = "more-frequent"     // far more seeds show a defect than were accepted
 	KindAlso        Kind = "also-violated"     // further violations of a lock that is expected to fail
 	KindFailed      Kind = "failed"            // a run could not be finished
 	KindCrashed     Kind = "crashed"           // the lock crashed or hung its process
@@ -138,9 +141,12 @@ func one(seed uint64) scenarios.Seeds { return scenarios.Seeds{{First: seed, Las
 
 // failures judges the runs that did not end and those that ended in two ways.
 func (j *judging) failures() {
-	for _, crash := range j.row.Crashes.First {
-		headline, _, _ := strings.Cut(crash.Text, "\n")
-		j.add(Violation, KindCrashed, one(crash.Seed), "seed %d: %s", crash.Seed, headline).Property = checker.LockCode
+	for _, crash := range j.row.UnacceptedCrashes() {
+		headline, _, _ := strings.Cut(crash.Crash, "\n")
+		r := j.add(Violation, KindCrashed, one(crash.Seed), "seed %d: %s", crash.Seed, headline)
+		if r.Property = checker.LockCode; crash.Name != "" {
+			r.Defects = []string{crash.Name}
+		}
 	}
 	if n := j.row.Failures.Seeds; n > 0 {
 		first := j.row.Failures.First[0]
@@ -166,7 +172,7 @@ func (j *judging) tests() {
 		if p.GaveUp > 0 {
 			j.add(Inconclusive, KindUntested, nil, "the checker gave up on %s in %d of %d seeds", p.Property,
 				p.GaveUp, j.row.Ran)
-		} else if p.Property == checker.MutualExclusion && p.Untested() && len(j.row.Expectation.Find)+len(j.row.Known) == 0 {
+		} else if p.Property == checker.MutualExclusion && p.Untested() && !j.row.expectsFailure() {
 			// Where something else must be found, such as a queue that does not move, there may be no second holder.
 			j.add(Inconclusive, KindUntested, nil, "%s was not exercised in any seed", p.Property)
 		}
@@ -176,6 +182,12 @@ func (j *judging) tests() {
 			j.add(Inconclusive, KindUntested, nil, "a fault was never injected (%d seeds planned it): %s", f.Planned, f.Text)
 		}
 	}
+}
+
+// expectsFailure reports whether the row has a known bug, or shows an accepted defect other than a leak.
+func (row *Row) expectsFailure() bool {
+	return len(row.Expectation.Find)+len(row.Known) > 0 ||
+		slices.ContainsFunc(row.Defects, func(d Defect) bool { return d.Property != Leaks && row.Accepts(d.Name) })
 }
 
 // enoughToStrike is how many seeds have to plan a fault before it says something that it never struck a lock from

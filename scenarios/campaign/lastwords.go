@@ -3,14 +3,19 @@ package campaign
 import (
 	"cmp"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/lockcode"
 )
 
 // seedMark begins the line by which a worker announces a seed on its standard error.
 const seedMark = "picklock worker: seed "
+
+// raceMark is the first line of the race detector's report.
+const raceMark = "WARNING: DATA RACE"
 
 // What is kept of a worker's standard error.
 const (
@@ -56,7 +61,7 @@ func (w *lastWords) add(line string) {
 		w.seed, _ = strconv.ParseUint(seed, 10, 64)
 		w.running, w.first, w.output, w.report = true, "", nil, nil
 	case len(w.report) > 0, strings.HasPrefix(line, "panic: "), strings.HasPrefix(line, "fatal error: "),
-		line == "WARNING: DATA RACE":
+		line == raceMark:
 		if len(w.report) < maxReportLines {
 			w.report = append(w.report, line)
 		}
@@ -86,5 +91,14 @@ func (w *lastWords) death(state *os.ProcessState) *death {
 	if len(w.output) > 0 {
 		lines = append(append(lines, "", "last output:"), w.output...)
 	}
-	return &death{&lockcode.Crash{Report: strings.TrimPrefix(strings.Join(lines, "\n"), "WARNING: ")}, w.seed}
+	crash := &lockcode.Crash{Report: strings.TrimPrefix(strings.Join(lines, "\n"), "WARNING: ")}
+	if lines[0] == raceMark {
+		crash.Kind = cause.DataRace
+	}
+	if dump := lockcode.Goroutines(strings.Join(w.report, "\n")); len(dump) > 0 {
+		if i := slices.IndexFunc(dump[0].Frames, lockcode.Owns); i >= 0 {
+			crash.Source = lockcode.Site(dump[0].Frames[i])
+		}
+	}
+	return &death{crash, w.seed}
 }

@@ -4,9 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/lockcode"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -60,14 +62,19 @@ func (p performer) perform(locks *runner.Locks, t task) answer {
 			Scenario: s, Implementation: t.Implementation, Locks: locks, Seed: seed, Transport: t.Transport,
 			Strategy: strategyOf(seed, t.Strategies), Trace: sim.HashOnly,
 		}
-		outcome := p.run(&a, setup, t.Twice)
+		outcome, one := p.run(setup, t)
+		if crash, is := errors.AsType[*lockcode.Crash](outcome.Err); is {
+			a.addCrash(t, seed, crash)
+		} else {
+			a.join(&one)
+		}
 		if a.Halt = halts(setup, outcome); a.Halt {
 			break
 		}
 		if outcome.Err == nil && t.Measured {
 			a.measure(s, seed, outcome)
 		}
-		if _, shows := outcome.Find(t.Until...); shows && outcome.Err == nil {
+		if _, shows := outcome.Find(t.Until...); shows && outcome.Err == nil && !t.passesOver(&one) {
 			a.Catch = &Catch{seed, t.Place + a.Ran, setup.Strategy, outcome.Hash}
 			break
 		}
@@ -75,21 +82,60 @@ func (p performer) perform(locks *runner.Locks, t task) answer {
 	return a
 }
 
-// run runs one seed and counts what it shows. It runs it twice if so asked, and if it shows what no seed before it has
-// shown here: so what a row reports as the first to show something was run twice.
-func (p performer) run(a *answer, setup runner.Setup, twice bool) *runner.Outcome {
-	outcome := p.attempt(setup)
-	expectation, _ := setup.Scenario.Expects(setup.Implementation)
-	one := tallyOf(setup.Seed, outcome, len(setup.Scenario.FaultsFor(expectation)))
-	if outcome.Err == nil && (p.isNew(setup, &one) || twice) {
-		if again := p.attempt(setup); errors.Is(again.Err, lockcode.ErrShared) { // it names what the first run left
-			outcome, one = again, tallyOf(setup.Seed, again, 0)
-		} else if again.Err != nil || again.Hash != outcome.Hash {
-			one.Unstable = remark(setup.Seed, "")
+// addCrash counts a seed that cost its worker.
+func (a *answer) addCrash(t task, seed uint64, crash *lockcode.Crash) {
+	one := crashed(seed, crash)
+	if d := crashDefect(seed, crash); t.Named {
+		if one.joinDefect(d); t.goesOnAfter(d) {
+			a.Crash = crash
 		}
 	}
 	a.join(&one)
-	return outcome
+}
+
+// passesOver reports whether a search disregards a seed's violations, because its defect is accepted.
+func (t task) passesOver(one *Tally) bool {
+	return slices.ContainsFunc(one.Defects, func(d Defect) bool { return d.Property != Leaks && t.goesOnAfter(d) })
+}
+
+// run runs one seed and counts what it shows. It runs it twice if so asked, and if it shows what no seed before it has
+// shown here: so what a row reports as the first to show something was run twice. To name a failing seed, the second
+// run collects evidence.
+func (p performer) run(setup runner.Setup, t task) (*runner.Outcome, Tally) {
+	outcome := p.attempt(setup)
+	expectation, _ := setup.Scenario.Expects(setup.Implementation)
+	one := tallyOf(setup.Seed, outcome, len(setup.Scenario.FaultsFor(expectation)))
+	if t.Until != nil {
+		expectation = scenarios.Expectation{}
+	}
+	var violated []checker.Property
+	if t.Named {
+		violated = unexpected(&one, expectation)
+	}
+	if t.Named && one.Leaks.Seeds > 0 {
+		one.joinDefect(newDefect(cause.OfCrash(cause.Leak), setup.Seed, Leaks))
+	}
+	if outcome.Err != nil || !p.isNew(setup, &one) && !t.Twice && len(violated) == 0 {
+		return outcome, one
+	}
+	if len(violated) > 0 {
+		setup.Trace = sim.Full
+	}
+	again := p.attempt(setup)
+	if errors.Is(again.Err, lockcode.ErrShared) { // it names what the first run left
+		return again, tallyOf(setup.Seed, again, 0)
+	}
+	if again.Err != nil || again.Hash != outcome.Hash {
+		one.Unstable = remark(setup.Seed, "")
+	}
+	if len(violated) > 0 {
+		d, named := defectOf(setup.Seed, outcome, again, violated)
+		if !named {
+			return outcome, failed(setup.Seed, fmt.Sprintf("its violation of %s could not be named", violated[0]))
+		}
+		one.joinDefect(d)
+	}
+	return outcome, one
 }
 
 // isNew takes note of what a seed shows, and reports whether that is more than the seeds of its row before.
@@ -118,8 +164,8 @@ func (p performer) attempt(setup runner.Setup) (outcome *runner.Outcome) {
 		defer p.afterRun()
 	}
 	defer func() {
-		if cause := recover(); cause != nil {
-			outcome = &runner.Outcome{Err: fmt.Errorf("panic: %v", cause)}
+		if value := recover(); value != nil {
+			outcome = &runner.Outcome{Err: fmt.Errorf("panic: %v", value)}
 		}
 	}()
 	outcome, err := runner.Run(new(testing.T), setup)
@@ -129,8 +175,8 @@ func (p performer) attempt(setup runner.Setup) (outcome *runner.Outcome) {
 	return outcome
 }
 
-// halts reports whether a user-supplied lock has hung the simulation. Its goroutines cannot be ended, and each further
-// seed would cost the watchdog's patience again. A run that exceeds the event limit halts its row too.
+// halts reports whether a user-supplied lock has hung the simulation. Its goroutines cannot be ended, so this process
+// runs no further seed. A run that exceeds the event limit halts its row too.
 func halts(setup runner.Setup, outcome *runner.Outcome) bool {
 	if errors.Is(outcome.Err, runner.ErrTooLong) {
 		return true

@@ -22,11 +22,9 @@ const KindWarning Kind = "warning"
 
 func (j *judging) warning() {
 	for _, w := range Warnings([]*Row{j.row}) {
-		conclusion := AsExpected
-		if j.row.Fails(w.Name) {
-			conclusion = Violation
+		if r := j.add(AsExpected, KindWarning, one(w.Seed), "%s", w); j.row.Fails(w.Name) {
+			r.Conclusion, r.Defects = Violation, []string{string(w.Name)}
 		}
-		j.add(conclusion, KindWarning, one(w.Seed), "%s", w)
 	}
 }
 
@@ -47,7 +45,8 @@ func Warnings(rows []*Row) []Warning {
 
 // Fails reports whether a warning is a violation in this row.
 func (row *Row) Fails(name scenarios.Warning) bool {
-	return row.Strict && name == row.Scenario.Warning || slices.Contains(row.StrictWarnings, name)
+	strict := row.Strict && name == row.Scenario.Warning || slices.Contains(row.StrictWarnings, name)
+	return strict && !row.Accepts(string(name))
 }
 
 // Warned are the seeds that showed a warning.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os/exec"
+	"slices"
 	"time"
 )
 
@@ -14,7 +15,8 @@ import (
 type workerProcess struct {
 	start func(ctx context.Context) *exec.Cmd
 	*process
-	stop func()
+	stop  func()
+	loops []string // that have hung earlier processes
 }
 
 // process is a program that reads tasks and writes answers, both as JSON lines.
@@ -47,9 +49,29 @@ func startProcess(command *exec.Cmd) (*process, error) {
 // errNoWorker says that there is no process to perform anything.
 var errNoWorker = errors.New("a worker process cannot be started")
 
-// block has the process run a block of seeds. A seed of which it dies has failed, and costs no other seed its result:
-// it is found by halving the block. It must die of it twice, since somebody may have killed the process.
-func (p *workerProcess) block(ctx context.Context, t task) (a answer, err error) {
+// block has the process run a block of seeds. After a crash that is a defect of its seed, a new process goes on.
+func (p *workerProcess) block(ctx context.Context, t task) (answer, error) {
+	a, err := p.untilCrash(ctx, t)
+	for n := t.Seeds.Len(); err == nil && a.Crash != nil; {
+		if a.Halt, a.Crash = false, nil; a.Ran < n {
+			var rest answer
+			rest, err = p.untilCrash(ctx, t.part(a.Ran, n))
+			a.append(rest)
+		}
+	}
+	return a, err
+}
+
+// append adds the answer for the seeds that follow.
+func (a *answer) append(rest answer) {
+	a.join(&rest.Tally)
+	a.Catch, a.Halt, a.Crash = rest.Catch, rest.Halt, rest.Crash
+}
+
+// untilCrash has the process run a block up to the first seed in which the lock costs it. A seed of which it dies for
+// another reason has failed, and costs no other seed its result: it is found by halving the block. It must die of it
+// twice, since somebody may have killed the process.
+func (p *workerProcess) untilCrash(ctx context.Context, t task) (a answer, err error) {
 	n, tries := t.Seeds.Len(), 1
 	if n == 1 {
 		tries = 2
@@ -57,7 +79,7 @@ func (p *workerProcess) block(ctx context.Context, t task) (a answer, err error)
 	for range tries {
 		a, err = p.perform(ctx, t)
 		if died, is := errors.AsType[*death](err); is && ctx.Err() == nil { // a data race may not show a second time
-			return answer{block: block{t.Row, t.Place, crashed(died.seed, died.Crash)}, Halt: true}, nil
+			return p.upTo(ctx, t, died)
 		}
 		if err == nil && a.Catch == nil && !a.Halt && a.Ran != n {
 			err = fmt.Errorf("a worker process ran %d of %d seeds", a.Ran, n)
@@ -69,14 +91,27 @@ func (p *workerProcess) block(ctx context.Context, t task) (a answer, err error)
 	if n == 1 {
 		return answer{block: block{t.Row, t.Place, failed(t.Seeds.At(0), err.Error())}}, nil
 	}
-	a, err = p.block(ctx, t.part(0, n/2))
+	a, err = p.untilCrash(ctx, t.part(0, n/2))
 	if err != nil || a.Catch != nil || a.Halt {
 		return a, err
 	}
-	rest, err := p.block(ctx, t.part(n/2, n))
-	a.join(&rest.Tally)
-	a.Catch, a.Halt = rest.Catch, rest.Halt
+	rest, err := p.untilCrash(ctx, t.part(n/2, n))
+	a.append(rest)
 	return a, err
+}
+
+// upTo answers a block up to the seed that a process died in. The results before it were lost, and are made again.
+func (p *workerProcess) upTo(ctx context.Context, t task, died *death) (a answer, err error) {
+	a.Row, a.Place = t.Row, t.Place
+	before := max(t.Seeds.Place(died.seed)-1, 0)
+	if before > 0 {
+		if a, err = p.block(ctx, t.part(0, before)); err != nil || a.Catch != nil || a.Halt {
+			return a, err
+		}
+	}
+	a.addCrash(t, t.Seeds.At(before), died.Crash)
+	a.Halt = true
+	return a, nil
 }
 
 // perform has the process perform a task. Any other error than errNoWorker says why it died.
@@ -90,6 +125,7 @@ func (p *workerProcess) perform(ctx context.Context, t task) (result answer, err
 		}
 		p.process, p.stop = started, stop
 	}
+	t.Loops = p.loops
 	_ = p.tasks.Encode(t) // when that fails, the process is dying and has no answer
 	if err := p.answers.Decode(&result); err != nil {
 		died := p.process
@@ -104,6 +140,13 @@ func (p *workerProcess) perform(ctx context.Context, t task) (result answer, err
 			why += ": " + line
 		}
 		return result, errors.New("the worker process ended: " + why)
+	}
+	crash := result.Crash
+	if result.Outcome != nil {
+		crash = result.Outcome.Crash
+	}
+	if crash != nil && crash.Loop != "" && !slices.Contains(p.loops, crash.Loop) {
+		p.loops = append(p.loops, crash.Loop)
 	}
 	if result.Spent {
 		p.end()

@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/internal/lockcode"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
@@ -27,6 +29,11 @@ type task struct {
 	Twice          bool             `json:"twice,omitempty"`
 	Until          []runner.Wanted  `json:"until,omitempty"`    // the first seed that shows one of these ends the block
 	Measured       bool             `json:"measured,omitempty"` // the figures of the one seed are wanted
+	// Named has each failing seed named after its defect. Those in Accepted do not end the block.
+	Named    bool     `json:"named,omitempty"`
+	Accepted []string `json:"accepted,omitempty"`
+	// Loops have hung earlier workers, see lockcode.ExpectLoops.
+	Loops []string `json:"loops,omitempty"`
 	// Run is a run by itself, see TestBinary. Of the fields above it has the Implementation only.
 	Run *runner.Setup `json:"run,omitempty"`
 }
@@ -35,6 +42,11 @@ type task struct {
 func (t task) part(from, to int) task {
 	t.Place, t.Seeds = t.Place+from, t.Seeds.Part(from, to)
 	return t
+}
+
+// goesOnAfter reports whether the seeds that follow one with a defect are still wanted.
+func (t task) goesOnAfter(d Defect) bool {
+	return t.Named && (t.Until == nil || slices.Contains(t.Accepted, d.Name))
 }
 
 // strategyOf is the strategy with which a seed is run: always the same, whatever other seeds are.
@@ -63,6 +75,8 @@ type answer struct {
 	Spent   bool             `json:"spent,omitempty"`   // the process ends with this answer, see mostLeft
 	// Halt says that the lock crashed or hung the worker. The block ended there, and the lock gets no further seeds.
 	Halt bool `json:"halt,omitempty"`
+	// Crash is the reason for Halt, if another worker may go on with the next seed.
+	Crash *lockcode.Crash `json:"crash,omitempty"`
 	// Workers is how many work for a queue by now. It answers nothing.
 	Workers *int `json:"workers,omitempty"`
 }
@@ -117,6 +131,7 @@ func (w *Worker) Serve(lock string) (more bool, err error) {
 		}
 		w.leftBy = ""
 		w.afterRun = w.AfterRun
+		lockcode.ExpectLoops(t.Loops)
 		a := w.perform(w.Locks, *t)
 		a.Spent = a.Halt || runtime.NumGoroutine() > mostLeft
 		if err := w.results.Encode(a); err != nil {

@@ -36,6 +36,8 @@ type Tally struct {
 	Warnings []Warned `json:"warnings,omitempty"` // sorted by name
 	// Unsupported are the seeds in which the lock used a feature that the simulated server lacks.
 	Unsupported Remarks `json:"unsupported,omitzero"`
+	// Defects groups the failing seeds by name, if the campaign names them.
+	Defects []Defect `json:"defects,omitempty"` // sorted by name
 }
 
 // Remarks are seeds of which something is to be said: how many they are, and the first ones that it is said of.
@@ -215,6 +217,9 @@ func (t *Tally) join(next *Tally) {
 	t.Warned.join(next.Warned)
 	for _, w := range next.Warnings {
 		t.warn(w.Name, w.Remarks)
+	}
+	for _, d := range next.Defects {
+		t.joinDefect(d)
 	}
 	t.Leaks.join(next.Leaks)
 	t.Unstable.join(next.Unstable)

@@ -18,6 +18,8 @@ type Options struct {
 	Tolerate []campaign.Kind
 	// Besides is the conclusion about what has no row, such as regression cases.
 	Besides campaign.Conclusion
+	// Partial says that more rows are to come, so that no count of an accepted defect is final.
+	Partial bool
 }
 
 // Result is what a campaign comes to. It is a pass if its conclusion is AsExpected.
@@ -30,6 +32,8 @@ type Result struct {
 	Catch *campaign.Row
 	// Problems are the reasons against a pass, in the order of the rows.
 	Problems []Problem
+	// Defects are those that fail a lock, the most frequent first, and then the accepted ones.
+	Defects []Defect
 }
 
 // Problem is a reason for which a row does not pass.
@@ -39,8 +43,9 @@ type Problem struct {
 }
 
 // Rows decides the result. If a lock passes only because a check was switched off, its first row is given that
-// as a reason.
+// as a reason. So is a row for an accepted defect that is gone, or far more frequent than its entry says.
 func Rows(t *testing.T, rows []*campaign.Row, o Options) Result {
+	defects := o.defects(rows)
 	r := o.sum(rows)
 	for _, lock := range o.Locks {
 		own := Of(rows, lock.Name)
@@ -48,14 +53,25 @@ func Rows(t *testing.T, rows []*campaign.Row, o Options) Result {
 			continue
 		}
 		if err := cmp.Or(checkRenewal(t, own[0].Locks, lock), checkCleanUp(own, lock)); err != nil {
-			j := &own[0].Judgement
-			reason := campaign.Reason{Conclusion: campaign.Inconclusive, Kind: campaign.KindUntested, Text: err.Error()}
-			j.Conclusion, j.Reasons = max(j.Conclusion, reason.Conclusion), slices.Insert(j.Reasons, 0, reason)
+			object(own[0], campaign.Reason{Conclusion: campaign.Inconclusive, Kind: campaign.KindUntested, Text: err.Error()})
 			r = o.sum(rows)
 		}
 	}
-	r.Conclusion = max(r.Conclusion, o.Besides)
+	r.Conclusion, r.Defects = max(r.Conclusion, o.Besides), defects
 	return r
+}
+
+// object gives a row a reason against a pass, unless an earlier decision has.
+func object(row *campaign.Row, reason campaign.Reason) {
+	j := &row.Judgement
+	if slices.ContainsFunc(j.Reasons, func(r campaign.Reason) bool { return r.Text == reason.Text }) {
+		return
+	}
+	i := 0
+	for i < len(j.Reasons) && j.Reasons[i].Conclusion > reason.Conclusion {
+		i++
+	}
+	j.Conclusion, j.Reasons = max(j.Conclusion, reason.Conclusion), slices.Insert(j.Reasons, i, reason)
 }
 
 // Of returns the rows of one lock.

@@ -8,43 +8,34 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/picklock-dev/picklock/internal/accepted"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/internal/harness/defects"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
-	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
-	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
 )
 
-// failures say why the test fails, apart from strict warnings.
-func (tr *trial) failures(rows []*campaign.Row, result decide.Result) []string {
-	if crash := result.Crash; crash != nil {
-		return []string{crash.String() + "\n" + tr.footer(crash.Scenario, crash.Seed)}
+// failures say why the test fails.
+func (tr *trial) failures(ctx context.Context, rows []*campaign.Row, result decide.Result) []string {
+	objections := defects.Objections(result.Defects)
+	list := defects.List(result.Defects, rows)
+	if list == "" {
+		return append(objections, tr.incomplete(ctx, rows, result)...)
 	}
-	if row := result.Catch; row != nil {
-		return []string{tr.counterexample(row, seedsRun(rows)) + "\n" + tr.footer(row.Scenario, row.Catch.Seed)}
+	parts := []string{list, strings.Join(objections, "\n")}
+	for i, e := range defects.Examples(tr.beforeTimeout(1), tr.t, result.Defects, tr.shrinking) {
+		parts = append(parts, tr.counterexample(i+1, &e))
 	}
-	return tr.incomplete(rows, result)
-}
-
-// strictFailures report the warnings that fail the test, each once.
-func (tr *trial) strictFailures(result decide.Result) (failures []string) {
-	var rows []*campaign.Row
-	for _, p := range result.Problems {
-		if p.Kind == campaign.KindWarning {
-			rows = append(rows, p.Row)
-		}
+	parts = append(parts, defects.Omitted(result.Defects), defects.HowToAccept(result.Defects, tr.lock))
+	if !tr.failFast {
+		parts = append(parts, tr.unfinished(ctx, rows, result))
 	}
-	for _, w := range campaign.Warnings(rows) {
-		if w.Row.Fails(w.Name) {
-			failures = append(failures, fmt.Sprintf("%s\n%s -picklock.strict=%s", w, tr.footer(w.Row.Scenario, w.Seed), w.Name))
-		}
-	}
-	return failures
+	return []string{strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "\n\n")}
 }
 
 // nondeterminism says why runs of one seed differ, and what to do.
@@ -55,30 +46,24 @@ func (tr *trial) nondeterminism() string {
 	return "the lock is nondeterministic: look for state that outlives a run, and for addresses in what it sends"
 }
 
-// counterexample shrinks the violation that was found after so many seeds, saves it and describes it.
-func (tr *trial) counterexample(row *campaign.Row, after int) string {
-	seed := row.Catch.Seed
-	found, err := kept.Reproduce(row, runner.Wanted{})
-	note := ""
-	if found.Nondeterministic {
-		note = "\nthe seed does not always run like this; " + tr.nondeterminism()
+// counterexample saves the example of a defect and describes it.
+func (tr *trial) counterexample(number int, e *defects.Example) string {
+	run, exists := e.Run()
+	lines := []string{e.Text(number, run)}
+	if e.Found.Nondeterministic {
+		lines = append(lines, "the seed does not always run like this; "+tr.nondeterminism())
 	}
-	if err != nil {
-		return fmt.Sprintf("seed %d of %s broke a guarantee, but %v%s", seed, row.Scenario.Name, err, note)
+	if exists {
+		lines = append(lines, tr.save(run, e.Row.Scenario.Name, e.Seed))
 	}
-	limit, cancel := context.WithTimeout(tr.beforeTimeout(1), tr.shrinking)
-	defer cancel()
-	shrink := found.Shrink()
-	shrink.Enough = limit.Done()
-	var run reports.Run
-	var size string
-	if shrunk, err := shrink.Run(tr.t); err != nil {
-		run, size = found.Run(), fmt.Sprintf("not shrunk: %v", err)
-	} else if run, size = kept.Shrunk(shrunk), "shrunk to "+shrunk.After.String(); !shrunk.Complete {
-		note += "\n" + shrunk.Caveat()
+	footer := tr.footer(e.Row.Scenario, e.Seed)
+	if accepted.IsWarning(e.Name) {
+		footer += " -picklock.strict=" + e.Name
 	}
-	return fmt.Sprintf("%s\n(found in seed %d of %s, after %s, %s)%s\n%s", run.Story, seed, row.Scenario.Name,
-		quantity.Plural(after, "seed"), size, note, tr.save(run, row.Scenario.Name, seed))
+	if e.Status != decide.New || ignoreKnownFlag.String() != "" {
+		footer += " -picklock.ignoreknown=true"
+	}
+	return strings.Join(append(lines, footer), "\n")
 }
 
 // save writes a failure's directory and says where it is.
@@ -107,23 +92,36 @@ func (tr *trial) footer(s *scenarios.Scenario, seed uint64) string {
 	return strings.Join(append(tr.build.Notes(), "run it again: "+visible.Shell(words...)), "\n")
 }
 
-// incomplete lists what kept scenarios from a result, each reason once.
-func (tr *trial) incomplete(rows []*campaign.Row, result decide.Result) (problems []string) {
+// unfinished says why seeds have no result; "" = all have one.
+func (tr *trial) unfinished(ctx context.Context, rows []*campaign.Row, result decide.Result) string {
 	wanted := 0
 	for _, row := range rows {
 		if wanted += row.Seeds.Len(); row.Failures.Seeds > 0 {
 			first := row.Failures.First[0]
-			return []string{fmt.Sprintf("incomplete: seed %d of %s could not be finished: %s\n%s", first.Seed,
-				row.Scenario.Name, kept.Lines(first.Text), tr.footer(row.Scenario, first.Seed))}
+			return fmt.Sprintf("incomplete: seed %d of %s could not be finished: %s\n%s", first.Seed,
+				row.Scenario.Name, kept.Lines(first.Text), tr.footer(row.Scenario, first.Seed))
 		}
 	}
-	if !result.Complete {
-		return []string{fmt.Sprintf("incomplete: -timeout ended the suite after %d of %d seeds: raise -timeout, or ask "+
-			"for fewer seeds with -short or -picklock.seeds", seedsRun(rows), wanted)}
+	switch {
+	case result.Complete:
+		return ""
+	case ctx.Err() == nil:
+		return fmt.Sprintf("incomplete: the lock crashed in each of its first %d seeds, so the other %d were not run",
+			seedsRun(rows), wanted-seedsRun(rows))
+	default:
+		return fmt.Sprintf("incomplete: -timeout ended the suite after %d of %d seeds: raise -timeout, or ask "+
+			"for fewer seeds with -short or -picklock.seeds", seedsRun(rows), wanted)
+	}
+}
+
+// incomplete lists what kept scenarios from a result, each reason once.
+func (tr *trial) incomplete(ctx context.Context, rows []*campaign.Row, result decide.Result) (problems []string) {
+	if why := tr.unfinished(ctx, rows, result); why != "" {
+		return []string{why}
 	}
 	where := map[string][]string{}
 	for _, p := range result.Problems {
-		if p.Kind == campaign.KindWarning {
+		if len(p.Defects) > 0 {
 			continue
 		}
 		if where[p.Text] == nil {

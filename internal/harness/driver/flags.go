@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -24,6 +25,9 @@ var (
 	strictFlag   = setting("strict", "the warnings that fail the test: all, or names with commas")
 	outFlag      = setting("out", "the directory for failure reports (default picklock-out beside the test)")
 	buildFlag    = setting("build", "instrumented or plain (default instrumented, or plain where that cannot be built)")
+
+	failFastFlag    = setting("failfast", "true stops each lock at its first defect; unlike -failfast, other tests go on")
+	ignoreKnownFlag = setting("ignoreknown", "true disregards the Lock's Known, to show the accepted defects")
 )
 
 // option is a flag that defaults to a variable. The variable is read when the value is needed: go test knows only of
@@ -95,6 +99,15 @@ func choose(c *campaign.Campaign, lock campaign.Description) error {
 		c.Seeds = scenarios.SeedsUpTo(n)
 	}
 	return nil
+}
+
+// truth reads an option that is true or false.
+func truth(name string, o *option) (bool, error) {
+	is, err := strconv.ParseBool(cmp.Or(o.String(), "false"))
+	if err != nil {
+		return false, fmt.Errorf("-picklock.%s %s: want true or false", name, o)
+	}
+	return is, nil
 }
 
 // duration reads an option that is a time of at least least.

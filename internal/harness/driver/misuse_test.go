@@ -54,6 +54,12 @@ var misuses = []struct {
 	{"unknown warning", `no warning is named "slow": want all, or some of [ignores-context`, func(t *testing.T) {
 		picklock.Test(t, picklock.Lock{New: renewing, Strict: []string{"slow"}})
 	}},
+	{"unknown defect", `is named "stuck/leaked/nottl"; did you mean "stuck/leaked/no-ttl"?`, func(t *testing.T) {
+		picklock.Test(t, picklock.Lock{New: renewing, Known: []picklock.Defect{{Name: "stuck/leaked/nottl"}}})
+	}},
+	{"no reason", "the Lock's Known: busy-waiting has no reason: say why it is accepted", func(t *testing.T) {
+		picklock.Test(t, picklock.Lock{New: renewing, Known: []picklock.Defect{{Name: "busy-waiting", Seeds: 1}}})
+	}},
 	{"strict warning", "warning self-blocking: after a lost reply", func(t *testing.T) {
 		if err := flag.Set("picklock.scenario", "self-blocking"); err != nil {
 			t.Fatal(err)
@@ -172,7 +178,7 @@ func TestMisuse(t *testing.T) {
 			}
 			name := strings.ReplaceAll(t.Name(), " ", "_")
 			c := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+strings.ReplaceAll(name, "/", "$/^")+"$",
-				"-picklock.seeds=1", "-picklock.out="+t.TempDir())
+				"-picklock.seeds=1", "-test.failfast", "-picklock.out="+t.TempDir())
 			c.Env = append(os.Environ(), chosen+"=1")
 			out, err := c.CombinedOutput()
 			if err == nil || len(message.FindAll(out, -1)) != 1 || !strings.Contains(string(out), misuse.want) {

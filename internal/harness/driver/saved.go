@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/visible"
-	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -39,6 +39,11 @@ func (tr *trial) replaySaved() (failure string, err error) {
 	return failure, err
 }
 
+func (tr *trial) accepts(name string) bool {
+	return tr.lock.Known != nil &&
+		slices.ContainsFunc(*tr.lock.Known, func(k impl.KnownDefect) bool { return k.Name == name })
+}
+
 // replay runs a file if it is a regression case of this lock.
 func (tr *trial) replay(path string) (failure string, err error) {
 	lock, _, err := search.LockOf(path)
@@ -57,7 +62,10 @@ func (tr *trial) replay(path string) (failure string, err error) {
 		return "", errors.New(kept.Lines(err.Error()))
 	}
 	tr.replayed++
-	if choice, fails := outcome.Find(runner.Wanted{}); fails {
+	if choice, fails := outcome.Defect(nil); fails && tr.accepts(choice.Defect.Name) {
+		tr.t.Logf("%s shows the accepted defect %s", visible.Line(path), choice.Defect.Name)
+		return "", nil
+	} else if fails {
 		return fmt.Sprintf("%s\n(regression case %s)", kept.Of(c.Setup, outcome, choice).Story, visible.Line(path)), nil
 	}
 	if i := slices.Index(outcome.Strikes, 0); i >= 0 {

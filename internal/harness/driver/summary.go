@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/internal/harness/covered"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/internal/harness/defects"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/internal/quantity"
@@ -23,12 +25,18 @@ func seedsRun(rows []*campaign.Row) (seeds int) {
 }
 
 // summary says what a pass covered and what it did not.
-func (tr *trial) summary(rows []*campaign.Row) string {
+func (tr *trial) summary(rows []*campaign.Row, result decide.Result) string {
 	all := covered.Scenarios(rows, func(*campaign.Row) bool { return true })
-	lines := []string{fmt.Sprintf("%s of %s: no guarantee broken (hash %016x)", quantity.Plural(seedsRun(rows), "seed"),
-		quantity.Plural(len(all), "scenario"), campaign.Hash(rows))}
+	verdict := "no guarantee broken"
+	if slices.ContainsFunc(result.Defects, func(d decide.Defect) bool { return d.Seeds > 0 }) {
+		verdict = "only accepted defects"
+	}
+	lines := append([]string{fmt.Sprintf("%s of %s: %s (hash %016x)", quantity.Plural(seedsRun(rows), "seed"),
+		quantity.Plural(len(all), "scenario"), verdict, campaign.Hash(rows))}, defects.Accepted(result.Defects)...)
 	for _, w := range campaign.Warnings(rows) {
-		lines = append(lines, fmt.Sprintf("%s (-picklock.strict=%s makes this a failure)", w, w.Name))
+		if !w.Row.Accepts(string(w.Name)) {
+			lines = append(lines, fmt.Sprintf("%s (-picklock.strict=%s makes this a failure)", w, w.Name))
+		}
 	}
 	lines = append(lines, covered.Lines(rows)...)
 	if tr.replayed > 0 {

@@ -3,6 +3,7 @@ package driver
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"os"
 	"runtime"
@@ -15,6 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/chance"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/internal/harness/defects"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -29,6 +31,11 @@ func Test(t *testing.T, entry impl.Entry, servers int, lease time.Duration) {
 	strict, err := scenarios.ParseWarnings(strictFlag.String())
 	if err != nil {
 		t.Fatalf("picklock: -picklock.strict: %v", err)
+	}
+	if ignore, err := truth("ignoreknown", ignoreKnownFlag); err != nil {
+		t.Fatalf("picklock: %v", err)
+	} else if ignore {
+		entry.Known = nil
 	}
 	chance.Prepare(t)
 	description := campaign.DescriptionOf(entry, servers, lease)
@@ -71,6 +78,7 @@ type trial struct {
 
 	strict            []scenarios.Warning
 	budget, shrinking time.Duration
+	failFast          bool
 	replayed          int // saved failures
 }
 
@@ -113,14 +121,18 @@ func (tr *trial) test(ctx context.Context, suite campaign.Campaign) error {
 	if err != nil {
 		return err
 	}
-	if result := tr.decide(rows); result.Conclusion != campaign.AsExpected {
-		for _, failure := range append(tr.failures(rows, result), tr.strictFailures(result)...) {
+	result := tr.decide(rows)
+	for _, warning := range defects.Vague(result.Defects) {
+		fmt.Fprintln(os.Stderr, "picklock:", warning) // seen without -v too
+	}
+	if result.Conclusion != campaign.AsExpected {
+		for _, failure := range tr.failures(ctx, rows, result) {
 			tr.t.Error(failure)
 		}
 		tr.t.Fail()
 		return nil
 	}
-	tr.t.Log(tr.summary(rows))
+	tr.t.Log(tr.summary(rows, result))
 	if tr.build.Covering != "" {
 		suite.Workers.Command = tr.worker(tr.build.Covering)
 		_, err = suite.Run(ctx)
@@ -144,9 +156,15 @@ func (tr *trial) configure() (c *campaign.Campaign, err error) {
 	if tr.budget, err = duration("budget", budgetFlag.String(), 1, 0); err != nil {
 		return nil, err
 	}
+	if tr.failFast, err = truth("failfast", failFastFlag); err != nil {
+		return nil, err
+	}
 	c = &campaign.Campaign{
-		Scenarios: tr.lock.Suite(), Implementations: []string{tr.lock.Name}, Until: []runner.Wanted{{}},
-		Locks: tr.locks, Strict: tr.strict,
+		Scenarios: tr.lock.Suite(), Implementations: []string{tr.lock.Name}, Locks: tr.locks, Strict: tr.strict,
+		NameDefects: true, TakeTurns: true,
+	}
+	if tr.failFast = tr.failFast || flag.Lookup("test.failfast").Value.String() == "true"; tr.failFast {
+		c.Until = []runner.Wanted{{}}
 	}
 	if err = choose(c, tr.lock); testing.Short() {
 		for _, s := range c.Scenarios {

@@ -1,6 +1,7 @@
 package guest
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"math"
@@ -32,7 +33,7 @@ func (d *declaration) options() map[string]any {
 		"lease": &d.Lease, "servers": &d.Servers, "zookeeper": &d.ZooKeeper, "renews": &d.Renews,
 		"reentrant": &d.Reentrant, "fair": &d.Fair, "cleansup": &d.CleansUp, "replicated": &d.Replicated,
 		"readwrite": &d.ReadWrite, "extendable": &d.Extends, "permits": &d.Permits, "keys": &d.Keys,
-		"strict": &d.Strict, "recovery": &d.Recovery,
+		"strict": &d.Strict, "recovery": &d.Recovery, "known": &d.Known,
 	}
 }
 
@@ -66,9 +67,14 @@ func (d *declaration) set(name, value string, strict bool) error {
 		if strict || strings.Contains(value, "'") {
 			*option = strings.FieldsFunc(value, func(r rune) bool { return strings.ContainsRune("[](){}', ", r) })
 		}
+	case *[]picklock.Defect: // JSON; an attribute is the lock's own
+		if strict {
+			return decodeKnown(value, option)
+		}
 	default:
-		if !strict {
-			delete(options, "strict") // no truth value is a misspelling of it
+		if !strict { // no truth value is a misspelling of these
+			delete(options, "strict")
+			delete(options, "known")
 		}
 		known := slices.Sorted(maps.Keys(options))
 		if meant := near.Meant(key, known); meant != "" && (strict || errTruth == nil && errNumber != nil) {
@@ -76,6 +82,15 @@ func (d *declaration) set(name, value string, strict bool) error {
 		} else if strict {
 			return fmt.Errorf("unknown option %q; known: %s", name, strings.Join(known, ", "))
 		}
+	}
+	return nil
+}
+
+func decodeKnown(value string, known *[]picklock.Defect) error {
+	decoder := json.NewDecoder(strings.NewReader(value))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(known); err != nil {
+		return fmt.Errorf("known: want a list of entries, each with a name, a whole number of seeds and a reason (%w)", err)
 	}
 	return nil
 }

@@ -6,7 +6,11 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strings"
 	"testing"
+
+	"github.com/picklock-dev/picklock/impl"
 )
 
 const pythonLock = "class Lock:\n  def lock(self, call): pass\n  def unlock(self): pass\n"
@@ -40,6 +44,8 @@ func TestFilesThatCannotBeLoaded(t *testing.T) {
 			"partial.py", pythonLock + "class Odd:\n  def __repr__(self): raise OSError('no repr')\nclass B(Lock): x = Odd()",
 			`^OSError: no repr`,
 		},
+		{"known.py", pythonLock + "  known = [{'name': 'busy-waiting', 'seed': 1}]", `^Lock: known: want a list .*"seed"`},
+		{"known.js", "export const lock = () => {}, options = {known: 'busy-waiting'}", `^lock: known: want a list`},
 		{"syntax.js", "\nlet (;", `^SyntaxError: .*\n.*syntax.js:2`},
 		{"syntax.mjs", "\nexport (", `^SyntaxError: .*\n.*syntax.mjs:2`},
 		{"require.js", "\nrequire('./missing')", `Cannot find module(?s:.*)require.js:2`},
@@ -66,6 +72,47 @@ func TestFilesThatCannotBeLoaded(t *testing.T) {
 			}
 			if !regexp.MustCompile(c.want).MatchString(got) {
 				t.Errorf("want %s, got %s", c.want, got)
+			}
+		})
+	}
+}
+
+func TestKnownDefects(t *testing.T) {
+	const reason = `"it's \"é\", [later]"`
+	entry := impl.KnownDefect{Name: "stuck/leaked/no-ttl", Seeds: 9, Reason: `it's "é", [later]`}
+	for _, c := range []struct {
+		file, text string
+		want       []impl.KnownDefect
+	}{
+		{"own.py", pythonLock + "  known = {'a', 'b'}", nil},
+		{
+			"lock.py", pythonLock + "  known = [{'name': 'stuck/leaked/no-ttl', 'seeds': 9, 'reason': " + reason + "}]",
+			[]impl.KnownDefect{entry},
+		},
+		{
+			"lock.js", "export const lock = () => {}, options = {known: [{name: 'stuck/leaked/no-ttl', seeds: 9, reason: " +
+				reason + "}]}",
+			[]impl.KnownDefect{entry},
+		},
+		{
+			"A.java", `class A { @picklock.Options(known = @picklock.Known(name = "stuck/leaked/no-ttl", seeds = 9, reason = ` +
+				strings.ReplaceAll(reason, "é", `\u00e9`) + ")) " + javaLock + "}",
+			[]impl.KnownDefect{entry},
+		},
+	} {
+		t.Run(c.file, func(t *testing.T) {
+			needRuntime(t, c.file)
+			launch, err := File{Path: writeFile(t, c.file, c.text)}.Prepare(t.Context(), t.TempDir())
+			var g *Guest
+			if err == nil {
+				g, err = Start(t.Context(), launch)
+			}
+			if skipOtherVersion(t, err); err != nil {
+				t.Fatal(err)
+			}
+			defer g.Close()
+			if got := g.Locks[0].Entry.Known; !slices.Equal(got, c.want) {
+				t.Errorf("got %v, want %v", got, c.want)
 			}
 		})
 	}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -95,13 +96,25 @@ func (p *process) watch() {
 		if world := p.world.Load(); world != nil {
 			world.Busy()
 		}
-		if timeout := time.Duration(p.timeout.Load()); spent >= timeout+exitGrace {
+		if timeout := p.limit(); spent >= timeout+exitGrace {
 			kill(p.command)
 		} else if spent >= timeout {
 			p.hung.Store(true)
 			_ = p.lifeline.Close()
 		}
 	}
+}
+
+// guestLoop stands for any loop of a guest, whose stack is known only after its end.
+const guestLoop = "guest"
+
+// limit is how long a step may take. A lock that has hung before gets a tenth of the time.
+func (p *process) limit() time.Duration {
+	timeout := time.Duration(p.timeout.Load())
+	if slices.Contains(lockcode.ExpectedLoops(), guestLoop) {
+		return max(timeout/10, min(timeout, 2*time.Second))
+	}
+	return timeout
 }
 
 // step sends an event and returns the actions that follow, which are valid until the next step. An error is final.
@@ -137,11 +150,14 @@ func (p *process) step(at stamp, e event) ([]action, error) {
 func (p *process) death() error {
 	<-p.exited
 	headline := fmt.Sprintf("the lock's process died (%v)", p.command.ProcessState)
+	crash := &lockcode.Crash{}
 	if p.hung.Load() {
+		crash.Kind, crash.Loop = lockcode.Spin, guestLoop
 		headline = fmt.Sprintf("the lock hangs: it ran for %v without waiting for anything simulated (%s sets this limit)",
-			time.Duration(p.timeout.Load()), timeoutVariable)
+			p.limit(), timeoutVariable)
 	}
-	return &lockcode.Crash{Report: strings.TrimSpace(headline + "\n" + string(p.output))}
+	crash.Report = strings.TrimSpace(headline + "\n" + string(p.output))
+	return crash
 }
 
 // close ends the guest and returns the CPU time that it has used.

@@ -30,16 +30,26 @@ const maxReruns = 30
 var ErrNotReproduced = errors.New("it did not fail when it was run again")
 
 // Reproduce runs the seed that a row has caught until it shows what was wanted. The Setup is valid after an error too.
-func Reproduce(row *campaign.Row, wanted ...runner.Wanted) (f Finding, err error) {
-	f.Setup = row.Setup(row.Catch.Seed)
-	f.Setup.Strategy, f.Setup.Trace = row.Catch.Strategy, sim.Full
+func Reproduce(row *campaign.Row, wanted ...runner.Wanted) (Finding, error) {
+	return reproduce(row, *row.Catch, wanted...)
+}
+
+// ReproduceDefect is Reproduce for the first seed of one of the row's defects.
+func ReproduceDefect(row *campaign.Row, d campaign.Defect) (Finding, error) {
+	return reproduce(row, campaign.Catch{Seed: d.Seed, Strategy: row.Strategy, Hash: d.Hash},
+		runner.Wanted{Property: d.Property, Defect: d.Name}, runner.Wanted{Property: d.Property})
+}
+
+func reproduce(row *campaign.Row, catch campaign.Catch, wanted ...runner.Wanted) (f Finding, err error) {
+	f.Setup = row.Setup(catch.Seed)
+	f.Setup.Strategy, f.Setup.Trace = catch.Strategy, sim.Full
 	for range maxReruns {
 		if f.Outcome, err = runner.Finish(new(testing.T), f.Setup); err != nil {
 			return f, fmt.Errorf("it could not be run again: %w", err)
 		}
 		shows := false
 		f.Choice, shows = f.Outcome.Find(wanted...)
-		if f.Nondeterministic = f.Nondeterministic || !shows || f.Outcome.Hash != row.Catch.Hash; shows {
+		if f.Nondeterministic = f.Nondeterministic || !shows || f.Outcome.Hash != catch.Hash; shows {
 			return f, nil
 		}
 	}
@@ -62,12 +72,12 @@ type Crash struct {
 	campaign.Remark
 }
 
-// FirstCrash is the crash that comes first when scenarios take turns; nil if there is none.
+// FirstCrash is the unaccepted crash that comes first when scenarios take turns; nil if there is none.
 func FirstCrash(rows []*campaign.Row) (first *Crash) {
 	for _, row := range rows {
-		for _, crash := range row.Crashes.First {
+		for _, crash := range row.UnacceptedCrashes() {
 			if first == nil || crash.Seed < first.Seed {
-				first = &Crash{row, crash}
+				first = &Crash{row, campaign.Remark{Seed: crash.Seed, Text: crash.Crash}}
 			}
 		}
 	}

@@ -59,7 +59,7 @@ func (m *module) write(name, text string) {
 func (m *module) run(words ...string) string {
 	c := exec.CommandContext(m.Context(), words[0], words[1:]...)
 	c.Dir, c.Stdin = m.folder, strings.NewReader(m.input)
-	c.Env = append(append(c.Environ(), "GOWORK=off", "PICKLOCK_BUILD="), m.env...)
+	c.Env = append(append(c.Environ(), "GOWORK=off", "PICKLOCK_BUILD=", "PICKLOCK_FAILFAST=true"), m.env...)
 	out, _ := c.CombinedOutput()
 	return string(out)
 }
@@ -174,9 +174,13 @@ func TestPreemption(t *testing.T) {
 }
 
 func TestSpinLoop(t *testing.T) {
-	newModule(t).expect(map[string]string{
-		"Spin": `spin loop` + withStack, "TimerSpin": `spin-loop on c\d` + withStack,
-	}, "-picklock.seed=1", "-picklock.shrink=0s")
+	m := newModule(t)
+	m.expect(map[string]string{"TimerSpin": `spin-loop on c\d` + withStack}, "-picklock.seed=1", "-picklock.shrink=0s")
+	// The seeds after a spin run too. Only the first may take the watchdog's 20 s, or the timeout ends the run.
+	m.env = []string{"GOMAXPROCS=1"}
+	m.expect(map[string]string{
+		"Spin": `1 defect in 10 seeds\s+1. code/spin-loop/no-wait +10 seeds .*spin loop` + withStack,
+	}, "-picklock.seeds=10", "-picklock.failfast=false", "-timeout=150s")
 }
 
 func TestPlain(t *testing.T) {

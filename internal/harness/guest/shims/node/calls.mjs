@@ -17,7 +17,8 @@ export async function describe() {
   for (const name of names) {
     machine.send(`lock 0 ${encode(name)}`);
     for (const [option, value] of Object.entries({ ...exports.options, ...exports[name] })) {
-      machine.send(`declare 0 ${encode(option)} ${encode(String(value))}`);
+      const text = option === 'known' ? JSON.stringify(value) : value;
+      machine.send(`declare 0 ${encode(option)} ${encode(String(text))}`);
     }
   }
   for (const file of modules.sources()) machine.send(`source 0 ${encode(file)}`);

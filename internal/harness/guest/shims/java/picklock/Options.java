@@ -41,4 +41,7 @@ public @interface Options {
 
     /** The warnings that fail the lock, with commas between them, or "all". */
     String strict() default "";
+
+    /** The defects and warnings that do not fail the lock. */
+    Known[] known() default {};
 }

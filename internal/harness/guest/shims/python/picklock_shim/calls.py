@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextvars
 import inspect
+import json
 from collections import deque
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
@@ -106,6 +107,11 @@ def describe() -> None:
         scheduler.machine.send("described 0")
 
 
+def _lists_defects(value: object) -> bool:
+    """Tells the option known from an attribute of the same name that is the lock's own."""
+    return isinstance(value, list | tuple) and any(isinstance(entry, dict) for entry in value)
+
+
 def _list_locks() -> None:
     """Lists the class Lock of the user's file and its subclasses."""
     send = scheduler.machine.send
@@ -118,7 +124,9 @@ def _list_locks() -> None:
         if issubclass(type(cls), type) and issubclass(cls, base) and not name.startswith("_"):
             send(f"lock 0 {host.encode(name)}")
             for option, value in inspect.getmembers(cls):
-                if option[0].islower() and not hasattr(type(value), "__get__"):
+                if option == "known" and _lists_defects(value):
+                    send(f"declare 0 {host.encode(option)} {host.encode(json.dumps(value, default=repr))}")
+                elif option[0].islower() and not hasattr(type(value), "__get__"):
                     in_seconds = option in ("lease", "recovery")
                     text = repr(value * 1000 if in_seconds and isinstance(value, int | float) else value)
                     send(f"attribute 0 {host.encode(option)} {host.encode(text)}")

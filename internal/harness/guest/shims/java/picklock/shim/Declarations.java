@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
+import picklock.Known;
 import picklock.Lock;
 import picklock.Machine;
 import picklock.Options;
@@ -69,10 +70,25 @@ final class Declarations {
         Options options = c.getAnnotation(Options.class);
         for (Method option : Options.class.getDeclaredMethods()) {
             if (options != null && !option.invoke(options).equals(option.getDefaultValue())) {
-                String value = option.invoke(options).toString();
-                Host.send("declare 0 " + Host.encode(option.getName()) + " " + Host.encode(value));
+                Object value = option.invoke(options);
+                String text = value instanceof Known[] known ? json(known) : value.toString();
+                Host.send("declare 0 " + Host.encode(option.getName()) + " " + Host.encode(text));
             }
         }
+    }
+
+    private static String json(Known[] known) {
+        StringJoiner list = new StringJoiner(",", "[", "]");
+        for (Known k : known) {
+            list.add("{\"name\":" + json(k.name()) + ",\"seeds\":" + k.seeds() + ",\"reason\":" + json(k.reason()) + "}");
+        }
+        return list.toString();
+    }
+
+    private static String json(String text) {
+        StringBuilder quoted = new StringBuilder("\"");
+        text.chars().forEach(c -> quoted.append("\\u").append(Integer.toHexString(0x10000 | c), 1, 5));
+        return quoted.append('"').toString();
     }
 
     private static void listSources() throws IOException {

@@ -1,0 +1,46 @@
+// Package accepted has the rules for accepting a defect, which are the same for tests and for baseline files.
+package accepted
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/cause"
+	"github.com/picklock-dev/picklock/internal/near"
+	"github.com/picklock-dev/picklock/scenarios"
+)
+
+// maxSeeds keeps Limit from overflowing on any platform.
+const maxSeeds = 1_000_000_000
+
+// Limit is the most seeds that may show a defect which was accepted with n. It leaves room for changes of timing, and
+// still notices most new bugs that get an accepted name.
+func Limit(n int) int { return 2*n + 5 }
+
+// IsWarning reports whether a name is that of a warning.
+func IsWarning(name string) bool {
+	return slices.Contains(scenarios.Warnings(), scenarios.Warning(name))
+}
+
+// Check says why an entry is invalid.
+func Check(d impl.KnownDefect) error {
+	switch {
+	case !cause.Known(d.Name) && !IsWarning(d.Name):
+		names := slices.Clone(cause.Names())
+		for _, w := range scenarios.Warnings() {
+			names = append(names, string(w))
+		}
+		advice := near.Meant(d.Name, names)
+		if advice == "" {
+			advice = "copy the name from the failure"
+		}
+		return fmt.Errorf("no defect or warning is named %q; %s", d.Name, advice)
+	case d.Seeds < 0 || d.Seeds > maxSeeds:
+		return fmt.Errorf("%s has %d seeds: want the count from the failure, 0 to %d", d.Name, d.Seeds, maxSeeds)
+	case strings.TrimSpace(d.Reason) == "":
+		return fmt.Errorf("%s has no reason: say why it is accepted", d.Name)
+	}
+	return nil
+}

@@ -1,0 +1,114 @@
+package defects
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/internal/accepted"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/reports"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/search"
+)
+
+// MaxExamples is how many defects of one result get a counterexample.
+const MaxExamples = 10
+
+// Example is the first seed of a defect.
+type Example struct {
+	decide.Defect
+	// Found is the seed as it ran; its Outcome is nil if there is no history to show.
+	Found kept.Finding
+	// Shrunk is nil if the seed was not shrunk, and Err then says why, unless there was no time for it.
+	Shrunk *search.Shrunk
+	Err    error
+}
+
+// HasHistory is false for warnings, leaks and crashes, whose report is their text.
+func HasHistory(d decide.Defect) bool {
+	return d.Crash == "" && d.Property != campaign.Leaks && !accepted.IsWarning(d.Name)
+}
+
+// Examples runs the first seeds of the defects again and shrinks them, in the order of List. Each gets an equal part
+// of the time that is left of the limit. The end of ctx ends the shrinking too.
+func Examples(ctx context.Context, t *testing.T, all []decide.Defect, limit time.Duration) (examples []Example) {
+	showing := Showing(all)
+	showing = showing[:min(len(showing), MaxExamples)]
+	left := 0
+	for _, d := range showing {
+		if HasHistory(d) {
+			left++
+		}
+	}
+	end := time.Now().Add(limit)
+	for _, d := range showing {
+		e := Example{Defect: d}
+		if HasHistory(d) {
+			e.find(ctx, t, time.Until(end)/time.Duration(left))
+			left--
+		}
+		examples = append(examples, e)
+	}
+	return examples
+}
+
+func (e *Example) find(ctx context.Context, t *testing.T, limit time.Duration) {
+	if e.Found, e.Err = kept.ReproduceDefect(e.Row, e.Defect.Defect); e.Err != nil {
+		e.Found.Outcome = nil
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	if ctx.Err() == nil {
+		shrink := e.Found.Shrink()
+		shrink.Enough = ctx.Done()
+		e.Shrunk, e.Err = shrink.Run(t)
+	}
+}
+
+// Run is the smallest run that shows the defect, if it has a history.
+func (e *Example) Run() (run reports.Run, exists bool) {
+	if e.Shrunk != nil {
+		return kept.Shrunk(e.Shrunk), true
+	} else if e.Found.Outcome != nil {
+		return e.Found.Run(), true
+	}
+	return run, false
+}
+
+// Text is the counterexample of run, which is the result of Run, under the number that List gives the defect.
+func (e *Example) Text(number int, run reports.Run) string {
+	var body, size string
+	switch {
+	case run.Story != nil && e.Shrunk != nil:
+		body, size = run.Story.String(), ", shrunk to "+e.Shrunk.After.String()
+		if !e.Shrunk.Complete {
+			size += "; " + e.Shrunk.Caveat()
+		}
+	case run.Story != nil:
+		if body, size = run.Story.String(), ", not shrunk"; e.Err != nil {
+			size += ": " + kept.Lines(e.Err.Error())
+		}
+	case e.Err != nil:
+		body = kept.Lines(fmt.Sprintf("%s was violated, but %v", e.Property, e.Err)) + "\n"
+	case e.Crash != "":
+		body = kept.Lines(e.Crash) + "\n"
+	case e.Property == campaign.Leaks:
+		body = kept.Lines("leaked goroutines: "+e.Row.Leaks.First[0].Text) + "\n"
+	default:
+		body = kept.Lines("warning "+e.Name+": "+e.About) + "\n"
+	}
+	return fmt.Sprintf("== %d. %s\n\n%s\n(found in seed %d of %s%s)", number, e.Name, body, e.Seed, e.Row.Scenario.Name,
+		size)
+}
+
+// Omitted says how many defects have no example, or is empty.
+func Omitted(all []decide.Defect) string {
+	if n := len(Showing(all)); n > MaxExamples {
+		return fmt.Sprintf("only the first %d of the %d defects have a counterexample here", MaxExamples, n)
+	}
+	return ""
+}

@@ -1,0 +1,33 @@
+package picklock
+
+import (
+	"fmt"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/accepted"
+)
+
+// Defect is a defect or a warning that a test accepts; see [Lock.Known]. A failing test prints the values to paste.
+type Defect struct {
+	// Name is that of a defect, such as "overlap/deleted/release", or of a warning, such as "busy-waiting".
+	Name string
+	// Seeds is how many of the suite's default seeds show it. The test fails if none does any more, or more than
+	// 2*Seeds+5. Zero is for a defect that only other seeds show.
+	Seeds int
+	// Reason says why it is accepted, and must not be empty.
+	Reason string
+}
+
+// known validates the accepted defects.
+func (l Lock) known() (all []impl.KnownDefect, err error) {
+	seen := map[string]bool{}
+	for _, d := range l.Known {
+		if err := accepted.Check(impl.KnownDefect(d)); err != nil {
+			return nil, fmt.Errorf("the Lock's Known: %w", err)
+		} else if seen[d.Name] {
+			return nil, fmt.Errorf("the Lock's Known: %s is listed twice: remove one entry", d.Name)
+		}
+		seen[d.Name], all = true, append(all, impl.KnownDefect(d))
+	}
+	return all, nil
+}

@@ -1,0 +1,133 @@
+package campaign
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/accepted"
+	"github.com/picklock-dev/picklock/internal/cause"
+	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// Defect counts the failing seeds that have one name. The fields up to Crash describe the first of them.
+type Defect struct {
+	Name   string `json:"name"`
+	About  string `json:"about"`
+	Source string `json:"source,omitempty"` // such as lock.go:34
+	tally.First
+	Hash     uint64           `json:"hash,omitempty"`
+	Property checker.Property `json:"property"`        // whose violation gave the name
+	Crash    string           `json:"crash,omitempty"` // the report, if the lock cost its worker
+
+	Seeds int `json:"seeds"`
+	// Properties are all that these seeds violate against the scenario's expectation.
+	Properties []checker.Property `json:"properties"`
+}
+
+func newDefect(d cause.Defect, seed uint64, p checker.Property) Defect {
+	return Defect{
+		Name: d.Name, About: d.About, Source: d.Site(), First: tally.First{Seed: seed}, Property: p, Seeds: 1,
+		Properties: []checker.Property{p},
+	}
+}
+
+func crashDefect(seed uint64, crash *lockcode.Crash) Defect {
+	d := newDefect(cause.OfCrash(crash.Kind), seed, checker.LockCode)
+	d.Source, d.Crash = crash.Source, crash.Report
+	return d
+}
+
+// unexpected lists the properties that one seed violates against an expectation. It disregards the baseline, so that a
+// stored campaign can be evaluated under another.
+func unexpected(one *Tally, e scenarios.Expectation) (violated []checker.Property) {
+	alone := &Row{Expectation: e, Tally: *one}
+	for _, p := range one.Properties {
+		if p.Violated > 0 && !alone.accepts(p.Property) && !alone.tolerates(p.Property) {
+			violated = append(violated, p.Property)
+		}
+	}
+	return violated
+}
+
+// defectOf names a failing seed by its fully traced rerun. If that passed, the first run has to do without evidence.
+func defectOf(seed uint64, first, rerun *runner.Outcome, violated []checker.Property) (Defect, bool) {
+	for _, outcome := range []*runner.Outcome{rerun, first} {
+		if outcome.Err != nil {
+			continue
+		}
+		if choice, found := outcome.Defect(func(p checker.Property) bool { return slices.Contains(violated, p) }); found {
+			d := newDefect(choice.Defect, seed, choice.Property)
+			d.Hash, d.Properties = first.Hash, violated
+			return d, true
+		}
+	}
+	return Defect{}, false
+}
+
+func (t *Tally) findDefect(name string) (int, bool) {
+	return slices.BinarySearchFunc(t.Defects, name, func(d Defect, name string) int {
+		return strings.Compare(d.Name, name)
+	})
+}
+
+func (t *Tally) joinDefect(next Defect) {
+	i, found := t.findDefect(next.Name)
+	if !found {
+		next.Properties = slices.Clone(next.Properties)
+		t.Defects = slices.Insert(t.Defects, i, next)
+		return
+	}
+	mine := &t.Defects[i]
+	mine.Seeds, mine.Properties = mine.Seeds+next.Seeds, union(mine.Properties, next.Properties)
+}
+
+// Defect returns the row's count of a defect or a warning. Its Seeds are zero if there is none.
+func (row *Row) Defect(name string) Defect {
+	if i, found := row.findDefect(name); found {
+		return row.Defects[i]
+	}
+	if w := row.Showing(scenarios.Warning(name)); accepted.IsWarning(name) && len(w.First) > 0 {
+		return Defect{Name: name, About: w.First[0].Text, First: tally.First{Seed: w.First[0].Seed}, Seeds: w.Seeds}
+	}
+	return Defect{Name: name}
+}
+
+// Accepts reports whether the lock or the baseline accepts a defect or a warning.
+func (row *Row) Accepts(name string) bool {
+	return slices.ContainsFunc(row.Accepted, func(k KnownDefect) bool { return k.Name == name })
+}
+
+// unaccepted names the defects that violate a property and are not accepted. excused says that accepted defects
+// explain all its violations; those of a campaign without names are never excused.
+func (row *Row) unaccepted(p checker.Property) (names []string, excused bool) {
+	for _, d := range row.Defects {
+		if d.Crash != "" || !slices.Contains(d.Properties, p) {
+			continue
+		}
+		if excused = true; !row.Accepts(d.Name) {
+			names = append(names, d.Name)
+		}
+	}
+	return names, excused && len(names) == 0
+}
+
+// UnacceptedCrashes are the first seeds in which the lock cost its worker by a defect that is not accepted, each with
+// its report.
+func (row *Row) UnacceptedCrashes() (crashes []Defect) {
+	named := false
+	for _, d := range row.Defects {
+		if named = named || d.Crash != ""; d.Crash != "" && !row.Accepts(d.Name) {
+			crashes = append(crashes, d)
+		}
+	}
+	if !named {
+		for _, crash := range row.Crashes.First {
+			crashes = append(crashes, Defect{First: tally.First{Seed: crash.Seed}, Crash: crash.Text})
+		}
+	}
+	return crashes
+}
