@@ -91,8 +91,12 @@ func (d *Data) Explain(v checker.Violation) Cause {
 	case checker.KindStuck, checker.KindPending, checker.KindOrphan, checker.KindPhantomEffect, checker.KindClobbered,
 		checker.KindUnrecovered:
 		return a.stuck()
-	case checker.KindErrors, checker.KindFalseRefusal, checker.KindHolderRefused:
+	case checker.KindErrors, checker.KindFalseRefusal:
 		return a.errors()
+	case checker.KindHolderRefused:
+		return first(a.robbed, a.errors)
+	case checker.KindFreedInside, checker.KindIllegalDenial:
+		return a.robbed()
 	case checker.KindNeedlessError:
 		return a.needless()
 	case checker.KindTokenFell, checker.KindTokenReused:

@@ -36,9 +36,12 @@ func (a *analysis) errors() Cause {
 		return Cause{}
 	}
 	c := a.poisoned(calls[0], won)
-	if c.Count = len(calls) - 1; c.Kind.Family() == "handle" {
-		c.Other = last(a.requests(calls[len(calls)-1]))
+	if c.Kind.Family() != "handle" {
+		return c
+	} else if len(calls) == 1 {
+		return Cause{} // one failure says nothing about the handle
 	}
+	c.Count, c.Other = len(calls)-1, last(a.requests(calls[len(calls)-1]))
 	return c
 }
 

@@ -6,7 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/upgrade"
 )
 
@@ -77,10 +79,27 @@ func (a *analysis) expiredByClock(holder *grant, set, end *Version) *history.Eve
 	}
 	// The holder's clock has fallen behind during the hold by as much as the holder stayed too long.
 	then, now := a.offset(own, set.By.Sent), a.offset(own, max(holder.hold.End, a.at))
-	if f := a.clockFault(a.at, own); f != nil && then-now >= max(a.v.To-end.By.Time, time.Millisecond)*9/10 {
-		return f
+	f, overstay := a.clockFault(a.at, own), max(a.v.To-end.By.Time, time.Millisecond)
+	switch {
+	case f == nil, then-now < overstay*9/10, f.Fault.Kind == history.FaultClockStep && f.Time < set.By.Sent:
+		return nil
+	case a.tl.Header.Renews && (holder.hold.Ending == checker.EndsReleased ||
+		holder.hold.End < end.By.Time+then-now-set.Value.TTL/4):
+		return nil // nothing shows that its loss signal went by that clock
 	}
-	return nil
+	return f
+}
+
+// bornExpired finds an acquire that set an expiry which a wrong clock had put into the past, so that it left nothing.
+func (a *analysis) bornExpired(g *grant) Cause {
+	if e := g.last; e != nil && e.absolute() && e.Kind == evidence.Executed && e.Reply != "nil" && e.Reply != "0" {
+		if f := a.clockFault(e.Time, e.Client, e.Server); f != nil {
+			c := a.blame(ClockExpiry, e)
+			c.Fault = f
+			return c
+		}
+	}
+	return Cause{}
 }
 
 // offset is how far a machine's wall clock was ahead at its last event up to an instant, from an arbitrary origin.

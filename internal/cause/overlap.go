@@ -55,6 +55,22 @@ func (a *analysis) grantOf(process int) *grant {
 	return g
 }
 
+// follow replaces a holder's writes by their copies on the servers where a rival wrote, as after a failover.
+func (a *analysis) follow(holder, rival *grant) {
+	for i, w := range holder.writes {
+		for _, r := range rival.writes {
+			if r.Key != w.Key || holder.wroteOn(r.Store) {
+				continue
+			}
+			for _, v := range a.versions[r.Slot] {
+				if v.Exists() && v.Writer == w.Writer && v.By.Number < r.By.Number && holder.writes[i] == w {
+					holder.writes[i] = v
+				}
+			}
+		}
+	}
+}
+
 // reacquired is the latest re-entry that created the lock's key anew, or else the given acquire.
 func (a *analysis) reacquired(op, process int) int {
 	creates := func(v *Version) bool { return v.Exists() && v.Created == v && a.isLockKey(v.Key) }
@@ -89,7 +105,7 @@ func (a *analysis) overlap() Cause {
 	for _, g := range grants {
 		for _, w := range g.writes {
 			if c.Kind != nil {
-				c.Shown = append(c.Shown, w.By)
+				c.Shown = append(c.Shown, w.By, w.Writer)
 			}
 		}
 	}
@@ -100,6 +116,7 @@ func (a *analysis) mutexOverlap(x, y *grant) Cause {
 	if len(x.writes) == 0 || len(y.writes) > 0 && y.writes[0].By.Number < x.writes[0].By.Number {
 		x, y = y, x
 	}
+	a.follow(x, y)
 	for _, rule := range []func(x, y *grant) Cause{a.unwritten, a.minority, a.removed, a.ignored, a.unreplicated} {
 		if c := rule(x, y); c.Kind != nil {
 			return c
@@ -122,6 +139,9 @@ func (a *analysis) falselyExtended() Cause {
 func (a *analysis) unwritten(x, y *grant) Cause {
 	if len(y.writes) > 0 {
 		return Cause{}
+	}
+	if c := a.bornExpired(y); c.Kind != nil {
+		return c
 	}
 	// A release may hand the lock over by writing the successor's name, so the other's data must be untouched.
 	intact := len(x.writes) > 0 && !slices.ContainsFunc(x.writes, func(w *Version) bool {
@@ -233,7 +253,7 @@ func (a *analysis) deletion(holder, rival *grant, end *Version) Cause {
 	default:
 		role = Acquire
 	}
-	if e.Op == rival.op {
+	if e.Op == rival.op && e.Op != none {
 		pattern = "L6"
 	}
 	c := a.sameOwner(e, end.Previous, holder)
@@ -327,6 +347,28 @@ func (a *analysis) taken(holder, rival *grant, own, theirs *Version) Cause {
 			return c
 		}
 	}
+	return a.takeover(holder, own, v)
+}
+
+// robbed explains a holder's trouble by the first request that deleted its key, or changed it for another client.
+func (a *analysis) robbed() Cause {
+	holder := a.grantOf(a.v.Processes[0])
+	if holder == nil || len(holder.writes) != 1 || !a.tl.IsMutex() {
+		return Cause{}
+	}
+	own := holder.writes[0]
+	for v := own.Next; v != nil && v.By.Time <= a.at && v.By.Time <= holder.hold.End && v.By.IsRequest(); v = v.Next {
+		if !v.Exists() {
+			return a.removal(holder, &grant{op: none}, v, "")
+		} else if v.Writer == v.By && !a.from(v.By, holder.process) {
+			return a.takeover(holder, own, v)
+		}
+	}
+	return Cause{}
+}
+
+// takeover explains a version by which another client changed what a holder's acquire had written.
+func (a *analysis) takeover(holder *grant, own, v *Version) Cause {
 	c := a.sameOwner(v.By, v.Previous, holder)
 	if c.Kind == nil {
 		c = a.takenByClock(holder, v)

@@ -80,6 +80,18 @@ func (d *Data) top(stack []evidence.Frame) evidence.Frame {
 	return d.Stack(stack)[0]
 }
 
+// Waiting is the stack of a waiting call from the line to show outwards, without helpers that only sleep.
+func (d *Data) Waiting(stack []evidence.Frame) []evidence.Frame {
+	for i, frame := range stack {
+		if slices.ContainsFunc(d.Entries, func(e *Entry) bool {
+			return slices.ContainsFunc(e.Stack, func(f evidence.Frame) bool { return f.Function == frame.Function })
+		}) {
+			return d.Stack(stack[i:])
+		}
+	}
+	return stack
+}
+
 // Method is the name of a call as Go code has it. A lock without TryLock is tried through Lock. The log may be nil.
 func Method(invoke *history.Event, log *evidence.Log) string {
 	name := "Lock"

@@ -129,6 +129,8 @@ func (w wording) identity() string {
 func (w wording) expired() string {
 	c := w.c
 	switch {
+	case c.End == nil && c.Kind == cause.ClockExpiry:
+		return w.say("%s set an expiry time at %s that left no key on the server", c.Request, c.Request.Time) + w.fault()
 	case c.End == nil:
 		return w.call() + ", and had not set the key's TTL"
 	case c.End.By.IsRequest():
@@ -316,11 +318,8 @@ func (w wording) handle() string {
 	if len(w.c.Shown) > 0 {
 		text = w.say("its key or session had expired at %s; ", w.c.Shown[0].Time) + text
 	}
-	if w.c.Count > 0 {
-		text += "; " + quantity.Plural(w.c.Count, "later call") + " failed too"
-		if w.c.Other == nil {
-			text += ", the last without sending a request"
-		}
+	if text += "; " + quantity.Plural(w.c.Count, "later call") + " failed too"; w.c.Other == nil {
+		text += ", the last without sending a request"
 	}
 	return text
 }

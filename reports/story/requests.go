@@ -258,7 +258,7 @@ func (t *teller) blockedSteps() (steps []ranked) {
 		s := derived(t.c.Events[end].Time, t.c.Name(e.Process), "is still in "+t.method(e)+" when the run ends",
 			telling)
 		if s.order, s.Machine = orderOf(end), e.Node; t.data != nil {
-			s.stack = t.data.Stack(t.data.Log.Blocked[e.Index])
+			s.stack = t.data.Waiting(t.data.Log.Blocked[e.Index])
 			s.Source = sourceOf(s.stack)
 		}
 		steps = append(steps, s)

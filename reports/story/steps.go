@@ -199,7 +199,7 @@ func (t *teller) faultStep(i int, s *ranked) {
 	s.Who, s.Text = chronicle.FaultWords(e)
 	s.rank, s.turning = important, fault.Kind != faults.Stall
 	switch fault.Kind {
-	case faults.ExpireSession, faults.AddPath, faults.RemovePath, faults.RollBack:
+	case faults.ExpireSession, faults.AddPath, faults.RemovePath, faults.RollBack, faults.Evict:
 		s.order = none // its effect is recorded before it
 	}
 	processes := t.c.Nodes[s.Who]
@@ -237,7 +237,17 @@ func (t *teller) holdEnds() (steps []ranked) {
 	}
 	for _, hold := range t.c.Holds {
 		if hold.Ending == checker.EndsExpired && t.involves(hold.Process) && hold.End > max(t.since, hold.Start) {
-			steps = append(steps, derived(hold.End, t.c.Name(hold.Process), text, rounding))
+			words := text
+			if !slices.ContainsFunc(t.c.Events, func(e history.Event) bool {
+				return e.Process == hold.Process && e.Deadline == hold.End
+			}) && t.c.Header.Opaque {
+				words = "its hold stops counting: an inherent limitation has ended it"
+			}
+			step := derived(hold.End, t.c.Name(hold.Process), words, rounding)
+			if words != text {
+				step.order = orderOf(len(t.c.Events)) // after the fault
+			}
+			steps = append(steps, step)
 		}
 	}
 	return steps

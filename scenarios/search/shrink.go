@@ -141,7 +141,9 @@ func (r *shrinking) begin(first *candidate) error {
 	if r.defect, r.Defect = r.Defect, ""; r.defect != "" && outcome.Timeline.Header.Opaque {
 		r.Mechanism = "" // the name says more
 	}
-	r.Lasting = min(choice.Violation.To-choice.Violation.From, leastLasting)
+	if r.Lasting = 0; r.Kind != checker.KindErrors { // a call may fail at once, and then one of them says it all
+		r.Lasting = min(choice.Violation.To-choice.Violation.From, leastLasting)
+	}
 	r.shown = outcome.Mechanisms
 	r.size = first.size(outcome)
 	return nil
