@@ -35,7 +35,7 @@ type RedisTimes struct {
 type ZooKeeperTimes struct {
 	Read  time.Duration // a request that is not logged
 	Write time.Duration // a logged request, without the flush
-	Sync  time.Duration // a flush of the log, which all waiting writes share
+	Sync  time.Duration // a flush of the log, which the writes handled during the one before share
 	Child time.Duration // each child listed
 	Watch time.Duration // each watch fired
 }
@@ -50,12 +50,12 @@ const (
 var loopback = Profile{
 	Name: DefaultProfile,
 	Redis: RedisTimes{
-		Command: 11 * time.Microsecond, Script: 1800 * time.Nanosecond, Call: 610 * time.Nanosecond,
-		Kilobyte: 450 * time.Nanosecond, Subscriber: 6900 * time.Nanosecond,
+		Command: 11 * time.Microsecond, Script: 1800 * time.Nanosecond, Call: 650 * time.Nanosecond,
+		Kilobyte: 270 * time.Nanosecond, Subscriber: 5800 * time.Nanosecond,
 	},
 	ZooKeeper: ZooKeeperTimes{
-		Read: 280 * time.Microsecond, Write: 450 * time.Microsecond, Sync: 2500 * time.Microsecond,
-		Child: 530 * time.Nanosecond, Watch: 150 * time.Microsecond,
+		Read: 48 * time.Microsecond, Write: 79 * time.Microsecond, Sync: 420 * time.Microsecond,
+		Child: 130 * time.Nanosecond, Watch: 60 * time.Microsecond,
 	},
 }
 

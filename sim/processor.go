@@ -13,13 +13,10 @@ type Processor struct {
 	free    time.Duration // when the work begun so far ends
 	busy    []Range
 
-	unsent  []*Message
-	flush   time.Duration // owed before unsent may leave
-	batched int           // messages handled since a flush is owed
+	unsent []*Message
+	flush  time.Duration // owed for the message that is being handled
+	log    Range         // the latest flush, which may not have begun
 }
-
-// largestBatch is how many messages can share a flush, as in ZooKeeper.
-const largestBatch = 1000
 
 // Spend keeps the machine busy for d more. Before time 0 work takes no time.
 func (p *Processor) Spend(d time.Duration) {
@@ -34,8 +31,8 @@ func (p *Processor) Spend(d time.Duration) {
 	p.busy[len(p.busy)-1].Max = p.free
 }
 
-// Flush holds back everything that the machine sends until it has flushed its log, which takes d. It does so when no
-// message waits, so those that arrived meanwhile share the flush.
+// Flush holds back what the machine sends, for this message and the next ones, until it has flushed its log, which
+// takes d. The machine works on meanwhile, and the messages that it handles during one flush share the next.
 func (p *Processor) Flush(d time.Duration) {
 	if p.serving && p.world.Now() >= 0 {
 		p.flush = max(p.flush, d)
@@ -59,44 +56,42 @@ func (p *Processor) work() {
 	w := p.world
 	p.waking = false
 	for len(p.busy) == 0 || p.free <= w.Now() {
-		switch {
-		case p.flush > 0 && (len(p.waiting) == 0 || p.batched >= largestBatch):
-			p.Spend(p.flush)
-			p.flush, p.batched = 0, 0
-		case len(p.waiting) == 0:
+		if len(p.waiting) == 0 {
 			return
-		default:
-			e := p.waiting[0]
-			p.waiting, p.serving = p.waiting[1:], true
-			w.deliver(e)
-			if p.serving = false; p.flush > 0 {
-				p.batched++
-				continue
-			}
 		}
+		e := p.waiting[0]
+		p.waiting, p.serving = p.waiting[1:], true
+		w.deliver(e)
+		p.serving = false
 		p.release()
 	}
-	if p.waking = len(p.waiting) > 0 || p.flush > 0; p.waking {
+	if p.waking = len(p.waiting) > 0; p.waking {
 		w.At(p.free, p.work)
 	}
 }
 
 // keeps takes a message that must not leave yet.
 func (p *Processor) keeps(m *Message) bool {
-	if p == nil || !p.serving && p.flush == 0 {
+	if p == nil || !p.serving {
 		return false
 	}
 	p.unsent = append(p.unsent, m)
 	return true
 }
 
-// release lets the kept messages leave at the end of the work begun so far.
+// release lets the kept messages leave when the work begun so far is done and flushed.
 func (p *Processor) release() {
+	now := p.world.Now()
+	done := max(p.free, now)
+	if p.flush > 0 && (p.log.Min < done || p.log.Max == 0) {
+		p.log.Min = max(done, p.log.Max)
+		p.log.Max = p.log.Min + p.flush
+	}
 	for _, m := range p.unsent {
-		if len(p.busy) > 0 {
-			m.Delay(p.free - p.world.Now())
+		if now >= 0 {
+			m.Delay(max(done, p.log.Max) - now)
 		}
 		p.world.travel(m.from.link, m)
 	}
-	p.unsent = p.unsent[:0]
+	p.unsent, p.flush = p.unsent[:0], 0
 }

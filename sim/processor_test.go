@@ -105,11 +105,22 @@ func TestSaturatedProcessorKeepsItsCapacity(t *testing.T) {
 
 func TestWaitingMessagesShareAFlush(t *testing.T) {
 	const ms = time.Millisecond
-	// The first is flushed alone, from 11 to 21 ms. The others wait for that, and are flushed together from 24 ms.
-	replies := offer(t, &costly{cost: ms, flush: 10 * ms}, []time.Duration{10 * ms, 12 * ms, 13 * ms, 14 * ms}, nil)
-	for i, want := range []time.Duration{21 * ms, 34 * ms, 34 * ms, 34 * ms} {
+	// The first is flushed alone, from 11 to 21 ms. Those handled meanwhile share the next flush, which the last misses.
+	replies := offer(t, &costly{cost: ms, flush: 10 * ms}, []time.Duration{10 * ms, 12 * ms, 13 * ms, 22 * ms}, nil)
+	for i, want := range []time.Duration{21 * ms, 31 * ms, 31 * ms, 41 * ms} {
 		if got := replies[i].Truncate(ms); got != want {
 			t.Errorf("reply %d comes at %v, want %v", i, got, want)
+		}
+	}
+}
+
+// TestBurstIsAnsweredAsItIsFlushed guards against one reply to all, which would keep polling clients in lockstep.
+func TestBurstIsAnsweredAsItIsFlushed(t *testing.T) {
+	const n, cost, flush = 100, time.Millisecond, 3 * time.Millisecond
+	times := poisson(n, cost/100)
+	for i, at := range offer(t, &costly{cost: cost, flush: flush}, times, nil) {
+		if waited := at - times[0] - time.Duration(i+1)*cost; waited < flush || waited > 2*flush+cost {
+			t.Fatalf("reply %d comes %v after its request was handled, want one or two flushes", i, waited)
 		}
 	}
 }

@@ -75,6 +75,9 @@ func (c *calibrateCommand) run(cmd *cobra.Command, _ []string) error {
 	if err != nil {
 		return err
 	}
+	if realload.MachineIsBusy() {
+		fmt.Fprintln(cmd.ErrOrStderr(), "note: this machine is busy, so the times may be several times too high")
+	}
 	profile := scenarios.Profile{Name: c.name}
 	for _, server := range c.servers() {
 		if err := server.Calibrate(cmd.Context(), c.budget, &profile); err != nil {

@@ -6,10 +6,8 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"runtime"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/jonboulle/clockwork"
@@ -60,20 +58,15 @@ var realVerbs = []scenarios.Verb{scenarios.Wait, scenarios.Lock, scenarios.Try, 
 // Result is what a run on a real server showed.
 type Result struct {
 	*measure.Summary
-
-	// Cores is how many the load generator kept busy.
-	Cores float64
+	Usage
 }
-
-// Saturated reports whether the load generator limited the run. One core is left for the server.
-func (r Result) Saturated() bool { return r.Cores > 0.6*float64(max(runtime.GOMAXPROCS(0)-1, 1)) }
 
 // load is one run in real time.
 type load struct {
-	start time.Time
-	stop  context.CancelCauseFunc
-	// The overshoot of timers, which is up to a millisecond, is taken off the next step of the same kind.
-	lateWork, lateWait atomic.Int64
+	start      time.Time
+	stop       context.CancelCauseFunc
+	clocks     []clockwork.Clock // by client
+	work, wait pacer
 
 	mutex    sync.Mutex
 	running  bool
@@ -87,12 +80,20 @@ func (s Server) Run(ctx context.Context, scenario *scenarios.Scenario, lock impl
 	result Result, err error,
 ) {
 	l := &load{missing: scenario.Grants * scenario.Clients}
+	for range scenario.Clients {
+		alarm, err := newAlarm()
+		if err != nil {
+			return result, err
+		}
+		defer alarm.close()
+		l.clocks = append(l.clocks, punctualClock{clockwork.NewRealClock(), alarm})
+	}
 	err = s.use(ctx, l.sent, func(opened session) error {
-		locks, err := connect(ctx, opened, scenario, lock)
+		locks, err := l.connect(ctx, opened, scenario, lock)
 		if err != nil {
 			return err
 		}
-		result.Cores, err = l.run(ctx, scenario, locks, limit)
+		result.Usage, err = l.run(ctx, scenario, locks, limit)
 		return err
 	})
 	if err != nil {
@@ -107,13 +108,11 @@ func (s Server) Run(ctx context.Context, scenario *scenarios.Scenario, lock impl
 	return result, nil
 }
 
-func connect(ctx context.Context, opened session, s *scenarios.Scenario, entry impl.Entry) ([]impl.Lock, error) {
+func (l *load) connect(ctx context.Context, opened session, s *scenarios.Scenario, entry impl.Entry) ([]impl.Lock, error) {
 	expectation, _ := s.Expects(entry.Name)
 	locks := make([]impl.Lock, s.Clients)
 	for i := range locks {
-		environment := impl.Environment{
-			Clock: clockwork.NewRealClock(), Random: cryptorand.Reader, Go: func(f func()) { go f() },
-		}
+		environment := impl.Environment{Clock: l.clocks[i], Random: cryptorand.Reader, Go: func(f func()) { go f() }}
 		err := opened.connect(ctx, &environment)
 		if err == nil {
 			locks[i], err = entry.New(environment, impl.Settings{
@@ -129,12 +128,12 @@ func connect(ctx context.Context, opened session, s *scenarios.Scenario, entry i
 }
 
 func (l *load) run(parent context.Context, s *scenarios.Scenario, locks []impl.Lock, limit time.Duration) (
-	cores float64, err error,
+	usage Usage, err error,
 ) {
 	ctx, stop := context.WithCancelCause(parent)
 	defer stop(nil)
 	defer time.AfterFunc(limit, func() { stop(nil) }).Stop()
-	used := cpuTime()
+	used := meter()
 	l.mutex.Lock()
 	l.start, l.stop, l.running = time.Now(), stop, true
 	l.mutex.Unlock()
@@ -152,12 +151,12 @@ func (l *load) run(parent context.Context, s *scenarios.Scenario, locks []impl.L
 	l.mutex.Lock()
 	l.running = false
 	l.mutex.Unlock()
-	cores = float64(cpuTime()-used) / float64(time.Since(l.start))
+	usage = used()
 	clients.Wait()
 	if err := context.Cause(ctx); err != context.Canceled {
-		return 0, err
+		return usage, err
 	}
-	return cores, parent.Err()
+	return usage, parent.Err()
 }
 
 // round runs the steps of a client once.
@@ -167,9 +166,9 @@ func (l *load) round(ctx context.Context, client int, lock impl.Lock, steps []sc
 		span := step.For.Min + rand.N(step.For.Max-step.For.Min+1)
 		switch step.Verb {
 		case scenarios.Wait:
-			sleep(ctx, span, &l.lateWait)
+			l.wait.sleep(ctx, l.clocks[client], span)
 		case scenarios.Work:
-			sleep(ctx, span, &l.lateWork)
+			l.work.sleep(ctx, l.clocks[client], span)
 		case scenarios.Unlock:
 			_, err = l.call(client, history.Release, 0, func() (bool, error) { return true, lock.Unlock(ctx) })
 		default:
@@ -232,19 +231,4 @@ func (l *load) sent() {
 	if l.running {
 		l.requests = append(l.requests, time.Since(l.start))
 	}
-}
-
-// sleep passes a span less the overshoot of earlier sleeps, and leaves its own in late. More than a timer's resolution
-// is not made up for: that is a busy machine, which the result should show.
-func sleep(ctx context.Context, span time.Duration, late *atomic.Int64) {
-	const resolution = 2 * time.Millisecond
-	span -= time.Duration(late.Swap(0))
-	start := time.Now()
-	if span > 0 {
-		select {
-		case <-time.After(span):
-		case <-ctx.Done():
-		}
-	}
-	late.Add(int64(min(time.Since(start)-span, resolution)))
 }

@@ -65,7 +65,15 @@ func (s *redisSession) lockName() string { return s.name }
 func (s *redisSession) ping(ctx context.Context) error { return s.admin.Ping(ctx).Err() }
 
 func (s *redisSession) connect(ctx context.Context, environment *impl.Environment) error {
-	options := s.options
+	// A subscription dials with these options but without the hooks, so the dialer counts the requests.
+	options, dial := s.options, redis.NewDialer(&s.options)
+	options.Dialer = func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := dial(ctx, network, address)
+		if err != nil {
+			return nil, err
+		}
+		return countedConn{conn, func([]byte) { s.sent() }}, nil
+	}
 	client := redis.NewClient(&options)
 	client.AddHook(s)
 	s.clients = append(s.clients, client)
@@ -74,16 +82,8 @@ func (s *redisSession) connect(ctx context.Context, environment *impl.Environmen
 	return client.Ping(ctx).Err()
 }
 
-// DialHook counts the requests of each connection.
-func (s *redisSession) DialHook(next redis.DialHook) redis.DialHook {
-	return func(ctx context.Context, network, address string) (net.Conn, error) {
-		conn, err := next(ctx, network, address)
-		if err != nil {
-			return nil, err
-		}
-		return countedConn{conn, func([]byte) { s.sent() }}, nil
-	}
-}
+// DialHook completes redis.Hook.
+func (s *redisSession) DialHook(next redis.DialHook) redis.DialHook { return next }
 
 // ProcessHook notes the keys that a lock derives from its name, so that removing them needs no scan of the database.
 func (s *redisSession) ProcessHook(next redis.ProcessHook) redis.ProcessHook {

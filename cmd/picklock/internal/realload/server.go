@@ -62,22 +62,31 @@ func (s Server) use(ctx context.Context, sent func(), f func(session) error) err
 	return nil
 }
 
-// RoundTrip is the median time of a request to the idle server.
+// RoundTrip is the mean time of a request to the idle server.
 func (s Server) RoundTrip(ctx context.Context) (trip time.Duration, err error) {
 	err = s.use(ctx, nil, func(opened session) error {
-		var trips []time.Duration
-		for end := time.Now().Add(300 * time.Millisecond); time.Now().Before(end); {
-			time.Sleep(time.Millisecond) // a server that sleeps between requests takes longer to answer
-			start := time.Now()
-			if err := opened.ping(ctx); err != nil {
+		trips := make([]time.Duration, 5) // their median ignores a passing disturbance
+		for i := range trips {
+			if trips[i], err = alone(ctx, 100*time.Millisecond, func() error { return opened.ping(ctx) }); err != nil {
 				return err
 			}
-			trips = append(trips, time.Since(start))
 		}
 		trip = median(trips)
 		return nil
 	})
 	return trip, err
+}
+
+// alone is the mean time of a request that finds the server idle. Its threads must then wake up, as they must for
+// most requests of a lock.
+func alone(ctx context.Context, span time.Duration, request func() error) (time.Duration, error) {
+	var sum time.Duration
+	n, err := repeat(ctx, span, 1, func(int) error {
+		time.Sleep(time.Millisecond)
+		defer func(start time.Time) { sum += time.Since(start) }(time.Now())
+		return request()
+	})
+	return sum / time.Duration(n), err
 }
 
 func median(values []time.Duration) time.Duration {

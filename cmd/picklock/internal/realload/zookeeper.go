@@ -167,7 +167,9 @@ func (s *zooKeeperSession) calibrate(ctx context.Context, probe time.Duration) (
 		_, _, err := c.Children(s.root)
 		return err
 	})
-	loneRead, loneWrite := cost(1, exists), cost(1, set)
+	loneRead, readErr := alone(ctx, probe, func() error { return exists(s.admin) })
+	loneWrite, writeErr := alone(ctx, probe, func() error { return set(s.admin) })
+	err = cmp.Or(err, readErr, writeErr)
 	var watched []time.Duration
 	cost(1, func(*zk.Conn) error {
 		took, err := s.fireWatches(ctx, set)
