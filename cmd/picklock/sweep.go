@@ -36,7 +36,7 @@ const (
 	sweepSeeds     = 10
 	steadySeeds    = 3 // each run has hundreds of grants
 	sweepScenario  = "contention"
-	sweepVariation = "clients=2,4,8,16,32,64"
+	sweepVariation = "clients=2,4,8,16,32"
 	sweepFile      = "sweep.csv"
 )
 
@@ -46,7 +46,7 @@ var sweepLocks = []string{"redis/setnx-px", "redis/pubsub", "zk/polling", "zk/he
 
 const sweepHelp = `Sweep runs several locks with the same seeds while a quantity grows. It compares
 throughput, waits, requests, server utilization and fairness: in a table, in
-plots, and in one HTML page. Without a SCENARIO clients contend for one lock.
+plots, and in one HTML page. Without a SCENARIO, 2 to 32 clients share one lock.
 
 Quantities are clients=2,4,8 (further clients do what the last one does),
 lease=1s,10s, latency=1ms,2ms..5ms (one-way), work=0s,10ms, think=1ms,1s, a

@@ -1,7 +1,6 @@
 package zklock
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
 )
@@ -17,7 +16,9 @@ func sequence(name, prefix string) (number int32, ok bool) {
 		return 0, false
 	}
 	n, err := strconv.ParseInt(digits, 10, 32)
-	return int32(n), err == nil && fmt.Sprintf("%010d", n) == digits
+	const width = 10
+	padded := len(digits) == width && digits[0] != '+' && (digits[0] != '-' || n < 0)
+	return int32(n), err == nil && (padded || len(digits) == width+1 && n <= -1e9)
 }
 
 // before reports whether the server gave out a before b: the way from a up to b is shorter than the way down. That

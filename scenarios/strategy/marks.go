@@ -8,6 +8,7 @@ import (
 // Marks counts how often a run came to where locks break, whatever its strategy. A search whose runs never came there
 // is not a pass. It is for the engine's goroutine.
 type Marks struct {
+	writes    int
 	deadlines []time.Duration // known ends of leases and sessions, rising
 	windows   map[string]*window
 	last      map[string]string // by server: the client whose window closed with the last request, untouched
@@ -39,8 +40,8 @@ func AllMarks() []Mark { return []Mark{BeforeDeadline, AtDeadline, WindowEntered
 
 // window is the time between a client's read and the write that rests on it.
 type window struct {
-	open    bool
-	entered bool
+	open   bool
+	writes int // of all clients, when it opened
 }
 
 // NewMarks returns marks that nothing was counted for.
@@ -96,7 +97,7 @@ func (m *Marks) Request(client, server, command string, now time.Duration) {
 	}
 	if reads(command) {
 		if !mine.open {
-			*mine = window{open: true}
+			*mine = window{open: true, writes: m.writes}
 		}
 		return
 	}
@@ -104,17 +105,13 @@ func (m *Marks) Request(client, server, command string, now time.Duration) {
 		m.counts[WindowFollowed]++
 	}
 	m.last[server] = ""
-	for other, w := range m.windows { // order-free: each is marked by itself
-		if other != client && w.open {
-			w.entered = true
-		}
-	}
 	if mine.open {
-		if mine.entered {
+		if m.writes > mine.writes {
 			m.counts[WindowEntered]++
 		} else {
 			m.last[server] = client
 		}
 	}
 	*mine = window{}
+	m.writes++
 }
