@@ -1,7 +1,6 @@
 package reports
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -37,9 +36,18 @@ func ReadRun(source string) (*Run, error) {
 			Verdicts       []checker.Verdict `json:"verdicts"`
 			Counterexample *storyDocument    `json:"counterexample"`
 		}
-		err := json.NewDecoder(textfile.NewReader(r)).Decode(&document)
+		text, err := io.ReadAll(textfile.NewReader(r))
+		if err != nil {
+			return err
+		}
+		if err = textfile.DecodeJSON(string(text), &document); err == nil && document.Verdicts == nil {
+			err = errors.New("it has no verdicts")
+		}
+		if err != nil {
+			return fmt.Errorf("%w; repeat the run, or name its %s instead", err, historyFile)
+		}
 		run.Verdicts, run.Story = document.Verdicts, document.Counterexample.story()
-		return err
+		return nil
 	})
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err

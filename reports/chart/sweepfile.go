@@ -7,6 +7,8 @@ import (
 	"io"
 	"math"
 	"slices"
+
+	"github.com/picklock-dev/picklock/internal/textfile"
 )
 
 // sweepFormat is the version of what Save writes.
@@ -28,7 +30,7 @@ func (t *SweepTotals) Save(w io.Writer) error {
 // ReadSweep reads what Save has written, so that its figures can be drawn again.
 func ReadSweep(text []byte) (*SweepTotals, error) {
 	var saved savedSweep
-	err := json.Unmarshal(text, &saved)
+	err := textfile.DecodeJSON(string(text), &saved)
 	switch {
 	case saved.Format > sweepFormat:
 		return nil, fmt.Errorf("it has format %d, and this picklock reads up to %d; upgrade", saved.Format, sweepFormat)
