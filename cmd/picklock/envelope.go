@@ -22,14 +22,15 @@ const (
 )
 
 type envelopeCommand struct {
-	flags                 searchFlags
-	figures               figureFlags
-	vary, from, to        []string
-	property, step, paper string
-	points                []int
+	flags                  searchFlags
+	figures                figureFlags
+	vary, from, to, labels []string
+	property, step, paper  string
+	points                 []int
 
 	search envelope.Envelope
 	folder string
+	names  []string // of the axes
 }
 
 func newEnvelope(in *lockSource) *cobra.Command {
@@ -67,6 +68,7 @@ Exit codes:
 	flags.StringArrayVar(&e.vary, "vary", nil, "`quantity=from,to` to vary; give two for a phase diagram")
 	flags.StringArrayVar(&e.from, "from", nil, "smallest `value`, one for each --vary without =")
 	flags.StringArrayVar(&e.to, "to", nil, "largest `value`, one for each --vary without =")
+	flags.StringArrayVar(&e.labels, "label", nil, "`QUANTITY=LABEL` relabels an axis; repeatable")
 	flags.StringVar(&e.step, "step", "", "`resolution` of the bisection (default at most 1/10,000 of the range)")
 	flags.IntSliceVar(&e.points, "points", []int{11}, "`N` values per axis of a phase diagram, or N,M")
 	flags.StringVar(&e.paper, "paper", "", "`formula` of a predicted threshold to draw, such as 'lease - 496ms'")
@@ -91,6 +93,9 @@ func (e *envelopeCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	axes, err := e.axes(cmd, scenario, lock)
+	if err == nil {
+		err = e.nameAxes(axes)
+	}
 	if err != nil {
 		return err
 	}
@@ -159,6 +164,21 @@ func (e *envelopeCommand) axes(
 	return axes, nil
 }
 
+func (e *envelopeCommand) nameAxes(axes []envelope.Axis) error {
+	for _, axis := range axes {
+		e.names = append(e.names, axis.Magnitude.String())
+	}
+	for _, text := range e.labels {
+		name, label, _ := strings.Cut(text, "=")
+		i := slices.Index(e.vary, name)
+		if label = strings.TrimSpace(label); i < 0 || label == "" {
+			return usage("--label %q: want QUANTITY=LABEL, where QUANTITY is one of %q", text, e.vary)
+		}
+		e.names[i] = label
+	}
+	return nil
+}
+
 // splitRanges moves the ends of each QUANTITY=FROM,TO to their places among --from and --to.
 func (e *envelopeCommand) splitRanges() error {
 	bare := len(slices.DeleteFunc(slices.Clone(e.vary), func(text string) bool { return strings.Contains(text, "=") }))
@@ -181,10 +201,10 @@ func (e *envelopeCommand) splitRanges() error {
 }
 
 // parsePaper parses the predicted threshold of x as a linear function of y, such as "2*lease - 496ms".
-func parsePaper(text string, x, y envelope.Axis) (*chart.PhaseBound, error) {
+func parsePaper(text, label string, x, y envelope.Axis) (*chart.PhaseBound, error) {
 	name := y.Magnitude.String()
 	mistake := usage("--paper %q: want %s as a function of %s, such as %q", text, x.Magnitude, name, name+" - 10ms")
-	bound := &chart.PhaseBound{Factor: 1, Formula: fmt.Sprintf("%s = %s", x.Magnitude, strings.TrimSpace(text))}
+	bound := &chart.PhaseBound{Factor: 1, Formula: fmt.Sprintf("%s = %s", label, strings.TrimSpace(text))}
 	rest := strings.TrimSpace(text)
 	if factor, after, scaled := strings.Cut(rest, "*"); scaled {
 		n, err := strconv.ParseInt(strings.TrimSpace(factor), 10, 32)

@@ -65,7 +65,7 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 		})
 	}
 	return cmp.Or(e.figures.write(out, e.folder, envelopeName, func() (*chart.Figure, error) {
-		return chart.ThresholdPlot(e.subject(), phaseAxis(axis), probes)
+		return chart.ThresholdPlot(e.subject(), e.phaseAxis(0, axis), probes)
 	}), exit(code))
 }
 
@@ -82,8 +82,8 @@ func (e *envelopeCommand) subject() string {
 	return fmt.Sprintf("%s of %s with %s", e.search.Property, e.search.Implementation, e.search.Scenario.Name)
 }
 
-func phaseAxis(a envelope.Axis) chart.PhaseAxis {
-	return chart.PhaseAxis{Name: a.Magnitude.String(), Duration: a.Magnitude.Duration()}
+func (e *envelopeCommand) phaseAxis(i int, a envelope.Axis) chart.PhaseAxis {
+	return chart.PhaseAxis{Name: e.names[i], Duration: a.Magnitude.Duration()}
 }
 
 // save writes the run on one side of the threshold. If there is none, it removes that of an earlier search.
@@ -113,9 +113,9 @@ func (e *envelopeCommand) save(folder string, probe *envelope.Probe) error {
 
 // grid runs every pair of values and draws the phase diagram.
 func (e *envelopeCommand) grid(cmd *cobra.Command, x, y envelope.Axis) (err error) {
-	phase := &chart.Phase{Subject: e.subject(), X: phaseAxis(x), Y: phaseAxis(y)}
+	phase := &chart.Phase{Subject: e.subject(), X: e.phaseAxis(0, x), Y: e.phaseAxis(1, y)}
 	if e.paper != "" {
-		if phase.Predicted, err = parsePaper(e.paper, x, y); err != nil {
+		if phase.Predicted, err = parsePaper(e.paper, phase.X.Name, x, y); err != nil {
 			return err
 		}
 	}

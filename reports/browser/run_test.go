@@ -158,6 +158,13 @@ func TestPictureShowsTheRun(t *testing.T) {
 			t.Errorf("%s: %d are drawn, the run has %d", drawn.what, got, drawn.want)
 		}
 	}
+	if !eval[bool](s.browser, `[...document.querySelectorAll("#picture .bar.overlap")].every(overlap => {
+		const r = overlap.getBoundingClientRect();
+		const bars = x => document.elementsFromPoint(x, r.top + r.height / 2).filter(e => e.matches(".bar"));
+		return bars(r.left + r.width / 2)[0].matches(".hold") && bars(r.left + 2)[0] === overlap;
+	})`) {
+		t.Error("an overlap and its hold do not both show")
+	}
 	s.leases()
 	s.arrows()
 }

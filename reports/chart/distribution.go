@@ -115,7 +115,7 @@ func handoffs(title string, all []pooled) (*Figure, error) {
 		"implementation", "handoffs", "least_s", "p5_s", "p25_s", "p50_s", "p75_s", "p95_s", "p99_s", "greatest_s",
 	}}
 	for i, d := range all {
-		names = append(names, fmt.Sprintf("%s (%d)", fit(d.name, style(labelSize), 130), d.n))
+		names = append(names, fmt.Sprintf("%s (n = %d)", fit(d.name, style(labelSize), 130), d.n))
 		row := []string{d.name, strconv.Itoa(d.n)}
 		for _, q := range []int{0, 50, 250, 500, 750, 950, 990, 1000} {
 			row = append(row, secondsOf(d.Quantile(q)))
@@ -136,7 +136,7 @@ func handoffs(title string, all []pooled) (*Figure, error) {
 	return &Figure{
 		title: title, x: durationsOf("time", all), y: laneAxis(names), rows: rows,
 		height: frameHeight + 34*vg.Length(max(len(all), 2)), series: []series{whiskers, boxes, medians, extremes},
-		caption: "From the end of a hold to the next grant, while a client waits. Sample sizes are in parentheses.",
+		caption: "From the end of a hold to the next grant, while a client waits.",
 	}, nil
 }
 

@@ -57,7 +57,7 @@ func pale(c color.NRGBA, share int) color.NRGBA {
 // curve tells curves apart by colour and by dashes.
 func curve(i int) draw.LineStyle {
 	colors := []color.NRGBA{blue, vermillion, green, purple, orange, skyBlue, black}
-	dashes := [][]vg.Length{nil, {6, 2}, {2, 2}, {8, 2, 2, 2}}
+	dashes := [][]vg.Length{nil, {6, 2}, {2, 2}, {8, 2, 2, 2}, {3.5, 3.5}}
 	return draw.LineStyle{Color: colors[i%len(colors)], Width: 1.5, Dashes: dashes[i%len(dashes)]}
 }
 

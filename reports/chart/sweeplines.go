@@ -23,7 +23,7 @@ const (
 var (
 	atLeastMark   = series{name: "lower bound: too many waits are unfinished", dot: glyph(black, 5, arrow{})}
 	realMark      = series{name: "real server", dot: glyph(grey, 4.5, polygon{hollow: true})}
-	saturatedMark = series{name: "limited by the load generator", dot: glyph(grey, 2, draw.CrossGlyph{})}
+	saturatedMark = series{name: "limited by the load generator", dot: glyph(black, 2.5, cross{})}
 )
 
 // lines is a figure under construction.
@@ -47,8 +47,11 @@ func (s *sweep) newLines(k *sweepKind, title string, x, y axis, columns ...strin
 	if y.label = s.label(k.name, y.label); y.logarithmic {
 		y.label += " (log scale)"
 	}
+	if title += ": " + s.first.Scenario; s.oneLock() && s.first.Besides != "" { // the legend does not name the lock
+		title += ", " + s.label(s.first.Lock, s.first.Lock)
+	}
 	return &lines{Figure: &Figure{
-		title: title + ": " + s.first.Scenario, x: x, y: y,
+		title: title, x: x, y: y,
 		rows: [][]string{append([]string{"implementation", s.first.Quantity, "figure"}, columns...)},
 	}}
 }
@@ -100,8 +103,8 @@ func decimalsOf(values ...float64) (texts []string) {
 }
 
 // add draws the i-th line. One that equals an earlier line is not drawn over it: the legend says so.
-func (l *lines) add(i int, name string, points []point) {
-	look, shape := curve(i), shapes[i%len(shapes)]
+func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
+	shape := shapes[i%len(shapes)]
 	line := series{name: name, line: look, dot: glyph(look.Color, 2.75, shape)}
 	// Bars stand at their true place. Caps of different widths tell those of several lines apart.
 	bars := series{line: draw.LineStyle{Color: look.Color, Width: 0.75}, caps: 2 + vg.Length(i%5)}
@@ -185,7 +188,7 @@ func againstQuantity(s *sweep, k *sweepKind) (*Figure, error) {
 	for i, line := range s.lines {
 		points := line.points(places, k.point)
 		nonzero = nonzero || slices.ContainsFunc(points, func(p point) bool { return p.value > 0 })
-		l.add(i, line.name, points)
+		l.add(i, curve(i), line.name, points)
 		l.tabulate(line.name, what, points)
 	}
 	if k.none != "" && !nonzero {
@@ -220,7 +223,7 @@ func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
 			least, most = min(least, p.x), max(most, p.x)
 			l.rows = append(l.rows, append(p.labels(line.name, fmt.Sprint("p", k.quantile/10)), decimalsOf(p.x, p.value)...))
 		}
-		if l.add(i, line.name, points); len(points) > 0 {
+		if l.add(i, curve(i), line.name, points); len(points) > 0 {
 			start := &l.curves[len(l.curves)-1][0]
 			at := plotter.XY{X: points[0].x, Y: points[0].value}
 			start.texts = []placedText{{at: at, text: points[0].cell.Value, color: start.line.Color, beside: true}}

@@ -53,10 +53,13 @@ func violatedShare(s *sweep, k *sweepKind) (*Figure, error) {
 				name, figure = line.name+": "+s.label(find, find), find
 			}
 			l.tabulate(line.name, figure, points)
+			look := curve(i)
 			if len(finds) > 1 && len(s.lines) == 1 {
-				name = s.label(find, find)
+				name, look = s.label(find, find), curve(j)
+			} else if len(finds) > 1 { // colour shows the lock, and dashes what is counted
+				look.Dashes = curve(j).Dashes
 			}
-			l.add(i*len(finds)+j, name, points)
+			l.add(i*len(finds)+j, look, name, points)
 			found, runs := 0, 0
 			for _, p := range points {
 				found, runs = found+p.cell.FoundBy[find], runs+p.cell.Measured

@@ -3,6 +3,7 @@
 const SVG = "http://www.w3.org/2000/svg";
 const HEAD = 34;        // height of the row of lane names
 const BAR = 11;         // width of a bar
+const FLANK = 4;        // by which an overlap is wider on each side
 const CROWD = 1400;     // with more events than that in the window, they are drawn as lines without marks
 const OWN = 8;          // how many colours tell clients apart
 
@@ -233,7 +234,12 @@ class Painter {
       this.inTheWay.push([bar.lane, y0, y1]);
       const r = el("rect", {class: "bar " + names[bar.kind] + (thin ? " thin" : "") + ownerClass(bar.owner), x, y: top,
         width: BAR, height, "data-bar": i, rx: bar.kind === HOLD && !thin ? 2 : 0}, g);
-      if (bar.kind === OVERLAP) r.setAttribute("fill", `url(#${this.prefix}hatch-overlap)`);
+      if (bar.kind === OVERLAP) { // behind its hold and wider, so that both show
+        r.setAttribute("fill", `url(#${this.prefix}hatch-overlap)`);
+        r.setAttribute("x", x - FLANK);
+        r.setAttribute("width", BAR + 2 * FLANK);
+        g.prepend(r);
+      }
       el("title", {}, r, texts[bar.detail]);
       const label = texts[bar.label], length = label.length * 6;
       if (bar.kind >= LEASE && height > length + 14) {
