@@ -53,7 +53,6 @@ func sweepPage(t *testing.T) (path string, figures []chart.NamedFigure) {
 }
 
 func TestSweepPage(t *testing.T) {
-	t.Parallel()
 	b := newWindow(t)
 	path, figures := sweepPage(t)
 	complaints := b.complaints()
