@@ -54,6 +54,8 @@ func findChromium(t testing.TB) string {
 var (
 	program string
 	started bool
+	// starting keeps parallel tests from launching it twice.
+	starting sync.Mutex
 )
 
 // chromium is the one browser of all tests; each test has a window of its own in it.
@@ -70,6 +72,8 @@ var chromium = sync.OnceValues(func() (context.Context, context.CancelFunc) {
 // newWindow opens an empty window.
 func newWindow(t testing.TB) *browser {
 	t.Helper()
+	starting.Lock()
+	defer starting.Unlock()
 	program = findChromium(t)
 	root, _ := chromium()
 	started = true
