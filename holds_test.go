@@ -124,6 +124,18 @@ func runHere(t *testing.T, lock Lock, first, faults string) *runner.Outcome {
 	return outcome
 }
 
+func TestDelayThatOutlastsTheHealIsNoLostWakeUp(t *testing.T) {
+	patient := Lock{New: func(m *Machine) (Mutex, error) {
+		db := m.Redis(func(o *redis.Options) { o.ReadTimeout = time.Minute })
+		l := &basic{Machine: m, db: db, lease: m.Lease(), poll: 50 * time.Millisecond}
+		return Mutex{Lock: l.wait(l.try), Unlock: func(ctx context.Context) error { return l.expire(ctx, l.token, 0) }}, nil
+	}}
+	o := runHere(t, patient, "wait 5s, lock, unlock", "delay c1>redis by 11s at 4s")
+	if found, violated := o.Find(runner.Wanted{}); violated {
+		t.Errorf("violated: %+v", found)
+	}
+}
+
 func TestHoldModel(t *testing.T) {
 	const (
 		partition = "cut c1-redis for 3s silent at 500ms"

@@ -387,14 +387,19 @@ func (w *World) lose(m *Message) {
 	e.broken, e.peer.broken = true, true
 }
 
-// Hangs returns how long the machine will wait at most for answers that were lost without a reset: until the time-outs
-// of the reads under way on half-open connections. Reads without a time-out do not count.
+// Hangs returns how long the machine will wait at most for answers that are delayed, or were lost without a reset: until
+// they arrive, or the reads under way time out. Reads on half-open connections without a time-out do not count.
 func (n *Node) Hangs() (longest time.Duration) {
 	for _, e := range n.ends {
-		if e.broken && e.wire != nil && e.wire.awaited() {
-			if target := e.wire.target(); target != never {
-				longest = max(longest, time.Duration(target-n.world.now.Load()))
-			}
+		if e.wire == nil || !e.wire.awaited() {
+			continue
+		}
+		until := e.wire.target()
+		if arrival := max(e.arrival, e.peer.arrival); !e.broken && (until == never || arrival < until) {
+			until = arrival
+		}
+		if until != never {
+			longest = max(longest, time.Duration(until-n.world.now.Load()))
 		}
 	}
 	return max(longest, n.process.proxyTimeout())
