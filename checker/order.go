@@ -199,9 +199,9 @@ func (tl *Timeline) placesByDoor(log *lockLog, q *doors) (places []place, omitte
 // record: by the position of the call, that of the request.
 func (tl *Timeline) changesOf(log *lockLog) map[int]int {
 	changes := map[int]int{}
-	for _, i := range tl.requests {
+	for i := range tl.Events { // also those aside: a queue's keys are no lock keys
 		e := &tl.Events[i]
-		if e.Call == 0 || e.Key != log.key {
+		if e.F != history.Request || e.Call == 0 || e.Key != log.key {
 			continue
 		}
 		call := sort.Search(len(tl.Events), func(k int) bool { return tl.Events[k].Index >= e.Call })
