@@ -184,7 +184,7 @@ func (tl *Timeline) endAt(h *hold, now instant, why Ending) {
 		now, why = limit, EndsExpired
 	}
 	c.end, c.ending, c.deadline = now, why, h.deadline
-	if why == EndsLost && now.time == c.start.time {
+	if why == EndsLost && now.time == c.start.time && tl.Events[now.position].F != history.Extend {
 		c.end = c.start // it was lost when its acquire returned
 	}
 	h.claim = none

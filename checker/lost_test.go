@@ -33,3 +33,21 @@ func TestHoldThatIsLostOnReturnIsEmpty(t *testing.T) {
 		}
 	}
 }
+
+// A failed Extend ends its hold at the call. That is no loss signal, even in the instant in which the hold began.
+func TestFailedExtendIsNoLossOnReturn(t *testing.T) {
+	h, err := parseScript(`
+		1s c1 invoke acquire job
+		1s c1 ok acquire job deadline=11s
+		1s c1 invoke extend job
+		1s fault info fault kind=cut from=c1 for=20s
+		3s c1 info extend job
+		3s c1 invoke release job`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.Header = history.Header{Lease: 10 * time.Second, Opaque: true}
+	if v := verdictOn(NewTimeline(h), Errors); v.Result == Violated {
+		t.Error(v)
+	}
+}
