@@ -53,7 +53,8 @@ var timeout = operand{
 		case d.depth > 0: // a re-entry must succeed, so it needs time for its requests
 			s.For = sim.Fixed(d.lease)
 		default:
-			s.For = d.span(false)
+			s.For = d.span(true)
+			s.For.Min, s.For.Max = max(s.For.Min, leastTimeout), max(s.For.Max, leastTimeout)
 		}
 		s.Timed = s.Verb == Lock
 	},

@@ -29,6 +29,9 @@ func RandomPrograms(stream *sim.Stream, threads int, g impl.Guarantees, lease ti
 	return programs
 }
 
+// leastTimeout leaves a lock the time to connect and to make a dozen requests. With less it could never acquire.
+const leastTimeout = 100 * time.Millisecond
+
 // dice draws the steps of one case.
 type dice struct {
 	*sim.Stream
@@ -84,10 +87,10 @@ func (d *dice) step(depth int) Step {
 }
 
 // span is a range of any magnitude up to a lease and a half, or one around a point at which leases are renewed or end.
-// A pause is long enough to keep an endless program from running thousands of rounds.
-func (d *dice) span(pause bool) sim.Range {
+// long leaves out the short ones, with which an endless program would run thousands of rounds.
+func (d *dice) span(long bool) sim.Range {
 	thousandths := [][2]time.Duration{{1, 10}, {10, 60}, {60, 300}, {300, 1500}, {320, 345}, {485, 515}, {970, 1030}}
-	if pause {
+	if long {
 		thousandths = thousandths[2:]
 	}
 	r := thousandths[d.Between(0, int64(len(thousandths)-1))]

@@ -2,12 +2,16 @@ package main
 
 import (
 	"cmp"
+	"context"
+	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/jonboulle/clockwork"
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/internal/harness/budget"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -44,6 +48,9 @@ Regression cases run first: the replay files and scripts below the directory
 A failing run lists its defects, each with a shrunk counterexample and an HTML
 report. A row is one lock in one scenario. The first unexpected violation of up
 to five rows is saved too; --keep saves more.
+
+With --in, what is left of --budget after the default seeds goes to generated
+cases and further seeds.
 
 --resume continues an interrupted or killed run. To use several machines, run
 --shard on each and then "picklock merge", or use --queue.
@@ -92,17 +99,45 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	defer c.Journal.Close()
 	c.MostFailures, c.Baseline, c.Strict = r.mostFailures, r.baseline, r.strict
+	began := time.Now()
 	enough, cancel := r.flags.enough(cmd.Context())
 	defer cancel()
 	c.Enough, c.NameDefects = enough, true
 	p := newProgress(cmd.ErrOrStderr(), "running").within(r.flags.budget)
 	c.Progress = r.follow(p)
 	rows, err := c.Run(cmd.Context())
+	if err == nil && r.spendsBudget(args) {
+		rows, err = r.spend(cmd.Context(), *c, rows, began, p)
+	}
 	p.end()
 	if err != nil {
 		return err
 	}
 	return r.tell(cmd, rows, append(r.in.failedTests(), pinned...))
+}
+
+// spendsBudget reports whether the budget adds to the default seeds of the suite. Otherwise it only limits the run.
+func (r *runCommand) spendsBudget(args []string) bool {
+	return r.flags.budget > 0 && r.in.pkg != nil && len(args) == 0 && len(r.flags.seeds) == 0 && !r.next &&
+		r.shard.Whole() && !r.resume && r.flags.queue == "" && r.newBaseline == ""
+}
+
+// spend adds the rows for which the rest of the budget is enough, if those of the default seeds pass.
+func (r *runCommand) spend(
+	ctx context.Context, suite campaign.Campaign, rows []*campaign.Row, began time.Time, p *progress,
+) ([]*campaign.Row, error) {
+	pass := func(more []*campaign.Row) bool {
+		result := decide.Rows(new(testing.T), slices.Concat(rows, more), decide.Options{Locks: r.in.described()})
+		return result.Conclusion == campaign.AsExpected
+	}
+	spent, cancel := context.WithDeadline(ctx, began.Add(r.flags.budget))
+	defer cancel()
+	if spent.Err() != nil || !pass(nil) {
+		return rows, nil
+	}
+	suite.Progress = p.campaign
+	more, err := budget.Spend(ctx, spent, suite, pass)
+	return append(rows, more...), err
 }
 
 // campaign reads the flags and loads the scenarios.

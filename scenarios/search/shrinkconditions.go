@@ -12,7 +12,7 @@ func (r *shrinking) dropConditions() {
 	if err != nil {
 		return
 	}
-	for _, name := range r.best.Scenario.Conditions {
+	for _, name := range slices.Backward(r.best.Scenario.Conditions) { // a long lease first, since it makes runs long
 		before, size := r.best, r.size
 		if !slices.Contains(before.Scenario.Conditions, name) {
 			continue

@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/chance"
+	"github.com/picklock-dev/picklock/internal/harness/budget"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
@@ -186,9 +186,6 @@ func (tr *trial) beforeTimeout(reserves time.Duration) context.Context {
 	return ctx
 }
 
-// extraSeeds are those of each scenario that a budget adds. They lie beyond all default seeds.
-var extraSeeds = scenarios.Seeds{{First: 1001, Last: 100_000_000}}
-
 // search runs the suite. A budget limits the seeds that an option asks for, and adds to the default ones.
 func (tr *trial) search(ctx context.Context, suite campaign.Campaign) ([]*campaign.Row, error) {
 	if tr.budget == 0 {
@@ -204,19 +201,8 @@ func (tr *trial) search(ctx context.Context, suite campaign.Campaign) ([]*campai
 	if err != nil || tr.decide(rows).Conclusion != campaign.AsExpected {
 		return rows, err
 	}
-	suite.Seeds, suite.Enough = extraSeeds, spent.Done()
-	more, err := suite.Run(tr.t.Context())
-	for _, row := range more {
-		if row.Ran > 0 {
-			row.Judgement.Reasons = slices.DeleteFunc(row.Judgement.Reasons, func(r campaign.Reason) bool {
-				return r.Kind == campaign.KindUntested && !gaveUp(row) // the default seeds have exercised the scenario
-			})
-			rows = append(rows, row)
-		}
-	}
-	return rows, err
-}
-
-func gaveUp(row *campaign.Row) bool {
-	return slices.ContainsFunc(row.Properties, func(p tally.Property) bool { return p.GaveUp > 0 })
+	more, err := budget.Spend(tr.t.Context(), spent, suite, func(more []*campaign.Row) bool {
+		return tr.decide(slices.Concat(rows, more)).Conclusion == campaign.AsExpected
+	})
+	return append(rows, more...), err
 }

@@ -116,7 +116,7 @@ var conditions = []condition{
 	{
 		name: "shared-handle", dimension: "threads",
 		applies: func(l subject) bool { return l.SharedHandle }, fits: canShareHandle,
-		needs: "a lock with SharedHandle, and a workload without re-entries, readers or keys",
+		needs: "a lock with SharedHandle, and a workload without re-entries, repeated releases, readers or keys",
 		holds: func(s *scenarios.Scenario) bool { return s.Threads == scenarios.SameHandle && hasThreads(s) },
 		set:   func(d *draft) { addThread(d); d.Threads = scenarios.SameHandle },
 		lift:  func(s *scenarios.Scenario, _ time.Duration) { s.Threads = scenarios.OwnThreads },

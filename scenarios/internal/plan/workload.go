@@ -78,10 +78,11 @@ func reenters(step scenarios.Step, depth int) bool {
 	return step.Verb == scenarios.Nest || step.SkipTo > 0 && depth > 0
 }
 
-// canShareHandle excludes what a handle cannot tell apart: a re-entry from another thread's acquire, and its holders.
+// canShareHandle excludes what a handle cannot tell from the call of another thread, a re-entry or a repeated release,
+// and the readers and keys that it would have to keep apart.
 func canShareHandle(s *scenarios.Scenario) bool {
 	return !anyStep(s, func(step scenarios.Step, depth int) bool {
-		return reenters(step, depth) || step.Read || step.Keys != ""
+		return reenters(step, depth) || step.Again || step.Read || step.Keys != ""
 	})
 }
 
