@@ -73,7 +73,8 @@ func printErrors(points []*realPoint) {
 	for row := range slices.Chunk(points, len(realClients)) {
 		fmt.Printf("| %c | `%s` |", 'A'+row[0].workload, row[0].lock.Name)
 		for _, p := range row {
-			cell := fmt.Sprintf("%.0f; %+d %%, %+d %%", grantRate(p.real.Summary), p.error(grantRate), p.error(requestsPerGrant))
+			cell := fmt.Sprintf("%.0f; %+d %%, %+d %%", grantRate(p.real.Summary), p.error(grantRate),
+				p.error(requestsPerGrant))
 			if p.real.Saturated() {
 				cell = "(" + cell + ")"
 			}

@@ -61,6 +61,9 @@ func (c *sweepCell) plausible() bool {
 		if s.N < 1 || s.Squares < 0 || s.Squares > 1e40 || s.Mean < 0 || s.Mean > 1e15 || s.Mean > 0 && s.Mean < 1e-15 {
 			return false
 		}
+		if rounding := s.Mean / 1e9; s.Mean+rounding < s.Least || s.Mean-rounding > s.Greatest {
+			return false
+		}
 	}
 	return true
 }

@@ -108,7 +108,9 @@ func (s Server) Run(ctx context.Context, scenario *scenarios.Scenario, lock impl
 	return result, nil
 }
 
-func (l *load) connect(ctx context.Context, opened session, s *scenarios.Scenario, entry impl.Entry) ([]impl.Lock, error) {
+func (l *load) connect(ctx context.Context, opened session, s *scenarios.Scenario, entry impl.Entry) (
+	[]impl.Lock, error,
+) {
 	expectation, _ := s.Expects(entry.Name)
 	locks := make([]impl.Lock, s.Clients)
 	for i := range locks {
