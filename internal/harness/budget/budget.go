@@ -51,8 +51,8 @@ func split(all []*scenarios.Scenario) [][]*scenarios.Scenario {
 	})
 }
 
-// thatRan keeps the rows with a seed, each as if it had asked for no more. What its seeds have not exercised or shown is
-// no reason against a pass, since the default seeds have.
+// thatRan keeps the rows with a seed, each as if it had asked for no more. What its seeds have not exercised or shown
+// is no reason against a pass, since the default seeds have.
 func thatRan(rows []*campaign.Row) []*campaign.Row {
 	rows = slices.DeleteFunc(rows, func(row *campaign.Row) bool { return row.Ran == 0 })
 	for _, row := range rows {

@@ -43,7 +43,8 @@ func TestGeneratedCasesComeFirst(t *testing.T) {
 		}
 	}
 	cancel()
-	if rows, err := Spend(t.Context(), spent, suite, func([]*campaign.Row) bool { return true }); len(rows) > 0 || err != nil {
+	rows, err := Spend(t.Context(), spent, suite, func([]*campaign.Row) bool { return true })
+	if len(rows) > 0 || err != nil {
 		t.Errorf("%d rows after the deadline: %v", len(rows), err)
 	}
 }
