@@ -19,55 +19,63 @@ func (a *analysis) errors() Cause {
 	if failure == nil {
 		return Cause{}
 	}
-	// The calls of the handle since its last acquire that worked, or since the one before a release that fails.
+	if c := a.poisoned(a.Op(failure)); c.Kind != nil || !a.tl.Header.Opaque {
+		return c
+	}
+	return a.blameCall(needlessIn[roleOf(failure)], a.Op(failure))
+}
+
+// poisoned finds the first failed call of a handle since its last successful acquire, if the calls after it fail
+// without asking the server, or if the handle had lost its hold.
+func (a *analysis) poisoned(latest int) Cause {
 	var calls []int
-	won, skip := none, failure.F == history.Release
-	for op := a.Op(failure); op >= 0 && won == none; op-- {
+	won, process := none, a.Invocation(latest).Process
+	for op := latest; op >= 0 && won == none; op-- {
 		switch call := a.Invocation(op); {
-		case call.Process != failure.Process || call.F == history.Write:
-		case acquires(call) && a.succeeded(op) && !skip:
+		case call.Process != process || call.F == history.Write:
+		case acquires(call) && a.succeeded(op):
 			won = op
-		case a.failed(op) && (a.Result(op).Error != "" || op == a.Op(failure)):
+		case a.failed(op) && (a.Result(op).Error != "" || op == latest):
 			calls = append(calls, op)
 		}
 	}
-	slices.Reverse(calls)
-	if len(calls) == 0 {
-		return Cause{}
-	}
-	c := a.poisoned(calls[0], won)
-	if c.Kind.Family() != "handle" {
-		return c
-	} else if len(calls) == 1 {
+	if len(calls) < 2 {
 		return Cause{} // one failure says nothing about the handle
 	}
-	c.Count, c.Other = len(calls)-1, last(a.requests(calls[len(calls)-1]))
+	op, asked := calls[len(calls)-1], last(a.requests(latest))
+	c := a.blameCall(AfterAcquire, op)
+	switch loss := a.lossBefore(op, won); {
+	case loss != nil:
+		c.Kind, c.Shown = AfterLoss, []*Entry{loss}
+	case asked != nil, a.lastEvent(a.Result(op).Time, func(e *history.Event) bool { return e.Fault != nil }) == nil &&
+		acquires(a.Invocation(op)):
+		return Cause{}
+	case a.Invocation(op).F == history.Release:
+		c.Kind = AfterRelease
+	}
+	c.Count, c.Other = len(calls)-1, asked
 	return c
 }
 
-// poisoned explains the first of a handle's failed calls. Won is its last successful acquire, or none.
-func (a *analysis) poisoned(op, won int) Cause {
+// lossBefore is the expiry of a handle's session, or of what its acquire had won, before a call whose requests were all
+// answered; nil if there was none.
+func (a *analysis) lossBefore(op, won int) *Entry {
 	call, since := a.Invocation(op), a.Invocation(op).Time
 	if won != none {
 		since = a.Invocation(won).Time
+	}
+	if slices.ContainsFunc(a.requests(op), func(e *Entry) bool { return e.Arrived == 0 }) {
+		return nil
 	}
 	for _, e := range a.Entries {
 		if e.Kind == evidence.Expired && e.Time >= since && e.Time <= a.Result(op).Time &&
 			(e.Client == call.Node || slices.ContainsFunc(e.Versions, func(v *Version) bool {
 				return won != none && v.Previous.Exists() && v.Previous.Writer.Op == won && call.F == history.Release
-			})) && !slices.ContainsFunc(a.requests(op), func(r *Entry) bool { return r.Arrived == 0 }) {
-			c := a.blameCall(AfterLoss, op)
-			c.Shown = []*Entry{e}
-			return c
+			})) {
+			return e
 		}
 	}
-	switch faulty := a.lastEvent(a.Result(op).Time, func(e *history.Event) bool { return e.F == history.FaultApplied }); {
-	case faulty == nil:
-		return a.blameCall(needlessIn[roleOf(call)], op)
-	case call.F == history.Release:
-		return a.blameCall(AfterRelease, op)
-	}
-	return a.blameCall(AfterAcquire, op)
+	return nil
 }
 
 func roleOf(call *history.Event) Role {

@@ -90,14 +90,21 @@ func (a *analysis) expiredByClock(holder *grant, set, end *Version) *history.Eve
 	return f
 }
 
-// bornExpired finds an acquire that set an expiry which a wrong clock had put into the past, so that it left nothing.
+// bornExpired finds an acquire that left nothing, because it set a TTL of zero or an expiry that a wrong clock had put
+// into the past.
 func (a *analysis) bornExpired(g *grant) Cause {
-	if e := g.last; e != nil && e.absolute() && e.Kind == evidence.Executed && e.Reply != "nil" && e.Reply != "0" {
-		if f := a.clockFault(e.Time, e.Client, e.Server); f != nil {
-			c := a.blame(ClockExpiry, e)
-			c.Fault = f
-			return c
-		}
+	e := g.last
+	if e == nil || e.Kind != evidence.Executed || e.Reply == "nil" || e.Reply == "0" {
+		return Cause{}
+	}
+	if f := a.clockFault(e.Time, e.Client, e.Server); f != nil && e.absolute() {
+		c := a.blame(ClockExpiry, e)
+		c.Fault = f
+		return c
+	}
+	zero := func(v *Version) bool { return !v.Exists() && e.runs(v.Key, "EXPIRE", "PEXPIRE") }
+	if slices.ContainsFunc(e.Versions, zero) {
+		return a.blame(ShortTTL, e)
 	}
 	return Cause{}
 }

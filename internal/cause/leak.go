@@ -306,7 +306,8 @@ func (a *analysis) ending(writer *Entry) *history.Event {
 	at, _ := a.tl.Position(call.Index)
 	for ; at < len(a.tl.Events) && a.tl.Events[at].Time <= a.at; at++ {
 		if e := &a.tl.Events[at]; e.Process == writer.Process && (e.F == history.Crash ||
-			e.F == history.Release && e.Type != history.Invoke && e.Count == 0) {
+			e.F == history.Release && e.Type != history.Invoke && e.Count == 0 &&
+				(e.Time >= writer.Time || !acquires(call))) {
 			return e
 		}
 	}
@@ -348,5 +349,6 @@ func (a *analysis) unheard(v *Version, writer *Entry) bool {
 	if r == nil || r.Time > a.at {
 		return !writer.answered(a.at)
 	}
-	return !writer.answered(r.Time) && (r.Type != history.OK || v.Store == "" && a.wroteAgain(v.Created))
+	return !writer.answered(r.Time) &&
+		(r.Type != history.OK || writer.Time > r.Time || v.Store == "" && a.wroteAgain(v.Created))
 }

@@ -120,15 +120,17 @@ var (
 
 // The lock is free, and no waiter takes it.
 var (
-	MissedRelease = row("stuck/asleep/missed-release", "a waiter starts to listen after the release, and does not check again")
-	NoRetry       = row("stuck/asleep/no-retry", "a waiter that gets no notification does not try again")
-	Notified      = row("stuck/asleep/notified", "a waiter gets its notification and does not try again")
-	NoSession     = row("stuck/asleep/session", "a waiter goes on waiting after its session has expired")
-	NoReply       = row("stuck/asleep/no-reply", "a call waits without a timeout for a reply that was lost")
-	NoRequest     = row("stuck/asleep/no-request", "an acquire waits inside its process and sends no request")
-	Livelock      = row("stuck/retrying/livelock", "waiters write the key and remove it again, and none succeeds")
-	FreeLock      = row("stuck/retrying/free-lock", "waiters do not acquire the lock although its key is absent")
-	KeyOrder      = row("stuck/deadlock/key-order", "two acquires each have a key that the other waits for")
+	MissedRelease = row("stuck/asleep/missed-release",
+		"a waiter starts to listen after the release, and does not check again")
+	NoRetry   = row("stuck/asleep/no-retry", "a waiter that gets no notification does not try again")
+	Notified  = row("stuck/asleep/notified", "a waiter gets its notification and does not try again")
+	NoSession = row("stuck/asleep/session", "a waiter goes on waiting after its session has expired")
+	NoReply   = row("stuck/asleep/no-reply", "a call waits without a timeout for a reply that was lost")
+	NoRequest = row("stuck/asleep/no-request", "an acquire waits inside its process and sends no request")
+	Livelock  = row("stuck/retrying/livelock", "waiters write the key and remove it again, and none succeeds")
+	FreeLock  = row("stuck/retrying/free-lock", "waiters do not acquire the lock although its key is absent")
+	Endless   = row("stuck/retrying/release", "a release keeps repeating its request and does not return")
+	KeyOrder  = row("stuck/deadlock/key-order", "two acquires each have a key that the other waits for")
 )
 
 // Calls fail.

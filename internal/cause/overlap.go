@@ -190,7 +190,9 @@ func (a *analysis) removed(x, y *grant) Cause {
 			if end == nil || end.By.Time > a.at {
 				continue
 			}
-			if w.Value.Ephemeral && len(holder.writes) == 1 || rival.wroteAfter(end) {
+			if v := a.replaced(holder, w); v != nil && rival.wroteAfter(end) { // what came later found the lock broken
+				found, keys[w.Key] = append(found, a.takeover(holder, w, v)), true
+			} else if w.Value.Ephemeral && len(holder.writes) == 1 || rival.wroteAfter(end) {
 				found, keys[w.Key] = append(found, a.removal(holder, rival, end, "")), true
 			}
 		}
@@ -205,6 +207,16 @@ func (a *analysis) removed(x, y *grant) Cause {
 		}
 	}
 	return c
+}
+
+// replaced is the version by which another client first changed the data of a holder's key; nil if none did.
+func (a *analysis) replaced(holder *grant, own *Version) *Version {
+	for v := own.Next; v.Exists() && v.By.Time <= a.at; v = v.Next {
+		if v.Writer == v.By && v.By.IsRequest() && !a.from(v.By, holder.process) {
+			return v
+		}
+	}
+	return nil
 }
 
 func (g *grant) wroteAfter(v *Version) bool {
@@ -274,8 +286,8 @@ func (a *analysis) deletion(holder, rival *grant, end *Version) Cause {
 
 // sameOwner finds a request that presented the token of a hold which it did not belong to.
 func (a *analysis) sameOwner(e *Entry, v *Version, holder *grant) (c Cause) {
-	switch token := a.carries(e, v); {
-	case token == "", v.Value.Collection && !slices.Contains(a.Entries[v.Writer.Number].Args, token):
+	switch {
+	case !a.carries(e, v), !a.from(v.Writer, holder.process):
 		return Cause{}
 	case a.from(e, holder.process):
 		c = a.blame(TokenReused, e)
@@ -377,7 +389,11 @@ func (a *analysis) takeover(holder *grant, own, v *Version) Cause {
 		c = a.overwrite(v)
 	}
 	c.Value, c.End, c.Holders = v.Previous, v, []int{holder.process}
-	c.Patterns = append([]string{"L6"}, c.Patterns...)
+	pattern := "L6"
+	if c.Kind == overwrittenBy[Renewal] {
+		pattern = "L3"
+	}
+	c.Patterns = append([]string{pattern}, c.Patterns...)
 	if c.Kind == overwrittenBy[Acquire] && v.By.runs(v.Key, "GETSET") {
 		race := "R3"
 		if own.By.runs(v.Key, "GETSET") {

@@ -83,7 +83,7 @@ func (a *analysis) unrenewed(holder *grant, set *Version) Cause {
 	example := cmp.Or(tried, a.anyRenewal())
 	var c Cause
 	switch failed := fault != nil || tried != nil && tried.Sent < set.By.Time+set.Value.TTL; {
-	case example == nil && !a.Log.Spawned && !goesOn:
+	case example == nil && !goesOn && (fault == nil || !a.Log.Spawned):
 		return a.blameCall(NeverRenewed, holder.op)
 	case !goesOn && failed:
 		c = a.blame(GaveUp, tried)

@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -130,22 +131,44 @@ func (d *Data) decidingRead(e *Entry, key string) *Entry {
 	return read
 }
 
-// carries is the argument by which a request presents itself as the owner of a value, unless its client had read that
-// from the server; "" if there is none.
-func (d *Data) carries(e *Entry, v *Version) string {
-	if d.Log.WritesOnly && len(e.Nested) == 0 && !e.runs(v.Key, "HINCRBY", "HSET", "HDEL") {
-		return "" // the reads that may have taught it the token are not on record
+// word matches a part of a string value that may be an owner's token.
+var word = regexp.MustCompile(`[^\s",{}|]+`)
+
+// tokens lists what can name an owner in a value: the value or its words, members, and in a hash the fields' values, or
+// their names where those are counts.
+func (v *Version) tokens() []string {
+	if !v.Value.Collection {
+		return append(word.FindAllString(v.Value.Data, -1), v.Value.Data)
 	}
-	for _, arg := range e.Args {
-		if _, err := strconv.ParseFloat(arg, 64); err == nil || arg == v.Key || arg != v.Value.Data && !v.has(arg) {
-			continue
-		}
-		if !slices.ContainsFunc(d.Entries[min(v.Writer.Number, e.Number):e.Number], func(read *Entry) bool {
-			return read.Client == e.Client && read.Time <= e.Sent && strings.Contains(read.Reply, arg) &&
-				!slices.Contains(read.Args, arg)
-		}) {
-			return arg
+	tokens := v.members()
+	for i, item := range strings.Fields(v.Value.Data[1 : len(v.Value.Data)-1]) {
+		if value := strings.TrimPrefix(item[len(tokens[i]):], "="); value != "" && !isNumber(value) {
+			tokens[i] = value
 		}
 	}
-	return ""
+	return tokens
+}
+
+func isNumber(text string) bool {
+	_, err := strconv.ParseFloat(text, 64)
+	return err == nil
+}
+
+// carries reports whether a request presents the token that the writer of a value had sent, without its client having
+// read that from the server.
+func (d *Data) carries(e *Entry, v *Version) bool {
+	if d.Log.WritesOnly && !v.Value.Collection {
+		return false // the reads that may have taught it the token are not on record
+	}
+	tokens := v.tokens()
+	return slices.ContainsFunc(e.Args, func(arg string) bool {
+		return arg != v.Key && !isNumber(arg) && slices.Contains(tokens, arg) &&
+			slices.ContainsFunc(v.Writer.Args, func(sent string) bool {
+				return sent == arg || sent == v.Value.Data
+			}) &&
+			!slices.ContainsFunc(d.Entries[min(v.Writer.Number, e.Number):e.Number], func(read *Entry) bool {
+				return read.Client == e.Client && read.Time <= e.Sent && strings.Contains(read.Reply, arg) &&
+					!slices.Contains(read.Args, arg)
+			})
+	})
 }

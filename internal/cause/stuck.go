@@ -15,6 +15,9 @@ func (a *analysis) stuck() Cause {
 	if a.v.Kind != checker.KindStuck && a.v.Kind != checker.KindPending {
 		a.v.Processes = a.waiters() // the violation names who left something behind
 	}
+	if c := a.endless(); c.Kind != nil {
+		return c
+	}
 	if a.tl.IsMutex() && a.held() {
 		return a.unanswered()
 	}
@@ -219,9 +222,26 @@ func (a *analysis) failedAgain(op int) int {
 	return none
 }
 
+// enough is how many repetitions make a loop.
+const enough = 3
+
+// endless finds a pending release that gets replies and goes on sending.
+func (a *analysis) endless() Cause {
+	call := a.named(func(e *history.Event) bool { return e.F == history.Release && e.Type == history.Invoke })
+	if a.v.Kind != checker.KindPending || call == nil {
+		return Cause{}
+	}
+	sent := slices.DeleteFunc(a.requests(a.Op(call)), func(e *Entry) bool { return e.Sent < a.v.From || e.Arrived == 0 })
+	if len(sent) < enough || !a.lasts(sent[0].Sent, last(sent).Sent) {
+		return Cause{}
+	}
+	c := a.blame(Endless, last(sent))
+	c.Count, c.From, c.To = len(sent), sent[0].Sent, last(sent).Sent
+	return c
+}
+
 // livelock finds waiters that keep writing the lock's key and removing it again.
 func (a *analysis) livelock() (c Cause) {
-	const enough = 3
 	for _, e := range a.Entries {
 		if e.Time < a.v.From || e.Time > a.v.To || !e.IsRequest() {
 			continue
@@ -263,7 +283,11 @@ func (a *analysis) freeLock() Cause {
 		return Cause{}
 	}
 	c := a.blame(FreeLock, nil)
-	if a.Log.WritesOnly {
+	failover := a.lastEvent(a.at, func(e *history.Event) bool {
+		is, kept, _ := Failover(e)
+		return is && !kept // the promoted replica may have the key
+	})
+	if a.Log.WritesOnly && failover == nil {
 		c.Patterns = []string{"L8"} // whether the waiters asked is not on record
 	}
 	for _, e := range a.Entries[end.By.Number:] {

@@ -101,7 +101,8 @@ func (w wording) changed() string {
 	if !end.By.IsRequest() { // it changed the TTL
 		return w.lapsed()
 	}
-	text := w.say("%s %s %s at %s, which %s had written", end.By, actionOf(end).past, end, end.By.Time, end.Previous.Writer)
+	text := w.say("%s %s %s at %s, which %s had written", end.By, actionOf(end).past, end, end.By.Time,
+		end.Previous.Writer)
 	switch {
 	case c.Member != "":
 		text = w.say("%s removed %s from %s at %s, which %s had added", end.By, w.value(c.Member), end, end.By.Time,
@@ -129,8 +130,8 @@ func (w wording) identity() string {
 func (w wording) expired() string {
 	c := w.c
 	switch {
-	case c.End == nil && c.Kind == cause.ClockExpiry:
-		return w.say("%s set an expiry time at %s that left no key on the server", c.Request, c.Request.Time) + w.fault()
+	case c.End == nil && c.Kind != cause.NotRefreshed:
+		return w.say("%s set an expiry at %s that left no key on the server", c.Request, c.Request.Time) + w.fault()
 	case c.End == nil:
 		return w.call() + ", and had not set the key's TTL"
 	case c.End.By.IsRequest():
@@ -189,7 +190,7 @@ func (w wording) unrenewed() string {
 	case c.Kind == cause.NeverRenewed:
 		return text + "; no renewal was sent in the whole run"
 	case c.Kind == cause.Refused:
-		return text + w.say("; %s got the reply %s at %s, and no loss signal followed at once", e, w.value(e.Reply), e.Arrived)
+		return text + w.say("; %s got the reply %s at %s, and the hold went on", e, w.value(e.Reply), e.Arrived)
 	case e == nil:
 		text += "; no later renewal reached the network"
 	case e.Arrived != 0 && e.Arrived <= c.To:
@@ -301,6 +302,10 @@ func (w wording) asleep() string {
 
 func (w wording) retrying() string {
 	c := w.c
+	if c.Kind == cause.Endless {
+		return w.say("%s sent %d requests %s; the last got the reply %s", c.Request, c.Count, quantity.Span(c.From, c.To),
+			w.value(c.Request.Reply))
+	}
 	if c.Kind == cause.Livelock {
 		return w.say("waiters removed their own write %d times, first %s at %s", c.Count, c.Request, c.Request.Time)
 	}

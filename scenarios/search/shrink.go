@@ -154,7 +154,8 @@ func (r *shrinking) begin(first *candidate) error {
 // record that stays has no consequences.
 func (r *shrinking) sameCause(outcome *runner.Outcome) bool {
 	_, shows := outcome.Find(r.Wanted)
-	return shows && (r.Mechanism != "" || r.defect != "" || !slices.ContainsFunc(outcome.Mechanisms, func(f mechanism.Finding) bool {
+	named := r.Mechanism != "" || r.defect != ""
+	return shows && (named || !slices.ContainsFunc(outcome.Mechanisms, func(f mechanism.Finding) bool {
 		return f.Violation.Kind != checker.KindRemains &&
 			!slices.ContainsFunc(r.shown, func(g mechanism.Finding) bool { return f.Mechanism == g.Mechanism })
 	}))

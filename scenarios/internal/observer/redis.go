@@ -103,8 +103,8 @@ func (s *redisServer) inspect(afterCommand bool) []evidence.Change {
 
 // isCollection tells the members that Inspect lists from a string, which may be JSON.
 func isCollection(value string) bool {
-	return len(value) > 1 && (value[0] == '{' && value[len(value)-1] == '}' || value[0] == '[' && value[len(value)-1] == ']') &&
-		!strings.Contains(value, `":`)
+	within := func(open, end string) bool { return strings.HasPrefix(value, open) && strings.HasSuffix(value, end) }
+	return (within("{", "}") || within("[", "]")) && !strings.Contains(value, `":`)
 }
 
 // lifeOf is how long a key has left. It lives through the millisecond of its deadline.
