@@ -45,13 +45,12 @@ func (a *analysis) poisoned(latest int) Cause {
 	op, asked := calls[len(calls)-1], last(a.requests(latest))
 	c := a.blameCall(AfterAcquire, op)
 	switch loss := a.lossBefore(op, won); {
+	case asked == nil && a.Invocation(op).F == history.Release && (loss == nil || loss.Client == ""):
+		c.Kind = AfterRelease
 	case loss != nil:
 		c.Kind, c.Shown = AfterLoss, []*Entry{loss}
-	case asked != nil, a.lastEvent(a.Result(op).Time, func(e *history.Event) bool { return e.Fault != nil }) == nil &&
-		acquires(a.Invocation(op)):
+	case asked != nil, a.lastEvent(a.Result(op).Time, func(e *history.Event) bool { return e.Fault != nil }) == nil:
 		return Cause{}
-	case a.Invocation(op).F == history.Release:
-		c.Kind = AfterRelease
 	}
 	c.Count, c.Other = len(calls)-1, asked
 	return c

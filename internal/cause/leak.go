@@ -108,10 +108,12 @@ func (a *analysis) leakedNode() Cause {
 			return e.Kind == evidence.Executed && e.Time <= a.v.To && a.waits(e) && test(e)
 		})
 	}
+	queued := slices.ContainsFunc(state, func(v *Version) bool { return v.Value.Ephemeral })
 	// A node that a waiter has asked for is in its way. One that it has only listed may be no part of the lock.
 	for _, listed := range []bool{false, true} {
 		for _, v := range state {
-			if w := v.Created.Writer; a.inUse(w) && !a.wroteAgain(v.Created) {
+			foreign := queued && !v.Value.Ephemeral
+			if !foreign && a.inUse(v.Created.Writer) && !a.wroteAgain(v.Created) {
 				if a.tl.IsMutex() {
 					break
 				}
@@ -120,7 +122,11 @@ func (a *analysis) leakedNode() Cause {
 			if seen(v, func(e *Entry) bool {
 				return e.Mentions(v.Key) || listed && strings.Contains(e.Reply, path.Base(v.Key))
 			}) {
-				return a.leak(v, v.Created.Writer)
+				c := a.leak(v, v.Created.Writer)
+				if foreign {
+					c.Kind, c.Call = Foreign, nil
+				}
+				return c
 			}
 		}
 	}

@@ -114,7 +114,7 @@ var (
 	LeftByRelease = row("stuck/leaked/release", "a release succeeds and leaves the key or node")
 	Crashed       = row("stuck/leaked/crash", "nothing removes what a crashed client wrote")
 	Restored      = row("stuck/leaked/restored", "a failover or restart brings back a key that had been released")
-	Foreign       = row("stuck/leaked/foreign", "a key or node that no client wrote is taken for a holder")
+	Foreign       = row("stuck/leaked/foreign", "a key or node that is no part of the lock is taken for a holder")
 	Permit        = row("stuck/leaked/permit", "a permit is taken and never returned")
 )
 
@@ -124,6 +124,7 @@ var (
 		"a waiter starts to listen after the release, and does not check again")
 	NoRetry   = row("stuck/asleep/no-retry", "a waiter that gets no notification does not try again")
 	Notified  = row("stuck/asleep/notified", "a waiter gets its notification and does not try again")
+	WrongNode = row("stuck/asleep/wrong-node", "a waiter watches a node that is not ahead of its own")
 	NoSession = row("stuck/asleep/session", "a waiter goes on waiting after its session has expired")
 	NoReply   = row("stuck/asleep/no-reply", "a call waits without a timeout for a reply that was lost")
 	NoRequest = row("stuck/asleep/no-request", "an acquire waits inside its process and sends no request")

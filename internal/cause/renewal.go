@@ -19,7 +19,7 @@ func (a *analysis) notRenewed() Cause {
 	for set.Next.Exists() && set.Next.By.Time <= a.at {
 		set = set.Next
 	}
-	if end := set.Next; end != nil && end.By.IsRequest() && end.By.Sent < a.at {
+	if end := set.Next; end != nil && !end.Exists() && end.By.IsRequest() && end.By.Time < a.at {
 		return a.removal(holder, holder, end, "")
 	}
 	set = set.ttlSet()

@@ -112,6 +112,14 @@ func (a *analysis) sleep(last *Entry, freed *Version, woke time.Duration) (c Cau
 			pushed = e
 		}
 	}
+	if watched, own := a.watched(last); watched != nil {
+		if own == nil || watched.Created.By.Number < own.Created.By.Number {
+			return Cause{} // it waits for its turn
+		}
+		c = a.blame(WrongNode, last)
+		c.Value, c.End = own, watched
+		return c
+	}
 	if freed == nil || !a.lasts(max(last.Sent, freed.By.Time), woke) {
 		return Cause{}
 	}
@@ -128,6 +136,19 @@ func (a *analysis) sleep(last *Entry, freed *Version, woke time.Duration) (c Cau
 	}
 	c.Value, c.End, c.Other = freed.Previous, freed, pushed
 	return c
+}
+
+// watched is the node that a request refers to and the node of its call, as far as they exist during the violation.
+func (a *analysis) watched(e *Entry) (watched, own *Version) {
+	for _, v := range a.State(a.at) {
+		if v.Store == "" && e.Mentions(v.Key) {
+			watched = v
+		}
+		if v.Created.Writer.Op == e.Op {
+			own = v
+		}
+	}
+	return watched, own
 }
 
 // lostReply finds that a client's last request, or the handshake after it, was lost without a reset.

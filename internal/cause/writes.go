@@ -23,14 +23,17 @@ func Writes(tl *checker.Timeline, lock string) *evidence.Log {
 		if is, _, goesOn := Failover(event); is {
 			r.failedOver, r.split = event.Index, r.split || goesOn
 		}
-		if event.F != history.Request || event.Key != lock || event.Call == 0 {
+		if event.F != history.Request || event.Key != lock || event.Call == 0 || event.Command == "" {
 			continue
 		}
 		if e == nil || e.Time != event.Time || e.Call != event.Call { // else it is part of the same script
 			r.commit(e)
 			e = r.request(event)
 		}
-		args := append([]string{event.Command}, strings.Fields(cmp.Or(event.Value, lock))...)
+		args := append([]string{event.Command}, strings.Fields(event.Value)...)
+		if len(args) == 1 {
+			args = append(args, lock)
+		}
 		e.Through, e.Nested, e.Args = event.Index, append(e.Nested, evidence.Command{Args: args}), append(e.Args, args...)
 		r.execute(e, args)
 	}

@@ -286,6 +286,8 @@ func (w wording) asleep() string {
 		return w.say("%s got no reply to its request, and sent no other %s", c.Request, silence)
 	case c.Kind == cause.NoReply:
 		return w.say("%s got no reply while it reconnected at %s, and sent no request until %s", c.Request, c.From, c.To)
+	case c.Kind == cause.WrongNode:
+		return w.say("%s had %s and asked for %s, and then sent no request %s", c.Request, c.Value, c.End, silence)
 	case c.Kind == cause.NoSession:
 		return w.say("the session of %s expired at %s, but %s sent no further request %s", c.Other.Client, c.Other.Time,
 			c.Request, silence)

@@ -137,6 +137,9 @@ func (d *dataLog) requestStep(e *cause.Entry, s *ranked) {
 	s.Detail = strings.Join(atMost(nested, 16), "; ")
 	if e.Kind == evidence.Unanswered {
 		s.Reply, s.rank = cmp.Or(e.Reply, "no reply"), important
+		if r := d.Result(e.Op); r != nil && !d.Late(e) && r.Time == e.Time { // the call may fail before the engine sends
+			s.order = min(s.order, orderOf(d.t.calls[e.Op].end)-1)
+		}
 	} else {
 		d.timing(e, s)
 	}
