@@ -201,6 +201,9 @@ func (tl *Timeline) endedEarly(row *exemption, r *reliance) (windows []window) {
 			continue
 		}
 		for k, p := range r.promises {
+			if checks := tl.Header.Checks; p.deadline == 0 && checks != nil && checks.SessionLease {
+				p.began -= r.lease // no deadline tells how much older than the hold its lease is
+			}
 			if e.Time < p.began {
 				continue
 			}

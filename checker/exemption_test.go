@@ -121,6 +121,28 @@ func TestNotExempt(t *testing.T) {
 	}
 }
 
+func TestLeaseThatIsOlderThanItsHold(t *testing.T) {
+	h, err := parseScript(`
+		1s fault info lease-clock kind=clock_step wait=8s
+		2s c1 invoke acquire job
+		2s c1 ok acquire job notifies=yes
+		2s c2 invoke acquire job
+		3s c2 ok acquire job notifies=yes
+		4s c1 invoke release job
+		15s c2 invoke release job`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, session := range []bool{false, true} {
+		h.Header = history.Header{
+			Lease: 10 * time.Second, Opaque: true, Renews: true, Checks: &history.Checks{SessionLease: session},
+		}
+		if v := verdictOn(NewTimeline(h), MutualExclusion); (v.Result == Violated) == session {
+			t.Errorf("SessionLease %v: %v", session, v)
+		}
+	}
+}
+
 func TestLossIsFinal(t *testing.T) {
 	x := takeover{signals, "2s c1 info lost job;3s c1 info renew job deadline=13s", "4s", "5s"}
 	if v := verdictOn(x.timeline(t), MutualExclusion); v.Result != Holds || v.Exempted != 0 {

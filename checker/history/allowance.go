@@ -29,6 +29,8 @@ type Checks struct {
 	Leased       bool `json:"leased,omitzero"`
 	Fair         bool `json:"fair,omitzero"`
 	NotifiesLoss bool `json:"notifies_loss,omitzero"`
+	// SessionLease says that holds rest on a key whose lease is older than they are, as on a session.
+	SessionLease bool `json:"session_lease,omitzero"`
 	// SharedSessions says that threads share a ZooKeeper session, and that nothing tells whose place a node is.
 	SharedSessions bool `json:"shared_sessions,omitzero"`
 }

@@ -230,7 +230,7 @@ func (c *testCase) header() history.Header {
 		Opaque: c.policy.opaque, LockKeys: c.footprint.keys, Renews: g.Renewed, Replicated: g.Replicated,
 		Checks: &history.Checks{
 			Grace: c.scenario.Grace, Reentrant: g.Reentrant, Fenced: g.Fenced, Leased: g.Leased, Fair: g.Fair,
-			NotifiesLoss: g.NotifiesLoss,
+			NotifiesLoss: g.NotifiesLoss, SessionLease: c.footprint.session,
 		},
 	}
 }

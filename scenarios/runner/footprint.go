@@ -18,6 +18,8 @@ type footprint struct {
 	relayed bool
 	// valid says that a new handle can rely on its hold when the acquire returns.
 	valid bool
+	// session says that an acquire relies on a lock key whose lease it does not set.
+	session bool
 	// tries says that the lock has a try of its own.
 	tries bool
 	// idle is the sessions and ephemeral nodes of one handle that holds nothing.
@@ -124,4 +126,14 @@ func (s snapshot) within(later snapshot) bool {
 		}
 	}
 	return true
+}
+
+// sharesLease reports whether a key of a later snapshot expires when it did in this one.
+func (s snapshot) sharesLease(later snapshot) bool {
+	for k, stored := range later { // order-free: any will do
+		if stored.Deadline != 0 && stored.Deadline == s[k].Deadline {
+			return true
+		}
+	}
+	return false
 }

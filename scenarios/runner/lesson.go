@@ -31,6 +31,7 @@ type lesson struct {
 	holders []*client
 	rival   *client
 	before  warning.Census // of sessions, when nobody held the lock
+	unheld  snapshot       // the keys at that time
 	won     *directed      // the acquire of the last holder
 }
 
@@ -42,11 +43,11 @@ func (c *testCase) study(t *testing.T, s subject) (f footprint, err error) {
 			err = c.teach(t, s, lease, seed, script)
 		}
 	}
-	var held, again snapshot
+	var unheld, held, again snapshot
 	var ttls, longTTLs map[string]time.Duration
 	excludes := false
 	teach(f.Lease, 1, func(l *lesson) {
-		held, ttls, f.idle = l.backend.contents(), l.ttls(l.rival), l.idle()
+		unheld, held, ttls, f.idle = l.unheld, l.backend.contents(), l.ttls(l.rival), l.idle()
 		traits := declared.Of(l.holders[0].lock)
 		f.tries = traits.TryLock
 		f.Fixed, f.Callback = traits.IgnoresLease && c.entry.Backend == scenarios.RedisMachine, traits.Callback
@@ -66,7 +67,7 @@ func (c *testCase) study(t *testing.T, s subject) (f footprint, err error) {
 			})
 		}
 	}
-	f.TTL = shortest(ttls, f.keys)
+	f.TTL, f.session = shortest(ttls, f.keys), unheld.sharesLease(held.of(f.keys))
 	if long := shortest(longTTLs, f.keys); f.TTL > 0 && f.TTL <= 2*f.Lease && long > 0 && long < 2*f.TTL {
 		f.Fixed = true
 	}
@@ -131,7 +132,7 @@ func (l *lesson) begin(read bool) bool {
 		}
 		l.pass(breath)
 	}
-	if l.before = l.backend.sessionCensus(); l.setup.Seed%2 == 0 {
+	if l.before, l.unheld = l.backend.sessionCensus(), l.backend.contents(); l.setup.Seed%2 == 0 {
 		slices.Reverse(threads)
 	}
 	l.rival, l.holders = threads[0], threads[1:]
