@@ -51,7 +51,7 @@ func TestKindBugs(t *testing.T) {
 				t.Skip("the command only asks for the locks of this package")
 			}
 			command := exec.Command(os.Args[0], "-test.run=^TestKindBugs$/^"+bug.name+"$", "-picklock.scenario="+bug.scenario,
-				"-picklock.shrink=0s", "-picklock.out="+t.TempDir())
+				"-picklock.shrink=0s", "-test.failfast", "-picklock.out="+t.TempDir())
 			command.Env = append(os.Environ(), broken+"=1")
 			output, err := command.CombinedOutput()
 			t.Logf("%s", output)

@@ -58,7 +58,7 @@ func expectInScenario(t *testing.T, lock picklock.Lock, scenario string, fails b
 	}
 	command := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.run="+campaign.TestPattern(t.Name()),
 		"-picklock.scenario="+scenario, "-picklock.build=instrumented", "-picklock.shrink=0s",
-		"-picklock.out="+t.TempDir())
+		"-test.failfast", "-picklock.out="+t.TempDir())
 	command.Env = append(os.Environ(), broken+"=1")
 	output, err := command.CombinedOutput()
 	t.Logf("%s", output)

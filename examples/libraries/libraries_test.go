@@ -29,7 +29,7 @@ var libraries = []struct {
 	},
 	{
 		name: "redsync-clean-up", lock: picklock.Lock{New: Redsync, CleansUp: true}, scenario: "prompt", seed: 5,
-		flaw: `liveness violated.* the reply is lost .* and that call failed`,
+		flaw: `stuck/leaked/lost-reply.* liveness violated.* the reply is lost`,
 	},
 	{name: "redislock", lock: picklock.Lock{New: Redislock}},
 	{
@@ -38,7 +38,7 @@ var libraries = []struct {
 	},
 	{
 		name: "rueidislock", lock: picklock.Lock{New: Rueidislock, Renews: true}, scenario: "server-away", seed: 4,
-		flaw: `liveness violated.* is still in Lock`,
+		flaw: `stuck/asleep/.* lost-wakeup violated`,
 	},
 	{
 		name: "rueidislock", lock: picklock.Lock{New: Rueidislock, Renews: true}, scenario: "cut-holding", seed: 10,
@@ -46,7 +46,7 @@ var libraries = []struct {
 	},
 	{
 		name: "zookeeper", lock: picklock.Lock{New: ZooKeeper, ZooKeeper: true}, scenario: "cut-waiting", seed: 1,
-		flaw: `liveness violated.* returns the error .* and that call failed`,
+		flaw: `stuck/leaked/.* liveness violated.* returns the error`,
 	},
 	{
 		name: "zookeeper", lock: picklock.Lock{New: ZooKeeper, ZooKeeper: true}, scenario: "paused", seed: 1,
@@ -77,7 +77,7 @@ func TestLibraries(t *testing.T) {
 func tell(t *testing.T, scenario string, seed int) string {
 	test := "^" + strings.ReplaceAll(regexp.QuoteMeta(t.Name()), "/", "$/^") + "$"
 	command := exec.Command(os.Args[0], "-test.run="+test, "-picklock.scenario="+scenario,
-		fmt.Sprint("-picklock.seed=", seed), "-picklock.out="+t.TempDir())
+		fmt.Sprint("-picklock.seed=", seed), "-picklock.shrink=0s", "-picklock.out="+t.TempDir())
 	command.Env = append(os.Environ(), flawed+"=1")
 	output, err := command.CombinedOutput()
 	if err == nil {
