@@ -46,12 +46,17 @@ func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, others []ci.Ro
 	result := r.resultOf(rows, violations, decided)
 	r.addDefects(result, rows, decided.Defects, examples)
 	addBesides(result, others)
+	printed := false
 	text := func(out io.Writer) {
+		printed = true
 		r.writeDefects(out, rows, result, decided.Defects, examples)
 		r.writeText(cmd.Context(), out, rows, result, decided.Defects)
 	}
 	if err := ci.Write(cmd.OutOrStdout(), r.formats, result, text); err != nil {
 		return internal(fmt.Errorf("--format %w", err))
+	}
+	if !printed { // JSON has only the first line of a crash's report
+		r.in.writeCrash(cmd.ErrOrStderr(), decided.Crash)
 	}
 	if err := r.keepResult(result); err != nil {
 		return err
