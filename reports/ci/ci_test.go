@@ -97,7 +97,7 @@ func hostile() *Campaign {
 	return c
 }
 
-// withDefects is the example with two rows that fail by one defect, a second defect in one of them, and an accepted one.
+// withDefects has two rows that fail by one defect, a second defect in one of them, and an accepted one.
 func withDefects(text string) *Campaign {
 	c := example()
 	c.Rows = []Row{c.Rows[1], c.Rows[1]}
