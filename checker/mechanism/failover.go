@@ -5,11 +5,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/cause"
 )
 
-func losesNothing(failover *history.Event) bool {
-	_, kept, _ := cause.Failover(failover)
-	return kept
-}
-
 func goesOn(failover *history.Event) bool {
 	_, _, serves := cause.Failover(failover)
 	return serves

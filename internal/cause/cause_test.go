@@ -57,7 +57,8 @@ var cases = []struct {
 	{"no-owner-check", picklock.Lock{}, lateRelease, "overlap/deleted/release", "L1"},
 	{"same-token", picklock.Lock{}, lateRelease, "overlap/identity/shared", "L1"},
 	{
-		"reused-token", picklock.Lock{},
+		"reused-token",
+		picklock.Lock{},
 		clients(holds("0s", "5ms")+", "+holds("0s", "900ms"), holds("1800ms", "5ms")) +
 			faults("delay request of c1>redis by 1700ms on c1 before EVAL"),
 		"overlap/identity/reused", "L1",
@@ -75,12 +76,15 @@ var cases = []struct {
 			faults("delay reply of c1>redis by 500ms on c1 before SET"), "overlap/expired/late-start", "L5",
 	},
 	{
-		"no-refresh", picklock.Lock{Reentrant: true},
+		"no-refresh",
+		picklock.Lock{Reentrant: true},
 		clients("lock, work 600ms, lock, work 800ms, unlock, unlock", holds("20ms", "50ms")),
 		"overlap/expired/not-refreshed", "L5",
 	},
 	{
-		"clock", picklock.Lock{}, clients(holds("10ms", "900ms"), holds("20ms", "5ms")) + faults("clock c1 offset -500ms"),
+		"clock",
+		picklock.Lock{},
+		clients(holds("10ms", "900ms"), holds("20ms", "5ms")) + faults("clock c1 offset -500ms"),
 		"overlap/expired/clock", "",
 	},
 	{"never-renews", renews, longHold, "overlap/unrenewed/never-started", "L5"},
@@ -109,7 +113,9 @@ var cases = []struct {
 			faults("lose release of c1", "lose release of c2"), "stuck/leaked/permit", "",
 	},
 	{
-		"local-mutex", picklock.Lock{}, clients(holds("0s", "5ms")+", "+holds("0s", "5ms")) + faults("lose release of c1"),
+		"local-mutex",
+		picklock.Lock{},
+		clients(holds("0s", "5ms")+", "+holds("0s", "5ms")) + faults("lose release of c1"),
 		"stuck/asleep/no-request", "L8",
 	},
 	{"poisoned", picklock.Lock{}, shortHold + faults("lose release of c1"), "errors/handle/failed-release", ""},

@@ -141,7 +141,7 @@ func (b *broken) takeOver(ctx context.Context, start time.Time) error {
 		return nil
 	}
 	switch old := b.redis.Get(ctx, b.Key()).Val(); {
-	case expired(old) && expired(b.redis.GetSet(ctx, b.Key(), b.token).Val()): // blame: getset
+	case expired(old) && expired(fmt.Sprint(b.redis.Do(ctx, "GETSET", b.Key(), b.token).Val())): // blame: getset
 		return nil
 	case !expired(old) && strings.HasSuffix(old, b.Name()):
 		return b.redis.Set(ctx, b.Key(), b.token, 0).Err()

@@ -2,6 +2,7 @@ package story
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -35,19 +36,20 @@ func (d *dataLog) word(c cause.Cause) string {
 
 // say is fmt.Sprintf with words for requests, calls, keys and times.
 func (w wording) say(format string, args ...any) string {
+	words := slices.Clone(args)
 	for i, arg := range args {
 		switch arg := arg.(type) {
 		case time.Duration:
-			args[i] = quantity.Seconds(arg)
+			words[i] = quantity.Seconds(arg)
 		case *cause.Entry:
-			args[i] = w.sender(arg)
+			words[i] = w.sender(arg)
 		case *cause.Version:
-			args[i] = w.place(arg.Slot)
+			words[i] = w.place(arg.Slot)
 		case *history.Event:
-			args[i] = w.t.c.Name(arg.Process) + "'s " + w.t.method(w.Invocation(w.Op(arg)))
+			words[i] = w.t.c.Name(arg.Process) + "'s " + w.t.method(w.Invocation(w.Op(arg)))
 		}
 	}
-	return fmt.Sprintf(format, args...)
+	return fmt.Sprintf(format, words...)
 }
 
 func (w wording) holder() string { return w.t.c.Names(w.c.Holders) }
