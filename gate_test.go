@@ -54,7 +54,7 @@ func TestGatePage(t *testing.T) {
 				} else if breaks {
 					failed++
 					checkReadme(t, out)
-					if !twoDefects.MatchString(out) {
+					if !bothBugs.MatchString(out) {
 						t.Errorf("%s does not tell what is wrong with the lock:\n%s", command, out)
 					}
 				}
@@ -67,7 +67,7 @@ func TestGatePage(t *testing.T) {
 }
 
 var (
-	twoDefects     = regexp.MustCompile(`(?s)2 defects .* overlap/deleted/release .* stuck/leaked/no-ttl .*\(L1\)`)
+	bothBugs       = regexp.MustCompile(`(?s)3 defects .* overlap/deleted/release .* stuck/leaked/no-ttl .*\(L1\)`)
 	shownFailure   = regexp.MustCompile("(?s)\n\\$ go test\n(.*?)```")
 	printedFailure = regexp.MustCompile(`(?s)mylock_test.go:\d+: (.*?run it again: [^\n]*\n)`)
 )

@@ -260,11 +260,15 @@ var plausible = []defect{
 	{"renewals add up", "handoff", 1, Lock{Renews: true}, "long-lease", renewing(renewal{lua: addedLease})},
 	{"renewals run out", "long-hold", 1, Lock{Renews: true}, "renewal", renewing(renewal{most: 40})},
 	{
-		"only the first hold is renewed", "acquire-faults", 1, Lock{Renews: true}, "renewal",
+		"only the first hold is renewed", "acquire-faults", 1,
+		Lock{Renews: true},
+		"renewal",
 		renewing(renewal{firstOnly: true}),
 	},
 	{
-		"renewal survives a failed release", "server-failover", 1, Lock{Renews: true}, "lost-wakeup",
+		"renewal survives a failed release", "server-failover", 1,
+		Lock{Renews: true},
+		"lost-wakeup",
 		renewing(renewal{survives: true}),
 	},
 	{"extend drops the TTL", "extend-faults", 7, Lock{Extends: true}, "lost-wakeup", extending(noLease)},
@@ -275,7 +279,9 @@ var plausible = []defect{
 	{"try waits", "handoff", 1, Lock{}, "waiting-try", tryWaits},
 	{"the fencing counter expires", "handoff", 1, Lock{Replicated: true}, "token-order", fenceExpires},
 	{
-		"the lease is rounded down", "full-lease-faults", 1, Lock{Lease: 1200 * time.Millisecond}, "mutual-exclusion",
+		"the lease is rounded down", "full-lease-faults", 1,
+		Lock{Lease: 1200 * time.Millisecond},
+		"mutual-exclusion",
 		leaseRoundedDown,
 	},
 	{"the backoff is never reset", "overstay", 1, Lock{}, "recovery", backOffIsKept},
@@ -284,7 +290,9 @@ var plausible = []defect{
 	{"a late release keeps its connection", "handoff", 1, Lock{}, "leaked-connections", connectionLeaks},
 	{"a writer's flag stays", "waiter-leaves-read", 9, Lock{ReadWrite: true}, "lost-wakeup", writerFlagStays},
 	{
-		"a late release takes any permit", "release-faults", 2, Lock{Permits: 2}, "mutual-exclusion",
+		"a late release takes any permit", "release-faults", 2,
+		Lock{Permits: 2},
+		"mutual-exclusion",
 		releaseTakesAnyPermit,
 	},
 }

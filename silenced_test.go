@@ -75,7 +75,7 @@ var onZooKeeper = Lock{ZooKeeper: true, Lease: 2 * time.Second}
 
 var silenced = []defect{
 	{"nil loss signal", "election", 8, Lock{Renews: true}, "mutual-exclusion", alarmed},
-	{"loss signal that never comes", "short-session", 2, onZooKeeper, "mutual-exclusion", func(l *basic, m *Mutex, on bool) {
+	{"signal that never comes", "short-session", 2, onZooKeeper, "mutual-exclusion", func(l *basic, m *Mutex, on bool) {
 		if oneNode(l, m); on {
 			m.Lost = func() <-chan struct{} { return make(chan struct{}) }
 		}
@@ -99,7 +99,9 @@ var silenced = []defect{
 		*oneNode(l, m) = func() { _, _, _, _ = l.ZooKeeper().ExistsW(either(on, "/"+l.token, l.Key())) }
 	}},
 	{"a node for each refusal", "contention", 1, onZooKeeper, "leaked-nodes", func(l *basic, m *Mutex, on bool) {
-		*oneNode(l, m) = func() { _, _ = l.ZooKeeper().Create(either(on, "/"+l.token, "/x"), nil, 0, zk.WorldACL(zk.PermAll)) }
+		*oneNode(l, m) = func() {
+			_, _ = l.ZooKeeper().Create(either(on, "/"+l.token, "/x"), nil, 0, zk.WorldACL(zk.PermAll))
+		}
 	}},
 	{"a subscription for each acquire", "handoff", 1, Lock{}, "leaked-subscriptions", func(l *basic, m *Mutex, on bool) {
 		lock := m.Lock

@@ -387,8 +387,8 @@ func (w *World) lose(m *Message) {
 	e.broken, e.peer.broken = true, true
 }
 
-// Hangs returns how long the machine will wait at most for answers that are delayed, or were lost without a reset: until
-// they arrive, or the reads under way time out. Reads on half-open connections without a time-out do not count.
+// Hangs returns how long the machine will wait at most for answers that are delayed, or were lost without a reset:
+// until they arrive, or the reads under way time out. Reads on half-open connections without a time-out do not count.
 func (n *Node) Hangs() (longest time.Duration) {
 	for _, e := range n.ends {
 		if e.wire == nil || !e.wire.awaited() {

@@ -49,8 +49,8 @@ A failing run lists its defects, each with a shrunk counterexample and an HTML
 report. A row is one lock in one scenario. The first unexpected violation of up
 to five rows is saved too; --keep saves more.
 
-With --in, what is left of --budget after the default seeds goes to generated
-cases and further seeds.
+With --in, what is left of --budget after the default seeds goes to further
+seeds.
 
 --resume continues an interrupted or killed run. To use several machines, run
 --shard on each and then "picklock merge", or use --queue.

@@ -18,7 +18,7 @@ import (
 // A test's options. Each can also be set in the environment, as PICKLOCK_SEEDS and so on.
 var (
 	seedsFlag    = setting("seeds", "how many seeds of each scenario to run, such as 1000")
-	budgetFlag   = setting("budget", "after the default seeds, run more cases until this much time has passed, such as 10m")
+	budgetFlag   = setting("budget", "after the default seeds, run more until this much time has passed, such as 10m")
 	shrinkFlag   = setting("shrink", "time limit for shrinking a failure, such as 10s (default 2m)")
 	seedFlag     = setting("seed", "the seed to run, as a failure names it, or a range such as 1001-2000")
 	scenarioFlag = setting("scenario", "the scenario to run: a name from the suite, or a file")
