@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"syscall"
 	"testing"
@@ -78,7 +79,9 @@ func TestKilled(t *testing.T) {
 			t.Errorf("%s differs after %d kills:\n%s\nwithout:\n%s", name, killed, got[name], text)
 		}
 	}
-	if left, err := filepath.Glob(filepath.Join(disturbed, outputFolder, "*", "*", ".*")); err != nil || len(left) > 0 {
+	left, err := filepath.Glob(filepath.Join(disturbed, outputFolder, "*", "*", ".*"))
+	left = slices.DeleteFunc(left, func(path string) bool { return filepath.Base(path) == ".sha256" }) // of latest/shrunk
+	if err != nil || len(left) > 0 {
 		t.Errorf("unfinished folders are left: %v, %v", left, err)
 	}
 }

@@ -270,6 +270,7 @@ func TestOutputPageOfCommands(t *testing.T) {
 		case strings.Contains(name, "/seed-"):
 			inside := name[strings.Index(name, "/seed-")+1:]
 			_, inside, _ = strings.Cut(inside, "/")
+			inside = strings.TrimPrefix(inside, shrunkFolder+"/") // a run directory too
 			if !slices.Contains(page["The run directory"], inside) && filepath.Ext(inside) != ".txt" {
 				t.Errorf("a run leaves %s, and the page does not tell of it", inside)
 			}
