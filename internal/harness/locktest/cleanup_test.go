@@ -4,7 +4,7 @@ import "testing"
 
 func TestFixedLeaseDoesNotHideLeftovers(t *testing.T) {
 	newModule(t).expect(map[string]string{
-		"CleansNothing":       `lost.wakeup violated` + replays,
+		"CleansNothing":       `stuck/leaked/.*liveness violated` + replays,
 		"CleansNothingUnseen": `cleanup was not checked.*--- FAIL`,
 	})
 }
