@@ -27,7 +27,9 @@ func (tl *Timeline) blockedWaits(log *lockLog, waits []wait, m *aftermath, f *fi
 		}
 		why := "only other keys were held"
 		if a := tl.accessOf(o); tl.permits() > 1 {
-			why = sentence("fewer than %d permits were held", tl.permits())
+			why = sentence("fewer than %d permits were held", tl.permits()-int(a.extra))
+		} else if a.keys&holders[0].keys != 0 && !holders[0].read {
+			why = "it was the writer itself"
 		} else if a.keys&holders[0].keys != 0 {
 			why = "it was held only for reading"
 		}
@@ -48,8 +50,12 @@ func (tl *Timeline) longestAdmitted(log *lockLog, waits []wait, w *wait) (from, 
 			around, times = append(around, c), append(times, c.start.time, c.end.time)
 		}
 	}
+	// A writer that also wants to read cannot wait for those who wait for it.
+	writes := slices.ContainsFunc(around, func(c *claim) bool {
+		return wanted.process != 0 && c.process == wanted.process && c.keys&wanted.keys != 0 && !c.end.before(w.end)
+	})
 	for _, x := range waits {
-		if a := tl.accessOf(&tl.operations[x.operation]); a != wanted && a.rivals(wanted) {
+		if a := tl.accessOf(&tl.operations[x.operation]); !a.like(wanted) && a.rivals(wanted) && !writes {
 			queued, times = append(queued, x), append(times, x.start.time, x.end.time)
 		}
 	}
@@ -84,6 +90,9 @@ func (tl *Timeline) wanted(log *lockLog, o *operation) string {
 	}
 	if call.Read {
 		text += " as a reader"
+	}
+	if call.Permits > 1 {
+		text = sentence("%d permits of %s", call.Permits, text)
 	}
 	return text
 }

@@ -44,6 +44,7 @@ type claim struct {
 	ending     Ending
 	token      int64
 	deadline   time.Duration // the one that was stated last, 0 = none
+	number     int           // see history.Event.Hold
 	access
 	// Of the parts that protect cuts a hold into: which hold that is, whether the part ends where an exemption begins,
 	// and whether it starts where one ends.
@@ -59,6 +60,7 @@ func (c *claim) givenUp() bool { return c.ending == EndsReleased || c.ending == 
 // hold is where one client stands with one lock while the history is read.
 type hold struct {
 	lock      int
+	number    int   // see history.Event.Hold
 	depth     int32 // levels of the open claim
 	stale     int32 // levels that the client has yet to release of claims that ended by themselves
 	inherited int32 // those of them that were a dead process's, which the client does not count
@@ -98,18 +100,19 @@ func (tl *Timeline) findClaims() {
 		switch e.F {
 		case history.Crash, history.Lost:
 			for k := range p.holds {
-				if h := &p.holds[k]; e.F == history.Crash || e.Key == "" || tl.locks[h.lock].key == e.Key {
+				if h := &p.holds[k]; e.F == history.Crash ||
+					h.number == e.Hold && (e.Key == "" || tl.locks[h.lock].key == e.Key) {
 					tl.endAt(h, now, map[string]Ending{history.Crash: EndsCrashed, history.Lost: EndsLost}[e.F])
 					h.lost = true
 				}
 			}
 		case history.Renew:
 			if lock, known := tl.byKey[e.Key]; known {
-				tl.renew(tl.holdOf(c, lock), e, now)
+				tl.renew(tl.holdOf(c, lock, e.Hold), e, now)
 			}
 		case history.Extend:
 			if lock, known := tl.byKey[e.Key]; known {
-				tl.extend(tl.holdOf(c, lock), tl.operationAt(i), now)
+				tl.extend(tl.holdOf(c, lock, e.Hold), tl.operationAt(i), now)
 			}
 		case history.Acquire, history.TryAcquire:
 			if e.Type != history.Invoke {
@@ -146,31 +149,46 @@ func (tl *Timeline) endClaims() {
 }
 
 // holdOf finds or adds the hold of a client on a lock. Clients that use many locks get an index of them.
-func (tl *Timeline) holdOf(c, lock int) *hold {
+func (tl *Timeline) holdOf(c, lock, number int) *hold {
 	const few = 8
 	p := &tl.clients[c]
 	if p.holdBy != nil {
-		if k, known := p.holdBy[lock]; known {
+		if k, known := p.holdBy[[2]int{lock, number}]; known {
 			return &p.holds[k]
 		}
 	} else {
 		for k := range p.holds {
-			if p.holds[k].lock == lock {
+			if p.holds[k].lock == lock && p.holds[k].number == number {
 				return &p.holds[k]
 			}
 		}
 	}
-	p.holds = append(p.holds, hold{lock: lock, claim: none, resume: none})
+	p.holds = append(p.holds, hold{lock: lock, number: number, claim: none, resume: none})
 	if p.holdBy == nil && len(p.holds) > few {
-		p.holdBy = make(map[int]int)
+		p.holdBy = make(map[[2]int]int)
 		for k := range p.holds {
-			p.holdBy[p.holds[k].lock] = k
+			p.holdBy[[2]int{p.holds[k].lock, p.holds[k].number}] = k
 		}
 	}
 	if p.holdBy != nil {
-		p.holdBy[lock] = len(p.holds) - 1
+		p.holdBy[[2]int{lock, number}] = len(p.holds) - 1
 	}
 	return &p.holds[len(p.holds)-1]
+}
+
+// numberOf tells which of its client's holds a call is for.
+func (tl *Timeline) numberOf(o *operation) int { return tl.Events[o.call].Hold }
+
+// staleAround counts the levels of the other holds around a call whose keys it shares, and which have ended by themselves.
+func (tl *Timeline) staleAround(o *operation, now instant) (levels int32) {
+	for k := range tl.clients[o.client].holds {
+		h := &tl.clients[o.client].holds[k]
+		if tl.expire(h, now); h.lock == o.lock && h.number != tl.numberOf(o) && h.stale > 0 && h.resume != none &&
+			tl.accessOf(&tl.operations[h.resume]).keys&tl.accessOf(o).keys != 0 {
+			levels += h.stale
+		}
+	}
+	return levels
 }
 
 // endAt ends the open claim of h at now, or at its deadline if that came first.
@@ -240,7 +258,8 @@ func (tl *Timeline) inherit(h *hold, o *operation) {
 		}
 		for k := range p.holds {
 			x := &p.holds[k]
-			if x.lock == o.lock && x.depth > 0 && (x.deadline == 0 || x.deadline > tl.Events[o.call].Time) {
+			if x.lock == o.lock && x.depth > 0 && (!tl.severalHolds || tl.accessOf(&tl.operations[x.resume]).like(tl.accessOf(o))) &&
+				(x.deadline == 0 || x.deadline > tl.Events[o.call].Time) {
 				h.stale, h.inherited, x.depth = h.stale+x.depth, h.inherited+x.depth, 0
 				log.expiries = append(log.expiries, expiry{position: o.call, acquire: x.resume})
 			}
@@ -254,7 +273,7 @@ func (tl *Timeline) start(h *hold, now instant, acquire int) {
 	h.claim = int32(len(log.holds))
 	log.holds = append(log.holds, claim{
 		client: tl.operations[acquire].client, acquire: acquire, last: acquire, start: now, end: now,
-		token: tl.operations[acquire].token, access: tl.accessOf(&tl.operations[acquire]),
+		token: tl.operations[acquire].token, number: h.number, access: tl.accessOf(&tl.operations[acquire]),
 	})
 }
 
@@ -283,13 +302,15 @@ func (tl *Timeline) leaseBegan(o *operation, deadline time.Duration, written wri
 // acquired takes the return of an acquire that wrote something on the server at these times.
 func (tl *Timeline) acquired(c, id int, now instant, written writes) {
 	o := &tl.operations[id]
-	h := tl.holdOf(c, o.lock)
+	h := tl.holdOf(c, o.lock, tl.numberOf(o))
 	tl.expire(h, now)
 	if o.outcome() == history.OK && h.claim == none {
 		tl.inherit(h, o)
 	}
 	o.before, o.stale, o.doubtful = h.depth, h.stale, h.doubtful
-	h.unsure = false
+	if h.unsure = false; tl.severalHolds {
+		o.stale += tl.staleAround(o, now)
+	}
 	switch o.outcome() {
 	case history.Info:
 		h.doubtful++
@@ -316,7 +337,7 @@ func (tl *Timeline) acquired(c, id int, now instant, written writes) {
 // or goes on to the next level; levels of holds that ended by themselves are among those that it counts.
 func (tl *Timeline) releaseCalled(c, id int, now instant) {
 	o := &tl.operations[id]
-	h := tl.holdOf(c, o.lock)
+	h := tl.holdOf(c, o.lock, tl.numberOf(o))
 	tl.expire(h, now)
 	if left := min(tl.Events[o.call].Count, 1<<30); left > 0 && h.claim != none {
 		h.depth = max(1, int32(left)+1-h.stale+h.inherited)
@@ -339,7 +360,7 @@ func (tl *Timeline) releaseCalled(c, id int, now instant) {
 // falsely.
 func (tl *Timeline) releaseReturned(c, id int, now instant) {
 	o := &tl.operations[id]
-	h := tl.holdOf(c, o.lock)
+	h := tl.holdOf(c, o.lock, tl.numberOf(o))
 	tl.outlived(h, o, o.outcome() != history.Info, now)
 	h.unsure = o.outcome() == history.Info
 	switch {
@@ -440,9 +461,10 @@ type Claim struct {
 	EndEvent int64
 	Ending   Ending
 	Token    int64 // fencing token, 0 = none
-	// Read and Keys are those of the acquire, see history.Event.
-	Read bool
-	Keys string
+	// Read, Keys and Permits are those of the acquire, see history.Event.
+	Read    bool
+	Keys    string
+	Permits int `json:",omitzero"`
 }
 
 // Ending says why a claim ended.
@@ -474,7 +496,7 @@ func (tl *Timeline) export(log *lockLog, c *claim) Claim {
 	exported := Claim{
 		Lock: log.key, Process: p.process, Node: p.node, Start: c.start.time, End: c.end.time,
 		Acquire: tl.Events[tl.operations[c.acquire].ret].Index, Ending: c.ending, Token: c.token,
-		Read: c.read, Keys: tl.Events[tl.operations[c.acquire].call].Keys,
+		Read: c.read, Keys: tl.Events[tl.operations[c.acquire].call].Keys, Permits: int(c.extra) + min(int(c.extra), 1),
 	}
 	if at := c.end.position; at >= 0 && at < len(tl.Events) {
 		exported.EndEvent = tl.Events[at].Index

@@ -16,6 +16,10 @@ import (
 type access struct {
 	keys uint64 // a bit for each of Timeline.keys
 	read bool
+	// extra is the permits beyond the first.
+	extra int32
+	// process is that of the client plus one, where clients have several holds at once; otherwise 0.
+	process int
 }
 
 const (
@@ -23,19 +27,26 @@ const (
 	mostKeys = 64
 )
 
-// rivals reports whether two holds compete: they share a key, and one is no reader.
-func (a access) rivals(b access) bool { return a.keys&b.keys != 0 && (!a.read || !b.read) }
+// rivals reports whether two holds compete: they share a key, and one is no reader. A writer may also read.
+func (a access) rivals(b access) bool {
+	return a.keys&b.keys != 0 && (!a.read || !b.read) && (a.read == b.read || a.process == 0 || a.process != b.process)
+}
 
-// admits is the conflict rule: a hold may begin beside fewer rivals than there are permits. A mutex has one key, one
-// permit and no readers.
+// like reports whether two calls ask for the same, whoever makes them.
+func (a access) like(b access) bool {
+	return a.keys == b.keys && a.read == b.read && a.extra == b.extra
+}
+
+// admits is the conflict rule: a hold may begin if its rivals leave it enough permits. A mutex has one key, one permit
+// and no readers.
 func (tl *Timeline) admits(a access, holders []*claim) bool {
 	free := tl.permits()
 	for _, c := range holders {
 		if a.rivals(c.access) {
-			free--
+			free -= 1 + int(c.extra)
 		}
 	}
-	return free > 0
+	return free > int(a.extra)
 }
 
 func (tl *Timeline) permits() int { return max(tl.Header.Permits, 1) }
@@ -52,9 +63,13 @@ func (tl *Timeline) findKinds() error {
 	}
 	for i := range tl.Events {
 		e := &tl.Events[i]
-		if !e.Read && e.Keys == "" || e.Type != history.Invoke {
+		if !e.Read && e.Keys == "" && e.Permits < 2 && e.Hold == 0 || e.Type != history.Invoke {
 			continue
 		}
+		if e.Permits > min(tl.permits(), math.MaxInt32) {
+			return fmt.Errorf("event %d asks for %d permits: want at most the header's %d", e.Index, e.Permits, tl.permits())
+		}
+		tl.weighted, tl.severalHolds = tl.weighted || e.Permits > 1, tl.severalHolds || e.Hold > 0
 		for key := range strings.FieldsSeq(e.Keys) {
 			if !slices.Contains(tl.keys, key) {
 				tl.keys = append(tl.keys, key)
@@ -84,11 +99,18 @@ func (tl *Timeline) keySet(keys string) (set uint64) {
 
 func (tl *Timeline) accessOf(o *operation) access {
 	call := &tl.Events[o.call]
-	return access{tl.keySet(call.Keys), call.Read}
+	return tl.access(call.Process, call.Keys, call.Read, call.Permits)
 }
 
-// entries yields each claim that lasted, with those that were open when it began. These are few, since a client has one
-// at a time.
+func (tl *Timeline) access(process int, keys string, read bool, permits int) access {
+	a := access{keys: tl.keySet(keys), read: read, extra: int32(max(permits, 1) - 1)}
+	if tl.severalHolds {
+		a.process = process + 1
+	}
+	return a
+}
+
+// entries yields each claim that lasted, with those that were open when it began. These are few.
 func entries(claims []claim) iter.Seq2[*claim, []*claim] {
 	return func(yield func(*claim, []*claim) bool) {
 		var active []*claim
@@ -120,12 +142,11 @@ func (tl *Timeline) conflicts(claims []claim) iter.Seq2[*claim, []*claim] {
 
 // conflictEnd is when a claim, or enough of its rivals, had ended.
 func (tl *Timeline) conflictEnd(c *claim, rivals []*claim) instant {
-	ends := make([]instant, len(rivals))
-	for i, o := range rivals {
-		ends[i] = o.end
+	left := slices.SortedStableFunc(slices.Values(rivals), func(x, y *claim) int { return x.end.compare(y.end) })
+	for !tl.admits(c.access, left[1:]) {
+		left = left[1:]
 	}
-	slices.SortFunc(ends, instant.compare)
-	return earlier(c.end, ends[len(ends)-tl.permits()])
+	return earlier(c.end, left[0].end)
 }
 
 // readersAlone reports whether all holds were those of readers, one after the other.
@@ -142,11 +163,12 @@ func (tl *Timeline) readersAlone() bool {
 
 // Conflicts reports whether a claim of this timeline cannot be open together with some others of its lock.
 func (tl *Timeline) Conflicts(c Claim, others []Claim) bool {
+	accessOf := func(c Claim) access { return tl.access(c.Process, c.Keys, c.Read, c.Permits) }
 	holders := make([]*claim, len(others))
 	for i := range others {
-		holders[i] = &claim{access: access{tl.keySet(others[i].Keys), others[i].Read}}
+		holders[i] = &claim{access: accessOf(others[i])}
 	}
-	return !tl.admits(access{tl.keySet(c.Keys), c.Read}, holders)
+	return !tl.admits(accessOf(c), holders)
 }
 
 // Overlap is a time in which a lock had holders that exclude each other.
@@ -181,7 +203,7 @@ func (tl *Timeline) undefined(p Property, guarantees Guarantees) string {
 	case !tl.IsMutex() && (p == Order || p == OneLeader || slices.Contains(ofRecords, p)),
 		!tl.oneWriter() && (p == TokenOrder || p == Resource || p == ResourceFenced):
 		return "it is defined for a lock with one holder at a time"
-	case p == Starvation && (tl.readers || tl.multiKey) && !guarantees.Fair:
+	case p == Starvation && (tl.readers || tl.multiKey || tl.weighted) && !guarantees.Fair:
 		return "holds that overlap may keep a waiter out of a lock that is not fair"
 	}
 	return ""

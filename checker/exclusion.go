@@ -143,6 +143,15 @@ func (tl *Timeline) excess(log *lockLog, holders []*claim, end instant, f *findi
 	for _, c := range holders {
 		positions, clients = append(positions, tl.operations[c.acquire].ret), append(clients, c.client)
 	}
+	if tl.weighted {
+		taken := 0
+		for _, c := range holders {
+			taken += 1 + int(c.extra)
+		}
+		f.add(v, positions, clients, "%s held %d permits of %s %s, which has %d", quantity.List(tl.names(clients)), taken,
+			log.key, quantity.Span(v.From, v.To), tl.permits())
+		return
+	}
 	f.add(v, positions, clients, "%s all held %s %s, which has %d permits", quantity.List(tl.names(clients)), log.key,
 		quantity.Span(v.From, v.To), tl.permits())
 }

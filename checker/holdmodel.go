@@ -36,7 +36,7 @@ func (tl *Timeline) holdModel(budget *int) porcupine.Model {
 				return false, state
 			}
 			at, open := slices.BinarySearchFunc(holders, step.claim, func(x, y *claim) int {
-				return cmp.Or(x.start.compare(y.start), x.client-y.client)
+				return cmp.Or(x.start.compare(y.start), x.client-y.client, x.acquire-y.acquire)
 			})
 			switch {
 			case step.ends && open:

@@ -193,7 +193,7 @@ func (tl *Timeline) leaseEnded(log *lockLog) bool {
 func (tl *Timeline) judgeUseOf(log *lockLog, s *succession, w *write, f *findings) int {
 	call := tl.operations[w.operation].call
 	sent := instant{tl.Events[call].Time, call}
-	c := s.heldBy(w.client, sent)
+	c := s.heldBy(w.client, 0, sent)
 	if c == nil {
 		return 0 // sent without a hold: the matter of Resource
 	}

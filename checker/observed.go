@@ -11,8 +11,7 @@ import (
 // observedOnly reports whether the lock is checked by what its clients observe, without a model of its server state.
 func (tl *Timeline) observedOnly() bool { return tl.Header.Opaque || !tl.IsMutex() }
 
-// observedLinearizability checks the calls against the hold model. A refusal constrains nothing there: a key that a
-// failed call left behind explains it, and no client can see that key.
+// observedLinearizability checks acquires and releases against the hold model. See judgeAnswers for the other results.
 func (tl *Timeline) observedLinearizability(f *findings) Verdict {
 	grants := 0
 	decided := tl.decideHolds(true, func(log *lockLog) bool {
@@ -87,6 +86,9 @@ func (tl *Timeline) observedRelease(f *findings) Verdict {
 // the first fault.
 func (tl *Timeline) observedReentrancy(options Options, f *findings) Verdict {
 	if !options.Guarantees.Reentrant {
+		for _, log := range tl.locks {
+			tl.refusedReads(log, f)
+		}
 		return skipped("the lock does not guarantee reentrancy")
 	}
 	for _, log := range tl.locks {
@@ -99,6 +101,7 @@ func (tl *Timeline) observedReentrancy(options Options, f *findings) Verdict {
 			}
 		})
 		tl.refusedReentries(log, f)
+		tl.refusedReads(log, f)
 	}
 	return tl.unlessOverlap("re-acquire", "no inner release freed the lock", func(o *operation) bool {
 		return o.acquires() && o.outcome() == history.OK && o.before > 0
@@ -107,21 +110,46 @@ func (tl *Timeline) observedReentrancy(options Options, f *findings) Verdict {
 
 // refusedReentries finds the holders that were refused, or kept waiting until their own lease expired.
 func (tl *Timeline) refusedReentries(log *lockLog, f *findings) {
-	s, ample := newSuccession(log), tl.Header.Lease/2
+	s := newSuccession(log)
 	for _, id := range log.operations {
 		o := &tl.operations[id]
-		if !o.acquires() || o.ret == none || o.ret > tl.calm() || o.outcome() == history.OK && o.before > 0 {
+		if !o.acquires() || o.outcome() == history.OK && o.before > 0 {
 			continue
 		}
-		call := &tl.Events[o.call]
-		c := s.heldBy(o.client, tl.instantOf(o.call))
-		if c == nil || c.access != tl.accessOf(o) || c.end.time < call.Time || o.timed && call.Wait < ample {
-			continue
-		}
-		if c.deadline == 0 && o.before > 0 || c.deadline-call.Time > max(ample, roundTrips) {
+		c := s.heldBy(o.client, tl.numberOf(o), tl.instantOf(o.call))
+		if c != nil && c.like(tl.accessOf(o)) && tl.leftRoom(c, o, o.before > 0) {
 			tl.needless(log, o, KindFalseRefusal, "did not re-enter", "it was the holder", f)
 		}
 	}
+}
+
+// refusedReads finds the same of writers that also wanted to read.
+func (tl *Timeline) refusedReads(log *lockLog, f *findings) {
+	if !tl.severalHolds || !tl.readers {
+		return
+	}
+	s := newSuccession(log)
+	for _, id := range log.operations {
+		o := &tl.operations[id]
+		if !o.acquires() || !tl.Events[o.call].Read || o.before > 0 || o.outcome() == history.OK && o.stale == 0 {
+			continue
+		}
+		for _, h := range tl.clients[o.client].holds {
+			c := s.heldBy(o.client, h.number, tl.instantOf(o.call))
+			if c != nil && !c.read && c.keys == tl.accessOf(o).keys && tl.leftRoom(c, o, o.stale == 0) {
+				tl.needless(log, o, KindFalseRefusal, "did not get the read lock", "it was the writer", f)
+			}
+		}
+	}
+}
+
+// leftRoom reports whether a call inside a claim returned before the first fault, and had the time to succeed in it.
+func (tl *Timeline) leftRoom(c *claim, o *operation, stillHeld bool) bool {
+	call, ample := &tl.Events[o.call], tl.Header.Lease/2
+	if o.ret == none || o.ret > tl.calm() || c.end.time < call.Time || o.timed && call.Wait < ample {
+		return false
+	}
+	return c.deadline == 0 && stillHeld || c.deadline-call.Time > max(ample, roundTrips)
 }
 
 // roundTrips is a time in which any re-acquire is answered when there is no fault.
@@ -168,7 +196,7 @@ func (p Property) Needs() string {
 	case Orphan:
 		return ""
 	case Starvation:
-		return "Fair, if there are readers or multi-key holds"
+		return "Fair, if there are readers, multi-key holds or holds of several permits"
 	}
 	if slices.Contains(ofRecords, p) {
 		return "the server state of a built-in lock"

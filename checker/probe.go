@@ -25,6 +25,7 @@ var probes = []probe{
 	{history.ProbeRenewal, Renewal, KindNotRenewed, ""},
 	{history.ProbeExtend, Renewal, KindNotExtended, ""},
 	{history.ProbeToken, TokenOrder, KindTokenFell, ""},
+	{history.ProbeQuery, Linearizability, KindIllegalQuery, ""},
 	{history.ProbeLeftover, Orphan, KindOrphan, "a successful release left nothing in a rival's way"},
 	{history.ProbeTry, TruthfulRefusal, KindFalseRefusal, "every try of the free lock succeeded"},
 	{history.ProbeRefusal, PhantomEffect, KindPhantomEffect, "a refused try left nothing in a rival's way"},

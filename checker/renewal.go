@@ -41,7 +41,7 @@ func (tl *Timeline) unrenewed(log *lockLog, f *findings) (longer int) {
 		if c.end.time-c.start.time > tl.Header.Lease {
 			longer++
 		}
-		if c.ending.byItself() && !tl.resumed(log, k) {
+		if c.ending.byItself() && !tl.resumed(log, k) && !tl.unheeded(log, c) {
 			f.add(Violation{Kind: KindNotRenewed, Key: log.key, From: c.start.time, To: max(c.end.time, c.start.time)},
 				[]int{tl.operations[c.acquire].ret, c.end.position}, []int{c.client}, "the hold of %s by %s, acquired at %s, "+
 					"expired at %s: it was not renewed although no fault had occurred", log.key, tl.name(c.client),
@@ -55,11 +55,20 @@ func (tl *Timeline) unrenewed(log *lockLog, f *findings) (longer int) {
 func (tl *Timeline) resumed(log *lockLog, k int) bool {
 	ended := &log.claims[k]
 	for i := k + 1; i < len(log.claims); i++ {
-		if c := &log.claims[i]; c.client == ended.client {
+		if c := &log.claims[i]; c.client == ended.client && c.number == ended.number {
 			return c.acquire == ended.last
 		}
 	}
 	return false
+}
+
+// unheeded reports whether a claim expired while its client was in a call for another hold, and could not look at it.
+func (tl *Timeline) unheeded(log *lockLog, c *claim) bool {
+	return tl.severalHolds && c.ending == EndsExpired && slices.ContainsFunc(log.operations, func(id int) bool {
+		o := &tl.operations[id]
+		return o.client == c.client && tl.numberOf(o) != c.number && tl.Events[o.call].Time <= c.end.time &&
+			(o.ret == none || c.end.time <= tl.Events[o.ret].Time)
+	})
 }
 
 // abandoned finds the holds that were taken over because their lock had stopped renewing without saying so.
@@ -106,7 +115,7 @@ func (tl *Timeline) renewalGaps(r *reliance) (gaps []renewalGap) {
 		if e.Time > r.end.time {
 			break
 		}
-		if e.Node != p.node || e.Owner != p.owner {
+		if e.Node != p.node || e.Owner != p.owner || tl.severalHolds { // a request may be for another of its holds
 			continue
 		}
 		g := renewalGap{write: i, sent: e.Time - e.Wait, several: e.Server != ""}

@@ -64,8 +64,8 @@ type succession struct {
 	claims []claim
 	// different holds, for each claim, the latest earlier one of another client, none if there is none.
 	different []int
-	// own lists each client's claims in order.
-	own map[int][]int
+	// own lists the claims in order, by client and number of the hold.
+	own map[[2]int][]int
 }
 
 // reliedOn lists the holds of a lock without those that were over before their holders were told of them: these succeed
@@ -78,10 +78,11 @@ func (log *lockLog) reliedOn() []claim {
 
 func newSuccession(log *lockLog) succession {
 	claims := log.reliedOn()
-	s := succession{claims: claims, different: make([]int, len(claims)), own: make(map[int][]int)}
+	s := succession{claims: claims, different: make([]int, len(claims)), own: make(map[[2]int][]int)}
 	for i := range claims {
 		c := claims[i].client
-		s.own[c] = append(s.own[c], i)
+		of := [2]int{c, claims[i].number}
+		s.own[of] = append(s.own[of], i)
 		s.different[i] = none
 		if i > 0 {
 			s.different[i] = i - 1
@@ -100,8 +101,8 @@ func (s *succession) latest(now instant) int {
 
 // heldBy finds the hold under which client c acts: the last that started before now, nil if there is none, or if it was
 // given up by then.
-func (s *succession) heldBy(c int, now instant) *claim {
-	own := s.own[c]
+func (s *succession) heldBy(c, number int, now instant) *claim {
+	own := s.own[[2]int{c, number}]
 	k := sort.Search(len(own), func(i int) bool { return !s.claims[own[i]].start.before(now) })
 	if k == 0 {
 		return nil
@@ -141,7 +142,7 @@ func (tl *Timeline) judgeWrite(log *lockLog, s *succession, w *write, f *finding
 		called = instant{tl.Events[call].Time, call}
 	}
 	v := Violation{Key: e.Key, From: e.Time, To: e.Time}
-	mine := s.heldBy(w.client, called)
+	mine := s.heldBy(w.client, 0, called)
 	if mine == nil {
 		v.Kind = KindWriteWithoutHold
 		f.add(v, []int{w.fact, called.position}, []int{w.client}, "the write of %s to %s at %s was sent without holding %s",

@@ -187,6 +187,14 @@ func setField(e *history.Event, name, value string) (err error) {
 		e.Notifies = value == "yes"
 	case "read":
 		e.Read = value == "yes"
+	case "answer":
+		e.Answer = value == "yes" || value == "true"
+	case "hold":
+		e.Hold, err = strconv.Atoi(value)
+	case "permits":
+		e.Permits, err = strconv.Atoi(value)
+	case "lease":
+		e.Lease, err = time.ParseDuration(value)
 	case "keys":
 		e.Keys = strings.ReplaceAll(value, ",", " ")
 	case "kind":

@@ -40,8 +40,11 @@ type operation struct {
 
 // The words that operations are about, and their outcomes; the first of each stands for any other.
 var (
-	operationWords = [...]string{"", history.Acquire, history.TryAcquire, history.Release, history.Write, history.Extend}
-	outcomeWords   = [...]history.Type{"", history.OK, history.Fail, history.Info}
+	operationWords = [...]string{
+		"", history.Acquire, history.TryAcquire, history.Release, history.Write, history.Extend, history.IsLocked,
+		history.IsHeld,
+	}
+	outcomeWords = [...]history.Type{"", history.OK, history.Fail, history.Info}
 )
 
 // f says what the operation is about, in the words of events.
@@ -66,7 +69,7 @@ type client struct {
 	crashed int // position of its crash, none if it lived
 	open    int // its open operation, none between calls
 	holds   []hold
-	holdBy  map[int]int // by lock, in holds; nil while they are few
+	holdBy  map[[2]int]int // by lock and number, in holds; nil while they are few
 	machine *machine
 }
 
@@ -97,29 +100,32 @@ type Timeline struct {
 	// Err says why the history cannot be judged; then it has no calls. See History.Validate.
 	Err error
 
-	clients    []client
-	numbers    history.Processes[int] // of clients, plus one
-	byNode     map[string]*machine
-	byOwner    map[string][]int
-	operations []operation
-	at         []int32 // see operationAt
-	cause      []int32 // see causeOf
-	locks      []*lockLog
-	byKey      map[string]int
-	latest     int // the lock that lockOf found last
-	writes     []write
-	faults     []int            // positions of the faults
-	requests   []int            // positions of the requests to servers, without those that are Aside
-	probes     []int            // positions of the results of the recovery check
-	recovery   time.Duration    // see history.AllowRecovery
-	leads      []int            // positions at which a client began to lead, or stepped down
-	jumps      []*history.Event // the LeaseClock events that the exemption table excuses
-	exempted   []*exemption     // the row of each exempted overlap
-	keys       []string         // that calls name, see access
-	readers    bool             // some call is that of a reader
-	multiKey   bool             // some call names several keys
-	healed     int              // position of the last heal, none if there was none
-	end        int              // position of the end of the workload, none if there was none
+	clients      []client
+	numbers      history.Processes[int] // of clients, plus one
+	byNode       map[string]*machine
+	byOwner      map[string][]int
+	operations   []operation
+	at           []int32 // see operationAt
+	cause        []int32 // see causeOf
+	locks        []*lockLog
+	byKey        map[string]int
+	latest       int // the lock that lockOf found last
+	writes       []write
+	faults       []int            // positions of the faults
+	requests     []int            // positions of the requests to servers, without those that are Aside
+	probes       []int            // positions of the results of the recovery check
+	recovery     time.Duration    // see history.AllowRecovery
+	leads        []int            // positions at which a client began to lead, or stepped down
+	jumps        []*history.Event // the LeaseClock events that the exemption table excuses
+	exempted     []*exemption     // the row of each exempted overlap
+	keys         []string         // that calls name, see access
+	readers      bool             // some call is that of a reader
+	multiKey     bool             // some call names several keys
+	weighted     bool             // some call asks for several permits
+	severalHolds bool             // some process has several holds of a lock at once
+	queries      []int            // the operations that are queries
+	healed       int              // position of the last heal, none if there was none
+	end          int              // position of the end of the workload, none if there was none
 }
 
 // machine keeps track of what the clients of one node do while the history is read.
@@ -353,6 +359,8 @@ func (tl *Timeline) call(i int, e *history.Event, c int) {
 		log.operations = append(log.operations, id)
 	case history.Write:
 		m.writes = append(m.writes, id)
+	case history.IsLocked, history.IsHeld:
+		tl.queries = append(tl.queries, id)
 	}
 	tl.operations = append(tl.operations, o)
 	tl.at[i] = int32(id)

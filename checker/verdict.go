@@ -77,7 +77,7 @@ var judges = []propertyJudge{
 	{MutualExclusion, "no two clients believe at one time that they hold the lock", (*Timeline).judgeExclusion},
 	{OneLeader, "no two clients lead at one time", (*Timeline).judgeLeaders},
 	{GrantExclusivity, "the server never has two grants at once", (*Timeline).judgeGrants},
-	{Linearizability, "the results are those of one lock object", (*Timeline).judgeLinearizability},
+	{Linearizability, "the results are those of one lock object", (*Timeline).judgeResults},
 	{ReleaseByOwner, "no client releases another's hold", (*Timeline).judgeRelease},
 	{Errors, "no call fails without a fault", (*Timeline).judgeFailures},
 	{Renewal, "without a fault, a renewed hold lasts until its release", (*Timeline).judgeRenewal},
@@ -247,6 +247,7 @@ const (
 	KindUngranted          = "ungranted"            // somebody was let in without a grant of the server
 	KindIllegalAcquire     = "illegal-acquire"      // a grant of a lock that was held
 	KindIllegalRefusal     = "illegal-refusal"      // a refusal of a lock that was free all the time
+	KindIllegalQuery       = "illegal-query"        // an answer to a query that was not true at any time of the call
 	KindIllegalRelease     = "illegal-release"      // an accepted release by somebody who did not hold
 	KindIllegalDenial      = "illegal-denial"       // "not the owner" to the owner
 	KindForeignRelease     = "foreign-release"      // a release removed another's record

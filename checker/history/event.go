@@ -31,6 +31,8 @@ const (
 	Lead       = "lead"        // the process begins to act as the leader that the lock elected (type info)
 	StepDown   = "step-down"   // it has stopped that (type info)
 	Renew      = "renew"       // the lock extended its hold by itself (type info); Deadline is the new one
+	IsLocked   = "is-locked"   // a query; ok carries the Answer to whether an acquire would have to wait
+	IsHeld     = "is-held"     // a query; ok carries the Answer to whether the caller holds the lock
 )
 
 // The F of server facts (ProcessServer). Node is the client whose request caused the fact, or empty.
@@ -108,7 +110,15 @@ type Event struct {
 	Read bool `json:"read,omitzero"`
 	// Keys lists, with spaces between them, the keys of the lock that a call is for. Empty means all of the lock.
 	Keys string `json:"keys,omitzero"`
-	// Lease is that of a successful acquire, where it is not the lease of the header.
+	// Permits is how many permits of a semaphore an acquire asks for; 0 means 1.
+	Permits int `json:"permits,omitzero"`
+	// Hold tells apart the holds that a process has of one lock at once, of other keys or in another mode. They count
+	// from 0, and a number is used again after its release.
+	Hold int `json:"hold,omitzero"`
+	// Answer is the result of a query.
+	Answer bool `json:"answer,omitzero"`
+	// Lease is that of a successful acquire, where it is not the lease of the header. An invocation has it if the call
+	// asks for a lease of its own.
 	Lease time.Duration `json:"own_lease,omitzero"`
 	// Server is the server that executed a Request, where several keep the lock.
 	Server string `json:"server,omitzero"`

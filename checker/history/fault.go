@@ -36,6 +36,7 @@ const (
 	FaultLoseRequest   FaultKind = "lose request"
 	FaultLoseReply     FaultKind = "lose reply"
 	FaultCancelCall    FaultKind = "cancel call"
+	FaultCancelCaller  FaultKind = "cancel caller"
 	FaultExpireSession FaultKind = "expire session"
 	FaultRemove        FaultKind = "remove"
 	FaultEvict         FaultKind = "evict"

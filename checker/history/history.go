@@ -165,6 +165,9 @@ func (e *Event) validate() error {
 		return fmt.Errorf("event %d has a deadline of %d ns: want a time since the start, or 0 for none", e.Index,
 			e.Deadline.Nanoseconds())
 	}
+	if e.Permits < 0 || e.Hold < 0 {
+		return fmt.Errorf("event %d has %d permits and hold %d: want 0 or more of both", e.Index, e.Permits, e.Hold)
+	}
 	if e.Time < 0 {
 		return fmt.Errorf("event %d is at %d ns: times start at 0", e.Index, e.Time.Nanoseconds())
 	}

@@ -44,7 +44,7 @@ var operations = func() map[string]string {
 	all := map[string]string{"lock": Acquire, "trylock": TryAcquire, "unlock": Release}
 	for _, f := range []string{
 		Acquire, TryAcquire, Release, Write, Lost, Crash, Lead, StepDown, Renew, Extend, RecordSet, RecordGone, Applied,
-		Served, Request, FaultApplied, LeaseClock, Healed, WorkloadEnd, Abort, Unsupported,
+		Served, Request, FaultApplied, LeaseClock, Healed, WorkloadEnd, Abort, Unsupported, IsLocked, IsHeld,
 	} {
 		all[f], all[separators.Replace(f)] = f, f
 	}

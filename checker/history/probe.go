@@ -12,6 +12,7 @@ const (
 	ProbeReturn    = "return"    // a call returns
 	ProbeRelease   = "release"   // a valid hold can be released
 	ProbeLeftover  = "leftover"  // a successful release leaves nothing in a rival's way
+	ProbeQuery     = "query"     // queries give the right answers during a hold and after it
 	ProbeTry       = "try"       // a try of a free lock succeeds
 	ProbeRefusal   = "refusal"   // a refused try leaves nothing in a rival's way
 	ProbeClobber   = "clobber"   // nor does it replace the holder's data

@@ -18,6 +18,7 @@ var labels = map[string]string{
 	checker.KindUngranted:          "Acquired without a grant",
 	checker.KindIllegalAcquire:     "Acquired while it was held",
 	checker.KindIllegalRefusal:     "Refused while it was free",
+	checker.KindIllegalQuery:       "A query gave a wrong answer",
 	checker.KindIllegalRelease:     "Released by a client that did not hold it",
 	checker.KindIllegalDenial:      "The owner's release was refused",
 	checker.KindForeignRelease:     "A release freed another client's lock",
