@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/declared"
 )
 
 // Callback makes a Mutex of a lock that runs a function while it is held:
@@ -55,13 +56,18 @@ type acquiring struct {
 func (c acquiring) Deadline() (time.Time, bool) { return c.call.Deadline() }
 
 func (c *callback) lock(ctx context.Context) error {
-	// One context serves acquire and release, so it follows ctx only until the section begins.
+	// One context serves acquire and release, so it follows ctx only until the section begins, and its caller
+	// throughout.
 	base := c.machine
 	if n := len(c.sections); n > 0 {
 		base = valuesFrom{base, context.WithoutCancel(c.sections[n-1].inside)}
 	}
 	given, end := impl.WithEnd(base)
 	defer context.AfterFunc(ctx, func() { end(errors.Is(ctx.Err(), context.DeadlineExceeded)) })()
+	follows := func() bool { return false }
+	if caller := declared.Caller(ctx); caller != nil {
+		follows = context.AfterFunc(caller, func() { end(errors.Is(caller.Err(), context.DeadlineExceeded)) })
+	}
 	staying, leave := context.WithCancel(c.machine)
 	s := &section{given: given, leave: leave, returned: make(chan struct{}), err: errors.New("the machine has crashed")}
 	entered := make(chan context.Context)
@@ -69,6 +75,7 @@ func (c *callback) lock(ctx context.Context) error {
 		defer close(s.returned)
 		defer end(false)
 		defer leave()
+		defer follows()
 		s.err = c.withLock(acquiring{given, ctx}, func(inside context.Context) {
 			// ranked: nobody receives once the section has been left
 			select {

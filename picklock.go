@@ -1,6 +1,7 @@
 package picklock
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -63,6 +64,14 @@ type Lock struct {
 	// not disturb each other. With more, Lock takes all of [Machine.Keys] or none.
 	Keys int
 
+	// Queries says that the Mutex has IsLocked, IsHeld or both.
+	Queries bool
+	// Downgrades says that the writer of a ReadWrite lock may also call RLock, and release the two in either order.
+	Downgrades bool
+	// These say which parts of a [Request] an acquire may state for itself. The Mutex then has With. With KeyPerCall a
+	// thread may hold several keys at once.
+	LeasePerCall, PermitsPerCall, KeyPerCall bool
+
 	// Strict names the warnings that fail the test, such as "ignores-context", or "all". See docs/suite.md.
 	Strict []string
 	// Known lists the defects and warnings that are accepted for now. Any other fails the test. See docs/defects.md.
@@ -72,8 +81,8 @@ type Lock struct {
 // Mutex is what a test does with a lock. Lock and Unlock must be there; the other fields are for locks that can do
 // more. Each is called by one goroutine at a time, unless the Lock has SharedHandle.
 type Mutex struct {
-	// Lock waits for the lock until ctx ends. A nil error means that it is held; ctx then stays live until
-	// the hold is released.
+	// Lock waits for the lock until ctx ends. A nil error means that it is held; ctx then stays live for
+	// as long as the caller relies on the hold.
 	Lock func(ctx context.Context) error
 	// Unlock gives one hold back. An error means that the lock may still be there; some scenarios then call it again.
 	Unlock func(ctx context.Context) error
@@ -94,8 +103,19 @@ type Mutex struct {
 	// RLock, RUnlock and the optional TryRLock are Lock, Unlock and TryLock for a reader. See [Lock.ReadWrite].
 	RLock, RUnlock func(ctx context.Context) error
 	TryRLock       func(ctx context.Context) (bool, error)
+	// RUntil and RLost are Until and Lost of the read hold of a lock that [Lock.Downgrades], which can have both at once.
+	RUntil func() time.Time
+	RLost  func() <-chan struct{}
 	// Extend gives the present hold a full lease from now, and must fail if the hold is gone. See [Lock.Extends].
 	Extend func(ctx context.Context) error
+
+	// IsLocked reports whether the lock is taken, so that Lock would have to wait for a release. IsHeld reports whether
+	// this Mutex holds it, as a reader or otherwise. See [Lock.Queries].
+	IsLocked, IsHeld func(ctx context.Context) (bool, error)
+
+	// With returns the Mutex for one acquire and its release. If it is set, the other fields are not used. It is called
+	// before each acquire, also a nested one, and must not connect. See [Lock.LeasePerCall].
+	With func(Request) Mutex
 
 	// Section is your own critical section. It runs on a goroutine of its own whenever a holder that is no reader works,
 	// and Unlock waits for it. ctx is cancelled when the hold expires or is lost. Report with [Machine.Failf].
@@ -221,6 +241,8 @@ func (l Lock) check() error {
 		return fmt.Errorf("the Lock has %d Servers: want 1 to %d", l.Servers, mostServers)
 	case l.ZooKeeper && l.Extends:
 		return errors.New("the Lock has ZooKeeper and Extends, but a session has no lease to extend: leave Extends out")
+	case l.ZooKeeper && l.LeasePerCall:
+		return errors.New("the Lock has ZooKeeper and LeasePerCall, but a session has one timeout: leave LeasePerCall out")
 	}
 	if err := l.entry("").Guarantees.Check(); err != nil {
 		return fmt.Errorf("the Lock has %w", err)
@@ -238,6 +260,8 @@ func (l Lock) entry(name string) *impl.Entry {
 			Leased: true, Reentrant: l.Reentrant, Fair: l.Fair, Renewed: l.Renews, CleansUp: l.CleansUp,
 			Replicated: l.Replicated, Cluster: l.Cluster, SharedHandle: l.SharedHandle,
 			ReadWrite: l.ReadWrite, Extends: l.Extends, Permits: l.Permits, Keys: l.Keys,
+			Queries: l.Queries, Downgrades: l.Downgrades,
+			LeasePerCall: l.LeasePerCall, PermitsPerCall: l.PermitsPerCall, KeyPerCall: l.KeyPerCall,
 		},
 		New: func(env impl.Environment, settings impl.Settings) (impl.Lock, error) {
 			m := &Machine{env: env, settings: settings, leaseRead: new(atomic.Bool)}
@@ -245,14 +269,20 @@ func (l Lock) entry(name string) *impl.Entry {
 			if err != nil {
 				return nil, err
 			}
-			if mutex.Lock == nil || mutex.Unlock == nil {
-				return nil, errors.New("the Mutex has no Lock or no Unlock: set both")
+			with := mutex.With
+			if err := l.checkWith(mutex); err != nil {
+				return nil, err
+			} else if with != nil {
+				mutex = with(m.request(declared.Request{}))
 			}
 			if err := l.checkMutex(mutex); err != nil {
 				return nil, err
 			}
-			return &handle{Mutex: mutex, machine: m, clock: env.Clock, pause: pause, never: make(chan struct{})}, nil
+			return &handle{Mutex: mutex, with: with, machine: m, clock: env.Clock, pause: pause, never: make(chan struct{})}, nil
 		},
+	}
+	if l.KeyPerCall {
+		e.Guarantees.Keys = cmp.Or(l.Keys, 1)
 	}
 	if l.ZooKeeper {
 		e.Backend = "zookeeper"
@@ -263,6 +293,7 @@ func (l Lock) entry(name string) *impl.Entry {
 // handle makes a lock for scenarios out of a Mutex.
 type handle struct {
 	Mutex
+	with  func(Request) Mutex
 	clock clockwork.Clock
 	pause time.Duration // until a lock that has refused is asked again
 
@@ -273,6 +304,7 @@ type handle struct {
 func (h *handle) Traits() declared.Traits {
 	return declared.Traits{
 		TryLock: h.Mutex.TryLock != nil, Token: h.Mutex.Token != nil, Callback: h.machine.callback,
+		IsLocked: h.IsLocked != nil, IsHeld: h.IsHeld != nil, PerCall: h.with != nil,
 		IgnoresLease: !h.machine.leaseRead.Load(),
 	}
 }

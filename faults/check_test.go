@@ -45,8 +45,8 @@ func TestCheck(t *testing.T) {
 			When: When{{Moment: BeforeRequest, Node: "c1", Call: Acquire, Request: 1, Nth: 1}, {}},
 		}, "a client and its server"},
 		{"unknown call", Fault{
-			Kind: Crash, Node: "c1", When: When{{Moment: BeforeRequest, Node: "c1", Call: 9, Request: 1, Nth: 1}},
-		}, `found "Call(9)"`},
+			Kind: Crash, Node: "c1", When: When{{Moment: BeforeRequest, Node: "c1", Call: 10, Request: 1, Nth: 1}},
+		}, `found "Call(10)"`},
 		{"unknown moment", Fault{Kind: Crash, Node: "c1", When: When{{Moment: 9}}}, `found "Moment(9)"`},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -78,6 +78,7 @@ func TestDescribe(t *testing.T) {
 			"fails over to replica2, which has every write; the old primary keeps serving for 2.000 s",
 		},
 		{"cancel call of c3 as timeout at deadline of holder +1ms", "c3", "c3", "its call times out"},
+		{"cancel caller of c3 at 1s", "c3", "c3", "its caller is cancelled"},
 		{
 			"fail script of c1>redis at write #2 on c1 before EVAL", "", "c1",
 			"its script fails on redis at one of its writes, and the earlier ones stay",

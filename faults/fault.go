@@ -20,7 +20,7 @@ type Fault struct {
 	Silent  bool // Crash, LoseRequest, LoseReply, Cut: peers are told nothing, and the connection stays half-open
 	Empty   bool // Restart: a server comes back without its data
 	Anew    bool // Restart: a client comes back as an owner that nobody has met yet
-	Timeout bool // CancelCall: the call is told that it timed out, not that it was cancelled
+	Timeout bool // CancelCall, CancelCaller: the call is told that it timed out, not that it was cancelled
 	List    bool // AddPath: what is added is a list, which is no value that a lock expects
 	Kept    bool // FailOver: the new primary has every write
 
@@ -82,6 +82,8 @@ const (
 	Busy         // a Redis answers BUSY for a while
 	DelayExpiry  // a Redis announces expired keys late
 	MigrateSlots // a shard of a Redis Cluster hands its used slots to another
+
+	CancelCaller // the code that uses the lock is cancelled, also in its critical section
 
 	endOfKinds
 )

@@ -182,6 +182,10 @@ var forms = []form{
 		traits: byProgram | ofServer, needs: WithRedis | WithCluster | WithSimulatedServer,
 		swarm: byName(aServer, forASpan),
 	},
+	{
+		kind: CancelCaller, syntax: "cancel caller [of] NODE [as timeout] WHEN", effect: "its caller {ends}",
+		traits: byProgram | mayMiss, needs: WithSimulatedClients, swarm: byName(aClient, anyEnding),
+	},
 }
 
 // The clauses ask the table for traits, so they cannot be part of its initializer.

@@ -164,7 +164,7 @@ func drawFault(t *rapid.T) Fault {
 		}
 	case PresetCounter, AddPath, RemovePath, Evict:
 		f.Path = rapid.StringMatching(`[!"$-~][!-~]{0,20}`).Draw(t, "path")
-	case CancelCall:
+	case CancelCall, CancelCaller:
 		f.Timeout = rapid.Bool().Draw(t, "timeout")
 	case FailOver:
 		if f.Kept = rapid.Bool().Draw(t, "kept"); rapid.Bool().Draw(t, "named") {
@@ -360,7 +360,7 @@ func TestCheckRefusesFieldsThatTheKindDoesNotUse(t *testing.T) {
 		if fault.Kind != Restart {
 			spare = append(spare, func() { broken.Empty = true }, func() { broken.Anew = true })
 		}
-		if fault.Kind != CancelCall {
+		if fault.Kind != CancelCall && fault.Kind != CancelCaller {
 			spare = append(spare, func() { broken.Timeout = true })
 		}
 		if fault.Kind != AddPath {

@@ -66,6 +66,6 @@ func (f Fault) MayMiss() bool {
 		return f.Path == ""
 	}
 	return f.Kind.Has(mayMiss) || f.Node == Next || slices.ContainsFunc(f.When, func(t Trigger) bool {
-		return t.Call == Renewal || t.Call == CleanUp || t.Call == Reentry || t.Call == InnerRelease
+		return t.Call == Renewal || t.Call == CleanUp || t.Call == Reentry || t.Call == InnerRelease || t.Call == Query
 	})
 }

@@ -234,10 +234,12 @@ const (
 	Reentry      // an Acquire by the holder
 	InnerRelease // a Release after which the lock is still held
 	OuterRelease // the last Release of a hold
+
+	Query // asks whether the lock is held
 )
 
 var callNames = []string{
-	"acquire", "release", "renewal", "clean-up", "write", "re-entry", "inner-release", "outer-release",
+	"acquire", "release", "renewal", "clean-up", "write", "re-entry", "inner-release", "outer-release", "query",
 }
 
 // covers reports whether a trigger for c counts a request of the given call.
@@ -247,7 +249,7 @@ func (c Call) covers(call Call) bool {
 
 // String returns the call as it is written in a fault.
 func (c Call) String() string {
-	if c < Acquire || c > OuterRelease {
+	if c < Acquire || c > Query {
 		return fmt.Sprintf("Call(%d)", int(c))
 	}
 	return callNames[c-Acquire]

@@ -64,6 +64,11 @@ type Guarantees struct {
 	Extends   bool `json:",omitzero"` // it is an Extender
 	Permits   int  `json:",omitzero"` // how many may hold it at once; 0 means 1
 	Keys      int  `json:",omitzero"` // the most keys that one hold takes; 0 = all clients use one name
+
+	Queries    bool `json:",omitzero"` // it can be asked whether it is held
+	Downgrades bool `json:",omitzero"` // a writer may also read, and release the two in either order
+	// These say what each acquire may state for itself.
+	LeasePerCall, PermitsPerCall, KeyPerCall bool `json:",omitzero"`
 }
 
 // Knob is a setting beyond the lease.

@@ -32,6 +32,10 @@ func (g Guarantees) Check() error {
 		return errors.New("both Permits and ReadWrite: a semaphore has no readers; leave one out")
 	case g.Permits > 1 && g.Reentrant:
 		return errors.New("both Permits and Reentrant: a second acquire of a semaphore takes a second permit; leave one out")
+	case g.Downgrades && !g.ReadWrite:
+		return errors.New("no ReadWrite, which Downgrades needs: set both")
+	case g.PermitsPerCall && g.Permits < 2:
+		return errors.New("no Permits, which PermitsPerCall needs: set Permits to 2 or more")
 	case g.Permits > 1 && g.Keys > 0:
 		return errors.New("both Permits and Keys: test the keys with one permit, in a test of their own")
 	}

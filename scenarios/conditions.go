@@ -32,6 +32,7 @@ const (
 	EmptyRestart       Warning = "empty-restart"       // one server that restarts without its data lets a rival in
 	WaitingTry         Warning = "waiting-try"         // TryLock waits for the holder
 	RepeatedToken      Warning = "repeated-token"      // a restarted client uses the tokens of its earlier process again
+	CancelledRelease   Warning = "cancelled-release"   // a caller that is cancelled in its section leaves the lock taken
 
 	// Something accumulates.
 	LeakedKeys          Warning = "leaked-keys"
@@ -47,7 +48,7 @@ const (
 func Warnings() []Warning {
 	return []Warning{
 		IgnoresContext, BusyWaiting, MinorityStall, FragileRenewal, SelfBlocking,
-		LongLease, FixedLease, SlowPolling, UnknownDeadline, UnretryableRelease, EmptyRestart, WaitingTry, RepeatedToken,
+		LongLease, FixedLease, SlowPolling, UnknownDeadline, UnretryableRelease, EmptyRestart, WaitingTry, RepeatedToken, CancelledRelease,
 		LeakedKeys, LeakedSubscriptions, LeakedSessions, LeakedNodes, LeakedWatches, LeakedConnections, LeakedGoroutines,
 	}
 }
@@ -113,6 +114,7 @@ func (p Program) longestSection() (sum time.Duration) {
 // targetRoles are the columns of the fault-by-role table.
 var targetRoles = []faults.Call{
 	faults.Acquire, faults.Reentry, faults.InnerRelease, faults.OuterRelease, faults.Renewal, faults.CleanUp,
+	faults.Query,
 }
 
 func readTargets(s *Scenario, text string) error {

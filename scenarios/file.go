@@ -106,7 +106,7 @@ var keys = unlessDrawn([]key{
 	}, func(s *Scenario) string { return rangeText(s.Latency) }),
 	profileKey,
 	number("permits", func(s *Scenario) *int { return &s.Permits }, 0, 0, impl.MaxPermits),
-	key{"program", readPrograms, writePrograms}.and(checkKeys),
+	key{"program", readPrograms, writePrograms}.and(checkCalls),
 	key{"differ", readDiffer, writeDiffer}.and(checkLeases),
 	{"faults", func(s *Scenario, value document.Value) (err error) {
 		s.Faults, err = readFaults(s, value)

@@ -11,70 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/sim"
 )
 
-// Keys lists the keys that the program's acquires name, with spaces between them.
-func (p Program) Keys() string {
-	if i := slices.IndexFunc(p.Steps, Step.acquires); i >= 0 {
-		return p.Steps[i].Keys
-	}
-	return ""
-}
-
-// checkAccess reports an acquire that the handle of its thread cannot make. open are the acquires around it.
-func (p Program) checkAccess(i int, open []int) error {
-	switch step := p.Steps[i]; {
-	case step.Keys != p.Keys():
-		return fmt.Errorf("step %d, %s: all acquires of a thread name the same keys; add a thread such as c1/2", i+1, step)
-	case len(open) > 0 && p.Steps[open[0]].Read != step.Read:
-		return fmt.Errorf("step %d, %s: upgrades and downgrades are not supported; unlock first", i+1, step)
-	}
-	return nil
-}
-
-// checkKeys refuses a scenario in which it is undefined whether two holds conflict.
-func checkKeys(s *Scenario) error {
-	named, plain := "", ""
-	for _, name := range ProgramNames(s.Programs) {
-		machine, _, _ := strings.Cut(name, "/")
-		switch p := s.Programs[name]; {
-		case !slices.ContainsFunc(p.Steps, Step.acquires):
-		case s.Threads == SameHandle && p.Keys() != s.Programs[machine].Keys():
-			return fmt.Errorf("program of %s: it shares the handle of %s and must name the same keys", name, machine)
-		case p.Keys() == "":
-			plain = name
-		default:
-			named = name
-		}
-	}
-	if named != "" && plain != "" {
-		return fmt.Errorf("program of %s: %s names keys, so all must; write \"lock on a\"", plain, named)
-	}
-	return nil
-}
-
-// Lacks names the declaration without which a lock cannot run the scenario; "" if it can.
-func (s *Scenario) Lacks(g impl.Guarantees) string {
-	reads, keys, used := false, 0, map[Verb]bool{}
-	for _, p := range s.Programs { // order-free: a maximum and a set
-		keys = max(keys, len(strings.Fields(p.Keys())))
-		for _, step := range p.Steps {
-			reads, used[step.Verb] = reads || step.Read, true
-		}
-	}
-	lacking := slices.IndexFunc(verbs, func(v verb) bool { return used[v.name] && v.needs.lackedBy(g) })
-	switch {
-	case s.Permits > 1 && g.Permits < 2:
-		return "Permits"
-	case reads && !g.ReadWrite:
-		return "ReadWrite"
-	case lacking >= 0:
-		return verbs[lacking].needs.name
-	case keys > g.Keys:
-		return fmt.Sprintf("Keys: %d", keys)
-	}
-	return ""
-}
-
-// withAcquires returns the scenario with each acquire changed. Threads are numbered from 0.
+// withAcquires returns the scenario with each acquire and query changed. Threads are numbered from 0.
 func (s *Scenario) withAcquires(change func(thread int, step *Step)) *Scenario {
 	varied := *s
 	varied.Programs = maps.Clone(s.Programs)
@@ -82,8 +19,9 @@ func (s *Scenario) withAcquires(change func(thread int, step *Step)) *Scenario {
 		p := s.Programs[name]
 		p.Steps = slices.Clone(p.Steps)
 		for i := range p.Steps {
-			if p.Steps[i].acquires() {
+			if p.Steps[i].namesKeys() {
 				change(thread, &p.Steps[i])
+				p.Steps[i].Read = p.Steps[i].Read && p.Steps[i].acquires()
 			}
 		}
 		varied.Programs[name] = p

@@ -4,8 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -48,6 +52,8 @@ var timeout = operand{
 	},
 	draw: func(s *Step, d *dice) {
 		switch {
+		case d.crossesKeys: // two threads may name their keys in opposite orders
+			s.For = sim.Fixed(max(d.lease/4, leastTimeout))
 		case d.Chance(1, 2):
 			return
 		case d.depth > 0: // a re-entry must succeed, so it needs time for its requests
@@ -71,6 +77,85 @@ var levels = operand{
 	},
 	write: func(s Step) string { return fmt.Sprintf("%d..%d", s.Levels[0], s.Levels[1]) },
 	draw:  func(s *Step, d *dice) { s.Levels = [2]int64{1, d.Between(1, 3)} },
+}
+
+// GatheredKeys is how many keys the threads of a run gather from.
+const GatheredKeys = 48
+
+// keyCount is "N..M keys".
+var keyCount = operand{
+	read: func(s *Step, words []string) (_ []string, err error) {
+		if len(words) < 2 || words[1] != "keys" {
+			return nil, fmt.Errorf("want how many keys and for how long, such as %q", "gather 4..16 keys for 1s")
+		}
+		if s.Levels, err = parseLevels(words[0]); err != nil || s.Levels[1] > GatheredKeys {
+			return nil, fmt.Errorf("%s keys: want a range of 0 to %d such as 4..16", words[0], GatheredKeys)
+		}
+		return words[2:], nil
+	},
+	write: func(s Step) string { return levels.write(s) + " keys" },
+	draw:  func(s *Step, d *dice) { s.Levels = [2]int64{1, d.Between(2, 12)} },
+}
+
+// heldFor is "for D".
+var heldFor = operand{
+	read: func(s *Step, words []string) (_ []string, err error) {
+		if len(words) < 2 || words[0] != "for" {
+			return nil, fmt.Errorf("want how long to hold them, such as %q", "for 1s")
+		}
+		s.For, err = parseRange(words[1])
+		return words[2:], err
+	},
+	write: func(s Step) string { return "for " + rangeText(s.For) },
+	draw:  howLong.draw,
+}
+
+// withLease is "[with lease D]".
+var withLease = operand{
+	read: func(s *Step, words []string) (_ []string, err error) {
+		if len(words) < 3 || words[0] != "with" || words[1] != "lease" {
+			return words, nil
+		}
+		if s.Lease, err = parseSpan(words[2]); err == nil && s.Lease < time.Millisecond {
+			err = fmt.Errorf("lease %q: want 1ms or more", words[2])
+		}
+		return words[3:], err
+	},
+	write: func(s Step) string {
+		if s.Lease == 0 {
+			return ""
+		}
+		return "with lease " + s.Lease.String()
+	},
+	draw: func(s *Step, d *dice) {
+		if d.lock.LeasePerCall && d.Chance(1, 2) {
+			s.Lease = max(d.lease*time.Duration(d.Between(2, 3))/4, time.Millisecond)
+		}
+	},
+}
+
+// withPermits is "[with N permits]".
+var withPermits = operand{
+	read: func(s *Step, words []string) (_ []string, err error) {
+		if len(words) < 3 || words[0] != "with" || words[2] != "permits" && words[2] != "permit" {
+			return words, nil
+		}
+		if s.Permits, err = strconv.Atoi(words[1]); err != nil || s.Permits < 1 || s.Permits > impl.MaxPermits {
+			return nil, fmt.Errorf("%s permits: want 1 to %d", words[1], impl.MaxPermits)
+		}
+		return words[3:], nil
+	},
+	write: func(s Step) string {
+		if s.Permits == 0 {
+			return ""
+		}
+		return "with " + quantity.Plural(s.Permits, "permit")
+	},
+	draw: func(s *Step, d *dice) {
+		if d.lock.PermitsPerCall && d.Chance(1, 2) {
+			s.Permits = int(d.Between(2, int64(d.lock.Permits)))
+		}
+	},
 }
 
 // onKeys is "[on KEY...]".

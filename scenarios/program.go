@@ -34,6 +34,9 @@ type Step struct {
 	Read   bool      `json:",omitzero"` // Lock, Try: as a reader
 	Keys   string    `json:",omitzero"` // Lock, Try: the keys to take, with spaces between them
 	SkipTo int       // Lock, Try: the step after its unlock
+
+	Lease   time.Duration `json:",omitzero"` // Lock, Try: the lease of this call; 0 = that of the scenario
+	Permits int           `json:",omitzero"` // Lock, Try: how many it takes; 0 = one
 }
 
 // String renders the step as it is written in a scenario.
@@ -61,7 +64,8 @@ func rangeText(r sim.Range) string {
 
 // ParseStep reads one step: "wait D", "lock [for D] [until answered]", "try", "work D", "lead D", "write", "unlock
 // [until answered|with retry]", "nest N..M [for D]". D is a duration or a range of two, "1s..3s".
-// There is also "extend", and a lock or try may begin with "read" and end with "on KEY...".
+// There are also "extend", "query [on KEY...]", "downgrade [for D]" and "gather N..M keys for D". A lock or try may
+// begin with "read", and end with "with lease D", "with N permits" and "on KEY...", in that order.
 func ParseStep(text string) (Step, error) {
 	words := quantity.Fields(strings.ToLower(text))
 	if len(words) == 0 {

@@ -19,6 +19,9 @@ func RandomPrograms(stream *sim.Stream, threads int, g impl.Guarantees, lease ti
 		}
 	}
 	keyed, readers := g.Keys > 0 && d.Chance(3, 4), g.ReadWrite && d.Chance(3, 4)
+	if !keyed { // beside calls for the whole lock, no key is free
+		d.verbs = slices.DeleteFunc(d.verbs, func(v verb) bool { return v.name == Gather })
+	}
 	programs := make([]Program, threads)
 	for i := range programs {
 		if d.readers = readers; keyed {
@@ -42,6 +45,8 @@ type dice struct {
 	readers bool
 	keys    string // of the present thread
 	depth   int    // of the present step
+	// crossesKeys says that the present step acquires other keys than the section around it.
+	crossesKeys bool
 }
 
 func (d *dice) program() Program {
@@ -49,6 +54,12 @@ func (d *dice) program() Program {
 		p := Program{Rounds: int(d.Between(0, 2))}
 		for range d.Between(1, 3) {
 			p.Steps = append(p.Steps, Step{Verb: Wait, For: d.span(p.Rounds == 0)})
+			if d.lock.Queries && d.Chance(1, 2) {
+				p.Steps = append(p.Steps, Step{Verb: Query, Keys: d.keys})
+			}
+			if d.lock.KeyPerCall && d.keys != "" {
+				d.keys = d.someKeys()
+			}
 			p.Steps = append(p.Steps, d.section(d.readers && d.Chance(1, 2))...)
 		}
 		if p.Link() == nil { // otherwise a step's precondition is not met
@@ -60,17 +71,33 @@ func (d *dice) program() Program {
 // section is an acquire, some steps and a release.
 func (d *dice) section(read bool) []Step {
 	steps := []Step{d.step(1)}
-	steps[0].Read = read
+	steps[0].Read, d.crossesKeys = read, false
 	d.depth++
 	for range d.Between(0, 4) {
-		if d.lock.Reentrant && d.depth < 3 && d.Chance(1, 6) {
+		switch room := d.depth < 3; {
+		case d.lock.Reentrant && room && d.Chance(1, 6):
 			steps = append(steps, d.section(read)...)
-		} else if slices.ContainsFunc(d.verbs, func(v verb) bool { return v.depth == 0 }) {
+		case d.lock.Downgrades && !read && d.depth == 1 && d.Chance(1, 6) && !slices.ContainsFunc(steps, Step.downgrades):
+			steps = append(steps, d.section(true)...)
+		case d.lock.KeyPerCall && d.keys != "" && d.depth == 1 && d.Chance(1, 5):
+			steps = append(steps, d.otherKeys(read)...)
+		case slices.ContainsFunc(d.verbs, func(v verb) bool { return v.depth == 0 }):
 			steps = append(steps, d.step(0))
 		}
 	}
 	d.depth--
 	return append(steps, d.step(-1))
+}
+
+// otherKeys is a section on other keys than the one around it; nothing if it draws the same.
+func (d *dice) otherKeys(read bool) []Step {
+	outer := d.keys
+	defer func() { d.keys = outer }()
+	if d.keys = d.someKeys(); overlap(outer, d.keys) {
+		return nil
+	}
+	d.crossesKeys = true
+	return d.section(read)
 }
 
 // step draws one of the verbs that change the depth by so much, and its operands.

@@ -70,6 +70,12 @@ var requirements = map[string]requirement{
 	"keys":      {met: func(l subject) bool { return l.Guarantees.Keys > 0 }, ofKind: true},
 	"multi-key": {met: func(l subject) bool { return l.Guarantees.Keys > 1 }, ofKind: true},
 	"extension": {met: func(l subject) bool { return l.Guarantees.Extends }},
+	"queries":   {met: func(l subject) bool { return l.Guarantees.Queries }},
+	"downgrade": {met: func(l subject) bool { return l.Guarantees.Downgrades }, ofKind: true},
+
+	"lease-per-call":   {met: func(l subject) bool { return l.Guarantees.LeasePerCall }},
+	"permits-per-call": {met: func(l subject) bool { return l.Guarantees.PermitsPerCall }, ofKind: true},
+	"key-per-call":     {met: func(l subject) bool { return l.Guarantees.KeyPerCall }, ofKind: true},
 	// A waiter of such a lock has nothing on the server that it could leave behind, or has promised to remove it.
 	"tidy-waiters": {met: func(l subject) bool {
 		g := l.Guarantees

@@ -22,6 +22,10 @@ const (
 	Extend Verb = "extend" // extend the lease by hand, whether or not the hold is still valid
 	Unlock Verb = "unlock" // release one level
 	Nest   Verb = "nest"   // enter up to Levels levels deeper, each "lock for For", and leave them again
+
+	Query     Verb = "query"     // ask whether the thread holds the lock, and whether it is taken
+	Downgrade Verb = "downgrade" // acquire as a reader, and release as the writer
+	Gather    Verb = "gather"    // try Levels keys with random names, hold them For a while, and release them
 )
 
 // verb is everything that is known about a Verb, except what a client does for it.
@@ -44,8 +48,11 @@ var verbs []verb
 func init() {
 	verbs = []verb{
 		{name: Wait, operands: []operand{howLong}, lasts: true},
-		{name: Lock, operands: []operand{timeout, untilAnswered, onKeys}, depth: 1, precondition: Program.checkAccess},
-		{name: Try, operands: []operand{onKeys}, depth: 1, precondition: Program.checkAccess},
+		{
+			name: Lock, operands: []operand{timeout, untilAnswered, withLease, withPermits, onKeys}, depth: 1,
+			precondition: Program.checkAccess,
+		},
+		{name: Try, operands: []operand{withLease, withPermits, onKeys}, depth: 1, precondition: Program.checkAccess},
 		{name: Work, operands: []operand{howLong}, lasts: true},
 		{
 			name: Lead, operands: []operand{howLong}, lasts: true,
@@ -58,6 +65,18 @@ func init() {
 			suits: guarantee{"Reentrant", func(g impl.Guarantees) bool { return g.Reentrant }},
 		},
 		{name: Extend, needs: guarantee{"Extends", func(g impl.Guarantees) bool { return g.Extends }}},
+		{
+			name: Query, operands: []operand{onKeys}, precondition: Program.checkNamed,
+			needs: guarantee{"Queries", func(g impl.Guarantees) bool { return g.Queries }},
+		},
+		{
+			name: Downgrade, operands: []operand{timeout}, precondition: Program.checkWriter,
+			needs: guarantee{"Downgrades", func(g impl.Guarantees) bool { return g.Downgrades }},
+		},
+		{
+			name: Gather, operands: []operand{keyCount, heldFor}, lasts: true,
+			needs: guarantee{"KeyPerCall", func(g impl.Guarantees) bool { return g.KeyPerCall }},
+		},
 	}
 }
 

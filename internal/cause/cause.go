@@ -93,6 +93,10 @@ func (d *Data) Explain(v checker.Violation) Cause {
 		return a.stuck()
 	case checker.KindErrors, checker.KindFalseRefusal:
 		return a.errors()
+	case checker.KindIllegalRefusal:
+		return first(a.refusedFor, a.errors)
+	case checker.KindIllegalQuery:
+		return a.wrongAnswer()
 	case checker.KindHolderRefused:
 		return first(a.robbed, a.errors)
 	case checker.KindFreedInside, checker.KindIllegalDenial:

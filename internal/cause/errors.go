@@ -32,7 +32,7 @@ func (a *analysis) poisoned(latest int) Cause {
 	won, process := none, a.Invocation(latest).Process
 	for op := latest; op >= 0 && won == none; op-- {
 		switch call := a.Invocation(op); {
-		case call.Process != process || call.F == history.Write:
+		case call.Process != process, call.F == history.Write, call.F == history.IsLocked, call.F == history.IsHeld:
 		case acquires(call) && a.succeeded(op):
 			won = op
 		case a.failed(op) && (a.Result(op).Error != "" || op == latest):

@@ -312,7 +312,7 @@ func (a *analysis) ending(writer *Entry) *history.Event {
 	at, _ := a.tl.Position(call.Index)
 	for ; at < len(a.tl.Events) && a.tl.Events[at].Time <= a.at; at++ {
 		if e := &a.tl.Events[at]; e.Process == writer.Process && (e.F == history.Crash ||
-			e.F == history.Release && e.Type != history.Invoke && e.Count == 0 &&
+			e.F == history.Release && e.Type != history.Invoke && e.Count == 0 && e.Hold == call.Hold &&
 				(e.Time >= writer.Time || !acquires(call))) {
 			return e
 		}

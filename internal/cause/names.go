@@ -68,6 +68,7 @@ var (
 	ShortTTL     = row("overlap/expired/short-ttl", "the key's TTL is shorter than the lease")
 	Shortened    = row("overlap/expired/shortened", "another client shortens the TTL of a holder's key")
 	NotRefreshed = leaseRow("overlap/expired/not-refreshed", "a re-acquire or Extend succeeds without setting the TTL")
+	CutShort     = row("overlap/expired/cut-short", "a re-entry with a shorter lease shortens the hold around it")
 	LateDeadline = row("overlap/expired/deadline", "the holder's deadline is later than the key's expiry")
 	ClockExpiry  = row("overlap/expired/clock", "a wrong or stepped clock ends a lease before its holder expects it")
 	SessionEnded = row("overlap/expired/session", "a holder relies on the lock after its session has expired")
@@ -144,6 +145,7 @@ var (
 		Release: row("errors/needless/release", "the release of a valid hold fails without a reason"),
 		Renewal: row("errors/needless/extend", "Extend fails for a valid hold without a reason"),
 	}
+	LeaseIgnored = row("errors/needless/own-lease", "a hold keeps others out long after the lease that it asked for")
 	NeedlessLoss = row("errors/needless/loss-signal", "a loss is signalled without a reason")
 )
 
@@ -152,6 +154,13 @@ var (
 	TokenApart  = row("token/counted/separately", "the fencing token is counted in another request than the one that wins")
 	TokenLocal  = row("token/counted/on-client", "the fencing token does not come from the server")
 	CounterLost = row("token/counted/reset", "the counter of the fencing token expires, or is deleted or lost")
+)
+
+// A query gives a wrong answer.
+var (
+	LocalAnswer      = row("query/answered/locally", "a query answers from its client's state, which is out of date")
+	AnswerAfterError = row("query/answered/after-error", "a query answers although the server did not")
+	MisreadAnswer    = row("query/answered/misread", "a query draws the wrong answer from the server's reply")
 )
 
 // The ways in which a lock fails without a history, for OfCrash.
@@ -188,6 +197,7 @@ const (
 	classToken   = "token"
 	classOrder   = "order"
 	classCode    = "code"
+	classQuery   = "query"
 )
 
 // classOf sorts violations by what a user sees.
@@ -196,9 +206,11 @@ func classOf(p checker.Property, kind string) string {
 	case kind == checker.KindErrors, kind == checker.KindHolderRefused, p == checker.Errors,
 		p == checker.TruthfulRefusal:
 		return classErrors
+	case kind == checker.KindIllegalQuery:
+		return classQuery
 	case p == checker.LockCode:
 		return classCode
-	case p == checker.Renewal:
+	case p == checker.Renewal, kind == checker.KindLostExtended:
 		return classLease
 	case p == checker.TokenOrder, p == checker.ResourceFenced:
 		return classToken
@@ -212,7 +224,7 @@ func classOf(p checker.Property, kind string) string {
 
 // Classes lists the first parts of names.
 func Classes() []string {
-	return []string{classOverlap, classLease, classStuck, classErrors, classToken, classOrder, classCode}
+	return []string{classOverlap, classLease, classStuck, classErrors, classToken, classOrder, classCode, classQuery}
 }
 
 // nameIn is the kind's name for a class of violations.

@@ -26,7 +26,10 @@ func (a *analysis) grantOf(process int) *grant {
 	g := &grant{process: process, op: none}
 	for _, hold := range a.holds {
 		if at, known := a.tl.Position(hold.Acquire); known && hold.Process == process && hold.Start <= a.at {
-			g.hold, g.op = hold, a.tl.CallOf(at)
+			// Of several holds at once it is the one that the violation names.
+			if g.op == none || g.hold.End <= a.at || !slices.Contains(a.v.Events, g.hold.Acquire) {
+				g.hold, g.op = hold, a.tl.CallOf(at)
+			}
 		}
 	}
 	if a.Result(g.op) == nil {
@@ -76,7 +79,7 @@ func (a *analysis) reacquired(op, process int) int {
 	creates := func(v *Version) bool { return v.Exists() && v.Created == v && a.isLockKey(v.Key) }
 	for _, e := range a.Entries {
 		if r := a.Result(e.Op); e.Op > op && e.Process == process && a.succeeded(e.Op) && acquires(r) && r.Time <= a.at &&
-			!a.Late(e) && slices.ContainsFunc(e.Versions, creates) {
+			r.Hold == a.Result(op).Hold && !a.Late(e) && slices.ContainsFunc(e.Versions, creates) {
 			op = e.Op
 		}
 	}
@@ -93,7 +96,7 @@ func (a *analysis) overlap() Cause {
 		}
 		grants = append(grants, g)
 	}
-	c := a.falselyExtended()
+	c := first(a.falselyExtended, func() Cause { return a.cutShort(grants) })
 	switch {
 	case c.Kind != nil, len(grants) < 2:
 		return c

@@ -99,6 +99,8 @@ func (d *Data) role(e *Entry) Role {
 	}
 	call := d.Invocation(e.Op)
 	switch late := d.Late(e); {
+	case call.F == history.IsLocked, call.F == history.IsHeld:
+		return Background
 	case call.F == history.Release:
 		return Release
 	case call.F == history.Extend, late && d.succeeded(e.Op):

@@ -100,6 +100,10 @@ func Method(invoke *history.Event, log *evidence.Log) string {
 		name = "Unlock"
 	case history.Extend:
 		return "Extend"
+	case history.IsLocked:
+		return "IsLocked"
+	case history.IsHeld:
+		return "IsHeld"
 	}
 	if invoke.Read {
 		name = "R" + name

@@ -4,8 +4,10 @@ package declared
 
 // Traits are the facts about one handle that its methods do not show.
 type Traits struct {
-	// TryLock and Token say that the Mutex has these functions.
-	TryLock, Token bool
+	// These say that the Mutex has such a function.
+	TryLock, Token, IsLocked, IsHeld bool
+	// PerCall says that the handle is a Requester.
+	PerCall bool
 	// Callback says that the lock runs the critical section itself.
 	Callback bool
 	// IgnoresLease says that it has not asked its machine for the lease so far.

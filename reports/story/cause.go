@@ -30,6 +30,7 @@ func (d *dataLog) word(c cause.Cause) string {
 		"deleted": w.changed, "overwritten": w.changed, "identity": w.identity, "expired": w.expired,
 		"unrenewed": w.unrenewed, "lost": w.lost, "unchecked": w.unchecked, "leaked": w.leaked, "asleep": w.asleep,
 		"retrying": w.retrying, "deadlock": w.deadlock, "handle": w.handle, "needless": w.needless, "counted": w.counted,
+		"answered": w.call,
 	}[c.Kind.Family()]()
 	return c.Kind.About + ": " + facts
 }
@@ -74,6 +75,8 @@ func (w wording) fault() string {
 // returned says how a call ended.
 func (w wording) returned(e *history.Event) string {
 	switch {
+	case e.Type == history.OK && isQuery(e):
+		return w.say("%s returned %t at %s", e, e.Answer, e.Time)
 	case e.Type == history.OK:
 		return w.say("%s returned success at %s", e, e.Time)
 	case e.Error != "":
@@ -132,6 +135,8 @@ func (w wording) identity() string {
 func (w wording) expired() string {
 	c := w.c
 	switch {
+	case c.Kind == cause.CutShort:
+		return w.say("%s moved the expiry in %s earlier at %s", c.Request, c.Value, c.Request.Time)
 	case c.End == nil && c.Kind != cause.NotRefreshed:
 		return w.say("%s set an expiry at %s that left no key on the server", c.Request, c.Request.Time) + w.fault()
 	case c.End == nil:

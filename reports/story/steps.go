@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -71,7 +72,7 @@ func (t *teller) clientStep(i int, s *ranked) {
 		if s.Text = "renews its hold"; e.Deadline != 0 {
 			s.Text = "its hold is now " + validity(e)
 		}
-	case history.Acquire, history.TryAcquire, history.Release, history.Extend:
+	case history.Acquire, history.TryAcquire, history.Release, history.Extend, history.IsLocked, history.IsHeld:
 		if e.Key == t.c.Key && t.c.CallAt[i] != none {
 			t.callStep(i, s)
 		}
@@ -88,11 +89,23 @@ func (t *teller) clientStep(i int, s *ranked) {
 // method is the name of a call as Go code has it, with its keys.
 func (t *teller) method(invoke *history.Event) string {
 	name := cause.Method(invoke, t.log())
+	var arguments []string
 	if invoke.Keys != "" && invoke.F != history.Extend {
-		name += "(" + invoke.Keys + ")"
+		arguments = append(arguments, invoke.Keys)
+	}
+	if invoke.Permits > 1 {
+		arguments = append(arguments, quantity.Plural(invoke.Permits, "permit"))
+	}
+	if invoke.Lease > 0 && invoke.Type == history.Invoke {
+		arguments = append(arguments, "lease "+quantity.Length(invoke.Lease))
+	}
+	if len(arguments) > 0 {
+		name += "(" + strings.Join(arguments, ", ") + ")"
 	}
 	return name
 }
+
+func isQuery(e *history.Event) bool { return e.F == history.IsLocked || e.F == history.IsHeld }
 
 // callStep words the invocation or the return of a call.
 func (t *teller) callStep(i int, s *ranked) {
@@ -109,6 +122,8 @@ func (t *teller) callStep(i int, s *ranked) {
 		s.Text, s.rank = fmt.Sprintf("returns the error %q", clip(e.Error, 100)), important
 	case e.Type == history.Info:
 		s.Text, s.rank = "returns with an unknown outcome", important
+	case isQuery(e):
+		s.Text = fmt.Sprint("returns ", e.Answer)
 	case e.Type == history.Fail && !chronicle.Acquires(e):
 		s.Text, s.rank = "refused: not the owner", important
 	case e.Type == history.Fail && invoke.Wait > 0:

@@ -23,16 +23,16 @@ func (c *client) invoke(e history.Event, also func()) {
 func (c *client) begin(what faults.Call) (ctx context.Context, end func(held bool)) {
 	call := c.calls.Begin(what, c.depth > 0)
 	c.do(func() { call.Index = c.invoked })
-	machine, done := c.process.Context(), c.process.Work(call)
+	parent, done := c.callerContext(what), c.process.Work(call)
 	over := func(bool) {
 		call.Return()
 		done()
 	}
 	cancels, outlives := c.run.cancelsCalls, what == faults.Acquire && c.run.policy.contextEnd != onReturn
 	if !cancels && !outlives {
-		return machine, over
+		return parent, over
 	}
-	ctx, cancel := impl.WithEnd(machine)
+	ctx, cancel := impl.WithEnd(parent)
 	c.under.Store(&cancel)
 	return ctx, func(held bool) {
 		over(held)
@@ -68,7 +68,6 @@ func (r *run) cancelCalls(machine string, fault faults.Fault) bool {
 	return found
 }
 
-// cancelsCalls reports whether a plan has a fault that ends calls.
-func cancelsCalls(plan faults.Plan) bool {
-	return slices.ContainsFunc(plan, func(f faults.Fault) bool { return f.Kind == faults.CancelCall })
+func has(plan faults.Plan, kind faults.Kind) bool {
+	return slices.ContainsFunc(plan, func(f faults.Fault) bool { return f.Kind == kind })
 }

@@ -44,15 +44,17 @@ type client struct {
 	thread   *strategy.Thread // decides how long it waits; nil = as drawn
 
 	constructed chan struct{} // closed once lock is set
-	owed        int           // inner releases that failed, and were not tried again with success
+	owed        []belief      // inner releases that failed, and were not tried again with success
 	quietHolds  int           // see noteAcquired
 
 	// Engine's:
 	finished bool  // its program has ended
 	invoked  int64 // the index of its latest invocation in the history
 
-	belief
-	contexts []func(timeout bool) // end those of the acquires of the present hold, see policy.contextEnd
+	belief           // of the present hold
+	parked  []belief // its other holds, by slot, see turnTo
+	entries []int    // the slots of the sections that the program is in, the innermost last
+	caller  caller
 
 	calls    requests.Thread
 	threaded bool                               // its machine has several threads
@@ -183,11 +185,17 @@ func (c *client) steps(steps []scenarios.Step) error {
 		case scenarios.Nest:
 			c.nest(c.stream.Between(step.Levels[0], step.Levels[1]), step.For)
 		case scenarios.Unlock:
-			_ = c.unlock(step)
+			c.leave(len(c.entries)-1, step)
 		case scenarios.Lock, scenarios.Try:
-			if !c.acquire(step) {
+			if !c.enter(step) {
 				i = step.SkipTo
 			}
+		case scenarios.Query:
+			c.query(step.Keys)
+		case scenarios.Downgrade:
+			c.downgrade(step.For)
+		case scenarios.Gather:
+			c.gather(c.stream.Between(step.Levels[0], step.Levels[1]), c.stream.Duration(step.For))
 		default:
 			panic(fmt.Sprintf("the step %q has no effect", step.Verb))
 		}
@@ -197,12 +205,15 @@ func (c *client) steps(steps []scenarios.Step) error {
 
 // nest enters levels deeper and leaves them again, as the published test does.
 func (c *client) nest(levels int64, wait sim.Range) {
-	if levels == 0 || c.stopped() ||
-		!c.acquire(scenarios.Step{Verb: scenarios.Lock, For: wait, Timed: wait != sim.Range{}}) {
+	step := scenarios.Step{Verb: scenarios.Lock, For: wait, Timed: wait != sim.Range{}}
+	if c.depth > 0 {
+		step.Read, step.Keys = c.reads, c.keys
+	}
+	if levels == 0 || c.stopped() || !c.enter(step) {
 		return
 	}
 	c.nest(levels-1, wait)
-	_ = c.unlock(scenarios.Step{})
+	c.leave(len(c.entries)-1, scenarios.Step{})
 }
 
 // acquire runs a lock or try step and reports whether the client now believes it holds one level more.
@@ -211,7 +222,7 @@ func (c *client) acquire(step scenarios.Step) bool {
 	c.insist(step.Retry, func() (known bool) {
 		var err error
 		held, err = c.attempt(step)
-		return err == nil
+		return err == nil || c.caller.cancelled()
 	})
 	return held
 }
@@ -225,9 +236,7 @@ func (c *client) insist(again bool, try func() (known bool)) {
 }
 
 func (c *client) attempt(step scenarios.Step) (bool, error) {
-	if c.depth == 0 {
-		c.reads = step.Read
-	}
+	lock := c.prepare(step)
 	wait := time.Duration(0)
 	f := history.TryAcquire
 	if step.Verb == scenarios.Lock && !step.Timed {
@@ -235,17 +244,17 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 	} else if step.Verb == scenarios.Lock {
 		wait = c.stream.Duration(step.For)
 	}
-	c.invoke(history.Event{F: f, Wait: max(wait, 0)}, func() { c.run.recorder.waits(c, true) })
+	c.invoke(history.Event{F: f, Wait: max(wait, 0), Lease: step.Lease, Permits: step.Permits}, func() { c.run.recorder.waits(c, true) })
 	held, err := false, error(nil)
 	ctx, end := c.begin(faults.Acquire)
 	switch {
 	case f == history.Acquire:
-		err = c.side().Lock(ctx)
+		err = lock.Lock(ctx)
 		held = err == nil
 	case step.Timed:
-		held, err = c.side().TryLockFor(ctx, wait)
+		held, err = lock.TryLockFor(ctx, wait)
 	default:
-		held, err = c.side().TryLock(ctx)
+		held, err = lock.TryLock(ctx)
 	}
 	held = held && err == nil // a caller looks at the error first
 	end(held)
@@ -271,9 +280,10 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 			c.run.recorder.hold(c, now)
 		}
 	})
-	if held && closed(c.lost) {
+	if held && (closed(c.lost) || c.caller.cancelled()) {
 		c.believes() // the hold is empty, even if the program releases it without looking
 	}
+	c.dismissCaller()
 	c.settled(err)
 	return held, err
 }
@@ -318,15 +328,26 @@ func (c *client) heed(end time.Time, done <-chan struct{}) {
 		if rest <= 0 || closed(done) {
 			return
 		}
-		if !c.deadline.IsZero() {
-			untilDeadline := clock.Until(c.deadline)
-			if untilDeadline > lookAhead {
-				untilDeadline -= lookAhead
+		rest = c.beforeDeadline(rest)
+		c.forOtherHolds(func() {
+			if c.believes() {
+				rest = c.beforeDeadline(rest)
 			}
-			rest = min(rest, untilDeadline)
-		}
+		})
 		c.nap(rest, done)
 	}
+}
+
+// beforeDeadline shortens a span so that the client looks at its hold in time.
+func (c *client) beforeDeadline(span time.Duration) time.Duration {
+	if c.deadline.IsZero() {
+		return span
+	}
+	rest := c.process.Clock().Until(c.deadline)
+	if rest > lookAhead {
+		rest -= lookAhead
+	}
+	return min(span, rest)
 }
 
 // nap passes time until the lock tells that it is lost.
@@ -338,6 +359,8 @@ func (c *client) nap(span time.Duration, done <-chan struct{}) {
 	case <-c.lost:
 		timer.Stop()
 	case <-done:
+		timer.Stop()
+	case <-c.caller.done():
 		timer.Stop()
 	}
 }
@@ -392,13 +415,15 @@ func (c *client) write() {
 func (c *client) unlock(step scenarios.Step) (err error) {
 	retry := step.Retry || step.Again
 	c.renewed()
+	lock, released, slot := c.side(), c.level(), c.slot
 	c.depth--
 	c.insist(retry, func() (known bool) {
 		c.invoke(history.Event{F: history.Release, Count: int64(c.depth)}, nil)
 		ctx, end := c.begin(faults.Release)
 		c.endContexts(beforeRelease)
-		err = c.side().Unlock(ctx)
+		err = lock.Unlock(ctx)
 		end(false)
+		c.caller.insists = true
 		if c.stopped() {
 			return false
 		}
@@ -413,7 +438,7 @@ func (c *client) unlock(step scenarios.Step) (err error) {
 		over := c.depth == 0 && (known || !retry)
 		c.record(e, func() {
 			if over {
-				c.run.recorder.letGo(c)
+				c.run.recorder.letGo(c, slot)
 			}
 		})
 		c.settled(err)
@@ -421,17 +446,24 @@ func (c *client) unlock(step scenarios.Step) (err error) {
 		retry = step.Retry
 		return known || last
 	})
-	if err != nil && c.depth > 0 {
-		c.owed++
+	if c.caller.insists = false; err != nil && c.depth > 0 {
+		c.owed = append(c.owed, belief{reads: c.reads, keys: c.keys, levels: []level{released}})
 	}
 	switch {
 	case c.depth == 0:
 		c.deadline, c.lost, c.ended = time.Time{}, nil, 0
 		c.endContexts(afterRelease)
+		c.dismissCaller()
 	case c.depth == c.ended:
 		c.outside()
 	}
 	return err
+}
+
+// unlockAgain repeats the release of a hold that the client does not count any more.
+func (c *client) unlockAgain(of belief) error {
+	c.reads, c.keys, c.levels, c.depth = of.reads, of.keys, of.levels, 1
+	return c.unlock(scenarios.Step{})
 }
 
 // oneLineText is the text of an error that may consist of several.

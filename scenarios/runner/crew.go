@@ -83,7 +83,7 @@ func (r *run) crashed(machine string) {
 		if !c.finished {
 			r.unfinished--
 		}
-		r.recorder.letGo(c)
+		r.recorder.holds[c], c.calls.Holds = nil, false
 		r.recorder.waits(c, false)
 		r.recorder.add(history.Event{
 			Process: c.number, Node: machine, Type: history.Info, F: history.Crash, Key: r.scenario.Lock,

@@ -38,7 +38,7 @@ func (r *run) finishEvidence() {
 func (r *run) noteBackground(next *client) {
 	r.observer.NoteSpawned(next.node.Name())
 	for _, c := range r.clients {
-		if _, holds := r.recorder.holds[c]; holds && c != next && !c.calls.Dead {
+		if c.calls.Holds && c != next && !c.calls.Dead {
 			r.observer.NoteBackground(c.node.Name())
 		}
 	}

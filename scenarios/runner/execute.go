@@ -39,8 +39,8 @@ type run struct {
 	window     window
 	settling   settling
 	exposed    exposure
-	// cancelsCalls says that a fault of the plan ends calls.
-	cancelsCalls bool
+	// These say that a fault of the plan ends calls, or their callers.
+	cancelsCalls, cancelsCallers bool
 
 	recorder  *recorder
 	recording recording
@@ -63,7 +63,7 @@ type recording struct {
 func newRun(c *testCase) *run {
 	r := &run{testCase: *c, schedule: c.setup.schedule(), marks: strategy.NewMarks(), recorder: &recorder{}}
 	r.generations, r.recording.outcome = map[string]int{}, &Outcome{}
-	r.cancelsCalls = cancelsCalls(c.setup.Plan)
+	r.cancelsCalls, r.cancelsCallers = has(c.setup.Plan, faults.CancelCall), has(c.setup.Plan, faults.CancelCaller)
 	if r.backend = (&redises{run: r}); c.scenario.Server == scenarios.ZooKeeperMachine {
 		r.backend = &zooKeeper{run: r}
 	}
@@ -192,7 +192,7 @@ func (r *run) build() {
 	w, s := r.world, r.scenario
 	*r.recorder = recorder{
 		world: w, marks: r.marks, lock: s.Lock, clients: map[uint64]*client{}, tokens: map[string]*client{},
-		holds: map[*client]belief{}, calls: map[int]*lockCall{}, memory: r.memory,
+		holds: map[*client][]belief{}, calls: map[int]*lockCall{}, memory: r.memory,
 		history: history.History{Header: r.header(), Events: make([]history.Event, 0, room.Load())},
 		log:     requests.Log{Keeps: s.Warning != "", Relayed: r.footprint.relayed && s.Server == scenarios.RedisMachine},
 	}

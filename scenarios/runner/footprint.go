@@ -42,13 +42,15 @@ func (c *testCase) learn(t *testing.T) error {
 	plain := subject{
 		implementation: c.entry.Name, name: c.scenario.Lock, servers: c.scenario.Servers, permits: c.permits(),
 	}
-	subjects := []subject{plain}
+	subjects, gathers := []subject{plain}, false
 	for _, name := range scenarios.ProgramNames(c.scenario.Programs) {
-		s := plain
-		s.keys = c.scenario.Programs[name].Keys()
-		for _, s.read = range []bool{false, c.entry.Guarantees.ReadWrite} {
-			if !slices.Contains(subjects, s) {
-				subjects = append(subjects, s)
+		for _, step := range c.scenario.Programs[name].Steps {
+			s := plain
+			s.keys, gathers = step.Keys, gathers || step.Verb == scenarios.Gather
+			for _, s.read = range []bool{false, c.entry.Guarantees.ReadWrite} {
+				if !slices.Contains(subjects, s) && (step.SkipTo > 0 || c.scenario.Programs[name].Keys() == "") {
+					subjects = append(subjects, s)
+				}
 			}
 		}
 	}
@@ -70,6 +72,9 @@ func (c *testCase) learn(t *testing.T) error {
 		default:
 			c.footprint.keys = nil
 		}
+	}
+	if gathers { // its keys differ from seed to seed
+		c.footprint.keys = nil
 	}
 	return nil
 }

@@ -37,6 +37,7 @@ func (c *testCase) studyHabits(f *footprint, teach teacher) {
 	if f.known() {
 		teach(f.Lease, 1, func(l *lesson) { f.RepeatsTokens = l.repeatsTokens(f.keys) })
 	}
+	teach(f.Lease, 1, func(l *lesson) { f.KeptByCancel = l.keptByCancel(f.Callback) })
 	if f.known() && !f.Callback { // a callback offers no second release
 		teach(max(longLease, f.Lease), 1, func(l *lesson) { f.ForgetsRelease = l.forgetsRelease(f.keys, f.Lease/8) })
 	}
@@ -106,16 +107,32 @@ func (l *lesson) repeatsTokens(keys []string) bool {
 	return acquire() && release() && acquire() && second.within(members())
 }
 
+// keptByCancel cancels a holder in its critical section, and reports whether the rival is then kept out although the
+// holder has no reason, or no way, to release again.
+func (l *lesson) keptByCancel(callback bool) bool {
+	c := l.holders[0]
+	if l.cancelsCallers = true; !l.succeeds(l.unlock(c)) {
+		return false
+	}
+	l.pass(breath)
+	won := l.lock(c, lockStep)
+	if !l.succeeds(won) || won.took > min(l.scenario.Lease, time.Second)/8 || !l.cancelCallers(c.node.Name(), false) {
+		return false
+	}
+	l.pass(breath)
+	d := l.unlock(c)
+	if !l.await(d, l.scenario.Lease/8) || d.err != nil && !callback {
+		return false
+	}
+	l.pass(l.scenario.Lease / 8)
+	return !l.getsIn(l.scenario.Lease) && !l.over()
+}
+
 // forgetsRelease has a release fail for want of a connection, and reports whether the hold is still on the server after
 // several more, one pause apart.
 func (l *lesson) forgetsRelease(keys []string, pause time.Duration) bool {
 	c, held := l.holders[0], l.backend.contents().of(keys)
-	release := func() *directed {
-		return l.start(c, func() (bool, error) {
-			c.depth = 1
-			return true, c.unlock(scenarios.Step{})
-		})
-	}
+	release := func() *directed { return l.start(c, func() (bool, error) { return true, c.unlockAgain(c.belief) }) }
 	var links []*sim.Link
 	for _, m := range l.backend.(*redises).primaries() {
 		links = append(links, l.world.Link(c.node, m.Node()), l.world.Link(m.Node(), c.node))

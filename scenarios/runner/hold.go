@@ -8,6 +8,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 )
 
 // belief is what the workload knows of its hold, as a careful application would. It never looks at faults: whether
@@ -21,19 +22,27 @@ type belief struct {
 	isLost   bool
 	reads    bool
 	fence    int64 // the token that the latest acquire was given
+
+	slot     int    // see history.Event.Hold
+	keys     string // as the scenario names them
+	levels   []level
+	won      *requests.Call       // its outermost acquire
+	contexts []func(timeout bool) // end those of its acquires, see policy.contextEnd
 }
 
 // entered takes note of a successful acquire, and of what the lock says of the hold.
 func (c *client) entered(e *history.Event) {
 	c.run.policy.entered(c)
 	if c.depth++; c.depth == 1 {
-		c.calls.Keep()
-		c.noteAcquired()
+		c.won = c.calls.Latest()
+		if c.calls.Keep(c.won); len(c.entries) == 0 {
+			c.noteAcquired()
+		}
 	}
 	c.isLost = false
 	c.fence = c.token()
 	e.Count, e.Token = int64(c.depth), c.fence
-	if notifier, ok := c.lock.(impl.LossNotifier); ok {
+	if notifier, ok := c.side().(impl.LossNotifier); ok {
 		c.lost = notifier.Lost()
 		e.Notifies = c.lost != nil
 	}
@@ -53,7 +62,7 @@ func (c *client) noteEndedLevels() {
 
 // token is the fencing token of the hold; 0 = none.
 func (c *client) token() int64 {
-	if fenced, ok := c.lock.(impl.Fenced); ok && !c.reads {
+	if fenced, ok := c.level().lock.(impl.Fenced); ok && !c.reads {
 		return fenced.Token()
 	}
 	return 0
@@ -73,6 +82,9 @@ func (c *client) lease() time.Duration {
 	if _, session := c.link.session(); session {
 		return s.SessionTimeout()
 	}
+	if own := c.level().lease; own > 0 && c.depth > 0 {
+		return own
+	}
 	if fixed := c.fixedLease(); fixed > 0 {
 		return min(fixed, s.Lease)
 	}
@@ -89,7 +101,7 @@ func (c *client) fixedLease() time.Duration {
 
 // stated is the deadline that the lock states, on the clock of the machine; zero = none.
 func (c *client) stated() time.Time {
-	if leased, ok := c.lock.(impl.Leased); ok {
+	if leased, ok := c.side().(impl.Leased); ok {
 		return leased.Deadline()
 	}
 	return time.Time{}
@@ -114,9 +126,11 @@ func (c *client) assumeLease(granted bool) time.Time {
 	}
 	c.process.Clock().Now() // under clock jitter each reading is a draw, which the hashes of released seeds count
 	if start := c.calls.Latest().Lease.Start(max(c.run.scenario.Servers, 1)); !start.IsZero() {
-		return start.Add(leaseKept(c.lease()))
+		if end := start.Add(leaseKept(c.lease())); !c.run.entry.Guarantees.LeasePerCall || end.After(c.deadline) {
+			return end
+		}
 	}
-	return c.deadline // a call that sent nothing extends nothing
+	return c.deadline // a call that sent nothing extends nothing, and a shorter lease takes nothing away
 }
 
 // assumeRenewed relies on a hold until the loss signal, and without one for the session, if there is one.
@@ -163,9 +177,9 @@ func (c *client) valid() bool {
 
 // believes reports whether the client may still rely on its hold: it looks at its clock and at the loss signal.
 func (c *client) believes() bool {
-	if closed(c.lost) && !c.isLost {
+	if slot := c.slot; (closed(c.lost) || c.caller.cancelled()) && !c.isLost {
 		c.isLost = true
-		c.record(history.Event{Type: history.Info, F: history.Lost}, func() { c.run.recorder.letGo(c) })
+		c.record(history.Event{Type: history.Info, F: history.Lost}, func() { c.run.recorder.letGo(c, slot) })
 	}
 	c.renewed()
 	return c.valid()
@@ -196,17 +210,16 @@ func (c *client) outside() {
 // call. The lock has signalled in time if it did so before the next grant.
 func (r *run) noticeLosses() {
 	for _, c := range r.clients {
-		held := r.recorder.holds[c]
-		if call := r.recorder.calls[c.number]; call != nil && call.release && held.depth <= 1 {
-			continue
-		}
-		if held.deadline.IsZero() && cap(held.lost) == 0 && closed(held.lost) {
-			held.lost = nil
-			r.recorder.holds[c] = held
-			r.recorder.add(history.Event{
-				Process: c.number, Node: c.node.Name(), Type: history.Info, F: history.Lost, Key: r.scenario.Lock,
-				Owner: c.identity,
-			})
+		call := r.recorder.calls[c.number]
+		for i := range r.recorder.holds[c] {
+			held := &r.recorder.holds[c][i]
+			if call != nil && call.release && call.slot == held.slot && held.depth <= 1 {
+				continue
+			}
+			if held.deadline.IsZero() && cap(held.lost) == 0 && closed(held.lost) {
+				held.lost = nil
+				r.recorder.lose(c, held.slot)
+			}
 		}
 	}
 }

@@ -25,41 +25,41 @@ func (c *testCase) isMutex() bool {
 // withKind gives the settings of a client's lock their permits and keys.
 func (c *client) withKind(s impl.Settings) impl.Settings {
 	s.Permits = c.run.permits()
-	for key := range strings.FieldsSeq(c.program.Keys()) {
-		s.Keys = append(s.Keys, s.Name+keySeparator+key)
-	}
+	s.Keys = c.run.keyNames(c.program.Keys())
 	if len(s.Keys) > 0 {
 		s.Name = s.Keys[0]
 	}
 	return s
 }
 
-// side is the lock for the mode of the present hold.
-func (c *client) side() impl.Lock {
-	if c.reads {
-		return c.lock.(impl.ReadWriter).Reader()
+// keyNames are the names on the server of the keys of a step.
+func (c *testCase) keyNames(keys string) (names []string) {
+	for key := range strings.FieldsSeq(keys) {
+		names = append(names, c.scenario.Lock+keySeparator+key)
 	}
-	return c.lock
+	return names
 }
 
-// describeAccess puts mode and keys into the event of a call on the lock.
+// describeAccess says in an event which hold it is about, and in that of a call also its mode and keys.
 func (c *client) describeAccess(e *history.Event) {
 	switch e.F {
 	case history.Acquire, history.TryAcquire, history.Release, history.Extend:
-		e.Read, e.Keys = c.reads, c.program.Keys()
+		e.Hold, e.Read, e.Keys = c.slot, c.reads, c.keys
+	case history.Lost, history.Renew:
+		e.Hold = c.slot
 	}
 }
 
 // extend extends the hold by hand, whether or not it is still valid. After an error the client stops relying on it.
 func (c *client) extend() error {
-	if c.depth == 0 {
-		return nil
+	if c.depth == 0 || c.reads && c.holdOf(c.keys, false) != nil {
+		return nil // with a write and a read inside it, Extend could be for either
 	}
 	c.believes()
 	c.invoke(history.Event{F: history.Extend}, nil)
 	ctx, end := c.begin(faults.Renewal)
 	c.calls.Latest().Lease.Asked(c.process.Clock().Now()) // a success without a request promises a lease too
-	err := c.lock.(impl.Extender).Extend(ctx)
+	err := c.level().lock.(impl.Extender).Extend(ctx)
 	end(false)
 	if c.stopped() {
 		return errStop
@@ -74,7 +74,7 @@ func (c *client) extend() error {
 	now := c.belief
 	c.record(e, func() {
 		if c.run.recorder.hold(c, now); now.isLost {
-			c.run.recorder.letGo(c)
+			c.run.recorder.letGo(c, now.slot)
 		}
 	})
 	c.settled(err)

@@ -192,8 +192,10 @@ func (m *memory) client(c *client) uint64 {
 		}
 	}
 	state = fold(state, waits)
-	held, holds := m.run.recorder.holds[c]
-	until := held.deadline
+	holds, until := c.calls.Holds, time.Time{}
+	if holds {
+		until = m.run.recorder.holds[c][0].deadline
+	}
 	if tick := m.tick; holds && tick > 0 {
 		rest := scenarios.MaxSpan
 		if !until.IsZero() {

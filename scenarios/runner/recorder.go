@@ -29,7 +29,7 @@ type recorder struct {
 	stored     []*storedRecord    // what the Redis machines have of the lock, in their order
 	majority   *majority          // what they agree on; nil where there is one
 	// holds has who believes it holds, until its last unlock has returned.
-	holds   map[*client]belief
+	holds   map[*client][]belief
 	waiting []*client // who is in a call to acquire, in order of calls
 	// calls is the latest call on the lock of each process, see served.
 	calls   map[int]*lockCall
@@ -137,34 +137,42 @@ func (r *recorder) applied(machine string, process int, token int64, accepted bo
 
 // hold takes note that a client believes it holds.
 func (r *recorder) hold(c *client, b belief) {
-	r.holds[c], c.calls.Holds = b, true
+	r.letGo(c, b.slot)
+	r.holds[c], c.calls.Holds = append(r.holds[c], b), true
 	if until := b.deadline; !until.IsZero() {
 		r.marks.Deadline(c.node.TrueTime(c.process.Clock().Until(until)))
 	}
 }
 
-// letGo takes note that a client does not believe they hold any more.
-func (r *recorder) letGo(c *client) {
-	delete(r.holds, c)
-	c.calls.Holds = false
+// letGo takes note that a client does not rely on a hold any more.
+func (r *recorder) letGo(c *client, slot int) {
+	r.holds[c] = slices.DeleteFunc(r.holds[c], func(b belief) bool { return b.slot == slot })
+	c.calls.Holds = len(r.holds[c]) > 0
 }
 
-// restate records anew until when a client relies on its hold, after the rate of its clock has changed: events tell
+// lose records the end of a hold that its client has yet to notice.
+func (r *recorder) lose(c *client, slot int) {
+	r.add(history.Event{
+		Process: c.number, Node: c.node.Name(), Type: history.Info, F: history.Lost, Key: r.lock, Owner: c.identity,
+		Hold: slot,
+	})
+}
+
+// restate records anew until when a client relies on its holds, after the rate of its clock has changed: events tell
 // deadlines in simulated time, and that follows from the rate.
 func (r *recorder) restate(c *client, why string) {
-	deadline := r.holds[c].deadline
-	if deadline.IsZero() || c.calls.Dead {
-		return
+	for _, held := range r.holds[c] {
+		if held.deadline.IsZero() || c.calls.Dead {
+			continue
+		}
+		if rest := c.process.Clock().Until(held.deadline); rest > 0 {
+			r.add(history.Event{
+				Process: c.number, Node: c.node.Name(), Type: history.Info, F: history.Renew, Key: r.lock, Owner: c.identity,
+				Clock: c.process.Clock().Now().Round(0), Deadline: c.node.TrueTime(rest), Value: why,
+				Assumed: held.assumed, Hold: held.slot,
+			})
+		}
 	}
-	rest := c.process.Clock().Until(deadline)
-	if rest <= 0 {
-		return
-	}
-	r.add(history.Event{
-		Process: c.number, Node: c.node.Name(), Type: history.Info, F: history.Renew, Key: r.lock, Owner: c.identity,
-		Clock: c.process.Clock().Now().Round(0), Deadline: c.node.TrueTime(rest), Value: why,
-		Assumed: r.holds[c].assumed,
-	})
 }
 
 // waits keeps track of who is in a call to acquire.
@@ -178,6 +186,7 @@ func (r *recorder) waits(c *client, waits bool) {
 // lockCall is a call of a client on the lock, as far as it matters for what the server decides about it.
 type lockCall struct {
 	index    int64 // of its invocation
+	slot     int   // of its hold
 	release  bool
 	oneTry   bool // it takes the first refusal for an answer
 	returned bool
@@ -210,7 +219,7 @@ func (r *recorder) called(e *history.Event) {
 		return
 	}
 	call := &lockCall{
-		index: e.Index, release: e.F == history.Release, oneTry: e.F == history.TryAcquire && e.Wait == 0,
+		index: e.Index, slot: e.Hold, release: e.F == history.Release, oneTry: e.F == history.TryAcquire && e.Wait == 0,
 	}
 	switch {
 	case latest.open():

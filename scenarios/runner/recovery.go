@@ -122,11 +122,8 @@ func (k *recovery) insist(trial func() *failure) (passed bool) {
 // held until it is asked again.
 func (k *recovery) repeatReleases() *failure {
 	for _, c := range k.survivors() {
-		for ; c.owed > 0; c.owed-- {
-			d := k.start(c, func() (bool, error) {
-				c.depth = 1
-				return true, c.unlock(scenarios.Step{})
-			})
+		for ; len(c.owed) > 0; c.owed = c.owed[1:] {
+			d := k.start(c, func() (bool, error) { return true, c.unlockAgain(c.owed[0]) })
 			if f := k.finish(d); f != nil {
 				return f
 			}

@@ -17,7 +17,7 @@ type inSection struct{}
 
 // runSection heeds the hold until end, and for as long as the user's critical section runs beside it.
 func (c *client) runSection(end time.Time) {
-	lock, has := c.lock.(sectioned)
+	lock, has := c.level().lock.(sectioned)
 	if !has || lock.CriticalSection() == nil || c.depth == 0 || c.reads || !c.believes() {
 		c.heed(end, nil)
 		return

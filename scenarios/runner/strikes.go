@@ -25,7 +25,7 @@ func (r *run) role(role faults.NodeRef) string {
 		candidates, holder = r.recorder.waiting, false
 	}
 	for _, c := range candidates {
-		if _, holds := r.recorder.holds[c]; holds == holder {
+		if c.calls.Holds == holder {
 			return c.node.Name()
 		}
 	}
@@ -34,8 +34,11 @@ func (r *run) role(role faults.NodeRef) string {
 
 // act carries out what only the program of a machine can do.
 func (r *run) act(machine string, fault *faults.Fault) bool {
-	if fault.Kind == faults.CancelCall {
+	switch fault.Kind {
+	case faults.CancelCall:
 		return r.cancelCalls(machine, *fault)
+	case faults.CancelCaller:
+		return r.cancelCallers(machine, fault.Timeout)
 	}
 	return r.backend.act(machine, fault)
 }

@@ -41,6 +41,7 @@ func (k *recovery) trials() (all []func() *failure) {
 	each(g.ReadWrite, threads, func(c *client) *failure { return k.cycle(c, readStep) })
 	each(tries && calm && k.permits() < 2, exposed, k.refusal)
 	each(tries, threads, k.try)
+	each(g.Queries, exposed, k.queries)
 	each(g.Extends, exposed, k.extension)
 	each(k.permits() > 1, threads[:1], k.allPermits)
 	each(!calm, exposed, k.handover)

@@ -186,13 +186,6 @@ func (r *shrinking) dropRounds() {
 	}
 }
 
-// relinked finds anew where refused acquires go on. The steps must be balanced.
-func relinked(p scenarios.Program) scenarios.Program {
-	p.Steps = slices.Clone(p.Steps)
-	_ = p.Link()
-	return p
-}
-
 // dropSteps leaves steps of programs out: sections as a whole, then the acquire and release around one, then single
 // steps.
 func (r *shrinking) dropSteps() {
@@ -225,11 +218,11 @@ func (r *shrinking) dropStep(name string, i int) bool {
 				q.Steps = append(q.Steps, step)
 			}
 		}
-		if len(q.Steps) == 0 {
+		if len(q.Steps) == 0 || q.Link() != nil {
 			return false
 		}
 		c := r.best.clone()
-		c.Scenario.Programs[name] = relinked(q)
+		c.Scenario.Programs[name] = q
 		return r.tryAny(c)
 	}
 	switch p.Steps[i].Verb {
@@ -257,7 +250,15 @@ func (r *shrinking) simplifyStep(name string, i int, step scenarios.Step) {
 			step = plain
 		}
 	}
-	if step.Verb == scenarios.Nest {
+	for _, plain := range []func(*scenarios.Step){
+		func(s *scenarios.Step) { s.Lease = 0 }, func(s *scenarios.Step) { s.Permits = 0 },
+	} {
+		simpler := step
+		if plain(&simpler); simpler != step && replace(simpler) {
+			step = simpler
+		}
+	}
+	if step.Verb == scenarios.Nest || step.Verb == scenarios.Gather {
 		for levels := int64(1); levels <= step.Levels[1]; levels++ {
 			plain := step
 			plain.Levels = [2]int64{levels, levels}

@@ -121,5 +121,6 @@ func unrolled(p scenarios.Program) scenarios.Program {
 	for range p.Rounds {
 		long.Steps = append(long.Steps, p.Steps...)
 	}
-	return relinked(long)
+	_ = long.Link() // each round is balanced
+	return long
 }

@@ -14,6 +14,8 @@ type condition struct {
 	name string
 	// dimension is shared by conditions that exclude each other; "" = it has one to itself.
 	dimension string
+	// apart is a condition of another dimension that it excludes.
+	apart string
 	// applies says which locks can meet it, fits which workloads; nil = all. needs puts both into words.
 	applies func(subject) bool
 	fits    func(*scenarios.Scenario) bool
@@ -38,6 +40,7 @@ const (
 const (
 	constantLatency = "constant-latency"
 	splitBrain      = "split-brain"
+	sharedHandle    = "shared-handle"
 
 	longLease = time.Minute
 	// clientTimeout is the shortest that clients of Redis commonly have.
@@ -109,12 +112,51 @@ var conditions = []condition{
 		lift:  func(s *scenarios.Scenario, _ time.Duration) { s.Hostname = scenarios.OwnIdentity },
 	},
 	{
+		name: "queries", applies: func(l subject) bool { return l.Queries }, needs: "a lock with Queries",
+		holds: hasVerb(scenarios.Query), set: addQueries, lift: dropVerb(scenarios.Query),
+	},
+	{
+		name: "lease-per-call", applies: func(l subject) bool { return l.LeasePerCall }, needs: "a lock with LeasePerCall",
+		holds: having(func(step scenarios.Step) bool { return step.Lease > 0 }), set: addLeases,
+		lift: func(s *scenarios.Scenario, _ time.Duration) {
+			changeSteps(s, func(step *scenarios.Step) bool { step.Lease = 0; return true })
+		},
+	},
+	{
+		name:    "permits-per-call",
+		applies: func(l subject) bool { return l.PermitsPerCall }, needs: "a lock with PermitsPerCall",
+		holds: having(func(step scenarios.Step) bool { return step.Permits > 1 }), set: addPermits,
+		lift: func(s *scenarios.Scenario, _ time.Duration) {
+			changeSteps(s, func(step *scenarios.Step) bool { step.Permits = 0; return true })
+		},
+	},
+	{
+		name: "downgrade", apart: sharedHandle,
+		applies: func(l subject) bool { return l.Downgrades }, needs: "a lock with Downgrades",
+		holds: hasVerb(scenarios.Downgrade), set: addDowngrades, lift: dropVerb(scenarios.Downgrade),
+	},
+	{
+		name: "many-keys", apart: sharedHandle,
+		applies: func(l subject) bool { return l.KeyPerCall }, needs: "a lock with KeyPerCall",
+		holds: hasVerb(scenarios.Gather), set: addKeys, lift: dropVerb(scenarios.Gather),
+	},
+	{
+		name: "cancelled-caller",
+		faults: func(*draft) []string {
+			return []string{
+				"cancel caller of c1 in its section #1..2", "maybe 1/2 cancel caller of c2 as timeout at 0.1..2 leases",
+				"maybe 1/2 cancel caller of c3 before release #1..2",
+			}
+		},
+		is: func(_ *scenarios.Scenario, f faults.Fault) bool { return f.Kind == faults.CancelCaller },
+	},
+	{
 		name: "threads", dimension: "threads",
 		holds: hasThreads, set: addThread,
 		lift: func(s *scenarios.Scenario, _ time.Duration) { dropThreads(s) },
 	},
 	{
-		name: "shared-handle", dimension: "threads",
+		name: sharedHandle, dimension: "threads",
 		applies: func(l subject) bool { return l.SharedHandle }, fits: canShareHandle,
 		needs: "a lock with SharedHandle, and a workload without re-entries, repeated releases, readers or keys",
 		holds: func(s *scenarios.Scenario) bool { return s.Threads == scenarios.SameHandle && hasThreads(s) },
@@ -210,7 +252,8 @@ func (c *condition) appliesTo(l subject) bool          { return c.applies == nil
 func (c *condition) fitsTo(s *scenarios.Scenario) bool { return c.fits == nil || c.fits(s) }
 
 func (c *condition) excludes(other *condition) bool {
-	return c != other && c.dimension != "" && c.dimension == other.dimension
+	return c != other && c.dimension != "" && c.dimension == other.dimension ||
+		c.apart == other.name || other.apart == c.name
 }
 
 // present reports whether a run with these faults is under the condition.

@@ -69,7 +69,7 @@ func (a *covering) build(size int) []combination {
 	a.covered = map[pair]bool{}
 	for _, fault := range a.faults {
 		halves := [2]combination{{fault: fault}, {fault: fault}}
-		for _, next := range a.conditions {
+		for _, next := range slices.Backward(a.conditions) { // shared-handle before those that it excludes
 			half := a.stream.Between(0, 1)
 			if !halves[half].admits(next) {
 				half = 1 - half

@@ -137,8 +137,10 @@ func (d *draft) roles() []faults.Call {
 	if anyStep(d.Scenario, reenters) {
 		roles = append(roles, faults.Reentry, faults.Reentry, faults.InnerRelease, faults.InnerRelease)
 	}
-	extends := anyStep(d.Scenario, func(step scenarios.Step, _ int) bool { return step.Verb == scenarios.Extend })
-	if extends || d.lock.Renewed && worksFor(d.Scenario, d.Lease/2) {
+	if hasVerb(scenarios.Query)(d.Scenario) {
+		roles = append(roles, faults.Query)
+	}
+	if hasVerb(scenarios.Extend)(d.Scenario) || d.lock.Renewed && worksFor(d.Scenario, d.Lease/2) {
 		roles = append(roles, faults.Renewal, faults.Renewal, faults.Renewal)
 	}
 	return roles

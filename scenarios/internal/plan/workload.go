@@ -82,14 +82,15 @@ func reenters(step scenarios.Step, depth int) bool {
 // and the readers and keys that it would have to keep apart.
 func canShareHandle(s *scenarios.Scenario) bool {
 	return !anyStep(s, func(step scenarios.Step, depth int) bool {
-		return reenters(step, depth) || step.Again || step.Read || step.Keys != ""
+		return reenters(step, depth) || step.Again || step.Read || step.Keys != "" ||
+			step.Verb == scenarios.Downgrade || step.Verb == scenarios.Gather
 	})
 }
 
 // givesUp reports whether an acquire can be abandoned while the lock is taken.
 func givesUp(s *scenarios.Scenario) bool {
 	return anyStep(s, func(step scenarios.Step, depth int) bool {
-		return depth == 0 && (step.Verb == scenarios.Try || step.Timed && step.For.Min < s.Until)
+		return (depth == 0 || step.Keys != "") && (step.Verb == scenarios.Try || step.Timed && step.For.Min < s.Until)
 	})
 }
 

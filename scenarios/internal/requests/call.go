@@ -33,8 +33,8 @@ func (t *Thread) Begin(kind faults.Call, nested bool) *Call {
 // Latest is the thread's latest call; nil before the first.
 func (t *Thread) Latest() *Call { return t.latest.Load() }
 
-// Keep says that the latest call has begun a hold.
-func (t *Thread) Keep() { t.won.Store(t.Latest()) }
+// Keep names the call that has begun the thread's present hold.
+func (t *Thread) Keep(won *Call) { t.won.Store(won) }
 
 // Call is one call of a thread to its lock. Its fields after Nested are the engine's.
 type Call struct {

@@ -77,7 +77,7 @@ func TestCallbackReleasesOnTheGoroutineOfItsAcquire(t *testing.T) {
 	thread := m.threads[0]
 	acquire := thread.Begin(faults.Acquire, false)
 	acquire.Return()
-	thread.Keep()
+	thread.Keep(thread.Latest())
 	release := thread.Begin(faults.Release, false)
 	m.want(m.send("redis", acquire), release, faults.OuterRelease, 1)
 	m.want(m.send("redis", acquire), release, faults.OuterRelease, 2)

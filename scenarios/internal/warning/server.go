@@ -23,6 +23,8 @@ type Habits struct {
 	RepeatsTokens bool
 	// ForgetsRelease says that a release that has failed does not free the lock when it is repeated.
 	ForgetsRelease bool
+	// KeptByCancel says that the lock stays taken after a holder was cancelled, which cannot know or mend that.
+	KeptByCancel bool
 	// TTL is the shortest of its keys after an acquire; 0 = none.
 	TTL time.Duration
 	// Poll is the pause between a waiter's attempts under a long lease, if it is long and nothing else wakes the waiter.
@@ -155,4 +157,11 @@ func unretryableRelease(r *Recording) string {
 		return ""
 	}
 	return "after Unlock had failed, calling it again with the server back did not free the lock"
+}
+
+func cancelledRelease(r *Recording) string {
+	if !r.Habits.KeptByCancel || !r.Inspected {
+		return ""
+	}
+	return "a caller that was cancelled in its critical section left the lock taken; release with a context of its own"
 }

@@ -48,6 +48,7 @@ var detectors = []struct {
 	{scenarios.UnretryableRelease, unretryableRelease, false},
 	{scenarios.WaitingTry, waitingTry, false},
 	{scenarios.RepeatedToken, repeatedToken, false},
+	{scenarios.CancelledRelease, cancelledRelease, false},
 }
 
 // Find lists the warnings of a run.
