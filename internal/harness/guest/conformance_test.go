@@ -74,12 +74,12 @@ func start(t testing.TB, launch Launch) subject {
 	return subject{g, launch}
 }
 
-// run has two machines play a case.
-func (s subject) run(t *testing.T, key, program, fault string, seed uint64) *runner.Outcome {
+// run has two machines play a case. more are further lines of its scenario.
+func (s subject) run(t *testing.T, key, program, fault string, seed uint64, more ...string) *runner.Outcome {
 	t.Helper()
 	text := fmt.Sprintf("name: case\nclients: 2\nlock: {name: %s, lease: 1s}\nprogram:\n  others: [%s, unlock]\n"+
 		"heal: 1s\nuntil: 5s\ngrace: 5s\nfaults: %q\n", key, program, fault)
-	scenario, err := scenarios.Parse("case.yaml", []byte(text))
+	scenario, err := scenarios.Parse("case.yaml", []byte(text+strings.Join(more, "\n")))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -161,6 +161,7 @@ func TestConformance(t *testing.T) {
 				})
 			}
 			t.Run("source", s.testSource)
+			t.Run("containers", s.testContainers)
 			t.Run("network", s.testNetwork)
 			other := start(t, s.launch)
 			t.Run("random", func(t *testing.T) { s.testRandom(t, other) })
@@ -174,6 +175,20 @@ func (s subject) testSource(t *testing.T) {
 	evidence, err := json.Marshal(s.run(t, "store", "lock", "", 1).Evidence)
 	if err != nil || !regexp.MustCompile(`testdata/[cC]onformance\w*\.\w+`).Match(evidence) {
 		t.Errorf("no source line in %s: %v", evidence, err)
+	}
+}
+
+// Containers share the process ID and the host name, and keep their addresses.
+func (s subject) testContainers(t *testing.T) {
+	outcome := s.run(t, "identity", "lock", "", 1, "conditions: same-pid, same-hostname")
+	c1, c2 := printed(outcome, "c1"), printed(outcome, "c2")
+	if len(c1) < 2 || len(c1) != len(c2) || c1[0] != "1" || c1[1] != "app" {
+		t.Fatalf("c1 printed %q, and c2 %q", c1, c2)
+	}
+	for i, line := range c1 {
+		if named := line == "1" || strings.HasSuffix(line, "app"); named != (line == c2[i]) {
+			t.Errorf("c1 printed %q, and c2 %q", line, c2[i])
+		}
 	}
 }
 

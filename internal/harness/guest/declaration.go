@@ -33,7 +33,9 @@ func (d *declaration) options() map[string]any {
 		"lease": &d.Lease, "servers": &d.Servers, "zookeeper": &d.ZooKeeper, "renews": &d.Renews,
 		"reentrant": &d.Reentrant, "fair": &d.Fair, "cleansup": &d.CleansUp, "replicated": &d.Replicated,
 		"readwrite": &d.ReadWrite, "extendable": &d.Extends, "permits": &d.Permits, "keys": &d.Keys,
-		"strict": &d.Strict, "recovery": &d.Recovery, "known": &d.Known,
+		"strict": &d.Strict, "recovery": &d.Recovery, "known": &d.Known, "queries": &d.Queries,
+		"downgrades": &d.Downgrades, "leasepercall": &d.LeasePerCall, "permitspercall": &d.PermitsPerCall,
+		"keypercall": &d.KeyPerCall,
 	}
 }
 
@@ -52,6 +54,9 @@ func (d *declaration) set(name, value string, strict bool) error {
 	positive := errNumber == nil && number > 0 && number <= math.MaxInt32
 	switch option := options[key].(type) {
 	case *bool:
+		if key == "queries" && !strict && (errTruth != nil || errNumber == nil) {
+			break // an attribute of the lock's own, such as a counter
+		}
 		if *option = truth; errTruth != nil {
 			return fmt.Errorf("%s is %s: want true or false", name, value)
 		}
@@ -114,6 +119,8 @@ func (d *declaration) checkMethods(has func(method string) bool) error {
 		return fmt.Errorf("%s: the option readWrite and the methods rlock and runlock go together", d.name)
 	case has("extend") != d.Extends:
 		return fmt.Errorf("%s: the option extendable and the method extend go together", d.name)
+	case d.Queries && !has("islocked") && !has("isheld"):
+		return fmt.Errorf("%s: the option queries needs the method isLocked or isHeld (Python: is_locked, is_held)", d.name)
 	}
 	return nil
 }

@@ -21,7 +21,9 @@
 //	timers LIMIT                  ask for its latest timer that is due by LIMIT
 //	new CALL <LOCK> LEASE PERMITS SERVER,... <KEY>...
 //	                              make a handle, which is then known by the number of this call
-//	call CALL HANDLE METHOD WAIT  lock, trylock, rlock, unlock, runlock or extend; WAIT -1 is no limit
+//	call CALL HANDLE METHOD WAIT LEASE PERMITS <KEY>...
+//	                              lock, trylock, rlock, unlock, runlock, extend, islocked or isheld, with the request
+//	                              of its hold; WAIT -1 is no limit. A query returns busy for false
 //	cancel CALL now|deadline      the caller gives up; a call that has read its WAIT ignores deadline
 //	open CONN
 //	data CONN <BYTES>

@@ -18,20 +18,40 @@ type handle struct {
 	id        int64
 	reentrant bool
 	tellsLoss bool
-	hold      *hold // the latest
-	depth     int
+	has       func(method string) bool
+	sides     map[side]*holding
+}
+
+// side is what one hold at a time can be of.
+type side struct {
+	keys string
+	read bool
+}
+
+// holding is the latest hold of a side.
+type holding struct {
+	hold  *hold
+	depth int
+}
+
+// view is a handle for the calls of one request.
+type view struct {
+	*handle
+
+	request []string // as fields of the protocol
+	*holding
 }
 
 // newMutex constructs a lock object in the guest, and offers the methods that it has.
 func (m *machine) newMutex(d *declaration, on *picklock.Machine) (picklock.Mutex, error) {
-	h := &handle{machine: m, reentrant: d.Reentrant, hold: newHold()}
+	h := &handle{machine: m, reentrant: d.Reentrant, sides: map[side]*holding{}}
 	fields := []string{
 		encode(d.name), decimal(on.Lease().Microseconds()), strconv.Itoa(on.Permits()), strings.Join(on.Servers(), ","),
 	}
 	for _, key := range on.Keys() {
 		fields = append(fields, encode(key))
 	}
-	made, methods, err := h.invoke(context.Background(), h.hold, "new", fields...)
+	made, methods, err := h.invoke(context.Background(), newHold(), "new", fields...)
 	if err != nil {
 		message, stack, _ := strings.Cut(err.Error(), "\n")
 		return picklock.Mutex{}, errors.New(message + stackEnds(stack))
@@ -44,40 +64,84 @@ func (m *machine) newMutex(d *declaration, on *picklock.Machine) (picklock.Mutex
 	}
 	m.guest.mutex.Lock()
 	defer m.guest.mutex.Unlock()
-	h.id, h.tellsLoss = made.id, has("lost")
-	mutex := picklock.Mutex{
-		Lock:   h.acquire("lock"),
-		Unlock: h.release("unlock"),
-		Taken:  func(err error) bool { return errors.Is(err, errBusy) },
-		Until:  h.until,
-		Token:  func() int64 { return h.current().token },
+	h.id, h.tellsLoss, h.has = made.id, has("lost"), has
+	if d.LeasePerCall || d.PermitsPerCall || d.KeyPerCall {
+		return picklock.Mutex{With: func(r picklock.Request) picklock.Mutex { return h.mutex(d, r) }}, nil
 	}
-	if has("trylock") {
-		mutex.TryLock = h.tryLock
-	}
-	if d.ReadWrite {
-		mutex.RLock, mutex.RUnlock = h.acquire("rlock"), h.release("runlock")
-	}
-	if d.Extends {
-		mutex.Extend = h.extend
-	}
-	if h.tellsLoss {
-		mutex.Lost = func() <-chan struct{} { return h.current().lost }
-	}
-	return mutex, nil
+	return h.mutex(d, picklock.Request{Keys: on.Keys(), Lease: on.Lease(), Permits: 1}), nil
 }
 
-func (h *handle) call(ctx context.Context, method string, of *hold) (*call, error) {
+func (h *handle) mutex(d *declaration, r picklock.Request) picklock.Mutex {
+	v := h.view(r, false)
+	mutex := picklock.Mutex{
+		Lock:   v.acquire("lock"),
+		Unlock: v.release("unlock"),
+		Taken:  func(err error) bool { return errors.Is(err, errBusy) },
+		Until:  v.until,
+		Token:  func() int64 { return v.current().token },
+	}
+	reader := h.view(r, d.Downgrades)
+	if h.has("trylock") {
+		mutex.TryLock = v.tryLock
+	}
+	if d.ReadWrite {
+		mutex.RLock, mutex.RUnlock, mutex.RUntil = reader.acquire("rlock"), reader.release("runlock"), reader.until
+	}
+	if d.Extends {
+		mutex.Extend = func(ctx context.Context) error {
+			if v.depth == 0 {
+				return reader.extend(ctx)
+			}
+			return v.extend(ctx)
+		}
+	}
+	if h.tellsLoss {
+		mutex.Lost, mutex.RLost = v.lost, reader.lost
+	}
+	if d.Queries && h.has("islocked") {
+		mutex.IsLocked = v.query("islocked")
+	}
+	if d.Queries && h.has("isheld") {
+		mutex.IsHeld = v.query("isheld")
+	}
+	return mutex
+}
+
+func (h *handle) view(r picklock.Request, read bool) view {
+	request := []string{decimal(r.Lease.Microseconds()), strconv.Itoa(r.Permits)}
+	for _, key := range r.Keys {
+		request = append(request, encode(key))
+	}
+	of := side{strings.Join(request[2:], " "), read}
+	if h.sides[of] == nil {
+		h.sides[of] = &holding{hold: newHold()}
+	}
+	return view{h, request, h.sides[of]}
+}
+
+func (h view) call(ctx context.Context, method string, of *hold) (*call, error) {
 	wait := int64(-1)
 	if deadline, limited := ctx.Deadline(); limited {
 		// Rounded up to a millisecond: to many libraries a timeout of zero means none.
 		wait = max((time.Until(deadline)+time.Millisecond-1).Milliseconds(), 1) * 1000
 	}
-	c, _, err := h.invoke(ctx, of, "call", decimal(h.id), method, decimal(wait))
+	c, _, err := h.invoke(ctx, of, "call", append([]string{decimal(h.id), method, decimal(wait)}, h.request...)...)
 	return c, err
 }
 
-func (h *handle) acquire(method string) func(context.Context) error {
+func (h view) query(method string) func(context.Context) (bool, error) {
+	return func(ctx context.Context) (bool, error) {
+		_, err := h.call(ctx, method, h.hold)
+		if errors.Is(err, errBusy) {
+			return false, nil
+		}
+		return err == nil, err
+	}
+}
+
+func (h view) lost() <-chan struct{} { return h.current().lost }
+
+func (h view) acquire(method string) func(context.Context) error {
 	return func(ctx context.Context) error {
 		c, err := h.call(ctx, method, newHold())
 		if err == nil {
@@ -88,7 +152,7 @@ func (h *handle) acquire(method string) func(context.Context) error {
 }
 
 // acquired makes a call's hold the current one. A reentrant call joins the outer hold, so that either can report on it.
-func (h *handle) acquired(c *call) {
+func (h view) acquired(c *call) {
 	h.machine.guest.mutex.Lock()
 	defer h.machine.guest.mutex.Unlock()
 	if outer, inner := h.hold, c.hold; h.reentrant && h.depth > 0 && !outer.isLost && !inner.isLost {
@@ -99,7 +163,7 @@ func (h *handle) acquired(c *call) {
 	h.depth++
 }
 
-func (h *handle) tryLock(ctx context.Context) (bool, error) {
+func (h view) tryLock(ctx context.Context) (bool, error) {
 	err := h.acquire("trylock")(ctx)
 	if errors.Is(err, errBusy) {
 		return false, nil
@@ -107,7 +171,7 @@ func (h *handle) tryLock(ctx context.Context) (bool, error) {
 	return err == nil, err
 }
 
-func (h *handle) release(method string) func(context.Context) error {
+func (h view) release(method string) func(context.Context) error {
 	return func(ctx context.Context) error {
 		h.depth = max(h.depth-1, 0)
 		_, err := h.call(ctx, method, h.hold)
@@ -115,7 +179,7 @@ func (h *handle) release(method string) func(context.Context) error {
 	}
 }
 
-func (h *handle) extend(ctx context.Context) error {
+func (h view) extend(ctx context.Context) error {
 	_, err := h.call(ctx, "extend", h.hold)
 	if errors.Is(err, errBusy) {
 		return errors.New("extend returned false")
@@ -123,14 +187,14 @@ func (h *handle) extend(ctx context.Context) error {
 	return err
 }
 
-func (h *handle) current() hold {
+func (h view) current() hold {
 	h.machine.guest.mutex.Lock()
 	defer h.machine.guest.mutex.Unlock()
 	return *h.hold
 }
 
 // until converts the hold's deadline to package time, in which picklock.Mutex states it.
-func (h *handle) until() time.Time {
+func (h view) until() time.Time {
 	until := h.current().until
 	if until.IsZero() {
 		return until

@@ -6,8 +6,16 @@ import { abort, isDefect, refusal, stackOf } from './stacks.mjs';
 
 /** @type {Record<string, string>} */
 const METHODS = Object.fromEntries(
-  ['lock', 'tryLock', 'rlock', 'unlock', 'runlock', 'extend'].map((name) => [name.toLowerCase(), name]),
+  'lock tryLock rlock unlock runlock extend isLocked isHeld'.split(' ').map((name) => [name.toLowerCase(), name]),
 );
+
+/**
+ * What the acquire of the hold that a call is about has asked for.
+ * @param {string[]} fields
+ */
+function readRequest([lease, permits, ...keys]) {
+  return { key: decode(keys[0]), keys: keys.map(decode), lease: Math.ceil(Number(lease) / 1000), permits: Number(permits) };
+}
 
 /** Lists the exported functions named lock or lockSomething. */
 export async function describe() {
@@ -42,16 +50,15 @@ export async function construct(id, [name, lease, permits, addresses, ...keys]) 
   const servers = addresses.split(',').map((at) => ({ host: at.split(':')[0], port: Number(at.split(':')[1]) }));
   try {
     const exports = await modules.main();
+    const request = readRequest([lease, '1', ...keys]);
     const handle = await exports[decode(name)]({
+      ...readRequest([lease, permits, ...keys]),
       name: machine.name,
-      key: decode(keys[0]),
-      keys: keys.map(decode),
-      lease: Math.ceil(Number(lease) / 1000),
-      permits: Number(permits),
       server: servers[0],
       servers,
+      request,
     });
-    machine.handles.set(id, handle);
+    machine.handles.set(id, { handle, request });
     const methods = Object.keys(METHODS).filter((verb) => typeof handle?.[METHODS[verb]] === 'function');
     const properties = Object.entries(Object.getOwnPropertyDescriptors(handle ?? {})); // calls no getter
     const flags = properties.filter(([, { value }]) => value === true).map(([key]) => `${key}=true`);
@@ -95,10 +102,13 @@ function newCall(id, wait) {
  * @param {number} id
  * @param {string[]} fields
  */
-export async function invoke(id, [handle, verb, wait]) {
+export async function invoke(id, [number, verb, wait, ...asked]) {
   const call = newCall(id, Number(wait));
+  const { handle, request } = machine.handles.get(Number(number));
+  Object.assign(request, readRequest(asked));
   try {
-    const result = await purpose.run(id, () => machine.handles.get(Number(handle))[METHODS[verb]](call));
+    const result = await purpose.run(id, () => handle[METHODS[verb]](call));
+    if (result === undefined && verb.startsWith('is')) throw new TypeError(`${METHODS[verb]} must return true or false`);
     finish(id, result || result === undefined || verb.endsWith('unlock') ? 'ok' : 'busy');
   } catch (/** @type {any} */ error) {
     if (isDefect(error)) abort(error);

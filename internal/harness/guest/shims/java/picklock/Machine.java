@@ -18,6 +18,11 @@ public interface Machine {
 
     int permits();
 
+    /** What the acquire of the hold that the present call is about has asked for. */
+    default Request request() {
+        throw new UnsupportedOperationException();
+    }
+
     /** All servers, as {@code host:port,host:port}. */
     String servers();
 

@@ -27,6 +27,17 @@ public @interface Options {
 
     boolean extendable() default false;
 
+    /** The class also implements {@link Queries}. */
+    boolean queries() default false;
+
+    boolean downgrades() default false;
+
+    boolean leasePerCall() default false;
+
+    boolean permitsPerCall() default false;
+
+    boolean keyPerCall() default false;
+
     boolean zookeeper() default false;
 
     boolean renews() default false;

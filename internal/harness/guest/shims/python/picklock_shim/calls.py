@@ -14,6 +14,17 @@ from . import host, modules, scheduler, stacks, threads
 from .call import Call
 
 _METHODS = {name.replace("_", ""): name for name in ("lock", "try_lock", "rlock", "unlock", "runlock", "extend")}
+_QUERIES = {"islocked": "is_locked", "isheld": "is_held"}
+
+
+@dataclass
+class Request:
+    """What the acquire of the hold that the present call is about has asked for."""
+
+    key: str
+    keys: list[str]
+    lease: float
+    permits: int
 
 
 @dataclass(frozen=True)
@@ -29,25 +40,30 @@ class Machine:
     addresses: list[tuple[str, int]]
     host: str
     port: int
+    request: Request
 
 
 class Handle:
     """A lock object and the thread that makes all calls to it, since locks know their owners by thread."""
 
     def __init__(self, number: int, name: str, lease: str, permits: str, servers: str, *keys: str) -> None:
-        self.pending: deque[Call] = deque()
+        self.pending: deque[tuple[Call, list[str]]] = deque()
         self._lock: Any = None
         self._task: Any = None  # a coroutines.Caller, if the lock uses asyncio
         addresses = [(server.split(":")[0], int(server.split(":")[1])) for server in servers.split(",")]
         names = [host.decode(key) for key in keys]
         seconds = int(lease) / 1e6
-        on = Machine(scheduler.machine.name, names[0], names, seconds, int(permits), servers, addresses, *addresses[0])
+        machine, request = scheduler.machine.name, Request(names[0], names, seconds, 1)
+        on = Machine(machine, names[0], names, seconds, int(permits), servers, addresses, *addresses[0], request)
         contextvars.Context().run(threads.spawn, self._serve, (Call(number), host.decode(name), on))
 
     def _serve(self, new: Call, name: str, on: Machine) -> None:
         self._attempt(new, lambda call: self._construct(call, name, on))
         while self._lock is not None and scheduler.block(lambda: self.pending):
-            call = self.pending.popleft()
+            call, (lease, permits, *keys) = self.pending.popleft()
+            asked = on.request
+            asked.keys, asked.lease, asked.permits = [host.decode(key) for key in keys], int(lease) / 1e6, int(permits)
+            asked.key = asked.keys[0]
             scheduler.purpose.set(call.number)
             self._attempt(call, self._invoke)
 
@@ -68,12 +84,13 @@ class Handle:
 
     def _construct(self, call: Call, name: str, on: Machine) -> None:
         cls = getattr(modules.main(), name)
-        if any(inspect.iscoroutinefunction(getattr(cls, method, None)) for method in _METHODS.values()):
+        wanted = _METHODS | _QUERIES if getattr(cls, "queries", False) is True else _METHODS
+        if any(inspect.iscoroutinefunction(getattr(cls, method, None)) for method in wanted.values()):
             from .coroutines import Caller  # asyncio must be imported after the replacements
 
             self._task = Caller()
         self._lock = self._run(call, lambda: cls(on))
-        methods = [verb for verb, method in _METHODS.items() if callable(getattr(self._lock, method, None))]
+        methods = [verb for verb, method in wanted.items() if callable(getattr(self._lock, method, None))]
         if getattr(self._lock, "tells_loss", False):
             methods.append("lost")
         if hasattr(self._lock, "tryLock") and "trylock" not in methods:
@@ -82,13 +99,13 @@ class Handle:
         call.finish("ok", " ".join(methods + flags))
 
     def _invoke(self, call: Call) -> None:
-        method = getattr(self._lock, _METHODS[call.method])
-        releases = call.method.endswith("unlock")
-        result = self._run(call, method if releases else lambda: method(call))
+        name = (_METHODS | _QUERIES)[call.method]
+        method, releases = getattr(self._lock, name), call.method.endswith("unlock")
+        result = self._run(call, method if releases or call.method in _QUERIES else lambda: method(call))
         if isinstance(result, Awaitable):
-            stacks.refuse(f"{_METHODS[call.method]} returned an awaitable: define it with async def, and await that")
+            stacks.refuse(f"{name} returned an awaitable: define it with async def, and await that")
         if not releases and result is None:
-            stacks.refuse(f"{_METHODS[call.method]} returned None: return True if it succeeded and False if not")
+            stacks.refuse(f"{name} returned None: return True if it succeeded and False if not")
         call.finish("ok" if releases or result else "busy")
 
     def _run(self, call: Call, function: Callable[[], Any]) -> Any:

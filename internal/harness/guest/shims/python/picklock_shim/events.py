@@ -39,9 +39,9 @@ def _next_event() -> None:
         case "tick":
             machine.ticked = machine.monotonic
         case "call":
-            handle, method, wait = fields
+            handle, method, wait, *request = fields
             call = open_calls.of(machine)[number] = Call(number, method, int(wait))
-            calls.handles.of(machine)[int(handle)].pending.append(call)
+            calls.handles.of(machine)[int(handle)].pending.append((call, request))
         case "cancel" if number in open_calls.of(machine):
             open_calls.of(machine)[number].cancel(*fields)
         case "new":

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picklock.Lock;
 import picklock.Machine;
+import picklock.Queries;
+import picklock.Request;
 
 /** A lock object and the thread that makes all calls to it, since locks know their owners by thread. */
 final class Caller implements Machine {
@@ -20,9 +22,17 @@ final class Caller implements Machine {
     private final Task task;
     private Lock lock;
     private Call current;
+    private Asked request;
     private long latestAcquire;
 
     private record Call(long id, String method, long millis) {}
+
+    private record Asked(Caller by, long call, List<String> keys, int leaseMillis, int permits) implements Request {
+        @Override
+        public void until(long deadline) {
+            by.until(call, deadline);
+        }
+    }
 
     /** Takes the fields of the event "new". */
     Caller(long id, String[] fields) {
@@ -30,11 +40,16 @@ final class Caller implements Machine {
         permits = Integer.parseInt(fields[2]);
         servers = fields[3];
         keys = Arrays.stream(fields).skip(4).map(Host::decode).toList();
+        request = new Asked(this, id, keys, leaseMillis, 1);
         task = Scheduler.spawn("client-" + id, () -> serve(id, Host.decode(fields[0])));
     }
 
-    void submit(long id, String method, long micros) {
-        current = new Call(id, method, micros < 0 ? NO_LIMIT : micros / 1000);
+    /** Takes the fields of the event "call". */
+    void submit(long id, String[] fields) {
+        long micros = Long.parseLong(fields[2]);
+        current = new Call(id, fields[1], micros < 0 ? NO_LIMIT : micros / 1000);
+        List<String> asked = Arrays.stream(fields).skip(5).map(Host::decode).toList();
+        request = new Asked(this, id, asked, (int) ((Long.parseLong(fields[3]) + 999) / 1000), Integer.parseInt(fields[4]));
     }
 
     void cancel(long id) {
@@ -78,6 +93,8 @@ final class Caller implements Machine {
             case "rlock" -> lock.rlock(call.millis(), beginHold(call));
             case "trylock" -> lock.tryLock(beginHold(call));
             case "extend" -> lock.extend();
+            case "islocked" -> ((Queries) lock).isLocked();
+            case "isheld" -> ((Queries) lock).isHeld();
             case "runlock" -> {
                 lock.runlock();
                 yield true;
@@ -95,10 +112,19 @@ final class Caller implements Machine {
     }
 
     @Override
+    public Request request() {
+        return request;
+    }
+
+    @Override
     public void until(long deadline) {
+        until(latestAcquire, deadline);
+    }
+
+    private void until(long call, long deadline) {
         long wall = deadline * 1000 - node.wall;
         long monotonic = deadline * 1000 - node.monotonic;
-        node.send("until " + latestAcquire + " " + (Math.abs(wall) < Math.abs(monotonic) ? wall : monotonic));
+        node.send("until " + call + " " + (Math.abs(wall) < Math.abs(monotonic) ? wall : monotonic));
     }
 
     @Override

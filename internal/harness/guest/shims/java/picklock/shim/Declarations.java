@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -17,6 +18,7 @@ import picklock.Known;
 import picklock.Lock;
 import picklock.Machine;
 import picklock.Options;
+import picklock.Queries;
 
 /** Finds the locks of the user's file: its class and the classes nested in it. */
 final class Declarations {
@@ -29,12 +31,14 @@ final class Declarations {
         return Scheduler.node.loader.loadClass(BINARY_NAMES.get(name));
     }
 
-    /** The methods of Lock that a class implements. */
+    /** The methods of Lock and Queries that a class implements. */
     static String methods(Class<?> c) throws NoSuchMethodException {
         StringJoiner names = new StringJoiner(" ");
-        for (Method method : Lock.class.getMethods()) {
-            if (c.getMethod(method.getName(), method.getParameterTypes()).getDeclaringClass() != Lock.class) {
-                names.add(method.getName().toLowerCase(Locale.ROOT));
+        for (Class<?> of : List.of(Lock.class, Queries.class)) {
+            for (Method method : of.isAssignableFrom(c) ? of.getMethods() : new Method[0]) {
+                if (c.getMethod(method.getName(), method.getParameterTypes()).getDeclaringClass() != of) {
+                    names.add(method.getName().toLowerCase(Locale.ROOT));
+                }
             }
         }
         return names.toString();

@@ -57,7 +57,7 @@ public final class Main {
             case "data", "closed" -> node.connections.get((int) id).deliver(verb, fields[0]);
             case "tick" -> node.ticked = node.monotonic;
             case "new" -> node.callers.put(id, new Caller(id, fields));
-            case "call" -> node.callers.get(Long.parseLong(fields[0])).submit(id, fields[1], Long.parseLong(fields[2]));
+            case "call" -> node.callers.get(Long.parseLong(fields[0])).submit(id, fields);
             case "cancel" -> {
                 if (fields[0].equals("now")) { // every call knows its deadline
                     node.callers.values().forEach(caller -> caller.cancel(id));
