@@ -6,10 +6,12 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"slices"
 	"testing"
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -34,17 +36,7 @@ const broken = "BROKEN"
 // TestSafeguards expects the default suite to show each mutant's symptom, and not just any violation. With -short it
 // takes one mutant of ten.
 func TestSafeguards(t *testing.T) {
-	program := ""
-	if os.Getenv(broken) == "" {
-		if os.Getenv(campaign.DescribeVariable) != "" {
-			t.Skip("picklock run --in lists only the correct locks")
-		}
-		self, err := locktest.BuildSelf(t.Context(), t.TempDir)
-		if err != nil {
-			t.Fatal(err)
-		}
-		program = self.Program
-	}
+	program := buildForMutants(t)
 	number := 0
 	for _, form := range Forms {
 		for _, safeguard := range form.Safeguards {
@@ -63,6 +55,45 @@ func TestSafeguards(t *testing.T) {
 			})
 		}
 	}
+}
+
+// buildForMutants returns the instrumented test binary, or "" in that binary, where tests give their locks to Test.
+func buildForMutants(t *testing.T) string {
+	t.Helper()
+	if os.Getenv(broken) != "" {
+		return ""
+	}
+	if os.Getenv(campaign.DescribeVariable) != "" {
+		t.Skip("picklock run --in lists only the correct locks")
+	}
+	self, err := locktest.BuildSelf(t.Context(), t.TempDir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return self.Program
+}
+
+// runScenario runs the default seeds of a scenario on the lock of the calling test, up to the first violation. done ends
+// the worker that reruns them.
+func runScenario(t *testing.T, program, name string) (row *campaign.Row, done func()) {
+	t.Helper()
+	worker := &campaign.TestBinary{Command: func(ctx context.Context) *exec.Cmd {
+		command := locktest.Worker(ctx, program, ".", []string{t.Name()})
+		command.Env = append(command.Env, broken+"=1")
+		return command
+	}}
+	lock := describe(t, program, t.Name())
+	suite := campaign.Campaign{
+		Scenarios:       slices.DeleteFunc(lock.Suite(), func(s *scenarios.Scenario) bool { return s.Name != name }),
+		Implementations: []string{lock.Name}, Locks: worker.Add(nil, lock), Until: []runner.Wanted{{}},
+		Workers: campaign.Workers{Number: runtime.GOMAXPROCS(0), Command: worker.Command},
+	}
+	rows, err := suite.Run(t.Context())
+	if err != nil || len(rows) != 1 || rows[0].Failures.Seeds > 0 {
+		worker.Close()
+		t.Fatal(err, rows)
+	}
+	return rows[0], func() { worker.Close() }
 }
 
 // expectSymptom runs the suite on the lock of a test until the symptom shows.

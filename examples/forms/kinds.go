@@ -39,6 +39,28 @@ var Kinds = []Form{
 	},
 	{Name: "zk-semaphore", New: newZooKeeperShared, Lock: picklock.Lock{ZooKeeper: true, Renews: true, Permits: 2}},
 	{Name: "zk-keys", New: newZooKeeperShared, Lock: picklock.Lock{ZooKeeper: true, Renews: true, Keys: 3}},
+	{
+		Name: "requests", New: newRequests,
+		Lock: picklock.Lock{Reentrant: true, Queries: true, LeasePerCall: true, KeyPerCall: true},
+	},
+	{Name: "weighted", New: newRequests, Lock: picklock.Lock{Permits: 3, PermitsPerCall: true, Queries: true}},
+	{
+		Name: "downgrading", New: newDowngrading,
+		Lock: picklock.Lock{ReadWrite: true, Downgrades: true, Reentrant: true, Queries: true},
+	},
+	{
+		Name: "zk-requests", New: newZooKeeperRequests,
+		Lock: picklock.Lock{ZooKeeper: true, Renews: true, Queries: true, KeyPerCall: true},
+	},
+	{
+		Name: "zk-weighted", New: newZooKeeperRequests,
+		Lock: picklock.Lock{ZooKeeper: true, Renews: true, Queries: true, Permits: 3, PermitsPerCall: true},
+	},
+	{
+		Name: "zk-downgrading", New: newZooKeeperDowngrading,
+		Lock: picklock.Lock{ZooKeeper: true, Renews: true, Queries: true, ReadWrite: true, Downgrades: true},
+	},
+	{Name: "zk-callback", New: newZooKeeperCallback, Lock: picklock.Lock{ZooKeeper: true, Renews: true}},
 }
 
 // scripted runs scripts on one key. Their first arguments are a token and the lease in milliseconds.
@@ -207,7 +229,7 @@ func newExtend(m *picklock.Machine, lacks Lacks) picklock.Mutex {
 }
 
 // newCallback makes a lock that runs a function while it is held.
-func newCallback(m *picklock.Machine, _ Lacks) picklock.Mutex {
+func newCallback(m *picklock.Machine, lacks Lacks) picklock.Mutex {
 	s := scriptsOn(m)
 	return picklock.Callback(m, func(ctx context.Context, section func(context.Context)) error {
 		token := rand.Text()
@@ -215,7 +237,10 @@ func newCallback(m *picklock.Machine, _ Lacks) picklock.Mutex {
 			return err
 		}
 		section(ctx)
-		_, err := s.run(context.WithoutCancel(ctx), freeKeys, token)
+		if !lacks(ownContext) {
+			ctx = context.WithoutCancel(ctx)
+		}
+		_, err := s.run(ctx, freeKeys, token)
 		return err
 	})
 }

@@ -165,18 +165,25 @@ func mutantValue[T any](id string, changed, original T) T {
 
 // withoutUntil hides the deadline. Where a late grant showed only by that, it now shows by the loss signal.
 func withoutUntil(m picklock.Mutex) picklock.Mutex {
-	if until, lost := m.Until, m.Lost; until != nil && lost != nil {
-		m.Lost = func() <-chan struct{} {
-			if time.Until(until()) > 0 {
-				return lost()
-			}
-			over := make(chan struct{})
-			close(over)
-			return over
-		}
+	if with := m.With; with != nil {
+		m.With = func(r picklock.Request) picklock.Mutex { return withoutUntil(with(r)) }
 	}
-	m.Until = nil
+	m.Lost, m.RLost, m.Until, m.RUntil = lostIfLate(m.Until, m.Lost), lostIfLate(m.RUntil, m.RLost), nil, nil
 	return m
+}
+
+func lostIfLate(until func() time.Time, lost func() <-chan struct{}) func() <-chan struct{} {
+	if until == nil || lost == nil {
+		return lost
+	}
+	return func() <-chan struct{} {
+		if time.Until(until()) > 0 {
+			return lost()
+		}
+		over := make(chan struct{})
+		close(over)
+		return over
+	}
 }
 
 func TestMutant(t *testing.T) {
