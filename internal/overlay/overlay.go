@@ -33,6 +33,9 @@ func Command(module, verb string, arguments ...string) (*exec.Cmd, error) {
 	return command, nil
 }
 
+// Folder is where the overlay of a Command is cached.
+func Folder(command *exec.Cmd) string { return filepath.Dir(filepath.Dir(filepath.Dir(command.Path))) }
+
 // Extend adds to the overlay of a Command: paths with the files that replace them, and paths with their new text, which
 // is written to scratch.
 func Extend(command *exec.Cmd, scratch string, replaced map[string]string, rewritten map[string][]byte) error {

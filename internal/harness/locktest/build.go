@@ -130,10 +130,16 @@ func (b Build) compile(ctx context.Context, program string, files map[string][]b
 	}
 	defer os.RemoveAll(scratch)
 	built := filepath.Join(scratch, filepath.Base(program))
-	command, err := overlay.Command(b.Folder, "test", slices.Concat([]string{"-c", "-vet=off", "-o", built}, b.Flags)...)
+	command, err := overlay.Command(b.Folder, "test",
+		slices.Concat([]string{"-c", "-vet=off", "-o", built}, b.compilerFlags(ctx), b.Flags)...)
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
+	earlier := b.earlierBinary(command)
+	if earlier.isFirst() {
+		announceFirstBuild()
+	}
+	earlier.offer(built)
 	if err := overlay.Extend(command, scratch, b.Overlay, files); err != nil {
 		return err
 	}
@@ -143,7 +149,16 @@ func (b Build) compile(ctx context.Context, program string, files map[string][]b
 	} else if err != nil {
 		return errCompile
 	}
+	earlier.keep(built)
 	return os.Rename(built, program)
+}
+
+// compilerFlags leave out what only a debugger needs, unless the user has flags for the compiler.
+func (b Build) compilerFlags(ctx context.Context) []string {
+	if strings.Contains(strings.Join(b.Flags, " ")+goFlags(ctx, b.Folder), "-gcflags") {
+		return nil
+	}
+	return []string{"-gcflags=all=-dwarf=false", "-gcflags=github.com/redis/go-redis/v9=-dwarf=false -l"}
 }
 
 // listed is a package as go list describes it.
