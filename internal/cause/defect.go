@@ -2,12 +2,12 @@ package cause
 
 import (
 	"cmp"
-	"path"
 	"slices"
 	"strconv"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/lockcode"
 	"github.com/picklock-dev/picklock/internal/visible"
 )
 
@@ -26,7 +26,7 @@ func (d Defect) Site() string {
 	if d.Source.File == "" {
 		return ""
 	}
-	return visible.Line(path.Base(d.Source.File) + ":" + strconv.Itoa(d.Source.Line))
+	return visible.Line(lockcode.FileName(d.Source.File) + ":" + strconv.Itoa(d.Source.Line))
 }
 
 // Defect names the cause of a violation, or says that it is unknown.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path"
 	"reflect"
+	"regexp"
 	"runtime"
 	"slices"
 	"strconv"
@@ -59,7 +60,17 @@ func Caller(skip int) (f runtime.Frame) {
 }
 
 // Site is a frame's position as "lock.go:45".
-func Site(f runtime.Frame) string { return path.Base(f.File) + ":" + strconv.Itoa(f.Line) }
+func Site(f runtime.Frame) string { return FileName(f.File) + ":" + strconv.Itoa(f.Line) }
+
+var installed = regexp.MustCompile(`.*/(?:node_modules|site-packages|dist-packages)/((?:@[^/]+/)?[^/]+/)`)
+
+// FileName is a file's name, after its package if Python or Node has it installed: many have an index.js.
+func FileName(file string) string {
+	if match := installed.FindStringSubmatch(file); match != nil && path.Ext(file) != ".go" {
+		return match[1] + path.Base(file)
+	}
+	return path.Base(file)
+}
 
 // Stack is the calling goroutine's stack, formatted by Format.
 func Stack() string {

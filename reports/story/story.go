@@ -3,7 +3,6 @@ package story
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/lockcode"
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
@@ -60,7 +60,7 @@ func (s Source) String() string {
 	if s.File == "" {
 		return ""
 	}
-	return visible.Line(fmt.Sprintf("%s:%d", path.Base(s.File), s.Line))
+	return visible.Line(fmt.Sprintf("%s:%d", lockcode.FileName(s.File), s.Line))
 }
 
 // Step is one thing that happened.
