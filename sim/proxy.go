@@ -35,6 +35,14 @@ func (p Proxy) Print(text string) {
 // Busy tells the watchdog that the program is still computing. It may be called from outside the world.
 func (p Proxy) Busy() { p.node.world.progress.Add(1) }
 
+// Preemptible reports whether Node.Preempt has been called for the machine. From then on, Stall must be asked.
+func (p Proxy) Preemptible() bool { return p.node.preemption.stall != nil }
+
+// Stall says how long a thread of the program sleeps at a preemption point, such as "lock.py:45".
+func (p Proxy) Stall(site string) time.Duration {
+	return p.node.preemption.at(site, p.node.world.Now())
+}
+
 // Resolves reports whether a host name leads to a machine.
 func (p Proxy) Resolves(host string) bool { return p.node.world.behind(host) != nil }
 

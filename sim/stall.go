@@ -22,7 +22,7 @@ var (
 
 // Preempt has stall asked before each mutex, atomic and channel operation of the code under test on this machine, with
 // the position of the operation, such as "lock.go:45". The goroutine then sleeps for the span that stall returns. Only
-// the instrumented build asks.
+// the instrumented build and a Proxy ask.
 func (n *Node) Preempt(stall func(site string) time.Duration) { n.preemption.stall = stall }
 
 // preemption needs no mutex: the instrumented build runs one goroutine of a world at a time.

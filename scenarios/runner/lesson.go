@@ -94,7 +94,7 @@ func shortest(ttls map[string]time.Duration, keys []string) (least time.Duration
 func (c *testCase) teach(t *testing.T, of subject, lease time.Duration, seed uint64, script func(*lesson)) error {
 	s := &scenarios.Scenario{
 		Name: "lesson", Server: c.entry.Backend, Servers: of.servers, Lock: of.name, Lease: lease,
-		Clients: max(of.permits, 1) + 1, Permits: of.permits, TimeServer: c.entry.TimeServer,
+		Clients: max(of.permits, 1) + 1, Permits: of.permits, TimeServer: c.entry.TimeServer || c.entry.Guest,
 		Programs: map[string]scenarios.Program{}, Latency: sim.Range{Min: time.Millisecond / 2, Max: 2 * time.Millisecond},
 	}
 	if c.entry.Guarantees.Replicated && s.Server == scenarios.RedisMachine {

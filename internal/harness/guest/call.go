@@ -15,6 +15,7 @@ var errBusy = errors.New("the lock is held by another client")
 type call struct {
 	id      int64
 	handle  *handle
+	thread  int // of a shared handle
 	purpose any // what the runner attributes its requests to
 	hold    *hold
 	result  chan action
@@ -56,8 +57,8 @@ func (c *call) perform(a *action, now time.Time) {
 // invoke makes a call and waits for its result. A call that ignores its cancellation goes on, and its result counts.
 func (h *handle) invoke(ctx context.Context, of *hold, verb string, fields ...string) (*call, string, error) {
 	m := h.machine
-	c := &call{handle: h, purpose: sim.Purpose(), hold: of, result: make(chan action, 1)}
-	h.inTurn(func() {
+	c := &call{handle: h, thread: h.thread(), purpose: sim.Purpose(), hold: of, result: make(chan action, 1)}
+	c.inTurn(func() {
 		m.guest.mutex.Lock()
 		defer m.guest.mutex.Unlock()
 		m.calls = append(m.calls, c)
@@ -81,9 +82,9 @@ func (h *handle) invoke(ctx context.Context, of *hold, verb string, fields ...st
 
 // inTurn runs f on a goroutine of its own. Threads that call in the same instant do so in the order of their handles,
 // whatever Go's scheduler does.
-func (h *handle) inTurn(f func()) {
-	p := h.machine.process
-	p.Do(uint64(h.id), func() { p.Go("guest call", f) })
+func (c *call) inTurn(f func()) {
+	p := c.handle.machine.process
+	p.Do(uint64(c.thread)<<16+uint64(c.handle.id), func() { p.Go("guest call", f) })
 }
 
 // cancel goes through a timer, which waits while the machine is paused.
@@ -92,7 +93,7 @@ func (c *call) cancel(ctx context.Context) {
 	if deadline, limited := ctx.Deadline(); limited && time.Until(deadline) <= 0 {
 		why = "deadline"
 	}
-	c.handle.inTurn(func() {
+	c.inTurn(func() {
 		m.clock.AfterFunc(0, func() { m.step(newEvent("cancel", c.id, why)) })
 	})
 }

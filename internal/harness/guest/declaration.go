@@ -35,7 +35,7 @@ func (d *declaration) options() map[string]any {
 		"readwrite": &d.ReadWrite, "extendable": &d.Extends, "permits": &d.Permits, "keys": &d.Keys,
 		"strict": &d.Strict, "recovery": &d.Recovery, "known": &d.Known, "queries": &d.Queries,
 		"downgrades": &d.Downgrades, "leasepercall": &d.LeasePerCall, "permitspercall": &d.PermitsPerCall,
-		"keypercall": &d.KeyPerCall,
+		"keypercall": &d.KeyPerCall, "sharedhandle": &d.SharedHandle,
 	}
 }
 
@@ -46,9 +46,6 @@ func optionKey(name string) string { return strings.ToLower(strings.ReplaceAll(n
 func (d *declaration) set(name, value string, strict bool) error {
 	key, options := optionKey(name), d.options()
 	d.stated = append(d.stated, key)
-	if key == "sharedhandle" {
-		return fmt.Errorf("%s is for Go locks only: here each thread has a lock object of its own", name)
-	}
 	truth, errTruth := strconv.ParseBool(value)
 	number, errNumber := strconv.ParseFloat(value, 64)
 	positive := errNumber == nil && number > 0 && number <= math.MaxInt32
@@ -99,6 +96,9 @@ func decodeKnown(value string, known *[]picklock.Defect) error {
 	}
 	return nil
 }
+
+// takesRequests reports whether calls differ in their lease, permits or key.
+func (d *declaration) takesRequests() bool { return d.LeasePerCall || d.PermitsPerCall || d.KeyPerCall }
 
 func (d *declaration) withDefaults() picklock.Lock {
 	lock := d.Lock

@@ -13,17 +13,19 @@
 //
 // An event is "MACHINE MONOTONIC WALL" and one of these:
 //
-//	boot 0 SEED NAME PID TRACED HOSTNAME
+//	boot 0 SEED NAME PID TRACED HOSTNAME IP MAC TIMESERVER
 //	                              start a machine; TRACED 1 asks for output and source lines
 //	end 0                         discard it
 //	describe 0                    load the file and list its locks
+//	preempt 0                     from now on, ask at each preemption point
 //	tick 0                        its earliest timer is due
 //	timers LIMIT                  ask for its latest timer that is due by LIMIT
 //	new CALL <LOCK> LEASE PERMITS SERVER,... <KEY>...
 //	                              make a handle, which is then known by the number of this call
 //	call CALL HANDLE METHOD WAIT LEASE PERMITS <KEY>...
 //	                              lock, trylock, rlock, unlock, runlock, extend, islocked or isheld, with the request
-//	                              of its hold; WAIT -1 is no limit. A query returns busy for false
+//	                              of its hold; WAIT -1 is no limit. A query returns busy for false.
+//	                              Through a shared handle, HANDLE ends in /THREAD, and each has a thread of its own
 //	cancel CALL now|deadline      the caller gives up; a call that has read its WAIT ignores deadline
 //	open CONN
 //	data CONN <BYTES>
@@ -41,6 +43,8 @@
 //	write CONN CALL <BYTES> <STACK>
 //	keepalive CONN SPAN           how long a half-open connection lasts; 0 is for ever
 //	close CONN
+//	point LINE <FILE>             a thread is at a preemption point; the host answers at once, within the step,
+//	                              with a line that has the span for which the thread sleeps
 //	backoff SPAN                  the client library sleeps for this long before it retries
 //	return CALL ok|busy|cancelled|error <TEXT>
 //	                              after new, TEXT lists the handle's methods, "lost" if it reports losses,

@@ -92,7 +92,8 @@ func (g *Guest) Close() time.Duration { return g.process.close() }
 func (g *Guest) describe(language string) error {
 	at := stamp{wall: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro()}
 	var actions []action
-	boot := newEvent("boot", 0, "0", "c0", "1", "0", "c0")
+	ip, mac := addresses("c0")
+	boot := newEvent("boot", 0, "0", "c0", "1", "0", "c0", ip, mac, noTimeServer)
 	for _, e := range []event{boot, newEvent("describe", 0), newEvent("end", 0)} {
 		more, err := g.process.step(at, e)
 		if err != nil {
@@ -123,6 +124,10 @@ func (g *Guest) describe(language string) error {
 		return errors.New("the file waits for a server or a timer while it loads; do that where the lock is constructed")
 	}
 	for _, d := range declared {
+		if d.SharedHandle && d.takesRequests() {
+			return fmt.Errorf("%s: sharedHandle excludes leasePerCall, permitsPerCall and keyPerCall, since a lock object "+
+				"has one request at a time: declare them on separate locks", d.name)
+		}
 		lock := d.withDefaults()
 		lock.New = func(on *picklock.Machine) (picklock.Mutex, error) { return g.machine(on).newMutex(d, on) }
 		named, err := newLock(lock, language+"/"+d.name)

@@ -10,13 +10,15 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/sim"
 )
 
-// handle is one thread's lock object in the guest.
+// handle is a lock object in the guest.
 type handle struct {
 	machine   *machine
 	id        int64
 	reentrant bool
+	shared    bool // between threads
 	tellsLoss bool
 	has       func(method string) bool
 	sides     map[side]*holding
@@ -32,6 +34,8 @@ type side struct {
 type holding struct {
 	hold  *hold
 	depth int
+	// byThread has those of each thread of a shared handle. The hold above is then the latest of any.
+	byThread map[int]*holding
 }
 
 // view is a handle for the calls of one request.
@@ -44,7 +48,7 @@ type view struct {
 
 // newMutex constructs a lock object in the guest, and offers the methods that it has.
 func (m *machine) newMutex(d *declaration, on *picklock.Machine) (picklock.Mutex, error) {
-	h := &handle{machine: m, reentrant: d.Reentrant, sides: map[side]*holding{}}
+	h := &handle{machine: m, reentrant: d.Reentrant, shared: d.SharedHandle, sides: map[side]*holding{}}
 	fields := []string{
 		encode(d.name), decimal(on.Lease().Microseconds()), strconv.Itoa(on.Permits()), strings.Join(on.Servers(), ","),
 	}
@@ -65,7 +69,7 @@ func (m *machine) newMutex(d *declaration, on *picklock.Machine) (picklock.Mutex
 	m.guest.mutex.Lock()
 	defer m.guest.mutex.Unlock()
 	h.id, h.tellsLoss, h.has = made.id, has("lost"), has
-	if d.LeasePerCall || d.PermitsPerCall || d.KeyPerCall {
+	if d.takesRequests() {
 		return picklock.Mutex{With: func(r picklock.Request) picklock.Mutex { return h.mutex(d, r) }}, nil
 	}
 	return h.mutex(d, picklock.Request{Keys: on.Keys(), Lease: on.Lease(), Permits: 1}), nil
@@ -89,7 +93,7 @@ func (h *handle) mutex(d *declaration, r picklock.Request) picklock.Mutex {
 	}
 	if d.Extends {
 		mutex.Extend = func(ctx context.Context) error {
-			if v.depth == 0 {
+			if v.own().depth == 0 {
 				return reader.extend(ctx)
 			}
 			return v.extend(ctx)
@@ -114,9 +118,31 @@ func (h *handle) view(r picklock.Request, read bool) view {
 	}
 	of := side{strings.Join(request[2:], " "), read}
 	if h.sides[of] == nil {
-		h.sides[of] = &holding{hold: newHold()}
+		h.sides[of] = &holding{hold: newHold(), byThread: map[int]*holding{}}
 	}
 	return view{h, request, h.sides[of]}
+}
+
+// thread numbers the calling thread of a shared handle, from 1. It is 0 for another handle.
+func (h *handle) thread() int {
+	if call, is := sim.Purpose().(interface{ Caller() int }); is && h.shared {
+		return call.Caller() + 1
+	}
+	return 0
+}
+
+// own is the holding of the calling thread.
+func (h view) own() *holding {
+	thread := h.thread()
+	if thread == 0 {
+		return h.holding
+	}
+	h.machine.guest.mutex.Lock()
+	defer h.machine.guest.mutex.Unlock()
+	if h.byThread[thread] == nil {
+		h.byThread[thread] = &holding{hold: newHold()}
+	}
+	return h.byThread[thread]
 }
 
 func (h view) call(ctx context.Context, method string, of *hold) (*call, error) {
@@ -125,13 +151,17 @@ func (h view) call(ctx context.Context, method string, of *hold) (*call, error) 
 		// Rounded up to a millisecond: to many libraries a timeout of zero means none.
 		wait = max((time.Until(deadline)+time.Millisecond-1).Milliseconds(), 1) * 1000
 	}
-	c, _, err := h.invoke(ctx, of, "call", append([]string{decimal(h.id), method, decimal(wait)}, h.request...)...)
+	by := decimal(h.id)
+	if thread := h.thread(); thread > 0 {
+		by += "/" + strconv.Itoa(thread)
+	}
+	c, _, err := h.invoke(ctx, of, "call", append([]string{by, method, decimal(wait)}, h.request...)...)
 	return c, err
 }
 
 func (h view) query(method string) func(context.Context) (bool, error) {
 	return func(ctx context.Context) (bool, error) {
-		_, err := h.call(ctx, method, h.hold)
+		_, err := h.call(ctx, method, h.own().hold)
 		if errors.Is(err, errBusy) {
 			return false, nil
 		}
@@ -153,14 +183,15 @@ func (h view) acquire(method string) func(context.Context) error {
 
 // acquired makes a call's hold the current one. A reentrant call joins the outer hold, so that either can report on it.
 func (h view) acquired(c *call) {
+	own := h.own()
 	h.machine.guest.mutex.Lock()
 	defer h.machine.guest.mutex.Unlock()
-	if outer, inner := h.hold, c.hold; h.reentrant && h.depth > 0 && !outer.isLost && !inner.isLost {
+	if outer, inner := own.hold, c.hold; h.reentrant && own.depth > 0 && !outer.isLost && !inner.isLost {
 		outer.until, outer.token = cmp.Or(inner.until, outer.until), cmp.Or(inner.token, outer.token)
 		c.hold = outer
 	}
-	h.hold = c.hold
-	h.depth++
+	own.hold, h.hold = c.hold, c.hold
+	own.depth++
 }
 
 func (h view) tryLock(ctx context.Context) (bool, error) {
@@ -173,14 +204,15 @@ func (h view) tryLock(ctx context.Context) (bool, error) {
 
 func (h view) release(method string) func(context.Context) error {
 	return func(ctx context.Context) error {
-		h.depth = max(h.depth-1, 0)
-		_, err := h.call(ctx, method, h.hold)
+		own := h.own()
+		own.depth = max(own.depth-1, 0)
+		_, err := h.call(ctx, method, own.hold)
 		return err
 	}
 }
 
 func (h view) extend(ctx context.Context) error {
-	_, err := h.call(ctx, "extend", h.hold)
+	_, err := h.call(ctx, "extend", h.own().hold)
 	if errors.Is(err, errBusy) {
 		return errors.New("extend returned false")
 	}

@@ -14,6 +14,8 @@ var idioms = map[string]map[string]string{
 		"names":       `^Task-1 ThreadPoolExecutor-0_0\n`,
 		"logs":        `^once\nbytes\n--`,
 		"identity":    `^10\.1\.0\.1 c1 \w`,
+		"addresses":   `^10\.1\.0\.1 \('c1', \[\], \['10\.1\.0\.1'\]\) 000000006331\n(?s:.*)unsupported .*UDP`,
+		"sets":        `^(\d[ \n]){24}True True\n`,
 		"signals":     `acquire ok`,
 		"dropped":     `^:0\n`,
 		"future":      `abort info .* panic AttributeError`,
@@ -30,12 +32,14 @@ var idioms = map[string]map[string]string{
 		"descriptors": `^first\nsecond\n7\n`,
 		"files":       `^The Node\nENOENT\n`,
 		"misplaced":   `unsupported .*fair is set on the lock object`,
+		"addresses":   `^127\.0\.0\.1 10\.1\.0\.1 00:00:00:00:63:31 \{\} 10\.1\.0\.1\n`,
 		"handle":      `unsupported .*fs.promises.open is not simulated .*idioms.cjs`,
 	},
 	"app/Idioms.java": {
-		"beans":   `acquire ok`,
-		"sockets": `^\+PONG true 2000\n`,
-		"memory":  `unsupported .*OutOfMemoryError`,
+		"beans":     `acquire ok`,
+		"sockets":   `^\+PONG true 2000\n`,
+		"addresses": `^c1/10\.1\.0\.1 000000006331\neth0 false c1/10\.1\.0\.1\nlo true localhost/127\.0\.0\.1\n`,
+		"memory":    `unsupported .*OutOfMemoryError`,
 	},
 }
 

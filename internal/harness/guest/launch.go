@@ -59,11 +59,19 @@ func languageOf(path string) *language {
 // Handles reports whether a path names a file for a guest, and not a Go package.
 func Handles(path string) bool {
 	info, err := os.Stat(path)
-	return languageOf(path) != nil && (err != nil || !info.IsDir())
+	return (languageOf(path) != nil || isTypeScript(path)) && (err != nil || !info.IsDir())
+}
+
+func isTypeScript(path string) bool {
+	return slices.Contains([]string{".ts", ".cts", ".mts"}, filepath.Ext(path))
 }
 
 // Prepare writes what a guest needs into an empty directory, which must outlive the guests.
 func (f File) Prepare(ctx context.Context, directory string) (Launch, error) {
+	if isTypeScript(f.Path) {
+		return Launch{}, errors.New(`compile TypeScript with "npx tsc --sourceMap", and name the JavaScript file that ` +
+			"it writes; reports then show the lines of the TypeScript")
+	}
 	l := languageOf(f.Path)
 	if f.Classpath != "" && l.name != "java" {
 		return Launch{}, errors.New("--classpath is for Java files only")

@@ -51,12 +51,13 @@ func TestFilesThatCannotBeLoaded(t *testing.T) {
 		{"require.js", "\nrequire('./missing')", `Cannot find module(?s:.*)require.js:2`},
 		{"empty.js", "", `exports no function named lock`},
 		{"typo.js", "export const lock = () => {}, options = {ttl: 1}", `^lock: unknown option "ttl"; known: `},
+		{"lock.ts", "", `^compile TypeScript with`},
 		{"Syntax.java", "\nclass {", `does not compile.*\n.*Syntax.java:2`},
 		{"Two.java", "class Two { class A {" + javaLock + "} class B {" + javaLock + "} }", `^two locks are named L`},
 		{"Empty.java", "package a.b; class Empty {}", `no class in it implements picklock.Lock`},
 	} {
 		t.Run(c.file, func(t *testing.T) {
-			needRuntime(t, c.file)
+			needRuntime(t, strings.Replace(c.file, ".ts", ".js", 1))
 			path := writeFile(t, c.file, c.text)
 			launch, err := File{Path: path}.Prepare(t.Context(), t.TempDir())
 			if err == nil {

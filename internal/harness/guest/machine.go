@@ -1,6 +1,7 @@
 package guest
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"slices"
@@ -19,6 +20,9 @@ const maxTimeout = 2 * time.Minute
 
 const noTimer = -1
 
+// noTimeServer is its address in a scenario that has none. A dial is refused with this name.
+const noTimeServer = "absent-timeserver:9999"
+
 // machine is one incarnation of a client machine, which the guest plays.
 type machine struct {
 	guest   *Guest
@@ -28,6 +32,8 @@ type machine struct {
 	clock   clockwork.Clock
 	origin  time.Time   // of its monotonic clock
 	ended   atomic.Bool // as its context says, which later runs must not touch
+
+	preemptible bool // the guest has been told so
 
 	timer  clockwork.Timer
 	wakeAt int64
@@ -78,7 +84,9 @@ func (m *machine) boot() bool {
 		traced = "1"
 	}
 	pid := strconv.Itoa(m.process.PID())
-	return m.stepLocked(newEvent("boot", 0, decimal(seed), m.on.Name(), pid, traced, m.process.Hostname())) != nil
+	ip, mac := addresses(m.on.Name())
+	return m.stepLocked(newEvent("boot", 0, decimal(seed), m.on.Name(), pid, traced, m.process.Hostname(), ip, mac,
+		cmp.Or(m.on.Environment().TimeServer, noTimeServer))) != nil
 }
 
 // tick delivers the machine's only timer: the guest has its own queue and names the earliest entry.
@@ -109,7 +117,12 @@ func (m *machine) stepLocked(e event) []action {
 		m.wakeAt = noTimer
 	}
 	now := m.clock.Now()
-	actions, err := m.guest.process.step(stamp{m.id, now.Sub(m.origin).Microseconds(), now.UnixMicro()}, e)
+	at := stamp{m.id, now.Sub(m.origin).Microseconds(), now.UnixMicro()}
+	if e.verb != "boot" {
+		m.allowStalls(at)
+	}
+	actions, err := m.guest.process.step(at, e)
+	m.guest.process.stall = noStall // the threads of an ended machine unwind outside its world
 	if err != nil {
 		m.process.Fail(err)
 	}

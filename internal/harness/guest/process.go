@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -37,12 +38,13 @@ type process struct {
 	hung    atomic.Bool
 	failure error
 
+	stall   func(file string, line int64) time.Duration // of the machine whose step it is
 	line    []byte
 	actions []action
 }
 
 func startProcess(command *exec.Cmd, timeout time.Duration) (*process, error) {
-	p := &process{command: command, exited: make(chan struct{})}
+	p := &process{command: command, exited: make(chan struct{}), stall: noStall}
 	p.timeout.Store(int64(timeout))
 	theirEvents, events, errEvents := os.Pipe()
 	replies, theirReplies, errReplies := os.Pipe()
@@ -140,7 +142,10 @@ func (p *process) step(at stamp, e event) ([]action, error) {
 			p.failure = fmt.Errorf("the guest sent a %w", err)
 			return nil, p.failure
 		}
-		if p.actions = append(p.actions, a); a.verb == "idle" {
+		if a.verb == "point" {
+			p.line = append(strconv.AppendInt(p.line[:0], p.stall(a.text, a.id).Microseconds(), 10), '\n')
+			_, _ = p.writer.Write(p.line)
+		} else if p.actions = append(p.actions, a); a.verb == "idle" {
 			return p.actions, nil
 		}
 	}

@@ -56,6 +56,9 @@ type Call struct {
 	delegated bool // its requests come from the goroutine of the acquire
 }
 
+// Caller numbers the call's thread, for a lock that keeps a thread of its own for each.
+func (c *Call) Caller() int { return c.Thread.Process }
+
 type serverCount struct {
 	server   string
 	requests int64

@@ -1,5 +1,7 @@
 // The Node cases of TestIdioms, by the lock's key.
 const fs = require('node:fs');
+const dns = require('node:dns/promises');
+const os = require('node:os');
 const { promisify } = require('node:util');
 const { next } = require('./sequence.mjs');
 
@@ -13,6 +15,10 @@ const cases = {
   async files() {
     for await (const chunk of fs.createReadStream(__filename, { start: 3, end: 10 })) console.log(String(chunk));
     await fs.promises.stat(`${__filename}.missing`).catch(({ code }) => console.log(code));
+  },
+  async addresses() {
+    const { lo, eth0, ...others } = os.networkInterfaces();
+    console.log(lo[0].address, eth0[0].address, eth0[0].mac, others, (await dns.lookup(os.hostname())).address);
   },
   handle: () => fs.promises.open(__filename),
 };

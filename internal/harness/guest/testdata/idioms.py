@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import dataclasses
 import ipaddress
 import logging
 import platform
@@ -11,6 +12,7 @@ import sys
 import tempfile
 import threading
 import time
+import uuid
 from concurrent.futures import ThreadPoolExecutor
 
 sys.stdout.reconfigure(line_buffering=True)
@@ -46,6 +48,33 @@ def logs(m):
 
 def identity(m):
     print(ipaddress.ip_address(socket.gethostbyname(socket.gethostname())), platform.uname().node, platform.platform())
+
+
+def addresses(m):
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:
+        probe.connect((m.host, 9))
+        print(probe.getsockname()[0], socket.gethostbyname_ex(socket.gethostname()), f"{uuid.getnode():012x}")
+        probe.send(b"")
+
+
+def sets(m):
+    class Plain:
+        __slots__ = ()
+
+    class Text(Plain, str):
+        pass
+
+    @dataclasses.dataclass(unsafe_hash=True)
+    class Value:
+        n: int
+
+    async def task():
+        return asyncio.current_task()
+
+    for make in (Plain, threading.Thread, lambda: asyncio.run(task())):
+        objects = [make() for _ in range(8)]
+        print(*(objects.index(o) for o in set(objects)))
+    print(Text("a") in {"a"}, hash(Value(1)) != hash(Value(2)))
 
 
 def signals(m):

@@ -42,12 +42,14 @@ function finish(id, result, text = '') {
   machine.send(`return ${id} ${result} ${encode(text)}`);
 }
 
+const parseAddress = (/** @type {string} */ at) => ({ host: at.split(':')[0], port: Number(at.split(':')[1]) });
+
 /**
  * @param {number} id
  * @param {string[]} fields
  */
 export async function construct(id, [name, lease, permits, addresses, ...keys]) {
-  const servers = addresses.split(',').map((at) => ({ host: at.split(':')[0], port: Number(at.split(':')[1]) }));
+  const servers = addresses.split(',').map(parseAddress);
   try {
     const exports = await modules.main();
     const request = readRequest([lease, '1', ...keys]);
@@ -56,6 +58,7 @@ export async function construct(id, [name, lease, permits, addresses, ...keys]) 
       name: machine.name,
       server: servers[0],
       servers,
+      timeServer: parseAddress(machine.timeServer),
       request,
     });
     machine.handles.set(id, { handle, request });
@@ -104,7 +107,7 @@ function newCall(id, wait) {
  */
 export async function invoke(id, [number, verb, wait, ...asked]) {
   const call = newCall(id, Number(wait));
-  const { handle, request } = machine.handles.get(Number(number));
+  const { handle, request } = machine.handles.get(parseInt(number));
   Object.assign(request, readRequest(asked));
   try {
     const result = await purpose.run(id, () => handle[METHODS[verb]](call));

@@ -11,7 +11,7 @@ import workers from 'node:worker_threads';
 import zlib from 'node:zlib';
 import { WITH_HANDLES } from './files.mjs';
 import { patch } from './machine.mjs';
-import { unsupported } from './stacks.mjs';
+import { NativeAddonError, unsupported } from './stacks.mjs';
 
 // Work in Node's thread pool would finish in some later step, on another machine.
 const BACKGROUND_WORK = /^(FSREQ\w+|FSEVENTWRAP|STATWATCHER|Timeout)$/;
@@ -43,7 +43,11 @@ export function install() {
   forbid('HTTP', globalThis, /^(fetch|WebSocket|EventSource)$/);
   forbid('a subprocess', childProcess, /^(exec|spawn|fork|ChildProcess)/);
   forbid('a worker thread', workers, /^Worker$/);
-  forbid('a native addon', process, /^dlopen$/);
+  patch(process, {
+    dlopen(/** @type {unknown} */ _, /** @type {string} */ file) {
+      throw new NativeAddonError(file);
+    },
+  });
   forbid('a signal', process, /^kill$/);
   forbid('Atomics.wait', Atomics, /^wait/);
   forbid('crypto.subtle', Object.getPrototypeOf(crypto.subtle), /^(?!constructor)/);

@@ -56,10 +56,13 @@ export class Machine {
   /** @type {Record<string, unknown>} What it added to globalThis, while another machine runs. */
   globals = {};
 
-  constructor(seed = '', name = '', pid = '0', traced = '0', hostname = '') {
+  constructor(seed = '', name = '', pid = '0', traced = '0', hostname = '', ip = '', mac = '', timeServer = '') {
     this.entropy = new Entropy(seed);
     this.name = name;
     this.hostname = hostname;
+    this.ip = ip;
+    this.mac = mac;
+    this.timeServer = timeServer;
     this.pid = Number(pid);
     this.traced = traced === '1';
   }

@@ -7,7 +7,7 @@ import { dirname, extname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import vm from 'node:vm';
 import { forAllMachines, machine, patch } from './machine.mjs';
-import { LIBRARIES, refusal, unsupported } from './stacks.mjs';
+import { LIBRARIES, NativeAddonError, refusal } from './stacks.mjs';
 
 const { createRequire, isBuiltin } = Module;
 const nodeRequire = createRequire(import.meta.url);
@@ -130,7 +130,8 @@ function requireFile(file) {
   const { commonJS } = registry();
   if (file in commonJS) return commonJS[file].exports;
   if (extname(file) === '.json') return (commonJS[file] = { exports: JSON.parse(read(file)) }).exports;
-  if (extname(file) === '.node') throw unsupported(`the native addon ${file}`);
+  if (extname(file) === '.node') throw new NativeAddonError(file);
+  if (/^\.[cm]?ts$/.test(extname(file))) throw refusal(`${file} is TypeScript: compile it with "npx tsc --sourceMap"`);
   if (isESModule(file)) return requireESModule(file);
   let body;
   try {

@@ -1,6 +1,7 @@
 // TCP client sockets.
 import dns from 'node:dns';
 import net from 'node:net';
+import os from 'node:os';
 import { Duplex } from 'node:stream';
 import { encode } from './host.mjs';
 import { machine, patch, purpose } from './machine.mjs';
@@ -25,7 +26,7 @@ export class Socket extends Duplex {
   #inactivity;
   connecting = false;
   pending = true;
-  localAddress = machine.name;
+  localAddress = machine.ip;
 
   /** @param {{signal?: AbortSignal, timeout?: number, keepAlive?: boolean, keepAliveInitialDelay?: number}} options */
   constructor({ signal, timeout, keepAlive, keepAliveInitialDelay } = {}) {
@@ -156,18 +157,30 @@ function connect(...args) {
   return new Socket(typeof args[0] === 'object' ? args[0] : {}).connect(...args);
 }
 
-/** A machine's address is its name. */
-async function resolve(address = '', { all = false } = {}) {
-  return all ? [{ address, family: 4 }] : { address, family: 4 };
+/** The machine's own name has an IP address, which locks use as an identity. A server's address is its name. */
+const addressOf = (name = '') => (name === machine.name || name === machine.hostname ? machine.ip : name);
+
+async function resolve(name = '', { all = false } = {}) {
+  const found = { address: addressOf(name), family: 4 };
+  return all ? [found] : found;
 }
 
 /** @param {any[]} args options, and a callback */
-function lookup(address = '', ...args) {
+function lookup(name = '', ...args) {
+  const address = addressOf(name);
   setImmediate(args.at(-1), null, args[0].all ? [{ address, family: 4 }] : address, 4);
+}
+
+function networkInterfaces() {
+  const entry = (address = '', mac = '', internal = false) => [
+    { address, netmask: '255.0.0.0', family: 'IPv4', mac, internal, cidr: `${address}/8` },
+  ];
+  return { lo: entry('127.0.0.1', '00:00:00:00:00:00', true), eth0: entry(machine.ip, machine.mac) };
 }
 
 export function install() {
   patch(net, { Socket, Stream: Socket, connect, createConnection: connect });
+  patch(os, { networkInterfaces });
   patch(dns, { lookup });
   patch(dns.promises, { lookup: resolve });
 }

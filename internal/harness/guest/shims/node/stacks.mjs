@@ -3,23 +3,27 @@ import { fileURLToPath } from 'node:url';
 import { promiseHooks } from 'node:v8';
 import { encode } from './host.mjs';
 import { machine } from './machine.mjs';
+import { original } from './sourcemaps.mjs';
 
 /** The client libraries, and common helpers without state. They are loaded once for all machines. */
 export const LIBRARIES = ['ioredis', 'iovalkey', 'redis', '@redis', 'bluebird', 'debug', 'lodash', 'tslib'];
 
 const SHIM = fileURLToPath(new URL('.', import.meta.url));
 const LIBRARY = new RegExp(`/node_modules/(${LIBRARIES.join('|')}|redis-parser|standard-as-callback)/`);
-const FRAME = /^ +at (?:async )?(?:(.+?) \()?((?:file:\/\/)?\/.+):(\d+):\d+\)?$/gm;
+const FRAME = /^ +at (?:async )?(?:(.+?) \()?((?:file:\/\/)?\/.+):(\d+):(\d+)\)?$/gm;
 
 // What these say is wrong with the code, like a panic in Go. Any other exception is the error result of a call.
 const DEFECTS = ['AssertionError', 'RangeError', 'ReferenceError', 'SyntaxError', 'TypeError'];
 
-/** @typedef {{name: string, file: string, line: string}} Frame */
+/** @typedef {{name: string, file: string, line: number}} Frame */
 
 /** @param {any} error */
 function framesOf(error) {
   return [...String(error?.stack).matchAll(FRAME)]
-    .map(([, name = '<anonymous>', at, line]) => ({ name, file: at[0] === '/' ? at : fileURLToPath(at), line }))
+    .map(([, name = '<anonymous>', at, line, column]) => ({
+      name,
+      ...original(at[0] === '/' ? at : fileURLToPath(at), Number(line), Number(column)),
+    }))
     .filter(({ file }) => !file.startsWith(SHIM));
 }
 
@@ -57,8 +61,35 @@ function noteCaller() {
   if (frames.findIndex(isOwn) > 0) machine.site = format(frames.filter(isOwn));
 }
 
-/** @param {any} error */
+/** Hides a native addon, so that an optional require falls back on JavaScript. */
+export class NativeAddonError extends Error {
+  code = 'MODULE_NOT_FOUND';
+
+  /** @param {string} file */
+  constructor(file) {
+    super(`the native addon ${file} is not simulated`);
+  }
+}
+
+/**
+ * Finds the hidden addon behind an error.
+ * @param {any} error
+ */
+function nativeCause(error) {
+  const seen = new Set();
+  while (error && !(error instanceof NativeAddonError) && !seen.has(error)) {
+    seen.add(error);
+    error = error.cause;
+  }
+  return error instanceof NativeAddonError ? error : undefined;
+}
+
+/**
+ * Whether an error ends the run.
+ * @param {any} error
+ */
 export function isDefect(error) {
+  if (nativeCause(error)) return true;
   return DEFECTS.includes(error?.name) && framesOf(error).slice(0, 1).every(isOwn);
 }
 
@@ -67,6 +98,11 @@ export function isDefect(error) {
  * @param {any} error
  */
 export function abort(error, kind = error?.name === 'AssertionError' ? 'assertion' : 'panic') {
+  const native = nativeCause(error);
+  if (native) {
+    refusal(native.message, stackOf(native));
+    return;
+  }
   const [headline] = String(error).split('\n');
   machine.send(`abort 0 ${kind} ${encode(headline)} ${encode(stackOf(error))}`);
 }

@@ -1,7 +1,12 @@
 package app;
 
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.util.Collections;
+import java.util.HexFormat;
 import java.util.Properties;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,10 +29,20 @@ public class Idioms implements picklock.Lock {
             case "beans" -> ManagementFactory.getPlatformMBeanServer()
                     .registerMBean(new Timer(), new ObjectName("app:type=Pool"));
             case "sockets" -> System.out.println(TunedSocket.ping(machine.servers()));
+            case "addresses" -> printAddresses();
             case "memory" -> throw new OutOfMemoryError("Metaspace");
             default -> System.out.println(countLoadedCopies());
         }
         return true;
+    }
+
+    private static void printAddresses() throws IOException {
+        InetAddress own = InetAddress.getLocalHost();
+        NetworkInterface card = NetworkInterface.getByInetAddress(own);
+        System.out.println(own + " " + HexFormat.of().formatHex(card.getHardwareAddress()));
+        for (NetworkInterface each : Collections.list(NetworkInterface.getNetworkInterfaces())) {
+            System.out.println(each.getName() + " " + each.isLoopback() + " " + each.getInetAddresses().nextElement());
+        }
     }
 
     /** Counts the machines whose classes are still loaded. Only the system properties outlive a run. */

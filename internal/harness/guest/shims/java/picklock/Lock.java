@@ -2,7 +2,8 @@ package picklock;
 
 /**
  * A lock to test. The class needs a public constructor that takes a {@link Machine}. Each simulated thread constructs
- * one object and makes all calls to it. An exception is the error result of a call; an interrupt cancels the call.
+ * one object and makes all calls to it; with {@link Options#sharedHandle}, other threads may call it too. An exception
+ * is the error result of a call; an interrupt cancels the call.
  */
 public interface Lock {
     /** Waits at most {@code wait} milliseconds and reports whether it acquired. {@code lost} ends that hold. */

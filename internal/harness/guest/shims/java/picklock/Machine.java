@@ -1,5 +1,6 @@
 package picklock;
 
+import java.net.InetSocketAddress;
 import java.util.List;
 
 /** The simulated machine that a lock object runs on. */
@@ -33,6 +34,11 @@ public interface Machine {
 
     default int port() {
         return Integer.parseInt(servers().split("[:,]")[1]);
+    }
+
+    /** The server that answers "time" with its clock, in milliseconds. */
+    default InetSocketAddress timeServer() {
+        throw new UnsupportedOperationException();
     }
 
     /** Reports when the hold of the latest acquire ends, in milliseconds of either clock of {@link System}. */

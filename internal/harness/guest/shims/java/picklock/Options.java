@@ -50,6 +50,9 @@ public @interface Options {
 
     boolean replicated() default false;
 
+    /** Threads may contend through one lock object. */
+    boolean sharedHandle() default false;
+
     /** The warnings that fail the lock, with commas between them, or "all". */
     String strict() default "";
 

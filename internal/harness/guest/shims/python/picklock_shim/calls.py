@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextvars
+import copy
 import inspect
 import json
 from collections import deque
@@ -41,6 +42,12 @@ class Machine:
     host: str
     port: int
     request: Request
+    time_server: tuple[str, int]
+
+
+def _address(text: str) -> tuple[str, int]:
+    name, port = text.split(":")
+    return name, int(port)
 
 
 class Handle:
@@ -50,18 +57,34 @@ class Handle:
         self.pending: deque[tuple[Call, list[str]]] = deque()
         self._lock: Any = None
         self._task: Any = None  # a coroutines.Caller, if the lock uses asyncio
-        addresses = [(server.split(":")[0], int(server.split(":")[1])) for server in servers.split(",")]
+        addresses = [_address(server) for server in servers.split(",")]
         names = [host.decode(key) for key in keys]
         seconds = int(lease) / 1e6
         machine, request = scheduler.machine.name, Request(names[0], names, seconds, 1)
-        on = Machine(machine, names[0], names, seconds, int(permits), servers, addresses, *addresses[0], request)
-        contextvars.Context().run(threads.spawn, self._serve, (Call(number), host.decode(name), on))
+        clock = _address(scheduler.machine.time_server)
+        on = Machine(machine, names[0], names, seconds, int(permits), servers, addresses, *addresses[0], request, clock)
+        self._request = request
+        contextvars.Context().run(threads.spawn, self._begin, (Call(number), host.decode(name), on))
 
-    def _serve(self, new: Call, name: str, on: Machine) -> None:
+    def share(self) -> Handle:
+        """Gives the lock object one more thread."""
+        other = copy.copy(self)
+        other.pending = deque()
+        contextvars.Context().run(threads.spawn, other._join)
+        return other
+
+    def _begin(self, new: Call, name: str, on: Machine) -> None:
         self._attempt(new, lambda call: self._construct(call, name, on))
+        self._serve()
+
+    def _join(self) -> None:
+        self._task = self._task and type(self._task)()
+        self._serve()
+
+    def _serve(self) -> None:
         while self._lock is not None and scheduler.block(lambda: self.pending):
             call, (lease, permits, *keys) = self.pending.popleft()
-            asked = on.request
+            asked = self._request
             asked.keys, asked.lease, asked.permits = [host.decode(key) for key in keys], int(lease) / 1e6, int(permits)
             asked.key = asked.keys[0]
             scheduler.purpose.set(call.number)
@@ -112,7 +135,15 @@ class Handle:
         return self._task.run(call, function) if self._task else function()
 
 
-handles: scheduler.Local[dict[int, Handle]] = scheduler.Local(dict)
+handles: scheduler.Local[dict[str, Handle]] = scheduler.Local(dict)
+
+
+def handle(name: str) -> Handle:
+    """Finds the handle of an event "call"."""
+    known = handles.of(scheduler.machine)
+    if name not in known:
+        known[name] = known[name.partition("/")[0]].share()
+    return known[name]
 
 
 def describe() -> None:

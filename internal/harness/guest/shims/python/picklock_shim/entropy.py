@@ -46,7 +46,7 @@ def install() -> None:
         uuid,
         _generate_time_safe=None,  # it reads the real clock in C
         uuid1=_uuid1_of_machine,
-        getnode=lambda: int.from_bytes(scheduler.machine.name.encode()[-6:], "big"),
+        getnode=lambda: int(scheduler.machine.mac.replace(":", ""), 16),
     )
     for version in "67":
         if function := getattr(uuid, "uuid" + version, None):

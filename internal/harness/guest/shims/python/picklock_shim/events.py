@@ -21,13 +21,22 @@ def _collect() -> None:
     gc.collect(2 if _runs % _FULL_COLLECTION == 0 else 1)
 
 
+def _describe() -> None:
+    try:
+        modules.first_load()
+    except BaseException as error:
+        stacks.abort(error)
+    else:
+        calls.describe()
+
+
 def _next_event() -> None:
     key, monotonic, wall, verb, subject, *fields = host.receive()
     if verb == "boot":
         if not _machines:
             _collect()
-        seed, name, pid, traced, hostname = fields
-        _machines[key] = scheduler.Machine(int(seed), name, int(pid), traced == "1", hostname)
+        seed, name, pid, traced, *addresses = fields
+        _machines[key] = scheduler.Machine(int(seed), name, int(pid), traced == "1", *addresses)
     machine, number = _machines[key], int(subject)
     if machine is not scheduler.machine:
         modules.switch(scheduler.machine, machine)
@@ -36,20 +45,22 @@ def _next_event() -> None:
     match verb:
         case "data" | "open" | "closed" if socket := network.sockets.of(machine).get(number):
             socket.deliver(verb, *fields)
+        case "preempt":
+            machine.preemptible = True
         case "tick":
             machine.ticked = machine.monotonic
         case "call":
             handle, method, wait, *request = fields
             call = open_calls.of(machine)[number] = Call(number, method, int(wait))
-            calls.handles.of(machine)[int(handle)].pending.append((call, request))
+            calls.handle(handle).pending.append((call, request))
         case "cancel" if number in open_calls.of(machine):
             open_calls.of(machine)[number].cancel(*fields)
         case "new":
-            calls.handles.of(machine)[number] = calls.Handle(number, *fields)
+            calls.handles.of(machine)[subject] = calls.Handle(number, *fields)
         case "timers":
             host.send(f"latest {max((t.wake_at for t in machine.tasks if t.wake_at <= number), default=0)}")
         case "describe":
-            threads.spawn(calls.describe)
+            threads.spawn(_describe)
         case "end":
             _machines.pop(key).ended = True
 

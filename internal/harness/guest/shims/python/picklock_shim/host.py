@@ -18,7 +18,17 @@ def decode(field: str) -> str:
 
 def idle(wake_at: float) -> None:
     """Ends a step."""
-    _actions.append(f"idle {wake_at}\n")
+    _flush(f"idle {wake_at}\n")
+
+
+def ask(action: str) -> int:
+    """Sends an action that the host answers within the step."""
+    _flush(action + "\n")
+    return int(receive()[0])
+
+
+def _flush(last: str) -> None:
+    _actions.append(last)
     data = "\n".join(_actions).encode()
     _actions.clear()
     while data:

@@ -45,11 +45,7 @@ def _load(spec: ModuleSpec) -> Any:
 
 def _load_private(spec: ModuleSpec) -> Any:
     if (spec.origin or "").endswith(".so"):
-        package = spec.name.partition(".")[0]
-        stacks.refuse(
-            f"the native module {spec.name} is not simulated; "
-            f"if it uses no socket, clock or thread, allow it with --shared {package}"
-        )
+        raise stacks.NativeModuleError(spec.name)
     if type(spec.loader) is SourceFileLoader:
         spec.loader = _CachingLoader(spec.name, spec.loader.path)
     scheduler.machine.module_names.add(spec.name)
@@ -80,6 +76,16 @@ def _register_lock_scripts() -> None:
             getattr(sys.modules[package], name)().lock("")
 
 
+def repeats(module: str) -> bool:
+    """Whether a module runs the same lines in every run. A shared one may fill a cache in the first."""
+    package = module.partition(".")[0]
+    return package in _CLIENTS or not _shared.get(package)
+
+
+def is_loading() -> bool:
+    return _loading_shared or scheduler.machine.loading
+
+
 def switch(old: scheduler.Machine, new: scheduler.Machine) -> None:
     old.modules = {name: sys.modules.pop(name) for name in old.module_names if name in sys.modules}
     sys.modules.update(new.modules)
@@ -99,6 +105,28 @@ def main() -> ModuleType:
         finally:
             machine.loading = False
     return sys.modules[_MAIN]
+
+
+def first_load() -> ModuleType:
+    """Loads the user's file. If that needs native modules, it goes on with them, to name them all in one refusal."""
+    needed: list[str] = []
+    while True:
+        try:
+            module = main()
+        except Exception as error:
+            native = stacks.native_cause(error)
+            if native and native.package not in needed:
+                needed.append(native.package)
+                _shared[native.package] = True
+                for name in scheduler.machine.module_names:
+                    sys.modules.pop(name, None)
+                scheduler.machine.module_names.clear()
+                continue
+            if not needed:
+                raise
+        if needed:
+            stacks.refuse(stacks.native_advice(needed))
+        return module
 
 
 def sources() -> list[str]:

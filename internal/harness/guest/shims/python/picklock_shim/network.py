@@ -34,6 +34,7 @@ class Socket:
 
     def __init__(self, family: int = -1, type: int = -1, proto: int = -1, fileno: int | None = None) -> None:
         self._is_tcp = family != socket.AF_UNIX and type in (-1, socket.SOCK_STREAM) and fileno is None
+        self._is_udp = family != socket.AF_UNIX and type == socket.SOCK_DGRAM
         self._home = scheduler.machine
         self._id = self._home.next_id()
         sockets.of(self._home)[self._id] = self
@@ -70,14 +71,20 @@ class Socket:
         if self._home is not scheduler.machine:
             stacks.refuse("two machines use one connection, which a shared package keeps in a global variable")
 
+    def _check_tcp(self) -> None:
+        if not self._is_tcp:
+            stacks.unsupported("a UDP or Unix socket")
+
     def _wait(self, ready: Callable[[], bool], timeout: float | None, would_block: int) -> None:
         if not scheduler.block(ready, timeout):
             raise _error(would_block) if timeout == 0 else TimeoutError("timed out")
 
     def connect(self, address: tuple[str, int]) -> None:
         self._check()
-        if not self._is_tcp:
-            stacks.unsupported("a UDP or Unix socket")
+        if self._is_udp:  # sends nothing, and is the usual way to ask for the machine's address
+            self._address = address
+            return
+        self._check_tcp()
         if self._address:
             raise _error(errno.EISCONN if self._connected else errno.EALREADY)
         self._address = address
@@ -97,6 +104,7 @@ class Socket:
     def recv(self, size: int, flags: int = 0) -> bytes:
         self._check()
         if not self._inbox:
+            self._check_tcp()
             self._wait(self.readable, 0 if flags & _DONT_WAIT else self._timeout, errno.EAGAIN)
             if not self._inbox and not self._eof:
                 raise _error(self._errno or errno.EBADF)
@@ -115,6 +123,7 @@ class Socket:
     def send(self, data: bytes, flags: int = 0) -> int:
         self._check()
         if self._errno or self._shut or not self._connected:
+            self._check_tcp()
             raise _error(self._errno or errno.EPIPE)
         view = memoryview(data)
         if self._twin:
@@ -239,10 +248,13 @@ def _select(
 
 def _resolve(name: str) -> str:
     """The machine's own name has an IP address, which locks use as an identity. A server's address is its name."""
-    if name not in (scheduler.machine.name, scheduler.machine.hostname):
-        return name
-    high, low = divmod(int(scheduler.machine.name[1:]), 256)
-    return f"10.1.{high}.{low}"
+    machine = scheduler.machine
+    return machine.ip if name in (machine.name, machine.hostname) else name
+
+
+def _host_entry(name: str) -> tuple[str, list[str], list[str]]:
+    address = _resolve(name)
+    return scheduler.machine.hostname if address == scheduler.machine.ip else name, [], [address]
 
 
 def _getaddrinfo(host: str, port: int | str | None, *_: object, **__: object) -> list[tuple[object, ...]]:
@@ -255,6 +267,8 @@ def _tls(*_: object, **__: object) -> None:
 
 def install() -> None:
     patch(socket, socket=Socket, socketpair=_socketpair, getaddrinfo=_getaddrinfo, gethostbyname=_resolve)
+    patch(socket, gethostbyname_ex=_host_entry, gethostbyaddr=_host_entry)
+    patch(socket, if_nameindex=lambda: [(1, "lo"), (2, "eth0")])
     patch(socket, gethostname=lambda: scheduler.machine.hostname)
     patch(socket, getfqdn=lambda name="": name or scheduler.machine.hostname)
     patch(ssl.SSLContext, wrap_socket=_tls, wrap_bio=_tls)

@@ -41,12 +41,15 @@ class Killed(SystemExit):
 class Machine:
     """One process on a client machine. Times are in microseconds."""
 
-    def __init__(self, seed: int, name: str, pid: int, traced: bool, hostname: str) -> None:
+    def __init__(
+        self, seed: int, name: str, pid: int, traced: bool, hostname: str, ip: str, mac: str, time_server: str
+    ) -> None:
         self.seed, self.name, self.pid, self.traced, self.hostname = seed, name, pid, traced, hostname
+        self.ip, self.mac, self.time_server = ip, mac, time_server
         self.entropy = random.Random(seed)
         self.random = random.Random(seed + 1)  # apart, so that random.seed leaves os.urandom alone
         self.monotonic = self.wall = self.ticked = 0
-        self.ended = False
+        self.ended = self.preemptible = False
         self.tasks: list[Task] = []
         self.locals: dict[object, Any] = {}  # see Local
         self.module_names: set[str] = set()
@@ -91,7 +94,7 @@ class Task:
         self.id, self.purpose = machine.next_id(), purpose.get()
         self.ready: Callable[[], object] = lambda: True
         self.wake_at = NEVER
-        self.done = False
+        self.done = self.preemptible = False
         self.kills = 0
         self.carrier = _idle_carriers.pop() if _idle_carriers else _Carrier()
         machine.tasks.append(self)
@@ -99,9 +102,17 @@ class Task:
     def run(self) -> None:
         purpose.set(self.purpose)
         if not machine.ended:
+            self.resume()
             self.function()
+        if self.preemptible:
+            sys.settrace(None)
         self.done = True
         machine.tasks.remove(self)
+
+    def resume(self) -> None:
+        if machine.preemptible and not self.preemptible:
+            self.preemptible = True
+            trace_thread()
 
 
 class _Carrier:
@@ -124,10 +135,11 @@ class _Carrier:
             host.exit_now(70)
 
 
-machine = Machine(0, "", 0, False, "")
+machine = Machine(0, "", 0, False, "", "", "0", "")
 running: Task | None = None
 next_event: Callable[[], object] = object  # both are set by events.serve
 before_blocking: Callable[[], object] = object
+trace_thread: Callable[[], object] = object  # set by preemption.install
 _idle_carriers: list[_Carrier] = []
 
 
@@ -171,6 +183,7 @@ def block(ready: Callable[[], object], timeout: float | None = None) -> bool:
             successor.carrier.gate.release()
             task.carrier.gate.acquire()
         task.ready = bool  # or it would keep a dropped socket open
+        task.resume()
     check_alive()
     return bool(ready())
 

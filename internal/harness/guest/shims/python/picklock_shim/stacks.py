@@ -35,21 +35,49 @@ origin = contextvars.ContextVar("origin", default="")
 """Where the lock's own code started the running asyncio task."""
 
 
+class NativeModuleError(ModuleNotFoundError):
+    """Hides a native module, so that an optional import falls back on Python code."""
+
+    def __init__(self, module: str) -> None:
+        self.package = module.partition(".")[0]
+        super().__init__(native_advice([self.package]))
+
+
+def native_advice(packages: list[str]) -> str:
+    return (
+        f"the native code of {', '.join(packages)} is not simulated; "
+        f"if it uses no socket, clock or thread, allow it with --shared {','.join(packages)}"
+    )
+
+
+def native_cause(error: BaseException | None) -> NativeModuleError | None:
+    """Finds the hidden module behind an error. Libraries raise their own in its place."""
+    while error is not None and not isinstance(error, NativeModuleError):
+        error = error.__cause__ or error.__context__
+    return error
+
+
 def _is_runtime(path: str) -> bool:
     return path.startswith((_SHIM, _STANDARD, "<")) and not _INSTALLED.match(path)
 
 
 @functools.cache
-def _is_own(path: str) -> bool:
+def is_own(path: str) -> bool:
     """Whether a file is part of the lock itself."""
     if installed := _INSTALLED.match(path):
         return not _CLIENT.match(path, installed.end())
     return not _is_runtime(path)
 
 
+def installed_name(path: str) -> str:
+    """The path of a file below site-packages; empty if it is not installed."""
+    installed = _INSTALLED.match(path)
+    return path[installed.end() :] if installed else ""
+
+
 def site() -> str:
     """The lock's own frames on the running stack."""
-    return _format(entry for entry in traceback.walk_stack(sys._getframe()) if _is_own(entry[0].f_code.co_filename))
+    return _format(entry for entry in traceback.walk_stack(sys._getframe()) if is_own(entry[0].f_code.co_filename))
 
 
 def note_sleep(caller: FrameType, seconds: float) -> None:
@@ -84,14 +112,20 @@ def describe(error: BaseException) -> str:
 
 
 def is_defect(error: BaseException) -> bool:
+    """Whether an error ends the run."""
+    if native_cause(error):
+        return True
     if not isinstance(error, _DEFECTS):
         return False
     paths = [frame.f_code.co_filename for frame, _ in traceback.walk_tb(error.__traceback__)]
-    return next((_is_own(path) for path in reversed(paths) if not _is_runtime(path)), True)
+    return next((is_own(path) for path in reversed(paths) if not _is_runtime(path)), True)
 
 
 def abort(error: BaseException) -> None:
     """Ends the run with a failure of the lock's code."""
+    if native := native_cause(error):
+        scheduler.machine.send(f"refuse 0 {host.encode(str(native))} {host.encode(of_error(error))}")
+        return
     kind = "exit" if isinstance(error, SystemExit) else "assertion" if isinstance(error, AssertionError) else "panic"
     scheduler.machine.send(f"abort 0 {kind} {host.encode(describe(error))} {host.encode(of_error(error))}")
 

@@ -11,13 +11,16 @@ import java.util.List;
 
 /** Applies the Rewriter to the JDK and to the shared libraries. */
 public final class Agent implements ClassFileTransformer {
+    /** The shared classes that are locks, and so have preemption points, as prefixes. */
+    private static final List<String> LOCKS = List.of("org/apache/curator/framework/recipes/locks/");
+
     private Agent() {}
 
     public static void premain(String arguments, Instrumentation jvm) throws IOException, UnmodifiableClassException {
         // A class that is loaded during a transformation is not transformed, so load what that needs now.
         Scheduler.simulated();
         try (InputStream sample = Object.class.getResourceAsStream("Thread.class")) {
-            Rewriter.rewrite(sample.readAllBytes(), true);
+            Rewriter.rewrite(sample.readAllBytes(), true, true);
         }
         jvm.addTransformer(new Agent(), true);
         List<Class<?>> loaded = new ArrayList<>();
@@ -37,7 +40,7 @@ public final class Agent implements ClassFileTransformer {
             return null;
         }
         try {
-            return Rewriter.rewrite(code, application);
+            return Rewriter.rewrite(code, application, Rewriter.hasPrefix(name, LOCKS));
         } catch (RuntimeException | LinkageError e) { // the JVM would silently use the class as it is
             throw Host.die("cannot instrument " + name + ": " + e);
         }

@@ -1,6 +1,7 @@
 package picklock.shim;
 
 import java.lang.reflect.InvocationTargetException;
+import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -25,6 +26,10 @@ final class Caller implements Machine {
     private Asked request;
     private long latestAcquire;
 
+    /** The caller that has constructed the lock object, and of that, the latest of its callers to acquire. */
+    private final Caller first;
+    private Caller holder = this;
+
     private record Call(long id, String method, long millis) {}
 
     private record Asked(Caller by, long call, List<String> keys, int leaseMillis, int permits) implements Request {
@@ -41,7 +46,40 @@ final class Caller implements Machine {
         servers = fields[3];
         keys = Arrays.stream(fields).skip(4).map(Host::decode).toList();
         request = new Asked(this, id, keys, leaseMillis, 1);
-        task = Scheduler.spawn("client-" + id, () -> serve(id, Host.decode(fields[0])));
+        first = this;
+        task = Scheduler.spawn("client-" + id, () -> {
+            answer(id, () -> construct(Host.decode(fields[0])));
+            serve();
+        });
+    }
+
+    /** Gives a lock object one more thread. */
+    private Caller(Caller first, String name) {
+        leaseMillis = first.leaseMillis;
+        permits = first.permits;
+        servers = first.servers;
+        keys = first.keys;
+        lock = first.lock;
+        this.first = first;
+        task = Scheduler.spawn("client-" + name, this::serve);
+    }
+
+    /** Finds the caller of an event "call". */
+    static Caller named(Node node, String name) {
+        if (!node.callers.containsKey(name)) {
+            node.callers.put(name, new Caller(node.callers.get(name.split("/")[0]), name));
+        }
+        return node.callers.get(name);
+    }
+
+    /** Whose hold a report is about: that of the running thread or, from any other thread, the latest. */
+    private Caller reporter() {
+        for (Caller caller : node.callers.values()) {
+            if (caller.first == first && caller.task == Scheduler.running) {
+                return caller;
+            }
+        }
+        return holder;
     }
 
     /** Takes the fields of the event "call". */
@@ -56,11 +94,10 @@ final class Caller implements Machine {
         task.interrupted |= current != null && current.id() == id;
     }
 
-    private void serve(long id, String name) {
-        answer(id, () -> construct(name));
+    private void serve() {
         while (lock != null && Scheduler.block(() -> current != null, Scheduler.NEVER, false)) {
             task.purpose = current.id();
-            answer(current.id(), () -> invoke(current) ? "ok " : "busy ");
+            answer(current.id(), this::perform);
             current = null;
             Thread.interrupted();
         }
@@ -85,6 +122,16 @@ final class Caller implements Machine {
         Threads.checkNoneShared();
         lock = (Lock) Declarations.load(name).getConstructor(Machine.class).newInstance(this);
         return "ok " + Host.encode(Declarations.methods(lock.getClass()) + (lock.tellsLoss() ? " lost" : ""));
+    }
+
+    private String perform() throws Exception {
+        if (!invoke(current)) {
+            return "busy ";
+        }
+        if (current.id() == latestAcquire) {
+            first.holder = this;
+        }
+        return "ok ";
     }
 
     private boolean invoke(Call call) throws Exception {
@@ -113,12 +160,12 @@ final class Caller implements Machine {
 
     @Override
     public Request request() {
-        return request;
+        return reporter().request;
     }
 
     @Override
     public void until(long deadline) {
-        until(latestAcquire, deadline);
+        until(reporter().latestAcquire, deadline);
     }
 
     private void until(long call, long deadline) {
@@ -129,7 +176,7 @@ final class Caller implements Machine {
 
     @Override
     public void token(long token) {
-        node.send("token " + latestAcquire + " " + token);
+        node.send("token " + reporter().latestAcquire + " " + token);
     }
 
     @Override
@@ -150,6 +197,12 @@ final class Caller implements Machine {
     @Override
     public int permits() {
         return permits;
+    }
+
+    @Override
+    public InetSocketAddress timeServer() {
+        String[] address = node.timeServer.split(":");
+        return new InetSocketAddress(address[0], Integer.parseInt(address[1]));
     }
 
     @Override

@@ -26,7 +26,7 @@ final class Hooks {
 
     static {
         for (Class<?> hooks : List.of(Threads.class, Monitors.class, Clocks.class, Entropy.class, Processes.class,
-                Network.class, Services.class, Escapes.class)) {
+                Network.class, Interfaces.class, Services.class, Escapes.class)) {
             for (Method method : hooks.getMethods()) {
                 if (method.isAnnotationPresent(Hook.class)) {
                     add(method, method.getAnnotation(Hook.class));

@@ -37,7 +37,7 @@ final class Host {
         ACTIONS.append(action).append('\n');
     }
 
-    /** Writes the actions of this step, and reads the event of the next. */
+    /** Writes the actions so far, and reads the event of the next step, or the answer to a point. */
     static String[] exchange() {
         try {
             replies.write(ACTIONS.toString().getBytes(UTF_8));

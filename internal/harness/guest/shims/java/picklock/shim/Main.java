@@ -39,9 +39,7 @@ public final class Main {
         String verb = event[3];
         String[] fields = Arrays.copyOfRange(event, 5, event.length);
         if (verb.equals("boot")) {
-            long seed = Long.parseLong(fields[0]);
-            long pid = Long.parseLong(fields[2]);
-            NODES.put(event[0], new Node(seed, fields[1], pid, fields[3].equals("1"), fields[4]));
+            NODES.put(event[0], new Node(fields));
         }
         Node node = verb.equals("end") ? NODES.remove(event[0]) : NODES.get(event[0]);
         Scheduler.node = node;
@@ -55,9 +53,10 @@ public final class Main {
         switch (verb) {
             case "open" -> node.connections.get((int) id).deliver(verb, "");
             case "data", "closed" -> node.connections.get((int) id).deliver(verb, fields[0]);
+            case "preempt" -> node.preemptible = true;
             case "tick" -> node.ticked = node.monotonic;
-            case "new" -> node.callers.put(id, new Caller(id, fields));
-            case "call" -> node.callers.get(Long.parseLong(fields[0])).submit(id, fields);
+            case "new" -> node.callers.put(Long.toString(id), new Caller(id, fields));
+            case "call" -> Caller.named(node, fields[0]).submit(id, fields);
             case "cancel" -> {
                 if (fields[0].equals("now")) { // every call knows its deadline
                     node.callers.values().forEach(caller -> caller.cancel(id));

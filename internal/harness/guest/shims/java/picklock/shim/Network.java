@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Name resolution, and the factories of channels. */
@@ -23,24 +24,33 @@ public final class Network {
     @Hook(ADDRESS)
     public static InetAddress[] getAllByName(String host) throws UnknownHostException {
         String name = host == null ? "localhost" : nameOf(host);
+        Node node = Scheduler.node;
+        if (List.of(node.name, node.hostname, node.ip).contains(name)) {
+            return new InetAddress[] {getLocalHost()};
+        }
         byte[] loopback = ByteBuffer.allocate(4).putInt(name.hashCode()).put(0, (byte) 127).array();
         InetAddress address = InetAddress.getByAddress(name, loopback);
         NAMES.put(address.getHostAddress(), name);
         return new InetAddress[] {address};
     }
 
+    /** A shared class would keep the address of whichever machine needs it first, so it gets none. */
     @Hook(ADDRESS)
     public static InetAddress getLocalHost() throws UnknownHostException {
         if (Stacks.initializesSharedClass()) {
             return getAllByName(null)[0];
         }
-        return InetAddress.getByAddress(Scheduler.node.hostname, getAllByName(Scheduler.node.name)[0].getAddress());
+        ByteBuffer bytes = ByteBuffer.allocate(4);
+        for (String part : Scheduler.node.ip.split("\\.")) {
+            bytes.put((byte) Integer.parseInt(part));
+        }
+        return InetAddress.getByAddress(Scheduler.node.hostname, bytes.array());
     }
 
     @Hook(value = ADDRESS, receiver = true)
     public static String getCanonicalHostName(InetAddress address) {
         String name = nameOf(address.getHostAddress());
-        return !Stacks.initializesSharedClass() && name.equals(Scheduler.node.name) ? Scheduler.node.hostname : name;
+        return name.equals(Scheduler.node.ip) ? Scheduler.node.hostname : name;
     }
 
     @Hook(value = "java/nio/channels/Selector", name = "open")

@@ -14,12 +14,16 @@ final class Node {
     final Random entropy;
     final String name;
     final String hostname;
+    final String ip;
+    final String mac;
+    final String timeServer;
     final long pid;
     final boolean traced;
     final ClassLoader loader = new NodeLoader();
     final List<Task> tasks = new ArrayList<>();
     final List<Connection> connections = new ArrayList<>();
-    final Map<Long, Caller> callers = new HashMap<>();
+    final Map<String, Caller> callers = new HashMap<>();
+    final Map<Class<?>, Map<String, Object>> statics = new HashMap<>();
     final List<Thread> numberedThreads = new ArrayList<>();
     final ByteArrayOutputStream outputLine = new ByteArrayOutputStream();
     ScheduledExecutorService delayer;
@@ -28,16 +32,21 @@ final class Node {
     long wall;
     long ticked;
     boolean ended;
+    boolean preemptible;
 
     /** Where the lock's own code blocked last. */
     String site = "";
 
-    Node(long seed, String name, long pid, boolean traced, String hostname) {
-        this.entropy = new Random(seed);
-        this.name = name;
-        this.hostname = hostname;
-        this.pid = pid;
-        this.traced = traced;
+    /** Takes the fields of the event "boot". */
+    Node(String[] fields) {
+        entropy = new Random(Long.parseLong(fields[0]));
+        name = fields[1];
+        pid = Long.parseLong(fields[2]);
+        traced = fields[3].equals("1");
+        hostname = fields[4];
+        ip = fields[5];
+        mac = fields[6];
+        timeServer = fields[7];
     }
 
     void send(String action) {

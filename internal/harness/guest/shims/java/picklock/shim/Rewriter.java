@@ -37,9 +37,13 @@ final class Rewriter implements Opcodes {
     }
 
     private static boolean isTimed(String name) {
-        for (String prefix : TIMED) {
+        return hasPrefix(name, TIMED) && !name.startsWith("java/util/concurrent/Concurrent"); // class loading uses these
+    }
+
+    static boolean hasPrefix(String name, List<String> prefixes) {
+        for (String prefix : prefixes) {
             if (name.startsWith(prefix)) {
-                return !name.startsWith("java/util/concurrent/Concurrent"); // class loading itself uses these
+                return true;
             }
         }
         return false;
@@ -50,12 +54,12 @@ final class Rewriter implements Opcodes {
         return isTimed(name) || Hooks.OWNERS.contains(name);
     }
 
-    static byte[] rewrite(byte[] bytes, boolean application) {
+    static byte[] rewrite(byte[] bytes, boolean application, boolean preemptible) {
         ClassNode c = new ClassNode();
         new ClassReader(bytes).accept(c, 0);
         for (MethodNode method : c.methods) {
             if (method.instructions.size() > 0) {
-                new Rewriter(c, method).apply(application || c.name.startsWith("java/util/Timer"));
+                new Rewriter(c, method).apply(application || c.name.startsWith("java/util/Timer"), preemptible);
             }
         }
         ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
@@ -63,13 +67,17 @@ final class Rewriter implements Opcodes {
         return writer.toByteArray();
     }
 
-    private void apply(boolean whole) {
+    private void apply(boolean whole, boolean preemptible) {
         if (whole || isTimed(owner.name)) {
             redirectCalls();
         }
         if (whole) {
             replaceMonitors();
             guardHandlers();
+            StaticsRewriter.apply(owner, method);
+        }
+        if (preemptible) {
+            PointRewriter.apply(owner, method);
         }
         if (Hooks.OWNERS.contains(owner.name)) {
             hookBody();
@@ -79,7 +87,7 @@ final class Rewriter implements Opcodes {
         }
     }
 
-    private static MethodInsnNode shim(String name, String method, String descriptor) {
+    static MethodInsnNode shim(String name, String method, String descriptor) {
         return new MethodInsnNode(INVOKESTATIC, "picklock/shim/" + name, method, descriptor, false);
     }
 
@@ -87,7 +95,7 @@ final class Rewriter implements Opcodes {
         return new MethodInsnNode(INVOKESTATIC, hook.owner(), hook.name(), hook.descriptor(), false);
     }
 
-    private static InsnList list(AbstractInsnNode... instructions) {
+    static InsnList list(AbstractInsnNode... instructions) {
         InsnList list = new InsnList();
         for (AbstractInsnNode instruction : instructions) {
             list.add(instruction);

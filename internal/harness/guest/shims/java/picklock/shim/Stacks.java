@@ -71,7 +71,10 @@ final class Stacks {
         Throwable error = thrown instanceof ExceptionInInitializerError ? thrown.getCause() : thrown;
         String stack = Host.encode(format(error.getStackTrace()));
         if (error instanceof LinkageError) {
-            Scheduler.node.send("refuse 0 " + Host.encode(error + ": check --classpath") + " " + stack);
+            String headline = error.toString().lines().findFirst().orElseThrow();
+            String advice = error instanceof VerifyError || error.getClass() == LinkageError.class
+                    ? ": --shared must also name the packages that a shared package depends on" : ": check --classpath";
+            Scheduler.node.send("refuse 0 " + Host.encode(headline + advice) + " " + stack);
         } else if (error instanceof OutOfMemoryError) { // all machines and runs share the memory
             Scheduler.node.send("refuse 0 " + Host.encode(error.toString()) + " " + stack);
         } else {
