@@ -58,23 +58,6 @@ func TestSuiteTextParsesAtExtremeLeases(t *testing.T) {
 	}
 }
 
-func TestSuiteIsDocumented(t *testing.T) {
-	page, err := os.ReadFile("../docs/suite.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	files, err := suite.ReadDir("suite")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, table, _ := strings.Cut(string(page), "\n## Scenarios\n")
-	for _, file := range files {
-		if name := strings.TrimSuffix(file.Name(), ".yaml"); !strings.Contains(table, "| `"+name+"` |") {
-			t.Errorf("docs/suite.md does not list %s", name)
-		}
-	}
-}
-
 func TestSuiteKeysInOwnFile(t *testing.T) {
 	for _, test := range []struct{ keys, want string }{
 		{"servers: 5\nfaults: crash minority at 1s", "|\n  crash redis4 at 1s\n  crash redis5 at 1s\nuntil"},

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -9,13 +10,14 @@ import (
 
 	"github.com/jonboulle/clockwork"
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/picklock-dev/picklock/impl/timeserver"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim/zookeeper"
 )
 
-// This file keeps the command lines of the first release working. It was named lockstep.
+// This file keeps the command lines of earlier releases working. The first was named lockstep.
 
 // defaultOutput keeps the old output directory for scripts that call the program by its old name.
 func defaultOutput() string {
@@ -27,6 +29,26 @@ func defaultOutput() string {
 
 // plotAliases maps old names of plots to current ones.
 var plotAliases = map[string]string{"hand-over": "handoff"}
+
+// formerFlags has for each command the old names of its flags, with the current ones.
+var formerFlags = map[string]map[string]string{
+	"run":        {"format": "result-format"},
+	"merge":      {"format": "result-format"},
+	"check":      {"format": "input-format", "output": "result-format"},
+	"convert":    {"format": "input-format"},
+	"envelope":   {"paper": "predicted"},
+	"strategies": {"most": "range-size"},
+	"herd":       {"seed": "seeds"},
+}
+
+// acceptFormerFlags lets each command take its old names. Help shows only the current ones.
+func acceptFormerFlags(root *cobra.Command) {
+	for _, cmd := range root.Commands() {
+		cmd.Flags().SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+			return pflag.NormalizedName(cmp.Or(formerFlags[cmd.Name()][name], name))
+		})
+	}
+}
 
 // aliases returns the old spellings of current commands.
 func aliases() []*cobra.Command {

@@ -61,7 +61,7 @@ Exit codes, the first that applies to any file:
 	registerHistoryFormat(cmd, &c.format)
 	parse(cmd, &c.unit, "time-unit", "`unit` of the times in other tools' formats: ns, us, ms or s (default ns)",
 		foreign.ParseTimeUnit)
-	flags.StringVar(&c.output, "output", "text", "`format` of the result: text, or json with a line per file")
+	flags.StringVar(&c.output, "result-format", "text", "`format` of the result: text, or json with a line per file")
 	flags.StringVar(&c.trim, "trim", "", "write the events that show the first violation to this `file`")
 	flags.StringVar(&c.page, "page", "", "write Porcupine's visualization to this HTML `file`")
 	return cmd
@@ -75,7 +75,7 @@ func (c *checkCommand) read(args []string) (err error) {
 	case len(args) == 0:
 		return usage("want at least one file, or - for standard input")
 	case c.output != "text" && c.output != "json":
-		return usage("--output %q: want text or json", c.output)
+		return usage("--result-format %q: want text or json", c.output)
 	case c.lease < 0 || c.LivenessBound < 0:
 		return usage("--lease and --liveness-bound: want a positive duration, such as 2s")
 	case (c.page != "" || c.trim != "") && len(args) > 1:

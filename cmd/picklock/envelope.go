@@ -71,7 +71,7 @@ Exit codes:
 	flags.StringArrayVar(&e.labels, "label", nil, "`QUANTITY=LABEL` relabels an axis; repeatable")
 	flags.StringVar(&e.step, "step", "", "`resolution` of the bisection (default at most 1/10,000 of the range)")
 	flags.IntSliceVar(&e.points, "points", []int{11}, "`N` values per axis of a phase diagram, or N,M")
-	flags.StringVar(&e.paper, "paper", "", "`formula` of a predicted threshold to draw, such as 'lease - 496ms'")
+	flags.StringVar(&e.paper, "predicted", "", "`formula` of a predicted threshold to draw, such as 'lease - 496ms'")
 	flags.StringVar(&e.property, "property", string(checker.MutualExclusion), "`property` that must hold")
 	return cmd
 }
@@ -111,7 +111,7 @@ func (e *envelopeCommand) run(cmd *cobra.Command, args []string) error {
 	if len(axes) == 2 {
 		return e.grid(cmd, axes[0], axes[1])
 	} else if e.paper != "" {
-		return usage("--paper needs two --vary flags")
+		return usage("--predicted needs two --vary flags")
 	}
 	return e.bisect(cmd, axes[0])
 }
@@ -203,7 +203,7 @@ func (e *envelopeCommand) splitRanges() error {
 // parsePaper parses the predicted threshold of x as a linear function of y, such as "2*lease - 496ms".
 func parsePaper(text, label string, x, y envelope.Axis) (*chart.PhaseBound, error) {
 	name := y.Magnitude.String()
-	mistake := usage("--paper %q: want %s as a function of %s, such as %q", text, x.Magnitude, name, name+" - 10ms")
+	mistake := usage("--predicted %q: want %s as a function of %s, such as %q", text, x.Magnitude, name, name+" - 10ms")
 	bound := &chart.PhaseBound{Factor: 1, Formula: fmt.Sprintf("%s = %s", label, strings.TrimSpace(text))}
 	rest := strings.TrimSpace(text)
 	if factor, after, scaled := strings.Cut(rest, "*"); scaled {

@@ -134,6 +134,9 @@ func (f *searchFlags) oneLock() (string, error) {
 	case f.in.pkg != nil:
 		return "", usage("want one lock, and %s has %s; name one with --impl", f.in.pkg.Name, strings.Join(f.locks, ", "))
 	}
+	if len(f.locks) == 0 {
+		return "", usage("name the lock, as in --impl redis/getset")
+	}
 	return "", usage("want one lock, such as --impl redis/getset, not %d", len(f.locks))
 }
 

@@ -52,7 +52,7 @@ It exits 2 and writes nothing if the clients did not acquire the lock in turn.`,
 	flags := cmd.Flags()
 	flags.StringSliceVar(&h.locks, "impl", nil, "`locks` to measure (default those of the scenario)")
 	flags.IntSliceVar(&h.clients, "clients", []int{2, 5, 10, 20, 50, 100, 200}, "`numbers` of clients")
-	flags.Uint64Var(&h.seed, "seed", 1, "`seed` of all runs")
+	flags.Uint64Var(&h.seed, "seeds", 1, "the one `seed` of all runs")
 	flags.String("out", "", "output `directory` (default "+outputFolder+"/herd)")
 	h.figures.register(cmd)
 	return cmd

@@ -282,7 +282,7 @@ func (h *huntCommand) explain(cmd *cobra.Command, place string, found kept.Findi
 
 // writeCounterexample prints a saved run's counterexample and where its files are.
 func (in *lockSource) writeCounterexample(out io.Writer, run reports.Run, folder string) {
-	fmt.Fprintf(out, "\n%s\n", run.Story)
+	fmt.Fprintf(out, "\n%s\n", run.Story.Wrapped(terminalWidth(out)))
 	writeLine(out, "written to ", folder)
 	writeLine(out, "report: ", filepath.Join(folder, reportFile))
 	fmt.Fprintf(out, "run it again with: %s\n", in.again("replay", folder))

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -115,6 +116,8 @@ func wholeSuite() (all []*scenarios.Scenario) {
 	every := impl.Guarantees{Renewed: true, Reentrant: true, CleansUp: true, Fair: true, SharedHandle: true, Extends: true}
 	readers, permits, keys, cluster := every, every, every, every
 	readers.ReadWrite, permits.Permits, keys.Keys, cluster.Cluster = true, 2, 2, true
+	readers.Downgrades, readers.Queries, permits.PermitsPerCall = true, true, true
+	keys.KeyPerCall, keys.LeasePerCall = true, true
 	for _, g := range []impl.Guarantees{{}, every, cluster, readers, permits, keys} {
 		for _, on := range []struct {
 			backend string
@@ -138,6 +141,9 @@ func wholeSuite() (all []*scenarios.Scenario) {
 func listScenario(out io.Writer, s *scenarios.Scenario) {
 	fmt.Fprintf(out, "%s\n", s.Name)
 	writeWrapped(out, "  ", "", s.About)
+	if len(s.Implementations) == 0 {
+		fmt.Fprintf(out, "  %s; needs %s\n", quantity.Plural(s.Seeds, "seed"), cmp.Or(s.Needs, "nothing"))
+	}
 	var rows [][]string
 	for _, e := range s.Implementations {
 		rows = append(rows, []string{"    " + e.Implementation, expectationText(e)})

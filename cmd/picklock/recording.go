@@ -16,7 +16,8 @@ import (
 )
 
 func registerHistoryFormat(cmd *cobra.Command, format *foreign.Format) {
-	parse(cmd, format, "format", "`format` of the input: picklock, edn, json, atlasdb or jepsen-log (default auto)",
+	parse(cmd, format, "input-format",
+		"`format` of the input: picklock, edn, json, atlasdb or jepsen-log (default auto)",
 		foreign.ParseFormat)
 }
 

@@ -159,7 +159,7 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	}
 	if played.Shows {
 		choice := played.Choice
-		fmt.Fprintf(out, "%s\n", kept.Story(played.Outcome, choice))
+		fmt.Fprintf(out, "%s\n", kept.Story(played.Outcome, choice).Wrapped(terminalWidth(out)))
 	}
 	sameProgram := isThisBuild(file.Program) && r.in.pkg == nil // the lock of a test changes without a version
 	r.writeSameness(out, file, played, setup.Transport)

@@ -38,7 +38,7 @@ type reporter struct {
 
 func (r *reporter) register(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringSliceVar(&r.formatNames, "format", ci.Formats()[:1],
+	flags.StringSliceVar(&r.formatNames, "result-format", ci.Formats()[:1],
 		"output `formats`, such as text,junit=junit.xml: "+strings.Join(ci.Formats(), ", "))
 	flags.StringVar(&r.baselineFile, "baseline", "", "`file` of accepted defects: each must occur, and no other")
 	flags.StringVar(&r.newBaseline, "write-baseline", "", "accept this run's defects and write them to a `file`")
@@ -90,7 +90,7 @@ func (r *reporter) readShrinkBudget(cmd *cobra.Command) (err error) {
 
 func (r *reporter) readFormats() (err error) {
 	if r.formats, err = ci.ParseFormats(r.formatNames); err != nil {
-		return usage("--format %w", err)
+		return usage("--result-format %w", err)
 	}
 	return nil
 }

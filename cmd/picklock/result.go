@@ -53,7 +53,7 @@ func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, others []ci.Ro
 		r.writeText(cmd.Context(), out, rows, result, decided.Defects)
 	}
 	if err := ci.Write(cmd.OutOrStdout(), r.formats, result, text); err != nil {
-		return internal(fmt.Errorf("--format %w", err))
+		return internal(fmt.Errorf("--result-format %w", err))
 	}
 	if !printed { // JSON has only the first line of a crash's report
 		r.in.writeCrash(cmd.ErrOrStderr(), decided.Crash)

@@ -105,6 +105,7 @@ More:    picklock COMMAND --help`,
 		command.Hidden = true
 		root.AddCommand(command)
 	}
+	acceptFormerFlags(root)
 	relaxDurations(root)
 	return root
 }

@@ -60,7 +60,7 @@ seeds.
   picklock run --in ./mylock --seeds 1-1000
   picklock run dead-record ./mine.yaml --seeds 1-500
   picklock run --impl redis/getset-repaired --transport wire
-  picklock run --format text,junit=junit.xml --budget 5m`,
+  picklock run --result-format text,junit=junit.xml --budget 5m`,
 		RunE: r.run,
 	}
 	r.flags.next, in.onFailedTests = &r.next, r.tellFailedTests

@@ -57,7 +57,7 @@ in at least half of the ranges. "portfolio" rotates strategies as hunt does.`,
 	flags.StringSliceVar(&s.locks, "impl", nil, "`locks` to search (default all)")
 	flags.StringSliceVar(&s.strategies, "strategy", append(strategy.Names(), portfolio), "`strategies` to compare")
 	flags.IntVar(&s.ranges, "ranges", 20, "search `N` ranges of seeds")
-	flags.IntVar(&s.most, "most", 2000, "`N` seeds per range")
+	flags.IntVar(&s.most, "range-size", 2000, "`N` seeds per range")
 	flags.String("out", "", "output `directory` (default "+outputFolder+"/strategies)")
 	return cmd
 }
@@ -73,7 +73,7 @@ func (s *strategiesCommand) bugs(args []string) (bugs []knownBug, err error) {
 		}
 	}
 	if s.ranges < 1 || s.most < 1 || len(s.strategies) == 0 {
-		return nil, usage("want at least one strategy, and --ranges and --most above zero")
+		return nil, usage("want at least one strategy, and --ranges and --range-size above zero")
 	}
 	var all []*scenarios.Scenario
 	if len(args) == 0 {

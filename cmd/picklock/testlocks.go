@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -33,8 +34,10 @@ func takesPackage(newCommand func(*lockSource) *cobra.Command) *cobra.Command {
 	in := &lockSource{}
 	cmd := newCommand(in)
 	p := &locktest.Package{Debug: cmd.Name() == "debug"}
-	cmd.Flags().BoolVar(&p.Clocks, "machine-clocks", true,
-		"with --in, use the instrumented build: simulated clocks in package time, deterministic goroutines")
+	parse(cmd, &p.Clocks, "build", "with --in, the `build` of a Go lock: instrumented, with simulated clocks in package "+
+		"time and deterministic goroutines, or plain (default instrumented)", readBuild)
+	cmd.Flags().BoolVar(&p.Clocks, "machine-clocks", true, "former name of --build")
+	cmd.Flags().Lookup("machine-clocks").Hidden = true
 	cmd.Flags().StringVar(&p.Name, "in", "",
 		"test the locks of this Go `package` (see picklock.Test), or of this file in another language")
 	var guests guestFlags
@@ -44,12 +47,13 @@ func takesPackage(newCommand func(*lockSource) *cobra.Command) *cobra.Command {
 		if err := guests.check(p); err != nil {
 			return err
 		}
-		if !cmd.Flags().Changed("in") && cmd.Flags().Changed("machine-clocks") {
-			return usage("--machine-clocks needs --in")
+		chosen := cmd.Flags().Changed("build") || cmd.Flags().Changed("machine-clocks")
+		if !cmd.Flags().Changed("in") && chosen {
+			return usage("--build needs --in")
 		} else if !cmd.Flags().Changed("in") {
 			return run(cmd, args)
 		}
-		if len(args) == 1 && !cmd.Flags().Changed("machine-clocks") {
+		if len(args) == 1 && !chosen {
 			_, build, _ := search.LockOf(args[0]) // the command itself reports a file that it cannot read
 			p.Clocks = build != locktest.Plain
 		}
@@ -71,6 +75,13 @@ func takesPackage(newCommand func(*lockSource) *cobra.Command) *cobra.Command {
 		return run(cmd, args)
 	}
 	return cmd
+}
+
+func readBuild(text string) (instrumented bool, _ error) {
+	if text = strings.ToLower(text); text != locktest.Instrumented && text != locktest.Plain {
+		return false, fmt.Errorf("want %s or %s", locktest.Instrumented, locktest.Plain)
+	}
+	return text == locktest.Instrumented, nil
 }
 
 // described are the locks of --in.
@@ -99,7 +110,7 @@ func (in *lockSource) again(words ...string) string {
 	if in.pkg != nil {
 		words = append(append(words, "--in", in.pkg.Name), in.pkg.Flags...)
 		if !in.pkg.Clocks {
-			words = append(words, "--machine-clocks=false")
+			words = append(words, "--build", locktest.Plain)
 		}
 	}
 	return visible.Shell(words...)

@@ -127,8 +127,8 @@ func TestTrimKeepsWhatMatters(t *testing.T) {
 
 func TestWordsKeepUnits(t *testing.T) {
 	long := strings.Repeat("x", textWidth-6)
-	var b strings.Builder
-	wrap(&b, long+" 2.005 s, then c1 goes", 0)
+	b := page{width: textWidth}
+	b.wrap(long+" 2.005 s, then c1 goes", 0)
 	if want := long + "\n2.005 s, then c1 goes\n"; b.String() != want {
 		t.Errorf("got %q, want %q", b.String(), want)
 	}

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strings"
@@ -9,13 +10,30 @@ import (
 	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
-const textWidth = 112
+const (
+	textWidth = 112
+	// leastText is the room that the text of a step needs beside its head.
+	leastText = 40
+)
+
+// page is text under construction.
+type page struct {
+	strings.Builder
+
+	width  int
+	narrow bool // nothing may be wider
+}
 
 // String renders the story as plain text that ends with a newline.
-func (s Story) String() string {
-	var b strings.Builder
-	wrap(&b, s.Headline, 0)
-	b.WriteString("\n" + s.Title + "\n\n")
+func (s Story) String() string { return s.Wrapped(0) }
+
+// Wrapped is String for a terminal with so many columns; 0 = it is not for one.
+func (s Story) Wrapped(columns int) string {
+	b := page{width: min(cmp.Or(columns, textWidth), textWidth), narrow: columns > 0}
+	b.wrap(s.Headline, 0)
+	b.WriteByte('\n')
+	b.line(s.Title, 0)
+	b.WriteByte('\n')
 	s.writeSteps(&b)
 	if s.Omitted > 0 {
 		fmt.Fprintf(&b, "    (%s omitted)\n", quantity.Plural(s.Omitted, "step"))
@@ -23,7 +41,7 @@ func (s Story) String() string {
 	for _, section := range s.Sections {
 		b.WriteString("\n" + section.Title + ":\n")
 		for _, line := range section.Lines {
-			b.WriteString("    " + line + "\n")
+			b.line(line, 4)
 		}
 	}
 	if s.Conclusion != "" || s.Mechanism != "" {
@@ -32,13 +50,13 @@ func (s Story) String() string {
 	for _, line := range [][2]string{{"cause: ", s.Conclusion}, {"pattern: ", s.Mechanism}} {
 		if line[1] != "" {
 			b.WriteString(line[0])
-			wrapFrom(&b, line[1], len(line[0]))
+			b.wrapFrom(line[1], len(line[0]))
 		}
 	}
 	return b.String()
 }
 
-func (s Story) writeSteps(b *strings.Builder) {
+func (s Story) writeSteps(b *page) {
 	timeWidth, whoWidth, sourceWidth := 0, 0, 0
 	for _, step := range s.Steps {
 		timeWidth = max(timeWidth, len(quantity.Seconds(step.Time)))
@@ -54,18 +72,32 @@ func (s Story) writeSteps(b *strings.Builder) {
 		if step.Clock != "" {
 			text += " [" + step.Clock + "]"
 		}
+		if b.narrow && b.width-indent < leastText {
+			indent = 6
+			head = strings.TrimRight(head, " ") + "\n" + strings.Repeat(" ", indent)
+		}
 		b.WriteString(head)
-		wrapFrom(b, text, indent)
+		b.wrapFrom(text, indent)
 		if step.Detail != "" {
-			wrap(b, "ran "+step.Detail, indent+2)
+			b.wrap("ran "+step.Detail, indent+2)
 		}
 	}
 }
 
-// wrap writes a paragraph with an indent.
-func wrap(b *strings.Builder, text string, indent int) {
+// line writes a line as it is, unless a terminal would break it inside a word.
+func (b *page) line(text string, indent int) {
 	b.WriteString(strings.Repeat(" ", indent))
-	wrapFrom(b, text, indent)
+	if b.narrow && indent+utf8.RuneCountInString(text) > b.width {
+		b.wrapFrom(text, indent)
+	} else {
+		b.WriteString(text + "\n")
+	}
+}
+
+// wrap writes a paragraph with an indent.
+func (b *page) wrap(text string, indent int) {
+	b.WriteString(strings.Repeat(" ", indent))
+	b.wrapFrom(text, indent)
 }
 
 // seconds matches a number with its unit.
@@ -73,7 +105,7 @@ var seconds = regexp.MustCompile(`(\d) (s\b)`)
 
 // wrapFrom writes a paragraph whose first line has already come as far as the indent. It keeps numbers and units
 // together, and begins no line with two colons, where the log of a build would take them for a command.
-func wrapFrom(b *strings.Builder, text string, indent int) {
+func (b *page) wrapFrom(text string, indent int) {
 	const space = "\x00" // one at which no line ends
 	text = strings.ReplaceAll(seconds.ReplaceAllString(text, "$1"+space+"$2"), " ::", space+"::")
 	column := indent
@@ -81,7 +113,7 @@ func wrapFrom(b *strings.Builder, text string, indent int) {
 		width := utf8.RuneCountInString(word)
 		switch {
 		case i == 0:
-		case column+1+width > textWidth:
+		case column+1+width > b.width:
 			b.WriteString("\n" + strings.Repeat(" ", indent))
 			column = indent
 		default:

@@ -363,7 +363,7 @@ func TestEveryKindOfFaultIsUsed(t *testing.T) {
 	}
 }
 
-// TestCapabilities proves every capability and keeps the table of docs/capabilities.md. Write it anew with -rewrite.
+// TestCapabilities proves every capability and keeps the table of capabilities.md. Write it anew with -rewrite.
 func TestCapabilities(t *testing.T) {
 	if !long.Tests() {
 		t.Skip("it runs every capability with and without, which takes some seconds")
@@ -372,10 +372,10 @@ func TestCapabilities(t *testing.T) {
 	table.WriteString(capabilityHead)
 	for _, c := range capabilities {
 		first := c.prove(t)
-		fmt.Fprintf(&table, "| %s | %s | [%s](../scenarios/library/%s.yaml) | %s | %s | %d | %s |\n", c.name, c.does,
+		fmt.Fprintf(&table, "| %s | %s | [%s](../library/%s.yaml) | %s | %s | %d | %s |\n", c.name, c.does,
 			c.scenario, c.scenario, c.implementation, c.shows, first, c.words())
 	}
-	const path = "../../docs/capabilities.md"
+	const path = "capabilities.md"
 	if *rewrite && !t.Failed() {
 		if err := os.WriteFile(path, []byte(table.String()), 0o644); err != nil {
 			t.Fatal(err)

@@ -80,16 +80,17 @@ func (e *Example) Run() (run reports.Run, exists bool) {
 }
 
 // Text is the counterexample of run, which is the result of Run, under the number that List gives the defect.
-func (e *Example) Text(number int, run reports.Run) string {
+// columns is the width of the terminal, or 0.
+func (e *Example) Text(number int, run reports.Run, columns int) string {
 	var body, size string
 	switch {
 	case run.Story != nil && e.Shrunk != nil:
-		body, size = run.Story.String(), ", shrunk to "+e.Shrunk.After.String()
+		body, size = run.Story.Wrapped(columns), ", shrunk to "+e.Shrunk.After.String()
 		if !e.Shrunk.Complete {
 			size += "; " + e.Shrunk.Caveat()
 		}
 	case run.Story != nil:
-		if body, size = run.Story.String(), ", not shrunk"; e.Err != nil {
+		if body, size = run.Story.Wrapped(columns), ", not shrunk"; e.Err != nil {
 			size += ": " + kept.Lines(e.Err.Error())
 		}
 	case e.Err != nil:

@@ -49,7 +49,7 @@ func (tr *trial) nondeterminism() string {
 // counterexample saves the example of a defect and describes it.
 func (tr *trial) counterexample(number int, e *defects.Example) string {
 	run, exists := e.Run()
-	lines := []string{e.Text(number, run)}
+	lines := []string{e.Text(number, run, 0)}
 	if e.Found.Nondeterministic {
 		lines = append(lines, "the seed does not always run like this; "+tr.nondeterminism())
 	}

@@ -124,7 +124,7 @@ func (p *Package) build(ctx context.Context, goFlags string, messages io.Writer)
 		}
 		p.Variables, err = Build{Folder: p.folder, Flags: flags}.Compile(ctx, p.Program, messages)
 		if errors.Is(err, ErrUnavailable) {
-			return fmt.Errorf("%w; --machine-clocks=false uses the plain build", err)
+			return fmt.Errorf("%w; --build plain uses the plain build", err)
 		}
 		return err
 	}
