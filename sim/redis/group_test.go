@@ -135,6 +135,13 @@ func (silence) Printf(context.Context, string, ...any) {}
 // TestSentinel has go-redis find the primary by way of a sentinel, before and after a failover.
 func TestSentinel(t *testing.T) {
 	goredis.SetLogger(silence{})
+	// go-redis looks its address up. The resolver must not reach the network, nor make its state inside a run.
+	usual := net.DefaultResolver
+	defer func() { net.DefaultResolver = usual }()
+	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
+		return nil, net.ErrClosed
+	}}
+	_, _ = net.LookupHost("picklock")
 	got := group(t, sim.Config{Seed: 1, RuntimeTimers: true}, func(p *sim.Process, g *Group, note func(string, ...any)) {
 		r := goredis.NewFailoverClient(&goredis.FailoverOptions{
 			MasterName: "redis", SentinelAddrs: []string{"redis:26379"}, DisableIdentity: true, MaxRetries: -1,
