@@ -80,6 +80,24 @@ func TestAnswers(t *testing.T) {
 	}
 }
 
+// A lock may tie a hold to the context of its acquire. Then the end of that is no loss without a reason.
+func TestContextEndsAsTheAcquireReturns(t *testing.T) {
+	for script, want := range map[string]bool{
+		"1s c1 invoke acquire job\n1s c1 ok acquire job\n1s fault info fault node=c1 kind=cancel_caller": false,
+		"0.9s c1 invoke try-acquire job wait=100ms\n1s c1 ok try-acquire job":                            false,
+		"0.9s c1 invoke try-acquire job wait=200ms\n1s c1 ok try-acquire job":                            true,
+	} {
+		h, err := parseScript(script + "\n1s c1 info lost job")
+		if err != nil {
+			t.Fatal(err)
+		}
+		h.Header.Opaque, h.Header.Lease = true, time.Second
+		if got := Overall(Check(h, Options{Guarantees: Guarantees{Renewed: true}})) == Violated; got != want {
+			t.Errorf("violated = %t:\n%s", got, script)
+		}
+	}
+}
+
 func TestHoldsOfOneClient(t *testing.T) {
 	write := at("1s", "c1", "ok", "acquire", "")
 	read := at("2s", "c1", "ok", "acquire", "read=yes hold=1")

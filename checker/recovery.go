@@ -158,6 +158,13 @@ func (tl *Timeline) timedOut(o *operation) bool {
 	return call.Wait > 0 && tl.Events[o.ret].Time-call.Time >= call.Wait-call.Wait/100
 }
 
+// wonTooLate reports whether an acquire succeeded when its context had expired, to which the lock may tie the hold. A
+// lock without a try of its own is tried for a second.
+func (tl *Timeline) wonTooLate(o *operation) bool {
+	call := &tl.Events[o.call]
+	return o.f() == history.TryAcquire && tl.Events[o.ret].Time-call.Time >= cmp.Or(call.Wait, time.Second)
+}
+
 // heldMeanwhile reports whether another client held the lock during a call.
 func (tl *Timeline) heldMeanwhile(log *lockLog, o *operation) bool {
 	from, to := tl.instantOf(o.call), tl.instantOf(o.ret)
@@ -179,6 +186,11 @@ func (tl *Timeline) calm() int {
 		return len(tl.Events)
 	}
 	return tl.faults[0]
+}
+
+// faultBy reports whether a fault had been injected by a time, be it in the same instant.
+func (tl *Timeline) faultBy(at time.Duration) bool {
+	return len(tl.faults) > 0 && tl.Events[tl.faults[0]].Time <= at
 }
 
 // judgeFailures finds the calls that ended in an error although nothing had gone wrong, and the tries that were refused
@@ -236,7 +248,7 @@ func (tl *Timeline) needlessLosses(log *lockLog, f *findings) {
 		c := &log.holds[k]
 		o := &tl.operations[c.acquire]
 		lease := cmp.Or(tl.Events[o.ret].Lease, tl.Header.Lease)
-		if !tl.Header.Opaque || c.ending != EndsLost || c.end.position >= tl.calm() ||
+		if !tl.Header.Opaque || c.ending != EndsLost || tl.faultBy(c.end.time) || tl.wonTooLate(o) ||
 			tl.Events[c.end.position].F == history.Extend || c.end.time >= tl.Events[o.call].Time+lease/2 {
 			continue
 		}

@@ -35,7 +35,10 @@ func (tl *Timeline) unrenewed(log *lockLog, f *findings) (longer int) {
 	for k := range log.claims {
 		c := &log.claims[k]
 		// A deadline can lie before its acquire, and so before the fault that caused that.
-		if c.exempted || max(tl.firstAt(c.end), tl.operations[c.acquire].ret) >= tl.calm() {
+		if c.exempted || tl.faultBy(max(c.end.time, tl.Events[tl.operations[c.acquire].ret].Time)) {
+			continue
+		}
+		if c.ending == EndsLost && tl.wonTooLate(&tl.operations[c.acquire]) {
 			continue
 		}
 		if c.end.time-c.start.time > tl.Header.Lease {

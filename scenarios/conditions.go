@@ -33,6 +33,7 @@ const (
 	WaitingTry         Warning = "waiting-try"         // TryLock waits for the holder
 	RepeatedToken      Warning = "repeated-token"      // a restarted client uses the tokens of its earlier process again
 	CancelledRelease   Warning = "cancelled-release"   // a caller that is cancelled in its section leaves the lock taken
+	ContendedError     Warning = "contended-error"     // without a fault, a Lock that can wait fails at once
 
 	// Something accumulates.
 	LeakedKeys          Warning = "leaked-keys"
@@ -48,7 +49,8 @@ const (
 func Warnings() []Warning {
 	return []Warning{
 		IgnoresContext, BusyWaiting, MinorityStall, FragileRenewal, SelfBlocking,
-		LongLease, FixedLease, SlowPolling, UnknownDeadline, UnretryableRelease, EmptyRestart, WaitingTry, RepeatedToken, CancelledRelease,
+		LongLease, FixedLease, SlowPolling, UnknownDeadline, UnretryableRelease, EmptyRestart, WaitingTry, RepeatedToken,
+		CancelledRelease, ContendedError,
 		LeakedKeys, LeakedSubscriptions, LeakedSessions, LeakedNodes, LeakedWatches, LeakedConnections, LeakedGoroutines,
 	}
 }

@@ -26,7 +26,7 @@ const (
 	Release    = "release"     // fail means "not the owner"
 	Extend     = "extend"      // the holder extends its lease; only ok extends it, and carries the new Deadline
 	Write      = "write"       // a write to the protected resource; Accepted tells what it did with it
-	Lost       = "lost"        // the lock told its holder that the hold is gone (type info)
+	Lost       = "lost"        // its holder learned that the hold is gone, from the lock or as Command says (type info)
 	Crash      = "crash"       // the process died (type info); its open operations stay open
 	Lead       = "lead"        // the process begins to act as the leader that the lock elected (type info)
 	StepDown   = "step-down"   // it has stopped that (type info)

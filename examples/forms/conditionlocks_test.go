@@ -3,6 +3,7 @@ package forms
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"os"
 	"time"
@@ -22,6 +23,7 @@ const (
 	closeOnError    = "a connection goes back to the pool on every path"
 	randomBackOff   = "clients that have collided pause for random times"
 	compareSessions = "a holder checks that its session is the same one"
+	parentAgain     = "a parent that is gone is made again"
 	spareServer     = "a holder has one server more than a majority"
 )
 
@@ -170,4 +172,23 @@ func newCautiousRedlock(m *picklock.Machine, lacks Lacks) picklock.Mutex {
 	return picklock.Mutex{
 		Lock: func(ctx context.Context) error { return poll(ctx, try) }, Unlock: mutex.Unlock, Until: mutex.Until,
 	}
+}
+
+// newZooKeeperTidy makes a lock that creates its parent node before each acquire, and removes it after each release.
+func newZooKeeperTidy(m *picklock.Machine, lacks Lacks) picklock.Mutex {
+	conn, inner := m.ZooKeeper(), newZooKeeperQueue(m, lacks)
+	mutex := inner
+	mutex.Lock = func(ctx context.Context) error {
+		_, _ = conn.Create(m.Key(), nil, 0, zk.WorldACL(zk.PermAll))
+		if _, _, err := conn.Children(m.Key()); errors.Is(err, zk.ErrNoNode) && lacks(parentAgain) {
+			return err
+		}
+		return inner.Lock(ctx)
+	}
+	mutex.Unlock = func(ctx context.Context) error {
+		err := inner.Unlock(ctx)
+		_ = conn.Delete(m.Key(), -1) // it fails if there is a waiter
+		return err
+	}
+	return mutex
 }

@@ -38,14 +38,16 @@ var operationBugs = []struct {
 	{"zk-requests", tokenForEachKey, "key-per-call", "stuck/leaked/release", false},
 	{"zk-weighted", allPermitsFree, "permits-per-call", "overlap/unchecked/limit", false},
 	{"zk-downgrading", writersPlace, "downgrade", "errors/needless/acquire", false},
+	{"zk-tidy", parentAgain, "crossed", string(scenarios.ContendedError), false},
 	{"zk-callback", ownContext, "crossed", "stuck/leaked/failed-release", false},
 }
 
 // TestOperationBugs expects each bug in its scenario, and nothing of the same lock without it.
 func TestOperationBugs(t *testing.T) {
 	program := buildForMutants(t)
+	all := append(slices.Clone(Kinds), Form{Name: "zk-tidy", New: newZooKeeperTidy, Lock: zooKeeper(true)})
 	for _, bug := range operationBugs {
-		form := Kinds[slices.IndexFunc(Kinds, func(f Form) bool { return f.Name == bug.kind })]
+		form := all[slices.IndexFunc(all, func(f Form) bool { return f.Name == bug.kind })]
 		form.Lock.Lease = time.Second
 		for _, without := range []string{bug.without, ""} {
 			version := map[bool]string{true: "correct", false: "broken"}[without == ""]
@@ -65,13 +67,16 @@ func TestOperationBugs(t *testing.T) {
 	}
 }
 
-// findings are the defect of a row's first failure, or the warning about cancellation, and whether only
+// findings are the defect of a row's first failure, or else its warning about a call, and whether only
 // Porcupine has noticed it.
 func findings(t *testing.T, row *campaign.Row) (name string, alone bool) {
 	t.Helper()
-	if row.Catch == nil && row.Showing(scenarios.CancelledRelease).Seeds > 0 {
-		return string(scenarios.CancelledRelease), false
-	} else if row.Catch == nil {
+	if row.Catch == nil {
+		for _, w := range []scenarios.Warning{scenarios.CancelledRelease, scenarios.ContendedError} {
+			if row.Showing(w).Seeds > 0 {
+				return string(w), false
+			}
+		}
 		return "", false
 	}
 	found, err := kept.Reproduce(row, runner.Wanted{})

@@ -63,7 +63,9 @@ func (t *teller) clientStep(i int, s *ranked) {
 			s.Text, s.rank = "crashes", important
 		}
 	case history.Lost:
-		s.Text, s.rank = "is notified that it has lost "+t.c.Key, important
+		if e.Command != string(history.FaultCancelCaller) { // that fault has a step of its own
+			s.Text, s.rank = "is notified that it has lost "+t.c.Key, important
+		}
 	case history.Lead:
 		s.Text = "starts to lead"
 	case history.StepDown:

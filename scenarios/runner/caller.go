@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync/atomic"
 
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/declared"
@@ -62,7 +63,7 @@ func (r *run) cancelCallers(machine string, timeout bool) (found bool) {
 		r.world.At(r.world.Now(), func() {
 			if end := c.caller.end.Load(); end != nil {
 				for _, held := range r.recorder.holds[c] {
-					r.recorder.lose(c, held.slot)
+					r.recorder.lose(c, held.slot, history.FaultCancelCaller)
 				}
 				(*end)(timeout)
 			}

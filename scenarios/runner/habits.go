@@ -31,6 +31,11 @@ func (c *testCase) studyHabits(f *footprint, teach teacher) {
 			}
 		})
 	}
+	teach(f.Lease, 1, func(l *lesson) {
+		if span := min(f.Lease/2, time.Second); !l.await(l.lock(l.rival, lockStep), span) && !l.over() {
+			f.Patience = span
+		}
+	})
 	if f.tries {
 		teach(max(longLease, f.Lease), 1, func(l *lesson) { f.TryWaited = l.tryWaits(min(f.Lease/2, slowTry)) })
 	}

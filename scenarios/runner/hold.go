@@ -179,7 +179,11 @@ func (c *client) valid() bool {
 func (c *client) believes() bool {
 	if slot := c.slot; (closed(c.lost) || c.caller.cancelled()) && !c.isLost {
 		c.isLost = true
-		c.record(history.Event{Type: history.Info, F: history.Lost}, func() { c.run.recorder.letGo(c, slot) })
+		e := history.Event{Type: history.Info, F: history.Lost}
+		if c.caller.cancelled() {
+			e.Command = string(history.FaultCancelCaller)
+		}
+		c.record(e, func() { c.run.recorder.letGo(c, slot) })
 	}
 	c.renewed()
 	return c.valid()
@@ -218,7 +222,7 @@ func (r *run) noticeLosses() {
 			}
 			if held.deadline.IsZero() && cap(held.lost) == 0 && closed(held.lost) {
 				held.lost = nil
-				r.recorder.lose(c, held.slot)
+				r.recorder.lose(c, held.slot, "")
 			}
 		}
 	}

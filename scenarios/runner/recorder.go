@@ -151,10 +151,10 @@ func (r *recorder) letGo(c *client, slot int) {
 }
 
 // lose records the end of a hold that its client has yet to notice.
-func (r *recorder) lose(c *client, slot int) {
+func (r *recorder) lose(c *client, slot int, why history.FaultKind) {
 	r.add(history.Event{
 		Process: c.number, Node: c.node.Name(), Type: history.Info, F: history.Lost, Key: r.lock, Owner: c.identity,
-		Hold: slot,
+		Hold: slot, Command: string(why),
 	})
 }
 

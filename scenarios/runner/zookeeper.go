@@ -26,6 +26,7 @@ type zooKeeper struct {
 	machines []*zookeeper.Machine
 	ensemble *zookeeper.Ensemble // nil = the machine is alone
 	queue    *queue
+	expired  []int64 // sessions
 }
 
 // latest is the machine that has heard of everything.
@@ -85,10 +86,15 @@ func (z *zooKeeper) newMachine(name string) (machine *zookeeper.Machine) {
 // the leader hears of that later, or never if the server is cut off. No lock can help it.
 func (z *zooKeeper) tooEarly(e zookeeper.Executed) {
 	c := z.queue.sessions[e.Session]
-	if z.ensemble == nil || e.Again || e.Op.String() != "expire" || c == nil {
+	if z.ensemble == nil || e.Again || c == nil {
 		return
 	}
-	if until, _ := c.link.session(); !until.IsZero() && c.process.Clock().Until(until) > 0 {
+	early := slices.Contains(z.expired, e.Session) // a follower that has not heard of the end still answers
+	if e.Op.String() == "expire" {
+		until, _ := c.link.session()
+		z.expired, early = append(z.expired, e.Session), !until.IsZero() && c.process.Clock().Until(until) > 0
+	}
+	if early {
 		z.run.recorder.leasesEnd(c.node.Name(), z.run.scenario.Lease, faults.ExpireSession, "")
 	}
 }

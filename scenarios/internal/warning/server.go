@@ -23,6 +23,8 @@ type Habits struct {
 	RepeatsTokens bool
 	// ForgetsRelease says that a release that has failed does not free the lock when it is repeated.
 	ForgetsRelease bool
+	// Patience is how long its Lock was seen to wait for a holder without returning.
+	Patience time.Duration
 	// KeptByCancel says that the lock stays taken after a holder was cancelled, which cannot know or mend that.
 	KeptByCancel bool
 	// TTL is the shortest of its keys after an acquire; 0 = none.
@@ -164,4 +166,27 @@ func cancelledRelease(r *Recording) string {
 		return ""
 	}
 	return "a caller that was cancelled in its critical section left the lock taken; release with a context of its own"
+}
+
+// contendedError finds a Lock that failed before any fault, far sooner than it gives up on a holder. Other errors under
+// contention are accepted, since many locks report "taken" as one.
+func contendedError(r *Recording) string {
+	called, sections := map[int]time.Duration{}, map[int]int{} // by process
+	for i := range r.Events {
+		switch e := &r.Events[i]; {
+		case e.F == history.FaultApplied || e.F == history.WorkloadEnd:
+			return ""
+		case e.F == history.Release && e.Type == history.Invoke:
+			sections[e.Process]--
+		case e.F != history.Acquire && e.F != history.TryAcquire:
+		case e.Type == history.Invoke:
+			called[e.Process] = e.Time
+		case e.Type == history.OK:
+			sections[e.Process]++
+		case e.F == history.Acquire && sections[e.Process] == 0 && e.Time-called[e.Process] < r.Habits.Patience/4:
+			return fmt.Sprintf("Lock on %s failed after %v without a fault, although it otherwise waits: %s", e.Node,
+				millis(e.Time-called[e.Process]), e.Error)
+		}
+	}
+	return ""
 }

@@ -49,6 +49,7 @@ var detectors = []struct {
 	{scenarios.WaitingTry, waitingTry, false},
 	{scenarios.RepeatedToken, repeatedToken, false},
 	{scenarios.CancelledRelease, cancelledRelease, false},
+	{scenarios.ContendedError, contendedError, false},
 }
 
 // Find lists the warnings of a run.
