@@ -72,4 +72,14 @@ func (m monitor) enter(ctx context.Context) error {
 	}
 }
 
+// enterIfFree is enter, but takes a free monitor even if ctx has ended.
+func (m monitor) enterIfFree(ctx context.Context) error {
+	select {
+	case m <- struct{}{}:
+		return nil
+	default:
+		return m.enter(ctx)
+	}
+}
+
 func (m monitor) leave() { <-m }

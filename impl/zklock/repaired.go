@@ -131,9 +131,9 @@ func (l *Repaired) acquire(ctx context.Context, once bool) (bool, error) {
 
 // Unlock gives up one level. impl.ErrNotOwner means that this owner holds nothing; impl.ErrLost that the hold had ended
 // before, and that this level is given up nevertheless. After any other error the level is still held, as far as
-// anybody knows, and Unlock may be called again.
+// anybody knows, and Unlock may be called again. If ctx has ended, the release still goes on in the background.
 func (l *Repaired) Unlock(ctx context.Context) error {
-	if err := l.turn.enter(ctx); err != nil {
+	if err := l.turn.enterIfFree(ctx); err != nil {
 		return l.wrap("unlock", err)
 	}
 	h := l.current.Load()

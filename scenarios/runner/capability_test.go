@@ -15,6 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -348,6 +349,12 @@ func TestEveryKindOfFaultIsUsed(t *testing.T) {
 		all = append(all, scenarios.Suite(lock, 1, time.Second)...)
 	}
 	for _, s := range all {
+		for seed := uint64(1); s.Cases == scenarios.Crossed && seed <= 10; seed++ {
+			_, drawn, _ := plan.Concrete(s, impl.Guarantees{}, seed)
+			for _, fault := range drawn {
+				used[fault.Kind] = used[fault.Kind] || fault.Kind == faults.CancelCaller // a condition names it
+			}
+		}
 		templates := slices.Clone(s.Faults)
 		for _, e := range s.Implementations {
 			templates = append(templates, e.Faults...)

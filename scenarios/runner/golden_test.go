@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/sim"
@@ -134,7 +135,7 @@ func TestTransportsAgree(t *testing.T) {
 			setup.Transport = Wire
 			wire := mustRun(t, setup)
 			// Over the wire, a client library does not look at the context of a call while it waits for an answer.
-			if opensConnections(&direct.Trace) || cancelsCalls(direct.Plan) {
+			if opensConnections(&direct.Trace) || has(direct.Plan, faults.CancelCall) {
 				continue
 			}
 			compared++

@@ -450,3 +450,10 @@ grace: 1s
 		t.Errorf("%v became %v", shrunk.Before, shrunk.After)
 	}
 }
+
+// relinked finds anew where refused acquires go on. The steps must be balanced.
+func relinked(p scenarios.Program) scenarios.Program {
+	p.Steps = slices.Clone(p.Steps)
+	_ = p.Link()
+	return p
+}
