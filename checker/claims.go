@@ -258,8 +258,8 @@ func (tl *Timeline) inherit(h *hold, o *operation) {
 		}
 		for k := range p.holds {
 			x := &p.holds[k]
-			if x.lock == o.lock && x.depth > 0 && (!tl.severalHolds || tl.accessOf(&tl.operations[x.resume]).like(tl.accessOf(o))) &&
-				(x.deadline == 0 || x.deadline > tl.Events[o.call].Time) {
+			same := !tl.severalHolds || x.resume != none && tl.accessOf(&tl.operations[x.resume]).like(tl.accessOf(o))
+			if x.lock == o.lock && x.depth > 0 && same && (x.deadline == 0 || x.deadline > tl.Events[o.call].Time) {
 				h.stale, h.inherited, x.depth = h.stale+x.depth, h.inherited+x.depth, 0
 				log.expiries = append(log.expiries, expiry{position: o.call, acquire: x.resume})
 			}

@@ -111,7 +111,7 @@ type Event struct {
 	// Keys lists, with spaces between them, the keys of the lock that a call is for. Empty means all of the lock.
 	Keys string `json:"keys,omitzero"`
 	// Permits is how many permits of a semaphore an acquire asks for; 0 means 1.
-	Permits int `json:"permits,omitzero"`
+	Permits int `json:"own_permits,omitzero"`
 	// Hold tells apart the holds that a process has of one lock at once, of other keys or in another mode. They count
 	// from 0, and a number is used again after its release.
 	Hold int `json:"hold,omitzero"`

@@ -28,7 +28,7 @@ format or against another baseline.
 
 ` + exitHelp,
 		Example: `  picklock merge picklock-out
-  picklock merge part-1 part-2 part-3 part-4 --result-format text,junit=junit.xml`,
+  picklock merge part-1 part-2 part-3 --result-format text,junit=junit.xml`,
 		RunE: r.merge,
 	}
 	r.register(cmd)
