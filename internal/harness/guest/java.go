@@ -35,6 +35,11 @@ var jvmOptions = []string{
 	"-Djava.util.concurrent.ForkJoinPool.common.parallelism=1", // CompletableFuture then starts a thread per task
 	"-Djdk.net.hosts.file=/dev/null",                           // no name is looked up outside
 	"-Dzookeeper.sasl.client=false", "-Duser.timezone=UTC",
+	// Netty's pools would be common to all machines, and never get back the buffers of one that crashes.
+	"-Dio.netty.allocator.type=unpooled", "-Dio.netty.recycler.maxCapacityPerThread=0", "-Dio.netty.noUnsafe=true",
+	"-Dio.netty.noPreferDirect=true", "-Dio.netty.leakDetection.level=disabled", "-Dio.netty.noKeySetOptimization=true",
+	"-Dio.netty.machineId=02:00:00:00:00:02",                      // only in the names of channels
+	"-Dio.netty.jfr.enabled=false", "-Dio.lettuce.core.jfr=false", // the flight recorder has threads of its own
 }
 
 func launchJava(ctx context.Context, f File, shim string) (Launch, error) {

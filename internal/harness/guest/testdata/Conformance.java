@@ -176,7 +176,7 @@ public class Conformance implements picklock.Lock {
             case "stubborn" -> stubborn();
             case "socket" -> new Socket().connect(listener());
             case "http" -> URI.create("http://127.0.0.1:" + listener().getPort()).toURL().openStream();
-            case "native" -> SelectorProvider.provider().openSocketChannel().connect(listener());
+            case "native" -> SelectorProvider.provider().openDatagramChannel().connect(listener());
             default -> {
                 while (true) {
                     System.nanoTime();

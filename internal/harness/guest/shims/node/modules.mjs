@@ -131,7 +131,7 @@ function requireFile(file) {
   if (file in commonJS) return commonJS[file].exports;
   if (extname(file) === '.json') return (commonJS[file] = { exports: JSON.parse(read(file)) }).exports;
   if (extname(file) === '.node') throw new NativeAddonError(file);
-  if (/^\.[cm]?ts$/.test(extname(file))) throw refusal(`${file} is TypeScript: compile it with "npx tsc --sourceMap"`);
+  if (/\.[cm]?ts$/.test(file)) throw refusal(`${file} is TypeScript: compile it with "npx tsc --sourceMap"`);
   if (isESModule(file)) return requireESModule(file);
   let body;
   try {

@@ -12,7 +12,10 @@ import java.util.List;
 /** Applies the Rewriter to the JDK and to the shared libraries. */
 public final class Agent implements ClassFileTransformer {
     /** The shared classes that are locks, and so have preemption points, as prefixes. */
-    private static final List<String> LOCKS = List.of("org/apache/curator/framework/recipes/locks/");
+    private static final List<String> LOCKS = List.of("org/apache/curator/framework/recipes/locks/",
+            "org/redisson/renewal/", "org/redisson/pubsub/LockPubSub", "org/redisson/RedissonBaseLock",
+            "org/redisson/RedissonLock", "org/redisson/RedissonFairLock", "org/redisson/RedissonReadLock",
+            "org/redisson/RedissonWriteLock", "org/redisson/RedissonSemaphore");
 
     private Agent() {}
 

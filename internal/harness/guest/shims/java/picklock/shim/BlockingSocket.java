@@ -18,7 +18,7 @@ import java.util.Map;
 final class BlockingSocket extends SocketImpl {
     private final Connection connection;
     private final Map<Integer, Object> options = new HashMap<>(Map.of(SO_TIMEOUT, 0, SO_SNDBUF, 65536,
-            SO_RCVBUF, 65536, IP_TOS, 0, SO_BINDADDR, InetAddress.getLoopbackAddress()));
+            SO_RCVBUF, 65536, IP_TOS, 0, SO_LINGER, -1, SO_BINDADDR, InetAddress.getLoopbackAddress()));
 
     BlockingSocket(Connection connection) {
         this.connection = connection;

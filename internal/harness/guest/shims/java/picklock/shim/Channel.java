@@ -13,6 +13,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import jdk.net.ExtendedSocketOptions;
 
 /** The implementation of SocketChannel. */
 final class Channel extends SocketChannel {
@@ -20,8 +21,28 @@ final class Channel extends SocketChannel {
     private boolean connected;
     private Socket socket;
 
-    Channel() {
-        super(null);
+    /** Of the latest dial or write. What an event loop does with the reply continues that work. */
+    private Origin origin = Origin.NONE;
+
+    /** One that comes from the provider is that of an event loop. */
+    Channel(Provider provider) {
+        super(provider);
+    }
+
+    private boolean isOfEventLoop() {
+        return provider() != null && isRegistered();
+    }
+
+    private void noteOrigin() {
+        if (isOfEventLoop()) {
+            origin = Origin.current();
+        }
+    }
+
+    private void resumeOrigin() {
+        if (isOfEventLoop()) {
+            origin.enter();
+        }
     }
 
     int readyOps() {
@@ -40,6 +61,7 @@ final class Channel extends SocketChannel {
 
     @Override
     public boolean connect(SocketAddress to) throws IOException {
+        noteOrigin();
         connection.dial((InetSocketAddress) to);
         return finishConnect();
     }
@@ -47,6 +69,7 @@ final class Channel extends SocketChannel {
     @Override
     public boolean finishConnect() throws IOException {
         awaitIfBlocking(connection::dialEnded);
+        resumeOrigin();
         connected = connection.finishDial();
         return connected;
     }
@@ -54,6 +77,7 @@ final class Channel extends SocketChannel {
     @Override
     public int read(ByteBuffer into) throws IOException {
         awaitIfBlocking(connection::readable);
+        resumeOrigin();
         return connection.read(into);
     }
 
@@ -71,6 +95,7 @@ final class Channel extends SocketChannel {
     public int write(ByteBuffer from) throws IOException {
         byte[] data = new byte[from.remaining()];
         from.get(data);
+        noteOrigin();
         connection.write(data, 0, data.length);
         return data.length;
     }
@@ -97,6 +122,11 @@ final class Channel extends SocketChannel {
                     @Override
                     public SocketAddress getRemoteSocketAddress() {
                         return connection.remote;
+                    }
+
+                    @Override
+                    public SocketAddress getLocalSocketAddress() {
+                        return connection.local;
                     }
                 };
             }
@@ -165,6 +195,7 @@ final class Channel extends SocketChannel {
 
     @Override
     public Set<SocketOption<?>> supportedOptions() {
-        return Set.of(StandardSocketOptions.SO_KEEPALIVE);
+        return Set.of(StandardSocketOptions.SO_KEEPALIVE, ExtendedSocketOptions.TCP_KEEPIDLE,
+                ExtendedSocketOptions.TCP_KEEPINTERVAL, ExtendedSocketOptions.TCP_KEEPCOUNT);
     }
 }

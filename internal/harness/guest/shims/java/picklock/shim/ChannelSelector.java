@@ -12,12 +12,19 @@ import java.util.Set;
 
 /** The implementation of Selector. */
 final class ChannelSelector extends AbstractSelector {
+    /** Polling in a loop must let time pass, as Netty does in the last half millisecond before a deadline. */
+    private static final int MAX_POLLS = 32;
+    private static final long POLL_PAUSE = 100_000; // nanoseconds
+
     private final Set<SelectionKey> keys = new LinkedHashSet<>();
     private final Set<SelectionKey> selected = new LinkedHashSet<>();
     private boolean woken;
+    private long polledAt;
+    private int polls;
 
-    ChannelSelector() {
-        super(null);
+    /** One that comes from the provider is that of an event loop. */
+    ChannelSelector(Provider provider) {
+        super(provider);
     }
 
     private final class Key extends AbstractSelectionKey {
@@ -74,6 +81,18 @@ final class ChannelSelector extends AbstractSelector {
 
     @Override
     public int selectNow() {
+        polls = polledAt == Scheduler.node.monotonic ? polls + 1 : 0;
+        polledAt = Scheduler.node.monotonic;
+        if (polls > MAX_POLLS) {
+            Scheduler.block(this::isReady, POLL_PAUSE, false);
+        }
+        return collect();
+    }
+
+    private int collect() {
+        if (provider() != null) {
+            Origin.NONE.enter();
+        }
         woken = false;
         keys.removeIf(key -> !key.isValid());
         selected.retainAll(keys);
@@ -91,7 +110,7 @@ final class ChannelSelector extends AbstractSelector {
             throw new ClosedSelectorException();
         }
         Scheduler.block(this::isReady, Scheduler.timeout(millis), true);
-        return selectNow();
+        return collect();
     }
 
     @Override

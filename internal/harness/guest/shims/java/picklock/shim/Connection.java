@@ -12,6 +12,8 @@ import java.util.Map;
 
 /** A TCP connection, behind a socket or a channel. Nothing here blocks. */
 final class Connection {
+    private static final int FIRST_PORT = 32768;
+
     private final Node node = Scheduler.node;
     private final int id = node.connections.size();
     private final Deque<ByteBuffer> inbox = new ArrayDeque<>();
@@ -20,6 +22,7 @@ final class Connection {
     private boolean open;
     private boolean eof;
     private String failure;
+    InetSocketAddress local;
     InetSocketAddress remote;
 
     Connection() {
@@ -37,7 +40,8 @@ final class Connection {
         }
     }
 
-    void dial(InetSocketAddress to) {
+    void dial(InetSocketAddress to) throws IOException {
+        local = new InetSocketAddress(Network.addressOf(node), FIRST_PORT + id % FIRST_PORT);
         remote = to;
         node.send("dial " + id + " " + Host.encode(Network.nameOf(to.getHostString())) + " " + to.getPort());
         sendKeepAlive();

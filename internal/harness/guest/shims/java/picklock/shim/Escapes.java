@@ -20,9 +20,7 @@ public final class Escapes {
             entry("javax/net/ssl/SSLEngine.<init>", "TLS"),
             entry("java/lang/ProcessBuilder.start", "a subprocess"),
             entry("java/lang/ThreadBuilders.newVirtualThread", "a virtual thread"),
-            entry("java/util/concurrent/ForkJoinPool.signalWork", "a ForkJoinPool"),
-            entry("io/netty/util/concurrent/MultithreadEventExecutorGroup.<init>", "Netty (Redisson, Lettuce)"),
-            entry("io/netty/util/internal/NativeLibraryLoader.load", "Netty (Redisson, Lettuce)"));
+            entry("java/util/concurrent/ForkJoinPool.signalWork", "a ForkJoinPool"));
 
     private Escapes() {}
 

@@ -5,7 +5,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Marks a static method that stands in for the JDK's method with the same name and parameters. */
+/**
+ * Marks a static method that stands in for the method of the JDK or a library with the same name and parameters. Object
+ * stands for Netty's types, which the shim cannot name.
+ */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 @interface Hook {
@@ -25,6 +28,8 @@ import java.lang.annotation.Target;
         BODY,
         /** Runs before that body, if the caller is simulated. */
         ENTRY,
+        /** Runs before that body, if the caller is simulated. Its result replaces the argument after the receiver. */
+        ARGUMENT,
         /** Replaces the calls to the method, for every caller. This is for native and synchronized methods. */
         CALLS
     }

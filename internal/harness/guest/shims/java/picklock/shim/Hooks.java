@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import jdk.internal.org.objectweb.asm.ClassReader;
+import jdk.internal.org.objectweb.asm.Opcodes;
 import jdk.internal.org.objectweb.asm.Type;
 import jdk.internal.org.objectweb.asm.tree.ClassNode;
 import jdk.internal.org.objectweb.asm.tree.MethodNode;
@@ -26,7 +27,7 @@ final class Hooks {
 
     static {
         for (Class<?> hooks : List.of(Threads.class, Monitors.class, Clocks.class, Entropy.class, Processes.class,
-                Network.class, Interfaces.class, Services.class, Escapes.class)) {
+                Network.class, Interfaces.class, Services.class, Escapes.class, Netty.class, Wheel.class)) {
             for (Method method : hooks.getMethods()) {
                 if (method.isAnnotationPresent(Hook.class)) {
                     add(method, method.getAnnotation(Hook.class));
@@ -34,8 +35,7 @@ final class Hooks {
             }
         }
         // The executors of JDK 21 start their threads through this overload.
-        BODIES.put("java/lang/Thread.start(Ljdk/internal/vm/ThreadContainer;)V",
-                BODIES.get("java/lang/Thread.start()V"));
+        BODIES.put("java/lang/Thread.start Ljdk/internal/vm/ThreadContainer;", BODIES.get("java/lang/Thread.start"));
         for (String method : Escapes.FORBIDDEN.keySet()) {
             OWNERS.add(method.substring(0, method.indexOf('.')));
         }
@@ -53,13 +53,22 @@ final class Hooks {
         if (hook.at() == Hook.Place.CALLS) {
             CALLS.put(signature, target);
         } else {
-            BODIES.put(hook.value() + "." + signature, target);
+            BODIES.put(key(hook.value(), name, parameters), target);
             OWNERS.add(hook.value());
         }
     }
 
+    private static String key(String owner, String name, Type[] parameters) {
+        StringBuilder key = new StringBuilder(owner + "." + name);
+        for (Type parameter : parameters) {
+            key.append(' ').append(parameter.getDescriptor().startsWith("Lio/") ? "Ljava/lang/Object;" : parameter);
+        }
+        return key.toString();
+    }
+
     static Target forBody(String owner, MethodNode method) {
-        return BODIES.get(owner + "." + method.name + method.desc);
+        boolean isBridge = (method.access & Opcodes.ACC_BRIDGE) != 0;
+        return isBridge ? null : BODIES.get(key(owner, method.name, Type.getArgumentTypes(method.desc)));
     }
 
     static Target forCall(String owner, String signature) {

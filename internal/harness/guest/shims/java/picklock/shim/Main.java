@@ -62,8 +62,7 @@ public final class Main {
                     node.callers.values().forEach(caller -> caller.cancel(id));
                 }
             }
-            case "timers" -> Host.send(
-                    "latest " + node.tasks.stream().mapToLong(t -> t.wakeAt).filter(at -> at <= id).max().orElse(0));
+            case "timers" -> Host.send("latest " + node.latestTimer(id));
             case "describe" -> Scheduler.spawn("main", () -> Declarations.describe(mainClass));
             case "end" -> node.ended = true;
             default -> { }

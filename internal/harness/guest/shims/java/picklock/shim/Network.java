@@ -5,6 +5,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.nio.channels.spi.SelectorProvider;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,14 +38,15 @@ public final class Network {
     /** A shared class would keep the address of whichever machine needs it first, so it gets none. */
     @Hook(ADDRESS)
     public static InetAddress getLocalHost() throws UnknownHostException {
-        if (Stacks.initializesSharedClass()) {
-            return getAllByName(null)[0];
-        }
+        return Stacks.initializesSharedClass() ? getAllByName(null)[0] : addressOf(Scheduler.node);
+    }
+
+    static InetAddress addressOf(Node node) throws UnknownHostException {
         ByteBuffer bytes = ByteBuffer.allocate(4);
-        for (String part : Scheduler.node.ip.split("\\.")) {
+        for (String part : node.ip.split("\\.")) {
             bytes.put((byte) Integer.parseInt(part));
         }
-        return InetAddress.getByAddress(Scheduler.node.hostname, bytes.array());
+        return InetAddress.getByAddress(node.hostname, bytes.array());
     }
 
     @Hook(value = ADDRESS, receiver = true)
@@ -55,11 +57,16 @@ public final class Network {
 
     @Hook(value = "java/nio/channels/Selector", name = "open")
     public static Selector openSelector() {
-        return new ChannelSelector();
+        return new ChannelSelector(null);
     }
 
     @Hook(value = "java/nio/channels/SocketChannel", name = "open")
     public static SocketChannel openChannel() {
-        return new Channel();
+        return new Channel(null);
+    }
+
+    @Hook("java/nio/channels/spi/SelectorProvider")
+    public static SelectorProvider provider() {
+        return Provider.INSTANCE;
     }
 }

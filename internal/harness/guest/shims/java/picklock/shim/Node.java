@@ -3,10 +3,12 @@ package picklock.shim;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.LongStream;
 import javax.management.MBeanServer;
 
 /** One process on a client machine. Times are in microseconds. */
@@ -24,6 +26,7 @@ final class Node {
     final List<Connection> connections = new ArrayList<>();
     final Map<String, Caller> callers = new HashMap<>();
     final Map<Class<?>, Map<String, Object>> statics = new HashMap<>();
+    final Map<Object, Wheel> wheels = new LinkedHashMap<>();
     final List<Thread> numberedThreads = new ArrayList<>();
     final ByteArrayOutputStream outputLine = new ByteArrayOutputStream();
     ScheduledExecutorService delayer;
@@ -47,6 +50,13 @@ final class Node {
         ip = fields[5];
         mac = fields[6];
         timeServer = fields[7];
+    }
+
+    /** Its latest timer that is due by a limit; zero if there is none. */
+    long latestTimer(long limit) {
+        LongStream inWheels = wheels.values().stream().flatMap(w -> w.deadlines.stream()).mapToLong(at -> at / 1000);
+        return LongStream.concat(tasks.stream().mapToLong(t -> t.wakeAt), inWheels).filter(at -> at <= limit).max()
+                .orElse(0);
     }
 
     void send(String action) {

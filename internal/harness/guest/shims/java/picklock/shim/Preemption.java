@@ -8,7 +8,8 @@ public final class Preemption {
 
     /** These call back while they hold a real monitor, for which a second thread would wait for ever. */
     private static final Pattern SYNCHRONIZED = Pattern.compile("java\\.(io\\.|lang\\.(ClassLoader|StringBuffer)"
-            + "|util\\.(concurrent\\.(ConcurrentHashMap|CopyOnWrite)|Collections\\$Synchronized|Hashtable|Vector|logging))");
+            + "|util\\.(concurrent\\.(ConcurrentHashMap|CopyOnWrite)"
+            + "|Collections\\$Synchronized|Hashtable|Vector|logging))");
 
     private Preemption() {}
 

@@ -8,6 +8,7 @@ import jdk.internal.org.objectweb.asm.Opcodes;
 import jdk.internal.org.objectweb.asm.Type;
 import jdk.internal.org.objectweb.asm.tree.AbstractInsnNode;
 import jdk.internal.org.objectweb.asm.tree.ClassNode;
+import jdk.internal.org.objectweb.asm.tree.FieldInsnNode;
 import jdk.internal.org.objectweb.asm.tree.FrameNode;
 import jdk.internal.org.objectweb.asm.tree.InsnList;
 import jdk.internal.org.objectweb.asm.tree.InsnNode;
@@ -18,6 +19,7 @@ import jdk.internal.org.objectweb.asm.tree.LdcInsnNode;
 import jdk.internal.org.objectweb.asm.tree.MethodInsnNode;
 import jdk.internal.org.objectweb.asm.tree.MethodNode;
 import jdk.internal.org.objectweb.asm.tree.TryCatchBlockNode;
+import jdk.internal.org.objectweb.asm.tree.TypeInsnNode;
 import jdk.internal.org.objectweb.asm.tree.VarInsnNode;
 
 /** Changes bytecode so that it calls the hooks. It uses the JDK's own copy of ASM, so users need no other. */
@@ -37,7 +39,8 @@ final class Rewriter implements Opcodes {
     }
 
     private static boolean isTimed(String name) {
-        return hasPrefix(name, TIMED) && !name.startsWith("java/util/concurrent/Concurrent"); // class loading uses these
+        boolean loadsClasses = name.startsWith("java/util/concurrent/Concurrent");
+        return hasPrefix(name, TIMED) && !loadsClasses;
     }
 
     static boolean hasPrefix(String name, List<String> prefixes) {
@@ -68,6 +71,9 @@ final class Rewriter implements Opcodes {
     }
 
     private void apply(boolean whole, boolean preemptible) {
+        if (owner.name.startsWith("io/netty/")) {
+            fixNettyTimes();
+        }
         if (whole || isTimed(owner.name)) {
             redirectCalls();
         }
@@ -101,6 +107,19 @@ final class Rewriter implements Opcodes {
             list.add(instruction);
         }
         return list;
+    }
+
+    /** Netty's clock gets one origin for all machines, and an idle event loop wakes up once a day, not each second. */
+    private void fixNettyTimes() {
+        for (AbstractInsnNode instruction : code.toArray()) {
+            if (instruction instanceof MethodInsnNode call && method.name.equals("<clinit>")
+                    && call.owner.equals("java/lang/System") && call.name.equals("nanoTime")) {
+                code.set(call, new InsnNode(LCONST_0));
+            } else if (instruction instanceof FieldInsnNode field && field.getOpcode() == GETSTATIC
+                    && field.name.equals("SCHEDULE_PURGE_INTERVAL")) {
+                code.set(field, new LdcInsnNode(86_400_000_000_000L));
+            }
+        }
     }
 
     private void redirectCalls() {
@@ -154,7 +173,14 @@ final class Rewriter implements Opcodes {
         }
         prologue.add(invoke(hook));
         if (hook.place() == Hook.Place.BODY) {
-            prologue.add(new InsnNode(Type.getReturnType(method.desc).getOpcode(IRETURN)));
+            Type result = Type.getReturnType(method.desc);
+            if (!result.equals(Type.getReturnType(hook.descriptor()))) {
+                prologue.add(new TypeInsnNode(CHECKCAST, result.getInternalName()));
+            }
+            prologue.add(new InsnNode(result.getOpcode(IRETURN)));
+        } else if (hook.place() == Hook.Place.ARGUMENT) {
+            String type = Type.getArgumentTypes(method.desc)[0].getInternalName();
+            prologue.add(list(new TypeInsnNode(CHECKCAST, type), new VarInsnNode(ASTORE, 1)));
         }
         // The NOP keeps this frame apart from one at the start of the body.
         prologue.add(list(original, new FrameNode(F_SAME, 0, null, 0, null), new InsnNode(NOP)));

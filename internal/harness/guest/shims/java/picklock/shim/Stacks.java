@@ -13,7 +13,9 @@ import java.util.stream.Collectors;
 final class Stacks {
     private static final StackWalker WALKER = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
     private static final Pattern CLIENT = Pattern.compile(
-            "org\\.apache\\.(zookeeper|jute|curator|commons)\\.(?!(framework\\.)?recipes)|redis\\.clients|com\\.google");
+            "org\\.apache\\.(zookeeper|jute|curator|commons)\\.(?!(framework\\.)?recipes)|redis\\.clients|com\\.google"
+            + "|io\\.(netty|lettuce)\\.|reactor\\.|org\\.springframework\\.data\\."
+            + "|org\\.redisson\\.(?!Redisson\\w*(Lock|Semaphore)|renewal)");
 
     /** What these say is wrong with the code, like a panic in Go. Any other exception is the result of a call. */
     private static final List<Class<?>> DEFECTS = List.of(NullPointerException.class, ClassCastException.class,
@@ -47,10 +49,11 @@ final class Stacks {
         return format(frames, Stacks::isVisible);
     }
 
-    /** The lock's own frames on this stack or, in a client's own thread, where the lock blocked last. */
+    /** The lock's own frames on this stack or, in a client's own thread, those that its work comes from. */
     static String site() {
         String own = format(new Throwable().getStackTrace(), Stacks::isOwn);
-        return own.isEmpty() ? Scheduler.node.site : own;
+        String inherited = Scheduler.running.site;
+        return !own.isEmpty() ? own : inherited != null ? inherited : Scheduler.node.site;
     }
 
     static boolean initializesSharedClass() {

@@ -8,12 +8,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Gives each machine its own static fields of a few shared classes: those that keep a thread or a connection there.
- * The Rewriter sends all uses of the fields here, and turns the static initializer into a method.
+ * Gives each machine its own static fields of a few shared classes: those that keep a thread, a counter or a cache
+ * there. The {@link StaticsRewriter} sends all uses of the fields here, and turns the static initializer into a method.
  */
 public final class Statics {
     static final String INITIALIZER = "picklock$initialize";
-    static final Set<String> CLASSES = Set.of("org/apache/commons/pool2/impl/EvictionTimer");
+    static final Set<String> CLASSES = Set.of("org/apache/commons/pool2/impl/EvictionTimer",
+            "io/netty/util/concurrent/GlobalEventExecutor", "io/netty/channel/DefaultChannelId",
+            "org/redisson/connection/ServiceManager");
 
     private Statics() {}
 

@@ -13,6 +13,9 @@ final class Task {
     /** The number of the call that it works for. */
     long purpose;
 
+    /** Where that work comes from, if an {@link Origin} has said so. */
+    String site;
+
     BooleanSupplier ready = () -> true;
     long wakeAt = Scheduler.NEVER;
     boolean interruptible;
