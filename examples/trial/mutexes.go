@@ -141,3 +141,41 @@ func refusedWinner(broken bool) picklock.Lock {
 		return mutex
 	})
 }
+
+// A thread counts its holds in local locks, and leaves the key in Redis until the last release of that local lock.
+func sharedBucket(broken bool) picklock.Lock {
+	localLock := func(key string) any {
+		if !broken {
+			return key
+		}
+		var bucket byte // one of 256, by Java's hash of a string
+		for _, c := range []byte(key) {
+			bucket = 31*bucket + c
+		}
+		return bucket
+	}
+	return onRedis(picklock.Lock{KeyPerCall: true}, func(m *picklock.Machine) picklock.Mutex {
+		client, holds := connect(m), map[any]int{}
+		return picklock.Mutex{With: func(r picklock.Request) picklock.Mutex {
+			l, local, counted := leasedOn(client, r.Key, m.Lease()), localLock(r.Key), false
+			try := func(ctx context.Context) (ok bool, err error) {
+				if counted, err = l.try(ctx); counted {
+					holds[local]++
+				}
+				return counted, err
+			}
+			mutex := l.mutex()
+			mutex.Lock, mutex.TryLock = l.poll(try), try
+			mutex.Unlock = func(ctx context.Context) error {
+				if counted {
+					counted = false
+					if holds[local]--; holds[local] > 0 {
+						return nil
+					}
+				}
+				return l.unlock(ctx)
+			}
+			return mutex
+		}}
+	})
+}
