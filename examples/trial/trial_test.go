@@ -1,0 +1,88 @@
+package trial
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+var (
+	trialFlag = flag.Bool("trial", false, "run TestTrial: the default suite on every port and twin")
+	portsFlag = flag.Bool("ports", false, "run TestPort, which fails for the broken ports that are found")
+)
+
+const passed = "no guarantee broken"
+
+// TestPort is the test that a user would write. The other tests run it in child processes.
+func TestPort(t *testing.T) {
+	if !*portsFlag {
+		t.Skip("needs -ports")
+	}
+	for _, r := range reports {
+		if r.port != nil {
+			t.Run(r.name+"/broken", func(t *testing.T) { picklock.Test(t, r.port(true)) })
+			t.Run(r.name+"/twin", func(t *testing.T) { picklock.Test(t, r.port(false)) })
+		}
+	}
+}
+
+// expect runs one version of a port, which must fail or pass and print want.
+func expect(t *testing.T, version string, fails bool, want string, flags ...string) {
+	t.Helper()
+	child := exec.CommandContext(t.Context(), os.Args[0], append(flags, "-ports", "-test.v",
+		"-test.run="+campaign.TestPattern("TestPort/"+version), "-picklock.build=instrumented",
+		"-picklock.failfast=true", "-picklock.shrink=0s", "-picklock.out="+t.TempDir())...)
+	output, err := child.CombinedOutput()
+	if failed := err != nil; failed != fails || !strings.Contains(string(output), want) {
+		t.Errorf("%s: failed = %t (%v), want %t with %q:\n%s", version, failed, err, fails, want, output)
+	}
+}
+
+// TestTrial measures the rate, and fails if a result differs from the recorded one.
+func TestTrial(t *testing.T) {
+	if !*trialFlag {
+		t.Skip("needs -trial")
+	}
+	found, tried := 0, 0
+	for _, r := range reports {
+		t.Run(r.label(), func(t *testing.T) {
+			if tried++; r.port == nil {
+				t.Skip(r.miss)
+			}
+			isFound := r.found != find{}
+			expect(t, r.name+"/broken", isFound, cmp.Or(r.found.defect, r.warning, passed))
+			expect(t, r.name+"/twin", false, passed)
+			if isFound && !t.Failed() {
+				found++
+			}
+		})
+	}
+	fmt.Printf("found %d of %d\n", found, tried)
+}
+
+// TestFinds replays each find on the broken port and on its twin.
+func TestFinds(t *testing.T) {
+	for _, r := range reports {
+		if r.found.defect == "" {
+			continue
+		}
+		t.Run(r.name, func(t *testing.T) {
+			run := []string{"-picklock.scenario=" + r.found.scenario, fmt.Sprint("-picklock.seed=", r.found.seed)}
+			expect(t, r.name+"/broken", true, r.found.defect, run...)
+			expect(t, r.name+"/twin", false, passed, run...)
+		})
+	}
+}
+
+// label is the repository's name and the thread's number.
+func (r report) label() string {
+	parts := strings.Split(r.url, "/")
+	return parts[len(parts)-3] + "#" + parts[len(parts)-1]
+}
