@@ -30,8 +30,10 @@ func TestContradictoryKinds(t *testing.T) {
 		"set Queries":                 {mutex: Mutex{IsHeld: func(context.Context) (bool, error) { return false, nil }}},
 		"has no With":                 {lock: Lock{KeyPerCall: true}},
 		"has With":                    {mutex: Mutex{With: func(Request) Mutex { return Mutex{} }}},
-		"set RUntil":                  {Lock{ReadWrite: true, Downgrades: true}, Mutex{RLock: call, RUnlock: call, Until: time.Now}},
-		"set Extends":                 {mutex: Mutex{Extend: call}},
+		"set RUntil": {
+			Lock{ReadWrite: true, Downgrades: true}, Mutex{RLock: call, RUnlock: call, Until: time.Now},
+		},
+		"set Extends": {mutex: Mutex{Extend: call}},
 	} {
 		test.mutex.Lock, test.mutex.Unlock = call, call
 		test.lock.Lease, test.lock.New = time.Second, func(*Machine) (Mutex, error) { return test.mutex, nil }

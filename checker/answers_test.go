@@ -56,11 +56,13 @@ func TestAnswers(t *testing.T) {
 		"extended after it was free": {
 			hold + locked("2.2s", "no") + at("2.5s", "c1", "ok", "extend", "deadline=3.5s"), KindLostExtended,
 		},
-		"refused during a hold":       {hold + refused("1.2s", "c2"), ""},
-		"refused after a release":     {hold + refused("1.2s", "c2") + release + refused("1.8s", "c3"), KindIllegalRefusal},
-		"refused after an error":      {at("1s", "c1", "info", "acquire", "") + refused("1.8s", "c2"), ""},
-		"refused beside a waiter":     {"1s c1 invoke acquire job; " + refused("1.8s", "c2"), ""},
-		"refused under its own fault": {hold + release + "1.6s fault info fault node=c2 kind=pause; " + refused("2s", "c2"), ""},
+		"refused during a hold":   {hold + refused("1.2s", "c2"), ""},
+		"refused after a release": {hold + refused("1.2s", "c2") + release + refused("1.8s", "c3"), KindIllegalRefusal},
+		"refused after an error":  {at("1s", "c1", "info", "acquire", "") + refused("1.8s", "c2"), ""},
+		"refused beside a waiter": {"1s c1 invoke acquire job; " + refused("1.8s", "c2"), ""},
+		"refused under its own fault": {
+			hold + release + "1.6s fault info fault node=c2 kind=pause; " + refused("2s", "c2"), "",
+		},
 		"refused under another's fault": {
 			hold + release + "1.6s fault info fault node=c1 kind=pause; " + refused("2s", "c2"), KindIllegalRefusal,
 		},
@@ -112,13 +114,16 @@ func TestHoldsOfOneClient(t *testing.T) {
 		"a reader after a downgrade": {downgraded + at("4s", "c2", "ok", "acquire", "read=yes"), 0, false},
 		"a writer after a downgrade": {downgraded + at("4s", "c2", "ok", "acquire", ""), 0, true},
 		"a reader after the inner read": {
-			write + read + at("3s", "c1", "ok", "release", "read=yes hold=1") + at("4s", "c2", "ok", "acquire", "read=yes"), 0, true,
+			write + read + at("3s", "c1", "ok", "release", "read=yes hold=1") + at("4s", "c2", "ok", "acquire", "read=yes"),
+			0, true,
 		},
-		"the released key":       {twoKeys + at("4s", "c2", "ok", "acquire", "keys=a"), 0, false},
-		"the other key":          {twoKeys + at("4s", "c2", "ok", "acquire", "keys=b"), 0, true},
-		"two permits of three":   {write + at("4s", "c2", "ok", "acquire", "permits=2"), 3, false},
-		"two permits of two":     {write + at("4s", "c2", "ok", "acquire", "permits=2"), 2, true},
-		"one beside all permits": {at("1s", "c1", "ok", "acquire", "permits=3") + at("4s", "c2", "ok", "acquire", ""), 3, true},
+		"the released key":     {twoKeys + at("4s", "c2", "ok", "acquire", "keys=a"), 0, false},
+		"the other key":        {twoKeys + at("4s", "c2", "ok", "acquire", "keys=b"), 0, true},
+		"two permits of three": {write + at("4s", "c2", "ok", "acquire", "permits=2"), 3, false},
+		"two permits of two":   {write + at("4s", "c2", "ok", "acquire", "permits=2"), 2, true},
+		"one beside all permits": {
+			at("1s", "c1", "ok", "acquire", "permits=3") + at("4s", "c2", "ok", "acquire", ""), 3, true,
+		},
 	} {
 		if got := answered(t, c.script, c.permits); (got == KindIllegalAcquire) != c.illegal {
 			t.Errorf("%s: got %q", name, got)

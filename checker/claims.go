@@ -179,7 +179,7 @@ func (tl *Timeline) holdOf(c, lock, number int) *hold {
 // numberOf tells which of its client's holds a call is for.
 func (tl *Timeline) numberOf(o *operation) int { return tl.Events[o.call].Hold }
 
-// staleAround counts the levels of the other holds around a call whose keys it shares, and which have ended by themselves.
+// staleAround counts the levels that have ended by themselves in the caller's other holds of the same keys.
 func (tl *Timeline) staleAround(o *operation, now instant) (levels int32) {
 	for k := range tl.clients[o.client].holds {
 		h := &tl.clients[o.client].holds[k]

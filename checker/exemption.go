@@ -333,7 +333,8 @@ func (tl *Timeline) hinders(i int, r *reliance, g renewalGap) bool {
 		return true
 	case other(e.Node), other(f.From), other(f.To), f.Kind.SetsClock() && f.Kind != history.FaultClockDrift:
 		return false
-	case f.Kind == history.FaultCancelCall, f.Kind == history.FaultCancelCaller: // renewals may be tied to the context of the acquire
+	case f.Kind == history.FaultCancelCall, f.Kind == history.FaultCancelCaller:
+		// Renewals may be tied to the context of the acquire.
 		return tl.operations[r.acquire].call < i && e.Time <= r.start.time
 	case e.Node == node && freezes(f.Kind):
 		// A short freeze only postpones a renewal, for which the lease has room.

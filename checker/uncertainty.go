@@ -171,7 +171,7 @@ func (u *uncertainty) grants(options Options) (all []grant) {
 	return all
 }
 
-// touched reports whether a hold can have got a further lease: by a re-entry, an extension or a read, however that ended.
+// touched reports whether a hold can have got a further lease: by a re-entry, an extension or a read.
 func (u *uncertainty) touched(c *claim) bool {
 	tl := u.tl
 	for id := c.acquire + 1; id < len(tl.operations); id++ {

@@ -11,8 +11,9 @@ import (
 
 func TestKindSteps(t *testing.T) {
 	for _, text := range []string{
-		"read try", "extend", "try on a", "read lock for 1s until answered on b a", "query", "query on a b", "downgrade for 1s",
-		"lock for 1s with lease 250ms with 2 permits on a", "try with 1 permit", "gather 1..48 keys for 1s..2s",
+		"read try", "extend", "try on a", "read lock for 1s until answered on b a", "query", "query on a b",
+		"downgrade for 1s", "lock for 1s with lease 250ms with 2 permits on a", "try with 1 permit",
+		"gather 1..48 keys for 1s..2s",
 	} {
 		if step, err := ParseStep(text); err != nil || step.String() != text {
 			t.Errorf("%q is read as %q: %v", text, step, err)

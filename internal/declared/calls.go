@@ -3,8 +3,6 @@ package declared
 import (
 	"context"
 	"time"
-
-	"github.com/picklock-dev/picklock/impl"
 )
 
 // Request is what an acquire states for itself. Zero values leave that to the machine.
@@ -14,10 +12,8 @@ type Request struct {
 	Permits int
 }
 
-// Requester is a handle that makes a lock for each acquire.
-type Requester interface{ Requesting(Request) impl.Lock }
-
-// Querier is a handle with queries. With mine it is asked whether it holds the lock, and otherwise whether that is taken.
+// Querier is a handle with queries. With mine it is asked whether it holds the lock, and otherwise whether
+// that is taken.
 type Querier interface {
 	Query(ctx context.Context, mine bool) (bool, error)
 }

@@ -6,7 +6,7 @@ package declared
 type Traits struct {
 	// These say that the Mutex has such a function.
 	TryLock, Token, IsLocked, IsHeld bool
-	// PerCall says that the handle is a Requester.
+	// PerCall says that the handle makes a lock for each Request.
 	PerCall bool
 	// Callback says that the lock runs the critical section itself.
 	Callback bool

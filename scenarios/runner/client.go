@@ -244,7 +244,8 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 	} else if step.Verb == scenarios.Lock {
 		wait = c.stream.Duration(step.For)
 	}
-	c.invoke(history.Event{F: f, Wait: max(wait, 0), Lease: step.Lease, Permits: step.Permits}, func() { c.run.recorder.waits(c, true) })
+	call := history.Event{F: f, Wait: max(wait, 0), Lease: step.Lease, Permits: step.Permits}
+	c.invoke(call, func() { c.run.recorder.waits(c, true) })
 	held, err := false, error(nil)
 	ctx, end := c.begin(faults.Acquire)
 	switch {

@@ -52,12 +52,17 @@ func (c *client) prepare(step scenarios.Step) impl.Lock {
 	return c.sideOf(next.lock)
 }
 
+// requester is a handle that makes a lock for each acquire.
+type requester interface {
+	Requesting(declared.Request) impl.Lock
+}
+
 func (c *client) lockFor(keys string, step scenarios.Step) impl.Lock {
 	if !declared.Of(c.lock).PerCall {
 		return c.lock
 	}
 	request := declared.Request{Keys: c.run.keyNames(keys), Lease: step.Lease, Permits: step.Permits}
-	return c.lock.(declared.Requester).Requesting(request)
+	return c.lock.(requester).Requesting(request)
 }
 
 // turnTo makes the hold in a slot the present one.
