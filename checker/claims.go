@@ -496,7 +496,8 @@ func (tl *Timeline) export(log *lockLog, c *claim) Claim {
 	exported := Claim{
 		Lock: log.key, Process: p.process, Node: p.node, Start: c.start.time, End: c.end.time,
 		Acquire: tl.Events[tl.operations[c.acquire].ret].Index, Ending: c.ending, Token: c.token,
-		Read: c.read, Keys: tl.Events[tl.operations[c.acquire].call].Keys, Permits: int(c.extra) + min(int(c.extra), 1),
+		Read: c.read, Keys: tl.Events[tl.operations[c.acquire].call].Keys,
+		Permits: tl.Events[tl.operations[c.acquire].call].Permits,
 	}
 	if at := c.end.position; at >= 0 && at < len(tl.Events) {
 		exported.EndEvent = tl.Events[at].Index

@@ -41,6 +41,41 @@ func scripted(acquire string) func(*picklock.Machine) (picklock.Mutex, error) {
 	}
 }
 
+// relayed is a lock whose requests all leave from one goroutine, which New has started.
+type relayed struct {
+	requests chan []any
+	replies  chan error
+	life     context.Context
+}
+
+func newRelayed(m *picklock.Machine) (picklock.Mutex, error) {
+	l, client := &relayed{make(chan []any), make(chan error, 1), m.Environment().Context}, m.Redis()
+	go func() {
+		for {
+			select {
+			case request := <-l.requests:
+				l.replies <- client.Do(l.life, request...).Err()
+			case <-l.life.Done():
+				return
+			}
+		}
+	}()
+	taken := func(err error) bool { return errors.Is(err, redis.Nil) }
+	return picklock.Mutex{Lock: l.take, Unlock: l.free, Taken: taken}, nil
+}
+
+func (l *relayed) take(context.Context) error { return l.do("SET", "job", "locked", "NX", "PX", 1000) }
+func (l *relayed) free(context.Context) error { return l.do("DEL", "job") }
+
+func (l *relayed) do(request ...any) error {
+	select {
+	case l.requests <- request:
+		return <-l.replies
+	case <-l.life.Done():
+		return l.life.Err()
+	}
+}
+
 func TestCounterexamplesOfUserLocks(t *testing.T) {
 	const (
 		three = "clients: 3\nprogram: {c1: [lock, work 500ms, unlock], c2: [wait 20ms, lock, work 500ms, unlock], " +
@@ -85,6 +120,12 @@ func TestCounterexamplesOfUserLocks(t *testing.T) {
 			twoClients + "retries: 1\nfaults: |\n  lose reply of c2>redis on c2 before EVAL\n" +
 				"  lose reply of c2>redis silent on c2 before HELLO #2\n",
 			checker.Liveness, `c2's Lock .* got no reply while it reconnected`, `not-woken`,
+		},
+		"writer-goroutine": {
+			picklock.Lock{New: newRelayed},
+			"clients: 3\nprogram: {c1: [lock, wait 1200ms, unlock], c2: [wait 1100ms, lock, work 500ms, unlock], " +
+				"c3: [wait 1300ms, lock, unlock]}\n",
+			checker.MutualExclusion, `(?s)Unlock: DEL job.* free userlocks_test.go:`, `newRelayed`,
 		},
 		"only-errors": {
 			picklock.Lock{New: scripted(shortTTL)},
