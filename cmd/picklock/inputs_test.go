@@ -266,7 +266,7 @@ func TestChangedHashOfTheSameVersionIsNondeterminism(t *testing.T) {
 func TestRealHistories(t *testing.T) {
 	dir := cmp.Or(os.Getenv("PICKLOCK_HISTORIES"), os.Getenv("LOCKSTEP_HISTORIES"))
 	if dir == "" {
-		t.Skip("PICKLOCK_HISTORIES does not name a directory with the histories in docs/histories.md")
+		t.Skip("PICKLOCK_HISTORIES does not name a directory with the histories in testdata/README.md")
 	}
 	for file, want := range map[string]string{
 		"knossos-etcd-mutex.edn": `563 operations.*holds +mutual-exclusion +132 ` +
