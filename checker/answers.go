@@ -28,44 +28,34 @@ func (tl *Timeline) judgeResults(options Options, f *findings) Verdict {
 	if v.Result == Violated || v.GaveUp || !tl.recordedCalls() && len(tl.queries) == 0 {
 		return v
 	}
-	checked := 0
 	for _, log := range tl.locks {
-		n, result := tl.judgeAnswers(log, options, f)
-		switch checked += n; result {
+		answers := tl.answersOf(log)
+		if len(answers) == 0 {
+			continue
+		}
+		u, given := tl.uncertaintyOf(log, options), len(answers)
+		answers = slices.DeleteFunc(answers, u.excuses)
+		v.Answers, v.Excused = v.Answers+len(answers), v.Excused+given-len(answers)
+		slices.SortStableFunc(answers, func(x, y answer) int { return x.ret - y.ret })
+		switch wrong, result := tl.firstIllegal(u.grants(options), answers); result {
 		case linearizability.Illegal:
-			v = f.verdict()
-			v.By = []string{ByPorcupine}
-			return v
+			tl.wrongAnswer(log, wrong, f)
+			violated := f.verdict()
+			violated.By, violated.Answers, violated.Excused = []string{ByPorcupine}, v.Answers, v.Excused
+			return violated
 		case linearizability.Unknown:
-			return gaveUp("%s: its %s are beyond Porcupine's limits; shorten the run", log.key, quantity.Plural(n, "answer"))
+			return gaveUp("%s: its %s are beyond Porcupine's limits; shorten the run", log.key,
+				quantity.Plural(len(answers), "answer"))
 		}
 	}
-	if checked > 0 && v.Result == Holds {
-		v.Why += sentence(", and so do %d of its refusals, queries and extensions", checked)
+	if given := v.Answers + v.Excused; given > 0 && v.Result == Holds {
+		v.Why += sentence("; %d of its %d refusals, queries and extensions could be checked", v.Answers, given)
 	}
 	return v
 }
 
 // recordedCalls reports whether a run of a user-supplied lock recorded the history, with its faults and writes.
 func (tl *Timeline) recordedCalls() bool { return tl.Header.Opaque && tl.Header.Checks != nil }
-
-// judgeAnswers has Porcupine decide whether the answers fit the grants of a lock. It returns how many it checked.
-func (tl *Timeline) judgeAnswers(log *lockLog, options Options, f *findings) (int, linearizability.Result) {
-	answers := tl.answersOf(log)
-	if len(answers) == 0 {
-		return 0, linearizability.Legal
-	}
-	u := tl.uncertaintyOf(log, options)
-	if answers = slices.DeleteFunc(answers, u.excuses); len(answers) == 0 {
-		return 0, linearizability.Legal
-	}
-	slices.SortStableFunc(answers, func(x, y answer) int { return x.ret - y.ret })
-	wrong, result := tl.firstIllegal(u.grants(options), answers)
-	if result == linearizability.Illegal {
-		tl.wrongAnswer(log, wrong, f)
-	}
-	return len(answers), result
-}
 
 func (tl *Timeline) answersOf(log *lockLog) (all []answer) {
 	add := func(o *operation, mine, yes bool) {

@@ -10,8 +10,8 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
-// answered checks a script as a run of a user-supplied lock. It returns the kind of the first illegal result, or "".
-func answered(t *testing.T, script string, permits int) string {
+// ofUsersLock reads a script as a run of a user-supplied lock.
+func ofUsersLock(t *testing.T, script string, permits int) *Timeline {
 	t.Helper()
 	h, err := parseScript(strings.NewReplacer("; ", "\n", "\t", "").Replace(script))
 	if err != nil {
@@ -19,7 +19,13 @@ func answered(t *testing.T, script string, permits int) string {
 	}
 	h.Header.Opaque, h.Header.Lease, h.Header.Permits = true, time.Second, permits
 	h.Header.Checks = &history.Checks{Grace: 5 * time.Second, Leased: true}
-	v := verdictOn(NewTimeline(h), Linearizability)
+	return NewTimeline(h)
+}
+
+// answered returns the kind of a script's first illegal result, or "".
+func answered(t *testing.T, script string, permits int) string {
+	t.Helper()
+	v := verdictOn(ofUsersLock(t, script, permits), Linearizability)
 	if v.GaveUp {
 		t.Fatalf("%v\n%s", v, script)
 	} else if v.Result != Violated {
@@ -78,6 +84,28 @@ func TestAnswers(t *testing.T) {
 	} {
 		if got := answered(t, c.script, 0); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestExcusedAnswersAreCounted(t *testing.T) {
+	locked := func(when string) string { return at(when, "c3", "ok", "is-locked", "answer=yes") }
+	v := verdictOn(ofUsersLock(t, at("1s", "c1", "ok", "acquire", "deadline=2s")+locked("1.3s")+
+		"1.4s fault info fault node=redis kind=pause; "+locked("1.5s")+locked("1.6s")+
+		at("3s", "c2", "ok", "acquire", "deadline=4s"), 0), Linearizability)
+	if v.Result != Holds || v.Answers != 1 || v.Excused != 2 {
+		t.Errorf("got %+v, want one answer checked and two excused", v)
+	}
+}
+
+func TestFailedQueries(t *testing.T) {
+	hold, failed := at("1s", "c1", "ok", "acquire", "deadline=2s"), at("1.5s", "c2", "info", "is-locked", "")
+	for script, want := range map[string]Result{
+		hold + failed: Violated,
+		hold + "1.4s fault info fault node=redis kind=pause; " + failed: Holds,
+	} {
+		if v := verdictOn(ofUsersLock(t, script, 0), Errors); v.Result != want {
+			t.Errorf("%s: got %+v, want %v", script, v, want)
 		}
 	}
 }

@@ -202,6 +202,7 @@ func (tl *Timeline) judgeFailures(options Options, f *findings) Verdict {
 	for _, log := range tl.locks {
 		tl.failedExtensions(log, f)
 		tl.needlessLosses(log, f)
+		tl.failedQueries(log, f)
 		var others interests
 		leftUntil := time.Duration(-1) // an acquire that did not succeed may leave something that a later one is refused for
 		for k, id := range log.operations {
@@ -231,6 +232,17 @@ func (tl *Timeline) judgeFailures(options Options, f *findings) Verdict {
 		return unknown("no call returned before the first fault")
 	}
 	return holds("%s before the first fault, none failed without a reason", quantity.Plural(answered, "call"))
+}
+
+// failedQueries finds the queries that ended in an error before the first fault. Contention is no reason for that.
+func (tl *Timeline) failedQueries(log *lockLog, f *findings) {
+	for _, id := range tl.queries {
+		o := &tl.operations[id]
+		if o.ret != none && o.ret < tl.calm() && (tl.end == none || o.ret < tl.end) && o.outcome() != history.OK &&
+			tl.Events[o.call].Key == log.key {
+			tl.needless(log, o, KindNeedlessError, "failed", "no fault had occurred", f)
+		}
+	}
 }
 
 // leftoverEnd is when nothing can be left of an acquire that did not succeed.

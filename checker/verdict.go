@@ -203,6 +203,10 @@ type Verdict struct {
 	Disagreement bool `json:"disagreement,omitempty"`
 	// Exempted counts the overlaps that one of the Limitations covers.
 	Exempted int `json:"exempted,omitempty"`
+	// Answers counts the refusals, queries and extensions that were checked for linearizability. Excused counts those
+	// that were not, because a fault or a call of unknown effect can explain any result.
+	Answers int `json:"answers,omitempty"`
+	Excused int `json:"excused,omitempty"`
 	// Why gives the reason in one line, in the words of lock users.
 	Why string `json:"why"`
 	// Limit says what no lock of this kind can prevent and what therefore is no violation; "" = nothing of the sort

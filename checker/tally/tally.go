@@ -20,6 +20,9 @@ type Property struct {
 	Porcupine int `json:"porcupine,omitempty"`
 	// Exempted counts the overlaps that one of checker.Limitations covers.
 	Exempted int `json:"exempted,omitempty"`
+	// Answers and Excused are the sums of those of the verdicts.
+	Answers int `json:"answers,omitempty"`
+	Excused int `json:"excused,omitempty"`
 	// Limit is what no lock of this kind can prevent, if that came about.
 	Limit string `json:"limit,omitempty"`
 

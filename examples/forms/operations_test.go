@@ -24,6 +24,7 @@ var operationBugs = []struct {
 	{"requests", heldByToken, "queries", "query/answered/misread", true},
 	{"requests", queryExpiry, "queries", "query/answered/misread", true},
 	{"requests", queryErrors, "query-faults", "query/answered/after-error", true},
+	{"requests", queryOfOthers, "queries", "errors/needless/query", false},
 	{"requests", leaseOfCall, "lease-per-call", "errors/needless/own-lease", true},
 	{"requests", longerLease, "lease-per-reentry", "overlap/expired/cut-short", false},
 	{"requests", tokenForEachKey, "key-per-call", "stuck/leaked/release", true},

@@ -3,6 +3,7 @@ package forms
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"hash/fnv"
 	"math"
@@ -23,6 +24,7 @@ const (
 	heldOnServer    = "IsHeld asks the server"
 	heldByToken     = "IsHeld compares the token"
 	queryErrors     = "a query reports its error"
+	queryOfOthers   = "a query about another's hold is no error"
 	queryExpiry     = "a query overlooks expired holds"
 	leaseOfCall     = "the lease of the call is used"
 	longerLease     = "a re-entry never shortens the lease"
@@ -226,6 +228,9 @@ func (t *table) writer(r picklock.Request) picklock.Mutex {
 			holds, err := listHolds.Run(ctx, t.redis, []string{r.Key}).StringSlice()
 			if t.lacks(queryExpiry) {
 				holds, err = t.redis.ZRange(ctx, r.Key, 0, -1).Result()
+			}
+			if t.lacks(queryOfOthers) && len(holds) > 0 && write.levels+read.levels == 0 {
+				return false, errors.New("not the holder")
 			}
 			if t.lacks(queryErrors) {
 				err = nil

@@ -93,6 +93,8 @@ func (a *analysis) needless() Cause {
 	switch {
 	case e == nil:
 		return Cause{}
+	case e.F == history.IsLocked, e.F == history.IsHeld:
+		return a.blameCall(FailedQuery, a.Op(e))
 	case e.F != history.Lost:
 		return a.blameCall(needlessIn[roleOf(e)], a.Op(e))
 	}

@@ -145,6 +145,7 @@ var (
 		Release: row("errors/needless/release", "the release of a valid hold fails without a reason"),
 		Renewal: row("errors/needless/extend", "Extend fails for a valid hold without a reason"),
 	}
+	FailedQuery  = row("errors/needless/query", "a query fails without a reason")
 	LeaseIgnored = row("errors/needless/own-lease", "a hold keeps others out long after the lease that it asked for")
 	NeedlessLoss = row("errors/needless/loss-signal", "a loss is signalled without a reason")
 )

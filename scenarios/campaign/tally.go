@@ -155,7 +155,9 @@ func (t *Tally) joinDrawn(next tally.Drawn) {
 
 // propertyOf counts one verdict.
 func propertyOf(seed uint64, v checker.Verdict) tally.Property {
-	p := tally.Property{Property: v.Property, Limit: v.Limit, Exempted: v.Exempted}
+	p := tally.Property{
+		Property: v.Property, Limit: v.Limit, Exempted: v.Exempted, Answers: v.Answers, Excused: v.Excused,
+	}
 	if slices.Index(v.By, checker.ByPorcupine) == 0 {
 		p.Porcupine = 1
 	}
@@ -188,6 +190,8 @@ func (t *Tally) join(next *Tally) {
 		mine.GaveUp += p.GaveUp
 		mine.Porcupine += p.Porcupine
 		mine.Exempted += p.Exempted
+		mine.Answers += p.Answers
+		mine.Excused += p.Excused
 		mine.Limit, mine.First = cmp.Or(mine.Limit, p.Limit), cmp.Or(mine.First, p.First)
 	}
 	for _, m := range next.Mechanisms {

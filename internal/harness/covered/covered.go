@@ -65,12 +65,16 @@ func properties(rows []*campaign.Row) []string {
 		for _, p := range row.Properties {
 			sum := sums[p.Property]
 			sum.Holds, sum.Porcupine = sum.Holds+p.Holds, sum.Porcupine+p.Porcupine
-			sum.Unknown += p.Unknown
+			sum.Unknown, sum.Answers, sum.Excused = sum.Unknown+p.Unknown, sum.Answers+p.Answers, sum.Excused+p.Excused
 			sums[p.Property], exempted = sum, exempted+p.Exempted
 		}
 	}
 	lines := []string{fmt.Sprintf("Porcupine checked %d of %d histories for mutual exclusion and linearizability",
 		min(sums[checker.MutualExclusion].Porcupine, sums[checker.Linearizability].Porcupine), seeds)}
+	if sum := sums[checker.Linearizability]; sum.Excused > 0 {
+		lines = append(lines, fmt.Sprintf("%d of %d refusals, queries and extensions were checked; a fault or a call of "+
+			"unknown effect could explain any result of the others", sum.Answers, sum.Answers+sum.Excused))
+	}
 	var reasons []string
 	unchecked := map[string][]string{}
 	for _, p := range checker.Properties() {
