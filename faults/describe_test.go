@@ -102,8 +102,8 @@ func TestDescribe(t *testing.T) {
 		{"busy redis for 2s at 1s", "redis", "redis", "answers BUSY for 2.000 s"},
 		{"delay expiry on redis by 2s", "redis", "redis", "announces expired keys 2.000 s late"},
 		{"migrate slots of redis for 2s at 1s", "redis", "redis", "migrates its slots to another shard over 2.000 s"},
-		{"stall c1 before lock.go:45 for 2s", "c1", "c1", "a goroutine stalls before lock.go:45 for 2.000 s"},
-		{"stall c1 before site #3 for 2s", "c1", "c1", "a goroutine stalls before preemption point 3 for 2.000 s"},
+		{"stall c1 before lock.go:45 for 2s", "c1", "c1", "a thread stalls before lock.go:45 for 2.000 s"},
+		{"stall c1 before site #3 for 2s", "c1", "c1", "a thread stalls before preemption point 3 for 2.000 s"},
 		{"pause holder for 2s in its section", "c2", "c2", "is paused for 2.000 s"},
 		{"pause holder for 2s before release", "", "holder", "is paused for 2.000 s"},
 	} {

@@ -152,7 +152,7 @@ var forms = []form{
 	},
 	{
 		kind: Stall, syntax: "stall NODE before FILE:LINE|site #N for DURATION [WHEN]",
-		effect: "a goroutine stalls before {site} for {for}",
+		effect: "a thread stalls before {site} for {for}",
 		needs:  WithSimulatedClients,
 	},
 	{

@@ -55,12 +55,27 @@ func player(t *testing.T, lock Lock) func(*scenarios.Scenario, uint64) (uint64, 
 	return func(s *scenarios.Scenario, seed uint64) (uint64, string) { return playIn(t, locks, lock, s, seed) }
 }
 
+func setupOf(locks *runner.Locks, lock Lock, scenario *scenarios.Scenario, seed uint64) runner.Setup {
+	strategy := []string{"deadline", "uniform", "swarm", "pct"}[seed%4]
+	return runner.Setup{Scenario: scenario, Implementation: lock.Entry.Name, Locks: locks, Seed: seed, Strategy: strategy}
+}
+
+// defectOf names the defect of a run that play has found failing.
+func defectOf(t *testing.T, lock Lock, scenario *scenarios.Scenario, seed uint64) string {
+	t.Helper()
+	setup := setupOf((*runner.Locks)(nil).With(lock.Entry), lock, scenario, seed)
+	setup.Trace = sim.Full
+	outcome, err := runner.Finish(t, setup)
+	if err != nil {
+		t.Fatal(err)
+	}
+	choice, _ := outcome.Defect(nil)
+	return choice.Defect.Name
+}
+
 func playIn(t *testing.T, locks *runner.Locks, lock Lock, scenario *scenarios.Scenario, seed uint64) (uint64, string) {
 	t.Helper()
-	strategy := []string{"deadline", "uniform", "swarm", "pct"}[seed%4]
-	outcome, err := runner.Finish(t, runner.Setup{
-		Scenario: scenario, Implementation: lock.Entry.Name, Locks: locks, Seed: seed, Strategy: strategy,
-	})
+	outcome, err := runner.Finish(t, setupOf(locks, lock, scenario, seed))
 	if err != nil {
 		t.Fatalf("%s, %s, seed %d: %v", lock.Entry.Name, scenario.Name, seed, err)
 	} else if why := outcome.Timeline.Unsupported(); why != "" {

@@ -39,6 +39,8 @@ var idioms = map[string]map[string]string{
 		"beans":     `acquire ok`,
 		"sockets":   `^\+PONG true 2000\n`,
 		"addresses": `^c1/10\.1\.0\.1 000000006331\neth0 false c1/10\.1\.0\.1\nlo true localhost/127\.0\.0\.1\n`,
+		"reported":  `acquire info .*ConcurrentModificationException: the lease has expired`,
+		"misused":   `abort info .* panic java.util.ConcurrentModificationException`,
 		"memory":    `unsupported .*OutOfMemoryError`,
 	},
 }

@@ -43,7 +43,9 @@ func TestJavaClients(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for file, line := range map[string]string{"Clients.java": "Clients.java", "RedissonLocks.java": "Redisson"} {
+	for file, line := range map[string]string{
+		"Clients.java": "Clients.java", "RedissonLocks.java": "Redisson", "SpringLocks.java": "RedisLockRegistry.java",
+	} {
 		s := withMaven(t, filepath.Join(needLibraries(t), "maven", file))
 		for _, lock := range s.Locks {
 			t.Run(lock.Entry.Name, func(t *testing.T) {
@@ -69,7 +71,7 @@ func TestJavaClients(t *testing.T) {
 func checkOrigins(t *testing.T, outcome *runner.Outcome, file string) {
 	sent := map[int64]bool{}
 	for _, e := range outcome.Evidence.Entries {
-		if len(e.Args) == 0 || !strings.HasPrefix(e.Args[0], "EVAL") {
+		if len(e.Args) == 0 || !strings.HasPrefix(e.Args[0], "EVAL") && e.Args[0] != "DELEX" {
 			continue
 		}
 		if !slices.ContainsFunc(e.Stack, func(f evidence.Frame) bool { return strings.Contains(f.File, file) }) {

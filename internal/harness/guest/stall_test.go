@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/cause"
 )
 
 // In each of these, two threads add one to a counter, in lines 6 and 7.
@@ -93,6 +94,9 @@ func TestSuiteFindsALostWakeUp(t *testing.T) {
 			}
 			if again, _ := playBroken(scenario, seed); again != hash {
 				t.Error("the run is nondeterministic")
+			}
+			if got := defectOf(t, broken, scenario, seed); got != cause.Notified.Name {
+				t.Errorf("seed %d has the defect %s", seed, got)
 			}
 		})
 	}

@@ -20,6 +20,11 @@ func (o *Observer) source(s server, m *sim.Message, args []string, request reque
 		return nil, indexOf(request.Call)
 	}
 	if origin.Foreign {
+		// The log takes a busy background thread for the writer of an open call, even if that call sends for itself.
+		if own, named := origin.Purpose.(*requests.Call); named && request.Call != nil && request.Call.Own > 0 &&
+			own.Thread != request.Call.Thread {
+			return frames(origin.Stack), own.Index
+		}
 		return frames(origin.Stack), indexOf(request.Call)
 	}
 	if own, _ := lockcode.Request(origin.Stack); own != nil {

@@ -5,8 +5,11 @@ import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.ConcurrentModificationException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -30,6 +33,11 @@ public class Idioms implements picklock.Lock {
                     .registerMBean(new Timer(), new ObjectName("app:type=Pool"));
             case "sockets" -> System.out.println(TunedSocket.ping(machine.servers()));
             case "addresses" -> printAddresses();
+            case "reported" -> throw new ConcurrentModificationException("the lease has expired");
+            case "misused" -> {
+                List<Integer> list = new ArrayList<>(List.of(1));
+                list.forEach(list::add);
+            }
             case "memory" -> throw new OutOfMemoryError("Metaspace");
             default -> System.out.println(countLoadedCopies());
         }

@@ -12,7 +12,7 @@ from pathlib import Path
 from types import CodeType, ModuleType
 from typing import Any
 
-from . import patch, scheduler, stacks
+from . import handoffs, patch, scheduler, stacks
 
 _MAIN = "picklock_main"
 _CLIENTS = ("redis", "valkey", "kazoo", "hiredis", "libvalkey")
@@ -62,6 +62,7 @@ def _load_shared(spec: ModuleSpec) -> Any:
     try:
         module = _load_unlocked(spec)
         _register_lock_scripts()
+        handoffs.follow_kazoo()
         return module
     finally:
         _loading_shared = False

@@ -32,7 +32,7 @@ _DEFECTS = (
 )
 
 origin = contextvars.ContextVar("origin", default="")
-"""Where the lock's own code started the running asyncio task."""
+"""Where the lock's own code started the running asyncio task, or queued the work of this thread."""
 
 
 class NativeModuleError(ModuleNotFoundError):

@@ -2,10 +2,10 @@
 
 import logging
 import tempfile
-from concurrent.futures import Future, ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor, thread
 from typing import Any
 
-from . import patch, scheduler, stacks
+from . import handoffs, patch, scheduler, stacks
 
 _set_exception = Future.set_exception
 
@@ -28,7 +28,19 @@ def _set_watched_exception(future: Any, error: BaseException | None) -> None:
     _set_exception(future, error)
 
 
+def _follow_pooled_tasks() -> None:
+    item = vars(thread)["_WorkItem"]
+    create, run = item.__init__, item.run
+
+    def create_marked(work: object, *args: object) -> None:
+        create(work, *args)
+        handoffs.mark(work)
+
+    patch(item, __init__=create_marked, run=lambda work, *args: handoffs.resume(work, run, work, *args))
+
+
 def install() -> None:
+    _follow_pooled_tasks()
     patch(logging.Logger, handlers=_list_per_machine("handlers"), filters=_list_per_machine("filters"))
     patch(ThreadPoolExecutor, _counter=staticmethod(lambda: next(scheduler.machine.executor_numbers)))
     patch(Future, set_exception=_set_watched_exception)

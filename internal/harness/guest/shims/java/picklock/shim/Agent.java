@@ -15,7 +15,8 @@ public final class Agent implements ClassFileTransformer {
     private static final List<String> LOCKS = List.of("org/apache/curator/framework/recipes/locks/",
             "org/redisson/renewal/", "org/redisson/pubsub/LockPubSub", "org/redisson/RedissonBaseLock",
             "org/redisson/RedissonLock", "org/redisson/RedissonFairLock", "org/redisson/RedissonReadLock",
-            "org/redisson/RedissonWriteLock", "org/redisson/RedissonSemaphore");
+            "org/redisson/RedissonWriteLock", "org/redisson/RedissonSemaphore",
+            "org/springframework/integration/redis/util/RedisLockRegistry");
 
     private Agent() {}
 

@@ -7,7 +7,7 @@ import java.lang.annotation.Target;
 
 /**
  * Marks a static method that stands in for the method of the JDK or a library with the same name and parameters. Object
- * stands for Netty's types, which the shim cannot name.
+ * stands for a library's types, which the shim cannot name.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

@@ -27,7 +27,8 @@ final class Hooks {
 
     static {
         for (Class<?> hooks : List.of(Threads.class, Monitors.class, Clocks.class, Entropy.class, Processes.class,
-                Network.class, Interfaces.class, Services.class, Escapes.class, Netty.class, Wheel.class)) {
+                Network.class, Interfaces.class, Services.class, Escapes.class, Netty.class, Wheel.class,
+                Handoffs.class)) {
             for (Method method : hooks.getMethods()) {
                 if (method.isAnnotationPresent(Hook.class)) {
                     add(method, method.getAnnotation(Hook.class));
@@ -61,7 +62,8 @@ final class Hooks {
     private static String key(String owner, String name, Type[] parameters) {
         StringBuilder key = new StringBuilder(owner + "." + name);
         for (Type parameter : parameters) {
-            key.append(' ').append(parameter.getDescriptor().startsWith("Lio/") ? "Ljava/lang/Object;" : parameter);
+            boolean ofLibrary = Rewriter.hasPrefix(parameter.getDescriptor(), List.of("Lio/", "Lorg/apache/"));
+            key.append(' ').append(ofLibrary ? "Ljava/lang/Object;" : parameter);
         }
         return key.toString();
     }

@@ -10,14 +10,7 @@ public final class Netty {
     @Hook(value = "io/netty/util/concurrent/SingleThreadEventExecutor", receiver = true, at = ARGUMENT)
     public static Runnable offerTask(Object executor, Runnable task) {
         Origin origin = Origin.current();
-        return () -> {
-            Origin previous = origin.enter();
-            try {
-                task.run();
-            } finally {
-                previous.enter();
-            }
-        };
+        return () -> origin.run(task);
     }
 
     /** Asks the JDK, in place of a name server over UDP. */

@@ -27,6 +27,7 @@ final class Node {
     final Map<String, Caller> callers = new HashMap<>();
     final Map<Class<?>, Map<String, Object>> statics = new HashMap<>();
     final Map<Object, Wheel> wheels = new LinkedHashMap<>();
+    final List<Handoffs.Queued> queued = new ArrayList<>();
     final List<Thread> numberedThreads = new ArrayList<>();
     final ByteArrayOutputStream outputLine = new ByteArrayOutputStream();
     ScheduledExecutorService delayer;

@@ -16,7 +16,7 @@ final class NodeLoader extends ClassLoader {
             "org.apache.jute", "org.apache.curator", "com.google.common", "io.netty", "org.slf4j", "ch.qos.logback",
             "org.apache.log4j", "org.apache.logging", "redis.clients", "org.apache.commons.pool2", "com.google.gson",
             "org.json", "io.lettuce", "reactor", "org.reactivestreams", "org.redisson", "com.esotericsoftware",
-            "org.objenesis"));
+            "org.objenesis", "org.springframework", "org.apache.commons.logging", "io.micrometer"));
 
     /** The classes of a jar that have preemption points. Others would use up the numbers of a fault's sites. */
     private static final Pattern LOCK = Pattern.compile("(?<![bcBC])lock|Lock|[Mm]utex|[Ss]emaphore");

@@ -16,4 +16,13 @@ record Origin(long purpose, String site) {
         task.site = site;
         return previous;
     }
+
+    void run(Runnable work) {
+        Origin previous = enter();
+        try {
+            work.run();
+        } finally {
+            previous.enter();
+        }
+    }
 }

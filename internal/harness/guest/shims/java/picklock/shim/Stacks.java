@@ -14,12 +14,12 @@ final class Stacks {
     private static final StackWalker WALKER = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
     private static final Pattern CLIENT = Pattern.compile(
             "org\\.apache\\.(zookeeper|jute|curator|commons)\\.(?!(framework\\.)?recipes)|redis\\.clients|com\\.google"
-            + "|io\\.(netty|lettuce)\\.|reactor\\.|org\\.springframework\\.data\\."
+            + "|io\\.(netty|lettuce)\\.|reactor\\.|org\\.springframework\\.(?!integration)"
             + "|org\\.redisson\\.(?!Redisson\\w*(Lock|Semaphore)|renewal)");
 
     /** What these say is wrong with the code, like a panic in Go. Any other exception is the result of a call. */
     private static final List<Class<?>> DEFECTS = List.of(NullPointerException.class, ClassCastException.class,
-            IndexOutOfBoundsException.class, ArithmeticException.class, ConcurrentModificationException.class);
+            IndexOutOfBoundsException.class, ArithmeticException.class);
 
     /** The directory of the user's file. */
     static Path sources;
@@ -65,8 +65,11 @@ final class Stacks {
         if (error instanceof Error) {
             return !(error instanceof Scheduler.Killed);
         }
-        return DEFECTS.stream().anyMatch(kind -> kind.isInstance(error))
-                && Arrays.stream(error.getStackTrace()).filter(Stacks::isVisible).limit(1).allMatch(Stacks::isOwn);
+        StackTraceElement[] frames = error.getStackTrace();
+        // The JVM never raises this one. If no collection of the JDK has thrown it, the lock means it as a result.
+        boolean misused = error instanceof ConcurrentModificationException && frames.length > 0 && !isVisible(frames[0]);
+        return (misused || DEFECTS.stream().anyMatch(kind -> kind.isInstance(error)))
+                && Arrays.stream(frames).filter(Stacks::isVisible).limit(1).allMatch(Stacks::isOwn);
     }
 
     /** Ends the run with a failure of the lock's code. */

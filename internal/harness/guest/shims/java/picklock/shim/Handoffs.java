@@ -1,0 +1,61 @@
+package picklock.shim;
+
+import static picklock.shim.Hook.Place.CALLS;
+import static picklock.shim.Hook.Place.ENTRY;
+
+import java.util.Iterator;
+import jdk.internal.misc.Unsafe;
+
+/** Carries the {@link Origin} of work that one thread queues for another: pooled tasks and ZooKeeper's requests. */
+public final class Handoffs {
+    private static final String ZOOKEEPER = "org/apache/zookeeper/ClientCnxn";
+    private static final Unsafe UNSAFE = Unsafe.getUnsafe();
+
+    record Queued(Object work, Origin origin) {}
+
+    private Handoffs() {}
+
+    private static void put(Object work) {
+        Scheduler.node.queued.add(new Queued(work, Origin.current()));
+    }
+
+    private static Origin take(Object work) {
+        for (Iterator<Queued> all = Scheduler.node.queued.iterator(); all.hasNext();) {
+            Queued next = all.next();
+            if (next.work() == work) {
+                all.remove();
+                return next.origin();
+            }
+        }
+        return null;
+    }
+
+    /** The task is not wrapped, because pools compare, cast and remove their tasks. */
+    @Hook(value = "java/util/concurrent/ThreadPoolExecutor", receiver = true, at = ENTRY)
+    public static void execute(Object pool, Runnable task) {
+        put(task);
+    }
+
+    @Hook(value = "java/lang/Runnable", receiver = true, at = CALLS)
+    public static void run(Runnable task) {
+        Origin origin = Scheduler.simulated() ? take(task) : null;
+        if (origin == null) {
+            task.run();
+        } else {
+            origin.run(task);
+        }
+    }
+
+    @Hook(value = ZOOKEEPER, receiver = true, at = ENTRY)
+    public static void queuePacket(Object connection, Object header, Object replyHeader, Object request, Object response,
+            Object callback, String clientPath, String serverPath, Object context, Object watch, Object unwatch) {
+        put(header);
+    }
+
+    /** The send thread serializes a packet just before it writes it. */
+    @Hook(value = ZOOKEEPER + "$Packet", name = "createBB", receiver = true, at = ENTRY)
+    public static void serialize(Object packet) {
+        Origin origin = take(UNSAFE.getReference(packet, UNSAFE.objectFieldOffset(packet.getClass(), "requestHeader")));
+        (origin == null ? Origin.NONE : origin).enter();
+    }
+}
