@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/evidence"
 )
 
@@ -82,7 +83,9 @@ func (a *analysis) unrenewed(holder *grant, set *Version) Cause {
 	}
 	example := cmp.Or(tried, a.anyRenewal())
 	var c Cause
-	switch failed := fault != nil || tried != nil && tried.Sent < set.By.Time+set.Value.TTL; {
+	// A stall makes no request fail.
+	switch failed := fault != nil && fault.Fault.Kind != history.FaultStall ||
+		tried != nil && tried.Sent < set.By.Time+set.Value.TTL; {
 	case example == nil && !goesOn && (fault == nil || !a.Log.Spawned):
 		return a.blameCall(NeverRenewed, holder.op)
 	case !goesOn && failed:

@@ -264,9 +264,9 @@ func (w wording) leaked() string {
 	text += w.say("; %s wrote it at %s", writer, writer.Time)
 	switch {
 	case c.Kind == cause.StillRenewed && c.Request != writer:
-		text += w.say("; %s renewed it at %s, after the hold had ended", c.Request, c.Request.Time)
+		text += w.say("; %s renewed it at %s, when its client had no hold", c.Request, c.Request.Time)
 	case c.Kind == cause.StillRenewed:
-		text += ", after the hold had ended"
+		text += ", when its client had no hold"
 	case c.Kind == cause.LostReply:
 		text += ", and did not get the reply in time"
 	}
