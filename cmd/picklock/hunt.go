@@ -6,11 +6,14 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/checker/mechanism"
+	causes "github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/quantity"
@@ -197,6 +200,11 @@ func (h *huntCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Cam
 	}
 	if c.Until, err = campaign.Prey(scenario, lock, h.property, h.mechanism); err != nil {
 		return nil, err
+	}
+	supplied := slices.ContainsFunc(h.flags.in.described(), func(d campaign.Description) bool { return d.Name == lock })
+	if supplied && mechanism.Known(h.mechanism) && !causes.Reconstructs(scenario.Server, scenario.Servers) {
+		return nil, usage("--find %s: your own lock gets bug patterns only on one Redis server; use --property, or "+
+			"\"picklock run\" for the names of its defects", h.mechanism)
 	}
 	return c, runner.Check(runner.Setup{Scenario: scenario, Implementation: lock, Locks: c.Locks, Seed: 1})
 }

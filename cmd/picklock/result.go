@@ -219,12 +219,19 @@ func (r *reporter) writeText(
 	writeBesides(out, result.Rows[len(rows):])
 	own = slices.DeleteFunc(slices.Clone(own), func(row ci.Row) bool { return row.LeftOut })
 	r.writeRows(out, own)
-	for i := range own {
-		routine := explained(own[i]) || !slices.ContainsFunc(own[i].Problems, func(p ci.Problem) bool {
+	warned := map[[2]string]bool{} // by lock and text: many scenarios show the same warning
+	for _, row := range own {
+		row.Problems = slices.DeleteFunc(slices.Clone(row.Problems), func(p ci.Problem) bool {
+			return p.Kind == string(campaign.KindWarning) && p.Severity == ci.Note && warned[[2]string{row.Implementation, p.Text}]
+		})
+		routine := explained(row) || !slices.ContainsFunc(row.Problems, func(p ci.Problem) bool {
 			return p.Kind != string(campaign.KindAlso) && p.Kind != string(campaign.KindEndedEarly)
 		})
 		if !routine || r.verbose || len(own) <= mostListed {
-			r.writeNotes(out, &own[i])
+			r.writeNotes(out, &row)
+			for _, p := range row.Problems {
+				warned[[2]string{row.Implementation, p.Text}] = true
+			}
 		}
 	}
 	for _, row := range rows {

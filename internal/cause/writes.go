@@ -13,6 +13,9 @@ import (
 	"github.com/picklock-dev/picklock/internal/evidence"
 )
 
+// Reconstructs reports whether Writes works for a lock's servers. Only then does a user-supplied lock get bug patterns.
+func Reconstructs(backend string, servers int) bool { return backend == store && servers <= 1 }
+
 // Writes reconstructs evidence about a lock on one Redis server from its history, which has the commands that changed
 // data. Reads, replies and source lines are missing, and expiries are inferred from the TTLs.
 func Writes(tl *checker.Timeline, lock string) *evidence.Log {

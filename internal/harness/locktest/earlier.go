@@ -34,13 +34,14 @@ func (e earlierBinary) isFirst() bool {
 	return err != nil
 }
 
-// announceFirstBuild writes to the terminal itself, since go test holds back the output of a running test.
+// announceFirstBuild prefers the terminal, since go test holds back the output of a running test.
 func announceFirstBuild() {
+	out := os.Stderr
 	if terminal, err := os.OpenFile("/dev/tty", os.O_WRONLY, 0); err == nil {
 		defer terminal.Close()
-		fmt.Fprintln(terminal, "picklock: compiling the standard library with simulated clocks; "+
-			"this takes a minute or two, once")
+		out = terminal
 	}
+	fmt.Fprintln(out, "picklock: compiling the standard library with simulated clocks; this takes a minute or two, once")
 }
 
 func (e earlierBinary) offer(output string) {
