@@ -26,7 +26,8 @@ type guestFlags struct{ guest.File }
 
 func (f *guestFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.Runtime, "runtime", "", "with --in FILE, the `program` that runs it, if not the one in PATH")
-	cmd.Flags().StringVar(&f.Classpath, "classpath", "", "with --in FILE.java, the class `path` of its libraries")
+	cmd.Flags().StringVar(&f.Classpath, "classpath", "",
+		"with --in FILE.java, the class `path` of its libraries (default CLASSPATH, or else from pom.xml)")
 	cmd.Flags().StringSliceVar(&f.Shared, "shared", nil,
 		"with --in FILE, `packages` to load once for all simulated machines")
 	for _, name := range []string{"runtime", "classpath", "shared"} {
@@ -60,9 +61,6 @@ func (f *guestFlags) check(p *locktest.Package) error {
 // open registers the locks of --in, in whichever language they are.
 func (f *guestFlags) open(ctx context.Context, p *locktest.Package, messages io.Writer) error {
 	if !guest.Handles(p.Name) {
-		if isTerminal(messages) {
-			fmt.Fprintln(messages, "building the tests; the first time takes a minute or two")
-		}
 		return p.Open(ctx, messages)
 	}
 	f.Path, p.Flags, p.Clocks = p.Name, f.words(), true

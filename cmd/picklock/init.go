@@ -1,11 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"embed"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"go/build"
+	"io"
 	"io/fs"
 	"maps"
 	"os"
@@ -14,6 +16,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
 //go:embed starters/*.*
@@ -21,62 +25,122 @@ var starterFiles embed.FS
 
 // starter is a first test in one language.
 type starter struct {
-	file, template string
-	next           []string // the commands that run it
+	lock starterFile
+	// runners make the language's own test runner run the lock. The user may have files of those names.
+	runners []starterFile
+	next    []string // the commands that run it
 }
 
-var starters = map[string]starter{
-	"go":     {"picklock_test.go", "picklock_test.go.txt", []string{"go mod tidy", "go test"}},
-	"java":   {"MyLock.java", "MyLock.java", []string{"picklock run --in MyLock.java"}},
-	"node":   {"lock.js", "lock.js", []string{"npm install ioredis", "picklock run --in lock.js"}},
-	"python": {"lock.py", "lock.py", []string{"python3 -m pip install redis", "picklock run --in lock.py"}},
+// starterFile is a template, and where it goes. The pairs of renames apply to its text.
+type starterFile struct {
+	template, path string
+	renames        []string
+}
+
+var starters = map[string]func() starter{
+	"go": goStarter, "java": javaStarter, "node": nodeStarter, "python": pythonStarter,
+}
+
+func goStarter() starter {
+	lock := starterFile{template: "picklock_test.go.txt", path: "picklock_test.go"}
+	if here, err := build.ImportDir(".", 0); err == nil {
+		lock.renames = []string{"package lock_test", "package " + here.Name + "_test"}
+	}
+	return starter{lock: lock, next: append(moduleSetup(), "go mod tidy", "go test")}
+}
+
+func pythonStarter() starter {
+	return starter{
+		starterFile{"lock.py", "lock.py", nil}, []starterFile{{"test_lock.py", "test_lock.py", nil}},
+		[]string{"python3 -m pip install redis pytest", "picklock run --in lock.py    # or: python3 -m pytest"},
+	}
+}
+
+func nodeStarter() starter {
+	name := "lock.js"
+	if inESPackage() {
+		name = "lock.cjs"
+	}
+	renames := []string{"lock.js", name}
+	return starter{
+		starterFile{"lock.js", name, renames}, []starterFile{{"lock.test.mjs", "lock.test.mjs", renames}},
+		[]string{"npm install ioredis", "picklock run --in " + name + "    # or: node --test"},
+	}
+}
+
+// javaStarter keeps the lock out of the project's source directories, since only picklock can compile it.
+func javaStarter() starter {
+	s := starter{lock: starterFile{"MyLock.java", "MyLock.java", nil}}
+	project := cmp.Or(findAbove("pom.xml"), findAbove("build.gradle"), findAbove("build.gradle.kts"))
+	root, below, other := ".", ".", "mvn test"
+	if here, _ := os.Getwd(); project == "" {
+		s.runners = []starterFile{{"pom.xml", "pom.xml", nil}}
+	} else {
+		root, _ = filepath.Rel(here, filepath.Dir(project))
+		below, _ = filepath.Rel(filepath.Dir(project), here)
+		other = "the project's tests, with JUnit 5"
+	}
+	lock, _ := json.Marshal(filepath.Join(below, s.lock.path)) // a string literal of Java too
+	s.runners = append(s.runners, starterFile{
+		"PicklockTest.java", filepath.Join(root, "src/test/java/PicklockTest.java"), []string{`"MyLock.java"`, string(lock)},
+	})
+	s.next = []string{"picklock run --in MyLock.java    # or: " + other}
+	return s
 }
 
 func newInit() *cobra.Command {
 	languages := slices.Sorted(maps.Keys(starters))
 	return &cobra.Command{
-		Use:       "init " + strings.Join(languages, "|"),
-		Short:     "Write a starter test for your own lock",
-		Long:      "Init writes a working test of a small lock into the current directory.\nIt overwrites nothing.",
+		Use:   "init " + strings.Join(languages, "|"),
+		Short: "Write a starter test for your own lock",
+		Long: "Init writes a small lock into the current directory, and a test that runs the\n" +
+			"suite on it with go test, pytest, node --test or JUnit. It overwrites nothing.",
 		Example:   "  picklock init python",
 		ValidArgs: languages,
 		Args:      oneArgument("one language (" + strings.Join(languages, ", ") + ")"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			s, known := starters[args[0]]
+			choose, known := starters[args[0]]
 			if !known {
 				return usage("no starter for %q: want %s", args[0], strings.Join(languages, ", "))
 			}
-			if args[0] == "node" && inESPackage() {
-				s.file, s.next = "lock.cjs", []string{s.next[0], "picklock run --in lock.cjs"}
-			}
-			if err := s.write(); errors.Is(err, fs.ErrExist) {
-				return fmt.Errorf("%s exists already; move it, or run this in another directory", s.file)
-			} else if err != nil {
-				return err
-			}
-			if args[0] == "go" {
-				s.next = append(moduleSetup(), s.next...)
-			}
-			fmt.Fprintf(cmd.OutOrStdout(), "wrote %s; run it with:\n  %s\n", s.file, strings.Join(s.next, "\n  "))
-			return nil
+			return choose().write(cmd.OutOrStdout())
 		},
 	}
 }
 
-func (s starter) write() error {
-	template, err := starterFiles.ReadFile("starters/" + s.template)
+func (s starter) write(out io.Writer) error {
+	if err := s.lock.write(); errors.Is(err, fs.ErrExist) {
+		return fmt.Errorf("%s exists already; move it, or run this in another directory", s.lock.path)
+	} else if err != nil {
+		return err
+	}
+	written := []string{s.lock.path}
+	for _, f := range s.runners {
+		if err := f.write(); errors.Is(err, fs.ErrExist) {
+			fmt.Fprintf(out, "%s exists already, and is left as it is\n", f.path)
+		} else if err != nil {
+			return err
+		} else {
+			written = append(written, f.path)
+		}
+	}
+	fmt.Fprintf(out, "wrote %s; run it with:\n  %s\n", quantity.List(written), strings.Join(s.next, "\n  "))
+	return nil
+}
+
+func (f starterFile) write() error {
+	template, err := starterFiles.ReadFile("starters/" + f.template)
 	if err != nil {
 		return internal(err)
 	}
-	text := strings.Replace(string(template), "--in "+s.template, "--in "+s.file, 1)
-	if here, err := build.ImportDir(".", 0); err == nil {
-		text = strings.Replace(text, "package lock_test", "package "+here.Name+"_test", 1)
+	if err := os.MkdirAll(filepath.Dir(f.path), 0o777); err != nil {
+		return err
 	}
-	file, err := os.OpenFile(s.file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	file, err := os.OpenFile(f.path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if err != nil {
 		return err
 	}
-	_, err = file.WriteString(text)
+	_, err = strings.NewReplacer(f.renames...).WriteString(file, string(template))
 	return errors.Join(err, file.Close())
 }
 

@@ -52,15 +52,36 @@ func launchJava(ctx context.Context, f File, shim string) (Launch, error) {
 		return Launch{}, err
 	}
 	classes := shim + "-user"
-	classpath := strings.TrimSuffix(classes+":"+cmp.Or(f.Classpath, os.Getenv("CLASSPATH")), ":")
-	err = compile(ctx, javac, "-d", classes, "-cp", agent+":"+classpath, "-sourcepath", sourcePath(f.Path), f.Path)
+	classpath, err := withLibraries(ctx, f, shim+"-classpath", func(libraries string) error {
+		return compile(ctx, javac, "-d", classes, "-cp", strings.TrimSuffix(agent+":"+classes+":"+libraries, ":"),
+			"-sourcepath", sourcePath(f.Path), f.Path)
+	})
 	if err != nil {
 		return Launch{}, err
 	}
+	classpath = strings.TrimSuffix(classes+":"+classpath, ":")
 	main, err := findClass(classes, strings.TrimSuffix(filepath.Base(f.Path), ".java"))
 	return Launch{Args: slices.Concat([]string{f.Runtime}, jvmOptions, jdkInternals, []string{
 		"-Xbootclasspath/a:" + agent, "-javaagent:" + agent, "-cp", classpath, "picklock.shim.Main", f.Path, main,
 	})}, err
+}
+
+// withLibraries returns the class path with which a file compiles. Maven is slow and may be missing, so it is asked only
+// if the file needs more than it was given.
+func withLibraries(ctx context.Context, f File, scratch string, compile func(libraries string) error) (string, error) {
+	libraries := cmp.Or(f.Classpath, os.Getenv("CLASSPATH"))
+	failure, pom := compile(libraries), findProject(f.Path)
+	if failure == nil || f.Classpath != "" || pom == "" {
+		return libraries, failure
+	}
+	libraries, err := mavenClasspath(ctx, pom, scratch)
+	if err != nil {
+		if ofMaven, is := errors.AsType[*LoadError](err); is { // the file itself may be at fault
+			ofMaven.Detail = failure.(*LoadError).Detail + ofMaven.Detail
+		}
+		return "", err
+	}
+	return libraries, compile(libraries)
 }
 
 var packageClause = regexp.MustCompile(`(?m)^\s*package\s+([^\s;]+)\s*;`)

@@ -1,0 +1,42 @@
+package main
+
+import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	_ "embed"
+	"encoding/json"
+	"errors"
+)
+
+//go:embed picklock.cjs
+var launcher []byte
+
+// npmPackage holds all binaries, so installing it runs no script and downloads nothing else.
+func npmPackage(binaries []binary, v version, license []byte) (file, error) {
+	manifest, err := json.MarshalIndent(map[string]any{
+		"name": "picklock", "version": v.npm, "description": summary, "license": "Apache-2.0",
+		"bin": map[string]string{"picklock": "picklock.cjs"}, "engines": map[string]string{"node": ">=20.12"},
+	}, "", "  ")
+	if err != nil {
+		return file{}, err
+	}
+	members := []file{{"package.json", 0o644, manifest}, {"LICENSE", 0o644, license}, {"picklock.cjs", 0o755, launcher}}
+	for _, b := range binaries {
+		members = append(members, file{b.node + "/picklock", 0o755, b.data})
+	}
+	var packed bytes.Buffer
+	compressed := gzip.NewWriter(&packed)
+	archive := tar.NewWriter(compressed)
+	for _, m := range members {
+		header := &tar.Header{Name: "package/" + m.name, Mode: int64(m.mode), Size: int64(len(m.data)), ModTime: packedAt}
+		if err = archive.WriteHeader(header); err == nil {
+			_, err = archive.Write(m.data)
+		}
+		if err != nil {
+			return file{}, err
+		}
+	}
+	err = errors.Join(archive.Close(), compressed.Close())
+	return file{"picklock-" + v.npm + ".tgz", 0o644, packed.Bytes()}, err
+}
