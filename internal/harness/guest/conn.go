@@ -94,7 +94,7 @@ func (c *conn) write(a *action) {
 	}
 	defer c.machine.process.Work(purpose)()
 	if c.machine.process.Traced() {
-		defer sim.SentFrom(parseStack(a.detail))()
+		defer sim.SentFrom(c.machine.framesOf(a.detail))()
 	}
 	_, _ = c.wire.Write([]byte(a.text)) // an error shows in the read
 }

@@ -4,8 +4,13 @@ import (
 	"encoding/json"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"testing"
+
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim"
 )
 
 // idioms are cases that only one language has: by file and key, a pattern for the transcript and the evidence.
@@ -93,6 +98,34 @@ func TestJavaUnloadsEndedMachines(t *testing.T) {
 	outcome := s.run(t, "copies", "lock", "", 1)
 	if copies, err := strconv.Atoi(printed(outcome, "c1")[0]); err != nil || copies >= runs {
 		t.Errorf("the classes of too many machines are still loaded: %s", transcript(outcome))
+	}
+}
+
+func TestJavaThrottlesABusyAcquire(t *testing.T) {
+	s := start(t, prepare(t, File{Path: writeFile(t, "Busy.java", `public class Busy implements picklock.Lock {
+  public Busy(picklock.Machine m) {}
+  public boolean lock(long wait, Runnable lost) throws Exception {
+    int turns = 0;
+    for (long end = System.nanoTime() + 3_000_000_000L; System.nanoTime() < end; turns++) Thread.sleep(2);
+    System.out.println(turns); return true;
+  }
+  public void unlock() {}
+}`)}))
+	for lease, want := range map[string]string{"1s": "1498", "20s": "510"} { // a turn takes just over 2 ms, or 202
+		scenario, err := scenarios.Parse("case.yaml",
+			[]byte("name: case\nclients: 1\nlock: {lease: "+lease+"}\nprogram: {c1: [lock, unlock]}\nuntil: 5s"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		setup := setupOf((*runner.Locks)(nil).With(s.Locks[0].Entry), s.Locks[0], scenario, 1)
+		setup.Trace, setup.WorkloadOnly = sim.Full, true
+		outcome, err := runner.Finish(t, setup)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := printed(outcome, "c1"); !slices.Equal(got, []string{want}) {
+			t.Errorf("under a lease of %s: %v turns, want %s", lease, got, want)
+		}
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"runtime"
 	"slices"
 	"strconv"
 	"sync/atomic"
@@ -39,6 +40,7 @@ type machine struct {
 	wakeAt int64
 	conns  map[int64]*conn
 	calls  []*call // by number, from 1
+	stacks map[string][]runtime.Frame
 }
 
 // machine finds or boots the machine of the calling goroutine.
@@ -60,6 +62,7 @@ func (g *Guest) machine(on *picklock.Machine) *machine {
 	g.booted++
 	m := &machine{
 		guest: g, id: g.booted, on: on, process: process, clock: on.Clock(), wakeAt: noTimer, conns: map[int64]*conn{},
+		stacks: map[string][]runtime.Frame{},
 	}
 	if m.boot() {
 		g.machines = append(g.machines, m)

@@ -20,6 +20,16 @@ func parseStack(text string) (frames []runtime.Frame) {
 	return frames
 }
 
+// framesOf is parseStack for requests. A run keeps their stacks, and a loop repeats the same few.
+func (m *machine) framesOf(text string) []runtime.Frame {
+	frames, known := m.stacks[text]
+	if !known {
+		frames = parseStack(text)
+		m.stacks[text] = frames
+	}
+	return frames
+}
+
 // refuse ends the run without a verdict.
 func (m *machine) refuse(reason, stack string) {
 	m.process.Abort(lockcode.Unsupported, reason+stackEnds(stack), stack)

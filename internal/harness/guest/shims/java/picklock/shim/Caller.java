@@ -99,6 +99,7 @@ final class Caller implements Machine {
             task.purpose = current.id();
             answer(current.id(), this::perform);
             current = null;
+            task.throttle = null;
             Thread.interrupted();
         }
     }
@@ -155,6 +156,7 @@ final class Caller implements Machine {
 
     private Runnable beginHold(Call call) {
         latestAcquire = call.id();
+        task.throttle = new Throttle(leaseMillis * 1000L);
         return () -> node.send("lost " + call.id());
     }
 

@@ -28,8 +28,9 @@ public final class Monitors {
     }
 
     private static void awaitFree(Object monitor, Task task) {
-        if (!isFree(monitor, task)) {
-            Scheduler.block(() -> isFree(monitor, task), Scheduler.NEVER, false);
+        boolean free = isFree(monitor, task);
+        while (!free) { // it may be taken again while a throttled thread sleeps
+            free = Scheduler.block(() -> isFree(monitor, task), Scheduler.NEVER, false) || task.node.ended;
         }
     }
 

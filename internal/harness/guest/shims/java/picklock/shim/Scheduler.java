@@ -115,18 +115,28 @@ public final class Scheduler {
     static boolean block(BooleanSupplier ready, long nanos, boolean interruptible) {
         checkAlive();
         if (nanos > 0 && !ready.getAsBoolean()) {
-            Task task = running;
-            task.ready = ready;
-            task.interruptible = interruptible;
-            task.interrupted = Thread.interrupted();
-            task.wakeAt = nanos > MAX_TIMEOUT ? NEVER : node.monotonic + (nanos + 999) / 1000;
-            if (node.traced) {
-                node.site = Stacks.site();
+            Throttle throttle = running.throttle;
+            long start = node.monotonic;
+            suspend(ready, nanos > MAX_TIMEOUT ? NEVER : start + (nanos + 999) / 1000, interruptible);
+            long pause = throttle == null ? 0 : throttle.pauseAfter(node.monotonic - start);
+            if (pause > 0) {
+                suspend(() -> false, node.monotonic + pause, true);
             }
-            handOver();
-            awaitTurn(task);
         }
         return ready.getAsBoolean();
+    }
+
+    private static void suspend(BooleanSupplier ready, long until, boolean interruptible) {
+        Task task = running;
+        task.ready = ready;
+        task.interruptible = interruptible;
+        task.interrupted = Thread.interrupted();
+        task.wakeAt = until;
+        if (node.traced) {
+            node.site = Stacks.site();
+        }
+        handOver();
+        awaitTurn(task);
     }
 
     /** Converts a timeout in milliseconds, where zero means none. */

@@ -5,6 +5,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.ConcurrentModificationException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,6 +23,9 @@ final class Stacks {
     private static final List<Class<?>> DEFECTS = List.of(NullPointerException.class, ClassCastException.class,
             IndexOutOfBoundsException.class, ArithmeticException.class);
 
+    private static final Map<String, Boolean> OWN = new ConcurrentHashMap<>();
+    private static final Map<String, Path> FILES = new ConcurrentHashMap<>();
+
     /** The directory of the user's file. */
     static Path sources;
 
@@ -32,12 +37,16 @@ final class Stacks {
     }
 
     private static boolean isOwn(StackTraceElement frame) {
-        return isVisible(frame) && !CLIENT.matcher(frame.getClassName()).lookingAt();
+        return isVisible(frame) && OWN.computeIfAbsent(frame.getClassName(), name -> !CLIENT.matcher(name).lookingAt());
+    }
+
+    private static Path locate(String name) {
+        Path beside = sources.resolve(name);
+        return Files.exists(beside) ? beside : beside.getFileName();
     }
 
     private static String format(StackTraceElement frame) {
-        Path beside = sources.resolve(String.valueOf(frame.getFileName()));
-        Path file = Files.exists(beside) ? beside : beside.getFileName();
+        Path file = FILES.computeIfAbsent(String.valueOf(frame.getFileName()), Stacks::locate);
         return frame.getClassName() + "." + frame.getMethodName() + "\n    " + file + ":" + frame.getLineNumber() + "\n";
     }
 
