@@ -30,6 +30,9 @@ func Command(module, verb string, arguments ...string) (*exec.Cmd, error) {
 	command := exec.Command(filepath.Join(root, "bin", "go"), append([]string{verb, overlay}, arguments...)...)
 	command.Dir = module
 	command.Env = append(command.Environ(), "GOROOT="+root, "GOTOOLCHAIN=local")
+	if os.Getenv("GOGC") == "" { // the compiler then needs a third less time, and a third more memory
+		command.Env = append(command.Env, "GOGC=400")
+	}
 	return command, nil
 }
 

@@ -6,7 +6,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"go/types"
 	"io/fs"
 	"maps"
 	"slices"
@@ -17,7 +16,7 @@ import (
 // aside, and the file that is added to its package declares the old one anew.
 type change struct {
 	name string // of a function, a method as "Type.Method", or a struct
-	was  string // its type, as go/types writes it; "" = any
+	was  string // its type, as in its source; "" = any
 	// as is the name in the linker of a function that is pushed to another package: that name alone makes way.
 	as string
 	// field is what a struct gets in addition.
@@ -112,7 +111,7 @@ func rewriteFile(name string, text []byte, changes []change) ([]byte, error) {
 	file, syntax := parser.ParseFile(fset, name, text, parser.ParseComments|parser.SkipObjectResolution|parser.AllErrors)
 	var edits []edit
 	for _, c := range changes {
-		more, err := c.edits(file)
+		more, err := c.edits(file, text)
 		if err != nil {
 			return nil, cmp.Or(syntax, fmt.Errorf("%s: %w", name, err))
 		}
@@ -131,7 +130,7 @@ func apply(start token.Pos, text []byte, edits []edit) []byte {
 }
 
 // edits finds the declaration and says how the file must be edited.
-func (c change) edits(file *ast.File) ([]edit, error) {
+func (c change) edits(file *ast.File, text []byte) ([]edit, error) {
 	var declared ast.Expr
 	var edits []edit
 	for _, declaration := range file.Decls {
@@ -154,8 +153,8 @@ func (c change) edits(file *ast.File) ([]edit, error) {
 	switch {
 	case declared == nil:
 		return nil, fmt.Errorf("%s is missing", c.name)
-	case c.was != "" && types.ExprString(declared) != c.was:
-		return nil, fmt.Errorf("%s is %s, not %s", c.name, types.ExprString(declared), c.was)
+	case c.was != "" && !slices.Equal(tokens(typeText(file, text, declared)), tokens(c.was)):
+		return nil, fmt.Errorf("%s is %s, not %s", c.name, typeText(file, text, declared), c.was)
 	case len(edits) == 0:
 		return nil, fmt.Errorf("%s is not linked as %s", c.name, c.as)
 	}
@@ -188,5 +187,5 @@ func fullName(f *ast.FuncDecl) string {
 	if f.Recv == nil {
 		return f.Name.Name
 	}
-	return strings.TrimPrefix(types.ExprString(f.Recv.List[0].Type), "*") + "." + f.Name.Name
+	return typeName(f.Recv.List[0].Type) + "." + f.Name.Name
 }

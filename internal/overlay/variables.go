@@ -3,7 +3,6 @@ package overlay
 import (
 	"go/ast"
 	"go/token"
-	"go/types"
 	"regexp"
 	"slices"
 	"strings"
@@ -266,7 +265,7 @@ func inNew(stack []ast.Node) bool {
 			results = n.Type.Results
 		}
 	}
-	return results.NumFields() > 0 && types.ExprString(results.List[0].Type) == "picklock.Mutex"
+	return results.NumFields() > 0 && typeName(results.List[0].Type) == "picklock.Mutex"
 }
 
 func (s *scope) each(operands []ast.Expr, mark func(*variable)) {

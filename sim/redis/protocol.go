@@ -43,7 +43,7 @@ func cutRequest(input []byte) (words []string, n int, err error) {
 	if !ok || count > maxWords {
 		return nil, 0, errors.New("invalid multibulk length")
 	}
-	var few [8][]byte // strings are made once all of them are there
+	var few [8][2]int // the bounds of the words, which become parts of one string once all are there
 	arrived, size := few[:0], 0
 	for range count {
 		line, announced, err := cutLine(input[n:], "too big bulk count string")
@@ -62,12 +62,13 @@ func cutRequest(input []byte) (words []string, n int, err error) {
 		if len(input) < end+2 {
 			return nil, 0, nil
 		}
-		arrived = append(arrived, input[n:end])
+		arrived = append(arrived, [2]int{n, end})
 		n, size = end+2, size+int(length) // Redis does not look at the line end either
 	}
 	words = make([]string, len(arrived))
+	request := string(input[:n])
 	for i, word := range arrived {
-		words[i] = string(word)
+		words[i] = request[word[0]:word[1]]
 	}
 	return words, n, nil
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"go/build"
 	"io"
 	"os"
 	"os/exec"
@@ -90,7 +89,7 @@ func (p *Package) find(ctx context.Context) error {
 	if err == nil && !isFolder && filepath.Ext(p.Name) != "" && filepath.Ext(p.Name) != ".go" {
 		return errors.New("want the directory of a Go package, or a file that ends in .py, .js, .cjs, .mjs or .java")
 	}
-	if build.IsLocalImport(p.Name) || filepath.IsAbs(p.Name) {
+	if first, _, _ := strings.Cut(p.Name, "/"); first == "." || first == ".." || filepath.IsAbs(p.Name) {
 		if !isFolder {
 			return errors.New("there is no such directory; want one package, as a directory or an import path")
 		}
