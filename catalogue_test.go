@@ -14,12 +14,9 @@ import (
 // TestCatalogue holds the correct locks of this module to the suite, as any other lock: to a few seeds of it, unless
 // -picklock.seeds asks for more.
 func TestCatalogue(t *testing.T) {
+	long.Only(t)
 	if seeds := flag.Lookup("picklock.seeds").Value; seeds.String() == "" {
-		few := "2"
-		if long.Tests() {
-			few = "5"
-		}
-		if err := seeds.Set(few); err != nil {
+		if err := seeds.Set("5"); err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = seeds.Set("") })

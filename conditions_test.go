@@ -13,6 +13,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/picklock-dev/picklock/internal/chance"
+	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -173,6 +174,7 @@ func runFlawed(t *testing.T, lock Lock, scenario string, flaws ...string) *campa
 
 // Each production condition exposes a flaw, and passes the lock's twin.
 func TestProductionConditions(t *testing.T) {
+	long.Only(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	for _, test := range []struct {
 		scenario, flaw string

@@ -14,6 +14,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/internal/long"
 )
 
 var errTaken = errors.New("somebody else has the lock")
@@ -79,6 +80,7 @@ func replicatedLock(replicas int, sentinel, claims bool) picklock.Lock {
 // TestFailover holds a lock to what it claims when a replica takes the place of the server: one that has a replica hear
 // of each hold survives that, one that only says so does not, and of any other nobody expects it.
 func TestFailover(t *testing.T) {
+	long.Only(t)
 	for _, test := range []struct {
 		name, want string
 		lock       picklock.Lock

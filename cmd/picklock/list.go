@@ -69,6 +69,10 @@ func allListed() (all []listed) {
 }
 
 func list(out io.Writer, name string, verbose bool) error {
+	if text, err := scenarios.LibraryText(name); err == nil && !verbose { // listing the suite takes half a second
+		_, err = out.Write(text)
+		return err
+	}
 	name, ofSuite := strings.CutPrefix(name, "suite/")
 	items := slices.DeleteFunc(allListed(), func(item listed) bool {
 		return !strings.Contains(item.name, name) || ofSuite && item.section != suiteSection

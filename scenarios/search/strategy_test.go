@@ -26,15 +26,10 @@ func shows(o *runner.Outcome, what string) bool {
 // TestDecisionsRepeatTheRun runs the library with the strategies that decide, and again with what they decided, written
 // down and read back: each run has to be the same, byte for byte.
 func TestDecisionsRepeatTheRun(t *testing.T) {
+	long.Only(t)
 	seeds := uint64(2) // one for each strategy
-	if !long.Tests() {
-		seeds = 1
-	}
 	decided := 0
-	for i, s := range scenarios.Library() {
-		if i%4 != 0 && !long.Tests() {
-			continue
-		}
+	for _, s := range scenarios.Library() {
 		for _, e := range s.Implementations {
 			for seed := uint64(1); seed <= seeds; seed++ {
 				name := []string{strategy.PCT, strategy.Deadline}[seed%2]

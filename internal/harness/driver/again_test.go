@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/internal/long"
 )
 
 // nothing is a lock that keeps nobody out.
@@ -68,6 +69,7 @@ func TestRunAgainByChance(t *testing.T) {
 
 // TestChanceIsToldOnce has a sound lock wait as long as chance will have it, in each scenario of the suite.
 func TestChanceIsToldOnce(t *testing.T) {
+	long.Only(t)
 	if os.Getenv(chosen) != "" {
 		lock := soundLock()
 		sound := lock.New

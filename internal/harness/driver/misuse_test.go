@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/internal/long"
 )
 
 // misuses are tests that cannot work, with the line that each has to print.
@@ -169,6 +170,7 @@ var message = regexp.MustCompile(`(?m)^ +\w+_test\.go:\d+: `)
 
 // TestMisuse runs each misuse in a process of its own, where it fails with one line.
 func TestMisuse(t *testing.T) {
+	long.Only(t)
 	const chosen = "MISUSE"
 	for _, misuse := range misuses {
 		t.Run(misuse.name, func(t *testing.T) {
