@@ -101,6 +101,21 @@ func TestJavaUnloadsEndedMachines(t *testing.T) {
 	}
 }
 
+func TestJavaProcessIDByReflection(t *testing.T) {
+	t.Setenv("JAVA_TOOL_OPTIONS", "--add-opens=java.management/sun.management=ALL-UNNAMED")
+	path := writeFile(t, "Old.java", `public class Old implements picklock.Lock {
+  public Old(picklock.Machine m) {}
+  public boolean lock(long wait, Runnable lost) throws Exception {
+    Object runtime = java.lang.management.ManagementFactory.getRuntimeMXBean();
+    var field = runtime.getClass().getDeclaredField("jvm"); field.setAccessible(true);
+    var method = field.get(runtime).getClass().getDeclaredMethod("getProcessId"); method.setAccessible(true);
+    System.out.println((int) method.invoke(field.get(runtime)) == ProcessHandle.current().pid()); return true;
+  }
+  public void unlock() {}
+}`)
+	start(t, prepare(t, File{Path: path})).testTwice(t, "job", `^true\n`)
+}
+
 func TestJavaThrottlesABusyAcquire(t *testing.T) {
 	s := start(t, prepare(t, File{Path: writeFile(t, "Busy.java", `public class Busy implements picklock.Lock {
   public Busy(picklock.Machine m) {}

@@ -42,6 +42,12 @@ public final class Processes {
         return Scheduler.node.pid + "@" + Scheduler.node.hostname;
     }
 
+    /** Code that is older than ProcessHandle calls it by reflection. */
+    @Hook(value = "sun/management/VMManagementImpl", receiver = true)
+    public static int getProcessId(Object management) {
+        return (int) Scheduler.node.pid;
+    }
+
     @Hook(value = RUNTIME, receiver = true)
     public static void exit(Runtime runtime, int status) {
         throw Stacks.stop("abort 0 exit", "System.exit(" + status + ")");

@@ -61,6 +61,10 @@ final class Rewriter implements Opcodes {
         ClassNode c = new ClassNode();
         new ClassReader(bytes).accept(c, 0);
         for (MethodNode method : c.methods) {
+            if (c.name.equals("sun/management/VMManagementImpl") && method.name.equals("getProcessId")) {
+                method.access &= ~ACC_NATIVE; // so that it can be hooked; the class is not loaded before the agent
+                method.instructions = list(new InsnNode(ICONST_0), new InsnNode(IRETURN));
+            }
             if (method.instructions.size() > 0) {
                 new Rewriter(c, method).apply(application || c.name.startsWith("java/util/Timer"), preemptible);
             }
