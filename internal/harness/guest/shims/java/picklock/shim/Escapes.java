@@ -25,6 +25,9 @@ public final class Escapes {
     private Escapes() {}
 
     public static void forbid(String what) {
+        if (what.equals("TLS") && Stacks.initializesSharedClass()) {
+            return; // it only asks which protocols there are, as the client of ZooKeeper 3.9 does
+        }
         String message = what + " is not simulated";
         if (Scheduler.simulated()) {
             throw Stacks.refuse(message);
