@@ -125,6 +125,9 @@ var timestamp = regexp.MustCompile(`\b\d{9,19}\b`)
 // writer's by what was left of the lease.
 func (a *analysis) takenByClock(holder *grant, v *Version) Cause {
 	e, old := v.By, v.Previous.Writer
+	if !a.tl.IsMutex() && len(holder.writes) > 0 { // other holders have written to the key since
+		old = holder.writes[0].By
+	}
 	f, r := a.clockFault(e.Time, e.Client, old.Client), a.Result(e.Op)
 	if f == nil || r == nil || !timestamp.MatchString(v.Previous.Value.Data) {
 		return Cause{}

@@ -211,9 +211,15 @@ func (a *analysis) leakedPermit() Cause {
 			accounts[o].balance += v.size() - v.Previous.size()
 		}
 	}
+	left := map[Slot]int{} // one client may have returned the permit of another
+	for _, x := range order {
+		if !a.inUse(x.first.By) {
+			left[x.first.Slot] += x.balance
+		}
+	}
 	for _, x := range order {
 		v, now := x.first, a.version(x.first.Slot, a.at)
-		if x.balance != 0 && v.Exists() && now.Exists() && now.Created == v.Created && v.newMember() == "" &&
+		if x.balance*left[v.Slot] > 0 && v.Exists() && now.Exists() && now.Created == v.Created && v.newMember() == "" &&
 			acquires(a.Invocation(v.By.Op)) && !a.inUse(v.By) {
 			c := a.blame(Permit, v.By)
 			c.Value, c.Count = v, x.balance

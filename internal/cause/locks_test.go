@@ -102,6 +102,13 @@ func (b *broken) attempt(ctx context.Context, start time.Time) error {
 	switch b.bug {
 	case "getset":
 		return b.takeOver(ctx, start)
+	case "permit-by-clock":
+		b.token = "\xff " + b.token                                                                    // bytes that are no text
+		taken, err := b.redis.Eval(ctx, takePermit, b.permitKeys(), b.token, start.UnixMilli()).Bool() // blame: permit-by-clock
+		if err == nil && !taken {
+			return errTaken
+		}
+		return err
 	case "permit":
 		if n, err := b.redis.Incr(ctx, b.Key()).Result(); err != nil || n <= 2 { // blame: permit
 			return err
@@ -128,6 +135,20 @@ func (b *broken) attempt(ctx context.Context, start time.Time) error {
 		return errTaken
 	}
 	return err
+}
+
+// The free permits are counted, and the taken ones listed by their end. An acquire returns those that have expired.
+const (
+	takePermit = `
+if redis.call('SETNX', KEYS[3], 1) == 1 then redis.call('SET', KEYS[1], 2) end
+if redis.call('INCRBY', KEYS[1], redis.call('ZREMRANGEBYSCORE', KEYS[2], 0, ARGV[2])) == 0 then return 0 end
+redis.call('DECR', KEYS[1])
+return redis.call('ZADD', KEYS[2], ARGV[2] + 1000, ARGV[1])`
+	returnPermit = `return redis.call('INCRBY', KEYS[1], redis.call('ZREM', KEYS[2], ARGV[1]))`
+)
+
+func (b *broken) permitKeys() []string {
+	return []string{b.Key(), b.Key() + ":ends", b.Key() + ":made"}
 }
 
 // takeOver is the GETSET lock, whose loser finds its own value at the next attempt.
@@ -170,6 +191,8 @@ func (b *broken) renew(ctx context.Context, token string) {
 
 func (b *broken) unlock(ctx context.Context) error {
 	switch b.bug {
+	case "permit-by-clock":
+		return b.redis.Eval(ctx, returnPermit, b.permitKeys(), b.token).Err()
 	case "permit":
 		return b.redis.Decr(ctx, b.Key()).Err()
 	case "no-owner-check":

@@ -54,6 +54,10 @@ func (a *analysis) grantOf(process int) *grant {
 			}
 		}
 	}
+	members := slices.DeleteFunc(slices.Clone(g.writes), func(w *Version) bool { return w.newMember() == "" })
+	if len(members) > 0 && !a.tl.IsMutex() && len(a.tl.Header.LockKeys) == 0 {
+		g.writes = members // a counter beside them does not say who holds
+	}
 	g.writes = a.lockKeys(g.writes)
 	return g
 }
@@ -368,7 +372,9 @@ func (a *analysis) taken(holder, rival *grant, own, theirs *Version) Cause {
 // robbed explains a holder's trouble by the first request that deleted its key, or changed it for another client.
 func (a *analysis) robbed() Cause {
 	holder := a.grantOf(a.v.Processes[0])
-	if holder == nil || len(holder.writes) != 1 || !a.tl.IsMutex() {
+	if holder != nil && !a.tl.IsMutex() {
+		return a.expelled(holder)
+	} else if holder == nil || len(holder.writes) != 1 {
 		return Cause{}
 	}
 	own := holder.writes[0]

@@ -83,6 +83,19 @@ func (a *analysis) displaced(grants []*grant) Cause {
 	return Cause{}
 }
 
+// expelled finds that another client removed a holder's member during its hold.
+func (a *analysis) expelled(holder *grant) Cause {
+	for _, w := range holder.writes {
+		if end := a.undone(w); end != nil && w.newMember() != "" && end.By.IsRequest() && !SameClient(end.By, w.By) &&
+			end.By.Time <= holder.hold.End {
+			c := a.removal(holder, &grant{op: none}, end, w.newMember())
+			c.Value, c.Patterns = w, nil
+			return c
+		}
+	}
+	return Cause{}
+}
+
 // admitted finds an acquire that succeeded although the members or nodes of all other holders were in place.
 func (a *analysis) admitted(grants []*grant) Cause {
 	last := grants[len(grants)-1]

@@ -2,8 +2,11 @@ package redis
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/alicebob/miniredis/v2"
 )
@@ -36,19 +39,20 @@ func valueText(db *miniredis.RedisDB, key string) string {
 		return value
 	case "list":
 		items, _ = db.List(key)
-		return "[" + strings.Join(items, " ") + "]"
+		return "[" + strings.Join(legible(items...), " ") + "]"
 	case "hash":
 		items, _ = db.HKeys(key)
 		for i, field := range items {
-			items[i] += "=" + db.HGet(key, field)
+			items[i] = strings.Join(legible(field, db.HGet(key, field)), "=")
 		}
 	case "set":
 		items, _ = db.Members(key)
+		items = legible(items...)
 	case "zset":
 		items, _ = db.ZMembers(key)
 		for i, member := range items {
 			score, _ := db.ZScore(key, member)
-			items[i] += "=" + strconv.FormatFloat(score, 'f', -1, 64)
+			items[i] = legible(member)[0] + "=" + strconv.FormatFloat(score, 'f', -1, 64)
 		}
 	case "stream":
 		entries, _ := db.Stream(key)
@@ -59,4 +63,15 @@ func valueText(db *miniredis.RedisDB, key string) string {
 		return "(" + kind + ")"
 	}
 	return "{" + strings.Join(items, " ") + "}"
+}
+
+// legible writes binary members in hexadecimal, so that their bytes are not taken for separators.
+func legible(members ...string) []string {
+	members = slices.Clone(members)
+	for i, member := range members {
+		if !utf8.ValidString(member) || strings.ContainsFunc(member, unicode.IsControl) {
+			members[i] = fmt.Sprintf("%#x", member)
+		}
+	}
+	return members
 }
