@@ -257,6 +257,16 @@ func TestDefectsAreFoundAndTheirTwinsPass(t *testing.T) {
 	}
 }
 
+func TestASleepingWaiterIsNoLongLease(t *testing.T) {
+	sleeps := func(l *basic, m *Mutex, _ bool) {
+		extending(addedLease)(l, m, false)
+		l.poll = 10 * l.lease
+	}
+	if found := playAltered(t, Lock{Extends: true}, sleeps, true, "uncontended", 1); len(found) > 0 {
+		t.Errorf("found %v", found)
+	}
+}
+
 // A fault that the first run of a seed meets must not be lost because the second does not.
 func TestFailedRecoveryStandsIfItDoesNotRecur(t *testing.T) {
 	var failures atomic.Int32

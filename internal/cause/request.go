@@ -103,7 +103,7 @@ func (d *Data) role(e *Entry) Role {
 		return Background
 	case call.F == history.Release:
 		return Release
-	case call.F == history.Extend, late && d.succeeded(e.Op):
+	case call.F == history.Extend, late && d.succeeded(e.Op) && d.tl.Header.Renews:
 		return Renewal
 	case late:
 		return CleanUp

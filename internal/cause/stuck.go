@@ -3,6 +3,7 @@ package cause
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -72,6 +73,7 @@ func (a *analysis) asleep() Cause {
 		for _, e := range a.Entries {
 			switch {
 			case !a.from(e, process), e.Op != none && a.Late(e) && !acquires(a.Invocation(e.Op)):
+			case e.Op != none && a.Late(e) && strings.HasSuffix(Verb(e.Args), "SUBSCRIBE"): // the client has reconnected
 			case e.Sent > a.at:
 				woke = min(woke, e.Sent)
 			case last == nil || e.Sent >= last.Sent:

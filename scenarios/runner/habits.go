@@ -21,12 +21,12 @@ type teacher func(lease time.Duration, seed uint64, script func(*lesson))
 func (c *testCase) studyHabits(f *footprint, teach teacher) {
 	g, onRedis := c.entry.Guarantees, c.entry.Backend == scenarios.RedisMachine
 	if f.TTL > 2*f.Lease || f.TTL == 0 && (onRedis || c.entry.OwnSession) {
-		teach(f.Lease, 1, func(l *lesson) { f.Overlong = l.outlasts(overlong * f.Lease) })
+		teach(f.Lease, 1, func(l *lesson) { f.Overlong = l.outlasts(overlong*f.Lease, f.keys) })
 	}
 	if f.Overlong == 0 && onRedis && (g.Renewed || g.Extends || g.Reentrant) {
 		teach(f.Lease, 1, func(l *lesson) {
 			if l.prolong() {
-				f.Overlong = l.outlasts(overlong * f.Lease)
+				f.Overlong = l.outlasts(overlong*f.Lease, f.keys)
 				f.Prolonged = f.Overlong > 0
 			}
 		})
@@ -48,13 +48,14 @@ func (c *testCase) studyHabits(f *footprint, teach teacher) {
 	}
 }
 
-// outlasts returns span if crashed holders keep the rival out for so long, and otherwise 0.
-func (l *lesson) outlasts(span time.Duration) time.Duration {
+// outlasts returns span if crashed holders keep the rival out for so long, and otherwise 0. A rival that sleeps through
+// the expiry of the lock keys is not kept out.
+func (l *lesson) outlasts(span time.Duration, keys []string) time.Duration {
 	for _, c := range l.holders {
 		l.crashed(c.node.Name())
 		c.node.Crash(true)
 	}
-	if l.await(l.lock(l.rival, lockStep), span) || l.over() {
+	if l.await(l.lock(l.rival, lockStep), span) || l.over() || len(keys) > 0 && len(l.backend.contents().of(keys)) == 0 {
 		return 0
 	}
 	return span
