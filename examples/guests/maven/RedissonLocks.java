@@ -5,6 +5,7 @@ import org.redisson.api.RLock;
 import org.redisson.api.RPermitExpirableSemaphore;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
+import picklock.Known;
 import picklock.Lock;
 import picklock.Machine;
 import picklock.Options;
@@ -12,6 +13,14 @@ import picklock.Options;
 /** The locks of Redisson, in its default configuration. */
 public class RedissonLocks {
     static final int LEASE = 30_000; // its default; some scenarios choose another
+
+    // Its defects; ../README.md describes each.
+    static final String INTERRUPTED = "an interrupted acquire goes on, and is renewed for ever (RedissonLock.java:190)";
+    static final String STALE_RENEWAL = "the refusal of an earlier hold's renewal ends the next one's (LockTask.java:100)";
+    static final String QUEUED = "a waiter that has gone keeps its place until its wait is over (RedissonFairLock.java:153)";
+    static final String ADDED_TTL = "each re-entry adds a lease, and waiters sleep that long (RedissonWriteLock.java:55)";
+    static final String NOT_PARKED = "a writer's release wakes only waiters that are parked (LockPubSub.java:50)";
+    static final String CLIENT_TIME = "the client dates a permit (RedissonPermitExpirableSemaphore.java:382)";
 
     private static RedissonClient client; // one for each machine, like every static field
 
@@ -25,7 +34,9 @@ public class RedissonLocks {
     }
 
     /** The watchdog renews it. */
-    @Options(lease = LEASE, renews = true, reentrant = true)
+    @Options(lease = LEASE, renews = true, reentrant = true, known = {
+        @Known(name = "stuck/leaked/renewed", seeds = 31, reason = INTERRUPTED),
+        @Known(name = "overlap/unrenewed/stopped", seeds = 1, reason = STALE_RENEWAL)})
     public static class Watched implements Lock {
         final RLock mutex;
 
@@ -48,14 +59,27 @@ public class RedissonLocks {
         }
     }
 
-    @Options(lease = LEASE, renews = true, reentrant = true, fair = true)
+    @Options(lease = LEASE, renews = true, reentrant = true, fair = true, known = {
+        @Known(name = "stuck/leaked/renewed", seeds = 26, reason = INTERRUPTED),
+        @Known(name = "stuck/leaked/crash", seeds = 20, reason = QUEUED),
+        @Known(name = "stuck/leaked/lost-reply", seeds = 5, reason = QUEUED),
+        @Known(name = "stuck/leaked/abandoned", seeds = 3, reason = QUEUED),
+        @Known(name = "overlap/unrenewed/stopped", seeds = 1, reason = STALE_RENEWAL)})
     public static class Fair extends Watched {
         public Fair(Machine m) {
             super(connect(m).getFairLock(m.key()));
         }
     }
 
-    @Options(lease = LEASE, renews = true, reentrant = true, readWrite = true)
+    @Options(lease = LEASE, renews = true, reentrant = true, readWrite = true, known = {
+        @Known(name = "stuck/asleep/no-retry", seeds = 32, reason = ADDED_TTL),
+        @Known(name = "stuck/asleep/notified", seeds = 2, reason = NOT_PARKED),
+        @Known(name = "stuck/leaked/renewed", seeds = 27, reason = INTERRUPTED),
+        @Known(name = "stuck/leaked/lost-reply", seeds = 13, reason = INTERRUPTED),
+        @Known(name = "stuck/leaked/failed-release", seeds = 3, reason = INTERRUPTED),
+        @Known(name = "stuck/leaked/release", seeds = 3, reason = INTERRUPTED),
+        @Known(name = "stuck/leaked/abandoned", seeds = 1, reason = INTERRUPTED),
+        @Known(name = "overlap/unrenewed/stopped", seeds = 1, reason = STALE_RENEWAL)})
     public static class ReadWrite extends Watched {
         private final RLock shared;
 
@@ -76,7 +100,9 @@ public class RedissonLocks {
     }
 
     /** The plain RSemaphore has no lease, so a crash would take a permit with it by design. */
-    @Options(lease = LEASE, permits = 2)
+    @Options(lease = LEASE, permits = 2, known = {
+        @Known(name = "overlap/expired/clock", seeds = 35, reason = CLIENT_TIME),
+        @Known(name = "overlap/deleted/acquire", seeds = 16, reason = CLIENT_TIME)})
     public static class Semaphore implements Lock {
         private final RPermitExpirableSemaphore semaphore;
         private final int lease;

@@ -6,6 +6,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceClientConfigurat
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.integration.redis.util.RedisLockRegistry;
 import org.springframework.integration.redis.util.RedisLockRegistry.RedisLockType;
+import picklock.Known;
 import picklock.Lock;
 import picklock.Machine;
 import picklock.Options;
@@ -48,6 +49,8 @@ public class SpringLocks {
         }
     }
 
+    @Options(reentrant = true, known = @Known(name = "stuck/asleep/no-retry", seeds = 56,
+            reason = "a timed waiter sleeps through the key's expiry (RedisLockRegistry.java:859)"))
     public static class Notified extends Polling {
         public Notified(Machine m) {
             super(m, RedisLockType.PUB_SUB_LOCK);
