@@ -51,8 +51,9 @@ func goStarter() starter {
 
 func pythonStarter() starter {
 	return starter{
-		starterFile{"lock.py", "lock.py", nil}, []starterFile{{"test_lock.py", "test_lock.py", nil}},
-		[]string{"python3 -m pip install redis pytest", "picklock run --in lock.py    # or: python3 -m pytest"},
+		lock:    starterFile{"lock.py", "lock.py", nil},
+		runners: []starterFile{{"test_lock.py", "test_lock.py", nil}},
+		next:    []string{"python3 -m pip install redis pytest", "picklock run --in lock.py    # or: python3 -m pytest"},
 	}
 }
 
@@ -63,8 +64,9 @@ func nodeStarter() starter {
 	}
 	renames := []string{"lock.js", name}
 	return starter{
-		starterFile{"lock.js", name, renames}, []starterFile{{"lock.test.mjs", "lock.test.mjs", renames}},
-		[]string{"npm install ioredis", "picklock run --in " + name + "    # or: node --test"},
+		lock:    starterFile{"lock.js", name, renames},
+		runners: []starterFile{{"lock.test.mjs", "lock.test.mjs", renames}},
+		next:    []string{"npm install ioredis", "picklock run --in " + name + "    # or: node --test"},
 	}
 }
 

@@ -46,8 +46,6 @@ func (p *progress) within(budget time.Duration) *progress {
 	return p
 }
 
-func isTerminal(out io.Writer) bool { return terminalWidth(out) > 0 }
-
 // terminalWidth returns the width of a terminal, or 0 for any other writer.
 func terminalWidth(out io.Writer) int {
 	file, ok := out.(*os.File)

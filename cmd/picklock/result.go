@@ -222,7 +222,8 @@ func (r *reporter) writeText(
 	warned := map[[2]string]bool{} // by lock and text: many scenarios show the same warning
 	for _, row := range own {
 		row.Problems = slices.DeleteFunc(slices.Clone(row.Problems), func(p ci.Problem) bool {
-			return p.Kind == string(campaign.KindWarning) && p.Severity == ci.Note && warned[[2]string{row.Implementation, p.Text}]
+			return p.Kind == string(campaign.KindWarning) && p.Severity == ci.Note &&
+				warned[[2]string{row.Implementation, p.Text}]
 		})
 		routine := explained(row) || !slices.ContainsFunc(row.Problems, func(p ci.Problem) bool {
 			return p.Kind != string(campaign.KindAlso) && p.Kind != string(campaign.KindEndedEarly)

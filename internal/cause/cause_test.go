@@ -113,8 +113,10 @@ var cases = []struct {
 			faults("lose release of c1", "lose release of c2"), "stuck/leaked/permit", "",
 	},
 	{
-		"permit-by-clock", picklock.Lock{Permits: 2}, clients(holds("0s", "900ms"), holds("0s", "900ms"), holds("600ms", "5ms")) +
-			faults("clock c3 offset +500ms"), "overlap/expired/clock", "",
+		"permit-by-clock",
+		picklock.Lock{Permits: 2},
+		clients(holds("0s", "900ms"), holds("0s", "900ms"), holds("600ms", "5ms")) + faults("clock c3 offset +500ms"),
+		"overlap/expired/clock", "",
 	},
 	{
 		"local-mutex",

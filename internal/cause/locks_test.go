@@ -103,8 +103,9 @@ func (b *broken) attempt(ctx context.Context, start time.Time) error {
 	case "getset":
 		return b.takeOver(ctx, start)
 	case "permit-by-clock":
-		b.token = "\xff " + b.token                                                                    // bytes that are no text
-		taken, err := b.redis.Eval(ctx, takePermit, b.permitKeys(), b.token, start.UnixMilli()).Bool() // blame: permit-by-clock
+		b.token = "\xff " + b.token // bytes that are no text
+		keys, now := b.permitKeys(), start.UnixMilli()
+		taken, err := b.redis.Eval(ctx, takePermit, keys, b.token, now).Bool() // blame: permit-by-clock
 		if err == nil && !taken {
 			return errTaken
 		}

@@ -1,6 +1,6 @@
-// Command release builds the files of a release: a static binary and a wheel for each platform, one npm package with all
-// the binaries, and their checksums. Run it in the root of a git clone. The version is the one that Go derives from the
-// commit or its tag.
+// Command release builds the files of a release: a static binary and a wheel for each platform, one npm package with
+// all the binaries, and their checksums. Run it in the root of a git clone. The version is the one that Go derives from
+// the commit or its tag.
 //
 //	go run ./internal/release [-out dist] [-platforms linux/amd64,...]
 package main
@@ -119,7 +119,8 @@ func build(p platform) ([]byte, version, error) {
 	}
 	defer os.RemoveAll(scratch)
 	program := filepath.Join(scratch, "picklock")
-	command := exec.Command("go", "build", "-trimpath", "-buildvcs=true", "-ldflags=-s -w", "-o", program, "./cmd/picklock")
+	command := exec.Command("go", "build", "-trimpath", "-buildvcs=true", "-ldflags=-s -w", "-o", program,
+		"./cmd/picklock")
 	command.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS="+p.os, "GOARCH="+p.arch)
 	command.Stderr = os.Stderr
 	if err := command.Run(); err != nil {

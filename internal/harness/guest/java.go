@@ -66,8 +66,8 @@ func launchJava(ctx context.Context, f File, shim string) (Launch, error) {
 	})}, err
 }
 
-// withLibraries returns the class path with which a file compiles. Maven is slow and may be missing, so it is asked only
-// if the file needs more than it was given.
+// withLibraries returns the class path with which a file compiles. Maven is slow and may be missing, so it is asked
+// only if the file needs more than it was given.
 func withLibraries(ctx context.Context, f File, scratch string, compile func(libraries string) error) (string, error) {
 	libraries := cmp.Or(f.Classpath, os.Getenv("CLASSPATH"))
 	failure, pom := compile(libraries), findProject(f.Path)
