@@ -317,7 +317,11 @@ func (tl *Timeline) recordIn(log *lockLog, g *gap) (string, int) {
 	if e.Record != nil {
 		owner, count = e.Record.Owner, e.Record.Count
 	}
-	text := "on the server it belonged to " + tl.ownerName(owner, tl.causeOf(i))
+	name := tl.ownerName(owner, tl.causeOf(i))
+	if c := tl.clientNamed(owner, tl.causeOf(i)); c != none && tl.Header.Opaque && len(tl.clients[c].machine.clients) > 1 {
+		name = "a thread of " + tl.clients[c].node // they share a session
+	}
+	text := "on the server it belonged to " + name
 	if count > 1 {
 		text += fmt.Sprintf(" (count %d)", count)
 	}

@@ -284,7 +284,7 @@ func (a *analysis) lifetime(v *Version, writer *Entry) Cause {
 
 // lateRenewal is a renewal that set a key's TTL after the hold had been released; nil if there is none.
 func (a *analysis) lateRenewal(v *Version) *Entry {
-	for w := v.Created; w.Exists() && w.By.Time <= a.v.To; w = w.Next {
+	for w := v.Created; w.Exists() && !w.Value.Ephemeral && w.By.Time <= a.v.To; w = w.Next {
 		e := w.By
 		if role := a.role(e); !e.IsRequest() || role != Renewal && role != Background && role != CleanUp {
 			continue
@@ -309,7 +309,7 @@ func (d *Data) holding(e *Entry, at time.Duration) bool {
 // crash. It is nil if there is none by the middle of the violation.
 func (a *analysis) ending(writer *Entry) *history.Event {
 	if writer.Op == none {
-		return nil
+		return a.failedRemoval(writer)
 	}
 	call := a.Invocation(writer.Op)
 	if acquires(call) && a.failed(writer.Op) && a.Result(writer.Op).Time <= a.at {
@@ -321,6 +321,18 @@ func (a *analysis) ending(writer *Entry) *history.Event {
 			e.F == history.Release && e.Type != history.Invoke && e.Count == 0 && e.Hold == call.Hold &&
 				(e.Time >= writer.Time || !acquires(call))) {
 			return e
+		}
+	}
+	return nil
+}
+
+// failedRemoval is the failure of a release that named a node which an unknown call had created; nil if there is none.
+func (a *analysis) failedRemoval(writer *Entry) *history.Event {
+	for _, e := range a.Entries[writer.Number:] {
+		if e.Op != none && e.Client == writer.Client && a.Invocation(e.Op).F == history.Release && a.failed(e.Op) &&
+			a.Result(e.Op).Time <= a.at &&
+			slices.ContainsFunc(writer.Versions, func(v *Version) bool { return v.Store == "" && e.Mentions(v.Key) }) {
+			return a.Result(e.Op)
 		}
 	}
 	return nil

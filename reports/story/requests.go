@@ -258,9 +258,12 @@ func (t *teller) blockedSteps() (steps []ranked) {
 		if c.end != none || e.Key != t.c.Key || !slices.Contains(t.violation.Processes, e.Process) || t.crashed(e.Process) {
 			continue
 		}
-		s := derived(t.c.Events[end].Time, t.c.Name(e.Process), "is still in "+t.method(e)+" when the run ends",
-			telling)
-		if s.order, s.Machine = orderOf(end), e.Node; t.data != nil {
+		last, at := end, t.c.Events[end].Time
+		if c.begin > end { // a call of the recovery check
+			last, at = len(t.c.Events)-1, t.until()
+		}
+		s := derived(at, t.c.Name(e.Process), "is still in "+t.method(e)+" when the run ends", telling)
+		if s.order, s.Machine = orderOf(last), e.Node; t.data != nil {
 			s.stack = t.data.Waiting(t.data.Log.Blocked[e.Index])
 			s.Source = sourceOf(s.stack)
 		}

@@ -41,6 +41,20 @@ func scripted(acquire string) func(*picklock.Machine) (picklock.Mutex, error) {
 	}
 }
 
+// usableOnce makes a lock whose second acquire never returns.
+func usableOnce(m *picklock.Machine) (picklock.Mutex, error) {
+	mutex, err := scripted("return redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', 1000) and 1 or 0")(m)
+	lock, used := mutex.Lock, false
+	mutex.Lock = func(ctx context.Context) error {
+		if used {
+			<-m.Environment().Context.Done()
+		}
+		used = true
+		return lock(ctx)
+	}
+	return mutex, err
+}
+
 // relayed is a lock whose requests all leave from one goroutine, which New has started.
 type relayed struct {
 	requests chan []any
@@ -126,6 +140,11 @@ func TestCounterexamplesOfUserLocks(t *testing.T) {
 			"clients: 3\nprogram: {c1: [lock, wait 1200ms, unlock], c2: [wait 1100ms, lock, work 500ms, unlock], " +
 				"c3: [wait 1300ms, lock, unlock]}\n",
 			checker.MutualExclusion, `(?s)Unlock: DEL job.* free userlocks_test.go:`, `newRelayed`,
+		},
+		"hangs-after-the-workload": {
+			picklock.Lock{New: usableOnce},
+			"clients: 1\nprogram: {c1: [lock, work 5ms, unlock]}\n",
+			checker.Recovery, `[1-9]\d\.\d+ s +c1 .*is still in Lock`, ` \d\.\d+ s +c1 .*is still in`,
 		},
 		"only-errors": {
 			picklock.Lock{New: scripted(shortTTL)},
