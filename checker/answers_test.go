@@ -102,7 +102,8 @@ func TestFailedQueries(t *testing.T) {
 	hold, failed := at("1s", "c1", "ok", "acquire", "deadline=2s"), at("1.5s", "c2", "info", "is-locked", "")
 	for script, want := range map[string]Result{
 		hold + failed: Violated,
-		hold + "1.4s fault info fault node=redis kind=pause; " + failed: Holds,
+		hold + failed + "1.5s fault info fault node=c2 kind=cancel_caller; ": Holds,
+		hold + "1.4s fault info fault node=redis kind=pause; " + failed:      Holds,
 	} {
 		if v := verdictOn(ofUsersLock(t, script, 0), Errors); v.Result != want {
 			t.Errorf("%s: got %+v, want %v", script, v, want)

@@ -238,8 +238,8 @@ func (tl *Timeline) judgeFailures(options Options, f *findings) Verdict {
 func (tl *Timeline) failedQueries(log *lockLog, f *findings) {
 	for _, id := range tl.queries {
 		o := &tl.operations[id]
-		if o.ret != none && o.ret < tl.calm() && (tl.end == none || o.ret < tl.end) && o.outcome() != history.OK &&
-			tl.Events[o.call].Key == log.key {
+		if o.ret != none && o.outcome() != history.OK && !tl.faultBy(tl.Events[o.ret].Time) &&
+			(tl.end == none || o.ret < tl.end) && tl.Events[o.call].Key == log.key {
 			tl.needless(log, o, KindNeedlessError, "failed", "no fault had occurred", f)
 		}
 	}
