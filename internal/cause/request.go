@@ -98,12 +98,13 @@ func (d *Data) role(e *Entry) Role {
 		return Background
 	}
 	call := d.Invocation(e.Op)
+	deletes := len(e.Versions) > 0 && !slices.ContainsFunc(e.Versions, (*Version).Exists)
 	switch late := d.Late(e); {
 	case call.F == history.IsLocked, call.F == history.IsHeld:
 		return Background
 	case call.F == history.Release:
 		return Release
-	case call.F == history.Extend, late && d.succeeded(e.Op) && d.tl.Header.Renews:
+	case call.F == history.Extend, late && d.succeeded(e.Op) && (d.tl.Header.Renews || !deletes):
 		return Renewal
 	case late:
 		return CleanUp
