@@ -153,7 +153,7 @@ func (w *World) advance(at int64) bool {
 		return true
 	}
 	undisturbed := true
-	if rest > 0 {
+	if rest > 0 && !w.skip(rest) {
 		undisturbed = w.sleepFor(time.Duration(rest))
 	}
 	w.now.Store(w.sinceStart())
@@ -161,6 +161,11 @@ func (w *World) advance(at int64) bool {
 		w.trace.current = 0 // no event led to what was asked
 	}
 	return undisturbed
+}
+
+// skip moves the runtime's clock at once, if no goroutine can run and no timer of the runtime is due meanwhile.
+func (w *World) skip(rest int64) bool {
+	return runtimeSkip != nil && !w.live && !w.pending() && w.Failed() == nil && runtimeSkip(rest)
 }
 
 // sleepFor lets the runtime's clock run. It is false when something came up: whoever asks for something, or panics,

@@ -36,6 +36,11 @@ var (
 //go:linkname runtimeNow time.runtimeNowForMachines
 var runtimeNow func() time.Time
 
+// runtimeSkip is set by the runtime of the instrumented build; see internal/overlay/skipping.go.
+//
+//go:linkname runtimeSkip runtime.machineSkip
+var runtimeSkip func(span int64) bool
+
 // caller is the incarnation whose code the calling goroutine runs; nil for the harness. It is nil too once the machine
 // has crashed: nothing that its code does counts any more, and it comes to its end by the runtime's clock.
 func caller() *Process {

@@ -122,10 +122,13 @@ func (w *World) Now() time.Duration { return time.Duration(w.sinceStart()) }
 
 // sinceStart is simulated time as code on any goroutine may ask for it.
 func (w *World) sinceStart() int64 {
-	if w.config.RuntimeTimers {
+	switch {
+	case !w.config.RuntimeTimers:
+		return w.now.Load()
+	case w.live:
 		return int64(trueNow().Sub(w.base))
 	}
-	return w.now.Load()
+	return trueNow().UnixNano() - w.base.UnixNano() // a bubble's clock never steps, and Sub is much slower
 }
 
 // trueNow reads the runtime's clock, on goroutines of machines too.

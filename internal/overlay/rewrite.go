@@ -79,7 +79,7 @@ func aside(name string) string { return "true" + strings.ToUpper(name[:1]) + nam
 func rewrite(src fs.FS) (map[string][]byte, error) {
 	files := map[string][]byte{}
 	all := map[string][]change{}
-	for _, p := range []patch{{changes, added}, turns, process, preemption(), sharing} {
+	for _, p := range []patch{{changes, added}, turns, skipping, process, preemption(), sharing} {
 		for name, text := range p.added {
 			files[name] = []byte(text)
 		}

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -77,6 +78,7 @@ var serving = func() *campaign.Worker {
 	if os.Getenv(campaign.ServeVariable) == "" || !testing.Testing() {
 		return nil
 	}
+	runtime.MemProfileRate = 0  // nobody reads a worker's profile
 	signal.Ignore(os.Interrupt) // it reaches all processes of a terminal, and the parent decides
 	// Nothing that the test prints may get between the answers, not even through a logger that already has os.Stdout.
 	answers := *os.Stdout
