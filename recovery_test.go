@@ -14,6 +14,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/chance"
+	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
@@ -241,8 +242,11 @@ var defects = []defect{
 }
 
 func TestDefectsAreFoundAndTheirTwinsPass(t *testing.T) {
-	for _, d := range slices.Concat(defects, silenced, plausible) {
+	for i, d := range slices.Concat(defects, silenced, plausible) {
 		t.Run(d.name, func(t *testing.T) {
+			if i%4 != 0 {
+				long.Only(t)
+			}
 			if found := playAltered(t, d.lock, d.alter, true, d.scenario, d.seeds); !slices.Contains(found, d.want) {
 				t.Errorf("found %v, want %s", found, d.want)
 			}

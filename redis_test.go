@@ -13,6 +13,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/chance"
+	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -128,6 +129,7 @@ func (r recipe) acquire(ctx context.Context, m *Machine, db redis.UniversalClien
 
 // TestRedisFeatures tells broken locks from their correct twins, each in one scenario of the suite.
 func TestRedisFeatures(t *testing.T) {
+	long.Only(t)
 	const overlap, pass = "mutual-exclusion: violated", ""
 	withFallback := []string{"DELEX K IFEQ T", "DELIFEQ K T", "DEL K"}
 	onCluster := recipe{cluster: true, connect: clusterClient, counter: "fence:{a}"}

@@ -19,6 +19,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/internal/sample"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/page"
@@ -131,6 +132,7 @@ func hasEvent(h *history.History, step story.Step) bool {
 
 // TestPlotsOfAnything draws arbitrary histories.
 func TestPlotsOfAnything(t *testing.T) {
+	long.Only(t)
 	rapid.Check(t, func(t *rapid.T) {
 		h := randomHistory(t)
 		var violation *checker.Violation

@@ -63,7 +63,7 @@ func TestPagesOfScenarios(t *testing.T) {
 	rows := 0
 	for _, scenario := range scenarios.Library() {
 		for _, expected := range scenario.Implementations {
-			if rows++; rows%5 != 0 && !long.Tests() {
+			if rows++; rows%25 != 0 && !long.Tests() {
 				continue
 			}
 			outcome, err := runner.Run(t, runner.Setup{

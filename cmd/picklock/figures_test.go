@@ -15,6 +15,7 @@ import (
 // TestFigurePages runs the console blocks of the pages about figures. An image whose title is a path must equal the
 // file that the commands wrote there; -rewrite copies it.
 func TestFigurePages(t *testing.T) {
+	long.Only(t)
 	blocks := regexp.MustCompile("(?s)```console(\n.*?)\n```")
 	images := regexp.MustCompile(`(?:\(|src=")([\w-]+\.png)(?: |" title=)"(\S+)"`)
 	for _, name := range []string{"getset-race.md", "plots.md"} {

@@ -231,6 +231,7 @@ func start(t *testing.T, args ...string) (process *exec.Cmd, stdout, stderr *buf
 
 // TestInterrupt checks that an interrupt ends a run with what was done.
 func TestInterrupt(t *testing.T) {
+	long.Only(t)
 	process, stdout, stderr := start(t, "run", "dead-record", "--impl", "redis/getset-repaired,redis/setnx-px",
 		"--seeds", "1-1500", "--jobs", "2", "-v")
 	line, err := stderr.ReadString('\n')

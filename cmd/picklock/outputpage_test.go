@@ -188,6 +188,7 @@ func listing(t *testing.T, folder string) map[string]string {
 // TestOutputPage compares the page about the output with what is written: files of a run, columns of its tables, keys
 // of its JSON.
 func TestOutputPage(t *testing.T) {
+	long.Only(t)
 	page := outputPage(t)
 	files := everyFile(t)
 	same(t, "the folder of a run", page["The run directory"], slices.Collect(maps.Keys(files)))

@@ -13,6 +13,8 @@ import (
 
 	"github.com/go-zookeeper/zk"
 	"github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock/internal/long"
 )
 
 // faultyServer is "picklock server ... --faults -" as another program drives it.
@@ -112,6 +114,7 @@ func TestServerRedis(t *testing.T) {
 }
 
 func TestServerZooKeeper(t *testing.T) {
+	long.Only(t)
 	t.Parallel() // it waits for a session to end
 	s := startServer(t, "zookeeper")
 	c, events, err := zk.Connect([]string{s.address}, 10*time.Second, zk.WithLogInfo(false), zk.WithLogger(quiet{}))

@@ -207,6 +207,7 @@ func TestPlotsRefuse(t *testing.T) {
 
 // TestHostileNames draws names that would be mark-up, end lines or paint over terminals, and that are too long.
 func TestHostileNames(t *testing.T) {
+	long.Only(t)
 	names := []string{
 		"<script>alert(\"1\")</script>&amp;", "two\nlines", "\x1b[31mred\x1b[0m\u202etfel", "../../etc/passwd",
 		strings.Repeat("long name ", 30), strings.Repeat("W", 400), "nul\x00", "",

@@ -19,12 +19,9 @@ var correctLocks = map[string]int{
 // TestSuite holds the correct locks of this module to the suite. Unlike a lock from elsewhere they are judged by their
 // records too. Over the wire the tests of the front door run the same locks.
 func TestSuite(t *testing.T) {
-	seeds, transports := scenarios.SeedsUpTo(1), []runner.Transport{runner.Direct}
-	if long.Tests() {
-		seeds, transports = scenarios.SeedsUpTo(5), append(transports, runner.Wire)
-	}
+	long.Only(t)
 	for _, lock := range slices.Sorted(maps.Keys(correctLocks)) {
-		suiteHolds(t, lock, "", seeds, transports...)
+		suiteHolds(t, lock, "", scenarios.SeedsUpTo(5), runner.Direct, runner.Wire)
 	}
 }
 

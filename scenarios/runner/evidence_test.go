@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,8 +17,9 @@ import (
 // before has left, and that requests have a source line in the lock.
 func TestEvidence(t *testing.T) {
 	requests, located := map[string]int{}, map[string]int{}
-	for i, s := range scenarios.Library() {
-		if i%4 != 0 && !long.Tests() || len(s.Implementations) == 0 {
+	quick := []string{"dead-record", "lost-reply", "zk-behind", "zk-short-session"}
+	for _, s := range scenarios.Library() {
+		if !long.Tests() && !slices.Contains(quick, s.Name) || len(s.Implementations) == 0 {
 			continue
 		}
 		setup := Setup{Scenario: s, Implementation: s.Implementations[0].Implementation, Seed: 1}

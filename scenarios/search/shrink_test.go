@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -48,6 +49,7 @@ func mustShrink(t *testing.T, s *Shrink) *Shrunk {
 // TestShrink shrinks runs of different kinds and checks that the result is small, that it is a file by itself, and that
 // it still shows the same.
 func TestShrink(t *testing.T) {
+	long.Only(t)
 	for _, test := range []struct {
 		scenario, implementation string
 		wanted                   runner.Wanted
@@ -181,6 +183,7 @@ func TestShrunkHasNothingToSpare(t *testing.T) {
 // TestShrinkKeepsTheCause shrinks violations that no mechanism explains, but that follow from one that the run shows
 // besides: no other may take its place.
 func TestShrinkKeepsTheCause(t *testing.T) {
+	long.Only(t)
 	for _, test := range []struct {
 		scenario, implementation string
 		property                 checker.Property

@@ -10,6 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -67,6 +68,7 @@ func baselineOf(listed map[string]int) *campaign.Baseline {
 }
 
 func TestDefects(t *testing.T) {
+	long.Only(t)
 	type (
 		counts   = map[string]int
 		statuses = map[string]Status

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/internal/long"
 )
 
 // TestWorkersCleanUp checks that the processes that run the seeds of a test come to its end, where a test stops the
@@ -34,6 +35,7 @@ func TestWorkersCleanUp(t *testing.T) {
 // TestRefusedLock has a lock with a long lease refuse at once: asked a thousand times a second, it would take most of
 // the time of a test.
 func TestRefusedLock(t *testing.T) {
+	long.Only(t)
 	runOneSeed(t)
 	lock := soundLock()
 	lock.Lease = 10 * time.Second

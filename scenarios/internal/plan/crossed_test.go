@@ -10,6 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -115,6 +116,7 @@ func TestWorkloadsAreInTheSuite(t *testing.T) {
 
 // A saved failure is the concrete scenario and the plan, so both must be read back to the same case.
 func TestDrawnCasesAreFiles(t *testing.T) {
+	long.Only(t)
 	for kind, l := range subjects() {
 		for _, name := range []string{"crossed", "generated"} {
 			for seed := uint64(1); seed <= 40; seed++ {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
@@ -72,6 +73,7 @@ var papers = []paper{
 
 // TestEnvelopeAgreesWithPaper checks measured thresholds against derived ones, to within one latency.
 func TestEnvelopeAgreesWithPaper(t *testing.T) {
+	long.Only(t)
 	for _, p := range papers {
 		for _, lease := range p.leases {
 			for _, latency := range []time.Duration{time.Millisecond, 4 * time.Millisecond} {

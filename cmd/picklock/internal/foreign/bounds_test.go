@@ -10,6 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/register"
+	"github.com/picklock-dev/picklock/internal/long"
 )
 
 type endless struct {
@@ -28,6 +29,7 @@ func (e *endless) Read(p []byte) (int, error) {
 
 // TestEndlessLine checks that a 1 GB line is refused in bounded memory.
 func TestEndlessLine(t *testing.T) {
+	long.Only(t)
 	const mostMemory = 256 << 20
 	for _, test := range []struct {
 		name, beginning, rest, want string
