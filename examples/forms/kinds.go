@@ -20,6 +20,7 @@ const (
 	readersShare   = "readers share the lock"
 	tokenPerPermit = "each permit of a handle has a token of its own"
 	permitsExpire  = "each permit expires by itself"
+	soonestPermit  = "a release returns the handle's permit that expires first"
 	sortedKeys     = "keys are acquired in sorted order"
 	rollBack       = "a failed acquire releases the keys that it got"
 	ownKey         = "each key is a lock of its own"
@@ -120,30 +121,40 @@ end
 redis.call('ZADD', KEYS[1], now + ARGV[2], ARGV[1])
 return 1`)
 
-// newSemaphore keeps the permits in a sorted set, by when they expire on the server's clock.
+// newSemaphore keeps the permits in a sorted set, by when they expire on the server's clock. A handle cannot tell which
+// goroutine releases, so it keeps the permits that last longest.
 func newSemaphore(m *picklock.Machine, lacks Lacks) picklock.Mutex {
 	s, handle := scriptsOn(m), rand.Text()
 	var mu sync.Mutex
-	var tokens []string
+	type permit struct {
+		token string
+		asked time.Time
+	}
+	var permits []permit
 	return picklock.Mutex{
 		Lock: func(ctx context.Context) error {
-			token := rand.Text()
+			p := permit{token: rand.Text()}
 			if lacks(tokenPerPermit) {
-				token = handle
+				p.token = handle
 			}
-			if err := s.await(ctx, takePermit, token, m.Permits(), lacks(permitsExpire)); err != nil {
+			if err := poll(ctx, func(ctx context.Context) (bool, error) {
+				p.asked = time.Now()
+				return s.run(ctx, takePermit, p.token, m.Permits(), lacks(permitsExpire))
+			}); err != nil {
 				return err
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			tokens = append(tokens, token)
+			if permits = append(permits, p); !lacks(soonestPermit) {
+				slices.SortStableFunc(permits, func(a, b permit) int { return a.asked.Compare(b.asked) })
+			}
 			return nil
 		},
 		Unlock: func(ctx context.Context) error {
 			mu.Lock()
 			oldest := ""
-			if len(tokens) > 0 {
-				oldest, tokens = tokens[0], tokens[1:]
+			if len(permits) > 0 {
+				oldest, permits = permits[0].token, permits[1:]
 			}
 			mu.Unlock()
 			return s.db.ZRem(ctx, s.key, oldest).Err()

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -61,5 +62,28 @@ func TestKindBugs(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// TestLatePermit has a seed in which a permit's reply arrives after its lease, while the handle holds a newer one.
+func TestLatePermit(t *testing.T) {
+	if without, asked := os.LookupEnv(broken); asked {
+		lock := Kinds[slices.IndexFunc(Kinds, func(f Form) bool { return f.Name == "semaphore" })].Without(without)
+		lock.Lease = time.Second
+		picklock.Test(t, lock)
+		return
+	}
+	if os.Getenv(campaign.DescribeVariable) != "" {
+		t.Skip("the command only asks for the locks of this package")
+	}
+	for _, without := range []string{soonestPermit, ""} {
+		command := exec.Command(os.Args[0], "-test.run=^TestLatePermit$", "-picklock.scenario=crossed",
+			"-picklock.seed=70213", "-picklock.shrink=0s", "-picklock.out="+t.TempDir())
+		command.Env = append(os.Environ(), broken+"="+without)
+		output, err := command.CombinedOutput()
+		found := strings.Contains(string(output), "overlap/deleted/release")
+		if want := without != ""; found != want || (err != nil) != want {
+			t.Errorf("without %q: %v\n%s", without, err, output)
+		}
 	}
 }
