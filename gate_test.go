@@ -47,7 +47,7 @@ func TestGatePage(t *testing.T) {
 				if strings.HasPrefix(command, "git clone") {
 					continue // the page means this folder
 				}
-				words := strings.Fields(strings.ReplaceAll(command, "../picklock", here))
+				words := strings.Fields(strings.NewReplacer("../picklock", here, "budget=10m", "budget=5s").Replace(command))
 				out, err := run(t, dir, "", words...)
 				if breaks := comment == "exits 1"; breaks != (err != nil) {
 					t.Fatalf("%s: %v, and the page says %q\n%s", command, err, comment, out)
