@@ -108,10 +108,19 @@ func Method(invoke *history.Event, log *evidence.Log) string {
 	if invoke.Read {
 		name = "R" + name
 	}
-	if invoke.F == history.TryAcquire && invoke.Wait == 0 && (log == nil || !log.Absent["Try"+name]) {
+	if invoke.F == history.TryAcquire && !Waits(invoke, log) {
 		name = "Try" + name
 	}
 	return name
+}
+
+// Waits reports whether an acquire was made by the method that waits. A try is, if the lock has none of its own.
+func Waits(invoke *history.Event, log *evidence.Log) bool {
+	try := "TryLock"
+	if invoke.Read {
+		try = "TryRLock"
+	}
+	return invoke.F != history.TryAcquire || invoke.Wait != 0 || log != nil && log.Absent[try]
 }
 
 // blameCall makes a cause that points at a call's last request, or at its function if it sent none.

@@ -81,6 +81,8 @@ func (w wording) returned(e *history.Event) string {
 		return w.say("%s returned success at %s", e, e.Time)
 	case e.Error != "":
 		return w.say("%s returned the error %q at %s", e, clip(e.Error, 100), e.Time)
+	case e.Type == history.Fail && chronicle.Acquires(e): // it was refused, or its time ran out
+		return w.say("%s returned without the lock at %s", e, e.Time)
 	case e.Type == history.Fail:
 		return w.say("%s was refused at %s", e, e.Time)
 	}

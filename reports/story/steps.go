@@ -131,6 +131,8 @@ func (t *teller) callStep(i int, s *ranked) {
 	case e.Type == history.Fail && invoke.Wait > 0:
 		s.Text = "gives up after " + quantity.Seconds(e.Time-invoke.Time) + ", with a timeout of " +
 			quantity.Length(invoke.Wait)
+	case e.Type == history.Fail && cause.Waits(invoke, t.log()):
+		s.Text = "gives up after " + quantity.Seconds(e.Time-invoke.Time)
 	case e.Type == history.Fail:
 		s.Text = "refused"
 	case chronicle.Acquires(e):

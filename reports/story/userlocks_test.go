@@ -55,6 +55,20 @@ func usableOnce(m *picklock.Machine) (picklock.Mutex, error) {
 	return mutex, err
 }
 
+// dawdling makes a lock whose acquire on c1 sets the key for good, and then runs out of time.
+func dawdling(m *picklock.Machine) (picklock.Mutex, error) {
+	mutex, err := scripted("return redis.call('SET', KEYS[1], ARGV[1], 'NX') and 1 or 0")(m)
+	lock := mutex.Lock
+	mutex.Lock = func(ctx context.Context) error {
+		if err := lock(ctx); err != nil || m.Name() != "c1" {
+			return err
+		}
+		<-ctx.Done()
+		return ctx.Err()
+	}
+	return mutex, err
+}
+
 // relayed is a lock whose requests all leave from one goroutine, which New has started.
 type relayed struct {
 	requests chan []any
@@ -145,6 +159,11 @@ func TestCounterexamplesOfUserLocks(t *testing.T) {
 			picklock.Lock{New: usableOnce},
 			"clients: 1\nprogram: {c1: [lock, work 5ms, unlock]}\n",
 			checker.Recovery, `[1-9]\d\.\d+ s +c1 .*is still in Lock`, ` \d\.\d+ s +c1 .*is still in`,
+		},
+		"try-runs-out-of-time": {
+			picklock.Lock{New: dawdling},
+			"clients: 2\nprogram: {c1: [try, unlock], c2: [wait 50ms, lock, unlock]}\n",
+			checker.Liveness, `(?s)gives up after 1\.0.*c1's Lock returned without the lock`, `refused`,
 		},
 		"only-errors": {
 			picklock.Lock{New: scripted(shortTTL)},
