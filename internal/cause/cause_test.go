@@ -43,6 +43,7 @@ var (
 	longHold     = clients(holds("0s", "1900ms"), holds("20ms", "50ms"))
 	twoLongHolds = clients(holds("0s", "1900ms"), holds("20ms", "1500ms"))
 	shortHold    = clients(holds("0s", "100ms"), holds("500ms", "50ms"))
+	reentry      = clients("lock, lock, work 5ms, unlock, unlock")
 	lateRelease  = clients(holds("0s", "5ms"), holds("20ms", "900ms"), holds("1500ms", "5ms")) +
 		faults("cut holder-redis for 1400ms silent at 8ms")
 	impatient = clients(holds("0s", "900ms"), "wait 100ms, lock for 200ms, work 5ms, unlock", holds("200ms", "5ms"))
@@ -89,6 +90,9 @@ var cases = []struct {
 	},
 	{"never-renews", renews, longHold, "overlap/unrenewed/never-started", "L5"},
 	{"renews-once", renews, longHold, "overlap/unrenewed/stopped", "L5"},
+	{"renews-in-vain", renews, longHold, "overlap/unrenewed/no-effect", "L5"},
+	{"no-reentry", picklock.Lock{Reentrant: true}, reentry, "errors/needless/acquire", ""},
+	{"reentry-fails", picklock.Lock{Reentrant: true}, reentry, "errors/needless/acquire", ""},
 	{"renews-late", renews, longHold, "overlap/unrenewed/too-late", "L5"},
 	{
 		"renews-until-error", renews, longHold + faults("lose request of c1>redis on c1 before EVAL"),

@@ -12,10 +12,10 @@ import (
 // errors explains calls that keep failing once the faults are over: by data in their way, or by the state of their
 // handle.
 func (a *analysis) errors() Cause {
-	if c := first(a.leaked, a.leftInQueue); c.Kind != nil {
+	failure := a.named(func(e *history.Event) bool { return e.ByClient() && e.Type != history.Invoke })
+	if c := first(a.leaked, a.leftInQueue); c.Kind != nil && !a.heldAtCall(failure, c.Value) {
 		return c
 	}
-	failure := a.named(func(e *history.Event) bool { return e.ByClient() && e.Type != history.Invoke })
 	if failure == nil {
 		return Cause{}
 	}
@@ -23,6 +23,15 @@ func (a *analysis) errors() Cause {
 		return c
 	}
 	return a.blameCall(needlessIn[roleOf(failure)], a.Op(failure))
+}
+
+// heldAtCall reports whether the caller had written a key, and still held the lock when it made the call.
+func (a *analysis) heldAtCall(result *history.Event, v *Version) bool {
+	if result == nil || v == nil || !v.Writer.IsRequest() || !a.from(v.Writer, result.Process) {
+		return false
+	}
+	holder, called := a.grantOf(result.Process), a.Invocation(a.Op(result)).Time
+	return holder != nil && holder.hold.Start <= called && called < holder.hold.End
 }
 
 // poisoned finds the first failed call of a handle since its last successful acquire, if the calls after it fail

@@ -70,6 +70,11 @@ func (b *broken) lock(ctx context.Context) error {
 		return errors.New("already held")
 	case b.bug == "panics":
 		panic("bug") // blame: panics
+	case b.bug == "reentry-fails" && time.Now().Before(b.until):
+		for time.Now().Before(b.until) && impl.Sleep(ctx, b.Clock(), b.Lease()/10) == nil {
+			b.redis.Set(ctx, b.Key(), b.token+"-again", b.Lease()) // blame: reentry-fails
+		}
+		return errors.New("too late")
 	case b.bug == "no-refresh" && time.Now().Before(b.until):
 		b.until = time.Now().Add(b.Lease())
 		return b.redis.Get(ctx, b.Key()).Err() // blame: no-refresh
@@ -129,7 +134,7 @@ func (b *broken) attempt(ctx context.Context, start time.Time) error {
 		b.fence++
 	}
 	args := append([]any{"SET", b.Key(), b.token, "NX"}, expiry...)
-	err := b.redis.Do(ctx, args...).Err() // blame: late-start clock no-ttl long-ttl never-renews fence-local
+	err := b.redis.Do(ctx, args...).Err() // blame: late-start clock no-ttl long-ttl never-renews fence-local no-reentry
 	if err == nil && b.bug == "livelock" {
 		return errors.Join(errTaken, b.redis.Del(ctx, b.Key()).Err()) // blame: livelock
 	} else if errors.Is(err, redis.Nil) {
@@ -181,6 +186,8 @@ func (b *broken) renew(ctx context.Context, token string) {
 	script := fmt.Sprintf(ifMine, `'PEXPIRE', KEYS[1], 1000`)
 	if b.bug == "renews-blindly" {
 		script = `return redis.call('PEXPIRE', KEYS[1], 1000)`
+	} else if b.bug == "renews-in-vain" {
+		script, period = fmt.Sprintf(ifMine, `'EXISTS', KEYS[1]`), 2*period
 	}
 	for impl.Sleep(ctx, b.Clock(), period) == nil { // blame: renews
 		err := b.redis.Eval(ctx, script, []string{b.Key()}, token).Err() // blame: renews

@@ -80,6 +80,7 @@ var (
 	GaveUp       = leaseRow("overlap/unrenewed/gave-up", "renewal stops after an error, without a loss signal")
 	Stopped      = leaseRow("overlap/unrenewed/stopped", "renewal stops during a hold although none has failed")
 	TooLate      = leaseRow("overlap/unrenewed/too-late", "the next renewal is not sent before the lease ends")
+	NoEffect     = leaseRow("overlap/unrenewed/no-effect", "a renewal reaches the key in time and does not set its TTL")
 	Refused      = leaseRow("overlap/unrenewed/refused", "a renewal finds the key gone, and the holder is not told")
 	Unanswered   = leaseRow("overlap/unrenewed/unanswered",
 		"renewals fail or hang for a whole lease, and the holder is not told in time")

@@ -70,6 +70,9 @@ func (a *analysis) unrenewed(holder *grant, set *Version) Cause {
 		return a.blame(LateDeadline, set.By) // renewals that failed are not on record
 	}
 	sent, fault := a.renewals(holder, set), a.disturbance(holder, set)
+	if idle := a.idleRenewal(sent, set); idle != nil && fault == nil {
+		return a.blame(NoEffect, idle)
+	}
 	var tried *Entry
 	for _, e := range sent {
 		if e.Sent <= a.at && (tried == nil || e.Sent >= tried.Sent) {
@@ -102,6 +105,24 @@ func (a *analysis) unrenewed(holder *grant, set *Version) Cause {
 	}
 	c.Source = cmp.Or(c.Source, a.Source(set.By))
 	return c
+}
+
+// idleRenewal is the last renewal that met a key and changed nothing, if all that were sent in its time were answered.
+func (a *analysis) idleRenewal(sent []*Entry, set *Version) (idle *Entry) {
+	end := set.By.Time + set.Value.TTL
+	if gone := set.End(); gone != nil {
+		end = min(end, gone.By.Time)
+	}
+	for _, e := range sent {
+		switch {
+		case e.Sent >= end || e.Server != set.Store:
+		case !e.answered(min(end, a.at)) || len(e.Versions) > 0:
+			return nil
+		default:
+			idle = e
+		}
+	}
+	return idle
 }
 
 // renewer is a goroutine that the holder's acquire had started and that still ran at the violation. Looked says that

@@ -200,6 +200,8 @@ func (w wording) unrenewed() string {
 		return text + "; no renewal was sent in the whole run"
 	case c.Kind == cause.Refused:
 		return text + w.say("; %s got the reply %s at %s, and the hold went on", e, w.value(e.Reply), e.Arrived)
+	case c.Kind == cause.NoEffect:
+		return text + w.say("; %s got the reply %s at %s, and had changed nothing", e, w.value(e.Reply), e.Arrived)
 	case e == nil:
 		text += "; no later renewal reached the network"
 	case e.Arrived != 0 && e.Arrived <= c.To:
@@ -343,6 +345,8 @@ func (w wording) handle() string {
 func (w wording) needless() string {
 	if e := w.c.Call; e.F == history.Lost {
 		return w.say("%s got the signal at %s, before any fault", w.t.c.Name(e.Process), e.Time)
+	} else if e.Type == history.OK && chronicle.Acquires(e) {
+		return w.call() + w.say(", and had waited since %s", w.Invocation(w.Op(e)).Time)
 	}
 	return w.call()
 }
