@@ -62,7 +62,7 @@ func BenchmarkAgainstRealServers(b *testing.B) {
 	printAgreement(points, "Requests per grant", requestsPerGrant)
 }
 
-// printErrors prints the table of docs/benchmarks.md.
+// printErrors prints the real throughput of each point, and the errors of the simulation.
 func printErrors(points []*realPoint) {
 	fmt.Print("\n| Workload | Lock |")
 	for _, clients := range realClients {
