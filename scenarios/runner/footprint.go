@@ -3,6 +3,7 @@ package runner
 import (
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/picklock-dev/picklock/scenarios"
@@ -46,10 +47,13 @@ func (c *testCase) learn(t *testing.T) error {
 	for _, name := range scenarios.ProgramNames(c.scenario.Programs) {
 		for _, step := range c.scenario.Programs[name].Steps {
 			s := plain
-			s.keys, gathers = step.Keys, gathers || step.Verb == scenarios.Gather
-			for _, s.read = range []bool{false, c.entry.Guarantees.ReadWrite} {
-				if !slices.Contains(subjects, s) && (step.SkipTo > 0 || c.scenario.Programs[name].Keys() == "") {
-					subjects = append(subjects, s)
+			gathers = gathers || step.Verb == scenarios.Gather
+			// One key at a time: no single deletion lets in a rival that wants several.
+			for s.keys = range strings.SplitSeq(step.Keys, " ") {
+				for _, s.read = range []bool{false, c.entry.Guarantees.ReadWrite} {
+					if !slices.Contains(subjects, s) && (step.SkipTo > 0 || c.scenario.Programs[name].Keys() == "") {
+						subjects = append(subjects, s)
+					}
 				}
 			}
 		}
