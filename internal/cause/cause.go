@@ -24,6 +24,8 @@ type Cause struct {
 	Kind *Kind
 	// Source is the line of the lock to look at first.
 	Source evidence.Frame
+	// Signature is that of [Defect].
+	Signature string
 	// Patterns are the codes of the bug patterns that it shows, the best first.
 	Patterns []string
 
@@ -68,6 +70,21 @@ type analysis struct {
 
 // Explain finds the cause of a violation.
 func (d *Data) Explain(v checker.Violation) Cause {
+	c := d.explain(v)
+	if e := c.Request; e != nil && e.IsRequest() {
+		method := "background"
+		if e.Op != none && !d.Late(e) {
+			method = Method(d.Invocation(e.Op), d.Log)
+		}
+		c.Signature = method + ": " + Verb(e.Args)
+		if before := d.before(e); before != nil {
+			c.Signature += " after " + Verb(before.Args)
+		}
+	}
+	return c
+}
+
+func (d *Data) explain(v checker.Violation) Cause {
 	a := &analysis{d, v, StateTime(v)}
 	if abort := Abort(d.tl); abort != nil {
 		return a.aborted(abort)

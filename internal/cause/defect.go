@@ -19,6 +19,11 @@ type Defect struct {
 	About string
 	// Source is the line of the lock to look at first; zero if none is known.
 	Source evidence.Frame `json:",omitzero"`
+	// Signature tells apart the bugs that share a name. It has the lock's method, the blamed command and the one that
+	// the call sent before it, such as "Lock: SET after GET". It is "" if nothing is blamed.
+	Signature string `json:",omitempty"`
+	// Formerly is the name that an earlier release gave such a seed, if that was a different one.
+	Formerly string `json:",omitempty"`
 }
 
 // Site renders the source as "lock.go:45", and an unknown one as "".
@@ -35,7 +40,7 @@ func (c Cause) Defect(p checker.Property, v checker.Violation) Defect {
 	if c.Kind == nil {
 		return Defect{Name: class + "/" + unknown + "/" + v.Kind, About: string(p) + " is violated; no cause was found"}
 	}
-	return Defect{c.Kind.nameIn(class), c.Kind.About, c.Source}
+	return Defect{Name: c.Kind.nameIn(class), About: c.Kind.About, Source: c.Source, Signature: c.Signature}
 }
 
 // OfPattern is the defect of a built-in lock, whose decoded data shows a bug pattern.

@@ -16,6 +16,10 @@ type Log struct {
 	Servers int
 	// GrantedTimeout is the session timeout that ZooKeeper granted, if that is less than the lease.
 	GrantedTimeout time.Duration `json:",omitempty"`
+	// Handshakes are the requests that set up a connection and got no reply. Those that did are not recorded.
+	Handshakes []Entry `json:",omitempty"`
+	// Failovers are the promotions of replicas, in order.
+	Failovers []Failover `json:",omitempty"`
 	// Records decodes those values that are records of a built-in lock.
 	Records map[string]history.Record `json:",omitempty"`
 	// Blocked has the stacks of the calls that had not returned at the end, by the index of their invocation.
@@ -30,6 +34,13 @@ type Log struct {
 	Methods map[string]Frame `json:",omitempty"`
 	// Absent names the optional methods that the lock does not have.
 	Absent map[string]bool `json:",omitempty"`
+}
+
+// Failover is the promotion of the server To in place of From. Fault is its index in the history.
+type Failover struct {
+	Time     time.Duration
+	From, To string
+	Fault    int64
 }
 
 // Goroutine is where a goroutine that a lock had started was waiting. Without a Stack it says that there was none.
@@ -66,6 +77,13 @@ type Entry struct {
 	Sent, Time time.Duration
 	// Arrived is when the reply, or what was pushed, reached the client's connection; 0 = never.
 	Arrived time.Duration `json:",omitempty"`
+	// Reset is when the client's connection reported an error in place of the reply; 0 = never.
+	Reset time.Duration `json:",omitempty"`
+	// Faults are the indices in the history of the faults that lost, delayed or refused the request or its reply.
+	Faults []int64 `json:",omitempty"`
+	// Topics are the nodes, channels or keys on which a request set a watch, subscribed or blocked. For a push it is the
+	// node or channel that the push is about.
+	Topics []string `json:",omitempty"`
 	// SentAfter and After are the lengths of the history at Sent and just before Time. The entry itself added the events
 	// after After, up to and including Through.
 	SentAfter, After, Through int64
@@ -78,8 +96,13 @@ type Entry struct {
 
 // Command is a request and its reply.
 type Command struct {
-	Args  []string `json:",omitempty"`
-	Reply string   `json:",omitempty"`
+	Args []string `json:",omitempty"`
+	// Reply is for display. Rules read Error and Items.
+	Reply string `json:",omitempty"`
+	// Error is the code of an error reply, such as NOSCRIPT or NoNode.
+	Error string `json:",omitempty"`
+	// Items are the strings and numbers in any other reply, with arrays flattened. A nil reply has none.
+	Items []string `json:",omitempty"`
 }
 
 // Frame is a position in the source of a lock.
@@ -98,12 +121,20 @@ type Change struct {
 
 // Value is the content of a key or node.
 type Value struct {
+	// Data is a string's or node's content. For a collection it is display text, and rules read Members.
 	Data string
 	// Deadline is the expiry in Unix milliseconds of the server's clock, 0 = none. TTL is how far off it was when the
 	// value was written.
 	Deadline  int64         `json:",omitempty"`
 	TTL       time.Duration `json:",omitempty"`
 	Ephemeral bool          `json:",omitempty"`
-	// Collection says that Data lists members in braces or brackets.
-	Collection bool `json:",omitempty"`
+	// Collection says that the key is a hash, set, sorted set, list or stream.
+	Collection bool     `json:",omitempty"`
+	Members    []Member `json:",omitempty"`
+}
+
+// Member is an element of a collection. Value is that of a hash's field, or the score in a sorted set.
+type Member struct {
+	Name  string
+	Value string `json:",omitempty"`
 }
