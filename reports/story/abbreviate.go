@@ -9,7 +9,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/picklock-dev/picklock/internal/cause"
+	"github.com/picklock-dev/picklock/internal/ledger"
 	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
@@ -85,7 +85,7 @@ func (d *dataLog) command(args []string) string {
 		words[0] = args[0]
 	}
 	rest := args[1:]
-	if strings.HasPrefix(cause.Verb(args), "EVAL") && len(rest) >= 2 {
+	if strings.HasPrefix(ledger.Verb(args), "EVAL") && len(rest) >= 2 {
 		words, rest = append(words, ".."), rest[2:]
 	}
 	for _, arg := range rest {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/ledger"
 )
 
 // dataLog is the evidence of a run as a counterexample shows it.
@@ -14,15 +15,15 @@ type dataLog struct {
 	*cause.Data
 
 	t         *teller
-	sent      map[string][]*cause.Entry // the requests of each machine, by when they were sent
-	decisive  map[int]bool              // the entries that the cause or the final state refers to, by their number
-	exclusive bool                      // the lock is a plain mutex
+	sent      map[string][]*ledger.Entry // the requests of each machine, by when they were sent
+	decisive  map[int]bool               // the entries that the cause or the final state refers to, by their number
+	exclusive bool                       // the lock is a plain mutex
 	words     abbreviations
 }
 
 func newDataLog(t *teller, log *evidence.Log) *dataLog {
 	d := &dataLog{
-		Data: cause.Join(t.c.Timeline, t.c.Key, log), t: t, sent: map[string][]*cause.Entry{}, decisive: map[int]bool{},
+		Data: cause.Join(t.c.Timeline, t.c.Key, log), t: t, sent: map[string][]*ledger.Entry{}, decisive: map[int]bool{},
 		words: abbreviations{}, exclusive: t.c.IsMutex(),
 	}
 	for _, e := range d.Entries {
@@ -31,7 +32,7 @@ func newDataLog(t *teller, log *evidence.Log) *dataLog {
 		}
 	}
 	for _, sent := range d.sent { // order-free: each is sorted by itself
-		slices.SortFunc(sent, func(a, b *cause.Entry) int { return cmp.Compare(a.Sent, b.Sent) })
+		slices.SortFunc(sent, func(a, b *ledger.Entry) int { return cmp.Compare(a.Sent, b.Sent) })
 	}
 	return d
 }
@@ -44,7 +45,7 @@ func (t *teller) log() *evidence.Log {
 	return t.data.Log
 }
 
-func (d *dataLog) who(e *cause.Entry) string {
+func (d *dataLog) who(e *ledger.Entry) string {
 	if e.Process != none {
 		return d.t.c.Name(e.Process)
 	}
@@ -52,7 +53,7 @@ func (d *dataLog) who(e *cause.Entry) string {
 }
 
 // method names the call that sent a request; "background" if that had returned by then, "" if it is unknown.
-func (d *dataLog) method(e *cause.Entry) string {
+func (d *dataLog) method(e *ledger.Entry) string {
 	if e.Op == none {
 		return ""
 	} else if d.Late(e) {

@@ -5,15 +5,15 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/ledger"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
 // keepDecidingReads makes the reads vital on which a vital outcome rests: the one before a blind write to the same key,
 // and the last one of an acquire that succeeded on it. Such a read looks like the polling before it, and would be
 // folded into that. Steps[i] is the step of entries[i].
-func (d *dataLog) keepDecidingReads(entries []*cause.Entry, steps []ranked) {
+func (d *dataLog) keepDecidingReads(entries []*ledger.Entry, steps []ranked) {
 	latest := map[int]int{} // request, by call
 	for i, e := range entries {
 		if !e.IsRequest() || steps[i].role != request {
@@ -35,9 +35,9 @@ func (d *dataLog) keepDecidingReads(entries []*cause.Entry, steps []ranked) {
 
 // actsOn reports whether a request changed a key that an earlier one had only read, without a check of its own as a
 // script or NX makes.
-func actsOn(e, read *cause.Entry) bool {
-	checks := len(e.Nested) > 0 || cause.Verb(e.Args) == "SETNX" ||
+func actsOn(e, read *ledger.Entry) bool {
+	checks := len(e.Nested) > 0 || ledger.Verb(e.Args) == "SETNX" ||
 		slices.ContainsFunc(e.Args, func(arg string) bool { return strings.EqualFold(arg, "NX") })
 	return !checks && read.Kind == evidence.Executed && len(read.Versions) == 0 &&
-		slices.ContainsFunc(e.Versions, func(v *cause.Version) bool { return read.Mentions(v.Key) })
+		slices.ContainsFunc(e.Versions, func(v *ledger.Version) bool { return read.Mentions(v.Key) })
 }

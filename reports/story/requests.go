@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/ledger"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
@@ -19,7 +19,7 @@ func (t *teller) requestSteps() (steps []ranked) {
 	if d == nil {
 		return nil
 	}
-	var entries []*cause.Entry
+	var entries []*ledger.Entry
 	for _, e := range d.Entries {
 		if e.Time > t.until() && e.IsRequest() && e.Sent+onTime < t.until() {
 			e = inFlight(e)
@@ -31,7 +31,7 @@ func (t *teller) requestSteps() (steps []ranked) {
 			Step:  Step{Time: e.Time, Who: d.who(e), Machine: cmp.Or(e.Client, e.Server), Server: e.Server},
 			order: 2 * int(e.After), rank: telling,
 		}
-		s.turning = slices.ContainsFunc(e.Versions, func(v *cause.Version) bool { return v.Exists() != v.Previous.Exists() })
+		s.turning = slices.ContainsFunc(e.Versions, func(v *ledger.Version) bool { return v.Exists() != v.Previous.Exists() })
 		if e.IsRequest() {
 			d.requestStep(e, &s)
 		} else {
@@ -48,7 +48,7 @@ func (t *teller) requestSteps() (steps []ranked) {
 }
 
 // inFlight is a request as it stood before it was executed.
-func inFlight(e *cause.Entry) *cause.Entry {
+func inFlight(e *ledger.Entry) *ledger.Entry {
 	sent := *e
 	sent.Versions, sent.Entry = nil, &evidence.Entry{
 		Command: evidence.Command{Args: e.Args, Reply: "no reply yet"}, Kind: evidence.Unanswered, Server: e.Server,
@@ -60,7 +60,7 @@ func inFlight(e *cause.Entry) *cause.Entry {
 
 // isNoise reports whether an entry is routine: an idle replica's work, a directory, or a script that is not cached yet
 // and is sent in full next.
-func (d *dataLog) isNoise(e *cause.Entry) bool {
+func (d *dataLog) isNoise(e *ledger.Entry) bool {
 	switch {
 	case d.decisive[e.Number]:
 		return false
@@ -72,20 +72,20 @@ func (d *dataLog) isNoise(e *cause.Entry) bool {
 	return len(e.Changes) > 0 && (!d.InUse(e.Changes[0].Store, e.Time) || d.Demoted(e.Changes[0].Store, e.Time))
 }
 
-func (d *dataLog) resent(e *cause.Entry) bool {
+func (d *dataLog) resent(e *ledger.Entry) bool {
 	for _, next := range d.Entries[e.Number+1:] {
 		if next.Time-e.Time > onTime {
 			break
 		}
 		if next.IsRequest() && next.Call == e.Call && next.Server == e.Server && len(next.Args) > 1 &&
-			strings.EqualFold(next.Args[0], "EVAL") && cause.Digest(next.Args) == cause.Digest(e.Args) {
+			strings.EqualFold(next.Args[0], "EVAL") && ledger.Digest(next.Args) == ledger.Digest(e.Args) {
 			return true
 		}
 	}
 	return false
 }
 
-func (d *dataLog) rank(e *cause.Entry, s *ranked) {
+func (d *dataLog) rank(e *ledger.Entry, s *ranked) {
 	t := d.t
 	involved := e.Client == "" || slices.ContainsFunc(t.c.Nodes[e.Client], t.involves)
 	switch {
@@ -114,7 +114,7 @@ func (d *dataLog) rank(e *cause.Entry, s *ranked) {
 }
 
 // events are the positions of what an entry added to the history.
-func (d *dataLog) events(e *cause.Entry) (positions []int) {
+func (d *dataLog) events(e *ledger.Entry) (positions []int) {
 	for index := e.After + 1; index <= e.Through; index++ {
 		if i, known := d.t.c.Position(index); known {
 			positions = append(positions, i)
@@ -123,10 +123,10 @@ func (d *dataLog) events(e *cause.Entry) (positions []int) {
 	return positions
 }
 
-func (d *dataLog) requestStep(e *cause.Entry, s *ranked) {
+func (d *dataLog) requestStep(e *ledger.Entry, s *ranked) {
 	s.Command, s.Reply, s.Sent, s.label = d.command(e.Args), d.value(e.Reply), e.Sent, d.method(e)
 	s.stack, s.caller = d.Stack(e.Stack), e.Caller
-	s.Source, s.shape = sourceOf(s.stack), fmt.Sprint(e.Stack, cause.Verb(e.Args))
+	s.Source, s.shape = sourceOf(s.stack), fmt.Sprint(e.Stack, ledger.Verb(e.Args))
 	if s.label != "" && s.label != background {
 		s.role, s.call = request, e.Op
 	}
@@ -152,7 +152,7 @@ func (d *dataLog) requestStep(e *cause.Entry, s *ranked) {
 
 // timing notes what was unusual about the way of an executed request and of its reply. A reply that its client did not
 // get in time to act on is not shown.
-func (d *dataLog) timing(e *cause.Entry, s *ranked) {
+func (d *dataLog) timing(e *ledger.Entry, s *ranked) {
 	r := d.Result(e.Op)
 	switch late := r != nil && r.Index <= e.After && !d.Late(e); {
 	case late:
@@ -169,13 +169,13 @@ func (d *dataLog) timing(e *cause.Entry, s *ranked) {
 }
 
 // interference says what a request did to data that another client, or a later call, had written.
-func (d *dataLog) interference(v *cause.Version) string {
+func (d *dataLog) interference(v *ledger.Version) string {
 	if !v.Previous.Exists() || !v.Previous.Writer.IsRequest() {
 		return ""
 	}
 	e, old := v.By, v.Previous
 	whose := d.who(old.Writer) + "'s "
-	if cause.SameClient(e, old.Writer) {
+	if ledger.SameClient(e, old.Writer) {
 		if e.Op == none || old.Writer.Call <= e.Call || v.Exists() {
 			return ""
 		}
@@ -208,7 +208,7 @@ var (
 	modifies   = action{"modifies", "modified"}
 )
 
-func actionOf(v *cause.Version) action {
+func actionOf(v *ledger.Version) action {
 	switch {
 	case !v.Exists():
 		return deletes
@@ -220,7 +220,7 @@ func actionOf(v *cause.Version) action {
 	return modifies
 }
 
-func (d *dataLog) serverStep(e *cause.Entry, s *ranked) {
+func (d *dataLog) serverStep(e *ledger.Entry, s *ranked) {
 	var changes []string
 	for _, v := range e.Versions {
 		switch key := d.short(v.Key); {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/ledger"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
@@ -54,7 +55,7 @@ func (t *teller) backgroundLines() (lines []string) {
 func (d *dataLog) stateSection(at time.Duration) Section {
 	var lines []string
 	state := d.State(at)
-	slices.SortStableFunc(state, func(a, b *cause.Version) int { return cmp.Compare(a.Store, b.Store) })
+	slices.SortStableFunc(state, func(a, b *ledger.Version) int { return cmp.Compare(a.Store, b.Store) })
 	for _, v := range state {
 		line := d.place(v.Slot)
 		if v.Value.Data != "" {
@@ -72,7 +73,7 @@ func (d *dataLog) stateSection(at time.Duration) Section {
 }
 
 // lifetime says what will end a value. A TTL is given as it was set, which stays true if the server's clock jumps.
-func lifetime(v *cause.Version, at time.Duration) string {
+func lifetime(v *ledger.Version, at time.Duration) string {
 	switch {
 	case v.Value.Ephemeral:
 		return "ephemeral"
@@ -87,7 +88,7 @@ func lifetime(v *cause.Version, at time.Duration) string {
 }
 
 // place names a slot, with its server if there are several.
-func (d *dataLog) place(s cause.Slot) string {
+func (d *dataLog) place(s ledger.Slot) string {
 	if s.Store != "" && d.Spread() {
 		return d.short(s.Key) + " on " + s.Store
 	}
@@ -95,7 +96,7 @@ func (d *dataLog) place(s cause.Slot) string {
 }
 
 // sender names where a request is from: "c1's Unlock (lock.go:45)".
-func (d *dataLog) sender(e *cause.Entry) string {
+func (d *dataLog) sender(e *ledger.Entry) string {
 	what := d.method(e)
 	if what == "" || what == background {
 		what = strings.TrimSpace(what + " request")
@@ -137,7 +138,7 @@ func stackText(stack []evidence.Frame) string {
 		if f.File == file {
 			position = fmt.Sprint(":", f.Line)
 		}
-		frames, file = append(frames, cause.FunctionName(f)+" "+position), f.File
+		frames, file = append(frames, ledger.FunctionName(f)+" "+position), f.File
 	}
 	return strings.Join(atMost(frames, 8), " < ")
 }

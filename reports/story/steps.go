@@ -10,7 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/cause"
+	"github.com/picklock-dev/picklock/internal/ledger"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
@@ -90,7 +90,7 @@ func (t *teller) clientStep(i int, s *ranked) {
 
 // method is the name of a call as Go code has it, with its keys.
 func (t *teller) method(invoke *history.Event) string {
-	name := cause.Method(invoke, t.log())
+	name := ledger.Method(invoke, t.log())
 	var arguments []string
 	if invoke.Keys != "" && invoke.F != history.Extend {
 		arguments = append(arguments, invoke.Keys)
@@ -131,7 +131,7 @@ func (t *teller) callStep(i int, s *ranked) {
 	case e.Type == history.Fail && invoke.Wait > 0:
 		s.Text = "gives up after " + quantity.Seconds(e.Time-invoke.Time) + ", with a timeout of " +
 			quantity.Length(invoke.Wait)
-	case e.Type == history.Fail && cause.Waits(invoke, t.log()):
+	case e.Type == history.Fail && ledger.Waits(invoke, t.log()):
 		s.Text = "gives up after " + quantity.Seconds(e.Time-invoke.Time)
 	case e.Type == history.Fail:
 		s.Text = "refused"
@@ -149,7 +149,7 @@ func (t *teller) callStep(i int, s *ranked) {
 	}
 	if s.role == response && t.data != nil && !t.data.sentDuring(id) {
 		s.notes = append(s.notes, "no request was sent")
-		s.Source = Source(t.data.Log.Methods[cause.Method(invoke, t.data.Log)])
+		s.Source = Source(t.data.Log.Methods[ledger.Method(invoke, t.data.Log)])
 	}
 }
 
