@@ -1,6 +1,6 @@
 // Command release builds the files of a release: a static binary and a wheel for each platform, one npm package with
-// all the binaries, and their checksums. Run it in the root of a git clone. The version is the one that Go derives from
-// the commit or its tag.
+// all the binaries, the license notices, and checksums. Run it in the root of a git clone. The version is the one that
+// Go derives from the commit or its tag.
 //
 //	go run ./internal/release [-out dist] [-platforms linux/amd64,...]
 package main
@@ -8,17 +8,24 @@ package main
 import (
 	"crypto/sha256"
 	"debug/buildinfo"
+	_ "embed"
 	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
 )
 
 const summary = "Simulation and verification harness for distributed locks"
+
+// description is what a registry shows.
+//
+//go:embed description.md
+var description []byte
 
 // platform is a target, with the names that Node and pip have for it.
 type platform struct {
@@ -28,12 +35,13 @@ type platform struct {
 
 func (p platform) String() string { return p.os + "/" + p.arch }
 
-// A static binary needs no C library, so one wheel serves glibc and musl. Go 1.26 needs macOS 12.
+// A static binary needs no C library, so one wheel serves glibc and musl. The tag for macOS gets its version
+// from wheelTags.
 var platforms = []platform{
 	{"linux", "amd64", "linux-x64", []string{"manylinux_2_17_x86_64", "musllinux_1_1_x86_64"}},
 	{"linux", "arm64", "linux-arm64", []string{"manylinux_2_17_aarch64", "musllinux_1_1_aarch64"}},
-	{"darwin", "amd64", "darwin-x64", []string{"macosx_12_0_x86_64"}},
-	{"darwin", "arm64", "darwin-arm64", []string{"macosx_12_0_arm64"}},
+	{"darwin", "amd64", "darwin-x64", []string{"macosx_%d_0_x86_64"}},
+	{"darwin", "arm64", "darwin-arm64", []string{"macosx_%d_0_arm64"}},
 }
 
 // file is a release file or a member of an archive.
@@ -46,6 +54,7 @@ type file struct {
 type binary struct {
 	platform
 	data []byte
+	info *debug.BuildInfo
 }
 
 func main() {
@@ -72,15 +81,26 @@ func release(out, only string) error {
 		return fmt.Errorf("run it in the root of the repository: %w", err)
 	}
 	var binaries []binary
-	var v version
 	for _, p := range targets {
-		var data []byte
-		if data, v, err = build(p); err != nil {
+		b, err := build(p)
+		if err != nil {
 			return fmt.Errorf("%s: %w", p, err)
 		}
-		binaries = append(binaries, binary{p, data})
+		binaries = append(binaries, b)
 	}
-	files, err := pack(binaries, v, license)
+	v, err := parseVersion(binaries[0].info.Main.Version)
+	if err != nil {
+		return err
+	}
+	linked, err := components(binaries)
+	if err != nil {
+		return err
+	}
+	theirs, err := notices(linked)
+	if err != nil {
+		return err
+	}
+	files, err := pack(binaries, v, []file{{"LICENSE", 0o644, license}, {noticesFile, 0o644, theirs}})
 	if err != nil {
 		return err
 	}
@@ -112,10 +132,10 @@ func choose(only string) (chosen []platform, err error) {
 	return chosen, nil
 }
 
-func build(p platform) ([]byte, version, error) {
+func build(p platform) (binary, error) {
 	scratch, err := os.MkdirTemp("", "picklock-release-")
 	if err != nil {
-		return nil, version{}, err
+		return binary{}, err
 	}
 	defer os.RemoveAll(scratch)
 	program := filepath.Join(scratch, "picklock")
@@ -124,34 +144,31 @@ func build(p platform) ([]byte, version, error) {
 	command.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS="+p.os, "GOARCH="+p.arch)
 	command.Stderr = os.Stderr
 	if err := command.Run(); err != nil {
-		return nil, version{}, fmt.Errorf("go build: %w", err)
+		return binary{}, fmt.Errorf("go build: %w", err)
 	}
 	info, err := buildinfo.ReadFile(program)
 	if err != nil {
-		return nil, version{}, err
-	}
-	v, err := parseVersion(info.Main.Version)
-	if err != nil {
-		return nil, v, err
+		return binary{}, err
 	}
 	data, err := os.ReadFile(program)
-	return data, v, err
+	return binary{p, data, info}, err
 }
 
-// pack makes all files of a release. The same binaries give the same bytes.
-func pack(binaries []binary, v version, license []byte) (files []file, err error) {
+// pack makes all files of a release. The legal files go into each package, and beside the bare binaries. The same
+// binaries give the same bytes.
+func pack(binaries []binary, v version, legal []file) (files []file, err error) {
 	for _, b := range binaries {
-		w, err := wheel(b, v, license)
+		w, err := wheel(b, v, legal)
 		if err != nil {
 			return nil, err
 		}
 		files = append(files, file{"picklock-" + b.os + "-" + b.arch, 0o755, b.data}, w)
 	}
-	tarball, err := npmPackage(binaries, v, license)
+	tarball, err := npmPackage(binaries, v, legal)
 	if err != nil {
 		return nil, err
 	}
-	files = append(files, tarball)
+	files = append(append(files, tarball), legal...)
 	sums := file{name: "SHA256SUMS", mode: 0o644}
 	for _, f := range files {
 		sums.data = fmt.Appendf(sums.data, "%x  %s\n", sha256.Sum256(f.data), f.name)

@@ -13,7 +13,7 @@ import (
 var launcher []byte
 
 // npmPackage holds all binaries, so installing it runs no script and downloads nothing else.
-func npmPackage(binaries []binary, v version, license []byte) (file, error) {
+func npmPackage(binaries []binary, v version, legal []file) (file, error) {
 	manifest, err := json.MarshalIndent(map[string]any{
 		"name": "picklock", "version": v.npm, "description": summary, "license": "Apache-2.0",
 		"bin": map[string]string{"picklock": "picklock.cjs"}, "engines": map[string]string{"node": ">=20.12"},
@@ -21,7 +21,9 @@ func npmPackage(binaries []binary, v version, license []byte) (file, error) {
 	if err != nil {
 		return file{}, err
 	}
-	members := []file{{"package.json", 0o644, manifest}, {"LICENSE", 0o644, license}, {"picklock.cjs", 0o755, launcher}}
+	members := append([]file{
+		{"package.json", 0o644, manifest}, {"README.md", 0o644, description}, {"picklock.cjs", 0o755, launcher},
+	}, legal...)
 	for _, b := range binaries {
 		members = append(members, file{b.node + "/picklock", 0o755, b.data})
 	}

@@ -4,15 +4,16 @@ const { spawn } = require('node:child_process');
 const { constants } = require('node:os');
 const { join } = require('node:path');
 
+// Either signal makes the binary save its results and stop, but a second of the same kind ends it at once. A signal to
+// the process group, such as Ctrl-C, has reached it already, so each is forwarded as the other.
+process.on('SIGINT', () => child.kill('SIGTERM'));
+process.on('SIGTERM', () => child.kill('SIGINT'));
+
 const platform = `${process.platform}-${process.arch}`;
 const child = spawn(join(__dirname, platform, 'picklock'), process.argv.slice(2), {
   argv0: 'picklock',
   stdio: 'inherit',
 });
-
-// A terminal sends Ctrl-C to the binary too, and a second one would keep it from saving its results.
-process.on('SIGINT', () => {});
-process.on('SIGTERM', () => child.kill('SIGTERM'));
 
 child.on('error', (/** @type {NodeJS.ErrnoException} */ error) => {
   const missing = `this package has no binary for ${platform}; build one with Go or, on Windows, use WSL`;

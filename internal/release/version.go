@@ -9,8 +9,9 @@ import (
 // version is that of the Go module, as npm and pip spell it.
 type version struct{ npm, pip string }
 
-// goVersion matches a release, a release candidate or a pseudo-version.
-var goVersion = regexp.MustCompile(`^v(\d+\.\d+\.\d+)(?:-rc\.?(\d+)|-(?:0\.)?(\d{14})-([0-9a-f]{12}))?(\+dirty)?$`)
+// goVersion matches a release, a release candidate, or a pseudo-version after either.
+var goVersion = regexp.MustCompile(
+	`^v(\d+\.\d+\.\d+)(?:-rc\.?(\d+))?(?:(?:-|[-.]0\.)(\d{14})-([0-9a-f]{12}))?(\+dirty)?$`)
 
 func parseVersion(text string) (version, error) {
 	m := goVersion.FindStringSubmatch(text)
@@ -21,7 +22,11 @@ func parseVersion(text string) (version, error) {
 	pip, local := m[1], ""
 	if m[2] != "" {
 		pip += "rc" + m[2]
-	} else if m[3] != "" {
+	}
+	if m[2] != "" && m[3] != "" {
+		pip += ".post0" // pip would sort rc1.dev before rc1
+	}
+	if m[3] != "" {
 		pip, local = pip+".dev"+m[3], ".g"+m[4]
 	}
 	if m[5] != "" {

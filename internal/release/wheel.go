@@ -3,9 +3,13 @@ package main
 import (
 	"archive/zip"
 	"bytes"
+	"compress/flate"
 	"crypto/sha256"
 	"encoding/base64"
+	"errors"
 	"fmt"
+	goversion "go/version"
+	"hash/crc32"
 	"strings"
 	"time"
 )
@@ -13,21 +17,42 @@ import (
 // packedAt dates the members of archives, so that a build can be repeated.
 var packedAt = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 
+// oldestMacOS is what the binaries of each Go release need.
+var oldestMacOS = map[string]int{"go1.26": 12, "go1.27": 13}
+
+// wheelTags names the platforms on which pip may install the binary.
+func (b binary) wheelTags() ([]string, error) {
+	if b.os != "darwin" {
+		return b.wheel, nil
+	}
+	toolchain, _, _ := strings.Cut(b.info.GoVersion, " ") // experiments may follow
+	oldest, known := oldestMacOS[goversion.Lang(toolchain)]
+	if !known {
+		return nil, fmt.Errorf("the oldest macOS for %s is unknown; add it to oldestMacOS from Go's release notes", toolchain)
+	}
+	return []string{fmt.Sprintf(b.wheel[0], oldest)}, nil
+}
+
 // wheel holds the binary as a script, which pip puts beside the environment's python.
-func wheel(b binary, v version, license []byte) (file, error) {
+func wheel(b binary, v version, legal []file) (file, error) {
+	platforms, err := b.wheelTags()
+	if err != nil {
+		return file{}, err
+	}
 	name := "picklock-" + v.pip
 	info := name + ".dist-info/"
 	tags := "Wheel-Version: 1.0\nGenerator: picklock\nRoot-Is-Purelib: false\n"
-	for _, platform := range b.wheel {
+	for _, platform := range platforms {
 		tags += "Tag: py3-none-" + platform + "\n"
 	}
-	members := []file{
-		{name + ".data/scripts/picklock", 0o755, b.data},
-		{info + "METADATA", 0o644, fmt.Appendf(nil, "Metadata-Version: 2.4\nName: picklock\nVersion: %s\nSummary: %s\n"+
-			"License-Expression: Apache-2.0\nLicense-File: LICENSE\nRequires-Python: >=3.10\n", v.pip, summary)},
-		{info + "WHEEL", 0o644, []byte(tags)},
-		{info + "licenses/LICENSE", 0o644, license},
+	members := []file{{name + ".data/scripts/picklock", 0o755, b.data}, {info + "WHEEL", 0o644, []byte(tags)}}
+	metadata := fmt.Appendf(nil, "Metadata-Version: 2.4\nName: picklock\nVersion: %s\nSummary: %s\n"+
+		"Requires-Python: >=3.10\nDescription-Content-Type: text/markdown\nLicense-Expression: Apache-2.0\n", v.pip, summary)
+	for _, f := range legal {
+		metadata = fmt.Appendf(metadata, "License-File: %s\n", f.name)
+		members = append(members, file{info + "licenses/" + f.name, f.mode, f.data})
 	}
+	members = append(members, file{info + "METADATA", 0o644, fmt.Appendf(metadata, "\n%s", description)})
 	var record []byte
 	for _, m := range members {
 		sum := sha256.Sum256(m.data)
@@ -38,16 +63,32 @@ func wheel(b binary, v version, license []byte) (file, error) {
 	var packed bytes.Buffer
 	archive := zip.NewWriter(&packed)
 	for _, m := range members {
-		header := &zip.FileHeader{Name: m.name, Method: zip.Deflate, Modified: packedAt}
-		header.SetMode(m.mode)
-		w, err := archive.CreateHeader(header)
-		if err == nil {
-			_, err = w.Write(m.data)
-		}
-		if err != nil {
+		if err := addMember(archive, m); err != nil {
 			return file{}, err
 		}
 	}
-	err := archive.Close()
-	return file{name + "-py3-none-" + strings.Join(b.wheel, ".") + ".whl", 0o644, packed.Bytes()}, err
+	err = archive.Close()
+	return file{name + "-py3-none-" + strings.Join(platforms, ".") + ".whl", 0o644, packed.Bytes()}, err
+}
+
+// addMember states the sizes before the data. CreateHeader would append a data descriptor, which PyPI refuses.
+func addMember(archive *zip.Writer, m file) error {
+	var deflated bytes.Buffer
+	compressor, _ := flate.NewWriter(&deflated, flate.DefaultCompression) // the level is valid
+	_, err := compressor.Write(m.data)
+	if err = errors.Join(err, compressor.Close()); err != nil {
+		return err
+	}
+	const zipVersion = 20 // the first with deflate
+	header := &zip.FileHeader{
+		Name: m.name, Method: zip.Deflate, CreatorVersion: zipVersion, ReaderVersion: zipVersion,
+		CRC32: crc32.ChecksumIEEE(m.data), CompressedSize64: uint64(deflated.Len()), UncompressedSize64: uint64(len(m.data)),
+	}
+	header.SetModTime(packedAt) //nolint:staticcheck // CreateRaw ignores Modified
+	header.SetMode(m.mode)
+	w, err := archive.CreateRaw(header)
+	if err == nil {
+		_, err = deflated.WriteTo(w)
+	}
+	return err
 }
