@@ -62,6 +62,11 @@ type confirmCommand struct {
 
 // run runs a replay file again, here and on a real server.
 func (c *confirmCommand) run(cmd *cobra.Command, name string) error {
+	for _, address := range append([]string{c.zooKeeper}, c.redis...) {
+		if strings.Contains(address, "@") && !filepath.IsAbs(address) {
+			return usage("confirm cannot log in: want the host:port of a server without a password")
+		}
+	}
 	file, setup, err := c.in.files().ReadReplay(name)
 	if err != nil {
 		return err

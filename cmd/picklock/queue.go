@@ -38,7 +38,8 @@ func (f *searchFlags) shareOut(errOut io.Writer) error {
 		return err
 	}
 	f.workers.Queue = func() *exec.Cmd { return exec.Command(program, "collect", f.queue, f.in.buildName()) }
-	fmt.Fprintf(errOut, "waiting for workers; start them with: %s\n", f.in.again("work", workAddress(f.queue)))
+	shown := visible.WithoutCredentials(workAddress(f.queue), f.queue)
+	fmt.Fprintf(errOut, "waiting for workers; start them with: %s\n", f.in.again("work", shown))
 	return nil
 }
 

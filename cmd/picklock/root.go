@@ -14,6 +14,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/visible"
 )
 
 // streams are the standard streams.
@@ -38,7 +39,7 @@ func execute(ctx context.Context, args []string, std streams) (code int) {
 		message += fmt.Sprintf(" (see %q)", ran.CommandPath()+" --help")
 	}
 	if message != "" {
-		fmt.Fprintf(std.err, "%s: %s\n", programName(), oneLine(message))
+		fmt.Fprintf(std.err, "%s: %s\n", programName(), oneLine(visible.WithoutCredentials(message, args...)))
 	}
 	return code
 }

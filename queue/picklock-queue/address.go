@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -115,13 +116,27 @@ func (a address) connect(options ...nats.Option) (*nats.Conn, error) {
 	if a.ca != "" {
 		options = append(options, nats.RootCAs(a.ca))
 	}
-	return nats.Connect(a.String(), options...)
+	nc, err := nats.Connect(cmp.Or(a.servers, a.String()), options...)
+	if _, invalid := errors.AsType[*url.Error](err); invalid && strings.Contains(a.servers, "@") {
+		return nil, errCredentials
+	}
+	return nc, err
 }
 
-// String is where workers find the queue.
+// errCredentials stands for errors that would quote an invalid address with its password.
+var errCredentials = errors.New("the address is not valid: want nats://USER:PASSWORD@HOST:PORT, with special " +
+	"characters percent-encoded")
+
+// String is where workers find the queue, without credentials.
 func (a address) String() string {
 	if a.servers != "" {
-		return a.servers
+		urls := strings.Split(a.servers, "://")
+		for i, rest := range urls {
+			if at := strings.LastIndexByte(rest, '@'); at >= 0 {
+				urls[i] = "***" + rest[at:]
+			}
+		}
+		return strings.Join(urls, "://")
 	}
 	return "nats://" + net.JoinHostPort(a.host, strconv.Itoa(a.port))
 }

@@ -16,6 +16,7 @@ import (
 	"os"
 	"os/signal"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -32,7 +33,9 @@ func run(args []string) error {
 		return errors.New("picklock starts this program: use picklock run --queue ADDRESS and picklock work ADDRESS")
 	}
 	a, err := parseAddress(args[1])
-	if err != nil {
+	if err != nil && strings.Contains(args[1], "@") {
+		return errCredentials
+	} else if err != nil {
 		return err
 	}
 	switch {

@@ -37,23 +37,55 @@ const (
 )
 
 func openRedis(ctx context.Context, address, name string, sent func()) (session, error) {
-	options := &redis.Options{Addr: address}
-	if strings.Contains(address, "://") {
-		var err error
-		if options, err = redis.ParseURL(address); err != nil { // its text may repeat a password
-			return nil, errors.New("the address is not a valid URL; want host:port or redis://user:password@host:port")
-		}
+	options, valid := redisOptions(address)
+	if !valid {
+		return nil, errors.New("the address is not valid; want host:port or redis://user:password@host:port, " +
+			"with special characters percent-encoded")
 	}
 	redis.SetLogger(quietRedis{})
 	options.Protocol, options.DisableIdentity, options.MaxRetries, options.DialerRetries = 2, true, -1, 1
 	options.PoolSize, options.DialTimeout, options.ReadTimeout = redisWorkers, patience, patience
 	options.MaintNotificationsConfig = &maintnotifications.Config{Mode: maintnotifications.ModeDisabled}
 	s := &redisSession{name: name, options: *options, sent: sent, admin: redis.NewClient(options)}
-	if err := s.ping(ctx); err != nil {
+	err := s.ping(ctx)
+	if err == nil {
+		err = s.claimSlot(ctx)
+	}
+	if err != nil {
 		_ = s.admin.Close()
 		return nil, err
 	}
 	return s, nil
+}
+
+// redisOptions reads an address. It gives no reason for refusing one, since that could repeat a password.
+func redisOptions(address string) (options *redis.Options, valid bool) {
+	if !strings.Contains(address, "://") {
+		return &redis.Options{Addr: address}, strings.HasPrefix(address, "/") || !strings.Contains(address, "@")
+	}
+	options, err := redis.ParseURL(address)
+	if err != nil {
+		return nil, false
+	}
+	// A # or ? in a password ends the URL early, and its beginning would be dialled as a port.
+	hasUser := options.Username+options.Password != ""
+	return options, hasUser || options.Network == "unix" || !strings.Contains(address, "@")
+}
+
+// mostSlotTries makes it all but certain to hit a slot of a node in a cluster of 100.
+const mostSlotTries = 2000
+
+// claimSlot gives the name a hash tag that this server serves, so that all keys of the session share a slot on a node
+// of a Redis Cluster.
+func (s *redisSession) claimSlot(ctx context.Context) error {
+	for try := range mostSlotTries {
+		tagged := fmt.Sprintf("{%s-%d}", s.name, try)
+		if err := s.admin.Exists(ctx, tagged).Err(); !redis.HasErrorPrefix(err, "MOVED") {
+			s.name = tagged
+			return err
+		}
+	}
+	return errors.New("this node of a cluster serves no slot; name a primary")
 }
 
 type quietRedis struct{}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -36,8 +37,8 @@ const pingFrame = 12 // bytes: a length and a header
 var openACL = zk.WorldACL(zk.PermAll)
 
 func openZooKeeper(ctx context.Context, address, name string, sent func()) (session, error) {
-	if _, _, err := net.SplitHostPort(address); err != nil {
-		return nil, fmt.Errorf("%w; want host:port", err)
+	if _, _, err := net.SplitHostPort(address); err != nil || strings.Contains(address, "@") {
+		return nil, errors.New("the address is not valid; want host:port")
 	}
 	s := &zooKeeperSession{address: address, root: "/" + name, sent: sent}
 	var err error
