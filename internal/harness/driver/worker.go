@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/chance"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -94,18 +95,32 @@ var blockNameLookups = sync.OnceFunc(func() {
 	_, _ = net.LookupHost("picklock") // what the resolver makes at first must not belong to a run
 })
 
+// ServeAll makes the calling test the worker of all these locks, until the parent process has no more tasks.
+func ServeAll(t *testing.T, locks []impl.Entry) error {
+	chance.Prepare(t)
+	for _, lock := range locks {
+		serving.Locks = serving.Locks.With(lock)
+	}
+	return serveTasks(t, "")
+}
+
 // serve runs seeds for the parent process, as long as they are for this lock.
 func serve(t *testing.T, lock impl.Entry) error {
+	serving.Locks = serving.Locks.With(lock)
+	return serveTasks(t, lock.Name)
+}
+
+// serveTasks runs the tasks for the named lock, or for any lock if name is empty.
+func serveTasks(t *testing.T, name string) error {
 	blockNameLookups()
 	defer flushInputs()
-	serving.Locks = serving.Locks.With(lock)
 	failedBefore := t.Failed() // the parent has run the same code and reports that
 	serving.AfterRun = func() {
 		if t.Failed() && !failedBefore { // the plain build cannot intercept t.Error
 			os.Exit(1)
 		}
 	}
-	more, err := serving.Serve(lock.Name)
+	more, err := serving.Serve(name)
 	if !more { // the process ends as any test does, so that a TestMain can clean up
 		_ = flag.Set("test.count", "1")
 		if os.Getenv(locktest.DebugVariable) != "" { // the worker's PASS would read as the lock's verdict
