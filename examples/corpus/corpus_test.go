@@ -1,0 +1,111 @@
+package corpus
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/search"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+var (
+	twinsFlag   = flag.Bool("twins", true, "also run each row's repaired twin")
+	storiesFlag = flag.String("stories", "", "write each row's counterexample below this directory")
+)
+
+// TestRows runs each row's case on its lock and on the twin.
+func TestRows(t *testing.T) {
+	forEachRow(t, func(t *testing.T, r row, w *worker) {
+		l := w.lock(t, r, r.bug)
+		setup, err := r.setup(l)
+		if err != nil {
+			t.Fatal(err)
+		}
+		res, err := play(t, l, setup, sim.Full)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Logf("defect: %q, blames: %q", res.defect, res.blames)
+		if *storiesFlag != "" {
+			writeFile(t, filepath.Join(*storiesFlag, r.fileName()), res.defect+" "+res.blames+"\n\n"+res.story())
+		}
+		if wrong := r.differences(res); len(wrong) > 0 {
+			t.Errorf("%s\n\n%s", strings.Join(wrong, "\n"), res.details())
+		}
+		// Here res.Outcome has the full trace, and res.choice the violation if res.violated is set.
+		if r.bug != "" && *twinsFlag {
+			if err := r.checkTwin(t, w, setup); err != nil {
+				t.Error(err)
+			}
+		}
+	})
+}
+
+func (r row) skipIfUnavailable(t *testing.T) {
+	if r.race && !slices.Contains(locktest.VisibleFlags(), "-race") {
+		t.Skip("needs -race")
+	}
+}
+
+// differences lists the expectations that a result does not meet.
+func (r row) differences(res *result) (wrong []string) {
+	expect := func(met bool, format string, args ...any) {
+		if !met {
+			wrong = append(wrong, fmt.Sprintf(format, args...))
+		}
+	}
+	expect(res.defect == r.defect || r.defect == "" && res.passes(), "the defect is %q, want %q", res.defect, r.defect)
+	expect(res.blames == r.blames, "it blames %q, want %q", res.blames, r.blames)
+	expect(r.violates == "" || res.violates(r.violates), "%s is not violated", r.violates)
+	expect(r.warning == "" || res.warning(r.warning) != "", "the warning %s is not raised", r.warning)
+	expect(r.limitation == "" || res.exemptedBy(r.limitation), "the limitation %s exempts nothing", r.limitation)
+	expect(r.allowance == "" || res.needs(r.allowance), "the allowance %s is not needed", r.allowance)
+	expect(r.probe == "" || res.failedProbe(r.probe), "the probe %s does not fail", r.probe)
+	return wrong
+}
+
+// passes tolerates leaked goroutines, as picklock.Test does.
+func (res *result) passes() bool { return !res.violated && res.crash == nil }
+
+// details is the story, with the events if it has no counterexample.
+func (res *result) details() string {
+	if res.passes() {
+		return search.Events(res.Outcome) + "\n" + res.story()
+	}
+	return res.story()
+}
+
+// checkTwin reports why the repaired lock does not pass the case.
+func (r row) checkTwin(t *testing.T, w *worker, setup runner.Setup) error {
+	twin := w.lock(t, r, "")
+	res, err := play(t, twin, setup, sim.HashOnly)
+	switch {
+	case err != nil:
+		return fmt.Errorf("the twin: %w", err)
+	case r.warning != "" && res.warning(r.warning) != "":
+		return fmt.Errorf("the twin raises the warning %s too: %s", r.warning, res.warning(r.warning))
+	case res.passes() && (res.defect == "" || res.defect != r.defect):
+		return nil
+	}
+	if traced, err := play(t, twin, setup, sim.Full); err == nil {
+		res = traced
+	}
+	return fmt.Errorf("the twin fails with %s:\n\n%s", res.defect, res.story())
+}
+
+func writeFile(t *testing.T, name, text string) {
+	t.Helper()
+	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}

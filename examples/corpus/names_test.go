@@ -1,0 +1,4 @@
+package corpus
+
+// names are the rows that are written for a defect name.
+var names = []row{}

@@ -1,0 +1,140 @@
+package corpus
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/cause"
+	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// result is a run, named as a campaign names it.
+type result struct {
+	*runner.Outcome
+	scenario *scenarios.Scenario
+	// choice is the violation that names the run, if violated is set.
+	choice   runner.Choice
+	violated bool
+	crash    *lockcode.Crash // the lock killed its worker, and there is no history
+
+	defect, blames string
+}
+
+// play runs a case on a lock. An error says that the run has no verdict.
+func play(t *testing.T, l *testedLock, setup runner.Setup, trace sim.TraceMode) (*result, error) {
+	setup.Implementation, setup.Locks, setup.Trace = l.entry.Name, l.locks, trace
+	outcome, err := runner.Run(t, setup)
+	if err != nil {
+		return nil, err
+	}
+	res := &result{Outcome: outcome, scenario: setup.Scenario}
+	if errors.As(outcome.Err, &res.crash) {
+		res.defect = cause.OfCrash(res.crash.Kind).Name
+		res.blames, _, _ = strings.Cut(res.crash.Source, ":")
+		return res, nil
+	} else if outcome.Err != nil {
+		return nil, outcome.Err
+	}
+	if e, found := res.event(func(e history.Event) bool { return e.F == history.Unsupported }); found {
+		return nil, errors.New("unsupported: " + e.Error)
+	}
+	if res.choice, res.violated = outcome.Defect(nil); res.violated {
+		res.defect, res.blames = res.choice.Defect.Name, shortFunction(res.choice.Defect.Source.Function)
+	} else if i := slices.IndexFunc(outcome.Verdicts, func(v checker.Verdict) bool { return v.GaveUp }); i >= 0 {
+		return nil, fmt.Errorf("no verdict: %v", outcome.Verdicts[i])
+	} else if len(outcome.Leaks) > 0 {
+		res.defect = cause.OfCrash(cause.Leak).Name
+	}
+	return res, nil
+}
+
+// shortFunction turns "example.com/pkg.(*lock).take" into "lock.take". A guest's function has no import path, and stays.
+func shortFunction(function string) string {
+	if strings.Contains(function, "/") {
+		_, function, _ = strings.Cut(path.Base(function), ".")
+	}
+	return strings.NewReplacer("(*", "", ")", "").Replace(function)
+}
+
+func (res *result) event(matches func(history.Event) bool) (history.Event, bool) {
+	if res.crash == nil {
+		if i := slices.IndexFunc(res.Timeline.Events, matches); i >= 0 {
+			return res.Timeline.Events[i], true
+		}
+	}
+	return history.Event{}, false
+}
+
+func violatesAny(verdicts []checker.Verdict) bool { return len(cause.Candidates(verdicts, nil, 1)) > 0 }
+
+func (res *result) violates(p checker.Property) bool {
+	_, found := res.Find(runner.Wanted{Property: p})
+	return found
+}
+
+// warning returns the evidence for a warning, or "" if it was not raised.
+func (res *result) warning(name scenarios.Warning) string {
+	if name == res.scenario.Warning {
+		return res.Warned
+	}
+	return res.Warnings[name]
+}
+
+func (res *result) exemptedBy(limitation string) bool {
+	return slices.ContainsFunc(checker.Limitations(), func(l checker.Limitation) bool {
+		return l.Name == limitation && slices.ContainsFunc(res.Verdicts, func(v checker.Verdict) bool {
+			return v.Limit == l.Text
+		})
+	})
+}
+
+// needs reports whether the history violates a property once an allowance is taken away.
+func (res *result) needs(allowance string) bool {
+	if res.crash != nil {
+		return false
+	}
+	others := slices.DeleteFunc(slices.Clone(res.Timeline.Events), func(e history.Event) bool {
+		return e.F == history.Allowance && e.Command == allowance
+	})
+	options := res.Judging
+	options.LivenessBound = checker.BoundsOf(&res.Timeline.Header, others).Liveness
+	return options.LivenessBound < res.Judging.LivenessBound && violatesAny(res.Timeline.Check(options))
+}
+
+func (res *result) failedProbe(probe string) bool {
+	_, found := res.event(func(e history.Event) bool {
+		return e.F == history.Probe && e.Command == probe && e.Type == history.Fail
+	})
+	return found
+}
+
+// story is the counterexample, or what the run has in its place, and then the warnings.
+func (res *result) story() string {
+	var text string
+	switch {
+	case res.crash != nil:
+		return res.crash.Report + "\n"
+	case res.violated:
+		text = kept.Story(res.Outcome, res.choice).String()
+	case len(res.Leaks) > 0:
+		text = "leaked goroutines: " + strings.Join(res.Leaks, "\n") + "\n"
+	default:
+		text = "nothing is violated\n"
+	}
+	for _, name := range scenarios.Warnings() {
+		if evidence := res.warning(name); evidence != "" {
+			text += fmt.Sprintf("warning %s: %s\n", name, evidence)
+		}
+	}
+	return text
+}

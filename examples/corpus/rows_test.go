@@ -1,0 +1,62 @@
+package corpus
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/scenarios"
+)
+
+// allRows joins the rows of all files.
+func allRows() []row { return slices.Concat(defectsRows, names, rules) }
+
+// row is one lock in one case, and the expected result.
+type row struct {
+	design *design
+	// bug is "" for the correct lock: a past false alarm, or a case that needs a limitation or an allowance.
+	bug string
+	// label tells apart several rows of one design and bug.
+	label string
+
+	// scenario is the case in YAML, with concrete faults; see inlineDefaults for what it may omit. If it is empty, the
+	// case is in the row's file under testdata.
+	scenario string
+	seed     uint64 // of an inline scenario; 0 = 1
+
+	// defect is the name that picklock gives the run; "" = the run passes.
+	defect string
+	// blames is the function of the defect's source line, such as "plain.unlock"; "" = no line is blamed. Of a lock
+	// that kills its worker only the file is known, such as "plain.go".
+	blames string
+	// violates is a property that must be violated, where the defect's name does not imply it.
+	violates checker.Property
+	// warning must be raised, and not by the twin.
+	warning scenarios.Warning
+	// limitation, a name in checker.Limitations, must exempt an overlap.
+	limitation string
+	// allowance, such as history.AllowBackOff, must be needed: without it the run would violate a property.
+	allowance string
+	// probe, such as history.ProbeTry, must fail in the recovery check.
+	probe string
+
+	// race says that the row needs the race detector. It is skipped without -race.
+	race bool
+	// missed says why the default suite does not find the bug by itself.
+	missed string
+}
+
+// name is that of the row's subtest: design/bug, then the label if there is one.
+func (r row) name() string { return strings.TrimSuffix(r.lockName(r.bug)+"/"+slug(r.label), "/") }
+
+// lockName names the row's design with a bug.
+func (r row) lockName(bug string) string { return r.design.name + "/" + cmp.Or(slug(bug), "correct") }
+
+var separators = regexp.MustCompile(`[^a-z0-9]+`)
+
+// slug makes a text fit for the name of a test or a file.
+func slug(text string) string {
+	return strings.Trim(separators.ReplaceAllString(strings.ToLower(strings.ReplaceAll(text, "'", "")), "-"), "-")
+}

@@ -1,0 +1,4 @@
+package corpus
+
+// rules are the rows for limitations, allowances, probes, warnings and past false alarms.
+var rules = []row{}

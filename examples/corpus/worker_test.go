@@ -1,0 +1,110 @@
+package corpus
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"runtime"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/harness/driver"
+	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// testedLock is a design with one bug, or its twin.
+type testedLock struct {
+	entry   impl.Entry
+	servers int
+	lease   time.Duration // as declared; 0 = none
+	locks   *runner.Locks // run it in a worker
+}
+
+// lock makes the row's design with a bug.
+func (r row) lock(t *testing.T, bug string) *testedLock {
+	t.Helper()
+	var l testedLock
+	var err error
+	if r.design.builtin != "" {
+		l.entry, err = runner.Lookup(r.design.builtin)
+	} else {
+		lock := r.design.lock(bug)
+		l.servers, l.lease = lock.Servers, lock.Lease
+		l.entry, err = lock.Entry(r.lockName(bug))
+	}
+	if err != nil {
+		t.Fatalf("%s: %v", r.name(), err)
+	}
+	return &l
+}
+
+func (l *testedLock) description() campaign.Description {
+	return campaign.DescriptionOf(l.entry, l.servers, l.entry.Lease)
+}
+
+// serve makes this process the worker of all locks.
+func serve(t *testing.T) {
+	var entries []impl.Entry
+	seen := map[string]bool{}
+	for _, r := range allRows() {
+		for _, bug := range []string{r.bug, ""} {
+			if name := r.lockName(bug); !seen[name] && r.design.builtin == "" {
+				seen[name], entries = true, append(entries, r.lock(t, bug).entry)
+			}
+		}
+	}
+	if err := driver.ServeAll(t, entries); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// worker is a process of the instrumented binary. If a lock kills it, another takes its place.
+type worker struct{ campaign.TestBinary }
+
+// lock makes the row's design with a bug, to be run by this worker.
+func (w *worker) lock(t *testing.T, r row, bug string) *testedLock {
+	t.Helper()
+	l := r.lock(t, bug)
+	if r.design.builtin == "" {
+		l.locks = w.Add(nil, l.description())
+	}
+	return l
+}
+
+// forEachRow runs a parallel subtest for each row, with one of the workers. In a worker it serves them.
+func forEachRow(t *testing.T, test func(*testing.T, row, *worker)) {
+	switch {
+	case os.Getenv(campaign.ServeVariable) != "":
+		serve(t)
+		return
+	case os.Getenv(campaign.DescribeVariable) != "":
+		t.Skip("picklock run --in does not list the corpus")
+	}
+	build := sync.OnceValues(func() (*locktest.Self, error) { return locktest.BuildSelf(t.Context(), t.TempDir) })
+	command := func(ctx context.Context) *exec.Cmd {
+		self, _ := build()
+		return locktest.Worker(ctx, self.Program, locktest.StartFolder, []string{t.Name()})
+	}
+	idle := make(chan *worker, runtime.GOMAXPROCS(0))
+	for range cap(idle) {
+		w := &worker{campaign.TestBinary{Command: command}}
+		t.Cleanup(w.Close)
+		idle <- w
+	}
+	for _, r := range allRows() {
+		t.Run(r.name(), func(t *testing.T) {
+			t.Parallel()
+			r.skipIfUnavailable(t)
+			if _, err := build(); err != nil {
+				t.Fatal(err)
+			}
+			w := <-idle
+			defer func() { idle <- w }()
+			test(t, r, w)
+		})
+	}
+}
