@@ -24,11 +24,14 @@ var (
 func TestRows(t *testing.T) {
 	forEachRow(t, func(t *testing.T, r row, w *worker) {
 		l := w.lock(t, r, r.bug)
+		if *pinFlag {
+			r.pin(t, l, w)
+		}
 		setup, err := r.setup(l)
 		if err != nil {
 			t.Fatal(err)
 		}
-		res, err := play(t, l, setup, sim.Full)
+		res, err := play(l, setup, sim.Full)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -52,6 +55,9 @@ func (r row) skipIfUnavailable(t *testing.T) {
 	if r.race && !slices.Contains(locktest.VisibleFlags(), "-race") {
 		t.Skip("needs -race")
 	}
+	if r.design.guest != nil {
+		r.design.guest.skipIfUnavailable(t)
+	}
 }
 
 // differences lists the expectations that a result does not meet.
@@ -68,6 +74,7 @@ func (r row) differences(res *result) (wrong []string) {
 	expect(r.limitation == "" || res.exemptedBy(r.limitation), "the limitation %s exempts nothing", r.limitation)
 	expect(r.allowance == "" || res.needs(r.allowance), "the allowance %s is not needed", r.allowance)
 	expect(r.probe == "" || res.failedProbe(r.probe), "the probe %s does not fail", r.probe)
+	expect(!r.onlyPorcupine || res.violatesOnlyForPorcupine(), "Porcupine is not alone in noticing it")
 	return wrong
 }
 
@@ -85,7 +92,7 @@ func (res *result) details() string {
 // checkTwin reports why the repaired lock does not pass the case.
 func (r row) checkTwin(t *testing.T, w *worker, setup runner.Setup) error {
 	twin := w.lock(t, r, "")
-	res, err := play(t, twin, setup, sim.HashOnly)
+	res, err := play(twin, setup, sim.HashOnly)
 	switch {
 	case err != nil:
 		return fmt.Errorf("the twin: %w", err)
@@ -94,7 +101,7 @@ func (r row) checkTwin(t *testing.T, w *worker, setup runner.Setup) error {
 	case res.passes() && (res.defect == "" || res.defect != r.defect):
 		return nil
 	}
-	if traced, err := play(t, twin, setup, sim.Full); err == nil {
+	if traced, err := play(twin, setup, sim.Full); err == nil {
 		res = traced
 	}
 	return fmt.Errorf("the twin fails with %s:\n\n%s", res.defect, res.story())

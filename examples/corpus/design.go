@@ -9,6 +9,16 @@ type design struct {
 	lock func(bug string) picklock.Lock
 	// builtin takes the place of lock, for a rule that applies only to built-in locks. It is a name such as redis/getset.
 	builtin string
+	// guest takes the place of lock, for a design in Python, Node or Java.
+	guest *guestFile
 	// bugs, if listed, must each have a row.
 	bugs []string
+}
+
+// guestFile is a file with several locks. A row's bug is the name of one of them, such as BrokenCheckThenDelete.
+type guestFile struct {
+	path string // from this directory
+	twin string // the name of the correct lock
+	// libraries says that it imports a client library that examples/guests has: see .ci/guests.
+	libraries bool
 }

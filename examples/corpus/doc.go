@@ -10,6 +10,8 @@
 //		}}
 //	}}
 //
+// A design in Python, Node or Java is a file with a lock for each bug; see guestFile.
+//
 // A row goes into one of the slices that rows_test.go joins. The type row describes its fields:
 //
 //	{
@@ -23,5 +25,6 @@
 //	go test ./corpus -run TestRows/simple/no-ttl               # one row; a failure prints its counterexample
 //	go test ./corpus -run TestRows/simple -v -stories /tmp/s   # log the results and write the counterexamples
 //	go test ./corpus -run TestRows/simple/no-ttl -pin          # write the case, if its file is missing
+//	go test ./corpus -run TestSuiteFinds -find                 # the default suite finds each bug by itself
 //	go test ./corpus -run TestEveryRuleHasARow -missing        # list the rules without a row
 package corpus

@@ -21,7 +21,7 @@ import (
 // result is a run, named as a campaign names it.
 type result struct {
 	*runner.Outcome
-	scenario *scenarios.Scenario
+	setup runner.Setup
 	// choice is the violation that names the run, if violated is set.
 	choice   runner.Choice
 	violated bool
@@ -31,13 +31,13 @@ type result struct {
 }
 
 // play runs a case on a lock. An error says that the run has no verdict.
-func play(t *testing.T, l *testedLock, setup runner.Setup, trace sim.TraceMode) (*result, error) {
+func play(l *testedLock, setup runner.Setup, trace sim.TraceMode) (*result, error) {
 	setup.Implementation, setup.Locks, setup.Trace = l.entry.Name, l.locks, trace
-	outcome, err := runner.Run(t, setup)
+	outcome, err := runner.Run(new(testing.T), setup) // a parallel test could not seed a guest's run
 	if err != nil {
 		return nil, err
 	}
-	res := &result{Outcome: outcome, scenario: setup.Scenario}
+	res := &result{Outcome: outcome, setup: setup}
 	if errors.As(outcome.Err, &res.crash) {
 		res.defect = cause.OfCrash(res.crash.Kind).Name
 		res.blames, _, _ = strings.Cut(res.crash.Source, ":")
@@ -84,7 +84,7 @@ func (res *result) violates(p checker.Property) bool {
 
 // warning returns the evidence for a warning, or "" if it was not raised.
 func (res *result) warning(name scenarios.Warning) string {
-	if name == res.scenario.Warning {
+	if name == res.setup.Scenario.Warning {
 		return res.Warned
 	}
 	return res.Warnings[name]
@@ -109,6 +109,12 @@ func (res *result) needs(allowance string) bool {
 	options := res.Judging
 	options.LivenessBound = checker.BoundsOf(&res.Timeline.Header, others).Liveness
 	return options.LivenessBound < res.Judging.LivenessBound && violatesAny(res.Timeline.Check(options))
+}
+
+func (res *result) violatesOnlyForPorcupine() bool {
+	return res.violated && !slices.ContainsFunc(res.Verdicts, func(v checker.Verdict) bool {
+		return v.Result == checker.Violated && !slices.Equal(v.By, []string{checker.ByPorcupine})
+	})
 }
 
 func (res *result) failedProbe(probe string) bool {

@@ -11,7 +11,7 @@ import (
 )
 
 // allRows joins the rows of all files.
-func allRows() []row { return slices.Concat(defectsRows, names, rules) }
+func allRows() []row { return slices.Concat(defectsRows, guestRows, names, rules) }
 
 // row is one lock in one case, and the expected result.
 type row struct {
@@ -41,6 +41,15 @@ type row struct {
 	allowance string
 	// probe, such as history.ProbeTry, must fail in the recovery check.
 	probe string
+
+	// onlyPorcupine says that no other check may notice the bug.
+	onlyPorcupine bool
+
+	// suite names the scenario of the default suite that is written for the bug. Its default seeds must find the bug and
+	// pass the twin. If it is empty, any scenario may find the bug.
+	suite string
+	// conditions lists those that the bug needs. One of them must remain when the suite's find is shrunk.
+	conditions []string
 
 	// race says that the row needs the race detector. It is skipped without -race.
 	race bool

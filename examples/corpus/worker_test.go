@@ -21,17 +21,24 @@ type testedLock struct {
 	entry   impl.Entry
 	servers int
 	lease   time.Duration // as declared; 0 = none
-	locks   *runner.Locks // run it in a worker
+	locks   *runner.Locks
+	worker  *worker // that runs it; nil = this process does
 }
+
+// inWorker reports whether the row's lock is Go code that needs the instrumented binary.
+func (r row) inWorker() bool { return r.design.lock != nil }
 
 // lock makes the row's design with a bug.
 func (r row) lock(t *testing.T, bug string) *testedLock {
 	t.Helper()
 	var l testedLock
 	var err error
-	if r.design.builtin != "" {
+	switch {
+	case r.design.builtin != "":
 		l.entry, err = runner.Lookup(r.design.builtin)
-	} else {
+	case r.design.guest != nil:
+		return r.design.guest.lock(t, bug)
+	default:
 		lock := r.design.lock(bug)
 		l.servers, l.lease = lock.Servers, lock.Lease
 		l.entry, err = lock.Entry(r.lockName(bug))
@@ -46,13 +53,15 @@ func (l *testedLock) description() campaign.Description {
 	return campaign.DescriptionOf(l.entry, l.servers, l.entry.Lease)
 }
 
+func isWorker() bool { return os.Getenv(campaign.ServeVariable) != "" }
+
 // serve makes this process the worker of all locks.
 func serve(t *testing.T) {
 	var entries []impl.Entry
 	seen := map[string]bool{}
 	for _, r := range allRows() {
 		for _, bug := range []string{r.bug, ""} {
-			if name := r.lockName(bug); !seen[name] && r.design.builtin == "" {
+			if name := r.lockName(bug); !seen[name] && r.inWorker() {
 				seen[name], entries = true, append(entries, r.lock(t, bug).entry)
 			}
 		}
@@ -69,8 +78,8 @@ type worker struct{ campaign.TestBinary }
 func (w *worker) lock(t *testing.T, r row, bug string) *testedLock {
 	t.Helper()
 	l := r.lock(t, bug)
-	if r.design.builtin == "" {
-		l.locks = w.Add(nil, l.description())
+	if r.inWorker() {
+		l.locks, l.worker = w.Add(nil, l.description()), w
 	}
 	return l
 }
@@ -78,7 +87,7 @@ func (w *worker) lock(t *testing.T, r row, bug string) *testedLock {
 // forEachRow runs a parallel subtest for each row, with one of the workers. In a worker it serves them.
 func forEachRow(t *testing.T, test func(*testing.T, row, *worker)) {
 	switch {
-	case os.Getenv(campaign.ServeVariable) != "":
+	case isWorker():
 		serve(t)
 		return
 	case os.Getenv(campaign.DescribeVariable) != "":
@@ -99,12 +108,18 @@ func forEachRow(t *testing.T, test func(*testing.T, row, *worker)) {
 		t.Run(r.name(), func(t *testing.T) {
 			t.Parallel()
 			r.skipIfUnavailable(t)
-			if _, err := build(); err != nil {
-				t.Fatal(err)
+			if r.inWorker() {
+				if _, err := build(); err != nil {
+					t.Fatal(err)
+				}
+			} else if r.design.guest != nil {
+				guestsRun.Lock()
+				defer guestsRun.Unlock()
 			}
 			w := <-idle
 			defer func() { idle <- w }()
 			test(t, r, w)
 		})
 	}
+	t.Cleanup(closeGuests)
 }
