@@ -66,6 +66,8 @@ type InjectorOptions struct {
 	// Struck is told of every strike, before its effect: the fault's place in the plan, and the machine that is struck
 	// ("" for a link).
 	Struck func(index int, fault Fault, machine string)
+	// Hit is told after Struck which message a fault has lost or delayed.
+	Hit func(index int, m *sim.Message)
 }
 
 // armedFault is a fault that has not struck, or that waits for its message.

@@ -54,8 +54,7 @@ func (i *Injector) strikeRequest(a *armedFault, m *sim.Message) {
 		i.failScript(a, m)
 		return
 	}
-	a.name(m)
-	i.struck(a, "")
+	i.struckMessage(a, m)
 }
 
 // name puts into a fault that strikes a message between whom that was, where its text has a role or nothing but what
@@ -102,8 +101,7 @@ func (i *Injector) strikeEvent(a *armedFault, m *sim.Message) {
 	case RepeatEvent:
 		m.Repeat(a.By)
 	}
-	a.name(m)
-	i.struck(a, "")
+	i.struckMessage(a, m)
 }
 
 func (i *Injector) strikeReply(a *armedFault, m *sim.Message) {
@@ -117,8 +115,15 @@ func (i *Injector) strikeReply(a *armedFault, m *sim.Message) {
 		m.Delay(a.By)
 	}
 	a.replyTo = request{}
+	i.struckMessage(a, m)
+}
+
+func (i *Injector) struckMessage(a *armedFault, m *sim.Message) {
 	a.name(m)
 	i.struck(a, "")
+	if i.options.Hit != nil && a.Kind != RepeatEvent {
+		i.options.Hit(a.index, m)
+	}
 }
 
 // struck ends a fault's wait and tells of it.

@@ -167,6 +167,7 @@ func (l *Link) Slow(d time.Duration) {
 // reset can be cut with reset on top, which ends what was held.
 func (l *Link) Cut(reset bool) {
 	if l.cut && (l.reset || !reset) {
+		l.from.world.tell(FateCut, l.held...)
 		return
 	}
 	l.cut, l.reset = true, reset
@@ -291,6 +292,7 @@ func (w *World) mayLeave(m *Message) bool {
 	case e.node.paused:
 		m.heldSince = w.now.Load()
 		e.node.held = append(e.node.held, m)
+		w.tell(FateSenderPaused, m)
 	default:
 		return true
 	}
@@ -318,6 +320,7 @@ func (w *World) identify(m *Message) {
 		m.from.sent++
 		m.Number = m.from.sent
 	}
+	w.tell(FateWritten, m)
 }
 
 func (w *World) tapSend(m *Message) {
@@ -351,6 +354,7 @@ func (w *World) travel(l *Link, m *Message) {
 	}
 	if l.cut && l.reset {
 		m.lost, m.reset = true, true
+		w.tell(FateCut, m)
 	}
 	switch {
 	case m.lost:
@@ -364,11 +368,15 @@ func (w *World) travel(l *Link, m *Message) {
 		return
 	case l.cut:
 		l.held = append(l.held, m)
+		w.tell(FateCut, m)
 		return
+	case l.extra > 0:
+		w.tell(FateSlowed, m)
 	}
 	at := slot(now+int64(latency), l.number)
 	if at <= e.arrival {
 		at = slot(e.arrival+1, l.number)
+		w.tell(FateBehind, m)
 	}
 	e.arrival = at
 	e.queued(m)
@@ -423,6 +431,7 @@ func (e *end) resetNow() {
 
 // drop ends a message and returns the entry of the trace that says so.
 func (w *World) drop(m *Message, why string) uint64 {
+	w.tell(FateDropped, m)
 	index := uint64(0)
 	if w.trace.mode != ended {
 		from, to := m.from.node, m.from.peer.node
@@ -528,6 +537,7 @@ func (w *World) deliver(e event) {
 	if w.onReply != nil && m.Reply && m.Number > 0 {
 		w.onReply(m)
 	}
+	w.tell(FateDelivered, m)
 	to.accept(m)
 }
 
@@ -636,6 +646,7 @@ func (e *end) ended() {
 		e.cut(ErrReset)
 	default:
 		w.dirty.Store(true)
+		e.tellBroken()
 		e.wire.ended()
 	}
 }
@@ -662,6 +673,7 @@ func (e *end) cut(err error) {
 	e.gone, e.closed = true, true
 	e.node.world.dirty.Store(true)
 	e.forget()
+	e.tellBroken()
 	if e.session != nil {
 		e.session.Closed()
 	}

@@ -136,6 +136,7 @@ func (n *Node) boot() {
 // A timer that a library took from package time waits in a build with machine clocks alone.
 func (n *Node) Pause() {
 	if n.paused || n.crashed {
+		n.tellHeld()
 		return
 	}
 	n.paused = true
@@ -146,6 +147,9 @@ func (n *Node) Pause() {
 func (n *Node) defers(e event) bool {
 	if n.paused {
 		n.deferred = append(n.deferred, e)
+		if e.message != nil {
+			n.world.tell(FateReceiverPaused, e.message)
+		}
 	}
 	return n.paused
 }

@@ -73,6 +73,7 @@ type World struct {
 	progress *atomic.Int64
 
 	onReply func(*Message)
+	witness Witness
 }
 
 // Numbers of event streams that no machine or link has. They come first in their instant, in this order.

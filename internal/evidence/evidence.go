@@ -16,9 +16,10 @@ type Log struct {
 	Servers int
 	// GrantedTimeout is the session timeout that ZooKeeper granted, if that is less than the lease.
 	GrantedTimeout time.Duration `json:",omitempty"`
-	// Handshakes are the requests that set up a connection and got no reply. Those that did are not recorded.
+	// Handshakes are the requests that set up a connection and got no reply. Those that did are not recorded. A
+	// connection that was never granted has one with the command Dial.
 	Handshakes []Entry `json:",omitempty"`
-	// Failovers are the promotions of replicas, in order.
+	// Failovers are the promotions of Redis replicas, in order.
 	Failovers []Failover `json:",omitempty"`
 	// Records decodes those values that are records of a built-in lock.
 	Records map[string]history.Record `json:",omitempty"`
@@ -35,6 +36,9 @@ type Log struct {
 	// Absent names the optional methods that the lock does not have.
 	Absent map[string]bool `json:",omitempty"`
 }
+
+// Dial stands in Handshakes for the attempt to connect.
+const Dial = "dial"
 
 // Failover is the promotion of the server To in place of From. Fault is its index in the history.
 type Failover struct {
@@ -80,9 +84,10 @@ type Entry struct {
 	// Reset is when the client's connection reported an error in place of the reply; 0 = never.
 	Reset time.Duration `json:",omitempty"`
 	// Faults are the indices in the history of the faults that lost, delayed or refused the request or its reply.
+	// What a fault does to the messages between servers is not traced to requests.
 	Faults []int64 `json:",omitempty"`
 	// Topics are the nodes, channels or keys on which a request set a watch, subscribed or blocked. For a push it is the
-	// node or channel that the push is about.
+	// node, keys or channel that the push is about, and then the pattern that the channel has matched.
 	Topics []string `json:",omitempty"`
 	// SentAfter and After are the lengths of the history at Sent and just before Time. The entry itself added the events
 	// after After, up to and including Through.
@@ -101,7 +106,8 @@ type Command struct {
 	Reply string `json:",omitempty"`
 	// Error is the code of an error reply, such as NOSCRIPT or NoNode.
 	Error string `json:",omitempty"`
-	// Items are the strings and numbers in any other reply, with arrays flattened. A nil reply has none.
+	// Items are the strings and numbers in any other reply, with arrays flattened. A nil reply has none, and a long one
+	// its first 1,024.
 	Items []string `json:",omitempty"`
 }
 

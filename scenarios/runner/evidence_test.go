@@ -4,9 +4,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -52,5 +55,57 @@ func TestEvidence(t *testing.T) {
 		if n := requests[server]; n == 0 || located[server]*100 < n*99 {
 			t.Errorf("%s: %d of %d requests have a source line", server, located[server], n)
 		}
+	}
+}
+
+// TestEvidenceOfFaults checks on both transports that a reply arrives when the trace says so, and that a request names
+// a fault if it was slower than the network allows.
+func TestEvidenceOfFaults(t *testing.T) {
+	quick := []string{"lost-reply", "failover-split", "failed-script", "pubsub-lost-message", "zk-partition", "zk-blip"}
+	hit, failovers := 0, 0
+	for _, s := range scenarios.Library() {
+		if !long.Tests() && !slices.Contains(quick, s.Name) || len(s.Implementations) == 0 || len(s.Ensemble()) > 1 &&
+			s.Server == scenarios.ZooKeeperMachine {
+			continue
+		}
+		for _, transport := range []Transport{Direct, Wire} {
+			o, err := Finish(t, Setup{
+				Scenario: s, Implementation: s.Implementations[0].Implementation, Seed: 1, Trace: sim.Full,
+				Transport: transport,
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			events, delivered := o.Timeline.History.Events, map[time.Duration]string{}
+			for _, e := range o.Trace.Entries {
+				if e.Kind == sim.KindDeliver {
+					delivered[e.Time] = e.From + ">" + e.To
+				}
+			}
+			for _, e := range o.Evidence.Entries {
+				if e.Kind != evidence.Executed && e.Kind != evidence.Unanswered || e.Sent > o.End-time.Second {
+					continue
+				}
+				for _, index := range e.Faults {
+					if hit++; events[index-1].F != history.FaultApplied {
+						t.Errorf("%s, %s: %+v names %+v", s.Name, transport, e, events[index-1])
+					}
+				}
+				slow := e.Arrived == 0 || e.Arrived-e.Sent > 2*s.Latency.Max+time.Millisecond
+				cancelled := has(o.Plan, faults.CancelCall) && e.Arrived == 0
+				if slow && !cancelled && len(e.Faults) == 0 ||
+					e.Arrived != 0 && delivered[e.Arrived] != e.Server+">"+e.Client {
+					t.Errorf("%s, %s: %+v", s.Name, transport, e)
+				}
+			}
+			for _, f := range o.Evidence.Failovers {
+				if failovers++; events[f.Fault-1].Fault.To != f.To || f.From == f.To {
+					t.Errorf("%s, %s: %+v names %+v", s.Name, transport, f, events[f.Fault-1])
+				}
+			}
+		}
+	}
+	if hit == 0 || failovers == 0 {
+		t.Errorf("%d faults of requests, %d failovers", hit, failovers)
 	}
 }

@@ -119,6 +119,7 @@ func (r *run) play(w *sim.World) {
 		Role: r.role, Call: r.roleOf, BeforeRestart: r.beforeRestart, Act: r.act,
 		FailScript: r.backend.failScript,
 		Struck:     r.struck,
+		Hit:        r.observer.Hit,
 	})
 	if r.injector.FollowsLeases() {
 		r.recorder.injector = r.injector

@@ -46,6 +46,7 @@ func (r *redises) failOver(server string, fault *faults.Fault) bool {
 		ahead := to.Node().Wall().Sub(group.Primary().Node().Wall())
 		r.run.recorder.allow(history.AllowSetBack, -ahead)
 		r.watcher.promoting(i, ahead, unheard > 0)
+		r.run.observer.FailOver(server, group.Primary().Node().Name(), to.Node().Name())
 		group.FailOver(to, kept, goesOn)
 		r.machines[i] = to
 		r.watcher.restarted(to, i)

@@ -51,6 +51,7 @@ func (r *run) struck(index int, fault faults.Fault, machine string) {
 		r.setup.Plan[index], r.recorder.history.Header.Plan[index] = fault, fault.String()
 	}
 	r.recorder.fault(index, r.resolved(fault), machine)
+	r.observer.Struck(index, r.resolved(fault), machine)
 	r.noteInjected(fault)
 	r.expose(r.resolved(fault), machine)
 	r.backend.injected(fault)

@@ -50,6 +50,13 @@ func (c *conn) wait(w *waiter, timeout time.Duration) {
 	w.args = slices.Clone(w.args)
 	c.waiting = w
 	s.blocked = append(s.blocked, w)
+	if s.config.onBlock != nil {
+		var names []string
+		for _, k := range w.keys {
+			names = append(names, k.name())
+		}
+		s.config.onBlock(c.id, names)
+	}
 	if timeout > 0 && s.config.after != nil {
 		w.cancel = s.config.after(timeout, func() {
 			s.tick()

@@ -1,8 +1,9 @@
 package redis
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
+	"iter"
 	"strconv"
 	"strings"
 	"unicode"
@@ -11,67 +12,134 @@ import (
 	"github.com/alicebob/miniredis/v2"
 )
 
-// Inspect visits every stored key with its value as text and its deadline in Unix milliseconds, 0 if it has none. Keys
-// outside database 0 are named like "db1:job". It neither reads the clock nor expires keys, and returns the clock's
-// reading at the latest command.
-func (m *Machine) Inspect(visit func(key, value string, deadline int64)) (millis int64) {
+// Key is a stored key.
+type Key struct {
+	// Name is like "db1:job" outside database 0.
+	Name string
+	// Type is what TYPE answers.
+	Type string
+	// Text is a string's value, or a collection's members for display.
+	Text    string
+	Members []Member
+	// Deadline is in Unix milliseconds, 0 if there is none.
+	Deadline int64
+}
+
+// Member is an element of a list or set, a field of a hash with its value, a member of a sorted set with its score, or
+// the ID of a stream's entry.
+type Member struct{ Name, Value string }
+
+// InspectKeys visits every stored key. It neither reads the clock nor expires keys, and returns the clock's reading at
+// the latest command.
+func (m *Machine) InspectKeys(visit func(Key)) (millis int64) {
 	for i, db := range m.dbs[:databases] {
 		if db == nil {
 			continue
 		}
 		for _, key := range db.Keys() {
-			name := key
-			if i > 0 {
-				name = fmt.Sprintf("db%d:%s", i, key)
-			}
-			deadline, _ := m.deadline(db, key)
-			visit(name, valueText(db, key), deadline)
+			k := Key{Name: keyOf{i, key}.name(), Type: db.Type(key), Text: valueText(db, key), Members: membersOf(db, key)}
+			k.Deadline, _ = m.deadline(db, key)
+			visit(k)
 		}
 	}
 	return m.clock.millis
 }
 
-func valueText(db *miniredis.RedisDB, key string) string {
-	var items []string
-	switch kind := db.Type(key); kind {
-	case "string":
-		value, _ := db.Get(key)
-		return value
+// Inspect is InspectKeys for each key's Name, Text and Deadline.
+func (m *Machine) Inspect(visit func(key, value string, deadline int64)) (millis int64) {
+	return m.InspectKeys(func(k Key) { visit(k.Name, k.Text, k.Deadline) })
+}
+
+func (k keyOf) name() string {
+	if k.db > 0 {
+		return fmt.Sprintf("db%d:%s", k.db, k.key)
+	}
+	return k.key
+}
+
+func membersOf(db *miniredis.RedisDB, key string) (members []Member) {
+	var names []string
+	value := func(string) string { return "" }
+	switch db.Type(key) {
 	case "list":
-		items, _ = db.List(key)
-		return "[" + strings.Join(legible(items...), " ") + "]"
-	case "hash":
-		items, _ = db.HKeys(key)
-		for i, field := range items {
-			items[i] = strings.Join(legible(field, db.HGet(key, field)), "=")
-		}
+		names, _ = db.List(key)
 	case "set":
-		items, _ = db.Members(key)
-		items = legible(items...)
+		names, _ = db.Members(key)
+	case "hash":
+		names, _ = db.HKeys(key)
+		value = func(field string) string { return db.HGet(key, field) }
 	case "zset":
-		items, _ = db.ZMembers(key)
-		for i, member := range items {
+		names, _ = db.ZMembers(key)
+		value = func(member string) string {
 			score, _ := db.ZScore(key, member)
-			items[i] = legible(member)[0] + "=" + strconv.FormatFloat(score, 'f', -1, 64)
+			return strconv.FormatFloat(score, 'f', -1, 64)
 		}
 	case "stream":
 		entries, _ := db.Stream(key)
 		for _, entry := range entries {
-			items = append(items, entry.ID)
+			names = append(names, entry.ID)
 		}
-	default:
-		return "(" + kind + ")"
 	}
-	return "{" + strings.Join(items, " ") + "}"
-}
-
-// legible writes binary members in hexadecimal, so that their bytes are not taken for separators.
-func legible(members ...string) []string {
-	members = slices.Clone(members)
-	for i, member := range members {
-		if !utf8.ValidString(member) || strings.ContainsFunc(member, unicode.IsControl) {
-			members[i] = fmt.Sprintf("%#x", member)
-		}
+	for _, name := range names {
+		members = append(members, Member{name, value(name)})
 	}
 	return members
+}
+
+func valueText(db *miniredis.RedisDB, key string) string {
+	kind := db.Type(key)
+	if kind == "string" {
+		value, _ := db.Get(key)
+		return value
+	}
+	members := membersOf(db, key)
+	items := make([]string, len(members))
+	for i, m := range members {
+		if items[i] = legible(m.Name); kind == "hash" || kind == "zset" {
+			items[i] += "=" + legible(m.Value)
+		}
+	}
+	switch kind {
+	case "list":
+		return "[" + strings.Join(items, " ") + "]"
+	case "hash", "set", "zset", "stream":
+		return "{" + strings.Join(items, " ") + "}"
+	}
+	return "(" + kind + ")"
+}
+
+// legible writes a binary member in hexadecimal, so that its bytes are not taken for separators.
+func legible(member string) string {
+	if !utf8.ValidString(member) || strings.ContainsFunc(member, unicode.IsControl) {
+		return fmt.Sprintf("%#x", member)
+	}
+	return member
+}
+
+// ErrorCode is the first word of an error reply, such as NOSCRIPT; "" for any other reply.
+func (e Executed) ErrorCode() string {
+	first, _, err := cutElement(e.Raw)
+	if err != nil || first.kind != '-' {
+		return ""
+	}
+	code, _, _ := strings.Cut(string(first.text), " ")
+	return cmp.Or(code, "ERR")
+}
+
+// Items yields the strings and numbers of the reply in their order on the wire. Booleans are 1 and 0, as in RESP2.
+func (e Executed) Items() iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for part, rest, err := cutElement(e.Raw); err == nil; part, rest, err = cutElement(rest) {
+			item := string(part.text)
+			switch {
+			case part.kind == '#':
+				item = either(item == "t", "1", "0")
+			case !strings.ContainsRune("+:,$", rune(part.kind)), part.kind == '$' && part.n < 0:
+				continue
+			}
+			if !yield(item) {
+				return
+			}
+		}
+	}
 }

@@ -23,6 +23,7 @@ type config struct {
 	after         func(d time.Duration, f func()) (cancel func())
 	seed          uint64 // decides what SPOP takes
 	onCommand     func(Executed)
+	onBlock       func(conn uint64, keys []string)
 	onUnsupported func(feature string)
 	version       Version
 	// scriptBudget bounds the instructions of one script. 0 means defaultScriptBudget.

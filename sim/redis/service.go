@@ -29,6 +29,8 @@ type Options struct {
 	Seed uint64
 	// OnCommand sees every executed command after its effect.
 	OnCommand func(Executed)
+	// OnBlock is told of the keys on which a connection's command begins to wait, named as by Inspect.
+	OnBlock func(conn uint64, keys []string)
 	// OnAccept is told who opened each connection.
 	OnAccept func(conn uint64, client *sim.Node)
 	// OnRestart is told after the machine came back from a crash.
@@ -54,7 +56,7 @@ func NewMachine(w *sim.World, options Options) *Machine {
 	})
 	m.server = takeServer(config{
 		now: m.node.Wall, after: m.node.After, seed: options.Seed, onCommand: options.OnCommand,
-		onUnsupported: options.OnUnsupported, version: options.Version,
+		onBlock: options.OnBlock, onUnsupported: options.OnUnsupported, version: options.Version,
 	})
 	m.machine, m.address = m, options.Name
 	return m

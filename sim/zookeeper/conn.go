@@ -98,7 +98,7 @@ func (c *conn) handle(frame []byte) {
 
 // executed describes a request that was carried out.
 func (c *conn) executed(r *request, p *reply) Executed {
-	e := Executed{Conn: c.client.Conn, Session: c.client.Session, Op: r.Op, Path: r.Path, Err: p.Err, reply: p}
+	e := Executed{Conn: c.client.Conn, Session: c.client.Session, Op: r.Op, Path: r.Path, Err: p.Err, request: r, reply: p}
 	e.Unsupported = r.unsupported()
 	if r.Op.creates() && p.Err == OK {
 		e.Created = p.Path

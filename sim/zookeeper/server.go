@@ -35,7 +35,8 @@ type Executed struct {
 	// Again says that another server of the ensemble has carried it out before.
 	Again bool
 
-	reply *reply // nil if there is none
+	request *request // nil if there is none
+	reply   *reply
 }
 
 // port is where a connection's bytes go. The sim package's ServiceConn is one.

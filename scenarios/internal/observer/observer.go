@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"hash/crc32"
+	"iter"
 	"maps"
 	"slices"
 	"strings"
@@ -26,26 +27,44 @@ type Observer struct {
 	history *history.History
 
 	servers    map[string]server
-	entries    []*evidence.Entry
-	pending    map[uint64][]*evidence.Entry // sent and not executed, by connection
-	clients    map[uint64]string            // by connection
+	entries    []*entry
+	conns      map[uint64]*conn // of clients to servers
+	strikes    []strike
+	failovers  []evidence.Failover
 	stores     map[string]store
 	sessions   map[int64]string // clients, by ZooKeeper session
-	replies    replies
 	background []evidence.Goroutine
 	spawned    bool
 	looks      int // for a spawned goroutine
 	ended      bool
 }
 
+// entry is an entry of the log in the making.
+type entry struct {
+	evidence.Entry
+
+	// housekeeping says that a client library has sent it by itself, and handshake that this was to set up a connection.
+	housekeeping, handshake bool
+	flights                 []*flight // of the request and of its reply
+}
+
 // server is what differs between the kinds of servers.
 type server interface {
 	// look records the changes that no request has made. It is called before each request, and at the end.
 	look(final bool)
-	// pushed renders a message that answers no request; "" if it is recorded in another way.
-	pushed(m *sim.Message) string
+	// requests lists the requests in a message to the server.
+	requests(m *sim.Message) [][]string
+	// pushes lists what a message from the server has besides replies.
+	pushes(m *sim.Message) []push
 	// sends reports whether these functions of a client library can be what sent a request.
 	sends(functions, args []string) bool
+}
+
+// push is a watch event or a message of a channel.
+type push struct {
+	evidence.Command
+
+	topics []string
 }
 
 // store is the data of a server, by key.
@@ -54,11 +73,10 @@ type store map[string]*evidence.Value
 // New makes an observer.
 func New(world *sim.World, h *history.History) *Observer {
 	o := &Observer{
-		replies: replies{due: map[lane][]*evidence.Entry{}, underWay: map[message][]*evidence.Entry{}},
-		world:   world, history: h, servers: map[string]server{}, sessions: map[int64]string{},
-		pending: map[uint64][]*evidence.Entry{}, clients: map[uint64]string{}, stores: map[string]store{},
+		world: world, history: h, servers: map[string]server{}, conns: map[uint64]*conn{},
+		sessions: map[int64]string{}, stores: map[string]store{},
 	}
-	world.OnReply(o.arrived)
+	world.SetWitness(o)
 	return o
 }
 
@@ -68,37 +86,31 @@ func (o *Observer) position() int64 { return int64(len(o.history.Events)) }
 
 // Tap sees each message. request is its entry in the request log, if it is a request that leaves now.
 func (o *Observer) Tap(point sim.Point, m *sim.Message, request requests.Request) {
-	if !o.active() || o.servers[m.Server().Name()] == nil {
+	if !o.active() {
 		return
 	}
-	name := m.Server().Name()
-	switch s := o.servers[name]; {
-	case point == sim.PointArrive:
+	switch s, c := o.servers[m.Server().Name()], o.conns[m.Conn()]; {
+	case s != nil && point == sim.PointArrive:
 		s.look(false)
-	case o.servers[m.Client().Name()] != nil:
-	case point == sim.PointSend && !m.Client().Crashed():
-		o.sent(s, m, request)
-	case m.Unasked:
-		if message := s.pushed(m); message != "" {
-			o.push(m.Conn(), name, m.Client().Name(), message)
-		}
-		o.replies.leave(m)
-	case point == sim.PointReply:
-		o.replies.leave(m)
+	case c != nil && point == sim.PointSend && !m.Client().Crashed():
+		o.sent(s, c, m, request)
 	}
 }
 
-func (o *Observer) sent(s server, m *sim.Message, request requests.Request) {
-	o.clients[m.Conn()] = m.Client().Name()
-	for _, args := range m.Requests() {
-		if isHousekeeping(args...) {
-			continue
+func (o *Observer) sent(s server, c *conn, m *sim.Message, request requests.Request) {
+	for _, args := range s.requests(m) {
+		e := o.entry(evidence.Unanswered, c.server)
+		e.Client, e.Args, e.flights = c.client, printable(args), []*flight{c.flight(m)}
+		if e.housekeeping = isHousekeeping(args...); e.housekeeping {
+			e.handshake = !c.used || !strings.EqualFold(args[0], "PING")
+			e.Call = indexOf(m.Purpose)
+		} else {
+			c.used = true
+			e.Stack, e.Call = o.source(s, m, args, request)
+			e.Caller, e.Direct = o.caller(m, &e.Entry), m.Origin() != nil && inCall(m.Origin().Stack)
 		}
-		e := o.entry(evidence.Unanswered, m.Server().Name())
-		e.Client, e.Args = m.Client().Name(), printable(args)
-		e.Stack, e.Call = o.source(s, m, args, request)
-		e.Caller, e.Direct = o.caller(m, e), m.Origin() != nil && inCall(m.Origin().Stack)
-		o.pending[m.Conn()] = append(o.pending[m.Conn()], e)
+		c.pending = append(c.pending, e)
+		c.await(e)
 	}
 }
 
@@ -129,32 +141,47 @@ func printable(args []string) []string {
 	return words
 }
 
-func (o *Observer) entry(kind evidence.Kind, server string) *evidence.Entry {
-	now, at := max(o.world.Now(), 0), o.position()
-	return &evidence.Entry{Kind: kind, Server: server, Sent: now, Time: now, SentAfter: at, After: at, Through: at}
+// maxItems bounds Command.Items.
+const maxItems = 1024
+
+func items(all iter.Seq[string]) (kept []string) {
+	for item := range all {
+		if kept = append(kept, text(item)); len(kept) == maxItems {
+			break
+		}
+	}
+	return kept
 }
 
-func (o *Observer) push(conn uint64, server, client, message string) {
-	e := o.entry(evidence.Pushed, server)
-	e.Client, e.Reply = client, message
-	o.replies.owe(lane{conn, true}, e)
-	o.entries = append(o.entries, e)
+func (o *Observer) entry(kind evidence.Kind, server string) *entry {
+	now, at := max(o.world.Now(), 0), o.position()
+	return &entry{Entry: evidence.Entry{
+		Kind: kind, Server: server, Sent: now, Time: now, SentAfter: at, After: at, Through: at,
+	}}
 }
 
 // executed records the first pending request of a connection that has this command. Requests in front of it were queued
 // in a transaction. before is the length of the history before the execution.
-func (o *Observer) executed(conn uint64, server string, command evidence.Command, before int64) *evidence.Entry {
-	e, pending := o.entry(evidence.Executed, server), o.pending[conn]
-	e.Client, e.Args = o.clients[conn], command.Args
-	if i := slices.IndexFunc(pending, func(p *evidence.Entry) bool {
+func (o *Observer) executed(c *conn, command evidence.Command, before int64) *entry {
+	var e *entry
+	if i := slices.IndexFunc(c.pending, func(p *entry) bool {
 		return strings.EqualFold(p.Args[0], command.Args[0])
 	}); i >= 0 {
-		e, o.pending[conn] = pending[i], pending[i+1:]
+		c.awaited = slices.DeleteFunc(c.awaited, func(a *entry) bool { return slices.Contains(c.pending[:i], a) })
+		e, c.pending = c.pending[i], c.pending[i+1:]
+		command.Args = e.Args
+	} else { // it was sent before time 0, or in pieces
+		e = o.entry(evidence.Executed, c.server)
+		e.Client, e.housekeeping = c.client, isHousekeeping(command.Args...)
+		c.await(e)
 	}
 	e.Kind, e.Time, e.After, e.Through = evidence.Executed, o.world.Now(), before, o.position()
+	e.Command = command
 	e.Reply = bounded(command.Reply)
-	o.replies.owe(lane{conn, false}, e)
-	o.entries = append(o.entries, e)
+	c.due = append(c.due, e)
+	if !e.housekeeping {
+		o.entries = append(o.entries, e)
+	}
 	return e
 }
 
@@ -174,7 +201,8 @@ func (o *Observer) update(name string, now store) (changes []evidence.Change) {
 	slices.Sort(keys)
 	for _, key := range slices.Compact(keys) {
 		before, after := old[key], now[key]
-		if before != nil && after != nil && before.Data == after.Data && before.Deadline == after.Deadline {
+		if before != nil && after != nil && before.Data == after.Data && before.Deadline == after.Deadline &&
+			before.Collection == after.Collection && slices.Equal(before.Members, after.Members) {
 			now[key] = before
 			continue
 		}
@@ -185,7 +213,7 @@ func (o *Observer) update(name string, now store) (changes []evidence.Change) {
 }
 
 // changed records changes that no client has made, if there are any.
-func (o *Observer) changed(kind evidence.Kind, server string, changes []evidence.Change) *evidence.Entry {
+func (o *Observer) changed(kind evidence.Kind, server string, changes []evidence.Change) *entry {
 	e := o.entry(kind, server)
 	if e.Changes = changes; len(changes) > 0 {
 		o.entries = append(o.entries, e)
@@ -201,14 +229,34 @@ func (o *Observer) Finish() *evidence.Log {
 	for _, name := range slices.Sorted(maps.Keys(o.servers)) {
 		o.servers[name].look(true)
 	}
-	for _, conn := range slices.Sorted(maps.Keys(o.pending)) {
-		o.entries = append(o.entries, o.pending[conn]...)
+	var handshakes []*entry
+	for _, id := range slices.Sorted(maps.Keys(o.conns)) {
+		for _, e := range o.conns[id].pending {
+			if !e.housekeeping {
+				o.entries = append(o.entries, e)
+			}
+		}
+		for _, e := range o.conns[id].awaited {
+			if e.handshake {
+				handshakes = append(handshakes, e)
+			}
+		}
 	}
 	o.ended = true
-	slices.SortStableFunc(o.entries, func(a, b *evidence.Entry) int { return cmp.Compare(a.Time, b.Time) })
-	log := &evidence.Log{Blocked: o.blocked(), Background: o.background, Spawned: o.spawned}
-	for _, e := range o.entries {
-		log.Entries = append(log.Entries, *e)
+	return &evidence.Log{
+		Entries: finished(o.entries), Handshakes: finished(handshakes), Failovers: o.failovers,
+		Blocked: o.blocked(), Background: o.background, Spawned: o.spawned,
+	}
+}
+
+// finished sorts entries by time, and gives each the faults that hit its messages.
+func finished(entries []*entry) (log []evidence.Entry) {
+	slices.SortStableFunc(entries, func(a, b *entry) int { return cmp.Compare(a.Time, b.Time) })
+	for _, e := range entries {
+		for _, f := range e.flights {
+			e.Faults = union(e.Faults, f.faults...)
+		}
+		log = append(log, e.Entry)
 	}
 	return log
 }

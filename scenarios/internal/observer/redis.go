@@ -15,6 +15,8 @@ import (
 	"github.com/picklock-dev/picklock/sim/redis"
 )
 
+var protocol redis.Protocol
+
 type redisServer struct {
 	*Observer
 
@@ -41,6 +43,11 @@ func (o *Observer) Redis(options *redis.Options, machine func() *redis.Machine) 
 			s.command(e)
 		}
 	}
+	options.OnBlock = func(conn uint64, keys []string) {
+		if c := o.conns[conn]; o.active() && c != nil && len(c.pending) > 0 {
+			c.pending[0].Topics = printable(keys)
+		}
+	}
 	options.OnRestart = func(p *sim.Process) {
 		if onRestart != nil {
 			onRestart(p)
@@ -52,22 +59,41 @@ func (o *Observer) Redis(options *redis.Options, machine func() *redis.Machine) 
 }
 
 func (s *redisServer) command(x redis.Executed) {
-	command := evidence.Command{Args: printable(x.Args), Reply: replyText(x.Reply())}
+	// A subscriber that publishes to itself gets the message ahead of the reply.
+	for n := protocol.Reply(x.Raw); n < len(x.Raw) && protocol.Unasked(x.Raw[:n]); n = protocol.Reply(x.Raw) {
+		x.Raw = x.Raw[n:]
+	}
+	command := commandOf(x)
 	if x.Nested {
 		s.nested = append(s.nested, command)
 		return
 	}
 	changes := s.inspect(true)
-	switch {
+	switch c := s.conns[x.Conn]; {
 	case x.Conn == 0:
 		s.changed(evidence.External, s.name, changes).Command = command
-	case s.clients[x.Conn] == "" || isHousekeeping(x.Args[0]):
+	case c == nil || s.world.Now() < 0:
 		s.changed(evidence.Restored, s.name, changes)
+	case isHousekeeping(x.Args[0]):
+		s.changed(evidence.Restored, s.name, changes)
+		s.executed(c, command, s.began)
 	default:
-		e := s.executed(x.Conn, s.name, command, s.began)
+		e := s.executed(c, command, s.began)
 		e.Nested, e.Changes = s.nested, changes
+		if slices.Contains(subscribing, strings.ToUpper(x.Args[0])) && e.Error == "" {
+			e.Topics = e.Args[1:]
+		}
+		s.blameRefusal(s.name, e)
 	}
 	s.nested = nil
+}
+
+var subscribing = []string{"SUBSCRIBE", "PSUBSCRIBE", "SSUBSCRIBE"}
+
+func commandOf(x redis.Executed) evidence.Command {
+	return evidence.Command{
+		Args: printable(x.Args), Reply: replyText(x.Reply()), Error: text(x.ErrorCode()), Items: items(x.Items()),
+	}
 }
 
 func (s *redisServer) look(final bool) {
@@ -80,8 +106,12 @@ func (s *redisServer) look(final bool) {
 // inspect records the keys that have expired, and returns the other changes.
 func (s *redisServer) inspect(afterCommand bool) []evidence.Change {
 	now, node := store{}, s.machine().Node()
-	millis := s.machine().Inspect(func(key, value string, deadline int64) {
-		now[text(key)] = &evidence.Value{Data: text(value), Deadline: deadline, Collection: isCollection(text(value))}
+	millis := s.machine().InspectKeys(func(k redis.Key) {
+		v := &evidence.Value{Data: text(k.Text), Deadline: k.Deadline, Collection: k.Type != "string" && k.Type != "hll"}
+		for _, m := range k.Members {
+			v.Members = append(v.Members, evidence.Member{Name: text(m.Name), Value: text(m.Value)})
+		}
+		now[text(k.Name)] = v
 	})
 	wall := node.SteadyWall()
 	if !afterCommand {
@@ -99,12 +129,6 @@ func (s *redisServer) inspect(afterCommand bool) []evidence.Change {
 	}
 	s.looked = s.world.Now()
 	return changes
-}
-
-// isCollection tells the members that Inspect lists from a string, which may be JSON.
-func isCollection(value string) bool {
-	within := func(open, end string) bool { return strings.HasPrefix(value, open) && strings.HasSuffix(value, end) }
-	return (within("{", "}") || within("[", "]")) && !strings.Contains(value, `":`)
 }
 
 // lifeOf is how long a key has left. It lives through the millisecond of its deadline.
@@ -153,8 +177,26 @@ func (s *redisServer) expire(now store, millis int64) {
 	}
 }
 
-func (s *redisServer) pushed(m *sim.Message) string {
-	return replyText(redis.Executed{Raw: m.Payload()}.Reply())
+func (s *redisServer) requests(m *sim.Message) [][]string { return m.Requests() }
+
+func (s *redisServer) pushes(m *sim.Message) (pushes []push) {
+	for rest := m.Payload(); protocol.Reply(rest) > 0; {
+		raw := rest[:protocol.Reply(rest)]
+		if rest = rest[len(raw):]; !protocol.Unasked(raw) {
+			continue
+		}
+		p := push{Command: commandOf(redis.Executed{Raw: raw})}
+		switch p.Args = nil; {
+		case p.Items[0] == "invalidate":
+			p.topics = p.Items[1:]
+		case p.Items[0] == "pmessage" && len(p.Items) > 2:
+			p.topics = []string{p.Items[2], p.Items[1]}
+		case len(p.Items) > 1:
+			p.topics = p.Items[1:2]
+		}
+		pushes = append(pushes, p)
+	}
+	return pushes
 }
 
 // sends rules out subscribers, which stay inside the library for as long as they listen.

@@ -72,9 +72,9 @@ func (o *Observer) callers(s server, m *sim.Message, args []string) (callers []e
 			callers = append(callers, evidence.Entry{Stack: frames(own), Call: indexOf(g.Purpose)})
 		}
 	}
-	for _, earlier := range o.pending[m.Conn()] {
+	for _, earlier := range o.conns[m.Conn()].pending {
 		i := slices.IndexFunc(callers, func(c evidence.Entry) bool {
-			return c.Call == earlier.Call && slices.Equal(c.Stack, earlier.Stack)
+			return !earlier.housekeeping && c.Call == earlier.Call && slices.Equal(c.Stack, earlier.Stack)
 		})
 		if i >= 0 && len(callers) > 1 {
 			callers = slices.Delete(callers, i, i+1)

@@ -24,17 +24,13 @@ type zooKeeperServer struct {
 func (o *Observer) ZooKeeper(options *zookeeper.Options, latest func() *zookeeper.Machine) {
 	s := &zooKeeperServer{o, options.Name, latest}
 	o.servers[s.name] = s
-	onRequest, onAccept := options.OnRequest, options.OnAccept
+	onRequest := options.OnRequest
 	options.OnRequest = func(e zookeeper.Executed) {
 		before := o.position()
 		onRequest(e)
 		if o.active() {
 			s.request(e, before)
 		}
-	}
-	options.OnAccept = func(conn uint64, client *sim.Node) {
-		onAccept(conn, client)
-		o.clients[conn] = client.Name()
 	}
 }
 
@@ -43,26 +39,43 @@ var eventNames = map[zookeeper.EventType]string{
 }
 
 func (s *zooKeeperServer) request(x zookeeper.Executed, before int64) {
-	if client := s.clients[x.Conn]; client != "" && x.Session != 0 {
-		s.sessions[x.Session] = client
+	c := s.conns[x.Conn]
+	if c != nil && x.Session != 0 {
+		s.sessions[x.Session] = c.client
 	}
 	switch op := x.Op.String(); {
-	case x.Again || isHousekeeping(op, x.Path):
+	case x.Again:
+	case isHousekeeping(op, x.Path):
+		if c != nil {
+			c.used = true // the first frame is the handshake, so no ping is one
+			s.executed(c, operation(x), before)
+		}
 	case op == "expire":
 		e := s.entry(evidence.Expired, s.name)
 		e.Client, e.After, e.Changes = s.sessions[x.Session], before, s.inspect()
 		s.entries = append(s.entries, e)
-	case x.Conn == 0 || s.world.Now() < 0:
+	case c == nil || s.world.Now() < 0:
 		s.changed(evidence.External, s.name, s.inspect()).After = before
 	default:
-		command := evidence.Command{Args: printable([]string{op, x.Path}), Reply: visible.Text(x.ReplyText())}
-		s.executed(x.Conn, s.name, command, before).Changes = s.inspect()
-	}
-	for _, event := range x.Fired {
-		if client := s.clients[event.Conn]; client != "" {
-			s.push(event.Conn, s.name, client, eventNames[event.Type]+" "+event.Path)
+		e := s.executed(c, operation(x), before)
+		e.Changes = s.inspect()
+		for _, op := range x.Nested() {
+			e.Nested = append(e.Nested, operation(op))
+		}
+		if x.Watches() {
+			e.Topics = []string{text(x.Path)}
 		}
 	}
+}
+
+func operation(x zookeeper.Executed) evidence.Command {
+	command := evidence.Command{
+		Args: printable(x.Words()), Reply: visible.Text(x.ReplyText()), Items: items(slices.Values(x.Items())),
+	}
+	if code := x.Failure(); code != zookeeper.OK {
+		command.Error = code.String()
+	}
+	return command
 }
 
 func (s *zooKeeperServer) inspect() []evidence.Change {
@@ -83,7 +96,21 @@ func (s *zooKeeperServer) inspect() []evidence.Change {
 
 func (s *zooKeeperServer) look(bool) { s.changed(evidence.Restored, s.name, s.inspect()) }
 
-func (s *zooKeeperServer) pushed(*sim.Message) string { return "" }
+func (s *zooKeeperServer) requests(m *sim.Message) [][]string {
+	if c := s.conns[m.Conn()]; c.flight(m) == c.first && len(m.Payload()) > len("ruok\r\n") {
+		return [][]string{{"connect"}}
+	}
+	return m.Requests()
+}
+
+func (s *zooKeeperServer) pushes(m *sim.Message) []push {
+	event, ok := zookeeper.DecodeEvent(m.Payload())
+	if !ok {
+		return nil
+	}
+	words := []string{eventNames[event.Type], text(event.Path)}
+	return []push{{evidence.Command{Reply: strings.Join(words, " "), Items: words}, words[1:]}}
+}
 
 // methods are those of go-zookeeper whose names differ from their request's.
 var methods = map[string]string{"getData": "Get", "setData": "Set", "getChildren": "Children", "closeSession": "Close"}

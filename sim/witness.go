@@ -1,0 +1,52 @@
+package sim
+
+// Fate is something that happens to a message.
+type Fate uint8
+
+// The fates. A message is written first, and ends dropped or delivered.
+const (
+	FateWritten        Fate = iota + 1 // its sender has handed it to the connection
+	FateSenderPaused                   // it waits in its sender
+	FateSlowed                         // its link is slow
+	FateCut                            // its link is cut
+	FateBehind                         // it waits for the previous message of its connection
+	FateReceiverPaused                 // it waits in its receiver
+	FateDropped
+	FateDelivered
+)
+
+// Witness is told what becomes of messages and connections, on the engine's goroutine and also before time 0. It must
+// not change the world.
+type Witness interface {
+	// Message tells of a message's fate. One that is held is told of again when another pause or cut holds it too.
+	Message(fate Fate, m *Message)
+	// Broken tells that a running client's side of a connection reports an error or the end of the stream.
+	Broken(conn uint64)
+}
+
+// SetWitness gives the world its witness.
+func (w *World) SetWitness(witness Witness) { w.witness = witness }
+
+func (w *World) tell(fate Fate, messages ...*Message) {
+	if w.witness != nil {
+		for _, m := range messages {
+			w.witness.Message(fate, m)
+		}
+	}
+}
+
+// tellHeld tells of the messages that wait in a paused machine.
+func (n *Node) tellHeld() {
+	n.world.tell(FateSenderPaused, n.held...)
+	for _, e := range n.deferred {
+		if e.message != nil {
+			n.world.tell(FateReceiverPaused, e.message)
+		}
+	}
+}
+
+func (e *end) tellBroken() {
+	if w := e.node.world; w.witness != nil && e == &e.conn.client && !e.process.dead.Load() {
+		w.witness.Broken(e.conn.id)
+	}
+}
