@@ -63,6 +63,11 @@ func Operation(name string) (f string, known bool) {
 	return name, false
 }
 
+// ofHarness reports whether e has an F that only picklock writes. A client's operation of the same name is unknown.
+func (e *Event) ofHarness() bool {
+	return e.Process == ProcessFault && (e.F == Probe || e.F == Allowance)
+}
+
 var headerKeys, eventKeys = keysOf[Header](), keysOf[Event]()
 
 func keysOf[T any]() map[string]bool {
