@@ -116,20 +116,20 @@ func (tl *Timeline) judge(p *propertyJudge, options Options, f *findings) Verdic
 	return v
 }
 
+// parallelEvents is the length of history from which properties are judged in parallel.
+const parallelEvents = 20_000
+
 // inParallel does n pieces of work. If the history is long it does two at a time; they share nothing that they change,
 // so that what comes out is the same.
 func inParallel(n, events int, work func(i int)) {
-	const (
-		long    = 20_000
-		workers = 2
-	)
+	const workers = 2
 	var next atomic.Int64
 	worker := func() {
 		for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
 			work(i)
 		}
 	}
-	if events < long {
+	if events < parallelEvents {
 		worker()
 		return
 	}

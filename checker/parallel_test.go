@@ -1,0 +1,51 @@
+package checker
+
+import (
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// TestParallelCheck compares the verdicts of a parallel check with those of each property alone. CI runs it with the
+// race detector.
+func TestParallelCheck(t *testing.T) {
+	for name, g := range map[string]generator{
+		"correct": {clients: 5, reentrant: true, tokens: true, served: true, writes: true},
+		"double grant": {
+			clients: 5, keys: 2, served: true, facts: true, lease: 3 * time.Second, deadlines: true, pauses: 10,
+			defect: doubleGrant,
+		},
+		"unfair": {clients: 5, blocking: true, doors: true, served: true, defect: servesLast},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g.operations = parallelEvents / 2
+			h := g.generate(1)
+			if h.Events = withHeal(h.Events); len(h.Events) < parallelEvents {
+				t.Fatalf("%d events are too few for a parallel check", len(h.Events))
+			}
+			options := Options{LivenessBound: time.Second, Guarantees: Guarantees{
+				Reentrant: g.reentrant, Fenced: g.tokens, Leased: g.lease > 0, Fair: g.blocking,
+			}}
+			together := Check(h, options)
+			if diff := cmp.Diff(checkEach(NewTimeline(h), options), together); diff != "" {
+				t.Errorf("the verdicts differ (-alone +together):\n%s", diff)
+			}
+		})
+	}
+}
+
+// checkEach gives each property a goroutine. Check's two workers overlap only some pairs of properties, by chance;
+// here the race detector sees every pair.
+func checkEach(tl *Timeline, options Options) []Verdict {
+	verdicts := make([]Verdict, len(judges))
+	var group sync.WaitGroup
+	for i, j := range judges {
+		own := options
+		own.Properties = []Property{j.property}
+		group.Go(func() { verdicts[i] = tl.Check(own)[0] })
+	}
+	group.Wait()
+	return verdicts
+}
