@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/internal/sample"
 )
 
@@ -143,7 +144,7 @@ func files(t *testing.T, pattern string) []string {
 	list := exec.Command("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--", pattern)
 	list.Dir = filepath.Join("..", "..")
 	if _, err := os.Stat(filepath.Join(list.Dir, ".git")); err != nil || list.Err != nil {
-		t.Skip("only git knows which files belong to the tree: ", errors.Join(err, list.Err))
+		long.Missing(t, "only git knows which files belong to the tree: %v", errors.Join(err, list.Err))
 	}
 	out, err := list.Output()
 	if err != nil || len(out) == 0 {

@@ -47,6 +47,8 @@ func TestMain(m *testing.M) {
 //	copydir FROM TO                copy a directory
 //	freeport VARIABLE              set the variable to a free loopback port
 //	await PORT [REQUEST REPLY]     wait for a server on loopback; send it a line and expect a reply with this prefix
+//
+// The condition [exists:NAME] asks for a file or a program. In CI it always holds, so a script fails if one is missing.
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	testscript.Run(t, testscript.Params{
@@ -57,8 +59,7 @@ func TestScripts(t *testing.T) {
 				return long.Tests(), nil
 			}
 			if path, exists := strings.CutPrefix(name, "exists:"); exists {
-				_, err := os.Stat(path)
-				return err == nil || os.Getenv("CI") == "true", nil
+				return installed(path) || long.Required(), nil
 			}
 			return false, fmt.Errorf("there is no condition %q", name)
 		},
@@ -79,6 +80,15 @@ func TestScripts(t *testing.T) {
 			return letBuild(env)
 		},
 	})
+}
+
+// installed reports whether a file exists. A name without a directory is that of a program in PATH.
+func installed(name string) bool {
+	_, err := os.Stat(name)
+	if !strings.Contains(name, "/") {
+		_, err = exec.LookPath(name)
+	}
+	return err == nil
 }
 
 // letBuild lets a script build modules of its own with this one, from what is in the caches.

@@ -23,7 +23,7 @@ func realServers(tb testing.TB) addressFlags {
 	tb.Helper()
 	_, noRedis := exec.LookPath("redis-server")
 	if _, noZooKeeper := os.Stat(zooKeeperArchive); noRedis != nil || noZooKeeper != nil {
-		tb.Skip("it needs redis-server and Debian's ZooKeeper")
+		long.Missing(tb, "it needs redis-server and Debian's ZooKeeper")
 	}
 	free, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

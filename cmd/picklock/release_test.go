@@ -20,11 +20,11 @@ import (
 // TestScripts runs the scripts.
 func TestReleasedCommandLines(t *testing.T) {
 	lists, _ := filepath.Glob(filepath.Join("testdata", "stored", "*", "commands.txt"))
-	if len(lists) < 3 {
+	if len(lists) < 4 {
 		t.Fatalf("found only %v", lists)
 	}
 	// takesPackage gives these to all commands alike, so one command can stand for the others.
-	common := []string{"--in", "--machine-clocks", "--runtime", "--classpath", "--shared"}
+	common := []string{"--in", "--build", "--machine-clocks", "--runtime", "--classpath", "--shared"}
 	script := ""
 	for _, list := range lists {
 		script += read(t, filepath.Join("testdata", "script", "release-"+filepath.Base(filepath.Dir(list))+".txtar"))

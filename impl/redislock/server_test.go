@@ -13,6 +13,8 @@ import (
 
 	"github.com/alicebob/miniredis/v2"
 	"github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock/internal/long"
 )
 
 func TestMain(m *testing.M) {
@@ -63,13 +65,7 @@ var realRedis struct {
 
 func realRedisAddress(t *testing.T) string {
 	t.Helper()
-	binary, err := exec.LookPath("redis-server")
-	if err != nil {
-		if os.Getenv("CI") == "true" {
-			t.Fatal("redis-server is not installed, and CI must not skip this")
-		}
-		t.Skip("redis-server is not installed")
-	}
+	binary := long.Program(t, "redis-server")
 	realRedis.once.Do(func() { realRedis.err = startRedis(binary) })
 	if realRedis.err != nil {
 		t.Fatal(realRedis.err)

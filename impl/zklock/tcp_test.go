@@ -68,11 +68,9 @@ func startReal(t *testing.T) (address string) {
 	if !long.Tests() {
 		t.Skip("it starts a real ZooKeeper; PICKLOCK_LONG=1 has it run")
 	}
-	if _, err := exec.LookPath("java"); err != nil {
-		unavailable(t, "java is not installed")
-	}
+	long.Program(t, "java")
 	if _, err := os.Stat(archive); err != nil {
-		unavailable(t, "ZooKeeper is not installed: "+archive+" is missing")
+		long.Missing(t, "ZooKeeper is not installed: %v", err)
 	}
 	free, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -100,15 +98,6 @@ func startReal(t *testing.T) (address string) {
 		_ = process.Wait()
 	})
 	return address
-}
-
-// unavailable skips a test, or fails it where everything must be there.
-func unavailable(t *testing.T, why string) {
-	t.Helper()
-	if os.Getenv("CI") == "true" {
-		t.Fatal(why)
-	}
-	t.Skip(why)
 }
 
 // silence is a logger for the client library.

@@ -16,9 +16,7 @@ func TestMachineClocks(t *testing.T) {
 	if !long.Tests() {
 		t.Skip("it builds the standard library anew; PICKLOCK_LONG=1 has it run")
 	}
-	if _, err := exec.LookPath("go"); err != nil {
-		t.Skip("there is no go command to build with:", err)
-	}
+	long.Program(t, "go")
 	sources, err := filepath.Glob("testdata/clocks/*.go")
 	if err != nil || len(sources) == 0 {
 		t.Fatalf("no tests to build: %v", err)

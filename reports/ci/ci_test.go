@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/internal/sample"
 	"github.com/picklock-dev/picklock/internal/visible"
 )
@@ -211,13 +211,7 @@ func crowd(rows int) *Campaign {
 
 // TestJUnitFitsSchema validates JUnit XML with xmllint.
 func TestJUnitFitsSchema(t *testing.T) {
-	lint, err := exec.LookPath("xmllint")
-	if err != nil {
-		if os.Getenv("CI") == "true" {
-			t.Fatal("xmllint is not installed; it is in Debian's package libxml2-utils")
-		}
-		t.Skip("xmllint is not installed; it is in Debian's package libxml2-utils")
-	}
+	lint := long.Program(t, "xmllint") // of Debian's libxml2-utils
 	schema := filepath.Join("testdata", "junit.xsd")
 	for kind, c := range kinds() {
 		command := exec.Command(lint, "--noout", "--schema", schema, "-")

@@ -21,12 +21,7 @@ import (
 // startRedis starts a redis-server and returns its socket.
 func startRedis(t *testing.T) string {
 	t.Helper()
-	program, err := exec.LookPath("redis-server")
-	if err != nil && os.Getenv("CI") == "true" {
-		t.Fatal("redis-server is not installed")
-	} else if err != nil {
-		t.Skip("redis-server is not installed")
-	}
+	program := long.Program(t, "redis-server")
 	dir, err := os.MkdirTemp("", "confirm") // the path of a socket must be short
 	if err != nil {
 		t.Fatal(err)

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/picklock-dev/picklock/internal/long"
 )
 
 // netPort writes to a connection of the real network.
@@ -58,10 +60,7 @@ func listen(t *testing.T, s *server) (port string) {
 
 // TestRedisCLI has redis-cli greet the server, which asks it for the documentation of its commands.
 func TestRedisCLI(t *testing.T) {
-	path, err := osexec.LookPath("redis-cli")
-	if err != nil {
-		unavailable(t, "redis-cli is not installed")
-	}
+	path := long.Program(t, "redis-cli")
 	cli := osexec.Command(path, "-p", listen(t, newServer(config{now: time.Now})))
 	cli.Stdin = strings.NewReader("SET lock a\nGET lock\nCLIENT LIST\nINFO\n")
 	out, err := cli.CombinedOutput()

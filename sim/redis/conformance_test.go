@@ -9,7 +9,6 @@ import (
 	"io"
 	"math/rand/v2"
 	"net"
-	"os"
 	osexec "os/exec"
 	"path/filepath"
 	"regexp"
@@ -133,12 +132,9 @@ type real struct {
 // startReal starts the redis-server that this package is compared with, on a free port of loopback.
 func startReal(t *testing.T, options ...string) *real {
 	t.Helper()
-	path, err := osexec.LookPath("redis-server")
-	if err != nil {
-		unavailable(t, "redis-server is not installed")
-	}
+	path := long.Program(t, "redis-server")
 	if text, err := osexec.Command(path, "--version").Output(); err != nil || !strings.Contains(string(text), "v=7.0.") {
-		unavailable(t, "redis-server is not of version 7.0: "+strings.TrimSpace(string(text)))
+		long.Missing(t, "redis-server is not of version 7.0: %s", strings.TrimSpace(string(text)))
 	}
 	return startProgram(t, path, options...)
 }
@@ -185,15 +181,6 @@ func startProgram(t *testing.T, path string, options ...string) *real {
 	}
 	t.Fatal("redis-server ended before it was ready")
 	return nil
-}
-
-// unavailable skips a test, or fails it where everything must be there.
-func unavailable(t *testing.T, why string) {
-	t.Helper()
-	if os.Getenv("CI") == "true" {
-		t.Fatal(why)
-	}
-	t.Skip(why)
 }
 
 func (r *real) conn(n int) net.Conn {

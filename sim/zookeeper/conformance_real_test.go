@@ -54,11 +54,9 @@ func freeAddresses(t *testing.T, n int) (addresses []string) {
 	if !long.Tests() {
 		t.Skip("it starts a real ZooKeeper; PICKLOCK_LONG=1 has it run")
 	}
-	if _, err := osexec.LookPath("java"); err != nil {
-		unavailable(t, "java is not installed")
-	}
+	long.Program(t, "java")
 	if _, err := os.Stat(archive); err != nil {
-		unavailable(t, "ZooKeeper is not installed: "+archive+" is missing")
+		long.Missing(t, "ZooKeeper is not installed: %v", err)
 	}
 	for range n {
 		free, err := net.Listen("tcp", "127.0.0.1:0")
@@ -171,13 +169,4 @@ func presetCounter(snapshot []byte, path string, n int32) bool {
 func (s *realServer) restart() {
 	s.stop()
 	s.start()
-}
-
-// unavailable skips a test, or fails it where everything must be there.
-func unavailable(t *testing.T, why string) {
-	t.Helper()
-	if os.Getenv("CI") == "true" {
-		t.Fatal(why)
-	}
-	t.Skip(why)
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/faults/servers"
+	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/sim/zookeeper"
 )
 
@@ -22,10 +23,7 @@ func TestZkCli(t *testing.T) {
 		_, err = exec.LookPath("java")
 	}
 	if err != nil {
-		if os.Getenv("CI") == "true" {
-			t.Fatalf("%v: install the package zookeeper", err)
-		}
-		t.Skipf("%v: Debian's package zookeeper has it", err)
+		long.Missing(t, "%v: Debian's package zookeeper has it", err)
 	}
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -38,9 +37,10 @@ func needRuntime(t testing.TB, file string) {
 	if l.name == "java" {
 		program = "javac"
 	}
-	if _, err := exec.LookPath(program); err != nil || os.PathSeparator != '/' {
-		t.Skipf("needs %s on a Unix system", program)
+	if os.PathSeparator != '/' {
+		t.Skip("guests need a Unix system")
 	}
+	long.Program(t, program)
 	if l.name == "java" && !long.Tests() {
 		t.Skip("compiling takes seconds: set PICKLOCK_LONG=1")
 	}
@@ -59,7 +59,7 @@ func prepare(t testing.TB, file File) Launch {
 
 func skipOtherVersion(t testing.TB, err error) {
 	if text := fmt.Sprintf("%#v", err); strings.Contains(text, "picklock needs") {
-		t.Skip(text)
+		long.Missing(t, "%s", text)
 	}
 }
 

@@ -200,7 +200,7 @@ func TestPlain(t *testing.T) {
 func TestRace(t *testing.T) {
 	m := newModule(t)
 	if strings.TrimSpace(m.run("go", "env", "CGO_ENABLED")) != "1" {
-		t.Skip("the race detector needs cgo")
+		long.Missing(t, "the race detector needs cgo")
 	}
 	m.expect(map[string]string{
 		"Race": `DATA RACE.*/habits_test.go:\d+.*go test -race .*--- FAIL`, "WholeSuite": passes,
@@ -226,9 +226,7 @@ func TestUsersOverlay(t *testing.T) {
 
 func TestDelve(t *testing.T) {
 	m := newModule(t)
-	if _, err := exec.LookPath("dlv"); err != nil && os.Getenv("CI") != "true" {
-		t.Skip(err)
-	}
+	long.Program(t, "dlv")
 	program := filepath.Join(m.folder, "picklock.exe")
 	m.run("go", "build", "-o", program, "github.com/picklock-dev/picklock/cmd/picklock")
 	out := m.run(program, "hunt", "late-release", "--in", ".", "--impl", "TestSaved", "--out", "found")

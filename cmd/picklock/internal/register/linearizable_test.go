@@ -32,10 +32,7 @@ func logs(t *testing.T) string {
 	if err == nil {
 		return folder
 	}
-	if os.Getenv("CI") == "true" {
-		t.Fatalf("the module cache has no histories of Porcupine: %v", err)
-	}
-	t.Skipf("the module cache has no histories of Porcupine: %v", err)
+	long.Missing(t, "the module cache has no histories of Porcupine: %v", err)
 	return ""
 }
 
