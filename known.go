@@ -11,11 +11,14 @@ import (
 type Defect struct {
 	// Name is that of a defect, such as "overlap/deleted/release", or of a warning, such as "busy-waiting".
 	Name string
-	// Seeds is how many of the suite's default seeds show it. The test fails if none does any more, or more than
-	// 2*Seeds+5. Zero is for a defect that only other seeds show.
+	// Seeds is how many of the suite's default seeds show it. The test fails if more than 2*Seeds+5 do, or if
+	// Seeds is at least 10 and none does any more. Zero is for a defect that only other seeds show.
 	Seeds int
 	// Reason says why it is accepted, and must not be empty.
 	Reason string
+	// Signatures limits the entry to the bugs that were seen, so that another bug with the same name fails the test.
+	// They are separated by semicolons, as in "Lock: SET; TryLock: SET". If it is empty, the name alone decides.
+	Signatures string
 }
 
 // known validates the accepted defects.

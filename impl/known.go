@@ -5,4 +5,6 @@ type KnownDefect struct {
 	Name   string
 	Seeds  int // how many of the suite's default seeds show it
 	Reason string
+	// Signatures limits the entry to these signatures, separated by semicolons; "" = any.
+	Signatures string `json:",omitempty"`
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	causes "github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/internal/harness/defects"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/reports"
@@ -138,6 +139,9 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 			quantity.Plural(own, "seed"))}
 	}
 	writeNotFound(cmd.OutOrStdout(), c, rows, ran)
+	for _, line := range defects.Objections(result.Defects) {
+		fmt.Fprintln(cmd.OutOrStdout(), line)
+	}
 	writeBesides(cmd.OutOrStdout(), h.flags.in.failedTests())
 	return exit(exitCode(result.Conclusion))
 }

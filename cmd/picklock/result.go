@@ -258,7 +258,7 @@ func (r *reporter) writeText(
 	if result.Seeds < result.AllSeeds && result.LeftOut == 0 && len(own) > mostListed {
 		fmt.Fprintf(out, "the budget ended after %d of %d seeds\n", result.Seeds, result.AllSeeds)
 	}
-	writeEntries(out, all)
+	r.writeEntries(out, all)
 	r.writeBaselineSummary(out, rows)
 	if !r.shard.Whole() {
 		fmt.Fprintf(out, "shard %s: checks that need all seeds are left to \"picklock merge\"\n", r.shard)

@@ -19,6 +19,9 @@ const maxSeeds = 1_000_000_000
 // still notices most new bugs that get an accepted name.
 func Limit(n int) int { return 2*n + 5 }
 
+// Recurring is the least count from which an entry must occur. A rarer defect comes and goes with any change of timing.
+const Recurring = 10
+
 // IsWarning reports whether a name is that of a warning.
 func IsWarning(name string) bool {
 	return slices.Contains(scenarios.Warnings(), scenarios.Warning(name))
@@ -41,6 +44,10 @@ func Check(d impl.KnownDefect) error {
 		return fmt.Errorf("%s has %d seeds: want the count from the failure, 0 to %d", d.Name, d.Seeds, maxSeeds)
 	case strings.TrimSpace(d.Reason) == "":
 		return fmt.Errorf("%s has no reason: say why it is accepted", d.Name)
+	case d.Signatures != "" && IsWarning(d.Name):
+		return fmt.Errorf("%s is a warning, which has no signatures: remove them", d.Name)
+	case d.Signatures != "" && len(Split(d.Signatures)) == 0:
+		return fmt.Errorf("%s has the signatures %q: copy them from the failure, or leave them out", d.Name, d.Signatures)
 	}
 	return nil
 }

@@ -4,11 +4,16 @@ package ci
 type Defect struct {
 	Name           string `json:"name"`
 	Implementation string `json:"implementation"`
-	Status         string `json:"status"` // new, more-frequent, gone or accepted
+	Status         string `json:"status"` // new, new-signature, more-frequent, gone or accepted
 	Seeds          int    `json:"seeds"`  // that show it
 	About          string `json:"about,omitempty"`
 	Source         string `json:"source,omitempty"` // such as lock.go:34
 	Reason         string `json:"reason,omitempty"` // for which it is accepted
+	// Signatures are those that occurred, as an entry lists them. Under the status new-signature, they and Seeds
+	// are only the new ones.
+	Signatures string `json:"signatures,omitempty"`
+	// Note says what has changed about an accepted defect without failing the lock.
+	Note string `json:"note,omitempty"`
 	// Row is the index of the row with its first seed.
 	Row int `json:"row"`
 	// Problem is nil if the defect is accepted.

@@ -82,6 +82,7 @@ type (
 		Implementation string   `json:"implementation"`
 		Kind           string   `json:"kind"`
 		Defect         string   `json:"defect,omitempty"`
+		Signatures     string   `json:"signatures,omitempty"`
 		Seeds          string   `json:"seeds,omitempty"`
 		Command        string   `json:"command,omitempty"`
 		Folder         string   `json:"folder,omitempty"`
@@ -107,6 +108,7 @@ var descriptions = map[string]string{
 	"not-found":         "A known bug was not found.",
 	"unexpected-pass":   "A violation in the baseline no longer occurs.",
 	"more-frequent":     "An accepted defect occurs far more often than its entry says.",
+	"new-signature":     "An accepted defect occurs with a signature that its entry does not list.",
 	"warning":           "The lock has a defect outside its guarantees, and is strict about it.",
 	"test-failed":       "A test failed before its lock could run.",
 	"pinned":            "A regression case does not have its recorded result.",
@@ -188,6 +190,7 @@ func sarifOf(x placed, rule string, index int) sarifResult {
 	}
 	if d := x.defect; d != nil {
 		result.Properties.Defect, result.Fingerprints[defectKey] = d.Name, digest(d.Implementation, d.Name)
+		result.Properties.Signatures = d.Signatures
 	}
 	return result
 }

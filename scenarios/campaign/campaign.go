@@ -318,9 +318,7 @@ func (r *underway) next() (task, bool) {
 	}
 	if r.Until == nil || slices.Equal(r.Until, []runner.Wanted{{}}) { // a search for one violation takes it by any name
 		t.Named = r.NameDefects || len(row.Accepted) > 0
-		for _, k := range row.Accepted {
-			t.Accepted = append(t.Accepted, k.Name)
-		}
+		t.Accepted, t.Inherited = row.acceptedNames()
 	}
 	if t.Strategies == nil {
 		t.Strategies = []string{row.Strategy}

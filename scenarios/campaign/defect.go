@@ -18,6 +18,10 @@ type Defect struct {
 	Name   string `json:"name"`
 	About  string `json:"about"`
 	Source string `json:"source,omitempty"` // such as lock.go:34
+	// Signature tells apart the bugs that share a name; "" = no request is blamed.
+	Signature string `json:"signature,omitempty"`
+	// Formerly is the name that an earlier release gave such a seed, if that was a different one.
+	Formerly string `json:"formerly,omitempty"`
 	tally.First
 	Hash     uint64           `json:"hash,omitempty"`
 	Property checker.Property `json:"property"`        // whose violation gave the name
@@ -26,19 +30,21 @@ type Defect struct {
 	Seeds int `json:"seeds"`
 	// Properties are all that these seeds violate against the scenario's expectation.
 	Properties []checker.Property `json:"properties"`
+	// Variants divides the seeds, in the order of their first ones. Results of earlier releases have none.
+	Variants []Variant `json:"variants,omitempty"`
 }
 
 func newDefect(d cause.Defect, seed uint64, p checker.Property) Defect {
 	return Defect{
 		Name: d.Name, About: d.About, Source: d.Site(), First: tally.First{Seed: seed}, Property: p, Seeds: 1,
-		Properties: []checker.Property{p},
-	}
+		Properties: []checker.Property{p}, Signature: d.Signature, Formerly: d.Formerly,
+	}.withVariant()
 }
 
 func crashDefect(seed uint64, crash *lockcode.Crash) Defect {
 	d := newDefect(cause.OfCrash(crash.Kind), seed, checker.LockCode)
 	d.Source, d.Crash = crash.Source, crash.Report
-	return d
+	return d.withVariant()
 }
 
 // unexpected lists the properties that one seed violates against an expectation. It disregards the baseline, so that a
@@ -62,7 +68,7 @@ func defectOf(seed uint64, first, rerun *runner.Outcome, violated []checker.Prop
 		if choice, found := outcome.Defect(func(p checker.Property) bool { return slices.Contains(violated, p) }); found {
 			d := newDefect(choice.Defect, seed, choice.Property)
 			d.Hash, d.Properties = first.Hash, violated
-			return d, true
+			return d.withVariant(), true
 		}
 	}
 	return Defect{}, false
@@ -77,12 +83,13 @@ func (t *Tally) findDefect(name string) (int, bool) {
 func (t *Tally) joinDefect(next Defect) {
 	i, found := t.findDefect(next.Name)
 	if !found {
-		next.Properties = slices.Clone(next.Properties)
+		next.Properties, next.Variants = slices.Clone(next.Properties), joinVariants(nil, next.Variants)
 		t.Defects = slices.Insert(t.Defects, i, next)
 		return
 	}
 	mine := &t.Defects[i]
 	mine.Seeds, mine.Properties = mine.Seeds+next.Seeds, union(mine.Properties, next.Properties)
+	mine.Variants = joinVariants(mine.Variants, next.Variants)
 }
 
 // Defect returns the row's count of a defect or a warning. Its Seeds are zero if there is none.
@@ -101,14 +108,40 @@ func (row *Row) Accepts(name string) bool {
 	return slices.ContainsFunc(row.Accepted, func(k KnownDefect) bool { return k.Name == name })
 }
 
+// AcceptsVariant reports whether an entry has the name of a defect's first seed, or its former name. Counts and
+// signatures can be compared only over all rows of the lock.
+func (row *Row) AcceptsVariant(d Defect) bool {
+	return slices.ContainsFunc(row.Accepted, func(k KnownDefect) bool {
+		return k.Name == d.Name || accepted.Inherits(k.KnownDefect, d.Formerly)
+	})
+}
+
+// acceptedNames is what a worker needs for the answer of AcceptsVariant.
+func (row *Row) acceptedNames() (names, former []string) {
+	for _, k := range row.Accepted {
+		if names = append(names, k.Name); accepted.Inherits(k.KnownDefect, k.Name) {
+			former = append(former, k.Name)
+		}
+	}
+	return names, former
+}
+
+// variants lists those of all defects.
+func (t *Tally) variants() (all []Defect) {
+	for _, d := range t.Defects {
+		all = append(all, d.Split()...)
+	}
+	return all
+}
+
 // unaccepted names the defects that violate a property and are not accepted. excused says that accepted defects
 // explain all its violations; those of a campaign without names are never excused.
 func (row *Row) unaccepted(p checker.Property) (names []string, excused bool) {
-	for _, d := range row.Defects {
+	for _, d := range row.variants() {
 		if d.Crash != "" || !slices.Contains(d.Properties, p) {
 			continue
 		}
-		if excused = true; !row.Accepts(d.Name) {
+		if excused = true; !row.AcceptsVariant(d) && !slices.Contains(names, d.Name) {
 			names = append(names, d.Name)
 		}
 	}
@@ -120,7 +153,7 @@ func (row *Row) unaccepted(p checker.Property) (names []string, excused bool) {
 func (row *Row) UnacceptedCrashes() (crashes []Defect) {
 	named := false
 	for _, d := range row.Defects {
-		if named = named || d.Crash != ""; d.Crash != "" && !row.Accepts(d.Name) {
+		if named = named || d.Crash != ""; d.Crash != "" && !row.AcceptsVariant(d) {
 			crashes = append(crashes, d)
 		}
 	}

@@ -103,13 +103,15 @@ func TestNamesakesHaveEntriesOfTheirOwn(t *testing.T) {
 func TestBadDefectEntries(t *testing.T) {
 	const good = "{implementation: redis/getset, name: busy-waiting, seeds: 1, reason: x}"
 	for entry, want := range map[string]string{
-		strings.Replace(good, "seeds: 1, ", "", 1):      "b.yaml:1:48: seeds: want",
-		strings.Replace(good, "1", "many", 1):           "b.yaml:1:69: seeds: want",
-		strings.Replace(good, "1", "-1", 1):             "b.yaml:1:48: busy-waiting has -1 seeds",
-		strings.Replace(good, "x}", "''}", 1):           "b.yaml:1:48: busy-waiting has no reason",
-		strings.Replace(good, "busy", "idle/or", 1):     "b.yaml:1:48: no defect or warning is named",
-		strings.Replace(good, "getset", "something", 1): "b.yaml:1:28: implementation: ",
-		good + ", " + good:                              "b.yaml:1:121: redis/getset, busy-waiting is listed twice",
+		strings.Replace(good, "seeds: 1, ", "", 1):          "b.yaml:1:48: seeds: want",
+		strings.Replace(good, "1", "many", 1):               "b.yaml:1:69: seeds: want",
+		strings.Replace(good, "1", "-1", 1):                 "b.yaml:1:48: busy-waiting has -1 seeds",
+		strings.Replace(good, "x}", "''}", 1):               "b.yaml:1:48: busy-waiting has no reason",
+		strings.Replace(good, "busy", "idle/or", 1):         "b.yaml:1:48: no defect or warning is named",
+		strings.Replace(good, "getset", "something", 1):     "b.yaml:1:28: implementation: ",
+		strings.Replace(good, "}", ", signatures: x}", 1):   "b.yaml:1:48: busy-waiting is a warning",
+		strings.Replace(good, "}", ", signatures: [x]}", 1): "b.yaml:1:95: want a word",
+		good + ", " + good:                                  "b.yaml:1:121: redis/getset, busy-waiting is listed twice",
 	} {
 		_, err := ParseBaseline("b.yaml", []byte("defects: ["+entry+"]\n"))
 		if !strings.HasPrefix(fmt.Sprint(err), want) {

@@ -63,6 +63,7 @@ const (
 	KindNotFound    Kind = "not-found"         // what the scenario says must be found is not
 	KindPass        Kind = "unexpected-pass"   // an entry of the baseline did not occur
 	KindFrequent    Kind = "more-frequent"     // far more seeds show a defect than were accepted
+	KindSignature   Kind = "new-signature"     // an accepted defect has a signature that its entry does not list
 	KindAlso        Kind = "also-violated"     // further violations of a lock that is expected to fail
 	KindFailed      Kind = "failed"            // a run could not be finished
 	KindCrashed     Kind = "crashed"           // the lock crashed or hung its process
@@ -187,7 +188,7 @@ func (j *judging) tests() {
 // expectsFailure reports whether the row has a known bug, or shows an accepted defect other than a leak.
 func (row *Row) expectsFailure() bool {
 	return len(row.Expectation.Find)+len(row.Known) > 0 ||
-		slices.ContainsFunc(row.Defects, func(d Defect) bool { return d.Property != Leaks && row.Accepts(d.Name) })
+		slices.ContainsFunc(row.variants(), func(d Defect) bool { return d.Property != Leaks && row.AcceptsVariant(d) })
 }
 
 // enoughToStrike is how many seeds have to plan a fault before it says something that it never struck a lock from

@@ -24,17 +24,20 @@ type KnownDefect struct {
 	Place string
 }
 
-type defectEntry struct{ Implementation, Name, Seeds, In, Reason document.Text }
+type defectEntry struct{ Implementation, Name, Seeds, Signatures, In, Reason document.Text }
 
 // read validates the entry. A missing key is reported at the position of the entry.
 func (e *defectEntry) read(locks *runner.Locks, file string, before []KnownDefect) (k KnownDefect, err error) {
-	at := cmp.Or(e.Name, e.Implementation, e.Seeds, e.In, e.Reason, document.Text{Line: 1, Column: 1})
+	at := cmp.Or(e.Name, e.Implementation, e.Seeds, e.Signatures, e.In, e.Reason, document.Text{Line: 1, Column: 1})
 	lock, err := locks.Catalogue().Lookup(e.Implementation.Value)
 	if err != nil {
 		return k, document.At(cmp.Or(e.Implementation, at), fmt.Errorf("implementation: %w", err))
 	}
 	k = KnownDefect{
-		KnownDefect:    impl.KnownDefect{Name: e.Name.Value, Reason: strings.Join(strings.Fields(e.Reason.Value), " ")},
+		KnownDefect: impl.KnownDefect{
+			Name: e.Name.Value, Reason: strings.Join(strings.Fields(e.Reason.Value), " "),
+			Signatures: strings.Join(strings.Fields(e.Signatures.Value), " "),
+		},
 		Implementation: lock.Name, In: strings.Join(strings.Fields(e.In.Value), " "),
 		Place: fmt.Sprintf("%s:%d:%d", file, at.Line, at.Column),
 	}
@@ -58,6 +61,9 @@ func (k KnownDefect) same(other KnownDefect) bool {
 func (k KnownDefect) write(text *strings.Builder) {
 	fmt.Fprintf(text, "  - implementation: %s\n    name: %s\n    seeds: %d\n", document.Quote(k.Implementation), k.Name,
 		k.Seeds)
+	if k.Signatures != "" {
+		fmt.Fprintf(text, "    signatures: %s\n", document.Quote(k.Signatures))
+	}
 	if k.In != "" {
 		fmt.Fprintf(text, "    in: %s\n", document.Quote(k.In))
 	}

@@ -29,9 +29,11 @@ type task struct {
 	Twice          bool             `json:"twice,omitempty"`
 	Until          []runner.Wanted  `json:"until,omitempty"`    // the first seed that shows one of these ends the block
 	Measured       bool             `json:"measured,omitempty"` // the figures of the one seed are wanted
-	// Named has each failing seed named after its defect. Those in Accepted do not end the block.
-	Named    bool     `json:"named,omitempty"`
-	Accepted []string `json:"accepted,omitempty"`
+	// Named has each failing seed named after its defect. Those with a name in Accepted, or a former name in
+	// Inherited, do not end the block.
+	Named     bool     `json:"named,omitempty"`
+	Accepted  []string `json:"accepted,omitempty"`
+	Inherited []string `json:"inherited,omitempty"`
 	// Loops have hung earlier workers, see lockcode.ExpectLoops.
 	Loops []string `json:"loops,omitempty"`
 	// Run is a run by itself, see TestBinary. Of the fields above it has the Implementation only.
@@ -46,7 +48,7 @@ func (t task) part(from, to int) task {
 
 // goesOnAfter reports whether the seeds that follow one with a defect are still wanted.
 func (t task) goesOnAfter(d Defect) bool {
-	return t.Named && (t.Until == nil || slices.Contains(t.Accepted, d.Name))
+	return t.Named && (t.Until == nil || slices.Contains(t.Accepted, d.Name) || slices.Contains(t.Inherited, d.Formerly))
 }
 
 // strategyOf is the strategy with which a seed is run: always the same, whatever other seeds are.

@@ -20,7 +20,7 @@ type Choice struct {
 
 // Wanted is what a violation has to be like to be the same again.
 func (c Choice) Wanted() Wanted {
-	w := Wanted{Property: c.Property, Kind: c.Violation.Kind, Defect: c.Defect.Name}
+	w := Wanted{Property: c.Property, Kind: c.Violation.Kind, Defect: c.Defect.Name, Signature: c.Defect.Signature}
 	if c.Finding != nil {
 		w.Mechanism = c.Finding.Mechanism.Ref
 	}
@@ -35,6 +35,8 @@ type Wanted struct {
 	Lasting   time.Duration // how long it lasts at least
 	// Defect is the name of its defect, which only a fully traced run shows.
 	Defect string `json:",omitempty"`
+	// Signature is that of the defect. It counts only with Defect.
+	Signature string `json:",omitempty"`
 }
 
 // Covers reports whether a violation of the property may be the one.

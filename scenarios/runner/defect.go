@@ -33,7 +33,8 @@ func (o *Outcome) findDefect(w Wanted) (Choice, bool) {
 		if !w.fits(v.Property, v.Violation) {
 			continue
 		}
-		if choice := name(v); choice.Defect.Name == w.Defect {
+		if choice := name(v); choice.Defect.Name == w.Defect &&
+			(w.Signature == "" || choice.Defect.Signature == w.Signature) {
 			return choice, true
 		}
 	}

@@ -43,7 +43,7 @@ type Problem struct {
 }
 
 // Rows decides the result. If a lock passes only because a check was switched off, its first row is given that
-// as a reason. So is a row for an accepted defect that is gone, or far more frequent than its entry says.
+// as a reason. So is a row for an accepted defect that is gone, or does not fit its entry.
 func Rows(t *testing.T, rows []*campaign.Row, o Options) Result {
 	defects := o.defects(rows)
 	r := o.sum(rows)

@@ -104,15 +104,15 @@ func TestDefects(t *testing.T) {
 		},
 		"below the limit":     {counts{release: 4}, counts{release: 2}, whole, pass, statuses{release: Accepted}},
 		"above the limit":     {counts{release: 5}, counts{release: 2}, whole, differs, statuses{release: Frequent}},
-		"gone":                {nil, counts{release: 2}, whole, differs, statuses{release: Gone}},
+		"gone":                {nil, counts{release: 10}, whole, differs, statuses{release: Gone}},
 		"rare":                {nil, counts{release: 0}, whole, pass, statuses{release: Accepted}},
 		"rare no longer":      {counts{release: 3}, counts{release: 0}, whole, differs, statuses{release: Frequent}},
-		"some scenarios":      {nil, counts{release: 2}, part, pass, statuses{release: Accepted}},
+		"some scenarios":      {nil, counts{release: 10}, part, pass, statuses{release: Accepted}},
 		"other seeds":         {counts{release: 50}, counts{release: 2}, short, pass, statuses{release: Accepted}},
 		"new in other seeds":  {counts{release: 1}, nil, short, fail, statuses{release: New}},
-		"ended early":         {nil, counts{release: 2}, cut, pass, statuses{release: Accepted}},
+		"ended early":         {nil, counts{release: 10}, cut, pass, statuses{release: Accepted}},
 		"further seeds":       {counts{release: 1}, counts{release: 2}, budget, pass, statuses{release: Accepted}},
-		"gone in the default": {nil, counts{release: 2}, budget, differs, statuses{release: Gone}},
+		"gone in the default": {nil, counts{release: 10}, budget, differs, statuses{release: Gone}},
 	} {
 		o, b, r := Options{Locks: []campaign.Description{renewing}}, baselineOf(test.listed), test.run(suiteRows(test.shown))
 		decide := func(b *campaign.Baseline) Result {

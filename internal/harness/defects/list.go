@@ -2,7 +2,6 @@
 package defects
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,9 +15,17 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// Showing returns the defects that fail a lock by occurring. Their order is that of List.
+// Showing returns the defects that fail a lock by occurring, except those that are listed under another. Their order
+// is that of List.
 func Showing(all []decide.Defect) []decide.Defect {
-	return slices.DeleteFunc(slices.Clone(all), func(d decide.Defect) bool { return !d.Shows() })
+	return slices.DeleteFunc(slices.Clone(all), func(d decide.Defect) bool { return !d.Shows() || d.Under != "" })
+}
+
+// under returns the defects that are listed under one.
+func under(all []decide.Defect, d decide.Defect) []decide.Defect {
+	return slices.DeleteFunc(slices.Clone(all), func(other decide.Defect) bool {
+		return other.Under != d.Name || other.Row.Implementation != d.Row.Implementation
+	})
 }
 
 // List counts the defects that fail a lock and gives each a line. It is empty if there is none.
@@ -33,17 +40,26 @@ func List(all []decide.Defect, rows []*campaign.Row) string {
 	}
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s in %s", quantity.Plural(len(showing), "defect"), quantity.Plural(seeds, "seed"))
+	if n := len(slices.DeleteFunc(slices.Clone(all), func(d decide.Defect) bool { return d.Under == "" })); n > 0 {
+		fmt.Fprintf(&text, ", and %d more at the same source line", n)
+	}
 	if campaign.FirstCatch(rows) != nil {
 		text.WriteString("; the run stopped at the first")
 	}
 	text.WriteString("\n\n")
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	for i, d := range showing {
-		fmt.Fprintf(table, "%d. %s\t", i+1, d.Name)
+	line := func(label string, d decide.Defect, about string) {
+		fmt.Fprintf(table, "%s %s\t", label, d.Name)
 		if several {
 			fmt.Fprintf(table, "%s\t", visible.Line(d.Row.Implementation))
 		}
-		fmt.Fprintf(table, "%s\t%s\n", quantity.Plural(d.Seeds, "seed"), visible.Line(About(d)))
+		fmt.Fprintf(table, "%s\t%s\n", quantity.Plural(d.Seeds, "seed"), visible.Line(about))
+	}
+	for i, d := range showing {
+		line(fmt.Sprintf("%d.", i+1), d, About(d))
+		for _, minor := range under(all, d) {
+			line("   +", minor, fmt.Sprintf("%s (same line; seed %d of %s)", minor.About, minor.Seed, minor.Row.Scenario.Name))
+		}
 	}
 	_ = table.Flush() // a Builder does not fail
 	return strings.TrimSuffix(text.String(), "\n")
@@ -78,11 +94,11 @@ func Accepted(all []decide.Defect) (lines []string) {
 		if d.Fails() {
 			continue
 		}
-		checked := fmt.Sprintf("%d of at most %d", d.Entry.Seeds, accepted.Limit(d.Listed))
+		checked := fmt.Sprintf("%d of at most %d", d.Entry.Seeds, accepted.Limit(d.Listed.Seeds))
 		if !d.Counted {
 			checked = "count not checked: the entry is for other seeds"
 		} else if d.Entry.Seeds == d.Seeds {
-			checked = fmt.Sprintf("at most %d", accepted.Limit(d.Listed))
+			checked = fmt.Sprintf("at most %d", accepted.Limit(d.Listed.Seeds))
 		}
 		lines = append(lines, visible.Line(fmt.Sprintf("accepted for %s: %s in %s (%s): %s", d.Row.Implementation, d.Name,
 			quantity.Plural(d.Seeds, "seed"), checked, d.Entry.Reason)))
@@ -90,51 +106,13 @@ func Accepted(all []decide.Defect) (lines []string) {
 	return lines
 }
 
-// Vague warns of each accepted name that has no cause.
+// Vague warns of each entry that accepts whatever has no more specific name.
 func Vague(all []decide.Defect) (lines []string) {
 	for _, d := range all {
-		if d.Status != decide.New && !accepted.IsWarning(d.Name) && !cause.HasCause(d.Name) {
-			lines = append(lines, visible.Line(fmt.Sprintf("warning: %s accepts %s, which names no cause and may hide "+
-				"other bugs", d.Row.Implementation, d.Name)))
+		if k := d.Listed; d.Status != decide.New && k.Signatures == "" && !cause.HasCause(k.Name) {
+			lines = append(lines, visible.Line(fmt.Sprintf("warning: %s accepts %s, a general name that may hide other bugs",
+				d.Row.Implementation, k.Name)))
 		}
 	}
 	return lines
-}
-
-// syntax is how a language lists accepted defects.
-type syntax struct{ where, entry string }
-
-var (
-	goSyntax = syntax{"the Lock's Known: []picklock.Defect{...}", `{Name: %q, Seeds: %d, Reason: ""},`}
-	// guestSyntax is keyed by the first part of a lock's name.
-	guestSyntax = map[string]syntax{
-		"python": {"the class's known = [...]", `{"name": %q, "seeds": %d, "reason": ""},`},
-		"node":   {"the option known: [...]", `{ name: '%s', seeds: %d, reason: '' },`},
-		"java":   {"@Options(known = {...})", `@picklock.Known(name = %q, seeds = %d, reason = ""),`},
-	}
-)
-
-// HowToAccept gives the lines to paste into a user-supplied lock's declaration. It is empty if there are none.
-func HowToAccept(all []decide.Defect, lock campaign.Description) string {
-	s := goSyntax
-	if language, _, _ := strings.Cut(lock.Name, "/"); lock.Test == "" {
-		s = cmp.Or(guestSyntax[language], s)
-	}
-	lines, counted := []string{"to accept a defect, give its line a reason and put it into " + s.where}, true
-	for _, d := range Showing(all) {
-		if d.Row.Implementation != lock.Name || d.Entry.Place != "" {
-			continue
-		}
-		seeds := d.Entry.Seeds
-		if !d.Counted || d.Entry.In != "" {
-			seeds, counted = 0, false
-		}
-		lines = append(lines, "    "+fmt.Sprintf(s.entry, d.Name, seeds))
-	}
-	if len(lines) == 1 {
-		return ""
-	} else if !counted {
-		lines = append(lines, "the count is that of the suite's default seeds; a run of all of them prints it")
-	}
-	return strings.Join(lines, "\n")
 }

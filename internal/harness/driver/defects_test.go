@@ -28,8 +28,9 @@ func flawed(known ...string) picklock.Lock {
 		}
 		return mutex, err
 	}
-	for _, name := range known {
-		lock.Known = append(lock.Known, picklock.Defect{Name: name, Seeds: 1, Reason: "later"})
+	for _, entry := range known {
+		name, signatures, _ := strings.Cut(entry, "=")
+		lock.Known = append(lock.Known, picklock.Defect{Name: name, Seeds: 1, Signatures: signatures, Reason: "later"})
 	}
 	return lock
 }
@@ -57,12 +58,15 @@ func TestDefects(t *testing.T) {
 	for _, test := range []struct{ known, flag, want string }{
 		{"", "", `2 defects in 12 seeds\s+1. ` + release + `.*defects_test.go:\d+\)\s+2. ` + crash +
 			`[^\n]*defects_test.go:\d+\).*Two holders at once.*unlock of unlocked mutex` +
-			`.*\{Name: "` + release + `", Seeds: 0, Reason: ""\},.*FAIL`},
+			`.*\{Name: "` + release + `", Seeds: 0, Signatures: "Unlock: DEL", Reason: ""\},.*FAIL`},
+		{release + "=Unlock: " + crash, "", `only accepted defects.*PASS`},
+		{release + "=Lock: " + crash, "", `1 defect in 12 seeds.*also occurs as "Unlock: DEL".*Two holders at once` +
+			`.*Seeds: 1, Signatures: "Lock:; Unlock: DEL", Reason: "later"\},.*FAIL`},
 		{release, "", `1 defect in 12 seeds\s+1. ` + crash + `.*FAIL`},
 		{release + " " + crash, "", `12 seeds of 1 scenario: only accepted defects.*count not checked.*PASS`},
 		{release + " " + crash, "-picklock.ignoreknown=true", `2 defects in 12 seeds`},
 		{crash, "-test.failfast", `1 defect in \d seeds?; the run stopped at the first\s+1. ` + release},
-		{release + " " + crash + " stuck/unknown/pending", "-test.failfast", `which names no cause.*12 seeds.*PASS`},
+		{release + " " + crash + " stuck/unknown/pending", "-test.failfast", `a general name.*12 seeds.*PASS`},
 	} {
 		c := exec.CommandContext(t.Context(), os.Args[0], append(strings.Fields(test.flag), "-test.run=^TestDefects$",
 			"-test.v", "-picklock.scenario="+file, "-picklock.seeds=12", "-picklock.shrink=0s",

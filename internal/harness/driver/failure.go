@@ -23,11 +23,12 @@ import (
 // failures say why the test fails.
 func (tr *trial) failures(ctx context.Context, rows []*campaign.Row, result decide.Result) []string {
 	objections := defects.Objections(result.Defects)
+	notes := defects.Notes(result.Defects, tr.lock)
 	list := defects.List(result.Defects, rows)
 	if list == "" {
-		return append(objections, tr.incomplete(ctx, rows, result)...)
+		return slices.Concat(objections, tr.incomplete(ctx, rows, result), notes)
 	}
-	parts := []string{list, strings.Join(objections, "\n")}
+	parts := []string{list, strings.Join(append(objections, notes...), "\n")}
 	for i, e := range defects.Examples(tr.beforeTimeout(1), tr.t, result.Defects, tr.shrinking) {
 		parts = append(parts, tr.counterexample(i+1, &e))
 	}

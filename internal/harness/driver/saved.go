@@ -7,7 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/accepted"
+	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/scenarios/search"
@@ -39,9 +40,23 @@ func (tr *trial) replaySaved() (failure string, err error) {
 	return failure, err
 }
 
-func (tr *trial) accepts(name string) bool {
-	return tr.lock.Known != nil &&
-		slices.ContainsFunc(*tr.lock.Known, func(k impl.KnownDefect) bool { return k.Name == name })
+// accepts compares the defect of a regression case with the lock's entries. The remark says which entry accepts it, or
+// why the entry with its name does not.
+func (tr *trial) accepts(d cause.Defect) (remark string, accepts bool) {
+	if tr.lock.Known == nil {
+		return "", false
+	}
+	for _, k := range *tr.lock.Known {
+		switch {
+		case k.Name == d.Name && accepted.Covers(k, d.Signature):
+			return "shows the accepted defect " + d.Name, true
+		case accepted.Inherits(k, d.Formerly):
+			remark, accepts = fmt.Sprintf("shows the accepted defect %s, which is now named %s", k.Name, d.Name), true
+		case k.Name == d.Name && !accepts:
+			remark = fmt.Sprintf("; %s is accepted, but not with the signature %q", d.Name, accepted.Add("", d.Signature))
+		}
+	}
+	return remark, accepts
 }
 
 // replay runs a file if it is a regression case of this lock.
@@ -62,11 +77,14 @@ func (tr *trial) replay(path string) (failure string, err error) {
 		return "", errors.New(kept.Lines(err.Error()))
 	}
 	tr.replayed++
-	if choice, fails := outcome.Defect(nil); fails && tr.accepts(choice.Defect.Name) {
-		tr.t.Logf("%s shows the accepted defect %s", visible.Line(path), choice.Defect.Name)
-		return "", nil
-	} else if fails {
-		return fmt.Sprintf("%s\n(regression case %s)", kept.Of(c.Setup, outcome, choice).Story, visible.Line(path)), nil
+	if choice, fails := outcome.Defect(nil); fails {
+		remark, accepts := tr.accepts(choice.Defect)
+		if accepts {
+			tr.t.Logf("%s %s", visible.Line(path), remark)
+			return "", nil
+		}
+		story := kept.Of(c.Setup, outcome, choice).Story
+		return fmt.Sprintf("%s\n(regression case %s%s)", story, visible.Line(path), remark), nil
 	}
 	if i := slices.Index(outcome.Strikes, 0); i >= 0 {
 		tr.t.Logf("%s passes, but its fault %q was not injected; that is expected if a fix removed the request",

@@ -33,6 +33,7 @@ func (tr *trial) summary(rows []*campaign.Row, result decide.Result) string {
 	}
 	lines := append([]string{fmt.Sprintf("%s of %s: %s (hash %016x)", quantity.Plural(seedsRun(rows), "seed"),
 		quantity.Plural(len(all), "scenario"), verdict, campaign.Hash(rows))}, defects.Accepted(result.Defects)...)
+	lines = append(lines, defects.Notes(result.Defects, tr.lock)...)
 	for _, w := range campaign.Warnings(rows) {
 		if !w.Row.Accepts(string(w.Name)) {
 			lines = append(lines, fmt.Sprintf("%s (-picklock.strict=%s makes this a failure)", w, w.Name))

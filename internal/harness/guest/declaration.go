@@ -92,7 +92,8 @@ func decodeKnown(value string, known *[]picklock.Defect) error {
 	decoder := json.NewDecoder(strings.NewReader(value))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(known); err != nil {
-		return fmt.Errorf("known: want a list of entries, each with a name, a whole number of seeds and a reason (%w)", err)
+		return fmt.Errorf("known: want a list of entries, each with a name, a whole number of seeds, a reason and "+
+			"optionally a string of signatures (%w)", err)
 	}
 	return nil
 }

@@ -81,6 +81,8 @@ func TestFilesThatCannotBeLoaded(t *testing.T) {
 func TestKnownDefects(t *testing.T) {
 	const reason = `"it's \"é\", [later]"`
 	entry := impl.KnownDefect{Name: "stuck/leaked/no-ttl", Seeds: 9, Reason: `it's "é", [later]`}
+	signed := entry
+	signed.Signatures = "Lock: SET; TryLock: SET"
 	for _, c := range []struct {
 		file, text string
 		want       []impl.KnownDefect
@@ -99,6 +101,22 @@ func TestKnownDefects(t *testing.T) {
 			"A.java", `class A { @picklock.Options(known = @picklock.Known(name = "stuck/leaked/no-ttl", seeds = 9, reason = ` +
 				strings.ReplaceAll(reason, "é", `\u00e9`) + ")) " + javaLock + "}",
 			[]impl.KnownDefect{entry},
+		},
+		{
+			"signed.py", pythonLock + "  known = [{'name': 'stuck/leaked/no-ttl', 'seeds': 9, " +
+				"'signatures': 'Lock: SET; TryLock: SET', 'reason': " + reason + "}]",
+			[]impl.KnownDefect{signed},
+		},
+		{
+			"signed.js", "export const lock = () => {}, options = {known: [{name: 'stuck/leaked/no-ttl', seeds: 9, " +
+				"signatures: 'Lock: SET; TryLock: SET', reason: " + reason + "}]}",
+			[]impl.KnownDefect{signed},
+		},
+		{
+			"B.java", `class B { @picklock.Options(known = @picklock.Known(name = "stuck/leaked/no-ttl", seeds = 9, ` +
+				`signatures = "Lock: SET; TryLock: SET", reason = ` + strings.ReplaceAll(reason, "é", `\u00e9`) + ")) " +
+				javaLock + "}",
+			[]impl.KnownDefect{signed},
 		},
 	} {
 		t.Run(c.file, func(t *testing.T) {

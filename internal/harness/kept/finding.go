@@ -37,7 +37,7 @@ func Reproduce(row *campaign.Row, wanted ...runner.Wanted) (Finding, error) {
 // ReproduceDefect is Reproduce for the first seed of one of the row's defects.
 func ReproduceDefect(row *campaign.Row, d campaign.Defect) (Finding, error) {
 	return reproduce(row, campaign.Catch{Seed: d.Seed, Strategy: row.Strategy, Hash: d.Hash},
-		runner.Wanted{Property: d.Property, Defect: d.Name}, runner.Wanted{Property: d.Property})
+		runner.Wanted{Property: d.Property, Defect: d.Name, Signature: d.Signature}, runner.Wanted{Property: d.Property})
 }
 
 func reproduce(row *campaign.Row, catch campaign.Catch, wanted ...runner.Wanted) (f Finding, err error) {

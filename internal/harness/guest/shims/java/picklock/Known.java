@@ -14,4 +14,7 @@ public @interface Known {
     int seeds();
 
     String reason();
+
+    /** Limits the entry to these signatures, separated by semicolons. If it is empty, the name alone decides. */
+    String signatures() default "";
 }

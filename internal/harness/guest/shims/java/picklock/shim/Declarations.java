@@ -84,7 +84,8 @@ final class Declarations {
     private static String json(Known[] known) {
         StringJoiner list = new StringJoiner(",", "[", "]");
         for (Known k : known) {
-            list.add("{\"name\":" + json(k.name()) + ",\"seeds\":" + k.seeds() + ",\"reason\":" + json(k.reason()) + "}");
+            list.add("{\"name\":" + json(k.name()) + ",\"seeds\":" + k.seeds() + ",\"reason\":" + json(k.reason())
+                    + ",\"signatures\":" + json(k.signatures()) + "}");
         }
         return list.toString();
     }

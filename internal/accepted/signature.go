@@ -1,0 +1,61 @@
+package accepted
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/visible"
+)
+
+// An entry lists its signatures in one string, which keeps the exported entry types comparable.
+const separator = ";"
+
+// normal is a signature as an entry spells it. Its commands come from the lock, and may contain anything.
+func normal(signature string) string {
+	return visible.Line(strings.Join(strings.Fields(strings.ReplaceAll(signature, separator, ",")), " "))
+}
+
+// Split returns the signatures in a list.
+func Split(list string) (signatures []string) {
+	for s := range strings.SplitSeq(list, separator) {
+		if s = strings.Join(strings.Fields(s), " "); s != "" {
+			signatures = append(signatures, s)
+		}
+	}
+	return signatures
+}
+
+// Add extends a list by the signatures that it does not cover. The result is sorted, and no item covers another.
+func Add(list string, signatures ...string) string {
+	all := Split(list)
+	for _, s := range signatures {
+		all = append(all, normal(s))
+	}
+	slices.Sort(all) // a signature comes before those that it covers
+	var kept []string
+	for _, s := range all {
+		if s != "" && !covered(kept, s) {
+			kept = append(kept, s)
+		}
+	}
+	return strings.Join(kept, separator+" ")
+}
+
+// covered reports whether a signature is listed, or adds words to a listed one. "Unlock: DEL" covers "Unlock: DEL after
+// GET": a further check narrows a bug, whereas a dropped one widens it.
+func covered(listed []string, signature string) bool {
+	return slices.ContainsFunc(listed, func(s string) bool { return strings.HasPrefix(signature+" ", s+" ") })
+}
+
+// Covers reports whether an entry accepts a signature of its name. An entry without signatures accepts all. A seed
+// without one gives no sign of another bug.
+func Covers(entry impl.KnownDefect, signature string) bool {
+	return entry.Signatures == "" || signature == "" || covered(Split(entry.Signatures), normal(signature))
+}
+
+// Inherits reports whether an entry accepts the seeds that an earlier release gave the name formerly. An entry with
+// signatures was not written for such a release.
+func Inherits(entry impl.KnownDefect, formerly string) bool {
+	return entry.Signatures == "" && entry.Name == formerly
+}

@@ -1,0 +1,42 @@
+package decide
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// Accepting returns the baseline under which the rows pass: b, which may be nil, with their new defects and present
+// names, counts and signatures, and without the entries that are gone.
+func Accepting(b *campaign.Baseline, rows []*campaign.Row, o Options, reason string) *campaign.Baseline {
+	updated := b.Updated(rows, reason)
+	remove := func(old campaign.KnownDefect) {
+		updated.Defects = slices.DeleteFunc(updated.Defects, func(k campaign.KnownDefect) bool {
+			return k.Implementation == old.Implementation && k.Name == old.Name
+		})
+	}
+	var entries, successors []campaign.KnownDefect
+	for _, d := range o.defects(rows) {
+		switch {
+		case d.Status != New && d.Entry.Place == "": // the lock lists it
+		case d.absent && d.Status == Accepted: // it is too rare to count as fixed
+		case d.Status == Gone && d.Seeds == 0:
+			remove(d.Entry)
+		case d.Counted && d.Successors != nil:
+			remove(d.Entry)
+			successors = append(successors, d.Successors...)
+		default:
+			entries = append(entries, d.Entry)
+		}
+	}
+	for _, k := range append(entries, successors...) { // a successor counts all seeds of its name, so it prevails
+		remove(k)
+		k.Reason = cmp.Or(k.Reason, reason)
+		updated.Defects = append(updated.Defects, k)
+	}
+	slices.SortFunc(updated.Defects, func(a, b campaign.KnownDefect) int {
+		return cmp.Or(cmp.Compare(a.Implementation, b.Implementation), cmp.Compare(a.Name, b.Name))
+	})
+	return updated
+}

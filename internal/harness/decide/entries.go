@@ -1,0 +1,188 @@
+package decide
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/picklock-dev/picklock/internal/accepted"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// gate compares the entries for one lock with what occurred.
+type gate struct {
+	sample
+	entries []campaign.KnownDefect
+	all     occurrences
+	// whole says that no seed is still to come, or is left to another shard.
+	whole bool
+	// byFormerName counts a seed that two entries accept for the one with its former name.
+	byFormerName bool
+}
+
+// acceptedDefects compares the entries for one lock with its rows, and objects to those that do not fit.
+func (o Options) acceptedDefects(rows []*campaign.Row) (all []Defect) {
+	if len(rows[0].Accepted) == 0 {
+		return nil
+	}
+	g := o.gateOf(rows)
+	for _, k := range g.entries {
+		d := g.compare(k, rows[0])
+		if d.Fails() {
+			reason := campaign.Reason{
+				Conclusion: campaign.Unexpected, Kind: objections[d.Status], Text: d.Objection(), Defects: []string{k.Name},
+			}
+			if d.Shows() {
+				reason.Seeds = scenarios.Seeds{{First: d.Seed, Last: d.Seed}}
+			}
+			object(d.Row, reason)
+		}
+		all = append(all, d)
+	}
+	return all
+}
+
+// objections are the kinds of reasons that an entry gives a row.
+var objections = map[Status]campaign.Kind{
+	Unlisted: campaign.KindSignature, Frequent: campaign.KindFrequent, Gone: campaign.KindPass,
+}
+
+func isObjection(kind campaign.Kind) bool {
+	return kind == objections[Unlisted] || kind == objections[Frequent] || kind == objections[Gone]
+}
+
+func (o Options) gateOf(rows []*campaign.Row) *gate {
+	g := &gate{sample: o.sampleOf(rows), entries: rows[0].Accepted, whole: !o.Partial}
+	var names []string
+	for _, k := range g.entries {
+		names = append(names, k.Name)
+	}
+	for _, row := range rows {
+		g.whole = g.whole && row.Shard.Whole() && !row.Interrupted && row.Catch == nil
+		for _, d := range row.Defects {
+			names = append(names, d.Name)
+		}
+	}
+	slices.Sort(names)
+	g.all = g.occurrences(rows, slices.Compact(names)...)
+	// Entries without signatures do not say which release counted their seeds, so either way of counting may fit.
+	former := *g
+	if former.byFormerName = true; former.exceeded() < g.exceeded() {
+		return &former
+	}
+	return g
+}
+
+// exceeded counts the entries that are over their limits.
+func (g *gate) exceeded() (n int) {
+	for _, k := range g.entries {
+		if g.counts(k) && g.owned(k).sampled() > accepted.Limit(k.Seeds) {
+			n++
+		}
+	}
+	return n
+}
+
+// counts reports whether all the seeds ran to which an entry's count refers.
+func (g *gate) counts(k campaign.KnownDefect) bool { return g.complete && g.name == k.In }
+
+// owner names the entry for which an occurrence counts.
+func (g *gate) owner(x occurrence) string {
+	inherited := slices.ContainsFunc(g.entries, func(k campaign.KnownDefect) bool {
+		return accepted.Inherits(k.KnownDefect, x.Formerly)
+	})
+	if inherited && !slices.ContainsFunc(g.entries, func(k campaign.KnownDefect) bool {
+		return k.Name == x.Name && accepted.Covers(k.KnownDefect, x.Signature) && (k.Signatures != "" || !g.byFormerName)
+	}) {
+		return x.Formerly
+	}
+	return x.Name
+}
+
+func (g *gate) owned(k campaign.KnownDefect) occurrences {
+	return g.all.where(func(x occurrence) bool { return g.owner(x) == k.Name })
+}
+
+// compare says how an entry fits. If its defect did not occur, the result has the given row.
+func (g *gate) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
+	owned := g.owned(k)
+	unlisted, related := g.unlisted(k, owned)
+	shown := owned
+	if len(unlisted) > 0 {
+		shown = unlisted
+	}
+	d := shown.defect(row, k.Name)
+	d.Status, d.Entry, d.Listed, d.Counted, d.Related = Accepted, k, k.KnownDefect, g.counts(k), related.signatures("")
+	if d.Counted {
+		d.Entry = owned.entry(k, k.Name)
+	} else if k.Signatures != "" {
+		d.Entry.Signatures = owned.signatures(k.Signatures)
+	}
+	inherited := g.all.where(func(x occurrence) bool { return accepted.Inherits(k.KnownDefect, x.Formerly) })
+	if len(owned) == 0 {
+		d.Successors = g.successors(k, inherited)
+	} else if len(owned.named(k.Name)) < len(owned) {
+		d.Successors = g.successors(k, owned)
+	}
+	switch {
+	case len(unlisted) > 0:
+		d.Status = Unlisted
+	case d.Entry.Seeds > accepted.Limit(k.Seeds):
+		d.Status = Frequent
+	case d.Counted && inherited.sampled() == 0 && !g.recurs(k):
+		if d.absent = true; k.Seeds >= accepted.Recurring {
+			d.Status = Gone
+		}
+	}
+	if !d.Shows() {
+		d.Name = k.Name
+	}
+	return d
+}
+
+// recurs reports whether the name of an entry occurs with a listed signature, for whichever entry that counts.
+func (g *gate) recurs(k campaign.KnownDefect) bool {
+	return g.all.named(k.Name).where(func(x occurrence) bool {
+		return accepted.Covers(k.KnownDefect, x.Signature)
+	}).sampled() > 0
+}
+
+// unlisted returns the seeds with a signature that an entry does not cover. A bug often has a rare signature that other
+// timing or other seeds bring out, such as a TryLock that shares its code with Lock. So a signature is only related if
+// it blames the same lines as the listed ones do in this run, and is within the limit of an entry with no seeds.
+func (g *gate) unlisted(k campaign.KnownDefect, owned occurrences) (unlisted, related occurrences) {
+	if !g.whole {
+		return nil, nil
+	}
+	covers := func(x occurrence) bool { return accepted.Covers(k.KnownDefect, x.Signature) }
+	listed := owned.where(func(x occurrence) bool { return covers(x) && x.Signature != "" && x.Source != "" })
+	elsewhere := func(x occurrence) bool {
+		return !slices.ContainsFunc(listed, func(known occurrence) bool { return known.Source == x.Source })
+	}
+	for _, x := range owned.where(func(x occurrence) bool { return !covers(x) }) {
+		same := owned.where(func(other occurrence) bool { return other.Signature == x.Signature })
+		if slices.ContainsFunc(same, elsewhere) || g.counts(k) && same.sampled() > accepted.Limit(0) {
+			unlisted = append(unlisted, x)
+		} else {
+			related = append(related, x)
+		}
+	}
+	return unlisted, related
+}
+
+// successors returns an entry for each name that the seeds of an entry have now.
+func (g *gate) successors(k campaign.KnownDefect, seeds occurrences) (all []campaign.KnownDefect) {
+	for _, x := range seeds {
+		named := func(other campaign.KnownDefect) bool { return other.Name == x.Name }
+		if slices.ContainsFunc(all, named) {
+			continue
+		}
+		next := k
+		if i := slices.IndexFunc(g.entries, named); i >= 0 {
+			next.KnownDefect = g.entries[i].KnownDefect
+		}
+		all = append(all, g.all.named(x.Name).entry(next, x.Name))
+	}
+	slices.SortFunc(all, func(a, b campaign.KnownDefect) int { return cmp.Compare(a.Name, b.Name) })
+	return all
+}

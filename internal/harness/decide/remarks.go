@@ -1,0 +1,64 @@
+package decide
+
+import (
+	"fmt"
+
+	"github.com/picklock-dev/picklock/internal/accepted"
+	"github.com/picklock-dev/picklock/internal/quantity"
+)
+
+// place says where an entry is, if it is in a file.
+func (d *Defect) place() string {
+	if d.Entry.Place == "" {
+		return ""
+	}
+	return " (" + d.Entry.Place + ")"
+}
+
+// listing starts a sentence about the count of an entry.
+func (d *Defect) listing() string {
+	return fmt.Sprintf("%s is accepted with %s%s", d.Listed.Name, quantity.Plural(d.Listed.Seeds, "seed"), d.place())
+}
+
+// Objection says what is wrong with the entry of an accepted defect; "" = nothing is.
+func (d *Defect) Objection() string {
+	switch {
+	case d.Status == Unlisted:
+		return fmt.Sprintf("%s is accepted for %q%s but also occurs as %q, first in seed %d of %s: look for a new bug "+
+			"with the same name", d.Listed.Name, d.Listed.Signatures, d.place(), d.Signatures, d.Seed, d.Row.Scenario.Name)
+	case d.Status == Frequent:
+		return fmt.Sprintf("%s but occurs in %d, and the limit is %d: look for a new bug with the same name", d.listing(),
+			d.Entry.Seeds, accepted.Limit(d.Listed.Seeds))
+	case d.Status == Gone && d.Seeds > 0:
+		return d.listing() + " but occurs only in other seeds: set its count to 0"
+	case d.Status == Gone:
+		return d.listing() + " but no longer occurs: remove the entry"
+	}
+	return ""
+}
+
+// Notes say what has changed about an accepted defect without failing its lock. That of a new name comes last.
+func (d *Defect) Notes() (notes []string) {
+	if d.absent && !d.Fails() && d.Listed.Seeds > 0 {
+		notes = append(notes, d.listing()+" and did not occur in the seeds that it counts; so rare a defect comes and "+
+			"goes with timing, and may still be there")
+	}
+	if d.Related != "" {
+		notes = append(notes, fmt.Sprintf("%s also occurs as %q, at a source line of its accepted signatures",
+			d.Listed.Name, d.Related))
+	}
+	var names []string
+	partly := ""
+	for _, k := range d.Successors {
+		if k.Name == d.Listed.Name {
+			partly = "some seeds of "
+		} else {
+			names = append(names, k.Name)
+		}
+	}
+	if len(names) > 0 {
+		notes = append(notes, fmt.Sprintf("%s%s%s became %s; the entry still accepts those seeds", partly, d.Listed.Name,
+			d.place(), quantity.List(names)))
+	}
+	return notes
+}

@@ -1,0 +1,119 @@
+package defects
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/picklock-dev/picklock/internal/document"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// syntax is how a language lists accepted defects.
+type syntax struct {
+	where string
+	// entry takes the name, the count, the formatted signatures and the reason.
+	entry, signatures string
+	quote             func(string) string
+}
+
+var (
+	goSyntax = syntax{
+		"the Lock's Known: []picklock.Defect{...}", `{Name: %s, Seeds: %d,%s Reason: %s},`, ` Signatures: %s,`,
+		strconv.Quote,
+	}
+	// guestSyntax is keyed by the first part of a lock's name.
+	guestSyntax = map[string]syntax{
+		"python": {
+			"the class's known = [...]", `{"name": %s, "seeds": %d,%s "reason": %s},`, ` "signatures": %s,`, quoteIn(`"`),
+		},
+		"node": {"the option known: [...]", `{ name: %s, seeds: %d,%s reason: %s },`, ` signatures: %s,`, quoteIn(`'`)},
+		"java": {
+			"@Options(known = {...})", `@picklock.Known(name = %s, seeds = %d,%s reason = %s),`, ` signatures = %s,`,
+			quoteIn(`"`),
+		},
+	}
+)
+
+// quoteIn writes string literals with the escapes that Python, JavaScript and Java share.
+func quoteIn(mark string) func(string) string {
+	escapes := strings.NewReplacer(`\`, `\\`, mark, `\`+mark)
+	return func(text string) string { return mark + escapes.Replace(visible.Line(text)) + mark }
+}
+
+func syntaxOf(lock campaign.Description) syntax {
+	language, _, _ := strings.Cut(lock.Name, "/")
+	if s, known := guestSyntax[language]; known && lock.Test == "" {
+		return s
+	}
+	return goSyntax
+}
+
+// line is an entry as it stands in the lock's declaration, or in its baseline file.
+func (s syntax) line(k campaign.KnownDefect) string {
+	if k.Place != "" {
+		in := ""
+		if k.In != "" {
+			in = ", in: " + document.Quote(k.In)
+		}
+		s = syntax{signatures: " signatures: %s,", quote: document.Quote, entry: "- {implementation: " +
+			strings.ReplaceAll(document.Quote(k.Implementation)+in, "%", "%%") + ", name: %s, seeds: %d,%s reason: %s}"}
+	}
+	signatures := ""
+	if k.Signatures != "" {
+		signatures = fmt.Sprintf(s.signatures, s.quote(k.Signatures))
+	}
+	return "    " + visible.Line(fmt.Sprintf(s.entry, s.quote(k.Name), k.Seeds, signatures, s.quote(k.Reason)))
+}
+
+// HowToAccept gives the lines to paste into a user-supplied lock's declaration. It is empty if there are none.
+func HowToAccept(all []decide.Defect, lock campaign.Description) string {
+	s := syntaxOf(lock)
+	lines, counted := []string{"to accept a defect, give its line a reason and put it into " + s.where}, true
+	for _, d := range all {
+		if !d.Shows() || d.Row.Implementation != lock.Name || d.Entry.Place != "" {
+			continue
+		}
+		for _, k := range d.Entries() {
+			if d.Status == decide.New && (!d.Counted || k.In != "") {
+				k.Seeds, counted = 0, false
+			}
+			if line := s.line(k); !slices.Contains(lines, line) {
+				lines = append(lines, line)
+			}
+		}
+	}
+	if len(lines) == 1 {
+		return ""
+	} else if !counted {
+		lines = append(lines, "the count is that of the suite's default seeds; a run of all of them prints it")
+	}
+	return strings.Join(lines, "\n")
+}
+
+// Notes says what has changed about the accepted defects without failing a lock, and gives the entries for new names.
+// locks are the user-supplied ones.
+func Notes(all []decide.Defect, locks ...campaign.Description) (lines []string) {
+	for _, d := range all {
+		for _, note := range d.Notes() {
+			lines = append(lines, visible.Line("note: "+note))
+		}
+		if d.Successors == nil || !d.Counted {
+			continue
+		}
+		s := goSyntax
+		for _, lock := range locks {
+			if lock.Name == d.Row.Implementation {
+				s = syntaxOf(lock)
+			}
+		}
+		lines[len(lines)-1] += ". Replace it, and any entry with a name below, by:"
+		for _, k := range d.Successors {
+			lines[len(lines)-1] += "\n" + s.line(k)
+		}
+	}
+	return lines
+}

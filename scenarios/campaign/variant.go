@@ -1,0 +1,62 @@
+package campaign
+
+import (
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/tally"
+)
+
+// Variant counts the seeds of a [Defect] that share a signature, a former name and a source line. Its fields mean what
+// those of Defect do.
+type Variant struct {
+	Signature string `json:"signature,omitempty"`
+	Formerly  string `json:"formerly,omitempty"`
+	Source    string `json:"source,omitempty"`
+	About     string `json:"about"`
+	tally.First
+	Hash       uint64             `json:"hash,omitempty"`
+	Property   checker.Property   `json:"property"`
+	Seeds      int                `json:"seeds"`
+	Properties []checker.Property `json:"properties"`
+}
+
+// withVariant gives the defect of one seed its only variant.
+func (d Defect) withVariant() Defect {
+	d.Variants = []Variant{{
+		Signature: d.Signature, Formerly: d.Formerly, Source: d.Source, About: d.About, First: d.First, Hash: d.Hash,
+		Property: d.Property, Seeds: d.Seeds, Properties: d.Properties,
+	}}
+	return d
+}
+
+// Split returns a defect for each variant. A defect without variants is returned as it is, unless it has no seeds.
+func (d Defect) Split() (parts []Defect) {
+	if len(d.Variants) == 0 && d.Seeds > 0 {
+		return []Defect{d}
+	}
+	for _, v := range d.Variants {
+		parts = append(parts, Defect{
+			Name: d.Name, Crash: d.Crash, Signature: v.Signature, Formerly: v.Formerly, Source: v.Source, About: v.About,
+			First: v.First, Hash: v.Hash, Property: v.Property, Seeds: v.Seeds, Properties: v.Properties,
+			Variants: []Variant{v},
+		})
+	}
+	return parts
+}
+
+// joinVariants adds the variants of the seeds that follow.
+func joinVariants(all, next []Variant) []Variant {
+	for _, v := range next {
+		i := slices.IndexFunc(all, func(known Variant) bool {
+			return known.Signature == v.Signature && known.Formerly == v.Formerly && known.Source == v.Source
+		})
+		if i < 0 {
+			v.Properties = slices.Clone(v.Properties)
+			all = append(all, v)
+			continue
+		}
+		all[i].Seeds, all[i].Properties = all[i].Seeds+v.Seeds, union(all[i].Properties, v.Properties)
+	}
+	return all
+}
