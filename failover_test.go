@@ -87,7 +87,7 @@ func TestFailover(t *testing.T) {
 	}{
 		{"waits", "no guarantee broken", replicatedLock(1, false, true)},
 		{"waits and asks a sentinel", "no guarantee broken", replicatedLock(1, true, true)},
-		{"claims to wait", "pattern: replica-behind (R14)", replicatedLock(0, false, true)},
+		{"claims to wait", "1. overlap/lost/failover", replicatedLock(0, false, true)},
 		{"claims nothing", "limitation: a promoted replica", replicatedLock(0, false, false)},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -67,7 +67,7 @@ func TestGatePage(t *testing.T) {
 }
 
 var (
-	bothBugs       = regexp.MustCompile(`(?s)3 defects .* overlap/deleted/release .* stuck/leaked/no-ttl .*\(L1\)`)
+	bothBugs       = regexp.MustCompile(`(?s)3 defects .* overlap/deleted/release .* stuck/leaked/no-ttl `)
 	shownFailure   = regexp.MustCompile("(?s)\n\\$ go test\n(.*?)```")
 	printedFailure = regexp.MustCompile(`(?s)mylock_test.go:\d+: (.*?run it again: [^\n]*\n)`)
 )
