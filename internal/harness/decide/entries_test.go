@@ -2,6 +2,7 @@ package decide
 
 import (
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -19,9 +20,16 @@ type seen struct {
 	seeds                             int
 }
 
+var passing = sync.OnceValue(func() []*campaign.Row { return suiteRows(nil)[:4] })
+
 // rowsWith gives each variant a row of its own, in which its first seed is its place in the list.
 func rowsWith(variants []seen) []*campaign.Row {
-	rows := suiteRows(nil)
+	var rows []*campaign.Row
+	for _, row := range passing() {
+		own := *row
+		own.Properties = slices.Clone(row.Properties)
+		rows = append(rows, &own)
+	}
 	for i, v := range variants {
 		first, p := tally.First{Seed: uint64(i + 1)}, &rows[i].Properties[0]
 		p.Violated, p.First = v.seeds, &first
@@ -41,7 +49,7 @@ func decideUnder(t *testing.T, rows []*campaign.Row, b *campaign.Baseline) Resul
 	for _, row := range rows {
 		row.Rejudge(b)
 	}
-	return Rows(t, rows, Options{Locks: []campaign.Description{renewing}})
+	return Rows(t, rows, Options{})
 }
 
 func entry(name string, seeds int, signatures string) impl.KnownDefect {
@@ -51,7 +59,9 @@ func entry(name string, seeds int, signatures string) impl.KnownDefect {
 func baselineWith(entries []impl.KnownDefect) *campaign.Baseline {
 	b := &campaign.Baseline{}
 	for _, k := range entries {
-		b.Defects = append(b.Defects, campaign.KnownDefect{KnownDefect: k, Implementation: renewing.Name, Place: "b:1:1"})
+		b.Defects = append(b.Defects, campaign.KnownDefect{
+			KnownDefect: k, Implementation: renewing.Name, In: nameOf(passing()), Place: "b:1:1",
+		})
 	}
 	return b
 }
@@ -62,7 +72,7 @@ func TestEntries(t *testing.T) {
 		entries  = []impl.KnownDefect
 		statuses = map[string]Status
 	)
-	otherSeeds := func(rows []*campaign.Row) { rows[9].Seeds, rows[9].Ran = scenarios.Seeds{{First: 900, Last: 900}}, 1 }
+	otherSeeds := func(rows []*campaign.Row) { rows[3].Seeds, rows[3].Ran = scenarios.Seeds{{First: 900, Last: 900}}, 1 }
 	shard := func(rows []*campaign.Row) {
 		for _, row := range rows {
 			row.Shard, row.Ran = campaign.Shard{Index: 1, Count: 2}, 1
@@ -180,8 +190,7 @@ func TestEntries(t *testing.T) {
 			if d := result.Defects[0]; d.Shows() && d.Seed != test.seed {
 				t.Errorf("the counterexample is seed %d, want %d", d.Seed, test.seed)
 			}
-			o := Options{Locks: []campaign.Description{renewing}}
-			written, err := campaign.ParseBaseline("b.yaml", []byte(Accepting(b, rows, o, "later").String()))
+			written, err := campaign.ParseBaseline("b.yaml", []byte(Accepting(b, rows, Options{}, "later").String()))
 			if err != nil || decideUnder(t, rows, written).Conclusion != campaign.AsExpected {
 				t.Fatalf("the written baseline does not pass (%v):\n%s", err, written)
 			}
