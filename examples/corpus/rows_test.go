@@ -11,7 +11,7 @@ import (
 )
 
 // allRows joins the rows of all files.
-func allRows() []row { return slices.Concat(defectsRows, guestRows, names, rules) }
+func allRows() []row { return slices.Concat(defectsRows, guestRows, names, misleading, rules) }
 
 // row is one lock in one case, and the expected result.
 type row struct {
