@@ -8,7 +8,7 @@ import (
 
 // Origin is a goroutine of a machine: where it is, and what it works for.
 type Origin struct {
-	Stack   []runtime.Frame // innermost first
+	Stack   []runtime.Frame // innermost first; shared, so it must not be changed
 	Purpose any             // see Process.Work
 	Foreign bool            // the stack was given to SentFrom
 }
@@ -41,8 +41,8 @@ func (w *World) sender() any {
 	if t := currentTask(); t != nil && t.origin != nil {
 		return t.origin
 	}
-	callers := make([]uintptr, 64)
-	return &Origin{Stack: framesAt(callers[:runtime.Callers(2, callers)]), Purpose: Purpose()}
+	var callers [64]uintptr
+	return &Origin{Stack: framesAt(callers[:runtime.Callers(2, callers[:])]), Purpose: Purpose()}
 }
 
 func (m *Message) setSender(sender any) {
@@ -50,16 +50,6 @@ func (m *Message) setSender(sender any) {
 		sender = m.origin.Purpose
 	}
 	m.Purpose = sender
-}
-
-func framesAt(callers []uintptr) (stack []runtime.Frame) {
-	frames := runtime.CallersFrames(callers)
-	for more := len(callers) > 0; more; {
-		var frame runtime.Frame
-		frame, more = frames.Next()
-		stack = append(stack, frame)
-	}
-	return stack
 }
 
 // Origin is the goroutine that wrote a request. It is nil without a Full trace, and for what a Service sends.

@@ -121,6 +121,7 @@ func (p performer) run(setup runner.Setup, t task) (*runner.Outcome, Tally) {
 	if len(violated) > 0 {
 		setup.Trace = sim.Full
 	}
+	setup.Unrecovered = outcome.Unrecovered
 	again := p.attempt(setup)
 	if errors.Is(again.Err, lockcode.ErrShared) { // it names what the first run left
 		return again, tallyOf(setup.Seed, again, 0)

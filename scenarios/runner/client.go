@@ -34,6 +34,7 @@ type client struct {
 	number   int // process number in the history, unique per incarnation
 	owner    impl.Owner
 	identity string // the owner as text
+	name     string // of its program
 	program  scenarios.Program
 	stream   *sim.Stream
 	link     link
@@ -46,6 +47,7 @@ type client struct {
 	constructed chan struct{} // closed once lock is set
 	owed        []belief      // inner releases that failed, and were not tried again with success
 	quietHolds  int           // see noteAcquired
+	started     []StepStart
 
 	// Engine's:
 	finished bool  // its program has ended
@@ -71,7 +73,7 @@ func (r *run) newClient(node *sim.Node, program string, owner impl.Owner, before
 	c := &client{
 		run: r, node: node, process: p, owner: owner, identity: owner.String(), number: len(r.recorder.threads),
 		program: r.scenario.Programs[program], stream: r.world.Stream("workload/" + program), link: noLink{},
-		machine: slices.Index(r.world.Nodes(), node),
+		machine: slices.Index(r.world.Nodes(), node), name: program,
 	}
 	c.calls.Process, c.calls.Machine, c.calls.Clock = c.number, node.Name(), p.Clock().Now
 	r.recorder.threads = append(r.recorder.threads, c)
@@ -171,6 +173,7 @@ func (c *client) steps(steps []scenarios.Step) error {
 		if c.stopped() {
 			return errStop
 		}
+		c.noteStep(i - 1)
 		switch step.Verb {
 		case scenarios.Wait:
 			c.thread.Wait(step.For, c.stream.Duration(step.For), c.wait)
@@ -200,6 +203,7 @@ func (c *client) steps(steps []scenarios.Step) error {
 			panic(fmt.Sprintf("the step %q has no effect", step.Verb))
 		}
 	}
+	c.noteStep(len(steps))
 	return nil
 }
 

@@ -145,7 +145,7 @@ func (r *run) play(w *sim.World) {
 	if r.schedule != nil {
 		r.recording.outcome.Decisions = r.schedule.Decisions()
 	}
-	r.recording.outcome.Marks = r.marks.Counts()
+	r.recording.outcome.Marks, r.recording.outcome.Steps = r.marks.Counts(), r.stepStarts()
 	r.policy.afterwards(r)
 }
 

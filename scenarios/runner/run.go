@@ -24,15 +24,32 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	if err := c.rehearse(t); err != nil {
 		return nil, err
 	}
-	rec := newRun(c).execute(t)
+	return c.check(c.record(t)), nil
+}
+
+// record executes the case. The calls of the recovery check are recorded only if it fails, which takes a second run
+// unless the setup expects that.
+func (c *testCase) record(t *testing.T) *recording {
+	execute := func(recordsRecovery bool) *recording {
+		c.recordsRecovery = recordsRecovery
+		rec := newRun(c).execute(t)
+		rec.outcome.Unrecovered = rec.failedRecovery()
+		return rec
+	}
+	if c.setup.Unrecovered {
+		if rec := execute(true); rec.failedRecovery() {
+			return rec
+		}
+		return execute(false)
+	}
+	rec := execute(false)
 	if rec.failedRecovery() {
-		c.recordsRecovery = true
 		// A lock that is not deterministic may pass the second time. Its failure stands, without the calls.
-		if again := newRun(c).execute(t); again.failedRecovery() {
-			rec = again
+		if again := execute(true); again.failedRecovery() {
+			return again
 		}
 	}
-	return c.check(rec), nil
+	return rec
 }
 
 func (rec *recording) failedRecovery() bool {

@@ -45,6 +45,9 @@ type Setup struct {
 	// WorkloadOnly leaves out the runs that learn the keys of a user-supplied lock, and its recovery check.
 	WorkloadOnly bool `json:",omitempty"`
 
+	// Unrecovered is that of an earlier outcome of this run. It saves time, and changes no result.
+	Unrecovered bool `json:",omitempty"`
+
 	// Everything makes the outcome's decisions complete: those of Decisions, and what is as drawn.
 	Everything bool
 
@@ -65,6 +68,8 @@ type Outcome struct {
 	Strikes    []int // how often each fault of the plan struck
 	// Decisions are the strategy's, as far as they differ from what the seed draws; nil = it makes none.
 	Decisions []strategy.Decision
+	// Steps are those that the threads began, thread by thread; nil without Everything and a full trace.
+	Steps []StepStart `json:",omitempty"`
 	// Marks counts how often the run came to where locks break, in the order of strategy.AllMarks.
 	Marks  []int
 	Hash   uint64
@@ -84,6 +89,8 @@ type Outcome struct {
 	Origins []int
 	// Swarmed and Targeted count the faults that follow those: from the scenario's swarm, then from its targets.
 	Swarmed, Targeted int `json:",omitzero"`
+	// Unrecovered says that the recovery check failed.
+	Unrecovered bool `json:",omitempty"`
 	// Warned is the evidence for the Warning of the scenario; "" = there is none.
 	Warned string `json:",omitempty"`
 	// Warnings has the evidence for the other warnings of the run.

@@ -119,6 +119,7 @@ type shrinking struct {
 	over   bool // the budget is spent
 	// defect is the name to keep. It is not in Wanted, which untraced runs are searched for.
 	defect string
+	opaque bool // the lock is user-supplied
 
 	interrupted bool
 }
@@ -144,7 +145,7 @@ func (r *shrinking) begin(first *candidate) error {
 	if r.Lasting = 0; r.Kind != checker.KindErrors { // a call may fail at once, and then one of them says it all
 		r.Lasting = min(choice.Violation.To-choice.Violation.From, leastLasting)
 	}
-	r.shown = outcome.Mechanisms
+	r.shown, r.opaque = outcome.Mechanisms, outcome.Timeline.Header.Opaque
 	r.size = first.size(outcome)
 	return nil
 }
@@ -256,6 +257,7 @@ func (r *shrinking) tryAny(c *candidate) bool {
 
 // search applies every pass until none of them finds anything more.
 func (r *shrinking) search() {
+	r.focus()
 	r.repeat(r.dropConditions, r.dropFaults, r.dropClients, r.dropRounds, r.dropSteps)
 	r.settle()
 	r.repeat(
