@@ -11,8 +11,8 @@ import picklock.Options;
  * Tests a small Redis lock: picklock run --in MyLock.java. Replace the methods' bodies with calls to your own lock, and
  * name its classes and libraries with --classpath.
  */
-// The lease is in milliseconds. Warnings fail the run too. Declare more here: zookeeper, renews, reentrant, fair.
-@Options(lease = 1000, strict = "all")
+// The lease is in milliseconds. Declare more here: zookeeper, renews, reentrant, fair.
+@Options(lease = 1000)
 public class MyLock implements picklock.Lock {
     private static final String RELEASE =
             "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0";

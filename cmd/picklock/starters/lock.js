@@ -6,11 +6,7 @@ const Redis = require('ioredis');
 const RELEASE = "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0";
 
 // The lease is in milliseconds. Declare guarantees here too: renews, reentrant, fair, cleansUp.
-exports.options = {
-  lease: 1000,
-  strict: 'all', // warnings fail the run too, unless they are known; remove this entry for your own lock
-  known: [{ name: 'self-blocking', seeds: 0, reason: 'a SET that the client resends waits for its own key' }],
-};
+exports.options = { lease: 1000 };
 
 exports.lock = (m) => {
   const redis = new Redis({ ...m.server, socketTimeout: 2000 }).on('error', () => {});

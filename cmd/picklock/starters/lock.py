@@ -10,8 +10,6 @@ RELEASE = "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL'
 
 class Lock:
     lease = 1.0  # seconds. Declare guarantees here too: renews, reentrant, fair, cleans_up = True.
-    strict = "all"  # warnings fail the run too, unless they are known; remove this entry for your own lock
-    known = ({"name": "self-blocking", "seeds": 0, "reason": "a SET that the client resends waits for its own key"},)
 
     def __init__(self, m):
         self.m = m

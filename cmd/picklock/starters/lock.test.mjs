@@ -7,7 +7,8 @@ test('lock', () => {
   const run = spawnSync('npx', ['--no', '--call', 'picklock run --in lock.js'], {
     cwd: import.meta.dirname,
     encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit'], // progress and errors appear at once
   });
-  if (run.status !== 0) throw run.error ?? (run.stdout || run.stderr);
+  if (run.status !== 0) throw run.error ?? `picklock exited with code ${run.status}\n${run.stdout}`;
   console.log(run.stdout);
 });

@@ -9,10 +9,12 @@ from pathlib import Path
 import pytest
 
 
-def test_lock():
+def test_lock(capfd: pytest.CaptureFixture[str]) -> None:
     picklock = shutil.which("picklock", path=sysconfig.get_path("scripts")) or "picklock"
     command = [picklock, "run", "--in", "lock.py", "--runtime", sys.executable]
-    run = subprocess.run(command, cwd=Path(__file__).parent, capture_output=True, text=True, check=False)
+    with capfd.disabled():  # progress and errors appear at once
+        print(flush=True)
+        run = subprocess.run(command, cwd=Path(__file__).parent, stdout=subprocess.PIPE, text=True, check=False)
     if run.returncode != 0:
-        pytest.fail(run.stdout or run.stderr, pytrace=False)
+        pytest.fail(f"picklock exited with code {run.returncode}\n{run.stdout}", pytrace=False)
     print(run.stdout)
