@@ -16,6 +16,12 @@ import (
 // declared are the properties that are skipped, and not merely unknown, where the lock lacks what they need.
 var declared = []checker.Property{checker.Renewal, checker.Reentrancy, checker.Order, checker.Resource}
 
+// optional are the properties that a user can switch on, by giving the lock what they need.
+var optional = []checker.Property{
+	checker.OneLeader, checker.Renewal, checker.Reentrancy, checker.TokenOrder, checker.ResourceFenced, checker.Order,
+	checker.TruthfulRefusal, checker.PhantomEffect, checker.Clobber, checker.Starvation,
+}
+
 // Lines describes the coverage of one lock's rows.
 func Lines(rows []*campaign.Row) []string {
 	lines := properties(rows)
@@ -57,7 +63,7 @@ func Scenarios(rows []*campaign.Row, meets func(*campaign.Row) bool) (names []st
 	return names
 }
 
-// properties says what Porcupine decided, which properties no seed checked, and how many overlaps were exempted.
+// properties says which properties were checked and how, and how many overlaps were exempted.
 func properties(rows []*campaign.Row) []string {
 	sums, exempted, seeds := map[checker.Property]tally.Property{}, 0, 0
 	for _, row := range rows {
@@ -69,34 +75,50 @@ func properties(rows []*campaign.Row) []string {
 			sums[p.Property], exempted = sum, exempted+p.Exempted
 		}
 	}
-	lines := []string{fmt.Sprintf("Porcupine checked %d of %d histories for mutual exclusion and linearizability",
-		min(sums[checker.MutualExclusion].Porcupine, sums[checker.Linearizability].Porcupine), seeds)}
+	var checked []string
+	for _, p := range checker.Properties() {
+		if sums[p].Holds > 0 {
+			checked = append(checked, string(p))
+		}
+	}
+	lines := []string{"checked: " + strings.Join(checked, ", ")}
+	lines = append(lines, fmt.Sprintf("Porcupine checked %d of %d histories for mutual exclusion and linearizability",
+		min(sums[checker.MutualExclusion].Porcupine, sums[checker.Linearizability].Porcupine), seeds))
 	if sum := sums[checker.Linearizability]; sum.Excused > 0 {
 		lines = append(lines, fmt.Sprintf("%d of %d refusals, queries and extensions were checked; a fault or a call of "+
 			"unknown effect could explain any result of the others", sum.Answers, sum.Answers+sum.Excused))
 	}
-	var reasons []string
-	unchecked := map[string][]string{}
-	for _, p := range checker.Properties() {
-		if sums[p].Holds > 0 {
-			continue
-		}
-		why := "not exercised"
-		if needs := p.Needs(); needs != "" && (sums[p].Unknown == 0 || !slices.Contains(declared, p)) {
-			why = "needs " + needs
-		}
-		if unchecked[why] = append(unchecked[why], string(p)); !slices.Contains(reasons, why) {
-			reasons = append(reasons, why)
-		}
-	}
-	for i, why := range reasons {
-		reasons[i] = fmt.Sprintf("%s (%s)", strings.Join(unchecked[why], ", "), why)
-	}
-	if len(reasons) > 0 {
-		lines = append(lines, "not checked: "+strings.Join(reasons, "; "))
-	}
+	lines = append(lines, unchecked(sums)...)
 	if exempted > 0 {
 		lines = append(lines, quantity.Plural(exempted, "overlap")+" exempted by the limitations below")
+	}
+	return lines
+}
+
+// unchecked names the properties that apply but that no seed exercised, and those that the user can switch on. It
+// leaves out those that cannot be checked for such a lock.
+func unchecked(sums map[checker.Property]tally.Property) (lines []string) {
+	var idle, needs []string
+	waiting := map[string][]string{} // by what they need
+	for _, p := range checker.Properties() {
+		switch need := p.Needs(); {
+		case sums[p].Holds > 0:
+		case need == "" || sums[p].Unknown > 0 && slices.Contains(declared, p):
+			idle = append(idle, string(p))
+		case slices.Contains(optional, p):
+			if waiting[need] = append(waiting[need], string(p)); !slices.Contains(needs, need) {
+				needs = append(needs, need)
+			}
+		}
+	}
+	if len(idle) > 0 {
+		lines = append(lines, "not exercised by these seeds: "+strings.Join(idle, ", "))
+	}
+	for i, need := range needs {
+		needs[i] = fmt.Sprintf("%s (%s)", strings.Join(waiting[need], ", "), need)
+	}
+	if len(needs) > 0 {
+		lines = append(lines, "checked only if the lock has what is in brackets: "+strings.Join(needs, "; "))
 	}
 	return lines
 }
