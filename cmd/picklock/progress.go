@@ -5,11 +5,13 @@ import (
 	"io"
 	"math"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
 	"golang.org/x/term"
 
+	"github.com/picklock-dev/picklock/internal/harness/live"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -28,7 +30,6 @@ type progress struct {
 
 const (
 	redrawEvery = 100 * time.Millisecond
-	logEvery    = 30 * time.Second
 	barWidth    = 16
 	eraseLine   = "\r\x1b[K"
 )
@@ -64,7 +65,7 @@ func (p *progress) show(state string) {
 	switch since := now.Sub(p.printed); {
 	case p.columns > 0 && since >= redrawEvery:
 		fmt.Fprintf(p.out, "%s%.*s", eraseLine, p.columns-1, line) // a wrapped line could not be erased
-	case p.columns == 0 && since >= max(logEvery, now.Sub(p.begin)/10):
+	case p.columns == 0 && live.Due(now.Sub(p.begin), since):
 		fmt.Fprintln(p.out, line)
 	default:
 		return
@@ -108,6 +109,10 @@ func (p *progress) end() {
 func (p *progress) runs(done, all int) { p.count(done, all, "run") }
 
 func (p *progress) campaign(now campaign.Progress) {
+	if now.Sighted != nil {
+		p.end()
+		fmt.Fprintln(p.out, live.Sighting(now.Sighted))
+	}
 	var details []string
 	if now.Failing > 0 {
 		details = append(details, quantity.Plural(now.Failing, "row")+" failing")
@@ -126,9 +131,12 @@ func (p *progress) speed(done int) int {
 	return int(float64(done-p.resumed) / max(p.now().Sub(p.begin), redrawEvery).Seconds())
 }
 
-// row logs a finished row if it failed or if all rows are wanted.
+// row logs a finished row if all rows are wanted, or if it failed and no line for a defect has said so.
 func (p *progress) row(row *campaign.Row, all bool) {
-	if p.columns == 0 && !row.Interrupted && (all || row.Judgement.Conclusion > campaign.Inconclusive) {
+	unnamed := slices.ContainsFunc(row.Judgement.Reasons, func(r campaign.Reason) bool {
+		return r.Conclusion > campaign.Inconclusive && r.Kind != campaign.KindViolated
+	})
+	if p.columns == 0 && !row.Interrupted && (all || unnamed) {
 		fmt.Fprintf(p.out, "%s %s: %s after %s in %.1fs\n", row.Scenario.Name, row.Implementation,
 			row.Judgement.Conclusion, quantity.Plural(row.Ran, "seed"), row.Elapsed.Seconds())
 	}

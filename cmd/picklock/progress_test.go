@@ -17,7 +17,7 @@ func TestProgress(t *testing.T) {
 		"narrow":   {columns: 12, want: eraseLine + "work: [===="},
 		"resumed":  {columns: 80, resumed: 1200, want: "[============    ] 1800 of 2400 runs, 1m0s left"},
 		"budget":   {columns: 80, budget: 2 * time.Minute, want: "[========        ] 600 of 2400 runs, 1m0s left"},
-		"piped":    {want: "\nwork: 600 of 2400 runs, 3m0s left\n", lines: 2},
+		"piped":    {want: "\nwork: 450 of 2400 runs, 3m15s left\n", lines: 4},
 	} {
 		var out strings.Builder
 		p := newProgress(&out, "work").within(test.budget)

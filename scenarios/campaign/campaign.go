@@ -61,7 +61,7 @@ type Campaign struct {
 	Journal *Journal
 	// Clock measures Row.Elapsed; it decides nothing. None = it is not measured.
 	Clock clockwork.Clock
-	// Progress is told of each block that was run, and of each row that is finished; it may be nil.
+	// Progress is told of each block that was run, each new defect and each row that is finished; it may be nil.
 	Progress func(Progress)
 }
 
@@ -72,6 +72,8 @@ type Progress struct {
 	Failing   int  // rows that have failed or are certain to
 	Workers   int  // that work for a queue; 0 without one
 	Finished  *Row // the row that is finished now, nil = none
+	// Sighted is a defect that was seen just now for the first time; nil = none.
+	Sighted *Sighting
 }
 
 // Row is the result of one implementation in one scenario.
@@ -220,6 +222,7 @@ type underway struct {
 	failed    int // rows that are finished and did not come out as expected
 	// crashes counts the crashed seeds of each lock; -1 once another seed has ended.
 	crashes map[string]int
+	sighted map[lockDefect]bool
 	// last is the seed that the campaign ends with, as far as it is known: the first that has shown what was looked for,
 	// in the order in which rows take turns. Blocks behind it do not count. nil = none has.
 	last *turnEnd
@@ -255,7 +258,7 @@ func (c *Campaign) begin() (*underway, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &underway{Campaign: c, crashes: map[string]int{}}
+	r := &underway{Campaign: c, crashes: map[string]int{}, sighted: map[lockDefect]bool{}}
 	for i, row := range rows {
 		from, to := c.Shard.places(row.Seeds.Len())
 		row.Tally = newTally(row)
@@ -425,6 +428,7 @@ func (r *underway) absorb(a answer) error {
 	}
 	row.waiting[a.Place] = &a.Tally
 	r.done += a.Ran
+	r.announce(row, &a.Tally)
 	r.tell(nil)
 	r.settle()
 	missing := func(row *rowRun) bool { return row.counted < row.to && r.counts(row, row.counted) }
@@ -483,9 +487,14 @@ func (r *underway) finish(row *rowRun) {
 }
 
 func (r *underway) tell(finished *Row) {
-	if r.Progress == nil {
-		return
+	if r.Progress != nil {
+		now := r.progress()
+		now.Finished = finished
+		r.Progress(now)
 	}
+}
+
+func (r *underway) progress() Progress {
 	violated, failing := 0, r.failed
 	for _, row := range r.rows {
 		if slices.ContainsFunc(row.Properties, func(p tally.Property) bool { return p.Violated > 0 }) {
@@ -495,9 +504,7 @@ func (r *underway) tell(finished *Row) {
 			}
 		}
 	}
-	r.Progress(Progress{
-		Done: r.done, All: r.all, Violated: violated, Failing: failing, Workers: r.workers, Finished: finished,
-	})
+	return Progress{Done: r.done, All: r.all, Violated: violated, Failing: failing, Workers: r.workers}
 }
 
 // end judges the rows that are not finished and leaves out those that do not count any more.

@@ -2,6 +2,7 @@
 package driver
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/defects"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -92,7 +94,9 @@ func (tr *trial) run() error {
 		return err
 	}
 	ctx := tr.beforeTimeout(2)
-	if err := tr.chooseBuild(ctx); err != nil {
+	built := tr.noteIfSlow("building the instrumented worker; the first time this compiles the standard library")
+	err = tr.chooseBuild(ctx)
+	if built(); err != nil {
 		return err
 	}
 	if logsInputs() {
@@ -117,6 +121,7 @@ func (tr *trial) test(ctx context.Context, suite campaign.Campaign) error {
 		tr.t.Error(failure)
 		return nil
 	}
+	suite.Progress = tr.follow()
 	rows, err := tr.search(ctx, suite)
 	if err != nil {
 		return err
@@ -126,11 +131,14 @@ func (tr *trial) test(ctx context.Context, suite campaign.Campaign) error {
 		fmt.Fprintln(os.Stderr, "picklock:", warning) // seen without -v too
 	}
 	if result.Conclusion != campaign.AsExpected {
-		for _, failure := range tr.failures(ctx, rows, result) {
+		shrunk := tr.noteIfSlow("shrinking one seed of each defect")
+		failures := tr.failures(ctx, rows, result)
+		shrunk()
+		for _, failure := range failures {
 			tr.t.Error(failure)
 		}
 		tr.t.Fail()
-		return nil
+		return writeIndex(result)
 	}
 	tr.t.Log(tr.summary(rows, result))
 	if tr.build.Covering != "" {
@@ -138,6 +146,16 @@ func (tr *trial) test(ctx context.Context, suite campaign.Campaign) error {
 		_, err = suite.Run(ctx)
 	}
 	return err
+}
+
+// writeIndex lists the reports that this and earlier tests have saved.
+func writeIndex(result decide.Result) error {
+	out := cmp.Or(outFlag.String(), "picklock-out")
+	if info, err := os.Stat(out); err != nil || !info.IsDir() || // the failure says why its report is missing
+		!slices.ContainsFunc(defects.Showing(result.Defects), defects.HasHistory) {
+		return nil
+	}
+	return index.Write(out)
 }
 
 // decide passes a seed that ran in two ways, since neither broke a guarantee, and goroutines that a real process would

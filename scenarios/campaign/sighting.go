@@ -1,0 +1,37 @@
+package campaign
+
+import (
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker"
+)
+
+// Sighting is the first seed that came back with a defect that is not accepted for its lock. Which seed that is depends
+// on the speed of the workers; the rows name the lowest.
+type Sighting struct {
+	Defect
+	Row *Row
+}
+
+type lockDefect struct{ lock, name string }
+
+// announce reports the defects of a block that are new for its lock. A campaign that ends at its first defect reports
+// none, since a block that comes back early may not count.
+func (r *underway) announce(row *rowRun, block *Tally) {
+	if r.Progress == nil || r.Until != nil {
+		return
+	}
+	alone := *row.Row
+	alone.Tally = *block
+	fails := func(p checker.Property) bool { return p != Leaks && !alone.accepts(p) && !alone.tolerates(p) }
+	for _, d := range block.variants() {
+		key := lockDefect{row.Implementation, d.Name}
+		if r.sighted[key] || row.AcceptsVariant(d) || !slices.ContainsFunc(d.Properties, fails) {
+			continue
+		}
+		r.sighted[key] = true
+		now := r.progress()
+		now.Sighted = &Sighting{d, row.Row}
+		r.Progress(now)
+	}
+}
