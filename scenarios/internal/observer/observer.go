@@ -8,8 +8,10 @@ import (
 	"hash/crc32"
 	"iter"
 	"maps"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/evidence"
@@ -32,7 +34,8 @@ type Observer struct {
 	strikes    []strike
 	failovers  []evidence.Failover
 	stores     map[string]store
-	sessions   map[int64]string // clients, by ZooKeeper session
+	sessions   map[int64]string        // clients, by ZooKeeper session
+	sites      map[*runtime.Frame]site // by the first frame of a stack
 	background []evidence.Goroutine
 	spawned    bool
 	looks      int // for a spawned goroutine
@@ -74,7 +77,7 @@ type store map[string]*evidence.Value
 func New(world *sim.World, h *history.History) *Observer {
 	o := &Observer{
 		world: world, history: h, servers: map[string]server{}, conns: map[uint64]*conn{},
-		sessions: map[int64]string{}, stores: map[string]store{},
+		sessions: map[int64]string{}, stores: map[string]store{}, sites: map[*runtime.Frame]site{},
 	}
 	world.SetWitness(o)
 	return o
@@ -98,6 +101,7 @@ func (o *Observer) Tap(point sim.Point, m *sim.Message, request requests.Request
 }
 
 func (o *Observer) sent(s server, c *conn, m *sim.Message, request requests.Request) {
+	from := sending{m, sync.OnceValue(m.Client().Process().Goroutines)}
 	for _, args := range s.requests(m) {
 		e := o.entry(evidence.Unanswered, c.server)
 		e.Client, e.Args, e.flights = c.client, printable(args), []*flight{c.flight(m)}
@@ -106,8 +110,9 @@ func (o *Observer) sent(s server, c *conn, m *sim.Message, request requests.Requ
 			e.Call = indexOf(m.Purpose)
 		} else {
 			c.used = true
-			e.Stack, e.Call = o.source(s, m, args, request)
-			e.Caller, e.Direct = o.caller(m, &e.Entry), m.Origin() != nil && inCall(m.Origin().Stack)
+			e.Stack, e.Call = o.source(s, from, args, request)
+			e.Direct = m.Origin() != nil && o.siteOf(m.Origin().Stack).inCall
+			e.Caller = o.caller(from, &e.Entry)
 		}
 		c.pending = append(c.pending, e)
 		c.await(e)

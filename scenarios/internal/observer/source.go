@@ -13,8 +13,37 @@ import (
 	"github.com/picklock-dev/picklock/sim"
 )
 
+// sending is a message that leaves a client.
+type sending struct {
+	*sim.Message
+
+	// goroutines lists those of the client. That costs more than all else about a request, so it is done at most once.
+	goroutines func() []sim.Origin
+}
+
+// site is what a stack says about the lock.
+type site struct {
+	own     []evidence.Frame
+	library []string // see lockcode.Request
+	inCall  bool
+}
+
+// siteOf reads a stack once. Package sim hands out the same slice for the same stack.
+func (o *Observer) siteOf(stack []runtime.Frame) site {
+	if len(stack) == 0 {
+		return site{}
+	}
+	p, known := o.sites[&stack[0]]
+	if !known {
+		own, library := lockcode.Request(stack)
+		p = site{slices.Clip(frames(own)), library, inCall(stack)}
+		o.sites[&stack[0]] = p
+	}
+	return p
+}
+
 // source finds the code and the call that a request is from.
-func (o *Observer) source(s server, m *sim.Message, args []string, request requests.Request) ([]evidence.Frame, int64) {
+func (o *Observer) source(s server, m sending, args []string, request requests.Request) ([]evidence.Frame, int64) {
 	origin := m.Origin()
 	if origin == nil {
 		return nil, indexOf(request.Call)
@@ -27,11 +56,11 @@ func (o *Observer) source(s server, m *sim.Message, args []string, request reque
 		}
 		return frames(origin.Stack), indexOf(request.Call)
 	}
-	if own, _ := lockcode.Request(origin.Stack); own != nil {
+	if own := o.siteOf(origin.Stack).own; own != nil {
 		if waiting := o.waitingFor(m, request); waiting != nil {
 			return waiting, request.Call.Index
 		}
-		return frames(own), indexOf(origin.Purpose)
+		return own, indexOf(origin.Purpose)
 	}
 	// The client library writes from a goroutine of its own, so the sender is blocked inside the library.
 	callers := o.callers(s, m, args)
@@ -53,23 +82,23 @@ func (o *Observer) source(s server, m *sim.Message, args []string, request reque
 }
 
 // waitingFor is where a call waits while a writer goroutine of the lock sends its request; nil for other requests.
-func (o *Observer) waitingFor(m *sim.Message, request requests.Request) []evidence.Frame {
+func (o *Observer) waitingFor(m sending, request requests.Request) []evidence.Frame {
 	if !request.Relayed {
 		return nil
 	}
-	for _, g := range m.Client().Process().Goroutines() {
-		if own, _ := lockcode.Request(g.Stack); g.Purpose == request.Call && inCall(g.Stack) {
-			return frames(own)
+	for _, g := range m.goroutines() {
+		if p := o.siteOf(g.Stack); g.Purpose == request.Call && p.inCall {
+			return p.own
 		}
 	}
 	return nil
 }
 
 // callers lists the goroutines that may have sent a request, without those that wait for an earlier one.
-func (o *Observer) callers(s server, m *sim.Message, args []string) (callers []evidence.Entry) {
-	for _, g := range m.Client().Process().Goroutines() {
-		if own, library := lockcode.Request(g.Stack); own != nil && library != nil && s.sends(library, args) {
-			callers = append(callers, evidence.Entry{Stack: frames(own), Call: indexOf(g.Purpose)})
+func (o *Observer) callers(s server, m sending, args []string) (callers []evidence.Entry) {
+	for _, g := range m.goroutines() {
+		if p := o.siteOf(g.Stack); p.own != nil && p.library != nil && s.sends(p.library, args) {
+			callers = append(callers, evidence.Entry{Stack: p.own, Call: indexOf(g.Purpose)})
 		}
 	}
 	for _, earlier := range o.conns[m.Conn()].pending {
@@ -92,14 +121,13 @@ func inCall(stack []runtime.Frame) bool {
 }
 
 // caller is where a request's call is waiting while another goroutine sends it, as in a fan-out to several servers.
-func (o *Observer) caller(m *sim.Message, e *evidence.Entry) []evidence.Frame {
-	if origin := m.Origin(); origin == nil || origin.Foreign || e.Call == 0 || len(e.Stack) == 0 || inCall(origin.Stack) {
+func (o *Observer) caller(m sending, e *evidence.Entry) []evidence.Frame {
+	if origin := m.Origin(); origin == nil || origin.Foreign || e.Call == 0 || len(e.Stack) == 0 || e.Direct {
 		return nil
 	}
-	for _, g := range m.Client().Process().Goroutines() {
-		if own, _ := lockcode.Request(g.Stack); inCall(g.Stack) && indexOf(g.Purpose) == e.Call &&
-			!slices.Equal(frames(own), e.Stack) {
-			return frames(own)
+	for _, g := range m.goroutines() {
+		if p := o.siteOf(g.Stack); p.inCall && indexOf(g.Purpose) == e.Call && !slices.Equal(p.own, e.Stack) {
+			return p.own
 		}
 	}
 	return nil
