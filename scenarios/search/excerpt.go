@@ -130,7 +130,11 @@ func (x *excerpt) fault(f strike, idle time.Duration) faults.Fault {
 		case t.Moment == faults.AtDeadline || t.Node.IsRole():
 			*t = faults.Trigger{Moment: faults.AtTime, At: max(at-idle, 0)}
 		case !x.restarts(string(t.Node)):
-			t.Nth = max(min(x.count(t, at), t.Nth), 1)
+			n := x.count(t, at)
+			if t.Command != "" && t.Moment != faults.AfterExecution && f.Kind.Has(faults.StopsMachine) && fault.Node == t.Node {
+				n++ // the request never left, so it was not recorded
+			}
+			t.Nth = max(min(n, t.Nth), 1)
 		}
 	}
 	return fault

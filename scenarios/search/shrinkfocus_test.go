@@ -20,7 +20,11 @@ func careless(m *picklock.Machine) (picklock.Mutex, error) {
 	return picklock.Mutex{
 		Lock: func(ctx context.Context) error {
 			for {
-				won, err := client.SetNX(ctx, m.Key(), "locked", 0).Result()
+				won := false
+				taken, err := client.Exists(ctx, m.Key()).Result()
+				if err == nil && taken == 0 {
+					won, err = client.SetNX(ctx, m.Key(), "locked", 0).Result()
+				}
 				if won {
 					return client.PExpire(ctx, m.Key(), m.Lease()).Err()
 				} else if err != nil {
