@@ -68,7 +68,7 @@ type Outcome struct {
 	Strikes    []int // how often each fault of the plan struck
 	// Decisions are the strategy's, as far as they differ from what the seed draws; nil = it makes none.
 	Decisions []strategy.Decision
-	// Steps are those that the threads began, thread by thread; nil without Everything and a full trace.
+	// Steps are those that the threads began, thread by thread; nil without a full trace.
 	Steps []StepStart `json:",omitempty"`
 	// Marks counts how often the run came to where locks break, in the order of strategy.AllMarks.
 	Marks  []int

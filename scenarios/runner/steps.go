@@ -15,9 +15,9 @@ type StepStart struct {
 	At   time.Duration
 }
 
-// noteStep records the start of a step if the setup asks for Outcome.Steps.
+// noteStep records the start of a step in a fully traced run.
 func (c *client) noteStep(step int) {
-	if c.run.setup.Trace == sim.Full && c.run.setup.Everything {
+	if c.run.setup.Trace == sim.Full {
 		c.started = append(c.started, StepStart{c.name, c.number, step, c.run.world.Now()})
 	}
 }

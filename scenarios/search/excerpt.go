@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -22,11 +23,26 @@ type excerpt struct {
 	strikes  []strike
 	// starts has the sections whose acquire begins later than it did, since it has fewer holders to wait for.
 	starts map[*section]time.Duration
-	// latencies gives each message the latency that it had. Otherwise all have the same.
+	// latencies gives requests and replies the latencies that they had. Otherwise all messages have the same.
 	latencies bool
 }
 
 func (x *excerpt) start(s *section) time.Duration { return max(s.from, x.starts[s]) }
+
+// begin is when a section's first step must begin for its first request to leave at its start. That is earlier if the
+// section now has to connect.
+func (x *excerpt) begin(s *section) time.Duration {
+	machine := machineOf(s.thread)
+	if slices.ContainsFunc(x.sections, func(other *section) bool {
+		return machineOf(other.thread) == machine && x.start(other) < x.start(s)
+	}) {
+		return x.start(s)
+	}
+	if took, began := x.connecting(machine); x.start(s) != began {
+		return x.start(s) - took
+	}
+	return x.start(s)
+}
 
 // candidate is the run of the excerpt; nil if its steps make no programs.
 func (x *excerpt) candidate() *candidate {
@@ -52,10 +68,8 @@ func (x *excerpt) candidate() *candidate {
 	for _, f := range x.strikes {
 		c.Plan = append(c.Plan, x.fault(f, idle))
 	}
-	if x.latencies {
+	if s.Latency = sim.Fixed(plainLatency(s.Latency)); x.latencies {
 		c.Decisions = x.decisions()
-	} else {
-		s.Latency = sim.Fixed(plainLatency(s.Latency))
 	}
 	return c
 }
@@ -75,7 +89,7 @@ func (x *excerpt) restarts(machine string) bool {
 func (x *excerpt) idleTime() time.Duration {
 	first := x.outcome.End
 	for _, s := range x.sections {
-		if first = min(first, x.start(s)); x.restarts(machineOf(s.thread)) {
+		if first = min(first, x.begin(s)); x.restarts(machineOf(s.thread)) {
 			return 0
 		}
 	}
@@ -93,7 +107,7 @@ func (x *excerpt) program(thread string, now time.Duration) scenarios.Program {
 		if s.thread != thread {
 			continue
 		}
-		if pause := x.start(s) - now; pause > 0 {
+		if pause := x.begin(s) - now; pause > 0 {
 			p.Steps = append(p.Steps, scenarios.Step{Verb: scenarios.Wait, For: sim.Fixed(pause)})
 		}
 		first := len(p.Steps)
@@ -209,19 +223,27 @@ func isCall(kind faults.Call, e *history.Event, outermost bool) bool {
 	return kind == faults.Write
 }
 
-// decisions has the latencies of the messages of the kept sections, numbered anew.
-func (x *excerpt) decisions() []strategy.Decision {
-	kept, counts := []strategy.Decision{}, map[[3]string]int{}
-	for _, d := range x.outcome.Decisions {
-		during := func(s *section) bool {
-			machine := machineOf(s.thread)
-			return (d.From == machine || d.To == machine) && x.start(s) <= d.Made && d.Made <= s.to
-		}
-		if address := [3]string{d.From, d.To, d.What}; d.To != "" && slices.ContainsFunc(x.sections, during) {
-			counts[address]++
-			d.Nth = counts[address]
-			kept = append(kept, d)
+// decisions has the latencies of the requests of the kept sections and of their replies, without what faults added.
+func (x *excerpt) decisions() (all []strategy.Decision) {
+	var requests []*evidence.Entry
+	for _, s := range x.sections {
+		for _, c := range s.calls {
+			requests = append(requests, slices.DeleteFunc(slices.Clone(x.requests[c.invoked.Index]),
+				func(e *evidence.Entry) bool { return e.Sent < x.start(s) || len(e.Args) == 0 })...)
 		}
 	}
-	return kept
+	slices.SortStableFunc(requests, func(a, b *evidence.Entry) int { return cmp.Compare(a.Sent, b.Sent) })
+	counts, allowed := map[strategy.Decision]int{}, x.run.Scenario.Latency
+	add := func(from, to string, e *evidence.Entry, takes time.Duration) {
+		d := strategy.Decision{From: from, To: to, What: strings.ToUpper(e.Args[0])}
+		counts[d]++
+		if d.Nth, d.Takes = counts[d], takes; allowed.Min <= takes && takes <= allowed.Max {
+			all = append(all, d)
+		}
+	}
+	for _, e := range requests {
+		add(e.Client, e.Server, e, e.Time-e.Sent)
+		add(e.Server, e.Client, e, e.Arrived-e.Time)
+	}
+	return all
 }

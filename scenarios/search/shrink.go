@@ -119,7 +119,8 @@ type shrinking struct {
 	over   bool // the budget is spent
 	// defect is the name to keep. It is not in Wanted, which untraced runs are searched for.
 	defect string
-	opaque bool // the lock is user-supplied
+	// involved is nil for a built-in lock, whose runs are cheap enough to do without.
+	involved *focusing
 
 	interrupted bool
 }
@@ -127,7 +128,7 @@ type shrinking struct {
 // begin makes sure that the run can be repeated, in the form in which it is going to be changed.
 func (r *shrinking) begin(first *candidate) error {
 	setup := first.Setup
-	if r.Defect != "" {
+	if entry, _ := setup.Locks.Lookup(setup.Implementation); r.Defect != "" || entry.Library {
 		setup.Trace = sim.Full
 	}
 	outcome, err := r.spend(setup)
@@ -145,7 +146,10 @@ func (r *shrinking) begin(first *candidate) error {
 	if r.Lasting = 0; r.Kind != checker.KindErrors { // a call may fail at once, and then one of them says it all
 		r.Lasting = min(choice.Violation.To-choice.Violation.From, leastLasting)
 	}
-	r.shown, r.opaque = outcome.Mechanisms, outcome.Timeline.Header.Opaque
+	if outcome.Timeline.Header.Opaque {
+		r.involved = &focusing{transcribe(first, outcome), choice.Violation, citedBy(outcome, choice.Violation)}
+	}
+	r.shown = outcome.Mechanisms
 	r.size = first.size(outcome)
 	return nil
 }

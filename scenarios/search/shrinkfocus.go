@@ -7,28 +7,16 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/sim"
 )
 
 // focus tries a few excerpts of the run: first only what the violation and its cause cite, then more and more of what
 // happened around that. The other passes remove one thing at a time and so move everything after it, which takes more
 // runs than a user-supplied lock can afford.
 func (r *shrinking) focus() {
-	if !r.opaque || r.enough() {
+	if r.involved == nil {
 		return
 	}
-	setup := r.best.Setup
-	setup.Trace, setup.Everything = sim.Full, true
-	outcome, err := r.spend(setup)
-	if err != nil {
-		return
-	}
-	choice, shows := outcome.Find(r.named())
-	if !shows {
-		return
-	}
-	f := &focusing{transcribe(r.best, outcome), choice.Violation, citedBy(outcome, choice.Violation)}
-	for _, x := range f.excerpts() {
+	for _, x := range r.involved.excerpts() {
 		if r.try(x.candidate()) {
 			r.narrow(x)
 			return

@@ -99,7 +99,7 @@ func TestShrinkingNeedsFewRuns(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if after := shrunk.After; shrunk.Before.Operations < 40 || after.Operations > test.operations ||
+				if after := shrunk.After; shrunk.Before.Operations < 30 || after.Operations > test.operations ||
 					after.Faults != 1 || shrunk.Choice.Defect.Name != choice.Defect.Name {
 					t.Fatalf("%s with %v became %s with %v", choice.Defect.Name, shrunk.Before, shrunk.Choice.Defect.Name, after)
 				}

@@ -10,7 +10,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
-	"github.com/picklock-dev/picklock/scenarios/strategy"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -48,7 +47,7 @@ type strike struct {
 	event *history.Event
 }
 
-// transcribe reads the outcome of a candidate that ran with Everything and a full trace.
+// transcribe reads the outcome of a candidate that ran with a full trace.
 func transcribe(run *candidate, o *runner.Outcome) *transcript {
 	t := &transcript{run: run, outcome: o, requests: map[int64][]*evidence.Entry{}}
 	t.findSections()
@@ -68,59 +67,50 @@ func transcribe(run *candidate, o *runner.Outcome) *transcript {
 	return t
 }
 
-// spanStart names a wait or work of a thread by when it began.
-type spanStart struct {
-	thread, what string
-	at           time.Duration
-}
-
 func (t *transcript) findSections() {
-	spans := map[spanStart]time.Duration{}
-	for _, d := range t.outcome.Decisions {
-		if d.To == "" {
-			spans[spanStart{d.From, d.What, d.Made}] = d.Takes
-		}
-	}
 	starts := t.outcome.Steps
+	// ended is when a step ended; false if it never did.
+	ended := func(i int) (time.Duration, bool) {
+		if i+1 < len(starts) && starts[i+1].Process == starts[i].Process {
+			return starts[i+1].At, true
+		}
+		return t.outcome.End, false
+	}
 	for i := 0; i < len(starts); {
 		first, steps := starts[i], t.run.Scenario.Programs[starts[i].Thread].Steps
-		if i++; first.Step == len(steps) || steps[first.Step].Verb == scenarios.Wait {
+		if first.Step == len(steps) || steps[first.Step].Verb == scenarios.Wait {
+			i++
 			continue
 		}
-		end := max(steps[first.Step].SkipTo, first.Step+1)
-		began := map[int]time.Duration{first.Step: first.At}
-		for ; i < len(starts) && starts[i].Process == first.Process && starts[i].Step < end; i++ {
-			began[starts[i].Step] = starts[i].At
-		}
-		s := &section{thread: first.Thread, process: first.Process, from: first.At, to: t.outcome.End}
-		if i < len(starts) && starts[i].Process == first.Process {
-			s.to = starts[i].At
-		}
-		for k := first.Step; k < end; k++ {
-			at, reached := began[k]
-			s.addStep(steps[k], reached, at, spans)
+		s := &section{thread: first.Thread, process: first.Process, from: first.At}
+		for k := first.Step; k < max(steps[first.Step].SkipTo, first.Step+1); k++ {
+			if i < len(starts) && starts[i].Process == first.Process && starts[i].Step == k {
+				end, over := ended(i)
+				s.addStep(steps[k], starts[i].At, end, over)
+				i++
+			} else if slices.Contains(paired, steps[k].Verb) {
+				s.steps = append(s.steps, steps[k])
+			}
 		}
 		t.sections = append(t.sections, s)
 	}
 	slices.SortStableFunc(t.sections, func(a, b *section) int { return cmp.Compare(a.from, b.from) })
 }
 
-// addStep adds a step with the time that it took. Of those that were not reached it keeps what pairs up.
-func (s *section) addStep(step scenarios.Step, reached bool, at time.Duration, spans map[spanStart]time.Duration) {
-	switch step.Verb {
-	case scenarios.Lock, scenarios.Try, scenarios.Unlock, scenarios.Downgrade:
-		reached = true
-	case scenarios.Wait:
-		step.For = sim.Fixed(cmp.Or(spans[spanStart{s.thread, strategy.Wait, at}], step.For.Min))
-	case scenarios.Work, scenarios.Lead:
-		step.For = sim.Fixed(cmp.Or(spans[spanStart{s.thread, strategy.Work, at}], step.For.Min))
-		if reached {
-			s.works = append(s.works, at)
+// paired are the steps that a valid program has even if they were not reached.
+var paired = []scenarios.Verb{scenarios.Lock, scenarios.Try, scenarios.Unlock, scenarios.Downgrade}
+
+// addStep adds a step with the time that it took.
+func (s *section) addStep(step scenarios.Step, from, to time.Duration, over bool) {
+	if step.Verb == scenarios.Work || step.Verb == scenarios.Lead {
+		s.works = append(s.works, from)
+	}
+	if step.Verb == scenarios.Work || step.Verb == scenarios.Lead || step.Verb == scenarios.Wait {
+		if step.For.Min = step.For.Max; over {
+			step.For = sim.Fixed(to - from)
 		}
 	}
-	if reached {
-		s.steps = append(s.steps, step)
-	}
+	s.steps, s.to = append(s.steps, step), to
 }
 
 // findCalls gives each section its calls, and its first acquire the timeout that was drawn.
@@ -170,6 +160,19 @@ func (t *transcript) findStrikes() {
 		}
 	}
 }
+
+// connecting is how long the first call of a machine took to send a request, and when that call began.
+func (t *transcript) connecting(machine string) (took, began time.Duration) {
+	for _, s := range t.sections {
+		if requests := t.requests[s.calls[0].invoked.Index]; machineOf(s.thread) == machine && len(requests) > 0 {
+			return min(requests[0].Sent-s.from, handshakeMessages*t.run.Scenario.Latency.Max), s.from
+		}
+	}
+	return 0, 0
+}
+
+// handshakeMessages bounds the messages that set up a connection, so that a fault's delay is not taken for them.
+const handshakeMessages = 8
 
 // has reports whether an event belongs to the section.
 func (s *section) has(e *history.Event) bool {
