@@ -147,7 +147,7 @@ func (r *shrinking) begin(first *candidate) error {
 		r.Lasting = min(choice.Violation.To-choice.Violation.From, leastLasting)
 	}
 	if outcome.Timeline.Header.Opaque {
-		r.involved = &focusing{transcribe(first, outcome), choice.Violation, citedBy(outcome, choice.Violation)}
+		r.involved = involvedIn(first, outcome, choice.Violation)
 	}
 	r.shown = outcome.Mechanisms
 	r.size = first.size(outcome)

@@ -7,6 +7,8 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim"
 )
 
 // focus tries a few excerpts of the run: first only what the violation and its cause cite, then more and more of what
@@ -16,12 +18,45 @@ func (r *shrinking) focus() {
 	if r.involved == nil {
 		return
 	}
-	for _, x := range r.involved.excerpts() {
-		if r.try(x.candidate()) {
-			r.narrow(x)
+	x, found := r.firstExcerpt()
+	if !found {
+		return
+	}
+	// The conditions that are left name the cause, so they come next, however small the budget is.
+	before := r.best
+	if r.dropConditions(); r.best != before {
+		if r.enough() || !r.retrace() {
 			return
 		}
+		x, found = r.firstExcerpt()
 	}
+	if found {
+		r.narrow(x)
+	}
+}
+
+func (r *shrinking) firstExcerpt() (excerpt, bool) {
+	for _, x := range r.involved.excerpts() {
+		if r.try(x.candidate()) {
+			return x, true
+		}
+	}
+	return excerpt{}, false
+}
+
+// retrace finds what the violation involves in the smallest run so far.
+func (r *shrinking) retrace() bool {
+	setup := r.best.Setup
+	setup.Trace = sim.Full
+	outcome, err := r.spend(setup)
+	if err != nil {
+		return false
+	}
+	choice, shows := outcome.Find(r.named())
+	if shows {
+		r.involved = involvedIn(r.best, outcome, choice.Violation)
+	}
+	return shows
 }
 
 // narrow removes the faults and sections that an excerpt does not need, while the others keep their times.
@@ -53,6 +88,10 @@ type focusing struct {
 	*transcript
 	violation checker.Violation
 	cited     cited
+}
+
+func involvedIn(run *candidate, o *runner.Outcome, v checker.Violation) *focusing {
+	return &focusing{transcribe(run, o), v, citedBy(o, v)}
 }
 
 // excerpts are worth trying in this order. The last are the whole run up to the violation.
