@@ -1,11 +1,14 @@
 package checker
 
 import (
+	"slices"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/picklock-dev/picklock/checker/history"
 )
 
 // TestParallelCheck compares the verdicts of a parallel check with those of each property alone. CI runs it with the
@@ -22,13 +25,23 @@ func TestParallelCheck(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			g.operations = parallelEvents / 2
 			h := g.generate(1)
-			if h.Events = withHeal(h.Events); len(h.Events) < parallelEvents {
+			h.Events = withHeal(h.Events)
+			for i, e := range h.Events {
+				if e.F == history.Served {
+					h.Events[i].Call++ // the heal has moved the calls
+				}
+			}
+			if len(h.Events) < parallelEvents {
 				t.Fatalf("%d events are too few for a parallel check", len(h.Events))
 			}
-			options := Options{LivenessBound: time.Second, Guarantees: Guarantees{
+			options := Options{LivenessBound: time.Hour, Guarantees: Guarantees{
 				Reentrant: g.reentrant, Fenced: g.tokens, Leased: g.lease > 0, Fair: g.blocking,
 			}}
 			together := Check(h, options)
+			violated := slices.ContainsFunc(together, func(v Verdict) bool { return v.Result == Violated })
+			if together[0].GaveUp || violated != (g.defect != noDefect) {
+				t.Fatalf("the history does not test what it should: %v", together)
+			}
 			if diff := cmp.Diff(checkEach(NewTimeline(h), options), together); diff != "" {
 				t.Errorf("the verdicts differ (-alone +together):\n%s", diff)
 			}
