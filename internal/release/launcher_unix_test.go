@@ -12,12 +12,14 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/picklock-dev/picklock/internal/long"
 )
 
 func TestLauncherForwardsSignals(t *testing.T) {
 	platform, err := exec.Command("node", "-p", "process.platform + '-' + process.arch").Output()
 	if err != nil {
-		t.Skip("it needs Node: ", err)
+		long.Missing(t, "it needs Node: %v", err)
 	}
 	dir := t.TempDir()
 	program := filepath.Join(dir, strings.TrimSpace(string(platform)), "picklock")

@@ -1,0 +1,96 @@
+# shellcheck shell=bash
+# What the checks share: their environment, the programs that they need, and the built commands. Sourced from the root
+# of the repository.
+
+export CI=true # a test fails instead of skipping if a program is missing
+scratch=${PICKLOCK_CI_SCRATCH:-$(mktemp -d)}
+export PICKLOCK_CI_SCRATCH=$scratch
+cache=${XDG_CACHE_HOME:-$HOME/.cache}
+tools=$cache/picklock/ci
+picklock=$scratch/bin/picklock
+export PATH=$PATH:$cache/picklock-delve/bin:$tools/node/bin
+mkdir -p "$scratch/bin" "$scratch/tree"
+
+build() {
+	go build ./...
+	go build -o "$picklock" ./cmd/picklock
+	go -C queue build -o "$scratch/bin" ./picklock-queue
+}
+
+packages() {
+	apt_install chromium default-jdk-headless iproute2 junit5 libcurator-recipes-java liblogback-java libxml2-utils maven \
+		python3-kazoo python3-redis python3-venv redis-server shellcheck zookeeper
+	# Delve has to be as new as Go, and Debian's is not.
+	conda_install "$cache/picklock-delve" dlv --no-deps delve=1.26.0
+	if ! node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)' 2>/dev/null; then
+		conda_install "$tools/node" node nodejs
+		ln -s "$tools/node/bin/node" "$scratch/bin/node"
+	fi
+	ln -s /usr/bin/python3 "$scratch/bin/python3"
+
+	# The guests' libraries go into a copy, so nothing is left in the tree.
+	tar -c --exclude node_modules --exclude maven/lib internal/harness/guest internal/release examples/guests \
+		cmd/picklock/starters | tar -x -C "$scratch/tree"
+	npm_install examples/guests/node
+	maven_install examples/guests/maven
+}
+
+# with_guests COMMAND...: runs it with the built commands, Debian's Python and the guests' libraries.
+with_guests() {
+	PATH=$scratch/bin:$PATH PICKLOCK_GUEST_EXAMPLES=$scratch/tree/examples/guests \
+		CLASSPATH=/usr/share/java/slf4j-nop.jar:/usr/share/java/curator-recipes.jar "$@"
+}
+
+# go_test DIRECTORY ARGUMENT...: go test there. It fails if -run matches nothing in a package, as after a rename.
+# The linters include vet.
+go_test() {
+	local directory=$1 log
+	shift
+	log=$(mktemp -p "$scratch")
+	go -C "$directory" test -vet=off -timeout 30m "$@" | tee "$log" || return
+	! grep -F '[no tests to run]' "$log" >/dev/null
+}
+
+# lint_module DIRECTORY: in the modules beside the main one, only code that is newer than their check is linted.
+lint_module() {
+	local linter config=$PWD/.ci/modules.yml
+	linter=$(go -C internal/lint tool -n golangci-lint)
+	(cd "$1" && "$linter" run --config "$config")
+}
+
+apt_install() {
+	if [ "$(dpkg-query --show --showformat '${db:Status-Status}\n' "$@" 2>/dev/null | grep -cx installed)" -lt $# ]; then
+		apt-get update -qq
+		DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
+	fi
+	dpkg-query --show "$@"
+}
+
+# conda_install PREFIX PROGRAM ARGUMENT...: creates an environment from conda-forge, unless it has the program.
+conda_install() {
+	[ -x "$1/bin/$2" ] || micromamba create --quiet --yes --prefix "$1" --override-channels --channel conda-forge "${@:3}"
+}
+
+# npm_install DIRECTORY: gives the copy of a directory its packages, which are kept between runs.
+npm_install() {
+	local kept
+	kept=$tools/npm-$(sha256sum <"$1/package-lock.json" | cut -c1-16)
+	if [ ! -e "$kept/node_modules/.package-lock.json" ]; then
+		mkdir -p "$kept"
+		cp "$1"/package{,-lock}.json "$kept"
+		PATH=$scratch/bin:$PATH npm ci --prefix "$kept" --ignore-scripts --no-audit --no-fund --loglevel error
+	fi
+	ln -sfn "$kept/node_modules" "$scratch/tree/$1/node_modules"
+}
+
+# maven_install DIRECTORY: gives the copy of a directory its jars, in lib. They are kept between runs too.
+maven_install() {
+	local kept
+	kept=$tools/maven-$(sha256sum <"$1/pom.xml" | cut -c1-16)
+	if [ ! -e "$kept/complete" ]; then
+		mvn -q -B -f "$scratch/tree/$1" org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies \
+			-DoutputDirectory="$kept/lib"
+		touch "$kept/complete"
+	fi
+	ln -sfn "$kept/lib" "$scratch/tree/$1/lib"
+}
