@@ -185,11 +185,17 @@ func (r *shrinking) try(c *candidate) bool {
 		return false
 	}
 	size := c.size(outcome)
-	if size.Operations > mostGrowth*r.size.Operations || !r.sameDefect(c) {
+	if size.Operations > mostGrowth*r.size.Operations || r.pollsMore(c, outcome) || !r.sameDefect(c) {
 		return false
 	}
-	r.best, r.size = c, size
+	r.best, r.size, c.events = c, size, outcome.Events
 	return true
+}
+
+// pollsMore reports whether other times make a user-supplied lock send a tenth more. Its clients then ask too early,
+// and their refused requests crowd the counterexample.
+func (r *shrinking) pollsMore(c *candidate, outcome *runner.Outcome) bool {
+	return r.involved != nil && c.retimed && r.best.events > 0 && outcome.Events > r.best.events+r.best.events/10
 }
 
 // sameDefect runs a candidate again with evidence, if the name of a defect is to be kept.
@@ -251,7 +257,7 @@ func (r *shrinking) tryAny(c *candidate) bool {
 	}
 	for seed := uint64(1); seed <= otherSeeds && !c.settled(); seed++ {
 		other := c.clone()
-		other.Seed = seed
+		other.Seed, other.retimed = seed, c.retimed
 		if r.try(other) {
 			return true
 		}
@@ -320,19 +326,25 @@ func (r *shrinking) expect(s *scenarios.Scenario, choice runner.Choice) {
 }
 
 // candidate is a run that may show what is wanted. It is never changed once it was tried.
-type candidate struct{ runner.Setup }
+type candidate struct {
+	runner.Setup
+
+	// retimed says that it differs from the best only in its times.
+	retimed bool
+	events  uint64 // of its run, once it is the best
+}
 
 func newCandidate(setup runner.Setup) *candidate {
 	setup.Scenario = setup.Concrete()
 	// The plan and the decisions say what the scenario's faults and strategy have done.
 	setup.Scenario = plan.Fixed(setup.Scenario.Alone(setup.Implementation), nil)
 	setup.Strategy, setup.Trace = "", sim.HashOnly
-	return (&candidate{setup}).clone()
+	return (&candidate{Setup: setup}).clone()
 }
 
 // clone makes a candidate to be changed. Programs are replaced as a whole, never written into.
 func (c *candidate) clone() *candidate {
-	d, s := *c, *c.Scenario
+	d, s := candidate{Setup: c.Setup}, *c.Scenario
 	s.Programs = maps.Clone(s.Programs)
 	d.Scenario, d.Plan, d.Decisions = &s, slices.Clone(c.Plan), slices.Clone(c.Decisions)
 	for i := range d.Plan {

@@ -307,7 +307,7 @@ func TestNumbersOfCalls(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &candidate{runner.Setup{Scenario: &scenarios.Scenario{}, Plan: faults.Plan{fault}}}
+	c := &candidate{Setup: runner.Setup{Scenario: &scenarios.Scenario{}, Plan: faults.Plan{fault}}}
 	var got []string
 	for _, n := range c.numbers() {
 		d := c.clone()

@@ -222,7 +222,7 @@ func (r *shrinking) dropStep(name string, i int) bool {
 			return false
 		}
 		c := r.best.clone()
-		c.Scenario.Programs[name] = q
+		c.Scenario.Programs[name], c.retimed = q, p.Steps[i].Verb == scenarios.Wait
 		return r.tryAny(c)
 	}
 	switch p.Steps[i].Verb {
@@ -388,7 +388,7 @@ func (r *shrinking) roundNumbers() {
 		}
 		n := all[i]
 		for _, value := range n.simpler() {
-			if r.change(func(c *candidate) { n.set(c, value) }) {
+			if r.change(func(c *candidate) { n.set(c, value); c.retimed = true }) {
 				break
 			}
 		}
