@@ -61,6 +61,7 @@ type Message struct {
 	lost      bool
 	reset     bool
 	vanished  bool   // see Vanish
+	first     bool   // it begins the requests of its connection
 	numbered  bool   // Args, Reply and Number are set
 	asked     bool   // the taps have been asked at the point where it is
 	heldSince int64  // simulated time at which it was held back by a pause
@@ -219,6 +220,7 @@ type conn struct {
 	host           string // the name that was dialed, if any
 	client, server end
 	request        []string // the last request that was executed: what the next reply answers
+	begun          bool     // the client has written to it
 }
 
 // end is one side of a connection, on one incarnation of a machine.
@@ -314,7 +316,7 @@ func (w *World) identify(m *Message) {
 		}
 	} else if m.kind == messageData {
 		m.words = append(m.words[:0], c.server.node.service.Describe(m.raw)...)
-		m.Args = m.words
+		m.Args, m.first, c.begun = m.words, !c.begun, true
 	}
 	if messageClass(m.kind) == messageData {
 		m.from.sent++
@@ -490,7 +492,7 @@ func (m *Message) text() string {
 	case messageClass(m.kind) != messageData:
 		return messageNames[m.kind]
 	case !m.Reply && len(m.Args) > 0:
-		return strings.Join(m.Args, " ")
+		return strings.Join(m.Requests()[0], " ")
 	default:
 		return fmt.Sprintf("%q", m.raw)
 	}

@@ -41,6 +41,12 @@ type Announcer interface {
 	Unasked(segment []byte) bool
 }
 
+// Greeter is a Service whose connections begin with a request of another form than the later ones.
+type Greeter interface {
+	// DescribeFirst is Describe for the first request of a connection.
+	DescribeFirst(request []byte) []string
+}
+
 // Session is one connection as the Service sees it.
 type Session interface {
 	// Command executes one request of the direct transport. The reply is decoded (a server's refusal is a value of

@@ -56,21 +56,32 @@ func (m *Message) setSender(sender any) {
 func (m *Message) Origin() *Origin { return m.origin }
 
 // Requests lists the whole requests in a message to a server. A pipeline has several.
+//
+// Unlike Args it always knows a Greeter's first request. Args stays what Describe makes of the bytes alone, because the
+// hashes and fault triggers of released seeds count by it.
 func (m *Message) Requests() (requests [][]string) {
-	if len(m.Args) > 0 {
+	service := m.Server().service
+	greeter, greets := service.(Greeter)
+	if greets = greets && m.first; len(m.Args) > 0 && !greets {
 		return [][]string{slices.Clone(m.Args)}
 	}
-	service := m.Server().service
 	framer, framed := service.(Framer)
-	for rest := m.raw; framed && len(rest) > 0; {
+	for rest := m.raw; framed && len(rest) > 0; greets = false {
 		n := framer.Frame(rest)
 		if n == 0 {
 			break
 		}
-		if args := service.Describe(rest[:n]); len(args) > 0 {
+		describe := service.Describe
+		if greets {
+			describe = greeter.DescribeFirst
+		}
+		if args := describe(rest[:n]); len(args) > 0 {
 			requests = append(requests, slices.Clone(args))
 		}
 		rest = rest[n:]
+	}
+	if requests == nil && len(m.Args) > 0 {
+		return [][]string{slices.Clone(m.Args)}
 	}
 	return requests
 }

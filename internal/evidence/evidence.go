@@ -61,7 +61,7 @@ type Kind int
 // The kinds of entries.
 const (
 	Executed   Kind = iota // a client's request was executed
-	Unanswered             // a client's request was lost, or still blocked at the end; Time is Sent
+	Unanswered             // a client's request was lost, or still blocked at the end; Time is Sent, or Blocked
 	Expired                // keys reached their TTL, or the session of Client expired
 	Restored               // a restart or replication changed the server's data
 	External               // a third party or the server itself changed data
@@ -79,6 +79,8 @@ type Entry struct {
 	Call       int64 `json:",omitempty"`
 	Direct     bool  `json:",omitempty"` // the goroutine of the call itself sent it
 	Sent, Time time.Duration
+	// Blocked is when the server found nothing to serve the request with, and made it wait; 0 = never.
+	Blocked time.Duration `json:",omitempty"`
 	// Arrived is when the reply, or what was pushed, reached the client's connection; 0 = never.
 	Arrived time.Duration `json:",omitempty"`
 	// Reset is when the client's connection reported an error in place of the reply; 0 = never.

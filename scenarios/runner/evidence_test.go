@@ -109,3 +109,32 @@ func TestEvidenceOfFaults(t *testing.T) {
 		t.Errorf("%d faults of requests, %d failovers", hit, failovers)
 	}
 }
+
+// After an election a handshake begins like a request, with the epoch in the place of the operation.
+func TestHandshakeAfterAnElection(t *testing.T) {
+	o := runText(t, `{name: test, server: zookeeper, replicas: 2, lock: {name: /lock, lease: 2s}, clients: 1,
+  program: {c1: [lock, work 20ms, unlock until answered, repeat]}, heal: 6s, until: 7s,
+  faults: "fail over zookeeper at 100ms\nfail over zookeeper at 4s"}`,
+		Setup{Implementation: "zk/fair-repaired", Seed: 1, Trace: sim.Full})
+	spoken, late := map[uint64]bool{}, 0
+	for _, m := range o.Trace.Entries {
+		if m.Kind != sim.KindSend || m.From != "c1" || m.Time < 4*time.Second || spoken[m.Conn] {
+			continue
+		}
+		if _, opened := spoken[m.Conn]; m.Text == "open" {
+			spoken[m.Conn] = false
+		} else if opened {
+			if spoken[m.Conn], late = true, late+1; !strings.HasPrefix(m.Text, "connect") {
+				t.Errorf("a connection begins with %v", m)
+			}
+		}
+	}
+	if late == 0 {
+		t.Error("the client did not reconnect")
+	}
+	for _, e := range o.Evidence.Entries {
+		if len(e.Args) > 1 && !strings.HasPrefix(e.Args[1], "/lock") {
+			t.Errorf("the lock did not send %v", e.Args)
+		}
+	}
+}

@@ -195,8 +195,8 @@ func describe(p []byte) []string {
 	if n := d.int32(); d.failed || int(n) != len(d.rest) {
 		return nil
 	}
-	// A new connection's first frame has no header. It begins with a version of 0 and a small zxid, and no request is of
-	// type 0.
+	// A new connection's first frame has no header. It begins with a version of 0 and a zxid, and no request is of type 0.
+	// After an election the zxid is too large for this test; DescribeFirst does not depend on it.
 	if len(d.rest) >= connectBytes && string(d.rest[:8]) == "\x00\x00\x00\x00\x00\x00\x00\x00" {
 		return describeConnect(d.rest)
 	}

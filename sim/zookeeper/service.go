@@ -41,6 +41,7 @@ type Options struct {
 var (
 	_ sim.Framer    = (*Machine)(nil)
 	_ sim.Announcer = (*Machine)(nil)
+	_ sim.Greeter   = (*Machine)(nil)
 )
 
 // NewMachine adds a ZooKeeper machine with an empty tree to a world.
@@ -146,6 +147,15 @@ func (m *Machine) Describe(request []byte) []string {
 		return []string{"QUORUM", string(request)}
 	}
 	return describe(request)
+}
+
+// DescribeFirst names a connection's first frame, which is the handshake whatever it looks like.
+func (m *Machine) DescribeFirst(request []byte) []string {
+	d := decoder{rest: request}
+	if n := d.int32(); !d.failed && int(n) == len(d.rest) {
+		return describeConnect(d.rest)
+	}
+	return m.Describe(request)
 }
 
 // forward begins what a server tells its leader of a change that a client asks for.

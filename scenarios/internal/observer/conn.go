@@ -1,7 +1,6 @@
 package observer
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -17,7 +16,6 @@ type conn struct {
 	due     []*entry // executed, and the reply is not written
 	awaited []*entry // sent, and no reply has arrived
 	flights map[flightID]*flight
-	first   *flight          // of the requests
 	latest  map[bool]*flight // the latest written, by whether it is a reply
 
 	granted bool // by the server
@@ -113,7 +111,6 @@ func (o *Observer) written(c *conn, f *flight, m *sim.Message) {
 	case m.Number > 0 && m.Reply:
 		o.replied(c, f, m)
 	case m.Number > 0:
-		c.first = cmp.Or(c.first, f)
 	case m.What() == "opened":
 		c.granted = true
 	case m.What() == "end" && !m.Reply:

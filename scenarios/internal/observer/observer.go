@@ -55,8 +55,6 @@ type entry struct {
 type server interface {
 	// look records the changes that no request has made. It is called before each request, and at the end.
 	look(final bool)
-	// requests lists the requests in a message to the server.
-	requests(m *sim.Message) [][]string
 	// pushes lists what a message from the server has besides replies.
 	pushes(m *sim.Message) []push
 	// sends reports whether these functions of a client library can be what sent a request.
@@ -102,7 +100,7 @@ func (o *Observer) Tap(point sim.Point, m *sim.Message, request requests.Request
 
 func (o *Observer) sent(s server, c *conn, m *sim.Message, request requests.Request) {
 	from := sending{m, sync.OnceValue(m.Client().Process().Goroutines)}
-	for _, args := range s.requests(m) {
+	for _, args := range m.Requests() {
 		e := o.entry(evidence.Unanswered, c.server)
 		e.Client, e.Args, e.flights = c.client, printable(args), []*flight{c.flight(m)}
 		if e.housekeeping = isHousekeeping(args...); e.housekeeping {
@@ -236,8 +234,12 @@ func (o *Observer) Finish() *evidence.Log {
 	}
 	var handshakes []*entry
 	for _, id := range slices.Sorted(maps.Keys(o.conns)) {
+		var ahead *entry
 		for _, e := range o.conns[id].pending {
-			if !e.housekeeping {
+			if ahead != nil && ahead.Time > e.Time { // it waits behind a blocked request
+				e.Time, e.After, e.Through = ahead.Time, ahead.After, ahead.Through
+			}
+			if ahead = e; !e.housekeeping {
 				o.entries = append(o.entries, e)
 			}
 		}

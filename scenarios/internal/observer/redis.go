@@ -45,7 +45,8 @@ func (o *Observer) Redis(options *redis.Options, machine func() *redis.Machine) 
 	}
 	options.OnBlock = func(conn uint64, keys []string) {
 		if c := o.conns[conn]; o.active() && c != nil && len(c.pending) > 0 {
-			c.pending[0].Topics = printable(keys)
+			e, at := c.pending[0], o.position()
+			e.Topics, e.Blocked, e.Time, e.After, e.Through = printable(keys), o.world.Now(), o.world.Now(), at, at
 		}
 	}
 	options.OnRestart = func(p *sim.Process) {
@@ -176,8 +177,6 @@ func (s *redisServer) expire(now store, millis int64) {
 		delete(s.due, v)
 	}
 }
-
-func (s *redisServer) requests(m *sim.Message) [][]string { return m.Requests() }
 
 func (s *redisServer) pushes(m *sim.Message) (pushes []push) {
 	for rest := m.Payload(); protocol.Reply(rest) > 0; {

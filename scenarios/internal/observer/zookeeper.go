@@ -96,13 +96,6 @@ func (s *zooKeeperServer) inspect() []evidence.Change {
 
 func (s *zooKeeperServer) look(bool) { s.changed(evidence.Restored, s.name, s.inspect()) }
 
-func (s *zooKeeperServer) requests(m *sim.Message) [][]string {
-	if c := s.conns[m.Conn()]; c.flight(m) == c.first && len(m.Payload()) > len("ruok\r\n") {
-		return [][]string{{"connect"}}
-	}
-	return m.Requests()
-}
-
 func (s *zooKeeperServer) pushes(m *sim.Message) []push {
 	event, ok := zookeeper.DecodeEvent(m.Payload())
 	if !ok {
