@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
@@ -28,6 +29,8 @@ type testCase struct {
 	footprint   footprint
 	// recordsRecovery says that the calls of the recovery check are recorded, because it has failed before.
 	recordsRecovery bool
+	// evidenceAt, if set, ends the run with the evidence up to then.
+	evidenceAt time.Duration
 }
 
 func newCase(setup Setup) (*testCase, error) {

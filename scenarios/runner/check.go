@@ -43,11 +43,16 @@ func (c *testCase) check(rec *recording) *Outcome {
 }
 
 func (c *testCase) warn(rec *recording) {
-	o := rec.outcome
-	for _, w := range warning.Find(&warning.Recording{
+	rec.warnings = warning.Find(&warning.Recording{
 		History: rec.history, Scenario: c.scenario, Requests: rec.requests,
 		Habits: c.footprint.Habits, Growth: rec.growth, Inspected: c.inspected(),
-	}) {
+	})
+}
+
+// reportWarnings puts the warnings into the outcome.
+func (c *testCase) reportWarnings(rec *recording) {
+	o := rec.outcome
+	for _, w := range rec.warnings {
 		switch {
 		case w.Name == c.scenario.Warning:
 			o.Warned = w.Text

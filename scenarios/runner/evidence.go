@@ -1,14 +1,17 @@
 package runner
 
 import (
+	"errors"
 	"reflect"
 	"strings"
+	"testing"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/impl/redislock"
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/lockcode"
 	"github.com/picklock-dev/picklock/scenarios/internal/observer"
+	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -17,6 +20,30 @@ func (r *run) observe() {
 	if r.setup.Trace == sim.Full {
 		r.observer = observer.New(r.world, &r.recorder.history)
 	}
+	if r.evidenceAt > 0 {
+		r.world.At(r.evidenceAt, func() {
+			r.finishEvidence()
+			r.fail(errSeenEnough)
+		})
+	}
+}
+
+var errSeenEnough = errors.New("the run was ended for its evidence")
+
+// citeWarnings adds the lock's source line to the warnings about a request or a call. Only a traced run knows it, so
+// the run is repeated up to each of them.
+func (c *testCase) citeWarnings(t *testing.T, rec *recording) {
+	for i := range rec.warnings {
+		w := &rec.warnings[i]
+		if w.Site == (warning.Site{}) || c.setup.Explorer != nil {
+			continue
+		}
+		again := *c
+		again.setup.Trace, again.setup.BreakAt, again.policy.afterwards = sim.Full, nil, endThere
+		again.evidenceAt = w.Site.At + 1
+		w.Cite(newRun(&again).execute(t).outcome.Evidence)
+	}
+	c.reportWarnings(rec)
 }
 
 // finishEvidence ends that, once. It must be called while the world still stands.

@@ -52,6 +52,7 @@ type recording struct {
 	requests []requests.Request // in a scenario with a Warning
 	blocked  []lockcode.Blocked
 	growth   warning.Growth
+	warnings []warning.Finding
 	// sealed says that the recovery check has begun, unrecovered that it has failed.
 	sealed, unrecovered bool
 	// unsupported names what a simulated server lacked, if that ended the run.

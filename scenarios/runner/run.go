@@ -24,7 +24,10 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	if err := c.rehearse(t); err != nil {
 		return nil, err
 	}
-	return c.check(c.record(t)), nil
+	rec := c.record(t)
+	outcome := c.check(rec)
+	c.citeWarnings(t, rec)
+	return outcome, nil
 }
 
 // record executes the case. The calls of the recovery check are recorded only if it fails, which takes a second run

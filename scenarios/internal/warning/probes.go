@@ -10,6 +10,7 @@ import (
 // acquire is a call of the workload. Times of what never happened are the end of the workload.
 type acquire struct {
 	node                       string
+	index                      int64
 	called, returned, released time.Duration
 	timeout                    time.Duration
 	acquired                   bool
@@ -24,7 +25,9 @@ func (r *Recording) acquires() []acquire {
 		switch i, has := latest[e.Process]; {
 		case acquires && e.Type == history.Invoke:
 			latest[e.Process] = len(calls)
-			calls = append(calls, acquire{node: e.Node, called: e.Time, returned: end, released: end, timeout: e.Wait})
+			calls = append(calls, acquire{
+				node: e.Node, index: e.Index, called: e.Time, returned: end, released: end, timeout: e.Wait,
+			})
 		case has && acquires:
 			calls[i].returned, calls[i].acquired = e.Time, e.Type == history.OK
 		case has && e.F == history.Release && e.Type == history.Invoke:
@@ -35,20 +38,21 @@ func (r *Recording) acquires() []acquire {
 }
 
 // ignoresContext tolerates a lock that looks at its context only between two attempts.
-func ignoresContext(r *Recording) string {
+func ignoresContext(r *Recording) (string, Site) {
 	for _, c := range r.acquires() {
 		if late := c.returned - c.called - c.timeout; c.timeout > 0 && late > max(r.Scenario.Lease/2, time.Second/4) {
-			return fmt.Sprintf("Lock on %s went on for %v after its context had expired", c.node, millis(late))
+			return fmt.Sprintf("Lock on %s went on for %v after its context had expired", c.node, millis(late)),
+				Site{Call: c.index, At: c.called + c.timeout + late/2, Waits: true}
 		}
 	}
-	return ""
+	return "", Site{}
 }
 
 // busyBurst is more requests to each server than any one attempt to acquire needs.
 const busyBurst = 50
 
 // busyWaiting finds a long series of requests from one client, each sent within a round trip of the one before.
-func busyWaiting(r *Recording) string {
+func busyWaiting(r *Recording) (string, Site) {
 	type burst struct {
 		first, last time.Duration
 		requests    int
@@ -61,28 +65,32 @@ func busyWaiting(r *Recording) string {
 		}
 		if b.last, b.requests = request.Left, b.requests+1; b.requests == busyBurst*r.Scenario.Servers {
 			return fmt.Sprintf("%s sent %d requests in %v without a pause while it waited", request.Client, b.requests,
-				millis(b.last-b.first))
+				millis(b.last-b.first)), Site{Client: request.Client, At: request.Left}
 		}
 		bursts[request.Client] = b
 	}
-	return ""
+	return "", Site{}
 }
 
-func minorityStall(r *Recording) string {
+func minorityStall(r *Recording) (string, Site) {
+	var first Site
 	for _, c := range r.acquires() {
+		if first.Call == 0 {
+			first = Site{Call: c.index, At: min(c.returned, r.Scenario.Heal)}
+		}
 		if c.acquired && c.returned < r.Scenario.Heal {
-			return ""
+			return "", Site{}
 		}
 	}
 	return fmt.Sprintf("nobody acquired the lock in the %v for which a minority of the servers was silent",
-		r.Scenario.Heal)
+		r.Scenario.Heal), first
 }
 
 // fragileRenewal looks for a holder that lost the lock, or had to stop, before the faults were healed.
-func fragileRenewal(r *Recording) string {
+func fragileRenewal(r *Recording) (string, Site) {
 	calls := r.acquires()
 	if !r.faulty() || len(calls) == 0 || !calls[0].acquired {
-		return ""
+		return "", Site{}
 	}
 	holder := calls[0]
 	end := holder.released
@@ -92,19 +100,19 @@ func fragileRenewal(r *Recording) string {
 		}
 	}
 	if end >= r.Scenario.Heal {
-		return ""
+		return "", Site{}
 	}
 	return fmt.Sprintf("the hold of %s ended at %v after one failed renewal, although the server was reachable",
-		holder.node, millis(end))
+		holder.node, millis(end)), Site{Client: holder.node, At: end - 1}
 }
 
-func selfBlocking(r *Recording) string {
+func selfBlocking(r *Recording) (string, Site) {
 	if calls := r.acquires(); r.faulty() && len(calls) > 0 {
 		c := calls[0]
 		if took := c.returned - c.called; took > r.Scenario.Lease*9/10 {
 			return fmt.Sprintf("after a lost reply and a retry by the client, %s waited %v for a lock that nobody else wanted",
-				c.node, millis(took))
+				c.node, millis(took)), Site{Call: c.index, At: c.called + took/2}
 		}
 	}
-	return ""
+	return "", Site{}
 }

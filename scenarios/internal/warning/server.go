@@ -74,10 +74,10 @@ func (r *Recording) leaked() (found []Finding) {
 		switch {
 		case after <= before:
 		case r.Growth.Rounds == 0:
-			found = append(found, Finding{leak.name, fmt.Sprintf(
+			found = append(found, Finding{Name: leak.name, Text: fmt.Sprintf(
 				"%d more %s than without faults remained after all holds were released", after-before, leak.what)})
 		default:
-			found = append(found, Finding{leak.name, fmt.Sprintf(
+			found = append(found, Finding{Name: leak.name, Text: fmt.Sprintf(
 				"%s accumulate: %d more after %d rounds of contention", leak.what, after-before, r.Growth.Rounds)})
 		}
 	}
@@ -170,23 +170,24 @@ func cancelledRelease(r *Recording) string {
 
 // contendedError finds a Lock that failed before any fault, far sooner than it gives up on a holder. Other errors under
 // contention are accepted, since many locks report "taken" as one.
-func contendedError(r *Recording) string {
-	called, sections := map[int]time.Duration{}, map[int]int{} // by process
+func contendedError(r *Recording) (string, Site) {
+	called, sections := map[int]*history.Event{}, map[int]int{} // by process
 	for i := range r.Events {
 		switch e := &r.Events[i]; {
 		case e.F == history.FaultApplied || e.F == history.WorkloadEnd:
-			return ""
+			return "", Site{}
 		case e.F == history.Release && e.Type == history.Invoke:
 			sections[e.Process]--
 		case e.F != history.Acquire && e.F != history.TryAcquire:
 		case e.Type == history.Invoke:
-			called[e.Process] = e.Time
+			called[e.Process] = e
 		case e.Type == history.OK:
 			sections[e.Process]++
-		case e.F == history.Acquire && sections[e.Process] == 0 && e.Time-called[e.Process] < r.Habits.Patience/4:
+		case e.F == history.Acquire && sections[e.Process] == 0 &&
+			e.Time-called[e.Process].Time < r.Habits.Patience/4:
 			return fmt.Sprintf("Lock on %s failed after %v without a fault, although it otherwise waits: %s", e.Node,
-				millis(e.Time-called[e.Process]), e.Error)
+				millis(e.Time-called[e.Process].Time), e.Error), Site{Call: called[e.Process].Index, At: e.Time}
 		}
 	}
-	return ""
+	return "", Site{}
 }

@@ -27,12 +27,14 @@ type Recording struct {
 type Finding struct {
 	Name scenarios.Warning
 	Text string
+	// Site is zero unless a request or a call is concerned.
+	Site Site
 }
 
-// detectors return their evidence, or "".
+// detectors return their evidence, or "", and its site.
 var detectors = []struct {
 	name   scenarios.Warning
-	detect func(*Recording) string
+	detect func(*Recording) (string, Site)
 	// probe says that it needs the workload of a scenario that names it.
 	probe bool
 }{
@@ -41,14 +43,14 @@ var detectors = []struct {
 	{scenarios.MinorityStall, minorityStall, true},
 	{scenarios.FragileRenewal, fragileRenewal, true},
 	{scenarios.SelfBlocking, selfBlocking, true},
-	{scenarios.LongLease, longLease, false},
-	{scenarios.FixedLease, fixedLease, false},
-	{scenarios.SlowPolling, slowPolling, false},
-	{scenarios.UnknownDeadline, unknownDeadline, false},
-	{scenarios.UnretryableRelease, unretryableRelease, false},
-	{scenarios.WaitingTry, waitingTry, false},
-	{scenarios.RepeatedToken, repeatedToken, false},
-	{scenarios.CancelledRelease, cancelledRelease, false},
+	{scenarios.LongLease, habit(longLease, acquired), false},
+	{scenarios.FixedLease, habit(fixedLease, nil), false},
+	{scenarios.SlowPolling, habit(slowPolling, acquired), false},
+	{scenarios.UnknownDeadline, habit(unknownDeadline, nil), false},
+	{scenarios.UnretryableRelease, habit(unretryableRelease, released), false},
+	{scenarios.WaitingTry, habit(waitingTry, tried), false},
+	{scenarios.RepeatedToken, habit(repeatedToken, acquired), false},
+	{scenarios.CancelledRelease, habit(cancelledRelease, released), false},
 	{scenarios.ContendedError, contendedError, false},
 }
 
@@ -58,8 +60,8 @@ func Find(r *Recording) (found []Finding) {
 		if d.probe && d.name != r.Scenario.Warning || !d.probe && !r.Header.Opaque {
 			continue
 		}
-		if text := d.detect(r); text != "" {
-			found = append(found, Finding{d.name, text})
+		if text, site := d.detect(r); text != "" {
+			found = append(found, Finding{d.name, text, site})
 		}
 	}
 	return append(found, r.leaked()...)
