@@ -94,7 +94,7 @@ linters:
             - gonum.org/v1/plot
         # The helpers of internal are below every other package, and internal/harness is above all but the entry points.
         helpers:
-          files: ["${config-path}/internal/**", "!${config-path}/internal/{accepted,cause,harness,lint,sample}/**", "!$test"]
+          files: ["${config-path}/internal/**", "!${config-path}/internal/{accepted,cause,harness,lint,sample,verify}/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd

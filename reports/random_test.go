@@ -91,8 +91,13 @@ func wellFormed(t interface {
 ) {
 	t.Helper()
 	const most = 15
-	if len(s.Steps) > most {
-		t.Errorf("%d steps, want at most %d", len(s.Steps), most)
+	others := slices.DeleteFunc(slices.Clone(s.Steps), func(step story.Step) bool {
+		return slices.ContainsFunc(h.Events, func(e history.Event) bool {
+			return e.Index == step.Event && e.F == history.FaultApplied
+		})
+	})
+	if len(others) > most {
+		t.Errorf("%d steps besides the faults, want at most %d", len(others), most)
 	}
 	last := time.Duration(-1)
 	for i, step := range s.Steps {

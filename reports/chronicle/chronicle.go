@@ -30,7 +30,7 @@ type Lock struct {
 func Of(tl *checker.Timeline, lock string) *Lock {
 	c := &Lock{
 		Timeline: tl, calls: tl.Calls(), CallAt: make([]int, len(tl.Events)), Owners: map[string][]int{},
-		Nodes: map[string][]int{}, MachineOf: map[int]string{}, Clocks: readClocks(tl.Events),
+		Nodes: map[string][]int{}, MachineOf: map[int]string{}, Clocks: readClocks(&tl.Header, tl.Events),
 	}
 	for i := range c.Events {
 		c.CallAt[i] = tl.CallOf(i)

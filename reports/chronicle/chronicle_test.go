@@ -2,6 +2,7 @@ package chronicle
 
 import (
 	"testing"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 )
@@ -55,5 +56,17 @@ func TestNaturalOrder(t *testing.T) {
 		if got := CompareNames(test.a, test.b); (got > 0) != (test.want > 0) || (got < 0) != (test.want < 0) {
 			t.Errorf("CompareNames(%q, %q) = %d, want the sign of %d", test.a, test.b, got, test.want)
 		}
+	}
+}
+
+// Most readings are of a clock that is ahead, and the fault that set it has the right one.
+func TestZeroOfSkewedClocks(t *testing.T) {
+	zero := time.Unix(1000, 0)
+	events := []history.Event{{F: history.FaultApplied, Command: "clock c1 offset +2s", Node: "c1", Clock: zero}}
+	for at := range time.Duration(3) {
+		events = append(events, history.Event{F: history.Acquire, Node: "c1", Time: at, Clock: zero.Add(2*time.Second + at)})
+	}
+	if got := readClocks(&history.Header{}, events); !got.Known || !got.Zero.Equal(zero) {
+		t.Errorf("got %+v, want %v", got, zero)
 	}
 }

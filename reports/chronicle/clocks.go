@@ -17,9 +17,25 @@ type clocks struct {
 	Known bool
 }
 
-// readClocks finds out what a right clock shows at simulated time 0. A history does not say, but most clocks are right,
-// so it is what most readings agree on, to the millisecond; of several such, the first.
-func readClocks(events []history.Event) clocks {
+// readClocks finds out what a right clock shows at time 0. In a simulation every clock is right until a fault sets it,
+// and that fault is recorded with the reading before it, so the first reading is right.
+func readClocks(header *history.Header, events []history.Event) clocks {
+	if header.Checks == nil && !slices.ContainsFunc(events, func(e history.Event) bool {
+		return e.F == history.FaultApplied && !e.Clock.IsZero() && ReadFault(e.Command).Kind.SetsClock()
+	}) {
+		return estimateClocks(events)
+	}
+	for i := range events {
+		if e := &events[i]; !e.Clock.IsZero() {
+			return clocks{Zero: e.Clock.Add(-e.Time), Known: true}
+		}
+	}
+	return clocks{}
+}
+
+// estimateClocks is for a history from elsewhere, which does not say whose clock is right. It takes what most readings
+// agree on, to the millisecond; of several such, the first.
+func estimateClocks(events []history.Event) clocks {
 	votes := map[int64]int{}
 	var best clocks
 	most := 0

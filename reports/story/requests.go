@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -20,16 +21,18 @@ func (t *teller) requestSteps() (steps []ranked) {
 		return nil
 	}
 	var entries []*ledger.Entry
+	data := newFinder(d)
 	for _, e := range d.Entries {
-		if e.Time > t.until() && e.IsRequest() && e.Sent+onTime < t.until() {
-			e = inFlight(e)
+		found := data.next(e)
+		if e.Time > t.until() && e.IsRequest() {
+			e, found = t.inFlight(e), nil
 		}
 		if e.Time < 0 || e.Time > t.until() || d.isNoise(e) {
 			continue
 		}
 		s := ranked{
 			Step:  Step{Time: e.Time, Who: d.who(e), Machine: cmp.Or(e.Client, e.Server), Server: e.Server},
-			order: 2 * int(e.After), rank: telling,
+			order: 2 * int(e.After), rank: telling, entries: []*ledger.Entry{e}, found: found,
 		}
 		s.turning = slices.ContainsFunc(e.Versions, func(v *ledger.Version) bool { return v.Exists() != v.Previous.Exists() })
 		if e.IsRequest() {
@@ -47,24 +50,33 @@ func (t *teller) requestSteps() (steps []ranked) {
 	return steps
 }
 
-// inFlight is a request as it stood before it was executed.
-func inFlight(e *ledger.Entry) *ledger.Entry {
-	sent := *e
-	sent.Versions, sent.Entry = nil, &evidence.Entry{
+// inFlight is a request that was executed after the last step, as it stood then. One that was merely on its way stays
+// as it is.
+func (t *teller) inFlight(e *ledger.Entry) *ledger.Entry {
+	sent := evidence.Entry{
 		Command: evidence.Command{Args: e.Args, Reply: "no reply yet"}, Kind: evidence.Unanswered, Server: e.Server,
 		Client: e.Client, Call: e.Call, Sent: e.Sent, Time: e.Sent, SentAfter: e.SentAfter, After: e.SentAfter,
-		Stack: e.Stack, Caller: e.Caller, Direct: e.Direct,
+		Stack: e.Stack, Caller: e.Caller, Direct: e.Direct, Faults: e.Faults,
 	}
-	return &sent
+	switch {
+	case e.Blocked != 0 && e.Blocked <= t.until():
+		before := sort.Search(len(t.c.Events), func(i int) bool { return t.c.Events[i].Time > e.Blocked })
+		sent.Blocked, sent.Time, sent.After = e.Blocked, e.Blocked, int64(before)
+	case e.Sent+onTime >= t.until():
+		return e
+	}
+	then := *e
+	then.Versions, then.Entry = nil, &sent
+	return &then
 }
 
 // isNoise reports whether an entry is routine: an idle replica's work, a directory, or a script that is not cached yet
 // and is sent in full next.
 func (d *dataLog) isNoise(e *ledger.Entry) bool {
 	switch {
-	case d.decisive[e.Number]:
+	case d.decisive[e.Number], e.IsRequest() && len(e.Faults) > 0:
 		return false
-	case strings.HasPrefix(e.Reply, "NOSCRIPT"):
+	case e.Error == "NOSCRIPT":
 		return e.Time-e.Sent <= onTime && d.resent(e)
 	case e.Kind == evidence.Executed:
 		return len(e.Args) > 1 && strings.HasPrefix(e.Args[0], "create") && d.Directories[e.Args[1]]
@@ -90,7 +102,7 @@ func (d *dataLog) rank(e *ledger.Entry, s *ranked) {
 	involved := e.Client == "" || slices.ContainsFunc(t.c.Nodes[e.Client], t.involves)
 	switch {
 	case d.decisive[e.Number]:
-		s.rank = vital
+		s.rank, s.essential = vital, true
 	case e.Time < t.since:
 		s.rank = aside
 	case s.rank == important:
@@ -137,6 +149,9 @@ func (d *dataLog) requestStep(e *ledger.Entry, s *ranked) {
 	s.Detail = strings.Join(atMost(nested, 16), "; ")
 	if e.Kind == evidence.Unanswered {
 		s.Reply, s.rank = cmp.Or(e.Reply, "no reply"), important
+		if e.Blocked != 0 {
+			s.notes = append(s.notes, "blocks")
+		}
 		if r := d.Result(e.Op); r != nil && !d.Late(e) && r.Time == e.Time { // the call may fail before the engine sends
 			s.order = min(s.order, orderOf(d.t.calls[e.Op].end)-1)
 		}
@@ -150,19 +165,21 @@ func (d *dataLog) requestStep(e *ledger.Entry, s *ranked) {
 	}
 }
 
-// timing notes what was unusual about the way of an executed request and of its reply. A reply that its client did not
-// get in time to act on is not shown.
+// timing notes what was unusual about the way of an executed request and of its reply.
 func (d *dataLog) timing(e *ledger.Entry, s *ranked) {
 	r := d.Result(e.Op)
 	switch late := r != nil && r.Index <= e.After && !d.Late(e); {
 	case late:
 		s.notes, s.role = append(s.notes, "issued at "+quantity.Seconds(e.Sent)+", before the call returned"), other
-	case e.Time-e.Sent > onTime:
+	case cmp.Or(e.Blocked, e.Time)-e.Sent > onTime:
 		s.notes = append(s.notes, "issued at "+quantity.Seconds(e.Sent))
+	}
+	if e.Blocked != 0 {
+		s.notes = append(s.notes, "blocked since "+quantity.Seconds(e.Blocked))
 	}
 	switch {
 	case e.Arrived == 0:
-		s.Reply, s.rank = "executed, but no reply arrived", min(s.rank, important)
+		s.Reply, s.rank = s.Reply+" [not received]", min(s.rank, important)
 	case e.Arrived-e.Time > onTime:
 		s.notes = append(s.notes, "the reply arrives at "+quantity.Seconds(e.Arrived))
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/ledger"
 	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
@@ -26,13 +27,18 @@ const (
 type ranked struct {
 	Step
 
-	order         int // among steps of one instant, see orderOf
-	rank          int
-	role          role
-	call          int      // the call that it is part of, unless its role is other
-	label         string   // in front of the text: the method that sent a request
-	notes         []string // behind the text
-	stack, caller []evidence.Frame
+	order int // among steps of one instant, see orderOf
+	rank  int
+	// essential steps are never omitted: the faults, and the entries that the cause cites.
+	essential, fault bool
+	// entries are those that the step shows, and repeated the ones that it only counts.
+	entries, repeated []*ledger.Entry
+	found             []*ledger.Version // the data that its entries found
+	role              role
+	call              int      // the call that it is part of, unless its role is other
+	label             string   // in front of the text: the method that sent a request
+	notes             []string // behind the text
+	stack, caller     []evidence.Frame
 	// shape is equal for steps that repeat each other. A turning point, such as a key that is deleted, ends a repetition.
 	shape   string
 	turning bool
@@ -84,7 +90,8 @@ func withoutDropped(steps []ranked) []ranked {
 
 // absorb makes a step stand for another as well.
 func (s *ranked) absorb(o *ranked) {
-	s.rank, s.turning, o.rank = min(s.rank, o.rank), s.turning || o.turning, dropped
+	s.rank, s.turning, s.essential = min(s.rank, o.rank), s.turning || o.turning, s.essential || o.essential
+	o.rank = dropped
 }
 
 // joinVotes makes one step of what happens on several servers at once.
@@ -95,18 +102,30 @@ func joinVotes(steps []ranked) []ranked {
 			o := &steps[k]
 			if o.rank == dropped || o.votes == nil || o.Command != s.Command || o.Text != s.Text ||
 				s.Command != "" && o.Who != s.Who || o.Source != s.Source || !slices.Equal(o.notes, s.notes) ||
-				slices.ContainsFunc(s.votes, func(v vote) bool { return v.server == o.Server }) {
+				slices.ContainsFunc(s.votes, func(v vote) bool { return v.server == o.Server }) ||
+				overtakes(o, steps[i+1:k]) {
 				continue
 			}
 			if o.Detail != s.Detail {
 				s.Detail = "" // it would be true of one server only
 			}
 			s.votes, s.lastAt = append(s.votes, o.votes...), o.Time
+			s.entries, s.found = append(s.entries, o.entries...), append(s.found, o.found...)
 			s.absorb(o)
 		}
 		slices.SortFunc(s.votes, func(a, b vote) int { return strings.Compare(a.server, b.server) })
 	}
 	return withoutDropped(steps)
+}
+
+// overtakes reports whether showing a step ahead of others would change the order of its server, where that matters.
+func overtakes(s *ranked, others []ranked) bool {
+	e := s.entries[0]
+	return slices.ContainsFunc(others, func(o ranked) bool {
+		return o.rank != dropped && slices.ContainsFunc(o.entries, func(earlier *ledger.Entry) bool {
+			return earlier.Server == e.Server && len(earlier.Changes)+len(e.Changes) > 0
+		})
+	})
 }
 
 // joinCalls lets the first request of a call stand for its invocation, and the last one for its return, where they
@@ -147,8 +166,9 @@ func foldRepeats(steps []ranked) []ranked {
 	for i := range steps {
 		s := &steps[i]
 		s.shape = s.Who + s.shape + varying.ReplaceAllString(fmt.Sprint(s.label, s.Text, s.Reply, s.notes, s.votes), "#")
-		if k, seen := first[s.shape]; seen && s.rank != vital {
+		if k, seen := first[s.shape]; seen && s.rank != vital && !s.essential {
 			steps[k].repeats++
+			steps[k].repeated = append(steps[k].repeated, s.entries...)
 			steps[k].lastAt = s.Time
 			steps[k].absorb(s)
 			continue
@@ -175,34 +195,6 @@ func preferNew(steps []ranked) {
 		}
 		seen[shape] = seen[shape] || s.rank < rounding
 	}
-}
-
-// trim leaves out what matters least until the story has a length that can be read. Of steps that matter as much,
-// the middle ones go first.
-func trim(steps []ranked) []ranked {
-	steps, left := slices.Clone(steps), len(steps)
-	for rank := aside; rank >= vital && left > comfortableSteps; rank-- {
-		var at []int
-		for i := range steps {
-			if steps[i].rank == rank {
-				at = append(at, i)
-			}
-		}
-		enough := comfortableSteps
-		if rank < rounding {
-			enough = maxSteps
-		}
-		drop := min(len(at), max(left-enough, 0))
-		if rank == aside {
-			drop = len(at) // half a hold is worse than none
-		}
-		left -= drop
-		first := (len(at) - drop + 1) / 2
-		for _, i := range at[first : first+drop] {
-			steps[i].rank = dropped
-		}
-	}
-	return withoutDropped(steps)
 }
 
 // finished is the step with its whole text.

@@ -18,6 +18,7 @@ import (
 // eventSteps are the steps that stand for events of the history.
 func (t *teller) eventSteps() (steps []ranked) {
 	faulty, planned := false, time.Duration(0) // until when faults were to last
+	stalls := map[string]bool{}                // a stall is injected each time that a thread comes to its line
 	for i := 0; i < len(t.c.Events) && t.c.Events[i].Time <= t.until(); i++ {
 		e := &t.c.Events[i]
 		s := ranked{Step: Step{Time: e.Time, Event: e.Index, Machine: e.Node}, order: orderOf(i), rank: telling}
@@ -26,6 +27,8 @@ func (t *teller) eventSteps() (steps []ranked) {
 		case e.F == history.FaultApplied:
 			faulty, planned = true, max(planned, e.Time+chronicle.ReadFault(e.Command).For)
 			t.faultStep(i, &s)
+			s.fault = !stalls[e.Command]
+			s.essential, stalls[e.Command] = s.fault, chronicle.ReadFault(e.Command).Kind == faults.Stall
 		case e.Time < t.since && !named && i < t.first-farBack:
 		case e.F == history.Abort:
 			s.Who, s.Text, s.Source = cmp.Or(e.Node, "lock"), e.Command+": "+clip(e.Error, 200), t.abortSource()
@@ -137,7 +140,7 @@ func (t *teller) callStep(i int, s *ranked) {
 		s.Text = "refused"
 	case chronicle.Acquires(e):
 		s.Text, s.turning = t.acquiredText(e), true
-		if invoke.Wait > 0 && e.Time-invoke.Time >= invoke.Wait {
+		if invoke.Wait > 0 && e.Time-invoke.Time >= invoke.Wait && t.timedOut(id) {
 			s.Text += "; its timeout of " + quantity.Length(invoke.Wait) + " had passed"
 		}
 	default:
@@ -151,6 +154,19 @@ func (t *teller) callStep(i int, s *ranked) {
 		s.notes = append(s.notes, "no request was sent")
 		s.Source = Source(t.data.Log.Methods[ledger.Method(invoke, t.data.Log)])
 	}
+}
+
+// timedOut reports whether it matters that an acquire succeeded after its timeout: the violation names it, and no write
+// that was answered after the timeout explains its success. The lock may have taken the timeout for a grant.
+func (t *teller) timedOut(id int) bool {
+	c := t.calls[id]
+	if t.data == nil || !slices.Contains(t.named, c.end) {
+		return false
+	}
+	invoke := &t.c.Events[c.begin]
+	return !slices.ContainsFunc(t.data.Entries, func(e *ledger.Entry) bool {
+		return e.Op == id && len(e.Changes) > 0 && e.Arrived >= invoke.Time+invoke.Wait && e.Arrived <= t.c.Events[c.end].Time
+	})
 }
 
 func (t *teller) acquiredText(e *history.Event) string {

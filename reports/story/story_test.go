@@ -3,6 +3,7 @@ package story
 import (
 	"bytes"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -110,6 +111,7 @@ func TestTrimKeepsWhatMatters(t *testing.T) {
 		{"asides go together when it is many", steps(append([]int{vital, aside, aside, aside}, make([]int, 10)...)...), 11},
 		{"all is vital", many(40, vital), maxSteps},
 		{"a program that never paused", many(100_000, telling), maxSteps},
+		{"essential steps all stay", slices.Repeat([]ranked{{Step: Step{Event: 1}, rank: aside, essential: true}}, 20), 20},
 		{"what matters stays up to the limit", many(14, important), 14},
 		{"rounding goes when it is many", many(14, rounding), comfortableSteps},
 	} {
@@ -118,7 +120,7 @@ func TestTrimKeepsWhatMatters(t *testing.T) {
 			if len(got) != test.want {
 				t.Fatalf("%d steps left, want %d", len(got), test.want)
 			}
-			if n := len(test.steps); n > 0 && (got[0].Event != 1 || got[len(got)-1].Event != int64(n)) {
+			if n := len(test.steps); n > 0 && (got[0].Event != 1 || got[len(got)-1].Event != test.steps[n-1].Event) {
 				t.Errorf("the first or the last step is gone: %v", got)
 			}
 		})
