@@ -20,6 +20,8 @@ type Profile struct {
 	Name      string
 	Redis     RedisTimes
 	ZooKeeper ZooKeeperTimes
+	// BusyMachine says that other work competed with the calibration, so that the times may be too high.
+	BusyMachine bool `json:",omitzero"`
 }
 
 // RedisTimes are the parts of a Redis request's service time.
@@ -58,6 +60,8 @@ var loopback = Profile{
 		Child: 130 * time.Nanosecond, Watch: 60 * time.Microsecond,
 	},
 }
+
+const busyMachineKey = "busy-machine"
 
 // longestService bounds each time of a profile.
 const longestService = time.Second
@@ -129,6 +133,12 @@ func readTimes(value document.Value) (Profile, error) {
 			"other than %s", p.Name, NoProfile))
 	}
 	delete(written, "name")
+	if text, given := written[busyMachineKey]; given {
+		if p.BusyMachine = strings.EqualFold(text.Value, "true"); !p.BusyMachine && !strings.EqualFold(text.Value, "false") {
+			return p, document.At(text, fmt.Errorf("%s %q: want true or false", busyMachineKey, text.Value))
+		}
+		delete(written, busyMachineKey)
+	}
 	if len(written) == 0 {
 		return p, errors.New("the profile has no service times; add one, such as \"redis-command: 10us\"")
 	}
@@ -154,6 +164,9 @@ func readTimes(value document.Value) (Profile, error) {
 // YAML writes the profile as a file for LoadProfile.
 func (p Profile) YAML() []byte {
 	out := fmt.Appendf(nil, "name: %s\n", document.Quote(cmp.Or(p.Name, "custom")))
+	if p.BusyMachine {
+		out = append(out, busyMachineKey+": true\n"...)
+	}
 	times := p.times()
 	for _, name := range slices.Sorted(maps.Keys(times)) {
 		if d := *times[name]; d != 0 {

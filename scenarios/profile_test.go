@@ -10,14 +10,18 @@ func TestProfileKey(t *testing.T) {
 	const file = "name: x\nclients: 1\nprogram: {c1: [lock, unlock]}\nprofile: "
 	for value, want := range map[string]Profile{
 		"": {}, "none": {Name: NoProfile}, "loopback": loopback, "{redis-command: 0s}": {Name: NoProfile},
-		"{zookeeper-sync: 2ms}": {Name: "custom", ZooKeeper: ZooKeeperTimes{Sync: 2 * time.Millisecond}},
+		"{zookeeper-sync: 2ms}":                 {Name: "custom", ZooKeeper: ZooKeeperTimes{Sync: 2 * time.Millisecond}},
+		"{redis-call: 1ns, busy-machine: true}": {Name: "custom", Redis: RedisTimes{Call: 1}, BusyMachine: true},
 	} {
 		s := mustParse(t, file+value)
 		if again := mustParse(t, string(s.YAML())); s.Profile != want || again.Profile != want {
 			t.Errorf("%s is read as %v, then as %v", value, s.Profile, again.Profile)
 		}
 	}
-	for _, bad := range []string{"fast", "{}", "{redis: 1us}", "{redis-call: 1}", "{redis-call: 2s}", "[1]", "{name: A}"} {
+	for _, bad := range []string{
+		"fast", "{}", "{redis: 1us}", "{redis-call: 1}", "{redis-call: 2s}", "[1]", "{name: A}",
+		"{redis-call: 1ns, busy-machine: maybe}",
+	} {
 		if _, err := Parse("x.yaml", []byte(file+bad)); err == nil || !strings.HasPrefix(err.Error(), "x.yaml:4:") {
 			t.Errorf("%s: the error is %v", bad, err)
 		}

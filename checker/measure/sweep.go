@@ -32,6 +32,22 @@ type SweepRun struct {
 	// Real says that the run was made on a real server and in real time. Saturated says that the load generator
 	// limited it.
 	Real, Saturated bool
+	// BusyProfile says that the service times were measured on a busy machine.
+	BusyProfile bool
+	// RoundTrip is that of the real server to which the scenario was fitted; 0 = it was not.
+	RoundTrip time.Duration
+	Workload  *Workload // nil = unknown
+}
+
+// Workload is what the clients of a run do, as far as a comparison of locks depends on it.
+type Workload struct {
+	// Work and Think list the durations or ranges of the steps inside and outside critical sections.
+	Work  []string `json:"work,omitempty"`
+	Think []string `json:"think,omitempty"`
+	// Writes says that holders also write to the protected resource.
+	Writes bool `json:"writes,omitzero"`
+	// Options has the lock's options that were set, and the defaults of those that are durations.
+	Options map[string]string `json:"options,omitempty"`
 }
 
 // Found reports whether the run showed what is counted.

@@ -75,15 +75,15 @@ func (c *calibrateCommand) run(cmd *cobra.Command, _ []string) error {
 	if err != nil {
 		return err
 	}
-	busy := realload.MachineIsBusy()
-	profile := scenarios.Profile{Name: c.name}
+	profile := scenarios.Profile{Name: c.name, BusyMachine: realload.MachineIsBusy()}
 	for _, server := range c.servers() {
 		if err := server.Calibrate(cmd.Context(), c.budget, &profile); err != nil {
 			return &exitError{exitUnknown, err.Error()}
 		}
 	}
-	if busy {
-		fmt.Fprintln(cmd.ErrOrStderr(), "note: this machine is busy, so the times may be several times too high")
+	if profile.BusyMachine {
+		fmt.Fprintln(cmd.ErrOrStderr(), "note: this machine is busy, so the times may be several times too high; "+
+			"captions will say so")
 	}
 	file := filepath.Join(folder, profileFile)
 	if err := disk.ReplaceText(file, string(profile.YAML())); err != nil {

@@ -166,8 +166,10 @@ func (s *Sweep) plan() (cells []sweepCell, err error) {
 				LatencyLow: varied.Latency.Min, LatencyHigh: varied.Latency.Max,
 			}
 			if varied.Profile.Covers(varied.Server) {
-				labels.Profile = varied.Profile.Name
+				labels.Profile, labels.BusyProfile = varied.Profile.Name, varied.Profile.BusyMachine
 			}
+			lock, _ := s.Locks.Catalogue().Lookup(e.Implementation) // Check has found it
+			labels.Workload = workloadOf(varied, lock)
 			cells = append(cells, sweepCell{varied, task{
 				Scenario: string(varied.YAML()), Implementation: e.Implementation, Transport: s.Transport, Measured: true,
 			}, labels})

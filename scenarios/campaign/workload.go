@@ -1,0 +1,48 @@
+package campaign
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/scenarios"
+)
+
+// workloadOf sums up what the clients of a scenario do with a lock.
+func workloadOf(s *scenarios.Scenario, lock impl.Entry) *measure.Workload {
+	w := &measure.Workload{}
+	note := func(to *[]string, step scenarios.Step) {
+		text := quantity.Literal(step.For.Min)
+		if step.For.Max != step.For.Min {
+			text += ".." + quantity.Literal(step.For.Max)
+		}
+		if !slices.Contains(*to, text) {
+			*to = append(*to, text)
+		}
+	}
+	for _, name := range scenarios.ProgramNames(s.Programs) {
+		sectionEnd := 0
+		for i, step := range s.Programs[name].Steps {
+			switch sectionEnd = max(sectionEnd, step.SkipTo); {
+			case step.Verb == scenarios.Work || step.Verb == scenarios.Lead:
+				note(&w.Work, step)
+			case step.Verb == scenarios.Wait && i >= sectionEnd:
+				note(&w.Think, step)
+			case step.Verb == scenarios.Write:
+				w.Writes = true
+			}
+		}
+	}
+	w.Options = map[string]string{}
+	for _, knob := range lock.Knobs {
+		if _, err := time.ParseDuration(knob.Default); err == nil {
+			w.Options[knob.Name] = knob.Default
+		}
+	}
+	expectation, _ := s.Expects(lock.Name)
+	maps.Copy(w.Options, expectation.Knobs)
+	return w
+}
