@@ -3,7 +3,9 @@ package foreign
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -70,10 +72,24 @@ func (m *importer) ignoreKeys(e *entry) {
 	}
 }
 
+// timeKey matches what other recorders call the time of an event, and slips in typing it.
+var timeKey = regexp.MustCompile(
+	`time|stamp|epoch|nanos|micros|millis|^(t|ts|at|when|date|[num]s|t[ime]{2,4})$|^ts?[-_]|[-_](ts|at)$`)
+
+// resemblesTime reports whether an unknown key may hold the time. To ignore it would order the events by line, which
+// can hide an overlap.
+func resemblesTime(key string) bool {
+	return timeKey.MatchString(strings.ReplaceAll(strings.ToLower(key), "timeout", ""))
+}
+
 func (m *importer) add(v *value, line int) error {
 	e, err := newEntry(v, line)
 	if err != nil {
 		return err
+	}
+	if i := slices.IndexFunc(e.unknown, resemblesTime); i >= 0 && !e.timed {
+		return e.fault(`%.60q is not "time": rename it, or remove it to check the events in the order of the file`,
+			e.unknown[i])
 	}
 	m.ignoreKeys(e)
 	defer func() { e.value, e.unknown = nil, nil }() // a parsed value takes many times the memory of its text
