@@ -122,3 +122,20 @@ func TestIndexShowsSweepAndShrunkRun(t *testing.T) {
 		}
 	}
 }
+
+// A low window stands in for a counterexample of many screens.
+func TestLongCounterexampleOpensLegibly(t *testing.T) {
+	s := showSample(t, deadRecord(t), 1440, 330)
+	s.picture("race-low")
+	if s.count("#picture .mark .label") == 0 {
+		t.Error("the diagram opens without labels")
+	}
+	s.click("#zoomfit")
+	s.press("-")
+	covered := eval[int](s.browser, `[...document.querySelectorAll("#picture .badge circle")].filter((a, i, all) =>
+		all.slice(0, i).some(b => Math.hypot(a.cx.baseVal.value - b.cx.baseVal.value,
+			a.cy.baseVal.value - b.cy.baseVal.value) < 16)).length`)
+	if covered > 0 || s.count("#picture .badge") < 10 {
+		t.Errorf("%d of %d step numbers cover another", covered, s.count("#picture .badge"))
+	}
+}

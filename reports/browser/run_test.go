@@ -92,10 +92,11 @@ func TestOpensOnTheStory(t *testing.T) {
 	}
 }
 
-// TestLongRunOpensWhole: all of a long run is in the window, and a step of its story can be read.
-func TestLongRunOpensWhole(t *testing.T) {
+// TestLongRunFits: one key brings all of a long run into the window, and another makes a step of its story legible.
+func TestLongRunFits(t *testing.T) {
 	findChromium(t)
 	s := showSample(t, longCrowd(t, "crowd", "1800ms"), 1100, 700)
+	s.press("0")
 	if !eval[bool](s.browser, `(() => {
 		const d = document.querySelector("#diagram");
 		return d.scrollHeight <= d.clientHeight + 1 && d.scrollWidth <= d.clientWidth + 1;

@@ -458,16 +458,16 @@ class Painter {
   }
 
   badges() {
-    const g = this.group("badges"), used = new Map();
+    const g = this.group("badges"), placed = [];
     for (const [i, step] of steps.entries()) {
       const y = step.event >= 0 ? this.rowY(step.event) : this.timeY(step.time);
       if (this.off(y, y)) continue;
       const lane = stepLane(step);
       let x = this.shownLane(lane) ? this.x(lane) - 19 - this.barsBeside(lane) : this.scene.gutter + 12 - this.scrollX;
-      const key = lane + ":" + Math.round(y / 12), before = used.get(key) || 0;
-      used.set(key, before + 1);
-      if (this.shownLane(lane) && lanes[lane].server) x = before ? x + 19 : this.x(lane) + 17; // clear of arrowheads
-      x -= before * 19;
+      const covers = at => placed.some(other => Math.hypot(other.x - at, other.y - y) < 17);
+      if (this.shownLane(lane) && lanes[lane].server && !covers(this.x(lane) + 17)) x = this.x(lane) + 17; // clear of arrowheads
+      while (covers(x)) x -= 19;
+      placed.push({x, y});
       const b = el("g", {class: "badge" + ownerClass(step.lane) + (i === this.scene.step ? " current" : ""), "data-step": i}, g);
       el("circle", {cx: x, cy: y, r: 8.5}, b);
       el("text", {x, y: y + 3.6}, b, step.number);

@@ -34,6 +34,8 @@ const legend = [
   bandEntry("partitioned", "cut"),
   bandEntry("slow link", "slow"),
   bandEntry("clock skew", "clocked"),
+  {name: "concerns all machines", used: run.lane.includes(-1),
+    sample: svg => el("line", {class: "rule", x1: 2, y1: 8, x2: 28, y2: 8}, el("g", {class: "mark phase"}, svg))},
   {name: "lock value: ‹owner ×hold count → expiry›", used: run.kind.includes(RECORD),
     sample: svg => el("rect", {x: 16, y: 3.5, width: 9, height: 9}, el("g", {class: "mark record"}, svg))},
 ];

@@ -17,7 +17,7 @@ const traffic = [0, 1, 2]; // the groups of what goes over the network, and of t
 const calls = groupOf.some(g => !traffic.includes(g));
 
 const state = {
-  linear: false, clocks: anyClockOff, zoom: 1, widen: 1, selected: -1, step: -1, words: [],
+  linear: false, fitted: false, clocks: anyClockOff, zoom: 1, widen: 1, selected: -1, step: -1, words: [],
   lanesOff: new Set(), groupsOff: new Set(calls ? traffic : []),
 };
 const diagram = $("diagram"), picture = $("picture"), map = $("map");
@@ -188,6 +188,7 @@ function zoomTo(zoom, at = diagram.clientHeight / 2) {
 
 // fit shows the whole run, all lanes of it.
 function fit() {
+  state.fitted = true;
   state.widen = Math.min((diagram.clientWidth - scene.gutter - 8) / (scene.right - scene.gutter) * state.widen, 1);
   state.zoom = limitZoom(0);
   placeLanes();
@@ -195,11 +196,12 @@ function fit() {
   diagram.scrollLeft = 0;
 }
 
-// showRun shows the whole run, with labels if that takes no more than two screens.
+// showRun shows the whole run, with labels if that takes no more than two screens. A counterexample always has labels.
 function showRun() {
   fit();
+  state.fitted = false;
   const room = (diagram.clientHeight - HEAD - 30) / scene.scale.total;
-  if (room > READABLE / 2) zoomTo(Math.min(Math.max(room, READABLE), 1.3), 0);
+  if (room > READABLE / 2 || steps.length) zoomTo(Math.min(Math.max(room, READABLE), 1.3), 0);
   if (steps.length) { // if the run does not fit, keep the violation in view
     const {time} = steps.at(-1), height = diagram.clientHeight - HEAD;
     const overlap = source.bars.find(bar => bar.kind === OVERLAP && bar.to >= time);
@@ -591,7 +593,8 @@ function connect() {
   new ResizeObserver(() => {
     const whole = scene.scale.total * state.zoom + HEAD <= height;
     height = diagram.clientHeight;
-    if (whole) showRun();
+    if (whole && state.fitted) fit(); // fitting removes the scroll bar, which is a resize too
+    else if (whole) showRun();
     else placeLanes();
   }).observe(diagram);
   matchMedia("(prefers-color-scheme: dark)").addEventListener("change", draw);
