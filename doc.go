@@ -13,4 +13,14 @@
 //
 // A run is a function of the lock, a scenario and a seed, so a failure ends with the command that repeats it. The
 // command cmd/picklock searches, replays and plots the same lock. The manual begins in README.md.
+//
+// # Which packages you need
+//
+// To test a lock, or code that uses one, import only this package. Three other uses have their own:
+//
+//   - To check a history that you recorded elsewhere: checker/history and checker.
+//   - To use a built-in lock in a program: impl, with impl/redislock or impl/zklock.
+//   - To run scenarios from your own tool: scenarios and scenarios/runner.
+//
+// The other packages are the parts of these and of the command. ARCHITECTURE.md describes them.
 package picklock

@@ -39,7 +39,7 @@ func writeHelp(cmd *cobra.Command, _ []string) {
 		cmd.DisableFlagsInUseLine = true // they are listed
 		fmt.Fprintf(out, "Usage: %s\n\n%s\n\n%s\n", cmd.UseLine(), cmd.Example, cmd.Long)
 	} else {
-		fmt.Fprintf(out, "%s\n\n", cmd.Long)
+		fmt.Fprintln(out, cmd.Long)
 	}
 	list := func(title, group string) {
 		fmt.Fprintf(out, "%s:\n", title)

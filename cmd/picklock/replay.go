@@ -82,7 +82,10 @@ func (r *replayCommand) run(cmd *cobra.Command, args []string) error {
 		if sameFolder(r.out, name) || sameFolder(r.out, filepath.Dir(name)) {
 			return usage("--out: %s contains the run to replay; choose another directory", r.out)
 		}
-		if err := reports.Replaceable(r.out); err != nil {
+		if holdsRuns(r.out) {
+			return usage("--out: %s holds other results, and replay writes one run; name a new directory, such as %s", r.out,
+				filepath.Join(r.out, "replayed"))
+		} else if err := reports.Replaceable(r.out); err != nil {
 			return usage("--out: %s: %w", r.out, err)
 		}
 	}

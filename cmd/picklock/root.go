@@ -94,7 +94,9 @@ More:    picklock COMMAND --help`,
 		{"Understand a run", []*cobra.Command{
 			takesPackage(newReplay), takesPackage(newDebug), takesPackage(newConfirm), newPlot(), newExport(),
 		}},
-		{"Files and servers", []*cobra.Command{newServe(), newServer(), newCheck(), newConvert(), takesPackage(newWork)}},
+		{"Files and servers", []*cobra.Command{
+			newServe(), newServer(), newCalibrate(), newCheck(), newConvert(), takesPackage(newWork),
+		}},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
 		for _, command := range group.commands {
@@ -102,7 +104,7 @@ More:    picklock COMMAND --help`,
 			root.AddCommand(command)
 		}
 	}
-	for _, command := range append(aliases(), newHerd(), newCalibrate(), newStrategies(), newWorker()) {
+	for _, command := range append(aliases(), newHerd(), newStrategies(), newWorker()) {
 		command.Hidden = true
 		root.AddCommand(command)
 	}
