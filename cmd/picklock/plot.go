@@ -32,9 +32,13 @@ type plotCommand struct {
 type figureFlags struct {
 	width vg.Length
 	title string
+
+	cmd   *cobra.Command // whose standard error gets notes
+	noted []string
 }
 
 func (f *figureFlags) register(cmd *cobra.Command) {
+	f.cmd = cmd
 	parse(cmd, &f.width, "width", "`width` on paper, such as 85mm, with 7 pt text; captions.txt has the captions",
 		readWidth)
 	cmd.Flags().StringVar(&f.title, "title", "", "with --width, the `title` of the figures (default none)")
@@ -152,6 +156,7 @@ func (f *figureFlags) draw(
 			return drawn, internal(err)
 		}
 		fmt.Fprintf(out, "%s: %s\n", kind, filepath.Join(folder, kind+".svg"))
+		f.noteGlyphs(figure)
 		drawn++
 	}
 	if captions.Len() > 0 {
@@ -160,6 +165,14 @@ func (f *figureFlags) draw(
 		}
 	}
 	return drawn, publishFigures(folder)
+}
+
+// noteGlyphs warns of characters that a figure's files lack, once for the same ones.
+func (f *figureFlags) noteGlyphs(figure *chart.Figure) {
+	if missing := figure.MissingGlyphs(); missing != "" && !slices.Contains(f.noted, missing) {
+		f.noted = append(f.noted, missing)
+		writeLine(f.cmd.ErrOrStderr(), "note: ", missing+"; use the SVG, or other characters")
+	}
 }
 
 // kindsAmong checks the kinds of plots that were asked for; without the flag they are all.

@@ -150,7 +150,7 @@ func (s *strategiesCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	p.end()
 	table.Text(cmd.OutOrStdout(), header, rows)
-	return new(figureFlags).write(cmd.OutOrStdout(), folder, "strategies", curves.Figure)
+	return (&figureFlags{cmd: cmd}).write(cmd.OutOrStdout(), folder, "strategies", curves.Figure)
 }
 
 // measure searches for a bug with one strategy in every range.

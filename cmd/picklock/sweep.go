@@ -186,6 +186,7 @@ func (s *sweepCommand) perform(cmd *cobra.Command, sweep *campaign.Sweep, totals
 		p.runs(done, total)
 	}
 	err = sweep.Each(cmd.Context(), func(run measure.SweepRun) error {
+		run.RoundTrip = s.real.trips[run.Implementation]
 		if err := totals.Add(run); err != nil {
 			return internal(err)
 		}

@@ -73,11 +73,23 @@ func (f *figureFlags) drawSweep(out io.Writer, folder string, totals *chart.Swee
 // savedSweep finds the file of the sweep that an argument of plot names; "" if it names none.
 func savedSweep(arg string) string {
 	for _, file := range []string{filepath.Join(arg, savedSweepFile), arg} {
-		if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() && filepath.Base(file) == savedSweepFile {
+		if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() &&
+			(strings.EqualFold(filepath.Base(file), savedSweepFile) || hasSweepFormat(file)) {
 			return file
 		}
 	}
 	return ""
+}
+
+// hasSweepFormat recognizes a saved sweep that was renamed by its first key.
+func hasSweepFormat(name string) bool {
+	file, err := os.Open(name)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	start, _ := io.ReadAll(io.LimitReader(textfile.NewReader(file), 64))
+	return strings.HasPrefix(strings.TrimLeft(string(start), "{ \t\r\n"), `"sweep_format"`)
 }
 
 // redraw draws the figures of a saved sweep.

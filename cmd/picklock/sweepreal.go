@@ -20,6 +20,7 @@ type realSweep struct {
 	addressFlags
 
 	limit time.Duration
+	trips map[string]time.Duration // to the server of each lock that has one
 }
 
 func (r *realSweep) register(cmd *cobra.Command) {
@@ -47,9 +48,10 @@ func (r *realSweep) prepare(cmd *cobra.Command, sweep *campaign.Sweep) error {
 		sweep.Transport = runner.Wire // so that the client library's own requests count on both sides
 	}
 	servers := map[string]realload.Server{}
+	r.trips = map[string]time.Duration{}
 	for _, server := range r.servers() {
 		servers[server.Kind] = server
-		if err := fitTo(cmd, server, sweep); err != nil {
+		if err := r.fitTo(cmd, server, sweep); err != nil {
 			return err
 		}
 	}
@@ -70,7 +72,7 @@ func (r *realSweep) prepare(cmd *cobra.Command, sweep *campaign.Sweep) error {
 	return nil
 }
 
-func fitTo(cmd *cobra.Command, server realload.Server, sweep *campaign.Sweep) error {
+func (r *realSweep) fitTo(cmd *cobra.Command, server realload.Server, sweep *campaign.Sweep) error {
 	if !slices.ContainsFunc(sweep.Entrants, func(e campaign.Entrant) bool { return e.Scenario.Server == server.Kind }) {
 		return usage("--%s: none of the locks uses it", server.Kind)
 	}
@@ -85,6 +87,7 @@ func fitTo(cmd *cobra.Command, server realload.Server, sweep *campaign.Sweep) er
 		}
 		lock, err := sweep.Locks.Catalogue().Lookup(e.Implementation)
 		if err == nil {
+			r.trips[e.Implementation] = trip
 			e.Scenario, err = realload.Fit(e.Scenario, lock, trip)
 		}
 		if err != nil {

@@ -6,7 +6,9 @@ import (
 )
 
 func TestErrorsHaveNoPassword(t *testing.T) {
-	for _, text := range []string{"nats://u:secret@127.0.0.1:1,nats://secret@127.0.0.1:1", "nats://u:secret%@127.0.0.1:1"} {
+	for _, text := range []string{
+		"nats://u:secret@127.0.0.1:1,nats://secret@127.0.0.1:1", "nats://u:secret%@127.0.0.1:1",
+	} {
 		a, err := parseAddress(text)
 		if err == nil {
 			_, err = join(a, 0, make(chan error, 1))

@@ -63,6 +63,12 @@ func TestSweepPage(t *testing.T) {
 			t.Errorf("the page is wider than a window of %d pixels", width)
 		}
 	}
+	if !strings.Contains(b.text("#about"), "profile loopback") || b.count("main > #summary:first-child tbody tr") != 6 {
+		t.Errorf("the page does not open with the conditions and the comparison: %s", b.text("main"))
+	}
+	if got := b.text("#figure-1 h3"); got != "99th percentile of the wait against throughput" {
+		t.Errorf("a figure has the title %q", got)
+	}
 	decoded := eval[int](b, `Promise.all([...document.images].map(i => i.decode())).then(all => all.length)`)
 	if decoded != len(figures) {
 		t.Errorf("%d images are shown, want %d", decoded, len(figures))
@@ -70,11 +76,11 @@ func TestSweepPage(t *testing.T) {
 	for i, figure := range figures {
 		section := fmt.Sprint("#figure-", i)
 		b.click(fmt.Sprintf("nav a[href=%q]", section))
-		if got := b.text(":target h2"); got != figure.Name {
+		if got := b.text(":target figcaption code"); got != figure.Name {
 			t.Errorf("the link to %s leads to %s", figure.Name, got)
 		}
-		if caption := b.text(section + " figcaption"); !strings.Contains(caption, "profile loopback") {
-			t.Errorf("%s does not name the profile: %s", figure.Name, caption)
+		if caption := b.text(section + " figcaption"); !strings.Contains(caption, "rests on 1 run") {
+			t.Errorf("%s does not count its runs: %s", figure.Name, caption)
 		}
 		b.click(section + " summary")
 		locks := eval[[]string](b, `[...document.querySelectorAll(":target td:first-child")]

@@ -10,9 +10,12 @@ type estimate struct {
 	low, high       float64 // its 95 % confidence interval; the value where there is none
 	least, greatest float64 // over seeds
 	atLeast         bool    // the true value is beyond what was observed
+	runs            int     // that it rests on
 }
 
-func exactly(v float64) estimate { return estimate{value: v, low: v, high: v, least: v, greatest: v} }
+func exactly(v float64, runs int) estimate {
+	return estimate{value: v, low: v, high: v, least: v, greatest: v, runs: runs}
+}
 
 // spread summarizes one figure over seeds.
 type spread struct {
@@ -37,7 +40,9 @@ func (s spread) estimate() estimate {
 	if s.N > 1 {
 		half = studentT(s.N-1) * math.Sqrt(s.Squares/float64(s.N-1)/float64(s.N))
 	}
-	return estimate{value: s.Mean, low: max(s.Mean-half, 0), high: s.Mean + half, least: s.Least, greatest: s.Greatest}
+	return estimate{
+		value: s.Mean, low: max(s.Mean-half, 0), high: s.Mean + half, least: s.Least, greatest: s.Greatest, runs: s.N,
+	}
 }
 
 // studentT is the 97.5th percentile of Student's distribution. Beyond the table, the Cornish-Fisher expansion is off by

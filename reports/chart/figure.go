@@ -55,8 +55,13 @@ type Figure struct {
 	series  []series  // each lies on those before it
 	faults  []fault
 	diagram diagram // drawn in place of axes and series; nil = there is none
+	loose   annotations
+	scale   *colorBar // nil = there is none
 	caption string
 	rows    [][]string // of the CSV, the names of the columns first
+
+	// heading and remarks are the title and the caption without what a sweep's page says once for all its figures.
+	heading, remarks string
 
 	paper vg.Length // the width on paper; 0 = it is for a screen
 }
@@ -112,11 +117,14 @@ func (c pdfCanvas) FillString(face vgfont.Face, at vg.Point, text string) {
 	c.Canvas.FillString(face, at, latin(text))
 }
 
+// lastLatin ends ISO 8859-1.
+const lastLatin = 0xff
+
 // latin has a byte for each character that ISO 8859-1 knows.
 func latin(text string) string {
 	var bytes []byte
 	for _, r := range text {
-		if r > 0xff {
+		if r > lastLatin {
 			r = '?'
 		}
 		bytes = append(bytes, byte(r))
@@ -158,7 +166,8 @@ func (f *Figure) layout() (width, height, scale vg.Length) {
 	if f.diagram != nil {
 		height = f.diagram.height(f.inner()) + f.diagramTitle()
 	}
-	height = height + 2*f.edge() + labelHeight*vg.Length(f.labelRows()) + textRow*vg.Length(len(f.legend())+len(f.lines()))
+	height = height + 2*f.edge() + labelHeight*vg.Length(f.labelRows()) +
+		textRow*vg.Length(f.scale.rows(f.inner())+len(f.legend())+len(f.lines()))
 	if f.paper > 0 {
 		return width, height, paperScale
 	}
@@ -193,7 +202,11 @@ func (f *Figure) draw(canvas vg.Canvas) {
 	c = draw.Crop(c, f.edge(), -f.edge(), f.edge(), -f.edge())
 	legend, lines := f.legend(), f.lines()
 	y := c.Min.Y + textRow*vg.Length(len(legend)+len(lines))
-	f.drawBody(draw.Crop(c, 0, 0, y-c.Min.Y, 0))
+	top := y + textRow*vg.Length(f.scale.rows(f.inner()))
+	f.drawBody(draw.Crop(c, 0, 0, top-c.Min.Y, 0))
+	if f.scale != nil {
+		f.scale.draw(&c, top)
+	}
 	for _, row := range legend {
 		y -= textRow
 		x := c.Min.X
@@ -296,6 +309,7 @@ func (f *Figure) plot() *plot.Plot {
 	for i := range f.series {
 		p.Add(&f.series[i])
 	}
+	p.Add(&f.loose)
 	if len(marks) > 0 {
 		p.Add(&marks[1], faultLabels(f.labels()))
 	}

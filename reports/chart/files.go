@@ -42,7 +42,7 @@ func WritePlots(dir string, run *reports.Run) error {
 	summary := measured.Summary()
 	sample := Sample{Run: measured, Result: checker.Overall(run.Verdicts), Violation: FirstViolation(run.Verdicts)}
 	sample.Page, sample.Story = tracedClocks(run), run.Story
-	var without strings.Builder
+	var without, lacking strings.Builder
 	for _, kind := range plotKinds {
 		figure, err := DrawPlot(kind.name, sample)
 		if kind.name == holdersKind { // its title names the run
@@ -56,12 +56,16 @@ func WritePlots(dir string, run *reports.Run) error {
 			fmt.Fprintf(&without, "There is no plot %s: %v.\n", kind.name, err)
 		} else if err := disk.Replace(dir, figure.files(kind.name)...); err != nil {
 			return err
+		} else if letters := figure.letters().png; len(letters) > 0 {
+			fmt.Fprintf(&lacking, "%s.png cannot show %s; the SVG does.\n", kind.name, someLetters(letters))
 		}
 	}
-	if without.Len() == 0 {
+	if without.Len() > 0 {
+		without.WriteString("\"picklock plot\" also draws plots with little data.\n")
+	} else if lacking.Len() == 0 {
 		return nil
 	}
-	return disk.Replace(dir, missing(without.String()+"\"picklock plot\" also draws plots with little data.\n"))
+	return disk.Replace(dir, missing(without.String()+lacking.String()))
 }
 
 // fewest is how many grants of the lock, or overlaps, make plots of waits, queues and the like worth a look.

@@ -50,3 +50,12 @@ func (arrow) DrawGlyph(c *draw.Canvas, s draw.GlyphStyle, at vg.Point) {
 	c.StrokeLines(draw.LineStyle{Color: s.Color, Width: 0.9}, []vg.Point{at, tip},
 		[]vg.Point{{X: tip.X - r, Y: tip.Y - r}, tip, {X: tip.X + r, Y: tip.Y - r}})
 }
+
+// slash strikes a hollow mark through, and leaves its shape visible.
+type slash struct{}
+
+// DrawGlyph implements draw.GlyphDrawer.
+func (slash) DrawGlyph(c *draw.Canvas, s draw.GlyphStyle, at vg.Point) {
+	r := s.Radius
+	c.StrokeLine2(draw.LineStyle{Color: s.Color, Width: 0.9}, at.X-r, at.Y-r, at.X+r, at.Y+r)
+}

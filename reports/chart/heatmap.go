@@ -21,7 +21,7 @@ type NamedFigure struct {
 }
 
 // mappedKinds are those that are also drawn as heat maps.
-var mappedKinds = []string{violatedKind, throughputKind, "wait-p99", "requests"}
+var mappedKinds = []string{violatedKind, throughputKind, "wait-p99", requestsKind}
 
 // heat is one measurement over two quantities.
 type heat struct {
@@ -51,11 +51,12 @@ func (t *SweepTotals) HeatMaps() (all []NamedFigure) {
 			if err != nil || most == 0 || least <= 0 && h.kind.y.logarithmic {
 				continue
 			}
+			s.values, s.full = whole.values, whole.full
 			name := h.name
 			if !t.oneLock() {
 				name += " " + lock
 			}
-			all = append(all, NamedFigure{name, h.draw(s, least, most)})
+			all = append(all, NamedFigure{name, h.draw(s, h.scale(least, most))})
 		}
 	}
 	return all
@@ -78,7 +79,7 @@ func (s *sweep) heats() (all []heat) {
 				share.name += " " + find
 			}
 			share.title, share.point = s.label(name, s.label(find, "runs "+countedRuns(find))), shareShowing(find)
-			share.text = func(v float64) string { return fmt.Sprintf("%.0f %%", math.Ceil(100*v-1e-9)) }
+			share.text = shareText
 			all = append(all, share)
 		}
 	}
@@ -92,8 +93,31 @@ func rounded(v float64, digits int) float64 {
 
 func threeDigits(v float64) string { return strconv.FormatFloat(rounded(v, 3), 'f', -1, 64) }
 
-// draw prints the value in each cell, so the shades need no colour bar.
-func (h heat) draw(s *sweep, least, most float64) *Figure {
+// shareText is a whole percentage that is 0 or 100 only if the share is.
+func shareText(share float64) string {
+	switch percent := math.Round(100 * share); {
+	case percent == 0 && share > 0:
+		return "<1 %"
+	case percent == 100 && share < 1:
+		return ">99 %"
+	default:
+		return fmt.Sprintf("%.0f %%", percent)
+	}
+}
+
+// scale covers the values of all locks, so that their maps compare. That of a share goes from none to all.
+func (h heat) scale(least, most float64) *colorBar {
+	switch {
+	case h.kind.name == violatedKind:
+		return &colorBar{high: 1, text: h.text}
+	case h.kind.y.logarithmic:
+		return &colorBar{low: least, high: max(most, 2*least), logarithmic: true, text: h.text}
+	}
+	return &colorBar{high: most, text: h.text}
+}
+
+// draw prints the value in each cell, on the shade that the scale has for it.
+func (h heat) draw(s *sweep, scale *colorBar) *Figure {
 	second, _, _ := strings.Cut(s.first.Besides, "=")
 	besides := s.distinct(func(c *sweepCell) string { return c.Besides })
 	var rows []sweepValue
@@ -101,41 +125,56 @@ func (h heat) draw(s *sweep, least, most float64) *Figure {
 		rows = append(rows, sweepValue{text: strings.TrimPrefix(text, second+"=")})
 	}
 	lock := s.label(s.first.Lock, s.first.Lock)
+	scale.name = lock + ": " + h.title
 	f := &Figure{
-		title:   lock + ": " + h.title,
-		caption: "Scenario " + s.first.Scenario + ". Darker is greater, on one scale for all locks.",
-		x:       ordinalAxis(s.quantityLabel(s.first.Quantity), s.values), y: ordinalAxis(s.quantityLabel(second), rows),
-		rows: [][]string{{"implementation", s.first.Quantity, second, h.kind.column, "ci_low", "ci_high"}},
+		title: scale.name, scale: scale, caption: h.kind.note + "Scenario " + s.first.Scenario + ".",
+		x: ordinalAxis(s.quantityLabel(s.first.Quantity), s.values), y: ordinalAxis(s.quantityLabel(second), rows),
+		rows: [][]string{{"implementation", s.first.Quantity, second, h.kind.column, "ci_low", "ci_high", "runs"}},
 	}
+	fewer := 0
 	for _, c := range s.cells {
 		e, known := h.point(c)
 		if !known {
 			continue
 		}
-		x := float64(slices.Index(s.values, sweepValue{c.Value, c.Number}))
 		row := slices.Index(besides, c.Besides)
-		y, depth := float64(row), e.value/most
-		if h.kind.y.logarithmic {
-			depth = math.Log(e.value/least) / max(math.Log(most/least), math.Ln2)
-		}
-		text := placedText{at: plotter.XY{X: x, Y: y}, text: h.text(e.value), color: black}
+		at := plotter.XY{X: float64(slices.Index(s.values, sweepValue{c.Value, c.Number})), Y: float64(row)}
+		text := h.text(e.value)
 		if e.atLeast {
-			text.text = ">" + text.text
+			text = ">" + text
 		}
-		if depth > 0.7 {
-			text.color = color.White
+		if e.runs < s.full {
+			fewer++
 		}
-		f.series = append(f.series, series{
-			fill: pale(darkBlue, 10+int(245*depth)), line: draw.LineStyle{Color: color.White, Width: 1},
-			areas: []area{{x - 0.5, x + 0.5, y - 0.5, y + 0.5}}, texts: []placedText{text},
-		})
-		f.rows = append(f.rows, append([]string{lock, c.Value, rows[row].text}, decimalsOf(e.value, e.low, e.high)...))
+		f.series = append(f.series, heatCell(at, scale.depth(e.value), text, fewerRuns(e.runs, s.full)))
+		f.rows = append(f.rows, slices.Concat([]string{lock, c.Value, rows[row].text}, decimalsOf(e.value, e.low, e.high),
+			[]string{strconv.Itoa(e.runs)}))
 	}
-	f.series = append(f.series, series{name: lock + ": " + h.title, fill: pale(darkBlue, 160)})
+	missing := len(rows)*len(s.values) - len(f.series)
+	if missing > 0 { // the cells that have a value cover it
+		f.series = slices.Insert(f.series, 0, series{
+			name: "no value", fill: pale(grey, 120), hatched: true, areas: []area{{f.x.low, f.x.high, f.y.low, f.y.high}},
+		})
+	}
+	f.explainRuns("cell", s.full, fewer, missing)
 	if h.kind.name == violatedKind {
-		f.caption += " Shares are rounded up."
 		delete(s.tally.results, checker.Violated)
 	}
 	s.finish(f, h.kind)
 	return f
+}
+
+func heatCell(at plotter.XY, depth float64, text, remark string) series {
+	var ink color.Color = black
+	if depth > 0.7 {
+		ink = color.White
+	}
+	texts := []placedText{{at: at, text: text, color: ink}}
+	if remark != "" {
+		texts = []placedText{{at, text, ink, smallSize / 2}, {at, remark, ink, -smallSize / 2}}
+	}
+	return series{
+		fill: shade(depth), line: draw.LineStyle{Color: color.White, Width: 1},
+		areas: []area{{at.X - 0.5, at.X + 0.5, at.Y - 0.5, at.Y + 0.5}}, texts: texts,
+	}
 }

@@ -72,6 +72,7 @@ func glyph(c color.Color, radius vg.Length, shape draw.GlyphDrawer) draw.GlyphSt
 // series is marks that look alike and mean the same. Their places are in the units of the axes.
 type series struct {
 	name string // in the legend; empty = it is not explained there
+	key  string // a text that stands there in place of a mark
 
 	fill    color.Color // of areas
 	hatched bool        // areas stand out without their colour too
@@ -86,12 +87,12 @@ type series struct {
 	texts []placedText
 }
 
-// placedText is written at a point, or beside it.
+// placedText is written at a point.
 type placedText struct {
-	at     plotter.XY
-	text   string
-	color  color.Color
-	beside bool
+	at    plotter.XY
+	text  string
+	color color.Color
+	raise vg.Length
 }
 
 // area is a rectangle between two corners.
@@ -127,10 +128,8 @@ func (s *series) Plot(c draw.Canvas, p *plot.Plot) {
 		c.DrawGlyph(s.dot, vg.Point{X: x(at.X), Y: y(at.Y)})
 	}
 	for _, t := range s.texts {
-		look, at := style(smallSize), vg.Point{X: x(t.at.X), Y: y(t.at.Y)}
-		if look.Color, look.XAlign, look.YAlign = t.color, draw.XCenter, draw.YCenter; t.beside {
-			look.XAlign, at.X = draw.XLeft, at.X+5
-		}
+		look, at := style(smallSize), vg.Point{X: x(t.at.X), Y: y(t.at.Y) + t.raise}
+		look.Color, look.XAlign, look.YAlign = t.color, draw.XCenter, draw.YCenter
 		c.FillText(look, at, fit(t.text, look, 80))
 	}
 }
@@ -145,6 +144,11 @@ func (s *series) swatch(c *draw.Canvas, r vg.Rectangle) {
 	}
 	if s.dot.Shape != nil {
 		c.DrawGlyph(s.dot, middle)
+	}
+	if s.key != "" {
+		look := style(smallSize)
+		look.XAlign = draw.XCenter
+		c.FillText(look, vg.Point{X: middle.X, Y: r.Min.Y + 1}, s.key)
 	}
 }
 

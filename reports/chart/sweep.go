@@ -9,6 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
 // sweepKind is one kind of plot of a sweep, usually a line for each lock against the quantity that was varied.
@@ -18,7 +19,7 @@ type sweepKind struct {
 	y      axis   // without high it reaches from 0 to the greatest value; a logarithmic one from the least
 	column string // of the CSV
 	note   string // of the caption
-	// ofRun is what is drawn of a run; its mean over seeds makes a point.
+	// ofRun is what is drawn of a run; its mean over the runs that have one makes a point.
 	ofRun func(*measure.Summary) (value float64, known bool)
 	// quantile, in thousandths, makes a point of the waits of all seeds instead.
 	quantile int
@@ -33,8 +34,11 @@ type sweepKind struct {
 }
 
 const (
-	throughputKind = "throughput"
-	violatedKind   = "violated"
+	throughputKind  = "throughput"
+	requestsKind    = "requests"
+	utilizationKind = "utilization"
+	violatedKind    = "violated"
+	jainKind        = "jain"
 )
 
 func waitAxis(name string) axis {
@@ -58,31 +62,37 @@ var sweepKinds = []sweepKind{
 	},
 	{name: "wait-cdf", greatest: true, simulated: true, draw: waitDistribution},
 	{name: "handoff", greatest: true, simulated: true, draw: func(s *sweep, _ *sweepKind) (*Figure, error) {
-		return handoffs(s.at("Handoff time", func(c *sweepCell) *histogram { return &c.Handoffs }))
+		f, err := handoffs(s.at("Handoff time", func(c *sweepCell) *histogram { return &c.Handoffs }))
+		if err == nil {
+			f.caption += s.pooledNote()
+		}
+		return f, err
 	}},
 	{
-		name: "requests", title: "Server requests per grant", column: "requests_per_grant",
-		y: axis{label: "requests per grant", logarithmic: true, ticks: logarithmicTicks(countLabel)},
+		name: requestsKind, title: "Server requests per grant", column: "requests_per_grant",
+		y:    axis{label: "requests per grant", logarithmic: true, ticks: logarithmicTicks(countLabel)},
+		note: "Counted while the lock is contended; a run without a grant and a request in that time has no value. ",
 		ofRun: func(m *measure.Summary) (float64, bool) {
 			return float64(m.Requests) / float64(max(m.Handed, 1)), m.Handed > 0 && m.Requests > 0
 		},
 	},
 	{
-		name: "utilization", title: "Server utilization", y: shareAxis("server utilization"), column: "utilization",
+		name: utilizationKind, title: "Server utilization", y: shareAxis("server utilization"), column: "utilization",
 		note: "The share of the time in which the busiest server worked. ", simulated: true,
 		none:  "requests take no server time; see --profile",
 		ofRun: func(m *measure.Summary) (float64, bool) { return float64(m.Busy) / float64(max(m.Span, 1)), m.Span > 0 },
 	},
 	{
-		name: "wake-ups", title: "Waiters woken per grant", column: "wake_ups_per_grant", simulated: true,
-		y: axis{label: "wake-ups per grant", ticks: decimals}, none: "the server notified no waiter",
+		name: "wake-ups", title: "Notifications per grant", column: "wake_ups_per_grant", simulated: true,
+		y: axis{label: "notifications per grant", ticks: decimals}, none: "the server notified no waiter",
+		note: "Watch events, messages to subscribers and ended blocking commands; one waiter can get several. ",
 		ofRun: func(m *measure.Summary) (float64, bool) {
 			return float64(m.WakeUps) / float64(max(m.Handed, 1)), m.Handed > 0
 		},
 	},
 	{name: violatedKind, column: "share_of_runs", simulated: true, draw: violatedShare},
 	{
-		name: "jain", title: "Fairness", y: axis{label: "Jain's fairness index", high: 1, ticks: decimals},
+		name: jainKind, title: "Fairness", y: axis{label: "Jain's fairness index", high: 1, ticks: decimals},
 		column: "jain_grants", simulated: true,
 		note:  "Over grants per client: 1 means equal shares, 1/n that one of n clients got every grant. ",
 		ofRun: func(m *measure.Summary) (float64, bool) { return float64(m.JainGrants) / million, m.Got > 0 },
@@ -97,13 +107,13 @@ var sweepKinds = []sweepKind{
 	},
 }
 
-// point is what the kind draws of a cell.
+// point is what the kind draws of a cell. Tables show the same.
 func (k *sweepKind) point(c *sweepCell) (e estimate, known bool) {
 	if k.quantile == 0 {
 		return c.Figures[k.name].estimate(), c.Figures[k.name].N > 0
 	}
 	ns, atLeast := c.waitQuantile(k.quantile)
-	e = exactly(onAxis(ns))
+	e = exactly(onAxis(ns), c.Measured)
 	e.atLeast = atLeast
 	return e, c.Waits.n+c.Unfinished.n > 0
 }
@@ -161,6 +171,7 @@ type sweep struct {
 	values []sweepValue // in rising order
 	lines  []sweepLine
 	tally  tally
+	full   int // see fullRuns
 }
 
 // sweepLine is a lock, or with one lock a value of the further quantities. Its cells are by value, nil where no run
@@ -176,7 +187,8 @@ func OneLock(runs []measure.SweepRun) bool {
 }
 
 func newSweep(t *SweepTotals) (*sweep, error) {
-	s := &sweep{SweepTotals: t.only(func(c *sweepCell) bool { return c.Measured > 0 }), tally: t.tally()}
+	measured := t.only(func(c *sweepCell) bool { return c.Measured > 0 })
+	s := &sweep{SweepTotals: measured, tally: t.tally(), full: t.fullRuns()}
 	if len(s.cells) == 0 {
 		return nil, errors.New("no run finished, so there is nothing to draw")
 	}
@@ -212,6 +224,9 @@ func (t *SweepTotals) tally() tally {
 	all := tally{results: map[checker.Result]int{}}
 	var parts []string
 	for _, c := range t.only(func(c *sweepCell) bool { return !c.Real }).cells {
+		if c.Workload != nil {
+			parts = append(parts, fmt.Sprint(*c.Workload))
+		}
 		for _, seeds := range c.Seeds {
 			all.seeds.add(seeds.first, seeds.last)
 		}
@@ -231,35 +246,29 @@ func (s *sweep) finish(f *Figure, k *sweepKind) {
 	if inexact && (k.quantile > 0 || k.greatest) {
 		f.caption += roundedNote
 	}
-	if k.name != violatedKind || s.first.Steady || s.first.Profile != "" {
-		f.caption += " " + s.windowNote() + " " + s.capacityNote()
-	}
+	f.heading, f.remarks = strings.Replace(f.title, ": "+s.first.Scenario, "", 1), f.caption
+	f.caption += " " + s.conditions()
 	f.tell(s.tally)
 }
 
-func (t *SweepTotals) windowNote() string {
-	simulated := t.only(func(c *sweepCell) bool { return !c.Real && c.Measured > 0 })
-	if !simulated.some(func(c *sweepCell) bool { return c.Steady }) {
-		return "Whole runs, from the first acquire to the end of the last hold."
+// subject names in a title what all cells have in common and no legend says.
+func (s *sweep) subject() string {
+	switch {
+	case s.first.Besides == "":
+		return s.first.Scenario
+	case s.oneLock():
+		return s.first.Scenario + ", " + s.label(s.first.Lock, s.first.Lock)
 	}
-	var perClient []float64
-	for _, c := range simulated.cells {
-		perClient = append(perClient, float64(c.Got)/float64(c.Measured)/float64(max(c.Clients, 1)))
-	}
-	return fmt.Sprintf("Steady state: after a warm-up, %.2g or more grants per client and run.",
-		min(slices.Min(perClient), 99))
+	return s.first.Scenario + ", " + s.besidesLabel(s.first.Besides)
 }
 
-func (t *SweepTotals) capacityNote() string {
-	profiles := t.only(func(c *sweepCell) bool { return !c.Real }).distinct(func(c *sweepCell) string { return c.Profile })
-	named := slices.DeleteFunc(slices.Clone(profiles), func(name string) bool { return name == "" })
-	if len(named) == 0 {
-		return "Requests take no server time."
-	}
-	note := "Service times: profile " + strings.Join(named, ", ")
-	if len(named) < len(profiles) {
-		none := t.only(func(c *sweepCell) bool { return !c.Real && c.Profile == "" })
-		note += "; none for " + strings.Join(none.locks(), " and ")
+// pooledNote says how many runs the lines of a distribution rest on.
+func (s *sweep) pooledNote() string {
+	note := " Each distribution is pooled over " + quantity.Plural(s.full, "run")
+	for _, line := range s.lines {
+		if runs := line.cells[0].Measured; runs < s.full {
+			note += fmt.Sprintf(", that of %s over %d", line.name, runs)
+		}
 	}
 	return note + "."
 }
@@ -270,6 +279,6 @@ func (s *sweep) at(title string, take func(*sweepCell) *histogram) (string, []po
 	for _, line := range s.lines {
 		all = append(all, pooled{line.name, take(line.cells[0])})
 	}
-	return fmt.Sprintf("%s: %s, %s = %s", title, s.first.Scenario, s.label(s.first.Quantity, s.first.Quantity),
+	return fmt.Sprintf("%s: %s, %s = %s", title, s.subject(), s.label(s.first.Quantity, s.first.Quantity),
 		s.values[0].text), all
 }

@@ -130,6 +130,7 @@ func TestPaper(t *testing.T) {
 // TestEqualCurves draws two locks that measure the same as one curve with both names.
 func TestEqualCurves(t *testing.T) {
 	runs := sweepOf(t)
+	runs[8].Summary = nil // as runs[2], since points that rest on different numbers of runs are not equal
 	for _, r := range runs {
 		if r.Implementation == "some/queue" {
 			r.Implementation = "some/twin"

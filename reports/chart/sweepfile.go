@@ -44,6 +44,11 @@ func ReadSweep(text []byte) (*SweepTotals, error) {
 	if i := slices.IndexFunc(saved.Cells, func(c *sweepCell) bool { return !c.plausible() }); i >= 0 {
 		return nil, fmt.Errorf("it is damaged (cell %d is impossible); run the sweep again", i+1)
 	}
+	for _, c := range saved.Cells {
+		if c.Real && c.Measured == 1 && c.Figures != nil && c.Figures[jainKind].N == 0 { // some files have only the sum
+			c.Figures[jainKind] = spread{}.with(float64(c.Jain) / million)
+		}
+	}
 	return &SweepTotals{cells: saved.Cells}, nil
 }
 

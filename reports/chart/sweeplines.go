@@ -14,32 +14,40 @@ import (
 )
 
 const (
-	meansNote = "Means over seeds; bars are 95 % confidence intervals."
-	waitsNote = "Over all seeds. An unfinished wait counts for as long as it lasted (Kaplan-Meier estimate)."
-	realNote  = " Hollow marks are one run each on a real server."
+	meansNote = "Means over runs; bars are 95 % confidence intervals."
+	waitsNote = "Over the waits of all runs. An unfinished wait counts for as long as it lasted (Kaplan-Meier estimate)."
+	realNote  = " Hollow marks are one run each on a real server; one that was moved aside is tied to its place."
 )
 
 // The legend's entries for marks that any line can have.
 var (
 	atLeastMark   = series{name: "lower bound: too many waits are unfinished", dot: glyph(black, 5, arrow{})}
-	realMark      = series{name: "real server", dot: glyph(grey, 4.5, polygon{hollow: true})}
-	saturatedMark = series{name: "limited by the load generator", dot: glyph(black, 2.5, cross{})}
+	realMark      = series{name: "real server", dot: glyph(grey, markRadius, polygon{hollow: true})}
+	saturatedMark = series{name: "limited by the load generator", dot: glyph(black, markRadius, slash{})}
 )
 
 // lines is a figure under construction.
 type lines struct {
 	*Figure
 
-	curves                   [][]series // of each line: itself, its bars, its real points
-	atLeast, real, saturated plotter.XYs
+	curves         []drawnLine
+	full           int // see fullRuns
+	fewer, missing int // simulated points with fewer runs, and with none
+}
+
+// drawnLine is a line with its error bars.
+type drawnLine struct {
+	line, bars series
+	points     []point
 }
 
 // point is an estimate at its place on the horizontal axis.
 type point struct {
 	estimate
 
-	x    float64
-	cell *sweepCell
+	x     float64
+	cell  *sweepCell
+	label string
 }
 
 // newLines begins a chart with the kind's vertical axis.
@@ -47,12 +55,9 @@ func (s *sweep) newLines(k *sweepKind, title string, x, y axis, columns ...strin
 	if y.label = s.label(k.name, y.label); y.logarithmic {
 		y.label += " (log scale)"
 	}
-	if title += ": " + s.first.Scenario; s.oneLock() && s.first.Besides != "" { // the legend does not name the lock
-		title += ", " + s.label(s.first.Lock, s.first.Lock)
-	}
-	return &lines{Figure: &Figure{
-		title: title, x: x, y: y,
-		rows: [][]string{append([]string{"implementation", s.first.Quantity, "figure"}, columns...)},
+	return &lines{full: s.full, Figure: &Figure{
+		title: title + ": " + s.subject(), x: x, y: y,
+		rows: [][]string{slices.Concat([]string{"implementation", s.first.Quantity, "figure"}, columns, []string{"runs"})},
 	}}
 }
 
@@ -62,15 +67,16 @@ func (s *sweep) overQuantity(k *sweepKind, title string, y axis) (*lines, []floa
 	return s.newLines(k, title, x, y, k.column, "least", "greatest", "ci_low", "ci_high"), places
 }
 
-// points collects those of a line that are known.
-func (l sweepLine) points(places []float64, of func(*sweepCell) (estimate, bool)) (all []point) {
-	for _, cells := range [][]*sweepCell{l.cells, l.real} {
-		for i, c := range cells {
-			if c == nil {
-				continue
-			}
-			if e, known := of(c); known {
-				all = append(all, point{e, places[i], c})
+// points collects those of a line that are known, and counts the others.
+func (l *lines) points(line sweepLine, places []float64, of func(*sweepCell) (estimate, bool)) (all []point) {
+	l.missing += len(places)
+	for i, c := range slices.Concat(line.cells, line.real) {
+		if c == nil {
+			continue
+		}
+		if e, known := of(c); known {
+			if all = append(all, point{estimate: e, x: places[i%len(places)], cell: c}); !c.Real {
+				l.missing--
 			}
 		}
 	}
@@ -80,19 +86,19 @@ func (l sweepLine) points(places []float64, of func(*sweepCell) (estimate, bool)
 // tabulate adds points to the CSV.
 func (l *lines) tabulate(name, what string, points []point) {
 	for _, p := range points {
-		l.rows = append(l.rows, append(p.labels(name, what), decimalsOf(p.value, p.least, p.greatest, p.low, p.high)...))
+		l.rows = append(l.rows, p.row(name, what, p.value, p.least, p.greatest, p.low, p.high))
 	}
 }
 
-// labels are the first columns of a point's row.
-func (p point) labels(name, what string) []string {
+func (p point) row(name, what string, values ...float64) []string {
 	if p.cell.Real {
 		what += " real"
 	}
 	if p.atLeast {
 		what += " lower bound"
 	}
-	return []string{name, p.cell.Value, strings.TrimSpace(what)}
+	labels := []string{name, p.cell.Value, strings.TrimSpace(what)}
+	return slices.Concat(labels, decimalsOf(values...), []string{strconv.Itoa(p.runs)})
 }
 
 func decimalsOf(values ...float64) (texts []string) {
@@ -104,22 +110,23 @@ func decimalsOf(values ...float64) (texts []string) {
 
 // add draws the i-th line. One that equals an earlier line is not drawn over it: the legend says so.
 func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
+	for k := range l.curves {
+		if slices.EqualFunc(l.curves[k].points, points, func(a, b point) bool {
+			return a.x == b.x && a.estimate == b.estimate && a.cell.Real == b.cell.Real
+		}) {
+			l.curves[k].line.name += " = " + name
+			return
+		}
+	}
 	shape := shapes[i%len(shapes)]
 	line := series{name: name, line: look, dot: glyph(look.Color, 2.75, shape)}
 	// Bars stand at their true place. Caps of different widths tell those of several lines apart.
 	bars := series{line: draw.LineStyle{Color: look.Color, Width: 0.75}, caps: 2 + vg.Length(i%5)}
 	shape.hollow = true
-	measured := series{dot: glyph(look.Color, 4.5, shape)}
 	for _, p := range points {
 		at := plotter.XY{X: p.x, Y: p.value}
-		if p.atLeast {
-			l.atLeast = append(l.atLeast, at)
-		}
-		if p.cell.Saturated {
-			l.saturated = append(l.saturated, at)
-		}
 		if p.cell.Real {
-			measured.dots, l.real = append(measured.dots, at), append(l.real, at)
+			l.loose.marks = append(l.loose.marks, p.realMark(glyph(look.Color, markRadius, shape)))
 			continue
 		}
 		line.dots = append(line.dots, at)
@@ -131,36 +138,59 @@ func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
 		if p.low < p.high {
 			bars.lines = append(bars.lines, plotter.XYs{{X: p.x, Y: p.low}, {X: p.x, Y: p.high}})
 		}
-	}
-	line.lines = []plotter.XYs{line.dots}
-	own := []series{line, bars, measured}
-	for _, earlier := range l.curves {
-		if slices.EqualFunc(earlier, own, func(a, b series) bool {
-			return slices.Equal(a.dots, b.dots) && slices.EqualFunc(a.lines, b.lines, slices.Equal)
-		}) {
-			earlier[0].name += " = " + name
-			return
+		label := looseLabel{at: at, text: p.label, color: look.Color, rank: innerLabel}
+		if fewer := fewerRuns(p.runs, l.full); fewer != "" {
+			label.text, label.rank = strings.TrimPrefix(p.label+", "+fewer, ", "), requiredLabel
+			l.fewer++
+		} else if n := len(line.dots); n == 1 || n == len(points) || points[n].cell.Real {
+			label.rank = endLabel
+		}
+		if label.text != "" {
+			l.loose.labels = append(l.loose.labels, label)
 		}
 	}
-	l.curves = append(l.curves, own)
+	line.lines = []plotter.XYs{line.dots}
+	l.curves = append(l.curves, drawnLine{line, bars, points})
+}
+
+func (p point) realMark(shape draw.GlyphStyle) looseMark {
+	mark := looseMark{plotter.XY{X: p.x, Y: p.value}, []draw.GlyphStyle{shape}}
+	if p.cell.Saturated {
+		mark.glyphs = append(mark.glyphs, saturatedMark.dot)
+	}
+	if p.atLeast {
+		mark.glyphs = append(mark.glyphs, atLeastMark.dot)
+	}
+	return mark
 }
 
 // fitted completes the figure, and gives its vertical axis room for all points.
 func (l *lines) fitted() (*Figure, error) {
-	l.series = slices.Concat(l.curves...)
-	if len(l.real) > 0 {
-		l.series, l.caption = append(l.series, realMark), l.caption+realNote
+	var points []point
+	for _, c := range l.curves {
+		l.series, points = append(l.series, c.line, c.bars), append(points, c.points...)
 	}
-	for i, mark := range []series{saturatedMark, atLeastMark} {
-		if mark.dots = [...]plotter.XYs{l.saturated, l.atLeast}[i]; len(mark.dots) > 0 {
-			l.series = append(l.series, mark)
+	l.loose.around = l.series
+	low, high, bounds := math.Inf(1), math.Inf(-1), atLeastMark
+	for _, p := range points {
+		if low, high = min(low, p.value), max(high, p.value); p.atLeast && !p.cell.Real {
+			bounds.dots = append(bounds.dots, plotter.XY{X: p.x, Y: p.value})
 		}
 	}
-	low, high := math.Inf(1), math.Inf(-1)
 	for _, s := range l.series {
-		for _, at := range append(slices.Concat(s.lines...), s.dots...) {
+		for _, at := range slices.Concat(s.lines...) {
 			low, high = min(low, at.Y), max(high, at.Y)
 		}
+	}
+	l.explainRuns("point", l.full, l.fewer, l.missing)
+	if len(l.loose.marks) > 0 {
+		l.series, l.caption = append(l.series, realMark), l.caption+realNote
+	}
+	if slices.ContainsFunc(points, func(p point) bool { return p.cell.Saturated }) {
+		l.series = append(l.series, saturatedMark)
+	}
+	if slices.ContainsFunc(points, func(p point) bool { return p.atLeast }) {
+		l.series = append(l.series, bounds)
 	}
 	switch {
 	case low > high || l.y.logarithmic && low <= 0:
@@ -183,10 +213,10 @@ func againstQuantity(s *sweep, k *sweepKind) (*Figure, error) {
 	if l.caption = k.note + meansNote; k.quantile > 0 {
 		l.caption, what = waitsNote, fmt.Sprint("p", k.quantile/10)
 	} else if !s.some(func(c *sweepCell) bool { return c.Measured > 1 }) {
-		l.caption = k.note + "One run for each point."
+		l.caption = strings.TrimSpace(k.note)
 	}
 	for i, line := range s.lines {
-		points := line.points(places, k.point)
+		points := l.points(line, places, k.point)
 		nonzero = nonzero || slices.ContainsFunc(points, func(p point) bool { return p.value > 0 })
 		l.add(i, curve(i), line.name, points)
 		l.tabulate(line.name, what, points)
@@ -205,7 +235,7 @@ func medianWait(s *sweep, k *sweepKind) (*Figure, error) {
 	}
 	table, tail := &lines{Figure: f}, &sweepKind{quantile: 990}
 	for _, line := range s.lines {
-		table.tabulate(line.name, "p99", line.points(ordinals(len(s.values)), tail.point))
+		table.tabulate(line.name, "p99", table.points(line, ordinals(len(s.values)), tail.point))
 	}
 	return f, nil
 }
@@ -216,18 +246,15 @@ func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
 	l := s.newLines(k, k.title, x, k.y, "grants_per_s", "wait_s")
 	least, most := math.Inf(1), 0.0
 	for i, line := range s.lines {
-		points := line.points(ordinals(len(s.values)), k.point)
+		points := l.points(line, ordinals(len(s.values)), k.point)
 		for j := range points {
 			p := &points[j]
-			p.x = p.cell.Figures[throughputKind].Mean
+			across := p.cell.Figures[throughputKind]
+			p.x, p.runs, p.label = across.Mean, min(p.runs, across.N), sweepValue{text: p.cell.Value}.label()
 			least, most = min(least, p.x), max(most, p.x)
-			l.rows = append(l.rows, append(p.labels(line.name, fmt.Sprint("p", k.quantile/10)), decimalsOf(p.x, p.value)...))
+			l.rows = append(l.rows, p.row(line.name, fmt.Sprint("p", k.quantile/10), p.x, p.value))
 		}
-		if l.add(i, curve(i), line.name, points); len(points) > 0 {
-			start := &l.curves[len(l.curves)-1][0]
-			at := plotter.XY{X: points[0].x, Y: points[0].value}
-			start.texts = []placedText{{at: at, text: points[0].cell.Value, color: start.line.Color, beside: true}}
-		}
+		l.add(i, curve(i), line.name, points)
 	}
 	room := max(most-least, most/5, 1e-3) / 12
 	l.x.low, l.x.high = max(least-room, 0), most+room
@@ -235,9 +262,13 @@ func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
 	for _, v := range s.values {
 		values = append(values, v.text)
 	}
-	l.caption = fmt.Sprintf("Each line starts at its label and joins %s = %s. %s", s.quantityLabel(s.first.Quantity),
-		strings.Join(values, ", "), waitsNote)
-	return l.fitted()
+	l.caption = fmt.Sprintf("Each line joins %s = %s; points are labelled where there is room. %s",
+		s.quantityLabel(s.first.Quantity), strings.Join(values, ", "), waitsNote)
+	f, err := l.fitted()
+	if err == nil {
+		f.series = append(f.series, series{name: "labels: " + s.quantityLabel(s.first.Quantity)})
+	}
+	return f, err
 }
 
 // waitDistribution draws the share of waits that ended within a time.
@@ -246,7 +277,7 @@ func waitDistribution(s *sweep, _ *sweepKind) (*Figure, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.caption, f.rows = waitsNote, f.rows[:1]
+	f.caption, f.rows = waitsNote+s.pooledNote(), f.rows[:1]
 	for i, line := range s.lines {
 		c, steps := line.cells[0], plotter.XYs{{X: f.x.low}}
 		for ns, share := range survival(&c.Waits, &c.Unfinished) {

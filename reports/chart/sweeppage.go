@@ -2,26 +2,43 @@ package chart
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed"
 	"encoding/base64"
 	"errors"
 	"fmt"
 	"html/template"
 	"io"
+	"slices"
+	"strings"
+
+	"gonum.org/v1/plot/vg"
+
+	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/reports/internal/theme"
 )
 
 //go:embed sweeppage.html
 var sweepPageSource string
 
-// mostPageRows is how many rows of a table the page shows. Its download has all.
-const mostPageRows = 300
+const (
+	// mostPageRows is how many rows of a table the page shows. Its download has all.
+	mostPageRows = 300
+	// pageFigureWidth gives type of about the size of the page's own in a column of the page.
+	pageFigureWidth = 110 * vg.Millimeter
+)
 
 type pageTable struct {
 	Header  []string
-	Rows    [][]string
+	Rows    []pageRow
 	Omitted int
 	File    string
 	CSV     template.URL
+}
+
+type pageRow struct {
+	Cells []string
+	First bool // of a group
 }
 
 type pageFigure struct {
@@ -35,26 +52,27 @@ func (t *SweepTotals) WritePage(w io.Writer, figures []NamedFigure) error {
 	if len(t.cells) == 0 {
 		return errors.New("the sweep has no runs")
 	}
+	first := t.cells[0]
 	page := struct {
 		Title, About string
+		Theme        template.CSS
 		Summary      pageTable
+		Key          [][]string
 		Figures      []pageFigure
 	}{
-		Title: fmt.Sprintf("Sweep of %s over %s", t.cells[0].Scenario, t.quantityLabel(t.cells[0].Quantity)),
-		About: t.windowNote() + " " + t.capacityNote() + " " + t.tally().String(),
+		Title: fmt.Sprintf("Sweep of %s over %s", first.Scenario, t.quantityLabel(first.Quantity)),
+		About: t.conditions() + " " + t.tally().String(), Theme: template.CSS(theme.CSS), Key: t.key(t.shownColumns()),
 	}
 	var err error
-	if page.Summary, err = tableOf("summary", &Figure{rows: t.summary()}); err != nil {
+	if page.Summary, err = t.comparison(); err != nil {
 		return err
 	}
 	for _, f := range figures {
-		bare := *f.Figure
-		bare.caption = ""
-		shown := pageFigure{Name: f.Name, Title: f.title, Caption: f.caption}
-		if shown.SVG, err = dataURL("image/svg+xml", bare.WriteSVG); err != nil {
+		shown := pageFigure{Name: f.Name, Title: cmp.Or(f.heading, f.title), Caption: cmp.Or(f.remarks, f.caption)}
+		if shown.SVG, err = dataURL("image/svg+xml", f.ForPaper(pageFigureWidth, "").WriteSVG); err != nil {
 			return err
 		}
-		if shown.Data, err = tableOf(f.Name, f.Figure); err != nil {
+		if shown.Data, err = tableOf(f.Name, f.rows, f.WriteCSV); err != nil {
 			return err
 		}
 		page.Figures = append(page.Figures, shown)
@@ -62,10 +80,38 @@ func (t *SweepTotals) WritePage(w io.Writer, figures []NamedFigure) error {
 	return template.Must(template.New("sweep").Parse(sweepPageSource)).Execute(w, page)
 }
 
-func tableOf(name string, f *Figure) (pageTable, error) {
-	n := min(len(f.rows), mostPageRows+1)
-	csv, err := dataURL("text/csv", f.WriteCSV)
-	return pageTable{Header: f.rows[0], Rows: f.rows[1:n], Omitted: len(f.rows) - n, File: name + ".csv", CSV: csv}, err
+// comparison is the printed table, sorted so that the locks at one value stand together.
+func (t *SweepTotals) comparison() (pageTable, error) {
+	columns, besides := t.shownColumns(), t.distinct(func(c *sweepCell) string { return c.Besides })
+	cells := slices.SortedStableFunc(slices.Values(t.cells), func(a, b *sweepCell) int {
+		return cmp.Or(slices.Index(besides, a.Besides)-slices.Index(besides, b.Besides), cmp.Compare(a.Number, b.Number))
+	})
+	rows := [][]string{{"LOCK"}}
+	for _, column := range columns {
+		rows[0] = append(rows[0], strings.TrimSpace(column.header))
+	}
+	for _, c := range cells {
+		row := []string{visible.Line(t.label(c.Lock, c.Lock)) + strings.TrimPrefix(c.heading(), visible.Line(c.Lock))}
+		for _, column := range columns {
+			row = append(row, cmp.Or(strings.TrimSpace(column.cell(c)), "-"))
+		}
+		rows = append(rows, row)
+	}
+	table, err := tableOf("summary", rows, t.WriteSummary)
+	for i := 1; i < len(table.Rows) && !t.oneLock(); i++ {
+		table.Rows[i].First = cells[i].varied() != cells[i-1].varied()
+	}
+	return table, err
+}
+
+func tableOf(name string, rows [][]string, writeCSV func(io.Writer) error) (pageTable, error) {
+	n := min(len(rows), mostPageRows+1)
+	csv, err := dataURL("text/csv", writeCSV)
+	table := pageTable{Header: rows[0], Omitted: len(rows) - n, File: name + ".csv", CSV: csv}
+	for _, row := range rows[1:n] {
+		table.Rows = append(table.Rows, pageRow{Cells: row})
+	}
+	return table, err
 }
 
 func dataURL(mediaType string, write func(io.Writer) error) (template.URL, error) {

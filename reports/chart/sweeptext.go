@@ -42,17 +42,15 @@ func (t *SweepTotals) textColumns() []textColumn {
 		return append(columns, textColumn{"UNDECIDED", "", (*sweepCell).undecided})
 	}
 	return append(columns, []textColumn{
-		{"GRANTS/S", "", func(c *sweepCell) string { return ratio(float64(c.Got), c.Span.Seconds(), 2) }},
+		{"GRANTS/S", "", meanText(throughputKind, twoDecimals)},
 		{"WAIT P50", "", func(c *sweepCell) string { return c.waitText(500) }},
 		{"P99", "", func(c *sweepCell) string { return c.waitText(990) }},
 		{"OPEN", "waits that had not ended in a grant; the percentiles allow for them", func(c *sweepCell) string {
 			return percent(float64(c.Unfinished.n), float64(c.Unfinished.n+c.Waits.n))
 		}},
-		{"REQUESTS", "server requests per grant", func(c *sweepCell) string {
-			return ratio(float64(c.Requests), float64(c.Handed), 2)
-		}},
-		{"BUSY", "server utilization", func(c *sweepCell) string { return percent(float64(c.Busy), float64(c.Span)) }},
-		{"JAIN", "Jain's fairness index of grants per client; 1 means equal shares", (*sweepCell).fairness},
+		{"REQUESTS", "server requests per grant", meanText(requestsKind, twoDecimals)},
+		{"BUSY", "server utilization", meanText(utilizationKind, func(v float64) string { return percent(v, 1) })},
+		{"JAIN", "Jain's fairness index of grants per client; 1 means equal shares", meanText(jainKind, twoDecimals)},
 		{"FOUND", t.foundKey(), func(c *sweepCell) string {
 			if c.Real {
 				return ""
@@ -63,20 +61,52 @@ func (t *SweepTotals) textColumns() []textColumn {
 	}...)
 }
 
+func twoDecimals(v float64) string { return decimal(v, 2) }
+
+// meanText shows the point of a kind of plot, with its number of runs if some have no value.
+func meanText(kind string, render func(float64) string) func(*sweepCell) string {
+	return func(c *sweepCell) string {
+		over := c.Figures[kind]
+		if over.N == 0 || render(over.Mean) == "" {
+			return ""
+		} else if over.N < c.Measured {
+			return fmt.Sprintf("%s (%d)", render(over.Mean), over.N)
+		}
+		return render(over.Mean)
+	}
+}
+
+func (t *SweepTotals) shownColumns() []textColumn {
+	return slices.DeleteFunc(t.textColumns(), func(column textColumn) bool {
+		return !t.some(func(c *sweepCell) bool { return column.cell(c) != "" })
+	})
+}
+
+// key explains the columns.
+func (t *SweepTotals) key(columns []textColumn) (key [][]string) {
+	partial := false
+	for _, column := range columns {
+		if column.key != "" {
+			key = append(key, []string{strings.TrimSpace(column.header), column.key})
+		}
+		partial = partial || t.some(func(c *sweepCell) bool { return strings.HasSuffix(column.cell(c), ")") })
+	}
+	if partial {
+		key = append(key, []string{"(N)", "the mean of only N runs; the others have no value"})
+	}
+	return key
+}
+
 // WriteText is WriteSweepText for the runs that were added.
 func (t *SweepTotals) WriteText(out io.Writer) (failed *measure.SweepRun) {
 	if len(t.cells) == 0 {
 		return nil
 	}
-	columns := slices.DeleteFunc(t.textColumns(), func(column textColumn) bool {
-		return !t.some(func(c *sweepCell) bool { return column.cell(c) != "" })
-	})
+	columns := t.shownColumns()
 	var header []string
-	var rows, key [][]string
+	var rows [][]string
 	for _, column := range columns {
-		if header = append(header, column.header); column.key != "" {
-			key = append(key, []string{strings.TrimSpace(column.header), column.key})
-		}
+		header = append(header, column.header)
 	}
 	for _, heading := range t.distinct((*sweepCell).heading) {
 		rows = append(rows, []string{heading})
@@ -90,10 +120,8 @@ func (t *SweepTotals) WriteText(out io.Writer) (failed *measure.SweepRun) {
 	}
 	table.Text(out, header, rows)
 	fmt.Fprintln(out)
-	table.Text(out, nil, key)
-	if t.some(func(c *sweepCell) bool { return c.Steady || c.Profile != "" }) {
-		table.Wrap(out, "", "", t.windowNote()+" "+visible.Line(t.capacityNote()))
-	}
+	table.Text(out, nil, t.key(columns))
+	table.Wrap(out, "", "", visible.Line(t.conditions()))
 	return t.failed
 }
 
@@ -133,6 +161,7 @@ func (t *SweepTotals) summary() [][]string {
 	rows := [][]string{{
 		"implementation", "varied", "runs", "grants_per_s", "wait_p50_s", "wait_p99_s", "requests_per_grant",
 		"jain_fairness", "found", "unknown", "failed", "waits", "unfinished", "lower_bounds", "utilization", "server",
+		"grants_per_s_runs", "requests_per_grant_runs", "jain_fairness_runs",
 	}}
 	for _, c := range t.cells {
 		var waits, bounds []string
@@ -144,11 +173,17 @@ func (t *SweepTotals) summary() [][]string {
 				bounds = append(bounds, fmt.Sprint("p", thousandths/10))
 			}
 		}
+		busy := ""
+		if c.Busy > 0 {
+			busy = c.mean(utilizationKind, 4)
+		}
+		runs := func(kind string) string { return strconv.Itoa(c.Figures[kind].N) }
 		rows = append(rows, []string{
-			c.Lock, c.varied(), strconv.Itoa(c.Runs), ratio(float64(c.Got), c.Span.Seconds(), 2), waits[0], waits[1],
-			ratio(float64(c.Requests), float64(c.Handed), 2), c.fairness(), strconv.Itoa(c.Found), strconv.Itoa(c.Unknown),
+			c.Lock, c.varied(), strconv.Itoa(c.Runs), c.mean(throughputKind, 2), waits[0], waits[1],
+			c.mean(requestsKind, 2), c.mean(jainKind, 2), strconv.Itoa(c.Found), strconv.Itoa(c.Unknown),
 			strconv.Itoa(c.Runs - c.Measured), strconv.Itoa(c.Waits.n + c.Unfinished.n), strconv.Itoa(c.Unfinished.n),
-			strings.Join(bounds, " "), utilization(c.Busy, c.Span), serverText(c.Profile, c.Real, c.Saturated),
+			strings.Join(bounds, " "), busy, serverText(c.Profile, c.Real, c.Saturated),
+			runs(throughputKind), runs(requestsKind), runs(jainKind),
 		})
 	}
 	return rows
@@ -173,7 +208,13 @@ func percent(part, whole float64) string {
 	return decimal(100*part/whole, 0) + "%"
 }
 
-func (c *sweepCell) fairness() string { return ratio(float64(c.Jain)/million, float64(c.Measured), 2) }
+// mean is the point of a kind of plot; empty if no run has a value.
+func (c *sweepCell) mean(kind string, digits int) string {
+	if c.Figures[kind].N == 0 {
+		return ""
+	}
+	return decimal(c.Figures[kind].Mean, digits)
+}
 
 func (c *sweepCell) waitText(thousandths int) string {
 	if c.Waits.n+c.Unfinished.n == 0 {

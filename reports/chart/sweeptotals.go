@@ -34,12 +34,16 @@ type sweepCell struct {
 	Besides  string `json:"besides,omitempty"`
 	Find     string `json:"find,omitempty"`
 	Profile  string `json:"profile,omitempty"`
-	// Timing is the lease and the latency, for the fingerprint.
+	// Timing is the lease, and the least and the greatest latency.
 	Timing    string `json:"timing"`
 	Clients   int    `json:"clients"`
 	Steady    bool   `json:"steady,omitzero"`
 	Real      bool   `json:"real,omitzero"`
 	Saturated bool   `json:"saturated,omitzero"`
+
+	BusyProfile bool              `json:"busy_profile,omitzero"`
+	RoundTrip   time.Duration     `json:"round_trip,omitzero"`
+	Workload    *measure.Workload `json:"workload,omitempty"`
 
 	Seeds    seedSet                `json:"seeds"`
 	Results  map[checker.Result]int `json:"results"`
@@ -96,7 +100,7 @@ func (t *SweepTotals) cellOf(r *measure.SweepRun) *sweepCell {
 		Scenario: r.Scenario, Lock: r.Name(), Quantity: r.Quantity, Value: r.Value, Number: r.Number, Besides: r.Besides,
 		Find: r.Find, Profile: r.Profile, Timing: fmt.Sprint(r.Lease, r.LatencyLow, r.LatencyHigh), Clients: r.Clients,
 		Real: r.Real, Results: map[checker.Result]int{}, Shown: map[string]int{}, FoundBy: map[string]int{},
-		Figures: map[string]spread{},
+		Figures: map[string]spread{}, BusyProfile: r.BusyProfile, RoundTrip: r.RoundTrip, Workload: r.Workload,
 	}
 	t.cells = append(t.cells, c)
 	return c
@@ -138,7 +142,7 @@ func (t *SweepTotals) count(r *measure.SweepRun) {
 	c.Unfinished.addAll(m.Unfinished)
 	c.Handoffs.addAll(m.HandOverTimes)
 	for i := range sweepKinds {
-		if k := &sweepKinds[i]; k.ofRun != nil && !(r.Real && k.simulated) {
+		if k := &sweepKinds[i]; k.ofRun != nil && (!r.Real || !k.simulated || k.name == jainKind) {
 			if v, known := k.ofRun(m); known {
 				c.Figures[k.name] = c.Figures[k.name].with(v)
 			}

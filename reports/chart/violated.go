@@ -26,7 +26,7 @@ func countedRuns(find string) string {
 // shareShowing estimates the share of a cell's runs that show something.
 func shareShowing(find string) func(*sweepCell) (estimate, bool) {
 	return func(c *sweepCell) (estimate, bool) {
-		e := exactly(float64(c.FoundBy[find]) / float64(c.Measured))
+		e := exactly(float64(c.FoundBy[find])/float64(c.Measured), c.Measured)
 		e.low, e.high = wilson(c.FoundBy[find], c.Measured)
 		e.least, e.greatest = e.low, e.high
 		return e, true
@@ -47,7 +47,7 @@ func violatedShare(s *sweep, k *sweepKind) (*Figure, error) {
 	var counts []string
 	for i, line := range s.lines {
 		for j, find := range finds {
-			points := line.points(places, shareShowing(find))
+			points := l.points(line, places, shareShowing(find))
 			name, figure := line.name, ""
 			if len(finds) > 1 {
 				name, figure = line.name+": "+s.label(find, find), find

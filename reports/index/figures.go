@@ -37,6 +37,7 @@ const (
 	// SummaryFile has one row for each lock and value of a sweep.
 	SummaryFile  = "summary.csv"
 	captionsFile = "captions.txt"
+	sweepPage    = "sweep.html"
 	leadPlot     = "violated.svg"
 
 	mostRows        = 500
@@ -83,7 +84,7 @@ func (x *Index) addFigures(folder fs.FS, dir, about string) {
 		return
 	}
 	rank := func(name string) int {
-		order := []string{leadPlot, ".svg", ".csv", ".png", ""}
+		order := []string{sweepPage, leadPlot, ".svg", ".csv", ".png", ""}
 		return 10*strings.Count(name, "/") +
 			slices.IndexFunc(order, func(suffix string) bool { return strings.HasSuffix(name, suffix) })
 	}

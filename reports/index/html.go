@@ -16,10 +16,10 @@ import (
 	"github.com/picklock-dev/picklock/internal/disk"
 	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/reports/ci"
+	"github.com/picklock-dev/picklock/reports/internal/theme"
 )
 
-//go:embed assets/index.css
-var style string
+var style = theme.CSS
 
 //go:embed assets/index.js
 var script string

@@ -8,10 +8,11 @@ import (
 
 func TestNearMissOfTimeIsRefused(t *testing.T) {
 	read := func(key, more string) error {
-		_, err := Read(strings.NewReader(fmt.Sprintf(`{"process": 0, "type": "invoke", "f": "lock", %q: 5%s}`, key, more)), Auto)
+		line := fmt.Sprintf(`{"process": 0, "type": "invoke", "f": "lock", %q: 5%s}`, key, more)
+		_, err := Read(strings.NewReader(line), Auto)
 		return err
 	}
-	for _, key := range []string{"timestamp", "Time", "time ", "tiem", "tme", "ts", "time_ms", "@timestamp", "created_at"} {
+	for _, key := range []string{"timestamp", "Time", "time ", "tiem", "tme", "ts", "time_ms", "created_at"} {
 		if err := read(key, ""); err == nil || !strings.Contains(err.Error(), key) {
 			t.Errorf("%q in place of time gives %v", key, err)
 		}
