@@ -80,10 +80,12 @@ prepare() {
 }
 
 untouched() {
-	diff <(echo "$tree_before") <(git status --porcelain) || {
-		echo "the stages have changed the tree"
+	local now
+	now=$(git status --porcelain)
+	if [ "$now" != "$tree_before" ]; then
+		printf 'the stages have changed the tree:\n%s\n' "$now"
 		return 1
-	}
+	fi
 }
 
 # finish: prints the times, and the counts as the last line. It fails if a stage did.
