@@ -120,7 +120,10 @@ func (p *progress) campaign(now campaign.Progress) {
 	if now.Workers > 0 {
 		details = append(details, quantity.Plural(now.Workers, "worker"))
 	}
-	p.count(now.Done, now.All, "seed", append(details, fmt.Sprintf("%d/s", p.speed(now.Done)))...)
+	if speed := p.speed(now.Done); speed > 0 {
+		details = append(details, fmt.Sprintf("%d/s", speed))
+	}
+	p.count(now.Done, now.All, "seed", details...)
 }
 
 // speed returns the units per second so far.

@@ -62,8 +62,10 @@ func (x *excerpt) candidate() *candidate {
 			s.Programs[name] = idleProgram
 		}
 	}
-	earlier := min(idle, s.Heal).Truncate(100 * time.Millisecond)
-	s.Heal, s.Until = s.Heal-earlier, max(s.Until-earlier, time.Millisecond)
+	if len(s.Conditions) == 0 { // a condition may consist in a late heal
+		earlier := min(idle, s.Heal).Truncate(100 * time.Millisecond)
+		s.Heal, s.Until = s.Heal-earlier, max(s.Until-earlier, time.Millisecond)
+	}
 	c.Plan, c.Decisions = nil, nil
 	for _, f := range x.strikes {
 		c.Plan = append(c.Plan, x.fault(f, idle))
