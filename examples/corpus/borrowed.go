@@ -2,20 +2,48 @@ package corpus
 
 import (
 	"slices"
+	"time"
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/examples/defects"
 	"github.com/picklock-dev/picklock/examples/forms"
+	"github.com/picklock-dev/picklock/examples/trial"
 )
 
-// form is the design of that name in forms.Forms or forms.Kinds. Its bugs are the safeguards that it can lack.
+// form is the design of that name in package forms. Its bugs are the safeguards that it can lack.
 func form(name string) *design {
-	for _, f := range slices.Concat(forms.Forms, forms.Kinds) {
+	for _, f := range slices.Concat(forms.Forms, forms.Kinds, forms.Variants) {
 		if f.Name == name {
 			return &design{name: name, lock: f.Without, bugs: f.Safeguards}
 		}
 	}
 	panic("package forms has no lock " + name)
+}
+
+// briefForm is form with a lease of one second, which makes runs cheaper and late replies likelier.
+func briefForm(name string) *design {
+	without := form(name).lock
+	return &design{name: name + "-1s", lock: func(bug string) picklock.Lock {
+		lock := without(bug)
+		lock.Lease = time.Second
+		return lock
+	}}
+}
+
+// unfairReadWrite lets readers overtake a writer. That is a bug only if it claims to be fair.
+var unfairReadWrite = &design{name: "unfair-read-write", lock: func(bug string) picklock.Lock {
+	lock := form("read-write").lock("")
+	lock.Fair = bug == "claims fairness"
+	return lock
+}}
+
+// port is the design of that name in package trial. Its one bug is called "reported".
+func port(name string) *design {
+	build := trial.Port(name)
+	if build == nil {
+		panic("package trial has no port " + name)
+	}
+	return &design{name: "trial-" + name, lock: func(bug string) picklock.Lock { return build(bug == "reported") }}
 }
 
 // subject is the design of that name in defects.Subjects.

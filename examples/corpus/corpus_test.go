@@ -25,6 +25,9 @@ var (
 // TestRows runs each row's case on its lock and on the twin.
 func TestRows(t *testing.T) {
 	forEachRow(t, func(t *testing.T, r row, w *worker) {
+		if r.missed != "" && r.scenario == "" && r.defect == "" && r.warning == "" {
+			t.Skip("no case shows it: " + r.missed)
+		}
 		l := w.lock(t, r, r.bug)
 		if *pinFlag {
 			r.pin(t, l, w)

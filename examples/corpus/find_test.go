@@ -19,7 +19,7 @@ var findFlag = flag.Bool("find", false, "run TestSuiteFinds")
 
 // TestSuiteFinds expects the default seeds of the suite to find each bug under the row's name.
 func TestSuiteFinds(t *testing.T) {
-	if !*findFlag && !isWorker() {
+	if !*findFlag {
 		t.Skip("needs -find")
 	}
 	forEachRow(t, func(t *testing.T, r row, w *worker) {
@@ -127,7 +127,7 @@ func (l *testedLock) runSuite(
 		Until: []runner.Wanted{until},
 	}
 	if l.worker != nil {
-		c.Workers.Command = l.worker.Command
+		c.Workers.Command = workerCommand(l.worker.program, entry.Name)
 	}
 	rows, err := c.Run(t.Context())
 	if err != nil {

@@ -52,7 +52,7 @@ func (f *guestFile) skipIfUnavailable(t *testing.T) {
 }
 
 // lock finds one of the file's locks. The first call starts the guest.
-func (f *guestFile) lock(t *testing.T, bug string) *testedLock {
+func (f *guestFile) lock(t testing.TB, bug string) *testedLock {
 	t.Helper()
 	if guests[f.path] == nil {
 		started, err := f.start()

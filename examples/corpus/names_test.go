@@ -393,7 +393,7 @@ var errorNames = []row{
 	},
 	{
 		design: someOf("requests"), bug: "a query about another's hold is no error", label: "held",
-		defect: "errors/needless/query", blames: "table.writer.table.writer.func1.func5",
+		defect: "errors/needless/query", blames: "table.writer.func1.1",
 		scenario: clients(holds("0s", "500ms"), "wait 200ms, query"),
 	},
 	{
@@ -421,17 +421,17 @@ var errorNames = []row{
 	},
 	{
 		design: someOf("requests"), bug: "IsLocked asks the server", label: "held", defect: "query/answered/locally",
-		blames:   "table.writer.table.writer.func1.func4",
+		blames:   "table.writer.func1.1",
 		scenario: clients(holds("0s", "500ms"), "wait 200ms, query"),
 	},
 	{
 		design: someOf("requests"), bug: "a query reports its error", label: "lost", defect: "query/answered/after-error",
-		blames:   "table.writer.table.writer.func1.func4",
+		blames:   "table.writer.func1.1",
 		scenario: clients(holds("0s", "500ms"), "wait 200ms, query") + faults("lose query #2 of c2"),
 	},
 	{
 		design: someOf("requests"), bug: "IsHeld compares the token", label: "held", defect: "query/answered/misread",
-		blames:   "table.writer.table.writer.func1.func5",
+		blames:   "table.writer.func1.1",
 		scenario: clients(holds("0s", "500ms"), "wait 200ms, query"),
 	},
 }

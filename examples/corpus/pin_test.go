@@ -4,6 +4,7 @@ import (
 	"errors"
 	"flag"
 	"os"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -16,6 +17,7 @@ import (
 
 var (
 	pinFlag    = flag.Bool("pin", false, "write the missing cases under testdata")
+	fromFlag   = flag.String("pin-from", "", "the run for -pin, as SCENARIO:SEED of the suite; by default it searches")
 	eventsFlag = flag.Uint64("pin-events", 300_000, "the simulated events that -pin may spend on shrinking a case")
 )
 
@@ -25,7 +27,7 @@ func (r row) pin(t *testing.T, l *testedLock, w *worker) {
 	if _, err := os.Stat(r.file()); r.scenario != "" || err == nil {
 		return
 	}
-	found := r.find(t, l)
+	found := r.origin(t, l)
 	res, err := play(l, found, sim.Full)
 	if err != nil {
 		t.Fatal(err)
@@ -49,6 +51,24 @@ func (r row) pin(t *testing.T, l *testedLock, w *worker) {
 	if n := len(pinned.Decisions); n > maxDecisions {
 		t.Errorf("%s has %d decisions: delete it, and raise -pin-events or write the case by hand", r.file(), n)
 	}
+}
+
+// origin is the run of the default suite to pin.
+func (r row) origin(t *testing.T, l *testedLock) runner.Setup {
+	t.Helper()
+	if *fromFlag == "" {
+		return r.find(t, l)
+	}
+	name, number, _ := strings.Cut(*fromFlag, ":")
+	seed, err := strconv.ParseUint(number, 10, 64)
+	description := l.description()
+	for _, s := range description.Suite() {
+		if s.Name == name && err == nil {
+			return runner.Setup{Scenario: s, Seed: seed, Strategy: s.Strategy}
+		}
+	}
+	t.Fatalf("-pin-from %s: want a scenario of the lock's suite and a seed, such as crossed:17", *fromFlag)
+	return runner.Setup{}
 }
 
 const (

@@ -3,7 +3,6 @@ package corpus
 import (
 	"errors"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -49,21 +48,14 @@ func play(l *testedLock, setup runner.Setup, trace sim.TraceMode) (*result, erro
 		return nil, errors.New("unsupported: " + e.Error)
 	}
 	if res.choice, res.violated = outcome.Defect(nil); res.violated {
-		res.defect, res.blames = res.choice.Defect.Name, shortFunction(res.choice.Defect.Source.Function)
+		res.defect = res.choice.Defect.Name
+		res.blames, err = functionOf(res.choice.Defect.Source)
 	} else if i := slices.IndexFunc(outcome.Verdicts, func(v checker.Verdict) bool { return v.GaveUp }); i >= 0 {
 		return nil, fmt.Errorf("no verdict: %v", outcome.Verdicts[i])
 	} else if len(outcome.Leaks) > 0 {
 		res.defect = cause.OfCrash(cause.Leak).Name
 	}
-	return res, nil
-}
-
-// shortFunction turns "example.com/pkg.(*lock).take" into "lock.take". A guest's function has no import path, and stays.
-func shortFunction(function string) string {
-	if strings.Contains(function, "/") {
-		_, function, _ = strings.Cut(path.Base(function), ".")
-	}
-	return strings.NewReplacer("(*", "", ")", "").Replace(function)
+	return res, err
 }
 
 func (res *result) event(matches func(history.Event) bool) (history.Event, bool) {

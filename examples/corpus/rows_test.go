@@ -11,7 +11,12 @@ import (
 )
 
 // allRows joins the rows of all files.
-func allRows() []row { return slices.Concat(defectsRows, guestRows, names, misleading, rules) }
+func allRows() []row {
+	return slices.Concat(
+		formsRows, kindRows, operationRows, scenarioRows, conditionRows, defectsRows, trialRows, guestRows,
+		names, rules, misleading,
+	)
+}
 
 // row is one lock in one case, and the expected result.
 type row struct {

@@ -29,7 +29,7 @@ type testedLock struct {
 func (r row) inWorker() bool { return r.design.lock != nil }
 
 // lock makes the row's design with a bug.
-func (r row) lock(t *testing.T, bug string) *testedLock {
+func (r row) lock(t testing.TB, bug string) *testedLock {
 	t.Helper()
 	var l testedLock
 	var err error
@@ -53,15 +53,25 @@ func (l *testedLock) description() campaign.Description {
 	return campaign.DescriptionOf(l.entry, l.servers, l.entry.Lease)
 }
 
-func isWorker() bool { return os.Getenv(campaign.ServeVariable) != "" }
+// onlyVariable names the one lock that a worker serves. Such a worker starts faster.
+const onlyVariable = "PICKLOCK_CORPUS_LOCK"
 
-// serve makes this process the worker of all locks.
+// workerCommand starts the instrumented binary as the worker of one lock, or of all if only is empty.
+func workerCommand(program, only string) func(context.Context) *exec.Cmd {
+	return func(ctx context.Context) *exec.Cmd {
+		command := locktest.Worker(ctx, program, locktest.StartFolder, []string{"TestRows"})
+		command.Env = append(command.Env, onlyVariable+"="+only)
+		return command
+	}
+}
+
+// serve makes this process a worker.
 func serve(t *testing.T) {
 	var entries []impl.Entry
-	seen := map[string]bool{}
+	seen, only := map[string]bool{}, os.Getenv(onlyVariable)
 	for _, r := range allRows() {
 		for _, bug := range []string{r.bug, ""} {
-			if name := r.lockName(bug); !seen[name] && r.inWorker() {
+			if name := r.lockName(bug); !seen[name] && r.inWorker() && (only == "" || only == name) {
 				seen[name], entries = true, append(entries, r.lock(t, bug).entry)
 			}
 		}
@@ -72,7 +82,10 @@ func serve(t *testing.T) {
 }
 
 // worker is a process of the instrumented binary. If a lock kills it, another takes its place.
-type worker struct{ campaign.TestBinary }
+type worker struct {
+	campaign.TestBinary
+	program string
+}
 
 // lock makes the row's design with a bug, to be run by this worker.
 func (w *worker) lock(t *testing.T, r row, bug string) *testedLock {
@@ -87,20 +100,16 @@ func (w *worker) lock(t *testing.T, r row, bug string) *testedLock {
 // forEachRow runs a parallel subtest for each row, with one of the workers. In a worker it serves them.
 func forEachRow(t *testing.T, test func(*testing.T, row, *worker)) {
 	switch {
-	case isWorker():
+	case os.Getenv(campaign.ServeVariable) != "":
 		serve(t)
 		return
 	case os.Getenv(campaign.DescribeVariable) != "":
 		t.Skip("picklock run --in does not list the corpus")
 	}
 	build := sync.OnceValues(func() (*locktest.Self, error) { return locktest.BuildSelf(t.Context(), t.TempDir) })
-	command := func(ctx context.Context) *exec.Cmd {
-		self, _ := build()
-		return locktest.Worker(ctx, self.Program, locktest.StartFolder, []string{t.Name()})
-	}
 	idle := make(chan *worker, runtime.GOMAXPROCS(0))
 	for range cap(idle) {
-		w := &worker{campaign.TestBinary{Command: command}}
+		w := &worker{}
 		t.Cleanup(w.Close)
 		idle <- w
 	}
@@ -108,16 +117,18 @@ func forEachRow(t *testing.T, test func(*testing.T, row, *worker)) {
 		t.Run(r.name(), func(t *testing.T) {
 			t.Parallel()
 			r.skipIfUnavailable(t)
+			w := <-idle
+			defer func() { idle <- w }()
 			if r.inWorker() {
-				if _, err := build(); err != nil {
+				self, err := build()
+				if err != nil {
 					t.Fatal(err)
 				}
+				w.program, w.Command = self.Program, workerCommand(self.Program, "")
 			} else if r.design.guest != nil {
 				guestsRun.Lock()
 				defer guestsRun.Unlock()
 			}
-			w := <-idle
-			defer func() { idle <- w }()
 			test(t, r, w)
 		})
 	}

@@ -48,7 +48,7 @@ type (
 // try makes one attempt. What may have come of an attempt that failed is removed in the background.
 func (c *client) try(ctx context.Context, acquire acquisition, remove removal) (bool, error) {
 	token, start := rand.Text(), time.Now()
-	if (c.lacks(tokenForEachTry) || c.lacks(winnersRecord)) && c.token != "" {
+	if c.lacks(tokenForEachTry) && c.token != "" {
 		token = c.token
 	}
 	if c.lacks(startOfTry) {

@@ -96,7 +96,10 @@ func (l *deadlineLock) exchange(ctx context.Context, token string) (bool, error)
 		return err == nil && strings.HasPrefix(record, token), ignoreNil(err)
 	}
 	record, err = l.redis.GetSet(ctx, l.key, mine).Result()
-	return err == nil && dead(record, now), ignoreNil(err)
+	if ignoreNil(err) != nil || dead(record, now) {
+		return err == nil, err
+	}
+	return l.exchange(ctx, token) // it has lost, and finds the record that it has left
 }
 
 // record returns what to write for a token, and the server's time.

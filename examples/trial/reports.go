@@ -9,15 +9,19 @@ type report struct {
 	name string
 	port func(broken bool) picklock.Lock
 
-	found   find   // zero for a miss
+	found   string // the first defect of the broken port; "" for a miss
 	miss    string // the reason for a miss
 	warning string // that a missed bug gets
 }
 
-// find is the first defect of a broken port, and a run that shows it.
-type find struct {
-	defect, scenario string
-	seed             int
+// Port returns the port of that name, or nil. With broken set to false it makes the repaired twin.
+func Port(name string) func(broken bool) picklock.Lock {
+	for _, r := range reports {
+		if r.name == name {
+			return r.port
+		}
+	}
+	return nil
 }
 
 // reports are in the order in which the searches returned them.
@@ -38,37 +42,37 @@ var reports = []report{
 		url:       "https://github.com/ionelmc/python-redis-lock/issues/6",
 		mechanism: "the key has no expiry",
 		name:      "noExpiry", port: noExpiry,
-		found: find{"stuck/leaked/no-ttl", "cleanup-faults", 1},
+		found: "stuck/leaked/no-ttl",
 	},
 	{
 		url:       "https://github.com/dv/redis-semaphore/issues/49",
 		mechanism: "a permit is popped, and its holder recorded in a second request",
 		name:      "popThenRecord", port: popThenRecord,
-		found: find{"stuck/leaked/permit", "cleanup-faults", 1},
+		found: "stuck/leaked/permit",
 	},
 	{
 		url:       "https://github.com/symfony/symfony/pull/37977",
 		mechanism: "the set of holders expires before their leases",
 		name:      "shortLivedSet", port: shortLivedSet,
-		found: find{"overlap/expired/short-ttl", "acquire-faults", 1},
+		found: "overlap/expired/short-ttl",
 	},
 	{
 		url:       "https://github.com/bluele/redis-semaphore/issues/2",
 		mechanism: "each constructor resets the permits",
 		name:      "resetByConstructor", port: resetByConstructor,
-		found: find{"overlap/deleted/clean-up", "swarm", 1},
+		found: "overlap/deleted/clean-up",
 	},
 	{
 		url:       "https://github.com/wangfeiing/rwlock/issues/2",
 		mechanism: "the reader's script lacks an argument",
 		name:      "missingArgument", port: missingArgument,
-		found: find{"errors/needless/acquire", "acquire-faults", 1},
+		found: "errors/needless/acquire",
 	},
 	{
 		url:       "https://github.com/ctfer-io/ctfd-chall-manager/pull/167",
 		mechanism: "the last reader cannot release what the first reader took",
 		name:      "firstReadersGate", port: firstReadersGate,
-		found: find{"stuck/leaked/release", "stampede-read", 1},
+		found: "stuck/leaked/release",
 	},
 	{
 		url:       "https://github.com/wolph/portalocker/issues/143",
@@ -80,31 +84,31 @@ var reports = []report{
 		url:       "https://github.com/triggerdotdev/trigger.dev/pull/4918",
 		mechanism: "a leader whose renewal fails stays leader",
 		name:      "leaderAfterLoss", port: leaderAfterLoss,
-		found: find{"overlap/unrenewed/gave-up", "cut-renewing", 1},
+		found: "overlap/unrenewed/gave-up",
 	},
 	{
 		url:       "https://github.com/1024pix/pix/issues/12490",
 		mechanism: "a renewal counts the deadline from the acquire",
 		name:      "fixedDeadline", port: fixedDeadline,
-		found: find{"lease/unrenewed/stopped", "acquire-faults", 1},
+		found: "lease/unrenewed/stopped",
 	},
 	{
 		url:       "https://github.com/kenn/redis-mutex/issues/5",
 		mechanism: "GETSET after a release overwrites the next holder's value",
 		name:      "swapAfterRelease", port: swapAfterRelease,
-		found: find{"errors/needless/release", "threads", 1},
+		found: "errors/needless/release",
 	},
 	{
 		url:       "https://github.com/redisson/redisson/pull/93",
 		mechanism: "a waiter does not try again after subscribing",
 		name:      "lateSubscription", port: lateSubscription,
-		found: find{"stuck/asleep/missed-release", "stampede", 6},
+		found: "stuck/asleep/missed-release",
 	},
 	{
 		url:       "https://github.com/bloomberg/pybossa/pull/753",
 		mechanism: "holders are counted and added in separate requests",
 		name:      "countThenJoin", port: countThenJoin,
-		found: find{"overlap/unchecked/limit", "acquire-faults", 1},
+		found: "overlap/unchecked/limit",
 	},
 	{
 		url:       "https://github.com/xing4git/blog/issues/1",
@@ -116,7 +120,7 @@ var reports = []report{
 		url:       "https://github.com/Netflix/conductor/pull/1791",
 		mechanism: "the release goes to a new object that knows of no hold",
 		name:      "releaseOnNewObject", port: releaseOnNewObject,
-		found: find{"stuck/leaked/release", "acquire-faults", 1},
+		found: "stuck/leaked/release",
 	},
 	{
 		url:       "https://github.com/saltstack/salt/pull/33735",
@@ -127,7 +131,7 @@ var reports = []report{
 		url:       "https://github.com/shayhatsor/zookeeper/issues/26",
 		mechanism: "a waiter watches a predecessor that is already gone",
 		name:      "watchOnDeletedNode", port: watchOnDeletedNode,
-		found: find{"stuck/asleep/missed-release", "ensemble-behind", 1},
+		found: "stuck/asleep/missed-release",
 	},
 	{
 		url:       "https://github.com/Dataman-Cloud/swan/pull/924",

@@ -20,7 +20,7 @@ var (
 
 const passed = "no guarantee broken"
 
-// TestPort is the test that a user would write. The other tests run it in child processes.
+// TestPort is the test that a user would write. TestTrial runs it in child processes.
 func TestPort(t *testing.T) {
 	if !*portsFlag {
 		t.Skip("needs -ports")
@@ -34,11 +34,11 @@ func TestPort(t *testing.T) {
 }
 
 // expect runs one version of a port, which must fail or pass and print want.
-func expect(t *testing.T, version string, fails bool, want string, flags ...string) {
+func expect(t *testing.T, version string, fails bool, want string) {
 	t.Helper()
-	child := exec.CommandContext(t.Context(), os.Args[0], append(flags, "-ports", "-test.v",
+	child := exec.CommandContext(t.Context(), os.Args[0], "-ports", "-test.v",
 		"-test.run="+campaign.TestPattern("TestPort/"+version), "-picklock.build=instrumented",
-		"-picklock.failfast=true", "-picklock.shrink=0s", "-picklock.out="+t.TempDir())...)
+		"-picklock.failfast=true", "-picklock.shrink=0s", "-picklock.out="+t.TempDir())
 	output, err := child.CombinedOutput()
 	if failed := err != nil; failed != fails || !strings.Contains(string(output), want) {
 		t.Errorf("%s: failed = %t (%v), want %t with %q:\n%s", version, failed, err, fails, want, output)
@@ -56,8 +56,8 @@ func TestTrial(t *testing.T) {
 			if tried++; r.port == nil {
 				t.Skip(r.miss)
 			}
-			isFound := r.found != find{}
-			expect(t, r.name+"/broken", isFound, cmp.Or(r.found.defect, r.warning, passed))
+			isFound := r.found != ""
+			expect(t, r.name+"/broken", isFound, cmp.Or(r.found, r.warning, passed))
 			expect(t, r.name+"/twin", false, passed)
 			if isFound && !t.Failed() {
 				found++
@@ -65,20 +65,6 @@ func TestTrial(t *testing.T) {
 		})
 	}
 	fmt.Printf("found %d of %d\n", found, tried)
-}
-
-// TestFinds replays each find on the broken port and on its twin.
-func TestFinds(t *testing.T) {
-	for _, r := range reports {
-		if r.found.defect == "" {
-			continue
-		}
-		t.Run(r.name, func(t *testing.T) {
-			run := []string{"-picklock.scenario=" + r.found.scenario, fmt.Sprint("-picklock.seed=", r.found.seed)}
-			expect(t, r.name+"/broken", true, r.found.defect, run...)
-			expect(t, r.name+"/twin", false, passed, run...)
-		})
-	}
 }
 
 // label is the repository's name and the thread's number.
