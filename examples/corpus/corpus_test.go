@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/internal/verify"
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
 	"github.com/picklock-dev/picklock/sim"
@@ -85,7 +86,24 @@ func (r row) differences(res *result) (wrong []string) {
 	expect(r.allowance == "" || res.needs(r.allowance), "the allowance %s is not needed", r.allowance)
 	expect(r.probe == "" || res.failedProbe(r.probe), "the probe %s does not fail", r.probe)
 	expect(!r.onlyPorcupine || res.violatesOnlyForPorcupine(), "Porcupine is not alone in noticing it")
+	expect(r.pattern == "" || res.showsPattern(r.pattern), "the pattern %s is not recognized", r.pattern)
+	expect(res.decidedByPorcupine(), "Porcupine has not decided")
+	if r.defect == "" && res.passes() { // a pass must not come from a case that has drifted
+		expect(!slices.Contains(res.Strikes, 0), "not all faults are injected: %v", res.Strikes)
+		expect(r.limitation != "" || !res.exemptedBy(""), "a limitation exempts an overlap")
+	}
+	if r.bug == "" {
+		others := r.otherWarnings(res)
+		expect(len(others) == 0, "the correct lock raises the warnings %v", others)
+	}
 	return wrong
+}
+
+// otherWarnings lists those that a run of the correct lock must not have raised.
+func (r row) otherWarnings(res *result) []scenarios.Warning {
+	return slices.DeleteFunc(scenarios.Warnings(), func(w scenarios.Warning) bool {
+		return !r.design.quiet || w == r.warning || res.warning(w) == ""
+	})
 }
 
 // passes tolerates leaked goroutines, as picklock.Test does.
@@ -108,6 +126,8 @@ func (r row) checkTwin(t *testing.T, w *worker, setup runner.Setup) error {
 		return fmt.Errorf("the twin: %w", err)
 	case r.warning != "" && res.warning(r.warning) != "":
 		return fmt.Errorf("the twin raises the warning %s too: %s", r.warning, res.warning(r.warning))
+	case len(r.otherWarnings(res)) > 0:
+		return fmt.Errorf("the twin raises the warnings %v", r.otherWarnings(res))
 	case res.passes() && (res.defect == "" || res.defect != r.defect):
 		return nil
 	}

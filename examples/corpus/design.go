@@ -13,6 +13,8 @@ type design struct {
 	guest *guestFile
 	// bugs, if listed, must each have a row.
 	bugs []string
+	// quiet says that the correct lock raises no warning but the one that its row expects.
+	quiet bool
 }
 
 // guestFile is a file with several locks. A row's bug is the name of one of them, such as BrokenCheckThenDelete.

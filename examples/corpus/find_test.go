@@ -25,6 +25,9 @@ func TestSuiteFinds(t *testing.T) {
 	forEachRow(t, func(t *testing.T, r row, w *worker) {
 		if r.missed != "" {
 			t.Skip(r.missed)
+		} else if r.bug == "" && r.suite != "" {
+			r.checkTwinInSuite(t, w.lock(t, r, ""))
+			return
 		} else if r.bug == "" || r.defect == "" && r.warning == "" {
 			t.Skip("there is nothing to find")
 		}
@@ -149,7 +152,11 @@ func (r row) checkTwinInSuite(t *testing.T, twin *testedLock) {
 			t.Errorf("the twin fails with %s in seed %d of %s", d.Name, d.Seed, r.suite)
 		}
 	}
-	for _, w := range []scenarios.Warning{r.warning, scenarios.CancelledRelease, scenarios.ContendedError} {
+	unwanted := []scenarios.Warning{r.warning, scenarios.CancelledRelease, scenarios.ContendedError}
+	if r.design.quiet {
+		unwanted = scenarios.Warnings()
+	}
+	for _, w := range unwanted {
 		if shown := row.Showing(w); w != "" && shown.Seeds > 0 {
 			t.Errorf("the twin raises the warning %s in %s: %v", w, r.suite, shown.First[0])
 		}

@@ -82,25 +82,40 @@ func (res *result) warning(name scenarios.Warning) string {
 	return res.Warnings[name]
 }
 
+// exemptedBy reports whether a limitation, or for "" any, has exempted an overlap. A verdict also names a limitation
+// whose fault has led to none.
 func (res *result) exemptedBy(limitation string) bool {
 	return slices.ContainsFunc(checker.Limitations(), func(l checker.Limitation) bool {
-		return l.Name == limitation && slices.ContainsFunc(res.Verdicts, func(v checker.Verdict) bool {
-			return v.Limit == l.Text
+		return (limitation == "" || l.Name == limitation) && slices.ContainsFunc(res.Verdicts, func(v checker.Verdict) bool {
+			return v.Exempted > 0 && v.Limit == l.Text
 		})
 	})
 }
 
 // needs reports whether the history violates a property once an allowance is taken away.
 func (res *result) needs(allowance string) bool {
-	if res.crash != nil {
+	if !res.passes() {
 		return false
 	}
-	others := slices.DeleteFunc(slices.Clone(res.Timeline.Events), func(e history.Event) bool {
-		return e.F == history.Allowance && e.Command == allowance
+	without := &history.History{Header: res.Timeline.Header, Events: slices.Clone(res.Timeline.Events)}
+	for i, e := range without.Events {
+		if e.F == history.Allowance && e.Command == allowance {
+			without.Events[i].Wait = 0
+		}
+	}
+	return violatesAny(checker.Check(without, checker.RecordedOptions(without)))
+}
+
+func (res *result) showsPattern(ref string) bool {
+	_, found := res.Find(runner.Wanted{Mechanism: ref})
+	return found
+}
+
+// decidedByPorcupine reports whether Porcupine has decided each property that several checkers share.
+func (res *result) decidedByPorcupine() bool {
+	return !slices.ContainsFunc(res.Verdicts, func(v checker.Verdict) bool {
+		return len(v.By) > 0 && v.By[0] != checker.ByPorcupine
 	})
-	options := res.Judging
-	options.LivenessBound = checker.BoundsOf(&res.Timeline.Header, others).Liveness
-	return options.LivenessBound < res.Judging.LivenessBound && violatesAny(res.Timeline.Check(options))
 }
 
 func (res *result) violatesOnlyForPorcupine() bool {

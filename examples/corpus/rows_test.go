@@ -46,12 +46,14 @@ type row struct {
 	allowance string
 	// probe, such as history.ProbeTry, must fail in the recovery check.
 	probe string
+	// pattern, such as "R14", is the bug pattern that must be recognized.
+	pattern string
 
 	// onlyPorcupine says that no other check may notice the bug.
 	onlyPorcupine bool
 
 	// suite names the scenario of the default suite that is written for the bug. Its default seeds must find the bug and
-	// pass the twin. If it is empty, any scenario may find the bug.
+	// pass the twin. If it is empty, any scenario may find the bug. A row without a bug must pass them.
 	suite string
 	// conditions lists those that the bug needs. One of them must remain when the suite's find is shrunk.
 	conditions []string
