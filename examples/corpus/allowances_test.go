@@ -1,0 +1,46 @@
+package corpus
+
+import (
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/scenarios"
+)
+
+// acquiresAtHeal has c1 begin an acquire just before the heal.
+var acquiresAtHeal = clients(holds("1900ms", "10ms"), holds("0s", "10ms"))
+
+// keepsAsking has c1 meet an error, and ask again each second.
+var keepsAsking = clients("wait 1s, lock, work 10ms, unlock, repeat", holds("0s", "10ms")) + "until: 8s\n" +
+	faults("lose acquire of c1")
+
+// allowanceRows have correct locks that stay without a holder for longer than the grace.
+var allowanceRows = []row{
+	{
+		design: form("patient"), label: "delay that outlasts the heal", allowance: history.AllowTimeout,
+		scenario: acquiresAtHeal + "grace: 5s\n" + faults("delay acquire of c1 by 8s"),
+	},
+	{design: bareBackingOff, allowance: history.AllowBackOff, scenario: acquiresAtHeal + faults("lose acquire of c1")},
+	{design: bareSleeping, allowance: history.AllowRecovery, scenario: acquiresAtHeal + faults("lose acquire of c1")},
+	{design: bareBreaker, allowance: history.AllowRecovery, scenario: keepsAsking},
+	{
+		design: bareBreaker, bug: recoveryDeclared, defect: "errors/handle/failed-acquire", blames: "bareLock.try",
+		suite: "server-away", scenario: keepsAsking,
+	},
+	{
+		design: bare, bug: promptPolling, allowance: history.AllowPolling, warning: scenarios.SlowPolling, suite: "handoff",
+		scenario: waitsForHolder + longLease,
+	},
+	{
+		design: bare, label: "server clock set back", allowance: history.AllowSetBack,
+		scenario: waitsForHolder + faults("crash c1 at 200ms", "clock redis step -8s at 300ms"),
+	},
+	{
+		design: builtInQueue, label: "overdue", allowance: history.AllowOverdue,
+		scenario: acquiresAtHeal + "grace: 1s\nuntil: 5s\n" + faults("delay reply to acquire of c1 by 1900ms"),
+	},
+	{
+		design: builtInQueue, label: "lost handshake", allowance: history.AllowHandshake,
+		scenario: acquiresAtHeal + "grace: 1s\nuntil: 40s\n" + faults("lose acquire of c1 silent"),
+	},
+}
+
+var builtInQueue = &design{name: "zk-fair-repaired", builtin: "zk/fair-repaired"}
