@@ -33,7 +33,7 @@ func TestCallWithoutRequestHasSource(t *testing.T) {
 		t.Fatal(err)
 	}
 	for program, want := range map[string]string{"lock, unlock": "func (*offline) lock", "try, unlock": "TryLock: func"} {
-		outcome := runHere(t, offlineLock(), program, "")
+		outcome := finish(t, setupFor(t, offlineLock(), program))
 		choice, _ := outcome.Find(runner.Wanted{})
 		s := kept.Story(outcome, choice)
 		if s.Source.Line == 0 || !strings.Contains(strings.Split(string(source), "\n")[s.Source.Line-1], want) {
@@ -43,7 +43,7 @@ func TestCallWithoutRequestHasSource(t *testing.T) {
 }
 
 func TestTryLockWithErrorHasNotAcquired(t *testing.T) {
-	for _, e := range runHere(t, offlineLock(), "try, unlock", "").Timeline.Events {
+	for _, e := range finish(t, setupFor(t, offlineLock(), "try, unlock")).Timeline.Events {
 		if e.F == history.Release {
 			t.Fatalf("the workload released a lock that it did not have: %+v", e)
 		}
@@ -55,9 +55,9 @@ func idleWatchdog(machine context.Context) { <-machine.Done() }
 func TestOverlapShowsTheWatchdog(t *testing.T) {
 	lock := Lock{Renews: true, New: func(m *Machine) (Mutex, error) {
 		go idleWatchdog(m.env.Context)
-		return recipe{}.lock().New(m)
+		return setNX(m, m.Redis()), nil
 	}}
-	outcome := runHere(t, lock, "lock, work 3s, unlock", "")
+	outcome := finish(t, setupFor(t, lock, "lock, work 3s, unlock"))
 	choice, _ := outcome.Find(runner.Wanted{})
 	if s := kept.Story(outcome, choice).String(); !strings.Contains(s, "c1  idleWatchdog calls_test.go:") {
 		t.Error(s)

@@ -2,7 +2,6 @@ package picklock
 
 import (
 	"context"
-	"crypto/rand"
 	"os"
 	"os/exec"
 	"strings"
@@ -14,26 +13,20 @@ import (
 // heeds its context or not.
 func counting(span time.Duration, heeds bool) Lock {
 	return Lock{Lease: time.Second, New: func(m *Machine) (Mutex, error) {
-		db, token := m.Redis(), ""
-		return Mutex{
-			Lock: func(ctx context.Context) error {
-				token = rand.Text()
-				_, err := pollSetNX(ctx, m, db, token)
-				return err
-			},
-			Unlock: func(ctx context.Context) error { return db.Eval(ctx, expireIfOwned, []string{m.Key()}, token, 0).Err() },
-			Section: func(ctx context.Context) {
-				if !heeds {
-					ctx = context.WithoutCancel(ctx)
-				}
-				read, _ := db.Get(ctx, "counter").Int64()
-				m.Clock().Sleep(span)
-				if written, err := db.Incr(ctx, "counter").Result(); err == nil && written != read+1 {
-					m.Failf("lost update: read %d, wrote %d", read, written)
-				}
-				db.Expire(ctx, "counter", time.Hour)
-			},
-		}, nil
+		db := m.Redis()
+		mutex := setNX(m, db)
+		mutex.Section = func(ctx context.Context) {
+			if !heeds {
+				ctx = context.WithoutCancel(ctx)
+			}
+			read, _ := db.Get(ctx, "counter").Int64()
+			m.Clock().Sleep(span)
+			if written, err := db.Incr(ctx, "counter").Result(); err == nil && written != read+1 {
+				m.Failf("lost update: read %d, wrote %d", read, written)
+			}
+			db.Expire(ctx, "counter", time.Hour)
+		}
+		return mutex, nil
 	}}
 }
 
