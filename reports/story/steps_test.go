@@ -75,6 +75,16 @@ func TestSteps(t *testing.T) {
 				"faults: delay c2>redis by 50ms on c2 before BLPOP\n",
 			checker.Liveness, `(?s)DEL bell -> 1.*BLPOP bell 0 -> no reply \(.*blocks`,
 		},
+		"a timeout that is taken for a grant": {
+			func(ctx context.Context, r *redis.Client) error {
+				if !r.SetNX(ctx, "job", "locked", time.Second).Val() {
+					<-ctx.Done()
+				}
+				return nil
+			},
+			del, "clients: 2\nprogram: {c1: [lock, work 500ms, unlock], c2: [wait 20ms, lock for 50ms, work 5ms, unlock]}\n",
+			checker.MutualExclusion, `still held by c1; its timeout of 0\.050 s had passed`,
+		},
 		"a lost error": {
 			func(ctx context.Context, r *redis.Client) error {
 				return redis.NewScript("return 1").Run(ctx, r, nil).Err()
