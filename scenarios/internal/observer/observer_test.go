@@ -23,8 +23,8 @@ import (
 
 const latency = 10 * time.Millisecond
 
-// observe runs programs on c1, c2, ... against the machines "redis" and "zookeeper". The history has only the faults, so
-// the n-th that is injected has the index n.
+// observe runs programs on c1, c2, ... against the machines "redis" and "zookeeper". The history has only the faults,
+// so the n-th that is injected has the index n.
 func observe(t *testing.T, plan []string, programs ...func(*sim.Process)) (log *evidence.Log) {
 	t.Helper()
 	var o *Observer
@@ -118,7 +118,7 @@ func fates(entries []evidence.Entry) (all []fate) {
 }
 
 func TestFaultsOfRequests(t *testing.T) {
-	first, both := []int64{1}, []int64{1, 2}
+	first, second, both := []int64{1}, []int64{2}, []int64{1, 2}
 	set, get := fate{"SET", true, 141, 0, nil}, fate{"GET", true, 241, 0, nil}
 	for plan, want := range map[string][]fate{
 		"clock redis step +1s at 100ms":                   {set, get},
@@ -140,7 +140,7 @@ func TestFaultsOfRequests(t *testing.T) {
 
 		"pause redis for 100ms at 200ms;pause redis for 100ms at 250ms":               {set, {"GET", true, 360, 0, both}},
 		"cut c1>redis for 100ms silent at 200ms;cut c1>redis for 1s silent at 250ms":  {set, {"GET", true, 1270, 0, both}},
-		"cut c1>redis for 10ms silent at 200ms;cut c1>redis for 50ms silent at 205ms": {set, {"GET", true, 275, 0, []int64{2}}},
+		"cut c1>redis for 10ms silent at 200ms;cut c1>redis for 50ms silent at 205ms": {set, {"GET", true, 275, 0, second}},
 	} {
 		log := observe(t, strings.Split(plan, ";"), client("SET k v", "GET k"))
 		if diff := cmp.Diff(want, fates(log.Entries)); diff != "" {
