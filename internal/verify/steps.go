@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/evidence"
@@ -236,7 +237,9 @@ func onZooKeeper(raw string) bool { return strings.HasPrefix(raw, "\x00") }
 func has(raw string, words []string) bool {
 	for _, word := range words {
 		if binary, err := hex.DecodeString(strings.TrimPrefix(word, "0x")); err == nil && !strings.Contains(raw, word) {
-			word = string(binary)
+			if word = string(binary); utf8.ValidString(raw) {
+				word = string([]rune(word)) // a worker's trace has lost the invalid bytes of a request
+			}
 		}
 		var found bool
 		if _, raw, found = strings.Cut(raw, word); !found {
