@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/cause"
 )
 
 func TestFailoversAreReadFromTypedFaultsFirst(t *testing.T) {
@@ -24,7 +23,7 @@ func TestFailoversAreReadFromTypedFaultsFirst(t *testing.T) {
 		"untyped":          {"fail over redis at 1s", nil, [3]bool{true, false, false}},
 		"untyped, a crash": {"crash redis at 1s", nil, [3]bool{}},
 	} {
-		is, kept, goesOn := cause.Failover(&history.Event{F: history.FaultApplied, Command: test.text, Fault: test.fault})
+		is, kept, goesOn := readFailover(&history.Event{F: history.FaultApplied, Command: test.text, Fault: test.fault})
 		if got := [3]bool{is, kept, goesOn}; got != test.want {
 			t.Errorf("%s: got %v, want %v", name, got, test.want)
 		}

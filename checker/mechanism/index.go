@@ -7,7 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/cause"
+	"github.com/picklock-dev/picklock/internal/ledger"
 )
 
 // lock is what a history tells of one lock, in order.
@@ -22,7 +22,7 @@ type lock struct {
 	spread    bool                         // several servers keep it
 	copies    map[int64]*history.Event     // facts about one server's record, by index
 	failovers []*history.Event             // faults by which a replica took the place of a server
-	data      *cause.Data                  // of an opaque lock, once it is needed
+	ledger    *ledger.Ledger               // of an opaque lock, once it is needed
 }
 
 // failover is the first one after a fact and not after another; nil when there is none.
@@ -102,7 +102,7 @@ func index(tl *checker.Timeline) map[string]*lock {
 			l := of(e.Key)
 			l.requests = append(l.requests, e)
 		case history.FaultApplied:
-			if is, _, _ := cause.Failover(e); is {
+			if is, _, _ := readFailover(e); is {
 				failovers = append(failovers, e)
 			}
 		}

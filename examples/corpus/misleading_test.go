@@ -7,37 +7,37 @@ import "github.com/picklock-dev/picklock/scenarios"
 var misleading = []row{
 	// c1's Extend deletes c1's own key. No token is used twice.
 	{
-		design: stringKey, bug: "extend-deletes", defect: "overlap/identity/reused", blames: "stringLock.extend",
+		design: stringKey, bug: "extend-deletes", defect: "overlap/deleted/renewal", blames: "stringLock.extend",
 		scenario: clients("lock, work 100ms, extend, work 500ms, unlock", holds("20ms", "5ms")),
 	},
 	// c2's release is refused because the GETSET of c3, whose try failed, has replaced its value.
 	{
-		design: datedValue, bug: "getset", defect: "errors/needless/release", blames: "datedLock.removeValue",
+		design: datedValue, bug: "getset", defect: "overlap/overwritten/getset", blames: "datedLock.takeOver",
 		scenario: clients("lock, wait 2s, unlock", "wait 1200ms, try, work 100ms, unlock",
 			"wait 1200ms, try, work 100ms, unlock"),
 	},
 	// The set expires under c2 by the TTL that c1 gave it, so c2's release finds no permit.
 	{
-		design: scoredPermits, bug: "first-ttl", label: "release", defect: "errors/needless/release",
-		blames:   "permitSet.remove",
+		design: scoredPermits, bug: "first-ttl", label: "release", defect: "overlap/expired/inherited",
+		blames:   "permitSet.add",
 		scenario: clients(holds("0s", "800ms"), holds("700ms", "600ms")),
 	},
 	// The same expiry lets c3 and c4 in. The reply to c1 was late, but c2 never relied on it.
 	{
-		design: scoredPermits, bug: "first-ttl", label: "late-reply", defect: "overlap/expired/late-start",
+		design: scoredPermits, bug: "first-ttl", label: "late-reply", defect: "overlap/expired/inherited",
 		blames:   "permitSet.add",
 		scenario: outlivedSet + faults("delay reply to winning request of acquire of c1 by 750ms"),
 	},
 	// The clients' clocks are wrong and the server's is right. The overlap is the same without these faults.
 	{
-		design: scoredPermits, bug: "first-ttl", label: "skewed-clients", defect: "overlap/expired/clock",
+		design: scoredPermits, bug: "first-ttl", label: "skewed-clients", defect: "overlap/expired/inherited",
 		blames: "permitSet.add",
 		scenario: outlivedSet +
 			faults("clock c1 offset -2s", "clock c2 offset -2s", "clock c3 offset -2s", "clock c4 offset -2s"),
 	},
 	// c2's deadline is right for its own permit.
 	{
-		design: scoredPermits, bug: "first-ttl", defect: "overlap/expired/deadline", blames: "permitSet.add",
+		design: scoredPermits, bug: "first-ttl", defect: "overlap/expired/inherited", blames: "permitSet.add",
 		scenario: outlivedSet,
 	},
 	// The release fails with CROSSSLOT.
@@ -59,14 +59,13 @@ var misleading = []row{
 	},
 	// The reply to c1's create arrives, just after the cancelled call has returned.
 	{
-		design: tickets, bug: "interrupted", defect: "stuck/leaked/lost-reply", blames: "ticketQueue.join",
+		design: tickets, bug: "interrupted", defect: "stuck/leaked/abandoned", blames: "ticketQueue.join",
 		scenario: clients(holds("100ms", "5ms"), holds("0s", "5ms")+", "+holds("300ms", "5ms")) +
 			faults("cancel call of c1 on c1 after CREATE"),
 	},
 	// The ticket of c1's cancelled acquire heads the queue. c2 times out behind it again and again, and removes its own.
 	{
-		design: tickets, bug: "interrupted", label: "impatient", defect: "stuck/retrying/livelock",
-		blames: "ticketQueue.leave",
+		design: tickets, bug: "interrupted", label: "impatient", defect: "stuck/unknown/stuck",
 		scenario: clients(twoAcquires, "wait 300ms, lock for 500ms, work 5ms, unlock, repeat") + "until: 20s\n" +
 			faults("cancel call of c1 on c1 before CREATE"),
 	},
@@ -77,12 +76,13 @@ var misleading = []row{
 	},
 	// c1 has listed the queue and seen c2's older ticket. It never waited.
 	{
-		design: tickets, bug: "sorts-by-name", defect: "overlap/unchecked/wake-up", blames: "ticketQueue.confirm",
+		design: tickets, bug: "sorts-by-name", defect: "overlap/unchecked/order", blames: "ticketQueue.confirm",
 		scenario: clients(holds("100ms", "5ms"), holds("0s", "500ms")),
 	},
 	// The workload has no contention. In the recovery check, c1 acquires while c2 holds.
 	{
-		design: tickets, bug: "sorts-by-name", label: "recovery-check", defect: "stuck/unknown/unrecovered",
+		design: tickets, bug: "sorts-by-name", label: "recovery-check", defect: "overlap/unchecked/order",
+		blames:   "ticketQueue.confirm",
 		scenario: twoHolds + faults("pause c1 for 10ms at 200ms"),
 	},
 	// c2 repeats the listing and the watch of a node that does not exist.
@@ -92,40 +92,40 @@ var misleading = []row{
 	},
 	// The cleanup after c1's release deletes c2's ticket. The lock sends no renewals.
 	{
-		design: tickets, bug: "empties-queue", defect: "overlap/deleted/renewal", blames: "ticketQueue.empty",
+		design: tickets, bug: "empties-queue", defect: "overlap/deleted/background", blames: "ticketQueue.empty",
 		scenario: clients(holds("0s", "100ms"), holds("20ms", "900ms"), holds("500ms", "5ms")) +
 			faults("delay request of c1>zookeeper by 100ms on c1 before DELETE #2"),
 	},
 	// c2's last request deletes its own ticket, and does not listen.
 	{
-		design: tickets, bug: "leaves-and-waits", defect: "stuck/asleep/missed-release", blames: "ticketQueue.leave",
+		design: tickets, bug: "leaves-and-waits", defect: "stuck/asleep/no-retry", blames: "ticketQueue.leave",
 		scenario: lateWatch,
 	},
 	// c2 watches c3's ticket, which is gone. The event that it gets is for c1's, which its first acquire had watched.
 	{
-		design: tickets, bug: "watches-absent", label: "other-event", defect: "stuck/asleep/notified",
+		design: tickets, bug: "watches-absent", label: "other-event", defect: "stuck/asleep/missed-release",
 		blames: "ticketQueue.watch",
 		scenario: clients(holds("0s", "900ms"), "wait 20ms, lock for 50ms, unlock, "+holds("130ms", "5ms"),
 			"wait 100ms, lock for 200ms, unlock") + faults("delay request of c2>zookeeper by 300ms on c2 before EXISTS #2"),
 	},
 	// Each renewal is answered with an error.
 	{
-		design: datedRenewal, bug: "bad-ttl", defect: "lease/unrenewed/no-effect", blames: "renewer.renew",
+		design: datedRenewal, bug: "bad-ttl", defect: "lease/unrenewed/unanswered", blames: "renewer.renew",
 		scenario: twoLeases,
 	},
 	// The first renewal is answered with an error, and no other is sent.
 	{
-		design: datedRenewal, bug: "bad-ttl+gives-up", defect: "lease/unrenewed/no-effect", blames: "renewer.renew",
+		design: datedRenewal, bug: "bad-ttl+gives-up", defect: "lease/unrenewed/gave-up", blames: "renewer.renew",
 		scenario: twoLeases,
 	},
 	// The renewer never stops. After its first timeout, it times out before each new connection is ready.
 	{
-		design: datedRenewal, bug: "hasty", defect: "lease/unrenewed/gave-up", blames: "renewer.renew",
+		design: datedRenewal, bug: "hasty", defect: "lease/unrenewed/unanswered", blames: "renewer.renew",
 		scenario: twoLeases + "network: 20ms\n",
 	},
 	// The renewer never stops, and no renewal has failed: one is still unanswered during a partition.
 	{
-		design: nodeWatchdog, bug: "lockBrokenWatchdogWithoutAlarm", label: "pending", defect: "overlap/unrenewed/gave-up",
+		design: nodeWatchdog, bug: "lockBrokenWatchdogWithoutAlarm", label: "pending", defect: "overlap/unrenewed/unanswered",
 		blames:   "BrokenWatchdogWithoutAlarm.renew",
 		scenario: twoLeasesContended + "lock: {lease: 1s}\n" + faults("cut c1-redis for 1800ms silent at 100ms"),
 	},
@@ -136,7 +136,7 @@ var misleading = []row{
 	},
 	// c2 holds rightly, by the node of its refused try. c3's wait times out, and its acquire succeeds.
 	{
-		design: publishedQueue, bug: "timeout-succeeds", defect: "overlap/unchecked/no-write",
+		design: publishedQueue, bug: "timeout-succeeds", defect: "overlap/unchecked/wake-up",
 		blames: "fairObject.wait.func1",
 		scenario: clients(holds("0s", "100ms"), "wait 20ms, try, unlock, "+holds("0s", "900ms"),
 			"wait 200ms, lock for 200ms, work 5ms, unlock"),

@@ -202,7 +202,7 @@ var renewalNames = []row{
 		scenario: twoLeasesContended + faults("lose request of c1>redis on c1 before EVAL"),
 	},
 	{
-		design: datedRenewal, bug: "hasty+gives-up", defect: "lease/unrenewed/gave-up", blames: "renewer.renew",
+		design: datedRenewal, bug: "hasty+gives-up", defect: "lease/unrenewed/unanswered", blames: "renewer.renew",
 		scenario: twoLeases + "network: 20ms\n",
 	},
 	{

@@ -1,8 +1,9 @@
-// Package cause finds the defect behind a violation in what the servers were asked and how their data changed.
+// Package cause explains a violation by facts from the ledger, and names the defect that they show.
 //
-// [Join] ties the evidence of a run to its history, and [Data.Explain] returns a typed [Cause]. A history without
-// evidence is explained by the same rules from its writes, see [Writes]. Reports word a cause, package mechanism maps
-// it to bug patterns, and [Data.Defect] gives it the name by which a test accepts it.
+// [Data.Explain] works in two steps. A finder for the kind of violation lists what the ledger has recorded about it, as
+// typed [Clause] values. Then the first row of the table in names.go whose condition holds for those clauses gives the
+// name. No row is a default: facts that fit none are reported without a name. Reports only word the clauses, and
+// package verify checks each against the evidence.
 package cause
 
 import (
@@ -12,89 +13,115 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/ledger"
 )
 
-const none = checker.None
+const none = ledger.None
 
-// onTime is how long a request takes that nothing holds up.
-const onTime = 10 * time.Millisecond
+// Data is the ledger of a run, with the holds that the checker has found.
+type Data struct {
+	*ledger.Ledger
 
-// Cause explains one violation. The zero value says that the run shows no cause. Which fields are set depends on Kind.
-type Cause struct {
-	Kind *Kind
-	// Source is the line of the lock to look at first.
-	Source evidence.Frame
-	// Signature is that of [Defect].
-	Signature string
-	// Patterns are the codes of the bug patterns that it shows, the best first.
-	Patterns []string
-
-	// Request is the request that is blamed, and Other one that it is compared with.
-	Request, Other *Entry
-	// Value is the key or node in question, Member its part if it is a collection, and End what removed or replaced it.
-	Value, End *Version
-	Member     string
-	// Holders are the processes that were wronged.
-	Holders []int
-	// Call is the return of the call in question, or its invocation if it has not returned.
-	Call  *history.Event
-	Fault *history.Event
-	// From and To bound a silence, or a time in which a holder relied on nothing.
-	From, To time.Duration
-	// Servers are those that a minority consists of. Count counts further servers, failed calls or attempts.
-	Servers []string
-	Count   int
-
-	// Shown are further entries that a counterexample must show.
-	Shown []*Entry
+	header *history.Header
+	holds  []checker.Claim
 }
 
-// Entries lists all entries that the cause refers to.
-func (c Cause) Entries() []*Entry {
-	entries := append(slices.Clone(c.Shown), c.Request, c.Other)
-	for _, v := range []*Version{c.Value, c.End} {
-		if v != nil {
-			entries = append(entries, v.Writer, v.By)
+// Join ties the evidence about a lock to its history.
+func Join(tl *checker.Timeline, lock string, log *evidence.Log) *Data {
+	return &Data{
+		Ledger: ledger.Join(tl.History, tl.Calls(), lock, tl.IsMutex(), log), header: &tl.Header,
+		holds: ledger.Filter(tl.Claims(), func(c checker.Claim) bool { return c.Lock == lock }),
+	}
+}
+
+// Cause explains one violation.
+type Cause struct {
+	Clauses []Clause
+	// Kind is the row whose condition the clauses satisfy; nil if there is none.
+	Kind *Kind
+	// Source is the line of the lock to look at first. Signature and Formerly are those of [Defect].
+	Source              evidence.Frame
+	Signature, Formerly string
+
+	// shown are the writes of the holders, which a counterexample needs although no clause may cite them.
+	shown []*ledger.Entry
+	// shape and clockSuspected are for the rerun without clock faults.
+	shape          string
+	clockSuspected bool
+}
+
+// Entries lists the requests and server events that the cause cites.
+func (c Cause) Entries() []*ledger.Entry {
+	entries := slices.Clone(c.shown)
+	for _, x := range c.Clauses {
+		if entries = append(entries, x.Request, x.Other); x.Value != nil {
+			entries = append(entries, x.Value.By)
 		}
 	}
-	return slices.DeleteFunc(entries, func(e *Entry) bool { return e == nil })
+	return ledger.Filter(entries, func(e *ledger.Entry) bool { return e != nil && !e.IsHandshake() })
+}
+
+// Events lists the calls and faults that the cause cites.
+func (c Cause) Events() (events []*history.Event) {
+	for _, x := range c.Clauses {
+		if x.Event != nil {
+			events = append(events, x.Event)
+		}
+	}
+	return events
 }
 
 // analysis looks at one violation.
 type analysis struct {
 	*Data
 
-	v  checker.Violation
-	at time.Duration // see StateTime
+	v      checker.Violation
+	at     time.Duration // see StateTime
+	grants []*ledger.Grant
+	// clock is set by a finder if a clock fault is large enough to explain what it has found.
+	clock *Clause
+	// unrenewedHold is set by a finder that has looked at its renewals.
+	unrenewedHold *ledger.Grant
 }
+
+// finder lists the facts of one way in which a violation comes about; nil if the ledger does not show that way.
+type finder func() []Clause
 
 // Explain finds the cause of a violation.
 func (d *Data) Explain(v checker.Violation) Cause {
-	c := d.explain(v)
-	if e := c.Request; e != nil && e.IsRequest() {
-		method := "background"
-		if e.Op != none && !d.Late(e) {
-			method = Method(d.Invocation(e.Op), d.Log)
-		}
-		c.Signature = method + ": " + Verb(e.Args)
-		if before := d.before(e); before != nil {
-			c.Signature += " after " + Verb(before.Args)
+	a := &analysis{Data: d, v: v, at: StateTime(v)}
+	c := Cause{Clauses: a.find()}
+	if c.Clauses == nil && d.header.Opaque {
+		c.Clauses = a.lastReplies()
+	}
+	if c.shape, c.clockSuspected = shapeOf(c.Clauses), a.clock != nil; c.clockSuspected && d.needsClocks(c.shape) {
+		c.Clauses = append(c.Clauses, *a.clock)
+	}
+	var blamed *Clause
+	if c.Kind, blamed = d.name(c.Clauses); blamed != nil {
+		c.Source, c.Signature = blamed.Source, d.signature(blamed)
+	}
+	for _, g := range a.grants {
+		for _, w := range g.Writes {
+			c.shown = append(c.shown, w.By, w.Writer)
 		}
 	}
+	c.Formerly = a.formerName(c)
 	return c
 }
 
-func (d *Data) explain(v checker.Violation) Cause {
-	a := &analysis{d, v, StateTime(v)}
-	if abort := Abort(d.tl); abort != nil {
+func (a *analysis) find() []Clause {
+	if abort := Abort(a.History); abort != nil {
 		return a.aborted(abort)
 	}
-	if len(v.Processes) == 0 {
-		return Cause{}
+	if len(a.v.Processes) == 0 {
+		return nil
 	}
-	switch v.Kind {
+	switch a.v.Kind {
 	case checker.KindOverlap, checker.KindTwoLeaders:
 		return a.overlap()
+	case checker.KindUnrecovered:
+		return a.first(a.overlapInRecovery, a.stuck)
 	case checker.KindLostExtended:
 		return a.falselyExtended()
 	case checker.KindNotRenewed:
@@ -104,41 +131,76 @@ func (d *Data) explain(v checker.Violation) Cause {
 	case checker.KindKeyOrder:
 		return a.deadlock()
 	case checker.KindBlocked:
-		return first(a.leftInQueue, a.leakedNode, a.asleep)
-	case checker.KindStuck, checker.KindPending, checker.KindOrphan, checker.KindPhantomEffect, checker.KindClobbered,
-		checker.KindUnrecovered:
+		return a.first(a.leftInQueue, a.leakedNode, a.asleep)
+	case checker.KindStuck, checker.KindPending, checker.KindOrphan, checker.KindPhantomEffect, checker.KindClobbered:
 		return a.stuck()
 	case checker.KindErrors, checker.KindFalseRefusal:
 		return a.errors()
 	case checker.KindIllegalRefusal:
-		return first(a.refusedFor, a.errors)
+		return a.first(a.refusedForLeftover, a.errors)
 	case checker.KindIllegalQuery:
 		return a.wrongAnswer()
 	case checker.KindHolderRefused:
-		return first(a.robbed, a.errors)
+		return a.first(a.lostDuringHold, a.errors)
 	case checker.KindFreedInside, checker.KindIllegalDenial:
-		return a.robbed()
+		return a.interference()
 	case checker.KindNeedlessError:
 		return a.needless()
 	case checker.KindTokenFell, checker.KindTokenReused:
-		return a.token()
+		return a.fencing()
 	}
-	return Cause{}
+	return nil
 }
 
-// first is the result of the first rule that finds a cause.
-func first(rules ...func() Cause) Cause {
-	for _, rule := range rules {
-		if c := rule(); c.Kind != nil {
-			return c
+// first is the result of the first finder whose facts have a name, or else of the first that has any.
+func (a *analysis) first(finders ...finder) (unnamed []Clause) {
+	var clock *Clause
+	for _, find := range finders {
+		a.clock = nil
+		clauses := find()
+		if kind, _ := a.name(clauses); kind != nil || a.clock != nil && a.needsClocks(shapeOf(clauses)) {
+			return clauses
+		} else if unnamed == nil {
+			unnamed, clock = clauses, a.clock
 		}
 	}
-	return Cause{}
+	a.clock = clock
+	return unnamed
 }
 
-// blame makes a cause that points at the line of a request, which may be nil.
-func (d *Data) blame(kind *Kind, e *Entry, patterns ...string) Cause {
-	return Cause{Kind: kind, Request: e, Source: d.Source(e), Patterns: patterns}
+// lastReplies is what remains to be said if no finder applies: how the violation's calls ended, and on which reply.
+func (a *analysis) lastReplies() (clauses []Clause) {
+	const most = 2
+	var ops []int
+	for _, g := range a.grants {
+		ops = append(ops, g.Op)
+	}
+	for _, index := range slices.Backward(a.v.Events) {
+		if e := a.Event(index); e != nil && a.grants == nil && a.Op(e) != none {
+			ops = append(ops, a.Op(e))
+		}
+	}
+	ops = slices.Compact(ops)
+	for _, op := range slices.Sorted(slices.Values(ops[:min(len(ops), most)])) {
+		if r := a.Result(op); r != nil && r.Time <= a.v.To {
+			clauses = append(clauses, a.outcome(Returned, op)...)
+		} else if last := a.lastRequest(op, a.at); last != nil {
+			clauses = append(append(clauses, a.replied(last, a.v.To)), a.waitsAt(op)...)
+		} else {
+			clauses = append(clauses, a.waitsAt(op)...)
+		}
+	}
+	return clauses
+}
+
+// lastRequest is the last one that a call had sent by an instant; nil if there is none.
+func (a *analysis) lastRequest(op int, until time.Duration) (last *ledger.Entry) {
+	for _, e := range a.Requests(op) {
+		if e.Sent <= until && (last == nil || e.Sent >= last.Sent) {
+			last = e
+		}
+	}
+	return last
 }
 
 // StateTime is when the servers' data shows a violation: at the start of an overlap, in the middle of a lasting
@@ -155,11 +217,11 @@ func StateTime(v checker.Violation) time.Duration {
 	return v.To
 }
 
-// named is the last of the violation's events that satisfies a test; nil if there is none.
-func (a *analysis) named(test func(*history.Event) bool) *history.Event {
+// cited is the last of the violation's events that satisfies a test; nil if there is none.
+func (a *analysis) cited(test func(*history.Event) bool) *history.Event {
 	for _, index := range slices.Backward(a.v.Events) {
-		if i, known := a.tl.Position(index); known && test(&a.tl.Events[i]) {
-			return &a.tl.Events[i]
+		if e := a.Event(index); e != nil && test(e) {
+			return e
 		}
 	}
 	return nil

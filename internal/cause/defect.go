@@ -6,7 +6,9 @@ import (
 	"strconv"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/ledger"
 	"github.com/picklock-dev/picklock/internal/lockcode"
 	"github.com/picklock-dev/picklock/internal/visible"
 )
@@ -34,13 +36,46 @@ func (d Defect) Site() string {
 	return visible.Line(lockcode.FileName(d.Source.File) + ":" + strconv.Itoa(d.Source.Line))
 }
 
-// Defect names the cause of a violation, or says that it is unknown.
+// Defect names the cause of a violation. Facts that fit no name are grouped by the kind of violation.
 func (c Cause) Defect(p checker.Property, v checker.Violation) Defect {
 	class := classOf(p, v.Kind)
-	if c.Kind == nil {
-		return Defect{Name: class + "/" + unknown + "/" + v.Kind, About: string(p) + " is violated; no cause was found"}
+	unnamed := class + "/" + unknown + "/" + v.Kind
+	d := Defect{Name: unnamed, About: string(p) + " is violated", Source: c.Source, Signature: c.Signature}
+	if c.Kind != nil {
+		d.Name, d.About = c.Kind.nameIn(class), c.Kind.About
 	}
-	return Defect{Name: c.Kind.nameIn(class), About: c.Kind.About, Source: c.Source, Signature: c.Signature}
+	if i := slices.IndexFunc(table, func(k *Kind) bool { return k.Name == c.Formerly }); i >= 0 {
+		d.Formerly = table[i].nameIn(class)
+	} else if c.Formerly == unknown {
+		d.Formerly = unnamed
+	}
+	if d.Formerly == d.Name {
+		d.Formerly = ""
+	}
+	return d
+}
+
+// signature is the method of a clause. For a write it adds the command, and the read on which that acted. Other clauses
+// have none, since a fault can stop a call at any of its commands.
+func (d *Data) signature(c *Clause) string {
+	e, method := c.Request, "background"
+	switch {
+	case e != nil && e.IsRequest() && !d.InBackground(e):
+		method = ledger.Method(d.Invocation(e.Op), d.Log)
+	case e == nil && c.Event != nil && d.Op(c.Event) != none:
+		return ledger.Method(d.Invocation(d.Op(c.Event)), d.Log)
+	case e == nil || !e.IsRequest():
+		return ""
+	}
+	if len(e.Versions) == 0 || c.Value == nil {
+		return method
+	}
+	signature := method + ": " + ledger.Verb(e.Args)
+	if read := d.DecidingRead(e, c.Value.Key); (c.Fact == Deleted || c.Fact == Changed) && read != nil &&
+		ledger.Verb(read.Args) != ledger.Verb(e.Args) {
+		signature += " after " + ledger.Verb(read.Args)
+	}
+	return signature
 }
 
 // OfPattern is the defect of a built-in lock, whose decoded data shows a bug pattern.
@@ -51,7 +86,7 @@ func OfPattern(p checker.Property, v checker.Violation, name, about string) Defe
 // OfCrash is the defect of a run that has no violation to explain: lockcode.Spin, DataRace or Leak. Any other kind
 // says that the process died.
 func OfCrash(kind string) Defect {
-	k := cmp.Or(failures[kind], died)
+	k, _ := nameOf(nil, []Clause{{Fact: Aborted, Event: &history.Event{Command: kind}}})
 	return Defect{Name: k.Name, About: k.About}
 }
 
@@ -60,6 +95,9 @@ type Violated struct {
 	Property  checker.Property
 	Violation checker.Violation
 }
+
+// MostCandidates is how many violations of each property are tried for a name.
+const MostCandidates = 4
 
 // Candidates orders the violations by which a run may be named: overlaps and stuck locks by their time, and then the
 // others, which mostly follow from those. It takes at most so many of each property; 0 = all.

@@ -2,200 +2,162 @@ package cause
 
 import (
 	"slices"
-	"strconv"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/evidence"
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/ledger"
 )
 
-// errors explains calls that keep failing once the faults are over: by data in their way, or by the state of their
-// handle.
-func (a *analysis) errors() Cause {
-	failure := a.named(func(e *history.Event) bool { return e.ByClient() && e.Type != history.Invoke })
-	if c := first(a.leaked, a.leftInQueue); c.Kind != nil && !a.heldAtCall(failure, c.Value) {
-		return c
+// objected is the return or loss signal that the violation objects to; nil if it names none.
+func (a *analysis) objected() *history.Event {
+	return a.cited(func(e *history.Event) bool { return e.ByClient() && e.Type != history.Invoke })
+}
+
+// errors explains calls that keep failing once the faults are over: by data in their way, by the state of their handle,
+// or else by their last reply.
+func (a *analysis) errors() []Clause {
+	r := a.objected()
+	leftover := func() []Clause {
+		if clauses := a.first(a.leaked, a.leftInQueue); clauses != nil && !a.heldAtCall(r, clauses[0].Value) {
+			return clauses
+		}
+		return nil
 	}
-	if failure == nil {
-		return Cause{}
+	if r == nil || a.Op(r) == none {
+		return leftover()
 	}
-	if c := a.poisoned(a.Op(failure)); c.Kind != nil || !a.tl.Header.Opaque {
-		return c
+	return a.first(leftover, func() []Clause { return a.brokenHandle(a.Op(r)) }, func() []Clause {
+		if !a.header.Opaque {
+			return nil
+		}
+		return a.faulted(r)
+	})
+}
+
+// faulted says how the call ended that the violation objects to.
+func (a *analysis) faulted(r *history.Event) []Clause {
+	op := a.Op(r)
+	if r.Type != history.OK {
+		return a.outcome(Faulted, op)
 	}
-	return a.blameCall(needlessIn[roleOf(failure)], a.Op(failure))
+	return []Clause{a.about(Faulted, op), {Fact: Waited, Event: r, From: a.Invocation(op).Time}}
 }
 
 // heldAtCall reports whether the caller had written a key, and still held the lock when it made the call.
-func (a *analysis) heldAtCall(result *history.Event, v *Version) bool {
-	if result == nil || v == nil || !v.Writer.IsRequest() || !a.from(v.Writer, result.Process) {
+func (a *analysis) heldAtCall(r *history.Event, v *ledger.Version) bool {
+	if r == nil || a.Op(r) == none || v == nil || !a.From(v.Writer, r.Process) {
 		return false
 	}
-	holder, called := a.grantOf(result.Process), a.Invocation(a.Op(result)).Time
-	return holder != nil && holder.hold.Start <= called && called < holder.hold.End
+	holder, called := a.grantOf(r.Process), a.Invocation(a.Op(r)).Time
+	return holder != nil && holder.Start <= called && called < holder.End
 }
 
-// poisoned finds the first failed call of a handle since its last successful acquire, if the calls after it fail
+// brokenHandle finds the first failed call of a handle since its last successful acquire, if the calls after it fail
 // without asking the server, or if the handle had lost its hold.
-func (a *analysis) poisoned(latest int) Cause {
-	var calls []int
+func (a *analysis) brokenHandle(latest int) (clauses []Clause) {
+	var failed []int
 	won, process := none, a.Invocation(latest).Process
 	for op := latest; op >= 0 && won == none; op-- {
 		switch call := a.Invocation(op); {
-		case call.Process != process, call.F == history.Write, call.F == history.IsLocked, call.F == history.IsHeld:
-		case acquires(call) && a.succeeded(op):
+		case call.Process != process, call.F == history.Write, ledger.IsQuery(call):
+		case ledger.Acquires(call) && a.Succeeded(op):
 			won = op
-		case a.failed(op) && (a.Result(op).Error != "" || op == latest):
-			calls = append(calls, op)
+		case a.Failed(op) && (a.Result(op).Error != "" || op == latest):
+			failed = append(failed, op)
 		}
 	}
-	if len(calls) < 2 {
-		return Cause{} // one failure says nothing about the handle
+	if len(failed) < 2 || failed[0] != latest {
+		return nil // one failure says nothing about the handle
 	}
-	op, asked := calls[len(calls)-1], last(a.requests(latest))
-	c := a.blameCall(AfterAcquire, op)
-	switch loss := a.lossBefore(op, won); {
-	case asked == nil && a.Invocation(op).F == history.Release && (loss == nil || loss.Client == ""):
-		c.Kind = AfterRelease
-	case loss != nil:
-		c.Kind, c.Shown = AfterLoss, []*Entry{loss}
-	case asked != nil, a.lastEvent(a.Result(op).Time, func(e *history.Event) bool { return e.Fault != nil }) == nil:
-		return Cause{}
+	op := failed[len(failed)-1]
+	switch {
+	case a.lossBefore(op, won) != nil:
+		clauses = a.lossBefore(op, won)
+	case a.Invocation(op).F != history.Release &&
+		a.LastEvent(a.Result(op).Time, func(e *history.Event) bool { return e.Fault != nil }) == nil:
+		return nil // it may never have worked
 	}
-	c.Count, c.Other = len(calls)-1, asked
-	return c
+	again := a.about(FailedAgain, latest)
+	again.Count = len(failed) - 1
+	return slices.Concat(clauses, []Clause{a.about(Returned, op), again}, a.lastHeard(latest))
 }
 
-// lossBefore is the expiry of a handle's session, or of what its acquire had won, before a call whose requests were all
-// answered; nil if there was none.
-func (a *analysis) lossBefore(op, won int) *Entry {
+// lossBefore cites the expiry of a handle's session, or of what its acquire had won, before a call whose requests were
+// all answered.
+func (a *analysis) lossBefore(op, won int) []Clause {
 	call, since := a.Invocation(op), a.Invocation(op).Time
 	if won != none {
 		since = a.Invocation(won).Time
 	}
-	if slices.ContainsFunc(a.requests(op), func(e *Entry) bool { return e.Arrived == 0 }) {
+	if slices.ContainsFunc(a.Requests(op), func(e *ledger.Entry) bool { return e.Arrived == 0 }) {
 		return nil
 	}
 	for _, e := range a.Entries {
-		if e.Kind == evidence.Expired && e.Time >= since && e.Time <= a.Result(op).Time &&
-			(e.Client == call.Node || slices.ContainsFunc(e.Versions, func(v *Version) bool {
-				return won != none && v.Previous.Exists() && v.Previous.Writer.Op == won && call.F == history.Release
-			})) {
-			return e
+		if e.Kind != evidence.Expired || e.Time < since || e.Time > a.Result(op).Time {
+			continue
+		}
+		if e.Client == call.Node {
+			return []Clause{a.of(SessionExpired, e)}
+		}
+		for _, v := range e.Versions {
+			if won != none && call.F == history.Release && v.Previous.Exists() && v.Previous.Writer.Op == won {
+				return []Clause{a.lost(v)}
+			}
 		}
 	}
 	return nil
 }
 
-func roleOf(call *history.Event) Role {
-	switch call.F {
-	case history.Release:
-		return Release
-	case history.Extend:
-		return Renewal
-	}
-	return Acquire
-}
-
-// needless points at the call that failed, or the hold that was signalled as lost, before any fault.
-func (a *analysis) needless() Cause {
-	e := a.named(func(e *history.Event) bool { return e.ByClient() && e.Type != history.Invoke })
+// needless explains a call that failed, or a hold that was signalled as lost, before any fault.
+func (a *analysis) needless() []Clause {
+	e := a.objected()
 	switch {
 	case e == nil:
-		return Cause{}
-	case e.F == history.IsLocked, e.F == history.IsHeld:
-		return a.blameCall(FailedQuery, a.Op(e))
-	case e.F != history.Lost:
-		return a.blameCall(needlessIn[roleOf(e)], a.Op(e))
+		return nil
+	case e.F == history.Lost:
+		holder := a.grantOf(e.Process)
+		if holder == nil {
+			return nil
+		}
+		clauses := []Clause{{Fact: LossSignal, Event: e, Source: a.held(holder).Source}}
+		if holder.Latest != nil {
+			clauses = append(clauses, a.replied(holder.Latest, e.Time))
+		}
+		return clauses
+	case e.F == history.Release, e.F == history.Extend:
+		return append(a.lostDuringHold(), a.faulted(e)...)
 	}
-	holder := a.grantOf(e.Process)
-	if holder == nil {
-		return Cause{}
-	}
-	c := a.blame(NeedlessLoss, holder.latest)
-	c.Call = e
-	return c
+	return a.faulted(e)
 }
 
-// token explains fencing tokens that do not rise by where the acquires got them.
-func (a *analysis) token() (c Cause) {
-	var counted []*Entry
-	for _, index := range a.v.Events {
-		at, _ := a.tl.Position(index)
-		r := &a.tl.Events[at]
-		if !acquires(r) || r.Type != history.OK {
+// wrongAnswer tells where a query got its answer from.
+func (a *analysis) wrongAnswer() []Clause {
+	r := a.cited(func(e *history.Event) bool { return ledger.IsQuery(e) && e.Type == history.OK })
+	if r == nil {
+		return nil
+	}
+	return a.outcome(Faulted, a.Op(r))
+}
+
+// refusedForLeftover explains a refusal by the data that its request saw: what a hold or a failed acquire had left.
+func (a *analysis) refusedForLeftover() []Clause {
+	refusal := a.cited(func(e *history.Event) bool { return ledger.Acquires(e) && e.Type == history.Fail })
+	if refusal == nil {
+		return nil
+	}
+	requests := a.Requests(a.Op(refusal))
+	for _, v := range a.State(a.at) {
+		writer := v.Writer
+		if !writer.IsRequest() || writer.Op == none || !ledger.Acquires(a.Invocation(writer.Op)) || a.inUse(writer) ||
+			!slices.ContainsFunc(requests, func(e *ledger.Entry) bool { return e.Number > writer.Number && e.Mentions(v.Key) }) {
 			continue
 		}
-		var from, won *Entry
-		for _, e := range a.requests(a.Op(r)) {
-			if slices.ContainsFunc(e.Versions, func(v *Version) bool { return v.Exists() && a.mayBeLock(v) }) {
-				won = e
-			}
-			if e.Reply == strconv.FormatInt(r.Token, 10) || slices.ContainsFunc(e.Commands(), func(c evidence.Command) bool {
-				return c.Reply == strconv.FormatInt(r.Token, 10)
-			}) {
-				from = e
-			}
-		}
-		switch {
-		case a.OnZooKeeper(), won == nil:
-			return Cause{} // ZooKeeper's counters are not on record
-		case from == nil && len(a.requests(a.Op(r))) > 0 && !a.countsOnServer(a.Op(r)):
-			return a.blameCall(TokenLocal, a.Op(r))
-		case from != nil && from != won:
-			c = a.blame(TokenApart, from)
-			c.Other, c.Call = won, r
-		}
-		counted = append(counted, from)
-	}
-	return first(func() Cause { return a.counterLost(counted) }, func() Cause { return c })
-}
-
-// countsOnServer reports whether a call changed another key than the lock, or asked for the server's time.
-func (a *analysis) countsOnServer(op int) bool {
-	return slices.ContainsFunc(a.requests(op), func(e *Entry) bool {
-		return slices.ContainsFunc(e.Versions, func(v *Version) bool { return v.Exists() && !a.mayBeLock(v) }) ||
-			slices.ContainsFunc(e.Commands(), func(c evidence.Command) bool { return Verb(c.Args) == "TIME" })
-	})
-}
-
-// counterLost finds a counter that the later of two requests found smaller than the earlier had left it.
-func (a *analysis) counterLost(counted []*Entry) Cause {
-	if len(counted) < 2 || slices.Contains(counted, nil) {
-		return Cause{}
-	}
-	slices.SortFunc(counted, func(x, y *Entry) int { return x.Number - y.Number })
-	for _, v := range counted[0].Versions {
-		for _, w := range counted[len(counted)-1].Versions {
-			if v.Key == w.Key && v != w && v.size() > 0 && !v.Value.Collection && w.Previous.size() < v.size() {
-				c := a.blame(CounterLost, w.By)
-				c.Value, c.End = v, w
-				return c
-			}
+		stayed := []Clause{a.stayed(v, v.NewMember(), writer)}
+		if end := a.writerEnd(v, writer); end != nil {
+			return append(stayed, end...)
+		} else if a.Invocation(writer.Op).Lease > 0 && a.Succeeded(writer.Op) {
+			return append(stayed, a.about(Returned, writer.Op))
 		}
 	}
-	return Cause{}
-}
-
-// aborted names a failure of the lock's code, and the call that a panic happened in.
-func (a *analysis) aborted(abort *history.Event) Cause {
-	c, stack := Cause{Kind: failures[abort.Command], Call: abort}, AbortStack(abort)
-	if len(stack) > 0 {
-		c.Source = stack[0]
-	}
-	if abort.Command != lockcode.Panic {
-		if c.Kind == nil {
-			c.Kind = died
-		}
-		return c
-	}
-	c.Kind = panicIn[Background]
-	for op := range a.calls {
-		call := a.Invocation(op)
-		method := a.Log.Methods[Method(call, a.Log)].Function
-		if a.Result(op) == nil && call.Node == abort.Node && call.F != history.Write &&
-			slices.ContainsFunc(stack, func(f evidence.Frame) bool { return f.Function == method }) {
-			c.Kind = panicIn[roleOf(call)]
-		}
-	}
-	return c
+	return nil
 }

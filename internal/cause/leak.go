@@ -1,60 +1,54 @@
 package cause
 
 import (
-	"path"
 	"slices"
-	"strconv"
-	"strings"
-	"time"
 
-	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/ledger"
 )
 
 // leaked finds data in the waiters' way that belongs to no holder or waiter.
-func (a *analysis) leaked() Cause {
+func (a *analysis) leaked() []Clause {
+	key := func() []Clause { return a.leakedKey(a.Log.Servers) }
 	switch {
 	case a.OnZooKeeper():
 		return a.leakedNode()
-	case !a.tl.IsMutex():
-		return first(a.leftInQueue, a.leakedPermit, func() Cause { return a.leakedKey(a.Log.Servers) })
+	case !a.Mutex:
+		return a.first(a.leftInQueue, a.leakedPermit, key)
 	}
-	return a.leakedKey(a.Log.Servers)
+	return key()
 }
 
 // leakedOnMinority finds a leftover that matters because other servers are unavailable.
-func (a *analysis) leakedOnMinority() Cause {
+func (a *analysis) leakedOnMinority() []Clause {
 	if a.Log.Servers < 2 {
-		return Cause{}
+		return nil
 	}
 	return a.leakedKey(1)
 }
 
 // leakedKey finds a lock key that outlasted most of the wait on at least half of some servers.
-func (a *analysis) leakedKey(servers int) Cause {
-	obstacles := a.lockKeys(slices.DeleteFunc(a.State(a.at), func(v *Version) bool { return !a.obstructs(v) }))
+func (a *analysis) leakedKey(servers int) []Clause {
+	obstacles := a.LockKeys(ledger.Filter(a.State(a.at), a.obstructs))
 	if len(obstacles) == 0 || 2*len(obstacles) < servers {
-		return Cause{}
+		return nil
 	}
 	v := obstacles[0]
-	if !a.isLockKey(v.Key) && (len(a.tl.Header.LockKeys) > 0 || v.Value.Collection && v.Value.Deadline == 0 ||
-		slices.ContainsFunc(obstacles, func(other *Version) bool { return other.Key != v.Key })) {
-		return Cause{} // it is not the lock, or nobody knows which key is
+	same := ledger.Filter(obstacles, func(other *ledger.Version) bool { return other.Key == v.Key })
+	switch {
+	case !a.IsLockKey(v.Key) &&
+		(len(a.header.LockKeys) > 0 || v.Value.Collection && v.Value.Deadline == 0 || len(same) < len(obstacles)):
+		return nil // it is not the lock, or nobody knows which key is
+	case !a.Mutex && v.Writer != v.Created.By:
+		return nil // the last writer of a shared key need not be the one that leaked it
 	}
-	if !a.tl.IsMutex() && v.Writer != v.Created.By {
-		return Cause{} // the last writer of a shared key need not be the one that leaked it
-	}
-	c := a.leak(v, v.Writer)
-	for _, other := range obstacles[1:] {
-		if other.Key == v.Key {
-			c.Shown, c.Count = append(c.Shown, other.Writer), c.Count+1
-		}
-	}
-	return c
+	clauses := a.leftover(v, v.Writer)
+	clauses[0].Count = len(same) - 1
+	return clauses
 }
 
 // obstructs reports whether a key outlasted most of the wait, and a waiter ran into it.
-func (a *analysis) obstructs(v *Version) bool {
+func (a *analysis) obstructs(v *ledger.Version) bool {
 	since, gone := v.Created.By.Time, a.v.To
 	if end := v.End(); end != nil {
 		gone = end.By.Time
@@ -62,137 +56,112 @@ func (a *analysis) obstructs(v *Version) bool {
 	if !a.lasts(since, gone) || a.Demoted(v.Store, a.at) || a.inUse(v.Writer) && !a.wroteAgain(v) {
 		return false
 	}
-	return a.Log.WritesOnly || slices.ContainsFunc(a.Entries[v.Created.By.Number+1:], func(e *Entry) bool {
+	return slices.ContainsFunc(a.Entries[v.Created.By.Number+1:], func(e *ledger.Entry) bool {
 		return e.Kind == evidence.Executed && e.Time <= gone && v.Store == e.Server && a.waits(e) && e.Mentions(v.Key)
 	})
 }
 
 // inUse reports whether a write is that of a waiter or a holder in the middle of the violation.
-func (a *analysis) inUse(e *Entry) bool {
+func (a *analysis) inUse(e *ledger.Entry) bool {
 	if e.Op == none {
 		return false
 	}
 	for _, h := range a.holds {
-		if h.Process == e.Process && h.Start <= a.at && a.at < h.End && a.Invocation(e.Op).Index > a.heldBefore(h.Acquire) {
+		if h.Process == e.Process && h.Start <= a.at && a.at < h.End && e.Op >= a.Op(a.Event(h.Acquire)) {
 			return true
 		}
 	}
-	return a.open(e.Op) && acquires(a.Invocation(e.Op))
+	return a.open(e.Op) && ledger.Acquires(a.Invocation(e.Op))
 }
 
-// heldBefore is an index just before the call that returned with an event.
-func (d *Data) heldBefore(result int64) int64 {
-	at, _ := d.tl.Position(result)
-	return d.Invocation(d.tl.CallOf(at)).Index - 1
-}
-
-// wroteAgain reports whether the call that created a node, or the lock's key, has forgotten that and repeated the
-// request.
-func (d *Data) wroteAgain(v *Version) bool {
+// wroteAgain reports whether the call that created a node, or the lock's key, has repeated the request without the
+// reply to the first.
+func (d *Data) wroteAgain(v *ledger.Version) bool {
 	w := v.Writer
-	return (v.Store == "" || d.isLockKey(v.Key)) && slices.ContainsFunc(d.byCall[w.Op], func(e *Entry) bool {
-		return e != w && e.Sent >= w.Sent && !d.Late(e) && Verb(e.Args) == Verb(w.Args) && !w.answered(e.Sent) &&
-			(v.Store == "" || e.Server == w.Server) && !strings.HasPrefix(e.Reply, "NOSCRIPT")
+	return (v.IsNode() || d.IsLockKey(v.Key)) && slices.ContainsFunc(d.Requests(w.Op), func(e *ledger.Entry) bool {
+		return e != w && e.Sent >= w.Sent && ledger.Verb(e.Args) == ledger.Verb(w.Args) && !w.Answered(e.Sent) &&
+			(v.IsNode() || e.Server == w.Server) && !e.Uncached()
 	})
 }
 
 // leakedNode finds the node at the head of the queue, unless that is a waiter's own.
-func (a *analysis) leakedNode() Cause {
-	state := slices.DeleteFunc(a.State(a.at), func(v *Version) bool {
+func (a *analysis) leakedNode() []Clause {
+	state := ledger.Filter(a.State(a.at), func(v *ledger.Version) bool {
 		end := v.End()
-		return v.Store != "" || end != nil && !a.lasts(v.Created.By.Time, end.By.Time)
+		return v.IsNode() && (end == nil || a.lasts(v.Created.By.Time, end.By.Time))
 	})
-	slices.SortStableFunc(state, func(x, y *Version) int { return x.Created.By.Number - y.Created.By.Number })
-	seen := func(v *Version, test func(*Entry) bool) bool {
-		return slices.ContainsFunc(a.Entries[v.Created.By.Number+1:], func(e *Entry) bool {
-			return e.Kind == evidence.Executed && e.Time <= a.v.To && a.waits(e) && test(e)
-		})
-	}
-	queued := slices.ContainsFunc(state, func(v *Version) bool { return v.Value.Ephemeral })
+	slices.SortStableFunc(state, func(x, y *ledger.Version) int { return x.Created.By.Number - y.Created.By.Number })
+	queued := slices.ContainsFunc(state, func(v *ledger.Version) bool { return v.Value.Ephemeral })
 	// A node that a waiter has asked for is in its way. One that it has only listed may be no part of the lock.
 	for _, listed := range []bool{false, true} {
 		for _, v := range state {
 			foreign := queued && !v.Value.Ephemeral
 			if !foreign && a.inUse(v.Created.Writer) && !a.wroteAgain(v.Created) {
-				if a.tl.IsMutex() {
+				if a.Mutex {
 					break
 				}
 				continue
 			}
-			if seen(v, func(e *Entry) bool {
-				return e.Mentions(v.Key) || listed && strings.Contains(e.Reply, path.Base(v.Key))
-			}) {
-				c := a.leak(v, v.Created.Writer)
-				if foreign {
-					c.Kind, c.Call = Foreign, nil
-				}
-				return c
+			seen := slices.ContainsFunc(a.Entries[v.Created.By.Number+1:], func(e *ledger.Entry) bool {
+				return e.Kind == evidence.Executed && e.Time <= a.v.To && a.waits(e) && (e.Mentions(v.Key) || listed && e.Shows(v))
+			})
+			switch stayed := a.stayed(v, "", v.Created.Writer); {
+			case seen && foreign:
+				return []Clause{stayed, {Fact: AmongEphemeral, Value: v, To: a.at, Source: stayed.Source}}
+			case seen:
+				return a.leftover(v, v.Created.Writer)
 			}
 		}
 	}
-	return Cause{}
+	return nil
 }
 
 // leftInQueue finds a member of a collection, such as a place in line or a permit, that outlasted most of the wait
 // although its owner had left. For a lock that is not a mutex it finds such keys, too.
-func (a *analysis) leftInQueue() Cause {
+func (a *analysis) leftInQueue() []Clause {
 	for _, v := range a.State(a.at) {
-		if v.Store == "" || !slices.ContainsFunc(a.Entries[v.Created.By.Number:], func(e *Entry) bool {
+		if v.IsNode() || !slices.ContainsFunc(a.Entries[v.Created.By.Number:], func(e *ledger.Entry) bool {
 			return e.Time >= a.v.From && a.waits(e) && e.Mentions(v.Key)
 		}) {
 			continue
 		}
-		for _, member := range v.members() {
-			added, gone := v, v
-			for added.Previous.has(member) {
-				added = added.Previous
+		for _, m := range v.Members() {
+			if added, gone := v.Span(m.Name); (gone == nil || a.lasts(added.By.Time, gone.By.Time)) && a.stale(added, m.Name) {
+				return append([]Clause{a.stayed(added, m.Name, added.By)}, a.writerEnd(added, added.By)...)
 			}
-			for gone != nil && gone.has(member) {
-				gone = gone.Next
-			}
-			if gone != nil && !a.lasts(added.By.Time, gone.By.Time) || !a.stale(added, member) {
-				continue
-			}
-			c := a.fate(added, added.By)
-			if c.Member, c.End = member, gone; a.tl.Header.Permits > 1 && c.Kind == LeftByRelease {
-				c.Kind = Permit
-			}
-			return c
 		}
-		if w := v.Writer; !a.tl.IsMutex() && !v.Value.Collection && w == v.Created.By && a.failed(w.Op) &&
-			a.mayBeLock(v) && a.obstructs(v) {
-			return a.leak(v, w)
+		if w := v.Writer; !a.Mutex && !v.Value.Collection && w == v.Created.By && a.Failed(w.Op) && a.MayBeLock(v) &&
+			a.obstructs(v) {
+			return a.leftover(v, w)
 		}
 	}
-	return Cause{}
+	return nil
 }
 
 // stale reports whether the acquire that added a member is over, and no waiter or holder has presented it since.
-func (a *analysis) stale(added *Version, member string) bool {
+func (a *analysis) stale(added *ledger.Version, member string) bool {
 	w := added.By
-	if w.Op == none || !acquires(a.Invocation(w.Op)) || !slices.ContainsFunc(w.Args, func(arg string) bool {
-		return strings.Contains(arg, member) || len(arg) > 3 && strings.Contains(member, arg)
-	}) && !a.Log.WritesOnly {
+	if w.Op == none || !ledger.Acquires(a.Invocation(w.Op)) || !w.Names(member) {
 		return false
 	}
 	// Outside the lock keys, what a completed hold leaves may be statistics.
-	if a.succeeded(w.Op) && !a.mayBeLock(added) && !a.crashed(w.Process, a.at) {
+	if a.Succeeded(w.Op) && !a.MayBeLock(added) && a.Crash(w.Process, a.at) == nil {
 		return false
 	}
-	return !a.inUse(w) && !slices.ContainsFunc(a.Entries[w.Number:], func(e *Entry) bool {
+	return !a.inUse(w) && !slices.ContainsFunc(a.Entries[w.Number:], func(e *ledger.Entry) bool {
 		return e.Time <= a.at && a.inUse(e) && slices.Contains(e.Args, member)
 	})
 }
 
 // leakedPermit finds a hold or failed acquire that changed the size of a semaphore's counter or list, and never
 // changed it back.
-func (a *analysis) leakedPermit() Cause {
+func (a *analysis) leakedPermit() []Clause {
 	type account struct {
 		balance int
-		first   *Version
+		first   *ledger.Version
 	}
 	type owner struct {
-		Slot
+		ledger.Slot
 
 		process int
 	}
@@ -200,7 +169,7 @@ func (a *analysis) leakedPermit() Cause {
 	var order []*account
 	for _, e := range a.Entries {
 		for _, v := range e.Versions {
-			if a.tl.Header.Permits < 2 || e.Time > a.at || e.Op == none || !a.isLockKey(v.Key) {
+			if a.header.Permits < 2 || e.Time > a.at || e.Op == none || !a.IsLockKey(v.Key) {
 				continue
 			}
 			o := owner{v.Slot, e.Process}
@@ -208,171 +177,23 @@ func (a *analysis) leakedPermit() Cause {
 				accounts[o] = &account{first: v}
 				order = append(order, accounts[o])
 			}
-			accounts[o].balance += v.size() - v.Previous.size()
+			accounts[o].balance += size(v) - size(v.Previous)
 		}
 	}
-	left := map[Slot]int{} // one client may have returned the permit of another
+	left := map[ledger.Slot]int{} // one client may have returned the permit of another
 	for _, x := range order {
 		if !a.inUse(x.first.By) {
 			left[x.first.Slot] += x.balance
 		}
 	}
 	for _, x := range order {
-		v, now := x.first, a.version(x.first.Slot, a.at)
-		if x.balance*left[v.Slot] > 0 && v.Exists() && now.Exists() && now.Created == v.Created && v.newMember() == "" &&
-			acquires(a.Invocation(v.By.Op)) && !a.inUse(v.By) {
-			c := a.blame(Permit, v.By)
-			c.Value, c.Count = v, x.balance
-			return c
-		}
-	}
-	return Cause{}
-}
-
-// size is the number that a counter shows, or that of a collection's members.
-func (v *Version) size() int {
-	if !v.Exists() {
-		return 0
-	}
-	n, _ := strconv.Atoi(v.Value.Data)
-	return n + len(v.members())
-}
-
-// leak explains why a key or node stayed: by what should have ended it, or else by what became of its writer.
-func (a *analysis) leak(v *Version, writer *Entry) Cause {
-	c := a.lifetime(v, writer)
-	if c.Kind == nil {
-		c = a.fate(v, writer)
-	}
-	if c.Value, c.End = v, v.End(); v.Store != "" {
-		c.Patterns = append([]string{"L7"}, c.Patterns...)
-	}
-	return c
-}
-
-// lifetime finds that a lease, which would have freed the lock, is missing or too long.
-func (a *analysis) lifetime(v *Version, writer *Entry) Cause {
-	if !writer.IsRequest() {
-		return a.blame(Foreign, nil)
-	}
-	if e := a.lateRenewal(v); e != nil {
-		c := a.blame(StillRenewed, e)
-		c.Other = writer
-		return c
-	}
-	set, lease := v.ttlSet(), a.tl.Header.Lease
-	end := a.v.To
-	if gone := v.End(); gone != nil {
-		end = gone.By.Time
-	}
-	clock := a.clockFault(a.at, v.Store, set.By.Client)
-	switch {
-	case v.Value.Ephemeral:
-	case v.Value.Deadline == 0 && !timestamp.MatchString(v.Value.Data):
-		c := a.blame(NoTTL, writer)
-		c.Call = a.ending(writer)
-		return c
-	case clock != nil && end-set.By.Time > lease*11/10 && (set.By.absolute() || v.Value.Deadline == 0):
-		c := a.blame(ClockTTL, set.Writer, "R37")
-		c.Fault = clock
-		return c
-	case lease > 0 && v.Value.TTL > 2*lease && set.By.IsRequest():
-		return a.blame(LongTTL, set.By)
-	}
-	return Cause{}
-}
-
-// lateRenewal is a renewal that set a key's TTL after the hold had been released; nil if there is none.
-func (a *analysis) lateRenewal(v *Version) *Entry {
-	for w := v.Created; w.Exists() && !w.Value.Ephemeral && w.By.Time <= a.v.To; w = w.Next {
-		e := w.By
-		if role := a.role(e); !e.IsRequest() || role != Renewal && role != Background && role != CleanUp {
-			continue
-		}
-		if !a.holding(e, e.Time) && (w == v.Created || !a.holding(e, e.Sent)) {
-			return e
+		v, now := x.first, a.At(x.first.Slot, a.at)
+		if x.balance*left[v.Slot] > 0 && v.Exists() && now.Exists() && now.Created == v.Created && v.NewMember() == "" &&
+			ledger.Acquires(a.Invocation(v.By.Op)) && !a.inUse(v.By) {
+			c := a.on(Unbalanced, v)
+			c.Count, c.To = x.balance, a.at
+			return append([]Clause{c}, a.ended(a.Ending(v.By, a.at))...)
 		}
 	}
 	return nil
-}
-
-// holding reports whether the sender of a request was between an acquire and the return of its last release.
-func (d *Data) holding(e *Entry, at time.Duration) bool {
-	latest := d.lastEvent(at, func(x *history.Event) bool {
-		return (x.Process == e.Process || e.Process == none && x.Node == e.Client) && x.Type != history.Invoke &&
-			(x.F == history.Release || acquires(x) && x.Type == history.OK)
-	})
-	return latest != nil && (acquires(latest) || latest.Count > 0)
-}
-
-// ending is the event by which the writer of a value gave it up: the failure of its acquire, its last release, or its
-// crash. It is nil if there is none by the middle of the violation.
-func (a *analysis) ending(writer *Entry) *history.Event {
-	if writer.Op == none {
-		return a.failedRemoval(writer)
-	}
-	call := a.Invocation(writer.Op)
-	if acquires(call) && a.failed(writer.Op) && a.Result(writer.Op).Time <= a.at {
-		return a.Result(writer.Op)
-	}
-	at, _ := a.tl.Position(call.Index)
-	for ; at < len(a.tl.Events) && a.tl.Events[at].Time <= a.at; at++ {
-		if e := &a.tl.Events[at]; e.Process == writer.Process && (e.F == history.Crash ||
-			e.F == history.Release && e.Type != history.Invoke && e.Count == 0 && e.Hold == call.Hold &&
-				(e.Time >= writer.Time || !acquires(call))) {
-			return e
-		}
-	}
-	return nil
-}
-
-// failedRemoval is the failure of a release that named a node which an unknown call had created; nil if there is none.
-func (a *analysis) failedRemoval(writer *Entry) *history.Event {
-	for _, e := range a.Entries[writer.Number:] {
-		if e.Op != none && e.Client == writer.Client && a.Invocation(e.Op).F == history.Release && a.failed(e.Op) &&
-			a.Result(e.Op).Time <= a.at &&
-			slices.ContainsFunc(writer.Versions, func(v *Version) bool { return v.Store == "" && e.Mentions(v.Key) }) {
-			return a.Result(e.Op)
-		}
-	}
-	return nil
-}
-
-// fate says what became of the call that wrote a leaked value, and of its hold.
-func (a *analysis) fate(v *Version, writer *Entry) (c Cause) {
-	ending := a.ending(writer)
-	acquire := writer.Op != none && acquires(a.Invocation(writer.Op)) && !a.Late(writer)
-	switch {
-	case v.Created.By.Kind == evidence.Restored && slices.ContainsFunc(writer.Versions, func(w *Version) bool {
-		end := w.End()
-		return w.Key == v.Key && end != nil && end.By.IsRequest() && end.By.Time <= a.at
-	}):
-		c = a.blame(Restored, writer)
-	case ending != nil && ending.F == history.Crash:
-		c = a.blame(Crashed, writer)
-	case acquire && !a.Log.WritesOnly && a.unheard(v, writer):
-		c = a.blame(LostReply, writer, "R16")
-	case ending == nil:
-		return Cause{}
-	case acquires(ending) && v.Overwrote() && v.Previous.Exists() && !SameClient(writer, v.Previous.Writer):
-		c = a.blame(Clobbered, writer, "R19")
-	case acquires(ending):
-		c = a.blame(Abandoned, writer)
-	case ending.Type == history.OK:
-		c = a.blameCall(LeftByRelease, a.Op(ending))
-	default:
-		c = a.blameCall(FailedRelease, a.Op(ending))
-	}
-	c.Value, c.Other, c.Call = v, writer, ending
-	return c
-}
-
-// unheard reports whether an acquire went on, or failed, without the reply to its write.
-func (a *analysis) unheard(v *Version, writer *Entry) bool {
-	r := a.Result(writer.Op)
-	if r == nil || r.Time > a.at {
-		return !writer.answered(a.at)
-	}
-	return !writer.answered(r.Time) &&
-		(r.Type != history.OK || writer.Time > r.Time || v.Store == "" && a.wroteAgain(v.Created))
 }

@@ -1,473 +1,322 @@
 package cause
 
 import (
-	"cmp"
-	"path"
 	"slices"
-	"strings"
-	"time"
+	"strconv"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/ledger"
 )
 
-// grant is a successful acquire, and what it left on the servers.
-type grant struct {
-	hold         checker.Claim
-	process, op  int
-	writes       []*Version // in the order in which they were made
-	changed      bool       // somebody's request changed data during the call
-	last, latest *Entry     // its last request before it returned, and before the violation
-}
-
 // grantOf finds the acquire by which a process held at the violation; nil if there is none.
-func (a *analysis) grantOf(process int) *grant {
-	g := &grant{process: process, op: none}
-	for _, hold := range a.holds {
-		if at, known := a.tl.Position(hold.Acquire); known && hold.Process == process && hold.Start <= a.at {
-			// Of several holds at once it is the one that the violation names.
-			if g.op == none || g.hold.End <= a.at || !slices.Contains(a.v.Events, g.hold.Acquire) {
-				g.hold, g.op = hold, a.tl.CallOf(at)
-			}
+func (a *analysis) grantOf(process int) *ledger.Grant {
+	var found *checker.Claim
+	for i, hold := range a.holds {
+		// Of several holds at once it is the one that the violation names.
+		if hold.Process == process && hold.Start <= a.at && a.Event(hold.Acquire) != nil &&
+			(found == nil || found.End <= a.at || !slices.Contains(a.v.Events, found.Acquire)) {
+			found = &a.holds[i]
 		}
 	}
-	if a.Result(g.op) == nil {
+	if found == nil {
 		return nil
 	}
-	g.op = a.reacquired(g.op, process)
-	begin, end := a.Invocation(g.op), a.Result(g.op)
-	for _, e := range a.Entries {
-		during := e.IsRequest() && begin.Index <= e.After && e.After < end.Index
-		g.changed = g.changed || during && len(e.Versions) > 0
-		if !a.from(e, process) || e.SentAfter < begin.Index || e.Sent > a.at || e.Op != none && e.Op < g.op {
-			continue
-		}
-		if g.latest = e; !during {
-			continue
-		}
-		g.last = e
-		for _, v := range e.Versions {
-			g.writes = slices.DeleteFunc(g.writes, func(w *Version) bool { return w.Slot == v.Slot })
-			if v.Exists() && !a.Directories[v.Key] {
-				g.writes = append(g.writes, v)
-			}
-		}
-	}
-	members := slices.DeleteFunc(slices.Clone(g.writes), func(w *Version) bool { return w.newMember() == "" })
-	if len(members) > 0 && !a.tl.IsMutex() && len(a.tl.Header.LockKeys) == 0 {
-		g.writes = members // a counter beside them does not say who holds
-	}
-	g.writes = a.lockKeys(g.writes)
-	return g
-}
-
-// follow replaces a holder's writes by their copies on the servers where a rival wrote, as after a failover.
-func (a *analysis) follow(holder, rival *grant) {
-	for i, w := range holder.writes {
-		for _, r := range rival.writes {
-			if r.Key != w.Key || holder.wroteOn(r.Store) {
-				continue
-			}
-			for _, v := range a.versions[r.Slot] {
-				if v.Exists() && v.Writer == w.Writer && v.By.Number < r.By.Number && holder.writes[i] == w {
-					holder.writes[i] = v
-				}
-			}
-		}
-	}
-}
-
-// reacquired is the latest re-entry that created the lock's key anew, or else the given acquire.
-func (a *analysis) reacquired(op, process int) int {
-	creates := func(v *Version) bool { return v.Exists() && v.Created == v && a.isLockKey(v.Key) }
-	for _, e := range a.Entries {
-		if r := a.Result(e.Op); e.Op > op && e.Process == process && a.succeeded(e.Op) && acquires(r) && r.Time <= a.at &&
-			r.Hold == a.Result(op).Hold && !a.Late(e) && slices.ContainsFunc(e.Versions, creates) {
-			op = e.Op
-		}
-	}
-	return op
+	return a.Grant(a.Op(a.Event(found.Acquire)), found.Start, found.End, a.at)
 }
 
 // overlap explains why the data of one holder did not keep another out.
-func (a *analysis) overlap() Cause {
-	var grants []*grant
+func (a *analysis) overlap() []Clause {
+	var grants []*ledger.Grant
 	for _, process := range a.v.Processes {
 		g := a.grantOf(process)
 		if g == nil {
-			return Cause{}
+			return nil
 		}
 		grants = append(grants, g)
 	}
-	c := first(a.falselyExtended, func() Cause { return a.cutShort(grants) })
-	switch {
-	case c.Kind != nil, len(grants) < 2:
-		return c
-	case !a.tl.IsMutex():
-		c = a.sharedOverlap(grants)
-	case len(grants) == 2:
-		c = a.mutexOverlap(grants[0], grants[1])
-	}
-	for _, g := range grants {
-		for _, w := range g.writes {
-			if c.Kind != nil {
-				c.Shown = append(c.Shown, w.By, w.Writer)
-			}
-		}
-	}
-	return c
+	a.grants = grants
+	return a.first(a.falselyExtended, a.cutShort, func() []Clause { return a.breach(a.Breach(grants, a.at)) })
 }
 
-func (a *analysis) mutexOverlap(x, y *grant) Cause {
-	if len(x.writes) == 0 || len(y.writes) > 0 && y.writes[0].By.Number < x.writes[0].By.Number {
-		x, y = y, x
+// overlapInRecovery is overlap for the recovery check, whose violation names only the first holder's acquire.
+func (a *analysis) overlapInRecovery() []Clause {
+	won := func(e *history.Event) bool { return ledger.Acquires(e) && e.Type == history.OK }
+	held := a.cited(won)
+	if held == nil || a.cited(func(e *history.Event) bool { return e.Command == history.ProbeExclusion }) == nil {
+		return nil
 	}
-	a.follow(x, y)
-	for _, rule := range []func(x, y *grant) Cause{a.unwritten, a.minority, a.removed, a.ignored, a.unreplicated} {
-		if c := rule(x, y); c.Kind != nil {
-			return c
+	var holders []*history.Event
+	for e := held; e != nil && e.F != history.Release; e = a.Event(e.Index + 1) {
+		if won(e) {
+			holders = append(holders, e)
 		}
 	}
-	return Cause{}
+	if len(holders) < 2 {
+		return nil
+	}
+	inner := &analysis{Data: a.Data, v: a.v, at: holders[len(holders)-1].Time}
+	for _, r := range holders {
+		a.grants = append(a.grants, a.Grant(a.Op(r), r.Time, inner.at, inner.at))
+	}
+	return inner.breach(a.Breach(a.grants, inner.at))
 }
 
-// falselyExtended finds a violation that comes about by the success of an Extend.
-func (a *analysis) falselyExtended() Cause {
-	r := a.lastEvent(a.at, func(e *history.Event) bool {
+// falselyExtended finds an Extend that succeeded at the violation, after another thread had acquired the lock.
+func (a *analysis) falselyExtended() []Clause {
+	r := a.LastEvent(a.at, func(e *history.Event) bool {
 		return e.Time < a.at || e.F == history.Extend && e.Type == history.OK && slices.Contains(a.v.Processes, e.Process)
 	})
 	if r == nil || r.Time < a.at {
-		return Cause{}
+		return nil
 	}
-	return a.blameCall(Extended, a.Op(r))
-}
-
-func (a *analysis) unwritten(x, y *grant) Cause {
-	if len(y.writes) > 0 {
-		return Cause{}
-	}
-	if c := a.bornExpired(y); c.Kind != nil {
-		return c
-	}
-	// A release may hand the lock over by writing the successor's name, so the other's data must be untouched.
-	intact := len(x.writes) > 0 && !slices.ContainsFunc(x.writes, func(w *Version) bool {
-		now := a.version(w.Slot, a.at)
-		return !now.Exists() || now.Writer != w.Writer
+	clauses := a.outcome(Returned, a.Op(r))
+	latest := a.LastEvent(r.Time, func(e *history.Event) bool {
+		return e.Index < r.Index && ledger.Acquires(e) && e.Type == history.OK
 	})
-	if y.changed && !intact {
-		return Cause{}
+	if latest != nil && latest.Process != r.Process {
+		return append([]Clause{a.about(Interrupted, a.Op(latest))}, clauses...)
 	}
-	if intact && y.last != nil && y.last.answered(a.at) && len(y.last.Nested) > 0 {
-		// Other locks refuse a client that presents the holder's token, and say so by the same commands.
-		if c := a.sameOwner(y.last, x.writes[0], x); c.Kind != nil {
-			c.Patterns = []string{"L9", "R10"}
-			return c
-		}
-	}
-	c := a.blameCall(NoWrite, y.op)
-	c.Patterns = []string{"L9"}
-	return c
+	return clauses
 }
 
-func (a *analysis) minority(x, y *grant) Cause {
-	for _, g := range []*grant{y, x} {
-		var servers []string
-		for _, w := range g.writes {
-			servers = append(servers, w.Store)
-		}
-		slices.Sort(servers)
-		if servers = slices.Compact(servers); len(servers) > 0 && 2*len(servers) <= a.Log.Servers {
-			c := a.blame(Minority, g.last, "M1")
-			c.Servers = servers
-			return c
-		}
-	}
-	return Cause{}
-}
-
-// removed finds a holder's key that was gone when the other created it, or its ephemeral node that was gone.
-func (a *analysis) removed(x, y *grant) Cause {
-	var found []Cause
-	keys := map[string]bool{}
-	for _, pair := range [][2]*grant{{x, y}, {y, x}} {
-		holder, rival := pair[0], pair[1]
-		for _, w := range holder.writes {
-			end := w.End()
-			if end == nil || end.By.Time > a.at {
-				continue
+// cutShort finds a re-entry with a lease of its own that moved the end of its hold earlier.
+func (a *analysis) cutShort() []Clause {
+	for _, g := range a.grants {
+		for _, w := range g.Writes {
+			for v, member := w.Next, w.NewMember(); v.Exists() && v.By.Time <= a.at; v = v.Next {
+				if e := v.By; e.Process == g.Process && a.RoleOf(e) == ledger.Reentry && a.Invocation(e.Op).Lease > 0 &&
+					(v.Shortens() || scoreFell(v, member)) {
+					c := a.on(ExpiryAdvanced, v)
+					if !v.Shortens() {
+						c.Member = member
+					}
+					return []Clause{c, a.held(g)}
+				}
 			}
-			if v := a.replaced(holder, w); v != nil && rival.wroteAfter(end) { // what came later found the lock broken
-				found, keys[w.Key] = append(found, a.takeover(holder, w, v)), true
-			} else if w.Value.Ephemeral && len(holder.writes) == 1 || rival.wroteAfter(end) {
-				found, keys[w.Key] = append(found, a.removal(holder, rival, end, "")), true
-			}
-		}
-	}
-	if len(found) == 0 || len(keys) > 1 && !a.OnZooKeeper() {
-		return Cause{}
-	}
-	c := found[0]
-	for _, more := range found[1:] {
-		if len(keys) == 1 {
-			c.Shown, c.Count = append(c.Shown, more.Entries()...), c.Count+1
-		}
-	}
-	return c
-}
-
-// replaced is the version by which another client first changed the data of a holder's key; nil if none did.
-func (a *analysis) replaced(holder *grant, own *Version) *Version {
-	for v := own.Next; v.Exists() && v.By.Time <= a.at; v = v.Next {
-		if v.Writer == v.By && v.By.IsRequest() && !a.from(v.By, holder.process) {
-			return v
 		}
 	}
 	return nil
 }
 
-func (g *grant) wroteAfter(v *Version) bool {
-	return slices.ContainsFunc(g.writes, func(w *Version) bool { return w.Slot == v.Slot && w.By.Number >= v.By.Number })
+// scoreFell reports whether a version lowered the number that belongs to a member.
+func scoreFell(v *ledger.Version, member string) bool {
+	now, _ := v.Member(member)
+	before, _ := v.Previous.Member(member)
+	x, errNow := strconv.ParseFloat(now.Value, 64)
+	y, errBefore := strconv.ParseFloat(before.Value, 64)
+	return errNow == nil && errBefore == nil && x < y
 }
 
-// removal explains the version by which a holder's key, node or member was gone.
-func (a *analysis) removal(holder, rival *grant, end *Version, member string) (c Cause) {
-	switch e := end.By; {
-	case end.Store == "" && e.Time <= a.Result(holder.op).Time && holder.last != nil && e.Time < holder.last.Time:
-		c = a.blame(OwnNode, holder.last)
-	case e.IsRequest():
-		c = a.deletion(holder, rival, end)
-	case e.Kind == evidence.Expired && end.Store == "":
-		c = a.blame(SessionEnded, holder.latest)
-	default:
-		if c = a.revival(holder, end); c.Kind != nil {
-			return c
-		}
-		c = a.lapse(holder, end)
-	}
-	c.Value, c.End, c.Member, c.Holders = cmp.Or(c.Value, end.Previous), end, member, []int{holder.process}
-	return c
-}
-
-// deletion names the role of a request that deleted a holder's data.
-func (a *analysis) deletion(holder, rival *grant, end *Version) Cause {
-	e, role, pattern := end.By, a.role(end.By), "L2"
-	before := a.before(e)
-	switch {
-	case role == Background:
-		role, pattern = CleanUp, ""
-	case role == Release && e.Process == holder.process && e.Op > holder.op:
-		c := a.blame(deletedBy[InnerRelease], e, "L4")
-		if before != nil && len(before.Versions) > 0 && Verb(before.Args) == Verb(e.Args) {
-			c.Other, c.Patterns = before, append(c.Patterns, "R9")
-		}
-		return c
-	case role == Release:
-		pattern = "L1"
-	case role == Renewal:
-		pattern = "L3"
-	case role == CleanUp:
-	case before != nil && (len(before.Versions) > 0 || !before.answered(e.Sent)), before == nil && a.failed(e.Op):
-		role = CleanUp
-	default:
-		role = Acquire
-	}
-	if e.Op == rival.op && e.Op != none {
-		pattern = "L6"
-	}
-	c := a.sameOwner(e, end.Previous, holder)
-	if role == Acquire && c.Kind == nil {
-		c = a.takenByClock(holder, end)
-	}
-	if c.Kind == nil {
-		c = a.blame(deletedBy[role], e)
-	}
-	if pattern != "" {
-		c.Patterns = append([]string{pattern}, c.Patterns...)
-	}
-	if read := a.decidingRead(e, end.Key); read != nil {
-		c.Shown = append(c.Shown, read)
-	}
-	return c
-}
-
-// sameOwner finds a request that presented the token of a hold which it did not belong to.
-func (a *analysis) sameOwner(e *Entry, v *Version, holder *grant) (c Cause) {
-	switch {
-	case !a.carries(e, v), !a.from(v.Writer, holder.process):
-		return Cause{}
-	case a.from(e, holder.process):
-		c = a.blame(TokenReused, e)
-	default:
-		c = a.blame(TokenShared, e, "R10")
-	}
-	c.Value = v
-	return c
-}
-
-// revival finds a holder that had lost its key and then wrote to that of a successor.
-func (a *analysis) revival(holder *grant, end *Version) Cause {
-	for v := end.Next; v != nil && v.By.Time <= a.at; v = v.Next {
-		if v.Exists() && v.Previous.Exists() && a.from(v.By, holder.process) && v.Previous.Writer.IsRequest() &&
-			!a.from(v.Previous.Writer, holder.process) && a.tl.IsMutex() {
-			c := a.overwrite(v)
-			c.Shown, c.Patterns = append(c.Shown, end.By), []string{"L3"}
-			return c
-		}
-	}
-	return Cause{}
-}
-
-// overwrite blames the request that changed another client's key.
-func (a *analysis) overwrite(v *Version) Cause {
-	role := a.role(v.By)
-	if role == Background {
-		role = Renewal
-	}
-	c := a.blame(cmp.Or(overwrittenBy[role], overwrittenBy[Release]), v.By)
-	c.Value, c.End = v.Previous, v
-	if read := a.decidingRead(v.By, v.Key); read != nil {
-		c.Shown = append(c.Shown, read)
-	}
-	return c
-}
-
-// ignored finds a holder's key or node that was still there when the other acquired the lock.
-func (a *analysis) ignored(x, y *grant) Cause {
-	for _, w := range x.writes {
-		if w.Key != x.writes[0].Key && w.Store != "" || !a.mayBeLock(w) {
-			return Cause{} // which of them is the lock is not known
-		}
-	}
-	for _, w := range x.writes {
-		for _, r := range y.writes {
-			switch {
-			case r.Created == w.Created && r.By.Number > w.By.Number:
-				return a.taken(x, y, w, r)
-			case w.Store == "" && r.Slot != w.Slot && a.version(w.Slot, a.Result(y.op).Time).Exists():
-				return a.outOfTurn(x, y, w)
-			}
-		}
-	}
-	return Cause{}
-}
-
-// taken explains the first change of a holder's key, between two writes, that was not the holder's own.
-func (a *analysis) taken(holder, rival *grant, own, theirs *Version) Cause {
-	v := own.Next
-	for v != theirs && (a.from(v.By, holder.process) || v.Writer != v.By && !a.from(v.By, rival.process)) {
-		v = v.Next
-	}
-	if !v.By.IsRequest() {
-		return Cause{}
-	}
-	if holder.hold.Start > max(v.By.Time, a.Result(holder.op).Time) { // its hold had ended, and began again
-		if c := a.revival(holder, v); c.Kind != nil {
-			return c
-		}
-	}
-	return a.takeover(holder, own, v)
-}
-
-// robbed explains a holder's trouble by the first request that deleted its key, or changed it for another client.
-func (a *analysis) robbed() Cause {
+// interference explains a holder's trouble by a request that had deleted or changed its data.
+func (a *analysis) interference() []Clause {
 	holder := a.grantOf(a.v.Processes[0])
-	if holder != nil && !a.tl.IsMutex() {
-		return a.expelled(holder)
-	} else if holder == nil || len(holder.writes) != 1 {
-		return Cause{}
+	if holder == nil {
+		return nil
 	}
-	own := holder.writes[0]
-	for v := own.Next; v != nil && v.By.Time <= a.at && v.By.Time <= holder.hold.End && v.By.IsRequest(); v = v.Next {
-		if !v.Exists() {
-			return a.removal(holder, &grant{op: none}, v, "")
-		} else if v.Writer == v.By && !a.from(v.By, holder.process) {
-			return a.takeover(holder, own, v)
+	return a.breach(a.Interference(holder, a.at))
+}
+
+// lostDuringHold is interference, or else the expiry of the holder's only key while it relied on that.
+func (a *analysis) lostDuringHold() []Clause {
+	holder := a.grantOf(a.v.Processes[0])
+	if clauses := a.interference(); clauses != nil || holder == nil || len(holder.Writes) != 1 {
+		return clauses
+	}
+	own, during := holder.Writes[0], &analysis{Data: a.Data, v: a.v, at: min(a.at, holder.End)}
+	end := own.End()
+	if end == nil || end.IsNode() || end.By.Kind != evidence.Expired || end.By.Time >= during.at {
+		return nil
+	}
+	clauses := during.expired(holder, own, end)
+	a.clock = during.clock
+	return clauses
+}
+
+// breach lists the facts of a breach.
+func (a *analysis) breach(b ledger.Breach) []Clause {
+	switch b.How {
+	case ledger.Unwritten:
+		return a.unwritten(b)
+	case ledger.Minority:
+		c := a.about(WroteToFew, b.Rival.Op)
+		c.Count = len(b.Rival.Servers())
+		return []Clause{c}
+	case ledger.Removed:
+		return a.removed(b)
+	case ledger.Replaced:
+		return slices.Concat(a.changed(b.Change), a.ownerOf(b), a.acquired(b))
+	case ledger.Revived:
+		return a.changed(b.Change)
+	case ledger.Bypassed:
+		return a.bypassed(b)
+	case ledger.Unreplicated:
+		missing := Clause{Fact: NotReplicated, Value: b.Own, Other: b.Change.By}
+		return []Clause{a.wrote(b.Holder, b.Own), {Fact: Fault, Event: a.Failover(b.Change.By.Time)}, missing}
+	case ledger.SameMember:
+		c := a.of(SameToken, b.Rival.Last)
+		c.Other, c.Member = b.Own.By, b.Member
+		return []Clause{c, a.about(Acquired, b.Rival.Op)}
+	case ledger.Admitted:
+		clauses := []Clause{a.about(Acquired, b.Rival.Op)}
+		for _, g := range b.Others {
+			c := a.present(g.Writes[0], b.Rival)
+			c.Member, c.Count = g.Writes[0].NewMember(), len(b.Others)
+			clauses = append(clauses, c)
 		}
+		return clauses
 	}
-	return Cause{}
+	return nil
 }
 
-// takeover explains a version by which another client changed what a holder's acquire had written.
-func (a *analysis) takeover(holder *grant, own, v *Version) Cause {
-	c := a.sameOwner(v.By, v.Previous, holder)
-	if c.Kind == nil {
-		c = a.takenByClock(holder, v)
-	}
-	if c.Kind == nil {
-		c = a.overwrite(v)
-	}
-	c.Value, c.End, c.Holders = v.Previous, v, []int{holder.process}
-	pattern := "L6"
-	if c.Kind == overwrittenBy[Renewal] {
-		pattern = "L3"
-	}
-	c.Patterns = append([]string{pattern}, c.Patterns...)
-	if c.Kind == overwrittenBy[Acquire] && v.By.runs(v.Key, "GETSET") {
-		race := "R3"
-		if own.By.runs(v.Key, "GETSET") {
-			race = "R1"
+func (a *analysis) unwritten(b ledger.Breach) []Clause {
+	last := b.Rival.Last
+	clauses := []Clause{a.about(WroteNothing, b.Rival.Op)}
+	if last != nil && last.ExpiresAtOnce() {
+		if last.AbsoluteExpiry() {
+			a.suspect(a.ClockFault(last.Time, last.Client, last.Server), last)
 		}
-		c.Kind, c.Patterns = GetSetRace, []string{race, "L6"}
-		if read := a.decidingRead(own.By, v.Key); read != nil {
-			c.Shown = append(c.Shown, read)
-		}
+		return append(clauses, a.of(ExpiredAtOnce, last))
 	}
-	return c
-}
-
-// outOfTurn explains an acquire on ZooKeeper that succeeded behind an older node.
-func (a *analysis) outOfTurn(holder, rival *grant, older *Version) Cause {
-	kind := WakeUp
-	if e := rival.last; e != nil && strings.HasPrefix(e.Args[0], "getChildren") && e.answered(a.at) &&
-		strings.Contains(e.Reply, path.Base(older.Key)) || e != nil && len(e.Versions) > 0 {
-		kind = Order
+	clauses = append(clauses, a.lastHeard(b.Rival.Op)...)
+	// Only a script can have granted the lock for the token. Other locks present it too, and are refused.
+	if b.Own != nil && last != nil && last.Answered(a.at) && len(last.Nested) > 0 {
+		clauses = append(clauses, a.token(last, b.Own, b.Holder)...)
 	}
-	c := a.blame(kind, rival.last)
-	c.Value, c.Holders = older, []int{holder.process}
-	return c
+	return clauses
 }
 
-// unreplicated finds a key that two holders wrote on a primary and on its successor.
-func (a *analysis) unreplicated(x, y *grant) Cause {
-	for _, w := range x.writes {
-		for _, r := range y.writes {
-			if w.Key != r.Key || x.wroteOn(r.Store) || y.wroteOn(w.Store) || r.Previous.Exists() ||
-				slices.ContainsFunc(a.versions[r.Slot], func(v *Version) bool {
-					return v.Exists() && v.By.Number < r.By.Number && v.Writer == w.Writer
-				}) {
-				continue
-			}
-			if failover, patterns := a.failover(w.By.Time, r.By.Time); failover != nil {
-				c := a.blame(LostInFailover, cmp.Or(x.last, w.By), patterns...)
-				c.Value, c.Other, c.Fault, c.Holders = w, r.By, failover, []int{x.process}
-				return c
-			}
-		}
-	}
-	return Cause{}
-}
-
-func (g *grant) wroteOn(store string) bool {
-	return slices.ContainsFunc(g.writes, func(w *Version) bool { return w.Store == store })
-}
-
-// failover is the latest one by which a write may be missing at a later instant, with its bug patterns.
-func (d *Data) failover(written, until time.Duration) (*history.Event, []string) {
-	f := d.lastEvent(until, func(e *history.Event) bool {
-		is, _, _ := Failover(e)
-		return is
-	})
+// removed lists what became of a holder's key, node or member.
+func (a *analysis) removed(b ledger.Breach) (clauses []Clause) {
+	end, holder := b.Change, b.Holder
 	switch {
-	case f == nil:
-		return nil, nil
-	case !d.Log.WritesOnly:
-		return f, []string{"R14", "R35"} // the history's order of events tells them apart
-	case f.Time >= written:
-		return f, []string{"R14"}
+	case end.By.IsRequest():
+		c := a.on(Deleted, end)
+		c.Role, c.Member, c.Other = a.RoleOfRemoval(end.By, holder), b.Member, end.Previous.Writer
+		if b.Member != "" {
+			c.Other = b.Own.By
+		}
+		clauses = slices.Concat([]Clause{c}, a.prior(end), a.faultsOf(end.By, end.By.Time))
+		if c.Role != ledger.InnerRelease {
+			clauses = append(clauses, a.ownerOf(b)...)
+		}
+		clauses = append(clauses, a.acquired(b)...)
+	case end.IsNode():
+		clauses = []Clause{a.wrote(holder, b.Own), a.lost(end), a.held(holder)}
+	default:
+		clauses = a.lapsed(holder, b.Own, end)
 	}
-	if _, _, goesOn := Failover(f); !goesOn {
-		return nil, nil
+	for i := range clauses {
+		if c := &clauses[i]; c.Value == end && c.Fact != Read {
+			c.Count = len(ledger.Filter(b.Elsewhere, func(v *ledger.Version) bool { return v.By.Kind == end.By.Kind }))
+		}
 	}
-	return f, []string{"R35"}
+	if end.IsNode() && holder.Last != nil && end.By.Time < holder.Last.Time && end.By.Time <= a.Result(holder.Op).Time {
+		c := a.about(Unnoticed, holder.Op)
+		c.Value = end
+		return append(ledger.Filter(clauses, func(c Clause) bool { return c.Fact != Held }), c)
+	}
+	return clauses
+}
+
+// changed says that a request wrote to what another client had written.
+func (a *analysis) changed(v *ledger.Version) []Clause {
+	c := a.on(Changed, v)
+	c.Other = v.Previous.Writer
+	return slices.Concat([]Clause{c}, a.prior(v), a.faultsOf(v.By, v.By.Time))
+}
+
+// prior cites what the request that made a version acted on: a read of the key, or a request that went unanswered.
+func (a *analysis) prior(v *ledger.Version) []Clause {
+	if e := a.Before(v.By); e != nil && !e.Answered(v.By.Sent) && !a.InBackground(v.By) && e.Faults != nil {
+		return append([]Clause{a.replied(e, v.By.Sent)}, a.faultsOf(e, v.By.Sent)...)
+	}
+	read := a.DecidingRead(v.By, v.Key)
+	if read == nil || ledger.Verb(read.Args) == ledger.Verb(v.By.Args) {
+		return nil
+	}
+	c := a.of(Read, read)
+	c.Value, c.Other = v, v.By
+	return []Clause{c}
+}
+
+// ownerOf tells why a request could take a holder's data for its own, or for expired.
+func (a *analysis) ownerOf(b ledger.Breach) []Clause {
+	e := b.Change.By
+	if clauses := a.token(e, b.Change.Previous, b.Holder); clauses != nil {
+		return clauses
+	}
+	if a.RoleOf(e) == ledger.Acquire {
+		a.suspect(a.clockAhead(b), e)
+	}
+	return nil
+}
+
+// token finds that a request presented the token of a hold which it did not belong to.
+func (a *analysis) token(e *ledger.Entry, v *ledger.Version, holder *ledger.Grant) []Clause {
+	token := a.Presents(e, v)
+	if token == "" || !a.From(v.Writer, holder.Process) {
+		return nil
+	}
+	c := a.of(SameToken, e)
+	if c.Member, c.Other = token, v.Writer; !a.From(e, holder.Process) {
+		return []Clause{c}
+	}
+	// The hold's own Extend or renewal has its token by right.
+	earlier := e.Sent < v.Writer.Sent || e.Op != none && e.Op < holder.Op ||
+		e.Op == holder.Op && !(a.Late(e) && a.header.Renews)
+	if c.Fact, c.Value, c.Other = ReusedToken, v, a.SentBefore(v.Writer, token); !earlier || c.Other == nil {
+		return nil
+	}
+	return []Clause{c}
+}
+
+// bypassed explains an acquire on ZooKeeper that succeeded behind an older node.
+func (a *analysis) bypassed(b ledger.Breach) []Clause {
+	clauses := []Clause{a.about(Acquired, b.Rival.Op), a.present(b.Own, b.Rival)}
+	requests := a.Requests(b.Rival.Op)
+	for i, e := range slices.Backward(requests) {
+		next := a.Result(e.Op).Time
+		if i+1 < len(requests) {
+			next = requests[i+1].Sent
+		}
+		switch {
+		case e.Watches() && (!e.Lists() || e.Arrived < next): // a listing with a watch may end the call at once
+			return append(clauses, a.of(Watched, e))
+		case e.Lists():
+			return append(clauses, a.replied(e, a.at))
+		}
+	}
+	return append(clauses, a.lastHeard(b.Rival.Op)...)
+}
+
+// acquired adds the rival's success, unless the rival's acquire made the change itself.
+func (a *analysis) acquired(b ledger.Breach) []Clause {
+	if b.Rival == nil || b.Rival == b.Holder || b.Rival.Op == b.Change.By.Op {
+		return nil
+	}
+	return []Clause{a.about(Acquired, b.Rival.Op)}
+}
+
+func (a *analysis) present(v *ledger.Version, rival *ledger.Grant) Clause {
+	return Clause{Fact: Present, Value: v, Other: v.By, To: a.Result(rival.Op).Time}
+}
+
+// wrote cites a holder's write, and points at the last request of its acquire.
+func (a *analysis) wrote(holder *ledger.Grant, v *ledger.Version) Clause {
+	c := a.of(Wrote, v.Writer)
+	if c.Value = v; holder.Last != nil {
+		c.Source = a.Source(holder.Last)
+	}
+	return c
+}
+
+// held says that a hold went on at the violation. It points at what the holder had last sent.
+func (a *analysis) held(holder *ledger.Grant) Clause {
+	c := a.about(Held, holder.Op)
+	if c.To = min(a.at, holder.End); holder.Latest != nil && len(holder.Latest.Stack) > 0 {
+		c.Source = a.Source(holder.Latest)
+	}
+	return c
 }

@@ -3,147 +3,197 @@ package cause
 import (
 	"cmp"
 	"slices"
-	"strings"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/ledger"
 )
 
 // notRenewed explains a renewed hold that ended before its release.
-func (a *analysis) notRenewed() Cause {
+func (a *analysis) notRenewed() []Clause {
 	holder := a.grantOf(a.v.Processes[0])
-	if holder == nil || len(holder.writes) == 0 || a.OnZooKeeper() {
-		return Cause{}
+	if holder == nil || len(holder.Writes) == 0 || a.OnZooKeeper() {
+		return nil
 	}
-	a.at = min(a.at, max(holder.hold.End, holder.hold.Start))
-	set := holder.writes[0]
-	for set.Next.Exists() && set.Next.By.Time <= a.at {
-		set = set.Next
+	a.at = min(a.at, max(holder.End, holder.Start))
+	own := holder.Writes[0]
+	latest := own
+	for latest.Next.Exists() && latest.Next.By.Time <= a.at {
+		latest = latest.Next
 	}
-	if end := set.Next; end != nil && !end.Exists() && end.By.IsRequest() && end.By.Time < a.at {
-		return a.removal(holder, holder, end, "")
+	if end := latest.Next; end != nil && !end.Exists() && end.By.IsRequest() && end.By.Time < a.at {
+		return a.removed(ledger.Breach{How: ledger.Removed, Holder: holder, Own: own, Change: end})
 	}
-	set = set.ttlSet()
-	c := first(func() Cause { return a.refusedRenewal(holder, set) }, func() Cause { return a.unrenewed(holder, set) })
-	c.Value, c.Holders, c.To = set, []int{holder.process}, a.at
-	return c
+	clauses := []Clause{a.on(TTLSet, latest.TTLSet)}
+	if missed := a.missedRenewal(holder, latest.TTLSet); missed != nil {
+		return append(clauses, missed...)
+	}
+	return append(clauses, a.unrenewed(holder, latest.TTLSet)...)
 }
 
-// renewals lists what a holder's lock sent in the background after a write to its key, until the hold ended.
-func (a *analysis) renewals(holder *grant, set *Version) (sent []*Entry) {
-	for _, e := range a.Entries {
-		if e.Client == a.machines[holder.process] && e.IsRequest() && (e.Op == none || a.Late(e) && e.Op >= holder.op) &&
-			a.from(e, holder.process) && e.Sent > set.By.Sent && e.Sent < holder.hold.End && e != set.By &&
-			(slices.Contains(e.Args, set.Key) || e.Mentions(set.Key)) {
-			sent = append(sent, e)
-		}
-	}
-	return sent
+// renewals lists what a holder's lock sent in the background to its key after a write, until the hold ended.
+func (a *analysis) renewals(holder *ledger.Grant, set *ledger.Version) []*ledger.Entry {
+	return ledger.Filter(a.Entries, func(e *ledger.Entry) bool {
+		return a.From(e, holder.Process) && a.InBackground(e) && (e.Op == none || e.Op >= holder.Op) &&
+			set.By.Sent < e.Sent && e.Sent < holder.End && e.Addresses(set.Key) &&
+			(a.Log.Servers <= 1 || e.Server == set.Store)
+	})
 }
 
-// refusedRenewal finds a renewal that was answered after the key had gone, while the holder went on relying on it.
-func (a *analysis) refusedRenewal(holder *grant, set *Version) Cause {
+// missedRenewal finds a renewal that was sent in time and answered after the key had gone, while the holder went on.
+func (a *analysis) missedRenewal(holder *ledger.Grant, set *ledger.Version) []Clause {
 	end := set.End()
-	if end == nil {
-		return Cause{}
+	if end == nil || a.Log.Servers > 1 {
+		return nil
 	}
 	for _, e := range a.renewals(holder, set) {
+		overdue := e.Sent >= set.By.Time+set.Value.TTL && a.hindered(holder, set)
 		if e.Kind == evidence.Executed && e.Number > end.By.Number && e.Server == set.Store && len(e.Versions) == 0 &&
-			!strings.HasPrefix(e.Reply, "NOSCRIPT") && e.Arrived != 0 && e.Arrived+onTime < a.v.To &&
-			e.Arrived+onTime < holder.hold.End && e.Time-e.Sent <= onTime && e.Arrived <= a.at && a.Log.Servers <= 1 &&
-			!a.failedBefore(holder, set, e) {
-			return a.blame(Refused, e)
+			e.Error == "" && e.Answered(a.at) && e.Arrived+roundTrip < min(a.v.To, holder.End) &&
+			e.Time-e.Sent <= roundTrip && !overdue {
+			c := a.of(Missed, e)
+			c.Value, c.Event, c.To = end, a.Result(holder.Op), holder.End
+			return []Clause{c}
 		}
 	}
-	return Cause{}
+	return nil
 }
 
-// failedBefore reports whether the key had run through its whole TTL before a renewal: the holder was then overdue
-// already.
-func (a *analysis) failedBefore(holder *grant, set *Version, e *Entry) bool {
-	return e.Sent >= set.By.Time+set.Value.TTL && a.disturbance(holder, set) != nil
+// hindered reports whether a fault hit a holder's machine or its renewals while a TTL ran.
+func (a *analysis) hindered(holder *ledger.Grant, set *ledger.Version) bool {
+	until := set.By.Time + set.Value.TTL
+	return a.pause(holder, set) != nil || a.FailedConnections(a.Machine(holder.Process), set.By.Sent, until) != nil ||
+		slices.ContainsFunc(append(a.renewals(holder, set), set.By), func(e *ledger.Entry) bool {
+			return e.Sent < until && len(e.Faults) > 0
+		})
 }
 
-// unrenewed explains why nothing set the TTL of a renewed key again in time.
-func (a *analysis) unrenewed(holder *grant, set *Version) Cause {
-	if a.Log.WritesOnly {
-		return a.blame(LateDeadline, set.By) // renewals that failed are not on record
+// pause is the latest fault that held up the threads or timers of a holder's machine while a TTL ran; nil if none did.
+func (a *analysis) pause(holder *ledger.Grant, set *ledger.Version) *history.Event {
+	kinds := []history.FaultKind{
+		history.FaultPause, history.FaultStall, history.FaultStarveTimers, history.FaultReorderTimers,
 	}
-	sent, fault := a.renewals(holder, set), a.disturbance(holder, set)
-	if idle := a.idleRenewal(sent, set); idle != nil && fault == nil {
-		return a.blame(NoEffect, idle)
+	return a.LastEvent(min(a.at, set.By.Time+set.Value.TTL), func(e *history.Event) bool {
+		return e.F == history.FaultApplied && e.Fault != nil && slices.Contains(kinds, e.Fault.Kind) &&
+			e.Node == a.Machine(holder.Process) && e.Time+e.Fault.For >= set.By.Sent
+	})
+}
+
+// unrenewed lists what a renewing lock did, and did not do, while the TTL of its key ran out.
+func (a *analysis) unrenewed(holder *ledger.Grant, set *ledger.Version) (clauses []Clause) {
+	a.unrenewedHold = holder
+	due := min(a.at, set.By.Time+set.Value.TTL)
+	if end := set.End(); end != nil {
+		due = min(due, end.By.Time)
 	}
-	var tried *Entry
-	for _, e := range sent {
-		if e.Sent <= a.at && (tried == nil || e.Sent >= tried.Sent) {
+	tried, next := a.attempts(holder, set, due)
+	waits, paused := a.renewer(holder), a.pause(holder, set)
+	example := a.firstRenewal(set.Key)
+	source := a.Source(tried)
+	if len(waits) > 0 {
+		source = cmp.Or(source, waits[0].Source)
+	}
+	source = cmp.Or(source, a.Source(next), a.Source(example), a.Source(set.By))
+	since := set.By
+	switch {
+	case tried != nil && tried.Answered(due) && tried.Error == "":
+		c := a.of(Ineffective, tried)
+		c.Value = set
+		return []Clause{c}
+	case tried != nil:
+		c := a.replied(tried, a.at)
+		c.Role, c.Source, since = ledger.Renewal, source, tried
+		clauses = append([]Clause{c}, a.faultsOf(tried, a.at)...)
+	case example == nil && next == nil && !a.has(waits, WaitsAt) && (paused == nil || !a.Log.Spawned):
+		c := a.about(NeverRenewed, holder.Op)
+		c.Value = set
+		return []Clause{c}
+	case paused != nil:
+		clauses = []Clause{{Fact: Fault, Event: paused}}
+	}
+	c := Clause{Fact: NoRenewal, Event: a.Result(holder.Op), Value: set, From: since.Sent, To: holder.End, Source: source}
+	if next != nil {
+		c.Fact, c.Request, c.To = NextRenewal, next, 0
+		return slices.Concat(clauses, []Clause{c}, ledger.Filter(waits, func(c Clause) bool { return c.Fact == WaitsAt }))
+	}
+	if clauses = append(append(clauses, c), waits...); waits == nil && (tried == nil || tried.Failed(a.at)) {
+		clauses = append(clauses, a.period(holder, set, tried)...)
+	}
+	return clauses
+}
+
+func (a *analysis) has(clauses []Clause, fact Fact) bool {
+	return has(fact).find(a.header, clauses) != nil
+}
+
+// attempts finds the last renewal before an instant, and the first one from then on. A connection that could not be
+// made counts as one.
+func (a *analysis) attempts(holder *ledger.Grant, set *ledger.Version, due time.Duration) (tried, next *ledger.Entry) {
+	all := ledger.Filter(a.renewals(holder, set), func(e *ledger.Entry) bool { return !e.Uncached() || !e.Answered(due) })
+	for _, dial := range a.FailedConnections(a.Machine(holder.Process), set.By.Sent, holder.End-1) {
+		if a.Log.Servers <= 1 || dial.Server == set.Store {
+			all = append(all, dial)
+		}
+	}
+	if e := set.By; e.IsRequest() && a.RoleOf(e) == ledger.Renewal && a.InBackground(e) && !e.Answered(due) {
+		tried = e // it took effect, and the lock cannot know that
+	}
+	for _, e := range all {
+		if e.Sent < due && (tried == nil || e.Sent >= tried.Sent) {
 			tried = e
+		} else if e.Sent >= due && (next == nil || e.Sent < next.Sent) {
+			next = e
 		}
 	}
-	renewer, looked := a.renewer(holder)
-	goesOn := renewer != nil || slices.ContainsFunc(sent, func(e *Entry) bool { return e.Sent > a.at })
-	if !looked && tried != nil && !tried.answered(a.at) && len(a.silentLosses(tried.Client, tried.Sent, a.at)) > 0 {
-		goesOn = true // it may be waiting still
-	}
-	example := cmp.Or(tried, a.anyRenewal())
-	var c Cause
-	// A stall makes no request fail.
-	switch failed := fault != nil && fault.Fault.Kind != history.FaultStall ||
-		tried != nil && tried.Sent < set.By.Time+set.Value.TTL; {
-	case example == nil && !goesOn && (fault == nil || !a.Log.Spawned):
-		return a.blameCall(NeverRenewed, holder.op)
-	case !goesOn && failed:
-		c = a.blame(GaveUp, tried)
-	case !goesOn && tried == nil:
-		c = a.blame(Stopped, nil)
-	case failed:
-		c = a.blame(Unanswered, tried)
-	default:
-		c = a.blame(TooLate, tried)
-	}
-	if c.Fault, c.Source = fault, a.Source(example); c.Source.File == "" && renewer != nil {
-		c.Source = renewer.Stack[len(renewer.Stack)-1] // the inner frames are helpers that sleep
-	}
-	c.Source = cmp.Or(c.Source, a.Source(set.By))
-	return c
+	return tried, next
 }
 
-// idleRenewal is the last renewal that met a key and changed nothing, if all that were sent in its time were answered.
-func (a *analysis) idleRenewal(sent []*Entry, set *Version) (idle *Entry) {
-	end := set.By.Time + set.Value.TTL
-	if gone := set.End(); gone != nil {
-		end = min(end, gone.By.Time)
+// period cites a renewal that had come sooner than the holder then stayed without one. Timers leave no other trace of
+// having stopped.
+func (a *analysis) period(holder *ledger.Grant, set *ledger.Version, tried *ledger.Entry) []Clause {
+	c, silent := Clause{Fact: RenewalPeriod}, set.By.Sent
+	if tried != nil {
+		c.Request, c.From, silent = tried, set.By.Sent, max(tried.Sent, tried.Arrived, tried.Reset)
+		if tried == set.By && set.Previous.Exists() {
+			c.From = set.Previous.TTLSet.By.Sent
+		}
 	}
-	for _, e := range sent {
+	for _, e := range a.Entries {
+		for _, v := range e.Versions {
+			if tried == nil && c.Request == nil && e.IsRequest() && a.RoleOf(e) == ledger.Renewal && a.InBackground(e) &&
+				v.Key == set.Key && v.Exists() && v.Previous.Exists() {
+				c.Request, c.From = e, v.Previous.TTLSet.By.Sent
+			}
+		}
+	}
+	if c.Request == nil || c.Request.Sent <= c.From || holder.End-silent <= c.Request.Sent-c.From+roundTrip {
+		return nil
+	}
+	c.To = c.Request.Sent
+	return []Clause{c}
+}
+
+// renewer says where a goroutine that the holder's acquire had started was waiting at the violation, or that none was
+// left. It is nil if the run has not recorded the goroutines at that instant.
+func (a *analysis) renewer(holder *ledger.Grant) (clauses []Clause) {
+	for _, g := range a.Log.Background {
 		switch {
-		case e.Sent >= end || e.Server != set.Store:
-		case !e.answered(min(end, a.at)) || len(e.Versions) > 0:
-			return nil
-		default:
-			idle = e
+		case g.Time != a.at || g.Machine != a.Machine(holder.Process):
+		case len(g.Stack) > 0 && (g.Call == 0 || g.Call >= a.Invocation(holder.Op).Index):
+			return []Clause{{Fact: WaitsAt, To: a.at, Source: g.Stack[len(g.Stack)-1]}} // inner frames only sleep
+		case a.Log.Spawned:
+			clauses = []Clause{{Fact: RenewerEnded, Event: a.Result(holder.Op), To: a.at}}
 		}
 	}
-	return idle
+	return clauses
 }
 
-// renewer is a goroutine that the holder's acquire had started and that still ran at the violation. Looked says that
-// the run has recorded the goroutines at that instant.
-func (a *analysis) renewer(holder *grant) (found *evidence.Goroutine, looked bool) {
-	for i, g := range a.Log.Background {
-		if g.Time != a.at || g.Machine != a.machines[holder.process] {
-			continue
-		}
-		if looked = true; len(g.Stack) > 0 && (g.Call == 0 || g.Call >= a.Invocation(holder.op).Index) {
-			found = &a.Log.Background[i]
-		}
-	}
-	return found, looked
-}
-
-// anyRenewal is the first request of the run that renewed a key; nil if there is none.
-func (d *Data) anyRenewal() *Entry {
+// firstRenewal is the first request of the run that the lock of a successful acquire sent to a key in the background;
+// nil if there is none.
+func (d *Data) firstRenewal(key string) *ledger.Entry {
 	for _, e := range d.Entries {
-		if role := d.role(e); e.IsRequest() && (role == Renewal || role == Background) &&
-			slices.ContainsFunc(e.Versions, (*Version).Exists) {
+		if e.IsRequest() && d.InBackground(e) && d.RoleOf(e) == ledger.Renewal && e.Addresses(key) {
 			return e
 		}
 	}

@@ -29,8 +29,8 @@ type Log struct {
 	Background []Goroutine `json:",omitempty"`
 	// Spawned says that an acquire of a renewing lock left a goroutine running.
 	Spawned bool `json:",omitempty"`
-	// WritesOnly says that the log was reconstructed from a history, which has neither reads nor replies.
-	WritesOnly bool `json:",omitempty"`
+	// WithoutClockFaults is nil unless a cause suspects a clock, and the case was repeated without its clock faults.
+	WithoutClockFaults *Rerun `json:",omitempty"`
 	// Methods says where the lock's Lock, Unlock and so on are defined.
 	Methods map[string]Frame `json:",omitempty"`
 	// Absent names the optional methods that the lock does not have.
@@ -39,6 +39,12 @@ type Log struct {
 
 // Dial stands in Handshakes for the attempt to connect.
 const Dial = "dial"
+
+// Rerun is what a variation of the case showed.
+type Rerun struct {
+	// Shapes says for each of its violations what happened to the data, see package cause.
+	Shapes []string
+}
 
 // Failover is the promotion of the server To in place of From. Fault is its index in the history.
 type Failover struct {

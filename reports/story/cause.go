@@ -8,31 +8,39 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/cause"
-	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/ledger"
 	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
-// wording puts a cause into words. It states what the run has recorded, and infers nothing.
-type wording struct {
-	*dataLog
-
-	c cause.Cause
+// word is the headline of a cause, if it has a name, and then its clauses. It is "" if the violation says it all.
+func (d *dataLog) word(c cause.Cause) string {
+	var clauses []string
+	for _, clause := range c.Clauses {
+		if clause.Fact == cause.Aborted {
+			return ""
+		}
+		clauses = append(clauses, wording{d, clause}.text())
+	}
+	if c.Kind == nil {
+		return strings.Join(clauses, "; ")
+	}
+	return c.Kind.About + ": " + strings.Join(clauses, "; ")
 }
 
-// word is the defect of a cause, and then what shows it; "" if there is no cause, or the headline says it all.
-func (d *dataLog) word(c cause.Cause) string {
-	if c.Kind == nil || cause.Abort(d.t.c.Timeline) != nil {
-		return ""
+// wording puts a clause into words. It uses the clause's fields, and infers nothing.
+type wording struct {
+	*dataLog
+	cause.Clause
+}
+
+func (w wording) text() string {
+	for _, sentence := range []func() string{w.ofData, w.ofLeftovers, w.ofCalls, w.ofRequests, w.ofRenewals, w.ofOthers} {
+		if text := sentence(); text != "" {
+			return text
+		}
 	}
-	w := wording{d, c}
-	facts := map[string]func() string{
-		"deleted": w.changed, "overwritten": w.changed, "identity": w.identity, "expired": w.expired,
-		"unrenewed": w.unrenewed, "lost": w.lost, "unchecked": w.unchecked, "leaked": w.leaked, "asleep": w.asleep,
-		"retrying": w.retrying, "deadlock": w.deadlock, "handle": w.handle, "needless": w.needless, "counted": w.counted,
-		"answered": w.call,
-	}[c.Kind.Family()]()
-	return c.Kind.About + ": " + facts
+	return string(w.Fact)
 }
 
 // say is fmt.Sprintf with words for requests, calls, keys and times.
@@ -42,9 +50,11 @@ func (w wording) say(format string, args ...any) string {
 		switch arg := arg.(type) {
 		case time.Duration:
 			words[i] = quantity.Seconds(arg)
-		case *cause.Entry:
-			words[i] = w.sender(arg)
-		case *cause.Version:
+		case *ledger.Entry:
+			if words[i] = "no client"; arg.IsRequest() {
+				words[i] = w.sender(arg)
+			}
+		case *ledger.Version:
 			words[i] = w.place(arg.Slot)
 		case *history.Event:
 			words[i] = w.t.c.Name(arg.Process) + "'s " + w.t.method(w.Invocation(w.Op(arg)))
@@ -53,312 +63,282 @@ func (w wording) say(format string, args ...any) string {
 	return fmt.Sprintf(format, words...)
 }
 
-func (w wording) holder() string { return w.t.c.Names(w.c.Holders) }
-
-// others counts the further servers on which the same happened.
-func (w wording) others(what string) string {
-	if w.c.Count == 0 {
-		return ""
-	}
-	return "; " + what + " on " + quantity.Plural(w.c.Count, "other server")
-}
-
-// fault words the fault of the cause, if it has one.
-func (w wording) fault() string {
-	if w.c.Fault == nil {
-		return ""
-	}
-	who, what := chronicle.FaultWords(w.c.Fault)
-	return w.say(" (fault at %s, %s: %s)", w.c.Fault.Time, who, what)
-}
-
-// returned says how a call ended.
-func (w wording) returned(e *history.Event) string {
-	switch {
-	case e.Type == history.OK && isQuery(e):
-		return w.say("%s returned %t at %s", e, e.Answer, e.Time)
-	case e.Type == history.OK:
-		return w.say("%s returned success at %s", e, e.Time)
-	case e.Error != "":
-		return w.say("%s returned the error %q at %s", e, clip(e.Error, 100), e.Time)
-	case e.Type == history.Fail && chronicle.Acquires(e): // it was refused, or its time ran out
-		return w.say("%s returned without the lock at %s", e, e.Time)
-	case e.Type == history.Fail:
-		return w.say("%s was refused at %s", e, e.Time)
-	}
-	return w.say("%s failed at %s", e, e.Time)
-}
-
-// call is returned for the call of the cause, with its line.
+// call names the clause's call, with its line.
 func (w wording) call() string {
-	text := w.returned(w.c.Call)
-	if site := Source(w.c.Source).String(); site != "" {
-		name := w.say("%s", w.c.Call)
-		text = name + " (" + site + ")" + strings.TrimPrefix(text, name)
+	if site := Source(w.Clause.Source).String(); site != "" {
+		return w.say("%s (%s)", w.Clause.Event, site)
 	}
-	if !w.sentDuring(w.Op(w.c.Call)) {
-		text += " without sending a request"
-	}
-	return text
+	return w.say("%s", w.Clause.Event)
 }
 
-// changed words a request that deleted or changed another hold's data.
-func (w wording) changed() string {
-	c, end := w.c, w.c.End
-	if !end.By.IsRequest() { // it changed the TTL
-		return w.lapsed()
+// thread names the thread of the clause's event.
+func (w wording) thread() string { return w.t.c.Name(w.Clause.Event.Process) }
+
+// request names a request by its command, or an attempt to connect.
+func (w wording) request(e *ledger.Entry) string {
+	if e.IsHandshake() {
+		return w.say("%s's attempt to connect to %s at %s", e.Client, e.Server, e.Sent)
 	}
-	text := w.say("%s %s %s at %s, which %s had written", end.By, actionOf(end).past, end, end.By.Time,
-		end.Previous.Writer)
-	switch {
-	case c.Member != "":
-		text = w.say("%s removed %s from %s at %s, which %s had added", end.By, w.value(c.Member), end, end.By.Time,
-			c.Value.By)
-	case c.Other != nil && c.Other != end.By:
-		text += w.say("; the same call had changed it at %s", c.Other.Time)
+	command := e.Args[0]
+	if !w.OnZooKeeper() {
+		command = strings.ToUpper(command)
 	}
-	if end.By.Time-end.By.Sent > onTime {
-		text += w.say("; the request was issued at %s", end.By.Sent)
+	if w.Spread() && !w.OnZooKeeper() {
+		command += " to " + e.Server
 	}
-	return text + w.others("the key was also gone")
+	return w.say("the %s that %s sent at %s", command, e, e.Sent)
 }
 
-func (w wording) identity() string {
-	c := w.c
-	switch {
-	case c.End != nil:
-		return w.changed() + "; both requests carried the same token"
-	case c.Member != "":
-		return w.say("%s added no member to %s: it wrote %s, as %s had", c.Request, c.Value, w.value(c.Member), c.Value.By)
+// item is the clause's key or node, or its member.
+func (w wording) item() string {
+	if w.Member != "" {
+		return w.say("%s in %s", w.value(w.Member), w.Value)
 	}
-	return w.say("%s succeeded with the token that %s had written to %s", c.Request, c.Value.Writer, c.Value)
+	return w.say("%s", w.Value)
 }
 
-func (w wording) expired() string {
-	c := w.c
-	switch {
-	case c.Kind == cause.CutShort:
-		return w.say("%s moved the expiry in %s earlier at %s", c.Request, c.Value, c.Request.Time)
-	case c.End == nil && c.Kind != cause.NotRefreshed:
-		return w.say("%s set an expiry at %s that left no key on the server", c.Request, c.Request.Time) + w.fault()
-	case c.End == nil:
-		return w.call() + ", and had not set the key's TTL"
-	case c.End.By.IsRequest():
-		return w.changed() + w.fault()
-	case c.Kind == cause.SessionEnded:
-		return w.say("%s was deleted when its session expired at %s, but %s still held the lock at %s", c.End,
-			c.End.By.Time, w.holder(), w.t.violation.From)
+// elsewhere counts the further servers on which the same happened.
+func (w wording) elsewhere() string {
+	if w.Count == 0 {
+		return ""
 	}
-	text := w.lapsed()
-	switch c.Kind {
-	case cause.NotRefreshed:
-		text += "; " + w.call() + " and left the TTL as it was"
-	case cause.LateStart:
-		text += w.say("; that request was issued at %s", c.Request.Sent)
-		if c.Request.Arrived != 0 {
-			text += w.say(", and its reply arrived at %s", c.Request.Arrived)
+	return " (and on " + quantity.Plural(w.Count, "other server") + ")"
+}
+
+func (w wording) ofData() string {
+	e, v := w.Request, w.Value
+	switch w.Fact {
+	case cause.Wrote:
+		return w.say("%s wrote %s at %s", e, e.Written(v.Key), e.Time)
+	case cause.Deleted:
+		return w.say("%s deleted %s at %s%s, which %s had written", e, w.item(), e.Time, w.elsewhere(), w.Other) + w.sentEarly()
+	case cause.Changed:
+		text := w.say("%s %s %s at %s, which %s had written", e, actionOf(v).past, v, e.Time, w.Other)
+		if v.Shortens() {
+			text += ", and moved its expiry earlier"
 		}
-	}
-	if c.Call != nil && c.Call.Assumed || c.Kind == cause.ShortTTL && w.assumed() {
-		text += "; the lock states no deadline, so one was assumed: set Until if it knows an earlier one"
-	}
-	return text + w.fault() + w.others("the key was also gone")
-}
-
-// assumed reports whether picklock derived the deadlines of the run.
-func (w wording) assumed() bool {
-	for i := range w.t.c.Events {
-		if e := &w.t.c.Events[i]; e.Assumed {
-			return true
+		return text + w.sentEarly()
+	case cause.TTLSet:
+		if !e.IsRequest() {
+			return w.say("%s had a TTL of %s from %s", v, v.Value.TTL, e.Time)
 		}
+		return w.say("%s gave %s a TTL of %s at %s", e, v, v.Value.TTL, e.Time)
+	case cause.TTLKept:
+		return w.say("%s returned success at %s without setting the TTL", w.call(), w.Clause.Event.Time)
+	case cause.ExpiryAdvanced:
+		if w.Member != "" {
+			return w.say("%s lowered the value of %s at %s", e, w.item(), e.Time)
+		}
+		return w.say("%s moved the expiry of %s earlier at %s", e, v, e.Time)
+	case cause.Expired:
+		return w.say("%s expired at %s", v, e.Time) + w.elsewhere()
+	case cause.ExpiredAtOnce:
+		return w.request(e) + " set an expiry that had already passed"
+	case cause.SessionExpired:
+		if v != nil {
+			return w.say("%s was deleted when its session expired at %s", v, e.Time)
+		}
+		return w.say("the session of %s expired at %s", e.Client, e.Time)
+	case cause.Vanished:
+		return w.say("%s was gone by %s%s, although no client had deleted it", v, e.Time, w.elsewhere())
+	case cause.NotReplicated:
+		return w.say("%s had never had that value when %s wrote the key there at %s", w.Other.Server, w.Other, w.Other.Time)
+	case cause.Present:
+		return w.say("%s, which %s had written, still existed", w.item(), w.Other)
+	case cause.Gone:
+		return w.say("%s was gone at %s", v, e.Time)
 	}
-	return false
+	return ""
 }
 
-// lapsed says who last set the TTL of a key, and that it then ran out.
-func (w wording) lapsed() string {
-	c := w.c
-	text := w.say("%s had a TTL of %s from %s", c.Value, c.Value.Value.TTL, c.Value.By.Time)
-	if c.Value.By.IsRequest() {
-		text = w.say("%s gave %s a TTL of %s at %s", c.Value.By, c.Value, c.Value.Value.TTL, c.Value.By.Time)
+// sentEarly says when a request was sent, if that was long before it was executed.
+func (w wording) sentEarly() string {
+	if e := w.Request; e.Time-e.Sent > onTime {
+		return w.say("; the request was issued at %s", e.Sent)
 	}
+	return ""
+}
+
+func (w wording) ofLeftovers() string {
+	e, v := w.Request, w.Value
+	switch w.Fact {
+	case cause.Stayed:
+		until := "the end of the run"
+		if w.To != 0 {
+			until = quantity.Seconds(w.To)
+		}
+		if !e.IsRequest() {
+			return w.say("%s, which no client had written, stayed until %s", w.item(), until) + w.elsewhere()
+		}
+		original := w
+		if original.Value = e.Written(v.Key); original.Value.Store != v.Store {
+			return w.say("%s wrote %s at %s, and its copy on %s stayed until %s", e, original.item(), e.Time, v.Store, until)
+		}
+		return w.say("%s wrote %s at %s, and it stayed until %s", e, w.item(), e.Time, until) + w.elsewhere()
+	case cause.NoTTL:
+		if v.IsNode() {
+			return "the node is persistent"
+		}
+		return "it had no TTL"
+	case cause.AmongEphemeral:
+		return "it is persistent, and other nodes are ephemeral"
+	case cause.Reappeared:
+		return w.say("%s had deleted it at %s, but %s had it from %s on", w.Other, w.Other.Time, v.Store, v.By.Time)
+	case cause.Unbalanced:
+		return w.say("%s changed %s at %s, and by %s that thread's changes added up to %+d", e, v, e.Time, w.To, w.Count)
+	case cause.CounterFell:
+		return w.say("%s had left %s at %d, and %s found less there at %s", w.Other, v, w.Count, e, e.Time)
+	}
+	return ""
+}
+
+func (w wording) ofCalls() string {
+	e := w.Clause.Event
+	switch w.Fact {
+	case cause.Returned, cause.Faulted:
+		return w.call() + " " + w.result(e)
+	case cause.FailedAgain:
+		return w.say("%s failed too, the last at %s", quantity.Plural(w.Count, "later call"), e.Time)
+	case cause.Acquired:
+		return w.say("%s acquired at %s", w.call(), e.Time)
+	case cause.Interrupted:
+		return w.say("%s had acquired at %s", e, e.Time)
+	case cause.Unnoticed:
+		return w.say("%s returned success after that, at %s", w.call(), e.Time)
+	case cause.WroteNothing:
+		return w.say("%s returned success at %s, and had left no new data on the server", w.call(), e.Time)
+	case cause.WroteToFew:
+		return w.say("%s returned success at %s after writing to only %d of %d servers", w.call(), e.Time, w.Count,
+			w.Log.Servers)
+	case cause.Held:
+		return w.say("%s still held the lock at %s", w.thread(), w.To)
+	case cause.Deadline:
+		if e.Assumed {
+			return w.say("the lock states no deadline, so %s was assumed: set Until if it knows an earlier one", e.Deadline)
+		}
+		return w.say("%s's deadline was %s", w.thread(), e.Deadline)
+	case cause.Waited:
+		return w.say("it had been called at %s", w.From)
+	case cause.WaitsAt:
+		if e == nil {
+			return w.say("a goroutine that the acquire had started was waiting at %s", Source(w.Clause.Source))
+		}
+		return w.say("%s was waiting at %s when the run ended", e, Source(w.Clause.Source))
+	case cause.Crashed:
+		return w.say("%s crashed at %s", w.thread(), e.Time)
+	case cause.LossSignal:
+		return w.say("%s got the signal at %s", w.thread(), e.Time)
+	}
+	return ""
+}
+
+// result says how a call ended.
+func (w wording) result(e *history.Event) string {
 	switch {
-	case c.End == nil:
-		return text
-	case c.End.By.Kind != evidence.Expired:
-		return text + w.say("; it was gone by %s", c.End.By.Time)
+	case e.Type == history.OK && ledger.IsQuery(e):
+		return w.say("returned %t at %s", e.Answer, e.Time)
+	case e.Type == history.OK:
+		return w.say("returned success at %s", e.Time)
+	case e.Error != "":
+		return w.say("returned the error %q at %s", clip(e.Error, 100), e.Time)
+	case e.Type == history.Fail && ledger.Acquires(e): // it was refused, or its time ran out
+		return w.say("returned without the lock at %s", e.Time)
+	case e.Type == history.Fail:
+		return w.say("was refused at %s", e.Time)
 	}
-	return text + w.say("; it expired at %s, but %s still held the lock at %s", c.End.By.Time, w.holder(),
-		cause.StateTime(w.t.violation))
+	return w.say("failed at %s", e.Time)
 }
 
-func (w wording) unrenewed() string {
-	c, text := w.c, w.lapsed()
-	e := c.Request
-	switch {
-	case c.Kind == cause.NeverRenewed:
-		return text + "; no renewal was sent in the whole run"
-	case c.Kind == cause.Refused:
-		return text + w.say("; %s got the reply %s at %s, and the hold went on", e, w.value(e.Reply), e.Arrived)
-	case c.Kind == cause.NoEffect:
-		return text + w.say("; %s got the reply %s at %s, and had changed nothing", e, w.value(e.Reply), e.Arrived)
-	case e == nil:
-		text += "; no later renewal reached the network"
-	case e.Arrived != 0 && e.Arrived <= c.To:
-		text += w.say("; its last renewal, %s at %s, got the reply %s", e, e.Sent, w.value(e.Reply))
-	default:
-		text += w.say("; its last renewal, %s at %s, had got no reply", e, e.Sent)
-	}
-	if c.Kind == cause.GaveUp && e != nil {
-		text += ", and none was sent afterwards"
-	}
-	if c.Fault != nil && c.Kind != cause.TooLate {
-		text += w.fault()
-	}
-	return text
-}
-
-func (w wording) lost() string {
-	c := w.c
-	if c.End == nil {
-		return w.say("%s wrote %s, but %s did not have the key when %s wrote it there", c.Value.By, c.Value,
-			c.Other.Server, w.who(c.Other))
-	}
-	return w.say("%s was gone by %s although no client had deleted it, but %s still held the lock at %s", c.End,
-		c.End.By.Time, w.holder(), w.t.violation.From) + w.others("the key was also gone")
-}
-
-func (w wording) unchecked() string {
-	switch c := w.c; c.Kind {
-	case cause.NoWrite:
-		return w.call() + ", and had left no new data on the server"
-	case cause.Minority:
-		return w.say("%s returned success after writing to only %d of %d servers (%s)", c.Request, len(c.Servers),
-			w.Log.Servers, quantity.List(c.Servers))
-	case cause.OverLimit:
-		return w.say("%s returned success while the server still had what %s had written", c.Request, w.holder())
-	case cause.OwnNode:
-		return w.say("%s was gone at %s, before %s returned success", c.End, c.End.By.Time, c.Request)
-	case cause.Extended:
-		return w.call()
-	}
-	return w.say("%s returned success while %s's older node %s still existed", w.c.Request, w.holder(), w.c.Value)
-}
-
-func (w wording) leaked() string {
-	c, v := w.c, w.c.Value
-	if c.Kind == cause.Permit && c.Member == "" {
-		return w.say("%s changed %s by %d at %s; that hold or attempt was over by %s, and the change had not been undone",
-			c.Request, v, c.Count, v.By.Time, cause.StateTime(w.t.violation))
-	}
-	until := "until the end of the run"
-	if c.End != nil {
-		until = "until " + quantity.Seconds(c.End.By.Time)
-	}
-	text, writer := w.say("%s (%s) stayed %s", v, lifetime(v, cause.StateTime(w.t.violation)), until), v.Writer
-	if c.Member != "" {
-		text = w.say("%s stayed in %s %s", w.value(c.Member), v, until)
-	}
-	if c.Other != nil {
-		writer = c.Other
-	}
-	if !writer.IsRequest() {
-		return text + "; no client had written it"
-	}
-	text += w.say("; %s wrote it at %s", writer, writer.Time)
-	switch {
-	case c.Kind == cause.StillRenewed && c.Request != writer:
-		text += w.say("; %s renewed it at %s, when its client had no hold", c.Request, c.Request.Time)
-	case c.Kind == cause.StillRenewed:
-		text += ", when its client had no hold"
-	case c.Kind == cause.LostReply:
-		text += ", and did not get the reply in time"
-	}
-	switch e := c.Call; {
-	case e == nil:
-	case e.F == history.Crash:
-		text += w.say("; %s crashed at %s", w.t.c.Name(e.Process), e.Time)
-	case c.Kind == cause.LeftByRelease, c.Kind == cause.FailedRelease:
-		text += "; " + w.call()
-	default:
-		text += "; " + w.returned(e)
-	}
-	return text + w.fault() + w.others("the key also stayed")
-}
-
-func (w wording) asleep() string {
-	c, silence := w.c, quantity.Span(w.c.From, w.c.To)
-	switch {
-	case c.Request == nil && c.Kind == cause.NoReply:
-		return w.say("%s got no reply while it connected at %s, and sent no request until %s", c.Call, c.From, c.To)
-	case c.Request == nil:
-		return w.say("%s sent no request %s", c.Call, silence)
-	case c.Kind == cause.NoReply && c.From == c.Request.Sent:
-		return w.say("%s got no reply to its request, and sent no other %s", c.Request, silence)
-	case c.Kind == cause.NoReply:
-		return w.say("%s got no reply while it reconnected at %s, and sent no request until %s", c.Request, c.From, c.To)
-	case c.Kind == cause.WrongNode:
-		return w.say("%s had %s and asked for %s, and then sent no request %s", c.Request, c.Value, c.End, silence)
-	case c.Kind == cause.NoSession:
-		return w.say("the session of %s expired at %s, but %s sent no further request %s", c.Other.Client, c.Other.Time,
-			c.Request, silence)
-	}
-	text := w.say("%s was gone at %s", c.End, c.End.By.Time)
-	switch c.Kind {
+func (w wording) ofRequests() string {
+	e := w.Request
+	switch w.Fact {
+	case cause.Replied:
+		return w.request(e) + " " + w.reply(e)
+	case cause.Read:
+		return w.say("before that, %s had got %s", w.request(e), w.value(e.Reply))
+	case cause.Delayed:
+		return w.say("that request was issued at %s, and its sender went on only at %s", e.Sent, w.To)
+	case cause.Silent:
+		if e == nil {
+			return w.say("%s sent no request %s", w.Clause.Event, quantity.Span(w.From, w.To))
+		}
+		return w.say("%s sent no further request %s", e, quantity.Span(w.From, w.To))
+	case cause.Listened:
+		return w.say("%s was executed after that, at %s", w.request(e), e.Time)
 	case cause.Notified:
-		text += w.say(" and a notification arrived at %s", c.Other.Arrived)
-	case cause.MissedRelease:
-		text += w.say(", before the %s at %s", c.Request.Args[0], c.Request.Time)
+		return w.say("the notification %s reached %s at %s", w.value(e.Reply), e.Client, e.Arrived)
+	case cause.Watched:
+		return w.request(e) + " asked for a watch, and no listing followed"
+	case cause.WatchedLater:
+		if w.Value.Created.By == w.Other {
+			return w.say("%s asked for %s, its own node", e, w.Value)
+		}
+		return w.say("%s asked for %s, which was created after its own node", e, w.Value)
+	case cause.Repeated:
+		return w.say("%s sent %d requests %s", e, w.Count, quantity.Span(w.From, w.To))
+	case cause.Withdrew:
+		return w.say("waiters removed their own write %d times, first %s at %s", w.Count, e, e.Time)
+	case cause.Wanted:
+		return w.say("%s had %s and asked for %s", e, w.Value, w.short(w.Member))
 	}
-	return text + w.say(", but %s sent no further request %s", c.Request, silence)
+	return ""
 }
 
-func (w wording) retrying() string {
-	c := w.c
-	if c.Kind == cause.Endless {
-		return w.say("%s sent %d requests %s; the last got the reply %s", c.Request, c.Count, quantity.Span(c.From, c.To),
-			w.value(c.Request.Reply))
+// reply says what a request had got by the clause's time.
+func (w wording) reply(e *ledger.Entry) string {
+	switch {
+	case e.Answered(w.To) && e.Error != "":
+		return "got the error " + w.value(clip(e.Reply, 100))
+	case e.Answered(w.To):
+		return "got the reply " + w.value(e.Reply)
+	case e.Failed(w.To):
+		return w.say("ended in a connection error at %s", e.Reset)
 	}
-	if c.Kind == cause.Livelock {
-		return w.say("waiters removed their own write %d times, first %s at %s", c.Count, c.Request, c.Request.Time)
-	}
-	return w.say("%s was gone at %s; %s sent a request at %s and did not acquire the lock", c.End, c.End.By.Time,
-		c.Request, c.Request.Sent)
+	return w.say("had got no reply by %s", w.To)
 }
 
-func (w wording) deadlock() string {
-	return w.say("%s had %s and waited for %s, while %s had %[3]s and waited for %[2]s", w.c.Request, w.c.Value, w.c.End,
-		w.c.Other)
+func (w wording) ofRenewals() string {
+	e := w.Request
+	switch w.Fact {
+	case cause.NeverRenewed:
+		return w.say("no client sent a renewal of %s in the whole run", w.short(w.Value.Key))
+	case cause.NoRenewal:
+		return w.say("no renewal followed until %s's hold ended at %s", w.thread(), w.To)
+	case cause.NextRenewal:
+		return "the next attempt to renew was " + w.request(e)
+	case cause.RenewalPeriod:
+		return w.say("the one at %s had come after %s", w.To, w.To-w.From)
+	case cause.RenewerEnded:
+		return w.say("no goroutine that %s had started was left at %s", w.Clause.Event, w.To)
+	case cause.Ineffective:
+		return w.say("%s got the reply %s, and did not set the TTL", w.request(e), w.value(e.Reply))
+	case cause.Missed:
+		return w.say("%s found the key gone and got the reply %s at %s, but the hold went on until %s", e, w.value(e.Reply),
+			e.Arrived, w.To)
+	case cause.RenewedUnheld:
+		return w.say("%s wrote to it at %s, when its client had no hold", e, e.Time)
+	}
+	return ""
 }
 
-func (w wording) handle() string {
-	text := w.call()
-	if len(w.c.Shown) > 0 {
-		text = w.say("its key or session had expired at %s; ", w.c.Shown[0].Time) + text
+func (w wording) ofOthers() string {
+	e, event := w.Request, w.Clause.Event
+	switch w.Fact {
+	case cause.SameToken:
+		return w.say("%s sent the token %s, as %s had", e, w.value(w.Member), w.Other)
+	case cause.ReusedToken:
+		return w.say("both requests carried the token %s, which %s had already sent at %s", w.value(w.Member), w.Other,
+			w.Other.Sent)
+	case cause.FenceApart:
+		return w.say("%s got token %d at %s, and %s won the lock at %s", e, event.Token, e.Time, w.Other, w.Other.Time)
+	case cause.FenceAbsent:
+		return w.say("%s returned token %d, which was in none of its replies", w.call(), event.Token)
+	case cause.Fault:
+		who, what := chronicle.FaultWords(event)
+		return w.say("fault at %s, %s: %s", event.Time, who, what)
+	case cause.NeedsClock:
+		who, what := chronicle.FaultWords(event)
+		return w.say("this does not happen without the clock faults (at %s, %s: %s)", event.Time, who, what)
 	}
-	if text += "; " + quantity.Plural(w.c.Count, "later call") + " failed too"; w.c.Other == nil {
-		text += ", the last without sending a request"
-	}
-	return text
-}
-
-func (w wording) needless() string {
-	if e := w.c.Call; e.F == history.Lost {
-		return w.say("%s got the signal at %s, before any fault", w.t.c.Name(e.Process), e.Time)
-	} else if e.Type == history.OK && chronicle.Acquires(e) {
-		return w.call() + w.say(", and had waited since %s", w.Invocation(w.Op(e)).Time)
-	}
-	return w.call()
-}
-
-func (w wording) counted() string {
-	switch c := w.c; c.Kind {
-	case cause.TokenApart:
-		return w.say("%s got token %d at %s, and %s won the lock at %s", c.Request, c.Call.Token, c.Request.Time, c.Other,
-			c.Other.Time)
-	case cause.CounterLost:
-		return w.say("%s was %s at %s, and %s set it to %s at %s", c.Value, w.value(c.Value.Value.Data), c.Value.By.Time,
-			c.Request, w.value(c.End.Value.Data), c.End.By.Time)
-	}
-	return w.call() + w.say(" with token %d, which was in none of its replies", w.c.Call.Token)
+	return ""
 }

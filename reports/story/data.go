@@ -96,16 +96,15 @@ func (d *dataLog) focus(c cause.Cause) {
 			t.anchor(t.calls[e.Op].begin)
 		}
 	}
-	if c.Call != nil && c.Call.ByClient() {
-		at, _ := t.c.Position(c.Call.Index)
-		if t.named = append(t.named, at); t.c.CallAt[at] != none {
+	for _, e := range c.Events() {
+		at, _ := t.c.Position(e.Index)
+		if t.named = append(t.named, at); !e.ByClient() {
+			continue
+		}
+		if t.c.CallAt[at] != none {
 			at = t.calls[t.c.CallAt[at]].begin
 		}
 		t.anchor(at)
-	}
-	if c.Fault != nil {
-		at, _ := t.c.Position(c.Fault.Index)
-		t.named = append(t.named, at)
 	}
 }
 

@@ -32,7 +32,7 @@ func (t *teller) sections(steps []ranked) (sections []Section) {
 	if lines := t.backgroundLines(); len(lines) > 0 {
 		sections = append(sections, Section{"background goroutines at " + quantity.Seconds(t.violation.From), lines})
 	}
-	if e := cause.Abort(t.c.Timeline); e != nil && e.Value != "" {
+	if e := cause.Abort(t.c.History); e != nil && e.Value != "" {
 		sections = append(sections, Section{"stack of the " + e.Command, strings.Split(strings.TrimSpace(e.Value), "\n")})
 	}
 	return sections

@@ -24,7 +24,7 @@ func lastSource(steps []ranked) (source Source) {
 }
 
 func (t *teller) abortSource() Source {
-	if e := cause.Abort(t.c.Timeline); e != nil {
+	if e := cause.Abort(t.c.History); e != nil {
 		return sourceOf(cause.AbortStack(e))
 	}
 	return Source{}

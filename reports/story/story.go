@@ -3,7 +3,6 @@ package story
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -114,10 +113,10 @@ func Explain(
 		(c.Kind == nil || trusted.Mechanism != mechanism.ForeignDelete) {
 		story.Conclusion = t.data.short(inSeconds(trusted.Text))
 	}
-	if trusted != nil || finding != nil && slices.Contains(c.Patterns, finding.Mechanism.Ref) {
+	if trusted != nil || finding != nil && c.Shows(finding.Mechanism.Ref) {
 		story.Mechanism = fmt.Sprintf("%s (%s): %s", finding.Mechanism.Name, finding.Mechanism.Ref, finding.Mechanism.About)
 	}
-	if property == checker.LostWakeUp && opaque && log != nil && !slices.Contains(c.Patterns, mechanism.NotWoken.Ref) {
+	if property == checker.LostWakeUp && opaque && log != nil && !c.Shows(mechanism.NotWoken.Ref) {
 		property = checker.Liveness // calls alone cannot tell a lost wake-up from a leaked key
 	}
 	story.Title = title(&tl.Header, property)

@@ -10,19 +10,25 @@ import (
 	"github.com/picklock-dev/picklock/internal/evidence"
 )
 
-// mostCandidates is how many violations of each property are tried for a cause.
-const mostCandidates = 4
-
 // Defect picks the violation that names a failing run, among the properties that count; nil counts all. It is the
-// first whose cause is found, or else the first. The run must have had a full trace.
+// first whose cause has a name, or else the first. The run must have had a full trace.
 func (o *Outcome) Defect(counts func(checker.Property) bool) (choice Choice, found bool) {
-	name := o.namer()
-	for _, v := range cause.Candidates(o.Verdicts, counts, mostCandidates) {
-		if next := name(v); cause.HasCause(next.Defect.Name) {
-			return next, true
-		} else if !found {
-			choice, found = next, true
+	name, former := o.namer(), ""
+	for _, v := range cause.Candidates(o.Verdicts, counts, cause.MostCandidates) {
+		next := name(v)
+		if !found || !cause.HasCause(choice.Defect.Name) && cause.HasCause(next.Defect.Name) {
+			choice = next
 		}
+		// An earlier release chose in the same way among its own names, so it may have chosen another violation.
+		if was := cmp.Or(next.Defect.Formerly, next.Defect.Name); !found || !cause.HasCause(former) && cause.HasCause(was) {
+			former = was
+		}
+		if found = true; cause.HasCause(choice.Defect.Name) && cause.HasCause(former) {
+			break
+		}
+	}
+	if choice.Defect.Formerly = former; former == choice.Defect.Name {
+		choice.Defect.Formerly = ""
 	}
 	return choice, found
 }
@@ -53,7 +59,7 @@ func (o *Outcome) namer() func(cause.Violated) Choice {
 			choice.Finding = &o.Mechanisms[i]
 		}
 		if data == nil {
-			data = cause.Join(o.Timeline, o.Timeline.Header.Lock, cmp.Or(o.Evidence, &evidence.Log{WritesOnly: true}))
+			data = cause.Join(o.Timeline, o.Timeline.Header.Lock, cmp.Or(o.Evidence, &evidence.Log{}))
 		}
 		var c cause.Cause
 		if o.Evidence != nil || v.Property == checker.LockCode {

@@ -7,7 +7,6 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/chance"
 )
 
@@ -81,7 +80,7 @@ func userSupplied(entry *impl.Entry) policy {
 		entered:    (*client).noteEndedLevels,
 		acquired:   (*client).noteToken,
 		assume:     (*client).assumeLease, contextEnd: beforeRelease,
-		explains: func(s *scenarios.Scenario) bool { return cause.Reconstructs(s.Server, s.Servers) },
+		explains: func(s *scenarios.Scenario) bool { return s.Server == scenarios.RedisMachine && s.Servers <= 1 },
 	}
 	if entry.Guarantees.Renewed {
 		p.assume, p.contextEnd = (*client).assumeRenewed, afterRelease

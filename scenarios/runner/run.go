@@ -27,6 +27,7 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	rec := c.record(t)
 	outcome := c.check(rec)
 	c.citeWarnings(t, rec)
+	c.rerunWithoutClockFaults(t, outcome)
 	return outcome, nil
 }
 

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -28,10 +27,8 @@ func citedBy(o *runner.Outcome, v checker.Violation) cited {
 		c.entries = append(c.entries, e.Entry)
 		c.events = append(append(c.events, e.Call), e.Faults...)
 	}
-	for _, e := range []*history.Event{why.Call, why.Fault} {
-		if e != nil {
-			c.events = append(c.events, e.Index)
-		}
+	for _, e := range why.Events() {
+		c.events = append(c.events, e.Index)
 	}
 	return c
 }

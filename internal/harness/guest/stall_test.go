@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/internal/cause"
 )
 
 // In each of these, two threads add one to a counter, in lines 6 and 7.
@@ -95,7 +94,7 @@ func TestSuiteFindsALostWakeUp(t *testing.T) {
 			if again, _ := playBroken(scenario, seed); again != hash {
 				t.Error("the run is nondeterministic")
 			}
-			if got := defectOf(t, broken, scenario, seed); got != cause.Notified.Name {
+			if got := defectOf(t, broken, scenario, seed); got != "stuck/asleep/notified" {
 				t.Errorf("seed %d has the defect %s", seed, got)
 			}
 		})

@@ -1,0 +1,69 @@
+package ledger
+
+import (
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+)
+
+// Failover is the fault of the latest promotion of a replica up to an instant; nil if there is none.
+func (l *Ledger) Failover(until time.Duration) *history.Event {
+	for _, f := range slices.Backward(l.Log.Failovers) {
+		if f.Time <= until {
+			return l.Event(f.Fault)
+		}
+	}
+	return nil
+}
+
+// ClockFault is the latest fault up to an instant that changed the clock of one of some machines; nil if none did.
+func (l *Ledger) ClockFault(until time.Duration, machines ...string) *history.Event {
+	return l.LastEvent(until, func(e *history.Event) bool {
+		return e.F == history.FaultApplied && e.Fault != nil && e.Fault.Kind.SetsClock() && slices.Contains(machines, e.Node)
+	})
+}
+
+// Offset is how far a machine's wall clock was ahead at its last event up to an instant, from an arbitrary origin.
+func (l *Ledger) Offset(machine string, until time.Duration) time.Duration {
+	e := l.LastEvent(until, func(e *history.Event) bool { return e.Node == machine && !e.Clock.IsZero() })
+	if e == nil {
+		return 0
+	}
+	return time.Duration(e.Clock.UnixNano()) - e.Time
+}
+
+// ClockBehindExpiry is the clock fault that is large enough to explain why a holder's key had expired at an instant;
+// nil if there is none. Whether the lock goes by that clock only a run without the fault can tell.
+func (l *Ledger) ClockBehindExpiry(holder *Grant, end *Version, at time.Duration) *history.Event {
+	own, set := l.Machine(holder.Process), end.Previous.TTLSet
+	server := set.Value.TTL - (end.By.Time - set.By.Time) // the key lived that much less than its TTL
+	client := l.Offset(own, set.By.Sent) - l.Offset(own, max(holder.End, at))
+	absolute := time.Duration(0)
+	if set.By.AbsoluteExpiry() {
+		absolute = l.History.Header.Lease - set.Value.TTL - (set.By.Time - set.By.Sent)
+	}
+	const resolution = time.Millisecond // of Redis's clock
+	switch most := max(server, client, absolute); {
+	case most <= resolution, max(server, 0)+max(client, 0)+max(absolute, 0)+resolution < at-end.By.Time:
+		return nil
+	case most == server:
+		return l.ClockFault(end.By.Time, end.Store)
+	case most == client:
+		return l.ClockFault(at, own)
+	}
+	return l.ClockFault(end.By.Time, set.By.Client, set.Store)
+}
+
+// FailedConnections lists a machine's attempts to connect that began in a period and got no reply.
+func (l *Ledger) FailedConnections(machine string, from, to time.Duration) (failed []*Entry) {
+	for i := range l.Log.Handshakes {
+		if h := &l.Log.Handshakes[i]; h.Client == machine && from <= h.Sent && h.Sent <= to {
+			failed = append(failed, &Entry{Entry: h, Number: None, Op: None, Process: None})
+		}
+	}
+	return failed
+}
+
+// IsHandshake reports whether the entry is one of [Ledger.FailedConnections].
+func (e *Entry) IsHandshake() bool { return e.Number == None }

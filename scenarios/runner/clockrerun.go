@@ -1,0 +1,39 @@
+package runner
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/cause"
+	"github.com/picklock-dev/picklock/internal/evidence"
+)
+
+// rerunWithoutClockFaults repeats a traced case without its clock faults if a cause suspects one, and adds the result to
+// the evidence. No cause blames a clock without that result.
+func (c *testCase) rerunWithoutClockFaults(t *testing.T, o *Outcome) {
+	without := *c
+	without.setup.Plan = slices.DeleteFunc(slices.Clone(c.setup.Plan), func(f faults.Fault) bool {
+		return f.Kind.SetsClock()
+	})
+	if len(without.setup.Plan) == len(c.setup.Plan) || c.setup.Explorer != nil || c.setup.BreakAt != nil {
+		return
+	}
+	if _, suspected := o.shapes(); !suspected {
+		return
+	}
+	without.setup.Exchanges = false
+	if rerun := without.check(without.record(t)); rerun.Err == nil && rerun.Evidence != nil {
+		shapes, _ := rerun.shapes()
+		o.Evidence.WithoutClockFaults = &evidence.Rerun{Shapes: shapes}
+	}
+}
+
+func (o *Outcome) shapes() (shapes []string, clockSuspected bool) {
+	if o.Err != nil || o.Evidence == nil ||
+		!slices.ContainsFunc(o.Verdicts, func(v checker.Verdict) bool { return len(v.Violations) > 0 }) {
+		return nil, false
+	}
+	return cause.Join(o.Timeline, o.Timeline.Header.Lock, o.Evidence).Shapes(o.Verdicts)
+}
