@@ -53,7 +53,8 @@ func TestRows(t *testing.T) {
 				t.Errorf("%v\n\n%s", err, res.story())
 			}
 		}
-		// Here res.Outcome has the full trace, and res.choice the violation if res.violated is set.
+		checkCause(t, res)
+		r.checkWording(t, res)
 		if r.bug != "" && *twinsFlag {
 			if err := r.checkTwin(t, w, setup); err != nil {
 				t.Error(err)
