@@ -17,7 +17,7 @@ var withStatistics = &design{
 		"acquire-panics", "release-panics", "extend-panics", "reporter-panics",
 
 		"miscounts",     // releases are counted twice, which the test's assertion notices
-		"unguarded",     // the reporter reads the counts without the mutex
+		"unguarded",     // a release has the counts checked at once, without the mutex
 		"relocks",       // a release locks the mutex twice
 		"exits",         // a failed acquire exits the process
 		"unlocks-twice", // a failed acquire unlocks the free mutex, which is a fatal error
@@ -64,6 +64,8 @@ func (s *statistics) unlock(ctx context.Context) error {
 	switch s.held = false; s.bug {
 	case "miscounts":
 		s.count("release")
+	case "unguarded":
+		go s.check() // the detector sees only races within one instant
 	case "relocks":
 		s.mu.Lock()
 		defer s.mu.Unlock()

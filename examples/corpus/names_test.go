@@ -86,6 +86,7 @@ var overlapNames = []row{
 		design: quarantined, bug: "trusts-server", defect: "overlap/lost/server", blames: "stringLock.write",
 		scenario: clients(holds("0s", "5ms")+", "+holds("1s", "900ms"), holds("1500ms", "5ms")) +
 			faults("restart redis empty at 1300ms"),
+		missed: "the suite exempts the overlaps that follow an empty restart",
 	},
 	{
 		design: someOf("replicated"), bug: "acquire waits for replication", label: "lagging", defect: "overlap/lost/failover",
@@ -204,6 +205,7 @@ var renewalNames = []row{
 	{
 		design: datedRenewal, bug: "hasty+gives-up", defect: "lease/unrenewed/unanswered", blames: "renewer.renew",
 		scenario: twoLeases + "network: 20ms\n",
+		missed:   "it needs a network that is slow without a fault",
 	},
 	{
 		design: signalledRenewal, bug: "renews-once", defect: "overlap/unrenewed/stopped", blames: "renewer.renew",
@@ -261,6 +263,7 @@ var leakNames = []row{
 		design: subject("plain"), bug: "clock", label: "ahead", defect: "stuck/leaked/clock", blames: "plain.take",
 		scenario: clients(holds("10ms", "100ms"), holds("500ms", "50ms")) +
 			faults("clock c1 offset +1m", "crash c1 at 50ms"),
+		missed: "the suite finds the bug, but not under this name",
 	},
 	{
 		design: subject("renewing"), bug: "nostop", label: "lost-release", defect: "stuck/leaked/renewed",
@@ -298,6 +301,7 @@ var leakNames = []row{
 		design: replicatedRelease, bug: "release-once", defect: "stuck/leaked/restored", blames: "stringLock.write",
 		scenario: clients(holds("0s", "100ms"), holds("300ms", "5ms")) + "replicas: 1\nheal: 450ms\ngrace: 450ms\n" +
 			faults("cut redis-replica1 for 150ms at 50ms", "fail over redis at 200ms"),
+		missed: "the restored key expires within a lease, and the case has a shorter grace than that",
 	},
 	{
 		design: someOf("zk-beside"), bug: "only nodes of the lock are in the queue", label: "alone",
@@ -428,6 +432,7 @@ var errorNames = []row{
 		design: someOf("requests"), bug: "a query reports its error", label: "lost", defect: "query/answered/after-error",
 		blames:   "table.writer.func1.1",
 		scenario: clients(holds("0s", "500ms"), "wait 200ms, query") + faults("lose query #2 of c2"),
+		suite:    "query-faults",
 	},
 	{
 		design: someOf("requests"), bug: "IsHeld compares the token", label: "held", defect: "query/answered/misread",
@@ -462,7 +467,10 @@ var codeNames = []row{
 		design: withStatistics, bug: "exits", defect: "code/failed/exit", blames: "statistics.lock",
 		scenario: oneHold + faults("lose acquire of c1"),
 	},
-	{design: withStatistics, bug: "unguarded", defect: "code/failed/data-race", race: true, scenario: holdAndIdle},
+	{
+		design: withStatistics, bug: "unguarded", defect: "code/failed/data-race", race: true,
+		scenario: oneHold,
+	},
 	{design: withStatistics, bug: "spins", defect: "code/spin-loop/no-wait", blames: "failing.go", scenario: oneHold},
 	{
 		design: withStatistics, bug: "relocks", defect: "code/deadlock/local", blames: "statistics.count",
