@@ -50,11 +50,11 @@ var overlapNames = []row{
 		scenario: clients("lock, wait 1200ms, extend, unlock", holds("20ms", "900ms"), holds("1300ms", "5ms")),
 	},
 	{
-		design: someOf("deadline"), bug: "an expired lock is checked and replaced in one request", label: "race",
+		design: form("deadline"), bug: "an expired lock is checked and replaced in one request", label: "race",
 		defect: "overlap/overwritten/acquire", blames: "deadlineLock.setInSteps", scenario: takeoverRace,
 	},
 	{
-		design: someOf("hash"), bug: "re-entry checks the owner", label: "late", defect: "overlap/overwritten/reentry",
+		design: form("hash"), bug: "re-entry checks the owner", label: "late", defect: "overlap/overwritten/reentry",
 		blames: "hashLock.set",
 		scenario: clients("lock, work 600ms, lock, work 200ms, unlock, unlock", holds("20ms", "900ms")) +
 			faults("delay re-entry of c1 by 600ms"),
@@ -69,7 +69,7 @@ var overlapNames = []row{
 		scenario: lateRelease,
 	},
 	{
-		design: someOf("deadline"), bug: "the loser of a takeover leaves the winner's key alone", label: "race",
+		design: form("deadline"), bug: "the loser of a takeover leaves the winner's key alone", label: "race",
 		defect: "overlap/overwritten/getset", blames: "deadlineLock.exchange", scenario: takeoverRace,
 	},
 	{
@@ -89,18 +89,18 @@ var overlapNames = []row{
 		missed: "the suite exempts the overlaps that follow an empty restart",
 	},
 	{
-		design: someOf("replicated"), bug: "acquire waits for replication", label: "lagging", defect: "overlap/lost/failover",
+		design: form("replicated"), bug: "acquire waits for replication", label: "lagging", defect: "overlap/lost/failover",
 		blames: "client.setString",
 		scenario: clients(holds("100ms", "900ms"), holds("400ms", "5ms")) + "replicas: 1\n" +
 			faults("slow redis>replica1 by 500ms for 1s at 50ms", "fail over redis at 300ms"),
 	},
 	{
-		design: someOf("string"), bug: "an error does not count as success", label: "lost-request",
+		design: form("string"), bug: "an error does not count as success", label: "lost-request",
 		defect: "overlap/unchecked/no-write", blames: "client.setString",
 		scenario: aWaiter + faults("lose request of c2>redis on c2 before SET"),
 	},
 	{
-		design: someOf("redlock3"), bug: "the quorum counts unreachable servers too", label: "split",
+		design: form("redlock3"), bug: "the quorum counts unreachable servers too", label: "split",
 		defect: "overlap/unchecked/minority", blames: "client.setString",
 		scenario: clients(holds("10ms", "800ms"), holds("200ms", "5ms")) +
 			faults("cut c1-redis3 for 1s at 1ms", "cut c2-redis1 for 1s at 1ms", "cut c2-redis2 for 1s at 1ms"),
@@ -110,7 +110,7 @@ var overlapNames = []row{
 		scenario: clients(holds("0s", "500ms"), holds("50ms", "500ms"), holds("100ms", "5ms")),
 	},
 	{
-		design: someOf("zk-queue"), bug: "a waiter checks that its node still exists", label: "partition",
+		design: form("zk-queue"), bug: "a waiter checks that its node still exists", label: "partition",
 		defect: "overlap/unchecked/own-node", blames: "zkQueue.nodes",
 		scenario: clients(holds("0s", "9s"), holds("100ms", "900ms"), holds("9200ms", "5ms")) + "heal: 8s\nuntil: 11s\n" +
 			faults("cut c2-zookeeper for 6s at 200ms"),
@@ -121,18 +121,18 @@ var overlapNames = []row{
 		scenario: impatientWaiter,
 	},
 	{
-		design: someOf("zk-queue"), bug: "nodes are ordered by their numbers", label: "overtakes",
+		design: form("zk-queue"), bug: "nodes are ordered by their numbers", label: "overtakes",
 		defect: "overlap/unchecked/order", blames: "zkQueue.nodes",
 		scenario: clients(holds("0s", "5ms"), holds("50ms", "900ms"), holds("100ms", "5ms"), holds("150ms", "5ms"),
 			holds("200ms", "5ms")),
 	},
 	{
-		design: someOf("extend"), bug: "a refused extension is an error", label: "during-hold",
+		design: form("extend"), bug: "a refused extension is an error", label: "during-hold",
 		defect: "overlap/unchecked/extend", blames: "newExtend.func3",
 		scenario: clients("lock, wait 1200ms, extend, work 100ms, unlock", holds("20ms", "900ms")),
 	},
 	{
-		design: someOf("extend"), bug: "a refused extension is an error", label: "after-hold",
+		design: form("extend"), bug: "a refused extension is an error", label: "after-hold",
 		defect: "lease/unchecked/extend", blames: "newExtend.func3",
 		scenario: clients("lock, wait 1200ms, extend, work 100ms, unlock", holds("20ms", "5ms")),
 	},
@@ -145,7 +145,7 @@ var expiryNames = []row{
 		scenario: aWaiter,
 	},
 	{
-		design: someOf("read-write"), bug: "a reader never shortens the lease", label: "short-reader",
+		design: form("read-write"), bug: "a reader never shortens the lease", label: "short-reader",
 		defect: "overlap/expired/shortened", blames: "scripted.run",
 		scenario: clients("read lock, work 900ms, unlock", "wait 50ms, read lock, work 5ms, unlock", holds("100ms", "5ms")) +
 			"differ: {c2: {lease: 200ms}}\n",
@@ -160,7 +160,7 @@ var expiryNames = []row{
 		scenario: oneExtension,
 	},
 	{
-		design: someOf("requests"), bug: "a re-entry never shortens the lease", label: "short-reentry",
+		design: form("requests"), bug: "a re-entry never shortens the lease", label: "short-reentry",
 		defect: "overlap/expired/cut-short", blames: "table.enterAgain",
 		scenario: clients("lock, lock with lease 200ms, unlock, work 800ms, unlock", holds("20ms", "5ms")),
 	},
@@ -178,7 +178,7 @@ var expiryNames = []row{
 			faults("clock c3 offset +500ms"),
 	},
 	{
-		design: someOf("zk-nested"), bug: "a failed renewal extends nothing", label: "partition",
+		design: form("zk-nested"), bug: "a failed renewal extends nothing", label: "partition",
 		defect: "overlap/expired/session", blames: "nodeExists.func1",
 		scenario: clients(holds("0s", "9s"), holds("100ms", "5ms")) + "heal: 8s\nuntil: 10s\n" +
 			faults("cut c1-zookeeper for 7s silent at 200ms"),
@@ -188,12 +188,12 @@ var expiryNames = []row{
 // A renewing lock does not renew. A name begins with overlap if a rival gets in, and with lease if the hold just ends.
 var renewalNames = []row{
 	{
-		design: someOf("alarm"), bug: "the hold is renewed", label: "contended", defect: "overlap/unrenewed/never-started",
+		design: form("alarm"), bug: "the hold is renewed", label: "contended", defect: "overlap/unrenewed/never-started",
 		blames:   "client.setString",
 		scenario: twoLeasesContended,
 	},
 	{
-		design: someOf("renewing"), bug: "the hold is renewed", label: "alone", defect: "lease/unrenewed/never-started",
+		design: form("renewing"), bug: "the hold is renewed", label: "alone", defect: "lease/unrenewed/never-started",
 		blames:   "client.setString",
 		scenario: twoLeases,
 	},
@@ -233,7 +233,7 @@ var renewalNames = []row{
 		scenario: twoLeases,
 	},
 	{
-		design: someOf("alarm"), bug: "a refused renewal ends the hold", label: "removed",
+		design: form("alarm"), bug: "a refused renewal ends the hold", label: "removed",
 		defect: "overlap/unrenewed/refused", blames: "client.extendString",
 		scenario: removedKey,
 	},
@@ -251,7 +251,7 @@ var renewalNames = []row{
 // Data that nobody owns is in the way.
 var leakNames = []row{
 	{
-		design: someOf("string"), bug: "the key has a TTL", label: "crash", defect: "stuck/leaked/no-ttl",
+		design: form("string"), bug: "the key has a TTL", label: "crash", defect: "stuck/leaked/no-ttl",
 		blames:   "client.setString",
 		scenario: twoHolds + faults("crash c1 at 50ms"),
 	},
@@ -293,7 +293,7 @@ var leakNames = []row{
 		scenario: twoHolds,
 	},
 	{
-		design: someOf("semaphore"), bug: "each permit expires by itself", label: "crashes", defect: "stuck/leaked/crash",
+		design: form("semaphore"), bug: "each permit expires by itself", label: "crashes", defect: "stuck/leaked/crash",
 		blames:   "scripted.run",
 		scenario: twoHolds + "permits: 1\n" + faults("crash c1 at 50ms"),
 	},
@@ -304,7 +304,7 @@ var leakNames = []row{
 		missed: "the restored key expires within a lease, and the case has a shorter grace than that",
 	},
 	{
-		design: someOf("zk-beside"), bug: "only nodes of the lock are in the queue", label: "alone",
+		design: form("zk-beside"), bug: "only nodes of the lock are in the queue", label: "alone",
 		defect: "stuck/leaked/foreign", blames: "zkQueue.lock", scenario: oneHold,
 	},
 	{
@@ -334,7 +334,7 @@ var waitNames = []row{
 		scenario: aWaiter,
 	},
 	{
-		design: someOf("zk-queue"), bug: "session expiry wakes a waiter", label: "expired", defect: "stuck/asleep/session",
+		design: form("zk-queue"), bug: "session expiry wakes a waiter", label: "expired", defect: "stuck/asleep/session",
 		blames:   "zkQueue.watchIfThere",
 		scenario: aWaiter + faults("expire session of c2 at 200ms"),
 	},
@@ -347,7 +347,7 @@ var waitNames = []row{
 		scenario: clients(holds("0s", "5ms")+", "+holds("0s", "5ms")) + faults("lose release of c1"),
 	},
 	{
-		design: someOf("wrapped"), bug: "the lease counts from the winning attempt", label: "long-wait",
+		design: form("wrapped"), bug: "the lease counts from the winning attempt", label: "long-wait",
 		defect: "stuck/retrying/livelock", blames: "client.run", scenario: aWaiter + faults("crash c1 at 100ms"),
 	},
 	{
@@ -355,11 +355,11 @@ var waitNames = []row{
 		scenario: aWaiter,
 	},
 	{
-		design: someOf("wrapped"), bug: "an expired hold counts as released", label: "expired",
+		design: form("wrapped"), bug: "an expired hold counts as released", label: "expired",
 		defect: "stuck/retrying/release", blames: "client.run", scenario: clients("lock, wait 1200ms, unlock"),
 	},
 	{
-		design: someOf("keys"), bug: "keys are acquired in sorted order", label: "opposite",
+		design: form("keys"), bug: "keys are acquired in sorted order", label: "opposite",
 		defect: "stuck/deadlock/key-order", blames: "scripted.run",
 		scenario: clients("lock on a b, work 5ms, unlock", "lock on b a, work 5ms, unlock"),
 	},
@@ -396,12 +396,12 @@ var errorNames = []row{
 		scenario: oneExtension,
 	},
 	{
-		design: someOf("requests"), bug: "a query about another's hold is no error", label: "held",
+		design: form("requests"), bug: "a query about another's hold is no error", label: "held",
 		defect: "errors/needless/query", blames: "table.writer.func1.1",
 		scenario: clients(holds("0s", "500ms"), "wait 200ms, query"),
 	},
 	{
-		design: someOf("requests"), bug: "the lease of the call is used", label: "outlived",
+		design: form("requests"), bug: "the lease of the call is used", label: "outlived",
 		defect: "errors/needless/own-lease", blames: "client.run",
 		scenario: clients("lock with lease 200ms, wait 900ms, unlock", "wait 700ms, try, work 5ms, unlock"),
 	},
@@ -410,13 +410,13 @@ var errorNames = []row{
 		scenario: twoLeases,
 	},
 	{
-		design: someOf("fenced"), bug: "the fencing token is counted in the request that wins", label: "overtaken",
+		design: form("fenced"), bug: "the fencing token is counted in the request that wins", label: "overtaken",
 		defect: "token/counted/separately", blames: "newFenced.func1",
 		scenario: clients(holds("0s", "5ms"), holds("100ms", "5ms")) +
 			faults("delay request of c1>redis by 300ms on c1 before SET"),
 	},
 	{
-		design: someOf("fenced"), bug: "the fencing token is counted by the server", label: "skewed",
+		design: form("fenced"), bug: "the fencing token is counted by the server", label: "skewed",
 		defect: "token/counted/on-client", blames: "client.setString", scenario: twoHolds + faults("clock c2 offset -1s"),
 	},
 	{
@@ -424,18 +424,18 @@ var errorNames = []row{
 		scenario: clients(holds("0s", "5ms"), holds("1500ms", "5ms")),
 	},
 	{
-		design: someOf("requests"), bug: "IsLocked asks the server", label: "held", defect: "query/answered/locally",
+		design: form("requests"), bug: "IsLocked asks the server", label: "held", defect: "query/answered/locally",
 		blames:   "table.writer.func1.1",
 		scenario: clients(holds("0s", "500ms"), "wait 200ms, query"),
 	},
 	{
-		design: someOf("requests"), bug: "a query reports its error", label: "lost", defect: "query/answered/after-error",
+		design: form("requests"), bug: "a query reports its error", label: "lost", defect: "query/answered/after-error",
 		blames:   "table.writer.func1.1",
 		scenario: clients(holds("0s", "500ms"), "wait 200ms, query") + faults("lose query #2 of c2"),
 		suite:    "query-faults",
 	},
 	{
-		design: someOf("requests"), bug: "IsHeld compares the token", label: "held", defect: "query/answered/misread",
+		design: form("requests"), bug: "IsHeld compares the token", label: "held", defect: "query/answered/misread",
 		blames:   "table.writer.func1.1",
 		scenario: clients(holds("0s", "500ms"), "wait 200ms, query"),
 	},
@@ -485,10 +485,3 @@ var codeNames = []row{
 
 // holdAndIdle lasts until the reporter of withStatistics has run.
 var holdAndIdle = clients(holds("0s", "100ms") + ", " + holds("1500ms", "5ms"))
-
-// someOf is a design of package forms, of whose bugs only some need a row.
-func someOf(name string) *design {
-	d := form(name)
-	d.bugs = nil
-	return d
-}
