@@ -107,7 +107,6 @@ var misleading = []row{
 		blames: "ticketQueue.watch",
 		scenario: clients(holds("0s", "900ms"), "wait 20ms, lock for 50ms, unlock, "+holds("130ms", "5ms"),
 			"wait 100ms, lock for 200ms, unlock") + faults("delay request of c2>zookeeper by 300ms on c2 before EXISTS #2"),
-		missed: "the suite finds the bug, but in no seed with such an event",
 	},
 	// Each renewal is answered with an error.
 	{
