@@ -65,7 +65,7 @@ var bareRows = []row{
 	// The name speaks of a renewal, although an abandoned acquire writes the key.
 	{
 		design: bareAsync, bug: attemptCancelled, defect: "stuck/leaked/renewed", blames: "bareLock.try",
-		suite:    "waiter-leaves",
+		suite:    "leaving-thread",
 		scenario: clients(holds("0s", "200ms"), "wait 10ms, lock for 50ms, unlock", holds("500ms", "10ms")) + longLease,
 	},
 

@@ -80,6 +80,6 @@ var conditionRows = []row{
 	},
 	{
 		design: form("cautious-redlock"), bug: "a holder has one server more than a majority",
-		warning: scenarios.EmptyRestart, suite: "crossed",
+		limitation: "empty-restart", warning: scenarios.EmptyRestart, suite: "crossed",
 	},
 }
