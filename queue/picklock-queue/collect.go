@@ -89,7 +89,7 @@ func collect(a address, build string, in io.Reader, out io.Writer) error {
 	}
 	c.count()
 	ends := make(chan error, 2)
-	go func() { ends <- c.care() }()
+	go func(limit time.Duration) { ends <- c.care(limit) }(mostLost) // it can outlive this call
 	go func() { ends <- c.read(in) }()
 	return <-ends
 }
@@ -182,11 +182,11 @@ var mostLost = time.Minute
 
 // care publishes again what has no answer, and notices workers that are gone. It ends with an error only, when the queue
 // has kept no tasks for too long.
-func (c *collector) care() error {
+func (c *collector) care(limit time.Duration) error {
 	for kept := time.Now(); ; time.Sleep(beat) {
 		if err := c.prepare(); err == nil {
 			kept = time.Now()
-		} else if time.Since(kept) > mostLost {
+		} else if time.Since(kept) > limit {
 			return err
 		}
 		c.mu.Lock()
