@@ -1,7 +1,6 @@
 package corpus
 
 import (
-	"flag"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -17,12 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
-var missingFlag = flag.Bool("missing", false, "run TestEveryRuleHasARow")
-
 func TestEveryRuleHasARow(t *testing.T) {
-	if !*missingFlag {
-		t.Skip("needs -missing")
-	}
 	var limitations, warnings []string
 	for _, l := range checker.Limitations() {
 		limitations = append(limitations, l.Name)

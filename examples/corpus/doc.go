@@ -26,5 +26,5 @@
 //	go test ./corpus -run TestRows/simple -v -stories /tmp/s   # log the results and write the counterexamples
 //	go test ./corpus -run TestRows/simple/no-ttl -pin          # write the case, if its file is missing
 //	go test ./corpus -run TestSuiteFinds -find                 # the default suite finds each bug by itself
-//	go test ./corpus -run TestEveryRuleHasARow -missing        # list the rules without a row
+//	go test ./corpus -run TestEveryRuleHasARow                 # list the rules without a row
 package corpus

@@ -34,6 +34,9 @@ func TestSuiteFinds(t *testing.T) {
 		l := w.lock(t, r, r.bug)
 		found := r.find(t, l)
 		t.Logf("seed %d of %s", found.Seed, found.Scenario.Name)
+		if r.violates != "" {
+			r.checkProperty(t, l, found)
+		}
 		if r.conditions != nil && r.defect != "" {
 			r.checkConditions(t, l, found)
 		}
@@ -53,7 +56,7 @@ func (r row) find(t *testing.T, l *testedLock) runner.Setup {
 		}
 	}
 	t.Fatalf("no default seed of %s shows %s; if that is as it should be, say why in missed",
-		cmp.Or(r.suite, "the suite"), cmp.Or(r.defect, string(r.warning), "a defect"))
+		cmp.Or(r.suite, "the suite"), cmp.Or(r.defect, string(r.warning), string(r.violates), "a defect"))
 	return runner.Setup{}
 }
 
@@ -85,12 +88,13 @@ func (r row) searchOrder(t *testing.T, l *testedLock) (parts [][]*scenarios.Scen
 func (r row) findIn(t *testing.T, l *testedLock, part []*scenarios.Scenario) (runner.Setup, bool) {
 	t.Helper()
 	wanted := cmp.Or(r.defect, string(r.warning))
-	var others []string
+	until, others := runner.Wanted{Property: r.violates}, []string(nil)
 	if wanted != "" {
+		until = runner.Wanted{} // a campaign that searches for one property names nothing
 		others = slices.DeleteFunc(slices.Clone(cause.Names()), func(name string) bool { return name == wanted })
 	}
 	for {
-		rows := l.runSuite(t, part, runner.Wanted{Property: r.violates}, others)
+		rows := l.runSuite(t, part, until, others)
 		if caught := campaign.FirstCatch(rows); caught != nil {
 			setup := caught.Setup(caught.Catch.Seed)
 			setup.Strategy = caught.Catch.Strategy
@@ -100,7 +104,7 @@ func (r row) findIn(t *testing.T, l *testedLock, part []*scenarios.Scenario) (ru
 		}
 		accepted := len(others)
 		for _, row := range rows {
-			if d := row.Defect(wanted); d.Seeds > 0 && r.violates == "" {
+			if d := row.Defect(wanted); d.Seeds > 0 {
 				return row.Setup(d.Seed), true
 			}
 			for _, d := range row.Defects { // names without a cause are in no list
@@ -160,6 +164,19 @@ func (r row) checkTwinInSuite(t *testing.T, twin *testedLock) {
 		if shown := row.Showing(w); w != "" && shown.Seeds > 0 {
 			t.Errorf("the twin raises the warning %s in %s: %v", w, r.suite, shown.First[0])
 		}
+	}
+}
+
+// checkProperty expects a violation of the row's property: in the seed that has its defect, or else in another.
+func (r row) checkProperty(t *testing.T, l *testedLock, found runner.Setup) {
+	t.Helper()
+	res, err := play(l, found, sim.HashOnly)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !res.violates(r.violates) {
+		r.defect, r.warning = "", ""
+		r.find(t, l)
 	}
 }
 

@@ -40,7 +40,7 @@ var kindRows = []row{
 	{
 		design: briefForm("semaphore"), bug: "a release returns the handle's permit that expires first",
 		defect: "overlap/deleted/release", blames: "newSemaphore.func2",
-		missed: "a permit's reply must arrive after its lease while the handle holds a newer one, as in seed 70213 of crossed",
+		missed: "a reply must come after its lease while the handle holds a newer permit, as in seed 70213 of crossed",
 	},
 }
 
