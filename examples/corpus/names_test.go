@@ -46,6 +46,10 @@ var overlapNames = []row{
 		scenario: aWaiter,
 	},
 	{
+		design: stringKey, bug: "late-tombstone", defect: "overlap/overwritten/background", blames: "stringLock.markExpired",
+		scenario: clients(holds("0s", "5ms"), holds("500ms", "900ms"), holds("600ms", "5ms")),
+	},
+	{
 		design: stringKey, bug: "extend-tidies", defect: "overlap/deleted/renewal", blames: "stringLock.breakLock",
 		scenario: clients("lock, wait 1200ms, extend, unlock", holds("20ms", "900ms"), holds("1300ms", "5ms")),
 	},

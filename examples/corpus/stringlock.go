@@ -25,6 +25,7 @@ var stringKey = &design{
 		"nil-is-error",   // a waiter takes the reply for a missing key to be an error, and goes on waiting
 		"no-timeout",     // requests have no timeout
 		"tombstone",      // a release marks the key as released, without checking the token
+		"late-tombstone", // a timer marks the key as expired at the end of the lease, even after a release
 		"wrong-token",    // a release presents a new token, and ignores the reply
 		"release-reply",  // a release expects the reply OK
 		"extend-reply",   // Extend expects the reply OK
@@ -140,7 +141,14 @@ func (l *stringLock) attempt(ctx context.Context, claim tokenRequest) (bool, err
 	if won {
 		l.token, l.until = token, until
 	}
+	if won && l.bug == "late-tombstone" {
+		time.AfterFunc(l.lease, l.markExpired)
+	}
 	return won, nil
+}
+
+func (l *stringLock) markExpired() {
+	l.db.Set(context.Background(), l.key, "expired", 10*time.Millisecond)
 }
 
 func (l *stringLock) write(ctx context.Context, token string) (bool, error) {
