@@ -168,41 +168,6 @@ func (a *analysis) first(finders ...finder) (unnamed []Clause) {
 	return unnamed
 }
 
-// lastReplies is what remains to be said if no finder applies: how the violation's calls ended, and on which reply.
-func (a *analysis) lastReplies() (clauses []Clause) {
-	const most = 2
-	var ops []int
-	for _, g := range a.grants {
-		ops = append(ops, g.Op)
-	}
-	for _, index := range slices.Backward(a.v.Events) {
-		if e := a.Event(index); e != nil && a.grants == nil && a.Op(e) != none {
-			ops = append(ops, a.Op(e))
-		}
-	}
-	ops = slices.Compact(ops)
-	for _, op := range slices.Sorted(slices.Values(ops[:min(len(ops), most)])) {
-		if r := a.Result(op); r != nil && r.Time <= a.v.To {
-			clauses = append(clauses, a.outcome(Returned, op)...)
-		} else if last := a.lastRequest(op, a.at); last != nil {
-			clauses = append(append(clauses, a.replied(last, a.v.To)), a.waitsAt(op)...)
-		} else {
-			clauses = append(clauses, a.waitsAt(op)...)
-		}
-	}
-	return clauses
-}
-
-// lastRequest is the last one that a call had sent by an instant; nil if there is none.
-func (a *analysis) lastRequest(op int, until time.Duration) (last *ledger.Entry) {
-	for _, e := range a.Requests(op) {
-		if e.Sent <= until && (last == nil || e.Sent >= last.Sent) {
-			last = e
-		}
-	}
-	return last
-}
-
 // StateTime is when the servers' data shows a violation: at the start of an overlap, in the middle of a lasting
 // condition, and otherwise at its end.
 func StateTime(v checker.Violation) time.Duration {

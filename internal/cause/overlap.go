@@ -173,7 +173,7 @@ func (a *analysis) breach(b ledger.Breach) []Clause {
 func (a *analysis) unwritten(b ledger.Breach) []Clause {
 	last := b.Rival.Last
 	clauses := []Clause{a.about(WroteNothing, b.Rival.Op)}
-	if last != nil && last.ExpiresAtOnce() {
+	if last != nil && a.ExpiresAtOnce(last) {
 		if last.AbsoluteExpiry() {
 			a.suspect(a.ClockFault(last.Time, last.Client, last.Server), last)
 		}
@@ -265,7 +265,7 @@ func (a *analysis) token(e *ledger.Entry, v *ledger.Version, holder *ledger.Gran
 	}
 	// The hold's own Extend or renewal has its token by right.
 	earlier := e.Sent < v.Writer.Sent || e.Op != none && e.Op < holder.Op ||
-		e.Op == holder.Op && !(a.Late(e) && a.header.Renews)
+		e.Op == holder.Op && (!a.Late(e) || !a.header.Renews)
 	if c.Fact, c.Value, c.Other = ReusedToken, v, a.SentBefore(v.Writer, token); !earlier || c.Other == nil {
 		return nil
 	}

@@ -29,7 +29,30 @@ func (a *analysis) notRenewed() []Clause {
 	if missed := a.missedRenewal(holder, latest.TTLSet); missed != nil {
 		return append(clauses, missed...)
 	}
+	if early := a.endedEarly(holder, latest.TTLSet); early != nil {
+		a.unrenewedHold = holder
+		return append(clauses, early...)
+	}
 	return append(clauses, a.unrenewed(holder, latest.TTLSet)...)
+}
+
+// endedEarly finds a hold that ended although its last renewal had worked, and before the next one was due.
+func (a *analysis) endedEarly(holder *ledger.Grant, set *ledger.Version) []Clause {
+	e := set.By
+	if !e.Answered(holder.End) || !a.InBackground(e) || !set.Previous.Exists() || len(a.renewals(holder, set)) > 0 ||
+		holder.End-e.Sent > e.Sent-set.Previous.TTLSet.By.Sent+roundTrip {
+		return nil
+	}
+	clauses := []Clause{a.replied(e, holder.End)}
+	switch end := a.LastEvent(holder.End, func(x *history.Event) bool {
+		return x.Process == holder.Process && (x.F == history.Lost || x.Deadline != 0)
+	}); {
+	case end != nil && end.F == history.Lost:
+		return append(clauses, Clause{Fact: LossSignal, Event: end, Source: a.Source(e)})
+	case end != nil:
+		return append(clauses, Clause{Fact: Deadline, Event: end})
+	}
+	return clauses
 }
 
 // renewals lists what a holder's lock sent in the background to its key after a write, until the hold ended.
@@ -91,6 +114,9 @@ func (a *analysis) unrenewed(holder *ledger.Grant, set *ledger.Version) (clauses
 	waits, paused := a.renewer(holder), a.pause(holder, set)
 	example := a.firstRenewal(set.Key)
 	source := a.Source(tried)
+	if tried != nil && tried.IsHandshake() {
+		source = a.Source(example)
+	}
 	if len(waits) > 0 {
 		source = cmp.Or(source, waits[0].Source)
 	}

@@ -71,7 +71,7 @@ func (a *analysis) beforeSilence(last *ledger.Entry, freed *ledger.Version, woke
 	if notified := a.notified(last, freed); notified != nil {
 		return append(clauses, notified...)
 	}
-	if last.Kind == evidence.Executed && last.Listens() && freed.By.Number < last.Number {
+	if last.Kind == evidence.Executed && last.Watches() && freed.By.Number < last.Number {
 		c := a.of(Listened, last)
 		c.Value = freed
 		return append(clauses, c)

@@ -97,7 +97,7 @@ func (o overlap) unwritten(x, y *Grant) Breach {
 		return !now.Exists() || now.Writer != w.Writer
 	}):
 		b.Own = x.Writes[0]
-	case y.changed && !(y.Last != nil && y.Last.ExpiresAtOnce()):
+	case y.changed && (y.Last == nil || !o.ExpiresAtOnce(y.Last)):
 		return Breach{} // a release may hand the lock over by writing its successor's name
 	}
 	return b

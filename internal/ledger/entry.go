@@ -63,10 +63,10 @@ func (e *Entry) Listens() bool { return e.IsRequest() && len(e.Topics) > 0 }
 func (e *Entry) Lists() bool { return strings.HasPrefix(Verb(e.Args), "GETCHILDREN") }
 
 // AbsoluteExpiry reports whether a request gave an expiry as an instant, and not as a TTL.
-func (e *Entry) AbsoluteExpiry() bool { return slices.ContainsFunc(e.Commands(), IsAbsoluteExpiry) }
+func (e *Entry) AbsoluteExpiry() bool { return slices.ContainsFunc(e.Commands(), isAbsoluteExpiry) }
 
-// IsAbsoluteExpiry reports whether a command gives an expiry as an instant.
-func IsAbsoluteExpiry(c evidence.Command) bool {
+// isAbsoluteExpiry reports whether a command gives an expiry as an instant.
+func isAbsoluteExpiry(c evidence.Command) bool {
 	return strings.HasSuffix(Verb(c.Args), "EXPIREAT") || slices.ContainsFunc(c.Args, func(arg string) bool {
 		return strings.EqualFold(arg, "PXAT") || strings.EqualFold(arg, "EXAT")
 	})
@@ -91,16 +91,6 @@ func Last(entries []*Entry) *Entry {
 		return nil
 	}
 	return entries[len(entries)-1]
-}
-
-// ExpiresAtOnce reports whether Redis accepted a request's expiry, and no key was left: a TTL of zero, or an instant in
-// the past.
-func (e *Entry) ExpiresAtOnce() bool {
-	return !slices.ContainsFunc(e.Versions, (*Version).Exists) &&
-		slices.ContainsFunc(e.Commands(), func(c evidence.Command) bool {
-			accepted := slices.Equal(c.Items, []string{"OK"}) || slices.Equal(c.Items, []string{"1"})
-			return accepted && (IsAbsoluteExpiry(c) || strings.HasSuffix(Verb(c.Args), "EXPIRE"))
-		})
 }
 
 // Watches reports whether a request asked ZooKeeper for a watch. It gets none on a node that is gone.

@@ -10,6 +10,7 @@ import (
 	"path"
 	"slices"
 	"sort"
+	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -117,6 +118,22 @@ func (l *Ledger) At(s Slot, instant time.Duration) *Version {
 		return all[n-1]
 	}
 	return nil
+}
+
+// ExpiresAtOnce reports whether Redis accepted a request's expiry for a key, and the key was gone after the request: a
+// TTL of zero, or an instant in the past.
+func (l *Ledger) ExpiresAtOnce(e *Entry) bool {
+	return slices.ContainsFunc(e.Commands(), func(c evidence.Command) bool {
+		accepted := slices.Equal(c.Items, []string{"OK"}) || slices.Equal(c.Items, []string{"1"})
+		if !accepted || !isAbsoluteExpiry(c) && !strings.HasSuffix(Verb(c.Args), "EXPIRE") {
+			return false
+		}
+		v := l.At(Slot{e.Server, c.Args[1]}, e.Time)
+		for v != nil && v.By.Number > e.Number {
+			v = v.Previous
+		}
+		return !v.Exists()
+	})
 }
 
 // State lists what exists at an instant on the servers that clients have used by then.

@@ -36,8 +36,9 @@ var checks = map[cause.Fact]func(claim) bool{
 		return c.request == c.by && c.by.Kind == evidence.Expired && c.made.After == nil && c.made.Before.Deadline != 0
 	},
 	cause.ExpiredAtOnce: func(c claim) bool {
-		return c.request.Kind == evidence.Executed && c.request.Error == "" && slices.ContainsFunc(words(c.request), isExpiry) &&
-			!slices.ContainsFunc(c.request.Changes, func(x evidence.Change) bool { return x.After != nil })
+		return slices.ContainsFunc(append(slices.Clone(c.request.Nested), c.request.Command), func(x evidence.Command) bool {
+			return x.Error == "" && slices.ContainsFunc(x.Args, isExpiry) && c.valueAfter(c.request, x.Args[1]) == nil
+		})
 	},
 	cause.SessionExpired: func(c claim) bool {
 		return c.request.Kind == evidence.Expired &&
@@ -122,7 +123,7 @@ var checks = map[cause.Fact]func(claim) bool{
 		return won(c.Event) && len(c.serversWritten()) == c.Count && 2*c.Count <= c.log.Servers
 	},
 	cause.Held:       func(c claim) bool { return won(c.Event) && c.heldUntil() },
-	cause.Deadline:   func(c claim) bool { return c.Event.Type == history.OK && c.Event.Deadline != 0 },
+	cause.Deadline:   func(c claim) bool { return c.Event.ByClient() && c.Event.Deadline != 0 },
 	cause.Waited:     func(c claim) bool { return c.invocation(c.Event).Time == c.From },
 	cause.WaitsAt:    claim.waitsAt,
 	cause.Crashed:    func(c claim) bool { return c.Event.F == history.Crash },
@@ -140,7 +141,8 @@ var checks = map[cause.Fact]func(claim) bool{
 	},
 	cause.Silent: claim.silent,
 	cause.Listened: func(c claim) bool {
-		return len(c.request.Topics) > 0 && c.made.After == nil && c.position(c.by) < c.position(c.request)
+		listens := len(c.request.Topics) > 0 || slices.Contains(c.request.Args, "watch")
+		return listens && c.made.After == nil && c.position(c.by) < c.position(c.request)
 	},
 	cause.Notified: func(c claim) bool {
 		return c.request.Kind == evidence.Pushed && c.request.Arrived != 0 && c.request.Client == c.other.Client &&

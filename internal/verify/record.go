@@ -112,6 +112,16 @@ func (r record) valueAt(store, key string, at time.Duration) (v *evidence.Value)
 	return v
 }
 
+// valueAfter is the content of a key on a request's server when that had been executed; nil if it did not exist.
+func (r record) valueAfter(request *evidence.Entry, key string) (v *evidence.Value) {
+	for _, e := range r.entries()[:r.position(request)+1] {
+		if c := change(e, key); c.Key != "" && c.Store == request.Server {
+			v = c.After
+		}
+	}
+	return v
+}
+
 // holds reports whether a value exists, and has a member if one is given.
 func holds(v *evidence.Value, member string) bool {
 	return v != nil && (member == "" || slices.ContainsFunc(v.Members, func(m evidence.Member) bool {

@@ -144,7 +144,7 @@ func (w wording) ofData() string {
 	case cause.NotReplicated:
 		return w.say("%s had never had that value when %s wrote the key there at %s", w.Other.Server, w.Other, w.Other.Time)
 	case cause.Present:
-		return w.say("%s, which %s had written, still existed", w.item(), w.Other)
+		return w.say("%s, which %s had written, still existed at %s", w.item(), w.Other, w.To)
 	case cause.Gone:
 		return w.say("%s was gone at %s", v, e.Time)
 	}
@@ -305,7 +305,7 @@ func (w wording) ofRenewals() string {
 	case cause.NoRenewal:
 		return w.say("no renewal followed until %s's hold ended at %s", w.thread(), w.To)
 	case cause.NextRenewal:
-		return "the next attempt to renew was " + w.request(e)
+		return "next came " + w.request(e)
 	case cause.RenewalPeriod:
 		return w.say("the one at %s had come after %s", w.To, w.To-w.From)
 	case cause.RenewerEnded:
