@@ -80,8 +80,10 @@ type analysis struct {
 	grants []*ledger.Grant
 	// clock is set by a finder if a clock fault is large enough to explain what it has found.
 	clock *Clause
-	// unrenewedHold is set by a finder that has looked at its renewals.
-	unrenewedHold *ledger.Grant
+	// The finders note these for formerName: a hold whose renewals they looked at, and a fencing token that equalled a
+	// reply by chance.
+	unrenewedHold     *ledger.Grant
+	fenceInOtherReply bool
 }
 
 // finder lists the facts of one way in which a violation comes about; nil if the ledger does not show that way.

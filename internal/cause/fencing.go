@@ -24,6 +24,8 @@ func (a *analysis) fencing() (apart []Clause) {
 			return nil // ZooKeeper's counters are not on record
 		case from == nil && !a.countsOnServer(op):
 			return []Clause{a.about(FenceAbsent, op)}
+		case from != nil && from != won && !counts(from, r.Token):
+			a.fenceInOtherReply = true
 		case from != nil && from != won:
 			c := a.of(FenceApart, from)
 			c.Other, c.Event = won, r
@@ -50,6 +52,17 @@ func (a *analysis) tokenSource(op int) (from, won *ledger.Entry) {
 		}
 	}
 	return from, won
+}
+
+// counts reports whether a request read or wrote a number in a key. Other replies, such as 1 for success, may equal a
+// token by chance.
+func counts(e *ledger.Entry, token int64) bool {
+	return slices.ContainsFunc(e.Versions, func(v *ledger.Version) bool {
+		return v.Exists() && !v.Value.Collection && int64(size(v)) == token
+	}) || slices.ContainsFunc(e.Commands(), func(c evidence.Command) bool {
+		return slices.Contains([]string{"GET", "HGET", "HINCRBY"}, ledger.Verb(c.Args)) &&
+			slices.Contains(c.Items, strconv.FormatInt(token, 10))
+	})
 }
 
 // countsOnServer reports whether a call changed another key than the lock, or asked for the server's time.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/ledger"
 )
 
@@ -28,6 +29,12 @@ func (a *analysis) formerName(c Cause) string {
 		return "overlap/expired/clock"
 	case c.clockSuspected && find(NeedsClock) == nil:
 		return "stuck/leaked/clock"
+	case c.clockSuspected:
+		return a.formerClock(c, find(TTLSet), find(Expired))
+	case c.Kind == nil && a.fenceInOtherReply:
+		return "token/counted/separately"
+	case find(Stayed) != nil && find(RenewedUnheld) == nil && find(Stayed).Role == ledger.CleanUp && !a.OnZooKeeper():
+		return "stuck/leaked/renewed"
 	case slices.ContainsFunc(a.grants, a.keptItsNode):
 		return "overlap/unchecked/no-write"
 	case find(Stayed) != nil && c.Kind == nil:
@@ -39,13 +46,13 @@ func (a *analysis) formerName(c Cause) string {
 		return ""
 	case write != nil:
 		return a.formerWrite(write)
-	case find(Present, ofMutex) != nil:
+	case find(Present, ofMutex) != nil && find(Acquired) != nil:
 		return a.formerBypass(find(Present), a.Op(find(Acquired).Event))
 	case find(TTLKept, by(ledger.Acquire)) != nil:
 		return a.formerExpiry(find(TTLKept), find(Expired))
-	case find(Gone) != nil && find(Silent) != nil:
+	case find(Gone) != nil && find(Silent, afterRequest) != nil:
 		return a.formerSilence(find(Silent).Request, find(Gone).Value)
-	case a.unrenewedHold != nil:
+	case a.unrenewedHold != nil && find(TTLSet) != nil:
 		return a.formerRenewal(a.unrenewedHold, find(TTLSet).Value)
 	}
 	return ""
@@ -63,6 +70,17 @@ func (a *analysis) nameOr(clauses []Clause) string {
 		return kind.Name
 	}
 	return unknown
+}
+
+// formerClock: a server's clock was not blamed for less than a twentieth of the TTL.
+func (a *analysis) formerClock(c Cause, set, expired *Clause) string {
+	if set == nil || expired == nil || a.clock.Event.Node != expired.Value.Store || set.Request.AbsoluteExpiry() ||
+		expired.Request.Time-set.Request.Time < set.Value.Value.TTL*95/100 {
+		return ""
+	} else if a.unrenewedHold != nil {
+		return a.formerRenewal(a.unrenewedHold, set.Value)
+	}
+	return a.nameOr(ledger.Filter(c.Clauses, func(c Clause) bool { return c.Fact != NeedsClock }))
 }
 
 // keptItsNode reports whether an earlier call had created a grant's node. Such an acquire counted as writing nothing.
@@ -116,7 +134,7 @@ func (a *analysis) formerSilence(last *ledger.Entry, freed *ledger.Version) stri
 		return !e.IsRequest() && e.Client == last.Client && e.Answered(a.at)
 	}):
 		return "stuck/asleep/notified"
-	case freed.By.Number < last.Number:
+	case freed.By.Number < last.Number && last.Kind == evidence.Executed:
 		return "stuck/asleep/missed-release"
 	}
 	return ""

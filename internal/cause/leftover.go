@@ -45,6 +45,8 @@ func (a *analysis) leftover(v *ledger.Version, writer *ledger.Entry) []Clause {
 	default:
 		if set.By.IsRequest() && overTwoLeases(a.header, &ttl) {
 			return slices.Concat(clauses, []Clause{ttl}, a.ended(a.Ending(writer, a.at)))
+		} else if set.By.IsRequest() && !ledger.SameClient(set.By, writer) {
+			clauses = append(clauses, ttl) // somebody else keeps it alive
 		}
 	}
 	return append(clauses, a.writerEnd(v, writer)...)

@@ -12,6 +12,9 @@ import (
 func (l *Ledger) RenewedUnheld(v *Version, until time.Duration) *Version {
 	for w := v.Created; w.Exists() && !w.Value.Ephemeral && w.By.Time <= until; w = w.Next {
 		e := w.By
+		if w == v.Created && e.IsRequest() && l.RoleOf(e) == CleanUp {
+			continue // the write of an acquire that had given up renews nothing
+		}
 		if e.IsRequest() && (l.InBackground(e) || l.RoleOf(e) == Renewal) && l.RoleOf(e) != Release &&
 			!l.holding(e, e.Time) && (w == v.Created || !l.holding(e, e.Sent)) {
 			return w
