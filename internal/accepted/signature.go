@@ -1,6 +1,7 @@
 package accepted
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -32,7 +33,8 @@ func Add(list string, signatures ...string) string {
 	for _, s := range signatures {
 		all = append(all, normal(s))
 	}
-	slices.Sort(all) // a signature comes before those that it covers
+	// A signature comes before those that it covers.
+	slices.SortStableFunc(all, func(a, b string) int { return slices.Compare(words(a), words(b)) })
 	var kept []string
 	for _, s := range all {
 		if s != "" && !covered(kept, s) {
@@ -45,7 +47,26 @@ func Add(list string, signatures ...string) string {
 // covered reports whether a signature is listed, or adds words to a listed one. "Unlock: DEL" covers "Unlock: DEL after
 // GET": a further check narrows a bug, whereas a dropped one widens it.
 func covered(listed []string, signature string) bool {
-	return slices.ContainsFunc(listed, func(s string) bool { return strings.HasPrefix(signature+" ", s+" ") })
+	own := words(signature)
+	return slices.ContainsFunc(listed, func(s string) bool {
+		start := words(s)
+		return len(start) <= len(own) && slices.Equal(start, own[:len(start)])
+	})
+}
+
+// synonyms are commands that a client library, or another version of it, sends for the same operation.
+var synonyms = map[string]string{
+	"SETNX": "SET", "SETEX": "SET", "PSETEX": "SET", "UNLINK": "DEL", "HMSET": "HSET",
+	"EXPIRE": "PEXPIRE", "EXPIREAT": "PEXPIREAT", "CREATE2": "CREATE",
+}
+
+// words is a signature as it is compared.
+func words(signature string) []string {
+	all := strings.Fields(signature)
+	for i, word := range all {
+		all[i] = cmp.Or(synonyms[word], word)
+	}
+	return all
 }
 
 // Covers reports whether an entry accepts a signature of its name. An entry without signatures accepts all. A seed
