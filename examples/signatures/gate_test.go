@@ -1,0 +1,56 @@
+package signatures
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/picklock-dev/picklock/internal/chance"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// run runs the default seeds of some of the suite's scenarios.
+func run(t *testing.T, s Subject, change string, names ...string) []*campaign.Row {
+	c := suite(t, s, change)
+	c.Scenarios = slices.DeleteFunc(c.Scenarios, func(s *scenarios.Scenario) bool { return !slices.Contains(names, s.Name) })
+	rows, err := c.Run(t.Context())
+	if err != nil || len(rows) != len(names) {
+		t.Fatalf("%d rows: %v", len(rows), err)
+	}
+	return rows
+}
+
+// TestRetryInterval changes the interval from 10 ms to 50 ms, which hides a rare defect from the default seeds.
+func TestRetryInterval(t *testing.T) {
+	chance.Prepare(t)
+	names := []string{"late-acquire", "heedless", "lost-acquire"}
+	entries, hidden := accept(run(t, Subjects[0], "faster", names...)), false
+	for _, d := range compare(run(t, Subjects[0], "", names...), entries) {
+		if hidden = hidden || d.Seeds == 0 && d.Counted; d.Fails() {
+			t.Errorf("%s is %s", d.Name, d.Status)
+		}
+	}
+	if !hidden {
+		t.Errorf("the case needs an entry that does not recur:\n%s", entries)
+	}
+}
+
+// TestBugUnderAcceptedName adds bugs that get the name of an accepted defect.
+func TestBugUnderAcceptedName(t *testing.T) {
+	chance.Prepare(t)
+	for _, test := range []struct {
+		subject   Subject
+		bug, name string
+		scenarios []string
+	}{
+		{Subjects[0], "try-no-ttl", "stuck/leaked/no-ttl", []string{"try-faults", "lost-acquire"}},
+		{Subjects[1], "no-check", "overlap/deleted/release", []string{"late-release", "heedless"}},
+	} {
+		entries := accept(run(t, test.subject, "", test.scenarios...))
+		defects := compare(run(t, test.subject, test.bug, test.scenarios...), entries)
+		if len(defects) == 0 || defects[0].Name != test.name || defects[0].Status != decide.Unlisted {
+			t.Errorf("%s gives %+v under\n%s", test.bug, defects, entries)
+		}
+	}
+}
