@@ -71,8 +71,13 @@ func (d *Data) signature(c *Clause) string {
 		return method
 	}
 	signature := method + ": " + ledger.Verb(e.Args)
-	if read := d.DecidingRead(e, c.Value.Key); (c.Fact == Deleted || c.Fact == Changed) && read != nil &&
-		ledger.Verb(read.Args) != ledger.Verb(e.Args) {
+	if c.Fact != Deleted && c.Fact != Changed {
+		return signature
+	}
+	for before := d.Before(e); before != nil && slices.Equal(before.Args, e.Args); before = d.Before(e) {
+		e = before // a resent request acts on the same read
+	}
+	if read := d.DecidingRead(e, c.Value.Key); read != nil && ledger.Verb(read.Args) != ledger.Verb(e.Args) {
 		signature += " after " + ledger.Verb(read.Args)
 	}
 	return signature
