@@ -49,11 +49,13 @@ func TestGatePage(t *testing.T) {
 				}
 				words := strings.Fields(strings.NewReplacer("../picklock", here, "budget=10m", "budget=5s").Replace(command))
 				out, err := run(t, dir, "", words...)
+				t.Logf("%s\n%s", command, out)
 				if breaks := comment == "exits 1"; breaks != (err != nil) {
 					t.Fatalf("%s: %v, and the page says %q\n%s", command, err, comment, out)
 				} else if breaks {
 					failed++
 					checkReadme(t, out)
+					checkFailure(t, string(text), out)
 					if !bothBugs.MatchString(out) {
 						t.Errorf("%s does not tell what is wrong with the lock:\n%s", command, out)
 					}
@@ -71,6 +73,21 @@ var (
 	shownFailure   = regexp.MustCompile("(?s)\n\\$ go test\n(.*?)```")
 	printedFailure = regexp.MustCompile(`(?s)mylock_test.go:\d+: (.*?run it again: [^\n]*\n)`)
 )
+
+var (
+	pastedEntry = regexp.MustCompile(`\{Name: .* Reason: `)
+	lateStep    = regexp.MustCompile(`(?m)^ +16\. .*`)
+)
+
+// checkFailure checks what the page says about the failure: its entry is the printed one, and it takes a few steps.
+func checkFailure(t *testing.T, page, out string) {
+	if entry := pastedEntry.FindString(page); entry == "" || !strings.Contains(out, entry) {
+		t.Errorf("the page's entry %q is not among those printed:\n%s", entry, out)
+	}
+	if step := lateStep.FindString(out); step != "" {
+		t.Errorf("a counterexample has more than 15 steps: %s", step)
+	}
+}
 
 // checkReadme compares the README's first example with the failure of the page's lock, up to its first defect's end.
 func checkReadme(t *testing.T, out string) {

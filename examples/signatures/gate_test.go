@@ -54,3 +54,31 @@ func TestBugUnderAcceptedName(t *testing.T) {
 		}
 	}
 }
+
+// TestTutorialLockHasTwoHolders shows what docs/gate.md says of its final lock: a resent PEXPIRE reaches a rival's key.
+func TestTutorialLockHasTwoHolders(t *testing.T) {
+	chance.Prepare(t)
+	resent, err := scenarios.Parse("resent.yaml", []byte(`name: resent
+lock: {lease: 1s}
+production: true
+clients: 2
+program:
+  c1: [lock, work 200ms, unlock]
+  c2: [wait 4700ms, lock, work 800ms, unlock]
+faults: |
+  lose reply of c1>redis silent on c1 before PEXPIRE
+heal: 7s
+until: 10s
+`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := suite(t, Subjects[0], "final")
+	c.Scenarios, c.Seeds = []*scenarios.Scenario{resent}, scenarios.SeedsUpTo(3)
+	rows, err := c.Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	} else if rows[0].Defect("overlap/overwritten/acquire").Seeds == 0 {
+		t.Errorf("got the defects %+v: %v", rows[0].Defects, rows[0].Faults)
+	}
+}

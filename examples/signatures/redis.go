@@ -50,6 +50,8 @@ func onRedis(change string, complete func(*polling) tryLock) picklock.Lock {
 	}}
 }
 
+const release = `if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end return redis.call('DEL', KEYS[1])`
+
 type tryLock = func(context.Context) (bool, error)
 
 func (l *polling) lock(ctx context.Context) error {
@@ -108,15 +110,22 @@ func (l *polling) delete(ctx context.Context) error {
 //	try-skips-ttl     a TryLock that shares the code of Lock never sets the TTL
 //	waiter-skips-ttl  a Lock that had to wait never sets the TTL
 //	clears-ttl        Lock writes its owner into the key afterwards, which clears the TTL
+//
+// The change "final" is the lock with which that page ends, whose release checks a token.
 func twoStep(change string) picklock.Lock {
 	return onRedis(change, func(l *polling) tryLock {
 		set := func(ctx context.Context) (bool, error) {
 			if change == "synonym" {
 				return l.client.Do(ctx, "SETNX", l.key, "locked").Bool()
 			}
-			return l.client.SetNX(ctx, l.key, "locked", 0).Result()
+			if l.token = "locked"; change == "final" {
+				l.token = rand.Text()
+			}
+			return l.client.SetNX(ctx, l.key, l.token, 0).Result()
 		}
-		l.free = l.delete
+		if l.free = l.delete; change == "final" {
+			l.free = func(ctx context.Context) error { return l.client.Eval(ctx, release, []string{l.key}, l.token).Err() }
+		}
 		l.take = func(ctx context.Context, waited bool) (bool, error) {
 			won, err := set(ctx)
 			if won && (!waited || change != "waiter-skips-ttl") {
