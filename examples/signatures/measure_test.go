@@ -16,6 +16,7 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/chance"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -78,6 +79,13 @@ func measure(t *testing.T, s Subject, changes []string) {
 		fmt.Printf("%s %s/%s: %s; without signatures it %s\n", kind, s.Name, change, verdict(with), verdict(without))
 		for _, d := range with {
 			fmt.Printf("    %s %s in %d seeds: %s %q\n", d.Status, d.Name, d.Seeds, d.Signatures, d.Notes())
+			if d.Shows() && kind == "harmless" { // the reader must judge whether it is a real defect
+				found, err := kept.ReproduceDefect(d.Row, d.Defect)
+				if err != nil {
+					t.Fatal(err)
+				}
+				fmt.Printf("seed %d of %s:\n%s\n", d.Seed, d.Row.Scenario.Name, found.Run().Story)
+			}
 		}
 	}
 }

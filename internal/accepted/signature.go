@@ -75,6 +75,13 @@ func Covers(entry impl.KnownDefect, signature string) bool {
 	return entry.Signatures == "" || signature == "" || covered(Split(entry.Signatures), normal(signature))
 }
 
+// Widens reports whether a signature lacks the last words of a listed one, as when a check was dropped.
+func Widens(entry impl.KnownDefect, signature string) bool {
+	return slices.ContainsFunc(Split(entry.Signatures), func(s string) bool {
+		return covered([]string{normal(signature)}, s)
+	})
+}
+
 // Inherits reports whether an entry accepts the seeds that an earlier release gave the name formerly. An entry with
 // signatures was not written for such a release.
 func Inherits(entry impl.KnownDefect, formerly string) bool {

@@ -18,7 +18,7 @@ type Defect struct {
 	Name   string `json:"name"`
 	About  string `json:"about"`
 	Source string `json:"source,omitempty"` // such as lock.go:34
-	// Signature tells apart the bugs that share a name; "" = no request is blamed.
+	// Signature tells apart the bugs that share a name; "" = no call is blamed.
 	Signature string `json:"signature,omitempty"`
 	// Formerly is the name that an earlier release gave such a seed, if that was a different one.
 	Formerly string `json:"formerly,omitempty"`

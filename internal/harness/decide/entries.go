@@ -149,7 +149,8 @@ func (g *gate) recurs(k campaign.KnownDefect) bool {
 
 // unlisted returns the seeds with a signature that an entry does not cover. A bug often has a rare signature that other
 // timing or other seeds bring out, such as a TryLock that shares its code with Lock. So a signature is only related if
-// it blames the same lines as the listed ones do in this run, and is within the limit of an entry with no seeds.
+// it blames the same lines as the listed ones do in this run, is within the limit of an entry with no seeds, and has
+// dropped no check.
 func (g *gate) unlisted(k campaign.KnownDefect, owned occurrences) (unlisted, related occurrences) {
 	if !g.whole {
 		return nil, nil
@@ -161,7 +162,8 @@ func (g *gate) unlisted(k campaign.KnownDefect, owned occurrences) (unlisted, re
 	}
 	for _, x := range owned.where(func(x occurrence) bool { return !covers(x) }) {
 		same := owned.where(func(other occurrence) bool { return other.Signature == x.Signature })
-		if slices.ContainsFunc(same, elsewhere) || g.counts(k) && same.sampled() > accepted.Limit(0) {
+		if slices.ContainsFunc(same, elsewhere) || g.counts(k) && same.sampled() > accepted.Limit(0) ||
+			accepted.Widens(k.KnownDefect, x.Signature) {
 			unlisted = append(unlisted, x)
 		} else {
 			related = append(related, x)

@@ -127,6 +127,11 @@ func TestEntries(t *testing.T) {
 			listed: entries{entry(release, 20, checked)}, seen: []seen{{release, del, "a:1", "", 20}},
 			want: statuses{release: Unlisted}, seed: 1, written: entries{entry(release, 20, del)},
 		},
+		"a check that is rarely dropped": {
+			listed: entries{entry(release, 20, checked)},
+			seen:   []seen{{release, checked, "a:1", "", 20}, {release, del, "a:1", "", 1}},
+			want:   statuses{release: Unlisted}, seed: 2,
+		},
 		"an added check": {
 			listed: entries{entry(release, 20, del)}, seen: []seen{{release, checked, "a:1", "", 20}},
 			want: statuses{release: Accepted},
