@@ -54,7 +54,10 @@ var bareRows = []row{
 		scenario: clients(holds("0s", "2s"), holds("100ms", "100ms")) +
 			faults("clock c1 step -2s after winning request of acquire of c1"),
 	},
-	{design: bareFenced, bug: tokenRises, defect: "token/unknown/token-reused", suite: "uncontended", scenario: inTurn},
+	{
+		design: bareFenced, bug: tokenRises, defect: "token/unknown/token-reused", blames: "newBareFenced.func1",
+		suite: "uncontended", scenario: inTurn,
+	},
 	{
 		design: bareGuarded, bug: tokenTakenFirst, defect: "stuck/leaked/release", blames: "bareLock.ifOwner",
 		suite: "shared-handle",
@@ -62,9 +65,8 @@ var bareRows = []row{
 			"  c1/2: [wait 10ms, lock, work 500ms, unlock]\n  c2: [wait 300ms, lock, unlock]\n" + longLease +
 			faults("delay reply to release of c1 by 200ms"),
 	},
-	// The name speaks of a renewal, although an abandoned acquire writes the key.
 	{
-		design: bareAsync, bug: attemptCancelled, defect: "stuck/leaked/renewed", blames: "bareLock.try",
+		design: bareAsync, bug: attemptCancelled, defect: "stuck/leaked/abandoned", blames: "bareLock.try",
 		suite:    "leaving-thread",
 		scenario: clients(holds("0s", "200ms"), "wait 10ms, lock for 50ms, unlock", holds("500ms", "10ms")) + longLease,
 	},

@@ -204,7 +204,7 @@ var formsRows = []row{
 	},
 	{
 		design: form("alarm"), bug: "each hold has a renewal of its own",
-		defect: "overlap/unrenewed/gave-up", blames: "client.extendString", violates: checker.MutualExclusion,
+		defect: "overlap/unrenewed/stopped", blames: "client.extendString", violates: checker.MutualExclusion,
 	},
 	{
 		design: form("signal"), bug: "a waiter also polls",
@@ -226,7 +226,7 @@ var formsRows = []row{
 	},
 	{
 		design: form("queue"), bug: "only the head of the queue may acquire",
-		defect: "order/unknown/overtaken", violates: checker.Order,
+		defect: "order/unknown/overtaken", blames: "queueLock.ask", violates: checker.Order,
 	},
 	{
 		design: form("channel"), bug: "a waiter also polls",

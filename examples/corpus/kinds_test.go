@@ -11,7 +11,10 @@ var kindRows = []row{
 		design: form("read-write"), bug: "a reader never shortens the lease",
 		defect: "overlap/expired/shortened", blames: "scripted.run", suite: "readers-leases",
 	},
-	{design: form("read-write"), bug: "readers share the lock", defect: "stuck/unknown/blocked", suite: "readers-share"},
+	{
+		design: form("read-write"), bug: "readers share the lock",
+		defect: "stuck/unknown/blocked", blames: "scripted.run", suite: "readers-share",
+	},
 	{
 		design: form("semaphore"), bug: "each permit of a handle has a token of its own",
 		defect: "overlap/identity/shared", blames: "scripted.run", suite: "permits-shared-handle",
@@ -30,13 +33,16 @@ var kindRows = []row{
 	},
 	{
 		design: form("keys"), bug: "each key is a lock of its own",
-		defect: "stuck/unknown/blocked", suite: "keys-independent",
+		defect: "stuck/unknown/blocked", blames: "scripted.run", suite: "keys-independent",
 	},
 	{
 		design: form("extend"), bug: "a refused extension is an error",
 		defect: "overlap/unchecked/extend", blames: "newExtend.func3", suite: "extend-late",
 	},
-	{design: unfairReadWrite, bug: "claims fairness", defect: "order/unknown/starvation", violates: checker.Starvation},
+	{
+		design: unfairReadWrite, bug: "claims fairness",
+		defect: "order/unknown/starvation", blames: "scripted.run", violates: checker.Starvation,
+	},
 	{
 		design: briefForm("semaphore"), bug: "a release returns the handle's permit that expires first",
 		defect: "overlap/deleted/release", blames: "newSemaphore.func2",
@@ -92,7 +98,7 @@ var operationRows = []row{
 	},
 	{
 		design: briefForm("weighted"), bug: "all permits of a call are returned",
-		defect: "stuck/unknown/blocked", suite: "permits-per-call",
+		defect: "stuck/unknown/blocked", blames: "client.run", suite: "permits-per-call",
 	},
 	{
 		design: briefForm("downgrading"), bug: "the release of a read leaves the write",

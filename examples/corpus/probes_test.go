@@ -16,8 +16,8 @@ var probeRows = []row{
 		blames: "newBareGuarded.func2", suite: "acquire-faults", scenario: afterOneError,
 	},
 	{
-		design: bareBreaker, bug: failsClosed, probe: history.ProbeExclusion, defect: "stuck/unknown/unrecovered",
-		scenario: afterOneError,
+		design: bareBreaker, bug: failsClosed, probe: history.ProbeExclusion, defect: "overlap/unchecked/no-write",
+		blames: "poller.lock", scenario: afterOneError,
 	},
 	{
 		design: bare, bug: scriptReloaded, probe: history.ProbeRelease, defect: "errors/needless/release",
@@ -74,7 +74,7 @@ var probeRows = []row{
 	},
 	{
 		design: bareSemaphore, bug: failureNotCounted, probe: history.ProbePermits, defect: "stuck/unknown/unrecovered",
-		suite:    "acquire-faults",
+		blames: "memberAttempt.try", suite: "acquire-faults",
 		scenario: clients(holds("0s", "10ms"), holds("100ms", "10ms"), holds("200ms", "10ms")) + faults("lose acquire of c1"),
 	},
 	{

@@ -16,7 +16,7 @@ var trialRows = []row{
 	},
 	{
 		design: port("resetByConstructor"), bug: "reported",
-		defect: "overlap/deleted/clean-up", blames: "resetByConstructor.func1", suite: "swarm",
+		defect: "overlap/deleted/background", blames: "resetByConstructor.func1", suite: "swarm",
 	},
 	{
 		design: port("missingArgument"), bug: "reported",
@@ -32,11 +32,11 @@ var trialRows = []row{
 	},
 	{
 		design: port("fixedDeadline"), bug: "reported",
-		defect: "lease/unrenewed/stopped", blames: "leased.scriptOn.func1", suite: "acquire-faults",
+		defect: "errors/needless/loss-signal", blames: "leased.scriptOn.func1", suite: "acquire-faults",
 	},
 	{
 		design: port("swapAfterRelease"), bug: "reported",
-		defect: "errors/needless/release", blames: "leased.scriptOn.func1", suite: "threads",
+		defect: "overlap/overwritten/acquire", blames: "swapAfterRelease.func1.1", suite: "threads",
 	},
 	{
 		design: port("lateSubscription"), bug: "reported",

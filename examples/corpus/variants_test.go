@@ -9,7 +9,8 @@ import (
 var scenarioRows = []row{
 	{
 		design: form("notified-read-write"), bug: "a release wakes every waiting thread of a process",
-		defect: "stuck/unknown/blocked", violates: checker.Liveness, suite: "readers-threads",
+		defect: "stuck/unknown/blocked", blames: "newNotifiedReadWrite.func1.1", violates: checker.Liveness,
+		suite: "readers-threads",
 	},
 	{
 		design: form("notified-read-write"), bug: "a reader renews only its own hold",
@@ -30,7 +31,7 @@ var scenarioRows = []row{
 	},
 	{
 		design: form("renewing-queue"), bug: "a live waiter keeps its place for more than ten leases",
-		defect: "order/unknown/overtaken", violates: checker.Order, suite: "fair-long-wait",
+		defect: "order/unknown/overtaken", blames: "queueLock.ask", violates: checker.Order, suite: "fair-long-wait",
 	},
 	{
 		design: form("probing-redlock"), bug: "servers that are unreachable at construction count toward the quorum",
@@ -39,7 +40,7 @@ var scenarioRows = []row{
 	},
 	{
 		design: form("zk-latch"), bug: "a reset and the leadership check exclude each other",
-		defect: "overlap/deleted/renewal", blames: "zkQueue.remove", violates: checker.MutualExclusion,
+		defect: "overlap/deleted/background", blames: "zkQueue.remove", violates: checker.MutualExclusion,
 		suite: "preempted-reconnect",
 	},
 }
