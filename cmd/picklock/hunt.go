@@ -13,7 +13,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/checker/mechanism"
-	causes "github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
@@ -206,7 +205,7 @@ func (h *huntCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Cam
 		return nil, err
 	}
 	supplied := slices.ContainsFunc(h.flags.in.described(), func(d campaign.Description) bool { return d.Name == lock })
-	if supplied && mechanism.Known(h.mechanism) && !causes.Reconstructs(scenario.Server, scenario.Servers) {
+	if supplied && mechanism.Known(h.mechanism) && (scenario.Server != scenarios.RedisMachine || scenario.Servers > 1) {
 		return nil, usage("--find %s: your own lock gets bug patterns only on one Redis server; use --property, or "+
 			"\"picklock run\" for the names of its defects", h.mechanism)
 	}
