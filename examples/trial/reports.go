@@ -60,7 +60,7 @@ var reports = []report{
 		url:       "https://github.com/bluele/redis-semaphore/issues/2",
 		mechanism: "each constructor resets the permits",
 		name:      "resetByConstructor", port: resetByConstructor,
-		found: "overlap/deleted/clean-up",
+		found: "overlap/deleted/background",
 	},
 	{
 		url:       "https://github.com/wangfeiing/rwlock/issues/2",
@@ -90,13 +90,13 @@ var reports = []report{
 		url:       "https://github.com/1024pix/pix/issues/12490",
 		mechanism: "a renewal counts the deadline from the acquire",
 		name:      "fixedDeadline", port: fixedDeadline,
-		found: "lease/unrenewed/stopped",
+		found: "errors/needless/loss-signal",
 	},
 	{
 		url:       "https://github.com/kenn/redis-mutex/issues/5",
 		mechanism: "GETSET after a release overwrites the next holder's value",
 		name:      "swapAfterRelease", port: swapAfterRelease,
-		found: "errors/needless/release",
+		found: "overlap/overwritten/acquire",
 	},
 	{
 		url:       "https://github.com/redisson/redisson/pull/93",
