@@ -25,14 +25,15 @@ var harmlessOnRedis = []string{
 	"slower", "jitter", "ping", "read", "counter", "synonym", "try", "option", "lease", OtherSeeds,
 }
 
+var harmlessOnZooKeeper = []string{
+	"slower", "sync", "read", "data", "prefix", "synonym", "try", "confirm", "lease", OtherSeeds,
+}
+
 // Subjects are the three locks. Their types describe the changes.
 var Subjects = []Subject{
 	{"two-step", harmlessOnRedis, []string{"try-no-ttl", "try-skips-ttl", "waiter-skips-ttl", "clears-ttl"}, twoStep},
 	{"get-del", harmlessOnRedis, []string{"no-check", "deletes-on-error", "deletes-absent", "getdel"}, getDel},
-	{
-		"queue", []string{"slower", "sync", "read", "data", "prefix", "synonym", "try", "confirm", "lease", OtherSeeds},
-		[]string{"try-abandons", "error-abandons"}, newQueue,
-	},
+	{"queue", harmlessOnZooKeeper, []string{"try-abandons", "error-abandons"}, newQueue},
 }
 
 func sleep(ctx context.Context, d time.Duration) error {

@@ -108,7 +108,8 @@ func TestEntries(t *testing.T) {
 			want: statuses{release: Unlisted}, seed: 2,
 		},
 		"the same line in other seeds": {
-			listed: entries{entry(release, 20, del)}, seen: []seen{{release, del, "a:1", "", 900}, {release, try, "a:1", "", 30}},
+			listed: entries{entry(release, 20, del)},
+			seen:   []seen{{release, del, "a:1", "", 900}, {release, try, "a:1", "", 30}},
 			change: otherSeeds, want: statuses{release: Accepted}, notes: 1,
 		},
 		"another line in other seeds": {
@@ -143,14 +144,17 @@ func TestEntries(t *testing.T) {
 			listed: entries{entry(release, 9, del)}, want: statuses{release: Accepted}, notes: 1,
 			written: entries{entry(release, 9, del)},
 		},
-		"a frequent entry goes": {listed: entries{entry(release, 10, del)}, want: statuses{release: Gone}, written: entries{}},
+		"a frequent entry goes": {
+			listed: entries{entry(release, 10, del)}, want: statuses{release: Gone}, written: entries{},
+		},
 		"renamed": {
 			listed: entries{entry(release, 20, "")}, seen: []seen{{cleanUp, del, "a:1", release, 20}},
 			want: statuses{release: Accepted}, notes: 1, written: entries{entry(cleanUp, 20, del)},
 		},
 		"renamed in part": {
-			listed: entries{entry(release, 20, "")}, seen: []seen{{cleanUp, try, "a:2", release, 8}, {release, del, "a:1", "", 12}},
-			want: statuses{release: Accepted}, notes: 1, written: entries{entry(cleanUp, 8, try), entry(release, 12, del)},
+			listed: entries{entry(release, 20, "")},
+			seen:   []seen{{cleanUp, try, "a:2", release, 8}, {release, del, "a:1", "", 12}},
+			want:   statuses{release: Accepted}, notes: 1, written: entries{entry(cleanUp, 8, try), entry(release, 12, del)},
 		},
 		"renamed and over the limit": {
 			listed: entries{entry(release, 20, "")}, seen: []seen{{cleanUp, del, "a:1", release, 46}},
@@ -171,8 +175,10 @@ func TestEntries(t *testing.T) {
 			want: statuses{release: Accepted, cleanUp: Accepted}, notes: 1, written: entries{entry(cleanUp, 20, del)},
 		},
 		"seeds that always had the new name": {
-			listed: entries{entry(release, 20, "")}, seen: []seen{{cleanUp, del, "a:1", release, 20}, {cleanUp, try, "a:2", "", 1}},
-			want: statuses{release: Accepted, cleanUp: New}, seed: 2, notes: 1, written: entries{entry(cleanUp, 21, try+"; "+del)},
+			listed: entries{entry(release, 20, "")},
+			seen:   []seen{{cleanUp, del, "a:1", release, 20}, {cleanUp, try, "a:2", "", 1}},
+			want:   statuses{release: Accepted, cleanUp: New}, seed: 2, notes: 1,
+			written: entries{entry(cleanUp, 21, try+"; "+del)},
 		},
 		"an entry with signatures inherits nothing": {
 			listed: entries{entry(release, 2, del)}, seen: []seen{{cleanUp, del, "a:1", release, 20}},
