@@ -13,7 +13,7 @@ var (
 
 // bareRows are the bugs of the designs built on bareLock and bareNode that a workload shows.
 var bareRows = []row{
-	// The name blames the crash, although the waiter keeps the key alive.
+	// The waiter keeps the key of the crashed holder alive.
 	{
 		design: bare, bug: noRefreshByRival, defect: "stuck/leaked/crash", blames: "bareLock.try", suite: "crash",
 		scenario: waitsForHolder + crashesHolding,

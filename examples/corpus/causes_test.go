@@ -1,6 +1,7 @@
 package corpus
 
 import (
+	"cmp"
 	"flag"
 	"maps"
 	"os"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/internal/cause"
+	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/ledger"
 	"github.com/picklock-dev/picklock/internal/verify"
@@ -23,18 +25,16 @@ var rewriteCauses = flag.Bool("rewrite-causes", false, "write "+causesFile+" ane
 // causesFile has the bug patterns and the cause of each row that is written for a name, without line numbers.
 const causesFile = "testdata/causes.tsv"
 
-// checkCause verifies the clauses of all violations by which a run may be named.
+// checkCause verifies a counterexample, and that the verifier would notice a false clause in it.
 func checkCause(t *testing.T, res *result) {
 	t.Helper()
-	if !res.violated || res.Evidence == nil {
+	if !res.violated {
 		return
 	}
-	data := cause.Join(res.Timeline, res.Timeline.Header.Lock, res.Evidence)
-	for _, v := range cause.Candidates(res.Verdicts, nil, cause.MostCandidates) {
-		if err := verify.Cause(res.Timeline, res.Evidence, data.Explain(v.Violation).Clauses); err != nil {
-			t.Errorf("the cause of %q is false: %v", v.Violation.Text, err)
-		}
+	if err := verify.Outcome(res.Outcome); err != nil {
+		t.Errorf("%v\n\n%s", err, res.story())
 	}
+	data := cause.Join(res.Timeline, res.Timeline.Header.Lock, cmp.Or(res.Evidence, &evidence.Log{}))
 	for _, clause := range data.Explain(res.choice.Violation).Clauses {
 		if !slices.ContainsFunc(falsified(clause, data), func(c cause.Clause) bool {
 			return verify.Cause(res.Timeline, res.Evidence, []cause.Clause{c}) != nil

@@ -9,9 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
-	"github.com/picklock-dev/picklock/internal/verify"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
@@ -47,11 +45,6 @@ func TestRows(t *testing.T) {
 		}
 		if wrong := r.differences(res); len(wrong) > 0 {
 			t.Errorf("%s\n\n%s", strings.Join(wrong, "\n"), res.details())
-		}
-		if res.violated {
-			if err := verify.Steps(res.Outcome, kept.Story(res.Outcome, res.choice)); err != nil {
-				t.Errorf("%v\n\n%s", err, res.story())
-			}
 		}
 		checkCause(t, res)
 		r.checkWording(t, res)

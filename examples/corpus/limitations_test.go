@@ -69,9 +69,8 @@ var limitationRows = []row{
 		design: renewedSignal, bug: signalIsMade, defect: "overlap/unrenewed/unanswered", blames: "bareLock.prolong",
 		suite: "election", scenario: waitsForRenewer + faults(silentPartition),
 	},
-	// The name blames the acquire, although it has succeeded.
 	{
-		design: renewedSignal, bug: signalIsOpen, defect: "errors/needless/acquire", blames: "bareLock.try",
+		design: renewedSignal, bug: signalIsOpen, defect: "errors/needless/loss-signal", blames: "bareLock.try",
 		suite: "uncontended", scenario: inTurn,
 	},
 	{

@@ -47,7 +47,7 @@ var probeRows = []row{
 		design: bareTrying, bug: tryCanWin, probe: history.ProbeTry, defect: "errors/needless/acquire",
 		blames: "newBareTrying.func1", suite: "contention", scenario: inTurn,
 	},
-	// The name blames the release, although the refused try has left the key that it hands over.
+	// The release hands the key over to the refused try.
 	{
 		design: bareHandover, bug: tryLeavesLine, probe: history.ProbeRefusal, defect: "stuck/leaked/release",
 		blames: "newBareHandover.func1", suite: "contention", scenario: inTurn,

@@ -101,7 +101,7 @@ func selected(all []Mutant, words []string) ([]Mutant, error) {
 }
 
 func report(ctx context.Context, b *bench, mutants []Mutant) (err error) {
-	out, killed := json.NewEncoder(os.Stdout), 0
+	out, killed, unsupported := json.NewEncoder(os.Stdout), 0, 0
 	out.SetEscapeHTML(false)
 	for _, m := range mutants {
 		result := Result{Mutant: m}
@@ -111,6 +111,7 @@ func report(ctx context.Context, b *bench, mutants []Mutant) (err error) {
 			}
 		}
 		killed += min(len(result.Kills), 1)
+		unsupported += min(len(result.Unsupported), 1)
 		if err := out.Encode(result); err != nil {
 			return err
 		}
@@ -118,6 +119,8 @@ func report(ctx context.Context, b *bench, mutants []Mutant) (err error) {
 	switch {
 	case *original && killed > 0:
 		return fmt.Errorf("%d of %d unchanged locks were blamed", killed, len(mutants))
+	case unsupported > 0:
+		return fmt.Errorf("%d of %d counterexamples say what their runs do not show", unsupported, killed)
 	case !*list:
 		fmt.Fprintf(os.Stderr, "%d of %d killed\n", killed, len(mutants))
 	}

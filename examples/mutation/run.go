@@ -6,13 +6,16 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/internal/verify"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim"
 )
 
 // Result is what the suite found in a mutant.
@@ -22,6 +25,10 @@ type Result struct {
 	Seeds    int                 `json:"seeds"` // run in all
 	Kills    []Kill              `json:"kills,omitempty"`
 	Warnings []scenarios.Warning `json:"warnings,omitempty"`
+	// Defect names the first kill. Unsupported lists the steps and clauses of its counterexample that the record of the
+	// run does not support.
+	Defect      string `json:"defect,omitempty"`
+	Unsupported string `json:"unsupported,omitempty"`
 	// Incomplete says why a scenario gave no verdict. It fails a user's test, and is not counted as a kill.
 	Incomplete []string `json:"incomplete,omitempty"`
 }
@@ -64,6 +71,11 @@ func (b *bench) test(ctx context.Context, m Mutant) (Result, error) {
 	if b.matrix {
 		together = 1
 	}
+	command := func(ctx context.Context) *exec.Cmd {
+		worker := locktest.Worker(ctx, b.tests.Program, generated, []string{lock.Test})
+		worker.Env = append(worker.Env, "MUTANT="+m.ID, fmt.Sprint("UNTIL=", *until))
+		return worker
+	}
 	for part := range slices.Chunk(suite, together) {
 		seeds := b.seeds
 		if b.total > 0 {
@@ -71,12 +83,7 @@ func (b *bench) test(ctx context.Context, m Mutant) (Result, error) {
 		}
 		c := campaign.Campaign{
 			Scenarios: part, Implementations: []string{lock.Name}, Seeds: seeds, Until: []runner.Wanted{{}},
-			Locks: b.tests.Catalogue,
-			Workers: campaign.Workers{Number: b.jobs, Command: func(ctx context.Context) *exec.Cmd {
-				worker := locktest.Worker(ctx, b.tests.Program, generated, []string{lock.Test})
-				worker.Env = append(worker.Env, "MUTANT="+m.ID, fmt.Sprint("UNTIL=", *until))
-				return worker
-			}},
+			Locks: b.tests.Catalogue, Workers: campaign.Workers{Number: b.jobs, Command: command},
 		}
 		rows, err := c.Run(limited)
 		if limited.Err() != nil {
@@ -86,8 +93,31 @@ func (b *bench) test(ctx context.Context, m Mutant) (Result, error) {
 			return result, err
 		}
 		result.add(rows)
+		if caught := campaign.FirstCatch(rows); caught != nil && result.Defect == "" {
+			if err := result.explain(caught, lock, command); err != nil {
+				return result, fmt.Errorf("mutant %s: %w", m.ID, err)
+			}
+		}
 	}
 	return result, ctx.Err()
+}
+
+// explain reruns a kill with a full trace, names it and verifies its counterexample.
+func (r *Result) explain(row *campaign.Row, lock campaign.Description, command func(context.Context) *exec.Cmd) error {
+	worker := &campaign.TestBinary{Command: command}
+	defer worker.Close()
+	setup := row.Setup(row.Catch.Seed)
+	setup.Locks, setup.Strategy, setup.Trace = worker.Add(nil, lock), row.Catch.Strategy, sim.Full
+	outcome, err := runner.Run(new(testing.T), setup)
+	if err != nil || outcome.Err != nil { // a mutant that kills its worker has no counterexample
+		return err
+	}
+	choice, _ := outcome.Defect(nil)
+	r.Defect = choice.Defect.Name
+	if err := verify.Outcome(outcome); err != nil {
+		r.Unsupported = err.Error()
+	}
+	return nil
 }
 
 func (r *Result) add(rows []*campaign.Row) {

@@ -149,7 +149,12 @@ func (d *Data) outcome(fact Fact, op int) []Clause {
 // lastHeard is the fate of the last request or attempt to connect of a call that has returned, or that it made none.
 func (d *Data) lastHeard(op int) []Clause {
 	invoke, r := d.Invocation(op), d.Result(op)
-	last := ledger.Last(d.Requests(op))
+	requests := d.Requests(op)
+	last := ledger.Last(requests)
+	if n := len(requests); n > 1 && r.Type != history.OK && requests[n-2].Failed(r.Time) && !requests[n-2].Uncached() &&
+		!last.Failed(r.Time) {
+		return []Clause{d.replied(requests[n-2], r.Time), d.replied(last, r.Time)} // the last may only clean up
+	}
 	if dial := ledger.Last(d.FailedConnections(invoke.Node, invoke.Time, r.Time)); last == nil && dial != nil {
 		last = dial
 	}

@@ -40,6 +40,12 @@ func (a *analysis) faulted(r *history.Event) []Clause {
 	if r.Type != history.OK {
 		return a.outcome(Faulted, op)
 	}
+	if lost := a.LastEvent(r.Time, func(e *history.Event) bool {
+		return e.Index > r.Index && e.Process == r.Process && e.F == history.Lost
+	}); lost != nil {
+		returned := a.about(Returned, op)
+		return []Clause{returned, {Fact: LossSignal, Event: lost, Source: returned.Source}}
+	}
 	return []Clause{a.about(Faulted, op), {Fact: Waited, Event: r, From: a.Invocation(op).Time}}
 }
 

@@ -21,6 +21,8 @@ func (a *analysis) formerName(c Cause) string {
 		return a.nameOr(a.stuck())
 	case a.v.Kind == checker.KindNeedlessError && find(Faulted) != nil:
 		return a.nameOr([]Clause{*find(Faulted)})
+	case find(LossSignal) != nil && find(Returned, success) != nil:
+		return "errors/needless/acquire"
 	case a.v.Kind == checker.KindNotExtended && write != nil:
 		return "errors/needless/extend"
 	case a.v.Kind == checker.KindHolderRefused && write == nil && find(Held) != nil:

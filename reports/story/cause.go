@@ -80,7 +80,7 @@ func (w wording) request(e *ledger.Entry) string {
 		return w.say("%s's attempt to connect to %s at %s", e.Client, e.Server, e.Sent)
 	}
 	command := e.Args[0]
-	if !w.OnZooKeeper() {
+	if len(w.Slots) == 0 || !w.OnZooKeeper() {
 		command = strings.ToUpper(command)
 	}
 	if w.Spread() && !w.OnZooKeeper() {
