@@ -169,7 +169,7 @@ func (a *analysis) silent() []Clause {
 			woke = min(woke, r.Time)
 		}
 		for _, e := range a.Entries {
-			if e.IsRequest() && e.Client == call.Node && e.Sent >= call.Time && (e.Op == op || e.Sent > a.v.From) {
+			if e.IsRequest() && e.Client == call.Node && e.Sent >= call.Time && (e.Op == op || e.Op == none || e.Sent > a.v.From) {
 				woke = min(woke, e.Sent)
 			}
 		}

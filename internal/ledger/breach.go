@@ -183,6 +183,10 @@ func (o overlap) ignored(x, y *Grant) Breach {
 	for _, w := range x.Writes {
 		for _, r := range y.Writes {
 			switch {
+			case r.Created == w.Created && o.From(w.Writer, y.Process) && !o.From(w.Writer, x.Process) &&
+				w.Writer.Written(w.Key).Slot == w.Slot:
+				// The earlier write was not to its own key: it only set the TTL of the other's.
+				return Breach{How: Replaced, Holder: y, Rival: x, Own: w.Writer.Written(w.Key), Change: w}
 			case r.Created == w.Created && r.By.Number > w.By.Number:
 				return o.taken(x, y, w, r)
 			case w.IsNode() && r.Slot != w.Slot && o.At(w.Slot, o.Result(y.Op).Time).Exists():

@@ -18,7 +18,8 @@ var checks = map[cause.Fact]func(claim) bool{
 			c.writtenByOther(c.made.Before)
 	},
 	cause.Changed: func(c claim) bool {
-		return c.request == c.by && isRequest(c.by) && c.made.After != nil && c.writtenByOther(c.made.Before)
+		return c.request == c.by && isRequest(c.by) && c.made.After != nil && c.writtenByOther(c.made.Before) &&
+			(c.request.Call != c.other.Call || c.request.Call == 0)
 	},
 	cause.TTLSet: func(c claim) bool { return c.request == c.by && setsTTL(c.made) },
 	cause.TTLKept: func(c claim) bool {

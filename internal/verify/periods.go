@@ -84,6 +84,11 @@ func (c claim) silent() bool {
 	if c.request != nil {
 		call, _ = c.call(c.request)
 	}
+	if c.request == nil && c.any(func(e *evidence.Entry) bool {
+		return isRequest(e) && e.Call == 0 && e.Client == call.Node && c.From <= e.Sent && e.Sent < c.To
+	}) {
+		return false // the request of an unknown call may be this one's
+	}
 	return c.From <= c.To && !slices.ContainsFunc(c.requests(call), func(e *evidence.Entry) bool {
 		return (c.From < e.Sent || c.request == nil) && e.Sent < c.To
 	})
