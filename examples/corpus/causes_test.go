@@ -22,7 +22,8 @@ import (
 
 var rewriteCauses = flag.Bool("rewrite-causes", false, "write "+causesFile+" anew for the rows that run")
 
-// causesFile has the bug patterns and the cause of each row that is written for a name, without line numbers.
+// causesFile has, for each row that is written for a name, its bug patterns, the name that 0f9f2e40 gave it if that was
+// another, and its cause without line numbers.
 const causesFile = "testdata/causes.tsv"
 
 // checkCause verifies a counterexample, and that the verifier would notice a false clause in it.
@@ -102,7 +103,7 @@ func (r row) checkWording(t *testing.T, res *result) {
 		patterns = append(patterns, f.Mechanism.Ref)
 	}
 	text := lineNumber.ReplaceAllString(kept.Story(res.Outcome, res.choice).Conclusion, "$1")
-	line := r.name() + "\t" + strings.Join(patterns, " ") + "\t" + text + "\n"
+	line := r.name() + "\t" + strings.Join(patterns, " ") + "\t" + res.choice.Defect.Formerly + "\t" + text + "\n"
 	causesLock.Lock()
 	defer causesLock.Unlock()
 	switch lines := causes(); {

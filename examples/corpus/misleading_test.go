@@ -40,6 +40,14 @@ var misleading = []row{
 		design: scoredPermits, bug: "first-ttl", defect: "overlap/expired/inherited", blames: "permitSet.add",
 		scenario: outlivedSet,
 	},
+	// c1's late PEXPIRE meets c2's key. c2's own PEXPIRE comes after it, and is harmless.
+	{
+		design: subject("plain"), bug: "split", label: "late-ttl", defect: "overlap/overwritten/acquire",
+		blames: "plain.take", missed: "it needs a lost key between the two requests of two acquires",
+		scenario: clients(holds("0s", "500ms"), holds("100ms", "500ms")) + faults(
+			"delay request of c1>redis by 150ms on c1 before PEXPIRE", "remove job on redis at 10ms",
+			"delay request of c2>redis by 100ms on c2 before PEXPIRE"),
+	},
 	// The release fails with CROSSSLOT.
 	{
 		design: taggedKey, bug: "tags-twice", defect: "errors/needless/release", blames: "stringLock.removeAndPublish",
@@ -65,13 +73,15 @@ var misleading = []row{
 	},
 	// The ticket of c1's cancelled acquire heads the queue. c2 times out behind it again and again, and removes its own.
 	{
-		design: tickets, bug: "interrupted", label: "impatient", defect: "stuck/unknown/stuck",
+		design: tickets, bug: "interrupted", label: "impatient", defect: "stuck/leaked/abandoned",
+		blames: "ticketQueue.join",
 		scenario: clients(twoAcquires, "wait 300ms, lock for 500ms, work 5ms, unlock, repeat") + "until: 20s\n" +
 			faults("cancel call of c1 on c1 before CREATE"),
 	},
 	// The same ticket, with a waiter that stays.
 	{
-		design: tickets, bug: "interrupted", label: "patient", defect: "stuck/unknown/stuck",
+		design: tickets, bug: "interrupted", label: "patient", defect: "stuck/leaked/abandoned",
+		blames: "ticketQueue.join",
 		scenario: clients(twoAcquires, holds("300ms", "5ms")) + faults("cancel call of c1 on c1 before CREATE"),
 	},
 	// c1 has listed the queue and seen c2's older ticket. It never waited.

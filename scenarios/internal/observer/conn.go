@@ -15,6 +15,9 @@ type conn struct {
 	pending []*entry // sent and not executed
 	due     []*entry // executed, and the reply is not written
 	awaited []*entry // sent, and no reply has arrived
+	// unattributed are the requests whose senders findSenders may still find.
+	unattributed []*entry
+
 	flights map[flightID]*flight
 	latest  map[bool]*flight // the latest written, by whether it is a reply
 
@@ -76,6 +79,9 @@ func (o *Observer) Message(fate sim.Fate, m *sim.Message) {
 	case sim.FateWritten:
 		o.written(c, f, m)
 	case sim.FateDelivered:
+		if m.Reply && len(c.unattributed) > 0 {
+			o.findSenders(c, m.Client().Process().Goroutines)
+		}
 		for _, e := range f.carries {
 			if m.Number > 0 || m.What() == "opened" {
 				e.Arrived = max(o.world.Now(), 1)

@@ -49,6 +49,7 @@ type entry struct {
 	// housekeeping says that a client library has sent it by itself, and handshake that this was to set up a connection.
 	housekeeping, handshake bool
 	flights                 []*flight // of the request and of its reply
+	senders                 []sender  // that may have sent it, while that is not known
 }
 
 // server is what differs between the kinds of servers.
@@ -100,6 +101,7 @@ func (o *Observer) Tap(point sim.Point, m *sim.Message, request requests.Request
 
 func (o *Observer) sent(s server, c *conn, m *sim.Message, request requests.Request) {
 	from := sending{m, sync.OnceValue(m.Client().Process().Goroutines)}
+	o.findSenders(c, from.goroutines)
 	for _, args := range m.Requests() {
 		e := o.entry(evidence.Unanswered, c.server)
 		e.Client, e.Args, e.flights = c.client, printable(args), []*flight{c.flight(m)}
@@ -108,7 +110,7 @@ func (o *Observer) sent(s server, c *conn, m *sim.Message, request requests.Requ
 			e.Call = indexOf(m.Purpose)
 		} else {
 			c.used = true
-			e.Stack, e.Call = o.source(s, from, args, request)
+			e.Stack, e.Call = o.source(s, from, e, request)
 			e.Direct = m.Origin() != nil && o.siteOf(m.Origin().Stack).inCall
 			e.Caller = o.caller(from, &e.Entry)
 		}

@@ -43,7 +43,7 @@ func (o *Observer) siteOf(stack []runtime.Frame) site {
 }
 
 // source finds the code and the call that a request is from.
-func (o *Observer) source(s server, m sending, args []string, request requests.Request) ([]evidence.Frame, int64) {
+func (o *Observer) source(s server, m sending, e *entry, request requests.Request) ([]evidence.Frame, int64) {
 	origin := m.Origin()
 	if origin == nil {
 		return nil, indexOf(request.Call)
@@ -63,18 +63,22 @@ func (o *Observer) source(s server, m sending, args []string, request requests.R
 		return own, indexOf(origin.Purpose)
 	}
 	// The client library writes from a goroutine of its own, so the sender is blocked inside the library.
-	callers := o.callers(s, m, args)
+	callers := o.callers(s, m, e.Args)
 	if len(callers) == 0 {
 		return nil, indexOf(request.Call)
 	}
 	// Where several goroutines may have sent it, only what they have in common is known.
-	stack, call := callers[0].Stack, callers[0].Call
+	if _, uncancellable := s.(*zooKeeperServer); uncancellable && len(callers) > 1 {
+		c := o.conns[m.Conn()]
+		e.senders, c.unattributed = callers, append(c.unattributed, e)
+	}
+	stack, call := callers[0].stack, callers[0].call
 	for _, other := range callers[1:] {
 		n := 0
-		for n < min(len(stack), len(other.Stack)) && stack[n] == other.Stack[n] {
+		for n < min(len(stack), len(other.stack)) && stack[n] == other.stack[n] {
 			n++
 		}
-		if stack = stack[:n]; other.Call != call {
+		if stack = stack[:n]; other.call != call {
 			call = 0
 		}
 	}
@@ -94,18 +98,12 @@ func (o *Observer) waitingFor(m sending, request requests.Request) []evidence.Fr
 	return nil
 }
 
-// callers lists the goroutines that may have sent a request, without those that wait for an earlier one.
-func (o *Observer) callers(s server, m sending, args []string) (callers []evidence.Entry) {
-	for _, g := range m.goroutines() {
-		if p := o.siteOf(g.Stack); p.own != nil && p.library != nil && s.sends(p.library, args) {
-			callers = append(callers, evidence.Entry{Stack: p.own, Call: indexOf(g.Purpose)})
-		}
-	}
-	for _, earlier := range o.conns[m.Conn()].pending {
-		i := slices.IndexFunc(callers, func(c evidence.Entry) bool {
-			return !earlier.housekeeping && c.Call == earlier.Call && slices.Equal(c.Stack, earlier.Stack)
-		})
-		if i >= 0 && len(callers) > 1 {
+// callers lists the goroutines that may have sent a request, without those that wait for the reply to an earlier one.
+func (o *Observer) callers(s server, m sending, args []string) []sender {
+	callers := o.waitingIn(s, m.goroutines(), args)
+	for _, earlier := range o.conns[m.Conn()].awaited {
+		if i := slices.IndexFunc(callers, sender{earlier.Stack, earlier.Call}.is); i >= 0 && len(callers) > 1 &&
+			!earlier.housekeeping {
 			callers = slices.Delete(callers, i, i+1)
 		}
 	}
