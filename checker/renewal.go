@@ -47,7 +47,7 @@ func (tl *Timeline) unrenewed(log *lockLog, f *findings) (longer int) {
 		if c.ending.byItself() && !tl.resumed(log, k) && !tl.unheeded(log, c) {
 			f.add(Violation{Kind: KindNotRenewed, Key: log.key, From: c.start.time, To: max(c.end.time, c.start.time)},
 				[]int{tl.operations[c.acquire].ret, c.end.position}, []int{c.client}, "the hold of %s by %s, acquired at %s, "+
-					"expired at %s: it was not renewed although no fault had occurred", log.key, tl.name(c.client),
+					"ended at %s: it was not renewed although no fault had occurred", log.key, tl.name(c.client),
 				c.start.time, c.end.time)
 		}
 	}

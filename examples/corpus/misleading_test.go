@@ -40,13 +40,18 @@ var misleading = []row{
 		design: scoredPermits, bug: "first-ttl", defect: "overlap/expired/inherited", blames: "permitSet.add",
 		scenario: outlivedSet,
 	},
-	// c1's late PEXPIRE meets c2's key. c2's own PEXPIRE comes after it, and is harmless.
+	// c2 is notified and tries again, but c1 deletes the key only after that.
 	{
-		design: subject("plain"), bug: "split", label: "late-ttl", defect: "overlap/overwritten/acquire",
-		blames: "plain.take", missed: "it needs a lost key between the two requests of two acquires",
-		scenario: clients(holds("0s", "500ms"), holds("100ms", "500ms")) + faults(
-			"delay request of c1>redis by 150ms on c1 before PEXPIRE", "remove job on redis at 10ms",
-			"delay request of c2>redis by 100ms on c2 before PEXPIRE"),
+		design: announced, bug: "publishes-first", defect: "stuck/asleep/no-retry", blames: "stringLock.write",
+		suite: "waiting-threads",
+		scenario: clients(holds("0s", "100ms"), holds("50ms", "5ms")) + "lock: {lease: 10s}\nheal: 500ms\ngrace: 2s\n" +
+			faults("delay request of c1>redis by 100ms on c1 before EVALSHA"),
+	},
+	// The first renewal is answered and has no effect. That the second one is lost does not matter.
+	{
+		design: signalledRenewal, bug: "checks-only", label: "then-lost", defect: "overlap/unrenewed/no-effect",
+		blames:   "renewer.renew",
+		scenario: twoLeasesContended + faults("delay reply of c1>redis by 1200ms on c1 before EVALSHA #3"),
 	},
 	// The release fails with CROSSSLOT.
 	{

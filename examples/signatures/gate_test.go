@@ -4,10 +4,13 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/chance"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim"
 )
 
 // run runs the default seeds of some of the suite's scenarios.
@@ -67,6 +70,7 @@ program:
   c2: [wait 4700ms, lock, work 800ms, unlock]
 faults: |
   lose reply of c1>redis silent on c1 before PEXPIRE
+  delay request of c2>redis by 500ms on c2 before PEXPIRE
 heal: 7s
 until: 10s
 `))
@@ -79,6 +83,18 @@ until: 10s
 	if err != nil {
 		t.Fatal(err)
 	} else if rows[0].Defect("overlap/overwritten/acquire").Seeds == 0 {
-		t.Errorf("got the defects %+v: %v", rows[0].Defects, rows[0].Faults)
+		t.Fatalf("got the defects %+v: %v", rows[0].Defects, rows[0].Faults)
+	}
+	// The rival's own PEXPIRE comes after the resent one, and must not be blamed.
+	setup := rows[0].Setup(rows[0].Defect("overlap/overwritten/acquire").Seed)
+	setup.Trace = sim.Full
+	o, err := runner.Finish(t, setup)
+	if err != nil {
+		t.Fatal(err)
+	}
+	choice, _ := o.Defect(nil)
+	blamed := cause.Join(o.Timeline, o.Timeline.Header.Lock, o.Evidence).Explain(choice.Violation).Clauses[0]
+	if blamed.Fact != cause.Changed || blamed.Request.Client != "c1" || blamed.Other.Client != "c2" {
+		t.Errorf("the first clause is %s by %s", blamed.Fact, blamed.Request.Client)
 	}
 }

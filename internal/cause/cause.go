@@ -80,8 +80,9 @@ type analysis struct {
 	grants []*ledger.Grant
 	// clock is set by a finder if a clock fault is large enough to explain what it has found.
 	clock *Clause
-	// The finders note these for formerName: a hold whose renewals they looked at, and a fencing token that equalled a
-	// reply by chance.
+	// The finders note these for formerName: a hold whose renewals they looked at, a fencing token that equalled a
+	// reply by chance, and clauses that would have taken a request of an unknown call for a holder's.
+	withheld          []Clause
 	unrenewedHold     *ledger.Grant
 	fenceInOtherReply bool
 }

@@ -2,6 +2,7 @@ package cause
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -63,6 +64,7 @@ const (
 	Returned     Fact = "returned"      // the call returned
 	Faulted      Fact = "faulted"       // the same of the call that the violation objects to
 	FailedAgain  Fact = "failed-again"  // Count later calls of the thread failed too, up to Event
+	Preceded     Fact = "preceded"      // the call had failed before From
 	Acquired     Fact = "acquired"      // the rival's acquire returned success
 	Interrupted  Fact = "interrupted"   // another thread acquired the lock before that
 	Unnoticed    Fact = "unnoticed"     // the acquire returned success after Value, its own node, was gone
@@ -79,17 +81,18 @@ const (
 
 // Facts about requests and replies.
 const (
-	Replied      Fact = "replied"       // what Request had got by To: a reply, an error or nothing
-	Read         Fact = "read"          // Request read Value's key, and the same call then sent Other
-	Delayed      Fact = "delayed"       // the call that had sent Request went on only at To
-	Silent       Fact = "silent"        // from From to To no request followed Request, or the invocation Event
-	Listened     Fact = "listened"      // Request began to listen after Value had removed the key or node
-	Notified     Fact = "notified"      // Request is a notification for which Other listened, and it arrived
-	Watched      Fact = "watched"       // Request set a watch, and its call did not list the queue again
-	WatchedLater Fact = "watched-later" // Request watched Value, which is not older than the node that Other created
-	Repeated     Fact = "repeated"      // Request is the last of Count that its call sent from From to To
-	Withdrew     Fact = "withdrew"      // waiters removed their own writes Count times, first by Request
-	Wanted       Fact = "wanted"        // the call of Request had Value, and asked for the key Member
+	Replied       Fact = "replied"        // what Request had got by To: a reply, an error or nothing
+	Read          Fact = "read"           // Request read Value's key, and the same call then sent Other
+	Delayed       Fact = "delayed"        // the call that had sent Request went on only at To
+	Silent        Fact = "silent"         // from From to To no request followed Request, or the invocation Event
+	Listened      Fact = "listened"       // Request began to listen after Value had removed the key or node
+	Notified      Fact = "notified"       // Request is a notification for which Other listened, and it arrived
+	NotifiedEarly Fact = "notified-early" // the same, but Other published it, and that was before Value's removal
+	Watched       Fact = "watched"        // Request set a watch, and its call did not list the queue again
+	WatchedLater  Fact = "watched-later"  // Request watched Value, which is not older than the node that Other created
+	Repeated      Fact = "repeated"       // Request is the last of Count that its call sent from From to To
+	Withdrew      Fact = "withdrew"       // waiters removed their own writes Count times, first by Request
+	Wanted        Fact = "wanted"         // the call of Request had Value, and asked for the key Member
 )
 
 // Facts about renewals: the requests that a holder's lock sends in the background and that address its key.
@@ -129,9 +132,19 @@ func (d *Data) on(fact Fact, v *ledger.Version) Clause {
 // about makes a clause about a call. It points at the call's last request, or at its function if it sent none.
 func (d *Data) about(fact Fact, op int) Clause {
 	invoke := d.Invocation(op)
-	c := Clause{Fact: fact, Event: cmp.Or(d.Result(op), invoke), Source: d.Source(ledger.Last(d.Requests(op)))}
+	c := Clause{Fact: fact, Event: cmp.Or(d.Result(op), invoke), Source: d.Source(ledger.Last(d.deciding(op)))}
 	c.Role, c.Source = ledger.RoleOfCall(c.Event), cmp.Or(c.Source, d.Log.Methods[ledger.Method(invoke, d.Log)])
 	return c
+}
+
+// deciding are the requests of a call, without those by which it only tidies its connection at the end.
+func (d *Data) deciding(op int) []*ledger.Entry {
+	requests := d.Requests(op)
+	for len(requests) > 1 &&
+		slices.Contains([]string{"UNWATCH", "DISCARD", "UNSUBSCRIBE"}, ledger.Verb(ledger.Last(requests).Args)) {
+		requests = requests[:len(requests)-1]
+	}
+	return requests
 }
 
 // replied says what a request had got by an instant.
@@ -149,7 +162,7 @@ func (d *Data) outcome(fact Fact, op int) []Clause {
 // lastHeard is the fate of the last request or attempt to connect of a call that has returned, or that it made none.
 func (d *Data) lastHeard(op int) []Clause {
 	invoke, r := d.Invocation(op), d.Result(op)
-	requests := d.Requests(op)
+	requests := d.deciding(op)
 	last := ledger.Last(requests)
 	if n := len(requests); n > 1 && r.Type != history.OK && requests[n-2].Failed(r.Time) && !requests[n-2].Uncached() &&
 		!last.Failed(r.Time) {

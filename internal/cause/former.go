@@ -17,6 +17,8 @@ import (
 func (a *analysis) formerName(c Cause) string {
 	find := func(fact Fact, tests ...test) *Clause { return has(fact, tests...).find(a.header, c.Clauses) }
 	switch write := firstOf(find(Deleted), find(Changed)); {
+	case a.withheld != nil:
+		return a.nameOr(a.withheld)
 	case a.v.Kind == checker.KindUnrecovered && a.grants != nil:
 		return a.nameOr(a.stuck())
 	case a.v.Kind == checker.KindNeedlessError && find(Faulted) != nil:

@@ -98,7 +98,7 @@ var overlapRows = []*Kind{
 		or(has(Replied, by(ledger.Renewal)), has(NoRenewal), has(RenewerEnded)),
 	leaseRow("overlap/unrenewed/unanswered", "renewals fail or get no reply until the lease ends",
 		has(Replied, by(ledger.Renewal)), has(NoRenewal)).or(has(Replied, by(ledger.Renewal)), has(NextRenewal)),
-	leaseRow("overlap/unrenewed/stopped", "renewal stops during a hold although none has failed",
+	leaseRow("overlap/unrenewed/stopped", "renewal stops, or does not start in one hold, although none has failed",
 		has(NoRenewal), has(RenewerEnded)).or(has(NoRenewal), has(RenewalPeriod), lacks(WaitsAt), lacks(Fault)),
 	leaseRow("overlap/unrenewed/too-late", "the next renewal is not sent before the lease ends", has(NoRenewal)).
 		or(has(NextRenewal)),
@@ -127,7 +127,7 @@ var waitRows = []*Kind{
 	row("stuck/asleep/notified", "a waiter gets its notification and does not try again", has(Silent), has(Notified)),
 	row("stuck/asleep/missed-release", "a waiter starts to listen after the release, and does not check again",
 		has(Silent), has(Listened)),
-	row("stuck/asleep/no-retry", "a waiter is not notified of the release, and does not try again",
+	row("stuck/asleep/no-retry", "a waiter gets no notification once the lock is free, and does not try again",
 		has(Silent, afterRequest), has(Gone)),
 	row("stuck/asleep/no-request", "an acquire waits inside its process and sends no request",
 		has(Silent, by(ledger.Acquire, ledger.Reentry)), lacks(Silent, afterRequest), lacks(Returned), lacks(Faulted),

@@ -37,7 +37,26 @@ func (a *analysis) overlap() []Clause {
 		grants = append(grants, g)
 	}
 	a.grants = grants
-	return a.first(a.falselyExtended, a.cutShort, func() []Clause { return a.breach(a.Breach(grants, a.at)) })
+	clauses := a.first(a.falselyExtended, a.cutShort, func() []Clause { return a.breach(a.Breach(grants, a.at)) })
+	if slices.ContainsFunc(grants, a.uncertain) {
+		a.withheld, a.clock = clauses, nil
+		return nil
+	}
+	return clauses
+}
+
+// uncertain reports whether a write that counts as a grant's may be that of another thread's acquire.
+func (a *analysis) uncertain(g *ledger.Grant) bool {
+	for _, w := range g.Writes {
+		for op := 0; op < a.Calls() && w.By.IsRequest() && w.By.Op == none; op++ {
+			if call, r := a.Invocation(op), a.Result(op); call.Node == w.By.Client && call.Process != g.Process &&
+				ledger.Acquires(call) && call.Time <= w.By.Sent && (r == nil || r.Time >= w.By.Sent) &&
+				a.Crash(call.Process, w.By.Sent) == nil {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // overlapInRecovery is overlap for the recovery check, whose violation names only the first holder's acquire.

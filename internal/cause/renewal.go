@@ -172,6 +172,13 @@ func (a *analysis) attempts(holder *ledger.Grant, set *ledger.Version, due time.
 			next = e
 		}
 	}
+	// If the same request had been answered in time and had no effect, it does not matter what became of later ones.
+	for _, e := range all {
+		if tried != nil && !tried.IsHandshake() && !tried.Answered(due) && e.Answered(due) && e.Error == "" &&
+			len(e.Versions) == 0 && ledger.Verb(e.Args) == ledger.Verb(tried.Args) && slices.Equal(e.Stack, tried.Stack) {
+			return e, next
+		}
+	}
 	return tried, next
 }
 

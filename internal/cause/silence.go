@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/ledger"
 )
@@ -76,7 +77,20 @@ func (a *analysis) beforeSilence(last *ledger.Entry, freed *ledger.Version, woke
 		c.Value = freed
 		return append(clauses, c)
 	}
-	return append(clauses, a.replied(last, woke))
+	return slices.Concat(a.notifiedEarly(last, freed), clauses, []Clause{a.replied(last, woke)})
+}
+
+// notifiedEarly finds that the call which freed the lock had published to a waiter before it did so.
+func (a *analysis) notifiedEarly(last *ledger.Entry, freed *ledger.Version) []Clause {
+	for _, publish := range a.Requests(freed.By.Op) {
+		for _, e := range a.Entries[publish.Number:max(freed.By.Number, publish.Number)] {
+			if e.Kind == evidence.Pushed && e.Client == last.Client && e.Answered(last.Sent) && len(e.Topics) > 0 &&
+				publish.Runs(e.Topics[0], "PUBLISH", "SPUBLISH") {
+				return []Clause{{Fact: NotifiedEarly, Request: e, Other: publish, Value: freed}}
+			}
+		}
+	}
+	return nil
 }
 
 // notified finds a notification that reached a waiter after the lock was freed, on a topic that it listened to.
@@ -169,7 +183,8 @@ func (a *analysis) silent() []Clause {
 			woke = min(woke, r.Time)
 		}
 		for _, e := range a.Entries {
-			if e.IsRequest() && e.Client == call.Node && e.Sent >= call.Time && (e.Op == op || e.Op == none || e.Sent > a.v.From) {
+			if e.IsRequest() && e.Client == call.Node && e.Sent >= call.Time &&
+				(e.Op == op || e.Op == none || e.Sent > a.v.From) {
 				woke = min(woke, e.Sent)
 			}
 		}
@@ -185,9 +200,27 @@ func (a *analysis) silent() []Clause {
 		if clauses == nil && dials != nil {
 			clauses = []Clause{a.replied(ledger.Last(dials), a.v.To)}
 		}
-		return slices.Concat(clauses, []Clause{c}, waits)
+		return slices.Concat(a.firstFailure(op), clauses, []Clause{c}, waits)
 	}
 	return nil
+}
+
+// firstFailure cites the first failed call of a machine since its last successful one, up to the start of a call.
+// What blocks a call inside its process is mostly left by such a failure.
+func (a *analysis) firstFailure(op int) (clauses []Clause) {
+	call := a.Invocation(op)
+	for earlier := op - 1; earlier >= 0; earlier-- {
+		switch r := a.Result(earlier); {
+		case r == nil, r.Node != call.Node, r.Index > call.Index, r.F == history.Write, ledger.IsQuery(r):
+		case r.Type == history.OK:
+			return clauses
+		default:
+			c := a.about(Preceded, earlier)
+			c.From = call.Time
+			clauses = []Clause{c}
+		}
+	}
+	return clauses
 }
 
 // silentAgain reports whether an acquire and the next call of its thread both ended, or hung, without a request.

@@ -112,6 +112,7 @@ var checks = map[cause.Fact]func(claim) bool{
 		}
 		return c.returned() && c.Event.Type != history.OK && c.Count > 0 && failed > c.Count
 	},
+	cause.Preceded:    func(c claim) bool { return c.returned() && c.Event.Type != history.OK && c.Event.Time <= c.From },
 	cause.Acquired:    func(c claim) bool { return won(c.Event) },
 	cause.Interrupted: func(c claim) bool { return won(c.Event) },
 	cause.Unnoticed: func(c claim) bool {
@@ -149,6 +150,11 @@ var checks = map[cause.Fact]func(claim) bool{
 		return c.request.Kind == evidence.Pushed && c.request.Arrived != 0 && c.request.Client == c.other.Client &&
 			slices.ContainsFunc(c.request.Topics, func(topic string) bool { return slices.Contains(c.other.Topics, topic) })
 	},
+	cause.NotifiedEarly: func(c claim) bool {
+		return c.request.Kind == evidence.Pushed && c.request.Arrived != 0 && c.made.After == nil &&
+			slices.Contains(words(c.other), c.request.Topics[0]) && c.position(c.other) < c.position(c.request) &&
+			c.position(c.request) < c.position(c.by)
+	},
 	cause.Watched: func(c claim) bool {
 		return slices.Contains(c.request.Args, "watch") && !c.any(func(e *evidence.Entry) bool {
 			return e.Call == c.request.Call && !c.inBackground(e) && c.position(e) > c.position(c.request) &&
@@ -158,7 +164,8 @@ var checks = map[cause.Fact]func(claim) bool{
 	cause.WatchedLater: func(c claim) bool {
 		return slices.Contains(c.request.Args, c.key) && c.other.Call == c.request.Call && len(c.other.Changes) > 0 &&
 			!c.any(func(e *evidence.Entry) bool {
-				return c.position(e) < c.position(c.other) && change(e, c.key).Key != "" && c.valueAt("", c.key, c.other.Time) != nil
+				return c.position(e) < c.position(c.other) && change(e, c.key).Key != "" &&
+					c.valueAt("", c.key, c.other.Time) != nil
 			})
 	},
 	cause.Repeated: func(c claim) bool {

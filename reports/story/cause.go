@@ -111,7 +111,8 @@ func (w wording) ofData() string {
 	case cause.Wrote:
 		return w.say("%s wrote %s at %s", e, e.Written(v.Key), e.Time)
 	case cause.Deleted:
-		return w.say("%s deleted %s at %s%s, which %s had written", e, w.item(), e.Time, w.elsewhere(), w.Other) + w.sentEarly()
+		return w.say("%s deleted %s at %s%s, which %s had written", e, w.item(), e.Time, w.elsewhere(), w.Other) +
+			w.sentEarly()
 	case cause.Changed:
 		text := w.say("%s %s %s at %s, which %s had written", e, actionOf(v).past, v, e.Time, w.Other)
 		if v.Shortens() {
@@ -195,7 +196,7 @@ func (w wording) ofLeftovers() string {
 func (w wording) ofCalls() string {
 	e := w.Clause.Event
 	switch w.Fact {
-	case cause.Returned, cause.Faulted:
+	case cause.Returned, cause.Faulted, cause.Preceded:
 		return w.call() + " " + w.result(e)
 	case cause.FailedAgain:
 		return w.say("%s failed too, the last at %s", quantity.Plural(w.Count, "later call"), e.Time)
@@ -267,6 +268,9 @@ func (w wording) ofRequests() string {
 		return w.say("%s was executed after that, at %s", w.request(e), e.Time)
 	case cause.Notified:
 		return w.say("the notification %s reached %s at %s", w.value(e.Reply), e.Client, e.Arrived)
+	case cause.NotifiedEarly:
+		return w.say("%s had published at %s, before the key was gone, and that reached %s at %s", w.Other, w.Other.Time,
+			e.Client, e.Arrived)
 	case cause.Watched:
 		return w.request(e) + " asked for a watch, and no listing followed"
 	case cause.WatchedLater:
@@ -307,7 +311,7 @@ func (w wording) ofRenewals() string {
 	case cause.NextRenewal:
 		return "next came " + w.request(e)
 	case cause.RenewalPeriod:
-		return w.say("the one at %s had come after %s", w.To, w.To-w.From)
+		return w.say("for comparison, the renewal at %s was sent %s after its key's TTL had been set", w.To, w.To-w.From)
 	case cause.RenewerEnded:
 		return w.say("no goroutine that %s had started was left at %s", w.Clause.Event, w.To)
 	case cause.Ineffective:

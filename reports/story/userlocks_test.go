@@ -120,17 +120,17 @@ func TestCounterexamplesOfUserLocks(t *testing.T) {
 		"no-limit": {
 			picklock.Lock{Permits: 2, New: scripted(join + "return 1")},
 			three, checker.MutualExclusion,
-			`c3's Lock .* returned success while the server still had what c1 and c2`, `TryLock`,
+			`c3's Lock .* acquired .* c1's Lock .* still existed .* c2's Lock .* still existed`, `TryLock`,
 		},
 		"evicts-a-member": {
 			picklock.Lock{Permits: 2, New: scripted(join + "redis.call('LTRIM', KEYS[1], -2, -1) return 1")},
-			three, checker.MutualExclusion, `c3's Lock .* removed c1 from job`, `TryLock`,
+			three, checker.MutualExclusion, `c3's Lock .* deleted c1 in job`, `TryLock`,
 		},
 		"reentry-recreates": {
 			picklock.Lock{Reentrant: true, New: scripted(shortTTL)},
 			"clients: 2\nprogram: {c1: [lock, work 200ms, lock, work 500ms, unlock, unlock], " +
 				"c2: [wait 400ms, lock, work 50ms, unlock]}\n",
-			checker.MutualExclusion, `it expired at 0\.29`, `it expired at 0\.09`,
+			checker.MutualExclusion, `job expired at 0\.29`, `job expired at 0\.09`,
 		},
 		"after-failover": {
 			picklock.Lock{New: scripted(shortTTL)},
@@ -141,13 +141,13 @@ func TestCounterexamplesOfUserLocks(t *testing.T) {
 		"no-read-timeout": {
 			picklock.Lock{New: scripted(shortTTL)},
 			twoClients + "faults: lose reply of c2>redis silent on c2 before EVAL\n",
-			checker.Liveness, `c2's Lock .* got no reply to its request`, `not-woken`,
+			checker.Liveness, `EVAL that c2's Lock .* had got no reply`, `not-woken`,
 		},
 		"handshake-lost": {
 			picklock.Lock{New: scripted(shortTTL)},
 			twoClients + "retries: 1\nfaults: |\n  lose reply of c2>redis on c2 before EVAL\n" +
 				"  lose reply of c2>redis silent on c2 before HELLO #2\n",
-			checker.Liveness, `c2's Lock .* got no reply while it reconnected`, `not-woken`,
+			checker.Liveness, `c2's attempt to connect .* had got no reply`, `not-woken`,
 		},
 		"writer-goroutine": {
 			picklock.Lock{New: newRelayed},
@@ -163,7 +163,7 @@ func TestCounterexamplesOfUserLocks(t *testing.T) {
 		"try-runs-out-of-time": {
 			picklock.Lock{New: dawdling},
 			"clients: 2\nprogram: {c1: [try, unlock], c2: [wait 50ms, lock, unlock]}\n",
-			checker.Liveness, `(?s)gives up after 1\.0.*c1's Lock returned without the lock`, `refused`,
+			checker.Liveness, `(?s)gives up after 1\.0.*c1's Lock \S* ?returned without the lock`, `refused`,
 		},
 		"only-errors": {
 			picklock.Lock{New: scripted(shortTTL)},

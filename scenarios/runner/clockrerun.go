@@ -10,8 +10,8 @@ import (
 	"github.com/picklock-dev/picklock/internal/evidence"
 )
 
-// rerunWithoutClockFaults repeats a traced case without its clock faults if a cause suspects one, and adds the result to
-// the evidence. No cause blames a clock without that result.
+// rerunWithoutClockFaults repeats a traced case without its clock faults if a cause suspects one, and adds the result
+// to the evidence. No cause blames a clock without that result.
 func (c *testCase) rerunWithoutClockFaults(t *testing.T, o *Outcome) {
 	without := *c
 	without.setup.Plan = slices.DeleteFunc(slices.Clone(c.setup.Plan), func(f faults.Fault) bool {
