@@ -10,6 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/reports"
@@ -46,7 +48,7 @@ func TestRunsOfScenarios(t *testing.T) {
 								finding = f
 							}
 						}
-						readable(t, story.Tell(outcome.Timeline, verdict.Property, violation, finding))
+						readable(t, outcome.Timeline, story.Tell(outcome.Timeline, verdict.Property, violation, finding))
 						told++
 					}
 				}
@@ -84,10 +86,16 @@ func TestPagesOfScenarios(t *testing.T) {
 	}
 }
 
-func readable(t *testing.T, story story.Story) {
+// readable allows 15 steps. Faults are never omitted, so they come on top.
+func readable(t *testing.T, tl *checker.Timeline, story story.Story) {
 	t.Helper()
-	text := story.String()
-	if len(story.Steps) == 0 || len(story.Steps) > 15 {
+	text, most := story.String(), 15
+	for _, step := range story.Steps {
+		if at, known := tl.Position(step.Event); known && tl.Events[at].F == history.FaultApplied {
+			most++
+		}
+	}
+	if len(story.Steps) == 0 || len(story.Steps) > most {
 		t.Errorf("the story has %d steps:\n%s", len(story.Steps), text)
 	}
 	for _, word := range []string{"Violated:", "fault:", "record of somebody", "nemesis", "goroutine", "%!"} {

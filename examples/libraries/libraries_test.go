@@ -25,7 +25,7 @@ var libraries = []struct {
 	{name: "redsync-3-servers", lock: picklock.Lock{New: Redsync, Servers: 3}},
 	{
 		name: "redsync-timeouts", lock: picklock.Lock{New: RedsyncTimeouts}, scenario: "swarm", seed: 100,
-		flaw: `mutual-exclusion violated.* cause: .* deleted job .* late-clean-up`,
+		flaw: `overlap/identity/reused.* mutual-exclusion violated.* cause: .* deleted job`,
 	},
 	{
 		name: "redsync-clean-up", lock: picklock.Lock{New: Redsync, CleansUp: true}, scenario: "prompt", seed: 5,

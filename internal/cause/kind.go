@@ -132,8 +132,8 @@ func lost(_ *history.Header, c *Clause) bool {
 	return e.Arrived == 0 && !e.Failed(c.To) && (e.Blocked == 0 || e.Kind == evidence.Executed)
 }
 
-// losing tells a fault that drops a message from one that delays it.
-func losing(_ *history.Header, c *Clause) bool { return c.Event.Fault != nil && c.Event.Fault.By == 0 }
+// losing is true of a fault that drops one message. After a partition or an outage the client may well have timed out.
+var losing = ofKind(history.FaultLoseRequest, history.FaultLoseReply)
 
 // ofMutex tells the node of a mutex's holder, which has no Count, from the data of one of several holders.
 func ofMutex(_ *history.Header, c *Clause) bool { return c.Count == 0 }
