@@ -29,7 +29,7 @@ type testCase struct {
 	footprint   footprint
 	// recordsRecovery says that the calls of the recovery check are recorded, because it has failed before.
 	recordsRecovery bool
-	// evidenceAt, if set, ends the run with the evidence up to then.
+	// evidenceAt, if set, ends the evidence then.
 	evidenceAt time.Duration
 }
 

@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"errors"
 	"reflect"
 	"strings"
 	"testing"
@@ -20,18 +19,13 @@ func (r *run) observe() {
 	if r.setup.Trace == sim.Full {
 		r.observer = observer.New(r.world, &r.recorder.history)
 	}
-	if r.evidenceAt > 0 {
-		r.world.At(r.evidenceAt, func() {
-			r.finishEvidence()
-			r.fail(errSeenEnough)
-		})
+	if r.evidenceAt > 0 { // the run goes on: one that is cut off can leave state in a guest for the next seed
+		r.world.At(r.evidenceAt, r.finishEvidence)
 	}
 }
 
-var errSeenEnough = errors.New("the run was ended for its evidence")
-
 // citeWarnings adds the lock's source line to the warnings about a request or a call. Only a traced run knows it, so
-// the run is repeated up to each of them.
+// the run is repeated for each of them.
 func (c *testCase) citeWarnings(t *testing.T, rec *recording) {
 	for i := range rec.warnings {
 		w := &rec.warnings[i]
