@@ -86,7 +86,7 @@ var misleading = []row{
 	// The same ticket, with a waiter that stays.
 	{
 		design: tickets, bug: "interrupted", label: "patient", defect: "stuck/leaked/abandoned",
-		blames: "ticketQueue.join",
+		blames:   "ticketQueue.join",
 		scenario: clients(twoAcquires, holds("300ms", "5ms")) + faults("cancel call of c1 on c1 before CREATE"),
 	},
 	// c1 has listed the queue and seen c2's older ticket. It never waited.
