@@ -17,7 +17,7 @@ import (
 
 var findFlag = flag.Bool("find", false, "run TestSuiteFinds")
 
-// TestSuiteFinds expects the default seeds of the suite to find each bug under the row's name.
+// TestSuiteFinds expects the default seeds of the suite to find each bug.
 func TestSuiteFinds(t *testing.T) {
 	if !*findFlag {
 		t.Skip("needs -find")
@@ -31,9 +31,17 @@ func TestSuiteFinds(t *testing.T) {
 		} else if r.bug == "" || r.defect == "" && r.warning == "" {
 			t.Skip("there is nothing to find")
 		}
-		l := w.lock(t, r, r.bug)
+		l, anyName := w.lock(t, r, r.bug), r.nameNeedsItsCase()
+		if anyName {
+			r.defect, r.violates, r.warning = "", "", ""
+		}
 		found := r.find(t, l)
 		t.Logf("seed %d of %s", found.Seed, found.Scenario.Name)
+		if anyName && *twinsFlag { // else the failure may be one of the design, and not of the bug
+			if err := r.checkTwin(t, w, found); err != nil {
+				t.Error(err)
+			}
+		}
 		if r.violates != "" {
 			r.checkProperty(t, l, found)
 		}
@@ -45,6 +53,15 @@ func TestSuiteFinds(t *testing.T) {
 		}
 	})
 }
+
+// nameNeedsItsCase reports whether the row's case was written to bring about its name. In the suite the same bug may
+// take another course, and get another name.
+func (r row) nameNeedsItsCase() bool {
+	return r.scenario != "" && r.suite == "" && r.defect != "" && !r.inCode()
+}
+
+// inCode reports whether the row's defect is a failure of the lock's code, such as a leak or the death of its worker.
+func (r row) inCode() bool { return strings.HasPrefix(r.defect, "code/") }
 
 // find returns the first default seed of the suite that shows the row's defect, or else its warning. For a row with
 // neither, any defect will do.
@@ -78,7 +95,7 @@ func (r row) searchOrder(t *testing.T, l *testedLock) (parts [][]*scenarios.Scen
 	switch {
 	case r.suite != "":
 		return parts
-	case r.defect == "" && r.warning != "", r.defect == cause.OfCrash(cause.Leak).Name: // these end no campaign
+	case r.defect == "" && r.warning != "", r.inCode(): // these may end no campaign
 		return slices.AppendSeq(parts, slices.Chunk(rest, 1))
 	}
 	return append(parts, rest)

@@ -267,7 +267,6 @@ var leakNames = []row{
 		design: subject("plain"), bug: "clock", label: "ahead", defect: "stuck/leaked/clock", blames: "plain.take",
 		scenario: clients(holds("10ms", "100ms"), holds("500ms", "50ms")) +
 			faults("clock c1 offset +1m", "crash c1 at 50ms"),
-		missed: "the suite finds the bug, but not under this name",
 	},
 	{
 		design: subject("renewing"), bug: "nostop", label: "lost-release", defect: "stuck/leaked/renewed",

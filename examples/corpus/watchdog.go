@@ -104,6 +104,9 @@ func (r *renewer) run(ctx context.Context) {
 			r.until = safeUntil(start, r.key.lease)
 			r.mu.Unlock()
 			wait = r.period()
+		case time.Until(r.deadline()) <= 0: // an error can come before the alarm has had its turn
+			lose()
+			return
 		default:
 			wait = min(retryInterval, time.Until(r.deadline()))
 		}
