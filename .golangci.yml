@@ -51,6 +51,7 @@ linters:
           list-mode: strict
           allow:
             - $gostd
+            - github.com/picklock-dev/picklock/internal/cputime
             - github.com/picklock-dev/picklock/internal/lockcode
             - github.com/picklock-dev/picklock/sim
             - github.com/alicebob/miniredis/v2

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/picklock-dev/picklock/internal/lockcode"
 )
@@ -19,5 +20,31 @@ func TestTimeInTheSimulatorIsNoSpinLoop(t *testing.T) {
 	}
 	if err := hung(dump("(*run).play"), 0); !errors.Is(err, lockcode.ErrHung) {
 		t.Errorf("a busy engine gives %v", err)
+	}
+}
+
+func TestWaitingForAProcessorIsNotBeingBlocked(t *testing.T) {
+	for header, want := range map[string]bool{
+		"runnable, synctest bubble 1":               true,
+		"GC assist wait, synctest bubble 1":         true,
+		"chan receive, synctest bubble 1":           false,
+		"chan receive (durable), synctest bubble 1": false,
+		"running": false, // the watchdog
+	} {
+		if got := wantsCPU("goroutine 7 [" + header + "]:\nmain.f()\n\t/f.go:1 +0x1\n"); got != want {
+			t.Errorf("%s: %t, want %t", header, got, want)
+		}
+	}
+}
+
+func TestKnownLoopIsMeasuredInCPUTime(t *testing.T) {
+	for share, want := range map[time.Duration]int{1: surely, 10: 10 * surely} {
+		loop, glances := knownLoop{progress: -1}, 0
+		for !loop.spins(5, time.Duration(glances)*glancePause/share, func() bool { return true }) {
+			glances++
+		}
+		if glances != want {
+			t.Errorf("with 1/%d of a core the loop is recognized after %d glances, want %d", share, glances, want)
+		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/cputime"
 	"github.com/picklock-dev/picklock/internal/lockcode"
 )
 
@@ -149,44 +150,74 @@ const (
 	surely = 3
 )
 
-// glancePause is the time between two looks for a loop that is known to be endless.
+// glancePause is the CPU time between two looks for a loop that is known to be endless.
 const glancePause = 40 * time.Millisecond
 
-// watch waits for the end of the run, and gives up when real time passes without progress.
+// watch waits for the end of the run, and gives up when the world has used up its patience without progress.
 func (r *run) watch() Result {
-	tick := time.NewTicker(max(r.config.Patience/looks, time.Millisecond))
+	patience := r.config.Patience
+	period := max(patience/looks, time.Millisecond)
+	tick := time.NewTicker(period)
 	defer tick.Stop()
 	last, idle, held := int64(-1), 0, 0
+	var meter cputime.Meter
 	var glance <-chan time.Time
 	if r.config.Contain && len(lockcode.ExpectedLoops()) > 0 {
 		glance = time.After(glancePause)
 	}
-	glanced, spun := int64(-1), 0
+	loop := knownLoop{progress: -1}
 	for {
 		select {
 		case <-r.done:
 			return r.leave()
 		case <-glance:
-			if now := r.progress.Load(); now != glanced || !inExpectedLoop() {
-				glanced, spun = now, 0
-			} else if spun++; spun == surely {
+			if loop.spins(r.progress.Load(), cputime.Self(), inExpectedLoop) {
 				return r.giveUp()
 			}
 			glance = time.After(glancePause) // no ticker: the world must get its turn between two glances
 		case <-tick.C:
 			if now := r.progress.Load(); now != last {
-				last, idle, held = now, 0, 0
+				last, idle, held, meter = now, 0, 0, cputime.Start(cputime.Self())
 				continue
 			}
 			idle++
-			if !Instrumented() && 1 < idle && idle <= 1+surely && heldMutex(stack(true)) != "" {
+			dump := stack(true)
+			if !Instrumented() && 1 < idle && idle <= 1+surely && heldMutex(dump) != "" {
 				held++ // or somebody is just about to get the mutex, on a machine that is busy
 			}
-			if idle >= looks || held == surely {
+			switch meter.Add(period, cputime.Self(), wantsCPU(dump)); {
+			case meter.Spent() >= patience || held == surely:
 				return r.giveUp()
+			case meter.Starved(patience):
+				return Result{End: r.giveUp().End, Err: lockcode.Starved(&meter)}
 			}
 		}
 	}
+}
+
+// knownLoop recognizes a loop that has used up the patience of an earlier run.
+type knownLoop struct {
+	progress int64
+	cpu      time.Duration // at the latest look
+	seen     int           // looks in a row that found the loop
+}
+
+func (l *knownLoop) spins(progress int64, cpu time.Duration, inLoop func() bool) bool {
+	switch {
+	case progress == l.progress && cpu-l.cpu < glancePause:
+	case progress == l.progress && inLoop():
+		l.cpu, l.seen = cpu, l.seen+1
+	default:
+		*l = knownLoop{progress: progress, cpu: cpu}
+	}
+	return l.seen == surely
+}
+
+// wantsCPU reports whether a goroutine of a world computes, or waits for a processor or the garbage collector.
+func wantsCPU(dump string) bool {
+	return slices.ContainsFunc(lockcode.Goroutines(dump), func(g lockcode.Goroutine) bool {
+		return g.Bubble != "" && (g.State == "running" || g.State == "runnable" || strings.HasPrefix(g.State, "GC "))
+	})
 }
 
 // leave passes on how body ended: by return, by a panic, or by runtime.Goexit, which is how testing.T.FailNow leaves.

@@ -22,7 +22,8 @@ type Config struct {
 	// Until 0, messages take no time, no Tap is asked and nothing is traced; at 0 every link's and clock's stream starts
 	// anew. So a run does not depend on how long a client library's greeting is.
 	Preparation time.Duration
-	// Patience is the real time without any progress after which the run is given up; 20 s when zero.
+	// Patience is how long the world may compute or be blocked without any progress before the run is given up; 20 s when
+	// zero. Time in which it waits for a processor does not count.
 	Patience time.Duration
 	// MaxEvents ends a run that goes on for ever; 50 million when zero.
 	MaxEvents uint64

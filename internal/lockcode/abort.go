@@ -2,11 +2,23 @@ package lockcode
 
 import (
 	"errors"
+	"fmt"
 	"time"
 )
 
 // ErrHung marks a run that the watchdog gave up.
 var ErrHung = errors.New("the simulation hangs")
+
+// ErrStarved marks a run that was given up for want of CPU time. It says nothing about the lock.
+var ErrStarved = errors.New("the computer is too busy to tell whether the lock hangs")
+
+// Starved explains ErrStarved by what the lock's process got while it made no progress.
+func Starved(got fmt.Stringer) error {
+	return fmt.Errorf("%w: it got %v; run fewer programs at once", ErrStarved, got)
+}
+
+// Abandoned reports whether a watchdog ended a run without blaming the lock. Its goroutines may still be running.
+func Abandoned(err error) bool { return errors.Is(err, ErrHung) || errors.Is(err, ErrStarved) }
 
 // ErrShared marks a run in which simulated processes shared what real ones cannot.
 var ErrShared = errors.New("the lock cannot be tested")

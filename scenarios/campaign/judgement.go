@@ -151,7 +151,11 @@ func (j *judging) failures() {
 	}
 	if n := j.row.Failures.Seeds; n > 0 {
 		first := j.row.Failures.First[0]
-		j.add(Broken, KindFailed, one(first.Seed), "seed %d could not be finished%s: %s", first.Seed, others(n), first.Text)
+		if n == j.row.Starved {
+			j.add(Inconclusive, KindInterrupted, one(first.Seed), "the result of seed %d is unknown: %s", first.Seed, first.Text)
+		} else {
+			j.add(Broken, KindFailed, one(first.Seed), "seed %d could not be finished%s: %s", first.Seed, others(n), first.Text)
+		}
 	}
 	if n := j.row.Unstable.Seeds; n > 0 {
 		first := j.row.Unstable.First[0].Seed

@@ -7,7 +7,9 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/lockcode"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // goodRow is a row of 50 seeds in which everything was put to the test and came out well.
@@ -145,6 +147,10 @@ func TestJudge(t *testing.T) {
 		{"a run that fails", func(r *Row) {
 			r.Failures = remark(6, "the run made no progress")
 		}, Broken, "seed 6 could not be finished: the run made no progress"},
+		{"a run without CPU time", func(r *Row) {
+			starved := tallyOf(6, &runner.Outcome{Err: lockcode.ErrStarved}, 0)
+			r.join(&starved)
+		}, Inconclusive, "the result of seed 6 is unknown: " + lockcode.ErrStarved.Error()},
 		{"the first run fails", func(r *Row) {
 			r.Ran, r.Failures = 0, remark(1, "boom")
 		}, Broken, "seed 1 could not be finished: boom"},

@@ -123,7 +123,8 @@ func (p performer) run(setup runner.Setup, t task) (*runner.Outcome, Tally) {
 	}
 	setup.Unrecovered = outcome.Unrecovered
 	again := p.attempt(setup)
-	if errors.Is(again.Err, lockcode.ErrShared) { // it names what the first run left
+	// ErrShared names what the first run left. A starved rerun is no evidence of nondeterminism.
+	if errors.Is(again.Err, lockcode.ErrShared) || errors.Is(again.Err, lockcode.ErrStarved) {
 		return again, tallyOf(setup.Seed, again, 0)
 	}
 	if again.Err != nil || again.Hash != outcome.Hash {
@@ -183,7 +184,7 @@ func halts(setup runner.Setup, outcome *runner.Outcome) bool {
 		return true
 	}
 	_, crashed := errors.AsType[*lockcode.Crash](outcome.Err)
-	unfit := errors.Is(outcome.Err, lockcode.ErrHung) || errors.Is(outcome.Err, lockcode.ErrShared)
+	unfit := lockcode.Abandoned(outcome.Err) || errors.Is(outcome.Err, lockcode.ErrShared)
 	return (crashed || unfit) && ofTest(setup.Locks, setup.Implementation)
 }
 

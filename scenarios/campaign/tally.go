@@ -36,6 +36,8 @@ type Tally struct {
 	Warnings []Warned `json:"warnings,omitempty"` // sorted by name
 	// Unsupported are the seeds in which the lock used a feature that the simulated server lacks.
 	Unsupported Remarks `json:"unsupported,omitzero"`
+	// Starved counts those of Failures that were given up for want of CPU time.
+	Starved int `json:"starved,omitempty"`
 	// Defects groups the failing seeds by name, if the campaign names them.
 	Defects []Defect `json:"defects,omitempty"` // sorted by name
 }
@@ -86,7 +88,9 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 	}
 	if outcome.Err != nil {
 		t := failed(seed, outcome.Err.Error())
-		t.Hash = outcome.Hash
+		if t.Hash = outcome.Hash; errors.Is(outcome.Err, lockcode.ErrStarved) {
+			t.Starved = 1
+		}
 		return t
 	}
 	t := Tally{Ran: 1, Hash: outcome.Hash, Faults: make([]tally.Fault, faults), Marks: slices.Clone(outcome.Marks)}
@@ -216,6 +220,7 @@ func (t *Tally) join(next *Tally) {
 		t.Marks[i] += seeds
 	}
 	t.Failures.join(next.Failures)
+	t.Starved += next.Starved
 	t.Crashes.join(next.Crashes)
 	t.Unsupported.join(next.Unsupported)
 	t.Warned.join(next.Warned)

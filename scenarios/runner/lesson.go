@@ -113,7 +113,7 @@ func (c *testCase) teach(t *testing.T, of subject, lease time.Duration, seed uin
 		}
 	}
 	err := r.execute(t).outcome.Err
-	if _, crashed := errors.AsType[*lockcode.Crash](err); crashed || errors.Is(err, lockcode.ErrHung) {
+	if _, crashed := errors.AsType[*lockcode.Crash](err); crashed || lockcode.Abandoned(err) {
 		return err
 	}
 	return nil

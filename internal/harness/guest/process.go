@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/cputime"
 	"github.com/picklock-dev/picklock/internal/lockcode"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -36,6 +37,7 @@ type process struct {
 	steps   atomic.Int64 // odd during a step
 	world   atomic.Pointer[sim.Proxy]
 	hung    atomic.Bool
+	starved atomic.Pointer[error]
 	failure error
 
 	stall   func(file string, line int64) time.Duration // of the machine whose step it is
@@ -77,8 +79,8 @@ func (p *process) watch() {
 	const period = 250 * time.Millisecond
 	tick := time.NewTicker(period)
 	defer tick.Stop()
-	var spent, used time.Duration
-	for last := int64(0); ; {
+	var meter cputime.Meter
+	for last, measured := int64(0), false; ; {
 		// ranked: a tick after the exit changes nothing
 		select {
 		case <-p.exited:
@@ -87,22 +89,26 @@ func (p *process) watch() {
 		}
 		step := p.steps.Load()
 		if step != last || step%2 == 0 {
-			last, spent = step, 0
+			last, measured = step, false
 			continue
 		}
-		cpu, runnable := usage(p.command.Process.Pid)
-		if spent += period; runnable {
-			spent -= period - min(max(cpu-used, 0), period)
-		}
-		used = cpu
 		if world := p.world.Load(); world != nil {
 			world.Busy()
 		}
-		if timeout := p.limit(); spent >= timeout+exitGrace {
+		cpu, runnable := usage(p.command.Process.Pid)
+		if !measured {
+			meter, measured = cputime.Start(cpu), true
+		}
+		meter.Add(period, cpu, runnable)
+		switch timeout := p.limit(); {
+		case meter.Spent() >= timeout+exitGrace || p.hung.Load() && meter.Starved(timeout+exitGrace):
 			kill(p.command)
-		} else if spent >= timeout {
+		case meter.Spent() >= timeout:
 			p.hung.Store(true)
 			_ = p.lifeline.Close()
+		case meter.Starved(time.Duration(p.timeout.Load())):
+			p.starved.Store(new(lockcode.Starved(&meter)))
+			kill(p.command)
 		}
 	}
 }
@@ -154,6 +160,9 @@ func (p *process) step(at stamp, e event) ([]action, error) {
 // death waits for a guest whose replies have ended, and explains its end.
 func (p *process) death() error {
 	<-p.exited
+	if err := p.starved.Load(); err != nil {
+		return *err
+	}
 	headline := fmt.Sprintf("the lock's process died (%v)", p.command.ProcessState)
 	crash := &lockcode.Crash{}
 	if p.hung.Load() {

@@ -6,6 +6,8 @@ import (
 	"os"
 	"runtime"
 	"time"
+
+	"github.com/picklock-dev/picklock/internal/cputime"
 )
 
 // Usage is how the cores of this machine were used for a time.
@@ -29,10 +31,10 @@ func MachineIsBusy() bool {
 
 // meter starts a measurement, which the result ends.
 func meter() func() Usage {
-	start, own, idle := time.Now(), cpuTime(), idleSeconds()
+	start, own, idle := time.Now(), cputime.Self(), idleSeconds()
 	return func() Usage {
 		took := time.Since(start).Seconds()
-		return Usage{Cores: (cpuTime() - own).Seconds() / took, Idle: (idleSeconds() - idle) / took}
+		return Usage{Cores: (cputime.Self() - own).Seconds() / took, Idle: (idleSeconds() - idle) / took}
 	}
 }
 

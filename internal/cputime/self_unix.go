@@ -1,14 +1,14 @@
 //go:build unix
 
-package realload
+package cputime
 
 import (
 	"syscall"
 	"time"
 )
 
-// cpuTime is how much CPU this process has used; zero if that is unknown.
-func cpuTime() time.Duration {
+// Self is the CPU time that this process has used; zero if that is unknown.
+func Self() time.Duration {
 	var usage syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &usage) != nil {
 		return 0
