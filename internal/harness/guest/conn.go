@@ -25,11 +25,29 @@ type conn struct {
 	probe     clockwork.Timer
 }
 
+const redisPort, sentinelPort = "6379", "26379"
+
+// isLocal reports whether a host is the computer itself, where clients look for a server by default.
+func isLocal(host string) bool {
+	ip := net.ParseIP(strings.Trim(host, "[]"))
+	return host == "" || strings.EqualFold(host, "localhost") || ip.IsLoopback() || ip.IsUnspecified()
+}
+
 func (m *machine) dial(a *action) {
-	address := net.JoinHostPort(a.text, decimal(a.number))
-	if !m.process.Resolves(a.text) {
-		m.refuse(fmt.Sprintf("the host of %s is not simulated: connect to the machine's servers (%s)",
-			address, strings.Join(m.on.Servers(), ", ")), "")
+	host, port, from := a.text, decimal(a.number), m.dialer
+	m.dialer = action{}
+	server, serverPort, _ := net.SplitHostPort(m.on.Servers()[0])
+	isServer := port == serverPort || port == sentinelPort && serverPort == redisPort
+	if isServer && isLocal(host) {
+		host = server
+	}
+	address := net.JoinHostPort(host, port)
+	if !m.process.Resolves(host) {
+		advice := from.text
+		if advice == "" || isServer {
+			advice = "connect to the machine's servers (" + strings.Join(m.on.Servers(), ", ") + ")"
+		}
+		m.refuse(fmt.Sprintf("the host of %s is not simulated: %s", address, advice), from.detail)
 		return
 	}
 	ctx, abandon := context.WithCancel(m.process.Context())

@@ -39,7 +39,8 @@
 //	source 0 <PATH>               a file whose change makes it another lock
 //	described 0                   the list is complete
 //	latest TIME                   answers timers
-//	dial CONN <HOST> PORT
+//	from 0 <ADVICE> <STACK>       who makes the next dial, and how to do without it if that is refused
+//	dial CONN <HOST> PORT         localhost is the first server, if the port is one of that
 //	write CONN CALL <BYTES> <STACK>
 //	keepalive CONN SPAN           how long a half-open connection lasts; 0 is for ever
 //	close CONN

@@ -38,6 +38,7 @@ type machine struct {
 
 	timer  clockwork.Timer
 	wakeAt int64
+	dialer action // what "from" has said about the next dial
 	conns  map[int64]*conn
 	calls  []*call // by number, from 1
 	stacks map[string][]runtime.Frame
@@ -139,6 +140,8 @@ func (m *machine) perform(a *action, now time.Time) {
 	switch a.verb {
 	case "idle":
 		m.wake(a.id, now)
+	case "from":
+		m.dialer = *a
 	case "dial":
 		m.dial(a)
 	case "write", "keepalive", "close":

@@ -63,7 +63,8 @@ func TestPythonNativeModules(t *testing.T) {
 	})
 	start(t, prepare(t, File{Path: filepath.Join(root, "optional.py")})).testTwice(t, "job", `^fallback\n--\n.*acquire ok`)
 	start(t, prepare(t, File{Path: filepath.Join(root, "late.py")})).testTwice(t, "job", `unsupported .*--shared c `)
-	wantRefusal(t, filepath.Join(root, "needed.py"), `^the native code of b, c is not simulated.* --shared b,c$`)
+	wantRefusal(t, filepath.Join(root, "needed.py"),
+		`^the native code of b, c is not simulated; call m.replace\("b"\) and m.replace\("c"\).* --shared b,c$`)
 	start(t, prepare(t, File{Path: filepath.Join(root, "needed.py"), Shared: []string{"b", "c"}}))
 }
 

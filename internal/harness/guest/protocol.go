@@ -51,8 +51,8 @@ type action struct {
 // shapes lists the fields of each action: id, number, word, text, detail.
 var shapes = map[string]string{
 	"lock": "it", "declare": "itd", "attribute": "itd", "source": "it", "described": "i", "latest": "i",
-	"dial": "itn", "write": "intd", "keepalive": "in", "close": "i", "backoff": "i", "point": "it",
-	"return": "iwt", "until": "in", "token": "in", "lost": "i",
+	"from": "itd", "dial": "itn", "write": "intd", "keepalive": "in", "close": "i",
+	"backoff": "i", "point": "it", "return": "iwt", "until": "in", "token": "in", "lost": "i",
 	"log": "it", "abort": "iwtd", "refuse": "itd", "idle": "i",
 }
 

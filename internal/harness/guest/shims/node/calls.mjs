@@ -1,8 +1,11 @@
 // The user's locks: what they declare, and the calls to them.
+import * as disk from './disk.mjs';
 import { decode, encode } from './host.mjs';
 import { machine, purpose } from './machine.mjs';
 import * as modules from './modules.mjs';
 import { abort, isDefect, refusal, stackOf } from './stacks.mjs';
+
+const ZOOKEEPER_PORT = 2181;
 
 /** @type {Record<string, string>} */
 const METHODS = Object.fromEntries(
@@ -19,6 +22,7 @@ function readRequest([lease, permits, ...keys]) {
 
 /** Lists the exported functions named lock or lockSomething. */
 export async function describe() {
+  disk.isolate();
   const exports = await modules.firstLoad();
   const names = Object.keys(exports).filter((name) => /^lock([A-Z_\d]\w*)?$/.test(name) && exports[name]?.call);
   if (names.length === 0) refusal('it exports no function named lock; "picklock init node" writes one');
@@ -59,6 +63,9 @@ export async function construct(id, [name, lease, permits, addresses, ...keys]) 
       server: servers[0],
       servers,
       timeServer: parseAddress(machine.timeServer),
+      url: servers[0].port === ZOOKEEPER_PORT ? addresses : `redis://${servers[0].host}:${servers[0].port}`,
+      directory: disk.DIRECTORY,
+      replace: modules.replace,
       request,
     });
     machine.handles.set(id, { handle, request });

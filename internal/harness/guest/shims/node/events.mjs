@@ -1,5 +1,6 @@
 // Reads the host's events and applies them to machines.
 import * as calls from './calls.mjs';
+import * as disk from './disk.mjs';
 import { closeAll } from './files.mjs';
 import * as host from './host.mjs';
 import { Machine, machine, switchTo } from './machine.mjs';
@@ -40,6 +41,7 @@ function nextEvent() {
       return traceCallers(machine.traced);
     case 'end':
       closeAll();
+      disk.discard();
       return machines.delete(key);
   }
 }

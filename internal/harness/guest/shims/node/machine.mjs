@@ -76,6 +76,20 @@ export class Machine {
 /** The machine whose step this is. */
 export let machine = new Machine();
 
+/**
+ * Makes a variable that has one value for each machine. The result reads that of the running machine.
+ * @template T
+ * @param {() => T} create
+ */
+export function local(create) {
+  /** @type {WeakMap<Machine, T>} */
+  const values = new WeakMap();
+  return () => {
+    if (!values.has(machine)) values.set(machine, create());
+    return /** @type {T} */ (values.get(machine));
+  };
+}
+
 const sharedGlobals = new Set(Object.keys(globalThis));
 
 /** @param {Machine} next */

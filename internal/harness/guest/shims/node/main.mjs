@@ -1,6 +1,7 @@
 // Plays the client machines of picklock's runs: main.mjs FILE SHARED. The Go package guest documents the protocol.
 import { syncBuiltinESMExports } from 'node:module';
 import * as clocks from './clocks.mjs';
+import * as disk from './disk.mjs';
 import * as entropy from './entropy.mjs';
 import * as escapes from './escapes.mjs';
 import * as events from './events.mjs';
@@ -19,6 +20,6 @@ if (major < 20 || (major === 20 && minor < 12)) {
 
 lifeline.watch();
 modules.install(process.argv[2], process.argv[3].split(','));
-for (const part of [escapes, clocks, timers, entropy, files, network, identity]) part.install();
+for (const part of [escapes, clocks, timers, entropy, disk, files, network, identity]) part.install();
 syncBuiltinESMExports();
 events.serve();

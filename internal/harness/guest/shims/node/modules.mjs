@@ -7,7 +7,8 @@ import { dirname, extname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import vm from 'node:vm';
 import { forAllMachines, machine, patch } from './machine.mjs';
-import { LIBRARIES, NativeAddonError, refusal } from './stacks.mjs';
+import * as replacements from './replacements.mjs';
+import { LIBRARIES, NativeAddonError, refusal, replacing } from './stacks.mjs';
 
 const { createRequire, isBuiltin } = Module;
 const nodeRequire = createRequire(import.meta.url);
@@ -76,7 +77,9 @@ function syntaxError(/** @type {string} */ file, /** @type {unknown} */ error) {
 class Registry {
   /** @type {Record<string, {exports: any}>} */
   commonJS = {};
-  esModule = memoize(instantiate);
+  /** @type {Map<string, vm.Module>} */
+  esModules = new Map();
+  esModule = memoize(instantiate, this.esModules);
   linking = Promise.resolve();
 }
 
@@ -93,7 +96,51 @@ function registry() {
 function requireFor(parent) {
   const resolve = requireResolver(parent);
   const properties = { resolve, cache: registry().commonJS, main: entryPoint() };
-  return Object.assign((/** @type {string} */ id) => requireFile(resolve(id)), properties);
+  const require = (/** @type {string} */ id) => {
+    const found = locate(id, parent, resolve);
+    return typeof found === 'string' ? requireFile(found) : found.exports;
+  };
+  return Object.assign(require, properties);
+}
+
+/**
+ * Finds the replacement of a module, or else its file.
+ * @param {string} specifier
+ * @param {string} parent
+ * @param {(specifier: string) => string} resolve
+ */
+function locate(specifier, parent, resolve) {
+  const replacement = replacements.find(specifier, parent);
+  if (replacement) return replacement;
+  try {
+    const file = resolve(specifier);
+    return replacements.find(file, parent) ?? file;
+  } catch (/** @type {any} */ error) {
+    if (/MODULE_NOT_FOUND$/.test(error.code) && !replacements.isPath(specifier)) {
+      error.message = error.message.replace(/$/m, ` (install it, or ${replacing(specifier)})`);
+    }
+    throw error;
+  }
+}
+
+/**
+ * Gives the machine other exports for a module, and returns them. They are inert if none are given.
+ * @param {string} specifier as the user's file would import it
+ * @param {unknown} [exports]
+ */
+export function replace(specifier, exports) {
+  if (typeof specifier !== 'string' || !specifier) throw refusal("m.replace: want the name of a module, such as './db.js'");
+  const { commonJS, esModules } = registry();
+  const isLoaded = [requireResolver, importResolver].some((resolver) => {
+    try {
+      const file = resolver(mainFile)(specifier);
+      return file in commonJS || esModules.has(file);
+    } catch {
+      return false; // it need not be installed
+    }
+  });
+  if (isLoaded) throw refusal(`m.replace('${specifier}') comes after its import: import the application after it`);
+  return replacements.add(specifier, mainFile, exports);
 }
 
 /** Stands for the program that has loaded the user's file. */
@@ -126,9 +173,9 @@ function requireESModule(file) {
  * @returns {any}
  */
 function requireFile(file) {
-  if (isShared(file)) return requireShared(file);
   const { commonJS } = registry();
   if (file in commonJS) return commonJS[file].exports;
+  if (isShared(file)) return requireShared(file);
   if (extname(file) === '.json') return (commonJS[file] = { exports: JSON.parse(read(file)) }).exports;
   if (extname(file) === '.node') throw new NativeAddonError(file);
   if (/\.[cm]?ts$/.test(file)) throw refusal(`${file} is TypeScript: compile it with "npx tsc --sourceMap"`);
@@ -171,12 +218,27 @@ function instantiate(file) {
 }
 
 /** Presents the exports of a CommonJS module as an ES module. */
-function wrap(/** @type {any} */ exports) {
-  const names = Object.keys(exports ?? {}).filter((name) => name !== 'default');
+function wrap(/** @type {any} */ exports, byDefault = exports, keys = Object.keys(exports ?? {})) {
+  const names = [...new Set(keys)].filter((name) => name !== 'default');
   return new vm.SyntheticModule(['default', ...names], function () {
-    this.setExport('default', exports);
+    this.setExport('default', byDefault);
     for (const name of names) this.setExport(name, exports[name]);
   });
+}
+
+/** An ES module declares its exports, so an inert one offers each name that its importer has in braces or after a dot. */
+const namesIn = memoize((file) => read(file).match(/(?<=[{,.]\s*|\n\s*)[A-Za-z_$][\w$]*/g) ?? []);
+
+/**
+ * @param {string} specifier
+ * @param {string} parent
+ */
+function moduleFor(specifier, parent) {
+  const found = locate(specifier, parent, importResolver(parent));
+  if (typeof found === 'string') return registry().esModule(found);
+  const { exports, isInert } = found;
+  const keys = [...Object.keys(exports ?? {}), ...(isInert ? namesIn(parent) : [])];
+  return wrap(exports, Object.hasOwn(exports ?? {}, 'default') ? exports.default : exports, keys);
 }
 
 /**
@@ -184,32 +246,31 @@ function wrap(/** @type {any} */ exports) {
  * @returns {any}
  */
 function importerFor(parent) {
-  return (/** @type {string} */ specifier) => importFile(importResolver(parent)(specifier));
+  return async (/** @type {string} */ specifier) => evaluate(moduleFor(specifier, parent));
 }
 
-/** @param {string} file */
-async function linkFile(file) {
+/** @param {vm.Module} module */
+async function linkModule(module) {
   const modules = registry();
-  const module = modules.esModule(file);
   const link = async () => {
     if (module.status !== 'unlinked') return;
-    await module.link((specifier, parent) => modules.esModule(importResolver(parent.identifier)(specifier)));
+    await module.link((specifier, parent) => moduleFor(specifier, parent.identifier));
   };
   await (modules.linking = modules.linking.then(link, link)); // one at a time, since graphs overlap
   return module;
 }
 
-/** @param {string} file */
-async function importFile(file) {
-  const module = await linkFile(file);
+/** @param {vm.Module} module */
+async function evaluate(module) {
+  await linkModule(module);
   await module.evaluate();
   return module;
 }
 
 /** The exports of the running machine's instance of the user's file. */
 export async function main() {
-  for (const file of [...required].reverse()) await linkFile(file);
-  return isESModule(mainFile) ? (await importFile(mainFile)).namespace : requireFile(mainFile);
+  for (const file of [...required].reverse()) await linkModule(registry().esModule(file));
+  return isESModule(mainFile) ? (await evaluate(registry().esModule(mainFile))).namespace : requireFile(mainFile);
 }
 
 /** Loads the user's file again and again, until it requires no further ES module. */

@@ -5,13 +5,15 @@ import os from 'node:os';
 import { Duplex } from 'node:stream';
 import { encode } from './host.mjs';
 import { machine, patch, purpose } from './machine.mjs';
-import { refusal, site, unsupported } from './stacks.mjs';
+import { advice, here, refusal, site, unsupported } from './stacks.mjs';
 import { Timer } from './timers.mjs';
 
 /** @typedef {(error?: Error | null) => void} Done */
 
 /** @type {Record<string, string>} */
 const CODES = { refused: 'ECONNREFUSED', reset: 'ECONNRESET', timeout: 'ETIMEDOUT' };
+
+const SERVER_PORTS = [2181, 6379, 26379];
 
 // In seconds. Node sends ten probes, one a second; without a delay of its own it leaves that of Linux.
 const PROBING = 10;
@@ -44,6 +46,7 @@ export class Socket extends Duplex {
     this.remotePort = Number(port);
     this.connecting = true;
     this.#home.sockets.set(this.#id, this);
+    if (!SERVER_PORTS.includes(this.remotePort)) this.#home.send(`from 0 ${encode(advice())} ${encode(here())}`);
     this.#home.send(`dial ${this.#id} ${encode(host)} ${this.remotePort}`);
     this.#home.send(`keepalive ${this.#id} ${this.#keepAlive}`);
     return this;

@@ -3,7 +3,7 @@ import { Console } from 'node:console';
 import os from 'node:os';
 import { Writable } from 'node:stream';
 import { encode } from './host.mjs';
-import { machine, patch } from './machine.mjs';
+import { local, machine, patch } from './machine.mjs';
 import { abort } from './stacks.mjs';
 
 const PROCESSORS = 2; // pools are sized by this number, so it must not depend on the computer
@@ -31,7 +31,31 @@ function uncaught(error) {
   }
 }
 
+/** Shared packages keep a reference to process.env, so it is one object that shows the running machine's variables. */
+function isolateEnvironment() {
+  const first = { ...process.env };
+  const own = local(() => ({ ...first }));
+  const env = new Proxy(first, {
+    get: (_, name) => Reflect.get(own(), name),
+    set: (_, name, value) => Reflect.set(own(), name, String(value)),
+    has: (_, name) => name in own(),
+    deleteProperty: (_, name) => Reflect.deleteProperty(own(), name),
+    defineProperty: (_, name, descriptor) => Reflect.defineProperty(own(), name, descriptor),
+    ownKeys: () => Reflect.ownKeys(own()),
+    getOwnPropertyDescriptor: (_, name) => Reflect.getOwnPropertyDescriptor(own(), name),
+  });
+  Object.defineProperty(process, 'env', {
+    get: () => env,
+    set(variables) {
+      const copy = { ...variables };
+      for (const name of Object.keys(env)) delete env[name];
+      Object.assign(env, copy);
+    },
+  });
+}
+
 export function install() {
+  isolateEnvironment();
   process.on('uncaughtException', uncaught);
   process.on('unhandledRejection', (error, promise) => {
     if (!machine.events.emit('unhandledRejection', error, promise)) uncaught(error);

@@ -1,4 +1,6 @@
 // Tells the lock's own code from Node, the shim and the client libraries, and reports failures.
+import { realpathSync } from 'node:fs';
+import { dirname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promiseHooks } from 'node:v8';
 import { encode } from './host.mjs';
@@ -9,21 +11,23 @@ import { original } from './sourcemaps.mjs';
 export const LIBRARIES = ['ioredis', 'iovalkey', 'redis', '@redis', 'bluebird', 'debug', 'lodash', 'tslib'];
 
 const SHIM = fileURLToPath(new URL('.', import.meta.url));
+const MAIN = process.argv[2] && realpathSync(process.argv[2]);
+const PACKAGE = /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/;
 const LIBRARY = new RegExp(`/node_modules/(${LIBRARIES.join('|')}|redis-parser|standard-as-callback)/`);
 const FRAME = /^ +at (?:async )?(?:(.+?) \()?((?:file:\/\/)?\/.+):(\d+):(\d+)\)?$/gm;
 
 // What these say is wrong with the code, like a panic in Go. Any other exception is the error result of a call.
 const DEFECTS = ['AssertionError', 'RangeError', 'ReferenceError', 'SyntaxError', 'TypeError'];
 
-/** @typedef {{name: string, file: string, line: number}} Frame */
+/** @typedef {{name: string, file: string, line: number, loaded: string}} Frame */
 
 /** @param {any} error */
 function framesOf(error) {
   return [...String(error?.stack).matchAll(FRAME)]
-    .map(([, name = '<anonymous>', at, line, column]) => ({
-      name,
-      ...original(at[0] === '/' ? at : fileURLToPath(at), Number(line), Number(column)),
-    }))
+    .map(([, name = '<anonymous>', at, line, column]) => {
+      const loaded = at[0] === '/' ? at : fileURLToPath(at);
+      return { name, loaded, ...original(loaded, Number(line), Number(column)) };
+    })
     .filter(({ file }) => !file.startsWith(SHIM));
 }
 
@@ -61,13 +65,35 @@ function noteCaller() {
   if (frames.findIndex(isOwn) > 0) machine.site = format(frames.filter(isOwn));
 }
 
+/** The module to replace so that the running code is not reached: the package that the application has called. */
+function replaceable() {
+  /** @type {string[]} */
+  const packages = [];
+  for (const frame of runningFrames()) {
+    if (!isOwn(frame)) return undefined; // a client library is needed
+    const name = PACKAGE.exec(frame.loaded)?.[1];
+    if (name) packages.push(name);
+    else if (frame.loaded === MAIN) return packages[0]; // the outermost may be the application itself
+    else return packages.at(-1) ?? relative(dirname(MAIN), frame.loaded).replace(/^(?!\.\.\/)/, './');
+  }
+  return packages.at(-1);
+}
+
+export const replacing = (/** @type {string} */ module) => `call m.replace('${module}') before the import`;
+
+/** How to do without the running code; empty if no module can be named. */
+export function advice() {
+  const module = replaceable();
+  return module ? `${module} needs it, so ${replacing(module)}` : '';
+}
+
 /** Hides a native addon, so that an optional require falls back on JavaScript. */
 export class NativeAddonError extends Error {
   code = 'MODULE_NOT_FOUND';
 
   /** @param {string} file */
   constructor(file) {
-    super(`the native addon ${file} is not simulated`);
+    super(`the native addon ${file} is not simulated; ${replacing(replaceable() ?? PACKAGE.exec(file)?.[1] ?? file)}`);
   }
 }
 
@@ -116,4 +142,4 @@ export function refusal(message, detail = here()) {
   return new Error(message);
 }
 
-export const unsupported = (/** @type {string} */ what) => refusal(`${what} is not simulated`);
+export const unsupported = (/** @type {string} */ what) => refusal(`${what} is not simulated; ${advice()}`.replace(/; $/, ''));

@@ -5,9 +5,9 @@ import sys
 if sys.hexversion < 0x030A0000:
     sys.exit("picklock needs Python 3.10 or later")
 
-from picklock_shim import clocks, entropy, events, hashes, modules, network, preemption, process, threads
+from picklock_shim import clocks, disk, entropy, events, hashes, modules, network, preemption, process, threads
 
-for part in (threads, clocks, entropy, network, process, preemption, hashes):
+for part in (disk, threads, clocks, entropy, network, process, preemption, hashes):
     part.install()
 
 from picklock_shim import coroutines, stdlib  # noqa: E402 - what these import must see the replacements

@@ -11,10 +11,11 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Any
 
-from . import host, modules, scheduler, stacks, threads
+from . import disk, host, modules, scheduler, stacks, threads
 from .call import Call
 
 _METHODS = {name.replace("_", ""): name for name in ("lock", "try_lock", "rlock", "unlock", "runlock", "extend")}
+_ZOOKEEPER_PORT = 2181
 _QUERIES = {"islocked": "is_locked", "isheld": "is_held"}
 
 
@@ -43,6 +44,13 @@ class Machine:
     port: int
     request: Request
     time_server: tuple[str, int]
+
+    directory = disk.DIRECTORY
+    replace = staticmethod(modules.replace)
+
+    @property
+    def url(self) -> str:
+        return self.servers if self.port == _ZOOKEEPER_PORT else f"redis://{self.host}:{self.port}"
 
 
 def _address(text: str) -> tuple[str, int]:
@@ -112,7 +120,8 @@ class Handle:
             from .coroutines import Caller  # asyncio must be imported after the replacements
 
             self._task = Caller()
-        self._lock = self._run(call, lambda: cls(on))
+        with modules.constructing():
+            self._lock = self._run(call, lambda: cls(on))
         methods = [verb for verb, method in wanted.items() if callable(getattr(self._lock, method, None))]
         if getattr(self._lock, "tells_loss", False):
             methods.append("lost")

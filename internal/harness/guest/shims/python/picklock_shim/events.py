@@ -5,7 +5,7 @@ import os
 import sys
 from _thread import start_new_thread
 
-from . import calls, host, modules, network, scheduler, stacks, threads
+from . import calls, disk, host, modules, network, scheduler, stacks, threads
 from .call import Call, open_calls
 
 _FULL_COLLECTION = 50  # runs
@@ -19,9 +19,11 @@ def _collect() -> None:
     global _runs
     _runs += 1
     gc.collect(2 if _runs % _FULL_COLLECTION == 0 else 1)
+    disk.discard()
 
 
 def _describe() -> None:
+    disk.isolate()
     try:
         modules.first_load()
     except BaseException as error:

@@ -3,18 +3,20 @@
 The standard library, the client libraries and what these import are loaded once and shared.
 """
 
+import contextlib
 import functools
 import importlib.util
+import os
 import random
 import sys
+from collections.abc import Iterator
 from importlib.machinery import ModuleSpec, SourceFileLoader
 from pathlib import Path
 from types import CodeType, ModuleType
 from typing import Any
 
-from . import handoffs, patch, scheduler, stacks
+from . import handoffs, patch, replacements, scheduler, stacks
 
-_MAIN = "picklock_main"
 _CLIENTS = ("redis", "valkey", "kazoo", "hiredis", "libvalkey")
 # Their native code only computes.
 _ACCELERATED = ("markupsafe", "msgpack", "orjson", "pydantic_core", "simplejson", "ujson", "wrapt", "yaml")
@@ -24,6 +26,21 @@ _load_unlocked = _bootstrap._load_unlocked
 _shared = dict.fromkeys((*sys.stdlib_module_names, *_CLIENTS, *_ACCELERATED), True)  # by top-level package
 _loading_shared = False
 _path = ""
+_common: dict[str, ModuleType] = {}  # the shared modules, as sys.modules has them if no machine replaces one
+_first_environment = dict(os.environb)
+_first_search_path: list[str] = []
+
+
+class _Process:
+    """What a machine has for itself besides its modules."""
+
+    def __init__(self) -> None:
+        self.environment = dict(_first_environment)
+        self.search_path = list(_first_search_path)
+        self.constructors = 0  # that are running
+
+
+_processes = scheduler.Local(_Process)
 
 
 class _CachingLoader(SourceFileLoader):
@@ -38,7 +55,7 @@ def _compile(name: str, path: str) -> CodeType | None:
 
 def _load(spec: ModuleSpec) -> Any:
     package = spec.name.partition(".")[0]
-    if not _shared.setdefault(package, _loading_shared):
+    if spec.loader is replacements.loader or not _shared.setdefault(package, _loading_shared):
         return _load_private(spec)
     return _load_unlocked(spec) if _loading_shared else _load_shared(spec)
 
@@ -60,13 +77,28 @@ def _load_shared(spec: ModuleSpec) -> Any:
     _loading_shared = True  # first, because seeding may import a hash function
     machine.entropy = machine.random = random.Random(spec.name)
     try:
-        module = _load_unlocked(spec)
+        with _without_replacements():
+            module = _load_unlocked(spec)
         _register_lock_scripts()
         handoffs.follow_kazoo()
         return module
     finally:
         _loading_shared = False
         machine.entropy, machine.random = generators
+
+
+@contextlib.contextmanager
+def _without_replacements() -> Iterator[None]:
+    """A shared module must not keep what belongs to one machine."""
+    with replacements.suspended() as names:
+        hidden = _take_out(names)
+        before = set(sys.modules)
+        try:
+            yield
+        finally:
+            added = sys.modules.keys() - before - (scheduler.machine.module_names - names)
+            _common.update({name: sys.modules[name] for name in added})
+            sys.modules.update(hidden)
 
 
 def _register_lock_scripts() -> None:
@@ -87,40 +119,86 @@ def is_loading() -> bool:
     return _loading_shared or scheduler.machine.loading
 
 
+def _take_out(names: set[str]) -> dict[str, ModuleType]:
+    taken = {name: sys.modules.pop(name) for name in names if name in sys.modules}
+    for name in names & _common.keys():
+        sys.modules[name] = _common[name]
+    return taken
+
+
+def _claim_entries(machine: scheduler.Machine) -> None:
+    machine.module_names.update(
+        name for name, module in sys.modules.items() if _common.get(name, _common) is not module
+    )
+
+
+@contextlib.contextmanager
+def constructing() -> Iterator[None]:
+    """What is put into sys.modules meanwhile belongs to the machine. To look for that at every switch is too slow."""
+    machine = scheduler.machine
+    _processes.of(machine).constructors += 1
+    try:
+        yield
+    finally:
+        _processes.of(machine).constructors -= 1
+        _claim_entries(machine)
+
+
 def switch(old: scheduler.Machine, new: scheduler.Machine) -> None:
-    old.modules = {name: sys.modules.pop(name) for name in old.module_names if name in sys.modules}
+    leaving, entering = _processes.of(old), _processes.of(new)
+    if leaving.constructors:
+        _claim_entries(old)
+    old.modules = _take_out(old.module_names)
     sys.modules.update(new.modules)
     _bootstrap._module_locks = new.import_locks
+    leaving.search_path, sys.path = sys.path, entering.search_path
+    vars(os.environ)["_data"] = vars(os.environb)["_data"] = entering.environment
+
+
+def replace(name: str, contents: object = None, /, **attributes: object) -> Any:
+    """Gives the machine another module under this name, and returns it. It is inert if nothing is given for it."""
+    if not isinstance(name, str) or not all(part.isidentifier() for part in name.split(".")):
+        stacks.refuse(f'm.replace({name!r}): want the full name of a module, such as "app.db"')
+    package = name.partition(".")[0]
+    if name != package and _shared.get(package) and not replacements.covers(package):
+        stacks.refuse(
+            f'm.replace("{name}"): {package} is loaded once for all machines; replace the module that uses it'
+        )
+    if name in sys.modules and name not in _common and not replacements.covers(name):
+        stacks.refuse(f'm.replace("{name}") comes after its import: import the application in the constructor')
+    scheduler.machine.module_names.add(name)
+    sys.modules.pop(name, None)
+    return replacements.add(name, contents, attributes)
 
 
 def main() -> ModuleType:
     """The running machine's copy of the user's file."""
     machine = scheduler.machine
     scheduler.block(lambda: not machine.loading)
-    if _MAIN not in sys.modules:
-        spec = importlib.util.spec_from_file_location(_MAIN, _path)
+    if stacks.MAIN not in sys.modules:
+        spec = importlib.util.spec_from_file_location(stacks.MAIN, _path)
         assert spec
         machine.loading = True
         try:
-            _load_private(spec)
+            with constructing():
+                _load_private(spec)
         finally:
             machine.loading = False
-    return sys.modules[_MAIN]
+    return sys.modules[stacks.MAIN]
 
 
 def first_load() -> ModuleType:
     """Loads the user's file. If that needs native modules, it goes on with them, to name them all in one refusal."""
-    needed: list[str] = []
+    needed: list[stacks.NativeModuleError] = []
     while True:
         try:
             module = main()
         except Exception as error:
             native = stacks.native_cause(error)
-            if native and native.package not in needed:
-                needed.append(native.package)
+            if native and not _shared.get(native.package):
+                needed.append(native)
                 _shared[native.package] = True
-                for name in scheduler.machine.module_names:
-                    sys.modules.pop(name, None)
+                _take_out(scheduler.machine.module_names)
                 scheduler.machine.module_names.clear()
                 continue
             if not needed:
@@ -144,4 +222,7 @@ def install(path: str, shared: list[str]) -> None:
     sys.argv = [path]
     sys.path[0] = str(Path(path).parent)
     sys.path.append(str(Path.cwd()))
+    _first_search_path.extend(sys.path)
+    _common.update(sys.modules)
+    replacements.install()
     patch(_bootstrap, _load_unlocked=_load)

@@ -88,6 +88,7 @@ class Socket:
         if self._address:
             raise _error(errno.EISCONN if self._connected else errno.EALREADY)
         self._address = address
+        self._home.send(f"from 0 {host.encode(stacks.advice())} {host.encode(stacks.site())}")
         self._home.send(f"dial {self._id} {host.encode(address[0])} {address[1]:d}")
         self._send_keep_alive()
         self._wait(self.writable, self._timeout, errno.EINPROGRESS)

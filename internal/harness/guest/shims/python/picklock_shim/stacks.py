@@ -12,6 +12,9 @@ from typing import NoReturn
 
 from . import host, scheduler
 
+MAIN = "picklock_main"
+"""The module name of the user's file."""
+
 _SHIM = os.path.dirname(os.path.dirname(__file__))
 _STANDARD = os.path.dirname(os.__file__)
 _INSTALLED = re.compile(r".*/(?:site|dist)-packages/")
@@ -40,14 +43,44 @@ class NativeModuleError(ModuleNotFoundError):
 
     def __init__(self, module: str) -> None:
         self.package = module.partition(".")[0]
-        super().__init__(native_advice([self.package]))
+        self.importer = _replaceable() or self.package
+        super().__init__(native_advice([self]))
 
 
-def native_advice(packages: list[str]) -> str:
+def native_advice(errors: list[NativeModuleError]) -> str:
+    packages = [error.package for error in errors]
     return (
-        f"the native code of {', '.join(packages)} is not simulated; "
+        f"the native code of {', '.join(packages)} is not simulated; {_replace(*(e.importer for e in errors))} or, "
         f"if it uses no socket, clock or thread, allow it with --shared {','.join(packages)}"
     )
+
+
+def _replace(*modules: str) -> str:
+    return "call " + " and ".join(f'm.replace("{name}")' for name in dict.fromkeys(modules)) + " before the import"
+
+
+def _replaceable() -> str:
+    """The module to replace so that the running code is not reached: the package that the application has called."""
+    packages: list[str] = []
+    for frame, _ in traceback.walk_stack(sys._getframe()):
+        path, module = frame.f_code.co_filename, str(frame.f_globals.get("__name__"))
+        if _is_runtime(path):
+            continue
+        if not is_own(path):
+            return ""  # a client library is needed
+        if installed_name(path):
+            packages.append(module.partition(".")[0])
+        elif module == MAIN:
+            return packages[0] if packages else ""  # the outermost may be the application itself
+        else:
+            return packages[-1] if packages else module
+    return packages[-1] if packages else ""
+
+
+def advice() -> str:
+    """How to do without the running code; empty if no module can be named."""
+    module = _replaceable()
+    return module and f"{module} needs it, so {_replace(module)}"
 
 
 def native_cause(error: BaseException | None) -> NativeModuleError | None:
@@ -107,7 +140,8 @@ def of_error(error: BaseException) -> str:
 def describe(error: BaseException) -> str:
     text = re.sub(r" at 0x[0-9a-f]+", "", str(error))  # addresses differ between runs
     if isinstance(error, ModuleNotFoundError):
-        text += f" (install it for {sys.executable}, or name another interpreter with --runtime)"
+        remedies = f"install it for {sys.executable}, name another interpreter with --runtime"
+        text += f" ({remedies}, or {_replace(error.name or 'NAME')})"
     return f"{type(error).__name__}: {text}".removesuffix(": ")
 
 
@@ -142,4 +176,4 @@ def refuse(message: str) -> NoReturn:
 
 
 def unsupported(what: str) -> NoReturn:
-    refuse(f"{what} is not simulated")
+    refuse(f"{what} is not simulated; {advice()}".removesuffix("; "))

@@ -1,0 +1,146 @@
+"""The modules that a machine has replaced, and the inert values that fill them."""
+
+import contextlib
+import inspect
+import sys
+from collections.abc import Generator, Iterator
+from importlib.machinery import ModuleSpec
+from types import ModuleType
+from typing import Any
+
+from . import patch, scheduler
+
+_replaced: scheduler.Local[dict[str, Any]] = scheduler.Local(dict)
+
+
+def _attribute(owner: object, name: str) -> Any:
+    """Makes a missing attribute. Special names stay missing, because Python and libraries probe for them."""
+    if name.startswith("__"):
+        raise AttributeError(name)
+    made = _InertType(name, (Inert,), {"_is_stand_in": True})
+    setattr(owner, name, made)
+    return made
+
+
+def _result(*args: object, **options: object) -> Any:
+    """A decorator leaves its function or class as it is."""
+    decorates = len(args) == 1 and not options and (inspect.isfunction(args[0]) or type(args[0]) is type)
+    return args[0] if decorates else Inert()
+
+
+class _InertType(type):
+    def __getattr__(cls, name: str) -> Any:
+        if cls is Inert:  # which all machines share
+            raise AttributeError(name)
+        return _attribute(cls, name)
+
+    def __call__(cls, *args: object, **options: object) -> Any:
+        return _result(*args, **options) if "_is_stand_in" in vars(cls) else super().__call__(*args, **options)
+
+    def __getitem__(cls, _: object) -> Any:
+        return cls
+
+    def __iter__(cls) -> Iterator[object]:
+        return iter(())
+
+
+class Inert(Exception, metaclass=_InertType):
+    """Can be called, awaited, entered, indexed and subclassed, and is empty. It is an exception, for except clauses."""
+
+    def __init__(self, *_: object, **__: object) -> None:
+        super().__init__()
+
+    def __init_subclass__(cls, **_: object) -> None:
+        super().__init_subclass__()
+
+    __getattr__ = _attribute
+    __call__ = __getitem__ = __setitem__ = __enter__ = staticmethod(_result)
+
+    def __iter__(self) -> Iterator[object]:
+        return iter(())
+
+    def __await__(self) -> Generator[None, None, "Inert"]:
+        yield from ()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        return None
+
+    async def __aenter__(self) -> "Inert":
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        return None
+
+    def __aiter__(self) -> "Inert":
+        return self
+
+    async def __anext__(self) -> None:
+        raise StopAsyncIteration
+
+
+class _InertModule(ModuleType):
+    __getattr__ = _attribute
+
+
+def add(name: str, contents: object, attributes: dict[str, object]) -> Any:
+    replaced = _replaced.of(scheduler.machine)
+    if isinstance(contents, dict):
+        attributes, contents = contents | attributes, None
+    elif contents is None and not attributes:
+        contents = replaced.get(name) or _InertModule(name)
+    module = replaced[name] = ModuleType(name) if contents is None else contents
+    patch(module, **attributes)
+    return module
+
+
+def _find(name: str) -> Any:
+    """The submodules of an inert module are inert too."""
+    replaced = _replaced.of(scheduler.machine)
+    if name not in replaced and "." in name and isinstance(_find(name.rpartition(".")[0]), _InertModule):
+        replaced[name] = _InertModule(name)
+    return replaced.get(name)
+
+
+def covers(name: str) -> bool:
+    return _find(name) is not None
+
+
+@contextlib.contextmanager
+def suspended() -> Iterator[set[str]]:
+    """Lets imports find the real modules. It yields the names that are replaced."""
+    replaced = _replaced.of(scheduler.machine)
+    kept = dict(replaced)
+    replaced.clear()
+    try:
+        yield set(kept)
+    finally:
+        replaced.update(kept)
+
+
+class _Loader:
+    def create_module(self, spec: ModuleSpec) -> Any:
+        return _find(spec.name)
+
+    def exec_module(self, module: ModuleType) -> None:
+        """Does nothing: the module is complete."""
+
+
+loader: Any = _Loader()
+
+
+class _Replaced:
+    def find_spec(self, name: str, *_: object, **__: object) -> ModuleSpec | None:
+        return ModuleSpec(name, loader, is_package=True) if covers(name) else None
+
+
+class _MissingParents:
+    """The package of a replaced module need not be installed."""
+
+    def find_spec(self, name: str, *_: object, **__: object) -> ModuleSpec | None:
+        is_parent = any(child.startswith(name + ".") for child in _replaced.of(scheduler.machine))
+        return ModuleSpec(name, loader, is_package=True) if is_parent else None
+
+
+def install() -> None:
+    sys.meta_path[:] = [_Replaced(), *sys.meta_path, _MissingParents()]
