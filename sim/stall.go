@@ -2,6 +2,7 @@ package sim
 
 import (
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 	_ "unsafe" // for go:linkname
@@ -56,7 +57,7 @@ func machinePreempt() {
 		const skip = 4 // Callers, this function, preemptionPoint, the operation
 		var caller [1]uintptr
 		runtime.Callers(skip, caller[:])
-		if site := siteOf(caller[0]); site != "" {
+		if site := siteOf(caller[0]); site != "" && !onEngine() {
 			span = state.at(site, p.node.world.Now())
 		}
 	}
@@ -76,6 +77,22 @@ func (s *preemption) at(site string, now time.Duration) time.Duration {
 		return s.until + time.Millisecond - now
 	}
 	return 0
+}
+
+// onEngine reports whether the caller is the engine's goroutine, which works for a machine while it restarts that.
+// Nothing could wake it from a stall.
+func onEngine() bool {
+	var callers [64]uintptr
+	for skip := 0; ; skip += len(callers) {
+		n := runtime.Callers(skip, callers[:])
+		if slices.ContainsFunc(callers[:n], func(pc uintptr) bool {
+			return isEngine(runtime.Frame{Function: runtime.FuncForPC(pc - 1).Name()})
+		}) {
+			return true
+		} else if n < len(callers) {
+			return false
+		}
+	}
 }
 
 func siteOf(pc uintptr) string {
