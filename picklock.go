@@ -325,7 +325,7 @@ func (h *handle) TryLock(ctx context.Context) (bool, error) {
 	if h.Mutex.TryLock != nil {
 		return h.Mutex.TryLock(ctx)
 	}
-	return h.TryLockFor(ctx, time.Second)
+	return h.TryLockFor(ctx, declared.TryTimeout)
 }
 
 func (h *handle) TryLockFor(ctx context.Context, wait time.Duration) (bool, error) {

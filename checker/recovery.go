@@ -2,8 +2,6 @@ package checker
 
 import (
 	"cmp"
-	"slices"
-	"sort"
 	"strings"
 	"time"
 
@@ -127,7 +125,7 @@ func (tl *Timeline) judgeErrors(log *lockLog, f *findings) {
 			continue
 		}
 		r.answered++
-		if o.outcome() != history.Info || tl.timedOut(o) && tl.heldMeanwhile(log, o) {
+		if o.outcome() != history.Info || tl.timedOut(o) {
 			r.row = nil
 			continue
 		}
@@ -152,29 +150,18 @@ func (tl *Timeline) judgeErrors(log *lockLog, f *findings) {
 	}
 }
 
-// timedOut reports whether an acquire used all its time. Locks report that with errors of their own, or their client's.
+// timedOut reports whether an acquire used all its time, which makes it a refusal. Locks report that with errors of
+// their own, or their client's. The caller's clock may run 1 % fast, and a wait of 1 ns was over before the call.
 func (tl *Timeline) timedOut(o *operation) bool {
 	call := &tl.Events[o.call]
-	return call.Wait > 0 && tl.Events[o.ret].Time-call.Time >= call.Wait-call.Wait/100
+	return call.Wait > 0 && tl.Events[o.ret].Time-call.Time > call.Wait-call.Wait/100-2*time.Nanosecond
 }
 
-// wonTooLate reports whether an acquire succeeded when its context had expired, to which the lock may tie the hold. A
-// lock without a try of its own is tried for a second.
+// wonTooLate reports whether an acquire succeeded when its context had expired, to which the lock may tie the hold.
+// Older histories do not record the second for which a lock without a try of its own is tried.
 func (tl *Timeline) wonTooLate(o *operation) bool {
 	call := &tl.Events[o.call]
 	return o.f() == history.TryAcquire && tl.Events[o.ret].Time-call.Time >= cmp.Or(call.Wait, time.Second)
-}
-
-// heldMeanwhile reports whether another client held the lock during a call.
-func (tl *Timeline) heldMeanwhile(log *lockLog, o *operation) bool {
-	from, to := tl.instantOf(o.call), tl.instantOf(o.ret)
-	begun := sort.Search(len(log.holds), func(k int) bool { return !log.holds[k].start.before(to) })
-	for _, c := range slices.Backward(log.holds[:begun]) {
-		if c.client != o.client && from.before(c.end) {
-			return true
-		}
-	}
-	return false
 }
 
 // Before the first fault nothing is wrong with the servers, the network, the clocks or the machines. What goes wrong

@@ -94,7 +94,8 @@ type Event struct {
 	// Deadline is when the hold ends by itself, in simulated time as far as the client could know; 0 = it does not say.
 	Deadline time.Duration `json:"deadline,omitzero"`
 	// Wait is how long an invoked TryAcquire was ready to wait, 0 = one attempt; of LeaseClock the size of the jump; of a
-	// server that fails over for how long its replica had heard of no writes.
+	// server that fails over for how long its replica had heard of no writes. An acquire whose timeout had passed before
+	// the call has the shortest wait, 1 ns.
 	Wait time.Duration `json:"wait,omitzero"`
 
 	// Owner is the identity in the record or of the caller; several processes may share one (that is bug R10).

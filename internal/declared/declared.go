@@ -2,6 +2,11 @@
 // method of package impl, whether or not the Mutex does.
 package declared
 
+import "time"
+
+// TryTimeout is the timeout with which Lock stands in for a TryLock that the Mutex lacks.
+const TryTimeout = time.Second
+
 // Traits are the facts about one handle that its methods do not show.
 type Traits struct {
 	// These say that the Mutex has such a function.

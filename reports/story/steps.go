@@ -121,7 +121,7 @@ func (t *teller) callStep(i int, s *ranked) {
 	case e.Type == history.Invoke:
 		s.role, s.label, s.rank, s.Text = invocation, "", rounding, "calls "+t.method(e)
 		if e.Wait > 0 {
-			s.Text += " with a timeout of " + quantity.Length(e.Wait)
+			s.Text += " with a timeout of " + timeout(e)
 		}
 	case e.Error != "":
 		s.Text, s.rank = fmt.Sprintf("returns the error %q", clip(e.Error, 100)), important
@@ -132,8 +132,7 @@ func (t *teller) callStep(i int, s *ranked) {
 	case e.Type == history.Fail && !chronicle.Acquires(e):
 		s.Text, s.rank = "refused: not the owner", important
 	case e.Type == history.Fail && invoke.Wait > 0:
-		s.Text = "gives up after " + quantity.Seconds(e.Time-invoke.Time) + ", with a timeout of " +
-			quantity.Length(invoke.Wait)
+		s.Text = "gives up after " + quantity.Seconds(e.Time-invoke.Time) + ", with a timeout of " + timeout(invoke)
 	case e.Type == history.Fail && ledger.Waits(invoke, t.log()):
 		s.Text = "gives up after " + quantity.Seconds(e.Time-invoke.Time)
 	case e.Type == history.Fail:
@@ -141,7 +140,7 @@ func (t *teller) callStep(i int, s *ranked) {
 	case chronicle.Acquires(e):
 		s.Text, s.turning = t.acquiredText(e), true
 		if invoke.Wait > 0 && e.Time-invoke.Time >= invoke.Wait && t.timedOut(id) {
-			s.Text += "; its timeout of " + quantity.Length(invoke.Wait) + " had passed"
+			s.Text += "; its timeout of " + timeout(invoke) + " had passed"
 		}
 	default:
 		if s.Text = "returns success"; e.F == history.Release && e.Count > 0 {
@@ -154,6 +153,11 @@ func (t *teller) callStep(i int, s *ranked) {
 		s.notes = append(s.notes, "no request was sent")
 		s.Source = Source(t.data.Log.Methods[ledger.Method(invoke, t.data.Log)])
 	}
+}
+
+// timeout words that of an acquire. One that had passed before the call is recorded as 1 ns.
+func timeout(invoke *history.Event) string {
+	return quantity.Length(invoke.Wait.Truncate(time.Microsecond))
 }
 
 // timedOut reports whether it matters that an acquire succeeded after its timeout: the violation names it, and no write
