@@ -14,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/declared"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
@@ -248,7 +249,7 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 	} else if step.Verb == scenarios.Lock {
 		wait = c.stream.Duration(step.For)
 	}
-	call := history.Event{F: f, Wait: max(wait, 0), Lease: step.Lease, Permits: step.Permits}
+	call := history.Event{F: f, Wait: timeoutOf(lock, step, wait), Lease: step.Lease, Permits: step.Permits}
 	c.invoke(call, func() { c.run.recorder.waits(c, true) })
 	held, err := false, error(nil)
 	ctx, end := c.begin(faults.Acquire)
@@ -280,7 +281,6 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 		c.run.recorder.waits(c, false)
 		if held {
 			c.run.foresight.wins(c.calls.Latest())
-			c.run.noticeLosses()
 			c.run.policy.acquired(c)
 			c.run.recorder.hold(c, now)
 		}
@@ -291,6 +291,19 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 	c.dismissCaller()
 	c.settled(err)
 	return held, err
+}
+
+// timeoutOf is the timeout that the lock's code gets for a step, see history.Event.Wait. A Mutex makes a single attempt
+// only in a TryLock of its own.
+func timeoutOf(lock impl.Lock, step scenarios.Step, wait time.Duration) time.Duration {
+	mutex, is := lock.(declared.Handle)
+	switch {
+	case is && step.Verb == scenarios.Lock && step.Timed:
+		return max(wait, time.Nanosecond)
+	case is && step.Verb == scenarios.Try && !mutex.Traits().TryLock:
+		return declared.TryTimeout
+	}
+	return max(wait, 0)
 }
 
 // settled lets things settle after an error of the lock: one that is part of the client library returns what that said
@@ -421,7 +434,9 @@ func (c *client) unlock(step scenarios.Step) (err error) {
 	retry := step.Retry || step.Again
 	c.renewed()
 	lock, released, slot := c.side(), c.level(), c.slot
-	c.depth--
+	if c.depth--; c.depth == 0 {
+		c.do(func() { c.run.recorder.ignoreSignal(c, slot) }) // many locks close Lost in Unlock
+	}
 	c.insist(retry, func() (known bool) {
 		c.invoke(history.Event{F: history.Release, Count: int64(c.depth)}, nil)
 		ctx, end := c.begin(faults.Release)
@@ -477,16 +492,21 @@ func oneLineText(err error) string { return strings.ReplaceAll(err.Error(), "\n"
 // record adds an event of this client, and runs also with it. also runs later, when this client may have gone on: what
 // it needs to know of the client has to be read before.
 func (c *client) record(e history.Event, also func()) {
-	e.Process, e.Node, e.Owner = c.number, c.node.Name(), c.identity
-	if e.Key == "" {
-		e.Key = c.run.scenario.Lock
-	}
-	c.describeAccess(&e)
-	e.Clock = c.process.Clock().Now().Round(0)
+	c.sign(&e)
 	c.do(func() {
 		c.run.recorder.add(e)
 		if also != nil {
 			also()
 		}
 	})
+}
+
+// sign makes an event one of this client and its present hold.
+func (c *client) sign(e *history.Event) {
+	e.Process, e.Node, e.Owner = c.number, c.node.Name(), c.identity
+	if e.Key == "" {
+		e.Key = c.run.scenario.Lock
+	}
+	c.describeAccess(e)
+	e.Clock = c.process.Clock().Now().Round(0)
 }

@@ -100,8 +100,9 @@ func (r *run) execute(t *testing.T) *recording {
 // fail ends the run with an error, unless it has one.
 func (r *run) fail(err error) { r.recording.outcome.Err = cmp.Or(r.recording.outcome.Err, err) }
 
-// over reports whether the run is to be ended before its time.
+// over reports whether the run is to be ended before its time. The engine asks after each event.
 func (r *run) over() bool {
+	r.recorder.noticeLosses()
 	r.enforceEventLimit()
 	return r.recording.outcome.Err != nil || r.recording.unsupported != "" || r.foresight != nil && r.foresight.found ||
 		r.schedule.GivenUp() || r.window.closed(r)

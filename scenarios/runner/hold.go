@@ -183,7 +183,8 @@ func (c *client) believes() bool {
 		if c.caller.cancelled() {
 			e.Command = string(history.FaultCancelCaller)
 		}
-		c.record(e, func() { c.run.recorder.letGo(c, slot) })
+		c.sign(&e)
+		c.do(func() { c.run.recorder.sawLoss(c, slot, e) })
 	}
 	c.renewed()
 	return c.valid()
@@ -208,24 +209,6 @@ func (c *client) outside() {
 	}
 	c.deadline = time.Time{} // said of the inner hold
 	c.renewed()
-}
-
-// noticeLosses records the loss signals that holders have not looked at, because they are inside a write or a nested
-// call. The lock has signalled in time if it did so before the next grant.
-func (r *run) noticeLosses() {
-	for _, c := range r.clients {
-		call := r.recorder.calls[c.number]
-		for i := range r.recorder.holds[c] {
-			held := &r.recorder.holds[c][i]
-			if call != nil && call.release && call.slot == held.slot && held.depth <= 1 {
-				continue
-			}
-			if held.deadline.IsZero() && cap(held.lost) == 0 && closed(held.lost) {
-				held.lost = nil
-				r.recorder.lose(c, held.slot, "")
-			}
-		}
-	}
 }
 
 // leaseKept is for how long after its request a hold can be relied on: the lease, less what clocks may run apart and

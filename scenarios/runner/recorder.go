@@ -30,6 +30,7 @@ type recorder struct {
 	majority   *majority          // what they agree on; nil where there is one
 	// holds has who believes it holds, until its last unlock has returned.
 	holds   map[*client][]belief
+	signals []signal  // of those holds, while they are open
 	waiting []*client // who is in a call to acquire, in order of calls
 	// calls is the latest call on the lock of each process, see served.
 	calls   map[int]*lockCall
@@ -139,6 +140,7 @@ func (r *recorder) applied(machine string, process int, token int64, accepted bo
 func (r *recorder) hold(c *client, b belief) {
 	r.letGo(c, b.slot)
 	r.holds[c], c.calls.Holds = append(r.holds[c], b), true
+	r.watchSignal(c, b)
 	if until := b.deadline; !until.IsZero() {
 		r.marks.Deadline(c.node.TrueTime(c.process.Clock().Until(until)))
 	}
@@ -148,6 +150,7 @@ func (r *recorder) hold(c *client, b belief) {
 func (r *recorder) letGo(c *client, slot int) {
 	r.holds[c] = slices.DeleteFunc(r.holds[c], func(b belief) bool { return b.slot == slot })
 	c.calls.Holds = len(r.holds[c]) > 0
+	r.ignoreSignal(c, slot)
 }
 
 // lose records the end of a hold that its client has yet to notice.

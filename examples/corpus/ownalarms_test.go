@@ -1,0 +1,27 @@
+package corpus
+
+// ownAlarmRows have correct locks that picklock once failed for a reason of its own making.
+var ownAlarmRows = []row{
+	// Lock stands in for the missing TryLock, and times out on the key that c1 has left.
+	{
+		design: bare, label: "substitute for a try",
+		scenario: clients(holds("0s", "10ms"), "wait 2100ms, try, unlock, try, unlock, try, unlock") +
+			"lock: {lease: 10s}\nuntil: 6s\ngrace: 23s\n" + faults("lose release of c1"),
+	},
+	{
+		design: bare, label: "context that has ended",
+		scenario: clients("lock for 0s, unlock, "+holds("10ms", "10ms"), holds("100ms", "10ms")),
+	},
+	// The signal comes in time, but after c2 has acquired and long before c1's write returns.
+	{
+		design: renewedSignal, label: "loss during a call", limitation: "removal",
+		scenario: clients("lock, work 100ms, write, unlock", holds("100ms", "3s")) + "heal: 4s\nuntil: 5s\n" +
+			faults("slow store>c1 by 3s for 1s at 50ms", "remove job on redis at 200ms"),
+	},
+	// The engine itself connects a machine that restarts.
+	{
+		design: bareZooKeeper, label: "restart during a stall",
+		scenario: clients(holds("0s", "10ms"), holds("100ms", "10ms")) + "heal: 6s\nuntil: 7s\n" +
+			faults("stall c1 before site #1 for 2s at 200ms", "restart c1 at 250ms"),
+	},
+}
