@@ -34,7 +34,8 @@ var workFolder = regexp.MustCompile(`/go-build\d+/b\d+$`)
 func BuildSelf(ctx context.Context, temporary func() string) (*Self, error) {
 	executable, err := os.Executable()
 	folder := filepath.Dir(executable)
-	if err != nil || !workFolder.MatchString(filepath.ToSlash(folder)) {
+	byHand := err != nil || !workFolder.MatchString(filepath.ToSlash(folder))
+	if byHand {
 		folder = temporary()
 	}
 	self := &Self{Program: filepath.Join(folder, "picklock-worker.exe")}
@@ -43,6 +44,9 @@ func BuildSelf(ctx context.Context, temporary func() string) (*Self, error) {
 		return self, nil
 	}
 	build, err := ownBuild(ctx)
+	if err == nil && byHand {
+		err = build.checkSources(ctx, executable, folder)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -64,6 +68,9 @@ func BuildSelf(ctx context.Context, temporary func() string) (*Self, error) {
 	return self, os.WriteFile(record, text, 0o600)
 }
 
+// smallBinary leaves out the debug information, which is a third of a warm build.
+const smallBinary = "-ldflags=-w"
+
 // ownBuild reconstructs how the running binary was built.
 func ownBuild(ctx context.Context) (Build, error) {
 	b := Build{Folder: StartFolder}
@@ -74,8 +81,8 @@ func ownBuild(ctx context.Context) (Build, error) {
 	if !ok {
 		return b, fmt.Errorf("%w: the test was not built by the go command", ErrUnavailable)
 	}
-	linker := "-ldflags=-w" // debug information is a third of a warm build
-	recorded := true        // with -trimpath, the linker's flags are only in GOFLAGS or on the command line
+	linker := smallBinary
+	recorded := true // with -trimpath, the linker's flags are only in GOFLAGS or on the command line
 	for _, s := range info.Settings {
 		switch s.Key {
 		case "-tags", "-race", "-msan", "-asan", "-gcflags":

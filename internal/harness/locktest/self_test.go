@@ -249,6 +249,17 @@ func TestOutputOfOneSeed(t *testing.T) {
 	newModule(t).expect(map[string]string{"Correct": `\d\.\d+ ?s  c1  released.*--- PASS`}, "-picklock.seed=1")
 }
 
+func TestBinaryOlderThanItsSources(t *testing.T) {
+	m := newModule(t)
+	program := filepath.Join(m.folder, "locks.exe")
+	m.run("go", "test", "-c", "-o", program)
+	command := []string{program, "-test.run=Correct", "-test.short", "-picklock.build=instrumented"}
+	m.match(m.run(command...), `^PASS`)
+	m.write("later_test.go", "package locks\n\nfunc init() { panic(1) }\n")
+	m.match(m.run(command...), `FAIL.*do not give this test binary`)
+	m.match(m.run(command[:3]...), `plain build .*do not give this test binary.*PASS`)
+}
+
 func TestWithoutToolchain(t *testing.T) {
 	m := newModule(t)
 	program := filepath.Join(m.folder, "locks.exe")
