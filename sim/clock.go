@@ -309,11 +309,14 @@ type timer struct {
 	function func()
 	task     *task // of who set it, for function
 	period   time.Duration
+	span     int64 // for which it was started
+	purpose  any   // of the goroutine that started it; nil for the timer of a Proxy
 
 	active     bool
 	deadline   int64  // monotonic clock of the machine
 	generation uint64 // rises with every start and stop, so that an older event of the queue is ignored
 	queued     uint64 // generation that was queued last
+	overslept  uint64 // generation that was postponed, see Oversleep
 	at         int64  // when that fires, in simulated time
 	event      uint64 // generation of its event in the queue, which comes no later than that; 0 = there is none
 	eventAt    int64
@@ -363,7 +366,9 @@ func (t *timer) start(d, period time.Duration) bool {
 		t.releaseLocked(now)
 		return was
 	}
-	t.period = period
+	if t.period, t.span = period, int64(d); p.nextTimer == nil {
+		t.purpose = Purpose()
+	}
 	t.generation++
 	t.deadline = min(p.node.clock.readMonotonic(now)+min(max(int64(d), 0), farFuture), farFuture)
 	p.addTimer(t)
@@ -462,6 +467,9 @@ func (w *World) fireTimer(e event) {
 	}
 	if n.holding && t.library {
 		n.overdue = append(n.overdue, e)
+		return
+	}
+	if n.oversleeps(t) {
 		return
 	}
 	w.trace.current = w.trace.add(e.at, KindTimer, n, nil, 0, 0, 0, plain("timer"))

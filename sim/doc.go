@@ -33,6 +33,7 @@
 //     of one stay in order, connections overtake each other.
 //   - A [Tap] sees each request before it leaves, before it is executed and when it has been answered, and may lose or
 //     delay it or strike machines at that moment.
+//   - An [Oversleep] lets a machine that polls skip its attempts while nothing can change.
 //   - A [Stream] is a keyed source of randomness: a draw more in one moves no other.
 //   - The [Trace] holds what happened, as a running hash or in full with causes; [FirstDifference] tells where two
 //     runs part.

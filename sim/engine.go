@@ -195,7 +195,7 @@ func (w *World) step() {
 	w.trace.current = 0
 	switch {
 	case e.message != nil:
-		if !w.waits(&e) {
+		if !w.waits(&e) && !w.holdsBack(e) {
 			w.arrive(e)
 		}
 	case e.timer != nil:
@@ -203,6 +203,9 @@ func (w *World) step() {
 	case e.deadline != nil:
 		e.deadline.expire(e)
 	default:
+		if !e.passive {
+			w.Changed()
+		}
 		e.action()
 		w.dirty.Store(true)
 	}
@@ -229,6 +232,9 @@ func (w *World) flush() {
 func (w *World) take(it *item) {
 	if it.process.dead.Load() && it.class != itemDial {
 		return
+	}
+	if it.class == itemDial {
+		it.process.node.Attempted()
 	}
 	switch {
 	case it.call != nil:

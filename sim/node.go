@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing/synctest"
+	"time"
 )
 
 // ErrCrashed is what a call into the world returns in an incarnation that has crashed.
@@ -46,6 +47,7 @@ type Node struct {
 
 	preemption preemption
 	processor  *Processor
+	waiter     waiter
 }
 
 // NodeConfig describes a machine.
@@ -267,6 +269,8 @@ type Process struct {
 	spin        spin
 	lateTimers  atomic.Int64 // started after its crash
 	numbered    atomic.Int64 // goroutines that have asked for their number
+
+	nextTimer func(after, before time.Duration) time.Duration // see Proxy.SetNextTimer
 }
 
 // Node is the machine.

@@ -68,6 +68,20 @@ func (p *Process) proxyTimeout() time.Duration {
 	return longest.(func() time.Duration)()
 }
 
+// SetNextTimer is for a program that keeps its own timers and has one timer here, for the earliest. next returns the
+// span until the first of them that is due between two spans from now, or the longer span if none is.
+func (p Proxy) SetNextTimer(next func(after, before time.Duration) time.Duration) { p.nextTimer = next }
+
+// proxyTimer is the time of the program's first timer that is due after a span, or limit if that is earlier.
+func (p *Process) proxyTimer(after, limit int64) int64 {
+	now, clock := p.node.world.now.Load(), &p.node.clock
+	if p.nextTimer == nil || limit <= now+after {
+		return limit
+	}
+	before := clock.readMonotonic(limit) - clock.readMonotonic(now)
+	return min(limit, now+clock.trueSpan(int64(p.nextTimer(time.Duration(after), time.Duration(before)))))
+}
+
 type backOffKey struct{}
 
 type backOff struct{ from, to time.Duration }

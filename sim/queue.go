@@ -11,6 +11,7 @@ type event struct {
 	generation uint64
 	deadline   *deadline
 	action     func()
+	passive    bool // the action changes nothing, see World.Observe
 }
 
 func (e *event) before(o *event) bool {
@@ -23,7 +24,22 @@ type queue struct{ heap []event }
 
 func (q *queue) push(e event) {
 	q.heap = append(q.heap, e)
-	i := len(q.heap) - 1
+	q.raise(len(q.heap)-1, e)
+}
+
+// hasten moves the event of a message to an earlier time.
+func (q *queue) hasten(m *Message, at int64) {
+	for i, e := range q.heap {
+		if e.message == m {
+			e.at = min(e.at, at)
+			q.raise(i, e)
+			return
+		}
+	}
+}
+
+// raise puts an event at a place, or as far above it as its time demands.
+func (q *queue) raise(i int, e event) {
 	for i > 0 {
 		parent := (i - 1) / 2
 		if !e.before(&q.heap[parent]) {

@@ -75,6 +75,7 @@ type World struct {
 
 	onReply func(*Message)
 	witness Witness
+	over    oversleeping
 }
 
 // Numbers of event streams that no machine or link has. They come first in their instant, in this order.

@@ -1,11 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -55,6 +58,7 @@ type searchFlags struct {
 	transport runner.Transport
 	queue     string           // where other machines get seeds; "" = they do not
 	workers   campaign.Workers // follow from jobs and queue
+	oversleep bool
 }
 
 // register adds the flags to a command. What a command does not register, it refuses.
@@ -89,6 +93,23 @@ func (f *searchFlags) registerBudget(cmd *cobra.Command) {
 		"start no new run after this `time`, such as 30s or 5m (default no limit)")
 }
 
+// oversleepVariable is the default of --oversleep, as of a test's -picklock.oversleep.
+const oversleepVariable = "PICKLOCK_OVERSLEEP"
+
+func (f *searchFlags) registerOversleep(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&f.oversleep, "oversleep", true, "let waiters of --in skip attempts that cannot succeed")
+}
+
+func (f *searchFlags) readOversleep(cmd *cobra.Command) (err error) {
+	if text := os.Getenv(oversleepVariable); text != "" && f.oversleep && !cmd.Flags().Changed("oversleep") {
+		if f.oversleep, err = strconv.ParseBool(text); err != nil {
+			return usage("%s=%q: want true or false", oversleepVariable, text)
+		}
+	}
+	f.oversleep = f.oversleep && f.in.pkg != nil
+	return nil
+}
+
 // read looks at what no flag shows by itself. Without --seeds it takes the first so many; 0 leaves that to the
 // scenarios.
 func (f *searchFlags) read(cmd *cobra.Command, seeds int) (err error) {
@@ -110,7 +131,7 @@ func (f *searchFlags) read(cmd *cobra.Command, seeds int) (err error) {
 	if f.queue != "" && cmd.Flags().Changed("jobs") {
 		return usage("--jobs cannot be used with --queue: \"picklock work\" has it")
 	}
-	if err := f.readJobs(); err != nil {
+	if err := cmp.Or(f.readOversleep(cmd), f.readJobs()); err != nil {
 		return err
 	}
 	return f.shareOut(cmd.ErrOrStderr())

@@ -75,6 +75,7 @@ Exit codes:
 	h.flags.register(cmd, fmt.Sprintf("`seeds` to try, such as 1-500 (default 1-%d)", huntSeeds),
 		"`lock` to test; see \"picklock list\"", "output `directory` (default "+outputFolder+"/SCENARIO/LOCK/seed-N)")
 	h.flags.registerBudget(cmd)
+	h.flags.registerOversleep(cmd)
 	h.flags.registerQueue(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&h.property, "property", "", "find only violations of this `property`, such as mutual-exclusion")
@@ -181,7 +182,7 @@ func (h *huntCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Cam
 	}
 	c := &campaign.Campaign{
 		Implementations: []string{lock}, Seeds: h.flags.seeds, Transport: h.flags.transport, Workers: h.flags.workers,
-		Locks: h.flags.in.locks,
+		Locks: h.flags.in.locks, Oversleep: h.flags.oversleep,
 	}
 	if len(args) == 0 {
 		for _, flag := range []string{"property", "find", "strategy"} {

@@ -205,6 +205,9 @@ func (in *lockSource) reproduce(row *campaign.Row, reason campaign.Reason) strin
 	if row.Transport != runner.Direct {
 		words = append(words, "--transport", string(row.Transport))
 	}
+	if in.pkg != nil && !row.Oversleep && row.Scenario.Source == "" {
+		words = append(words, "--oversleep=false")
+	}
 	if reason.Conclusion == campaign.NotDeterministic {
 		words = append(words, "--twice")
 	}

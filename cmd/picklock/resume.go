@@ -58,6 +58,9 @@ func (r *runCommand) attachJournal(
 		if r.next {
 			c.Seeds = stored.Seeds // chosen when the campaign started
 		}
+		if !cmd.Flags().Changed("oversleep") {
+			c.Oversleep = stored.Oversleep
+		}
 		if err := journal.Fits(c, journal.Build()); err != nil {
 			return nil, fmt.Errorf("--resume: %s: %w; omit --resume to start a new campaign", journal.Dir(), err)
 		}

@@ -70,6 +70,7 @@ seeds.
 		"output `directory`, also for --resume (default "+outputFolder+")")
 	r.flags.registerBudget(cmd)
 	r.flags.registerQueue(cmd)
+	r.flags.registerOversleep(cmd)
 	flags := cmd.Flags()
 	r.register(cmd)
 	parse(cmd, &r.shard, "shard", "run one `part` of the seeds, such as 1/4", campaign.ParseShard)
@@ -153,6 +154,7 @@ func (r *runCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Camp
 	c := &campaign.Campaign{
 		Seeds: r.flags.seeds, Implementations: r.flags.locks, Transport: r.flags.transport, Strategy: r.strategy,
 		Workers: r.flags.workers, Twice: r.twice, Shard: r.shard, Clock: clockwork.NewRealClock(), Locks: r.in.locks,
+		Oversleep: r.flags.oversleep,
 	}
 	if cmd.Flags().Changed("max-failures") && r.mostFailures < 1 {
 		return nil, usage("--max-failures %d: want a number above zero", r.mostFailures)

@@ -77,7 +77,8 @@ func TestLibraries(t *testing.T) {
 func tell(t *testing.T, scenario string, seed int) string {
 	test := "^" + strings.ReplaceAll(regexp.QuoteMeta(t.Name()), "/", "$/^") + "$"
 	command := exec.Command(os.Args[0], "-test.run="+test, "-picklock.scenario="+scenario,
-		fmt.Sprint("-picklock.seed=", seed), "-picklock.shrink=0s", "-picklock.out="+t.TempDir())
+		fmt.Sprint("-picklock.seed=", seed), "-picklock.oversleep=false", "-picklock.shrink=0s",
+		"-picklock.out="+t.TempDir())
 	command.Env = append(os.Environ(), flawed+"=1")
 	output, err := command.CombinedOutput()
 	if err == nil {

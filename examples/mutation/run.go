@@ -83,7 +83,7 @@ func (b *bench) test(ctx context.Context, m Mutant) (Result, error) {
 		}
 		c := campaign.Campaign{
 			Scenarios: part, Implementations: []string{lock.Name}, Seeds: seeds, Until: []runner.Wanted{{}},
-			Locks: b.tests.Catalogue, Workers: campaign.Workers{Number: b.jobs, Command: command},
+			Locks: b.tests.Catalogue, Workers: campaign.Workers{Number: b.jobs, Command: command}, Oversleep: true,
 		}
 		rows, err := c.Run(limited)
 		if limited.Err() != nil {

@@ -48,7 +48,7 @@ func flawed(t *testing.T, lock picklock.Lock, scenario, seed, finding string) {
 		return
 	}
 	test := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-picklock.scenario="+scenario,
-		"-picklock.seed="+seed, "-picklock.shrink=0s", "-picklock.out="+t.TempDir())
+		"-picklock.seed="+seed, "-picklock.oversleep=false", "-picklock.shrink=0s", "-picklock.out="+t.TempDir())
 	test.Env = append(os.Environ(), "FLAWED=1")
 	out, err := test.CombinedOutput()
 	if err == nil || !regexp.MustCompile(finding).MatchString(strings.Join(strings.Fields(string(out)), " ")) {

@@ -33,6 +33,9 @@ type Campaign struct {
 	// Strategy to run the seeds with; "" = the scenario's, and strategy.Uniform where it states none.
 	Strategy string
 	Workers  Workers
+	// Oversleep lets the waiters of user-supplied locks skip attempts in the scenarios that come with the program, see
+	// runner.Oversleep. It changes the run of a seed.
+	Oversleep bool
 	// Twice runs every seed twice. Without it the first seed of a row is run again, and every seed that is reported.
 	Twice bool
 	// Enough ends the campaign early: once it is closed no further block is begun. Where there is one the rows take turns,
@@ -105,6 +108,9 @@ type Row struct {
 	// StrictWarnings are all warnings that are.
 	StrictWarnings []scenarios.Warning
 
+	// Oversleep says that its seeds are run as runner.OversleepOf says.
+	Oversleep bool `json:",omitempty"`
+
 	// Locks are those of the campaign.
 	Locks *runner.Locks `json:"-"`
 }
@@ -113,8 +119,15 @@ type Row struct {
 func (row *Row) Setup(seed uint64) runner.Setup {
 	return runner.Setup{
 		Scenario: row.Scenario, Implementation: row.Implementation, Locks: row.Locks, Seed: seed,
-		Transport: row.Transport, Strategy: row.Strategy,
+		Transport: row.Transport, Strategy: row.Strategy, Oversleep: oversleepOf(row.Scenario, seed, row.Oversleep),
 	}
+}
+
+func oversleepOf(s *scenarios.Scenario, seed uint64, allowed bool) runner.Oversleep {
+	if !allowed {
+		return runner.Oversleep{}
+	}
+	return runner.OversleepOf(s, seed)
 }
 
 // Catch is a seed that showed what was looked for.
@@ -176,6 +189,7 @@ func (c *Campaign) rows() ([]*Row, error) {
 				Scenario: s, Implementation: name, Seeds: c.Seeds, Transport: c.Transport,
 				Strategy: cmp.Or(c.Strategy, s.Strategy, strategy.Uniform),
 				Shard:    c.Shard, Known: c.Baseline.of(s, name), Locks: c.Locks,
+				Oversleep: c.Oversleep && s.Source == "",
 			}
 			row.Accepted = c.Baseline.acceptedFor(row)
 			strict, err := c.strictFor(name)
@@ -317,7 +331,7 @@ func (r *underway) next() (task, bool) {
 	t := task{
 		Row: row.number, Place: row.cursor, Scenario: string(row.Scenario.Text), Implementation: row.Implementation,
 		Transport: r.Transport, Strategies: r.Strategies, Seeds: row.Seeds.Part(row.cursor, end),
-		Twice: r.Twice || row.cursor == r.checked(row), Until: r.Until,
+		Twice: r.Twice || row.cursor == r.checked(row), Until: r.Until, Oversleep: row.Oversleep,
 	}
 	if r.Until == nil || slices.Equal(r.Until, []runner.Wanted{{}}) { // a search for one violation takes it by any name
 		t.Named = r.NameDefects || len(row.Accepted) > 0

@@ -77,6 +77,7 @@ type journalDocument struct {
 	Transport       runner.Transport  `json:"transport"`
 	Strategy        string            `json:"strategy,omitempty"` // "" = what each scenario says
 	Twice           bool              `json:"twice,omitempty"`
+	Oversleep       bool              `json:"oversleep,omitempty"`
 }
 
 // journalScenario is a scenario as the user named it, with the text of its file.
@@ -115,7 +116,7 @@ func (s journalScenario) withoutProse() string {
 func documentOf(c *Campaign, b Build) journalDocument {
 	d := journalDocument{
 		Schema: journalSchema, Build: b, Implementations: c.Implementations, Seeds: c.Seeds.String(),
-		Shard: c.Shard, Transport: c.Transport, Strategy: c.Strategy, Twice: c.Twice,
+		Shard: c.Shard, Transport: c.Transport, Strategy: c.Strategy, Twice: c.Twice, Oversleep: c.Oversleep,
 	}
 	for _, s := range c.Scenarios {
 		d.Scenarios = append(d.Scenarios, journalScenario{s.Word(), s.Source != "", string(s.Text)})
@@ -322,7 +323,7 @@ func (j *Journal) Campaign() (*Campaign, error) {
 	d := &j.document
 	c := &Campaign{
 		Implementations: d.Implementations, Transport: d.Transport, Strategy: d.Strategy, Twice: d.Twice, Journal: j,
-		Shard: d.Shard,
+		Shard: d.Shard, Oversleep: d.Oversleep,
 	}
 	var err error
 	if d.Seeds != "" {
@@ -370,6 +371,8 @@ func (d journalDocument) fits(other journalDocument) error {
 		return differ("the strategies", cmp.Or(d.Strategy, standard), cmp.Or(other.Strategy, standard))
 	case d.Twice != other.Twice:
 		return errors.New("whether each seed is run twice differs")
+	case d.Oversleep != other.Oversleep:
+		return errors.New("whether waiters oversleep differs")
 	}
 	return nil
 }

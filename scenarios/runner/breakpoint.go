@@ -13,7 +13,7 @@ func (r *run) debuggable(config *sim.Config) func(*sim.World) {
 	}
 	config.Patience = math.MaxInt64
 	return func(w *sim.World) {
-		w.At(*r.setup.BreakAt, breakpoint)
+		w.Observe(*r.setup.BreakAt, breakpoint)
 		r.play(w)
 	}
 }

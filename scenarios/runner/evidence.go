@@ -20,7 +20,7 @@ func (r *run) observe() {
 		r.observer = observer.New(r.world, &r.recorder.history)
 	}
 	if r.evidenceAt > 0 { // the run goes on: one that is cut off can leave state in a guest for the next seed
-		r.world.At(r.evidenceAt, r.finishEvidence)
+		r.world.Observe(r.evidenceAt, r.finishEvidence)
 	}
 }
 

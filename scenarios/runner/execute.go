@@ -55,6 +55,8 @@ type recording struct {
 	warnings []warning.Finding
 	// sealed says that the recovery check has begun, unrecovered that it has failed.
 	sealed, unrecovered bool
+	// oversleptAt is when a waiter of the workload last began to oversleep.
+	oversleptAt time.Duration
 	// unsupported names what a simulated server lacked, if that ended the run.
 	unsupported string
 	// outcome has what is reported as it was recorded.
@@ -132,6 +134,7 @@ func (r *run) play(w *sim.World) {
 		}
 	})
 	w.At(r.scenario.Heal, r.heal)
+	r.beginOversleep()
 	done := func() bool { return r.over() || r.unfinished == 0 && w.Now() >= r.scenario.Heal }
 	end := r.scenario.Until + r.scenario.Grace
 	w.RunUntil(end, done)
@@ -139,6 +142,9 @@ func (r *run) play(w *sim.World) {
 		end = r.scenario.Until + r.bounds().Overtime
 		w.RunUntil(end, done)
 	}
+	r.recording.oversleptAt = r.noteOversleep()
+	r.oversleep(r.setup.Oversleep.Sparing())
+	defer r.noteOversleep()
 	r.endWorkload()
 	// What is still on its way when the last program has ended arrives: a write that was sent under a hold may be
 	// executed long after.

@@ -184,6 +184,7 @@ func (r *recorder) waits(c *client, waits bool) {
 	if waits {
 		r.waiting = append(r.waiting, c)
 	}
+	r.tellWaiting(c.node)
 }
 
 // lockCall is a call of a client on the lock, as far as it matters for what the server decides about it.

@@ -24,8 +24,7 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	if err := c.rehearse(t); err != nil {
 		return nil, err
 	}
-	rec := c.record(t)
-	outcome := c.check(rec)
+	rec, outcome := c.decide(t)
 	c.citeWarnings(t, rec)
 	c.rerunWithoutClockFaults(t, outcome)
 	return outcome, nil

@@ -38,6 +38,7 @@ type Setup struct {
 	// Decisions, if not nil, replace what the strategy would decide: those of another run are made again.
 	Decisions []strategy.Decision
 	Trace     sim.TraceMode
+	Oversleep Oversleep `json:",omitzero"`
 
 	// Exchanges has the outcome tell what the servers were asked and answered.
 	Exchanges bool
@@ -68,6 +69,8 @@ type Outcome struct {
 	Strikes    []int // how often each fault of the plan struck
 	// Decisions are the strategy's, as far as they differ from what the seed draws; nil = it makes none.
 	Decisions []strategy.Decision
+	// Oversleep is what a setup needs to make this run with these decisions; zero if no waiter overslept.
+	Oversleep Oversleep `json:",omitzero"`
 	// Steps are those that the threads began, thread by thread; nil without a full trace.
 	Steps []StepStart `json:",omitempty"`
 	// Marks counts how often the run came to where locks break, in the order of strategy.AllMarks.

@@ -45,6 +45,7 @@ func (r *run) act(machine string, fault *faults.Fault) bool {
 
 // struck is told of each strike, before its effect.
 func (r *run) struck(index int, fault faults.Fault, machine string) {
+	r.world.Changed()
 	if fault.Kind == faults.Stall && r.setup.Plan[index].Path == "" {
 		// The source line survives shrinking; the number of the site would not.
 		r.setup.Plan = slices.Clone(r.setup.Plan)

@@ -18,6 +18,9 @@ func (r *run) tap(point sim.Point, m *sim.Message) {
 		})
 		r.foresight.sends(request)
 		r.date(request)
+		if request.Place > 0 {
+			m.Client().Attempted()
+		}
 	}
 	if r.injector != nil {
 		r.injector.Tap(point, m)

@@ -53,6 +53,7 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 	if !e.Changed() {
 		return
 	}
+	w.run.world.Changed()
 	if w.groups != nil && machine != w.machines[server] && !slices.Contains(w.elsewhere, machine) {
 		w.promoting(server, 0, true) // what a demoted primary grants is worth nothing
 	}

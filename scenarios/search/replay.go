@@ -42,7 +42,9 @@ import (
 //	end
 //
 // The lines come in this order; those of the strategy, of the kind, of the mechanism and of decisions may be missing. A
-// scenario is one that comes with the program, or the file scenario.yaml beside the replay file. The plan says what
+// line such as "oversleep after-2" before the seed says that waiters skip attempts, see runner.Oversleep.
+//
+// A scenario is one that comes with the program, or the file scenario.yaml beside the replay file. The plan says what
 // goes wrong and the decisions how long messages and spans of programs take; the seed decides everything else. A
 // decision about something that does not occur has no effect.
 //
@@ -112,6 +114,10 @@ var replayLines = []replayLine{
 		}
 		return fmt.Errorf("want one of %s", strings.Join(strategy.Names(), ", "))
 	}, func(r *Replay) string { return r.Strategy }},
+	{"oversleep", "after-2", true, func(r *Replay, value string) (err error) {
+		r.Oversleep, err = runner.ParseOversleep(value)
+		return err
+	}, func(r *Replay) string { return r.Oversleep.String() }},
 	{"seed", "17", false, func(r *Replay, value string) (err error) {
 		if r.Seed, err = strconv.ParseUint(value, 10, 64); err != nil {
 			return fmt.Errorf("want a number from 0 to %d", uint64(1<<64-1))
@@ -339,6 +345,6 @@ func ReplayOf(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice)
 	}
 	r.Transport, r.Build = cmp.Or(r.Transport, runner.Direct), buildOf(setup, outcome)
 	r.Strategy = strategy.ForSeed(r.Strategy, r.Seed)
-	r.Plan, r.FixedPlan, r.Decisions = outcome.Plan, true, outcome.Decisions
+	r.Plan, r.FixedPlan, r.Decisions, r.Oversleep = outcome.Plan, true, outcome.Decisions, outcome.Oversleep
 	return r
 }

@@ -74,6 +74,9 @@ func (s *Script) String() string {
 	if s.Build != "" {
 		b.WriteString(" build=" + s.Build)
 	}
+	if text := s.Oversleep.String(); text != "" {
+		b.WriteString(" oversleep=" + text)
+	}
 	b.WriteString("\n")
 	for _, decision := range s.Decisions {
 		b.WriteString(decision.String() + "\n")
@@ -84,7 +87,7 @@ func (s *Script) String() string {
 
 // ScriptOf is the script of a run.
 func ScriptOf(setup runner.Setup, outcome *runner.Outcome, prose []string) *Script {
-	setup.Transport = cmp.Or(setup.Transport, runner.Direct)
+	setup.Transport, setup.Oversleep = cmp.Or(setup.Transport, runner.Direct), outcome.Oversleep
 	return &Script{prose, setup, Events(outcome), buildOf(setup, outcome)}
 }
 
@@ -249,6 +252,10 @@ func (s *Script) set(word string) (err error) {
 		}
 	case "build":
 		s.Build, err = parseBuild(value)
+	case "oversleep":
+		if s.Oversleep, err = runner.ParseOversleep(value); err != nil {
+			return fmt.Errorf("oversleep %q: %w", value, err)
+		}
 	case "transport":
 		s.Transport, err = runner.ParseTransport(value)
 	default:

@@ -269,11 +269,19 @@ func (r *shrinking) tryAny(c *candidate) bool {
 func (r *shrinking) search() {
 	r.focus()
 	r.repeat(r.dropConditions, r.dropFaults, r.dropClients, r.dropRounds, r.dropSteps)
+	r.dropOversleep()
 	r.settle()
 	r.repeat(
 		r.dropFaults, r.dropClients, r.dropRounds, r.dropSteps, r.dropTriggers, r.dropDecisions, r.plain,
 	)
-	r.repeat(r.dropConditions, r.dropFaults, r.dropSteps, r.dropDecisions, r.roundNumbers, r.renumber, r.plain)
+	r.repeat(
+		r.dropConditions, r.dropFaults, r.dropSteps, r.dropDecisions, r.roundNumbers, r.renumber, r.plain, r.dropOversleep,
+	)
+}
+
+// dropOversleep lets the waiters make their attempts, so that the saved run depends on no rule for skipping them.
+func (r *shrinking) dropOversleep() {
+	r.change(func(c *candidate) { c.Oversleep = c.Oversleep.Sparing() })
 }
 
 // repeat applies passes until a round of them changes nothing.
@@ -300,7 +308,9 @@ func (r *shrinking) result(before Size) (*Shrunk, error) {
 		return nil, fmt.Errorf("the shrunk run loses the violation when it is saved and reloaded: %w",
 			errors.Join(outcome.Err, ErrNotRepeated))
 	}
-	r.expect(setup.Scenario, choice)
+	if setup.Oversleep = outcome.Oversleep; setup.Oversleep.After == 0 { // a scenario by itself never oversleeps
+		r.expect(setup.Scenario, choice)
+	}
 	return &Shrunk{
 		Setup: setup, Outcome: outcome, Choice: choice, Before: before, After: r.best.size(outcome), Runs: r.runs,
 		Complete: !r.over, Interrupted: r.interrupted,
@@ -374,7 +384,7 @@ func (c *candidate) key() string {
 	for _, d := range c.Decisions {
 		b.WriteString(d.String() + "\n")
 	}
-	fmt.Fprint(&b, c.Decisions != nil, c.Seed)
+	fmt.Fprint(&b, c.Decisions != nil, c.Seed, c.Oversleep)
 	return b.String()
 }
 

@@ -1,5 +1,10 @@
 package redis
 
+import (
+	"math"
+	"time"
+)
+
 // Keys are those that the command names.
 func (e Executed) Keys() []string {
 	cmd, _ := lookup(e.Args)
@@ -57,6 +62,14 @@ func (m *Machine) Expiry(key string) (deadline int64, exists bool) {
 		}
 	}
 	return 0, false
+}
+
+// NextExpiry is a simulated time before which nothing expires; false if nothing will. It has no effect on the run.
+func (m *Machine) NextExpiry() (time.Duration, bool) {
+	if m.clock.earliest == math.MaxInt64 {
+		return 0, false
+	}
+	return m.Node().TrueTime(time.UnixMilli(m.clock.earliest + 1).Sub(m.Node().SteadyWall())), true
 }
 
 // Remove has a third party delete a key from all databases.

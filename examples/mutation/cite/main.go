@@ -131,6 +131,7 @@ func shrink(tests *locktest.Package, m mutant) (f *failure, err error) {
 	for _, s := range lock.Suite() {
 		if s.Name == m.Kills[0].Scenario {
 			found.Setup.Scenario, found.Setup.Strategy = s, s.Strategy
+			found.Setup.Oversleep = runner.OversleepOf(s, found.Setup.Seed)
 		}
 	}
 	if found.Setup.Scenario == nil {

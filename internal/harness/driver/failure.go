@@ -87,6 +87,9 @@ func (tr *trial) footer(s *scenarios.Scenario, seed uint64) string {
 		"-run", campaign.TestPattern(tr.lock.Test), ".", "-picklock.scenario=" + s.Word(),
 		fmt.Sprintf("-picklock.seed=%d", seed),
 	})
+	if text := oversleepFlag.String(); text != "" {
+		words = append(words, "-picklock.oversleep="+text)
+	}
 	if tr.whyPlain != "" {
 		words = append(words, "-picklock.build="+locktest.Plain)
 	}

@@ -28,6 +28,7 @@ var (
 
 	failFastFlag    = setting("failfast", "true stops each lock at its first defect; unlike -failfast, other tests go on")
 	ignoreKnownFlag = setting("ignoreknown", "true disregards the Lock's Known, to show the accepted defects")
+	oversleepFlag   = setting("oversleep", "false makes waiters poll as often as they would, which is slower")
 )
 
 // option is a flag that defaults to a variable. The variable is read when the value is needed: go test knows only of
@@ -62,6 +63,10 @@ const shortSeeds = 5
 
 // choose picks what the flags name.
 func choose(c *campaign.Campaign, lock campaign.Description) error {
+	var err error
+	if c.Oversleep, err = strconv.ParseBool(cmp.Or(oversleepFlag.String(), "true")); err != nil {
+		return fmt.Errorf("-picklock.oversleep %s: want true or false", oversleepFlag)
+	}
 	if name := scenarioFlag.String(); name != "" {
 		var chosen []*scenarios.Scenario
 		var names []string

@@ -4,13 +4,8 @@ import (
 	"encoding/json"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"testing"
-
-	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/scenarios/runner"
-	"github.com/picklock-dev/picklock/sim"
 )
 
 // idioms are cases that only one language has: by file and key, a pattern for the transcript and the evidence.
@@ -114,34 +109,6 @@ func TestJavaProcessIDByReflection(t *testing.T) {
   public void unlock() {}
 }`)
 	start(t, prepare(t, File{Path: path})).testTwice(t, "job", `^true\n`)
-}
-
-func TestJavaThrottlesABusyAcquire(t *testing.T) {
-	s := start(t, prepare(t, File{Path: writeFile(t, "Busy.java", `public class Busy implements picklock.Lock {
-  public Busy(picklock.Machine m) {}
-  public boolean lock(long wait, Runnable lost) throws Exception {
-    int turns = 0;
-    for (long end = System.nanoTime() + 3_000_000_000L; System.nanoTime() < end; turns++) Thread.sleep(2);
-    System.out.println(turns); return true;
-  }
-  public void unlock() {}
-}`)}))
-	for lease, want := range map[string]string{"1s": "1498", "20s": "510"} { // a turn takes just over 2 ms, or 202
-		scenario, err := scenarios.Parse("case.yaml",
-			[]byte("name: case\nclients: 1\nlock: {lease: "+lease+"}\nprogram: {c1: [lock, unlock]}\nuntil: 5s"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		setup := setupOf((*runner.Locks)(nil).With(s.Locks[0].Entry), s.Locks[0], scenario, 1)
-		setup.Trace, setup.WorkloadOnly = sim.Full, true
-		outcome, err := runner.Finish(t, setup)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := printed(outcome, "c1"); !slices.Equal(got, []string{want}) {
-			t.Errorf("under a lease of %s: %v turns, want %s", lease, got, want)
-		}
-	}
 }
 
 func TestAsynchronousLogback(t *testing.T) {

@@ -38,7 +38,9 @@ type machine struct {
 
 	timer  clockwork.Timer
 	wakeAt int64
-	dialer action // what "from" has said about the next dial
+	dialer action        // what "from" has said about the next dial
+	last   stamp         // of its latest step
+	uptime time.Duration // what its monotonic clock shows beyond that of its node
 	conns  map[int64]*conn
 	calls  []*call // by number, from 1
 	stacks map[string][]runtime.Frame
@@ -78,11 +80,13 @@ func (m *machine) boot() bool {
 	seed := int64(binary.BigEndian.Uint64(random[:]) >> 1)
 	uptime := time.Duration(100+seed%1000) * time.Second // monotonic clocks of two machines are not comparable
 	m.origin = m.clock.Now().Add(-uptime)
+	m.uptime = uptime - m.process.Node().Monotonic()
 	context.AfterFunc(m.process.Context(), func() { m.ended.Store(true) })
 	m.timer = m.clock.NewTimer(time.Hour)
 	m.timer.Stop()
 	m.process.Go("guest timer", m.tick)
 	m.process.SetTimeout(m.longestTimeout)
+	m.process.SetNextTimer(m.nextTimer)
 	traced := "0"
 	if m.process.Traced() {
 		traced = "1"
@@ -122,7 +126,7 @@ func (m *machine) stepLocked(e event) []action {
 	}
 	now := m.clock.Now()
 	at := stamp{m.id, now.Sub(m.origin).Microseconds(), now.UnixMicro()}
-	if e.verb != "boot" {
+	if m.last = at; e.verb != "boot" {
 		m.allowStalls(at)
 	}
 	actions, err := m.guest.process.step(at, e)
@@ -191,4 +195,20 @@ func (m *machine) longestTimeout() (longest time.Duration) {
 		}
 	}
 	return longest
+}
+
+// nextTimer is the span until the first timer that is due between two spans from now, or before if none is. The
+// machine's clocks stay as they were: a reading can draw a random number, and asking must not change the run.
+func (m *machine) nextTimer(after, before time.Duration) time.Duration {
+	m.guest.mutex.Lock()
+	defer m.guest.mutex.Unlock()
+	now := m.process.Node().Monotonic() + m.uptime
+	for {
+		actions, _ := m.guest.process.step(m.last, newEvent("timers", (now+before).Microseconds()-1)) // an error recurs
+		i := slices.IndexFunc(actions, func(a action) bool { return a.verb == "latest" })
+		if i < 0 || micros(actions[i].id) <= now+after {
+			return before
+		}
+		before = micros(actions[i].id) - now
+	}
 }

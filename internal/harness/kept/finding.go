@@ -63,6 +63,7 @@ func (f Finding) Run() reports.Run { return Of(f.Setup, f.Outcome, f.Choice) }
 func (f Finding) Shrink() *search.Shrink {
 	setup := f.Setup
 	setup.Plan, setup.FixedPlan, setup.Decisions = f.Outcome.Plan, true, f.Outcome.Decisions
+	setup.Oversleep = f.Outcome.Oversleep
 	return &search.Shrink{Setup: setup, Wanted: f.Choice.Wanted()}
 }
 

@@ -99,7 +99,6 @@ final class Caller implements Machine {
             task.purpose = current.id();
             answer(current.id(), this::perform);
             current = null;
-            task.throttle = null;
             Thread.interrupted();
         }
     }
@@ -156,7 +155,6 @@ final class Caller implements Machine {
 
     private Runnable beginHold(Call call) {
         latestAcquire = call.id();
-        task.throttle = new Throttle(leaseMillis * 1000L);
         return () -> node.send("lost " + call.id());
     }
 

@@ -28,9 +28,8 @@ public final class Monitors {
     }
 
     private static void awaitFree(Object monitor, Task task) {
-        boolean free = isFree(monitor, task);
-        while (!free) { // it may be taken again while a throttled thread sleeps
-            free = Scheduler.block(() -> isFree(monitor, task), Scheduler.NEVER, false) || task.node.ended;
+        if (!isFree(monitor, task)) {
+            Scheduler.block(() -> isFree(monitor, task), Scheduler.NEVER, false);
         }
     }
 

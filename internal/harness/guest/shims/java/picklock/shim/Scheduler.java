@@ -115,13 +115,7 @@ public final class Scheduler {
     static boolean block(BooleanSupplier ready, long nanos, boolean interruptible) {
         checkAlive();
         if (nanos > 0 && !ready.getAsBoolean()) {
-            Throttle throttle = running.throttle;
-            long start = node.monotonic;
-            suspend(ready, nanos > MAX_TIMEOUT ? NEVER : start + (nanos + 999) / 1000, interruptible);
-            long pause = throttle == null ? 0 : throttle.pauseAfter(node.monotonic - start);
-            if (pause > 0) {
-                suspend(() -> false, node.monotonic + pause, true);
-            }
+            suspend(ready, nanos > MAX_TIMEOUT ? NEVER : node.monotonic + (nanos + 999) / 1000, interruptible);
         }
         return ready.getAsBoolean();
     }

@@ -23,9 +23,6 @@ final class Task {
     /** The interrupt flag while it is blocked. The real one would keep its thread from parking. */
     boolean interrupted;
 
-    /** Null unless it is in an acquire. */
-    Throttle throttle;
-
     boolean permit;
     int kills;
 

@@ -1,0 +1,162 @@
+package runner
+
+import (
+	"cmp"
+	"fmt"
+	"hash/crc32"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// Oversleep says whether the waiters of a user-supplied lock on Redis skip attempts that can only be refused again, see
+// sim.Oversleep. The zero value skips none.
+type Oversleep struct {
+	// After is how many attempts of each call are never skipped.
+	After int
+	// UntilHeal makes it Sparing once liveness is checked.
+	UntilHeal bool `json:",omitempty"`
+}
+
+const (
+	// One seed in eight leaves countedAttempts of each call alone, for locks that count theirs.
+	fewAttempts, countedAttempts, countingSeeds = 2, 128, 8
+	// stepsPerLease bounds how late a waiter notices a change that no event announces.
+	stepsPerLease = 4
+	// A Sparing run leaves spinningAttempts of each call alone, and has sparingSteps within the liveness bound.
+	spinningAttempts, sparingSteps = 1024, 32
+
+	afterPrefix, untilHealSuffix = "after-", "-until-heal"
+)
+
+// OversleepOf is how a seed of a search oversleeps.
+func OversleepOf(s *scenarios.Scenario, seed uint64) Oversleep {
+	if (seed+uint64(crc32.ChecksumIEEE([]byte(s.Name))))%countingSeeds == 0 { // most scenarios have only a few seeds
+		return Oversleep{After: countedAttempts}
+	}
+	return Oversleep{After: fewAttempts}
+}
+
+// String is the form in replay files and scripts, such as "after-2-until-heal"; "" for the zero value.
+func (o Oversleep) String() string {
+	switch {
+	case o.After == 0:
+		return ""
+	case o.UntilHeal:
+		return afterPrefix + strconv.Itoa(o.After) + untilHealSuffix
+	}
+	return afterPrefix + strconv.Itoa(o.After)
+}
+
+// ParseOversleep reads what String writes.
+func ParseOversleep(text string) (o Oversleep, err error) {
+	number, untilHeal := strings.CutSuffix(strings.TrimPrefix(text, afterPrefix), untilHealSuffix)
+	o.After, err = strconv.Atoi(number)
+	if o.UntilHeal = untilHeal; err != nil || o.After < 1 || o.String() != text {
+		return Oversleep{}, fmt.Errorf("want a number of attempts, as in %s or %s", Oversleep{After: fewAttempts},
+			Oversleep{fewAttempts, true})
+	}
+	return o, nil
+}
+
+// Sparing oversleeps only where a run could not be afforded otherwise, as when a waiter spins for minutes.
+func (o Oversleep) Sparing() Oversleep {
+	if o.After == 0 {
+		return o
+	}
+	return Oversleep{After: max(o.After, spinningAttempts)}
+}
+
+// beginOversleep lets the waiters oversleep as the setup says.
+func (r *run) beginOversleep() {
+	o := r.setup.Oversleep
+	if r.oversleep(o); o.UntilHeal {
+		r.world.At(r.scenario.Heal, func() { r.oversleep(o.Sparing()) })
+	}
+}
+
+// oversleep changes how waiters oversleep. Scenarios that look at a lock's requests or measure it need all attempts,
+// and a client of ZooKeeper has a session to lose.
+func (r *run) oversleep(o Oversleep) {
+	servers, onRedis := r.backend.(*redises)
+	s := r.scenario
+	if o.After == 0 || !onRedis || !r.policy.opaque || s.Warning != "" || s.Grants > 0 {
+		return
+	}
+	step := min(s.Lease, cmp.Or(r.footprint.TTL, s.Lease)) / stepsPerLease
+	if o == o.Sparing() {
+		step = min(step, s.Grace/sparingSteps)
+	}
+	r.world.SetOversleep(&sim.Oversleep{After: o.After, Step: step, MayBeLate: r.mayBeLate, Expiry: servers.nextExpiry})
+}
+
+// noteOversleep records that a waiter has overslept so far, and when.
+func (r *run) noteOversleep() (at time.Duration) {
+	at, overslept := r.world.Overslept()
+	if overslept {
+		r.recording.outcome.Oversleep = r.setup.Oversleep
+	}
+	return at
+}
+
+// mayBeLate reports whether a timer cannot be the one by which a holder renews, or signals a loss.
+func (r *run) mayBeLate(node *sim.Node, purpose any) bool {
+	g := r.entry.Guarantees
+	return !g.Renewed && !g.NotifiesLoss ||
+		!slices.ContainsFunc(r.clients, func(c *client) bool { return c.node == node && c.calls.Holds }) ||
+		slices.ContainsFunc(r.recorder.waiting, func(c *client) bool { return purpose == c.calls.Latest() })
+}
+
+// tellWaiting tells a machine how many of its threads are in a call to acquire.
+func (r *recorder) tellWaiting(node *sim.Node) {
+	threads := 0
+	for _, c := range r.waiting {
+		if c.node == node {
+			threads++
+		}
+	}
+	node.SetWaiting(threads)
+}
+
+func (r *redises) nextExpiry(after time.Duration) (next time.Duration, expires bool) {
+	for _, machine := range r.all {
+		if at, has := machine.NextExpiry(); has && at > after && (!expires || at < next) {
+			next, expires = at, true
+		}
+	}
+	return next, expires
+}
+
+// decide records and checks the case. A violation that a late waiter can have caused does not count: the case is run
+// again, sparingly for the time in which the property is checked. For liveness that keeps the run up to the heal.
+func (c *testCase) decide(t *testing.T) (*recording, *Outcome) {
+	for {
+		rec := c.record(t)
+		o, used := c.check(rec), c.setup.Oversleep
+		switch {
+		case o.Oversleep.After == 0 || used == used.Sparing():
+			return rec, o
+		case o.violates(checker.Errors) || o.violates(checker.Order):
+			c.setup.Oversleep = used.Sparing()
+		case !used.UntilHeal && rec.oversleptAt >= c.scenario.Heal && o.violates(checker.Liveness):
+			c.setup.Oversleep.UntilHeal = true
+		default:
+			return rec, o
+		}
+	}
+}
+
+// violates reports whether the workload violates a property, or one of a group.
+func (o *Outcome) violates(group checker.Property) bool {
+	return slices.ContainsFunc(o.Verdicts, func(v checker.Verdict) bool {
+		return group.Covers(v.Property) && slices.ContainsFunc(v.Violations, func(x checker.Violation) bool {
+			return !o.Unrecovered || x.From < o.End
+		})
+	})
+}
