@@ -80,6 +80,8 @@ class Registry {
   /** @type {Map<string, vm.Module>} */
   esModules = new Map();
   esModule = memoize(instantiate, this.esModules);
+  /** @type {vm.Module[]} Node 20 crashes if a linked module is collected before it is evaluated. */
+  replacements = [];
   linking = Promise.resolve();
 }
 
@@ -238,7 +240,9 @@ function moduleFor(specifier, parent) {
   if (typeof found === 'string') return registry().esModule(found);
   const { exports, isInert } = found;
   const keys = [...Object.keys(exports ?? {}), ...(isInert ? namesIn(parent) : [])];
-  return wrap(exports, Object.hasOwn(exports ?? {}, 'default') ? exports.default : exports, keys);
+  const module = wrap(exports, Object.hasOwn(exports ?? {}, 'default') ? exports.default : exports, keys);
+  registry().replacements.push(module);
+  return module;
 }
 
 /**
