@@ -36,14 +36,16 @@ func (m *Machine) Cluster(change ...func(*redis.ClusterOptions)) *redis.ClusterC
 }
 
 // checkRedis validates the fields that describe the Redis deployment.
-func (l Lock) checkRedis() error {
+func (l Lock) checkRedis(subject string) error {
 	switch _, err := simredis.ParseVersion(l.ServerVersion); {
+	case l.ZooKeeper && l.ServerVersion != "" && subject != "Lock":
+		return fmt.Errorf("the %s has ZooKeeper, but ServerVersion is for Redis: leave it out", subject)
 	case l.ZooKeeper && (l.Cluster || l.ServerVersion != ""):
 		return errors.New("the Lock has ZooKeeper, but Cluster and ServerVersion are for Redis: leave them out")
 	case l.Cluster && l.Servers > 1:
 		return errors.New("the Lock has Cluster and several Servers: a cluster counts as one, so leave Servers out")
 	case err != nil:
-		return fmt.Errorf("the Lock's ServerVersion: %w", err)
+		return fmt.Errorf("the %s's ServerVersion: %w", subject, err)
 	}
 	return nil
 }

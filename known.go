@@ -26,9 +26,9 @@ func (l Lock) known() (all []impl.KnownDefect, err error) {
 	seen := map[string]bool{}
 	for _, d := range l.Known {
 		if err := accepted.Check(impl.KnownDefect(d)); err != nil {
-			return nil, fmt.Errorf("the Lock's Known: %w", err)
+			return nil, err
 		} else if seen[d.Name] {
-			return nil, fmt.Errorf("the Lock's Known: %s is listed twice: remove one entry", d.Name)
+			return nil, fmt.Errorf("%s is listed twice: remove one entry", d.Name)
 		}
 		seen[d.Name], all = true, append(all, impl.KnownDefect(d))
 	}

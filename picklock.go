@@ -129,7 +129,8 @@ type Machine struct {
 	env       impl.Environment
 	settings  impl.Settings
 	leaseRead *atomic.Bool
-	callback  bool // its Mutex is made by Callback
+	callback  bool   // its Mutex is made by Callback
+	subject   string // "Job" or "Leader"; "" for a lock
 }
 
 // Name is the machine's, such as "c1".
@@ -225,7 +226,7 @@ func (m *Machine) Environment() impl.Environment {
 // check reports what no scenario can be made for.
 func (l Lock) check() error {
 	const mostServers = 15
-	if err := l.checkRedis(); err != nil {
+	if err := l.checkRedis("Lock"); err != nil {
 		return err
 	}
 	switch {

@@ -42,14 +42,18 @@ func (l Lock) Entry(name string) (impl.Entry, error) {
 	if err := l.check(); err != nil {
 		return impl.Entry{}, err
 	}
-	entry := *l.entry(name)
+	return l.withGate(*l.entry(name), "Lock")
+}
+
+// withGate adds the strict warnings and the accepted defects to an entry. subject is the type that declares them.
+func (l Lock) withGate(entry impl.Entry, subject string) (impl.Entry, error) {
 	entry.Strict = strings.Join(l.Strict, ",")
 	if _, err := scenarios.ParseWarnings(entry.Strict); err != nil {
-		return impl.Entry{}, fmt.Errorf("the Lock's Strict: %w", err)
+		return impl.Entry{}, fmt.Errorf("the %s's Strict: %w", subject, err)
 	}
 	var err error
 	if entry.Known, err = l.known(); err != nil {
-		return impl.Entry{}, err
+		return impl.Entry{}, fmt.Errorf("the %s's Known: %w", subject, err)
 	}
 	return entry, nil
 }

@@ -86,7 +86,7 @@ func RecordedOptions(h *history.History) Options {
 		},
 		LivenessBound: BoundsOf(&h.Header, h.Events).Liveness, Margin: c.Margin,
 	}
-	if h.Header.Opaque {
+	if h.Header.Opaque && h.Header.Function() == "" {
 		options.Properties = slices.DeleteFunc(Properties(), func(p Property) bool {
 			return slices.Contains(ofRecords, p) && !probedOnly(p) || p == Order && sharesSessions(&h.Header)
 		})

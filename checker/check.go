@@ -63,13 +63,13 @@ func (tl *Timeline) Check(options Options) []Verdict {
 		return verdicts
 	}
 	options = options.withDefaults()
-	chosen := judges
+	chosen := judgesOf(&tl.Header)
 	if options.Properties != nil {
 		var wanted []Property
 		for _, p := range options.Properties {
 			wanted = append(wanted, p.Members()...)
 		}
-		chosen = slices.DeleteFunc(slices.Clone(judges), func(j propertyJudge) bool {
+		chosen = slices.DeleteFunc(slices.Clone(chosen), func(j propertyJudge) bool {
 			return !slices.Contains(wanted, j.property)
 		})
 	}

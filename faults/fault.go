@@ -107,7 +107,7 @@ func (k Kind) Syntax() string { return formOf(k).syntax }
 
 // NodeRef is the name of a machine, or a role that some machine plays when the fault strikes.
 //
-// The names Holder, Waiter and Next are reserved for roles. Who plays a role is not known to this package: the one who
+// The names Holder, Waiter, Next and Leader are reserved for roles. Who plays a role is not known to this package: the one who
 // applies the fault asks the run, at the moment of striking.
 type NodeRef string
 
@@ -116,13 +116,14 @@ const (
 	Holder NodeRef = "holder" // the client that believes it holds the lock
 	Waiter NodeRef = "waiter" // a client that waits for the lock
 	Next   NodeRef = "next"   // the client that is the next in line
+	Leader NodeRef = "leader" // the client whose loop did the duty last; for a lock or a job, the holder
 )
 
 // IsRole says whether the reference names a role instead of a machine.
 func (n NodeRef) IsRole() bool { return slices.Contains(roles, n) }
 
 // roles lists the reserved names.
-var roles = []NodeRef{Holder, Waiter, Next}
+var roles = []NodeRef{Holder, Waiter, Next, Leader}
 
 // Link is what lies between two machines.
 //

@@ -156,7 +156,7 @@ func (d *drawing) nth() int64 { return d.stream.Between(1, 1<<d.stream.Between(0
 // client draws a client, or the role of one.
 func (d *drawing) client() NodeRef {
 	if d.oneOf(3) || len(d.Clients) == 0 {
-		return roles[d.stream.Between(0, int64(len(roles)-1))]
+		return []NodeRef{Holder, Waiter, Next}[d.stream.Between(0, 2)]
 	}
 	return NodeRef(d.Clients[d.stream.Between(0, int64(len(d.Clients)-1))])
 }

@@ -69,6 +69,10 @@ type Guarantees struct {
 	Downgrades bool `json:",omitzero"` // a writer may also read, and release the two in either order
 	// These say what each acquire may state for itself.
 	LeasePerCall, PermitsPerCall, KeyPerCall bool `json:",omitzero"`
+
+	// One of these is set if the subject is no lock, but a function of an application that takes one.
+	Job  Job  `json:",omitzero"`
+	Loop Loop `json:",omitzero"`
 }
 
 // Knob is a setting beyond the lease.

@@ -35,6 +35,8 @@ const (
 	CancelledRelease   Warning = "cancelled-release"   // a caller that is cancelled in its section leaves the lock taken
 	ContendedError     Warning = "contended-error"     // without a fault, a Lock that can wait fails at once
 
+	HungCall Warning = "hung-call" // a call of a job never returns, while other machines do the work
+
 	// Something accumulates.
 	LeakedKeys          Warning = "leaked-keys"
 	LeakedSubscriptions Warning = "leaked-subscriptions"
@@ -50,7 +52,7 @@ func Warnings() []Warning {
 	return []Warning{
 		IgnoresContext, BusyWaiting, MinorityStall, FragileRenewal, SelfBlocking,
 		LongLease, FixedLease, SlowPolling, UnknownDeadline, UnretryableRelease, EmptyRestart, WaitingTry, RepeatedToken,
-		CancelledRelease, ContendedError,
+		CancelledRelease, ContendedError, HungCall,
 		LeakedKeys, LeakedSubscriptions, LeakedSessions, LeakedNodes, LeakedWatches, LeakedConnections, LeakedGoroutines,
 	}
 }

@@ -24,7 +24,11 @@ type origin struct {
 
 // read parses the file. It returns nil for a scenario of the suite that does not apply to the lock.
 func (o origin) read() (*Scenario, error) {
-	values, err := document.Keys(o.source, "a scenario", keyNames())
+	source := o.source
+	if o.lock != nil {
+		source = o.lock.inUnits(source)
+	}
+	values, err := document.Keys(source, "a scenario", keyNames())
 	if err != nil {
 		return nil, fmt.Errorf("%s:%w", o.name, err)
 	}
@@ -40,7 +44,7 @@ func (o origin) read() (*Scenario, error) {
 		switch {
 		case o.suite != "" && !o.lock.meets(s.Needs):
 			return nil, nil
-		case omitted && o.suite != "":
+		case omitted && (o.suite != "" || o.lock != nil && o.lock.units() != nil):
 			o.lock.supply(s, k.name)
 		case omitted && o.lock != nil:
 			o.lock.supplyServers(s, k.name)

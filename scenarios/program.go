@@ -33,6 +33,7 @@ type Step struct {
 	Again  bool      // Unlock: once more after an error
 	Read   bool      `json:",omitzero"` // Lock, Try: as a reader
 	Keys   string    `json:",omitzero"` // Lock, Try: the keys to take, with spaces between them
+	Fails  bool      `json:",omitzero"` // Run: the work fails
 	SkipTo int       // Lock, Try: the step after its unlock
 
 	Lease   time.Duration `json:",omitzero"` // Lock, Try: the lease of this call; 0 = that of the scenario
@@ -65,7 +66,8 @@ func rangeText(r sim.Range) string {
 // ParseStep reads one step: "wait D", "lock [for D] [until answered]", "try", "work D", "lead D", "write", "unlock
 // [until answered|with retry]", "nest N..M [for D]". D is a duration or a range of two, "1s..3s".
 // There are also "extend", "query [on KEY...]", "downgrade [for D]" and "gather N..M keys for D". A lock or try may
-// begin with "read", and end with "with lease D", "with N permits" and "on KEY...", in that order.
+// begin with "read", and end with "with lease D", "with N permits" and "on KEY...", in that order. A job has
+// "run D [and fail]", and a leader loop "loop".
 func ParseStep(text string) (Step, error) {
 	words := quantity.Fields(strings.ToLower(text))
 	if len(words) == 0 {

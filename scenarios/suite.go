@@ -22,7 +22,8 @@ var suite embed.FS
 func Suite(lock impl.Entry, servers int, lease time.Duration) []*Scenario {
 	tested := subject{Entry: lock, servers: max(servers, 1), lease: lease}
 	var all []*Scenario
-	for _, s := range embedded(suite, "suite", tested.parse) {
+	files, folder := tested.suite()
+	for _, s := range embedded(files, folder, tested.parse) {
 		for _, v := range tested.forKind(s) {
 			from := *s.origin
 			from.suite, v.origin = v.Name, &from
@@ -140,7 +141,7 @@ func (l subject) supply(s *Scenario, key string) {
 			s.Lease = max(s.Lease, need.leastLease)
 		}
 	case "grace":
-		s.Grace = s.RecoveryBound()
+		s.Grace = cmp.Or(l.Guarantees.Loop.Within, s.RecoveryBound())
 	}
 }
 

@@ -26,6 +26,9 @@ const (
 	Query     Verb = "query"     // ask whether the thread holds the lock, and whether it is taken
 	Downgrade Verb = "downgrade" // acquire as a reader, and release as the writer
 	Gather    Verb = "gather"    // try Levels keys with random names, hold them For a while, and release them
+
+	Run  Verb = "run"  // call a job, whose work takes a while
+	Loop Verb = "loop" // start a leader loop
 )
 
 // verb is everything that is known about a Verb, except what a client does for it.
@@ -77,6 +80,8 @@ func init() {
 			name: Gather, operands: []operand{keyCount, heldFor}, lasts: true,
 			needs: guarantee{"KeyPerCall", func(g impl.Guarantees) bool { return g.KeyPerCall }},
 		},
+		{name: Run, operands: []operand{eachWork, andFail}, lasts: true, needs: ofJob},
+		{name: Loop, needs: ofLoop},
 	}
 }
 

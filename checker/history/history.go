@@ -35,6 +35,9 @@ type Header struct {
 	Permits int `json:"permits,omitzero"`
 	// LockKeys are the keys on Redis that are such a lock, if fault-free runs have shown which they are.
 	LockKeys []string `json:"lock_keys,omitempty"`
+	// Job or Loop is set if the subject is a function of an application.
+	Job  *Job  `json:"job,omitzero"`
+	Loop *Loop `json:"loop,omitzero"`
 	// Checks is nil unless a run of picklock recorded the history.
 	Checks *Checks `json:"checks,omitzero"`
 	// Parameters are the values that were drawn for the run, in the order of drawing.
@@ -248,7 +251,7 @@ func (e *Event) ByClient() bool { return e.Process >= 0 && e.F != Applied }
 // StandsAlone says that e is no part of a call: it happens to a process at any time.
 func (e *Event) StandsAlone() bool {
 	switch e.F {
-	case Lost, Crash, Renew, Lead, StepDown:
+	case Lost, Crash, Renew, Lead, StepDown, Return, Duty, Stop:
 		return true
 	}
 	return false

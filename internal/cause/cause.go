@@ -94,7 +94,7 @@ type finder func() []Clause
 func (d *Data) Explain(v checker.Violation) Cause {
 	a := &analysis{Data: d, v: v, at: StateTime(v)}
 	c := Cause{Clauses: a.find()}
-	if c.Clauses == nil && d.header.Opaque {
+	if c.Clauses == nil && d.header.Opaque && d.header.Function() == "" {
 		c.Clauses = a.lastReplies()
 	}
 	if c.shape, c.clockSuspected = shapeOf(c.Clauses), a.clock != nil; c.clockSuspected && d.needsClocks(c.shape) {
@@ -109,7 +109,9 @@ func (d *Data) Explain(v checker.Violation) Cause {
 			c.shown = append(c.shown, w.By, w.Writer)
 		}
 	}
-	c.Formerly = a.formerName(c)
+	if d.header.Function() == "" {
+		c.Formerly = a.formerName(c)
+	}
 	return c
 }
 
@@ -119,6 +121,9 @@ func (a *analysis) find() []Clause {
 	}
 	if len(a.v.Processes) == 0 {
 		return nil
+	}
+	if a.header.Function() != "" {
+		return a.ofFunction()
 	}
 	switch a.v.Kind {
 	case checker.KindOverlap, checker.KindTwoLeaders:
@@ -179,7 +184,7 @@ func StateTime(v checker.Violation) time.Duration {
 		return v.From
 	case checker.KindStuck, checker.KindStarvation, checker.KindPending, checker.KindBlocked, checker.KindKeyOrder,
 		checker.KindOrphan, checker.KindSessionRemains, checker.KindErrors, checker.KindUnrecovered,
-		checker.KindPhantomEffect, checker.KindClobbered:
+		checker.KindPhantomEffect, checker.KindClobbered, checker.KindLeftBehind, checker.KindNoWork, checker.KindNoDuty:
 		return v.From + (v.To-v.From)/2
 	}
 	return v.To

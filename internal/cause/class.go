@@ -17,11 +17,15 @@ const (
 	classOrder   = "order"
 	classCode    = "code"
 	classQuery   = "query"
+	classLeader  = "leader"
 )
 
 // classOf sorts violations by what a user sees.
 func classOf(p checker.Property, kind string) string {
 	switch {
+	case kind == checker.KindTurns, kind == checker.KindLeaderChanged, kind == checker.KindDutyAfterStop,
+		kind == checker.KindNoDuty:
+		return classLeader
 	case kind == checker.KindErrors, kind == checker.KindHolderRefused, p == checker.Errors,
 		p == checker.TruthfulRefusal:
 		return classErrors
@@ -43,7 +47,9 @@ func classOf(p checker.Property, kind string) string {
 
 // Classes lists the first parts of names.
 func Classes() []string {
-	return []string{classOverlap, classLease, classStuck, classErrors, classToken, classOrder, classCode, classQuery}
+	return []string{
+		classOverlap, classLease, classStuck, classErrors, classToken, classOrder, classCode, classQuery, classLeader,
+	}
 }
 
 // The second parts of names that have no row: the facts fit none, or a built-in lock shows a bug pattern.

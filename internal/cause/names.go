@@ -10,7 +10,7 @@ import (
 
 // table has the names of defects, each with the facts that it needs. The first row whose condition holds gives the
 // name, and the first fact of that condition is blamed. Names are released output: add rows, and never rename one.
-var table = slices.Concat(leakRows, overlapRows, waitRows, callRows, codeRows)
+var table = slices.Concat(jobRows, loopRows, leakRows, overlapRows, waitRows, callRows, codeRows)
 
 // leakRows: data that no holder or waiter owns is in the way.
 var leakRows = []*Kind{

@@ -31,6 +31,10 @@ type Log struct {
 	Spawned bool `json:",omitempty"`
 	// WithoutClockFaults is nil unless a cause suspects a clock, and the case was repeated without its clock faults.
 	WithoutClockFaults *Rerun `json:",omitempty"`
+	// Function is "job" or "loop" if the subject is no lock.
+	Function string `json:",omitempty"`
+	// Entered has the stacks from which a job began its work or a loop did its duty, by the index of that event.
+	Entered map[int64][]Frame `json:",omitempty"`
 	// Methods says where the lock's Lock, Unlock and so on are defined.
 	Methods map[string]Frame `json:",omitempty"`
 	// Absent names the optional methods that the lock does not have.

@@ -92,6 +92,9 @@ func (l *Ledger) Waiting(stack []evidence.Frame) []evidence.Frame {
 
 // Method is the name of a call as Go code has it. A lock without TryLock is tried through Lock. The log may be nil.
 func Method(invoke *history.Event, log *evidence.Log) string {
+	if log != nil && log.Function != "" {
+		return log.Function
+	}
 	name := "Lock"
 	switch invoke.F {
 	case history.Release:

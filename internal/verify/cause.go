@@ -64,6 +64,9 @@ func (c claim) refute() (why string) {
 		}
 	}
 	check, known := checks[c.Fact]
+	if !known {
+		check, known = functionChecks[c.Fact]
+	}
 	switch {
 	case !known:
 		return "nothing checks this fact"

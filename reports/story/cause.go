@@ -35,7 +35,9 @@ type wording struct {
 }
 
 func (w wording) text() string {
-	for _, sentence := range []func() string{w.ofData, w.ofLeftovers, w.ofCalls, w.ofRequests, w.ofRenewals, w.ofOthers} {
+	for _, sentence := range []func() string{
+		w.ofFunction, w.ofData, w.ofLeftovers, w.ofCalls, w.ofRequests, w.ofRenewals, w.ofOthers,
+	} {
 		if text := sentence(); text != "" {
 			return text
 		}
@@ -78,6 +80,9 @@ func (w wording) thread() string { return w.t.c.Name(w.Clause.Event.Process) }
 func (w wording) request(e *ledger.Entry) string {
 	if e.IsHandshake() {
 		return w.say("%s's attempt to connect to %s at %s", e.Client, e.Server, e.Sent)
+	}
+	if w.Log.Function != "" {
+		return w.say("%s, sent at %s,", e, e.Sent)
 	}
 	command := e.Args[0]
 	if len(w.Slots) == 0 || !w.OnZooKeeper() {

@@ -54,7 +54,7 @@ func (d *dataLog) who(e *ledger.Entry) string {
 
 // method names the call that sent a request; "background" if that had returned by then, "" if it is unknown.
 func (d *dataLog) method(e *ledger.Entry) string {
-	if e.Op == none {
+	if e.Op == none || d.Log.Function != "" {
 		return ""
 	} else if d.Late(e) {
 		return background

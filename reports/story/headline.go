@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/lockcode"
 	"github.com/picklock-dev/picklock/internal/quantity"
 )
@@ -56,6 +57,13 @@ var labels = map[string]string{
 	checker.KindBlocked:      "A waiter was kept out without a conflict",
 	checker.KindKeyOrder:     "Keys were acquired in opposite orders",
 
+	checker.KindLeftBehind:    "The lock was left behind",
+	checker.KindNoWork:        "The work is not done any more",
+	checker.KindTurns:         "Two leaders take turns",
+	checker.KindLeaderChanged: "The leader changed without a fault",
+	checker.KindDutyAfterStop: "A stopped loop did the duty",
+	checker.KindNoDuty:        "Nobody leads",
+
 	lockcode.Panic:     "The lock's code failed",
 	lockcode.Exit:      "The lock's code failed",
 	lockcode.Assertion: "An assertion failed",
@@ -67,8 +75,11 @@ var labels = map[string]string{
 func Label(kind string) string { return cmp.Or(labels[kind], "Violated") }
 
 // headline says what was violated.
-func headline(v checker.Violation) string {
+func headline(h *history.Header, v checker.Violation) string {
 	label := Label(v.Kind)
+	if h.Function() != "" {
+		label = cmp.Or(functionLabels[v.Kind], label)
+	}
 	if v.Kind == checker.KindOverlap && len(v.Processes) > 2 {
 		label = "Too many holders"
 	}

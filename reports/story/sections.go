@@ -97,6 +97,9 @@ func (d *dataLog) place(s ledger.Slot) string {
 
 // sender names where a request is from: "c1's Unlock (lock.go:45)".
 func (d *dataLog) sender(e *ledger.Entry) string {
+	if d.Log.Function != "" {
+		return d.functionSender(e)
+	}
 	what := d.method(e)
 	if what == "" || what == background {
 		what = strings.TrimSpace(what + " request")

@@ -60,7 +60,11 @@ const farBack = 500
 func (t *teller) clientStep(i int, s *ranked) {
 	e := &t.c.Events[i]
 	s.Who, s.Clock = t.c.Name(e.Process), t.c.Clocks.Reading("own clock", e.Clock, e.Time)
-	switch e.F {
+	f := e.F
+	if t.functionStep(i, s) {
+		f = ""
+	}
+	switch f {
 	case history.Crash:
 		if !t.crashedByFault(i) {
 			s.Text, s.rank = "crashes", important

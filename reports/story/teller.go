@@ -55,6 +55,8 @@ func newTeller(tl *checker.Timeline, violation checker.Violation, finding *mecha
 	switch violation.Kind {
 	case checker.KindStuck, checker.KindStarvation, checker.KindPending, checker.KindBlocked, checker.KindKeyOrder:
 		t.waiting = true
+	default:
+		t.waiting = isFunctionWait(violation.Kind)
 	}
 	t.nameEvents()
 	t.nameHolds()

@@ -179,7 +179,7 @@ func (j *judging) tests() {
 				p.GaveUp, j.row.Ran)
 		} else if p.Property == checker.MutualExclusion && p.Untested() && !j.row.expectsFailure() {
 			// Where something else must be found, such as a queue that does not move, there may be no second holder.
-			j.add(Inconclusive, KindUntested, nil, "%s was not exercised in any seed", p.Property)
+			j.add(Inconclusive, KindUntested, nil, "%s", unexercised(j.row))
 		}
 	}
 	for _, f := range j.row.Faults {
@@ -187,6 +187,17 @@ func (j *judging) tests() {
 			j.add(Inconclusive, KindUntested, nil, "a fault was never injected (%d seeds planned it): %s", f.Planned, f.Text)
 		}
 	}
+}
+
+// unexercised says that no seed of a row put mutual exclusion to the test.
+func unexercised(row *Row) string {
+	switch entry, _ := row.Locks.Lookup(row.Implementation); {
+	case entry.Guarantees.IsJob():
+		return "no seed had both some work and two machines that called the job: have the job call the stand-in for its work"
+	case entry.Guarantees.IsLoop():
+		return "no loop did the duty in any seed: have the leader call the stand-in for its duty"
+	}
+	return string(checker.MutualExclusion) + " was not exercised in any seed"
 }
 
 // expectsFailure reports whether the row has a known bug, or shows an accepted defect other than a leak.

@@ -83,6 +83,8 @@ func (c *testCase) fits() error {
 		return fmt.Errorf("%s keeps its lock on %s and scenario %s has %s", name, c.entry.Backend, s.Name, s.Server)
 	case s.Servers > 1 && !c.entry.Servers:
 		return fmt.Errorf("%s keeps its lock on one server and scenario %s has %d", name, s.Name, s.Servers)
+	case s.Misfit(c.entry.Guarantees) != "":
+		return fmt.Errorf("scenario %s does not fit %s: %s", s.Name, name, s.Misfit(c.entry.Guarantees))
 	case lacks != "":
 		return fmt.Errorf("scenario %s needs a lock that declares %s, and %s does not", s.Name, lacks, c.entry.Name)
 	case c.entry.TimeServer && !s.TimeServer:

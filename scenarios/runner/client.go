@@ -59,6 +59,10 @@ type client struct {
 	entries []int    // the slots of the sections that the program is in, the innermost last
 	caller  caller
 
+	// The latest call of a job or a loop: for the engine, and for the goroutines of its machine.
+	function *functionCall
+	called   atomic.Pointer[functionCall]
+
 	calls    requests.Thread
 	threaded bool                               // its machine has several threads
 	under    atomic.Pointer[func(timeout bool)] // the call to the lock that it is in, where faults end calls
@@ -200,6 +204,10 @@ func (c *client) steps(steps []scenarios.Step) error {
 			c.downgrade(step.For)
 		case scenarios.Gather:
 			c.gather(c.stream.Between(step.Levels[0], step.Levels[1]), c.stream.Duration(step.For))
+		case scenarios.Run:
+			c.runJob(step)
+		case scenarios.Loop:
+			c.runLoop()
 		default:
 			panic(fmt.Sprintf("the step %q has no effect", step.Verb))
 		}

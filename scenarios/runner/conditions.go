@@ -6,6 +6,7 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
+	"github.com/picklock-dev/picklock/internal/declared"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -14,7 +15,7 @@ type scenarioKey struct{}
 
 // machineContext ends with the client's machine, and carries the scenario's client settings to RedisOptions.
 func (c *client) machineContext() context.Context {
-	return context.WithValue(c.process.Context(), scenarioKey{}, c.run.scenario)
+	return declared.WithStandIn(context.WithValue(c.process.Context(), scenarioKey{}, c.run.scenario), standIn{c})
 }
 
 // retryBackoff replaces go-redis's random backoff, whose generator is shared by the whole process.

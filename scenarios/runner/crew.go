@@ -69,12 +69,17 @@ func (r *run) clientOn(node *sim.Node) *client {
 
 // finished is told that a client's program has ended.
 func (r *run) finished(c *client) {
-	c.finished = true
-	r.unfinished--
+	if !c.finished { // that of a loop counts as ended from its start
+		c.finished = true
+		r.unfinished--
+	}
 }
 
 // crashed records the end of a client's incarnation.
-func (r *run) crashed(machine string) {
+func (r *run) crashed(machine string) { r.ended(machine, "") }
+
+// ended is crashed with a reason other than a fault, such as history.Exited.
+func (r *run) ended(machine, why string) {
 	for _, c := range r.clients {
 		if c.node.Name() != machine || c.calls.Dead {
 			continue
@@ -87,7 +92,8 @@ func (r *run) crashed(machine string) {
 		r.recorder.waits(c, false)
 		r.recorder.add(history.Event{
 			Process: c.number, Node: machine, Type: history.Info, F: history.Crash, Key: r.scenario.Lock,
-			Owner: c.identity,
+			Owner: c.identity, Command: why,
 		})
+		c.supervise()
 	}
 }

@@ -46,7 +46,7 @@ func (r *run) finishEvidence() {
 	if log == nil {
 		return
 	}
-	log.Servers = max(r.scenario.Servers, 1)
+	log.Servers, log.Function, log.Entered = max(r.scenario.Servers, 1), r.recorder.history.Header.Function(), r.entered
 	if granted := r.scenario.SessionTimeout(); granted < r.scenario.Lease {
 		log.GrantedTimeout = granted
 	}

@@ -26,6 +26,7 @@ const preparation = time.Second
 type run struct {
 	testCase
 	crew
+	functions
 
 	world      *sim.World
 	backend    backend
@@ -148,7 +149,9 @@ func (r *run) play(w *sim.World) {
 	r.endWorkload()
 	// What is still on its way when the last program has ended arrives: a write that was sent under a hold may be
 	// executed long after.
-	w.RunUntil(r.scenario.Until+r.scenario.Grace, r.over)
+	if !isFunction(r.entry.Guarantees) { // those have no writes, and a loop would run on
+		w.RunUntil(r.scenario.Until+r.scenario.Grace, r.over)
+	}
 	r.recorder.closed = true
 	if r.schedule != nil {
 		r.recording.outcome.Decisions = r.schedule.Decisions()
@@ -232,7 +235,7 @@ func (c *testCase) header() history.Header {
 		plan[i] = fault.String()
 	}
 	g := c.entry.Guarantees
-	return history.Header{
+	return describeFunction(history.Header{
 		Scenario: c.scenario.Name, Implementation: c.setup.Implementation, Seed: c.setup.Seed,
 		Transport: string(c.setup.Transport), Lock: c.scenario.Lock, Resource: scenarios.StoreMachine,
 		Lease: c.scenario.Lease, Plan: plan, Permits: c.permits(), Conditions: c.scenario.Conditions,
@@ -241,7 +244,7 @@ func (c *testCase) header() history.Header {
 			Grace: c.scenario.Grace, Reentrant: g.Reentrant, Fenced: g.Fenced, Leased: g.Leased, Fair: g.Fair,
 			NotifiesLoss: g.NotifiesLoss, SessionLease: c.footprint.session,
 		},
-	}
+	}, g)
 }
 
 func (r *run) timeServerAddress() string {

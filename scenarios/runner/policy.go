@@ -47,6 +47,9 @@ const (
 )
 
 func policyFor(entry *impl.Entry) policy {
+	if isFunction(entry.Guarantees) {
+		return forFunction(entry)
+	}
 	if entry.Library {
 		return userSupplied(entry)
 	}

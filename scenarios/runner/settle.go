@@ -30,13 +30,18 @@ func (r *run) noteInjected(fault faults.Fault) {
 
 // noteAcquired counts an outermost hold that began after all faults.
 func (c *client) noteAcquired() {
-	now, quiet := c.run.world.Now(), time.Duration(c.run.settling.quiet.Load())
-	if now >= c.run.scenario.Heal || quiet > 0 && now >= quiet {
+	if c.isQuiet() {
 		c.quietHolds++
 	}
 }
 
-// hasSettled reports whether the client need not begin another round.
+func (c *client) isQuiet() bool {
+	now, quiet := c.run.world.Now(), time.Duration(c.run.settling.quiet.Load())
+	return now >= c.run.scenario.Heal || quiet > 0 && now >= quiet
+}
+
+// hasSettled reports whether the client need not begin another round. The machines of a job count together, since one
+// may skip for ever.
 func (c *client) hasSettled() bool {
-	return c.run.scenario.Settle > 0 && c.quietHolds >= c.run.scenario.Settle
+	return c.run.scenario.Settle > 0 && c.quietHolds+int(c.run.settledWorks.Load()) >= c.run.scenario.Settle
 }

@@ -21,7 +21,7 @@ func (r *run) role(role faults.NodeRef) string {
 		return r.backend.next()
 	}
 	candidates, holder := r.clients, true
-	if role != faults.Holder {
+	if role == faults.Waiter {
 		candidates, holder = r.recorder.waiting, false
 	}
 	for _, c := range candidates {
@@ -34,6 +34,9 @@ func (r *run) role(role faults.NodeRef) string {
 
 // act carries out what only the program of a machine can do.
 func (r *run) act(machine string, fault *faults.Fault) bool {
+	if isFunction(r.entry.Guarantees) && (fault.Kind == faults.CancelCall || fault.Kind == faults.CancelCaller) {
+		return r.cancelFunction(machine, fault.Timeout)
+	}
 	switch fault.Kind {
 	case faults.CancelCall:
 		return r.cancelCalls(machine, *fault)

@@ -90,6 +90,9 @@ func (c *candidate) fixSpans() *candidate {
 		p.Steps = slices.Clone(p.Steps)
 		count := map[scenarios.Verb]int{}
 		for i, step := range p.Steps {
+			if step.Verb == scenarios.Run {
+				step.Verb = scenarios.Work // as its decisions call it
+			}
 			if step.Verb != scenarios.Wait && step.Verb != scenarios.Work {
 				continue
 			}

@@ -25,6 +25,9 @@ var optional = []checker.Property{
 // Lines describes the coverage of one lock's rows.
 func Lines(rows []*campaign.Row) []string {
 	lines := properties(rows)
+	if subject := subjectOf(rows); subject != nil {
+		lines = ofFunction(rows, subject)
+	}
 	for _, row := range rows {
 		for _, p := range row.Properties {
 			if line := "limitation: " + p.Limit; p.Limit != "" && !slices.Contains(lines, line) {

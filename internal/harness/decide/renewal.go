@@ -16,7 +16,7 @@ import (
 // checkRenewal returns an error if a lock extends its holds without declaring it. The suite would pass such a lock
 // without testing its renewal.
 func checkRenewal(t *testing.T, locks *runner.Locks, lock campaign.Description) error {
-	if lock.Guarantees.Renewed || lock.Backend == scenarios.ZooKeeperMachine {
+	if g := lock.Guarantees; g.Renewed || g.IsJob() || g.IsLoop() || lock.Backend == scenarios.ZooKeeperMachine {
 		return nil
 	}
 	const text = "name: held\nservers: %d\nlock: {lease: %v}\nclients: 1\nprogram: {c1: [lock, work 3 leases, unlock]}\n" +

@@ -17,6 +17,9 @@ const picklockModule = "github.com/picklock-dev/picklock"
 // lockTest is the function that describes a lock, as testCalls has it.
 const lockTest = "picklock.Test"
 
+// testFunctions all count as lockTest.
+var testFunctions = []string{"Test", "TestJob", "TestLeader"}
+
 // testsOfLocks lists the tests in a folder that call picklock.Test, by themselves or through other functions of the
 // test files.
 func testsOfLocks(folder string) ([]string, error) {
@@ -72,7 +75,7 @@ func testCalls(file *ast.File, mentions map[string][]string) {
 		ast.Inspect(function, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.SelectorExpr:
-				if of, is := n.X.(*ast.Ident); is && of.Name == imported && n.Sel.Name == "Test" {
+				if of, is := n.X.(*ast.Ident); is && of.Name == imported && slices.Contains(testFunctions, n.Sel.Name) {
 					names = append(names, lockTest)
 				}
 			case *ast.Ident:

@@ -167,7 +167,7 @@ func (o *Observer) goroutines(machine string) (found []evidence.Goroutine) {
 // indexOf is the index in the history of the call that a purpose stands for, or 0.
 func indexOf(purpose any) int64 {
 	if call, _ := purpose.(*requests.Call); call != nil {
-		return call.Index
+		return call.Current().Index
 	}
 	return 0
 }

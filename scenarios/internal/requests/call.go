@@ -51,9 +51,21 @@ type Call struct {
 	Lease Lease
 
 	returned  atomic.Bool
+	next      atomic.Pointer[Call]
 	atServer  []serverCount
 	late      int  // requests sent after it returned
 	delegated bool // its requests come from the goroutine of the acquire
+}
+
+// Continue hands the goroutines of a call on to the next. One call of a job is recorded as several.
+func (c *Call) Continue(next *Call) { c.next.Store(next) }
+
+// Current is the call that the goroutines of c work for by now.
+func (c *Call) Current() *Call {
+	for next := c.next.Load(); next != nil; next = c.next.Load() {
+		c = next
+	}
+	return c
 }
 
 // Caller numbers the call's thread, for a lock that keeps a thread of its own for each.

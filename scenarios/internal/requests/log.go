@@ -84,6 +84,9 @@ func (l *Log) attribute(r *Request, m Message) {
 		r.Role = faults.Write
 		return
 	}
+	if call, named := m.Purpose.(*Call); named {
+		m.Purpose = call.Current()
+	}
 	if call := l.callOf(m); call != nil && !call.Thread.Dead {
 		r.Call, r.Sent = call, call.Thread.Clock()
 		if call.open() {

@@ -56,6 +56,9 @@ var detectors = []struct {
 
 // Find lists the warnings of a run.
 func Find(r *Recording) (found []Finding) {
+	if r.Header.Function() != "" {
+		return ofFunction(r)
+	}
 	for _, d := range detectors {
 		if d.probe && d.name != r.Scenario.Warning || !d.probe && !r.Header.Opaque {
 			continue

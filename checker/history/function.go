@@ -1,0 +1,55 @@
+package history
+
+import "time"
+
+// Job says that the history is that of an application's function which does some work under a lock.
+//
+// A call of the function is recorded as operations on a lock, and the work is the hold. An Acquire is invoked when the
+// function is called. It is OK when the work begins, and a Fail if the function returns without any. A Release is
+// invoked when the work has ended, and is OK when the function returns or begins to work again. Pieces of work that run
+// in parallel are one hold.
+type Job struct {
+	Longest time.Duration `json:"longest"`
+	// Every is for how long a call may keep the next one from working.
+	Every time.Duration `json:"every,omitzero"`
+	// Stops says that the job cancels its work when it loses the lock.
+	Stops bool `json:"stops,omitzero"`
+}
+
+// Loop says that the history is that of a leader loop. An Acquire is invoked when a loop starts, and is a Fail when it
+// ends. The time within which the duty must be done is the grace of the checks.
+type Loop struct {
+	// Restarts is how long after its end a loop is started again; 0 = never.
+	Restarts time.Duration `json:"restarts,omitzero"`
+}
+
+// The F of what else happens to a job or a loop. These events have the type Info and are no part of an operation.
+const (
+	Return = "return" // the function returned, with Error; its work may go on
+	Duty   = "duty"   // the loop did its duty
+	Stop   = "stop"   // the loop was told to stop
+)
+
+// The Command of some events of a job or a loop.
+const (
+	// Again marks an Acquire that is no call of the function: the call before it works once more.
+	Again = "again"
+	// These say of the invocation of a Release that the work did not simply return.
+	WorkFailed    = "failed"
+	WorkCancelled = "cancelled" // the caller of the function gave up
+	WorkStopped   = "stopped"   // the job itself cancelled it
+	// These say of a Crash that no fault caused it.
+	Exited = "exited" // the loop had ended, and its supervisor will start a new process
+	Killed = "killed" // the loop had not returned one lease after its Stop
+)
+
+// Function names the subject of the history if that is a "job" or a "loop". It is "" for a lock.
+func (h *Header) Function() string {
+	switch {
+	case h.Job != nil:
+		return "job"
+	case h.Loop != nil:
+		return "loop"
+	}
+	return ""
+}

@@ -1,0 +1,174 @@
+package checker
+
+import (
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/quantity"
+)
+
+// works are the holds of a job, by their start.
+func (tl *Timeline) works() []claim {
+	if len(tl.locks) == 0 {
+		return nil
+	}
+	return tl.locks[0].holds
+}
+
+// judgeWork is judgeExclusion in the words of a job. A call that skips has put the lock to the test as well as one that
+// waits and then works.
+func (tl *Timeline) judgeWork(options Options, f *findings) Verdict {
+	v := tl.judgeExclusion(options, f)
+	for i := range v.Violations {
+		o := &v.Violations[i]
+		o.Text = sentence("%s and %s both did the work %s", tl.Name(o.Processes[0]), tl.Name(o.Processes[1]),
+			quantity.Span(o.From, o.To))
+	}
+	switch works := len(tl.works()); {
+	case v.GaveUp:
+	case v.Result == Violated:
+		v.Why = sentence("%s; %s in all", v.Violations[0].Text, quantity.Plural(v.Found, "overlap"))
+	case works == 0:
+		v.Result, v.Why = Unknown, "no call of the job entered the work"
+	case len(tl.clients) < 2:
+		v.Result, v.Why = Unknown, "only one machine called the job"
+	default:
+		v.Result, v.Why = Holds, "the work was done "+quantity.Plural(works, "time")+", and no overlap was avoidable"
+	}
+	return v
+}
+
+// nextWork is the position at which the first work began that had not ended at a position; len(Events) if there is none.
+func (tl *Timeline) nextWork(after int) int {
+	for _, w := range tl.works() {
+		if tl.instantOf(after).before(w.end) {
+			return w.start.position
+		}
+	}
+	return len(tl.Events)
+}
+
+// timeAt is the time of the event at a position, or of the last one for a position behind it.
+func (tl *Timeline) timeAt(position int) time.Duration {
+	return tl.Events[min(position, len(tl.Events)-1)].Time
+}
+
+// judgeLeftBehind finds a call that returned and kept its key, so that a call that began half a lease later did not get
+// to work. A release in the background has had its time by then. Any fault can keep a release from working, except for
+// a cancellation during the work, after which the job can still release.
+func (tl *Timeline) judgeLeftBehind(_ Options, f *findings) Verdict {
+	calls, calm, judged := tl.functionCalls(), tl.calmForJob(), 0
+	stays := max(tl.Header.Lease/2, tl.Header.Job.Every)
+	for _, c := range calls {
+		if !c.returned || c.end > calm {
+			continue
+		}
+		returned, next := tl.timeAt(c.end), tl.nextWork(c.end)
+		k := slices.IndexFunc(calls, func(later functionCall) bool { return tl.timeAt(later.begin) > returned+stays })
+		if k >= 0 && calls[k].begin < calm || next > c.end && next < calm {
+			judged++
+		}
+		if k < 0 || next < calls[k].begin {
+			continue
+		}
+		if key, until := tl.keptKey(c, calls[k].begin); key != "" && tl.keptOut(calls[k], until, next, calm) {
+			later := calls[k]
+			v := Violation{Kind: KindLeftBehind, Key: tl.Header.Lock, From: returned, To: tl.timeAt(min(later.end, next))}
+			f.add(v, []int{c.begin, c.end, later.begin}, []int{c.client, later.client},
+				"%s returned from the job at %s and kept %s, so that a call by %s at %s did not get to work", tl.name(c.client),
+				returned, key, tl.name(later.client), tl.timeAt(later.begin))
+			break // later calls may only have met the same key
+		}
+	}
+	if judged == 0 {
+		return unknown("no call without a fault was followed by another")
+	}
+	return holds("%s returned, and none left the lock behind", quantity.Plural(judged, "call"))
+}
+
+// keptOut reports whether a call skipped, or waited, for as long as a key lasted. next is where the next work began.
+func (tl *Timeline) keptOut(c functionCall, until time.Duration, next, calm int) bool {
+	if c.returned && c.end < min(next, calm) { // unless another call was about to work
+		return next == len(tl.Events) || tl.timeAt(next) >= min(until, tl.timeAt(c.end)+tl.Header.Lease/8)
+	}
+	waited := tl.timeAt(min(next, calm))
+	return waited >= until || next == len(tl.Events) && waited > tl.timeAt(c.begin)+tl.Header.Lease
+}
+
+// calmForJob is the position of the first fault, other than a cancellation during the work.
+func (tl *Timeline) calmForJob() int {
+	for _, i := range tl.faults {
+		e := &tl.Events[i]
+		cancels := e.Fault != nil && (e.Fault.Kind == history.FaultCancelCaller || e.Fault.Kind == history.FaultCancelCall)
+		if !cancels || !slices.ContainsFunc(tl.works(), func(w claim) bool {
+			return tl.clients[w.client].node == e.Node && w.start.position < i && tl.instantOf(i).before(w.end)
+		}) {
+			return i
+		}
+	}
+	return len(tl.Events)
+}
+
+// judgeWorkResumes finds a time after the heal, as long as the bound, in which nobody worked although the job was
+// called. One call that hangs while other machines work is left to a warning.
+func (tl *Timeline) judgeWorkResumes(options Options, f *findings) Verdict {
+	works, calls := tl.works(), tl.functionCalls()
+	switch {
+	case len(works) == 0:
+		return unknown("no call of the job entered the work")
+	case tl.healed == none || options.LivenessBound == 0:
+		return unknown("the history has no heal, or no bound was given")
+	}
+	bound, resumed := options.LivenessBound+tl.Header.Job.Every, false
+	from := tl.healed // of the present time without work
+	idle := func(to int) {
+		due := tl.timeAt(from) + bound
+		if from > to || tl.timeAt(to) <= due {
+			return
+		}
+		if wanting := tl.wanting(calls, due, to); len(wanting) > 0 {
+			v := Violation{Kind: KindNoWork, Key: tl.Header.Lock, From: tl.timeAt(from), To: tl.timeAt(to)}
+			var events, clients []int
+			for _, c := range wanting {
+				events, clients = append(events, c.begin), append(clients, c.client)
+			}
+			f.add(v, events, clients, "nobody did the work %s, although %s called the job and no fault was left",
+				quantity.Span(v.From, v.To), quantity.List(tl.names(clients)))
+		}
+	}
+	for _, w := range works {
+		idle(w.start.position)
+		from, resumed = max(from, tl.firstAt(w.end)), resumed || w.start.position > tl.healed
+	}
+	idle(len(tl.Events))
+	if !resumed {
+		return unknown("no work began after the heal")
+	}
+	return holds("work began again after the heal")
+}
+
+// wanting lists a call of each machine that still wanted to work at a time, and had not by a position. It is empty if
+// they were all waiting and another machine had ceased to call, since that one might have worked.
+func (tl *Timeline) wanting(calls []functionCall, due time.Duration, to int) (wanting []functionCall) {
+	skipped := false
+	for _, c := range calls {
+		if c.begin > to || tl.timeAt(c.end) < due {
+			continue
+		}
+		skipped = skipped || c.returned && c.end < to && tl.timeAt(c.begin) >= due
+		if !slices.ContainsFunc(wanting, func(w functionCall) bool { return w.client == c.client }) {
+			wanting = append(wanting, c)
+		}
+	}
+	alive := 0
+	for _, c := range tl.clients {
+		if c.first < to && (c.crashed == none || tl.timeAt(c.crashed) >= due) {
+			alive++
+		}
+	}
+	if !skipped && len(wanting) < alive {
+		return nil
+	}
+	return wanting
+}

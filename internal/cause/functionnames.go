@@ -1,0 +1,71 @@
+package cause
+
+import "github.com/picklock-dev/picklock/checker/history"
+
+// Facts about jobs and leader loops.
+const (
+	Unlocked    Fact = "unlocked"     // the work began with Event, and no lock key that its machine had written stood
+	Working     Fact = "working"      // the work that began with Event had not ended before To
+	WorkEnded   Fact = "work-ended"   // the work failed or was cancelled with Event
+	CallEnded   Fact = "call-ended"   // the job or loop returned with Event
+	Skipped     Fact = "skipped"      // the call that ended with Event did no work
+	LetGo       Fact = "let-go"       // Request deleted Value, which its own machine had written
+	OtherKey    Fact = "other-key"    // Request wrote Value, and Other, of another machine, had written another key
+	SentNothing Fact = "sent-nothing" // the machine of Event sent no request after From and before To
+	LeftAlone   Fact = "left-alone"   // the same, but of the requests that name Value's key
+	Renewed     Fact = "renewed"      // Request gave Value a new TTL, and its key had existed before
+	DidDuty     Fact = "did-duty"     // Event is a duty
+	NotOwner    Fact = "not-owner"    // Event is a duty, and Value, which another machine had written, stood then
+	Stopped     Fact = "stopped"      // Event told a loop to stop
+)
+
+// jobRows and loopRows each need a fact that only such a subject has. What a job or a loop does to the keys of others
+// has the names that it has for a lock.
+var jobRows = []*Kind{
+	row("overlap/unlocked/released", "the job releases the lock before its work has ended", has(LetGo), has(Working)),
+	row("overlap/unlocked/lost", "the job begins more work after it has lost the lock",
+		has(Unlocked), has(Expired)).or(has(Unlocked), has(Vanished)).or(has(Unlocked), has(SessionExpired)),
+	row("overlap/unlocked/refused", "the work runs although the lock was refused", has(Replied, answered), has(Unlocked)),
+	row("overlap/unlocked/error", "the work runs without the lock after a request has failed or timed out",
+		has(Replied), has(Unlocked)),
+	row("overlap/unlocked/no-request", "the work runs although the call has not asked for the lock",
+		has(Unlocked), has(SentNothing)),
+	row("overlap/unlocked/other-key", "machines lock different keys", has(OtherKey)),
+	row("overlap/deleted/skip", "a call that does not get the lock deletes the holder's key", has(Deleted), has(Skipped)),
+
+	row("overlap/outlived/not-stopped", "the job promises to stop, but its work goes on after the lock is lost",
+		has(Working, stops), has(Expired)).
+		or(has(Working, stops), has(Vanished)).or(has(Working, stops), has(SessionExpired)),
+	row("overlap/outlived/renewal-ended", "renewal ends before the work does, and the lease runs out",
+		has(Replied), has(LeftAlone), has(Expired), has(Working)).
+		or(has(Renewed), has(LeftAlone), has(Expired), has(Working)),
+	row("overlap/outlived/not-renewed", "the work outlasts the lease, and nothing renews it in time",
+		has(TTLSet), has(LeftAlone), has(Expired), has(Working)),
+
+	row("stuck/left/failed-work", "the job keeps the lock when its work fails",
+		has(Stayed), has(WorkEnded, as(history.WorkFailed))),
+	row("stuck/left/cancelled", "the job keeps the lock when its work is cancelled", has(Stayed), has(WorkEnded)),
+	row("stuck/left/skipped", "a call that does no work keeps the lock", has(Stayed), has(Skipped)),
+	row("stuck/left/returned", "the job keeps the lock after its work", has(Stayed), has(CallEnded, ofJob)),
+	row("stuck/idle/no-request", "the job is called, and no machine asks for the lock any more",
+		has(SentNothing, ofJob)),
+}
+
+var loopRows = []*Kind{
+	row("leader/stopped/duty", "the duty goes on after the loop was stopped", has(DidDuty), has(Stopped)),
+	row("leader/two/not-owner", "a machine does the duty while the lock is another's", has(NotOwner)),
+	row("leader/changed/expired", "the leader's key expires, and another machine takes over",
+		has(TTLSet), has(Expired), has(DidDuty)).or(has(Renewed), has(Expired), has(DidDuty)),
+	row("leader/changed/released", "the leader gives the lock up, and another machine takes over",
+		has(LetGo), has(DidDuty)),
+	row("leader/changed/taken", "a machine overwrites or deletes the leader's key",
+		has(Changed), has(DidDuty)).or(has(Deleted), has(DidDuty)),
+	row("leader/none/kept", "a machine keeps the lock and does no duty", has(Stayed, ofLoop), lacks(Crashed), lacks(NoTTL)),
+	row("leader/none/ended", "the loops have ended, and nothing starts them again",
+		has(CallEnded, ofLoop), lacks(SentNothing), lacks(Stayed)),
+	row("leader/none/silent", "the loops run, but none asks for the lock any more", has(SentNothing, ofLoop)),
+}
+
+func stops(h *history.Header, _ *Clause) bool  { return h.Job != nil && h.Job.Stops }
+func ofJob(h *history.Header, _ *Clause) bool  { return h.Job != nil }
+func ofLoop(h *history.Header, _ *Clause) bool { return h.Loop != nil }

@@ -1,0 +1,47 @@
+package declared
+
+import (
+	"context"
+	"errors"
+	"runtime"
+)
+
+// ErrWork is the failure of a piece of work.
+var ErrWork = errors.New("picklock: the work has failed")
+
+// Function is the handle of a job or a leader loop. Its other methods must not be called.
+type Function interface {
+	Run(ctx context.Context) error
+}
+
+// StandIn takes the place of what a job or a leader loop protects.
+type StandIn interface {
+	Work(ctx context.Context) error
+	Duty(ctx context.Context) error
+}
+
+type standInKey struct{}
+
+// WithStandIn gives the context of a machine its stand-in.
+func WithStandIn(machine context.Context, s StandIn) context.Context {
+	return context.WithValue(machine, standInKey{}, s)
+}
+
+// StandInOf returns the stand-in of a machine.
+func StandInOf(machine context.Context) StandIn {
+	s, _ := machine.Value(standInKey{}).(StandIn)
+	return s
+}
+
+type stackKey struct{}
+
+// WithStack says from where code in another language enters a stand-in. The innermost frame comes first.
+func WithStack(ctx context.Context, stack []runtime.Frame) context.Context {
+	return context.WithValue(ctx, stackKey{}, stack)
+}
+
+// Stack returns what WithStack was given.
+func Stack(ctx context.Context) (stack []runtime.Frame, given bool) {
+	stack, given = ctx.Value(stackKey{}).([]runtime.Frame)
+	return stack, given
+}

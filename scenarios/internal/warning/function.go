@@ -1,0 +1,59 @@
+package warning
+
+import (
+	"fmt"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/scenarios"
+)
+
+// ofFunction lists the warnings of a job or a leader loop. Those of a lock are about calls that it does not have.
+func ofFunction(r *Recording) []Finding {
+	if text, site := hungCall(r); text != "" {
+		return []Finding{{scenarios.HungCall, text, site}}
+	}
+	return nil
+}
+
+// hungCall finds a call of a job that was still open at the end, although no fault was left and nobody had worked for
+// as long as the liveness bound.
+func hungCall(r *Recording) (string, Site) {
+	last := r.first(history.WorkloadEnd)
+	if r.Header.Job == nil || last < 0 || !r.faulty() {
+		return "", Site{}
+	}
+	var open []*history.Event // the invocations
+	idle := r.Scenario.Heal   // since when nobody has worked
+	working := map[int]bool{}
+	for i := range r.Events[:last] {
+		e := &r.Events[i]
+		if !e.ByClient() || e.F != history.Acquire && e.F != history.Release && e.F != history.Crash {
+			continue
+		}
+		if open = dropProcess(open, e.Process); e.Type == history.Invoke {
+			open = append(open, e)
+		}
+		if e.F == history.Acquire && e.Type == history.OK {
+			working[e.Process] = true
+		} else if working[e.Process] {
+			delete(working, e.Process)
+			idle = max(idle, e.Time)
+		}
+	}
+	end, bound := r.Events[last].Time, checker.BoundsOf(&r.Header, r.Events).Liveness+r.Header.Job.Every
+	if len(open) == 0 || len(working) > 0 || end-max(idle, open[0].Time) <= bound {
+		return "", Site{}
+	}
+	return fmt.Sprintf("a call of the job on %s had not returned %v after the faults were over; give its client a timeout",
+		open[0].Node, millis(end-r.Scenario.Heal)), Site{Call: open[0].Index, Client: open[0].Node, At: end - 1}
+}
+
+func dropProcess(events []*history.Event, process int) (rest []*history.Event) {
+	for _, e := range events {
+		if e.Process != process {
+			rest = append(rest, e)
+		}
+	}
+	return rest
+}

@@ -1,0 +1,16 @@
+name: job-errors
+about: Redis answers with OOM, LOADING or BUSY for a while.
+needs: redis
+seeds: 4
+settle: 2
+clients: 3
+program:
+  c1: [wait 0.03..0.2 leases, run 0.3..1 short, repeat]
+  c2: [run 0.3..1 short, wait 0.05..0.3 leases, repeat]
+  c3: [wait 0.05..0.4 leases, run 0.3..1 short, repeat]
+faults: |
+  oom server for 0.3..0.9 leases at 0.15..0.6 leases
+  maybe 1/2 loading server for 0.1..0.9 leases at 0.15..1 leases
+  maybe 1/2 busy server for 0.1..0.9 leases at 0.15..1 leases
+heal: 2 leases
+until: 3 leases + 1 bound

@@ -1,0 +1,179 @@
+package runner
+
+import (
+	"context"
+	"runtime"
+	"sync/atomic"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/declared"
+	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/requests"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// This file has what jobs and leader loops share. Their stand-ins can be entered from any goroutine of a machine, so
+// their state belongs to the engine's.
+
+// functions is the part of a run that only a job or a loop has.
+type functions struct {
+	// entered has the stacks from which the stand-ins were entered, by the index of the event; nil without a full trace.
+	entered map[int64][]evidence.Frame
+	// settledWorks counts the pieces of work that began after all faults.
+	settledWorks atomic.Int64
+	// awaitsDuty says that the run goes on until a loop does the duty at the end of the workload.
+	awaitsDuty bool
+}
+
+// functionCall is one call of a job or a loop.
+type functionCall struct {
+	// phase is the latest of the operations as which the call is recorded, and open says that it has not returned.
+	phase *requests.Call
+	open  bool
+
+	returned  bool
+	cancel    func(timeout bool)
+	cancelled bool // by a fault
+
+	work
+}
+
+// forFunction is the policy for a job or a loop. It has no handle to study or to probe, and picklock's workload assumes
+// no deadline for it.
+func forFunction(entry *impl.Entry) policy {
+	p := userSupplied(entry)
+	p.learn, p.afterwards = learnNothing, endThere
+	p.explains = func(*scenarios.Scenario) bool { return false }
+	return p
+}
+
+func isFunction(g impl.Guarantees) bool { return g.IsJob() || g.IsLoop() }
+
+// describeFunction adds the declarations of a job or a loop to a header.
+func describeFunction(h history.Header, g impl.Guarantees) history.Header {
+	if g.IsJob() {
+		h.Job = &history.Job{Longest: g.Job.Longest, Every: g.Job.Every, Stops: g.Job.Stops}
+	}
+	if g.IsLoop() {
+		h.Loop = &history.Loop{Restarts: g.Loop.Restarts}
+	}
+	return h
+}
+
+// standIn is the declared.StandIn of a client.
+type standIn struct{ *client }
+
+// callFunction calls the job or the loop once. begun and ended run on the engine's goroutine.
+func (c *client) callFunction(call *functionCall, begun, ended func()) {
+	// The context outlives the call, as that of a scheduler does: a release in the background may need it.
+	ctx, cancel := impl.WithEnd(c.process.Context())
+	first := c.calls.Begin(faults.Acquire, false)
+	call.cancel = cancel
+	c.do(func() {
+		c.function = call
+		c.beginPhase(first, history.Event{F: history.Acquire})
+		c.run.recorder.waits(c, true)
+		begun()
+	})
+	c.called.Store(call)
+	done := c.process.Work(first)
+	err := c.lock.(declared.Function).Run(ctx)
+	if done(); c.stopped() {
+		return
+	}
+	returned := history.Event{Type: history.Info, F: history.Return}
+	if err != nil {
+		returned.Error = oneLineText(err)
+	}
+	c.do(func() {
+		call.returned = true
+		c.add(returned)
+		if call.open && call.phase.Kind == faults.Acquire {
+			c.endPhase(history.Event{Type: history.Fail, F: history.Acquire, Error: returned.Error})
+		} else if call.open {
+			c.endPhase(history.Event{Type: history.OK, F: history.Release})
+		}
+		ended()
+	})
+	c.settled(err)
+}
+
+// beginPhase invokes the next operation of the client's call. Requests of the call's goroutines belong to it from now.
+func (c *client) beginPhase(next *requests.Call, e history.Event) {
+	call := c.function
+	e.Type = history.Invoke
+	next.Index = c.add(e)
+	if call.phase != nil {
+		call.phase.Continue(next)
+	}
+	call.phase, call.open, c.invoked = next, true, next.Index
+}
+
+// endPhase records the return of that operation, and returns its index.
+func (c *client) endPhase(e history.Event) int64 {
+	c.function.phase.Return()
+	c.function.open = false
+	c.run.recorder.waits(c, false)
+	return c.add(e)
+}
+
+// add is record for the engine's goroutine. It returns the index of the event.
+func (c *client) add(e history.Event) int64 {
+	e.Process, e.Node, e.Owner, e.Key = c.number, c.node.Name(), c.identity, c.run.scenario.Lock
+	e.Clock = c.node.SteadyWall().Round(0)
+	c.run.recorder.add(e)
+	return int64(len(c.run.recorder.history.Events))
+}
+
+// source is the application's part of the stack from which a stand-in is entered; nil without a full trace.
+func (c *client) source(ctx context.Context) (own []evidence.Frame) {
+	if c.run.setup.Trace != sim.Full {
+		return nil
+	}
+	stack, given := declared.Stack(ctx)
+	if !given {
+		var callers [64]uintptr
+		for frames, more := runtime.CallersFrames(callers[:runtime.Callers(1, callers[:])]), true; more; {
+			var f runtime.Frame
+			f, more = frames.Next()
+			stack = append(stack, f)
+		}
+		stack, _ = lockcode.Request(stack)
+	}
+	for _, f := range stack {
+		own = append(own, evidence.Frame{File: f.File, Line: f.Line, Function: f.Function})
+	}
+	return own
+}
+
+func (f *functions) noteEntered(index int64, stack []evidence.Frame) {
+	if stack == nil {
+		return
+	}
+	if f.entered == nil {
+		f.entered = map[int64][]evidence.Frame{}
+	}
+	f.entered[index] = stack
+}
+
+// cancelFunction ends the context of the job or loop that runs on a machine, and reports whether there is one. Its work
+// goes on until that has reached it.
+func (r *run) cancelFunction(machine string, timeout bool) bool {
+	c := r.clientOn(r.world.Node(machine))
+	if c == nil || c.calls.Dead || c.function == nil || c.function.returned || c.function.cancelled {
+		return false
+	}
+	call := c.function
+	call.cancelled = true
+	r.world.At(r.world.Now(), func() { // a request that is about to leave leaves
+		if r.entry.Guarantees.IsLoop() {
+			c.stopLoop()
+		}
+		call.cancel(timeout)
+	})
+	return true
+}

@@ -1,0 +1,156 @@
+package runner
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/declared"
+	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// work is that of one call of a job.
+type work struct {
+	span  time.Duration
+	fails bool
+
+	mutex   sync.Mutex // guards the next three; never held across a wait
+	entries int
+	running int
+	idle    chan struct{} // is closed when nothing runs any more
+
+	// Engine's:
+	working int
+	ending  string // of the hold, see history.WorkFailed
+}
+
+// eighths are the parts of a call's span that its pieces of work take in turn, so that parallel ones end apart.
+var eighths = [...]time.Duration{8, 6, 7}
+
+// enter counts a piece of work, and says how long it takes and how it ends. Only the first one fails, halfway through:
+// a job may try again, and pieces that run beside it are still running then.
+func (w *work) enter() (span time.Duration, result error) {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	if w.running++; w.running == 1 {
+		w.idle = make(chan struct{})
+	}
+	if w.entries++; w.fails && w.entries == 1 {
+		return w.span / 2, declared.ErrWork
+	}
+	return w.span * eighths[(w.entries-1)%len(eighths)] / 8, nil
+}
+
+func (w *work) leave() {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	if w.running--; w.running == 0 {
+		close(w.idle)
+	}
+}
+
+// await returns when no piece of work is running, or the machine has ended.
+func (w *work) await(machine context.Context) {
+	w.mutex.Lock()
+	idle := w.idle
+	w.mutex.Unlock()
+	if idle == nil {
+		return
+	}
+	// ranked: the caller looks at the machine again
+	select {
+	case <-idle:
+	case <-machine.Done():
+	}
+}
+
+// runJob calls the job once. Work that outlives the call is waited for, so that all work belongs to the latest call.
+func (c *client) runJob(step scenarios.Step) {
+	call := &functionCall{}
+	call.span, call.fails = c.thread.Work(step.For, c.stream.Duration(step.For)), step.Fails
+	c.callFunction(call, func() {}, func() {})
+	call.await(c.process.Context())
+}
+
+// Work implements declared.StandIn.
+func (s standIn) Work(ctx context.Context) error {
+	c, call := s.client, s.called.Load()
+	if call == nil {
+		sim.Proxy{Process: c.process}.Abort(lockcode.Unsupported,
+			"the work was entered before the job was called: enter it only from the job's function", lockcode.Stack())
+		return declared.ErrWork
+	}
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	stack := c.source(ctx)
+	span, result := call.enter()
+	defer call.leave()
+	c.do(func() { c.workBegins(stack) })
+	life, end := context.WithCancel(c.process.Context())
+	defer end()
+	defer context.AfterFunc(ctx, end)()
+	if impl.Sleep(life, c.process.Clock(), span) != nil {
+		if result = ctx.Err(); result == nil {
+			result = life.Err()
+		}
+	}
+	c.do(func() { c.workEnds(result) })
+	return result
+}
+
+// workBegins begins a hold, unless other work of the call is running.
+func (c *client) workBegins(stack []evidence.Frame) {
+	r, call := c.run, c.function
+	if call.working++; call.working > 1 {
+		return
+	}
+	if call.open && call.phase.Kind == faults.Release {
+		c.endPhase(history.Event{Type: history.OK, F: history.Release})
+	}
+	if !call.open {
+		c.beginPhase(c.calls.Begin(faults.Acquire, false), history.Event{F: history.Acquire, Command: history.Again})
+	} else {
+		r.foresight.wins(call.phase)
+		if c.isQuiet() {
+			r.settledWorks.Add(1)
+		}
+	}
+	call.ending = ""
+	began := history.Event{Type: history.OK, F: history.Acquire, Count: 1, Notifies: r.entry.Guarantees.Job.Stops}
+	r.noteEntered(c.endPhase(began), stack)
+	r.noteBackground(c)
+	r.recorder.hold(c, belief{depth: 1})
+	r.injector.InSection(c.node.Name())
+}
+
+// workEnds ends the hold with the last piece of work that is running.
+func (c *client) workEnds(result error) {
+	call := c.function
+	switch {
+	case result == nil:
+	case result == declared.ErrWork: //nolint:errorlint // it is the stand-in's own
+		call.ending = history.WorkFailed
+	case call.cancelled:
+		call.ending = history.WorkCancelled
+	default:
+		call.ending = history.WorkStopped
+	}
+	if call.working--; call.working > 0 {
+		return
+	}
+	if call.ending == history.WorkStopped && c.run.entry.Guarantees.Job.Stops {
+		c.add(history.Event{Type: history.Info, F: history.Lost})
+	}
+	c.run.recorder.letGo(c, 0)
+	c.beginPhase(c.calls.Begin(faults.Release, false), history.Event{F: history.Release, Command: call.ending})
+	if call.returned {
+		c.endPhase(history.Event{Type: history.OK, F: history.Release})
+	}
+}
