@@ -86,7 +86,10 @@ func (f *guestFlags) load(ctx context.Context, directory string) (foreign lockte
 	if err != nil {
 		return foreign, err
 	}
-	g.Close()
+	err = g.Rehearse()
+	if g.Close(); err != nil {
+		return foreign, err
+	}
 	for _, lock := range g.Locks {
 		foreign.Locks = append(foreign.Locks, lock.Description)
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -58,10 +59,12 @@ func playSuite(b *testing.B, lock Lock, seed uint64) (int, time.Duration) {
 func BenchmarkTextbook(b *testing.B) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // as in a worker
 	defer debug.SetGCPercent(debug.SetGCPercent(400))
-	reference, err := newLock(picklock.Lock{New: textbook, Lease: redisLease}, "go")
+	entry, err := picklock.Lock{New: textbook, Lease: redisLease}.Entry("go")
 	if err != nil {
 		b.Fatal(err)
 	}
+	entry.Guest = true
+	reference := Lock{entry, campaign.DescriptionOf(entry, 0, redisLease)}
 	for _, file := range []string{"python/pairs.py", "node/pairs.js", "java/Pairs.java"} {
 		b.Run(filepath.Dir(file), func(b *testing.B) {
 			runtime.GOMAXPROCS(1)

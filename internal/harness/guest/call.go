@@ -13,12 +13,14 @@ var errBusy = errors.New("the lock is held by another client")
 
 // call is one call into the guest.
 type call struct {
-	id      int64
-	handle  *handle
-	thread  int // of a shared handle
-	purpose any // what the runner attributes its requests to
-	hold    *hold
-	result  chan action
+	id       int64
+	ctx      context.Context
+	handle   *handle
+	thread   int // of a shared handle
+	purpose  any // what the runner attributes its requests to
+	hold     *hold
+	result   chan action
+	finished bool
 }
 
 // hold is what a lock has reported about one hold.
@@ -41,7 +43,7 @@ func (m *machine) callNumbered(id int64) *call {
 func (c *call) perform(a *action, now time.Time) {
 	switch h := c.hold; {
 	case a.verb == "return":
-		c.result <- *a
+		c.finish(*a)
 	case a.verb == "until":
 		h.until = now.Add(micros(a.number))
 	case a.verb == "token":
@@ -54,15 +56,29 @@ func (c *call) perform(a *action, now time.Time) {
 	}
 }
 
+func (c *call) finish(result action) {
+	switch m := c.handle.machine; {
+	case c.finished: // the process exits between two calls
+	case m.isApplication: // after the work that the same step has begun or ended
+		m.process.Go("guest call", func() { c.result <- result })
+	default:
+		c.result <- result
+	}
+	c.finished = true
+}
+
 // invoke makes a call and waits for its result. A call that ignores its cancellation goes on, and its result counts.
 func (h *handle) invoke(ctx context.Context, of *hold, verb string, fields ...string) (*call, string, error) {
 	m := h.machine
-	c := &call{handle: h, thread: h.thread(), purpose: sim.Purpose(), hold: of, result: make(chan action, 1)}
+	c := &call{ctx: ctx, handle: h, thread: h.thread(), purpose: sim.Purpose(), hold: of, result: make(chan action, 1)}
 	c.inTurn(func() {
 		m.guest.mutex.Lock()
 		defer m.guest.mutex.Unlock()
 		m.calls = append(m.calls, c)
 		c.id = int64(len(m.calls))
+		if m.exited.Load() {
+			c.finish(action{word: "error", text: "the process has exited"})
+		}
 		m.stepLocked(newEvent(verb, c.id, fields...))
 	})
 	life := m.process.Context()

@@ -20,15 +20,24 @@ const (
 	zooKeeperLease = 4 * time.Second
 )
 
-// declaration is what a file says about one of its locks.
+const mostMilliseconds = float64(math.MaxInt64 / time.Millisecond)
+
+// declaration is what a file says about one of its locks, jobs or leader loops.
 type declaration struct {
-	name   string
-	stated []string // the keys of its options
-	picklock.Lock
+	kind          kind
+	name          string
+	stated        []string // the keys of its options
+	picklock.Lock          // also has the options that the kinds share
+
+	job    picklock.Job
+	leader picklock.Leader
 }
 
 // options are keyed in lower case without underscores, which fits the spelling of every language.
 func (d *declaration) options() map[string]any {
+	if d.kind != lockKind {
+		return d.applicationOptions()
+	}
 	return map[string]any{
 		"lease": &d.Lease, "servers": &d.Servers, "zookeeper": &d.ZooKeeper, "renews": &d.Renews,
 		"reentrant": &d.Reentrant, "fair": &d.Fair, "cleansup": &d.CleansUp, "replicated": &d.Replicated,
@@ -62,8 +71,11 @@ func (d *declaration) set(name, value string, strict bool) error {
 			return fmt.Errorf("%s is %s: want a positive integer", name, value)
 		}
 	case *time.Duration: // in milliseconds
-		if *option = time.Duration(math.Round(number)) * time.Millisecond; !positive || *option == 0 {
+		*option = time.Duration(math.Round(number)) * time.Millisecond
+		if d.kind == lockKind && (!positive || *option == 0) {
 			return fmt.Errorf("%s is out of range: want a number that stands for 1ms to 1h", name)
+		} else if !(number < mostMilliseconds) || *option <= 0 {
+			return fmt.Errorf("%s is out of range: want a positive number of seconds (Python) or milliseconds (Node)", name)
 		}
 	case *[]string: // a string or a list; an attribute of another type is the lock's own
 		if strict || strings.Contains(value, "'") {
@@ -132,8 +144,8 @@ func (d *declaration) checkProperties(members []string) error {
 		name, isTrue := strings.CutSuffix(member, "=true")
 		_, isGuarantee := d.options()[optionKey(name)].(*bool)
 		if isTrue && isGuarantee && !slices.Contains(d.stated, optionKey(name)) {
-			return fmt.Errorf("%s: %s is set on the lock object, where it has no effect: declare it as a class attribute "+
-				"(Python) or in the export options (Node)", d.name, name)
+			return fmt.Errorf("%s: %s is set on the %s object, where it has no effect: declare it as a class attribute "+
+				"(Python) or in the export options (Node)", d.name, name, d.kind)
 		}
 	}
 	return nil

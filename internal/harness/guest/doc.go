@@ -1,4 +1,4 @@
-// Package guest runs locks written in other languages in the simulator.
+// Package guest runs locks, jobs and leader loops written in other languages in the simulator.
 //
 // A guest is a process of the language's runtime that plays all client machines, run after run. A shim in it replaces
 // sockets, clocks, threads and randomness. To the runner the guest is an ordinary picklock.Lock. Reading from a pipe
@@ -22,6 +22,10 @@
 //	timers LIMIT                  ask for its latest timer that is due by LIMIT
 //	new CALL <LOCK> LEASE PERMITS SERVER,... <KEY>...
 //	                              make a handle, which is then known by the number of this call
+//	newjob CALL ...               like new, for a job; its one method is run
+//	newleader CALL ...            like new, for a leader loop; its one method is lead
+//	sources 0                     ask for the action source of each loaded file
+//	worked WORK ok|error          the work returns, or throws
 //	call CALL HANDLE METHOD WAIT LEASE PERMITS <KEY>...
 //	                              lock, trylock, rlock, unlock, runlock, extend, islocked or isheld, with the request
 //	                              of its hold; WAIT -1 is no limit. A query returns busy for false.
@@ -33,7 +37,9 @@
 //
 // The actions are:
 //
-//	lock 0 <NAME>                 answers describe, as do the next four
+//	lock 0 <NAME>                 answers describe, as do the next six
+//	job 0 <NAME>
+//	leader 0 <NAME>
 //	declare 0 <NAME> <VALUE>      an option of the latest lock
 //	attribute 0 <NAME> <VALUE>    the same, but it may also be the lock's own business
 //	source 0 <PATH>               a file whose change makes it another lock
@@ -53,8 +59,12 @@
 //	until CALL SPAN               the hold of this call ends SPAN from now
 //	token CALL NUMBER
 //	lost CALL
+//	work WORK CALL <STACK>        the application enters the stand-in for its work
+//	leave WORK                    it ends that early
+//	duty 0 <STACK>
 //	log 0 <TEXT>
-//	abort 0 KIND <TEXT> <STACK>   the lock's code has failed; KIND is one of package lockcode
+//	abort 0 KIND <TEXT> <STACK>   the lock's code has failed; KIND is one of package lockcode.
+//	                              For a job or a leader loop, exit only ends the process
 //	refuse 0 <TEXT> <STACK>       the file cannot be tested as it is
 //	idle TIME                     its earliest timer, or -1
 //

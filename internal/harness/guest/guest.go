@@ -25,22 +25,19 @@ type Guest struct {
 	Locks   []Lock
 	Sources []string // the files that the locks were loaded from
 
+	file         string         // as in Launch
+	declarations []*declaration // of Locks
+
 	mutex    sync.Mutex // held during a step; guards the machines and all that they own
 	process  *process
 	machines []*machine
 	booted   int64
 }
 
-// Lock is one lock of a file.
+// Lock is one lock, job or leader loop of a file.
 type Lock struct {
 	Entry       impl.Entry
 	Description campaign.Description
-}
-
-func newLock(lock picklock.Lock, name string) (Lock, error) {
-	entry, err := lock.Entry(name)
-	entry.Guest = true
-	return Lock{entry, campaign.DescriptionOf(entry, lock.Servers, lock.Lease)}, err
 }
 
 // LoadError says why a file cannot be loaded.
@@ -67,13 +64,9 @@ func Start(ctx context.Context, launch Launch) (*Guest, error) {
 		return nil, err
 	}
 	defer context.AfterFunc(ctx, func() { kill(command) })()
-	g := &Guest{process: p}
+	g := &Guest{process: p, file: launch.File}
 	if err := g.describe(launch.Language); err != nil {
 		g.Close()
-		if crash, died := errors.AsType[*lockcode.Crash](err); died {
-			headline, output, _ := strings.Cut(crash.Report, "\n")
-			err = &LoadError{"while loading, " + headline, output}
-		}
 		return nil, err
 	}
 	return g, nil
@@ -88,33 +81,43 @@ func (g *Guest) ShareProcessor() {
 // Close ends the process and returns the CPU time that it has used.
 func (g *Guest) Close() time.Duration { return g.process.close() }
 
-// describe loads the file on a machine that belongs to no run. That also loads the libraries ahead of the first run.
-func (g *Guest) describe(language string) error {
+// offstage delivers events to a machine that belongs to no run.
+func (g *Guest) offstage(events ...event) (actions []action, err error) {
 	at := stamp{wall: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro()}
-	var actions []action
 	ip, mac := addresses("c0")
 	boot := newEvent("boot", 0, "0", "c0", "1", "0", "c0", ip, mac, noTimeServer)
-	for _, e := range []event{boot, newEvent("describe", 0), newEvent("end", 0)} {
+	for _, e := range slices.Concat([]event{boot}, events, []event{newEvent("end", 0)}) {
 		more, err := g.process.step(at, e)
-		if err != nil {
-			return err
+		if crash, died := errors.AsType[*lockcode.Crash](err); died {
+			headline, output, _ := strings.Cut(crash.Report, "\n")
+			return nil, &LoadError{"while loading, " + headline, output}
+		} else if err != nil {
+			return nil, err
 		}
 		actions = append(actions, more...)
 	}
-	var declared []*declaration
+	return actions, nil
+}
+
+// describe loads the file. That also loads the libraries ahead of the first run.
+func (g *Guest) describe(language string) error {
+	actions, err := g.offstage(newEvent("describe", 0))
+	if err != nil {
+		return err
+	}
 	for _, a := range actions {
 		switch a.verb {
 		case "abort", "refuse":
 			return &LoadError{a.text, a.detail}
 		case "source":
 			g.Sources = append(g.Sources, a.text)
-		case "lock":
-			if slices.ContainsFunc(declared, func(d *declaration) bool { return d.name == a.text }) {
+		case "lock", "job", "leader":
+			if slices.ContainsFunc(g.declarations, func(d *declaration) bool { return d.name == a.text }) {
 				return fmt.Errorf("two locks are named %s: rename one", a.text)
 			}
-			declared = append(declared, &declaration{name: a.text})
+			g.declarations = append(g.declarations, &declaration{kind: kind(a.verb), name: a.text})
 		case "declare", "attribute":
-			d := declared[len(declared)-1]
+			d := g.declarations[len(g.declarations)-1]
 			if err := d.set(a.text, a.detail, a.verb == "declare"); err != nil {
 				return fmt.Errorf("%s: %w", d.name, err)
 			}
@@ -123,19 +126,29 @@ func (g *Guest) describe(language string) error {
 	if !slices.ContainsFunc(actions, func(a action) bool { return a.verb == "described" }) {
 		return errors.New("the file waits for a server or a timer while it loads; do that where the lock is constructed")
 	}
-	for _, d := range declared {
-		if d.SharedHandle && d.takesRequests() {
-			return fmt.Errorf("%s: sharedHandle excludes leasePerCall, permitsPerCall and keyPerCall, since a lock object "+
-				"has one request at a time: declare them on separate locks", d.name)
+	for _, d := range g.declarations {
+		describe := g.applicationEntry
+		if d.kind == lockKind {
+			describe = g.lockEntry
 		}
-		lock := d.withDefaults()
-		lock.New = func(on *picklock.Machine) (picklock.Mutex, error) { return g.machine(on).newMutex(d, on) }
-		named, err := newLock(lock, language+"/"+d.name)
+		entry, err := describe(d, language)
 		if err != nil {
 			return fmt.Errorf("%s: %w", d.name, err)
 		}
-		named.Entry.OwnSession = true
-		g.Locks = append(g.Locks, named)
+		entry.Guest = true
+		description := campaign.DescriptionOf(entry, d.Servers, d.withDefaults().Lease)
+		entry.OwnSession = true
+		g.Locks = append(g.Locks, Lock{entry, description})
 	}
 	return nil
+}
+
+func (g *Guest) lockEntry(d *declaration, language string) (impl.Entry, error) {
+	if d.SharedHandle && d.takesRequests() {
+		return impl.Entry{}, errors.New("sharedHandle excludes leasePerCall, permitsPerCall and keyPerCall, since a lock " +
+			"object has one request at a time: declare them on separate locks")
+	}
+	lock := d.withDefaults()
+	lock.New = func(on *picklock.Machine) (picklock.Mutex, error) { return g.machine(on).newMutex(d, on) }
+	return lock.Entry(language + "/" + d.name)
 }

@@ -49,18 +49,10 @@ type view struct {
 // newMutex constructs a lock object in the guest, and offers the methods that it has.
 func (m *machine) newMutex(d *declaration, on *picklock.Machine) (picklock.Mutex, error) {
 	h := &handle{machine: m, reentrant: d.Reentrant, shared: d.SharedHandle, sides: map[side]*holding{}}
-	fields := []string{
-		encode(d.name), decimal(on.Lease().Microseconds()), strconv.Itoa(on.Permits()), strings.Join(on.Servers(), ","),
-	}
-	for _, key := range on.Keys() {
-		fields = append(fields, encode(key))
-	}
-	made, methods, err := h.invoke(context.Background(), newHold(), "new", fields...)
+	members, err := h.construct("new", d.name, on)
 	if err != nil {
-		message, stack, _ := strings.Cut(err.Error(), "\n")
-		return picklock.Mutex{}, errors.New(message + stackEnds(stack))
+		return picklock.Mutex{}, err
 	}
-	members := strings.Fields(methods)
 	has := func(method string) bool { return slices.Contains(members, method) }
 	if err := cmp.Or(d.checkProperties(members), d.checkMethods(has)); err != nil {
 		m.refuse(err.Error(), "")
@@ -68,11 +60,30 @@ func (m *machine) newMutex(d *declaration, on *picklock.Machine) (picklock.Mutex
 	}
 	m.guest.mutex.Lock()
 	defer m.guest.mutex.Unlock()
-	h.id, h.tellsLoss, h.has = made.id, has("lost"), has
+	h.tellsLoss, h.has = has("lost"), has
 	if d.takesRequests() {
 		return picklock.Mutex{With: func(r picklock.Request) picklock.Mutex { return h.mutex(d, r) }}, nil
 	}
 	return h.mutex(d, picklock.Request{Keys: on.Keys(), Lease: on.Lease(), Permits: 1}), nil
+}
+
+// construct makes the handle's object, and returns what the guest says about its members.
+func (h *handle) construct(verb, name string, on *picklock.Machine) ([]string, error) {
+	fields := []string{
+		encode(name), decimal(on.Lease().Microseconds()), strconv.Itoa(on.Permits()), strings.Join(on.Servers(), ","),
+	}
+	for _, key := range on.Keys() {
+		fields = append(fields, encode(key))
+	}
+	made, members, err := h.invoke(context.Background(), newHold(), verb, fields...)
+	if err != nil {
+		message, stack, _ := strings.Cut(err.Error(), "\n")
+		return nil, errors.New(message + stackEnds(stack))
+	}
+	h.machine.guest.mutex.Lock()
+	defer h.machine.guest.mutex.Unlock()
+	h.id = made.id
+	return strings.Fields(members), nil
 }
 
 func (h *handle) mutex(d *declaration, r picklock.Request) picklock.Mutex {

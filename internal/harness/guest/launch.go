@@ -28,6 +28,7 @@ type File struct {
 // Launch is the command that starts a guest.
 type Launch struct {
 	Language string
+	File     string // the name of the user's file, without its directory
 	Args     []string
 	Env      []string // added to the environment
 }
@@ -96,7 +97,7 @@ func (f File) Prepare(ctx context.Context, directory string) (Launch, error) {
 		return Launch{}, err
 	}
 	launch, err := l.launch(ctx, f, shim)
-	launch.Language = l.name
+	launch.Language, launch.File = l.name, filepath.Base(f.Path)
 	launch.Args = append(launch.Args, strings.Join(f.Shared, ","))
 	return launch, err
 }

@@ -15,6 +15,8 @@ import (
 
 const pythonLock = "class Lock:\n  def lock(self, call): pass\n  def unlock(self): pass\n"
 
+const pythonJob = "class Job:\n  def run(self): pass\n"
+
 const javaLock = `public static class L implements picklock.Lock {
   public L(picklock.Machine m) {}
   public boolean lock(long wait, Runnable lost) { return true; }
@@ -51,6 +53,14 @@ func TestFilesThatCannotBeLoaded(t *testing.T) {
 		{"require.js", "\nrequire('./missing')", `Cannot find module(?s:.*)require.js:2`},
 		{"empty.js", "", `exports no function named lock`},
 		{"typo.js", "export const lock = () => {}, options = {ttl: 1}", `^lock: unknown option "ttl"; known: `},
+		{"nolongest.py", pythonJob + "  lease = 30", `^Job: the Job has no longest: .*\(times are in seconds\)$`},
+		{"millis.py", pythonJob + "  lease, longest = 30000, 5", `^Job: the Job's lease is 8h20m0s: .*in seconds\)$`},
+		{"text.py", pythonJob + "  lease, longest = 30, '2m'", `^Job: longest is out of range: want a positive number`},
+		{"stop.py", pythonJob + "  lease, longest, stop = 30, 5, True", `^Job: unknown option "stop"; did you mean "stops"`},
+		{"norun.py", "class Leader:\n  lease, within = 3, 9", `^Leader needs the method run`},
+		{"seconds.mjs", "export const job = () => {}, options = {lease: 30, longest: 5}", `is 30ms: .*in milliseconds\)$`},
+		{"nowithin.mjs", "export const leader = () => {}, options = {lease: 3000}", `^leader: the Leader has no within`},
+		{"renews.mjs", "export const job = () => {}, options = {renews: true}", `^job: unknown option "renews"`},
 		{"lock.ts", "", `^compile TypeScript with`},
 		{"Syntax.java", "\nclass {", `does not compile.*\n.*Syntax.java:2`},
 		{"Two.java", "class Two { class A {" + javaLock + "} class B {" + javaLock + "} }", `^two locks are named L`},

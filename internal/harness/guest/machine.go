@@ -13,6 +13,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/internal/lockcode"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -35,6 +36,10 @@ type machine struct {
 	ended   atomic.Bool // as its context says, which later runs must not touch
 
 	preemptible bool // the guest has been told so
+	// isApplication says that a job or a leader loop has been constructed. Unlike a lock, that may end its process.
+	isApplication bool
+	exited        atomic.Bool
+	works         map[int64]context.CancelFunc // that are under way
 
 	timer  clockwork.Timer
 	wakeAt int64
@@ -65,7 +70,7 @@ func (g *Guest) machine(on *picklock.Machine) *machine {
 	g.booted++
 	m := &machine{
 		guest: g, id: g.booted, on: on, process: process, clock: on.Clock(), wakeAt: noTimer, conns: map[int64]*conn{},
-		stacks: map[string][]runtime.Frame{},
+		stacks: map[string][]runtime.Frame{}, works: map[int64]context.CancelFunc{},
 	}
 	if m.boot() {
 		g.machines = append(g.machines, m)
@@ -118,7 +123,7 @@ func (m *machine) step(e event) {
 
 // stepLocked delivers an event and performs the actions that follow.
 func (m *machine) stepLocked(e event) []action {
-	if m.process.Context().Err() != nil {
+	if m.process.Context().Err() != nil || m.exited.Load() {
 		return nil
 	}
 	if e.verb == "tick" {
@@ -134,7 +139,7 @@ func (m *machine) stepLocked(e event) []action {
 	if err != nil {
 		m.process.Fail(err)
 	}
-	for i := range actions {
+	for i := 0; i < len(actions) && !m.exited.Load(); i++ {
 		m.perform(&actions[i], now)
 	}
 	return actions
@@ -161,7 +166,17 @@ func (m *machine) perform(a *action, now time.Time) {
 	case "log":
 		m.process.Print(a.text)
 	case "abort":
-		m.process.Abort(a.word, a.text, a.detail)
+		if m.isApplication && a.word == lockcode.Exit {
+			m.exit(a.text + stackEnds(a.detail))
+		} else {
+			m.process.Abort(a.word, a.text, a.detail)
+		}
+	case "work":
+		m.work(a)
+	case "leave":
+		m.leave(a.id)
+	case "duty":
+		m.duty(a)
 	case "refuse":
 		m.refuse(a.text, a.detail)
 	}
@@ -202,6 +217,9 @@ func (m *machine) longestTimeout() (longest time.Duration) {
 func (m *machine) nextTimer(after, before time.Duration) time.Duration {
 	m.guest.mutex.Lock()
 	defer m.guest.mutex.Unlock()
+	if m.exited.Load() {
+		return before
+	}
 	now := m.process.Node().Monotonic() + m.uptime
 	for {
 		actions, _ := m.guest.process.step(m.last, newEvent("timers", (now+before).Microseconds()-1)) // an error recurs

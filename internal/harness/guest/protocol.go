@@ -53,6 +53,7 @@ var shapes = map[string]string{
 	"lock": "it", "declare": "itd", "attribute": "itd", "source": "it", "described": "i", "latest": "i",
 	"from": "itd", "dial": "itn", "write": "intd", "keepalive": "in", "close": "i",
 	"backoff": "i", "point": "it", "return": "iwt", "until": "in", "token": "in", "lost": "i",
+	"job": "it", "leader": "it", "work": "ind", "leave": "i", "duty": "id",
 	"log": "it", "abort": "iwtd", "refuse": "itd", "idle": "i",
 }
 

@@ -2,8 +2,10 @@ package guest
 
 import (
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strconv"
 
 	"github.com/picklock-dev/picklock/internal/lockcode"
@@ -24,10 +26,27 @@ func parseStack(text string) (frames []runtime.Frame) {
 func (m *machine) framesOf(text string) []runtime.Frame {
 	frames, known := m.stacks[text]
 	if !known {
-		frames = parseStack(text)
+		if frames = parseStack(text); m.isApplication {
+			frames = fromApplication(frames, m.guest.file)
+		}
 		m.stacks[text] = frames
 	}
 	return frames
+}
+
+var (
+	installedFile = regexp.MustCompile(`/(site-packages|dist-packages|node_modules)/`)
+	clientFile    = regexp.MustCompile(`-packages/(redis|valkey|kazoo)/`)
+)
+
+// fromApplication drops the frames of the lock library that an application has called. Installed code that the user's
+// file calls at once may be the application, unless it is a client library.
+func fromApplication(frames []runtime.Frame, userFile string) []runtime.Frame {
+	first := slices.IndexFunc(frames, func(f runtime.Frame) bool { return !installedFile.MatchString(f.File) })
+	if first < 0 || first == len(frames)-1 && filepath.Base(frames[first].File) == userFile {
+		first = slices.IndexFunc(frames, func(f runtime.Frame) bool { return !clientFile.MatchString(f.File) })
+	}
+	return frames[max(first, 0):]
 }
 
 // refuse ends the run without a verdict.

@@ -1,9 +1,9 @@
-// The user's locks: what they declare, and the calls to them.
+// The user's lock objects, and the calls to them.
 import * as disk from './disk.mjs';
 import { decode, encode } from './host.mjs';
 import { machine, purpose } from './machine.mjs';
 import * as modules from './modules.mjs';
-import { abort, isDefect, refusal, stackOf } from './stacks.mjs';
+import { abort, isDefect, stackOf } from './stacks.mjs';
 
 const ZOOKEEPER_PORT = 2181;
 
@@ -20,28 +20,11 @@ function readRequest([lease, permits, ...keys]) {
   return { key: decode(keys[0]), keys: keys.map(decode), lease: Math.ceil(Number(lease) / 1000), permits: Number(permits) };
 }
 
-/** Lists the exported functions named lock or lockSomething. */
-export async function describe() {
-  disk.isolate();
-  const exports = await modules.firstLoad();
-  const names = Object.keys(exports).filter((name) => /^lock([A-Z_\d]\w*)?$/.test(name) && exports[name]?.call);
-  if (names.length === 0) refusal('it exports no function named lock; "picklock init node" writes one');
-  for (const name of names) {
-    machine.send(`lock 0 ${encode(name)}`);
-    for (const [option, value] of Object.entries({ ...exports.options, ...exports[name] })) {
-      const text = option === 'known' ? JSON.stringify(value) : value;
-      machine.send(`declare 0 ${encode(option)} ${encode(String(text))}`);
-    }
-  }
-  for (const file of modules.sources()) machine.send(`source 0 ${encode(file)}`);
-  machine.send('described 0');
-}
-
 /**
  * @param {number} id
  * @param {string} result
  */
-function finish(id, result, text = '') {
+export function finish(id, result, text = '') {
   machine.cancels.delete(id);
   machine.send(`return ${id} ${result} ${encode(text)}`);
 }
@@ -49,33 +32,50 @@ function finish(id, result, text = '') {
 const parseAddress = (/** @type {string} */ at) => ({ host: at.split(':')[0], port: Number(at.split(':')[1]) });
 
 /**
+ * Makes the argument of a constructor.
+ * @param {string[]} fields
+ */
+export function machineOf([lease, permits, addresses, ...keys]) {
+  const servers = addresses.split(',').map(parseAddress);
+  return {
+    ...readRequest([lease, permits, ...keys]),
+    name: machine.name,
+    server: servers[0],
+    servers,
+    timeServer: parseAddress(machine.timeServer),
+    url: servers[0].port === ZOOKEEPER_PORT ? addresses : `redis://${servers[0].host}:${servers[0].port}`,
+    directory: disk.DIRECTORY,
+    replace: modules.replace,
+    request: readRequest([lease, '1', ...keys]),
+  };
+}
+
+/**
+ * @param {number} id
+ * @param {unknown} error
+ */
+export function failConstruction(id, error) {
+  if (isDefect(error)) abort(error);
+  else finish(id, 'error', `${error}\n${stackOf(error)}`);
+}
+
+/**
  * @param {number} id
  * @param {string[]} fields
  */
-export async function construct(id, [name, lease, permits, addresses, ...keys]) {
-  const servers = addresses.split(',').map(parseAddress);
+export async function construct(id, [name, ...fields]) {
   try {
     const exports = await modules.main();
-    const request = readRequest([lease, '1', ...keys]);
-    const handle = await exports[decode(name)]({
-      ...readRequest([lease, permits, ...keys]),
-      name: machine.name,
-      server: servers[0],
-      servers,
-      timeServer: parseAddress(machine.timeServer),
-      url: servers[0].port === ZOOKEEPER_PORT ? addresses : `redis://${servers[0].host}:${servers[0].port}`,
-      directory: disk.DIRECTORY,
-      replace: modules.replace,
-      request,
-    });
+    const m = machineOf(fields);
+    const { request } = m;
+    const handle = await exports[decode(name)](m);
     machine.handles.set(id, { handle, request });
     const methods = Object.keys(METHODS).filter((verb) => typeof handle?.[METHODS[verb]] === 'function');
     const properties = Object.entries(Object.getOwnPropertyDescriptors(handle ?? {})); // calls no getter
     const flags = properties.filter(([, { value }]) => value === true).map(([key]) => `${key}=true`);
     finish(id, 'ok', [...methods, ...flags, handle?.tellsLoss ? 'lost' : ''].join(' '));
   } catch (error) {
-    if (isDefect(error)) abort(error);
-    else finish(id, 'error', `${error}\n${stackOf(error)}`);
+    failConstruction(id, error);
   }
 }
 
@@ -117,7 +117,7 @@ export async function invoke(id, [number, verb, wait, ...asked]) {
   const { handle, request } = machine.handles.get(parseInt(number));
   Object.assign(request, readRequest(asked));
   try {
-    const result = await purpose.run(id, () => handle[METHODS[verb]](call));
+    const result = await purpose.run(id, () => handle[METHODS[verb] ?? verb](call));
     if (result === undefined && verb.startsWith('is')) throw new TypeError(`${METHODS[verb]} must return true or false`);
     finish(id, result || result === undefined || verb.endsWith('unlock') ? 'ok' : 'busy');
   } catch (/** @type {any} */ error) {

@@ -1,8 +1,10 @@
 // Reads the host's events and applies them to machines.
 import * as calls from './calls.mjs';
+import * as declarations from './declarations.mjs';
 import * as disk from './disk.mjs';
 import { closeAll } from './files.mjs';
 import * as host from './host.mjs';
+import * as jobs from './jobs.mjs';
 import { Machine, machine, switchTo } from './machine.mjs';
 import { traceCallers } from './stacks.mjs';
 import { earliest } from './timers.mjs';
@@ -33,10 +35,18 @@ function nextEvent() {
       return machine.cancels.get(id)?.(fields[0]);
     case 'new':
       return calls.construct(id, fields);
+    case 'newjob':
+    case 'newleader':
+      machine.leads = verb === 'newleader';
+      return jobs.construct(id, fields);
+    case 'worked':
+      return jobs.endWork(id, fields[0]);
     case 'timers':
       return host.send(`latest ${Math.max(0, ...[...machine.timers].map((t) => t.at).filter((at) => at <= id))}`);
     case 'describe':
-      return calls.describe();
+      return declarations.describe();
+    case 'sources':
+      return declarations.sendSources();
     case 'boot':
       return traceCallers(machine.traced);
     case 'end':

@@ -37,6 +37,8 @@ export class Machine {
   monotonic = 0;
   wall = 0;
   lastId = 0;
+  /** It runs a leader loop. */
+  leads = false;
   /** Where the lock last called its client library. */
   site = '';
   /** The listeners of its process object. */

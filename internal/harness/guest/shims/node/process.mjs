@@ -4,7 +4,7 @@ import os from 'node:os';
 import { Writable } from 'node:stream';
 import { encode } from './host.mjs';
 import { local, machine, patch } from './machine.mjs';
-import { abort } from './stacks.mjs';
+import { abort, isDefect } from './stacks.mjs';
 
 const PROCESSORS = 2; // pools are sized by this number, so it must not depend on the computer
 const processor = () => ({ model: 'simulated', speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } });
@@ -25,7 +25,9 @@ function exit(code = 0) {
 /** @param {unknown} error */
 function uncaught(error) {
   try {
-    if (!machine.events.emit('uncaughtException', error)) abort(error);
+    if (machine.events.emit('uncaughtException', error)) return;
+    // A leader loop may leave an error to its supervisor.
+    abort(error, machine.leads && !isDefect(error) ? 'exit' : undefined);
   } catch (inListener) {
     abort(inListener);
   }

@@ -12,6 +12,7 @@ class Call:
         self.number, self.method = number, method
         self.cancelled = False
         self.interrupt: Callable[[], object] = lambda: None
+        self.stop: Callable[[], object] | None = None  # a leader loop's own way, which replaces the interruption
         self._machine, self._wait, self._timed = scheduler.machine, wait, False
 
     @property
@@ -36,7 +37,7 @@ class Call:
     def cancel(self, why: str) -> None:
         if why != "deadline" or not self._timed:
             self.cancelled = True
-            self.interrupt()
+            (self.stop or self.interrupt)()
 
     def finish(self, result: str, text: str = "") -> None:
         open_calls.of(self._machine).pop(self.number, None)

@@ -1,11 +1,10 @@
-"""The user's lock classes: what they declare, and the calls to them."""
+"""The objects of the user's lock classes, and the calls to them."""
 
 from __future__ import annotations
 
 import contextvars
 import copy
 import inspect
-import json
 from collections import deque
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
@@ -116,19 +115,25 @@ class Handle:
     def _construct(self, call: Call, name: str, on: Machine) -> None:
         cls = getattr(modules.main(), name)
         wanted = _METHODS | _QUERIES if getattr(cls, "queries", False) is True else _METHODS
-        if any(inspect.iscoroutinefunction(getattr(cls, method, None)) for method in wanted.values()):
-            from .coroutines import Caller  # asyncio must be imported after the replacements
-
-            self._task = Caller()
-        with modules.constructing():
-            self._lock = self._run(call, lambda: cls(on))
+        is_async = any(inspect.iscoroutinefunction(getattr(cls, method, None)) for method in wanted.values())
+        self._instantiate(call, lambda: cls(on), is_async)
         methods = [verb for verb, method in wanted.items() if callable(getattr(self._lock, method, None))]
         if getattr(self._lock, "tells_loss", False):
             methods.append("lost")
         if hasattr(self._lock, "tryLock") and "trylock" not in methods:
             stacks.refuse("tryLock would never be called: name it try_lock")
-        flags = [f"{name}=true" for name, value in getattr(self._lock, "__dict__", {}).items() if value is True]
-        call.finish("ok", " ".join(methods + flags))
+        call.finish("ok", " ".join(methods + self._flags()))
+
+    def _instantiate(self, call: Call, create: Callable[[], object], is_async: bool) -> None:
+        if is_async:
+            from .coroutines import Caller  # asyncio must be imported after the replacements
+
+            self._task = Caller()
+        with modules.constructing():
+            self._lock = self._run(call, create)
+
+    def _flags(self) -> list[str]:
+        return [f"{name}=true" for name, value in getattr(self._lock, "__dict__", {}).items() if value is True]
 
     def _invoke(self, call: Call) -> None:
         name = (_METHODS | _QUERIES)[call.method]
@@ -153,39 +158,3 @@ def handle(name: str) -> Handle:
     if name not in known:
         known[name] = known[name.partition("/")[0]].share()
     return known[name]
-
-
-def describe() -> None:
-    try:
-        _list_locks()
-    except BaseException as error:
-        stacks.abort(error)
-    else:
-        scheduler.machine.send("described 0")
-
-
-def _lists_defects(value: object) -> bool:
-    """Tells the option known from an attribute of the same name that is the lock's own."""
-    return isinstance(value, list | tuple) and any(isinstance(entry, dict) for entry in value)
-
-
-def _list_locks() -> None:
-    """Lists the class Lock of the user's file and its subclasses."""
-    send = scheduler.machine.send
-    members = vars(modules.main())
-    base = members.get("Lock")
-    if not isinstance(base, type) or not hasattr(base, "lock") or not hasattr(base, "unlock"):
-        stacks.refuse('it defines no class Lock with the methods lock and unlock; "picklock init python" writes one')
-    for name, cls in members.items():
-        # Unlike isinstance, this does not wake a lazy proxy such as Django's settings.
-        if issubclass(type(cls), type) and issubclass(cls, base) and not name.startswith("_"):
-            send(f"lock 0 {host.encode(name)}")
-            for option, value in inspect.getmembers(cls):
-                if option == "known" and _lists_defects(value):
-                    send(f"declare 0 {host.encode(option)} {host.encode(json.dumps(value, default=repr))}")
-                elif option[0].islower() and not hasattr(type(value), "__get__"):
-                    in_seconds = option in ("lease", "recovery")
-                    text = repr(value * 1000 if in_seconds and isinstance(value, int | float) else value)
-                    send(f"attribute 0 {host.encode(option)} {host.encode(text)}")
-    for path in modules.sources():
-        send(f"source 0 {host.encode(path)}")

@@ -5,7 +5,7 @@ import os
 import sys
 from _thread import start_new_thread
 
-from . import calls, disk, host, modules, network, scheduler, stacks, threads
+from . import calls, declarations, disk, host, jobs, modules, network, scheduler, stacks, threads
 from .call import Call, open_calls
 
 _FULL_COLLECTION = 50  # runs
@@ -29,7 +29,7 @@ def _describe() -> None:
     except BaseException as error:
         stacks.abort(error)
     else:
-        calls.describe()
+        declarations.describe()
 
 
 def _next_event() -> None:
@@ -59,6 +59,12 @@ def _next_event() -> None:
             open_calls.of(machine)[number].cancel(*fields)
         case "new":
             calls.handles.of(machine)[subject] = calls.Handle(number, *fields)
+        case "newjob" | "newleader":
+            calls.handles.of(machine)[subject] = jobs.Handle(number, *fields)
+        case "worked":
+            jobs.end_work(number, *fields)
+        case "sources":
+            declarations.send_sources()
         case "timers":
             host.send(f"latest {max((t.wake_at for t in machine.tasks if t.wake_at <= number), default=0)}")
         case "describe":

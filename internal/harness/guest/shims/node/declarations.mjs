@@ -1,0 +1,43 @@
+// Lists the locks, jobs and leader loops of the user's file, with their options.
+import * as disk from './disk.mjs';
+import { encode } from './host.mjs';
+import { machine } from './machine.mjs';
+import * as modules from './modules.mjs';
+import { refusal } from './stacks.mjs';
+
+/** @type {Record<string, string>} Beside a lock, a function without this option may be the application's own. */
+const REQUIRED = { job: 'longest', leader: 'within' };
+
+export function sendSources() {
+  for (const file of modules.sources()) machine.send(`source 0 ${encode(file)}`);
+}
+
+/**
+ * @param {any} exports
+ * @param {string} name
+ */
+export const optionsOf = (exports, name) => ({ ...exports.options, ...exports[name] });
+
+/** Lists the exported functions named lock, job or leader, alone or followed by another word. */
+export async function describe() {
+  disk.isolate();
+  const exports = await modules.firstLoad();
+  const found = Object.keys(exports).flatMap((name) => {
+    const kind = /^(lock|job|leader)([A-Z_\d]\w*)?$/.exec(name)?.[1];
+    return kind && exports[name]?.call ? [{ name, kind, options: optionsOf(exports, name) }] : [];
+  });
+  if (found.length === 0) {
+    refusal('it exports no function named lock, job or leader; "picklock init node" writes a lock, and with --job a job');
+  }
+  const hasLock = found.some(({ kind }) => kind === 'lock');
+  for (const { name, kind, options } of found) {
+    if (hasLock && kind !== 'lock' && !(REQUIRED[kind] in options)) continue;
+    machine.send(`${kind} 0 ${encode(name)}`);
+    for (const [option, value] of Object.entries(options)) {
+      const text = option === 'known' ? JSON.stringify(value) : value;
+      machine.send(`declare 0 ${encode(option)} ${encode(String(text))}`);
+    }
+  }
+  sendSources();
+  machine.send('described 0');
+}

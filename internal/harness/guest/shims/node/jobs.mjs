@@ -1,0 +1,79 @@
+// Jobs and leader loops: their construction, and the stand-ins for the application's work and duty.
+import { failConstruction, finish, machineOf } from './calls.mjs';
+import { optionsOf } from './declarations.mjs';
+import * as disk from './disk.mjs';
+import { decode, encode } from './host.mjs';
+import { local, machine, purpose } from './machine.mjs';
+import * as modules from './modules.mjs';
+import { refusal, site, stackOf } from './stacks.mjs';
+
+/** @type {() => Map<number, (result: string) => void>} Ends each piece of work that is under way. */
+const entries = local(() => new Map());
+
+const tracedSite = () => (machine.traced ? encode(site()) : '');
+
+/** Finds a signal that is an argument, or the property signal of one. */
+function signalIn(/** @type {any[]} */ args) {
+  return args.flatMap((arg) => [arg, arg?.signal]).find((value) => value instanceof AbortSignal);
+}
+
+/**
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<void>}
+ */
+function work(signal) {
+  if (signal?.aborted) return Promise.reject(signal.reason);
+  const id = ++machine.lastId;
+  const failure = Object.assign(new Error('the work has failed'), { name: 'WorkError' }); // here it has the caller's stack
+  machine.send(`work ${id} ${purpose.getStore() ?? 0} ${tracedSite()}`);
+  return new Promise((resolve, reject) => {
+    const leave = () => {
+      entries().delete(id);
+      machine.send(`leave ${id}`);
+      reject(signal?.reason);
+    };
+    signal?.addEventListener('abort', leave, { once: true });
+    entries().set(id, (result) => {
+      entries().delete(id);
+      signal?.removeEventListener('abort', leave);
+      if (result === 'ok') resolve();
+      else reject(failure);
+    });
+  });
+}
+
+/**
+ * Takes the event "worked".
+ * @param {number} id
+ * @param {string} result
+ */
+export const endWork = (id, result) => entries().get(id)?.(result);
+
+/**
+ * @param {number} id
+ * @param {string[]} fields
+ */
+export async function construct(id, [encoded, ...fields]) {
+  const name = decode(encoded);
+  disk.isolate();
+  try {
+    const exports = await modules.main();
+    const { stops } = optionsOf(exports, name);
+    const m = machineOf(fields);
+    const run = await exports[name]({
+      ...m,
+      work: (/** @type {unknown[]} */ ...args) => work(stops ? signalIn(args) : undefined),
+      duty: async () => machine.send(`duty 0 ${tracedSite()}`),
+    });
+    if (typeof run !== 'function') {
+      refusal(`${name} must return the function that calls the application, as in "return () => nightly(m.work)"`, '');
+      return;
+    }
+    const call = async (/** @type {{signal: AbortSignal}} */ { signal }) => void (await run({ signal }));
+    machine.handles.set(id, { handle: { run: call, lead: call }, request: m.request });
+    finish(id, 'ok');
+  } catch (/** @type {any} */ error) {
+    if (/MODULE_NOT_FOUND$/.test(error?.code)) refusal(error.message.split('\n')[0], stackOf(error));
+    else failConstruction(id, error);
+  }
+}
