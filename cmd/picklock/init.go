@@ -41,6 +41,12 @@ var starters = map[string]func() starter{
 	"go": goStarter, "java": javaStarter, "node": nodeStarter, "python": pythonStarter,
 }
 
+// jobStarters test the application's function that takes a lock.
+var jobStarters = map[string]func() starter{
+	"node":   func() starter { return nodeStarterOf("job") },
+	"python": func() starter { return pythonStarterOf("job") },
+}
+
 func goStarter() starter {
 	lock := starterFile{template: "picklock_test.go.txt", path: "picklock_test.go"}
 	if here, err := build.ImportDir(".", 0); err == nil {
@@ -49,23 +55,28 @@ func goStarter() starter {
 	return starter{lock: lock, next: append(moduleSetup(), "go mod tidy", "go test")}
 }
 
-func pythonStarter() starter {
+func pythonStarter() starter { return pythonStarterOf("lock") }
+func nodeStarter() starter   { return nodeStarterOf("lock") }
+
+func pythonStarterOf(subject string) starter {
+	name := subject + ".py"
+	renames := []string{"lock.py", name, "test_lock", "test_" + subject}
 	return starter{
-		lock:    starterFile{"lock.py", "lock.py", nil},
-		runners: []starterFile{{"test_lock.py", "test_lock.py", nil}},
-		next:    []string{"python3 -m pip install redis pytest", "picklock run --in lock.py    # or: python3 -m pytest"},
+		lock:    starterFile{name, name, nil},
+		runners: []starterFile{{"test_lock.py", "test_" + name, renames}},
+		next:    []string{"python3 -m pip install redis pytest", "picklock run --in " + name + "    # or: python3 -m pytest"},
 	}
 }
 
-func nodeStarter() starter {
-	name := "lock.js"
+func nodeStarterOf(subject string) starter {
+	name := subject + ".js"
 	if inESPackage() {
-		name = "lock.cjs"
+		name = subject + ".cjs"
 	}
-	renames := []string{"lock.js", name}
+	renames := []string{"lock.js", name, "job.js", name, "test('lock'", "test('" + subject + "'"}
 	return starter{
-		lock:    starterFile{"lock.js", name, renames},
-		runners: []starterFile{{"lock.test.mjs", "lock.test.mjs", renames}},
+		lock:    starterFile{subject + ".js", name, renames},
+		runners: []starterFile{{"lock.test.mjs", subject + ".test.mjs", renames}},
 		next:    []string{"npm install ioredis", "picklock run --in " + name + "    # or: node --test"},
 	}
 }
@@ -92,12 +103,14 @@ func javaStarter() starter {
 
 func newInit() *cobra.Command {
 	languages := slices.Sorted(maps.Keys(starters))
-	return &cobra.Command{
+	var job bool
+	cmd := &cobra.Command{
 		Use:   "init " + strings.Join(languages, "|"),
-		Short: "Write a starter test for your own lock",
+		Short: "Write a starter test for your own lock or job",
 		Long: "Init writes a small lock into the current directory, and a test that runs the\n" +
-			"suite on it with go test, pytest, node --test or JUnit. It overwrites nothing.",
-		Example:   "  picklock init python",
+			"suite on it with go test, pytest, node --test or JUnit. It overwrites nothing.\n" +
+			"With --job it writes a job instead: a function that does its work under a lock.",
+		Example:   "  picklock init python\n  picklock init node --job",
 		ValidArgs: languages,
 		Args:      oneArgument("one language (" + strings.Join(languages, ", ") + ")"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -105,9 +118,17 @@ func newInit() *cobra.Command {
 			if !known {
 				return usage("no starter for %q: want %s", args[0], strings.Join(languages, ", "))
 			}
+			if job {
+				if choose = jobStarters[args[0]]; choose == nil {
+					return usage("jobs cannot be tested in %s: want %s", args[0],
+						strings.Join(slices.Sorted(maps.Keys(jobStarters)), ", "))
+				}
+			}
 			return choose().write(cmd.OutOrStdout())
 		},
 	}
+	cmd.Flags().BoolVar(&job, "job", false, "write a job that uses a lock, instead of a lock")
+	return cmd
 }
 
 func (s starter) write(out io.Writer) error {

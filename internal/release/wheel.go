@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"compress/flate"
 	"crypto/sha256"
+	_ "embed"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -13,6 +14,9 @@ import (
 	"strings"
 	"time"
 )
+
+//go:embed python/picklock/__init__.py
+var pythonTypes []byte
 
 // packedAt dates the members of archives, so that a build can be repeated.
 var packedAt = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -33,7 +37,7 @@ func (b binary) wheelTags() ([]string, error) {
 	return []string{fmt.Sprintf(b.wheel[0], oldest)}, nil
 }
 
-// wheel holds the binary as a script, which pip puts beside the environment's python.
+// wheel holds the binary as a script, which pip puts beside the environment's python, and a package of types.
 func wheel(b binary, v version, legal []file) (file, error) {
 	platforms, err := b.wheelTags()
 	if err != nil {
@@ -45,7 +49,12 @@ func wheel(b binary, v version, legal []file) (file, error) {
 	for _, platform := range platforms {
 		tags += "Tag: py3-none-" + platform + "\n"
 	}
-	members := []file{{name + ".data/scripts/picklock", 0o755, b.data}, {info + "WHEEL", 0o644, []byte(tags)}}
+	members := []file{
+		{name + ".data/scripts/picklock", 0o755, b.data},
+		{"picklock/__init__.py", 0o644, pythonTypes},
+		{"picklock/py.typed", 0o644, nil},
+		{info + "WHEEL", 0o644, []byte(tags)},
+	}
 	metadata := fmt.Appendf(nil, "Metadata-Version: 2.4\nName: picklock\nVersion: %s\nSummary: %s\n"+
 		"Requires-Python: >=3.10\nDescription-Content-Type: text/markdown\nLicense-Expression: Apache-2.0\n", v.pip, summary)
 	for _, f := range legal {

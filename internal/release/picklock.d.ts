@@ -1,0 +1,85 @@
+// The types of what a file exports for picklock, and of what picklock passes to it. Times are in milliseconds.
+
+export interface Address {
+  host: string;
+  port: number;
+}
+
+/** What the acquire of the present hold has asked for. */
+export interface Request {
+  key: string;
+  keys: string[];
+  lease: number;
+  permits: number;
+}
+
+/** The argument of an exported lock. */
+export interface Machine extends Request {
+  name: string;
+  url: string;
+  server: Address;
+  servers: Address[];
+  timeServer: Address;
+  directory: string;
+  request: Request;
+  /** Gives the machine other exports for a module, and returns them. They are inert if none are given. */
+  replace(specifier: string, exports?: unknown): any;
+}
+
+/** The argument of an exported job or leader loop. */
+export interface JobMachine extends Machine {
+  /** Stands in for the protected work, and may reject. With stops, it rejects once a signal in its arguments aborts. */
+  work(...args: unknown[]): Promise<void>;
+  /** Stands in for what only the leader may do. It is done at once. */
+  duty(...args: unknown[]): Promise<void>;
+}
+
+/** The argument of a lock's methods. */
+export interface Call {
+  readonly signal: AbortSignal;
+  /** Infinity when there is no limit. */
+  readonly wait: number;
+  lost(): void;
+  until(deadline: number | Date): void;
+  token(token: number | bigint | string): void;
+}
+
+export interface Defect {
+  name: string;
+  seeds: number;
+  reason: string;
+  signatures?: string;
+}
+
+interface Options {
+  /** The TTL or session timeout that the application uses. */
+  lease: number;
+  zookeeper?: boolean;
+  strict?: string;
+  known?: Defect[];
+}
+
+export interface JobOptions extends Options {
+  /** How long one piece of work can take. */
+  longest: number;
+  /** How often a machine calls the job. */
+  every?: number;
+  /** The application ends its work when it may have lost the lock. */
+  stops?: boolean;
+  /** The application works without the lock, on purpose, when the server fails. */
+  failsOpen?: boolean;
+  recovery?: number;
+}
+
+export interface LeaderOptions extends Options {
+  /** How long the duty may go undone when no fault is left. */
+  within: number;
+  /** A supervisor starts a new process this long after the loop has ended. */
+  restarts?: number;
+}
+
+/** Calls the application. The signal aborts when a job is cancelled or a leader loop is stopped. */
+export type Run = (call: { signal: AbortSignal }) => unknown;
+
+export type Job = ((m: JobMachine) => Run | Promise<Run>) & Partial<JobOptions>;
+export type Leader = ((m: JobMachine) => Run | Promise<Run>) & Partial<LeaderOptions>;

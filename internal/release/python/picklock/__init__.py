@@ -1,0 +1,73 @@
+"""The types of what picklock passes to a lock, a job or a leader loop. They are for annotations; times are seconds."""
+
+from collections.abc import Awaitable
+from typing import Any, Protocol
+
+__all__ = ["Call", "JobMachine", "Machine", "Request"]
+
+
+class Request(Protocol):
+    """What the acquire of the present hold has asked for."""
+
+    key: str
+    keys: list[str]
+    lease: float
+    permits: int
+
+
+class Machine(Protocol):
+    """The argument of a lock's constructor."""
+
+    name: str
+    key: str
+    keys: list[str]
+    lease: float
+    permits: int
+    url: str
+    host: str
+    port: int
+    servers: str
+    addresses: list[tuple[str, int]]
+    time_server: tuple[str, int]
+    directory: str
+    request: Request
+
+    def replace(self, name: str, contents: object = None, /, **attributes: object) -> Any:
+        """Gives the machine another module under this name, and returns it. It is inert if nothing is given for it."""
+
+
+class JobMachine(Machine, Protocol):
+    """The argument of the constructor of a job or a leader loop."""
+
+    WorkError: type[RuntimeError]
+
+    def work(self, *args: object, **options: object) -> Any:
+        """Stands in for the protected work. It is work_async if run is async, and otherwise work_sync."""
+
+    def work_sync(self, *args: object, **options: object) -> None:
+        """Takes up to longest, and may raise WorkError. With stops, it returns once an Event argument is set."""
+
+    async def work_async(self, *args: object, **options: object) -> None:
+        """Is like work_sync, and also ends when it is cancelled."""
+
+    def duty(self, *args: object, **options: object) -> Awaitable[None]:
+        """Stands in for what only the leader may do. It is done at once, whether or not the result is awaited."""
+
+
+class Call(Protocol):
+    """The argument of lock, try_lock, rlock and extend."""
+
+    cancelled: bool
+
+    @property
+    def wait(self) -> float | None:
+        """How long the caller waits; None means no limit."""
+
+    def lost(self, *_: object) -> None:
+        """Reports that the hold is gone."""
+
+    def until(self, deadline: float) -> None:
+        """Reports when the hold ends, as a value of time.time() or of time.monotonic()."""
+
+    def token(self, number: int) -> None:
+        """Reports the fencing token of the hold."""
