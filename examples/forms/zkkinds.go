@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -24,7 +25,7 @@ func zooKeeperShared(m *picklock.Machine, lacks Lacks) (*zkShared, picklock.Mute
 		zkQueue: &zkQueue{conn: m.ZooKeeper(), dir: "/job", running: running(m), lacks: lacks}, permits: m.Permits(),
 	}
 	for _, key := range m.Keys() {
-		l.keys = append(l.keys, strings.TrimPrefix(key, "/"))
+		l.keys = append(l.keys, url.QueryEscape(strings.TrimPrefix(key, "/"))) // a key may have a comma
 	}
 	l.keeper = &keeper{lease: m.SessionTimeout(), running: l.running, lacks: lacks}
 	return l, picklock.Mutex{
