@@ -245,6 +245,7 @@ type end struct {
 	session Session   // service machines, at either side
 	wire    *wireConn // wire transport
 	direct  *directConn
+	unread  []byte // has arrived, and its reader does not know yet; see Config.CoalesceReads
 }
 
 func (w *World) newMessage(from *end, kind messageKind) *Message {
@@ -604,8 +605,7 @@ func (e *end) take(m *Message) {
 	case e.session != nil:
 		e.session.Bytes(m.raw)
 	case e.wire != nil:
-		e.node.world.dirty.Store(true)
-		e.wire.received(m.raw)
+		e.receive(m.raw)
 	}
 }
 
@@ -649,6 +649,7 @@ func (e *end) ended() {
 	default:
 		w.dirty.Store(true)
 		e.tellBroken()
+		e.flushUnread()
 		e.wire.ended()
 	}
 }
@@ -680,6 +681,7 @@ func (e *end) cut(err error) {
 		e.session.Closed()
 	}
 	if e.wire != nil {
+		e.flushUnread()
 		e.wire.fail(err)
 	}
 	if e.direct != nil {

@@ -36,6 +36,9 @@ type Config struct {
 	// Contain says that the machines run code under test: its panics, exits and test failures end the run and not the
 	// program, and its output is collected. Most of that takes the instrumented build.
 	Contain bool
+	// CoalesceReads has the reader of a wire connection get the messages that arrive back to back in one read. Otherwise
+	// it is woken for each.
+	CoalesceReads bool
 }
 
 // World is one simulated world. All methods are for the goroutine that Run gave it to (the engine's goroutine: the
