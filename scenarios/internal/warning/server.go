@@ -42,6 +42,8 @@ type Census map[scenarios.Warning]int
 type Growth struct {
 	Before, After Census
 	Rounds        int
+	// PerName is what each further lock name left behind, beyond its directory or its fencing counter.
+	PerName Census
 }
 
 // leaks are the warnings about a census, with what they count.
@@ -72,6 +74,9 @@ func (r *Recording) leaked() (found []Finding) {
 	for _, leak := range leaks {
 		before, after := r.Growth.Before[leak.name], r.Growth.After[leak.name]
 		switch {
+		case after <= before && r.Growth.PerName[leak.name] > 0:
+			found = append(found, Finding{Name: leak.name, Text: fmt.Sprintf(
+				"%s accumulate with the lock names in use: at least %d more for each", leak.what, r.Growth.PerName[leak.name])})
 		case after <= before:
 		case r.Growth.Rounds == 0:
 			found = append(found, Finding{Name: leak.name, Text: fmt.Sprintf(
