@@ -15,6 +15,8 @@ type Cases string
 const (
 	// Crossed combines the suite's workloads and faults with conditions, so that every pair occurs.
 	Crossed Cases = "crossed"
+	// Extreme gives a workload of the suite one quantity at its extreme.
+	Extreme Cases = "extreme"
 	// Generated draws random programs, faults and conditions.
 	Generated Cases = "generated"
 )

@@ -47,7 +47,7 @@ var keys = unlessDrawn([]key{
 		return document.Quote(s.About)
 	}),
 	scalar("needs", readNeeds, func(s *Scenario) string { return s.Needs }),
-	choice("cases", func(s *Scenario) *Cases { return &s.Cases }, "", Crossed, Generated),
+	choice("cases", func(s *Scenario) *Cases { return &s.Cases }, "", Crossed, Extreme, Generated),
 	conditionsKey,
 	choice("server", func(s *Scenario) *string { return &s.Server }, RedisMachine, ZooKeeperMachine),
 	number("servers", func(s *Scenario) *int { return &s.Servers }, 1, 1, mostServers).and(func(s *Scenario) error {
@@ -104,6 +104,7 @@ var keys = unlessDrawn([]key{
 		}
 		return named("network", err)
 	}, func(s *Scenario) string { return rangeText(s.Latency) }),
+	choice("reads", func(s *Scenario) *Reads { return &s.Reads }, SeparateReads, CoalescedReads),
 	profileKey,
 	number("permits", func(s *Scenario) *int { return &s.Permits }, 0, 0, impl.MaxPermits),
 	key{"program", readPrograms, writePrograms}.and(checkCalls),

@@ -58,6 +58,8 @@ type Scenario struct {
 	Retries    int
 	TimeServer bool
 	Latency    sim.Range
+	// Reads says whether replies that arrive back to back reach a client together.
+	Reads Reads
 	// Profile gives the servers that keep the lock their service times.
 	Profile Profile
 	// Tick is the resolution of all machine clocks; 0 = nanoseconds.
@@ -272,3 +274,14 @@ const (
 
 // AreOwners says that each thread is an owner of its own.
 func (t Threads) AreOwners() bool { return t != SameIdentity && t != SameHandle }
+
+// Reads says how a client's connection hands over what has arrived.
+type Reads string
+
+// The ways to read.
+const (
+	// SeparateReads give each reply a read of its own.
+	SeparateReads Reads = ""
+	// CoalescedReads return all replies that have queued up, as TCP does.
+	CoalescedReads Reads = "coalesced"
+)

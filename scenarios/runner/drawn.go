@@ -3,8 +3,10 @@ package runner
 import (
 	"fmt"
 	"slices"
+	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
@@ -29,6 +31,19 @@ func (s *Setup) Concrete() *scenarios.Scenario {
 func (c *testCase) keepFixedLease() {
 	if c.footprint.Fixed && slices.Contains(c.scenario.Conditions, plan.LongLease) {
 		c.scenario, _ = plan.Lift(plan.LongLease, c.scenario, c.setup.Plan, c.entry.Lease)
+	}
+}
+
+// keepAcceptedName lifts the unusual name for a lock that grants nothing under it. A lock may well validate its name.
+func (c *testCase) keepAcceptedName(t *testing.T) {
+	if !slices.Contains(c.scenario.Conditions, plan.UnusualName) {
+		return
+	}
+	granted := slices.ContainsFunc(c.rehearsal(nil).execute(t).history.Events, func(e history.Event) bool {
+		return e.Type == history.OK && (e.F == history.Acquire || e.F == history.TryAcquire)
+	})
+	if !granted {
+		c.scenario, _ = plan.Lift(plan.UnusualName, c.scenario, c.setup.Plan, c.entry.Lease)
 	}
 }
 

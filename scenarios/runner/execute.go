@@ -81,6 +81,7 @@ func (r *run) execute(t *testing.T) *recording {
 	config := sim.Config{
 		Seed: r.setup.Seed, Trace: r.setup.Trace, Latency: r.scenario.Latency, Preparation: preparation,
 		RuntimeTimers: r.setup.Transport == Wire, Taps: []sim.Tap{r.tap}, Contain: r.policy.contain,
+		CoalesceReads: r.scenario.Reads == scenarios.CoalescedReads,
 	}
 	if r.explore(&config); r.schedule != nil {
 		config.Scheduler = r.schedule

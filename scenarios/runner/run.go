@@ -18,6 +18,7 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	if remote := setup.Locks.remote(c.entry.Name); remote != nil {
 		return remote(setup)
 	}
+	c.keepAcceptedName(t)
 	if err := c.policy.learn(c, t); err != nil {
 		return &Outcome{Err: err}, nil
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 )
@@ -37,6 +38,9 @@ func (o Options) defaultRows(rows []*campaign.Row) (own []*campaign.Row) {
 		return nil
 	}
 	for _, s := range o.Locks[i].Suite() {
+		if s.Cases == scenarios.Extreme {
+			continue // entries do not say which release counted them, so counts stay those of the scenarios of 0f9f2e40
+		}
 		j := slices.IndexFunc(rows, func(row *campaign.Row) bool {
 			return row.Scenario.Word() == s.Word() && hasOwnStrategy(row) &&
 				slices.Equal(row.Seeds, s.DefaultSeeds(row.Expectation))

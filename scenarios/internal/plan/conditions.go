@@ -52,8 +52,10 @@ const (
 // jitter is the latency of a scenario that states none.
 var jitter = sim.Range{Min: 500 * time.Microsecond, Max: 2 * time.Millisecond}
 
-// conditions is the table of conditions. Their settings are made in this order. A new row changes the cases of released
-// seeds.
+// allConditions are those that a scenario can name. Their settings are made in this order.
+var allConditions = slices.Concat(conditions, extremeConditions)
+
+// conditions are those that crossed and generated cases draw. A new row changes the cases of released seeds.
 var conditions = []condition{
 	{
 		// A lock is never asked for less than the lease that it declares, since its own timeouts may be sized for that.
@@ -242,8 +244,8 @@ var conditions = []condition{
 const needsReplicas = "ZooKeeper, or a lock that is Replicated"
 
 func conditionNamed(name string) *condition {
-	if i := slices.IndexFunc(conditions, func(c condition) bool { return c.name == name }); i >= 0 {
-		return &conditions[i]
+	if i := slices.IndexFunc(allConditions, func(c condition) bool { return c.name == name }); i >= 0 {
+		return &allConditions[i]
 	}
 	return nil
 }
@@ -252,7 +254,7 @@ func (c *condition) appliesTo(l subject) bool          { return c.applies == nil
 func (c *condition) fitsTo(s *scenarios.Scenario) bool { return c.fits == nil || c.fits(s) }
 
 func (c *condition) excludes(other *condition) bool {
-	return c != other && c.dimension != "" && c.dimension == other.dimension ||
+	return c.name != other.name && c.dimension != "" && c.dimension == other.dimension ||
 		c.apart == other.name || other.apart == c.name
 }
 

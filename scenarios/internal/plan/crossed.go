@@ -36,10 +36,8 @@ var crossings = struct {
 	of map[subject]*crossing
 }{of: map[subject]*crossing{}}
 
-// combinationOf returns the row of a seed, and the lock's suite by name.
-func combinationOf(l subject, seed uint64) (combination, map[string]*scenarios.Scenario) {
-	crossings.Lock()
-	defer crossings.Unlock()
+// crossingOf needs crossings to be locked.
+func crossingOf(l subject) *crossing {
 	x := crossings.of[l]
 	if x == nil {
 		x = &crossing{suite: map[string]*scenarios.Scenario{}}
@@ -49,10 +47,25 @@ func combinationOf(l subject, seed uint64) (combination, map[string]*scenarios.S
 		}
 		crossings.of[l] = x
 	}
+	return x
+}
+
+// suiteOf returns the lock's suite by name.
+func suiteOf(l subject) map[string]*scenarios.Scenario {
+	crossings.Lock()
+	defer crossings.Unlock()
+	return crossingOf(l).suite
+}
+
+// combinationOf returns the row of a seed.
+func combinationOf(l subject, seed uint64) combination {
+	crossings.Lock()
+	defer crossings.Unlock()
+	x := crossingOf(l)
 	if pass := (seed - 1) / passSize; x.cases == nil || x.pass != pass {
 		x.pass, x.cases = pass, x.covering(l, pass).build(passSize)
 	}
-	return x.cases[(seed-1)%passSize], x.suite
+	return x.cases[(seed-1)%passSize]
 }
 
 func (x *crossing) covering(l subject, pass uint64) *covering {
@@ -78,15 +91,8 @@ func (l subject) conditions() (all []*condition) {
 
 // cross makes the case that the covering array has for the seed.
 func (d *draft) cross() error {
-	c, suite := combinationOf(d.lock, d.seed)
-	variants := []*scenarios.Scenario{c.workload}
-	for _, suffix := range []string{"-read", "-keys"} {
-		v := suite[c.workload.Name+suffix]
-		if v != nil && !slices.ContainsFunc(c.conditions, func(one *condition) bool { return !one.fitsTo(v) }) {
-			variants = append(variants, v)
-		}
-	}
-	w := copyOf(pick(d.stream, variants))
+	c := combinationOf(d.lock, d.seed)
+	w := d.variant(suiteOf(d.lock), c.workload.Name, c.conditions)
 	d.About = "The workload of " + w.Name + "."
 	var rows []row
 	if c.fault != (row{}) {
@@ -95,14 +101,32 @@ func (d *draft) cross() error {
 	return d.complete(w.Programs, w.Clients, c.conditions, rows, func() string { return client })
 }
 
+// variant returns a copy of a scenario of the suite, or of its variant for readers or keys if the conditions fit that.
+func (d *draft) variant(suite map[string]*scenarios.Scenario, name string, under []*condition) *scenarios.Scenario {
+	variants := []*scenarios.Scenario{suite[name]}
+	for _, suffix := range []string{"-read", "-keys"} {
+		v := suite[name+suffix]
+		if v != nil && !slices.ContainsFunc(under, func(one *condition) bool { return !one.fitsTo(v) }) {
+			variants = append(variants, v)
+		}
+	}
+	return copyOf(pick(d.stream, variants))
+}
+
+// adopt gives a drawn case its programs, and the defaults of the keys that its file could not state.
+func (d *draft) adopt(programs map[string]scenarios.Program, clients int) {
+	s := d.Scenario
+	s.Cases, s.Needs, s.Programs, s.Clients, s.Latency, s.TimeServer = "", "", programs, clients, jitter, true
+	s.Identity, s.Random, s.PID, s.Hostname = scenarios.OwnIdentity, scenarios.OwnIdentity, scenarios.OwnIdentity,
+		scenarios.OwnIdentity
+}
+
 // complete makes a case of programs, conditions and rows of the fault-by-role table. victim names each row's client.
 func (d *draft) complete(
 	programs map[string]scenarios.Program, clients int, under []*condition, rows []row, victim func() string,
 ) error {
 	s, lease := d.Scenario, d.lock.lease
-	s.Cases, s.Needs, s.Programs, s.Clients, s.Latency, s.TimeServer = "", "", programs, clients, jitter, true
-	s.Identity, s.Random, s.PID, s.Hostname = scenarios.OwnIdentity, scenarios.OwnIdentity, scenarios.OwnIdentity,
-		scenarios.OwnIdentity
+	d.adopt(programs, clients)
 	s.Threads, s.Heal, s.Until, s.Grace, s.Settle = scenarios.OwnThreads, 4*lease, 8*lease, s.RecoveryBound(), 1
 	for i := range conditions {
 		if slices.Contains(under, &conditions[i]) {

@@ -34,14 +34,7 @@ func subjects() map[string]subject {
 	}
 }
 
-var suitesOf = map[subject]map[string]*scenarios.Scenario{}
-
-func (l subject) scenario(name string) *scenarios.Scenario {
-	if suitesOf[l] == nil {
-		_, suitesOf[l] = combinationOf(l, 1)
-	}
-	return suitesOf[l][name]
-}
+func (l subject) scenario(name string) *scenarios.Scenario { return suiteOf(l)[name] }
 
 func concrete(t *testing.T, s *scenarios.Scenario, l subject, seed uint64) (*scenarios.Scenario, faults.Plan) {
 	t.Helper()
@@ -59,7 +52,7 @@ func TestDefaultSeedsCoverAllPairs(t *testing.T) {
 		crossed, seen := l.scenario("crossed"), map[[2]string]bool{}
 		for seed := range scenarios.SeedsUpTo(crossed.Seeds).All() {
 			s, plan := concrete(t, crossed, l, seed)
-			c, _ := combinationOf(l, seed)
+			c := combinationOf(l, seed)
 			if c.fault == (row{}) != (len(plan) == 0) || len(plan) > 0 &&
 				!slices.ContainsFunc(plan, func(f faults.Fault) bool { return f.Kind == kinds()[c.fault] }) {
 				t.Errorf("%s, seed %d: want %s, got\n%s", kind, seed, c.fault.name(), plan)
@@ -118,7 +111,7 @@ func TestWorkloadsAreInTheSuite(t *testing.T) {
 func TestDrawnCasesAreFiles(t *testing.T) {
 	long.Only(t)
 	for kind, l := range subjects() {
-		for _, name := range []string{"crossed", "generated"} {
+		for _, name := range []string{"crossed", "extremes", "generated"} {
 			for seed := uint64(1); seed <= 40; seed++ {
 				s, plan := concrete(t, l.scenario(name), l, seed)
 				read, err := scenarios.Parse(name, s.Text)

@@ -34,12 +34,14 @@ func Concrete(s *scenarios.Scenario, g impl.Guarantees, seed uint64) (*scenarios
 	}
 	d := &draft{
 		Scenario: copyOf(s), lock: subject{g, s.Server, s.Servers, s.Lease}, seed: seed,
-		stream: sim.NewStream(seed, "case"), drawn: s.Cases != "",
+		stream: sim.NewStream(seed, "case"), drawn: s.Cases != "", turn: int((seed - 1) % turnsRepeat),
 	}
 	var err error
 	switch s.Cases {
 	case scenarios.Crossed:
 		err = d.cross()
+	case scenarios.Extreme:
+		err = d.stretch()
 	case scenarios.Generated:
 		err = d.generate()
 	default:
@@ -62,6 +64,8 @@ type draft struct {
 	added  faults.Plan
 	// drawn says that the workload is not that of a file, in which what is stated stays.
 	drawn bool
+	// turn picks the variant of a condition. It rises by one from each seed with that condition to the next.
+	turn int
 }
 
 // copyOf makes a scenario whose programs can be replaced.
@@ -81,8 +85,8 @@ func (d *draft) meetConditions() error {
 		return err
 	}
 	var under []*condition
-	for i := range conditions {
-		if c := &conditions[i]; slices.Contains(d.Conditions, c.name) {
+	for i := range allConditions {
+		if c := &allConditions[i]; slices.Contains(d.Conditions, c.name) {
 			if under = append(under, c); c.set != nil && (d.drawn || !c.holds(d.Scenario)) {
 				c.set(d)
 			}
@@ -111,8 +115,8 @@ func (d *draft) checkConditions() error {
 		c := conditionNamed(name)
 		if c == nil {
 			var names []string
-			for i := range conditions {
-				names = append(names, conditions[i].name)
+			for i := range allConditions {
+				names = append(names, allConditions[i].name)
 			}
 			return fmt.Errorf("condition %q: want %s", name, quantity.Choice(names))
 		}
