@@ -111,7 +111,7 @@ func (r *reporter) resultOf(
 
 func (in *lockSource) rowOf(row *campaign.Row, violation *keptRun) ci.Row {
 	file := filepath.ToSlash(row.Scenario.Word())
-	if row.Scenario.Source == "" {
+	if row.Scenario.Word() == row.Scenario.Name {
 		file = libraryFolder + "/" + row.Scenario.Name + ".yaml"
 	}
 	r := ci.Row{

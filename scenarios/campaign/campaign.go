@@ -189,7 +189,7 @@ func (c *Campaign) rows() ([]*Row, error) {
 				Scenario: s, Implementation: name, Seeds: c.Seeds, Transport: c.Transport,
 				Strategy: cmp.Or(c.Strategy, s.Strategy, strategy.Uniform),
 				Shard:    c.Shard, Known: c.Baseline.of(s, name), Locks: c.Locks,
-				Oversleep: c.Oversleep && s.Source == "",
+				Oversleep: c.Oversleep && s.Word() == s.Name, // a file of the user goes by its path
 			}
 			row.Accepted = c.Baseline.acceptedFor(row)
 			strict, err := c.strictFor(name)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
 	"github.com/picklock-dev/picklock/sim"
@@ -153,5 +154,29 @@ func TestAScriptSaysThatItOversleeps(t *testing.T) {
 		if again, _ := takeover(t, read); read.Oversleep != oversleep || again.Hash != o.Hash {
 			t.Errorf("%q is read as %q, with hash %x for %x", oversleep, read.Oversleep, again.Hash, o.Hash)
 		}
+	}
+}
+
+func TestOnlyTheSuiteOversleeps(t *testing.T) {
+	lock := startPoller(t, "lock.py").Locks[0]
+	ofSuite := lock.scenario("overstay")
+	own, err := scenarios.Parse("own.yaml", ofSuite.Text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	hash := func(s *scenarios.Scenario, oversleep bool) uint64 {
+		c := campaign.Campaign{
+			Scenarios: []*scenarios.Scenario{s}, Implementations: []string{lock.Entry.Name}, Oversleep: oversleep,
+			Locks: (*runner.Locks)(nil).With(lock.Entry), Seeds: scenarios.SeedsUpTo(2),
+		}
+		rows, err := c.Run(t.Context())
+		if err != nil || rows[0].Ran != 2 || rows[0].Failures.Seeds > 0 {
+			t.Fatal(err, rows)
+		}
+		return rows[0].Hash
+	}
+	former := hash(ofSuite, false)
+	if suite, file := hash(ofSuite, true), hash(own, true); suite == former || file != former {
+		t.Errorf("the suite gives %x and a file %x; without oversleeping it is %x", suite, file, former)
 	}
 }
