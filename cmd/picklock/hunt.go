@@ -184,6 +184,7 @@ func (h *huntCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Cam
 		Implementations: []string{lock}, Seeds: h.flags.seeds, Transport: h.flags.transport, Workers: h.flags.workers,
 		Locks: h.flags.in.locks, Oversleep: h.flags.oversleep,
 	}
+	c.SpareEarlierGates(nil)
 	if len(args) == 0 {
 		for _, flag := range []string{"property", "find", "strategy"} {
 			if cmd.Flags().Changed(flag) {

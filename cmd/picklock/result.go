@@ -205,7 +205,8 @@ func (in *lockSource) reproduce(row *campaign.Row, reason campaign.Reason) strin
 	if row.Transport != runner.Direct {
 		words = append(words, "--transport", string(row.Transport))
 	}
-	if in.pkg != nil && !row.Oversleep && row.Scenario.Source == "" {
+	own, _ := row.Locks.Lookup(row.Implementation) // the command has no baseline
+	if in.pkg != nil && (!row.Oversleep || row.Sparing && len(own.Known) == 0) && row.Scenario.Source == "" {
 		words = append(words, "--oversleep=false")
 	}
 	if reason.Conclusion == campaign.NotDeterministic {

@@ -59,7 +59,7 @@ func (r *runCommand) attachJournal(
 			c.Seeds = stored.Seeds // chosen when the campaign started
 		}
 		if !cmd.Flags().Changed("oversleep") {
-			c.Oversleep = stored.Oversleep
+			c.Oversleep, c.Sparing = stored.Oversleep, stored.Sparing
 		}
 		if err := journal.Fits(c, journal.Build()); err != nil {
 			return nil, fmt.Errorf("--resume: %s: %w; omit --resume to start a new campaign", journal.Dir(), err)

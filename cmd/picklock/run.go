@@ -91,6 +91,9 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+	if r.newBaseline == "" { // a new one has signatures
+		c.SpareEarlierGates(r.baseline)
+	}
 	pinned, err := r.playPinned(cmd, c.Implementations)
 	if err != nil {
 		return err

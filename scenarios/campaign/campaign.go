@@ -36,6 +36,8 @@ type Campaign struct {
 	// Oversleep lets the waiters of user-supplied locks skip attempts in the scenarios that come with the program, see
 	// runner.Oversleep. It changes the run of a seed.
 	Oversleep bool
+	// Sparing names the locks that oversleep only sparingly, see SpareEarlierGates.
+	Sparing []string
 	// Twice runs every seed twice. Without it the first seed of a row is run again, and every seed that is reported.
 	Twice bool
 	// Enough ends the campaign early: once it is closed no further block is begun. Where there is one the rows take turns,
@@ -108,8 +110,8 @@ type Row struct {
 	// StrictWarnings are all warnings that are.
 	StrictWarnings []scenarios.Warning
 
-	// Oversleep says that its seeds are run as runner.OversleepOf says.
-	Oversleep bool `json:",omitempty"`
+	// Oversleep says that its seeds are run as runner.OversleepOf says, and Sparing that they do so sparingly.
+	Oversleep, Sparing bool `json:",omitempty"`
 
 	// Locks are those of the campaign.
 	Locks *runner.Locks `json:"-"`
@@ -119,15 +121,9 @@ type Row struct {
 func (row *Row) Setup(seed uint64) runner.Setup {
 	return runner.Setup{
 		Scenario: row.Scenario, Implementation: row.Implementation, Locks: row.Locks, Seed: seed,
-		Transport: row.Transport, Strategy: row.Strategy, Oversleep: oversleepOf(row.Scenario, seed, row.Oversleep),
+		Transport: row.Transport, Strategy: row.Strategy,
+		Oversleep: oversleepOf(row.Scenario, seed, row.Oversleep, row.Sparing),
 	}
-}
-
-func oversleepOf(s *scenarios.Scenario, seed uint64, allowed bool) runner.Oversleep {
-	if !allowed {
-		return runner.Oversleep{}
-	}
-	return runner.OversleepOf(s, seed)
 }
 
 // Catch is a seed that showed what was looked for.
@@ -190,6 +186,7 @@ func (c *Campaign) rows() ([]*Row, error) {
 				Strategy: cmp.Or(c.Strategy, s.Strategy, strategy.Uniform),
 				Shard:    c.Shard, Known: c.Baseline.of(s, name), Locks: c.Locks,
 				Oversleep: c.Oversleep && s.Word() == s.Name, // a file of the user goes by its path
+				Sparing:   slices.Contains(c.Sparing, name),
 			}
 			row.Accepted = c.Baseline.acceptedFor(row)
 			strict, err := c.strictFor(name)
@@ -331,7 +328,7 @@ func (r *underway) next() (task, bool) {
 	t := task{
 		Row: row.number, Place: row.cursor, Scenario: string(row.Scenario.Text), Implementation: row.Implementation,
 		Transport: r.Transport, Strategies: r.Strategies, Seeds: row.Seeds.Part(row.cursor, end),
-		Twice: r.Twice || row.cursor == r.checked(row), Until: r.Until, Oversleep: row.Oversleep,
+		Twice: r.Twice || row.cursor == r.checked(row), Until: r.Until, Oversleep: row.Oversleep, Sparing: row.Sparing,
 	}
 	if r.Until == nil || slices.Equal(r.Until, []runner.Wanted{{}}) { // a search for one violation takes it by any name
 		t.Named = r.NameDefects || len(row.Accepted) > 0

@@ -78,6 +78,7 @@ type journalDocument struct {
 	Strategy        string            `json:"strategy,omitempty"` // "" = what each scenario says
 	Twice           bool              `json:"twice,omitempty"`
 	Oversleep       bool              `json:"oversleep,omitempty"`
+	Sparing         []string          `json:"sparing,omitempty"`
 }
 
 // journalScenario is a scenario as the user named it, with the text of its file.
@@ -117,6 +118,7 @@ func documentOf(c *Campaign, b Build) journalDocument {
 	d := journalDocument{
 		Schema: journalSchema, Build: b, Implementations: c.Implementations, Seeds: c.Seeds.String(),
 		Shard: c.Shard, Transport: c.Transport, Strategy: c.Strategy, Twice: c.Twice, Oversleep: c.Oversleep,
+		Sparing: c.Sparing,
 	}
 	for _, s := range c.Scenarios {
 		d.Scenarios = append(d.Scenarios, journalScenario{s.Word(), s.Source != "", string(s.Text)})
@@ -323,7 +325,7 @@ func (j *Journal) Campaign() (*Campaign, error) {
 	d := &j.document
 	c := &Campaign{
 		Implementations: d.Implementations, Transport: d.Transport, Strategy: d.Strategy, Twice: d.Twice, Journal: j,
-		Shard: d.Shard, Oversleep: d.Oversleep,
+		Shard: d.Shard, Oversleep: d.Oversleep, Sparing: d.Sparing,
 	}
 	var err error
 	if d.Seeds != "" {
@@ -371,7 +373,7 @@ func (d journalDocument) fits(other journalDocument) error {
 		return differ("the strategies", cmp.Or(d.Strategy, standard), cmp.Or(other.Strategy, standard))
 	case d.Twice != other.Twice:
 		return errors.New("whether each seed is run twice differs")
-	case d.Oversleep != other.Oversleep:
+	case d.Oversleep != other.Oversleep || !slices.Equal(d.Sparing, other.Sparing):
 		return errors.New("whether waiters oversleep differs")
 	}
 	return nil

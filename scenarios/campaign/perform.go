@@ -60,7 +60,8 @@ func (p performer) perform(locks *runner.Locks, t task) answer {
 	for seed := range t.Seeds.All() {
 		setup := runner.Setup{
 			Scenario: s, Implementation: t.Implementation, Locks: locks, Seed: seed, Transport: t.Transport,
-			Strategy: strategyOf(seed, t.Strategies), Trace: sim.HashOnly, Oversleep: oversleepOf(s, seed, t.Oversleep),
+			Strategy: strategyOf(seed, t.Strategies), Trace: sim.HashOnly,
+			Oversleep: oversleepOf(s, seed, t.Oversleep, t.Sparing),
 		}
 		outcome, one := p.run(setup, t)
 		if crash, is := errors.AsType[*lockcode.Crash](outcome.Err); is {

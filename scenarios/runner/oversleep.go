@@ -30,7 +30,7 @@ const (
 	// stepsPerLease bounds how late a waiter notices a change that no event announces.
 	stepsPerLease = 4
 	// A Sparing run leaves spinningAttempts of each call alone, and has sparingSteps within the liveness bound.
-	spinningAttempts, sparingSteps = 1024, 32
+	spinningAttempts, sparingSteps = 2048, 32
 
 	afterPrefix, untilHealSuffix = "after-", "-until-heal"
 )

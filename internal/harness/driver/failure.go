@@ -63,6 +63,9 @@ func (tr *trial) counterexample(number int, e *defects.Example) string {
 	}
 	if e.Status != decide.New || ignoreKnownFlag.String() != "" {
 		footer += " -picklock.ignoreknown=true"
+		if e.Row.Sparing {
+			footer += " -picklock.oversleep=false"
+		}
 	}
 	return strings.Join(append(lines, footer), "\n")
 }
