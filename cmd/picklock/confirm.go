@@ -27,10 +27,18 @@ func newConfirm(in *lockSource) *cobra.Command {
 	c := &confirmCommand{in: in}
 	cmd := &cobra.Command{
 		Use:   "confirm FILE|DIR",
-		Short: "Replay a violation against a real Redis or ZooKeeper",
-		Long: `Confirm replays a violation's requests against a real server, in the same order
-and on the same number of connections. If every reply matches, the violation is
-not an artifact of the simulation.
+		Short: "Compare a violation's replies with those of a real Redis or ZooKeeper",
+		Long: `Confirm sends a violation's recorded requests to a real server, in the same
+order and on the same number of connections, and compares the replies. If they
+match, the violation does not rest on a wrong reply of the simulated server.
+
+The lock and its client library do not run against the real server. So confirm
+cannot tell whether real threads, timers and networks ever take this order.
+
+On Redis, it does not compare messages of subscriptions, PUBLISH, or commands
+about the connection, such as PING and INFO. Numbers of 50 or more may differ by
+200, as a TTL does, and those of nine digits count as timestamps and may differ
+freely. On ZooKeeper, it compares watch events too, but no times or zxids.
 
 It starts one redis-server per simulated server, or Debian's ZooKeeper. Servers
 given with --redis or --zookeeper must be empty, and are left empty. Redis
@@ -38,7 +46,7 @@ requests are sent in real time, so shrink the run first. An expired ZooKeeper
 session is closed explicitly.
 
 Exit codes:
-  0   confirmed
+  0   confirmed: the compared replies match
   1   a reply of the real server differs, and is printed
   2   the faults cannot be injected into a real server, the machine is too busy
       to keep the timing, or the command was interrupted`,
@@ -101,6 +109,7 @@ func (c *confirmCommand) run(cmd *cobra.Command, name string) error {
 	if !result.Confirmed() {
 		return exit(exitViolation)
 	}
+	writeLine(cmd.OutOrStdout(), "", result.Limits())
 	return nil
 }
 

@@ -1,6 +1,6 @@
 // Package confirm asks a real server what the simulated one was asked in a run, in the same order, from as many
-// connections, and compares the answers. If they are the same, the clients would have done the same, and what the run
-// shows is no fault of the simulation.
+// connections, and compares the answers. If they are the same, the run does not rest on a wrong reply of the simulated
+// server. The lock and its client do not run, so this says nothing of their timing or of the order of their threads.
 //
 //	outcome, err := runner.Finish(t, setup) // with Exchanges
 //	result, err := confirm.Redis(ctx, clockwork.NewRealClock(), "127.0.0.1:6379", outcome.Exchanges)

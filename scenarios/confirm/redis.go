@@ -24,10 +24,28 @@ import (
 // Result is how a real server answered what a run asked.
 type Result struct {
 	Server      string // its name and version
-	Requests    int    // that it was asked
+	Requests    int    // whose replies were compared
 	Connections int
 	// Difference is the first answer that is another one; "" = there is none.
 	Difference string
+	// Unchecked names what the run had from its servers and was not compared, in the order of its first occurrence.
+	Unchecked []string
+}
+
+// skip notes something that is not compared.
+func (r *Result) skip(what string) {
+	if !slices.Contains(r.Unchecked, what) {
+		r.Unchecked = append(r.Unchecked, what)
+	}
+}
+
+// Limits says in a line what a confirmation leaves open.
+func (r *Result) Limits() string {
+	limits := "the lock and its client library did not run, so their timing and thread order are still simulated"
+	if len(r.Unchecked) > 0 {
+		limits += "; not compared: " + quantity.List(r.Unchecked)
+	}
+	return limits
 }
 
 // Confirmed reports whether all answers were the same.
@@ -191,10 +209,11 @@ func (r *asking) ask(ctx context.Context, x runner.Exchange) (difference string,
 	}
 	command := strings.ToUpper(x.Args[0])
 	if slices.Contains(untold, command) {
+		r.result.skip(command)
 		return "", nil
 	}
-	r.result.Requests++
 	if strings.HasSuffix(command, "SUBSCRIBE") {
+		r.result.skip("the messages of subscriptions")
 		return "", r.subscribe(ctx, x)
 	}
 	for _, args := range x.Queued {
@@ -203,7 +222,11 @@ func (r *asking) ask(ctx context.Context, x runner.Exchange) (difference string,
 		}
 	}
 	answer, err := r.do(ctx, x, x.Args)
-	if err != nil || command == "PUBLISH" || same(x.Reply, answer) { // how many listen depends on who is gone
+	if command == "PUBLISH" { // how many listen depends on who is gone
+		r.result.skip(command)
+		return "", err
+	}
+	if r.result.Requests++; err != nil || same(x.Reply, answer) {
 		return "", err
 	}
 	return fmt.Sprintf("it replies %s, and the simulated one %s", visible.Short(answer), visible.Short(x.Reply)), nil

@@ -162,6 +162,7 @@ func (z *zooKeeper) remove(dir string) {
 func (z *zooKeeper) step(f runner.Frame) error {
 	switch {
 	case f.Expired != 0:
+		z.result.skip("when sessions expire")
 		z.end(f.Expired)
 	case f.Made != "":
 		_, err := z.third.Create(f.Made, nil, 0, zk.WorldACL(zk.PermAll))
