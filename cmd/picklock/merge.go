@@ -83,7 +83,7 @@ func shardResults(journals []*campaign.Journal) (others []ci.Row, complete bool)
 			complete = false
 			continue
 		}
-		complete = complete && result.Complete && result.LeftOut == 0
+		complete = complete && result.Complete && result.LeftOut == result.OutOfBudget()
 		for _, row := range result.Rows {
 			same := func(other ci.Row) bool {
 				return other.File == row.File && other.Implementation == row.Implementation && other.Passed == row.Passed

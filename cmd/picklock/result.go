@@ -118,7 +118,7 @@ func (in *lockSource) rowOf(row *campaign.Row, violation *keptRun) ci.Row {
 		Scenario: row.Scenario.Name, Implementation: row.Implementation, Transport: string(row.Transport),
 		Result: row.Judgement.Conclusion.String(), Passed: row.Judgement.Conclusion == campaign.AsExpected,
 		// It counts if it was run to its end, or far enough to fail.
-		LeftOut: row.LeftOut || row.Interrupted && row.Judgement.Conclusion <= campaign.Inconclusive,
+		LeftOut: row.LeftOut || row.Interrupted && row.Judgement.Conclusion <= campaign.Inconclusive || outOfBudget(row),
 		Seeds:   row.Seeds.String(), Wanted: row.OwnSeeds().Len(), Ran: row.Ran,
 		Hash: fmt.Sprintf("%016x", row.Hash), File: file, Line: lineOf(row),
 		// Empty lists, which are [] in JSON and not null.
@@ -133,6 +133,14 @@ func (in *lockSource) rowOf(row *campaign.Row, violation *keptRun) ci.Row {
 		r.Problems = append(r.Problems, in.problemOf(row, reason, violation))
 	}
 	return r
+}
+
+// outOfBudget reports whether all that keeps a row from passing is that the budget ended before it tested the lock.
+func outOfBudget(row *campaign.Row) bool {
+	return row.EndedEarly && row.Judgement.Conclusion != campaign.AsExpected &&
+		!slices.ContainsFunc(row.Judgement.Reasons, func(r campaign.Reason) bool {
+			return r.Conclusion != campaign.AsExpected && r.Kind != campaign.KindNothingRan && r.Kind != campaign.KindUntested
+		})
 }
 
 // lineOf returns the line of the scenario file that names the row's lock, or 1.
@@ -256,10 +264,13 @@ func (r *reporter) writeText(
 		r.writeInterrupted(out, result)
 		return
 	}
-	if result.LeftOut > 0 {
-		fmt.Fprintf(out, "%s skipped because of --max-failures\n", quantity.Plural(result.LeftOut, "row"))
-	}
-	if result.Seeds < result.AllSeeds && result.LeftOut == 0 && len(own) > mostListed {
+	untested := result.OutOfBudget()
+	if skipped := result.LeftOut - untested; skipped > 0 {
+		fmt.Fprintf(out, "%s skipped because of --max-failures\n", quantity.Plural(skipped, "row"))
+	} else if untested > 0 {
+		fmt.Fprintf(out, "the budget ended after %d of %d seeds and left %s untested, so this is no pass: raise --budget\n",
+			result.Seeds, result.AllSeeds, quantity.Plural(untested, "row"))
+	} else if result.Seeds < result.AllSeeds && len(own) > mostListed {
 		fmt.Fprintf(out, "the budget ended after %d of %d seeds\n", result.Seeds, result.AllSeeds)
 	}
 	r.writeEntries(out, all)

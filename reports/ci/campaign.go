@@ -49,7 +49,8 @@ type Row struct {
 	Transport      string `json:"transport"`
 	Result         string `json:"result"`
 	Passed         bool   `json:"passed"`
-	// LeftOut says that the row has neither passed nor failed: enough others had failed, or an interrupt came first.
+	// LeftOut says that the row has neither passed nor failed: enough others had failed, or an interrupt or the end
+	// of the budget came first.
 	LeftOut bool   `json:"left_out,omitempty"`
 	Seeds   string `json:"seeds"` // asked for, such as 1-500
 	Wanted  int    `json:"wanted"`
@@ -194,3 +195,14 @@ func (c *Campaign) problems() []placed {
 
 // closing is the line that says how many rows passed and failed.
 func (c *Campaign) closing() string { return fmt.Sprintf("%d passed, %d failed", c.Passed, c.Failed) }
+
+// OutOfBudget counts the rows that are left out because the time budget ended before they had tested their lock.
+func (c *Campaign) OutOfBudget() (rows int) {
+	endedEarly := func(p Problem) bool { return p.Kind == "ended-early" }
+	for i := range c.Rows {
+		if c.Rows[i].LeftOut && slices.ContainsFunc(c.Rows[i].Problems, endedEarly) {
+			rows++
+		}
+	}
+	return rows
+}

@@ -109,7 +109,7 @@ func (p *page) table(c *Campaign) {
 	if rest := len(c.Rows) - c.LeftOut - shown; rest > 0 {
 		p.add("\nand %d more rows, which passed or are listed below\n", rest)
 	}
-	if c.LeftOut > 0 && !c.Complete {
+	if c.LeftOut > 0 && !c.Complete || c.OutOfBudget() > 0 {
 		p.add("\nNot run to the end: %d.\n", c.LeftOut)
 	} else if c.LeftOut > 0 {
 		p.add("\nSkipped after the limit of failed rows: %d.\n", c.LeftOut)

@@ -101,6 +101,9 @@ func judge(row *Row) Judgement {
 	}
 	if row.Ran == 0 && row.Failures.Seeds == 0 && (row.Shard.Whole() || len(row.OwnSeeds()) > 0) {
 		j.add(NothingRan, KindNothingRan, nil, "no seed was run")
+		if row.EndedEarly {
+			j.ended()
+		}
 		return j.judgement()
 	}
 	j.failures()
