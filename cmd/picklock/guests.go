@@ -131,6 +131,7 @@ func newGuestWorker() *cobra.Command {
 			defer g.Close()
 			g.ShareProcessor()
 			worker := campaign.NewWorker(cmd.InOrStdin(), cmd.OutOrStdout())
+			worker.Afresh = func(run func()) error { return g.Afresh(cmd.Context(), run) }
 			for _, lock := range g.Locks {
 				worker.Locks = worker.Locks.With(lock.Entry)
 			}

@@ -20,6 +20,8 @@ type performer struct {
 	scenarios map[string]*scenarios.Scenario // by their text
 	shown     map[shown]uint64               // the first seed here that showed something
 	afterRun  func()
+	afresh    func(run func()) error // see Worker.Afresh
+	doubts    map[failure]string     // the results of repeat
 }
 
 // shown is something that seeds of a row can show: a violated property or a mechanism.
@@ -29,7 +31,7 @@ type shown struct {
 }
 
 func newPerformer() performer {
-	return performer{scenarios: map[string]*scenarios.Scenario{}, shown: map[shown]uint64{}}
+	return performer{scenarios: map[string]*scenarios.Scenario{}, shown: map[shown]uint64{}, doubts: map[failure]string{}}
 }
 
 // perform runs the task.
@@ -63,7 +65,7 @@ func (p performer) perform(locks *runner.Locks, t task) answer {
 			Strategy: strategyOf(seed, t.Strategies), Trace: sim.HashOnly,
 			Oversleep: oversleepOf(s, seed, t.Oversleep, t.Sparing),
 		}
-		outcome, one := p.run(setup, t)
+		outcome, one := p.runConfirmed(setup, t)
 		if crash, is := errors.AsType[*lockcode.Crash](outcome.Err); is {
 			a.addCrash(t, seed, crash)
 		} else {

@@ -97,6 +97,9 @@ type Worker struct {
 	// AfterRun is set by a worker that runs user code, and is called after each run. Such a worker announces each seed on
 	// its standard error, so that its death is attributed to that seed.
 	AfterRun func()
+	// Afresh is set by a worker whose locks live in another process. It calls run with a new such process, in which the
+	// first seed of each failure is repeated.
+	Afresh func(run func()) error
 	// Locks are those that it can run; nil = the catalogue of this program.
 	Locks *runner.Locks
 
@@ -134,7 +137,7 @@ func (w *Worker) Serve(lock string) (more bool, err error) {
 			return true, nil
 		}
 		w.leftBy = ""
-		w.afterRun = w.AfterRun
+		w.afterRun, w.afresh = w.AfterRun, w.Afresh
 		lockcode.ExpectLoops(t.Loops)
 		a := w.perform(w.Locks, *t)
 		a.Spent = a.Halt || runtime.NumGoroutine() > mostLeft

@@ -25,9 +25,9 @@ type Guest struct {
 	Locks   []Lock
 	Sources []string // the files that the locks were loaded from
 
-	file         string         // as in Launch
 	declarations []*declaration // of Locks
 
+	launch   Launch
 	mutex    sync.Mutex // held during a step; guards the machines and all that they own
 	process  *process
 	machines []*machine
@@ -64,7 +64,7 @@ func Start(ctx context.Context, launch Launch) (*Guest, error) {
 		return nil, err
 	}
 	defer context.AfterFunc(ctx, func() { kill(command) })()
-	g := &Guest{process: p, file: launch.File}
+	g := &Guest{launch: launch, process: p}
 	if err := g.describe(launch.Language); err != nil {
 		g.Close()
 		return nil, err
@@ -76,6 +76,29 @@ func Start(ctx context.Context, launch Launch) (*Guest, error) {
 // but serve this guest.
 func (g *Guest) ShareProcessor() {
 	g.process.affinity = newAffinity(os.Getpid(), g.process.command.Process.Pid)
+}
+
+// Afresh calls run while a new process, which has served no run yet, plays the machines. The old one goes on
+// afterwards, because it has compiled its code, unless it has died. No run may be under way.
+func (g *Guest) Afresh(ctx context.Context, run func()) error {
+	other, err := Start(ctx, g.launch)
+	if err != nil {
+		return err
+	}
+	defer other.Close()
+	g.swap(other)
+	run()
+	if other.process.failure == nil {
+		g.swap(other)
+	}
+	return nil
+}
+
+func (g *Guest) swap(other *Guest) {
+	g.mutex.Lock()
+	defer g.mutex.Unlock()
+	g.process, other.process = other.process, g.process
+	g.machines, other.machines = other.machines, g.machines
 }
 
 // Close ends the process and returns the CPU time that it has used.

@@ -27,7 +27,7 @@ func (m *machine) framesOf(text string) []runtime.Frame {
 	frames, known := m.stacks[text]
 	if !known {
 		if frames = parseStack(text); m.isApplication {
-			frames = fromApplication(frames, m.guest.file)
+			frames = fromApplication(frames, m.guest.launch.File)
 		}
 		m.stacks[text] = frames
 	}
