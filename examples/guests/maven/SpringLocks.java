@@ -19,7 +19,7 @@ public class SpringLocks {
         if (registry == null) {
             var client = LettuceClientConfiguration.builder().commandTimeout(Duration.ofSeconds(2)).build();
             var connections = new LettuceConnectionFactory(new RedisStandaloneConfiguration(m.host(), m.port()), client);
-            connections.start();
+            connections.afterPropertiesSet();
             registry = new RedisLockRegistry(connections, "locks", m.leaseMillis());
             registry.setRedisLockType(type);
         }

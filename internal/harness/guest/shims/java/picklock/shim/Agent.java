@@ -11,13 +11,6 @@ import java.util.List;
 
 /** Applies the Rewriter to the JDK and to the shared libraries. */
 public final class Agent implements ClassFileTransformer {
-    /** The shared classes that are locks, and so have preemption points, as prefixes. */
-    private static final List<String> LOCKS = List.of("org/apache/curator/framework/recipes/locks/",
-            "org/redisson/renewal/", "org/redisson/pubsub/LockPubSub", "org/redisson/RedissonBaseLock",
-            "org/redisson/RedissonLock", "org/redisson/RedissonFairLock", "org/redisson/RedissonReadLock",
-            "org/redisson/RedissonWriteLock", "org/redisson/RedissonSemaphore",
-            "org/springframework/integration/redis/util/RedisLockRegistry");
-
     private Agent() {}
 
     public static void premain(String arguments, Instrumentation jvm) throws IOException, UnmodifiableClassException {
@@ -26,6 +19,7 @@ public final class Agent implements ClassFileTransformer {
         try (InputStream sample = Object.class.getResourceAsStream("Thread.class")) {
             Rewriter.rewrite(sample.readAllBytes(), true, true);
         }
+        Reflection.initialized(Object.class);
         jvm.addTransformer(new Agent(), true);
         List<Class<?>> loaded = new ArrayList<>();
         for (Class<?> c : jvm.getAllLoadedClasses()) {
@@ -44,9 +38,11 @@ public final class Agent implements ClassFileTransformer {
             return null;
         }
         try {
-            return Rewriter.rewrite(code, application, Rewriter.hasPrefix(name, LOCKS));
-        } catch (RuntimeException | LinkageError e) { // the JVM would silently use the class as it is
-            throw Host.die("cannot instrument " + name + ": " + e);
+            return Rewriter.rewrite(code, application, application && ClassPath.isPreemptible(name));
+        } catch (RuntimeException | LinkageError e) { // the JVM uses the class as it is
+            Stacks.spoil("picklock cannot instrument " + name + " (" + e
+                    + "): report this, with the release of its library");
+            return null;
         }
     }
 }

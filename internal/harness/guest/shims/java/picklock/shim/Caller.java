@@ -119,7 +119,7 @@ final class Caller implements Machine {
     }
 
     private String construct(String name) throws ReflectiveOperationException {
-        Threads.checkNoneShared();
+        Stacks.checkNotSpoiled();
         lock = (Lock) Declarations.load(name).getConstructor(Machine.class).newInstance(this);
         return "ok " + Host.encode(Declarations.methods(lock.getClass()) + (lock.tellsLoss() ? " lost" : ""));
     }

@@ -1,10 +1,8 @@
 package picklock.shim;
 
-import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -97,12 +95,8 @@ final class Declarations {
     }
 
     private static void listSources() throws IOException {
-        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
-            try (Stream<Path> files = Files.exists(Path.of(entry)) ? Files.walk(Path.of(entry)) : Stream.empty()) {
-                files.map(Path::toString)
-                        .filter(file -> file.endsWith(".class") || file.endsWith(".jar"))
-                        .forEach(file -> Host.send("source 0 " + Host.encode(file)));
-            }
+        for (Path entry : ClassPath.entries()) {
+            ClassPath.files(entry).forEach(file -> Host.send("source 0 " + Host.encode(file.toString())));
         }
     }
 }

@@ -9,9 +9,13 @@ import java.util.UUID;
 public final class Entropy {
     private Entropy() {}
 
-    /** What a shared class draws while it loads must not depend on the run that needs it first, nor change that run. */
+    /** What a class of the JDK draws while it loads must not depend on the run that needs it first, nor change it. */
     private static Random source() {
-        return Scheduler.simulated() && !Stacks.initializesSharedClass() ? Scheduler.node.entropy : new Random(0);
+        if (!Scheduler.simulated() || Stacks.initializesForAll()) {
+            return new Random(0);
+        }
+        Statics.Initialization initializing = Scheduler.running.initializing;
+        return initializing == null ? Scheduler.node.entropy : initializing.entropy;
     }
 
     /** Also the seed of generators that are constructed without one. */

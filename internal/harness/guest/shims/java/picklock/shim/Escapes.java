@@ -25,7 +25,8 @@ public final class Escapes {
     private Escapes() {}
 
     public static void forbid(String what) {
-        if (what.equals("TLS") && Stacks.initializesSharedClass()) {
+        if (what.equals("TLS") && (Stacks.initializesForAll() || Scheduler.simulated()
+                && Scheduler.running.initializing != null)) {
             return; // it only asks which protocols there are, as the client of ZooKeeper 3.9 does
         }
         String message = what + " is not simulated";

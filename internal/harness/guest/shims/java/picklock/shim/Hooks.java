@@ -28,7 +28,7 @@ final class Hooks {
     static {
         for (Class<?> hooks : List.of(Threads.class, Monitors.class, Clocks.class, Entropy.class, Processes.class,
                 Network.class, Interfaces.class, Services.class, Escapes.class, Netty.class, Wheel.class,
-                Handoffs.class)) {
+                Handoffs.class, Reflection.class, Spinning.class, Logging.class)) {
             for (Method method : hooks.getMethods()) {
                 if (method.isAnnotationPresent(Hook.class)) {
                     add(method, method.getAnnotation(Hook.class));
@@ -37,6 +37,7 @@ final class Hooks {
         }
         // The executors of JDK 21 start their threads through this overload.
         BODIES.put("java/lang/Thread.start Ljdk/internal/vm/ThreadContainer;", BODIES.get("java/lang/Thread.start"));
+        OWNERS.addAll(List.of(StaticsRewriter.FIELD, StaticsRewriter.ANNOTATION));
         for (String method : Escapes.FORBIDDEN.keySet()) {
             OWNERS.add(method.substring(0, method.indexOf('.')));
         }

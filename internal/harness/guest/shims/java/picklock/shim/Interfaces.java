@@ -42,7 +42,7 @@ public final class Interfaces {
 
     private static List<NetworkInterface> all() throws IOException {
         NetworkInterface lo = make(1, "lo", InetAddress.getByAddress("localhost", new byte[] {127, 0, 0, 1}));
-        return Stacks.initializesSharedClass() ? List.of(lo) : List.of(make(2, "eth0", Network.getLocalHost()), lo);
+        return Stacks.initializesForAll() ? List.of(lo) : List.of(make(2, "eth0", Network.getLocalHost()), lo);
     }
 
     @Hook(INTERFACE)

@@ -20,7 +20,7 @@ public final class Main {
     public static void main(String[] arguments) throws IOException {
         Stacks.sources = Path.of(arguments[0]).getParent();
         mainClass = arguments[1];
-        NodeLoader.SHARED.addAll(List.of(arguments[2].split(",")));
+        ClassPath.share(List.of(arguments[2].split(",")));
         Host.open();
         Processes.captureOutput();
         Socket.setSocketImplFactory(() -> new BlockingSocket(new Connection()));

@@ -35,10 +35,10 @@ public final class Network {
         return new InetAddress[] {address};
     }
 
-    /** A shared class would keep the address of whichever machine needs it first, so it gets none. */
+    /** A class of the JDK would keep the address of whichever machine needs it first, so it gets none. */
     @Hook(ADDRESS)
     public static InetAddress getLocalHost() throws UnknownHostException {
-        return Stacks.initializesSharedClass() ? getAllByName(null)[0] : addressOf(Scheduler.node);
+        return Stacks.initializesForAll() ? getAllByName(null)[0] : addressOf(Scheduler.node);
     }
 
     static InetAddress addressOf(Node node) throws UnknownHostException {

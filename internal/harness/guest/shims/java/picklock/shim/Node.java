@@ -13,6 +13,9 @@ import javax.management.MBeanServer;
 
 /** One process on a client machine. Times are in microseconds. */
 final class Node {
+    private static long booted;
+
+    final long serial = ++booted;
     final Random entropy;
     final String name;
     final String hostname;
@@ -25,7 +28,7 @@ final class Node {
     final List<Task> tasks = new ArrayList<>();
     final List<Connection> connections = new ArrayList<>();
     final Map<String, Caller> callers = new HashMap<>();
-    final Map<Class<?>, Map<String, Object>> statics = new HashMap<>();
+    final Statics statics;
     final Map<Object, Wheel> wheels = new LinkedHashMap<>();
     final List<Handoffs.Queued> queued = new ArrayList<>();
     final List<Thread> numberedThreads = new ArrayList<>();
@@ -44,6 +47,7 @@ final class Node {
     /** Takes the fields of the event "boot". */
     Node(String[] fields) {
         entropy = new Random(Long.parseLong(fields[0]));
+        statics = new Statics(Long.parseLong(fields[0]));
         name = fields[1];
         pid = Long.parseLong(fields[2]);
         traced = fields[3].equals("1");

@@ -14,7 +14,8 @@ public final class Preemption {
     private Preemption() {}
 
     public static void point(String file, int line) {
-        if (!Scheduler.simulated() || !Scheduler.node.preemptible || Scheduler.node.ended || holdsRealLock()) {
+        if (!Scheduler.simulated() || !Scheduler.node.preemptible || Scheduler.node.ended
+                || Scheduler.running.initializing != null || holdsRealLock()) {
             return;
         }
         Host.send("point " + line + " " + Host.encode(file));

@@ -69,6 +69,9 @@ final class Rewriter implements Opcodes {
                 new Rewriter(c, method).apply(application || c.name.startsWith("java/util/Timer"), preemptible);
             }
         }
+        if (application) {
+            StaticsRewriter.apply(c); // last, because it hides the fields from the PointRewriter
+        }
         ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
         c.accept(writer);
         return writer.toByteArray();
@@ -76,7 +79,9 @@ final class Rewriter implements Opcodes {
 
     private void apply(boolean whole, boolean preemptible) {
         if (owner.name.startsWith("io/netty/")) {
-            fixNettyTimes();
+            slowIdleLoops();
+        } else if (owner.name.equals(Logging.DISCARDING)) {
+            Logging.apply(method);
         }
         if (whole || isTimed(owner.name)) {
             redirectCalls();
@@ -84,13 +89,15 @@ final class Rewriter implements Opcodes {
         if (whole) {
             replaceMonitors();
             guardHandlers();
-            StaticsRewriter.apply(owner, method);
+        } else if (owner.name.startsWith("java/util/concurrent/")) {
+            Spinning.apply(method);
         }
         if (preemptible) {
             PointRewriter.apply(owner, method);
         }
         if (Hooks.OWNERS.contains(owner.name)) {
             hookBody();
+            StaticsRewriter.applyToJdk(owner, method);
         }
         if ((whole || owner.name.endsWith("Thread")) && method.name.equals("run") && method.desc.equals("()V")) {
             code.insert(shim("Scheduler", "begin", "()V"));
@@ -113,13 +120,10 @@ final class Rewriter implements Opcodes {
         return list;
     }
 
-    /** Netty's clock gets one origin for all machines, and an idle event loop wakes up once a day, not each second. */
-    private void fixNettyTimes() {
+    /** An idle event loop of Netty wakes up once a day, not each second. */
+    private void slowIdleLoops() {
         for (AbstractInsnNode instruction : code.toArray()) {
-            if (instruction instanceof MethodInsnNode call && method.name.equals("<clinit>")
-                    && call.owner.equals("java/lang/System") && call.name.equals("nanoTime")) {
-                code.set(call, new InsnNode(LCONST_0));
-            } else if (instruction instanceof FieldInsnNode field && field.getOpcode() == GETSTATIC
+            if (instruction instanceof FieldInsnNode field && field.getOpcode() == GETSTATIC
                     && field.name.equals("SCHEDULE_PURGE_INTERVAL")) {
                 code.set(field, new LdcInsnNode(86_400_000_000_000L));
             }
@@ -186,8 +190,10 @@ final class Rewriter implements Opcodes {
             String type = Type.getArgumentTypes(method.desc)[0].getInternalName();
             prologue.add(list(new TypeInsnNode(CHECKCAST, type), new VarInsnNode(ASTORE, 1)));
         }
-        // The NOP keeps this frame apart from one at the start of the body.
-        prologue.add(list(original, new FrameNode(F_SAME, 0, null, 0, null), new InsnNode(NOP)));
+        prologue.add(original);
+        if ((owner.version & 0xFFFF) >= V1_6) { // the NOP keeps this frame apart from one at the start of the body
+            prologue.add(list(new FrameNode(F_SAME, 0, null, 0, null), new InsnNode(NOP)));
+        }
         code.insert(prologue);
     }
 
@@ -241,7 +247,7 @@ final class Rewriter implements Opcodes {
         method.tryCatchBlocks.add(new TryCatchBlockNode(start, handler, handler, null));
     }
 
-    /** Keeps a catch of Throwable from surviving the end of its machine. */
+    /** Keeps a catch of Throwable from surviving the end of its machine, and from hiding a failure of the shim. */
     private void guardHandlers() {
         for (TryCatchBlockNode block : method.tryCatchBlocks) {
             if ("java/lang/Throwable".equals(block.type) || "java/lang/Error".equals(block.type)) {
@@ -249,7 +255,8 @@ final class Rewriter implements Opcodes {
                 while (first.getOpcode() < 0) {
                     first = first.getNext();
                 }
-                code.insertBefore(first, shim("Scheduler", "checkAlive", "()V"));
+                code.insertBefore(first, list(new InsnNode(DUP),
+                        shim("Scheduler", "caught", "(Ljava/lang/Throwable;)V")));
             }
         }
     }

@@ -122,6 +122,7 @@ public final class Scheduler {
 
     private static void suspend(BooleanSupplier ready, long until, boolean interruptible) {
         Task task = running;
+        task.spinning.blocks();
         task.ready = ready;
         task.interruptible = interruptible;
         task.interrupted = Thread.interrupted();
@@ -147,12 +148,18 @@ public final class Scheduler {
         }
     }
 
+    /** Inserted into every {@code catch} of an Error. */
+    public static void caught(Throwable error) {
+        checkAlive();
+        Stacks.checkCaught(error);
+    }
+
     /**
-     * Unwinds the running task if its machine has ended; also inserted into every {@code catch} of an Error. A shared
-     * class that failed to initialize would stay broken, so that finishes first. A task that survives is abandoned.
+     * Unwinds the running task if its machine has ended; a task that survives is abandoned. A class of the JDK that
+     * failed to initialize would stay broken, so that finishes first.
      */
     public static void checkAlive() {
-        if (!simulated() || !node.ended || Stacks.initializesSharedClass()) {
+        if (!simulated() || !node.ended || Stacks.initializesForAll()) {
             return;
         }
         Task task = running;

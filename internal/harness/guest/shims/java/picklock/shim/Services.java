@@ -1,10 +1,9 @@
 package picklock.shim;
 
-import java.lang.reflect.Field;
 import javax.management.MBeanServer;
 import javax.management.MBeanServerFactory;
 
-/** Services of which the JVM or a shared library has one, and which machines must not share. */
+/** Services of which the JVM has one, and which machines must not share. */
 public final class Services {
     private Services() {}
 
@@ -16,14 +15,5 @@ public final class Services {
             node.beans = MBeanServerFactory.newMBeanServer();
         }
         return node.beans;
-    }
-
-    /** Logs at once. The thread of logback's AsyncAppender ends with the machine that started it. */
-    @Hook(value = "ch/qos/logback/core/AsyncAppenderBase", receiver = true)
-    public static void put(Object appender, Object event) throws ReflectiveOperationException {
-        Class<?> base = appender.getClass().getClassLoader().loadClass("ch.qos.logback.core.AsyncAppenderBase");
-        Field attached = base.getDeclaredField("aai");
-        attached.setAccessible(true);
-        attached.getType().getMethod("appendLoopOnAppenders", Object.class).invoke(attached.get(appender), event);
     }
 }

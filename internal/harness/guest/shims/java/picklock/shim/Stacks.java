@@ -6,10 +6,12 @@ import java.util.Arrays;
 import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Tells the lock's own code from the JDK, the shim and the client libraries, and reports failures. */
 final class Stacks {
@@ -23,11 +25,15 @@ final class Stacks {
     private static final List<Class<?>> DEFECTS = List.of(NullPointerException.class, ClassCastException.class,
             IndexOutOfBoundsException.class, ArithmeticException.class);
 
+    private static final int MAX_CAUSES = 20; // they may form a cycle
     private static final Map<String, Boolean> OWN = new ConcurrentHashMap<>();
     private static final Map<String, Path> FILES = new ConcurrentHashMap<>();
 
     /** The directory of the user's file. */
     static Path sources;
+
+    /** Why no later run of this JVM can be trusted; null if they can. */
+    private static String spoiled;
 
     private Stacks() {}
 
@@ -37,7 +43,11 @@ final class Stacks {
     }
 
     private static boolean isOwn(StackTraceElement frame) {
-        return isVisible(frame) && OWN.computeIfAbsent(frame.getClassName(), name -> !CLIENT.matcher(name).lookingAt());
+        return isVisible(frame) && OWN.computeIfAbsent(frame.getClassName(), Stacks::isOwn);
+    }
+
+    static boolean isOwn(String className) {
+        return !CLIENT.matcher(className).lookingAt();
     }
 
     private static Path locate(String name) {
@@ -47,7 +57,8 @@ final class Stacks {
 
     private static String format(StackTraceElement frame) {
         Path file = FILES.computeIfAbsent(String.valueOf(frame.getFileName()), Stacks::locate);
-        return frame.getClassName() + "." + frame.getMethodName() + "\n    " + file + ":" + frame.getLineNumber() + "\n";
+        String method = frame.getMethodName().replace(Statics.INITIALIZER, "<clinit>");
+        return frame.getClassName() + "." + method + "\n    " + file + ":" + frame.getLineNumber() + "\n";
     }
 
     private static String format(StackTraceElement[] frames, Predicate<StackTraceElement> wanted) {
@@ -65,13 +76,69 @@ final class Stacks {
         return !own.isEmpty() ? own : inherited != null ? inherited : Scheduler.node.site;
     }
 
-    static boolean initializesSharedClass() {
-        return WALKER.walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("<clinit>")
-                && !(frame.getDeclaringClass().getClassLoader() instanceof NodeLoader)));
+    /** Whether the innermost static initializer that runs is one that the JVM runs once, for all machines. */
+    static boolean initializesForAll() {
+        return WALKER.walk(frames -> frames
+                .filter(frame -> frame.getMethodName().equals(Statics.INITIALIZER)
+                        || frame.getMethodName().equals("<clinit>")
+                        && !(frame.getDeclaringClass().getClassLoader() instanceof NodeLoader))
+                .limit(1).anyMatch(frame -> frame.getMethodName().equals("<clinit>")));
+    }
+
+    /** An error and its causes. */
+    private static List<Throwable> chain(Throwable error) {
+        return Stream.iterate(error, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).toList();
+    }
+
+    /** An error and its root cause in one line, with the place of that. */
+    static String describe(Throwable error) {
+        List<Throwable> chain = chain(error);
+        Throwable root = chain.get(chain.size() - 1);
+        String place = Arrays.stream(root.getStackTrace()).filter(Stacks::isVisible).limit(1)
+                .map(frame -> " (" + frame.getFileName() + ":" + frame.getLineNumber() + ")")
+                .collect(Collectors.joining());
+        return headline(error) + (root == error ? "" : ", caused by " + headline(root)) + place;
+    }
+
+    private static String headline(Throwable error) {
+        return error.toString().lines().findFirst().orElse("");
+    }
+
+    /** Whether the shim has failed. A hook that rejects an argument in its own frame only stands for the JDK. */
+    private static boolean comesFromShim(Throwable error) {
+        if (error instanceof VerifyError) { // of the rewritten code
+            return true;
+        }
+        if (!(error instanceof InternalError) && DEFECTS.stream().noneMatch(kind -> kind.isInstance(error))) {
+            return false;
+        }
+        return Arrays.stream(error.getStackTrace()).filter(frame -> frame.getModuleName() == null).limit(2)
+                .filter(frame -> frame.getClassName().startsWith("picklock.shim.")).count() == 2;
+    }
+
+    /** What to do about an error that is no fault of the lock, however it was wrapped; null for any other. */
+    private static String remedy(Throwable thrown) {
+        for (Throwable error : chain(thrown)) {
+            if (comesFromShim(error)) {
+                return headline(error) + ": picklock's shim has failed; report this, with the libraries' releases";
+            } else if (error.getClass() == LinkageError.class) {
+                return headline(error) + ": name the package of that class with --shared";
+            } else if (error instanceof LinkageError && !(error instanceof ExceptionInInitializerError)) {
+                return headline(error) + ": check --classpath";
+            }
+        }
+        return null;
+    }
+
+    /** Ends the run if a library catches a failure of the shim. It may probe for a missing class or method. */
+    static void checkCaught(Throwable error) {
+        if (Scheduler.simulated() && comesFromShim(error)) {
+            abort(error);
+        }
     }
 
     static boolean isDefect(Throwable error) {
-        if (error instanceof Error) {
+        if (error instanceof Error || remedy(error) != null) {
             return !(error instanceof Scheduler.Killed);
         }
         StackTraceElement[] frames = error.getStackTrace();
@@ -83,13 +150,12 @@ final class Stacks {
 
     /** Ends the run with a failure of the lock's code. */
     static void abort(Throwable thrown) {
-        Throwable error = thrown instanceof ExceptionInInitializerError ? thrown.getCause() : thrown;
+        Throwable error = thrown instanceof ExceptionInInitializerError && thrown.getCause() != null
+                ? thrown.getCause() : thrown;
         String stack = Host.encode(format(error.getStackTrace()));
-        if (error instanceof LinkageError) {
-            String headline = error.toString().lines().findFirst().orElseThrow();
-            String advice = error instanceof VerifyError || error.getClass() == LinkageError.class
-                    ? ": --shared must also name the packages that a shared package depends on" : ": check --classpath";
-            Scheduler.node.send("refuse 0 " + Host.encode(headline + advice) + " " + stack);
+        String remedy = remedy(error);
+        if (remedy != null) {
+            Scheduler.node.send("refuse 0 " + Host.encode(remedy) + " " + stack);
         } else if (error instanceof OutOfMemoryError) { // all machines and runs share the memory
             Scheduler.node.send("refuse 0 " + Host.encode(error.toString()) + " " + stack);
         } else {
@@ -107,5 +173,17 @@ final class Stacks {
 
     static Error refuse(String message) {
         return stop("refuse 0", message);
+    }
+
+    /** Refuses this run and all later ones. */
+    static Error spoil(String message) {
+        spoiled = message;
+        return Scheduler.simulated() ? refuse(message) : new Scheduler.Killed();
+    }
+
+    static void checkNotSpoiled() {
+        if (spoiled != null) {
+            throw refuse(spoiled);
+        }
     }
 }

@@ -1,56 +1,141 @@
 package picklock.shim;
 
-import java.lang.reflect.Array;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
+import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
+import jdk.internal.org.objectweb.asm.tree.FieldNode;
 
 /**
- * Gives each machine its own static fields of a few shared classes: those that keep a thread, a counter or a cache
- * there. The {@link StaticsRewriter} sends all uses of the fields here, and turns the static initializer into a method.
+ * One machine's static fields of the shared classes. Their code is loaded and compiled once, but each machine runs
+ * their static initializers itself, as a new JVM would. The {@link StaticsRewriter} sends all uses of the fields here.
  */
 public final class Statics {
+    /** The name of a static initializer that has become a method. */
     static final String INITIALIZER = "picklock$initialize";
-    static final Set<String> CLASSES = Set.of("org/apache/commons/pool2/impl/EvictionTimer",
-            "io/netty/util/concurrent/GlobalEventExecutor", "io/netty/channel/DefaultChannelId",
-            "org/redisson/connection/ServiceManager");
 
-    private Statics() {}
+    private static final Map<Character, Object> ZEROS = Map.of('Z', false, 'C', '\0', 'B', (byte) 0, 'S', (short) 0,
+            'I', 0, 'J', 0L, 'F', 0f, 'D', 0d);
+    private static final Map<Layout, MethodHandle> INITIALIZERS = new ConcurrentHashMap<>();
 
-    private static Map<String, Object> of(Class<?> owner) throws Throwable {
-        Map<String, Object> fields = Scheduler.node.statics.get(owner);
-        if (fields == null) {
-            fields = new HashMap<>();
-            Scheduler.node.statics.put(owner, fields);
-            for (Method method : owner.getDeclaredMethods()) {
-                if (method.getName().equals(INITIALIZER)) {
-                    initialize(method);
-                }
+    /** For the JVM's own threads, such as the one that runs finalizers. */
+    private static final Statics OUTSIDE = new Statics(0);
+
+    private final long seed;
+    private final Map<Layout, Initialization> unfinished = new HashMap<>();
+
+    /** By the number of a class's layout; null until it is initialized. */
+    private Object[][] initialized = new Object[0][];
+
+    /** A static initializer that runs, or has failed. */
+    static final class Initialization {
+        /** Its own stream, so that the moment at which a class is first needed changes no other draw. */
+        final Random entropy;
+
+        private final Thread thread = Thread.currentThread();
+        private final Object[] fields;
+        private boolean ended;
+
+        private Initialization(Layout layout, long seed) {
+            entropy = new Random(seed ^ layout.name.hashCode());
+            fields = new Object[layout.fields.size()];
+            for (int slot = 0; slot < fields.length; slot++) {
+                FieldNode field = layout.fields.get(slot);
+                fields[slot] = field.value != null ? field.value : ZEROS.get(field.desc.charAt(0));
             }
         }
-        return fields;
     }
 
-    private static void initialize(Method initializer) throws Throwable {
+    Statics(long seed) {
+        this.seed = seed;
+    }
+
+    static Statics current() {
+        return Scheduler.simulated() ? Scheduler.node.statics : OUTSIDE;
+    }
+
+    /** Takes a {@link Layout#address}. */
+    public static Object get(int address) {
+        return of(address >>> 16)[address & 0xFFFF];
+    }
+
+    public static void put(Object value, int address) {
+        of(address >>> 16)[address & 0xFFFF] = value;
+    }
+
+    /** The running machine's fields of a class, which is initialized first if need be. */
+    public static Object[] of(int number) {
+        Statics own = current();
+        Object[] fields = number < own.initialized.length ? own.initialized[number] : null;
+        return fields != null ? fields : own.initialize(Layout.numbered(number));
+    }
+
+    /** Follows section 5.5 of the JVM specification. */
+    private Object[] initialize(Layout layout) {
+        Initialization begun = unfinished.get(layout);
+        if (begun == null) {
+            return runInitializer(layout);
+        }
+        if (begun.ended) {
+            throw new NoClassDefFoundError("Could not initialize class " + layout.name.replace('/', '.'));
+        }
+        if (begun.thread == Thread.currentThread() || this == OUTSIDE) {
+            return begun.fields;
+        }
+        return Scheduler.block(() -> begun.ended, Scheduler.NEVER, false) ? of(layout.number) : begun.fields;
+    }
+
+    private Object[] runInitializer(Layout layout) {
+        Initialization own = new Initialization(layout, seed);
+        unfinished.put(layout, own);
+        Task task = this == OUTSIDE ? null : Scheduler.running;
+        Initialization outer = task == null ? null : task.enter(own);
         try {
-            initializer.setAccessible(true);
-            initializer.invoke(null);
-        } catch (InvocationTargetException e) {
-            throw e.getCause();
+            initializeClass(layout.superName);
+            if (layout.hasInitializer) {
+                initializerOf(layout).invokeExact();
+            }
+        } catch (Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new ExceptionInInitializerError(e);
+        } finally {
+            own.ended = true;
+            if (task != null) {
+                task.enter(outer);
+            }
+        }
+        unfinished.remove(layout);
+        if (layout.number >= initialized.length) {
+            initialized = Arrays.copyOf(initialized, 2 * layout.number + 64);
+        }
+        initialized[layout.number] = own.fields;
+        return own.fields;
+    }
+
+    /** Initializes a class and its superclasses for the running machine, as far as they are shared. */
+    static void initializeClass(String name) {
+        Layout layout = Layout.of(name);
+        if (layout != null && layout.number >= 0) {
+            of(layout.number);
+        } else if (layout != null) {
+            initializeClass(layout.superName);
         }
     }
 
-    public static Object get(Class<?> owner, String name) throws Throwable {
-        Map<String, Object> fields = of(owner);
-        if (!fields.containsKey(name)) { // the zero value of its type
-            fields.put(name, Array.get(Array.newInstance(owner.getDeclaredField(name).getType(), 1), 0));
+    /** Reflection would load the types of all methods of the class, and some may be missing. */
+    private static MethodHandle initializerOf(Layout layout) throws ReflectiveOperationException {
+        MethodHandle initializer = INITIALIZERS.get(layout);
+        if (initializer == null) {
+            Class<?> owner = Class.forName(layout.name.replace('/', '.'), true, ClassLoader.getSystemClassLoader());
+            initializer = MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
+                    .findStatic(owner, INITIALIZER, MethodType.methodType(void.class));
+            INITIALIZERS.put(layout, initializer);
         }
-        return fields.get(name);
-    }
-
-    public static void put(Object value, Class<?> owner, String name) throws Throwable {
-        of(owner).put(name, value);
+        return initializer;
     }
 }

@@ -9,6 +9,7 @@ final class Task {
     final Thread thread;
     final Node node = Scheduler.node;
     final List<Object> monitors = new ArrayList<>();
+    final Spinning spinning = new Spinning();
 
     /** The number of the call that it works for. */
     long purpose;
@@ -23,6 +24,9 @@ final class Task {
     /** The interrupt flag while it is blocked. The real one would keep its thread from parking. */
     boolean interrupted;
 
+    /** The innermost static initializer of a shared class that it runs; null if there is none. */
+    Statics.Initialization initializing;
+
     boolean permit;
     int kills;
 
@@ -33,6 +37,13 @@ final class Task {
     Task(Thread thread, long purpose) {
         this.thread = thread;
         this.purpose = purpose;
+    }
+
+    /** Returns the previous one. */
+    Statics.Initialization enter(Statics.Initialization inner) {
+        Statics.Initialization outer = initializing;
+        initializing = inner;
+        return outer;
     }
 
     boolean canRun() {

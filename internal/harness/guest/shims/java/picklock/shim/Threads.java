@@ -17,8 +17,6 @@ public final class Threads {
     private static final String SUPPORT = "java/util/concurrent/locks/LockSupport";
     private static final long SHORTEST_SLEEP = 100_000; // nanoseconds; yielding in a loop must let time pass
 
-    private static String sharedThread;
-
     private Threads() {}
 
     @Hook(value = THREAD, receiver = true, at = ENTRY)
@@ -52,6 +50,8 @@ public final class Threads {
     public static void setException(Object future, Throwable error) {
         if (Stacks.isDefect(error)) {
             Stacks.abort(error);
+        } else if (!(error instanceof InterruptedException || error instanceof Scheduler.Killed)) {
+            System.out.println("Exception in a task of an executor: " + Stacks.describe(error));
         }
     }
 
@@ -152,7 +152,7 @@ public final class Threads {
     @Hook(SUPPORT)
     public static void parkNanos(long nanos) {
         Task task = Scheduler.running;
-        Scheduler.block(() -> task.permit, nanos, true);
+        Scheduler.block(() -> task.permit, Spinning.stretch(nanos), true);
         task.permit = false;
     }
 
@@ -174,15 +174,9 @@ public final class Threads {
         } else if (task.node == Scheduler.node) {
             task.permit = true;
         } else {
-            sharedThread = thread.getName();
-            checkNoneShared();
-        }
-    }
-
-    /** A shared thread dies with its first machine, so no later run of this JVM can be trusted either. */
-    static void checkNoneShared() {
-        if (sharedThread != null) {
-            throw Stacks.refuse("two machines use the thread " + sharedThread + " of a shared package");
+            // It dies with its first machine.
+            throw Stacks.spoil("two machines use the thread " + thread.getName()
+                    + ": keep it out of the JDK's global state, such as system properties and log handlers");
         }
     }
 

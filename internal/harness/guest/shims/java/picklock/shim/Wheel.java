@@ -95,8 +95,4 @@ public final class Wheel {
         }
         return known;
     }
-
-    /** Does nothing: it counts the timers of all machines and runs. */
-    @Hook(TIMER)
-    public static void reportTooManyInstances() {}
 }
