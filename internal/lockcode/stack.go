@@ -62,7 +62,8 @@ func Caller(skip int) (f runtime.Frame) {
 // Site is a frame's position as "lock.go:45".
 func Site(f runtime.Frame) string { return FileName(f.File) + ":" + strconv.Itoa(f.Line) }
 
-var installed = regexp.MustCompile(`.*/(?:node_modules|site-packages|dist-packages)/((?:@[^/]+/)?[^/]+/)`)
+// installed matches up to a package. The Python shim marks any other directory of installed packages with "/./".
+var installed = regexp.MustCompile(`.*/(?:node_modules|site-packages|dist-packages|\.)/((?:@[^/]+/)?[^/]+/)`)
 
 // FileName is a file's name, after its package if Python or Node has it installed: many have an index.js.
 func FileName(file string) string {

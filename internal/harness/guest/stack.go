@@ -35,8 +35,8 @@ func (m *machine) framesOf(text string) []runtime.Frame {
 }
 
 var (
-	installedFile = regexp.MustCompile(`/(site-packages|dist-packages|node_modules)/`)
-	clientFile    = regexp.MustCompile(`-packages/(redis|valkey|kazoo)/`)
+	installedFile = regexp.MustCompile(`/(site-packages|dist-packages|node_modules|\.)/`) // see lockcode.FileName
+	clientFile    = regexp.MustCompile(`(-packages|/\.)/(redis|valkey|kazoo)/`)
 )
 
 // fromApplication drops the frames of the lock library that an application has called. Installed code that the user's

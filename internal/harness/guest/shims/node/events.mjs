@@ -6,6 +6,7 @@ import { closeAll } from './files.mjs';
 import * as host from './host.mjs';
 import * as jobs from './jobs.mjs';
 import { Machine, machine, switchTo } from './machine.mjs';
+import * as pristine from './pristine.mjs';
 import { traceCallers } from './stacks.mjs';
 import { earliest } from './timers.mjs';
 
@@ -18,6 +19,7 @@ const machines = new Map();
 function nextEvent() {
   const [key, monotonic, wall, verb, subject, ...fields] = host.receive();
   const id = Number(subject);
+  if (verb === 'boot' && machines.size === 0) pristine.restore();
   if (verb === 'boot') machines.set(key, new Machine(...fields));
   switchTo(/** @type {Machine} */ (machines.get(key)));
   machine.monotonic = Number(monotonic);

@@ -7,6 +7,7 @@ import { dirname, extname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import vm from 'node:vm';
 import { forAllMachines, machine, patch } from './machine.mjs';
+import * as pristine from './pristine.mjs';
 import * as replacements from './replacements.mjs';
 import { LIBRARIES, NativeAddonError, refusal, replacing } from './stacks.mjs';
 
@@ -32,7 +33,7 @@ function memoize(compute, known = new Map()) {
 const texts = new Map();
 const read = memoize((file) => readFileSync(file, 'utf8').replace(/^\uFEFF/, ''), texts);
 const isShared = memoize((id) => isBuiltin(id) || sharedPackages.some((name) => id.includes(`/node_modules/${name}/`)));
-const requireShared = memoize((id) => forAllMachines(() => nodeRequire(id)));
+const requireShared = memoize((id) => forAllMachines(() => pristine.loading(id, () => nodeRequire(id))));
 const requireResolver = memoize((parent) => memoize(createRequire(parent).resolve));
 const importResolver = memoize((parent) =>
   memoize((specifier) => {

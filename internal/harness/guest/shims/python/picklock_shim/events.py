@@ -5,7 +5,7 @@ import os
 import sys
 from _thread import start_new_thread
 
-from . import calls, declarations, disk, host, jobs, modules, network, scheduler, stacks, threads
+from . import calls, declarations, disk, host, jobs, modules, network, pristine, scheduler, stacks, threads
 from .call import Call, open_calls
 
 _FULL_COLLECTION = 50  # runs
@@ -18,6 +18,7 @@ def _collect() -> None:
     """Collects garbage between runs only: finalizers close sockets, at moments that earlier runs would decide."""
     global _runs
     _runs += 1
+    pristine.restore()
     gc.collect(2 if _runs % _FULL_COLLECTION == 0 else 1)
     disk.discard()
 
@@ -32,7 +33,21 @@ def _describe() -> None:
         declarations.describe()
 
 
+def _switch(machine: scheduler.Machine) -> None:
+    modules.switch(scheduler.machine, machine)
+    scheduler.machine = machine
+
+
+def _leave_ended() -> None:
+    """Drops an ended machine. The finalizers of its objects must not draw or send as the machine that comes next."""
+    if scheduler.machine.ended:
+        nobody = scheduler.Machine(0, "", 0, False, "", "", "0", "")
+        nobody.ended = True
+        _switch(nobody)
+
+
 def _next_event() -> None:
+    _leave_ended()
     key, monotonic, wall, verb, subject, *fields = host.receive()
     if verb == "boot":
         if not _machines:
@@ -41,8 +56,7 @@ def _next_event() -> None:
         _machines[key] = scheduler.Machine(int(seed), name, int(pid), traced == "1", *addresses)
     machine, number = _machines[key], int(subject)
     if machine is not scheduler.machine:
-        modules.switch(scheduler.machine, machine)
-        scheduler.machine = machine
+        _switch(machine)
     machine.monotonic, machine.wall, machine.site = int(monotonic), int(wall), ""
     match verb:
         case "data" | "open" | "closed" if socket := network.sockets.of(machine).get(number):

@@ -15,7 +15,7 @@ from pathlib import Path
 from types import CodeType, ModuleType
 from typing import Any
 
-from . import handoffs, patch, replacements, scheduler, stacks
+from . import handoffs, patch, pristine, replacements, scheduler, stacks
 
 _CLIENTS = ("redis", "valkey", "kazoo", "hiredis", "libvalkey")
 # Their native code only computes.
@@ -77,10 +77,11 @@ def _load_shared(spec: ModuleSpec) -> Any:
     _loading_shared = True  # first, because seeding may import a hash function
     machine.entropy = machine.random = random.Random(spec.name)
     try:
-        with _without_replacements():
-            module = _load_unlocked(spec)
-        _register_lock_scripts()
-        handoffs.follow_kazoo()
+        with pristine.loading():
+            with _without_replacements():
+                module = _load_unlocked(spec)
+            _register_lock_scripts()
+            handoffs.follow_kazoo()
         return module
     finally:
         _loading_shared = False

@@ -29,6 +29,7 @@ NEVER = math.inf
 FIRST_ID = 1 << 20  # no real file descriptor is this high
 _MAX_TIMEOUT = 1e7  # seconds; anything longer is for ever
 _MAX_KILLS = 100
+_FREE_WAITS = 1000  # of zero length, in a row; later ones let time pass. Each turn of a busy event loop is one.
 
 purpose = contextvars.ContextVar("purpose", default=0)
 """The number of the call that the running code works for."""
@@ -95,7 +96,7 @@ class Task:
         self.ready: Callable[[], object] = lambda: True
         self.wake_at = NEVER
         self.done = self.preemptible = False
-        self.kills = 0
+        self.kills = self.empty_waits = 0
         self.carrier = _idle_carriers.pop() if _idle_carriers else _Carrier()
         machine.tasks.append(self)
 
@@ -172,7 +173,12 @@ def block(ready: Callable[[], object], timeout: float | None = None) -> bool:
         raise Killed
     if not machine.ended:
         if timeout is not None and timeout <= 0:
-            return False
+            task.empty_waits += 1
+            if task.empty_waits <= _FREE_WAITS:
+                return False
+            timeout = min((task.empty_waits - _FREE_WAITS) * 1e-4, 0.01)
+        else:
+            task.empty_waits = 0
         task.ready, task.wake_at = ready, NEVER
         if timeout is not None and timeout < _MAX_TIMEOUT:
             task.wake_at = machine.monotonic + math.ceil(timeout * 1e6)

@@ -1,5 +1,6 @@
 """Tells the lock's own code from Python, the shim and the client libraries, and reports failures."""
 
+import contextlib
 import contextvars
 import functools
 import os
@@ -97,15 +98,37 @@ def _is_runtime(path: str) -> bool:
 @functools.cache
 def is_own(path: str) -> bool:
     """Whether a file is part of the lock itself."""
-    if installed := _INSTALLED.match(path):
-        return not _CLIENT.match(path, installed.end())
+    if installed := installed_name(path):
+        return not _CLIENT.match(installed)
     return not _is_runtime(path)
 
 
+@functools.cache
+def _recorded(directory: str) -> frozenset[str]:
+    """The files that an installer has put into a directory, as "pip install --target" does."""
+    files: set[str] = set()
+    with contextlib.suppress(OSError):
+        for name in os.listdir(directory):
+            if name.endswith(".dist-info"):
+                with contextlib.suppress(OSError), open(f"{directory}/{name}/RECORD", "rb") as record:
+                    files.update(os.fsdecode(line.partition(b",")[0]) for line in record)
+    return frozenset(files)
+
+
+@functools.cache
 def installed_name(path: str) -> str:
-    """The path of a file below site-packages; empty if it is not installed."""
-    installed = _INSTALLED.match(path)
-    return path[installed.end() :] if installed else ""
+    """The path of a file below the directory into which it was installed; empty if it was not."""
+    if installed := _INSTALLED.match(path):
+        return path[installed.end() :]
+    ends = (slash.end() for slash in re.finditer("/", path))
+    return next((path[end:] for end in ends if path[end:] in _recorded(path[:end])), "")
+
+
+@functools.cache
+def marked(path: str) -> str:
+    """The same file, with "/./" before an installed package where the directory's name does not tell."""
+    name = "" if _INSTALLED.match(path) else installed_name(path)
+    return f"{path.removesuffix(name)}./{name}" if name else path
 
 
 def site() -> str:
@@ -126,7 +149,7 @@ def _is_retry(path: str) -> bool:
 
 def _format(frames: Iterable[tuple[FrameType, int]]) -> str:
     visible = [(frame.f_code, line) for frame, line in frames if not _is_runtime(frame.f_code.co_filename)]
-    return "".join(f"{code.co_name}\n    {code.co_filename}:{line}\n" for code, line in visible[:40])
+    return "".join(f"{code.co_name}\n    {marked(code.co_filename)}:{line}\n" for code, line in visible[:40])
 
 
 def of_frame(frame: FrameType) -> str:

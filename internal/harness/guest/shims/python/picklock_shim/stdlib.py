@@ -8,6 +8,7 @@ from typing import Any
 from . import handoffs, patch, scheduler, stacks
 
 _set_exception = Future.set_exception
+_add_handler = logging.Logger.addHandler
 
 
 def _list_per_machine(name: str) -> property:
@@ -25,7 +26,15 @@ def _set_watched_exception(future: Any, error: BaseException | None) -> None:
     awaited = future._waiters or future._done_callbacks or future._condition._waiters
     if error and error.__traceback__ and not awaited and stacks.is_defect(error):
         stacks.abort(error)
+    elif isinstance(error, Exception) and not awaited:
+        print(f"Exception in a task of an executor: {stacks.describe(error)}")
     _set_exception(future, error)
+
+
+def _add_audible_handler(logger: logging.Logger, handler: logging.Handler) -> None:
+    """Libraries add a NullHandler so that their warnings and errors are not printed. A report should have them."""
+    if type(handler) is not logging.NullHandler:
+        _add_handler(logger, handler)
 
 
 def _follow_pooled_tasks() -> None:
@@ -42,6 +51,7 @@ def _follow_pooled_tasks() -> None:
 def install() -> None:
     _follow_pooled_tasks()
     patch(logging.Logger, handlers=_list_per_machine("handlers"), filters=_list_per_machine("filters"))
+    patch(logging.Logger, addHandler=_add_audible_handler)
     patch(ThreadPoolExecutor, _counter=staticmethod(lambda: next(scheduler.machine.executor_numbers)))
     patch(Future, set_exception=_set_watched_exception)
     tempfile.gettempdir()  # the first call draws random names

@@ -15,7 +15,8 @@ class Lock:
         self._held = False
 
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
-        if self._held and not (blocking and scheduler.block(lambda: not self._held, None if timeout < 0 else timeout)):
+        limit = (None if timeout < 0 else timeout) if blocking else 0
+        if self._held and not scheduler.block(lambda: not self._held, limit):
             return False
         self._held = True
         return True
