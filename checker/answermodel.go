@@ -107,7 +107,9 @@ func (tl *Timeline) porcupineOnAnswers(grants []grant, answers []answer) lineari
 	for _, g := range grants {
 		if g.from <= answers[len(answers)-1].to {
 			add(grantStep{claim: g.claim}, g.from, g.start.time)
-			if g.ending != EndsNot {
+			if g.doubted != 0 && g.doubted < g.end.time {
+				add(grantStep{claim: g.claim, ends: true}, max(g.doubted, g.start.time), g.until)
+			} else if g.ending != EndsNot {
 				add(grantStep{claim: g.claim, ends: true}, g.end.time, g.until)
 			}
 		}

@@ -29,19 +29,33 @@ func (tl *Timeline) judgeResults(options Options, f *findings) Verdict {
 		return v
 	}
 	for _, log := range tl.locks {
+		tl.withoutGrant(log, f)
+	}
+	if f.found > 0 {
+		return f.verdict()
+	}
+	for _, log := range tl.locks {
 		answers := tl.answersOf(log)
 		if len(answers) == 0 {
 			continue
 		}
 		u, given := tl.uncertaintyOf(log, options), len(answers)
+		answers = slices.DeleteFunc(answers, u.evident)
+		excused := len(answers)
 		answers = slices.DeleteFunc(answers, u.excuses)
-		v.Answers, v.Excused = v.Answers+len(answers), v.Excused+given-len(answers)
+		excused -= len(answers)
+		v.Answers, v.Excused = v.Answers+given-excused, v.Excused+excused
 		slices.SortStableFunc(answers, func(x, y answer) int { return x.ret - y.ret })
-		switch wrong, result := tl.firstIllegal(u.grants(options), answers); result {
+		wrong, result := tl.firstIllegal(u.grants(options), answers)
+		by := []string{ByPorcupine}
+		if k := slices.IndexFunc(answers, u.unfounded); k >= 0 && result != linearizability.Illegal {
+			wrong, result, by = &answers[k], linearizability.Illegal, []string{byKeys}
+		}
+		switch result {
 		case linearizability.Illegal:
 			tl.wrongAnswer(log, wrong, f)
 			violated := f.verdict()
-			violated.By, violated.Answers, violated.Excused = []string{ByPorcupine}, v.Answers, v.Excused
+			violated.By, violated.Answers, violated.Excused = by, v.Answers, v.Excused
 			return violated
 		case linearizability.Unknown:
 			return gaveUp("%s: its %s are beyond Porcupine's limits; shorten the run", log.key,

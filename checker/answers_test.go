@@ -91,7 +91,7 @@ func TestAnswers(t *testing.T) {
 func TestExcusedAnswersAreCounted(t *testing.T) {
 	locked := func(when string) string { return at(when, "c3", "ok", "is-locked", "answer=yes") }
 	v := verdictOn(ofUsersLock(t, at("1s", "c1", "ok", "acquire", "deadline=2s")+locked("1.3s")+
-		"1.4s fault info fault node=redis kind=pause; "+locked("1.5s")+locked("1.6s")+
+		"1.4s fault info fault node=redis kind=pause; "+locked("2.5s")+locked("2.6s")+
 		at("3s", "c2", "ok", "acquire", "deadline=4s"), 0), Linearizability)
 	if v.Result != Holds || v.Answers != 1 || v.Excused != 2 {
 		t.Errorf("got %+v, want one answer checked and two excused", v)

@@ -50,6 +50,8 @@ type claim struct {
 	// and whether it starts where one ends.
 	hold                int32
 	exempted, continued bool
+	// doubted is from when a fault can have cost the hold its lease; 0 = never.
+	doubted time.Duration
 }
 
 func (c *claim) empty() bool { return !c.start.before(c.end) }

@@ -68,6 +68,9 @@ func TestExemptions(t *testing.T) {
 		},
 	}
 	for i, row := range exemptions {
+		if row.manner == neverGranted {
+			continue // see TestFailingOpen
+		}
 		t.Run(row.Name, func(t *testing.T) {
 			correct, overstays := cases[row.Name][0], cases[row.Name][1]
 			properties := []Property{MutualExclusion}
@@ -102,7 +105,7 @@ func TestNotExempt(t *testing.T) {
 		"partition with a loss signal":    {signals, fault + "kind=cut from=c1 for=20s", "11s", "12s"},
 		"partition of another client":     {"", fault + "kind=cut from=c2 for=5s", "11s", "12s"},
 		"partition before the lease ends": {"", fault + "kind=cut from=c1 for=20s", "5s", "12s"},
-		"short stall of a silent lock":    {"", fault + "node=c1 kind=stall for=1s", "11s", "12s"},
+		"short stall of a silent lock":    {"", fault + "node=c1 kind=stall for=1s", "11s", "14s"},
 		"one failed renewal":              {"", fault + "kind=lose_request from=c1", "11s", "12s"},
 		"more than the server's step":     {"deadline=11s", "2s fault info lease-clock kind=clock_step wait=1s", "9s", "12s"},
 		"expiry of another session": {

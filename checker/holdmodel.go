@@ -16,6 +16,7 @@ const (
 	ByPorcupine = "porcupine"
 	bySweep     = "sweep"   // over the claims in order of time
 	bySearch    = "search"  // for an order that fits, see package linearizability
+	byKeys      = "keys"    // the recorded state of the keys
 	byWitness   = "witness" // a replay of the order in which the server executed the calls
 )
 

@@ -98,8 +98,9 @@ func (tl *Timeline) firstUnexcused(log *lockLog, old, next reign) (at time.Durat
 		}
 		c.end = r.to
 		leader := tl.relianceOn(&c, log.promises[int32(k)])
-		leader.leads, leader.notifies = true, true
-		windows = append(windows, tl.exempt(leader)...)
+		leader.learns, leader.contests = bySignal, []time.Duration{next.from.time}
+		exempt, _ := tl.exempt(leader)
+		windows = append(windows, exempt...)
 	}
 	slices.SortStableFunc(windows, func(x, y window) int { return x.from.compare(y.from) })
 	at = next.from.time

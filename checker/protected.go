@@ -3,42 +3,62 @@ package checker
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
 func (tl *Timeline) relianceOn(c *claim, promises []promise) *reliance {
 	granted := &tl.Events[tl.operations[c.acquire].ret]
-	return &reliance{
-		claim: c, promises: promises, lease: cmp.Or(granted.Lease, tl.Header.Lease), notifies: granted.Notifies,
+	r := &reliance{claim: c, promises: promises, lease: cmp.Or(granted.Lease, tl.Header.Lease), learns: neverTold}
+	if c.deadline != 0 {
+		r.learns = byDeadline
+	} else if granted.Notifies {
+		r.learns = bySignal
 	}
+	return r
 }
 
-// protect makes the claims of a lock from its holds: it cuts out what the exemption table covers, and counts the
-// overlaps that go with it.
+// protect makes the claims of a lock from its holds: it cuts out what the rule excuses, and counts the overlaps that go
+// with it.
 func (tl *Timeline) protect(log *lockLog) {
 	log.claims = log.holds
 	if len(tl.jumps) == 0 && (!tl.Header.Opaque || len(tl.faults) == 0) {
 		return
 	}
+	contests := make(map[*claim][]time.Duration)
+	for next, holders := range tl.conflicts(log.holds) {
+		for _, c := range append(holders, next) {
+			contests[c] = append(contests[c], next.start.time)
+		}
+	}
 	windows := make(map[*claim][]window)
 	for k := range log.holds {
-		if c := &log.holds[k]; !c.empty() {
-			if exempt := tl.exempt(tl.relianceOn(c, log.promises[int32(k)])); len(exempt) > 0 {
-				windows[c] = exempt
-			}
+		c := &log.holds[k]
+		if c.empty() {
+			continue
+		}
+		r := tl.relianceOn(c, log.promises[int32(k)])
+		r.contests = contests[c]
+		exempt, lost := tl.exempt(r)
+		if lost < c.end.time {
+			c.doubted = max(lost, c.start.time, 1)
+		}
+		// A built-in lock has to survive all but an early end. A lapse that did no harm leaves the hold in one piece.
+		if len(r.contests) == 0 || !tl.Header.Opaque {
+			exempt = slices.DeleteFunc(exempt, func(w window) bool { return w.row.manner != cutsShort })
+		}
+		if len(exempt) > 0 {
+			windows[c] = exempt
 		}
 	}
 	if len(windows) == 0 {
 		return
 	}
-	contested := tl.countExempted(log, windows)
+	tl.countExempted(log, windows)
 	log.claims = make([]claim, 0, len(log.holds))
 	for k := range log.holds {
 		c := &log.holds[k]
-		if !contested[c] { // a freeze that did no harm leaves the hold in one piece
-			windows[c] = slices.DeleteFunc(windows[c], func(w window) bool { return !w.row.byServer })
-		}
 		c.hold = int32(k)
 		log.claims = append(log.claims, cut(*c, windows[c])...)
 	}
@@ -46,13 +66,11 @@ func (tl *Timeline) protect(log *lockLog) {
 	tl.reassign(log)
 }
 
-// countExempted counts the overlaps of holds that begin in a window, and returns all holds that overlap.
-func (tl *Timeline) countExempted(log *lockLog, windows map[*claim][]window) map[*claim]bool {
-	contested := make(map[*claim]bool)
+// countExempted counts the overlaps of holds that begin in a window.
+func (tl *Timeline) countExempted(log *lockLog, windows map[*claim][]window) {
 	for next, holders := range tl.conflicts(log.holds) {
 		var row *exemption
 		for _, c := range append(holders, next) {
-			contested[c] = true
 			for _, w := range windows[c] {
 				if row == nil && w.from.before(next.start) && !w.to.before(next.start) {
 					row = w.row
@@ -63,7 +81,6 @@ func (tl *Timeline) countExempted(log *lockLog, windows map[*claim][]window) map
 			tl.exempted = append(tl.exempted, row)
 		}
 	}
-	return contested
 }
 
 // cut returns the parts of a hold outside of some windows. The first part is there even if it is empty.

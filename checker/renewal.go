@@ -3,7 +3,6 @@ package checker
 import (
 	"slices"
 	"sort"
-	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/quantity"
@@ -13,7 +12,11 @@ import (
 func (tl *Timeline) judgeRenewal(options Options, f *findings) Verdict {
 	extensions := tl.lostExtensions(f)
 	longer := 0
+	tl.foreignRenewals(f)
 	for _, log := range tl.locks {
+		if tl.Header.Opaque {
+			tl.revivals(log, f)
+		}
 		if options.Guarantees.Renewed {
 			longer += tl.unrenewed(log, f)
 			tl.abandoned(log, f)
@@ -81,62 +84,22 @@ func (tl *Timeline) abandoned(log *lockLog, f *findings) {
 	}
 	for next, holders := range tl.conflicts(log.claims) {
 		for _, c := range holders {
-			for _, g := range tl.renewalGaps(tl.relianceOn(c, nil)) {
-				if g.write != none && g.lapse <= next.start.time && next.start.time <= g.to {
-					f.add(Violation{Kind: KindNotRenewed, Key: log.key, From: g.sent, To: next.start.time},
-						[]int{tl.operations[c.acquire].ret, g.write, next.start.position}, []int{c.client, next.client},
+			r := tl.relianceOn(c, nil)
+			if r.learns != neverTold {
+				continue
+			}
+			for _, l := range tl.leasesOf(r) {
+				if l.write != none && l.lapse <= next.start.time && next.start.time <= l.end &&
+					!tl.wroteAgain(tl.clients[c.client].node, l.set, next.start.time) {
+					f.add(Violation{Kind: KindNotRenewed, Key: log.key, From: l.sent, To: next.start.time},
+						[]int{tl.operations[c.acquire].ret, l.write, next.start.position}, []int{c.client, next.client},
 						"%s stopped renewing %s after %s although the server was reachable, and %s acquired it at %s",
-						tl.name(c.client), log.key, g.sent, tl.name(next.client), next.start.time)
+						tl.name(c.client), log.key, l.sent, tl.name(next.client), next.start.time)
 					break
 				}
 			}
 		}
 	}
-}
-
-// renewalGap is more than a lease in which a holder changed nothing on a server.
-type renewalGap struct {
-	write           int           // the request before it; none if the acquire changed nothing
-	sent, lapse, to time.Duration // when that was sent, when its lease can have ended, and the end of the gap
-	several         bool          // other servers keep the lock too
-}
-
-// renewalGaps lists the gaps of a hold whose lock reports neither a deadline nor a loss.
-func (tl *Timeline) renewalGaps(r *reliance) (gaps []renewalGap) {
-	if r.deadline != 0 || r.notifies {
-		return nil
-	}
-	o, p := &tl.operations[r.acquire], &tl.clients[r.client]
-	var open []renewalGap // one for each server
-	closeAt := func(g renewalGap, to time.Duration) {
-		if g.to = to; to > max(g.lapse, r.start.time) {
-			gaps = append(gaps, g)
-		}
-	}
-	for _, i := range tl.requests[firstAfter(tl.requests, o.call):] {
-		e := &tl.Events[i]
-		if e.Time > r.end.time {
-			break
-		}
-		if e.Node != p.node || e.Owner != p.owner || tl.severalHolds { // a request may be for another of its holds
-			continue
-		}
-		g := renewalGap{write: i, sent: e.Time - e.Wait, several: e.Server != ""}
-		g.lapse = g.sent + r.lease - clockMargin(r.lease)
-		if k := slices.IndexFunc(open, func(g renewalGap) bool { return tl.Events[g.write].Server == e.Server }); k >= 0 {
-			closeAt(open[k], e.Time)
-			open[k] = g
-		} else {
-			open = append(open, g)
-		}
-	}
-	if len(open) == 0 {
-		open = append(open, renewalGap{write: none, sent: tl.Events[o.call].Time - r.lease, lapse: r.start.time})
-	}
-	for _, g := range open {
-		closeAt(g, r.end.time)
-	}
-	return gaps
 }
 
 // extension is a call of Extend.
@@ -174,7 +137,7 @@ func (tl *Timeline) intervening(log *lockLog, won *operation, before int) *claim
 	wanted := tl.accessOf(won)
 	first := sort.Search(len(log.claims), func(i int) bool { return log.claims[i].start.position > won.ret })
 	for k := first; k < len(log.claims) && log.claims[k].start.position < before; k++ {
-		if c := &log.claims[k]; c.client != won.client && !c.empty() {
+		if c := &log.claims[k]; c.client != won.client && !c.empty() && !c.continued {
 			others = append(slices.DeleteFunc(others, func(o *claim) bool { return o.over(c.start.time) }), c)
 			if !tl.admits(wanted, others) {
 				return c

@@ -183,6 +183,10 @@ func setField(e *history.Event, name, value string) (err error) {
 		e.Error = value
 	case "accepted":
 		e.Accepted = value == "yes"
+	case "assumed":
+		e.Assumed = value == "yes"
+	case "aside":
+		e.Aside = value == "yes"
 	case "notifies":
 		e.Notifies = value == "yes"
 	case "read":
@@ -203,6 +207,25 @@ func setField(e *history.Event, name, value string) (err error) {
 		e.Fault.From = value
 	case "for":
 		e.Fault.For, err = time.ParseDuration(value)
+	case "creates", "renews", "removes": // KEY, or KEY@EXPIRY
+		key, expiry, leased := strings.Cut(value, "@")
+		k := history.KeyState{Key: key, Aside: key != e.Key, Created: name == "creates", Gone: name == "removes"}
+		if k.Leased = leased; leased {
+			k.Expires, err = time.ParseDuration(expiry)
+		}
+		e.Effect, e.Aside = &history.Effect{Keys: []history.KeyState{k}}, k.Aside
+	case "unanswered":
+		e.Traffic = &history.Traffic{Disturbed: true, Unanswered: value == "yes"}
+	case "attempts": // SENT-ENDED for each, with "!" after one that failed
+		e.Traffic = &history.Traffic{}
+		for text := range strings.SplitSeq(value, ",") {
+			sent, ended, _ := strings.Cut(strings.TrimSuffix(text, "!"), "-")
+			a := history.Attempt{Failed: strings.HasSuffix(text, "!")}
+			if a.Sent, err = time.ParseDuration(sent); err == nil {
+				a.Ended, err = time.ParseDuration(ended)
+			}
+			e.Traffic.Attempts = append(e.Traffic.Attempts, a)
+		}
 	case "token":
 		e.Token, err = strconv.ParseInt(value, 10, 64)
 	case "call":

@@ -113,6 +113,8 @@ type Timeline struct {
 	writes       []write
 	faults       []int            // positions of the faults
 	requests     []int            // positions of the requests to servers, without those that are Aside
+	sent         map[string][]int // positions of all requests of a user-supplied lock, by machine
+	pace         time.Duration    // see renewalPace; 0 = not needed yet
 	probes       []int            // positions of the results of the recovery check
 	recovery     time.Duration    // see history.AllowRecovery
 	leads        []int            // positions at which a client began to lead, or stepped down
@@ -134,7 +136,7 @@ type machine struct {
 	numbered []int // the same by process, which is the order of the threads in a scenario
 	open     []int // operations that are open right now
 	writes   []int // write operations in order of their calls
-	freezes  []freeze
+	freezes  []obstacle
 }
 
 // write is one write that the resource executed.
@@ -153,6 +155,7 @@ func NewTimeline(h *history.History) *Timeline {
 		byNode:     make(map[string]*machine),
 		byOwner:    make(map[string][]int),
 		byKey:      make(map[string]int),
+		sent:       make(map[string][]int),
 		at:         make([]int32, len(h.Events)),
 		cause:      make([]int32, len(h.Events)),
 		healed:     none,
@@ -186,6 +189,9 @@ func (tl *Timeline) read() {
 		case e.F == history.Request:
 			if !e.Aside {
 				tl.requests = append(tl.requests, i)
+			}
+			if tl.Header.Opaque {
+				tl.sent[e.Node] = append(tl.sent[e.Node], i)
 			}
 		case e.F == history.Probe:
 			tl.probes = append(tl.probes, i)

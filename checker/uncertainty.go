@@ -2,6 +2,7 @@ package checker
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"time"
 
@@ -13,11 +14,12 @@ import (
 type uncertainty struct {
 	tl  *Timeline
 	log *lockLog
-	// servers is the position of the first fault that was not confined to clients, and machines that of the first fault
-	// of each client machine.
-	servers  int
-	machines map[string]int
-	traces   []trace
+	// servers is the position of the first fault that was not confined to clients. From unrecorded on, a fault can have
+	// changed the lock's data in ways that the history does not show.
+	servers, unrecorded int
+	keys                *keyLives // nil if the history does not show them
+	traces              []trace
+	claimed             []time.Duration // the latest end of the claims up to each
 }
 
 // trace is a time in which a client may have had something in the lock's data that is no grant.
@@ -30,31 +32,52 @@ type trace struct {
 	by    *operation
 }
 
+// keepData are the faults of a server after which its data is what the recorded writes have left.
+var keepData = []history.FaultKind{
+	history.FaultPause, history.FaultDown, history.FaultCut, history.FaultSlow, history.FaultLoading, history.FaultBusy,
+	history.FaultOutOfMemory,
+}
+
 func (tl *Timeline) uncertaintyOf(log *lockLog, options Options) *uncertainty {
-	u := &uncertainty{tl: tl, log: log, servers: forever, machines: map[string]int{}}
+	u := &uncertainty{tl: tl, log: log, servers: forever, unrecorded: forever}
+	if tl.recordedEffects() {
+		u.keys = tl.findKeyLives()
+	}
+	client := func(name string) bool { return name != "" && tl.byNode[name] != nil }
 	for _, i := range slices.Backward(tl.faults) {
-		e, confined := &tl.Events[i], false
-		names := []string{e.Node}
-		if e.Fault != nil {
-			names = append(names, e.Fault.From, e.Fault.To)
-		}
-		for _, name := range names {
-			if tl.byNode[name] != nil && name != "" {
-				u.machines[name], confined = i, true
+		e := &tl.Events[i]
+		if f := e.Fault; f == nil || f.Kind == history.FaultExpireSession ||
+			!client(e.Node) && !client(f.From) && !client(f.To) {
+			if u.servers = i; u.keys == nil || f == nil || !slices.Contains(keepData, f.Kind) {
+				u.unrecorded = i
 			}
 		}
-		if !confined || e.Fault == nil || e.Fault.Kind == history.FaultExpireSession {
-			u.servers = i
-		}
+	}
+	latest := time.Duration(0)
+	for k := range log.claims {
+		latest = max(latest, log.claims[k].end.time)
+		u.claimed = append(u.claimed, latest)
 	}
 	u.findTraces(options)
 	return u
 }
 
-// affected reports whether a fault can have changed the course of a call.
-func (u *uncertainty) affected(o *operation) bool {
-	first, faulty := u.machines[u.tl.clients[o.client].node]
-	return o.ret == none || u.servers < o.ret || faulty && first < o.ret
+// hit reports whether a fault hit a call: it was in force during the call, a request of the call failed or none could
+// be sent, or the call wrote and then gave up. Where that is not recorded, any earlier fault counts.
+func (u *uncertainty) hit(o *operation) bool {
+	tl := u.tl
+	if !tl.affected(o) {
+		return false
+	}
+	if checks := tl.Header.Checks; checks == nil || !checks.Traffic || tl.Events[o.ret].Traffic != nil ||
+		o.acquires() && len(tl.sentDuring(o)) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(tl.faults[:firstAfter(tl.faults, o.ret)], func(i int) bool {
+		e := &tl.Events[i]
+		return tl.reaches(e, tl.clients[o.client].node) &&
+			(e.Fault == nil || e.Fault.Kind.SetsClock() || tl.faultEnd(i)+e.Fault.By >= tl.Events[o.call].Time)
+	})
 }
 
 func (u *uncertainty) findTraces(options Options) {
@@ -84,32 +107,92 @@ func (u *uncertainty) findTraces(options Options) {
 			u.traces = append(u.traces, trace{t.client, t.keys, t.from, never.time, true, o})
 		}
 		switch {
-		case u.affected(o), tl.permits() > 1 && len(tl.byOwner[tl.clients[o.client].owner]) > 1:
+		case tl.affected(o), tl.permits() > 1 && len(tl.byOwner[tl.clients[o.client].owner]) > 1:
 			// It may have been repeated, or never undone. Behind one handle, nobody knows whose permit a release frees.
 		case o.outcome() == history.OK && !u.log.claims[o.claim].empty(),
 			o.refusedAtOnce() && tl.recordedCalls() && !wrote[call.Index]:
 			t.to = tl.Events[o.ret].Time
-		case o.outcome() != history.OK && !u.affectedLater(o):
+		case o.outcome() != history.OK && tl.firstFaultAt(o.client) == forever: // no fault hinders its cleanup
 			t.to = tl.leftoverEnd(o, options)
 		}
+		u.addTrace(t, id)
+	}
+}
+
+// addTrace narrows what a call can have left to what it wrote, for as long as that was on a server. Its own machine may
+// see more of it.
+func (u *uncertainty) addTrace(t trace, id int) {
+	if u.keys == nil {
+		u.traces = append(u.traces, t)
+		return
+	}
+	if len(u.tl.clients[t.client].machine.clients) > 1 {
+		u.traces = append(u.traces, trace{t.client, t.keys, t.from, t.to, true, t.by})
+	}
+	from, to := never.time, time.Duration(0)
+	for i := range u.writesOf(id, t.to) {
+		from, to = min(from, u.tl.Events[i].Time), max(to, u.keys.lastsUntil(i))
+		if len(u.tl.Header.LockKeys) == 0 {
+			to = never.time // the absence of a key may be what keeps others out
+			break
+		}
+	}
+	if t.from, t.to = from, min(t.to, to); t.from <= t.to {
 		u.traces = append(u.traces, t)
 	}
 }
 
-// affectedLater reports whether a fault can have hindered the cleanup of a call.
-func (u *uncertainty) affectedLater(o *operation) bool {
-	_, faulty := u.machines[u.tl.clients[o.client].node]
-	return faulty
+// writesOf yields the writes up to a time that can be those of a call: they name it or none, or its machine sent them
+// during it.
+func (u *uncertainty) writesOf(id int, until time.Duration) iter.Seq[int] {
+	tl, o := u.tl, &u.tl.operations[id]
+	all, returned := tl.sent[tl.clients[o.client].node], never.time
+	if o.ret != none {
+		returned = tl.Events[o.ret].Time
+	}
+	return func(yield func(int) bool) {
+		for _, i := range all[firstAfter(all, o.call):] {
+			e := &tl.Events[i]
+			if e.Time > until ||
+				(e.Call == 0 || e.Call == tl.Events[o.call].Index || e.Time-e.Wait <= returned) && !yield(i) {
+				return
+			}
+		}
+	}
+}
+
+// evident reports whether an answer says that the lock is taken, and holds that no fault had touched were in its way at
+// some instant of the call. It fits any order of the grants.
+func (u *uncertainty) evident(a answer) bool {
+	if a.mine || !a.yes {
+		return false
+	}
+	claims, called := u.log.claims, u.tl.Events[a.call].Time
+	first, _ := slices.BinarySearch(u.claimed, called)
+	for _, at := range []time.Duration{called, a.to} {
+		var open []*claim
+		for k := first; k < len(claims) && claims[k].start.time <= at; k++ {
+			if c := &claims[k]; at < min(c.end.time, cmp.Or(c.doubted, never.time)) {
+				open = append(open, c)
+			}
+		}
+		if u.tl.answerIn(open, &a) {
+			return true
+		}
+	}
+	return false
 }
 
 // excuses reports whether an answer may be right whatever the grants were.
 func (u *uncertainty) excuses(a answer) bool {
 	tl := u.tl
 	switch {
-	case u.servers < a.ret, a.acquires() && u.affected(a.operation): // many locks report an error as a refusal
+	case u.unrecorded < a.ret:
 		return true
+	case (u.servers < a.ret || a.acquires() || a.mine && !a.yes) && u.hit(a.operation):
+		return true // many locks say no when they cannot ask
 	case a.mine && !a.yes:
-		return u.affected(a.operation) || u.nearAssumedEnd(a)
+		return u.nearAssumedEnd(a)
 	case !a.yes:
 		return false
 	case a.mine && slices.ContainsFunc(u.log.holds, func(c claim) bool {
@@ -125,6 +208,18 @@ func (u *uncertainty) excuses(a answer) bool {
 			return !a.mine && t.client != a.client && tl.clients[t.client].machine == tl.clients[a.client].machine
 		}
 		return !a.mine || tl.sameOwner(t.client, a.client)
+	})
+}
+
+// unfounded reports whether an answer says that the lock is taken, and there was no key on any server during the call.
+func (u *uncertainty) unfounded(a answer) bool {
+	if a.mine || !a.yes || u.keys == nil || len(u.tl.Header.LockKeys) == 0 {
+		return false
+	}
+	_, occupied := lifeDuring(u.keys.occupied, a.from, a.to)
+	// A lock may answer from its own state while its caller has yet to release a hold.
+	return !occupied && !slices.ContainsFunc(u.traces, func(t trace) bool {
+		return t.local && t.client == a.client && t.from <= a.to && a.from <= t.to
 	})
 }
 
@@ -150,11 +245,11 @@ func (u *uncertainty) grants(options Options) (all []grant) {
 		}
 		o, g := &tl.operations[c.acquire], grant{c, c.start.time, never.time}
 		if !c.continued && o.ret == c.start.position {
-			g.from = tl.Events[o.call].Time
+			g.from = u.grantedFrom(c.acquire)
 		}
 		if c.ending == EndsReleased {
 			r := &tl.operations[tl.operationAt(c.end.position)]
-			if r.outcome() == history.OK && !u.affected(r) && r.doubtful == 0 && r.stale == 0 &&
+			if r.outcome() == history.OK && !u.hindered(r) && r.doubtful == 0 && r.stale == 0 &&
 				(c.deadline == 0 || tl.Events[r.ret].Time < c.deadline) {
 				g.until = tl.Events[r.ret].Time
 			}
@@ -171,6 +266,23 @@ func (u *uncertainty) grants(options Options) (all []grant) {
 	return all
 }
 
+// hindered reports whether a fault can have hit a release, or the requests that finish it in the background.
+func (u *uncertainty) hindered(release *operation) bool {
+	tl := u.tl
+	first := tl.firstFaultAt(release.client)
+	return first != forever && tl.Events[first].Time < tl.Events[release.ret].Time+staleness
+}
+
+// grantedFrom is the earliest time at which a successful acquire can have taken effect: its first write, or its call if
+// it made none.
+func (u *uncertainty) grantedFrom(id int) time.Duration {
+	o := &u.tl.operations[id]
+	if during := u.tl.sentDuring(o); u.keys != nil && len(during) > 0 && !u.tl.handedOver(o) {
+		return u.tl.Events[during[0]].Time
+	}
+	return u.tl.Events[o.call].Time
+}
+
 // touched reports whether a hold can have got a further lease: by a re-entry, an extension or a read.
 func (u *uncertainty) touched(c *claim) bool {
 	tl := u.tl
@@ -178,7 +290,7 @@ func (u *uncertainty) touched(c *claim) bool {
 		switch o := &tl.operations[id]; {
 		case o.client != c.client || tl.accessOf(o).keys&c.keys == 0:
 		case o.f() == history.Release:
-			return u.affected(o)
+			return tl.affected(o)
 		case o.acquires() || o.f() == history.Extend:
 			return true
 		}

@@ -37,6 +37,10 @@ const (
 
 	HungCall Warning = "hung-call" // a call of a job never returns, while other machines do the work
 
+	// What a caller has to know of the lock's interface. Many correct locks have these, so "all" leaves them out.
+	AssumedDeadline Warning = "assumed-deadline" // the caller has to work out for itself when its hold ends
+	LateLossSignal  Warning = "late-loss-signal" // a loss is signalled for a hold that was released with success
+
 	// Something accumulates.
 	LeakedKeys          Warning = "leaked-keys"
 	LeakedSubscriptions Warning = "leaked-subscriptions"
@@ -53,17 +57,21 @@ func Warnings() []Warning {
 		IgnoresContext, BusyWaiting, MinorityStall, FragileRenewal, SelfBlocking,
 		LongLease, FixedLease, SlowPolling, UnknownDeadline, UnretryableRelease, EmptyRestart, WaitingTry, RepeatedToken,
 		CancelledRelease, ContendedError, HungCall,
+		AssumedDeadline, LateLossSignal,
 		LeakedKeys, LeakedSubscriptions, LeakedSessions, LeakedNodes, LeakedWatches, LeakedConnections, LeakedGoroutines,
 	}
 }
 
-// ParseWarnings reads names of warnings with commas between them, or "all".
+// ParseWarnings reads names of warnings with commas between them, or "all". That stands for all but
+// AssumedDeadline and LateLossSignal, which have to be named.
 func ParseWarnings(text string) ([]Warning, error) {
 	var named []Warning
 	for _, word := range commaList(strings.ToLower(text)) {
 		switch {
 		case word == "all":
-			named = append(named, Warnings()...)
+			named = append(named, slices.DeleteFunc(Warnings(), func(w Warning) bool {
+				return w == AssumedDeadline || w == LateLossSignal
+			})...)
 		case slices.Contains(Warnings(), Warning(word)):
 			named = append(named, Warning(word))
 		default:

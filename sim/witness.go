@@ -27,6 +27,26 @@ type Witness interface {
 // SetWitness gives the world its witness.
 func (w *World) SetWitness(witness Witness) { w.witness = witness }
 
+// AddWitness gives the world a witness beside the one that it has.
+func (w *World) AddWitness(witness Witness) {
+	if w.witness != nil {
+		witness = witnesses{w.witness, witness}
+	}
+	w.witness = witness
+}
+
+type witnesses [2]Witness
+
+func (both witnesses) Message(fate Fate, m *Message) {
+	both[0].Message(fate, m)
+	both[1].Message(fate, m)
+}
+
+func (both witnesses) Broken(conn uint64) {
+	both[0].Broken(conn)
+	both[1].Broken(conn)
+}
+
 func (w *World) tell(fate Fate, messages ...*Message) {
 	if w.witness != nil {
 		for _, m := range messages {

@@ -33,4 +33,10 @@ type Checks struct {
 	SessionLease bool `json:"session_lease,omitzero"`
 	// SharedSessions says that threads share a ZooKeeper session, and that nothing tells whose place a node is.
 	SharedSessions bool `json:"shared_sessions,omitzero"`
+	// Effects says that every write of a client is a Request with its Effect, as for a user-supplied lock on Redis.
+	Effects bool `json:"effects,omitzero"`
+	// Traffic says that, in a run with faults, a call without Event.Traffic sent requests and got all their replies.
+	Traffic bool `json:"traffic,omitzero"`
+	// FailsOpen says that the caller is declared to go on without the lock when the server does not answer.
+	FailsOpen bool `json:"fails_open,omitzero"`
 }

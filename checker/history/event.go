@@ -123,8 +123,12 @@ type Event struct {
 	Lease time.Duration `json:"own_lease,omitzero"`
 	// Server is the server that executed a Request, where several keep the lock.
 	Server string `json:"server,omitzero"`
-	// Aside says that a Request changed none of the header's LockKeys.
+	// Aside says that a Request, or the fault of a LeaseClock, changed none of the header's LockKeys.
 	Aside bool `json:"aside,omitzero"`
+	// Effect is that of a Request of a user-supplied lock, see Checks.Effects.
+	Effect *Effect `json:"effect,omitzero"`
+	// Traffic is that of a call that returns with this event, see Checks.Traffic.
+	Traffic *Traffic `json:"traffic,omitzero"`
 	// Fault is the fault of a FaultApplied, or the cause of a LeaseClock. Older histories have only its text.
 	Fault *Fault `json:"fault,omitzero"`
 	// Call is of a fact the index of the call whose request caused it; 0 = unknown. Wait is then how long that was on its

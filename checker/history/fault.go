@@ -41,6 +41,12 @@ const (
 	FaultRemove        FaultKind = "remove"
 	FaultEvict         FaultKind = "evict"
 	FaultRestart       FaultKind = "restart"
+	FaultDown          FaultKind = "down"
+	FaultCut           FaultKind = "cut"
+	FaultSlow          FaultKind = "slow"
+	FaultLoading       FaultKind = "loading"
+	FaultBusy          FaultKind = "busy"
+	FaultOutOfMemory   FaultKind = "oom"
 	FaultFailOver      FaultKind = "fail over"
 )
 

@@ -95,9 +95,15 @@ func (r row) differences(res *result) (wrong []string) {
 
 // otherWarnings lists those that a run of the correct lock must not have raised.
 func (r row) otherWarnings(res *result) []scenarios.Warning {
-	return slices.DeleteFunc(scenarios.Warnings(), func(w scenarios.Warning) bool {
+	return slices.DeleteFunc(strictWarnings(), func(w scenarios.Warning) bool {
 		return !r.design.quiet || w == r.warning || res.warning(w) == ""
 	})
+}
+
+// strictWarnings are those that "all" stands for.
+func strictWarnings() []scenarios.Warning {
+	all, _ := scenarios.ParseWarnings("all")
+	return all
 }
 
 // passes tolerates leaked goroutines, as picklock.Test does.

@@ -175,7 +175,7 @@ func (r row) checkTwinInSuite(t *testing.T, twin *testedLock) {
 	}
 	unwanted := []scenarios.Warning{r.warning, scenarios.CancelledRelease, scenarios.ContendedError}
 	if r.design.quiet {
-		unwanted = scenarios.Warnings()
+		unwanted = append(strictWarnings(), r.warning)
 	}
 	for _, w := range unwanted {
 		if shown := row.Showing(w); w != "" && shown.Seeds > 0 {

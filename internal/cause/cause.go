@@ -130,8 +130,12 @@ func (a *analysis) find() []Clause {
 		return a.overlap()
 	case checker.KindUnrecovered:
 		return a.first(a.overlapInRecovery, a.stuck)
-	case checker.KindLostExtended:
-		return a.falselyExtended()
+	case checker.KindLostExtended, checker.KindLossUnsignalled:
+		return a.first(a.revived, a.falselyExtended)
+	case checker.KindForeignRenewal:
+		return a.foreignRenewal()
+	case checker.KindUngranted:
+		return a.ungranted()
 	case checker.KindNotRenewed:
 		return a.notRenewed()
 	case checker.KindNotExtended:

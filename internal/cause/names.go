@@ -105,6 +105,10 @@ var overlapRows = []*Kind{
 
 	leaseRow("overlap/unchecked/extend", "Extend succeeds although another client has acquired the lock",
 		has(Returned, by(ledger.Renewal), success), has(Interrupted)),
+	row("lease/unchecked/revived", "a renewal takes the lock again after another client has held it",
+		has(Wrote, by(ledger.Renewal)), has(Interrupted)),
+	row("lease/unchecked/interrupted", "a hold goes on after another client has held the lock",
+		has(Held), has(Interrupted)),
 	row("overlap/unchecked/no-write", "an acquire succeeds without having left anything on the server",
 		has(WroteNothing)),
 	row("overlap/unchecked/minority", "an acquire succeeds without a majority of the servers", has(WroteToFew)),

@@ -51,11 +51,13 @@ var labels = map[string]string{
 	checker.KindErrors:             "A client gets nothing but errors",
 	checker.KindSessionRemains:     "A lock outlived its session",
 
-	checker.KindNotExtended:  "A hold was not extended",
-	checker.KindUnrecovered:  "The lock has not recovered",
-	checker.KindLostExtended: "A lost hold was extended",
-	checker.KindBlocked:      "A waiter was kept out without a conflict",
-	checker.KindKeyOrder:     "Keys were acquired in opposite orders",
+	checker.KindNotExtended:     "A hold was not extended",
+	checker.KindUnrecovered:     "The lock has not recovered",
+	checker.KindLossUnsignalled: "A loss was not signalled",
+	checker.KindForeignRenewal:  "A former holder renewed its successor's key",
+	checker.KindLostExtended:    "A lost hold was extended",
+	checker.KindBlocked:         "A waiter was kept out without a conflict",
+	checker.KindKeyOrder:        "Keys were acquired in opposite orders",
 
 	checker.KindLeftBehind:    "The lock was left behind",
 	checker.KindNoWork:        "The work is not done any more",

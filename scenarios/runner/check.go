@@ -45,7 +45,7 @@ func (c *testCase) check(rec *recording) *Outcome {
 func (c *testCase) warn(rec *recording) {
 	rec.warnings = warning.Find(&warning.Recording{
 		History: rec.history, Scenario: c.scenario, Requests: rec.requests,
-		Habits: c.footprint.Habits, Growth: rec.growth, Inspected: c.inspected(),
+		Habits: c.footprint.Habits, Growth: rec.growth, Inspected: c.inspected(), LateSignal: rec.lateSignal,
 	})
 }
 

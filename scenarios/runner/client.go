@@ -465,6 +465,9 @@ func (c *client) unlock(step scenarios.Step) (err error) {
 		known = e.Type != history.Info
 		over := c.depth == 0 && (known || !retry)
 		c.record(e, func() {
+			if over && e.Type == history.OK && c.run.inspected() {
+				c.run.recorder.watchReleased(c, slot)
+			}
 			if over {
 				c.run.recorder.letGo(c, slot)
 			}

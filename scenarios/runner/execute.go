@@ -49,11 +49,12 @@ type run struct {
 
 // recording is all that a run leaves for its check.
 type recording struct {
-	history  *history.History
-	requests []requests.Request // in a scenario with a Warning
-	blocked  []lockcode.Blocked
-	growth   warning.Growth
-	warnings []warning.Finding
+	history    *history.History
+	requests   []requests.Request // in a scenario with a Warning
+	blocked    []lockcode.Blocked
+	growth     warning.Growth
+	lateSignal *history.Event // see warning.Recording
+	warnings   []warning.Finding
 	// sealed says that the recovery check has begun, unrecovered that it has failed.
 	sealed, unrecovered bool
 	// oversleptAt is when a waiter of the workload last began to oversleep.
@@ -192,6 +193,7 @@ func (r *run) backOff() (longest time.Duration) {
 
 func (r *run) endWorkload() {
 	r.recorder.lookAgain()
+	r.recording.lateSignal = r.recorder.lateSignal()
 	r.recorder.allow(history.AllowBackOff, r.backOff())
 	for _, e := range r.recorder.allowances {
 		r.recorder.add(e)
@@ -209,6 +211,7 @@ func (r *run) build() {
 		history: history.History{Header: r.header(), Events: make([]history.Event, 0, room.Load())},
 		log:     requests.Log{Keeps: s.Warning != "", Relayed: r.footprint.relayed && s.Server == scenarios.RedisMachine},
 	}
+	r.followTraffic()
 	r.backend.build()
 	if s.TimeServer {
 		r.timeServer = &timeService{}

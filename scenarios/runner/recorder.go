@@ -29,13 +29,15 @@ type recorder struct {
 	stored     []*storedRecord    // what the Redis machines have of the lock, in their order
 	majority   *majority          // what they agree on; nil where there is one
 	// holds has who believes it holds, until its last unlock has returned.
-	holds   map[*client][]belief
-	signals []signal  // of those holds, while they are open
-	waiting []*client // who is in a call to acquire, in order of calls
+	holds    map[*client][]belief
+	signals  []signal // of those holds, while they are open
+	released []releasedSignal
+	waiting  []*client // who is in a call to acquire, in order of calls
 	// calls is the latest call on the lock of each process, see served.
 	calls   map[int]*lockCall
 	log     requests.Log
-	threads []*client // all that ever ran, by process
+	traffic *trafficRecorder // nil = it is not followed
+	threads []*client        // all that ever ran, by process
 	// executing is the request that Redis executes right now.
 	executing requests.Request
 	// caused is the latest fact about the lock that the request under way has caused; nil = none yet.
@@ -46,7 +48,10 @@ type recorder struct {
 		at    time.Duration
 		after int64
 	}
-	allowances []history.Event // added to the history when the workload ends
+	// removedAt is when a third party last changed keys, and removedAside says that none of them was a lock key.
+	removedAt    time.Duration
+	removedAside bool
+	allowances   []history.Event // added to the history when the workload ends
 
 	injector *faults.Injector // where a fault waits for the end of a lease
 	// requests is when a Redis machine executed a command of a client, from simulated time 0 on.
@@ -62,6 +67,7 @@ func (r *recorder) add(e history.Event) {
 	e.Index = int64(len(r.history.Events)) + 1
 	e.Time = r.world.Now()
 	r.called(&e)
+	r.traffic.event(&e)
 	r.history.Events = append(r.history.Events, e)
 	if r.memory != nil {
 		r.memory.event(&r.history.Events[e.Index-1])
@@ -96,6 +102,7 @@ func (r *recorder) leasesEnd(machine string, by time.Duration, cause faults.Kind
 	r.add(history.Event{
 		Process: history.ProcessFault, Type: history.Info, F: history.LeaseClock, Node: machine, Wait: by, Command: command,
 		Fault: &history.Fault{Kind: history.FaultKind(cause.String())},
+		Aside: (cause == faults.RemovePath || cause == faults.Evict) && r.removedAside && r.removedAt == r.world.Now(),
 	})
 }
 

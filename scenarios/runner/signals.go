@@ -53,3 +53,28 @@ func (r *recorder) held(c *client, slot int) *belief {
 	}
 	return nil
 }
+
+// releasedSignal is the Lost channel of a hold, and the position of its successful release.
+type releasedSignal struct {
+	lost    <-chan struct{}
+	release int
+}
+
+// watchReleased keeps the signal of a hold whose release has just returned, unless the hold had ended by itself.
+func (r *recorder) watchReleased(c *client, slot int) {
+	held := r.held(c, slot)
+	if held != nil && held.lost != nil && cap(held.lost) == 0 && !held.isLost && !r.closed &&
+		(held.deadline.IsZero() || c.process.Clock().Until(held.deadline) > 0) {
+		r.released = append(r.released, releasedSignal{held.lost, len(r.history.Events) - 1})
+	}
+}
+
+// lateSignal is the first of those releases whose signal has come all the same; nil if there is none.
+func (r *recorder) lateSignal() *history.Event {
+	for _, s := range r.released {
+		if closed(s.lost) {
+			return new(r.history.Events[s.release])
+		}
+	}
+	return nil
+}

@@ -11,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/sim/redis"
 )
 
@@ -18,13 +19,44 @@ import (
 type writeWatcher struct {
 	*redises
 
-	expiries map[serverKey]int64 // as the latest write left them
+	expiries map[serverKey]int64 // of the keys that the latest write left in place
+	// promotions has, by server, the failover that is under way.
+	promotions map[int]promotion
 }
 
-func watchWrites(r *redises) watcher { return writeWatcher{r, map[serverKey]int64{}} }
+// promotion is a failover that may lose writes: the position of its LeaseClock event, and the old primary.
+type promotion struct {
+	event int
+	from  *redis.Machine
+}
+
+func watchWrites(r *redises) watcher {
+	r.run.recorder.history.Header.Checks.Effects = true
+	return writeWatcher{r, map[serverKey]int64{}, map[int]promotion{}}
+}
 
 func (writeWatcher) connect(*client, *impl.Environment) []func(context.Context) { return nil }
-func (writeWatcher) restarted(*redis.Machine, int)                              {}
+
+// restarted looks at the keys of a new primary. A failover that has kept the lock keys as they were excuses nothing.
+func (w writeWatcher) restarted(machine *redis.Machine, server int) {
+	p, promoted := w.promotions[server]
+	if !promoted || machine != w.machines[server] {
+		return
+	}
+	delete(w.promotions, server)
+	w.run.recorder.history.Events[p.event].Aside = !p.from.Node().Crashed() && w.lockKeys(p.from).equal(w.lockKeys(machine))
+}
+
+// lockKeys are those on a machine, or all keys if they are not known.
+func (w writeWatcher) lockKeys(machine *redis.Machine) snapshot {
+	keys := snapshot{}
+	for key, stored := range machine.Contents() { // order-free: fills a map
+		if f := &w.run.footprint; !f.known() || slices.Contains(f.keys, key) {
+			keys[serverKey{key: key}] = stored
+		}
+	}
+	return keys
+}
 
 // failed gives the benefit of the doubt to a lock that fails with a command that no known release has, unless it has
 // chosen a release: the command may be that of a module or of a newer server.
@@ -38,39 +70,57 @@ func (w writeWatcher) failed(c *client, err error) {
 // of them.
 func (w writeWatcher) promoting(server int, ahead time.Duration, lagging bool) {
 	name := w.run.scenario.ServerMachines()[server]
-	if lagging {
-		w.run.recorder.leasesEnd(name, w.run.scenario.Lease, faults.FailOver, history.CommandRestart)
+	if r := w.run.recorder; lagging && !r.closed {
+		w.promotions[server] = promotion{len(r.history.Events), w.machines[server]}
+		w.unreplicated(server)
 	}
 	if ahead > 0 {
 		w.run.recorder.leasesEnd(name, ahead, faults.ClockStep, history.CommandRestart)
 	}
 }
 
+// unreplicated records that the primary of a server may not know of a lease.
+func (w writeWatcher) unreplicated(server int) {
+	s := w.run.scenario
+	w.run.recorder.leasesEnd(s.ServerMachines()[server], s.Lease, faults.FailOver, history.CommandRestart)
+}
+
 func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Executed) {
 	if w.findsSlot {
 		_, w.run.foresight.found = w.cluster.FirstWrite()
 	}
-	if !e.Changed() {
+	changed := e.Changed()
+	if !changed && !countsToZero(e) {
 		return
 	}
 	w.run.world.Changed()
-	if w.groups != nil && machine != w.machines[server] && !slices.Contains(w.elsewhere, machine) {
-		w.promoting(server, 0, true) // what a demoted primary grants is worth nothing
+	if changed && w.groups != nil && machine != w.machines[server] && !slices.Contains(w.elsewhere, machine) {
+		w.unreplicated(server) // what a demoted primary grants is worth nothing
 	}
-	r := w.run.recorder
-	request := r.log.Arrived(e.Conn)
-	ofLock, call := w.date(machine, server, e, request), request.Call
-	if call == nil {
+	r, f := w.run.recorder, &w.run.footprint
+	request, effect := r.log.Arrived(e.Conn), w.effect(machine, server, e)
+	by, call := r.clients[e.Conn], request.Call
+	if changed {
+		w.date(server, effect, request)
+	}
+	fact := history.Event{
+		Process: history.ProcessServer, Type: history.Info, F: history.Request, Key: r.lock,
+		Command: strings.ToUpper(e.Args[0]), Value: strings.Join(e.Args[1:], " "), Effect: effect,
+		Aside: f.known() && !slices.ContainsFunc(effect.Keys, func(k history.KeyState) bool { return !k.Aside }),
+	}
+	switch {
+	case call != nil:
+		if by = r.threads[call.Thread.Process]; request.Place > 0 && changed {
+			call.Winner = request.Place
+		}
+		fact.Owner, fact.Call = by.identity, call.Index
+	case by == nil: // a third party, or a replica
+		r.removedAside = fact.Aside && (r.removedAside || r.removedAt != r.world.Now())
+		r.removedAt = r.world.Now()
 		return
 	}
-	if request.Place > 0 {
-		call.Winner = request.Place
-	}
-	by := r.threads[call.Thread.Process]
-	fact := history.Event{
-		Process: history.ProcessServer, Type: history.Info, F: history.Request, Key: r.lock, Node: by.node.Name(),
-		Owner: by.identity, Command: strings.ToUpper(e.Args[0]), Value: strings.Join(e.Args[1:], " "),
-		Call: call.Index, Wait: r.world.Now() - request.Left, Aside: !ofLock,
+	if fact.Node = by.node.Name(); request.Client != "" {
+		fact.Wait = r.world.Now() - request.Left
 	}
 	if len(w.machines) > 1 {
 		fact.Server = w.run.scenario.ServerMachines()[server]
@@ -78,43 +128,63 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 	r.add(fact)
 }
 
-// date tells the calls that a request can be of what it did to lock keys, and reports whether it changed one. Where
-// those are not known, all keys count as one.
-func (w writeWatcher) date(
-	machine *redis.Machine, server int, e redis.Executed, request requests.Request,
-) (ofLock bool) {
-	f, calls := &w.run.footprint, request.Beside
+// countsToZero reports whether a command has changed a number although its reply is 0. The triggers and deadlines of
+// released seeds do not count that as a write.
+func countsToZero(e redis.Executed) bool {
+	return string(e.Raw) == ":0\r\n" &&
+		slices.Contains([]string{"INCR", "INCRBY", "DECR", "DECRBY", "HINCRBY", "SETBIT"}, strings.ToUpper(e.Args[0]))
+}
+
+// effect looks at the keys that a command has written.
+func (w writeWatcher) effect(machine *redis.Machine, server int, e redis.Executed) *history.Effect {
+	effect, f, now := &history.Effect{}, &w.run.footprint, machine.Node().SteadyWall().UnixMilli()
+	for _, key := range e.Keys() {
+		k := serverKey{server, key}
+		before, existed := w.expiries[k]
+		expiry, exists := machine.Expiry(key)
+		state := history.KeyState{
+			Key: key, Aside: f.known() && !slices.Contains(f.keys, key), Gone: !exists,
+			Created: exists && (!existed || before != 0 && before < now), Leased: expiry != 0 && expiry != before,
+		}
+		// A key lasts through the millisecond of its expiry.
+		if ttl := max(expiry+1-now, 0); expiry != 0 && ttl < 2*scenarios.MaxSpan.Milliseconds() {
+			state.Expires = max(machine.Node().TrueTime(time.Duration(ttl)*time.Millisecond), 1)
+		}
+		if w.expiries[k] = expiry; !exists {
+			delete(w.expiries, k)
+		}
+		effect.Keys = append(effect.Keys, state)
+	}
+	return effect
+}
+
+// date tells the calls that a request can be of what it did to lock keys. Where those are not known, all keys count as
+// one, and a TTL of one lease is the best evidence.
+func (w writeWatcher) date(server int, effect *history.Effect, request requests.Request) {
+	r, calls := w.run.recorder, request.Beside
 	if request.Place > 0 {
 		calls = []*requests.Call{request.Call}
 	}
-	for _, key := range e.Keys() {
-		if f.known() && !slices.Contains(f.keys, key) {
+	for _, k := range effect.Keys {
+		write := requests.Write{Server: server, Key: k.Key, Effect: requests.Changed, Sent: request.Sent}
+		switch {
+		case k.Aside:
 			continue
+		case k.Leased:
+			write.Effect = requests.Leased
+		case k.Gone && w.run.footprint.known():
+			write.Effect = requests.Removed
 		}
-		ofLock = true
-		effect := w.effect(machine, serverKey{server, key})
-		write := requests.Write{Server: server, Key: key, Effect: effect, Sent: request.Sent}
-		if !f.known() {
-			write.Key, write.Effect = "", max(write.Effect, requests.Changed)
+		if !w.run.footprint.known() {
+			lease := w.run.scenario.LeaseOf(request.Client)
+			if write.Key = ""; k.Leased && (k.Expires-r.world.Now()-lease).Abs() <= lease-leaseKept(lease) {
+				write.Effect = requests.LeasedAsDeclared
+			}
 		}
 		for _, call := range calls {
-			if call.Lease.Wrote(write); call.Kind == faults.Release && write.Effect == requests.Leased {
-				r := w.run.recorder
+			if call.Lease.Wrote(write); call.Kind == faults.Release && k.Leased {
 				r.handed.at, r.handed.after = r.world.Now(), int64(len(r.history.Events))
 			}
 		}
 	}
-	return ofLock || !f.known()
-}
-
-func (w writeWatcher) effect(machine *redis.Machine, k serverKey) requests.Effect {
-	before := w.expiries[k]
-	expiry, exists := machine.Expiry(k.key)
-	switch w.expiries[k] = expiry; {
-	case !exists:
-		return requests.Removed
-	case expiry != 0 && expiry != before:
-		return requests.Leased
-	}
-	return requests.Changed
 }

@@ -142,6 +142,10 @@ func (q *queue) request(e zookeeper.Executed, op string, owner *client) {
 	}
 	if e.Created != "" {
 		event.Value = e.Created
+		if _, stat, exists := q.latest().Peek(e.Created); exists && q.recorder.history.Header.Opaque {
+			node := history.KeyState{Key: e.Created, Created: true, Ephemeral: stat.EphemeralOwner != 0}
+			event.Effect = &history.Effect{Keys: []history.KeyState{node}}
+		}
 	}
 	if e.Err != zookeeper.OK {
 		event.Error = e.Err.String()

@@ -13,7 +13,8 @@ type Effect int
 const (
 	Removed Effect = iota
 	Changed
-	Leased // it set the key's TTL
+	Leased           // it set the key's TTL
+	LeasedAsDeclared // that TTL is the lease, which tells the lock from other keys
 )
 
 // Write is the effect of a request on a lock key of a server.

@@ -136,29 +136,6 @@ func repeatedToken(r *Recording) string {
 		"free a new hold"
 }
 
-// unknownDeadline is about holders that cannot time themselves: the lock renews out of their sight, or runs them.
-func unknownDeadline(r *Recording) string {
-	if !r.Inspected || !r.Header.Renews && !r.Habits.Callback {
-		return ""
-	}
-	holds := 0
-	for i := range r.Events {
-		if e := &r.Events[i]; e.Type == history.OK && (e.F == history.Acquire || e.F == history.TryAcquire) {
-			if holds++; e.Notifies || e.Deadline != 0 && !e.Assumed {
-				return ""
-			}
-		}
-	}
-	switch {
-	case holds == 0:
-		return ""
-	case r.Habits.Callback:
-		return "the lock does not end the context of its callback when the hold is over, so a long critical section " +
-			"runs beside the next holder"
-	}
-	return "the lock has neither a deadline nor a loss signal, so a holder cannot know that its renewal has failed"
-}
-
 func unretryableRelease(r *Recording) string {
 	if !r.Habits.ForgetsRelease || !r.Inspected {
 		return ""

@@ -21,6 +21,8 @@ type Recording struct {
 	Growth   Growth
 	// Inspected says that this is the run of its scenario that reports what every run would show.
 	Inspected bool
+	// LateSignal is the return of the first successful release whose hold was then signalled as lost; nil = none.
+	LateSignal *history.Event
 }
 
 // Finding is a warning with its evidence.
@@ -47,6 +49,8 @@ var detectors = []struct {
 	{scenarios.FixedLease, habit(fixedLease, nil), false},
 	{scenarios.SlowPolling, habit(slowPolling, acquired), false},
 	{scenarios.UnknownDeadline, habit(unknownDeadline, nil), false},
+	{scenarios.AssumedDeadline, habit(assumedDeadline, nil), false},
+	{scenarios.LateLossSignal, habit(lateLossSignal, nil), false},
 	{scenarios.UnretryableRelease, habit(unretryableRelease, released), false},
 	{scenarios.WaitingTry, habit(waitingTry, tried), false},
 	{scenarios.RepeatedToken, habit(repeatedToken, acquired), false},

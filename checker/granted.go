@@ -1,0 +1,139 @@
+package checker
+
+import (
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker/history"
+)
+
+// granted reports whether data on a server can stand for a successful acquire: its machine wrote a lock key during the
+// call, still had one, or was handed one. Where the history does not show all writes, every acquire counts as granted.
+func (tl *Timeline) granted(o *operation) bool {
+	return !tl.recordedEffects() || tl.wroteLockKey(o) || tl.keptLockKey(o) || tl.handedOver(o)
+}
+
+// sentDuring lists the requests of its machine that were executed during a call.
+func (tl *Timeline) sentDuring(o *operation) []int {
+	all := tl.sent[tl.clients[o.client].node]
+	return all[firstAfter(all, o.call):firstAfter(all, o.ret)]
+}
+
+// wroteLockKey reports whether the machine of a call wrote a lock key during it, and did not undo that. If the server
+// answered the call, any other change may be the grant too, such as taking the last token from a list.
+func (tl *Timeline) wroteLockKey(o *operation) bool {
+	traffic := tl.Events[o.ret].Traffic
+	answered := traffic == nil || !traffic.Unanswered
+	var removed []slot
+	for _, i := range slices.Backward(tl.sentDuring(o)) {
+		e := &tl.Events[i]
+		for _, k := range keysOf(e) {
+			s := slot{e.Server, k.Key}
+			switch at := slices.Index(removed, s); {
+			case k.Gone:
+				removed = append(removed, s)
+			case at < 0 && (answered || !k.Aside):
+				return true
+			case at >= 0 && k.Created:
+				removed = slices.Delete(removed, at, at+1)
+			}
+		}
+	}
+	return len(removed) > 0 && answered
+}
+
+// keptLockKey reports whether the machine of a call had a lock key from before, as for a re-entry or a handover among
+// its threads. One that has expired counts until a call has failed, since the machine need not know.
+func (tl *Timeline) keptLockKey(o *operation) bool {
+	all := tl.sent[tl.clients[o.client].node]
+	all = all[:firstAfter(all, o.ret)]
+	// Among unknown keys, those with a lease are the lock, and the others its counters.
+	onlyLeased := len(tl.Header.LockKeys) == 0 && slices.ContainsFunc(tl.requests, func(i int) bool {
+		e := &tl.Events[i]
+		return slices.ContainsFunc(keysOf(e), func(k history.KeyState) bool { return expiresWithin(e, k, tl.Header.Lease) })
+	})
+	seen := map[slot]bool{}
+	for _, i := range slices.Backward(all) {
+		e := &tl.Events[i]
+		for _, k := range keysOf(e) {
+			s := slot{e.Server, k.Key}
+			if k.Aside || seen[s] || onlyLeased && !k.Gone && !expiresWithin(e, k, tl.Header.Lease) {
+				continue
+			}
+			stands := k.Expires == 0 || k.Expires >= tl.Events[o.call].Time
+			if !k.Gone && (stands || len(seen) == 0 && !tl.failedBetween(e.Node, i, o.call)) {
+				return true
+			}
+			seen[s] = true
+		}
+	}
+	return false
+}
+
+// failedBetween reports whether an acquire or release on a machine returned without success between two positions.
+func (tl *Timeline) failedBetween(node string, from, to int) bool {
+	for i := from; i < to; i++ {
+		if id := tl.operationAt(i); id != none && tl.Events[i].Node == node {
+			if o := &tl.operations[id]; o.ret == i && o.lock != none && o.outcome() != history.OK {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// handedOver reports whether another machine can have written a lock key for a call: by a release during it, or by any
+// request since the caller's machine last left something in another key, such as a place in a queue.
+func (tl *Timeline) handedOver(o *operation) bool {
+	node, from := tl.clients[o.client].node, o.call
+	own := tl.sent[node][:firstAfter(tl.sent[node], o.ret)]
+	queued := len(own) > 0 && tl.Events[own[len(own)-1]].Aside
+	if queued {
+		from = min(from, own[len(own)-1])
+	}
+	return slices.ContainsFunc(tl.requests[firstAfter(tl.requests, from):firstAfter(tl.requests, o.ret)], func(i int) bool {
+		e := &tl.Events[i]
+		id := tl.operationOf(e, i)
+		return e.Node != node && (queued || id == none || tl.operations[id].f() == history.Release) &&
+			slices.ContainsFunc(keysOf(e), func(k history.KeyState) bool { return !k.Aside && !k.Gone })
+	})
+}
+
+// failedOpen is the row that excuses an acquire without a grant, if the lock is declared to go on when a fault keeps the
+// server from answering. It is nil after a refusal.
+func (tl *Timeline) failedOpen(o *operation) *exemption {
+	if traffic := tl.Events[o.ret].Traffic; traffic == nil || !traffic.Unanswered || !tl.affected(o) {
+		return nil
+	}
+	return tl.rowFor(neverGranted, "")
+}
+
+// affected reports whether a fault can have changed the course of a call.
+func (tl *Timeline) affected(o *operation) bool {
+	return o.ret == none || tl.firstFaultAt(o.client) < o.ret
+}
+
+// firstFaultAt is the position of the first fault that reached a client, forever if none did.
+func (tl *Timeline) firstFaultAt(c int) int {
+	for _, i := range tl.faults {
+		if tl.reaches(&tl.Events[i], tl.clients[c].node) {
+			return i
+		}
+	}
+	return forever
+}
+
+// withoutGrant finds the acquires that succeeded without a grant. It is no fault if the lock says at once that the hold is
+// over, but a deadline that was only assumed does not tell the application so.
+func (tl *Timeline) withoutGrant(log *lockLog, f *findings) {
+	for k := range log.holds {
+		c := &log.holds[k]
+		o := &tl.operations[c.acquire]
+		if o.ret != c.start.position || c.empty() && (c.ending != EndsExpired || !tl.Events[o.ret].Assumed) ||
+			tl.granted(o) || tl.failedOpen(o) != nil {
+			continue
+		}
+		f.add(Violation{Kind: KindUngranted, Key: log.key, From: c.start.time, To: c.start.time}, []int{o.call, o.ret},
+			[]int{c.client}, "%s acquired %s at %s, although it had no lock key on the server", tl.name(c.client), log.key,
+			c.start.time)
+	}
+}

@@ -1,0 +1,45 @@
+package history
+
+import "time"
+
+// Effect is what a Request left of the keys or nodes that it changed.
+type Effect struct {
+	Keys []KeyState `json:"keys"`
+}
+
+// KeyState is a key or node right after a write.
+type KeyState struct {
+	Key string `json:"key"`
+	// Aside says that it is none of the header's LockKeys.
+	Aside bool `json:"aside,omitzero"`
+	// Created says that it did not exist before the write, and Gone that it does not exist after it.
+	Created bool `json:"created,omitzero"`
+	Gone    bool `json:"gone,omitzero"`
+	// Expires is the simulated time at which its TTL ends; 0 = it has none. Leased says that this write set it.
+	Expires time.Duration `json:"expires,omitzero"`
+	Leased  bool          `json:"leased,omitzero"`
+	// Ephemeral says that it ends with the ZooKeeper session.
+	Ephemeral bool `json:"ephemeral,omitzero"`
+}
+
+// Traffic is what became of the requests that a machine sent to the lock's servers during a call. A request has failed
+// if it got an error, or no reply. An attempt to connect counts as a request.
+type Traffic struct {
+	// Disturbed says that one of them failed.
+	Disturbed bool `json:"disturbed,omitzero"`
+	// Unanswered says that one failed and was not repeated with success, or that there was none.
+	Unanswered bool `json:"unanswered,omitzero"`
+	// Attempts are kept for a hold with neither a deadline nor a loss signal: the failed requests of its acquire, and all
+	// that its machine sent from then until its release returned.
+	Attempts []Attempt `json:"attempts,omitempty"`
+}
+
+// Attempt is a request as its client saw it.
+type Attempt struct {
+	Sent time.Duration `json:"sent"`
+	// Ended is when its reply or error came; 0 = never.
+	Ended  time.Duration `json:"ended,omitzero"`
+	Failed bool          `json:"failed,omitzero"`
+	// Dial says that it was an attempt to connect.
+	Dial bool `json:"dial,omitzero"`
+}

@@ -1,0 +1,109 @@
+package corpus
+
+import "github.com/picklock-dev/picklock/scenarios"
+
+var (
+	persistent   = guarded("persistent", mutexOnly, newPersistent, outageIsError)
+	wary         = guarded("wary", mutexOnly, newWary, holderAsked)
+	tendedSilent = warned(guarded("tended-silent", renews, newTendedSilent, survivesErrorReply, renewsOwnKey))
+	tendedUntil  = guarded("tended-deadline", renews, newTendedDeadline, neverReacquires, neverRecreates)
+	tendedSignal = guarded("tended-signal", renews, newTendedSignal, neverRecreates, refusalSignalled, lateTurnSignalled,
+		quietAfterRelease)
+
+	suffixed     = warned(guarded("suffixed", mutexOnly, newSuffixed))
+	scored       = warned(guarded("scored", renews, newScored))
+	countingDown = warned(guarded("counting-down", mutexOnly, newCountingDown))
+	popping      = warned(guarded("popping", mutexOnly, newPopping))
+	cohorts      = warned(guarded("cohort", mutexOnly, newCohort))
+	deferred     = warned(guarded("deferred", mutexOnly, newDeferred))
+)
+
+var (
+	// visitedInPause has c2 take and free the lock while c1 is paused. Nobody wants it afterwards.
+	visitedInPause = clients("lock, write, wait 5s, write, unlock", holds("500ms", "20ms")) + "heal: 6s\nuntil: 7s\n" +
+		faults("pause c1 for 2500ms at 400ms")
+	// outlastsErrors has c2 wait through errors while c1 holds for four leases.
+	outlastsErrors = clients(holds("0s", "4s"), "wait 100ms, lock until answered, work 100ms, unlock") +
+		"heal: 5s\nuntil: 6s\n"
+	// triesTwice has c2 try a free lock before and after 500ms.
+	triesTwice = clients(holds("0s", "10ms"), "wait 300ms, try, unlock, wait 1200ms, try, unlock")
+)
+
+// excuseRows pin the rule for excuses, one group for each of its parts.
+var excuseRows = []row{
+	// The holder had a grant.
+	{
+		design: persistent, bug: outageIsError, defect: "overlap/unchecked/no-write", blames: "poller.lock",
+		scenario: clients(holds("0s", "10ms"), holds("200ms", "900ms")) + "heal: 17s\nuntil: 20s\n" +
+			faults("down redis for 15s at 100ms"),
+	},
+	{design: countingDown, scenario: clients("lock, unlock, wait 200ms, lock, unlock", holds("100ms", "10ms"))},
+	{design: popping, scenario: clients(holds("0s", "10ms"), holds("100ms", "400ms"), "wait 300ms, try, unlock")},
+	{
+		design: cohorts,
+		scenario: "clients: 2\nprogram:\n  c1: [lock, work 100ms, unlock]\n" +
+			"  c1/2: [wait 10ms, lock, work 100ms, unlock]\n  c2: [wait 50ms, lock, unlock]\n",
+	},
+	{design: suffixed, scenario: clients(holds("0s", "2s"), holds("100ms", "100ms")) + faults(
+		"delay reply to acquire of c1 by 400ms")},
+
+	// A fault, while it lasted, cost it the lease.
+	{
+		design: tendedSilent, bug: survivesErrorReply, defect: "overlap/unrenewed/gave-up", blames: "tendedLock.renew",
+		scenario: outlastsErrors + faults("loading redis for 100ms at 450ms"),
+	},
+	{
+		design: tendedSilent, label: "error replies until the lease ends", limitation: "no-loss-signal",
+		scenario: outlastsErrors + faults("loading redis for 1200ms at 450ms"),
+	},
+	{
+		design: scored, label: "outage that ends too late for the next renewal", limitation: "no-loss-signal",
+		scenario: waitsForRenewer + faults("cut c1-redis for 600ms reset at 600ms"),
+	},
+	{
+		design: scored, label: "pause", limitation: "pause",
+		scenario: waitsForRenewer + faults("pause c1 for 2s at 500ms"),
+	},
+
+	// Once it can know, it stops.
+	{
+		design: tendedUntil, bug: neverReacquires, defect: "lease/unchecked/revived", blames: "tendedLock.renew",
+		scenario: visitedInPause,
+	},
+	{
+		design: tendedUntil, bug: neverRecreates, defect: "lease/unchecked/revived", blames: "tendedLock.renew",
+		scenario: visitedInPause,
+	},
+	{
+		design: tendedSignal, bug: neverRecreates, defect: "lease/unchecked/revived", blames: "tendedLock.renew",
+		scenario: visitedInPause,
+	},
+	{
+		design: tendedSignal, bug: refusalSignalled, defect: "lease/unrenewed/refused", blames: "tendedLock.renew",
+		scenario: visitedInPause,
+	},
+	{
+		design: tendedSignal, bug: lateTurnSignalled, defect: "lease/unchecked/interrupted", blames: "tendedLock.renew",
+		scenario: visitedInPause,
+	},
+
+	// No excuse covers a write to another holder's key.
+	{
+		design: tendedSilent, bug: renewsOwnKey, defect: "overlap/overwritten/renewal", blames: "tendedLock.renew",
+		violates: "renewal", scenario: waitsForRenewer + faults("pause c1 for 2s at 500ms"),
+	},
+
+	// What a holder cannot know gets a warning.
+	{design: bare, label: "no deadline", warning: scenarios.AssumedDeadline, scenario: inTurn},
+	{design: tendedSignal, bug: quietAfterRelease, warning: scenarios.LateLossSignal, suite: "contention", scenario: inTurn},
+
+	// A refusal needs a key, or a fault that hit that very call.
+	{
+		design: wary, bug: holderAsked, defect: "errors/needless/acquire", blames: "waryLock.tryOnce",
+		violates: "linearizability", scenario: triesTwice + faults("cut c2-redis for 200ms reset at 200ms"),
+	},
+	{
+		design: deferred, label: "refusal before a delayed release",
+		scenario: triesTwice + faults("delay request of c1>redis by 600ms on c1 before EVAL"),
+	},
+}

@@ -1,0 +1,137 @@
+package requests
+
+import (
+	"bytes"
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// Traffic follows the requests of client machines until their replies or errors arrive. It is a sim.Witness.
+type Traffic struct {
+	now      func() time.Duration
+	isServer func(machine string) bool
+	pending  map[uint64][]*exchange // by connection
+	watches  map[string][]*Watch    // by machine
+}
+
+// exchange is a request with its reply.
+type exchange struct {
+	history.Attempt
+
+	command string // with its script, if it runs one
+	arrived bool
+	reply   uint64 // the number of the message that answers it; 0 = none yet
+}
+
+// NewTraffic follows the requests to the machines for which isServer is true.
+func NewTraffic(now func() time.Duration, isServer func(machine string) bool) *Traffic {
+	return &Traffic{now: now, isServer: isServer, pending: map[uint64][]*exchange{}, watches: map[string][]*Watch{}}
+}
+
+// Message implements sim.Witness.
+func (t *Traffic) Message(fate sim.Fate, m *sim.Message) {
+	pending := t.pending[m.Conn()]
+	switch {
+	case fate == sim.FateWritten && !m.Reply:
+		t.sent(m)
+	case len(pending) == 0 || m.Unasked:
+	case fate == sim.FateDelivered && !m.Reply:
+		if i := slices.IndexFunc(pending, func(x *exchange) bool { return !x.arrived }); i >= 0 && m.Command() != "PING" {
+			pending[i].arrived = true
+		}
+	case fate == sim.FateWritten && m.Number > 0:
+		for _, x := range pending {
+			if x.arrived && x.reply == 0 {
+				x.reply, x.Failed = m.Number, isError(m.Payload())
+			}
+		}
+	case fate == sim.FateDelivered && (m.Number > 0 || m.What() == "opened"):
+		t.pending[m.Conn()] = slices.DeleteFunc(pending, func(x *exchange) bool {
+			if x.Dial || x.reply != 0 && x.reply <= m.Number {
+				x.Ended = max(t.now(), 1)
+			}
+			return x.Ended != 0
+		})
+	}
+}
+
+// isError reports whether a reply of Redis has an error. After NOSCRIPT clients send the script, which is routine.
+func isError(reply []byte) bool {
+	return bytes.HasPrefix(reply, []byte("-")) && !bytes.HasPrefix(reply, []byte("-NOSCRIPT")) ||
+		bytes.Contains(reply, []byte("\r\n-"))
+}
+
+func (t *Traffic) sent(m *sim.Message) {
+	dial := m.Number == 0 && m.What() == "open"
+	switch {
+	case m.Number == 0 && !dial:
+		t.Broken(m.Conn()) // the client has given up
+		return
+	case m.Command() == "PING" || !t.isServer(m.Server().Name()) || t.isServer(m.Client().Name()):
+		return
+	}
+	x := &exchange{Attempt: history.Attempt{Sent: max(t.now(), 0), Dial: dial}, command: m.Command()}
+	if len(m.Args) > 1 && (x.command == "EVAL" || x.command == "EVALSHA") {
+		x.command = m.Args[1]
+	}
+	t.pending[m.Conn()] = append(t.pending[m.Conn()], x)
+	for _, w := range t.watches[m.Client().Name()] {
+		w.exchanges = append(w.exchanges, x)
+	}
+}
+
+// Broken implements sim.Witness.
+func (t *Traffic) Broken(conn uint64) {
+	for _, x := range t.pending[conn] {
+		x.Ended, x.Failed = max(t.now(), 1), true
+	}
+	delete(t.pending, conn)
+}
+
+// Watch collects the requests of a machine.
+type Watch struct {
+	machine   string
+	exchanges []*exchange
+}
+
+// Watch begins to collect what a machine sends.
+func (t *Traffic) Watch(machine string) *Watch {
+	w := &Watch{machine: machine}
+	t.watches[machine] = append(t.watches[machine], w)
+	return w
+}
+
+// Stop ends a watch.
+func (t *Traffic) Stop(w *Watch) {
+	t.watches[w.machine] = slices.DeleteFunc(t.watches[w.machine], func(other *Watch) bool { return other == w })
+}
+
+func (x *exchange) failed() bool { return x.Failed || x.Ended == 0 }
+
+// Summary says what has become of the requests so far, and forgets those that were answered.
+func (w *Watch) Summary() history.Traffic {
+	sum := history.Traffic{Unanswered: len(w.exchanges) == 0}
+	for i, x := range w.exchanges {
+		if x.failed() {
+			sum.Disturbed = true
+			sum.Unanswered = sum.Unanswered || !slices.ContainsFunc(w.exchanges[i+1:], func(later *exchange) bool {
+				return !later.failed() && !later.Dial && (x.Dial || later.command == x.command)
+			})
+		}
+	}
+	w.exchanges = slices.DeleteFunc(w.exchanges, func(x *exchange) bool { return !x.failed() })
+	return sum
+}
+
+// Attempts lists the requests.
+func (w *Watch) Attempts() []history.Attempt {
+	attempts := make([]history.Attempt, len(w.exchanges))
+	for i, x := range w.exchanges {
+		attempts[i] = x.Attempt
+		attempts[i].Failed = x.failed()
+	}
+	return attempts
+}

@@ -1,0 +1,46 @@
+package warning
+
+import "fmt"
+
+// uninformed reports whether there were holds, and none came with a deadline or a loss signal.
+func (r *Recording) uninformed() bool {
+	holds := 0
+	for i := range r.Events {
+		if e := &r.Events[i]; acquired(e, e) {
+			if holds++; e.Notifies || e.Deadline != 0 && !e.Assumed {
+				return false
+			}
+		}
+	}
+	return holds > 0
+}
+
+// unknownDeadline is about holders that cannot time themselves: the lock renews out of their sight, or runs them.
+func unknownDeadline(r *Recording) string {
+	switch {
+	case !r.Inspected || !r.Header.Renews && !r.Habits.Callback || !r.uninformed():
+		return ""
+	case r.Habits.Callback:
+		return "the lock does not end the context of its callback when the hold is over, so a long critical section " +
+			"runs beside the next holder"
+	}
+	return "the lock has neither a deadline nor a loss signal, so a holder cannot know that its renewal has failed"
+}
+
+// assumedDeadline is about the other holders that are told nothing. The workload dates their holds by the requests,
+// which an application does not see.
+func assumedDeadline(r *Recording) string {
+	if !r.Inspected || r.Header.Renews || r.Habits.Callback || !r.uninformed() {
+		return ""
+	}
+	return "the lock has neither a deadline nor a loss signal, so a holder cannot know when its hold ends; this test " +
+		"assumes that it stops in time"
+}
+
+func lateLossSignal(r *Recording) string {
+	if r.LateSignal == nil {
+		return ""
+	}
+	return fmt.Sprintf("%s released its hold with success at %v and got its loss signal too, so a listener cannot tell "+
+		"a release from a loss", r.LateSignal.Node, millis(r.LateSignal.Time))
+}

@@ -1,0 +1,84 @@
+package runner
+
+import (
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/requests"
+)
+
+// trafficRecorder puts into the returns of calls what became of their requests, see history.Traffic.
+type trafficRecorder struct {
+	*requests.Traffic
+
+	calls map[int]*requests.Watch // by process
+	holds []uninformedHold
+}
+
+// uninformedHold is a hold with neither a deadline nor a loss signal.
+type uninformedHold struct {
+	process, slot int
+	watch         *requests.Watch
+	into          *history.Traffic
+}
+
+// followTraffic starts the recording for a user-supplied lock. Without a fault it would excuse nothing.
+func (r *run) followTraffic() {
+	if r.recorder.history.Header.Checks.Traffic = r.policy.opaque; !r.policy.opaque || len(r.setup.Plan) == 0 {
+		return
+	}
+	clients := map[string]bool{scenarios.StoreMachine: true, scenarios.TimeServerMachine: true}
+	for i := 1; i <= r.scenario.Clients; i++ {
+		clients[scenarios.Client(i)] = true
+	}
+	traffic := requests.NewTraffic(r.world.Now, func(machine string) bool { return !clients[machine] })
+	r.world.AddWitness(traffic)
+	r.recorder.traffic = &trafficRecorder{Traffic: traffic, calls: map[int]*requests.Watch{}}
+}
+
+// event sees each event before it is added to the history.
+func (t *trafficRecorder) event(e *history.Event) {
+	switch {
+	case t == nil:
+	case e.F == history.WorkloadEnd:
+		t.endHolds(func(uninformedHold) bool { return true })
+	case e.F == history.Crash:
+		t.endHolds(func(h uninformedHold) bool { return h.process == e.Process })
+		if watch := t.calls[e.Process]; watch != nil {
+			t.Stop(watch)
+		}
+	case !e.ByClient() || e.StandsAlone() || e.F == history.Write:
+	case e.Type == history.Invoke:
+		t.calls[e.Process] = t.Watch(e.Node)
+	case t.calls[e.Process] != nil:
+		t.returned(e, t.calls[e.Process])
+		delete(t.calls, e.Process)
+	}
+}
+
+func (t *trafficRecorder) returned(e *history.Event, watch *requests.Watch) {
+	sum := watch.Summary()
+	acquired := e.Type == history.OK && (e.F == history.Acquire || e.F == history.TryAcquire)
+	if acquired && e.Deadline == 0 && !e.Notifies {
+		e.Traffic = new(sum)
+		t.holds = append(t.holds, uninformedHold{e.Process, e.Hold, watch, e.Traffic})
+		return
+	}
+	if t.Stop(watch); sum.Disturbed || sum.Unanswered {
+		e.Traffic = new(sum)
+	}
+	if e.F == history.Release && e.Count == 0 {
+		t.endHolds(func(h uninformedHold) bool { return h.process == e.Process && h.slot == e.Hold })
+	}
+}
+
+func (t *trafficRecorder) endHolds(ends func(uninformedHold) bool) {
+	for _, h := range t.holds {
+		if ends(h) {
+			h.into.Attempts = h.watch.Attempts()
+			t.Stop(h.watch)
+		}
+	}
+	t.holds = slices.DeleteFunc(t.holds, ends)
+}
