@@ -5,6 +5,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -14,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/examples/mutation/less"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -31,12 +33,14 @@ var (
 	timeout  = flag.Duration("timeout", 10*time.Minute, "the time limit for each mutant")
 	kinds    = flag.Bool("kinds", false, "mutate the read-write locks, semaphores, multi-key and extendable locks")
 	until    = flag.Bool("until", true, "keep the locks' Until; without it the suite dates their holds")
+	declared = flag.Bool("less", false, "with -original: run each lock without each optional method and guarantee")
+	sample   = flag.Int("sample", 1, "run one in this many scenarios, other ones for each lock")
 	jobs     = flag.Int("jobs", runtime.GOMAXPROCS(0), "worker processes")
 )
 
 func main() {
 	flag.Usage = func() {
-		fmt.Fprintln(os.Stderr, "usage: go run . [flags] [tuning | held-out | FORM | ID]...")
+		fmt.Fprintln(os.Stderr, "usage: go run . [flags] [tuning | held-out | FORM | without-PART | ID]...")
 		flag.PrintDefaults()
 	}
 	flag.Parse()
@@ -56,7 +60,13 @@ func run() error {
 	if err != nil {
 		return err
 	}
-	b := &bench{jobs: *jobs, timeout: *timeout, matrix: *matrix || *total > 0, total: *total}
+	switch {
+	case *declared && !*original:
+		return errors.New("-less needs -original")
+	case *sample < 1:
+		return fmt.Errorf("-sample %d: want 1 or more", *sample)
+	}
+	b := &bench{jobs: *jobs, timeout: *timeout, matrix: *matrix, total: *total, sample: *sample}
 	b.only = strings.Fields(strings.ReplaceAll(*only, ",", " "))
 	if *seeds != "" {
 		if b.seeds, err = scenarios.ParseSeeds(*seeds); err != nil {
@@ -67,17 +77,14 @@ func run() error {
 		return fmt.Errorf("-total %d needs as many -seeds to choose from, such as 10001-%d", *total, 10000+*total)
 	}
 	if !*list || *original {
-		err := b.open(ctx, lease.String())
+		err := b.open(ctx, lease.String(), *declared)
 		defer b.tests.Close()
 		if err != nil {
 			return err
 		}
 	}
 	if *original {
-		mutants = nil
-		for _, lock := range b.tests.Locks {
-			mutants = append(mutants, Mutant{Form: strings.TrimPrefix(lock.Name, "TestMutant/")})
-		}
+		mutants = b.unchanged()
 	}
 	if mutants, err = selected(mutants, flag.Args()); err != nil {
 		return err
@@ -88,7 +95,9 @@ func run() error {
 // selected returns the mutants that any of the words names, or all if there is none.
 func selected(all []Mutant, words []string) ([]Mutant, error) {
 	names := func(word string, m Mutant) bool {
-		return word == m.ID || word == m.Form || word == "held-out" && m.HeldOut || word == "tuning" && !m.HeldOut
+		lock, part, _ := strings.Cut(m.Form, "-without-")
+		return slices.Contains([]string{m.ID, m.Form, lock, "without-" + part}, word) ||
+			word == "held-out" && m.HeldOut || word == "tuning" && !m.HeldOut
 	}
 	for _, word := range words {
 		if !slices.ContainsFunc(all, func(m Mutant) bool { return names(word, m) }) {
@@ -101,15 +110,18 @@ func selected(all []Mutant, words []string) ([]Mutant, error) {
 }
 
 func report(ctx context.Context, b *bench, mutants []Mutant) (err error) {
-	out, killed, unsupported := json.NewEncoder(os.Stdout), 0, 0
+	out, tested, killed, unsupported := json.NewEncoder(os.Stdout), 0, 0, 0
 	out.SetEscapeHTML(false)
 	for _, m := range mutants {
 		result := Result{Mutant: m}
 		if !*list {
-			if result, err = b.test(ctx, m); err != nil {
+			if result, err = b.test(ctx, m); errors.Is(err, less.ErrAbsent) {
+				continue
+			} else if err != nil {
 				return err
 			}
 		}
+		tested++
 		killed += min(len(result.Kills), 1)
 		unsupported += min(len(result.Unsupported), 1)
 		if err := out.Encode(result); err != nil {
@@ -118,11 +130,11 @@ func report(ctx context.Context, b *bench, mutants []Mutant) (err error) {
 	}
 	switch {
 	case *original && killed > 0:
-		return fmt.Errorf("%d of %d unchanged locks were blamed", killed, len(mutants))
+		return fmt.Errorf("%d of %d unchanged locks were blamed", killed, tested)
 	case unsupported > 0:
 		return fmt.Errorf("%d of %d counterexamples say what their runs do not show", unsupported, killed)
 	case !*list:
-		fmt.Fprintf(os.Stderr, "%d of %d killed\n", killed, len(mutants))
+		fmt.Fprintf(os.Stderr, "%d of %d killed\n", killed, tested)
 	}
 	return nil
 }

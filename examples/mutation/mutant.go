@@ -152,6 +152,9 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/examples/defects"
+	"github.com/picklock-dev/picklock/examples/mutation/less"
+	"github.com/picklock-dev/picklock/examples/textbook"
 )
 
 var mutant = os.Getenv("MUTANT")
@@ -163,44 +166,34 @@ func mutantValue[T any](id string, changed, original T) T {
 	return original
 }
 
-// withoutUntil hides the deadline. Where a late grant showed only by that, it now shows by the loss signal.
-func withoutUntil(m picklock.Mutex) picklock.Mutex {
-	if with := m.With; with != nil {
-		m.With = func(r picklock.Request) picklock.Mutex { return withoutUntil(with(r)) }
-	}
-	m.Lost, m.RLost, m.Until, m.RUntil = lostIfLate(m.Until, m.Lost), lostIfLate(m.RUntil, m.RLost), nil, nil
-	return m
-}
-
-func lostIfLate(until func() time.Time, lost func() <-chan struct{}) func() <-chan struct{} {
-	if until == nil || lost == nil {
-		return lost
-	}
-	return func() <-chan struct{} {
-		if time.Until(until()) > 0 {
-			return lost()
-		}
-		over := make(chan struct{})
-		close(over)
-		return over
-	}
-}
+// A session is older than its holds, so they do not last a lease from their acquire unless it is renewed.
+var needed = map[string]string{"session": "Renews"}
 
 func TestMutant(t *testing.T) {
-	for _, form := range append(Forms, Kinds...) {
-		t.Run(form.Name, func(t *testing.T) {
-			lock := form.Without("")
-			if lock.Lease == 0 {
-				lock.Lease, _ = time.ParseDuration(os.Getenv("LEASE"))
-			}
-			if create := lock.New; os.Getenv("UNTIL") == "false" {
-				lock.New = func(m *picklock.Machine) (picklock.Mutex, error) {
-					mutex, err := create(m)
-					return withoutUntil(mutex), err
-				}
-			}
-			picklock.Test(t, lock)
-		})
+	test := func(name string, lock picklock.Lock) {
+		if lock.Lease == 0 {
+			lock.Lease, _ = time.ParseDuration(os.Getenv("LEASE"))
+		}
+		if os.Getenv("UNTIL") == "false" {
+			lock = less.WithoutUntil(lock)
+		}
+		if os.Getenv("DECLARE_LESS") != "true" {
+			t.Run(name, func(t *testing.T) { picklock.Test(t, lock) })
+			return
+		}
+		for _, v := range less.Variants(lock, needed[name]) {
+			t.Run(name+"-without-"+v.Without, func(t *testing.T) { picklock.Test(t, v.Lock) })
+		}
 	}
+	for _, form := range append(Forms, Kinds...) {
+		test(form.Name, form.Without(""))
+	}
+	for _, subject := range defects.Subjects {
+		test("defects-"+subject.Name, subject.With())
+	}
+	test("textbook", picklock.Lock{New: func(m *picklock.Machine) (picklock.Mutex, error) {
+		l := &textbook.Mutex{Redis: m.Redis(), Key: m.Key(), Lease: m.Lease()}
+		return picklock.Mutex{Lock: l.Lock, Unlock: l.Unlock}, nil
+	}})
 }
 `

@@ -4,6 +4,10 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/examples/mutation/less"
+	"github.com/picklock-dev/picklock/scenarios"
 )
 
 const sample = "package p\n\nvar script = redis.NewScript(`\nredis.call('DEL', KEYS[1])\nreturn 0`)\n" + `
@@ -62,6 +66,29 @@ func TestEverySubjectHasMutants(t *testing.T) {
 			if !seen[of.file+name] {
 				t.Errorf("no mutant in %s %s", of.file, name)
 			}
+		}
+	}
+}
+
+// TestDeclaringLess is a sample of the soak in .ci/full: each correct lock with as little declared as possible.
+func TestDeclaringLess(t *testing.T) {
+	if _, err := generate("../forms", generated); err != nil {
+		t.Fatal(err)
+	}
+	b := &bench{jobs: 1, timeout: time.Hour, seeds: scenarios.SeedsUpTo(1), sample: 8}
+	err := b.open(t.Context(), "1s", true)
+	t.Cleanup(func() { b.tests.Close() })
+	if err != nil {
+		t.Fatal(err)
+	}
+	locks, err := selected(b.unchanged(), []string{"without-" + less.Everything})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, lock := range locks {
+		result, err := b.test(t.Context(), lock)
+		if err != nil || result.Seeds == 0 || len(result.Kills) > 0 || result.Unfinished > 0 {
+			t.Errorf("%s: %v, %+v", lock.Form, err, result)
 		}
 	}
 }

@@ -2,14 +2,17 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/examples/mutation/less"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/internal/verify"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -31,6 +34,8 @@ type Result struct {
 	Unsupported string `json:"unsupported,omitempty"`
 	// Incomplete says why a scenario gave no verdict. It fails a user's test, and is not counted as a kill.
 	Incomplete []string `json:"incomplete,omitempty"`
+	// Unfinished counts the seeds that gave no verdict.
+	Unfinished int `json:"unfinished,omitempty"`
 }
 
 // Kill is the first seed of a scenario that shows a violation.
@@ -48,6 +53,7 @@ type bench struct {
 	seeds   scenarios.Seeds // nil = the default ones
 	total   int             // how many of them all scenarios run together; 0 = each runs all
 	only    []string        // scenarios; nil = all
+	sample  int             // one in so many of them runs
 	matrix  bool            // go on with the other scenarios after a kill
 }
 
@@ -60,29 +66,14 @@ func (b *bench) test(ctx context.Context, m Mutant) (Result, error) {
 		return result, fmt.Errorf("mutant %s: there is no form %q", m.ID, m.Form)
 	}
 	lock := b.tests.Locks[i]
-	suite := slices.DeleteFunc(lock.Suite(), func(s *scenarios.Scenario) bool {
-		return len(b.only) > 0 && !slices.Contains(b.only, s.Name)
-	})
-	defaults := 0
-	for _, s := range lock.Suite() {
-		defaults += s.Seeds
-	}
-	together := max(len(suite), 1)
-	if b.matrix {
-		together = 1
-	}
 	command := func(ctx context.Context) *exec.Cmd {
 		worker := locktest.Worker(ctx, b.tests.Program, generated, []string{lock.Test})
 		worker.Env = append(worker.Env, "MUTANT="+m.ID, fmt.Sprint("UNTIL=", *until))
 		return worker
 	}
-	for part := range slices.Chunk(suite, together) {
-		seeds := b.seeds
-		if b.total > 0 {
-			seeds = seeds.Part(0, (part[0].Seeds*b.total+defaults-1)/defaults)
-		}
+	for _, part := range b.batches(lock.Suite(), i) {
 		c := campaign.Campaign{
-			Scenarios: part, Implementations: []string{lock.Name}, Seeds: seeds, Until: []runner.Wanted{{}},
+			Scenarios: part.scenarios, Implementations: []string{lock.Name}, Seeds: part.seeds, Until: []runner.Wanted{{}},
 			Locks: b.tests.Catalogue, Workers: campaign.Workers{Number: b.jobs, Command: command}, Oversleep: true,
 		}
 		rows, err := c.Run(limited)
@@ -92,6 +83,11 @@ func (b *bench) test(ctx context.Context, m Mutant) (Result, error) {
 		} else if err != nil {
 			return result, err
 		}
+		for _, row := range rows {
+			if row.Failures.Seeds > 0 && strings.HasSuffix(row.Failures.First[0].Text, less.ErrAbsent.Error()) {
+				return result, less.ErrAbsent
+			}
+		}
 		result.add(rows)
 		if caught := campaign.FirstCatch(rows); caught != nil && result.Defect == "" {
 			if err := result.explain(caught, lock, command); err != nil {
@@ -100,6 +96,43 @@ func (b *bench) test(ctx context.Context, m Mutant) (Result, error) {
 		}
 	}
 	return result, ctx.Err()
+}
+
+// unchanged lists the locks without a mutation.
+func (b *bench) unchanged() (all []Mutant) {
+	for _, lock := range b.tests.Locks {
+		all = append(all, Mutant{Form: strings.TrimPrefix(lock.Name, "TestMutant/")})
+	}
+	return all
+}
+
+// batch is scenarios that run in one campaign, which ends at its first kill.
+type batch struct {
+	scenarios []*scenarios.Scenario
+	seeds     scenarios.Seeds
+}
+
+// batches divides the suite of the n-th lock.
+func (b *bench) batches(suite []*scenarios.Scenario, n int) (all []batch) {
+	defaults := 0
+	for _, s := range suite {
+		defaults += s.Seeds
+	}
+	for place, s := range suite {
+		if len(b.only) > 0 && !slices.Contains(b.only, s.Name) || (place+n)%b.sample != 0 {
+			continue
+		}
+		seeds := b.seeds
+		if b.total > 0 {
+			seeds = seeds.Part(0, (s.Seeds*b.total+defaults-1)/defaults)
+		}
+		i := slices.IndexFunc(all, func(other batch) bool { return !b.matrix && other.seeds.Len() == seeds.Len() })
+		if i < 0 {
+			i, all = len(all), append(all, batch{seeds: seeds})
+		}
+		all[i].scenarios = append(all[i].scenarios, s)
+	}
+	return all
 }
 
 // explain reruns a kill with a full trace, names it and verifies its counterexample.
@@ -125,6 +158,7 @@ func (r *Result) add(rows []*campaign.Row) {
 	kills := len(r.Kills)
 	for _, row := range rows {
 		r.Seeds += row.Ran
+		r.Unfinished += row.Failures.Seeds + row.Unsupported.Seeds
 		for _, reason := range row.Judgement.Reasons {
 			if reason.Conclusion == campaign.Violation {
 				r.Kills = append(r.Kills, Kill{row.Scenario.Name, reason.Seeds.At(0), reason.Property})
@@ -144,9 +178,9 @@ func (r *Result) add(rows []*campaign.Row) {
 }
 
 // open builds the one binary that has all mutants.
-func (b *bench) open(ctx context.Context, lease string) error {
+func (b *bench) open(ctx context.Context, lease string, declaresLess bool) error {
 	b.tests = &locktest.Package{Name: generated, Clocks: true}
-	if err := os.Setenv("LEASE", lease); err != nil {
+	if err := errors.Join(os.Setenv("LEASE", lease), os.Setenv("DECLARE_LESS", fmt.Sprint(declaresLess))); err != nil {
 		return err
 	}
 	return b.tests.Open(ctx, os.Stderr)
