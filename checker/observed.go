@@ -145,12 +145,15 @@ func (tl *Timeline) refusedReads(log *lockLog, f *findings) {
 
 // leftRoom reports whether a call inside a claim returned before the first fault, and had the time to succeed in it.
 func (tl *Timeline) leftRoom(c *claim, o *operation, stillHeld bool) bool {
-	call, ample := &tl.Events[o.call], tl.Header.Lease/2
+	call, ample := &tl.Events[o.call], tl.Header.Lease/amplePart
 	if o.ret == none || o.ret > tl.calm() || c.end.time < call.Time || o.timed && call.Wait < ample {
 		return false
 	}
 	return c.deadline == 0 && stillHeld || c.deadline-call.Time > max(ample, roundTrips)
 }
+
+// An amplePart of a lease is time enough for a re-acquire, whatever margins the lock keeps.
+const amplePart = 2
 
 // roundTrips is a time in which any re-acquire is answered when there is no fault.
 const roundTrips = 100 * time.Millisecond

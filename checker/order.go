@@ -231,14 +231,22 @@ func (tl *Timeline) placesByChange(log *lockLog, changes map[int]int) (places []
 	return places
 }
 
+const (
+	// A write within a promptDoorwayPart of the lease is where an acquire joins the queue. After a doorwayPart it has.
+	promptDoorwayPart = 4
+	doorwayPart       = 2
+	// leastDoorwayLease leaves a few round trips for that under any lease.
+	leastDoorwayLease = 400 * time.Millisecond
+)
+
 // doorway bounds when an acquire joined the queue. A lock without a queue changes nothing until it wins, and would
 // never be out of order, so half a lease of waiting counts as a place. Threads may queue inside their process first.
 func (tl *Timeline) doorway(o *operation, change int) (earliest, latest int) {
-	called, lease := tl.Events[o.call].Time, max(tl.Header.Lease, 400*time.Millisecond)
-	if !tl.Header.Opaque || len(tl.clients[o.client].machine.clients) > 1 || tl.Events[change].Time <= called+lease/4 {
+	called, lease := tl.Events[o.call].Time, max(tl.Header.Lease, leastDoorwayLease)
+	if !tl.Header.Opaque || len(tl.clients[o.client].machine.clients) > 1 || tl.Events[change].Time <= called+lease/promptDoorwayPart {
 		return change, change
 	}
-	return o.call, min(change, tl.firstAt(instant{called + lease/2, none})-1)
+	return o.call, min(change, tl.firstAt(instant{called + lease/doorwayPart, none})-1)
 }
 
 // overlap reports whether two places, one of which was entered, were waited for at one time: without that, order is not

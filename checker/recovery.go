@@ -93,8 +93,16 @@ func (tl *Timeline) servedOthers(o *operation, m *aftermath) bool {
 	return false
 }
 
-// errorsInRow is how many errors one after another, and no success, show that a client will not get in any more.
-const errorsInRow = 3
+const (
+	// errorsInRow is how many errors one after another, and no success, show that a client will not get in any more.
+	errorsInRow = 3
+	// A lock may give up a timeoutPart before its timeout: it rounds that, or its clock runs fast.
+	timeoutPart = 100
+	// leftoverLeases is how long what an acquire has left can last: a delayed request may give it a second lease.
+	leftoverLeases = 2
+	// A lock may signal a loss ahead of time, but not in the first earlyLossPart of a lease.
+	earlyLossPart = 2
+)
 
 // errorRow is what a client was told about its acquires after the heal.
 type errorRow struct {
@@ -151,10 +159,10 @@ func (tl *Timeline) judgeErrors(log *lockLog, f *findings) {
 }
 
 // timedOut reports whether an acquire used all its time, which makes it a refusal. Locks report that with errors of
-// their own, or their client's. The caller's clock may run 1 % fast, and a wait of 1 ns was over before the call.
+// their own, or their client's. A wait of 1 ns was over before the call.
 func (tl *Timeline) timedOut(o *operation) bool {
 	call := &tl.Events[o.call]
-	return call.Wait > 0 && tl.Events[o.ret].Time-call.Time > call.Wait-call.Wait/100-2*time.Nanosecond
+	return call.Wait > 0 && tl.Events[o.ret].Time-call.Time >= call.Wait-call.Wait/timeoutPart-time.Nanosecond
 }
 
 // wonTooLate reports whether an acquire succeeded when its context had expired, to which the lock may tie the hold.
@@ -237,7 +245,7 @@ func (tl *Timeline) leftoverEnd(o *operation, options Options) time.Duration {
 	if o.ret == none || options.LivenessBound <= 0 {
 		return never.time
 	}
-	return tl.Events[o.ret].Time + max(options.LivenessBound, 2*tl.Header.Lease)
+	return tl.Events[o.ret].Time + max(options.LivenessBound, leftoverLeases*tl.Header.Lease)
 }
 
 // needlessLosses finds the loss signals that came early in a lease, before the first fault. Such a signal would
@@ -248,7 +256,7 @@ func (tl *Timeline) needlessLosses(log *lockLog, f *findings) {
 		o := &tl.operations[c.acquire]
 		lease := cmp.Or(tl.Events[o.ret].Lease, tl.Header.Lease)
 		if !tl.Header.Opaque || c.ending != EndsLost || tl.faultBy(c.end.time) || tl.wonTooLate(o) ||
-			tl.Events[c.end.position].F == history.Extend || c.end.time >= tl.Events[o.call].Time+lease/2 {
+			tl.Events[c.end.position].F == history.Extend || c.end.time >= tl.Events[o.call].Time+lease/earlyLossPart {
 			continue
 		}
 		f.add(Violation{Kind: KindNeedlessError, Key: log.key, From: c.start.time, To: c.end.time},

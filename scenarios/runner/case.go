@@ -4,16 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
-	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
-	"github.com/picklock-dev/picklock/sim"
 )
 
 // testCase is a Setup with nothing left to draw or look up.
@@ -94,30 +91,6 @@ func (c *testCase) fits() error {
 		return fmt.Errorf("scenario %s: %w", s.Name, err)
 	}
 	return nil
-}
-
-// rehearse completes the case with what only running the lock can show.
-func (c *testCase) rehearse(t *testing.T) (err error) {
-	c.keepFixedLease()
-	if c.entry.Guarantees.Cluster {
-		if c.lockSlot, err = c.findLockSlot(t); err != nil {
-			return err
-		}
-	}
-	if c.setup.Plan.Winning() {
-		c.setup.Plan, err = c.foresee(t)
-	}
-	return err
-}
-
-// rehearsal makes a run of the case, with another plan, that is not checked.
-func (c *testCase) rehearsal(plan faults.Plan) *run {
-	ahead := *c
-	ahead.setup.Plan, ahead.setup.Trace, ahead.setup.BreakAt = plan, sim.HashOnly, nil
-	ahead.policy.afterwards = endThere
-	r := newRun(&ahead)
-	r.foresight = &foresight{plan: plan, sent: map[string][]requests.Request{}, won: map[string]int64{}}
-	return r
 }
 
 // schedule makes the schedule of a run; nil where messages take what is drawn.

@@ -20,199 +20,181 @@ const (
 	longRest = 10 * time.Minute
 )
 
+// Leaks are warnings, so a count fails the recovery check only if a call does.
+
 // inspected reports whether the run looks for what needs no fault. Once in a scenario is enough for that.
 func (c *testCase) inspected() bool { return len(c.setup.Plan) == 0 && c.setup.Seed == 1 }
 
-// takeCensus looks for leaks. They are warnings, so it fails only if a call does.
-func (k *recovery) takeCensus() *failure {
-	if !k.inspected() {
-		k.compareSessions()
-		return nil
-	}
-	f := k.measureGrowth()
-	if f == nil {
-		k.measureNames()
-	}
-	return f
-}
-
 // measureGrowth keeps what rises twice over equal rounds, and is still there after a long rest. Pools and caches
 // level off, so the rounds before the first count do not count.
-func (k *recovery) measureGrowth() *failure {
-	c := k.survivors()[0]
+func (d *director) measureGrowth(c *client) {
 	var counts []warning.Census
 	for len(counts) < 3 {
 		for range censusRounds {
-			if f := k.round(c); f != nil {
-				return f
+			if !d.round(c) {
+				return
 			}
 		}
-		k.pass(2*k.scenario.Lease + clientTimeout)
-		if counts = append(counts, k.census()); len(counts) == 2 && counts[1].Exceeds(counts[0]) == nil {
-			return nil
+		d.pass(leftoverLeases*d.scenario.Lease + clientTimeout)
+		if counts = append(counts, d.census()); len(counts) == 2 && counts[1].Exceeds(counts[0]) == nil {
+			return
 		}
 	}
 	growing := slices.DeleteFunc(counts[2].Exceeds(counts[1]), func(name scenarios.Warning) bool {
 		return counts[1][name] <= counts[0][name]
 	})
 	if len(growing) == 0 {
-		return nil
+		return
 	}
-	k.pass(longRest)
-	rested := k.census()
-	k.recording.growth = warning.Growth{Before: counts[0], After: warning.Census{}, Rounds: 2 * censusRounds}
+	d.pass(longRest)
+	rested := d.census()
+	d.recording.growth = warning.Growth{Before: counts[0], After: warning.Census{}, Rounds: 2 * censusRounds}
 	for _, name := range growing {
 		if rested[name] > counts[1][name] {
-			k.recording.growth.After[name] = rested[name]
+			d.recording.growth.After[name] = rested[name]
 		}
 	}
-	return nil
 }
 
 // round takes the lock through its paths: a hold that outlasts its lease, and then contention.
-func (k *recovery) round(c *client) *failure {
-	if _, f := k.acquire(c, lockStep); f != nil {
-		return f
+func (d *director) round(c *client) bool {
+	if !d.acquire(lockStep, c) {
+		return false
 	}
-	k.pass(c.lease() + c.lease()/4)
-	if f := k.release(c); f != nil {
-		return f
-	}
-	return k.contendInEveryMode(c, "")
+	d.pass(pastLease(c))
+	return d.release(c) && d.contendInEveryMode(c, "")
 }
 
 // contendInEveryMode has each way of acquiring both hold and wait. Empty keys are those of the clients' programs.
-func (k *recovery) contendInEveryMode(c *client, keys string) *failure {
+func (d *director) contendInEveryMode(c *client, keys string) bool {
 	modes := [][2]scenarios.Step{{lockStep, lockStep}}
 	if declared.Of(c.lock).TryLock {
 		// It may be refused, since a waiter that gave up in an earlier round can still have its place.
-		if f := k.settleWaiter(k.lock(c, scenarios.Step{Verb: scenarios.Try, Keys: keys})); f != nil {
-			return f
+		if !d.serve(d.lock(c, scenarios.Step{Verb: scenarios.Try, Keys: keys})) {
+			return false
 		}
 		modes = append(modes, [2]scenarios.Step{lockStep, tryStep})
 	}
-	if k.entry.Guarantees.ReadWrite {
+	if d.entry.Guarantees.ReadWrite {
 		modes = append(modes, [2]scenarios.Step{readStep, lockStep}, [2]scenarios.Step{lockStep, readStep})
 	}
-	if k.entry.Guarantees.PermitsPerCall {
-		all := scenarios.Step{Verb: scenarios.Lock, Permits: k.permits()}
+	if d.entry.Guarantees.PermitsPerCall {
+		all := scenarios.Step{Verb: scenarios.Lock, Permits: d.permits()}
 		modes = append(modes, [2]scenarios.Step{all, all})
 	}
 	for _, mode := range modes {
 		mode[0].Keys, mode[1].Keys = keys, keys
-		if f := k.contention(c, mode[0], mode[1]); f != nil {
-			return f
+		if !d.contention(c, mode[0], mode[1]) {
+			return false
 		}
 	}
-	return nil
+	return true
 }
 
 // contenders are c, as many rivals as fill the other permits, and one more, as far as the run has them.
-func (k *recovery) contenders(c *client) []*client {
-	return append([]*client{c}, k.rivals(c, min(max(k.permits(), 1), mostContended))...)
+func (d *director) contenders(c *client) []*client {
+	return append([]*client{c}, d.rivals(c, min(max(d.permits(), 1), mostContended))...)
 }
 
 // contention takes the lock in one way. A rival asks for it in another, gives up, and asks again. It is served when
 // the holders release.
-func (k *recovery) contention(c *client, held, wanted scenarios.Step) *failure {
-	all := k.contenders(c)
+func (d *director) contention(c *client, held, wanted scenarios.Step) bool {
+	all := d.contenders(c)
 	holders := all[:max(len(all)-1, 1)]
 	if held.Permits > 0 {
 		holders = all[:1]
 	}
-	for i, holder := range holders {
-		if _, f := k.acquire(holder, held); f != nil {
-			return worse(f, k.releaseAll(holders[:i]))
-		}
-	}
-	if len(all) == 1 {
-		return k.release(c)
+	if !d.acquire(held, holders...) {
+		return false
+	} else if len(all) == 1 {
+		return d.release(c)
 	}
 	rival, brief := all[len(all)-1], wanted
 	if wanted.Verb == scenarios.Lock {
-		brief.Timed, brief.For = true, sim.Fixed(breath)
+		brief.Timed, brief.For = true, sim.Fixed(settleTime)
 	}
 	wanted.Verb = scenarios.Lock
-	d := k.start(rival, func() (bool, error) {
+	waiter := d.start(rival, func() (bool, error) {
 		if held, _ := rival.attempt(brief); held {
 			return true, nil
 		}
 		return rival.attempt(wanted)
 	})
-	k.pass(3 * breath)
-	return worse(k.releaseAll(holders), k.settleWaiter(d))
+	d.pass(3 * settleTime)
+	return d.serve(waiter)
 }
 
 // measureNames keeps what stays behind for each lock name, as in a program that locks each of its orders. It comes last
 // in a run, since it replaces the handles. A call that fails under another name only ends the count.
-func (k *recovery) measureNames() {
-	c := k.survivors()[0]
-	if len(k.scenario.Programs) > k.scenario.Clients || c.program.Keys() != "" {
+func (d *director) measureNames(c *client) {
+	if len(d.scenario.Programs) > d.scenario.Clients || c.program.Keys() != "" {
 		return // the scenarios with one thread and one key do as well
 	}
-	renamed, usual := *k.scenario, k.scenario.Lock
-	k.scenario, k.footprint.keys = &renamed, nil
-	first := k.nameCensus(0)
+	renamed, usual := *d.scenario, d.scenario.Lock
+	d.scenario, d.footprint.keys = &renamed, nil
+	first := d.nameCensus(0)
 	latest, growing := first, scenarios.Warnings()
 	for used := 1; used <= freshNames; used++ {
-		if renamed.Lock = usual + strconv.Itoa(used); !k.useName(c) {
+		if renamed.Lock = usual + strconv.Itoa(used); !d.useName(c) {
+			d.releaseAll()
+			d.failure, d.holders = nil, nil
 			return
 		}
-		k.pass(2*k.scenario.Lease + clientTimeout)
+		d.pass(leftoverLeases*d.scenario.Lease + clientTimeout)
 		before := latest
-		latest = k.nameCensus(used)
+		latest = d.nameCensus(used)
 		growing = slices.DeleteFunc(growing, func(name scenarios.Warning) bool { return latest[name] <= before[name] })
 		if len(growing) == 0 {
 			return
 		}
 	}
-	k.pass(longRest)
-	rested, perName := k.nameCensus(freshNames), warning.Census{}
+	d.pass(longRest)
+	rested, perName := d.nameCensus(freshNames), warning.Census{}
 	for _, name := range growing {
 		perName[name] = (rested[name] - first[name]) / freshNames
 	}
-	k.recording.growth.PerName = perName
+	d.recording.growth.PerName = perName
 }
 
 // useName contends under the scenario's present lock name, and reports whether all calls have worked.
-func (k *recovery) useName(c *client) bool {
-	if k.entry.Guarantees.KeyPerCall {
-		return k.contendInEveryMode(c, "a") == nil
+func (d *director) useName(c *client) bool {
+	if d.entry.Guarantees.KeyPerCall {
+		return d.contendInEveryMode(c, "a")
 	}
-	for _, each := range k.contenders(c) {
-		if d := k.start(each, func() (bool, error) { return true, each.newLock() }); k.finish(d) != nil || d.err != nil {
+	for _, each := range d.contenders(c) {
+		if call := d.start(each, func() (bool, error) { return true, each.newLock() }); !d.finish(call) || call.err != nil {
 			return false
 		}
 	}
-	return k.contendInEveryMode(c, "") == nil
+	return d.contendInEveryMode(c, "")
 }
 
 // nameCensus is the census without what a number of further names have to cost: each has a directory on ZooKeeper, and
 // a counter on each Redis if its tokens must rise. If each name has its own handles, only lasting data counts.
-func (k *recovery) nameCensus(names int) warning.Census {
-	n := k.census()
-	if !k.entry.Guarantees.KeyPerCall {
-		persistent := n[scenarios.LeakedNodes] - k.backend.sessionCensus()[scenarios.LeakedNodes]
+func (d *director) nameCensus(names int) warning.Census {
+	n := d.census()
+	if !d.entry.Guarantees.KeyPerCall {
+		persistent := n[scenarios.LeakedNodes] - d.backend.sessionCensus()[scenarios.LeakedNodes]
 		n = warning.Census{scenarios.LeakedKeys: n[scenarios.LeakedKeys], scenarios.LeakedNodes: persistent}
 	}
-	if n[scenarios.LeakedNodes] -= names; k.recorder.history.Header.Checks.Fenced {
-		n[scenarios.LeakedKeys] -= names * k.scenario.Servers
+	if n[scenarios.LeakedNodes] -= names; d.recorder.history.Header.Checks.Fenced {
+		n[scenarios.LeakedKeys] -= names * d.scenario.Servers
 	}
 	return n
 }
 
 // compareSessions looks for sessions and ephemeral nodes that faults have left behind. Other counts vary too much
 // among correct locks: a pool may keep dead connections, and an error may be counted in a key.
-func (k *recovery) compareSessions() {
+func (d *director) compareSessions(*client) {
 	usual := warning.Census{}
-	for name, n := range k.footprint.idle { // order-free: fills a map
-		usual[name] = n * len(k.survivors())
+	for name, n := range d.footprint.idle { // order-free: fills a map
+		usual[name] = n * len(d.survivors())
 	}
-	if k.footprint.idle == nil || k.backend.sessionCensus().Exceeds(usual) == nil {
+	if d.footprint.idle == nil || d.backend.sessionCensus().Exceeds(usual) == nil {
 		return
 	}
-	k.pass(k.bound())
-	k.recording.growth = warning.Growth{Before: usual, After: k.backend.sessionCensus()}
+	d.pass(d.bound())
+	d.recording.growth = warning.Growth{Before: usual, After: d.backend.sessionCensus()}
 }
 
 func (r *run) census() warning.Census {

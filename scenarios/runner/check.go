@@ -18,6 +18,7 @@ func (c *testCase) check(rec *recording) *Outcome {
 	if rec.unsupported != "" {
 		return rec.endUnsupported(rec.unsupported)
 	}
+	rec.addProbes()
 	room.Store(int64(len(rec.history.Events)) * 5 / 4)
 	o.Timeline = checker.NewTimeline(rec.history)
 	if err := o.Timeline.Err; err != nil && o.Err == nil {
@@ -45,7 +46,7 @@ func (c *testCase) check(rec *recording) *Outcome {
 func (c *testCase) warn(rec *recording) {
 	rec.warnings = warning.Find(&warning.Recording{
 		History: rec.history, Scenario: c.scenario, Requests: rec.requests,
-		Habits: c.footprint.Habits, Growth: rec.growth, Inspected: c.inspected(), LateSignal: rec.lateSignal,
+		Observed: c.footprint.Observed, Growth: rec.growth, Inspected: c.inspected(), LateSignal: rec.lateSignal,
 	})
 }
 

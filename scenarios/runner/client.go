@@ -288,7 +288,7 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 	c.record(e, func() {
 		c.run.recorder.waits(c, false)
 		if held {
-			c.run.foresight.wins(c.calls.Latest())
+			c.run.noteWin(c.calls.Latest())
 			c.run.policy.acquired(c)
 			c.run.recorder.hold(c, now)
 		}

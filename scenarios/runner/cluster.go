@@ -33,7 +33,7 @@ func (r *redises) buildCluster() {
 // findLockSlot runs a scenario without faults up to the lock's first write. The lock may add a prefix to its name, so
 // only a run shows its slot.
 func (c *testCase) findLockSlot(t *testing.T) (int, error) {
-	r := c.rehearsal(nil)
+	r := c.dryRun(nil)
 	backend := &redises{run: r, findsSlot: true}
 	r.backend = backend
 	if err := r.execute(t).harnessError(); err != nil {

@@ -51,11 +51,14 @@ func (c *client) awaitHandle(first *client) error {
 	return nil
 }
 
+// ownLeasePart leaves the other half of a built-in lease to the calls around a critical section.
+const ownLeasePart = 2
+
 // withinOwnLease shortens a critical section for a lock with a built-in lease, where clients have different ones: the
 // section was sized for a lease that this lock never asked for.
 func (c *client) withinOwnLease(span time.Duration) time.Duration {
 	if fixed, s := c.fixedLease(), c.run.scenario; len(s.Differ) > 0 && fixed > 0 && fixed < s.Lease {
-		return min(span, fixed/2)
+		return min(span, fixed/ownLeasePart)
 	}
 	return span
 }

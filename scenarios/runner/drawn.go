@@ -39,7 +39,7 @@ func (c *testCase) keepAcceptedName(t *testing.T) {
 	if !slices.Contains(c.scenario.Conditions, plan.UnusualName) {
 		return
 	}
-	granted := slices.ContainsFunc(c.rehearsal(nil).execute(t).history.Events, func(e history.Event) bool {
+	granted := slices.ContainsFunc(c.dryRun(nil).execute(t).history.Events, func(e history.Event) bool {
 		return e.Type == history.OK && (e.F == history.Acquire || e.F == history.TryAcquire)
 	})
 	if !granted {

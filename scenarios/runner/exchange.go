@@ -74,7 +74,7 @@ func (x *exchanges) executed(e redis.Executed) {
 
 // add adds an exchange of this instant.
 func (x *exchanges) add(e Exchange) {
-	if x.run.recording.sealed && !x.run.recordsRecovery {
+	if x.run.recording.recovery.begun && !x.run.recordsRecovery {
 		return
 	}
 	e.At, e.Server, e.Clock = x.run.world.Now(), x.machine.Node().Name(), x.machine.Node().Wall()
@@ -102,7 +102,7 @@ type Frame struct {
 func (z *zooKeeper) listen(options *zookeeper.Options) {
 	o := z.run.recording.outcome
 	add := func(f Frame) {
-		if !z.run.recording.sealed || z.run.recordsRecovery {
+		if !z.run.recording.recovery.begun || z.run.recordsRecovery {
 			o.Frames = append(o.Frames, f)
 		}
 	}

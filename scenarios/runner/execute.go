@@ -35,7 +35,8 @@ type run struct {
 	schedule   *strategy.Schedule // nil = messages take what is drawn
 	marks      *strategy.Marks
 	memory     *memory            // nil without an Explorer
-	foresight  *foresight         // nil but in a rehearsal
+	winners    *winners           // nil but in a dry run
+	answered   bool               // a dry run has shown what it was made for
 	observer   *observer.Observer // nil without a full trace
 	window     window
 	settling   settling
@@ -55,8 +56,7 @@ type recording struct {
 	growth     warning.Growth
 	lateSignal *history.Event // see warning.Recording
 	warnings   []warning.Finding
-	// sealed says that the recovery check has begun, unrecovered that it has failed.
-	sealed, unrecovered bool
+	recovery   recovery
 	// oversleptAt is when a waiter of the workload last began to oversleep.
 	oversleptAt time.Duration
 	// unsupported names what a simulated server lacked, if that ended the run.
@@ -77,7 +77,7 @@ func newRun(c *testCase) *run {
 
 // execute runs the world.
 func (r *run) execute(t *testing.T) *recording {
-	r.policy.seed(t, r.setup.Seed) // again for each rehearsal, or it would be another run
+	r.policy.seed(t, r.setup.Seed) // again for each dry run, or it would be another run
 	defer r.backend.prepare()()
 	config := sim.Config{
 		Seed: r.setup.Seed, Trace: r.setup.Trace, Latency: r.scenario.Latency, Preparation: preparation,
@@ -109,7 +109,7 @@ func (r *run) fail(err error) { r.recording.outcome.Err = cmp.Or(r.recording.out
 func (r *run) over() bool {
 	r.recorder.noticeLosses()
 	r.enforceEventLimit()
-	return r.recording.outcome.Err != nil || r.recording.unsupported != "" || r.foresight != nil && r.foresight.found ||
+	return r.recording.outcome.Err != nil || r.recording.unsupported != "" || r.answered ||
 		r.schedule.GivenUp() || r.window.closed(r)
 }
 
@@ -169,7 +169,7 @@ func (r *run) heal() {
 	}
 	r.recorder.allow(history.AllowRecovery, r.entry.Recovery)
 	if s := r.scenario; s.Grace < s.Lease {
-		r.recorder.allow(history.AllowPolling, min(2*r.footprint.Poll, s.Lease/3)) // twice, as the pause may be random
+		r.recorder.allow(history.AllowPolling, min(pollSpread*r.footprint.Poll, s.Lease/pollPart))
 	}
 	r.recorder.phase(history.Healed)
 	for _, c := range r.clients {

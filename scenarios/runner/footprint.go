@@ -11,7 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/sim/redis"
 )
 
-// footprint is what fault-free runs have shown of a user-supplied lock, see lesson. The zero value knows nothing.
+// footprint is what fault-free runs have shown of a user-supplied lock, see observations. The zero value knows nothing.
 type footprint struct {
 	// keys are the lock on Redis: deleting one lets a rival in. Nil if they are not known.
 	keys []string
@@ -21,11 +21,9 @@ type footprint struct {
 	valid bool
 	// session says that an acquire relies on a lock key whose lease it does not set.
 	session bool
-	// tries says that the lock has a try of its own.
-	tries bool
 	// idle is the sessions and ephemeral nodes of one handle that holds nothing.
 	idle warning.Census
-	warning.Habits
+	warning.Observed
 }
 
 func (f *footprint) known() bool { return f.keys != nil }
@@ -63,7 +61,7 @@ func (c *testCase) learn(t *testing.T) error {
 		f, has := learned[s]
 		if !has {
 			var err error
-			if f, err = c.study(t, s); err != nil {
+			if f, err = c.observe(t, s); err != nil {
 				return err
 			}
 			learned[s] = f

@@ -211,6 +211,10 @@ func (c *client) outside() {
 	c.renewed()
 }
 
-// leaseKept is for how long after its request a hold can be relied on: the lease, less what clocks may run apart and
-// the unit in which servers count.
-func leaseKept(lease time.Duration) time.Duration { return lease - lease/100 - 2*time.Millisecond }
+const (
+	driftPart  = 100                  // clocks may run 1 % apart
+	expiryUnit = 2 * time.Millisecond // servers count whole milliseconds, at both ends of a lease
+)
+
+// leaseKept is for how long after its request a hold can be relied on.
+func leaseKept(lease time.Duration) time.Duration { return lease - lease/driftPart - expiryUnit }

@@ -117,7 +117,7 @@ func (c *client) workBegins(stack []evidence.Frame) {
 	if !call.open {
 		c.beginPhase(c.calls.Begin(faults.Acquire, false), history.Event{F: history.Acquire, Command: history.Again})
 	} else {
-		r.foresight.wins(call.phase)
+		r.noteWin(call.phase)
 		if c.isQuiet() {
 			r.settledWorks.Add(1)
 		}

@@ -2,7 +2,6 @@ package runner
 
 import (
 	"cmp"
-	"fmt"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
@@ -53,46 +52,4 @@ func (c *client) lookAtHolds() {
 		c.believes()
 	}
 	c.forOtherHolds(func() { c.believes() })
-}
-
-// queries is the trial of the recovery check in which a handle is asked during its hold, and after the release.
-func (k *recovery) queries(c *client) *failure {
-	if !k.prompt(c) {
-		return nil
-	}
-	if _, f := k.acquire(c, lockStep); f != nil {
-		return f
-	}
-	k.pass(breath)
-	if f := worse(k.answers(c, true), k.release(c)); f != nil {
-		return f
-	}
-	k.pass(5 * breath)
-	k.note(history.ProbeQuery)
-	return k.answers(c, false)
-}
-
-func (k *recovery) answers(c *client, holds bool) *failure {
-	traits, when := declared.Of(c.lock), "after its release"
-	if holds {
-		when = "during its hold"
-	}
-	for _, q := range []struct {
-		name            string
-		has, mine, want bool
-	}{{"IsHeld", traits.IsHeld, true, holds}, {"IsLocked", traits.IsLocked, false, holds && k.permits() < 2}} {
-		if !q.has {
-			continue
-		}
-		d := k.start(c, func() (bool, error) { return c.ask(c.program.Keys(), q.mine) })
-		switch f := k.finish(d); {
-		case f != nil:
-			return f
-		case d.err != nil:
-			return d.fails(history.ProbeAcquire, "could not query the lock")
-		case d.ok != q.want && (!holds || d.valid):
-			return d.fails(history.ProbeQuery, fmt.Sprintf("was told %t by %s %s", d.ok, q.name, when))
-		}
-	}
-	return nil
 }

@@ -4,49 +4,41 @@ import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/scenarios"
 )
 
-// attempts is how often a probe must fail, one bound apart. A correct handle may still have a dead connection in its
-// pool, or meet what a crashed client left behind.
-const attempts = 5
-
-// recovery is the check that every surviving handle of a user-supplied lock works like a new one.
+// recovery is the record of the check that every surviving handle of a user-supplied lock works like a new one.
 type recovery struct {
-	*run
-
-	// fastest is the shortest time that an uncontended acquire took.
-	fastest time.Duration
-	passed  []string // probes
+	leftOut string // why it was not made
+	// begun says that the run's hash is sealed, recorded that the check's calls are in the history.
+	begun, recorded, complete bool
+	end                       time.Duration // of those calls
+	exercised                 []string      // probes
+	failure                   *failure
+	attempts                  int
 }
 
-// checkRecovery follows the workload. The run's hash is fixed before, and its calls are recorded only when the run is
-// repeated because they have failed.
+// checkRecovery follows the workload. Its calls are recorded only when the run is repeated because they have failed.
 func (r *run) checkRecovery() {
-	if r.over() || r.world.Failed() != nil || r.scenario.Grants > 0 {
+	broken := func() bool { return r.over() || r.world.Failed() != nil }
+	if broken() || r.scenario.Grants > 0 {
 		return
 	}
-	if why := r.unprobeable(); why != "" {
-		r.addProbe(history.Event{Type: history.Info, Time: r.lastEvent(), Error: why})
+	result := &r.recording.recovery
+	if result.leftOut = r.unprobeable(); result.leftOut != "" {
 		return
 	}
-	k := &recovery{run: r, fastest: scenarios.MaxSpan}
-	end := r.seal()
-	for _, trial := range k.trials() {
-		if !k.insist(trial) {
+	r.seal()
+	d := newDirector(r)
+	for _, probe := range d.probes() {
+		if d.insist(probe); broken() {
 			return
+		} else if d.failure != nil {
+			break
 		}
 	}
-	if r.over() || r.world.Failed() != nil {
-		return
-	}
-	if r.recordsRecovery {
-		end = r.world.Now()
-	}
-	for _, probe := range k.passed {
-		r.addProbe(history.Event{Type: history.OK, Time: end, Command: probe})
+	if result.failure, result.complete = d.failure, true; result.recorded {
+		result.end = r.world.Now()
 	}
 }
 
@@ -63,132 +55,64 @@ func (r *run) unprobeable() string {
 	return ""
 }
 
-// addProbe adds a result, also to a history that is closed.
-func (r *run) addProbe(e history.Event) {
-	h := &r.recorder.history
-	e.Index, e.Process, e.F = int64(len(h.Events))+1, history.ProcessFault, history.Probe
-	h.Events = append(h.Events, e)
-}
-
-func (r *run) lastEvent() time.Duration {
-	events := r.recorder.history.Events
-	return events[len(events)-1].Time
-}
-
-// seal ends what a run reports of its workload. It returns the time of the last event.
-func (r *run) seal() time.Duration {
+// seal ends what a run reports of its workload.
+func (r *run) seal() {
 	r.world.Seal(r.recordsRecovery)
-	r.recording.sealed, r.recorder.log.Keeps, r.recorder.closed = true, false, !r.recordsRecovery
-	if !r.recordsRecovery {
+	r.recording.recovery.begun, r.recording.recovery.recorded = true, r.recordsRecovery
+	if r.recorder.log.Keeps, r.recorder.closed = false, !r.recordsRecovery; !r.recordsRecovery {
 		r.finishEvidence()
 	}
-	return r.lastEvent()
 }
 
-// insist makes a trial until it passes, and records the failure if it never does.
-func (k *recovery) insist(trial func() *failure) (passed bool) {
+// probes lists what the survivors have to do.
+func (d *director) probes() (all []func()) {
+	for _, e := range experiments {
+		if e.stage == afterWorkload && e.isFor(d) {
+			for _, c := range e.on(d) {
+				all = append(all, func() { e.script(d, c) })
+			}
+		}
+	}
+	return all
+}
+
+// insist makes a probe until it passes, or has used up its attempts.
+func (d *director) insist(probe func()) {
 	for attempt := 1; ; attempt++ {
-		var f *failure
-		if attempt > 1 {
-			f = k.repeatReleases()
+		if d.failure = nil; attempt == 1 || d.repeatReleases() {
+			probe()
+			d.releaseAll()
 		}
-		if f == nil {
-			f = trial()
+		d.recording.recovery.attempts = attempt
+		if d.hung() { // the handle cannot be called again
+			d.recording.recovery.attempts = 1
 		}
-		switch {
-		case k.over() || k.world.Failed() != nil:
-			return false
-		case f == nil:
-			return true
-		case f.probe == history.ProbeReturn:
-			attempt = 1 // the handle cannot be called again
-		case attempt < attempts:
-			k.pass(k.bound())
-			continue
+		if d.failure == nil || d.hung() || attempt == attempts || d.over() || d.world.Failed() != nil {
+			return
 		}
-		k.recording.unrecovered = true
-		e := f.event(k.scenario.Lock, attempt)
-		if k.recordsRecovery {
-			k.recorder.add(e)
-		} else {
-			e.Call, e.Time = 0, k.lastEvent()
-			k.addProbe(e)
-		}
-		return false
+		d.pass(d.bound())
 	}
 }
 
 // repeatReleases makes up for the inner releases that have failed. A reentrant lock may rightly count their levels as
 // held until it is asked again.
-func (k *recovery) repeatReleases() *failure {
-	for _, c := range k.survivors() {
+func (d *director) repeatReleases() bool {
+	for _, c := range d.survivors() {
 		for ; len(c.owed) > 0; c.owed = c.owed[1:] {
-			d := k.start(c, func() (bool, error) { return true, c.unlockAgain(c.owed[0]) })
-			if f := k.finish(d); f != nil {
-				return f
+			if !d.finish(d.start(c, func() (bool, error) { return true, c.unlockAgain(c.owed[0]) })) {
+				return false
 			}
 		}
 	}
-	return nil
+	return true
 }
 
-// note records that a probe was exercised. A failure later on ends the check, and then nothing counts as passed.
-func (k *recovery) note(probes ...string) {
+func (d *director) exercised(probes ...string) {
 	for _, probe := range probes {
-		if !slices.Contains(k.passed, probe) {
-			k.passed = append(k.passed, probe)
+		if all := &d.recording.recovery.exercised; !slices.Contains(*all, probe) {
+			*all = append(*all, probe)
 		}
 	}
-}
-
-// bound is the liveness bound, but at least as long as leftovers can last.
-func (r *run) bound() time.Duration {
-	s := r.scenario
-	least := 2*s.Lease + clientTimeout + time.Second
-	if s.Server == scenarios.ZooKeeperMachine {
-		least = scenarios.ZooKeeperBound(s.Lease)
-	}
-	return r.bounds().Liveness + max(least-s.Grace, 0)
-}
-
-// finish waits for a call, also through the timeouts that its client has set.
-func (k *recovery) finish(d *directed) *failure {
-	k.await(d, 2*k.bound())
-	for range attempts {
-		if hangs := d.by.node.Hangs(); !d.returned && hangs > 0 {
-			k.await(d, hangs+k.bound())
-		}
-	}
-	if d.returned {
-		return nil
-	}
-	return d.fails(history.ProbeReturn, "made a call that never returned")
-}
-
-// survivors are the threads that can call their lock; none if one has not released.
-func (r *run) survivors() (threads []*client) {
-	for _, c := range r.clients {
-		switch {
-		case c.calls.Dead || c.lock == nil:
-		case c.depth > 0:
-			return nil
-		default:
-			threads = append(threads, c)
-		}
-	}
-	return threads
-}
-
-// rivals are up to n other threads that want the same keys as c, each on a machine of its own.
-func (r *run) rivals(c *client, n int) (found []*client) {
-	at, machines := slices.Index(r.clients, c), map[int]bool{c.machine: true}
-	for i := 1; i < len(r.clients) && len(found) < n; i++ {
-		other := r.clients[(at+i)%len(r.clients)]
-		if !machines[other.machine] && !other.calls.Dead && other.lock != nil && other.program.Keys() == c.program.Keys() {
-			machines[other.machine], found = true, append(found, other)
-		}
-	}
-	return found
 }
 
 // exposure says which client machines a fault can have affected.

@@ -22,7 +22,7 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	if err := c.policy.learn(c, t); err != nil {
 		return &Outcome{Err: err}, nil
 	}
-	if err := c.rehearse(t); err != nil {
+	if err := c.complete(t); err != nil {
 		return nil, err
 	}
 	rec, outcome := c.decide(t)
@@ -58,7 +58,7 @@ func (c *testCase) record(t *testing.T) *recording {
 
 func (rec *recording) failedRecovery() bool {
 	_, aborted := errors.AsType[*lockcode.Abort](rec.outcome.Err)
-	return rec.unrecovered || aborted && rec.sealed
+	return rec.recovery.failure != nil || aborted && rec.recovery.begun
 }
 
 // Finish is Run for who has no use for a run that could not be finished: that is an error too.

@@ -16,7 +16,7 @@ func (r *run) tap(point sim.Point, m *sim.Message) {
 			Housekeeping: isHousekeeping(m),
 			ToResource:   m.Server().Name() == scenarios.StoreMachine || m.Purpose == (inSection{}),
 		})
-		r.foresight.sends(request)
+		r.winners.sends(request)
 		r.date(request)
 		if request.Place > 0 {
 			m.Client().Attempted()

@@ -87,7 +87,7 @@ func (w writeWatcher) unreplicated(server int) {
 
 func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Executed) {
 	if w.findsSlot {
-		_, w.run.foresight.found = w.cluster.FirstWrite()
+		_, w.run.answered = w.cluster.FirstWrite()
 	}
 	changed := e.Changed()
 	if !changed && !countsToZero(e) {

@@ -18,9 +18,9 @@ func (r *Recording) uninformed() bool {
 // unknownDeadline is about holders that cannot time themselves: the lock renews out of their sight, or runs them.
 func unknownDeadline(r *Recording) string {
 	switch {
-	case !r.Inspected || !r.Header.Renews && !r.Habits.Callback || !r.uninformed():
+	case !r.Inspected || !r.Header.Renews && !r.Observed.Callback || !r.uninformed():
 		return ""
-	case r.Habits.Callback:
+	case r.Observed.Callback:
 		return "the lock does not end the context of its callback when the hold is over, so a long critical section " +
 			"runs beside the next holder"
 	}
@@ -30,7 +30,7 @@ func unknownDeadline(r *Recording) string {
 // assumedDeadline is about the other holders that are told nothing. The workload dates their holds by the requests,
 // which an application does not see.
 func assumedDeadline(r *Recording) string {
-	if !r.Inspected || r.Header.Renews || r.Habits.Callback || !r.uninformed() {
+	if !r.Inspected || r.Header.Renews || r.Observed.Callback || !r.uninformed() {
 		return ""
 	}
 	return "the lock has neither a deadline nor a loss signal, so a holder cannot know when its hold ends; this test " +

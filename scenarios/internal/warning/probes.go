@@ -37,10 +37,20 @@ func (r *Recording) acquires() []acquire {
 	return calls
 }
 
+const (
+	// A waiter pauses for less than a latePart of the lease between attempts, or else for less than leastLate.
+	latePart  = 2
+	leastLate = time.Second / 4
+	// burstGap is a round trip and the time between two requests, in one-way latencies.
+	burstGap = 3
+	// expiryPercent of a lease is a wait for the expiry of a key that was set at the start of the call.
+	expiryPercent = 90
+)
+
 // ignoresContext tolerates a lock that looks at its context only between two attempts.
 func ignoresContext(r *Recording) (string, Site) {
 	for _, c := range r.acquires() {
-		if late := c.returned - c.called - c.timeout; c.timeout > 0 && late > max(r.Scenario.Lease/2, time.Second/4) {
+		if late := c.returned - c.called - c.timeout; c.timeout > 0 && late > max(r.Scenario.Lease/latePart, leastLate) {
 			return fmt.Sprintf("Lock on %s went on for %v after its context had expired", c.node, millis(late)),
 				Site{Call: c.index, At: c.called + c.timeout + late/2, Waits: true}
 		}
@@ -60,7 +70,7 @@ func busyWaiting(r *Recording) (string, Site) {
 	bursts := map[string]burst{}
 	for _, request := range r.Requests {
 		b := bursts[request.Client]
-		if b.requests == 0 || request.Left-b.last > 3*r.Scenario.Latency.Max {
+		if b.requests == 0 || request.Left-b.last > burstGap*r.Scenario.Latency.Max {
 			b = burst{first: request.Left}
 		}
 		if b.last, b.requests = request.Left, b.requests+1; b.requests == busyBurst*r.Scenario.Servers {
@@ -109,7 +119,7 @@ func fragileRenewal(r *Recording) (string, Site) {
 func selfBlocking(r *Recording) (string, Site) {
 	if calls := r.acquires(); r.faulty() && len(calls) > 0 {
 		c := calls[0]
-		if took := c.returned - c.called; took > r.Scenario.Lease*9/10 {
+		if took := c.returned - c.called; took > r.Scenario.Lease*expiryPercent/100 {
 			return fmt.Sprintf("after a lost reply and a retry by the client, %s waited %v for a lock that nobody else wanted",
 				c.node, millis(took)), Site{Call: c.index, At: c.called + took/2}
 		}

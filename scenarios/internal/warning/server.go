@@ -8,8 +8,8 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
-// Habits is what fault-free runs have shown of a user-supplied lock.
-type Habits struct {
+// Observed is what fault-free runs have shown of a user-supplied lock.
+type Observed struct {
 	// Lease is the declared one. Fixed says that the lock keeps it, whatever a scenario asks for.
 	Lease time.Duration
 	Fixed bool
@@ -90,7 +90,7 @@ func (r *Recording) leaked() (found []Finding) {
 }
 
 func longLease(r *Recording) string {
-	h := r.Habits
+	h := r.Observed
 	if h.Overlong == 0 || !r.Inspected {
 		return ""
 	}
@@ -105,31 +105,31 @@ func longLease(r *Recording) string {
 
 // fixedLease reports a scenario that looks for waits until an expiry, and cannot tell them from prompt ones.
 func fixedLease(r *Recording) string {
-	if h, s := r.Habits, r.Scenario; !h.Fixed || h.Lease > s.Grace || s.Lease <= s.Grace {
+	if h, s := r.Observed, r.Scenario; !h.Fixed || h.Lease > s.Grace || s.Lease <= s.Grace {
 		return ""
 	}
 	return fmt.Sprintf("the lock keeps a lease of %v where a scenario asks for a long one, so leftovers and lost "+
-		"wake-ups that end with the lease go unnoticed; take the lease from the machine", r.Habits.Lease)
+		"wake-ups that end with the lease go unnoticed; take the lease from the machine", r.Observed.Lease)
 }
 
 func slowPolling(r *Recording) string {
-	if r.Habits.Poll == 0 || !r.Inspected {
+	if r.Observed.Poll == 0 || !r.Inspected {
 		return ""
 	}
 	return fmt.Sprintf("under a long lease a waiter looks only every %v, and nothing wakes it; a free lock stays unused "+
-		"for that long", r.Habits.Poll.Round(time.Second))
+		"for that long", r.Observed.Poll.Round(time.Second))
 }
 
 func waitingTry(r *Recording) string {
-	if r.Habits.TryWaited == 0 || !r.Inspected {
+	if r.Observed.TryWaited == 0 || !r.Inspected {
 		return ""
 	}
 	return fmt.Sprintf("TryLock waited at least %v for the holder instead of reporting that the lock is taken",
-		millis(r.Habits.TryWaited))
+		millis(r.Observed.TryWaited))
 }
 
 func repeatedToken(r *Recording) string {
-	if !r.Habits.RepeatsTokens || !r.Inspected {
+	if !r.Observed.RepeatsTokens || !r.Inspected {
 		return ""
 	}
 	return "a restarted client writes the same tokens as its earlier process, so a delayed release of that process can " +
@@ -137,14 +137,14 @@ func repeatedToken(r *Recording) string {
 }
 
 func unretryableRelease(r *Recording) string {
-	if !r.Habits.ForgetsRelease || !r.Inspected {
+	if !r.Observed.ForgetsRelease || !r.Inspected {
 		return ""
 	}
 	return "after Unlock had failed, calling it again with the server back did not free the lock"
 }
 
 func cancelledRelease(r *Recording) string {
-	if !r.Habits.KeptByCancel || !r.Inspected {
+	if !r.Observed.KeptByCancel || !r.Inspected {
 		return ""
 	}
 	return "a caller that was cancelled in its critical section left the lock taken; release with a context of its own"
@@ -166,7 +166,7 @@ func contendedError(r *Recording) (string, Site) {
 		case e.Type == history.OK:
 			sections[e.Process]++
 		case e.F == history.Acquire && sections[e.Process] == 0 &&
-			e.Time-called[e.Process].Time < r.Habits.Patience/4:
+			e.Time-called[e.Process].Time < r.Observed.Patience/4:
 			return fmt.Sprintf("Lock on %s failed after %v without a fault, although it otherwise waits: %s", e.Node,
 				millis(e.Time-called[e.Process].Time), e.Error), Site{Call: called[e.Process].Index, At: e.Time}
 		}

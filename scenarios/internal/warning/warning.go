@@ -17,7 +17,7 @@ type Recording struct {
 	Scenario *scenarios.Scenario
 	// Requests is needed only in a scenario with a Warning.
 	Requests []requests.Request
-	Habits   Habits
+	Observed Observed
 	Growth   Growth
 	// Inspected says that this is the run of its scenario that reports what every run would show.
 	Inspected bool
