@@ -187,7 +187,7 @@ func newBareFenced(m *picklock.Machine, lacks forms.Lacks) picklock.Mutex {
 	const grant = `
 		if not redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2]) then return 0 end
 		local fence = redis.call('INCR', KEYS[2])
-		if ARGV[3] == '1' then redis.call('EXPIRE', KEYS[2], 86400) end
+		if ARGV[3] == '1' then redis.call('EXPIRE', KEYS[2], 365 * 86400) end
 		return fence`
 	l, fence := newBareLock(m, lacks), int64(0)
 	mutex, keys := l.mutex(), []string{l.key, l.key + ":fence"}

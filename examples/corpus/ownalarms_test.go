@@ -1,13 +1,13 @@
 package corpus
 
+// triesLeftKey has c2 try three times after the heal, while the key of c1's lost release is still there.
+var triesLeftKey = clients(holds("0s", "10ms"), "wait 2100ms, try, unlock, try, unlock, try, unlock") +
+	"lock: {lease: 10s}\nuntil: 6s\ngrace: 23s\n" + faults("lose release of c1")
+
 // ownAlarmRows have correct locks that picklock once failed for a reason of its own making.
 var ownAlarmRows = []row{
 	// Lock stands in for the missing TryLock, and times out on the key that c1 has left.
-	{
-		design: bare, label: "substitute for a try",
-		scenario: clients(holds("0s", "10ms"), "wait 2100ms, try, unlock, try, unlock, try, unlock") +
-			"lock: {lease: 10s}\nuntil: 6s\ngrace: 23s\n" + faults("lose release of c1"),
-	},
+	{design: bare, label: "substitute for a try", scenario: triesLeftKey},
 	{
 		design: bare, label: "context that has ended",
 		scenario: clients("lock for 0s, unlock, "+holds("10ms", "10ms"), holds("100ms", "10ms")),
