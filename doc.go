@@ -14,6 +14,11 @@
 // A run is a function of the lock, a scenario and a seed, so a failure ends with the command that repeats it. The
 // command cmd/picklock searches, replays and plots the same lock. The manual begins in README.md.
 //
+// # Code that uses a lock
+//
+// [TestJob] tests an application's own function that does some work under a lock, and [TestLeader] a loop that elects
+// a leader. [Machine.Work] and [Machine.Duty] stand in for what the lock protects.
+//
 // # Which packages you need
 //
 // To test a lock, or code that uses one, import only this package. Three other uses have their own:

@@ -27,9 +27,7 @@ type Limitation struct {
 // Limitations lists all exemptions from mutual exclusion.
 func Limitations() (all []Limitation) {
 	for i := range exemptions {
-		if exemptions[i].listed {
-			all = append(all, exemptions[i].Limitation)
-		}
+		all = append(all, exemptions[i].Limitation)
 	}
 	return all
 }
@@ -50,7 +48,6 @@ type exemption struct {
 	manner  manner
 	faults  []history.FaultKind        // nil = any other
 	applies func(*history.Header) bool // nil = to every lock
-	listed  bool
 }
 
 const (
@@ -66,35 +63,35 @@ var exemptions = []exemption{
 			"server-clock", "all", "the end of the lease less the step", untilAware,
 			"a forward step of the server's clock ends a lease early, and its holder cannot know",
 		},
-		manner: cutsShort, faults: []history.FaultKind{history.FaultClockStep}, listed: true,
+		manner: cutsShort, faults: []history.FaultKind{history.FaultClockStep},
 	},
 	{
 		Limitation: Limitation{
 			"session-expiry", "those of the session", "the expiry", untilAware,
 			"a server can expire a session before its timeout, and the holder cannot know",
 		},
-		manner: cutsShort, faults: []history.FaultKind{history.FaultExpireSession}, listed: true,
+		manner: cutsShort, faults: []history.FaultKind{history.FaultExpireSession},
 	},
 	{
 		Limitation: Limitation{
 			"removal", "all", "the removal", untilAware,
 			"when the server or a third party ends a hold early, its holder cannot know",
 		},
-		manner: cutsShort, faults: []history.FaultKind{history.FaultRemove}, listed: true,
+		manner: cutsShort, faults: []history.FaultKind{history.FaultRemove},
 	},
 	{
 		Limitation: Limitation{
 			"eviction", "all", "the eviction", untilAware,
 			"a server that evicts the lock key ends the hold early; use maxmemory-policy noeviction",
 		},
-		manner: cutsShort, faults: []history.FaultKind{history.FaultEvict}, listed: true,
+		manner: cutsShort, faults: []history.FaultKind{history.FaultEvict},
 	},
 	{
 		Limitation: Limitation{
 			"failover", "user-supplied locks that are not `Replicated`", "the promotion", untilAware,
 			"a promoted replica may not have replicated a hold, and its holder cannot know",
 		},
-		manner: cutsShort, faults: []history.FaultKind{history.FaultFailOver}, listed: true,
+		manner: cutsShort, faults: []history.FaultKind{history.FaultFailOver},
 		applies: func(h *history.Header) bool { return !h.Replicated },
 	},
 	{
@@ -102,14 +99,14 @@ var exemptions = []exemption{
 			"empty-restart", "all, under the condition of that name", "the restart", untilAware,
 			"a server that restarts without its data can cost a holder its majority",
 		},
-		manner: cutsShort, faults: []history.FaultKind{history.FaultRestart}, listed: true,
+		manner: cutsShort, faults: []history.FaultKind{history.FaultRestart},
 	},
 	{
 		Limitation: Limitation{
 			"pause", withoutDeadline, leaseEnd, untilAware,
 			"a lock cannot signal a loss while its machine is paused or its timers do not fire",
 		},
-		manner: freezes, listed: true,
+		manner: freezes,
 		faults: []history.FaultKind{history.FaultPause, history.FaultStarveTimers, history.FaultReorderTimers},
 	},
 	{
@@ -117,14 +114,14 @@ var exemptions = []exemption{
 			"stall", withoutDeadline, leaseEnd, untilAware,
 			"a lock cannot signal a loss while the goroutine that does so is stalled",
 		},
-		manner: freezes, faults: []history.FaultKind{history.FaultStall}, listed: true,
+		manner: freezes, faults: []history.FaultKind{history.FaultStall},
 	},
 	{
 		Limitation: Limitation{
 			"no-loss-signal", "user-supplied locks with neither a deadline nor `Lost`", leaseEnd, "the release",
 			"a renewing lock with neither Until nor Lost cannot tell its holder that a fault cost it the lease",
 		},
-		manner: obstructs, listed: true,
+		manner: obstructs,
 	},
 	{
 		Limitation: Limitation{
@@ -191,10 +188,10 @@ func (tl *Timeline) through(at time.Duration) instant {
 // fault can have cost it the lease.
 func (tl *Timeline) exempt(r *reliance) (windows []window, lost time.Duration) {
 	lost = never.time
-	if o := &tl.operations[r.acquire]; !tl.granted(o) {
-		if row := tl.failedOpen(o); row != nil {
-			return []window{{instant{r.start.time, none}, never, row}}, r.start.time
-		}
+	o := &tl.operations[r.acquire]
+	if row := tl.failedOpen(o); row != nil { // also with a grant, of which it has not heard
+		return []window{{instant{r.start.time, none}, never, row}}, r.start.time
+	} else if !tl.granted(o) {
 		return nil, lost
 	}
 	for _, l := range tl.losses(r) {

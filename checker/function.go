@@ -20,6 +20,7 @@ const (
 var (
 	jobJudges = []propertyJudge{
 		{MutualExclusion, "work does not overlap", (*Timeline).judgeWork},
+		{GrantExclusivity, "work does not begin without the lock", (*Timeline).judgeWorkGranted},
 		{Orphan, "the lock is not left behind", (*Timeline).judgeLeftBehind},
 		{Recovery, "the work is done again once the faults are over", (*Timeline).judgeWorkResumes},
 	}

@@ -9,6 +9,9 @@ import (
 // granted reports whether data on a server can stand for a successful acquire: its machine wrote a lock key during the
 // call, still had one, or was handed one. Where the history does not show all writes, every acquire counts as granted.
 func (tl *Timeline) granted(o *operation) bool {
+	if tl.recordedEffects() && tl.worksAgain(o) {
+		return tl.stillGranted(o)
+	}
 	return !tl.recordedEffects() || tl.wroteLockKey(o) || tl.keptLockKey(o) || tl.handedOver(o)
 }
 
@@ -101,6 +104,9 @@ func (tl *Timeline) handedOver(o *operation) bool {
 // failedOpen is the row that excuses an acquire without a grant, if the lock is declared to go on when a fault keeps the
 // server from answering. It is nil after a refusal.
 func (tl *Timeline) failedOpen(o *operation) *exemption {
+	if tl.worksAgain(o) {
+		return tl.failedOpenAgain(o)
+	}
 	if traffic := tl.Events[o.ret].Traffic; traffic == nil || !traffic.Unanswered || !tl.affected(o) {
 		return nil
 	}

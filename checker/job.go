@@ -8,6 +8,8 @@ import (
 	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
+const noWork = "no call of the job entered the work"
+
 // works are the holds of a job, by their start.
 func (tl *Timeline) works() []claim {
 	if len(tl.locks) == 0 {
@@ -30,7 +32,7 @@ func (tl *Timeline) judgeWork(options Options, f *findings) Verdict {
 	case v.Result == Violated:
 		v.Why = sentence("%s; %s in all", v.Violations[0].Text, quantity.Plural(v.Found, "overlap"))
 	case works == 0:
-		v.Result, v.Why = Unknown, "no call of the job entered the work"
+		v.Result, v.Why = Unknown, noWork
 	case len(tl.clients) < 2:
 		v.Result, v.Why = Unknown, "only one machine called the job"
 	default:
@@ -116,7 +118,7 @@ func (tl *Timeline) judgeWorkResumes(options Options, f *findings) Verdict {
 	works, calls := tl.works(), tl.functionCalls()
 	switch {
 	case len(works) == 0:
-		return unknown("no call of the job entered the work")
+		return unknown(noWork)
 	case tl.healed == none || options.LivenessBound == 0:
 		return unknown("the history has no heal, or no bound was given")
 	}

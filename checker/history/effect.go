@@ -42,4 +42,6 @@ type Attempt struct {
 	Failed bool          `json:"failed,omitzero"`
 	// Dial says that it was an attempt to connect.
 	Dial bool `json:"dial,omitzero"`
+	// OwnKey says of a job's request that it named a key to which its machine had given a TTL.
+	OwnKey bool `json:"own_key,omitzero"`
 }

@@ -43,12 +43,15 @@ var starters = map[string]func() starter{
 
 // jobStarters test the application's function that takes a lock.
 var jobStarters = map[string]func() starter{
+	"go":     func() starter { return goStarterOf("job_test.go.txt", "picklock_job_test.go") },
 	"node":   func() starter { return nodeStarterOf("job") },
 	"python": func() starter { return pythonStarterOf("job") },
 }
 
-func goStarter() starter {
-	lock := starterFile{template: "picklock_test.go.txt", path: "picklock_test.go"}
+func goStarter() starter { return goStarterOf("picklock_test.go.txt", "picklock_test.go") }
+
+func goStarterOf(template, path string) starter {
+	lock := starterFile{template: template, path: path}
 	if here, err := build.ImportDir(".", 0); err == nil {
 		lock.renames = []string{"package lock_test", "package " + here.Name + "_test"}
 	}

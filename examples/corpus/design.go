@@ -1,12 +1,17 @@
 package corpus
 
-import "github.com/picklock-dev/picklock"
+import (
+	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/impl"
+)
 
 // design is a lock with one switch for each bug.
 type design struct {
 	name string
 	// lock returns the lock with one bug switched on. For "" it returns the correct lock, the twin of all the others.
 	lock func(bug string) picklock.Lock
+	// function takes the place of lock, for a job or a leader loop. It gives the entry a name.
+	function func(bug, name string) (impl.Entry, error)
 	// builtin takes the place of lock, for a rule that applies only to built-in locks. It is a name such as redis/getset.
 	builtin string
 	// guest takes the place of lock, for a design in Python, Node or Java.

@@ -14,7 +14,7 @@ import (
 func allRows() []row {
 	return slices.Concat(
 		formsRows, kindRows, operationRows, scenarioRows, conditionRows, defectsRows, trialRows, guestRows,
-		names, rules, misleading, extremeRows,
+		names, rules, misleading, extremeRows, jobRows, loopRows,
 	)
 }
 

@@ -26,7 +26,7 @@ type testedLock struct {
 }
 
 // inWorker reports whether the row's lock is Go code that needs the instrumented binary.
-func (r row) inWorker() bool { return r.design.lock != nil }
+func (r row) inWorker() bool { return r.design.lock != nil || r.design.function != nil }
 
 // lock makes the row's design with a bug.
 func (r row) lock(t testing.TB, bug string) *testedLock {
@@ -38,6 +38,9 @@ func (r row) lock(t testing.TB, bug string) *testedLock {
 		l.entry, err = runner.Lookup(r.design.builtin)
 	case r.design.guest != nil:
 		return r.design.guest.lock(t, bug)
+	case r.design.function != nil:
+		l.entry, err = r.design.function(bug, r.lockName(bug))
+		l.lease = l.entry.Lease
 	default:
 		lock := r.design.lock(bug)
 		l.servers, l.lease = lock.Servers, lock.Lease

@@ -28,7 +28,7 @@ var jobRows = []*Kind{
 	row("overlap/unlocked/refused", "the work runs although the lock was refused", has(Replied, answered), has(Unlocked)),
 	row("overlap/unlocked/error", "the work runs without the lock after a request has failed or timed out",
 		has(Replied), has(Unlocked)),
-	row("overlap/unlocked/no-request", "the work runs although the call has not asked for the lock",
+	row("overlap/unlocked/no-request", "the work runs although no request of the call has left its machine",
 		has(Unlocked), has(SentNothing)),
 	row("overlap/unlocked/other-key", "machines lock different keys", has(OtherKey)),
 	row("overlap/deleted/skip", "a call that does not get the lock deletes the holder's key", has(Deleted), has(Skipped)),

@@ -31,7 +31,14 @@ var functionChecks = map[cause.Fact]func(claim) bool{
 	cause.OtherKey: func(c claim) bool {
 		return c.request == c.by && c.other.Client != c.by.Client && c.Member != c.key && change(c.other, c.Member).After != nil
 	},
-	cause.SentNothing: func(c claim) bool { return !c.any(c.sentMeanwhile) },
+	cause.SentNothing: func(c claim) bool {
+		called := c.event(func(e *history.Event) bool {
+			return e.Process == c.Event.Process && e.Type == history.Invoke && e.Time == c.From
+		})
+		return c.From <= c.To && !c.any(c.sentMeanwhile) && (called != nil || c.any(func(e *evidence.Entry) bool {
+			return isRequest(e) && e.Client == c.Event.Node && e.Sent == c.From
+		}))
+	},
 	cause.LeftAlone: func(c claim) bool {
 		return !c.any(func(e *evidence.Entry) bool { return c.sentMeanwhile(e) && slices.Contains(words(e), c.key) })
 	},

@@ -132,7 +132,7 @@ func (w wording) ofFunction() string {
 		return w.say("%s wrote %s, and %s wrote %s", w.Other, w.short(w.Member), w.Request, w.Value)
 	case cause.SentNothing:
 		if w.From == w.To {
-			return w.say("%s had sent no request since the call", w.thread())
+			return w.say("no request had left %s since the call", w.thread())
 		}
 		return w.say("%s sent no request after %s and before %s", w.thread(), w.From, w.To)
 	case cause.LeftAlone:

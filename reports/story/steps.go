@@ -240,6 +240,9 @@ func (t *teller) faultStep(i int, s *ranked) {
 	e := &t.c.Events[i]
 	fault := chronicle.ReadFault(e.Command)
 	s.Who, s.Text = chronicle.FaultWords(e)
+	if t.c.Header.Loop != nil && (fault.Kind == faults.CancelCaller || fault.Kind == faults.CancelCall) {
+		s.Text = "is told to stop"
+	}
 	s.rank, s.turning = important, fault.Kind != faults.Stall
 	switch fault.Kind {
 	case faults.ExpireSession, faults.AddPath, faults.RemovePath, faults.RollBack, faults.Evict:

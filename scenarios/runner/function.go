@@ -57,6 +57,7 @@ func isFunction(g impl.Guarantees) bool { return g.IsJob() || g.IsLoop() }
 func describeFunction(h history.Header, g impl.Guarantees) history.Header {
 	if g.IsJob() {
 		h.Job = &history.Job{Longest: g.Job.Longest, Every: g.Job.Every, Stops: g.Job.Stops}
+		h.Checks.FailsOpen = g.Job.FailsOpen
 	}
 	if g.IsLoop() {
 		h.Loop = &history.Loop{Restarts: g.Loop.Restarts}

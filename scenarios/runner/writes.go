@@ -125,6 +125,11 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 	if len(w.machines) > 1 {
 		fact.Server = w.run.scenario.ServerMachines()[server]
 	}
+	for _, k := range effect.Keys {
+		if k.Leased && r.traffic != nil && r.history.Header.Job != nil {
+			r.traffic.Leased(fact.Node, k.Key)
+		}
+	}
 	r.add(fact)
 }
 

@@ -46,7 +46,9 @@ func (q *queue) executed(machine *zookeeper.Machine, e zookeeper.Executed) {
 	op, before := e.Op.String(), q.head
 	ends := op == "closeSession" || op == "expire"
 	ofKey := !q.mutex && strings.HasPrefix(e.Path, q.lock+keySeparator)
-	if e.Path == q.lock || strings.HasPrefix(e.Path, q.lock+"/") || ofKey || ends || len(e.Fired) > 0 {
+	// An application chooses its own paths.
+	ofFunction := q.recorder.history.Header.Function() != "" && (e.Created != "" || op == "delete")
+	if e.Path == q.lock || strings.HasPrefix(e.Path, q.lock+"/") || ofKey || ends || len(e.Fired) > 0 || ofFunction {
 		q.request(e, op, owner)
 	}
 	if q.mutex && e.Err == zookeeper.OK && e.Created != "" && path.Dir(e.Created) == q.lock {

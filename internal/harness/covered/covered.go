@@ -24,13 +24,13 @@ var optional = []checker.Property{
 
 // Lines describes the coverage of one lock's rows.
 func Lines(rows []*campaign.Row) []string {
-	lines := properties(rows)
+	lines, words := properties(rows), strings.NewReplacer()
 	if subject := subjectOf(rows); subject != nil {
-		lines = ofFunction(rows, subject)
+		lines, words = ofFunction(rows, subject), functionWords()
 	}
 	for _, row := range rows {
 		for _, p := range row.Properties {
-			if line := "limitation: " + p.Limit; p.Limit != "" && !slices.Contains(lines, line) {
+			if line := "limitation: " + words.Replace(p.Limit); p.Limit != "" && !slices.Contains(lines, line) {
 				lines = append(lines, line)
 			}
 		}

@@ -26,17 +26,18 @@ func subjectOf(rows []*campaign.Row) *history.Header {
 
 // ofFunction is properties for a job or a leader loop.
 func ofFunction(rows []*campaign.Row, subject *history.Header) []string {
-	held, exempted := map[checker.Property]bool{}, 0
+	held, applies, exempted := map[checker.Property]bool{}, map[checker.Property]bool{}, 0
 	for _, row := range rows {
 		for _, p := range row.Properties {
 			held[p.Property], exempted = held[p.Property] || p.Holds > 0, exempted+p.Exempted
+			applies[p.Property] = applies[p.Property] || p.Unknown > 0
 		}
 	}
 	var checked, idle []string
 	for _, p := range checker.Properties() {
 		if about := p.AboutFor(subject); about != "" && held[p] {
 			checked = append(checked, about)
-		} else if about != "" {
+		} else if about != "" && applies[p] {
 			idle = append(idle, about)
 		}
 	}
@@ -50,4 +51,20 @@ func ofFunction(rows []*campaign.Row, subject *history.Header) []string {
 			subject.Function()))
 	}
 	return lines
+}
+
+// functionWords rewords the limitations that speak of a lock's loss signal, which an application does not have.
+func functionWords() *strings.Replacer {
+	texts := map[string]string{
+		"pause":          "a machine that is paused, or whose timers do not fire, cannot notice that its lease has run out",
+		"stall":          "a stalled goroutine cannot notice that the lease has run out",
+		"no-loss-signal": "a job that does not stop its work goes on after a partition or a late reply has cost it the lease",
+	}
+	var pairs []string
+	for _, l := range checker.Limitations() {
+		if text, differs := texts[l.Name]; differs {
+			pairs = append(pairs, l.Text, text)
+		}
+	}
+	return strings.NewReplacer(pairs...)
 }

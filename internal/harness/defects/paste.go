@@ -49,7 +49,13 @@ func syntaxOf(lock campaign.Description) syntax {
 	if s, known := guestSyntax[language]; known && lock.Test == "" {
 		return s
 	}
-	return goSyntax
+	s := goSyntax
+	if lock.Guarantees.IsJob() {
+		s.where = strings.Replace(s.where, "Lock", "Job", 1)
+	} else if lock.Guarantees.IsLoop() {
+		s.where = strings.Replace(s.where, "Lock", "Leader", 1)
+	}
+	return s
 }
 
 // line is an entry as it stands in the lock's declaration, or in its baseline file.

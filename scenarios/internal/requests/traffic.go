@@ -15,6 +15,7 @@ type Traffic struct {
 	isServer func(machine string) bool
 	pending  map[uint64][]*exchange // by connection
 	watches  map[string][]*Watch    // by machine
+	leased   map[[2]string]bool     // by machine and key
 }
 
 // exchange is a request with its reply.
@@ -29,6 +30,14 @@ type exchange struct {
 // NewTraffic follows the requests to the machines for which isServer is true.
 func NewTraffic(now func() time.Duration, isServer func(machine string) bool) *Traffic {
 	return &Traffic{now: now, isServer: isServer, pending: map[uint64][]*exchange{}, watches: map[string][]*Watch{}}
+}
+
+// Leased notes that a machine has given a key a TTL, see history.Attempt.OwnKey.
+func (t *Traffic) Leased(machine, key string) {
+	if t.leased == nil {
+		t.leased = map[[2]string]bool{}
+	}
+	t.leased[[2]string{machine, key}] = true
 }
 
 // Message implements sim.Witness.
@@ -77,6 +86,9 @@ func (t *Traffic) sent(m *sim.Message) {
 	if len(m.Args) > 1 && (x.command == "EVAL" || x.command == "EVALSHA") {
 		x.command = m.Args[1]
 	}
+	x.OwnKey = t.leased != nil && slices.ContainsFunc(m.Args, func(arg string) bool {
+		return t.leased[[2]string{m.Client().Name(), arg}]
+	})
 	t.pending[m.Conn()] = append(t.pending[m.Conn()], x)
 	for _, w := range t.watches[m.Client().Name()] {
 		w.exchanges = append(w.exchanges, x)

@@ -1,0 +1,103 @@
+package checker
+
+import (
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/quantity"
+)
+
+// judgeWorkGranted finds work that began without a grant.
+func (tl *Timeline) judgeWorkGranted(_ Options, f *findings) Verdict {
+	switch {
+	case !tl.recordedEffects():
+		return skipped("the history does not show which writes were grants")
+	case len(tl.works()) == 0:
+		return unknown(noWork)
+	}
+	tl.withoutGrant(tl.locks[0], f)
+	for i := range f.violations {
+		v := &f.violations[i]
+		v.Text = sentence("%s began the work at %s, when it had no lock key on the server", tl.Name(v.Processes[0]), v.From)
+	}
+	return holds("the work began %s, never without the lock", quantity.Plural(len(tl.works()), "time"))
+}
+
+// worksAgain reports whether an acquire stands for further work of a job's call.
+func (tl *Timeline) worksAgain(o *operation) bool {
+	return tl.Header.Job != nil && tl.Events[o.call].Command == history.Again
+}
+
+// earlierParts lists the operations of the same call before such an acquire, the latest first.
+func (tl *Timeline) earlierParts(again *operation) (parts []*operation) {
+	for _, o := range slices.Backward(tl.operations[:tl.operationAt(again.call)]) {
+		if o.client != again.client || o.ret == none {
+			continue
+		}
+		if parts = append(parts, &o); o.acquires() && !tl.worksAgain(&o) {
+			break
+		}
+	}
+	return parts
+}
+
+// stillGranted is granted for further work of a call. That rests on the call's leases: one that has run out counts until
+// the job has asked for it in vain, and one that it has released does not.
+func (tl *Timeline) stillGranted(again *operation) bool {
+	parts := tl.earlierParts(again)
+	if len(parts) == 0 { // the history has lost its beginning
+		return true
+	}
+	first, node := parts[len(parts)-1], tl.clients[again.client].node
+	type write struct {
+		history.KeyState
+		request *history.Event
+	}
+	var leases []write
+	leased := false
+	for _, i := range tl.sent[node][firstAfter(tl.sent[node], first.call):firstAfter(tl.sent[node], again.ret)] {
+		for _, k := range keysOf(&tl.Events[i]) {
+			leases = slices.DeleteFunc(leases, func(w write) bool { return w.Key == k.Key })
+			if k.Expires != 0 {
+				leases, leased = append(leases, write{k, &tl.Events[i]}), true
+			}
+		}
+	}
+	if !leased {
+		return first.outcome() == history.OK && !tl.worksAgain(first) && tl.granted(first) || tl.keptLockKey(again)
+	}
+	return slices.ContainsFunc(leases, func(w write) bool {
+		return w.Expires >= tl.Events[again.ret].Time || !tl.askedInVain(again, parts, w.request, w.KeyState)
+	})
+}
+
+// askedInVain reports whether a job had asked for a key again since its last write, and knew before it went on that this
+// had not renewed it. After a freeze, a request without a reply tells nothing: the job may not have waited for it yet.
+func (tl *Timeline) askedInVain(again *operation, parts []*operation, write *history.Event, k history.KeyState) bool {
+	sent, began := write.Time-write.Wait, tl.Events[again.ret].Time
+	frozen := tl.afterRunning(again.client, sent, began-sent) > began
+	return slices.ContainsFunc(parts, func(o *operation) bool {
+		traffic := tl.Events[o.ret].Traffic
+		return traffic != nil && slices.ContainsFunc(traffic.Attempts, func(a history.Attempt) bool {
+			return a.OwnKey && sent < a.Sent && a.Sent < began &&
+				(a.Failed && !frozen || !a.Failed && k.Expires <= a.Sent && a.Ended <= began)
+		})
+	})
+}
+
+// failedOpenAgain is failedOpen for further work of a call: some part of the call had a request that failed.
+func (tl *Timeline) failedOpenAgain(again *operation) *exemption {
+	row := tl.rowFor(neverGranted, "")
+	if row == nil {
+		return nil
+	}
+	parts := tl.earlierParts(again)
+	if !tl.affected(again) || !slices.ContainsFunc(parts, func(o *operation) bool {
+		traffic := tl.Events[o.ret].Traffic
+		return traffic != nil && (traffic.Unanswered && (traffic.Disturbed || o == parts[len(parts)-1]) ||
+			!tl.granted(again) && slices.ContainsFunc(traffic.Attempts, func(a history.Attempt) bool { return a.Failed }))
+	}) {
+		return nil
+	}
+	return row
+}

@@ -1,0 +1,13 @@
+name: job-resent
+about: A reply is lost, and the client sends its request again when the lease is over.
+needs: redis
+conditions: resent-request, production-client
+seeds: 2
+settle: 2
+clients: 3
+program:
+  c1: [wait 0.03..0.2 leases, run 0.3..1 short, repeat]
+  c2: [run 0.3..1 short, wait 0.05..0.3 leases, repeat]
+  c3: [wait 0.05..0.4 leases, run 0.3..1 short, repeat]
+heal: 3 leases
+until: 4 leases + 1 bound
