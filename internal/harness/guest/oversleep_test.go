@@ -138,7 +138,7 @@ func TestOversleepIsNotBlamedOnALockThatCounts(t *testing.T) {
 
 func TestAScriptSaysThatItOversleeps(t *testing.T) {
 	s := startPoller(t, "lock.py")
-	for _, oversleep := range []runner.Oversleep{{}, {After: 2}, {After: 128, UntilHeal: true}} {
+	for _, oversleep := range []runner.Oversleep{{}, {After: 2}, {After: 2, UntilHeal: true}} {
 		setup := afterCrash(t, s, "job", "2m")
 		setup.Oversleep = oversleep
 		o, _ := takeover(t, setup)
