@@ -204,7 +204,8 @@ func (tl *Timeline) endAt(h *hold, now instant, why Ending) {
 		now, why = limit, EndsExpired
 	}
 	c.end, c.ending, c.deadline = now, why, h.deadline
-	if why == EndsLost && now.time == c.start.time && tl.Events[now.position].F != history.Extend {
+	if why == EndsLost && now.time == c.start.time && tl.Events[now.position].F != history.Extend &&
+		!tl.wroteBetween(c.start, now) {
 		c.end = c.start // it was lost when its acquire returned
 	}
 	h.claim = none
@@ -219,6 +220,16 @@ func (tl *Timeline) endAt(h *hold, now instant, why Ending) {
 			log.expiries = append(log.expiries, expiry{position: tl.firstAt(instant{h.deadline, none}), acquire: c.last})
 		}
 	}
+}
+
+// wroteBetween reports whether the client of the event at to has sent a write since from.
+func (tl *Timeline) wroteBetween(from, to instant) bool {
+	for i := max(from.position, 0); i < to.position; i++ {
+		if e := &tl.Events[i]; e.F == history.Write && e.Process == tl.Events[to.position].Process {
+			return true
+		}
+	}
+	return false
 }
 
 // firstAt is the position of the event at an instant, or of the first that comes after a deadline.

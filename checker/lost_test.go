@@ -51,3 +51,20 @@ func TestFailedExtendIsNoLossOnReturn(t *testing.T) {
 		t.Error(v)
 	}
 }
+
+// A caller can be cancelled in the instant of its acquire, and still after its first write.
+func TestWriteBeforeLossInOneInstant(t *testing.T) {
+	h, err := parseScript(`
+		1s c1 invoke acquire job
+		1s c1 ok acquire job
+		1s c1 invoke write store
+		1s c1 info lost job
+		2s c1 info applied store`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.Header = history.Header{Lock: "job", Resource: "store", Opaque: true}
+	if v := verdictOn(NewTimeline(h), Resource); v.Result != Holds {
+		t.Error(v)
+	}
+}
