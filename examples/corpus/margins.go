@@ -1,6 +1,7 @@
 package corpus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,7 +13,11 @@ import (
 
 // The designs of this file lie within a factor of two of one of picklock's thresholds.
 
-const fullExtension = "Extend gives a full lease"
+// Their safeguards.
+const (
+	fullExtension = "Extend gives a full lease"
+	outlastsRival = "a waiter goes on when another hold begins"
+)
 
 // delayed sleeps before each acquire.
 func delayed(by time.Duration, newMutex maker) maker {
@@ -215,4 +220,29 @@ func fillsPool(l *bareLock, m *picklock.Mutex) {
 			go func() { <-l.running.Done() }()
 		}
 	})
+}
+
+// abandonsLateWin leaves a key of 1.5 leases when it wins after its timeout.
+func abandonsLateWin(l *bareLock, m *picklock.Mutex) {
+	l.lease += l.lease / 2
+	m.TryLock = l.try
+	m.Lock = func(ctx context.Context) error { return cmp.Or(l.polling(l.try)(ctx), ctx.Err()) }
+}
+
+// watchesHolder fails when the holder changes, unless it has outlastsRival.
+func watchesHolder(l *bareLock, m *picklock.Mutex) {
+	m.Lock = func(ctx context.Context) error {
+		first := ""
+		return l.polling(func(ctx context.Context) (bool, error) {
+			won, err := l.try(ctx)
+			if won || err != nil || !l.lacks(outlastsRival) {
+				return won, err
+			}
+			holder := l.db.Get(ctx, l.key).Val()
+			if first = cmp.Or(first, holder); holder != first {
+				return false, errors.New("lost the race")
+			}
+			return false, nil
+		})(ctx)
+	}
 }

@@ -5,12 +5,22 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
-var slowAcquire = guarded("slow-acquire", picklock.Lock{Lease: 10 * time.Second},
-	delayed(700*time.Millisecond, newBare))
+var (
+	slowAcquire = guarded("slow-acquire", picklock.Lock{Lease: 10 * time.Second},
+		delayed(700*time.Millisecond, newBare))
+	deadConnections = guarded("dead-connections", mutexOnly, tuned(hasDeadConnections))
+	// unfairBare polls, which is a bug only if it claims to be fair.
+	unfairBare = &design{name: "unfair-bare", lock: func(bug string) picklock.Lock {
+		lock := bare.lock("")
+		lock.Fair = bug == "claims fairness"
+		return lock
+	}}
+)
 
 // marginRows change their result if the threshold that their label names is halved or doubled.
 var marginRows = []row{
@@ -34,7 +44,12 @@ var marginRows = []row{
 		design: guarded("cached-answers", picklock.Lock{Queries: true}, tuned(cachesAnswers)),
 		label:  "staleAnswer", scenario: inTurn,
 	},
-	{design: guarded("dead-connections", mutexOnly, tuned(hasDeadConnections)), label: "attempts", scenario: afterOneError},
+	{design: deadConnections, label: "attempts", scenario: afterOneError},
+	{
+		design: deadConnections, label: "errorsInRow",
+		scenario: clients("lock, unlock, wait 2100ms, lock, unlock, lock, unlock", holds("100ms", "10ms")) +
+			faults("lose acquire of c1"),
+	},
 	{
 		design: guarded("sleepy", mutexOnly, tuned(sleepsNineLeases)), label: "leftoverLeases and boundsPerCall",
 		scenario: inTurn + "grace: 1s\n" + faults("delay acquire of c1 by 10ms"),
@@ -71,6 +86,40 @@ var marginRows = []row{
 		design: guarded("inattentive", mutexOnly, tuned(looksBetweenAttempts)), label: "leastLate",
 		scenario: "warning: ignores-context\nlock: {lease: 200ms}\n" +
 			clients(holds("0s", "150ms"), "wait 10ms, lock for 10ms, unlock"),
+	},
+	{
+		design: guarded("late-win", mutexOnly, tuned(abandonsLateWin)), label: "leftoverLeases",
+		scenario: clients("lock, unlock, lock for 1ms, unlock", "wait 1200ms, try, unlock") + "grace: 1s\n",
+	},
+	{
+		design: guarded("hasty", mutexOnly, tuned(watchesHolder)), bug: outlastsRival, label: "hastyPart",
+		warning:  scenarios.ContendedError,
+		scenario: clients("lock, work 80ms, unlock, lock, work 200ms, unlock", holds("10ms", "10ms")),
+	},
+	// The re-acquire begins with 84 ms of the lease left, and takes longer.
+	{
+		design:   guarded("slow-reentry", picklock.Lock{Reentrant: true}, delayed(95*time.Millisecond, newBareReentrant)),
+		label:    "roundTrips",
+		scenario: clients("lock, unlock, lock, work 28ms, lock, unlock, unlock", "wait 1ms") + "lock: {lease: 120ms}\n",
+	},
+	// c3 asks just before c2 counts as queued, and wins at its second attempt.
+	{
+		design: unfairBare, bug: "claims fairness", label: "the three of the doorway", violates: checker.Order,
+		defect: "order/unknown/overtaken", blames: "bareLock.try",
+		scenario: clients(holds("0s", "230ms"), holds("10ms", "10ms"), holds("200ms", "10ms")) + "lock: {lease: 300ms}\n",
+	},
+	// Only a critical section that was shortened ends with a release of a valid hold.
+	{
+		design: warned(guarded("fixed-failing", mutexOnly, alwaysLacking(leaseIsRead, newBare))), bug: releaseSucceeds,
+		label: "ownLeasePart", violates: checker.Errors, defect: "errors/needless/release", blames: "bareLock.ifOwner",
+		scenario: "lock: {lease: 4s}\ndiffer: {c2: {lease: 1s}}\n" + clients(holds("0s", "2s"), "wait 1ms"),
+	},
+	// The TTL is 17 ms short, and c2 acquires about 1 ms before c1's deadline.
+	{
+		design: bareFractional, bug: exactLease, label: "expiryUnit", violates: checker.MutualExclusion,
+		defect: "overlap/expired/deadline", blames: "bareLock.try",
+		scenario: "lock: {lease: 1017ms}\n" + clients("lock, unlock, "+holds("100ms", "2s"),
+			"wait 20ms, lock, unlock, "+holds("1081500us", "100ms")),
 	},
 	// c2 acquires as soon as c1's key has expired, which by c1's clock is 90 ms early.
 	{

@@ -150,6 +150,9 @@ func cancelledRelease(r *Recording) string {
 	return "a caller that was cancelled in its critical section left the lock taken; release with a context of its own"
 }
 
+// An error within a hastyPart of the time that a Lock was seen to wait is no timeout of its own.
+const hastyPart = 4
+
 // contendedError finds a Lock that failed before any fault, far sooner than it gives up on a holder. Other errors under
 // contention are accepted, since many locks report "taken" as one.
 func contendedError(r *Recording) (string, Site) {
@@ -166,7 +169,7 @@ func contendedError(r *Recording) (string, Site) {
 		case e.Type == history.OK:
 			sections[e.Process]++
 		case e.F == history.Acquire && sections[e.Process] == 0 &&
-			e.Time-called[e.Process].Time < r.Observed.Patience/4:
+			e.Time-called[e.Process].Time < r.Observed.Patience/hastyPart:
 			return fmt.Sprintf("Lock on %s failed after %v without a fault, although it otherwise waits: %s", e.Node,
 				millis(e.Time-called[e.Process].Time), e.Error), Site{Call: called[e.Process].Index, At: e.Time}
 		}
