@@ -13,7 +13,7 @@ import (
 // allRows joins the rows of all files.
 func allRows() []row {
 	return slices.Concat(
-		formsRows, kindRows, operationRows, scenarioRows, conditionRows, defectsRows, trialRows, guestRows,
+		formsRows, kindRows, operationRows, scenarioRows, conditionRows, defectsRows, trialRows, guestRows, guestJobRows,
 		names, rules, misleading, extremeRows, jobRows, loopRows,
 	)
 }

@@ -78,6 +78,11 @@ func TestPack(t *testing.T) {
 	if info, err := fs.Stat(wheel, script); err != nil || info.Mode()&0o111 == 0 {
 		t.Errorf("the binary is missing or not executable: %v", err)
 	}
+	for _, name := range []string{"picklock/__init__.py", "picklock/py.typed"} {
+		if _, err := fs.Stat(wheel, name); err != nil {
+			t.Error(err)
+		}
+	}
 }
 
 func TestChoose(t *testing.T) {
@@ -133,7 +138,7 @@ func TestNPMPackageHasTheNotices(t *testing.T) {
 	for header, err := archive.Next(); err == nil; header, err = archive.Next() {
 		members[header.Name], _ = io.ReadAll(archive)
 	}
-	for _, f := range legal {
+	for _, f := range append([]file{{name: "picklock.d.ts", data: nodeTypes}}, legal...) {
 		if !bytes.Equal(members["package/"+f.name], f.data) {
 			t.Errorf("%s is missing", f.name)
 		}

@@ -122,7 +122,7 @@ func isBroken(lock Lock) bool { return strings.Contains(lock.Entry.Name, "Broken
 func TestExamples(t *testing.T) {
 	correct := []string{
 		"python/pairs.py", "python/redis_py.py", "node/pairs.js", "node/node-redis.mjs", "java/Pairs.java",
-		"java/SessionLock.java",
+		"java/SessionLock.java", "python/jobs/correct.py", "node/jobs/correct.mjs",
 	}
 	flawed := []string{
 		"python/kazoo_recipes.py", "node/redlock4.js", "node/redlock5.mjs", "node/redis-semaphore.js", "java/Curator.java",

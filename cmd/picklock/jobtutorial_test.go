@@ -1,0 +1,65 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/sample"
+)
+
+// TestJobTutorial follows docs/job-tutorial.md, and compares the counterexample with the one that it shows.
+func TestJobTutorial(t *testing.T) {
+	long.Only(t)
+	const python = "/usr/bin/python3" // the page shows the messages of Debian's redis-py
+	if err := exec.Command(python, "-c", "import redis").Run(); err != nil {
+		long.Missing(t, "the test needs %s with redis: %v", python, err)
+	}
+	path := filepath.Join(docs, "job-tutorial.md")
+	page, folder := read(t, path), t.TempDir()
+	blocks := map[string][]string{}
+	for _, block := range regexp.MustCompile("(?s)```(\\w+)\n(.*?)```").FindAllStringSubmatch(page, -1) {
+		blocks[block[1]] = append(blocks[block[1]], block[2])
+	}
+	if err := os.Symlink(python, filepath.Join(folder, "python3")); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", folder+string(os.PathListSeparator)+os.Getenv("PATH"))
+	step := func(billing, job, command string, want int) string {
+		t.Helper()
+		write(t, filepath.Join(folder, "billing.py"), billing)
+		write(t, filepath.Join(folder, "job.py"), job)
+		printed, code := run(t, folder, strings.Fields(command)[1:]...)
+		if code != want {
+			t.Fatalf("%s exits %d, want %d\n%s", command, code, want, printed)
+		}
+		return printed
+	}
+
+	billing, job, command, shown := blocks["python"][0], blocks["python"][1], blocks["sh"][1], blocks["text"][0]
+	printed := step(billing, job, command, exitViolation)
+	found := regexp.MustCompile(`(?s)== 1\..*?\ncause: .*?\n\n`).FindString(printed)
+	if found = strings.TrimSuffix(found, "\n"); sample.Rewrite() {
+		write(t, path, strings.Replace(page, shown, found, 1))
+	} else if diff := cmp.Diff(shown, found); diff != "" {
+		t.Errorf("the counterexample differs (-page +printed); -rewrite takes it over:\n%s", diff)
+	}
+	if !strings.Contains(found, "the reply is lost") {
+		t.Errorf("the page speaks of a lost reply, and the counterexample is:\n%s", found)
+	}
+
+	before, added, _ := strings.Cut(blocks["diff"][0][1:], "+")
+	fixed := strings.Replace(billing, before, before+added, 1)
+	step(fixed, job, command+" --seeds 1-2", exitExpected)
+
+	slow := strings.Replace(job, "longest = 120", "longest = 600", 1)
+	if printed := step(fixed, slow, command+" job-longest", exitViolation); !strings.Contains(printed, "overlap/outlived/") {
+		t.Errorf("work that outlasts the lease gives:\n%s", printed)
+	}
+}
