@@ -26,6 +26,8 @@ const (
 	// A machine that sends spinning requests without a pause has no sleep to extend. One of its replies comes late
 	// instead, after each spinRefusals requests.
 	spinning, spinRefusals = 50, 4
+	// mostSpins bounds Oversleep.After for such a machine, since each of its calls would use all of that.
+	mostSpins = 512
 )
 
 // oversleeping is the world's part of an Oversleep.
@@ -176,7 +178,8 @@ func (n *Node) periodsToSkip(t *timer) int64 {
 	now := w.now.Load()
 	// A sleep that is longer than all before is no repetition: it is another timer, or a backoff that still grows.
 	repeated := t.library && t.span > 0 && t.span <= n.waiter.longest+int64(time.Microsecond)
-	if !n.repeats(refusals, t.purpose) || !repeated || t.overslept == t.generation || now-w.over.changedAt < refusals*t.span {
+	if !n.repeats(w.over.After, refusals, t.purpose) || !repeated || t.overslept == t.generation ||
+		now-w.over.changedAt < refusals*t.span {
 		return 0
 	}
 	end, step := w.over.stepAfter(now)
@@ -206,7 +209,8 @@ func (w *World) holdsBack(e event) bool {
 		return true
 	case s.threads == 0 || w.over.Oversleep == nil:
 		return false
-	case s.unpaused >= spinning && !m.Unasked && !n.paused && n.repeats(spinRefusals, nil):
+	case s.unpaused >= spinning && !m.Unasked && !n.paused &&
+		n.repeats(min(w.over.After, mostSpins), spinRefusals, nil):
 		end, _ := w.over.stepAfter(now)
 		// Half of a timeout is left for the rest of the attempt, and some round trips come before the next change.
 		end = min(end, w.nextChange(n, end)-spinRefusals*2*int64(m.from.link.latency.Max))
@@ -230,8 +234,9 @@ func (w *World) noteOversleep(n *Node) {
 	w.traceNode(n, "oversleeps")
 }
 
-// repeats reports whether the machine has made so many attempts since the latest change, and may be late.
-func (n *Node) repeats(attempts int, purpose any) bool {
+// repeats reports whether the machine has made so many attempts in its wait and since the latest change, and may be
+// late.
+func (n *Node) repeats(inWait, sinceChange int, purpose any) bool {
 	w, s := n.world, &n.waiter
 	o := &w.over
 	if o.expiry <= w.now.Load() {
@@ -240,7 +245,7 @@ func (n *Node) repeats(attempts int, purpose any) bool {
 	if at, expires := o.Expiry(time.Duration(o.changedAt)); expires {
 		o.expiry = int64(at)
 	}
-	return s.changes == o.changes && s.repeats >= attempts && s.attempts >= o.After && o.expiry > w.now.Load() &&
+	return s.changes == o.changes && s.repeats >= sinceChange && s.attempts >= inWait && o.expiry > w.now.Load() &&
 		n.showsTimers() && o.MayBeLate(n, purpose)
 }
 

@@ -10,6 +10,7 @@ import (
 type polling struct {
 	pause   func(attempt int) time.Duration
 	expiry  time.Duration
+	after   int
 	holds   bool
 	prepare func(w *World, waiter *Node)
 }
@@ -36,7 +37,7 @@ func (p polling) attempts(t *testing.T) (at []time.Duration) {
 		w.NewNode(NodeConfig{Name: "server", Service: &echo{}})
 		waiter := w.NewNode(NodeConfig{Name: "c1"})
 		w.SetOversleep(&Oversleep{
-			After: 2, Step: pollStep, MayBeLate: func(*Node, any) bool { return !p.holds },
+			After: max(p.after, 2), Step: pollStep, MayBeLate: func(*Node, any) bool { return !p.holds },
 			Expiry: func(after time.Duration) (time.Duration, bool) { return p.expiry, p.expiry > after },
 		})
 		waiter.SetWaiting(1)
@@ -125,8 +126,8 @@ func TestOversleepLeavesAlone(t *testing.T) {
 
 func TestOversleepOfAWaiterWithoutAPause(t *testing.T) {
 	const expiry = 33333 * time.Millisecond
-	got := polling{expiry: expiry, pause: func(int) time.Duration { return 0 }}.attempts(t)
-	if len(got) > 1000 || slices.Min(got) < 0 || between(got, expiry, expiry+5*time.Millisecond) < 2 {
+	got := polling{after: 1 << 20, expiry: expiry, pause: func(int) time.Duration { return 0 }}.attempts(t)
+	if len(got) > 1000+mostSpins || slices.Min(got) < 0 || between(got, expiry, expiry+5*time.Millisecond) < 2 {
 		t.Errorf("%d attempts, of which %d fail and %d follow the expiry", len(got), between(got, -pollEnd, 0),
 			between(got, expiry, expiry+5*time.Millisecond))
 	}
