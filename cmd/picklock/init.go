@@ -44,6 +44,7 @@ var starters = map[string]func() starter{
 // jobStarters test the application's function that takes a lock.
 var jobStarters = map[string]func() starter{
 	"go":     func() starter { return goStarterOf("job_test.go.txt", "picklock_job_test.go") },
+	"java":   func() starter { return javaStarterOf("Job") },
 	"node":   func() starter { return nodeStarterOf("job") },
 	"python": func() starter { return pythonStarterOf("job") },
 }
@@ -59,6 +60,7 @@ func goStarterOf(template, path string) starter {
 }
 
 func pythonStarter() starter { return pythonStarterOf("lock") }
+func javaStarter() starter   { return javaStarterOf("Lock") }
 func nodeStarter() starter   { return nodeStarterOf("lock") }
 
 func pythonStarterOf(subject string) starter {
@@ -84,9 +86,10 @@ func nodeStarterOf(subject string) starter {
 	}
 }
 
-// javaStarter keeps the lock out of the project's source directories, since only picklock can compile it.
-func javaStarter() starter {
-	s := starter{lock: starterFile{"MyLock.java", "MyLock.java", nil}}
+// javaStarterOf keeps the lock out of the project's source directories, since only picklock can compile it.
+func javaStarterOf(subject string) starter {
+	name, test := "My"+subject+".java", "Picklock"+strings.TrimSuffix(subject, "Lock")+"Test"
+	s := starter{lock: starterFile{name, name, nil}}
 	project := cmp.Or(findAbove("pom.xml"), findAbove("build.gradle"), findAbove("build.gradle.kts"))
 	root, below, other := ".", ".", "mvn test"
 	if here, _ := os.Getwd(); project == "" {
@@ -98,9 +101,10 @@ func javaStarter() starter {
 	}
 	lock, _ := json.Marshal(filepath.Join(below, s.lock.path)) // a string literal of Java too
 	s.runners = append(s.runners, starterFile{
-		"PicklockTest.java", filepath.Join(root, "src/test/java/PicklockTest.java"), []string{`"MyLock.java"`, string(lock)},
+		"PicklockTest.java", filepath.Join(root, "src/test/java", test+".java"),
+		[]string{`"MyLock.java"`, string(lock), "MyLock.java", name, "PicklockTest", test},
 	})
-	s.next = []string{"picklock run --in MyLock.java    # or: " + other}
+	s.next = []string{"picklock run --in " + name + "    # or: " + other}
 	return s
 }
 
@@ -122,10 +126,7 @@ func newInit() *cobra.Command {
 				return usage("no starter for %q: want %s", args[0], strings.Join(languages, ", "))
 			}
 			if job {
-				if choose = jobStarters[args[0]]; choose == nil {
-					return usage("jobs cannot be tested in %s: want %s", args[0],
-						strings.Join(slices.Sorted(maps.Keys(jobStarters)), ", "))
-				}
+				choose = jobStarters[args[0]]
 			}
 			return choose().write(cmd.OutOrStdout())
 		},

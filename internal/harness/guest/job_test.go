@@ -19,10 +19,11 @@ import (
 // jobCases name a job or a loop of jobs.txtar. A file that has none of that name leaves the case out.
 var jobCases = []struct{ name, program, fault, want string }{
 	{"Plain", "run 800ms", "", `^done\n--\n0.0s acquire ok.*\n0.8s return(?s:.*)"billing\.\w+"`},
-	{"Plain", "run 800ms and fail", "", `^--\n0.0s acquire ok.*\n0.4s return .*WorkError: the work has failed`},
+	{"Plain", "run 800ms and fail", "", `^--\n0.0s acquire ok.*\n0.4s return .*Work(Error|Exception): the work has failed`},
 	{"Async", "run 800ms", "", `^done\n--\n0.0s acquire ok.*\n0.8s return`},
 	{"Async", "run 800ms and fail", "", `^--\n0.0s acquire ok.*\n0.4s return .*WorkError`},
 	{"Async", "run 800ms, run 100ms", "cancel caller of c1 at 200ms", `^done\n--\n(?s:.*)0.2s return(?s:.*)0.3s return`},
+	{"Interruptible", "run 800ms, run 100ms", "cancel caller of c1 at 200ms", `^done\n--\n(?s:.*)0.2s return(?s:.*)0.3s return`},
 	{"Offloaded", "run 800ms", "", `^--\n0.0s acquire ok.*\n0.8s return`},
 	{"Stops", "run 800ms", "", `^--\n0.0s acquire ok.*\n0.3s lost.*\n0.3s return`},
 	{"AsyncStops", "run 800ms", "", `^--\n0.0s acquire ok.*\n0.3s lost.*\n0.3s return`},
@@ -41,7 +42,7 @@ var jobCases = []struct{ name, program, fault, want string }{
 func TestJobs(t *testing.T) {
 	root := unpack(t, "jobs.txtar")
 	t.Chdir(root)
-	for _, file := range []string{"job.py", "job.cjs"} {
+	for _, file := range []string{"job.py", "job.cjs", "Jobs.java"} {
 		t.Run(file, func(t *testing.T) {
 			s := start(t, prepare(t, File{Path: file}))
 			unused := map[string]bool{}
@@ -95,7 +96,7 @@ func playJob(t *testing.T, l Lock, program, fault string) string {
 		t.Fatal(err)
 	}
 	text := strings.TrimPrefix(transcript(outcome), "\n")
-	for _, path := range slices.Compact(regexp.MustCompile(`/[^"]+\.(py|cjs)`).FindAllString(string(evidence), -1)) {
+	for _, path := range slices.Compact(regexp.MustCompile(`/[^"]+\.(py|cjs|java)`).FindAllString(string(evidence), -1)) {
 		text += fmt.Sprintf("%q ", filepath.Base(path))
 	}
 	return fmt.Sprint(text, outcome.Hash)

@@ -48,7 +48,7 @@ func (g *Guest) applicationEntry(d *declaration, language string) (impl.Entry, e
 		return j.Entry(language + "/" + d.name)
 	}
 	if _, err := describe(nil, nil); err != nil { // only a time can be wrong then, often through its unit
-		unit := map[string]string{"python": "seconds", "node": "milliseconds"}[language]
+		unit := map[string]string{"python": "seconds", "node": "milliseconds", "java": "milliseconds"}[language]
 		return impl.Entry{}, fmt.Errorf("%s (times are in %s)", optionNames.Replace(err.Error()), unit)
 	}
 	return describe(d.Strict, d.Known)

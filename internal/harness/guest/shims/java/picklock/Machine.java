@@ -27,6 +27,11 @@ public interface Machine {
     /** All servers, as {@code host:port,host:port}. */
     String servers();
 
+    /** The first server as {@code redis://host:port}, or ZooKeeper's connection string. */
+    default String url() {
+        return port() == 2181 ? servers() : "redis://" + host() + ":" + port();
+    }
+
     /** The host of the first server. */
     default String host() {
         return servers().split("[:,]")[0];

@@ -6,7 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Where a lock is kept and what it guarantees. Zero stands for the default. */
+/** Where a lock is kept, and what it, a {@link Job} or a {@link Leader} guarantees. Zero stands for the default. */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
@@ -52,6 +52,24 @@ public @interface Options {
 
     /** Threads may contend through one lock object. */
     boolean sharedHandle() default false;
+
+    /** How long the work of a job can take, in milliseconds. */
+    int longest() default 0;
+
+    /** The job runs once in a period of so many milliseconds. */
+    int every() default 0;
+
+    /** The job ends its work when it loses the lock. */
+    boolean stops() default false;
+
+    /** The job does its work without the lock if the server cannot be reached. */
+    boolean failsOpen() default false;
+
+    /** How soon another leader must take over, in milliseconds. */
+    int within() default 0;
+
+    /** A supervisor starts a new process so many milliseconds after a leader loop has ended. */
+    int restarts() default 0;
 
     /** The warnings that fail the lock, with commas between them, or "all". */
     String strict() default "";

@@ -11,17 +11,18 @@ import picklock.Queries;
 import picklock.Request;
 
 /** A lock object and the thread that makes all calls to it, since locks know their owners by thread. */
-final class Caller implements Machine {
+class Caller implements Machine {
     /** The wait of a call without a limit: 24 days, which survives a cast to int and an addition to a clock. */
     private static final long NO_LIMIT = Integer.MAX_VALUE;
 
-    private final Node node = Scheduler.node;
+    final Node node = Scheduler.node;
     private final int leaseMillis;
     private final int permits;
     private final String servers;
     private final List<String> keys;
     private final Task task;
     private Lock lock;
+    private boolean constructed;
     private Call current;
     private Asked request;
     private long latestAcquire;
@@ -30,7 +31,7 @@ final class Caller implements Machine {
     private final Caller first;
     private Caller holder = this;
 
-    private record Call(long id, String method, long millis) {}
+    record Call(long id, String method, long millis) {}
 
     private record Asked(Caller by, long call, List<String> keys, int leaseMillis, int permits) implements Request {
         @Override
@@ -48,7 +49,7 @@ final class Caller implements Machine {
         request = new Asked(this, id, keys, leaseMillis, 1);
         first = this;
         task = Scheduler.spawn("client-" + id, () -> {
-            answer(id, () -> construct(Host.decode(fields[0])));
+            answer(id, () -> begin(Host.decode(fields[0])));
             serve();
         });
     }
@@ -60,6 +61,7 @@ final class Caller implements Machine {
         servers = first.servers;
         keys = first.keys;
         lock = first.lock;
+        constructed = first.constructed;
         this.first = first;
         task = Scheduler.spawn("client-" + name, this::serve);
     }
@@ -91,11 +93,17 @@ final class Caller implements Machine {
     }
 
     void cancel(long id) {
-        task.interrupted |= current != null && current.id() == id;
+        if (current != null && current.id() == id) {
+            interrupt(id);
+        }
+    }
+
+    void interrupt(long call) {
+        task.interrupted = true;
     }
 
     private void serve() {
-        while (lock != null && Scheduler.block(() -> current != null, Scheduler.NEVER, false)) {
+        while (constructed && Scheduler.block(() -> current != null, Scheduler.NEVER, false)) {
             task.purpose = current.id();
             answer(current.id(), this::perform);
             current = null;
@@ -112,16 +120,23 @@ final class Caller implements Machine {
                 Stacks.abort(error);
                 return;
             }
-            String text = error + (lock == null ? "\n" + Stacks.format(error.getStackTrace()) : "");
+            String text = error + (constructed ? "" : "\n" + Stacks.format(error.getStackTrace()));
             String result = error instanceof InterruptedException ? " cancelled " : " error ";
             node.send("return " + id + result + Host.encode(text));
         }
     }
 
-    private String construct(String name) throws ReflectiveOperationException {
+    private String begin(String name) throws ReflectiveOperationException {
         Stacks.checkNotSpoiled();
-        lock = (Lock) Declarations.load(name).getConstructor(Machine.class).newInstance(this);
-        return "ok " + Host.encode(Declarations.methods(lock.getClass()) + (lock.tellsLoss() ? " lost" : ""));
+        String members = construct(Declarations.load(name));
+        constructed = true;
+        return "ok " + Host.encode(members);
+    }
+
+    /** Returns the methods and properties of the new object. */
+    String construct(Class<?> c) throws ReflectiveOperationException {
+        lock = (Lock) c.getConstructor(Machine.class).newInstance(this);
+        return Declarations.methods(lock.getClass()) + (lock.tellsLoss() ? " lost" : "");
     }
 
     private String perform() throws Exception {
@@ -134,7 +149,7 @@ final class Caller implements Machine {
         return "ok ";
     }
 
-    private boolean invoke(Call call) throws Exception {
+    boolean invoke(Call call) throws Exception {
         return switch (call.method()) {
             case "lock" -> lock.lock(call.millis(), beginHold(call));
             case "rlock" -> lock.rlock(call.millis(), beginHold(call));

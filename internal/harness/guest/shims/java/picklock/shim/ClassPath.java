@@ -115,6 +115,12 @@ final class ClassPath {
         return source == null || source.getProtocol().equals("jrt") ? null : source;
     }
 
+    /** Takes the name of a class with dots. */
+    static boolean hasInJar(String className) {
+        URL source = find(className.replace('.', '/'));
+        return source != null && isInJar(source);
+    }
+
     static boolean isShared(String name, URL source) {
         return isInJar(source) || SHARED_IN_DIRECTORIES.contains(name);
     }

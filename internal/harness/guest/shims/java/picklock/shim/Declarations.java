@@ -1,6 +1,7 @@
 package picklock.shim;
 
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.nio.file.Path;
@@ -12,13 +13,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
+import picklock.Job;
+import picklock.JobMachine;
 import picklock.Known;
+import picklock.Leader;
 import picklock.Lock;
 import picklock.Machine;
 import picklock.Options;
 import picklock.Queries;
 
-/** Finds the locks of the user's file: its class and the classes nested in it. */
+/** Finds the locks, jobs and leader loops of the user's file: its class and the classes nested in it. */
 final class Declarations {
     private static final Map<String, String> BINARY_NAMES = new HashMap<>();
 
@@ -47,7 +51,7 @@ final class Declarations {
             Class<?>[] classes = Scheduler.node.loader.loadClass(mainClass).getNestMembers();
             Arrays.sort(classes, Comparator.comparing(Class::getName));
             for (Class<?> c : classes) {
-                if (Lock.class.isAssignableFrom(c) && !Modifier.isAbstract(c.getModifiers()) && !c.isAnonymousClass()) {
+                if (kindOf(c) != null && !Modifier.isAbstract(c.getModifiers()) && !c.isAnonymousClass()) {
                     describe(c);
                 }
             }
@@ -56,19 +60,45 @@ final class Declarations {
             throw Stacks.refuse(e.toString());
         }
         if (BINARY_NAMES.isEmpty()) {
-            throw Stacks.refuse("no class in it implements picklock.Lock; \"picklock init java\" writes one");
+            throw Stacks.refuse("no class in it implements picklock.Lock, Job or Leader; "
+                    + "\"picklock init java\" writes a lock, and with --job a job");
         }
         Host.send("described 0");
     }
 
+    /** The action that declares a class; null if it is nothing to test. */
+    private static String kindOf(Class<?> c) {
+        return Lock.class.isAssignableFrom(c) ? "lock" : Leader.class.isAssignableFrom(c) ? "leader"
+                : Job.class.isAssignableFrom(c) ? "job" : null;
+    }
+
+    /** What a class is given when it is constructed. */
+    private static Class<?> machineOf(Class<?> c) {
+        return Lock.class.isAssignableFrom(c) ? Machine.class : JobMachine.class;
+    }
+
+    /** Null if it has none that takes its machine. */
+    static Constructor<?> constructor(Class<?> c) {
+        return Stream.of(c.getConstructors()).filter(made -> made.getParameterCount() == 1)
+                .filter(made -> List.of(Machine.class, machineOf(c)).contains(made.getParameterTypes()[0]))
+                .max(Comparator.comparing(made -> made.getParameterTypes()[0] != Machine.class)).orElse(null);
+    }
+
+    static boolean overridesStop(Leader leader) {
+        try {
+            return leader.getClass().getMethod("stop").getDeclaringClass() != Leader.class;
+        } catch (NoSuchMethodException e) {
+            throw new AssertionError(e);
+        }
+    }
+
     private static void describe(Class<?> c) throws ReflectiveOperationException {
-        Class<?>[] wanted = {Machine.class};
-        if (!Modifier.isPublic(c.getModifiers())
-                || Stream.of(c.getConstructors()).noneMatch(made -> Arrays.equals(made.getParameterTypes(), wanted))) {
-            throw Stacks.refuse(c.getSimpleName() + " must be public, with a public constructor that takes a Machine");
+        if (!Modifier.isPublic(c.getModifiers()) || constructor(c) == null) {
+            throw Stacks.refuse(c.getSimpleName() + " must be public, with a public constructor that takes a "
+                    + machineOf(c).getSimpleName());
         }
         BINARY_NAMES.put(c.getSimpleName(), c.getName());
-        Host.send("lock 0 " + Host.encode(c.getSimpleName()));
+        Host.send(kindOf(c) + " 0 " + Host.encode(c.getSimpleName()));
         Options options = c.getAnnotation(Options.class);
         for (Method option : Options.class.getDeclaredMethods()) {
             if (options != null && !option.invoke(options).equals(option.getDefaultValue())) {

@@ -56,6 +56,8 @@ public final class Main {
             case "preempt" -> node.preemptible = true;
             case "tick" -> node.ticked = node.monotonic;
             case "new" -> node.callers.put(Long.toString(id), new Caller(id, fields));
+            case "newjob", "newleader" -> node.callers.put(Long.toString(id), new JobCaller(id, fields));
+            case "worked" -> node.worked.put(id, fields[0]);
             case "call" -> Caller.named(node, fields[0]).submit(id, fields);
             case "cancel" -> {
                 if (fields[0].equals("now")) { // every call knows its deadline

@@ -41,6 +41,11 @@ final class Node {
     boolean ended;
     boolean preemptible;
 
+    /** Whether it runs a job or a leader loop, how often that has entered its work, and the results that have come. */
+    boolean isApplication;
+    long works;
+    final Map<Long, String> worked = new HashMap<>();
+
     /** Where the lock's own code blocked last. */
     String site = "";
 

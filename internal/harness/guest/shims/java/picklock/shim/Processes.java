@@ -50,7 +50,9 @@ public final class Processes {
 
     @Hook(value = RUNTIME, receiver = true)
     public static void exit(Runtime runtime, int status) {
-        throw Stacks.stop("abort 0 exit", "System.exit(" + status + ")");
+        Error killed = Stacks.stop("abort 0 exit", "System.exit(" + status + ")");
+        Scheduler.node.ended = true; // the run of a job goes on, and must see nothing of a finally block
+        throw killed;
     }
 
     @Hook(value = RUNTIME, receiver = true)

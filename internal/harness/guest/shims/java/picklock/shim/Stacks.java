@@ -27,6 +27,7 @@ final class Stacks {
 
     private static final int MAX_CAUSES = 20; // they may form a cycle
     private static final Map<String, Boolean> OWN = new ConcurrentHashMap<>();
+    private static final Map<String, Boolean> IN_JAR = new ConcurrentHashMap<>();
     private static final Map<String, Path> FILES = new ConcurrentHashMap<>();
 
     /** The directory of the user's file. */
@@ -71,9 +72,19 @@ final class Stacks {
 
     /** The lock's own frames on this stack or, in a client's own thread, those that its work comes from. */
     static String site() {
-        String own = format(new Throwable().getStackTrace(), Stacks::isOwn);
+        StackTraceElement[] frames = new Throwable().getStackTrace();
+        String own = format(Scheduler.node.isApplication ? fromApplication(frames) : frames, Stacks::isOwn);
         String inherited = Scheduler.running.site;
         return !own.isEmpty() ? own : inherited != null ? inherited : Scheduler.node.site;
+    }
+
+    /** Drops the frames of the jars that an application has called, unless it has no other frame. */
+    private static StackTraceElement[] fromApplication(StackTraceElement[] frames) {
+        StackTraceElement[] rest = Arrays.stream(frames)
+                .dropWhile(frame -> !isVisible(frame)
+                        || IN_JAR.computeIfAbsent(frame.getClassName(), ClassPath::hasInJar))
+                .toArray(StackTraceElement[]::new);
+        return rest.length > 0 ? rest : frames;
     }
 
     /** Whether the innermost static initializer that runs is one that the JVM runs once, for all machines. */

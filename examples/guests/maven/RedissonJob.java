@@ -1,0 +1,31 @@
+import java.util.concurrent.locks.Lock;
+import org.redisson.Redisson;
+import org.redisson.config.Config;
+import picklock.Job;
+import picklock.JobMachine;
+import picklock.Options;
+
+/** A job that is skipped if another machine has Redisson's lock. The watchdog renews that while the work goes on. */
+@Options(lease = 30_000, longest = 60_000)
+public class RedissonJob implements Job {
+    private final Lock mutex;
+    private final JobMachine m;
+
+    public RedissonJob(JobMachine m) {
+        Config config = new Config();
+        config.useSingleServer().setAddress(m.url());
+        mutex = Redisson.create(config).getLock("nightly");
+        this.m = m;
+    }
+
+    @Override
+    public void run() {
+        if (mutex.tryLock()) {
+            try {
+                m.work();
+            } finally {
+                mutex.unlock();
+            }
+        }
+    }
+}

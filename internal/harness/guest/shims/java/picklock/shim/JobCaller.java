@@ -1,0 +1,89 @@
+package picklock.shim;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import picklock.Job;
+import picklock.JobMachine;
+import picklock.Leader;
+
+/** A job or a leader loop, and the thread that calls it. */
+final class JobCaller extends Caller implements JobMachine {
+    private Object subject;
+
+    /** Takes the fields of the event "newjob" or "newleader". */
+    JobCaller(long id, String[] fields) {
+        super(id, fields);
+        node.isApplication = true;
+    }
+
+    @Override
+    String construct(Class<?> c) throws ReflectiveOperationException {
+        subject = Declarations.constructor(c).newInstance(this);
+        return "";
+    }
+
+    @Override
+    boolean invoke(Call call) throws Exception {
+        if (call.method().equals("lead")) {
+            ((Leader) subject).run();
+        } else {
+            ((Job) subject).run();
+        }
+        return true;
+    }
+
+    @Override
+    void interrupt(long call) {
+        if (!(subject instanceof Leader leader && Declarations.overridesStop(leader))) {
+            super.interrupt(call);
+            return;
+        }
+        Task stopping = Scheduler.spawn("stop", () -> {
+            try {
+                leader.stop();
+            } catch (Exception e) {
+                Threads.dispatchUncaughtException(Thread.currentThread(), e);
+            }
+        });
+        stopping.purpose = call;
+    }
+
+    @Override
+    public void work(AtomicBoolean stop) {
+        if (!stop.get()) {
+            perform(stop, false);
+        }
+    }
+
+    @Override
+    public void workInterruptibly() throws InterruptedException {
+        Scheduler.checkInterrupt();
+        if (!perform(new AtomicBoolean(), true)) {
+            Scheduler.checkInterrupt();
+        }
+    }
+
+    /** Waits for the event "worked", and reports whether that came before the application ended the work. */
+    private boolean perform(AtomicBoolean stop, boolean interruptible) {
+        Scheduler.checkAlive();
+        long id = ++node.works;
+        node.send("work " + id + " " + Scheduler.running.purpose + " " + site());
+        Scheduler.block(() -> node.worked.containsKey(id) || stop.get(), Scheduler.NEVER, interruptible);
+        String result = node.worked.remove(id);
+        if (result == null) {
+            node.send("leave " + id);
+        } else if (result.equals("error")) {
+            throw new WorkException();
+        }
+        return result != null;
+    }
+
+    @Override
+    public void duty() {
+        Scheduler.checkAlive();
+        node.send("duty 0 " + site());
+    }
+
+    private String site() {
+        return node.traced ? Host.encode(Stacks.site()) : "";
+    }
+}
