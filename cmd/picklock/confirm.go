@@ -27,7 +27,7 @@ func newConfirm(in *lockSource) *cobra.Command {
 	c := &confirmCommand{in: in}
 	cmd := &cobra.Command{
 		Use:   "confirm FILE|DIR",
-		Short: "Compare a violation's replies with those of a real Redis or ZooKeeper",
+		Short: "Compare a violation's replies with a real Redis or ZooKeeper",
 		Long: `Confirm sends a violation's recorded requests to a real server, in the same
 order and on the same number of connections, and compares the replies. If they
 match, the violation does not rest on a wrong reply of the simulated server.
