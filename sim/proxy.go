@@ -26,6 +26,9 @@ func (p Proxy) Abort(kind, message, stack string) {
 // Traced reports whether the run keeps a full trace, and so the program's output.
 func (p Proxy) Traced() bool { return p.node.world.config.Trace == Full }
 
+// Elapsed is the simulated time.
+func (p Proxy) Elapsed() time.Duration { return p.node.world.Now() }
+
 // Print records a line of the program's output.
 func (p Proxy) Print(text string) {
 	defer p.Work(nil)()

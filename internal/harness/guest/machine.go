@@ -162,7 +162,8 @@ func (m *machine) perform(a *action, now time.Time) {
 			c.perform(a, now)
 		}
 	case "backoff":
-		m.process.BackOff(min(micros(a.id), maxTimeout))
+		// A backoff that doubles without a cap grows with the outage.
+		m.process.BackOff(min(micros(a.id), max(maxTimeout, 2*m.process.Elapsed())))
 	case "log":
 		m.process.Print(a.text)
 	case "abort":

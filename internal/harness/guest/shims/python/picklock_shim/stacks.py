@@ -138,8 +138,15 @@ def site() -> str:
 
 def note_sleep(caller: FrameType, seconds: float) -> None:
     """Reports a sleep that is the backoff of a client library."""
-    if _is_retry(caller.f_code.co_filename):
-        scheduler.machine.send(f"backoff {int(min(seconds, 1e7) * 1e6)}")
+    path = caller.f_code.co_filename
+    if path.endswith("/kazoo/retry.py"):
+        # Before it reconnects, kazoo sleeps in slices of 0.1 s. The first one stands for all.
+        seconds = caller.f_locals.get("remain_time", 0)
+        if seconds != caller.f_locals.get("sleeptime"):
+            return
+    elif not _is_retry(path):
+        return
+    scheduler.machine.send(f"backoff {int(min(seconds, 1e7) * 1e6)}")
 
 
 @functools.cache
