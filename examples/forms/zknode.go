@@ -99,7 +99,7 @@ func (l *zkNode) remove(token string) error {
 // undo removes what a request may have left, or may leave yet if it is still on its way.
 func (l *zkNode) undo(token string) {
 	end := time.Now().Add(l.lease)
-	for pause := undoPause; ; pause *= 2 {
+	for pause := undoPause; ; pause = min(2*pause, time.Minute) {
 		err := l.remove(token)
 		if err == nil || errors.Is(err, zk.ErrNoNode) && time.Now().After(end) || sleep(l.running, pause) != nil {
 			return

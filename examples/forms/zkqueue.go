@@ -201,7 +201,7 @@ func (l *zkQueue) unlock(context.Context) error {
 
 // leave removes a token from the queue, however often it takes: while the session lives nobody else does.
 func (l *zkQueue) leave(token string) {
-	for pause := undoPause; l.remove(token) != nil && sleep(l.running, pause) == nil; pause *= 2 {
+	for pause := undoPause; l.remove(token) != nil && sleep(l.running, pause) == nil; pause = min(2*pause, time.Minute) {
 		if l.lacks(cleanUpAgain) {
 			return
 		}
