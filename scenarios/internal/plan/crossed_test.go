@@ -183,7 +183,9 @@ func TestConditionsOfOwnFile(t *testing.T) {
 // Replay commands name a scenario and a seed. Once they are released, a new condition, workload or verb needs a new
 // scenario, with this one left as it is.
 func TestDrawnSeedsKeepTheirCases(t *testing.T) {
-	for name, want := range map[string]string{"crossed": "66a793ec92e5", "generated": "8708f941a003"} {
+	for name, want := range map[string]string{
+		"crossed": "66a793ec92e5", "extremes": "c404d6cb75d0", "generated": "8708f941a003",
+	} {
 		sum := sha256.New()
 		for _, kind := range []string{"plain", "every", "replicated", "majority", "cluster", "zookeeper", "ensemble"} {
 			for seed := uint64(95); seed <= 115; seed++ {
