@@ -2,7 +2,7 @@ package corpus
 
 import "github.com/picklock-dev/picklock/scenarios"
 
-// extremeRows are the bugs that need an extreme condition, and the leaks that need another name or mode.
+// extremeRows are the bugs that need an extreme condition, and the warnings that need many holds, names or modes.
 var extremeRows = []row{
 	{
 		design: bareStale, bug: serverJudgesAge, defect: "overlap/expired/clock", blames: "bareLock.ifOwner",
@@ -64,6 +64,7 @@ var extremeRows = []row{
 			faults("stall c1 before site #3 for 100ms", "cancel call of c1 at 50ms"),
 	},
 
+	{design: bareNumbered, bug: manyTokens, warning: scenarios.RepeatedToken, suite: "contention", scenario: inTurn},
 	{design: bareNoting, bug: nameKeyExpires, warning: scenarios.LeakedKeys, suite: "contention", scenario: inTurn},
 	{design: bareNoting, bug: readerKeyExpires, warning: scenarios.LeakedKeys, suite: "contention", scenario: inTurn},
 	{design: bareNoting, bug: refusalKeyExpires, warning: scenarios.LeakedKeys, suite: "contention", scenario: inTurn},

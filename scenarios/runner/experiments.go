@@ -43,6 +43,7 @@ var experiments = []experiment{
 	{stage: forWarnings, script: (*director).prolongAndCrash, applies: mayAddLeases},
 	{stage: forWarnings, script: (*director).tryHeldLock, applies: hasTry, long: true},
 	{stage: forWarnings, script: (*director).restartHolder, applies: keysKnown},
+	{stage: forWarnings, script: (*director).holdOften, applies: hasOneToken},
 	{stage: forWarnings, script: (*director).cancelHolder},
 	{stage: forWarnings, script: (*director).repeatRelease, applies: canRepeatRelease, long: true},
 
@@ -79,6 +80,9 @@ func notInspected(d *director) bool         { return !d.inspected() }
 func inspectsTokens(d *director) bool {
 	return d.inspected() && d.recorder.history.Header.Checks.Fenced
 }
+
+// hasOneToken leaves out a semaphore, whose few permits may be numbered.
+func hasOneToken(d *director) bool { return keysKnown(d) && !hasPermits(d) }
 
 // canRepeatRelease leaves out a callback, which offers no second release.
 func canRepeatRelease(d *director) bool { return keysKnown(d) && !d.seen.traits.Callback }

@@ -251,6 +251,26 @@ func (d *director) restartHolder(*client) {
 	}
 }
 
+// comparedHolds repeat a token out of 1,000 almost surely, and one out of 12,000 with even odds.
+const comparedHolds = 128
+
+// holdOften looks whether a holder's data comes back after other data. Data that never changes is no token.
+func (d *director) holdOften(*client) {
+	c := d.holders[0]
+	var earlier []snapshot
+	for range comparedHolds {
+		now := d.seenKeys()
+		same := func(other snapshot) bool { return now.within(other) && other.within(now) }
+		if i := slices.IndexFunc(earlier, same); i >= 0 && !same(earlier[len(earlier)-1]) {
+			d.seen.TokenRecurred = len(earlier) + 1
+			return
+		}
+		if earlier = append(earlier, now); !d.release(c) || !d.acquire(lockStep, c) {
+			return
+		}
+	}
+}
+
 // cancelHolder cancels a holder in its critical section, and looks whether the rival is then kept out although the
 // holder has no reason, or no way, to release again.
 func (d *director) cancelHolder(rival *client) {

@@ -21,6 +21,8 @@ type Observed struct {
 	TryWaited time.Duration
 	// RepeatsTokens says that what tells a client's holds apart on the server recurs after its restart.
 	RepeatsTokens bool
+	// TokenRecurred is the first hold of one client that wrote the data of an earlier one, with other data in between.
+	TokenRecurred int
 	// ForgetsRelease says that a release that has failed does not free the lock when it is repeated.
 	ForgetsRelease bool
 	// Patience is how long its Lock was seen to wait for a holder without returning.
@@ -129,6 +131,10 @@ func waitingTry(r *Recording) string {
 }
 
 func repeatedToken(r *Recording) string {
+	if n := r.Observed.TokenRecurred; n > 0 && r.Inspected {
+		return fmt.Sprintf("a client's token varies, but its hold number %d wrote that of an earlier one, so a delayed "+
+			"release can free a new hold; draw tokens from a larger set", n)
+	}
 	if !r.Observed.RepeatsTokens || !r.Inspected {
 		return ""
 	}
