@@ -230,19 +230,26 @@ func TestDelve(t *testing.T) {
 	program := filepath.Join(m.folder, "picklock.exe")
 	m.run("go", "build", "-o", program, "github.com/picklock-dev/picklock/cmd/picklock")
 	out := m.run(program, "hunt", "late-release", "--in", ".", "--impl", "TestSaved", "--out", "found")
-	step := regexp.MustCompile(`(?m)^ *(\d+)\..* (c2) +(lock.go:\d+) .*SET job`).FindStringSubmatch(out)
-	if step == nil {
-		t.Fatalf("no step of c2 sets the key:\n%s", out)
+	steps := regexp.MustCompile(`(?m)^ *(\d+)\..* (c\d) +(lock.go:\d+) .*SET job`).FindAllStringSubmatch(out, -1)
+	if len(steps) < 2 {
+		t.Fatalf("want two steps that set the key:\n%s", out)
 	}
-	m.input = "print l.Key\ngoroutine\ncontinue\nquit\n"
-	out = m.run(program, "debug", "found/shrunk", "--in", ".", "--step", step[1])
-	if strings.Contains(out, "delve.txt") {
-		t.Errorf("Delve rejects a command:\n%s", out)
+	// A machine's first request has to connect, and so passes its line in an earlier instant than it is sent.
+	first, retry := steps[0], steps[len(steps)-1]
+	m.input = "stack 60\nprint l.Key\ngoroutine\ncontinue\nquit\n"
+	for _, stop := range []struct {
+		step []string
+		want string
+	}{{first, `> \[write\] .*` + first[3]}, {retry, `> \[line\] [^\n]*` + retry[3] + `.*"job"`}} {
+		out = m.run(program, "debug", "found/shrunk", "--in", ".", "--step", stop.step[1])
+		if strings.Contains(out, "delve.txt") {
+			t.Errorf("Delve rejects a command:\n%s", out)
+		}
+		if strings.Contains(out, "PASS") || strings.Contains(out, "worker: seed") || !strings.Contains(out, "has exited") {
+			t.Errorf("want the run to end without the worker's own output:\n%s", out)
+		}
+		m.match(out, stop.want+`.*"machine":"`+stop.step[2])
 	}
-	if strings.Contains(out, "PASS") || strings.Contains(out, "worker: seed") || !strings.Contains(out, "has exited") {
-		t.Errorf("want the run to end without the worker's own output:\n%s", out)
-	}
-	m.match(out, `> \[line\] [^\n]*`+step[3]+`.*"job".*"machine":"`+step[2])
 }
 
 func TestOutputOfOneSeed(t *testing.T) {
