@@ -50,6 +50,7 @@ func TestJobTutorial(t *testing.T) {
 	} else if diff := cmp.Diff(shown, found); diff != "" {
 		t.Errorf("the counterexample differs (-page +printed); -rewrite takes it over:\n%s", diff)
 	}
+	checkReadmeJob(t, job, found)
 	if !strings.Contains(found, "the reply is lost") {
 		t.Errorf("the page speaks of a lost reply, and the counterexample is:\n%s", found)
 	}
@@ -61,5 +62,22 @@ func TestJobTutorial(t *testing.T) {
 	slow := strings.Replace(job, "longest = 120", "longest = 600", 1)
 	if printed := step(fixed, slow, command+" job-longest", exitViolation); !strings.Contains(printed, "overlap/outlived/") {
 		t.Errorf("work that outlasts the lease gives:\n%s", printed)
+	}
+}
+
+// checkReadmeJob expects the README to show the tutorial's job, and the headline, steps and cause of its counterexample.
+func checkReadmeJob(t *testing.T, job, counterexample string) {
+	t.Helper()
+	path := filepath.Join(docs, "..", "README.md")
+	text, parts := read(t, path), strings.Split(counterexample, "\n\n")
+	at := regexp.MustCompile("(?s)\\$ picklock run --in job.py\n(.*?)```").FindStringSubmatchIndex(text)
+	if _, class, _ := strings.Cut(job, "class "); at == nil || len(parts) < 5 || !strings.Contains(text, class) {
+		t.Fatalf("the README does not show the tutorial's job, or this is no counterexample:\n%s", counterexample)
+	}
+	brief := parts[1] + "\n\n" + parts[3] + "\n\n" + parts[len(parts)-1]
+	if sample.Rewrite() {
+		write(t, path, text[:at[2]]+brief+text[at[3]:])
+	} else if diff := cmp.Diff(text[at[2]:at[3]], brief); diff != "" {
+		t.Errorf("the counterexample differs (-README +printed); -rewrite takes it over:\n%s", diff)
 	}
 }
