@@ -28,7 +28,10 @@ var marginRows = []row{
 		design: slowAcquire, bug: releasesOwnToken, label: "promptPart", probe: history.ProbeLeftover,
 		defect: "stuck/leaked/release", blames: "bareLock.ifOwner", scenario: clients(holds("0s", "10ms"), "wait 1ms"),
 	},
-	{design: slowAcquire, bug: randomPrefix, label: "longestBriefWait", warning: scenarios.RepeatedToken, scenario: inTurn},
+	{
+		design: slowAcquire, bug: randomPrefix, label: "longestBriefWait", warning: scenarios.RepeatedToken,
+		scenario: inTurn,
+	},
 	{
 		design: guarded("slow-breaker", picklock.Lock{Recovery: breakerOpen}, delayed(30*time.Millisecond, newBareBreaker)),
 		bug:    failsClosed, label: "settleTime", probe: history.ProbeExclusion,

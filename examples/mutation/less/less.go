@@ -58,16 +58,20 @@ var parts = []part{
 		m.RLock, m.RUnlock, m.TryRLock, m.RUntil, m.RLost = nil, nil, nil, nil, nil
 		return true
 	}},
-	{name: "Extends", guarantees: func(l *picklock.Lock) bool { return unset(&l.Extends) },
+	{
+		name: "Extends", guarantees: func(l *picklock.Lock) bool { return unset(&l.Extends) },
 		methods: func(m *picklock.Mutex) bool {
 			m.Extend = nil
 			return true
-		}},
-	{name: "Queries", guarantees: func(l *picklock.Lock) bool { return unset(&l.Queries) },
+		},
+	},
+	{
+		name: "Queries", guarantees: func(l *picklock.Lock) bool { return unset(&l.Queries) },
 		methods: func(m *picklock.Mutex) bool {
 			m.IsLocked, m.IsHeld = nil, nil
 			return true
-		}},
+		},
+	},
 	{name: "LeasePerCall", guarantees: func(l *picklock.Lock) bool { return unset(&l.LeasePerCall) }},
 	{name: "PermitsPerCall", guarantees: func(l *picklock.Lock) bool { return unset(&l.PermitsPerCall) }},
 	{name: "KeyPerCall", guarantees: func(l *picklock.Lock) bool { return unset(&l.KeyPerCall) }},
