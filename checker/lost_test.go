@@ -55,6 +55,10 @@ func TestFailedExtendIsNoLossOnReturn(t *testing.T) {
 // A caller can be cancelled in the instant of its acquire, and still after its first write.
 func TestWriteBeforeLossInOneInstant(t *testing.T) {
 	h, err := parseScript(`
+		0s c2 invoke acquire job
+		0s c2 ok acquire job
+		0.5s c2 invoke release job
+		0.5s c2 ok release job
 		1s c1 invoke acquire job
 		1s c1 ok acquire job
 		1s c1 invoke write store

@@ -243,7 +243,8 @@ const (
 // never be out of order, so half a lease of waiting counts as a place. Threads may queue inside their process first.
 func (tl *Timeline) doorway(o *operation, change int) (earliest, latest int) {
 	called, lease := tl.Events[o.call].Time, max(tl.Header.Lease, leastDoorwayLease)
-	if !tl.Header.Opaque || len(tl.clients[o.client].machine.clients) > 1 || tl.Events[change].Time <= called+lease/promptDoorwayPart {
+	if !tl.Header.Opaque || len(tl.clients[o.client].machine.clients) > 1 ||
+		tl.Events[change].Time <= called+lease/promptDoorwayPart {
 		return change, change
 	}
 	return o.call, min(change, tl.firstAt(instant{called + lease/doorwayPart, none})-1)
