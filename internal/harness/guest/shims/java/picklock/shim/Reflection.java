@@ -4,8 +4,11 @@ import static picklock.shim.Hook.Place.CALLS;
 import static picklock.shim.Hook.Place.ENTRY;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import jdk.internal.misc.Unsafe;
 
@@ -19,6 +22,8 @@ public final class Reflection {
 
     /** The machine whose constants the JDK has cached, for each enum. */
     private static final Map<Class<?>, Long> CACHED_FOR = new HashMap<>();
+
+    private static final Map<List<?>, Method> METHODS = new HashMap<>();
 
     private Reflection() {}
 
@@ -53,6 +58,25 @@ public final class Reflection {
     public static Class<?> forName(String name, boolean initialize, ClassLoader loader) throws ClassNotFoundException {
         Class<?> c = Class.forName(name, initialize, loader);
         return initialize ? initialized(c) : c;
+    }
+
+    /**
+     * Remembers the public methods of shared classes. The JDK searches for each, and a library's own cache serves only one
+     * machine: Lettuce looks up thousands for its first connection.
+     */
+    @SuppressWarnings("deprecation") // only isAccessible tells whether a caller has changed the object
+    @Hook(value = CLASS, receiver = true, at = CALLS)
+    public static Method getMethod(Class<?> c, String name, Class<?>[] parameters) throws NoSuchMethodException {
+        if (!Scheduler.simulated() || name == null || c.getClassLoader() != ClassLoader.getSystemClassLoader()) {
+            return c.getMethod(name, parameters);
+        }
+        List<?> key = List.of(c.getName(), name, parameters == null ? List.of() : Arrays.asList(parameters.clone()));
+        Method known = METHODS.get(key);
+        if (known == null || known.isAccessible()) {
+            known = c.getMethod(name, parameters);
+            METHODS.put(key, known);
+        }
+        return known;
     }
 
     @Hook(value = CLASS, receiver = true, at = ENTRY)
