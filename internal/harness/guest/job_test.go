@@ -19,11 +19,17 @@ import (
 // jobCases name a job or a loop of jobs.txtar. A file that has none of that name leaves the case out.
 var jobCases = []struct{ name, program, fault, want string }{
 	{"Plain", "run 800ms", "", `^done\n--\n0.0s acquire ok.*\n0.8s return(?s:.*)"billing\.\w+"`},
-	{"Plain", "run 800ms and fail", "", `^--\n0.0s acquire ok.*\n0.4s return .*Work(Error|Exception): the work has failed`},
+	{
+		"Plain", "run 800ms and fail", "",
+		`^--\n0.0s acquire ok.*\n0.4s return .*Work(Error|Exception): the work has failed`,
+	},
 	{"Async", "run 800ms", "", `^done\n--\n0.0s acquire ok.*\n0.8s return`},
 	{"Async", "run 800ms and fail", "", `^--\n0.0s acquire ok.*\n0.4s return .*WorkError`},
 	{"Async", "run 800ms, run 100ms", "cancel caller of c1 at 200ms", `^done\n--\n(?s:.*)0.2s return(?s:.*)0.3s return`},
-	{"Interruptible", "run 800ms, run 100ms", "cancel caller of c1 at 200ms", `^done\n--\n(?s:.*)0.2s return(?s:.*)0.3s return`},
+	{
+		"Interruptible", "run 800ms, run 100ms", "cancel caller of c1 at 200ms",
+		`^done\n--\n(?s:.*)0.2s return(?s:.*)0.3s return`,
+	},
 	{"Offloaded", "run 800ms", "", `^--\n0.0s acquire ok.*\n0.8s return`},
 	{"Stops", "run 800ms", "", `^--\n0.0s acquire ok.*\n0.3s lost.*\n0.3s return`},
 	{"AsyncStops", "run 800ms", "", `^--\n0.0s acquire ok.*\n0.3s lost.*\n0.3s return`},
@@ -33,9 +39,15 @@ var jobCases = []struct{ name, program, fault, want string }{
 	{"Missing", "run 800ms", "", `unsupported .*m.replace\(.absent.\)`},
 	{"Exits", "run 100ms, run 100ms", "", `^(call 1\nthe process exits: .*\n){2}--\n(?s:.*)0.1s acquire ok`},
 	{"Files", "run 100ms, run 100ms", "", `^0 old\n1 old\+\n--`},
-	{"Resigns", "loop", "cancel caller of c1 at 250ms", `^resigned\n--\n(.*duty.*\n){3}.*fault.*\n0.\ds stop.*\n0.\ds return`},
+	{
+		"Resigns", "loop", "cancel caller of c1 at 250ms",
+		`^resigned\n--\n(.*duty.*\n){3}.*fault.*\n0.\ds stop.*\n0.\ds return`,
+	},
 	{"Cancelled", "loop", "cancel caller of c1 at 250ms", `^--\n(.*duty.*\n){3}.*fault.*\n0.\ds stop.*\n0.\ds return`},
-	{"AsyncResigns", "loop", "cancel caller of c1 at 250ms", `^resigned\n--\n(.*duty.*\n){3}.*fault.*\n0.\ds stop.*\n0.\ds return`},
+	{
+		"AsyncResigns", "loop", "cancel caller of c1 at 250ms",
+		`^resigned\n--\n(.*duty.*\n){3}.*fault.*\n0.\ds stop.*\n0.\ds return`,
+	},
 	{"Crashes", "loop", "", `^(began\nthe process exits: .*\n){2}`},
 }
 
