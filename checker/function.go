@@ -8,6 +8,7 @@ import (
 
 // The kinds of violations that only a job or a leader loop has.
 const (
+	KindReleasedEarly = "released-early"  // the job released the lock while its work went on
 	KindLeftBehind    = "left-behind"     // the lock still refuses long after the job has returned
 	KindNoWork        = "no-work"         // nobody does the work once the faults are over
 	KindTurns         = "turns"           // two machines take turns at the duty
@@ -20,7 +21,8 @@ const (
 var (
 	jobJudges = []propertyJudge{
 		{MutualExclusion, "work does not overlap", (*Timeline).judgeWork},
-		{GrantExclusivity, "work does not begin without the lock", (*Timeline).judgeWorkGranted},
+		{GrantExclusivity, "work does not run without the lock", (*Timeline).judgeWorkGranted},
+		{ReleaseByOwner, "no call deletes or renews the lock of another", (*Timeline).judgeForeignWrites},
 		{Orphan, "the lock is not left behind", (*Timeline).judgeLeftBehind},
 		{Recovery, "the work is done again once the faults are over", (*Timeline).judgeWorkResumes},
 	}

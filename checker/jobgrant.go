@@ -2,12 +2,13 @@ package checker
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/quantity"
 )
 
-// judgeWorkGranted finds work that began without a grant.
+// judgeWorkGranted finds work that began without a grant, or went on after its release.
 func (tl *Timeline) judgeWorkGranted(_ Options, f *findings) Verdict {
 	switch {
 	case !tl.recordedEffects():
@@ -20,6 +21,7 @@ func (tl *Timeline) judgeWorkGranted(_ Options, f *findings) Verdict {
 		v := &f.violations[i]
 		v.Text = sentence("%s began the work at %s, when it had no lock key on the server", tl.Name(v.Processes[0]), v.From)
 	}
+	tl.releasedEarly(f)
 	return holds("the work began %s, never without the lock", quantity.Plural(len(tl.works()), "time"))
 }
 
@@ -100,4 +102,44 @@ func (tl *Timeline) failedOpenAgain(again *operation) *exemption {
 		return nil
 	}
 	return row
+}
+
+// releasedEarly finds the work during which its machine removed the last key that it had written in that call. Work that
+// was cancelled may take a moment to notice, and a renewal that sets an expiry in the past is no release.
+func (tl *Timeline) releasedEarly(f *findings) {
+	for _, w := range tl.works() {
+		if p := w.end.position; w.ending == EndsLost || w.ending == EndsReleased &&
+			(tl.Events[p].Command == history.WorkStopped || tl.Events[p].Command == history.WorkCancelled) {
+			continue
+		}
+		o := &tl.operations[w.acquire]
+		first, sent := o, tl.sent[tl.clients[w.client].node]
+		if tl.worksAgain(o) {
+			for _, part := range tl.earlierParts(o) {
+				first = part
+			}
+		}
+		own := map[string]bool{} // whether the key had been written before the work
+		for _, i := range sent[firstAfter(sent, first.call):] {
+			e := &tl.Events[i]
+			if e.Time >= w.end.time {
+				break
+			}
+			released := false
+			for _, k := range keysOf(e) {
+				if released = released || k.Gone && own[k.Key]; k.Gone {
+					delete(own, k.Key)
+				} else {
+					own[k.Key] = own[k.Key] || i < w.start.position
+				}
+			}
+			expires := strings.Contains(e.Command, "EXPIRE") || e.Command == "SET"
+			if released && !expires && len(own) == 0 && i > w.start.position && tl.failedOpen(o) == nil {
+				f.add(Violation{Kind: KindReleasedEarly, Key: tl.Header.Lock, From: e.Time, To: w.end.time},
+					[]int{w.start.position, i}, []int{w.client}, "%s released the lock at %s, and its work went on until %s",
+					tl.name(w.client), e.Time, w.end.time)
+				break
+			}
+		}
+	}
 }

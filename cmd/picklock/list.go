@@ -62,6 +62,7 @@ func allListed() (all []listed) {
 	}
 	add("SCENARIOS, for built-in locks", scenarios.Library())
 	add(suiteSection, wholeSuite())
+	add(functionSection, functionSuites())
 	for _, e := range runner.Catalogue().List() {
 		all = append(all, listed{"LOCKS", e.Name, e.About, nil, func(out io.Writer) { listImplementation(out, e) }})
 	}
@@ -140,6 +141,19 @@ func wholeSuite() (all []*scenarios.Scenario) {
 	}
 	slices.SortFunc(all, func(a, b *scenarios.Scenario) int { return strings.Compare(a.Name, b.Name) })
 	return all
+}
+
+const functionSection = "THE SUITES for jobs and leader loops"
+
+// functionSuites has their scenarios, fitted to a lease and to work of one second.
+func functionSuites() (all []*scenarios.Scenario) {
+	for _, g := range []impl.Guarantees{{Job: impl.Job{Longest: time.Second}}, {Loop: impl.Loop{Within: 3 * time.Second}}} {
+		for _, backend := range []string{scenarios.RedisMachine, scenarios.ZooKeeperMachine} {
+			all = append(all, scenarios.Suite(impl.Entry{Library: true, Backend: backend, Guarantees: g}, 1, time.Second)...)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *scenarios.Scenario) int { return strings.Compare(a.Name, b.Name) })
+	return slices.CompactFunc(all, func(a, b *scenarios.Scenario) bool { return a.Name == b.Name })
 }
 
 func listScenario(out io.Writer, s *scenarios.Scenario) {

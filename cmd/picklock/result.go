@@ -254,9 +254,7 @@ func (r *reporter) writeText(
 			showDivergence(out, setup, filepath.Join(r.out, seedFolder(r.out, row.Scenario, row.Implementation, setup.Seed)))
 		}
 	}
-	if r.verbose {
-		r.in.writeCoverage(out, rows)
-	}
+	r.in.writeCoverage(out, rows, r.verbose)
 	if result.Complete || len(own) > 0 {
 		fmt.Fprintln(out)
 	}

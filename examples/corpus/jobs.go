@@ -77,6 +77,10 @@ func (b *billing) release(ctx context.Context, owner string) {
 }
 
 func (b *billing) extend(ctx context.Context, owner string) (bool, error) {
+	if b.bug == "renews any key" {
+		err := b.db.Set(ctx, b.key, owner, jobLease).Err()
+		return err == nil, err
+	}
 	return b.db.Eval(ctx, expireIfMine, []string{b.key}, owner, jobLease.Milliseconds()).Bool()
 }
 
@@ -141,6 +145,24 @@ func (b *billing) open(ctx context.Context) error {
 	}
 	defer b.release(ctx, owner)
 	return b.m.Work(ctx)
+}
+
+// marking notes that it has worked, and does not work again.
+func (b *billing) marking(ctx context.Context) error {
+	if done, err := b.db.Exists(ctx, "done").Result(); err != nil || done > 0 {
+		return err
+	}
+	owner := rand.Text()
+	if mine, err := b.take(ctx, owner); err != nil || !mine {
+		return err
+	}
+	defer b.release(ctx, owner)
+	err, period := b.m.Work(ctx), 6*jobLease
+	if b.bug == "marks for good" {
+		period = 0
+	}
+	b.db.Set(ctx, "done", 1, period)
+	return err
 }
 
 // daily keeps its lock, so that it runs once in each lease.

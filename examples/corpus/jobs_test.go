@@ -15,6 +15,7 @@ var (
 	waitJob    = jobDesign("job-wait", (*billing).wait, nil)
 	openJob    = jobDesign("job-open", (*billing).open, func(j *picklock.Job) { j.FailsOpen = true })
 	dailyJob   = jobDesign("job-daily", (*billing).daily, func(j *picklock.Job) { j.Every = jobLease })
+	markingJob = jobDesign("job-marking", (*billing).marking, func(j *picklock.Job) { j.Every = 6 * jobLease })
 	fanOutJob  = jobDesign("job-fan-out", (*billing).fanOut, func(j *picklock.Job) { j.Longest = jobLease / 2 })
 	batchJob   = jobDesign("job-batch", (*billing).batch, nil)
 	renewJob   = jobDesign("job-renew", (*billing).renew, long)
@@ -74,10 +75,20 @@ var jobRows = []row{
 			faults("pause c1 for 1200ms in its section"),
 		defect: "overlap/deleted/release", blames: "billing.release",
 	},
+	{
+		design: skipJob, bug: "deletes any key", label: "no third machine",
+		scenario: clients("run 100ms", "wait 1100ms, run 600ms") + faults("pause c1 for 1200ms in its section"),
+		defect:   "overlap/deleted/release", blames: "billing.release",
+	},
+	{
+		design: renewJob, bug: "renews any key",
+		scenario: clients("run 1400ms", "wait 1100ms, run 200ms") + faults("pause c1 for 1200ms in its section"),
+		defect:   "overlap/overwritten/background", blames: "billing.extend",
+	},
 
 	// A call may work often and in parallel, try again, and release in the background.
 	{
-		design: fanOutJob, bug: "returns at the first error", scenario: clients("run 500ms and fail", "wait 300ms, run 100ms"),
+		design: fanOutJob, bug: "returns at the first error", scenario: clients("run 500ms and fail"),
 		defect: "overlap/unlocked/released", blames: "billing.release",
 	},
 	{design: fanOutJob, scenario: clients("run 400ms and fail", "wait 100ms, run 100ms, wait 1200ms, run 100ms")},
@@ -148,6 +159,11 @@ var jobRows = []row{
 		defect:   "stuck/idle/no-request", blames: "billing.release",
 	},
 	{
+		design: markingJob, bug: "marks for good",
+		scenario: clients("run 50ms", "wait 400ms, run 50ms, repeat") + "heal: 0s\nuntil: 13s\n",
+		defect:   "stuck/idle/marker", blames: "billing.marking",
+	},
+	{
 		design: skipJob, bug: "no timeout",
 		scenario: clients("run 50ms", "wait 1500ms, run 50ms") + faults("lose reply to acquire of c1 silent"),
 		warning:  scenarios.HungCall,
@@ -165,6 +181,10 @@ var loopRows = []row{
 	{
 		design: askLoop, bug: "asks only once", scenario: twoLoops + faults("crash leader silent at 1s"),
 		defect: "leader/none/silent", blames: "reaper.claim",
+	},
+	{
+		design: askLoop, bug: "asks rarely", scenario: twoLoops + faults("crash leader silent at 1s"),
+		defect: "leader/none/late", blames: "reaper.ask",
 	},
 	{
 		design: trustLoop, bug: "renews after its stop", scenario: twoLoops + faults("cancel caller of leader at 1s"),

@@ -64,6 +64,8 @@ func (r *reaper) ask(ctx context.Context) error {
 		case leads && r.bug == "releases after each duty":
 			r.db.Eval(ctx, deleteIfMine, []string{reaperKey}, r.owner)
 			time.Sleep(reaperTick)
+		case !leads && r.bug == "asks rarely":
+			time.Sleep(7 * jobLease)
 		case !leads && r.bug == "asks only once":
 			<-ctx.Done()
 		}

@@ -104,6 +104,9 @@ func (d *Data) Explain(v checker.Violation) Cause {
 	if c.Kind, blamed = d.name(c.Clauses); blamed != nil {
 		c.Source, c.Signature = blamed.Source, d.signature(blamed)
 	}
+	if subject := d.header.Function(); subject != "" && blamed != nil && blamed.Fact == Aborted {
+		c.Kind = c.Kind.ofFunction(subject)
+	}
 	for _, g := range a.grants {
 		for _, w := range g.Writes {
 			c.shown = append(c.shown, w.By, w.Writer)
@@ -184,7 +187,7 @@ func (a *analysis) first(finders ...finder) (unnamed []Clause) {
 // condition, and otherwise at its end.
 func StateTime(v checker.Violation) time.Duration {
 	switch v.Kind {
-	case checker.KindOverlap, checker.KindTwoLeaders:
+	case checker.KindOverlap, checker.KindTwoLeaders, checker.KindReleasedEarly:
 		return v.From
 	case checker.KindStuck, checker.KindStarvation, checker.KindPending, checker.KindBlocked, checker.KindKeyOrder,
 		checker.KindOrphan, checker.KindSessionRemains, checker.KindErrors, checker.KindUnrecovered,

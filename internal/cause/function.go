@@ -17,10 +17,14 @@ func (a *analysis) ofFunction() []Clause {
 		return a.workOverlap()
 	case checker.KindUngranted:
 		return a.unlocked(a.workOf(a.v.Processes[0]))
+	case checker.KindForeignRelease, checker.KindForeignRenewal:
+		return a.foreignWrite()
+	case checker.KindReleasedEarly:
+		return a.releasedEarly()
 	case checker.KindLeftBehind:
 		return a.leftBehind()
 	case checker.KindNoWork, checker.KindNoDuty:
-		return a.first(a.obstacle, a.idleMachines)
+		return a.first(a.obstacle, a.idleMachines, a.lateDuty)
 	case checker.KindTurns, checker.KindLeaderChanged:
 		return a.leaderChanged()
 	case checker.KindDutyAfterStop:
@@ -115,6 +119,8 @@ func (a *analysis) ttlOf(end *ledger.Version) Clause {
 // ending says how a key ended that no other client had touched.
 func (a *analysis) ending(end *ledger.Version) []Clause {
 	switch {
+	case end.By.IsRequest() && a.ExpiresAtOnce(end.By):
+		return []Clause{a.of(ExpiredAtOnce, end.By)}
 	case end.By.IsRequest():
 		return []Clause{a.on(LetGo, end)}
 	case end.By.Kind == evidence.Expired && !end.IsNode():
@@ -132,7 +138,7 @@ func (a *analysis) obstacle() []Clause {
 		}
 		return v.Writer.IsRequest() && v.Writer.Process != none && !a.Demoted(v.Store, a.at) &&
 			a.lasts(v.Created.By.Time, gone) && slices.ContainsFunc(a.Entries[v.Created.By.Number+1:], func(e *ledger.Entry) bool {
-			return e.Kind == evidence.Executed && e.Time >= a.v.From && len(e.Versions) == 0 && (e.Mentions(v.Key) || e.Shows(v))
+			return e.Kind == evidence.Executed && e.Time <= a.v.To && len(e.Versions) == 0 && (e.Mentions(v.Key) || e.Shows(v))
 		})
 	})
 	slices.SortStableFunc(keys, func(x, y *ledger.Version) int { return x.Created.By.Number - y.Created.By.Number })
@@ -141,6 +147,9 @@ func (a *analysis) obstacle() []Clause {
 	}
 	v, writer := keys[0], keys[0].Writer
 	clauses := []Clause{a.stayed(v, "", writer)}
+	if by := v.Created.By; by.Op != none && a.Invocation(by.Op).F == history.Release && !v.Value.Ephemeral {
+		return append(clauses, a.on(Marked, v.Created))
+	}
 	crash := a.Crash(writer.Process, a.at)
 	switch ttl := a.on(TTLSet, v.TTLSet); {
 	case v.Value.Ephemeral:
@@ -167,7 +176,7 @@ func (a *analysis) callEnd(e *ledger.Entry) (clauses []Clause) {
 	for x := a.Event(e.SentAfter + 1); x != nil && x.Time <= a.at; x = a.Event(x.Index + 1) {
 		switch {
 		case !x.ByClient() || x.Process != e.Process:
-		case x.F == history.Release && x.Type == history.Invoke:
+		case endsWork(x):
 			if worked, clauses = true, nil; x.Command != "" {
 				clauses = []Clause{{Fact: WorkEnded, Event: x}}
 			}
@@ -204,7 +213,7 @@ func (a *analysis) idleMachines() (clauses []Clause) {
 		}
 		c := Clause{Fact: SentNothing, Event: last, From: a.callOf(last).Time, To: a.v.To, Source: source}
 		if sent != nil {
-			c.From = sent.Sent
+			c.Request, c.From = sent, sent.Sent
 		}
 		if !a.lasts(c.From, c.To) {
 			return []Clause{a.replied(sent, a.v.To)}
@@ -212,6 +221,11 @@ func (a *analysis) idleMachines() (clauses []Clause) {
 		if clauses = append(clauses, c); sent != nil && !sent.Answered(a.v.To) {
 			clauses = append(clauses, a.replied(sent, a.v.To))
 		}
+		if ended := a.latest(process, last.Index, endsWork); ended != nil && ended.Command != "" {
+			clauses = append(clauses, Clause{Fact: WorkEnded, Event: ended})
+		}
 	}
 	return clauses
 }
+
+func endsWork(e *history.Event) bool { return e.F == history.Release && e.Type == history.Invoke }

@@ -1,6 +1,10 @@
 package cause
 
-import "github.com/picklock-dev/picklock/checker/history"
+import (
+	"strings"
+
+	"github.com/picklock-dev/picklock/checker/history"
+)
 
 // Facts about jobs and leader loops.
 const (
@@ -9,12 +13,14 @@ const (
 	WorkEnded   Fact = "work-ended"   // the work failed or was cancelled with Event
 	CallEnded   Fact = "call-ended"   // the job or loop returned with Event
 	Skipped     Fact = "skipped"      // the call that ended with Event did no work
+	Marked      Fact = "marked"       // Request created Value after the work of its call had ended
 	LetGo       Fact = "let-go"       // Request deleted Value, which its own machine had written
 	OtherKey    Fact = "other-key"    // Request wrote Value, and Other, of another machine, had written another key
 	SentNothing Fact = "sent-nothing" // the machine of Event sent no request after From and before To
 	LeftAlone   Fact = "left-alone"   // the same, but of the requests that name Value's key
 	Renewed     Fact = "renewed"      // Request gave Value a new TTL, and its key had existed before
 	DidDuty     Fact = "did-duty"     // Event is a duty
+	LateDuty    Fact = "late-duty"    // Event is the first duty after a time without one
 	NotOwner    Fact = "not-owner"    // Event is a duty, and Value, which another machine had written, stood then
 	Stopped     Fact = "stopped"      // Event told a loop to stop
 )
@@ -25,9 +31,10 @@ var jobRows = []*Kind{
 	row("overlap/unlocked/released", "the job releases the lock before its work has ended", has(LetGo), has(Working)),
 	row("overlap/unlocked/lost", "the job begins more work after it has lost the lock",
 		has(Unlocked), has(Expired)).or(has(Unlocked), has(Vanished)).or(has(Unlocked), has(SessionExpired)),
-	row("overlap/unlocked/refused", "the work runs although the lock was refused", has(Replied, answered), has(Unlocked)),
+	row("overlap/unlocked/refused", "the work runs although the lock was refused",
+		has(Replied, refusal), has(Present), has(Unlocked)),
 	row("overlap/unlocked/error", "the work runs without the lock after a request has failed or timed out",
-		has(Replied), has(Unlocked)),
+		has(Replied, noAnswer), has(Unlocked)),
 	row("overlap/unlocked/no-request", "the work runs although no request of the call has left its machine",
 		has(Unlocked), has(SentNothing)),
 	row("overlap/unlocked/other-key", "machines lock different keys", has(OtherKey)),
@@ -42,6 +49,8 @@ var jobRows = []*Kind{
 	row("overlap/outlived/not-renewed", "the work outlasts the lease, and nothing renews it in time",
 		has(TTLSet), has(LeftAlone), has(Expired), has(Working)),
 
+	row("stuck/idle/marker", "a key that the job writes after its work keeps later calls from working; see Every",
+		has(Marked), has(Stayed)),
 	row("stuck/left/failed-work", "the job keeps the lock when its work fails",
 		has(Stayed), has(WorkEnded, as(history.WorkFailed))),
 	row("stuck/left/cancelled", "the job keeps the lock when its work is cancelled", has(Stayed), has(WorkEnded)),
@@ -63,9 +72,23 @@ var loopRows = []*Kind{
 	row("leader/none/kept", "a machine keeps the lock and does no duty", has(Stayed, ofLoop), lacks(Crashed), lacks(NoTTL)),
 	row("leader/none/ended", "the loops have ended, and nothing starts them again",
 		has(CallEnded, ofLoop), lacks(SentNothing), lacks(Stayed)),
-	row("leader/none/silent", "the loops run, but none asks for the lock any more", has(SentNothing, ofLoop)),
+	row("leader/none/silent", "no loop that still runs asks for the lock any more", has(SentNothing, ofLoop)),
+	row("leader/none/late", "the duty is done again, but later than promised", has(LateDuty)),
 }
 
-func stops(h *history.Header, _ *Clause) bool  { return h.Job != nil && h.Job.Stops }
-func ofJob(h *history.Header, _ *Clause) bool  { return h.Job != nil }
-func ofLoop(h *history.Header, _ *Clause) bool { return h.Loop != nil }
+// ofFunction words a failure of the code for a job or a loop, which has none of a lock's methods.
+func (k *Kind) ofFunction(subject string) *Kind {
+	worded := *k
+	about, _, _ := strings.Cut(k.About, ", in no ")
+	worded.About = strings.Replace(about, "the lock", "the "+subject, 1)
+	return &worded
+}
+
+func refusal(h *history.Header, c *Clause) bool {
+	return answered(h, c) || c.Request.Answered(c.To) && c.Request.Error == nodeExists
+}
+
+func noAnswer(h *history.Header, c *Clause) bool { return !refusal(h, c) }
+func stops(h *history.Header, _ *Clause) bool    { return h.Job != nil && h.Job.Stops }
+func ofJob(h *history.Header, _ *Clause) bool    { return h.Job != nil }
+func ofLoop(h *history.Header, _ *Clause) bool   { return h.Loop != nil }

@@ -87,6 +87,12 @@ func (a *analysis) unlocked(work *history.Event) []Clause {
 			return slices.Concat(a.ending(end), []Clause{a.replied(asked, work.Time), began})
 		}
 	}
+	for _, e := range sent {
+		if e.Answered(work.Time) && a.ExpiresAtOnce(e) {
+			a.suspect(a.ClockFault(e.Time, e.Client, e.Server), e)
+			return []Clause{a.of(ExpiredAtOnce, e), began}
+		}
+	}
 	heard := cmp.Or(decisive(sent, work), ledger.Last(a.FailedConnections(work.Node, call.Time, work.Time)))
 	switch {
 	case heard == nil && len(a.sentBetween(work.Process, call.Time-1, work.Time)) == 0:
@@ -94,8 +100,24 @@ func (a *analysis) unlocked(work *history.Event) []Clause {
 	case heard == nil:
 		return []Clause{began}
 	}
-	return slices.Concat([]Clause{a.replied(heard, work.Time)}, a.faultsOf(heard, work.Time), []Clause{began})
+	return slices.Concat([]Clause{a.replied(heard, work.Time)}, a.faultsOf(heard, work.Time), a.met(heard), []Clause{began})
 }
+
+// met finds the key of another machine that a request ran into, if its reply arrived.
+func (a *analysis) met(e *ledger.Entry) []Clause {
+	if e.Kind != evidence.Executed || e.Arrived == 0 || e.Error != "" && e.Error != nodeExists {
+		return nil
+	}
+	for _, v := range a.LockKeys(a.State(e.Time)) {
+		if v.By.IsRequest() && v.By.Client != e.Client && (e.Mentions(v.Key) || e.Shows(v)) {
+			return []Clause{{Fact: Present, Value: v, Other: v.By, To: e.Time}}
+		}
+	}
+	return nil
+}
+
+// nodeExists is the one error that is a refusal.
+const nodeExists = "NodeExists"
 
 // decisive picks the request on which a call went on to work: the last that failed and was not repeated with success,
 // or else the last that changed nothing.
@@ -103,7 +125,7 @@ func decisive(sent []*ledger.Entry, work *history.Event) (last *ledger.Entry) {
 	answered := map[string]bool{}
 	for _, e := range slices.Backward(sent) {
 		switch verb := ledger.Verb(e.Args); {
-		case e.Answered(work.Time) && (e.Error == "" || e.Error == "NodeExists"):
+		case e.Answered(work.Time) && (e.Error == "" || e.Error == nodeExists):
 			if answered[verb] = true; last == nil && len(e.Versions) == 0 {
 				last = e
 			}
@@ -137,6 +159,38 @@ func (a *analysis) outlived(holder *ledger.Grant, end *ledger.Version) []Clause 
 		between = []Clause{alone}
 	}
 	return slices.Concat(clauses[:1], between, clauses[1:], []Clause{a.working(work)})
+}
+
+// releasedEarly finds the request by which a job deleted its key at the violation.
+func (a *analysis) releasedEarly() []Clause {
+	work := a.workOf(a.v.Processes[0])
+	for _, v := range a.ownKeys(work) {
+		if end := v.End(); end != nil && end.By.Time == a.at && a.From(end.By, work.Process) {
+			working := a.working(work)
+			working.To = a.v.To
+			return []Clause{a.on(LetGo, end), working}
+		}
+	}
+	return nil
+}
+
+// foreignWrite finds the request that deleted or changed another machine's key at the violation.
+func (a *analysis) foreignWrite() []Clause {
+	for _, e := range a.Entries {
+		for _, v := range e.Versions {
+			if e.Time != a.at || !a.From(e, a.v.Processes[0]) || !v.Previous.Exists() ||
+				!a.From(v.Previous.Writer, a.v.Processes[1]) {
+				continue
+			}
+			if v.Exists() {
+				return a.changed(v)
+			}
+			c := a.on(Deleted, v)
+			c.Other = v.Previous.Writer
+			return append([]Clause{c}, a.prior(v)...)
+		}
+	}
+	return nil
 }
 
 // otherKeys finds that two calls each have one key, and not the same.

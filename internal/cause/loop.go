@@ -66,3 +66,19 @@ func (a *analysis) dutyAfterStop() []Clause {
 		a.entered(DidDuty, is(history.Duty)),
 	}
 }
+
+// lateDuty finds that a time without a duty had an end. It cites the last key that was removed or expired in it.
+func (a *analysis) lateDuty() (clauses []Clause) {
+	duty := a.LastEvent(a.v.To, func(e *history.Event) bool { return e.F == history.Duty })
+	if duty == nil || duty.Time < a.v.To {
+		return nil
+	}
+	for _, e := range a.Entries {
+		for _, v := range e.Versions {
+			if e.Time < duty.Time && !v.Exists() && v.Previous.Exists() && !a.Demoted(v.Store, duty.Time) {
+				clauses = []Clause{a.on(Gone, v)}
+			}
+		}
+	}
+	return append(clauses, a.entered(LateDuty, duty))
+}

@@ -23,6 +23,10 @@ var functionChecks = map[cause.Fact]func(claim) bool{
 		next := c.event(func(e *history.Event) bool { return e.Index == c.Event.Index+1 })
 		return c.Event.F == history.Return && next.F == history.Acquire && next.Type == history.Fail
 	},
+	cause.Marked: func(c claim) bool {
+		call, _ := c.call(c.request)
+		return c.request == c.by && c.made.Before == nil && call.F == history.Release
+	},
 	cause.LetGo: func(c claim) bool {
 		return c.request == c.by && isRequest(c.by) && c.made.After == nil && c.any(func(e *evidence.Entry) bool {
 			return e.Client == c.by.Client && c.position(e) < c.position(c.by) && change(e, c.key).After != nil
@@ -42,8 +46,9 @@ var functionChecks = map[cause.Fact]func(claim) bool{
 	cause.LeftAlone: func(c claim) bool {
 		return !c.any(func(e *evidence.Entry) bool { return c.sentMeanwhile(e) && slices.Contains(words(e), c.key) })
 	},
-	cause.Renewed: func(c claim) bool { return c.request == c.by && c.made.Before != nil && setsTTL(c.made) },
-	cause.DidDuty: func(c claim) bool { return c.Event.F == history.Duty },
+	cause.Renewed:  func(c claim) bool { return c.request == c.by && c.made.Before != nil && setsTTL(c.made) },
+	cause.DidDuty:  func(c claim) bool { return c.Event.F == history.Duty },
+	cause.LateDuty: func(c claim) bool { return c.Event.F == history.Duty },
 	cause.NotOwner: func(c claim) bool {
 		v := c.valueAt(c.store, c.key, c.Event.Time)
 		return c.Event.F == history.Duty && c.other.Client != c.Event.Node && v != nil &&

@@ -405,6 +405,9 @@ var callVerbs = map[string]string{
 }
 
 func (m *pageMaker) callLabel(e *history.Event) (spacetime.Kind, string) {
+	if subject := m.c.Header.Function(); subject != "" {
+		return functionLabel(subject, e)
+	}
 	verb := callVerbs[e.F]
 	if verb == "" {
 		verb = e.F

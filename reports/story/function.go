@@ -8,6 +8,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/internal/ledger"
+	"github.com/picklock-dev/picklock/internal/lockcode"
 )
 
 // This file words what happens to a job or a leader loop. Their users wrote no Lock and no Unlock, so a request goes by
@@ -17,6 +18,9 @@ import (
 var functionLabels = map[string]string{
 	checker.KindOverlap:   "The work ran twice at once",
 	checker.KindUngranted: "The work ran without the lock",
+	lockcode.Panic:        "The application failed",
+	lockcode.Exit:         "The application failed",
+	lockcode.Spin:         "The application failed",
 }
 
 // functionStep words an event of a client, and reports whether only a job or a loop has such a step.
@@ -114,9 +118,9 @@ func (w wording) ofFunction() string {
 		return w.say("%s was still working at %s", w.thread(), w.To) + site(sourceOf(w.Log.Entered[e.Index]))
 	case cause.WorkEnded:
 		if e.Command == history.WorkFailed {
-			return w.say("the work failed at %s", e.Time)
+			return w.say("%s's work failed at %s", w.thread(), e.Time)
 		}
-		return w.say("the work was cancelled at %s", e.Time)
+		return w.say("%s's work was cancelled at %s", w.thread(), e.Time)
 	case cause.CallEnded, cause.Skipped:
 		text := w.say("%s's %s returned at %s", w.thread(), subject, e.Time)
 		if w.Fact == cause.Skipped {
@@ -126,6 +130,8 @@ func (w wording) ofFunction() string {
 			text += fmt.Sprintf(", with the error %q", clip(e.Error, 100))
 		}
 		return text
+	case cause.Marked:
+		return "the work of that call had ended by then"
 	case cause.LetGo:
 		return w.say("%s deleted its own %s at %s", w.Request, w.Value, w.Request.Time)
 	case cause.OtherKey:
@@ -139,10 +145,10 @@ func (w wording) ofFunction() string {
 		return w.say("%s sent no further request for that key before %s", w.thread(), w.To)
 	case cause.Renewed:
 		return w.say("%s renewed %s for %s at %s", w.Request, w.Value, w.Value.Value.TTL, w.Request.Time)
-	case cause.DidDuty:
+	case cause.DidDuty, cause.LateDuty:
 		return w.say("%s did the duty at %s%s", w.thread(), e.Time, at)
 	case cause.NotOwner:
-		return w.say("%s did the duty at %s%s, when %s had what %s had written", w.thread(), e.Time, at, w.Value, w.Other)
+		return w.say("%s did the duty at %s%s, when the server had %s from %s", w.thread(), e.Time, at, w.Value, w.Other)
 	case cause.Stopped:
 		return w.say("%s was told to stop at %s", w.thread(), e.Time)
 	}

@@ -59,6 +59,7 @@ var labels = map[string]string{
 	checker.KindBlocked:         "A waiter was kept out without a conflict",
 	checker.KindKeyOrder:        "Keys were acquired in opposite orders",
 
+	checker.KindReleasedEarly: "The work ran without the lock",
 	checker.KindLeftBehind:    "The lock was left behind",
 	checker.KindNoWork:        "The work is not done any more",
 	checker.KindTurns:         "Two leaders take turns",

@@ -97,6 +97,9 @@ func (t *teller) clientStep(i int, s *ranked) {
 
 // method is the name of a call as Go code has it, with its keys.
 func (t *teller) method(invoke *history.Event) string {
+	if subject := t.c.Header.Function(); subject != "" {
+		return "the " + subject
+	}
 	name := ledger.Method(invoke, t.log())
 	var arguments []string
 	if invoke.Keys != "" && invoke.F != history.Extend {
@@ -288,6 +291,9 @@ func (t *teller) holdEnds() (steps []ranked) {
 				return e.Process == hold.Process && e.Deadline == hold.End
 			}) && t.c.Header.Opaque {
 				words = "its hold stops counting: an inherent limitation has ended it"
+			}
+			if t.c.Header.Job != nil {
+				words = "a fault may have cost it the lease: this work is excused for as long as the job cannot know"
 			}
 			step := derived(hold.End, t.c.Name(hold.Process), words, rounding)
 			if words != text {

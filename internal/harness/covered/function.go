@@ -26,10 +26,10 @@ func subjectOf(rows []*campaign.Row) *history.Header {
 
 // ofFunction is properties for a job or a leader loop.
 func ofFunction(rows []*campaign.Row, subject *history.Header) []string {
-	held, applies, exempted := map[checker.Property]bool{}, map[checker.Property]bool{}, 0
+	held, applies := map[checker.Property]bool{}, map[checker.Property]bool{}
 	for _, row := range rows {
 		for _, p := range row.Properties {
-			held[p.Property], exempted = held[p.Property] || p.Holds > 0, exempted+p.Exempted
+			held[p.Property] = held[p.Property] || p.Holds > 0
 			applies[p.Property] = applies[p.Property] || p.Unknown > 0
 		}
 	}
@@ -45,12 +45,22 @@ func ofFunction(rows []*campaign.Row, subject *history.Header) []string {
 	if len(idle) > 0 {
 		lines = append(lines, "not exercised by these seeds: "+strings.Join(idle, "; "))
 	}
-	if exempted > 0 {
-		lines = append(lines, fmt.Sprintf("%s that this %s could not avoid, by the limitations below. To make them harmless, "+
-			"have the resource check a fencing token, or make the work idempotent", quantity.Plural(exempted, "overlap"),
-			subject.Function()))
+	return append(lines, Unavoidable(rows)...)
+}
+
+// Unavoidable is a line that counts the excused overlaps of a job or a leader loop; nil for a lock, or if there are none.
+func Unavoidable(rows []*campaign.Row) []string {
+	subject, exempted := subjectOf(rows), 0
+	for _, row := range rows {
+		for _, p := range row.Properties {
+			exempted += p.Exempted
+		}
 	}
-	return lines
+	if subject == nil || exempted == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s that this %s could not avoid: to make them harmless, have the resource check a "+
+		"fencing token, or make the work idempotent", quantity.Plural(exempted, "overlap"), subject.Function())}
 }
 
 // functionWords rewords the limitations that speak of a lock's loss signal, which an application does not have.

@@ -1,6 +1,7 @@
 package kept
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -25,7 +26,7 @@ func Story(outcome *runner.Outcome, choice runner.Choice) story.Story {
 	for n > 0 && outcome.Output[n-1].At > choice.Violation.To {
 		n--
 	}
-	title, lines := "output of the lock", outputLines(outcome.Output[:n])
+	title, lines := "output of the "+cmp.Or(outcome.Timeline.Header.Function(), "lock"), outputLines(outcome.Output[:n])
 	if len(lines) > shownOutput {
 		title += fmt.Sprintf(" (last %d of %d lines, see output.txt)", shownOutput, len(lines))
 		lines = lines[len(lines)-shownOutput:]
