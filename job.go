@@ -60,8 +60,8 @@ type Leader struct {
 }
 
 // TestJob calls a job from several machines, with and without faults. It fails the test if pieces of work overlap, if
-// work runs without the lock, if the lock is left behind, or if nobody works once the faults are over. In all else it is
-// like [Test].
+// work runs without the lock, if the lock is left behind, or if nobody works once the faults are over. In all else it
+// is like [Test].
 func TestJob(t *testing.T, job Job) {
 	t.Helper()
 	entry, err := job.Entry(driver.LockName(t))
@@ -71,9 +71,9 @@ func TestJob(t *testing.T, job Job) {
 	driver.Test(t, entry, 0, job.Lease)
 }
 
-// TestLeader runs a leader loop on several machines, with and without faults. It fails the test if nobody does the duty,
-// if two machines take turns, if the leader changes without a fault, or if a loop that was stopped does the duty. In all
-// else it is like [Test].
+// TestLeader runs a leader loop on several machines, with and without faults. It fails the test if nobody does the
+// duty, if two machines take turns, if the leader changes without a fault, or if a loop that was stopped does the duty.
+// In all else it is like [Test].
 func TestLeader(t *testing.T, leader Leader) {
 	t.Helper()
 	entry, err := leader.Entry(driver.LockName(t))

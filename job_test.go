@@ -36,20 +36,22 @@ func TestBadJobsAndLeadersAreRefused(t *testing.T) {
 		"the Job's Recovery is -1s":   picklock.Job{New: idle, Lease: s, Longest: s, Recovery: -s},
 		"the Job's Strict":            picklock.Job{New: idle, Lease: s, Longest: s, Strict: []string{"none"}},
 		"the Job's ServerVersion":     picklock.Job{New: idle, Lease: s, Longest: s, ServerVersion: "7"},
-		"the Job has ZooKeeper":       picklock.Job{New: idle, Lease: s, Longest: s, ServerVersion: "redis 7.2", ZooKeeper: true},
+		"the Job has ZooKeeper":       picklock.Job{New: idle, Lease: s, Longest: s, ServerVersion: "7", ZooKeeper: true},
 
 		"the Leader has no Within":      picklock.Leader{New: idle, Lease: s},
 		"the Leader has a Within of 1s": picklock.Leader{New: idle, Lease: s, Within: s},
 		"the Leader's Restarts is 2ns":  picklock.Leader{New: idle, Lease: s, Within: 3 * s, Restarts: 2},
 		"the Leader's Known":            picklock.Leader{New: idle, Lease: s, Within: 3 * s, Known: []picklock.Defect{{}}},
 	} {
-		if _, err := d.Entry("bad"); err == nil || !strings.HasPrefix(err.Error(), want) || strings.Contains(err.Error(), "\n") {
+		_, err := d.Entry("bad")
+		if err == nil || !strings.HasPrefix(err.Error(), want) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("got %v, want one line that begins with %q", err, want)
 		}
 	}
 }
 
-// TestSuitesFitEveryDeclaration takes the limits of the declarations, where a duration could exceed those of a scenario.
+// TestSuitesFitEveryDeclaration takes the limits of the declarations, where a duration could exceed those of a
+// scenario.
 func TestSuitesFitEveryDeclaration(t *testing.T) {
 	var all []declaration
 	for _, zooKeeper := range []bool{false, true} {

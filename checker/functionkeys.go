@@ -8,8 +8,9 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
-// keptKey finds a key on Redis that a call wrote before it worked, and that its machine had still been the last to write
-// at a position. until is when it expires. What a call writes after its work may be a result, and is not its lock.
+// keptKey finds a key on Redis that a call wrote before it worked, and that its machine had still been the last to
+// write at a position. until is when it expires. What a call writes after its work may be a result, and is not its
+// lock.
 func (tl *Timeline) keptKey(c functionCall, at int) (key string, until time.Duration) {
 	node, before := tl.clients[c.client].node, c.end
 	if c.work != none {
@@ -40,7 +41,8 @@ func (tl *Timeline) gaveUpLead(client int, c leaderChange) bool {
 	between := tl.requests[firstAfter(tl.requests, c.from.position):firstAfter(tl.requests, c.to.position)]
 	return slices.ContainsFunc(between, func(i int) bool {
 		e := &tl.Events[i]
-		return e.Node == tl.clients[client].node && (e.Error == "" && (e.Command == "delete" || e.Command == "closeSession") ||
-			slices.ContainsFunc(keysOf(e), func(k history.KeyState) bool { return k.Gone }))
+		return e.Node == tl.clients[client].node &&
+			(e.Error == "" && (e.Command == "delete" || e.Command == "closeSession") ||
+				slices.ContainsFunc(keysOf(e), func(k history.KeyState) bool { return k.Gone }))
 	})
 }

@@ -41,7 +41,8 @@ func (tl *Timeline) judgeWork(options Options, f *findings) Verdict {
 	return v
 }
 
-// nextWork is the position at which the first work began that had not ended at a position; len(Events) if there is none.
+// nextWork is the position at which the first work began that had not ended at a position; len(Events) if there is
+// none.
 func (tl *Timeline) nextWork(after int) int {
 	for _, w := range tl.works() {
 		if tl.instantOf(after).before(w.end) {

@@ -43,8 +43,8 @@ func (tl *Timeline) earlierParts(again *operation) (parts []*operation) {
 	return parts
 }
 
-// stillGranted is granted for further work of a call. That rests on the call's leases: one that has run out counts until
-// the job has asked for it in vain, and one that it has released does not.
+// stillGranted is granted for further work of a call. That rests on the call's leases: one that has run out counts
+// until the job has asked for it in vain, and one that it has released does not.
 func (tl *Timeline) stillGranted(again *operation) bool {
 	parts := tl.earlierParts(again)
 	if len(parts) == 0 { // the history has lost its beginning
@@ -73,8 +73,9 @@ func (tl *Timeline) stillGranted(again *operation) bool {
 	})
 }
 
-// askedInVain reports whether a job had asked for a key again since its last write, and knew before it went on that this
-// had not renewed it. After a freeze, a request without a reply tells nothing: the job may not have waited for it yet.
+// askedInVain reports whether a job had asked for a key again since its last write, and knew before it went on that
+// this had not renewed it. After a freeze, a request without a reply tells nothing: the job may not have waited for it
+// yet.
 func (tl *Timeline) askedInVain(again *operation, parts []*operation, write *history.Event, k history.KeyState) bool {
 	sent, began := write.Time-write.Wait, tl.Events[again.ret].Time
 	frozen := tl.afterRunning(again.client, sent, began-sent) > began
@@ -104,8 +105,8 @@ func (tl *Timeline) failedOpenAgain(again *operation) *exemption {
 	return row
 }
 
-// releasedEarly finds the work during which its machine removed the last key that it had written in that call. Work that
-// was cancelled may take a moment to notice, and a renewal that sets an expiry in the past is no release.
+// releasedEarly finds the work during which its machine removed the last key that it had written in that call. Work
+// that was cancelled may take a moment to notice, and a renewal that sets an expiry in the past is no release.
 func (tl *Timeline) releasedEarly(f *findings) {
 	for _, w := range tl.works() {
 		if p := w.end.position; w.ending == EndsLost || w.ending == EndsReleased &&

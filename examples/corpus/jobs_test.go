@@ -53,8 +53,9 @@ var jobRows = []row{
 		defect: "overlap/unlocked/error", blames: "billing.take",
 	},
 	{
-		design: skipJob, bug: "remembers the lock", scenario: clients("run 50ms, wait 100ms, run 50ms", "wait 100ms, run 200ms"),
-		defect: "overlap/unlocked/no-request", blames: "billing.skip",
+		design: skipJob, bug: "remembers the lock",
+		scenario: clients("run 50ms, wait 100ms, run 50ms", "wait 100ms, run 200ms"),
+		defect:   "overlap/unlocked/no-request", blames: "billing.skip",
 	},
 	{
 		design: skipJob, bug: "key of the machine", scenario: duringWork,
@@ -105,12 +106,16 @@ var jobRows = []row{
 		limitation: "pause",
 	},
 	{
-		design: renewJob, label: "partitioned", scenario: pastLease + faults("cut c1-redis for 1900ms silent in section of c1"),
+		design: renewJob, label: "partitioned",
+		scenario:   pastLease + faults("cut c1-redis for 1900ms silent in section of c1"),
 		limitation: "no-loss-signal",
 	},
 
 	// The lease is no substitute for the longest work.
-	{design: renewJob, bug: "never renews", scenario: pastLease, defect: "overlap/outlived/not-renewed", blames: "billing.take"},
+	{
+		design: renewJob, bug: "never renews", scenario: pastLease,
+		defect: "overlap/outlived/not-renewed", blames: "billing.take",
+	},
 	{
 		design: renewJob, bug: "renews once", scenario: pastLease,
 		defect: "overlap/outlived/renewal-ended", blames: "billing.extend",
@@ -118,8 +123,9 @@ var jobRows = []row{
 
 	// A job that promises to stop is excused by a pause, and not by a partition.
 	{
-		design: stopJob, bug: "does not stop", scenario: pastLease + faults("cut c1-redis for 1900ms silent in section of c1"),
-		defect: "overlap/outlived/not-stopped", blames: "billing.renewing",
+		design: stopJob, bug: "does not stop",
+		scenario: pastLease + faults("cut c1-redis for 1900ms silent in section of c1"),
+		defect:   "overlap/outlived/not-stopped", blames: "billing.renewing",
 	},
 	{design: stopJob, scenario: pastLease + faults("pause c1 for 1800ms in its section"), limitation: "pause"},
 
@@ -192,9 +198,18 @@ var loopRows = []row{
 	},
 
 	// Without a fault the leader does not change.
-	{design: askLoop, bug: "sleeps through its lease", scenario: twoLoops, defect: "leader/changed/expired", blames: "reaper.claim"},
-	{design: askLoop, bug: "releases after each duty", scenario: twoLoops, defect: "leader/changed/released", blames: "reaper.ask"},
-	{design: askLoop, bug: "overwrites the key", scenario: twoLoops, defect: "leader/changed/taken", blames: "reaper.claim"},
+	{
+		design: askLoop, bug: "sleeps through its lease", scenario: twoLoops,
+		defect: "leader/changed/expired", blames: "reaper.claim",
+	},
+	{
+		design: askLoop, bug: "releases after each duty", scenario: twoLoops,
+		defect: "leader/changed/released", blames: "reaper.ask",
+	},
+	{
+		design: askLoop, bug: "overwrites the key", scenario: twoLoops,
+		defect: "leader/changed/taken", blames: "reaper.claim",
+	},
 
 	// Two machines never take turns, unless the server has ended a lease early. One late duty is no turn.
 	{

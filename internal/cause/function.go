@@ -137,9 +137,11 @@ func (a *analysis) obstacle() []Clause {
 			gone = end.By.Time
 		}
 		return v.Writer.IsRequest() && v.Writer.Process != none && !a.Demoted(v.Store, a.at) &&
-			a.lasts(v.Created.By.Time, gone) && slices.ContainsFunc(a.Entries[v.Created.By.Number+1:], func(e *ledger.Entry) bool {
-			return e.Kind == evidence.Executed && e.Time <= a.v.To && len(e.Versions) == 0 && (e.Mentions(v.Key) || e.Shows(v))
-		})
+			a.lasts(v.Created.By.Time, gone) &&
+			slices.ContainsFunc(a.Entries[v.Created.By.Number+1:], func(e *ledger.Entry) bool {
+				return e.Kind == evidence.Executed && e.Time <= a.v.To && len(e.Versions) == 0 &&
+					(e.Mentions(v.Key) || e.Shows(v))
+			})
 	})
 	slices.SortStableFunc(keys, func(x, y *ledger.Version) int { return x.Created.By.Number - y.Created.By.Number })
 	if keys = a.LockKeys(keys); len(keys) == 0 || len(keys) > 1 && !a.OnZooKeeper() {

@@ -76,7 +76,9 @@ func (a *analysis) unlocked(work *history.Event) []Clause {
 	if len(own) > 0 {
 		v := own[len(own)-1]
 		end := a.loss(v, work.Process)
-		asked := ledger.Last(ledger.Filter(sent, func(e *ledger.Entry) bool { return e.Sent > v.By.Sent && e.Addresses(v.Key) }))
+		asked := ledger.Last(ledger.Filter(sent, func(e *ledger.Entry) bool {
+			return e.Sent > v.By.Sent && e.Addresses(v.Key)
+		}))
 		switch {
 		case end.By.IsRequest() && a.From(end.By, work.Process) && v.By.Answered(end.By.Sent):
 			return []Clause{a.on(LetGo, end), a.working(work)}
@@ -100,7 +102,8 @@ func (a *analysis) unlocked(work *history.Event) []Clause {
 	case heard == nil:
 		return []Clause{began}
 	}
-	return slices.Concat([]Clause{a.replied(heard, work.Time)}, a.faultsOf(heard, work.Time), a.met(heard), []Clause{began})
+	return slices.Concat([]Clause{a.replied(heard, work.Time)}, a.faultsOf(heard, work.Time),
+		a.met(heard), []Clause{began})
 }
 
 // met finds the key of another machine that a request ran into, if its reply arrived.

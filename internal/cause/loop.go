@@ -47,7 +47,8 @@ func (a *analysis) notOwner(duty *history.Event) []Clause {
 	if len(state) > 1 && a.OnZooKeeper() {
 		state = state[:1]
 	}
-	if len(state) == 0 || slices.ContainsFunc(state, func(v *ledger.Version) bool { return v.Writer.Client == duty.Node }) {
+	if len(state) == 0 ||
+		slices.ContainsFunc(state, func(v *ledger.Version) bool { return v.Writer.Client == duty.Node }) {
 		return nil
 	}
 	c := a.entered(NotOwner, duty)

@@ -33,7 +33,8 @@ var functionChecks = map[cause.Fact]func(claim) bool{
 		})
 	},
 	cause.OtherKey: func(c claim) bool {
-		return c.request == c.by && c.other.Client != c.by.Client && c.Member != c.key && change(c.other, c.Member).After != nil
+		return c.request == c.by && c.other.Client != c.by.Client && c.Member != c.key &&
+			change(c.other, c.Member).After != nil
 	},
 	cause.SentNothing: func(c claim) bool {
 		called := c.event(func(e *history.Event) bool {

@@ -48,7 +48,8 @@ func ofFunction(rows []*campaign.Row, subject *history.Header) []string {
 	return append(lines, Unavoidable(rows)...)
 }
 
-// Unavoidable is a line that counts the excused overlaps of a job or a leader loop; nil for a lock, or if there are none.
+// Unavoidable is a line that counts the excused overlaps of a job or a leader loop; nil for a lock, or if there are
+// none.
 func Unavoidable(rows []*campaign.Row) []string {
 	subject, exempted := subjectOf(rows), 0
 	for _, row := range rows {
