@@ -139,6 +139,11 @@ func TestInterruptedHolds(t *testing.T) {
 				writesKey("2.5s", "c2", "creates=job@3.5s call=5") + "2.5s c2 ok acquire job; " +
 				writesKey("3.1s", "c1", "renews=job@4.1s call=1") + end, KindForeignRenewal,
 		},
+		"a renewal of a key that it shares": {
+			takes("1s", "c1", "2s", "") + pause + "2.5s c2 invoke acquire job; " +
+				writesKey("2.5s", "c2", "creates=job@3.5s call=5") + "2.5s c2 ok acquire job; " +
+				writesKey("3.1s", "c1", "renews=job call=1") + writesKey("3.1s", "c1", "renews=job@4.1s call=1") + end, "",
+		},
 	} {
 		if got := kindOf(withFacts(t, c.script), Renewal); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)

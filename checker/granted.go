@@ -134,6 +134,9 @@ func (tl *Timeline) withoutGrant(log *lockLog, f *findings) {
 	for k := range log.holds {
 		c := &log.holds[k]
 		o := &tl.operations[c.acquire]
+		if tl.end != none && o.ret > tl.end { // the recovery check has rules of its own
+			break
+		}
 		if o.ret != c.start.position || c.empty() && (c.ending != EndsExpired || !tl.Events[o.ret].Assumed) ||
 			tl.granted(o) || tl.failedOpen(o) != nil {
 			continue

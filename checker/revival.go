@@ -83,7 +83,7 @@ func (tl *Timeline) foreignRenewals(f *findings) {
 			case k.Aside:
 			case k.Created:
 				created[s] = i
-			case known && k.Leased && tl.Events[since].Node != e.Node && !reported[since]:
+			case known && k.Leased && tl.Events[since].Node != e.Node && !reported[since] && !tl.hasShare(i, since, s):
 				reported[since] = tl.foreignRenewal(i, since, f)
 			}
 		}
@@ -100,7 +100,7 @@ func (tl *Timeline) foreignRenewal(i, created int, f *findings) bool {
 	}
 	own, rival := &tl.operations[id], &tl.operations[theirs]
 	won := func(o *operation) bool { return o.acquires() && o.outcome() == history.OK }
-	if !won(rival) || rival.ret < created || !tl.accessOf(own).rivals(tl.accessOf(rival)) ||
+	if !won(rival) || rival.ret < created || rival.ret > i || !tl.accessOf(own).rivals(tl.accessOf(rival)) ||
 		own.f() != history.Extend && (!won(own) || own.ret > created) || tl.calledAgain(own, created, i) {
 		return false
 	}
@@ -109,6 +109,17 @@ func (tl *Timeline) foreignRenewal(i, created int, f *findings) bool {
 		[]int{own.client, rival.client}, "at %s a renewal by %s set the TTL of the key with which %s had acquired %s",
 		e.Time, tl.name(own.client), tl.name(rival.client), key)
 	return true
+}
+
+// hasShare reports whether the machine of the request at a position has put data into a key since that was created, as
+// into a list of sessions. The TTL of such a key is not its creator's alone.
+func (tl *Timeline) hasShare(i, created int, s slot) bool {
+	e := &tl.Events[i]
+	return slices.ContainsFunc(tl.sentBetween(e.Node, tl.Events[created].Time, e.Time), func(j int) bool {
+		return tl.Events[j].Server == s.server && slices.ContainsFunc(keysOf(&tl.Events[j]), func(k history.KeyState) bool {
+			return k.Key == s.key && !k.Leased && !k.Gone
+		})
+	})
 }
 
 // calledAgain reports whether a machine was in an acquire between two positions. Then it may have a share in a key.

@@ -16,6 +16,8 @@ var (
 	popping      = warned(guarded("popping", mutexOnly, newPopping))
 	cohorts      = warned(guarded("cohort", mutexOnly, newCohort))
 	deferred     = warned(guarded("deferred", mutexOnly, newDeferred))
+
+	nodeLosses = &design{name: "node-losses", guest: &guestFile{path: "node/losses.js", twin: "lock", libraries: true}}
 )
 
 var (
@@ -86,6 +88,10 @@ var excuseRows = []row{
 		design: tendedSignal, bug: lateTurnSignalled, defect: "lease/unchecked/interrupted", blames: "tendedLock.renew",
 		scenario: visitedInPause,
 	},
+	{
+		design: nodeLosses, bug: "lockReviving", defect: "lease/unchecked/revived", blames: "renew",
+		missed: "without an alarm, the twin fails in a partition too", scenario: visitedInPause + "lock: {lease: 1s}\n",
+	},
 
 	// No excuse covers a write to another holder's key.
 	{
@@ -96,6 +102,7 @@ var excuseRows = []row{
 	// What a holder cannot know gets a warning.
 	{design: bare, label: "no deadline", warning: scenarios.AssumedDeadline, scenario: inTurn},
 	{design: tendedSignal, bug: quietAfterRelease, warning: scenarios.LateLossSignal, suite: "contention", scenario: inTurn},
+	{design: nodeLosses, bug: "lockReportingRelease", warning: scenarios.LateLossSignal, scenario: inTurn},
 
 	// A refusal needs a key, or a fault that hit that very call.
 	{
