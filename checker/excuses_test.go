@@ -52,17 +52,19 @@ func TestGrants(t *testing.T) {
 	const outage = "1.2s fault info fault node=redis kind=down for=9s; "
 	held, bare := takes("1s", "c1", "2s", ""), at("1.5s", "c1", "ok", "acquire", "")
 	for name, c := range map[string]struct{ script, want string }{
-		"nothing written":       {bare, KindUngranted},
-		"after its release":     {held + frees("1.1s", "c1") + bare, KindUngranted},
-		"an assumed past end":   {at("1.5s", "c1", "ok", "acquire", "deadline=1s assumed=yes"), KindUngranted},
-		"a stated past end":     {at("1.5s", "c1", "ok", "acquire", "deadline=1s"), ""},
-		"passed on by a thread": {held + at("1.1s", "c1", "ok", "release", "") + at("1.5s", "c1/7", "ok", "acquire", ""), ""},
+		"nothing written":     {bare, KindUngranted},
+		"after its release":   {held + frees("1.1s", "c1") + bare, KindUngranted},
+		"an assumed past end": {at("1.5s", "c1", "ok", "acquire", "deadline=1s assumed=yes"), KindUngranted},
+		"a stated past end":   {at("1.5s", "c1", "ok", "acquire", "deadline=1s"), ""},
+		"passed on by a thread": {
+			held + at("1.1s", "c1", "ok", "release", "") + at("1.5s", "c1/7", "ok", "acquire", ""), "",
+		},
 		"after a failed release and the expiry": {
 			held + outage + at("1.3s", "c1", "info", "release", "") + at("3s", "c1", "ok", "acquire", ""), KindUngranted,
 		},
 		"handed over by a release": {
-			held + "1.1s c2 invoke acquire job; 1.2s c1 invoke release job; " + writesKey("1.2s", "c1", "renews=job@2.2s call=5") +
-				"1.2s c1 ok release job; 1.3s c2 ok acquire job", "",
+			held + "1.1s c2 invoke acquire job; 1.2s c1 invoke release job; " +
+				writesKey("1.2s", "c1", "renews=job@2.2s call=5") + "1.2s c1 ok release job; 1.3s c2 ok acquire job", "",
 		},
 		"only another key, and no answer": {
 			"1s c1 invoke acquire job; " + writesKey("1s", "c1", "creates=seen") + outage +
@@ -158,14 +160,14 @@ func TestAnswersAndKeys(t *testing.T) {
 	leftover := "1.2s fault info fault kind=lose_reply from=c3; 1.2s c3 invoke acquire job; " +
 		writesKey("1.2s", "c3", "creates=job@2.2s") + "1.3s c3 info acquire job; "
 	for name, c := range map[string]struct{ script, want string }{
-		"beside a waiter that wrote nothing": {used + "1.2s c3 invoke acquire job; " + refused("1.8s", ""), KindIllegalRefusal},
-		"during its own fault":               {used + cut + refused("1.35s", ""), ""},
-		"after its own fault":                {used + cut + refused("1.8s", ""), KindIllegalRefusal},
-		"with a failed request":              {used + cut + refused("1.8s", "unanswered=yes"), ""},
-		"while a leftover lasts":             {used + leftover + refused("2s", ""), ""},
-		"after the leftover has expired":     {used + leftover + refused("2.5s", ""), KindIllegalRefusal},
-		"after the holder's key has expired": {takes("1s", "c1", "2s", "deadline=2s") + refused("2.5s", ""), KindIllegalRefusal},
-		"after a failover":                   {used + "1.3s fault info fault node=redis kind=fail_over; " + refused("2s", ""), ""},
+		"beside a mere waiter": {used + "1.2s c3 invoke acquire job; " + refused("1.8s", ""), KindIllegalRefusal},
+		"during its own fault": {used + cut + refused("1.35s", ""), ""},
+		"after its own fault":  {used + cut + refused("1.8s", ""), KindIllegalRefusal},
+		"a failed request":     {used + cut + refused("1.8s", "unanswered=yes"), ""},
+		"beside a leftover":    {used + leftover + refused("2s", ""), ""},
+		"after the leftover":   {used + leftover + refused("2.5s", ""), KindIllegalRefusal},
+		"after an expiry":      {takes("1s", "c1", "2s", "deadline=2s") + refused("2.5s", ""), KindIllegalRefusal},
+		"after a failover":     {used + "1.3s fault info fault node=redis kind=fail_over; " + refused("2s", ""), ""},
 	} {
 		if got := kindOf(withFacts(t, c.script), Linearizability); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)

@@ -84,8 +84,8 @@ func (tl *Timeline) failedBetween(node string, from, to int) bool {
 	return false
 }
 
-// handedOver reports whether another machine can have written a lock key for a call: by a release during it, or by any
-// request since the caller's machine last left something in another key, such as a place in a queue.
+// handedOver reports whether another machine can have written a lock key for a call: by a release during it, or by
+// any request since the caller's machine last wrote another key, such as a queue.
 func (tl *Timeline) handedOver(o *operation) bool {
 	node, from := tl.clients[o.client].node, o.call
 	own := tl.sent[node][:firstAfter(tl.sent[node], o.ret)]
@@ -93,7 +93,8 @@ func (tl *Timeline) handedOver(o *operation) bool {
 	if queued {
 		from = min(from, own[len(own)-1])
 	}
-	return slices.ContainsFunc(tl.requests[firstAfter(tl.requests, from):firstAfter(tl.requests, o.ret)], func(i int) bool {
+	since := tl.requests[firstAfter(tl.requests, from):firstAfter(tl.requests, o.ret)]
+	return slices.ContainsFunc(since, func(i int) bool {
 		e := &tl.Events[i]
 		id := tl.operationOf(e, i)
 		return e.Node != node && (queued || id == none || tl.operations[id].f() == history.Release) &&

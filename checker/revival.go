@@ -51,7 +51,8 @@ func (tl *Timeline) resumesByItself(c *claim) bool {
 	}
 	// Older histories date a signal by when its holder looked, which it does not inside a call or for another hold.
 	signals := tl.Events[tl.operations[c.acquire].ret].Notifies
-	return c.continued && signals && !tl.severalHolds && !slices.ContainsFunc(tl.operations[c.acquire:], func(o operation) bool {
+	later := tl.operations[c.acquire:]
+	return c.continued && signals && !tl.severalHolds && !slices.ContainsFunc(later, func(o operation) bool {
 		return o.client == c.client && o.call <= c.start.position && (o.ret == none || tl.Events[o.ret].Time >= c.end.time)
 	})
 }

@@ -261,7 +261,7 @@ const (
 	KindNeedlessError      = "needless-error"       // a call failed although nothing had gone wrong
 	KindNotRenewed         = "not-renewed"          // a renewed hold ended although nothing had gone wrong
 	KindLostExtended       = "lost-extended"        // an extension succeeded after another client had held the lock
-	KindLossUnsignalled    = "loss-unsignalled"     // a hold went on without its loss signal after another had held the lock
+	KindLossUnsignalled    = "loss-unsignalled"     // no loss signal came after another client had held the lock
 	KindForeignRenewal     = "foreign-renewal"      // a former holder's renewal set the TTL of its successor's key
 	KindNotExtended        = "not-extended"         // an extension of a valid hold failed, or extended nothing
 	KindWrongCount         = "wrong-count"          // the record counts other levels than its owner

@@ -90,7 +90,7 @@ var excuseRows = []row{
 	},
 	{
 		design: nodeLosses, bug: "lockReviving", defect: "lease/unchecked/revived", blames: "renew",
-		missed: "without an alarm, the twin fails in a partition too", scenario: visitedInPause + "lock: {lease: 1s}\n",
+		scenario: visitedInPause + "lock: {lease: 1s}\n",
 	},
 
 	// No excuse covers a write to another holder's key.
@@ -101,8 +101,14 @@ var excuseRows = []row{
 
 	// What a holder cannot know gets a warning.
 	{design: bare, label: "no deadline", warning: scenarios.AssumedDeadline, scenario: inTurn},
-	{design: tendedSignal, bug: quietAfterRelease, warning: scenarios.LateLossSignal, suite: "contention", scenario: inTurn},
-	{design: nodeLosses, bug: "lockReportingRelease", warning: scenarios.LateLossSignal, scenario: inTurn},
+	{
+		design: tendedSignal, bug: quietAfterRelease, warning: scenarios.LateLossSignal, suite: "contention",
+		scenario: inTurn,
+	},
+	{
+		design: nodeLosses, bug: "lockReportingRelease", warning: scenarios.LateLossSignal, suite: "contention",
+		scenario: inTurn,
+	},
 
 	// A refusal needs a key, or a fault that hit that very call.
 	{

@@ -44,7 +44,8 @@ func (w writeWatcher) restarted(machine *redis.Machine, server int) {
 		return
 	}
 	delete(w.promotions, server)
-	w.run.recorder.history.Events[p.event].Aside = !p.from.Node().Crashed() && w.lockKeys(p.from).equal(w.lockKeys(machine))
+	kept := !p.from.Node().Crashed() && w.lockKeys(p.from).equal(w.lockKeys(machine))
+	w.run.recorder.history.Events[p.event].Aside = kept
 }
 
 // lockKeys are those on a machine, or all keys if they are not known.
