@@ -102,8 +102,8 @@ func (tl *Timeline) handedOver(o *operation) bool {
 	})
 }
 
-// failedOpen is the row that excuses an acquire without a grant, if the lock is declared to go on when a fault keeps the
-// server from answering. It is nil after a refusal.
+// failedOpen is the row that excuses an acquire without a grant, if the lock is declared to go on when a fault keeps
+// the server from answering. It is nil after a refusal.
 func (tl *Timeline) failedOpen(o *operation) *exemption {
 	if tl.worksAgain(o) {
 		return tl.failedOpenAgain(o)
@@ -129,8 +129,8 @@ func (tl *Timeline) firstFaultAt(c int) int {
 	return forever
 }
 
-// withoutGrant finds the acquires that succeeded without a grant. It is no fault if the lock says at once that the hold is
-// over, but a deadline that was only assumed does not tell the application so.
+// withoutGrant finds the acquires that succeeded without a grant. It is no fault if the lock says at once that the
+// hold is over, but a deadline that was only assumed does not tell the application so.
 func (tl *Timeline) withoutGrant(log *lockLog, f *findings) {
 	for k := range log.holds {
 		c := &log.holds[k]

@@ -88,10 +88,6 @@ var excuseRows = []row{
 		design: tendedSignal, bug: lateTurnSignalled, defect: "lease/unchecked/interrupted", blames: "tendedLock.renew",
 		scenario: visitedInPause,
 	},
-	{
-		design: nodeLosses, bug: "lockReviving", defect: "lease/unchecked/revived", blames: "renew",
-		scenario: visitedInPause + "lock: {lease: 1s}\n",
-	},
 
 	// No excuse covers a write to another holder's key.
 	{

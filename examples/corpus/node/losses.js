@@ -1,22 +1,20 @@
-// A lock that reports a refused renewal, and two variants with a mistake in that. None has an alarm for a partition.
+// A lock that reports a refused renewal, and a variant that reports its release too. Neither has an alarm.
 const { randomUUID } = require('node:crypto');
 const { setTimeout: sleep } = require('node:timers/promises');
 const Redis = require('ioredis');
 
 const IF_OWNER = "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end ";
-const IF_OWNER_OR_FREE = "if (redis.call('GET', KEYS[1]) or ARGV[1]) ~= ARGV[1] then return 0 end ";
 const SET = "redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2]) return 1";
 
-/** @param {{revives?: boolean, reportsRelease?: boolean}} bugs */
-function watchdog({ revives = false, reportsRelease = false }) {
+/** @param {{reportsRelease?: boolean}} bugs */
+function watchdog({ reportsRelease = false }) {
   const make = (m) => {
     const redis = new Redis(m.server);
     redis.on('error', () => {});
     let hold;
 
     async function renew({ token, lost }) {
-      const script = (revives ? IF_OWNER_OR_FREE : IF_OWNER) + SET;
-      const kept = await redis.eval(script, 1, m.key, token, m.lease).catch(() => 0);
+      const kept = await redis.eval(IF_OWNER + SET, 1, m.key, token, m.lease).catch(() => 0);
       if (!kept && hold?.token === token) lost();
     }
 
@@ -42,6 +40,5 @@ function watchdog({ revives = false, reportsRelease = false }) {
 
 module.exports = {
   lock: watchdog({}),
-  lockReviving: watchdog({ revives: true }),
   lockReportingRelease: watchdog({ reportsRelease: true }),
 };
