@@ -34,7 +34,7 @@ var (
 	kinds    = flag.Bool("kinds", false, "mutate the read-write locks, semaphores, multi-key and extendable locks")
 	until    = flag.Bool("until", true, "keep the locks' Until; without it the suite dates their holds")
 	declared = flag.Bool("less", false, "with -original: run each lock without each optional method and guarantee")
-	sample   = flag.Int("sample", 1, "run one in this many scenarios, other ones for each lock")
+	sampling = flag.Int("sample", 1, "run one in this many scenarios, other ones for each lock")
 	jobs     = flag.Int("jobs", runtime.GOMAXPROCS(0), "worker processes")
 )
 
@@ -63,10 +63,10 @@ func run() error {
 	switch {
 	case *declared && !*original:
 		return errors.New("-less needs -original")
-	case *sample < 1:
-		return fmt.Errorf("-sample %d: want 1 or more", *sample)
+	case *sampling < 1:
+		return fmt.Errorf("-sample %d: want 1 or more", *sampling)
 	}
-	b := &bench{jobs: *jobs, timeout: *timeout, matrix: *matrix, total: *total, sample: *sample}
+	b := &bench{jobs: *jobs, timeout: *timeout, matrix: *matrix, total: *total, sample: *sampling}
 	b.only = strings.Fields(strings.ReplaceAll(*only, ",", " "))
 	if *seeds != "" {
 		if b.seeds, err = scenarios.ParseSeeds(*seeds); err != nil {

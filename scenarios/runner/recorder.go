@@ -164,7 +164,7 @@ func (r *recorder) letGo(c *client, slot int) {
 func (r *recorder) lose(c *client, slot int, why history.FaultKind) {
 	r.add(history.Event{
 		Process: c.number, Node: c.node.Name(), Type: history.Info, F: history.Lost, Key: r.lock, Owner: c.identity,
-		Hold: slot, Command: string(why),
+		Hold: slot, Command: string(why), Clock: c.process.Clock().Now().Round(0),
 	})
 }
 

@@ -68,6 +68,8 @@ func readField(field reflect.Value, v *value) (want string) {
 		field.Set(reflect.ValueOf(read))
 	case field.Kind() == reflect.Pointer:
 		return readStruct(field, v)
+	case field.Kind() == reflect.Slice:
+		return readList(field, v)
 	case field.Type() == reflect.TypeFor[time.Time]():
 		t, err := quantity.ParseTime(v.text)
 		if t = t.UTC(); err != nil || t.Year() < 0 || t.Year() > 9999 {
@@ -92,6 +94,23 @@ func readStruct(pointer reflect.Value, v *value) (want string) {
 	return ""
 }
 
+// readList reads a slice of structs.
+func readList(slice reflect.Value, v *value) (want string) {
+	if v.kind != list {
+		return "a list"
+	}
+	read := reflect.MakeSlice(slice.Type(), len(v.items), len(v.items))
+	for i := range v.items {
+		item := reflect.New(reflect.PointerTo(slice.Type().Elem())).Elem()
+		if want = readStruct(item, &v.items[i]); want != "" {
+			return "a list, each item " + want
+		}
+		read.Index(i).Set(item.Elem())
+	}
+	slice.Set(read)
+	return ""
+}
+
 // fieldValue is the inverse of readField.
 func fieldValue(field reflect.Value) value {
 	switch {
@@ -108,6 +127,12 @@ func fieldValue(field reflect.Value) value {
 		v := value{kind: object}
 		for i, name := range fieldsOf(field.Type().Elem()) {
 			v.add(name, fieldValue(field.Elem().Field(i)))
+		}
+		return v
+	case field.Kind() == reflect.Slice:
+		v := value{kind: list}
+		for i := range field.Len() {
+			v.items = append(v.items, fieldValue(field.Index(i).Addr()))
 		}
 		return v
 	case field.Type() == reflect.TypeFor[time.Time]():

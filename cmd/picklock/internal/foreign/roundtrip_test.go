@@ -108,6 +108,9 @@ func fill(t *testing.T, v reflect.Value) {
 		case field.Kind() == reflect.Pointer:
 			field.Set(reflect.New(field.Type().Elem()))
 			fill(t, field.Elem())
+		case field.Kind() == reflect.Slice:
+			field.Set(reflect.MakeSlice(field.Type(), 2, 2))
+			fill(t, field.Index(1))
 		default:
 			t.Fatalf("there is no test value for the field %s", name)
 		}

@@ -121,13 +121,22 @@ func (v *value) enclosed(b []byte, open, end byte) []byte {
 	return append(b, end)
 }
 
-// json appends v, which must contain no list, as JSON.
+// json appends v as JSON.
 func (v *value) json(b []byte) []byte {
 	switch v.kind {
 	case null:
 		return append(b, "null"...)
 	case text, keyword:
 		return appendString(b, v.text)
+	case list:
+		b = append(b, '[')
+		for i := range v.items {
+			if i > 0 {
+				b = append(b, ',')
+			}
+			b = v.items[i].json(b)
+		}
+		return append(b, ']')
 	case object:
 		b = append(b, '{')
 		for i := 0; i+1 < len(v.items); i += 2 {
