@@ -29,6 +29,7 @@ var loadingCases = map[string]string{
 	"entry":       `^stub\n--`,
 	"exact":       `^fake\n--\n.*acquire ok`,
 	"inert":       `^patched 0\n--\n.*acquire ok`,
+	"operators":   `unsupported .*not JSON serializable; .*m.replace has left inert|^\n--\n.*acquire ok`,
 	"late":        `unsupported .*m.replace\(.+\) comes after its import`,
 	"missing":     `install it.*, or call m.replace\(.absent.\) before the import`,
 	"database":    `unsupported .*localhost:5432 is not simulated: driver needs it, so call m.replace\(.driver.\) .*wire/`,

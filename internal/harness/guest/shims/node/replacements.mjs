@@ -17,6 +17,8 @@ const PROTOCOLS = {
   [Symbol.iterator]: () => [].values(),
 };
 
+const ASSIGNED = { writable: true, enumerable: true, configurable: true };
+
 /**
  * Makes a value that has every property, can be called, constructed, extended and awaited, and is empty.
  * @returns {any}
@@ -31,6 +33,10 @@ function inert() {
       Reflect.set(target, key, inert());
       return Reflect.get(target, key);
     },
+    // A subclass inherits this trap, and a function's name and length are read-only.
+    set: (target, key, value, receiver) =>
+      Reflect.defineProperty(receiver === self ? target : receiver, key, { ...ASSIGNED, value }) ||
+      Reflect.set(target, key, value),
     apply: () => inert(),
     construct: (target, _, subclass) => (subclass === self ? inert() : Reflect.construct(target, [], subclass)),
   });

@@ -3,7 +3,7 @@
 import contextlib
 import inspect
 import sys
-from collections.abc import Generator, Iterator
+from collections.abc import AsyncIterator, Callable, Iterator
 from importlib.machinery import ModuleSpec
 from types import ModuleType
 from typing import Any
@@ -40,9 +40,6 @@ class _InertType(type):
     def __getitem__(cls, _: object) -> Any:
         return cls
 
-    def __iter__(cls) -> Iterator[object]:
-        return iter(())
-
 
 class Inert(Exception, metaclass=_InertType):
     """Can be called, awaited, entered, indexed and subclassed, and is empty. It is an exception, for except clauses."""
@@ -54,29 +51,41 @@ class Inert(Exception, metaclass=_InertType):
         super().__init_subclass__()
 
     __getattr__ = _attribute
-    __call__ = __getitem__ = __setitem__ = __enter__ = staticmethod(_result)
+    __call__ = staticmethod(_result)
 
-    def __iter__(self) -> Iterator[object]:
-        return iter(())
+    def __getitem__(self, _: object) -> Any:
+        return Inert()
 
-    def __await__(self) -> Generator[None, None, "Inert"]:
-        yield from ()
-        return self
 
-    def __exit__(self, *_: object) -> None:
-        return None
+async def _awaited(result: object) -> object:
+    return result
 
-    async def __aenter__(self) -> "Inert":
-        return self
 
-    async def __aexit__(self, *_: object) -> None:
-        return None
+async def _no_items() -> AsyncIterator[object]:
+    for item in tuple[object, ...]():
+        yield item
 
-    def __aiter__(self) -> "Inert":
-        return self
 
-    async def __anext__(self) -> None:
-        raise StopAsyncIteration
+def _special_methods() -> dict[str, Callable[..., object]]:
+    """What a name from an inert module and the result of calling it both support."""
+    binary = "add sub mul matmul truediv floordiv mod pow lshift rshift and or xor"
+    operators = [side + name for name in binary.split() for side in ("", "r")]
+    methods: dict[str, Callable[..., object]] = {
+        **dict.fromkeys(
+            [*operators, "neg", "pos", "abs", "invert", "lt", "le", "gt", "ge", "enter"], lambda *_: Inert()
+        ),
+        **dict.fromkeys(["setitem", "delitem", "exit"], lambda *_: None),
+        **dict.fromkeys(["len", "int", "index", "round"], lambda *_: 0),
+        "float": lambda _: 0.0,
+        "bool": lambda _: True,
+        "format": lambda *_: "",
+        "iter": lambda _: iter(()),
+        "aiter": lambda _: _no_items(),
+        "await": lambda _: _awaited(Inert()).__await__(),
+        "aenter": lambda _: _awaited(Inert()),
+        "aexit": lambda *_: _awaited(None),
+    }
+    return {f"__{name}__": method for name, method in methods.items()}
 
 
 class _InertModule(ModuleType):
@@ -143,4 +152,6 @@ class _MissingParents:
 
 
 def install() -> None:
+    for cls in (_InertType, Inert):
+        patch(cls, **_special_methods())
     sys.meta_path[:] = [_Replaced(), *sys.meta_path, _MissingParents()]

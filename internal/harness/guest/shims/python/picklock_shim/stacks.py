@@ -20,6 +20,7 @@ _SHIM = os.path.dirname(os.path.dirname(__file__))
 _STANDARD = os.path.dirname(os.__file__)
 _INSTALLED = re.compile(r".*/(?:site|dist)-packages/")
 _CLIENT = re.compile(r"(redis|valkey)/(?!(asyncio/)?lock\.py)|kazoo/(?!recipe/)|async_timeout/")
+_INERT = re.compile(r"\b(Inert|_InertType|_InertModule)\b")  # Python names the type of a value that does not fit
 _RETRY = re.compile(r"/(redis|valkey)/(asyncio/)?retry\.py$")
 
 # What these say is wrong with the code, like a panic in Go. Any other exception is the error result of a call.
@@ -189,6 +190,10 @@ def abort(error: BaseException) -> None:
     """Ends the run with a failure of the lock's code."""
     if native := native_cause(error):
         scheduler.machine.send(f"refuse 0 {host.encode(str(native))} {host.encode(of_error(error))}")
+        return
+    if isinstance(error, TypeError) and _INERT.search(str(error)):
+        remedy = "the value is from a module that m.replace has left inert: give that module what the application needs"
+        scheduler.machine.send(f"refuse 0 {host.encode(f'{describe(error)}; {remedy}')} {host.encode(of_error(error))}")
         return
     kind = "exit" if isinstance(error, SystemExit) else "assertion" if isinstance(error, AssertionError) else "panic"
     scheduler.machine.send(f"abort 0 {kind} {host.encode(describe(error))} {host.encode(of_error(error))}")
