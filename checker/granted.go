@@ -2,6 +2,7 @@ package checker
 
 import (
 	"slices"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 )
@@ -12,7 +13,7 @@ func (tl *Timeline) granted(o *operation) bool {
 	if tl.recordedEffects() && tl.worksAgain(o) {
 		return tl.stillGranted(o)
 	}
-	return !tl.recordedEffects() || tl.wroteLockKey(o) || tl.keptLockKey(o) || tl.handedOver(o)
+	return !tl.recordedEffects() || tl.wroteLockKey(o) || tl.keptLockKey(o) || tl.lostLockKey(o) || tl.handedOver(o)
 }
 
 // sentDuring lists the requests of its machine that were executed during a call.
@@ -67,6 +68,26 @@ func (tl *Timeline) keptLockKey(o *operation) bool {
 				return true
 			}
 			seen[s] = true
+		}
+	}
+	return false
+}
+
+// lostLockKey reports whether a fault took a lock key that the machine of a call would still have, and the machine
+// made the key anew. What it did with the new one says nothing of the old, on which another thread may rely.
+func (tl *Timeline) lostLockKey(o *operation) bool {
+	all, called := tl.sent[tl.clients[o.client].node], tl.Events[o.call].Time
+	unexpired := map[slot]time.Duration{} // when it was written
+	for _, i := range all[:firstAfter(all, o.ret)] {
+		e := &tl.Events[i]
+		for _, k := range keysOf(e) {
+			s := slot{e.Server, k.Key}
+			if written, ok := unexpired[s]; ok && k.Created && tl.jumped(o.client, written, e.Time) > 0 {
+				return true
+			}
+			if delete(unexpired, s); !k.Aside && !k.Gone && k.Expires > called {
+				unexpired[s] = e.Time
+			}
 		}
 	}
 	return false
