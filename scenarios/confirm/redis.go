@@ -28,22 +28,27 @@ type Result struct {
 	Connections int
 	// Difference is the first answer that is another one; "" = there is none.
 	Difference string
-	// Unchecked names what the run had from its servers and was not compared, in the order of its first occurrence.
-	Unchecked []string
+
+	skipped string // a line for each thing that was not compared; a slice would keep results from being comparable
 }
 
 // skip notes something that is not compared.
 func (r *Result) skip(what string) {
-	if !slices.Contains(r.Unchecked, what) {
-		r.Unchecked = append(r.Unchecked, what)
+	if !slices.Contains(r.Unchecked(), what) {
+		r.skipped += what + "\n"
 	}
+}
+
+// Unchecked names what the run had from its servers and was not compared, in the order of its first occurrence.
+func (r *Result) Unchecked() []string {
+	return strings.FieldsFunc(r.skipped, func(c rune) bool { return c == '\n' })
 }
 
 // Limits says in a line what a confirmation leaves open.
 func (r *Result) Limits() string {
 	limits := "the lock and its client library did not run, so their timing and thread order are still simulated"
-	if len(r.Unchecked) > 0 {
-		limits += "; not compared: " + quantity.List(r.Unchecked)
+	if r.skipped != "" {
+		limits += "; not compared: " + quantity.List(r.Unchecked())
 	}
 	return limits
 }
