@@ -159,7 +159,9 @@ func (tl *Timeline) withoutGrant(log *lockLog, f *findings) {
 		if tl.end != none && o.ret > tl.end { // the recovery check has rules of its own
 			break
 		}
-		if o.ret != c.start.position || c.empty() && (c.ending != EndsExpired || !tl.Events[o.ret].Assumed) ||
+		// A deadline before the run began is recorded as its first nanosecond, since 0 means that there is none.
+		over := c.empty() || c.deadline == time.Nanosecond
+		if o.ret != c.start.position || over && (c.ending != EndsExpired || !tl.Events[o.ret].Assumed) ||
 			tl.granted(o) || tl.failedOpen(o) != nil {
 			continue
 		}
