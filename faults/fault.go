@@ -107,8 +107,8 @@ func (k Kind) Syntax() string { return formOf(k).syntax }
 
 // NodeRef is the name of a machine, or a role that some machine plays when the fault strikes.
 //
-// The names Holder, Waiter, Next and Leader are reserved for roles. Who plays a role is not known to this package: the one who
-// applies the fault asks the run, at the moment of striking.
+// The names Holder, Waiter, Next and Leader are reserved for roles. Who plays a role is not known to this package:
+// the one who applies the fault asks the run, at the moment of striking.
 type NodeRef string
 
 // The roles that a NodeRef can name instead of a machine.

@@ -70,10 +70,11 @@ func (l subject) inUnits(source []byte) []byte {
 			if err != nil {
 				to = from
 			}
+			// float: each product is rounded before it is added, so all processors agree
 			low, high = low+float64(from*float64(unit)), high+float64(to*float64(unit))
 		}
 		ends := []string{literal(low)}
-		if low != high {
+		if low != high { // float: both sums are made in the same way
 			ends = append(ends, literal(high))
 		}
 		return append(text[:1:1], strings.Join(ends, "..")...)

@@ -60,12 +60,13 @@ func TestJobTutorial(t *testing.T) {
 	step(fixed, job, command+" --seeds 1-2", exitExpected)
 
 	slow := strings.Replace(job, "longest = 120", "longest = 600", 1)
-	if printed := step(fixed, slow, command+" job-longest", exitViolation); !strings.Contains(printed, "overlap/outlived/") {
+	printed = step(fixed, slow, command+" job-longest", exitViolation)
+	if !strings.Contains(printed, "overlap/outlived/") {
 		t.Errorf("work that outlasts the lease gives:\n%s", printed)
 	}
 }
 
-// checkReadmeJob expects the README to show the tutorial's job, and the headline, steps and cause of its counterexample.
+// checkReadmeJob expects the README to show the tutorial's job, and its counterexample's headline, steps and cause.
 func checkReadmeJob(t *testing.T, job, counterexample string) {
 	t.Helper()
 	path := filepath.Join(docs, "..", "README.md")

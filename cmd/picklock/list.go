@@ -147,7 +147,8 @@ const functionSection = "THE SUITES for jobs and leader loops"
 
 // functionSuites has their scenarios, fitted to a lease and to work of one second.
 func functionSuites() (all []*scenarios.Scenario) {
-	for _, g := range []impl.Guarantees{{Job: impl.Job{Longest: time.Second}}, {Loop: impl.Loop{Within: 3 * time.Second}}} {
+	job, loop := impl.Job{Longest: time.Second}, impl.Loop{Within: 3 * time.Second}
+	for _, g := range []impl.Guarantees{{Job: job}, {Loop: loop}} {
 		for _, backend := range []string{scenarios.RedisMachine, scenarios.ZooKeeperMachine} {
 			all = append(all, scenarios.Suite(impl.Entry{Library: true, Backend: backend, Guarantees: g}, 1, time.Second)...)
 		}

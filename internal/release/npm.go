@@ -26,7 +26,9 @@ func npmPackage(binaries []binary, v version, legal []file) (file, error) {
 		return file{}, err
 	}
 	members := append([]file{
-		{"package.json", 0o644, manifest}, {"README.md", 0o644, description}, {"picklock.cjs", 0o755, launcher},
+		{"package.json", 0o644, manifest},
+		{"README.md", 0o644, description},
+		{"picklock.cjs", 0o755, launcher},
 		{"picklock.d.ts", 0o644, nodeTypes},
 	}, legal...)
 	for _, b := range binaries {

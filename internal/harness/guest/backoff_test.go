@@ -27,8 +27,9 @@ class Lock:
   def __init__(self, m): self.m = m
   def lock(self, call):
     if self.m.name == "c1": globals()[self.m.key](self.m)
-    return True
-  def unlock(self): pass
+    self.client = redis.Redis(self.m.host, self.m.port)
+    return self.client.set(self.m.key, 1)
+  def unlock(self): self.client.delete(self.m.key)
 `
 
 func TestBackOffExtendsTheLivenessBound(t *testing.T) {

@@ -44,7 +44,8 @@ func (g *Guest) applicationEntry(d *declaration, language string) (impl.Entry, e
 			return l.Entry(language + "/" + d.name)
 		}
 		j := d.job
-		j.New, j.Lease, j.Recovery, j.ZooKeeper, j.Strict, j.Known = construct, d.Lease, d.Recovery, d.ZooKeeper, strict, known
+		j.New, j.Lease, j.Recovery, j.ZooKeeper = construct, d.Lease, d.Recovery, d.ZooKeeper
+		j.Strict, j.Known = strict, known
 		return j.Entry(language + "/" + d.name)
 	}
 	if _, err := describe(nil, nil); err != nil { // only a time can be wrong then, often through its unit

@@ -152,7 +152,8 @@ import ("github.com/picklock-dev/picklock")
 func TestOld(t *testing.T) {
 	in(t, "contention")
 	test(t, func(m *picklock.Machine, _ *Lock, _ *picklock.Mutex) {
-		if old.Get() != "" || tagged.Get() != "" || old.Line() != 5 {
+		first := m.Key() == "job" // the count of leaks makes further locks in the same process
+		if first && (old.Get() != "" || tagged.Get() != "") || old.Line() != 5 {
 			m.Failf("%q, %q, line %d", old.Get(), tagged.Get(), old.Line())
 		}
 		old.Set(m.Name()); tagged.Set(m.Name()); odd.Set()

@@ -15,7 +15,7 @@ import (
 )
 
 func tokens(t *testing.T, next func(m *picklock.Machine) string) {
-	in(t, "late-release")
+	in(t, "heedless")
 	test(t, func(m *picklock.Machine, l *Lock, _ *picklock.Mutex) { l.NewToken = func() string { return next(m) } })
 }
 
