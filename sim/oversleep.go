@@ -53,8 +53,9 @@ type waiter struct {
 	slept             int64 // span of the timer that fired at wokeAt
 	wokeAt, repliedAt int64
 
-	late  []lateTimer
-	reply *Message // that is held back
+	late    []lateTimer
+	reply   *Message // that is held back
+	timeout int64    // the timer that bounded the latest such reply
 }
 
 type lateTimer struct {
@@ -105,13 +106,13 @@ func (n *Node) Attempted() {
 	switch now := w.now.Load(); {
 	case s.threads == 0 || w.over.Oversleep == nil:
 		return
-	case s.wokeAt == now:
-		s.longest, s.unpaused = max(s.longest, s.slept), 0
-	case s.repliedAt == now:
+	case s.repliedAt == now: // before the timer: one that fires hastens a late reply, and is no pause
 		if s.unpaused++; s.unpaused < spinning {
 			s.repliedAt = never
 			return
 		}
+	case s.wokeAt == now:
+		s.longest, s.unpaused = max(s.longest, s.slept), 0
 	default:
 		return
 	}
@@ -211,13 +212,7 @@ func (w *World) holdsBack(e event) bool {
 		return false
 	case s.unpaused >= spinning && !m.Unasked && !n.paused &&
 		n.repeats(min(w.over.After, mostSpins), spinRefusals, nil):
-		end, _ := w.over.stepAfter(now)
-		// Half of a timeout is left for the rest of the attempt, and some round trips come before the next change.
-		end = min(end, w.nextChange(n, end)-spinRefusals*2*int64(m.from.link.latency.Max))
-		if end > now {
-			end = now + (n.nextTimeout(2*end-now)-now)/2
-		}
-		if end > now+residues {
+		if end := n.replyDueBy(spinRefusals * 2 * int64(m.from.link.latency.Max)); end > now+residues {
 			e.at, s.reply, s.repeats = slot(end, m.from.link.number), m, 0
 			w.queue.push(e)
 			w.noteOversleep(n)
@@ -227,6 +222,21 @@ func (w *World) holdsBack(e event) bool {
 	n.rouse()
 	s.repliedAt = now
 	return false
+}
+
+// replyDueBy is how long a reply can be held back. The margin leaves some round trips before the next change.
+func (n *Node) replyDueBy(margin int64) int64 {
+	w, s := n.world, &n.waiter
+	now := w.now.Load()
+	end, _ := w.over.stepAfter(now)
+	if end = min(end, w.nextChange(n, end)-margin); end <= now {
+		return now
+	}
+	timeout, previous := n.nextTimeout(2*end-now), s.timeout
+	if s.timeout = timeout; max(timeout-previous, previous-timeout) <= residues {
+		return min(end, timeout-margin) // it has outlasted whole attempts, so it is not the timeout of one
+	}
+	return now + (timeout-now)/2 // the other half is left for the rest of the attempt
 }
 
 func (w *World) noteOversleep(n *Node) {

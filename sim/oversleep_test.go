@@ -132,3 +132,21 @@ func TestOversleepOfAWaiterWithoutAPause(t *testing.T) {
 			between(got, expiry, expiry+5*time.Millisecond))
 	}
 }
+
+func TestOversleepWithoutAPauseBesideAPeriodicTimer(t *testing.T) {
+	const period = time.Second
+	var ticks []time.Duration
+	heartbeat := func(w *World, waiter *Node) {
+		process := waiter.Process()
+		process.Go("heartbeat", func() {
+			for process.Context().Err() == nil {
+				process.LibraryClock().Sleep(period)
+				ticks = append(ticks, w.Now())
+			}
+		})
+	}
+	got := polling{pause: func(int) time.Duration { return 0 }, prepare: heartbeat}.attempts(t)
+	if periods := int(pollEnd / period); len(got) > 20*periods || slices.Min(got) < 0 || len(ticks) < periods-1 {
+		t.Errorf("%d attempts, of which %d fail, and %d ticks", len(got), between(got, -pollEnd, 0), len(ticks))
+	}
+}
