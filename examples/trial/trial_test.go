@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,7 +16,7 @@ import (
 )
 
 var (
-	trialFlag = flag.Bool("trial", false, "run TestTrial: the default suite on every port and twin")
+	trialFlag = flag.Bool("trial", false, "run TestTrial: the default suite on the ports and their twins")
 	portsFlag = flag.Bool("ports", false, "run TestPort, which fails for the broken ports that are found")
 )
 
@@ -25,11 +27,13 @@ func TestPort(t *testing.T) {
 	if !*portsFlag {
 		t.Skip("needs -ports")
 	}
+	ports := maps.Clone(developedWith)
 	for _, r := range reports {
-		if r.port != nil {
-			t.Run(r.name+"/broken", func(t *testing.T) { picklock.Test(t, r.port(true)) })
-			t.Run(r.name+"/twin", func(t *testing.T) { picklock.Test(t, r.port(false)) })
-		}
+		ports[r.name] = r.port // reports with one mechanism share a port
+	}
+	for _, name := range slices.Sorted(maps.Keys(ports)) {
+		t.Run(name+"/broken", func(t *testing.T) { picklock.Test(t, ports[name](true)) })
+		t.Run(name+"/twin", func(t *testing.T) { picklock.Test(t, ports[name](false)) })
 	}
 }
 
@@ -53,14 +57,16 @@ func TestTrial(t *testing.T) {
 	found, tried := 0, 0
 	for _, r := range reports {
 		t.Run(r.label(), func(t *testing.T) {
-			if tried++; r.port == nil {
-				t.Skip(r.miss)
-			}
-			isFound := r.found != ""
-			expect(t, r.name+"/broken", isFound, cmp.Or(r.found, r.warning, passed))
-			expect(t, r.name+"/twin", false, passed)
-			if isFound && !t.Failed() {
-				found++
+			tried++
+			expect(t, r.name+"/broken", r.found != "", cmp.Or(r.found, passed))
+			switch {
+			case r.found == "":
+			case r.miss != "":
+				expect(t, r.name+"/twin", true, "defect")
+			default:
+				if expect(t, r.name+"/twin", false, passed); !t.Failed() {
+					found++
+				}
 			}
 		})
 	}
