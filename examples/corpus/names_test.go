@@ -427,6 +427,10 @@ var errorNames = []row{
 		scenario: clients(holds("0s", "5ms"), holds("1500ms", "5ms")),
 	},
 	{
+		design: countedFence, bug: "counter-expired-apart", defect: "token/counted/reset",
+		blames: "fencedLock.setAndCount", scenario: clients(holds("0s", "5ms"), holds("1500ms", "5ms")),
+	},
+	{
 		design: form("requests"), bug: "IsLocked asks the server", label: "held", defect: "query/answered/locally",
 		blames:   "table.writer.func1.1",
 		scenario: clients(holds("0s", "500ms"), "wait 200ms, query"),

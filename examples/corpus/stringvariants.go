@@ -59,7 +59,8 @@ func (l *stringLock) removeEverywhere(ctx context.Context, token string) (remove
 	return removed, err
 }
 
-// countedFence counts a fencing token in the script that wins. With "counter-expires" the counter has the key's TTL.
+// countedFence counts a fencing token in the script that wins. With "counter-expires" the counter has the key's TTL,
+// and "counter-expired-apart" gives it that in a second request.
 var countedFence = &design{name: "counted-fence", lock: func(bug string) picklock.Lock {
 	return picklock.Lock{New: func(m *picklock.Machine) (picklock.Mutex, error) {
 		l := &fencedLock{stringLock: newStringLock(m, bug)}
@@ -85,6 +86,9 @@ return fence`)
 func (l *fencedLock) setAndCount(ctx context.Context, token string) (won bool, err error) {
 	keys := []string{l.key, l.key + ":fence"}
 	l.fence, err = setAndCount.Run(ctx, l.db, keys, token, l.lease.Milliseconds(), l.bug == "counter-expires").Int64()
+	if l.fence > 0 && l.bug == "counter-expired-apart" {
+		_ = l.db.PExpire(ctx, keys[1], l.lease).Err()
+	}
 	return l.fence > 0, err
 }
 

@@ -39,15 +39,20 @@ func (a *analysis) fencing() (apart []Clause) {
 	return apart
 }
 
-// tokenSource finds the last request of an acquire whose replies have its fencing token, and the one that won the lock.
+// tokenSource finds the last request of an acquire whose replies have its fencing token, preferring one that counts,
+// and the request that won the lock.
 func (a *analysis) tokenSource(op int) (from, won *ledger.Entry) {
-	token := strconv.FormatInt(a.Result(op).Token, 10)
+	number := a.Result(op).Token
+	token := strconv.FormatInt(number, 10)
 	for _, e := range a.Requests(op) {
-		if slices.ContainsFunc(e.Versions, func(v *ledger.Version) bool { return v.Exists() && a.MayBeLock(v) }) {
+		if slices.ContainsFunc(e.Versions, func(v *ledger.Version) bool {
+			return v.Exists() && v.Writer == e && a.MayBeLock(v) // setting a TTL wins nothing
+		}) {
 			won = e
 		}
-		if slices.Contains(e.Items, token) ||
-			slices.ContainsFunc(e.Nested, func(c evidence.Command) bool { return slices.Contains(c.Items, token) }) {
+		replied := slices.Contains(e.Items, token) ||
+			slices.ContainsFunc(e.Nested, func(c evidence.Command) bool { return slices.Contains(c.Items, token) })
+		if replied && (from == nil || counts(e, number) || !counts(from, number)) {
 			from = e
 		}
 	}
@@ -58,7 +63,7 @@ func (a *analysis) tokenSource(op int) (from, won *ledger.Entry) {
 // token by chance.
 func counts(e *ledger.Entry, token int64) bool {
 	return slices.ContainsFunc(e.Versions, func(v *ledger.Version) bool {
-		return v.Exists() && !v.Value.Collection && int64(size(v)) == token
+		return v.Exists() && v.Writer == e && !v.Value.Collection && int64(size(v)) == token
 	}) || slices.ContainsFunc(e.Commands(), func(c evidence.Command) bool {
 		return slices.Contains([]string{"GET", "HGET", "HINCRBY"}, ledger.Verb(c.Args)) &&
 			slices.Contains(c.Items, strconv.FormatInt(token, 10))
