@@ -53,6 +53,21 @@ func (l *Ledger) learned(e, writer *Entry, token string) bool {
 	})
 }
 
+// Owner is the request that a string value stands for. That is its writer, unless a script has handed the key over to
+// a token that it took from the server: then it is the first request that sent the token.
+func (l *Ledger) Owner(v *Version) *Entry {
+	token := v.Value.Data
+	if v.Value.Collection || v.IsNode() || isNumber(token) || slices.Contains(v.Writer.Args, token) {
+		return v.Writer
+	}
+	for _, e := range l.Entries[:v.Writer.Number] {
+		if e.IsRequest() && slices.Contains(e.Args, token) {
+			return e
+		}
+	}
+	return v.Writer
+}
+
 // SentBefore is the first request in which a writer's client had sent a token before; nil if there is none.
 func (l *Ledger) SentBefore(writer *Entry, token string) *Entry {
 	for _, e := range l.Entries {

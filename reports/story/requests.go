@@ -191,9 +191,10 @@ func (d *dataLog) interference(v *ledger.Version) string {
 		return ""
 	}
 	e, old := v.By, v.Previous
-	whose := d.who(old.Writer) + "'s "
-	if ledger.SameClient(e, old.Writer) {
-		if e.Op == none || old.Writer.Call <= e.Call || v.Exists() {
+	owner := d.Owner(old)
+	whose := d.who(owner) + "'s "
+	if ledger.SameClient(e, owner) {
+		if e.Op == none || owner.Call <= e.Call || v.Exists() {
 			return ""
 		}
 		whose = "a later call's "
