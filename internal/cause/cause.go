@@ -104,7 +104,7 @@ func (d *Data) Explain(v checker.Violation) Cause {
 	if c.Kind, blamed = d.name(c.Clauses); blamed != nil {
 		c.Source, c.Signature = blamed.Source, d.signature(blamed)
 	}
-	if subject := d.header.Function(); subject != "" && blamed != nil && blamed.Fact == Aborted {
+	if subject := d.header.Function(); subject != "" && c.Kind != nil {
 		c.Kind = c.Kind.ofFunction(subject)
 	}
 	for _, g := range a.grants {

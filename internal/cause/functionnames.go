@@ -77,11 +77,22 @@ var loopRows = []*Kind{
 	row("leader/none/late", "the duty is done again, but later than promised", has(LateDuty)),
 }
 
-// ofFunction words a failure of the code for a job or a loop, which has none of a lock's methods.
+// ofFunction words a kind for a job or a loop, which has no holds and none of a lock's methods.
 func (k *Kind) ofFunction(subject string) *Kind {
 	worded := *k
-	about, _, _ := strings.Cut(k.About, ", in no ")
-	worded.About = strings.Replace(about, "the lock", "the "+subject, 1)
+	worded.About = strings.NewReplacer(
+		", in no acquire, release or Extend that its stack shows", "",
+		"the lock panics", "the "+subject+" panics",
+		"the lock exits", "the "+subject+" exits",
+		"the key of another hold", "another call's lock",
+		"a holder's key", "another call's lock",
+		"the next holder's key", "another call's lock",
+		"a former holder's renewal or Extend", "a renewal",
+		"a renewal or Extend", "a renewal",
+		"its hold has ended", "the "+subject+" is done with it",
+		"its next hold", "its next lock",
+		"two clients or threads", "two calls",
+	).Replace(k.About)
 	return &worded
 }
 

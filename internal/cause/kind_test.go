@@ -1,6 +1,8 @@
 package cause
 
 import (
+	"regexp"
+	"slices"
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -37,6 +39,17 @@ func TestClockNamesNeedTheRerun(t *testing.T) {
 		d := &Data{Ledger: &ledger.Ledger{Log: &evidence.Log{WithoutClockFaults: test.rerun}}}
 		if got := d.needsClocks(shape); got != test.want {
 			t.Errorf("after the rerun %v, needsClocks = %t", test.rerun, got)
+		}
+	}
+}
+
+func TestKindsOfAJobDoNotSpeakOfALocksMethods(t *testing.T) {
+	ofLock := regexp.MustCompile(`Extend|\bhold\b|a holder's key|(of )?the lock('s| panics| exits| outlive)`)
+	// These need a call or a declaration that only a lock has.
+	cannot := regexp.MustCompile(`/(extend|reentry|cut-short|not-refreshed|inherited|refused|stopped|interrupted)$`)
+	for _, k := range slices.Concat(leakRows, overlapRows, codeRows) {
+		if about := k.ofFunction("job").About; ofLock.MatchString(about) && !cannot.MatchString(k.Name) {
+			t.Errorf("%s: %s", k.Name, about)
 		}
 	}
 }

@@ -194,6 +194,6 @@ var codeRows = []*Kind{
 	row("code/failed/data-race", "the race detector reports a data race", has(Aborted, as(DataRace))),
 	row("code/spin-loop/no-wait", "a goroutine runs without ever waiting", has(Aborted, as(lockcode.Spin))),
 	row("code/deadlock/local", "a call waits for ever inside its own process", has(Aborted, as(lockcode.Deadlock))),
-	row("code/leaked/goroutines", "goroutines of the lock outlive their machine", has(Aborted, as(Leak))),
-	row("code/failed/process", "the lock's process dies or hangs", has(Aborted)),
+	row("code/leaked/goroutines", "goroutines outlive their machine", has(Aborted, as(Leak))),
+	row("code/failed/process", "the process dies or hangs", has(Aborted)),
 }

@@ -10,7 +10,7 @@ import (
 var ErrHung = errors.New("the simulation hangs")
 
 // ErrStarved marks a run that was given up for want of CPU time. It says nothing about the lock.
-var ErrStarved = errors.New("the computer is too busy to tell whether the lock hangs")
+var ErrStarved = errors.New("the computer is too busy to tell whether the code hangs")
 
 // Starved explains ErrStarved by what the lock's process got while it made no progress.
 func Starved(got fmt.Stringer) error {
@@ -21,7 +21,7 @@ func Starved(got fmt.Stringer) error {
 func Abandoned(err error) bool { return errors.Is(err, ErrHung) || errors.Is(err, ErrStarved) }
 
 // ErrShared marks a run in which simulated processes shared what real ones cannot.
-var ErrShared = errors.New("the lock cannot be tested")
+var ErrShared = errors.New("the code cannot be tested")
 
 // PerProcessDirective in a variable's comment has each simulated process run the variable's initializer for itself.
 const PerProcessDirective = "//picklock:per-process"

@@ -76,6 +76,6 @@ func (p performer) repeat(setup runner.Setup, first *runner.Outcome, f failure) 
 	if f.shownBy(again) {
 		return ""
 	}
-	return "a seed failed after other runs, but not in a new process: keep the lock's state out of files, shared " +
+	return "a seed failed after other runs, but not in a new process: keep the code's state out of files, shared " +
 		"packages and the standard library's global variables"
 }

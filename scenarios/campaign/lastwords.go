@@ -86,7 +86,7 @@ func (w *lastWords) death(state *os.ProcessState) *death {
 	}
 	lines := w.report
 	if len(lines) == 0 {
-		lines = []string{"the lock failed the test or ended its process (" + state.String() + ")"}
+		lines = []string{"the code failed the test or ended its process (" + state.String() + ")"}
 	}
 	if len(w.output) > 0 {
 		lines = append(append(lines, "", "last output:"), w.output...)

@@ -139,7 +139,7 @@ func (c *client) connect() {
 	_ = c.store.Connect(ctx)
 	if c.lock == nil {
 		if err := c.newLock(); err != nil {
-			c.do(func() { c.run.fail(fmt.Errorf("constructing the lock: %w", err)) })
+			c.do(func() { c.run.fail(fmt.Errorf("constructing the %s: %w", subjectOf(c.run.entry.Guarantees), err)) })
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"runtime"
 	"sync/atomic"
@@ -52,6 +53,12 @@ func forFunction(entry *impl.Entry) policy {
 }
 
 func isFunction(g impl.Guarantees) bool { return g.IsJob() || g.IsLoop() }
+
+// subjectOf says what is tested.
+func subjectOf(g impl.Guarantees) string {
+	h := describeFunction(history.Header{}, g)
+	return cmp.Or(h.Function(), "lock")
+}
 
 // describeFunction adds the declarations of a job or a loop to a header.
 func describeFunction(h history.Header, g impl.Guarantees) history.Header {

@@ -44,7 +44,7 @@ func (tr *trial) nondeterminism() string {
 	if tr.whyPlain != "" {
 		return "the plain build leaves select, map order and math/rand/v2 nondeterministic: use the instrumented build"
 	}
-	return "the lock is nondeterministic: look for state that outlives a run, and for addresses in what it sends"
+	return "the code is nondeterministic: look for state that outlives a run, and for addresses in what it sends"
 }
 
 // counterexample saves the example of a defect and describes it.
@@ -113,7 +113,7 @@ func (tr *trial) unfinished(ctx context.Context, rows []*campaign.Row, result de
 	case result.Complete:
 		return ""
 	case ctx.Err() == nil:
-		return fmt.Sprintf("incomplete: the lock crashed in each of its first %d seeds, so the other %d were not run",
+		return fmt.Sprintf("incomplete: the code crashed in each of its first %d seeds, so the other %d were not run",
 			seedsRun(rows), wanted-seedsRun(rows))
 	default:
 		return fmt.Sprintf("incomplete: -timeout ended the suite after %d of %d seeds: raise -timeout, or ask "+

@@ -71,7 +71,7 @@ func (tr *trial) output(rows []*campaign.Row) (lines []string) {
 	setup.Trace = sim.Full
 	outcome, err := runner.Finish(tr.t, setup)
 	if err != nil {
-		return []string{"the lock's output could not be collected: " + kept.Lines(err.Error())}
+		return []string{"the output could not be collected: " + kept.Lines(err.Error())}
 	}
 	for _, o := range outcome.Output {
 		lines = append(lines, fmt.Sprintf("%s  %s  %s", quantity.Seconds(max(o.At, 0)), o.Machine, kept.Lines(o.Text)))

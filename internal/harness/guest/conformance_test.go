@@ -238,12 +238,12 @@ func (s subject) testRandom(t *testing.T, fresh subject) {
 
 func (s subject) testHang(t *testing.T) {
 	s.process.timeout.Store(int64(time.Second))
-	s.wantCrash(t, "spin", `^the lock hangs(?s:.*)`+ownLine)
+	s.wantCrash(t, "spin", `^the code hangs(?s:.*)`+ownLine)
 }
 
 func (s subject) testDeath(t *testing.T) {
 	kill(s.process.command)
-	s.wantCrash(t, "ping", `^the lock's process died \(signal: killed\)`)
+	s.wantCrash(t, "ping", `^the process died \(signal: killed\)`)
 }
 
 func (s subject) wantCrash(t *testing.T, key, want string) {

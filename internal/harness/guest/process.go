@@ -163,11 +163,11 @@ func (p *process) death() error {
 	if err := p.starved.Load(); err != nil {
 		return *err
 	}
-	headline := fmt.Sprintf("the lock's process died (%v)", p.command.ProcessState)
+	headline := fmt.Sprintf("the process died (%v)", p.command.ProcessState)
 	crash := &lockcode.Crash{}
 	if p.hung.Load() {
 		crash.Kind, crash.Loop = lockcode.Spin, guestLoop
-		headline = fmt.Sprintf("the lock hangs: it ran for %v without waiting for anything simulated (%s sets this limit)",
+		headline = fmt.Sprintf("the code hangs: it ran for %v without waiting for anything simulated (%s sets this limit)",
 			p.limit(), timeoutVariable)
 	}
 	crash.Report = strings.TrimSpace(headline + "\n" + string(p.output))
