@@ -10,6 +10,8 @@ import "time"
 type Oversleep struct {
 	// After is how many attempts of each wait are left alone.
 	After int
+	// OneWaiter limits After to one machine at a time, the first that could oversleep.
+	OneWaiter bool
 	// Step bounds one oversleep, for changes that no event announces, such as a deadline inside a value. It grows to an
 	// eighth of the time for which nothing has changed.
 	Step time.Duration
@@ -38,6 +40,7 @@ type oversleeping struct {
 	changes   uint64
 	expiry    int64 // as Expiry said last
 	sleepers  []*Node
+	punctual  *Node // see OneWaiter
 	latest    int64 // when the latest oversleep began, plus one; 0 = there was none
 }
 
@@ -255,8 +258,16 @@ func (n *Node) repeats(inWait, sinceChange int, purpose any) bool {
 	if at, expires := o.Expiry(time.Duration(o.changedAt)); expires {
 		o.expiry = int64(at)
 	}
-	return s.changes == o.changes && s.repeats >= sinceChange && s.attempts >= inWait && o.expiry > w.now.Load() &&
-		n.showsTimers() && o.MayBeLate(n, purpose)
+	return s.changes == o.changes && s.repeats >= sinceChange && o.expiry > w.now.Load() &&
+		!o.leavesAlone(n, inWait) && n.showsTimers() && o.MayBeLate(n, purpose)
+}
+
+// leavesAlone reports whether a waiter has yet to make so many attempts on time.
+func (o *oversleeping) leavesAlone(n *Node, attempts int) bool {
+	if o.OneWaiter && (o.punctual == nil || o.punctual.waiter.threads == 0) {
+		o.punctual = n
+	}
+	return n.waiter.attempts < attempts && (!o.OneWaiter || o.punctual == n)
 }
 
 // stepAfter returns the end and the length of the step that contains a time. Steps are the same for all machines, so

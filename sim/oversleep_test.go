@@ -150,3 +150,47 @@ func TestOversleepWithoutAPauseBesideAPeriodicTimer(t *testing.T) {
 		t.Errorf("%d attempts, of which %d fail, and %d ticks", len(got), between(got, -pollEnd, 0), len(ticks))
 	}
 }
+
+func TestOversleepLeavesOneWaiterAlone(t *testing.T) {
+	const after, firstEnds = 200, 30 * time.Second
+	attempts, gaveUp := map[string]int{}, map[string]bool{}
+	sent := func(point Point, m *Message) {
+		if point == PointSend {
+			attempts[m.From().Name()]++
+			m.From().Attempted()
+		}
+	}
+	punctual := func() (n int) {
+		for _, name := range []string{"c1", "c2", "c3"} {
+			n += min(attempts[name]/after, 1)
+		}
+		return n
+	}
+	clean(t, Run(t, steady(Config{Taps: []Tap{sent}}), func(w *World) {
+		w.NewNode(NodeConfig{Name: "server", Service: &echo{}})
+		w.SetOversleep(&Oversleep{
+			After: after, OneWaiter: true, Step: pollStep, MayBeLate: func(*Node, any) bool { return true },
+			Expiry: func(time.Duration) (time.Duration, bool) { return 0, false },
+		})
+		for _, name := range []string{"c1", "c2", "c3"} {
+			waiter := w.NewNode(NodeConfig{Name: name})
+			waiter.SetWaiting(1)
+			process := waiter.Process()
+			client := process.NewDirectClient(DirectConfig{Address: "server"})
+			process.Go("waiter", func() {
+				for process.Context().Err() == nil && !gaveUp[name] {
+					_, _ = client.Do(process.Context(), "TRY")
+					process.LibraryClock().Sleep(pollPause)
+				}
+			})
+		}
+		if w.RunUntil(firstEnds, nil); punctual() != 1 {
+			t.Errorf("want one waiter with %d attempts: %v", after, attempts)
+		}
+		gaveUp[w.over.punctual.Name()] = true
+		w.over.punctual.SetWaiting(0)
+		if w.RunUntil(pollEnd, nil); punctual() != 2 {
+			t.Errorf("want another one after the first has ended: %v", attempts)
+		}
+	}))
+}

@@ -146,7 +146,7 @@ func (r *run) play(w *sim.World) {
 		w.RunUntil(end, done)
 	}
 	r.recording.oversleptAt = r.noteOversleep()
-	r.oversleep(r.setup.Oversleep.Sparing())
+	r.oversleep(r.setup.Oversleep.Sparing(), false)
 	defer r.noteOversleep()
 	r.endWorkload()
 	// What is still on its way when the last program has ended arrives: a write that was sent under a hold may be

@@ -76,14 +76,15 @@ func (o Oversleep) Sparing() Oversleep {
 // beginOversleep lets the waiters oversleep as the setup says.
 func (r *run) beginOversleep() {
 	o := r.setup.Oversleep
-	if r.oversleep(o); o.UntilHeal {
-		r.world.At(r.scenario.Heal, func() { r.oversleep(o.Sparing()) })
+	if r.oversleep(o, false); o.UntilHeal {
+		// One call that works is a job's recovery, and without faults one waiter gets as far as any other.
+		r.world.At(r.scenario.Heal, func() { r.oversleep(o.Sparing(), r.entry.Guarantees.IsJob()) })
 	}
 }
 
 // oversleep changes how waiters oversleep. Scenarios that look at a lock's requests or measure it need all attempts,
 // and a client of ZooKeeper has a session to lose.
-func (r *run) oversleep(o Oversleep) {
+func (r *run) oversleep(o Oversleep, oneWaiter bool) {
 	servers, onRedis := r.backend.(*redises)
 	s := r.scenario
 	if o.After == 0 || !onRedis || !r.policy.opaque || s.Warning != "" || s.Grants > 0 {
@@ -93,7 +94,9 @@ func (r *run) oversleep(o Oversleep) {
 	if o == o.Sparing() {
 		step = min(step, s.Grace/sparingSteps)
 	}
-	r.world.SetOversleep(&sim.Oversleep{After: o.After, Step: step, MayBeLate: r.mayBeLate, Expiry: servers.nextExpiry})
+	r.world.SetOversleep(&sim.Oversleep{
+		After: o.After, OneWaiter: oneWaiter, Step: step, MayBeLate: r.mayBeLate, Expiry: servers.nextExpiry,
+	})
 }
 
 // noteOversleep records that a waiter has overslept so far, and when.
