@@ -79,10 +79,14 @@ func nodeStarterOf(subject string) starter {
 		name = subject + ".cjs"
 	}
 	renames := []string{"lock.js", name, "job.js", name, "test('lock'", "test('" + subject + "'"}
+	command := "picklock"
+	if findAbove(filepath.Join("node_modules", ".bin", command)) != "" { // which is not in PATH
+		command = "npx picklock"
+	}
 	return starter{
 		lock:    starterFile{subject + ".js", name, renames},
 		runners: []starterFile{{"lock.test.mjs", subject + ".test.mjs", renames}},
-		next:    []string{"npm install ioredis", "picklock run --in " + name + "    # or: node --test"},
+		next:    []string{"npm install ioredis", command + " run --in " + name + "    # or: node --test"},
 	}
 }
 

@@ -231,19 +231,18 @@ func (r *reporter) writeText(
 	writeBesides(out, result.Rows[len(rows):])
 	own = slices.DeleteFunc(slices.Clone(own), func(row ci.Row) bool { return row.LeftOut })
 	r.writeRows(out, own)
-	warned := map[[2]string]bool{} // by lock and text: many scenarios show the same warning
+	warned := map[[2]string]bool{} // many scenarios show the same warning
 	for _, row := range own {
 		row.Problems = slices.DeleteFunc(slices.Clone(row.Problems), func(p ci.Problem) bool {
-			return p.Kind == string(campaign.KindWarning) && p.Severity == ci.Note &&
-				warned[[2]string{row.Implementation, p.Text}]
+			return p.Kind == string(campaign.KindWarning) && p.Severity == ci.Note && warned[warningKey(&row, p)]
 		})
 		routine := explained(row) || !slices.ContainsFunc(row.Problems, func(p ci.Problem) bool {
 			return p.Kind != string(campaign.KindAlso) && p.Kind != string(campaign.KindEndedEarly)
 		})
-		if !routine || r.verbose || len(own) <= mostListed {
+		if !routine || r.verbose || len(own) <= r.mostListed() {
 			r.writeNotes(out, &row)
 			for _, p := range row.Problems {
-				warned[[2]string{row.Implementation, p.Text}] = true
+				warned[warningKey(&row, p)] = true
 			}
 		}
 	}
@@ -268,7 +267,7 @@ func (r *reporter) writeText(
 	} else if untested > 0 {
 		fmt.Fprintf(out, "the budget ended after %d of %d seeds and left %s untested, so this is no pass: raise --budget\n",
 			result.Seeds, result.AllSeeds, quantity.Plural(untested, "row"))
-	} else if result.Seeds < result.AllSeeds && len(own) > mostListed {
+	} else if result.Seeds < result.AllSeeds && len(own) > r.mostListed() {
 		fmt.Fprintf(out, "the budget ended after %d of %d seeds\n", result.Seeds, result.AllSeeds)
 	}
 	r.writeEntries(out, all)
@@ -278,6 +277,12 @@ func (r *reporter) writeText(
 	}
 	fmt.Fprintf(out, "%s, hash %s\n", quantity.Plural(result.Seeds, "seed"), result.Hash)
 	fmt.Fprintf(out, "%d passed, %d failed\n", result.Passed, result.Failed)
+}
+
+// warningKey is a warning's lock and name. What follows the name differs between scenarios.
+func warningKey(row *ci.Row, p ci.Problem) [2]string {
+	name, _, _ := strings.Cut(p.Text, ":")
+	return [2]string{row.Implementation, name}
 }
 
 // writeInterrupted says how far an interrupted campaign has come, and how it goes on.
@@ -301,12 +306,17 @@ func (r *reporter) writeInterrupted(out io.Writer, result *ci.Campaign) {
 }
 
 // mostListed is the number of rows above which those that passed are only counted.
-const mostListed = 20
+func (r *reporter) mostListed() int {
+	if r.in.pkg != nil { // the list of defects says it all, and a job's suite is short
+		return 5
+	}
+	return 20
+}
 
 // writeRows lists the rows; of many only those that are not as expected, unless all are asked for.
 func (r *reporter) writeRows(out io.Writer, rows []ci.Row) {
 	passed, failed := 0, 0
-	if all := len(rows); all > mostListed && !r.verbose {
+	if all := len(rows); all > r.mostListed() && !r.verbose {
 		rows = slices.DeleteFunc(slices.Clone(rows), func(row ci.Row) bool { return row.Passed })
 		passed = all - len(rows)
 		rows = slices.DeleteFunc(rows, explained)
