@@ -110,6 +110,25 @@ func TestStepsOfOtherSubjectsAreRefused(t *testing.T) {
 	}
 }
 
+func TestUnitsAreReadHoweverTheyAreTyped(t *testing.T) {
+	entry, err := picklock.Job{New: idle, Lease: time.Second, Longest: 4 * time.Second}.Entry("subject")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, until := range []string{
+		"2 longest + 1 lease", `"2 longest + 1 lease"`, "'2 longest + 1 lease'",
+		"2 longest+1 lease", "2  longest  +\t1 lease",
+	} {
+		text := "name: own\nclients: 2\nprogram: {others: [run 1s]}\nheal: 0s\nuntil: " + until
+		s, err := scenarios.ParseFor("own.yaml", []byte(text), entry, 0, entry.Lease)
+		if err != nil {
+			t.Error(err)
+		} else if s.Until != 9*time.Second {
+			t.Errorf("%s is read as %v", until, s.Until)
+		}
+	}
+}
+
 func setupOf(t *testing.T, d declaration, program string) runner.Setup {
 	t.Helper()
 	entry, err := d.Entry("subject")

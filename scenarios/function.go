@@ -44,12 +44,12 @@ func (l subject) units() map[string]time.Duration {
 	return nil
 }
 
-const termPattern = `(\d+(?:\.\d+)?)(?:\.\.(\d+(?:\.\d+)?))? (lease|bound|short|longest|long)s?\b`
+const termPattern = `(\d+(?:\.\d+)?)(?:\.\.(\d+(?:\.\d+)?))?[ \t]+(lease|bound|short|longest|long)s?\b`
 
 var (
 	term = regexp.MustCompile(termPattern)
 	// sum needs what precedes it, to leave signed durations to the grammar of faults.
-	sum = regexp.MustCompile(`[ \[]` + termPattern + `(?: \+ ` + termPattern + `)*`)
+	sum = regexp.MustCompile(`[\s\[,"']` + termPattern + `(?:[ \t]*\+[ \t]*` + termPattern + `)*`)
 )
 
 // inUnits writes durations such as "0.5..1 longest + 2 leases" as plain ones, of MaxSpan at most.

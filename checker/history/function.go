@@ -53,3 +53,8 @@ func (h *Header) Function() string {
 	}
 	return ""
 }
+
+// ofFunction reports whether e has an F that only the history of a job or a loop has.
+func (h *Header) ofFunction(e *Event) bool {
+	return h.Function() != "" && (e.F == Return || e.F == Duty || e.F == Stop)
+}

@@ -174,7 +174,7 @@ func decode(r io.Reader) (h History, numbers []int, err error) {
 			events, numbers = append(events, Event{}), append(numbers, number)
 			e, known := &events[len(events)-1], false
 			err = h.leniently(number, line, eventKeys, func(text []byte) error { return readEvent(text, e) })
-			if e.F, known = Operation(e.F); !known && !e.ofHarness() {
+			if e.F, known = Operation(e.F); !known && !e.ofHarness() && !h.Header.ofFunction(e) {
 				h.ignore(Ignored{Line: number, Operation: e.F})
 			}
 		}

@@ -45,7 +45,8 @@ func (c Checker) Check(h *history.History) []checker.Verdict {
 		return verdicts
 	}
 	asked := func(p checker.Property) bool { return c.Properties == nil || slices.Contains(c.Properties, p) }
-	if asked(deadlock) || asked(checker.Liveness) {
+	applies := h.Header.Function() == "" || slices.Contains(c.Properties, deadlock) // a job has one lock
+	if applies && (asked(deadlock) || asked(checker.Liveness)) {
 		if v := checkDeadlock(tl, c.LivenessBound); asked(deadlock) || v.Result != checker.Unknown {
 			verdicts = append(verdicts, v)
 		}
