@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -51,6 +52,11 @@ var jobRows = []row{
 	{
 		design: skipJob, bug: "error means go", label: "timeout", scenario: duringWork + faults("lose acquire of c2 silent"),
 		defect: "overlap/unlocked/error", blames: "billing.take",
+	},
+	{
+		design: skipJob, bug: "error means go", label: "alone",
+		scenario: clients("run 50ms, wait 200ms, run 50ms") + faults("oom redis for 200ms at 150ms"),
+		defect:   "overlap/unlocked/error", blames: "billing.take", violates: checker.GrantExclusivity,
 	},
 	{
 		design: skipJob, bug: "remembers the lock",
@@ -201,6 +207,11 @@ var loopRows = []row{
 	{
 		design: askLoop, bug: "sleeps through its lease", scenario: twoLoops,
 		defect: "leader/changed/expired", blames: "reaper.claim",
+	},
+	{
+		design: askLoop, bug: "sleeps through its lease", label: "long after a fault",
+		scenario: twoLoops + faults("pause c2 for 10ms at 10ms"),
+		defect:   "leader/changed/expired", blames: "reaper.claim", violates: checker.OneLeader,
 	},
 	{
 		design: askLoop, bug: "releases after each duty", scenario: twoLoops,
