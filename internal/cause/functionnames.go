@@ -81,7 +81,6 @@ var loopRows = []*Kind{
 func (k *Kind) ofFunction(subject string) *Kind {
 	worded := *k
 	worded.About = strings.NewReplacer(
-		", in no acquire, release or Extend that its stack shows", "",
 		"the lock panics", "the "+subject+" panics",
 		"the lock exits", "the "+subject+" exits",
 		"the key of another hold", "another call's lock",
