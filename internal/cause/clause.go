@@ -102,7 +102,7 @@ const (
 	NextRenewal   Fact = "next-renewal"   // the next one after From was Request
 	RenewalPeriod Fact = "renewal-period" // Request was sent at To, after the key's TTL had been set at From
 	RenewerEnded  Fact = "renewer-ended"  // no goroutine that the acquire of Event had started was left at To
-	Ineffective   Fact = "ineffective"    // Request met Value's key, got its reply, and did not set the TTL
+	Ineffective   Fact = "ineffective"    // Request met Value's key, got its reply, and left the expiry as it was
 	Missed        Fact = "missed"         // Request found Value's key gone, got its reply, and the hold lasted until To
 	RenewedUnheld Fact = "renewed-unheld" // Request wrote the key while its client had no hold
 )

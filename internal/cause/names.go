@@ -91,7 +91,7 @@ var overlapRows = []*Kind{
 		has(Deadline), has(Expired)),
 
 	leaseRow("overlap/unrenewed/never-started", "no renewal is ever sent", has(NeverRenewed)),
-	leaseRow("overlap/unrenewed/no-effect", "a renewal reaches the key in time and does not set its TTL",
+	leaseRow("overlap/unrenewed/no-effect", "a renewal reaches the key in time and does not prolong it",
 		has(Ineffective)),
 	leaseRow("overlap/unrenewed/gave-up", "renewal stops after one that failed or got no reply",
 		has(Replied, by(ledger.Renewal), errored), has(NoRenewal), has(RenewalPeriod), lacks(WaitsAt)).

@@ -320,7 +320,7 @@ func (w wording) ofRenewals() string {
 	case cause.RenewerEnded:
 		return w.say("no goroutine that %s had started was left at %s", w.Clause.Event, w.To)
 	case cause.Ineffective:
-		return w.say("%s got the reply %s, and did not set the TTL", w.request(e), w.value(e.Reply))
+		return w.say("%s got the reply %s, and left the expiry as it was", w.request(e), w.value(e.Reply))
 	case cause.Missed:
 		return w.say("%s found the key gone and got the reply %s at %s, but the hold went on until %s", e, w.value(e.Reply),
 			e.Arrived, w.To)
