@@ -64,7 +64,7 @@ func (f *guestFlags) open(ctx context.Context, p *locktest.Package, messages io.
 		return p.Open(ctx, messages)
 	}
 	f.Path, p.Flags, p.Clocks = p.Name, f.words(), true
-	err := p.OpenForeign(func(directory string) (locktest.Foreign, error) { return f.load(ctx, directory) })
+	err := p.OpenForeign(func(directory string) (locktest.Foreign, error) { return f.load(ctx, directory, messages) })
 	if failure, is := errors.AsType[*guest.LoadError](err); is && ctx.Err() == nil {
 		for line := range strings.Lines(strings.ReplaceAll(failure.Detail, "\t", "    ")) {
 			fmt.Fprintln(messages, visible.Line(strings.TrimSuffix(line, "\n")))
@@ -73,7 +73,9 @@ func (f *guestFlags) open(ctx context.Context, p *locktest.Package, messages io.
 	return err
 }
 
-func (f *guestFlags) load(ctx context.Context, directory string) (foreign locktest.Foreign, err error) {
+func (f *guestFlags) load(
+	ctx context.Context, directory string, messages io.Writer,
+) (foreign locktest.Foreign, err error) {
 	program, err := os.Executable()
 	if err != nil {
 		return foreign, err
@@ -93,15 +95,13 @@ func (f *guestFlags) load(ctx context.Context, directory string) (foreign lockte
 	for _, lock := range g.Locks {
 		foreign.Locks = append(foreign.Locks, lock.Description)
 	}
-	argument, err := json.Marshal(launch)
-	if err != nil {
-		return foreign, err
+	unshared, exists := launch.Unshared()
+	if exists && sampleOf(ctx, program, unshared).Replaces(sampleOf(ctx, program, launch)) {
+		fmt.Fprintln(messages, "the lock behaves differently if the packages of --shared are loaded only once, "+
+			"so each machine loads them itself")
+		launch = unshared
 	}
-	foreign.Worker = func(ctx context.Context) *exec.Cmd {
-		c := exec.CommandContext(ctx, program, "worker", "guest", string(argument))
-		c.Args[0], c.Env = os.Args[0], campaign.WorkerEnvironment()
-		return c
-	}
+	foreign.Worker = func(ctx context.Context) *exec.Cmd { return guestWorker(ctx, program, launch) }
 	// Resumed campaigns and queues compare builds. Paths stay out, because they differ between computers.
 	var sums []string
 	for _, file := range append(g.Sources, program) {
@@ -112,9 +112,26 @@ func (f *guestFlags) load(ctx context.Context, directory string) (foreign lockte
 	return foreign, os.WriteFile(foreign.Build, fmt.Append(nil, sums, f.Shared), 0o600)
 }
 
+func guestWorker(ctx context.Context, program string, launch guest.Launch, flags ...string) *exec.Cmd {
+	argument, _ := json.Marshal(launch) // it has only strings
+	c := exec.CommandContext(ctx, program, append([]string{"worker", "guest", string(argument)}, flags...)...)
+	c.Args[0], c.Env = os.Args[0], campaign.WorkerEnvironment()
+	return c
+}
+
+// sampleOf has a worker take the sample. If that fails, no run is complete.
+func sampleOf(ctx context.Context, program string, launch guest.Launch) (sample guest.Sample) {
+	output, err := guestWorker(ctx, program, launch, "--sample").Output()
+	if err != nil || json.Unmarshal(output, &sample) != nil {
+		return nil
+	}
+	return sample
+}
+
 // newGuestWorker is the worker for the locks of a guest.
 func newGuestWorker() *cobra.Command {
-	return &cobra.Command{
+	var samples bool
+	cmd := &cobra.Command{
 		Use:    "guest LAUNCH",
 		Hidden: true,
 		Args:   oneArgument("the command of a guest"),
@@ -130,6 +147,13 @@ func newGuestWorker() *cobra.Command {
 			}
 			defer g.Close()
 			g.ShareProcessor()
+			if samples {
+				sample, err := g.Sample()
+				if err != nil {
+					return err
+				}
+				return json.NewEncoder(cmd.OutOrStdout()).Encode(sample)
+			}
 			worker := campaign.NewWorker(cmd.InOrStdin(), cmd.OutOrStdout())
 			worker.Afresh = func(run func()) error { return g.Afresh(cmd.Context(), run) }
 			for _, lock := range g.Locks {
@@ -139,4 +163,6 @@ func newGuestWorker() *cobra.Command {
 			return err
 		},
 	}
+	cmd.Flags().BoolVar(&samples, "sample", false, "print the hash of a short run of each lock, and exit")
+	return cmd
 }

@@ -108,18 +108,31 @@ export function switchTo(next) {
 }
 
 /**
+ * Runs code with other random numbers, and leaves the machine's own as they are.
+ * @template T
+ * @param {string} seed
+ * @param {() => T} run
+ */
+export function drawingFrom(seed, run) {
+  const { entropy } = machine;
+  machine.entropy = new Entropy(seed);
+  try {
+    return run();
+  } finally {
+    machine.entropy = entropy;
+  }
+}
+
+/**
  * Loads code for all machines. What it draws must not depend on the run that needs it first, nor change that run.
  * @template T
  * @param {() => T} load
  */
 export function forAllMachines(load) {
-  const { entropy } = machine;
   const before = Object.keys(globalThis);
-  machine.entropy = new Entropy('shared');
   try {
-    return load();
+    return drawingFrom('shared', load);
   } finally {
-    machine.entropy = entropy;
     for (const name of Object.keys(globalThis)) if (!before.includes(name)) sharedGlobals.add(name);
   }
 }

@@ -1,4 +1,5 @@
-// Plays the client machines of picklock's runs: main.mjs FILE SHARED. The Go package guest documents the protocol.
+// Plays the client machines of picklock's runs: main.mjs FILE SHARED [unshared].
+// The Go package guest documents the protocol.
 import { syncBuiltinESMExports } from 'node:module';
 import * as clocks from './clocks.mjs';
 import * as disk from './disk.mjs';
@@ -19,7 +20,7 @@ if (major < 20 || (major === 20 && minor < 12)) {
 }
 
 lifeline.watch();
-modules.install(process.argv[2], process.argv[3].split(','));
+modules.install(process.argv[2], process.argv[3].split(','), process.argv[4] === 'unshared');
 for (const part of [escapes, clocks, timers, entropy, disk, files, network, identity]) part.install();
 syncBuiltinESMExports();
 events.serve();

@@ -6,7 +6,7 @@ import Module from 'node:module';
 import { dirname, extname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import vm from 'node:vm';
-import { forAllMachines, machine, patch } from './machine.mjs';
+import { drawingFrom, forAllMachines, machine, patch } from './machine.mjs';
 import * as pristine from './pristine.mjs';
 import * as replacements from './replacements.mjs';
 import { LIBRARIES, NativeAddonError, refusal, replacing } from './stacks.mjs';
@@ -15,6 +15,10 @@ const { createRequire, isBuiltin } = Module;
 const nodeRequire = createRequire(import.meta.url);
 const spawn = spawnSync;
 const sharedPackages = [...LIBRARIES];
+/** @type {string[]} The packages of --shared, if each machine loads them all the same. */
+const unsharedPackages = [];
+/** @type {Set<string>} The files that those have required. */
+const unsharedImports = new Set();
 let mainFile = '';
 
 /**
@@ -32,7 +36,10 @@ function memoize(compute, known = new Map()) {
 /** @type {Map<string, string>} */
 const texts = new Map();
 const read = memoize((file) => readFileSync(file, 'utf8').replace(/^\uFEFF/, ''), texts);
-const isShared = memoize((id) => isBuiltin(id) || sharedPackages.some((name) => id.includes(`/node_modules/${name}/`)));
+const isIn = (/** @type {string[]} */ packages, /** @type {string} */ id) =>
+  packages.some((name) => id.includes(`/node_modules/${name}/`));
+const isShared = memoize((id) => isBuiltin(id) || isIn(sharedPackages, id));
+const isUnshared = (/** @type {string} */ file) => unsharedImports.has(file) || isIn(unsharedPackages, file);
 const requireShared = memoize((id) => forAllMachines(() => pristine.loading(id, () => nodeRequire(id))));
 const requireResolver = memoize((parent) => memoize(createRequire(parent).resolve));
 const importResolver = memoize((parent) =>
@@ -84,6 +91,8 @@ class Registry {
   /** @type {vm.Module[]} Node 20 crashes if a linked module is collected before it is evaluated. */
   replacements = [];
   linking = Promise.resolve();
+  /** How many unshared modules it has loaded. */
+  loaded = 0;
 }
 
 /** @type {WeakMap<object, Registry>} */
@@ -101,7 +110,9 @@ function requireFor(parent) {
   const properties = { resolve, cache: registry().commonJS, main: entryPoint() };
   const require = (/** @type {string} */ id) => {
     const found = locate(id, parent, resolve);
-    return typeof found === 'string' ? requireFile(found) : found.exports;
+    if (typeof found !== 'string') return found.exports;
+    if (isUnshared(parent)) unsharedImports.add(found);
+    return requireFile(found);
   };
   return Object.assign(require, properties);
 }
@@ -178,7 +189,7 @@ function requireESModule(file) {
 function requireFile(file) {
   const { commonJS } = registry();
   if (file in commonJS) return commonJS[file].exports;
-  if (isShared(file)) return requireShared(file);
+  if (isShared(file) || (isUnshared(file) && extname(file) === '.node')) return requireShared(file);
   if (extname(file) === '.json') return (commonJS[file] = { exports: JSON.parse(read(file)) }).exports;
   if (extname(file) === '.node') throw new NativeAddonError(file);
   if (/\.[cm]?ts$/.test(file)) throw refusal(`${file} is TypeScript: compile it with "npx tsc --sourceMap"`);
@@ -191,8 +202,11 @@ function requireFile(file) {
   }
   const module = { exports: {}, id: file, filename: file, parent: entryPoint(), require: requireFor(file) };
   commonJS[file] = module;
+  const load = () => body.call(module.exports, module.exports, module.require, module, file, dirname(file));
   try {
-    body.call(module.exports, module.exports, module.require, module, file, dirname(file));
+    // Unless the state of an unshared module matters, the run is the same as with a shared one.
+    if (isUnshared(file)) drawingFrom(`${machine.entropy.seed}/${registry().loaded++}`, load);
+    else load();
   } catch (error) {
     delete commonJS[file];
     throw error;
@@ -296,10 +310,11 @@ export const sources = () => [...texts.keys(), ...Object.keys(nodeRequire.cache)
 /**
  * @param {string} file
  * @param {string[]} shared
+ * @param {boolean} unshared
  */
-export function install(file, shared) {
+export function install(file, shared, unshared) {
   mainFile = realpathSync(file);
-  sharedPackages.push(...shared);
+  (unshared ? unsharedPackages : sharedPackages).push(...shared);
   process.argv.splice(2);
   patch(Module, {
     createRequire: (/** @type {string | URL} */ at) => requireFor(`${at}`[0] === '/' ? `${at}` : fileURLToPath(at)),

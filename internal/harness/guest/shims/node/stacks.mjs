@@ -8,12 +8,12 @@ import { machine } from './machine.mjs';
 import { original } from './sourcemaps.mjs';
 
 /** The client libraries, and common helpers without state. They are loaded once for all machines. */
-export const LIBRARIES = ['ioredis', 'iovalkey', 'redis', '@redis', 'bluebird', 'debug', 'lodash', 'tslib'];
+export const LIBRARIES = ['ioredis', 'iovalkey', 'redis', '@redis', 'bluebird', 'debug', 'tslib'];
 
 const SHIM = fileURLToPath(new URL('.', import.meta.url));
 const MAIN = process.argv[2] && realpathSync(process.argv[2]);
 const PACKAGE = /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/;
-const LIBRARY = new RegExp(`/node_modules/(${LIBRARIES.join('|')}|redis-parser|standard-as-callback)/`);
+const LIBRARY = new RegExp(`/node_modules/(${LIBRARIES.join('|')}|lodash|redis-parser|standard-as-callback)/`);
 const FRAME = /^ +at (?:async )?(?:(.+?) \()?((?:file:\/\/)?\/.+):(\d+):(\d+)\)?$/gm;
 
 // What these say is wrong with the code, like a panic in Go. Any other exception is the error result of a call.

@@ -1,4 +1,7 @@
-"""Plays the client machines of picklock's runs: main.py FILE SHARED. The Go package guest documents the protocol."""
+"""Plays the client machines of picklock's runs: main.py FILE SHARED [unshared].
+
+The Go package guest documents the protocol.
+"""
 
 import sys
 
@@ -14,5 +17,5 @@ from picklock_shim import coroutines, stdlib  # noqa: E402 - what these import m
 
 coroutines.install()
 stdlib.install()
-modules.install(sys.argv[1], sys.argv[2].split(","))
+modules.install(sys.argv[1], sys.argv[2].split(","), unshared="unshared" in sys.argv[3:])
 events.serve()

@@ -24,6 +24,7 @@ _ACCELERATED = ("markupsafe", "msgpack", "orjson", "pydantic_core", "simplejson"
 _bootstrap: Any = sys.modules["_frozen_importlib"]
 _load_unlocked = _bootstrap._load_unlocked
 _shared = dict.fromkeys((*sys.stdlib_module_names, *_CLIENTS, *_ACCELERATED), True)  # by top-level package
+_unshared: set[str] = set()  # packages of --shared, and what they import, that each machine loads all the same
 _loading_shared = False
 _path = ""
 _common: dict[str, ModuleType] = {}  # the shared modules, as sys.modules has them if no machine replaces one
@@ -38,6 +39,7 @@ class _Process:
         self.environment = dict(_first_environment)
         self.search_path = list(_first_search_path)
         self.constructors = 0  # that are running
+        self.unshared_imports = 0  # likewise
 
 
 _processes = scheduler.Local(_Process)
@@ -55,9 +57,42 @@ def _compile(name: str, path: str) -> CodeType | None:
 
 def _load(spec: ModuleSpec) -> Any:
     package = spec.name.partition(".")[0]
-    if spec.loader is replacements.loader or not _shared.setdefault(package, _loading_shared):
+    if spec.loader is replacements.loader:
         return _load_private(spec)
+    if package not in _shared and (package in _unshared or _processes.of(scheduler.machine).unshared_imports):
+        _unshared.add(package)
+        _shared[package] = _loading_shared or _has_native_code(spec)
+    if not _shared.setdefault(package, _loading_shared):
+        return _load_unshared(spec) if package in _unshared else _load_private(spec)
     return _load_unlocked(spec) if _loading_shared else _load_shared(spec)
+
+
+def _has_native_code(spec: ModuleSpec) -> bool:
+    directories = spec.submodule_search_locations or ()
+    return (spec.origin or "").endswith(".so") or any(any(Path(each).rglob("*.so")) for each in directories)
+
+
+@contextlib.contextmanager
+def _drawing_from(seed: str) -> Iterator[None]:
+    """Leaves the machine's own random numbers as they are."""
+    machine = scheduler.machine
+    generators = machine.entropy, machine.random
+    machine.entropy = machine.random = random.Random(seed)
+    try:
+        yield
+    finally:
+        machine.entropy, machine.random = generators
+
+
+def _load_unshared(spec: ModuleSpec) -> Any:
+    """Loads a module for one machine. Unless its state matters, the run is the same as with a shared one."""
+    process = _processes.of(scheduler.machine)
+    process.unshared_imports += 1
+    try:
+        with _drawing_from(f"{scheduler.machine.seed}/{spec.name}"):
+            return _load_private(spec)
+    finally:
+        process.unshared_imports -= 1
 
 
 def _load_private(spec: ModuleSpec) -> Any:
@@ -72,12 +107,9 @@ def _load_private(spec: ModuleSpec) -> Any:
 def _load_shared(spec: ModuleSpec) -> Any:
     """Loads a module once. What it draws meanwhile must not depend on the run that needs it first, nor change it."""
     global _loading_shared
-    machine = scheduler.machine
-    generators = machine.entropy, machine.random
     _loading_shared = True  # first, because seeding may import a hash function
-    machine.entropy = machine.random = random.Random(spec.name)
     try:
-        with pristine.loading():
+        with _drawing_from(spec.name), pristine.loading():
             with _without_replacements():
                 module = _load_unlocked(spec)
             _register_lock_scripts()
@@ -85,7 +117,6 @@ def _load_shared(spec: ModuleSpec) -> Any:
         return module
     finally:
         _loading_shared = False
-        machine.entropy, machine.random = generators
 
 
 @contextlib.contextmanager
@@ -216,10 +247,11 @@ def sources() -> list[str]:
     return [path for module in loaded if (path := getattr(module, "__dict__", {}).get("__file__"))]
 
 
-def install(path: str, shared: list[str]) -> None:
+def install(path: str, shared: list[str], unshared: bool) -> None:
     global _path
     _path = path
-    _shared.update(dict.fromkeys([*shared, *sys.modules], True))
+    _shared.update(dict.fromkeys([*([] if unshared else shared), *sys.modules], True))
+    _unshared.update(shared if unshared else [])
     sys.argv = [path]
     sys.path[0] = str(Path(path).parent)
     sys.path.append(str(Path.cwd()))

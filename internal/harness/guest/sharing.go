@@ -1,0 +1,69 @@
+package guest
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// Unshared is the launch in which each machine loads the packages of File.Shared itself, except native code. It reports
+// false if there are none, and for Java, whose machines have their own static fields anyway.
+func (l Launch) Unshared() (Launch, bool) {
+	if l.Language == "java" || l.Args[len(l.Args)-1] == "" {
+		return l, false
+	}
+	l.Args = append(slices.Clone(l.Args), "unshared")
+	return l, true
+}
+
+// Sample has the hash of one short run of each lock, job and leader loop of a file. A run that was cut off has none.
+type Sample map[string]uint64
+
+// samplePrograms make two machines contend.
+var samplePrograms = map[kind]string{
+	lockKind:   "[lock for 1 lease, work 0.02 leases, unlock, repeat 2]",
+	jobKind:    "[run 1 short, repeat 2]",
+	leaderKind: "[loop]",
+}
+
+// Sample makes those runs. Like any run of a guest's lock, it needs a worker process.
+func (g *Guest) Sample() (Sample, error) {
+	sample := Sample{}
+	for i, lock := range g.Locks {
+		text := fmt.Sprintf("name: sample\nclients: 2\nprogram:\n  others: %s\nheal: 0s\nuntil: 3 leases\n",
+			samplePrograms[g.declarations[i].kind])
+		s, err := scenarios.ParseFor("sample.yaml", []byte(text), lock.Entry, lock.Description.Servers,
+			lock.Description.Lease)
+		if err != nil {
+			return nil, err
+		}
+		outcome, err := runner.Run(new(testing.T), runner.Setup{
+			Scenario: s, Implementation: lock.Entry.Name, Locks: (*runner.Locks)(nil).With(lock.Entry), Seed: 1,
+			WorkloadOnly: true,
+		})
+		if err != nil {
+			return nil, err
+		}
+		cutOff := func(e history.Event) bool { return e.F == history.Abort || e.F == history.Unsupported }
+		if outcome.Err == nil && !slices.ContainsFunc(outcome.Timeline.Events, cutOff) {
+			sample[lock.Entry.Name] = outcome.Hash
+		}
+	}
+	return sample, nil
+}
+
+// Replaces reports whether the launch of this sample must be used in place of that of the shared one: some run differs,
+// and it completes all that the other does. A package may not survive being loaded twice.
+func (s Sample) Replaces(shared Sample) bool {
+	for name := range shared {
+		if _, complete := s[name]; !complete {
+			return false
+		}
+	}
+	return !maps.Equal(s, shared)
+}
