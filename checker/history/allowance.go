@@ -34,6 +34,7 @@ type Checks struct {
 	// SharedSessions says that threads share a ZooKeeper session, and that nothing tells whose place a node is.
 	SharedSessions bool `json:"shared_sessions,omitzero"`
 	// Effects says that every write of a client is a Request with its Effect, as for a user-supplied lock on Redis.
+	// It is false for a lock that keeps its state in connections instead.
 	Effects bool `json:"effects,omitzero"`
 	// Traffic says that, in a run with faults, a call without Event.Traffic sent requests and got all their replies.
 	Traffic bool `json:"traffic,omitzero"`

@@ -109,7 +109,7 @@ var overlapRows = []*Kind{
 		has(Wrote, by(ledger.Renewal)), has(Interrupted)),
 	row("lease/unchecked/interrupted", "a hold goes on after another client has held the lock",
 		has(Held), has(Interrupted)),
-	row("overlap/unchecked/no-write", "an acquire succeeds without having left anything on the server",
+	row("overlap/unchecked/no-write", "an acquire succeeds without having left any data on the server",
 		has(WroteNothing)),
 	row("overlap/unchecked/minority", "an acquire succeeds without a majority of the servers", has(WroteToFew)),
 	row("overlap/unchecked/wake-up", "a waiter stops waiting and succeeds without listing the queue again",

@@ -22,6 +22,7 @@ type writeWatcher struct {
 	expiries map[serverKey]int64 // of the keys that the latest write left in place
 	// promotions has, by server, the failover that is under way.
 	promotions map[int]promotion
+	wrote      *bool // whether any client has
 }
 
 // promotion is a failover that may lose writes: the position of its LeaseClock event, and the old primary.
@@ -32,7 +33,7 @@ type promotion struct {
 
 func watchWrites(r *redises) watcher {
 	r.run.recorder.history.Header.Checks.Effects = true
-	return writeWatcher{r, map[serverKey]int64{}, map[int]promotion{}}
+	return writeWatcher{r, map[serverKey]int64{}, map[int]promotion{}, new(false)}
 }
 
 func (writeWatcher) connect(*client, *impl.Environment) []func(context.Context) { return nil }
@@ -91,9 +92,14 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 		_, w.run.answered = w.cluster.FirstWrite()
 	}
 	changed := e.Changed()
+	checks := w.run.recorder.history.Header.Checks
 	if !changed && !countsToZero(e) {
+		if !*w.wrote && readsConnections(e) {
+			checks.Effects = false // the lock may be a subscription or a connection's name, which no write shows
+		}
 		return
 	}
+	*w.wrote, checks.Effects = true, true
 	w.run.world.Changed()
 	if changed && w.groups != nil && machine != w.machines[server] && !slices.Contains(w.elsewhere, machine) {
 		w.unreplicated(server) // what a demoted primary grants is worth nothing
@@ -139,6 +145,12 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 func countsToZero(e redis.Executed) bool {
 	return string(e.Raw) == ":0\r\n" &&
 		slices.Contains([]string{"INCR", "INCRBY", "DECR", "DECRBY", "HINCRBY", "SETBIT"}, strings.ToUpper(e.Args[0]))
+}
+
+// readsConnections reports whether a command's reply tells of other clients' subscriptions or names.
+func readsConnections(e redis.Executed) bool {
+	is := func(i int, word string) bool { return i < len(e.Args) && strings.EqualFold(e.Args[i], word) }
+	return is(0, "PUBSUB") || is(0, "PUBLISH") || is(0, "SPUBLISH") || is(0, "CLIENT") && is(1, "LIST")
 }
 
 // effect looks at the keys that a command has written.
