@@ -38,10 +38,10 @@ func HolderPlot(tl *checker.Timeline, violation *checker.Violation) (*Figure, er
 		return nil, err
 	}
 	f := &Figure{
-		title: beliefs.title + d.c.Key + ofRun(&tl.Header), x: timeAxis(d.from, d.to), y: laneAxis(d.machines),
-		rows: d.rows(), caption: "The whole run.",
+		x: timeAxis(d.from, d.to), y: laneAxis(d.machines), rows: d.rows(), caption: "The whole run.",
 	}
-	words := beliefs
+	words := wordsOf(&tl.Header)
+	f.title = words.title + d.c.Key + ofRun(&tl.Header)
 	if tl.Header.ServerOnly {
 		words, f.title, f.x.label = grants, grants.title+d.c.Key, "time (s)"
 	}
@@ -74,7 +74,16 @@ var (
 	beliefs = holdWords{"Holders of ", "client holds the lock", "holds overlap"}
 	// grants are those of a history that only has what the server saw.
 	grants = holdWords{"Server-side grants of ", "granted and not released", "grants overlap"}
+	// works are those of a job, which may work without the lock.
+	works = holdWords{"Work of ", "does the work", "work overlaps"}
 )
+
+func wordsOf(h *history.Header) holdWords {
+	if h.Job != nil {
+		return works
+	}
+	return beliefs
+}
 
 // series are the marks as they are drawn.
 func (d *holding) series(y axis, words holdWords) []series {

@@ -32,6 +32,7 @@ type sequence struct {
 	story            *story.Story
 	clients, servers []string
 	holds            []sequenceHold
+	words            holdWords
 }
 
 // sequenceHold is a hold between two rows: it begins above the step from, and ends above the step to. The row after the
@@ -50,7 +51,7 @@ func sequencePlot(sample Sample) (*Figure, error) {
 		return nil, fmt.Errorf("the counterexample has more than %d steps", mostSequenceSteps)
 	}
 	lock := chronicle.Of(sample.Timeline, chronicle.LockOf(sample.Timeline, told.Violation))
-	s := &sequence{story: told}
+	s := &sequence{story: told, words: wordsOf(&sample.Header)}
 	s.findLanes(lock)
 	s.findHolds(lock)
 	f := &Figure{
@@ -141,7 +142,7 @@ func (s *sequence) legend() (all []series) {
 		}
 	}
 	if len(s.holds) > 0 {
-		all = append(all, series{name: beliefs.one, fill: grey})
+		all = append(all, series{name: s.words.one, fill: grey})
 	}
 	return all
 }

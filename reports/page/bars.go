@@ -33,7 +33,7 @@ func (m *pageMaker) addHold(c *chronicle.Lock, claim *checker.Claim) {
 		return // its lease was over before its holder heard of it
 	}
 	lane := m.processLane(claim.Process)
-	label := "holds " + c.Key
+	label := m.holding(c)
 	if claim.Keys != "" {
 		label += " [" + claim.Keys + "]"
 	}
@@ -47,6 +47,14 @@ func (m *pageMaker) addHold(c *chronicle.Lock, claim *checker.Claim) {
 		Start: m.rowOfIndex(claim.Acquire), End: m.rowOfIndex(claim.EndEvent),
 		Label: label, Detail: text + story.TokenWords(claim.Token),
 	})
+}
+
+// holding says what a client does during a hold.
+func (m *pageMaker) holding(c *chronicle.Lock) string {
+	if m.page.Works {
+		return "works"
+	}
+	return "holds " + c.Key
 }
 
 func (m *pageMaker) rowOfIndex(index int64) int {
@@ -77,7 +85,7 @@ func (m *pageMaker) addOverlaps(c *chronicle.Lock) {
 			}
 			bar := &m.page.Bars[latest[i]]
 			bar.To, bar.End = o.To, end
-			bar.Detail = c.Name(c.Holds[i].Process) + " holds " + c.Key + " while another client does, " +
+			bar.Detail = c.Name(c.Holds[i].Process) + " " + m.holding(c) + " while another client does, " +
 				quantity.Span(bar.From, bar.To) + ", " + quantity.Length(bar.To-bar.From)
 		}
 	}

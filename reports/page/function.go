@@ -21,7 +21,7 @@ func functionLabel(subject string, e *history.Event) (spacetime.Kind, string) {
 	case e.F == history.Release && e.Type == history.Invoke:
 		return spacetime.Call, "work " + cmp.Or(e.Command, "done")
 	case e.F == history.Release:
-		return spacetime.OK, "end of the part after the work"
+		return spacetime.OK, "done after the work"
 	case e.Command == history.Again:
 		return spacetime.Call, "more work"
 	case e.Type == history.Invoke:

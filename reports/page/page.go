@@ -52,6 +52,7 @@ func newPageMaker(tl *checker.Timeline, entries []spacetime.Entry) *pageMaker {
 		lanes: map[string]int{}, row: make([]int, len(tl.Events)), words: map[string]string{},
 	}
 	m.c = chronicle.Of(tl, chronicle.LockOf(tl, checker.Violation{Key: tl.Header.Lock}))
+	m.page.Works = tl.Header.Job != nil
 	if m.page.Title == "" {
 		m.page.Title = "a run"
 	}

@@ -57,6 +57,16 @@ func TestPageOfLateGrant(t *testing.T) {
 	}
 }
 
+func TestWorkIsNotSaidToHoldTheLock(t *testing.T) {
+	run, entries := traced(t)
+	run.Header.Job = &history.Job{Longest: time.Second}
+	p := New(checker.NewTimeline(run.History), nil, nil, entries)
+	i := slices.IndexFunc(p.Bars, func(b spacetime.Bar) bool { return b.Kind == spacetime.Hold })
+	if !p.Works || i < 0 || p.Bars[i].Label != "works" {
+		t.Errorf("Works is %t, and the bars are %+v", p.Works, p.Bars)
+	}
+}
+
 // TestPageWeavesTraceAndHistory checks the order of what happened at one instant and what led to what.
 func TestPageWeavesTraceAndHistory(t *testing.T) {
 	run, entries := traced(t)

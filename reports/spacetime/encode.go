@@ -15,6 +15,7 @@ type encoded struct {
 	Bars     []encodedBar `json:"bars"`
 	Bands    []Band       `json:"bands"`
 	Strings  []string     `json:"strings"`
+	Works    bool         `json:"works,omitzero"`
 }
 
 // encodedBar is a bar with the numbers of its texts in place of these.
@@ -68,7 +69,7 @@ func (p *Page) encoded() encoded {
 	texts := &table{texts: []string{""}, numbers: map[string]int{"": 0}}
 	e := encoded{
 		Title: p.Title, Facts: list(p.Facts), Verdicts: list(p.Verdicts), Story: p.Story, Notices: p.Notices,
-		Lanes: list(p.Lanes), Events: p.columns(texts), Bars: []encodedBar{}, Bands: list(p.Bands),
+		Lanes: list(p.Lanes), Events: p.columns(texts), Bars: []encodedBar{}, Bands: list(p.Bands), Works: p.Works,
 	}
 	for _, b := range p.Bars {
 		e.Bars = append(e.Bars, encodedBar{b, texts.number(b.Label), texts.number(b.Detail)})

@@ -19,6 +19,8 @@ type Page struct {
 	Events []Event
 	Bars   []Bar
 	Bands  []Band
+	// Works says that a Hold is the work of a job, which may run without the lock.
+	Works bool
 }
 
 // Fact is one line about the run: a name and a value.
