@@ -35,6 +35,11 @@ type zkEntry struct {
 	permits          int
 }
 
+// tableName is a key as it stands in the name of a node, where a comma would end it.
+func tableName(key string) string { return keyEscapes.Replace(strings.TrimPrefix(key, "/")) }
+
+var keyEscapes = strings.NewReplacer("%", "%25", ",", "%2C")
+
 func readEntry(node string) zkEntry {
 	words := strings.Split(node, ",")
 	permits, _ := strconv.Atoi(words[1])
@@ -68,7 +73,7 @@ func (t *zkTable) hold(key, mode string) *zkTableHold {
 }
 
 func (t *zkTable) side(r picklock.Request, mode string) picklock.Mutex {
-	r.Key = strings.TrimPrefix(r.Key, "/")
+	r.Key = tableName(r.Key)
 	h := t.hold(r.Key, mode)
 	return picklock.Mutex{
 		Lock: func(ctx context.Context) error { return t.enter(ctx, r, mode) },
@@ -134,7 +139,7 @@ func (t *zkTable) admits(nodes []string, own string) bool {
 
 // writer is the Mutex of a request, with the queries about its key.
 func (t *zkTable) writer(r picklock.Request) picklock.Mutex {
-	mutex, key := t.side(r, "w"), strings.TrimPrefix(r.Key, "/")
+	mutex, key := t.side(r, "w"), tableName(r.Key)
 	write, read := t.hold(key, "w"), t.hold(key, "r")
 	mutex.IsLocked = func(context.Context) (bool, error) {
 		if t.queue.lacks(lockedOnServer) {
