@@ -33,6 +33,8 @@ var allowances = []allowance{
 	// The grace of the suite, which user-supplied locks run, covers these messages already.
 	{cause: history.AllowOverdue, combine: longest, applies: func(h *history.Header) bool { return !h.Opaque }},
 	{cause: history.AllowHandshake, combine: longest, floor: true},
+	// It excuses errors. An ensemble's handshake allowance is longer than an election.
+	{cause: history.AllowElection, combine: longest, floor: true},
 }
 
 // Bounds are the limits in time that follow from a scenario's grace and a run's allowances.

@@ -129,7 +129,7 @@ func (tl *Timeline) judgeErrors(log *lockLog, f *findings) {
 			asking = append(asking, o.client)
 		}
 		r.got = r.got || o.outcome() == history.OK
-		if o.call < tl.healed || tl.Events[o.call].Time < tl.Events[tl.healed].Time+tl.recovery {
+		if o.call < tl.healed || tl.Events[o.call].Time < tl.Events[tl.healed].Time+tl.election+tl.recovery {
 			continue
 		}
 		r.answered++

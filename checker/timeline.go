@@ -117,6 +117,7 @@ type Timeline struct {
 	pace         time.Duration    // see renewalPace; 0 = not needed yet
 	probes       []int            // positions of the results of the recovery check
 	recovery     time.Duration    // see history.AllowRecovery
+	election     time.Duration    // see history.AllowElection
 	leads        []int            // positions at which a client began to lead, or stepped down
 	jumps        []*history.Event // the LeaseClock events that the exemption table excuses
 	exempted     []*exemption     // the row of each exempted overlap
@@ -197,6 +198,8 @@ func (tl *Timeline) read() {
 			tl.probes = append(tl.probes, i)
 		case e.F == history.Allowance && e.Command == history.AllowRecovery:
 			tl.recovery = e.Wait
+		case e.F == history.Allowance && e.Command == history.AllowElection:
+			tl.election = e.Wait
 		case e.F == history.FaultApplied:
 			tl.faults = append(tl.faults, i)
 		case e.F == history.LeaseClock && tl.rowOf(e) != nil:

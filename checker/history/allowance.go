@@ -15,6 +15,7 @@ const (
 	AllowRecovery  = "recovery"       // the lock states how long its client needs to recover
 	AllowPolling   = "polling"        // a waiter polls slowly, where the grace is shorter than the lease
 	AllowHandshake = "handshake"      // a ZooKeeper client may wait for a lost handshake
+	AllowElection  = "election"       // a ZooKeeper ensemble had no leader yet
 )
 
 // Checks says how the run that recorded a history checked it.

@@ -41,6 +41,12 @@ var allowanceRows = []row{
 		design: builtInQueue, label: "lost handshake", allowance: history.AllowHandshake,
 		scenario: acquiresAtHeal + "grace: 1s\nuntil: 40s\n" + faults("lose acquire of c1 silent"),
 	},
+	{
+		design: subject("queue"), label: "election that outlasts the heal", allowance: history.AllowElection,
+		scenario: "replicas: 2\nlock: {name: /job, lease: 1m}\nclients: 2\nnetwork: 1ms\nheal: 9s\nuntil: 13s\nprogram:\n" +
+			"  c1: [lock, unlock]\n  c2: [wait 10s, lock, unlock, lock, unlock, lock, unlock]\n" +
+			faults("cut replica1-zookeeper for 500ms silent at 1ms", "down zookeeper for 1ms at 6525ms"),
+	},
 }
 
 var builtInQueue = &design{name: "zk-fair-repaired", builtin: "zk/fair-repaired"}

@@ -195,6 +195,9 @@ func (r *run) endWorkload() {
 	r.recorder.lookAgain()
 	r.recording.lateSignal = r.recorder.lateSignal()
 	r.recorder.allow(history.AllowBackOff, r.backOff())
+	if servers, onZooKeeper := r.backend.(*zooKeeper); onZooKeeper {
+		servers.allowElection()
+	}
 	for _, e := range r.recorder.allowances {
 		r.recorder.add(e)
 	}

@@ -119,6 +119,18 @@ func (z *zooKeeper) allowHandshake() {
 	z.run.recorder.allow(history.AllowHandshake, scenarios.ZooKeeperBound(z.run.scenario.Lease))
 }
 
+// allowElection records for how long after the heal the ensemble had no leader, and so served nobody.
+func (z *zooKeeper) allowElection() {
+	if z.ensemble == nil {
+		return
+	}
+	served := z.ensemble.Elected()
+	if z.ensemble.Leader() == nil {
+		served = z.run.world.Now()
+	}
+	z.run.recorder.allow(history.AllowElection, served-z.run.scenario.Heal)
+}
+
 func (z *zooKeeper) available() bool {
 	return !slices.ContainsFunc(z.machines, func(m *zookeeper.Machine) bool { return m.Node().Crashed() })
 }

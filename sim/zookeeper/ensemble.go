@@ -15,6 +15,7 @@ type Ensemble struct {
 	epoch   int64            // the latest that anybody has stood for
 	dialled map[uint64]*side // by connection: the ends that are still to be taken up
 	done    int              // transactions that some server has carried out
+	elected time.Duration    // simulated time at which the latest leader began to serve
 }
 
 // NewEnsemble makes an ensemble of machines that are still empty. The first leads.
@@ -52,6 +53,9 @@ func (e *Ensemble) Leader() *Machine {
 	}
 	return leader.Machine
 }
+
+// Elected is the simulated time at which the latest leader began to serve; 0 for the first.
+func (e *Ensemble) Elected() time.Duration { return e.elected }
 
 // Latest is a machine that has carried out everything that any has.
 func (e *Ensemble) Latest() *Machine {
@@ -352,6 +356,7 @@ func (m *member) commit(n int) {
 	m.serving = true
 	m.carryOut(n)
 	if begins && m.leads {
+		m.ensemble.elected = m.world.Now()
 		m.state.renewSessions(m.now())
 		m.wind()
 	}
