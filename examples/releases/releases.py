@@ -16,7 +16,7 @@ import tomllib
 
 HERE = Path(__file__).resolve().parent
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "picklock" / "releases"
-PICKLOCK = os.environ.get("PICKLOCK", "picklock")
+PICKLOCK = os.path.abspath(shutil.which(os.environ.get("PICKLOCK", "picklock")) or "picklock")
 SIDES = ("buggy", "fixed")
 
 
@@ -118,7 +118,7 @@ def shows(pair: Pair, side: str) -> bool:
     # One seed may leave a scenario unexercised, but a release that did not run has not shown that it is fixed.
     kinds = {problem["kind"] for row in result.get("rows", []) for problem in row.get("problems") or []}
     if not result.get("seeds") or kinds & {"failed", "unsupported", "crashed", "test-failed"}:
-        sys.exit(f"{pair.name}: the {side} release did not run (exit code {done.returncode})\n{done.stderr}{done.stdout}")
+        sys.exit(f"{done.stdout}{done.stderr}{pair.name}: the {side} release did not run (exit code {done.returncode})")
     return (pair.defect or pair.warning) in {defect["name"] for defect in result.get("defects") or []}
 
 
@@ -129,7 +129,7 @@ def check(pairs: list[Pair]) -> int:
         passed = buggy and not fixed
         failed += not passed
         print(
-            f"{'ok  ' if passed else 'FAIL'} {pair.name}: {pair.defect or pair.warning} in {pair.scenario} {pair.seed}:",
+            f"{'ok  ' if passed else 'FAIL'} {pair.name}, {pair.scenario} {pair.seed}, {pair.defect or pair.warning}:",
             f"{pair.buggy} {'has' if buggy else 'lacks'} it, {pair.fixed} {'has' if fixed else 'lacks'} it",
             flush=True,
         )
@@ -161,7 +161,8 @@ def main() -> int:
         print(release.directory)
         return 0
     print(f"in {release.directory}:", file=sys.stderr)
-    return subprocess.run([PICKLOCK, "run", *release.flags, *arguments.more], cwd=release.directory).returncode
+    os.chdir(release.directory)
+    os.execvp(PICKLOCK, [PICKLOCK, "run", *release.flags, *arguments.more])
 
 
 if __name__ == "__main__":

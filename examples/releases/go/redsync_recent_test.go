@@ -1,6 +1,8 @@
 package releases
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"testing"
 	"time"
@@ -22,4 +24,22 @@ func TestRedsyncShuffled(t *testing.T) {
 		adapted.Taken = redsyncTaken
 		return adapted, nil
 	}})
+}
+
+func TestRedsyncExtended(t *testing.T) {
+	lock := picklock.Lock{Lease: time.Second, Servers: 3, Extends: true}
+	lock.New = func(m *picklock.Machine) (picklock.Mutex, error) {
+		mutex := processRedsync(m).NewMutex(m.Key(), redsync.WithExpiry(m.Lease()))
+		adapted := adaptRedsync(mutex)
+		adapted.Taken = redsyncTaken
+		adapted.Extend = func(ctx context.Context) error {
+			ok, err := mutex.ExtendContext(ctx)
+			if ok {
+				return nil
+			}
+			return cmp.Or(err, redsync.ErrExtendFailed)
+		}
+		return adapted, nil
+	}
+	picklock.Test(t, lock)
 }

@@ -12,13 +12,23 @@ import (
 )
 
 func TestRueidis(t *testing.T) {
-	picklock.Test(t, picklock.Lock{Lease: time.Second, Renews: true, New: newRueidis})
+	testRueidis(t, rueidislock.LockerOption{})
+}
+
+// TestRueidisNoLoop is for long holds. By default each renewal notifies its own client, which then renews again.
+func TestRueidisNoLoop(t *testing.T) {
+	testRueidis(t, rueidislock.LockerOption{NoLoopTracking: true})
+}
+
+func testRueidis(t *testing.T, options rueidislock.LockerOption) {
+	open := func(m *picklock.Machine) (picklock.Mutex, error) { return newRueidis(m, options) }
+	picklock.Test(t, picklock.Lock{Lease: time.Second, Renews: true, New: open})
 }
 
 // newRueidis relies on the instrumented build for its connections.
-func newRueidis(m *picklock.Machine) (picklock.Mutex, error) {
-	client := rueidis.ClientOption{InitAddress: m.Servers()}
-	options := rueidislock.LockerOption{ClientOption: client, KeyMajority: 1, KeyValidity: m.Lease()}
+func newRueidis(m *picklock.Machine, options rueidislock.LockerOption) (picklock.Mutex, error) {
+	options.ClientOption = rueidis.ClientOption{InitAddress: m.Servers()}
+	options.KeyMajority, options.KeyValidity = 1, m.Lease()
 	locker, err := rueidislock.NewLocker(options)
 	if err != nil {
 		return picklock.Mutex{}, err
