@@ -27,7 +27,7 @@ type stage int
 const (
 	// Before the first seed, each in a run of its own without faults. All permits are held, and the script gets a rival.
 	forFootprint stage = iota
-	// The same, but only warnings need them.
+	// The same, but only for the plain way to acquire. Most are for warnings.
 	forWarnings
 	// After the workload of each seed, on its surviving handles: the probes of the recovery check.
 	afterWorkload
@@ -39,6 +39,7 @@ var experiments = []experiment{
 	{stage: forFootprint, script: (*director).inspectLongHold, applies: onRedis, long: true, otherHolder: true},
 	{stage: forFootprint, script: (*director).deleteKey, eachKey: true},
 
+	{stage: forWarnings, script: (*director).waitLong, applies: onRedis, long: true},
 	{stage: forWarnings, script: (*director).crashHolders, applies: mayOutlastLease},
 	{stage: forWarnings, script: (*director).prolongAndCrash, applies: mayAddLeases},
 	{stage: forWarnings, script: (*director).tryHeldLock, applies: hasTry, long: true},

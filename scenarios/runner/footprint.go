@@ -21,6 +21,8 @@ type footprint struct {
 	valid bool
 	// session says that an acquire relies on a lock key whose lease it does not set.
 	session bool
+	// budget is after how many requests a waiter stops by itself; 0 if it was not seen to.
+	budget int
 	// idle is the sessions and ephemeral nodes of one handle that holds nothing.
 	idle warning.Census
 	warning.Observed

@@ -94,6 +94,9 @@ func (r *run) oversleep(o Oversleep, oneWaiter bool) {
 	if o == o.Sparing() {
 		step = min(step, s.Grace/sparingSteps)
 	}
+	if r.footprint.budget > countedAttempts { // so long a wait is too rare to be left to some of the seeds
+		o.After = max(o.After, r.footprint.budget)
+	}
 	r.world.SetOversleep(&sim.Oversleep{
 		After: o.After, OneWaiter: oneWaiter, Step: step, MayBeLate: r.mayBeLate, Expiry: servers.nextExpiry,
 	})

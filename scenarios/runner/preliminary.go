@@ -29,13 +29,14 @@ type observations struct {
 	excludes       bool     // the rival was kept out
 	freeing        []string // keys whose deletion let it in
 	pause          time.Duration
+	budget         int
 	try            directed // of the held lock
 	tryEnded       bool     // it has returned, or had all its time
 }
 
 // footprint draws the conclusions.
 func (o *observations) footprint() footprint {
-	f := footprint{Observed: o.Observed, keys: o.freeing, idle: o.sessions, valid: o.won.valid}
+	f := footprint{Observed: o.Observed, keys: o.freeing, idle: o.sessions, valid: o.won.valid, budget: o.budget}
 	f.relayed = o.won.call != nil && o.won.call.Own == 0
 	f.TTL, f.session = shortest(o.ttls, f.keys), o.free.sharesLease(maps.Clone(o.held).of(f.keys))
 	if long := shortest(o.longTTLs, f.keys); f.TTL > 0 && f.TTL <= ttlSlack*f.Lease && long > 0 && long < ttlSlack*f.TTL {
@@ -170,6 +171,21 @@ func (d *director) inspectLongHold(rival *client) {
 	})
 	if call.Requests > sent {
 		d.seen.pause = d.world.Now() - waiter.began
+	}
+}
+
+// waitLong looks whether a waiter's call ends by itself while the lock stays held, and after how many requests.
+func (d *director) waitLong(rival *client) {
+	waiter := d.lock(rival, lockStep)
+	if d.await(waiter, firstAttempt) {
+		return
+	}
+	call := rival.calls.Latest()
+	d.world.RunUntil(waiter.began+d.scenario.Lease, func() bool {
+		return waiter.returned || call.Requests > spinningAttempts || d.over()
+	})
+	if waiter.returned && (!waiter.ok || call.Winner == 0) { // else the hold has expired
+		d.seen.budget = int(call.Requests)
 	}
 }
 
