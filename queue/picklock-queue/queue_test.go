@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -221,15 +222,22 @@ func TestRefused(t *testing.T) {
 	<-collector.ended
 }
 
-// freePort is a port that nobody listens on.
+var portsTried atomic.Int64
+
+// freePort is a port that nobody listens on, and another in each call. It lies below those that the system hands out,
+// or a connection could take it before its server does.
 func freePort(t *testing.T) string {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
+	const first, count = 20000, 10000
+	for range count {
+		port := strconv.Itoa(first + (100*os.Getpid()+int(portsTried.Add(1)))%count)
+		if listener, err := net.Listen("tcp", "127.0.0.1:"+port); err == nil {
+			_ = listener.Close()
+			return port
+		}
 	}
-	defer listener.Close()
-	return strconv.Itoa(listener.Addr().(*net.TCPAddr).Port)
+	t.Fatal("no port is free")
+	return ""
 }
 
 // certificate writes a certificate for this machine and its key into one file.
