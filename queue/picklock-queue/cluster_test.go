@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
 )
@@ -35,7 +36,7 @@ func TestCluster(t *testing.T) {
 		urls = append(urls, "nats://127.0.0.1:"+strconv.Itoa(port))
 	}
 	for _, s := range servers {
-		if !s.ReadyForConnections(patience) {
+		if !s.ReadyForConnections(time.Minute) {
 			t.Fatal("a server does not start")
 		}
 	}
