@@ -33,6 +33,7 @@ func (tl *Timeline) wroteLockKey(o *operation) bool {
 		for _, k := range keysOf(e) {
 			s := slot{e.Server, k.Key}
 			switch at := slices.Index(removed, s); {
+			case k.Gone && tl.ofAnotherThread(i, o): // that undoes nothing of this call
 			case k.Gone:
 				removed = append(removed, s)
 			case at < 0 && (answered || !k.Aside):
@@ -43,6 +44,12 @@ func (tl *Timeline) wroteLockKey(o *operation) bool {
 		}
 	}
 	return len(removed) > 0 && answered
+}
+
+// ofAnotherThread reports whether the request at a position is that of another thread than a call's.
+func (tl *Timeline) ofAnotherThread(i int, o *operation) bool {
+	id := tl.operationOf(&tl.Events[i], i)
+	return id != none && tl.operations[id].client != o.client
 }
 
 // keptLockKey reports whether the machine of a call had a lock key from before, as for a re-entry or a handover among
