@@ -105,6 +105,9 @@ func (tl *Timeline) foreignRenewal(i, created int, f *findings) bool {
 		own.f() != history.Extend && (!won(own) || own.ret > created) || tl.calledAgain(own, created, i) {
 		return false
 	}
+	if own.acquires() && e.Time-e.Wait < tl.Events[own.ret].Time {
+		return false // a late request of the acquire itself is no renewal
+	}
 	key := tl.locks[rival.lock].key
 	f.add(Violation{Kind: KindForeignRenewal, Key: key, From: e.Time, To: e.Time}, []int{created, rival.ret, i},
 		[]int{own.client, rival.client}, "at %s a renewal by %s set the TTL of the key with which %s had acquired %s",
