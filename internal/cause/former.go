@@ -12,6 +12,12 @@ import (
 // Release 0f9f2e40 gave some facts a name that they do not support, and others none. Accepted entries have those names,
 // so a cause also says what it was called. Nothing here affects the name or the text of a cause.
 
+// Unreported stands for the former name of a seed that passed in 0f9f2e40.
+const Unreported = "none"
+
+// WasReported reports whether 0f9f2e40 had the check for a violation.
+func (v Violated) WasReported() bool { return v.Violation.Kind != checker.KindForeignRenewal }
+
 // formerName is the name of the row that 0f9f2e40 chose for the same facts, unknown if it chose none, or "" if its
 // choice was the present one.
 func (a *analysis) formerName(c Cause) string {

@@ -14,7 +14,8 @@ import (
 // first whose cause has a name, or else the first. The run must have had a full trace.
 func (o *Outcome) Defect(counts func(checker.Property) bool) (choice Choice, found bool) {
 	name, former := o.namer(), ""
-	for _, v := range cause.Candidates(o.Verdicts, counts, cause.MostCandidates) {
+	candidates := cause.Candidates(o.Verdicts, counts, cause.MostCandidates)
+	for _, v := range candidates {
 		next := name(v)
 		if !found || !cause.HasCause(choice.Defect.Name) && cause.HasCause(next.Defect.Name) {
 			choice = next
@@ -26,6 +27,9 @@ func (o *Outcome) Defect(counts func(checker.Property) bool) (choice Choice, fou
 		if found = true; cause.HasCause(choice.Defect.Name) && cause.HasCause(former) {
 			break
 		}
+	}
+	if found && !slices.ContainsFunc(candidates, cause.Violated.WasReported) {
+		former = cause.Unreported
 	}
 	if choice.Defect.Formerly = former; former == choice.Defect.Name {
 		choice.Defect.Formerly = ""

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/internal/accepted"
+	"github.com/picklock-dev/picklock/internal/cause"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -76,11 +77,18 @@ func (o Options) gateOf(rows []*campaign.Row) *gate {
 // exceeded counts the entries that are over their limits.
 func (g *gate) exceeded() (n int) {
 	for _, k := range g.entries {
-		if g.counts(k) && g.owned(k).sampled() > accepted.Limit(k.Seeds) {
+		if g.overLimit(k) {
 			n++
 		}
 	}
 	return n
+}
+
+// overLimit reports whether an entry has too many seeds. One without signatures may be from an earlier release, whose
+// count lacks the seeds that only a later check fails.
+func (g *gate) overLimit(k campaign.KnownDefect) bool {
+	counted := g.owned(k).where(func(x occurrence) bool { return k.Signatures != "" || x.Formerly != cause.Unreported })
+	return g.counts(k) && counted.sampled() > accepted.Limit(k.Seeds)
 }
 
 // counts reports whether all the seeds ran to which an entry's count refers.
@@ -127,7 +135,7 @@ func (g *gate) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
 	switch {
 	case len(unlisted) > 0:
 		d.Status = Unlisted
-	case d.Entry.Seeds > accepted.Limit(k.Seeds):
+	case g.overLimit(k):
 		d.Status = Frequent
 	case d.Counted && inherited.sampled() == 0 && !g.recurs(k):
 		if d.absent = true; k.Seeds >= accepted.Recurring {

@@ -95,6 +95,16 @@ func TestEntries(t *testing.T) {
 			listed: entries{entry(release, 20, "")}, seen: []seen{{release, del, "a:1", "", 20}, {release, try, "a:2", "", 9}},
 			want: statuses{release: Accepted}, written: entries{entry(release, 29, try+"; "+del)},
 		},
+		"more seeds by a check that an earlier release lacked": {
+			listed: entries{entry(release, 5, "")},
+			seen:   []seen{{release, del, "a:1", "", 5}, {release, del, "a:1", "none", 20}},
+			want:   statuses{release: Accepted}, written: entries{entry(release, 25, del)},
+		},
+		"as many under an entry of this release": {
+			listed: entries{entry(release, 5, del)},
+			seen:   []seen{{release, del, "a:1", "", 5}, {release, del, "a:1", "none", 20}},
+			want:   statuses{release: Frequent}, seed: 1,
+		},
 		"a new signature at another line": {
 			listed: entries{entry(release, 20, del)}, seen: []seen{{release, del, "a:1", "", 20}, {release, try, "a:2", "", 1}},
 			want: statuses{release: Unlisted}, seed: 2, written: entries{entry(release, 21, try+"; "+del)},

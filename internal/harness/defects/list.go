@@ -97,6 +97,8 @@ func Accepted(all []decide.Defect) (lines []string) {
 		checked := fmt.Sprintf("%d of at most %d", d.Entry.Seeds, accepted.Limit(d.Listed.Seeds))
 		if !d.Counted {
 			checked = "count not checked: the entry is for other seeds"
+		} else if limit := accepted.Limit(d.Listed.Seeds); d.Entry.Seeds > limit {
+			checked = fmt.Sprintf("at most %d by the checks of the release that counted them", limit)
 		} else if d.Entry.Seeds == d.Seeds {
 			checked = fmt.Sprintf("at most %d", accepted.Limit(d.Listed.Seeds))
 		}
