@@ -49,11 +49,11 @@ var scenarioRows = []row{
 var conditionRows = []row{
 	{
 		design: form("named"), bug: "a token tells apart more than processes",
-		defect: "overlap/identity/shared", blames: "client.run", suite: "crossed", conditions: []string{"same-pid"},
+		defect: "overlap/identity/shared", blames: "client.run", suite: "extremes", conditions: []string{"same-pid"},
 	},
 	{
 		design: form("named"), bug: "a token tells apart more than hosts",
-		defect: "overlap/identity/shared", blames: "client.run", suite: "crossed", conditions: []string{"same-hostname"},
+		defect: "overlap/identity/shared", blames: "client.run", suite: "extremes", conditions: []string{"same-hostname"},
 	},
 	{
 		design: form("backing-off"), bug: "each hold has a token of its own",

@@ -25,6 +25,7 @@ const (
 	stalled        = "stalled"
 	coalescedReads = "coalesced-reads"
 	resentRequest  = "resent-request"
+	absentHolder   = "absent-holder"
 )
 
 const (
@@ -154,6 +155,13 @@ var extremeConditions = []condition{
 			return f.Kind == faults.LoseReply && f.When[0].Call == faults.Acquire
 		},
 	},
+	{
+		// In a single round all clients have made equally many calls, and the holder may come back to a free lock.
+		name: absentHolder, apart: LongLease,
+		holds: func(s *scenarios.Scenario) bool { return s.Programs[client].Rounds == 1 }, set: takeOneTurn,
+		faults: func(*draft) []string { return []string{"pause c1 for 1.5..1.8 leases in its section"} },
+		is:     func(s *scenarios.Scenario, f faults.Fault) bool { return f.Kind == faults.Pause && f.For > s.Lease },
+	},
 }
 
 // stalls stop c1 at a few sites, so that its other goroutines overtake, or briefly at many, so that whatever else
@@ -187,6 +195,18 @@ func hurry(s *scenarios.Scenario, hold sim.Range, rounds int) {
 			}
 		}
 		s.Programs[name] = p
+	}
+}
+
+// takeOneTurn gives each client a single round, and lets c1 go first.
+func takeOneTurn(d *draft) {
+	for _, name := range scenarios.ProgramNames(d.Programs) {
+		p := d.Programs[name]
+		p.Rounds = 1
+		d.Programs[name] = p
+	}
+	for i := 2; i <= d.Clients; i++ {
+		startLater(d.Scenario, scenarios.Client(i), d.Lease/4)
 	}
 }
 

@@ -20,14 +20,15 @@ type stretch struct {
 	faults    []string
 	// beside are further conditions, for the locks that can meet them.
 	beside []string
-	// costly puts its seeds last in a pass, so that a defect is shown by a cheaper seed if one has it.
-	costly bool
+	// last puts its seeds at the end of a pass. A defect is then shown by a cheaper seed if one has it, and a new row
+	// leaves the other cases of the first pass as they are.
+	last bool
 }
 
 // stretches is the table of the extreme cases. Any change to it changes the cases of released seeds.
 var stretches = []stretch{
 	{condition: farClocks, seeds: 4, workloads: []string{"full-lease-faults", "renewal-faults"}},
-	{condition: longOutage, seeds: 3, workloads: []string{"full-lease-faults"}, costly: true},
+	{condition: longOutage, seeds: 3, workloads: []string{"full-lease-faults"}, last: true},
 	{condition: briefHolds, seeds: 10, workloads: []string{"handoff", "stampede", "waiting-threads", "shared-handle"}},
 	{condition: manyVictims, seeds: 4, workloads: []string{"full-lease-faults"}},
 	{condition: UnusualName, seeds: 3, workloads: []string{"waiter-leaves"}},
@@ -57,6 +58,10 @@ var stretches = []stretch{
 		condition: stalled, seeds: 10, workloads: []string{"early-expiry", "eviction", "session-expiry"}, ownFaults: true,
 		beside: []string{"threads"},
 	},
+	{ // Machines that are alike differ least in their first hold.
+		condition: absentHolder, seeds: 4, workloads: []string{"overstay", "slow-renewal"}, last: true,
+		beside: []string{"same-pid", "same-hostname"},
+	},
 }
 
 // share is the nth seed of a stretch in a pass.
@@ -74,7 +79,7 @@ var shares = sync.OnceValue(func() (all []share) {
 		}
 	}
 	place := func(s share) int {
-		if s.costly {
+		if s.last {
 			return len(all)
 		}
 		return s.nth
