@@ -95,12 +95,7 @@ func (f *guestFlags) load(
 	for _, lock := range g.Locks {
 		foreign.Locks = append(foreign.Locks, lock.Description)
 	}
-	unshared, exists := launch.Unshared()
-	if exists && sampleOf(ctx, program, unshared).Replaces(sampleOf(ctx, program, launch)) {
-		fmt.Fprintln(messages, "the lock behaves differently if the packages of --shared are loaded only once, "+
-			"so each machine loads them itself")
-		launch = unshared
-	}
+	launch = checkSharing(ctx, program, launch, messages)
 	foreign.Worker = func(ctx context.Context) *exec.Cmd { return guestWorker(ctx, program, launch) }
 	// Resumed campaigns and queues compare builds. Paths stay out, because they differ between computers.
 	var sums []string
@@ -110,6 +105,24 @@ func (f *guestFlags) load(
 	slices.Sort(sums)
 	foreign.Build = filepath.Join(directory, "build")
 	return foreign, os.WriteFile(foreign.Build, fmt.Append(nil, sums, f.Shared), 0o600)
+}
+
+// checkSharing returns a launch that does not share the packages of --shared, if sharing them changes a run.
+func checkSharing(ctx context.Context, program string, launch guest.Launch, messages io.Writer) guest.Launch {
+	unshared, exists := launch.Unshared()
+	if !exists {
+		return launch
+	}
+	switch own, shared := sampleOf(ctx, program, unshared), sampleOf(ctx, program, launch); {
+	case own.Replaces(shared):
+		fmt.Fprintln(messages, "the lock behaves differently if the packages of --shared are loaded only once, "+
+			"so each machine loads them itself")
+		return unshared
+	case !own.Covers(shared):
+		fmt.Fprintln(messages, "the packages of --shared do not work if each machine loads them, "+
+			"so it was not checked that they keep no state between machines")
+	}
+	return launch
 }
 
 func guestWorker(ctx context.Context, program string, launch guest.Launch, flags ...string) *exec.Cmd {

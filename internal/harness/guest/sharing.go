@@ -57,13 +57,16 @@ func (g *Guest) Sample() (Sample, error) {
 	return sample, nil
 }
 
-// Replaces reports whether the launch of this sample must be used in place of that of the shared one: some run differs,
-// and it completes all that the other does. A package may not survive being loaded twice.
-func (s Sample) Replaces(shared Sample) bool {
-	for name := range shared {
+// Covers reports whether this sample completes all runs that the shared one does. A package may not survive being
+// loaded twice.
+func (s Sample) Covers(shared Sample) bool {
+	for name := range shared { // order-free: all must be there
 		if _, complete := s[name]; !complete {
 			return false
 		}
 	}
-	return !maps.Equal(s, shared)
+	return true
 }
+
+// Replaces reports whether the launch of this sample must be used in place of that of the shared one.
+func (s Sample) Replaces(shared Sample) bool { return s.Covers(shared) && !maps.Equal(s, shared) }

@@ -68,7 +68,7 @@ func TestSharingEndsIfItChangesRuns(t *testing.T) {
 				t.Fatal(err, exists, shared)
 			}
 			unshared, err := start(t, other).Sample()
-			if complete := len(unshared) == 1; err != nil || complete == (file == "fragile.py") {
+			if complete := unshared.Covers(shared); err != nil || complete == (file == "fragile.py") {
 				t.Fatal(err, unshared)
 			}
 			if got := unshared.Replaces(shared); got != want {
