@@ -23,6 +23,7 @@ const (
 	refusalSignalled   = "a refused renewal is signalled"
 	lateTurnSignalled  = "a renewal that is overdue is signalled"
 	quietAfterRelease  = "no loss is signalled after a release"
+	quietInRelease     = "a renewal that a release interrupts is no loss"
 	holderAsked        = "a try is refused only for a key"
 )
 
@@ -122,6 +123,11 @@ func (l *tendedLock) tend(ctx context.Context, h *tendedHold) {
 		err := l.renew(ctx, h)
 		_, isReply := errors.AsType[redis.Error](err)
 		switch pause = l.lease / 20; {
+		case ctx.Err() != nil:
+			if l.lacks(quietInRelease) {
+				h.lose()
+			}
+			return
 		case err == nil:
 			pause = l.lease / 4
 			h.until.Store(new(l.deadline(sent)))

@@ -8,7 +8,7 @@ var (
 	tendedSilent = warned(guarded("tended-silent", renews, newTendedSilent, survivesErrorReply, renewsOwnKey))
 	tendedUntil  = guarded("tended-deadline", renews, newTendedDeadline, neverReacquires, neverRecreates)
 	tendedSignal = guarded("tended-signal", renews, newTendedSignal, neverRecreates, refusalSignalled, lateTurnSignalled,
-		quietAfterRelease)
+		quietAfterRelease, quietInRelease)
 
 	suffixed     = warned(guarded("suffixed", mutexOnly, newSuffixed))
 	scored       = warned(guarded("scored", renews, newScored))

@@ -47,6 +47,7 @@ var experiments = []experiment{
 	{stage: forWarnings, script: (*director).holdOften, applies: hasOneToken},
 	{stage: forWarnings, script: (*director).cancelHolder},
 	{stage: forWarnings, script: (*director).repeatRelease, applies: canRepeatRelease, long: true},
+	{stage: forWarnings, script: (*director).releaseDuringRenewal, applies: renews},
 
 	{stage: afterWorkload, script: (*director).probeWriter, on: everyHandle},
 	{stage: afterWorkload, script: (*director).probeReader, on: everyHandle, applies: hasReaders},
@@ -72,11 +73,12 @@ func hasReaders(d *director) bool { return d.entry.Guarantees.ReadWrite }
 func hasQueries(d *director) bool { return d.entry.Guarantees.Queries }
 func hasExtend(d *director) bool  { return d.entry.Guarantees.Extends }
 func hasPermits(d *director) bool { return d.permits() > 1 }
+func renews(d *director) bool     { return d.entry.Guarantees.Renewed }
 func hadFaults(d *director) bool  { return d.settling.injected > 0 }
 
 func handleTries(d *director) bool          { return declared.Of(d.survivors()[0].lock).TryLock }
 func refusesWithoutFaults(d *director) bool { return handleTries(d) && !hadFaults(d) && !hasPermits(d) }
-func renewsAfterFaults(d *director) bool    { return d.entry.Guarantees.Renewed && hadFaults(d) }
+func renewsAfterFaults(d *director) bool    { return renews(d) && hadFaults(d) }
 func notInspected(d *director) bool         { return !d.inspected() }
 func inspectsTokens(d *director) bool {
 	return d.inspected() && d.recorder.history.Header.Checks.Fenced

@@ -330,6 +330,23 @@ func (d *director) repeatRelease(*client) {
 	d.seen.ForgetsRelease = held.within(d.backend.contents())
 }
 
+// releaseDuringRenewal releases in the instant in which a renewal is sent, and looks whether a loss is signalled.
+func (d *director) releaseDuringRenewal(*client) {
+	c := d.holders[0]
+	lost, before := c.belief.lost, c.calls.Renewals
+	if lost == nil || cap(lost) > 0 { // see watchSignal
+		return
+	}
+	d.world.RunUntil(d.world.Now()+d.scenario.Lease, func() bool { return c.calls.Renewals > before || d.over() })
+	if c.calls.Renewals == before || closed(lost) {
+		return
+	}
+	if call := d.unlock(c); d.finish(call) && call.ok && call.err == nil {
+		d.pass(d.scenario.Lease)
+		d.seen.LostInRelease = closed(lost)
+	}
+}
+
 // ttls are those of all keys, by the clock of a client in a run without faults.
 func (d *director) ttls(c *client) map[string]time.Duration {
 	ttls, now := map[string]time.Duration{}, c.node.SteadyWall().UnixMilli()

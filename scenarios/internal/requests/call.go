@@ -19,6 +19,8 @@ type Thread struct {
 	Clock   func() time.Time
 	// Holds says that it relies on a hold, Dead that its machine has crashed.
 	Holds, Dead bool
+	// Renewals counts the requests that its machine has sent outside of calls while it held.
+	Renewals int
 
 	latest, won atomic.Pointer[Call]
 }

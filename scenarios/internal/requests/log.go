@@ -101,8 +101,11 @@ func (l *Log) attribute(r *Request, m Message) {
 		call.late++
 	}
 	r.Role = faults.CleanUp
-	if slices.ContainsFunc(l.threads[m.Client], func(t *Thread) bool { return t.Holds }) {
-		r.Role = faults.Renewal
+	for _, t := range l.threads[m.Client] {
+		if t.Holds {
+			r.Role = faults.Renewal
+			t.Renewals++
+		}
 	}
 	if r.Call == nil || r.Role == faults.Renewal && !l.Relayed {
 		return

@@ -38,9 +38,13 @@ func assumedDeadline(r *Recording) string {
 }
 
 func lateLossSignal(r *Recording) string {
-	if r.LateSignal == nil {
-		return ""
+	const consequence = "got its loss signal too, so a listener cannot tell a release from a loss"
+	switch {
+	case r.LateSignal != nil:
+		return fmt.Sprintf("%s released its hold with success at %v and %s", r.LateSignal.Node, millis(r.LateSignal.Time),
+			consequence)
+	case r.Inspected && r.Observed.LostInRelease:
+		return "a holder released with success while a renewal was under way, and " + consequence
 	}
-	return fmt.Sprintf("%s released its hold with success at %v and got its loss signal too, so a listener cannot tell "+
-		"a release from a loss", r.LateSignal.Node, millis(r.LateSignal.Time))
+	return ""
 }

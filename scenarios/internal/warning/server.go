@@ -25,6 +25,8 @@ type Observed struct {
 	TokenRecurred int
 	// ForgetsRelease says that a release that has failed does not free the lock when it is repeated.
 	ForgetsRelease bool
+	// LostInRelease says that a hold was signalled as lost when its release succeeded during a renewal.
+	LostInRelease bool
 	// Patience is how long its Lock was seen to wait for a holder without returning.
 	Patience time.Duration
 	// KeptByCancel says that the lock stays taken after a holder was cancelled, which cannot know or mend that.
