@@ -95,10 +95,27 @@ var excuseRows = []row{
 		violates: "renewal", scenario: waitsForRenewer + faults("pause c1 for 2s at 500ms"),
 	},
 
+	// A request of the acquire is no renewal, however late it arrives.
+	{
+		design: stringKey, bug: "second-ttl", missed: "it only makes the key of a rival last longer",
+		scenario: clients(holds("0s", "10ms"), holds("200ms", "800ms")) + faults("delay request #2 of acquire of c1 by 500ms"),
+	},
+	// An acquire has had its grant, although another thread's release deleted the key before it returned.
+	{
+		design: stringKey, bug: "fixed-token", label: "grant deleted", missed: "nobody else wants the lock meanwhile",
+		scenario: "clients: 2\nprogram:\n  c1: [" + holds("0s", "5ms") + "]\n  c1/2: [" + holds("1100ms", "500ms") +
+			"]\n  c2: [" + holds("2500ms", "5ms") + "]\n" +
+			faults("delay release of c1 by 1200ms", "delay reply to acquire #2 of c1 by 300ms"),
+	},
+
 	// What a holder cannot know gets a warning.
 	{design: bare, label: "no deadline", warning: scenarios.AssumedDeadline, scenario: inTurn},
 	{
 		design: tendedSignal, bug: quietAfterRelease, warning: scenarios.LateLossSignal, suite: "contention",
+		scenario: inTurn,
+	},
+	{
+		design: tendedSignal, bug: quietInRelease, warning: scenarios.LateLossSignal, suite: "contention",
 		scenario: inTurn,
 	},
 	{

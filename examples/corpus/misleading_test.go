@@ -137,6 +137,7 @@ var misleading = []row{
 	{
 		design: datedRenewal, bug: "hasty", defect: "lease/unrenewed/unanswered", blames: "renewer.renew",
 		scenario: twoLeases + "network: 20ms\n",
+		missed:   "it needs a network that is slow without a fault",
 	},
 	// The renewer never stops, and no renewal has failed: one is still unanswered during a partition.
 	{

@@ -20,6 +20,7 @@ var stringKey = &design{
 		"handle-token",   // all holds of a handle use one token
 		"fixed-ttl",      // the TTL is a constant, and not the lease
 		"ttl-in-seconds", // the lease's milliseconds are sent as seconds
+		"second-ttl",     // an acquire sets the TTL once more, and does not wait long for that
 		"try-swaps",      // a try writes first, and then looks at the old value
 		"breaks-lock",    // a waiter that is refused deletes the key
 		"nil-is-error",   // a waiter takes the reply for a missing key to be an error, and goes on waiting
@@ -140,6 +141,11 @@ func (l *stringLock) attempt(ctx context.Context, claim tokenRequest) (bool, err
 	}
 	if won {
 		l.token, l.until = token, until
+	}
+	if won && l.bug == "second-ttl" {
+		ctx, cancel := context.WithTimeout(ctx, l.lease/10)
+		defer cancel()
+		l.db.PExpire(ctx, l.key, l.lease)
 	}
 	if won && l.bug == "late-tombstone" {
 		time.AfterFunc(l.lease, l.markExpired)
