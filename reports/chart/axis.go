@@ -124,13 +124,14 @@ func roundStep(least float64) (step float64, digits int) {
 }
 
 // logarithmicTicks marks 1, 2 and 5 times the powers of ten with a label, and what lies between without. Over many
-// decades only powers of ten have a label.
+// decades only powers of ten have a label. An axis too short for two such labels is marked at round values.
 type logarithmicTicks func(value float64) string
 
 // Ticks implements plot.Ticker.
 func (label logarithmicTicks) Ticks(low, high float64) []plot.Tick {
 	all := math.Log10(high/low) < 3.2
 	var ticks []plot.Tick
+	labels := 0
 	for power := math.Floor(math.Log10(low)); power <= math.Ceil(math.Log10(high)); power++ {
 		for factor := 1; factor <= 9; factor++ {
 			tick := plot.Tick{Value: float64(factor) * math.Pow(10, power)}
@@ -138,8 +139,16 @@ func (label logarithmicTicks) Ticks(low, high float64) []plot.Tick {
 				tick.Label = label(tick.Value)
 			}
 			if tick.Value >= low*(1-1e-9) && tick.Value <= high*(1+1e-9) {
-				ticks = append(ticks, tick)
+				if ticks = append(ticks, tick); tick.Label != "" {
+					labels++
+				}
 			}
+		}
+	}
+	if labels < 2 && low < high {
+		ticks = roundTicks((high-low)/5).Ticks(low, high)
+		for i := range ticks {
+			ticks[i].Label = label(ticks[i].Value)
 		}
 	}
 	return ticks

@@ -211,6 +211,8 @@ func TestTicks(t *testing.T) {
 		want      string
 	}{
 		{0.001, 0.02, "1 ms,2 ms,5 ms,10 ms,20 ms"},
+		{0.024, 0.046, "25 ms,30 ms,35 ms,40 ms,45 ms"},
+		{0.006, 0.017, "10 ms,15 ms"},
 		{0.0000008, 12, "1 µs,10 µs,100 µs,1 ms,10 ms,100 ms,1 s,10 s"},
 	} {
 		var got []string
