@@ -52,7 +52,17 @@ func play(t *testing.T, lock Lock, scenario *scenarios.Scenario, seed uint64) (h
 // player is play for many runs, which share what is learned of the lock.
 func player(t *testing.T, lock Lock) func(*scenarios.Scenario, uint64) (uint64, string) {
 	locks := (*runner.Locks)(nil).With(lock.Entry)
-	return func(s *scenarios.Scenario, seed uint64) (uint64, string) { return playIn(t, locks, lock, s, seed) }
+	return func(s *scenarios.Scenario, seed uint64) (uint64, string) { return playIn(t, setupOf(locks, lock, s, seed)) }
+}
+
+// suitePlayer is a player whose waiters oversleep, as in the default suite.
+func suitePlayer(t *testing.T, lock Lock) func(*scenarios.Scenario, uint64) (uint64, string) {
+	locks := (*runner.Locks)(nil).With(lock.Entry)
+	return func(s *scenarios.Scenario, seed uint64) (uint64, string) {
+		setup := setupOf(locks, lock, s, seed)
+		setup.Oversleep = runner.OversleepOf(s, seed)
+		return playIn(t, setup)
+	}
 }
 
 func setupOf(locks *runner.Locks, lock Lock, scenario *scenarios.Scenario, seed uint64) runner.Setup {
@@ -73,11 +83,11 @@ func defectOf(t *testing.T, lock Lock, scenario *scenarios.Scenario, seed uint64
 	return choice.Defect.Name
 }
 
-func playIn(t *testing.T, locks *runner.Locks, lock Lock, scenario *scenarios.Scenario, seed uint64) (uint64, string) {
+func playIn(t *testing.T, setup runner.Setup) (uint64, string) {
 	t.Helper()
-	outcome, err := runner.Finish(t, setupOf(locks, lock, scenario, seed))
+	outcome, err := runner.Finish(t, setup)
 	if err != nil {
-		t.Fatalf("%s, %s, seed %d: %v", lock.Entry.Name, scenario.Name, seed, err)
+		t.Fatalf("%s, %s, seed %d: %v", setup.Implementation, setup.Scenario.Name, setup.Seed, err)
 	} else if why := outcome.Timeline.Unsupported(); why != "" {
 		t.Fatal(why)
 	}
@@ -161,7 +171,7 @@ func playTwice(t *testing.T, lock, again Lock, correct bool, repeated int) {
 		n = min(n, repeated) // only their determinism is checked
 	}
 	scenarioOf := func(run int) *scenarios.Scenario { return weighted[run*len(weighted)/n] }
-	first, second := player(t, lock), player(t, again)
+	first, second := suitePlayer(t, lock), suitePlayer(t, again)
 	hashes := make([]uint64, n)
 	for i := range hashes {
 		var violated string
