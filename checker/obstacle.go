@@ -63,7 +63,7 @@ func (tl *Timeline) reaches(e *history.Event, node string) bool {
 func (tl *Timeline) obstacles(r *reliance, l lease) []obstacle {
 	all := slices.Clone(tl.clients[r.client].machine.freezes)
 	if r.learns == neverTold {
-		all = append(all, tl.outages(r)...)
+		all = append(all, tl.outages(r, l)...)
 	}
 	all = slices.DeleteFunc(all, func(o obstacle) bool { return o.to < l.sent || o.from > l.end })
 	slices.SortStableFunc(all, func(x, y obstacle) int { return cmp.Compare(x.from, y.from) })
@@ -72,7 +72,7 @@ func (tl *Timeline) obstacles(r *reliance, l lease) []obstacle {
 
 // outages are the times in which faults kept a holder from its server: while they lasted, and while a request or a
 // reconnection that they had hit was under way.
-func (tl *Timeline) outages(r *reliance) (all []obstacle) {
+func (tl *Timeline) outages(r *reliance, l lease) (all []obstacle) {
 	node, first := tl.clients[r.client].node, never.time
 	for _, i := range tl.faults {
 		e := &tl.Events[i]
@@ -84,6 +84,11 @@ func (tl *Timeline) outages(r *reliance) (all []obstacle) {
 		}
 		if e.Fault == nil || !e.Fault.Kind.SetsClock() {
 			first = min(first, e.Time)
+		}
+	}
+	for _, a := range tl.earlierFailures(r, l) {
+		if to := cmp.Or(a.Ended, never.time); first != never.time && to >= first {
+			all = append(all, obstacle{from: max(a.Sent, first), to: to})
 		}
 	}
 	attempts := tl.attempts(r)
@@ -140,6 +145,16 @@ func (tl *Timeline) wroteAgain(node string, since, until time.Duration) bool {
 func (tl *Timeline) attempts(r *reliance) []history.Attempt {
 	if traffic := tl.Events[tl.operations[r.acquire].ret].Traffic; traffic != nil {
 		return traffic.Attempts
+	}
+	return nil
+}
+
+// earlierFailures are the failed requests from before a hold's acquire. They can have been renewals only of a lease
+// that is older still, such as that of a session.
+func (tl *Timeline) earlierFailures(r *reliance, l lease) []history.Attempt {
+	o := &tl.operations[r.acquire]
+	if traffic := tl.Events[o.ret].Traffic; traffic != nil && l.set < tl.Events[o.call].Time {
+		return traffic.Earlier
 	}
 	return nil
 }

@@ -32,6 +32,8 @@ type Traffic struct {
 	// Attempts are kept for a hold with neither a deadline nor a loss signal: the failed requests of its acquire, and all
 	// that its machine sent from then until its release returned.
 	Attempts []Attempt `json:"attempts,omitempty"`
+	// Earlier are the failed requests that such a hold's machine had under way in the lease before the acquire.
+	Earlier []Attempt `json:"earlier,omitempty"`
 }
 
 // Attempt is a request as its client saw it.

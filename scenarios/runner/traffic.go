@@ -2,6 +2,7 @@ package runner
 
 import (
 	"slices"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -14,6 +15,7 @@ type trafficRecorder struct {
 
 	calls map[int]*requests.Watch // by process
 	holds []uninformedHold
+	lease time.Duration
 }
 
 // uninformedHold is a hold with neither a deadline nor a loss signal.
@@ -34,7 +36,7 @@ func (r *run) followTraffic() {
 	}
 	traffic := requests.NewTraffic(r.world.Now, func(machine string) bool { return !clients[machine] })
 	r.world.AddWitness(traffic)
-	r.recorder.traffic = &trafficRecorder{Traffic: traffic, calls: map[int]*requests.Watch{}}
+	r.recorder.traffic = &trafficRecorder{Traffic: traffic, calls: map[int]*requests.Watch{}, lease: r.scenario.Lease}
 }
 
 // event sees each event before it is added to the history.
@@ -50,7 +52,7 @@ func (t *trafficRecorder) event(e *history.Event) {
 		}
 	case !e.ByClient() || e.StandsAlone() || e.F == history.Write:
 	case e.Type == history.Invoke:
-		t.calls[e.Process] = t.Watch(e.Node)
+		t.calls[e.Process] = t.Watch(e.Node, t.lease)
 	case t.calls[e.Process] != nil:
 		t.returned(e, t.calls[e.Process])
 		delete(t.calls, e.Process)
@@ -77,6 +79,9 @@ func (t *trafficRecorder) endHolds(ends func(uninformedHold) bool) {
 	for _, h := range t.holds {
 		if ends(h) {
 			h.into.Attempts = h.watch.Attempts()
+			if earlier := h.watch.Earlier(); len(earlier) > 0 {
+				h.into.Earlier = earlier
+			}
 			t.Stop(h.watch)
 		}
 	}

@@ -16,6 +16,7 @@ type Traffic struct {
 	pending  map[uint64][]*exchange // by connection
 	watches  map[string][]*Watch    // by machine
 	leased   map[[2]string]bool     // by machine and key
+	recent   map[string][]*exchange // by machine, see Watch
 }
 
 // exchange is a request with its reply.
@@ -29,7 +30,10 @@ type exchange struct {
 
 // NewTraffic follows the requests to the machines for which isServer is true.
 func NewTraffic(now func() time.Duration, isServer func(machine string) bool) *Traffic {
-	return &Traffic{now: now, isServer: isServer, pending: map[uint64][]*exchange{}, watches: map[string][]*Watch{}}
+	return &Traffic{
+		now: now, isServer: isServer, pending: map[uint64][]*exchange{}, watches: map[string][]*Watch{},
+		recent: map[string][]*exchange{},
+	}
 }
 
 // Leased notes that a machine has given a key a TTL, see history.Attempt.OwnKey.
@@ -90,6 +94,7 @@ func (t *Traffic) sent(m *sim.Message) {
 		return t.leased[[2]string{m.Client().Name(), arg}]
 	})
 	t.pending[m.Conn()] = append(t.pending[m.Conn()], x)
+	t.recent[m.Client().Name()] = append(t.recent[m.Client().Name()], x)
 	for _, w := range t.watches[m.Client().Name()] {
 		w.exchanges = append(w.exchanges, x)
 	}
@@ -105,13 +110,17 @@ func (t *Traffic) Broken(conn uint64) {
 
 // Watch collects the requests of a machine.
 type Watch struct {
-	machine   string
-	exchanges []*exchange
+	machine            string
+	exchanges, earlier []*exchange
 }
 
-// Watch begins to collect what a machine sends.
-func (t *Traffic) Watch(machine string) *Watch {
-	w := &Watch{machine: machine}
+// Watch begins to collect what a machine sends. It also keeps the requests that are under way, or have failed within
+// the span before.
+func (t *Traffic) Watch(machine string, before time.Duration) *Watch {
+	t.recent[machine] = slices.DeleteFunc(t.recent[machine], func(x *exchange) bool {
+		return x.Ended != 0 && (!x.Failed || x.Ended < t.now()-before)
+	})
+	w := &Watch{machine: machine, earlier: slices.Clone(t.recent[machine])}
 	t.watches[machine] = append(t.watches[machine], w)
 	return w
 }
@@ -139,9 +148,16 @@ func (w *Watch) Summary() history.Traffic {
 }
 
 // Attempts lists the requests.
-func (w *Watch) Attempts() []history.Attempt {
-	attempts := make([]history.Attempt, len(w.exchanges))
-	for i, x := range w.exchanges {
+func (w *Watch) Attempts() []history.Attempt { return attemptsOf(w.exchanges) }
+
+// Earlier lists those from before the watch that have failed.
+func (w *Watch) Earlier() []history.Attempt {
+	return slices.DeleteFunc(attemptsOf(w.earlier), func(a history.Attempt) bool { return !a.Failed })
+}
+
+func attemptsOf(exchanges []*exchange) []history.Attempt {
+	attempts := make([]history.Attempt, len(exchanges))
+	for i, x := range exchanges {
 		attempts[i] = x.Attempt
 		attempts[i].Failed = x.failed()
 	}
