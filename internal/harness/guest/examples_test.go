@@ -52,7 +52,9 @@ func play(t *testing.T, lock Lock, scenario *scenarios.Scenario, seed uint64) (h
 // player is play for many runs, which share what is learned of the lock.
 func player(t *testing.T, lock Lock) func(*scenarios.Scenario, uint64) (uint64, string) {
 	locks := (*runner.Locks)(nil).With(lock.Entry)
-	return func(s *scenarios.Scenario, seed uint64) (uint64, string) { return playIn(t, setupOf(locks, lock, s, seed)) }
+	return func(s *scenarios.Scenario, seed uint64) (uint64, string) {
+		return playIn(t, setupOf(locks, lock, s, seed))
+	}
 }
 
 // suitePlayer is a player whose waiters oversleep, as in the default suite.
