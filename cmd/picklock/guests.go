@@ -119,7 +119,7 @@ func checkSharing(ctx context.Context, program string, launch guest.Launch, mess
 			"so each machine loads them itself")
 		return unshared
 	case !own.Covers(shared):
-		fmt.Fprintln(messages, "the packages of --shared do not work if each machine loads them, "+
+		fmt.Fprintln(messages, "a short run did not finish without sharing the packages of --shared, "+
 			"so it was not checked that they keep no state between machines")
 	}
 	return launch
