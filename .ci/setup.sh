@@ -3,7 +3,7 @@
 # of the repository.
 
 export CI=true # a test fails instead of skipping if a program is missing
-export GOGC=400 # the compiler and the linters then need much less time, and more memory
+export GOGC=400 # the compiler and the linters then need less time, and more memory
 scratch=${PICKLOCK_CI_SCRATCH:-$(mktemp -d)}
 export PICKLOCK_CI_SCRATCH=$scratch
 cache=${XDG_CACHE_HOME:-$HOME/.cache}
