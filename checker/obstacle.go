@@ -87,14 +87,14 @@ func (tl *Timeline) outages(r *reliance, l lease) (all []obstacle) {
 		}
 	}
 	for _, a := range tl.earlierFailures(r, l) {
-		if to := cmp.Or(a.Ended, never.time); first != never.time && to >= first {
+		if to := cmp.Or(a.Ended, never.time); first != never.time && to >= first && !l.overtook(a) {
 			all = append(all, obstacle{from: max(a.Sent, first), to: to})
 		}
 	}
 	attempts := tl.attempts(r)
 	for k, a := range attempts {
 		o := obstacle{from: max(a.Sent, first), to: cmp.Or(a.Ended, never.time)}
-		if !a.Failed || o.to < first || first == never.time {
+		if !a.Failed || o.to < first || first == never.time || l.overtook(a) {
 			continue
 		}
 		// A client library waits before it connects again. One that connects as soon as the release is called did not.
@@ -106,6 +106,12 @@ func (tl *Timeline) outages(r *reliance, l lease) (all []obstacle) {
 		all = append(all, o)
 	}
 	return all
+}
+
+// overtook reports whether a lease was requested from the only server after a request that never ended. The lock then
+// did not wait for that request.
+func (l lease) overtook(a history.Attempt) bool {
+	return a.Ended == 0 && !a.Dial && l.write != none && l.slot.server == "" && a.Sent < l.sent
 }
 
 // outage is the time for which the fault at a position kept a holder from its server, if it did.

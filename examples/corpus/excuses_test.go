@@ -10,6 +10,9 @@ var (
 	tendedSignal = guarded("tended-signal", renews, newTendedSignal, neverRecreates, refusalSignalled, lateTurnSignalled,
 		quietAfterRelease, quietInRelease)
 
+	ticking      = warned(guarded("ticking", renews, newTicking, forgetsOldRenewal))
+	waitingTicks = warned(guarded("waiting-ticks", renews, alwaysLacking(overlapsRenewals, newTicking)))
+
 	suffixed     = warned(guarded("suffixed", mutexOnly, newSuffixed))
 	scored       = warned(guarded("scored", renews, newScored))
 	countingDown = warned(guarded("counting-down", mutexOnly, newCountingDown))
@@ -57,6 +60,14 @@ var excuseRows = []row{
 	{
 		design: tendedSilent, label: "error replies until the lease ends", limitation: "no-loss-signal",
 		scenario: outlastsErrors + faults("loading redis for 1200ms at 450ms"),
+	},
+	{
+		design: ticking, bug: forgetsOldRenewal, defect: "overlap/unrenewed/too-late", blames: "tickingLock.renew",
+		scenario: outlastsErrors + faults("lose reply to renewal of c1 silent"),
+	},
+	{
+		design: waitingTicks, label: "renewal that never returns", limitation: "no-loss-signal",
+		scenario: outlastsErrors + faults("lose reply to renewal of c1 silent"),
 	},
 	{
 		design: scored, label: "outage that ends too late for the next renewal", limitation: "no-loss-signal",
