@@ -14,6 +14,7 @@ var countingHandle = &design{
 	bugs: []string{
 		"no-reentry",    // a holder that acquires again waits for its own key
 		"reentry-fails", // such a holder waits for half a lease, and then fails
+		"one-attempt",   // an acquire fails at once if another has the lock
 		"keeps-turn",    // a failed release leaves the local mutex locked
 		"stays-busy",    // a failed acquire leaves the handle marked as in use
 		"stays-closing", // so does a release that gets no reply
@@ -59,11 +60,19 @@ func (h *handle) enter(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	err := polling(h.key.tryLock)(ctx)
+	err := polling(h.attempt)(ctx)
 	if err != nil {
 		<-h.turn
 	}
 	return err
+}
+
+func (h *handle) attempt(ctx context.Context) (bool, error) {
+	won, err := h.key.tryLock(ctx)
+	if !won && err == nil && h.bug == "one-attempt" {
+		return false, errNotOwner
+	}
+	return won, err
 }
 
 func (h *handle) reenter(ctx context.Context) error {

@@ -1,6 +1,10 @@
 package corpus
 
-import "github.com/picklock-dev/picklock/scenarios"
+import (
+	"strings"
+
+	"github.com/picklock-dev/picklock/scenarios"
+)
 
 // misleading are cases that resemble another defect, or whose steps are easily told wrongly. Each comment says what
 // happens.
@@ -149,6 +153,12 @@ var misleading = []row{
 	{
 		design: countingHandle, bug: "stays-expired", defect: "errors/handle/failed-release", blames: "stringLock.remove",
 		scenario: twoHolds + faults("pause c1 for 1200ms at 50ms"),
+	},
+	// c1 has lost a hold, but its later acquires fail only because c2 has the lock.
+	{
+		design: countingHandle, bug: "one-attempt", defect: "errors/needless/acquire", blames: "stringLock.write",
+		scenario: clients("lock, wait 1500ms, unlock, wait 700ms"+strings.Repeat(", lock, unlock", 3),
+			holds("2100ms", "800ms")),
 	},
 	// c2 holds rightly, by the node of its refused try. c3's wait times out, and its acquire succeeds.
 	{

@@ -3,6 +3,7 @@ package cause
 import (
 	"slices"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/evidence"
 	"github.com/picklock-dev/picklock/internal/ledger"
@@ -77,6 +78,8 @@ func (a *analysis) brokenHandle(latest int) (clauses []Clause) {
 	}
 	op := failed[len(failed)-1]
 	switch {
+	case !slices.ContainsFunc(failed[:len(failed)-1], func(later int) bool { return !a.keptOut(later) }):
+		return nil // any handle would have failed
 	case a.lossBefore(op, won) != nil:
 		clauses = a.lossBefore(op, won)
 	case a.Invocation(op).F != history.Release &&
@@ -86,6 +89,16 @@ func (a *analysis) brokenHandle(latest int) (clauses []Clause) {
 	again := a.about(FailedAgain, latest)
 	again.Count = len(failed) - 1
 	return slices.Concat(clauses, []Clause{a.about(Returned, op), again}, a.lastHeard(latest))
+}
+
+// keptOut reports whether the server answered all requests of an acquire, and another thread held the lock meanwhile.
+func (a *analysis) keptOut(op int) bool {
+	call, end, requests := a.Invocation(op), a.Result(op).Time, a.Requests(op)
+	return ledger.Acquires(call) && len(requests) > 0 &&
+		!slices.ContainsFunc(requests, func(e *ledger.Entry) bool { return e.Failed(end) && !e.Uncached() }) &&
+		slices.ContainsFunc(a.holds, func(h checker.Claim) bool {
+			return h.Process != call.Process && h.Start <= end && call.Time < h.End
+		})
 }
 
 // lossBefore cites the expiry of a handle's session, or of what its acquire had won, before a call whose requests were
