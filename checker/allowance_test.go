@@ -41,3 +41,26 @@ func TestBoundsFollowFromAllowances(t *testing.T) {
 		}
 	}
 }
+
+func TestErrorsDuringAnElection(t *testing.T) {
+	const s = time.Second
+	for election, want := range map[time.Duration]Result{0: Violated, 5 * s: Holds, 9 * s: Unknown} {
+		events := []history.Event{{Time: s, Process: history.ProcessFault, Type: history.Info, F: history.Healed}}
+		for at := 2 * s; at < 5*s; at += s {
+			events = append(events,
+				history.Event{Time: at, Process: 1, Type: history.Invoke, F: history.Acquire, Key: "job"},
+				history.Event{Time: at + s/10, Process: 1, Type: history.Info, F: history.Acquire, Key: "job", Error: "closed"})
+		}
+		events = append(events, history.Event{
+			Time: 10 * s, Process: history.ProcessFault, Type: history.Info, F: history.Allowance,
+			Command: history.AllowElection, Wait: election,
+		}, history.Event{Time: 10 * s, Process: history.ProcessFault, Type: history.Info, F: history.WorkloadEnd})
+		for i := range events {
+			events[i].Index = int64(i)
+		}
+		got := Check(&history.History{Events: events}, Options{Properties: []Property{Recovery}, LivenessBound: s})[0]
+		if got.Result != want {
+			t.Errorf("an election of %s: got %s, want %s", election, got, want)
+		}
+	}
+}

@@ -40,6 +40,8 @@ func (tl *Timeline) judgeRecovery(options Options, f *findings) Verdict {
 		tl.judgeErrors(log, f)
 	}
 	switch {
+	case tl.election > 0 && tl.election >= m.length():
+		return unknown("the ensemble had no leader from the heal at %s to the end, so errors were not checked", m.from.time)
 	case pending == 0 && asked > 0 && answered == 0:
 		return unknown("no call was pending when the faults stopped at %s, and none of %s after it returned",
 			m.from.time, quantity.Plural(asked, "acquire"))
