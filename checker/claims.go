@@ -335,7 +335,7 @@ func (tl *Timeline) acquired(c, id int, now instant, written writes) {
 			tl.start(h, now, id)
 		}
 		tl.locks[o.lock].holds[h.claim].last = id
-		if !inner || e.Deadline != 0 {
+		if !inner || e.Deadline != 0 && e.Deadline != h.deadline { // the same deadline promises nothing new
 			// Histories without typed faults do not say which deadlines were assumed.
 			uninformed := e.Assumed || len(tl.jumps) > 0 && tl.jumps[0].Fault == nil
 			tl.promised(h, promise{now, tl.leaseBegan(o, e.Deadline, written), e.Deadline, uninformed})

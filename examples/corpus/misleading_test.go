@@ -6,6 +6,10 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
+// reentersExpired has c1 re-enter early in its lease, when c2 holds.
+var reentersExpired = clients("lock, work 100ms, lock, write, unlock, unlock", "wait 20ms, lock, work 200ms, write, unlock") +
+	faults("expire session of c1 at 50ms")
+
 // misleading are cases that resemble another defect, or whose steps are easily told wrongly. Each comment says what
 // happens.
 var misleading = []row{
@@ -159,6 +163,26 @@ var misleading = []row{
 		design: countingHandle, bug: "one-attempt", defect: "errors/needless/acquire", blames: "stringLock.write",
 		scenario: clients("lock, wait 1500ms, unlock, wait 700ms"+strings.Repeat(", lock, unlock", 3),
 			holds("2100ms", "800ms")),
+	},
+	// c1's call has failed for its lost reply, and c1 has left. It is c2 that sleeps.
+	{
+		design: subject("reentrant"), bug: "forever", label: "another call timed out", defect: "stuck/asleep/no-retry",
+		blames: "reentrant.try",
+		scenario: clients("wait 1100ms, lock for 1s, unlock", holds("1200ms", "5ms"), holds("900ms", "800ms")) +
+			faults("crash c3 at 1300ms", "lose reply to acquire of c1 silent"),
+	},
+	// The same, but c1's last request gets no reply either.
+	{
+		design: subject("reentrant"), bug: "forever", label: "another call got no reply", defect: "stuck/asleep/no-retry",
+		blames: "reentrant.try",
+		scenario: clients("wait 1100ms, lock for 1s, unlock", holds("1200ms", "5ms"), holds("900ms", "800ms")) +
+			"heal: 4s\nuntil: 5s\n" + faults("crash c3 at 1300ms", "lose reply to acquire of c1 silent",
+			"lose reply to request #2 of acquire of c1 silent"),
+	},
+	// c1 re-enters without a request after its session has expired. Only the result shows that the call is a re-entry.
+	{
+		design: countedNode, bug: "dates-reentry", defect: "overlap/expired/session", blames: "zkQueue.nodes",
+		scenario: reentersExpired,
 	},
 	// c2 holds rightly, by the node of its refused try. c3's wait times out, and its acquire succeeds.
 	{

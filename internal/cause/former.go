@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -25,6 +26,10 @@ func (a *analysis) formerName(c Cause) string {
 	switch write := firstOf(find(Deleted), find(Changed)); {
 	case a.withheld != nil:
 		return a.nameOr(a.withheld)
+	case a.firstSleeper != nil:
+		sleeper := Cause{Clauses: a.firstSleeper}
+		a.firstSleeper = nil
+		return cmp.Or(a.formerName(sleeper), a.nameOr(sleeper.Clauses))
 	case a.v.Kind == checker.KindUnrecovered && a.grants != nil:
 		return a.nameOr(a.stuck())
 	case a.v.Kind == checker.KindNeedlessError && find(Faulted) != nil:

@@ -12,7 +12,8 @@ import (
 )
 
 // asleep finds a waiter that sent no request for most of the violation, and tells what it had last learned.
-func (a *analysis) asleep() []Clause {
+// A call that is still under way comes before one that has returned, and only the former can wait for a lost reply.
+func (a *analysis) asleep() (ofReturned []Clause) {
 	for _, process := range a.v.Processes {
 		var last *ledger.Entry
 		var freed *ledger.Version
@@ -32,11 +33,21 @@ func (a *analysis) asleep() []Clause {
 		if last == nil || !a.waits(last) || !a.lasts(last.Sent, woke) {
 			continue
 		}
-		if clauses := a.beforeSilence(last, freed, woke); clauses != nil {
-			return append(clauses, a.silence(last, woke)...)
+		clauses := a.beforeSilence(last, freed, woke)
+		if clauses == nil {
+			continue
+		}
+		if clauses = append(clauses, a.silence(last, woke)...); a.open(last.Op) {
+			return clauses
+		}
+		if a.firstSleeper == nil {
+			a.firstSleeper = clauses
+		}
+		if ofReturned == nil && a.lostReply(last) == nil {
+			ofReturned = clauses
 		}
 	}
-	return nil
+	return ofReturned
 }
 
 // silence says that a call sent nothing after a request, and where it waits.

@@ -88,6 +88,8 @@ func (c claim) hasRole() bool {
 	if c.request != nil {
 		call, result = c.call(c.request)
 		background = c.inBackground(c.request)
+	} else if call != nil && call.Type == history.Invoke {
+		result = c.result(call)
 	}
 	is := func(f string) bool { return call != nil && call.F == f }
 	switch c.Role {

@@ -66,7 +66,12 @@ func (r record) call(e *evidence.Entry) (invoke, result *history.Event) {
 	if invoke = r.event(func(x *history.Event) bool { return x.Index == e.Call }); invoke == nil {
 		return nil, nil
 	}
-	return invoke, r.event(func(x *history.Event) bool {
+	return invoke, r.result(invoke)
+}
+
+// result is the return of a call; nil if it has none.
+func (r record) result(invoke *history.Event) *history.Event {
+	return r.event(func(x *history.Event) bool {
 		return x.Index > invoke.Index && x.Process == invoke.Process && x.F == invoke.F
 	})
 }
