@@ -76,6 +76,9 @@ func (p performer) repeat(setup runner.Setup, first *runner.Outcome, f failure) 
 	if f.shownBy(again) {
 		return ""
 	}
+	if again.Err != nil {
+		return fmt.Sprintf("a failing seed could not be repeated in a new process: %v", again.Err)
+	}
 	return "a seed failed after other runs, but not in a new process: keep the code's state out of files, shared " +
 		"packages and the standard library's global variables"
 }
