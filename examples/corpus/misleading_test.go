@@ -7,8 +7,8 @@ import (
 )
 
 // reentersExpired has c1 re-enter early in its lease, when c2 holds.
-var reentersExpired = clients("lock, work 100ms, lock, write, unlock, unlock", "wait 20ms, lock, work 200ms, write, unlock") +
-	faults("expire session of c1 at 50ms")
+var reentersExpired = clients("lock, work 100ms, lock, write, unlock, unlock",
+	"wait 20ms, lock, work 200ms, write, unlock") + faults("expire session of c1 at 50ms")
 
 // misleading are cases that resemble another defect, or whose steps are easily told wrongly. Each comment says what
 // happens.

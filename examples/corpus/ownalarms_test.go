@@ -39,7 +39,10 @@ var ownAlarmRows = []row{
 			faults("lose renewal of c1 to redis silent"),
 	},
 	// The re-entry repeats the deadline that the fault has broken, and so promises nothing new.
-	{design: countedNode, label: "re-entry with the same deadline", limitation: "session-expiry", scenario: reentersExpired},
+	{
+		design: countedNode, label: "re-entry with the same deadline", limitation: "session-expiry",
+		scenario: reentersExpired,
+	},
 	// The engine itself connects a machine that restarts.
 	{
 		design: bareZooKeeper, label: "restart during a stall",
