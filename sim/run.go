@@ -181,11 +181,14 @@ func (r *run) watch() Result {
 				continue
 			}
 			idle++
+			began := cputime.Self()
 			dump := stack(true)
 			if !Instrumented() && 1 < idle && idle <= 1+surely && heldMutex(dump) != "" {
 				held++ // or somebody is just about to get the mutex, on a machine that is busy
 			}
-			switch meter.Add(period, cputime.Self(), wantsCPU(dump)); {
+			// If the loop starts goroutines, one look takes seconds.
+			runnable, cpu := wantsCPU(dump), cputime.Self()
+			switch meter.Add(period+cpu-began, cpu, runnable); {
 			case meter.Spent() >= patience || held == surely:
 				return r.giveUp()
 			case meter.Starved(patience):
@@ -284,7 +287,7 @@ func heldMutex(dump string) (function string) {
 }
 
 func stack(all bool) string {
-	for size := 1 << 16; ; size *= 2 {
+	for size := 1 << 16; ; size *= 4 {
 		buffer := make([]byte, size)
 		if n := runtime.Stack(buffer, all); n < size || size >= 1<<26 {
 			return string(buffer[:n])
