@@ -16,15 +16,17 @@ const (
 	forgetsOldRenewal = "renewal goes on while an old request is unanswered"
 )
 
-// tickingLock starts a renewal four times in a lease. Its requests have no timeout, so a lost one never ends.
+// tickingLock starts a renewal four times in a lease. Renewals have no timeout, so a lost one never ends.
 type tickingLock struct {
 	*bareLock
 
-	stop context.CancelFunc
+	renewer *bareLock
+	stop    context.CancelFunc
 }
 
 func newTicking(m *picklock.Machine, lacks forms.Lacks) picklock.Mutex {
-	l := &tickingLock{bareLock: bareLockOn(m, lacks, m.Redis(func(o *redis.Options) { o.ReadTimeout = -1 }))}
+	patient := m.Redis(func(o *redis.Options) { o.ReadTimeout = -1 })
+	l := &tickingLock{bareLock: newBareLock(m, lacks), renewer: bareLockOn(m, lacks, patient)}
 	return picklock.Mutex{Lock: l.lock, Unlock: l.unlock}
 }
 
@@ -55,7 +57,7 @@ func (l *tickingLock) tick(ctx context.Context, token string) {
 
 func (l *tickingLock) renew(ctx context.Context, token string, pending *atomic.Int32) {
 	defer pending.Add(-1)
-	_ = l.ifOwner(ctx, token, luaSetLease) // the next tick tries again
+	_ = l.renewer.ifOwner(ctx, token, luaSetLease) // the next tick tries again
 }
 
 func (l *tickingLock) unlock(ctx context.Context) error {
