@@ -20,7 +20,9 @@ public final class Statics {
 
     private static final Map<Character, Object> ZEROS = Map.of('Z', false, 'C', '\0', 'B', (byte) 0, 'S', (short) 0,
             'I', 0, 'J', 0L, 'F', 0f, 'D', 0d);
-    private static final Map<Layout, MethodHandle> INITIALIZERS = new ConcurrentHashMap<>();
+
+    /** By class name: all identity hashes are equal, so layouts as keys would all collide. */
+    private static final Map<String, MethodHandle> INITIALIZERS = new ConcurrentHashMap<>();
 
     /** For the JVM's own threads, such as the one that runs finalizers. */
     private static final Statics OUTSIDE = new Statics(0);
@@ -129,12 +131,12 @@ public final class Statics {
 
     /** Reflection would load the types of all methods of the class, and some may be missing. */
     private static MethodHandle initializerOf(Layout layout) throws ReflectiveOperationException {
-        MethodHandle initializer = INITIALIZERS.get(layout);
+        MethodHandle initializer = INITIALIZERS.get(layout.name);
         if (initializer == null) {
             Class<?> owner = Class.forName(layout.name.replace('/', '.'), true, ClassLoader.getSystemClassLoader());
             initializer = MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
                     .findStatic(owner, INITIALIZER, MethodType.methodType(void.class));
-            INITIALIZERS.put(layout, initializer);
+            INITIALIZERS.put(layout.name, initializer);
         }
         return initializer;
     }
