@@ -44,7 +44,7 @@ func lateLossSignal(r *Recording) string {
 		return fmt.Sprintf("%s released its hold with success at %v and %s", r.LateSignal.Node, millis(r.LateSignal.Time),
 			consequence)
 	case r.Inspected && r.Observed.LostInRelease:
-		return "a holder released with success while a renewal was under way, and " + consequence
+		return "a holder released with success while a background request was under way, and " + consequence
 	}
 	return ""
 }

@@ -25,7 +25,7 @@ type Observed struct {
 	TokenRecurred int
 	// ForgetsRelease says that a release that has failed does not free the lock when it is repeated.
 	ForgetsRelease bool
-	// LostInRelease says that a hold was signalled as lost when its release succeeded during a renewal.
+	// LostInRelease says that a hold was signalled as lost when its release succeeded during a background request.
 	LostInRelease bool
 	// Patience is how long its Lock was seen to wait for a holder without returning.
 	Patience time.Duration
