@@ -44,7 +44,7 @@ func (m *pageMaker) addHold(c *chronicle.Lock, claim *checker.Claim) {
 		quantity.Length(claim.End-claim.Start) + ": " + string(claim.Ending)
 	m.page.Bars = append(m.page.Bars, spacetime.Bar{
 		Kind: spacetime.Hold, Lane: lane, Owner: lane, From: claim.Start, To: claim.End,
-		Start: m.rowOfIndex(claim.Acquire), End: m.rowOfIndex(claim.EndEvent),
+		Start: m.startRow(claim), End: m.rowOfIndex(claim.EndEvent),
 		Label: label, Detail: text + story.TokenWords(claim.Token),
 	})
 }
@@ -55,6 +55,14 @@ func (m *pageMaker) holding(c *chronicle.Lock) string {
 		return "works"
 	}
 	return "holds " + c.Key
+}
+
+// startRow is the row of a hold's acquire, unless the hold resumes later: after an expiry or an excused time.
+func (m *pageMaker) startRow(claim *checker.Claim) int {
+	if i, known := m.c.Position(claim.Acquire); known && m.c.Events[i].Time == claim.Start {
+		return m.row[i]
+	}
+	return spacetime.None
 }
 
 func (m *pageMaker) rowOfIndex(index int64) int {
@@ -79,7 +87,7 @@ func (m *pageMaker) addOverlaps(c *chronicle.Lock) {
 				lane := m.processLane(c.Holds[i].Process)
 				latest[i] = len(m.page.Bars)
 				m.page.Bars = append(m.page.Bars, spacetime.Bar{
-					Kind: spacetime.Overlap, Lane: lane, Owner: lane, From: o.From, Start: m.rowOfIndex(newest.Acquire),
+					Kind: spacetime.Overlap, Lane: lane, Owner: lane, From: o.From, Start: m.startRow(newest),
 					Label: "overlap",
 				})
 			}

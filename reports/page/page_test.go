@@ -57,6 +57,30 @@ func TestPageOfLateGrant(t *testing.T) {
 	}
 }
 
+func TestResumedHoldIsNotDrawnFromItsAcquire(t *testing.T) {
+	h := &history.History{Header: history.Header{Lock: "job"}}
+	for i, e := range []history.Event{
+		{Node: "c1", Type: history.Invoke, F: history.Acquire},
+		{Node: "c1", Type: history.OK, F: history.Acquire, Deadline: 2 * time.Second},
+		{Node: "c2", Process: 1, Type: history.Invoke, F: history.Acquire},
+		{Node: "c2", Process: 1, Type: history.OK, F: history.Acquire},
+		{Node: "c1", Type: history.Info, F: history.Renew, Deadline: 9 * time.Second},
+		{Node: "c1", Type: history.Invoke, F: history.Release},
+	} {
+		e.Index, e.Time, e.Key = int64(i)+1, time.Duration(i)*time.Second, "job"
+		h.Events = append(h.Events, e)
+	}
+	bars := New(checker.NewTimeline(h), nil, nil, nil).Bars
+	if len(bars) != 5 {
+		t.Fatalf("want three holds and an overlap on two lanes: %+v", bars)
+	}
+	for _, bar := range bars {
+		if resumed := bar.From == 4*time.Second; resumed != (bar.Start == spacetime.None) {
+			t.Errorf("the bar starts in the wrong row: %+v", bar)
+		}
+	}
+}
+
 func TestWorkIsNotSaidToHoldTheLock(t *testing.T) {
 	run, entries := traced(t)
 	run.Header.Job = &history.Job{Longest: time.Second}
