@@ -23,6 +23,7 @@ type writeWatcher struct {
 	// promotions has, by server, the failover that is under way.
 	promotions map[int]promotion
 	wrote      *bool // whether any client has
+	origins    origins
 }
 
 // promotion is a failover that may lose writes: the position of its LeaseClock event, and the old primary.
@@ -33,7 +34,7 @@ type promotion struct {
 
 func watchWrites(r *redises) watcher {
 	r.run.recorder.history.Header.Checks.Effects = true
-	return writeWatcher{r, map[serverKey]int64{}, map[int]promotion{}, new(false)}
+	return writeWatcher{r, map[serverKey]int64{}, map[int]promotion{}, new(false), origins{}}
 }
 
 func (writeWatcher) connect(*client, *impl.Environment) []func(context.Context) { return nil }
@@ -92,6 +93,7 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 		_, w.run.answered = w.cluster.FirstWrite()
 	}
 	changed := e.Changed()
+	w.noteOrigin(machine, server, e)
 	checks := w.run.recorder.history.Header.Checks
 	if !changed && !countsToZero(e) {
 		if !*w.wrote && readsConnections(e) {
@@ -189,7 +191,7 @@ func (w writeWatcher) date(server int, effect *history.Effect, request requests.
 		case k.Aside:
 			continue
 		case k.Leased:
-			write.Effect = requests.Leased
+			write.Effect, write.Sent = requests.Leased, w.origins.of(request, server, w.expiries[serverKey{server, k.Key}])
 		case k.Gone && w.run.footprint.known():
 			write.Effect = requests.Removed
 		}
