@@ -8,6 +8,9 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
+// slowestPacePart divides the lease into the pause between renewals that a lock may have without showing it in a run.
+const slowestPacePart = 2
+
 // loss says that a fault has cost a holder its lease.
 type loss struct {
 	at  time.Duration // the earliest time at which the lease can have ended
@@ -52,6 +55,14 @@ func (tl *Timeline) jumped(c int, from, to time.Duration) (by time.Duration) {
 		}
 	}
 	return by
+}
+
+// rolledBack reports whether a client's server can have gone back to an earlier state between two times. Only then can
+// it still know of a hold that a rival has interrupted. Histories without typed faults do not say.
+func (tl *Timeline) rolledBack(c int, from, to time.Duration) bool {
+	return slices.ContainsFunc(tl.jumps, func(e *history.Event) bool {
+		return from <= e.Time && e.Time <= to && tl.concerns(e, c) && (e.Fault == nil || e.Command == history.CommandRestart)
+	})
 }
 
 // brokenPromises finds the deadlines that a server did not keep, unless a renewal came in time.
@@ -109,7 +120,7 @@ func (tl *Timeline) lapses(r *reliance, leases []lease) (losses []loss) {
 			continue
 		}
 		during := tl.obstacles(r, l)
-		if len(during) == 0 || r.learns == neverTold && tl.gaveUp(r, l, during) {
+		if len(during) == 0 || r.learns == neverTold && (tl.gaveUp(r, l, during) || tl.hadTime(r, l, during)) {
 			continue
 		}
 		longest := slices.MaxFunc(during, func(x, y obstacle) int { return cmp.Compare(x.to-x.from, y.to-y.from) })
@@ -136,13 +147,46 @@ func (tl *Timeline) gaveUp(r *reliance, l lease, during []obstacle) bool {
 	idle := l.sent
 	for _, next := range busy {
 		if min(next.from, l.end)-idle >= r.lease+tl.recovery {
-			// A lock may leave out a last attempt that would come just before the end of its lease.
-			pace := tl.renewalPace(r.lease)
-			return idle+pace+pace/2 < l.lapse
+			return idle+tl.renewalRoom(r.lease) < l.lapse
 		}
 		idle = max(idle, next.to)
 	}
 	return false
+}
+
+// hadTime reports whether a lease ran out although the lock was connected again, with nothing in its way, for long
+// enough to renew it. What the lock sent in that time does not matter, since none of it was a renewal that worked.
+func (tl *Timeline) hadTime(r *reliance, l lease, during []obstacle) bool {
+	free := l.set
+	for _, o := range during {
+		if o.from < l.lapse {
+			free = max(free, o.to)
+		}
+	}
+	spare, connected := time.Duration(0), false
+	for _, a := range tl.attempts(r) {
+		if connected && a.Sent >= l.lapse {
+			break
+		}
+		switch {
+		case a.Dial: // a client library chooses when it connects again
+			spare, connected = 0, false
+		case a.Sent >= free:
+			spare, connected = spare+max(min(a.Sent, l.lapse)-free, 0), !a.Failed
+		}
+		free = max(free, cmp.Or(a.Ended, never.time))
+	}
+	spare += max(l.lapse-free, 0)
+	needed := max(tl.renewalRoom(r.lease), r.lease/slowestPacePart) + tl.recovery
+	// A majority lock may do without one server, and only a TTL shows that no request has renewed the lease.
+	return connected && spare > needed && l.slot.server == "" && l.dated
+}
+
+// renewalRoom is the time in which a renewal is due. A lock may leave out a last attempt that would come just before
+// the end of its lease.
+func (tl *Timeline) renewalRoom(length time.Duration) time.Duration {
+	pace := tl.renewalPace(length)
+	return pace + pace/2
 }
 
 // renewalPace is the longest time that the lock has let pass between two renewals with no fault in its way. If it has
@@ -162,7 +206,7 @@ func (tl *Timeline) renewalPace(length time.Duration) time.Duration {
 		}
 	}
 	if tl.pace == 0 {
-		tl.pace = length / 2
+		tl.pace = length / slowestPacePart
 	}
 	return tl.pace
 }

@@ -120,7 +120,7 @@ func (tl *Timeline) lostExtensions(f *findings) (n int) {
 			}
 			won, at := &tl.operations[x.acquire], tl.Events[o.ret].Time
 			if other := tl.intervening(log, won, o.call); other != nil &&
-				tl.jumped(o.client, tl.Events[won.call].Time, at) == 0 {
+				!tl.rolledBack(o.client, tl.Events[won.call].Time, at) {
 				f.add(Violation{Kind: KindLostExtended, Key: log.key, From: other.start.time, To: at},
 					[]int{won.ret, tl.operations[other.acquire].ret, o.call, o.ret}, []int{o.client, other.client},
 					"%s extended its hold of %s at %s without an error, although %s had acquired it at %s",
