@@ -81,8 +81,8 @@ type analysis struct {
 	// clock is set by a finder if a clock fault is large enough to explain what it has found.
 	clock *Clause
 	// The finders note these for formerName: a hold whose renewals they looked at, a fencing token that equalled a
-	// reply by chance, clauses that would have taken a request of an unknown call for a holder's, and those of a
-	// waiter whose call had returned.
+	// reply by chance, clauses that would have blamed the wrong request or node, and those of a waiter whose call
+	// had returned.
 	withheld          []Clause
 	firstSleeper      []Clause
 	unrenewedHold     *ledger.Grant

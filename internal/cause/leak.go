@@ -94,6 +94,7 @@ func (a *analysis) leakedNode() []Clause {
 	queued := slices.ContainsFunc(state, func(v *ledger.Version) bool { return v.Value.Ephemeral })
 	// A node that a waiter has asked for is in its way. One that it has only listed may be no part of the lock.
 	for _, listed := range []bool{false, true} {
+		var persistent []Clause // blamed only if no ephemeral node has been left, since the lock may keep it on purpose
 		for _, v := range state {
 			foreign := queued && !v.Value.Ephemeral
 			if !foreign && a.inUse(v.Created.Writer) && !a.wroteAgain(v.Created) {
@@ -106,11 +107,15 @@ func (a *analysis) leakedNode() []Clause {
 				return e.Kind == evidence.Executed && e.Time <= a.v.To && a.waits(e) && (e.Mentions(v.Key) || listed && e.Shows(v))
 			})
 			switch stayed := a.stayed(v, "", v.Created.Writer); {
-			case seen && foreign:
-				return []Clause{stayed, {Fact: AmongEphemeral, Value: v, To: a.at, Source: stayed.Source}}
-			case seen:
+			case seen && !foreign:
+				a.withheld = persistent
 				return a.leftover(v, v.Created.Writer)
+			case seen && persistent == nil:
+				persistent = []Clause{stayed, {Fact: AmongEphemeral, Value: v, To: a.at, Source: stayed.Source}}
 			}
+		}
+		if persistent != nil {
+			return persistent
 		}
 	}
 	return nil

@@ -165,7 +165,7 @@ func (a *analysis) breach(b ledger.Breach) []Clause {
 	case ledger.Removed:
 		return a.removed(b)
 	case ledger.Replaced:
-		return slices.Concat(a.changed(b.Change), a.ownerOf(b), a.acquired(b))
+		return a.replaced(b)
 	case ledger.Revived:
 		return a.changed(b.Change)
 	case ledger.Bypassed:
@@ -187,6 +187,24 @@ func (a *analysis) breach(b ledger.Breach) []Clause {
 		return clauses
 	}
 	return nil
+}
+
+// replaced blames the write to a holder's data, unless the holder's session had ended before it.
+func (a *analysis) replaced(b ledger.Breach) []Clause {
+	clauses := slices.Concat(a.changed(b.Change), a.ownerOf(b), a.acquired(b))
+	for _, e := range a.Requests(b.Holder.Op) {
+		for _, own := range e.Versions {
+			if !own.Exists() || !own.Value.Ephemeral {
+				continue
+			}
+			end := own.End()
+			if end != nil && !end.By.IsRequest() && b.Own.By.Number < end.By.Number && end.By.Number < b.Change.By.Number {
+				a.withheld, a.clock = clauses, nil
+				return a.removed(ledger.Breach{How: ledger.Removed, Holder: b.Holder, Rival: b.Rival, Own: own, Change: end})
+			}
+		}
+	}
+	return clauses
 }
 
 func (a *analysis) unwritten(b ledger.Breach) []Clause {

@@ -156,7 +156,14 @@ func (a *analysis) has(clauses []Clause, fact Fact) bool {
 // attempts finds the last renewal before an instant, and the first one from then on. A connection that could not be
 // made counts as one.
 func (a *analysis) attempts(holder *ledger.Grant, set *ledger.Version, due time.Duration) (tried, next *ledger.Entry) {
-	all := ledger.Filter(a.renewals(holder, set), func(e *ledger.Entry) bool { return !e.Uncached() || !e.Answered(due) })
+	var all []*ledger.Entry
+	sent := a.renewals(holder, set)
+	for i, e := range sent {
+		// NOSCRIPT is routine only if the client then sends the script.
+		if !e.Uncached() || !e.Answered(due) || i+1 == len(sent) || sent[i+1].Uncached() {
+			all = append(all, e)
+		}
+	}
 	for _, dial := range a.FailedConnections(a.Machine(holder.Process), set.By.Sent, holder.End-1) {
 		if a.Log.Servers <= 1 || dial.Server == set.Store {
 			all = append(all, dial)
