@@ -184,7 +184,7 @@ func TestConditionsOfOwnFile(t *testing.T) {
 // scenario, with this one left as it is.
 func TestDrawnSeedsKeepTheirCases(t *testing.T) {
 	for name, want := range map[string]string{
-		"crossed": "66a793ec92e5", "extremes": "de945c91e21d", "generated": "8708f941a003",
+		"crossed": "66a793ec92e5", "extremes": "046565fcd658", "generated": "8708f941a003",
 	} {
 		sum := sha256.New()
 		for _, kind := range []string{"plain", "every", "replicated", "majority", "cluster", "zookeeper", "ensemble"} {

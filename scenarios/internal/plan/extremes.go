@@ -26,6 +26,7 @@ const (
 	coalescedReads = "coalesced-reads"
 	resentRequest  = "resent-request"
 	absentHolder   = "absent-holder"
+	earlyLoss      = "early-loss"
 )
 
 const (
@@ -158,9 +159,16 @@ var extremeConditions = []condition{
 	{
 		// In a single round all clients have made equally many calls, and the holder may come back to a free lock.
 		name: absentHolder, apart: LongLease,
-		holds: func(s *scenarios.Scenario) bool { return s.Programs[client].Rounds == 1 }, set: takeOneTurn,
+		holds: hasOneTurn, set: func(d *draft) { takeOneTurn(d, d.Lease/4) },
 		faults: func(*draft) []string { return []string{"pause c1 for 1.5..1.8 leases in its section"} },
 		is:     func(s *scenarios.Scenario, f faults.Fault) bool { return f.Kind == faults.Pause && f.For > s.Lease },
+	},
+	{
+		// The rivals have come and gone before the holder next asks the server, and long before its deadline.
+		name: earlyLoss, apart: LongLease, holds: hasOneTurn, set: visitBriefly, faults: endFirstHold,
+		is: func(_ *scenarios.Scenario, f faults.Fault) bool {
+			return f.Kind == faults.Evict || f.Kind == faults.ExpireSession
+		},
 	},
 }
 
@@ -198,16 +206,37 @@ func hurry(s *scenarios.Scenario, hold sim.Range, rounds int) {
 	}
 }
 
-// takeOneTurn gives each client a single round, and lets c1 go first.
-func takeOneTurn(d *draft) {
+func hasOneTurn(s *scenarios.Scenario) bool { return s.Programs[client].Rounds == 1 }
+
+// takeOneTurn gives each client a single round, and c1 a head start.
+func takeOneTurn(d *draft, ahead time.Duration) {
 	for _, name := range scenarios.ProgramNames(d.Programs) {
 		p := d.Programs[name]
 		p.Rounds = 1
 		d.Programs[name] = p
 	}
 	for i := 2; i <= d.Clients; i++ {
-		startLater(d.Scenario, scenarios.Client(i), d.Lease/4)
+		startLater(d.Scenario, scenarios.Client(i), ahead)
 	}
+}
+
+// visitBriefly lets c1 acquire at once, and gives each other client one short hold soon afterwards.
+func visitBriefly(d *draft) {
+	own := d.Programs[client]
+	hurry(d.Scenario, sim.Range{Min: roundTrip, Max: 2 * roundTrip}, 1)
+	first := max(slices.IndexFunc(own.Steps, func(step scenarios.Step) bool { return step.Verb != scenarios.Wait }), 0)
+	d.Programs[client] = linked(own, slices.Clone(own.Steps[first:]))
+	takeOneTurn(d, d.Lease/10)
+}
+
+func endFirstHold(d *draft) (lines []string) {
+	if d.Server == scenarios.ZooKeeperMachine {
+		return []string{"expire session of c1 in its section"}
+	}
+	for _, server := range d.ServerMachines() {
+		lines = append(lines, "evict * on "+server+" in section of c1")
+	}
+	return lines
 }
 
 // startLater delays all threads of a client.

@@ -62,6 +62,7 @@ var stretches = []stretch{
 		condition: absentHolder, seeds: 4, workloads: []string{"overstay", "slow-renewal"}, last: true,
 		beside: []string{"same-pid", "same-hostname"},
 	},
+	{condition: earlyLoss, seeds: 2, workloads: []string{"renewal-faults", "extend-faults", "overstay"}, last: true},
 }
 
 // share is the nth seed of a stretch in a pass.
