@@ -7,6 +7,7 @@ import (
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/examples/defects"
 	"github.com/picklock-dev/picklock/examples/forms"
+	"github.com/picklock-dev/picklock/examples/limitations"
 	"github.com/picklock-dev/picklock/examples/trial"
 )
 
@@ -44,6 +45,16 @@ func port(name string) *design {
 		panic("package trial has no port " + name)
 	}
 	return &design{name: "trial-" + name, lock: func(bug string) picklock.Lock { return build(bug == "reported") }}
+}
+
+// boundary is the design of that name in package limitations. Its one bug is called "broken".
+func boundary(name string) *design {
+	for _, d := range slices.Concat(limitations.Broken, limitations.Correct, limitations.Relatives) {
+		if d.Name == name {
+			return &design{name: name, lock: func(bug string) picklock.Lock { return d.Lock(bug == "broken") }}
+		}
+	}
+	panic("package limitations has no lock " + name)
 }
 
 // subject is the design of that name in defects.Subjects.

@@ -95,7 +95,9 @@ var (
 func (r row) checkWording(t *testing.T, res *result) {
 	t.Helper()
 	if !res.violated || r.design.guest != nil ||
-		!slices.ContainsFunc(slices.Concat(names, misleading), func(x row) bool { return x.name() == r.name() }) {
+		!slices.ContainsFunc(slices.Concat(names, misleading, boundaryRows), func(x row) bool {
+			return x.name() == r.name()
+		}) {
 		return
 	}
 	var patterns []string

@@ -66,17 +66,12 @@ func (l *base) set(ctx context.Context, h *hold) (bool, error) {
 	return l.db.SetNX(ctx, l.key, h.token, l.lease).Result()
 }
 
-func (l *base) script(lua string) step { return script{l, lua}.run }
-
-// script is no closure, so that a counterexample has a name for it.
-type script struct {
-	*base
-
-	lua string
+func (l *base) script(lua string) step {
+	return func(ctx context.Context, h *hold) (bool, error) { return l.run(ctx, h, lua) }
 }
 
-func (s script) run(ctx context.Context, h *hold) (bool, error) {
-	return s.db.Eval(ctx, s.lua, []string{s.key}, h.token, s.lease.Milliseconds()).Bool()
+func (l *base) run(ctx context.Context, h *hold, lua string) (bool, error) {
+	return l.db.Eval(ctx, lua, []string{l.key}, h.token, l.lease.Milliseconds()).Bool()
 }
 
 // deadline is that of a lease which is requested now.

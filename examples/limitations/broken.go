@@ -151,3 +151,8 @@ func blindCleanup(m *picklock.Machine, broken bool) picklock.Mutex {
 	}
 	return l.mutex()
 }
+
+// staleTime keeps its first reading of the server's clock while it waits, and so wins with a part of a lease.
+func staleTime(m *picklock.Machine, broken bool) picklock.Mutex {
+	return byServerTime(m, broken).mutex()
+}

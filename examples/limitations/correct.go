@@ -57,20 +57,24 @@ func thrifty(m *picklock.Machine, _ bool) picklock.Mutex {
 }
 
 // absolute reads the server's clock, and then sets the time at which its key expires.
-func absolute(m *picklock.Machine, _ bool) picklock.Mutex {
-	l := onRedis(m)
-	l.acquire = func(ctx context.Context, h *hold) (bool, error) {
-		now, err := l.db.Time(ctx).Result()
-		if err != nil {
-			return false, err
+func absolute(m *picklock.Machine, _ bool) picklock.Mutex { return byServerTime(m, false).withUntil() }
+
+// byServerTime reads the clock for each attempt or, if it is stale, not after a refusal.
+func byServerTime(m *picklock.Machine, stale bool) *base {
+	l, now, refused := onRedis(m), time.Time{}, false
+	l.acquire = func(ctx context.Context, h *hold) (_ bool, err error) {
+		if !stale || !refused {
+			if now, err = l.db.Time(ctx).Result(); err != nil {
+				return false, err
+			}
 		}
 		err = l.db.Do(ctx, "SET", l.key, h.token, "NX", "PXAT", now.Add(l.lease).UnixMilli()).Err()
-		if errors.Is(err, redis.Nil) {
+		if refused = errors.Is(err, redis.Nil); refused {
 			return false, nil
 		}
 		return err == nil, err
 	}
-	return l.withUntil()
+	return l
 }
 
 // hedged sends each renewal through two clients, and takes the first reply.
@@ -124,7 +128,7 @@ func resuming(m *picklock.Machine, _ bool) picklock.Mutex {
 	return l.withUntil()
 }
 
-// growing starts with a quarter of the lease, and doubles its TTL with each renewal up to the whole.
+// growing starts with a quarter of the lease, and renews to half of it and then to the whole.
 func growing(m *picklock.Machine, _ bool) picklock.Mutex {
 	l := onRedis(m)
 	l.acquire = func(ctx context.Context, h *hold) (bool, error) {

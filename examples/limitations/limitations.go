@@ -45,6 +45,9 @@ var Correct = []Design{
 	{"pointer-node", picklock.Lock{ZooKeeper: true}, pointerNode},
 }
 
+// Relatives have a bug too. They were written with the corrections of the rule, and are no part of the first result.
+var Relatives = []Design{{"stale-time", picklock.Lock{}, staleTime}}
+
 // Lock returns the design with a lease of 1 s, with or without its bug.
 func (d Design) Lock(broken bool) picklock.Lock {
 	lock := d.declared

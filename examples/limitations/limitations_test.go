@@ -10,10 +10,10 @@ import (
 
 var suite = flag.Bool("suite", false, "run the default suite on each lock; the corpus has their pinned cases")
 
-func TestCorrect(t *testing.T) { run(t, slices.Concat(Correct, Broken), false) }
+func TestCorrect(t *testing.T) { run(t, slices.Concat(Correct, Broken, Relatives), false) }
 
 // TestBroken fails for each bug that the suite finds.
-func TestBroken(t *testing.T) { run(t, Broken, true) }
+func TestBroken(t *testing.T) { run(t, slices.Concat(Broken, Relatives), true) }
 
 func run(t *testing.T, designs []Design, broken bool) {
 	t.Helper()
