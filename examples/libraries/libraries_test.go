@@ -25,32 +25,32 @@ var libraries = []struct {
 	{name: "redsync-3-servers", lock: picklock.Lock{New: Redsync, Servers: 3}},
 	{
 		name: "redsync-timeouts", lock: picklock.Lock{New: RedsyncTimeouts}, scenario: "swarm", seed: 100,
-		flaw: `overlap/identity/reused.* mutual-exclusion violated.* cause: .* deleted job`,
+		flaw: `overlap/identity/reused.* Two holders at once.* cause: .* deleted job`,
 	},
 	{
 		name: "redsync-clean-up", lock: picklock.Lock{New: Redsync, CleansUp: true}, scenario: "prompt", seed: 5,
-		flaw: `stuck/leaked/lost-reply.* liveness violated.* the reply is lost`,
+		flaw: `stuck/leaked/lost-reply.* The lock is stuck.* the reply is lost`,
 	},
 	{name: "redislock", lock: picklock.Lock{New: Redislock}},
 	{
 		name: "rueidislock", lock: picklock.Lock{New: Rueidislock, Renews: true}, scenario: "server-clock", seed: 2,
-		flaw: `mutual-exclusion violated.* clock jumps forward .* still held by`,
+		flaw: `Two holders at once.* clock jumps forward .* still held by`,
 	},
 	{
 		name: "rueidislock", lock: picklock.Lock{New: Rueidislock, Renews: true}, scenario: "server-away", seed: 4,
-		flaw: `stuck/asleep/.* lost-wakeup violated`,
+		flaw: `stuck/asleep/.* The lock is stuck`,
 	},
 	{
 		name: "rueidislock", lock: picklock.Lock{New: Rueidislock, Renews: true}, scenario: "cut-holding", seed: 10,
-		flaw: `mutual-exclusion violated.* between c. and redis .* still held by`,
+		flaw: `Two holders at once.* between c. and redis .* still held by`,
 	},
 	{
 		name: "zookeeper", lock: picklock.Lock{New: ZooKeeper, ZooKeeper: true}, scenario: "cut-waiting", seed: 1,
-		flaw: `stuck/leaked/.* liveness violated.* returns the error`,
+		flaw: `stuck/leaked/.* The lock is stuck.* returns the error`,
 	},
 	{
 		name: "zookeeper", lock: picklock.Lock{New: ZooKeeper, ZooKeeper: true}, scenario: "paused", seed: 1,
-		flaw: `A client gets nothing but errors.* recovery violated`,
+		flaw: `errors/.* A client gets nothing but errors`,
 	},
 }
 

@@ -22,12 +22,12 @@ func TestGoZeroShortLease(t *testing.T) {
 
 func TestSamuelZooKeeper(t *testing.T) {
 	flawed(t, picklock.Lock{New: SamuelZooKeeper, Lease: time.Second, ZooKeeper: true}, "paused", "1",
-		`recovery violated.* trying to acquire a lock twice`)
+		`A client gets nothing but errors.* trying to acquire a lock twice`)
 }
 
 func TestValkeyrieRedisRaw(t *testing.T) {
 	flawed(t, picklock.Lock{New: ValkeyrieRedisRaw, Lease: time.Second, Renews: true}, "contention", "1",
-		`errors violated.* Expected value but found`)
+		`errors/needless/.* Expected value but found`)
 }
 
 func TestValkeyrieRedis(t *testing.T) {
@@ -37,7 +37,7 @@ func TestValkeyrieRedis(t *testing.T) {
 
 func TestValkeyrieZooKeeper(t *testing.T) {
 	flawed(t, picklock.Lock{New: ValkeyrieZooKeeper, Lease: time.Second, ZooKeeper: true}, "server-away", "1",
-		`liveness violated.* Unlock.* error`)
+		`The lock is stuck.* Unlock.* error`)
 }
 
 // flawed requires that a seed shows a finding of README.md. With FLAWED=1, and for the command's --in, the lock is

@@ -32,8 +32,10 @@ func (s Story) Wrapped(columns int) string {
 	b := page{width: min(cmp.Or(columns, textWidth), textWidth), narrow: columns > 0}
 	b.wrap(s.Headline, 0)
 	b.WriteByte('\n')
-	b.line(s.Title, 0)
-	b.WriteByte('\n')
+	if s.Title != "" {
+		b.line(s.Title, 0)
+		b.WriteByte('\n')
+	}
 	s.writeSteps(&b)
 	if s.Omitted > 0 {
 		fmt.Fprintf(&b, "    (%s omitted)\n", quantity.Plural(s.Omitted, "step"))

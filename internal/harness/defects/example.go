@@ -82,9 +82,9 @@ func (e *Example) Run() (run reports.Run, exists bool) {
 // Text is the counterexample of run, which is the result of Run, under the number that List gives the defect.
 // columns is the width of the terminal, or 0.
 func (e *Example) Text(number int, run reports.Run, columns int) string {
-	if run.Story != nil && run.Timeline.Header.Opaque { // its bug pattern would be a second name for the defect
+	if run.Story != nil && run.Timeline.Header.Opaque { // its property and bug pattern would be further names
 		story := *run.Story
-		story.Mechanism, run.Story = "", &story
+		story.Title, story.Mechanism, run.Story = "", "", &story
 	}
 	var body, size string
 	switch {

@@ -4,7 +4,7 @@ import "testing"
 
 func TestFixedLeaseDoesNotHideLeftovers(t *testing.T) {
 	newModule(t).expect(map[string]string{
-		"CleansNothing":       `stuck/leaked/.*liveness violated` + replays,
+		"CleansNothing":       `stuck/leaked/.*The lock is stuck` + replays,
 		"CleansNothingUnseen": `cleanup was not checked.*--- FAIL`,
 	})
 }

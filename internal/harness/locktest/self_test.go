@@ -96,7 +96,7 @@ const (
 	passes     = `no guarantee broken.*--- PASS`
 	replays    = `.*run it again: go test .*-picklock.scenario=\S+ -picklock.seed=\d+.*--- FAIL`
 	withStack  = `.*/habits_test.go:\d+` + replays
-	twoHolders = `mutual.exclusion violated` + replays
+	twoHolders = `Two holders at once` + replays
 )
 
 func TestInstrumented(t *testing.T) {
