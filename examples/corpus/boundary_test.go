@@ -1,8 +1,9 @@
 package corpus
 
 var (
-	// worksToDeadline has c2 wait while c1, whose requests are slow, holds for as long as it may.
-	worksToDeadline = clients(holds("0s", "2s"), holds("700ms", "100ms")) + faults("slow c1-redis by 60ms for 600ms at start")
+	// worksToDeadline has c2 wait while c1, whose first reply is late, holds for as long as it may.
+	worksToDeadline = clients(holds("0s", "2s"), holds("700ms", "100ms")) +
+		faults("delay reply to request #1 of acquire of c1 by 300ms")
 	// visitsAtOnce is a client that has come and gone before a holder first renews.
 	visitsAtOnce = holds("100ms", "20ms")
 	evictedEarly = faults("evict * on redis at 50ms")
