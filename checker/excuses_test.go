@@ -110,7 +110,9 @@ func TestWhatAFaultHasCost(t *testing.T) {
 	}{
 		"an outage until the lease ends": {overlap("attempts=1.5s-1.51s!", long, "2.5s"), Holds},
 		"no attempt after a brief one":   {overlap("attempts=1.5s-1.51s!", brief, "2.5s"), Violated},
-		"a late attempt after it":        {overlap("attempts=1.5s-1.51s!,2.3s-2.31s", brief, "2.5s"), Holds},
+		"a late attempt after it":        {overlap("attempts=1.5s-1.51s!,2.3s-2.31s", brief, "2.5s"), Violated},
+		"one after a later failure":      {overlap("attempts=1.8s-1.81s!,2.3s-2.31s", brief, "2.5s"), Holds},
+		"one after a slow reply":         {overlap("attempts=1.5s-2s,2.3s-2.31s", brief, "2.5s"), Holds},
 		"a request that it left hanging": {overlap("attempts=1.5s-0s!", brief, "2.5s"), Holds},
 		"a pause before the lease ends":  {overlap(signals, "fault node=c1 kind=pause for=2.6s", "2s"), Violated},
 		"a pause beyond the lease":       {overlap(signals, "fault node=c1 kind=pause for=2.6s", "2.3s"), Holds},
