@@ -72,10 +72,10 @@ func checkReadmeJob(t *testing.T, job, counterexample string) {
 	path := filepath.Join(docs, "..", "README.md")
 	text, parts := read(t, path), strings.Split(counterexample, "\n\n")
 	at := regexp.MustCompile("(?s)\\$ picklock run --in job.py\n(.*?)```").FindStringSubmatchIndex(text)
-	if _, class, _ := strings.Cut(job, "class "); at == nil || len(parts) < 5 || !strings.Contains(text, class) {
+	if _, class, _ := strings.Cut(job, "class "); at == nil || len(parts) < 4 || !strings.Contains(text, class) {
 		t.Fatalf("the README does not show the tutorial's job, or this is no counterexample:\n%s", counterexample)
 	}
-	brief := parts[1] + "\n\n" + parts[3] + "\n\n" + parts[len(parts)-1]
+	brief := parts[1] + "\n\n" + parts[2] + "\n\n" + parts[len(parts)-1]
 	if sample.Rewrite() {
 		write(t, path, text[:at[2]]+brief+text[at[3]:])
 	} else if diff := cmp.Diff(text[at[2]:at[3]], brief); diff != "" {
