@@ -1,4 +1,4 @@
-# What stock linters can check of the source. What they cannot, internal/lint does.
+# What stock linters can check of the source. What they cannot, internal/dev/lint does.
 version: "2"
 
 run:
@@ -30,14 +30,14 @@ linters:
           allow:
             - $gostd
             - github.com/picklock-dev/picklock/impl
-            - github.com/picklock-dev/picklock/internal/near
-            - github.com/picklock-dev/picklock/internal/quantity
+            - github.com/picklock-dev/picklock/internal/base/near
+            - github.com/picklock-dev/picklock/internal/base/quantity
             - github.com/go-zookeeper/zk
             - github.com/jonboulle/clockwork
             - github.com/redis/go-redis/v9
         # Judges any history, also one that was recorded elsewhere.
         checker:
-          files: ["${config-path}/checker/**", "${config-path}/internal/cause/**", "!$test"]
+          files: ["${config-path}/checker/**", "${config-path}/internal/explain/cause/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd
@@ -51,8 +51,8 @@ linters:
           list-mode: strict
           allow:
             - $gostd
-            - github.com/picklock-dev/picklock/internal/cputime
-            - github.com/picklock-dev/picklock/internal/lockcode
+            - github.com/picklock-dev/picklock/internal/base/cputime
+            - github.com/picklock-dev/picklock/internal/base/lockcode
             - github.com/picklock-dev/picklock/sim
             - github.com/alicebob/miniredis/v2
             - github.com/cespare/xxhash/v2

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/declared"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 )
 
 // Callback makes a Mutex of a lock that runs a function while it is held:

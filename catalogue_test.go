@@ -7,7 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // TestFailoverIsReported expects a lost hold to be logged as a limitation, unless the lock claims to be Replicated.

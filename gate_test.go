@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/long"
-	"github.com/picklock-dev/picklock/internal/sample"
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
 
 // block finds the fenced blocks of a page, each with the file that the text before it names, if it does.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/declared"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/harness/driver"
 )
 

@@ -9,13 +9,13 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/picklock-dev/picklock/internal/chance"
+	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
 )
 
-// The tests of this package are about the API. Which locks pass and fail is pinned in examples/corpus.
+// The tests of this package are about the API. Which locks pass and fail is pinned in examples/internal/corpus.
 
 // setNX is a correct lock that polls with SET NX PX.
 func setNX(m *Machine, db redis.Cmdable) Mutex {

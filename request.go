@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/declared"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 )
 
 // Request is what one acquire asks for, see [Mutex.With]. What the Lock does not declare to be per call is as the

@@ -31,7 +31,7 @@ packages() {
 
 	# The guests' libraries go into a copy, so nothing is left in the tree.
 	tar -c --exclude node_modules --exclude maven/lib internal/harness/guest internal/release examples/guests \
-		examples/findings examples/releases/{node,python,releases.py} cmd/picklock/starters | tar -x -C "$scratch/tree"
+		examples/findings examples/internal/releases/{node,python,releases.py} cmd/picklock/starters | tar -x -C "$scratch/tree"
 	npm_install examples/guests/node
 	maven_install examples/guests/maven
 }
@@ -55,7 +55,7 @@ go_test() {
 # lint_module DIRECTORY: in the modules beside the main one, only code that is newer than their check is linted.
 lint_module() {
 	local linter config=$PWD/.ci/modules.yml
-	linter=$(go -C internal/lint tool -n golangci-lint)
+	linter=$(go -C internal/dev/lint tool -n golangci-lint)
 	(cd "$1" && "$linter" run --config "$config")
 }
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // blockedWaits finds the waiters that the conflict rule admitted for longer than the bound while others held the lock:

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // tally counts the runs that one property flags and those that it cannot decide.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // judgeExclusion sweeps over the claims of each lock: two at one simulated time are a violation, whatever the server

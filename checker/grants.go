@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // grantTold is an acquire that was answered with success, and the term under which it was.

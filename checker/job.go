@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 const noWork = "no call of the job entered the work"

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // judgeEarly asks whether a hold ever passed to another before its lease was over, although it had not been released. A

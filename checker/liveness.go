@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // aftermath is the time that liveness is judged on: from the last heal to the end of the workload.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/linearizability"
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // column is one way to judge a history; it reports whether it flags it.

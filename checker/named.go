@@ -14,7 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/internal/model"
 	"github.com/picklock-dev/picklock/checker/linearizability"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // Model is a named sequential specification of a lock; docs/histories.md lists them. The zero value is the model that

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // judgeOrphans asks whether, after the heal, a record names somebody who has no use for it: who neither believes to

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // judgeRecovery asks whether the faults are really over once they have stopped: every call that was under way then ends

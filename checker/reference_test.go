@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // addClient adds client number c, which acquires a lock at a time.

@@ -6,7 +6,7 @@ import (
 	"sort"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // judgeRefusals asks of each refused try whether another had the lock at some time between its call and its return. A

@@ -5,7 +5,7 @@ import (
 	"sort"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // judgeRenewal finds holds that were not renewed although they could have been, and lost holds that were extended.

@@ -6,7 +6,7 @@ import (
 	"sort"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // judgeResource asks of each write whether its writer was the latest holder when it was sent. The resource is judged as

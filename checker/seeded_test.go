@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // seededRuns is how many histories each bug is looked for in, if tests take their time.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // grantedToken is one hold that carries a token.

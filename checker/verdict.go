@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // Property names one question that is put to a history.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // Describe says in plain words what the fault does, and to whom. When it is injected is left out. machine is the

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/near"
-	"github.com/picklock-dev/picklock/internal/quantity"
-	"github.com/picklock-dev/picklock/internal/textfile"
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/near"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/textfile"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 // Template is a fault of which some numbers are not settled: each may be a range to draw from. It may also have odds,

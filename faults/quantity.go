@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/quantity"
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 // measure is a kind of number in a fault: how it is written and between which bounds it makes sense.

@@ -10,8 +10,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/picklock-dev/picklock/internal/long"
-	_ "github.com/picklock-dev/picklock/internal/seeded"
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	_ "github.com/picklock-dev/picklock/internal/dev/seeded"
 )
 
 // roundTrips is how many random plans TestPlanRoundTrip tries. The long run is

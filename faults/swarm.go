@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/near"
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/near"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 // Swarm is a pool that whole plans are drawn from.

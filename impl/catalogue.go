@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/near"
+	"github.com/picklock-dev/picklock/internal/base/near"
 )
 
 // Entry is what the catalogue says of one implementation.

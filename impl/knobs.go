@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // KnobReader reads the knobs of one lock and keeps the first error, so that a constructor asks once, at the end.

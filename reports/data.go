@@ -8,7 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/table"
+	"github.com/picklock-dev/picklock/internal/base/table"
 )
 
 // dataset is a table of a run, for programs that read tables. Its first columns name the run, so that the tables of

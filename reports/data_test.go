@@ -10,7 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/sample"
+	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
 
 // readBack writes a table of a history and reads it back.

@@ -16,7 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
-	"github.com/picklock-dev/picklock/internal/disk"
+	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/reports/page"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 	"github.com/picklock-dev/picklock/reports/story"

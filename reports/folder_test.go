@@ -18,8 +18,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/internal/disk"
-	"github.com/picklock-dev/picklock/internal/sample"
+	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/dev/sample"
 	"github.com/picklock-dev/picklock/reports/story"
 )
 
@@ -101,7 +101,7 @@ func TestWriteFolder(t *testing.T) {
 		historyFile,
 	) != readFile(
 		t,
-		filepath.Join("..", "internal", "sample", "histories"),
+		filepath.Join("..", "internal", "dev", "sample", "histories"),
 		"loser-enters.jsonl",
 	) {
 		t.Error("the history is not the one that was read")

@@ -9,7 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	_ "github.com/picklock-dev/picklock/internal/seeded"
+	_ "github.com/picklock-dev/picklock/internal/dev/seeded"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/textfile"
+	"github.com/picklock-dev/picklock/internal/base/textfile"
 )
 
 // ReadRun reads what WriteFolder has written: the history of a run and, unless they were not kept, its verdicts and

@@ -13,7 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/page"
 	"github.com/picklock-dev/picklock/reports/spacetime"

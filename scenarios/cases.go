@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/document"
+	"github.com/picklock-dev/picklock/internal/base/document"
 )
 
 // Cases says where the seeds of a scenario without a workload of its own take theirs from.

@@ -13,7 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/picklock-dev/picklock/faults"
-	_ "github.com/picklock-dev/picklock/internal/seeded"
+	_ "github.com/picklock-dev/picklock/internal/dev/seeded"
 	"github.com/picklock-dev/picklock/sim"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/document"
-	"github.com/picklock-dev/picklock/internal/near"
+	"github.com/picklock-dev/picklock/internal/base/document"
+	"github.com/picklock-dev/picklock/internal/base/near"
 )
 
 //go:embed library/*.yaml

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/document"
+	"github.com/picklock-dev/picklock/internal/base/document"
 )
 
 // origin is the file that a scenario was read from, and what was given to it from outside. Reading it again with other

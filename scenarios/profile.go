@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/document"
-	"github.com/picklock-dev/picklock/internal/quantity"
-	"github.com/picklock-dev/picklock/internal/textfile"
+	"github.com/picklock-dev/picklock/internal/base/document"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/textfile"
 )
 
 // Profile is the service time of servers. A server does one thing at a time, so requests queue. In the zero Profile

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/document"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/document"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/sim"
 )
 

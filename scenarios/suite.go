@@ -11,7 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 //go:embed suite/*.yaml

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/sim"
 )
 

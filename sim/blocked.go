@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 // waiting lists the goroutines of Process.Go that wait in the code under test on a running machine.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 func TestTimeInTheSimulatorIsNoSpinLoop(t *testing.T) {

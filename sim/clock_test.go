@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "github.com/picklock-dev/picklock/internal/seeded"
+	_ "github.com/picklock-dev/picklock/internal/dev/seeded"
 )
 
 // onMachine runs main on a machine c1 until simulated time end, after prepare.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // storm is a random workload under random faults: three clients over both transports, with timers, tickers and

@@ -47,7 +47,7 @@
 //     and clockwork.WithTimeout take timers from package time; a timeout on the machine's clock is built on
 //     Clock.AfterFunc. Deadlines of connections may come from either clock.
 //   - Randomness comes from a Stream. crypto/rand, math/rand and the order of maps differ from run to run.
-//   - In a build with machine clocks (internal/overlay) neither is needed: on a machine, package time shows the
+//   - In a build with machine clocks (internal/harness/overlay) neither is needed: on a machine, package time shows the
 //     machine's LibraryClock, and the random packages draw from a stream of the machine. Code that runs on the engine's
 //     goroutine for a machine, such as what makes a client, says so by [Process.Work].
 //   - Whatever is held while waiting for the network or for a timer is a one-slot channel, not a sync.Mutex: a

@@ -9,7 +9,7 @@ import (
 )
 
 // Libraries call time.Now, time.After, context.WithTimeout, math/rand and net.Dial by themselves. In a build with the
-// overlay of internal/overlay, the standard library asks the functions here first; the linker finds them by the names
+// overlay of internal/harness/overlay, the standard library asks the functions here first; the linker finds them by the names
 // that the directives give. In any other build nobody asks. They answer for code on a machine alone, see caller.
 //
 //go:linkname libraryNow time.machineNow
@@ -36,7 +36,7 @@ var (
 //go:linkname runtimeNow time.runtimeNowForMachines
 var runtimeNow func() time.Time
 
-// runtimeSkip is set by the runtime of the instrumented build; see internal/overlay/skipping.go.
+// runtimeSkip is set by the runtime of the instrumented build; see internal/harness/overlay/skipping.go.
 //
 //go:linkname runtimeSkip runtime.machineSkip
 var runtimeSkip func(span int64) bool

@@ -3,7 +3,7 @@ package sim
 import (
 	_ "unsafe" // for go:linkname
 
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 //go:linkname hookVariable sync.machineVariable

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 // Proxy is a Process whose program runs outside this Go program. It offers what the hooks of the instrumented build do

@@ -11,8 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/cputime"
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/cputime"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 // Result is what Run returns.

@@ -5,11 +5,11 @@ import (
 	"runtime"
 	"unsafe"
 
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 // Real processes share no memory. A run in which one uses the client of another tests nothing that could happen, so it
-// ends with an error instead of a verdict. See internal/overlay/sharing.go for the hooks.
+// ends with an error instead of a verdict. See internal/harness/overlay/sharing.go for the hooks.
 //
 //go:linkname hookOwner runtime.machineOwner
 //go:linkname hookForeignChannel runtime.machineForeignChannel

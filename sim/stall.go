@@ -7,7 +7,7 @@ import (
 	"time"
 	_ "unsafe" // for go:linkname
 
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 //go:linkname hookPreemptAtomic sync/atomic.machinePreempt

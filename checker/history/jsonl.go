@@ -16,8 +16,8 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 	v1 "github.com/go-json-experiment/json/v1"
 
-	"github.com/picklock-dev/picklock/internal/textfile"
-	"github.com/picklock-dev/picklock/internal/upgrade"
+	"github.com/picklock-dev/picklock/internal/base/textfile"
+	"github.com/picklock-dev/picklock/internal/base/upgrade"
 )
 
 // schemaName is how the version of the format stands in a file.

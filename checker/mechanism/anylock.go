@@ -8,8 +8,8 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/evidence"
-	"github.com/picklock-dev/picklock/internal/ledger"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
 // isOpaque reports whether nobody can read the lock's records.

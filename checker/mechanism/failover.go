@@ -2,7 +2,7 @@ package mechanism
 
 import (
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/upgrade"
+	"github.com/picklock-dev/picklock/internal/base/upgrade"
 )
 
 // readFailover reports whether an event is an injected failover, whether that lost nothing, and whether the old primary

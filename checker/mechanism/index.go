@@ -7,7 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/ledger"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
 // lock is what a history tells of one lock, in order.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
 
 // reconstruct makes evidence about a lock on one Redis server from its history, which has the commands that changed

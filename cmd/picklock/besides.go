@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
-	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"

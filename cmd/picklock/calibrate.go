@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/realload"
-	"github.com/picklock-dev/picklock/internal/disk"
+	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 

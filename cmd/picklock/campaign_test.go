@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // docs holds the pages.

@@ -15,8 +15,8 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/recorded"
-	"github.com/picklock-dev/picklock/internal/quantity"
-	"github.com/picklock-dev/picklock/internal/upgrade"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/upgrade"
 )
 
 // checkCommand is "check" with its flags.

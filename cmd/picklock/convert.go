@@ -9,8 +9,8 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
-	"github.com/picklock-dev/picklock/internal/disk"
-	"github.com/picklock-dev/picklock/internal/upgrade"
+	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/upgrade"
 )
 
 // convertCommand is "convert" with its flags.

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/covered"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
-	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 

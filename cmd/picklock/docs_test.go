@@ -12,8 +12,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/picklock-dev/picklock/internal/long"
-	"github.com/picklock-dev/picklock/internal/sample"
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
 
 // readmeExample finds the command of the README's example and what it shows as its output.

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/export"
-	"github.com/picklock-dev/picklock/internal/disk"
+	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/page"
 	"github.com/picklock-dev/picklock/reports/spacetime"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports/chart"
 )
 

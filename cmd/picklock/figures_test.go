@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/long"
-	"github.com/picklock-dev/picklock/internal/sample"
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/dev/sample"
 	"github.com/picklock-dev/picklock/reports/chart"
 )
 

@@ -15,9 +15,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/guest"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
-	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/picklock-dev/picklock/internal/near"
+	"github.com/picklock-dev/picklock/internal/base/near"
 )
 
 // helpWidth is how many columns the help takes at most.

@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
-	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"

@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/picklock-dev/picklock/internal/long"
-	"github.com/picklock-dev/picklock/internal/sample"
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
 
 // TestJobTutorial follows docs/job-tutorial.md, and compares the counterexample with the one that it shows.

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/quantity"
-	"github.com/picklock-dev/picklock/internal/table"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )

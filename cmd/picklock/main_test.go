@@ -26,7 +26,7 @@ import (
 	"github.com/picklock-dev/picklock/impl/timeserver"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // TestMain lets this test binary be the command as well, for the scripts and for the workers that the command starts.

@@ -21,8 +21,8 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
-	"github.com/picklock-dev/picklock/internal/long"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/ci"

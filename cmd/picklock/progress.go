@@ -11,8 +11,8 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/harness/live"
-	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 

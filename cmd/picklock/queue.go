@@ -15,7 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 // queueProgram shares the seeds out to other machines. It is a program by itself, so that nobody who imports picklock

@@ -11,7 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
-	"github.com/picklock-dev/picklock/internal/textfile"
+	"github.com/picklock-dev/picklock/internal/base/textfile"
 	"github.com/picklock-dev/picklock/reports"
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/faults/servers"
 	"github.com/picklock-dev/picklock/impl/timeserver"
-	"github.com/picklock-dev/picklock/internal/disk"
+	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim/redis"
 	"github.com/picklock-dev/picklock/sim/zookeeper"

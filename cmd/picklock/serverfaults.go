@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/faults/servers"
-	"github.com/picklock-dev/picklock/internal/textfile"
+	"github.com/picklock-dev/picklock/internal/base/textfile"
 )
 
 // injectLines arms a fault for each line that comes, and answers each with a line.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/picklock-dev/picklock/internal/disk"
-	"github.com/picklock-dev/picklock/internal/quantity"
-	"github.com/picklock-dev/picklock/internal/textfile"
+	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/textfile"
 	"github.com/picklock-dev/picklock/reports/chart"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // TestRandomInterleavings plays scripts drawn from seeds: three owners lock, enter again and unlock while messages are

@@ -7,7 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/picklock-dev/picklock/impl"
-	_ "github.com/picklock-dev/picklock/internal/seeded"
+	_ "github.com/picklock-dev/picklock/internal/dev/seeded"
 )
 
 // publishedRecord is from the log of the published program.

@@ -14,7 +14,7 @@ import (
 	"github.com/alicebob/miniredis/v2"
 	"github.com/redis/go-redis/v9"
 
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 func TestMain(m *testing.M) {

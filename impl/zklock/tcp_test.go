@@ -22,7 +22,7 @@ import (
 	"github.com/picklock-dev/picklock/faults/servers"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/zklock"
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/sim/zookeeper"
 )
 

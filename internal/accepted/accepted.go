@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/cause"
-	"github.com/picklock-dev/picklock/internal/near"
+	"github.com/picklock-dev/picklock/internal/base/near"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 // An entry lists its signatures in one string, which keeps the exported entry types comparable.

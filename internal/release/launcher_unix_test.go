@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 func TestLauncherForwardsSignals(t *testing.T) {

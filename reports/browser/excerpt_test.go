@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	kept "github.com/picklock-dev/picklock/internal/sample"
+	kept "github.com/picklock-dev/picklock/internal/dev/sample"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker/measure"
-	"github.com/picklock-dev/picklock/internal/sample"
+	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
 
 func TestConfidenceInterval(t *testing.T) {

@@ -23,8 +23,8 @@ import (
 	"gonum.org/v1/plot/vg/vgsvg"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/table"
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/table"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 	"github.com/picklock-dev/picklock/reports/story"

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/sample"
+	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
 
 // shrinkage is by how much the golden picture of a PNG is smaller than the PNG, in each direction: large enough that

@@ -16,7 +16,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
-	"github.com/picklock-dev/picklock/internal/sample"
+	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
 
 // sweepOf is a sweep over clients of two locks with two seeds each. One run has failed, one has broken a guarantee.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // conditions says under which assumptions the runs were measured.

@@ -8,7 +8,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/textfile"
+	"github.com/picklock-dev/picklock/internal/base/textfile"
 )
 
 // sweepFormat is the version of what Save writes.

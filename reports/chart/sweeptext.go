@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/measure"
-	"github.com/picklock-dev/picklock/internal/table"
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/table"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 // WriteSweepText prints a line for each lock at each value, over all seeds. It returns the first run that failed.

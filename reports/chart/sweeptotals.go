@@ -9,7 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
-	"github.com/picklock-dev/picklock/internal/table"
+	"github.com/picklock-dev/picklock/internal/base/table"
 )
 
 // SweepTotals accumulates the runs of a sweep for its summary and plots. Its size does not grow with the number of

@@ -12,7 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/picklock-dev/picklock/checker/measure"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // timeAxis is the axis of whatever happened in a run.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // sameClock is how far a clock may be off and still count as right: what it shows is known to the millisecond.

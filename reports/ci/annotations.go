@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 // mostAnnotations stays below the ten per kind that GitHub shows for a step.

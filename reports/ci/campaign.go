@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/tally"
-	"github.com/picklock-dev/picklock/internal/upgrade"
+	"github.com/picklock-dev/picklock/internal/base/upgrade"
 )
 
 // Schema is the version of the JSON form.

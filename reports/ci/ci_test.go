@@ -17,9 +17,9 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
-	"github.com/picklock-dev/picklock/internal/long"
-	"github.com/picklock-dev/picklock/internal/sample"
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
 
 // example is a campaign with a row of each kind.

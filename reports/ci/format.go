@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/disk"
+	"github.com/picklock-dev/picklock/internal/base/disk"
 )
 
 // The formats of a result.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 const (

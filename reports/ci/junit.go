@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 // The elements of JUnit's XML.

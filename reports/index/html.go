@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/disk"
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/reports/internal/theme"
 )

@@ -17,7 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/picklock-dev/picklock/checker/tally"
-	"github.com/picklock-dev/picklock/internal/sample"
+	"github.com/picklock-dev/picklock/internal/dev/sample"
 	"github.com/picklock-dev/picklock/reports/ci"
 )
 

@@ -4,7 +4,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 	"github.com/picklock-dev/picklock/reports/story"
 )

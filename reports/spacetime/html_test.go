@@ -15,7 +15,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "github.com/picklock-dev/picklock/internal/seeded"
+	_ "github.com/picklock-dev/picklock/internal/dev/seeded"
 )
 
 // small is a page with one of everything.

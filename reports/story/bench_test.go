@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/internal/sample"
+	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
 
 func BenchmarkTell(b *testing.B) {

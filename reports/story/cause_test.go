@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/dev/sample"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
-	"github.com/picklock-dev/picklock/internal/sample"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/picklock-dev/picklock/internal/cause"
-	"github.com/picklock-dev/picklock/internal/evidence"
-	"github.com/picklock-dev/picklock/internal/ledger"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
 // dataLog is the evidence of a run as a counterexample shows it.

@@ -6,9 +6,9 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/cause"
-	"github.com/picklock-dev/picklock/internal/ledger"
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
 // This file words what happens to a job or a leader loop. Their users wrote no Lock and no Unlock, so a request goes by

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/evidence"
-	"github.com/picklock-dev/picklock/internal/ledger"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/cause"
-	"github.com/picklock-dev/picklock/internal/evidence"
-	"github.com/picklock-dev/picklock/internal/ledger"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 

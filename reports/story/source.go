@@ -1,8 +1,8 @@
 package story
 
 import (
-	"github.com/picklock-dev/picklock/internal/cause"
-	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
 
 func sourceOf(stack []evidence.Frame) Source {

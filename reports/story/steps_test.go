@@ -13,8 +13,8 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/dev/verify"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
-	"github.com/picklock-dev/picklock/internal/verify"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
 )

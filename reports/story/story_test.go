@@ -9,7 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/sample"
+	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
 
 // stories tells the first violation of each kind.
@@ -56,7 +56,7 @@ func TestStoriesAreComplete(t *testing.T) {
 	}
 	for _, p := range checker.Properties() {
 		if !told[p] {
-			t.Errorf("no history in internal/sample/histories violates %s: add one", p)
+			t.Errorf("no history in internal/dev/sample/histories violates %s: add one", p)
 		}
 	}
 	for _, ref := range []string{"R1", "R5", "R10", "R12", "R13", "R16"} {

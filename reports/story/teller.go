@@ -7,7 +7,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
-	"github.com/picklock-dev/picklock/internal/cause"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 

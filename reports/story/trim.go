@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/evidence"
-	"github.com/picklock-dev/picklock/internal/ledger"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
 // usualFaults is how many faults count towards the limits on a story's length. More make it longer, so that they do not

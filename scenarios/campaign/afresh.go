@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 

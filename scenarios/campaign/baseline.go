@@ -10,7 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/mechanism"
-	"github.com/picklock-dev/picklock/internal/document"
+	"github.com/picklock-dev/picklock/internal/base/document"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )

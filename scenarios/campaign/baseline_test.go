@@ -10,7 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
-	_ "github.com/picklock-dev/picklock/internal/seeded"
+	_ "github.com/picklock-dev/picklock/internal/dev/seeded"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 

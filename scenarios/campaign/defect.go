@@ -7,8 +7,8 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/accepted"
-	"github.com/picklock-dev/picklock/internal/cause"
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/mechanism"
-	"github.com/picklock-dev/picklock/internal/upgrade"
+	"github.com/picklock-dev/picklock/internal/base/upgrade"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 

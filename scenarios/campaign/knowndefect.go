@@ -10,7 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/accepted"
-	"github.com/picklock-dev/picklock/internal/document"
+	"github.com/picklock-dev/picklock/internal/base/document"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 

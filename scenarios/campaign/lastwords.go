@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/cause"
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
 
 // seedMark begins the line by which a worker announces a seed on its standard error.

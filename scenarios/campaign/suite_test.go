@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )

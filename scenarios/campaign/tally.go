@@ -10,7 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 

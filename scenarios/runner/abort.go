@@ -8,7 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 // endAborted makes a failure of the lock's code, if there was one, the last event of the history. It is then reported,

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/declared"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 	"github.com/picklock-dev/picklock/sim"

@@ -5,7 +5,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/mechanism"
-	"github.com/picklock-dev/picklock/internal/cause"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
 
 // Choice is the violation of an outcome that is worth telling.

@@ -14,7 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/declared"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/scenarios/strategy"

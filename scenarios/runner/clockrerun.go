@@ -6,8 +6,8 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/cause"
-	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
 
 // rerunWithoutClockFaults repeats a traced case without its clock faults if a cause suspects one, and adds the result

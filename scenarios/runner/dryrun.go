@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/sim"
 )

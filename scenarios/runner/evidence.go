@@ -7,8 +7,8 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/impl/redislock"
-	"github.com/picklock-dev/picklock/internal/evidence"
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/scenarios/internal/observer"
 	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 	"github.com/picklock-dev/picklock/sim"

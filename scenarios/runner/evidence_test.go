@@ -10,8 +10,8 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/evidence"
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/sim"
 )

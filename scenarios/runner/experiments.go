@@ -3,7 +3,7 @@ package runner
 import (
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/declared"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/textfile"
+	"github.com/picklock-dev/picklock/internal/base/textfile"
 )
 
 // ErrTooLong is wrapped by the error of a run that records more events than the limit allows.

@@ -7,7 +7,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/chance"
+	"github.com/picklock-dev/picklock/internal/base/chance"
 )
 
 // policy is all that a run does differently for a built-in and a user-supplied lock. It is chosen once.

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/declared"
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/declared"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 	"github.com/picklock-dev/picklock/sim"

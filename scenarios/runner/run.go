@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 // Run runs a scenario once and judges what was recorded. The error tells why it could not be set up.

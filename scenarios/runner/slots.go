@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/declared"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/sim"
 )

@@ -10,7 +10,7 @@ import (
 	goredis "github.com/redis/go-redis/v9"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/chance"
+	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/sim"
 )

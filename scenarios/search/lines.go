@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/textfile"
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/textfile"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 // readFile reads a replay file or a script.

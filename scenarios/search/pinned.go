@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/textfile"
-	"github.com/picklock-dev/picklock/internal/upgrade"
+	"github.com/picklock-dev/picklock/internal/base/textfile"
+	"github.com/picklock-dev/picklock/internal/base/upgrade"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 

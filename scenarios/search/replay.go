@@ -15,7 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/upgrade"
+	"github.com/picklock-dev/picklock/internal/base/upgrade"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"

@@ -12,7 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"

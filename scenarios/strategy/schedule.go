@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/quantity"
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/sim"
 )
 

@@ -20,7 +20,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // target is a Redis under test: this package's or a real one. Connections are numbered from 1 and opened by use.

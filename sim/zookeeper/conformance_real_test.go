@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // realServer is a standalone ZooKeeper process with a data folder and a loopback port of its own.

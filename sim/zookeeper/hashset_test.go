@@ -9,7 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "github.com/picklock-dev/picklock/internal/seeded"
+	_ "github.com/picklock-dev/picklock/internal/dev/seeded"
 )
 
 // TestHashSetOrder replays what a Java HashSet was seen to do: a line with the buckets at the start and the names put

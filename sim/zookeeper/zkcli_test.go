@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/faults/servers"
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/sim/zookeeper"
 )
 

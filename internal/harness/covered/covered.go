@@ -8,8 +8,8 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
-	"github.com/picklock-dev/picklock/internal/quantity"
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 

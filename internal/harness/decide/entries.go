@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/internal/accepted"
-	"github.com/picklock-dev/picklock/internal/cause"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )

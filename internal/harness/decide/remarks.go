@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/picklock-dev/picklock/internal/accepted"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // place says where an entry is, if it is in a file.

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/document"
+	"github.com/picklock-dev/picklock/internal/base/document"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
-	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // nothing is a lock that keeps nobody out.

@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/internal/accepted"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
-	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // misuses are tests that cannot work, with the line that each has to print.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/harness/live"
-	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 

@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/internal/accepted"
-	"github.com/picklock-dev/picklock/internal/cause"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
-	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/scenarios/search"
 	"github.com/picklock-dev/picklock/sim"
 )

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/cause"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
 
 func TestRegressionCaseAndEntries(t *testing.T) {

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/harness/covered"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
-	"github.com/picklock-dev/picklock/internal/quantity"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"

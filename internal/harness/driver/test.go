@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/chance"
+	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/internal/harness/budget"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"

@@ -18,9 +18,9 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/chance"
+	"github.com/picklock-dev/picklock/internal/base/chance"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
-	"github.com/picklock-dev/picklock/internal/visible"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 

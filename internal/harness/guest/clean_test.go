@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 func TestJavaMachinesStartClean(t *testing.T) {

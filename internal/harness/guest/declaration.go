@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
-	"github.com/picklock-dev/picklock/internal/near"
+	"github.com/picklock-dev/picklock/internal/base/near"
 )
 
 // The default leases are short, because the cost of a run grows with the number of polls in a lease.

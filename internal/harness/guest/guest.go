@@ -13,7 +13,7 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 

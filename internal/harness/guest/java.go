@@ -16,7 +16,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/disk"
+	"github.com/picklock-dev/picklock/internal/base/disk"
 )
 
 // jdkInternals are the packages that the shim needs. Later JDKs than those of supportedJDK replace the first two.

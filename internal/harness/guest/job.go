@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock"
-	"github.com/picklock-dev/picklock/internal/declared"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 )
 
 // newFunction constructs a job or a leader loop in the guest. The result calls it once.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 // writeTree writes files, by their relative paths, and returns their directory.

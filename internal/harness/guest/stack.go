@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 var frameText = regexp.MustCompile(`(?m)^(.*)\n    (.+):(\d+)$`)

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 func noStall(string, int64) time.Duration { return 0 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"

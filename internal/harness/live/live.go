@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 

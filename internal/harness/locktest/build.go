@@ -14,7 +14,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/overlay"
+	"github.com/picklock-dev/picklock/internal/harness/overlay"
 )
 
 // The names of the two builds, in flags and replay files.

@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/overlay"
+	"github.com/picklock-dev/picklock/internal/harness/overlay"
 )
 
 // keptBinaries bounds the cache. Each has some tens of megabytes.

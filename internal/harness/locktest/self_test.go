@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	_ "github.com/picklock-dev/picklock" // so that go test keeps no result from before a change of it
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // module is a user's module with the locks of testdata.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/sim"
 )
 

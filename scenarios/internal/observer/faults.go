@@ -7,7 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/sim"
 )
 

@@ -14,8 +14,8 @@ import (
 	"sync"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/evidence"
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/sim"
 )

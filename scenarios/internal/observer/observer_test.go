@@ -14,7 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/faults/servers"
-	"github.com/picklock-dev/picklock/internal/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/sim"
 	"github.com/picklock-dev/picklock/sim/redis"

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/evidence"
-	"github.com/picklock-dev/picklock/internal/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/sim"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/sim"
 )

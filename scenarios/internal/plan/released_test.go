@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 )

@@ -11,7 +11,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 )
 

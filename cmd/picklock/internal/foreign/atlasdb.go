@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 // refresh is AtlasDB's renewal.

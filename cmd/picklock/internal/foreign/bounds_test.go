@@ -10,7 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/register"
-	"github.com/picklock-dev/picklock/internal/long"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 type endless struct {

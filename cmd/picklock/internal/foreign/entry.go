@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 // entry is one operation of a file.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // baseColumns are the fields of the first release, in the order in which they are written.

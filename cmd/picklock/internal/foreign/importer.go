@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/textfile"
-	"github.com/picklock-dev/picklock/internal/visible"
+	"github.com/picklock-dev/picklock/internal/base/textfile"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 // DefaultLock names the lock of operations without a key.

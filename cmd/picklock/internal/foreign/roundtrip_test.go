@@ -15,7 +15,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
-	_ "github.com/picklock-dev/picklock/internal/seeded"
+	_ "github.com/picklock-dev/picklock/internal/dev/seeded"
 )
 
 var writers = map[string]func(io.Writer, *history.History) error{

@@ -9,7 +9,7 @@ import (
 	"strconv"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/table"
+	"github.com/picklock-dev/picklock/internal/base/table"
 )
 
 // WriteEDN writes the events as Jepsen operations, one map per line. Read returns the same events.

@@ -7,7 +7,7 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/cputime"
+	"github.com/picklock-dev/picklock/internal/base/cputime"
 )
 
 // Usage is how the cores of this machine were used for a time.

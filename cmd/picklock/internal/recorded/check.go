@@ -11,7 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/register"
-	"github.com/picklock-dev/picklock/internal/quantity"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // Extra lists the properties that only recorded histories have. All but the first are measured, not checked.

@@ -16,8 +16,8 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/register"
-	"github.com/picklock-dev/picklock/internal/long"
-	_ "github.com/picklock-dev/picklock/internal/seeded"
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	_ "github.com/picklock-dev/picklock/internal/dev/seeded"
 )
 
 // logs returns the directory of Porcupine's test histories.

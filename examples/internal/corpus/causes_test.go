@@ -1,0 +1,148 @@
+package corpus
+
+import (
+	"cmp"
+	"flag"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/internal/dev/verify"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
+	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+var rewriteCauses = flag.Bool("rewrite-causes", false, "write "+causesFile+" anew for the rows that run")
+
+// causesFile has, for each row that is written for a name, its bug patterns, the name that 0f9f2e40 gave it if that was
+// another, and its cause without line numbers.
+const causesFile = "testdata/causes.tsv"
+
+// checkCause verifies a counterexample, and that the verifier would notice a false clause in it.
+func checkCause(t *testing.T, res *result) {
+	t.Helper()
+	if !res.violated {
+		return
+	}
+	if err := verify.Outcome(res.Outcome); err != nil {
+		t.Errorf("%v\n\n%s", err, res.story())
+	}
+	data := cause.Join(res.Timeline, res.Timeline.Header.Lock, cmp.Or(res.Evidence, &evidence.Log{}))
+	for _, clause := range data.Explain(res.choice.Violation).Clauses {
+		if !slices.ContainsFunc(falsified(clause, data), func(c cause.Clause) bool {
+			return verify.Cause(res.Timeline, res.Evidence, []cause.Clause{c}) != nil
+		}) {
+			t.Errorf("the verifier accepts the clause %s with any other request, event or time", clause.Fact)
+		}
+	}
+	if again, found := res.Find(res.choice.Wanted()); !found || again.Defect.Source != res.choice.Defect.Source {
+		t.Errorf("the defect is not found again by its name: %+v", again.Defect)
+	}
+}
+
+// falsified returns variants of a clause that cite another entry or event of the same run, or a later time.
+func falsified(c cause.Clause, data *cause.Data) (variants []cause.Clause) {
+	vary := func(change func(*cause.Clause)) {
+		variants = append(variants, c)
+		change(&variants[len(variants)-1])
+	}
+	for _, e := range data.Entries[:min(len(data.Entries), 8)] {
+		if c.Request != nil && c.Request != e {
+			vary(func(c *cause.Clause) { c.Request = e })
+		}
+		if c.Other != nil && c.Other != e {
+			vary(func(c *cause.Clause) { c.Other = e })
+		}
+	}
+	if c.Event != nil {
+		vary(func(c *cause.Clause) { c.Event = data.Invocation(0) })
+		vary(func(c *cause.Clause) { c.Event = &data.History.Events[len(data.History.Events)-1] })
+	}
+	if c.To != 0 {
+		vary(func(c *cause.Clause) { c.To += time.Hour })
+		vary(func(c *cause.Clause) { c.To = -time.Hour })
+	}
+	if c.Value != nil {
+		vary(func(c *cause.Clause) { c.Value = &ledger.Version{Slot: c.Value.Slot, By: data.Entries[0]} })
+	}
+	vary(func(c *cause.Clause) { c.Source.Line++ })
+	return variants
+}
+
+var (
+	lineNumber = regexp.MustCompile(`(\.[a-z]+):\d+`)
+	causes     = sync.OnceValue(func() map[string]string {
+		text, _ := os.ReadFile(causesFile) // a missing row is reported
+		lines := map[string]string{}
+		for line := range strings.Lines(string(text)) {
+			name, _, _ := strings.Cut(line, "\t")
+			lines[name] = line
+		}
+		return lines
+	})
+	causesLock sync.Mutex
+)
+
+// checkWording compares a row's patterns and cause with causesFile.
+func (r row) checkWording(t *testing.T, res *result) {
+	t.Helper()
+	if !res.violated || r.design.guest != nil ||
+		!slices.ContainsFunc(slices.Concat(names, misleading, boundaryRows), func(x row) bool {
+			return x.name() == r.name()
+		}) {
+		return
+	}
+	var patterns []string
+	for _, f := range res.Mechanisms {
+		patterns = append(patterns, f.Mechanism.Ref)
+	}
+	text := lineNumber.ReplaceAllString(kept.Story(res.Outcome, res.choice).Conclusion, "$1")
+	line := r.name() + "\t" + strings.Join(patterns, " ") + "\t" + res.choice.Defect.Formerly + "\t" + text + "\n"
+	causesLock.Lock()
+	defer causesLock.Unlock()
+	switch lines := causes(); {
+	case *rewriteCauses:
+		lines[r.name()] = line
+		writeFile(t, causesFile, strings.Join(slices.Sorted(maps.Values(lines)), ""))
+	case lines[r.name()] != line:
+		t.Errorf("%s differs; if that is meant, run with -rewrite-causes\n got %swant %s", causesFile, line, lines[r.name()])
+	}
+}
+
+// TestEvidence takes rows for what a cause needs, and for what it is used for.
+func TestEvidence(t *testing.T) {
+	const loop = "wait 10ms, lock, work 5ms, unlock, repeat"
+	forEachRow(t, func(t *testing.T, r row, w *worker) {
+		if r.design != countingHandle || r.bug != "stays-closing" || r.label != "" {
+			return
+		}
+		l := w.lock(t, r, r.bug)
+		r.scenario = clients(loop, loop) + faults("lose release #3 of c1")
+		setup, err := r.setup(l)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if res, err := play(l, setup, sim.HashOnly); err != nil || !res.violated || cause.HasCause(res.defect) {
+			t.Errorf("a run without evidence gives %+v, %v; want a violation without a name", res, err)
+		}
+		res, err := play(l, setup, sim.Full)
+		if err != nil {
+			t.Fatal(err)
+		}
+		shrunk, err := res.shrink(200, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if shrunk.Before.Operations < 100 || shrunk.After.Operations > 4 || shrunk.Choice.Defect.Name != r.defect {
+			t.Errorf("%v became %v, named %s", shrunk.Before, shrunk.After, shrunk.Choice.Defect.Name)
+		}
+	})
+}

@@ -1,0 +1,135 @@
+package verify
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
+)
+
+// Cause reports the clauses that the record of a run does not support.
+func Cause(tl *checker.Timeline, log *evidence.Log, clauses []cause.Clause) error {
+	var all []error
+	for i, c := range clauses {
+		if why := newClaim(tl, log, c).refute(); why != "" {
+			all = append(all, fmt.Errorf("clause %d (%s): %s", i+1, c.Fact, why))
+		}
+	}
+	return errors.Join(all...)
+}
+
+// claim is a clause, with the entries that it cites as they were recorded.
+type claim struct {
+	cause.Clause
+	record
+
+	holds          []checker.Claim
+	request, other *evidence.Entry
+	// by made the clause's Value; made is its change of that key.
+	by         *evidence.Entry
+	store, key string
+	made       evidence.Change
+}
+
+func newClaim(tl *checker.Timeline, log *evidence.Log, clause cause.Clause) claim {
+	c := claim{Clause: clause, record: record{tl.History, log}, holds: tl.Claims()}
+	if clause.Request != nil {
+		c.request = clause.Request.Entry
+	}
+	if clause.Other != nil {
+		c.other = clause.Other.Entry
+	}
+	if v := clause.Value; v != nil {
+		c.by, c.store, c.key = v.By.Entry, v.Store, v.Key
+		c.made = change(c.by, c.key)
+	}
+	return c
+}
+
+// refute says why the clause is not true; "" if it is.
+func (c claim) refute() (why string) {
+	defer func() {
+		if recover() != nil {
+			why = "it lacks a field that its fact needs"
+		}
+	}()
+	for _, e := range []*evidence.Entry{c.request, c.other, c.by} {
+		if e != nil && c.position(e) < 0 && !c.isHandshake(e) {
+			return "it cites an entry that is not on record"
+		}
+	}
+	check, known := checks[c.Fact]
+	if !known {
+		check, known = functionChecks[c.Fact]
+	}
+	switch {
+	case !known:
+		return "nothing checks this fact"
+	case c.Event != nil && c.event(func(e *history.Event) bool { return e == c.Event }) == nil:
+		return "it cites an event that is not in the history"
+	case c.Value != nil && (c.made.Key == "" || c.made.Store != c.store || c.made.After != c.Value.Value):
+		return "its value is not what the entry left"
+	case !c.hasRole():
+		return "the request or call was not made for the role " + string(c.Role)
+	case !check(c):
+		return "the record does not show it"
+	}
+	return ""
+}
+
+// hasRole checks the role of a request against its call, and that of a call against its kind.
+func (c claim) hasRole() bool {
+	call, result, background := c.Event, c.Event, false
+	if c.request != nil {
+		call, result = c.call(c.request)
+		background = c.inBackground(c.request)
+	} else if call != nil && call.Type == history.Invoke {
+		result = c.result(call)
+	}
+	is := func(f string) bool { return call != nil && call.F == f }
+	switch c.Role {
+	case ledger.Acquire:
+		return c.Fact == cause.Aborted || !background && acquires(call)
+	case ledger.Reentry:
+		return !background && won(result) && result.Count > 1
+	case ledger.CleanUp:
+		return acquires(call) && (!background || result.Type != history.OK)
+	case ledger.Release, ledger.InnerRelease:
+		return c.Fact == cause.Aborted || is(history.Release)
+	case ledger.Renewal:
+		return c.Fact == cause.Aborted || is(history.Extend) || background && c.Header.Renews
+	case ledger.Query:
+		return c.Fact == cause.Aborted || is(history.IsLocked) || is(history.IsHeld)
+	case ledger.Background:
+		return c.Fact == cause.Aborted || background
+	}
+	return c.Role == ""
+}
+
+// hold is the one that the clause's acquire began, or continued, and that had begun by the clause's time.
+func (c claim) hold() (found checker.Claim) {
+	for _, h := range c.holds {
+		if h.Process == c.Event.Process && h.Acquire <= c.Event.Index && h.Start <= c.To && h.End >= found.End {
+			found = h
+		}
+	}
+	return found
+}
+
+// sentBy reports whether a request is of the thread of the clause's event, or may be.
+func (c claim) sentBy(e *evidence.Entry) bool {
+	call, _ := c.call(e)
+	return isRequest(e) && e.Client == c.Event.Node && (call == nil || call.Process == c.Event.Process)
+}
+
+// renews reports whether a request is a renewal of the clause's key by the lock of an acquire that did not fail.
+func (c claim) renews(e *evidence.Entry) bool {
+	call, result := c.call(e)
+	return isRequest(e) && c.inBackground(e) && (call == nil || won(result)) && slices.Contains(words(e), c.key) &&
+		!slices.ContainsFunc(e.Changes, func(x evidence.Change) bool { return x.After == nil })
+}

@@ -1,0 +1,73 @@
+package verify
+
+import (
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+)
+
+// functionChecks are checks for the facts of jobs and leader loops.
+var functionChecks = map[cause.Fact]func(claim) bool{
+	cause.Unlocked: func(c claim) bool { return won(c.Event) && !c.hasKey() },
+	cause.Working: func(c claim) bool {
+		return won(c.Event) && c.Event.Time <= c.To && c.event(func(e *history.Event) bool {
+			return e.Process == c.Event.Process && e.Index > c.Event.Index && e.Time < c.To &&
+				(e.F == history.Release || e.F == history.Crash)
+		}) == nil
+	},
+	cause.WorkEnded: func(c claim) bool { return c.Event.F == history.Release && c.Event.Command != "" },
+	cause.CallEnded: func(c claim) bool { return c.Event.F == history.Return },
+	cause.Skipped: func(c claim) bool {
+		next := c.event(func(e *history.Event) bool { return e.Index == c.Event.Index+1 })
+		return c.Event.F == history.Return && next.F == history.Acquire && next.Type == history.Fail
+	},
+	cause.Marked: func(c claim) bool {
+		call, _ := c.call(c.request)
+		return c.request == c.by && c.made.Before == nil && call.F == history.Release
+	},
+	cause.LetGo: func(c claim) bool {
+		return c.request == c.by && isRequest(c.by) && c.made.After == nil && c.any(func(e *evidence.Entry) bool {
+			return e.Client == c.by.Client && c.position(e) < c.position(c.by) && change(e, c.key).After != nil
+		})
+	},
+	cause.OtherKey: func(c claim) bool {
+		return c.request == c.by && c.other.Client != c.by.Client && c.Member != c.key &&
+			change(c.other, c.Member).After != nil
+	},
+	cause.SentNothing: func(c claim) bool {
+		called := c.event(func(e *history.Event) bool {
+			return e.Process == c.Event.Process && e.Type == history.Invoke && e.Time == c.From
+		})
+		return c.From <= c.To && !c.any(c.sentMeanwhile) && (called != nil || c.any(func(e *evidence.Entry) bool {
+			return isRequest(e) && e.Client == c.Event.Node && e.Sent == c.From
+		}))
+	},
+	cause.LeftAlone: func(c claim) bool {
+		return !c.any(func(e *evidence.Entry) bool { return c.sentMeanwhile(e) && slices.Contains(words(e), c.key) })
+	},
+	cause.Renewed:  func(c claim) bool { return c.request == c.by && c.made.Before != nil && setsTTL(c.made) },
+	cause.DidDuty:  func(c claim) bool { return c.Event.F == history.Duty },
+	cause.LateDuty: func(c claim) bool { return c.Event.F == history.Duty },
+	cause.NotOwner: func(c claim) bool {
+		v := c.valueAt(c.store, c.key, c.Event.Time)
+		return c.Event.F == history.Duty && c.other.Client != c.Event.Node && v != nil &&
+			v.Data == change(c.other, c.key).After.Data
+	},
+	cause.Stopped: func(c claim) bool { return c.Event.F == history.Stop },
+}
+
+func (c claim) sentMeanwhile(e *evidence.Entry) bool {
+	return isRequest(e) && e.Client == c.Event.Node && c.From < e.Sent && e.Sent < c.To
+}
+
+// hasKey reports whether, at the clause's event, a key with a TTL or an ephemeral node was as its process had left it.
+func (c claim) hasKey() bool {
+	return c.any(func(e *evidence.Entry) bool {
+		return c.sentBy(e) && e.After < c.Event.Index && slices.ContainsFunc(e.Changes, func(x evidence.Change) bool {
+			return x.After != nil && (x.After.Deadline != 0 || x.After.Ephemeral) &&
+				c.valueAt(x.Store, x.Key, c.Event.Time) == x.After
+		})
+	})
+}

@@ -1,0 +1,30 @@
+package verify
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/reports/story"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// Outcome checks a fully traced run: the steps of its counterexample, and the cause of each violation by which it may
+// be named.
+func Outcome(o *runner.Outcome) error {
+	choice, violated := o.Defect(nil)
+	if !violated {
+		return nil
+	}
+	all := []error{Steps(o, story.Explain(o.Timeline, choice.Property, choice.Violation, choice.Finding, o.Evidence))}
+	if o.Evidence == nil {
+		return all[0]
+	}
+	data := cause.Join(o.Timeline, o.Timeline.Header.Lock, o.Evidence)
+	for _, v := range cause.Candidates(o.Verdicts, nil, cause.MostCandidates) {
+		if err := Cause(o.Timeline, o.Evidence, data.Explain(v.Violation).Clauses); err != nil {
+			all = append(all, fmt.Errorf("the cause of %q: %w", v.Violation.Text, err))
+		}
+	}
+	return errors.Join(all...)
+}

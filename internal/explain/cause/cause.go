@@ -1,0 +1,210 @@
+// Package cause explains a violation by facts from the ledger, and names the defect that they show.
+//
+// [Data.Explain] works in two steps. A finder for the kind of violation lists what the ledger has recorded about it, as
+// typed [Clause] values. Then the first row of the table in names.go whose condition holds for those clauses gives the
+// name. No row is a default: facts that fit none are reported without a name. Reports only word the clauses, and
+// package verify checks each against the evidence.
+package cause
+
+import (
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
+)
+
+const none = ledger.None
+
+// Data is the ledger of a run, with the holds that the checker has found.
+type Data struct {
+	*ledger.Ledger
+
+	header *history.Header
+	holds  []checker.Claim
+}
+
+// Join ties the evidence about a lock to its history.
+func Join(tl *checker.Timeline, lock string, log *evidence.Log) *Data {
+	return &Data{
+		Ledger: ledger.Join(tl.History, tl.Calls(), lock, tl.IsMutex(), log), header: &tl.Header,
+		holds: ledger.Filter(tl.Claims(), func(c checker.Claim) bool { return c.Lock == lock }),
+	}
+}
+
+// Cause explains one violation.
+type Cause struct {
+	Clauses []Clause
+	// Kind is the row whose condition the clauses satisfy; nil if there is none.
+	Kind *Kind
+	// Source is the line of the lock to look at first. Signature and Formerly are those of [Defect].
+	Source              evidence.Frame
+	Signature, Formerly string
+
+	// shown are the writes of the holders, which a counterexample needs although no clause may cite them.
+	shown []*ledger.Entry
+	// shape and clockSuspected are for the rerun without clock faults.
+	shape          string
+	clockSuspected bool
+}
+
+// Entries lists the requests and server events that the cause cites.
+func (c Cause) Entries() []*ledger.Entry {
+	entries := slices.Clone(c.shown)
+	for _, x := range c.Clauses {
+		if entries = append(entries, x.Request, x.Other); x.Value != nil {
+			entries = append(entries, x.Value.By)
+		}
+	}
+	return ledger.Filter(entries, func(e *ledger.Entry) bool { return e != nil && !e.IsHandshake() })
+}
+
+// Events lists the calls and faults that the cause cites.
+func (c Cause) Events() (events []*history.Event) {
+	for _, x := range c.Clauses {
+		if x.Event != nil {
+			events = append(events, x.Event)
+		}
+	}
+	return events
+}
+
+// analysis looks at one violation.
+type analysis struct {
+	*Data
+
+	v      checker.Violation
+	at     time.Duration // see StateTime
+	grants []*ledger.Grant
+	// clock is set by a finder if a clock fault is large enough to explain what it has found.
+	clock *Clause
+	// The finders note these for formerName: a hold whose renewals they looked at, a fencing token that equalled a
+	// reply by chance, clauses that would have blamed the wrong request or node, and those of a waiter whose call
+	// had returned.
+	withheld          []Clause
+	firstSleeper      []Clause
+	unrenewedHold     *ledger.Grant
+	fenceInOtherReply bool
+}
+
+// finder lists the facts of one way in which a violation comes about; nil if the ledger does not show that way.
+type finder func() []Clause
+
+// Explain finds the cause of a violation.
+func (d *Data) Explain(v checker.Violation) Cause {
+	a := &analysis{Data: d, v: v, at: StateTime(v)}
+	c := Cause{Clauses: a.find()}
+	if c.Clauses == nil && d.header.Opaque && d.header.Function() == "" {
+		c.Clauses = a.lastReplies()
+	}
+	if c.shape, c.clockSuspected = shapeOf(c.Clauses), a.clock != nil; c.clockSuspected && d.needsClocks(c.shape) {
+		c.Clauses = append(c.Clauses, *a.clock)
+	}
+	var blamed *Clause
+	if c.Kind, blamed = d.name(c.Clauses); blamed != nil {
+		c.Source, c.Signature = blamed.Source, d.signature(blamed)
+	}
+	if subject := d.header.Function(); subject != "" && c.Kind != nil {
+		c.Kind = c.Kind.ofFunction(subject)
+	}
+	for _, g := range a.grants {
+		for _, w := range g.Writes {
+			c.shown = append(c.shown, w.By, w.Writer)
+		}
+	}
+	if d.header.Function() == "" {
+		c.Formerly = a.formerName(c)
+	}
+	return c
+}
+
+func (a *analysis) find() []Clause {
+	if abort := Abort(a.History); abort != nil {
+		return a.aborted(abort)
+	}
+	if len(a.v.Processes) == 0 {
+		return nil
+	}
+	if a.header.Function() != "" {
+		return a.ofFunction()
+	}
+	switch a.v.Kind {
+	case checker.KindOverlap, checker.KindTwoLeaders:
+		return a.overlap()
+	case checker.KindUnrecovered:
+		return a.first(a.overlapInRecovery, a.stuck)
+	case checker.KindLostExtended, checker.KindLossUnsignalled:
+		return a.first(a.revived, a.falselyExtended)
+	case checker.KindForeignRenewal:
+		return a.foreignRenewal()
+	case checker.KindUngranted:
+		return a.ungranted()
+	case checker.KindNotRenewed:
+		return a.notRenewed()
+	case checker.KindNotExtended:
+		return a.notExtended()
+	case checker.KindKeyOrder:
+		return a.deadlock()
+	case checker.KindBlocked:
+		return a.first(a.leftInQueue, a.leakedNode, a.asleep)
+	case checker.KindStuck, checker.KindPending, checker.KindOrphan, checker.KindPhantomEffect, checker.KindClobbered:
+		return a.stuck()
+	case checker.KindErrors, checker.KindFalseRefusal:
+		return a.errors()
+	case checker.KindIllegalRefusal:
+		return a.first(a.refusedForLeftover, a.errors)
+	case checker.KindIllegalQuery:
+		return a.wrongAnswer()
+	case checker.KindHolderRefused:
+		return a.first(a.lostDuringHold, a.errors)
+	case checker.KindFreedInside, checker.KindIllegalDenial:
+		return a.interference()
+	case checker.KindNeedlessError:
+		return a.needless()
+	case checker.KindTokenFell, checker.KindTokenReused:
+		return a.fencing()
+	}
+	return nil
+}
+
+// first is the result of the first finder whose facts have a name, or else of the first that has any.
+func (a *analysis) first(finders ...finder) (unnamed []Clause) {
+	var clock *Clause
+	for _, find := range finders {
+		a.clock = nil
+		clauses := find()
+		if kind, _ := a.name(clauses); kind != nil || a.clock != nil && a.needsClocks(shapeOf(clauses)) {
+			return clauses
+		} else if unnamed == nil {
+			unnamed, clock = clauses, a.clock
+		}
+	}
+	a.clock = clock
+	return unnamed
+}
+
+// StateTime is when the servers' data shows a violation: at the start of an overlap, in the middle of a lasting
+// condition, and otherwise at its end.
+func StateTime(v checker.Violation) time.Duration {
+	switch v.Kind {
+	case checker.KindOverlap, checker.KindTwoLeaders, checker.KindReleasedEarly:
+		return v.From
+	case checker.KindStuck, checker.KindStarvation, checker.KindPending, checker.KindBlocked, checker.KindKeyOrder,
+		checker.KindOrphan, checker.KindSessionRemains, checker.KindErrors, checker.KindUnrecovered,
+		checker.KindPhantomEffect, checker.KindClobbered, checker.KindLeftBehind, checker.KindNoWork, checker.KindNoDuty:
+		return v.From + (v.To-v.From)/2
+	}
+	return v.To
+}
+
+// cited is the last of the violation's events that satisfies a test; nil if there is none.
+func (a *analysis) cited(test func(*history.Event) bool) *history.Event {
+	for _, index := range slices.Backward(a.v.Events) {
+		if e := a.Event(index); e != nil && test(e) {
+			return e
+		}
+	}
+	return nil
+}

@@ -1,0 +1,130 @@
+package cause
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
+)
+
+// Defect is what the seeds that fail for one reason have in common.
+type Defect struct {
+	// Name is "violation/cause/detail". It has no lines or functions, so moving code does not change it.
+	Name string
+	// About says in one line what the name means.
+	About string
+	// Source is the line of the lock to look at first; zero if none is known.
+	Source evidence.Frame `json:",omitzero"`
+	// Signature tells apart the bugs that share a name. It has the lock's method, the blamed command and the one that
+	// the call sent before it, such as "Lock: SET after GET". It is "" if nothing is blamed.
+	Signature string `json:",omitempty"`
+	// Formerly is the name that an earlier release gave such a seed, if that was a different one.
+	Formerly string `json:",omitempty"`
+}
+
+// Site renders the source as "lock.go:45", and an unknown one as "".
+func (d Defect) Site() string {
+	if d.Source.File == "" {
+		return ""
+	}
+	return visible.Line(lockcode.FileName(d.Source.File) + ":" + strconv.Itoa(d.Source.Line))
+}
+
+// Defect names the cause of a violation. Facts that fit no name are grouped by the kind of violation.
+func (c Cause) Defect(p checker.Property, v checker.Violation) Defect {
+	class := classOf(p, v.Kind)
+	unnamed := class + "/" + unknown + "/" + v.Kind
+	d := Defect{Name: unnamed, About: string(p) + " is violated", Source: c.Source, Signature: c.Signature}
+	if c.Kind != nil {
+		d.Name, d.About = c.Kind.nameIn(class), c.Kind.About
+	}
+	if i := slices.IndexFunc(table, func(k *Kind) bool { return k.Name == c.Formerly }); i >= 0 {
+		d.Formerly = table[i].nameIn(class)
+	} else if c.Formerly == unknown {
+		d.Formerly = unnamed
+	}
+	if d.Formerly == d.Name {
+		d.Formerly = ""
+	}
+	return d
+}
+
+// signature is the method of a clause. For a write it adds the command, and the read on which that acted. Other clauses
+// have none, since a fault can stop a call at any of its commands.
+func (d *Data) signature(c *Clause) string {
+	e, method := c.Request, "background"
+	switch {
+	case e != nil && e.IsRequest() && !d.InBackground(e):
+		method = ledger.Method(d.Invocation(e.Op), d.Log)
+	case e == nil && c.Event != nil && d.Op(c.Event) != none:
+		return ledger.Method(d.Invocation(d.Op(c.Event)), d.Log)
+	case e == nil || !e.IsRequest():
+		return ""
+	}
+	if len(e.Versions) == 0 || c.Value == nil {
+		return method
+	}
+	signature := method + ": " + ledger.Verb(e.Args)
+	if c.Fact != Deleted && c.Fact != Changed {
+		return signature
+	}
+	for before := d.Before(e); before != nil && slices.Equal(before.Args, e.Args); before = d.Before(e) {
+		e = before // a resent request acts on the same read
+	}
+	if read := d.DecidingRead(e, c.Value.Key); read != nil && ledger.Verb(read.Args) != ledger.Verb(e.Args) {
+		signature += " after " + ledger.Verb(read.Args)
+	}
+	return signature
+}
+
+// OfPattern is the defect of a built-in lock, whose decoded data shows a bug pattern.
+func OfPattern(p checker.Property, v checker.Violation, name, about string) Defect {
+	return Defect{Name: classOf(p, v.Kind) + "/" + pattern + "/" + name, About: about}
+}
+
+// OfCrash is the defect of a run that has no violation to explain: lockcode.Spin, DataRace or Leak. Any other kind
+// says that the process died.
+func OfCrash(kind string) Defect {
+	k, _ := nameOf(nil, []Clause{{Fact: Aborted, Event: &history.Event{Command: kind}}})
+	return Defect{Name: k.Name, About: k.About}
+}
+
+// Violated is a violation with its property.
+type Violated struct {
+	Property  checker.Property
+	Violation checker.Violation
+}
+
+// MostCandidates is how many violations of each property are tried for a name.
+const MostCandidates = 4
+
+// Candidates orders the violations by which a run may be named: overlaps and stuck locks by their time, and then the
+// others, which mostly follow from those. It takes at most so many of each property; 0 = all.
+func Candidates(verdicts []checker.Verdict, counts func(checker.Property) bool, most int) (all []Violated) {
+	for _, verdict := range verdicts {
+		if !verdict.Skipped && (counts == nil || counts(verdict.Property)) {
+			for i, v := range verdict.Violations {
+				if most == 0 || i < most {
+					all = append(all, Violated{verdict.Property, v})
+				}
+			}
+		}
+	}
+	rank := func(x Violated) int {
+		switch x.Violation.Kind {
+		case checker.KindOverlap, checker.KindTwoLeaders, checker.KindStuck, checker.KindBlocked, checker.KindKeyOrder:
+			return 0
+		}
+		return 1
+	}
+	slices.SortStableFunc(all, func(a, b Violated) int {
+		return cmp.Or(rank(a)-rank(b), cmp.Compare(a.Violation.From, b.Violation.From))
+	})
+	return all
+}

@@ -1,0 +1,233 @@
+package cause
+
+import (
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
+)
+
+// ofFunction is find for a job or a leader loop.
+func (a *analysis) ofFunction() []Clause {
+	switch a.v.Kind {
+	case checker.KindOverlap:
+		return a.workOverlap()
+	case checker.KindUngranted:
+		return a.unlocked(a.workOf(a.v.Processes[0]))
+	case checker.KindForeignRelease, checker.KindForeignRenewal:
+		return a.foreignWrite()
+	case checker.KindReleasedEarly:
+		return a.releasedEarly()
+	case checker.KindLeftBehind:
+		return a.leftBehind()
+	case checker.KindNoWork, checker.KindNoDuty:
+		return a.first(a.obstacle, a.idleMachines, a.lateDuty)
+	case checker.KindTurns, checker.KindLeaderChanged:
+		return a.leaderChanged()
+	case checker.KindDutyAfterStop:
+		return a.dutyAfterStop()
+	}
+	return nil
+}
+
+// entered makes a clause about the begin of some work, or a duty. It points at the line that entered the stand-in.
+func (a *analysis) entered(fact Fact, e *history.Event) Clause {
+	c := Clause{Fact: fact, Event: e}
+	if stack := a.Log.Entered[e.Index]; len(stack) > 0 {
+		c.Source = stack[0]
+	}
+	return c
+}
+
+// latest is the last event of a process, up to an index, that satisfies a test; nil if there is none.
+func (a *analysis) latest(process int, index int64, test func(*history.Event) bool) *history.Event {
+	for e := a.Event(index); e != nil; e = a.Event(e.Index - 1) {
+		if e.ByClient() && e.Process == process && test(e) {
+			return e
+		}
+	}
+	return nil
+}
+
+func isCall(e *history.Event) bool {
+	return e.F == history.Acquire && e.Type == history.Invoke && e.Command != history.Again
+}
+
+// callOf is the event by which the job or loop was called that an event belongs to.
+func (a *analysis) callOf(e *history.Event) *history.Event {
+	return a.latest(e.Process, e.Index, isCall)
+}
+
+// ownKeys lists the lock keys that a process had written before an event, each as it left it last. Those are left out
+// that it no longer had when its call began.
+func (a *analysis) ownKeys(before *history.Event) (own []*ledger.Version) {
+	call := a.callOf(before)
+	for _, e := range a.Entries {
+		if !a.From(e, before.Process) || e.After >= before.Index {
+			continue
+		}
+		for _, v := range e.Versions {
+			if v.Exists() && !a.Directories[v.Key] && a.MayBeLock(v) {
+				own = append(slices.DeleteFunc(own, func(w *ledger.Version) bool { return w.Key == v.Key }), v)
+			}
+		}
+	}
+	return a.LockKeys(slices.DeleteFunc(own, func(v *ledger.Version) bool {
+		end := a.loss(v, before.Process)
+		return end != nil && call != nil && end.By.After < call.Index
+	}))
+}
+
+// loss is the version by which a process lost a key that it had written: it was removed, or another client wrote to it.
+// It is nil if that never happened.
+func (a *analysis) loss(v *ledger.Version, process int) *ledger.Version {
+	for v = v.Next; v.Exists(); v = v.Next {
+		if v.Writer == v.By && v.By.IsRequest() && !a.From(v.By, process) {
+			break
+		}
+	}
+	return v
+}
+
+// stands reports whether a process still had a key at an event of its own.
+func (a *analysis) stands(v *ledger.Version, at *history.Event) bool {
+	end := a.loss(v, at.Process)
+	return end == nil || end.By.Time > at.Time || end.By.Time == at.Time && end.By.After >= at.Index
+}
+
+// sentBetween lists what the machine of a process sent after one time and before another.
+func (a *analysis) sentBetween(process int, from, to time.Duration) []*ledger.Entry {
+	sent := ledger.Filter(a.Entries, func(e *ledger.Entry) bool {
+		return e.IsRequest() && e.Client == a.Machine(process) && from < e.Sent && e.Sent < to
+	})
+	slices.SortStableFunc(sent, func(x, y *ledger.Entry) int { return int(x.Sent - y.Sent) })
+	return sent
+}
+
+// ttlOf says who gave a key the TTL with which it ended, and whether that was a renewal.
+func (a *analysis) ttlOf(end *ledger.Version) Clause {
+	set := end.Previous.TTLSet
+	if set.Previous.Exists() && set.Previous.Value.Deadline != 0 && set.By.IsRequest() {
+		return a.on(Renewed, set)
+	}
+	return a.on(TTLSet, set)
+}
+
+// ending says how a key ended that no other client had touched.
+func (a *analysis) ending(end *ledger.Version) []Clause {
+	switch {
+	case end.By.IsRequest() && a.ExpiresAtOnce(end.By):
+		return []Clause{a.of(ExpiredAtOnce, end.By)}
+	case end.By.IsRequest():
+		return []Clause{a.on(LetGo, end)}
+	case end.By.Kind == evidence.Expired && !end.IsNode():
+		return []Clause{a.ttlOf(end), a.lost(end)}
+	}
+	return []Clause{a.lost(end)}
+}
+
+// obstacle finds a key that stayed for most of a time without work or duty, and that another machine ran into.
+func (a *analysis) obstacle() []Clause {
+	keys := ledger.Filter(a.State(a.at), func(v *ledger.Version) bool {
+		gone := a.v.To
+		if end := v.End(); end != nil {
+			gone = end.By.Time
+		}
+		return v.Writer.IsRequest() && v.Writer.Process != none && !a.Demoted(v.Store, a.at) &&
+			a.lasts(v.Created.By.Time, gone) &&
+			slices.ContainsFunc(a.Entries[v.Created.By.Number+1:], func(e *ledger.Entry) bool {
+				return e.Kind == evidence.Executed && e.Time <= a.v.To && len(e.Versions) == 0 &&
+					(e.Mentions(v.Key) || e.Shows(v))
+			})
+	})
+	slices.SortStableFunc(keys, func(x, y *ledger.Version) int { return x.Created.By.Number - y.Created.By.Number })
+	if keys = a.LockKeys(keys); len(keys) == 0 || len(keys) > 1 && !a.OnZooKeeper() {
+		return nil // nobody knows which key is the lock
+	}
+	v, writer := keys[0], keys[0].Writer
+	clauses := []Clause{a.stayed(v, "", writer)}
+	if by := v.Created.By; by.Op != none && a.Invocation(by.Op).F == history.Release && !v.Value.Ephemeral {
+		return append(clauses, a.on(Marked, v.Created))
+	}
+	crash := a.Crash(writer.Process, a.at)
+	switch ttl := a.on(TTLSet, v.TTLSet); {
+	case v.Value.Ephemeral:
+	case v.Value.Deadline == 0 && !timestamp.MatchString(v.Value.Data):
+		clauses = append(clauses, Clause{Fact: NoTTL, Request: writer, Value: v, Source: a.Source(writer)})
+		return append(clauses, a.ended(crash)...)
+	case overTwoLeases(a.header, &ttl) && ttl.Request.IsRequest():
+		return slices.Concat(clauses, []Clause{ttl}, a.ended(crash))
+	case v.TTLSet != v.Created && ttl.Request.IsRequest():
+		clauses = append(clauses, a.ttlOf(&ledger.Version{Previous: v}))
+	}
+	if crash != nil {
+		return append(clauses, a.ended(crash)...)
+	}
+	if !writer.Answered(a.at) {
+		clauses = append(clauses, a.replied(writer, a.at))
+	}
+	return append(clauses, a.callEnd(writer)...)
+}
+
+// callEnd says how the call ended that had sent a request, if it had by the time in question.
+func (a *analysis) callEnd(e *ledger.Entry) (clauses []Clause) {
+	worked := false
+	for x := a.Event(e.SentAfter + 1); x != nil && x.Time <= a.at; x = a.Event(x.Index + 1) {
+		switch {
+		case !x.ByClient() || x.Process != e.Process:
+		case endsWork(x):
+			if worked, clauses = true, nil; x.Command != "" {
+				clauses = []Clause{{Fact: WorkEnded, Event: x}}
+			}
+		case x.F == history.Return && a.header.Job != nil && !worked && a.didNoWork(x):
+			return []Clause{{Fact: Skipped, Event: x}}
+		case x.F == history.Return:
+			return append(clauses, Clause{Fact: CallEnded, Event: x})
+		}
+	}
+	return nil
+}
+
+func (a *analysis) didNoWork(returned *history.Event) bool {
+	return isCall(a.latest(returned.Process, returned.Index, func(e *history.Event) bool {
+		return e.F == history.Acquire && e.Type != history.Fail
+	}))
+}
+
+// idleMachines says of each machine of the violation that its loop had ended, or that it sent nothing for most of the
+// time. It is nil if some machine did neither.
+func (a *analysis) idleMachines() (clauses []Clause) {
+	for _, process := range a.v.Processes {
+		last := a.LastEvent(a.at, func(e *history.Event) bool {
+			return e.Process == process && (isCall(e) || e.F == history.Return)
+		})
+		if last == nil {
+			continue
+		}
+		sent := ledger.Last(a.sentBetween(process, -1, a.v.To))
+		source := a.Source(sent)
+		if a.header.Loop != nil && last.F == history.Return {
+			clauses = append(clauses, Clause{Fact: CallEnded, Event: last, Source: source})
+			continue
+		}
+		c := Clause{Fact: SentNothing, Event: last, From: a.callOf(last).Time, To: a.v.To, Source: source}
+		if sent != nil {
+			c.Request, c.From = sent, sent.Sent
+		}
+		if !a.lasts(c.From, c.To) {
+			return []Clause{a.replied(sent, a.v.To)}
+		}
+		if clauses = append(clauses, c); sent != nil && !sent.Answered(a.v.To) {
+			clauses = append(clauses, a.replied(sent, a.v.To))
+		}
+		if ended := a.latest(process, last.Index, endsWork); ended != nil && ended.Command != "" {
+			clauses = append(clauses, Clause{Fact: WorkEnded, Event: ended})
+		}
+	}
+	return clauses
+}
+
+func endsWork(e *history.Event) bool { return e.F == history.Release && e.Type == history.Invoke }

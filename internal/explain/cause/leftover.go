@@ -1,0 +1,105 @@
+package cause
+
+import (
+	"regexp"
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
+)
+
+// stayed says who wrote a key, node or member, and until when it existed.
+func (a *analysis) stayed(v *ledger.Version, member string, writer *ledger.Entry) Clause {
+	c, end := a.of(Stayed, writer), v.End()
+	if member != "" {
+		_, end = v.Span(member)
+	}
+	if c.Value, c.Member = v, member; end != nil {
+		c.To = end.By.Time
+	}
+	return c
+}
+
+// timestamp matches Unix time in seconds or a smaller unit. A lock that stores one may end its leases without a TTL.
+var timestamp = regexp.MustCompile(`\b\d{9,19}\b`)
+
+// leftover lists why a key or node stayed: what should have ended it, and what became of its writer.
+func (a *analysis) leftover(v *ledger.Version, writer *ledger.Entry) []Clause {
+	clauses, set := []Clause{a.stayed(v, "", writer)}, v.TTLSet
+	if !writer.IsRequest() {
+		return clauses
+	}
+	if w := a.RenewedUnheld(v, a.v.To); w != nil {
+		return append(clauses, a.of(RenewedUnheld, w.By))
+	}
+	switch ttl := a.on(TTLSet, set); {
+	case v.Value.Ephemeral:
+	case v.Value.Deadline == 0 && !timestamp.MatchString(v.Value.Data):
+		c := a.of(NoTTL, writer)
+		c.Value = v
+		return slices.Concat(clauses, []Clause{c}, a.ended(a.Ending(writer, a.at)))
+	case v.Value.Deadline == 0 || set.By.AbsoluteExpiry():
+		a.suspect(a.ClockFault(a.at, v.Store, set.By.Client), set.Writer)
+		fallthrough
+	default:
+		if set.By.IsRequest() && overTwoLeases(a.header, &ttl) {
+			return slices.Concat(clauses, []Clause{ttl}, a.ended(a.Ending(writer, a.at)))
+		} else if set.By.IsRequest() && !ledger.SameClient(set.By, writer) {
+			clauses = append(clauses, ttl) // somebody else keeps it alive
+		}
+	}
+	return append(clauses, a.writerEnd(v, writer)...)
+}
+
+// writerEnd says what became of the call that wrote a leftover, and of its hold.
+func (a *analysis) writerEnd(v *ledger.Version, writer *ledger.Entry) []Clause {
+	for _, original := range writer.Versions {
+		if end := original.End(); v.Created.By.Kind == evidence.Restored && original.Key == v.Key && end != nil &&
+			end.By.IsRequest() && end.By.Time <= a.at {
+			return []Clause{{Fact: Reappeared, Value: v.Created, Other: end.By}}
+		}
+	}
+	ending := a.Ending(writer, a.at)
+	switch unheard := a.unheard(v, writer); {
+	case ending != nil && ending.F == history.Crash:
+	case unheard != nil:
+		return slices.Concat(unheard, a.faultsOf(writer, a.at), a.ended(ending))
+	case ending != nil && ledger.Acquires(ending) && v.Overwrote() && v.Previous.Exists() &&
+		!ledger.SameClient(writer, v.Previous.Writer):
+		c := a.on(Changed, v)
+		c.Other = v.Previous.Writer
+		return append([]Clause{c}, a.ended(ending)...)
+	case ending != nil && ending.F == history.Release:
+		return a.outcome(Returned, a.Op(ending))
+	}
+	return a.ended(ending)
+}
+
+// ended cites a crash or a return, which may be nil.
+func (a *analysis) ended(e *history.Event) []Clause {
+	switch {
+	case e == nil:
+		return nil
+	case e.F == history.Crash:
+		return []Clause{{Fact: Crashed, Event: e}}
+	}
+	return []Clause{a.about(Returned, a.Op(e))}
+}
+
+// unheard finds that an acquire went on, or failed, because the reply to its write was lost or held up.
+func (a *analysis) unheard(v *ledger.Version, writer *ledger.Entry) []Clause {
+	if a.InBackground(writer) || !ledger.Acquires(a.Invocation(writer.Op)) {
+		return nil
+	}
+	by, r := a.at, a.Result(writer.Op)
+	if r != nil && r.Time <= a.at {
+		if by = r.Time; r.Type == history.OK && writer.Time <= r.Time && !(v.IsNode() && a.wroteAgain(v.Created)) {
+			return nil // the hold stands on it
+		}
+	}
+	if writer.Answered(by) || writer.Arrived != 0 && writer.Faults == nil {
+		return nil // the call had the reply, or left without waiting for it
+	}
+	return []Clause{a.replied(writer, by)}
+}

@@ -1,0 +1,85 @@
+package cause
+
+import (
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
+)
+
+// leaderChanged explains why the last two duties of the violation were done by different machines.
+func (a *analysis) leaderChanged() []Clause {
+	var duties []*history.Event
+	for _, index := range a.v.Events {
+		duties = append(duties, a.Event(index))
+	}
+	for _, duty := range slices.Backward(duties) {
+		if c := a.notOwner(duty); c != nil {
+			return c
+		}
+	}
+	old, next := duties[len(duties)-2], duties[len(duties)-1]
+	own := ledger.Filter(a.ownKeys(old), func(v *ledger.Version) bool { return a.stands(v, old) })
+	if len(own) != 1 {
+		return nil
+	}
+	end, took := a.loss(own[0], old.Process), a.entered(DidDuty, next)
+	switch {
+	case end == nil || end.By.Time > next.Time:
+		return nil
+	case end.Exists():
+		return append(a.changed(end), took)
+	case end.By.IsRequest() && !a.From(end.By, old.Process):
+		c := a.on(Deleted, end)
+		c.Other = end.Previous.Writer
+		return []Clause{c, took}
+	}
+	return append(a.ending(end), took)
+}
+
+// notOwner finds that no key that existed at a duty had the data of its machine, and that one had another's. On
+// ZooKeeper, where every machine has a node, it looks at the oldest.
+func (a *analysis) notOwner(duty *history.Event) []Clause {
+	state := a.LockKeys(ledger.Filter(a.State(duty.Time), func(v *ledger.Version) bool {
+		return v.Writer.IsRequest() && !a.Demoted(v.Store, duty.Time)
+	}))
+	slices.SortStableFunc(state, func(x, y *ledger.Version) int { return x.Created.By.Number - y.Created.By.Number })
+	if len(state) > 1 && a.OnZooKeeper() {
+		state = state[:1]
+	}
+	if len(state) == 0 ||
+		slices.ContainsFunc(state, func(v *ledger.Version) bool { return v.Writer.Client == duty.Node }) {
+		return nil
+	}
+	c := a.entered(NotOwner, duty)
+	c.Value, c.Other = state[0], state[0].Writer
+	if last := ledger.Last(a.sentBetween(duty.Process, -1, duty.Time)); last != nil {
+		return []Clause{a.replied(last, duty.Time), c}
+	}
+	return []Clause{c}
+}
+
+func (a *analysis) dutyAfterStop() []Clause {
+	is := func(f string) *history.Event { return a.cited(func(e *history.Event) bool { return e.F == f }) }
+	return []Clause{
+		{Fact: Stopped, Event: is(history.Stop)},
+		{Fact: CallEnded, Event: is(history.Return)},
+		a.entered(DidDuty, is(history.Duty)),
+	}
+}
+
+// lateDuty finds that a time without a duty had an end. It cites the last key that was removed or expired in it.
+func (a *analysis) lateDuty() (clauses []Clause) {
+	duty := a.LastEvent(a.v.To, func(e *history.Event) bool { return e.F == history.Duty })
+	if duty == nil || duty.Time < a.v.To {
+		return nil
+	}
+	for _, e := range a.Entries {
+		for _, v := range e.Versions {
+			if e.Time < duty.Time && !v.Exists() && v.Previous.Exists() && !a.Demoted(v.Store, duty.Time) {
+				clauses = []Clause{a.on(Gone, v)}
+			}
+		}
+	}
+	return append(clauses, a.entered(LateDuty, duty))
+}

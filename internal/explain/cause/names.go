@@ -1,0 +1,198 @@
+package cause
+
+import (
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
+)
+
+// table has the names of defects, each with the facts that it needs. The first row whose condition holds gives the
+// name, and the first fact of that condition is blamed. Names are released output: add rows, and never rename one.
+var table = slices.Concat(jobRows, loopRows, leakRows, overlapRows, waitRows, callRows, codeRows)
+
+// leakRows: data that no holder or waiter owns is in the way.
+var leakRows = []*Kind{
+	row("stuck/leaked/foreign", "a key or node that is no part of the lock is taken for a holder",
+		has(AmongEphemeral)).or(has(Stayed, byServer)),
+	row("stuck/leaked/renewed", "renewal keeps or recreates the key after its hold has ended", has(RenewedUnheld)),
+	row("stuck/leaked/no-ttl", "a key without a TTL, or a persistent node, outlives its owner", has(NoTTL)),
+	row("stuck/leaked/clock", "a wrong or stepped clock makes a key outlive its lease", has(NeedsClock), has(Stayed)),
+	row("stuck/leaked/long-ttl", "a key whose TTL is far longer than the lease outlives its owner",
+		has(TTLSet, overTwoLeases), has(Stayed)),
+	row("stuck/leaked/restored", "a failover or restart brings back a key that had been released",
+		has(Stayed), has(Reappeared)),
+	row("stuck/leaked/crash", "nothing removes what a crashed client wrote", has(Stayed), has(Crashed)),
+	row("stuck/leaked/lost-reply", "an acquire's write stays when its reply does not arrive",
+		has(Stayed), has(Replied, by(ledger.Acquire, ledger.Reentry), unanswered)),
+	row("stuck/leaked/clobbered", "a failed acquire replaces the holder's value, which then stays",
+		has(Stayed), has(Changed), has(Returned, by(ledger.Acquire), failure)),
+	row("stuck/leaked/abandoned", "an acquire that fails or gives up leaves what it wrote",
+		has(Stayed), has(Returned, by(ledger.Acquire), failure)),
+	row("stuck/leaked/permit", "a permit is taken and never returned", has(Unbalanced)).
+		or(has(Returned, by(ledger.Release), success), has(Stayed, permit)),
+	row("stuck/leaked/release", "a release succeeds and leaves the key or node",
+		has(Returned, by(ledger.Release), success), has(Stayed)),
+	row("stuck/leaked/failed-release", "a release that fails is not made up for",
+		has(Returned, by(ledger.Release), failure), has(Stayed)),
+}
+
+// overlapRows: the data of a holder did not keep another out.
+var overlapRows = []*Kind{
+	row("overlap/unchecked/own-node", "an acquire succeeds although its own node is gone", has(Unnoticed)),
+	row("overlap/identity/shared", "two clients or threads use one owner token", has(SameToken)),
+	row("overlap/identity/reused", "a client reuses its owner token, so a late request matches its next hold",
+		has(ReusedToken)),
+	row("overlap/expired/clock", "a wrong or stepped clock ends a lease before its holder expects it", has(NeedsClock)),
+
+	row("overlap/deleted/release", "a release deletes the key of another hold", has(Deleted, by(ledger.Release))),
+	row("overlap/deleted/inner-release", "an inner or repeated release frees the lock",
+		has(Deleted, by(ledger.InnerRelease))),
+	row("overlap/deleted/clean-up", "the cleanup of a failed attempt deletes a holder's key",
+		has(Deleted, by(ledger.CleanUp))),
+	row("overlap/deleted/acquire", "an acquire deletes a holder's key", has(Deleted, by(ledger.Acquire))),
+	row("overlap/deleted/renewal", "a renewal or Extend deletes a holder's key", has(Deleted, by(ledger.Renewal))),
+	row("overlap/deleted/background", "a request that no call waits for deletes a holder's key",
+		has(Deleted, by(ledger.Background))),
+
+	row("overlap/overwritten/renewal", "a former holder's renewal or Extend writes to the next holder's key",
+		has(Changed, by(ledger.Renewal))),
+	row("overlap/expired/shortened", "another client shortens the TTL of a holder's key",
+		has(Changed, shortens), has(Expired)),
+	row("overlap/overwritten/getset", "the GETSET of a race's loser replaces the winner's value",
+		has(Changed, by(ledger.Acquire), getSet)),
+	row("overlap/overwritten/acquire", "an acquire writes to a holder's key", has(Changed, by(ledger.Acquire))),
+	row("overlap/overwritten/reentry", "a former holder's re-acquire writes to the next holder's key",
+		has(Changed, by(ledger.Reentry))),
+	row("overlap/overwritten/release", "a release or cleanup writes to the key of another hold",
+		has(Changed, by(ledger.Release, ledger.CleanUp))),
+	row("overlap/overwritten/background", "a request that no call waits for writes to a holder's key",
+		has(Changed, by(ledger.Background))),
+
+	leaseRow("overlap/unrenewed/refused", "a renewal finds the key gone, and the hold goes on", has(Missed)),
+	row("overlap/lost/failover", "a promoted replica does not have the holder's key",
+		has(Wrote), has(Fault, ofKind(history.FaultFailOver))),
+	row("overlap/lost/server", "the server loses a holder's key, as in a restart", has(Wrote), has(Vanished)),
+
+	row("overlap/expired/session", "a holder relies on the lock after its session has expired",
+		has(Held), has(SessionExpired)),
+	row("overlap/expired/cut-short", "a re-entry with a shorter lease shortens the hold around it",
+		has(ExpiryAdvanced, by(ledger.Reentry))),
+	leaseRow("overlap/expired/not-refreshed", "a re-acquire or Extend succeeds without setting the TTL",
+		has(TTLKept, by(ledger.Reentry, ledger.Renewal))),
+	row("overlap/expired/inherited", "an acquire succeeds and keeps the TTL that an earlier hold had set",
+		has(TTLKept, by(ledger.Acquire))),
+	row("overlap/expired/short-ttl", "the key's TTL is shorter than the lease", has(TTLSet, short), has(Expired)).
+		or(has(ExpiredAtOnce, relative)),
+	row("overlap/expired/late-start", "the holder does not count its lease from the request, whose reply came late",
+		has(Delayed), has(Expired)),
+	row("overlap/expired/deadline", "the holder's deadline is later than the key's expiry",
+		has(Deadline), has(Expired)),
+
+	leaseRow("overlap/unrenewed/never-started", "no renewal is ever sent", has(NeverRenewed)),
+	leaseRow("overlap/unrenewed/no-effect", "a renewal reaches the key in time and does not prolong it",
+		has(Ineffective)),
+	leaseRow("overlap/unrenewed/gave-up", "renewal stops after one that failed or got no reply",
+		has(Replied, by(ledger.Renewal), errored), has(NoRenewal), has(RenewalPeriod), lacks(WaitsAt)).
+		or(has(Replied, by(ledger.Renewal)), has(NoRenewal), has(RenewerEnded)),
+	leaseRow("overlap/unrenewed/unanswered", "renewals fail or get no reply until the lease ends",
+		has(Replied, by(ledger.Renewal)), has(NoRenewal)).or(has(Replied, by(ledger.Renewal)), has(NextRenewal)),
+	leaseRow("overlap/unrenewed/stopped", "renewal stops, or does not start in one hold, although none has failed",
+		has(NoRenewal), has(RenewerEnded)).or(has(NoRenewal), has(RenewalPeriod), lacks(WaitsAt), lacks(Fault)),
+	leaseRow("overlap/unrenewed/too-late", "the next renewal is not sent before the lease ends", has(NoRenewal)).
+		or(has(NextRenewal)),
+
+	leaseRow("overlap/unchecked/extend", "Extend succeeds although another client has acquired the lock",
+		has(Returned, by(ledger.Renewal), success), has(Interrupted)),
+	row("lease/unchecked/revived", "a renewal takes the lock again after another client has held it",
+		has(Wrote, by(ledger.Renewal)), has(Interrupted)),
+	row("lease/unchecked/interrupted", "a hold goes on after another client has held the lock",
+		has(Held), has(Interrupted)),
+	row("overlap/unchecked/no-write", "an acquire succeeds without having left any data on the server",
+		has(WroteNothing)),
+	row("overlap/unchecked/minority", "an acquire succeeds without a majority of the servers", has(WroteToFew)),
+	row("overlap/unchecked/wake-up", "a waiter stops waiting and succeeds without listing the queue again",
+		has(Acquired), has(Present, ofMutex), has(Watched)),
+	row("overlap/unchecked/order", "an acquire succeeds behind an older node without waiting for it",
+		has(Acquired), has(Present, ofMutex)),
+	row("overlap/unchecked/limit", "an acquire succeeds although conflicting holders are on the server",
+		has(Acquired), has(Present)),
+}
+
+// waitRows: the lock is free, and no waiter takes it.
+var waitRows = []*Kind{
+	row("stuck/asleep/no-reply", "a call waits without a timeout for a reply that was lost",
+		has(Silent), has(Replied, lost), has(Fault, losing)),
+	row("stuck/asleep/session", "a waiter goes on waiting after its session has expired",
+		has(Silent, afterRequest), has(SessionExpired)),
+	row("stuck/asleep/wrong-node", "a waiter watches a node that is not ahead of its own",
+		has(Silent), has(WatchedLater)),
+	row("stuck/asleep/notified", "a waiter gets its notification and does not try again", has(Silent), has(Notified)),
+	row("stuck/asleep/missed-release", "a waiter starts to listen after the release, and does not check again",
+		has(Silent), has(Listened)),
+	row("stuck/asleep/no-retry", "a waiter gets no notification once the lock is free, and does not try again",
+		has(Silent, afterRequest), has(Gone)),
+	row("stuck/asleep/no-request", "an acquire waits inside its process and sends no request",
+		has(Silent, by(ledger.Acquire, ledger.Reentry)), lacks(Silent, afterRequest), lacks(Returned), lacks(Faulted),
+		lacks(Replied), lacks(FailedAgain)),
+	row("stuck/retrying/livelock", "waiters write the key and remove it again, and none succeeds", has(Withdrew)),
+	row("stuck/retrying/free-lock", "waiters do not acquire the lock although its key is absent",
+		has(Replied), has(Gone)),
+	row("stuck/retrying/release", "a release keeps repeating its request and does not return",
+		has(Repeated, by(ledger.Release))),
+	row("stuck/deadlock/key-order", "two acquires each have a key that the other waits for", has(Wanted)),
+}
+
+// callRows: a call fails, or gives a wrong result.
+var callRows = []*Kind{
+	row("errors/handle/failed-release", "after a failed release, the handle only returns errors",
+		has(Returned, by(ledger.Release)), has(FailedAgain), has(Silent), lacks(SessionExpired)),
+	row("errors/handle/lost-hold", "after losing a hold or its session, the handle only returns errors",
+		has(Returned), has(FailedAgain), has(SessionExpired)).or(has(Returned), has(FailedAgain), has(Expired)),
+	row("errors/handle/failed-acquire", "after a failed acquire, the handle only returns errors",
+		has(Returned, by(ledger.Acquire)), has(FailedAgain), has(Silent)),
+
+	row("query/answered/locally", "a query answers from its client's state, which is out of date",
+		has(Faulted, by(ledger.Query), success), has(Silent)),
+	row("query/answered/misread", "a query draws the wrong answer from the server's reply",
+		has(Faulted, by(ledger.Query), success), has(Replied, answered)),
+	row("query/answered/after-error", "a query answers although the server did not",
+		has(Faulted, by(ledger.Query), success), has(Replied)),
+
+	row("errors/needless/own-lease", "a hold keeps others out long after the lease that it asked for",
+		has(Returned, ownLease), has(Stayed)),
+	row("errors/needless/acquire", "an acquire fails, waits or is refused, and no fault excuses it",
+		has(Faulted, by(ledger.Acquire, ledger.Reentry))),
+	row("errors/needless/release", "a release fails, and no fault excuses it", has(Faulted, by(ledger.Release))),
+	row("errors/needless/extend", "Extend fails for a valid hold, and no fault excuses it",
+		has(Faulted, by(ledger.Renewal))),
+	row("errors/needless/query", "a query fails, and no fault excuses it", has(Faulted, by(ledger.Query), failure)),
+	row("errors/needless/loss-signal", "a loss is signalled, and no fault excuses it", has(LossSignal)),
+
+	row("token/counted/reset", "the counter of the fencing token expires, or is deleted or lost", has(CounterFell)),
+	row("token/counted/separately", "the fencing token is counted in another request than the one that wins",
+		has(FenceApart)),
+	row("token/counted/on-client", "the fencing token does not come from the server", has(FenceAbsent)),
+}
+
+// The ways in which a lock fails without a history, for OfCrash.
+const (
+	DataRace = "data-race"
+	Leak     = "leak"
+)
+
+// codeRows: the lock's own code fails.
+var codeRows = []*Kind{
+	row("code/panic/acquire", "an acquire panics", has(Aborted, as(lockcode.Panic), by(ledger.Acquire))),
+	row("code/panic/release", "a release panics", has(Aborted, as(lockcode.Panic), by(ledger.Release))),
+	row("code/panic/extend", "Extend panics", has(Aborted, as(lockcode.Panic), by(ledger.Renewal))),
+	row("code/panic/other", "the lock panics or throws", has(Aborted, as(lockcode.Panic))),
+	row("code/failed/assertion", "an assertion fails", has(Aborted, as(lockcode.Assertion))),
+	row("code/failed/exit", "the lock exits its process", has(Aborted, as(lockcode.Exit))),
+	row("code/failed/data-race", "the race detector reports a data race", has(Aborted, as(DataRace))),
+	row("code/spin-loop/no-wait", "a goroutine runs without ever waiting", has(Aborted, as(lockcode.Spin))),
+	row("code/deadlock/local", "a call waits for ever inside its own process", has(Aborted, as(lockcode.Deadlock))),
+	row("code/leaked/goroutines", "goroutines outlive their machine", has(Aborted, as(Leak))),
+	row("code/failed/process", "the process dies or hangs", has(Aborted)),
+}

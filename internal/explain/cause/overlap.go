@@ -1,0 +1,359 @@
+package cause
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
+)
+
+// grantOf finds the acquire by which a process held at the violation; nil if there is none.
+func (a *analysis) grantOf(process int) *ledger.Grant {
+	var found *checker.Claim
+	for i, hold := range a.holds {
+		// Of several holds at once it is the one that the violation names.
+		if hold.Process == process && hold.Start <= a.at && a.Event(hold.Acquire) != nil &&
+			(found == nil || found.End <= a.at || !slices.Contains(a.v.Events, found.Acquire)) {
+			found = &a.holds[i]
+		}
+	}
+	if found == nil {
+		return nil
+	}
+	return a.Grant(a.Op(a.Event(found.Acquire)), found.Start, found.End, a.at)
+}
+
+// overlap explains why the data of one holder did not keep another out.
+func (a *analysis) overlap() []Clause {
+	var grants []*ledger.Grant
+	for _, process := range a.v.Processes {
+		g := a.grantOf(process)
+		if g == nil {
+			return nil
+		}
+		grants = append(grants, g)
+	}
+	a.grants = grants
+	clauses := a.first(a.falselyExtended, a.cutShort, func() []Clause { return a.breach(a.Breach(grants, a.at)) })
+	if slices.ContainsFunc(grants, a.uncertain) {
+		a.withheld, a.clock = clauses, nil
+		return nil
+	}
+	return clauses
+}
+
+// uncertain reports whether a write that counts as a grant's may be that of another thread's acquire.
+func (a *analysis) uncertain(g *ledger.Grant) bool {
+	for _, w := range g.Writes {
+		for op := 0; op < a.Calls() && w.By.IsRequest() && w.By.Op == none; op++ {
+			if call, r := a.Invocation(op), a.Result(op); call.Node == w.By.Client && call.Process != g.Process &&
+				ledger.Acquires(call) && call.Time <= w.By.Sent && (r == nil || r.Time >= w.By.Sent) &&
+				a.Crash(call.Process, w.By.Sent) == nil {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// overlapInRecovery is overlap for the recovery check, whose violation names only the first holder's acquire.
+func (a *analysis) overlapInRecovery() []Clause {
+	won := func(e *history.Event) bool { return ledger.Acquires(e) && e.Type == history.OK }
+	held := a.cited(won)
+	if held == nil || a.cited(func(e *history.Event) bool { return e.Command == history.ProbeExclusion }) == nil {
+		return nil
+	}
+	var holders []*history.Event
+	for e := held; e != nil && e.F != history.Release; e = a.Event(e.Index + 1) {
+		if won(e) {
+			holders = append(holders, e)
+		}
+	}
+	if len(holders) < 2 {
+		return nil
+	}
+	inner := &analysis{Data: a.Data, v: a.v, at: holders[len(holders)-1].Time}
+	for _, r := range holders {
+		a.grants = append(a.grants, a.Grant(a.Op(r), r.Time, inner.at, inner.at))
+	}
+	return inner.breach(a.Breach(a.grants, inner.at))
+}
+
+// falselyExtended finds an Extend that succeeded at the violation, after another thread had acquired the lock.
+func (a *analysis) falselyExtended() []Clause {
+	r := a.LastEvent(a.at, func(e *history.Event) bool {
+		return e.Time < a.at || e.F == history.Extend && e.Type == history.OK && slices.Contains(a.v.Processes, e.Process)
+	})
+	if r == nil || r.Time < a.at {
+		return nil
+	}
+	clauses := a.outcome(Returned, a.Op(r))
+	latest := a.LastEvent(r.Time, func(e *history.Event) bool {
+		return e.Index < r.Index && ledger.Acquires(e) && e.Type == history.OK
+	})
+	if latest != nil && latest.Process != r.Process {
+		return append([]Clause{a.about(Interrupted, a.Op(latest))}, clauses...)
+	}
+	return clauses
+}
+
+// cutShort finds a re-entry with a lease of its own that moved the end of its hold earlier.
+func (a *analysis) cutShort() []Clause {
+	for _, g := range a.grants {
+		for _, w := range g.Writes {
+			for v, member := w.Next, w.NewMember(); v.Exists() && v.By.Time <= a.at; v = v.Next {
+				if e := v.By; e.Process == g.Process && a.RoleOf(e) == ledger.Reentry && a.Invocation(e.Op).Lease > 0 &&
+					(v.Shortens() || scoreFell(v, member)) {
+					c := a.on(ExpiryAdvanced, v)
+					if !v.Shortens() {
+						c.Member = member
+					}
+					return []Clause{c, a.held(g)}
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// scoreFell reports whether a version lowered the number that belongs to a member.
+func scoreFell(v *ledger.Version, member string) bool {
+	now, _ := v.Member(member)
+	before, _ := v.Previous.Member(member)
+	x, errNow := strconv.ParseFloat(now.Value, 64)
+	y, errBefore := strconv.ParseFloat(before.Value, 64)
+	return errNow == nil && errBefore == nil && x < y
+}
+
+// interference explains a holder's trouble by a request that had deleted or changed its data.
+func (a *analysis) interference() []Clause {
+	holder := a.grantOf(a.v.Processes[0])
+	if holder == nil {
+		return nil
+	}
+	return a.breach(a.Interference(holder, a.at))
+}
+
+// lostDuringHold is interference, or else the expiry of the holder's only key while it relied on that.
+func (a *analysis) lostDuringHold() []Clause {
+	holder := a.grantOf(a.v.Processes[0])
+	if clauses := a.interference(); clauses != nil || holder == nil || len(holder.Writes) != 1 {
+		return clauses
+	}
+	own, during := holder.Writes[0], &analysis{Data: a.Data, v: a.v, at: min(a.at, holder.End)}
+	end := own.End()
+	if end == nil || end.IsNode() || end.By.Kind != evidence.Expired || end.By.Time >= during.at {
+		return nil
+	}
+	clauses := during.expired(holder, own, end)
+	a.clock = during.clock
+	return clauses
+}
+
+// breach lists the facts of a breach.
+func (a *analysis) breach(b ledger.Breach) []Clause {
+	switch b.How {
+	case ledger.Unwritten:
+		return a.unwritten(b)
+	case ledger.Minority:
+		c := a.about(WroteToFew, b.Rival.Op)
+		c.Count = len(b.Rival.Servers())
+		return []Clause{c}
+	case ledger.Removed:
+		return a.removed(b)
+	case ledger.Replaced:
+		return a.replaced(b)
+	case ledger.Revived:
+		return a.changed(b.Change)
+	case ledger.Bypassed:
+		return a.bypassed(b)
+	case ledger.Unreplicated:
+		missing := Clause{Fact: NotReplicated, Value: b.Own, Other: b.Change.By}
+		return []Clause{a.wrote(b.Holder, b.Own), {Fact: Fault, Event: a.Failover(b.Change.By.Time)}, missing}
+	case ledger.SameMember:
+		c := a.of(SameToken, b.Rival.Last)
+		c.Other, c.Member = b.Own.By, b.Member
+		return []Clause{c, a.about(Acquired, b.Rival.Op)}
+	case ledger.Admitted:
+		clauses := []Clause{a.about(Acquired, b.Rival.Op)}
+		for _, g := range b.Others {
+			c := a.present(g.Writes[0], b.Rival)
+			c.Member, c.Count = g.Writes[0].NewMember(), len(b.Others)
+			clauses = append(clauses, c)
+		}
+		return clauses
+	}
+	return nil
+}
+
+// replaced blames the write to a holder's data, unless the holder's session had ended before it.
+func (a *analysis) replaced(b ledger.Breach) []Clause {
+	clauses := slices.Concat(a.changed(b.Change), a.ownerOf(b), a.acquired(b))
+	for _, e := range a.Requests(b.Holder.Op) {
+		for _, own := range e.Versions {
+			if !own.Exists() || !own.Value.Ephemeral {
+				continue
+			}
+			end := own.End()
+			if end != nil && !end.By.IsRequest() && b.Own.By.Number < end.By.Number && end.By.Number < b.Change.By.Number {
+				a.withheld, a.clock = clauses, nil
+				return a.removed(ledger.Breach{How: ledger.Removed, Holder: b.Holder, Rival: b.Rival, Own: own, Change: end})
+			}
+		}
+	}
+	return clauses
+}
+
+func (a *analysis) unwritten(b ledger.Breach) []Clause {
+	last := b.Rival.Last
+	clauses := []Clause{a.about(WroteNothing, b.Rival.Op)}
+	if last != nil && a.ExpiresAtOnce(last) {
+		if last.AbsoluteExpiry() {
+			a.suspect(a.ClockFault(last.Time, last.Client, last.Server), last)
+		}
+		return append(clauses, a.of(ExpiredAtOnce, last))
+	}
+	clauses = append(clauses, a.lastHeard(b.Rival.Op)...)
+	// Only a script can have granted the lock for the token. Other locks present it too, and are refused.
+	if b.Own != nil && last != nil && last.Answered(a.at) && len(last.Nested) > 0 {
+		clauses = append(clauses, a.token(last, b.Own, b.Holder)...)
+	}
+	return clauses
+}
+
+// removed lists what became of a holder's key, node or member.
+func (a *analysis) removed(b ledger.Breach) (clauses []Clause) {
+	end, holder := b.Change, b.Holder
+	switch {
+	case end.By.IsRequest():
+		c := a.on(Deleted, end)
+		c.Role, c.Member, c.Other = a.RoleOfRemoval(end.By, holder), b.Member, end.Previous.Writer
+		if b.Member != "" {
+			c.Other = b.Own.By
+		}
+		clauses = slices.Concat([]Clause{c}, a.prior(end), a.faultsOf(end.By, end.By.Time))
+		if c.Role != ledger.InnerRelease {
+			clauses = append(clauses, a.ownerOf(b)...)
+		}
+		clauses = append(clauses, a.acquired(b)...)
+	case end.IsNode():
+		clauses = []Clause{a.wrote(holder, b.Own), a.lost(end), a.held(holder)}
+	default:
+		clauses = a.lapsed(holder, b.Own, end)
+	}
+	for i := range clauses {
+		if c := &clauses[i]; c.Value == end && c.Fact != Read {
+			c.Count = len(ledger.Filter(b.Elsewhere, func(v *ledger.Version) bool { return v.By.Kind == end.By.Kind }))
+		}
+	}
+	if end.IsNode() && holder.Last != nil && end.By.Time < holder.Last.Time && end.By.Time <= a.Result(holder.Op).Time {
+		c := a.about(Unnoticed, holder.Op)
+		c.Value = end
+		return append(ledger.Filter(clauses, func(c Clause) bool { return c.Fact != Held }), c)
+	}
+	return clauses
+}
+
+// changed says that a request wrote to what another client had written.
+func (a *analysis) changed(v *ledger.Version) []Clause {
+	c := a.on(Changed, v)
+	c.Other = v.Previous.Writer
+	return slices.Concat([]Clause{c}, a.prior(v), a.faultsOf(v.By, v.By.Time))
+}
+
+// prior cites what the request that made a version acted on: a read of the key, or a request that went unanswered.
+func (a *analysis) prior(v *ledger.Version) []Clause {
+	if e := a.Before(v.By); e != nil && !e.Answered(v.By.Sent) && !a.InBackground(v.By) && e.Faults != nil {
+		return append([]Clause{a.replied(e, v.By.Sent)}, a.faultsOf(e, v.By.Sent)...)
+	}
+	read := a.DecidingRead(v.By, v.Key)
+	if read == nil || ledger.Verb(read.Args) == ledger.Verb(v.By.Args) {
+		return nil
+	}
+	c := a.of(Read, read)
+	c.Value, c.Other = v, v.By
+	return []Clause{c}
+}
+
+// ownerOf tells why a request could take a holder's data for its own, or for expired.
+func (a *analysis) ownerOf(b ledger.Breach) []Clause {
+	e := b.Change.By
+	if clauses := a.token(e, b.Change.Previous, b.Holder); clauses != nil {
+		return clauses
+	}
+	if a.RoleOf(e) == ledger.Acquire {
+		a.suspect(a.clockAhead(b), e)
+	}
+	return nil
+}
+
+// token finds that a request presented the token of a hold which it did not belong to.
+func (a *analysis) token(e *ledger.Entry, v *ledger.Version, holder *ledger.Grant) []Clause {
+	token := a.Presents(e, v)
+	if token == "" || !a.From(v.Writer, holder.Process) {
+		return nil
+	}
+	c := a.of(SameToken, e)
+	if c.Member, c.Other = token, v.Writer; !a.From(e, holder.Process) {
+		return []Clause{c}
+	}
+	// The hold's own Extend or renewal has its token by right.
+	earlier := e.Sent < v.Writer.Sent || e.Op != none && e.Op < holder.Op ||
+		e.Op == holder.Op && (!a.Late(e) || !a.header.Renews)
+	if c.Fact, c.Value, c.Other = ReusedToken, v, a.SentBefore(v.Writer, token); !earlier || c.Other == nil {
+		return nil
+	}
+	return []Clause{c}
+}
+
+// bypassed explains an acquire on ZooKeeper that succeeded behind an older node.
+func (a *analysis) bypassed(b ledger.Breach) []Clause {
+	clauses := []Clause{a.about(Acquired, b.Rival.Op), a.present(b.Own, b.Rival)}
+	requests := a.Requests(b.Rival.Op)
+	for i, e := range slices.Backward(requests) {
+		next := a.Result(e.Op).Time
+		if i+1 < len(requests) {
+			next = requests[i+1].Sent
+		}
+		switch {
+		case e.Watches() && (!e.Lists() || e.Arrived < next): // a listing with a watch may end the call at once
+			return append(clauses, a.of(Watched, e))
+		case e.Lists():
+			return append(clauses, a.replied(e, a.at))
+		}
+	}
+	return append(clauses, a.lastHeard(b.Rival.Op)...)
+}
+
+// acquired adds the rival's success, unless the rival's acquire made the change itself.
+func (a *analysis) acquired(b ledger.Breach) []Clause {
+	if b.Rival == nil || b.Rival == b.Holder || b.Rival.Op == b.Change.By.Op {
+		return nil
+	}
+	return []Clause{a.about(Acquired, b.Rival.Op)}
+}
+
+func (a *analysis) present(v *ledger.Version, rival *ledger.Grant) Clause {
+	return Clause{Fact: Present, Value: v, Other: v.By, To: a.Result(rival.Op).Time}
+}
+
+// wrote cites a holder's write, and points at the last request of its acquire.
+func (a *analysis) wrote(holder *ledger.Grant, v *ledger.Version) Clause {
+	c := a.of(Wrote, v.Writer)
+	if c.Value = v; holder.Last != nil {
+		c.Source = a.Source(holder.Last)
+	}
+	return c
+}
+
+// held says that a hold went on at the violation. It points at what the holder had last sent.
+func (a *analysis) held(holder *ledger.Grant) Clause {
+	c := a.about(Held, holder.Op)
+	if c.To = min(a.at, holder.End); holder.Latest != nil && len(holder.Latest.Stack) > 0 {
+		c.Source = a.Source(holder.Latest)
+	}
+	return c
+}

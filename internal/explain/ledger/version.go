@@ -1,0 +1,126 @@
+package ledger
+
+import (
+	"slices"
+
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+)
+
+// Slot is a key on one Redis server, or a ZooKeeper node.
+type Slot struct{ Store, Key string }
+
+// IsNode reports whether the slot is on ZooKeeper.
+func (s Slot) IsNode() bool { return s.Store == "" }
+
+// Version is the state of a slot from one entry on.
+type Version struct {
+	Slot
+
+	Value *evidence.Value // nil = it does not exist
+	By    *Entry
+	// Writer wrote the data. It is not By if that has only set the TTL or copied the value.
+	Writer *Entry
+	// Created is the version since which the slot has existed.
+	Created *Version
+	// TTLSet is the version that set the TTL which this one has. For a replica's copy it is on the primary.
+	TTLSet         *Version
+	Previous, Next *Version
+}
+
+func (v *Version) follows(previous *Version) {
+	v.Previous, previous.Next = previous, v
+	if !v.Exists() || !previous.Exists() {
+		return
+	}
+	v.Created = previous.Created
+	if v.Value.Data == previous.Value.Data {
+		v.Writer = previous.Writer
+	}
+	if v.Value.Deadline == previous.Value.Deadline {
+		v.TTLSet = previous.TTLSet
+	}
+}
+
+// copies notes that replication or a restart has reproduced the data of an earlier version.
+func (v *Version) copies(original *Version) {
+	v.Writer = original.Writer
+	for o := original; o.Exists(); o = o.Previous { // a replica may lag behind the renewals
+		if o.Value.Deadline == v.Value.Deadline {
+			v.TTLSet = o.TTLSet
+			return
+		}
+	}
+}
+
+// Exists is false for nil, too.
+func (v *Version) Exists() bool { return v != nil && v.Value != nil }
+
+func (v *Version) expires() bool { return v.Value.Deadline != 0 || v.Value.Ephemeral }
+
+// End is the version that removed the slot; nil if none did.
+func (v *Version) End() *Version {
+	for v.Exists() {
+		v = v.Next
+	}
+	return v
+}
+
+// Overwrote reports whether a request replaced a value as a whole.
+func (v *Version) Overwrote() bool {
+	return v.Writer == v.By && v.By.Runs(v.Key, "SET", "GETSET", "SETEX", "PSETEX", "SETDATA")
+}
+
+// Shortens reports whether the version moved the key's expiry earlier.
+func (v *Version) Shortens() bool {
+	return v.Exists() && v.Previous.Exists() && v.Value.Deadline != 0 && v.Value.Deadline < v.Previous.Value.Deadline
+}
+
+// Members are those of a collection; nil for other values.
+func (v *Version) Members() []evidence.Member {
+	if !v.Exists() {
+		return nil
+	}
+	return v.Value.Members
+}
+
+// Member finds a member by its name.
+func (v *Version) Member(name string) (evidence.Member, bool) {
+	members := v.Members()
+	if i := slices.IndexFunc(members, func(m evidence.Member) bool { return m.Name == name }); i >= 0 {
+		return members[i], true
+	}
+	return evidence.Member{}, false
+}
+
+// Has reports whether the value is a collection with a member.
+func (v *Version) Has(member string) bool {
+	_, found := v.Member(member)
+	return found
+}
+
+// NewMember is the last member that the version added; "" if there is none.
+func (v *Version) NewMember() string {
+	for _, m := range slices.Backward(v.Members()) {
+		if !v.Previous.Has(m.Name) {
+			return m.Name
+		}
+	}
+	return ""
+}
+
+// Span finds the versions that added and removed a member which v has. removed is nil if it stayed.
+func (v *Version) Span(member string) (added, removed *Version) {
+	added, removed = v, v
+	for added.Previous.Has(member) {
+		added = added.Previous
+	}
+	for removed != nil && removed.Has(member) {
+		removed = removed.Next
+	}
+	return added, removed
+}
+
+// removes reports whether the version deleted the slot or one of its members, and added none.
+func (v *Version) removes() bool {
+	return !v.Exists() || len(v.Members()) < len(v.Previous.Members()) && v.NewMember() == ""
+}
