@@ -29,3 +29,11 @@ require (
 )
 
 replace github.com/picklock-dev/picklock => ..
+
+// redsync and rueidis ask for later versions. With those of the main module, both modules share one build of picklock.
+// examples/stores tests a later go-redis.
+replace (
+	github.com/klauspost/cpuid/v2 => github.com/klauspost/cpuid/v2 v2.2.10
+	github.com/redis/go-redis/v9 => github.com/redis/go-redis/v9 v9.22.0
+	golang.org/x/sys => golang.org/x/sys v0.48.0
+)
