@@ -56,6 +56,8 @@
 //	return CALL ok|busy|cancelled|error <TEXT>
 //	                              after new, TEXT lists the handle's methods, "lost" if it reports losses,
 //	                              and NAME=true for its properties that are true
+//	raised CALL <TEXT> <STACK>    the exception with which a constructor, job or loop is about to return, followed by
+//	                              "; caused by ..." for each cause. CALL 0 is a background task that has died of it
 //	until CALL SPAN               the hold of this call ends SPAN from now
 //	token CALL NUMBER
 //	lost CALL

@@ -54,7 +54,7 @@ var shapes = map[string]string{
 	"from": "itd", "dial": "itn", "write": "intd", "keepalive": "in", "close": "i",
 	"backoff": "i", "point": "it", "return": "iwt", "until": "in", "token": "in", "lost": "i",
 	"job": "it", "leader": "it", "work": "ind", "leave": "i", "duty": "id",
-	"log": "it", "abort": "iwtd", "refuse": "itd", "idle": "i",
+	"log": "it", "raised": "itd", "abort": "iwtd", "refuse": "itd", "idle": "i",
 }
 
 func parseAction(line string) (a action, err error) {
