@@ -11,13 +11,13 @@ import (
 )
 
 func TestReferenceIsComplete(t *testing.T) {
-	page, err := os.ReadFile("docs/api.md")
+	page, err := os.ReadFile("docs/reference/options.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	want := func(text string) {
 		if !strings.Contains(string(page), text) {
-			t.Errorf("docs/api.md lacks %s", text)
+			t.Errorf("docs/reference/options.md lacks %s", text)
 		}
 	}
 	for _, value := range []any{picklock.Lock{}, picklock.Mutex{}} {

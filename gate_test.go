@@ -21,7 +21,7 @@ func TestGatePage(t *testing.T) {
 	if !long.Tests() {
 		t.Skip("it builds a module of its own; PICKLOCK_LONG=1 has it run")
 	}
-	text, err := os.ReadFile(filepath.Join("docs", "gate.md"))
+	text, err := os.ReadFile(filepath.Join("docs", "tutorials", "lock.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 // Job is a function of an application that does some work under a lock. The application keeps its own lock, key and
-// lease, and [Machine.Work] stands in for the work. See docs/jobs.md.
+// lease, and [Machine.Work] stands in for the work. See docs/guides/jobs.md.
 type Job struct {
 	// New prepares the job as a program on machine m would, and returns the function to call. It may connect. A call that
 	// returns without having entered the work is a skip, whatever its error.
@@ -40,7 +40,7 @@ type Job struct {
 }
 
 // Leader is a loop that runs on every machine, and does a duty again and again on the one that it has elected.
-// [Machine.Duty] stands in for the duty. See docs/jobs.md.
+// [Machine.Duty] stands in for the duty. See docs/guides/jobs.md.
 type Leader struct {
 	// New prepares the loop as a program on machine m would, and returns it. It may connect. The loop runs until its
 	// context ends, and must have stopped doing the duty when it then returns.

@@ -144,14 +144,14 @@ func setupOf(t *testing.T, d declaration, program string) runner.Setup {
 }
 
 func TestJobReferenceIsComplete(t *testing.T) {
-	page, err := os.ReadFile("docs/jobs.md")
+	page, err := os.ReadFile("docs/guides/jobs.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, value := range []any{picklock.Job{}, picklock.Leader{}} {
 		for field := range reflect.TypeOf(value).Fields() {
 			if !strings.Contains(string(page), "`"+field.Name+"`") {
-				t.Errorf("docs/jobs.md lacks %s", field.Name)
+				t.Errorf("docs/guides/jobs.md lacks %s", field.Name)
 			}
 		}
 	}

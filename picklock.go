@@ -72,9 +72,10 @@ type Lock struct {
 	// thread may hold several keys at once.
 	LeasePerCall, PermitsPerCall, KeyPerCall bool
 
-	// Strict names the warnings that fail the test, such as "ignores-context", or "all". See docs/suite.md.
+	// Strict names the warnings that fail the test, such as "ignores-context", or "all". See docs/reference/suite.md.
 	Strict []string
-	// Known lists the defects and warnings that are accepted for now. Any other fails the test. See docs/defects.md.
+	// Known lists the defects and warnings that are accepted for now. Any other fails the test. See
+	// docs/guides/defects.md.
 	Known []Defect
 }
 

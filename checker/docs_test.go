@@ -11,7 +11,7 @@ import (
 
 // TestVerdictsPage compares the manual with the tables of properties and exemptions.
 func TestVerdictsPage(t *testing.T) {
-	const path = "../docs/verdicts.md"
+	const path = "../docs/reference/verdicts.md"
 	page, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

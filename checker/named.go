@@ -17,8 +17,8 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
-// Model is a named sequential specification of a lock; docs/histories.md lists them. The zero value is the model that
-// Check derives from the guarantees.
+// Model is a named sequential specification of a lock; docs/guides/histories.md lists them. The zero value is the model
+// that Check derives from the guarantees.
 type Model struct {
 	Name string
 	// Guarantees and Permits are what the model implies for other properties.

@@ -9,6 +9,6 @@
 //
 //	maybe 1/2 pause holder for 8s..15s on holder before DEL #1..3
 //
-// docs/faults.md has every kind with its syntax and an example. A [Swarm] makes plans by itself: each seed switches a
-// random subset of the kinds off and draws how often the others strike from a wide range.
+// docs/reference/faults.md has every kind with its syntax and an example. A [Swarm] makes plans by itself: each seed
+// switches a random subset of the kinds off and draws how often the others strike from a wide range.
 package faults

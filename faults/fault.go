@@ -42,7 +42,7 @@ type Fault struct {
 // Kind says what happens.
 type Kind int
 
-// The kinds of faults. docs/faults.md has the syntax and an example of each.
+// The kinds of faults. docs/reference/faults.md has the syntax and an example of each.
 const (
 	Crash        Kind = iota + 1 // the process dies, its connections with it
 	Restart                      // a crashed or running machine comes back

@@ -57,10 +57,10 @@ func TestFormsEndWithWhen(t *testing.T) {
 	}
 }
 
-// TestDocumentation checks that docs/faults.md has the syntax of every form, word for word, with at least one example
-// of that kind, and that all examples are in their canonical form.
+// TestDocumentation checks that docs/reference/faults.md has the syntax of every form, word for word, with at least one
+// example of that kind, and that all examples are in their canonical form.
 func TestDocumentation(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join("..", "docs", "faults.md"))
+	text, err := os.ReadFile(filepath.Join("..", "docs", "reference", "faults.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,7 +83,7 @@ func TestDocumentation(t *testing.T) {
 	}
 	for syntax := range kinds {
 		if examples[syntax] == 0 {
-			t.Errorf("docs/faults.md lacks the syntax or an example of %q", syntax)
+			t.Errorf("docs/reference/faults.md lacks the syntax or an example of %q", syntax)
 		}
 	}
 }
@@ -92,15 +92,15 @@ func checkExample(t *testing.T, kind Kind, example string) {
 	t.Helper()
 	fault, err := Parse(example)
 	if err != nil {
-		t.Errorf("docs/faults.md: %q: %v", example, err)
+		t.Errorf("docs/reference/faults.md: %q: %v", example, err)
 		return
 	}
 	if kind != 0 && fault.Kind != kind {
-		t.Errorf("docs/faults.md: %q is of kind %q, but stands under %q", example, fault.Kind, kind)
+		t.Errorf("docs/reference/faults.md: %q is of kind %q, but stands under %q", example, fault.Kind, kind)
 	}
 	canonical := strings.TrimSuffix(fault.String(), " at start")
 	if canonical != example {
-		t.Errorf("docs/faults.md: the example %q would be written as %q", example, canonical)
+		t.Errorf("docs/reference/faults.md: the example %q would be written as %q", example, canonical)
 	}
 }
 

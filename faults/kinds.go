@@ -3,7 +3,8 @@ package faults
 // form is everything that is known about one kind of fault, except how it is injected.
 type form struct {
 	kind Kind
-	// syntax is how it is written. The parser and the writer follow it, and docs/faults.md is checked against it.
+	// syntax is how it is written. The parser and the writer follow it, and docs/reference/faults.md is checked against
+	// it.
 	syntax string
 	// effect says what it does to the one that it is injected into. What stands in braces is filled in, see Describe.
 	effect string

@@ -19,7 +19,7 @@ type dataset struct {
 	rows    func(*checker.Timeline) [][]string
 }
 
-// datasets lists the tables of a run; docs/output.md explains their columns.
+// datasets lists the tables of a run; docs/reference/output.md explains their columns.
 var datasets = []dataset{
 	{"events", []string{
 		"index", "time_ns", "process", "node", "type", "f", "key", "value", "error", "clock", "token", "deadline_ns",

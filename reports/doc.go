@@ -3,7 +3,7 @@
 // whole or not at all. Plots are drawn by package chart, which a Run names where it wants them, so that whoever imports
 // this package has no plotting to build.
 //
-// docs/output.md explains each file, each column of the tables and each key of the JSON; a test compares it with what
-// is written. The tables of many runs can be put one below the other, and no spreadsheet runs what somebody has put
-// into the name of a lock.
+// docs/reference/output.md explains each file, each column of the tables and each key of the JSON; a test compares it
+// with what is written. The tables of many runs can be put one below the other, and no spreadsheet runs what somebody
+// has put into the name of a lock.
 package reports

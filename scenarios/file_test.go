@@ -136,7 +136,7 @@ func TestParseErrors(t *testing.T) {
 
 // TestKeysAreDescribed looks on the page about scenario files for each key that one can have.
 func TestKeysAreDescribed(t *testing.T) {
-	page, err := os.ReadFile("../docs/scenarios.md")
+	page, err := os.ReadFile("../docs/reference/scenarios.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -146,7 +146,7 @@ func TestKeysAreDescribed(t *testing.T) {
 	}
 	for _, name := range names {
 		if !strings.Contains(string(page), "`"+name+"`") {
-			t.Errorf("docs/scenarios.md does not name the key `%s`", name)
+			t.Errorf("docs/reference/scenarios.md does not name the key `%s`", name)
 		}
 	}
 }

@@ -15,7 +15,7 @@ import (
 )
 
 // Profile is the service time of servers. A server does one thing at a time, so requests queue. In the zero Profile
-// they take no time. docs/plots.md describes the model.
+// they take no time. docs/reference/plots.md describes the model.
 type Profile struct {
 	Name      string
 	Redis     RedisTimes
@@ -48,7 +48,7 @@ const (
 	DefaultProfile = "loopback"
 )
 
-// loopback was measured with "picklock calibrate"; docs/benchmarks.md has the method.
+// loopback was measured with "picklock calibrate"; docs/reference/benchmarks.md has the method.
 var loopback = Profile{
 	Name: DefaultProfile,
 	Redis: RedisTimes{

@@ -24,7 +24,7 @@ func TestCampaignPage(t *testing.T) {
 	if !long.Tests() {
 		t.Skip("it runs a dozen campaigns; PICKLOCK_LONG=1 has it run")
 	}
-	text, err := os.ReadFile(filepath.Join(docs, "campaign.md"))
+	text, err := os.ReadFile(filepath.Join(docs, "guides", "campaign.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,7 +74,7 @@ func TestCampaignPage(t *testing.T) {
 
 // TestExitCodes checks that the page gives each exit code that there is.
 func TestExitCodes(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(docs, "commands.md"))
+	text, err := os.ReadFile(filepath.Join(docs, "reference", "commands.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -34,7 +34,7 @@ func newCheck() *cobra.Command {
 		Use:   "check FILE...",
 		Short: "Check histories from picklock, Jepsen or your own tests",
 		Long: `Check checks recorded histories. FILE may be a run's directory, or - for
-standard input. docs/histories.md describes the formats and models.
+standard input. docs/guides/histories.md describes the formats and models.
 
 By default it checks all properties, and the history must exercise
 mutual-exclusion and linearizability. It must exercise each one that --property
@@ -86,7 +86,7 @@ func (c *checkCommand) read(args []string) (err error) {
 	for _, name := range c.properties {
 		p := checker.Property(strings.ToLower(strings.TrimSpace(name)))
 		if !p.Known() && !slices.Contains(recorded.Extra, p) {
-			return usage("--property: there is no property %q; docs/verdicts.md lists them", name)
+			return usage("--property: there is no property %q; docs/reference/verdicts.md lists them", name)
 		}
 		c.Properties = append(c.Properties, p)
 	}

@@ -26,7 +26,7 @@ func TestReadme(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	picture := filepath.Join(filepath.Dir(readme), "docs", "dead-record.png")
+	picture := filepath.Join(filepath.Dir(readme), "docs", "images", "dead-record.png")
 	text, shown := read(t, readme), read(t, picture)
 	at := readmeExample.FindStringSubmatchIndex(text)
 	if at == nil {
@@ -57,7 +57,7 @@ func TestReadme(t *testing.T) {
 
 // TestShownScenario runs the scenario that the page about scenario files shows: what it says must come out.
 func TestShownScenario(t *testing.T) {
-	_, after, _ := strings.Cut(read(t, filepath.Join(docs, "scenarios.md")), "```yaml\n")
+	_, after, _ := strings.Cut(read(t, filepath.Join(docs, "reference", "scenarios.md")), "```yaml\n")
 	scenario, _, found := strings.Cut(after, "```\n")
 	if !found {
 		t.Fatal("the page shows no scenario")
@@ -87,12 +87,12 @@ func run(t *testing.T, folder string, args ...string) (printed string, code int)
 
 // TestScenarioKeys looks on the page about scenario files for each key that one can have.
 func TestScenarioKeys(t *testing.T) {
-	page, keys := read(t, filepath.Join(docs, "scenarios.md")), 0
+	page, keys := read(t, filepath.Join(docs, "reference", "scenarios.md")), 0
 	source := read(t, filepath.Join(docs, "..", "scenarios", "file.go"))
 	for _, key := range regexp.MustCompile(`(?m)^\t(?:\w+\(|\{)"(\w+)",`).FindAllStringSubmatch(source, -1) {
 		keys++
 		if !strings.Contains(page, "`"+key[1]+"`") {
-			t.Errorf("docs/scenarios.md does not name the key `%s`", key[1])
+			t.Errorf("docs/reference/scenarios.md does not name the key `%s`", key[1])
 		}
 	}
 	if keys < 20 {

@@ -17,8 +17,8 @@ import (
 func TestFigurePages(t *testing.T) {
 	long.Only(t)
 	blocks := regexp.MustCompile("(?s)```console(\n.*?)\n```")
-	images := regexp.MustCompile(`(?:\(|src=")([\w-]+\.png)(?: |" title=)"(\S+)"`)
-	for _, name := range []string{"getset-race.md", "plots.md"} {
+	images := regexp.MustCompile(`(?:\(|src=")\.\./(images/[\w-]+\.png)(?: |" title=)"(\S+)"`)
+	for _, name := range []string{"tutorials/getset-race.md", "reference/plots.md"} {
 		t.Run(name, func(t *testing.T) {
 			page, folder := strings.ReplaceAll(read(t, filepath.Join(docs, name)), "\\\n", ""), t.TempDir()
 			if !blocks.MatchString(page) || !images.MatchString(page) {
@@ -68,10 +68,10 @@ func checkConsoleExample(t *testing.T, folder, example string) {
 }
 
 func TestPlotsPageNamesEveryKind(t *testing.T) {
-	page := read(t, filepath.Join(docs, "plots.md"))
+	page := read(t, filepath.Join(docs, "reference", "plots.md"))
 	for _, kind := range slices.Concat(chart.PlotKinds(), chart.SweepKinds()) {
 		if !strings.Contains(page, "`"+kind+"`") {
-			t.Errorf("docs/plots.md does not describe the plot %s", kind)
+			t.Errorf("docs/reference/plots.md does not describe the plot %s", kind)
 		}
 	}
 }

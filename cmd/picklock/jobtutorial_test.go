@@ -14,14 +14,14 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
 
-// TestJobTutorial follows docs/job-tutorial.md, and compares the counterexample with the one that it shows.
+// TestJobTutorial follows docs/tutorials/job.md, and compares the counterexample with the one that it shows.
 func TestJobTutorial(t *testing.T) {
 	long.Only(t)
 	const python = "/usr/bin/python3" // the page shows the messages of Debian's redis-py
 	if err := exec.Command(python, "-c", "import redis").Run(); err != nil {
 		long.Missing(t, "the test needs %s with redis: %v", python, err)
 	}
-	path := filepath.Join(docs, "job-tutorial.md")
+	path := filepath.Join(docs, "tutorials", "job.md")
 	page, folder := read(t, path), t.TempDir()
 	blocks := map[string][]string{}
 	for _, block := range regexp.MustCompile("(?s)```(\\w+)\n(.*?)```").FindAllStringSubmatch(page, -1) {

@@ -40,7 +40,7 @@ var codeSpans = regexp.MustCompile("`([^`]+)`")
 // A heading can name several files, and a name that begins with a dot is another ending of the one before it.
 func outputPage(t *testing.T) map[string][]string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(docs, "output.md"))
+	text, err := os.ReadFile(filepath.Join(docs, "reference", "output.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -98,7 +98,7 @@ func newSweep(in *lockSource) *cobra.Command {
 // knownFinding checks what a mechanism or a property is called.
 func knownFinding(name string) (string, error) {
 	if !mechanism.Known(name) && !checker.Property(name).Known() {
-		return "", fmt.Errorf("want a property, or a bug such as R1; docs/verdicts.md and FAULTS.md have them")
+		return "", fmt.Errorf("want a property, or a bug such as R1; docs/reference/verdicts.md and FAULTS.md have them")
 	}
 	return name, nil
 }

@@ -183,7 +183,7 @@ func TestRelay(t *testing.T) {
 
 // TestPage injects each fault that the page about servers lists.
 func TestPage(t *testing.T) {
-	page, err := os.ReadFile("../../docs/servers.md")
+	page, err := os.ReadFile("../../docs/guides/servers.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/impl/redislock"
 )
 
-// docs/production.md shows newLock and withLock.
+// docs/guides/production.md shows newLock and withLock.
 
 func newLock(client *redis.Client, name string) (*redislock.SetNX, error) {
 	return redislock.NewSetNX(impl.Environment{

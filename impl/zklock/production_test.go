@@ -14,7 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/impl/zklock"
 )
 
-// docs/production.md shows newLock.
+// docs/guides/production.md shows newLock.
 
 func newLock(servers []string, path string) (*zklock.Repaired, *zk.Conn, error) {
 	const timeout = 10 * time.Second

@@ -66,8 +66,8 @@ func TestCauses(t *testing.T) {
 // TestManualShowsARealCounterexample ties the example in the manual to what TestCauses has checked.
 func TestManualShowsARealCounterexample(t *testing.T) {
 	example := readFile(t, "testdata/causes/no-owner-check.txt")
-	if !strings.Contains(readFile(t, "../../docs/counterexamples.md"), example) {
-		t.Errorf("docs/counterexamples.md should show:\n%s", example)
+	if !strings.Contains(readFile(t, "../../docs/guides/counterexamples.md"), example) {
+		t.Errorf("docs/guides/counterexamples.md should show:\n%s", example)
 	}
 }
 

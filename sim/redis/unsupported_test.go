@@ -68,9 +68,9 @@ func TestReplicaGetsFieldsStreamsAndFunctions(t *testing.T) {
 	}
 }
 
-// TestManual generates the lists at the end of docs/redis.md.
+// TestManual generates the lists at the end of docs/reference/redis.md.
 func TestManual(t *testing.T) {
-	const path = "../../docs/redis.md"
+	const path = "../../docs/reference/redis.md"
 	const marker = "<!-- Generated from here on: go test ./sim/redis -run Manual -rewrite -->\n"
 	since := func(redis, valkey int) string {
 		return strings.ReplaceAll(fmt.Sprintf("%d.%d | %d.%d", redis/100, redis%100, valkey/100, valkey%100), "99.99", "no")

@@ -103,8 +103,8 @@ func (l *polling) delete(ctx context.Context) error {
 	return l.client.Del(ctx, l.key).Err()
 }
 
-// twoStep is the lock of docs/gate.md: it sets the TTL in a second request, and releases without a check. Its further
-// bugs:
+// twoStep is the lock of docs/tutorials/lock.md: it sets the TTL in a second request, and releases without a check. Its
+// further bugs:
 //
 //	try-no-ttl        a TryLock with code of its own never sets the TTL
 //	try-skips-ttl     a TryLock that shares the code of Lock never sets the TTL

@@ -1,5 +1,5 @@
 // Package signatures has three locks with accepted defects, and switches for harmless changes and further bugs. They
-// measure how well a test with accepted defects tells the two apart; see docs/benchmarks.md.
+// measure how well a test with accepted defects tells the two apart; see docs/reference/benchmarks.md.
 package signatures
 
 import (

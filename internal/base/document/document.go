@@ -100,7 +100,8 @@ func oneLine(err error) error {
 	message := located.GetMessage()
 	var unknown *yaml.UnknownFieldError
 	if errors.As(err, &unknown) {
-		message = strings.Replace(message, "unknown field", "unknown key", 1) + "; see docs/scenarios.md for the keys"
+		message = strings.Replace(message, "unknown field", "unknown key", 1) +
+			"; see docs/reference/scenarios.md for the keys"
 	}
 	return At(position, errors.New(strings.Join(strings.Fields(message), " ")))
 }
@@ -119,7 +120,8 @@ func (v *Value) UnmarshalYAML(node ast.Node) error {
 func (v Value) refusePanic(err *error, something string) {
 	if cause := recover(); cause != nil {
 		*err = v.At(fmt.Errorf(
-			"invalid YAML: a value, a list or a map is incomplete; see docs/scenarios.md for what %s looks like", something))
+			"invalid YAML: a value, a list or a map is incomplete; see docs/reference/scenarios.md for what %s looks like",
+			something))
 	}
 }
 
@@ -157,12 +159,12 @@ func Keys(source []byte, something string, names []string) (map[string]Value, er
 	}
 	fields, ok := whole.node.(ast.MapNode)
 	if !ok {
-		return nil, whole.At(errors.New("want keys with their values; see docs/scenarios.md for the keys"))
+		return nil, whole.At(errors.New("want keys with their values; see docs/reference/scenarios.md for the keys"))
 	}
 	for field := fields.MapRange(); field.Next(); {
 		if key := field.Key().GetToken(); !slices.Contains(names, key.Value) {
 			place := Text{Line: key.Position.Line, Column: key.Position.Column}
-			return nil, At(place, fmt.Errorf("unknown key %q; see docs/scenarios.md for the keys", key.Value))
+			return nil, At(place, fmt.Errorf("unknown key %q; see docs/reference/scenarios.md for the keys", key.Value))
 		}
 	}
 	var values map[string]Value

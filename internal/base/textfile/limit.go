@@ -6,7 +6,7 @@ import (
 	"strconv"
 )
 
-// Size limits, in bytes as stored. See docs/limits.md.
+// Size limits, in bytes as stored. See docs/reference/limits.md.
 const (
 	MaxScenario = 1 << 20  // scenarios, fault files and other hand-written files
 	MaxReplay   = 16 << 20 // replay files and scripts, which have a line per message or event

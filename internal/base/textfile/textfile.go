@@ -79,7 +79,7 @@ func withoutPath(err error) error {
 type TooLargeError int64
 
 func (e TooLargeError) Error() string {
-	return fmt.Sprintf("larger than the limit of %d MiB; see docs/limits.md", int64(e)>>20)
+	return fmt.Sprintf("larger than the limit of %d MiB; see docs/reference/limits.md", int64(e)>>20)
 }
 
 // Limit returns a reader that fails after limit bytes. io.LimitReader would truncate the input silently.

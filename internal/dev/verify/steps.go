@@ -163,7 +163,8 @@ func unquoted(arguments string) string {
 	})
 }
 
-// notation matches what docs/counterexamples.md lists as short for something: a cut, a decoded record, a Unix time.
+// notation matches what docs/guides/counterexamples.md lists as short for something: a cut, a decoded record, a Unix
+// time.
 var notation = regexp.MustCompile(`\.\.(#\d+)?|and \d+ more$|<c\d[^>]*>|@-?\d+\.\d{3}s`)
 
 // start is what a right clock shows at simulated time 0.

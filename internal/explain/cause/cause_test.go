@@ -35,9 +35,9 @@ func TestNames(t *testing.T) {
 	}
 }
 
-// TestManualListsTheNames keeps docs/causes.md equal to the table.
+// TestManualListsTheNames keeps docs/reference/causes.md equal to the table.
 func TestManualListsTheNames(t *testing.T) {
-	const path = "../../../docs/causes.md"
+	const path = "../../../docs/reference/causes.md"
 	page, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

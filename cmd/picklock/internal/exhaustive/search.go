@@ -1,5 +1,5 @@
-// Package exhaustive explores every schedule and fault placement of a small scenario. docs/search.md describes what
-// that covers.
+// Package exhaustive explores every schedule and fault placement of a small scenario. docs/guides/search.md describes
+// what that covers.
 package exhaustive
 
 import (

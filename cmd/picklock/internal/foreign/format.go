@@ -1,4 +1,4 @@
-// Package foreign reads and writes histories in the formats of Jepsen and other tools. See docs/histories.md.
+// Package foreign reads and writes histories in the formats of Jepsen and other tools. See docs/guides/histories.md.
 //
 // An error is one line that names the line of the file. Whatever a file leaves open, and the reader had to decide, is
 // listed in Recording.Assumed.
