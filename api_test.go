@@ -11,28 +11,26 @@ import (
 )
 
 func TestReferenceIsComplete(t *testing.T) {
-	page, err := os.ReadFile("docs/reference/options.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	want := func(text string) {
-		if !strings.Contains(string(page), text) {
-			t.Errorf("docs/reference/options.md lacks %s", text)
+	want := func(path, text string) {
+		if page, err := os.ReadFile(path); err != nil {
+			t.Fatal(err)
+		} else if !strings.Contains(string(page), text) {
+			t.Errorf("%s lacks %s", path, text)
 		}
 	}
-	for _, value := range []any{picklock.Lock{}, picklock.Mutex{}} {
+	for _, value := range []any{picklock.Lock{}, picklock.Mutex{}, picklock.Job{}, picklock.Leader{}} {
 		for field := range reflect.TypeOf(value).Fields() {
 			if field.IsExported() {
-				want("`" + field.Name + "`")
+				want("docs/reference/options.md", "`"+field.Name+"`")
 			}
 		}
 	}
 	for method := range reflect.TypeFor[*picklock.Machine]().Methods() {
-		want("`" + method.Name + "`")
+		want("docs/guides/go.md", "`"+method.Name+"`")
 	}
 	flag.VisitAll(func(f *flag.Flag) {
 		if strings.HasPrefix(f.Name, "picklock.") {
-			want("`-" + f.Name + "=")
+			want("docs/guides/go.md", "`-"+f.Name+"=")
 		}
 	})
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
 
+const gatePage = "docs/tutorials/lock.md"
+
 // block finds the fenced blocks of a page, each with the file that the text before it names, if it does.
 var block = regexp.MustCompile("(?ms)(?:`([a-z_]+\\.go)`[^`]*)?^```([a-z]+)\n(.*?)^```$")
 
@@ -21,7 +23,7 @@ func TestGatePage(t *testing.T) {
 	if !long.Tests() {
 		t.Skip("it builds a module of its own; PICKLOCK_LONG=1 has it run")
 	}
-	text, err := os.ReadFile(filepath.Join("docs", "tutorials", "lock.md"))
+	text, err := os.ReadFile(gatePage)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,7 +56,7 @@ func TestGatePage(t *testing.T) {
 					t.Fatalf("%s: %v, and the page says %q\n%s", command, err, comment, out)
 				} else if breaks {
 					failed++
-					checkReadme(t, out)
+					checkShownFailure(t, out)
 					checkFailure(t, string(text), out)
 					if !bothBugs.MatchString(out) {
 						t.Errorf("%s does not tell what is wrong with the lock:\n%s", command, out)
@@ -89,20 +91,20 @@ func checkFailure(t *testing.T, page, out string) {
 	}
 }
 
-// checkReadme compares the README's first example with the failure of the page's lock, up to its first defect's end.
-func checkReadme(t *testing.T, out string) {
-	text, err := os.ReadFile("README.md")
+// checkShownFailure compares the failure that the page shows with the printed one, up to its first defect's end.
+func checkShownFailure(t *testing.T, out string) {
+	text, err := os.ReadFile(gatePage)
 	at, found := shownFailure.FindSubmatchIndex(text), printedFailure.FindStringSubmatch(out)
 	if at == nil || found == nil {
-		t.Fatalf("the README shows no failure, or none was printed: %v\n%s", err, out)
+		t.Fatalf("the page shows no failure, or none was printed: %v\n%s", err, out)
 	}
 	printed := strings.ReplaceAll(found[1], "\n        ", "\n")
 	if sample.Rewrite() {
-		if err := os.WriteFile("README.md", slices.Concat(text[:at[2]], []byte(printed), text[at[3]:]), 0o644); err != nil {
+		if err := os.WriteFile(gatePage, slices.Concat(text[:at[2]], []byte(printed), text[at[3]:]), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	} else if printed != string(text[at[2]:at[3]]) {
-		t.Errorf("the README's first example differs from this; -rewrite updates it:\n%s", printed)
+		t.Errorf("the page's failure differs from this; -rewrite updates it:\n%s", printed)
 	}
 }
 

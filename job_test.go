@@ -2,8 +2,6 @@ package picklock_test
 
 import (
 	"context"
-	"os"
-	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -141,18 +139,4 @@ func setupOf(t *testing.T, d declaration, program string) runner.Setup {
 		t.Fatal(err)
 	}
 	return runner.Setup{Scenario: s, Implementation: "subject", Locks: (*runner.Locks)(nil).With(entry), Seed: 1}
-}
-
-func TestJobReferenceIsComplete(t *testing.T) {
-	page, err := os.ReadFile("docs/guides/jobs.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, value := range []any{picklock.Job{}, picklock.Leader{}} {
-		for field := range reflect.TypeOf(value).Fields() {
-			if !strings.Contains(string(page), "`"+field.Name+"`") {
-				t.Errorf("docs/guides/jobs.md lacks %s", field.Name)
-			}
-		}
-	}
 }

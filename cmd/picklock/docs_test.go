@@ -16,21 +16,18 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
 
-// readmeExample finds the command of the README's example and what it shows as its output.
-var readmeExample = regexp.MustCompile("(?s)\n\\$ go run ./cmd/picklock ([^\n]*)\n(.*?)```")
+// readmeExample finds the command of the README's example in the tutorial, and what that shows as its output.
+var readmeExample = regexp.MustCompile("(?s)\n\\$ picklock (hunt [^\n]*)\n(.*?\n)\\$ ")
 
 // TestReadme runs the README's example, which finds a violation, and compares what it prints and draws with what the
-// README shows.
+// tutorial and the README show.
 func TestReadme(t *testing.T) {
-	readme, err := filepath.Abs(filepath.Join(docs, "..", "README.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	picture := filepath.Join(filepath.Dir(readme), "docs", "images", "dead-record.png")
-	text, shown := read(t, readme), read(t, picture)
+	tutorial := filepath.Join(docs, "tutorials", "getset-race.md")
+	picture := filepath.Join(docs, "images", "dead-record.png")
+	text, shown := read(t, tutorial), read(t, picture)
 	at := readmeExample.FindStringSubmatchIndex(text)
-	if at == nil {
-		t.Fatal("the README has no example")
+	if at == nil || !strings.Contains(read(t, filepath.Join(docs, "..", "README.md")), text[at[2]:at[3]]) {
+		t.Fatal("the README and the tutorial have no example in common")
 	}
 	folder := t.TempDir()
 	printed, code := run(t, folder, strings.Fields(text[at[2]:at[3]])...)
@@ -43,12 +40,12 @@ func TestReadme(t *testing.T) {
 	}
 	drawn := read(t, plots[0])
 	if sample.Rewrite() {
-		write(t, readme, text[:at[4]]+printed+text[at[5]:])
+		write(t, tutorial, text[:at[4]]+printed+text[at[5]:])
 		write(t, picture, drawn)
 		return
 	}
 	if diff := cmp.Diff(text[at[4]:at[5]], printed); diff != "" {
-		t.Errorf("the example prints something else (-README +printed); -rewrite takes it over:\n%s", diff)
+		t.Errorf("the example prints something else (-tutorial +printed); -rewrite takes it over:\n%s", diff)
 	}
 	if shown != drawn {
 		t.Errorf("the example draws something else than %s; -rewrite takes it over", picture)
@@ -124,6 +121,33 @@ func TestLinks(t *testing.T) {
 			} else if anchor != "" && filepath.Ext(target) == ".md" && !slices.Contains(anchors(read(t, target)), anchor) {
 				t.Errorf("%s: there is no heading #%s in %s", page, anchor, target)
 			}
+		}
+	}
+}
+
+// TestNamedPages checks that the pages which messages and comments name exist, with their anchors.
+func TestNamedPages(t *testing.T) {
+	named := regexp.MustCompile(`docs/([\w/-]+\.md)(?:#([\w-]+))?`)
+	for _, pattern := range []string{"*.go", "*.py", "*js", "*.ts", "*.java", "*.y*ml", ".ci/*"} {
+		for _, file := range files(t, pattern) {
+			if strings.Contains(file, "testdata") { // earlier releases had other pages
+				continue
+			}
+			for _, name := range named.FindAllStringSubmatch(read(t, file), -1) {
+				page, err := os.ReadFile(filepath.Join(docs, name[1]))
+				if err != nil || name[2] != "" && !slices.Contains(anchors(string(page)), name[2]) {
+					t.Errorf("%s names %s, which does not exist", file, name[0])
+				}
+			}
+		}
+	}
+}
+
+func TestIndexListsEveryPage(t *testing.T) {
+	index := read(t, filepath.Join(docs, "README.md"))
+	for _, page := range files(t, "docs/*/*.md") {
+		if link := filepath.ToSlash(page[len(docs)+1:]); !strings.Contains(index, "]("+link+")") {
+			t.Errorf("docs/README.md has no link to %s", link)
 		}
 	}
 }

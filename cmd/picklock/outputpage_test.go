@@ -40,13 +40,11 @@ var codeSpans = regexp.MustCompile("`([^`]+)`")
 // A heading can name several files, and a name that begins with a dot is another ending of the one before it.
 func outputPage(t *testing.T) map[string][]string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(docs, "reference", "output.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := read(t, filepath.Join(docs, "reference", "output.md")) +
+		read(t, filepath.Join(docs, "internals", "formats.md"))
 	page := map[string][]string{}
 	var headings []string
-	for line := range strings.Lines(string(text)) {
+	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
 		if title := strings.TrimLeft(line, "#"); title != line {
 			if headings = namesIn(title); len(headings) == 0 {
@@ -54,6 +52,9 @@ func outputPage(t *testing.T) map[string][]string {
 			}
 		}
 		if cells := strings.Split(line, "|"); len(cells) > 2 && cells[0] == "" {
+			if files := namesIn(cells[1]); headings[0] == "Tables" && len(files) == 1 { // a file and its columns
+				page[files[0]] = namesIn(cells[2])
+			}
 			for _, heading := range headings {
 				page[heading] = append(page[heading], namesIn(cells[1])...)
 			}

@@ -181,7 +181,7 @@ func TestRelay(t *testing.T) {
 	}
 }
 
-// TestPage injects each fault that the page about servers lists.
+// TestPage injects each fault that the page about servers lists, and examples of the other kinds.
 func TestPage(t *testing.T) {
 	page, err := os.ReadFile("../../docs/guides/servers.md")
 	if err != nil {
@@ -190,13 +190,29 @@ func TestPage(t *testing.T) {
 	redis, _ := NewRedis([]string{"client"}, redis.Options{}, nil)
 	zooKeeper, _ := NewZooKeeper([]string{"client"}, zookeeper.Options{}, nil)
 	listed := regexp.MustCompile("(?m)^\\| `([^-`][^`]+)`").FindAllStringSubmatch(string(page), -1)
-	for _, line := range listed {
-		_, first := redis.Inject(line[1])
-		if _, second := zooKeeper.Inject(line[1]); first != nil && second != nil {
-			t.Errorf("%s: %v; %v", line[1], first, second)
+	lines := []string{
+		"lose request of client>redis silent on client before EVALSHA",
+		"delay client>redis by 2s on client before DEL",
+		"delay reply of client>redis by 2s",
+		"cut client>redis for 3s silent",
+		"crash redis",
+		"restart redis empty",
+		"roll back redis by 1s",
+		"fail script of client>redis at write #2 on client before EVALSHA",
+		"evict job* on redis",
+		"busy redis for 2s",
+		"lose event of client>zookeeper",
+	}
+	for _, match := range listed {
+		lines = append(lines, match[1])
+	}
+	for _, line := range lines {
+		_, first := redis.Inject(line)
+		if _, second := zooKeeper.Inject(line); first != nil && second != nil {
+			t.Errorf("%s: %v; %v", line, first, second)
 		}
 	}
-	if len(listed) < 15 {
+	if len(listed) < 4 {
 		t.Errorf("only %d faults were found", len(listed))
 	}
 }

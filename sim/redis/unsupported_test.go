@@ -68,9 +68,9 @@ func TestReplicaGetsFieldsStreamsAndFunctions(t *testing.T) {
 	}
 }
 
-// TestManual generates the lists at the end of docs/reference/redis.md.
+// TestManual generates the lists at the end of docs/reference/redis.md and docs/internals/conformance.md.
 func TestManual(t *testing.T) {
-	const path = "../../docs/reference/redis.md"
+	const path, gaps = "../../docs/reference/redis.md", "../../docs/internals/conformance.md"
 	const marker = "<!-- Generated from here on: go test ./sim/redis -run Manual -rewrite -->\n"
 	since := func(redis, valkey int) string {
 		return strings.ReplaceAll(fmt.Sprintf("%d.%d | %d.%d", redis/100, redis%100, valkey/100, valkey%100), "99.99", "no")
@@ -92,11 +92,14 @@ func TestManual(t *testing.T) {
 	for _, key := range sortedKeys(supported) {
 		text += fmt.Sprintf("| %s | %s |\n", key, code(supported[key]))
 	}
-	text += "\n## Unsupported options\n\n| Since Redis | Since Valkey | Commands | Options |\n| --- | --- | --- | --- |\n"
+	golden(t, path, text)
+	text, _, _ = strings.Cut(readFile(t, gaps), marker)
+	text += marker + "\n## Unsupported Redis options\n\n" +
+		"| Since Redis | Since Valkey | Commands | Options |\n| --- | --- | --- | --- |\n"
 	for _, m := range missingOptions {
 		text += fmt.Sprintf("| %s | %s | %s |\n", since(m.redis, m.valkey), title(code(strings.Fields(m.commands))),
 			code(strings.Fields(m.options)))
 	}
-	golden(t, path, text+"\n## Unsupported Lua functions\n\n"+code(missingLua)+"\n\n## Unsupported commands\n\n"+
+	golden(t, gaps, text+"\n## Unsupported Lua functions\n\n"+code(missingLua)+"\n\n## Unsupported Redis commands\n\n"+
 		code(missing)+"\n")
 }
