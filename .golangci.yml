@@ -102,6 +102,7 @@ linters:
             - github.com/picklock-dev/picklock/checker/history
             - github.com/picklock-dev/picklock/internal
             - github.com/goccy/go-yaml
+            - golang.org/x/sys/unix
             - pgregory.net/rapid
         harness:
           files:

@@ -77,6 +77,12 @@ type Lock struct {
 	// Known lists the defects and warnings that are accepted for now. Any other fails the test. See
 	// docs/guides/defects.md.
 	Known []Defect
+
+	// Confined has the kernel refuse real connections, and changes to files outside t.TempDir and Writable. A refusal
+	// makes the result unknown. Files and connections that the test has opened before stay usable. It needs Linux.
+	Confined bool
+	// Writable lists further files and directories that confined code may change.
+	Writable []string
 }
 
 // Mutex is what a test does with a lock. Lock and Unlock must be there; the other fields are for locks that can do
@@ -257,7 +263,7 @@ func (l Lock) entry(name string) *impl.Entry {
 	pause := min(max(l.Lease/1000, time.Millisecond), 10*time.Millisecond)
 	e := &impl.Entry{
 		Name: name, Backend: "redis", Library: true, Servers: l.Servers > 1, ServerVersion: l.ServerVersion,
-		Lease: l.Lease, Recovery: l.Recovery,
+		Lease: l.Lease, Recovery: l.Recovery, Confined: l.Confined, Writable: l.Writable,
 		Guarantees: impl.Guarantees{
 			Leased: true, Reentrant: l.Reentrant, Fair: l.Fair, Renewed: l.Renews, CleansUp: l.CleansUp,
 			Replicated: l.Replicated, Cluster: l.Cluster, SharedHandle: l.SharedHandle,

@@ -41,6 +41,9 @@ type Entry struct {
 	Strict string `json:",omitzero"`
 	// Known lists the defects and warnings that do not fail it.
 	Known []KnownDefect `json:",omitzero"`
+	// Confined says that its worker may make no real connection, and change only temporary files and those of Writable.
+	Confined bool     `json:"-"`
+	Writable []string `json:"-"`
 	// New makes a handle. It connects nothing: the first call that needs a server dials it.
 	New func(env Environment, settings Settings) (Lock, error)
 }

@@ -23,6 +23,11 @@ func (p Proxy) Abort(kind, message, stack string) {
 	p.Fail(&lockcode.Abort{Kind: kind, Machine: p.node.name, At: p.node.world.Now(), Message: message, Stack: stack})
 }
 
+// Refuse ends the run without a verdict. It may be called from outside the world, while a machine's code is running.
+func (p Proxy) Refuse(reason string) {
+	p.node.world.failure.put(&lockcode.Abort{Kind: lockcode.Unsupported, At: p.node.world.Now(), Message: reason})
+}
+
 // Traced reports whether the run keeps a full trace, and so the program's output.
 func (p Proxy) Traced() bool { return p.node.world.config.Trace == Full }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/internal/base/confine"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/guest"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
@@ -61,7 +62,12 @@ func (f *guestFlags) check(p *locktest.Package) error {
 // open registers the locks of --in, in whichever language they are.
 func (f *guestFlags) open(ctx context.Context, p *locktest.Package, messages io.Writer) error {
 	if !guest.Handles(p.Name) {
-		return p.Open(ctx, messages)
+		err := p.Open(ctx, messages)
+		confined := slices.ContainsFunc(p.Locks, func(d campaign.Description) bool { return d.Confined })
+		if confined && confine.Available() != nil {
+			writeLine(messages, "note: ", confine.Warning(confine.Available()))
+		}
+		return err
 	}
 	f.Path, p.Flags, p.Clocks = p.Name, f.words(), true
 	err := p.OpenForeign(func(directory string) (locktest.Foreign, error) { return f.load(ctx, directory, messages) })
@@ -87,6 +93,9 @@ func (f *guestFlags) load(
 	g, err := guest.Start(ctx, launch)
 	if err != nil {
 		return foreign, err
+	}
+	if launch = g.Launch(); launch.Confinement.Warning != "" {
+		writeLine(messages, "note: ", launch.Confinement.Warning)
 	}
 	err = g.Rehearse()
 	if g.Close(); err != nil {
@@ -126,7 +135,7 @@ func checkSharing(ctx context.Context, program string, launch guest.Launch, mess
 }
 
 func guestWorker(ctx context.Context, program string, launch guest.Launch, flags ...string) *exec.Cmd {
-	argument, _ := json.Marshal(launch) // it has only strings
+	argument, _ := json.Marshal(launch) // it has only plain values
 	c := exec.CommandContext(ctx, program, append([]string{"worker", "guest", string(argument)}, flags...)...)
 	c.Args[0], c.Env = os.Args[0], campaign.WorkerEnvironment()
 	return c

@@ -57,12 +57,15 @@ type Description struct {
 	Strict     string // as in impl.Entry
 	// Known is as in impl.Entry, or nil. The pointer keeps descriptions comparable.
 	Known *[]impl.KnownDefect `json:",omitempty"`
+	// Confined is as in impl.Entry.
+	Confined bool `json:",omitempty"`
 }
 
 // DescriptionOf describes a lock with its number of servers and its lease.
 func DescriptionOf(e impl.Entry, servers int, lease time.Duration) Description {
 	d := Description{
 		Name: e.Name, Backend: e.Backend, Guarantees: e.Guarantees, Servers: servers, Lease: lease, Strict: e.Strict,
+		Confined: e.Confined,
 	}
 	if len(e.Known) > 0 {
 		d.Known = &e.Known

@@ -46,8 +46,9 @@ func Test(t *testing.T, entry impl.Entry, servers int, lease time.Duration) {
 	case os.Getenv(campaign.DescribeVariable) != "":
 		err = campaign.Describe(description)
 	case os.Getenv(campaign.ServeVariable) != "":
-		err = serve(t, entry)
+		err = serveConfined(t, entry)
 	default:
+		warnIfUnconfined(entry)
 		err = (&trial{t: t, lock: description, strict: strict}).run()
 	}
 	if err != nil {

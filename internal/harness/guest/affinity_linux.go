@@ -36,21 +36,21 @@ func newAffinity(worker, guest int) *affinity {
 func (a *affinity) step() {
 	switch a.steps++; a.steps % affinityPeriod {
 	case 0:
-		confine(&a.allowed, a.worker, a.guest)
+		pin(&a.allowed, a.worker, a.guest)
 	case affinityFree:
 		var cpu uint32
 		if _, _, errno := unix.RawSyscall(unix.SYS_GETCPU, uintptr(unsafe.Pointer(&cpu)), 0, 0); errno == 0 {
 			var only unix.CPUSet
 			only.Set(int(cpu))
-			confine(&only, a.worker, a.guest)
+			pin(&only, a.worker, a.guest)
 		}
 	}
 }
 
 // end frees the worker. The guest may be gone, and its ID in use again.
-func (a *affinity) end() { confine(&a.allowed, a.worker) }
+func (a *affinity) end() { pin(&a.allowed, a.worker) }
 
-func confine(cpus *unix.CPUSet, pids ...int) {
+func pin(cpus *unix.CPUSet, pids ...int) {
 	for _, pid := range pids {
 		threads, _ := os.ReadDir(filepath.Join("/proc", strconv.Itoa(pid), "task"))
 		for _, thread := range threads {

@@ -54,6 +54,7 @@ func optionKey(name string) string { return strings.ToLower(strings.ReplaceAll(n
 // would otherwise go untested.
 func (d *declaration) set(name, value string, strict bool) error {
 	key, options := optionKey(name), d.options()
+	options["confined"], options["writable"] = &d.Confined, (*paths)(&d.Writable)
 	d.stated = append(d.stated, key)
 	truth, errTruth := strconv.ParseBool(value)
 	number, errNumber := strconv.ParseFloat(value, 64)
@@ -81,6 +82,10 @@ func (d *declaration) set(name, value string, strict bool) error {
 		if strict || strings.Contains(value, "'") {
 			*option = strings.FieldsFunc(value, func(r rune) bool { return strings.ContainsRune("[](){}', ", r) })
 		}
+	case *paths: // an attribute is the lock's own
+		if strict {
+			return option.set(name, value)
+		}
 	case *[]picklock.Defect: // JSON; an attribute is the lock's own
 		if strict {
 			return decodeKnown(value, option)
@@ -89,6 +94,8 @@ func (d *declaration) set(name, value string, strict bool) error {
 		if !strict { // no truth value is a misspelling of these
 			delete(options, "strict")
 			delete(options, "known")
+			delete(options, "confined") // "confirmed" is an ordinary attribute
+			delete(options, "writable")
 		}
 		known := slices.Sorted(maps.Keys(options))
 		if meant := near.Meant(key, known); meant != "" && (strict || errTruth == nil && errNumber != nil) {

@@ -48,8 +48,9 @@ type LoadError struct {
 
 func (e *LoadError) Error() string { return e.Message }
 
-// Start starts a guest and has it load its file. The end of ctx interrupts the loading.
-func Start(ctx context.Context, launch Launch) (*Guest, error) {
+// load starts a process and has it load the file. If only the file is at fault, it returns the guest with the error.
+func load(ctx context.Context, launch Launch, confinement Confinement) (*Guest, error) {
+	launch.Confinement = &confinement
 	timeout := 20 * time.Second
 	if text := os.Getenv(timeoutVariable); text != "" {
 		var err error
@@ -57,19 +58,19 @@ func Start(ctx context.Context, launch Launch) (*Guest, error) {
 			return nil, fmt.Errorf("%s is %q: want a duration such as 1m", timeoutVariable, text)
 		}
 	}
-	command := exec.Command(launch.Args[0], launch.Args[1:]...)
+	command := exec.Command(launch.Args[0], launch.arguments()...)
 	command.Env = append(append(os.Environ(), "TZ=UTC"), launch.Env...)
-	p, err := startProcess(command, timeout)
+	p, err := startProcess(command, timeout, confinement.Guarded)
 	if err != nil {
 		return nil, err
 	}
 	defer context.AfterFunc(ctx, func() { kill(command) })()
 	g := &Guest{launch: launch, process: p}
-	if err := g.describe(launch.Language); err != nil {
+	if err := g.confineLoading(); err != nil {
 		g.Close()
 		return nil, err
 	}
-	return g, nil
+	return g, g.describe(launch.Language)
 }
 
 // ShareProcessor keeps this process and the guest on one processor until Close. It is for a process that does nothing
@@ -172,6 +173,10 @@ func (g *Guest) lockEntry(d *declaration, language string) (impl.Entry, error) {
 			"object has one request at a time: declare them on separate locks")
 	}
 	lock := d.withDefaults()
-	lock.New = func(on *picklock.Machine) (picklock.Mutex, error) { return g.machine(on).newMutex(d, on) }
+	lock.New = func(on *picklock.Machine) (picklock.Mutex, error) {
+		m := g.machine(on)
+		g.enforce(d)
+		return m.newMutex(d, on)
+	}
 	return lock.Entry(language + "/" + d.name)
 }

@@ -32,6 +32,7 @@ func (g *Guest) newFunction(d *declaration, on *picklock.Machine) (func(context.
 }
 
 func (m *machine) newApplication(d *declaration) (*handle, error) {
+	m.guest.enforce(d)
 	h := &handle{machine: m}
 	members, err := h.construct("new"+string(d.kind), d.name, m.on)
 	if err != nil {
@@ -112,6 +113,7 @@ func (g *Guest) Rehearse() error {
 		}
 		construct := newEvent("new"+string(d.kind), 1, encode(d.name), decimal(d.Lease.Microseconds()), "1", server,
 			encode("job"))
+		g.enforce(d)
 		actions, err := g.offstage(construct, newEvent("sources", 0))
 		if err != nil {
 			return err

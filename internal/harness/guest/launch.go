@@ -31,6 +31,10 @@ type Launch struct {
 	File     string // the name of the user's file, without its directory
 	Args     []string
 	Env      []string // added to the environment
+
+	Path        string       // of the user's file
+	Scratch     string       // the directory that a confined guest may write
+	Confinement *Confinement // nil until a guest has read the file's options
 }
 
 // language is all that the host knows about one.
@@ -98,6 +102,7 @@ func (f File) Prepare(ctx context.Context, directory string) (Launch, error) {
 	}
 	launch, err := l.launch(ctx, f, shim)
 	launch.Language, launch.File = l.name, filepath.Base(f.Path)
+	launch.Path, launch.Scratch = f.Path, directory
 	launch.Args = append(launch.Args, strings.Join(f.Shared, ","))
 	return launch, err
 }

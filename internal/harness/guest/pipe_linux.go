@@ -6,28 +6,33 @@ import (
 	"syscall"
 	"time"
 	"unsafe"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/picklock-dev/picklock/internal/base/confine"
 )
 
 // quickPipe reads and writes without involving Go's scheduler. A worker has nothing else to do during a step, and
 // parking its thread and waking the runtime's monitor each time costs a fifth of a run. The file is nonblocking.
 type quickPipe struct {
-	file *os.File
-	raw  syscall.RawConn
+	file  *os.File
+	raw   syscall.RawConn
+	guard *confine.Guard // may be nil
 }
 
-func quick(file *os.File) io.ReadWriter {
+func quick(file *os.File, guard *confine.Guard) io.ReadWriter {
 	raw, err := file.SyscallConn()
 	if err != nil {
 		return file
 	}
-	return quickPipe{file, raw}
+	return quickPipe{file, raw, guard}
 }
 
 // try returns the number of bytes transferred, or 0 if the ordinary way has to be taken.
 func (p quickPipe) try(call uintptr, data []byte) (n int) {
 	_ = p.raw.Control(func(fd uintptr) {
 		if call == syscall.SYS_READ {
-			awaitInput(fd)
+			p.awaitInput(fd)
 		}
 		done, _, errno := syscall.RawSyscall(call, fd, uintptr(unsafe.Pointer(unsafe.SliceData(data))), uintptr(len(data)))
 		if errno == 0 {
@@ -37,15 +42,15 @@ func (p quickPipe) try(call uintptr, data []byte) (n int) {
 	return n
 }
 
-// awaitInput keeps other goroutines, the watchdog among them, waiting. So it gives up soon.
-func awaitInput(fd uintptr) {
-	const pollIn = 1
-	poll := struct {
-		fd               int32
-		events, returned int16
-	}{fd: int32(fd), events: pollIn}
+// awaitInput keeps other goroutines, the watchdog among them, waiting. So it gives up soon, and at once if the guest
+// waits for that of the guard.
+func (p quickPipe) awaitInput(fd uintptr) {
+	poll := [2]unix.PollFd{{Fd: int32(fd), Events: unix.POLLIN}, {Fd: -1, Events: unix.POLLIN}}
+	if p.guard != nil {
+		poll[1].Fd = int32(p.guard.Descriptor())
+	}
 	limit := syscall.NsecToTimespec(int64(10 * time.Millisecond))
-	_, _, _ = syscall.RawSyscall6(syscall.SYS_PPOLL, uintptr(unsafe.Pointer(&poll)), 1, uintptr(unsafe.Pointer(&limit)),
+	_, _, _ = syscall.RawSyscall6(syscall.SYS_PPOLL, uintptr(unsafe.Pointer(&poll)), 2, uintptr(unsafe.Pointer(&limit)),
 		0, 0, 0)
 }
 

@@ -5,6 +5,8 @@ package guest
 import (
 	"io"
 	"os"
+
+	"github.com/picklock-dev/picklock/internal/base/confine"
 )
 
-func quick(file *os.File) io.ReadWriter { return file }
+func quick(file *os.File, _ *confine.Guard) io.ReadWriter { return file }

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/base/confine"
 	"github.com/picklock-dev/picklock/internal/base/cputime"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/sim"
@@ -34,6 +35,9 @@ type process struct {
 	timeout  atomic.Int64 // of a step, in nanoseconds
 	affinity *affinity    // may be nil
 
+	guard                  *confine.Guard // may be nil
+	refused, refusedInLoad atomic.Pointer[confine.Access]
+
 	steps   atomic.Int64 // odd during a step
 	world   atomic.Pointer[sim.Proxy]
 	hung    atomic.Bool
@@ -45,7 +49,7 @@ type process struct {
 	actions []action
 }
 
-func startProcess(command *exec.Cmd, timeout time.Duration) (*process, error) {
+func startProcess(command *exec.Cmd, timeout time.Duration, guarded bool) (*process, error) {
 	p := &process{command: command, exited: make(chan struct{}), stall: noStall}
 	p.timeout.Store(int64(timeout))
 	theirEvents, events, errEvents := os.Pipe()
@@ -56,7 +60,9 @@ func startProcess(command *exec.Cmd, timeout time.Duration) (*process, error) {
 	command.ExtraFiles = []*os.File{theirEvents, theirReplies}
 	command.Stdout, command.Stderr, command.WaitDelay = &p.output, &p.output, time.Second
 	err := errors.Join(errEvents, errReplies, errInput, detach(command))
-	if err == nil {
+	if err == nil && guarded {
+		p.guard, err = confine.Start(command)
+	} else if err == nil {
 		err = command.Start()
 	}
 	if err != nil {
@@ -64,7 +70,7 @@ func startProcess(command *exec.Cmd, timeout time.Duration) (*process, error) {
 		return nil, err
 	}
 	p.lifeline, p.events, p.replies = lifeline, events, replies
-	p.writer, p.reader = quick(events), bufio.NewReader(quick(replies))
+	p.writer, p.reader = quick(events, nil), bufio.NewReader(quick(replies, p.guard))
 	go func() {
 		_ = command.Wait() // ProcessState tells
 		close(p.exited)
@@ -152,7 +158,7 @@ func (p *process) step(at stamp, e event) ([]action, error) {
 			p.line = append(strconv.AppendInt(p.line[:0], p.stall(a.text, a.id).Microseconds(), 10), '\n')
 			_, _ = p.writer.Write(p.line)
 		} else if p.actions = append(p.actions, a); a.verb == "idle" {
-			return p.actions, nil
+			return p.withRefusal(p.actions), nil
 		}
 	}
 }
@@ -162,6 +168,9 @@ func (p *process) death() error {
 	<-p.exited
 	if err := p.starved.Load(); err != nil {
 		return *err
+	}
+	if a := p.refused.Load(); a != nil {
+		return errors.New(a.Refusal("writable"))
 	}
 	headline := fmt.Sprintf("the process died (%v)", p.command.ProcessState)
 	crash := &lockcode.Crash{}
@@ -184,6 +193,9 @@ func (p *process) close() time.Duration {
 	default:
 		kill(p.command)
 		<-p.exited
+	}
+	if p.guard != nil {
+		p.guard.Close()
 	}
 	_, _ = p.events.Close(), p.replies.Close()
 	return p.command.ProcessState.UserTime() + p.command.ProcessState.SystemTime()

@@ -1,0 +1,50 @@
+package driver
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/base/confine"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+var workerGuard = sync.OnceValues(confine.Self)
+
+// serveConfined is serve for a lock that may ask for confinement. The test's own setup and cleanup are not confined.
+func serveConfined(t *testing.T, lock impl.Entry) error {
+	if !lock.Confined {
+		return serve(t, lock)
+	}
+	guard, err := workerGuard()
+	if err != nil && confine.Available() == nil {
+		return fmt.Errorf("confining the worker: %w", err)
+	} else if err != nil {
+		return serve(t, lock) // the parent has warned
+	}
+	var running atomic.Pointer[sim.Proxy]
+	construct := lock.New
+	lock.New = func(env impl.Environment, settings impl.Settings) (impl.Lock, error) {
+		running.Store(new(sim.CurrentProxy()))
+		return construct(env, settings)
+	}
+	scratch := t.TempDir() // beside the test's other temporary directories
+	t.Setenv("TMPDIR", scratch)
+	guard.Enforce(confine.NewPolicy(append([]string{filepath.Dir(scratch)}, lock.Writable...), func(a confine.Access) {
+		if process := running.Load(); process != nil {
+			process.Refuse(a.Refusal("Writable"))
+		}
+	}))
+	defer guard.Enforce(nil)
+	return serve(t, lock)
+}
+
+func warnIfUnconfined(lock impl.Entry) {
+	if lock.Confined && confine.Available() != nil {
+		fmt.Fprintln(os.Stderr, "picklock:", confine.Warning(confine.Available()))
+	}
+}

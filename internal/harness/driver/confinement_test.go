@@ -1,0 +1,76 @@
+package driver_test
+
+import (
+	"errors"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/internal/base/confine"
+	"github.com/picklock-dev/picklock/internal/dev/long"
+)
+
+// reach ignores the errors of what is refused, as an application may.
+func reach(how, target string) error {
+	switch how {
+	case "file":
+		_ = os.WriteFile(target, nil, 0o600)
+	case "subprocess":
+		_ = exec.Command("touch", target).Run()
+	case "socket":
+		address, _ := net.ResolveTCPAddr("tcp", target)
+		_, _ = net.DialTCP("tcp", nil, address)
+	case "temporary":
+		file, err := os.CreateTemp("", "")
+		return errors.Join(err, file.Close())
+	}
+	return nil
+}
+
+func TestConfined(t *testing.T) {
+	if how := os.Getenv("REACH"); how != "" {
+		picklock.Test(t, picklock.Lock{
+			Renews: true, Confined: true, Writable: []string{os.Getenv("WRITABLE")},
+			New: func(m *picklock.Machine) (picklock.Mutex, error) {
+				mutex, err := renewing(m)
+				return mutex, errors.Join(err, reach(how, os.Getenv("TARGET")))
+			},
+		})
+		return
+	}
+	long.Only(t)
+	if err := confine.Available(); err != nil {
+		long.Missing(t, "%v", err)
+	}
+	server, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+	data, allowed := filepath.Join(t.TempDir(), "data"), filepath.Join(t.TempDir(), "allowed")
+	for _, c := range []struct {
+		how, target string
+		refused     bool
+	}{
+		{"file", data, true},
+		{"subprocess", data, true},
+		{"socket", server.Addr().String(), true},
+		{"file", allowed, false},
+		{"temporary", "", false},
+	} {
+		test := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestConfined$", "-picklock.seeds=1",
+			"-picklock.scenario=contention", "-picklock.out="+t.TempDir())
+		test.Env = append(os.Environ(), "REACH="+c.how, "TARGET="+c.target, "WRITABLE="+allowed)
+		out, err := test.CombinedOutput()
+		if (err != nil) != c.refused || strings.Contains(string(out), c.target+" was refused") != c.refused {
+			t.Errorf("%+v: got %v:\n%s", c, err, out)
+		}
+		if _, err := os.Stat(c.target); (err == nil) != (c.target == allowed) {
+			t.Errorf("%+v: the file gives %v", c, err)
+		}
+	}
+}
