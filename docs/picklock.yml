@@ -21,22 +21,26 @@ jobs:
         shell: bash
         working-directory: module
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           path: module
       # Needed only if go.mod replaces picklock with ../picklock.
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           repository: picklock-dev/picklock
+          ref: 136acdfb5ace1e0631d581595bed6221f3fcc409 # replace with yours: git -C ../picklock rev-parse HEAD
           path: picklock
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v7
         with:
           go-version-file: module/go.mod
           cache-dependency-path: module/go.sum
       - name: Tests
         timeout-minutes: 20
+        env:
+          # Optional: a repository variable such as 2m. Each test then runs further seeds until that time has passed.
+          PICKLOCK_BUDGET: ${{ vars.PICKLOCK_BUDGET }}
         run: go test ./... -count=1 -timeout 18m
-      # PICKLOCK_BUDGET applies to each test. Short rounds share the time among any number of locks.
+      # A budget always starts with the same seeds. These rounds take fresh ones, and share the time among all locks.
       - name: Search
         if: github.event_name == 'schedule'
         timeout-minutes: 60
@@ -51,7 +55,7 @@ jobs:
             first=$((first + 50))
           done
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: picklock-out
           path: module/**/picklock-out

@@ -134,7 +134,7 @@ func TestDefectsAreTheUnit(t *testing.T) {
 	if len(results) != 2 || results[1].Properties.Defect != "overlap/deleted/clean-up" {
 		t.Fatalf("got the results %+v", results)
 	}
-	for _, key := range []string{fingerprintKey, defectKey} {
+	for _, key := range []string{fingerprintKey, defectKey, githubKey} {
 		if results[0].Fingerprints[key] == results[1].Fingerprints[key] {
 			t.Errorf("two defects of one row share the fingerprint %s", key)
 		}

@@ -98,6 +98,8 @@ const (
 	fingerprintKey = "picklock/v1"
 	// defectKey has a fingerprint that does not depend on the scenario either.
 	defectKey = "picklockDefect/v1"
+	// githubKey is the only fingerprint by which GitHub matches alerts. Without it, they follow the text of a line.
+	githubKey = "primaryLocationLineHash"
 	// mostResults is GitHub's limit per run.
 	mostResults = 25_000
 )
@@ -147,6 +149,7 @@ func WriteSARIF(w io.Writer, c *Campaign) error {
 		if i := slices.Index(uses[sum], use); i > 0 { // scenarios share a name, or defects a row
 			result.Fingerprints[fingerprintKey] = fmt.Sprintf("%s:%d", sum, i+1)
 		}
+		result.Fingerprints[githubKey] = cmp.Or(result.Fingerprints[defectKey], result.Fingerprints[fingerprintKey])
 		run.Results = append(run.Results, result)
 	}
 	encoder := json.NewEncoder(w)
