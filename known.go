@@ -4,7 +4,8 @@ import (
 	"fmt"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/accepted"
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
+	"github.com/picklock-dev/picklock/scenarios"
 )
 
 // Defect is a defect or a warning that a test accepts; see [Lock.Known]. A failing test prints the values to paste.
@@ -12,7 +13,8 @@ type Defect struct {
 	// Name is that of a defect, such as "overlap/deleted/release", or of a warning, such as "busy-waiting".
 	Name string
 	// Seeds is how many of the suite's default seeds show it. The test fails if more than 2*Seeds+5 do, or if
-	// Seeds is at least 10 and none does any more. Zero is for a defect that only other seeds show.
+	// Seeds is at least 10 and none does any more. Scenarios that were added to the suite later, such as extremes, are
+	// not counted. Zero is for a defect that only other seeds show.
 	Seeds int
 	// Reason says why it is accepted, and must not be empty.
 	Reason string
@@ -25,7 +27,7 @@ type Defect struct {
 func (l Lock) known() (all []impl.KnownDefect, err error) {
 	seen := map[string]bool{}
 	for _, d := range l.Known {
-		if err := accepted.Check(impl.KnownDefect(d)); err != nil {
+		if err := accepted.Check(impl.KnownDefect(d), scenarios.Warnings()); err != nil {
 			return nil, err
 		} else if seen[d.Name] {
 			return nil, fmt.Errorf("%s is listed twice: remove one entry", d.Name)

@@ -9,8 +9,9 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/accepted"
 	"github.com/picklock-dev/picklock/internal/base/document"
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -44,7 +45,7 @@ func (e *defectEntry) read(locks *runner.Locks, file string, before []KnownDefec
 	if k.Seeds, err = strconv.Atoi(e.Seeds.Value); err != nil {
 		return k, document.At(cmp.Or(e.Seeds, at), errors.New("seeds: want the number of seeds that show the defect"))
 	}
-	if err := accepted.Check(k.KnownDefect); err != nil {
+	if err := accepted.Check(k.KnownDefect, scenarios.Warnings()); err != nil {
 		return k, document.At(at, err)
 	}
 	if i := slices.IndexFunc(before, k.same); i >= 0 {

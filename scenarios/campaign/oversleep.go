@@ -3,24 +3,23 @@ package campaign
 import (
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/accepted"
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // SpareEarlierGates sets Sparing to the locks whose accepted defects, with those of a baseline, were recorded by a
-// release without oversleeping. Other traces could show a known bug under a name that they do not list. Such a release
-// wrote no signatures.
+// release without oversleeping.
 func (c *Campaign) SpareEarlierGates(b *Baseline) {
 	c.Sparing = nil
 	for _, name := range c.Implementations {
-		entries := slices.DeleteFunc(b.acceptedFor(&Row{Implementation: name, Locks: c.Locks}), func(k KnownDefect) bool {
-			return accepted.IsWarning(k.Name)
-		})
-		earlier := len(entries) > 0 && !slices.ContainsFunc(entries, func(k KnownDefect) bool { return k.Signatures != "" })
-		if c.Oversleep && (earlier || slices.ContainsFunc(c.Scenarios, func(s *scenarios.Scenario) bool {
-			return len(b.of(s, name)) > 0
-		})) {
+		var entries []impl.KnownDefect
+		for _, k := range b.acceptedFor(&Row{Implementation: name, Locks: c.Locks}) {
+			entries = append(entries, k.KnownDefect)
+		}
+		listsViolations := func(s *scenarios.Scenario) bool { return len(b.of(s, name)) > 0 }
+		if c.Oversleep && (accepted.PredateOversleep(entries) || slices.ContainsFunc(c.Scenarios, listsViolations)) {
 			c.Sparing = append(c.Sparing, name)
 		}
 	}

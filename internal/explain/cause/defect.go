@@ -10,7 +10,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
-	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
 // Defect is what the seeds that fail for one reason have in common.
@@ -53,34 +52,6 @@ func (c Cause) Defect(p checker.Property, v checker.Violation) Defect {
 		d.Formerly = ""
 	}
 	return d
-}
-
-// signature is the method of a clause. For a write it adds the command, and the read on which that acted. Other clauses
-// have none, since a fault can stop a call at any of its commands.
-func (d *Data) signature(c *Clause) string {
-	e, method := c.Request, "background"
-	switch {
-	case e != nil && e.IsRequest() && !d.InBackground(e):
-		method = ledger.Method(d.Invocation(e.Op), d.Log)
-	case e == nil && c.Event != nil && d.Op(c.Event) != none:
-		return ledger.Method(d.Invocation(d.Op(c.Event)), d.Log)
-	case e == nil || !e.IsRequest():
-		return ""
-	}
-	if len(e.Versions) == 0 || c.Value == nil {
-		return method
-	}
-	signature := method + ": " + ledger.Verb(e.Args)
-	if c.Fact != Deleted && c.Fact != Changed {
-		return signature
-	}
-	for before := d.Before(e); before != nil && slices.Equal(before.Args, e.Args); before = d.Before(e) {
-		e = before // a resent request acts on the same read
-	}
-	if read := d.DecidingRead(e, c.Value.Key); read != nil && ledger.Verb(read.Args) != ledger.Verb(e.Args) {
-		signature += " after " + ledger.Verb(read.Args)
-	}
-	return signature
 }
 
 // OfPattern is the defect of a built-in lock, whose decoded data shows a bug pattern.

@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/accepted"
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -26,9 +27,12 @@ func (o Options) acceptedDefects(rows []*campaign.Row) (all []Defect) {
 	if len(rows[0].Accepted) == 0 {
 		return nil
 	}
-	g := o.gateOf(rows)
-	for _, k := range g.entries {
-		d := g.compare(k, rows[0])
+	gates := map[string]*gate{} // by the name of the sample
+	for _, k := range rows[0].Accepted {
+		if gates[k.In] == nil {
+			gates[k.In] = o.gateOf(rows, o.sampleNamed(k.In, rows))
+		}
+		d := gates[k.In].compare(k, rows[0])
 		if d.Fails() {
 			reason := campaign.Reason{
 				Conclusion: campaign.Unexpected, Kind: objections[d.Status], Text: d.Objection(), Defects: []string{k.Name},
@@ -52,8 +56,8 @@ func isObjection(kind campaign.Kind) bool {
 	return kind == objections[Unlisted] || kind == objections[Frequent] || kind == objections[Gone]
 }
 
-func (o Options) gateOf(rows []*campaign.Row) *gate {
-	g := &gate{sample: o.sampleOf(rows), entries: rows[0].Accepted, whole: !o.Partial}
+func (o Options) gateOf(rows []*campaign.Row, s sample) *gate {
+	g := &gate{sample: s, entries: rows[0].Accepted, whole: !o.Partial}
 	var names []string
 	for _, k := range g.entries {
 		names = append(names, k.Name)
@@ -84,31 +88,25 @@ func (g *gate) exceeded() (n int) {
 	return n
 }
 
-// overLimit reports whether an entry has too many seeds. One without signatures may be from an earlier release, whose
-// count lacks the seeds that only a later check fails.
+// overLimit reports whether an entry has too many seeds.
 func (g *gate) overLimit(k campaign.KnownDefect) bool {
-	counted := g.owned(k).where(func(x occurrence) bool { return k.Signatures != "" || x.Formerly != cause.Unreported })
+	counted := g.owned(k).where(func(x occurrence) bool { return accepted.CountsSeed(k.KnownDefect, x.Formerly) })
 	return g.counts(k) && counted.sampled() > accepted.Limit(k.Seeds)
 }
 
 // counts reports whether all the seeds ran to which an entry's count refers.
 func (g *gate) counts(k campaign.KnownDefect) bool { return g.complete && g.name == k.In }
 
-// owner names the entry for which an occurrence counts.
-func (g *gate) owner(x occurrence) string {
-	inherited := slices.ContainsFunc(g.entries, func(k campaign.KnownDefect) bool {
-		return accepted.Inherits(k.KnownDefect, x.Formerly)
-	})
-	if inherited && !slices.ContainsFunc(g.entries, func(k campaign.KnownDefect) bool {
-		return k.Name == x.Name && accepted.Covers(k.KnownDefect, x.Signature) && (k.Signatures != "" || !g.byFormerName)
-	}) {
-		return x.Formerly
-	}
-	return x.Name
-}
-
+// owned returns the occurrences that count for an entry.
 func (g *gate) owned(k campaign.KnownDefect) occurrences {
-	return g.all.where(func(x occurrence) bool { return g.owner(x) == k.Name })
+	var entries []impl.KnownDefect
+	for _, entry := range g.entries {
+		entries = append(entries, entry.KnownDefect)
+	}
+	return g.all.where(func(x occurrence) bool {
+		seed := cause.Defect{Name: x.Name, Signature: x.Signature, Formerly: x.Formerly}
+		return accepted.Owner(entries, seed, g.byFormerName) == k.Name
+	})
 }
 
 // compare says how an entry fits. If its defect did not occur, the result has the given row.
@@ -122,7 +120,8 @@ func (g *gate) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
 	d := shown.defect(row, k.Name)
 	d.Status, d.Entry, d.Listed, d.Counted, d.Related = Accepted, k, k.KnownDefect, g.counts(k), related.signatures("")
 	if d.Counted {
-		d.Entry = owned.entry(k, k.Name)
+		d.Entry, d.Uncounted = owned.entry(k, k.Name), owned.uncounted()
+		d.refined = owned.refine(k.Signatures) != k.Signatures
 	} else if k.Signatures != "" {
 		d.Entry.Signatures = owned.signatures(k.Signatures)
 	}
@@ -137,7 +136,7 @@ func (g *gate) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
 		d.Status = Unlisted
 	case g.overLimit(k):
 		d.Status = Frequent
-	case d.Counted && inherited.sampled() == 0 && !g.recurs(k):
+	case d.Counted && !inherited.inSuite() && !g.recurs(k):
 		if d.absent = true; k.Seeds >= accepted.Recurring {
 			d.Status = Gone
 		}
@@ -152,7 +151,7 @@ func (g *gate) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
 func (g *gate) recurs(k campaign.KnownDefect) bool {
 	return g.all.named(k.Name).where(func(x occurrence) bool {
 		return accepted.Covers(k.KnownDefect, x.Signature)
-	}).sampled() > 0
+	}).inSuite()
 }
 
 // unlisted returns the seeds with a signature that an entry does not cover. A bug often has a rare signature that other

@@ -147,6 +147,21 @@ func TestEntries(t *testing.T) {
 			listed: entries{entry(release, 20, del)}, seen: []seen{{release, checked, "a:1", "", 20}},
 			want: statuses{release: Accepted},
 		},
+		"another command fails": {
+			listed: entries{entry(release, 20, "job: SET failed")},
+			seen:   []seen{{release, "job: SET failed", "a:1", "", 20}, {release, "job: GET failed", "a:2", "", 1}},
+			want:   statuses{release: Unlisted}, seed: 2,
+		},
+		"signatures without the failed command": {
+			listed: entries{entry(release, 20, "background; job")},
+			seen:   []seen{{release, "job: SET failed", "a:1", "", 12}, {release, "connect failed", "a:2", "", 8}},
+			want:   statuses{release: Accepted}, notes: 1,
+			written: entries{entry(release, 20, "connect failed; job: SET failed")},
+		},
+		"a method alone covers no write": {
+			listed: entries{entry(release, 20, "job")}, seen: []seen{{release, "job: SET", "a:1", "", 20}},
+			want: statuses{release: Unlisted}, seed: 1,
+		},
 		"nothing is blamed": {
 			listed: entries{entry(release, 20, del)}, seen: []seen{{release, "", "", "", 20}}, want: statuses{release: Accepted},
 		},

@@ -1,9 +1,11 @@
 package decide
 
 import (
+	"fmt"
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/accepted"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -48,18 +50,49 @@ func (all occurrences) sampled() int {
 	return all.where(func(x occurrence) bool { return x.sampled }).seeds()
 }
 
-// signatures extends a list of signatures by those that occurred.
-func (all occurrences) signatures(list string) string {
-	var signatures []string
+// inSuite reports whether a counted seed is among them, or one of a scenario that was added later.
+func (all occurrences) inSuite() bool {
+	return slices.ContainsFunc(all, func(x occurrence) bool { return x.sampled || !accepted.Counts(x.row.Scenario.Name) })
+}
+
+// uncounted says where the seeds are that an entry's count leaves out, as in "18 in extremes"; "" = there are none.
+func (all occurrences) uncounted() string {
+	others := all.where(func(x occurrence) bool { return !x.sampled })
+	if len(others) == 0 {
+		return ""
+	}
+	var places []string
+	for _, x := range others {
+		place := x.row.Scenario.Word()
+		if accepted.Counts(place) {
+			place = "further seeds"
+		}
+		if !slices.Contains(places, place) {
+			places = append(places, place)
+		}
+	}
+	return fmt.Sprintf("%d in %s", others.seeds(), quantity.List(places))
+}
+
+func (all occurrences) eachSignature() (signatures []string) {
 	for _, x := range all {
 		signatures = append(signatures, x.Signature)
 	}
-	return accepted.Add(list, signatures...)
+	return signatures
+}
+
+// signatures extends a list of signatures by those that occurred.
+func (all occurrences) signatures(list string) string {
+	return accepted.Add(list, all.eachSignature()...)
+}
+
+func (all occurrences) refine(list string) string {
+	return accepted.Refine(list, all.eachSignature()...)
 }
 
 // entry changes an entry so that it accepts these seeds. It keeps the listed signatures, which may be rare.
 func (all occurrences) entry(k campaign.KnownDefect, name string) campaign.KnownDefect {
-	k.Name, k.Seeds, k.Signatures = name, all.sampled(), all.signatures(k.Signatures)
+	k.Name, k.Seeds, k.Signatures = name, all.sampled(), all.signatures(all.refine(k.Signatures))
 	return k
 }
 

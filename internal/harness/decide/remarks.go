@@ -2,9 +2,10 @@ package decide
 
 import (
 	"fmt"
+	"strconv"
 
-	"github.com/picklock-dev/picklock/internal/accepted"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
 )
 
 // place says where an entry is, if it is in a file.
@@ -20,6 +21,14 @@ func (d *Defect) listing() string {
 	return fmt.Sprintf("%s is accepted with %s%s", d.Listed.Name, quantity.Plural(d.Listed.Seeds, "seed"), d.place())
 }
 
+// Count is the count of Entry, with the seeds that it leaves out.
+func (d *Defect) Count() string {
+	if d.Uncounted == "" {
+		return strconv.Itoa(d.Entry.Seeds)
+	}
+	return fmt.Sprintf("%d, not counting %s", d.Entry.Seeds, d.Uncounted)
+}
+
 // Objection says what is wrong with the entry of an accepted defect; "" = nothing is.
 func (d *Defect) Objection() string {
 	switch {
@@ -27,8 +36,8 @@ func (d *Defect) Objection() string {
 		return fmt.Sprintf("%s is accepted for %q%s but also occurs as %q, first in seed %d of %s: look for a new bug "+
 			"with the same name", d.Listed.Name, d.Listed.Signatures, d.place(), d.Signatures, d.Seed, d.Row.Scenario.Name)
 	case d.Status == Frequent:
-		return fmt.Sprintf("%s but occurs in %d, and the limit is %d: look for a new bug with the same name", d.listing(),
-			d.Entry.Seeds, accepted.Limit(d.Listed.Seeds))
+		return fmt.Sprintf("%s but occurs in %s, and the limit is %d: look for a new bug with the same name", d.listing(),
+			d.Count(), accepted.Limit(d.Listed.Seeds))
 	case d.Status == Gone && d.Seeds > 0:
 		return d.listing() + " but occurs only in other seeds: set its count to 0"
 	case d.Status == Gone:
@@ -39,9 +48,13 @@ func (d *Defect) Objection() string {
 
 // Notes say what has changed about an accepted defect without failing its lock. That of a new name comes last.
 func (d *Defect) Notes() (notes []string) {
-	if d.absent && !d.Fails() && d.Listed.Seeds > 0 {
-		notes = append(notes, d.listing()+" and did not occur in the seeds that it counts; so rare a defect comes and "+
-			"goes with timing, and may still be there")
+	if d.absent && !d.Fails() && d.Listed.Seeds > 0 && d.Seeds == 0 {
+		notes = append(notes, d.listing()+" and did not occur; so rare a defect comes and goes with timing, and may "+
+			"still be there")
+	}
+	if d.refined && !d.Fails() {
+		notes = append(notes, fmt.Sprintf("%s is accepted%s whichever command fails: to notice a new bug with this name, "+
+			"set its signatures to %q", d.Listed.Name, d.place(), d.Entry.Signatures))
 	}
 	if d.Related != "" {
 		notes = append(notes, fmt.Sprintf("%s also occurs as %q, at a source line of its accepted signatures",

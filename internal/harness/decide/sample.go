@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 )
@@ -19,27 +19,43 @@ type sample struct {
 	complete bool // each of its seeds has a verdict
 }
 
-// sampleOf picks the default seeds of the suite if they are among a lock's rows, and otherwise all rows.
+// sampleOf picks the counted seeds of the suite if they are among a lock's rows, and otherwise all rows.
 func (o Options) sampleOf(rows []*campaign.Row) sample {
-	s := sample{rows: o.defaultRows(rows)}
-	if s.rows == nil {
-		s = sample{name: nameOf(rows), rows: rows}
+	if own := o.defaultRows(rows); own != nil {
+		return o.newSample("", own)
 	}
+	return o.newSample(nameOf(rows), rows)
+}
+
+// sampleNamed picks the rows for which an entry was written, also if the suite has grown since. If they did not run, it
+// is sampleOf.
+func (o Options) sampleNamed(name string, rows []*campaign.Row) sample {
+	for _, had := range accepted.Suites() {
+		own := slices.DeleteFunc(slices.Clone(rows), func(row *campaign.Row) bool { return !had(row.Scenario.Word()) })
+		if len(own) > 0 && nameOf(own) == name {
+			return o.newSample(name, own)
+		}
+	}
+	return o.sampleOf(rows)
+}
+
+func (o Options) newSample(name string, rows []*campaign.Row) sample {
+	s := sample{name: name, rows: rows}
 	s.complete = !o.Partial && !slices.ContainsFunc(s.rows, func(row *campaign.Row) bool {
 		return row.Ran < row.Seeds.Len() || row.Failures.Seeds+row.Unsupported.Seeds > 0
 	})
 	return s
 }
 
-// defaultRows returns the rows of the default suite, or nil if one is missing.
+// defaultRows returns the counted rows of the default suite, or nil if one is missing.
 func (o Options) defaultRows(rows []*campaign.Row) (own []*campaign.Row) {
 	i := slices.IndexFunc(o.Locks, func(d campaign.Description) bool { return d.Name == rows[0].Implementation })
 	if i < 0 {
 		return nil
 	}
 	for _, s := range o.Locks[i].Suite() {
-		if s.Cases == scenarios.Extreme {
-			continue // entries do not say which release counted them, so counts stay those of the scenarios of 0f9f2e40
+		if !accepted.Counts(s.Name) {
+			continue
 		}
 		j := slices.IndexFunc(rows, func(row *campaign.Row) bool {
 			return row.Scenario.Word() == s.Word() && hasOwnStrategy(row) &&

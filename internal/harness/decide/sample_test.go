@@ -1,28 +1,47 @@
 package decide
 
 import (
-	"cmp"
 	"slices"
 	"testing"
 
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
-	"github.com/picklock-dev/picklock/scenarios/strategy"
 )
 
-// An entry that was counted before the suite had extremes must keep its limit.
-func TestExtremesAreNotCounted(t *testing.T) {
-	lock := renewing
-	var rows []*campaign.Row
-	for _, s := range lock.Suite() {
-		rows = append(rows, &campaign.Row{
-			Scenario: s, Implementation: lock.Name, Seeds: s.DefaultSeeds(scenarios.Expectation{}),
-			Strategy: cmp.Or(s.Strategy, strategy.Uniform),
+func TestLaterScenariosAreNotCounted(t *testing.T) {
+	for name, test := range map[string]struct {
+		shown      int    // in each of two counted scenarios
+		added      string // the scenario with 100 more
+		otherSeeds bool
+		want       Status
+	}{
+		"extremes":                    {5, "extremes", false, Accepted},
+		"any other":                   {5, "added", false, Accepted},
+		"only there":                  {0, "added", false, Accepted},
+		"over the limit":              {13, "added", false, Frequent},
+		"other seeds":                 {5, "added", true, Accepted},
+		"other seeds, over the limit": {13, "added", true, Frequent},
+	} {
+		rows := slices.DeleteFunc(suiteRows(map[string]int{release: test.shown}), func(row *campaign.Row) bool {
+			return !accepted.Counts(row.Scenario.Name) && row.Scenario.Name != "extremes"
 		})
-	}
-	s := Options{Locks: []campaign.Description{lock}}.sampleOf(rows)
-	left := slices.DeleteFunc(slices.Clone(rows), func(row *campaign.Row) bool { return slices.Contains(s.rows, row) })
-	if s.name != "" || len(left) != 1 || left[0].Scenario.Cases != scenarios.Extreme {
-		t.Errorf("the sample %q leaves out %d rows, want the default one without the extremes", s.name, len(left))
+		b := baselineOf(map[string]int{release: 10})
+		if test.otherSeeds {
+			rows[5].Seeds, rows[5].Ran = scenarios.Seeds{{First: 1001, Last: 1001}}, 1
+			b.Defects[0].In = nameOf(rows)
+		}
+		added := rowsWith([]seen{{name: release, seeds: 100}})[0]
+		scenario := *added.Scenario
+		scenario.Name, scenario.Source, added.Scenario = test.added, "", &scenario
+		rows = append(rows, added)
+		for _, row := range rows {
+			row.Rejudge(b)
+		}
+		d := Rows(t, rows, Options{Locks: []campaign.Description{renewing}}).Defects[0]
+		if d.Status != test.want || !d.Counted || d.Entry.Seeds != 2*test.shown || d.Seeds != 2*test.shown+100 ||
+			d.Uncounted != "100 in "+test.added || d.Notes() != nil {
+			t.Errorf("%s: got %+v", name, d)
+		}
 	}
 }

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/picklock-dev/picklock/internal/accepted"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -94,7 +94,7 @@ func Accepted(all []decide.Defect) (lines []string) {
 		if d.Fails() {
 			continue
 		}
-		checked := fmt.Sprintf("%d of at most %d", d.Entry.Seeds, accepted.Limit(d.Listed.Seeds))
+		checked := fmt.Sprintf("%s; at most %d", d.Count(), accepted.Limit(d.Listed.Seeds))
 		if !d.Counted {
 			checked = "count not checked: the entry is for other seeds"
 		} else if limit := accepted.Limit(d.Listed.Seeds); d.Entry.Seeds > limit {

@@ -79,9 +79,13 @@ func (s syntax) line(k campaign.KnownDefect) string {
 func HowToAccept(all []decide.Defect, lock campaign.Description) string {
 	s := syntaxOf(lock)
 	lines, counted := []string{"to accept a defect, give its line a reason and put it into " + s.where}, true
+	var differences []string
 	for _, d := range all {
 		if !d.Shows() || d.Row.Implementation != lock.Name || d.Entry.Place != "" {
 			continue
+		}
+		if d.Counted && d.Entry.In == "" && d.Entry.Seeds != d.Seeds {
+			differences = append(differences, countDifference(d))
 		}
 		for _, k := range d.Entries() {
 			if d.Status == decide.New && (!d.Counted || k.In != "") {
@@ -97,7 +101,16 @@ func HowToAccept(all []decide.Defect, lock campaign.Description) string {
 	} else if !counted {
 		lines = append(lines, "the count is that of the suite's default seeds; a run of all of them prints it")
 	}
-	return strings.Join(lines, "\n")
+	return strings.Join(append(lines, differences...), "\n")
+}
+
+// countDifference says why an entry has another count than the list of defects.
+func countDifference(d decide.Defect) string {
+	text := fmt.Sprintf("the entry for %s has the count %s", d.Entry.Name, d.Count())
+	if d.Status == decide.Unlisted || d.Entry.Seeds > d.Seeds {
+		text += "; it includes the seeds that are already accepted"
+	}
+	return visible.Line(text)
 }
 
 // Notes says what has changed about the accepted defects without failing a lock, and gives the entries for new names.

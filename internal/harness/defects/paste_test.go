@@ -63,3 +63,17 @@ func TestConsequenceHasNoCounterexample(t *testing.T) {
 		t.Errorf("it cannot be accepted by:\n%s", text)
 	}
 }
+
+func TestDifferingCountsAreExplained(t *testing.T) {
+	d := decide.Defect{
+		Defect: campaign.Defect{Name: pasted.Name, Seeds: 5}, Row: &campaign.Row{}, Status: decide.New, Counted: true,
+		Entry: campaign.KnownDefect{KnownDefect: pasted.KnownDefect}, Uncounted: "2 in extremes",
+	}
+	failure := HowToAccept([]decide.Defect{d}, campaign.Description{})
+	d.Status, d.Listed = decide.Accepted, pasted.KnownDefect
+	for _, text := range []string{failure, Accepted([]decide.Defect{d})[0]} {
+		if !strings.Contains(text, "3, not counting 2 in extremes") {
+			t.Errorf("got %s", text)
+		}
+	}
+}

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/accepted"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"
 	"github.com/picklock-dev/picklock/internal/harness/kept"

@@ -7,6 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
 
 // An entry lists its signatures in one string, which keeps the exported entry types comparable.
@@ -72,7 +73,13 @@ func words(signature string) []string {
 // Covers reports whether an entry accepts a signature of its name. An entry without signatures accepts all. A seed
 // without one gives no sign of another bug.
 func Covers(entry impl.KnownDefect, signature string) bool {
-	return entry.Signatures == "" || signature == "" || covered(Split(entry.Signatures), normal(signature))
+	listed := Split(entry.Signatures)
+	isFailure := func(s string) bool { return strings.HasSuffix(s, cause.CommandFailed) }
+	if signature == cause.ConnectFailed && slices.ContainsFunc(listed, isFailure) {
+		return true // any command can fail in this way
+	}
+	return entry.Signatures == "" || signature == "" || covered(listed, normal(signature)) ||
+		slices.Contains(listed, formerSignature(signature))
 }
 
 // Widens reports whether a signature lacks the last words of a listed one, as when a check was dropped.
@@ -80,10 +87,4 @@ func Widens(entry impl.KnownDefect, signature string) bool {
 	return slices.ContainsFunc(Split(entry.Signatures), func(s string) bool {
 		return covered([]string{normal(signature)}, s)
 	})
-}
-
-// Inherits reports whether an entry accepts the seeds that an earlier release gave the name formerly. An entry with
-// signatures was not written for such a release.
-func Inherits(entry impl.KnownDefect, formerly string) bool {
-	return entry.Signatures == "" && entry.Name == formerly
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/near"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
-	"github.com/picklock-dev/picklock/scenarios"
 )
 
 // maxSeeds keeps Limit from overflowing on any platform.
@@ -22,17 +21,15 @@ func Limit(n int) int { return 2*n + 5 }
 // Recurring is the least count from which an entry must occur. A rarer defect comes and goes with any change of timing.
 const Recurring = 10
 
-// IsWarning reports whether a name is that of a warning.
-func IsWarning(name string) bool {
-	return slices.Contains(scenarios.Warnings(), scenarios.Warning(name))
-}
+// IsWarning tells the name of a warning from that of a defect, which has three parts.
+func IsWarning(name string) bool { return !strings.Contains(name, "/") }
 
-// Check says why an entry is invalid.
-func Check(d impl.KnownDefect) error {
+// Check says why an entry is invalid. warnings are the names of all warnings.
+func Check[W ~string](d impl.KnownDefect, warnings []W) error {
 	switch {
-	case !cause.Known(d.Name) && !IsWarning(d.Name):
+	case !cause.Known(d.Name) && !slices.Contains(warnings, W(d.Name)):
 		names := slices.Clone(cause.Names())
-		for _, w := range scenarios.Warnings() {
+		for _, w := range warnings {
 			names = append(names, string(w))
 		}
 		advice := near.Meant(d.Name, names)
@@ -48,6 +45,12 @@ func Check(d impl.KnownDefect) error {
 		return fmt.Errorf("%s is a warning, which has no signatures: remove them", d.Name)
 	case d.Signatures != "" && len(Split(d.Signatures)) == 0:
 		return fmt.Errorf("%s has the signatures %q: copy them from the failure, or leave them out", d.Name, d.Signatures)
+	}
+	for _, s := range Split(d.Signatures) {
+		if !cause.IsSignature(s) {
+			return fmt.Errorf("%s lists %.80q, which is not a signature: copy them from the failure, as in %q", d.Name, s,
+				"Lock: SET; Unlock: DEL after GET")
+		}
 	}
 	return nil
 }
