@@ -214,6 +214,8 @@ func TestStoredVerdictsAreReadWhole(t *testing.T) {
 		"277a72d/run", "277a72d/run/shrunk", "f77446a/run", "f77446a/run/shrunk",
 		"54cd2670/run", "54cd2670/run/shrunk", "54cd2670/python-lock", "54cd2670/semaphore",
 		"0f9f2e40/run", "0f9f2e40/run/shrunk", "0f9f2e40/python-lock", "0f9f2e40/user-lock/crossed",
+		"136acdfb/run", "136acdfb/run/shrunk", "136acdfb/python-lock", "136acdfb/user-lock/extremes",
+		"136acdfb/python-job", "136acdfb/node-leader",
 	} {
 		run, err := reports.ReadRun(filepath.Join("testdata", "stored", dir))
 		if err != nil {

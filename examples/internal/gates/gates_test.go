@@ -53,9 +53,9 @@ func recorded(t *testing.T) (r recording) {
 // TestGates runs the default suite on each Go lock with its recorded entries. A gate fails on a name that it does not
 // list, and on an entry that has gone or become more frequent. One lock takes 7 to 35 CPU seconds. In examples:
 //
-//	go test ./gates -run TestGates/plain/owner -picklock.shrink=0s    # one lock; the recording lists them
-//	go test ./gates -run TestGates/plain -short                       # fewer seeds: checks names, not counts
-//	go test ./gates -run TestGates/go-zookeeper -picklock.ignoreknown=true -picklock.shrink=0s    # today's entries
+//	go test ./internal/gates -run TestGates/plain/owner -picklock.shrink=0s    # one lock; the recording lists them
+//	go test ./internal/gates -run TestGates/plain -short                       # fewer seeds: checks names, not counts
+//	go test ./internal/gates -run TestGates/go-zookeeper -picklock.ignoreknown=true -picklock.shrink=0s    # today's entries
 func TestGates(t *testing.T) {
 	gates := recorded(t).Go
 	for _, name := range slices.Sorted(maps.Keys(gates)) {
@@ -86,7 +86,7 @@ func lockNamed(t *testing.T, name string) picklock.Lock {
 // about 40 CPU seconds. It needs javac, a python3 with redis-py, and the packages of guests/node:
 //
 //	npm ci --prefix guests/node
-//	PICKLOCK_GUEST_EXAMPLES=$PWD/guests go test ./gates -run TestGuestGates/python
+//	PICKLOCK_GUEST_EXAMPLES=$PWD/guests go test ./internal/gates -run TestGuestGates/python
 func TestGuestGates(t *testing.T) {
 	examples := os.Getenv("PICKLOCK_GUEST_EXAMPLES")
 	if examples == "" {
