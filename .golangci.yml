@@ -32,17 +32,20 @@ linters:
             - github.com/picklock-dev/picklock/impl
             - github.com/picklock-dev/picklock/internal/base/near
             - github.com/picklock-dev/picklock/internal/base/quantity
+            - github.com/picklock-dev/picklock/internal/base/subject
             - github.com/go-zookeeper/zk
             - github.com/jonboulle/clockwork
             - github.com/redis/go-redis/v9
         # Judges any history, also one that was recorded elsewhere.
         checker:
-          files: ["${config-path}/checker/**", "${config-path}/internal/explain/cause/**", "!$test"]
+          files: ["${config-path}/checker/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd
             - github.com/picklock-dev/picklock/checker
-            - github.com/picklock-dev/picklock/internal
+            - github.com/picklock-dev/picklock/internal/base
+            - github.com/picklock-dev/picklock/internal/explain/evidence
+            - github.com/picklock-dev/picklock/internal/explain/ledger
             - github.com/anishathalye/porcupine
             - github.com/go-json-experiment/json
         # Knows no lock, no plan of faults and no property.
@@ -65,7 +68,7 @@ linters:
           allow:
             - $gostd
             - github.com/picklock-dev/picklock/faults
-            - github.com/picklock-dev/picklock/internal
+            - github.com/picklock-dev/picklock/internal/base
             - github.com/picklock-dev/picklock/sim
         scenarios:
           files: ["${config-path}/scenarios/**", "!$test"]
@@ -75,7 +78,8 @@ linters:
             - github.com/picklock-dev/picklock/checker
             - github.com/picklock-dev/picklock/faults
             - github.com/picklock-dev/picklock/impl
-            - github.com/picklock-dev/picklock/internal
+            - github.com/picklock-dev/picklock/internal/base
+            - github.com/picklock-dev/picklock/internal/explain
             - github.com/picklock-dev/picklock/scenarios
             - github.com/picklock-dev/picklock/sim
             - github.com/go-zookeeper/zk
@@ -89,21 +93,41 @@ linters:
             - codeberg.org/go-pdf/fpdf
             - github.com/picklock-dev/picklock/checker
             - github.com/picklock-dev/picklock/faults
-            - github.com/picklock-dev/picklock/internal
+            - github.com/picklock-dev/picklock/internal/base
+            - github.com/picklock-dev/picklock/internal/explain
             - github.com/picklock-dev/picklock/reports
             - golang.org/x/image
             - gonum.org/v1/plot
-        # The helpers of internal are below every other package, and internal/harness is above all but the entry points.
-        helpers:
-          files: ["${config-path}/internal/**", "!${config-path}/internal/{accepted,cause,harness,lint,sample,verify}/**", "!$test"]
+        # Below every other package, except for the events of a history.
+        base:
+          files: ["${config-path}/internal/base/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd
             - github.com/picklock-dev/picklock/checker/history
-            - github.com/picklock-dev/picklock/internal
+            - github.com/picklock-dev/picklock/internal/base
             - github.com/goccy/go-yaml
-            - golang.org/x/sys/unix
-            - pgregory.net/rapid
+        # Reads what a run has recorded, and runs nothing.
+        explain:
+          files: ["${config-path}/internal/explain/**", "!$test"]
+          list-mode: strict
+          allow:
+            - $gostd
+            - github.com/picklock-dev/picklock/checker
+            - github.com/picklock-dev/picklock/impl$
+            - github.com/picklock-dev/picklock/internal/base
+            - github.com/picklock-dev/picklock/internal/explain
+        dev:
+          files: ["!$test", "!${config-path}/internal/dev/**"]
+          deny:
+            - {pkg: github.com/picklock-dev/picklock/internal/dev, desc: "it is for the project's own tests"}
+        # Any other directory of internal has no layer, and gets none of the project's packages.
+        unlayered:
+          files: ["${config-path}/internal/**", "!${config-path}/internal/{base,dev,explain,harness}/**", "!$test"]
+          list-mode: strict
+          allow:
+            - $gostd
+        # Above all but the entry points.
         harness:
           files:
             - "!$test"

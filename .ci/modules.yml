@@ -9,9 +9,14 @@ linters:
   enable: [govet, ineffassign, nolintlint, staticcheck, unused]
   settings:
     staticcheck: {checks: [all, -QF*]}
+  exclusions:
+    # These predate the check too. Their module has moved, which a diff within the module does not show.
+    paths: &moved ['internal/dev/lint/(lint_test|main|rules)\.go$']
 
 formatters:
   enable: [gofumpt]
+  exclusions:
+    paths: *moved
 
 issues:
   new-from-rev: f77446a

@@ -22,9 +22,9 @@
 // A row without a scenario has its case in testdata/DESIGN/BUG.txt. The flag -pin writes that file: it searches the
 // default suite for the row's defect or warning, and shrinks the run.
 //
-//	go test ./corpus -run TestRows/simple/no-ttl               # one row; a failure prints its counterexample
-//	go test ./corpus -run TestRows/simple -v -stories /tmp/s   # log the results and write the counterexamples
-//	go test ./corpus -run TestRows/simple/no-ttl -pin          # write the case, if its file is missing
-//	go test ./corpus -run TestSuiteFinds -find                 # the default suite finds each bug by itself
-//	go test ./corpus -run TestEveryRuleHasARow                 # list the rules without a row
+//	go test ./internal/corpus -run TestRows/simple/no-ttl               # one row; a failure prints its counterexample
+//	go test ./internal/corpus -run TestRows/simple -v -stories /tmp/s   # log the results and write the counterexamples
+//	go test ./internal/corpus -run TestRows/simple/no-ttl -pin          # write the case, if its file is missing
+//	go test ./internal/corpus -run TestSuiteFinds -find                 # the default suite finds each bug by itself
+//	go test ./internal/corpus -run TestEveryRuleHasARow                 # list the rules without a row
 package corpus

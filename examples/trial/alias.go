@@ -1,0 +1,10 @@
+// Package trial keeps the released import path of a test fixture, which is in examples/internal/trial.
+package trial
+
+import (
+	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/examples/internal/trial"
+)
+
+// Port calls [trial.Port].
+func Port(name string) func(broken bool) picklock.Lock { return trial.Port(name) }
