@@ -48,7 +48,7 @@ type language struct {
 
 var languages = []language{
 	{"python", []string{".py"}, "python3", launchPython},
-	{"node", []string{".js", ".cjs", ".mjs"}, "node", launchNode},
+	{"node", []string{".js", ".cjs", ".mjs", ".ts", ".cts", ".mts"}, "node", launchNode},
 	{"java", []string{".java"}, "java", launchJava},
 }
 
@@ -64,19 +64,11 @@ func languageOf(path string) *language {
 // Handles reports whether a path names a file for a guest, and not a Go package.
 func Handles(path string) bool {
 	info, err := os.Stat(path)
-	return (languageOf(path) != nil || isTypeScript(path)) && (err != nil || !info.IsDir())
-}
-
-func isTypeScript(path string) bool {
-	return slices.Contains([]string{".ts", ".cts", ".mts"}, filepath.Ext(path))
+	return languageOf(path) != nil && (err != nil || !info.IsDir())
 }
 
 // Prepare writes what a guest needs into an empty directory, which must outlive the guests.
 func (f File) Prepare(ctx context.Context, directory string) (Launch, error) {
-	if isTypeScript(f.Path) {
-		return Launch{}, errors.New(`compile TypeScript with "npx tsc --sourceMap", and name the JavaScript file that ` +
-			"it writes; reports then show the lines of the TypeScript")
-	}
 	l := languageOf(f.Path)
 	if f.Classpath != "" && l.name != "java" {
 		return Launch{}, errors.New("--classpath is for Java files only")
@@ -112,11 +104,4 @@ func launchPython(_ context.Context, f File, shim string) (Launch, error) {
 		Args: []string{f.Runtime, "-B", filepath.Join(shim, "main.py"), f.Path},
 		Env:  []string{"PYTHONHASHSEED=0"}, // or the order of sets would differ between guests
 	}, nil
-}
-
-func launchNode(_ context.Context, f File, shim string) (Launch, error) {
-	return Launch{Args: []string{
-		f.Runtime, "--no-warnings", "--experimental-vm-modules", "--experimental-import-meta-resolve",
-		filepath.Join(shim, "main.mjs"), f.Path,
-	}}, nil
 }

@@ -61,13 +61,17 @@ func TestFilesThatCannotBeLoaded(t *testing.T) {
 		{"seconds.mjs", "export const job = () => {}, options = {lease: 30, longest: 5}", `is 30ms: .*in milliseconds\)$`},
 		{"nowithin.mjs", "export const leader = () => {}, options = {lease: 3000}", `^leader: the Leader has no within`},
 		{"renews.mjs", "export const job = () => {}, options = {renews: true}", `^job: unknown option "renews"`},
-		{"lock.ts", "", `^compile TypeScript with`},
+		{"lock.ts", "", `lock.ts needs a compiler: run "npm install --save-dev typescript"`},
+		{"text.mjs", "export const job = () => {}, options = {lease: '30s'}", `^job: lease is '30s': want .* milliseconds`},
+		{"static.mjs", "\nimport 'absent';", `m.replace.*inside the exported function(?s:.*)static.mjs:2`},
+		{"client.js", "require('iovalkey')", `'iovalkey' \(install it\)`},
+		{"alias.js", "require('@/billing')", `'@/billing'\n`},
 		{"Syntax.java", "\nclass {", `does not compile.*\n.*Syntax.java:2`},
 		{"Two.java", "class Two { class A {" + javaLock + "} class B {" + javaLock + "} }", `^two locks are named L`},
 		{"Empty.java", "package a.b; class Empty {}", `no class in it implements picklock.Lock`},
 	} {
 		t.Run(c.file, func(t *testing.T) {
-			needRuntime(t, strings.Replace(c.file, ".ts", ".js", 1))
+			needRuntime(t, c.file)
 			path := writeFile(t, c.file, c.text)
 			launch, err := File{Path: path}.Prepare(t.Context(), t.TempDir())
 			if err == nil {

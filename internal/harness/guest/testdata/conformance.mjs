@@ -75,7 +75,7 @@ const cases = {
   defect: (m) => m.name === 'c1' && m.missing(),
   background: (m) => void sleep(100, m).then(cases.defect),
   exit: () => process.exit(3),
-  tls: (m) => new Promise(() => tls.connect(m.server)).catch(() => {}),
+  tls: () => new Promise(() => new tls.TLSSocket()).catch(() => {}),
   subprocess: () => execFileSync('true'),
   async stubborn() {
     print('began');

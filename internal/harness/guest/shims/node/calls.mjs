@@ -1,9 +1,10 @@
 // The user's lock objects, and the calls to them.
 import * as disk from './disk.mjs';
+import { abort, isDefect, report, textOf } from './errors.mjs';
 import { decode, encode } from './host.mjs';
 import { machine, purpose } from './machine.mjs';
 import * as modules from './modules.mjs';
-import { abort, isDefect, stackOf } from './stacks.mjs';
+import { stackOf } from './stacks.mjs';
 
 const ZOOKEEPER_PORT = 2181;
 
@@ -36,14 +37,17 @@ const parseAddress = (/** @type {string} */ at) => ({ host: at.split(':')[0], po
  * @param {string[]} fields
  */
 export function machineOf([lease, permits, addresses, ...keys]) {
+  machine.hasLoaded = true;
   const servers = addresses.split(',').map(parseAddress);
+  const urls = servers[0].port === ZOOKEEPER_PORT ? [addresses] : addresses.split(',').map((at) => `redis://${at}`);
   return {
     ...readRequest([lease, permits, ...keys]),
     name: machine.name,
     server: servers[0],
     servers,
     timeServer: parseAddress(machine.timeServer),
-    url: servers[0].port === ZOOKEEPER_PORT ? addresses : `redis://${servers[0].host}:${servers[0].port}`,
+    url: urls[0],
+    urls,
     directory: disk.DIRECTORY,
     replace: modules.replace,
     request: readRequest([lease, '1', ...keys]),
@@ -55,8 +59,9 @@ export function machineOf([lease, permits, addresses, ...keys]) {
  * @param {unknown} error
  */
 export function failConstruction(id, error) {
-  if (isDefect(error)) abort(error);
-  else finish(id, 'error', `${error}\n${stackOf(error)}`);
+  if (isDefect(error)) return abort(error);
+  report(id, error);
+  finish(id, 'error', `${textOf(error)}\n${stackOf(error)}`);
 }
 
 /**
@@ -121,7 +126,9 @@ export async function invoke(id, [number, verb, wait, ...asked]) {
     if (result === undefined && verb.startsWith('is')) throw new TypeError(`${METHODS[verb]} must return true or false`);
     finish(id, result || result === undefined || verb.endsWith('unlock') ? 'ok' : 'busy');
   } catch (/** @type {any} */ error) {
-    if (isDefect(error)) abort(error);
-    else finish(id, call.signal.aborted && error?.name === 'AbortError' ? 'cancelled' : 'error', String(error));
+    if (isDefect(error)) return abort(error);
+    const isCancelled = call.signal.aborted && error?.name === 'AbortError';
+    if (!isCancelled && !(verb in METHODS)) report(id, error);
+    finish(id, isCancelled ? 'cancelled' : 'error', textOf(error));
   }
 }

@@ -1,5 +1,7 @@
 // Lists the locks, jobs and leader loops of the user's file, with their options.
+import { inspect } from 'node:util';
 import * as disk from './disk.mjs';
+import { abort } from './errors.mjs';
 import { encode } from './host.mjs';
 import { machine } from './machine.mjs';
 import * as modules from './modules.mjs';
@@ -7,6 +9,7 @@ import { refusal } from './stacks.mjs';
 
 /** @type {Record<string, string>} Beside a lock, a function without this option may be the application's own. */
 const REQUIRED = { job: 'longest', leader: 'within' };
+const DURATIONS = ['lease', 'longest', 'every', 'recovery', 'within', 'restarts'];
 
 export function sendSources() {
   for (const file of modules.sources()) machine.send(`source 0 ${encode(file)}`);
@@ -18,10 +21,16 @@ export function sendSources() {
  */
 export const optionsOf = (exports, name) => ({ ...exports.options, ...exports[name] });
 
-/** Lists the exported functions named lock, job or leader, alone or followed by another word. */
-export async function describe() {
+export function describe() {
   disk.isolate();
-  const exports = await modules.firstLoad();
+  modules.main().then(list).catch(abort);
+}
+
+/**
+ * Lists the exported functions named lock, job or leader, alone or followed by another word.
+ * @param {any} exports
+ */
+function list(exports) {
   const found = Object.keys(exports).flatMap((name) => {
     const kind = /^(lock|job|leader)([A-Z_\d]\w*)?$/.exec(name)?.[1];
     return kind && exports[name]?.call ? [{ name, kind, options: optionsOf(exports, name) }] : [];
@@ -34,7 +43,10 @@ export async function describe() {
     if (hasLock && kind !== 'lock' && !(REQUIRED[kind] in options)) continue;
     machine.send(`${kind} 0 ${encode(name)}`);
     for (const [option, value] of Object.entries(options)) {
-      const text = option === 'known' ? JSON.stringify(value) : value;
+      if (DURATIONS.includes(option) && Number.isNaN(Number(value))) {
+        refusal(`${name}: ${option} is ${inspect(value)}: want a number of milliseconds, such as 30_000 for 30 s`, '');
+      }
+      const text = option === 'known' || (option === 'writable' && Array.isArray(value)) ? JSON.stringify(value) : value;
       machine.send(`declare 0 ${encode(option)} ${encode(String(text))}`);
     }
   }

@@ -1,76 +1,138 @@
 // Gives a machine its own files. It reads the real ones until it changes them, and then works on private copies.
 // The copies are in a directory of the machine. Paths stay as they are, so they are equal on all machines and in all runs.
 import fs from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { local, machine, patch } from './machine.mjs';
+import { local, machine } from './machine.mjs';
 
 /** Is empty on each new machine. For a lock, only this is private. */
 export const DIRECTORY = '/picklock';
 
 const COPIES = fileURLToPath(new URL(`../files-${process.pid}-${Date.now()}`, import.meta.url));
-const DEVICES = /^\/(dev|proc|sys)\//;
-const WRITES = fs.constants.O_WRONLY | fs.constants.O_RDWR | fs.constants.O_CREAT | fs.constants.O_TRUNC;
+const DEVICES = /^\/(dev(?!\/shm)|proc|sys)\//;
+const START = process.cwd();
 /** In milliseconds. A later time is not from a simulated clock. */
 const REAL_TIMES = 1.5e12;
+/** As in Linux. */
+const MOST_LINKS = 40;
 
-/** @type {Record<string, any>} */
-const functions = fs;
 let disks = 0;
-let translating = false; // the file operations of this module are real
+/** The file operations of the shim itself are real. */
+export let translating = false;
 
-const statOf = (/** @type {string} */ path) => (fs.existsSync(path) ? fs.statSync(path) : undefined);
-const isCopy = (/** @type {unknown} */ path) => typeof path === 'string' && path.startsWith(COPIES);
+export const isCopy = (/** @type {unknown} */ path) => typeof path === 'string' && path.startsWith(COPIES);
+const isBelow = (/** @type {string} */ name, /** @type {string} */ directory) => `${name}/`.startsWith(`${directory}/`);
 
+function entryAt(/** @type {string} */ path) {
+  try {
+    return fs.lstatSync(path, { throwIfNoEntry: false });
+  } catch {
+    return undefined; // the operation itself reports it
+  }
+}
+
+/** It is empty for a descriptor, and for what Node will refuse. */
+export function textOf(/** @type {any} */ path) {
+  if (path instanceof Uint8Array) return Buffer.from(path).toString();
+  return typeof path === 'string' ? path : path?.href ? fileURLToPath(path) : '';
+}
+
+/** The methods that take a path return the one that the operation must be given instead. */
 class Disk {
   root = `${COPIES}/${disks++}`;
-  scope = `${DIRECTORY}/`;
+  cwd = START;
+  /** What is below this is private. */
+  scope = DIRECTORY;
   /** No real file shows at or below these. */
-  removed = [`${DIRECTORY}/`];
+  removed = [DIRECTORY];
+  hasCopies = false;
   /** @type {Map<unknown, number>} On the machine's clock, in seconds. */
   modified = new Map();
 
-  /** The absolute form of a path that is private; otherwise empty. */
-  nameOf(/** @type {unknown} */ path) {
-    if (!path || !(typeof path === 'string' || path instanceof URL || Buffer.isBuffer(path))) return '';
-    const name = resolve(path instanceof URL ? fileURLToPath(path) : String(path));
-    if (`${name}/`.startsWith(`${DIRECTORY}/`)) fs.mkdirSync(this.root + DIRECTORY, { recursive: true });
-    return `${name}/`.startsWith(this.scope) && !DEVICES.test(name) ? name : '';
-  }
-
   shows(/** @type {string} */ name) {
-    return !this.removed.some((prefix) => `${name}/`.startsWith(prefix));
+    return !this.removed.some((directory) => isBelow(name, directory));
   }
 
-  read(/** @type {unknown} */ path) {
-    const name = this.nameOf(path);
-    return name && (fs.existsSync(this.root + name) || !this.shows(name)) ? this.root + name : path;
+  /** @param {string} name */
+  #locate(name) {
+    return this.hasCopies && (entryAt(this.root + name) || !this.shows(name)) ? this.root + name : name;
   }
 
-  write(/** @type {unknown} */ path) {
-    const name = this.nameOf(path);
-    if (!name) return path;
-    const [copy, real] = [this.root + name, this.shows(name) ? statOf(name) : undefined];
-    const directory = real?.isDirectory() ? name : dirname(name);
-    if (this.shows(directory) && statOf(directory)?.isDirectory()) fs.mkdirSync(this.root + directory, { recursive: true });
-    if (real?.isFile() && !fs.existsSync(copy)) fs.copyFileSync(name, copy);
+  /**
+   * The absolute form of a path, without symbolic links. The kernel would follow a private link to a real file.
+   * @param {unknown} path
+   */
+  nameOf(path, follows = true) {
+    const rest = resolve(textOf(path)).split('/');
+    let name = '/';
+    for (let links = 0; rest.length > 0; ) {
+      name = join(name, rest.shift() ?? '');
+      if (name === DIRECTORY) this.#makeDirectory(DIRECTORY);
+      if ((rest.length === 0 && !follows) || !entryAt(this.#locate(name))?.isSymbolicLink()) continue;
+      if (++links > MOST_LINKS) throw Object.assign(new Error(`ELOOP: too many symbolic links in '${path}'`), { code: 'ELOOP' });
+      const target = fs.readlinkSync(this.#locate(name)).replace(this.root, '');
+      rest.unshift(...target.split('/'));
+      name = isAbsolute(target) ? '/' : dirname(name);
+    }
+    return name;
+  }
+
+  /**
+   * @param {unknown} path
+   * @param {boolean} follows a link at the end of the path
+   * @param {(name: string) => string} find is given a private name
+   */
+  #translate(path, follows, find) {
+    if (!textOf(path)) return path;
+    const [absolute, name] = [resolve(textOf(path)), this.nameOf(path, follows)];
+    const found = DEVICES.test(name) ? absolute : isBelow(name, this.scope) ? find(name) : name;
+    return found === absolute && this.cwd === START ? path : found;
+  }
+
+  /** @param {string} name */
+  #makeDirectory(name) {
+    this.hasCopies = true;
+    fs.mkdirSync(this.root + name, { recursive: true });
+  }
+
+  /** @param {string} name */
+  #copy(name) {
+    const copy = this.root + name;
+    if (entryAt(copy)) return copy;
+    let directory = name;
+    while (!entryAt(this.#locate(directory))?.isDirectory()) directory = dirname(directory);
+    this.#makeDirectory(directory);
+    const real = this.shows(name) ? entryAt(name) : undefined;
+    if (real?.isFile()) fs.copyFileSync(name, copy);
+    if (real?.isSymbolicLink()) fs.symlinkSync(fs.readlinkSync(name), copy);
     return copy;
+  }
+
+  read(/** @type {unknown} */ path, follows = true) {
+    if (!this.hasCopies && this.cwd === START && !isBelow(resolve(textOf(path)), DIRECTORY)) return path;
+    return this.#translate(path, follows, (name) => this.#locate(name));
+  }
+
+  write(/** @type {unknown} */ path, follows = true) {
+    return this.#translate(path, follows, (name) => this.#copy(name));
   }
 
   /** Prepares a file or a whole directory for being removed, renamed or copied. */
   move(/** @type {unknown} */ path) {
-    const [copy, name] = [this.write(path), this.nameOf(path)];
-    if (!name || !this.shows(name) || !fs.existsSync(name)) return copy;
-    if (fs.lstatSync(name).isDirectory()) for (const entry of fs.readdirSync(name)) this.move(join(name, entry));
-    this.removed.push(`${name}/`);
-    return copy;
+    return this.#translate(path, false, (name) => {
+      const copy = this.#copy(name);
+      const real = this.shows(name) ? entryAt(name) : undefined;
+      if (real?.isDirectory()) for (const entry of fs.readdirSync(name)) this.move(join(name, entry));
+      if (real) this.removed.push(name);
+      return copy;
+    });
   }
 
   /** A file lock compares the time of its file with the clock. */
-  date(/** @type {unknown} */ path) {
-    const found = this.read(path);
-    if (isCopy(found) && (statOf(String(found))?.mtimeMs ?? 0) > REAL_TIMES) {
-      fs.utimesSync(String(found), this.modified.get(found) ?? 0, this.modified.get(found) ?? 0);
+  date(/** @type {unknown} */ path, follows = true) {
+    const found = this.read(path, follows);
+    if (isCopy(found) && (entryAt(String(found))?.mtimeMs ?? 0) > REAL_TIMES) {
+      fs.lutimesSync(String(found), this.modified.get(found) ?? 0, this.modified.get(found) ?? 0);
     }
     return found;
   }
@@ -78,21 +140,25 @@ class Disk {
   keep(/** @type {unknown} */ target) {
     return target;
   }
+
+  touch(/** @type {unknown} */ copy) {
+    this.modified.set(copy, machine.wall / 1e6);
+  }
 }
 
-const disk = local(() => new Disk());
+export const disk = local(() => new Disk());
 
 /** Makes all files of the running machine private. */
 export function isolate() {
-  disk().scope = '/';
+  disk().scope = '';
 }
 
 /**
  * @template T
  * @param {(own: Disk) => T} operate
  */
-function withRealFiles(operate) {
-  const own = disk();
+export function withRealFiles(operate) {
+  const [own, before] = [disk(), translating];
   translating = true;
   try {
     return operate(own);
@@ -100,82 +166,11 @@ function withRealFiles(operate) {
     for (const key of ['message', 'stack', 'path', 'dest']) error[key] &&= error[key].replaceAll(own.root, '');
     throw error;
   } finally {
-    translating = false;
+    translating = before;
   }
 }
 
 /** Removes the files of the running machine. */
-export const discard = () => withRealFiles(({ root }) => fs.rmSync(root, { recursive: true, force: true }));
-
-/** @typedef {'read' | 'write' | 'move' | 'date' | 'keep'} Use */
-
-/**
- * Wraps a function whose first arguments are paths, with one use for each.
- * @param {(...args: any[]) => any} real
- * @param {Use[]} uses
- */
-function translated(real, ...uses) {
-  const changed = uses.lastIndexOf('write');
-  return (/** @type {any[]} */ ...args) => {
-    if (translating) return real(...args);
-    return withRealFiles((own) => {
-      const paths = uses.map((use, i) => own[use](args[i]));
-      const result = real(...paths, ...args.slice(paths.length));
-      if (changed >= 0) own.modified.set(paths[changed], machine.wall / 1e6);
-      return isCopy(result) ? result.slice(own.root.length) : result;
-    });
-  };
-}
-
-/**
- * Lists the copies in a directory together with its real files.
- * @param {any} path
- * @param {any} options
- */
-function list(path, options) {
-  const own = disk();
-  const name = own.nameOf(path);
-  if (!isCopy(own.read(path))) return fs.readdirSync(path, options);
-  const nameOf = (/** @type {any} */ entry) => String(entry.name ?? entry);
-  const real = own.shows(name) && fs.existsSync(name) ? fs.readdirSync(name, options) : [];
-  const all = [...real.filter((entry) => own.shows(join(name, nameOf(entry)))), ...fs.readdirSync(own.root + name, options)];
-  return [...new Map(all.map((entry) => [nameOf(entry), entry]))].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
-}
-
-/** @type {[string, ...Use[]][]} */
-const USES = [
-  ['access exists opendir readFile readlink realpath', 'read'],
-  ['lstat stat', 'date'],
-  ['appendFile chmod chown mkdir truncate utimes writeFile', 'write'],
-  ['rm rmdir unlink', 'move'],
-  ['copyFile', 'read', 'write'],
-  ['cp rename', 'move', 'write'],
-  ['link', 'write', 'write'],
-  ['symlink', 'keep', 'write'],
-];
-
-export function install() {
-  const [openToRead, openToWrite] = [translated(fs.openSync, 'read'), translated(fs.openSync, 'write')];
-  const [listReal, listAll] = [fs.readdirSync, translated(list)];
-  for (const [names, ...uses] of USES) {
-    for (const name of names.split(' ')) {
-      const real = functions[`${name}Sync`];
-      const native = real.native && { native: translated(real.native, ...uses) };
-      patch(fs, { [`${name}Sync`]: Object.assign(translated(real, ...uses), native) });
-    }
-  }
-  const { mkdtempSync } = fs;
-  patch(fs, {
-    openSync(/** @type {unknown} */ path, /** @type {string | number | null} */ flags, /** @type {unknown} */ mode) {
-      const writes = typeof flags === 'number' ? flags & WRITES : /[wa+]/.test(flags ?? 'r');
-      return (writes ? openToWrite : openToRead)(path, flags, mode);
-    },
-    readdirSync: (/** @type {any} */ path, /** @type {any} */ options) => (translating ? listReal : listAll)(path, options),
-    mkdtempSync(/** @type {string} */ prefix, /** @type {any} */ options) {
-      if (!withRealFiles((own) => own.nameOf(`${prefix}x`))) return mkdtempSync(prefix, options);
-      const name = prefix + machine.entropy.bytes(3).toString('hex');
-      fs.mkdirSync(name);
-      return name;
-    },
-  });
+export function discard() {
+  if (disk().hasCopies) withRealFiles(({ root }) => fs.rmSync(root, { recursive: true, force: true }));
 }

@@ -36,7 +36,7 @@ function forbidCallbacks(/** @type {string} */ module, /** @type {object} */ exp
 }
 
 export function install() {
-  forbid('TLS', tls, /^(connect|TLSSocket)$/);
+  forbid('TLS', tls, /^TLSSocket$/);
   forbid('a native socket', net.Socket.prototype, /^connect$/);
   forbid('a listening socket', net.Server.prototype, /^listen$/);
   forbid('UDP', dgram.Socket.prototype, /^(bind|connect|send)$/);
@@ -52,6 +52,7 @@ export function install() {
   forbid('Atomics.wait', Atomics, /^wait/);
   forbid('crypto.subtle', Object.getPrototypeOf(crypto.subtle), /^(?!constructor)/);
   for (const name of WITH_HANDLES) forbid(`fs.promises.${name}`, fs.promises, new RegExp(`^${name}$`));
+  forbid('sqlite.backup', process.getBuiltinModule?.('node:sqlite') ?? {}, /^backup$/);
   forbid('fs.opendir', fs, /^opendir$/);
   forbidCallbacks('crypto', crypto);
   forbidCallbacks('zlib', zlib);

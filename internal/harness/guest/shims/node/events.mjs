@@ -3,6 +3,7 @@ import * as calls from './calls.mjs';
 import * as declarations from './declarations.mjs';
 import * as disk from './disk.mjs';
 import { closeAll } from './files.mjs';
+import * as frameworks from './frameworks.mjs';
 import * as host from './host.mjs';
 import * as jobs from './jobs.mjs';
 import { Machine, machine, switchTo } from './machine.mjs';
@@ -45,6 +46,8 @@ function nextEvent() {
       return jobs.endWork(id, fields[0]);
     case 'timers':
       return host.send(`latest ${Math.max(0, ...[...machine.timers].map((t) => t.at).filter((at) => at <= id))}`);
+    case 'locate':
+      return (machine.locates = true);
     case 'describe':
       return declarations.describe();
     case 'sources':
@@ -54,6 +57,7 @@ function nextEvent() {
     case 'end':
       closeAll();
       disk.discard();
+      frameworks.release();
       return machines.delete(key);
   }
 }

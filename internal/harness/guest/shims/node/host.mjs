@@ -2,7 +2,10 @@
 import { readSync, writeSync } from 'node:fs';
 
 const buffer = Buffer.alloc(1 << 16);
+/** In characters, for one step. */
+const MOST_OUTPUT = 1 << 16;
 let actions = '';
+let printed = 0;
 
 /** Ends this process. process.exit would wait for the thread that reads standard input. */
 export const die = process.kill.bind(process, process.pid, 'SIGKILL');
@@ -13,6 +16,19 @@ export const decode = (/** @type {string} */ field) => Buffer.from(field, 'hex')
 /** @param {string} action */
 export function send(action) {
   actions += action + '\n';
+  if (actions.length > buffer.length) flush(); // the host ends a step that sends too much
+}
+
+function flush() {
+  while (actions) actions = actions.slice(writeSync(4, actions));
+}
+
+/** @param {string} line of the program's output */
+export function log(line) {
+  if (printed > MOST_OUTPUT) return;
+  send(`log 0 ${encode(line.slice(0, MOST_OUTPUT - printed))}`);
+  printed += line.length + 1;
+  if (printed > MOST_OUTPUT) send(`log 0 ${encode('(further output omitted)')}`);
 }
 
 /**
@@ -21,7 +37,8 @@ export function send(action) {
  */
 export function idle(wakeAt) {
   send(`idle ${wakeAt}`);
-  while (actions) actions = actions.slice(writeSync(4, actions));
+  flush();
+  printed = 0;
 }
 
 export function receive() {

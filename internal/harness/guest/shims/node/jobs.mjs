@@ -2,6 +2,7 @@
 import { failConstruction, finish, machineOf } from './calls.mjs';
 import { optionsOf } from './declarations.mjs';
 import * as disk from './disk.mjs';
+import { expected } from './errors.mjs';
 import { decode, encode } from './host.mjs';
 import { local, machine, purpose } from './machine.mjs';
 import * as modules from './modules.mjs';
@@ -25,6 +26,7 @@ function work(signal) {
   if (signal?.aborted) return Promise.reject(signal.reason);
   const id = ++machine.lastId;
   const failure = Object.assign(new Error('the work has failed'), { name: 'WorkError' }); // here it has the caller's stack
+  expected.add(failure);
   machine.send(`work ${id} ${purpose.getStore() ?? 0} ${tracedSite()}`);
   return new Promise((resolve, reject) => {
     const leave = () => {

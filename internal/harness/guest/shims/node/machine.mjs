@@ -14,6 +14,8 @@ export const purpose = new AsyncLocalStorage();
 export class Entropy {
   #pool = Buffer.alloc(0);
   #refills = 0;
+  /** In bytes. */
+  drawn = 0;
 
   /** @param {string} seed */
   constructor(seed) {
@@ -26,6 +28,7 @@ export class Entropy {
       const hash = createHash('shake128', { outputLength: size + 1024 });
       this.#pool = hash.update(`${this.seed}/${this.#refills++}`).digest();
     }
+    this.drawn += size;
     const drawn = this.#pool.subarray(0, size);
     this.#pool = this.#pool.subarray(size);
     return drawn;
@@ -37,6 +40,10 @@ export class Machine {
   monotonic = 0;
   wall = 0;
   lastId = 0;
+  /** The user's file has been loaded. */
+  hasLoaded = false;
+  /** The host wants to know who starts its timers. */
+  locates = false;
   /** It runs a leader loop. */
   leads = false;
   /** Where the lock last called its client library. */

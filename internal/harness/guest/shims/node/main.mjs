@@ -2,7 +2,6 @@
 // The Go package guest documents the protocol.
 import { syncBuiltinESMExports } from 'node:module';
 import * as clocks from './clocks.mjs';
-import * as disk from './disk.mjs';
 import * as entropy from './entropy.mjs';
 import * as escapes from './escapes.mjs';
 import * as events from './events.mjs';
@@ -10,6 +9,7 @@ import * as files from './files.mjs';
 import * as lifeline from './lifeline.mjs';
 import * as modules from './modules.mjs';
 import * as network from './network.mjs';
+import * as paths from './paths.mjs';
 import * as identity from './process.mjs';
 import * as timers from './timers.mjs';
 
@@ -21,6 +21,6 @@ if (major < 20 || (major === 20 && minor < 12)) {
 
 lifeline.watch();
 modules.install(process.argv[2], process.argv[3].split(','), process.argv[4] === 'unshared');
-for (const part of [escapes, clocks, timers, entropy, disk, files, network, identity]) part.install();
+for (const part of [escapes, clocks, timers, entropy, paths, files, network, identity]) part.install();
 syncBuiltinESMExports();
 events.serve();

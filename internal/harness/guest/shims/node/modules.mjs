@@ -1,19 +1,23 @@
 // Gives each machine its own instances of the lock's modules, and so its own variables. Node's loaders keep one
 // instance per process, so they only resolve names here, and load the shared packages.
-import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import Module from 'node:module';
-import { dirname, extname, join } from 'node:path';
+import { dirname, extname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import vm from 'node:vm';
-import { drawingFrom, forAllMachines, machine, patch } from './machine.mjs';
+import * as frameworks from './frameworks.mjs';
+import * as linking from './linking.mjs';
+import { drawingFrom, forAllMachines, local, machine, patch } from './machine.mjs';
+import { memoize } from './memoize.mjs';
 import * as pristine from './pristine.mjs';
 import * as replacements from './replacements.mjs';
+import { importResolver, isInstalled, nodeResolver, requireResolver, unlessMissing } from './resolution.mjs';
+import { COMMONJS_VARIABLES, filesRead, isESModule, read, syntaxError } from './sources.mjs';
 import { LIBRARIES, NativeAddonError, refusal, replacing } from './stacks.mjs';
+import { isTypeScript } from './typescript.mjs';
 
 const { createRequire, isBuiltin } = Module;
 const nodeRequire = createRequire(import.meta.url);
-const spawn = spawnSync;
 const sharedPackages = [...LIBRARIES];
 /** @type {string[]} The packages of --shared, if each machine loads them all the same. */
 const unsharedPackages = [];
@@ -21,120 +25,81 @@ const unsharedPackages = [];
 const unsharedImports = new Set();
 let mainFile = '';
 
-/**
- * @template T
- * @param {(key: string) => T} compute
- * @param {Map<string, T>} known
- */
-function memoize(compute, known = new Map()) {
-  return (/** @type {string} */ key) => {
-    if (!known.has(key)) known.set(key, compute(key));
-    return /** @type {T} */ (known.get(key));
-  };
-}
+/** These teach Node's loader what this one does itself. */
+const TYPESCRIPT_HOOKS = /^((ts-node|tsconfig-paths|@swc-node)\/register(\/.*)?|tsx(\/cjs|\/esm)?)$/;
+const PACKAGE_NAME = /^(@[\w.-]+(?=\/)|\w[\w.-]*)/;
 
-/** @type {Map<string, string>} */
-const texts = new Map();
-const read = memoize((file) => readFileSync(file, 'utf8').replace(/^\uFEFF/, ''), texts);
 const isIn = (/** @type {string[]} */ packages, /** @type {string} */ id) =>
   packages.some((name) => id.includes(`/node_modules/${name}/`));
 const isShared = memoize((id) => isBuiltin(id) || isIn(sharedPackages, id));
 const isUnshared = (/** @type {string} */ file) => unsharedImports.has(file) || isIn(unsharedPackages, file);
+const isFramework = memoize(
+  (file) => isIn(frameworks.PACKAGES, file.slice(file.lastIndexOf('/node_modules/'))) && !isShared(file) && !isUnshared(file),
+);
 const requireShared = memoize((id) => forAllMachines(() => pristine.loading(id, () => nodeRequire(id))));
-const requireResolver = memoize((parent) => memoize(createRequire(parent).resolve));
-const importResolver = memoize((parent) =>
-  memoize((specifier) => {
-    const url = import.meta.resolve(specifier, pathToFileURL(parent).href);
-    return url.startsWith('file:') ? fileURLToPath(url) : url;
-  }),
-);
 
-/** @type {(directory: string) => string | undefined} */
-const packageType = memoize((directory) => {
-  const file = join(directory, 'package.json');
-  if (existsSync(file)) return JSON.parse(read(file)).type;
-  return directory === dirname(directory) ? undefined : packageType(dirname(directory));
-});
-
-const compile = memoize((file) =>
-  vm.compileFunction(read(file), ['exports', 'require', 'module', '__filename', '__dirname'], {
-    filename: file,
-    importModuleDynamically: importerFor(file),
-  }),
-);
-
-const isESModule = memoize((file) => {
-  if (extname(file) !== '.js') return extname(file) === '.mjs';
-  const type = packageType(dirname(file));
-  try {
-    if (!type) compile(file);
-  } catch (error) {
-    return /import|export|await/.test(String(error));
-  }
-  return type === 'module';
-});
-
-/** V8 keeps the position of a module's syntax error to itself, so another process has to find it. */
-function syntaxError(/** @type {string} */ file, /** @type {unknown} */ error) {
-  const args = ['--check', `--input-type=${isESModule(file) ? 'module' : 'commonjs'}`];
-  const [excerpt] = spawn(process.execPath, args, { input: read(file), encoding: 'utf8' }).stderr.split('\n\n');
-  return refusal(String(error), excerpt.replace('[stdin]', file));
-}
-
-/** The modules of one machine. */
-class Registry {
-  /** @type {Record<string, {exports: any}>} */
-  commonJS = {};
-  /** @type {Map<string, vm.Module>} */
-  esModules = new Map();
-  esModule = memoize(instantiate, this.esModules);
-  /** @type {vm.Module[]} Node 20 crashes if a linked module is collected before it is evaluated. */
-  replacements = [];
-  linking = Promise.resolve();
+/** The modules of the running machine. */
+const own = local(() => ({
+  ...new frameworks.Registry(),
+  /** @type {Record<string, (module: any, file: string) => void>} */
+  extensions: {
+    '.js': (module, file) => module._compile(read(file), file),
+    '.json': (module, file) => (module.exports = JSON.parse(read(file))),
+    '.node': (module, file) => process.dlopen(module, file),
+  },
+  /** @type {Set<string>} The files of frameworks that it has imported. */
+  borrowed: new Set(),
   /** How many unshared modules it has loaded. */
-  loaded = 0;
+  loaded: 0,
+}));
+
+const registryOf = (/** @type {string} */ file) => (isFramework(file) ? frameworks.instance() : own());
+
+/** Adds the remedy, and the line of a static import, which is on no stack. */
+function explainMissing(/** @type {Error} */ error, /** @type {string} */ specifier, /** @type {string} */ parent) {
+  const name = PACKAGE_NAME.exec(specifier)?.[0];
+  const remedy = name && !LIBRARIES.includes(name) ? `install it, or ${replacing(specifier)}` : 'install it';
+  if (name) error.message = error.message.replace(/$/m, ` (${remedy})`);
+  Error.captureStackTrace(error, locate);
+  if (error.stack?.includes(`${parent}:`) || !registryOf(parent).esModules.has(parent)) return;
+  const lines = read(parent).split('\n');
+  const line = lines.findIndex((text) => text.replaceAll('"', "'").includes(`'${specifier}'`)) + 1;
+  if (line) error.stack = error.stack?.replace(/^ +at /m, (at) => `${at}import (${parent}:${line}:1)\n${at}`);
 }
 
-/** @type {WeakMap<object, Registry>} */
-const registries = new WeakMap();
-
-function registry() {
-  const found = registries.get(machine) ?? new Registry();
-  registries.set(machine, found);
-  return found;
-}
-
-/** @param {string} parent */
-function requireFor(parent) {
-  const resolve = requireResolver(parent);
-  const properties = { resolve, cache: registry().commonJS, main: entryPoint() };
-  const require = (/** @type {string} */ id) => {
-    const found = locate(id, parent, resolve);
-    if (typeof found !== 'string') return found.exports;
-    if (isUnshared(parent)) unsharedImports.add(found);
-    return requireFile(found);
-  };
-  return Object.assign(require, properties);
+/** Makes exports whose functions call those of the machine that is running at that time. */
+function forwarding(/** @type {string} */ file) {
+  const forward = (/** @type {string} */ name) => [name, (/** @type {unknown[]} */ ...args) => requireFile(file)[name](...args)];
+  return Object.fromEntries(Object.keys(requireFile(file)).map(forward));
 }
 
 /**
  * Finds the replacement of a module, or else its file.
  * @param {string} specifier
  * @param {string} parent
- * @param {(specifier: string) => string} resolve
+ * @param {typeof requireResolver} resolver
+ * @returns {string | {exports: any, isInert?: boolean}}
  */
-function locate(specifier, parent, resolve) {
-  const replacement = replacements.find(specifier, parent);
-  if (replacement) return replacement;
+function locate(specifier, parent, resolver) {
+  if (TYPESCRIPT_HOOKS.test(specifier)) return { exports: {} };
+  let found;
   try {
-    const file = resolve(specifier);
-    return replacements.find(file, parent) ?? file;
+    const file = () => resolver(parent)(specifier);
+    found = replacements.find(specifier, parent) ?? replacements.find(file(), parent) ?? file();
   } catch (/** @type {any} */ error) {
-    if (/MODULE_NOT_FOUND$/.test(error.code) && !replacements.isPath(specifier)) {
-      error.message = error.message.replace(/$/m, ` (install it, or ${replacing(specifier)})`);
-    }
+    if (/MODULE_NOT_FOUND$/.test(error.code)) explainMissing(error, specifier, parent);
     throw error;
   }
+  if (typeof found !== 'string') {
+    if (isFramework(parent)) frameworks.instance().isBound = true;
+  } else if (!isFramework(parent)) {
+    if (isFramework(found)) own().borrowed.add(found);
+  } else if (specifier === frameworks.FORWARDED) {
+    return { exports: forwarding(requireResolver(parent)(specifier)) };
+  } else if (!isFramework(found) && !isShared(found)) {
+    frameworks.instance().isBound = true;
+  }
+  return found;
 }
 
 /**
@@ -144,42 +109,69 @@ function locate(specifier, parent, resolve) {
  */
 export function replace(specifier, exports) {
   if (typeof specifier !== 'string' || !specifier) throw refusal("m.replace: want the name of a module, such as './db.js'");
-  const { commonJS, esModules } = registry();
-  const isLoaded = [requireResolver, importResolver].some((resolver) => {
-    try {
-      const file = resolver(mainFile)(specifier);
-      return file in commonJS || esModules.has(file);
-    } catch {
-      return false; // it need not be installed
-    }
-  });
-  if (isLoaded) throw refusal(`m.replace('${specifier}') comes after its import: import the application after it`);
-  return replacements.add(specifier, mainFile, exports);
+  const { commonJS, esModules, borrowed } = own();
+  const files = filesNamed(specifier);
+  if (files.some((file) => file in commonJS || esModules.has(file) || borrowed.has(file))) {
+    throw refusal(`m.replace('${specifier}') comes after its import: import the application after it`);
+  }
+  return replacements.add([specifier, ...files.filter((file) => !isInstalled(file))], mainFile, exports);
 }
 
+/** There are none if the module is not installed. */
+const filesNamed = memoize((specifier) =>
+  [requireResolver, importResolver].flatMap((resolver) => unlessMissing(() => resolver(mainFile)(specifier)) ?? []),
+);
+
 /** Stands for the program that has loaded the user's file. */
-const entryPoint = () => ({ id: '.', filename: mainFile, path: dirname(mainFile) });
+const entryPoint = () => ({ id: '.', filename: mainFile, path: dirname(mainFile), paths: pathsOf(mainFile) });
 
-/**
- * The ES modules that are loaded with require. Linking is asynchronous, so firstLoad finds them and main links them.
- * @type {Set<string>}
- */
-const required = new Set();
-let discovering = false;
+/** @type {(file: string) => string[]} */
+const searchPaths = memoize((file) => /** @type {any} */ (Module)._nodeModulePaths(dirname(file)));
+const pathsOf = (/** @type {string} */ file) => [...searchPaths(file)];
 
-/** @param {string} file */
-function requireESModule(file) {
-  const module = registry().esModule(file);
-  if (module.status === 'unlinked' && discovering && !required.has(file)) {
-    required.add(file);
-    throw new Error(`${file} is not linked yet`);
+/** @param {string} parent */
+function requireFor(parent) {
+  const resolve = (/** @type {string} */ id, /** @type {{paths?: string[]}} */ options) =>
+    options?.paths ? nodeResolver(parent)(id, options) : requireResolver(parent)(id);
+  resolve.paths = (/** @type {string} */ id) => nodeResolver(parent).paths(id);
+  const require = (/** @type {string} */ id) => {
+    const found = locate(id, parent, requireResolver);
+    if (typeof found !== 'string') return found.exports;
+    if (isUnshared(parent)) unsharedImports.add(found);
+    return requireFile(found);
+  };
+  return Object.assign(require, { resolve, cache: own().commonJS, extensions: own().extensions, main: entryPoint() });
+}
+
+/** By file and by text, which a hook in require.extensions may have changed. */
+const compiled = memoize((file) =>
+  memoize((text) => {
+    try {
+      return vm.compileFunction(text, COMMONJS_VARIABLES, { filename: file, importModuleDynamically: importerFor(file) });
+    } catch (error) {
+      throw syntaxError(file, error);
+    }
+  }),
+);
+
+class CommonJSModule {
+  exports = {};
+  loaded = false;
+  /** @type {unknown[]} */
+  children = [];
+
+  /** @param {string} file */
+  constructor(file) {
+    this.id = this.filename = file;
+    this.path = dirname(file);
+    this.paths = pathsOf(file);
+    this.require = requireFor(file);
+    this.parent = this.require.main;
   }
-  if (module.status === 'linked') module.evaluate().catch(() => {}); // synchronous, and a failure is thrown below
-  if (module.status === 'errored') throw module.error;
-  if (module.status !== 'evaluated') throw refusal(`${file} is an ES module: import it, or require it at the top level`);
-  const { namespace } = module;
-  if ('module.exports' in namespace) return namespace['module.exports'];
-  return 'default' in namespace ? { __esModule: true, ...namespace } : namespace;
+
+  _compile(/** @type {string} */ text, /** @type {string} */ file) {
+    compiled(file)(text).call(this.exports, this.exports, this.require, this, file, this.path);
+  }
 }
 
 /**
@@ -187,48 +179,65 @@ function requireESModule(file) {
  * @returns {any}
  */
 function requireFile(file) {
-  const { commonJS } = registry();
-  if (file in commonJS) return commonJS[file].exports;
+  const { commonJS } = registryOf(file);
+  const known = own().commonJS[file] ?? commonJS[file];
+  if (known) return known.exports;
   if (isShared(file) || (isUnshared(file) && extname(file) === '.node')) return requireShared(file);
-  if (extname(file) === '.json') return (commonJS[file] = { exports: JSON.parse(read(file)) }).exports;
   if (extname(file) === '.node') throw new NativeAddonError(file);
-  if (/\.[cm]?ts$/.test(file)) throw refusal(`${file} is TypeScript: compile it with "npx tsc --sourceMap"`);
   if (isESModule(file)) return requireESModule(file);
-  let body;
+  const module = (commonJS[file] = new CommonJSModule(file));
+  const { extensions } = own();
+  const load = () => ((!isTypeScript(file) && extensions[extname(file)]) || extensions['.js'])(module, file);
   try {
-    body = compile(file);
-  } catch (error) {
-    throw error instanceof SyntaxError ? syntaxError(file, error) : error;
-  }
-  const module = { exports: {}, id: file, filename: file, parent: entryPoint(), require: requireFor(file) };
-  commonJS[file] = module;
-  const load = () => body.call(module.exports, module.exports, module.require, module, file, dirname(file));
-  try {
+    if (isFramework(file)) frameworks.instance().loading(load);
     // Unless the state of an unshared module matters, the run is the same as with a shared one.
-    if (isUnshared(file)) drawingFrom(`${machine.entropy.seed}/${registry().loaded++}`, load);
+    else if (isUnshared(file) && extname(file) !== '.json') drawingFrom(`${machine.entropy.seed}/${own().loaded++}`, load);
     else load();
   } catch (error) {
     delete commonJS[file];
     throw error;
   }
+  module.loaded = true;
   return module.exports;
 }
 
-/**
- * @param {string} file
- * @returns {vm.Module}
- */
-function instantiate(file) {
-  if (!isESModule(file)) return wrap(requireFile(file));
+const errorWithCode = (/** @type {string} */ code, /** @type {string} */ text) => Object.assign(new Error(text), { code });
+
+/** @type {WeakMap<object, object>} What require gives for the namespace of a module with a default export. */
+const facades = new WeakMap();
+
+/** @param {string} file */
+function requireESModule(file) {
+  const module = new Graph().load(file, file);
+  if (linking.awaits(module)) throw errorWithCode('ERR_REQUIRE_ASYNC_MODULE', `${file} has a top-level await: import it`);
+  const { namespace } = evaluateNow(module);
+  if ('module.exports' in namespace) return namespace['module.exports'];
+  if (!('default' in namespace) || '__esModule' in namespace) return namespace;
+  if (!facades.has(namespace)) {
+    const live = Object.keys(namespace).map((name) => [name, { enumerable: true, get: () => Reflect.get(namespace, name) }]);
+    facades.set(namespace, Object.defineProperties({ __esModule: true }, Object.fromEntries(live)));
+  }
+  return facades.get(namespace);
+}
+
+/** Runs a module up to its first top-level await. */
+function evaluateNow(/** @type {vm.Module} */ module) {
+  linking.instantiate(module);
+  if (module.status === 'linked') module.evaluate().catch(() => {}); // a failure is thrown below
+  if (module.status === 'errored') throw module.error;
+  return module;
+}
+
+/** @param {string} file */
+function parseESModule(file) {
   const text = read(file);
-  const url = pathToFileURL(file).href;
-  const resolve = (/** @type {string} */ specifier) => import.meta.resolve(specifier, url);
+  const initializeImportMeta = (/** @type {ImportMeta} */ meta) => {
+    const url = pathToFileURL(file).href;
+    const resolve = (/** @type {string} */ specifier) => import.meta.resolve(specifier, url);
+    Object.assign(meta, { url, filename: file, dirname: dirname(file), resolve });
+  };
   try {
-    return new vm.SourceTextModule(text, {
-      identifier: file,
-      initializeImportMeta: (meta) => Object.assign(meta, { url, filename: file, dirname: dirname(file), resolve }),
-      importModuleDynamically: importerFor(file),
-    });
+    return new vm.SourceTextModule(text, { identifier: file, initializeImportMeta, importModuleDynamically: importerFor(file) });
   } catch (error) {
     throw syntaxError(file, error);
   }
@@ -246,17 +255,85 @@ function wrap(/** @type {any} */ exports, byDefault = exports, keys = Object.key
 /** An ES module declares its exports, so an inert one offers each name that its importer has in braces or after a dot. */
 const namesIn = memoize((file) => read(file).match(/(?<=[{,.]\s*|\n\s*)[A-Za-z_$][\w$]*/g) ?? []);
 
+/** @type {WeakMap<vm.Module, Graph>} The modules whose imports are being followed. */
+const open = new WeakMap();
+
+/** Links the modules that one import or require leads to. */
+class Graph {
+  /** @type {vm.Module[]} Those that can run already, in the order in which Node would run them. */
+  #ready = [];
+  #hasCycle = false;
+  /** @type {string[]} */
+  #files = [];
+
+  /**
+   * @param {ReturnType<typeof locate>} found
+   * @param {string} parent
+   */
+  load(found, parent) {
+    try {
+      const module = this.#moduleOf(found, parent);
+      linking.instantiate(module);
+      return module;
+    } catch (error) {
+      for (const file of this.#files) {
+        const { esModules } = registryOf(file);
+        if (esModules.get(file)?.status === 'unlinked') esModules.delete(file);
+      }
+      throw error;
+    }
+  }
+
+  /**
+   * @param {ReturnType<typeof locate>} found
+   * @param {string} parent
+   * @returns {vm.Module}
+   */
+  #moduleOf(found, parent) {
+    if (typeof found !== 'string') {
+      const { exports, isInert } = found;
+      const keys = [...Object.keys(exports ?? {}), ...(isInert ? namesIn(parent) : [])];
+      const module = wrap(exports, Object.hasOwn(exports ?? {}, 'default') ? exports.default : exports, keys);
+      registryOf(parent).replacements.push(module);
+      return module;
+    }
+    const known = registryOf(found).esModules.get(found);
+    if (known) {
+      if ((open.get(known) ?? this) !== this || known.status === 'evaluating') {
+        throw errorWithCode('ERR_REQUIRE_CYCLE_MODULE', `the ES module ${found} is required in a cycle`);
+      }
+      this.#hasCycle ||= open.has(known);
+      return known;
+    }
+    if (!isFramework(found) || frameworks.instance().isLoading || frameworks.instance().isBound) return this.#add(found);
+    return frameworks.instance().loading(() => evaluateNow(new Graph().load(found, parent)));
+  }
+
+  /** @param {string} file */
+  #add(file) {
+    const isCommonJS = !isESModule(file);
+    // It must run now, to show the names of its exports. So must the modules before it, which may configure it.
+    if (isCommonJS && !isShared(file) && !isFramework(file)) this.#ready.splice(0).forEach(evaluateNow);
+    const module = isCommonJS ? wrap(requireFile(file)) : parseESModule(file);
+    registryOf(file).esModules.set(file, module);
+    if (isCommonJS) return module;
+    this.#files.push(file);
+    open.set(module, this);
+    linking.link(module, memoize((specifier) => this.#moduleOf(locate(specifier, file, importResolver), file)));
+    open.delete(module);
+    if (!this.#hasCycle) this.#ready.push(module);
+    return module;
+  }
+}
+
 /**
- * @param {string} specifier
+ * @param {ReturnType<typeof locate>} found
  * @param {string} parent
  */
-function moduleFor(specifier, parent) {
-  const found = locate(specifier, parent, importResolver(parent));
-  if (typeof found === 'string') return registry().esModule(found);
-  const { exports, isInert } = found;
-  const keys = [...Object.keys(exports ?? {}), ...(isInert ? namesIn(parent) : [])];
-  const module = wrap(exports, Object.hasOwn(exports ?? {}, 'default') ? exports.default : exports, keys);
-  registry().replacements.push(module);
+async function importModule(found, parent) {
+  await null; // the importer runs to its end first
+  const module = new Graph().load(found, parent);
+  await module.evaluate();
   return module;
 }
 
@@ -265,47 +342,15 @@ function moduleFor(specifier, parent) {
  * @returns {any}
  */
 function importerFor(parent) {
-  return async (/** @type {string} */ specifier) => evaluate(moduleFor(specifier, parent));
-}
-
-/** @param {vm.Module} module */
-async function linkModule(module) {
-  const modules = registry();
-  const link = async () => {
-    if (module.status !== 'unlinked') return;
-    await module.link((specifier, parent) => moduleFor(specifier, parent.identifier));
-  };
-  await (modules.linking = modules.linking.then(link, link)); // one at a time, since graphs overlap
-  return module;
-}
-
-/** @param {vm.Module} module */
-async function evaluate(module) {
-  await linkModule(module);
-  await module.evaluate();
-  return module;
+  return async (/** @type {string} */ specifier) => importModule(locate(specifier, parent, importResolver), parent);
 }
 
 /** The exports of the running machine's instance of the user's file. */
 export async function main() {
-  for (const file of [...required].reverse()) await linkModule(registry().esModule(file));
-  return isESModule(mainFile) ? (await evaluate(registry().esModule(mainFile))).namespace : requireFile(mainFile);
+  return isESModule(mainFile) ? (await importModule(mainFile, mainFile)).namespace : requireFile(mainFile);
 }
 
-/** Loads the user's file again and again, until it requires no further ES module. */
-export async function firstLoad() {
-  discovering = true;
-  for (;;) {
-    const known = required.size;
-    const loading = main();
-    await loading.catch(() => {});
-    discovering = required.size > known;
-    if (!discovering) return loading;
-    registries.delete(machine);
-  }
-}
-
-export const sources = () => [...texts.keys(), ...Object.keys(nodeRequire.cache)];
+export const sources = () => [...filesRead(), ...Object.keys(nodeRequire.cache)];
 
 /**
  * @param {string} file

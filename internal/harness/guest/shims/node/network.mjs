@@ -3,6 +3,7 @@ import dns from 'node:dns';
 import net from 'node:net';
 import os from 'node:os';
 import { Duplex } from 'node:stream';
+import tls from 'node:tls';
 import { encode } from './host.mjs';
 import { machine, patch, purpose } from './machine.mjs';
 import { advice, here, refusal, site, unsupported } from './stacks.mjs';
@@ -160,6 +161,21 @@ function connect(...args) {
   return new Socket(typeof args[0] === 'object' ? args[0] : {}).connect(...args);
 }
 
+/**
+ * Stands in for tls.connect. There is no handshake and no encryption.
+ * @param {any[]} args a port, a host, options and a listener, each optional
+ */
+function connectSecurely(...args) {
+  const [port, host] = args.filter((arg) => Object(arg) !== arg);
+  const options = { port, host, ...args.find((arg) => typeof arg === 'object') };
+  const socket = Object.assign(options.socket ?? connect(options), { encrypted: true, authorized: true });
+  if (typeof args.at(-1) === 'function') socket.once('secureConnect', args.at(-1));
+  const secure = () => socket.emit('secureConnect');
+  if (socket.pending) socket.once('ready', secure);
+  else process.nextTick(secure);
+  return socket;
+}
+
 /** The machine's own name has an IP address, which locks use as an identity. A server's address is its name. */
 const addressOf = (name = '') => (name === machine.name || name === machine.hostname ? machine.ip : name);
 
@@ -183,6 +199,7 @@ function networkInterfaces() {
 
 export function install() {
   patch(net, { Socket, Stream: Socket, connect, createConnection: connect });
+  patch(tls, { connect: connectSecurely });
   patch(os, { networkInterfaces });
   patch(dns, { lookup });
   patch(dns.promises, { lookup: resolve });

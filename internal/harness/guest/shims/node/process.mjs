@@ -1,23 +1,27 @@
 // The identity, output and end of a simulated process.
 import { Console } from 'node:console';
+import fs from 'node:fs';
 import os from 'node:os';
 import { Writable } from 'node:stream';
-import { encode } from './host.mjs';
+import { parseEnv } from 'node:util';
+import { abort, expected, isDefect, noteRejection, report } from './errors.mjs';
+import { log } from './host.mjs';
 import { local, machine, patch } from './machine.mjs';
-import { abort, isDefect } from './stacks.mjs';
 
 const PROCESSORS = 2; // pools are sized by this number, so it must not depend on the computer
+const SHIM_FRAMES = 10; // they must not push the application's frames out of a stack
 const processor = () => ({ model: 'simulated', speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } });
 
 const output = new Writable({
   write(chunk, _, done) {
-    if (machine.traced) for (const line of String(chunk).trimEnd().split('\n')) machine.send(`log 0 ${encode(line)}`);
+    if (machine.traced) for (const line of String(chunk).trimEnd().split('\n')) log(line);
     done();
   },
 });
 
 function exit(code = 0) {
   const error = Object.assign(new Error(`process.exit(${code})`), { name: '' });
+  expected.add(error);
   abort(error, 'exit');
   throw error;
 }
@@ -27,7 +31,9 @@ function uncaught(error) {
   try {
     if (machine.events.emit('uncaughtException', error)) return;
     // A leader loop may leave an error to its supervisor.
-    abort(error, machine.leads && !isDefect(error) ? 'exit' : undefined);
+    const exits = machine.leads && !isDefect(error);
+    if (exits) report(0, error);
+    abort(error, exits ? 'exit' : undefined);
   } catch (inListener) {
     abort(inListener);
   }
@@ -56,11 +62,16 @@ function isolateEnvironment() {
   });
 }
 
+function loadEnvFile(path = '.env') {
+  for (const [name, value] of Object.entries(parseEnv(fs.readFileSync(path, 'utf8')))) process.env[name] ??= value;
+}
+
 export function install() {
+  Error.stackTraceLimit += SHIM_FRAMES;
   isolateEnvironment();
   process.on('uncaughtException', uncaught);
   process.on('unhandledRejection', (error, promise) => {
-    if (!machine.events.emit('unhandledRejection', error, promise)) uncaught(error);
+    if (!machine.events.emit('unhandledRejection', error, promise)) uncaught(noteRejection(error, promise));
   });
   for (const name of /** @type {const} */ (['on', 'once', 'off', 'addListener', 'removeListener'])) {
     patch(process, {
@@ -71,7 +82,7 @@ export function install() {
     });
   }
   Object.defineProperty(process, 'pid', { get: () => machine.pid });
-  patch(process, { ppid: 1, exit, stdout: output, stderr: output });
+  patch(process, { ppid: 1, exit, loadEnvFile, stdout: Object.assign(output, { fd: 1 }), stderr: output });
   patch(os, {
     hostname: () => machine.hostname,
     availableParallelism: () => PROCESSORS,

@@ -1,83 +1,71 @@
-// The modules that a machine has replaced, and the inert values that fill them.
+// The modules that a machine has replaced.
 import { dirname, resolve } from 'node:path';
+import { inertModule } from './inert.mjs';
 import { local } from './machine.mjs';
+import { memoize } from './memoize.mjs';
+import { isPath } from './resolution.mjs';
 
-/** @typedef {{exports: any, isInert: boolean}} Replacement */
+/** @typedef {{exports: any, isInert: boolean, specifier: string, origin: Error, isMatched: boolean}} Replacement */
 
 /** @type {() => Map<string, Replacement>} By keyOf. */
 const replaced = local(() => new Map());
 
-/** @type {Record<PropertyKey, unknown>} What JavaScript and compilers ask of any value. */
-const PROTOCOLS = {
-  __proto__: null,
-  then: undefined,
-  toJSON: undefined,
-  __esModule: undefined,
-  [Symbol.toPrimitive]: () => '',
-  [Symbol.iterator]: () => [].values(),
-};
+/** Names a module in the same way for all importers, also if it is not installed. */
+const keyOf = memoize((parent) =>
+  memoize((specifier) => {
+    if (!isPath(specifier)) return specifier.replace(/^node:/, '');
+    return resolve(dirname(parent), specifier).replace(/(\/index)?(\.[cm]?[jt]sx?)?$/, '');
+  }),
+);
 
-const ASSIGNED = { writable: true, enumerable: true, configurable: true };
-
-/**
- * Makes a value that has every property, can be called, constructed, extended and awaited, and is empty.
- * @returns {any}
- */
-function inert() {
-  /** @type {any} */
-  const self = new Proxy(function () {}, {
-    get(target, key) {
-      if (Object.hasOwn(target, key) || typeof key === 'symbol' || key in PROTOCOLS) {
-        return Reflect.get(target, key) ?? PROTOCOLS[key];
-      }
-      Reflect.set(target, key, inert());
-      return Reflect.get(target, key);
-    },
-    // A subclass inherits this trap, and a function's name and length are read-only.
-    set: (target, key, value, receiver) =>
-      Reflect.defineProperty(receiver === self ? target : receiver, key, { ...ASSIGNED, value }) ||
-      Reflect.set(target, key, value),
-    apply: () => inert(),
-    construct: (target, _, subclass) => (subclass === self ? inert() : Reflect.construct(target, [], subclass)),
-  });
-  return self;
-}
-
-export const isPath = (/** @type {string} */ specifier) => /^\.{0,2}(\/|$)/.test(specifier);
-
-/**
- * Names a module in the same way for all importers, also if it is not installed.
- * @param {string} specifier
- * @param {string} parent
- */
-function keyOf(specifier, parent) {
-  if (!isPath(specifier)) return specifier.replace(/^node:/, '');
-  return resolve(dirname(parent), specifier).replace(/(\/index)?(\.[cm]?js)?$/, '');
+/** Without this mark, compiled code takes the whole module for its default export. */
+function marked(/** @type {any} */ exports) {
+  if (!Object.hasOwn(exports ?? {}, 'default') || exports.__esModule !== undefined) return exports;
+  return Object.defineProperty(Object.isExtensible(exports) ? exports : { ...exports }, '__esModule', { value: true });
 }
 
 /**
- * @param {string} specifier
+ * @param {string[]} specifiers the user's, and others of the same module
  * @param {string} parent
  * @param {unknown} exports
  */
-export function add(specifier, parent, exports) {
-  const key = keyOf(specifier, parent);
+export function add(specifiers, parent, exports) {
+  const keys = specifiers.map(keyOf(parent));
   const isInert = exports === undefined;
-  if (!isInert || !replaced().has(key)) replaced().set(key, { exports: isInert ? inert() : exports, isInert });
-  return replaced().get(key)?.exports;
+  const earlier = isInert ? keys.map((key) => replaced().get(key)).find(Boolean) : undefined;
+  const replacement = earlier ?? {
+    exports: marked(isInert ? inertModule() : exports),
+    isInert,
+    specifier: specifiers[0],
+    origin: new Error(),
+    isMatched: false,
+  };
+  for (const key of keys) replaced().set(key, replacement);
+  return replacement.exports;
 }
 
 /**
- * Finds the replacement of a module. The files of an inert package are inert too.
- * @param {string} specifier
- * @param {string} parent
+ * The files of an inert package are inert too.
+ * @param {string} key
  * @returns {Replacement | undefined}
  */
-export function find(specifier, parent) {
-  if (replaced().size === 0) return undefined;
-  const key = keyOf(specifier, parent);
+function lookUp(key) {
   const found = replaced().get(key);
   if (found || isPath(key) || !key.includes('/')) return found;
-  const whole = find(dirname(key), parent);
+  const whole = lookUp(dirname(key));
   return whole?.isInert ? whole : undefined;
 }
+
+/**
+ * Finds the replacement for an import.
+ * @param {string} specifier
+ * @param {string} parent
+ */
+export function find(specifier, parent) {
+  const found = replaced().size === 0 ? undefined : lookUp(keyOf(parent)(specifier));
+  if (found) found.isMatched = true;
+  return found;
+}
+
+export const names = () => [...replaced().keys()].join('\n');
+export const unmatched = () => [...new Set(replaced().values())].filter(({ isMatched }) => !isMatched);

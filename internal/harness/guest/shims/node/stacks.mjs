@@ -1,4 +1,4 @@
-// Tells the lock's own code from Node, the shim and the client libraries, and reports failures.
+// Tells the lock's own code from Node, the shim and the client libraries, and refuses what is not simulated.
 import { realpathSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -8,7 +8,7 @@ import { machine } from './machine.mjs';
 import { original } from './sourcemaps.mjs';
 
 /** The client libraries, and common helpers without state. They are loaded once for all machines. */
-export const LIBRARIES = ['ioredis', 'iovalkey', 'redis', '@redis', 'bluebird', 'debug', 'tslib'];
+export const LIBRARIES = ['ioredis', 'iovalkey', 'redis', '@redis', 'bluebird', 'debug', 'reflect-metadata', 'tslib'];
 
 const SHIM = fileURLToPath(new URL('.', import.meta.url));
 const MAIN = process.argv[2] && realpathSync(process.argv[2]);
@@ -16,13 +16,10 @@ const PACKAGE = /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/;
 const LIBRARY = new RegExp(`/node_modules/(${LIBRARIES.join('|')}|lodash|redis-parser|standard-as-callback)/`);
 const FRAME = /^ +at (?:async )?(?:(.+?) \()?((?:file:\/\/)?\/.+):(\d+):(\d+)\)?$/gm;
 
-// What these say is wrong with the code, like a panic in Go. Any other exception is the error result of a call.
-const DEFECTS = ['AssertionError', 'RangeError', 'ReferenceError', 'SyntaxError', 'TypeError'];
-
 /** @typedef {{name: string, file: string, line: number, loaded: string}} Frame */
 
 /** @param {any} error */
-function framesOf(error) {
+export function framesOf(error) {
   return [...String(error?.stack).matchAll(FRAME)]
     .map(([, name = '<anonymous>', at, line, column]) => {
       const loaded = at[0] === '/' ? at : fileURLToPath(at);
@@ -39,9 +36,10 @@ function runningFrames() {
   return frames;
 }
 
-const isOwn = (/** @type {Frame} */ frame) => !LIBRARY.test(frame.file);
-const format = (/** @type {Frame[]} */ frames) => frames.map((f) => `${f.name}\n    ${f.file}:${f.line}\n`).join('');
+export const isOwn = (/** @type {Frame} */ frame) => !LIBRARY.test(frame.file);
+export const format = (/** @type {Frame[]} */ frames) => frames.map((f) => `${f.name}\n    ${f.file}:${f.line}\n`).join('');
 
+export const callerName = () => runningFrames()[0]?.name ?? '';
 export const here = () => format(runningFrames());
 export const stackOf = (/** @type {unknown} */ error) => format(framesOf(error));
 
@@ -60,8 +58,12 @@ export function traceCallers(on) {
   stopTracing = on ? promiseHooks.onInit(noteCaller) : undefined;
 }
 
-function noteCaller() {
+/** @type {WeakMap<object, Frame[]>} Where each promise of a traced run was made. */
+export const origins = new WeakMap();
+
+function noteCaller(/** @type {object} */ promise) {
   const frames = runningFrames();
+  origins.set(promise, frames);
   if (frames.findIndex(isOwn) > 0) machine.site = format(frames.filter(isOwn));
 }
 
@@ -79,7 +81,9 @@ function replaceable() {
   return packages.at(-1);
 }
 
-export const replacing = (/** @type {string} */ module) => `call m.replace('${module}') before the import`;
+/** There is no m while the user's file loads. */
+export const replacing = (/** @type {string} */ module) =>
+  `call m.replace('${module}') before the import${machine.hasLoaded ? '' : ', with both inside the exported function'}`;
 
 /** How to do without the running code; empty if no module can be named. */
 export function advice() {
@@ -95,42 +99,6 @@ export class NativeAddonError extends Error {
   constructor(file) {
     super(`the native addon ${file} is not simulated; ${replacing(replaceable() ?? PACKAGE.exec(file)?.[1] ?? file)}`);
   }
-}
-
-/**
- * Finds the hidden addon behind an error.
- * @param {any} error
- */
-function nativeCause(error) {
-  const seen = new Set();
-  while (error && !(error instanceof NativeAddonError) && !seen.has(error)) {
-    seen.add(error);
-    error = error.cause;
-  }
-  return error instanceof NativeAddonError ? error : undefined;
-}
-
-/**
- * Whether an error ends the run.
- * @param {any} error
- */
-export function isDefect(error) {
-  if (nativeCause(error)) return true;
-  return DEFECTS.includes(error?.name) && framesOf(error).slice(0, 1).every(isOwn);
-}
-
-/**
- * Ends the run with a failure of the lock's code.
- * @param {any} error
- */
-export function abort(error, kind = error?.name === 'AssertionError' ? 'assertion' : 'panic') {
-  const native = nativeCause(error);
-  if (native) {
-    refusal(native.message, stackOf(native));
-    return;
-  }
-  const [headline] = String(error).split('\n');
-  machine.send(`abort 0 ${kind} ${encode(headline)} ${encode(stackOf(error))}`);
 }
 
 /**

@@ -3,7 +3,9 @@ import { AsyncResource } from 'node:async_hooks';
 import timers from 'node:timers';
 import promises from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { encode } from './host.mjs';
 import { machine, patch } from './machine.mjs';
+import { stackOf } from './stacks.mjs';
 
 /** @typedef {(...args: any[]) => void} Callback */
 /** @typedef {'timeout' | 'interval' | 'immediate'} Kind */
@@ -15,6 +17,8 @@ export class Timer extends AsyncResource {
   #referenced = true;
   #cleared = false;
   #queue;
+  /** An interval starts itself again, with none of the application on the stack. */
+  #origin;
   at = 0;
 
   /**
@@ -27,6 +31,7 @@ export class Timer extends AsyncResource {
     if (typeof callback !== 'function') throw new TypeError('The "callback" argument must be a function');
     this.#queue = kind === 'immediate' ? machine.immediates : machine.timers;
     this.repeats = kind === 'interval';
+    this.#origin = this.repeats ? new Error() : undefined;
     this.callback = callback;
     this.args = args;
     this.span = 1000 * (milliseconds >= 1 && milliseconds < 2 ** 31 ? Math.trunc(milliseconds) : 1);
@@ -34,6 +39,7 @@ export class Timer extends AsyncResource {
   }
 
   refresh() {
+    if (machine.locates) machine.send(`from 0  ${encode(stackOf(this.#origin ?? new Error()))}`);
     this.#queue.delete(this);
     this.at = this.#home.monotonic + this.span;
     if (!this.#cleared) this.#queue.add(this);

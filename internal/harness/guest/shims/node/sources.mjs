@@ -1,0 +1,63 @@
+// Reads the code of modules, once for all machines, and tells ES modules from CommonJS.
+import childProcess from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, extname, join } from 'node:path';
+import vm from 'node:vm';
+import { withRealFiles } from './disk.mjs';
+import { memoize } from './memoize.mjs';
+import { refusal } from './stacks.mjs';
+import * as tsconfig from './tsconfig.mjs';
+import { compile, isTypeScript, outputOf } from './typescript.mjs';
+
+const { spawnSync } = childProcess; // Node's own, before it is replaced
+
+export const COMMONJS_VARIABLES = ['exports', 'require', 'module', '__filename', '__dirname'];
+
+function compiled(/** @type {string} */ file) {
+  try {
+    withRealFiles(() => compile(file));
+  } catch (error) {
+    throw error instanceof tsconfig.ProjectError ? refusal(error.message) : error;
+  }
+  return outputOf(file);
+}
+
+/** @type {Map<string, string>} */
+const texts = new Map();
+export const read = memoize(
+  (file) => readFileSync(isTypeScript(file) ? compiled(file) : file, 'utf8').replace(/^\uFEFF/, ''),
+  texts,
+);
+
+export const filesRead = () => [...texts.keys(), ...tsconfig.files];
+
+/** @type {(directory: string) => string | undefined} */
+const packageType = memoize((directory) => {
+  const file = join(directory, 'package.json');
+  if (existsSync(file)) return JSON.parse(read(file)).type;
+  return directory === dirname(directory) ? undefined : packageType(dirname(directory));
+});
+
+export const isESModule = memoize((file) => {
+  if (!isTypeScript(file)) {
+    if (extname(file) !== '.js') return extname(file) === '.mjs';
+    const type = packageType(dirname(file));
+    if (type) return type === 'module';
+  }
+  const text = read(file);
+  try {
+    if (/\b(import|export|await)\b/.test(text)) vm.compileFunction(text, COMMONJS_VARIABLES);
+    return false;
+  } catch (error) {
+    return /import|export|await/.test(String(error));
+  }
+});
+
+/** V8 keeps the position of a module's syntax error to itself, so another process has to find it. */
+export function syntaxError(/** @type {string} */ file, /** @type {unknown} */ error) {
+  if (!(error instanceof SyntaxError)) return error;
+  if (isTypeScript(file)) return refusal(`${error} in the JavaScript that tsc has made of ${file}`);
+  const args = ['--check', `--input-type=${isESModule(file) ? 'module' : 'commonjs'}`];
+  const [excerpt] = spawnSync(process.execPath, args, { input: read(file), encoding: 'utf8' }).stderr.split('\n\n');
+  return refusal(String(error), excerpt.replace('[stdin]', file));
+}
