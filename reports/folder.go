@@ -17,6 +17,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/reports/page"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 	"github.com/picklock-dev/picklock/reports/story"
@@ -41,6 +42,10 @@ type Run struct {
 	Output string
 	Hash   uint64
 	Story  *story.Story // nil when nothing was violated
+	// Defect is the name of the defect that Story shows; empty = it has none.
+	Defect string
+	// Evidence is that of a fully traced run, and nil otherwise.
+	Evidence *evidence.Log
 	// Plots makes the folder of the run's plots; nil = there are none. The command uses chart.WritePlots.
 	Plots func(dir string, run *Run) error
 }
@@ -244,7 +249,10 @@ func fill(dir string, run Run) error {
 		return f.err
 	}
 	trace, unread := spacetime.ReadTrace(&traced)
-	page := page.New(run.Timeline, run.Verdicts, run.Story, trace)
+	page := page.WithEvidence(run.Timeline, run.Verdicts, run.Story, trace, run.Evidence)
+	if page.Story != nil {
+		page.Story.Defect = run.Defect
+	}
 	if run.Hash != 0 {
 		page.Facts = append(page.Facts, spacetime.Fact{"hash", fmt.Sprintf("%016x", run.Hash)})
 	}

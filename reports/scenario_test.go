@@ -79,7 +79,8 @@ func TestPagesOfScenarios(t *testing.T) {
 				t.Fatal(err)
 			}
 			trace, err := spacetime.ReadTrace(&text)
-			if err = errors.Join(err, checkPage(page.New(outcome.Timeline, outcome.Verdicts, nil, trace))); err != nil {
+			shown := page.WithEvidence(outcome.Timeline, outcome.Verdicts, nil, trace, outcome.Evidence)
+			if err = errors.Join(err, checkPage(shown)); err != nil {
 				t.Errorf("%s with %s: %v", scenario.Name, expected.Implementation, err)
 			}
 		}

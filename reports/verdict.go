@@ -24,6 +24,7 @@ type verdictDocument struct {
 	Plan           []string            `json:"plan"` // the faults, one each
 	Verdicts       []checker.Verdict   `json:"verdicts"`
 	Mechanisms     []mechanismDocument `json:"mechanisms"`
+	Defect         string              `json:"defect,omitzero"`
 	Counterexample *storyDocument      `json:"counterexample,omitzero"`
 }
 
@@ -47,7 +48,7 @@ func writeVerdict(w io.Writer, run *Run) error {
 		Schema: verdictSchema, Scenario: header.Scenario, Implementation: header.Implementation, Seed: header.Seed,
 		Transport: header.Transport, Hash: fmt.Sprintf("%016x", run.Hash), Result: checker.Overall(run.Verdicts),
 		Plan: append([]string{}, header.Plan...), Verdicts: append([]checker.Verdict{}, run.Verdicts...),
-		Mechanisms: []mechanismDocument{}, Counterexample: documentStory(run.Story),
+		Mechanisms: []mechanismDocument{}, Defect: run.Defect, Counterexample: documentStory(run.Story),
 	}
 	for _, f := range run.Findings {
 		document.Mechanisms = append(document.Mechanisms, mechanismDocument{

@@ -46,6 +46,12 @@ func TestOpensOnTheRace(t *testing.T) {
 	if covered := s.collisions("#picture .label", "#picture .bar, #picture .badge circle"); len(covered) > 0 {
 		t.Errorf("covered labels: %q", covered)
 	}
+	if label := s.text("#picture text.violation"); label != "Two holders at once" {
+		t.Errorf("the violation is labelled %q", label)
+	}
+	if remarks := s.texts("#picture .remarks text"); !slices.Contains(remarks, "its lease expires") {
+		t.Errorf("the expiry has no label: %q", remarks)
+	}
 	legend := s.text("#legend")
 	if !strings.Contains(legend, "‹owner ×hold count → expiry›") || strings.Contains(legend, "partitioned") {
 		t.Errorf("the legend does not match the run: %s", legend)

@@ -41,6 +41,7 @@ type Run struct {
 	Seed           string
 	Transport      string
 	Verdict        Verdict
+	Defect         string   // its name, if the run has one
 	Why            string   // what was violated, in a sentence
 	Violated       []string // properties
 	Unknown        []string
@@ -219,7 +220,7 @@ func (s *Scanner) run(folder fs.FS, dir string, info fs.FileInfo) Run {
 	run.Written = written.UTC()
 	if err == nil { // describe the run that the link opens, under the seed that found it
 		if small := readRun(folder, path.Join(dir, shrunkFolder)); small.Verdict == Violated {
-			run.Why, run.Violated, run.Mechanisms = small.Why, small.Violated, small.Mechanisms
+			run.Defect, run.Why, run.Violated, run.Mechanisms = small.Defect, small.Why, small.Violated, small.Mechanisms
 		}
 	}
 	return run
@@ -232,6 +233,7 @@ type verdictDocument struct {
 	Seed           json.Number `json:"seed"`
 	Transport      string      `json:"transport"`
 	Result         Verdict     `json:"result"`
+	Defect         string      `json:"defect"`
 	Verdicts       []struct {
 		Property string  `json:"property"`
 		Result   Verdict `json:"result"`
@@ -261,6 +263,7 @@ func readRun(folder fs.FS, dir string) Run {
 		return run
 	}
 	run.Scenario, run.Implementation, run.Seed, run.Transport = d.Scenario, d.Implementation, d.Seed.String(), d.Transport
+	run.Defect = d.Defect
 	if d.Result == Violated || d.Result == Unknown || d.Result == Holds {
 		run.Verdict = d.Result
 	}

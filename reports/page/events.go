@@ -83,6 +83,8 @@ func (w *weaver) slot(h, from, to int) int {
 		case event.F == history.FaultApplied || event.F == history.Healed:
 			if kind == spacetime.Node {
 				return k
+			} else if kind == spacetime.Deliver { // such as the request whose reply is lost
+				after = k + 1
 			}
 		case kind == spacetime.Send:
 			if w.lane(x.From) == lane && before == checker.None {
@@ -121,7 +123,7 @@ func (m *pageMaker) laneOf(e *history.Event) int {
 	case chronicle.IsFact(e) || e.F == history.Request || e.F == history.Served:
 		return m.serverAt(e.Time)
 	case e.Process >= 0:
-		return m.processLane(e.Process)
+		return m.lane(m.c.Machine(e.Process))
 	case e.Node == "" && e.F == history.FaultApplied:
 		return m.sender(chronicle.ReadFault(e.Command))
 	}

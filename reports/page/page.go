@@ -10,6 +10,8 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 	"github.com/picklock-dev/picklock/reports/story"
@@ -21,14 +23,25 @@ import (
 func New(
 	tl *checker.Timeline, verdicts []checker.Verdict, violation *story.Story, entries []spacetime.Entry,
 ) *spacetime.Page {
-	m := newPageMaker(tl, entries)
+	return WithEvidence(tl, verdicts, violation, entries, nil)
+}
+
+// WithEvidence is New with the evidence of a simulated run, which may be nil. With it, each thread has a lane, and the
+// servers' lanes show who wrote the keys.
+func WithEvidence(
+	tl *checker.Timeline, verdicts []checker.Verdict, violation *story.Story, entries []spacetime.Entry,
+	log *evidence.Log,
+) *spacetime.Page {
+	m := newPageMaker(tl, entries, log)
 	m.addEvents()
 	for _, lock := range m.locks() {
 		m.addLock(lock)
 	}
+	m.addKeys()
 	m.settleSlots()
 	m.addBands(verdicts)
 	m.describe(verdicts, violation)
+	m.splitThreads()
 	return m.page
 }
 
@@ -37,6 +50,7 @@ type pageMaker struct {
 	c       *chronicle.Lock // about the lock under test
 	events  []history.Event
 	entries []spacetime.Entry
+	ledger  *ledger.Ledger // nil without evidence
 	page    *spacetime.Page
 
 	lanes     map[string]int
@@ -46,7 +60,7 @@ type pageMaker struct {
 	words     map[string]string // labels of messages that have come up
 }
 
-func newPageMaker(tl *checker.Timeline, entries []spacetime.Entry) *pageMaker {
+func newPageMaker(tl *checker.Timeline, entries []spacetime.Entry, log *evidence.Log) *pageMaker {
 	m := &pageMaker{
 		events: tl.Events, entries: entries, page: &spacetime.Page{Title: chronicle.RunName(&tl.Header)},
 		lanes: map[string]int{}, row: make([]int, len(tl.Events)), words: map[string]string{},
@@ -56,6 +70,9 @@ func newPageMaker(tl *checker.Timeline, entries []spacetime.Entry) *pageMaker {
 	if m.page.Title == "" {
 		m.page.Title = "a run"
 	}
+	if log != nil && len(tl.Events) > 0 {
+		m.ledger = ledger.Join(tl.History, tl.Calls(), m.c.Key, tl.IsMutex(), log)
+	}
 	m.addLanes()
 	return m
 }
@@ -63,11 +80,18 @@ func newPageMaker(tl *checker.Timeline, entries []spacetime.Entry) *pageMaker {
 // addLanes puts the clients first and then the servers, among these first the one that keeps the record.
 func (m *pageMaker) addLanes() {
 	var clients, servers []string
-	client := map[string]bool{}
+	client, threads := map[string]bool{}, map[string][]string{}
 	for i := range m.events {
 		e := &m.events[i]
-		if name := m.c.Machine(e.Process); e.ByClient() && !client[name] {
+		if !e.ByClient() {
+			continue
+		}
+		name := m.c.Machine(e.Process)
+		if !client[name] {
 			client[name], clients = true, append(clients, name)
+		}
+		if thread := m.thread(e.Process); thread != name && !slices.Contains(threads[name], thread) {
+			threads[name] = append(threads[name], thread)
 		}
 	}
 	seen := map[string]bool{"": true}
@@ -101,8 +125,13 @@ func (m *pageMaker) addLanes() {
 		return chronicle.CompareNames(a, b)
 	})
 	for i, name := range slices.Concat(clients, servers) {
-		m.lanes[name] = i
 		m.page.Lanes = append(m.page.Lanes, spacetime.Lane{Name: name, Server: i >= len(clients)})
+		for _, thread := range threads[name] {
+			m.page.Lanes = append(m.page.Lanes, spacetime.Lane{Name: thread, Machine: name})
+		}
+	}
+	for i, lane := range m.page.Lanes {
+		m.lanes[lane.Name] = i
 	}
 	m.server = m.lane(keeper)
 	m.findFailovers(keeper)
@@ -184,7 +213,7 @@ func (m *pageMaker) lane(name string) int {
 	return spacetime.None
 }
 
-func (m *pageMaker) processLane(process int) int { return m.lane(m.c.Machine(process)) }
+func (m *pageMaker) processLane(process int) int { return m.lane(m.thread(process)) }
 
 // locks lists the locks of the history, the one under test first.
 func (m *pageMaker) locks() []string {

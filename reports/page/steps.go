@@ -45,6 +45,16 @@ func (m *pageMaker) addStory(s *story.Story) {
 	slices.Sort(out.Messages)
 	out.Messages = slices.DeleteFunc(slices.Compact(out.Messages), func(row int) bool { return row == spacetime.None })
 	m.page.Story = out
+	m.markViolation(s)
+}
+
+// markViolation frames the time of the violation that the counterexample explains.
+func (m *pageMaker) markViolation(s *story.Story) {
+	v := &s.Violation
+	label, _, _ := strings.Cut(s.Headline, ":")
+	m.page.Bands = append(slices.DeleteFunc(m.page.Bands, func(b spacetime.Band) bool {
+		return b.Kind == spacetime.Trouble && b.From == v.From
+	}), spacetime.Band{Kind: spacetime.Violation, From: v.From, To: max(v.From, v.To), Label: label})
 }
 
 // requestOf returns the Send event of a step's request, or None.
@@ -52,12 +62,8 @@ func (m *pageMaker) requestOf(step *story.Step, row int) int {
 	events := m.page.Events
 	if step.Command != "" {
 		name, _, _ := strings.Cut(step.Command, " ")
-		sends := m.sendsAt(step.Sent, m.lane(step.Machine), m.lane(step.Server))
-		if i := slices.IndexFunc(sends, func(send int) bool {
-			sent, _, _ := strings.Cut(events[send].Label, " ")
-			return strings.EqualFold(sent, name)
-		}); len(sends) > 0 {
-			return sends[max(i, 0)] // a pipeline is labelled with its first command
+		if send := m.sendOf(step.Machine, step.Server, name, step.Sent, step.Time); send != spacetime.None {
+			return send
 		}
 	}
 	// Otherwise it is the request whose arrival at a server caused the step's event.
@@ -68,6 +74,22 @@ func (m *pageMaker) requestOf(step *story.Step, row int) int {
 		}
 	}
 	return spacetime.None
+}
+
+// sendOf returns the Send event of a request, or None. Among the messages of one instant it prefers the one that arrived
+// when the request was executed, and then one with its command; a pipeline is labelled with its first.
+func (m *pageMaker) sendOf(client, server, command string, sent, executed time.Duration) int {
+	found := spacetime.None
+	for _, send := range slices.Backward(m.sendsAt(sent, m.lane(client), m.lane(server))) {
+		if arrival := m.arrivalOf(send); arrival != spacetime.None && m.page.Events[arrival].Time == executed {
+			return send
+		}
+		name, _, _ := strings.Cut(m.page.Events[send].Label, " ")
+		if found == spacetime.None || strings.EqualFold(name, command) {
+			found = send
+		}
+	}
+	return found
 }
 
 // arrivalOf returns the event at which a message was delivered or dropped, or None.

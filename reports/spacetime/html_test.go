@@ -22,7 +22,7 @@ import (
 func small() *Page {
 	return &Page{
 		Title: "small", Facts: []Fact{{"seed", "1"}}, Verdicts: []Verdict{{"mutual-exclusion", "violated", "two", 3}},
-		Lanes: []Lane{{"c1", false}, {"c2", false}, {"redis", true}},
+		Lanes: []Lane{{Name: "c1"}, {Name: "c2"}, {Name: "redis", Server: true}},
 		Events: []Event{
 			{Kind: Send, Lane: 0, Peer: 2, Cause: None, Label: "GET job", Detail: "GET job", SkewKnown: true, Entry: 1},
 			{Time: 2e6, Kind: Deliver, Lane: 2, Peer: 0, Cause: 0, Label: "GET job", Entry: 2},

@@ -36,6 +36,7 @@ type Verdict struct {
 
 // Story is what went wrong, in numbered steps.
 type Story struct {
+	Defect     string `json:"defect,omitempty"` // its name, if it has one
 	Headline   string `json:"headline"`
 	Mechanism  string `json:"mechanism"`
 	Conclusion string `json:"conclusion"`
@@ -74,10 +75,12 @@ type Step struct {
 	Source *Source       `json:"source,omitempty"`
 }
 
-// Lane is one machine. Clients call, servers answer.
+// Lane is one machine, or a further thread of one. Clients call, servers answer.
 type Lane struct {
 	Name   string `json:"name"`
 	Server bool   `json:"server"`
+	// Machine is set for a further thread, and names the lane of its machine.
+	Machine string `json:"machine,omitempty"`
 }
 
 // Kind says what an event is.
@@ -148,6 +151,8 @@ type Bar struct {
 	Slot   int    `json:"slot"`
 	Label  string `json:"label"`
 	Detail string `json:"detail"`
+	// Ending labels an end that no event shows, such as an expiry.
+	Ending string `json:"ending,omitempty"`
 }
 
 // BandKind says what went wrong for a while.
@@ -155,12 +160,13 @@ type BandKind uint8
 
 // The kinds of bands.
 const (
-	Paused  BandKind = iota // stands still
-	Down                    // has crashed or is away
-	Cut                     // a link carries nothing
-	Slow                    // a link is slow
-	Clocked                 // a clock is off
-	Trouble                 // the violation itself, where it is about nobody's holding
+	Paused    BandKind = iota // stands still
+	Down                      // has crashed or is away
+	Cut                       // a link carries nothing
+	Slow                      // a link is slow
+	Clocked                   // a clock is off
+	Trouble                   // the violation itself, where it is about nobody's holding
+	Violation                 // the one that the story explains
 )
 
 // Band is a fault that lasted, on the lanes that it struck; on all where there are none.

@@ -78,6 +78,8 @@ func (d *dataLog) isNoise(e *ledger.Entry) bool {
 		return false
 	case e.Error == "NOSCRIPT":
 		return e.Time-e.Sent <= onTime && d.resent(e)
+	case e.Kind == evidence.Executed && ledger.Verb(e.Args) == "INFO": // a client's ready check
+		return true
 	case e.Kind == evidence.Executed:
 		return len(e.Args) > 1 && strings.HasPrefix(e.Args[0], "create") && d.Directories[e.Args[1]]
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -39,7 +40,7 @@ func Of(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice) repor
 	replay.Program, replay.Holds = Version(), choice.Violation.Kind == ""
 	run := reports.Run{
 		Timeline: outcome.Timeline, Verdicts: outcome.Verdicts, Judging: outcome.Judging, Findings: outcome.Mechanisms,
-		Trace: outcome.Trace.WriteJSONL, Replay: replay.String(), Hash: outcome.Hash,
+		Trace: outcome.Trace.WriteJSONL, Replay: replay.String(), Hash: outcome.Hash, Evidence: outcome.Evidence,
 	}
 	if setup.Scenario.Source != "" {
 		run.Scenario = setup.Concrete().Text
@@ -49,9 +50,21 @@ func Of(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice) repor
 	}
 	if !replay.Holds {
 		story := Story(outcome, choice)
-		run.Story = &story
+		run.Story, run.Defect = &story, defectName(outcome, choice)
 	}
 	return run
+}
+
+// defectName is the name of a violation's defect. One that was chosen by its property, as in a replay, gets the run's
+// name for that property if it is the violation that gives the name.
+func defectName(outcome *runner.Outcome, choice runner.Choice) string {
+	if choice.Defect.Name == "" && outcome.Evidence != nil {
+		named, _ := outcome.Defect(func(p checker.Property) bool { return p == choice.Property })
+		if named.Violation.Kind == choice.Violation.Kind && slices.Equal(named.Violation.Events, choice.Violation.Events) {
+			return named.Defect.Name
+		}
+	}
+	return choice.Defect.Name
 }
 
 // Shrunk is a run that was shrunk, with a script to read, to change and to run again.

@@ -5,8 +5,8 @@ const kindNames = ["send", "deliver", "drop", "timer", "node", "note", "call", "
 const SEND = 0, DELIVER = 1, DROP = 2, TIMER = 3, NODE = 4, NOTE = 5, CALL = 6, OK = 7, REFUSED = 8, UNKNOWN = 9,
   RECORD = 10, APPLIED = 11, FAULT = 12, PHASE = 13, BELIEF = 14;
 const HOLD = 0, OVERLAP = 1, LEASE = 2, LEASE_OVER = 3;
-const bandNames = ["paused", "down", "cut", "slow", "clocked", "trouble"];
-const TROUBLE = 5;
+const bandNames = ["paused", "down", "cut", "slow", "clocked", "trouble", "violation"];
+const TROUBLE = 5, VIOLATION = 6;
 
 // unpack reads JSON that was made smaller and written as text.
 async function unpack(text) {
@@ -17,8 +17,10 @@ async function unpack(text) {
 const source = await unpack(document.getElementById("run").textContent);
 const texts = source.strings;
 const lanes = source.lanes;
+const machineOf = lanes.map((lane, i) => lane.machine ? lanes.findIndex(l => l.name === lane.machine) : i);
 const count = source.events.count;
 const story = source.story;
+const title = story?.defect ? `${story.defect} (${source.title})` : source.title;
 const steps = story ? story.steps : [];
 
 const run = (() => {
@@ -85,7 +87,7 @@ const clocks = (() => {
   for (let i = 0; i < count; i++) {
     const lane = run.lane[i];
     if (lane < 0 || Number.isNaN(run.skew[i])) continue;
-    const list = pieces[lane];
+    const list = pieces[machineOf[lane]];
     if (!list.length || run.bent[i]) list.push([]);
     const piece = list[list.length - 1], last = piece[piece.length - 1];
     if (last && last.time === run.time[i]) last.skew = run.skew[i];
@@ -98,7 +100,7 @@ const anyClockOff = run.skew.some(skew => Math.abs(skew) >= 2e6);
 
 // skewAt is by how much a lane's clock was ahead at a time, undefined if nobody knows.
 function skewAt(lane, time) {
-  const list = clocks[lane];
+  const list = clocks[machineOf[lane]];
   let piece = list[0];
   if (!piece) return undefined;
   for (const p of list) if (p[0].time <= time) piece = p;

@@ -79,6 +79,7 @@ class Painter {
     this.arrows();
     if (this.crowded) this.landmarks();
     else this.marks();
+    this.remarks();
     this.badges();
     this.times();
     this.heads();
@@ -87,6 +88,7 @@ class Painter {
   bands() {
     const g = this.group("bands");
     for (const band of source.bands) {
+      if (band.kind === VIOLATION) continue;
       const y0 = this.timeY(band.from), y1 = Math.max(this.timeY(band.to), y0 + 2);
       if (this.off(y0, y1)) continue;
       const name = bandNames[band.kind];
@@ -242,18 +244,55 @@ class Painter {
       }
       el("title", {}, r, texts[bar.detail]);
       const label = texts[bar.label], length = label.length * 6;
-      if (bar.kind >= LEASE && height > length + 14) {
-        const middle = (Math.max(top, HEAD) + Math.min(top + height, this.height)) / 2;
-        if (!this.crowded && this.hasMark(bar.lane, middle - length / 2 - 4, middle + length / 2 + 4)) continue;
+      if (bar.kind >= LEASE && height > length + 8) {
+        const [from, to] = this.longestGap(bar.lane, Math.max(top, HEAD), Math.min(top + height, this.height));
+        if (to - from < length + 8) continue;
+        const middle = (from + to) / 2;
         const lx = x + BAR / 2 + 3.5;
         el("text", {class: "barlabel", x: lx, y: middle, transform: `rotate(-90 ${lx} ${middle})`}, g, label);
       }
     }
   }
 
-  hasMark(lane, y0, y1) {
-    const rows = this.scene.scale.rows.slice(this.from, this.to);
-    return rows.some(row => run.lane[row] === lane && this.rowY(row) > y0 && this.rowY(row) < y1);
+  // longestGap is the longest stretch of a lane between two heights that has no mark.
+  longestGap(lane, top, bottom) {
+    const rows = this.crowded ? [] : this.scene.scale.rows.slice(this.from, this.to).filter(row => run.lane[row] === lane);
+    const edges = [top, ...rows.map(row => this.rowY(row)).filter(y => y > top && y < bottom), bottom];
+    return edges.slice(1).map((to, i) => [edges[i], to]).reduce((a, b) => b[1] - b[0] > a[1] - a[0] ? b : a);
+  }
+
+  // remarks draws what is no event: the violation, and the ends of leases and faults.
+  remarks() {
+    const g = this.group("remarks"), said = new Set();
+    const remark = (lane, time, text) => {
+      const at = this.timeY(time), key = lane + " " + time;
+      if (!this.shownLane(lane) || this.off(at, at) || said.has(key)) return;
+      said.add(key);
+      const y = [at, at - 11].find(y => this.claim(lane + "right", y));
+      if (y === undefined) return;
+      const indent = lanes[lane].server ? 19 : 0, room = this.room(lane, y, false, text.length * 6.65 + indent) - indent;
+      const x = this.x(lane) + 10 + indent;
+      el("text", {x, y: y + 4}, g, clipText(text, Math.min(room, this.scene.right + 8 - this.scrollX - x), 6.65));
+    };
+    if (!this.crowded && this.zoom * ROW >= 10.5) {
+      for (const step of steps) if (step.event < 0) remark(step.lane, step.time, step.text);
+      for (const bar of source.bars) if (bar.ending) remark(bar.lane, bar.to, bar.ending);
+    }
+    for (const band of source.bands) if (band.kind === VIOLATION) this.frame(g, band);
+  }
+
+  // frame encloses the overlap, or else all lines from the first instant of the violation to its last.
+  frame(g, band) {
+    const {scale, gutter, right, lanes: shown} = this.scene, half = Math.max(ROW * this.zoom / 2, 2);
+    const overlap = source.bars.find(bar => bar.kind === OVERLAP && bar.from === band.from && bar.to === band.to);
+    const [from, to] = overlap ? this.ends(overlap) : [this.timeY(band.from), this.timeY(band.to)], y0 = from - half;
+    const y1 = Math.max(to + half, scale.linear || overlap ? -Infinity : this.py(scale.bottom[scale.find(band.to)]));
+    if (this.off(y0, y1)) return;
+    const top = Math.max(y0, 0), bottom = Math.min(y1, this.height + 40);
+    el("rect", {class: "violation", x: gutter - this.scrollX, y: top, width: right - gutter, height: bottom - top}, g);
+    let y = Math.max(top, HEAD) + 8; // the first line that the last lane leaves free
+    while (y < bottom + ROW && !this.claim(shown.at(-1) + "right", y)) y += 2;
+    el("text", {class: "violation", x: Math.min(right - this.scrollX, this.width) - 5, y: y + 4}, g, band.label);
   }
 
   // arrows draws the messages; in a crowd only those that were lost.

@@ -29,8 +29,8 @@ function copyButton(parent, label, text) {
 const resultMarks = {violated: "✕", unknown: "?", holds: "✓", skipped: "–"};
 
 function fillTop(select) {
-  document.title = source.title;
-  $("title").textContent = source.title;
+  document.title = title;
+  $("title").textContent = title;
   const results = source.verdicts.map(v => v.result);
   const worst = ["violated", "unknown", "holds"].find(r => results.includes(r));
   if (worst) {

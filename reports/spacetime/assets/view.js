@@ -513,7 +513,7 @@ function startDrag(event) {
 function beforePrint() {
   const box = $("print"), page = 940, width = Math.max(scene.right + 10, 700);
   box.textContent = "";
-  html("h1", {}, box, source.title);
+  html("h1", {}, box, title);
   const whole = scene.scale.total <= 8 * page;
   const from = whole ? 0 : diagram.scrollTop / state.zoom, to = whole ? scene.scale.total : from + diagram.clientHeight / state.zoom;
   const zoom = whole ? 1 : state.zoom;
