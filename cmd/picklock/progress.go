@@ -80,7 +80,9 @@ func (p *progress) count(done, all int, unit string, details ...string) {
 	}
 	state := fmt.Sprintf("%d of %s", done, quantity.Plural(all, unit))
 	elapsed, share := p.now().Sub(p.begin).Seconds(), float64(done)/float64(max(all, 1))
-	if elapsed >= 1 && done > p.resumed {
+	// The first units also pay for starting workers, so an earlier estimate would be many times too long.
+	settled := done-p.resumed >= (all-p.resumed)/10 || elapsed >= time.Minute.Seconds()
+	if elapsed >= 1 && done > p.resumed && (settled || p.budget > 0) {
 		const longest = 1e9 // seconds; more would overflow a Duration
 		left := min(elapsed*float64(all-done)/float64(done-p.resumed), longest)
 		if budget := p.budget.Seconds(); budget > 0 {

@@ -31,3 +31,13 @@ func TestProgress(t *testing.T) {
 		}
 	}
 }
+
+func TestNoEstimateFromTheFirstSeeds(t *testing.T) {
+	var out strings.Builder
+	p := newProgress(&out, "work")
+	p.runs(0, 872)
+	p.now = func() time.Time { return p.begin.Add(10 * time.Second) }
+	if p.runs(8, 872); out.String() != "work: 8 of 872 runs\n" {
+		t.Errorf("got %q", out.String())
+	}
+}

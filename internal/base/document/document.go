@@ -78,13 +78,21 @@ func Decode(source []byte, d any, something string) (err error) {
 	defer Value{}.refusePanic(&err, something)
 	node, err := parse(source)
 	if err != nil {
-		return oneLine(err)
+		return oneLine(err, something)
 	}
-	return Value{node}.Decode(d)
+	return Value{node}.decode(d, something)
+}
+
+// pageOf is the page of the manual that describes a kind of document.
+func pageOf(something string) string {
+	if something == "a baseline" {
+		return "docs/guides/defects.md"
+	}
+	return "docs/reference/scenarios.md"
 }
 
 // oneLine makes one line of the library's errors, which quote the source over several lines.
-func oneLine(err error) error {
+func oneLine(err error, something string) error {
 	var placed *placedError
 	if errors.As(err, &placed) {
 		return placed
@@ -100,8 +108,7 @@ func oneLine(err error) error {
 	message := located.GetMessage()
 	var unknown *yaml.UnknownFieldError
 	if errors.As(err, &unknown) {
-		message = strings.Replace(message, "unknown field", "unknown key", 1) +
-			"; see docs/reference/scenarios.md for the keys"
+		message = strings.Replace(message, "unknown field", "unknown key", 1) + "; see " + pageOf(something) + " for the keys"
 	}
 	return At(position, errors.New(strings.Join(strings.Fields(message), " ")))
 }
@@ -120,8 +127,7 @@ func (v *Value) UnmarshalYAML(node ast.Node) error {
 func (v Value) refusePanic(err *error, something string) {
 	if cause := recover(); cause != nil {
 		*err = v.At(fmt.Errorf(
-			"invalid YAML: a value, a list or a map is incomplete; see docs/reference/scenarios.md for what %s looks like",
-			something))
+			"invalid YAML: a value, a list or a map is incomplete; see %s for what %s looks like", pageOf(something), something))
 	}
 }
 
@@ -129,13 +135,15 @@ func (v Value) refusePanic(err *error, something string) {
 func (v Value) IsNull() bool { return v.node == nil || v.node.Type() == ast.NullType }
 
 // Decode reads the value. A value that is not there leaves into as it is.
-func (v Value) Decode(into any) (err error) {
+func (v Value) Decode(into any) error { return v.decode(into, "it") }
+
+func (v Value) decode(into any, something string) (err error) {
 	if v.node == nil {
 		return nil
 	}
-	defer v.refusePanic(&err, "it")
+	defer v.refusePanic(&err, something)
 	if err := yaml.NodeToValue(v.node, into, yaml.Strict()); err != nil {
-		return oneLine(err)
+		return oneLine(err, something)
 	}
 	return nil
 }

@@ -41,9 +41,6 @@ type Package struct {
 // Open builds the test binary and asks it for its locks. What the compiler or a test says goes to messages.
 // Close ends the processes and removes the files, also after an error.
 func (p *Package) Open(ctx context.Context, messages io.Writer) error {
-	if _, err := exec.LookPath("go"); err != nil {
-		return errors.New("building its tests needs the go command, which is not in PATH")
-	}
 	if err := p.find(ctx); err != nil {
 		return err
 	}
@@ -88,6 +85,9 @@ func (p *Package) find(ctx context.Context) error {
 	isFolder := err == nil && info.IsDir()
 	if err == nil && !isFolder && filepath.Ext(p.Name) != "" && filepath.Ext(p.Name) != ".go" {
 		return errors.New("want the directory of a Go package, or a file that ends in .py, .js, .cjs, .mjs or .java")
+	}
+	if _, err := exec.LookPath("go"); err != nil {
+		return errors.New("building its tests needs the go command, which is not in PATH")
 	}
 	if first, _, _ := strings.Cut(p.Name, "/"); first == "." || first == ".." || filepath.IsAbs(p.Name) {
 		if !isFolder {
