@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/harness/overlay"
 )
 
@@ -51,7 +52,7 @@ func (v Variables) Notes() (notes []string) {
 	}
 	if len(v.Shared) > 0 {
 		notes = append(notes, "package variables that all simulated processes share, which can hide or cause a failure: "+
-			Some(v.Shared)+"; keep per-process state in picklock.PerProcess")
+			Some(v.Shared)+"; comment them with "+lockcode.PerProcessDirective+", or use picklock.PerProcess")
 	}
 	return notes
 }
@@ -116,8 +117,10 @@ func shareBroken(packages []*rewritten, messages string) {
 			found = true
 		}
 	}
+	// All users of an exported variable must see the same copy.
+	exports := slices.ContainsFunc(packages, func(p *rewritten) bool { return len(p.Exports.Names) > 0 })
 	for _, p := range packages {
-		if !found {
+		if !found || exports {
 			p.share(" (the rewritten program does not build)")
 		}
 	}
@@ -194,7 +197,8 @@ func (b Build) sources(ctx context.Context) (all []*rewritten) {
 	if err != nil {
 		return []*rewritten{{Sources: overlay.Sources{Shared: []string{"all (go list: " + err.Error() + ")"}}}}
 	}
-	for _, p := range packages {
+	imports := map[string]overlay.Exports{}
+	for _, p := range packages { // a package comes after those that it imports
 		if slices.ContainsFunc(packages, func(q listed) bool { return strings.HasPrefix(q.ImportPath, p.ImportPath+" [") }) {
 			continue // the test's variant of the package is the one that is linked
 		}
@@ -205,10 +209,12 @@ func (b Build) sources(ctx context.Context) (all []*rewritten) {
 			}
 		}
 		replaced := slices.ContainsFunc(paths, func(path string) bool { _, is := b.Overlay[path]; return is })
-		sources := &rewritten{importPath: p.ImportPath}
+		sources := &rewritten{importPath: p.ImportPath, Sources: overlay.Sources{Imports: imports}}
 		if all = append(all, sources); replaced || sources.Add(paths, p.Module.GoVersion) != nil {
 			sources.Shared = append(sources.Shared, "all of "+p.Dir)
 		}
+		path, _, _ := strings.Cut(p.ImportPath, " [")
+		imports[path] = sources.Exports
 	}
 	return all
 }

@@ -22,6 +22,10 @@ type Sources struct {
 	Files    map[string][]byte // the rewritten files, by path
 	Isolated []string          // variables that each process has a copy of, as "tries (lock.go:12)"
 	Shared   []string          // variables that should have copies and do not
+
+	// Exports are the exported ones of Isolated. Imports has those of the other packages by import path, for Add.
+	Exports Exports
+	Imports map[string]Exports
 }
 
 // hooks is the name under which a rewritten file imports package sync, which has the hooks.
@@ -56,6 +60,7 @@ func (s *Sources) Add(paths []string, language string) error {
 		name := fmt.Sprintf("%s (%s:%d)", v.name, filepath.Base(v.file.path), fset.Position(v.spec.Pos()).Line)
 		if v.perProcess() && v.isolable() {
 			isolated, s.Isolated = append(isolated, v), append(s.Isolated, name)
+			s.Exports.add(v)
 		} else if v.perProcess() {
 			s.Shared = append(s.Shared, name)
 		}
@@ -66,6 +71,7 @@ func (s *Sources) Add(paths []string, language string) error {
 	}
 	for _, file := range files {
 		file.hookUses(scope)
+		file.hookImported(s.Imports)
 		for _, v := range isolated {
 			file.hookInitializer(v, isolated)
 		}
@@ -105,7 +111,7 @@ func (f *sourceFile) hookUses(s *scope) {
 		switch n := n.(type) {
 		case *ast.Ident:
 			if s.uses[n] != nil {
-				f.edits = append(f.edits, edit{n.Pos(), n.End(), local(n.Name)})
+				f.hook(n)
 			}
 		case *ast.CallExpr:
 			if atomicFunction.MatchString(callee(n)) && len(n.Args) > 0 {

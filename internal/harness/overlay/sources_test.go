@@ -22,6 +22,7 @@ func TestSources(t *testing.T) {
 		{"set by an init with effects", "var x int", "func init() { x = os.Getpid(); register(x) }", shared},
 		{"numbers the machines", "var x atomic.Int64", "func f() (picklock.Mutex, error) { x.Add(1) }", shared},
 		{"exported", "var X int", "func f() { X++ }", shared},
+		{"exported and per process", "var X int //picklock:per-process", "func f() { X++ }", isolated},
 		{"aliased", "var x sync.Mutex", "var _ = sync.NewCond(&x)\nfunc f() { x.Lock() }", shared},
 		{"declared shared", "var x int " + sharedDirective, "func f() { x++ }", untouched},
 		{"declared per process", "var x = pool.NewManager() //picklock:per-process", "func f() { x.Get() }", isolated},

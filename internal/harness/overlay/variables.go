@@ -20,6 +20,7 @@ type variable struct {
 	spec *ast.ValueSpec
 
 	declaredShared bool
+	declaredOwn    bool // by lockcode.PerProcessDirective
 	assigned       bool // while a lock may be running
 	stateful       bool // it is a container, or its address or a method of it is used
 	compared       bool // with another variable, perhaps by identity
@@ -36,9 +37,10 @@ func (v *variable) perProcess() bool {
 	return !v.declaredShared && (v.unique || v.assigned || v.stateful && !v.compared && !v.madeElsewhere())
 }
 
-// isolable reports whether rewriting its own package reaches every use, and keeps what the test meant.
+// isolable reports whether the rewriting keeps what the test meant. An exported variable must ask for it, since a
+// package of the module cache could use it too.
 func (v *variable) isolable() bool {
-	return !token.IsExported(v.name) && !v.numbersClients && (!v.aliased || v.unique) &&
+	return (v.declaredOwn || !token.IsExported(v.name) && !v.numbersClients && (!v.aliased || v.unique)) &&
 		(v.setBy == nil || repeatable(v.setBy))
 }
 
@@ -149,7 +151,7 @@ func (s *scope) declare(file *sourceFile) {
 					declaredShared: says(sharedDirective, d.Doc, spec.Doc, spec.Comment),
 				}
 				if says(lockcode.PerProcessDirective, d.Doc, spec.Doc, spec.Comment) {
-					v.assigned, v.unique = true, len(spec.Values) > 0
+					v.declaredOwn, v.assigned, v.unique = true, true, len(spec.Values) > 0
 				}
 				s.variables, s.named[v.name] = append(s.variables, v), v
 			}
@@ -226,7 +228,7 @@ func (s *scope) classify(file *sourceFile) {
 			s.each(touched, func(v *variable) { v.stateful = true })
 			s.each(counter(n), func(v *variable) { v.numbersClients = v.numbersClients || inNew(stack) })
 			s.each(compared, func(v *variable) { v.compared = true })
-		case isInit && len(written) > 0 && s.differs(f.Body, map[ast.Node]bool{}):
+		case isInit && len(written) > 0 && (s.differs(f.Body, map[ast.Node]bool{}) || s.setsOwn(f) && repeatable(f)):
 			s.each(written, func(v *variable) { v.unique, v.setBy = true, f })
 		case !inFunction:
 			if name, is := n.(*ast.Ident); is && s.uses[name] != nil {
@@ -235,6 +237,16 @@ func (s *scope) classify(file *sourceFile) {
 		}
 		return true
 	})
+}
+
+// setsOwn reports whether a function assigns a variable that is declared to be per process. A copy of a client would
+// still use the connections of the original.
+func (s *scope) setsOwn(f *ast.FuncDecl) (sets bool) {
+	for n := range ast.Preorder(f.Body) {
+		written, _, _ := effects(n)
+		s.each(written, func(v *variable) { sets = sets || v.declaredOwn })
+	}
+	return sets
 }
 
 // counter is the operand that a node increments; nil if there is none.
