@@ -50,7 +50,7 @@ func TestDescribe(t *testing.T) {
 			"partition between c1 and redis for 6.000 s",
 		},
 		{"cut c1>redis for 6s at 2s", "", "network", "partition from c1 to redis for 6.000 s, with connection resets"},
-		{"down timeserver for 4s at 8s", "timeserver", "timeserver", "is down for 4.000 s"},
+		{"down timeserver for 4s at 8s", "timeserver", "timeserver", "is down for 4.000 s, which resets all its connections"},
 		{"expire session of holder at 1s", "c2", "c2", "the server expires its session"},
 		{"preset counter of /lock on zookeeper to 7", "zookeeper", "zookeeper", "the counter of /lock shows 7"},
 		{"add /lock/x on zookeeper at 1s", "zookeeper", "zookeeper", "a third party adds /lock/x"},

@@ -82,7 +82,7 @@ var forms = []form{
 		traits: ofLink, swarm: inAll(aLink, forASpan, anyManner, anyDirection),
 	},
 	{
-		kind: Down, syntax: "down NODE for DURATION WHEN", effect: "is down for {for}",
+		kind: Down, syntax: "down NODE for DURATION WHEN", effect: "is down for {for}, which resets all its connections",
 		traits: StopsMachine, swarm: inAll(aServer, forASpan),
 	},
 	{
