@@ -117,6 +117,7 @@ type shrinking struct {
 	runs   int
 	events uint64
 	over   bool // the budget is spent
+	leaks  bool // the run as it was leaves goroutines behind, so a candidate may too
 	// defect is the name to keep. It is not in Wanted, which untraced runs are searched for.
 	defect string
 	// involved is nil for a built-in lock, whose runs are cheap enough to do without.
@@ -149,7 +150,7 @@ func (r *shrinking) begin(first *candidate) error {
 	if outcome.Timeline.Header.Opaque {
 		r.involved = involvedIn(first, outcome, choice.Violation)
 	}
-	r.shown = outcome.Mechanisms
+	r.shown, r.leaks = outcome.Mechanisms, len(outcome.Leaks) > 0
 	r.size = first.size(outcome)
 	return nil
 }
@@ -230,7 +231,7 @@ func (r *shrinking) run(c *candidate) *runner.Outcome {
 	if r.Progress != nil {
 		r.Progress(ShrinkProgress{r.runs, r.size})
 	}
-	if err != nil || len(outcome.Leaks) > 0 {
+	if err != nil || len(outcome.Leaks) > 0 && !r.leaks {
 		return nil
 	}
 	return outcome
