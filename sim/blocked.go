@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"runtime/metrics"
 	"slices"
 	"strings"
 	"time"
@@ -56,9 +57,9 @@ func hung(dump string, at time.Duration) error {
 	for _, g := range lockcode.Goroutines(dump) {
 		switch {
 		case g.Bubble != "" && slices.ContainsFunc(g.Frames, isEngine): // its libraries are not the lock's
-			serving = serving || g.State == "runnable" || g.State == "running"
+			serving = serving || isBusy(g)
 		case g.Bubble == "" || !slices.ContainsFunc(g.Frames, lockcode.Owns) || strings.Contains(g.Text, "(durable)"):
-		case g.State == "runnable" || g.State == "running":
+		case isBusy(g):
 			spinning += "\n" + lockcode.Format(g.Frames)
 			own := slices.DeleteFunc(slices.Clone(g.Frames), func(f runtime.Frame) bool { return !lockcode.Owns(f) })
 			crash.Source, crash.Loop = lockcode.Site(own[0]), own[len(own)-1].Function
@@ -81,10 +82,33 @@ func hung(dump string, at time.Duration) error {
 	return nil
 }
 
+func heapSize() uint64 {
+	sample := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}
+	metrics.Read(sample)
+	return sample[0].Value.Uint64()
+}
+
+// because says why a run was given up before the end of its patience.
+func (r Result) because(why string) Result {
+	if crash, spins := errors.AsType[*lockcode.Crash](r.Err); spins {
+		_, stacks, _ := strings.Cut(crash.Report, "\n")
+		crash.Report = why + "\n" + stacks
+	} else {
+		r.Err = fmt.Errorf("%w: %s", lockcode.ErrHung, why)
+	}
+	return r
+}
+
 // inExpectedLoop reports whether the code under test is in a loop that has spun for ever in an earlier run.
 func inExpectedLoop() bool {
 	crash, spins := errors.AsType[*lockcode.Crash](hung(stack(true), 0))
 	return spins && slices.Contains(lockcode.ExpectedLoops(), crash.Loop)
+}
+
+// isBusy reports whether a goroutine computes, prints, or waits for a processor or the garbage collector.
+func isBusy(g lockcode.Goroutine) bool {
+	return g.State == "running" || g.State == "runnable" || strings.HasPrefix(g.State, "GC ") ||
+		g.State == "syscall" && strings.Contains(g.Text, "/sim.machineOutput(")
 }
 
 func isEngine(f runtime.Frame) bool { return strings.HasSuffix(f.Function, "/sim.(*run).play") }

@@ -462,7 +462,7 @@ func (w *World) fireTimer(e event) {
 		return
 	}
 	n := t.process.node
-	if n.defers(e) {
+	if n.defers(e) || n.waitsForReplies(t) {
 		return
 	}
 	if n.holding && t.library {

@@ -59,7 +59,9 @@ func (d *deadline) expire(e event) {
 	if n.defers(e) {
 		return
 	}
-	d.queued = false
+	if d.queued = false; d.yieldsToReply(e) {
+		return
+	}
 	if d.conn.awaited() {
 		w := n.world
 		w.trace.current = w.trace.add(e.at, KindTimer, n, nil, d.end.conn.id, 0, 1, plain("time-out"))

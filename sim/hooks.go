@@ -45,8 +45,8 @@ type Output struct {
 	Text    string
 }
 
-// maxOutput is how many entries a run keeps: the last ones.
-const maxOutput = 10_000
+// A run keeps its last maxOutput entries, and the first maxEntry bytes of each.
+const maxOutput, maxEntry = 10_000, 8 << 10
 
 // contained is the calling goroutine's process, crashed or not, if its world has Config.Contain; otherwise nil.
 func contained() *Process {
@@ -91,6 +91,9 @@ func machineOutput(text string) bool {
 		return p != nil
 	}
 	w := p.node.world
+	if more := len(text) - maxEntry; more > 0 {
+		text = fmt.Sprintf("%s (%d more bytes omitted)", strings.ToValidUTF8(text[:maxEntry], ""), more)
+	}
 	line := Output{w.Now(), p.node.name, strings.TrimSuffix(text, "\n")}
 	w.mutex.Lock()
 	p.said = line

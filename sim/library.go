@@ -17,18 +17,22 @@ import (
 //go:linkname libraryRandom math/rand.machineRandom
 //go:linkname libraryRandomV2 math/rand/v2.machineRandom
 //go:linkname libraryRandomBytes crypto/internal/sysrand.machineRandom
+//go:linkname librarySeededOutside math/rand.seededOutside
+//go:linkname librarySharedRandom math/rand.sharedRandom
 //go:linkname libraryOnMachine sync.onMachine
 //go:linkname libraryOnMachineNet net.onMachine
 //go:linkname libraryDial net.machineDial
 var (
-	libraryNow          = machineNow
-	libraryTimer        = machineTimer
-	libraryRandom       = machineRandom
-	libraryRandomV2     = machineRandom
-	libraryRandomBytes  = machineRandom
-	libraryOnMachine    = isOnMachine
-	libraryOnMachineNet = isOnMachine
-	libraryDial         = machineDial
+	libraryNow           = machineNow
+	libraryTimer         = machineTimer
+	libraryRandom        = machineRandom
+	libraryRandomV2      = machineRandom
+	libraryRandomBytes   = machineRandom
+	librarySeededOutside = isOutside
+	librarySharedRandom  = sharedRandom
+	libraryOnMachine     = isOnMachine
+	libraryOnMachineNet  = isOnMachine
+	libraryDial          = machineDial
 )
 
 // runtimeNow is set by package time in a build with the overlay: what time.Now is in any other.
@@ -51,6 +55,8 @@ func caller() *Process {
 }
 
 func isOnMachine() bool { return caller() != nil }
+
+func isOutside() bool { return currentTask() == nil }
 
 // machineDial is for callers on a machine, which may crash while it is called.
 func machineDial(ctx context.Context, network, address string) (net.Conn, error) {
@@ -96,11 +102,25 @@ func machineRandom() (number uint64, ok bool) {
 	if p == nil {
 		return 0, false
 	}
+	return p.draw(&p.random, "library"), true
+}
+
+// sharedRandom stands in for a generator of math/rand that was seeded outside the machines, as go-redis v8 does in a
+// package variable. Its state would pass from one run to the next.
+func sharedRandom() (number uint64, ok bool) {
+	p := contained()
+	if p == nil {
+		return 0, false
+	}
+	return p.draw(&p.shared, "shared"), true
+}
+
+func (p *Process) draw(stream **Stream, label string) uint64 {
 	w := p.node.world
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	if p.random == nil {
-		p.random = NewStream(w.config.Seed, fmt.Sprintf("library/%s/%d", p.node.name, p.incarnation))
+	if *stream == nil {
+		*stream = NewStream(w.config.Seed, fmt.Sprintf("%s/%s/%d", label, p.node.name, p.incarnation))
 	}
-	return p.random.Uint64(), true
+	return (*stream).Uint64()
 }

@@ -744,9 +744,10 @@ func (p *Process) dial(address string, transport func(*end)) error {
 	if err := p.alive(); err != nil {
 		return err
 	}
-	host, _, _ := strings.Cut(address, ":")
+	host, _ := p.Route(address)
 	server := p.node.world.behind(host)
 	if server == nil {
+		p.node.world.noteUnreachable(address)
 		return fmt.Errorf("%w as %q", errNoMachine, host)
 	}
 	c := p.connTo(server)

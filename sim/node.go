@@ -45,6 +45,9 @@ type Node struct {
 	links    []*Link    // from here, by the number of the machine that they lead to; nil where there is none yet
 	sequence uint64     // places of its timers
 
+	pausedAt   int64 // when the latest pause began
+	timersFrom int64 // see awaitReplies
+
 	preemption preemption
 	processor  *Processor
 	waiter     waiter
@@ -77,7 +80,7 @@ func (w *World) NewNode(config NodeConfig) *Node {
 	}
 	n := &Node{
 		world: w, name: config.Name, number: len(w.nodes) + 1, timers: w.newStreamNumber(),
-		service: config.Service, onRestart: config.OnRestart, identity: config.Identity,
+		service: config.Service, onRestart: config.OnRestart, identity: config.Identity, timersFrom: never,
 		clock: bentClock{stream: streamOf(w.config.Seed, "clock/", config.Name), tick: int64(w.config.Tick)},
 	}
 	if n.processor = config.Processor; n.processor != nil {
@@ -141,7 +144,7 @@ func (n *Node) Pause() {
 		n.tellHeld()
 		return
 	}
-	n.paused = true
+	n.paused, n.pausedAt = true, n.world.now.Load()
 	n.world.traceNode(n, "paused")
 }
 
@@ -165,6 +168,7 @@ func (n *Node) Resume() {
 	n.paused = false
 	w := n.world
 	w.traceNode(n, "resumed")
+	n.awaitReplies()
 	deferred, held := n.deferred, n.held
 	n.deferred, n.held = nil, nil
 	for _, m := range held {
@@ -263,6 +267,7 @@ type Process struct {
 	active      []*timer     // guarded by World.mutex
 	idle        []*timer     // of Sleep, for the next one; guarded by World.mutex
 	random      *Stream      // see machineRandom; guarded by World.mutex
+	shared      *Stream      // see sharedRandom; guarded by World.mutex
 	own         *task        // of the goroutines that nobody gave another
 	said        Output       // its latest; guarded by World.mutex
 	locals      sync.Map     // see local
@@ -270,7 +275,9 @@ type Process struct {
 	lateTimers  atomic.Int64 // started after its crash
 	numbered    atomic.Int64 // goroutines that have asked for their number
 
-	nextTimer func(after, before time.Duration) time.Duration // see Proxy.SetNextTimer
+	nextTimer   func(after, before time.Duration) time.Duration // see Proxy.SetNextTimer
+	timersFirst bool                                            // see Proxy.SetTimersFirst
+	localServer atomic.Pointer[string]                          // see SetLocalServer
 }
 
 // Node is the machine.

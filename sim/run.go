@@ -30,6 +30,8 @@ type Result struct {
 	Output []Output
 	// Blocked are the goroutines labelled "program" that nothing could wake, with Config.Contain.
 	Blocked []lockcode.Blocked
+	// Unreachable are the first few addresses that were dialed and lead to no machine, sorted.
+	Unreachable []string
 }
 
 // errTooManyEvents ends a run that exceeds Config.MaxEvents.
@@ -161,6 +163,7 @@ func (r *run) watch() Result {
 	defer tick.Stop()
 	last, idle, held := int64(-1), 0, 0
 	var meter cputime.Meter
+	var heap uint64 // at the latest progress
 	var glance <-chan time.Time
 	if r.config.Contain && len(lockcode.ExpectedLoops()) > 0 {
 		glance = time.After(glancePause)
@@ -177,8 +180,11 @@ func (r *run) watch() Result {
 			glance = time.After(glancePause) // no ticker: the world must get its turn between two glances
 		case <-tick.C:
 			if now := r.progress.Load(); now != last {
-				last, idle, held, meter = now, 0, 0, cputime.Start(cputime.Self())
+				last, idle, held, meter, heap = now, 0, 0, cputime.Start(cputime.Self()), heapSize()
 				continue
+			}
+			if why := lockcode.Outgrown(heap, heapSize()); why != "" && r.config.Contain {
+				return r.giveUp().because(why)
 			}
 			idle++
 			began := cputime.Self()
@@ -219,7 +225,7 @@ func (l *knownLoop) spins(progress int64, cpu time.Duration, inLoop func() bool)
 // wantsCPU reports whether a goroutine of a world computes, or waits for a processor or the garbage collector.
 func wantsCPU(dump string) bool {
 	return slices.ContainsFunc(lockcode.Goroutines(dump), func(g lockcode.Goroutine) bool {
-		return g.Bubble != "" && (g.State == "running" || g.State == "runnable" || strings.HasPrefix(g.State, "GC "))
+		return g.Bubble != "" && isBusy(g)
 	})
 }
 

@@ -44,3 +44,6 @@ func (p *Process) Connections() (n int) {
 	}
 	return n
 }
+
+// Timers counts those of the process that are running.
+func (p *Process) Timers() int { return len(p.active) }

@@ -3,11 +3,8 @@ package sim
 import (
 	"runtime"
 	"slices"
-	"sync"
 	"time"
 	_ "unsafe" // for go:linkname
-
-	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 //go:linkname hookPreemptAtomic sync/atomic.machinePreempt
@@ -38,9 +35,6 @@ type preemption struct {
 // A spin lock whose holder is stalled would otherwise keep simulated time from advancing.
 const maxPassed = 2000
 
-// sites maps a program counter to its position, or to "" outside the code under test.
-var sites sync.Map
-
 //go:norace
 func machinePreempt() {
 	t := currentTask()
@@ -54,10 +48,7 @@ func machinePreempt() {
 	state.asking = true
 	span := time.Duration(0)
 	if !p.dead.Load() {
-		const skip = 4 // Callers, this function, preemptionPoint, the operation
-		var caller [1]uintptr
-		runtime.Callers(skip, caller[:])
-		if site := siteOf(caller[0]); site != "" && !onEngine() {
+		if site := preemptedSite(); site != "" && !onEngine() {
 			span = state.at(site, p.node.world.Now())
 		}
 	}
@@ -93,16 +84,4 @@ func onEngine() bool {
 			return false
 		}
 	}
-}
-
-func siteOf(pc uintptr) string {
-	if site, known := sites.Load(pc); known {
-		return site.(string)
-	}
-	site := ""
-	if frame, _ := runtime.CallersFrames([]uintptr{pc}).Next(); lockcode.Owns(frame) {
-		site = lockcode.Site(frame)
-	}
-	sites.Store(pc, site)
-	return site
 }

@@ -264,6 +264,7 @@ func (c *wireConn) send(length int, purpose any) {
 	m.raw = append(m.raw[:0], c.pending[:length]...)
 	c.pending = append(c.pending[:0], c.pending[length:]...)
 	c.mutex.Unlock()
+	c.refuseTLS(m.raw)
 	if e.closed {
 		w.recycle(m) // a reset came first
 		return

@@ -76,6 +76,8 @@ type World struct {
 	sleeping bool
 	progress *atomic.Int64
 
+	unreachable []string // see Result; guarded by mutex
+
 	onReply func(*Message)
 	witness Witness
 	over    oversleeping
@@ -232,14 +234,14 @@ func (w *World) finish() Result {
 	w.unwind()
 	defer w.leaveMemory()
 	w.mutex.Lock()
-	leaks, output := w.runningLocked(), w.sealed.output
+	leaks, output, unreachable := w.runningLocked(), w.sealed.output, w.unreachable
 	if recorded {
 		output = w.output
 	}
 	w.mutex.Unlock()
 	return Result{
 		Trace: trace, Hash: trace.hash, Events: trace.count, End: time.Duration(end), Leaks: leaks, Err: w.Failed(),
-		Output: output, Blocked: stillWaiting(waiting),
+		Output: output, Blocked: stillWaiting(waiting), Unreachable: unreachable,
 	}
 }
 

@@ -98,6 +98,7 @@ func (r *run) newClient(node *sim.Node, program string, owner impl.Owner, before
 	if c.link, err = r.backend.connect(c, &environment, before); err != nil {
 		return nil, err
 	}
+	p.SetLocalServer(environment.Servers[0])
 	announce := sync.OnceFunc(func() { close(c.constructed) })
 	c.newLock = func() (err error) {
 		c.lock, err = r.entry.New(environment, c.withKind(impl.Settings{

@@ -34,6 +34,25 @@ func (fs *runtimeSource) read(p []byte, readVal *int64, readPos *int8) (n int, e
 	return fs.trueRead(p, readVal, readPos)
 }
 `,
+	"math/rand/machine_shared.go": `package rand
+
+import "unsafe"
+
+//go:linkname seededOutside
+var seededOutside func() bool
+
+//go:linkname sharedRandom
+var sharedRandom func() (number uint64, ok bool)
+
+func (rng *rngSource) noteSeeded() {
+	if rng.sharedAt = 0; seededOutside != nil && seededOutside() {
+		rng.sharedAt = uintptr(unsafe.Pointer(rng))
+	}
+}
+
+// isShared is false for the copy that a process has got of a package variable.
+func (rng *rngSource) isShared() bool { return rng.sharedAt == uintptr(unsafe.Pointer(rng)) }
+`,
 	"net/machine.go": `package net
 
 import (

@@ -1,7 +1,7 @@
 package overlay
 
 // preemption lets the simulator stall a goroutine before a mutex, atomic or channel operation. The hooks are in the
-// operations, not at their call sites, so they reach libraries in the module cache too. sim/stall.go finds the call
+// operations, not at their call sites, so they reach libraries in the module cache too. sim/sites.go finds the call
 // site two frames above preemptionPoint.
 func preemption() patch {
 	var atomics []change
@@ -26,6 +26,20 @@ func preemption() patch {
 			"sync/atomic/machine_preemption.go": "package atomic\n" + preemptionPoint("true"),
 			"runtime/machine_preemption.go": "package runtime\n" +
 				preemptionPoint("getg().bubble != nil && getg() == getg().m.curg && getg().m.locks == 0"),
+			"runtime/machine_returns.go": `package runtime
+
+import "unsafe"
+
+//go:linkname machineReturns
+var machineReturns = returnAddresses
+
+func returnAddresses() (pcs [6]uintptr) {
+	if !tracefpunwindoff() && !getg().m.hasCgoOnStack() {
+		fpTracebackPCs(unsafe.Pointer(getfp()), pcs[:])
+	}
+	return pcs
+}
+`,
 			"sync/machine_preemption.go": "package sync\n" + preemptionPoint("true") + `
 // MachinePreempt wraps the operand of a function of sync/atomic, which the compiler turns into an instruction.
 func MachinePreempt[T any](operand T) T {

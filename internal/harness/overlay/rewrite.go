@@ -39,6 +39,14 @@ var changes = map[string][]change{
 		{name: "runtime_rand", was: "func() uint64"},
 		{name: "runtimeSource.read", was: "func(p []byte, readVal *int64, readPos *int8) (n int, err error)"},
 	},
+	"math/rand/rng.go": {
+		{name: "rngSource", field: "sharedAt uintptr"},
+		{name: "rngSource.Seed", was: "func(seed int64)", first: "rng.noteSeeded()"},
+		{
+			name: "rngSource.Uint64", was: "func() uint64",
+			first: "if rng.isShared() { if number, ok := sharedRandom(); ok { return number } }",
+		},
+	},
 	"math/rand/v2/rand.go": {{name: "runtime_rand", was: "func() uint64"}},
 	"net/dial.go": {{
 		name: "Dialer.DialContext", was: "func(ctx context.Context, network, address string) (Conn, error)",
