@@ -73,23 +73,6 @@ func pythonStarterOf(subject string) starter {
 	}
 }
 
-func nodeStarterOf(subject string) starter {
-	name := subject + ".js"
-	if inESPackage() {
-		name = subject + ".cjs"
-	}
-	renames := []string{"lock.js", name, "job.js", name, "test('lock'", "test('" + subject + "'"}
-	command := "picklock"
-	if findAbove(filepath.Join("node_modules", ".bin", command)) != "" { // which is not in PATH
-		command = "npx picklock"
-	}
-	return starter{
-		lock:    starterFile{subject + ".js", name, renames},
-		runners: []starterFile{{"lock.test.mjs", subject + ".test.mjs", renames}},
-		next:    []string{"npm install ioredis", command + " run --in " + name + "    # or: node --test"},
-	}
-}
-
 // javaStarterOf keeps the lock out of the project's source directories, since only picklock can compile it.
 func javaStarterOf(subject string) starter {
 	name, test := "My"+subject+".java", "Picklock"+strings.TrimSuffix(subject, "Lock")+"Test"
@@ -119,7 +102,8 @@ func newInit() *cobra.Command {
 		Use:   "init " + strings.Join(languages, "|"),
 		Short: "Write a starter test for your own lock or job",
 		Long: "Init writes a small lock into the current directory, and a test that runs the\n" +
-			"suite on it with go test, pytest, node --test or JUnit. It overwrites nothing.\n" +
+			"suite on it with go test, pytest, node --test, Vitest, Jest or JUnit.\n" +
+			"It overwrites nothing.\n" +
 			"With --job it writes a job instead: a function that does its work under a lock.",
 		Example:   "  picklock init python\n  picklock init node --job",
 		ValidArgs: languages,
@@ -186,13 +170,6 @@ func moduleSetup() (commands []string) {
 		commands = append(commands, "go mod edit -require "+module+"@v0.0.0 -replace "+module+"=/path/to/picklock")
 	}
 	return commands
-}
-
-// inESPackage reports whether Node takes a .js file in the current directory for an ES module.
-func inESPackage() bool {
-	var manifest struct{ Type string }
-	text, err := os.ReadFile(findAbove("package.json"))
-	return err == nil && json.Unmarshal(text, &manifest) == nil && manifest.Type == "module"
 }
 
 // findAbove finds a file in the current directory or the nearest of its parents; "" if there is none.
