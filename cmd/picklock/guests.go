@@ -101,6 +101,9 @@ func (f *guestFlags) load(
 	if g.Close(); err != nil {
 		return foreign, err
 	}
+	for _, warning := range g.Warnings {
+		fmt.Fprintln(messages, visible.Line(warning))
+	}
 	for _, lock := range g.Locks {
 		foreign.Locks = append(foreign.Locks, lock.Description)
 	}

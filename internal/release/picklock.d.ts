@@ -17,6 +17,8 @@ export interface Request {
 export interface Machine extends Request {
   name: string;
   url: string;
+  /** One for each Redis server. */
+  urls: string[];
   server: Address;
   servers: Address[];
   timeServer: Address;
@@ -55,6 +57,16 @@ interface Options {
   /** The TTL or session timeout that the application uses. */
   lease: number;
   zookeeper?: boolean;
+  /** The application uses Redis Cluster. */
+  cluster?: boolean;
+  /** The number of independent Redis servers. */
+  servers?: number;
+  /** Such as "redis 7.2". */
+  serverVersion?: string;
+  /** The kernel refuses writes to real files, and real connections. The default is true. */
+  confined?: boolean;
+  /** The real paths that native code may write to all the same. */
+  writable?: string | string[];
   strict?: string;
   known?: Defect[];
 }

@@ -44,6 +44,7 @@
 //	attribute 0 <NAME> <VALUE>    the same, but it may also be the lock's own business
 //	source 0 <PATH>               a file whose change makes it another lock
 //	described 0                   the list is complete
+//	unmatched 0 <NAME> <STACK>    answers sources: no import has used this replacement of a module
 //	latest TIME                   answers timers
 //	from 0 <ADVICE> <STACK>       who makes the next dial, and how to do without it if that is refused
 //	dial CONN <HOST> PORT         localhost is the first server, if the port is one of that

@@ -24,6 +24,8 @@ const timeoutVariable = "PICKLOCK_GUEST_TIMEOUT"
 type Guest struct {
 	Locks   []Lock
 	Sources []string // the files that the locks were loaded from
+	// Warnings are what Rehearse has noticed.
+	Warnings []string
 
 	declarations []*declaration // of Locks
 

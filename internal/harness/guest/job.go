@@ -118,6 +118,7 @@ func (g *Guest) Rehearse() error {
 		if err != nil {
 			return err
 		}
+		g.noteUnmatched(actions)
 		for _, a := range actions {
 			if a.verb == "source" && !slices.Contains(g.Sources, a.text) {
 				g.Sources = append(g.Sources, a.text)

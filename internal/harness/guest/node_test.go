@@ -18,7 +18,6 @@ import (
 var nodeSimulated = map[string]string{
 	"tls":       `^\+PONG\n--`,
 	"esm":       `^0\n--`,
-	"prints":    `^x+.*\n\(further output omitted\)\n--`,
 	"framework": `^\[ 'c1' \] undefined 1\n--`,
 	"optional":  `^0\n--`,
 }

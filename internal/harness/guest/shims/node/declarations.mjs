@@ -5,7 +5,8 @@ import { abort } from './errors.mjs';
 import { encode } from './host.mjs';
 import { machine } from './machine.mjs';
 import * as modules from './modules.mjs';
-import { refusal } from './stacks.mjs';
+import { unmatched } from './replacements.mjs';
+import { refusal, stackOf } from './stacks.mjs';
 
 /** @type {Record<string, string>} Beside a lock, a function without this option may be the application's own. */
 const REQUIRED = { job: 'longest', leader: 'within' };
@@ -13,6 +14,7 @@ const DURATIONS = ['lease', 'longest', 'every', 'recovery', 'within', 'restarts'
 
 export function sendSources() {
   for (const file of modules.sources()) machine.send(`source 0 ${encode(file)}`);
+  for (const { specifier, origin } of unmatched()) machine.send(`unmatched 0 ${encode(specifier)} ${encode(stackOf(origin))}`);
 }
 
 /**

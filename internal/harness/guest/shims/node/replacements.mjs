@@ -1,11 +1,21 @@
 // The modules that a machine has replaced.
 import { dirname, resolve } from 'node:path';
 import { inertModule } from './inert.mjs';
-import { local } from './machine.mjs';
+import { local, machine } from './machine.mjs';
 import { memoize } from './memoize.mjs';
 import { isPath } from './resolution.mjs';
 
-/** @typedef {{exports: any, isInert: boolean, specifier: string, origin: Error, isMatched: boolean}} Replacement */
+/**
+ * @typedef {object} Replacement
+ * @property {any} exports
+ * @property {boolean} isInert
+ * @property {boolean} isMatched
+ * @property {string} specifier
+ * @property {Error} origin has the stack of m.replace
+ * @property {number} imports how many there had been before it
+ */
+
+let imports = 0;
 
 /** @type {() => Map<string, Replacement>} By keyOf. */
 const replaced = local(() => new Map());
@@ -39,6 +49,7 @@ export function add(specifiers, parent, exports) {
     specifier: specifiers[0],
     origin: new Error(),
     isMatched: false,
+    imports,
   };
   for (const key of keys) replaced().set(key, replacement);
   return replacement.exports;
@@ -62,10 +73,14 @@ function lookUp(key) {
  * @param {string} parent
  */
 export function find(specifier, parent) {
+  imports++;
   const found = replaced().size === 0 ? undefined : lookUp(keyOf(parent)(specifier));
   if (found) found.isMatched = true;
   return found;
 }
 
 export const names = () => [...replaced().keys()].join('\n');
-export const unmatched = () => [...new Set(replaced().values())].filter(({ isMatched }) => !isMatched);
+
+/** A constructor that waits, and has imported nothing since a replacement, may not have reached the application yet. */
+export const unmatched = () =>
+  [...new Set(replaced().values())].filter((r) => !r.isMatched && (machine.handles.size > 0 || r.imports < imports));
