@@ -46,6 +46,7 @@ func TestRows(t *testing.T) {
 		if wrong := r.differences(res); len(wrong) > 0 {
 			t.Errorf("%s\n\n%s", strings.Join(wrong, "\n"), res.details())
 		}
+		r.snapshot(t, l, res)
 		checkCause(t, res)
 		r.checkWording(t, res)
 		if r.bug != "" && *twinsFlag {
