@@ -177,18 +177,7 @@ func (f function) entry(name string, g impl.Guarantees, checks ...error) (impl.E
 		} else if run == nil {
 			return nil, errors.New("the " + f.subject + "'s New returned no function")
 		}
-		return prepared{run: run}, nil
+		return declared.Function(run), nil
 	}
 	return f.shared.withGate(*e, f.subject)
 }
-
-// prepared is a declared.Function. No scenario that locks or unlocks fits it.
-type prepared struct {
-	noLock
-
-	run func(context.Context) error
-}
-
-type noLock = impl.Lock
-
-func (p prepared) Run(ctx context.Context) error { return p.run(ctx) }

@@ -81,19 +81,24 @@ func RecordedOptions(h *history.History) Options {
 	if c == nil {
 		return Options{}
 	}
-	options := Options{
+	return Options{
 		Guarantees: Guarantees{
 			Reentrant: c.Reentrant, Fenced: c.Fenced, Leased: c.Leased, Fair: c.Fair, NotifiesLoss: c.NotifiesLoss,
 			Renewed: h.Header.Renews,
 		},
 		LivenessBound: BoundsOf(&h.Header, h.Events).Liveness, Margin: c.Margin,
+		Properties: rulesOf(&h.Header).recorded(&h.Header),
 	}
-	if h.Header.Opaque && h.Header.Function() == "" {
-		options.Properties = slices.DeleteFunc(Properties(), func(p Property) bool {
-			return slices.Contains(ofRecords, p) && !probedOnly(p) || p == Order && sharesSessions(&h.Header)
-		})
+}
+
+// recordedProperties leaves out those that the history of a user-supplied lock cannot show.
+func recordedProperties(h *history.Header) []Property {
+	if !h.Opaque {
+		return nil
 	}
-	return options
+	return slices.DeleteFunc(Properties(), func(p Property) bool {
+		return slices.Contains(ofRecords, p) && !probedOnly(p) || p == Order && sharesSessions(h)
+	})
 }
 
 // sharesSessions reports whether nothing tells whose place in a queue a node is.

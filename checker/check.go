@@ -63,7 +63,7 @@ func (tl *Timeline) Check(options Options) []Verdict {
 		return verdicts
 	}
 	options = options.withDefaults()
-	chosen := judgesOf(&tl.Header)
+	chosen := tl.rules.judges
 	if options.Properties != nil {
 		var wanted []Property
 		for _, p := range options.Properties {
@@ -99,7 +99,7 @@ func (tl *Timeline) judge(p *propertyJudge, options Options, f *findings) Verdic
 	}
 	*f = findings{tl: tl, cap: options.MaxViolations}
 	var v Verdict
-	why := tl.undefined(p.property, options.Guarantees)
+	why := tl.rules.undefined(tl, p.property, options.Guarantees)
 	if why == "" {
 		v = p.judge(tl, options, f)
 	} else {

@@ -194,7 +194,6 @@ func (tl *Timeline) Overlaps(lock string) (all []Overlap) {
 // undefined says why a property has no meaning for this kind of lock; "" if it has.
 func (tl *Timeline) undefined(p Property, guarantees Guarantees) string {
 	switch {
-	case tl.Header.Function() != "":
 	case tl.Header.Opaque && probedOnly(p):
 		return "the recovery check did not probe it"
 	case tl.Header.Opaque && slices.Contains(ofRecords, p):

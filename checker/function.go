@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/subject"
 )
 
 // The kinds of violations that only a job or a leader loop has.
@@ -34,57 +36,33 @@ var (
 	}
 )
 
-// judgesOf lists the properties of the subject of a history.
-func judgesOf(h *history.Header) []propertyJudge {
-	switch {
-	case h.Job != nil:
-		return jobJudges
-	case h.Loop != nil:
-		return loopJudges
-	}
-	return judges
+// rules is how the histories of one subject are checked.
+type rules struct {
+	judges []propertyJudge
+	// undefined says why a property has no meaning for a history; "" if it has one.
+	undefined func(*Timeline, Property, Guarantees) string
+	// recorded lists the properties that a run checks; nil = all.
+	recorded func(*history.Header) []Property
+}
+
+func rulesOf(h *history.Header) *rules {
+	defined := func(*Timeline, Property, Guarantees) string { return "" }
+	all := func(*history.Header) []Property { return nil }
+	return new(subject.Table[rules]{
+		Lock: rules{judges, (*Timeline).undefined, recordedProperties},
+		Job:  rules{jobJudges, defined, all},
+		Loop: rules{loopJudges, defined, all},
+	}.For(subject.Of(h)))
 }
 
 // AboutFor is About for the subject of a history. It is empty for a property that such a subject does not have.
 func (p Property) AboutFor(h *history.Header) string {
-	all := judgesOf(h)
+	all := rulesOf(h).judges
 	if i := slices.IndexFunc(all, func(j propertyJudge) bool { return j.property == p }); i >= 0 {
 		return all[i].about
 	}
 	return ""
 }
 
-// functionCall is one call of a job or a loop, as positions of events.
-type functionCall struct {
-	client     int
-	begin, end int // end is its return or its crash; len(Events) while it is open
-	returned   bool
-	work       int // where its first work began; none for a skip
-	stop       int // where it was told to stop, or none
-}
-
-// functionCalls lists them by their begin.
-func (tl *Timeline) functionCalls() (calls []functionCall) {
-	latest := map[int]int{} // by client
-	for i := range tl.Events {
-		e := &tl.Events[i]
-		if !e.ByClient() {
-			continue
-		}
-		c := tl.clientNumber(e.Process)
-		k, has := latest[c]
-		switch {
-		case e.F == history.Acquire && e.Type == history.Invoke && e.Command != history.Again:
-			latest[c] = len(calls)
-			calls = append(calls, functionCall{client: c, begin: i, end: len(tl.Events), work: none, stop: none})
-		case !has:
-		case e.F == history.Acquire && e.Type == history.OK && calls[k].work == none:
-			calls[k].work = i
-		case e.F == history.Stop:
-			calls[k].stop = i
-		case (e.F == history.Return || e.F == history.Crash) && calls[k].end > i:
-			calls[k].end, calls[k].returned = i, e.F == history.Return
-		}
-	}
-	return calls
-}
+// caller is the client that made a call.
+func (tl *Timeline) caller(c *keys.Call) int { return tl.clientNumber(c.Process) }

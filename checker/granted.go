@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/keys"
 )
 
 // granted reports whether data on a server can stand for a successful acquire: its machine wrote a lock key during the
@@ -27,20 +28,16 @@ func (tl *Timeline) sentDuring(o *operation) []int {
 func (tl *Timeline) wroteLockKey(o *operation) bool {
 	traffic := tl.Events[o.ret].Traffic
 	answered := traffic == nil || !traffic.Unanswered
-	var removed []slot
-	for _, i := range slices.Backward(tl.sentDuring(o)) {
-		e := &tl.Events[i]
-		for _, k := range keysOf(e) {
-			s := slot{e.Server, k.Key}
-			switch at := slices.Index(removed, s); {
-			case k.Gone && tl.ofAnotherThread(i, o): // that undoes nothing of this call
-			case k.Gone:
-				removed = append(removed, s)
-			case at < 0 && (answered || !k.Aside):
-				return true
-			case at >= 0 && k.Created:
-				removed = slices.Delete(removed, at, at+1)
-			}
+	var removed []keys.Slot
+	for _, v := range slices.Backward(tl.index.By(tl.clients[o.client].node, o.call, o.ret)) {
+		switch at := slices.Index(removed, v.Slot()); {
+		case v.Gone && tl.ofAnotherThread(v.Position, o): // that undoes nothing of this call
+		case v.Gone:
+			removed = append(removed, v.Slot())
+		case at < 0 && (answered || !v.Aside):
+			return true
+		case at >= 0 && v.Created:
+			removed = slices.Delete(removed, at, at+1)
 		}
 	}
 	return len(removed) > 0 && answered
@@ -55,47 +52,30 @@ func (tl *Timeline) ofAnotherThread(i int, o *operation) bool {
 // keptLockKey reports whether the machine of a call had a lock key from before, as for a re-entry or a handover among
 // its threads. One that has expired counts until a call has failed, since the machine need not know.
 func (tl *Timeline) keptLockKey(o *operation) bool {
-	all := tl.sent[tl.clients[o.client].node]
-	all = all[:firstAfter(all, o.ret)]
+	node := tl.clients[o.client].node
+	leased := func(v *keys.Version) bool { return expiresWithin(v, tl.Header.Lease) }
+	own := tl.index.By(node, none, o.ret)
 	// Among unknown keys, those with a lease are the lock, and the others its counters.
-	onlyLeased := len(tl.Header.LockKeys) == 0 && slices.ContainsFunc(tl.requests, func(i int) bool {
-		e := &tl.Events[i]
-		return slices.ContainsFunc(keysOf(e), func(k history.KeyState) bool { return expiresWithin(e, k, tl.Header.Lease) })
-	})
-	seen := map[slot]bool{}
-	for _, i := range slices.Backward(all) {
-		e := &tl.Events[i]
-		for _, k := range keysOf(e) {
-			s := slot{e.Server, k.Key}
-			if k.Aside || seen[s] || onlyLeased && !k.Gone && !expiresWithin(e, k, tl.Header.Lease) {
-				continue
-			}
-			stands := k.Expires == 0 || k.Expires >= tl.Events[o.call].Time
-			if !k.Gone && (stands || len(seen) == 0 && !tl.failedBetween(e.Node, i, o.call)) {
-				return true
-			}
-			seen[s] = true
-		}
+	if !tl.index.LockKnown() && slices.ContainsFunc(tl.index.All(), leased) {
+		own = slices.DeleteFunc(slices.Clone(own), func(v *keys.Version) bool { return !v.Gone && !leased(v) })
 	}
-	return false
+	own = keys.Latest(own)
+	return slices.ContainsFunc(own, func(v *keys.Version) bool {
+		unnoticed := v.Position == own[len(own)-1].Position && !tl.failedBetween(node, v.Position, o.call)
+		return !v.Gone && (v.Expiry() >= tl.Events[o.call].Time || unnoticed)
+	})
 }
 
 // lostLockKey reports whether a fault took a lock key that the machine of a call would still have, and the machine
 // made the key anew. What it did with the new one says nothing of the old, on which another thread may rely.
 func (tl *Timeline) lostLockKey(o *operation) bool {
-	all, called := tl.sent[tl.clients[o.client].node], tl.Events[o.call].Time
-	unexpired := map[slot]time.Duration{} // when it was written
-	for _, i := range all[:firstAfter(all, o.ret)] {
-		e := &tl.Events[i]
-		for _, k := range keysOf(e) {
-			s := slot{e.Server, k.Key}
-			if written, ok := unexpired[s]; ok && k.Created && tl.jumped(o.client, written, e.Time) > 0 {
-				return true
-			}
-			if delete(unexpired, s); !k.Aside && !k.Gone && k.Expires > called {
-				unexpired[s] = e.Time
-			}
+	own := map[keys.Slot]*keys.Version{}
+	for _, v := range tl.index.By(tl.clients[o.client].node, none, o.ret) {
+		if old := own[v.Slot()]; old != nil && !old.Aside && !old.Gone && old.Expires > tl.Events[o.call].Time &&
+			v.Created && tl.jumped(o.client, old.Request.Time, v.Request.Time) > 0 {
+			return true
 		}
+		own[v.Slot()] = v
 	}
 	return false
 }
@@ -121,12 +101,10 @@ func (tl *Timeline) handedOver(o *operation) bool {
 	if queued {
 		from = min(from, own[len(own)-1])
 	}
-	since := tl.requests[firstAfter(tl.requests, from):firstAfter(tl.requests, o.ret)]
-	return slices.ContainsFunc(since, func(i int) bool {
-		e := &tl.Events[i]
-		id := tl.operationOf(e, i)
-		return e.Node != node && (queued || id == none || tl.operations[id].f() == history.Release) &&
-			slices.ContainsFunc(keysOf(e), func(k history.KeyState) bool { return !k.Aside && !k.Gone })
+	return slices.ContainsFunc(tl.index.Between(from, o.ret), func(v *keys.Version) bool {
+		id := tl.operationOf(v.Request, v.Position)
+		return v.Request.Node != node && !v.Aside && !v.Gone &&
+			(queued || id == none || tl.operations[id].f() == history.Release)
 	})
 }
 

@@ -5,10 +5,19 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 const noWork = "no call of the job entered the work"
+
+// Parts of the lease. Each has corpus rows on both sides.
+const (
+	// releasePart is the time that a release in the background gets after the job has returned.
+	releasePart = 2
+	// handoverPart is the time in which a skip is put down to a rival that was about to work.
+	handoverPart = 8
+)
 
 // works are the holds of a job, by their start.
 func (tl *Timeline) works() []claim {
@@ -61,26 +70,26 @@ func (tl *Timeline) timeAt(position int) time.Duration {
 // to work. A release in the background has had its time by then. Any fault can keep a release from working, except for
 // a cancellation during the work, after which the job can still release.
 func (tl *Timeline) judgeLeftBehind(_ Options, f *findings) Verdict {
-	calls, calm, judged := tl.functionCalls(), tl.calmForJob(), 0
-	stays := max(tl.Header.Lease/2, tl.Header.Job.Every)
+	calls, calm, judged := tl.index.Calls(), tl.firstObstruction(), 0
+	stays := max(tl.Header.Lease/releasePart, tl.Header.Job.Every)
 	for _, c := range calls {
-		if !c.returned || c.end > calm {
+		if !c.Returned || c.End > calm {
 			continue
 		}
-		returned, next := tl.timeAt(c.end), tl.nextWork(c.end)
-		k := slices.IndexFunc(calls, func(later functionCall) bool { return tl.timeAt(later.begin) > returned+stays })
-		if k >= 0 && calls[k].begin < calm || next > c.end && next < calm {
+		returned, next := tl.timeAt(c.End), tl.nextWork(c.End)
+		k := slices.IndexFunc(calls, func(later *keys.Call) bool { return tl.timeAt(later.Begin) > returned+stays })
+		if k >= 0 && calls[k].Begin < calm || next > c.End && next < calm {
 			judged++
 		}
-		if k < 0 || next < calls[k].begin {
+		if k < 0 || next < calls[k].Begin {
 			continue
 		}
-		if key, until := tl.keptKey(c, calls[k].begin); key != "" && tl.keptOut(calls[k], until, next, calm) {
+		if key, until := tl.keptKey(c, calls[k].Begin); key != "" && tl.keptOut(calls[k], until, next, calm) {
 			later := calls[k]
-			v := Violation{Kind: KindLeftBehind, Key: tl.Header.Lock, From: returned, To: tl.timeAt(min(later.end, next))}
-			f.add(v, []int{c.begin, c.end, later.begin}, []int{c.client, later.client},
-				"%s returned from the job at %s and kept %s, so that a call by %s at %s did not get to work", tl.name(c.client),
-				returned, key, tl.name(later.client), tl.timeAt(later.begin))
+			v := Violation{Kind: KindLeftBehind, Key: tl.Header.Lock, From: returned, To: tl.timeAt(min(later.End, next))}
+			f.add(v, []int{c.Begin, c.End, later.Begin}, []int{tl.caller(c), tl.caller(later)},
+				"%s returned from the job at %s and kept %s, so that a call by %s at %s did not get to work",
+				tl.Name(c.Process), returned, key, tl.Name(later.Process), later.Time)
 			break // later calls may only have met the same key
 		}
 	}
@@ -91,16 +100,16 @@ func (tl *Timeline) judgeLeftBehind(_ Options, f *findings) Verdict {
 }
 
 // keptOut reports whether a call skipped, or waited, for as long as a key lasted. next is where the next work began.
-func (tl *Timeline) keptOut(c functionCall, until time.Duration, next, calm int) bool {
-	if c.returned && c.end < min(next, calm) { // unless another call was about to work
-		return next == len(tl.Events) || tl.timeAt(next) >= min(until, tl.timeAt(c.end)+tl.Header.Lease/8)
+func (tl *Timeline) keptOut(c *keys.Call, until time.Duration, next, calm int) bool {
+	if c.Returned && c.End < min(next, calm) { // unless another call was about to work
+		return next == len(tl.Events) || tl.timeAt(next) >= min(until, tl.timeAt(c.End)+tl.Header.Lease/handoverPart)
 	}
 	waited := tl.timeAt(min(next, calm))
-	return waited >= until || next == len(tl.Events) && waited > tl.timeAt(c.begin)+tl.Header.Lease
+	return waited >= until || next == len(tl.Events) && waited > tl.timeAt(c.Begin)+tl.Header.Lease
 }
 
-// calmForJob is the position of the first fault, other than a cancellation during the work.
-func (tl *Timeline) calmForJob() int {
+// firstObstruction is the position of the first fault, other than a cancellation during the work.
+func (tl *Timeline) firstObstruction() int {
 	for _, i := range tl.faults {
 		e := &tl.Events[i]
 		cancels := e.Fault != nil && (e.Fault.Kind == history.FaultCancelCaller || e.Fault.Kind == history.FaultCancelCall)
@@ -116,7 +125,7 @@ func (tl *Timeline) calmForJob() int {
 // judgeWorkResumes finds a time after the heal, as long as the bound, in which nobody worked although the job was
 // called. One call that hangs while other machines work is left to a warning.
 func (tl *Timeline) judgeWorkResumes(options Options, f *findings) Verdict {
-	works, calls := tl.works(), tl.functionCalls()
+	works, calls := tl.works(), tl.index.Calls()
 	switch {
 	case len(works) == 0:
 		return unknown(noWork)
@@ -130,11 +139,11 @@ func (tl *Timeline) judgeWorkResumes(options Options, f *findings) Verdict {
 		if from > to || tl.timeAt(to) <= due {
 			return
 		}
-		if wanting := tl.wanting(calls, due, to); len(wanting) > 0 {
+		if wanting := tl.unservedCalls(calls, due, to); len(wanting) > 0 {
 			v := Violation{Kind: KindNoWork, Key: tl.Header.Lock, From: tl.timeAt(from), To: tl.timeAt(to)}
 			var events, clients []int
 			for _, c := range wanting {
-				events, clients = append(events, c.begin), append(clients, c.client)
+				events, clients = append(events, c.Begin), append(clients, tl.caller(c))
 			}
 			f.add(v, events, clients, "nobody did the work %s, although %s called the job and no fault was left",
 				quantity.Span(v.From, v.To), quantity.List(tl.names(clients)))
@@ -151,16 +160,16 @@ func (tl *Timeline) judgeWorkResumes(options Options, f *findings) Verdict {
 	return holds("work began again after the heal")
 }
 
-// wanting lists a call of each machine that still wanted to work at a time, and had not by a position. It is empty if
-// they were all waiting and another machine had ceased to call, since that one might have worked.
-func (tl *Timeline) wanting(calls []functionCall, due time.Duration, to int) (wanting []functionCall) {
+// unservedCalls lists a call of each machine that still wanted to work at a time, and had not by a position. It is
+// empty if they were all waiting and another machine had ceased to call, since that one might have worked.
+func (tl *Timeline) unservedCalls(calls []*keys.Call, due time.Duration, to int) (wanting []*keys.Call) {
 	skipped := false
 	for _, c := range calls {
-		if c.begin > to || tl.timeAt(c.end) < due {
+		if c.Begin > to || tl.timeAt(c.End) < due {
 			continue
 		}
-		skipped = skipped || c.returned && c.end < to && tl.timeAt(c.begin) >= due
-		if !slices.ContainsFunc(wanting, func(w functionCall) bool { return w.client == c.client }) {
+		skipped = skipped || c.Returned && c.End < to && tl.timeAt(c.Begin) >= due
+		if !slices.ContainsFunc(wanting, func(w *keys.Call) bool { return w.Process == c.Process }) {
 			wanting = append(wanting, c)
 		}
 	}

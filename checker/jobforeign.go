@@ -3,7 +3,7 @@ package checker
 import (
 	"slices"
 
-	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/keys"
 )
 
 // judgeForeignWrites finds a call that has worked, and then deletes or renews the lock key of another machine. No fault
@@ -12,66 +12,69 @@ func (tl *Timeline) judgeForeignWrites(_ Options, f *findings) Verdict {
 	if !tl.recordedEffects() {
 		return skipped("the history does not show what requests wrote")
 	}
-	type grant struct {
-		history.KeyState
-		request int
-	}
-	grants, judged := map[string]grant{}, 0
-	for _, i := range tl.requests {
-		e := &tl.Events[i]
-		if len(tl.jumps) > 0 && e.Time >= tl.jumps[0].Time {
+	judged := false
+	for _, v := range tl.index.All() {
+		if len(tl.jumps) > 0 && v.Request.Time >= tl.jumps[0].Time {
 			break // a server may have lost a key, or kept a former one, without a request
 		}
-		id := tl.operationOf(e, i)
-		worked := id != none && (tl.operations[id].f() == history.Release ||
-			tl.operations[id].outcome() == history.OK && tl.operations[id].ret < i)
-		for _, k := range keysOf(e) {
-			g, held := grants[k.Key]
-			switch held = held && e.Time < g.Expires && !k.Created; {
-			case held && tl.Events[g.request].Node == e.Node && !k.Gone:
-				grants[k.Key] = grant{k, g.request}
-				continue
-			case held && worked && tl.Events[g.request].Node != e.Node && (k.Gone || k.Leased):
-				tl.foreignWrite(i, g.request, k, f)
-			}
-			if delete(grants, k.Key); worked {
-				judged++
-			} else if id != none && tl.soleLease(id, k.Key) {
-				grants[k.Key] = grant{k, i}
-			}
+		if v.Aside || !afterWorkBegan(v) {
+			continue
+		}
+		grant := tl.grantUnder(v)
+		own := grant != nil && grant.Request.Node == v.Request.Node
+		if judged = judged || !own || v.Gone; grant != nil && !own && (v.Gone || v.Leased) {
+			tl.foreignWrite(v, grant, f)
 		}
 	}
-	if judged == 0 {
+	if !judged {
 		return unknown("no call wrote to a key after its work had begun")
 	}
 	return holds("no call deleted or renewed the lock of another machine")
 }
 
-// soleLease reports whether an acquire led to work, and this is the one key that it gave a TTL of about one lease. Only
-// such a key is known to be the lock.
-func (tl *Timeline) soleLease(id int, key string) bool {
-	o, lease := &tl.operations[id], tl.Header.Lease
-	if !o.acquires() || o.outcome() != history.OK {
-		return false
-	}
-	var leased []string
-	for _, i := range tl.sentDuring(o) {
-		for _, k := range keysOf(&tl.Events[i]) {
-			if k.Leased && (k.Expires-tl.Events[i].Time-lease).Abs() <= lease/10 && !slices.Contains(leased, k.Key) {
-				leased = append(leased, k.Key)
-			}
-		}
-	}
-	return slices.Equal(leased, []string{key})
+func afterWorkBegan(v *keys.Version) bool {
+	return v.Call != nil && v.Call.Work != none && v.Call.Work < v.Position
 }
 
-func (tl *Timeline) foreignWrite(i, granted int, k history.KeyState, f *findings) {
-	e := &tl.Events[i]
-	own, theirs := tl.operations[tl.operationOf(e, i)], tl.operations[tl.operationOf(&tl.Events[granted], granted)]
-	v, did := Violation{Kind: KindForeignRenewal, Key: tl.Header.Lock, From: e.Time, To: e.Time}, "renewed"
-	if k.Gone {
+// grantUnder finds the write by which a call had taken the lock that a version replaced; nil if that was nobody's.
+func (tl *Timeline) grantUnder(write *keys.Version) (grant *keys.Version) {
+	for v := write; !v.Created && v.Previous != nil && v.Request.Time < v.Previous.Expires; {
+		if v = v.Previous; v.Request.Node != write.Previous.Request.Node {
+			break
+		} else if tl.isGrant(v) {
+			grant = v
+		}
+	}
+	return grant
+}
+
+// leaseTolerance divides the lease into the amount by which the TTL of a lock may differ from it.
+const leaseTolerance = 10
+
+// isGrant reports whether a call wrote the lock key on its way to the work. If no experiment has shown that key, it is
+// the only one that the call gave a TTL of about one lease.
+func (tl *Timeline) isGrant(write *keys.Version) bool {
+	c, lease := write.Call, tl.Header.Lease
+	if c == nil || c.Work < write.Position {
+		return false
+	} else if tl.index.LockKnown() {
+		return !write.Aside
+	}
+	var leased []string
+	for _, v := range tl.index.By(c.Node, c.Begin, c.Work) {
+		if v.Leased && (v.Expires-v.Request.Time-lease).Abs() <= lease/leaseTolerance && !slices.Contains(leased, v.Key) {
+			leased = append(leased, v.Key)
+		}
+	}
+	return slices.Equal(leased, []string{write.Key})
+}
+
+func (tl *Timeline) foreignWrite(write, grant *keys.Version, f *findings) {
+	own, theirs, at := tl.caller(write.Call), tl.caller(grant.Call), write.Request.Time
+	v, did := Violation{Kind: KindForeignRenewal, Key: tl.Header.Lock, From: at, To: at}, "renewed"
+	if write.Gone {
 		v.Kind, did = KindForeignRelease, "deleted"
 	}
-	f.add(v, []int{granted, i}, []int{own.client, theirs.client}, "at %s %s %s %s, which was the lock of %s", e.Time,
-		tl.name(own.client), did, k.Key, tl.name(theirs.client))
+	f.add(v, []int{grant.Position, write.Position}, []int{own, theirs}, "at %s %s %s %s, which was the lock of %s", at,
+		tl.name(own), did, write.Key, tl.name(theirs))
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
@@ -27,17 +28,15 @@ func (tl *Timeline) judgeWorkGranted(_ Options, f *findings) Verdict {
 
 // worksAgain reports whether an acquire stands for further work of a job's call.
 func (tl *Timeline) worksAgain(o *operation) bool {
-	return tl.Header.Job != nil && tl.Events[o.call].Command == history.Again
+	c := tl.index.CallOf(&tl.Events[o.call])
+	return c != nil && c.Begin != o.call
 }
 
 // earlierParts lists the operations of the same call before such an acquire, the latest first.
 func (tl *Timeline) earlierParts(again *operation) (parts []*operation) {
 	for _, o := range slices.Backward(tl.operations[:tl.operationAt(again.call)]) {
-		if o.client != again.client || o.ret == none {
-			continue
-		}
-		if parts = append(parts, &o); o.acquires() && !tl.worksAgain(&o) {
-			break
+		if o.ret != none && tl.Events[o.call].CallID == tl.Events[again.call].CallID {
+			parts = append(parts, &o)
 		}
 	}
 	return parts
@@ -50,34 +49,21 @@ func (tl *Timeline) stillGranted(again *operation) bool {
 	if len(parts) == 0 { // the history has lost its beginning
 		return true
 	}
-	first, node := parts[len(parts)-1], tl.clients[again.client].node
-	type write struct {
-		history.KeyState
-		request *history.Event
-	}
-	var leases []write
-	leased := false
-	for _, i := range tl.sent[node][firstAfter(tl.sent[node], first.call):firstAfter(tl.sent[node], again.ret)] {
-		for _, k := range keysOf(&tl.Events[i]) {
-			leases = slices.DeleteFunc(leases, func(w write) bool { return w.Key == k.Key })
-			if k.Expires != 0 {
-				leases, leased = append(leases, write{k, &tl.Events[i]}), true
-			}
-		}
-	}
-	if !leased {
+	first := parts[len(parts)-1]
+	written := tl.index.By(tl.clients[again.client].node, first.call, again.ret)
+	if !slices.ContainsFunc(written, func(v *keys.Version) bool { return !v.Aside && v.Expires != 0 }) {
 		return first.outcome() == history.OK && !tl.worksAgain(first) && tl.granted(first) || tl.keptLockKey(again)
 	}
-	return slices.ContainsFunc(leases, func(w write) bool {
-		return w.Expires >= tl.Events[again.ret].Time || !tl.askedInVain(again, parts, w.request, w.KeyState)
+	return slices.ContainsFunc(keys.Latest(written), func(v *keys.Version) bool {
+		return v.Expires != 0 && (v.Expires >= tl.Events[again.ret].Time || !tl.renewalFailed(again, parts, v))
 	})
 }
 
-// askedInVain reports whether a job had asked for a key again since its last write, and knew before it went on that
+// renewalFailed reports whether a job had asked for a key again since its last write, and knew before it went on that
 // this had not renewed it. After a freeze, a request without a reply tells nothing: the job may not have waited for it
 // yet.
-func (tl *Timeline) askedInVain(again *operation, parts []*operation, write *history.Event, k history.KeyState) bool {
-	sent, began := write.Time-write.Wait, tl.Events[again.ret].Time
+func (tl *Timeline) renewalFailed(again *operation, parts []*operation, k *keys.Version) bool {
+	sent, began := k.Request.Time-k.Request.Wait, tl.Events[again.ret].Time
 	frozen := tl.afterRunning(again.client, sent, began-sent) > began
 	return slices.ContainsFunc(parts, func(o *operation) bool {
 		traffic := tl.Events[o.ret].Traffic
@@ -114,20 +100,18 @@ func (tl *Timeline) releasedEarly(f *findings) {
 			continue
 		}
 		o := &tl.operations[w.acquire]
-		first, sent := o, tl.sent[tl.clients[w.client].node]
-		if tl.worksAgain(o) {
-			for _, part := range tl.earlierParts(o) {
-				first = part
-			}
+		call, sent := tl.index.CallOf(&tl.Events[o.call]), tl.sent[tl.clients[w.client].node]
+		if call == nil { // the history has lost its beginning
+			continue
 		}
 		own := map[string]bool{} // whether the key had been written before the work
-		for _, i := range sent[firstAfter(sent, first.call):] {
+		for _, i := range sent[firstAfter(sent, call.Begin):] {
 			e := &tl.Events[i]
 			if e.Time >= w.end.time {
 				break
 			}
 			released := false
-			for _, k := range keysOf(e) {
+			for _, k := range keys.Latest(tl.index.At(i)) {
 				if released = released || k.Gone && own[k.Key]; k.Gone {
 					delete(own, k.Key)
 				} else {

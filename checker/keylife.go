@@ -1,52 +1,23 @@
 package checker
 
 import (
-	"cmp"
-	"slices"
+	"sort"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/keys"
 )
-
-// keyLife is a time in which a key existed on a server.
-type keyLife struct {
-	from, to time.Duration
-	aside    bool
-	creator  string // the machine
-}
 
 // keyLives is the recorded state of the keys of a user-supplied lock on Redis.
 type keyLives struct {
-	all     []*keyLife         // by their start
-	written map[int][]*keyLife // by the position of a request: the keys that it left in place
+	index *keys.Index
 	// locked and occupied are the times in which some lock key, and any key, existed: disjoint and in order.
-	locked, occupied []keyLife
+	locked, occupied []keys.Life
 }
 
 func (tl *Timeline) findKeyLives() *keyLives {
-	lives, latest := &keyLives{written: map[int][]*keyLife{}}, map[slot]*keyLife{}
-	for i := range tl.Events {
-		e := &tl.Events[i]
-		if e.F != history.Request {
-			continue
-		}
-		for _, k := range keysOf(e) {
-			life := latest[slot{e.Server, k.Key}]
-			if life == nil || life.to < e.Time {
-				life = &keyLife{from: e.Time, aside: k.Aside, creator: e.Node}
-				latest[slot{e.Server, k.Key}], lives.all = life, append(lives.all, life)
-			}
-			// What is missing may keep others out too, as a token that was taken from a list.
-			if k.Gone && life.creator != e.Node || k.Aside && k.Expires == 0 {
-				lives.written[i] = append(lives.written[i], &keyLife{to: never.time})
-			}
-			if life.to = e.Time; !k.Gone {
-				life.to, lives.written[i] = max(cmp.Or(k.Expires, never.time), e.Time), append(lives.written[i], life)
-			}
-		}
-	}
-	for _, life := range lives.all {
-		if lives.occupied = joined(lives.occupied, *life); !life.aside {
+	lives := &keyLives{index: tl.index}
+	for _, life := range tl.index.Lives() {
+		if lives.occupied = joined(lives.occupied, *life); !life.First.Aside {
 			lives.locked = joined(lives.locked, *life)
 		}
 	}
@@ -54,19 +25,19 @@ func (tl *Timeline) findKeyLives() *keyLives {
 }
 
 // joined adds a life to disjoint ones that began no later.
-func joined(lives []keyLife, next keyLife) []keyLife {
-	if last := len(lives) - 1; last >= 0 && next.from <= lives[last].to {
-		lives[last].to = max(lives[last].to, next.to)
+func joined(lives []keys.Life, next keys.Life) []keys.Life {
+	if last := len(lives) - 1; last >= 0 && next.From <= lives[last].To {
+		lives[last].To = max(lives[last].To, next.To)
 		return lives
 	}
 	return append(lives, next)
 }
 
 // lifeDuring finds the first of some disjoint lives that overlaps a period.
-func lifeDuring(lives []keyLife, from, to time.Duration) (keyLife, bool) {
-	k, _ := slices.BinarySearchFunc(lives, from, func(l keyLife, at time.Duration) int { return cmp.Compare(l.to, at) })
-	if k == len(lives) || lives[k].from > to {
-		return keyLife{}, false
+func lifeDuring(lives []keys.Life, from, to time.Duration) (keys.Life, bool) {
+	k := sort.Search(len(lives), func(i int) bool { return lives[i].To >= from })
+	if k == len(lives) || lives[k].From > to {
+		return keys.Life{}, false
 	}
 	return lives[k], true
 }
@@ -74,10 +45,17 @@ func lifeDuring(lives []keyLife, from, to time.Duration) (keyLife, bool) {
 // lastsUntil is when nothing can be left of the write at a position: its keys are gone, and so is any lock key to which
 // a release can have moved it.
 func (lives *keyLives) lastsUntil(write int) (end time.Duration) {
-	for _, life := range lives.written[write] {
-		end = max(end, life.to)
-		if next, locked := lifeDuring(lives.locked, life.to, life.to); locked {
-			end = max(end, next.to)
+	for _, v := range lives.index.At(write) {
+		// What is missing may keep others out too, as a token that was taken from a list.
+		life := v.Life
+		if v.Gone && life.First.Request.Node != v.Request.Node || v.Aside && v.Expires == 0 {
+			return never.time
+		} else if v.Gone {
+			continue
+		}
+		end = max(end, life.To)
+		if next, locked := lifeDuring(lives.locked, life.To, life.To); locked {
+			end = max(end, next.To)
 		}
 	}
 	return end

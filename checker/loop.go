@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
@@ -110,16 +111,16 @@ func (tl *Timeline) judgeChanges(options Options, f *findings) Verdict {
 // judgeStops finds a duty of a loop that was told to stop and has returned.
 func (tl *Timeline) judgeStops(_ Options, f *findings) Verdict {
 	stopped, duties := 0, tl.duties()
-	for _, c := range tl.functionCalls() {
-		if c.stop == none || !c.returned {
+	for _, c := range tl.index.Calls() {
+		if c.Stop == none || !c.Returned {
 			continue
 		}
 		stopped++
-		returned := tl.timeAt(c.end)
-		if k := slices.IndexFunc(duties, func(d duty) bool { return d.client == c.client && d.time > returned }); k >= 0 {
+		client, returned := tl.caller(c), tl.timeAt(c.End)
+		if k := slices.IndexFunc(duties, func(d duty) bool { return d.client == client && d.time > returned }); k >= 0 {
 			f.add(Violation{Kind: KindDutyAfterStop, Key: tl.Header.Lock, From: returned, To: duties[k].time},
-				[]int{c.stop, c.end, duties[k].position}, []int{c.client},
-				"%s did the duty at %s, although its loop was stopped and had returned at %s", tl.name(c.client),
+				[]int{c.Stop, c.End, duties[k].position}, []int{tl.caller(c)},
+				"%s did the duty at %s, although its loop was stopped and had returned at %s", tl.name(tl.caller(c)),
 				duties[k].time, returned)
 		}
 	}
@@ -132,10 +133,10 @@ func (tl *Timeline) judgeStops(_ Options, f *findings) Verdict {
 // judgeDuties finds a time after the heal, longer than the bound, in which nobody did the duty.
 func (tl *Timeline) judgeDuties(options Options, f *findings) Verdict {
 	duties := tl.duties()
-	var loops []functionCall // that no fault has ended; one that ends by itself has only itself to blame
-	for _, c := range tl.functionCalls() {
-		crashed := tl.clients[c.client].crashed
-		if c.stop == none && (crashed == none || tl.Events[crashed].Command == history.Exited) {
+	var loops []*keys.Call // that no fault has ended; one that ends by itself has only itself to blame
+	for _, c := range tl.index.Calls() {
+		crashed := tl.clients[tl.caller(c)].crashed
+		if c.Stop == none && (crashed == none || tl.Events[crashed].Command == history.Exited) {
 			loops = append(loops, c)
 		}
 	}
@@ -147,12 +148,12 @@ func (tl *Timeline) judgeDuties(options Options, f *findings) Verdict {
 	case len(loops) == 0:
 		return unknown("faults ended all loops")
 	}
-	from, last, periods := max(tl.Events[tl.healed].Time, tl.timeAt(loops[0].begin)), none, 0
+	from, last, periods := max(tl.Events[tl.healed].Time, tl.timeAt(loops[0].Begin)), none, 0
 	for _, d := range append(duties, duty{none, none, tl.timeAt(len(tl.Events))}) {
 		if d.time-from > options.LivenessBound {
 			var clients []int
 			for _, c := range loops {
-				clients = append(clients, c.client)
+				clients = append(clients, tl.caller(c))
 			}
 			v := Violation{Kind: KindNoDuty, Key: tl.Header.Lock, From: from, To: d.time}
 			f.add(v, []int{last}, clients[max(len(clients)-3, 0):],

@@ -179,7 +179,7 @@ func (tl *Timeline) hadTime(r *reliance, l lease, during []obstacle) bool {
 	spare += max(l.lapse-free, 0)
 	needed := max(tl.renewalRoom(r.lease), r.lease/slowestPacePart) + tl.recovery
 	// A majority lock may do without one server, and only a TTL shows that no request has renewed the lease.
-	return connected && spare > needed && l.slot.server == "" && l.dated
+	return connected && spare > needed && l.slot.Server == "" && l.dated
 }
 
 // renewalRoom is the time in which a renewal is due. A lock may leave out a last attempt that would come just before

@@ -111,7 +111,7 @@ func (tl *Timeline) outages(r *reliance, l lease) (all []obstacle) {
 // overtook reports whether a lease was requested from the only server after a request that never ended. The lock then
 // did not wait for that request.
 func (l lease) overtook(a history.Attempt) bool {
-	return a.Ended == 0 && !a.Dial && l.write != none && l.slot.server == "" && a.Sent < l.sent
+	return a.Ended == 0 && !a.Dial && l.write != none && l.slot.Server == "" && a.Sent < l.sent
 }
 
 // outage is the time for which the fault at a position kept a holder from its server, if it did.

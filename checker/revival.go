@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/keys"
 )
 
 // revivals finds the holds that went on after another client had held the lock, although their holders could know by
@@ -71,22 +72,14 @@ func (tl *Timeline) latestAcquire(c *claim) int {
 
 // foreignRenewals finds the renewals of a former holder that set the TTL of a lock key which its successor had created.
 func (tl *Timeline) foreignRenewals(f *findings) {
-	if !tl.recordedEffects() || len(tl.Header.LockKeys) == 0 || tl.permits() > 1 {
+	if !tl.recordedEffects() || !tl.index.LockKnown() || tl.permits() > 1 {
 		return
 	}
-	created := map[slot]int{} // the position of the request
-	reported := map[int]bool{}
-	for _, i := range tl.requests {
-		e := &tl.Events[i]
-		for _, k := range keysOf(e) {
-			s := slot{e.Server, k.Key}
-			switch since, known := created[s]; {
-			case k.Aside:
-			case k.Created:
-				created[s] = i
-			case known && k.Leased && tl.Events[since].Node != e.Node && !reported[since] && !tl.hasShare(i, since, s):
-				reported[since] = tl.foreignRenewal(i, since, f)
-			}
+	reported := map[int]bool{} // by the position of the request that created the key
+	for _, v := range tl.index.All() {
+		if by := v.Creator; by != nil && !v.Aside && v.Leased && by.Request.Node != v.Request.Node &&
+			!reported[by.Position] && !hasShare(v) {
+			reported[by.Position] = tl.foreignRenewal(v.Position, by.Position, f)
 		}
 	}
 }
@@ -115,15 +108,15 @@ func (tl *Timeline) foreignRenewal(i, created int, f *findings) bool {
 	return true
 }
 
-// hasShare reports whether the machine of the request at a position has put data into a key since that was created, as
-// into a list of sessions. The TTL of such a key is not its creator's alone.
-func (tl *Timeline) hasShare(i, created int, s slot) bool {
-	e := &tl.Events[i]
-	return slices.ContainsFunc(tl.sentBetween(e.Node, tl.Events[created].Time, e.Time), func(j int) bool {
-		return tl.Events[j].Server == s.server && slices.ContainsFunc(keysOf(&tl.Events[j]), func(k history.KeyState) bool {
-			return k.Key == s.key && !k.Leased && !k.Gone
-		})
-	})
+// hasShare reports whether the machine of a write has put data into the key since that was created, as into a list of
+// sessions. The TTL of such a key is not its creator's alone.
+func hasShare(write *keys.Version) bool {
+	for v := write.Creator; v != nil && v.Request.Time <= write.Request.Time; v = v.Next {
+		if v.Request.Node == write.Request.Node && !v.Leased && !v.Gone {
+			return true
+		}
+	}
+	return false
 }
 
 // calledAgain reports whether a machine was in an acquire between two positions. Then it may have a share in a key.

@@ -3,25 +3,22 @@ package checker
 import (
 	"slices"
 	"sort"
-	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/keys"
 )
 
 // lease is one lease of one key that a hold rests on, from a write to the next.
 type lease struct {
 	write     int // position of the request; none if the history does not show it
-	slot      slot
+	slot      keys.Slot
 	sent, set time.Duration // when the request was sent, and executed
 	lapse     time.Duration // the earliest time at which it can run out
 	end       time.Duration // when the holder next wrote the key, or the hold ended
 	renewed   bool          // by a write
 	dated     bool          // by a TTL or a session, and not only by the declared lease
 }
-
-// slot is a key on one server.
-type slot struct{ server, key string }
 
 // sentBetween lists the requests of a machine that were executed between two times.
 func (tl *Timeline) sentBetween(node string, from, to time.Duration) []int {
@@ -39,23 +36,9 @@ func (tl *Timeline) sessionLease() bool {
 	return tl.Header.Checks != nil && tl.Header.Checks.SessionLease
 }
 
-func onZooKeeper(e *history.Event) bool { return e.Command != strings.ToUpper(e.Command) }
-
-// keysOf is what a request wrote. Without its Effect that is the first argument, with no TTL.
-func keysOf(e *history.Event) []history.KeyState {
-	switch {
-	case e.Effect != nil:
-		return e.Effect.Keys
-	case e.Error != "" || onZooKeeper(e) && e.Command != commandCreate && e.Command != "setData":
-		return nil
-	}
-	key, _, _ := strings.Cut(e.Value, " ")
-	return []history.KeyState{{Key: key, Aside: e.Aside, Gone: e.Command == "DEL" || e.Command == "UNLINK"}}
-}
-
 // expiresWithin reports whether a write left a key with a TTL of at most a lease. A longer one only removes garbage.
-func expiresWithin(e *history.Event, k history.KeyState, length time.Duration) bool {
-	return k.Expires != 0 && k.Expires <= e.Time+length+clockMargin(length)
+func expiresWithin(v *keys.Version, length time.Duration) bool {
+	return v.Expiry() <= v.Request.Time+length+clockMargin(length)
 }
 
 // leasesOf lists the leases of a hold. They include those of keys that its machine had written before, such as a
@@ -65,10 +48,11 @@ func (tl *Timeline) leasesOf(r *reliance) (all []lease) {
 	called, session := tl.Events[o.call].Time, false
 	for _, i := range tl.sentBetween(tl.clients[r.client].node, called-r.lease, r.end.time) {
 		e := &tl.Events[i]
-		session = session || onZooKeeper(e)
-		if i > o.call && onZooKeeper(e) && endsSession(e) {
+		session = session || keys.OnZooKeeper(e)
+		if i > o.call && keys.OnZooKeeper(e) && endsSession(e) {
 			all = append(all, lease{
-				write: none, slot: slot{server: e.Command}, sent: e.Time - r.lease, set: called, lapse: e.Time, end: r.end.time,
+				write: none, slot: keys.Slot{Server: e.Command}, sent: e.Time - r.lease, set: called, lapse: e.Time,
+				end: r.end.time,
 			})
 		} else if i < o.call || tl.mayRenew(i, r) {
 			all = tl.afterWrite(all, i, r)
@@ -80,7 +64,7 @@ func (tl *Timeline) leasesOf(r *reliance) (all []lease) {
 	}
 	// The lease may be that of a key which the history does not show.
 	older := tl.sessionLease()
-	if !session && (len(all) == 0 || older || tl.recordedEffects() && len(tl.Header.LockKeys) == 0) {
+	if !session && (len(all) == 0 || older || tl.recordedEffects() && !tl.index.LockKnown()) {
 		unseen := lease{write: none, sent: called - r.lease, set: called, lapse: r.start.time, end: r.end.time}
 		if older {
 			unseen.set = unseen.sent
@@ -93,9 +77,9 @@ func (tl *Timeline) leasesOf(r *reliance) (all []lease) {
 // afterWrite ends the leases of the keys that the request at a position wrote, and adds their next ones.
 func (tl *Timeline) afterWrite(all []lease, i int, r *reliance) []lease {
 	e := &tl.Events[i]
-	for _, k := range keysOf(e) {
-		next := lease{write: i, slot: slot{e.Server, k.Key}, sent: e.Time - e.Wait, set: e.Time, end: r.end.time}
-		if next.dated = expiresWithin(e, k, r.lease); k.Aside || k.Ephemeral || next.dated && !k.Leased {
+	for _, k := range tl.index.At(i) {
+		next := lease{write: i, slot: k.Slot(), sent: e.Time - e.Wait, set: e.Time, end: r.end.time}
+		if next.dated = expiresWithin(k, r.lease); k.Aside || k.Ephemeral || next.dated && !k.Leased {
 			continue
 		}
 		for n := len(all) - 1; n >= 0; n-- {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/keys"
 )
 
 // none stands for "no such index" wherever an index is kept.
@@ -100,6 +101,8 @@ type Timeline struct {
 	// Err says why the history cannot be judged; then it has no calls. See History.Validate.
 	Err error
 
+	rules        *rules
+	index        *keys.Index
 	clients      []client
 	numbers      history.Processes[int] // of clients, plus one
 	byNode       map[string]*machine
@@ -149,8 +152,11 @@ type write struct {
 
 // NewTimeline takes a history apart.
 func NewTimeline(h *history.History) *Timeline {
+	h = h.WithCallIDs()
 	tl := &Timeline{
 		History:    h,
+		rules:      rulesOf(&h.Header),
+		index:      keys.New(h),
 		Err:        h.Validate(),
 		operations: make([]operation, 0, len(h.Events)/2+1),
 		byNode:     make(map[string]*machine),

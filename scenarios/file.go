@@ -100,7 +100,7 @@ var keys = unlessDrawn([]key{
 	choice("timeserver", func(s *Scenario) *bool { return &s.TimeServer }, true, false),
 	scalar("network", func(s *Scenario, text string) (err error) {
 		if s.Latency = (sim.Range{Min: 500 * time.Microsecond, Max: 2 * time.Millisecond}); text != "" {
-			s.Latency, err = parseRange(faults.InLeases(text, s.Lease))
+			s.Latency, err = parseRange(faults.InLeases(s.inUnits(text), s.Lease))
 		}
 		return named("network", err)
 	}, func(s *Scenario) string { return rangeText(s.Latency) }),
@@ -239,7 +239,7 @@ func number(name string, field func(*Scenario) *int, usual, least, most int) key
 func span(name string, field func(*Scenario) *time.Duration, usual func(*Scenario) time.Duration) key {
 	return scalar(name, func(s *Scenario, text string) (err error) {
 		if *field(s) = usual(s); text != "" {
-			*field(s), err = parseSpan(faults.InLeases(text, s.Lease))
+			*field(s), err = parseSpan(faults.InLeases(s.inUnits(text), s.Lease))
 		}
 		return named(name, err)
 	}, func(s *Scenario) string {
@@ -293,6 +293,10 @@ func readLock(s *Scenario, value document.Value) error {
 	if s.Lease, err = parseSpan(faults.InLeases(lock.Lease.Value, declared)); err != nil {
 		return document.At(lock.Lease, named("lease", err))
 	}
+	if s.units != nil && declared != 0 && s.Lease != declared {
+		return document.At(lock.Lease, fmt.Errorf("lease: %v contradicts the application's own of %v; remove it, and "+
+			"write the durations in leases", s.Lease, declared))
+	}
 	return nil
 }
 
@@ -336,7 +340,7 @@ func readFaults(s *Scenario, value document.Value) ([]faults.Template, error) {
 	}
 	texts := make([]string, len(lines))
 	for i, line := range lines {
-		texts[i] = line.Value
+		texts[i] = s.inUnits(line.Value)
 	}
 	all, err := faults.ParseTemplates(strings.Join(texts, "\n"), s.Lease)
 	var syntax *faults.SyntaxError

@@ -1,47 +1,27 @@
 package scenarios
 
 import (
-	"embed"
 	"regexp"
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/subject"
 )
 
-// The suites of jobs and of leader loops.
-//
-//go:embed jobs/*.yaml loops/*.yaml
-var functionSuites embed.FS
-
-// suite returns the files of the subject's suite, and their directory.
-func (l subject) suite() (embed.FS, string) {
-	switch {
-	case l.Guarantees.IsJob():
-		return functionSuites, "jobs"
-	case l.Guarantees.IsLoop():
-		return functionSuites, "loops"
-	}
-	return suite, "suite"
-}
+// subject is what the scenario tests.
+func (l fitting) subject() *subject.Subject { return subject.Declared(l.Guarantees) }
 
 // units are the durations in which the scenarios of a job or a loop can be written; nil for a lock.
-func (l subject) units() map[string]time.Duration {
-	job, loop := l.Guarantees.Job, l.Guarantees.Loop
-	switch {
-	case l.Guarantees.IsJob():
-		// A job that runs once a day would have to be called for days to show that it recovers.
-		bound := (&Scenario{Server: l.Backend, Lease: l.lease}).RecoveryBound() + l.Recovery + min(job.Every, 10*l.lease)
-		return map[string]time.Duration{
-			"lease": l.lease, "bound": bound,
-			"short": min(job.Longest, l.lease/10), "long": min(job.Longest, 3*l.lease), "longest": job.Longest,
-		}
-	case l.Guarantees.IsLoop():
-		return map[string]time.Duration{"lease": l.lease, "bound": loop.Within}
-	}
-	return nil
+func (l fitting) units() map[string]time.Duration {
+	job := l.Guarantees.Job
+	return l.subject().Units(subject.Times{
+		Lease: l.lease, Longest: job.Longest, Every: job.Every, Within: l.Guarantees.Loop.Within,
+		Recovery: (&Scenario{Server: l.Backend, Lease: l.lease}).RecoveryBound() + l.Recovery,
+	})
 }
 
 const termPattern = `(\d+(?:\.\d+)?)(?:\.\.(\d+(?:\.\d+)?))?[ \t]+(lease|bound|short|longest|long)s?\b`
@@ -49,19 +29,18 @@ const termPattern = `(\d+(?:\.\d+)?)(?:\.\.(\d+(?:\.\d+)?))?[ \t]+(lease|bound|s
 var (
 	term = regexp.MustCompile(termPattern)
 	// sum needs what precedes it, to leave signed durations to the grammar of faults.
-	sum = regexp.MustCompile(`[\s\[,"']` + termPattern + `(?:[ \t]*\+[ \t]*` + termPattern + `)*`)
+	sum = regexp.MustCompile(`(?:^|\s)` + termPattern + `(?:[ \t]*\+[ \t]*` + termPattern + `)*`)
 )
 
-// inUnits writes durations such as "0.5..1 longest + 2 leases" as plain ones, of MaxSpan at most.
-func (l subject) inUnits(source []byte) []byte {
-	units := l.units()
-	if units == nil {
-		return source
+// inUnits evaluates the durations in one value, such as "0.5..1 longest + 2 leases". They are MaxSpan at most.
+func (s *Scenario) inUnits(value string) string {
+	if s.units == nil {
+		return value
 	}
-	return sum.ReplaceAllFunc(source, func(text []byte) []byte {
+	return sum.ReplaceAllStringFunc(value, func(text string) string {
 		var low, high float64
-		for _, t := range term.FindAllStringSubmatch(string(text), -1) {
-			unit, known := units[t[3]]
+		for _, t := range term.FindAllStringSubmatch(text, -1) {
+			unit, known := s.units[t[3]]
 			if !known {
 				return text // the parser reports it
 			}
@@ -77,7 +56,7 @@ func (l subject) inUnits(source []byte) []byte {
 		if low != high { // float: both sums are made in the same way
 			ends = append(ends, literal(high))
 		}
-		return append(text[:1:1], strings.Join(ends, "..")...)
+		return text[:strings.IndexFunc(text, unicode.IsDigit)] + strings.Join(ends, "..")
 	})
 }
 
@@ -106,25 +85,32 @@ var eachWork = operand{
 
 // Misfit says why a job or a loop cannot run the scenario; "" if it can, or if the guarantees are those of a lock.
 func (s *Scenario) Misfit(g impl.Guarantees) string {
-	own, subject := Run, "job"
-	if g.IsLoop() {
-		own, subject = Loop, "leader loop"
-	} else if !g.IsJob() {
+	tested := subject.Declared(g)
+	own, noun := Verb(tested.Verb), tested.Noun
+	if own == "" {
 		return ""
 	}
 	for _, name := range ProgramNames(s.Programs) {
 		p := s.Programs[name]
 		if strings.Contains(name, "/") {
-			return "a " + subject + " has one thread on each machine: remove the program of " + name
+			return "a " + noun + " has one thread on each machine: remove the program of " + name
 		}
 		for i, step := range p.Steps {
 			switch {
 			case step.Verb != Wait && step.Verb != own:
-				return "the steps of a " + subject + " are wait and " + string(own) + ", and " + name + " has " + step.String()
+				return "the steps of a " + noun + " are wait and " + string(own) + ", and " + name + " has " + step.String()
 			case step.Verb == Loop && (i < len(p.Steps)-1 || p.Rounds != 1):
 				return "a loop is started once: make it the last step of " + name + ", without repeat"
 			}
 		}
 	}
 	return ""
+}
+
+// Template returns the file that the scenario was read from, before it was fitted to a lock, a job or a loop.
+func (s *Scenario) Template() []byte {
+	if s.origin == nil {
+		return s.Text
+	}
+	return s.origin.source
 }

@@ -52,7 +52,7 @@ func (v Variation) withKind(s *Scenario) (*Scenario, error) {
 }
 
 // forKind turns a scenario of the suite into those for this kind of lock. For a mutex that is the scenario itself.
-func (l subject) forKind(s *Scenario) []*Scenario {
+func (l fitting) forKind(s *Scenario) []*Scenario {
 	g, all := l.Guarantees, []*Scenario{s}
 	if g.Permits < 2 && !g.ReadWrite && g.Keys == 0 || s.Cases != "" {
 		return all

@@ -15,7 +15,7 @@ type origin struct {
 	name   string
 	source []byte
 	// lock supplies the keys that the file omits; nil leaves them at their defaults.
-	lock *subject
+	lock *fitting
 	// suite names the scenario among those that the suite makes of the file; "" for any other file.
 	suite string
 	// lease replaces the file's, unless it is zero.
@@ -24,17 +24,13 @@ type origin struct {
 
 // read parses the file. It returns nil for a scenario of the suite that does not apply to the lock.
 func (o origin) read() (*Scenario, error) {
-	source := o.source
-	if o.lock != nil {
-		source = o.lock.inUnits(source)
-	}
-	values, err := document.Keys(source, "a scenario", keyNames())
+	values, err := document.Keys(o.source, "a scenario", keyNames())
 	if err != nil {
 		return nil, fmt.Errorf("%s:%w", o.name, err)
 	}
 	s := &Scenario{Source: o.name, Text: o.source}
 	if o.lock != nil {
-		s.Lease = o.lock.lease
+		s.Lease, s.units = o.lock.lease, o.lock.units()
 	}
 	for _, k := range keys {
 		if err := k.read(s, values[k.name]); err != nil {
@@ -44,7 +40,7 @@ func (o origin) read() (*Scenario, error) {
 		switch {
 		case o.suite != "" && !o.lock.meets(s.Needs):
 			return nil, nil
-		case omitted && (o.suite != "" || o.lock != nil && o.lock.units() != nil):
+		case omitted && (o.suite != "" || s.units != nil):
 			o.lock.supply(s, k.name)
 		case omitted && o.lock != nil:
 			o.lock.supplyServers(s, k.name)
@@ -53,7 +49,7 @@ func (o origin) read() (*Scenario, error) {
 			s.Lease = o.lease
 		}
 	}
-	if o.suite != "" {
+	if s.units = nil; o.suite != "" {
 		o.lock.fit(s)
 		s.Source = s.Name
 	}
@@ -129,7 +125,7 @@ func LoadFor(word string, lock impl.Entry, servers int, lease time.Duration) (*S
 // defaults.
 func ParseFor(name string, source []byte, lock impl.Entry, servers int, lease time.Duration) (*Scenario, error) {
 	o := fileOrigin(name, source)
-	o.lock = &subject{Entry: lock, servers: max(servers, 1), lease: lease}
+	o.lock = &fitting{Entry: lock, servers: max(servers, 1), lease: lease}
 	s, err := o.read()
 	if err != nil {
 		return nil, err

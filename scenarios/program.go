@@ -217,7 +217,7 @@ func readPrograms(s *Scenario, value document.Value) error {
 	s.Programs = map[string]Program{}
 	var others *Program
 	for _, names := range slices.Sorted(maps.Keys(lists)) {
-		p, err := readProgram(names, lists[names], s.Lease)
+		p, err := s.readProgram(names, lists[names])
 		for name := range strings.SplitSeq(names, ",") {
 			if name = strings.ToLower(strings.TrimSpace(name)); name == "others" && others != nil {
 				err = errors.New("program of others: it is defined twice")
@@ -245,7 +245,7 @@ func readPrograms(s *Scenario, value document.Value) error {
 }
 
 // readProgram reads steps, and how often they are run.
-func readProgram(whose string, lines []document.Text, lease time.Duration) (Program, error) {
+func (s *Scenario) readProgram(whose string, lines []document.Text) (Program, error) {
 	p := Program{Rounds: 1}
 	for i, line := range lines {
 		if text := strings.ToLower(line.Value); i > 0 && i == len(lines)-1 && strings.HasPrefix(text, "repeat") {
@@ -256,7 +256,7 @@ func readProgram(whose string, lines []document.Text, lease time.Duration) (Prog
 			}
 			break
 		}
-		step, err := ParseStep(faults.InLeases(line.Value, lease))
+		step, err := ParseStep(faults.InLeases(s.inUnits(line.Value), s.Lease))
 		if err != nil {
 			return p, document.At(line, err)
 		}

@@ -23,6 +23,8 @@ type Scenario struct {
 	Text []byte
 	// origin is set where Text was derived from another file.
 	origin *origin
+	// units are those of a job or a loop, while its file is read.
+	units map[string]time.Duration
 
 	// Cases, unless it is empty, has each seed draw the workload, the faults and the settings.
 	Cases Cases

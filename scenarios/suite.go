@@ -14,16 +14,15 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
-//go:embed suite/*.yaml
+//go:embed suite/*.yaml jobs/*.yaml loops/*.yaml
 var suite embed.FS
 
 // Suite returns the scenarios that a lock with these guarantees must pass, fitted to its backend, its number of servers
 // and its lease. Those with the most seeds, which find the most bugs, come first, and those that draw their cases last.
 func Suite(lock impl.Entry, servers int, lease time.Duration) []*Scenario {
-	tested := subject{Entry: lock, servers: max(servers, 1), lease: lease}
+	tested := fitting{Entry: lock, servers: max(servers, 1), lease: lease}
 	var all []*Scenario
-	files, folder := tested.suite()
-	for _, s := range embedded(files, folder, tested.parse) {
+	for _, s := range embedded(suite, tested.subject().Suite, tested.parse) {
 		for _, v := range tested.forKind(s) {
 			from := *s.origin
 			from.suite, v.origin = v.Name, &from
@@ -36,8 +35,8 @@ func Suite(lock impl.Entry, servers int, lease time.Duration) []*Scenario {
 	return all
 }
 
-// subject is the lock that a scenario is fitted to.
-type subject struct {
+// fitting is the lock that a scenario is fitted to.
+type fitting struct {
 	impl.Entry
 
 	servers int
@@ -46,7 +45,7 @@ type subject struct {
 
 // requirement is what a word of the key "needs" means.
 type requirement struct {
-	met func(subject) bool
+	met func(fitting) bool
 	// ofKind marks a scenario as written for one kind of lock, so that forKind derives no variants from it.
 	ofKind bool
 	// leastLease is the shortest lease that such a scenario takes over from the lock.
@@ -55,35 +54,35 @@ type requirement struct {
 
 // requirements are the words of the key "needs".
 var requirements = map[string]requirement{
-	"renewal":       {met: func(l subject) bool { return l.Guarantees.Renewed }},
-	"reentry":       {met: func(l subject) bool { return l.Guarantees.Reentrant }},
-	"clean-up":      {met: func(l subject) bool { return l.Guarantees.CleansUp }},
-	"shared-handle": {met: func(l subject) bool { return l.Guarantees.SharedHandle }},
-	"majority":      {met: func(l subject) bool { return l.servers > 2 }},
-	"redis":         {met: func(l subject) bool { return l.Backend == RedisMachine }},
-	"zookeeper":     {met: func(l subject) bool { return l.Backend == ZooKeeperMachine }},
-	"cluster":       {met: func(l subject) bool { return l.Guarantees.Cluster }},
-	"user-lock":     {met: func(l subject) bool { return l.Library }},
-	"fair":          {met: func(l subject) bool { return l.Guarantees.Fair }},
-	"readers":       {met: func(l subject) bool { return l.Guarantees.ReadWrite }, ofKind: true},
+	"renewal":       {met: func(l fitting) bool { return l.Guarantees.Renewed }},
+	"reentry":       {met: func(l fitting) bool { return l.Guarantees.Reentrant }},
+	"clean-up":      {met: func(l fitting) bool { return l.Guarantees.CleansUp }},
+	"shared-handle": {met: func(l fitting) bool { return l.Guarantees.SharedHandle }},
+	"majority":      {met: func(l fitting) bool { return l.servers > 2 }},
+	"redis":         {met: func(l fitting) bool { return l.Backend == RedisMachine }},
+	"zookeeper":     {met: func(l fitting) bool { return l.Backend == ZooKeeperMachine }},
+	"cluster":       {met: func(l fitting) bool { return l.Guarantees.Cluster }},
+	"user-lock":     {met: func(l fitting) bool { return l.Library }},
+	"fair":          {met: func(l fitting) bool { return l.Guarantees.Fair }},
+	"readers":       {met: func(l fitting) bool { return l.Guarantees.ReadWrite }, ofKind: true},
 	// A minute is much longer than the grace, and no shorter than a lease that the lock has built in.
-	"permits":   {met: func(l subject) bool { return l.Guarantees.Permits > 1 }, ofKind: true, leastLease: time.Minute},
-	"keys":      {met: func(l subject) bool { return l.Guarantees.Keys > 0 }, ofKind: true},
-	"multi-key": {met: func(l subject) bool { return l.Guarantees.Keys > 1 }, ofKind: true},
-	"extension": {met: func(l subject) bool { return l.Guarantees.Extends }},
-	"queries":   {met: func(l subject) bool { return l.Guarantees.Queries }},
-	"downgrade": {met: func(l subject) bool { return l.Guarantees.Downgrades }, ofKind: true},
+	"permits":   {met: func(l fitting) bool { return l.Guarantees.Permits > 1 }, ofKind: true, leastLease: time.Minute},
+	"keys":      {met: func(l fitting) bool { return l.Guarantees.Keys > 0 }, ofKind: true},
+	"multi-key": {met: func(l fitting) bool { return l.Guarantees.Keys > 1 }, ofKind: true},
+	"extension": {met: func(l fitting) bool { return l.Guarantees.Extends }},
+	"queries":   {met: func(l fitting) bool { return l.Guarantees.Queries }},
+	"downgrade": {met: func(l fitting) bool { return l.Guarantees.Downgrades }, ofKind: true},
 
-	"lease-per-call":   {met: func(l subject) bool { return l.Guarantees.LeasePerCall }},
-	"permits-per-call": {met: func(l subject) bool { return l.Guarantees.PermitsPerCall }, ofKind: true},
-	"key-per-call":     {met: func(l subject) bool { return l.Guarantees.KeyPerCall }, ofKind: true},
+	"lease-per-call":   {met: func(l fitting) bool { return l.Guarantees.LeasePerCall }},
+	"permits-per-call": {met: func(l fitting) bool { return l.Guarantees.PermitsPerCall }, ofKind: true},
+	"key-per-call":     {met: func(l fitting) bool { return l.Guarantees.KeyPerCall }, ofKind: true},
 	// A waiter of such a lock has nothing on the server that it could leave behind, or has promised to remove it.
-	"tidy-waiters": {met: func(l subject) bool {
+	"tidy-waiters": {met: func(l fitting) bool {
 		g := l.Guarantees
 		return g.CleansUp || !g.Fair && !g.ReadWrite && g.Keys < 2
 	}},
 	// Hundreds of leases must fit into MaxSpan.
-	"short-lease": {met: func(l subject) bool { return l.lease <= 4*time.Minute }},
+	"short-lease": {met: func(l fitting) bool { return l.lease <= 4*time.Minute }},
 }
 
 // needs are the requirements that the scenario names.
@@ -109,16 +108,16 @@ func readNeeds(s *Scenario, text string) error {
 }
 
 // parse reads a scenario of the suite for this lock. It returns nil if the scenario does not apply.
-func (l subject) parse(name string, source []byte) (*Scenario, error) {
+func (l fitting) parse(name string, source []byte) (*Scenario, error) {
 	return origin{name: name, source: source, lock: &l, suite: name}.read()
 }
 
-func (l subject) meets(needs string) bool {
+func (l fitting) meets(needs string) bool {
 	return !slices.ContainsFunc(commaList(needs), func(need string) bool { return !requirements[need].met(l) })
 }
 
 // supplyServers sets a key about the servers that a file leaves to the lock.
-func (l subject) supplyServers(s *Scenario, key string) {
+func (l fitting) supplyServers(s *Scenario, key string) {
 	switch key {
 	case "server":
 		s.Server = cmp.Or(l.Backend, s.Server)
@@ -134,7 +133,7 @@ func (l subject) supplyServers(s *Scenario, key string) {
 }
 
 // supply sets a key that a file of the suite leaves to the lock. Later keys depend on it, so this cannot wait for fit.
-func (l subject) supply(s *Scenario, key string) {
+func (l fitting) supply(s *Scenario, key string) {
 	switch l.supplyServers(s, key); key {
 	case "lock":
 		for _, need := range s.needs() {
@@ -146,7 +145,7 @@ func (l subject) supply(s *Scenario, key string) {
 }
 
 // fit removes what cannot happen to this lock.
-func (l subject) fit(s *Scenario) {
+func (l fitting) fit(s *Scenario) {
 	unrealistic := func(k faults.Kind) bool { return !k.Realistic(s.Topology()) }
 	s.Faults = slices.DeleteFunc(s.Faults, func(t faults.Template) bool { return unrealistic(t.Low().Kind) })
 	s.Swarm = slices.DeleteFunc(s.Swarm, unrealistic)

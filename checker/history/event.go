@@ -134,6 +134,9 @@ type Event struct {
 	// Call is of a fact the index of the call whose request caused it; 0 = unknown. Wait is then how long that was on its
 	// way. Served facts always name their call.
 	Call int64 `json:"call,omitzero"`
+	// CallID identifies the call of a job or a loop that the event belongs to, or that sent the request: it is the index
+	// of the event that began that call. 0 = none, or unknown.
+	CallID int64 `json:"call_id,omitzero"`
 
 	Previous *Record `json:"previous,omitzero"` // RecordSet/RecordGone: what was there before, nil = nothing
 	Record   *Record `json:"record,omitzero"`   // RecordSet: what is there now

@@ -1,6 +1,9 @@
 package history
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Job says that the history is that of an application's function which does some work under a lock.
 //
@@ -57,4 +60,29 @@ func (h *Header) Function() string {
 // ofFunction reports whether e has an F that only the history of a job or a loop has.
 func (h *Header) ofFunction(e *Event) bool {
 	return h.Function() != "" && (e.F == Return || e.F == Duty || e.F == Stop)
+}
+
+// WithCallIDs returns the history with the CallID of each event. Earlier releases did not record it; their histories
+// are copied.
+func (h *History) WithCallIDs() *History {
+	if h.Header.Function() == "" || slices.ContainsFunc(h.Events, func(e Event) bool { return e.CallID != 0 }) {
+		return h
+	}
+	named := *h
+	named.Events = slices.Clone(h.Events)
+	latest, ofOperation := map[int]int64{}, map[int64]int64{}
+	for i := range named.Events {
+		e := &named.Events[i]
+		if !e.ByClient() {
+			e.CallID = ofOperation[e.Call]
+			continue
+		}
+		if e.F == Acquire && e.Type == Invoke && e.Command != Again {
+			latest[e.Process] = e.Index
+		}
+		if e.CallID = latest[e.Process]; e.Type == Invoke {
+			ofOperation[e.Index] = e.CallID
+		}
+	}
+	return &named
 }

@@ -149,7 +149,7 @@ func Decode(r io.Reader) (History, error) {
 	if at, err := h.firstFault(); err != nil {
 		return History{}, fmt.Errorf("history: line %d: %w", lines[at], err)
 	}
-	return h, nil
+	return *h.WithCallIDs(), nil
 }
 
 // decode reads a history without validating it, and returns the line number of each event.

@@ -145,13 +145,16 @@ func wholeSuite() (all []*scenarios.Scenario) {
 
 const functionSection = "THE SUITES for jobs and leader loops"
 
-// functionSuites has their scenarios, fitted to a lease and to work of one second.
+// functionSuites has their scenarios. Their texts keep their units, so that a copy fits any application.
 func functionSuites() (all []*scenarios.Scenario) {
 	job, loop := impl.Job{Longest: time.Second}, impl.Loop{Within: 3 * time.Second}
 	for _, g := range []impl.Guarantees{{Job: job}, {Loop: loop}} {
 		for _, backend := range []string{scenarios.RedisMachine, scenarios.ZooKeeperMachine} {
 			all = append(all, scenarios.Suite(impl.Entry{Library: true, Backend: backend, Guarantees: g}, 1, time.Second)...)
 		}
+	}
+	for _, s := range all {
+		s.Text = s.Template()
 	}
 	slices.SortStableFunc(all, func(a, b *scenarios.Scenario) int { return strings.Compare(a.Name, b.Name) })
 	return slices.CompactFunc(all, func(a, b *scenarios.Scenario) bool { return a.Name == b.Name })

@@ -36,7 +36,7 @@ type wording struct {
 
 func (w wording) text() string {
 	for _, sentence := range []func() string{
-		w.ofFunction, w.ofData, w.ofLeftovers, w.ofCalls, w.ofRequests, w.ofRenewals, w.ofOthers,
+		w.ofSubject, w.ofData, w.ofLeftovers, w.ofCalls, w.ofRequests, w.ofRenewals, w.ofOthers,
 	} {
 		if text := sentence(); text != "" {
 			return text
@@ -81,9 +81,10 @@ func (w wording) request(e *ledger.Entry) string {
 	if e.IsHandshake() {
 		return w.say("%s's attempt to connect to %s at %s", e.Client, e.Server, e.Sent)
 	}
-	if w.Log.Function != "" {
-		return w.say("%s, sent at %s,", e, e.Sent)
-	}
+	return w.t.voice.request(w, e)
+}
+
+func (w wording) lockRequest(e *ledger.Entry) string {
 	command := e.Args[0]
 	if len(w.Slots) == 0 || !w.OnZooKeeper() {
 		command = strings.ToUpper(command)

@@ -52,9 +52,9 @@ func (d *dataLog) who(e *ledger.Entry) string {
 	return cmp.Or(e.Client, e.Server)
 }
 
-// method names the call that sent a request; "background" if that had returned by then, "" if it is unknown.
-func (d *dataLog) method(e *ledger.Entry) string {
-	if e.Op == none || d.Log.Function != "" {
+// lockMethod names the call that sent a request; "background" if that had returned by then, "" if it is unknown.
+func (d *dataLog) lockMethod(e *ledger.Entry) string {
+	if e.Op == none {
 		return ""
 	} else if d.Late(e) {
 		return background

@@ -25,17 +25,17 @@ var functionLabels = map[string]string{
 
 // functionStep words an event of a client, and reports whether only a job or a loop has such a step.
 func (t *teller) functionStep(i int, s *ranked) bool {
-	e, subject := &t.c.Events[i], t.c.Header.Function()
+	e, subject := &t.c.Events[i], t.voice.Name
 	switch {
-	case subject == "", e.F == history.Crash && e.Command == "":
+	case e.F == history.Crash && e.Command == "":
 		return false
 	case e.F == history.Crash:
 		s.Text, s.rank = "its process exits", important
 		if e.Command == history.Killed {
 			s.Text = "its process is killed, since the loop has not returned"
 		}
-	case e.F == history.Acquire && e.Type == history.Invoke && e.Command != history.Again:
-		s.Text, s.rank = map[string]string{"job": "calls the job", "loop": "starts the loop"}[subject], rounding
+	case e.CallID == e.Index:
+		s.Text, s.rank = t.voice.Words.Call, rounding
 	case e.F == history.Acquire && e.Type == history.OK:
 		s.Text, s.turning = "begins the work"+t.stillWorking(e), true
 	case e.F == history.Release && e.Type == history.Invoke:
@@ -105,10 +105,7 @@ func site(s Source) string {
 
 // ofFunction words the facts of jobs and loops, and those of locks that speak of calls.
 func (w wording) ofFunction() string {
-	subject, e, at := w.t.c.Header.Function(), w.Clause.Event, site(Source(w.Clause.Source))
-	if subject == "" {
-		return ""
-	}
+	subject, e, at := w.t.voice.Name, w.Clause.Event, site(Source(w.Clause.Source))
 	switch w.Fact {
 	case cause.Acquired:
 		return w.say("%s began the work at %s", w.thread(), e.Time) + site(sourceOf(w.Log.Entered[e.Index]))

@@ -79,10 +79,7 @@ func Label(kind string) string { return cmp.Or(labels[kind], "Violated") }
 
 // headline says what was violated.
 func headline(h *history.Header, v checker.Violation) string {
-	label := Label(v.Kind)
-	if h.Function() != "" {
-		label = cmp.Or(functionLabels[v.Kind], label)
-	}
+	label := cmp.Or(voiceOf(h).labels[v.Kind], Label(v.Kind))
 	if v.Kind == checker.KindOverlap && len(v.Processes) > 2 {
 		label = "Too many holders"
 	}

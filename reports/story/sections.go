@@ -95,11 +95,8 @@ func (d *dataLog) place(s ledger.Slot) string {
 	return d.short(s.Key)
 }
 
-// sender names where a request is from: "c1's Unlock (lock.go:45)".
-func (d *dataLog) sender(e *ledger.Entry) string {
-	if d.Log.Function != "" {
-		return d.functionSender(e)
-	}
+// lockSender names where a request is from: "c1's Unlock (lock.go:45)".
+func (d *dataLog) lockSender(e *ledger.Entry) string {
 	what := d.method(e)
 	if what == "" || what == background {
 		what = strings.TrimSpace(what + " request")

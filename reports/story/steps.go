@@ -61,7 +61,7 @@ func (t *teller) clientStep(i int, s *ranked) {
 	e := &t.c.Events[i]
 	s.Who, s.Clock = t.c.Name(e.Process), t.c.Clocks.Reading("own clock", e.Clock, e.Time)
 	f := e.F
-	if t.functionStep(i, s) {
+	if t.voice.step(t, i, s) {
 		f = ""
 	}
 	switch f {
@@ -95,11 +95,8 @@ func (t *teller) clientStep(i int, s *ranked) {
 	}
 }
 
-// method is the name of a call as Go code has it, with its keys.
-func (t *teller) method(invoke *history.Event) string {
-	if subject := t.c.Header.Function(); subject != "" {
-		return "the " + subject
-	}
+// lockMethod is the name of a call as Go code has it, with its keys.
+func (t *teller) lockMethod(invoke *history.Event) string {
 	name := ledger.Method(invoke, t.log())
 	var arguments []string
 	if invoke.Keys != "" && invoke.F != history.Extend {
@@ -243,8 +240,8 @@ func (t *teller) faultStep(i int, s *ranked) {
 	e := &t.c.Events[i]
 	fault := chronicle.ReadFault(e.Command)
 	s.Who, s.Text = chronicle.FaultWords(e)
-	if t.c.Header.Loop != nil && (fault.Kind == faults.CancelCaller || fault.Kind == faults.CancelCall) {
-		s.Text = "is told to stop"
+	if fault.Kind == faults.CancelCaller || fault.Kind == faults.CancelCall {
+		s.Text = cmp.Or(t.voice.Words.Cancel, s.Text)
 	}
 	s.rank, s.turning = important, fault.Kind != faults.Stall
 	switch fault.Kind {
@@ -292,9 +289,7 @@ func (t *teller) holdEnds() (steps []ranked) {
 			}) && t.c.Header.Opaque {
 				words = "its hold stops counting: an inherent limitation has ended it"
 			}
-			if t.c.Header.Job != nil {
-				words = "a fault may have cost it the lease: this work is excused for as long as the job cannot know"
-			}
+			words = cmp.Or(t.voice.Words.Excused, words)
 			step := derived(hold.End, t.c.Name(hold.Process), words, rounding)
 			if words != text {
 				step.order = orderOf(len(t.c.Events)) // after the fault

@@ -17,6 +17,7 @@ const none = checker.None
 // teller picks what a story is made of.
 type teller struct {
 	c         *chronicle.Lock
+	voice     voice
 	calls     []call
 	spans     map[int][]stretch // of each process: from the call of a claim's acquire to the answer to its release
 	waiting   bool              // the violation is about somebody who waits
@@ -37,7 +38,7 @@ type teller struct {
 func newTeller(tl *checker.Timeline, violation checker.Violation, finding *mechanism.Finding) *teller {
 	t := &teller{
 		c: chronicle.Of(tl, chronicle.LockOf(tl, violation)), violation: violation, finding: finding, cause: none,
-		spans: map[int][]stretch{},
+		spans: map[int][]stretch{}, voice: voiceOf(&tl.Header),
 	}
 	for _, c := range tl.Calls() {
 		t.calls = append(t.calls, call{begin: c.Begin, end: c.End})

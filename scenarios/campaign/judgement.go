@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -194,13 +195,8 @@ func (j *judging) tests() {
 
 // unexercised says that no seed of a row put mutual exclusion to the test.
 func unexercised(row *Row) string {
-	switch entry, _ := row.Locks.Lookup(row.Implementation); {
-	case entry.Guarantees.IsJob():
-		return "no seed had both some work and two machines that called the job: have the job call the stand-in for its work"
-	case entry.Guarantees.IsLoop():
-		return "no loop did the duty in any seed: have the leader call the stand-in for its duty"
-	}
-	return string(checker.MutualExclusion) + " was not exercised in any seed"
+	entry, _ := row.Locks.Lookup(row.Implementation)
+	return subject.Declared(entry.Guarantees).Words.Unexercised
 }
 
 // expectsFailure reports whether the row has a known bug, or shows an accepted defect other than a leak.

@@ -17,7 +17,7 @@ import (
 type Locks struct {
 	catalogue *impl.Catalogue
 	remotes   map[string]func(Setup) (*Outcome, error) // run the locks that this program does not have
-	learned   map[subject]footprint                    // a cache; user-supplied locks make one run at a time
+	learned   map[footprintKey]footprint               // a cache; user-supplied locks make one run at a time
 }
 
 var global = &Locks{catalogue: impl.NewCatalogue(append(redislock.Entries(), zklock.Entries()...)...)}
@@ -34,7 +34,7 @@ func (l *Locks) WithRemote(entry impl.Entry, run func(Setup) (*Outcome, error)) 
 	remotes := map[string]func(Setup) (*Outcome, error){}
 	maps.Copy(remotes, cmp.Or(l, global).remotes)
 	remotes[entry.Name] = run
-	return &Locks{impl.NewCatalogue(append(others, entry)...), remotes, map[subject]footprint{}}
+	return &Locks{impl.NewCatalogue(append(others, entry)...), remotes, map[footprintKey]footprint{}}
 }
 
 // Lookup finds a lock that a file names.
@@ -50,7 +50,7 @@ func (l *Locks) Lookup(name string) (impl.Entry, error) {
 
 func (l *Locks) lookup(name string) (impl.Entry, error) { return l.Catalogue().Lookup(name) }
 
-func (l *Locks) footprints() map[subject]footprint { return cmp.Or(l, global).learned }
+func (l *Locks) footprints() map[footprintKey]footprint { return cmp.Or(l, global).learned }
 
 func (l *Locks) remote(name string) func(Setup) (*Outcome, error) {
 	return cmp.Or(l, global).remotes[name]

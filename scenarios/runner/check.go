@@ -37,7 +37,7 @@ func (c *testCase) check(rec *recording) *Outcome {
 		o.Err = errors.New(o.Verdicts[i].Why)
 	}
 	warnOfEmptyRestart(o)
-	if c.entry.Guarantees.IsJob() && o.violates(checker.Recovery) { // its calls may be waiting, and not hung
+	if o.violates(checker.Recovery) { // the calls of a job may be waiting, and not hung
 		rec.warnings = slices.DeleteFunc(rec.warnings, func(w warning.Finding) bool { return w.Name == scenarios.HungCall })
 	}
 	if c.policy.explains(c.scenario) {

@@ -61,6 +61,7 @@ type client struct {
 
 	// The latest call of a job or a loop: for the engine, and for the goroutines of its machine.
 	function *functionCall
+	callID   int64
 	called   atomic.Pointer[functionCall]
 
 	calls    requests.Thread
@@ -140,7 +141,7 @@ func (c *client) connect() {
 	_ = c.store.Connect(ctx)
 	if c.lock == nil {
 		if err := c.newLock(); err != nil {
-			c.do(func() { c.run.fail(fmt.Errorf("constructing the %s: %w", subjectOf(c.run.entry.Guarantees), err)) })
+			c.do(func() { c.run.fail(fmt.Errorf("constructing the %s: %w", c.run.policy.subject.Name, err)) })
 		}
 	}
 }

@@ -92,7 +92,7 @@ func (r *run) ended(machine, why string) {
 		r.recorder.waits(c, false)
 		r.recorder.add(history.Event{
 			Process: c.number, Node: machine, Type: history.Info, F: history.Crash, Key: r.scenario.Lock,
-			Owner: c.identity, Command: why,
+			Owner: c.identity, Command: why, CallID: c.callID,
 		})
 		c.supervise()
 	}

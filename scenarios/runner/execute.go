@@ -151,7 +151,7 @@ func (r *run) play(w *sim.World) {
 	r.endWorkload()
 	// What is still on its way when the last program has ended arrives: a write that was sent under a hold may be
 	// executed long after.
-	if !isFunction(r.entry.Guarantees) { // those have no writes, and a loop would run on
+	if r.policy.drains {
 		w.RunUntil(r.scenario.Until+r.scenario.Grace, r.over)
 	}
 	r.recorder.closed = true
@@ -210,7 +210,7 @@ func (r *run) build() {
 	w, s := r.world, r.scenario
 	*r.recorder = recorder{
 		world: w, marks: r.marks, lock: s.Lock, clients: map[uint64]*client{}, tokens: map[string]*client{},
-		holds: map[*client][]belief{}, calls: map[int]*lockCall{}, memory: r.memory,
+		holds: map[*client][]belief{}, calls: map[int]*lockCall{}, memory: r.memory, ownKeys: r.policy.ownKeys,
 		history: history.History{Header: r.header(), Events: make([]history.Event, 0, room.Load())},
 		log:     requests.Log{Keeps: s.Warning != "", Relayed: r.footprint.relayed && s.Server == scenarios.RedisMachine},
 	}
@@ -242,7 +242,7 @@ func (c *testCase) header() history.Header {
 		plan[i] = fault.String()
 	}
 	g := c.entry.Guarantees
-	return describeFunction(history.Header{
+	h := history.Header{
 		Scenario: c.scenario.Name, Implementation: c.setup.Implementation, Seed: c.setup.Seed,
 		Transport: string(c.setup.Transport), Lock: c.scenario.Lock, Resource: scenarios.StoreMachine,
 		Lease: c.scenario.Lease, Plan: plan, Permits: c.permits(), Conditions: c.scenario.Conditions,
@@ -251,7 +251,9 @@ func (c *testCase) header() history.Header {
 			Grace: c.scenario.Grace, Reentrant: g.Reentrant, Fenced: g.Fenced, Leased: g.Leased, Fair: g.Fair,
 			NotifiesLoss: g.NotifiesLoss, SessionLease: c.footprint.session,
 		},
-	}, g)
+	}
+	c.policy.describe(&h)
+	return h
 }
 
 func (r *run) timeServerAddress() string {

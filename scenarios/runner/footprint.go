@@ -30,8 +30,8 @@ type footprint struct {
 
 func (f *footprint) known() bool { return f.keys != nil }
 
-// subject is all that a footprint depends on, so that a run does not depend on the runs before it.
-type subject struct {
+// footprintKey is all that a footprint depends on, so that a run does not depend on the runs before it.
+type footprintKey struct {
 	implementation, name string
 	servers, permits     int
 	read                 bool
@@ -40,10 +40,10 @@ type subject struct {
 
 // learn gives the case the footprint of its lock, in all the ways in which its programs acquire.
 func (c *testCase) learn(t *testing.T) error {
-	plain := subject{
+	plain := footprintKey{
 		implementation: c.entry.Name, name: c.scenario.Lock, servers: c.scenario.Servers, permits: c.permits(),
 	}
-	subjects, gathers := []subject{plain}, false
+	subjects, gathers := []footprintKey{plain}, false
 	for _, name := range scenarios.ProgramNames(c.scenario.Programs) {
 		for _, step := range c.scenario.Programs[name].Steps {
 			s := plain

@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"cmp"
 	"context"
 	"runtime"
 	"sync/atomic"
@@ -49,27 +48,8 @@ func forFunction(entry *impl.Entry) policy {
 	p := userSupplied(entry)
 	p.learn, p.afterwards = learnNothing, endThere
 	p.explains = func(*scenarios.Scenario) bool { return false }
+	p.cancel, p.drains, p.ownKeys = (*run).cancelFunction, false, true
 	return p
-}
-
-func isFunction(g impl.Guarantees) bool { return g.IsJob() || g.IsLoop() }
-
-// subjectOf says what is tested.
-func subjectOf(g impl.Guarantees) string {
-	h := describeFunction(history.Header{}, g)
-	return cmp.Or(h.Function(), "lock")
-}
-
-// describeFunction adds the declarations of a job or a loop to a header.
-func describeFunction(h history.Header, g impl.Guarantees) history.Header {
-	if g.IsJob() {
-		h.Job = &history.Job{Longest: g.Job.Longest, Every: g.Job.Every, Stops: g.Job.Stops}
-		h.Checks.FailsOpen = g.Job.FailsOpen
-	}
-	if g.IsLoop() {
-		h.Loop = &history.Loop{Restarts: g.Loop.Restarts}
-	}
-	return h
 }
 
 // standIn is the declared.StandIn of a client.
@@ -82,14 +62,14 @@ func (c *client) callFunction(call *functionCall, begun, ended func()) {
 	first := c.calls.Begin(faults.Acquire, false)
 	call.cancel = cancel
 	c.do(func() {
-		c.function = call
+		c.function, c.callID = call, int64(len(c.run.recorder.history.Events))+1
 		c.beginPhase(first, history.Event{F: history.Acquire})
 		c.run.recorder.waits(c, true)
 		begun()
 	})
 	c.called.Store(call)
 	done := c.process.Work(first)
-	err := c.lock.(declared.Function).Run(ctx)
+	err := c.lock.(declared.Function)(ctx)
 	if done(); c.stopped() {
 		return
 	}
@@ -114,7 +94,7 @@ func (c *client) callFunction(call *functionCall, begun, ended func()) {
 func (c *client) beginPhase(next *requests.Call, e history.Event) {
 	call := c.function
 	e.Type = history.Invoke
-	next.Index = c.add(e)
+	next.Index, next.ID = c.add(e), c.callID
 	if call.phase != nil {
 		call.phase.Continue(next)
 	}
@@ -132,7 +112,7 @@ func (c *client) endPhase(e history.Event) int64 {
 // add is record for the engine's goroutine. It returns the index of the event.
 func (c *client) add(e history.Event) int64 {
 	e.Process, e.Node, e.Owner, e.Key = c.number, c.node.Name(), c.identity, c.run.scenario.Lock
-	e.Clock = c.node.SteadyWall().Round(0)
+	e.Clock, e.CallID = c.node.SteadyWall().Round(0), c.callID
 	c.run.recorder.add(e)
 	return int64(len(c.run.recorder.history.Events))
 }
@@ -170,7 +150,7 @@ func (f *functions) noteEntered(index int64, stack []evidence.Frame) {
 
 // cancelFunction ends the context of the job or loop that runs on a machine, and reports whether there is one. Its work
 // goes on until that has reached it.
-func (r *run) cancelFunction(machine string, timeout bool) bool {
+func (r *run) cancelFunction(machine string, fault faults.Fault) bool {
 	c := r.clientOn(r.world.Node(machine))
 	if c == nil || c.calls.Dead || c.function == nil || c.function.returned || c.function.cancelled {
 		return false
@@ -178,10 +158,8 @@ func (r *run) cancelFunction(machine string, timeout bool) bool {
 	call := c.function
 	call.cancelled = true
 	r.world.At(r.world.Now(), func() { // a request that is about to leave leaves
-		if r.entry.Guarantees.IsLoop() {
-			c.stopLoop()
-		}
-		call.cancel(timeout)
+		r.policy.cancelled(c)
+		call.cancel(fault.Timeout)
 	})
 	return true
 }

@@ -15,6 +15,16 @@ import (
 	"github.com/picklock-dev/picklock/sim"
 )
 
+func forJob(entry *impl.Entry) policy {
+	p, job := forFunction(entry), entry.Guarantees.Job
+	p.describe = func(h *history.Header) {
+		h.Job = &history.Job{Longest: job.Longest, Every: job.Every, Stops: job.Stops}
+		h.Checks.FailsOpen = job.FailsOpen
+	}
+	p.oneWaiter = true
+	return p
+}
+
 // work is that of one call of a job.
 type work struct {
 	span  time.Duration

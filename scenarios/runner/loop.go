@@ -4,7 +4,15 @@ import (
 	"context"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/impl"
 )
+
+func forLoop(entry *impl.Entry) policy {
+	p := forFunction(entry)
+	p.describe = func(h *history.Header) { h.Loop = &history.Loop{Restarts: entry.Guarantees.Loop.Restarts} }
+	p.cancelled = (*client).stopLoop
+	return p
+}
 
 // runLoop runs the leader loop until it returns. A loop does not keep the run going: that ends with the first duty at
 // the end of the workload, or when the time for one is up.

@@ -77,8 +77,7 @@ func (o Oversleep) Sparing() Oversleep {
 func (r *run) beginOversleep() {
 	o := r.setup.Oversleep
 	if r.oversleep(o, false); o.UntilHeal {
-		// One call that works is a job's recovery, and without faults one waiter gets as far as any other.
-		r.world.At(r.scenario.Heal, func() { r.oversleep(o.Sparing(), r.entry.Guarantees.IsJob()) })
+		r.world.At(r.scenario.Heal, func() { r.oversleep(o.Sparing(), r.policy.oneWaiter) })
 	}
 }
 

@@ -4,14 +4,30 @@ import (
 	"testing"
 	"time"
 
-	"github.com/picklock-dev/picklock/scenarios"
-
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/chance"
+	"github.com/picklock-dev/picklock/internal/base/subject"
+	"github.com/picklock-dev/picklock/scenarios"
 )
 
-// policy is all that a run does differently for a built-in and a user-supplied lock. It is chosen once.
+// policy is all that a run does differently for a built-in lock, a user-supplied one, a job and a loop. It is chosen
+// once.
 type policy struct {
+	subject *subject.Subject
+	// describe adds the subject's declarations to the header.
+	describe func(*history.Header)
+	// cancel injects a cancellation into a machine, and cancelled is told when it takes effect on a job or a loop.
+	cancel    func(r *run, machine string, fault faults.Fault) bool
+	cancelled func(c *client)
+	// drains says that requests which are on their way at the end of the workload still arrive.
+	drains bool
+	// ownKeys says that the subject names its keys and nodes itself.
+	ownKeys bool
+	// oneWaiter says that one waiter that gets through shows recovery, so that the others may oversleep.
+	oneWaiter bool
+
 	// transport replaces that of the setup, unless it is empty.
 	transport Transport
 	// contain makes the lock's panics and exits verdicts; opaque is history.Header.Opaque.
@@ -47,13 +63,18 @@ const (
 )
 
 func policyFor(entry *impl.Entry) policy {
-	if isFunction(entry.Guarantees) {
-		return forFunction(entry)
-	}
+	s := subject.Declared(entry.Guarantees)
+	p := subject.Table[func(*impl.Entry) policy]{Lock: forLock, Job: forJob, Loop: forLoop}.For(s)(entry)
+	p.subject = s
+	return p
+}
+
+func forLock(entry *impl.Entry) policy {
 	if entry.Library {
 		return userSupplied(entry)
 	}
 	p := policy{
+		describe: func(*history.Header) {}, cancel: (*run).cancelLock, drains: true,
 		seed:       func(*testing.T, uint64) {},
 		construct:  func(c *client) error { return c.newLock() },
 		watch:      watchRecords,
@@ -74,6 +95,7 @@ func policyFor(entry *impl.Entry) policy {
 // userSupplied is the policy for a lock that brings its own client library.
 func userSupplied(entry *impl.Entry) policy {
 	p := policy{
+		describe: func(*history.Header) {}, cancel: (*run).cancelLock, cancelled: func(*client) {}, drains: true,
 		transport: Wire, contain: true, opaque: true, leasesEnd: true,
 		seed:       chance.Seed,
 		construct:  func(*client) error { return nil },

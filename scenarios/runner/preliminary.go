@@ -69,7 +69,7 @@ func shortest(ttls map[string]time.Duration, keys []string) (least time.Duration
 
 // observe makes the preliminary runs of a subject. It fails only if the lock has cost its worker: whatever else goes
 // wrong is left to the runs that are checked.
-func (c *testCase) observe(t *testing.T, of subject) (footprint, error) {
+func (c *testCase) observe(t *testing.T, of footprintKey) (footprint, error) {
 	seen := &observations{Observed: warning.Observed{Lease: cmp.Or(c.entry.Lease, usualLease)}}
 	for _, e := range experiments {
 		if e.stage == afterWorkload || e.stage == forWarnings && (of.keys != "" || of.read) {
@@ -101,7 +101,7 @@ func (c *testCase) observe(t *testing.T, of subject) (footprint, error) {
 }
 
 // preliminaryRun has a client for each permit and one more, and no workload.
-func (c *testCase) preliminaryRun(of subject, e *experiment, lease time.Duration) *run {
+func (c *testCase) preliminaryRun(of footprintKey, e *experiment, lease time.Duration) *run {
 	if e.long {
 		lease = max(longLease, (ttlSlack+1)*lease)
 	}

@@ -16,6 +16,8 @@ import (
 
 // recorder writes the history of one run. Everything reaches it on the engine's goroutine, in the order of events.
 type recorder struct {
+	ownKeys bool // see policy
+
 	world   *sim.World
 	marks   *strategy.Marks
 	history history.History

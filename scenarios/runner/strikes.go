@@ -34,16 +34,17 @@ func (r *run) role(role faults.NodeRef) string {
 
 // act carries out what only the program of a machine can do.
 func (r *run) act(machine string, fault *faults.Fault) bool {
-	if isFunction(r.entry.Guarantees) && (fault.Kind == faults.CancelCall || fault.Kind == faults.CancelCaller) {
-		return r.cancelFunction(machine, fault.Timeout)
-	}
-	switch fault.Kind {
-	case faults.CancelCall:
-		return r.cancelCalls(machine, *fault)
-	case faults.CancelCaller:
-		return r.cancelCallers(machine, fault.Timeout)
+	if fault.Kind == faults.CancelCall || fault.Kind == faults.CancelCaller {
+		return r.policy.cancel(r, machine, *fault)
 	}
 	return r.backend.act(machine, fault)
+}
+
+func (r *run) cancelLock(machine string, fault faults.Fault) bool {
+	if fault.Kind == faults.CancelCall {
+		return r.cancelCalls(machine, fault)
+	}
+	return r.cancelCallers(machine, fault.Timeout)
 }
 
 // struck is told of each strike, before its effect.

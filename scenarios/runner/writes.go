@@ -122,7 +122,7 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 		if by = r.threads[call.Thread.Process]; request.Place > 0 && changed {
 			call.Winner = request.Place
 		}
-		fact.Owner, fact.Call = by.identity, call.Index
+		fact.Owner, fact.Call, fact.CallID = by.identity, call.Index, call.ID
 	case by == nil: // a third party, or a replica
 		r.removedAside = fact.Aside && (r.removedAside || r.removedAt != r.world.Now())
 		r.removedAt = r.world.Now()
@@ -135,7 +135,7 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 		fact.Server = w.run.scenario.ServerMachines()[server]
 	}
 	for _, k := range effect.Keys {
-		if k.Leased && r.traffic != nil && r.history.Header.Job != nil {
+		if k.Leased && r.traffic != nil && r.ownKeys && !k.Aside {
 			r.traffic.Leased(fact.Node, k.Key)
 		}
 	}

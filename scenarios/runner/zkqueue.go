@@ -47,7 +47,7 @@ func (q *queue) executed(machine *zookeeper.Machine, e zookeeper.Executed) {
 	ends := op == "closeSession" || op == "expire"
 	ofKey := !q.mutex && strings.HasPrefix(e.Path, q.lock+keySeparator)
 	// An application chooses its own paths.
-	ofFunction := q.recorder.history.Header.Function() != "" && (e.Created != "" || op == "delete")
+	ofFunction := q.recorder.ownKeys && (e.Created != "" || op == "delete")
 	if e.Path == q.lock || strings.HasPrefix(e.Path, q.lock+"/") || ofKey || ends || len(e.Fired) > 0 || ofFunction {
 		q.request(e, op, owner)
 	}

@@ -48,6 +48,7 @@ func TestRows(t *testing.T) {
 		}
 		r.snapshot(t, l, res)
 		checkCause(t, res)
+		checkCallIDs(t, res)
 		r.checkWording(t, res)
 		if r.bug != "" && *twinsFlag {
 			if err := r.checkTwin(t, w, setup); err != nil {

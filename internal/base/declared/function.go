@@ -4,15 +4,29 @@ import (
 	"context"
 	"errors"
 	"runtime"
+	"time"
 )
 
 // ErrWork is the failure of a piece of work.
 var ErrWork = errors.New("picklock: the work has failed")
 
-// Function is the handle of a job or a leader loop. Its other methods must not be called.
-type Function interface {
-	Run(ctx context.Context) error
-}
+// Function calls a job or a leader loop. An entry's constructor returns a lock, so it has a lock's methods too, which
+// refuse.
+type Function func(ctx context.Context) error
+
+var errNoLock = errors.New("a job or a leader loop has no lock to call: use the step run or loop")
+
+// Lock implements impl.Lock.
+func (Function) Lock(context.Context) error { return errNoLock }
+
+// TryLock implements impl.Lock.
+func (Function) TryLock(context.Context) (bool, error) { return false, errNoLock }
+
+// TryLockFor implements impl.Lock.
+func (Function) TryLockFor(context.Context, time.Duration) (bool, error) { return false, errNoLock }
+
+// Unlock implements impl.Lock.
+func (Function) Unlock(context.Context) error { return errNoLock }
 
 // StandIn takes the place of what a job or a leader loop protects.
 type StandIn interface {

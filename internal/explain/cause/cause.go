@@ -22,15 +22,17 @@ const none = ledger.None
 type Data struct {
 	*ledger.Ledger
 
-	header *history.Header
-	holds  []checker.Claim
+	header  *history.Header
+	subject explainer
+	holds   []checker.Claim
 }
 
 // Join ties the evidence about a lock to its history.
 func Join(tl *checker.Timeline, lock string, log *evidence.Log) *Data {
 	return &Data{
 		Ledger: ledger.Join(tl.History, tl.Calls(), lock, tl.IsMutex(), log), header: &tl.Header,
-		holds: ledger.Filter(tl.Claims(), func(c checker.Claim) bool { return c.Lock == lock }),
+		subject: explainerOf(&tl.Header),
+		holds:   ledger.Filter(tl.Claims(), func(c checker.Claim) bool { return c.Lock == lock }),
 	}
 }
 
@@ -96,8 +98,8 @@ type finder func() []Clause
 func (d *Data) Explain(v checker.Violation) Cause {
 	a := &analysis{Data: d, v: v, at: StateTime(v)}
 	c := Cause{Clauses: a.find()}
-	if c.Clauses == nil && d.header.Opaque && d.header.Function() == "" {
-		c.Clauses = a.lastReplies()
+	if c.Clauses == nil && d.header.Opaque {
+		c.Clauses = d.subject.fallback(a)
 	}
 	if c.shape, c.clockSuspected = shapeOf(c.Clauses), a.clock != nil; c.clockSuspected && d.needsClocks(c.shape) {
 		c.Clauses = append(c.Clauses, *a.clock)
@@ -106,9 +108,7 @@ func (d *Data) Explain(v checker.Violation) Cause {
 	if c.Kind, blamed = d.name(c.Clauses); blamed != nil {
 		c.Source, c.Signature = blamed.Source, d.signature(blamed)
 	}
-	if subject := d.header.Function(); subject != "" && c.Kind != nil {
-		c.Kind = c.Kind.ofFunction(subject)
-	}
+	c.Kind = d.subject.worded(c.Kind)
 	for _, g := range a.grants {
 		for _, w := range g.Writes {
 			c.shown = append(c.shown, w.By, w.Writer)
@@ -127,9 +127,10 @@ func (a *analysis) find() []Clause {
 	if len(a.v.Processes) == 0 {
 		return nil
 	}
-	if a.header.Function() != "" {
-		return a.ofFunction()
-	}
+	return a.subject.find(a)
+}
+
+func (a *analysis) ofLock() []Clause {
 	switch a.v.Kind {
 	case checker.KindOverlap, checker.KindTwoLeaders:
 		return a.overlap()

@@ -52,14 +52,10 @@ func (a *analysis) latest(process int, index int64, test func(*history.Event) bo
 	return nil
 }
 
-func isCall(e *history.Event) bool {
-	return e.F == history.Acquire && e.Type == history.Invoke && e.Command != history.Again
-}
+func isCall(e *history.Event) bool { return e.CallID == e.Index }
 
 // callOf is the event by which the job or loop was called that an event belongs to.
-func (a *analysis) callOf(e *history.Event) *history.Event {
-	return a.latest(e.Process, e.Index, isCall)
-}
+func (a *analysis) callOf(e *history.Event) *history.Event { return a.Event(e.CallID) }
 
 // ownKeys lists the lock keys that a process had written before an event, each as it left it last. Those are left out
 // that it no longer had when its call began.
@@ -174,15 +170,14 @@ func (a *analysis) obstacle() []Clause {
 
 // callEnd says how the call ended that had sent a request, if it had by the time in question.
 func (a *analysis) callEnd(e *ledger.Entry) (clauses []Clause) {
-	worked := false
 	for x := a.Event(e.SentAfter + 1); x != nil && x.Time <= a.at; x = a.Event(x.Index + 1) {
 		switch {
 		case !x.ByClient() || x.Process != e.Process:
 		case endsWork(x):
-			if worked, clauses = true, nil; x.Command != "" {
+			if clauses = nil; x.Command != "" {
 				clauses = []Clause{{Fact: WorkEnded, Event: x}}
 			}
-		case x.F == history.Return && a.header.Job != nil && !worked && a.didNoWork(x):
+		case x.F == history.Return && a.skipped(x):
 			return []Clause{{Fact: Skipped, Event: x}}
 		case x.F == history.Return:
 			return append(clauses, Clause{Fact: CallEnded, Event: x})
@@ -191,10 +186,9 @@ func (a *analysis) callEnd(e *ledger.Entry) (clauses []Clause) {
 	return nil
 }
 
-func (a *analysis) didNoWork(returned *history.Event) bool {
-	return isCall(a.latest(returned.Process, returned.Index, func(e *history.Event) bool {
-		return e.F == history.Acquire && e.Type != history.Fail
-	}))
+// skipped reports whether the call of a job that ended with an event did no work.
+func (a *analysis) skipped(returned *history.Event) bool {
+	return !a.subject.lasting && a.Index.CallOf(returned).Work == none
 }
 
 // idleMachines says of each machine of the violation that its loop had ended, or that it sent nothing for most of the
@@ -209,7 +203,7 @@ func (a *analysis) idleMachines() (clauses []Clause) {
 		}
 		sent := ledger.Last(a.sentBetween(process, -1, a.v.To))
 		source := a.Source(sent)
-		if a.header.Loop != nil && last.F == history.Return {
+		if a.subject.lasting && last.F == history.Return {
 			clauses = append(clauses, Clause{Fact: CallEnded, Event: last, Source: source})
 			continue
 		}

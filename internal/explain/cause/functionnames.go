@@ -1,10 +1,6 @@
 package cause
 
-import (
-	"strings"
-
-	"github.com/picklock-dev/picklock/checker/history"
-)
+import "github.com/picklock-dev/picklock/checker/history"
 
 // Facts about jobs and leader loops.
 const (
@@ -75,24 +71,6 @@ var loopRows = []*Kind{
 		has(CallEnded, ofLoop), lacks(SentNothing), lacks(Stayed)),
 	row("leader/none/silent", "no loop that still runs asks for the lock any more", has(SentNothing, ofLoop)),
 	row("leader/none/late", "the duty is done again, but later than promised", has(LateDuty)),
-}
-
-// ofFunction words a kind for a job or a loop, which has no holds and none of a lock's methods.
-func (k *Kind) ofFunction(subject string) *Kind {
-	worded := *k
-	worded.About = strings.NewReplacer(
-		"the lock panics", "the "+subject+" panics",
-		"the lock exits", "the "+subject+" exits",
-		"the key of another hold", "another call's lock",
-		"a holder's key", "another call's lock",
-		"the next holder's key", "another call's lock",
-		"a former holder's renewal or Extend", "a renewal",
-		"a renewal or Extend", "a renewal",
-		"its hold has ended", "the "+subject+" is done with it",
-		"its next hold", "its next lock",
-		"two clients or threads", "two calls",
-	).Replace(k.About)
-	return &worded
 }
 
 func refusal(h *history.Header, c *Clause) bool {

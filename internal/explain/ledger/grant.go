@@ -45,7 +45,7 @@ func (l *Ledger) Grant(op int, start, end, at time.Duration) *Grant {
 		g.Writes = l.keptNodes(g)
 	}
 	members := Filter(g.Writes, func(w *Version) bool { return w.NewMember() != "" })
-	if len(members) > 0 && !l.Mutex && len(l.History.Header.LockKeys) == 0 {
+	if len(members) > 0 && !l.Mutex && !l.Index.LockKnown() {
 		g.Writes = members // a counter beside them does not say who holds
 	}
 	g.Writes = l.LockKeys(g.Writes)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
 
@@ -24,6 +25,8 @@ const None = -1
 type Ledger struct {
 	History *history.History
 	Log     *evidence.Log
+	// Index is the checker's view of the calls and keys. The ledger adds the values, which only a traced run records.
+	Index   *keys.Index
 	Entries []*Entry
 	// Slots are all keys and nodes, in the order of their first change.
 	Slots []Slot
@@ -51,7 +54,7 @@ func Join[Call ~call](h *history.History, calls []Call, lock string, mutex bool,
 	l := &Ledger{
 		History: h, Log: log, Directories: map[string]bool{}, Mutex: mutex, lock: lock, ops: map[int64]int{},
 		machines: map[int]string{}, versions: map[Slot][]*Version{}, used: map[string]time.Duration{},
-		lastUsed: map[string]time.Duration{}, byCall: map[int][]*Entry{}, helpers: findHelpers(log),
+		lastUsed: map[string]time.Duration{}, byCall: map[int][]*Entry{}, helpers: findHelpers(log), Index: keys.New(h),
 	}
 	for op, c := range calls {
 		l.calls = append(l.calls, call(c))
@@ -170,15 +173,12 @@ func (l *Ledger) OnZooKeeper() bool { return len(l.Slots) == 0 || l.Slots[0].IsN
 
 // IsLockKey reports whether a key is known to be the lock: by experiment, or else by its name.
 func (l *Ledger) IsLockKey(key string) bool {
-	if known := l.History.Header.LockKeys; len(known) > 0 {
-		return slices.Contains(known, key)
-	}
-	return key == l.lock
+	return l.Index.IsLock(key) || !l.Index.LockKnown() && key == l.lock
 }
 
 // MayBeLock rules out counters: other keys than the lock's, which never expire or get deleted.
 func (l *Ledger) MayBeLock(v *Version) bool {
-	return l.IsLockKey(v.Key) || len(l.History.Header.LockKeys) == 0 && (v.expires() || v.End() != nil)
+	return l.IsLockKey(v.Key) || !l.Index.LockKnown() && (v.expires() || v.End() != nil)
 }
 
 // LockKeys narrows versions down to those that stand for the lock, as opposed to its counters and queues.

@@ -24,13 +24,11 @@ var optional = []checker.Property{
 
 // Lines describes the coverage of one lock's rows.
 func Lines(rows []*campaign.Row) []string {
-	lines, words := properties(rows), strings.NewReplacer()
-	if subject := subjectOf(rows); subject != nil {
-		lines, words = ofFunction(rows, subject), functionWords()
-	}
+	tested := subjectOf(rows)
+	lines := checked.For(tested)(rows)
 	for _, row := range rows {
 		for _, p := range row.Properties {
-			if line := "limitation: " + words.Replace(p.Limit); p.Limit != "" && !slices.Contains(lines, line) {
+			if line := "limitation: " + limitation(tested, p.Limit); p.Limit != "" && !slices.Contains(lines, line) {
 				lines = append(lines, line)
 			}
 		}

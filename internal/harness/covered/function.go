@@ -1,31 +1,35 @@
 package covered
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// subjectOf describes the subject of some rows as a history does. It is nil for a lock.
-func subjectOf(rows []*campaign.Row) *history.Header {
+// subjectOf is what some rows test.
+func subjectOf(rows []*campaign.Row) *subject.Subject {
 	if len(rows) == 0 {
-		return nil
+		return subject.Lock
 	}
-	switch entry, _ := rows[0].Locks.Lookup(rows[0].Implementation); {
-	case entry.Guarantees.IsJob():
-		return &history.Header{Job: &history.Job{}}
-	case entry.Guarantees.IsLoop():
-		return &history.Header{Loop: &history.Loop{}}
-	}
-	return nil
+	entry, _ := rows[0].Locks.Lookup(rows[0].Implementation)
+	return subject.Declared(entry.Guarantees)
+}
+
+// checked says which properties were checked.
+var checked = subject.Table[func([]*campaign.Row) []string]{
+	Lock: properties,
+	Job:  func(rows []*campaign.Row) []string { return ofFunction(rows, &history.Header{Job: &history.Job{}}) },
+	Loop: func(rows []*campaign.Row) []string { return ofFunction(rows, &history.Header{Loop: &history.Loop{}}) },
 }
 
 // ofFunction is properties for a job or a leader loop.
-func ofFunction(rows []*campaign.Row, subject *history.Header) []string {
+func ofFunction(rows []*campaign.Row, h *history.Header) []string {
 	held, applies := map[checker.Property]bool{}, map[checker.Property]bool{}
 	for _, row := range rows {
 		for _, p := range row.Properties {
@@ -35,7 +39,7 @@ func ofFunction(rows []*campaign.Row, subject *history.Header) []string {
 	}
 	var checked, idle []string
 	for _, p := range checker.Properties() {
-		if about := p.AboutFor(subject); about != "" && held[p] {
+		if about := p.AboutFor(h); about != "" && held[p] {
 			checked = append(checked, about)
 		} else if about != "" && applies[p] {
 			idle = append(idle, about)
@@ -51,31 +55,25 @@ func ofFunction(rows []*campaign.Row, subject *history.Header) []string {
 // Unavoidable is a line that counts the excused overlaps of a job or a leader loop; nil for a lock, or if there are
 // none.
 func Unavoidable(rows []*campaign.Row) []string {
-	subject, exempted := subjectOf(rows), 0
+	tested, exempted := subjectOf(rows), 0
 	for _, row := range rows {
 		for _, p := range row.Properties {
 			exempted += p.Exempted
 		}
 	}
-	if subject == nil || exempted == 0 {
+	if tested == subject.Lock || exempted == 0 {
 		return nil
 	}
 	return []string{fmt.Sprintf("%s that this %s could not avoid: to make them harmless, have the resource check a "+
-		"fencing token, or make the work idempotent", quantity.Plural(exempted, "overlap"), subject.Function())}
+		"fencing token, or make the work idempotent", quantity.Plural(exempted, "overlap"), tested.Name)}
 }
 
-// functionWords rewords the limitations that speak of a lock's loss signal, which an application does not have.
-func functionWords() *strings.Replacer {
-	texts := map[string]string{
-		"pause":          "a machine that is paused, or whose timers do not fire, cannot notice that its lease has run out",
-		"stall":          "a stalled goroutine cannot notice that the lease has run out",
-		"no-loss-signal": "a job that does not stop its work goes on after a partition or a late reply has cost it the lease",
-	}
-	var pairs []string
+// limitation words the limitation with a text for a subject.
+func limitation(s *subject.Subject, text string) string {
 	for _, l := range checker.Limitations() {
-		if text, differs := texts[l.Name]; differs {
-			pairs = append(pairs, l.Text, text)
+		if l.Text == text {
+			return cmp.Or(s.Words.Limitations[l.Name], text)
 		}
 	}
-	return strings.NewReplacer(pairs...)
+	return text
 }

@@ -45,6 +45,8 @@ type Call struct {
 	Nested bool
 	// Index is that of its invocation in the history.
 	Index int64
+	// ID is the history.Event.CallID of the call of a job or a loop that it is a part of.
+	ID int64
 	// Requests counts those that it sent before it returned, Own those of them that came from its own goroutines.
 	Requests, Own int64
 	// Winner is the place of the last of them that changed the server's data.

@@ -8,8 +8,8 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
-// ofFunction lists the warnings of a job or a leader loop. Those of a lock are about calls that it does not have.
-func ofFunction(r *Recording) []Finding {
+// ofJob lists the warnings of a job. Those of a lock are about calls that it does not have.
+func ofJob(r *Recording) []Finding {
 	if text, site := hungCall(r); text != "" {
 		return []Finding{{scenarios.HungCall, text, site}}
 	}
@@ -20,7 +20,7 @@ func ofFunction(r *Recording) []Finding {
 // as long as the liveness bound.
 func hungCall(r *Recording) (string, Site) {
 	last := r.first(history.WorkloadEnd)
-	if r.Header.Job == nil || last < 0 || !r.faulty() {
+	if last < 0 || !r.faulty() {
 		return "", Site{}
 	}
 	var open []*history.Event // the invocations

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 )
@@ -59,10 +60,12 @@ var detectors = []struct {
 }
 
 // Find lists the warnings of a run.
-func Find(r *Recording) (found []Finding) {
-	if r.Header.Function() != "" {
-		return ofFunction(r)
-	}
+func Find(r *Recording) []Finding {
+	none := func(*Recording) []Finding { return nil }
+	return subject.Table[func(*Recording) []Finding]{Lock: ofLock, Job: ofJob, Loop: none}.For(subject.Of(&r.Header))(r)
+}
+
+func ofLock(r *Recording) (found []Finding) {
 	for _, d := range detectors {
 		if d.probe && d.name != r.Scenario.Warning || !d.probe && !r.Header.Opaque {
 			continue
