@@ -37,6 +37,8 @@ type Job struct {
 	ServerVersion string
 	Strict        []string
 	Known         []Defect
+	Confined      bool
+	Writable      []string
 }
 
 // Leader is a loop that runs on every machine, and does a duty again and again on the one that it has elected.
@@ -57,6 +59,8 @@ type Leader struct {
 	ServerVersion string
 	Strict        []string
 	Known         []Defect
+	Confined      bool
+	Writable      []string
 }
 
 // TestJob calls a job from several machines, with and without faults. It fails the test if pieces of work overlap, if
@@ -113,7 +117,7 @@ const (
 func (j Job) Entry(name string) (impl.Entry, error) {
 	f := function{"Job", j.New, Lock{
 		Lease: j.Lease, Recovery: j.Recovery, ZooKeeper: j.ZooKeeper, ServerVersion: j.ServerVersion,
-		Strict: j.Strict, Known: j.Known,
+		Strict: j.Strict, Known: j.Known, Confined: j.Confined, Writable: j.Writable,
 	}}
 	return f.entry(name,
 		impl.Guarantees{Job: impl.Job{Longest: j.Longest, Every: j.Every, Stops: j.Stops, FailsOpen: j.FailsOpen}},
@@ -125,6 +129,7 @@ func (j Job) Entry(name string) (impl.Entry, error) {
 func (l Leader) Entry(name string) (impl.Entry, error) {
 	f := function{"Leader", l.New, Lock{
 		Lease: l.Lease, ZooKeeper: l.ZooKeeper, ServerVersion: l.ServerVersion, Strict: l.Strict, Known: l.Known,
+		Confined: l.Confined, Writable: l.Writable,
 	}}
 	var tooSoon, restarts error
 	if l.Within <= l.Lease {

@@ -161,7 +161,8 @@ func WriteSARIF(w io.Writer, c *Campaign) error {
 func sarifRuleOf(id string) sarifRule {
 	description := descriptions[id]
 	if description == "" {
-		description = "The lock violates " + id + ": " + cmp.Or(checker.Property(id).About(), "see the message") + "."
+		description = "The code under test violates " + id + ": " +
+			cmp.Or(checker.Property(id).About(), "see the message") + "."
 	}
 	return sarifRule{
 		ID: id, ShortDescription: sarifMessage{strings.ReplaceAll(id, "-", " ")},

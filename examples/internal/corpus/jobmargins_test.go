@@ -11,7 +11,7 @@ var jobMarginRows = []row{
 		defect:   "stuck/left/returned", blames: "billing.take",
 	},
 	{
-		design: lateReleaseJob, bug: "releases late", label: "handover",
+		design: lateReleaseJob, bug: "releases late", label: "handover", missed: "the next work begins too soon in this case",
 		scenario: clients("run 50ms", "wait 780ms, run 50ms, wait 90ms, run 50ms"),
 	},
 }

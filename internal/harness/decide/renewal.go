@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -16,7 +17,8 @@ import (
 // checkRenewal returns an error if a lock extends its holds without declaring it. The suite would pass such a lock
 // without testing its renewal.
 func checkRenewal(t *testing.T, locks *runner.Locks, lock campaign.Description) error {
-	if g := lock.Guarantees; g.Renewed || g.IsJob() || g.IsLoop() || lock.Backend == scenarios.ZooKeeperMachine {
+	if g := lock.Guarantees; g.Renewed || subject.Declared(g) != subject.Lock ||
+		lock.Backend == scenarios.ZooKeeperMachine {
 		return nil
 	}
 	const text = "name: held\nservers: %d\nlock: {lease: %v}\nclients: 1\nprogram: {c1: [lock, work 3 leases, unlock]}\n" +

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/internal/base/document"
+	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -22,7 +23,7 @@ type syntax struct {
 
 var (
 	goSyntax = syntax{
-		"the Lock's Known: []picklock.Defect{...}", `{Name: %s, Seeds: %d,%s Reason: %s},`, ` Signatures: %s,`,
+		"the %s's Known: []picklock.Defect{...}", `{Name: %s, Seeds: %d,%s Reason: %s},`, ` Signatures: %s,`,
 		strconv.Quote,
 	}
 	// guestSyntax is keyed by the first part of a lock's name.
@@ -50,11 +51,7 @@ func syntaxOf(lock campaign.Description) syntax {
 		return s
 	}
 	s := goSyntax
-	if lock.Guarantees.IsJob() {
-		s.where = strings.Replace(s.where, "Lock", "Job", 1)
-	} else if lock.Guarantees.IsLoop() {
-		s.where = strings.Replace(s.where, "Lock", "Leader", 1)
-	}
+	s.where = fmt.Sprintf(s.where, subject.Declared(lock.Guarantees).Type)
 	return s
 }
 

@@ -1,11 +1,11 @@
 package kept
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -26,7 +26,7 @@ func Story(outcome *runner.Outcome, choice runner.Choice) story.Story {
 	for n > 0 && outcome.Output[n-1].At > choice.Violation.To {
 		n--
 	}
-	title, lines := "output of the "+cmp.Or(outcome.Timeline.Header.Function(), "lock"), outputLines(outcome.Output[:n])
+	title, lines := "output of the "+subject.Of(&outcome.Timeline.Header).Name, outputLines(outcome.Output[:n])
 	if len(lines) > shownOutput {
 		title += fmt.Sprintf(" (last %d of %d lines, see output.txt)", shownOutput, len(lines))
 		lines = lines[len(lines)-shownOutput:]
