@@ -32,8 +32,9 @@ type side struct {
 
 // holding is the latest hold of a side.
 type holding struct {
-	hold  *hold
-	depth int
+	hold     *hold
+	depth    int
+	refusals refusals
 	// byThread has those of each thread of a shared handle. The hold above is then the latest of any.
 	byThread map[int]*holding
 }
@@ -184,6 +185,9 @@ func (h view) lost() <-chan struct{} { return h.current().lost }
 
 func (h view) acquire(method string) func(context.Context) error {
 	return func(ctx context.Context) error {
+		if h.repeatsRefusal() {
+			return errBusy
+		}
 		c, err := h.call(ctx, method, newHold())
 		if err == nil {
 			h.acquired(c)

@@ -35,7 +35,8 @@ type machine struct {
 	origin  time.Time   // of its monotonic clock
 	ended   atomic.Bool // as its context says, which later runs must not touch
 
-	preemptible bool // the guest has been told so
+	changes     int64 // steps after which a refusal may not recur
+	preemptible bool  // the guest has been told so
 	// isApplication says that a job or a leader loop has been constructed. Unlike a lock, that may end its process.
 	isApplication bool
 	exited        atomic.Bool
@@ -138,6 +139,9 @@ func (m *machine) stepLocked(e event) []action {
 	m.guest.process.stall = noStall // the threads of an ended machine unwind outside its world
 	if err != nil {
 		m.process.Fail(err)
+	}
+	if !changesNothing(e, actions) {
+		m.changes++
 	}
 	for i := 0; i < len(actions) && !m.exited.Load(); i++ {
 		m.perform(&actions[i], now)
