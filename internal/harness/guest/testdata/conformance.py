@@ -133,7 +133,7 @@ def case_exit(m, call):
 
 def case_tls(m, call):
     with contextlib.suppress(Exception):
-        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).wrap_socket(socket.socket())
+        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).wrap_bio(ssl.MemoryBIO(), ssl.MemoryBIO())
 
 
 def case_subprocess(m, call):

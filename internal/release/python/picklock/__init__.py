@@ -24,6 +24,7 @@ class Machine(Protocol):
     lease: float
     permits: int
     url: str
+    urls: list[str]
     host: str
     port: int
     servers: str

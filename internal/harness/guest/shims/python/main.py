@@ -13,9 +13,10 @@ from picklock_shim import clocks, disk, entropy, events, hashes, modules, networ
 for part in (disk, threads, clocks, entropy, network, process, preemption, hashes):
     part.install()
 
-from picklock_shim import coroutines, stdlib  # noqa: E402 - what these import must see the replacements
+from picklock_shim import coroutines, stdlib, tls  # noqa: E402 - what these import must see the replacements
 
 coroutines.install()
 stdlib.install()
+tls.install()
 modules.install(sys.argv[1], sys.argv[2].split(","), unshared="unshared" in sys.argv[3:])
 events.serve()

@@ -10,7 +10,7 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Any
 
-from . import disk, host, modules, scheduler, stacks, threads
+from . import copies, host, modules, replacements, scheduler, stacks, threads
 from .call import Call
 
 _METHODS = {name.replace("_", ""): name for name in ("lock", "try_lock", "rlock", "unlock", "runlock", "extend")}
@@ -44,12 +44,18 @@ class Machine:
     request: Request
     time_server: tuple[str, int]
 
-    directory = disk.DIRECTORY
+    directory = copies.DIRECTORY
     replace = staticmethod(modules.replace)
 
     @property
     def url(self) -> str:
-        return self.servers if self.port == _ZOOKEEPER_PORT else f"redis://{self.host}:{self.port}"
+        return self.urls[0]
+
+    @property
+    def urls(self) -> list[str]:
+        if self.port == _ZOOKEEPER_PORT:
+            return [self.servers]
+        return [f"redis://{server}" for server in self.servers.split(",")]
 
 
 def _address(text: str) -> tuple[str, int]:
@@ -64,7 +70,7 @@ class Handle:
         self.pending: deque[tuple[Call, list[str]]] = deque()
         self._lock: Any = None
         self._task: Any = None  # a coroutines.Caller, if the lock uses asyncio
-        addresses = [_address(server) for server in servers.split(",")]
+        addresses = scheduler.machine.servers = [_address(server) for server in servers.split(",")]
         names = [host.decode(key) for key in keys]
         seconds = int(lease) / 1e6
         machine, request = scheduler.machine.name, Request(names[0], names, seconds, 1)
@@ -103,14 +109,17 @@ class Handle:
         except scheduler.Killed:
             raise
         except BaseException as error:
+            replacements.unused.of(scheduler.machine).clear()  # their imports may not have been reached
             if isinstance(error, SystemExit) or stacks.is_defect(error):
                 stacks.abort(error)
-            elif call.method == "new":
+                return
+            cancelled = type(error).__name__ == "CancelledError"
+            if call.method in ("new", "run", "lead") and not (cancelled and call.cancelled):
+                stacks.raised(call.number, error)
+            if call.method == "new":
                 call.finish("error", f"{stacks.describe(error)}\n{stacks.of_error(error)}")
             else:
-                call.finish(
-                    "cancelled" if type(error).__name__ == "CancelledError" else "error", stacks.describe(error)
-                )
+                call.finish("cancelled" if cancelled else "error", stacks.describe(error))
 
     def _construct(self, call: Call, name: str, on: Machine) -> None:
         cls = getattr(modules.main(), name)

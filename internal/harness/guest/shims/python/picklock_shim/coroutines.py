@@ -23,20 +23,37 @@ def _create_named_task(loop: asyncio.BaseEventLoop, coroutine: Any, **options: A
     options["name"] = options.get("name") or f"Task-{next(machine.task_numbers)}"
     token = stacks.origin.set((stacks.site() or stacks.origin.get()) if machine.traced else "")
     try:
-        return _create_task(loop, coroutine, **options)
+        task = _create_task(loop, coroutine, **options)
     finally:
         stacks.origin.reset(token)
+    task.add_done_callback(_after_task)
+    return task
+
+
+def _after_task(task: Any) -> None:
+    if task._log_traceback:
+        task.get_loop().call_soon(_report_unretrieved, task)  # after those that await it
+
+
+def _report_unretrieved(task: Any) -> None:
+    """asyncio would mention the exception only when the task is collected."""
+    if task._log_traceback and isinstance(error := task.exception(), Exception):
+        stacks.raised(0, error)
 
 
 def _handle_exception(loop: asyncio.BaseEventLoop, context: dict[str, Any]) -> None:
     """Reports a defect in a callback, which asyncio would only log."""
     if "handle" in context and "exception" in context and stacks.is_defect(context["exception"]):
         stacks.abort(context["exception"])
+    elif "handle" in context and "exception" in context:
+        stacks.raised(0, context["exception"])
     _log_exception(loop, context)
 
 
 async def _noted_sleep(delay: float, result: Any = None) -> Any:
     stacks.note_sleep(sys._getframe(1), delay)
+    if scheduler.machine.locates:
+        stacks.report("from 0", "", stacks.site())
     return await _sleep(delay, result)
 
 
@@ -53,7 +70,7 @@ def _watched_task(loop: asyncio.AbstractEventLoop, coroutine: Any, **options: An
 
 def _check(task: asyncio.Task[Any]) -> None:
     """Reports a defect in a background task, which asyncio would mention only when the task is collected."""
-    error = None if task.cancelled() else task.exception()
+    error = None if task.cancelled() else task._exception  # without marking it as retrieved
     if error and stacks.is_defect(error):
         stacks.abort(error)
 

@@ -3,6 +3,7 @@
 import datetime
 import inspect
 import json
+import os
 from typing import Any
 
 from . import host, modules, scheduler, stacks
@@ -79,6 +80,9 @@ def _list_options(kind: str, cls: type) -> None:
     for option, value in inspect.getmembers(cls):
         if option == "known" and _lists_defects(value):
             send(f"declare 0 {host.encode(option)} {host.encode(json.dumps(value, default=repr))}")
+        elif option == "writable" and isinstance(value, str | os.PathLike | list | tuple | set):
+            paths = [value] if isinstance(value, str | os.PathLike) else list(value)
+            send(f"declare 0 {host.encode(option)} {host.encode(json.dumps(paths, default=str))}")
         elif option[0].islower() and not hasattr(type(value), "__get__") and (kind == "lock" or value is not None):
             text = repr(_milliseconds(value) if option in _IN_SECONDS[kind] else value)
             send(f"attribute 0 {host.encode(option)} {host.encode(text)}")

@@ -1,88 +1,27 @@
-"""Gives a machine its own files. It reads the real ones until it changes them, and then works on private copies.
+"""Has Python's file functions use the running machine's files. What they miss, the host's confinement refuses."""
 
-The copies are in a directory of the machine. Paths stay as they are, so they are equal on all machines and in all runs.
-"""
-
-import builtins
 import contextlib
 import fcntl
+import importlib
 import io
-import itertools
 import os
-import pathlib
+import shutil
+import sys
 import time
 from collections.abc import Callable, Iterator
+from types import FunctionType
 from typing import Any
 
-from . import patch, scheduler, stacks
+from . import copies, patch, scheduler
+from .copies import Disk
 
-DIRECTORY = "/picklock"
-"""Is empty on each new machine. For a lock, only this is private."""
-
-_COPIES = f"{pathlib.Path(__file__).parents[2]}/files-{os.getpid()}"
-_DEVICES = ("/dev/", "/proc/", "/sys/")
 _WRITES = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC
 _REAL_TIMES = 1.5e9  # a later time is not from a simulated clock
 _FLOCK_POLL = 0.01  # seconds
 
-_numbers = itertools.count()
 _translating = False  # the file operations of this module are real
-
-
-class _Disk:
-    def __init__(self) -> None:
-        self.root = f"{_COPIES}/{next(_numbers)}"
-        self.scope = DIRECTORY + "/"
-        self.removed = [DIRECTORY + "/"]  # no real file shows at or below these
-        self.modified: dict[str, float] = {}  # on the machine's clock
-
-    def _name(self, path: Any) -> str:
-        """The absolute form of a path that is private; otherwise empty."""
-        if not isinstance(path, str | bytes | os.PathLike) or not path:
-            return ""
-        name = os.path.abspath(os.fsdecode(path))
-        if (name + "/").startswith(DIRECTORY + "/"):
-            os.makedirs(self.root + DIRECTORY, exist_ok=True)
-        return name if (name + "/").startswith(self.scope) and not name.startswith(_DEVICES) else ""
-
-    def shows(self, name: str) -> bool:
-        return not (name + "/").startswith(tuple(self.removed))
-
-    def read(self, path: Any) -> Any:
-        name = self._name(path)
-        return self.root + name if name and (os.path.lexists(self.root + name) or not self.shows(name)) else path
-
-    def write(self, path: Any) -> Any:
-        import shutil  # not before install, or rmtree would work through descriptors
-
-        name = self._name(path)
-        if not name:
-            return path
-        copy, directory = self.root + name, name if os.path.isdir(name) else os.path.dirname(name)
-        if self.shows(directory) and os.path.isdir(directory):
-            os.makedirs(self.root + directory, exist_ok=True)
-        if self.shows(name) and os.path.isfile(name) and not os.path.lexists(copy):
-            shutil.copy(name, copy)
-        return copy
-
-    def move(self, path: Any) -> Any:
-        """Prepares a file or a whole directory for being removed or renamed."""
-        copy = self.write(path)
-        if name := self._name(path):
-            if os.path.isdir(copy):
-                for entry in self.entries(name):
-                    self.move(os.path.join(name, entry))
-            if self.shows(name) and os.path.lexists(name):
-                self.removed.append(name + "/")
-        return copy
-
-    def entries(self, path: Any) -> list[str]:
-        name = self._name(path)
-        real = os.listdir(name) if self.shows(name) and os.path.isdir(name) else []
-        return sorted({*os.listdir(self.root + name), *(entry for entry in real if self.shows(f"{name}/{entry}"))})
-
-
-_disks = scheduler.Local(_Disk)
+_disks = scheduler.Local(Disk)
+_chdir, _RealFileIO = os.chdir, io.FileIO
 
 
 def isolate() -> None:
@@ -92,14 +31,12 @@ def isolate() -> None:
 
 def discard() -> None:
     """Removes the files of all machines."""
-    import shutil
-
     with _real_files():
-        shutil.rmtree(_COPIES, ignore_errors=True)
+        shutil.rmtree(copies.ROOT, ignore_errors=True)
 
 
 @contextlib.contextmanager
-def _real_files() -> Iterator[_Disk]:
+def _real_files() -> Iterator[Disk]:
     global _translating
     disk, _translating = _disks.of(scheduler.machine), True
     try:
@@ -113,21 +50,44 @@ def _real_files() -> Iterator[_Disk]:
         _translating = False
 
 
-def _translated(real: Callable[..., Any], *uses: Callable[[_Disk, Any], Any]) -> Callable[..., Any]:
-    """Wraps a function whose first arguments are paths, with one use for each."""
-    changes = any(use is not _Disk.read for use in uses)
+def switch(old: scheduler.Machine, new: scheduler.Machine) -> None:
+    if _disks.of(old).real_cwd != _disks.of(new).real_cwd:
+        with contextlib.suppress(FileNotFoundError):  # the machine has removed it
+            _chdir(_disks.of(new).real_cwd)
+
+
+def _change_directory(path: Any) -> None:
+    with _real_files() as disk:
+        name = disk.absolute(disk.opened.get(path, path))
+        place = disk.read(name)
+        if os.path.isdir(place) and os.path.isdir(name):  # imports and native code see only the real files
+            place = name
+        _chdir(place)
+        disk.cwd, disk.real_cwd = name, place
+
+
+def _below(directory: int | None, path: Any) -> Any:
+    if directory is None:
+        return path
+    known = _disks.of(scheduler.machine).opened.get(directory, f"/dev/fd/{directory}")
+    return os.path.join(known, os.fsdecode(path))
+
+
+def _translated(real: Callable[..., Any], *uses: Callable[..., Any], follow: bool = True) -> Callable[..., Any]:
+    """Wraps a function whose first arguments are paths, with one use for each. follow is its way with a final link."""
+    changes = any(use is not Disk.read for use in uses)
 
     def function(*args: Any, **options: Any) -> Any:
         if _translating:
             return real(*args, **options)
-        args = (*args, *(options.pop(key) for key in ("path", "src", "dst", "database") if key in options))
-        if any(key.endswith("dir_fd") and value is not None for key, value in options.items()):
-            if changes and _disks.of(scheduler.machine).scope == "/":
-                stacks.unsupported("changing a file through dir_fd")
-            return real(*args, **options)
+        given = [*args, *(options.pop(key) for key in ("path", "src", "dst", "database") if key in options)]
+        for key, position in (("src_dir_fd", 0), ("dst_dir_fd", 1), ("dir_fd", len(uses) - 1)):
+            if key in options:
+                given[position] = _below(options.pop(key), given[position])
         with _real_files() as disk:
-            paths = [use(disk, path) for use, path in zip(uses, args, strict=False)]
-            result = real(*paths, *args[len(paths) :], **options)
+            follows = options.get("follow_symlinks", follow)
+            paths = [use(disk, path, follows) for use, path in zip(uses, given, strict=False)]
+            result = real(*paths, *given[len(paths) :], **options)
             if changes:
                 disk.modified[str(paths[-1])] = time.time()
             return result
@@ -136,7 +96,7 @@ def _translated(real: Callable[..., Any], *uses: Callable[[_Disk, Any], Any]) ->
 
 
 def _is_copy(path: object) -> bool:
-    return isinstance(path, str) and path.startswith(_COPIES)
+    return isinstance(path, str) and path.startswith(copies.ROOT)
 
 
 def _dated(stat: Callable[..., os.stat_result]) -> Callable[..., os.stat_result]:
@@ -200,7 +160,8 @@ def _merged(real: Callable[[Any], Any], present: Callable[[Any, list[str]], Any]
     def function(path: Any = ".") -> Any:
         if not _translating:
             with _real_files() as disk:
-                if _is_copy(disk.read(path)):
+                path = disk.opened.get(path, path) if isinstance(path, int) else path
+                if disk.read(path) is not path:
                     return present(path, disk.entries(path))
         return real(path)
 
@@ -220,43 +181,86 @@ def _waiting(flock: Callable[[Any, int], None]) -> Callable[[Any, int], None]:
     return function
 
 
-def install() -> None:
-    read, write, move = _Disk.read, _Disk.write, _Disk.move
-    real_open: Any = io.open
-    open_to_read, open_to_write = _translated(os.open, read), _translated(os.open, write)
+def _opening(real: Callable[..., int]) -> Callable[..., int]:
+    to_read, to_write = _translated(real, Disk.read), _translated(real, Disk.write)
 
-    def open_descriptor(path: Any, flags: int, mode: int = 0o777, **options: Any) -> Any:
-        return (open_to_write if flags & _WRITES else open_to_read)(path, flags, mode, **options)
+    def function(path: Any, flags: int, mode: int = 0o777, *, dir_fd: int | None = None) -> int:
+        descriptor: int = (to_write if flags & _WRITES else to_read)(path, flags, mode, dir_fd=dir_fd)
+        disk = _disks.of(scheduler.machine)
+        disk.opened[descriptor] = disk.absolute(_below(dir_fd, path))
+        return descriptor
 
-    def open_file(*args: Any, opener: Any = None, **options: Any) -> Any:
-        return real_open(*args, opener=opener or (lambda path, flags: os.open(path, flags, 0o666)), **options)
+    return function
 
-    functions = {
-        "open": open_descriptor,
+
+def _opener(path: Any, flags: int) -> int:
+    return os.open(path, flags, 0o666)
+
+
+class _FileIOType(type(io.FileIO)):  # type: ignore[misc]
+    def __instancecheck__(cls, instance: object) -> bool:
+        return type.__instancecheck__(_RealFileIO if cls is FileIO else cls, instance)
+
+
+class FileIO(io.FileIO, metaclass=_FileIOType):
+    def __init__(self, file: Any, mode: str = "r", closefd: bool = True, opener: Any = None) -> None:
+        super().__init__(file, mode, closefd, opener or _opener)
+
+
+def _os_functions() -> dict[str, Callable[..., Any]]:
+    read, write, move = Disk.read, Disk.write, Disk.move
+
+    def each(names: str, *uses: Callable[..., Any], follow: bool = True) -> dict[str, Callable[..., Any]]:
+        return {name: _translated(vars(os)[name], *uses, follow=follow) for name in names.split() if name in vars(os)}
+
+    return {
+        "open": _opening(os.open),
         "listdir": _merged(os.listdir, lambda _, names: names),
         "scandir": _merged(os.scandir, _Entries),
-        "link": _translated(os.link, write, write),
-        "symlink": _translated(os.symlink, lambda _, target: target, write),
-        **{name: _translated(_dated(getattr(os, name)), read) for name in ("stat", "lstat")},
-        **{name: _translated(getattr(os, name), read) for name in ("access", "readlink")},
-        **{name: _translated(getattr(os, name), write) for name in ("chmod", "chown", "mkdir", "truncate", "utime")},
-        **{name: _translated(getattr(os, name), move) for name in ("remove", "rmdir", "unlink")},
-        **{name: _translated(getattr(os, name), move, write) for name in ("rename", "replace")},
+        "chdir": _change_directory,
+        "fchdir": _change_directory,
+        "getcwd": lambda: _disks.of(scheduler.machine).cwd,
+        "getcwdb": lambda: os.fsencode(os.getcwd()),
+        "stat": _translated(_dated(os.stat), read),
+        "lstat": _translated(_dated(os.lstat), read, follow=False),
+        **each("access getxattr listxattr statvfs", read),
+        **each("readlink", read, follow=False),
+        **each("chmod chown removexattr setxattr truncate utime", write),
+        **each("lchmod lchown mkdir mkfifo mknod", write, follow=False),
+        **each("link", write, write, follow=False),
+        **each("symlink", lambda _, target, __: target, write, follow=False),
+        **each("remove rmdir unlink", move, follow=False),
+        **each("rename replace", move, write, follow=False),
     }
-    if hasattr(os, "listxattr"):  # shutil.copy2 asks
-        functions["listxattr"] = _translated(os.listxattr, read)
-    unbound = {name: staticmethod(function) for name, function in functions.items()}  # like the built-in functions
-    patch(os, **unbound)
-    if accessor := vars(pathlib).get("_NormalAccessor"):  # Python 3.10
-        patch(accessor, **unbound | {"open": staticmethod(open_file)})
-    for module in (builtins, io):
-        patch(module, open=staticmethod(open_file))
+
+
+def _rebind(replacements: dict[int, Any]) -> None:
+    """Replaces objects, by ID, also where the modules that start-up code has imported keep their own references."""
+    for name, module in list(sys.modules.items()):
+        if name in ("posix", "_io", __name__):  # imports and this module use the real functions
+            continue
+        members = list(getattr(module, "__dict__", {}).values())
+        for owner in [module, *(each for each in members if type(each) is type and each.__module__ == name)]:
+            for attribute, value in list(getattr(owner, "__dict__", {}).items()):
+                plain = value.__func__ if type(value) is staticmethod else value
+                if new := replacements.get(id(plain)):  # like a built-in function, it must not bind as a method
+                    setattr(owner, attribute, new if isinstance(new, type) else staticmethod(new))
+                elif type(plain) is FunctionType and plain.__defaults__:
+                    plain.__defaults__ = tuple(replacements.get(id(each), each) for each in plain.__defaults__)
+
+
+def install() -> None:
+    real_open: Any = io.open
+
+    def open_file(*args: Any, opener: Any = None, **options: Any) -> Any:
+        return real_open(*args, opener=opener or _opener, **options)
+
+    replacements = {id(vars(os)[name]): function for name, function in _os_functions().items()}
+    databases = ("_sqlite3", "connect", Disk.sqlite), ("_dbm", "open", Disk.dbm), ("_gdbm", "open", Disk.dbm)
+    for module, name, use in databases:
+        with contextlib.suppress(ImportError):
+            real = getattr(importlib.import_module(module), name)
+            replacements[id(real)] = _translated(real, use)
+    _rebind(replacements | {id(real_open): open_file, id(io.FileIO): FileIO})
     patch(fcntl, flock=_waiting(fcntl.flock))
-    with contextlib.suppress(ImportError):
-        import _sqlite3
-
-        patch(_sqlite3, connect=_translated(_sqlite3.connect, _database))
-
-
-def _database(disk: _Disk, path: Any) -> Any:
-    return path if str(path).startswith((":memory:", "file:")) else disk.write(path)
+    os.putenv("SQLITE_TMPDIR", copies.SCRATCH)  # for large sorts

@@ -5,7 +5,7 @@ import os
 import sys
 from _thread import start_new_thread
 
-from . import calls, declarations, disk, host, jobs, modules, network, pristine, scheduler, stacks, threads
+from . import calls, declarations, disk, host, imports, jobs, modules, network, pristine, scheduler, stacks, threads
 from .call import Call, open_calls
 
 _FULL_COLLECTION = 50  # runs
@@ -35,6 +35,7 @@ def _describe() -> None:
 
 def _switch(machine: scheduler.Machine) -> None:
     modules.switch(scheduler.machine, machine)
+    disk.switch(scheduler.machine, machine)
     scheduler.machine = machine
 
 
@@ -63,6 +64,8 @@ def _next_event() -> None:
             socket.deliver(verb, *fields)
         case "preempt":
             machine.preemptible = True
+        case "locate":
+            machine.locates = True
         case "tick":
             machine.ticked = machine.monotonic
         case "call":
@@ -79,6 +82,7 @@ def _next_event() -> None:
             jobs.end_work(number, *fields)
         case "sources":
             declarations.send_sources()
+            imports.send_unmatched()
         case "timers":
             host.send(f"latest {max((t.wake_at for t in machine.tasks if t.wake_at <= number), default=0)}")
         case "describe":
@@ -89,7 +93,10 @@ def _next_event() -> None:
 
 def _note_site() -> None:
     """Remembers the caller for a client that writes from a thread of its own."""
-    scheduler.machine.site = stacks.site() or scheduler.machine.site
+    if site := stacks.site():
+        scheduler.machine.site = site
+        if scheduler.machine.locates:
+            stacks.report("from 0", "", site)
 
 
 def _begin() -> None:

@@ -8,12 +8,9 @@ from collections.abc import Awaitable, Callable, Coroutine, Generator
 from dataclasses import dataclass
 from typing import Any
 
-from . import calls, disk, host, modules, scheduler, stacks, threads
+from . import calls, disk, host, imports, modules, scheduler, stacks, threads
 from .call import Call
-
-
-class WorkError(RuntimeError):
-    """How the work fails."""
+from .stacks import WorkError
 
 
 def _site() -> str:
@@ -51,7 +48,10 @@ def end_work(number: int, result: str) -> None:
 
 
 class _Done(Coroutine[None, None, None]):
-    """The result of a duty, which a coroutine may await but need not."""
+    """The result of a duty, which a coroutine may await but need not. Like None, it is false."""
+
+    def __bool__(self) -> bool:
+        return False
 
     def send(self, value: None) -> None:
         raise StopIteration
@@ -129,9 +129,7 @@ class Handle(calls.Handle):
         except ModuleNotFoundError as error:
             if stacks.native_cause(error):
                 raise
-            scheduler.machine.send(
-                f"refuse 0 {host.encode(stacks.describe(error))} {host.encode(stacks.of_error(error))}"
-            )
+            imports.refuse_missing(error, lambda: cls(machine))
         else:
             call.finish("ok", " ".join(self._flags()))
 

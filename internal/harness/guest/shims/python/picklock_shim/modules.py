@@ -151,6 +151,10 @@ def is_loading() -> bool:
     return _loading_shared or scheduler.machine.loading
 
 
+def is_constructing() -> bool:
+    return _processes.of(scheduler.machine).constructors > 0
+
+
 def _take_out(names: set[str]) -> dict[str, ModuleType]:
     taken = {name: sys.modules.pop(name) for name in names if name in sys.modules}
     for name in names & _common.keys():

@@ -8,7 +8,6 @@ import os
 import select
 import selectors
 import socket
-import ssl
 import weakref
 from collections.abc import Callable, Iterable
 from typing import Any
@@ -88,7 +87,8 @@ class Socket:
         if self._address:
             raise _error(errno.EISCONN if self._connected else errno.EALREADY)
         self._address = address
-        self._home.send(f"from 0 {host.encode(stacks.advice())} {host.encode(stacks.site())}")
+        if address not in self._home.servers:
+            stacks.report("from 0", stacks.advice(), stacks.site())
         self._home.send(f"dial {self._id} {host.encode(address[0])} {address[1]:d}")
         self._send_keep_alive()
         self._wait(self.writable, self._timeout, errno.EINPROGRESS)
@@ -262,17 +262,12 @@ def _getaddrinfo(host: str, port: int | str | None, *_: object, **__: object) ->
     return [(socket.AF_INET, socket.SOCK_STREAM, socket.IPPROTO_TCP, "", (_resolve(host), int(port or 0)))]
 
 
-def _tls(*_: object, **__: object) -> None:
-    stacks.unsupported("TLS")
-
-
 def install() -> None:
     patch(socket, socket=Socket, socketpair=_socketpair, getaddrinfo=_getaddrinfo, gethostbyname=_resolve)
     patch(socket, gethostbyname_ex=_host_entry, gethostbyaddr=_host_entry)
     patch(socket, if_nameindex=lambda: [(1, "lo"), (2, "eth0")])
     patch(socket, gethostname=lambda: scheduler.machine.hostname)
     patch(socket, getfqdn=lambda name="": name or scheduler.machine.hostname)
-    patch(ssl.SSLContext, wrap_socket=_tls, wrap_bio=_tls)
     patch(select, select=_select)
     patch(selectors.SelectSelector, _select=staticmethod(_select))
     patch(selectors, DefaultSelector=selectors.SelectSelector)

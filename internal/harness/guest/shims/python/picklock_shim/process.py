@@ -32,13 +32,20 @@ _ESCAPES = {
 class _Output(io.BytesIO):
     """The standard output and error of whichever machine is running."""
 
+    name = "<stdout>"
+
     def write(self, data: Any) -> int:
         machine = scheduler.machine
-        if machine.traced:
-            *lines, machine.output = (machine.output + data).split(b"\n")
+        if machine.traced and not machine.ended:
+            *lines, rest = (machine.output + data).split(b"\n")
+            machine.output = rest[: host.MAX_OUTPUT]
             for line in lines:
-                machine.send(f"log 0 {host.encode(line.decode(errors='replace'))}")
+                host.log(line)
         return len(data)
+
+    def fileno(self) -> int:
+        """The guest's own output, which is shown only if it dies."""
+        return 1
 
     def close(self) -> None:
         """Does nothing: other machines still need it."""
@@ -57,7 +64,8 @@ def install() -> None:
     faulthandler.enable(2, all_threads=False)
     system = os.uname()
     output = io.TextIOWrapper(_Output(), "utf-8", "backslashreplace", write_through=True)
-    patch(sys, stdin=io.StringIO(), stdout=output, stderr=output, unraisablehook=lambda _: None)
+    no_input = open(os.devnull)  # noqa: SIM115 - open for the life of the process
+    patch(sys, stdin=no_input, stdout=output, stderr=output, unraisablehook=lambda _: None)
     patch(
         os,
         getpid=lambda: scheduler.machine.pid,

@@ -1,16 +1,21 @@
 """The modules that a machine has replaced, and the inert values that fill them."""
 
+import builtins
 import contextlib
-import inspect
+import dis
+import functools
 import sys
 from collections.abc import AsyncIterator, Callable, Iterator
 from importlib.machinery import ModuleSpec
-from types import ModuleType
+from types import CodeType, MethodType, ModuleType
 from typing import Any
 
-from . import patch, scheduler
+from . import patch, scheduler, stacks
 
 _replaced: scheduler.Local[dict[str, Any]] = scheduler.Local(dict)
+
+unused: scheduler.Local[dict[str, str]] = scheduler.Local(dict)
+"""The replacements that nothing has imported, with the stacks that made them."""
 
 
 def _attribute(owner: object, name: str) -> Any:
@@ -22,9 +27,16 @@ def _attribute(owner: object, name: str) -> Any:
     return made
 
 
+def _is_definition(value: object) -> bool:
+    """Whether it is a class, a function or what a decorator such as property has made of one."""
+    if issubclass(type(value), type):
+        return "_is_stand_in" not in vars(value)
+    return hasattr(type(value), "__get__") and not issubclass(type(value), MethodType | functools.partial)
+
+
 def _result(*args: object, **options: object) -> Any:
     """A decorator leaves its function or class as it is."""
-    decorates = len(args) == 1 and not options and (inspect.isfunction(args[0]) or type(args[0]) is type)
+    decorates = len(args) == 1 and not options and _is_definition(args[0])
     return args[0] if decorates else Inert()
 
 
@@ -88,12 +100,39 @@ def _special_methods() -> dict[str, Callable[..., object]]:
     return {f"__{name}__": method for name, method in methods.items()}
 
 
+@functools.cache
+def _global_names(code: CodeType) -> frozenset[str]:
+    """The global variables that code reads."""
+    own = (each.argval for each in dis.get_instructions(code) if each.opname in ("LOAD_GLOBAL", "LOAD_NAME"))
+    return frozenset(own).union(*(_global_names(inner) for inner in code.co_consts if isinstance(inner, CodeType)))
+
+
 class _InertModule(ModuleType):
-    __getattr__ = _attribute
+    __attribute: object = None  # what its parent had under its name before it was imported
+
+    def __getattr__(self, name: str) -> Any:
+        if (submodule := _replaced.of(scheduler.machine).get(f"{self.__name__}.{name}")) is not None:
+            unused.of(scheduler.machine).pop(f"{self.__name__}.{name}", None)
+            return submodule
+        if name == "__all__":  # "import *" gets what was assigned, and the names that the importer lacks
+            importer = sys._getframe(1)
+            lacking = _global_names(importer.f_code) - importer.f_globals.keys() - vars(builtins).keys()
+            assigned = {*vars(self), *getattr(self.__attribute, "__dict__", ())}
+            return sorted(each for each in lacking | assigned if not each.startswith("_"))
+        if not name.startswith("__") and hasattr(self.__attribute, name):
+            return getattr(self.__attribute, name)
+        return _attribute(self, name)
+
+    def _submodule(self, name: str) -> "_InertModule":
+        module = _InertModule(f"{self.__name__}.{name}")
+        module.__attribute = vars(self).get(name, getattr(self.__attribute, name, None))
+        return module
 
 
 def add(name: str, contents: object, attributes: dict[str, object]) -> Any:
     replaced = _replaced.of(scheduler.machine)
+    if name not in replaced:
+        unused.of(scheduler.machine)[name] = stacks.site()
     if isinstance(contents, dict):
         attributes, contents = contents | attributes, None
     elif contents is None and not attributes:
@@ -106,8 +145,9 @@ def add(name: str, contents: object, attributes: dict[str, object]) -> Any:
 def _find(name: str) -> Any:
     """The submodules of an inert module are inert too."""
     replaced = _replaced.of(scheduler.machine)
-    if name not in replaced and "." in name and isinstance(_find(name.rpartition(".")[0]), _InertModule):
-        replaced[name] = _InertModule(name)
+    package, _, last = name.rpartition(".")
+    if name not in replaced and package and isinstance(parent := _find(package), _InertModule):
+        replaced[name] = parent._submodule(last)
     return replaced.get(name)
 
 
@@ -129,6 +169,7 @@ def suspended() -> Iterator[set[str]]:
 
 class _Loader:
     def create_module(self, spec: ModuleSpec) -> Any:
+        unused.of(scheduler.machine).pop(spec.name, None)
         return _find(spec.name)
 
     def exec_module(self, module: ModuleType) -> None:

@@ -50,7 +50,8 @@ class Machine:
         self.entropy = random.Random(seed)
         self.random = random.Random(seed + 1)  # apart, so that random.seed leaves os.urandom alone
         self.monotonic = self.wall = self.ticked = 0
-        self.ended = self.preemptible = False
+        self.ended = self.preemptible = self.locates = False
+        self.servers: list[tuple[str, int]] = []
         self.tasks: list[Task] = []
         self.locals: dict[object, Any] = {}  # see Local
         self.module_names: set[str] = set()
@@ -182,7 +183,7 @@ def block(ready: Callable[[], object], timeout: float | None = None) -> bool:
         task.ready, task.wake_at = ready, NEVER
         if timeout is not None and timeout < _MAX_TIMEOUT:
             task.wake_at = machine.monotonic + math.ceil(timeout * 1e6)
-        if machine.traced:
+        if machine.traced or machine.locates:
             before_blocking()
         successor = _pick()
         if successor is not task:

@@ -1,5 +1,6 @@
 """Tells the lock's own code from Python, the shim and the client libraries, and reports failures."""
 
+import builtins
 import contextlib
 import contextvars
 import functools
@@ -9,7 +10,7 @@ import sys
 import traceback
 from collections.abc import Iterable
 from types import FrameType
-from typing import NoReturn
+from typing import Any, NoReturn
 
 from . import host, scheduler
 
@@ -22,6 +23,8 @@ _INSTALLED = re.compile(r".*/(?:site|dist)-packages/")
 _CLIENT = re.compile(r"(redis|valkey)/(?!(asyncio/)?lock\.py)|kazoo/(?!recipe/)|async_timeout/")
 _INERT = re.compile(r"\b(Inert|_InertType|_InertModule)\b")  # Python names the type of a value that does not fit
 _RETRY = re.compile(r"/(redis|valkey)/(asyncio/)?retry\.py$")
+_GROUP: Any = getattr(builtins, "BaseExceptionGroup", ())  # since Python 3.11
+_MAX_CAUSES = 3
 
 # What these say is wrong with the code, like a panic in Go. Any other exception is the error result of a call.
 _DEFECTS = (
@@ -38,6 +41,10 @@ _DEFECTS = (
 
 origin = contextvars.ContextVar("origin", default="")
 """Where the lock's own code started the running asyncio task, or queued the work of this thread."""
+
+
+class WorkError(RuntimeError):
+    """How the work fails."""
 
 
 class NativeModuleError(ModuleNotFoundError):
@@ -85,11 +92,20 @@ def advice() -> str:
     return module and f"{module} needs it, so {_replace(module)}"
 
 
-def native_cause(error: BaseException | None) -> NativeModuleError | None:
+def chain(error: BaseException | None, suppressed: bool = False) -> list[BaseException]:
+    """An error and its causes, which can form a cycle. The first member of a group counts as its cause."""
+    found: dict[int, BaseException] = {}
+    while error is not None and id(error) not in found:
+        found[id(error)] = error
+        context = error.__context__ if suppressed or not error.__suppress_context__ else None
+        members = error.exceptions if isinstance(error, _GROUP) else ()
+        error = next((cause for cause in (*members, error.__cause__, context) if cause is not None), None)
+    return list(found.values())
+
+
+def native_cause(error: BaseException) -> NativeModuleError | None:
     """Finds the hidden module behind an error. Libraries raise their own in its place."""
-    while error is not None and not isinstance(error, NativeModuleError):
-        error = error.__cause__ or error.__context__
-    return error
+    return next((cause for cause in chain(error, suppressed=True) if isinstance(cause, NativeModuleError)), None)
 
 
 def _is_runtime(path: str) -> bool:
@@ -165,11 +181,26 @@ def of_frame(frame: FrameType) -> str:
 
 
 def of_error(error: BaseException) -> str:
-    return _format(reversed(list(traceback.walk_tb(error.__traceback__))))
+    stack = _format(reversed(list(traceback.walk_tb(error.__traceback__))))
+    if isinstance(error, SyntaxError) and error.lineno and str(error.filename).endswith(".py"):  # it has no frame
+        return f"<module>\n    {marked(str(error.filename))}:{error.lineno}\n{stack}"
+    return stack
+
+
+def explain(error: BaseException) -> str:
+    """Describes an error with its causes. Of a long chain, the last ones say most."""
+    text = describe(error)
+    for cause in chain(error)[1:][-_MAX_CAUSES:]:
+        lines = of_error(cause).splitlines()
+        text += f"; caused by {describe(cause)}" + (f" ({os.path.basename(lines[1].strip())})" if lines else "")
+    return text
 
 
 def describe(error: BaseException) -> str:
-    text = re.sub(r" at 0x[0-9a-f]+", "", str(error))  # addresses differ between runs
+    try:
+        text = re.sub(r" at 0x[0-9a-f]+", "", str(error))  # addresses differ between runs
+    except Exception:
+        text = "<exception str() failed>"
     if isinstance(error, ModuleNotFoundError):
         remedies = f"install it for {sys.executable}, name another interpreter with --runtime"
         text += f" ({remedies}, or {_replace(error.name or 'NAME')})"
@@ -186,22 +217,31 @@ def is_defect(error: BaseException) -> bool:
     return next((is_own(path) for path in reversed(paths) if not _is_runtime(path)), True)
 
 
+def report(action: str, text: str, stack: str) -> None:
+    scheduler.machine.send(f"{action} {host.encode(text)} {host.encode(stack)}")
+
+
+def raised(call: int, error: BaseException) -> None:
+    """Reports the exception that ends a call, or with 0 a background task. A failure of the stand-in is no news."""
+    if not isinstance(error, WorkError) and not isinstance(error.__cause__, WorkError):
+        report(f"raised {call}", explain(error), of_error(error))
+
+
 def abort(error: BaseException) -> None:
     """Ends the run with a failure of the lock's code."""
-    if native := native_cause(error):
-        scheduler.machine.send(f"refuse 0 {host.encode(str(native))} {host.encode(of_error(error))}")
-        return
-    if isinstance(error, TypeError) and _INERT.search(str(error)):
-        remedy = "the value is from a module that m.replace has left inert: give that module what the application needs"
-        scheduler.machine.send(f"refuse 0 {host.encode(f'{describe(error)}; {remedy}')} {host.encode(of_error(error))}")
-        return
     kind = "exit" if isinstance(error, SystemExit) else "assertion" if isinstance(error, AssertionError) else "panic"
-    scheduler.machine.send(f"abort 0 {kind} {host.encode(describe(error))} {host.encode(of_error(error))}")
+    if native := native_cause(error):
+        report("refuse 0", str(native), of_error(error))
+    elif isinstance(error, TypeError) and _INERT.search(describe(error)):
+        remedy = "the value is from a module that m.replace has left inert: give that module what the application needs"
+        report("refuse 0", f"{describe(error)}; {remedy}", of_error(error))
+    else:
+        report(f"abort 0 {kind}", describe(error) if kind == "exit" else explain(error), of_error(error))
 
 
 def stop(action: str, message: str) -> NoReturn:
     """Ends the run from here, in a way that the lock cannot catch."""
-    scheduler.machine.send(f"{action} {host.encode(message)} {host.encode(of_frame(sys._getframe()))}")
+    report(action, message, of_frame(sys._getframe()))
     scheduler.block(lambda: False)
     raise scheduler.Killed
 

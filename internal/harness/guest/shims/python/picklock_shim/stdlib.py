@@ -1,6 +1,7 @@
 """Gives each machine its own part of the standard library's global state, and watches futures for defects."""
 
 import logging
+import sys
 import tempfile
 from concurrent.futures import Future, ThreadPoolExecutor, thread
 from typing import Any
@@ -24,9 +25,11 @@ def _list_per_machine(name: str) -> property:
 def _set_watched_exception(future: Any, error: BaseException | None) -> None:
     """Reports a defect in a task that nobody waits for. Its future would hide it."""
     awaited = future._waiters or future._done_callbacks or future._condition._waiters
-    if error and error.__traceback__ and not awaited and stacks.is_defect(error):
+    hidden = not awaited and sys._getframe(1).f_globals is vars(thread)  # other code uses a future as a mere record
+    if error and error.__traceback__ and hidden and stacks.is_defect(error):
         stacks.abort(error)
-    elif isinstance(error, Exception) and not awaited:
+    elif isinstance(error, Exception) and hidden:
+        stacks.raised(0, error)
         print(f"Exception in a task of an executor: {stacks.describe(error)}")
     _set_exception(future, error)
 

@@ -2,7 +2,9 @@
 
 import _thread
 import _threading_local
+import contextvars
 import queue
+import sys
 import threading
 from collections.abc import Callable
 from typing import Any
@@ -40,13 +42,19 @@ def _task(thread: threading.Thread) -> scheduler.Task | None:
 
 def _run(thread: threading.Thread) -> None:
     try:
-        thread.run()
+        context = vars(thread).get("_context")  # since Python 3.14
+        if isinstance(context, contextvars.Context) and sys.hexversion >= 0x030E0000:
+            context.run(scheduler.purpose.set, scheduler.purpose.get())
+            context.run(thread.run)
+        else:
+            thread.run()
     except SystemExit:
         pass
     except BaseException as error:
         if stacks.is_defect(error):
             stacks.abort(error)
         else:  # only the thread ends, as in production
+            stacks.raised(0, error)
             print(f"Exception in a thread: {stacks.describe(error)}\n{stacks.of_error(error)}", end="")
 
 
