@@ -108,6 +108,7 @@ func (f *guestFlags) load(
 		foreign.Locks = append(foreign.Locks, lock.Description)
 	}
 	launch = checkSharing(ctx, program, launch, messages)
+	launch = launch.WithLoadedFrameworks(g.Sources, func(l guest.Launch) guest.Sample { return sampleOf(ctx, program, l) })
 	foreign.Worker = func(ctx context.Context) *exec.Cmd { return guestWorker(ctx, program, launch) }
 	// Resumed campaigns and queues compare builds. Paths stay out, because they differ between computers.
 	var sums []string

@@ -11,7 +11,9 @@ import (
 	"testing"
 )
 
-// TestPythonPrograms uses the interpreters that PICKLOCK_PYTHONS lists, like PATH.
+// pythons are the interpreters to test, which PICKLOCK_PYTHONS lists like PATH.
+func pythons() []string { return filepath.SplitList(cmp.Or(os.Getenv("PICKLOCK_PYTHONS"), "python3")) }
+
 func TestPythonPrograms(t *testing.T) {
 	path, _ := filepath.Abs("testdata/programs.py")
 	source, err := os.ReadFile(path)
@@ -23,7 +25,7 @@ func TestPythonPrograms(t *testing.T) {
 		files[name+"/data"], files[name+"/sub/old.txt"] = "real", "old"
 	}
 	early := writeTree(t, map[string]string{"sitecustomize.py": "import glob, shutil, sqlite3, tarfile, tempfile"})
-	for _, python := range filepath.SplitList(cmp.Or(os.Getenv("PICKLOCK_PYTHONS"), "python3")) {
+	for _, python := range pythons() {
 		for name, startup := range map[string]string{"plain": "", "early imports": early} {
 			t.Run(python+" "+name, func(t *testing.T) {
 				t.Setenv("PYTHONPATH", startup)

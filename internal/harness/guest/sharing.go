@@ -33,6 +33,15 @@ var samplePrograms = map[kind]string{
 
 // Sample makes those runs. Like any run of a guest's lock, it needs a worker process.
 func (g *Guest) Sample() (Sample, error) {
+	if g.launch.reusesFrameworks() { // what a run leaves in them shows in the next
+		if _, err := g.sample(); err != nil {
+			return nil, err
+		}
+	}
+	return g.sample()
+}
+
+func (g *Guest) sample() (Sample, error) {
 	sample := Sample{}
 	for i, lock := range g.Locks {
 		text := fmt.Sprintf("name: sample\nclients: 2\nprogram:\n  others: %s\nheal: 0s\nuntil: 3 leases\n",

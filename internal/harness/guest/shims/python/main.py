@@ -8,7 +8,19 @@ import sys
 if sys.hexversion < 0x030A0000:
     sys.exit("picklock needs Python 3.10 or later")
 
-from picklock_shim import clocks, disk, entropy, events, hashes, modules, network, preemption, process, threads
+from picklock_shim import (
+    clocks,
+    disk,
+    entropy,
+    events,
+    frameworks,
+    hashes,
+    modules,
+    network,
+    preemption,
+    process,
+    threads,
+)
 
 for part in (disk, threads, clocks, entropy, network, process, preemption, hashes):
     part.install()
@@ -19,4 +31,5 @@ coroutines.install()
 stdlib.install()
 tls.install()
 modules.install(sys.argv[1], sys.argv[2].split(","), unshared="unshared" in sys.argv[3:])
+frameworks.install()
 events.serve()

@@ -68,7 +68,8 @@ class Disk:
         return not (name + "/").startswith(tuple(self.removed))
 
     def _place(self, name: str) -> str:
-        return self.root + name if os.path.lexists(self.root + name) or not self._shows(name) else name
+        is_copied = self._written and os.path.lexists(self.root + name)
+        return self.root + name if is_copied or not self._shows(name) else name
 
     def read(self, path: Any, follow: bool = True) -> Any:
         name = self._name(path, follow)

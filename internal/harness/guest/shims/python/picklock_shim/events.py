@@ -5,7 +5,21 @@ import os
 import sys
 from _thread import start_new_thread
 
-from . import calls, declarations, disk, host, imports, jobs, modules, network, pristine, scheduler, stacks, threads
+from . import (
+    calls,
+    declarations,
+    disk,
+    frameworks,
+    host,
+    imports,
+    jobs,
+    modules,
+    network,
+    pristine,
+    scheduler,
+    stacks,
+    threads,
+)
 from .call import Call, open_calls
 
 _FULL_COLLECTION = 50  # runs
@@ -19,6 +33,7 @@ def _collect() -> None:
     global _runs
     _runs += 1
     pristine.restore()
+    frameworks.forget()
     gc.collect(2 if _runs % _FULL_COLLECTION == 0 else 1)
     disk.discard()
 
@@ -42,9 +57,7 @@ def _switch(machine: scheduler.Machine) -> None:
 def _leave_ended() -> None:
     """Drops an ended machine. The finalizers of its objects must not draw or send as the machine that comes next."""
     if scheduler.machine.ended:
-        nobody = scheduler.Machine(0, "", 0, False, "", "", "0", "")
-        nobody.ended = True
-        _switch(nobody)
+        _switch(scheduler.nobody())
 
 
 def _next_event() -> None:

@@ -38,6 +38,7 @@ class _Process:
     def __init__(self) -> None:
         self.environment = dict(_first_environment)
         self.search_path = list(_first_search_path)
+        self.borrowed: dict[str, ModuleType] = {}  # see module frameworks
         self.constructors = 0  # that are running
         self.unshared_imports = 0  # likewise
 
@@ -97,7 +98,10 @@ def _load_unshared(spec: ModuleSpec) -> Any:
 
 def _load_private(spec: ModuleSpec) -> Any:
     if (spec.origin or "").endswith(".so"):
-        raise stacks.NativeModuleError(spec.name)
+        source = Path(str(spec.origin)).with_suffix("").with_suffix(".py")  # Cython and mypyc leave it beside theirs
+        if not source.is_file():
+            raise stacks.NativeModuleError(spec.name)
+        spec.origin, spec.loader = str(source), SourceFileLoader(spec.name, str(source))
     if type(spec.loader) is SourceFileLoader:
         spec.loader = _CachingLoader(spec.name, spec.loader.path)
     scheduler.machine.module_names.add(spec.name)
@@ -147,6 +151,16 @@ def repeats(module: str) -> bool:
     return package in _CLIENTS or not _shared.get(package)
 
 
+def is_shared(module: str) -> bool:
+    """Whether a module that is imported now is for all machines."""
+    return _loading_shared or _shared.get(module.partition(".")[0], False)
+
+
+def changed_variables() -> list[str]:
+    changes = _processes.of(scheduler.machine).environment.items() ^ _first_environment.items()
+    return sorted(os.fsdecode(name) for name, _ in changes)
+
+
 def is_loading() -> bool:
     return _loading_shared or scheduler.machine.loading
 
@@ -163,9 +177,13 @@ def _take_out(names: set[str]) -> dict[str, ModuleType]:
 
 
 def _claim_entries(machine: scheduler.Machine) -> None:
-    machine.module_names.update(
-        name for name, module in sys.modules.items() if _common.get(name, _common) is not module
-    )
+    known = _common | _processes.of(machine).borrowed
+    machine.module_names.update(name for name, module in sys.modules.items() if known.get(name, known) is not module)
+
+
+def borrowed() -> dict[str, ModuleType]:
+    """The running machine's modules that it has not loaded itself. All machines that have some have the same names."""
+    return _processes.of(scheduler.machine).borrowed
 
 
 @contextlib.contextmanager
@@ -185,6 +203,9 @@ def switch(old: scheduler.Machine, new: scheduler.Machine) -> None:
     if leaving.constructors:
         _claim_entries(old)
     old.modules = _take_out(old.module_names)
+    if leaving.borrowed and not entering.borrowed:
+        _take_out(set(leaving.borrowed))
+    sys.modules.update(entering.borrowed)
     sys.modules.update(new.modules)
     _bootstrap._module_locks = new.import_locks
     leaving.search_path, sys.path = sys.path, entering.search_path
@@ -254,8 +275,9 @@ def sources() -> list[str]:
 def install(path: str, shared: list[str], unshared: bool) -> None:
     global _path
     _path = path
-    _shared.update(dict.fromkeys([*([] if unshared else shared), *sys.modules], True))
-    _unshared.update(shared if unshared else [])
+    # Django registers models and reads settings while it loads, so its state cannot be common.
+    _unshared.update(shared if unshared or "django" in shared else [])
+    _shared.update(dict.fromkeys([*(name for name in shared if name not in _unshared), *sys.modules], True))
     sys.argv = [path]
     sys.path[0] = str(Path(path).parent)
     sys.path.append(str(Path.cwd()))

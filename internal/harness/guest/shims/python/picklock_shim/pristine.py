@@ -105,6 +105,11 @@ def loading() -> Iterator[None]:
             _save(list(part.saved.values() if isinstance(part.saved, dict) else part.saved))
 
 
+def covered() -> Iterable[int]:
+    """The IDs of the objects of the shared packages."""
+    return _seen.keys()
+
+
 def restore() -> None:
     for part in _parts:
         if part.changed():

@@ -151,6 +151,10 @@ def _find(name: str) -> Any:
     return replaced.get(name)
 
 
+def names() -> list[str]:
+    return list(_replaced.of(scheduler.machine))
+
+
 def covers(name: str) -> bool:
     return _find(name) is not None
 

@@ -145,6 +145,13 @@ trace_thread: Callable[[], object] = object  # set by preemption.install
 _idle_carriers: list[_Carrier] = []
 
 
+def nobody() -> Machine:
+    """A machine for code that must not draw or send as any machine of a run."""
+    ended = Machine(0, "", 0, False, "", "", "0", "")
+    ended.ended = True
+    return ended
+
+
 def _pick() -> Task:
     global running
     while True:
