@@ -24,7 +24,7 @@ const (
 	VaryClients Quantity = "clients"
 	VaryLease   Quantity = "lease"
 	VaryLatency Quantity = "latency" // how long one message travels: a duration or a range
-	VaryWork    Quantity = "work"    // each work or lead step: a duration or a range
+	VaryWork    Quantity = "work"    // each work, lead or run step: a duration or a range
 	VaryThink   Quantity = "think"   // each wait step outside a critical section: a duration or a range
 )
 
@@ -197,7 +197,7 @@ func (v Variation) withSpan(s *Scenario) (*Scenario, error) {
 		p.Steps = slices.Clone(p.Steps)
 		for i, step := range p.Steps {
 			sectionEnd = max(sectionEnd, step.SkipTo)
-			if v.Quantity == VaryWork && (step.Verb == Work || step.Verb == Lead) ||
+			if v.Quantity == VaryWork && (step.Verb == Work || step.Verb == Lead || step.Verb == Run) ||
 				v.Quantity == VaryThink && step.Verb == Wait && i >= sectionEnd {
 				p.Steps[i].For, found = r, true
 			}

@@ -23,6 +23,8 @@ type Summary struct {
 	HandOverTimes Distribution `json:"hand_over_times"`
 	Overlaps      Distribution `json:"overlaps"`
 	Overtakes     Distribution `json:"overtakes"`
+	// MostHolders is how many clients held one key at once, at most, during an overlap; 0 = there was none.
+	MostHolders int `json:"most_holders,omitzero"`
 	// MostWaiting is how many waited at the same time at most.
 	MostWaiting int `json:"most_waiting"`
 	// JainGrants and JainHeld are the fairness index of Jain, over all clients that asked, of how often each got the lock
@@ -46,7 +48,7 @@ type Summary struct {
 func (r *Run) Summary() *Summary {
 	s := &Summary{
 		Waits: r.Waits(), HandOverTimes: r.HandOverTimes(), Overlaps: r.Overlaps(), Overtakes: r.Overtakes(),
-		MostWaiting: slices.Max(append(r.Queue(), 0)), Unfinished: r.Unfinished(),
+		MostWaiting: slices.Max(append(r.Queue(), 0)), Unfinished: r.Unfinished(), MostHolders: r.mostHolders(),
 	}
 	counts := [...]*int{
 		Done: &s.Got, Reentered: &s.Reentered, Refused: &s.Refused, Unknown: &s.Unknown, Open: &s.Open,

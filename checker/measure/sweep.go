@@ -48,6 +48,8 @@ type Workload struct {
 	Writes bool `json:"writes,omitzero"`
 	// Options has the lock's options that were set, and the defaults of those that are durations.
 	Options map[string]string `json:"options,omitempty"`
+	// Faults describes the faults of the scenario.
+	Faults []string `json:"faults,omitempty"`
 }
 
 // Found reports whether the run showed what is counted.

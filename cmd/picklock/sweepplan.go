@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -99,7 +100,7 @@ func (s *sweepCommand) entrant(word, written string) (campaign.Entrant, error) {
 	if err != nil {
 		return campaign.Entrant{}, err
 	}
-	scenario, err := s.flags.in.scenarioFor(word, entry.Name)
+	scenario, err := s.scenarioFor(word, entry)
 	if err != nil {
 		return campaign.Entrant{}, err
 	}
@@ -109,6 +110,30 @@ func (s *sweepCommand) entrant(word, written string) (campaign.Entrant, error) {
 		}
 	}
 	return campaign.Entrant{Scenario: scenario, Implementation: entry.Name}, nil
+}
+
+// jobSweep keeps calling a job, so that there are rivals however long its work takes. The number of rounds, which no
+// run reaches, has whole runs measured: a steady state of long work would take days.
+const jobSweep = `name: job-calls
+about: Machines call the job again and again, without faults.
+clients: 3
+program:
+  others: [wait 0.1..0.3 leases + 0..0.2 longest, run 0.5..1 longest, repeat 1000]
+heal: 0s
+until: 10 leases + 5 longest
+`
+
+// scenarioFor loads a scenario. The default one depends on the subject.
+func (s *sweepCommand) scenarioFor(word string, entry impl.Entry) (*scenarios.Scenario, error) {
+	in := s.flags.in
+	switch {
+	case word == sweepScenario && entry.Guarantees.IsJob():
+		i := slices.IndexFunc(in.pkg.Locks, func(d campaign.Description) bool { return d.Name == entry.Name })
+		return scenarios.ParseFor("job-calls.yaml", []byte(jobSweep), entry, in.pkg.Locks[i].Servers, entry.Lease)
+	case word == sweepScenario && entry.Guarantees.IsLoop():
+		return nil, usage("%s is a leader loop: name a scenario for it, such as loop-crash", entry.Name)
+	}
+	return in.scenarioFor(word, entry.Name)
 }
 
 // chooseMeasurement decides between a steady state and whole runs, and gives the servers their service times. The

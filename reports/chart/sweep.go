@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
+
+	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
@@ -91,6 +94,20 @@ var sweepKinds = []sweepKind{
 		},
 	},
 	{name: violatedKind, column: "share_of_runs", simulated: true, draw: violatedShare},
+	{
+		name: overlapKind, title: "Duration of overlaps", column: "longest_overlap_s", simulated: true,
+		y:    axis{label: "longest overlap", ticks: logarithmicTicks(durationLabel), logarithmic: true},
+		note: "The longest overlap of each run that has one. ", none: "no overlap was measured",
+		ofRun: func(m *measure.Summary) (float64, bool) {
+			return time.Duration(m.Overlaps.Quantile(1000)).Seconds(), len(m.Overlaps) > 0
+		},
+	},
+	{
+		name: holdersKind, title: "Simultaneous holders", column: "most_holders", simulated: true,
+		y:    axis{label: "most holders at once", ticks: decimals},
+		note: "The most holders at once in each run that has an overlap. ", none: "no overlap was measured",
+		ofRun: func(m *measure.Summary) (float64, bool) { return float64(m.MostHolders), m.MostHolders > 0 },
+	},
 	{
 		name: jainKind, title: "Fairness", y: axis{label: "Jain's fairness index", high: 1, ticks: decimals},
 		column: "jain_grants", simulated: true,
@@ -179,6 +196,7 @@ type sweep struct {
 type sweepLine struct {
 	name        string
 	cells, real []*sweepCell
+	look        draw.LineStyle
 }
 
 // OneLock reports whether all runs are of one lock. Then a line stands for a value of the further quantities.
@@ -199,16 +217,19 @@ func newSweep(t *SweepTotals) (*sweep, error) {
 		}
 	}
 	slices.SortStableFunc(s.values, func(a, b sweepValue) int { return cmp.Compare(a.number, b.number) })
-	ofOneLock := t.oneLock()
+	ofOneLock, colors := t.oneLock(), colorsOf(t.locks())
 	for _, c := range s.cells {
-		name := s.label(c.Lock, c.Lock)
+		name, look := s.label(c.Lock, c.Lock), curve(len(s.lines))
 		if ofOneLock && c.Besides != "" {
 			name = s.besidesLabel(c.Besides)
+		} else {
+			look.Color = colors[c.Lock]
 		}
 		k := slices.IndexFunc(s.lines, func(l sweepLine) bool { return l.name == name })
 		if k < 0 {
 			k = len(s.lines)
-			s.lines = append(s.lines, sweepLine{name, make([]*sweepCell, len(s.values)), make([]*sweepCell, len(s.values))})
+			n := len(s.values)
+			s.lines = append(s.lines, sweepLine{name, make([]*sweepCell, n), make([]*sweepCell, n), look})
 		}
 		cells := s.lines[k].cells
 		if c.Real {
@@ -224,8 +245,9 @@ func (t *SweepTotals) tally() tally {
 	all := tally{results: map[checker.Result]int{}}
 	var parts []string
 	for _, c := range t.only(func(c *sweepCell) bool { return !c.Real }).cells {
-		if c.Workload != nil {
-			parts = append(parts, fmt.Sprint(*c.Workload))
+		if w := c.Workload; w != nil { // a sweep that was saved without faults keeps its fingerprint
+			parts = append(parts, fmt.Sprintf("{%v %v %v %v}", w.Work, w.Think, w.Writes, w.Options))
+			parts = append(parts, w.Faults...)
 		}
 		for _, seeds := range c.Seeds {
 			all.seeds.add(seeds.first, seeds.last)

@@ -38,6 +38,7 @@ func sweepOf(t testing.TB) []measure.SweepRun {
 		}
 	}
 	runs[1].Result, runs[1].Shown = checker.Violated, []string{"mutual-exclusion", "R1"}
+	runs[1].Summary.Overlaps, runs[1].Summary.MostHolders = measure.Distribution{4e6}, 2
 	runs[2].Summary, runs[2].Result, runs[2].Error = nil, "", "it stood still"
 	return runs
 }

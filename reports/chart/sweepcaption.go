@@ -12,7 +12,9 @@ import (
 
 // conditions says under which assumptions the runs were measured.
 func (t *SweepTotals) conditions() string {
-	notes := []string{t.workloadNote(), t.optionsNote(), t.windowNote(), t.capacityNote(), t.roundTripNote()}
+	notes := []string{
+		t.workloadNote(), t.faultsNote(), t.optionsNote(), t.windowNote(), t.capacityNote(), t.roundTripNote(),
+	}
 	return strings.Join(slices.DeleteFunc(notes, func(note string) bool { return note == "" }), " ")
 }
 
@@ -70,14 +72,7 @@ func (t *SweepTotals) workloadNote() string {
 		if t.varies(setting.quantity) {
 			continue
 		}
-		text := t.byLock(func(lock *SweepTotals) string {
-			values := lock.distinct(setting.of)
-			if len(values) > 1 { // it follows what was varied, as times that are given in leases do
-				return "from " + values[0] + " to " + values[len(values)-1]
-			}
-			return values[0]
-		})
-		if text != "" {
+		if text := t.settingText(setting.of); text != "" {
 			parts = append(parts, setting.name+" "+text)
 		}
 	}
@@ -88,6 +83,31 @@ func (t *SweepTotals) workloadNote() string {
 		return ""
 	}
 	return "Workload: " + strings.Join(parts, "; ") + "."
+}
+
+// settingText gives each lock's value of a setting.
+func (t *SweepTotals) settingText(of func(*sweepCell) string) string {
+	return t.byLock(func(lock *SweepTotals) string {
+		values := lock.distinct(of)
+		if len(values) > 1 { // it follows what was varied, as times that are given in leases do
+			return "from " + values[0] + " to " + values[len(values)-1]
+		}
+		return values[0]
+	})
+}
+
+// faultsNote says nothing of a sweep without faults, since earlier releases saved none.
+func (t *SweepTotals) faultsNote() string {
+	faulty := func(c *sweepCell) bool { return c.Workload != nil && len(c.Workload.Faults) > 0 }
+	if !t.some(faulty) {
+		return ""
+	}
+	return "Faults: " + t.settingText(func(c *sweepCell) string {
+		if !faulty(c) {
+			return "none"
+		}
+		return strings.Join(c.Workload.Faults, "; ")
+	}) + "."
 }
 
 // optionsNote gives the options that decide a lock's timing, such as how often it polls, unless its name has them.

@@ -54,11 +54,11 @@ func ReadSweep(text []byte) (*SweepTotals, error) {
 
 // plausible refuses numbers that no sweep gives and no axis can show.
 func (c *sweepCell) plausible() bool {
-	if c == nil || c.Measured < 0 || c.Runs < c.Measured || c.Found < 0 || c.Found > c.Measured {
+	if c == nil || c.Measured < 0 || c.Runs < c.Measured || c.Unknown < 0 || c.Found < 0 || c.Found > c.decided() {
 		return false
 	}
 	for _, found := range c.FoundBy { // order-free: all must hold
-		if found < 0 || found > c.Measured {
+		if found < 0 || found > c.decided() {
 			return false
 		}
 	}

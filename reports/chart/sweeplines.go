@@ -110,8 +110,11 @@ func decimalsOf(values ...float64) (texts []string) {
 
 // add draws the i-th line. One that equals an earlier line is not drawn over it: the legend says so.
 func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
+	if len(points) == 0 {
+		name += " (no value)"
+	}
 	for k := range l.curves {
-		if slices.EqualFunc(l.curves[k].points, points, func(a, b point) bool {
+		if len(points) > 0 && slices.EqualFunc(l.curves[k].points, points, func(a, b point) bool {
 			return a.x == b.x && a.estimate == b.estimate && a.cell.Real == b.cell.Real
 		}) {
 			l.curves[k].line.name += " = " + name
@@ -218,7 +221,7 @@ func againstQuantity(s *sweep, k *sweepKind) (*Figure, error) {
 	for i, line := range s.lines {
 		points := l.points(line, places, k.point)
 		nonzero = nonzero || slices.ContainsFunc(points, func(p point) bool { return p.value > 0 })
-		l.add(i, curve(i), line.name, points)
+		l.add(i, line.look, line.name, points)
 		l.tabulate(line.name, what, points)
 	}
 	if k.none != "" && !nonzero {
@@ -254,7 +257,7 @@ func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
 			least, most = min(least, p.x), max(most, p.x)
 			l.rows = append(l.rows, p.row(line.name, fmt.Sprint("p", k.quantile/10), p.x, p.value))
 		}
-		l.add(i, curve(i), line.name, points)
+		l.add(i, line.look, line.name, points)
 	}
 	room := max(most-least, most/5, 1e-3) / 12
 	l.x.low, l.x.high = max(least-room, 0), most+room
@@ -284,7 +287,7 @@ func waitDistribution(s *sweep, _ *sweepKind) (*Figure, error) {
 			steps = append(steps, plotter.XY{X: onAxis(ns), Y: steps[len(steps)-1].Y}, plotter.XY{X: onAxis(ns), Y: share})
 			f.rows = append(f.rows, []string{line.name, secondsOf(ns), strconv.Itoa(c.Waits.counts[ns]), decimal(share, 6)})
 		}
-		f.series[i].lines = []plotter.XYs{steps}
+		f.series[i].lines, f.series[i].line = []plotter.XYs{steps}, line.look
 	}
 	return f, nil
 }

@@ -43,19 +43,22 @@ func sweepRows(runs []measure.SweepRun) [][]string {
 	rows := [][]string{append([]string{
 		"varied", "scenario", "implementation", "knobs", "clients", "lease_s", "latency_least_s", "latency_most_s", "seed",
 		"result", "shown", "error",
-	}, append(names, "server")...)}
+	}, append(names, "server", "longest_overlap_s", "most_holders")...)}
 	for i := range runs {
 		r := &runs[i]
-		result, figures := "failed", none
+		result, figures, longest, holders := "failed", none, "", ""
 		if r.Summary != nil {
 			result = string(r.Result)
 			_, figures = sweepFigures(r.Summary)
+			if r.Summary.MostHolders > 0 {
+				longest, holders = secondsOf(r.Summary.Overlaps.Quantile(1000)), strconv.Itoa(r.Summary.MostHolders)
+			}
 		}
 		rows = append(rows, append([]string{
 			r.Varied(), r.Scenario, r.Implementation, r.Knobs, strconv.Itoa(r.Clients), quantity.Decimal(r.Lease, 9),
 			quantity.Decimal(r.LatencyLow, 9), quantity.Decimal(r.LatencyHigh, 9), strconv.FormatUint(r.Seed, 10), result,
 			strings.Join(r.Shown, " "), r.Error,
-		}, append(figures, serverText(r.Profile, r.Real, r.Saturated))...))
+		}, append(figures, serverText(r.Profile, r.Real, r.Saturated), longest, holders)...))
 	}
 	return rows
 }
@@ -76,7 +79,7 @@ func sweepFigures(s *measure.Summary) (names, values []string) {
 	count("refused", s.Refused)
 	count("unknown", s.Unknown)
 	count("open", s.Open)
-	add("grants_per_s", decimal(throughput(s), 3))
+	add("grants_per_s", decimal(throughput(s), max(3, rateDigits(throughput(s)))))
 	quantiles("wait", s.Waits, "_s", secondsOf)
 	quantiles("handoff", s.HandOverTimes, "_s", secondsOf)
 	quantiles("overtaken", s.Overtakes, "", countOf)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -42,7 +43,7 @@ func (t *SweepTotals) textColumns() []textColumn {
 		return append(columns, textColumn{"UNDECIDED", "", (*sweepCell).undecided})
 	}
 	return append(columns, []textColumn{
-		{"GRANTS/S", "", meanText(throughputKind, twoDecimals)},
+		{"GRANTS/S", "", meanText(throughputKind, func(v float64) string { return decimal(v, rateDigits(v)) })},
 		{"WAIT P50", "", func(c *sweepCell) string { return c.waitText(500) }},
 		{"P99", "", func(c *sweepCell) string { return c.waitText(990) }},
 		{"OPEN", "waits that had not ended in a grant; the percentiles allow for them", func(c *sweepCell) string {
@@ -62,6 +63,14 @@ func (t *SweepTotals) textColumns() []textColumn {
 }
 
 func twoDecimals(v float64) string { return decimal(v, 2) }
+
+// rateDigits keeps two significant digits of the rate of a job, which can be a few grants an hour.
+func rateDigits(v float64) int {
+	if v <= 0 {
+		return 2
+	}
+	return max(2, 1-int(math.Floor(math.Log10(v))))
+}
 
 // meanText shows the point of a kind of plot, with its number of runs if some have no value.
 func meanText(kind string, render func(float64) string) func(*sweepCell) string {
@@ -140,7 +149,7 @@ func (t *SweepTotals) foundKey() string {
 	key, widest, shown := "runs "+countedRuns(t.cells[0].Find), 0.0, map[string]int{}
 	for _, c := range t.cells {
 		if c.Found > 0 {
-			low, high := wilson(c.Found, c.Measured)
+			low, high := wilson(c.Found, c.decided())
 			widest = max(widest, high-low)
 		}
 		maps.Copy(shown, c.Shown)
@@ -161,7 +170,8 @@ func (t *SweepTotals) summary() [][]string {
 	rows := [][]string{{
 		"implementation", "varied", "runs", "grants_per_s", "wait_p50_s", "wait_p99_s", "requests_per_grant",
 		"jain_fairness", "found", "unknown", "failed", "waits", "unfinished", "lower_bounds", "utilization", "server",
-		"grants_per_s_runs", "requests_per_grant_runs", "jain_fairness_runs",
+		"grants_per_s_runs", "requests_per_grant_runs", "jain_fairness_runs", "longest_overlap_s", "most_holders",
+		"overlap_runs",
 	}}
 	for _, c := range t.cells {
 		var waits, bounds []string
@@ -177,13 +187,15 @@ func (t *SweepTotals) summary() [][]string {
 		if c.Busy > 0 {
 			busy = c.mean(utilizationKind, 4)
 		}
+		rate := c.mean(throughputKind, rateDigits(c.Figures[throughputKind].Mean))
 		runs := func(kind string) string { return strconv.Itoa(c.Figures[kind].N) }
 		rows = append(rows, []string{
-			c.Lock, c.varied(), strconv.Itoa(c.Runs), c.mean(throughputKind, 2), waits[0], waits[1],
+			c.Lock, c.varied(), strconv.Itoa(c.Runs), rate, waits[0], waits[1],
 			c.mean(requestsKind, 2), c.mean(jainKind, 2), strconv.Itoa(c.Found), strconv.Itoa(c.Unknown),
 			strconv.Itoa(c.Runs - c.Measured), strconv.Itoa(c.Waits.n + c.Unfinished.n), strconv.Itoa(c.Unfinished.n),
 			strings.Join(bounds, " "), busy, serverText(c.Profile, c.Real, c.Saturated),
-			runs(throughputKind), runs(requestsKind), runs(jainKind),
+			runs(throughputKind), runs(requestsKind), runs(jainKind), c.mean(overlapKind, 6), c.mean(holdersKind, 2),
+			runs(overlapKind),
 		})
 	}
 	return rows

@@ -71,6 +71,9 @@ func (c *sweepCell) varied() string {
 	return strings.TrimSpace(c.Quantity + "=" + c.Value + " " + c.Besides)
 }
 
+// decided counts the runs that finished with a known result.
+func (c *sweepCell) decided() int { return c.Measured - c.Unknown }
+
 func (c *sweepCell) finds() []string { return strings.Split(c.Find, ",") }
 
 func totalsOf(runs []measure.SweepRun) *SweepTotals {

@@ -23,11 +23,14 @@ func countedRuns(find string) string {
 	return "with a violation"
 }
 
-// shareShowing estimates the share of a cell's runs that show something.
+// shareShowing estimates the share of a cell's decided runs that show something.
 func shareShowing(find string) func(*sweepCell) (estimate, bool) {
 	return func(c *sweepCell) (estimate, bool) {
-		e := exactly(float64(c.FoundBy[find])/float64(c.Measured), c.Measured)
-		e.low, e.high = wilson(c.FoundBy[find], c.Measured)
+		if c.decided() == 0 {
+			return estimate{}, false
+		}
+		e := exactly(float64(c.FoundBy[find])/float64(c.decided()), c.decided())
+		e.low, e.high = wilson(c.FoundBy[find], c.decided())
 		e.least, e.greatest = e.low, e.high
 		return e, true
 	}
@@ -53,7 +56,7 @@ func violatedShare(s *sweep, k *sweepKind) (*Figure, error) {
 				name, figure = line.name+": "+s.label(find, find), find
 			}
 			l.tabulate(line.name, figure, points)
-			look := curve(i)
+			look := line.look
 			if len(finds) > 1 && len(s.lines) == 1 {
 				name, look = s.label(find, find), curve(j)
 			} else if len(finds) > 1 { // colour shows the lock, and dashes what is counted
@@ -62,12 +65,15 @@ func violatedShare(s *sweep, k *sweepKind) (*Figure, error) {
 			l.add(i*len(finds)+j, look, name, points)
 			found, runs := 0, 0
 			for _, p := range points {
-				found, runs = found+p.cell.FoundBy[find], runs+p.cell.Measured
+				found, runs = found+p.cell.FoundBy[find], runs+p.runs
 			}
 			counts = append(counts, fmt.Sprintf("%s %d of %d", name, found, runs))
 		}
 	}
 	l.caption = "Bars are 95 % Wilson confidence intervals. Counted: " + strings.Join(counts, ", ") + "."
+	if s.some(func(c *sweepCell) bool { return c.Unknown > 0 }) {
+		l.caption += " A run with an unknown result has no value."
+	}
 	delete(s.tally.results, checker.Violated) // it includes violations that the figure does not count
 	return l.fitted()
 }

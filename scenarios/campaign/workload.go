@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -27,7 +28,7 @@ func workloadOf(s *scenarios.Scenario, lock impl.Entry) *measure.Workload {
 		sectionEnd := 0
 		for i, step := range s.Programs[name].Steps {
 			switch sectionEnd = max(sectionEnd, step.SkipTo); {
-			case step.Verb == scenarios.Work || step.Verb == scenarios.Lead:
+			case step.Verb == scenarios.Work || step.Verb == scenarios.Lead || step.Verb == scenarios.Run:
 				note(&w.Work, step)
 			case step.Verb == scenarios.Wait && i >= sectionEnd:
 				note(&w.Think, step)
@@ -44,5 +45,27 @@ func workloadOf(s *scenarios.Scenario, lock impl.Entry) *measure.Workload {
 	}
 	expectation, _ := s.Expects(lock.Name)
 	maps.Copy(w.Options, expectation.Knobs)
+	w.Faults = faultsOf(s, expectation)
 	return w
+}
+
+// faultsOf lists the faults that a scenario states, and says from what its seeds draw others.
+func faultsOf(s *scenarios.Scenario, e scenarios.Expectation) (all []string) {
+	for _, fault := range s.FaultsFor(e) {
+		all = append(all, fault.String())
+	}
+	var kinds []string
+	for _, kind := range s.Swarm {
+		kinds = append(kinds, kind.String())
+	}
+	if len(kinds) > 0 {
+		all = append(all, "drawn from "+quantity.List(kinds))
+	}
+	for _, role := range s.Targets {
+		all = append(all, fmt.Sprint("the fault table at c1's ", role))
+	}
+	for _, condition := range s.Conditions {
+		all = append(all, "the condition "+condition)
+	}
+	return all
 }

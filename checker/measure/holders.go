@@ -1,0 +1,37 @@
+package measure
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/checker"
+)
+
+// mostHolders is the largest number of simultaneous holds of one key during an overlap; 0 if there was none.
+func (r *Run) mostHolders() (most int) {
+	for _, lock := range r.Locks() {
+		var active []checker.Claim
+		for _, h := range r.Claims() { // by their start
+			if h.Lock != lock || h.End <= h.Start {
+				continue
+			}
+			active = slices.DeleteFunc(active, func(other checker.Claim) bool { return other.End <= h.Start })
+			if len(active) > 0 && r.Conflicts(h, active) {
+				for key := range strings.SplitSeq(h.Keys, " ") {
+					most = max(most, 1+holdersOf(key, active))
+				}
+			}
+			active = append(active, h)
+		}
+	}
+	return most
+}
+
+func holdersOf(key string, holds []checker.Claim) (n int) {
+	for _, h := range holds {
+		if slices.Contains(strings.Split(h.Keys, " "), key) {
+			n++
+		}
+	}
+	return n
+}
