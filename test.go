@@ -55,5 +55,5 @@ func (l Lock) withGate(entry impl.Entry, subject string) (impl.Entry, error) {
 	if entry.Known, err = l.known(); err != nil {
 		return impl.Entry{}, fmt.Errorf("the %s's Known: %w", subject, err)
 	}
-	return entry, nil
+	return checkingParameters(entry), nil
 }

@@ -97,7 +97,7 @@ func (e Entry) Validate(s Settings) error {
 		return fmt.Errorf("%s: Settings.Lease is %v; it must be above zero", e.Name, s.Lease)
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Knobs)) {
-		if !slices.Contains(knobs, name) {
+		if !slices.Contains(knobs, name) && !e.Library { // a user's constructor checks its own
 			return fmt.Errorf("%s: no knob named %q; %s", e.Name, name, known(name, knobs))
 		}
 	}

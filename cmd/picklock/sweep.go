@@ -11,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chart"
@@ -53,6 +54,7 @@ lease=1s,10s, latency=1ms,2ms..5ms (one-way), work=0s,10ms, think=1ms,1s, a
 lock's option such as retry=1ms,10ms, "skew c2", and a fault with ? for its
 number. It replaces the same fault of the scenario, or is added; 0s is none.
 A semaphore also has permits=1,2,4, and a read-write lock readers=0%,50%,100%.
+With --in, an option is what the constructor reads as a parameter.
 A second --vary runs all combinations, and draws heat maps.
 
 Where clients repeat for ever without faults, a sweep measures a steady state,
@@ -186,6 +188,9 @@ func (s *sweepCommand) perform(cmd *cobra.Command, sweep *campaign.Sweep, totals
 		p.runs(done, total)
 	}
 	err = sweep.Each(cmd.Context(), func(run measure.SweepRun) error {
+		if _, problem, bad := strings.Cut(run.Error, declared.BadParameter); bad {
+			return usage("%s: %s", run.Implementation, problem)
+		}
 		run.RoundTrip = s.real.trips[run.Implementation]
 		if err := totals.Add(run); err != nil {
 			return internal(err)

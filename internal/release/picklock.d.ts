@@ -24,6 +24,8 @@ export interface Machine extends Request {
   timeServer: Address;
   directory: string;
   request: Request;
+  /** A number that a sweep varies, or else the fallback. Times are in milliseconds. Read it in the constructor. */
+  parameter(name: string, fallback: number): number;
   /** Gives the machine other exports for a module, and returns them. They are inert if none are given. */
   replace(specifier: string, exports?: unknown): any;
 }

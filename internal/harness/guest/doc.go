@@ -53,6 +53,8 @@
 //	close CONN
 //	point LINE <FILE>             a thread is at a preemption point; the host answers at once, within the step,
 //	                              with a line that has the span for which the thread sleeps
+//	parameter UNIT <NAME>         the host answers likewise, with the parameter as a number, or "-" if it is not
+//	                              given. A duration is a multiple of the span UNIT
 //	backoff SPAN                  the client library sleeps for this long before it retries
 //	return CALL ok|busy|cancelled|error <TEXT>
 //	                              after new, TEXT lists the handle's methods, "lost" if it reports losses,

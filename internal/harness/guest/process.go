@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/internal/base/confine"
 	"github.com/picklock-dev/picklock/internal/base/cputime"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
@@ -45,6 +46,7 @@ type process struct {
 	failure error
 
 	stall   func(file string, line int64) time.Duration // of the machine whose step it is
+	on      *picklock.Machine                           // that machine; nil before the first run
 	line    []byte
 	actions []action
 }
@@ -157,6 +159,8 @@ func (p *process) step(at stamp, e event) ([]action, error) {
 		if a.verb == "point" {
 			p.line = append(strconv.AppendInt(p.line[:0], p.stall(a.text, a.id).Microseconds(), 10), '\n')
 			_, _ = p.writer.Write(p.line)
+		} else if a.verb == "parameter" {
+			_, _ = fmt.Fprintln(p.writer, parameter(p.on, a.text, time.Duration(a.id)*time.Microsecond))
 		} else if p.actions = append(p.actions, a); a.verb == "idle" {
 			return p.withRefusal(p.actions), nil
 		}

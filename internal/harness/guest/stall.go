@@ -13,6 +13,7 @@ func noStall(string, int64) time.Duration { return 0 }
 // that asks only once a stall fault is aimed at the machine.
 func (m *machine) allowStalls(at stamp) {
 	p := m.guest.process
+	p.on = m.on // parameters are answered during a step too
 	if !m.process.Preemptible() {
 		return
 	}

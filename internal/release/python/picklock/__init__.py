@@ -33,6 +33,9 @@ class Machine(Protocol):
     directory: str
     request: Request
 
+    def parameter(self, name: str, default: float) -> Any:
+        """A number that a sweep varies, or else the default. Times are in seconds. Read it in the constructor."""
+
     def replace(self, name: str, contents: object = None, /, **attributes: object) -> Any:
         """Gives the machine another module under this name, and returns it. It is inert if nothing is given for it."""
 

@@ -1,7 +1,7 @@
 // The user's lock objects, and the calls to them.
 import * as disk from './disk.mjs';
 import { abort, isDefect, report, textOf } from './errors.mjs';
-import { decode, encode } from './host.mjs';
+import { ask, decode, encode } from './host.mjs';
 import { machine, purpose } from './machine.mjs';
 import * as modules from './modules.mjs';
 import { stackOf } from './stacks.mjs';
@@ -33,6 +33,15 @@ export function finish(id, result, text = '') {
 const parseAddress = (/** @type {string} */ at) => ({ host: at.split(':')[0], port: Number(at.split(':')[1]) });
 
 /**
+ * @param {string} name
+ * @param {number} fallback
+ */
+function parameter(name, fallback) {
+  const text = ask(`parameter 1000 ${encode(name)}`);
+  return text === '-' ? fallback : Number(text);
+}
+
+/**
  * Makes the argument of a constructor.
  * @param {string[]} fields
  */
@@ -49,6 +58,7 @@ export function machineOf([lease, permits, addresses, ...keys]) {
     url: urls[0],
     urls,
     directory: disk.DIRECTORY,
+    parameter,
     replace: modules.replace,
     request: readRequest([lease, '1', ...keys]),
   };

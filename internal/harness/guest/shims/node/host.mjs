@@ -41,6 +41,13 @@ export function idle(wakeAt) {
   printed = 0;
 }
 
+/** @param {string} action that the host answers within the step */
+export function ask(action) {
+  send(action);
+  flush();
+  return receive()[0];
+}
+
 export function receive() {
   let line = '';
   while (!line.endsWith('\n')) {

@@ -19,6 +19,20 @@ public interface Machine {
 
     int permits();
 
+    /** A number that a sweep varies, or else the fallback. Times are in milliseconds. Read it in the constructor. */
+    default double parameter(String name, double fallback) {
+        return fallback;
+    }
+
+    /** The same for a whole number. */
+    default int parameter(String name, int fallback) {
+        double value = parameter(name, (double) fallback);
+        if (value != (int) value) {
+            throw new IllegalArgumentException(name + " is " + value + ": want a whole number, or read it as a double");
+        }
+        return (int) value;
+    }
+
     /** What the acquire of the hold that the present call is about has asked for. */
     default Request request() {
         throw new UnsupportedOperationException();

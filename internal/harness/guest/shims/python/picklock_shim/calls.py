@@ -47,6 +47,10 @@ class Machine:
     directory = copies.DIRECTORY
     replace = staticmethod(modules.replace)
 
+    def parameter(self, name: str, default: float) -> float:
+        text = host.ask(f"parameter 1000000 {host.encode(name)}")
+        return default if text == "-" else float(text) if "." in text else int(text)
+
     @property
     def url(self) -> str:
         return self.urls[0]

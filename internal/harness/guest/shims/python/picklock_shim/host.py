@@ -52,10 +52,10 @@ def idle(wake_at: float) -> None:
     _flush(f"idle {wake_at}\n")
 
 
-def ask(action: str) -> int:
+def ask(action: str) -> str:
     """Sends an action that the host answers within the step."""
     _flush(action + "\n")
-    return int(receive()[0])
+    return receive()[0]
 
 
 def _flush(last: str) -> None:

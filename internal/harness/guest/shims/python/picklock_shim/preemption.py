@@ -85,7 +85,7 @@ def _on_line(frame: FrameType, event: str, _: object) -> Any:
     machine = scheduler.machine
     running = scheduler.running and not machine.ended and not modules.is_loading()
     if event == "line" and running and frame.f_lineno in _points_of(frame):
-        span = host.ask(f"point {frame.f_lineno} {host.encode(stacks.marked(frame.f_code.co_filename))}")
+        span = int(host.ask(f"point {frame.f_lineno} {host.encode(stacks.marked(frame.f_code.co_filename))}"))
         if span:
             scheduler.block(bool, span / 1e6)
     return _on_line

@@ -215,6 +215,13 @@ class Caller implements Machine {
     }
 
     @Override
+    public double parameter(String name, double fallback) {
+        Host.send("parameter 1000 " + Host.encode(name));
+        String text = Host.exchange()[0];
+        return text.equals("-") ? fallback : Double.parseDouble(text);
+    }
+
+    @Override
     public InetSocketAddress timeServer() {
         String[] address = node.timeServer.split(":");
         return new InetSocketAddress(address[0], Integer.parseInt(address[1]));
