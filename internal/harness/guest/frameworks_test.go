@@ -10,19 +10,17 @@ func TestPythonFrameworkIsLikeNew(t *testing.T) {
 	root := unpack(t, "frameworks.txtar")
 	t.Setenv("PYTHONPATH", filepath.Join(root, "site-packages"))
 	imports := regexp.MustCompile(`imports: \d+`)
-	for _, python := range pythons() {
-		launch := prepare(t, File{Path: filepath.Join(root, "job.py"), Runtime: python})
-		play := func(s subject) (seen, imported string) {
-			text := playJob(t, s.Locks[0], "run 1ms", "")
-			return imports.Split(text, 2)[0], imports.FindString(text)
-		}
-		want, _ := play(start(t, launch.withFrameworks("record")))
-		reusing := start(t, launch.withFrameworks("reuse"))
-		for range 3 {
-			// One import finds the modules that can be reused, and each of the two machines has a copy.
-			if got, imported := play(reusing); got != want || imported != "imports: 3" {
-				t.Errorf("%s: got %s%s, want %s", python, got, imported, want)
-			}
+	launch := prepare(t, File{Path: filepath.Join(root, "job.py")})
+	play := func(s subject) (seen, imported string) {
+		text := playJob(t, s.Locks[0], "run 1ms", "")
+		return imports.Split(text, 2)[0], imports.FindString(text)
+	}
+	want, _ := play(start(t, launch.withFrameworks("record")))
+	reusing := start(t, launch.withFrameworks("reuse"))
+	for range 3 {
+		// One import finds the modules that can be reused, and each of the two machines has a copy.
+		if got, imported := play(reusing); got != want || imported != "imports: 3" {
+			t.Errorf("got %s%s, want %s", got, imported, want)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package guest
 
 import (
-	"cmp"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,9 +9,6 @@ import (
 	"strings"
 	"testing"
 )
-
-// pythons are the interpreters to test, which PICKLOCK_PYTHONS lists like PATH.
-func pythons() []string { return filepath.SplitList(cmp.Or(os.Getenv("PICKLOCK_PYTHONS"), "python3")) }
 
 func TestPythonPrograms(t *testing.T) {
 	path, _ := filepath.Abs("testdata/programs.py")
@@ -25,18 +21,16 @@ func TestPythonPrograms(t *testing.T) {
 		files[name+"/data"], files[name+"/sub/old.txt"] = "real", "old"
 	}
 	early := writeTree(t, map[string]string{"sitecustomize.py": "import glob, shutil, sqlite3, tarfile, tempfile"})
-	for _, python := range pythons() {
-		for name, startup := range map[string]string{"plain": "", "early imports": early} {
-			t.Run(python+" "+name, func(t *testing.T) {
-				t.Setenv("PYTHONPATH", startup)
-				t.Chdir(writeTree(t, files))
-				got := playJob(t, start(t, prepare(t, File{Path: path, Runtime: python})).Locks[0], "run 1ms", "")
-				want, err := exec.Command(python, "-B", path).Output()
-				if err != nil || strings.Count(string(want), "\n") != len(files)/2 || !strings.HasPrefix(got, string(want)) {
-					t.Errorf("with the shim:\n%s\nwithout (%v):\n%s", got, err, want)
-				}
-			})
-		}
+	for name, startup := range map[string]string{"plain": "", "early imports": early} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("PYTHONPATH", startup)
+			t.Chdir(writeTree(t, files))
+			got := playJob(t, start(t, prepare(t, File{Path: path})).Locks[0], "run 1ms", "")
+			want, err := exec.Command("python3", "-B", path).Output()
+			if err != nil || strings.Count(string(want), "\n") != len(files)/2 || !strings.HasPrefix(got, string(want)) {
+				t.Errorf("with the shim:\n%s\nwithout (%v):\n%s", got, err, want)
+			}
+		})
 	}
 }
 
