@@ -18,7 +18,7 @@ import (
 var nodeSimulated = map[string]string{
 	"tls":       `^\+PONG\n--`,
 	"esm":       `^0\n--`,
-	"framework": `^\[ 'c1' \] undefined 1\n--`,
+	"framework": `^\[ 'c1' \] undefined 1 2\n--`, // two machines at a time need two instances
 	"optional":  `^0\n--`,
 }
 

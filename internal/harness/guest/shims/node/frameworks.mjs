@@ -42,11 +42,11 @@ class Instance extends Registry {
    * @param {() => T} load
    */
   loading(load) {
-    if (this.isLoading || this.isBound) return load();
+    if (this.isLoading) return load();
     const before = effects();
     this.isLoading = true;
     try {
-      return this.#snapshot.including(load);
+      return this.isBound ? load() : this.#snapshot.including(load);
     } finally {
       this.isLoading = false;
       this.isBound ||= effects() !== before;

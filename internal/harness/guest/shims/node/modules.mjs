@@ -67,11 +67,18 @@ function explainMissing(/** @type {Error} */ error, /** @type {string} */ specif
   if (line) error.stack = error.stack?.replace(/^ +at /m, (at) => `${at}import (${parent}:${line}:1)\n${at}`);
 }
 
-/** Makes exports whose functions call those of the machine that is running at that time. */
-function forwarding(/** @type {string} */ file) {
-  const forward = (/** @type {string} */ name) => [name, (/** @type {unknown[]} */ ...args) => requireFile(file)[name](...args)];
-  return Object.fromEntries(Object.keys(requireFile(file)).map(forward));
-}
+/**
+ * Makes exports whose functions call those of the machine that is running at that time. The loading of a framework
+ * belongs to no machine, since most get it loaded.
+ */
+const forwarding = memoize((file) => {
+  let calls = 0;
+  const call = (/** @type {string} */ name, /** @type {unknown[]} */ ...args) =>
+    frameworks.instance().isLoading
+      ? drawingFrom(`framework/${calls++}`, () => requireShared(file)[name](...args))
+      : requireFile(file)[name](...args);
+  return Object.fromEntries(Object.keys(requireShared(file)).map((name) => [name, call.bind(null, name)]));
+});
 
 /**
  * Finds the replacement of a module, or else its file.
@@ -305,7 +312,7 @@ class Graph {
       this.#hasCycle ||= open.has(known);
       return known;
     }
-    if (!isFramework(found) || frameworks.instance().isLoading || frameworks.instance().isBound) return this.#add(found);
+    if (!isFramework(found) || frameworks.instance().isLoading) return this.#add(found);
     return frameworks.instance().loading(() => evaluateNow(new Graph().load(found, parent)));
   }
 
