@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -19,6 +20,8 @@ func newWorker() *cobra.Command {
 		Short:  "Run seeds for another picklock process",
 		Hidden: true,
 		Args:   noArguments,
+
+		PersistentPreRun: func(*cobra.Command, []string) { go exitWithParent(os.Getppid()) },
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			// An interrupt on the terminal reaches the whole group. The process that started this one decides.
 			signal.Ignore(os.Interrupt)
@@ -30,6 +33,15 @@ func newWorker() *cobra.Command {
 	}
 	worker.AddCommand(newGuestWorker())
 	return worker
+}
+
+// exitWithParent ends a worker whose parent was killed, as by a second interrupt. It would otherwise finish its block of
+// seeds first, which can take minutes. A guest ends with its worker.
+func exitWithParent(parent int) {
+	for os.Getppid() == parent {
+		time.Sleep(time.Second)
+	}
+	os.Exit(1)
 }
 
 // workers starts this program again, or the test binary of --in, each time on one processor.
