@@ -10,31 +10,26 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 
 	"github.com/picklock-dev/picklock/internal/base/disk"
 )
 
-// jdkInternals are the packages that the shim needs. Later JDKs than those of supportedJDK replace the first two.
-var jdkInternals = []string{
-	"--add-exports=java.base/jdk.internal.org.objectweb.asm=ALL-UNNAMED",
-	"--add-exports=java.base/jdk.internal.org.objectweb.asm.tree=ALL-UNNAMED",
-	"--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
-}
-
-var supportedJDK = regexp.MustCompile(`javac (17|18|19|20|21)\b`)
+// exportUnsafe opens the one internal package of the JDK that the shim needs.
+const exportUnsafe = "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED"
 
 var jvmOptions = []string{
-	"-ea", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xms64m",
+	"-ea", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData",
+	// Most machines end before a collection, and none is needed to load the libraries. -Xmx overrides the limit.
+	"-Xms256m", "-Xmn128m", "-XX:MetaspaceSize=128m", "-XX:ErgoHeapSizeLimit=2g",
 	"-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2", // equal identity hashes: the order of hash tables repeats
 	"-XX:ActiveProcessorCount=2",                               // as in the other shims
 	"-Djava.util.concurrent.ForkJoinPool.common.parallelism=1", // CompletableFuture then starts a thread per task
 	"-Djdk.net.hosts.file=/dev/null",                           // no name is looked up outside
-	"-Dzookeeper.sasl.client=false", "-Duser.timezone=UTC",
+	"-Dzookeeper.sasl.client=false", "-Duser.timezone=UTC", exportUnsafe,
 	// Netty's pools would be common to all machines, and never get back the buffers of one that crashes.
 	"-Dio.netty.allocator.type=unpooled", "-Dio.netty.recycler.maxCapacityPerThread=0", "-Dio.netty.noUnsafe=true",
 	"-Dio.netty.noPreferDirect=true", "-Dio.netty.leakDetection.level=disabled", "-Dio.netty.noKeySetOptimization=true",
@@ -42,8 +37,19 @@ var jvmOptions = []string{
 	"-Dio.netty.jfr.enabled=false", "-Dio.lettuce.core.jfr=false", // the flight recorder has threads of its own
 }
 
+// platformOptions are those that only some JVMs accept.
+func platformOptions(release int) (options []string) {
+	if runtime.GOOS == "linux" {
+		options = append(options, "-XX:+UseTransparentHugePages")
+	}
+	if release >= 23 { // or only the first machine to use it would print a warning
+		options = append(options, "--sun-misc-unsafe-memory-access=allow")
+	}
+	return options
+}
+
 func launchJava(ctx context.Context, f File, shim string) (Launch, error) {
-	javac, err := findCompiler(f.Runtime)
+	javac, err := findCompiler(ctx, f.Runtime)
 	if err != nil {
 		return Launch{}, err
 	}
@@ -53,15 +59,14 @@ func launchJava(ctx context.Context, f File, shim string) (Launch, error) {
 	}
 	classes := shim + "-user"
 	classpath, err := withLibraries(ctx, f, shim+"-classpath", func(libraries string) error {
-		return compile(ctx, javac, "-d", classes, "-cp", strings.TrimSuffix(agent+":"+classes+":"+libraries, ":"),
-			"-sourcepath", sourcePath(f.Path), f.Path)
+		return javac.compileFile(ctx, f.Path, classes, strings.TrimSuffix(agent+":"+classes+":"+libraries, ":"))
 	})
 	if err != nil {
 		return Launch{}, err
 	}
 	classpath = strings.TrimSuffix(classes+":"+classpath, ":")
 	main, err := findClass(classes, strings.TrimSuffix(filepath.Base(f.Path), ".java"))
-	return Launch{Args: slices.Concat([]string{f.Runtime}, jvmOptions, jdkInternals, []string{
+	return Launch{Args: slices.Concat([]string{f.Runtime}, jvmOptions, platformOptions(javac.release), []string{
 		"-Xbootclasspath/a:" + agent, "-javaagent:" + agent, "-cp", classpath, "picklock.shim.Main", f.Path, main,
 	})}, err
 }
@@ -82,42 +87,6 @@ func withLibraries(ctx context.Context, f File, scratch string, compile func(lib
 		return "", err
 	}
 	return libraries, compile(libraries)
-}
-
-var packageClause = regexp.MustCompile(`(?m)^\s*package\s+([^\s;]+)\s*;`)
-
-// sourcePath is where javac finds the sources that a file uses: the root of its package, or else its directory.
-func sourcePath(file string) string {
-	directory := filepath.Dir(file)
-	text, _ := os.ReadFile(file) // javac reports a file that cannot be read
-	if match := packageClause.FindSubmatch(text); match != nil {
-		if root, found := strings.CutSuffix(directory, "/"+strings.ReplaceAll(string(match[1]), ".", "/")); found {
-			return root + "/"
-		}
-	}
-	return directory
-}
-
-// findCompiler finds the javac that belongs to a java.
-func findCompiler(java string) (string, error) {
-	resolved, _ := filepath.EvalSymlinks(java)
-	for _, beside := range []string{resolved, java} {
-		if javac, err := exec.LookPath(filepath.Join(filepath.Dir(beside), "javac")); err == nil {
-			return javac, nil
-		}
-	}
-	return "", fmt.Errorf("there is no javac beside %s: install a JDK, or name its java with --runtime", java)
-}
-
-func compile(ctx context.Context, javac string, args ...string) error {
-	// Inline concatenation spares every machine the linking of each call site.
-	options := []string{
-		"-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-g", "-encoding", "UTF-8", "-XDstringConcat=inline",
-	}
-	if output, err := exec.CommandContext(ctx, javac, append(options, args...)...).CombinedOutput(); err != nil {
-		return &LoadError{"it does not compile; libraries go in --classpath", cmp.Or(string(output), err.Error())}
-	}
-	return nil
 }
 
 // filesBelow lists the files whose names have a suffix, relative to a directory.
@@ -141,15 +110,10 @@ func findClass(classes, name string) (string, error) {
 }
 
 // buildAgent compiles the shim to a jar. The user's cache keeps that for the same sources and compiler.
-func buildAgent(ctx context.Context, javac, shim string) (string, error) {
-	version, _ := exec.CommandContext(ctx, javac, "-J-XX:TieredStopAtLevel=1", "-version").CombinedOutput()
-	if !supportedJDK.Match(version) {
-		return "", fmt.Errorf("picklock needs JDK 17 to 21, and this is %q; name another java with --runtime",
-			bytes.TrimSpace(version))
-	}
+func buildAgent(ctx context.Context, javac compiler, shim string) (string, error) {
 	classes, sum := shim+"-classes", sha256.New()
-	args := append([]string{"-d", classes, "-proc:none"}, jdkInternals...)
-	sum.Write(version)
+	args := []string{"-d", classes, "-proc:none", exportUnsafe}
+	sum.Write(javac.version)
 	for _, source := range filesBelow(shim, ".java") {
 		text, err := os.ReadFile(filepath.Join(shim, source))
 		if err != nil {
@@ -166,7 +130,7 @@ func buildAgent(ctx context.Context, javac, shim string) (string, error) {
 	if jar, err := zip.OpenReader(cached); err == nil {
 		return cached, jar.Close()
 	}
-	if err := compile(ctx, javac, args...); err != nil {
+	if err := javac.compile(ctx, args...); err != nil {
 		return "", err
 	}
 	jar, err := agentJar(classes)

@@ -2,6 +2,7 @@ package picklock;
 
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The simulated machine that a lock object runs on. */
 public interface Machine {
@@ -44,6 +45,11 @@ public interface Machine {
     /** The first server as {@code redis://host:port}, or ZooKeeper's connection string. */
     default String url() {
         return port() == 2181 ? servers() : "redis://" + host() + ":" + port();
+    }
+
+    /** Each Redis server as {@code redis://host:port}. */
+    default List<String> urls() {
+        return Stream.of(servers().split(",")).map(server -> "redis://" + server).toList();
     }
 
     /** The host of the first server. */

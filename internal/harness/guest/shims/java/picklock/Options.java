@@ -19,6 +19,18 @@ public @interface Options {
 
     int servers() default 0;
 
+    /** The servers form a Redis Cluster. */
+    boolean cluster() default false;
+
+    /** The server to simulate, such as "redis 7.2". */
+    String serverVersion() default "";
+
+    /** The kernel refuses real connections, and writes outside the temporary directory. */
+    boolean confined() default false;
+
+    /** Further paths that confined code may write to. */
+    String[] writable() default {};
+
     int permits() default 0;
 
     int keys() default 0;

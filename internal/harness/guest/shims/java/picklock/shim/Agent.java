@@ -19,6 +19,7 @@ public final class Agent implements ClassFileTransformer {
         try (InputStream sample = Object.class.getResourceAsStream("Thread.class")) {
             Rewriter.rewrite(sample.readAllBytes(), true, true);
         }
+        ClassPath.find("no/Such");
         Reflection.initialized(Object.class);
         jvm.addTransformer(new Agent(), true);
         List<Class<?>> loaded = new ArrayList<>();

@@ -26,6 +26,7 @@ class Caller implements Machine {
     private Call current;
     private Asked request;
     private long latestAcquire;
+    private long cancelled;
 
     /** The caller that has constructed the lock object, and of that, the latest of its callers to acquire. */
     private final Caller first;
@@ -43,6 +44,7 @@ class Caller implements Machine {
     /** Takes the fields of the event "new". */
     Caller(long id, String[] fields) {
         leaseMillis = (int) ((Long.parseLong(fields[1]) + 999) / 1000);
+        node.leaseMillis = leaseMillis;
         permits = Integer.parseInt(fields[2]);
         servers = fields[3];
         keys = Arrays.stream(fields).skip(4).map(Host::decode).toList();
@@ -94,6 +96,7 @@ class Caller implements Machine {
 
     void cancel(long id) {
         if (current != null && current.id() == id) {
+            cancelled = id;
             interrupt(id);
         }
     }
@@ -119,6 +122,9 @@ class Caller implements Machine {
             if (Stacks.isDefect(error)) {
                 Stacks.abort(error);
                 return;
+            }
+            if ((!constructed || node.isApplication) && !(id == cancelled && Stacks.isInterrupt(error))) {
+                Stacks.raised(id, error);
             }
             String text = error + (constructed ? "" : "\n" + Stacks.format(error.getStackTrace()));
             String result = error instanceof InterruptedException ? " cancelled " : " error ";

@@ -1,11 +1,12 @@
 package picklock.shim;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.groupingBy;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -19,8 +20,10 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import jdk.internal.org.objectweb.asm.ClassReader;
+import picklock.shim.classfile.ClassFile;
+import picklock.shim.classfile.ConstantPool;
 
 /**
  * Decides which classes are shared, that is, loaded once for all machines: those of jars, those of the packages of
@@ -31,7 +34,13 @@ final class ClassPath {
     private static final Pattern LOCK = Pattern.compile("(?<![bcBC])lock|Lock|[Mm]utex|[Ss]emaphore");
     private static final List<String> LOCK_PARTS = List.of("org/redisson/renewal/", "org/redisson/pubsub/LockPubSub");
     private static final Pattern IN_DESCRIPTOR = Pattern.compile("L([^;<]+)[;<]");
-    private static final int UTF8 = 1; // the tag of such a constant
+    private static final Set<String> JDK_PACKAGES = ModuleLayer.boot().modules().stream()
+            .flatMap(module -> module.getPackages().stream()).map(name -> name.replace('.', '/') + "/")
+            .collect(Collectors.toSet());
+
+    /** Only finds files. The system class loader would first search every module of the JDK. */
+    private static final URLClassLoader FILES =
+            new URLClassLoader(entries().stream().map(ClassPath::urlOf).toArray(URL[]::new), null);
 
     private static final List<String> NAMED = new ArrayList<>();
     private static final Set<String> SHARED_IN_DIRECTORIES = new HashSet<>();
@@ -48,6 +57,15 @@ final class ClassPath {
 
     static List<Path> entries() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator)).map(Path::of).toList();
+    }
+
+    /** Follows links, as the JVM does: a jar's manifest names further jars beside the real file. */
+    private static URL urlOf(Path entry) {
+        try {
+            return entry.toFile().getCanonicalFile().toURI().toURL();
+        } catch (IOException e) {
+            throw new IllegalArgumentException(entry.toString(), e);
+        }
     }
 
     /** Finds the classes of directories that must be shared. It is called before any of them is loaded. */
@@ -92,15 +110,11 @@ final class ClassPath {
     /** All that may be the name of a class among the constants of a class file. */
     private static List<String> mentioned(byte[] code) {
         List<String> names = new ArrayList<>();
-        ClassReader reader = new ClassReader(code);
-        for (int i = 1; i < reader.getItemCount(); i++) {
-            int at = reader.getItem(i);
-            if (at > 0 && code[at - 1] == UTF8) {
-                String text = new String(code, at + 2, reader.readUnsignedShort(at), UTF_8);
-                names.add(text);
-                for (Matcher type = IN_DESCRIPTOR.matcher(text); type.find();) {
-                    names.add(type.group(1));
-                }
+        ConstantPool pool = new ClassFile(code).pool;
+        for (int index : pool.indexesOf(ConstantPool.UTF8)) {
+            names.add(pool.text(index));
+            for (Matcher type = IN_DESCRIPTOR.matcher(pool.text(index)); type.find();) {
+                names.add(type.group(1));
             }
         }
         return names;
@@ -108,11 +122,19 @@ final class ClassPath {
 
     /** The file of a class; null if it is missing, or is part of the JDK or the shim. */
     static URL find(String name) {
-        if (name.startsWith("java/") || name.startsWith("picklock/")) {
+        if (name.startsWith("picklock/") || JDK_PACKAGES.contains(packageOf(name))) {
             return null;
         }
-        URL source = ClassLoader.getSystemResource(name + ".class");
-        return source == null || source.getProtocol().equals("jrt") ? null : source;
+        return FILES.findResource(name + ".class");
+    }
+
+    /** Null if the source is null or unreadable. The JVM reports that if the class is needed. */
+    static ClassFile read(URL source) {
+        try (InputStream in = source == null ? null : source.openStream()) {
+            return in == null ? null : new ClassFile(in.readAllBytes());
+        } catch (IOException | IllegalArgumentException unreadable) {
+            return null;
+        }
     }
 
     /** Takes the name of a class with dots. */

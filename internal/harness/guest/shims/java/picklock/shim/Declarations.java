@@ -11,7 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picklock.Job;
 import picklock.JobMachine;
@@ -101,9 +103,10 @@ final class Declarations {
         Host.send(kindOf(c) + " 0 " + Host.encode(c.getSimpleName()));
         Options options = c.getAnnotation(Options.class);
         for (Method option : Options.class.getDeclaredMethods()) {
-            if (options != null && !option.invoke(options).equals(option.getDefaultValue())) {
+            if (options != null && !Objects.deepEquals(option.invoke(options), option.getDefaultValue())) {
                 Object value = option.invoke(options);
-                String text = value instanceof Known[] known ? json(known) : value.toString();
+                String text = value instanceof Known[] known ? json(known)
+                        : value instanceof String[] texts ? json(texts) : value.toString();
                 Host.send("declare 0 " + Host.encode(option.getName()) + " " + Host.encode(text));
             }
         }
@@ -116,6 +119,10 @@ final class Declarations {
                     + ",\"signatures\":" + json(k.signatures()) + "}");
         }
         return list.toString();
+    }
+
+    private static String json(String[] texts) {
+        return Stream.of(texts).map(Declarations::json).collect(Collectors.joining(",", "[", "]"));
     }
 
     private static String json(String text) {

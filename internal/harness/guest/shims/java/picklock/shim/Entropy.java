@@ -14,6 +14,10 @@ public final class Entropy {
         if (!Scheduler.simulated() || Stacks.initializesForAll()) {
             return new Random(0);
         }
+        return ofTask();
+    }
+
+    private static Random ofTask() {
         Statics.Initialization initializing = Scheduler.running.initializing;
         return initializing == null ? Scheduler.node.entropy : initializing.entropy;
     }
@@ -24,9 +28,10 @@ public final class Entropy {
         return source().nextLong();
     }
 
+    /** Clients draw for every request. It skips the stack walk, since no initializer of the JDK uses this generator. */
     @Hook(value = "java/util/concurrent/ThreadLocalRandom", receiver = true)
     public static long nextSeed(Object generator) {
-        return source().nextLong();
+        return ofTask().nextLong();
     }
 
     @Hook(value = "java/security/SecureRandom", receiver = true)

@@ -20,7 +20,10 @@ public final class Escapes {
             entry("javax/net/ssl/SSLEngine.<init>", "TLS"),
             entry("java/lang/ProcessBuilder.start", "a subprocess"),
             entry("java/lang/ThreadBuilders.newVirtualThread", "a virtual thread"),
+            entry("java/util/concurrent/ForkJoinPool.scheduleDelayedTask", "a ForkJoinPool"),
             entry("java/util/concurrent/ForkJoinPool.signalWork", "a ForkJoinPool"));
+
+    private static final String WITHOUT_TLS = ": in this test, give the client m.url() and turn its SSL option off";
 
     private Escapes() {}
 
@@ -29,7 +32,7 @@ public final class Escapes {
                 && Scheduler.running.initializing != null)) {
             return; // it only asks which protocols there are, as the client of ZooKeeper 3.9 does
         }
-        String message = what + " is not simulated";
+        String message = what + " is not simulated" + (what.equals("TLS") ? WITHOUT_TLS : "");
         if (Scheduler.simulated()) {
             throw Stacks.refuse(message);
         }

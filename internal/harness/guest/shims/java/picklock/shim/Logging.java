@@ -1,41 +1,35 @@
 package picklock.shim;
 
-import static picklock.shim.Rewriter.list;
 import static picklock.shim.Rewriter.shim;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import jdk.internal.org.objectweb.asm.Opcodes;
-import jdk.internal.org.objectweb.asm.Type;
-import jdk.internal.org.objectweb.asm.tree.InsnList;
-import jdk.internal.org.objectweb.asm.tree.InsnNode;
-import jdk.internal.org.objectweb.asm.tree.LdcInsnNode;
-import jdk.internal.org.objectweb.asm.tree.MethodNode;
-import jdk.internal.org.objectweb.asm.tree.VarInsnNode;
+import picklock.shim.classfile.Code;
+import picklock.shim.classfile.Member;
+import picklock.shim.classfile.Op;
+import picklock.shim.classfile.Patch;
 
 /** Prints the errors that would be lost: those that SLF4J discards for want of a backend, and those of pooled tasks. */
-public final class Logging implements Opcodes {
+public final class Logging {
     static final String DISCARDING = "org/slf4j/helpers/NOPLogger";
 
     private Logging() {}
 
     /** Gives the methods of the logger that discards everything a body, for warnings and errors. */
-    static void apply(MethodNode method) {
-        if (method.name.equals("isWarnEnabled") || method.name.equals("isErrorEnabled")) {
-            method.instructions = list(new InsnNode(ICONST_1), new InsnNode(IRETURN));
-            method.localVariables = null;
-        } else if (method.name.equals("warn") || method.name.equals("error")) {
-            int last = Type.getArgumentTypes(method.desc).length;
-            int first = method.desc.startsWith("(Ljava/lang/String;") ? 1 : 2; // after a marker
-            InsnList code = list(new LdcInsnNode(method.name));
+    static void apply(Member method) {
+        if (method.name().equals("isWarnEnabled") || method.name().equals("isErrorEnabled")) {
+            Code code = method.clearCode();
+            code.prepend(code.patch().push(1).op(Op.IRETURN));
+        } else if (method.name().equals("warn") || method.name().equals("error")) {
+            int first = method.descriptor().startsWith("(Ljava/lang/String;") ? 1 : 2; // after a marker
+            Patch call = method.code().patch().push(method.name());
             for (int slot = first; slot < first + 3; slot++) {
-                code.add(slot <= last ? new VarInsnNode(ALOAD, slot) : new InsnNode(ACONST_NULL));
+                call = slot < method.parameterSlots() ? call.load(slot) : call.op(Op.ACONST_NULL);
             }
-            code.add(shim("Logging", "log",
-                    "(Ljava/lang/String;Ljava/lang/String;Ljava/lang/Object;Ljava/lang/Object;)V"));
-            method.instructions.insert(code);
+            method.code().prepend(call.call(shim("Logging", "log",
+                    "(Ljava/lang/String;Ljava/lang/String;Ljava/lang/Object;Ljava/lang/Object;)V")));
         }
     }
 

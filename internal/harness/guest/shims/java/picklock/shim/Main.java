@@ -46,6 +46,7 @@ public final class Main {
         node.monotonic = Long.parseLong(event[1]);
         node.wall = Long.parseLong(event[2]);
         node.site = "";
+        node.printed = 0;
         apply(node, verb, Long.parseLong(event[4]), fields);
     }
 
@@ -54,6 +55,7 @@ public final class Main {
             case "open" -> node.connections.get((int) id).deliver(verb, "");
             case "data", "closed" -> node.connections.get((int) id).deliver(verb, fields[0]);
             case "preempt" -> node.preemptible = true;
+            case "locate" -> node.locatesTimers = true;
             case "tick" -> node.ticked = node.monotonic;
             case "new" -> node.callers.put(Long.toString(id), new Caller(id, fields));
             case "newjob", "newleader" -> node.callers.put(Long.toString(id), new JobCaller(id, fields));

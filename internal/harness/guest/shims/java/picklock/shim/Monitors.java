@@ -35,6 +35,7 @@ public final class Monitors {
 
     public static void enter(Object monitor) {
         if (Scheduler.simulated()) {
+            TimeSlice.count();
             awaitFree(monitor, Scheduler.running);
             Scheduler.running.monitors.add(monitor);
         }

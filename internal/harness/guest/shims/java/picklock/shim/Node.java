@@ -33,13 +33,16 @@ final class Node {
     final List<Handoffs.Queued> queued = new ArrayList<>();
     final List<Thread> numberedThreads = new ArrayList<>();
     final ByteArrayOutputStream outputLine = new ByteArrayOutputStream();
+    long printed; // bytes, in this step
     ScheduledExecutorService delayer;
     MBeanServer beans;
     long monotonic;
     long wall;
     long ticked;
+    int leaseMillis;
     boolean ended;
     boolean preemptible;
+    boolean locatesTimers;
 
     /** Whether it runs a job or a leader loop, how often that has entered its work, and the results that have come. */
     boolean isApplication;

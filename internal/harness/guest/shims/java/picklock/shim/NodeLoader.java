@@ -32,7 +32,9 @@ final class NodeLoader extends ClassLoader {
         }
         try (InputStream in = source.openStream()) {
             return Rewriter.rewrite(in.readAllBytes(), true, true);
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IllegalArgumentException e) {
+            throw Stacks.refuse("picklock cannot instrument " + name + ": " + e.getMessage());
+        } catch (IOException e) {
             throw new ClassNotFoundException(name, e);
         }
     }

@@ -22,7 +22,7 @@ public final class Preemption {
         Scheduler.block(() -> false, Long.parseLong(Host.exchange()[0]) * 1000, false);
     }
 
-    private static boolean holdsRealLock() {
+    static boolean holdsRealLock() {
         return WALKER.walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("<clinit>")
                 || SYNCHRONIZED.matcher(frame.getClassName()).lookingAt()));
     }

@@ -8,22 +8,35 @@ import java.io.PrintStream;
 /** The identity, output and end of a simulated process. */
 public final class Processes {
     private static final String RUNTIME = "java/lang/Runtime";
+    private static final int MAX_OUTPUT = 64 << 10; // bytes of a step, and of a line
 
     private Processes() {}
 
     private static final class Output extends OutputStream {
         @Override
         public void write(int b) {
+            write(new byte[] {(byte) b}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
             Node node = Scheduler.node;
             if (!Scheduler.simulated() || !node.traced) {
                 return;
             }
-            if (b != '\n') {
-                node.outputLine.write(b);
-                return;
+            for (int i = offset; i < offset + length && node.printed < MAX_OUTPUT; i++) {
+                boolean isLast = ++node.printed == MAX_OUTPUT;
+                if (bytes[i] != '\n') {
+                    node.outputLine.write(bytes[i]);
+                }
+                if (bytes[i] == '\n' || isLast || node.outputLine.size() == MAX_OUTPUT) {
+                    node.send("log 0 " + Host.HEX.formatHex(node.outputLine.toByteArray()));
+                    node.outputLine.reset();
+                }
+                if (isLast) {
+                    node.send("log 0 " + Host.encode("(further output omitted)"));
+                }
             }
-            node.send("log 0 " + Host.HEX.formatHex(node.outputLine.toByteArray()));
-            node.outputLine.reset();
         }
     }
 

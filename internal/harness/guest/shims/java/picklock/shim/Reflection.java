@@ -3,6 +3,7 @@ package picklock.shim;
 import static picklock.shim.Hook.Place.CALLS;
 import static picklock.shim.Hook.Place.ENTRY;
 
+import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -41,9 +42,32 @@ public final class Reflection {
         return layout == null ? -1 : layout.address(field);
     }
 
-    /** The {@link Layout#address} of a field. Field's own methods begin with this question. */
-    public static int address(Field field) {
-        return Modifier.isStatic(field.getModifiers()) ? address(field.getDeclaringClass(), field.getName()) : -1;
+    private static int address(Field field) {
+        return address(field.getDeclaringClass(), field.getName());
+    }
+
+    /** Whether a field is in Statics. Field's own methods begin with this question. */
+    public static boolean isKept(Field field) {
+        return Modifier.isStatic(field.getModifiers()) && address(field) >= 0;
+    }
+
+    /** An array of the field's type, with its value as the only element. */
+    public static Object toArray(Field field) {
+        Object array = Array.newInstance(field.getType(), 1);
+        Array.set(array, 0, Statics.get(address(field)));
+        return array;
+    }
+
+    public static void fromArray(Object array, Field field) throws IllegalAccessException {
+        if (Modifier.isFinal(field.getModifiers())) {
+            throw new IllegalAccessException("cannot set " + field);
+        }
+        Statics.put(Array.get(array, 0), address(field));
+    }
+
+    @Hook(value = LOOKUP, receiver = true, at = ENTRY)
+    public static void ensureInitialized(Object lookup, Class<?> c) {
+        initialized(c);
     }
 
     /** Follows each call of Class.forName(String), which must see its real caller. */

@@ -123,12 +123,16 @@ public final class Scheduler {
     private static void suspend(BooleanSupplier ready, long until, boolean interruptible) {
         Task task = running;
         task.spinning.blocks();
+        task.slice.reset();
         task.ready = ready;
         task.interruptible = interruptible;
         task.interrupted = Thread.interrupted();
         task.wakeAt = until;
         if (node.traced) {
             node.site = Stacks.site();
+        }
+        if (node.locatesTimers && until != NEVER) {
+            node.send("from 0  " + Host.encode(Stacks.site()));
         }
         handOver();
         awaitTurn(task);

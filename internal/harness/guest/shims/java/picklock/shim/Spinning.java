@@ -1,21 +1,20 @@
 package picklock.shim;
 
 import static picklock.shim.Hook.Place.ENTRY;
-import static picklock.shim.Rewriter.list;
 import static picklock.shim.Rewriter.shim;
 
+import java.lang.reflect.Modifier;
 import java.util.concurrent.TimeUnit;
-import jdk.internal.org.objectweb.asm.Opcodes;
-import jdk.internal.org.objectweb.asm.Type;
-import jdk.internal.org.objectweb.asm.tree.InsnNode;
-import jdk.internal.org.objectweb.asm.tree.MethodNode;
-import jdk.internal.org.objectweb.asm.tree.VarInsnNode;
+import picklock.shim.classfile.Code;
+import picklock.shim.classfile.Member;
+import picklock.shim.classfile.Op;
+import picklock.shim.classfile.Reference;
 
 /**
  * Lets other threads run and time pass while a thread repeats waits of zero length, as in a loop around
  * {@code queue.poll(0, unit)}. The first few take no time. Later ones get a timeout, which doubles while they last.
  */
-public final class Spinning implements Opcodes {
+public final class Spinning {
     private static final int FREE_WAITS = 10;
     private static final long SHORTEST = 100_000; // nanoseconds
     private static final long LONGEST = 10_000_000;
@@ -55,20 +54,19 @@ public final class Spinning implements Opcodes {
     }
 
     /** Stretches the timeout of a method of java.util.concurrent, if it is one that waits. */
-    static void apply(MethodNode method) {
-        if ((method.access & ACC_PUBLIC) == 0 || !method.exceptions.contains("java/lang/InterruptedException")) {
+    static void apply(Member method) {
+        if (!method.is(Modifier.PUBLIC) || !method.declaresException("java/lang/InterruptedException")) {
             return;
         }
-        int end = (Type.getArgumentsAndReturnSizes(method.desc) >> 2) - ((method.access & ACC_STATIC) != 0 ? 1 : 0);
-        if (method.desc.contains("JLjava/util/concurrent/TimeUnit;)")) {
-            method.instructions.insert(list(new VarInsnNode(LLOAD, end - 3), new InsnNode(DUP2),
-                    shim("Spinning", "stretch", "(J)J"), new InsnNode(DUP2), new VarInsnNode(LSTORE, end - 3),
-                    new VarInsnNode(ALOAD, end - 1),
-                    shim("Spinning", "unit", "(JJLjava/util/concurrent/TimeUnit;)Ljava/util/concurrent/TimeUnit;"),
-                    new VarInsnNode(ASTORE, end - 1)));
-        } else if (method.name.equals("awaitNanos")) {
-            method.instructions.insert(list(new VarInsnNode(LLOAD, 1), shim("Spinning", "stretch", "(J)J"),
-                    new VarInsnNode(LSTORE, 1)));
+        Code code = method.code();
+        Reference stretch = shim("Spinning", "stretch", "(J)J");
+        String unit = "Ljava/util/concurrent/TimeUnit;";
+        int end = method.parameterSlots();
+        if (method.descriptor().contains("J" + unit + ")")) {
+            code.prepend(code.patch().load(end - 3, "J").op(Op.DUP2).call(stretch).op(Op.DUP2).store(end - 3, "J")
+                    .load(end - 1).call(shim("Spinning", "unit", "(JJ" + unit + ")" + unit)).store(end - 1, unit));
+        } else if (method.name().equals("awaitNanos")) {
+            code.prepend(code.patch().load(1, "J").call(stretch).store(1, "J"));
         }
     }
 }

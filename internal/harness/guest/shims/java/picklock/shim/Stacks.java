@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import picklock.JobMachine;
 
 /** Tells the lock's own code from the JDK, the shim and the client libraries, and reports failures. */
 final class Stacks {
@@ -26,6 +27,7 @@ final class Stacks {
             IndexOutOfBoundsException.class, ArithmeticException.class);
 
     private static final int MAX_CAUSES = 20; // they may form a cycle
+    private static final int SHOWN_CAUSES = 3;
     private static final Map<String, Boolean> OWN = new ConcurrentHashMap<>();
     private static final Map<String, Boolean> IN_JAR = new ConcurrentHashMap<>();
     private static final Map<String, Path> FILES = new ConcurrentHashMap<>();
@@ -98,17 +100,46 @@ final class Stacks {
 
     /** An error and its causes. */
     private static List<Throwable> chain(Throwable error) {
-        return Stream.iterate(error, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).toList();
+        return Stream.iterate(error, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).distinct().toList();
     }
 
     /** An error and its root cause in one line, with the place of that. */
     static String describe(Throwable error) {
         List<Throwable> chain = chain(error);
         Throwable root = chain.get(chain.size() - 1);
-        String place = Arrays.stream(root.getStackTrace()).filter(Stacks::isVisible).limit(1)
+        return headline(error) + (root == error ? "" : ", caused by " + headline(root)) + place(root);
+    }
+
+    private static String place(Throwable error) {
+        return Arrays.stream(error.getStackTrace()).filter(Stacks::isVisible).limit(1)
                 .map(frame -> " (" + frame.getFileName() + ":" + frame.getLineNumber() + ")")
                 .collect(Collectors.joining());
-        return headline(error) + (root == error ? "" : ", caused by " + headline(root)) + place;
+    }
+
+    /** An error with its deepest causes. Frameworks wrap many times, and the root says most. */
+    private static String withCauses(Throwable error) {
+        List<Throwable> chain = chain(error);
+        return error + chain.stream().skip(Math.max(1, chain.size() - SHOWN_CAUSES))
+                .map(cause -> "; caused by " + headline(cause) + place(cause)).collect(Collectors.joining());
+    }
+
+    static boolean isInterrupt(Throwable error) {
+        return chain(error).stream().anyMatch(InterruptedException.class::isInstance);
+    }
+
+    /** Reports the exception that has ended a call, unless the simulation has thrown it. */
+    static void raised(long call, Throwable error) {
+        if (chain(error).stream().noneMatch(e -> e instanceof JobMachine.WorkException || e instanceof Scheduler.Killed)) {
+            String stack = format(fromApplication(error.getStackTrace()));
+            Scheduler.node.send("raised " + call + " " + Host.encode(withCauses(error)) + " " + Host.encode(stack));
+        }
+    }
+
+    /** An interrupt is the ordinary way to end a background thread. */
+    static void raisedInBackground(Throwable error) {
+        if (!isInterrupt(error)) {
+            raised(0, error);
+        }
     }
 
     private static String headline(Throwable error) {
@@ -171,7 +202,7 @@ final class Stacks {
             Scheduler.node.send("refuse 0 " + Host.encode(error.toString()) + " " + stack);
         } else {
             String kind = error instanceof AssertionError ? "assertion" : "panic";
-            Scheduler.node.send("abort 0 " + kind + " " + Host.encode(error.toString()) + " " + stack);
+            Scheduler.node.send("abort 0 " + kind + " " + Host.encode(withCauses(error)) + " " + stack);
         }
     }
 

@@ -7,8 +7,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.ConcurrentHashMap;
-import jdk.internal.org.objectweb.asm.tree.FieldNode;
 
 /**
  * One machine's static fields of the shared classes. Their code is loaded and compiled once, but each machine runs
@@ -18,17 +16,11 @@ public final class Statics {
     /** The name of a static initializer that has become a method. */
     static final String INITIALIZER = "picklock$initialize";
 
-    private static final Map<Character, Object> ZEROS = Map.of('Z', false, 'C', '\0', 'B', (byte) 0, 'S', (short) 0,
-            'I', 0, 'J', 0L, 'F', 0f, 'D', 0d);
-
-    /** By class name: all identity hashes are equal, so layouts as keys would all collide. */
-    private static final Map<String, MethodHandle> INITIALIZERS = new ConcurrentHashMap<>();
-
     /** For the JVM's own threads, such as the one that runs finalizers. */
     private static final Statics OUTSIDE = new Statics(0);
 
     private final long seed;
-    private final Map<Layout, Initialization> unfinished = new HashMap<>();
+    private final Map<String, Initialization> unfinished = new HashMap<>();
 
     /** By the number of a class's layout; null until it is initialized. */
     private Object[][] initialized = new Object[0][];
@@ -44,11 +36,7 @@ public final class Statics {
 
         private Initialization(Layout layout, long seed) {
             entropy = new Random(seed ^ layout.name.hashCode());
-            fields = new Object[layout.fields.size()];
-            for (int slot = 0; slot < fields.length; slot++) {
-                FieldNode field = layout.fields.get(slot);
-                fields[slot] = field.value != null ? field.value : ZEROS.get(field.desc.charAt(0));
-            }
+            fields = layout.initialValues.clone();
         }
     }
 
@@ -69,8 +57,13 @@ public final class Statics {
         of(address >>> 16)[address & 0xFFFF] = value;
     }
 
+    /** Takes a {@link Layout#number}. */
+    public static void initialize(int number) {
+        of(number);
+    }
+
     /** The running machine's fields of a class, which is initialized first if need be. */
-    public static Object[] of(int number) {
+    private static Object[] of(int number) {
         Statics own = current();
         Object[] fields = number < own.initialized.length ? own.initialized[number] : null;
         return fields != null ? fields : own.initialize(Layout.numbered(number));
@@ -78,7 +71,7 @@ public final class Statics {
 
     /** Follows section 5.5 of the JVM specification. */
     private Object[] initialize(Layout layout) {
-        Initialization begun = unfinished.get(layout);
+        Initialization begun = unfinished.get(layout.name);
         if (begun == null) {
             return runInitializer(layout);
         }
@@ -93,11 +86,13 @@ public final class Statics {
 
     private Object[] runInitializer(Layout layout) {
         Initialization own = new Initialization(layout, seed);
-        unfinished.put(layout, own);
+        unfinished.put(layout.name, own);
         Task task = this == OUTSIDE ? null : Scheduler.running;
         Initialization outer = task == null ? null : task.enter(own);
         try {
-            initializeClass(layout.superName);
+            for (Layout parent : layout.prerequisites) {
+                of(parent.number);
+            }
             if (layout.hasInitializer) {
                 initializerOf(layout).invokeExact();
             }
@@ -111,7 +106,7 @@ public final class Statics {
                 task.enter(outer);
             }
         }
-        unfinished.remove(layout);
+        unfinished.remove(layout.name);
         if (layout.number >= initialized.length) {
             initialized = Arrays.copyOf(initialized, 2 * layout.number + 64);
         }
@@ -124,20 +119,16 @@ public final class Statics {
         Layout layout = Layout.of(name);
         if (layout != null && layout.number >= 0) {
             of(layout.number);
-        } else if (layout != null) {
-            initializeClass(layout.superName);
         }
     }
 
     /** Reflection would load the types of all methods of the class, and some may be missing. */
     private static MethodHandle initializerOf(Layout layout) throws ReflectiveOperationException {
-        MethodHandle initializer = INITIALIZERS.get(layout.name);
-        if (initializer == null) {
+        if (layout.initializer == null) {
             Class<?> owner = Class.forName(layout.name.replace('/', '.'), true, ClassLoader.getSystemClassLoader());
-            initializer = MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
+            layout.initializer = MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
                     .findStatic(owner, INITIALIZER, MethodType.methodType(void.class));
-            INITIALIZERS.put(layout.name, initializer);
         }
-        return initializer;
+        return layout.initializer;
     }
 }

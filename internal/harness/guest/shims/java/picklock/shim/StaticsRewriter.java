@@ -1,143 +1,147 @@
 package picklock.shim;
 
-import static picklock.shim.Rewriter.list;
 import static picklock.shim.Rewriter.shim;
 
-import jdk.internal.org.objectweb.asm.Opcodes;
-import jdk.internal.org.objectweb.asm.Type;
-import jdk.internal.org.objectweb.asm.tree.AbstractInsnNode;
-import jdk.internal.org.objectweb.asm.tree.ClassNode;
-import jdk.internal.org.objectweb.asm.tree.FieldInsnNode;
-import jdk.internal.org.objectweb.asm.tree.FrameNode;
-import jdk.internal.org.objectweb.asm.tree.InsnList;
-import jdk.internal.org.objectweb.asm.tree.InsnNode;
-import jdk.internal.org.objectweb.asm.tree.JumpInsnNode;
-import jdk.internal.org.objectweb.asm.tree.LabelNode;
-import jdk.internal.org.objectweb.asm.tree.LdcInsnNode;
-import jdk.internal.org.objectweb.asm.tree.MethodInsnNode;
-import jdk.internal.org.objectweb.asm.tree.MethodNode;
-import jdk.internal.org.objectweb.asm.tree.TypeInsnNode;
-import jdk.internal.org.objectweb.asm.tree.VarInsnNode;
+import java.lang.reflect.Modifier;
+import java.util.Map;
+import picklock.shim.classfile.ClassFile;
+import picklock.shim.classfile.Code;
+import picklock.shim.classfile.Descriptors;
+import picklock.shim.classfile.Instruction;
+import picklock.shim.classfile.Member;
+import picklock.shim.classfile.Op;
+import picklock.shim.classfile.Patch;
+import picklock.shim.classfile.Reference;
 
 /** Changes bytecode so that it keeps the static fields of shared classes in {@link Statics}. */
-final class StaticsRewriter implements Opcodes {
+final class StaticsRewriter {
     static final String FIELD = "java/lang/reflect/Field";
     static final String ANNOTATION = "sun/reflect/annotation/AnnotationInvocationHandler";
 
-    /** By the sort of a primitive type. */
-    private static final String[] BOXES = {"", "Boolean", "Character", "Byte", "Short", "Integer", "Float", "Long",
-        "Double"};
+    private static final Reference INITIALIZE = shim("Statics", "initialize", "(I)V");
+    private static final Reference GET = shim("Statics", "get", "(I)Ljava/lang/Object;");
+    private static final Reference PUT = shim("Statics", "put", "(Ljava/lang/Object;I)V");
+
+    private static final Map<String, Box> BOXES = Map.of(
+            "Z", new Box("java/lang/Boolean", "booleanValue"), "C", new Box("java/lang/Character", "charValue"),
+            "B", new Box("java/lang/Byte", "byteValue"), "S", new Box("java/lang/Short", "shortValue"),
+            "I", new Box("java/lang/Integer", "intValue"), "J", new Box("java/lang/Long", "longValue"),
+            "F", new Box("java/lang/Float", "floatValue"), "D", new Box("java/lang/Double", "doubleValue"));
+
+    private record Box(String name, String getter) {}
 
     private StaticsRewriter() {}
 
-    /** For a class of the application or its libraries. */
-    static void apply(ClassNode owner) {
-        Layout own = Layout.of(owner);
-        for (MethodNode method : owner.methods) {
-            redirectAccesses(own, method.instructions);
-            if (!own.hasInitializer || method.instructions.size() == 0) {
-                continue;
+    /** For a method of the application or its libraries. */
+    static void apply(Layout own, Member method) {
+        Code code = method.code();
+        for (Instruction instruction : code.instructions()) {
+            switch (instruction.opcode()) {
+                case Op.GETSTATIC, Op.PUTSTATIC -> redirectAccess(own, code, instruction);
+                case Op.NEW -> initializeBeforeArguments(code, instruction);
+                case Op.INVOKESTATIC -> initializeAfterForName(code, instruction);
+                default -> { }
             }
-            if (method.name.equals("<clinit>")) {
-                method.name = Statics.INITIALIZER;
-                method.access = ACC_PRIVATE | ACC_STATIC | ACC_SYNTHETIC;
-                if ((owner.access & ACC_INTERFACE) != 0 && (owner.version & 0xFFFF) < V1_8) {
-                    owner.version = V1_8;
-                }
-            } else if (method.name.equals("<init>") || (method.access & ACC_STATIC) != 0) {
-                method.instructions.insert(list(new LdcInsnNode(own.number),
-                        shim("Statics", "of", "(I)[Ljava/lang/Object;"), new InsnNode(POP)));
+        }
+        if (own.hasInitializer && method.name().equals("<clinit>")) {
+            method.rename(Statics.INITIALIZER);
+            method.access = Modifier.PRIVATE | Modifier.STATIC | Member.SYNTHETIC;
+            if (Modifier.isInterface(method.owner.access)) {
+                method.owner.requireVersion(ClassFile.JAVA_8);
+            }
+        } else if (own.runsInitializers() && (method.name().equals("<init>") || method.is(Modifier.STATIC))) {
+            code.prepend(code.patch().push(own.number).call(INITIALIZE));
+        }
+    }
+
+    /** The constructor initializes its class, which is too late if computing an argument can have an effect. */
+    private static void initializeBeforeArguments(Code code, Instruction creation) {
+        Instruction next = creation.next();
+        while (next.opcode() == Op.DUP || next.opcode() <= Op.ALOAD_3) { // constants and variables
+            next = next.next();
+        }
+        if (next.opcode() != Op.INVOKESPECIAL || !next.reference().name().equals("<init>")) {
+            Layout created = Layout.of(creation.type());
+            if (created != null && created.runsInitializers()) {
+                code.insertAfter(creation, code.patch().push(created.number).call(INITIALIZE));
             }
         }
     }
 
-    private static void redirectAccesses(Layout own, InsnList code) {
-        for (AbstractInsnNode instruction : code.toArray()) {
-            if (instruction instanceof FieldInsnNode field && field.getOpcode() <= PUTSTATIC) {
-                Layout through = field.owner.equals(own.name) ? own : Layout.of(field.owner);
-                Layout declaring = through == null ? null : through.declaring(field.name);
-                int address = declaring == null ? -1 : declaring.address(field.name);
-                if (address >= 0) {
-                    Type type = Type.getType(field.desc);
-                    code.insertBefore(field, field.getOpcode() == PUTSTATIC ? put(type, list(new LdcInsnNode(address)))
-                            : get(visibleTo(own, type), list(new LdcInsnNode(address))));
-                    code.remove(field);
-                }
-            } else if (instruction instanceof MethodInsnNode call && call.owner.equals("java/lang/Class")
-                    && call.name.equals("forName") && call.desc.startsWith("(Ljava/lang/String;)")) {
-                code.insert(call, shim("Reflection", "initialized", "(Ljava/lang/Class;)Ljava/lang/Class;"));
-            }
+    private static void initializeAfterForName(Code code, Instruction call) {
+        Reference called = call.reference();
+        if (called.owner().equals("java/lang/Class") && called.name().equals("forName")
+                && called.descriptor().startsWith("(Ljava/lang/String;)")) {
+            code.insertAfter(call,
+                    code.patch().call(shim("Reflection", "initialized", "(Ljava/lang/Class;)Ljava/lang/Class;")));
         }
+    }
+
+    private static void redirectAccess(Layout own, Code code, Instruction access) {
+        Reference field = access.reference();
+        Layout through = field.owner().equals(own.name) ? own : Layout.of(field.owner());
+        Layout declaring = through == null ? null : through.declaring(field.name());
+        int address = declaring == null ? -1 : declaring.address(field.name());
+        if (address < 0) {
+            return;
+        }
+        String type = field.descriptor();
+        Box box = BOXES.get(type);
+        Patch patch = code.patch();
+        if (access.opcode() == Op.PUTSTATIC) {
+            if (box != null) {
+                patch.call(new Reference(box.name(), "valueOf", "(" + type + ")L" + box.name() + ";"));
+            }
+            patch.push(address).call(PUT);
+        } else if (box == null) {
+            patch.push(address).call(GET).cast(visibleTo(own, type));
+        } else {
+            patch.push(address).call(GET).cast("L" + box.name() + ";")
+                    .call(Op.INVOKEVIRTUAL, new Reference(box.name(), box.getter(), "()" + type));
+        }
+        code.replace(access, patch);
     }
 
     /** A class may read a field of a type that it may not cast to. It can then use only a superclass of that. */
-    private static Type visibleTo(Layout reader, Type type) {
-        boolean foreign = type.getSort() == Type.OBJECT
-                && !ClassPath.packageOf(type.getInternalName()).equals(ClassPath.packageOf(reader.name));
-        Layout layout = foreign ? Layout.of(type.getInternalName()) : null;
-        return layout == null || layout.isPublic ? type : visibleTo(reader, Type.getObjectType(layout.superName));
-    }
-
-    private static boolean isPrimitive(Type type) {
-        return type.getSort() < BOXES.length;
-    }
-
-    private static String box(Type type) {
-        return isPrimitive(type) ? "java/lang/".concat(BOXES[type.getSort()]) : type.getInternalName();
-    }
-
-    /** Completes code that pushes an address. */
-    private static InsnList get(Type type, InsnList code) {
-        code.add(list(shim("Statics", "get", "(I)Ljava/lang/Object;"), new TypeInsnNode(CHECKCAST, box(type))));
-        if (isPrimitive(type)) {
-            code.add(new MethodInsnNode(INVOKEVIRTUAL, box(type), type.getClassName() + "Value", "()" + type));
-        }
-        return code;
-    }
-
-    /** The same, for the value that is on the stack. */
-    private static InsnList put(Type type, InsnList code) {
-        if (isPrimitive(type)) {
-            code.insert(new MethodInsnNode(INVOKESTATIC, box(type), "valueOf", "(" + type + ")L" + box(type) + ";"));
-        }
-        code.add(shim("Statics", "put", "(Ljava/lang/Object;I)V"));
-        return code;
+    private static String visibleTo(Layout reader, String type) {
+        String name = Descriptors.internalName(type);
+        boolean foreign = type.startsWith("L") && !ClassPath.packageOf(name).equals(ClassPath.packageOf(reader.name));
+        Layout layout = foreign ? Layout.of(name) : null;
+        return layout == null || layout.isPublic ? type : visibleTo(reader, "L" + layout.superName + ";");
     }
 
     /** For the two classes of the JDK through which {@link Reflection} reads and writes fields. */
-    static void applyToJdk(ClassNode owner, MethodNode method) {
-        if (owner.name.equals(ANNOTATION) && method.name.equals("invoke")) {
-            for (AbstractInsnNode instruction : method.instructions.toArray()) {
-                if (instruction.getOpcode() == ARETURN) {
-                    method.instructions.insertBefore(instruction,
-                            shim("Reflection", "ownConstants", "(Ljava/lang/Object;)Ljava/lang/Object;"));
+    static void applyToJdk(Member method) {
+        Code code = method.code();
+        if (method.owner.name.equals(ANNOTATION) && method.name().equals("invoke")) {
+            for (Instruction instruction : code.instructions()) {
+                if (instruction.opcode() == Op.ARETURN) {
+                    code.insertBefore(instruction, code.patch()
+                            .call(shim("Reflection", "ownConstants", "(Ljava/lang/Object;)Ljava/lang/Object;")));
                 }
             }
-        } else if (owner.name.equals(FIELD) && (method.access & ACC_PUBLIC) != 0
-                && method.desc.startsWith("(Ljava/lang/Object;") && !method.name.equals("equals")) {
-            method.instructions.insert(accessor(method));
+        } else if (method.owner.name.equals(FIELD) && method.is(Modifier.PUBLIC)
+                && method.descriptor().startsWith("(Ljava/lang/Object;") && !method.name().equals("equals")) {
+            redirectAccessor(method);
         }
     }
 
-    /** The new beginning of a method such as Field.getInt or Field.set. */
-    private static InsnList accessor(MethodNode method) {
-        LabelNode original = new LabelNode();
-        InsnList code = addressOfThis();
-        code.add(new JumpInsnNode(IFLT, original));
-        Type result = Type.getReturnType(method.desc);
-        if (result.getSort() == Type.VOID) {
-            Type value = Type.getArgumentTypes(method.desc)[1];
-            code.add(new VarInsnNode(value.getOpcode(ILOAD), 2));
-            code.add(put(value, addressOfThis()));
+    /** Field.getLong and the like call their namesakes in Array, which convert and reject values in the same way. */
+    private static void redirectAccessor(Member method) {
+        String field = "L" + FIELD + ";";
+        String result = Descriptors.result(method.descriptor());
+        String value = result.equals("V") ? Descriptors.parameters(method.descriptor()).get(1) : "";
+        Reference onArray =
+                new Reference("java/lang/reflect/Array", method.name(), "(Ljava/lang/Object;I" + value + ")" + result);
+        Code code = method.code();
+        Patch body = code.patch().load(0).call(shim("Reflection", "toArray", "(" + field + ")Ljava/lang/Object;"));
+        if (value.isEmpty()) {
+            body.push(0).call(onArray);
         } else {
-            code.add(get(result, addressOfThis()));
+            body.op(Op.DUP).push(0).load(2, value).call(onArray)
+                    .load(0).call(shim("Reflection", "fromArray", "(Ljava/lang/Object;" + field + ")V"));
         }
-        code.add(list(new InsnNode(result.getOpcode(IRETURN)), original, new FrameNode(F_SAME, 0, null, 0, null),
-                new InsnNode(NOP)));
-        return code;
-    }
-
-    private static InsnList addressOfThis() {
-        return list(new VarInsnNode(ALOAD, 0), shim("Reflection", "address", "(Ljava/lang/reflect/Field;)I"));
+        code.prependIf(code.patch().load(0).call(shim("Reflection", "isKept", "(" + field + ")Z")),
+                body.returns(result));
     }
 }

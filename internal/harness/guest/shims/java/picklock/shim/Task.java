@@ -10,6 +10,7 @@ final class Task {
     final Node node = Scheduler.node;
     final List<Object> monitors = new ArrayList<>();
     final Spinning spinning = new Spinning();
+    final TimeSlice slice = new TimeSlice();
 
     /** The number of the call that it works for. */
     long purpose;

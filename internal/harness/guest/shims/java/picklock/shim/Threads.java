@@ -6,8 +6,6 @@ import static picklock.shim.Scheduler.NEVER;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import jdk.internal.misc.Unsafe;
 
@@ -35,23 +33,14 @@ public final class Threads {
 
     @Hook(value = THREAD, receiver = true)
     public static void dispatchUncaughtException(Thread thread, Throwable error) {
-        if (Scheduler.node.ended) {
+        if (Scheduler.node.ended || error instanceof Scheduler.Killed) {
             return;
         }
         if (Stacks.isDefect(error)) {
             Stacks.abort(error);
         } else { // only the thread ends, as in production
+            Stacks.raisedInBackground(error);
             thread.getUncaughtExceptionHandler().uncaughtException(thread, error);
-        }
-    }
-
-    /** An executor keeps the exception of a task to itself. */
-    @Hook(value = "java/util/concurrent/FutureTask", receiver = true, at = ENTRY)
-    public static void setException(Object future, Throwable error) {
-        if (Stacks.isDefect(error)) {
-            Stacks.abort(error);
-        } else if (!(error instanceof InterruptedException || error instanceof Scheduler.Killed)) {
-            System.out.println("Exception in a task of an executor: " + Stacks.describe(error));
         }
     }
 
@@ -105,6 +94,14 @@ public final class Threads {
         } else if (!Scheduler.block(() -> !isAlive(thread), Scheduler.timeout(millis), true)) {
             Scheduler.checkInterrupt();
         }
+    }
+
+    @Hook(value = THREAD, receiver = true, at = CALLS)
+    public static boolean join(Thread thread, Duration span) throws InterruptedException {
+        if (span.compareTo(Duration.ZERO) > 0) {
+            join(thread, span.plusNanos(999_999).toMillis());
+        }
+        return !isAlive(thread);
     }
 
     @Hook(value = THREAD, at = CALLS)
@@ -178,15 +175,5 @@ public final class Threads {
             throw Stacks.spoil("two machines use the thread " + thread.getName()
                     + ": keep it out of the JDK's global state, such as system properties and log handlers");
         }
-    }
-
-    /** The JDK has one thread for the timeouts of all futures. */
-    @Hook("java/util/concurrent/CompletableFuture$Delayer")
-    public static ScheduledFuture<?> delay(Runnable command, long delay, TimeUnit unit) {
-        Node node = Scheduler.node;
-        if (node.delayer == null) {
-            node.delayer = Executors.newSingleThreadScheduledExecutor();
-        }
-        return node.delayer.schedule(command, delay, unit);
     }
 }

@@ -1,0 +1,95 @@
+package guest
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+func TestJavaProgramsRunAsWithoutTheShim(t *testing.T) {
+	launch := prepare(t, File{Path: "testdata/jvm/Parity.java"})
+	arguments := launch.Args
+	interfaces := slices.IndexFunc(arguments, func(a string) bool { return strings.HasPrefix(a, "-Xbootclasspath") })
+	classpath := arguments[slices.Index(arguments, "-cp")+1]
+	output, err := exec.CommandContext(t.Context(), "java", arguments[interfaces], "-cp", classpath, "Parity").Output()
+	want := strings.Split(strings.TrimSpace(string(output)), "\n")
+	if err != nil || len(want) != 37 {
+		t.Fatalf("without the shim: %v\n%s", err, output)
+	}
+	for _, shared := range []string{"", "programs"} { // as the application's own classes, and as a library's
+		arguments[len(arguments)-1] = shared
+		outcome := start(t, launch).run(t, "job", "lock", "", 1)
+		for _, machine := range []string{"c1", "c2"} {
+			if !slices.Equal(printed(outcome, machine), want) {
+				t.Fatalf("%s differs with --shared %q:\n%s\nwant:\n%s", machine, shared, transcript(outcome), output)
+			}
+		}
+	}
+}
+
+func TestJavaPatchedLibrariesVerify(t *testing.T) {
+	s := withMaven(t, "testdata/jvm/Verifier.java")
+	s.testTwice(t, "zookeeper", `^\d{3,}\n--\n.*acquire ok`)
+}
+
+// Preemption points make a method of 15 KB longer than a short jump can span.
+func TestJavaLongMethods(t *testing.T) {
+	body := strings.Repeat("n++;\n", 1500)
+	path := writeFile(t, "Large.java", fmt.Sprintf(`public class Large implements picklock.Lock {
+  static class Loop { int n; int f() { for (;;) { if (n > 2000) return n; %[1]s } } }
+  public Large(picklock.Machine m) { System.out.println(m.key().equals("loop") ? new Loop().f() : new Branch().f()); }
+  public boolean lock(long wait, Runnable lost) { return true; }
+  public void unlock() {}
+}
+class Branch { int n; int f() { if (n == 0) { %[1]s } return n; } }`, body))
+	s := start(t, prepare(t, File{Path: path}))
+	s.testTwice(t, "loop", `^3000\n--`)
+	s.testTwice(t, "branch", `unsupported .*Branch: the method f would have a conditional jump over more than 32 KB`)
+}
+
+func TestJavaRetryDuringCloseIsNoSpinLoop(t *testing.T) {
+	needLibraries(t)
+	l := start(t, prepare(t, File{Path: "testdata/jvm/RetryOnClose.java"})).Locks[0]
+	suite := l.Description.Suite()
+	stop := suite[slices.IndexFunc(suite, func(s *scenarios.Scenario) bool { return s.Name == "loop-stop" })]
+	outcome, err := runner.Finish(t, setupOf((*runner.Locks)(nil).With(l.Entry), l, stop, 1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	stopped := slices.ContainsFunc(outcome.Timeline.Events, func(e history.Event) bool { return e.F == history.Return })
+	if found, is := outcome.Find(runner.Wanted{}); is || !stopped {
+		t.Errorf("violated %q, or no loop has returned:\n%s", found.Property, transcript(outcome))
+	}
+}
+
+func TestJavaCompilerMessages(t *testing.T) {
+	if os.PathSeparator != '/' {
+		t.Skip("guests need a Unix system")
+	}
+	root := writeTree(t, map[string]string{"lib/lombok-1.jar": "", "java": ""})
+	for release, supported := range map[string]bool{"1.8.0": false, "17.0.1": true, "25": true, "26-ea": false} {
+		script := []byte("#!/bin/sh\necho javac " + release + "; exit 1")
+		if err := os.WriteFile(filepath.Join(root, "javac"), script, 0o700); err != nil {
+			t.Fatal(err)
+		}
+		javac, err := findCompiler(t.Context(), filepath.Join(root, "java"))
+		if (err == nil) != supported {
+			t.Errorf("JDK %s: %v", release, err)
+		}
+		for classpath, advice := range map[string]string{"/lib/*": "Lombok", "/lib": "libraries go in"} {
+			failure, is := errors.AsType[*LoadError](javac.compileFile(t.Context(), "A.java", root, root+classpath))
+			if !is || !strings.Contains(failure.Message, advice) {
+				t.Errorf("with %s: %v", classpath, failure)
+			}
+		}
+	}
+}

@@ -1,0 +1,10 @@
+/**
+ * Patches class files, as described in chapter 4 of the JVM specification. No bytecode library is common to all
+ * supported JDKs, and the shim is built from source with the JDK alone.
+ *
+ * <p>A patch leaves the types at every jump target as they are, so stack map frames are only moved, never computed.
+ * Constants are only appended, so everything that is not patched is copied without being parsed.
+ *
+ * <p>This code runs while the JDK's own classes load, and must therefore use no lambdas or streams.
+ */
+package picklock.shim.classfile;

@@ -1,0 +1,31 @@
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+
+/** Prints the result of each small program, with or without the shim. */
+public class Parity implements picklock.Lock {
+    public Parity(picklock.Machine m) {}
+
+    public static void main(String[] arguments) throws Exception {
+        for (Class<?> c : List.of(programs.Initializers.class, programs.Language.class, programs.Concurrency.class)) {
+            Method[] methods = c.getDeclaredMethods();
+            Arrays.sort(methods, Comparator.comparing(Method::getName));
+            for (Method program : methods) {
+                if (Modifier.isPublic(program.getModifiers())) {
+                    System.out.println(program.getName() + ": " + programs.Language.Result.of(() -> program.invoke(null)));
+                }
+            }
+        }
+    }
+
+    @Override
+    public boolean lock(long wait, Runnable lost) throws Exception {
+        main(null);
+        return true;
+    }
+
+    @Override
+    public void unlock() {}
+}
