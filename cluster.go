@@ -2,7 +2,6 @@ package picklock
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 
@@ -12,7 +11,7 @@ import (
 	simredis "github.com/picklock-dev/picklock/sim/redis"
 )
 
-// Cluster connects go-redis to the Redis Cluster of a Lock that sets Cluster. Protocol and timeouts are those of
+// Cluster connects go-redis to the Redis Cluster of a test that sets Cluster. Protocol and timeouts are those of
 // [Machine.Redis]. Like any ClusterClient it follows redirections and resends after network errors, up to MaxRedirects
 // times. Other cluster clients take [Machine.Servers] and [Machine.Dial].
 func (m *Machine) Cluster(change ...func(*redis.ClusterOptions)) *redis.ClusterClient {
@@ -37,13 +36,16 @@ func (m *Machine) Cluster(change ...func(*redis.ClusterOptions)) *redis.ClusterC
 
 // checkRedis validates the fields that describe the Redis deployment.
 func (l Lock) checkRedis(subject string) error {
+	const mostServers = 15
 	switch _, err := simredis.ParseVersion(l.ServerVersion); {
-	case l.ZooKeeper && l.ServerVersion != "" && subject != "Lock":
-		return fmt.Errorf("the %s has ZooKeeper, but ServerVersion is for Redis: leave it out", subject)
 	case l.ZooKeeper && (l.Cluster || l.ServerVersion != ""):
-		return errors.New("the Lock has ZooKeeper, but Cluster and ServerVersion are for Redis: leave them out")
+		return fmt.Errorf("the %s has ZooKeeper, but Cluster and ServerVersion are for Redis: leave them out", subject)
+	case l.ZooKeeper && l.Servers > 1:
+		return fmt.Errorf("the %s has ZooKeeper and several Servers, which are for Redis: leave Servers out", subject)
 	case l.Cluster && l.Servers > 1:
-		return errors.New("the Lock has Cluster and several Servers: a cluster counts as one, so leave Servers out")
+		return fmt.Errorf("the %s has Cluster and several Servers: a cluster counts as one, so leave Servers out", subject)
+	case l.Servers < 0 || l.Servers > mostServers:
+		return fmt.Errorf("the %s has %d Servers: want 1 to %d", subject, l.Servers, mostServers)
 	case err != nil:
 		return fmt.Errorf("the %s's ServerVersion: %w", subject, err)
 	}

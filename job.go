@@ -34,6 +34,8 @@ type Job struct {
 	// These are as in [Lock].
 	Recovery      time.Duration
 	ZooKeeper     bool
+	Cluster       bool
+	Servers       int
 	ServerVersion string
 	Strict        []string
 	Known         []Defect
@@ -56,6 +58,8 @@ type Leader struct {
 
 	// These are as in [Lock].
 	ZooKeeper     bool
+	Cluster       bool
+	Servers       int
 	ServerVersion string
 	Strict        []string
 	Known         []Defect
@@ -72,7 +76,7 @@ func TestJob(t *testing.T, job Job) {
 	if err != nil {
 		t.Fatalf("picklock: %v", err)
 	}
-	driver.Test(t, entry, 0, job.Lease)
+	driver.Test(t, entry, job.Servers, job.Lease)
 }
 
 // TestLeader runs a leader loop on several machines, with and without faults. It fails the test if nobody does the
@@ -84,7 +88,7 @@ func TestLeader(t *testing.T, leader Leader) {
 	if err != nil {
 		t.Fatalf("picklock: %v", err)
 	}
-	driver.Test(t, entry, 0, leader.Lease)
+	driver.Test(t, entry, leader.Servers, leader.Lease)
 }
 
 // ErrWork is what [Machine.Work] returns when the scenario has the work fail.
@@ -117,6 +121,7 @@ const (
 func (j Job) Entry(name string) (impl.Entry, error) {
 	f := function{"Job", j.New, Lock{
 		Lease: j.Lease, Recovery: j.Recovery, ZooKeeper: j.ZooKeeper, ServerVersion: j.ServerVersion,
+		Cluster: j.Cluster, Servers: j.Servers,
 		Strict: j.Strict, Known: j.Known, Confined: j.Confined, Writable: j.Writable,
 	}}
 	return f.entry(name,
@@ -129,12 +134,12 @@ func (j Job) Entry(name string) (impl.Entry, error) {
 func (l Leader) Entry(name string) (impl.Entry, error) {
 	f := function{"Leader", l.New, Lock{
 		Lease: l.Lease, ZooKeeper: l.ZooKeeper, ServerVersion: l.ServerVersion, Strict: l.Strict, Known: l.Known,
-		Confined: l.Confined, Writable: l.Writable,
+		Cluster: l.Cluster, Servers: l.Servers, Confined: l.Confined, Writable: l.Writable,
 	}}
 	var tooSoon, restarts error
 	if l.Within <= l.Lease {
-		tooSoon = fmt.Errorf("the Leader has a Within of %v, but a leader that crashes keeps the others out for its Lease "+
-			"of %v: want more, such as three leases", l.Within, l.Lease)
+		tooSoon = declared.BadTime("the Leader has a %s of %v, but a leader that crashes keeps the others out for its %s "+
+			"of %v: want more, such as three leases", declared.Option("Within"), l.Within, declared.Option("Lease"), l.Lease)
 	}
 	if l.Restarts != 0 {
 		restarts = f.allows("Restarts", l.Restarts, 10*time.Millisecond, mostSpan)
@@ -150,16 +155,16 @@ type function struct {
 	shared  Lock
 }
 
-func (f function) requires(field string, d, least, most time.Duration, meaning string) error {
+func (f function) requires(field declared.Option, d, least, most time.Duration, meaning string) error {
 	if d == 0 {
-		return fmt.Errorf("the %s has no %s: state %s", f.subject, field, meaning)
+		return declared.BadTime("the %s has no %s: state %s", f.subject, field, meaning)
 	}
 	return f.allows(field, d, least, most)
 }
 
-func (f function) allows(field string, d, least, most time.Duration) error {
+func (f function) allows(field declared.Option, d, least, most time.Duration) error {
 	if d < least || d > most {
-		return fmt.Errorf("the %s's %s is %v: want %v to %v", f.subject, field, d, least, most)
+		return declared.BadTime("the %s's %s is %v: want %v to %v", f.subject, field, d, least, most)
 	}
 	return nil
 }

@@ -232,7 +232,6 @@ func (m *Machine) Environment() impl.Environment {
 
 // check reports what no scenario can be made for.
 func (l Lock) check() error {
-	const mostServers = 15
 	if err := l.checkRedis("Lock"); err != nil {
 		return err
 	}
@@ -243,10 +242,6 @@ func (l Lock) check() error {
 		return fmt.Errorf("the Lock has a Lease of %v: want 1ms to 1h", l.Lease)
 	case l.Recovery < 0 || l.Recovery > time.Hour:
 		return fmt.Errorf("the Lock has a Recovery of %v: want 0 to 1h", l.Recovery)
-	case l.ZooKeeper && l.Servers > 1:
-		return errors.New("the Lock has ZooKeeper and several Servers, which are for Redis: leave Servers out")
-	case l.Servers < 0 || l.Servers > mostServers:
-		return fmt.Errorf("the Lock has %d Servers: want 1 to %d", l.Servers, mostServers)
 	case l.ZooKeeper && l.Extends:
 		return errors.New("the Lock has ZooKeeper and Extends, but a session has no lease to extend: leave Extends out")
 	case l.ZooKeeper && l.LeasePerCall:

@@ -18,7 +18,7 @@ func (tl *Timeline) aborted() []Verdict {
 	e := &tl.Events[len(tl.Events)-1]
 	v := Violation{
 		Kind: e.Command, Key: e.Key, Events: []int64{e.Index}, From: e.Time, To: e.Time,
-		Text: sentence("%s on %s at %v: %s", e.Command, e.Node, e.Time, e.Error),
+		Text: sentence("%s on %s at %v: %s", tl.Header.AbortKind(e), e.Node, e.Time, e.Error),
 	}
 	for _, c := range tl.clients {
 		if c.node == e.Node {

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
@@ -78,15 +79,24 @@ func (in *lockSource) failedTests() (rows []ci.Row) {
 	if in.pkg == nil {
 		return nil
 	}
-	for _, f := range in.pkg.Failed {
-		name := filepath.ToSlash(in.pkg.Name)
+	name := filepath.ToSlash(in.pkg.Name)
+	add := func(test string, p ci.Problem) {
+		p.Kind = kindTestFailed
 		rows = append(rows, besideRow(ci.Row{
-			Scenario: name, File: name, Implementation: visible.Line(f.Name), Transport: string(runner.Wire),
+			Scenario: name, File: name, Implementation: visible.Line(test), Transport: string(runner.Wire),
 			Hash: fmt.Sprintf("%016x", 0),
-		}, ci.Problem{
-			Kind: kindTestFailed, Text: "the test fails without running a lock, so its locks may be missing; correct it",
+		}, p))
+	}
+	for _, f := range in.pkg.Failed {
+		add(f.Name, ci.Problem{
+			Text:  "the test fails without running a lock, so its locks may be missing; correct it",
 			Story: kept.Lines(f.Output) + "\n",
-		}))
+		})
+	}
+	if e := in.unloadable; e != nil {
+		p, at := ci.Problem{Text: visible.Line(e.Message)}, lockcode.Blame(lockcode.Parse(e.Detail))
+		p.File, p.Line = inRepository(at.File, at.Line)
+		add("loading", p)
 	}
 	return rows
 }

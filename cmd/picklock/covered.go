@@ -5,13 +5,14 @@ import (
 	"io"
 
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/harness/account"
 	"github.com/picklock-dev/picklock/internal/harness/covered"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// writeCoverage says what the passes of --in did and did not check. Unless verbose, it only counts the overlaps that a
-// job could not avoid.
+// writeCoverage says what the applications of --in did, and what a pass did and did not check. Unless verbose, the
+// latter only counts the overlaps that a job could not avoid.
 func (in *lockSource) writeCoverage(out io.Writer, rows []*campaign.Row, verbose bool) {
 	describe := covered.Unavoidable
 	if verbose {
@@ -19,8 +20,14 @@ func (in *lockSource) writeCoverage(out io.Writer, rows []*campaign.Row, verbose
 	}
 	for _, lock := range in.described() {
 		own := decide.Of(rows, lock.Name)
-		lines := describe(own)
-		if len(lines) == 0 || campaign.Conclude(own) != campaign.AsExpected {
+		var lines []string
+		for _, a := range account.Of(own) {
+			lines = account.Lines(&a, own, verbose)
+		}
+		if campaign.Conclude(own) == campaign.AsExpected {
+			lines = append(lines, describe(own)...)
+		}
+		if len(lines) == 0 {
 			continue
 		}
 		fmt.Fprintf(out, "\n%s:\n", visible.Line(lock.Name))

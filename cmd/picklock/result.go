@@ -49,6 +49,7 @@ func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, others []ci.Ro
 	printed := false
 	text := func(out io.Writer) {
 		printed = true
+		writeDoubts(out, result)
 		r.writeDefects(out, rows, result, decided.Defects, examples)
 		r.writeText(cmd.Context(), out, rows, result, decided.Defects)
 	}
@@ -84,6 +85,8 @@ func (r *reporter) resultOf(
 ) *ci.Campaign {
 	result := &ci.Campaign{Schema: ci.Schema, Version: kept.Version(), Complete: decided.Complete, Rows: []ci.Row{}}
 	var counted []*campaign.Row
+	result.Applications = applicationsOf(rows)
+	seen := causes{}
 	for _, row := range rows {
 		if !row.Shard.Whole() {
 			result.Shard = row.Shard.String()
@@ -101,6 +104,7 @@ func (r *reporter) resultOf(
 		}
 		if !own.LeftOut {
 			counted = append(counted, row)
+			seen.markRepeated(row, own.Problems)
 		}
 		result.Rows = append(result.Rows, own)
 	}
@@ -190,7 +194,7 @@ func (in *lockSource) problemOf(row *campaign.Row, reason campaign.Reason, viola
 		Kind: string(reason.Kind), Property: string(reason.Property), Severity: severity(reason.Conclusion),
 		Text: reason.Text, Weight: int(reason.Conclusion), Defects: reason.Defects,
 	}
-	if len(reason.Seeds) > 0 {
+	if p.File, p.Line = inRepository(reason.File, reason.Line); len(reason.Seeds) > 0 {
 		p.Seeds, p.Command = reason.Seeds.String(), in.reproduce(row, reason)
 	}
 	if violation != nil && reason.Kind == campaign.KindViolated {
@@ -231,10 +235,15 @@ func (r *reporter) writeText(
 	writeBesides(out, result.Rows[len(rows):])
 	own = slices.DeleteFunc(slices.Clone(own), func(row ci.Row) bool { return row.LeftOut })
 	r.writeRows(out, own)
+	repeated := 0
 	warned := map[[2]string]bool{} // many scenarios show the same warning
 	for _, row := range own {
+		if onlyRepeats(row) && !r.verbose {
+			repeated++
+			continue
+		}
 		row.Problems = slices.DeleteFunc(slices.Clone(row.Problems), func(p ci.Problem) bool {
-			return p.Kind == string(campaign.KindWarning) && p.Severity == ci.Note && warned[warningKey(&row, p)]
+			return p.Repeated || p.Kind == string(campaign.KindWarning) && p.Severity == ci.Note && warned[warningKey(&row, p)]
 		})
 		routine := explained(row) || !slices.ContainsFunc(row.Problems, func(p ci.Problem) bool {
 			return p.Kind != string(campaign.KindAlso) && p.Kind != string(campaign.KindEndedEarly)
@@ -246,6 +255,7 @@ func (r *reporter) writeText(
 			}
 		}
 	}
+	writeRepeats(out, repeated)
 	for _, row := range rows {
 		if row.Unstable.Seeds > 0 && ctx.Err() == nil {
 			setup := rowSetup(row, row.Unstable.First[0].Seed)
@@ -324,6 +334,9 @@ func (r *reporter) writeRows(out io.Writer, rows []ci.Row) {
 	}
 	var cells [][]string
 	for _, row := range rows {
+		if onlyRepeats(row) && !r.verbose {
+			continue
+		}
 		seeds := fmt.Sprint(row.Ran)
 		if row.Ran < row.Wanted {
 			seeds += fmt.Sprintf(" of %d", row.Wanted)

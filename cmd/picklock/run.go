@@ -163,11 +163,9 @@ func (r *runCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Camp
 		return nil, usage("--max-failures %d: want a number above zero", r.mostFailures)
 	}
 	if stored != nil {
-		c.Scenarios = stored.Scenarios
+		c.Scenarios, c.Only = stored.Scenarios, stored.Only
 	} else if len(args) == 0 && r.in.pkg != nil {
-		if c.Scenarios, err = r.in.suite(""); err != nil {
-			return nil, err
-		}
+		c.SetSuites(r.in.described())
 	} else if len(args) == 0 {
 		c.Scenarios = scenarios.Library()
 	}

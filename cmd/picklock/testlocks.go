@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/harness/guest"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -27,6 +28,8 @@ type lockSource struct {
 	chosen []campaign.Description
 	// onFailedTests is called instead of the command if failed tests have left no lock; it may be nil.
 	onFailedTests func(*cobra.Command) error
+	// unloadable says why the file of --in could not be loaded; nil if it was.
+	unloadable *guest.LoadError
 }
 
 // takesPackage makes a command with the flag --in. Its lockSource is valid while it runs.
@@ -63,7 +66,8 @@ func takesPackage(newCommand func(*lockSource) *cobra.Command) *cobra.Command {
 		if err := guests.open(cmd.Context(), p, cmd.ErrOrStderr()); cmd.Context().Err() != nil {
 			return &exitError{exitUnknown, "interrupted"}
 		} else if err != nil {
-			if err = fmt.Errorf("--in %s: %w", p.Name, err); len(p.Failed) > 0 && in.onFailedTests != nil {
+			in.unloadable, _ = errors.AsType[*guest.LoadError](err)
+			if err = fmt.Errorf("--in %s: %w", p.Name, err); len(in.failedTests()) > 0 && in.onFailedTests != nil {
 				err = errors.Join(err, in.onFailedTests(cmd))
 			}
 			return err

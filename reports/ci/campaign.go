@@ -32,7 +32,9 @@ type Campaign struct {
 	Rows     []Row  `json:"rows"`
 	// Defects are those that fail a lock, the most frequent first, and then the accepted ones.
 	Defects []Defect `json:"defects,omitempty"`
-	Now     *Now     `json:"now,omitempty"` // while it runs
+	// Applications has an entry for each job and leader loop.
+	Applications []Application `json:"applications,omitempty"`
+	Now          *Now          `json:"now,omitempty"` // while it runs
 }
 
 // Now says how a campaign under way gets on.
@@ -128,6 +130,8 @@ type Problem struct {
 	Defects []string `json:"defects,omitempty"`
 	// Weight orders the problems of all rows; the heaviest is told first.
 	Weight int `json:"-"`
+	// Repeated says that an earlier row of the lock has a problem with the same cause.
+	Repeated bool `json:"-"`
 }
 
 // rule names what a problem is about, in one word.
@@ -180,11 +184,12 @@ func (x placed) location() (file string, line int) {
 // problems lists the failing defects, and what else is more than a note about rows that were not left out. The
 // weightiest come first.
 func (c *Campaign) problems() []placed {
-	all := c.defects()
+	all := append(c.defects(), c.doubts()...)
 	for i := range c.Rows {
 		for j := range c.Rows[i].Problems {
 			p := &c.Rows[i].Problems[j]
-			if listed := len(p.Defects) > 0 && len(c.Defects) > 0; p.Severity != Note && !c.Rows[i].LeftOut && !listed {
+			listed := p.Repeated || len(p.Defects) > 0 && len(c.Defects) > 0
+			if p.Severity != Note && !c.Rows[i].LeftOut && !listed {
 				all = append(all, placed{row: &c.Rows[i], problem: p})
 			}
 		}

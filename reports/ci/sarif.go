@@ -120,6 +120,8 @@ var descriptions = map[string]string{
 	"unsupported":       "The lock uses a feature that the simulated server lacks.",
 	"interrupted":       "The campaign was interrupted.",
 	"nothing-ran":       "No seed was run.",
+	NeverCompletes:      "No call of a job returns normally after its work.",
+	LeaseDiffers:        "The declared lease is not the TTL that the application sets.",
 }
 
 // WriteSARIF writes the campaign's problems as a SARIF 2.1.0 log.

@@ -31,7 +31,8 @@ func (t *teller) eventSteps() (steps []ranked) {
 			s.essential, stalls[e.Command] = s.fault, chronicle.ReadFault(e.Command).Kind == faults.Stall
 		case e.Time < t.since && !named && i < t.first-farBack:
 		case e.F == history.Abort:
-			s.Who, s.Text, s.Source = cmp.Or(e.Node, "lock"), e.Command+": "+clip(e.Error, 200), t.abortSource()
+			s.Who, s.Source = cmp.Or(e.Node, "lock"), t.abortSource()
+			s.Text = t.c.Header.AbortKind(e) + ": " + clip(e.Error, 200)
 		case e.F == history.Healed && planned > e.Time:
 			s.Who, s.Text, s.rank = "test", "ends all faults", important
 		case e.F == history.Healed && t.waiting && faulty:

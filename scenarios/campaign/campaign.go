@@ -25,6 +25,8 @@ type Campaign struct {
 	Scenarios []*scenarios.Scenario
 	// Implementations to run in every scenario; none = those for which the scenario states an expectation.
 	Implementations []string
+	// Only has the scenarios that are for some of the implementations, with their names. See SetSuites.
+	Only map[*scenarios.Scenario][]string
 	// Locks has the implementations; nil = the catalogue of this program.
 	Locks *runner.Locks
 	// Seeds to run; none = for each row what its expectation asks for, see DefaultSeeds.
@@ -169,6 +171,9 @@ func (c *Campaign) rows() ([]*Row, error) {
 	var rows []*Row
 	for _, s := range c.Scenarios {
 		names := c.Implementations
+		if only := c.Only[s]; only != nil {
+			names = only
+		}
 		if len(names) == 0 {
 			for _, e := range s.Implementations {
 				names = append(names, e.Implementation)

@@ -79,6 +79,7 @@ type journalDocument struct {
 	Twice           bool              `json:"twice,omitempty"`
 	Oversleep       bool              `json:"oversleep,omitempty"`
 	Sparing         []string          `json:"sparing,omitempty"`
+	Only            [][]string        `json:"only,omitempty"` // Campaign.Only of each scenario
 }
 
 // journalScenario is a scenario as the user named it, with the text of its file.
@@ -122,6 +123,9 @@ func documentOf(c *Campaign, b Build) journalDocument {
 	}
 	for _, s := range c.Scenarios {
 		d.Scenarios = append(d.Scenarios, journalScenario{s.Word(), s.Source != "", string(s.Text)})
+		if len(c.Only) > 0 {
+			d.Only = append(d.Only, c.Only[s])
+		}
 	}
 	return d
 }
@@ -325,7 +329,7 @@ func (j *Journal) Campaign() (*Campaign, error) {
 	d := &j.document
 	c := &Campaign{
 		Implementations: d.Implementations, Transport: d.Transport, Strategy: d.Strategy, Twice: d.Twice, Journal: j,
-		Shard: d.Shard, Oversleep: d.Oversleep, Sparing: d.Sparing,
+		Shard: d.Shard, Oversleep: d.Oversleep, Sparing: d.Sparing, Only: map[*scenarios.Scenario][]string{},
 	}
 	var err error
 	if d.Seeds != "" {
@@ -333,7 +337,7 @@ func (j *Journal) Campaign() (*Campaign, error) {
 			return nil, fmt.Errorf("%s: %w", j.dir, err)
 		}
 	}
-	for _, kept := range d.Scenarios {
+	for i, kept := range d.Scenarios {
 		s, err := kept.parse()
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", j.dir, err)
@@ -341,7 +345,9 @@ func (j *Journal) Campaign() (*Campaign, error) {
 		if s.Source = ""; kept.Own {
 			s.Source = kept.Word
 		}
-		c.Scenarios = append(c.Scenarios, s)
+		if c.Scenarios = append(c.Scenarios, s); i < len(d.Only) && d.Only[i] != nil {
+			c.Only[s] = d.Only[i]
+		}
 	}
 	return c, nil
 }
@@ -359,7 +365,8 @@ func (d journalDocument) fits(other journalDocument) error {
 		return differ("the versions of picklock", d.Build.Version, other.Build.Version)
 	case d.Build.Sum != other.Build.Sum:
 		return errors.New("it was started by another build, whose results could differ")
-	case !slices.EqualFunc(d.Scenarios, other.Scenarios, journalScenario.same):
+	case !slices.EqualFunc(d.Scenarios, other.Scenarios, journalScenario.same),
+		!slices.EqualFunc(d.Only, other.Only, slices.Equal):
 		return errors.New("the scenarios differ, or what is in their files")
 	case !slices.Equal(d.Implementations, other.Implementations):
 		return differ("the implementations", fmt.Sprint(d.Implementations), fmt.Sprint(other.Implementations))

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/scenarios"
 )
@@ -52,6 +53,11 @@ type Reason struct {
 	Kind Kind
 	// Defects names the unaccepted defects, or the warning, that the reason comes from.
 	Defects []string
+	// Cause is equal in the reasons of several rows that need to be shown only once; "" = it is this row's own.
+	Cause string
+	// File and Line locate it in the code under test, if that is known without a counterexample.
+	File string
+	Line int
 }
 
 // Kind is a kind of reason.
@@ -110,7 +116,7 @@ func judge(row *Row) Judgement {
 	j.failures()
 	if row.Unsupported.Seeds > 0 {
 		first := row.Unsupported.First[0]
-		j.add(Inconclusive, KindUnsupported, one(first.Seed), "the result is unknown: %s", first.Text)
+		j.locate(j.add(Inconclusive, KindUnsupported, one(first.Seed), "the result is unknown: %s", first.Text), first)
 	} else if row.Shard.Whole() { // these need all seeds, so a shard leaves them to the merge
 		j.finds()
 		j.staleEntries()
@@ -149,6 +155,8 @@ func (j *judging) failures() {
 	for _, crash := range j.row.UnacceptedCrashes() {
 		headline, _, _ := strings.Cut(crash.Crash, "\n")
 		r := j.add(Violation, KindCrashed, one(crash.Seed), "seed %d: %s", crash.Seed, headline)
+		at := lockcode.Blame(lockcode.Parse(crash.Crash))
+		r.File, r.Line = at.File, at.Line
 		if r.Property = checker.LockCode; crash.Name != "" {
 			r.Defects = []string{crash.Name}
 		}
@@ -158,7 +166,8 @@ func (j *judging) failures() {
 		if n == j.row.Starved {
 			j.add(Inconclusive, KindInterrupted, one(first.Seed), "the result of seed %d is unknown: %s", first.Seed, first.Text)
 		} else {
-			j.add(Broken, KindFailed, one(first.Seed), "seed %d could not be finished%s: %s", first.Seed, others(n), first.Text)
+			j.locate(j.add(Broken, KindFailed, one(first.Seed), "seed %d could not be finished%s: %s", first.Seed, others(n),
+				first.Text), first)
 		}
 	}
 	if n := j.row.Unstable.Seeds; n > 0 {
@@ -183,7 +192,7 @@ func (j *judging) tests() {
 				p.GaveUp, j.row.Ran)
 		} else if p.Property == checker.MutualExclusion && p.Untested() && !j.row.expectsFailure() {
 			// Where something else must be found, such as a queue that does not move, there may be no second holder.
-			j.add(Inconclusive, KindUntested, nil, "%s", unexercised(j.row))
+			j.addObstacles(j.add(Inconclusive, KindUntested, nil, "%s", unexercised(j.row)))
 		}
 	}
 	for _, f := range j.row.Faults {

@@ -40,6 +40,10 @@ type Tally struct {
 	Starved int `json:"starved,omitempty"`
 	// Defects groups the failing seeds by name, if the campaign names them.
 	Defects []Defect `json:"defects,omitempty"` // sorted by name
+	// Calls counts how those of a job or a leader loop ended; nil for a lock.
+	Calls *tally.Calls `json:"calls,omitempty"`
+	// Blame is of the first seed of Failures or Unsupported whose line is known.
+	Blame Blame `json:"blame,omitzero"`
 }
 
 // Remarks are seeds of which something is to be said: how many they are, and the first ones that it is said of.
@@ -88,12 +92,15 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 	}
 	if outcome.Err != nil {
 		t := failed(seed, outcome.Err.Error())
+		_, at := lockcode.Describe(outcome.Err)
+		t.Blame = blame(seed, at.File, at.Line)
 		if t.Hash = outcome.Hash; errors.Is(outcome.Err, lockcode.ErrStarved) {
 			t.Starved = 1
 		}
 		return t
 	}
 	t := Tally{Ran: 1, Hash: outcome.Hash, Faults: make([]tally.Fault, faults), Marks: slices.Clone(outcome.Marks)}
+	t.Calls, t.Blame = outcome.Calls, blame(seed, outcome.Refused.File, outcome.Refused.Line)
 	if tl := outcome.Timeline; tl != nil && tl.Unsupported() != "" {
 		t.Unsupported = remark(seed, tl.Unsupported())
 	}
@@ -220,6 +227,7 @@ func (t *Tally) join(next *Tally) {
 		t.Marks[i] += seeds
 	}
 	t.Failures.join(next.Failures)
+	t.joinErrors(next)
 	t.Starved += next.Starved
 	t.Crashes.join(next.Crashes)
 	t.Unsupported.join(next.Unsupported)

@@ -22,6 +22,8 @@ func (rec *recording) endAborted() *Outcome {
 	case abort == nil:
 		return rec.outcome
 	case abort.Kind == lockcode.Unsupported:
+		at := lockcode.Blame(lockcode.Parse(abort.Stack))
+		rec.outcome.Refused.File, rec.outcome.Refused.Line = at.File, at.Line
 		return rec.endUnsupported(abort.Message)
 	}
 	return rec.endWith(history.Event{

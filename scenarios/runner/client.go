@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/declared"
@@ -148,7 +149,12 @@ func (c *client) connect() {
 
 // construct makes the lock of a machine that comes back, again and again while it cannot connect.
 func (c *client) construct() {
-	for c.lock == nil && !c.stopped() && c.newLock() != nil {
+	for c.lock == nil && !c.stopped() {
+		err := c.newLock()
+		if err == nil {
+			return
+		}
+		c.do(func() { c.run.noteError(tally.InConstructor, err, false) })
 		c.process.Clock().Sleep(firstPause)
 	}
 }

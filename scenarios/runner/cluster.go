@@ -48,6 +48,10 @@ func (r *redises) finish() {
 	rec := &r.run.recording
 	if (rec.outcome.Err != nil || r.run.setup.Plan == nil || r.erred.Load()) && len(r.machines) > 0 &&
 		!slices.ContainsFunc(r.machines, func(m *redis.Machine) bool { return !m.WantedCluster() }) {
-		rec.unsupported = cmp.Or(rec.unsupported, "the lock's client expects a Redis Cluster: set Cluster in the Lock")
+		s, remedy := r.run.policy.subject, "set the option cluster"
+		if !r.run.entry.Guest {
+			remedy = "set Cluster in the " + s.Type
+		}
+		rec.unsupported = cmp.Or(rec.unsupported, "the "+s.Name+"'s client expects a Redis Cluster: "+remedy)
 	}
 }

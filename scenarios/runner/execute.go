@@ -41,6 +41,7 @@ type run struct {
 	window     window
 	settling   settling
 	exposed    exposure
+	runaway    runaway
 	// These say that a fault of the plan ends calls, or their callers.
 	cancelsCalls, cancelsCallers bool
 
@@ -91,7 +92,8 @@ func (r *run) execute(t *testing.T) *recording {
 	result := sim.Run(t, config, body)
 	rec, o := &r.recording, r.recording.outcome
 	o.Plan, o.Origins, o.Swarmed, o.Targeted = r.setup.Plan, r.drawn.Templates, r.drawn.Swarmed, r.drawn.Targeted
-	o.Hash, o.Events, o.Trace, o.Output, o.Leaks = result.Hash, result.Events, result.Trace, result.Output, result.Leaks
+	o.Hash, o.Events, o.Trace, o.Output = result.Hash, result.Events, result.Trace, result.Output
+	r.policy.report(r, &result)
 	o.Instrumented, o.Err = sim.Instrumented(), cmp.Or(result.Err, o.Err)
 	if r.injector != nil {
 		o.Strikes = r.injector.Strikes()
@@ -109,6 +111,7 @@ func (r *run) fail(err error) { r.recording.outcome.Err = cmp.Or(r.recording.out
 func (r *run) over() bool {
 	r.recorder.noticeLosses()
 	r.enforceEventLimit()
+	r.stopRunaway()
 	return r.recording.outcome.Err != nil || r.recording.unsupported != "" || r.answered ||
 		r.schedule.GivenUp() || r.window.closed(r)
 }
@@ -246,6 +249,7 @@ func (c *testCase) header() history.Header {
 		Scenario: c.scenario.Name, Implementation: c.setup.Implementation, Seed: c.setup.Seed,
 		Transport: string(c.setup.Transport), Lock: c.scenario.Lock, Resource: scenarios.StoreMachine,
 		Lease: c.scenario.Lease, Plan: plan, Permits: c.permits(), Conditions: c.scenario.Conditions,
+		Guest:  c.entry.Guest,
 		Opaque: c.policy.opaque, LockKeys: c.footprint.keys, Renews: g.Renewed, Replicated: g.Replicated,
 		Checks: &history.Checks{
 			Grace: c.scenario.Grace, Reentrant: g.Reentrant, Fenced: g.Fenced, Leased: g.Leased, Fair: g.Fair,

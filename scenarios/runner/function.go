@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/declared"
@@ -27,6 +28,8 @@ type functions struct {
 	settledWorks atomic.Int64
 	// awaitsDuty says that the run goes on until a loop does the duty at the end of the workload.
 	awaitsDuty bool
+	// account counts how the calls have ended.
+	account tally.Calls
 }
 
 // functionCall is one call of a job or a loop.
@@ -39,6 +42,8 @@ type functionCall struct {
 	cancel    func(timeout bool)
 	cancelled bool // by a fault
 
+	enteredStandIn, workSucceeded bool
+
 	work
 }
 
@@ -47,6 +52,7 @@ type functionCall struct {
 func forFunction(entry *impl.Entry) policy {
 	p := userSupplied(entry)
 	p.learn, p.afterwards = learnNothing, endThere
+	p.report = (*run).reportCalls
 	p.explains = func(*scenarios.Scenario) bool { return false }
 	p.cancel, p.drains, p.ownKeys = (*run).cancelFunction, false, true
 	return p
@@ -80,6 +86,7 @@ func (c *client) callFunction(call *functionCall, begun, ended func()) {
 	c.do(func() {
 		call.returned = true
 		c.add(returned)
+		c.run.countCall(call, err)
 		if call.open && call.phase.Kind == faults.Acquire {
 			c.endPhase(history.Event{Type: history.Fail, F: history.Acquire, Error: returned.Error})
 		} else if call.open {

@@ -118,6 +118,7 @@ func (s standIn) Work(ctx context.Context) error {
 // workBegins begins a hold, unless other work of the call is running.
 func (c *client) workBegins(stack []evidence.Frame) {
 	r, call := c.run, c.function
+	call.enteredStandIn = true
 	if call.working++; call.working > 1 {
 		return
 	}
@@ -145,6 +146,7 @@ func (c *client) workEnds(result error) {
 	call := c.function
 	switch {
 	case result == nil:
+		call.workSucceeded = true
 	case result == declared.ErrWork: //nolint:errorlint // it is the stand-in's own
 		call.ending = history.WorkFailed
 	case call.cancelled:

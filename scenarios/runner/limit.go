@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/base/textfile"
 )
 
@@ -18,7 +19,11 @@ const defaultEventLimit = 500_000
 
 const eventLimitVariable = textfile.EventLimitVariable
 
+// eventLimit reads that limit, and checks the one on memory.
 func eventLimit() (int, error) {
+	if _, err := lockcode.MaxGrowth(); err != nil {
+		return 0, err
+	}
 	text := os.Getenv(eventLimitVariable)
 	if text == "" {
 		return defaultEventLimit, nil

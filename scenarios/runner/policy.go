@@ -10,6 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/sim"
 )
 
 // policy is all that a run does differently for a built-in lock, a user-supplied one, a job and a loop. It is chosen
@@ -41,6 +42,8 @@ type policy struct {
 	// learn finds the lock's footprint before the run. afterwards goes on when the workload is over.
 	learn      func(c *testCase, t *testing.T) error
 	afterwards func(r *run)
+	// report adds to the outcome what the ended world has left.
+	report func(*run, *sim.Result)
 	// entered is told of a successful acquire before it is counted, acquired when the engine records it.
 	entered, acquired func(c *client)
 	// assume is the deadline by which the workload goes where the lock states none; zero = it relies on the hold until
@@ -78,6 +81,7 @@ func forLock(entry *impl.Entry) policy {
 		seed:       func(*testing.T, uint64) {},
 		construct:  func(c *client) error { return c.newLock() },
 		watch:      watchRecords,
+		report:     (*run).reportLeaks,
 		learn:      learnNothing,
 		afterwards: endThere,
 		entered:    func(*client) {},
@@ -100,6 +104,7 @@ func userSupplied(entry *impl.Entry) policy {
 		seed:       chance.Seed,
 		construct:  func(*client) error { return nil },
 		watch:      watchWrites,
+		report:     (*run).reportLeaks,
 		learn:      (*testCase).learn,
 		afterwards: (*run).checkRecovery,
 		entered:    (*client).noteEndedLevels,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -100,6 +101,10 @@ type Outcome struct {
 	Warnings map[scenarios.Warning]string `json:",omitempty"`
 	// Output is what a user-supplied lock logged and printed, in the instrumented build and with a full trace.
 	Output []sim.Output
+	// Calls counts how those of a job or a leader loop ended; nil for a lock.
+	Calls *tally.Calls `json:",omitempty"`
+	// Refused is the line at which the code did something that is not simulated, if that is known.
+	Refused evidence.Frame `json:",omitzero"`
 	// Instrumented says that the instrumented build made the run.
 	Instrumented bool
 	// Evidence is what counterexamples show of requests, replies and source lines; nil without a full trace.

@@ -76,6 +76,10 @@ func PredateOversleep(entries []impl.KnownDefect) bool {
 	})
 }
 
+// OnlyOfLocks reports whether a job or a loop can no longer have a defect that 136acdfb reported for it. Its entry is
+// then not stale, since the user has fixed nothing.
+func OnlyOfLocks(name string) bool { return name == cause.OfCrash(cause.Leak).Name }
+
 // formerSignature is what 136acdfb printed for a signature. It left out the command that failed, and took a failed
 // connection for a background request.
 func formerSignature(signature string) string {

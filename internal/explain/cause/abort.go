@@ -1,10 +1,7 @@
 package cause
 
 import (
-	"regexp"
-	"runtime"
 	"slices"
-	"strconv"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
@@ -20,14 +17,11 @@ func Abort(h *history.History) *history.Event {
 	return nil
 }
 
-// stackFrame matches a frame as lockcode.Format writes it into a history.
-var stackFrame = regexp.MustCompile(`(?m)^(\S.*)\n\s+(.+):(\d+)$`)
-
 // AbortStack lists the lock's own frames at an abort, innermost first.
 func AbortStack(abort *history.Event) (stack []evidence.Frame) {
-	for _, m := range stackFrame.FindAllStringSubmatch(abort.Value, -1) {
-		if line, _ := strconv.Atoi(m[3]); lockcode.Owns(runtime.Frame{Function: m[1], File: m[2]}) {
-			stack = append(stack, evidence.Frame{File: m[2], Line: line, Function: m[1]})
+	for _, f := range lockcode.Parse(abort.Value) {
+		if lockcode.Owns(f) {
+			stack = append(stack, evidence.Frame{File: f.File, Line: f.Line, Function: f.Function})
 		}
 	}
 	return stack

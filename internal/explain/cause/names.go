@@ -184,14 +184,14 @@ const (
 
 // codeRows: the lock's own code fails.
 var codeRows = []*Kind{
-	row("code/panic/acquire", "an acquire panics", has(Aborted, as(lockcode.Panic), by(ledger.Acquire))),
-	row("code/panic/release", "a release panics", has(Aborted, as(lockcode.Panic), by(ledger.Release))),
-	row("code/panic/extend", "Extend panics", has(Aborted, as(lockcode.Panic), by(ledger.Renewal))),
-	row("code/panic/other", "the lock panics or throws", has(Aborted, as(lockcode.Panic))),
+	row("code/panic/acquire", "an acquire has a fatal error", has(Aborted, as(lockcode.Panic), by(ledger.Acquire))),
+	row("code/panic/release", "a release has a fatal error", has(Aborted, as(lockcode.Panic), by(ledger.Release))),
+	row("code/panic/extend", "Extend has a fatal error", has(Aborted, as(lockcode.Panic), by(ledger.Renewal))),
+	row("code/panic/other", "the lock has a fatal error", has(Aborted, as(lockcode.Panic))),
 	row("code/failed/assertion", "an assertion fails", has(Aborted, as(lockcode.Assertion))),
 	row("code/failed/exit", "the lock exits its process", has(Aborted, as(lockcode.Exit))),
 	row("code/failed/data-race", "the race detector reports a data race", has(Aborted, as(DataRace))),
-	row("code/spin-loop/no-wait", "a goroutine runs without ever waiting", has(Aborted, as(lockcode.Spin))),
+	row("code/spin-loop/no-wait", "the code runs without ever waiting", has(Aborted, as(lockcode.Spin))),
 	row("code/deadlock/local", "a call waits for ever inside its own process", has(Aborted, as(lockcode.Deadlock))),
 	row("code/leaked/goroutines", "goroutines outlive their machine", has(Aborted, as(Leak))),
 	row("code/failed/process", "the process dies or hangs", has(Aborted)),

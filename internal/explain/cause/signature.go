@@ -3,7 +3,9 @@ package cause
 import (
 	"regexp"
 	"slices"
+	"strings"
 
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
@@ -15,11 +17,12 @@ const (
 )
 
 const (
+	fatalError    = "error:" // precedes the kind of a panic or an exception
 	methodSyntax  = `((Try)?R?Lock|R?Unlock|Extend|IsLocked|IsHeld|job|loop|` + Background + `)`
 	commandSyntax = ` [A-Z][A-Z0-9._ -]*`
 )
 
-var signatureSyntax = regexp.MustCompile(`^(` + ConnectFailed + `|` + methodSyntax +
+var signatureSyntax = regexp.MustCompile(`^(` + ConnectFailed + `|` + fatalError + `.*|` + methodSyntax +
 	`(:|:` + commandSyntax + `( after` + commandSyntax + `|` + CommandFailed + `)?)?)$`)
 
 // IsSignature reports whether a text has the form of a signature, or is a method with its colon.
@@ -28,6 +31,9 @@ func IsSignature(text string) bool { return signatureSyntax.MatchString(text) }
 // signature is the method of a clause. For a write it adds the command, and the read on which that acted. If the clause
 // is that a request failed, it adds that command. Other clauses have none, since a fault can stop a call anywhere.
 func (d *Data) signature(c *Clause) string {
+	if c.Fact == Aborted && c.Event.Command == lockcode.Panic {
+		return strings.TrimSpace(fatalError + " " + lockcode.KindOf(c.Event.Error))
+	}
 	e, method := c.Request, Background
 	switch {
 	case e != nil && e.IsRequest() && !d.InBackground(e):

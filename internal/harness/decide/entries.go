@@ -136,6 +136,7 @@ func (g *gate) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
 		d.Status = Unlisted
 	case g.overLimit(k):
 		d.Status = Frequent
+	case row.Calls != nil && accepted.OnlyOfLocks(k.Name):
 	case d.Counted && !inherited.inSuite() && !g.recurs(k):
 		if d.absent = true; k.Seeds >= accepted.Recurring {
 			d.Status = Gone

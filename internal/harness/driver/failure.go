@@ -126,10 +126,14 @@ func (tr *trial) incomplete(ctx context.Context, rows []*campaign.Row, result de
 	if why := tr.unfinished(ctx, rows, result); why != "" {
 		return []string{why}
 	}
-	where := map[string][]string{}
+	where, first := map[string][]string{}, map[string]string{}
 	for _, p := range result.Problems {
 		if len(p.Defects) > 0 {
 			continue
+		}
+		if p.Cause != "" {
+			p.Text = cmp.Or(first[p.Cause], p.Text)
+			first[p.Cause] = p.Text
 		}
 		if where[p.Text] == nil {
 			problems = append(problems, p.Text)

@@ -2,11 +2,13 @@ package driver
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/harness/account"
 	"github.com/picklock-dev/picklock/internal/harness/covered"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"
@@ -22,6 +24,17 @@ func seedsRun(rows []*campaign.Row) (seeds int) {
 		seeds += row.Ran
 	}
 	return seeds
+}
+
+// logAccount says what a job or a leader loop declared and did.
+func (tr *trial) logAccount(rows []*campaign.Row) {
+	tr.t.Helper()
+	for _, a := range account.Of(rows) {
+		for _, warning := range account.Warnings(&a) {
+			fmt.Fprintln(os.Stderr, "picklock:", warning) // seen without -v too
+		}
+		tr.t.Log(strings.Join(account.Lines(&a, rows, testing.Verbose()), "\n"))
+	}
 }
 
 // summary says what a pass covered and what it did not.

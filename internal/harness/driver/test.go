@@ -131,6 +131,7 @@ func (tr *trial) test(ctx context.Context, suite campaign.Campaign) error {
 	for _, warning := range defects.Vague(result.Defects) {
 		fmt.Fprintln(os.Stderr, "picklock:", warning) // seen without -v too
 	}
+	tr.logAccount(rows)
 	if result.Conclusion != campaign.AsExpected {
 		shrunk := tr.noteIfSlow("shrinking one seed of each defect")
 		failures := tr.failures(ctx, rows, result)

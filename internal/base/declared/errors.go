@@ -1,0 +1,34 @@
+package declared
+
+import (
+	"fmt"
+	"slices"
+)
+
+// ErrorSink is a StandIn that is told of an error which has ended a background task, and which no call returns.
+type ErrorSink interface{ Raised(err error) }
+
+// Option is the name of a field of a declaration, as an argument of BadTime.
+type Option string
+
+// TimeError says that a declared time is missing or out of range.
+type TimeError struct {
+	format string
+	args   []any
+}
+
+// BadTime is fmt.Errorf for a TimeError.
+func BadTime(format string, args ...any) error { return &TimeError{format, args} }
+
+func (e *TimeError) Error() string { return fmt.Sprintf(e.format, e.args...) }
+
+// Spelled is the message with its options as another language spells them.
+func (e *TimeError) Spelled(spell func(string) string) string {
+	args := slices.Clone(e.args)
+	for i, arg := range args {
+		if name, is := arg.(Option); is {
+			args[i] = spell(string(name))
+		}
+	}
+	return fmt.Sprintf(e.format, args...)
+}

@@ -1,0 +1,96 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/declared"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// mostErrorRunes bounds the text of an error in a result.
+const mostErrorRunes = 400
+
+// countCall counts the return of a call. Like noteError, it runs on the engine's goroutine.
+func (r *run) countCall(call *functionCall, err error) {
+	calls := &r.account
+	switch {
+	case err == nil && call.enteredStandIn:
+		calls.Worked++
+	case err == nil:
+		calls.Skipped++
+	case errors.Is(err, declared.ErrWork),
+		call.cancelled && (errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)):
+		calls.Interrupted++
+	case call.cancelled:
+		calls.Raised++
+		r.noteError(tally.OnStop, err, false)
+	case call.workSucceeded:
+		calls.Raised++
+		calls.RaisedAfterWork++
+		r.noteError(tally.AfterWork, err, call.fails)
+	default:
+		calls.Raised++
+		r.noteError(tally.InCall, err, call.fails && call.enteredStandIn)
+	}
+}
+
+// noteError lists an error of the application. provoked says that the scenario has made the call's work fail.
+func (r *run) noteError(stage tally.Stage, err error, provoked bool) {
+	text, at := lockcode.Describe(err)
+	kind := lockcode.KindOf(text)
+	if runes := []rune(text); len(runes) > mostErrorRunes {
+		text = string(runes[:mostErrorRunes]) + "..."
+	}
+	one := []tally.Error{{Stage: stage, Text: visible.Line(text), Kind: kind, File: at.File, Line: at.Line}}
+	if provoked || r.disturbed() {
+		r.account.Add(&tally.Calls{FaultErrors: one})
+	} else {
+		r.account.Add(&tally.Calls{Errors: one})
+	}
+}
+
+// disturbed reports whether a fault has been injected, other than a request to stop.
+func (r *run) disturbed() bool {
+	for i, strikes := range r.injector.Strikes() {
+		if kind := r.setup.Plan[i].Kind; strikes > 0 && kind != faults.CancelCall && kind != faults.CancelCaller {
+			return true
+		}
+	}
+	return false
+}
+
+// Raised implements declared.ErrorSink.
+func (s standIn) Raised(err error) { s.do(func() { s.run.noteError(tally.InBackground, err, false) }) }
+
+// reportLeaks ends the outcome of a lock, whose goroutines should end with its holds and handles.
+func (r *run) reportLeaks(result *sim.Result) { r.recording.outcome.Leaks = result.Leaks }
+
+// reportCalls ends the outcome of an application, whose goroutines may live as long as its process.
+func (r *run) reportCalls(result *sim.Result) {
+	calls, events := new(r.account), r.recorder.history.Events
+	calls.Unreachable = result.Unreachable
+	if i := slices.IndexFunc(events, func(e history.Event) bool { return e.F == history.FaultApplied }); i >= 0 {
+		events = events[:i] // a server's clock may be wrong from then on
+	}
+	for i := range events {
+		e := &events[i]
+		if e.Effect == nil {
+			continue
+		}
+		for _, k := range e.Effect.Keys {
+			if k.Leased && !k.Aside && k.Expires > 0 {
+				sent := (k.Expires - e.Time).Round(time.Millisecond) - time.Millisecond // a key lasts through its last one
+				calls.Add(&tally.Calls{TTL: tally.TTL{Key: k.Key, Sent: sent, Lease: r.entry.Lease}})
+			}
+		}
+	}
+	r.recording.outcome.Calls = calls
+}
