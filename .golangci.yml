@@ -107,6 +107,7 @@ linters:
             - github.com/picklock-dev/picklock/checker/history
             - github.com/picklock-dev/picklock/internal/base
             - github.com/goccy/go-yaml
+            - golang.org/x/sys
         # Reads what a run has recorded, and runs nothing.
         explain:
           files: ["${config-path}/internal/explain/**", "!$test"]

@@ -161,7 +161,7 @@ func (b Build) compilerFlags(ctx context.Context) []string {
 	if strings.Contains(strings.Join(b.Flags, " ")+goFlags(ctx, b.Folder), "-gcflags") {
 		return nil
 	}
-	return []string{"-gcflags=all=-dwarf=false", "-gcflags=github.com/redis/go-redis/v9=-dwarf=false -l"}
+	return overlay.CompilerFlags()
 }
 
 // listed is a package as go list describes it.

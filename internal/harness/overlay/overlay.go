@@ -36,6 +36,11 @@ func Command(module, verb string, arguments ...string) (*exec.Cmd, error) {
 	return command, nil
 }
 
+// CompilerFlags make a Command cheaper. Builds with the same flags share their compiled packages.
+func CompilerFlags() []string {
+	return []string{"-gcflags=all=-dwarf=false", "-gcflags=github.com/redis/go-redis/v9=-dwarf=false -l"}
+}
+
 // Folder is where the overlay of a Command is cached.
 func Folder(command *exec.Cmd) string { return filepath.Dir(filepath.Dir(filepath.Dir(command.Path))) }
 

@@ -27,7 +27,7 @@ func TestMachineClocks(t *testing.T) {
 		}
 	}
 	program := filepath.Join(t.TempDir(), "clocks.test")
-	build, err := Command(".", "test", "-c", "-o", program, "./testdata/clocks")
+	build, err := Command(".", "test", append(CompilerFlags(), "-c", "-vet=off", "-o", program, "./testdata/clocks")...)
 	if err != nil {
 		t.Fatal(err)
 	}
