@@ -289,7 +289,8 @@ class Painter {
     const y1 = Math.max(to + half, scale.linear || overlap ? -Infinity : this.py(scale.bottom[scale.find(band.to)]));
     if (this.off(y0, y1)) return;
     const top = Math.max(y0, 0), bottom = Math.min(y1, this.height + 40);
-    el("rect", {class: "violation", x: gutter - this.scrollX, y: top, width: right - gutter, height: bottom - top}, g);
+    el("rect", {class: "violation", x: gutter - this.scrollX, y: top, width: right - gutter, height: bottom - top},
+      this.svg.querySelector(".bands")); // behind the labels
     let y = Math.max(top, HEAD) + 8; // the first line that the last lane leaves free
     while (y < bottom + ROW && !this.claim(shown.at(-1) + "right", y)) y += 2;
     el("text", {class: "violation", x: Math.min(right - this.scrollX, this.width) - 5, y: y + 4}, g, band.label);

@@ -200,7 +200,9 @@ function fit() {
 function showRun() {
   fit();
   state.fitted = false;
-  const room = (diagram.clientHeight - HEAD - 30) / scene.scale.total;
+  const violation = source.bands.find(band => band.kind === VIOLATION); // what follows it need not fit
+  const relevant = violation ? scene.scale.yOf(Math.max(violation.to, steps.at(-1)?.time ?? 0)) + 12 * ROW : Infinity;
+  const room = (diagram.clientHeight - HEAD - 30) / Math.min(scene.scale.total, relevant);
   if (room > READABLE / 2 || steps.length) zoomTo(Math.min(Math.max(room, READABLE), 1.3), 0);
   if (steps.length) { // if the run does not fit, keep the violation in view
     const {time} = steps.at(-1), height = diagram.clientHeight - HEAD;
