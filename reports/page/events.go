@@ -369,7 +369,7 @@ func (m *pageMaker) eventWords(h int) (spacetime.Kind, string) {
 	case history.Crash:
 		label = "crashed"
 	default:
-		kind, label = m.callLabel(e)
+		kind, label = m.style.label(e)
 	}
 	return kind, spacetime.Shorten(label)
 }
@@ -406,10 +406,7 @@ var callVerbs = map[string]string{
 	history.Acquire: "lock", history.TryAcquire: "try", history.Release: "unlock", history.Write: "write",
 }
 
-func (m *pageMaker) callLabel(e *history.Event) (spacetime.Kind, string) {
-	if subject := m.c.Header.Function(); subject != "" {
-		return functionLabel(subject, e)
-	}
+func lockLabel(e *history.Event) (spacetime.Kind, string) {
 	verb := callVerbs[e.F]
 	if verb == "" {
 		verb = e.F

@@ -4,20 +4,35 @@ import (
 	"cmp"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 )
 
-// functionLabel is callLabel for a job or a leader loop, the subject.
-func functionLabel(subject string, e *history.Event) (spacetime.Kind, string) {
+// style is how a page shows the calls of a subject.
+type style struct {
+	label func(*history.Event) (spacetime.Kind, string)
+	works bool // see spacetime.Page.Works
+}
+
+var styles = subject.Table[style]{
+	Lock: style{label: lockLabel},
+	Job:  style{label: functionWords{subject.Job.Name, "skipped"}.label, works: true},
+	Loop: style{label: functionWords{subject.Loop.Name, "loop ended"}.label},
+}
+
+// functionWords name a job or a loop, and a call of it that ends without work.
+type functionWords struct{ name, idle string }
+
+func (w functionWords) label(e *history.Event) (spacetime.Kind, string) {
 	switch {
 	case e.F == history.Duty:
 		return spacetime.Belief, "duty"
 	case e.F == history.Stop:
 		return spacetime.Belief, "told to stop"
 	case e.F == history.Return && e.Error != "":
-		return spacetime.Belief, subject + " fails: " + e.Error
+		return spacetime.Belief, w.name + " fails: " + e.Error
 	case e.F == history.Return:
-		return spacetime.Belief, subject + " returns"
+		return spacetime.Belief, w.name + " returns"
 	case e.F == history.Release && e.Type == history.Invoke:
 		return spacetime.Call, "work " + cmp.Or(e.Command, "done")
 	case e.F == history.Release:
@@ -25,11 +40,9 @@ func functionLabel(subject string, e *history.Event) (spacetime.Kind, string) {
 	case e.Command == history.Again:
 		return spacetime.Call, "more work"
 	case e.Type == history.Invoke:
-		return spacetime.Call, subject + " called"
+		return spacetime.Call, w.name + " called"
 	case e.Type == history.OK:
 		return spacetime.OK, "work begins"
-	case subject == "job":
-		return spacetime.Refused, "skipped"
 	}
-	return spacetime.Refused, "loop ended"
+	return spacetime.Refused, w.idle
 }

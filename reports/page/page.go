@@ -10,6 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 	"github.com/picklock-dev/picklock/reports/chronicle"
@@ -51,6 +52,7 @@ type pageMaker struct {
 	events  []history.Event
 	entries []spacetime.Entry
 	ledger  *ledger.Ledger // nil without evidence
+	style   style
 	page    *spacetime.Page
 
 	lanes     map[string]int
@@ -66,7 +68,8 @@ func newPageMaker(tl *checker.Timeline, entries []spacetime.Entry, log *evidence
 		lanes: map[string]int{}, row: make([]int, len(tl.Events)), words: map[string]string{},
 	}
 	m.c = chronicle.Of(tl, chronicle.LockOf(tl, checker.Violation{Key: tl.Header.Lock}))
-	m.page.Works = tl.Header.Job != nil
+	m.style = styles.For(subject.Of(&tl.Header))
+	m.page.Works = m.style.works
 	if m.page.Title == "" {
 		m.page.Title = "a run"
 	}
