@@ -1,0 +1,3 @@
+export async function chargeAll(): Promise<void> {
+  await fetch('https://payments.example/charges', { method: 'POST' });
+}
