@@ -84,7 +84,7 @@ func (p *Package) find(ctx context.Context) error {
 	info, err := os.Stat(p.Name)
 	isFolder := err == nil && info.IsDir()
 	if err == nil && !isFolder && filepath.Ext(p.Name) != "" && filepath.Ext(p.Name) != ".go" {
-		return errors.New("want the directory of a Go package, or a file that ends in .py, .js, .cjs, .mjs or .java")
+		return errors.New("want the directory of a Go package, or a file that ends in .py, .js, .cjs, .mjs, .ts or .java")
 	}
 	if _, err := exec.LookPath("go"); err != nil {
 		return errors.New("building its tests needs the go command, which is not in PATH")
