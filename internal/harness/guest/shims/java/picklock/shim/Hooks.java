@@ -28,7 +28,7 @@ final class Hooks {
     static {
         for (Class<?> hooks : List.of(Threads.class, Monitors.class, Clocks.class, Entropy.class, Processes.class,
                 Network.class, Interfaces.class, Services.class, Escapes.class, Netty.class, Wheel.class,
-                Handoffs.class, Reflection.class, Spinning.class, Logging.class, Futures.class)) {
+                Handoffs.class, Reflection.class, Spinning.class, Logging.class, Futures.class, Spring.class)) {
             for (Method method : hooks.getMethods()) {
                 if (method.isAnnotationPresent(Hook.class)) {
                     add(method, method.getAnnotation(Hook.class));
