@@ -37,6 +37,9 @@ func (h view) repeatsRefusal() bool {
 	if acquire := sim.Purpose(); acquire != r.acquire || m.changes != r.changes {
 		*r = refusals{acquire: acquire, changes: m.changes}
 	}
-	r.count++
-	return r.count > alwaysAsked && r.count%askedEvery != 0
+	if r.count++; r.count <= alwaysAsked || r.count%askedEvery == 0 {
+		return false
+	}
+	m.clock.Now() // as a step does: a clock with jitter draws a number for each reading
+	return true
 }
