@@ -12,7 +12,8 @@ import picklock.Options;
  * name its classes and libraries with --classpath.
  */
 // In milliseconds: the TTL that the job gives its lock, and how long the work can take.
-@Options(lease = 60_000, longest = 20_000)
+// Confined, it cannot change real files or reach real servers.
+@Options(lease = 60_000, longest = 20_000, confined = true)
 public class MyJob implements picklock.Job {
     private static final String RELEASE =
             "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0";
