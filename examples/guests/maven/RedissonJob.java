@@ -12,8 +12,9 @@ public class RedissonJob implements Job {
     private final JobMachine m;
 
     public RedissonJob(JobMachine m) {
-        Config config = new Config();
-        config.useSingleServer().setAddress(m.url());
+        // By default each machine pings 24 idle connections, which is most of the cost of a run.
+        Config config = new Config().setNettyThreads(2).setThreads(2);
+        config.useSingleServer().setAddress(m.url()).setConnectionMinimumIdleSize(2).setDnsMonitoringInterval(-1);
         mutex = Redisson.create(config).getLock("nightly");
         this.m = m;
     }

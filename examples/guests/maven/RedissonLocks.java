@@ -10,7 +10,7 @@ import picklock.Lock;
 import picklock.Machine;
 import picklock.Options;
 
-/** The locks of Redisson, in its default configuration. */
+/** The locks of Redisson, in its default configuration unless the variable SMALL_POOL is set. */
 public class RedissonLocks {
     static final int LEASE = 30_000; // its default; some scenarios choose another
 
@@ -28,6 +28,10 @@ public class RedissonLocks {
         if (client == null) {
             Config config = new Config().setLockWatchdogTimeout(m.leaseMillis());
             config.useSingleServer().setAddress("redis://" + m.servers());
+            if (System.getenv("SMALL_POOL") != null) { // faster; the counts below are those of the default
+                config.setNettyThreads(2).setThreads(2).useSingleServer().setConnectionMinimumIdleSize(2)
+                        .setDnsMonitoringInterval(-1);
+            }
             client = Redisson.create(config);
         }
         return client;
