@@ -85,6 +85,11 @@ const (
 
 	CancelCaller // the code that uses the lock is cancelled, also in its critical section
 
+	// These only order events, see Schedules.
+	Gap     // the message of the trigger takes a little longer
+	EndWait // a client goes on with its program
+	EndWork // the work of a client is done
+
 	endOfKinds
 )
 

@@ -162,11 +162,13 @@ func (i *Injector) Tap(point sim.Point, m *sim.Message) {
 }
 
 // InSection tells that a client begins to work under the lock with nothing on its way to a server.
-func (i *Injector) InSection(machine string) {
+func (i *Injector) InSection(machine string) { i.reached(InSection, machine) }
+
+func (i *Injector) reached(moment Moment, machine string) {
 	for _, a := range i.armed {
 		come := false
 		for n, trigger := range a.When {
-			if !a.done && trigger.Moment == InSection && i.resolve(trigger.Node) == machine {
+			if !a.done && trigger.Moment == moment && i.resolve(trigger.Node) == machine {
 				a.counts[n]++
 				come = come || a.counts[n] >= trigger.Nth
 			}
@@ -184,6 +186,9 @@ func (i *Injector) atSend(a *armedFault, m *sim.Message) {
 		return
 	case a.Kind.StrikesEvent() && a.pending:
 		return // no request is meant
+	case a.Kind == Gap && a.pending:
+		i.strikeGap(a, m)
+		return
 	case a.waits(): // also when the reply that was meant cannot come any more: then this request's is the one
 		if i.ofLink(a, m) {
 			i.strikeRequest(a, m)
@@ -249,7 +254,7 @@ func (i *Injector) fits(a *armedFault, trigger *Trigger, m *sim.Message) bool {
 		if a.Link.To != "" && a.strikesMessage() {
 			place = i.purpose.atServer
 		}
-		return trigger.Call.covers(i.purpose.call) && trigger.Request == place
+		return trigger.Call.Covers(i.purpose.call) && trigger.Request == place
 	}
 	if !matches(trigger.Command, m.Command()) {
 		return false

@@ -187,6 +187,18 @@ var forms = []form{
 		kind: CancelCaller, syntax: "cancel caller [of] NODE [as timeout] WHEN", effect: "its caller {ends}",
 		traits: byProgram | mayMiss, needs: WithSimulatedClients, swarm: byName(aClient, anyEnding),
 	},
+	{
+		kind: Gap, syntax: "gap [of] NODE for DURATION WHEN", effect: "its message takes {for} longer",
+		traits: Schedules, needs: WithSimulatedClients,
+	},
+	{
+		kind: EndWait, syntax: "end wait [of] NODE WHEN", effect: "goes on with its program",
+		traits: Schedules | byProgram, needs: WithSimulatedClients,
+	},
+	{
+		kind: EndWork, syntax: "end work [of] NODE WHEN", effect: "finishes its work",
+		traits: Schedules | byProgram, needs: WithSimulatedClients,
+	},
 }
 
 // The clauses ask the table for traits, so they cannot be part of its initializer.

@@ -23,8 +23,8 @@ type measure struct {
 	before, after string // what stands around the number
 }
 
-// maxDuration bounds every duration of a fault. Runs last minutes; what is longer than a day is a slip of the pen.
-const maxDuration = int64(24 * time.Hour)
+// maxDuration bounds every duration of a fault.
+const maxDuration = int64(quantity.LongestSpan)
 
 // The quantities of the grammar.
 var (

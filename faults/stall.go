@@ -84,7 +84,10 @@ func (i *Injector) stallAt(node *sim.Node, s *stalls, site string) (span time.Du
 		}
 		if f.Path == site && span == 0 && !i.healed {
 			span = f.For
-			node.Process().Do(0, func() { i.tell(f.armedFault, node.Name()) })
+			node.Process().Do(0, func() {
+				i.tell(f.armedFault, node.Name())
+				i.reached(InStall, node.Name())
+			})
 		}
 	}
 	return span

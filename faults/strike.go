@@ -13,6 +13,8 @@ func (i *Injector) moment(a *armedFault, m *sim.Message) {
 	case i.healed || a.done || a.waits():
 	case a.Kind == Slow || a.Kind == Cut:
 		i.strikeLink(a)
+	case a.Kind == Gap:
+		i.strikeGap(a, m)
 	case a.Kind == Stall:
 		i.beginStall(a)
 	case a.Kind.StrikesEvent():
@@ -27,6 +29,14 @@ func (i *Injector) moment(a *armedFault, m *sim.Message) {
 		i.strikeReply(a, m)
 	default:
 		i.strikeRequest(a, m)
+	}
+}
+
+// strikeGap delays the message of the trigger, or else the next request of the fault's machine.
+func (i *Injector) strikeGap(a *armedFault, m *sim.Message) {
+	if a.pending = m == nil || m.Client().Name() != i.resolve(a.Node); !a.pending {
+		m.Delay(a.For)
+		i.struck(a, m.Client().Name())
 	}
 }
 

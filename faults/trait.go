@@ -19,6 +19,9 @@ const (
 	ofLink   // it affects all messages between two machines
 	ofServer // it happens only to servers
 	mayMiss  // not every lock has what it affects
+
+	// Schedules marks what can happen in any healthy system. The history has no fault for it, so it excuses nothing.
+	Schedules
 )
 
 // Has reports whether the kind has one of the traits.

@@ -51,10 +51,17 @@ const (
 	AtDeadline
 	// InSection is when the client works under the lock for the n-th time with nothing on its way to a server.
 	InSection
+	// InStall is when a Stall puts a thread of the client to sleep for the n-th time.
+	InStall
 )
 
 // IsInstant says that the moment is an instant of its own, not one in the life of a request.
-func (m Moment) IsInstant() bool { return m == AtTime || m == AtDeadline || m == InSection }
+func (m Moment) IsInstant() bool { return m == AtTime || m == AtDeadline || m.state() != "" }
+
+// state is the word after "in" for the moments that have one.
+func (m Moment) state() string {
+	return either(m == InSection, "section", either(m == InStall, "stall", ""))
+}
 
 // AnyCommand stands for every command.
 const AnyCommand = "*"
@@ -65,7 +72,7 @@ func (t Trigger) String() string { return triggerText(t, t, "") }
 // triggerText writes a trigger whose numbers reach from those of low to those of high. The machine that the fault
 // strikes need not be named again.
 func triggerText(low, high Trigger, struck NodeRef) string {
-	if low.Moment == InSection || low.Call != 0 {
+	if low.Moment.state() != "" || low.Call != 0 {
 		return callText(low, high, struck)
 	}
 	if low.Moment == AtTime {
@@ -242,8 +249,8 @@ var callNames = []string{
 	"acquire", "release", "renewal", "clean-up", "write", "re-entry", "inner-release", "outer-release", "query",
 }
 
-// covers reports whether a trigger for c counts a request of the given call.
-func (c Call) covers(call Call) bool {
+// Covers reports whether a trigger for c counts a request of the given call.
+func (c Call) Covers(call Call) bool {
 	return c == call || c == Acquire && call == Reentry || c == Release && (call == InnerRelease || call == OuterRelease)
 }
 
@@ -406,6 +413,9 @@ func (p *parser) callTrigger(preposition string, struck NodeRef) (t Trigger) {
 func (p *parser) section() Trigger {
 	p.article()
 	_, _ = p.accept("its")
+	if _, stalled := p.accept("stall"); stalled {
+		return Trigger{Moment: InStall, Nth: p.nth()}
+	}
 	p.want("section")
 	return Trigger{Moment: InSection, Nth: p.nth()}
 }
@@ -417,10 +427,10 @@ func callText(low, high Trigger, struck NodeRef) string {
 		who = " of " + string(low.Node)
 	}
 	switch {
-	case low.Moment == InSection && who == "":
-		return "in its section" + nthText(low, high)
-	case low.Moment == InSection:
-		text = "in section" + nthText(low, high)
+	case low.Moment.state() != "" && who == "":
+		return "in its " + low.Moment.state() + nthText(low, high)
+	case low.Moment.state() != "":
+		text = "in " + low.Moment.state() + nthText(low, high)
 	case low.Moment == AfterExecution:
 		text = "after " + requestText(low, high)
 	default:
