@@ -11,6 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/declared"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/harness/driver"
 )
 
@@ -109,11 +110,11 @@ func (m *Machine) standIn(method, subject string) declared.StandIn {
 	return declared.StandInOf(m.env.Context)
 }
 
-// A run lasts a day of simulated time at most, and needs room for about ten leases, or a few of the other spans.
+// A run needs room for dozens of leases, or a few of the other spans.
 const (
 	leastLease = 100 * time.Millisecond
-	mostLease  = 2 * time.Hour
-	mostSpan   = 4 * time.Hour
+	mostLease  = quantity.LongestLease
+	mostSpan   = 4 * quantity.LongestLease
 	mostEvery  = 366 * 24 * time.Hour
 )
 

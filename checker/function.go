@@ -36,6 +36,37 @@ var (
 	}
 )
 
+// declaredJudges are those that a job gets by a declaration. Their properties are not among Properties.
+var declaredJudges = []struct {
+	propertyJudge
+	declared func(*history.Job) bool
+}{
+	{
+		propertyJudge{OncePerPeriod, "the work is done once in a period", (*Timeline).judgePeriod},
+		func(j *history.Job) bool { return j.Every > 0 },
+	},
+}
+
+func judgesOfJob(j *history.Job) []propertyJudge {
+	all := slices.Clip(jobJudges)
+	for _, d := range declaredJudges {
+		if j != nil && d.declared(j) {
+			all = append(all, d.propertyJudge)
+		}
+	}
+	return all
+}
+
+// aboutDeclared is About for those properties, and empty for any other.
+func (p Property) aboutDeclared() string {
+	for _, d := range declaredJudges {
+		if d.property == p {
+			return d.about
+		}
+	}
+	return ""
+}
+
 // rules is how the histories of one subject are checked.
 type rules struct {
 	judges []propertyJudge
@@ -50,7 +81,7 @@ func rulesOf(h *history.Header) *rules {
 	all := func(*history.Header) []Property { return nil }
 	return new(subject.Table[rules]{
 		Lock: rules{judges, (*Timeline).undefined, recordedProperties},
-		Job:  rules{jobJudges, defined, all},
+		Job:  rules{judgesOfJob(h.Job), defined, all},
 		Loop: rules{loopJudges, defined, all},
 	}.For(subject.Of(h)))
 }
@@ -61,7 +92,7 @@ func (p Property) AboutFor(h *history.Header) string {
 	if i := slices.IndexFunc(all, func(j propertyJudge) bool { return j.property == p }); i >= 0 {
 		return all[i].about
 	}
-	return ""
+	return p.aboutDeclared()
 }
 
 // caller is the client that made a call.

@@ -34,6 +34,6 @@ func (tl *Timeline) gaveUpLead(client int, c leaderChange) bool {
 		e := &tl.Events[i]
 		return e.Node == tl.clients[client].node &&
 			(e.Error == "" && (e.Command == "delete" || e.Command == "closeSession") ||
-				slices.ContainsFunc(tl.index.At(i), func(v *keys.Version) bool { return v.Gone && !v.Aside }))
+				slices.ContainsFunc(tl.index.At(i), func(v *keys.Version) bool { return v.Gone }))
 	})
 }

@@ -19,6 +19,9 @@ const (
 	handoverPart = 8
 )
 
+// knownToWork reports whether a base run has reached the stand-in. A run that never does is then stuck.
+func (tl *Timeline) knownToWork() bool { return tl.Header.Checks != nil && tl.Header.Checks.Works }
+
 // works are the holds of a job, by their start.
 func (tl *Timeline) works() []claim {
 	if len(tl.locks) == 0 {
@@ -30,7 +33,7 @@ func (tl *Timeline) works() []claim {
 // judgeWork is judgeExclusion in the words of a job. A call that skips has put the lock to the test as well as one that
 // waits and then works.
 func (tl *Timeline) judgeWork(options Options, f *findings) Verdict {
-	v := tl.judgeExclusion(options, f)
+	v := tl.withinPeriods(options, f)
 	for i := range v.Violations {
 		o := &v.Violations[i]
 		o.Text = sentence("%s and %s both did the work %s", tl.Name(o.Processes[0]), tl.Name(o.Processes[1]),
@@ -127,7 +130,7 @@ func (tl *Timeline) firstObstruction() int {
 func (tl *Timeline) judgeWorkResumes(options Options, f *findings) Verdict {
 	works, calls := tl.works(), tl.index.Calls()
 	switch {
-	case len(works) == 0:
+	case len(works) == 0 && !tl.knownToWork():
 		return unknown(noWork)
 	case tl.healed == none || options.LivenessBound == 0:
 		return unknown("the history has no heal, or no bound was given")
@@ -166,6 +169,8 @@ func (tl *Timeline) unservedCalls(calls []*keys.Call, due time.Duration, to int)
 	skipped := false
 	for _, c := range calls {
 		if c.Begin > to || tl.timeAt(c.End) < due {
+			continue
+		} else if c.Work == to && tl.timeAt(to)-c.Time < tl.Header.Lease { // it was only called late
 			continue
 		}
 		skipped = skipped || c.Returned && c.End < to && tl.timeAt(c.Begin) >= due

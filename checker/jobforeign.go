@@ -17,7 +17,7 @@ func (tl *Timeline) judgeForeignWrites(_ Options, f *findings) Verdict {
 		if len(tl.jumps) > 0 && v.Request.Time >= tl.jumps[0].Time {
 			break // a server may have lost a key, or kept a former one, without a request
 		}
-		if v.Aside || !afterWorkBegan(v) {
+		if !afterWorkBegan(v) {
 			continue
 		}
 		grant := tl.grantUnder(v)
@@ -51,14 +51,14 @@ func (tl *Timeline) grantUnder(write *keys.Version) (grant *keys.Version) {
 // leaseTolerance divides the lease into the amount by which the TTL of a lock may differ from it.
 const leaseTolerance = 10
 
-// isGrant reports whether a call wrote the lock key on its way to the work. If no experiment has shown that key, it is
-// the only one that the call gave a TTL of about one lease.
+// isGrant reports whether a call wrote the lock key on its way to the work. It has created a known lock key, or this
+// is the only key that it gave a TTL of about one lease.
 func (tl *Timeline) isGrant(write *keys.Version) bool {
 	c, lease := write.Call, tl.Header.Lease
 	if c == nil || c.Work < write.Position {
 		return false
-	} else if tl.index.LockKnown() {
-		return !write.Aside
+	} else if tl.index.LockKnown() && write.Created {
+		return true
 	}
 	var leased []string
 	for _, v := range tl.index.By(c.Node, c.Begin, c.Work) {

@@ -51,7 +51,7 @@ func (tl *Timeline) stillGranted(again *operation) bool {
 	}
 	first := parts[len(parts)-1]
 	written := tl.index.By(tl.clients[again.client].node, first.call, again.ret)
-	if !slices.ContainsFunc(written, func(v *keys.Version) bool { return !v.Aside && v.Expires != 0 }) {
+	if !slices.ContainsFunc(written, func(v *keys.Version) bool { return v.Expires != 0 }) {
 		return first.outcome() == history.OK && !tl.worksAgain(first) && tl.granted(first) || tl.keptLockKey(again)
 	}
 	return slices.ContainsFunc(keys.Latest(written), func(v *keys.Version) bool {
@@ -111,7 +111,7 @@ func (tl *Timeline) releasedEarly(f *findings) {
 				break
 			}
 			released := false
-			for _, k := range keys.Latest(tl.index.At(i)) {
+			for _, k := range tl.index.At(i) {
 				if released = released || k.Gone && own[k.Key]; k.Gone {
 					delete(own, k.Key)
 				} else {

@@ -96,10 +96,14 @@ func (tl *Timeline) judgeChanges(options Options, f *findings) Verdict {
 		case from.client == to.client:
 			steady++
 		default:
+			why := "with no fault to explain it"
+			if to.position > calm {
+				why = sentence("although the faults were over at %s", tl.timeAt(tl.healed))
+			}
 			f.add(Violation{Kind: KindLeaderChanged, Key: tl.Header.Lock, From: from.time, To: to.time},
 				[]int{from.position, to.position}, []int{from.client, to.client},
-				"%s did the duty at %s and %s at %s, with no fault to explain it", tl.name(from.client), from.time,
-				tl.name(to.client), to.time)
+				"%s did the duty at %s and %s at %s, %s", tl.name(from.client), from.time,
+				tl.name(to.client), to.time, why)
 		}
 	}
 	if steady == 0 {
@@ -141,7 +145,7 @@ func (tl *Timeline) judgeDuties(options Options, f *findings) Verdict {
 		}
 	}
 	switch {
-	case len(duties) == 0:
+	case len(duties) == 0 && !tl.knownToWork():
 		return unknown(noDuty)
 	case tl.healed == none || options.LivenessBound == 0:
 		return unknown("the history has no heal, or no bound was given")

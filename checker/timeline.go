@@ -9,6 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/subject"
 )
 
 // none stands for "no such index" wherever an index is kept.
@@ -197,7 +198,7 @@ func (tl *Timeline) read() {
 			if !e.Aside {
 				tl.requests = append(tl.requests, i)
 			}
-			if tl.Header.Opaque {
+			if tl.Header.Opaque && (!e.Aside || !subject.Of(&tl.Header).HasData) {
 				tl.sent[e.Node] = append(tl.sent[e.Node], i)
 			}
 		case e.F == history.Probe:

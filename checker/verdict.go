@@ -126,7 +126,7 @@ func (p Property) Members() []Property {
 	if p == Liveness {
 		return []Property{Orphan, LostWakeUp, Starvation, Recovery, SessionExpiry}
 	}
-	if p == LockCode || slices.Contains(Properties(), p) {
+	if p == LockCode || p.aboutDeclared() != "" || slices.Contains(Properties(), p) {
 		return []Property{p}
 	}
 	return nil
@@ -148,7 +148,7 @@ func (p Property) About() string {
 			return judges[i].about
 		}
 	}
-	return ""
+	return p.aboutDeclared()
 }
 
 // Result is the answer to one property. Unknown is never a pass.

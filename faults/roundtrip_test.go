@@ -224,7 +224,7 @@ func drawRequest(t *rapid.T, trigger Trigger) Trigger {
 // usedBy tells which of the numbers By, Drift, For and Count a kind uses, in the order of values.
 func usedBy(kind Kind) [4]*measure {
 	switch kind {
-	case Pause, Cut, Down, StarveTimers, ReorderTimers, FailOver, Loading, OutOfMemory, Busy, MigrateSlots:
+	case Gap, Pause, Cut, Down, StarveTimers, ReorderTimers, FailOver, Loading, OutOfMemory, Busy, MigrateSlots:
 		return [4]*measure{nil, nil, &length}
 	case Slow:
 		return [4]*measure{&length, nil, &length}
@@ -259,9 +259,9 @@ func drawLink(t *rapid.T, bothAllowed bool) Link {
 }
 
 func drawTrigger(t *rapid.T, f Fault) Trigger {
-	moments := []Moment{AtTime, AtDeadline, InSection, BeforeRequest, BetweenRequests, AfterExecution}
+	moments := []Moment{AtTime, AtDeadline, InSection, InStall, BeforeRequest, BetweenRequests, AfterExecution}
 	if f.Kind.StrikesRequest() {
-		moments = moments[:5]
+		moments = moments[:6]
 	}
 	trigger := Trigger{Moment: rapid.SampledFrom(moments).Draw(t, "moment")}
 	if trigger.Moment == AtTime {
@@ -282,7 +282,7 @@ func drawTrigger(t *rapid.T, f Fault) Trigger {
 	if rapid.Bool().Draw(t, "of the machine that is struck") && f.struck() != "" {
 		trigger.Node = f.struck()
 	}
-	if trigger.Moment == InSection {
+	if trigger.Moment == InSection || trigger.Moment == InStall {
 		trigger.Nth = rapid.Int64Range(1, ordinal.most).Draw(t, "nth")
 		return trigger
 	}

@@ -19,11 +19,14 @@ const (
 	Extreme Cases = "extreme"
 	// Generated draws random programs, faults and conditions.
 	Generated Cases = "generated"
+	// Enumerated has one case for each step of the program and each disturbance, see Scenario.Survey.
+	Enumerated Cases = "enumerated"
 )
 
 // besideCases are the keys that a scenario with Cases can have. Each seed draws the others.
 var besideCases = []string{
 	"name", "about", "needs", "cases", "server", "servers", "replicas", "lock", "seeds", "strategy", "implementations",
+	"survey",
 }
 
 // unlessDrawn makes the keys that a seed draws an error in a scenario with Cases.
@@ -60,3 +63,16 @@ var conditionsKey = scalar("conditions", func(s *Scenario, text string) error {
 	}
 	return nil
 }, func(s *Scenario) string { return strings.Join(s.Conditions, ", ") })
+
+// surveyKey leaves its text to the plan stage.
+var surveyKey = scalar("survey", func(s *Scenario, text string) error {
+	if s.Survey = text; text != "" && s.Cases != Enumerated {
+		return fmt.Errorf("survey: it is for \"cases: %s\"; remove it", Enumerated)
+	}
+	return nil
+}, func(s *Scenario) string {
+	if s.Survey == "" {
+		return ""
+	}
+	return document.Quote(s.Survey)
+})

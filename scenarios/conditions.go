@@ -40,6 +40,7 @@ const (
 	// What a caller has to know of the lock's interface. Many correct locks have these, so "all" leaves them out.
 	AssumedDeadline Warning = "assumed-deadline" // the caller has to work out for itself when its hold ends
 	LateLossSignal  Warning = "late-loss-signal" // a loss is signalled for a hold that was released with success
+	IgnoredLoss     Warning = "ignored-loss"     // a job works on after a renewal was refused
 
 	// Something accumulates.
 	LeakedKeys          Warning = "leaked-keys"
@@ -57,20 +58,20 @@ func Warnings() []Warning {
 		IgnoresContext, BusyWaiting, MinorityStall, FragileRenewal, SelfBlocking,
 		LongLease, FixedLease, SlowPolling, UnknownDeadline, UnretryableRelease, EmptyRestart, WaitingTry, RepeatedToken,
 		CancelledRelease, ContendedError, HungCall,
-		AssumedDeadline, LateLossSignal,
+		AssumedDeadline, LateLossSignal, IgnoredLoss,
 		LeakedKeys, LeakedSubscriptions, LeakedSessions, LeakedNodes, LeakedWatches, LeakedConnections, LeakedGoroutines,
 	}
 }
 
 // ParseWarnings reads names of warnings with commas between them, or "all". That stands for all but
-// AssumedDeadline and LateLossSignal, which have to be named.
+// AssumedDeadline, LateLossSignal and IgnoredLoss, which have to be named.
 func ParseWarnings(text string) ([]Warning, error) {
 	var named []Warning
 	for _, word := range commaList(strings.ToLower(text)) {
 		switch {
 		case word == "all":
 			named = append(named, slices.DeleteFunc(Warnings(), func(w Warning) bool {
-				return w == AssumedDeadline || w == LateLossSignal
+				return w == AssumedDeadline || w == LateLossSignal || w == IgnoredLoss
 			})...)
 		case slices.Contains(Warnings(), Warning(word)):
 			named = append(named, Warning(word))

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -47,7 +48,8 @@ var keys = unlessDrawn([]key{
 		return document.Quote(s.About)
 	}),
 	scalar("needs", readNeeds, func(s *Scenario) string { return s.Needs }),
-	choice("cases", func(s *Scenario) *Cases { return &s.Cases }, "", Crossed, Extreme, Generated),
+	choice("cases", func(s *Scenario) *Cases { return &s.Cases }, "", Crossed, Extreme, Generated, Enumerated),
+	surveyKey,
 	conditionsKey,
 	choice("server", func(s *Scenario) *string { return &s.Server }, RedisMachine, ZooKeeperMachine),
 	number("servers", func(s *Scenario) *int { return &s.Servers }, 1, 1, mostServers).and(func(s *Scenario) error {
@@ -67,6 +69,7 @@ var keys = unlessDrawn([]key{
 	}},
 	maxSessionTimeoutKey,
 	number("seeds", func(s *Scenario) *int { return &s.Seeds }, leastSeeds, 1, maxSeeds),
+	number("fixed-seed", func(s *Scenario) *int { return &s.FixedSeed }, 0, 0, math.MaxInt32),
 	number("clients", func(s *Scenario) *int { return &s.Clients }, 0, 1, mostClients),
 	choice("identity", func(s *Scenario) *Identity { return &s.Identity }, OwnIdentity, SharedIdentity, PrefixIdentity).
 		and(func(s *Scenario) error {
@@ -122,6 +125,7 @@ var keys = unlessDrawn([]key{
 	span("until", func(s *Scenario) *time.Duration { return &s.Until },
 		func(*Scenario) time.Duration { return 30 * time.Second }),
 	span("tick", func(s *Scenario) *time.Duration { return &s.Tick }, func(*Scenario) time.Duration { return 0 }),
+	span("midnight", func(s *Scenario) *time.Duration { return &s.Midnight }, func(*Scenario) time.Duration { return 0 }),
 	span("heal", func(s *Scenario) *time.Duration { return &s.Heal },
 		func(s *Scenario) time.Duration { return s.Until }).and(func(s *Scenario) error {
 		if s.Heal > s.Until {

@@ -32,7 +32,7 @@ var (
 	sum = regexp.MustCompile(`(?:^|\s)` + termPattern + `(?:[ \t]*\+[ \t]*` + termPattern + `)*`)
 )
 
-// inUnits evaluates the durations in one value, such as "0.5..1 longest + 2 leases". They are MaxSpan at most.
+// inUnits evaluates the durations in one value, such as "0.5..1 longest + 2 leases".
 func (s *Scenario) inUnits(value string) string {
 	if s.units == nil {
 		return value
@@ -61,7 +61,7 @@ func (s *Scenario) inUnits(value string) string {
 }
 
 func literal(nanoseconds float64) string {
-	return quantity.Literal(time.Duration(min(nanoseconds, float64(MaxSpan))).Round(time.Microsecond))
+	return quantity.Literal(time.Duration(min(nanoseconds, float64(quantity.LongestSpan))).Round(time.Microsecond))
 }
 
 // The kinds of subjects, as what a verb needs.
@@ -72,6 +72,9 @@ var (
 
 // andFail is "[and fail]".
 var andFail = phrase("and fail", func(s *Step) *bool { return &s.Fails })
+
+// untilItWorks is "[until it works]".
+var untilItWorks = phrase("until it works", func(s *Step) *bool { return &s.Retry })
 
 // eachWork is "D", before other operands.
 var eachWork = operand{

@@ -29,7 +29,7 @@ type Step struct {
 	For    sim.Range // Wait, Work, Lead: how long; Lock, Nest: how long to try, zero = for ever
 	Levels [2]int64  // Nest: range of levels
 	Timed  bool      // Lock: it tries for For, which may be nothing or less
-	Retry  bool      // Lock, Unlock: again after an unknown outcome, until it is known
+	Retry  bool      // Lock, Unlock: again after an unknown outcome, until it is known; Run: until it works
 	Again  bool      // Unlock: once more after an error
 	Read   bool      `json:",omitzero"` // Lock, Try: as a reader
 	Keys   string    `json:",omitzero"` // Lock, Try: the keys to take, with spaces between them
@@ -111,7 +111,7 @@ func parseLevels(text string) ([2]int64, error) {
 	return [2]int64{low, high}, nil
 }
 
-// MaxSpan bounds every duration of a scenario.
+// MaxSpan bounds the durations that picklock draws for a lock. A file may have longer ones.
 const MaxSpan = 24 * time.Hour
 
 func parseSpan(text string) (time.Duration, error) {
@@ -119,8 +119,8 @@ func parseSpan(text string) (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
-	if d < 0 || d > MaxSpan {
-		return 0, fmt.Errorf("duration %q: want 0s to %v", text, MaxSpan)
+	if d < 0 || d > quantity.LongestSpan {
+		return 0, fmt.Errorf("duration %q: want 0s to %v", text, quantity.LongestSpan)
 	}
 	return d, nil
 }

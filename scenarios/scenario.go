@@ -28,6 +28,12 @@ type Scenario struct {
 
 	// Cases, unless it is empty, has each seed draw the workload, the faults and the settings.
 	Cases Cases
+	// Survey has the steps from which Enumerated cases are made. runner.Enumerate finds them for one program.
+	Survey string
+	// FixedSeed, unless it is 0, takes the place of each seed, so that a case meets the steps that its survey saw.
+	FixedSeed int
+	// Midnight, unless it is 0, is the simulated time at which all wall clocks pass midnight in UTC.
+	Midnight time.Duration
 	// Conditions name the circumstances of production that each seed adds to the settings and the faults.
 	Conditions []string
 

@@ -29,8 +29,14 @@ func Suite(lock impl.Entry, servers int, lease time.Duration) []*Scenario {
 			all = append(all, v)
 		}
 	}
+	drawn := func(s *Scenario) Cases {
+		if s.Cases == Enumerated { // short and productive
+			return ""
+		}
+		return s.Cases
+	}
 	slices.SortStableFunc(all, func(a, b *Scenario) int {
-		return cmp.Or(cmp.Compare(a.Cases, b.Cases), cmp.Compare(b.Seeds, a.Seeds))
+		return cmp.Or(cmp.Compare(drawn(a), drawn(b)), cmp.Compare(b.Seeds, a.Seeds))
 	})
 	return all
 }

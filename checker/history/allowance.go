@@ -32,6 +32,8 @@ type Checks struct {
 	NotifiesLoss bool `json:"notifies_loss,omitzero"`
 	// SessionLease says that holds rest on a key whose lease is older than they are, as on a session.
 	SessionLease bool `json:"session_lease,omitzero"`
+	// Works says that the job has worked, or the loop has led, in a run without faults.
+	Works bool `json:"works,omitzero"`
 	// SharedSessions says that threads share a ZooKeeper session, and that nothing tells whose place a node is.
 	SharedSessions bool `json:"shared_sessions,omitzero"`
 	// Effects says that every write of a client is a Request with its Effect, as for a user-supplied lock on Redis.

@@ -3,6 +3,8 @@ package main
 import (
 	"fmt"
 	"io"
+	"slices"
+	"strings"
 
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/account"
@@ -12,7 +14,7 @@ import (
 )
 
 // writeCoverage says what the applications of --in did, and what a pass did and did not check. Unless verbose, the
-// latter only counts the overlaps that a job could not avoid.
+// latter only counts the steps, and the overlaps that a job could not avoid.
 func (in *lockSource) writeCoverage(out io.Writer, rows []*campaign.Row, verbose bool) {
 	describe := covered.Unavoidable
 	if verbose {
@@ -25,7 +27,7 @@ func (in *lockSource) writeCoverage(out io.Writer, rows []*campaign.Row, verbose
 			lines = account.Lines(&a, own, verbose)
 		}
 		if campaign.Conclude(own) == campaign.AsExpected {
-			lines = append(lines, describe(own)...)
+			lines = slices.Concat(lines, covered.Account(own), describe(own))
 		}
 		if len(lines) == 0 {
 			continue
@@ -33,6 +35,9 @@ func (in *lockSource) writeCoverage(out io.Writer, rows []*campaign.Row, verbose
 		fmt.Fprintf(out, "\n%s:\n", visible.Line(lock.Name))
 		for _, line := range lines {
 			writeLine(out, "  ", line)
+		}
+		if table := covered.Table(own); verbose && len(table) > 0 {
+			fmt.Fprintf(out, "\n  %s\n", strings.Join(table, "\n  "))
 		}
 	}
 }

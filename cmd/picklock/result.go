@@ -129,6 +129,7 @@ func (in *lockSource) rowOf(row *campaign.Row, violation *keptRun) ci.Row {
 		Properties: append([]tally.Property{}, row.Properties...),
 		Mechanisms: append([]tally.Mechanism{}, row.Mechanisms...),
 		Faults:     append([]tally.Fault{}, row.Faults...), Drawn: row.Drawn, Problems: []ci.Problem{},
+		Cases: row.Cases, Omissions: row.Omissions(),
 	}
 	for _, k := range row.Known {
 		r.Known = append(r.Known, ci.Known{Find: k.What, Reason: k.Reason, Shown: row.Shows(k.What)})

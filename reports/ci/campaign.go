@@ -66,6 +66,8 @@ type Row struct {
 	Mechanisms []tally.Mechanism `json:"mechanisms"`
 	Faults     []tally.Fault     `json:"faults"`
 	Drawn      []tally.Drawn     `json:"drawn,omitempty"`
+	Cases      []tally.Case      `json:"cases,omitempty"`
+	Omissions  []string          `json:"omissions,omitempty"`
 	Problems   []Problem         `json:"problems"` // the weightiest first
 }
 

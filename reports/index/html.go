@@ -39,12 +39,14 @@ func digest(text string) string {
 }
 
 var page = template.Must(template.New("index").Funcs(template.FuncMap{
-	"visible": visible.Line,
-	"href":    href,
-	"short":   func(file string) string { return strings.TrimSuffix(file, filepath.Ext(file)) },
-	"style":   func() template.HTML { return template.HTML("<style>" + style + "</style>") },
-	"script":  func() template.HTML { return template.HTML("<script>" + script + "</script>") },
-	"policy":  func() template.HTMLAttr { return template.HTMLAttr(`content="` + Policy + `"`) },
+	"steps":     stepsOf,
+	"caseClass": caseClass,
+	"visible":   visible.Line,
+	"href":      href,
+	"short":     func(file string) string { return strings.TrimSuffix(file, filepath.Ext(file)) },
+	"style":     func() template.HTML { return template.HTML("<style>" + style + "</style>") },
+	"script":    func() template.HTML { return template.HTML("<script>" + script + "</script>") },
+	"policy":    func() template.HTMLAttr { return template.HTMLAttr(`content="` + Policy + `"`) },
 	"campaigns": func(x *Index) []*Campaign {
 		if x.Campaign != nil {
 			return []*Campaign{x.Campaign}

@@ -107,7 +107,10 @@ func site(s Source) string {
 func (w wording) ofFunction() string {
 	subject, e, at := w.t.voice.Name, w.Clause.Event, site(Source(w.Clause.Source))
 	switch w.Fact {
-	case cause.Acquired:
+	case cause.Outdated:
+		return w.say("%s last read %s at %s, and %s wrote it at %s", w.Request, w.Value, w.Request.Time, w.Other,
+			w.Other.Time)
+	case cause.Acquired, cause.Worked:
 		return w.say("%s began the work at %s", w.thread(), e.Time) + site(sourceOf(w.Log.Entered[e.Index]))
 	case cause.Unlocked:
 		return w.say("%s began the work at %s%s without the lock", w.thread(), e.Time, at)
@@ -140,7 +143,7 @@ func (w wording) ofFunction() string {
 		return w.say("%s sent no request after %s and before %s", w.thread(), w.From, w.To)
 	case cause.LeftAlone:
 		return w.say("%s sent no further request for that key before %s", w.thread(), w.To)
-	case cause.Renewed:
+	case cause.Renewed, cause.Refreshed:
 		return w.say("%s renewed %s for %s at %s", w.Request, w.Value, w.Value.Value.TTL, w.Request.Time)
 	case cause.DidDuty, cause.LateDuty:
 		return w.say("%s did the duty at %s%s", w.thread(), e.Time, at)

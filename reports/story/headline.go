@@ -2,6 +2,7 @@ package story
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -61,6 +62,7 @@ var labels = map[string]string{
 
 	checker.KindReleasedEarly: "The work ran without the lock",
 	checker.KindLeftBehind:    "The lock was left behind",
+	checker.KindRepeated:      "The work was done twice in one period",
 	checker.KindNoWork:        "The work is not done any more",
 	checker.KindTurns:         "Two leaders take turns",
 	checker.KindLeaderChanged: "The leader changed without a fault",
@@ -78,10 +80,15 @@ var labels = map[string]string{
 func Label(kind string) string { return cmp.Or(labels[kind], "Violated") }
 
 // headline says what was violated.
-func headline(h *history.Header, v checker.Violation) string {
-	label := cmp.Or(voiceOf(h).labels[v.Kind], Label(v.Kind))
+func headline(h *history.History, v checker.Violation) string {
+	label := cmp.Or(voiceOf(&h.Header).labels[v.Kind], Label(v.Kind))
 	if v.Kind == checker.KindOverlap && len(v.Processes) > 2 {
 		label = "Too many holders"
+	}
+	if v.Kind == checker.KindLeaderChanged && slices.ContainsFunc(h.Events, func(e history.Event) bool {
+		return e.F == history.FaultApplied && e.Time < v.From
+	}) {
+		label = "The machines do not settle on one leader after a fault"
 	}
 	return label + ": " + strings.TrimSuffix(v.Text, ".") + "."
 }

@@ -102,7 +102,7 @@ func Explain(
 	}
 	t := newTeller(tl, violation, trusted)
 	var c cause.Cause
-	story := Story{Headline: headline(&tl.Header, violation), Violation: violation}
+	story := Story{Headline: headline(tl.History, violation), Violation: violation}
 	if log != nil && len(tl.Events) > 0 {
 		t.data = newDataLog(t, log)
 		c = t.data.Explain(violation)

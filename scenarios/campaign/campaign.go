@@ -270,7 +270,7 @@ type span struct{ from, to int }
 
 // begin makes the rows and takes in what the journal holds.
 func (c *Campaign) begin() (*underway, error) {
-	rows, err := c.rows()
+	rows, _, err := c.enumeratedRows(c.Journal.surveys())
 	if err != nil {
 		return nil, err
 	}

@@ -80,6 +80,7 @@ type journalDocument struct {
 	Oversleep       bool              `json:"oversleep,omitempty"`
 	Sparing         []string          `json:"sparing,omitempty"`
 	Only            [][]string        `json:"only,omitempty"` // Campaign.Only of each scenario
+	Surveys         surveys           `json:"surveys,omitempty"`
 }
 
 // journalScenario is a scenario as the user named it, with the text of its file.
@@ -133,6 +134,7 @@ func documentOf(c *Campaign, b Build) journalDocument {
 // BeginJournal begins a new journal in a folder. A journal that was there is replaced.
 func BeginJournal(dir string, c *Campaign, b Build) (*Journal, error) {
 	j := &Journal{dir: dir, document: documentOf(c, b)}
+	_, j.document.Surveys, _ = c.enumeratedRows(nil) // running the campaign reports the error
 	if err := j.begin(); err != nil {
 		return nil, fmt.Errorf("the campaign cannot be saved: %w", err)
 	}

@@ -121,6 +121,7 @@ func judge(row *Row) Judgement {
 		j.finds()
 		j.staleEntries()
 		j.tests()
+		j.surveyed()
 	}
 	j.violations()
 	j.warning()

@@ -3,6 +3,7 @@ package campaign
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -77,6 +78,9 @@ func Merge(journals ...*Journal) (*Journal, error) {
 		d.Shard, d.Build.Sum = Shard{}, merged.document.Build.Sum
 		if err := merged.document.fits(d); err != nil {
 			return nil, fmt.Errorf("%s and %s cannot be merged: %w", first.dir, j.dir, err)
+		}
+		if !maps.Equal(merged.document.Surveys, d.Surveys) {
+			return nil, fmt.Errorf("%s and %s cannot be merged: their programs take different steps", first.dir, j.dir)
 		}
 		for row, blocks := range j.blocks { // order-free: rows are independent
 			merged.blocks[row] = append(merged.blocks[row], blocks...)

@@ -38,6 +38,8 @@ type Tally struct {
 	Unsupported Remarks `json:"unsupported,omitzero"`
 	// Starved counts those of Failures that were given up for want of CPU time.
 	Starved int `json:"starved,omitempty"`
+	// Cases are the enumerated ones that have a result, in the order of their seeds.
+	Cases []tally.Case `json:"cases,omitempty"`
 	// Defects groups the failing seeds by name, if the campaign names them.
 	Defects []Defect `json:"defects,omitempty"` // sorted by name
 	// Calls counts how those of a job or a leader loop ended; nil for a lock.
@@ -116,7 +118,9 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 	for i, origin := range outcome.Origins {
 		t.Faults[origin] = tally.Fault{Planned: 1, Struck: min(outcome.Strikes[i], 1)}
 	}
-	t.Drawn = drawnOf(outcome)
+	if t.Drawn = drawnOf(outcome); outcome.Case != nil {
+		t.joinCase(*outcome.Case)
+	}
 	for i := range t.Marks {
 		t.Marks[i] = min(t.Marks[i], 1)
 	}
@@ -237,6 +241,9 @@ func (t *Tally) join(next *Tally) {
 	}
 	for _, d := range next.Defects {
 		t.joinDefect(d)
+	}
+	for _, c := range next.Cases {
+		t.joinCase(c)
 	}
 	t.Leaks.join(next.Leaks)
 	t.Unstable.join(next.Unstable)

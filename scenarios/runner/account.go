@@ -60,7 +60,8 @@ func (r *run) noteError(stage tally.Stage, err error, provoked bool) {
 // disturbed reports whether a fault has been injected, other than a request to stop.
 func (r *run) disturbed() bool {
 	for i, strikes := range r.injector.Strikes() {
-		if kind := r.setup.Plan[i].Kind; strikes > 0 && kind != faults.CancelCall && kind != faults.CancelCaller {
+		kind := r.setup.Plan[i].Kind
+		if strikes > 0 && !kind.Has(faults.Schedules) && kind != faults.CancelCall && kind != faults.CancelCaller {
 			return true
 		}
 	}

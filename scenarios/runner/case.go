@@ -16,6 +16,7 @@ import (
 // testCase is a Setup with nothing left to draw or look up.
 type testCase struct {
 	setup       Setup
+	seed        uint64 // as given; that of the setup is replaced by the scenario's FixedSeed
 	scenario    *scenarios.Scenario
 	entry       impl.Entry
 	policy      policy
@@ -47,6 +48,7 @@ func newCase(setup Setup) (*testCase, error) {
 		return nil, err
 	}
 	c := &testCase{setup: setup, scenario: concrete, entry: entry, policy: policyFor(&entry)}
+	c.seed, c.setup.Seed = setup.Seed, cmp.Or(uint64(concrete.FixedSeed), setup.Seed)
 	c.setup.Transport = cmp.Or(c.policy.transport, setup.Transport)
 	if setup.WorkloadOnly {
 		c.policy.learn, c.policy.afterwards = learnNothing, endThere
@@ -66,7 +68,7 @@ func newCase(setup Setup) (*testCase, error) {
 	if setup.FixedPlan {
 		return c, faults.Validate(setup.Plan, c.scenario.Machines())
 	}
-	c.drawn = plan.Draw(c.scenario, c.expectation, setup.Seed, setup.Strategy)
+	c.drawn = plan.Draw(c.scenario, c.expectation, c.setup.Seed, setup.Strategy)
 	c.setup.Plan = slices.Concat(setup.Plan, c.drawn.Faults, added)
 	c.drawn.Targeted += len(added)
 	return c, nil

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/redislock"
@@ -18,9 +19,12 @@ type Locks struct {
 	catalogue *impl.Catalogue
 	remotes   map[string]func(Setup) (*Outcome, error) // run the locks that this program does not have
 	learned   map[footprintKey]footprint               // a cache; user-supplied locks make one run at a time
+	surveys   *sync.Map                                // a cache too, see Enumerate
 }
 
-var global = &Locks{catalogue: impl.NewCatalogue(append(redislock.Entries(), zklock.Entries()...)...)}
+var global = &Locks{
+	catalogue: impl.NewCatalogue(append(redislock.Entries(), zklock.Entries()...)...), surveys: &sync.Map{},
+}
 
 // Catalogue lists the locks.
 func (l *Locks) Catalogue() *impl.Catalogue { return cmp.Or(l, global).catalogue }
@@ -34,7 +38,7 @@ func (l *Locks) WithRemote(entry impl.Entry, run func(Setup) (*Outcome, error)) 
 	remotes := map[string]func(Setup) (*Outcome, error){}
 	maps.Copy(remotes, cmp.Or(l, global).remotes)
 	remotes[entry.Name] = run
-	return &Locks{impl.NewCatalogue(append(others, entry)...), remotes, map[footprintKey]footprint{}}
+	return &Locks{impl.NewCatalogue(append(others, entry)...), remotes, map[footprintKey]footprint{}, &sync.Map{}}
 }
 
 // Lookup finds a lock that a file names.

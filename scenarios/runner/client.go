@@ -65,6 +65,8 @@ type client struct {
 	callID   int64
 	called   atomic.Pointer[functionCall]
 
+	waitCue, workCue cue
+
 	calls    requests.Thread
 	threaded bool                               // its machine has several threads
 	under    atomic.Pointer[func(timeout bool)] // the call to the lock that it is in, where faults end calls
@@ -350,6 +352,10 @@ func (c *client) wait(span time.Duration) {
 		end := clock.Now().Add(span)
 		c.heed(end, nil)
 		span = clock.Until(end)
+	}
+	if c.run.hasCues {
+		_ = c.sleep(c.process.Context(), span, &c.waitCue) // the next step looks at the machine
+		return
 	}
 	clock.Sleep(span)
 }

@@ -20,7 +20,7 @@ func (s *Setup) Concrete() *scenarios.Scenario {
 	if err != nil {
 		return s.Scenario
 	}
-	concrete, _, err := plan.Concrete(s.Scenario, entry.Guarantees, s.Seed)
+	concrete, _, err := plan.Concrete(Enumerate(new(testing.T), *s), entry.Guarantees, s.Seed)
 	if err != nil {
 		return s.Scenario // a run reports the error
 	}

@@ -34,8 +34,12 @@ type run struct {
 	injector   *faults.Injector
 	schedule   *strategy.Schedule // nil = messages take what is drawn
 	marks      *strategy.Marks
-	memory     *memory            // nil without an Explorer
-	winners    *winners           // nil but in a dry run
+	memory     *memory     // nil without an Explorer
+	winners    *winners    // nil but in a dry run
+	steps      *stepLog    // nil but in a base run
+	enough     func() bool // ends an experiment; nil in any other run
+	writers    keyWriters  // nil but in the first run of the experiment for lock keys
+	hasCues    bool
 	answered   bool               // a dry run has shown what it was made for
 	observer   *observer.Observer // nil without a full trace
 	window     window
@@ -58,6 +62,7 @@ type recording struct {
 	lateSignal *history.Event // see warning.Recording
 	warnings   []warning.Finding
 	recovery   recovery
+	gap        gap
 	// oversleptAt is when a waiter of the workload last began to oversleep.
 	oversleptAt time.Duration
 	// unsupported names what a simulated server lacked, if that ended the run.
@@ -70,6 +75,7 @@ func newRun(c *testCase) *run {
 	r := &run{testCase: *c, schedule: c.setup.schedule(), marks: strategy.NewMarks(), recorder: &recorder{}}
 	r.generations, r.recording.outcome = map[string]int{}, &Outcome{}
 	r.cancelsCalls, r.cancelsCallers = has(c.setup.Plan, faults.CancelCall), has(c.setup.Plan, faults.CancelCaller)
+	r.hasCues = has(c.setup.Plan, faults.EndWait) || has(c.setup.Plan, faults.EndWork)
 	if r.backend = (&redises{run: r}); c.scenario.Server == scenarios.ZooKeeperMachine {
 		r.backend = &zooKeeper{run: r}
 	}
@@ -113,7 +119,7 @@ func (r *run) over() bool {
 	r.enforceEventLimit()
 	r.stopRunaway()
 	return r.recording.outcome.Err != nil || r.recording.unsupported != "" || r.answered ||
-		r.schedule.GivenUp() || r.window.closed(r)
+		r.schedule.GivenUp() || r.window.closed(r) || r.enough != nil && r.enough()
 }
 
 // play runs the world from the first machine to the last event.
@@ -231,6 +237,8 @@ func (r *run) build() {
 	for i := 1; i <= s.Clients; i++ {
 		nodes = append(nodes, r.addClient(i))
 	}
+	r.setMidnight()
+	r.steps.follow(r)
 	// Only now, since a client library may dial at once, from a goroutine of its own: the world must have all machines.
 	for i, node := range nodes {
 		for _, c := range r.boot(node, i+1) {
@@ -246,14 +254,14 @@ func (c *testCase) header() history.Header {
 	}
 	g := c.entry.Guarantees
 	h := history.Header{
-		Scenario: c.scenario.Name, Implementation: c.setup.Implementation, Seed: c.setup.Seed,
+		Scenario: c.scenario.Name, Implementation: c.setup.Implementation, Seed: c.seed,
 		Transport: string(c.setup.Transport), Lock: c.scenario.Lock, Resource: scenarios.StoreMachine,
 		Lease: c.scenario.Lease, Plan: plan, Permits: c.permits(), Conditions: c.scenario.Conditions,
 		Guest:  c.entry.Guest,
 		Opaque: c.policy.opaque, LockKeys: c.footprint.keys, Renews: g.Renewed, Replicated: g.Replicated,
 		Checks: &history.Checks{
 			Grace: c.scenario.Grace, Reentrant: g.Reentrant, Fenced: g.Fenced, Leased: g.Leased, Fair: g.Fair,
-			NotifiesLoss: g.NotifiesLoss, SessionLease: c.footprint.session,
+			NotifiesLoss: g.NotifiesLoss, SessionLease: c.footprint.session, Works: c.footprint.works,
 		},
 	}
 	c.policy.describe(&h)

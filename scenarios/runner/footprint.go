@@ -15,6 +15,9 @@ import (
 type footprint struct {
 	// keys are the lock on Redis: deleting one lets a rival in. Nil if they are not known.
 	keys []string
+	// writers is for a job or a loop, and works says that it has worked or led.
+	writers keyWriters
+	works   bool
 	// relayed says that a goroutine of the client library sends the requests of its calls.
 	relayed bool
 	// valid says that a new handle can rely on its hold when the acquire returns.

@@ -47,11 +47,11 @@ type functionCall struct {
 	work
 }
 
-// forFunction is the policy for a job or a loop. It has no handle to study or to probe, and picklock's workload assumes
+// forFunction is the policy for a job or a loop. It has no handle to probe, and picklock's workload assumes
 // no deadline for it.
 func forFunction(entry *impl.Entry) policy {
 	p := userSupplied(entry)
-	p.learn, p.afterwards = learnNothing, endThere
+	p.learn, p.afterwards = (*testCase).learnApplication, endThere
 	p.report = (*run).reportCalls
 	p.explains = func(*scenarios.Scenario) bool { return false }
 	p.cancel, p.drains, p.ownKeys = (*run).cancelFunction, false, true

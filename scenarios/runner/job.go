@@ -66,26 +66,52 @@ func (w *work) leave() {
 }
 
 // await returns when no piece of work is running, or the machine has ended.
-func (w *work) await(machine context.Context) {
+func (w *work) await(machine context.Context) (worked bool) {
 	w.mutex.Lock()
 	idle := w.idle
 	w.mutex.Unlock()
 	if idle == nil {
-		return
+		return false
 	}
 	// ranked: the caller looks at the machine again
 	select {
 	case <-idle:
 	case <-machine.Done():
 	}
+	return true
 }
 
-// runJob calls the job once. Work that outlives the call is waited for, so that all work belongs to the latest call.
+// runJob calls the job once, or until a call has worked after the heal.
 func (c *client) runJob(step scenarios.Step) {
+	if !step.Retry {
+		c.callJob(step)
+		return
+	}
+	r, s := c.run, c.run.scenario
+	// A lock counts as left behind after half a lease. Each machine has its own pace, so that their calls do not collide.
+	pause := s.Lease*6/10 + s.Lease/100*time.Duration(c.machine)
+	for r.world.Now()+pause < s.Until {
+		if c.process.Clock().Sleep(pause); c.stopped() {
+			return
+		}
+		healed := r.world.Now() >= s.Heal
+		if c.callJob(step) && healed {
+			return
+		} else if healed {
+			pause = max(pause, (s.Until-s.Heal)/callsAfterHeal)
+		}
+	}
+}
+
+// callsAfterHeal bounds the calls of "run until it works".
+const callsAfterHeal = 5
+
+// callJob reports whether the call has worked. Work that outlives the call is waited for.
+func (c *client) callJob(step scenarios.Step) (worked bool) {
 	call := &functionCall{}
 	call.span, call.fails = c.thread.Work(step.For, c.stream.Duration(step.For)), step.Fails
 	c.callFunction(call, func() {}, func() {})
-	call.await(c.process.Context())
+	return call.await(c.process.Context())
 }
 
 // Work implements declared.StandIn.
@@ -106,7 +132,7 @@ func (s standIn) Work(ctx context.Context) error {
 	life, end := context.WithCancel(c.process.Context())
 	defer end()
 	defer context.AfterFunc(ctx, end)()
-	if impl.Sleep(life, c.process.Clock(), span) != nil {
+	if c.sleep(life, span, &c.workCue) != nil {
 		if result = ctx.Err(); result == nil {
 			result = life.Err()
 		}

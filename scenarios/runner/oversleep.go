@@ -37,6 +37,9 @@ const (
 
 // OversleepOf is how a seed of a search oversleeps.
 func OversleepOf(s *scenarios.Scenario, seed uint64) Oversleep {
+	if s.Cases == scenarios.Enumerated { // as in its base runs
+		return Oversleep{After: fewAttempts}
+	}
 	if (seed+uint64(crc32.ChecksumIEEE([]byte(s.Name))))%countingSeeds == 0 { // most scenarios have only a few seeds
 		return Oversleep{After: countedAttempts}
 	}

@@ -11,6 +11,9 @@ import (
 //
 // t is only what testing/synctest asks for; new(testing.T) serves outside of tests.
 func Run(t *testing.T, setup Setup) (*Outcome, error) {
+	if setup.SurveyRounds == 0 {
+		setup.Scenario = Enumerate(t, setup)
+	}
 	c, err := newCase(setup)
 	if err != nil {
 		return nil, err
@@ -25,7 +28,11 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	if err := c.complete(t); err != nil {
 		return nil, err
 	}
+	if setup.SurveyRounds > 0 {
+		return c.survey(t), nil
+	}
 	rec, outcome := c.decide(t)
+	outcome.Case = c.enumerated(rec)
 	c.citeWarnings(t, rec)
 	c.rerunWithoutClockFaults(t, outcome)
 	return outcome, nil

@@ -17,9 +17,15 @@ type inSection struct{}
 
 // runSection heeds the hold until end, and for as long as the user's critical section runs beside it.
 func (c *client) runSection(end time.Time) {
+	var cued <-chan struct{}
+	if c.run.hasCues {
+		given, stop := c.workCue.listen()
+		defer stop()
+		cued = given
+	}
 	lock, has := c.level().lock.(sectioned)
 	if !has || lock.CriticalSection() == nil || c.depth == 0 || c.reads || !c.believes() {
-		c.heed(end, nil)
+		c.heed(end, cued)
 		return
 	}
 	ctx, cancel := context.WithCancel(c.process.Context())
@@ -29,7 +35,7 @@ func (c *client) runSection(end time.Time) {
 		defer c.process.Work(inSection{})()
 		lock.CriticalSection()(ctx)
 	})
-	c.heed(end, nil)
+	c.heed(end, cued)
 	c.heed(end.Add(scenarios.MaxSpan), done)
 	cancel()
 	// ranked: the caller looks at the machine again

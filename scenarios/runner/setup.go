@@ -47,6 +47,9 @@ type Setup struct {
 	// WorkloadOnly leaves out the runs that learn the keys of a user-supplied lock, and its recovery check.
 	WorkloadOnly bool `json:",omitempty"`
 
+	// SurveyRounds, if set, asks for Outcome.Survey in place of a run; see Enumerate.
+	SurveyRounds int `json:",omitempty"`
+
 	// Unrecovered is that of an earlier outcome of this run. It saves time, and changes no result.
 	Unrecovered bool `json:",omitempty"`
 
@@ -105,6 +108,9 @@ type Outcome struct {
 	Calls *tally.Calls `json:",omitempty"`
 	// Refused is the line at which the code did something that is not simulated, if that is known.
 	Refused evidence.Frame `json:",omitzero"`
+	// Case is set in a scenario with enumerated cases, and Survey if the setup has asked for it.
+	Case   *tally.Case `json:",omitempty"`
+	Survey string      `json:",omitempty"`
 	// Instrumented says that the instrumented build made the run.
 	Instrumented bool
 	// Evidence is what counterexamples show of requests, replies and source lines; nil without a full trace.

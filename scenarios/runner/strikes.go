@@ -37,6 +37,9 @@ func (r *run) act(machine string, fault *faults.Fault) bool {
 	if fault.Kind == faults.CancelCall || fault.Kind == faults.CancelCaller {
 		return r.policy.cancel(r, machine, *fault)
 	}
+	if fault.Kind.Has(faults.Schedules) {
+		return r.giveCue(machine, fault.Kind)
+	}
 	return r.backend.act(machine, fault)
 }
 
@@ -50,6 +53,13 @@ func (r *run) cancelLock(machine string, fault faults.Fault) bool {
 // struck is told of each strike, before its effect.
 func (r *run) struck(index int, fault faults.Fault, machine string) {
 	r.world.Changed()
+	if fault.Kind == faults.Gap {
+		r.recording.gap = gap{machine: machine, end: r.world.Now() + fault.For}
+	}
+	if fault.Kind.Has(faults.Schedules) {
+		r.noteInjected(fault)
+		return
+	}
 	if fault.Kind == faults.Stall && r.setup.Plan[index].Path == "" {
 		// The source line survives shrinking; the number of the site would not.
 		r.setup.Plan = slices.Clone(r.setup.Plan)

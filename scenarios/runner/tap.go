@@ -17,6 +17,7 @@ func (r *run) tap(point sim.Point, m *sim.Message) {
 			ToResource:   m.Server().Name() == scenarios.StoreMachine || m.Purpose == (inSection{}),
 		})
 		r.winners.sends(request)
+		r.steps.sends(r, request, m)
 		r.date(request)
 		if request.Place > 0 {
 			m.Client().Attempted()
@@ -29,6 +30,7 @@ func (r *run) tap(point sim.Point, m *sim.Message) {
 	if point == sim.PointArrive {
 		if !isHousekeeping(m) {
 			r.recorder.log.Arrive(m.Conn())
+			r.recording.gap.arrived(m.Client().Name(), r.world.Now())
 		}
 		r.marks.Request(m.Client().Name(), m.Server().Name(), m.Command(), r.world.Now())
 	}

@@ -107,6 +107,7 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 		w.unreplicated(server) // what a demoted primary grants is worth nothing
 	}
 	r, f := w.run.recorder, &w.run.footprint
+	w.run.recognizeKeys(e.Args, e.Keys(), r.log.Arrived(e.Conn).Role)
 	request, effect := r.log.Arrived(e.Conn), w.effect(machine, server, e)
 	by, call := r.clients[e.Conn], request.Call
 	if changed {
@@ -158,6 +159,7 @@ func readsConnections(e redis.Executed) bool {
 // effect looks at the keys that a command has written.
 func (w writeWatcher) effect(machine *redis.Machine, server int, e redis.Executed) *history.Effect {
 	effect, f, now := &history.Effect{}, &w.run.footprint, machine.Node().SteadyWall().UnixMilli()
+	longest := max(scenarios.MaxSpan, w.run.scenario.Lease)
 	for _, key := range e.Keys() {
 		k := serverKey{server, key}
 		before, existed := w.expiries[k]
@@ -167,7 +169,7 @@ func (w writeWatcher) effect(machine *redis.Machine, server int, e redis.Execute
 			Created: exists && (!existed || before != 0 && before < now), Leased: expiry != 0 && expiry != before,
 		}
 		// A key lasts through the millisecond of its expiry.
-		if ttl := max(expiry+1-now, 0); expiry != 0 && ttl < 2*scenarios.MaxSpan.Milliseconds() {
+		if ttl := max(expiry+1-now, 0); expiry != 0 && ttl < 2*longest.Milliseconds() {
 			state.Expires = max(machine.Node().TrueTime(time.Duration(ttl)*time.Millisecond), 1)
 		}
 		if w.expiries[k] = expiry; !exists {

@@ -13,6 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
@@ -391,7 +392,12 @@ func (c *candidate) key() string {
 
 // size measures the result of the candidate.
 func (c *candidate) size(o *runner.Outcome) Size {
-	size := Size{Faults: len(c.Plan), Decisions: len(c.Decisions)}
+	size := Size{Decisions: len(c.Decisions)}
+	for _, f := range c.Plan {
+		if !f.Kind.Has(faults.Schedules) {
+			size.Faults++
+		}
+	}
 	busy := map[string]bool{}
 	workload := true // the recovery check after it cannot be shrunk
 	for _, e := range o.Timeline.Events {

@@ -15,7 +15,7 @@ import (
 // happened around that. The other passes remove one thing at a time and so move everything after it, which takes more
 // runs than a user-supplied lock can afford.
 func (r *shrinking) focus() {
-	if r.involved == nil {
+	if r.involved == nil || r.best.Scenario.FixedSeed != 0 { // an enumerated case is short, and tied to events
 		return
 	}
 	x, found := r.firstExcerpt()

@@ -316,7 +316,8 @@ func (r *shrinking) plain() {
 			c.Scenario.Implementations = []scenarios.Expectation{e}
 		})
 	}
-	r.change(func(c *candidate) { c.Seed = 1 })
+	r.change(func(c *candidate) { c.Seed, c.Scenario.FixedSeed = 1, 0 })
+	r.change(func(c *candidate) { c.Scenario.Midnight = 0 })
 }
 
 // withoutReplicas leaves as few replicas as it takes. An ensemble has an even number, and one server may do in its

@@ -49,7 +49,7 @@ func TestParseRefuses(t *testing.T) {
 		{"c1>redis GETSET #01 takes 1ms", "is not a number"},
 		{"c1>redis GETSET #1 takes 1", "is not a duration"},
 		{"c1>redis GETSET #1 takes -1ms", "is not a duration"},
-		{"c1>redis GETSET #1 takes 25h", "is not a duration"},
+		{"c1>redis GETSET #1 takes 25000h", "is not a duration"},
 		{strings.Repeat("x", 300) + ">redis GET #1 takes 1ms", "names no machines"},
 	} {
 		_, err := Parse(test.text)

@@ -326,7 +326,7 @@ func Parse(text string) (d Decision, err error) {
 }
 
 // maxSpan bounds what a decision can ask for.
-const maxSpan = 24 * time.Hour
+const maxSpan = quantity.LongestSpan
 
 // isName says whether a word can name a machine, a thread of one or a command.
 func isName(word string) bool {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/subject"
 )
 
 // Forever is the end of a key that has no TTL and is never deleted.
@@ -56,7 +57,7 @@ type Index struct {
 	lives     []*Life
 }
 
-// New indexes a history.
+// New indexes a history. It leaves out an application's data, so that no rule can take that for the lock.
 func New(h *history.History) *Index {
 	x := &Index{history: h, callByID: map[int64]*Call{}, byMachine: map[string][]*Version{}}
 	latest := map[Slot]*Version{}
@@ -69,6 +70,9 @@ func New(h *history.History) *Index {
 			continue
 		}
 		for _, state := range written(e) {
+			if state.Aside && subject.Of(&h.Header).HasData {
+				continue
+			}
 			v := &Version{KeyState: state, Request: e, Position: i, Call: x.CallOf(e)}
 			x.add(v, latest[v.Slot()])
 			latest[v.Slot()] = v

@@ -18,6 +18,8 @@ type Subject struct {
 	Suite string
 	// Verb is the step of a scenario that calls it. A lock has many, and this is empty.
 	Verb string
+	// HasData says that its keys beside the lock are the application's data, and not the queues or counters of the lock.
+	HasData bool
 	// Units returns the durations in which its scenarios can be written, by name.
 	Units func(Times) map[string]time.Duration
 	Words Words
@@ -53,7 +55,7 @@ var (
 		Words: Words{Unexercised: "mutual-exclusion was not exercised in any seed"},
 	}
 	Job = &Subject{
-		Name: "job", Noun: "job", Type: "Job", Suite: "jobs", Verb: "run",
+		Name: "job", Noun: "job", Type: "Job", Suite: "jobs", Verb: "run", HasData: true,
 		Units: func(t Times) map[string]time.Duration {
 			return map[string]time.Duration{
 				"lease": t.Lease, "bound": t.Recovery + min(t.Every, longestPeriod*t.Lease),
@@ -68,7 +70,7 @@ var (
 		},
 	}
 	Loop = &Subject{
-		Name: "loop", Noun: "leader loop", Type: "Leader", Suite: "loops", Verb: "loop",
+		Name: "loop", Noun: "leader loop", Type: "Leader", Suite: "loops", Verb: "loop", HasData: true,
 		Units: func(t Times) map[string]time.Duration {
 			return map[string]time.Duration{"lease": t.Lease, "bound": t.Within}
 		},

@@ -55,6 +55,17 @@ var functionChecks = map[cause.Fact]func(claim) bool{
 		return c.Event.F == history.Duty && c.other.Client != c.Event.Node && v != nil &&
 			v.Data == change(c.other, c.key).After.Data
 	},
+	cause.Worked: func(c claim) bool { return won(c.Event) },
+	cause.Outdated: func(c claim) bool {
+		return c.other == c.by && c.position(c.request) < c.position(c.by) && slices.Contains(words(c.request), c.key) &&
+			!c.any(func(e *evidence.Entry) bool {
+				return e.Call == c.request.Call && c.request.Sent < e.Sent && e.Sent < c.To && slices.Contains(words(e), c.key)
+			})
+	},
+	cause.Refreshed: func(c claim) bool {
+		return c.request == c.by && setsTTL(c.made) && c.other.Client != c.by.Client &&
+			c.made.After.Data == change(c.other, c.key).After.Data
+	},
 	cause.Stopped: func(c claim) bool { return c.Event.F == history.Stop },
 }
 
@@ -67,6 +78,7 @@ func (c claim) hasKey() bool {
 	return c.any(func(e *evidence.Entry) bool {
 		return c.sentBy(e) && e.After < c.Event.Index && slices.ContainsFunc(e.Changes, func(x evidence.Change) bool {
 			return x.After != nil && (x.After.Deadline != 0 || x.After.Ephemeral) &&
+				(len(c.Header.LockKeys) == 0 || slices.Contains(c.Header.LockKeys, x.Key)) &&
 				c.valueAt(x.Store, x.Key, c.Event.Time) == x.After
 		})
 	})

@@ -18,6 +18,7 @@ const (
 	classCode    = "code"
 	classQuery   = "query"
 	classLeader  = "leader"
+	classPeriod  = "period"
 )
 
 // classOf sorts violations by what a user sees.
@@ -31,6 +32,8 @@ func classOf(p checker.Property, kind string) string {
 		return classErrors
 	case kind == checker.KindIllegalQuery:
 		return classQuery
+	case p == checker.OncePerPeriod:
+		return classPeriod
 	case p == checker.LockCode:
 		return classCode
 	case p == checker.Renewal, kind == checker.KindLostExtended:
@@ -49,6 +52,7 @@ func classOf(p checker.Property, kind string) string {
 func Classes() []string {
 	return []string{
 		classOverlap, classLease, classStuck, classErrors, classToken, classOrder, classCode, classQuery, classLeader,
+		classPeriod,
 	}
 }
 

@@ -21,6 +21,8 @@ func (a *analysis) ofFunction() []Clause {
 		return a.foreignWrite()
 	case checker.KindReleasedEarly:
 		return a.releasedEarly()
+	case checker.KindRepeated:
+		return a.repeated()
 	case checker.KindLeftBehind:
 		return a.leftBehind()
 	case checker.KindNoWork, checker.KindNoDuty:
@@ -135,8 +137,8 @@ func (a *analysis) obstacle() []Clause {
 		return v.Writer.IsRequest() && v.Writer.Process != none && !a.Demoted(v.Store, a.at) &&
 			a.lasts(v.Created.By.Time, gone) &&
 			slices.ContainsFunc(a.Entries[v.Created.By.Number+1:], func(e *ledger.Entry) bool {
-				return e.Kind == evidence.Executed && e.Time <= a.v.To && len(e.Versions) == 0 &&
-					(e.Mentions(v.Key) || e.Shows(v))
+				return e.Kind == evidence.Executed && e.Time <= a.v.To && (e.Mentions(v.Key) || e.Shows(v)) &&
+					(e.Written(v.Key) == nil || e.Written(v.Key).Writer.Client != e.Client)
 			})
 	})
 	slices.SortStableFunc(keys, func(x, y *ledger.Version) int { return x.Created.By.Number - y.Created.By.Number })
@@ -145,6 +147,9 @@ func (a *analysis) obstacle() []Clause {
 	}
 	v, writer := keys[0], keys[0].Writer
 	clauses := []Clause{a.stayed(v, "", writer)}
+	if refreshed := a.refreshed(v); refreshed != nil {
+		return refreshed
+	}
 	if by := v.Created.By; by.Op != none && a.Invocation(by.Op).F == history.Release && !v.Value.Ephemeral {
 		return append(clauses, a.on(Marked, v.Created))
 	}
@@ -166,6 +171,35 @@ func (a *analysis) obstacle() []Clause {
 		clauses = append(clauses, a.replied(writer, a.at))
 	}
 	return append(clauses, a.callEnd(writer)...)
+}
+
+// refreshed finds that the TTL of a key that stayed was set by a call of another machine, which did not get to work.
+func (a *analysis) refreshed(v *ledger.Version) []Clause {
+	by := v.TTLSet.By
+	if !by.IsRequest() || !v.Writer.IsRequest() || by.Client == v.Writer.Client || by.Number < v.Writer.Number ||
+		by.Op == none || !isCall(a.Invocation(by.Op)) || a.Succeeded(by.Op) {
+		return nil
+	}
+	c := a.on(Refreshed, v.TTLSet)
+	c.Other = v.Writer
+	return []Clause{a.stayed(v, "", v.Writer), c}
+}
+
+// locksAt lists the lock keys that exist at an instant. Where the lock is known, the application's data is never taken
+// for it.
+func (a *analysis) locksAt(instant time.Duration) []*ledger.Version {
+	return a.LockKeys(ledger.Filter(a.State(instant), func(v *ledger.Version) bool {
+		return v.Writer.IsRequest() && !a.Demoted(v.Store, instant) && (!a.Index.LockKnown() || a.IsLockKey(v.Key))
+	}))
+}
+
+// forLock keeps the requests that name a lock key, if there are any.
+func (a *analysis) forLock(sent []*ledger.Entry) []*ledger.Entry {
+	own := ledger.Filter(sent, func(e *ledger.Entry) bool { return slices.ContainsFunc(a.header.LockKeys, e.Addresses) })
+	if len(own) == 0 {
+		return sent
+	}
+	return own
 }
 
 // callEnd says how the call ended that had sent a request, if it had by the time in question.

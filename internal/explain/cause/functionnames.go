@@ -19,6 +19,9 @@ const (
 	LateDuty    Fact = "late-duty"    // Event is the first duty after a time without one
 	NotOwner    Fact = "not-owner"    // Event is a duty, and Value, which another machine had written, stood then
 	Stopped     Fact = "stopped"      // Event told a loop to stop
+	Worked      Fact = "worked"       // the work began with Event
+	Outdated    Fact = "outdated"     // Request, the last of its call to name Value's key before the work, preceded Value
+	Refreshed   Fact = "refreshed"    // Request set the TTL of Value, whose data Other, of another machine, had written
 )
 
 // jobRows and loopRows each need a fact that only such a subject has. What a job or a loop does to the keys of others
@@ -45,6 +48,12 @@ var jobRows = []*Kind{
 	row("overlap/outlived/not-renewed", "the work outlasts the lease, and nothing renews it in time",
 		has(TTLSet), has(LeftAlone), has(Expired), has(Working)),
 
+	row("period/repeated/stale-read", "a call reads the period's marker before it has the lock, and not again",
+		has(Outdated), has(Worked)),
+	row("period/repeated/not-marked", "nothing keeps a second call from doing the work of the period", has(Worked)),
+
+	row("stuck/leaked/refreshed", "a call that is refused renews the key of another, which then does not expire",
+		has(Refreshed), has(Stayed)),
 	row("stuck/idle/marker", "a key that the job writes after its work keeps later calls from working; see Every",
 		has(Marked), has(Stayed)),
 	row("stuck/left/failed-work", "the job keeps the lock when its work fails",

@@ -95,7 +95,7 @@ func (a *analysis) unlocked(work *history.Event) []Clause {
 			return []Clause{a.of(ExpiredAtOnce, e), began}
 		}
 	}
-	heard := cmp.Or(decisive(sent, work), ledger.Last(a.FailedConnections(work.Node, call.Time, work.Time)))
+	heard := cmp.Or(decisive(a.forLock(sent), work), ledger.Last(a.FailedConnections(work.Node, call.Time, work.Time)))
 	switch {
 	case heard == nil && len(a.sentBetween(work.Process, call.Time-1, work.Time)) == 0:
 		return []Clause{{Fact: SentNothing, Event: work, From: call.Time, To: work.Time}, began}
@@ -111,7 +111,7 @@ func (a *analysis) met(e *ledger.Entry) []Clause {
 	if e.Kind != evidence.Executed || e.Arrived == 0 || e.Error != "" && e.Error != nodeExists {
 		return nil
 	}
-	for _, v := range a.LockKeys(a.State(e.Time)) {
+	for _, v := range a.locksAt(e.Time) {
 		if v.By.IsRequest() && v.By.Client != e.Client && (e.Mentions(v.Key) || e.Shows(v)) {
 			return []Clause{{Fact: Present, Value: v, Other: v.By, To: e.Time}}
 		}
@@ -214,6 +214,9 @@ func (a *analysis) leftBehind() []Clause {
 	})
 	if len(own) == 0 {
 		return nil
+	}
+	if refreshed := a.refreshed(own[0]); refreshed != nil {
+		return refreshed
 	}
 	v := own[0].Writer.Written(own[0].Key)
 	return append([]Clause{a.stayed(v, "", v.By)}, a.callEnd(v.By)...)

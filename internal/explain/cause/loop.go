@@ -40,9 +40,7 @@ func (a *analysis) leaderChanged() []Clause {
 // notOwner finds that no key that existed at a duty had the data of its machine, and that one had another's. On
 // ZooKeeper, where every machine has a node, it looks at the oldest.
 func (a *analysis) notOwner(duty *history.Event) []Clause {
-	state := a.LockKeys(ledger.Filter(a.State(duty.Time), func(v *ledger.Version) bool {
-		return v.Writer.IsRequest() && !a.Demoted(v.Store, duty.Time)
-	}))
+	state := a.locksAt(duty.Time)
 	slices.SortStableFunc(state, func(x, y *ledger.Version) int { return x.Created.By.Number - y.Created.By.Number })
 	if len(state) > 1 && a.OnZooKeeper() {
 		state = state[:1]
@@ -53,10 +51,18 @@ func (a *analysis) notOwner(duty *history.Event) []Clause {
 	}
 	c := a.entered(NotOwner, duty)
 	c.Value, c.Other = state[0], state[0].Writer
-	if last := ledger.Last(a.sentBetween(duty.Process, -1, duty.Time)); last != nil {
-		return []Clause{a.replied(last, duty.Time), c}
+	var clauses []Clause
+	for _, v := range a.ownKeys(duty) {
+		if end := a.loss(v, duty.Process); end != nil && !end.Exists() && end.By.IsRequest() &&
+			end.By.Client != duty.Node && end.By.Time <= duty.Time {
+			clauses = []Clause{a.on(Deleted, end)}
+			clauses[0].Other = end.Previous.Writer
+		}
 	}
-	return []Clause{c}
+	if last := ledger.Last(a.forLock(a.sentBetween(duty.Process, -1, duty.Time))); last != nil {
+		clauses = append(clauses, a.replied(last, duty.Time))
+	}
+	return append(clauses, c)
 }
 
 func (a *analysis) dutyAfterStop() []Clause {
@@ -76,7 +82,8 @@ func (a *analysis) lateDuty() (clauses []Clause) {
 	}
 	for _, e := range a.Entries {
 		for _, v := range e.Versions {
-			if e.Time < duty.Time && !v.Exists() && v.Previous.Exists() && !a.Demoted(v.Store, duty.Time) {
+			if e.Time < duty.Time && !v.Exists() && v.Previous.Exists() && a.MayBeLock(v.Previous) &&
+				!a.Demoted(v.Store, duty.Time) {
 				clauses = []Clause{a.on(Gone, v)}
 			}
 		}

@@ -3,6 +3,7 @@ package covered
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -31,14 +32,18 @@ var checked = subject.Table[func([]*campaign.Row) []string]{
 // ofFunction is properties for a job or a leader loop.
 func ofFunction(rows []*campaign.Row, h *history.Header) []string {
 	held, applies := map[checker.Property]bool{}, map[checker.Property]bool{}
+	var all []checker.Property
 	for _, row := range rows {
 		for _, p := range row.Properties {
+			if !slices.Contains(all, p.Property) {
+				all = append(all, p.Property)
+			}
 			held[p.Property] = held[p.Property] || p.Holds > 0
 			applies[p.Property] = applies[p.Property] || p.Unknown > 0
 		}
 	}
 	var checked, idle []string
-	for _, p := range checker.Properties() {
+	for _, p := range all {
 		if about := p.AboutFor(h); about != "" && held[p] {
 			checked = append(checked, about)
 		} else if about != "" && applies[p] {

@@ -96,11 +96,13 @@ func (all occurrences) entry(k campaign.KnownDefect, name string) campaign.Known
 	return k
 }
 
-// defect sums the occurrences and describes the lowest seed. Without any, it has the given row and name.
+// defect sums the occurrences and describes the lowest seed, of the enumerated cases if one shows it. Without any, it
+// has the given row and name.
 func (all occurrences) defect(row *campaign.Row, name string) Defect {
 	d := Defect{Defect: campaign.Defect{Name: name}, Row: row, Signatures: all.signatures("")}
 	for i, x := range all {
-		if i == 0 || x.Seed < d.Seed {
+		enumerated, chosen := len(x.row.Cases) > 0, len(d.Row.Cases) > 0
+		if i == 0 || enumerated && !chosen || enumerated == chosen && x.Seed < d.Seed {
 			d.Defect, d.Row = x.Defect, x.row
 		}
 	}

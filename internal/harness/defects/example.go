@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
@@ -105,6 +106,9 @@ func (e *Example) Text(number int, run reports.Run, columns int) string {
 		body = kept.Lines("leaked goroutines: "+e.Row.Leaks.First[0].Text) + "\n"
 	default:
 		body = kept.Lines("warning "+e.Name+": "+e.About) + "\n"
+	}
+	if name := e.Row.CaseOf(e.Seed); name != "" {
+		size = ", the case " + visible.Line(name) + size
 	}
 	return fmt.Sprintf("== %d. %s\n\n%s\n(found in seed %d of %s%s)", number, e.Name, body, e.Seed, e.Row.Scenario.Name,
 		size)

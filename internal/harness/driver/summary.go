@@ -52,7 +52,7 @@ func (tr *trial) summary(rows []*campaign.Row, result decide.Result) string {
 			lines = append(lines, fmt.Sprintf("%s (-picklock.strict=%s makes this a failure)", w, w.Name))
 		}
 	}
-	lines = append(lines, covered.Lines(rows)...)
+	lines = slices.Concat(lines, covered.Account(rows), covered.Lines(rows), covered.Table(rows))
 	if tr.replayed > 0 {
 		lines = append(lines, quantity.Plural(tr.replayed, "regression case")+" replayed")
 	}

@@ -17,7 +17,7 @@ type condition struct {
 	// apart is a condition of another dimension that it excludes.
 	apart string
 	// applies says which locks can meet it, fits which workloads; nil = all. needs puts both into words.
-	applies func(subject) bool
+	applies func(tested) bool
 	fits    func(*scenarios.Scenario) bool
 	needs   string
 
@@ -114,11 +114,11 @@ var conditions = []condition{
 		lift:  func(s *scenarios.Scenario, _ time.Duration) { s.Hostname = scenarios.OwnIdentity },
 	},
 	{
-		name: "queries", applies: func(l subject) bool { return l.Queries }, needs: "a lock with Queries",
+		name: "queries", applies: func(l tested) bool { return l.Queries }, needs: "a lock with Queries",
 		holds: hasVerb(scenarios.Query), set: addQueries, lift: dropVerb(scenarios.Query),
 	},
 	{
-		name: "lease-per-call", applies: func(l subject) bool { return l.LeasePerCall }, needs: "a lock with LeasePerCall",
+		name: "lease-per-call", applies: func(l tested) bool { return l.LeasePerCall }, needs: "a lock with LeasePerCall",
 		holds: having(func(step scenarios.Step) bool { return step.Lease > 0 }), set: addLeases,
 		lift: func(s *scenarios.Scenario, _ time.Duration) {
 			changeSteps(s, func(step *scenarios.Step) bool { step.Lease = 0; return true })
@@ -126,7 +126,7 @@ var conditions = []condition{
 	},
 	{
 		name:    "permits-per-call",
-		applies: func(l subject) bool { return l.PermitsPerCall }, needs: "a lock with PermitsPerCall",
+		applies: func(l tested) bool { return l.PermitsPerCall }, needs: "a lock with PermitsPerCall",
 		holds: having(func(step scenarios.Step) bool { return step.Permits > 1 }), set: addPermits,
 		lift: func(s *scenarios.Scenario, _ time.Duration) {
 			changeSteps(s, func(step *scenarios.Step) bool { step.Permits = 0; return true })
@@ -134,12 +134,12 @@ var conditions = []condition{
 	},
 	{
 		name: "downgrade", apart: sharedHandle,
-		applies: func(l subject) bool { return l.Downgrades }, needs: "a lock with Downgrades",
+		applies: func(l tested) bool { return l.Downgrades }, needs: "a lock with Downgrades",
 		holds: hasVerb(scenarios.Downgrade), set: addDowngrades, lift: dropVerb(scenarios.Downgrade),
 	},
 	{
 		name: "many-keys", apart: sharedHandle,
-		applies: func(l subject) bool { return l.KeyPerCall }, needs: "a lock with KeyPerCall",
+		applies: func(l tested) bool { return l.KeyPerCall }, needs: "a lock with KeyPerCall",
 		holds: hasVerb(scenarios.Gather), set: addKeys, lift: dropVerb(scenarios.Gather),
 	},
 	{
@@ -159,27 +159,27 @@ var conditions = []condition{
 	},
 	{
 		name: sharedHandle, dimension: "threads",
-		applies: func(l subject) bool { return l.SharedHandle }, fits: canShareHandle,
+		applies: func(l tested) bool { return l.SharedHandle }, fits: canShareHandle,
 		needs: "a lock with SharedHandle, and a workload without re-entries, repeated releases, readers or keys",
 		holds: func(s *scenarios.Scenario) bool { return s.Threads == scenarios.SameHandle && hasThreads(s) },
 		set:   func(d *draft) { addThread(d); d.Threads = scenarios.SameHandle },
 		lift:  func(s *scenarios.Scenario, _ time.Duration) { s.Threads = scenarios.OwnThreads },
 	},
 	{
-		name: "production-client", applies: subject.onRedis, needs: "Redis",
+		name: "production-client", applies: tested.onRedis, needs: "Redis",
 		holds: func(s *scenarios.Scenario) bool { return s.Production },
 		set:   func(d *draft) { d.Production = true; d.Grace = max(d.Grace, d.RecoveryBound()) },
 		lift:  func(s *scenarios.Scenario, _ time.Duration) { s.Production = false },
 	},
 	{
 		// Each thread can block a connection and one is left, so only a lock that keeps connections runs out of them.
-		name: "small-pool", applies: subject.onRedis, needs: "Redis",
+		name: "small-pool", applies: tested.onRedis, needs: "Redis",
 		holds: func(s *scenarios.Scenario) bool { return s.Pool > 0 },
 		set:   func(d *draft) { d.Pool = mostThreads(d.Scenario) + 1 },
 		lift:  func(s *scenarios.Scenario, _ time.Duration) { s.Pool = 0 },
 	},
 	{
-		name: "lagging-replica", dimension: "replica", applies: subject.replicates, needs: needsReplicas,
+		name: "lagging-replica", dimension: "replica", applies: tested.replicates, needs: needsReplicas,
 		holds: hasReplicas, set: addReplicas,
 		faults: func(d *draft) []string {
 			return d.toReplicas("slow %[1]s>%[2]s by 0.2..0.6 leases for 1..2.5 leases at 0..0.1 leases")
@@ -187,7 +187,7 @@ var conditions = []condition{
 		is: func(_ *scenarios.Scenario, f faults.Fault) bool { return f.Kind == faults.Slow && isReplica(f.Link.To) },
 	},
 	{
-		name: "cut-off-replica", dimension: "replica", applies: subject.replicates, needs: needsReplicas,
+		name: "cut-off-replica", dimension: "replica", applies: tested.replicates, needs: needsReplicas,
 		holds: hasReplicas, set: addReplicas,
 		faults: func(d *draft) []string {
 			return d.toReplicas("cut %[2]s-%[1]s for 1..2.5 leases silent at 0..0.1 leases")
@@ -197,7 +197,7 @@ var conditions = []condition{
 		},
 	},
 	{
-		name: splitBrain, applies: subject.replicates, needs: needsReplicas,
+		name: splitBrain, applies: tested.replicates, needs: needsReplicas,
 		holds: hasReplicas, set: addReplicas, faults: twoPrimaries,
 		is: func(s *scenarios.Scenario, f faults.Fault) bool {
 			return f.Kind == faults.FailOver && f.For > 0 ||
@@ -206,7 +206,7 @@ var conditions = []condition{
 	},
 	{
 		// A client of one server pauses before it connects again. In an ensemble it goes straight to the next server.
-		name: "replaced-session", applies: func(l subject) bool { return !l.onRedis() }, needs: "ZooKeeper",
+		name: "replaced-session", applies: func(l tested) bool { return !l.onRedis() }, needs: "ZooKeeper",
 		holds: hasReplicas, set: addReplicas,
 		faults: func(*draft) []string {
 			return []string{
@@ -218,7 +218,7 @@ var conditions = []condition{
 	{
 		// The loss of one server matters only to a holder that has a bare majority.
 		name:    EmptyRestart,
-		applies: func(l subject) bool { return l.servers > 2 && !l.Replicated },
+		applies: func(l tested) bool { return l.servers > 2 && !l.Replicated },
 		needs:   "three or more servers without replicas",
 		faults: func(*draft) []string {
 			return []string{
@@ -250,7 +250,7 @@ func conditionNamed(name string) *condition {
 	return nil
 }
 
-func (c *condition) appliesTo(l subject) bool          { return c.applies == nil || c.applies(l) }
+func (c *condition) appliesTo(l tested) bool           { return c.applies == nil || c.applies(l) }
 func (c *condition) fitsTo(s *scenarios.Scenario) bool { return c.fits == nil || c.fits(s) }
 
 func (c *condition) excludes(other *condition) bool {

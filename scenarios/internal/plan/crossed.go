@@ -33,11 +33,11 @@ type crossing struct {
 var crossings = struct {
 	sync.Mutex
 
-	of map[subject]*crossing
-}{of: map[subject]*crossing{}}
+	of map[tested]*crossing
+}{of: map[tested]*crossing{}}
 
 // crossingOf needs crossings to be locked.
-func crossingOf(l subject) *crossing {
+func crossingOf(l tested) *crossing {
 	x := crossings.of[l]
 	if x == nil {
 		x = &crossing{suite: map[string]*scenarios.Scenario{}}
@@ -51,14 +51,14 @@ func crossingOf(l subject) *crossing {
 }
 
 // suiteOf returns the lock's suite by name.
-func suiteOf(l subject) map[string]*scenarios.Scenario {
+func suiteOf(l tested) map[string]*scenarios.Scenario {
 	crossings.Lock()
 	defer crossings.Unlock()
 	return crossingOf(l).suite
 }
 
 // combinationOf returns the row of a seed.
-func combinationOf(l subject, seed uint64) combination {
+func combinationOf(l tested, seed uint64) combination {
 	crossings.Lock()
 	defer crossings.Unlock()
 	x := crossingOf(l)
@@ -68,7 +68,7 @@ func combinationOf(l subject, seed uint64) combination {
 	return x.cases[(seed-1)%passSize]
 }
 
-func (x *crossing) covering(l subject, pass uint64) *covering {
+func (x *crossing) covering(l tested, pass uint64) *covering {
 	a := &covering{conditions: l.conditions(), stream: sim.NewStream(pass, "crossed")}
 	for _, name := range workloads {
 		if s := x.suite[name]; s != nil {
@@ -80,7 +80,7 @@ func (x *crossing) covering(l subject, pass uint64) *covering {
 }
 
 // conditions are those that the lock can meet.
-func (l subject) conditions() (all []*condition) {
+func (l tested) conditions() (all []*condition) {
 	for i := range conditions {
 		if c := &conditions[i]; c.appliesTo(l) {
 			all = append(all, c)

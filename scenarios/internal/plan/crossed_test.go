@@ -23,7 +23,7 @@ func subjects() map[string]subject {
 	replicated := every
 	replicated.Replicated = true
 	semaphore := impl.Guarantees{Cluster: true, Permits: 3, PermitsPerCall: true, SharedHandle: true, Queries: true}
-	return map[string]subject{
+	return map[string]tested{
 		"plain":      {impl.Guarantees{}, redis, 1, 10 * time.Second},
 		"every":      {every, redis, 1, time.Second},
 		"replicated": {replicated, redis, 3, time.Second},
@@ -34,9 +34,9 @@ func subjects() map[string]subject {
 	}
 }
 
-func (l subject) scenario(name string) *scenarios.Scenario { return suiteOf(l)[name] }
+func (l tested) scenario(name string) *scenarios.Scenario { return suiteOf(l)[name] }
 
-func concrete(t *testing.T, s *scenarios.Scenario, l subject, seed uint64) (*scenarios.Scenario, faults.Plan) {
+func concrete(t *testing.T, s *scenarios.Scenario, l tested, seed uint64) (*scenarios.Scenario, faults.Plan) {
 	t.Helper()
 	c, added, err := Concrete(s, l.Guarantees, seed)
 	if err != nil {
@@ -77,7 +77,7 @@ func TestDefaultSeedsCoverAllPairs(t *testing.T) {
 	}
 }
 
-func wantedPairs(l subject) (all [][2]string) {
+func wantedPairs(l tested) (all [][2]string) {
 	for _, one := range l.conditions() {
 		for _, r := range (targets{topology: l.scenario("acquire-faults").Topology()}).rows() {
 			all = append(all, [2]string{one.name, r.name()})

@@ -14,8 +14,8 @@ import (
 	"github.com/picklock-dev/picklock/sim"
 )
 
-// subject is all that the drawn cases of a lock depend on.
-type subject struct {
+// tested is all that the drawn cases of a lock depend on.
+type tested struct {
 	impl.Guarantees
 
 	server  string
@@ -23,8 +23,8 @@ type subject struct {
 	lease   time.Duration
 }
 
-func (l subject) onRedis() bool    { return l.server == scenarios.RedisMachine }
-func (l subject) replicates() bool { return l.Replicated || !l.onRedis() }
+func (l tested) onRedis() bool    { return l.server == scenarios.RedisMachine }
+func (l tested) replicates() bool { return l.Replicated || !l.onRedis() }
 
 // Concrete returns the scenario that a seed runs, with the faults that it adds to the scenario's own. Only a scenario
 // that draws its cases or names conditions differs from seed to seed. The result, with its faults, gives itself again.
@@ -33,7 +33,7 @@ func Concrete(s *scenarios.Scenario, g impl.Guarantees, seed uint64) (*scenarios
 		return s, nil, nil
 	}
 	d := &draft{
-		Scenario: copyOf(s), lock: subject{g, s.Server, s.Servers, s.Lease}, seed: seed,
+		Scenario: copyOf(s), lock: tested{g, s.Server, s.Servers, s.Lease}, seed: seed,
 		stream: sim.NewStream(seed, "case"), drawn: s.Cases != "", turn: int((seed - 1) % turnsRepeat),
 	}
 	var err error
@@ -44,6 +44,8 @@ func Concrete(s *scenarios.Scenario, g impl.Guarantees, seed uint64) (*scenarios
 		err = d.stretch()
 	case scenarios.Generated:
 		err = d.generate()
+	case scenarios.Enumerated:
+		err = d.enumerate()
 	default:
 		err = d.meetConditions()
 	}
@@ -58,7 +60,7 @@ func Concrete(s *scenarios.Scenario, g impl.Guarantees, seed uint64) (*scenarios
 type draft struct {
 	*scenarios.Scenario
 
-	lock   subject
+	lock   tested
 	seed   uint64
 	stream *sim.Stream
 	added  faults.Plan

@@ -277,8 +277,12 @@ func (d *draft) longOutage() time.Duration {
 // each error may sleep for as long again.
 func awaitLongOutage(d *draft) {
 	span := d.longOutage()
-	d.Heal, d.Until = min(d.Heal+span, scenarios.MaxSpan), min(d.Until+span, scenarios.MaxSpan)
-	d.Grace = min(d.Grace+min(span, longestBackOff), scenarios.MaxSpan)
+	most := scenarios.MaxSpan
+	if d.Until > most { // an application with a long lease
+		most = quantity.LongestSpan
+	}
+	d.Heal, d.Until = min(d.Heal+span, most), min(d.Until+span, most)
+	d.Grace = min(d.Grace+min(span, longestBackOff), most)
 	pace(d.Scenario, span/8)
 }
 

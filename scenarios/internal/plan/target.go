@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // targets is the part of the fault-by-role table that applies to one scenario. Consecutive seeds take its cells in
@@ -23,7 +24,7 @@ type targets struct {
 const client = "c1"
 
 // longestLease keeps the table's durations within the bounds of the fault grammar.
-const longestLease = 8 * time.Hour
+const longestLease = quantity.LongestLease
 
 // kinds has the kind of fault of each row of the table.
 var kinds = sync.OnceValue(func() map[row]faults.Kind {

@@ -9,11 +9,14 @@ import (
 )
 
 // ofJob lists the warnings of a job. Those of a lock are about calls that it does not have.
-func ofJob(r *Recording) []Finding {
+func ofJob(r *Recording) (found []Finding) {
 	if text, site := hungCall(r); text != "" {
-		return []Finding{{scenarios.HungCall, text, site}}
+		found = append(found, Finding{scenarios.HungCall, text, site})
 	}
-	return nil
+	if text := ignoredLoss(r); text != "" {
+		found = append(found, Finding{Name: scenarios.IgnoredLoss, Text: text})
+	}
+	return found
 }
 
 // hungCall finds a call of a job that was still open at the end, although no fault was left and nobody had worked for

@@ -1,0 +1,94 @@
+package campaign
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/plan"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// surveys has the survey of each row with enumerated cases, by its scenario and its lock. A journal keeps them, so that
+// shards are merged without the program.
+type surveys map[string]string
+
+// enumeratedRows is rows, with one seed for each enumerated case. The workers get the steps with the scenario.
+func (c *Campaign) enumeratedRows(known surveys) ([]*Row, surveys, error) {
+	rows, err := c.rows()
+	made := surveys{}
+	for _, row := range rows {
+		if row.Scenario.Cases != scenarios.Enumerated {
+			continue
+		}
+		key := row.Scenario.Word() + " " + row.Implementation
+		if entry, _ := c.Locks.Lookup(row.Implementation); known[key] != "" {
+			row.Scenario = plan.WithSurvey(row.Scenario, entry.Guarantees, known[key])
+		} else {
+			row.Scenario = runner.Enumerate(new(testing.T), row.Setup(1))
+		}
+		if made[key] = row.Scenario.Survey; len(c.Seeds) == 0 {
+			row.Seeds = row.Scenario.DefaultSeeds(row.Expectation)
+		}
+	}
+	return rows, made, err
+}
+
+func (j *Journal) surveys() surveys {
+	if j == nil {
+		return nil
+	}
+	return j.document.Surveys
+}
+
+func (t *Tally) joinCase(next tally.Case) {
+	if i := slices.IndexFunc(t.Cases, func(c tally.Case) bool { return c.Name == next.Name }); i >= 0 {
+		t.Cases[i].Reached += next.Reached
+		t.Cases[i].Violated += next.Violated
+	} else {
+		t.Cases = append(t.Cases, next)
+	}
+}
+
+// enumeration is nil unless the row has enumerated cases.
+func (row *Row) enumeration() *plan.Enumeration {
+	entry, err := row.Locks.Lookup(row.Implementation)
+	if err != nil || row.Scenario.Cases != scenarios.Enumerated {
+		return nil
+	}
+	e, _ := plan.NewEnumeration(row.Scenario, entry.Guarantees) // its runs report the error
+	return e
+}
+
+// Omissions says which steps and disturbances have no result among the row's Cases, and why.
+func (row *Row) Omissions() []string {
+	e := row.enumeration()
+	if e == nil {
+		return nil
+	}
+	lines := e.Omissions()
+	if all := len(e.Cases()); len(row.Cases) < all {
+		lines = append(lines, fmt.Sprintf("%d of %d cases have no result; seeds 1-%[2]d of %s run them all",
+			all-len(row.Cases), all, row.Scenario.Name))
+	}
+	return lines
+}
+
+// CaseOf names the enumerated case of a seed; "" if the row has none.
+func (row *Row) CaseOf(seed uint64) string {
+	e := row.enumeration()
+	if e == nil {
+		return ""
+	}
+	c, _ := e.CaseOf(seed)
+	return c.Name()
+}
+
+// surveyed judges a row whose steps are not all known, unless its seeds show why.
+func (j *judging) surveyed() {
+	if e := j.row.enumeration(); e != nil && e.Failure != "" && j.row.Crashes.Seeds+j.row.Failures.Seeds == 0 {
+		j.add(Inconclusive, KindUntested, nil, "the steps of the program could not be found: %s", e.Failure)
+	}
+}

@@ -1,0 +1,129 @@
+package plan
+
+import (
+	"slices"
+	"strings"
+)
+
+// disturbance is a row of the table that every step meets.
+type disturbance struct {
+	name  string
+	at    StepKind
+	needs []precondition
+	apply func(s *script, at *Step)
+	// See StepCase.Reveals and StepCase.Races.
+	reveals, races bool
+}
+
+type precondition func(*Enumeration, StepCase) bool
+
+func (d *disturbance) meets(e *Enumeration, c StepCase) bool {
+	return d.at&c.Step.Kind != 0 && !slices.ContainsFunc(d.needs, func(holds precondition) bool { return !holds(e, c) })
+}
+
+// Stop is the disturbance that cancels a call or stops a loop.
+const Stop = "stop"
+
+const anyAction = RequestStep | StoreStep | WorkStep
+
+// disturbances has those without a fault first: their counterexamples are the simplest.
+var disturbances = []disturbance{
+	{name: "rival-works", at: anyAction, races: true, apply: (*script).hold},
+	{name: "rival-call", at: RequestStep | StoreStep, needs: only(returns), races: true, apply: wholeCall},
+	{name: "holder-releases", at: RequestStep, needs: only(behindHolder), reveals: true, apply: holderReleases},
+	{name: "holder-changes", at: RequestStep, needs: only(behindHolder), races: true, apply: holderChanges},
+	{name: "work-ends", at: RequestStep | ThreadStep, needs: only(returns, duringWork), apply: workEnds},
+	{name: "next-call", at: RequestStep | WorkStep, needs: only(returns, hasWorked), apply: func(s *script, at *Step) {
+		if at.Kind == RequestStep && at.Phase == DuringWork {
+			workEnds(s, at)
+		} else {
+			s.hold(at)
+		}
+		s.call(Actor, s.short)
+		s.rivalDelay = s.gap + s.gap/4
+	}},
+	{name: "midnight", at: WorkStep, apply: func(s *script, at *Step) { s.midnight = at.Begin + s.gap/4 }},
+
+	{name: "lost-reply", at: RequestStep, reveals: true, apply: func(s *script, at *Step) {
+		s.inject("lose reply to %s of %s", at.Request, Actor)
+	}},
+	{name: "crash", at: anyAction, apply: func(s *script, at *Step) {
+		s.inject("crash %s silent %s", Actor, at.after())
+		s.nextPeriod = true
+	}},
+	{name: "pause-before", at: RequestStep | StoreStep, apply: func(s *script, at *Step) { s.pause(at, at.before()) }},
+	{name: "pause", at: anyAction, apply: func(s *script, at *Step) { s.pause(at, at.after()) }},
+	{name: "error-reply", at: RequestStep, needs: only(withRedis), reveals: true, apply: func(s *script, at *Step) {
+		s.inject("busy server for %s %s", 2*s.gap/messagesPerGap, at.before()) // less than the next request needs
+	}},
+	{name: "lost-request", at: RequestStep, apply: func(s *script, at *Step) {
+		s.inject("lose %s of %s silent", at.Request, Actor)
+		s.cue, s.stranded = at.before(), true
+	}},
+	{name: Stop, at: anyAction | ThreadStep, needs: only(stoppable), reveals: true, apply: func(s *script, at *Step) {
+		s.inject("%s of %s %s", s.style.stop, Actor, at.after())
+	}},
+	{name: "lease-lost", at: RequestStep | WorkStep, needs: only(hasLease), reveals: true, apply: loseLease},
+	{name: "holder-expires", at: RequestStep, needs: only(behindHolder), apply: holderExpires},
+	{name: "restart", at: anyAction, apply: func(s *script, at *Step) { s.inject("restart %s %s", Actor, at.after()) }},
+	{name: "partition", at: RequestStep | WorkStep, apply: func(s *script, at *Step) {
+		s.inject("cut %s-server for %s %s", Actor, 2*s.outage, at.before())
+		s.cue = at.before()
+		s.lasts(at, 2*s.outage)
+	}},
+}
+
+func only(all ...precondition) []precondition { return all }
+
+func returns(e *Enumeration, _ StepCase) bool      { return e.style.ends }
+func withRedis(e *Enumeration, _ StepCase) bool    { return e.lock.onRedis() }
+func behindHolder(_ *Enumeration, c StepCase) bool { return c.Step.Behind && c.role.contended }
+func duringWork(_ *Enumeration, c StepCase) bool   { return c.Step.Phase == DuringWork }
+func hasWorked(_ *Enumeration, c StepCase) bool    { return c.Step.Phase != BeforeWork }
+
+func stoppable(e *Enumeration, c StepCase) bool {
+	return c.Step.InCall && !e.NoCancel && !strings.HasSuffix(c.Step.Under, "/"+Stop)
+}
+
+// hasLease is always true of a session.
+func hasLease(e *Enumeration, c StepCase) bool { return !e.lock.onRedis() || c.Step.Leased }
+
+func wholeCall(s *script, at *Step) {
+	s.hold(at)
+	s.rivalWork = s.gap / 10
+}
+
+func workEnds(s *script, at *Step) {
+	s.hold(at)
+	s.inject("end work of %s %s", Actor, at.before())
+	s.rivalDelay = s.gap / 2
+}
+
+func holderReleases(s *script, at *Step) {
+	holderChanges(s, at)
+	s.rivalDelay = 2 * s.gap
+}
+
+func holderChanges(s *script, at *Step) {
+	s.hold(at)
+	s.inject("%s of %s %s", s.style.release, Holder, at.before())
+	s.rivalDelay = s.gap / 2
+}
+
+func loseLease(s *script, at *Step) {
+	if s.lock.onRedis() {
+		s.inject("evict * on server %s", at.after())
+	} else {
+		s.inject("expire session of %s %s", Actor, at.after())
+	}
+}
+
+func holderExpires(s *script, at *Step) {
+	if s.inject("crash %s silent %s", Holder, at.before()); s.lock.onRedis() {
+		s.pause(at, at.before())
+	} else { // so long a pause would end the actor's session too
+		s.hold(at)
+		s.inject("expire session of %s %s", Holder, at.before())
+	}
+	s.rivalDelay += 2 * s.gap
+}

@@ -1,0 +1,181 @@
+package plan
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/scenarios"
+)
+
+// Undisturbed stands in place of a disturbance in the first case of each role.
+const Undisturbed = "undisturbed"
+
+// Enumeration makes the cases of one program from its survey.
+type Enumeration struct {
+	Survey
+
+	scenario *scenarios.Scenario
+	lock     tested
+	style    style
+}
+
+// NewEnumeration reads the survey of a scenario. Without one, there are only the undisturbed cases.
+func NewEnumeration(s *scenarios.Scenario, g impl.Guarantees) (*Enumeration, error) {
+	e := &Enumeration{scenario: s, lock: tested{g, s.Server, s.Servers, s.Lease}, style: styleOf(g)}
+	if s.Survey != "" {
+		if err := json.Unmarshal([]byte(s.Survey), &e.Survey); err != nil {
+			return nil, fmt.Errorf("survey: %w; remove the key, and it is made again", err)
+		}
+	}
+	for _, step := range e.Steps {
+		if !slices.ContainsFunc(e.roles(), func(r role) bool { return r.name == step.Role }) {
+			return nil, fmt.Errorf("survey: there is no role %q here; remove the key, and it is made again", step.Role)
+		}
+	}
+	return e, nil
+}
+
+func (e *Enumeration) roles() []role {
+	return slices.DeleteFunc(slices.Clone(e.style.roles), func(r role) bool { return r.needs != nil && !r.needs(e.lock) })
+}
+
+// StepCase is one step under one disturbance, or a role without any.
+type StepCase struct {
+	// Step is nil in an undisturbed case.
+	Step *Step
+
+	role        role
+	disturbance *disturbance
+}
+
+// Role names the part that the actor plays.
+func (c StepCase) Role() string { return c.role.name }
+
+// Disturbance names what happens at the step.
+func (c StepCase) Disturbance() string {
+	if c.Step == nil {
+		return Undisturbed
+	}
+	return c.disturbance.name
+}
+
+// Name has no line or time, unless the step is a line. So it stays when code is moved.
+func (c StepCase) Name() string {
+	if c.Step == nil {
+		return c.Role() + "/" + Undisturbed
+	}
+	return c.Role() + "/" + c.Step.Name + "/" + c.Disturbance()
+}
+
+// Reveals reports whether the program may take new steps in this case, which then get cases of their own.
+func (c StepCase) Reveals() bool {
+	return c.Step != nil && c.Step.Under == "" && c.Step.Kind != ThreadStep && c.disturbance.reveals
+}
+
+// Races reports whether the case is about what another machine sends during a gap.
+func (c StepCase) Races() bool { return c.Step != nil && c.Step.Request != "" && c.disturbance.races }
+
+// Preempts reports whether the lines at which a thread can stall are steps in this base run.
+func (c StepCase) Preempts() bool { return c.Step == nil && c.role.preempts }
+
+// OwnWork reports whether the work is a step of this base run. It is the same step in most roles.
+func (c StepCase) OwnWork() bool { return c.Step == nil && c.role.ownWork }
+
+// Cases lists the cases in the order of their seeds. A limit on the seeds cuts the last rows of the table first.
+func (e *Enumeration) Cases() (all []StepCase) {
+	roles := map[string]role{}
+	for _, r := range e.roles() {
+		all, roles[r.name] = append(all, StepCase{role: r}), r
+	}
+	for _, secondRound := range []bool{false, true} {
+		for i := range disturbances {
+			for k := range e.Steps {
+				c := StepCase{Step: &e.Steps[k], role: roles[e.Steps[k].Role], disturbance: &disturbances[i]}
+				if (c.Step.Under != "") == secondRound && c.disturbance.meets(e, c) {
+					all = append(all, c)
+				}
+			}
+		}
+	}
+	return all
+}
+
+// CaseOf returns the case of a seed. Later passes through the cases have other random numbers and latencies.
+func (e *Enumeration) CaseOf(seed uint64) (c StepCase, pass uint64) {
+	all := e.Cases()
+	n := uint64(len(all))
+	return all[(seed-1)%n], (seed - 1) / n
+}
+
+// BaseRun is a case without its rival and its later calls. Up to each step it is the same run as that step's cases.
+func (e *Enumeration) BaseRun(c StepCase) (*scenarios.Scenario, faults.Plan, error) {
+	d, s := &draft{Scenario: copyOf(e.scenario), lock: e.lock}, e.script(c)
+	s.programs[Rival] = []string{wait(time.Nanosecond)}
+	s.heal = max(s.heal+2*s.lease, s.horizon)
+	s.until = s.heal
+	err := s.write(d, 0)
+	return d.Scenario, d.added, err
+}
+
+func (e *Enumeration) script(c StepCase) *script {
+	s := newScript(e)
+	c.role.cast(s)
+	if c.Step == nil {
+		return s
+	}
+	for _, first := range e.Cases() {
+		if c.Step.Under != "" && first.Name() == c.Step.Under && first.Step != nil {
+			s.disturb(first)
+		}
+	}
+	s.disturb(c)
+	return s
+}
+
+// enumerate makes the case of the seed.
+func (d *draft) enumerate() error {
+	e, err := NewEnumeration(d.Scenario, d.lock.Guarantees)
+	if err != nil {
+		return err
+	}
+	c, pass := e.CaseOf(d.seed)
+	s := e.script(c)
+	s.startRival(c.Step)
+	e.style.finish(s)
+	d.About = "The case " + c.Name() + "."
+	return s.write(d, pass)
+}
+
+// Omissions says what the cases leave out.
+func (e *Enumeration) Omissions() (lines []string) {
+	if e.Failure != "" {
+		lines = append(lines, "steps may be missing, since a base run failed: "+e.Failure)
+	}
+	if e.Omitted > 0 {
+		lines = append(lines, quantity.Plural(e.Omitted, "step")+" beyond the limit got no cases")
+	}
+	if e.lock.Job.Every > 0 && !e.Period {
+		lines = append(lines, "no case waits for the next period, since the idle application is too busy to simulate")
+	}
+	if e.NoCancel {
+		lines = append(lines, "no case cancels a call, since that does not reach the work")
+	}
+	return lines
+}
+
+// WithSurvey returns a copy of a scenario with a survey, and with one seed for each case. The scenario's own seeds are
+// the limit.
+func WithSurvey(s *scenarios.Scenario, g impl.Guarantees, survey string) *scenarios.Scenario {
+	c := *s
+	c.Survey = survey
+	if e, err := NewEnumeration(&c, g); err == nil { // a run reports the error
+		c.Seeds = min(c.Seeds, len(e.Cases()))
+	}
+	c.Text = c.YAML()
+	return &c
+}

@@ -1,0 +1,112 @@
+package plan
+
+import (
+	"encoding/json"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Survey is what base runs have shown of a program. Its enumerated cases are a pure function of this.
+type Survey struct {
+	Steps []Step `json:"steps"`
+	// Lead is how long a call waits before its first request.
+	Lead time.Duration `json:"lead,omitzero"`
+	// Recovery is the declared time that the client needs after a fault.
+	Recovery time.Duration `json:"recovery,omitzero"`
+	// Period says that a run can afford to wait for a job's whole period.
+	Period bool `json:"period,omitzero"`
+	// NoCancel says that a cancellation does not reach the job.
+	NoCancel bool `json:"no_cancel,omitzero"`
+	// Omitted counts the steps beyond the limits.
+	Omitted int `json:"omitted,omitzero"`
+	// Failure says why base runs are missing.
+	Failure string `json:"failure,omitzero"`
+}
+
+// Step is a point of the program at which a disturbance can meet it.
+type Step struct {
+	Role string `json:"role"`
+	// Under names the case in which the step appeared, if no undisturbed run has it.
+	Under string `json:"under,omitzero"`
+	// Name is unique among the steps of a role.
+	Name   string   `json:"name"`
+	Source string   `json:"source,omitzero"`
+	Kind   StepKind `json:"kind"`
+	Phase  Phase    `json:"phase"`
+	// Request is its request in the grammar of faults, such as "request #2 of acquire #1".
+	Request string `json:"request,omitzero"`
+	// Behind says that another machine has the lock, Leased that the actor has a key with a TTL after the step, and
+	// InCall that it has a call to cancel.
+	Behind bool `json:"behind,omitzero"`
+	Leased bool `json:"leased,omitzero"`
+	InCall bool `json:"in_call,omitzero"`
+	// Begin and End are its times in the base run. They size a case; its disturbance is tied to the step itself.
+	Begin time.Duration `json:"begin"`
+	End   time.Duration `json:"end"`
+}
+
+// StepKind is a set of the things that a step can be.
+type StepKind int
+
+// The kinds of steps.
+const (
+	RequestStep StepKind = 1 << iota // a request to the lock's server
+	WorkStep                         // the work, or a duty
+	ThreadStep                       // a line at which a thread can be preempted
+	StoreStep                        // an access to the store
+)
+
+// Phase places a step relative to the work.
+type Phase int
+
+// The phases.
+const (
+	BeforeWork Phase = iota
+	DuringWork
+	AfterWork
+)
+
+// mostSteps bounds the steps of each kind in a survey.
+var mostSteps = map[StepKind]int{RequestStep: 40, WorkStep: 16, ThreadStep: 24, StoreStep: 40}
+
+// Add adds a step under a unique name, or counts it as omitted.
+func (v *Survey) Add(step Step) {
+	ofKind, namesakes := 0, 0
+	for _, other := range v.Steps {
+		if other.Kind == step.Kind {
+			ofKind++
+		}
+		if other.Role == step.Role && (other.Name == step.Name || strings.HasPrefix(other.Name, step.Name+"#")) {
+			namesakes++
+		}
+	}
+	if ofKind >= mostSteps[step.Kind] {
+		v.Omitted++
+		return
+	}
+	if namesakes > 0 {
+		step.Name += "#" + strconv.Itoa(namesakes+1)
+	}
+	v.Steps = append(v.Steps, step)
+}
+
+// String is the survey as a scenario has it.
+func (v *Survey) String() string {
+	text, _ := json.Marshal(v) // it has only strings and numbers
+	return string(text)
+}
+
+// before and after are the triggers of the step.
+func (s *Step) before() string { return s.trigger("before") }
+func (s *Step) after() string  { return s.trigger("after") }
+
+func (s *Step) trigger(when string) string {
+	switch s.Kind {
+	case WorkStep:
+		return "in section of " + Actor
+	case ThreadStep:
+		return "in stall of " + Actor
+	}
+	return when + " " + s.Request + " of " + Actor
+}

@@ -1,0 +1,154 @@
+package runner
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/scenarios/internal/plan"
+)
+
+// This file finds the lock keys of a job or a loop. One machine is frozen at its work, all keys but one are removed,
+// and a rival is started. The key is a lock if it keeps the rival out. All other keys are the application's data.
+
+// mostCandidates bounds the experiments. The lock of an application with more keys stays unknown.
+const mostCandidates = 16
+
+// keyExperiment makes those runs.
+type keyExperiment struct {
+	*testCase
+
+	t   *testing.T
+	err error
+	// live are the keys that exist when the work begins.
+	live []string
+}
+
+// learnApplication gives the case the footprint of its job or loop.
+func (c *testCase) learnApplication(t *testing.T) error {
+	learned, key := c.setup.Locks.footprints(), footprintKey{implementation: c.entry.Name, servers: c.scenario.Servers}
+	f, has := learned[key]
+	if !has {
+		x := &keyExperiment{testCase: c, t: t}
+		if f = x.footprint(); x.err != nil {
+			return x.err
+		}
+		learned[key] = f
+	}
+	c.footprint = f
+	return nil
+}
+
+func (x *keyExperiment) footprint() (f footprint) {
+	r := x.newRun(false, nil)
+	if r == nil {
+		return f
+	}
+	r.writers = keyWriters{}
+	entry := entryOf(r, plan.Actor)
+	r.enough = func() bool {
+		if e := entry(); e != nil && !f.works {
+			f.works, x.live = true, r.backend.contents().names()
+		}
+		return f.works && (r.world.Now() > entry().Time+r.scenario.Lease/2 || len(x.live) == 0)
+	}
+	alone := x.execute(r)
+	if len(x.live) > 0 && len(x.live) <= mostCandidates && x.err == nil {
+		f.keys, f.writers = x.lockKeys(keys.New(alone)), r.writers
+	}
+	return f
+}
+
+func (x *keyExperiment) lockKeys(alone *keys.Index) []string {
+	free, wrote := x.rival(nil, keys.Forever)
+	if free == nil { // the lock is no key, or the application needs its data
+		return nil
+	}
+	due := free.Time + plan.Gap(x.scenario, x.entry)
+	locks := x.liveKeys(func(key string) bool {
+		entered, _ := x.rival([]string{key}, due)
+		return entered == nil
+	})
+	if locks != nil {
+		return locks
+	}
+	entered, wroteBeside := x.rival(x.live, due)
+	if entered == nil { // only several keys together are the lock
+		return nil
+	}
+	// The lock is broken, and keeps nobody out. It is what the rival failed to write, or what a call releases.
+	refused := func(key string) bool { return slices.Contains(wrote, key) && !slices.Contains(wroteBeside, key) }
+	released := func(key string) bool {
+		return slices.ContainsFunc(keys.Latest(alone.All()), func(v *keys.Version) bool { return v.Key == key && v.Gone })
+	}
+	both := func(key string) bool { return refused(key) && released(key) }
+	for _, test := range []func(string) bool{both, refused, released} {
+		if locks = x.liveKeys(test); locks != nil {
+			break
+		}
+	}
+	return locks
+}
+
+func (x *keyExperiment) liveKeys(test func(string) bool) (some []string) {
+	for _, key := range x.live {
+		if test(key) {
+			some = append(some, key)
+		}
+	}
+	return some
+}
+
+// rival starts one beside some of the keys. It returns its entry, if it made one in time, and what it wrote before.
+func (x *keyExperiment) rival(kept []string, due time.Duration) (entered *history.Event, wrote []string) {
+	r := x.newRun(true, x.liveKeys(func(key string) bool { return !slices.Contains(kept, key) }))
+	if r == nil {
+		return nil, nil
+	}
+	entry := entryOf(r, plan.Rival)
+	r.enough = func() bool { return entry() != nil || r.world.Now() > due }
+	h := x.execute(r)
+	for _, v := range keys.New(h).By(plan.Rival, keys.None, len(h.Events)) {
+		wrote = append(wrote, v.Key)
+	}
+	return entry(), wrote
+}
+
+// newRun depends on nothing of the case but its lock and its servers. It returns nil after an error.
+func (x *keyExperiment) newRun(withRival bool, removed []string) *run {
+	if x.err != nil {
+		return nil
+	}
+	c := testCase{entry: x.entry, policy: x.policy, eventLimit: x.eventLimit}
+	c.setup = Setup{Implementation: x.entry.Name, Transport: Wire, Seed: 1, Oversleep: Oversleep{After: fewAttempts}}
+	var injected faults.Plan
+	if c.scenario, injected, x.err = plan.KeyExperiment(x.scenario, x.entry, withRival, removed); x.err == nil {
+		x.err = c.complete(x.t)
+	}
+	if x.err != nil {
+		return nil
+	}
+	return c.dryRun(injected)
+}
+
+func (x *keyExperiment) execute(r *run) *history.History {
+	rec := r.execute(x.t)
+	x.err = rec.harnessError()
+	return rec.history
+}
+
+// entryOf follows a run until a machine first works or leads.
+func entryOf(r *run, machine string) func() *history.Event {
+	next := 0
+	return func() *history.Event {
+		for events := r.recorder.history.Events; next < len(events); next++ {
+			if e := &events[next]; e.Node == machine && enters(e) {
+				return e
+			}
+		}
+		return nil
+	}
+}

@@ -1,0 +1,233 @@
+package runner
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
+	"github.com/picklock-dev/picklock/scenarios/internal/plan"
+	"github.com/picklock-dev/picklock/scenarios/internal/requests"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// mostLogged ends a base run in which the actor polls without a pause.
+const mostLogged = 3000
+
+// stepLog follows the actor of a base run. A nil log records nothing.
+type stepLog struct {
+	preempts bool
+
+	requests []loggedRequest
+	counts   map[requestPlace]int
+	sites    []loggedSite
+}
+
+// requestPlace is what the trigger of a fault counts.
+type requestPlace struct {
+	role  faults.Call
+	place int64
+}
+
+type loggedRequest struct {
+	server, trigger string
+	left            time.Duration
+	after           int // so many events of the history
+	commands        [][]string
+}
+
+type loggedSite struct {
+	line  string
+	at    time.Duration
+	after int
+}
+
+// stepIdentity is equal for the repetitions of one step, such as the polls of a waiter.
+type stepIdentity struct {
+	// action has the commands, their stacks and the kinds of their replies.
+	action         string
+	phase          plan.Phase
+	behind, waited bool
+}
+
+type foundStep struct {
+	plan.Step
+
+	identity stepIdentity
+}
+
+func (l *stepLog) full() bool { return len(l.requests) > mostLogged }
+
+// follow notes the lines at which the actor's threads can stall.
+func (l *stepLog) follow(r *run) {
+	if l == nil || !l.preempts {
+		return
+	}
+	seen, node := map[loggedSite]bool{}, r.world.Node(plan.Actor)
+	node.Preempt(func(line string) time.Duration {
+		node.Process().Do(0, func() {
+			site := loggedSite{line: line, after: len(r.recorder.history.Events)}
+			if !seen[site] && r.world.Now() >= 0 {
+				seen[site] = true
+				l.sites = append(l.sites, loggedSite{line, r.world.Now(), site.after})
+			}
+		})
+		return 0
+	})
+}
+
+// sends numbers a request as the injector does.
+func (l *stepLog) sends(r *run, request requests.Request, m *sim.Message) {
+	if l == nil || request.Client != plan.Actor || request.Role == 0 {
+		return
+	}
+	if l.counts == nil {
+		l.counts = map[requestPlace]int{}
+	}
+	own := requestPlace{request.Role, max(request.Place, 1)}
+	for role := faults.Acquire; role <= faults.Query; role++ {
+		if role.Covers(own.role) {
+			l.counts[requestPlace{role, own.place}]++
+		}
+	}
+	logged := loggedRequest{
+		server: request.Server, trigger: fmt.Sprintf("%v #%d", own.role, l.counts[own]), left: request.Left,
+		after: len(r.recorder.history.Events),
+	}
+	if own.place > 1 {
+		logged.trigger = fmt.Sprintf("request #%d of %s", own.place, logged.trigger)
+	}
+	for _, args := range m.Requests() {
+		logged.commands = append(logged.commands, slices.Clone(args))
+	}
+	l.requests = append(l.requests, logged)
+}
+
+// steps lists what the actor did, in order and with repetitions.
+func (l *stepLog) steps(rec *recording) (all []foundStep) {
+	tl := checker.NewTimeline(rec.history)
+	joined := ledger.Join(tl.History, tl.Calls(), tl.Header.Lock, tl.IsMutex(), rec.outcome.Evidence)
+	states := statesOf(rec.history)
+	add := func(step plan.Step, after int, action string) {
+		state := states[after]
+		step.Phase, step.InCall = state.phase, state.inCall
+		step.Behind = step.Phase == plan.BeforeWork && step.Begin < state.heldUntil
+		step.Leased = slices.ContainsFunc(joined.State(step.End), func(v *ledger.Version) bool {
+			return v.Value.Deadline != 0 && v.Writer.Client == plan.Actor && joined.MayBeLock(v)
+		})
+		waited := step.Phase == plan.BeforeWork && !step.Behind && len(all) > 0 && all[0].Behind
+		all = append(all, foundStep{step, stepIdentity{action, step.Phase, step.Behind, waited}})
+	}
+	sent := map[time.Duration][]*ledger.Entry{}
+	for _, e := range joined.Entries {
+		if e.IsRequest() && e.Client == plan.Actor && ledger.Verb(e.Args) != "INFO" { // clients ask that by themselves
+			sent[e.Sent] = append(sent[e.Sent], e)
+		}
+	}
+	for _, request := range l.requests {
+		if step, action := request.step(joined, sent, states[request.after].phase); action != "" {
+			add(step, request.after, action)
+		}
+	}
+	if i := slices.IndexFunc(tl.Events, func(e history.Event) bool { return e.Node == plan.Actor && enters(&e) }); i >= 0 {
+		e := &tl.Events[i]
+		step := plan.Step{Kind: plan.WorkStep, Name: "work", Begin: e.Time, End: e.Time}
+		if step.Source = siteOf(joined.Top(joined.Log.Entered[e.Index])); e.F == history.Duty {
+			step.Name = "duty"
+		}
+		add(step, i+1, "")
+	}
+	for _, site := range l.sites {
+		if states[site.after].phase == plan.AfterWork { // neither a stop nor the end of the work can meet it
+			continue
+		}
+		add(plan.Step{Kind: plan.ThreadStep, Name: site.line, Source: site.line, Begin: site.at, End: site.at},
+			site.after, site.line)
+	}
+	slices.SortStableFunc(all, func(a, b foundStep) int { return cmp.Compare(a.Begin, b.Begin) })
+	return all
+}
+
+// step takes the entries of a message out of those that were sent. A pipeline is one step, since no fault can part it.
+func (r loggedRequest) step(
+	l *ledger.Ledger, sent map[time.Duration][]*ledger.Entry, phase plan.Phase,
+) (step plan.Step, action string) {
+	step = plan.Step{Kind: plan.RequestStep, Request: r.trigger, Begin: r.left, End: r.left}
+	var verbs []string
+	for _, args := range r.commands {
+		verb := ledger.Verb(args)
+		i := slices.IndexFunc(sent[r.left], func(e *ledger.Entry) bool {
+			return e.Server == r.server && ledger.Verb(e.Args) == verb
+		})
+		if i < 0 {
+			continue
+		}
+		e := sent[r.left][i]
+		sent[r.left] = slices.Delete(sent[r.left], i, i+1)
+		if e.Uncached() || verb == "SCRIPT" { // the script itself follows
+			continue
+		}
+		if verbs = append(verbs, verb); verb == "EVAL" && len(args) > 1 {
+			action += ledger.Digest(args)
+		}
+		if action += fmt.Sprint(verb, e.Stack); phase == plan.BeforeWork { // a grant and a refusal are two steps
+			action += fmt.Sprint(e.Error, len(e.Items) == 0 || e.Items[0] == "0", len(e.Versions) > 0)
+		}
+		step.Source, step.End = cmp.Or(step.Source, siteOf(l.Source(e))), max(step.End, e.Time)
+	}
+	step.Name = visible.Line(strings.Join(slices.Compact(verbs), "+"))
+	return step, action
+}
+
+func siteOf(f evidence.Frame) string { return cause.Defect{Source: f}.Site() }
+
+// enters reports whether a client begins to work, to hold or to lead with an event.
+func enters(e *history.Event) bool {
+	return e.ByClient() && (e.F == history.Duty || ledger.Acquires(e) && e.Type == history.OK)
+}
+
+// actorState is where the actor stands after some events.
+type actorState struct {
+	phase  plan.Phase
+	inCall bool
+	// heldUntil is when the lock of the holder ends, as things stand.
+	heldUntil time.Duration
+}
+
+// statesOf has the state before each event of a history, and after the last.
+func statesOf(h *history.History) []actorState {
+	states := make([]actorState, 1, len(h.Events)+1)
+	for i := range h.Events {
+		e, s := &h.Events[i], states[i]
+		leaves := e.F == history.Release && e.Type == history.Invoke && e.Count == 0 || e.F == history.Stop
+		switch {
+		case !e.ByClient():
+		case e.Node == plan.Holder && enters(e):
+			s.heldUntil = keys.Forever
+		case e.Node == plan.Holder && leaves:
+			s.heldUntil = 0
+		case e.Node == plan.Holder && e.F == history.Crash:
+			s.heldUntil = e.Time + h.Header.Lease - h.Header.Lease/100
+		case e.Node != plan.Actor:
+		case enters(e):
+			s.phase, s.inCall = plan.DuringWork, e.CallID != 0 && s.inCall
+		case leaves:
+			s.phase, s.inCall = plan.AfterWork, e.CallID == 0 || s.inCall
+		case e.Type == history.Invoke:
+			s.inCall = true
+		case e.F == history.Return, e.CallID == 0 && !e.StandsAlone():
+			s.inCall = false
+		}
+		states = append(states, s)
+	}
+	return states
+}

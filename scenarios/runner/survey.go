@@ -1,0 +1,174 @@
+package runner
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/plan"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// surveyRounds are the undisturbed base runs, and those under a first disturbance.
+const surveyRounds = 2
+
+// mostIdleEvents is what a run may spend on heartbeats and timers while it waits for a job's next period.
+const mostIdleEvents = 2000
+
+// Enumerate returns the scenario of a setup. If that has enumerated cases and no survey yet, the result is a copy with
+// the survey of the setup's lock, and with one seed for each case.
+func Enumerate(t *testing.T, setup Setup) *scenarios.Scenario {
+	s := setup.Scenario
+	if s == nil || s.Cases != scenarios.Enumerated {
+		return s
+	}
+	entry, err := setup.Locks.lookup(setup.Implementation)
+	if err != nil || s.Survey != "" {
+		return s // a run reports the error
+	}
+	surveys, key := cmp.Or(setup.Locks, global).surveys, [2]string{setup.Implementation, string(s.YAML())}
+	survey, known := surveys.Load(key)
+	if !known {
+		survey = surveyOf(t, Setup{Scenario: s, Implementation: setup.Implementation, Locks: setup.Locks, Seed: 1})
+		surveys.Store(key, survey)
+	}
+	return plan.WithSurvey(s, entry.Guarantees, survey.(string))
+}
+
+// surveyOf leaves out a round that kills its worker. The cases of the round before have the same runs, and report it.
+func surveyOf(t *testing.T, setup Setup) string {
+	var survey plan.Survey
+	for setup.SurveyRounds = surveyRounds; setup.SurveyRounds > 0; setup.SurveyRounds-- {
+		outcome, err := Finish(t, setup)
+		if err == nil {
+			err = json.Unmarshal([]byte(outcome.Survey), &survey)
+		}
+		if err == nil {
+			break
+		}
+		survey.Failure, _, _ = strings.Cut(err.Error(), "\n")
+	}
+	return survey.String()
+}
+
+// surveyor makes the base runs of a program.
+type surveyor struct {
+	*testCase
+	*plan.Enumeration
+
+	t    *testing.T
+	seen map[stepIdentity]bool
+}
+
+func (c *testCase) survey(t *testing.T) *Outcome {
+	e, err := plan.NewEnumeration(c.setup.Scenario, c.entry.Guarantees)
+	if err != nil {
+		return &Outcome{Err: err}
+	}
+	s := &surveyor{c, e, t, map[stepIdentity]bool{}}
+	s.Recovery = c.entry.Recovery
+	for round := range c.setup.SurveyRounds {
+		for _, base := range e.Cases() {
+			if err == nil && (round == 0 || base.Reveals() && (!s.NoCancel || base.Disturbance() != plan.Stop)) {
+				err = s.takeSteps(base)
+			}
+		}
+	}
+	if err == nil && c.entry.Guarantees.Job.Every > 0 {
+		err = s.tryPeriod()
+	}
+	return &Outcome{Survey: e.String(), Err: err}
+}
+
+func (s *surveyor) baseRun(base plan.StepCase) (*run, error) {
+	scenario, injected, err := s.BaseRun(base)
+	if err != nil {
+		return nil, err
+	}
+	c := *s.testCase
+	c.scenario, c.setup.Oversleep = scenario, OversleepOf(c.setup.Scenario, 1)
+	return c.dryRun(injected), nil
+}
+
+// takeSteps adds the steps of a base run that no earlier one has had.
+func (s *surveyor) takeSteps(base plan.StepCase) error {
+	r, err := s.baseRun(base)
+	if err != nil {
+		return err
+	}
+	r.setup.Trace, r.steps = sim.Full, &stepLog{preempts: base.Preempts()}
+	r.enough = r.steps.full
+	rec := r.execute(s.t)
+	if err := rec.harnessError(); err != nil || rec.outcome.Evidence == nil {
+		return err
+	}
+	for _, step := range r.steps.steps(rec) {
+		if step.Kind == plan.WorkStep {
+			step.identity.action = base.Role()
+		}
+		if s.seen[step.identity] || step.Kind == plan.WorkStep && !base.OwnWork() ||
+			base.Step != nil && step.Begin <= base.Step.Begin {
+			continue
+		}
+		if s.seen[step.identity], step.Role = true, base.Role(); base.Step != nil {
+			step.Under = base.Name()
+		}
+		if step.Request != "" && !slices.ContainsFunc(s.Steps, func(x plan.Step) bool { return x.Request != "" }) {
+			s.Lead = step.Begin
+		}
+		s.Add(step.Step)
+	}
+	// A thread of Python cannot be cancelled, and a function in Node need not take a signal.
+	if s.entry.Guest && base.Disturbance() == plan.Stop && base.Step.Kind == plan.WorkStep {
+		s.NoCancel = slices.ContainsFunc(rec.history.Events, func(e history.Event) bool {
+			return e.F == history.Release && e.Type == history.Invoke && e.Command == ""
+		})
+	}
+	return nil
+}
+
+// tryPeriod finds out whether the idle application is quiet enough to be simulated for a whole period.
+func (s *surveyor) tryPeriod() error {
+	r, err := s.baseRun(s.Cases()[0])
+	if err != nil {
+		return err
+	}
+	idle, events := r.scenario.Until, 0
+	r.scenario.Until += s.entry.Guarantees.Job.Every
+	r.scenario.Heal = r.scenario.Until
+	r.enough = func() bool {
+		if r.world.Now() > idle {
+			events++
+		}
+		return events > mostIdleEvents
+	}
+	err = r.execute(s.t).harnessError()
+	s.Period = events <= mostIdleEvents
+	return err
+}
+
+// enumerated says which enumerated case a run was, and whether its disturbance came about; nil for any other run.
+func (c *testCase) enumerated(rec *recording) *tally.Case {
+	if c.setup.Scenario.Cases != scenarios.Enumerated {
+		return nil
+	}
+	e, _ := plan.NewEnumeration(c.setup.Scenario, c.entry.Guarantees) // newCase has read it
+	one, _ := e.CaseOf(c.seed)
+	result := &tally.Case{Name: one.Name(), Role: one.Role(), Disturbance: one.Disturbance(), Seed: c.seed}
+	if step := one.Step; step != nil {
+		result.Step, result.Source, result.Under = step.Name, step.Source, step.Under
+	}
+	if !slices.Contains(rec.outcome.Strikes, 0) && (rec.gap.raced || !one.Races()) && rec.unsupported == "" {
+		result.Reached = 1
+	}
+	if checker.Overall(rec.outcome.Verdicts) == checker.Violated {
+		result.Violated = 1
+	}
+	return result
+}
