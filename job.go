@@ -32,6 +32,18 @@ type Job struct {
 	// FailsOpen says that the job works without the lock, on purpose, when a request fails or times out.
 	FailsOpen bool
 
+	// Concurrent says that calls of one process may overlap, as in a web server. Work that belongs to no call, such as
+	// that of the application's own timer, then counts as a call of its own.
+	Concurrent bool
+	// Calls are the ways in which the function is called, see [CallOf]. Work must not overlap other work on one of its
+	// inputs, whichever entry point does it.
+	Calls []Call
+	// Invariant says what must be true of the data when all calls have ended. The data is on the simulated server or in
+	// [Machine.Store]. It must only read.
+	Invariant func(ctx context.Context, m *Machine) error
+	// Fenced promises that the invariant also holds when a fault costs a call its lease.
+	Fenced bool
+
 	// These are as in [Lock].
 	Recovery      time.Duration
 	ZooKeeper     bool
@@ -120,13 +132,13 @@ const (
 
 // Entry validates the job and gives it a name, like [Lock.Entry]. A test needs only [TestJob].
 func (j Job) Entry(name string) (impl.Entry, error) {
-	f := function{"Job", j.New, Lock{
+	f := function{"Job", j.prepare(), Lock{
 		Lease: j.Lease, Recovery: j.Recovery, ZooKeeper: j.ZooKeeper, ServerVersion: j.ServerVersion,
 		Cluster: j.Cluster, Servers: j.Servers,
 		Strict: j.Strict, Known: j.Known, Confined: j.Confined, Writable: j.Writable,
 	}}
-	return f.entry(name,
-		impl.Guarantees{Job: impl.Job{Longest: j.Longest, Every: j.Every, Stops: j.Stops, FailsOpen: j.FailsOpen}},
+	job, err := j.guarantees()
+	return f.entry(name, impl.Guarantees{Job: job}, err,
 		f.requires("Longest", j.Longest, time.Millisecond, mostSpan, "how long one piece of work can take"),
 		f.allows("Every", j.Every, 0, mostEvery), f.allows("Recovery", j.Recovery, 0, time.Hour))
 }

@@ -45,6 +45,10 @@ var declaredJudges = []struct {
 		propertyJudge{OncePerPeriod, "the work is done once in a period", (*Timeline).judgePeriod},
 		func(j *history.Job) bool { return j.Every > 0 },
 	},
+	{
+		propertyJudge{Invariant, "the invariant holds when the calls have ended", (*Timeline).judgeInvariant},
+		func(j *history.Job) bool { return j.Invariant },
+	},
 }
 
 func judgesOfJob(j *history.Job) []propertyJudge {

@@ -10,16 +10,12 @@ import (
 // keptKey finds a lock key that a call wrote before it worked, and still owned at a position. until is when it
 // expires. What a call first writes after its work may be a result, and is not its lock.
 func (tl *Timeline) keptKey(c *keys.Call, at int) (key string, until time.Duration) {
-	before := c.End
-	if c.Work != none {
-		before = c.Work
-	}
 	for _, v := range keys.Latest(tl.index.Between(c.Begin, at)) {
 		if !tl.recordedEffects() || v.Expiry() <= tl.timeAt(at) || key != "" && v.Expiry() >= until {
 			continue
 		}
 		for own := v; own != nil && own.Position > c.Begin && c.Owns(own) && !own.Gone; own = own.Previous {
-			if own.Position < before {
+			if own.Position < decidedAt(c) {
 				key, until = v.Key, v.Expiry()
 			}
 		}

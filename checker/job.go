@@ -53,11 +53,11 @@ func (tl *Timeline) judgeWork(options Options, f *findings) Verdict {
 	return v
 }
 
-// nextWork is the position at which the first work began that had not ended at a position; len(Events) if there is
-// none.
-func (tl *Timeline) nextWork(after int) int {
+// nextWork is the position at which the first work on one of some inputs began that had not ended at a position;
+// len(Events) if there is none.
+func (tl *Timeline) nextWork(after int, inputs uint64) int {
 	for _, w := range tl.works() {
-		if tl.instantOf(after).before(w.end) {
+		if w.keys&inputs != 0 && tl.instantOf(after).before(w.end) {
 			return w.start.position
 		}
 	}
@@ -79,8 +79,10 @@ func (tl *Timeline) judgeLeftBehind(_ Options, f *findings) Verdict {
 		if !c.Returned || c.End > calm {
 			continue
 		}
-		returned, next := tl.timeAt(c.End), tl.nextWork(c.End)
-		k := slices.IndexFunc(calls, func(later *keys.Call) bool { return tl.timeAt(later.Begin) > returned+stays })
+		returned, next := tl.timeAt(c.End), tl.nextWork(c.End, tl.inputsOf(c))
+		k := slices.IndexFunc(calls, func(later *keys.Call) bool {
+			return later.Time > returned+stays && tl.inputsOf(later)&tl.inputsOf(c) != 0
+		})
 		if k >= 0 && calls[k].Begin < calm || next > c.End && next < calm {
 			judged++
 		}
@@ -128,21 +130,32 @@ func (tl *Timeline) firstObstruction() int {
 // judgeWorkResumes finds a time after the heal, as long as the bound, in which nobody worked although the job was
 // called. One call that hangs while other machines work is left to a warning.
 func (tl *Timeline) judgeWorkResumes(options Options, f *findings) Verdict {
-	works, calls := tl.works(), tl.index.Calls()
-	switch {
-	case len(works) == 0 && !tl.knownToWork():
+	switch tl.deadlocks(f); {
+	case len(tl.works()) == 0 && !tl.knownToWork():
 		return unknown(noWork)
 	case tl.healed == none || options.LivenessBound == 0:
 		return unknown("the history has no heal, or no bound was given")
 	}
-	bound, resumed := options.LivenessBound+tl.Header.Job.Every, false
+	resumed := false
+	for i := range max(len(tl.keys), 1) {
+		resumed = tl.resumes(1<<i, options.LivenessBound+tl.Header.Job.Every, f) || resumed
+	}
+	if !resumed {
+		return unknown("no work began after the heal")
+	}
+	return holds("work began again after the heal")
+}
+
+// resumes is that for one input, and reports whether work on it began after the heal.
+func (tl *Timeline) resumes(input uint64, bound time.Duration, f *findings) (resumed bool) {
+	works, calls := tl.worksOn(input), tl.callsOn(input)
 	from := tl.healed // of the present time without work
 	idle := func(to int) {
 		due := tl.timeAt(from) + bound
 		if from > to || tl.timeAt(to) <= due {
 			return
 		}
-		if wanting := tl.unservedCalls(calls, due, to); len(wanting) > 0 {
+		if wanting := tl.unservedCalls(calls, tl.timeAt(from), due, to); len(wanting) > 0 {
 			v := Violation{Kind: KindNoWork, Key: tl.Header.Lock, From: tl.timeAt(from), To: tl.timeAt(to)}
 			var events, clients []int
 			for _, c := range wanting {
@@ -157,34 +170,33 @@ func (tl *Timeline) judgeWorkResumes(options Options, f *findings) Verdict {
 		from, resumed = max(from, tl.firstAt(w.end)), resumed || w.start.position > tl.healed
 	}
 	idle(len(tl.Events))
-	if !resumed {
-		return unknown("no work began after the heal")
-	}
-	return holds("work began again after the heal")
+	return resumed
 }
 
 // unservedCalls lists a call of each machine that still wanted to work at a time, and had not by a position. It is
 // empty if they were all waiting and another machine had ceased to call, since that one might have worked.
-func (tl *Timeline) unservedCalls(calls []*keys.Call, due time.Duration, to int) (wanting []*keys.Call) {
+func (tl *Timeline) unservedCalls(calls []*keys.Call, since, due time.Duration, to int) (wanting []*keys.Call) {
 	skipped := false
 	for _, c := range calls {
 		if c.Begin > to || tl.timeAt(c.End) < due {
 			continue
 		} else if c.Work == to && tl.timeAt(to)-c.Time < tl.Header.Lease { // it was only called late
 			continue
+		} else if tl.Header.Job.MaySkip && c.Work == none && c.Returned && !tl.lockedThroughout(since, c) {
+			continue
 		}
 		skipped = skipped || c.Returned && c.End < to && tl.timeAt(c.Begin) >= due
-		if !slices.ContainsFunc(wanting, func(w *keys.Call) bool { return w.Process == c.Process }) {
+		if !slices.ContainsFunc(wanting, func(w *keys.Call) bool { return w.Node == c.Node }) {
 			wanting = append(wanting, c)
 		}
 	}
-	alive := 0
+	alive := map[string]bool{}
 	for _, c := range tl.clients {
 		if c.first < to && (c.crashed == none || tl.timeAt(c.crashed) >= due) {
-			alive++
+			alive[c.node] = true
 		}
 	}
-	if !skipped && len(wanting) < alive {
+	if !skipped && len(wanting) < len(alive) {
 		return nil
 	}
 	return wanting

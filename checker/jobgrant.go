@@ -110,6 +110,10 @@ func (tl *Timeline) releasedEarly(f *findings) {
 			if e.Time >= w.end.time {
 				break
 			}
+			if tl.Header.Job.Concurrent && i > w.start.position &&
+				slices.ContainsFunc(tl.index.At(i), func(v *keys.Version) bool { return v.Created && own[v.Key] }) {
+				break // its lease has run out, and the key is that of another call now
+			}
 			released := false
 			for _, k := range tl.index.At(i) {
 				if released = released || k.Gone && own[k.Key]; k.Gone {

@@ -45,16 +45,13 @@ func (tl *Timeline) judgePeriod(_ Options, f *findings) Verdict {
 			continue
 		}
 		for _, c := range calls {
-			decided := c.End
-			if c.Work != none {
-				decided = c.Work
-			}
+			decided := decidedAt(c)
 			if decided <= done.Work || decided >= calm || c.Value != done.Value || c.Keys != done.Keys ||
 				tl.timeAt(decided)-done.Time >= tl.Header.Job.Every/markerPart ||
 				tl.mayDifferInPeriod(done.Begin, done.Work, c.Begin, decided) {
 				continue
 			}
-			if judged++; c.Work != none && tl.nextWork(c.Work) == c.Work { // an overlap is reported as that
+			if judged++; c.Work != none && tl.nextWork(c.Work, tl.inputsOf(c)) == c.Work { // an overlap is reported as that
 				v := Violation{Kind: KindRepeated, Key: tl.Header.Lock, From: tl.timeAt(done.Work), To: tl.timeAt(c.Work)}
 				f.add(v, []int{done.Work, c.Work}, []int{tl.caller(c), tl.caller(done)},
 					"%s did the work at %s and %s at %s, although it is due only once in %s", tl.Name(done.Process), v.From,

@@ -8,6 +8,12 @@ type Job struct {
 	Every     time.Duration `json:",omitzero"` // for so long a call may keep the next from working
 	Stops     bool          `json:",omitzero"` // it cancels the work when it loses the lock
 	FailsOpen bool          `json:",omitzero"` // it works without the lock when it cannot ask
+
+	Concurrent bool `json:",omitzero"` // calls of one process may overlap
+	// Calls lists the ways to call it, with commas between them. Each is an entry point and its inputs, with spaces.
+	Calls     string `json:",omitzero"`
+	Invariant bool   `json:",omitzero"` // it has one
+	Fenced    bool   `json:",omitzero"` // that must also hold after the loss of a lease
 }
 
 // Loop is what an application declares of a leader loop. The zero value is no loop.

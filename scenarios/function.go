@@ -1,13 +1,16 @@
 package scenarios
 
 import (
+	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 	"unicode"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/subject"
 )
@@ -76,6 +79,23 @@ var andFail = phrase("and fail", func(s *Step) *bool { return &s.Fails })
 // untilItWorks is "[until it works]".
 var untilItWorks = phrase("until it works", func(s *Step) *bool { return &s.Retry })
 
+// asCall is "[as ENTRY INPUT...]".
+var asCall = operand{
+	read: func(s *Step, words []string) ([]string, error) {
+		if len(words) < 2 || words[0] != "as" {
+			return words, nil
+		}
+		s.Call = strings.Join(words[1:], " ")
+		return nil, nil
+	},
+	write: func(s Step) string {
+		if s.Call == "" {
+			return ""
+		}
+		return "as " + s.Call
+	},
+}
+
 // eachWork is "D", before other operands.
 var eachWork = operand{
 	read: func(s *Step, words []string) ([]string, error) {
@@ -95,13 +115,15 @@ func (s *Scenario) Misfit(g impl.Guarantees) string {
 	}
 	for _, name := range ProgramNames(s.Programs) {
 		p := s.Programs[name]
-		if strings.Contains(name, "/") {
-			return "a " + noun + " has one thread on each machine: remove the program of " + name
+		if strings.Contains(name, "/") && !g.Job.Concurrent {
+			return "a " + noun + " has one thread on each machine, unless it is a concurrent job: remove the program of " + name
 		}
 		for i, step := range p.Steps {
 			switch {
 			case step.Verb != Wait && step.Verb != own:
 				return "the steps of a " + noun + " are wait and " + string(own) + ", and " + name + " has " + step.String()
+			case step.Call != "" && !slices.Contains(declared.Calls(strings.ToLower(g.Job.Calls)), step.Call):
+				return fmt.Sprintf("the job declares no call %q, which %s makes: add it to its calls", step.Call, name)
 			case step.Verb == Loop && (i < len(p.Steps)-1 || p.Rounds != 1):
 				return "a loop is started once: make it the last step of " + name + ", without repeat"
 			}

@@ -34,6 +34,7 @@ type Step struct {
 	Read   bool      `json:",omitzero"` // Lock, Try: as a reader
 	Keys   string    `json:",omitzero"` // Lock, Try: the keys to take, with spaces between them
 	Fails  bool      `json:",omitzero"` // Run: the work fails
+	Call   string    `json:",omitzero"` // Run: one of the job's calls, in lower case; "" = the first
 	SkipTo int       // Lock, Try: the step after its unlock
 
 	Lease   time.Duration `json:",omitzero"` // Lock, Try: the lease of this call; 0 = that of the scenario
@@ -67,9 +68,13 @@ func rangeText(r sim.Range) string {
 // [until answered|with retry]", "nest N..M [for D]". D is a duration or a range of two, "1s..3s".
 // There are also "extend", "query [on KEY...]", "downgrade [for D]" and "gather N..M keys for D". A lock or try may
 // begin with "read", and end with "with lease D", "with N permits" and "on KEY...", in that order. A job has
-// "run D [and fail]", and a leader loop "loop".
+// "run D [and fail] [until it works] [as ENTRY INPUT...]", and a leader loop "loop".
 func ParseStep(text string) (Step, error) {
-	words := quantity.Fields(strings.ToLower(text))
+	own, call, named := strings.Cut(strings.ToLower(text), " as ")
+	words := quantity.Fields(own)
+	if named { // an input may look like a part of a duration
+		words = append(append(words, "as"), strings.Fields(call)...)
+	}
 	if len(words) == 0 {
 		return Step{}, fmt.Errorf("an empty step: want one of %s", verbList())
 	}

@@ -10,13 +10,21 @@ import (
 // A call of the function is recorded as operations on a lock, and the work is the hold. An Acquire is invoked when the
 // function is called. It is OK when the work begins, and a Fail if the function returns without any. A Release is
 // invoked when the work has ended, and is OK when the function returns or begins to work again. Pieces of work that run
-// in parallel are one hold.
+// in parallel are one hold. The event that begins a call has its entry point as the Value, and all have its inputs as
+// the Keys.
 type Job struct {
 	Longest time.Duration `json:"longest"`
 	// Every is for how long a call may keep the next one from working.
 	Every time.Duration `json:"every,omitzero"`
 	// Stops says that the job cancels its work when it loses the lock.
 	Stops bool `json:"stops,omitzero"`
+	// Concurrent says that the threads of a machine make calls at the same time.
+	Concurrent bool `json:"concurrent,omitzero"`
+	// MaySkip says that a call can have nothing to do, as for an order that is paid.
+	MaySkip bool `json:"may_skip,omitzero"`
+	// Invariant says that the job has one, and Fenced that the loss of a lease does not excuse it.
+	Invariant bool `json:"invariant,omitzero"`
+	Fenced    bool `json:"fenced,omitzero"`
 }
 
 // Loop says that the history is that of a leader loop. An Acquire is invoked when a loop starts, and is a Fail when it
@@ -31,6 +39,11 @@ const (
 	Return = "return" // the function returned, with Error; its work may go on
 	Duty   = "duty"   // the loop did its duty
 	Stop   = "stop"   // the loop was told to stop
+	// Access is one to the store, at the time at which that executed it. Key and Value say what was read or written, and
+	// Accepted that it was a write which took effect.
+	Access = "access"
+	// Asserted is the evaluation of the invariant. Error says why it does not hold.
+	Asserted = "asserted"
 )
 
 // The Command of some events of a job or a loop.
@@ -59,7 +72,7 @@ func (h *Header) Function() string {
 
 // ofFunction reports whether e has an F that only the history of a job or a loop has.
 func (h *Header) ofFunction(e *Event) bool {
-	return h.Function() != "" && (e.F == Return || e.F == Duty || e.F == Stop)
+	return h.Function() != "" && (e.F == Return || e.F == Duty || e.F == Stop || e.F == Access || e.F == Asserted)
 }
 
 // WithCallIDs returns the history with the CallID of each event. Earlier releases did not record it; their histories

@@ -253,7 +253,7 @@ func (e *Event) ByClient() bool { return e.Process >= 0 && e.F != Applied }
 // StandsAlone says that e is no part of a call: it happens to a process at any time.
 func (e *Event) StandsAlone() bool {
 	switch e.F {
-	case Lost, Crash, Renew, Lead, StepDown, Return, Duty, Stop:
+	case Lost, Crash, Renew, Lead, StepDown, Return, Duty, Stop, Access, Asserted:
 		return true
 	}
 	return false

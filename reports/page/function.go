@@ -27,6 +27,14 @@ func (w functionWords) label(e *history.Event) (spacetime.Kind, string) {
 	switch {
 	case e.F == history.Duty:
 		return spacetime.Belief, "duty"
+	case e.F == history.Access && e.Accepted:
+		return spacetime.Belief, "writes " + e.Key + " = " + e.Value
+	case e.F == history.Access:
+		return spacetime.Belief, "reads " + e.Key + ": " + cmp.Or(e.Value, "nothing")
+	case e.F == history.Asserted:
+		return spacetime.Belief, "invariant: " + cmp.Or(e.Error, "holds")
+	case e.Type == history.Invoke && e.Value != "":
+		return spacetime.Call, e.Value + "(" + e.Keys + ")"
 	case e.F == history.Stop:
 		return spacetime.Belief, "told to stop"
 	case e.F == history.Return && e.Error != "":

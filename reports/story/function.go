@@ -3,6 +3,7 @@ package story
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
@@ -34,6 +35,12 @@ func (t *teller) functionStep(i int, s *ranked) bool {
 		if e.Command == history.Killed {
 			s.Text = "its process is killed, since the loop has not returned"
 		}
+	case e.F == history.Access:
+		s.Text, s.rank = accessText(e), important
+	case e.F == history.Asserted && e.Error != "":
+		s.Who, s.Text = "test", "the invariant fails: "+clip(e.Error, 200)
+	case e.CallID == e.Index && e.Value != "":
+		s.Text = fmt.Sprintf("calls %s(%s)", e.Value, strings.Join(strings.Fields(e.Keys), ", "))
 	case e.CallID == e.Index:
 		s.Text, s.rank = t.voice.Words.Call, rounding
 	case e.F == history.Acquire && e.Type == history.OK:
@@ -58,7 +65,8 @@ func (t *teller) functionStep(i int, s *ranked) bool {
 func (t *teller) stillWorking(e *history.Event) string {
 	var others []int
 	for _, hold := range t.c.Holds {
-		if hold.Process != e.Process && hold.Acquire < e.Index && hold.Start <= e.Time && e.Time < hold.End {
+		if hold.Process != e.Process && hold.Acquire < e.Index && hold.Start <= e.Time && e.Time < hold.End &&
+			t.shareInputs(hold.Acquire, e) {
 			others = append(others, hold.Process)
 		}
 	}
@@ -152,7 +160,7 @@ func (w wording) ofFunction() string {
 	case cause.Stopped:
 		return w.say("%s was told to stop at %s", w.thread(), e.Time)
 	}
-	return ""
+	return w.ofHandler()
 }
 
 // isFunctionWait reports whether a violation is a time in which a job or a loop got nothing done.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
@@ -86,9 +87,14 @@ func (row *Row) CaseOf(seed uint64) string {
 	return c.Name()
 }
 
-// surveyed judges a row whose steps are not all known, unless its seeds show why.
+// surveyed judges a row whose steps are not all known, unless its seeds show why, or whose invariant has no result.
 func (j *judging) surveyed() {
 	if e := j.row.enumeration(); e != nil && e.Failure != "" && j.row.Crashes.Seeds+j.row.Failures.Seeds == 0 {
 		j.add(Inconclusive, KindUntested, nil, "the steps of the program could not be found: %s", e.Failure)
+	}
+	for _, p := range j.row.Properties {
+		if p.Property == checker.Invariant && len(j.row.Cases) > 0 && p.Holds+p.Violated+p.Exempted == 0 {
+			j.add(Inconclusive, KindUntested, nil, "no run evaluated the invariant: it, or a call, does not return")
+		}
 	}
 }

@@ -65,6 +65,9 @@ type client struct {
 	callID   int64
 	called   atomic.Pointer[functionCall]
 
+	ofTimer  bool // it has no program, see timerCall
+	accesses atomic.Int64
+
 	waitCue, workCue cue
 
 	calls    requests.Thread
@@ -88,7 +91,7 @@ func (r *run) newClient(node *sim.Node, program string, owner impl.Owner, before
 	r.recorder.threads = append(r.recorder.threads, c)
 	c.constructed = make(chan struct{})
 	c.thread = r.schedule.Thread(program)
-	c.store = p.NewDirectClient(sim.DirectConfig{Address: scenarios.StoreMachine})
+	c.store = p.NewDirectClient(sim.DirectConfig{Address: scenarios.StoreMachine, Timeout: r.policy.storeTimeout})
 	if len(before) > 0 {
 		if c.share(before[0]) {
 			return c, nil

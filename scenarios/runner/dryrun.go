@@ -26,7 +26,7 @@ func (c *testCase) complete(t *testing.T) (err error) {
 func (c *testCase) dryRun(plan faults.Plan) *run {
 	ahead := *c
 	ahead.setup.Plan, ahead.setup.Trace, ahead.setup.BreakAt = plan, sim.HashOnly, nil
-	ahead.policy.afterwards = endThere
+	ahead.policy.afterwards, ahead.policy.asserts = endThere, false
 	return newRun(&ahead)
 }
 

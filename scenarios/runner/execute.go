@@ -75,6 +75,7 @@ func newRun(c *testCase) *run {
 	r := &run{testCase: *c, schedule: c.setup.schedule(), marks: strategy.NewMarks(), recorder: &recorder{}}
 	r.generations, r.recording.outcome = map[string]int{}, &Outcome{}
 	r.cancelsCalls, r.cancelsCallers = has(c.setup.Plan, faults.CancelCall), has(c.setup.Plan, faults.CancelCaller)
+	r.recording.unsupported = c.footprint.refusal
 	r.hasCues = has(c.setup.Plan, faults.EndWait) || has(c.setup.Plan, faults.EndWork)
 	if r.backend = (&redises{run: r}); c.scenario.Server == scenarios.ZooKeeperMachine {
 		r.backend = &zooKeeper{run: r}
@@ -157,6 +158,9 @@ func (r *run) play(w *sim.World) {
 	r.recording.oversleptAt = r.noteOversleep()
 	r.oversleep(r.setup.Oversleep.Sparing(), false)
 	defer r.noteOversleep()
+	if r.policy.asserts {
+		r.assertInvariant()
+	}
 	r.endWorkload()
 	// What is still on its way when the last program has ended arrives: a write that was sent under a hold may be
 	// executed long after.
@@ -232,7 +236,7 @@ func (r *run) build() {
 			r.recorder.timeServer = r.timeServer.node
 		}
 	}
-	w.NewNode(sim.NodeConfig{Name: scenarios.StoreMachine, Service: &storeService{applied: r.recorder.applied}})
+	w.NewNode(sim.NodeConfig{Name: scenarios.StoreMachine, Service: r.policy.store(r)})
 	var nodes []*sim.Node
 	for i := 1; i <= s.Clients; i++ {
 		nodes = append(nodes, r.addClient(i))

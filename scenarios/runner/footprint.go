@@ -18,6 +18,8 @@ type footprint struct {
 	// writers is for a job or a loop, and works says that it has worked or led.
 	writers keyWriters
 	works   bool
+	// refusal says why no run of the application can have a verdict.
+	refusal string
 	// relayed says that a goroutine of the client library sends the requests of its calls.
 	relayed bool
 	// valid says that a new handle can rely on its hold when the acquire returns.

@@ -1,8 +1,10 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"runtime"
+	"strings"
 	"sync/atomic"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -28,16 +30,23 @@ type functions struct {
 	settledWorks atomic.Int64
 	// awaitsDuty says that the run goes on until a loop does the duty at the end of the workload.
 	awaitsDuty bool
+	database   *database
+	// asserting says that the invariant is being evaluated.
+	asserting bool
 	// account counts how the calls have ended.
 	account tally.Calls
 }
 
 // functionCall is one call of a job or a loop.
 type functionCall struct {
+	by *client
+	// words are its entry point and its inputs, if the job declares calls.
+	words []string
 	// phase is the latest of the operations as which the call is recorded, and open says that it has not returned.
 	phase *requests.Call
 	open  bool
 
+	over      atomic.Bool // its function has returned, and no work was left
 	returned  bool
 	cancel    func(timeout bool)
 	cancelled bool // by a fault
@@ -66,10 +75,10 @@ func (c *client) callFunction(call *functionCall, begun, ended func()) {
 	// The context outlives the call, as that of a scheduler does: a release in the background may need it.
 	ctx, cancel := impl.WithEnd(c.process.Context())
 	first := c.calls.Begin(faults.Acquire, false)
-	call.cancel = cancel
+	call.by, call.cancel, first.Of = c, cancel, call
+	ctx = declared.WithInvocation(ctx, declared.Invocation{Words: call.words, Call: call})
 	c.do(func() {
-		c.function, c.callID = call, int64(len(c.run.recorder.history.Events))+1
-		c.beginPhase(first, history.Event{F: history.Acquire})
+		c.beginCall(call, first)
 		c.run.recorder.waits(c, true)
 		begun()
 	})
@@ -97,6 +106,16 @@ func (c *client) callFunction(call *functionCall, begun, ended func()) {
 	c.settled(err)
 }
 
+// beginCall records the event that gives a call its identity.
+func (c *client) beginCall(call *functionCall, first *requests.Call) {
+	c.function, c.callID = call, int64(len(c.run.recorder.history.Events))+1
+	e := history.Event{F: history.Acquire}
+	if len(call.words) > 0 {
+		e.Value = call.words[0]
+	}
+	c.beginPhase(first, e)
+}
+
 // beginPhase invokes the next operation of the client's call. Requests of the call's goroutines belong to it from now.
 func (c *client) beginPhase(next *requests.Call, e history.Event) {
 	call := c.function
@@ -118,7 +137,10 @@ func (c *client) endPhase(e history.Event) int64 {
 
 // add is record for the engine's goroutine. It returns the index of the event.
 func (c *client) add(e history.Event) int64 {
-	e.Process, e.Node, e.Owner, e.Key = c.number, c.node.Name(), c.identity, c.run.scenario.Lock
+	e.Process, e.Node, e.Owner, e.Key = c.number, c.node.Name(), c.identity, cmp.Or(e.Key, c.run.scenario.Lock)
+	if call := c.function; call != nil && len(call.words) > 1 {
+		e.Keys = strings.Join(call.words[1:], " ")
+	}
 	e.Clock, e.CallID = c.node.SteadyWall().Round(0), c.callID
 	c.run.recorder.add(e)
 	return int64(len(c.run.recorder.history.Events))

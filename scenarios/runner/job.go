@@ -2,6 +2,8 @@ package runner
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -10,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/sim"
@@ -18,10 +21,14 @@ import (
 func forJob(entry *impl.Entry) policy {
 	p, job := forFunction(entry), entry.Guarantees.Job
 	p.describe = func(h *history.Header) {
-		h.Job = &history.Job{Longest: job.Longest, Every: job.Every, Stops: job.Stops}
+		h.Job = &history.Job{
+			Longest: job.Longest, Every: job.Every, Stops: job.Stops, Concurrent: job.Concurrent,
+			MaySkip: maySkip(job), Invariant: job.Invariant, Fenced: job.Fenced,
+		}
 		h.Checks.FailsOpen = job.FailsOpen
 	}
-	p.oneWaiter = true
+	p.oneWaiter, p.sharesHandle, p.asserts = true, true, job.Invariant
+	p.store, p.storeTimeout = newDatabase, quantity.LongestSpan
 	return p
 }
 
@@ -90,6 +97,10 @@ func (c *client) runJob(step scenarios.Step) {
 	r, s := c.run, c.run.scenario
 	// A lock counts as left behind after half a lease. Each machine has its own pace, so that their calls do not collide.
 	pause := s.Lease*6/10 + s.Lease/100*time.Duration(c.machine)
+	calls := time.Duration(callsAfterHeal)
+	if job := r.entry.Guarantees.Job; job.Every > 0 || maySkip(job) {
+		calls = idleCallsAfterHeal
+	}
 	for r.world.Now()+pause < s.Until {
 		if c.process.Clock().Sleep(pause); c.stopped() {
 			return
@@ -98,37 +109,49 @@ func (c *client) runJob(step scenarios.Step) {
 		if c.callJob(step) && healed {
 			return
 		} else if healed {
-			pause = max(pause, (s.Until-s.Heal)/callsAfterHeal)
+			pause = max(pause, (s.Until-s.Heal)/calls)
 		}
 	}
 }
 
-// callsAfterHeal bounds the calls of "run until it works".
-const callsAfterHeal = 5
+// These bound the calls of "run until it works". A job that may have nothing to do makes all of them, and gets fewer.
+const callsAfterHeal, idleCallsAfterHeal = 20, 5
+
+func maySkip(job impl.Job) bool { return job.Invariant || job.Calls != "" }
 
 // callJob reports whether the call has worked. Work that outlives the call is waited for.
 func (c *client) callJob(step scenarios.Step) (worked bool) {
-	call := &functionCall{}
+	calls := declared.Calls(c.run.entry.Guarantees.Job.Calls)
+	named := slices.IndexFunc(calls, func(call string) bool { return strings.EqualFold(call, step.Call) })
+	call := &functionCall{words: strings.Fields(calls[max(named, 0)])}
 	call.span, call.fails = c.thread.Work(step.For, c.stream.Duration(step.For)), step.Fails
 	c.callFunction(call, func() {}, func() {})
+	defer call.over.Store(true)
 	return call.await(c.process.Context())
 }
 
 // Work implements declared.StandIn.
 func (s standIn) Work(ctx context.Context) error {
-	c, call := s.client, s.called.Load()
-	if call == nil {
-		sim.Proxy{Process: c.process}.Abort(lockcode.Unsupported,
-			"the work was entered before the job was called: enter it only from the job's function", lockcode.Stack())
+	call := s.callOf(ctx)
+	if call == nil && !s.run.entry.Guarantees.Job.Concurrent {
+		sim.Proxy{Process: s.process}.Abort(lockcode.Unsupported, "the work was entered before the job was called: enter "+
+			"it only from the job's function, or declare the job as concurrent", lockcode.Stack())
 		return declared.ErrWork
 	}
 	if err := ctx.Err(); err != nil {
 		return err
 	}
+	c := s.client
+	if call != nil {
+		c = call.by
+	} else {
+		call = s.timerCall()
+		defer s.endTimerCall(call)
+	}
 	stack := c.source(ctx)
 	span, result := call.enter()
 	defer call.leave()
-	c.do(func() { c.workBegins(stack) })
+	c.do(func() { call.by.workBegins(stack) })
 	life, end := context.WithCancel(c.process.Context())
 	defer end()
 	defer context.AfterFunc(ctx, end)()
@@ -137,7 +160,7 @@ func (s standIn) Work(ctx context.Context) error {
 			result = life.Err()
 		}
 	}
-	c.do(func() { c.workEnds(result) })
+	c.do(func() { call.by.workEnds(result) })
 	return result
 }
 

@@ -1,12 +1,15 @@
 package runner
 
 import (
+	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 )
@@ -21,8 +24,9 @@ const mostCandidates = 16
 type keyExperiment struct {
 	*testCase
 
-	t   *testing.T
-	err error
+	t    *testing.T
+	err  error
+	call string // see declared.Calls
 	// live are the keys that exist when the work begins.
 	live []string
 }
@@ -42,7 +46,30 @@ func (c *testCase) learnApplication(t *testing.T) error {
 	return nil
 }
 
-func (x *keyExperiment) footprint() (f footprint) {
+// footprint joins those of all calls. A call may have nothing to do by itself, as a refund before the payment. Its lock
+// is then taken to be that of the others, unless it has inputs of its own.
+func (x *keyExperiment) footprint() footprint {
+	all, known := footprint{writers: keyWriters{}}, true
+	var inputs, locked []string
+	for _, x.call = range declared.Calls(x.entry.Guarantees.Job.Calls) {
+		f, own := x.footprintOfCall(), strings.Split(x.call, " ")[1:]
+		if inputs = append(inputs, own...); f.works {
+			all.works, all.keys, locked, known = true, append(all.keys, f.keys...), append(locked, own...), known && f.known()
+			maps.Copy(all.writers, f.writers)
+		}
+	}
+	all.keys = slices.Compact(slices.Sorted(slices.Values(all.keys)))
+	if !known || slices.ContainsFunc(inputs, func(input string) bool { return !slices.Contains(locked, input) }) {
+		all.keys, all.writers = nil, nil
+	}
+	if x.entry.Guarantees.Job.Invariant {
+		all.refusal = x.tryInvariant()
+	}
+	return all
+}
+
+func (x *keyExperiment) footprintOfCall() (f footprint) {
+	x.live = nil
 	r := x.newRun(false, nil)
 	if r == nil {
 		return f
@@ -125,7 +152,7 @@ func (x *keyExperiment) newRun(withRival bool, removed []string) *run {
 	c := testCase{entry: x.entry, policy: x.policy, eventLimit: x.eventLimit}
 	c.setup = Setup{Implementation: x.entry.Name, Transport: Wire, Seed: 1, Oversleep: Oversleep{After: fewAttempts}}
 	var injected faults.Plan
-	if c.scenario, injected, x.err = plan.KeyExperiment(x.scenario, x.entry, withRival, removed); x.err == nil {
+	if c.scenario, injected, x.err = plan.KeyExperiment(x.scenario, x.entry, x.call, withRival, removed); x.err == nil {
 		x.err = c.complete(x.t)
 	}
 	if x.err != nil {

@@ -183,7 +183,7 @@ func prefixOwner(number, generation int) impl.Owner {
 
 // share gives a younger thread the lock that it has from the eldest, and reports whether there is one.
 func (c *client) share(eldest *client) bool {
-	if c.run.scenario.Threads == scenarios.SameHandle {
+	if c.run.scenario.Threads == scenarios.SameHandle || c.run.policy.sharesHandle {
 		c.lock = eldest.lock
 		c.newLock = func() error { return c.awaitHandle(eldest) }
 		return true

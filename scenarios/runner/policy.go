@@ -28,6 +28,11 @@ type policy struct {
 	ownKeys bool
 	// oneWaiter says that one waiter that gets through shows recovery, so that the others may oversleep.
 	oneWaiter bool
+	// sharesHandle says that the threads of a machine use one handle, and asserts that an invariant ends the workload.
+	sharesHandle, asserts bool
+	// store makes the protected resource, and storeTimeout is that of its clients; 0 = the default.
+	store        func(*run) sim.Service
+	storeTimeout time.Duration
 
 	// transport replaces that of the setup, unless it is empty.
 	transport Transport
@@ -68,7 +73,9 @@ const (
 func policyFor(entry *impl.Entry) policy {
 	s := subject.Declared(entry.Guarantees)
 	p := subject.Table[func(*impl.Entry) policy]{Lock: forLock, Job: forJob, Loop: forLoop}.For(s)(entry)
-	p.subject = s
+	if p.subject = s; p.store == nil {
+		p.store = func(r *run) sim.Service { return &storeService{applied: r.recorder.applied} }
+	}
 	return p
 }
 

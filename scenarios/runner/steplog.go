@@ -15,6 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/sim"
@@ -162,6 +163,9 @@ func (r loggedRequest) step(
 	l *ledger.Ledger, sent map[time.Duration][]*ledger.Entry, phase plan.Phase,
 ) (step plan.Step, action string) {
 	step = plan.Step{Kind: plan.RequestStep, Request: r.trigger, Begin: r.left, End: r.left}
+	if r.server == scenarios.StoreMachine {
+		return r.storeStep(l)
+	}
 	var verbs []string
 	for _, args := range r.commands {
 		verb := ledger.Verb(args)
@@ -186,6 +190,18 @@ func (r loggedRequest) step(
 	}
 	step.Name = visible.Line(strings.Join(slices.Compact(verbs), "+"))
 	return step, action
+}
+
+func (r loggedRequest) storeStep(l *ledger.Ledger) (step plan.Step, action string) {
+	for _, e := range l.History.Events[r.after:] {
+		if stack := l.Log.Entered[e.Index]; e.F == history.Access && e.Node == plan.Actor {
+			return plan.Step{
+				Kind: plan.StoreStep, Name: "store-" + strings.ToLower(e.Command), Source: siteOf(l.Top(stack)),
+				Request: r.trigger, Begin: r.left, End: e.Time,
+			}, fmt.Sprint(e.Command, stack)
+		}
+	}
+	return step, ""
 }
 
 func siteOf(f evidence.Frame) string { return cause.Defect{Source: f}.Site() }

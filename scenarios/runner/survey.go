@@ -112,7 +112,7 @@ func (s *surveyor) takeSteps(base plan.StepCase) error {
 		if step.Kind == plan.WorkStep {
 			step.identity.action = base.Role()
 		}
-		if s.seen[step.identity] || step.Kind == plan.WorkStep && !base.OwnWork() ||
+		if s.seen[step.identity] || step.Kind == plan.WorkStep && !s.OwnWork(base) ||
 			base.Step != nil && step.Begin <= base.Step.Begin {
 			continue
 		}

@@ -41,7 +41,9 @@ func (r row) fileName() string {
 
 // setup reads the row's case. l is the row's lock.
 func (r row) setup(l *testedLock) (runner.Setup, error) {
-	if r.scenario == "" {
+	if r.step != "" {
+		return r.enumerated(l)
+	} else if r.scenario == "" {
 		script, err := search.Files{Locks: l.locks}.ReadScript(r.file())
 		if err != nil {
 			return runner.Setup{}, fmt.Errorf("%w; give the row a scenario, or run it with -pin", err)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -28,7 +29,7 @@ func TestRows(t *testing.T) {
 			t.Skip("no case shows it: " + r.missed)
 		}
 		l := w.lock(t, r, r.bug)
-		if *pinFlag {
+		if *pinFlag && r.step == "" {
 			r.pin(t, l, w)
 		}
 		setup, err := r.setup(l)
@@ -79,6 +80,9 @@ func (r row) differences(res *result) (wrong []string) {
 	expect(r.violates == "" || res.violates(r.violates), "%s is not violated", r.violates)
 	expect(r.warning == "" || res.warning(r.warning) != "", "the warning %s is not raised", r.warning)
 	expect(r.limitation == "" || res.exemptedBy(r.limitation), "the limitation %s exempts nothing", r.limitation)
+	expect(r.excused == slices.ContainsFunc(res.Verdicts, func(v checker.Verdict) bool {
+		return v.Property == checker.Invariant && v.Exempted > 0
+	}) || !res.passes(), "that the invariant is excused is not %v", r.excused)
 	expect(r.allowance == "" || res.needs(r.allowance), "the allowance %s is not needed", r.allowance)
 	expect(r.probe == "" || res.failedProbe(r.probe), "the probe %s does not fail", r.probe)
 	expect(!r.onlyPorcupine || res.violatesOnlyForPorcupine(), "Porcupine is not alone in noticing it")

@@ -14,9 +14,6 @@ import (
 )
 
 const (
-	jobLease = time.Second
-	jobKey   = "billing"
-
 	deleteIfMine = `if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0`
 	expireIfMine = `if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) end
 return 0`
@@ -35,7 +32,7 @@ type billing struct {
 // jobDesign declares one method of billing as a job. Its work takes 700 ms at most, unless declare says otherwise.
 func jobDesign(name string, run func(*billing, context.Context) error, declare func(*picklock.Job)) *design {
 	return &design{name: name, quiet: true, function: func(bug, name string) (impl.Entry, error) {
-		job := picklock.Job{Lease: jobLease, Longest: 700 * time.Millisecond}
+		job := picklock.Job{Lease: jobLease, Longest: jobLease * 7 / 10}
 		if declare != nil {
 			declare(&job)
 		}
@@ -48,6 +45,7 @@ func jobDesign(name string, run func(*billing, context.Context) error, declare f
 			if bug == "key of the machine" {
 				b.key += ":" + m.Name()
 			}
+			variant.addData(m, b.db)
 			return func(ctx context.Context) error { return run(b, ctx) }, nil
 		}
 		return job.Entry(name)
@@ -225,7 +223,7 @@ func (b *billing) renewAndStop(ctx context.Context) error {
 }
 
 func (b *billing) renewing(ctx context.Context, stops bool) error {
-	const safe = jobLease * 9 / 10
+	safe := jobLease * 9 / 10
 	owner, sent := rand.Text(), time.Now()
 	if mine, err := b.take(ctx, owner); err != nil || !mine {
 		return err

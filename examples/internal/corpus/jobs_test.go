@@ -1,14 +1,12 @@
 package corpus
 
 import (
-	"time"
-
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
-func long(j *picklock.Job) { j.Longest = 3 * time.Second }
+func long(j *picklock.Job) { j.Longest = 3 * jobLease }
 
 var (
 	skipJob    = jobDesign("job-skip", (*billing).skip, nil)

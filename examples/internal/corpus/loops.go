@@ -11,10 +11,9 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 )
 
-const (
-	reaperKey  = "reaper"
-	reaperTick = jobLease / 5
+var reaperKey, reaperTick = variant.prefix + "reaper", jobLease / 5
 
+const (
 	claimOrRenew = `local owner = redis.call('get', KEYS[1])
 if owner and owner ~= ARGV[1] then return 0 end
 redis.call('set', KEYS[1], ARGV[1], 'px', ARGV[2]) return 1`
@@ -34,6 +33,7 @@ func loopDesign(name string, run func(*reaper, context.Context) error, restarts 
 			Lease: jobLease, Within: 3 * jobLease, Restarts: restarts,
 			New: func(m *picklock.Machine) (func(context.Context) error, error) {
 				r := &reaper{m, m.Redis(func(o *redis.Options) { o.ReadTimeout = reaperTick }), bug, rand.Text()}
+				variant.addData(m, r.db)
 				return func(ctx context.Context) error { return run(r, ctx) }, nil
 			},
 		}.Entry(name)

@@ -14,7 +14,7 @@ import (
 func allRows() []row {
 	return slices.Concat(
 		formsRows, kindRows, operationRows, scenarioRows, conditionRows, defectsRows, trialRows, guestRows, guestJobRows,
-		names, rules, misleading, extremeRows, jobRows, jobMarginRows, loopRows,
+		names, rules, misleading, extremeRows, jobRows, jobMarginRows, stepRows, handlerRows, loopRows,
 	)
 }
 
@@ -30,6 +30,8 @@ type row struct {
 	// case is in the row's file under testdata.
 	scenario string
 	seed     uint64 // of an inline scenario; 0 = 1
+	// step takes the place of both. It names an enumerated case, such as "winner/SET/crash".
+	step string
 
 	// defect is the name that picklock gives the run; "" = the run passes.
 	defect string
@@ -42,6 +44,8 @@ type row struct {
 	warning scenarios.Warning
 	// limitation, a name in checker.Limitations, must exempt an overlap.
 	limitation string
+	// excused says that the invariant must fail with an excuse.
+	excused bool
 	// allowance, such as history.AllowBackOff, must be needed: without it the run would violate a property.
 	allowance string
 	// probe, such as history.ProbeTry, must fail in the recovery check.

@@ -32,6 +32,8 @@ func (Function) Unlock(context.Context) error { return errNoLock }
 type StandIn interface {
 	Work(ctx context.Context) error
 	Duty(ctx context.Context) error
+	// Store returns the value that the key had before the access.
+	Store(ctx context.Context, a Access) string
 }
 
 type standInKey struct{}

@@ -66,7 +66,36 @@ var functionChecks = map[cause.Fact]func(claim) bool{
 		return c.request == c.by && setsTTL(c.made) && c.other.Client != c.by.Client &&
 			c.made.After.Data == change(c.other, c.key).After.Data
 	},
-	cause.Stopped: func(c claim) bool { return c.Event.F == history.Stop },
+	cause.SharedLock: func(c claim) bool {
+		call, _ := c.call(c.other)
+		return won(c.Event) && c.other.Client == c.Event.Node && (call == nil || call.CallID != c.Event.CallID) &&
+			c.valueAt(c.store, c.key, c.Event.Time).Data == change(c.other, c.key).After.Data
+	},
+	cause.DataRead:  func(c claim) bool { return c.accessed(false) },
+	cause.DataWrite: func(c claim) bool { return c.accessed(true) },
+	cause.Broken:    func(c claim) bool { return c.Event.F == history.Asserted && c.Event.Error != "" },
+	cause.Stopped:   func(c claim) bool { return c.Event.F == history.Stop },
+}
+
+// accessed checks an access to the data, and whether its call had the lock.
+func (c claim) accessed(writes bool) bool {
+	by := c.Event
+	if c.request != nil {
+		by, _ = c.call(c.request)
+		if c.request.Time != c.To || !slices.Contains(words(c.request), c.Member) ||
+			(change(c.request, c.Member).Key != "") != writes {
+			return false
+		}
+	} else if by.F != history.Access || by.Key != c.Member || by.Accepted != writes || by.Time != c.To {
+		return false
+	}
+	locked := c.any(func(e *evidence.Entry) bool {
+		call, _ := c.call(e)
+		return call != nil && call.CallID == by.CallID && slices.ContainsFunc(e.Changes, func(x evidence.Change) bool {
+			return x.After != nil && slices.Contains(c.Header.LockKeys, x.Key) && c.valueAt(x.Store, x.Key, c.To) == x.After
+		})
+	})
+	return c.Count == 0 || locked == (c.Count == cause.WithLock)
 }
 
 func (c claim) sentMeanwhile(e *evidence.Entry) bool {

@@ -29,9 +29,10 @@ type Data struct {
 
 // Join ties the evidence about a lock to its history.
 func Join(tl *checker.Timeline, lock string, log *evidence.Log) *Data {
+	own := explainerOf(&tl.Header)
 	return &Data{
-		Ledger: ledger.Join(tl.History, tl.Calls(), lock, tl.IsMutex(), log), header: &tl.Header,
-		subject: explainerOf(&tl.Header),
+		Ledger: ledger.Join(tl.History, tl.Calls(), lock, tl.IsMutex() || own.exclusive, log), header: &tl.Header,
+		subject: own,
 		holds:   ledger.Filter(tl.Claims(), func(c checker.Claim) bool { return c.Lock == lock }),
 	}
 }

@@ -19,6 +19,7 @@ const (
 	classQuery   = "query"
 	classLeader  = "leader"
 	classPeriod  = "period"
+	classData    = "data"
 )
 
 // classOf sorts violations by what a user sees.
@@ -34,6 +35,8 @@ func classOf(p checker.Property, kind string) string {
 		return classQuery
 	case p == checker.OncePerPeriod:
 		return classPeriod
+	case p == checker.Invariant:
+		return classData
 	case p == checker.LockCode:
 		return classCode
 	case p == checker.Renewal, kind == checker.KindLostExtended:
@@ -52,7 +55,7 @@ func classOf(p checker.Property, kind string) string {
 func Classes() []string {
 	return []string{
 		classOverlap, classLease, classStuck, classErrors, classToken, classOrder, classCode, classQuery, classLeader,
-		classPeriod,
+		classPeriod, classData,
 	}
 }
 

@@ -21,6 +21,10 @@ func (a *analysis) ofFunction() []Clause {
 		return a.foreignWrite()
 	case checker.KindReleasedEarly:
 		return a.releasedEarly()
+	case checker.KindKeyOrder:
+		return a.deadlock()
+	case checker.KindBrokenInvariant:
+		return a.brokenInvariant()
 	case checker.KindRepeated:
 		return a.repeated()
 	case checker.KindLeftBehind:

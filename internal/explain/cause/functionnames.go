@@ -22,6 +22,12 @@ const (
 	Worked      Fact = "worked"       // the work began with Event
 	Outdated    Fact = "outdated"     // Request, the last of its call to name Value's key before the work, preceded Value
 	Refreshed   Fact = "refreshed"    // Request set the TTL of Value, whose data Other, of another machine, had written
+	SharedLock  Fact = "shared-lock"  // the work began with Event, and its machine had Value from Other, of another call
+
+	// An access to the key Member is Request, or else Event. Count is its Guard.
+	DataRead  Fact = "data-read"
+	DataWrite Fact = "data-write"
+	Broken    Fact = "broken" // the invariant did not hold at Event
 )
 
 // jobRows and loopRows each need a fact that only such a subject has. What a job or a loop does to the keys of others
@@ -37,6 +43,7 @@ var jobRows = []*Kind{
 	row("overlap/unlocked/no-request", "the work runs although no request of the call has left its machine",
 		has(Unlocked), has(SentNothing)),
 	row("overlap/unlocked/other-key", "machines lock different keys", has(OtherKey)),
+	row("overlap/unlocked/same-process", "a call works on the lock of another call of its process", has(SharedLock)),
 	row("overlap/deleted/skip", "a call that does not get the lock deletes the holder's key", has(Deleted), has(Skipped)),
 
 	row("overlap/outlived/not-stopped", "the job promises to stop, but its work goes on after the lock is lost",
@@ -47,6 +54,14 @@ var jobRows = []*Kind{
 		or(has(Renewed), has(LeftAlone), has(Expired), has(Working)),
 	row("overlap/outlived/not-renewed", "the work outlasts the lease, and nothing renews it in time",
 		has(TTLSet), has(LeftAlone), has(Expired), has(Working)),
+
+	row("data/stale/lost-lock", "a call writes after its lock has ended, and another has changed what it had read",
+		has(DataWrite, guarded(AfterLoss))),
+	row("data/stale/unlocked-write", "a call writes without the lock, while another uses the same data",
+		has(DataWrite, guarded(WithoutLock))),
+	row("data/stale/unlocked-read", "a call reads without the lock, and another changes the data before it writes",
+		has(DataRead, guarded(WithoutLock))),
+	row("data/stale/read", "another call changes the data between the read and the write of a call", has(DataRead)),
 
 	row("period/repeated/stale-read", "a call reads the period's marker before it has the lock, and not again",
 		has(Outdated), has(Worked)),

@@ -29,6 +29,9 @@ func (a *analysis) workOverlap() []Clause {
 		g.Latest = g.Last
 		works, a.grants = append(works, work), append(a.grants, g)
 	}
+	if clauses := a.sharedLock(works[0], works[1]); clauses != nil {
+		return clauses
+	}
 	for _, work := range slices.Backward(works) {
 		if clauses := a.unlocked(work); clauses != nil {
 			return clauses
@@ -50,6 +53,21 @@ func (a *analysis) workOverlap() []Clause {
 		return clauses
 	}
 	return append(a.outlived(b.Holder, b.Change), a.entered(Acquired, a.Result(b.Rival.Op)))
+}
+
+// sharedLock finds two calls of one process of which the second began to work on the first one's key.
+func (a *analysis) sharedLock(first, second *history.Event) []Clause {
+	if first.Index > second.Index {
+		first, second = second, first
+	}
+	locks := ledger.Filter(a.locksAt(second.Time), func(v *ledger.Version) bool { return v.Writer.Client == first.Node })
+	if first.Node != second.Node || len(locks) != 1 || locks[0].Writer.After >= first.Index ||
+		locks[0].Writer.Process == second.Process {
+		return nil
+	}
+	c := a.entered(SharedLock, second)
+	c.Value, c.Other = locks[0], locks[0].Writer
+	return []Clause{c, a.working(first)}
 }
 
 func isReturn(e *history.Event) bool { return e.F == history.Return }

@@ -14,6 +14,8 @@ type explainer struct {
 	fallback func(*analysis) []Clause
 	// lasting says that a call is meant to run until it is stopped.
 	lasting bool
+	// exclusive says that one key has one holder, even if calls name several inputs.
+	exclusive bool
 	// abouts has the meanings of names that differ from those in the table.
 	abouts map[string]string
 }
@@ -22,7 +24,7 @@ func explainerOf(h *history.Header) explainer {
 	nothing := func(*analysis) []Clause { return nil }
 	return subject.Table[explainer]{
 		Lock: explainer{find: (*analysis).ofLock, fallback: (*analysis).lastReplies},
-		Job:  explainer{find: (*analysis).ofFunction, fallback: nothing, abouts: jobAbouts},
+		Job:  explainer{find: (*analysis).ofFunction, fallback: nothing, abouts: jobAbouts, exclusive: true},
 		Loop: explainer{find: (*analysis).ofFunction, fallback: nothing, abouts: loopAbouts, lasting: true},
 	}.For(subject.Of(h))
 }
@@ -45,6 +47,7 @@ func applicationAbouts(s *subject.Subject) map[string]string {
 		"code/panic/other":               "the " + s.Name + " fails with an error that nothing handles",
 		"code/failed/exit":               "the " + s.Name + " exits its process",
 		"stuck/leaked/renewed":           "renewal keeps or recreates the key after the " + s.Name + " is done with it",
+		"stuck/deadlock/key-order":       "two calls each have a lock that the other waits for",
 		"overlap/identity/shared":        "two calls use one owner token",
 		"overlap/identity/reused":        "a client reuses its owner token, so a late request matches its next lock",
 		"overlap/deleted/release":        "a release deletes another call's lock",

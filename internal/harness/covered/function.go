@@ -8,6 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -57,20 +58,29 @@ func ofFunction(rows []*campaign.Row, h *history.Header) []string {
 	return append(lines, Unavoidable(rows)...)
 }
 
-// Unavoidable is a line that counts the excused overlaps of a job or a leader loop; nil for a lock, or if there are
-// none.
-func Unavoidable(rows []*campaign.Row) []string {
-	tested, exempted := subjectOf(rows), 0
+// Unavoidable counts the excused overlaps of a job or a leader loop, and the runs that broke its invariant with an
+// excuse. It is nil for a lock.
+func Unavoidable(rows []*campaign.Row) (lines []string) {
+	tested, overlaps, invariant := subjectOf(rows), 0, tally.Property{}
 	for _, row := range rows {
 		for _, p := range row.Properties {
-			exempted += p.Exempted
+			if p.Property != checker.Invariant {
+				overlaps += p.Exempted
+				continue
+			}
+			invariant.Holds, invariant.Unknown = invariant.Holds+p.Holds, invariant.Unknown+p.Unknown
+			invariant.Exempted += p.Exempted
 		}
 	}
-	if tested == subject.Lock || exempted == 0 {
-		return nil
+	if tested != subject.Lock && overlaps > 0 {
+		lines = append(lines, fmt.Sprintf("%s that this %s could not avoid: to make them harmless, have the resource check "+
+			"a fencing token, or make the work idempotent", quantity.Plural(overlaps, "overlap"), tested.Name))
 	}
-	return []string{fmt.Sprintf("%s that this %s could not avoid: to make them harmless, have the resource check a "+
-		"fencing token, or make the work idempotent", quantity.Plural(exempted, "overlap"), tested.Name)}
+	if invariant.Holds+invariant.Unknown > 0 {
+		lines = append(lines, fmt.Sprintf("the invariant held in %s; a fault excused it in %d, and %d did not evaluate it",
+			quantity.Plural(invariant.Holds, "run"), invariant.Exempted, invariant.Unknown-invariant.Exempted))
+	}
+	return lines
 }
 
 // limitation words the limitation with a text for a subject.

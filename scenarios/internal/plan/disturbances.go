@@ -3,6 +3,7 @@ package plan
 import (
 	"slices"
 	"strings"
+	"time"
 )
 
 // disturbance is a row of the table that every step meets.
@@ -13,6 +14,8 @@ type disturbance struct {
 	apply func(s *script, at *Step)
 	// See StepCase.Reveals and StepCase.Races.
 	reveals, races bool
+	// eachCall has a case for each of a job's calls as the rival.
+	eachCall bool
 }
 
 type precondition func(*Enumeration, StepCase) bool
@@ -28,8 +31,16 @@ const anyAction = RequestStep | StoreStep | WorkStep
 
 // disturbances has those without a fault first: their counterexamples are the simplest.
 var disturbances = []disturbance{
-	{name: "rival-works", at: anyAction, races: true, apply: (*script).hold},
-	{name: "rival-call", at: RequestStep | StoreStep, needs: only(returns), races: true, apply: wholeCall},
+	{name: "rival-works", at: anyAction, races: true, eachCall: true, apply: (*script).hold},
+	{name: "rival-call", at: RequestStep | StoreStep, needs: only(returns), races: true, eachCall: true, apply: wholeCall},
+	{
+		name: "thread-works", at: anyAction | ThreadStep, needs: only(concurrent), eachCall: true,
+		apply: func(s *script, at *Step) { localCall(s, at, s.short) },
+	},
+	{
+		name: "thread-call", at: RequestStep | StoreStep | ThreadStep, needs: only(concurrent), eachCall: true,
+		apply: func(s *script, at *Step) { localCall(s, at, s.gap/10) },
+	},
 	{name: "holder-releases", at: RequestStep, needs: only(behindHolder), reveals: true, apply: holderReleases},
 	{name: "holder-changes", at: RequestStep, needs: only(behindHolder), races: true, apply: holderChanges},
 	{name: "work-ends", at: RequestStep | ThreadStep, needs: only(returns, duringWork), apply: workEnds},
@@ -53,6 +64,11 @@ var disturbances = []disturbance{
 	}},
 	{name: "pause-before", at: RequestStep | StoreStep, apply: func(s *script, at *Step) { s.pause(at, at.before()) }},
 	{name: "pause", at: anyAction, apply: func(s *script, at *Step) { s.pause(at, at.after()) }},
+	{name: "overtaken", at: RequestStep | StoreStep, needs: only(hasInvariant), apply: func(s *script, at *Step) {
+		s.pause(at, at.before())
+		s.rivalWork = s.gap / 10
+	}},
+	{name: "thread-overtakes", at: RequestStep, needs: only(concurrent), apply: localOvertakes},
 	{name: "error-reply", at: RequestStep, needs: only(withRedis), reveals: true, apply: func(s *script, at *Step) {
 		s.inject("busy server for %s %s", 2*s.gap/messagesPerGap, at.before()) // less than the next request needs
 	}},
@@ -81,6 +97,9 @@ func behindHolder(_ *Enumeration, c StepCase) bool { return c.Step.Behind && c.r
 func duringWork(_ *Enumeration, c StepCase) bool   { return c.Step.Phase == DuringWork }
 func hasWorked(_ *Enumeration, c StepCase) bool    { return c.Step.Phase != BeforeWork }
 
+func concurrent(e *Enumeration, _ StepCase) bool   { return e.lock.Job.Concurrent }
+func hasInvariant(e *Enumeration, _ StepCase) bool { return e.lock.Job.Invariant }
+
 func stoppable(e *Enumeration, c StepCase) bool {
 	return c.Step.InCall && !e.NoCancel && !strings.HasSuffix(c.Step.Under, "/"+Stop)
 }
@@ -91,6 +110,23 @@ func hasLease(e *Enumeration, c StepCase) bool { return !e.lock.onRedis() || c.S
 func wholeCall(s *script, at *Step) {
 	s.hold(at)
 	s.rivalWork = s.gap / 10
+}
+
+func localCall(s *script, at *Step, work time.Duration) {
+	s.hold(at)
+	s.await(local, at.before())
+	s.call(local, work)
+	s.rivalDelay = s.gap + s.gap/4
+}
+
+// localOvertakes delays one request beyond the lease, since a pause would also freeze the other thread.
+func localOvertakes(s *script, at *Step) {
+	s.inject("delay %s of %s by %s", at.Request, Actor, s.outage+s.gap)
+	s.lasts(at, s.outage)
+	s.await(local, at.before())
+	s.add(local, wait(s.outage))
+	s.call(local, s.short)
+	s.cue, s.rivalDelay = at.before(), s.outage+s.gap+s.gap/4
 }
 
 func workEnds(s *script, at *Step) {

@@ -1,13 +1,17 @@
 package plan
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
 )
@@ -40,9 +44,28 @@ func NewEnumeration(s *scenarios.Scenario, g impl.Guarantees) (*Enumeration, err
 	return e, nil
 }
 
-func (e *Enumeration) roles() []role {
-	return slices.DeleteFunc(slices.Clone(e.style.roles), func(r role) bool { return r.needs != nil && !r.needs(e.lock) })
+// roles has those of the subject, once for each entry point.
+func (e *Enumeration) roles() (all []role) {
+	var entries []string
+	for _, call := range e.calls() {
+		entry, _, _ := strings.Cut(call, " ")
+		if slices.Contains(entries, entry) {
+			continue
+		}
+		entries = append(entries, entry)
+		for _, r := range e.style.roles {
+			if r.call = call; entry != "" {
+				r.name = entry + "/" + r.name
+			}
+			if r.needs == nil || r.needs(e.lock) {
+				all = append(all, r)
+			}
+		}
+	}
+	return all
 }
+
+func (e *Enumeration) calls() []string { return declared.Calls(e.lock.Job.Calls) }
 
 // StepCase is one step under one disturbance, or a role without any.
 type StepCase struct {
@@ -51,6 +74,8 @@ type StepCase struct {
 
 	role        role
 	disturbance *disturbance
+	// rivalCall is that of the role, or another one of the job's calls.
+	rivalCall string
 }
 
 // Role names the part that the actor plays.
@@ -60,6 +85,9 @@ func (c StepCase) Role() string { return c.role.name }
 func (c StepCase) Disturbance() string {
 	if c.Step == nil {
 		return Undisturbed
+	}
+	if c.rivalCall != c.role.call {
+		return c.disturbance.name + " as " + c.rivalCall
 	}
 	return c.disturbance.name
 }
@@ -83,8 +111,12 @@ func (c StepCase) Races() bool { return c.Step != nil && c.Step.Request != "" &&
 // Preempts reports whether the lines at which a thread can stall are steps in this base run.
 func (c StepCase) Preempts() bool { return c.Step == nil && c.role.preempts }
 
-// OwnWork reports whether the work is a step of this base run. It is the same step in most roles.
-func (c StepCase) OwnWork() bool { return c.Step == nil && c.role.ownWork }
+// OwnWork reports whether the work is a step of a base run. It is the same step in most roles of an entry point.
+func (e *Enumeration) OwnWork(c StepCase) bool {
+	return c.Step == nil && (c.role.ownWork || !slices.ContainsFunc(e.Steps, func(s Step) bool {
+		return s.Kind == WorkStep && path.Dir(s.Role) == path.Dir(c.Role())
+	}))
+}
 
 // Cases lists the cases in the order of their seeds. A limit on the seeds cuts the last rows of the table first.
 func (e *Enumeration) Cases() (all []StepCase) {
@@ -96,8 +128,13 @@ func (e *Enumeration) Cases() (all []StepCase) {
 		for i := range disturbances {
 			for k := range e.Steps {
 				c := StepCase{Step: &e.Steps[k], role: roles[e.Steps[k].Role], disturbance: &disturbances[i]}
-				if (c.Step.Under != "") == secondRound && c.disturbance.meets(e, c) {
-					all = append(all, c)
+				if (c.Step.Under != "") != secondRound || !c.disturbance.meets(e, c) {
+					continue
+				}
+				for _, c.rivalCall = range e.calls() {
+					if c.rivalCall == c.role.call || c.disturbance.eachCall {
+						all = append(all, c)
+					}
 				}
 			}
 		}
@@ -124,6 +161,7 @@ func (e *Enumeration) BaseRun(c StepCase) (*scenarios.Scenario, faults.Plan, err
 
 func (e *Enumeration) script(c StepCase) *script {
 	s := newScript(e)
+	s.ownCall, s.rivalCall = c.role.call, cmp.Or(c.rivalCall, c.role.call)
 	c.role.cast(s)
 	if c.Step == nil {
 		return s

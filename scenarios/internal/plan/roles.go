@@ -69,6 +69,7 @@ type role struct {
 	needs func(tested) bool // nil = nothing
 	// ownWork and preempts say that its work, and its threads' lines, are steps.
 	ownWork, preempts bool
+	call              string // see script.ownCall
 	// contended says that the holder lives.
 	contended bool
 }
@@ -102,6 +103,16 @@ func starting(s *script) {
 	alone(s)
 }
 
+// afterFirstCall has the actor meet the data that the job's first call has left.
+func afterFirstCall(s *script) {
+	own := s.ownCall
+	s.ownCall = ""
+	s.behind(s.gap)
+	s.ownCall = own
+	s.add(Actor, wait(s.lease/4))
+	alone(s)
+}
+
 // taking casts a lock in steps of its own, around its work.
 func taking(before, after string) func(*script) {
 	return func(s *script) {
@@ -120,6 +131,9 @@ var jobRoles = []role{
 		name: "renewer", cast: working, ownWork: true, preempts: true,
 		needs: func(l tested) bool { return l.Job.Longest > l.lease/10 },
 	},
+	{name: "later", cast: afterFirstCall, needs: func(l tested) bool {
+		return l.Job.Every > 0 || l.Job.Invariant || l.Job.Calls != ""
+	}},
 	{name: "failing", cast: func(s *script) { s.add(Actor, "run "+quantity.Literal(s.short)+" and fail") }},
 	{name: "successor", cast: succeeding},
 	{name: "starting", cast: starting, contended: true},

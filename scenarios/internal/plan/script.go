@@ -16,9 +16,10 @@ import (
 
 // The machines of an enumerated case.
 const (
-	Actor  = "c1" // takes the steps
-	Rival  = "c2" // starts at the step
-	Holder = "c3" // has the lock before the actor, in some roles
+	Actor  = "c1"   // takes the steps
+	Rival  = "c2"   // starts at the step
+	Holder = "c3"   // has the lock before the actor, in some roles
+	local  = "c1/2" // a rival in the actor's process
 )
 
 const (
@@ -45,6 +46,8 @@ type script struct {
 	// The rival calls rivalDelay after the trigger cue, and works for rivalWork.
 	cue                   string
 	rivalDelay, rivalWork time.Duration
+	// ownCall is the call that the actor and the holder make, if the job declares any.
+	ownCall, rivalCall string
 	// stranded says that the actor may be left with a half-open connection, and is not asked to work again.
 	stranded bool
 	// nextPeriod has the case wait for a job's whole period.
@@ -67,6 +70,15 @@ func newScript(e *Enumeration) *script {
 func wait(d time.Duration) string { return "wait " + quantity.Literal(d) }
 
 func (s *script) add(thread string, steps ...string) {
+	call := s.ownCall
+	if thread == Rival || thread == local {
+		call = s.rivalCall
+	}
+	for i, step := range steps {
+		if call != "" && strings.HasPrefix(step, "run ") {
+			steps[i] += " as " + call
+		}
+	}
 	s.programs[thread] = append(s.programs[thread], steps...)
 }
 
@@ -113,7 +125,9 @@ func (s *script) hold(at *Step) {
 func (s *script) pause(at *Step, trigger string) {
 	s.inject("pause %s for %s %s", Actor, s.outage+s.gap, trigger)
 	s.cue, s.rivalDelay = trigger, s.outage
-	s.lasts(at, s.outage)
+	if s.lasts(at, s.outage); s.style.ends { // its next call shows whether it has harmed the rival's lock
+		s.call(Actor, s.gap)
+	}
 }
 
 func (s *script) disturb(c StepCase) {

@@ -38,11 +38,13 @@ func (t *Thread) Latest() *Call { return t.latest.Load() }
 // Keep names the call that has begun the thread's present hold.
 func (t *Thread) Keep(won *Call) { t.won.Store(won) }
 
-// Call is one call of a thread to its lock. Its fields after Nested are the engine's.
+// Call is one call of a thread to its lock. Its fields after Of are the engine's.
 type Call struct {
 	Thread *Thread
 	Kind   faults.Call
 	Nested bool
+	// Of is the runner's record of the call of a job, if this is its first part.
+	Of any
 	// Index is that of its invocation in the history.
 	Index int64
 	// ID is the history.Event.CallID of the call of a job or a loop that it is a part of.

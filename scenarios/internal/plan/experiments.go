@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock/faults"
@@ -28,10 +29,10 @@ func experiment(like *scenarios.Scenario, entry impl.Entry) *script {
 
 // KeyExperiment has the actor work. With a rival, the actor is then frozen, some keys are removed and the rival calls.
 func KeyExperiment(
-	like *scenarios.Scenario, entry impl.Entry, withRival bool, removed []string,
+	like *scenarios.Scenario, entry impl.Entry, call string, withRival bool, removed []string,
 ) (*scenarios.Scenario, faults.Plan, error) {
 	s := experiment(like, entry)
-	s.heal, s.until = s.horizon, s.horizon
+	s.heal, s.until, s.ownCall, s.rivalCall = s.horizon, s.horizon, call, call
 	if alone(s); withRival {
 		s.inject("pause %s for %s in its section", Actor, s.heal)
 		s.await(Rival, "in section of "+Actor)
@@ -49,4 +50,16 @@ func KeyExperiment(
 		}
 	}
 	return d.Scenario, d.added, err
+}
+
+// Sequence has one machine make each of a job's calls twice, one at a time and without faults.
+func Sequence(like *scenarios.Scenario, entry impl.Entry) (*scenarios.Scenario, error) {
+	s := experiment(like, entry)
+	for _, s.ownCall = range slices.Repeat(s.calls(), 2) {
+		s.call(Actor, s.gap)
+		s.add(Actor, wait(s.lease/2))
+		s.until += s.horizon
+	}
+	d := &draft{Scenario: s.scenario, lock: s.lock}
+	return d.Scenario, s.write(d, 0)
 }

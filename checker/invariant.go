@@ -1,0 +1,120 @@
+package checker
+
+import (
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+)
+
+// Invariant is a property of a job that declares one: it holds when all calls have ended.
+const Invariant Property = "invariant"
+
+// KindBrokenInvariant says that it does not.
+const KindBrokenInvariant = "broken-invariant"
+
+// dataExcuses are the faults after which no lock can keep an invariant. Each is tested on the calls that changed data.
+var dataExcuses = []struct {
+	text    string
+	applies func(*Timeline, *keys.Call) bool
+}{
+	{
+		"a call that has lost its lease can still write; to test a remedy, declare the job as fenced",
+		func(tl *Timeline, c *keys.Call) bool { return !tl.Header.Job.Fenced && tl.lostLease(c) },
+	},
+	{"a fault can end a call between two of its writes; that needs a transaction", (*Timeline).cutShort},
+	{"a fault can hit data that is kept on the lock's server", (*Timeline).dataHit},
+}
+
+func (tl *Timeline) judgeInvariant(_ Options, f *findings) Verdict {
+	at := slices.IndexFunc(tl.Events, func(e history.Event) bool { return e.F == history.Asserted })
+	if at < 0 {
+		return unknown("the invariant was not evaluated: a call had not ended, or no machine was left")
+	} else if tl.Events[at].Error == "" {
+		return holds("the invariant held after %s", quantity.Plural(len(tl.index.Calls()), "call"))
+	}
+	writers := slices.DeleteFunc(slices.Clone(tl.index.Calls()), func(c *keys.Call) bool { return !tl.changesData(c) })
+	for _, excuse := range dataExcuses {
+		if slices.ContainsFunc(writers, func(c *keys.Call) bool { return excuse.applies(tl, c) }) {
+			v := unknown("the invariant does not hold, which is excused: %s", excuse.text)
+			v.Exempted, v.Limit = 1, excuse.text
+			return v
+		}
+	}
+	events, clients := []int{at}, []int(nil)
+	for _, c := range writers {
+		if events = append(events, c.Begin); !slices.Contains(clients, tl.caller(c)) {
+			clients = append(clients, tl.caller(c))
+		}
+	}
+	if clients == nil {
+		clients = []int{tl.clientNumber(tl.Events[at].Process)}
+	}
+	v := Violation{Kind: KindBrokenInvariant, Key: tl.Header.Lock, From: tl.timeAt(at), To: tl.timeAt(at)}
+	f.add(v, events, clients, "%s", tl.Events[at].Error)
+	return f.verdict()
+}
+
+// during reports whether an event of a call, or of its machine while it ran, passes a test.
+func (tl *Timeline) during(c *keys.Call, test func(*history.Event) bool) bool {
+	for i := c.Begin; i < len(tl.Events); i++ {
+		if e := &tl.Events[i]; (e.CallID == c.CallID || e.CallID == 0 && e.Node == c.Node && i <= c.End) && test(e) {
+			return true
+		}
+	}
+	return false
+}
+
+func (tl *Timeline) changesData(c *keys.Call) bool {
+	return c.Work != none || tl.during(c, func(e *history.Event) bool {
+		return e.F == history.Access && e.Accepted || tl.writesServerData(e)
+	})
+}
+
+// writesServerData reports whether a request changed the application's data. If the lock's keys are not known, any
+// request can have, unless the application uses the store.
+func (tl *Timeline) writesServerData(e *history.Event) bool {
+	if e.F != history.Request || tl.index.LockKnown() {
+		return e.Effect != nil && slices.ContainsFunc(e.Effect.Keys, func(k history.KeyState) bool { return k.Aside })
+	}
+	return !slices.ContainsFunc(tl.Events, func(e history.Event) bool { return e.F == history.Access })
+}
+
+// lostLease applies the rule for overlaps to a whole call, since it reads and writes before and after its work too.
+func (tl *Timeline) lostLease(c *keys.Call) bool {
+	id := tl.operationAt(c.Begin)
+	if id == none {
+		return false
+	}
+	if o := &tl.operations[id]; o.outcome() == history.OK && tl.failedOpen(o) != nil {
+		return true
+	}
+	start, end := tl.instantOf(c.Begin), tl.instantOf(min(c.End, len(tl.Events)-1))
+	return len(tl.losses(&reliance{
+		claim: &claim{client: tl.caller(c), acquire: id, start: start, end: end}, learns: neverTold, lease: tl.Header.Lease,
+		promises: []promise{{at: start, began: start.time}},
+	})) > 0
+}
+
+// cutShort reports whether a call crashed, was cancelled, or ended in an error after one of its requests had failed.
+func (tl *Timeline) cutShort(c *keys.Call) bool {
+	if !c.Returned {
+		return true
+	}
+	return tl.Events[c.End].Error != "" && tl.disturbed(c) || tl.during(c, func(e *history.Event) bool {
+		return e.Fault != nil && (e.Fault.Kind == history.FaultCancelCaller || e.Fault.Kind == history.FaultCancelCall)
+	})
+}
+
+func (tl *Timeline) disturbed(c *keys.Call) bool {
+	return tl.firstFaultAt(tl.caller(c)) < c.End &&
+		tl.during(c, func(e *history.Event) bool { return e.Traffic != nil && e.Traffic.Disturbed })
+}
+
+// dataHit reports whether the server keeps data, and a request of the call failed or the server can have lost keys.
+func (tl *Timeline) dataHit(c *keys.Call) bool {
+	lost := slices.ContainsFunc(tl.Events, func(e history.Event) bool { return e.F == history.LeaseClock })
+	return (lost || tl.disturbed(c)) &&
+		slices.ContainsFunc(tl.Events, func(e history.Event) bool { return tl.writesServerData(&e) })
+}

@@ -1,0 +1,70 @@
+package checker
+
+import (
+	"math/bits"
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+)
+
+// inputsOf has a bit for each input of a call, and all bits if it has none.
+func (tl *Timeline) inputsOf(c *keys.Call) uint64 { return tl.keySet(c.Keys) }
+
+// callsOn and worksOn list those that have one of some inputs.
+func (tl *Timeline) callsOn(inputs uint64) []*keys.Call {
+	return slices.DeleteFunc(slices.Clone(tl.index.Calls()), func(c *keys.Call) bool { return tl.inputsOf(c)&inputs == 0 })
+}
+
+func (tl *Timeline) worksOn(inputs uint64) []claim {
+	return slices.DeleteFunc(slices.Clone(tl.works()), func(w claim) bool { return w.keys&inputs == 0 })
+}
+
+// decidedAt is the position at which a call began to work, or else ended.
+func decidedAt(c *keys.Call) int {
+	if c.Work != none {
+		return c.Work
+	}
+	return c.End
+}
+
+// lockedThroughout reports whether a lock key of a call's inputs existed from a time until the call began. A skip of a
+// job that may have nothing to do says nothing by itself.
+func (tl *Timeline) lockedThroughout(since time.Duration, c *keys.Call) bool {
+	return tl.index.LockKnown() && slices.ContainsFunc(tl.index.Lives(), func(l *keys.Life) bool {
+		by := l.First.Call
+		return l.From <= since && c.Time < l.To && (by == nil || tl.inputsOf(by)&tl.inputsOf(c) != 0) &&
+			tl.jumped(none, l.From, c.Time) == 0
+	})
+}
+
+// deadlockPart divides the lease into the time for which two calls must wait for each other. An expiry ends such a
+// wait, and calls that give up sooner have resolved it themselves.
+const deadlockPart = 2
+
+// deadlocks finds two calls on the same two inputs that each have a lock key, and wait while nobody works.
+func (tl *Timeline) deadlocks(f *findings) {
+	if !tl.multiKey {
+		return
+	}
+	var taken []*keys.Version
+	for _, v := range tl.index.Between(none, tl.firstObstruction()) {
+		if v.Call == nil || !v.Created || v.Position > decidedAt(v.Call) {
+			continue
+		}
+		for _, w := range taken {
+			common := tl.inputsOf(v.Call) & tl.inputsOf(w.Call)
+			from, next := v.Request.Time, tl.nextWork(v.Position, tl.inputsOf(v.Call)|tl.inputsOf(w.Call))
+			to := min(v.Life.To, w.Life.To, tl.timeAt(min(decidedAt(v.Call), decidedAt(w.Call), next, tl.firstObstruction())))
+			if w.Call != v.Call && bits.OnesCount64(common) > 1 && to-from >= tl.Header.Lease/deadlockPart {
+				f.add(Violation{Kind: KindKeyOrder, Key: tl.Header.Lock, From: from, To: to},
+					[]int{w.Call.Begin, v.Call.Begin, w.Position, v.Position}, []int{tl.caller(v.Call), tl.caller(w.Call)},
+					"%s had %s and %s had %s, and both waited %s", tl.Name(w.Call.Process), w.Key, tl.Name(v.Call.Process), v.Key,
+					quantity.Span(from, to))
+				return
+			}
+		}
+		taken = append(taken, v)
+	}
+}

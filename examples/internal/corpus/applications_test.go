@@ -1,0 +1,74 @@
+package corpus
+
+import (
+	"encoding/json"
+	"flag"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+var rewriteVerdicts = flag.Bool("rewrite-verdicts", false, "write the files that TestApplications compares with")
+
+// TestApplications runs all enumerated cases of each Go job and loop. A correct one must pass them, and a broken one
+// must violate the recorded properties, in each variant that PICKLOCK_CORPUS_VARIANT can name.
+func TestApplications(t *testing.T) {
+	if !*findFlag {
+		t.Skip("needs -find")
+	}
+	const file = "testdata/applications.json"
+	want := map[string]string{}
+	if text, err := os.ReadFile(file); err != nil || json.Unmarshal(text, &want) != nil {
+		t.Fatalf("%s cannot be read: %v", file, err)
+	}
+	var done sync.Map
+	t.Cleanup(func() {
+		if *rewriteVerdicts {
+			for name, got := range done.Range {
+				want[name.(string)] = got.(string)
+			}
+			maps.DeleteFunc(want, func(_, violated string) bool { return violated == "" })
+			text, _ := json.MarshalIndent(want, "", " ")
+			writeFile(t, file, string(text)+"\n")
+		}
+	})
+	forEachRow(t, func(t *testing.T, r row, w *worker) {
+		for _, bug := range []string{r.bug, ""} {
+			name := r.lockName(bug)
+			if _, seen := done.LoadOrStore(name, ""); seen || r.design.function == nil {
+				continue
+			}
+			first := violatedSteps(t, w.lock(t, r, bug))
+			got := strings.Join(slices.Sorted(maps.Keys(first)), " ")
+			if done.Store(name, got); bug == "" && got != "" || got != want[name] && !*rewriteVerdicts {
+				t.Errorf("%s violates %v, want %q", name, first, want[name])
+			}
+		}
+	})
+}
+
+// violatedSteps has the first case that violates each property.
+func violatedSteps(t *testing.T, l *testedLock) map[string]string {
+	t.Helper()
+	c := campaign.Campaign{
+		Scenarios: []*scenarios.Scenario{stepsOf(l).Scenario}, Implementations: []string{l.entry.Name}, Locks: l.locks,
+		Oversleep: true, Workers: campaign.Workers{Command: workerCommand(l.worker.program, l.entry.Name)},
+	}
+	rows, err := c.Run(t.Context())
+	if err != nil || rows[0].Failures.Seeds+rows[0].Unstable.Seeds+rows[0].Unsupported.Seeds > 0 {
+		t.Fatalf("%s: %v %v", l.entry.Name, err, rows[0].Judgement)
+	}
+	first := map[string]string{}
+	for _, p := range rows[0].Properties {
+		if p.Violated > 0 {
+			first[string(p.Property)] = rows[0].CaseOf(p.First.Seed)
+		}
+	}
+	return first
+}

@@ -1,0 +1,93 @@
+package corpus
+
+import (
+	"strings"
+
+	"github.com/picklock-dev/picklock"
+)
+
+func calls(list ...string) func(*picklock.Job) {
+	return func(j *picklock.Job) {
+		for _, text := range list {
+			words := strings.Fields(text)
+			j.Calls = append(j.Calls, picklock.Call{Entry: words[0], Inputs: words[1:]})
+		}
+	}
+}
+
+var (
+	invoiceHandler  = handlerDesign("job-invoice", (*shop).invoice, nil)
+	orderHandler    = handlerDesign("job-order", (*shop).order, calls("pay A-1", "pay A-2", "remind A-1"))
+	numberedHandler = handlerDesign("job-numbered", (*shop).numbered, calls("pay A-1", "pay A-2"))
+	fillHandler     = handlerDesign("job-fill", (*shop).fill, nil)
+	fencedHandler   = handlerDesign("job-fenced", (*shop).fenced, func(j *picklock.Job) { j.Fenced = true })
+	transferHandler = handlerDesign("job-transfer", (*shop).transfer, func(j *picklock.Job) {
+		calls("send alice bob", "send bob alice")(j)
+		j.Invariant, j.Concurrent = balanced, false
+	})
+)
+
+var handlerRows = []row{
+	// Calls of one process.
+	{
+		design: invoiceHandler, bug: "flag of the process", step: "winner/work/thread-works",
+		defect: "overlap/unlocked/same-process", blames: "shop.invoice",
+	},
+	{
+		design: invoiceHandler, bug: "token of the process", step: "winner/EVAL/thread-overtakes",
+		defect: "overlap/identity/shared", blames: "shop.locked",
+	},
+	{
+		design: timerJob, bug: "token of the process",
+		scenario: clients("wait 2s"),
+		defect:   "overlap/unlocked/same-process", blames: "timerJob.func1.1.1",
+	},
+
+	// Inputs and entry points.
+	{design: orderHandler, step: "pay/winner/work/rival-works as pay A-2"},
+	{
+		design: orderHandler, bug: "lock of the entry point", step: "pay/winner/work/rival-works as remind A-1",
+		defect: "overlap/unlocked/other-key", blames: "shop.locked",
+	},
+	{
+		design: orderHandler, bug: "keeps the key for ever", step: "pay/winner/work/crash",
+		defect: "stuck/leaked/no-ttl", blames: "shop.locked",
+	},
+	{
+		design: transferHandler, bug: "locks in the order of its inputs",
+		step:   "send/winner/SET#2/rival-works as send bob alice",
+		defect: "stuck/deadlock/key-order", blames: "shop.locked",
+	},
+
+	// The invariant.
+	{
+		design: invoiceHandler, bug: "reads before the lock", step: "winner/SET/rival-call",
+		defect: "data/stale/unlocked-read", blames: "shop.next",
+	},
+	{
+		design: invoiceHandler, bug: "writes after the release", step: "winner/store-swap/rival-call",
+		defect: "data/stale/unlocked-write", blames: "shop.issue",
+	},
+	{
+		design: orderHandler, bug: "does not look again", step: "pay/winner/SET/rival-call",
+		defect: "data/stale/unlocked-read", blames: "shop.order.func1",
+	},
+	{
+		design: fillHandler, bug: "does not look again", step: "winner/SET/rival-call",
+		defect: "data/stale/unlocked-read", blames: "shop.fill.func1",
+	},
+	{
+		design: numberedHandler, bug: "locks only its order", step: "pay/winner/work/rival-works as pay A-2",
+		defect: "data/stale/read", blames: "shop.next",
+	},
+
+	// A lost lease excuses it unless the job is fenced.
+	// So does a crash between two writes, and a fault that hits the data.
+	{
+		design: fencedHandler, bug: "has no token", step: "winner/work/pause",
+		defect: "data/stale/lost-lock", blames: "shop.issue",
+	},
+	{design: invoiceHandler, step: "winner/store-swap/overtaken", excused: true},
+	{design: transferHandler, step: "send/winner/store-put/crash", excused: true},
+	{design: fillHandler, step: "winner/SET#2/error-reply", excused: true},
+}

@@ -1,0 +1,54 @@
+package corpus
+
+import (
+	"context"
+	"os"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock"
+)
+
+// jobVariant is a change to all jobs and loops that must not change a verdict.
+type jobVariant struct {
+	lease  time.Duration
+	prefix string // of the lock's name
+	data   bool
+}
+
+// variant comes from the environment, which the workers inherit.
+var variant = map[string]jobVariant{
+	"":      {lease: time.Second},
+	"data":  {lease: time.Second, data: true},
+	"name":  {lease: time.Second, prefix: "{app}:7 lock/"},
+	"scale": {lease: time.Minute},
+}[os.Getenv("PICKLOCK_CORPUS_VARIANT")]
+
+var jobLease, jobKey = variant.lease, variant.prefix + "billing"
+
+func (v jobVariant) addData(m *picklock.Machine, db *redis.Client) {
+	if v.data {
+		db.AddHook(unrelatedData{m.Name()})
+	}
+}
+
+// unrelatedData writes a key that looks like a lease before each command, and reads another one after it.
+type unrelatedData struct{ machine string }
+
+func (unrelatedData) DialHook(next redis.DialHook) redis.DialHook { return next }
+func (unrelatedData) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
+	return next
+}
+
+func (u unrelatedData) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
+	return func(ctx context.Context, cmd redis.Cmder) error {
+		if cmd.Name() != "set" && cmd.Name() != "eval" {
+			return next(ctx, cmd)
+		}
+		_ = next(ctx, redis.NewCmd(ctx, "set", "seen:"+u.machine, 1, "px", jobLease.Milliseconds()))
+		err := next(ctx, cmd)
+		_ = next(ctx, redis.NewCmd(ctx, "get", "settings"))
+		return err
+	}
+}

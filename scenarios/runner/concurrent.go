@@ -1,0 +1,66 @@
+package runner
+
+import (
+	"context"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/declared"
+	"github.com/picklock-dev/picklock/scenarios/internal/requests"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// callOf finds the call for which a stand-in is entered; nil if there is none. Among concurrent calls it goes by the
+// context, or else by the goroutine that started this one.
+func (s standIn) callOf(ctx context.Context) *functionCall {
+	if !s.run.entry.Guarantees.Job.Concurrent {
+		return s.called.Load()
+	}
+	call, _ := declared.InvocationOf(ctx).Call.(*functionCall)
+	if first, is := sim.Purpose().(*requests.Call); is && call == nil {
+		call, _ = first.Of.(*functionCall)
+	}
+	if call == nil || call.over.Load() {
+		return nil
+	}
+	return call
+}
+
+// timerCall begins a call for work that the application has started by itself. It gets a thread of its own in the
+// history, and takes as long as work can.
+func (c *client) timerCall() *functionCall {
+	r, call := c.run, &functionCall{}
+	if call.span = r.entry.Guarantees.Job.Longest; r.world.Now() < 0 { // the history has not begun
+		c.process.Clock().Sleep(-r.world.Now())
+	}
+	c.do(func() {
+		call.by = r.timerThread(c)
+		call.by.beginCall(call, call.by.calls.Begin(faults.Acquire, false))
+	})
+	return call
+}
+
+func (c *client) endTimerCall(call *functionCall) {
+	c.do(func() {
+		call.returned = true
+		call.by.add(history.Event{Type: history.Info, F: history.Return})
+		call.by.endPhase(history.Event{Type: history.OK, F: history.Release})
+		c.run.countCall(call, nil)
+	})
+}
+
+// timerThread finds or adds an idle one beside a client.
+func (r *run) timerThread(beside *client) *client {
+	for _, c := range r.clients {
+		if c.ofTimer && c.process == beside.process && c.function.returned {
+			return c
+		}
+	}
+	c := &client{
+		run: r, node: beside.node, process: beside.process, machine: beside.machine, identity: beside.identity,
+		number: len(r.recorder.threads), link: noLink{}, finished: true, ofTimer: true,
+	}
+	c.calls.Process, c.calls.Machine, c.calls.Clock = c.number, c.node.Name(), beside.calls.Clock
+	r.recorder.threads, r.clients = append(r.recorder.threads, c), append(r.clients, c)
+	return c
+}

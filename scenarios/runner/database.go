@@ -1,0 +1,78 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/declared"
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// mostStored bounds the bytes of a key and its value. The history has each of them.
+const mostStored = 64 << 10
+
+// database is the protected resource of a job, see picklock.Store.
+type database struct {
+	run    *run
+	values map[string]string
+	// pending has the accesses that are on their way, by the ticket in their request.
+	pending map[string]pendingAccess
+}
+
+type pendingAccess struct {
+	declared.Access
+
+	by    *client
+	stack []evidence.Frame
+}
+
+func newDatabase(r *run) sim.Service {
+	r.database = &database{r, map[string]string{}, map[string]pendingAccess{}}
+	return r.database
+}
+
+// Store implements declared.StandIn.
+func (s standIn) Store(ctx context.Context, a declared.Access) string {
+	c := s.client
+	if call := s.callOf(ctx); call != nil {
+		c = call.by
+	}
+	if size := len(a.Key) + len(a.Value); a.Key == "" || size > mostStored {
+		sim.Proxy{Process: c.process}.Abort(lockcode.Unsupported, fmt.Sprintf(
+			"the store got the key %q and %d bytes in all: want a key that is not empty, and at most %d bytes",
+			visible.Short(a.Key), size, mostStored), lockcode.Stack())
+		return ""
+	}
+	ticket, access := fmt.Sprint(c.number, ".", c.accesses.Add(1)), pendingAccess{a, c, c.source(ctx)}
+	c.do(func() { c.run.database.pending[ticket] = access })
+	reply, _ := c.store.Do(c.process.Context(), a.Command, a.Key, a.Value, ticket) // it fails only with the machine
+	before, _ := reply.(string)
+	return before
+}
+
+// Command implements sim.Session.
+func (d *database) Command(args []string) (any, []byte, bool) {
+	r, ticket := d.run, args[len(args)-1]
+	a := d.pending[ticket]
+	delete(d.pending, ticket)
+	before := d.values[a.Key]
+	e := history.Event{Type: history.Info, F: history.Access, Command: a.Command, Key: a.Key, Value: before}
+	if a.Command == declared.Put || a.Command == declared.Swap && before == a.Expected {
+		d.values[a.Key], e.Value, e.Accepted = a.Value, a.Value, true
+		r.world.Changed()
+	}
+	if e.Key, e.Value = visible.Text(e.Key), visible.Text(e.Value); !r.asserting && r.world.Now() >= 0 {
+		r.noteEntered(a.by.add(e), a.stack)
+	}
+	return before, []byte(before), false
+}
+
+func (d *database) Accept(*sim.ServiceConn) sim.Session { return d }
+func (*database) Describe([]byte) []string              { return nil }
+func (*database) Restart(bool)                          {}
+func (*database) Bytes([]byte)                          {}
+func (*database) Closed()                               {}
