@@ -76,8 +76,8 @@ func (m *pageMaker) requestOf(step *story.Step, row int) int {
 	return spacetime.None
 }
 
-// sendOf returns the Send event of a request, or None. Among the messages of one instant it prefers the one that arrived
-// when the request was executed, and then one with its command; a pipeline is labelled with its first.
+// sendOf returns the Send event of a request, or None. Among the messages of one instant it prefers the one that
+// arrived when the request was executed, and then one with its command; a pipeline is labelled with its first.
 func (m *pageMaker) sendOf(client, server, command string, sent, executed time.Duration) int {
 	found := spacetime.None
 	for _, send := range slices.Backward(m.sendsAt(sent, m.lane(client), m.lane(server))) {

@@ -291,8 +291,9 @@ class Painter {
     const top = Math.max(y0, 0), bottom = Math.min(y1, this.height + 40);
     el("rect", {class: "violation", x: gutter - this.scrollX, y: top, width: right - gutter, height: bottom - top},
       this.svg.querySelector(".bands")); // behind the labels
-    let y = Math.max(top, HEAD) + 8; // the first line that the last lane leaves free
-    while (y < bottom + ROW && !this.claim(shown.at(-1) + "right", y)) y += 2;
+    let y = Math.max(top, HEAD) + 8; // the first line that the last lane and the rules leave free
+    const taken = [shown.at(-1) + "right", "rule"].flatMap(place => this.taken.get(place) ?? []);
+    while (y < bottom + ROW && taken.some(other => Math.abs(other - y) < 12)) y += 2;
     el("text", {class: "violation", x: Math.min(right - this.scrollX, this.width) - 5, y: y + 4}, g, band.label);
   }
 
@@ -415,6 +416,7 @@ class Painter {
   rule(m, row, y) {
     el("line", {class: "rule", x1: this.scene.gutter - this.scrollX, x2: this.scene.right - this.scrollX, y1: y, y2: y}, m);
     if (this.zoom * ROW < 10.5) return;
+    this.claim("rule", y);
     const right = Math.min(this.scene.right - this.scrollX, this.width) - 4, width = labelOf(row).length * 6.65 + 6;
     el("rect", {class: "labelback", x: right - width, y: y - 6, width: width + 4, height: 12}, m);
     el("text", {class: "label left", x: right, y: y + 4}, m, labelOf(row));
