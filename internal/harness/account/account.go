@@ -135,6 +135,9 @@ func counts(calls *tally.Calls) string {
 	if calls.Duties > 0 {
 		return fmt.Sprintf("duties: %d; %s ended with an error", calls.Duties, quantity.Plural(calls.Raised, "loop"))
 	}
+	if calls.Worked+calls.Skipped+calls.Raised+calls.Interrupted == 0 {
+		return "no call returned"
+	}
 	text := fmt.Sprintf("calls: %d worked, %d skipped, %d raised an error", calls.Worked, calls.Skipped, calls.Raised)
 	if calls.Interrupted > 0 {
 		text += fmt.Sprintf(", %d cancelled or failed by a scenario", calls.Interrupted)

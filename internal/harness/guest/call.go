@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -21,6 +22,7 @@ type call struct {
 	hold     *hold
 	result   chan action
 	finished bool
+	raised   *lockcode.Exception // what it is about to return with
 }
 
 // hold is what a lock has reported about one hold.

@@ -123,7 +123,7 @@ func TestPythonPackagesOfPipTarget(t *testing.T) {
 	})
 	s := start(t, prepare(t, File{Path: filepath.Join(root, "lock.py")}))
 	var sites []string
-	for _, frame := range parseStack(transcript(s.run(t, "job", "lock", "", 1))) {
+	for _, frame := range lockcode.Parse(transcript(s.run(t, "job", "lock", "", 1))) {
 		sites = append(sites, lockcode.Site(frame))
 	}
 	if want := []string{"locker/lock.py:1", "lock.py:2", "lock.py:5"}; !slices.Equal(sites, want) {

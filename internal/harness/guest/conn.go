@@ -25,22 +25,10 @@ type conn struct {
 	probe     clockwork.Timer
 }
 
-const redisPort, sentinelPort = "6379", "26379"
-
-// isLocal reports whether a host is the computer itself, where clients look for a server by default.
-func isLocal(host string) bool {
-	ip := net.ParseIP(strings.Trim(host, "[]"))
-	return host == "" || strings.EqualFold(host, "localhost") || ip.IsLoopback() || ip.IsUnspecified()
-}
-
 func (m *machine) dial(a *action) {
-	host, port, from := a.text, decimal(a.number), m.dialer
+	port, from := decimal(a.number), m.dialer
 	m.dialer = action{}
-	server, serverPort, _ := net.SplitHostPort(m.on.Servers()[0])
-	isServer := port == serverPort || port == sentinelPort && serverPort == redisPort
-	if isServer && isLocal(host) {
-		host = server
-	}
+	host, isServer := m.process.Route(net.JoinHostPort(strings.Trim(a.text, "[]"), port))
 	address := net.JoinHostPort(host, port)
 	if !m.process.Resolves(host) {
 		advice := from.text

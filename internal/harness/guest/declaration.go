@@ -39,7 +39,7 @@ func (d *declaration) options() map[string]any {
 		return d.applicationOptions()
 	}
 	return map[string]any{
-		"lease": &d.Lease, "servers": &d.Servers, "zookeeper": &d.ZooKeeper, "renews": &d.Renews,
+		"lease": &d.Lease, "zookeeper": &d.ZooKeeper, "renews": &d.Renews,
 		"reentrant": &d.Reentrant, "fair": &d.Fair, "cleansup": &d.CleansUp, "replicated": &d.Replicated,
 		"readwrite": &d.ReadWrite, "extendable": &d.Extends, "permits": &d.Permits, "keys": &d.Keys,
 		"strict": &d.Strict, "recovery": &d.Recovery, "known": &d.Known, "queries": &d.Queries,
@@ -54,6 +54,7 @@ func optionKey(name string) string { return strings.ToLower(strings.ReplaceAll(n
 // would otherwise go untested.
 func (d *declaration) set(name, value string, strict bool) error {
 	key, options := optionKey(name), d.options()
+	options["cluster"], options["servers"], options["serverversion"] = &d.Cluster, &d.Servers, &d.ServerVersion
 	options["confined"], options["writable"] = &d.Confined, (*paths)(&d.Writable)
 	d.stated = append(d.stated, key)
 	truth, errTruth := strconv.ParseBool(value)
@@ -61,19 +62,26 @@ func (d *declaration) set(name, value string, strict bool) error {
 	positive := errNumber == nil && number > 0 && number <= math.MaxInt32
 	switch option := options[key].(type) {
 	case *bool:
-		if key == "queries" && !strict && (errTruth != nil || errNumber == nil) {
+		if (key == "queries" || key == "cluster") && !strict && (errTruth != nil || errNumber == nil) {
 			break // an attribute of the lock's own, such as a counter
 		}
 		if *option = truth; errTruth != nil {
 			return fmt.Errorf("%s is %s: want true or false", name, value)
 		}
+	case *string:
+		*option = strings.Trim(value, `'"`)
 	case *int:
+		if key == "servers" && d.kind != lockKind && !strict && errNumber != nil {
+			break // a list of the application's own
+		}
 		if *option = int(number); !positive || number != math.Trunc(number) {
 			return fmt.Errorf("%s is %s: want a positive integer", name, value)
 		}
 	case *time.Duration: // in milliseconds
 		*option = time.Duration(math.Round(number)) * time.Millisecond
-		if d.kind == lockKind && (!positive || *option == 0) {
+		if errNumber != nil {
+			return fmt.Errorf("%s is %s: want a number of seconds (Python) or milliseconds (Node)", name, value)
+		} else if d.kind == lockKind && (!positive || *option == 0) {
 			return fmt.Errorf("%s is out of range: want a number that stands for 1ms to 1h", name)
 		} else if !(number < mostMilliseconds) || *option <= 0 {
 			return fmt.Errorf("%s is out of range: want a positive number of seconds (Python) or milliseconds (Node)", name)
@@ -96,6 +104,7 @@ func (d *declaration) set(name, value string, strict bool) error {
 			delete(options, "known")
 			delete(options, "confined") // "confirmed" is an ordinary attribute
 			delete(options, "writable")
+			delete(options, "cluster")
 		}
 		known := slices.Sorted(maps.Keys(options))
 		if meant := near.Meant(key, known); meant != "" && (strict || errTruth == nil && errNumber != nil) {

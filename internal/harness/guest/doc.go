@@ -19,6 +19,7 @@
 //	describe 0                    load the file and list its locks
 //	preempt 0                     from now on, ask at each preemption point
 //	tick 0                        its earliest timer is due
+//	locate 0                      from now on, send from whenever its code starts a timer
 //	timers LIMIT                  ask for its latest timer that is due by LIMIT
 //	new CALL <LOCK> LEASE PERMITS SERVER,... <KEY>...
 //	                              make a handle, which is then known by the number of this call

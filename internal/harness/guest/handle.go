@@ -78,8 +78,7 @@ func (h *handle) construct(verb, name string, on *picklock.Machine) ([]string, e
 	}
 	made, members, err := h.invoke(context.Background(), newHold(), verb, fields...)
 	if err != nil {
-		message, stack, _ := strings.Cut(err.Error(), "\n")
-		return nil, errors.New(message + stackEnds(stack))
+		return nil, made.constructorError(err)
 	}
 	h.machine.guest.mutex.Lock()
 	defer h.machine.guest.mutex.Unlock()

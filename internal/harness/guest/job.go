@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/internal/base/declared"
@@ -26,8 +27,8 @@ func (g *Guest) newFunction(d *declaration, on *picklock.Machine) (func(context.
 			h = next
 		}
 		request := []string{decimal(h.id), method, "-1", decimal(on.Lease().Microseconds()), "1", encode(on.Key())}
-		_, _, err := h.invoke(ctx, newHold(), "call", request...)
-		return err
+		c, _, err := h.invoke(ctx, newHold(), "call", request...)
+		return c.applicationError(err)
 	}, nil
 }
 
@@ -67,6 +68,7 @@ func (m *machine) work(a *action) {
 		if end := m.works[id]; end != nil {
 			delete(m.works, id)
 			end()
+			m.workFailed = m.workFailed || result == "error"
 			m.stepLocked(newEvent("worked", id, result))
 		}
 	})
@@ -107,7 +109,7 @@ func (g *Guest) Rehearse() error {
 		if d.kind == lockKind {
 			continue
 		}
-		server := "redis:6379"
+		server := "redis:6379" + strings.Repeat(",redis:6379", max(d.Servers-1, 0))
 		if d.ZooKeeper {
 			server = "zookeeper:2181"
 		}
@@ -125,7 +127,7 @@ func (g *Guest) Rehearse() error {
 			}
 		}
 		if i := slices.IndexFunc(actions, func(a action) bool { return a.verb == "refuse" }); i >= 0 {
-			refusals = append(refusals, &LoadError{Message: actions[i].text + stackEnds(actions[i].detail)})
+			refusals = append(refusals, &LoadError{actions[i].text + stackEnds(actions[i].detail), actions[i].detail})
 		}
 	}
 	if len(refusals) == len(g.declarations) {

@@ -2,11 +2,13 @@ package guest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 )
 
 // kind is what a file declares: the verb of the action that names it.
@@ -29,28 +31,22 @@ func (d *declaration) applicationOptions() map[string]any {
 	return options
 }
 
-var optionNames = strings.NewReplacer(
-	"Lease", "lease", "Longest", "longest", "Every", "every", "Recovery", "recovery", "Within", "within",
-	"Restarts", "restarts",
-)
-
 // applicationEntry describes a job or a leader loop to the scenarios.
 func (g *Guest) applicationEntry(d *declaration, language string) (impl.Entry, error) {
 	construct := func(on *picklock.Machine) (func(context.Context) error, error) { return g.newFunction(d, on) }
-	describe := func(strict []string, known []picklock.Defect) (impl.Entry, error) {
-		if d.kind == leaderKind {
-			l := d.leader
-			l.New, l.Lease, l.ZooKeeper, l.Strict, l.Known = construct, d.Lease, d.ZooKeeper, strict, known
-			return l.Entry(language + "/" + d.name)
-		}
-		j := d.job
-		j.New, j.Lease, j.Recovery, j.ZooKeeper = construct, d.Lease, d.Recovery, d.ZooKeeper
-		j.Strict, j.Known = strict, known
-		return j.Entry(language + "/" + d.name)
+	j, l := d.job, d.leader
+	j.New, j.Lease, j.ZooKeeper, j.Strict, j.Known = construct, d.Lease, d.ZooKeeper, d.Strict, d.Known
+	l.New, l.Lease, l.ZooKeeper, l.Strict, l.Known = construct, d.Lease, d.ZooKeeper, d.Strict, d.Known
+	j.Cluster, j.Servers, j.ServerVersion, j.Recovery = d.Cluster, d.Servers, d.ServerVersion, d.Recovery
+	l.Cluster, l.Servers, l.ServerVersion = d.Cluster, d.Servers, d.ServerVersion
+	describe := j.Entry
+	if d.kind == leaderKind {
+		describe = l.Entry
 	}
-	if _, err := describe(nil, nil); err != nil { // only a time can be wrong then, often through its unit
+	entry, err := describe(language + "/" + d.name)
+	if wrong, is := errors.AsType[*declared.TimeError](err); is { // often through its unit
 		unit := map[string]string{"python": "seconds", "node": "milliseconds", "java": "milliseconds"}[language]
-		return impl.Entry{}, fmt.Errorf("%s (times are in %s)", optionNames.Replace(err.Error()), unit)
+		return entry, fmt.Errorf("%s (times are in %s)", wrong.Spelled(strings.ToLower), unit)
 	}
-	return describe(d.Strict, d.Known)
+	return entry, err
 }

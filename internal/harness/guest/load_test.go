@@ -39,7 +39,7 @@ func TestFilesThatCannotBeLoaded(t *testing.T) {
 		{"empty.py", "", `defines no class Lock`},
 		{"typo.py", pythonLock + "  renew = True", `^Lock: unknown option "renew"; did you mean "renews"`},
 		{"camel.py", pythonLock + "  cleansUp = 'yes'", `^Lock: cleansUp is 'yes': want true or false`},
-		{"lease.py", pythonLock + "  lease = '1s'", `^Lock: lease is out of range`},
+		{"lease.py", pythonLock + "  lease = '1s'", `^Lock: lease is '1s': want a`},
 		{"both.py", pythonLock + "  zookeeper = True\n  servers = 3", `ZooKeeper and several Servers`},
 		{"waits.py", "import time\ntime.sleep(1)", `waits for a server or a timer while it loads`},
 		{
@@ -55,7 +55,7 @@ func TestFilesThatCannotBeLoaded(t *testing.T) {
 		{"typo.js", "export const lock = () => {}, options = {ttl: 1}", `^lock: unknown option "ttl"; known: `},
 		{"nolongest.py", pythonJob + "  lease = 30", `^Job: the Job has no longest: .*\(times are in seconds\)$`},
 		{"millis.py", pythonJob + "  lease, longest = 30000, 5", `^Job: the Job's lease is 8h20m0s: .*in seconds\)$`},
-		{"text.py", pythonJob + "  lease, longest = 30, '2m'", `^Job: longest is out of range: want a positive number`},
+		{"text.py", pythonJob + "  lease, longest = 30, '2m'", `^Job: longest is '2m': want a number of seconds`},
 		{"stop.py", pythonJob + "  lease, longest, stop = 30, 5, True", `^Job: unknown option "stop"; did you mean "stops"`},
 		{"norun.py", "class Leader:\n  lease, within = 3, 9", `^Leader needs the method run`},
 		{"seconds.mjs", "export const job = () => {}, options = {lease: 30, longest: 5}", `is 30ms: .*in milliseconds\)$`},

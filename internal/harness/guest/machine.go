@@ -13,6 +13,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -41,6 +42,10 @@ type machine struct {
 	isApplication bool
 	exited        atomic.Bool
 	works         map[int64]context.CancelFunc // that are under way
+	workFailed    bool                         // the scenario has had one fail
+
+	errors declared.ErrorSink
+	idling idling
 
 	timer  clockwork.Timer
 	wakeAt int64
@@ -93,6 +98,11 @@ func (m *machine) boot() bool {
 	m.process.Go("guest timer", m.tick)
 	m.process.SetTimeout(m.longestTimeout)
 	m.process.SetNextTimer(m.nextTimer)
+	if m.guest.launch.Language == "node" { // its event loop has the timers before the sockets
+		m.process.SetTimersFirst()
+	}
+	environment := m.on.Environment()
+	m.errors = declared.StandInOf(environment.Context).(declared.ErrorSink)
 	traced := "0"
 	if m.process.Traced() {
 		traced = "1"
@@ -100,7 +110,7 @@ func (m *machine) boot() bool {
 	pid := strconv.Itoa(m.process.PID())
 	ip, mac := addresses(m.on.Name())
 	return m.stepLocked(newEvent("boot", 0, decimal(seed), m.on.Name(), pid, traced, m.process.Hostname(), ip, mac,
-		cmp.Or(m.on.Environment().TimeServer, noTimeServer))) != nil
+		cmp.Or(environment.TimeServer, noTimeServer))) != nil
 }
 
 // tick delivers the machine's only timer: the guest has its own queue and names the earliest entry.
@@ -111,9 +121,15 @@ func (m *machine) tick() {
 		case <-ended:
 			return
 		case <-m.timer.Chan():
-			m.step(newEvent("tick", 0))
+			m.ticked()
 		}
 	}
+}
+
+func (m *machine) ticked() {
+	m.guest.mutex.Lock()
+	defer m.guest.mutex.Unlock()
+	m.watchIdling(m.stepLocked(newEvent("tick", 0)))
 }
 
 func (m *machine) step(e event) {
@@ -168,6 +184,8 @@ func (m *machine) perform(a *action, now time.Time) {
 	case "backoff":
 		// A backoff that doubles without a cap grows with the outage.
 		m.process.BackOff(min(micros(a.id), max(maxTimeout, 2*m.process.Elapsed())))
+	case "raised":
+		m.raised(a)
 	case "log":
 		m.process.Print(a.text)
 	case "abort":

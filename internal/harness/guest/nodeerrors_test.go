@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 // nodeActions constructs a subject on a traced machine, calls it and cancels the call.
@@ -56,7 +58,7 @@ func TestNodeErrorsOfEachStage(t *testing.T) {
 			return a.verb != "raised" && (a.verb != "abort" || a.word == "exit")
 		})
 		if len(reports) != 1 || !regexp.MustCompile(text+"$").MatchString(reports[0].text) ||
-			parseStack(reports[0].detail)[0].Line != 2 {
+			lockcode.Parse(reports[0].detail)[0].Line != 2 {
 			t.Errorf("%s reports %+v", d.name, reports)
 		}
 	}

@@ -39,11 +39,11 @@ type process struct {
 	guard                  *confine.Guard // may be nil
 	refused, refusedInLoad atomic.Pointer[confine.Access]
 
-	steps   atomic.Int64 // odd during a step
-	world   atomic.Pointer[sim.Proxy]
-	hung    atomic.Bool
-	starved atomic.Pointer[error]
-	failure error
+	steps    atomic.Int64 // odd during a step
+	world    atomic.Pointer[sim.Proxy]
+	exceeded atomic.Pointer[string] // the limit, see exceed
+	starved  atomic.Pointer[error]
+	failure  error
 
 	stall   func(file string, line int64) time.Duration // of the machine whose step it is
 	on      *picklock.Machine                           // that machine; nil before the first run
@@ -88,6 +88,7 @@ func (p *process) watch() {
 	tick := time.NewTicker(period)
 	defer tick.Stop()
 	var meter cputime.Meter
+	var size uint64 // early in the step
 	for last, measured := int64(0), false; ; {
 		// ranked: a tick after the exit changes nothing
 		select {
@@ -105,15 +106,22 @@ func (p *process) watch() {
 		}
 		cpu, runnable := usage(p.command.Process.Pid)
 		if !measured {
-			meter, measured = cputime.Start(cpu), true
+			meter, size, measured = cputime.Start(cpu), resident(p.command.Process.Pid), true
+		}
+		if why := lockcode.Outgrown(size, resident(p.command.Process.Pid)); why != "" {
+			if p.exceeded.Load() != nil { // it has not stopped, and has grown as much again
+				kill(p.command)
+			}
+			p.exceed(why)
+			size = resident(p.command.Process.Pid)
 		}
 		meter.Add(period, cpu, runnable)
 		switch timeout := p.limit(); {
-		case meter.Spent() >= timeout+exitGrace || p.hung.Load() && meter.Starved(timeout+exitGrace):
+		case meter.Spent() >= timeout+exitGrace || p.exceeded.Load() != nil && meter.Starved(timeout+exitGrace):
 			kill(p.command)
 		case meter.Spent() >= timeout:
-			p.hung.Store(true)
-			_ = p.lifeline.Close()
+			p.exceed(fmt.Sprintf("the code hangs: it ran for %v without waiting for anything simulated (%s sets this limit)",
+				timeout, timeoutVariable))
 		case meter.Starved(time.Duration(p.timeout.Load())):
 			p.starved.Store(new(lockcode.Starved(&meter)))
 			kill(p.command)
@@ -145,11 +153,15 @@ func (p *process) step(at stamp, e event) ([]action, error) {
 	defer p.steps.Add(1)
 	p.line, p.actions = e.appendTo(p.line[:0], at), p.actions[:0]
 	_, _ = p.writer.Write(p.line) // a dead guest shows in the read
-	for {
+	for size := 0; ; {
 		line, err := p.reader.ReadString('\n')
 		if err != nil {
 			p.failure = p.death()
 			return nil, p.failure
+		}
+		if size += len(line); size > mostStepBytes {
+			p.exceed("the code sent or printed over 32 MiB without waiting for anything simulated")
+			continue
 		}
 		a, err := parseAction(line)
 		if err != nil {
@@ -178,10 +190,11 @@ func (p *process) death() error {
 	}
 	headline := fmt.Sprintf("the process died (%v)", p.command.ProcessState)
 	crash := &lockcode.Crash{}
-	if p.hung.Load() {
-		crash.Kind, crash.Loop = lockcode.Spin, guestLoop
-		headline = fmt.Sprintf("the code hangs: it ran for %v without waiting for anything simulated (%s sets this limit)",
-			p.limit(), timeoutVariable)
+	if why := p.exceeded.Load(); why != nil {
+		crash.Kind, crash.Loop, headline = lockcode.Spin, guestLoop, *why
+	}
+	if at := lockcode.Blame(lockcode.Parse(string(p.output))); at.File != "" {
+		crash.Source = lockcode.Site(at)
 	}
 	crash.Report = strings.TrimSpace(headline + "\n" + string(p.output))
 	return crash

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 func TestPythonPrograms(t *testing.T) {
@@ -67,7 +69,7 @@ func TestPythonRaisesOnce(t *testing.T) {
 		for name := range strings.FieldsSeq(c.names) {
 			got := s.sentBy(t, c.constructor, name, "raised",
 				newEvent("call", 2, "1", c.method, "-1", "1000000", "1", encode("job")), newEvent("cancel", 2, "now"))
-			if len(got) != 1 || got[0].id != c.call || got[0].text != want || parseStack(got[0].detail)[0].Line != 8 {
+			if len(got) != 1 || got[0].id != c.call || got[0].text != want || lockcode.Parse(got[0].detail)[0].Line != 8 {
 				t.Errorf("%s: got %+v", name, got)
 			}
 		}

@@ -6,27 +6,15 @@ import (
 	"regexp"
 	"runtime"
 	"slices"
-	"strconv"
 
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
-var frameText = regexp.MustCompile(`(?m)^(.*)\n    (.+):(\d+)$`)
-
-// parseStack reads a stack in the form of lockcode.Format, in which the shims send theirs.
-func parseStack(text string) (frames []runtime.Frame) {
-	for _, match := range frameText.FindAllStringSubmatch(text, -1) {
-		line, _ := strconv.Atoi(match[3])
-		frames = append(frames, runtime.Frame{Function: match[1], File: match[2], Line: line})
-	}
-	return frames
-}
-
-// framesOf is parseStack for requests. A run keeps their stacks, and a loop repeats the same few.
+// framesOf is lockcode.Parse for requests. A run keeps their stacks, and a loop repeats the same few.
 func (m *machine) framesOf(text string) []runtime.Frame {
 	frames, known := m.stacks[text]
 	if !known {
-		if frames = parseStack(text); m.isApplication {
+		if frames = lockcode.Parse(text); m.isApplication {
 			frames = fromApplication(frames, m.guest.launch.File)
 		}
 		m.stacks[text] = frames
@@ -56,7 +44,7 @@ func (m *machine) refuse(reason, stack string) {
 
 // stackEnds is as much of a stack as fits into a message of one line.
 func stackEnds(stack string) string {
-	switch frames := parseStack(stack); len(frames) {
+	switch frames := lockcode.Parse(stack); len(frames) {
 	case 0:
 		return ""
 	case 1:
