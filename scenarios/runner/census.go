@@ -46,7 +46,7 @@ func (d *director) measureGrowth(c *client) {
 	if len(growing) == 0 {
 		return
 	}
-	d.pass(longRest)
+	d.rest()
 	rested := d.census()
 	d.recording.growth = warning.Growth{Before: counts[0], After: warning.Census{}, Rounds: 2 * censusRounds}
 	for _, name := range growing {
@@ -148,7 +148,7 @@ func (d *director) measureNames(c *client) {
 			return
 		}
 	}
-	d.pass(longRest)
+	d.rest()
 	rested, perName := d.nameCensus(freshNames), warning.Census{}
 	for _, name := range growing {
 		perName[name] = (rested[name] - first[name]) / freshNames

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"runtime"
@@ -19,44 +20,47 @@ const (
 	mostStepsFactor = 20
 )
 
-// A pile of goroutines makes a run's cost quadratic. It has at least leastPile of them, each with a timer, and grows by
-// one part in pileGrowth from one census to the next.
+// A lock that starts a renewer for each attempt makes a run's cost quadratic. One acquire has then started at least
+// leastPile goroutines, each with a timer. They either outlast all calls and holds, or grow by one part in pileGrowth
+// from one census to the next.
 const (
-	leastPile  = 50
+	leastPile  = 8
 	pileGrowth = 4
 )
 
 // runaway ends a run of user code that would take minutes although its history stays short.
 type runaway struct {
 	steps, nextCensus int
-	piles             map[*client]int // at the latest census
+	piles             map[*client]pile // at the latest census
+	// restsFrom is the step since which no call or hold is under way; 0 = one may be.
+	restsFrom int
 }
 
-// pile is the largest group of a machine's goroutines that are in the same line of their function.
+// pile is the goroutines of one call that are in the same line of their function.
 type pile struct {
-	size   int
-	at     runtime.Frame
-	starts *requests.Call // the latest call that has started one
+	call *requests.Call // may be nil
+	at   runtime.Frame
+	size int
 }
 
 // stopRunaway is called after each event.
 func (r *run) stopRunaway() {
 	w := &r.runaway
-	if w.steps++; w.steps < max(w.nextCensus, r.eventLimit/firstCensusPart) || !r.policy.contain ||
-		r.scenario.Grants > 0 || r.recorder.closed {
+	w.steps++
+	if w.steps < max(w.nextCensus, r.eventLimit/firstCensusPart) || !r.policy.contain || r.scenario.Grants > 0 {
 		return
 	}
 	before, limit := w.piles, r.eventLimit*mostStepsFactor
-	w.nextCensus, w.piles = min(2*w.steps, limit), map[*client]int{}
+	w.nextCensus, w.piles = min(2*w.steps, limit), map[*client]pile{}
 	var largest pile
 	for _, c := range r.clients {
 		p := c.largestPile()
-		if w.piles[c] = p.size; p.size > largest.size {
+		if w.piles[c] = p; p.size > largest.size {
 			largest = p
 		}
-		if was := before[c]; was >= leastPile && p.size >= was+was/pileGrowth && c.process.Timers() >= was {
-			r.tooLong(p.at, fmt.Sprintf("%s has %d goroutines at %s%s, and they keep running and growing in number; "+
-				"end each with its attempt or hold", c.node.Name(), p.size, lockcode.Site(p.at), p.origin()))
+		if w.runsAway(before[c], p) && c.process.Timers() >= p.size/2 {
+			r.tooLong(p.at, fmt.Sprintf("one acquire on %s has started %d goroutines that keep running at %s; start none "+
+				"for a refused attempt", c.node.Name(), p.size, lockcode.Site(p.at)))
 		}
 	}
 	if w.steps >= limit {
@@ -68,38 +72,48 @@ func (r *run) stopRunaway() {
 	}
 }
 
+func (w *runaway) runsAway(before, now pile) bool {
+	if now.call == nil || now.call.Kind != faults.Acquire || min(before.size, now.size) < leastPile {
+		return false
+	}
+	rested := w.restsFrom > 0 && w.restsFrom <= w.steps/2
+	// Goroutines that only sleep double with the events. These cause the events, and so grow more slowly.
+	more, margin := now.size-before.size, before.size/pileGrowth
+	grows := now.call == before.call && margin <= more && more < before.size-margin
+	return rested || grows
+}
+
+// rest lets a long time pass without calls or holds.
+func (d *director) rest() {
+	d.runaway.restsFrom = d.runaway.steps
+	d.pass(longRest)
+	d.runaway.restsFrom = 0
+}
+
 func (r *run) tooLong(at runtime.Frame, why string) {
 	err := fmt.Errorf("%w: after %v %s, or raise %s", ErrTooLong, r.world.Now().Round(time.Millisecond), why,
 		eventLimitVariable)
 	r.fail(&lockcode.Exception{Err: err, Text: err.Error(), At: at})
 }
 
-func (c *client) largestPile() (largest pile) {
-	piles := map[string]pile{}
+func (c *client) largestPile() pile {
+	type origin struct {
+		call *requests.Call
+		site string
+	}
+	piles := map[origin]pile{{}: {}}
 	for _, g := range c.process.Goroutines() {
+		call, _ := g.Purpose.(*requests.Call)
 		for _, f := range slices.Backward(g.Stack) {
-			if !lockcode.Owns(f) {
-				continue
+			if lockcode.Owns(f) {
+				from := origin{call, lockcode.Site(f)}
+				piles[from] = pile{call, f, piles[from].size + 1}
+				break
 			}
-			p := piles[lockcode.Site(f)]
-			if call, is := g.Purpose.(*requests.Call); is && (p.starts == nil || call.Index > p.starts.Index) {
-				p.starts = call
-			}
-			piles[lockcode.Site(f)] = pile{p.size + 1, f, p.starts}
-			break
 		}
 	}
-	for _, site := range slices.Sorted(maps.Keys(piles)) {
-		if piles[site].size > largest.size {
-			largest = piles[site]
-		}
-	}
-	return largest
-}
-
-func (p pile) origin() string {
-	if p.starts == nil || p.starts.Kind != faults.Acquire {
-		return ""
-	}
-	return fmt.Sprintf(", the latest started by an acquire that sent %d requests", p.starts.Requests)
+	index := func(p pile) int64 { return cmp.Or(p.call, &requests.Call{}).Index }
+	return slices.MaxFunc(slices.Collect(maps.Values(piles)), func(a, b pile) int { // order-free: a maximum
+		return cmp.Or(a.size-b.size, cmp.Compare(index(b), index(a)), cmp.Compare(a.at.PC, b.at.PC))
+	})
 }
