@@ -244,7 +244,7 @@ func (m *machine) nextTimer(after, before time.Duration) time.Duration {
 		return before
 	}
 	now := m.process.Node().Monotonic() + m.uptime
-	for {
+	for m.wakeAt != noTimer && micros(m.wakeAt) < now+before { // or the action idle has answered already
 		actions, _ := m.guest.process.step(m.last, newEvent("timers", (now+before).Microseconds()-1)) // an error recurs
 		i := slices.IndexFunc(actions, func(a action) bool { return a.verb == "latest" })
 		if i < 0 || micros(actions[i].id) <= now+after {
@@ -252,4 +252,5 @@ func (m *machine) nextTimer(after, before time.Duration) time.Duration {
 		}
 		before = micros(actions[i].id) - now
 	}
+	return before
 }
