@@ -94,3 +94,13 @@ exports.jobWaits = async (m) => { m.replace('later'); await new Promise(() => {}
 		t.Errorf("got %v and the warnings %q", err, s.Warnings)
 	}
 }
+
+func TestNodeUnawaitedRequestIsCited(t *testing.T) {
+	root := withNodeLibraries(t, writeTree(t, map[string]string{"job.cjs": `const { Redis } = require('ioredis');
+exports.options = { lease: 1000, longest: 1000 };
+exports.job = (m) => () => void new Redis(m.url).set('key', 'value', 'bogus');`}))
+	got := playJob(t, start(t, prepare(t, File{Path: root + "/job.cjs"})).Locks[0], "run 100ms", "")
+	if !regexp.MustCompile(`\(reply to SET\) \(unhandled rejection\).*\n.*job.cjs:3\n`).MatchString(got) {
+		t.Errorf("the stack does not begin at the request:\n%s", got)
+	}
+}

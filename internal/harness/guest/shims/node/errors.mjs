@@ -57,8 +57,10 @@ function fieldsOf(error) {
   const promise = rejections.get(error);
   const causes = chainOf(error).slice(1, 1 + MOST_CAUSES).map(describeCause);
   const frames = framesOf(error);
-  const cited = [frames, promise && origins.get(promise)].find((stack) => stack?.some(isOwn)) ?? frames;
-  return `${encode([headline(error), promise ? ' (unhandled rejection)' : '', ...causes].join(''))} ${encode(format(cited))}`;
+  const cited = [frames, promise && origins.get(promise)?.filter(isOwn)].find((stack) => stack?.some(isOwn)) ?? frames;
+  const command = error?.name === 'ReplyError' && error.command?.name; // of ioredis
+  const notes = [command ? ` (reply to ${command.toUpperCase()})` : '', promise ? ' (unhandled rejection)' : ''];
+  return `${encode([headline(error), ...notes, ...causes].join(''))} ${encode(format(cited))}`;
 }
 
 /**
