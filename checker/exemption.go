@@ -195,7 +195,9 @@ func (tl *Timeline) exempt(r *reliance) (windows []window, lost time.Duration) {
 		return nil, lost
 	}
 	for _, l := range tl.losses(r) {
-		windows, lost = append(windows, tl.unaware(r, l)...), min(lost, l.at)
+		if lost = min(lost, l.at); !l.minor {
+			windows = append(windows, tl.unaware(r, l)...)
+		}
 	}
 	windows = slices.DeleteFunc(windows, func(w window) bool {
 		return !w.from.before(w.to) || !w.from.before(r.end) || w.to.before(r.start)

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -50,7 +51,7 @@ func (tl *Timeline) ofAnotherThread(i int, o *operation) bool {
 }
 
 // keptLockKey reports whether the machine of a call had a lock key from before, as for a re-entry or a handover among
-// its threads. One that has expired counts until a call has failed, since the machine need not know.
+// its threads. One that has expired counts until a call has failed, since the machine need not know; see ignoredHolder.
 func (tl *Timeline) keptLockKey(o *operation) bool {
 	node := tl.clients[o.client].node
 	leased := func(v *keys.Version) bool { return expiresWithin(v, tl.Header.Lease) }
@@ -147,11 +148,37 @@ func (tl *Timeline) withoutGrant(log *lockLog, f *findings) {
 		// A deadline before the run began is recorded as its first nanosecond, since 0 means that there is none.
 		over := c.empty() || c.deadline == time.Nanosecond
 		if o.ret != c.start.position || over && (c.ending != EndsExpired || !tl.Events[o.ret].Assumed) ||
-			tl.granted(o) || tl.failedOpen(o) != nil {
+			tl.failedOpen(o) != nil {
 			continue
 		}
-		f.add(Violation{Kind: KindUngranted, Key: log.key, From: c.start.time, To: c.start.time}, []int{o.call, o.ret},
-			[]int{c.client}, "%s acquired %s at %s, although it had no lock key on the server", tl.name(c.client), log.key,
-			c.start.time)
+		v := Violation{Kind: KindUngranted, Key: log.key, From: c.start.time, To: c.start.time}
+		if !tl.granted(o) {
+			f.add(v, []int{o.call, o.ret}, []int{c.client}, "%s acquired %s at %s, although it had no lock key on the server",
+				tl.name(c.client), log.key, c.start.time)
+		} else if holder := tl.ignoredHolder(log, o); holder != nil {
+			f.add(v, []int{tl.operations[holder.acquire].ret, o.call, o.ret}, []int{c.client, holder.client},
+				"%s acquired %s again at %s, although its lease had ended and %s held the lock", tl.name(c.client), log.key,
+				c.start.time, tl.name(holder.client))
+		}
 	}
+}
+
+// ignoredHolder finds a rival that held the lock throughout a re-entry which began after the caller's lease; nil if
+// there is none. The workload does not rely on such a re-entry, but only by an assumed deadline, which an application
+// does not have. The lock could know, unless a server has ended its lease early.
+func (tl *Timeline) ignoredHolder(log *lockLog, o *operation) *claim {
+	call, ret := &tl.Events[o.call], &tl.Events[o.ret]
+	lease := cmp.Or(ret.Lease, tl.Header.Lease)
+	// An assumed deadline is one margin before the end of the lease, and the lock may be wrong by another.
+	if !ret.Assumed || call.Time <= ret.Deadline+2*clockMargin(lease) || !tl.recordedEffects() || tl.permits() > 1 ||
+		tl.jumped(o.client, ret.Deadline-lease, ret.Time) > 0 {
+		return nil
+	}
+	for k := range log.claims {
+		if c := &log.claims[k]; c.client != o.client && c.rivals(tl.accessOf(o)) &&
+			c.start.before(tl.instantOf(o.call)) && tl.instantOf(o.ret).before(c.end) {
+			return c
+		}
+	}
+	return nil
 }

@@ -8,9 +8,6 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 )
 
-// slowestPacePart divides the lease into the pause between renewals that a lock may have without showing it in a run.
-const slowestPacePart = 2
-
 // loss says that a fault has cost a holder its lease.
 type loss struct {
 	at  time.Duration // the earliest time at which the lease can have ended
@@ -18,6 +15,8 @@ type loss struct {
 	// Of a lease that the server ended early: that event, and the deadlines after the one that it broke.
 	jump  *history.Event
 	later []promise
+	// minor says that the hold could do without that server. Calls may fail for such a loss, but no rival gets in.
+	minor bool
 }
 
 // losses lists what faults have cost a hold. A deadline comes before the regular end of its lease, so a holder that
@@ -72,7 +71,8 @@ func (tl *Timeline) brokenPromises(r *reliance) (losses []loss) {
 			if e.Time < p.began || e.Time > r.end.time || !tl.concerns(e, r.client) {
 				continue
 			}
-			l := loss{max(e.Time, p.at.time, p.deadline-tl.jumped(r.client, p.began, e.Time)), tl.rowOf(e), e, r.promises[k+1:]}
+			at := max(e.Time, p.at.time, p.deadline-tl.jumped(r.client, p.began, e.Time))
+			l := loss{at: at, row: tl.rowOf(e), jump: e, later: r.promises[k+1:]}
 			if len(l.later) == 0 || l.at <= l.later[0].at.time {
 				losses = append(losses, l)
 			}
@@ -115,6 +115,7 @@ func (tl *Timeline) earlyEnds(r *reliance, leases []lease) (losses []loss) {
 // lapses finds the leases that ran out because a fault kept the lock from renewing them. A loss signal has to come in
 // time whatever the network does, so with one only a freeze counts.
 func (tl *Timeline) lapses(r *reliance, leases []lease) (losses []loss) {
+	servers := map[string]bool{}
 	for _, l := range leases {
 		if l.lapse >= l.end {
 			continue
@@ -130,83 +131,29 @@ func (tl *Timeline) lapses(r *reliance, leases []lease) (losses []loss) {
 		}
 		if row := tl.rowFor(how, longest.kind); row != nil {
 			losses = append(losses, loss{at: max(l.lapse, during[0].from), row: row})
+			servers[l.slot.Server] = true
+		}
+	}
+	// A lease that the history does not show has no server, and may be on all of them.
+	if len(losses) > 0 && r.learns == neverTold && !servers[""] && tl.keptMajority(r, leases, servers) {
+		for i := range losses {
+			losses[i].minor = true
 		}
 	}
 	return losses
 }
 
-// gaveUp reports whether a lease ran out because the lock had stopped trying: the faults were over with time to spare,
-// and yet it sent nothing for a whole lease.
-func (tl *Timeline) gaveUp(r *reliance, l lease, during []obstacle) bool {
-	busy := slices.Clone(during)
-	for _, a := range tl.attempts(r) {
-		busy = append(busy, obstacle{from: a.Sent, to: a.Ended})
+// keptMajority reports whether a hold would still have had a majority without some servers. Only a renewal shows that
+// a key is the hold's, and not what an earlier attempt has left.
+func (tl *Timeline) keptMajority(r *reliance, leases []lease, without map[string]bool) bool {
+	if tl.Header.Checks == nil || tl.Header.Checks.Servers < 2 {
+		return false
 	}
-	busy = append(busy, obstacle{from: l.end})
-	slices.SortStableFunc(busy, func(x, y obstacle) int { return cmp.Compare(x.from, y.from) })
-	idle := l.sent
-	for _, next := range busy {
-		if min(next.from, l.end)-idle >= r.lease+tl.recovery {
-			return idle+tl.renewalRoom(r.lease) < l.lapse
-		}
-		idle = max(idle, next.to)
-	}
-	return false
-}
-
-// hadTime reports whether a lease ran out although the lock was connected again, with nothing in its way, for long
-// enough to renew it. What the lock sent in that time does not matter, since none of it was a renewal that worked.
-func (tl *Timeline) hadTime(r *reliance, l lease, during []obstacle) bool {
-	free := l.set
-	for _, o := range during {
-		if o.from < l.lapse {
-			free = max(free, o.to)
+	kept := map[string]bool{}
+	for _, l := range leases {
+		if l.set <= r.start.time && l.renewedInTime() && !without[l.slot.Server] {
+			kept[l.slot.Server] = true
 		}
 	}
-	spare, connected := time.Duration(0), false
-	for _, a := range tl.attempts(r) {
-		if connected && a.Sent >= l.lapse {
-			break
-		}
-		switch {
-		case a.Dial: // a client library chooses when it connects again
-			spare, connected = 0, false
-		case a.Sent >= free:
-			spare, connected = spare+max(min(a.Sent, l.lapse)-free, 0), !a.Failed
-		}
-		free = max(free, cmp.Or(a.Ended, never.time))
-	}
-	spare += max(l.lapse-free, 0)
-	needed := max(tl.renewalRoom(r.lease), r.lease/slowestPacePart) + tl.recovery
-	// A majority lock may do without one server, and only a TTL shows that no request has renewed the lease.
-	return connected && spare > needed && l.slot.Server == "" && l.dated
-}
-
-// renewalRoom is the time in which a renewal is due. A lock may leave out a last attempt that would come just before
-// the end of its lease.
-func (tl *Timeline) renewalRoom(length time.Duration) time.Duration {
-	pace := tl.renewalPace(length)
-	return pace + pace/2
-}
-
-// renewalPace is the longest time that the lock has let pass between two renewals with no fault in its way. If it has
-// shown none, it is the longest that leaves room for a second attempt.
-func (tl *Timeline) renewalPace(length time.Duration) time.Duration {
-	if tl.pace != 0 {
-		return tl.pace
-	}
-	for _, log := range tl.locks {
-		for k := range log.holds {
-			r := tl.relianceOn(&log.holds[k], nil)
-			for _, l := range tl.leasesOf(r) {
-				if l.renewed && l.end-l.set > tl.pace && l.end < l.lapse && len(tl.obstacles(r, l)) == 0 {
-					tl.pace = l.end - l.set
-				}
-			}
-		}
-	}
-	if tl.pace == 0 {
-		tl.pace = length / slowestPacePart
-	}
-	return tl.pace
+	return 2*len(kept) > tl.Header.Checks.Servers
 }

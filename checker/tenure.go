@@ -20,6 +20,8 @@ type lease struct {
 	dated     bool          // by a TTL or a session, and not only by the declared lease
 }
 
+func (l lease) renewedInTime() bool { return l.renewed && l.end < l.lapse }
+
 // sentBetween lists the requests of a machine that were executed between two times.
 func (tl *Timeline) sentBetween(node string, from, to time.Duration) []int {
 	all := tl.sent[node]

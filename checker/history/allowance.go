@@ -41,6 +41,8 @@ type Checks struct {
 	Effects bool `json:"effects,omitzero"`
 	// Traffic says that, in a run with faults, a call without Event.Traffic sent requests and got all their replies.
 	Traffic bool `json:"traffic,omitzero"`
+	// Servers is the number of independent servers, if there are several and the run records their Traffic.
+	Servers int `json:"servers,omitzero"`
 	// FailsOpen says that the caller is declared to go on without the lock when the server does not answer.
 	FailsOpen bool `json:"fails_open,omitzero"`
 }

@@ -44,6 +44,8 @@ type Attempt struct {
 	Failed bool          `json:"failed,omitzero"`
 	// Dial says that it was an attempt to connect.
 	Dial bool `json:"dial,omitzero"`
+	// Server is where it went, if the lock has several independent ones.
+	Server string `json:"server,omitzero"`
 	// OwnKey says of a job's request that it named a key to which its machine had given a TTL.
 	OwnKey bool `json:"own_key,omitzero"`
 }

@@ -35,6 +35,9 @@ func (r *run) followTraffic() {
 		clients[scenarios.Client(i)] = true
 	}
 	traffic := requests.NewTraffic(r.world.Now, func(machine string) bool { return !clients[machine] })
+	if r.scenario.Servers > 1 {
+		traffic.NamesServers, r.recorder.history.Header.Checks.Servers = true, r.scenario.Servers
+	}
 	r.world.AddWitness(traffic)
 	r.recorder.traffic = &trafficRecorder{Traffic: traffic, calls: map[int]*requests.Watch{}, lease: r.scenario.Lease}
 }

@@ -11,6 +11,9 @@ import (
 
 // Traffic follows the requests of client machines until their replies or errors arrive. It is a sim.Witness.
 type Traffic struct {
+	// NamesServers has each attempt say where it went.
+	NamesServers bool
+
 	now      func() time.Duration
 	isServer func(machine string) bool
 	pending  map[uint64][]*exchange // by connection
@@ -89,6 +92,9 @@ func (t *Traffic) sent(m *sim.Message) {
 	x := &exchange{Attempt: history.Attempt{Sent: max(t.now(), 0), Dial: dial}, command: m.Command()}
 	if len(m.Args) > 1 && (x.command == "EVAL" || x.command == "EVALSHA") {
 		x.command = m.Args[1]
+	}
+	if t.NamesServers {
+		x.Server = m.Server().Name()
 	}
 	x.OwnKey = t.leased != nil && slices.ContainsFunc(m.Args, func(arg string) bool {
 		return t.leased[[2]string{m.Client().Name(), arg}]

@@ -1,0 +1,121 @@
+package checker
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// This file says when a lease ran out by the lock's own neglect, although a fault had come before.
+
+// slowestPacePart divides the lease into the pause between renewals that a lock may have without showing it in a run.
+const slowestPacePart = 2
+
+// gaveUp reports whether a lease ran out because the lock had stopped trying: the faults were over with time to spare,
+// and yet it sent nothing for a whole lease.
+func (tl *Timeline) gaveUp(r *reliance, l lease, during []obstacle) bool {
+	busy := slices.Clone(during)
+	for _, a := range tl.attempts(r) {
+		busy = append(busy, obstacle{from: a.Sent, to: a.Ended})
+	}
+	busy = append(busy, obstacle{from: l.end})
+	slices.SortStableFunc(busy, func(x, y obstacle) int { return cmp.Compare(x.from, y.from) })
+	idle := l.sent
+	for _, next := range busy {
+		if min(next.from, l.end)-idle >= r.lease+tl.recovery {
+			return idle+tl.renewalRoom(r.lease) < l.lapse
+		}
+		idle = max(idle, next.to)
+	}
+	return false
+}
+
+// hadTime reports whether a lease ran out although the lock was connected to its server again, with nothing in its way,
+// for long enough to renew it. What it sent in that time does not matter, since none of it was a renewal that worked.
+func (tl *Timeline) hadTime(r *reliance, l lease, during []obstacle) bool {
+	free := l.set
+	for _, o := range during {
+		if o.from < l.lapse {
+			free = max(free, o.to)
+		}
+	}
+	spare, connected, freeHere := time.Duration(0), false, free
+	for _, a := range tl.attempts(r) {
+		if connected && a.Sent >= l.lapse {
+			break
+		}
+		// A lock may ask its servers in turn, so the time of a request to any of them is not spare.
+		if spare += max(min(a.Sent, l.lapse)-free, 0); a.Dial {
+			spare = 0 // a client library chooses when it connects again
+		}
+		ended := cmp.Or(a.Ended, never.time)
+		if free = max(free, ended); a.Server != l.slot.Server {
+			continue
+		}
+		if a.Dial || a.Sent >= freeHere {
+			connected = !a.Dial && !a.Failed
+		}
+		freeHere = max(freeHere, ended)
+	}
+	spare += max(l.lapse-free, 0)
+	needed := max(tl.renewalRoom(r.lease), r.lease/slowestPacePart) + tl.recovery
+	return connected && spare > needed && (l.dated || tl.ranOutUnwritten(r, l, during))
+}
+
+// ranOutUnwritten reports whether a lease without a TTL is known to have run out. The lock keeps such a lease by
+// writing its key, and yet its machine wrote nothing to that server until a rival came. Since the lease may be longer
+// than declared, no fault must have begun after its declared end either.
+func (tl *Timeline) ranOutUnwritten(r *reliance, l lease, during []obstacle) bool {
+	k := slices.IndexFunc(r.contests, func(at time.Duration) bool { return at >= l.lapse })
+	if k < 0 || l.write == none || !tl.recordedEffects() {
+		return false
+	}
+	rival := r.contests[k]
+	writes := tl.sentBetween(tl.clients[r.client].node, l.set+clockMargin(r.lease), rival)
+	return !slices.ContainsFunc(writes, func(i int) bool { return tl.Events[i].Server == l.slot.Server }) &&
+		!slices.ContainsFunc(during, func(o obstacle) bool { return l.lapse <= o.from && o.from <= rival }) &&
+		tl.renewsByWriting(l.slot.Key)
+}
+
+// renewsByWriting reports whether some hold of the run has written a key again within its lease.
+func (tl *Timeline) renewsByWriting(key string) bool {
+	for _, log := range tl.locks {
+		for k := range log.holds {
+			if slices.ContainsFunc(tl.leasesOf(tl.relianceOn(&log.holds[k], nil)), func(l lease) bool {
+				return l.slot.Key == key && l.renewedInTime()
+			}) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// renewalRoom is the time in which a renewal is due. A lock may leave out a last attempt that would come just before
+// the end of its lease.
+func (tl *Timeline) renewalRoom(length time.Duration) time.Duration {
+	pace := tl.renewalPace(length)
+	return pace + pace/2
+}
+
+// renewalPace is the longest time that the lock has let pass between two renewals with no fault in its way. If it has
+// shown none, it is the longest that leaves room for a second attempt.
+func (tl *Timeline) renewalPace(length time.Duration) time.Duration {
+	if tl.pace != 0 {
+		return tl.pace
+	}
+	for _, log := range tl.locks {
+		for k := range log.holds {
+			r := tl.relianceOn(&log.holds[k], nil)
+			for _, l := range tl.leasesOf(r) {
+				if l.renewedInTime() && l.end-l.set > tl.pace && len(tl.obstacles(r, l)) == 0 {
+					tl.pace = l.end - l.set
+				}
+			}
+		}
+	}
+	if tl.pace == 0 {
+		tl.pace = length / slowestPacePart
+	}
+	return tl.pace
+}
