@@ -57,7 +57,9 @@ func (w wording) say(format string, args ...any) string {
 				words[i] = w.sender(arg)
 			}
 		case *ledger.Version:
-			words[i] = w.place(arg.Slot)
+			if words[i] = w.place(arg.Slot); arg.Field != "" {
+				words[i] = "the field " + w.value(arg.Field) + " of " + w.place(arg.Slot)
+			}
 		case *history.Event:
 			words[i] = w.t.c.Name(arg.Process) + "'s " + w.t.method(w.Invocation(w.Op(arg)))
 		}
@@ -116,6 +118,8 @@ func (w wording) ofData() string {
 	switch w.Fact {
 	case cause.Wrote:
 		return w.say("%s wrote %s at %s", e, e.Written(v.Key), e.Time)
+	case cause.LastWrote:
+		return w.say("%s wrote %s, which has no TTL, at %s, and no write followed before %s", e, v, e.Time, w.To)
 	case cause.Deleted:
 		return w.say("%s deleted %s at %s%s, which %s had written", e, w.item(), e.Time, w.elsewhere(), w.Other) +
 			w.sentEarly()
@@ -153,6 +157,9 @@ func (w wording) ofData() string {
 	case cause.Present:
 		return w.say("%s, which %s had written, still existed at %s", w.item(), w.Other, w.To)
 	case cause.Gone:
+		if e.IsRequest() {
+			return w.say("%s deleted %s at %s", e, v, e.Time)
+		}
 		return w.say("%s was gone at %s", v, e.Time)
 	}
 	return ""
@@ -178,10 +185,15 @@ func (w wording) ofLeftovers() string {
 			return w.say("%s, which no client had written, stayed until %s", w.item(), until) + w.elsewhere()
 		}
 		original := w
-		if original.Value = e.Written(v.Key); original.Value.Store != v.Store {
+		if original.Value = e.Written(v.Key); original.Value.Store != v.Store || w.Member != "" && !v.By.IsRequest() {
 			return w.say("%s wrote %s at %s, and its copy on %s stayed until %s", e, original.item(), e.Time, v.Store, until)
 		}
 		return w.say("%s wrote %s at %s, and it stayed until %s", e, w.item(), e.Time, until) + w.elsewhere()
+	case cause.Prolonged:
+		if w.Count == 1 {
+			return w.say("%s renewed it at %s", e, e.Time)
+		}
+		return w.say("it was renewed %d times %s, last by %s at %s", w.Count, quantity.Span(w.From, w.To), e, e.Time)
 	case cause.NoTTL:
 		if v.IsNode() {
 			return "the node is persistent"
@@ -228,7 +240,7 @@ func (w wording) ofCalls() string {
 		return w.say("it had been called at %s", w.From)
 	case cause.WaitsAt:
 		if e == nil {
-			return w.say("a goroutine that the acquire had started was waiting at %s", Source(w.Clause.Source))
+			return w.say("a background goroutine of the lock was waiting at %s", Source(w.Clause.Source))
 		}
 		return w.say("%s was waiting at %s when the run ended", e, Source(w.Clause.Source))
 	case cause.Crashed:

@@ -246,6 +246,8 @@ func (d *dataLog) serverStep(e *ledger.Entry, s *ranked) {
 		switch key := d.short(v.Key); {
 		case v.Exists() && v.Store == "":
 			changes = append(changes, key+" exists now")
+		case v.Exists() && e.Kind == evidence.Expired:
+			changes = append(changes, "a field of "+key+" expires, which leaves "+d.value(v.Value.Data))
 		case v.Exists():
 			changes = append(changes, key+" is now "+d.value(v.Value.Data))
 		case e.Kind == evidence.Expired && v.Store != "":

@@ -79,6 +79,10 @@ func lifetime(v *ledger.Version, at time.Duration) string {
 		return "ephemeral"
 	case v.Store == "":
 		return "persistent"
+	case v.Leased() != v:
+		return "field " + lifetime(v.Leased(), at)
+	case v.Value.Deadline == 0 && v.Value.Written != 0:
+		return "some fields have a TTL"
 	case v.Value.Deadline == 0:
 		return "no TTL"
 	case at-v.By.Time <= onTime:

@@ -26,7 +26,7 @@ func failureOf(t task, outcome *runner.Outcome, one *Tally) (f failure, fails bo
 	if i := slices.IndexFunc(one.Defects, func(d Defect) bool { return d.Property != Leaks }); i >= 0 {
 		d := one.Defects[i]
 		f.name, f.property = d.Name, d.Property
-		return f, !slices.Contains(t.Accepted, d.Name) && !slices.Contains(t.Inherited, d.Formerly)
+		return f, !t.accepts(d)
 	}
 	choice, shows := outcome.Find(t.Until...)
 	f.property = choice.Property

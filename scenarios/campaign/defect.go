@@ -22,6 +22,8 @@ type Defect struct {
 	Signature string `json:"signature,omitempty"`
 	// Formerly is the name that an earlier release gave such a seed, if that was a different one.
 	Formerly string `json:"formerly,omitempty"`
+	// Previously is the name that 136acdfb gave it, if the name or the signature was a different one.
+	Previously string `json:"previously,omitempty"`
 	tally.First
 	Hash     uint64           `json:"hash,omitempty"`
 	Property checker.Property `json:"property"`        // whose violation gave the name
@@ -37,7 +39,7 @@ type Defect struct {
 func newDefect(d cause.Defect, seed uint64, p checker.Property) Defect {
 	return Defect{
 		Name: d.Name, About: d.About, Source: d.Site(), First: tally.First{Seed: seed}, Property: p, Seeds: 1,
-		Properties: []checker.Property{p}, Signature: d.Signature, Formerly: d.Formerly,
+		Properties: []checker.Property{p}, Signature: d.Signature, Formerly: d.Formerly, Previously: d.Previously,
 	}.withVariant()
 }
 
@@ -112,7 +114,8 @@ func (row *Row) Accepts(name string) bool {
 // signatures can be compared only over all rows of the lock.
 func (row *Row) AcceptsVariant(d Defect) bool {
 	return slices.ContainsFunc(row.Accepted, func(k KnownDefect) bool {
-		return k.Name == d.Name || accepted.Inherits(k.KnownDefect, d.Formerly)
+		return k.Name == d.Name || accepted.Corrected(k.KnownDefect, d.Previously) ||
+			accepted.Inherits(k.KnownDefect, d.Formerly)
 	})
 }
 

@@ -50,7 +50,13 @@ func (t task) part(from, to int) task {
 
 // goesOnAfter reports whether the seeds that follow one with a defect are still wanted.
 func (t task) goesOnAfter(d Defect) bool {
-	return t.Named && (t.Until == nil || slices.Contains(t.Accepted, d.Name) || slices.Contains(t.Inherited, d.Formerly))
+	return t.Named && (t.Until == nil || t.accepts(d))
+}
+
+// accepts is Row.AcceptsVariant in a worker.
+func (t task) accepts(d Defect) bool {
+	return slices.Contains(t.Accepted, d.Name) || slices.Contains(t.Accepted, d.Previously) ||
+		slices.Contains(t.Inherited, d.Formerly)
 }
 
 // strategyOf is the strategy with which a seed is run: always the same, whatever other seeds are.

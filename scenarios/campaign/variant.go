@@ -7,13 +7,14 @@ import (
 	"github.com/picklock-dev/picklock/checker/tally"
 )
 
-// Variant counts the seeds of a [Defect] that share a signature, a former name and a source line. Its fields mean what
+// Variant counts the seeds of a [Defect] that share a signature, former names and a source line. Its fields mean what
 // those of Defect do.
 type Variant struct {
-	Signature string `json:"signature,omitempty"`
-	Formerly  string `json:"formerly,omitempty"`
-	Source    string `json:"source,omitempty"`
-	About     string `json:"about"`
+	Signature  string `json:"signature,omitempty"`
+	Formerly   string `json:"formerly,omitempty"`
+	Previously string `json:"previously,omitempty"`
+	Source     string `json:"source,omitempty"`
+	About      string `json:"about"`
 	tally.First
 	Hash       uint64             `json:"hash,omitempty"`
 	Property   checker.Property   `json:"property"`
@@ -25,7 +26,7 @@ type Variant struct {
 func (d Defect) withVariant() Defect {
 	d.Variants = []Variant{{
 		Signature: d.Signature, Formerly: d.Formerly, Source: d.Source, About: d.About, First: d.First, Hash: d.Hash,
-		Property: d.Property, Seeds: d.Seeds, Properties: d.Properties,
+		Property: d.Property, Seeds: d.Seeds, Properties: d.Properties, Previously: d.Previously,
 	}}
 	return d
 }
@@ -39,7 +40,7 @@ func (d Defect) Split() (parts []Defect) {
 		parts = append(parts, Defect{
 			Name: d.Name, Crash: d.Crash, Signature: v.Signature, Formerly: v.Formerly, Source: v.Source, About: v.About,
 			First: v.First, Hash: v.Hash, Property: v.Property, Seeds: v.Seeds, Properties: v.Properties,
-			Variants: []Variant{v},
+			Previously: v.Previously, Variants: []Variant{v},
 		})
 	}
 	return parts
@@ -49,7 +50,8 @@ func (d Defect) Split() (parts []Defect) {
 func joinVariants(all, next []Variant) []Variant {
 	for _, v := range next {
 		i := slices.IndexFunc(all, func(known Variant) bool {
-			return known.Signature == v.Signature && known.Formerly == v.Formerly && known.Source == v.Source
+			return known.Signature == v.Signature && known.Formerly == v.Formerly && known.Source == v.Source &&
+				known.Previously == v.Previously
 		})
 		if i < 0 {
 			v.Properties = slices.Clone(v.Properties)

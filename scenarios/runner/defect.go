@@ -13,7 +13,7 @@ import (
 // Defect picks the violation that names a failing run, among the properties that count; nil counts all. It is the
 // first whose cause has a name, or else the first. The run must have had a full trace.
 func (o *Outcome) Defect(counts func(checker.Property) bool) (choice Choice, found bool) {
-	name, former := o.namer(), ""
+	name, former, previous := o.namer(), "", cause.Defect{}
 	candidates := cause.Candidates(o.Verdicts, counts, cause.MostCandidates)
 	for _, v := range candidates {
 		next := name(v)
@@ -24,9 +24,16 @@ func (o *Outcome) Defect(counts func(checker.Property) bool) (choice Choice, fou
 		if was := cmp.Or(next.Defect.Formerly, next.Defect.Name); !found || !cause.HasCause(former) && cause.HasCause(was) {
 			former = was
 		}
-		if found = true; cause.HasCause(choice.Defect.Name) && cause.HasCause(former) {
+		if !found || !cause.HasCause(previousName(previous)) && cause.HasCause(previousName(next.Defect)) {
+			previous = next.Defect
+		}
+		found = true
+		if cause.HasCause(choice.Defect.Name) && cause.HasCause(former) && cause.HasCause(previousName(previous)) {
 			break
 		}
+	}
+	if previous != choice.Defect {
+		choice.Defect.Previously = previousName(previous)
 	}
 	if found && !slices.ContainsFunc(candidates, cause.Violated.WasReported) {
 		former = cause.Unreported
@@ -36,6 +43,8 @@ func (o *Outcome) Defect(counts func(checker.Property) bool) (choice Choice, fou
 	}
 	return choice, found
 }
+
+func previousName(d cause.Defect) string { return cmp.Or(d.Previously, d.Name) }
 
 func (o *Outcome) findDefect(w Wanted) (Choice, bool) {
 	name := o.namer()

@@ -175,9 +175,15 @@ func (w writeWatcher) effect(machine *redis.Machine, server int, e redis.Execute
 		if w.expiries[k] = expiry; !exists {
 			delete(w.expiries, k)
 		}
+		state.Leased = state.Leased && !deletesFields(e)
 		effect.Keys = append(effect.Keys, state)
 	}
 	return effect
+}
+
+// deletesFields reports whether a command does. The hash may then end sooner, although nobody has set a TTL.
+func deletesFields(e redis.Executed) bool {
+	return strings.EqualFold(e.Args[0], "HDEL") || strings.EqualFold(e.Args[0], "HGETDEL")
 }
 
 // date tells the calls that a request can be of what it did to lock keys. Where those are not known, all keys count as

@@ -19,7 +19,7 @@ type Stored struct {
 	// Value is its content as text. Members are the value of a string, or the fields or members of a collection.
 	Value   string
 	Members []string
-	// Deadline is its expiry in Unix milliseconds; 0 = none.
+	// Deadline is its expiry in Unix milliseconds; 0 = none. A hash also expires with its last field.
 	Deadline int64
 }
 
@@ -32,7 +32,7 @@ func (m *Machine) Contents() map[string]Stored {
 		}
 		for _, key := range db.Keys() {
 			s := Stored{Value: valueText(db, key)}
-			switch s.Deadline, _ = m.deadline(db, key); db.Type(key) {
+			switch s.Deadline = m.lastMillisecond(db, key); db.Type(key) {
 			case "list":
 				members, _ := db.List(key)
 				s.Members = append(s.Members, members...)
@@ -57,8 +57,7 @@ func (m *Machine) Contents() map[string]Stored {
 func (m *Machine) Expiry(key string) (deadline int64, exists bool) {
 	for _, db := range m.dbs[:databases] {
 		if db != nil && db.Exists(key) {
-			deadline, _ = m.deadline(db, key)
-			return deadline, true
+			return m.lastMillisecond(db, key), true
 		}
 	}
 	return 0, false

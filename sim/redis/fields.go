@@ -1,6 +1,8 @@
 package redis
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +15,31 @@ import (
 func (s *server) fieldDeadline(db *miniredis.RedisDB, key, field string) (millis int64, expires bool) {
 	remaining := db.HTTL(key, field)
 	return s.clock.base + int64((remaining-tick)/time.Millisecond), remaining != 0
+}
+
+// fieldDeadlines has the fields of a key that expire, and reports whether all do.
+func (s *server) fieldDeadlines(db *miniredis.RedisDB, key string) (deadlines map[string]int64, all bool) {
+	if !s.clock.fieldExpiry {
+		return nil, false
+	}
+	fields, _ := db.HKeys(key)
+	deadlines = map[string]int64{}
+	for _, field := range fields {
+		if deadline, expires := s.fieldDeadline(db, key, field); expires {
+			deadlines[field] = deadline
+		}
+	}
+	return deadlines, len(fields) > 0 && len(deadlines) == len(fields)
+}
+
+// lastMillisecond is when a key ends by itself: at its deadline, or with its last field. 0 = never.
+func (s *server) lastMillisecond(db *miniredis.RedisDB, key string) int64 {
+	deadline, _ := s.deadline(db, key)
+	if fields, all := s.fieldDeadlines(db, key); all {
+		last := slices.Max(slices.Sorted(maps.Values(fields)))
+		return min(last, cmp.Or(deadline, last))
+	}
+	return deadline
 }
 
 // expireFields is the part of rebase for the fields of one key.

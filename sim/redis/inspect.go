@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"iter"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -21,8 +22,10 @@ type Key struct {
 	// Text is a string's value, or a collection's members for display.
 	Text    string
 	Members []Member
-	// Deadline is in Unix milliseconds, 0 if there is none.
+	// Deadline is in Unix milliseconds, 0 if there is none. A hash also expires with its last field.
 	Deadline int64
+	// FieldDeadlines has the fields of a hash that have a TTL of their own.
+	FieldDeadlines map[string]int64
 }
 
 // Member is an element of a list or set, a field of a hash with its value, a member of a sorted set with its score, or
@@ -38,7 +41,8 @@ func (m *Machine) InspectKeys(visit func(Key)) (millis int64) {
 		}
 		for _, key := range db.Keys() {
 			k := Key{Name: keyOf{i, key}.name(), Type: db.Type(key), Text: valueText(db, key), Members: membersOf(db, key)}
-			k.Deadline, _ = m.deadline(db, key)
+			k.Deadline = m.lastMillisecond(db, key)
+			k.FieldDeadlines, _ = m.fieldDeadlines(db, key)
 			visit(k)
 		}
 	}
@@ -92,7 +96,20 @@ func valueText(db *miniredis.RedisDB, key string) string {
 		value, _ := db.Get(key)
 		return value
 	}
-	members := membersOf(db, key)
+	return membersText(kind, membersOf(db, key))
+}
+
+// WithoutFields is a hash as it will be once the fields have expired whose deadlines are up to the given one.
+func (k Key) WithoutFields(deadline int64) Key {
+	k.Members = slices.DeleteFunc(slices.Clone(k.Members), func(m Member) bool {
+		own, expires := k.FieldDeadlines[m.Name]
+		return expires && own <= deadline
+	})
+	k.Text = membersText(k.Type, k.Members)
+	return k
+}
+
+func membersText(kind string, members []Member) string {
 	items := make([]string, len(members))
 	for i, m := range members {
 		if items[i] = legible(m.Name); kind == "hash" || kind == "zset" {

@@ -95,7 +95,7 @@ var (
 func (r row) checkWording(t *testing.T, res *result) {
 	t.Helper()
 	if !res.violated || r.design.guest != nil ||
-		!slices.ContainsFunc(slices.Concat(names, misleading, boundaryRows), func(x row) bool {
+		!slices.ContainsFunc(slices.Concat(names, misleading, boundaryRows, subjectRows), func(x row) bool {
 			return x.name() == r.name()
 		}) {
 		return

@@ -4,7 +4,8 @@ import "slices"
 
 // rules are the rows for limitations, allowances, probes, warnings and past false alarms.
 var rules = slices.Concat(limitationRows, allowanceRows, probeRows, warningRows, falseAlarmRows,
-	excusedAnswerRows, excuseRows, bareRows, serverRows, ownAlarmRows, marginRows, unwrittenRows, boundaryRows)
+	excusedAnswerRows, excuseRows, bareRows, serverRows, ownAlarmRows, marginRows, unwrittenRows, boundaryRows,
+	subjectRows)
 
 // Workloads that several of them share.
 var (

@@ -25,6 +25,7 @@ var tickets = &design{
 		"watches-absent",   // a waiter waits for a predecessor that is gone
 		"ignores-deletion", // a waiter waits for another type of event
 		"leaves-and-waits", // a waiter whose predecessor is gone removes its own ticket, and waits without a watch
+		"yields-to-self",   // a waiter behind a ticket of its own machine removes its own, and waits without a watch
 		"one-session",      // a handle refuses to work in a new session
 		"empties-queue",    // the cleanup after a release removes all tickets
 	},
@@ -168,6 +169,12 @@ func (q *ticketQueue) predecessor(names []string, place int) string {
 
 // watch returns when it is time to list the queue again.
 func (q *ticketQueue) watch(ctx context.Context, t *ticket, name string) error {
+	if q.bug == "yields-to-self" && strings.HasPrefix(name, q.machine+"-") {
+		if exists, _, _ := q.conn.Exists(q.dir + "/" + name); exists && q.leave(t) == nil {
+			<-ctx.Done()
+			return ctx.Err()
+		}
+	}
 	exists, _, events, err := q.conn.ExistsW(q.dir + "/" + name)
 	switch {
 	case err != nil:

@@ -3,6 +3,7 @@ package verify
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -46,9 +47,33 @@ func newClaim(tl *checker.Timeline, log *evidence.Log, clause cause.Clause) clai
 	}
 	if v := clause.Value; v != nil {
 		c.by, c.store, c.key = v.By.Entry, v.Store, v.Key
+		if v.Field != "" {
+			c.narrow(v.Field)
+		}
 		c.made = change(c.by, c.key)
 	}
 	return c
+}
+
+// narrow replaces the record by a copy in which one field stands for the clause's hash.
+func (c *claim) narrow(field string) {
+	log := *c.log
+	log.Entries = slices.Clone(log.Entries)
+	for i := range log.Entries {
+		e := &log.Entries[i]
+		e.Changes = slices.Clone(e.Changes)
+		for k, x := range e.Changes {
+			if x.Key == c.key {
+				e.Changes[k].Before, e.Changes[k].After = x.Before.Field(field), x.After.Field(field)
+			}
+		}
+	}
+	for _, cited := range []**evidence.Entry{&c.request, &c.other, &c.by} {
+		if i := c.position(*cited); i >= 0 {
+			*cited = &log.Entries[i]
+		}
+	}
+	c.log = &log
 }
 
 // refute says why the clause is not true; "" if it is.
@@ -72,7 +97,7 @@ func (c claim) refute() (why string) {
 		return "nothing checks this fact"
 	case c.Event != nil && c.event(func(e *history.Event) bool { return e == c.Event }) == nil:
 		return "it cites an event that is not in the history"
-	case c.Value != nil && (c.made.Key == "" || c.made.Store != c.store || c.made.After != c.Value.Value):
+	case c.Value != nil && (c.made.Key == "" || c.made.Store != c.store || !reflect.DeepEqual(c.made.After, c.Value.Value)):
 		return "its value is not what the entry left"
 	case !c.hasRole():
 		return "the request or call was not made for the role " + string(c.Role)

@@ -21,7 +21,14 @@ var checks = map[cause.Fact]func(claim) bool{
 		return c.request == c.by && isRequest(c.by) && c.made.After != nil && c.writtenByOther(c.made.Before) &&
 			(c.request.Call != c.other.Call || c.request.Call == 0)
 	},
-	cause.TTLSet: func(c claim) bool { return c.request == c.by && setsTTL(c.made) },
+	cause.TTLSet: func(c claim) bool { return c.request == c.by && setsTTL(c.made) && c.made.After.Deadline != 0 },
+	cause.LastWrote: func(c claim) bool {
+		return c.request == c.by && c.made.After.Deadline == 0 && c.valueAt(c.store, c.key, c.To-1) == c.made.After
+	},
+	cause.Prolonged: func(c claim) bool {
+		all := c.prolonging(c.From, c.To)
+		return c.request == c.by && len(all) == c.Count && all[len(all)-1] == c.request
+	},
 	cause.TTLKept: func(c claim) bool {
 		return c.Event.Type == history.OK && !slices.ContainsFunc(c.requests(c.Event), func(e *evidence.Entry) bool {
 			return setsTTL(change(e, c.key))
@@ -69,8 +76,8 @@ var checks = map[cause.Fact]func(claim) bool{
 	},
 	cause.Reappeared: func(c claim) bool {
 		deleted := change(c.other, c.key)
-		return c.by.Kind == evidence.Restored && c.made.After != nil && isRequest(c.other) && deleted.Before != nil &&
-			deleted.After == nil
+		return c.by.Kind == evidence.Restored && holds(c.made.After, c.Member) && isRequest(c.other) &&
+			holds(deleted.Before, c.Member) && !holds(deleted.After, c.Member)
 	},
 	cause.Unbalanced: func(c claim) bool {
 		sum := 0

@@ -22,7 +22,12 @@ func Outcome(o *runner.Outcome) error {
 	}
 	data := cause.Join(o.Timeline, o.Timeline.Header.Lock, o.Evidence)
 	for _, v := range cause.Candidates(o.Verdicts, nil, cause.MostCandidates) {
-		if err := Cause(o.Timeline, o.Evidence, data.Explain(v.Violation).Clauses); err != nil {
+		c := data.Explain(v.Violation)
+		err := Cause(o.Timeline, o.Evidence, c.Clauses)
+		if err == nil {
+			err = Headline(o.Timeline, o.Evidence, v.Violation, c)
+		}
+		if err != nil {
 			all = append(all, fmt.Errorf("the cause of %q: %w", v.Violation.Text, err))
 		}
 	}

@@ -119,3 +119,21 @@ func (c claim) renewerEnded() bool {
 		return len(g.Stack) > 0 && (g.Call == 0 || g.Call == c.invocation(c.Event).Index)
 	})
 }
+
+// prolonging lists the requests that postponed the expiry of the clause's key in a period, while it existed.
+func (c claim) prolonging(from, to time.Duration) (all []*evidence.Entry) {
+	reached := false
+	for _, e := range c.entries() {
+		reached = reached || e == c.by
+		switch x := change(e, c.key); {
+		case x.Key == "" || x.Store != c.store:
+		case x.After == nil && reached:
+			return all
+		case x.After == nil || x.Before == nil:
+			all = nil
+		case isRequest(e) && from <= e.Time && e.Time <= to && x.After.Deadline > x.Before.Deadline:
+			all = append(all, e)
+		}
+	}
+	return all
+}

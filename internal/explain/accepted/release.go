@@ -48,19 +48,26 @@ func Inherits(entry impl.KnownDefect, formerly string) bool {
 	return predatesSignatures(entry) && entry.Name == formerly
 }
 
+// Corrected reports whether an entry accepts a seed whose cause has been corrected since 136acdfb, which gave it the
+// name previously. The seed's signature is that of another request now, and is not compared.
+func Corrected(entry impl.KnownDefect, previously string) bool { return entry.Name == previously }
+
 // CountsSeed reports whether a seed with that former name counts against an entry's limit. It does not if the entry's
 // release may have lacked the check that fails it.
 func CountsSeed(entry impl.KnownDefect, formerly string) bool {
 	return !predatesSignatures(entry) || formerly != cause.Unreported
 }
 
-// Owner names the entry for which a seed counts. If both its name and its former name are accepted without signatures,
+// Owner names the entry for which a seed counts. If both its name and an earlier one are accepted,
 // either may be right, and preferFormer decides.
 func Owner(entries []impl.KnownDefect, seed cause.Defect, preferFormer bool) string {
-	inherits := func(k impl.KnownDefect) bool { return Inherits(k, seed.Formerly) }
-	claims := func(k impl.KnownDefect) bool {
-		return k.Name == seed.Name && Covers(k, seed.Signature) && (!predatesSignatures(k) || !preferFormer)
+	named := func(k impl.KnownDefect) bool { return k.Name == seed.Name && Covers(k, seed.Signature) }
+	if slices.ContainsFunc(entries, func(k impl.KnownDefect) bool { return Corrected(k, seed.Previously) }) &&
+		(preferFormer || !slices.ContainsFunc(entries, named)) {
+		return seed.Previously
 	}
+	inherits := func(k impl.KnownDefect) bool { return Inherits(k, seed.Formerly) }
+	claims := func(k impl.KnownDefect) bool { return named(k) && (!predatesSignatures(k) || !preferFormer) }
 	if slices.ContainsFunc(entries, inherits) && !slices.ContainsFunc(entries, claims) {
 		return seed.Formerly
 	}

@@ -42,9 +42,9 @@ type Cause struct {
 	Clauses []Clause
 	// Kind is the row whose condition the clauses satisfy; nil if there is none.
 	Kind *Kind
-	// Source is the line of the lock to look at first. Signature and Formerly are those of [Defect].
-	Source              evidence.Frame
-	Signature, Formerly string
+	// Source is the line of the lock to look at first. The strings are those of [Defect].
+	Source                          evidence.Frame
+	Signature, Formerly, Previously string
 
 	// shown are the writes of the holders, which a counterexample needs although no clause may cite them.
 	shown []*ledger.Entry
@@ -90,6 +90,8 @@ type analysis struct {
 	firstSleeper      []Clause
 	unrenewedHold     *ledger.Grant
 	fenceInOtherReply bool
+	// See corrects.
+	asReleased, corrected bool
 }
 
 // finder lists the facts of one way in which a violation comes about; nil if the ledger does not show that way.
@@ -98,7 +100,16 @@ type finder func() []Clause
 // Explain finds the cause of a violation.
 func (d *Data) Explain(v checker.Violation) Cause {
 	a := &analysis{Data: d, v: v, at: StateTime(v)}
-	c := Cause{Clauses: a.find()}
+	c := a.explain()
+	if a.corrected {
+		c.inherit(d.ExplainAsReleased(v))
+	}
+	c.inheritFromField()
+	return c
+}
+
+func (a *analysis) explain() Cause {
+	d, c := a.Data, Cause{Clauses: a.find()}
 	if c.Clauses == nil && d.header.Opaque {
 		c.Clauses = d.subject.fallback(a)
 	}

@@ -31,6 +31,7 @@ type Fact string
 // Facts about the servers' data. Value is the version that the change has made.
 const (
 	Wrote          Fact = "wrote"           // Request wrote Value
+	LastWrote      Fact = "last-wrote"      // Request wrote Value, which has no TTL and was not written again before To
 	Deleted        Fact = "deleted"         // Request deleted what Other had written; the same on Count more servers
 	Changed        Fact = "changed"         // Request changed the data or TTL of what Other had written
 	TTLSet         Fact = "ttl-set"         // Request gave Value its TTL
@@ -44,9 +45,10 @@ const (
 	Present        Fact = "present"         // Value or its Member, which Other had written, existed at To
 	Gone           Fact = "gone"            // the key or node ceased to exist
 	Stayed         Fact = "stayed"          // Request wrote Value or its Member, and that existed until To; 0 = the end
+	Prolonged      Fact = "prolonged"       // Request is the last of Count that postponed the expiry from From to To
 	NoTTL          Fact = "no-ttl"          // Value has no TTL, or is a persistent node
 	AmongEphemeral Fact = "among-ephemeral" // Value is a persistent node, and ephemeral ones existed at To
-	Reappeared     Fact = "reappeared"      // no client created Value, whose original Other had deleted
+	Reappeared     Fact = "reappeared"      // no client created Value or its Member, whose original Other had deleted
 	Unbalanced     Fact = "unbalanced"      // from Request on up to To, its thread changed Value's size by Count
 	CounterFell    Fact = "counter-fell"    // Request found a counter below what Other had left it at
 )
@@ -73,7 +75,7 @@ const (
 	Held         Fact = "held"          // the hold that the acquire began lasted until To at least
 	Deadline     Fact = "deadline"      // Event has the holder's deadline
 	Waited       Fact = "waited"        // the call had been made at From
-	WaitsAt      Fact = "waits-at"      // the call, or without Event a goroutine that it started, waits at Source at To
+	WaitsAt      Fact = "waits-at"      // the call, or without Event a goroutine of the lock, waits at Source at To
 	Crashed      Fact = "crashed"       // Event is a crash
 	LossSignal   Fact = "loss-signal"   // Event is a loss signal
 	Aborted      Fact = "aborted"       // Event is a failure of the lock's code, in a call with Role

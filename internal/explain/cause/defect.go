@@ -25,6 +25,8 @@ type Defect struct {
 	Signature string `json:",omitempty"`
 	// Formerly is the name that an earlier release gave such a seed, if that was a different one.
 	Formerly string `json:",omitempty"`
+	// Previously is the name that 136acdfb gave it, if the name or the signature was a different one.
+	Previously string `json:",omitempty"`
 }
 
 // Site renders the source as "lock.go:45", and an unknown one as "".
@@ -43,12 +45,15 @@ func (c Cause) Defect(p checker.Property, v checker.Violation) Defect {
 	if c.Kind != nil {
 		d.Name, d.About = c.Kind.nameIn(class), c.Kind.About
 	}
-	if i := slices.IndexFunc(table, func(k *Kind) bool { return k.Name == c.Formerly }); i >= 0 {
-		d.Formerly = table[i].nameIn(class)
-	} else if c.Formerly == unknown {
-		d.Formerly = unnamed
+	inClass := func(name string) string {
+		if i := slices.IndexFunc(table, func(k *Kind) bool { return k.Name == name }); i >= 0 {
+			return table[i].nameIn(class)
+		} else if name == unknown {
+			return unnamed
+		}
+		return ""
 	}
-	if d.Formerly == d.Name {
+	if d.Formerly, d.Previously = inClass(c.Formerly), inClass(c.Previously); d.Formerly == d.Name {
 		d.Formerly = ""
 	}
 	return d

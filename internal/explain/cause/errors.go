@@ -115,7 +115,7 @@ func (a *analysis) lossBefore(op, won int) []Clause {
 		if e.Kind != evidence.Expired || e.Time < since || e.Time > a.Result(op).Time {
 			continue
 		}
-		if e.Client == call.Node {
+		if e.Client == call.Node && !a.corrects(e.Orphaned) {
 			return []Clause{a.of(SessionExpired, e)}
 		}
 		for _, v := range e.Versions {
@@ -165,7 +165,7 @@ func (a *analysis) refusedForLeftover() []Clause {
 		return nil
 	}
 	requests := a.Requests(a.Op(refusal))
-	for _, v := range a.State(a.at) {
+	for _, v := range a.current() {
 		writer := v.Writer
 		if !writer.IsRequest() || writer.Op == none || !ledger.Acquires(a.Invocation(writer.Op)) || a.inUse(writer) ||
 			!slices.ContainsFunc(requests, func(e *ledger.Entry) bool { return e.Number > writer.Number && e.Mentions(v.Key) }) {

@@ -164,7 +164,7 @@ func (a *analysis) formerRenewal(holder *ledger.Grant, set *ledger.Version) stri
 			(slices.Contains([]string{e.Node, f.From, f.To}, own) ||
 				!slices.ContainsFunc([]string{e.Node, f.From, f.To}, a.IsClient))
 	})
-	all, renewer := a.renewals(holder, set), a.renewer(holder)
+	all, renewer := a.renewals(holder, set), a.renewer(holder, set)
 	inTime := ledger.Filter(all, func(e *ledger.Entry) bool { return e.Sent < due })
 	tried := ledger.Last(ledger.Filter(all, func(e *ledger.Entry) bool { return e.Sent <= a.at }))
 	goesOn := a.has(renewer, WaitsAt) || slices.ContainsFunc(all, func(e *ledger.Entry) bool { return e.Sent > a.at }) ||

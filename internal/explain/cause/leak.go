@@ -19,6 +19,13 @@ func (a *analysis) leaked() []Clause {
 	return key()
 }
 
+// current is the data in the middle of the violation, without what only a former primary has.
+func (a *analysis) current() []*ledger.Version {
+	return slices.DeleteFunc(a.State(a.at), func(v *ledger.Version) bool {
+		return a.corrects(a.Superseded(v.Store, a.at))
+	})
+}
+
 // leakedOnMinority finds a leftover that matters because other servers are unavailable.
 func (a *analysis) leakedOnMinority() []Clause {
 	if a.Log.Servers < 2 {
@@ -29,7 +36,7 @@ func (a *analysis) leakedOnMinority() []Clause {
 
 // leakedKey finds a lock key that outlasted most of the wait on at least half of some servers.
 func (a *analysis) leakedKey(servers int) []Clause {
-	obstacles := a.LockKeys(ledger.Filter(a.State(a.at), a.obstructs))
+	obstacles := a.LockKeys(ledger.Filter(a.current(), a.obstructs))
 	if len(obstacles) == 0 || 2*len(obstacles) < servers {
 		return nil
 	}
@@ -41,6 +48,9 @@ func (a *analysis) leakedKey(servers int) []Clause {
 		return nil // it is not the lock, or nobody knows which key is
 	case !a.Mutex && v.Writer != v.Created.By:
 		return nil // the last writer of a shared key need not be the one that leaked it
+	}
+	if field := v.Leased(); a.corrects(field != v && v.Value.Deadline == 0) {
+		v = field
 	}
 	clauses := a.leftover(v, v.Writer)
 	clauses[0].Count = len(same) - 1
@@ -124,15 +134,15 @@ func (a *analysis) leakedNode() []Clause {
 // leftInQueue finds a member of a collection, such as a place in line or a permit, that outlasted most of the wait
 // although its owner had left. For a lock that is not a mutex it finds such keys, too.
 func (a *analysis) leftInQueue() []Clause {
-	for _, v := range a.State(a.at) {
+	for _, v := range a.current() {
 		if v.IsNode() || !slices.ContainsFunc(a.Entries[v.Created.By.Number:], func(e *ledger.Entry) bool {
 			return e.Time >= a.v.From && a.waits(e) && e.Mentions(v.Key)
 		}) {
 			continue
 		}
 		for _, m := range v.Members() {
-			if added, gone := v.Span(m.Name); (gone == nil || a.lasts(added.By.Time, gone.By.Time)) && a.stale(added, m.Name) {
-				return append([]Clause{a.stayed(added, m.Name, added.By)}, a.writerEnd(added, added.By)...)
+			if clauses := a.leftMember(v, m.Name); clauses != nil {
+				return clauses
 			}
 		}
 		if w := v.Writer; !a.Mutex && !v.Value.Collection && w == v.Created.By && a.Failed(w.Op) && a.MayBeLock(v) &&
@@ -143,14 +153,35 @@ func (a *analysis) leftInQueue() []Clause {
 	return nil
 }
 
-// stale reports whether the acquire that added a member is over, and no waiter or holder has presented it since.
+// leftMember explains a member that outlasted most of the wait; nil if it did not, or if somebody still needs it.
+func (a *analysis) leftMember(v *ledger.Version, member string) []Clause {
+	added, gone := v.Span(member)
+	if gone != nil && !a.lasts(added.By.Time, gone.By.Time) {
+		return nil
+	}
+	if origin := a.Origin(added, member); a.corrects(origin != added) {
+		stayed := a.stayed(added, member, origin.By)
+		if _, end := origin.Span(member); end != nil && end.By.IsRequest() && end.By.Time <= a.at &&
+			a.unclaimed(origin.By, member) {
+			return []Clause{stayed, {Fact: Reappeared, Value: added, Member: member, Other: end.By}}
+		} else if a.stale(origin, member) {
+			return append([]Clause{stayed}, a.writerEnd(origin, origin.By)...)
+		}
+	} else if a.stale(added, member) {
+		return append([]Clause{a.stayed(added, member, added.By)}, a.writerEnd(added, added.By)...)
+	}
+	return nil
+}
+
+// stale reports whether a member is unclaimed. Outside the lock keys, what a completed hold leaves may be statistics.
 func (a *analysis) stale(added *ledger.Version, member string) bool {
 	w := added.By
+	return (!a.Succeeded(w.Op) || a.MayBeLock(added) || a.Crash(w.Process, a.at) != nil) && a.unclaimed(w, member)
+}
+
+// unclaimed reports whether the acquire that added a member is over, and no waiter or holder has presented it since.
+func (a *analysis) unclaimed(w *ledger.Entry, member string) bool {
 	if w.Op == none || !ledger.Acquires(a.Invocation(w.Op)) || !w.Names(member) {
-		return false
-	}
-	// Outside the lock keys, what a completed hold leaves may be statistics.
-	if a.Succeeded(w.Op) && !a.MayBeLock(added) && a.Crash(w.Process, a.at) == nil {
 		return false
 	}
 	return !a.inUse(w) && !slices.ContainsFunc(a.Entries[w.Number:], func(e *ledger.Entry) bool {

@@ -45,11 +45,30 @@ func (a *analysis) leftover(v *ledger.Version, writer *ledger.Entry) []Clause {
 	default:
 		if set.By.IsRequest() && overTwoLeases(a.header, &ttl) {
 			return slices.Concat(clauses, []Clause{ttl}, a.ended(a.Ending(writer, a.at)))
+		} else if prolonged := a.prolonged(v); prolonged != nil {
+			clauses = append(clauses, prolonged...)
 		} else if set.By.IsRequest() && !ledger.SameClient(set.By, writer) {
 			clauses = append(clauses, ttl) // somebody else keeps it alive
 		}
 	}
 	return append(clauses, a.writerEnd(v, writer)...)
+}
+
+// prolonged cites the last of the requests that kept a key from expiring during the violation.
+func (a *analysis) prolonged(v *ledger.Version) []Clause {
+	var last *ledger.Version
+	count := 0
+	for w := v.Created.Next; w.Exists() && w.By.Time <= a.v.To; w = w.Next {
+		if w.By.Time >= a.v.From && w.By.IsRequest() && w.Value.Deadline > w.Previous.Value.Deadline {
+			last, count = w, count+1
+		}
+	}
+	if last == nil {
+		return nil
+	}
+	c := a.on(Prolonged, last)
+	c.From, c.To, c.Count = a.v.From, a.v.To, count
+	return []Clause{c}
 }
 
 // writerEnd says what became of the call that wrote a leftover, and of its hold.

@@ -143,7 +143,7 @@ func (a *analysis) lostDuringHold() []Clause {
 	if clauses := a.interference(); clauses != nil || holder == nil || len(holder.Writes) != 1 {
 		return clauses
 	}
-	own, during := holder.Writes[0], &analysis{Data: a.Data, v: a.v, at: min(a.at, holder.End)}
+	own, during := holder.Writes[0].Leased(), &analysis{Data: a.Data, v: a.v, at: min(a.at, holder.End)}
 	end := own.End()
 	if end == nil || end.IsNode() || end.By.Kind != evidence.Expired || end.By.Time >= during.at {
 		return nil
@@ -165,7 +165,7 @@ func (a *analysis) breach(b ledger.Breach) []Clause {
 	case ledger.Removed:
 		return a.removed(b)
 	case ledger.Replaced:
-		return a.replaced(b)
+		return a.first(func() []Clause { return a.takenOver(b) }, func() []Clause { return a.replaced(b) })
 	case ledger.Revived:
 		return a.changed(b.Change)
 	case ledger.Bypassed:

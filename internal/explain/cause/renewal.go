@@ -17,7 +17,7 @@ func (a *analysis) notRenewed() []Clause {
 		return nil
 	}
 	a.at = min(a.at, max(holder.End, holder.Start))
-	own := holder.Writes[0]
+	own := a.leaseOf(holder, holder.Writes[0])
 	latest := own
 	for latest.Next.Exists() && latest.Next.By.Time <= a.at {
 		latest = latest.Next
@@ -25,22 +25,34 @@ func (a *analysis) notRenewed() []Clause {
 	if end := latest.Next; end != nil && !end.Exists() && end.By.IsRequest() && end.By.Time < a.at {
 		return a.removed(ledger.Breach{How: ledger.Removed, Holder: holder, Own: own, Change: end})
 	}
-	clauses := []Clause{a.on(TTLSet, latest.TTLSet)}
-	if missed := a.missedRenewal(holder, latest.TTLSet); missed != nil {
+	set, clauses := latest.TTLSet, []Clause{a.on(TTLSet, latest.TTLSet)}
+	if a.corrects(latest.Value.Deadline == 0) {
+		for set = latest; set != own && !a.From(set.By, holder.Process); {
+			set = set.Previous
+		}
+		clauses = []Clause{a.lastWrote(set)}
+	}
+	if missed := a.missedRenewal(holder, set); missed != nil {
 		return append(clauses, missed...)
 	}
-	if early := a.endedEarly(holder, latest.TTLSet); early != nil {
+	if early := a.endedEarly(holder, set); early != nil {
 		a.unrenewedHold = holder
 		return append(clauses, early...)
 	}
-	return append(clauses, a.unrenewed(holder, latest.TTLSet)...)
+	return append(clauses, a.unrenewed(holder, set)...)
 }
 
 // endedEarly finds a hold that ended although its last renewal had worked, and before the next one was due.
 func (a *analysis) endedEarly(holder *ledger.Grant, set *ledger.Version) []Clause {
 	e := set.By
-	if !e.Answered(holder.End) || !a.InBackground(e) || !set.Previous.Exists() || len(a.renewals(holder, set)) > 0 ||
-		holder.End-e.Sent > e.Sent-set.Previous.TTLSet.By.Sent+roundTrip {
+	if !e.Answered(holder.End) || !a.InBackground(e) || !set.Previous.Exists() || len(a.renewals(holder, set)) > 0 {
+		return nil
+	}
+	before := set.Previous
+	if before.Value.Deadline != 0 {
+		before = before.TTLSet
+	}
+	if holder.End-e.Sent > e.Sent-before.By.Sent+roundTrip {
 		return nil
 	}
 	clauses := []Clause{a.replied(e, holder.End)}
@@ -57,8 +69,9 @@ func (a *analysis) endedEarly(holder *ledger.Grant, set *ledger.Version) []Claus
 
 // renewals lists what a holder's lock sent in the background to its key after a write, until the hold ended.
 func (a *analysis) renewals(holder *ledger.Grant, set *ledger.Version) []*ledger.Entry {
+	first := firstRenewer(holder, set)
 	return ledger.Filter(a.Entries, func(e *ledger.Entry) bool {
-		return a.From(e, holder.Process) && a.InBackground(e) && (e.Op == none || e.Op >= holder.Op) &&
+		return a.From(e, holder.Process) && a.InBackground(e) && (e.Op == none || e.Op >= first) &&
 			set.By.Sent < e.Sent && e.Sent < holder.End && e.Addresses(set.Key) &&
 			(a.Log.Servers <= 1 || e.Server == set.Store)
 	})
@@ -71,7 +84,7 @@ func (a *analysis) missedRenewal(holder *ledger.Grant, set *ledger.Version) []Cl
 		return nil
 	}
 	for _, e := range a.renewals(holder, set) {
-		overdue := e.Sent >= set.By.Time+set.Value.TTL && a.hindered(holder, set)
+		overdue := e.Sent >= a.leaseEnd(set) && a.hindered(holder, set)
 		if e.Kind == evidence.Executed && e.Number > end.By.Number && e.Server == set.Store && len(e.Versions) == 0 &&
 			e.Error == "" && e.Answered(a.at) && e.Arrived+roundTrip < min(a.v.To, holder.End) &&
 			e.Time-e.Sent <= roundTrip && !overdue {
@@ -85,7 +98,7 @@ func (a *analysis) missedRenewal(holder *ledger.Grant, set *ledger.Version) []Cl
 
 // hindered reports whether a fault hit a holder's machine or its renewals while a TTL ran.
 func (a *analysis) hindered(holder *ledger.Grant, set *ledger.Version) bool {
-	until := set.By.Time + set.Value.TTL
+	until := a.leaseEnd(set)
 	return a.pause(holder, set) != nil || a.FailedConnections(a.Machine(holder.Process), set.By.Sent, until) != nil ||
 		slices.ContainsFunc(append(a.renewals(holder, set), set.By), func(e *ledger.Entry) bool {
 			return e.Sent < until && len(e.Faults) > 0
@@ -97,7 +110,7 @@ func (a *analysis) pause(holder *ledger.Grant, set *ledger.Version) *history.Eve
 	kinds := []history.FaultKind{
 		history.FaultPause, history.FaultStall, history.FaultStarveTimers, history.FaultReorderTimers,
 	}
-	return a.LastEvent(min(a.at, set.By.Time+set.Value.TTL), func(e *history.Event) bool {
+	return a.LastEvent(min(a.at, a.leaseEnd(set)), func(e *history.Event) bool {
 		return e.F == history.FaultApplied && e.Fault != nil && slices.Contains(kinds, e.Fault.Kind) &&
 			e.Node == a.Machine(holder.Process) && e.Time+e.Fault.For >= set.By.Sent
 	})
@@ -106,12 +119,12 @@ func (a *analysis) pause(holder *ledger.Grant, set *ledger.Version) *history.Eve
 // unrenewed lists what a renewing lock did, and did not do, while the TTL of its key ran out.
 func (a *analysis) unrenewed(holder *ledger.Grant, set *ledger.Version) (clauses []Clause) {
 	a.unrenewedHold = holder
-	due := min(a.at, set.By.Time+set.Value.TTL)
+	due := min(a.at, a.leaseEnd(set))
 	if end := set.End(); end != nil {
 		due = min(due, end.By.Time)
 	}
 	tried, next := a.attempts(holder, set, due)
-	waits, paused := a.renewer(holder), a.pause(holder, set)
+	waits, paused := a.renewer(holder, set), a.pause(holder, set)
 	example := a.firstRenewal(set.Key)
 	source := a.Source(tried)
 	if tried != nil && tried.IsHandshake() {
@@ -192,6 +205,9 @@ func (a *analysis) attempts(holder *ledger.Grant, set *ledger.Version, due time.
 // period cites a renewal that had come sooner than the holder then stayed without one. Timers leave no other trace of
 // having stopped.
 func (a *analysis) period(holder *ledger.Grant, set *ledger.Version, tried *ledger.Entry) []Clause {
+	if a.corrects(set.Value.Deadline == 0) {
+		return nil // no TTL dates the renewals
+	}
 	c, silent := Clause{Fact: RenewalPeriod}, set.By.Sent
 	if tried != nil {
 		c.Request, c.From, silent = tried, set.By.Sent, max(tried.Sent, tried.Arrived, tried.Reset)
@@ -214,13 +230,13 @@ func (a *analysis) period(holder *ledger.Grant, set *ledger.Version, tried *ledg
 	return []Clause{c}
 }
 
-// renewer says where a goroutine that the holder's acquire had started was waiting at the violation, or that none was
+// renewer says where a goroutine that may renew the holder's key was waiting at the violation, or that none was
 // left. It is nil if the run has not recorded the goroutines at that instant.
-func (a *analysis) renewer(holder *ledger.Grant) (clauses []Clause) {
+func (a *analysis) renewer(holder *ledger.Grant, set *ledger.Version) (clauses []Clause) {
 	for _, g := range a.Log.Background {
 		switch {
 		case g.Time != a.at || g.Machine != a.Machine(holder.Process):
-		case len(g.Stack) > 0 && (g.Call == 0 || g.Call >= a.Invocation(holder.Op).Index):
+		case len(g.Stack) > 0 && (g.Call == 0 || g.Call >= a.Invocation(firstRenewer(holder, set)).Index):
 			return []Clause{{Fact: WaitsAt, To: a.at, Source: g.Stack[len(g.Stack)-1]}} // inner frames only sleep
 		case a.Log.Spawned:
 			clauses = []Clause{{Fact: RenewerEnded, Event: a.Result(holder.Op), To: a.at}}

@@ -19,7 +19,11 @@ func (a *analysis) ungranted() []Clause {
 	if len(g.Writes) > 0 {
 		return nil
 	}
-	return a.unwritten(ledger.Breach{How: ledger.Unwritten, Rival: g})
+	clauses := a.unwritten(ledger.Breach{How: ledger.Unwritten, Rival: g})
+	if rival := a.cited(func(e *history.Event) bool { return e.Process != won.Process }); rival != nil {
+		clauses = append(clauses, a.held(a.Grant(a.Op(rival), rival.Time, a.at, a.at)))
+	}
+	return clauses
 }
 
 // foreignRenewal finds a former holder's write to a lock key that another client had written.

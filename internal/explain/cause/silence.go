@@ -12,7 +12,7 @@ import (
 )
 
 // asleep finds a waiter that sent no request for most of the violation, and tells what it had last learned.
-// A call that is still under way comes before one that has returned, and only the former can wait for a lost reply.
+// Its call must be under way. What was said of one that had returned only gives the earlier names.
 func (a *analysis) asleep() (ofReturned []Clause) {
 	for _, process := range a.v.Processes {
 		var last *ledger.Entry
@@ -30,7 +30,7 @@ func (a *analysis) asleep() (ofReturned []Clause) {
 				}
 			}
 		}
-		if last == nil || !a.waits(last) || !a.lasts(last.Sent, woke) {
+		if last == nil || !a.waits(last) || !a.lasts(last.Sent, woke) || a.corrects(!a.open(last.Op)) {
 			continue
 		}
 		clauses := a.beforeSilence(last, freed, woke)
@@ -53,7 +53,9 @@ func (a *analysis) asleep() (ofReturned []Clause) {
 // silence says that a call sent nothing after a request, and where it waits.
 func (a *analysis) silence(last *ledger.Entry, until time.Duration) []Clause {
 	c := a.of(Silent, last)
-	c.From, c.To = last.Sent, until
+	if c.From, c.To = last.Sent, until; a.Result(last.Op) != nil {
+		c.To = min(until, a.Result(last.Op).Time)
+	}
 	return append([]Clause{c}, a.waitsAt(last.Op)...)
 }
 
@@ -63,7 +65,8 @@ func (a *analysis) beforeSilence(last *ledger.Entry, freed *ledger.Version, woke
 		return lost
 	}
 	for _, e := range a.Entries[last.Number:] {
-		if e.Kind == evidence.Expired && e.Client == last.Client && e.Time <= a.at && a.open(last.Op) {
+		if e.Kind == evidence.Expired && e.Client == last.Client && e.Time <= a.at && a.open(last.Op) &&
+			!a.corrects(e.Orphaned || last.Session != 0 && last.Session != e.Session) {
 			return []Clause{a.of(SessionExpired, e)}
 		}
 	}

@@ -72,7 +72,7 @@ type Kind int
 const (
 	Executed   Kind = iota // a client's request was executed
 	Unanswered             // a client's request was lost, or still blocked at the end; Time is Sent, or Blocked
-	Expired                // keys reached their TTL, or the session of Client expired
+	Expired                // keys or fields reached their TTL, or the session of Client expired
 	Restored               // a restart or replication changed the server's data
 	External               // a third party or the server itself changed data
 	Pushed                 // the server sent Client a watch event or a message, which is in Reply
@@ -85,6 +85,10 @@ type Entry struct {
 	Kind   Kind
 	Server string
 	Client string `json:",omitempty"` // machine
+	// Session is the ZooKeeper session of an executed request, or the one that expired. Orphaned says of an expired one
+	// that the process which had opened it was dead.
+	Session  int64 `json:",omitempty"`
+	Orphaned bool  `json:",omitempty"`
 	// Call is the index in the history of the call that sent the request or started the goroutine that did; 0 = unknown.
 	Call       int64 `json:",omitempty"`
 	Direct     bool  `json:",omitempty"` // the goroutine of the call itself sent it
@@ -146,6 +150,8 @@ type Value struct {
 	Deadline  int64         `json:",omitempty"`
 	TTL       time.Duration `json:",omitempty"`
 	Ephemeral bool          `json:",omitempty"`
+	// Written is the server's clock at the write, if a field has a Deadline.
+	Written int64 `json:",omitempty"`
 	// Collection says that the key is a hash, set, sorted set, list or stream.
 	Collection bool     `json:",omitempty"`
 	Members    []Member `json:",omitempty"`
@@ -155,4 +161,23 @@ type Value struct {
 type Member struct {
 	Name  string
 	Value string `json:",omitempty"`
+	// Deadline is that of a field with a TTL of its own, as in Value.
+	Deadline int64 `json:",omitempty"`
+}
+
+// Field is a field of a hash as if it were a key; nil if the hash, which may be nil, does not have it.
+func (v *Value) Field(name string) *Value {
+	if v == nil {
+		return nil
+	}
+	for _, m := range v.Members {
+		switch {
+		case m.Name != name:
+		case m.Deadline == 0 || v.Deadline != 0 && v.Deadline < m.Deadline:
+			return &Value{Data: m.Value, Deadline: v.Deadline, TTL: v.TTL}
+		default:
+			return &Value{Data: m.Value, Deadline: m.Deadline, TTL: time.Duration(m.Deadline-v.Written) * time.Millisecond}
+		}
+	}
+	return nil
 }

@@ -42,8 +42,10 @@ type overlap struct {
 
 // Breach finds why the data of some grants did not keep them from overlapping at an instant.
 func (l *Ledger) Breach(grants []*Grant, at time.Duration) Breach {
-	switch o := (overlap{l, at}); {
-	case len(grants) < 2:
+	o := overlap{l, at}
+	switch expired := o.fieldExpired(grants); {
+	case len(grants) < 2, expired.How != 0:
+		return expired
 	case !l.Mutex:
 		return o.ofSeveral(grants)
 	case len(grants) == 2:

@@ -165,6 +165,14 @@ func (l *Ledger) Demoted(store string, instant time.Duration) bool {
 	return false
 }
 
+// Superseded reports whether a replica had been promoted in the place of a server by an instant, and no client turned
+// to that server any more. Unlike Demoted it allows for clients that took their time to leave.
+func (l *Ledger) Superseded(store string, instant time.Duration) bool {
+	return l.lastUsed[store] < instant && slices.ContainsFunc(l.Log.Failovers, func(f evidence.Failover) bool {
+		return f.From == store && f.Time <= instant && l.InUse(f.To, instant) && l.lastUsed[f.To] > l.lastUsed[store]
+	})
+}
+
 // Spread reports whether clients have used more than one server.
 func (l *Ledger) Spread() bool { return len(l.used) > 1 }
 

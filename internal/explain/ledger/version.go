@@ -16,6 +16,8 @@ func (s Slot) IsNode() bool { return s.Store == "" }
 type Version struct {
 	Slot
 
+	// Field is set if the version and its neighbors are about one field of a hash, see [Version.Leased].
+	Field string
 	Value *evidence.Value // nil = it does not exist
 	By    *Entry
 	// Writer wrote the data. It is not By if that has only set the TTL or copied the value.
@@ -33,7 +35,7 @@ func (v *Version) follows(previous *Version) {
 		return
 	}
 	v.Created = previous.Created
-	if v.Value.Data == previous.Value.Data {
+	if v.Value.Data == previous.Value.Data || v.By.Kind == evidence.Expired {
 		v.Writer = previous.Writer
 	}
 	if v.Value.Deadline == previous.Value.Deadline {
@@ -118,6 +120,21 @@ func (v *Version) Span(member string) (added, removed *Version) {
 		removed = removed.Next
 	}
 	return added, removed
+}
+
+// Origin is the version by which a client first wrote a member that v has. It differs from the start of the member's
+// span if replication or a restart has copied the member.
+func (l *Ledger) Origin(v *Version, member string) *Version {
+	added, _ := v.Span(member)
+	if added.By.Kind != evidence.Restored {
+		return added
+	}
+	for _, e := range slices.Backward(l.Entries[:added.By.Number]) {
+		if w := e.Written(v.Key); e.IsRequest() && w.Has(member) && !w.Previous.Has(member) {
+			return w
+		}
+	}
+	return added
 }
 
 // removes reports whether the version deleted the slot or one of its members, and added none.

@@ -104,7 +104,7 @@ func (g *gate) owned(k campaign.KnownDefect) occurrences {
 		entries = append(entries, entry.KnownDefect)
 	}
 	return g.all.where(func(x occurrence) bool {
-		seed := cause.Defect{Name: x.Name, Signature: x.Signature, Formerly: x.Formerly}
+		seed := cause.Defect{Name: x.Name, Signature: x.Signature, Formerly: x.Formerly, Previously: x.Previously}
 		return accepted.Owner(entries, seed, g.byFormerName) == k.Name
 	})
 }
@@ -125,7 +125,9 @@ func (g *gate) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
 	} else if k.Signatures != "" {
 		d.Entry.Signatures = owned.signatures(k.Signatures)
 	}
-	inherited := g.all.where(func(x occurrence) bool { return accepted.Inherits(k.KnownDefect, x.Formerly) })
+	inherited := g.all.where(func(x occurrence) bool {
+		return accepted.Inherits(k.KnownDefect, x.Formerly) || accepted.Corrected(k.KnownDefect, x.Previously)
+	})
 	if len(owned) == 0 {
 		d.Successors = g.successors(k, inherited)
 	} else if len(owned.named(k.Name)) < len(owned) {
@@ -163,7 +165,9 @@ func (g *gate) unlisted(k campaign.KnownDefect, owned occurrences) (unlisted, re
 	if !g.whole {
 		return nil, nil
 	}
-	covers := func(x occurrence) bool { return accepted.Covers(k.KnownDefect, x.Signature) }
+	covers := func(x occurrence) bool {
+		return accepted.Covers(k.KnownDefect, x.Signature) || accepted.Corrected(k.KnownDefect, x.Previously)
+	}
 	listed := owned.where(func(x occurrence) bool { return covers(x) && x.Signature != "" && x.Source != "" })
 	elsewhere := func(x occurrence) bool {
 		return !slices.ContainsFunc(listed, func(known occurrence) bool { return known.Source == x.Source })

@@ -73,6 +73,7 @@ func TestEntries(t *testing.T) {
 		statuses = map[string]Status
 	)
 	otherSeeds := func(rows []*campaign.Row) { rows[3].Seeds, rows[3].Ran = scenarios.Seeds{{First: 900, Last: 900}}, 1 }
+	corrected := func(rows []*campaign.Row) { rows[0].Defects[0].Variants[0].Previously = release }
 	shard := func(rows []*campaign.Row) {
 		for _, row := range rows {
 			row.Shard, row.Ran = campaign.Shard{Index: 1, Count: 2}, 1
@@ -104,6 +105,14 @@ func TestEntries(t *testing.T) {
 			listed: entries{entry(release, 5, del)},
 			seen:   []seen{{release, del, "a:1", "", 5}, {release, del, "a:1", "none", 20}},
 			want:   statuses{release: Frequent}, seed: 1,
+		},
+		"a cause that was corrected": {
+			listed: entries{entry(release, 20, del)}, seen: []seen{{"stuck/leaked/crash", try, "a:2", "", 20}},
+			change: corrected, want: statuses{release: Accepted}, notes: 1,
+		},
+		"a signature that was corrected": {
+			listed: entries{entry(release, 20, del)}, seen: []seen{{release, try, "a:2", "", 20}},
+			change: corrected, want: statuses{release: Accepted},
 		},
 		"a new signature at another line": {
 			listed: entries{entry(release, 20, del)}, seen: []seen{{release, del, "a:1", "", 20}, {release, try, "a:2", "", 1}},

@@ -11,6 +11,7 @@ import (
 // conn is a client's connection to a server.
 type conn struct {
 	client, server string
+	process        *sim.Process // of the client
 
 	pending []*entry // sent and not executed
 	due     []*entry // executed, and the reply is not written
@@ -102,7 +103,10 @@ func (o *Observer) open(m *sim.Message) *conn {
 	if o.servers[server] == nil || o.servers[client] != nil {
 		return nil
 	}
-	c := &conn{client: client, server: server, flights: map[flightID]*flight{}, latest: map[bool]*flight{}}
+	c := &conn{
+		client: client, server: server, process: m.Client().Process(),
+		flights: map[flightID]*flight{}, latest: map[bool]*flight{},
+	}
 	dial, answer := o.entry(evidence.Unanswered, server), &flight{}
 	dial.Client, dial.Args, dial.handshake = client, []string{evidence.Dial}, true
 	dial.flights, answer.carries = []*flight{c.flight(m), answer}, []*entry{dial}

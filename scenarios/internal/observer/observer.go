@@ -34,7 +34,7 @@ type Observer struct {
 	strikes    []strike
 	failovers  []evidence.Failover
 	stores     map[string]store
-	sessions   map[int64]string        // clients, by ZooKeeper session
+	sessions   map[int64]*conn         // the latest connection of each ZooKeeper session
 	sites      map[*runtime.Frame]site // by the first frame of a stack
 	background []evidence.Goroutine
 	spawned    bool
@@ -76,7 +76,7 @@ type store map[string]*evidence.Value
 func New(world *sim.World, h *history.History) *Observer {
 	o := &Observer{
 		world: world, history: h, servers: map[string]server{}, conns: map[uint64]*conn{},
-		sessions: map[int64]string{}, stores: map[string]store{}, sites: map[*runtime.Frame]site{},
+		sessions: map[int64]*conn{}, stores: map[string]store{}, sites: map[*runtime.Frame]site{},
 	}
 	world.SetWitness(o)
 	return o

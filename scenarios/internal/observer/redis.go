@@ -3,12 +3,10 @@ package observer
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/sim"
@@ -24,14 +22,15 @@ type redisServer struct {
 	machine func() *redis.Machine
 	nested  []evidence.Command // of the script or transaction under way
 	began   int64              // length of the history before it
-	// due is the simulated time at which each key expires, as of the latest look at the server's clock.
-	due    map[*evidence.Value]time.Duration
+	// due is the simulated time of each expiry, as of the latest look at the server's clock.
+	due    map[expiry]time.Duration
 	looked time.Duration
+	hashes map[string]redis.Key // those with fields that expire, as of that look
 }
 
 // Redis observes the machine that is about to be made with these options.
 func (o *Observer) Redis(options *redis.Options, machine func() *redis.Machine) {
-	s := &redisServer{Observer: o, name: options.Name, machine: machine, due: map[*evidence.Value]time.Duration{}}
+	s := &redisServer{Observer: o, name: options.Name, machine: machine, due: map[expiry]time.Duration{}}
 	o.servers[s.name] = s
 	onCommand, onRestart := options.OnCommand, options.OnRestart
 	options.OnCommand = func(e redis.Executed) {
@@ -106,13 +105,11 @@ func (s *redisServer) look(final bool) {
 
 // inspect records the keys that have expired, and returns the other changes.
 func (s *redisServer) inspect(afterCommand bool) []evidence.Change {
-	now, node := store{}, s.machine().Node()
+	now, hashes, node := store{}, map[string]redis.Key{}, s.machine().Node()
 	millis := s.machine().InspectKeys(func(k redis.Key) {
-		v := &evidence.Value{Data: text(k.Text), Deadline: k.Deadline, Collection: k.Type != "string" && k.Type != "hll"}
-		for _, m := range k.Members {
-			v.Members = append(v.Members, evidence.Member{Name: text(m.Name), Value: text(m.Value)})
+		if now[text(k.Name)] = valueOf(k); len(k.FieldDeadlines) > 0 {
+			hashes[text(k.Name)] = k
 		}
-		now[text(k.Name)] = v
 	})
 	wall := node.SteadyWall()
 	if !afterCommand {
@@ -122,60 +119,27 @@ func (s *redisServer) inspect(afterCommand bool) []evidence.Change {
 	s.expire(now, millis)
 	changes := s.update(s.name, now)
 	for _, c := range changes {
-		delete(s.due, c.Before)
-		if v := c.After; v != nil && v.Deadline != 0 {
-			v.TTL = time.Duration(v.Deadline-millis) * time.Millisecond
-			s.due[v] = node.TrueTime(max(lifeOf(v, wall), 0))
+		for _, x := range expiries(c.Key, c.Before) {
+			delete(s.due, x)
+		}
+		for _, x := range expiries(c.Key, c.After) {
+			s.due[x] = node.TrueTime(max(lifeOf(x, wall), 0))
+		}
+		if c.After != nil {
+			date(c.After, millis)
 		}
 	}
-	s.looked = s.world.Now()
+	s.looked, s.hashes = s.world.Now(), hashes
 	return changes
 }
 
-// lifeOf is how long a key has left. It lives through the millisecond of its deadline.
-func lifeOf(v *evidence.Value, wall time.Time) time.Duration {
-	const longest = 50 * 365 * 24 * time.Hour
-	return min(time.UnixMilli(v.Deadline+1).Sub(wall), longest)
-}
-
-// schedule corrects the times of expiry for a fault that may have changed the server's clock.
-func (s *redisServer) schedule(wall time.Time) {
-	fault := s.faultSince(s.looked)
-	for v, due := range s.due { // order-free: each is corrected by itself
-		switch life := lifeOf(v, wall); {
-		case life > 0:
-			s.due[v] = s.machine().Node().TrueTime(life)
-		case fault != nil && fault.Time < due:
-			s.due[v] = max(s.world.Now()+life, fault.Time)
-		}
+func valueOf(k redis.Key) *evidence.Value {
+	v := &evidence.Value{Data: text(k.Text), Deadline: k.Deadline, Collection: k.Type != "string" && k.Type != "hll"}
+	for _, m := range k.Members {
+		member := evidence.Member{Name: text(m.Name), Value: text(m.Value), Deadline: k.FieldDeadlines[m.Name]}
+		v.Members = append(v.Members, member)
 	}
-}
-
-// faultSince is the latest fault of the server at or after a time; nil if there is none.
-func (s *redisServer) faultSince(since time.Duration) *history.Event {
-	for i := len(s.history.Events) - 1; i >= 0 && s.history.Events[i].Time >= since; i-- {
-		if e := &s.history.Events[i]; e.F == history.FaultApplied && e.Node == s.name {
-			return e
-		}
-	}
-	return nil
-}
-
-// expire records the keys that are past their deadline and that the server has dropped.
-func (s *redisServer) expire(now store, millis int64) {
-	old := s.stores[s.name]
-	for _, key := range slices.Sorted(maps.Keys(old)) {
-		v := old[key]
-		if v.Deadline == 0 || millis <= v.Deadline || now[key] != nil && now[key].Deadline == v.Deadline {
-			continue
-		}
-		e := s.changed(evidence.Expired, s.name, []evidence.Change{{Store: s.name, Key: key, Before: v}})
-		if e.Time = min(e.Time, s.due[v]); e.Time == s.world.Now() {
-			e.After = s.began
-		}
-		delete(old, key)
-		delete(s.due, v)
-	}
+	return v
 }
 
 func (s *redisServer) pushes(m *sim.Message) (pushes []push) {

@@ -41,7 +41,7 @@ var eventNames = map[zookeeper.EventType]string{
 func (s *zooKeeperServer) request(x zookeeper.Executed, before int64) {
 	c := s.conns[x.Conn]
 	if c != nil && x.Session != 0 {
-		s.sessions[x.Session] = c.client
+		s.sessions[x.Session] = c
 	}
 	switch op := x.Op.String(); {
 	case x.Again:
@@ -52,13 +52,17 @@ func (s *zooKeeperServer) request(x zookeeper.Executed, before int64) {
 		}
 	case op == "expire":
 		e := s.entry(evidence.Expired, s.name)
-		e.Client, e.After, e.Changes = s.sessions[x.Session], before, s.inspect()
+		e.Session, e.After, e.Changes = x.Session, before, s.inspect()
+		if owner := s.sessions[x.Session]; owner != nil {
+			node := s.world.Node(owner.client)
+			e.Client, e.Orphaned = owner.client, node.Crashed() || node.Process() != owner.process
+		}
 		s.entries = append(s.entries, e)
 	case c == nil || s.world.Now() < 0:
 		s.changed(evidence.External, s.name, s.inspect()).After = before
 	default:
 		e := s.executed(c, operation(x), before)
-		e.Changes = s.inspect()
+		e.Session, e.Changes = x.Session, s.inspect()
 		for _, op := range x.Nested() {
 			e.Nested = append(e.Nested, operation(op))
 		}
