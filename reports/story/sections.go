@@ -33,7 +33,8 @@ func (t *teller) sections(steps []ranked) (sections []Section) {
 		sections = append(sections, Section{"background goroutines at " + quantity.Seconds(t.violation.From), lines})
 	}
 	if e := cause.Abort(t.c.History); e != nil && e.Value != "" {
-		sections = append(sections, Section{"stack of the " + e.Command, strings.Split(strings.TrimSpace(e.Value), "\n")})
+		title := "stack of the " + t.c.Header.AbortKind(e)
+		sections = append(sections, Section{title, strings.Split(strings.TrimSpace(e.Value), "\n")})
 	}
 	return sections
 }

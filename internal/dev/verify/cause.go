@@ -97,7 +97,8 @@ func (c claim) refute() (why string) {
 		return "nothing checks this fact"
 	case c.Event != nil && c.event(func(e *history.Event) bool { return e == c.Event }) == nil:
 		return "it cites an event that is not in the history"
-	case c.Value != nil && (c.made.Key == "" || c.made.Store != c.store || !reflect.DeepEqual(c.made.After, c.Value.Value)):
+	case c.Value != nil &&
+		(c.made.Key == "" || c.made.Store != c.store || !reflect.DeepEqual(c.made.After, c.Value.Value)):
 		return "its value is not what the entry left"
 	case !c.hasRole():
 		return "the request or call was not made for the role " + string(c.Role)
