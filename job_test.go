@@ -25,16 +25,16 @@ func idle(*picklock.Machine) (func(context.Context) error, error) {
 func TestBadJobsAndLeadersAreRefused(t *testing.T) {
 	const s = time.Second
 	for want, d := range map[string]declaration{
-		"the Job has no New":          picklock.Job{Lease: s, Longest: s},
-		"the Job has no Lease":        picklock.Job{New: idle, Longest: s},
-		"the Job has no Longest":      picklock.Job{New: idle, Lease: s},
-		"the Job's Lease is 30ns":     picklock.Job{New: idle, Lease: 30, Longest: s},
-		"the Job's Longest is 5h0m0s": picklock.Job{New: idle, Lease: s, Longest: 5 * time.Hour},
-		"the Job's Every is -1s":      picklock.Job{New: idle, Lease: s, Longest: s, Every: -s},
-		"the Job's Recovery is -1s":   picklock.Job{New: idle, Lease: s, Longest: s, Recovery: -s},
-		"the Job's Strict":            picklock.Job{New: idle, Lease: s, Longest: s, Strict: []string{"none"}},
-		"the Job's ServerVersion":     picklock.Job{New: idle, Lease: s, Longest: s, ServerVersion: "7"},
-		"the Job has ZooKeeper":       picklock.Job{New: idle, Lease: s, Longest: s, ServerVersion: "7", ZooKeeper: true},
+		"the Job has no New":        picklock.Job{Lease: s, Longest: s},
+		"the Job has no Lease":      picklock.Job{New: idle, Longest: s},
+		"the Job has no Longest":    picklock.Job{New: idle, Lease: s},
+		"the Job's Lease is 30ns":   picklock.Job{New: idle, Lease: 30, Longest: s},
+		"the Job's Longest is 700h": picklock.Job{New: idle, Lease: s, Longest: 700 * time.Hour},
+		"the Job's Every is -1s":    picklock.Job{New: idle, Lease: s, Longest: s, Every: -s},
+		"the Job's Recovery is -1s": picklock.Job{New: idle, Lease: s, Longest: s, Recovery: -s},
+		"the Job's Strict":          picklock.Job{New: idle, Lease: s, Longest: s, Strict: []string{"none"}},
+		"the Job's ServerVersion":   picklock.Job{New: idle, Lease: s, Longest: s, ServerVersion: "7"},
+		"the Job has ZooKeeper":     picklock.Job{New: idle, Lease: s, Longest: s, ServerVersion: "7", ZooKeeper: true},
 
 		"the Leader has no Within":      picklock.Leader{New: idle, Lease: s},
 		"the Leader has a Within of 1s": picklock.Leader{New: idle, Lease: s, Within: s},
@@ -53,10 +53,12 @@ func TestBadJobsAndLeadersAreRefused(t *testing.T) {
 func TestSuitesFitEveryDeclaration(t *testing.T) {
 	var all []declaration
 	for _, zooKeeper := range []bool{false, true} {
-		for _, lease := range []time.Duration{100 * time.Millisecond, 2 * time.Hour} {
-			for _, span := range []time.Duration{time.Millisecond, 4 * time.Hour} {
+		for _, lease := range []time.Duration{100 * time.Millisecond, 7 * 24 * time.Hour} {
+			for _, span := range []time.Duration{time.Millisecond, 28 * 24 * time.Hour} {
 				all = append(all,
-					picklock.Job{New: idle, ZooKeeper: zooKeeper, Lease: lease, Longest: span, Every: 24 * span, Recovery: span / 4},
+					picklock.Job{
+						New: idle, ZooKeeper: zooKeeper, Lease: lease, Longest: span, Every: 13 * span, Recovery: min(span, time.Hour),
+					},
 					picklock.Leader{New: idle, ZooKeeper: zooKeeper, Lease: lease, Within: max(span, lease+1)})
 			}
 		}

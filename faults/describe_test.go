@@ -78,7 +78,7 @@ func TestDescribe(t *testing.T) {
 			"fails over to replica2, which has every write; the old primary keeps serving for 2.000 s",
 		},
 		{"cancel call of c3 as timeout at deadline of holder +1ms", "c3", "c3", "its call times out"},
-		{"gap of c1 for 2s before release", "c1", "c1", "its message takes 2 s longer"},
+		{"gap of c1 for 2s before release", "c1", "c1", "its message takes 2.000 s longer"},
 		{"end wait of c2 in stall of c1", "c2", "c2", "goes on with its program"},
 		{"end work of c1 before renewal", "c1", "c1", "finishes its work"},
 		{"cancel caller of c3 at 1s", "c3", "c3", "its caller is cancelled"},

@@ -71,10 +71,13 @@ func (b *bench) test(ctx context.Context, m Mutant) (Result, error) {
 		worker.Env = append(worker.Env, "MUTANT="+m.ID, fmt.Sprint("UNTIL=", *until))
 		return worker
 	}
+	mutated := campaign.TestBinary{Command: command} // the steps are to be the mutant's own
+	defer mutated.Close()
+	locks := mutated.Add(b.tests.Catalogue, lock)
 	for _, part := range b.batches(lock.Suite(), i) {
 		c := campaign.Campaign{
 			Scenarios: part.scenarios, Implementations: []string{lock.Name}, Seeds: part.seeds, Until: []runner.Wanted{{}},
-			Locks: b.tests.Catalogue, Workers: campaign.Workers{Number: b.jobs, Command: command}, Oversleep: true,
+			Locks: locks, Workers: campaign.Workers{Number: b.jobs, Command: command}, Oversleep: true,
 		}
 		rows, err := c.Run(limited)
 		if limited.Err() != nil {
@@ -114,9 +117,10 @@ type batch struct {
 
 // batches divides the suite of the n-th lock.
 func (b *bench) batches(suite []*scenarios.Scenario, n int) (all []batch) {
+	const heaviest = 104 // the seeds of enumerated cases are only a limit
 	defaults := 0
 	for _, s := range suite {
-		defaults += s.Seeds
+		defaults += min(s.Seeds, heaviest)
 	}
 	for place, s := range suite {
 		if len(b.only) > 0 && !slices.Contains(b.only, s.Name) || (place+n)%b.sample != 0 {
@@ -124,7 +128,7 @@ func (b *bench) batches(suite []*scenarios.Scenario, n int) (all []batch) {
 		}
 		seeds := b.seeds
 		if b.total > 0 {
-			seeds = seeds.Part(0, (s.Seeds*b.total+defaults-1)/defaults)
+			seeds = seeds.Part(0, (min(s.Seeds, heaviest)*b.total+defaults-1)/defaults)
 		}
 		i := slices.IndexFunc(all, func(other batch) bool { return !b.matrix && other.seeds.Len() == seeds.Len() })
 		if i < 0 {

@@ -47,8 +47,9 @@ func TestKindsOfAJobDoNotSpeakOfALocksMethods(t *testing.T) {
 	ofLock := regexp.MustCompile(`Extend|\bhold\b|a holder's key|(of )?the lock('s| panics| exits| outlive)`)
 	// These need a call or a declaration that only a lock has.
 	cannot := regexp.MustCompile(`/(extend|reentry|cut-short|not-refreshed|inherited|refused|stopped|interrupted)$`)
+	job := explainerOf(&history.Header{Job: &history.Job{}})
 	for _, k := range slices.Concat(leakRows, overlapRows, codeRows) {
-		if about := k.ofFunction("job").About; ofLock.MatchString(about) && !cannot.MatchString(k.Name) {
+		if about := job.worded(k).About; ofLock.MatchString(about) && !cannot.MatchString(k.Name) {
 			t.Errorf("%s: %s", k.Name, about)
 		}
 	}

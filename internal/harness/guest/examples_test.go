@@ -164,7 +164,7 @@ func playTwice(t *testing.T, lock, again Lock, correct bool, repeated int) {
 				t.Errorf("%s violates %s", s.Name, violated)
 			}
 		}
-		if s.Warning == "" {
+		if s.Warning == "" && s.Cases != scenarios.Enumerated { // its survey would cost more than all these runs
 			weighted = append(weighted, slices.Repeat([]*scenarios.Scenario{s}, s.Seeds)...)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
-func subjects() map[string]subject {
+func subjects() map[string]tested {
 	const redis, zooKeeper = scenarios.RedisMachine, scenarios.ZooKeeperMachine
 	every := impl.Guarantees{
 		Renewed: true, Reentrant: true, CleansUp: true, SharedHandle: true, Fair: true, Extends: true,

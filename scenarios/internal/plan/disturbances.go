@@ -82,6 +82,10 @@ var disturbances = []disturbance{
 	{name: "lease-lost", at: RequestStep | WorkStep, needs: only(hasLease), reveals: true, apply: loseLease},
 	{name: "holder-expires", at: RequestStep, needs: only(behindHolder), apply: holderExpires},
 	{name: "restart", at: anyAction, apply: func(s *script, at *Step) { s.inject("restart %s %s", Actor, at.after()) }},
+	{name: "server-restart", at: RequestStep | WorkStep, needs: only(duringWork), apply: func(s *script, at *Step) {
+		s.cue = at.before()
+		s.inject("down server for %s %s", s.gap/10, s.cue)
+	}},
 	{name: "partition", at: RequestStep | WorkStep, apply: func(s *script, at *Step) {
 		s.inject("cut %s-server for %s %s", Actor, 2*s.outage, at.before())
 		s.cue = at.before()

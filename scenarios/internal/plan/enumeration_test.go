@@ -1,0 +1,71 @@
+package plan
+
+import (
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/scenarios"
+)
+
+var enumeratedJob = impl.Guarantees{Job: impl.Job{Longest: time.Second, Concurrent: true, Invariant: true}}
+
+func stepsScenario() *scenarios.Scenario {
+	entry := impl.Entry{Library: true, Backend: scenarios.RedisMachine, Guarantees: enumeratedJob}
+	return scenarios.Suite(entry, 1, time.Second)[0]
+}
+
+func everyKindOfStep() *Survey {
+	var v Survey
+	for _, kind := range []StepKind{RequestStep, StoreStep, WorkStep, ThreadStep} {
+		for phase := range AfterWork + 1 {
+			v.Add(Step{
+				Role: "refused", Name: "SET", Source: "job.py:3", Kind: kind, Phase: phase, Request: "acquire #1",
+				Behind: true, Leased: true, InCall: true,
+			})
+		}
+	}
+	return &v
+}
+
+func TestEveryDisturbanceMakesAFile(t *testing.T) {
+	s := WithSurvey(stepsScenario(), enumeratedJob, everyKindOfStep().String())
+	e, _ := NewEnumeration(s, enumeratedJob)
+	names, met := map[string]bool{}, map[string]bool{}
+	for i, c := range e.Cases() {
+		concrete, added, err := Concrete(s, enumeratedJob, uint64(i+1))
+		if err == nil {
+			_, err = scenarios.Parse("case", Fixed(concrete, added).YAML())
+		}
+		if names[c.Name()], met[c.Disturbance()] = true, true; err != nil {
+			t.Errorf("%s: %v", c.Name(), err)
+		}
+	}
+	if len(names) != s.Seeds || len(met) != len(disturbances)+1 {
+		t.Errorf("%d seeds have %d names and the disturbances %v", s.Seeds, len(names), met)
+	}
+}
+
+func TestStepsBeyondTheLimitAreCounted(t *testing.T) {
+	var e Enumeration
+	for range mostSteps[RequestStep] + 3 {
+		e.Add(Step{Kind: RequestStep})
+	}
+	if e.Omitted != 3 || len(e.Omissions()) != 1 {
+		t.Errorf("%d steps were omitted: %v", e.Omitted, e.Omissions())
+	}
+}
+
+// FuzzSurvey expects a case or an error from any survey in a file.
+func FuzzSurvey(f *testing.F) {
+	f.Add(everyKindOfStep().String(), uint64(40))
+	f.Add(`{"steps":[{"role":"winner","under":"winner//crash","kind":15,"end":-1}],"lead":-5}`, uint64(12))
+	f.Add(`{"steps":[{"role":"nobody"}]}`, uint64(0))
+	s := stepsScenario()
+	f.Fuzz(func(t *testing.T, survey string, seed uint64) {
+		c, _, err := Concrete(WithSurvey(s, enumeratedJob, survey), enumeratedJob, seed)
+		if err == nil && (c.Cases != "" || c.Clients < 2) {
+			t.Errorf("no concrete case:\n%s", c.Text)
+		}
+	})
+}

@@ -1,0 +1,96 @@
+package picklock_test
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// getThenSet has a window of one round trip, unless it is repaired.
+func getThenSet(t *testing.T, lease time.Duration, repaired bool) *campaign.Campaign {
+	t.Helper()
+	job := picklock.Job{Lease: lease, Longest: lease / 10}
+	job.New = func(m *picklock.Machine) (func(context.Context) error, error) {
+		db, set := m.Redis(), []any{"SET", "k", m.Name(), "PX", lease.Milliseconds()}
+		if repaired {
+			set = append(set, "NX")
+		}
+		return func(ctx context.Context) error {
+			if db.Exists(ctx, "k").Val() > 0 || db.Do(ctx, set...).Err() != nil {
+				return nil
+			}
+			const release = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1])"
+			defer db.Eval(context.Background(), release, []string{"k"}, m.Name())
+			return m.Work(ctx)
+		}, nil
+	}
+	entry, err := job.Entry("job")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &campaign.Campaign{
+		Scenarios: scenarios.Suite(entry, 1, lease)[:1], Implementations: []string{"job"},
+		Locks: (*runner.Locks)(nil).With(entry),
+	}
+}
+
+func TestStepsHitTheWindowAtEveryLease(t *testing.T) {
+	for _, lease := range []time.Duration{100 * time.Millisecond, 10 * time.Minute, 7 * 24 * time.Hour} {
+		for _, repaired := range []bool{false, true} {
+			rows, err := getThenSet(t, lease, repaired).Run(t.Context())
+			if err != nil {
+				t.Fatal(err)
+			}
+			results := map[string]string{}
+			for _, c := range rows[0].Cases {
+				if results[c.Name] = c.Result(); repaired && c.Result() != "passed" {
+					t.Errorf("with a lease of %v, the twin's %s is %s", lease, c.Name, c.Result())
+				}
+			}
+			if len(results) != rows[0].Ran || (results["winner/SET/rival-works"] == "violated") == repaired {
+				t.Errorf("with a lease of %v, %d seeds give %v", lease, rows[0].Ran, results)
+			}
+		}
+	}
+}
+
+func TestShardsOfStepsAddUp(t *testing.T) {
+	c := getThenSet(t, time.Minute, true)
+	whole, err := c.Run(t.Context())
+	if err != nil || len(whole[0].Omissions()) > 0 {
+		t.Fatal(err, whole[0].Omissions())
+	}
+	var journals []*campaign.Journal
+	for i := range 2 {
+		dir := t.TempDir()
+		c.Shard = campaign.Shard{Index: i + 1, Count: 2}
+		if c.Journal, err = campaign.BeginJournal(dir, c, campaign.Build{}); err != nil {
+			t.Fatal(err)
+		}
+		if rows, err := c.Run(t.Context()); errors.Join(err, c.Journal.Close()) != nil || len(rows[0].Omissions()) != 1 {
+			t.Fatalf("a shard must say that it has left cases out: %v", err)
+		}
+		read, err := campaign.ReadJournal(dir)
+		if journals = append(journals, read); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if c.Journal, err = campaign.Merge(journals...); err != nil {
+		t.Fatal(err)
+	}
+	entry, _ := c.Locks.Lookup("job")
+	c.Shard, c.Locks = campaign.Shard{}, c.Locks.WithRemote(entry, func(runner.Setup) (*runner.Outcome, error) {
+		return nil, errors.New("a merge must not need the program")
+	})
+	merged, err := c.Judge(false)
+	if err != nil || !slices.Equal(merged[0].Cases, whole[0].Cases) || campaign.Conclude(merged) != campaign.AsExpected {
+		t.Errorf("merged: %v, %v", merged[0].Judgement, err)
+	}
+}
