@@ -230,7 +230,7 @@ func (p *parser) addressable(start token, f Fault, t Trigger) {
 type Call int
 
 // The calls that a request can belong to. While a client is in a call, the call's requests are numbered from 1. Each
-// request of a renewal or a clean-up is a call of its own.
+// request of a background renewal or a clean-up is a call of its own.
 const (
 	Acquire Call = iota + 1
 	Release
@@ -357,7 +357,7 @@ func (p *parser) request() Trigger {
 	switch {
 	case place == "winning" && t.Call != Acquire:
 		p.fail(start, "only an acquire has a winning request")
-	case named && (t.Call == Renewal || t.Call == CleanUp):
+	case named && t.Call == CleanUp:
 		p.fail(start, fmt.Sprintf("each request of a %s counts by itself: write \"%[1]s #2\"", name))
 	}
 	t.Nth = p.nth()

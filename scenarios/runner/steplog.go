@@ -54,10 +54,10 @@ type loggedSite struct {
 
 // stepIdentity is equal for the repetitions of one step, such as the polls of a waiter.
 type stepIdentity struct {
-	// action has the commands, their stacks and the kinds of their replies.
-	action         string
-	phase          plan.Phase
-	behind, waited bool
+	// action has the commands and their stacks, and replies the kinds of their replies.
+	action, replies string
+	phase           plan.Phase
+	behind, waited  bool
 }
 
 type foundStep struct {
@@ -118,15 +118,16 @@ func (l *stepLog) steps(rec *recording) (all []foundStep) {
 	tl := checker.NewTimeline(rec.history)
 	joined := ledger.Join(tl.History, tl.Calls(), tl.Header.Lock, tl.IsMutex(), rec.outcome.Evidence)
 	states := statesOf(rec.history)
-	add := func(step plan.Step, after int, action string) {
+	add := func(step plan.Step, after int, id stepIdentity) {
 		state := states[after]
 		step.Phase, step.InCall = state.phase, state.inCall
 		step.Behind = step.Phase == plan.BeforeWork && step.Begin < state.heldUntil
 		step.Leased = slices.ContainsFunc(joined.State(step.End), func(v *ledger.Version) bool {
 			return v.Value.Deadline != 0 && v.Writer.Client == plan.Actor && joined.MayBeLock(v)
 		})
-		waited := step.Phase == plan.BeforeWork && !step.Behind && len(all) > 0 && all[0].Behind
-		all = append(all, foundStep{step, stepIdentity{action, step.Phase, step.Behind, waited}})
+		id.phase, id.behind = step.Phase, step.Behind
+		id.waited = step.Phase == plan.BeforeWork && !step.Behind && len(all) > 0 && all[0].Behind
+		all = append(all, foundStep{step, id})
 	}
 	sent := map[time.Duration][]*ledger.Entry{}
 	for _, e := range joined.Entries {
@@ -135,8 +136,8 @@ func (l *stepLog) steps(rec *recording) (all []foundStep) {
 		}
 	}
 	for _, request := range l.requests {
-		if step, action := request.step(joined, sent, states[request.after].phase); action != "" {
-			add(step, request.after, action)
+		if step, id := request.step(joined, sent, states[request.after].phase); id.action != "" {
+			add(step, request.after, id)
 		}
 	}
 	if i := slices.IndexFunc(tl.Events, func(e history.Event) bool { return e.Node == plan.Actor && enters(&e) }); i >= 0 {
@@ -145,14 +146,14 @@ func (l *stepLog) steps(rec *recording) (all []foundStep) {
 		if step.Source = siteOf(joined.Top(joined.Log.Entered[e.Index])); e.F == history.Duty {
 			step.Name = "duty"
 		}
-		add(step, i+1, "")
+		add(step, i+1, stepIdentity{})
 	}
 	for _, site := range l.sites {
 		if states[site.after].phase == plan.AfterWork { // neither a stop nor the end of the work can meet it
 			continue
 		}
 		add(plan.Step{Kind: plan.ThreadStep, Name: site.line, Source: site.line, Begin: site.at, End: site.at},
-			site.after, site.line)
+			site.after, stepIdentity{action: site.line})
 	}
 	slices.SortStableFunc(all, func(a, b foundStep) int { return cmp.Compare(a.Begin, b.Begin) })
 	return all
@@ -161,7 +162,7 @@ func (l *stepLog) steps(rec *recording) (all []foundStep) {
 // step takes the entries of a message out of those that were sent. A pipeline is one step, since no fault can part it.
 func (r loggedRequest) step(
 	l *ledger.Ledger, sent map[time.Duration][]*ledger.Entry, phase plan.Phase,
-) (step plan.Step, action string) {
+) (step plan.Step, id stepIdentity) {
 	step = plan.Step{Kind: plan.RequestStep, Request: r.trigger, Begin: r.left, End: r.left}
 	if r.server == scenarios.StoreMachine {
 		return r.storeStep(l)
@@ -181,27 +182,27 @@ func (r loggedRequest) step(
 			continue
 		}
 		if verbs = append(verbs, verb); verb == "EVAL" && len(args) > 1 {
-			action += ledger.Digest(args)
+			id.action += ledger.Digest(args)
 		}
-		if action += fmt.Sprint(verb, e.Stack); phase == plan.BeforeWork { // a grant and a refusal are two steps
-			action += fmt.Sprint(e.Error, len(e.Items) == 0 || e.Items[0] == "0", len(e.Versions) > 0)
+		if id.action += fmt.Sprint(verb, e.Stack); phase == plan.BeforeWork { // a grant and a refusal are two steps
+			id.replies += fmt.Sprint(e.Error, len(e.Items) == 0 || e.Items[0] == "0", len(e.Versions) > 0)
 		}
 		step.Source, step.End = cmp.Or(step.Source, siteOf(l.Source(e))), max(step.End, e.Time)
 	}
 	step.Name = visible.Line(strings.Join(slices.Compact(verbs), "+"))
-	return step, action
+	return step, id
 }
 
-func (r loggedRequest) storeStep(l *ledger.Ledger) (step plan.Step, action string) {
+func (r loggedRequest) storeStep(l *ledger.Ledger) (step plan.Step, id stepIdentity) {
 	for _, e := range l.History.Events[r.after:] {
 		if stack := l.Log.Entered[e.Index]; e.F == history.Access && e.Node == plan.Actor {
 			return plan.Step{
 				Kind: plan.StoreStep, Name: "store-" + strings.ToLower(e.Command), Source: siteOf(l.Top(stack)),
 				Request: r.trigger, Begin: r.left, End: e.Time,
-			}, fmt.Sprint(e.Command, stack)
+			}, stepIdentity{action: fmt.Sprint(e.Command, stack)}
 		}
 	}
-	return step, ""
+	return step, id
 }
 
 func siteOf(f evidence.Frame) string { return cause.Defect{Source: f}.Site() }

@@ -112,6 +112,9 @@ func (s *surveyor) takeSteps(base plan.StepCase) error {
 		if step.Kind == plan.WorkStep {
 			step.identity.action = base.Role()
 		}
+		if base.Step != nil && !s.seen[step.identity] { // a cleanup is one step, whichever failure it follows
+			step.identity.replies, step.identity.waited = "", false
+		}
 		if s.seen[step.identity] || step.Kind == plan.WorkStep && !s.OwnWork(base) ||
 			base.Step != nil && step.Begin <= base.Step.Begin {
 			continue
