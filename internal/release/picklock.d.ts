@@ -30,8 +30,17 @@ export interface Machine extends Request {
   replace(specifier: string, exports?: unknown): any;
 }
 
+/** Stands in for a job's database. It has JSON values, is common to all machines, starts empty and never fails. */
+export interface Store {
+  get(key: string, fallback?: unknown): Promise<any>;
+  put(key: string, value: unknown): Promise<void>;
+  /** Changes a key atomically, and returns its new value. change runs again if a write came in between. */
+  update<T = any>(key: string, change: (old: T) => T, fallback?: T): Promise<T>;
+}
+
 /** The argument of an exported job or leader loop. */
 export interface JobMachine extends Machine {
+  store: Store;
   /** Stands in for the protected work, and may reject. With stops, it rejects once a signal in its arguments aborts. */
   work(...args: unknown[]): Promise<void>;
   /** Stands in for what only the leader may do. It is done at once. */
@@ -83,6 +92,14 @@ export interface JobOptions extends Options {
   /** The application works without the lock, on purpose, when the server fails. */
   failsOpen?: boolean;
   recovery?: number;
+  /** Calls of one process may overlap. */
+  concurrent?: boolean;
+  /** The name of an entry point and its inputs, for each way to call the job. */
+  calls?: readonly (readonly (string | number)[])[];
+  /** Throws or returns false if the data is wrong when all calls have ended. application is what the job returned. */
+  invariant?: (m: JobMachine, application: any) => boolean | void | Promise<boolean | void>;
+  /** The invariant also holds when a fault costs a call its lease. */
+  fenced?: boolean;
 }
 
 export interface LeaderOptions extends Options {
@@ -96,4 +113,6 @@ export interface LeaderOptions extends Options {
 export type Run = (call: { signal: AbortSignal }) => unknown;
 
 export type Job = ((m: JobMachine) => Run | Promise<Run>) & Partial<JobOptions>;
+/** A job with calls. It returns an object with the entry points, which get their inputs and then `{ signal }`. */
+export type Handler = ((m: JobMachine) => object) & Partial<JobOptions>;
 export type Leader = ((m: JobMachine) => Run | Promise<Run>) & Partial<LeaderOptions>;

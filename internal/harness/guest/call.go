@@ -22,6 +22,7 @@ type call struct {
 	hold     *hold
 	result   chan action
 	finished bool
+	accesses int                 // to the store, that are under way
 	raised   *lockcode.Exception // what it is about to return with
 }
 
@@ -60,7 +61,7 @@ func (c *call) perform(a *action, now time.Time) {
 
 func (c *call) finish(result action) {
 	switch m := c.handle.machine; {
-	case c.finished: // the process exits between two calls
+	case c.finished: // the process exits after it
 	case m.isApplication: // after the work that the same step has begun or ended
 		m.process.Go("guest call", func() { c.result <- result })
 	default:

@@ -29,8 +29,9 @@ type declaration struct {
 	stated        []string // the keys of its options
 	picklock.Lock          // also has the options that the kinds share
 
-	job    picklock.Job
-	leader picklock.Leader
+	job          picklock.Job
+	leader       picklock.Leader
+	hasInvariant bool
 }
 
 // options are keyed in lower case without underscores, which fits the spelling of every language.
@@ -56,6 +57,7 @@ func (d *declaration) set(name, value string, strict bool) error {
 	key, options := optionKey(name), d.options()
 	options["cluster"], options["servers"], options["serverversion"] = &d.Cluster, &d.Servers, &d.ServerVersion
 	options["confined"], options["writable"] = &d.Confined, (*paths)(&d.Writable)
+	maps.Copy(options, d.handlerOptions())
 	d.stated = append(d.stated, key)
 	truth, errTruth := strconv.ParseBool(value)
 	number, errNumber := strconv.ParseFloat(value, 64)
@@ -94,24 +96,29 @@ func (d *declaration) set(name, value string, strict bool) error {
 		if strict {
 			return option.set(name, value)
 		}
+	case *[]picklock.Call:
+		return decodeCalls(value, option)
 	case *[]picklock.Defect: // JSON; an attribute is the lock's own
 		if strict {
 			return decodeKnown(value, option)
 		}
 	default:
-		if !strict { // no truth value is a misspelling of these
-			delete(options, "strict")
-			delete(options, "known")
-			delete(options, "confined") // "confirmed" is an ordinary attribute
-			delete(options, "writable")
-			delete(options, "cluster")
+		return unknownOption(name, options, strict, errTruth == nil && errNumber != nil)
+	}
+	return nil
+}
+
+func unknownOption(name string, options map[string]any, strict, isTruth bool) error {
+	if !strict { // no truth value is a misspelling of these: "confirmed" and "fence" are ordinary attributes
+		for key := range strings.FieldsSeq("strict known confined writable cluster calls invariant fenced") {
+			delete(options, key)
 		}
-		known := slices.Sorted(maps.Keys(options))
-		if meant := near.Meant(key, known); meant != "" && (strict || errTruth == nil && errNumber != nil) {
-			return fmt.Errorf("unknown option %q; %s", name, meant)
-		} else if strict {
-			return fmt.Errorf("unknown option %q; known: %s", name, strings.Join(known, ", "))
-		}
+	}
+	known := slices.Sorted(maps.Keys(options))
+	if meant := near.Meant(optionKey(name), known); meant != "" && (strict || isTruth) {
+		return fmt.Errorf("unknown option %q; %s", name, meant)
+	} else if strict {
+		return fmt.Errorf("unknown option %q; known: %s", name, strings.Join(known, ", "))
 	}
 	return nil
 }

@@ -23,10 +23,12 @@
 //	timers LIMIT                  ask for its latest timer that is due by LIMIT
 //	new CALL <LOCK> LEASE PERMITS SERVER,... <KEY>...
 //	                              make a handle, which is then known by the number of this call
-//	newjob CALL ...               like new, for a job; its one method is run
+//	newjob CALL ...               like new, for a job; its methods are run, run:INDEX of a declared call, and invariant,
+//	                              which returns busy if it fails
 //	newleader CALL ...            like new, for a leader loop; its one method is lead
 //	sources 0                     ask for the action source of each loaded file
 //	worked WORK ok|error          the work returns, or throws
+//	accessed ACCESS <VALUE>       the store answers with the value that the key had
 //	call CALL HANDLE METHOD WAIT LEASE PERMITS <KEY>...
 //	                              lock, trylock, rlock, unlock, runlock, extend, islocked or isheld, with the request
 //	                              of its hold; WAIT -1 is no limit. A query returns busy for false.
@@ -67,6 +69,8 @@
 //	lost CALL
 //	work WORK CALL <STACK>        the application enters the stand-in for its work
 //	leave WORK                    it ends that early
+//	access ACCESS CALL GET|PUT|SWAP <KEY> <VALUE> <EXPECTED> <STACK>
+//	                              it uses the store
 //	duty 0 <STACK>
 //	log 0 <TEXT>
 //	abort 0 KIND <TEXT> <STACK>   the lock's code has failed; KIND is one of package lockcode.

@@ -24,7 +24,7 @@ const timeoutVariable = "PICKLOCK_GUEST_TIMEOUT"
 type Guest struct {
 	Locks   []Lock
 	Sources []string // the files that the locks were loaded from
-	// Warnings are what Rehearse has noticed.
+	// Warnings are what Start and Rehearse have noticed.
 	Warnings []string
 
 	declarations []*declaration // of Locks
@@ -144,6 +144,9 @@ func (g *Guest) describe(language string) error {
 			g.declarations = append(g.declarations, &declaration{kind: kind(a.verb), name: a.text})
 		case "declare", "attribute":
 			d := g.declarations[len(g.declarations)-1]
+			if a.verb == "attribute" && g.ownsAttribute(d, a.text, a.detail) {
+				continue
+			}
 			if err := d.set(a.text, a.detail, a.verb == "declare"); err != nil {
 				return fmt.Errorf("%s: %w", d.name, err)
 			}

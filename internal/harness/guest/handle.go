@@ -142,6 +142,14 @@ func (h *handle) thread() int {
 	return 0
 }
 
+// caller is the field HANDLE of the event "call".
+func (h *handle) caller() string {
+	if thread := h.thread(); thread > 0 {
+		return decimal(h.id) + "/" + strconv.Itoa(thread)
+	}
+	return decimal(h.id)
+}
+
 // own is the holding of the calling thread.
 func (h view) own() *holding {
 	thread := h.thread()
@@ -162,11 +170,7 @@ func (h view) call(ctx context.Context, method string, of *hold) (*call, error) 
 		// Rounded up to a millisecond: to many libraries a timeout of zero means none.
 		wait = max((time.Until(deadline)+time.Millisecond-1).Milliseconds(), 1) * 1000
 	}
-	by := decimal(h.id)
-	if thread := h.thread(); thread > 0 {
-		by += "/" + strconv.Itoa(thread)
-	}
-	c, _, err := h.invoke(ctx, of, "call", append([]string{by, method, decimal(wait)}, h.request...)...)
+	c, _, err := h.invoke(ctx, of, "call", append([]string{h.caller(), method, decimal(wait)}, h.request...)...)
 	return c, err
 }
 

@@ -9,31 +9,54 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/internal/base/declared"
+	"github.com/picklock-dev/picklock/sim"
 )
 
 // newFunction constructs a job or a leader loop in the guest. The result calls it once.
 func (g *Guest) newFunction(d *declaration, on *picklock.Machine) (func(context.Context) error, error) {
-	h, err := g.machine(on).newApplication(d)
-	if err != nil {
+	if _, err := g.machine(on).application(d); err != nil {
 		return nil, err
 	}
-	method := map[kind]string{jobKind: "run", leaderKind: "lead"}[d.kind]
 	return func(ctx context.Context) error {
-		if h.machine.exited.Load() { // as cron does, the next call starts another process
-			next, err := g.machine(on).newApplication(d)
-			if err != nil {
-				return err
-			}
-			h = next
+		c, err := g.callApplication(ctx, d, on, d.method(ctx))
+		if c == nil {
+			return err
 		}
-		request := []string{decimal(h.id), method, "-1", decimal(on.Lease().Microseconds()), "1", encode(on.Key())}
-		c, _, err := h.invoke(ctx, newHold(), "call", request...)
 		return c.applicationError(err)
 	}, nil
 }
 
+// callApplication starts another process if the last has exited, as cron does. The call is nil if that fails.
+func (g *Guest) callApplication(
+	ctx context.Context, d *declaration, on *picklock.Machine, method string,
+) (*call, error) {
+	if err := sim.CurrentProxy().Context().Err(); err != nil { // a machine that has crashed must not boot again
+		return nil, err
+	}
+	h, err := g.machine(on).application(d)
+	if err != nil {
+		return nil, err
+	}
+	lease := decimal(on.Lease().Microseconds())
+	c, _, err := h.invoke(ctx, newHold(), "call", h.caller(), method, "-1", lease, "1", encode(on.Key()))
+	return c, err
+}
+
+// application is the one job or loop of the process. The first call constructs it, and concurrent ones wait for that.
+func (m *machine) application(d *declaration) (_ *handle, err error) {
+	m.constructing <- struct{}{}
+	defer func() { <-m.constructing }()
+	if m.constructed == nil {
+		m.constructed, err = m.newApplication(d)
+	}
+	return m.constructed, err
+}
+
 func (m *machine) newApplication(d *declaration) (*handle, error) {
 	m.guest.enforce(d)
+	m.guest.mutex.Lock()
+	m.kind = d.kind
+	m.guest.mutex.Unlock()
 	h := &handle{machine: m}
 	members, err := h.construct("new"+string(d.kind), d.name, m.on)
 	if err != nil {
@@ -45,18 +68,25 @@ func (m *machine) newApplication(d *declaration) (*handle, error) {
 	}
 	m.guest.mutex.Lock()
 	defer m.guest.mutex.Unlock()
-	m.isApplication = true
+	m.isApplication, h.shared = true, d.job.Concurrent
 	return h, nil
 }
 
-// work performs one piece of work. Only the guest knows whether a cancellation of the call reaches it.
-func (m *machine) work(a *action) {
-	id, ctx := a.id, context.Background()
-	var purpose any
+// contextOf says for which call, and from where, an action enters a stand-in. Only the guest knows whether a
+// cancellation of the call reaches it.
+func (m *machine) contextOf(a *action) (ctx context.Context, purpose any) {
+	ctx = context.Background()
 	if c := m.callNumbered(a.number); c != nil {
 		ctx, purpose = context.WithoutCancel(c.ctx), c.purpose
 	}
-	ctx, m.works[id] = context.WithCancel(declared.WithStack(ctx, m.framesOf(a.detail)))
+	return declared.WithStack(ctx, m.framesOf(a.detail)), purpose
+}
+
+// work performs one piece of work.
+func (m *machine) work(a *action) {
+	id := a.id
+	ctx, purpose := m.contextOf(a)
+	ctx, m.works[id] = context.WithCancel(ctx)
 	defer m.process.Work(purpose)()
 	m.process.Go("guest work", func() {
 		result := "ok"
@@ -86,7 +116,7 @@ func (m *machine) duty(a *action) {
 	_ = m.on.Duty(declared.WithStack(context.Background(), m.framesOf(a.detail))) // only a context can fail it
 }
 
-// exit ends the process of a job or a leader loop, and so its connections, its work and its call.
+// exit ends the process of a job or a leader loop, and so its connections, its work and its calls.
 func (m *machine) exit(reason string) {
 	m.exited.Store(true)
 	m.ended.Store(true)
@@ -98,7 +128,9 @@ func (m *machine) exit(reason string) {
 		m.leave(id)
 	}
 	m.process.Print("the process exits: " + reason)
-	m.calls[len(m.calls)-1].finish(action{word: "error", text: reason})
+	for _, c := range m.calls {
+		c.finish(action{word: "error", text: reason})
+	}
 }
 
 // Rehearse constructs each job and leader loop as far as that goes without a server, since the constructor is where an

@@ -44,6 +44,10 @@ type machine struct {
 	works         map[int64]context.CancelFunc // that are under way
 	workFailed    bool                         // the scenario has had one fail
 
+	kind         kind // of its application
+	constructed  *handle
+	constructing chan struct{} // guards constructed; unlike a mutex, it lets simulated time pass
+
 	errors declared.ErrorSink
 	idling idling
 
@@ -77,6 +81,7 @@ func (g *Guest) machine(on *picklock.Machine) *machine {
 	m := &machine{
 		guest: g, id: g.booted, on: on, process: process, clock: on.Clock(), wakeAt: noTimer, conns: map[int64]*conn{},
 		stacks: map[string][]runtime.Frame{}, works: map[int64]context.CancelFunc{},
+		constructing: make(chan struct{}, 1),
 	}
 	if m.boot() {
 		g.machines = append(g.machines, m)
@@ -196,6 +201,8 @@ func (m *machine) perform(a *action, now time.Time) {
 		}
 	case "work":
 		m.work(a)
+	case "access":
+		m.access(a)
 	case "leave":
 		m.leave(a.id)
 	case "duty":

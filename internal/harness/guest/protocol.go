@@ -46,15 +46,17 @@ type action struct {
 	id, number   int64
 	word         string
 	text, detail string
+
+	value, expected string // of an access
 }
 
-// shapes lists the fields of each action: id, number, word, text, detail.
+// shapes lists the fields of each action: id, number, word, text, detail, value, expected.
 var shapes = map[string]string{
 	"lock": "it", "declare": "itd", "attribute": "itd", "source": "it", "described": "i", "latest": "i",
 	"from": "itd", "dial": "itn", "write": "intd", "keepalive": "in", "close": "i", "unmatched": "itd",
 	"parameter": "it",
 	"backoff":   "i", "point": "it", "return": "iwt", "until": "in", "token": "in", "lost": "i",
-	"job": "it", "leader": "it", "work": "ind", "leave": "i", "duty": "id",
+	"job": "it", "leader": "it", "work": "ind", "leave": "i", "duty": "id", "access": "inwtved",
 	"log": "it", "raised": "itd", "abort": "iwtd", "refuse": "itd", "idle": "i",
 }
 
@@ -76,6 +78,10 @@ func parseAction(line string) (a action, err error) {
 			a.word = field
 		case 't':
 			a.text, err = decode(field)
+		case 'v':
+			a.value, err = decode(field)
+		case 'e':
+			a.expected, err = decode(field)
 		case 'd':
 			a.detail, err = decode(field)
 		}

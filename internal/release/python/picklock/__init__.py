@@ -1,9 +1,9 @@
 """The types of what picklock passes to a lock, a job or a leader loop. They are for annotations; times are seconds."""
 
-from collections.abc import Awaitable
+from collections.abc import Awaitable, Callable
 from typing import Any, Protocol
 
-__all__ = ["Call", "JobMachine", "Machine", "Request"]
+__all__ = ["Call", "JobMachine", "Machine", "Request", "Store"]
 
 
 class Request(Protocol):
@@ -40,13 +40,36 @@ class Machine(Protocol):
         """Gives the machine another module under this name, and returns it. It is inert if nothing is given for it."""
 
 
+class Store(Protocol):
+    """Stands in for a job's database. It has JSON values, is common to all machines, starts empty and never fails."""
+
+    def get(self, key: str, default: object = None) -> Any:
+        """Reads a key. Other calls can come between two accesses."""
+
+    def put(self, key: str, value: object) -> None:
+        """Writes a key."""
+
+    def update(self, key: str, change: Callable[[Any], object], default: object = None) -> Any:
+        """Changes a key atomically, and returns its new value. change runs again if a write came in between."""
+
+    async def get_async(self, key: str, default: object = None) -> Any:
+        """Is like get, and lets other tasks run."""
+
+    async def put_async(self, key: str, value: object) -> None:
+        """Is like put, and lets other tasks run."""
+
+    async def update_async(self, key: str, change: Callable[[Any], object], default: object = None) -> Any:
+        """Is like update, and lets other tasks run."""
+
+
 class JobMachine(Machine, Protocol):
     """The argument of the constructor of a job or a leader loop."""
 
     WorkError: type[RuntimeError]
+    store: Store
 
     def work(self, *args: object, **options: object) -> Any:
-        """Stands in for the protected work. It is work_async if run is async, and otherwise work_sync."""
+        """Stands in for the protected work. It is work_async if the entry point is async, and otherwise work_sync."""
 
     def work_sync(self, *args: object, **options: object) -> None:
         """Takes up to longest, and may raise WorkError. With stops, it returns once an Event argument is set."""

@@ -21,7 +21,20 @@ export function sendSources() {
  * @param {any} exports
  * @param {string} name
  */
-export const optionsOf = (exports, name) => ({ ...exports.options, ...exports[name] });
+export function optionsOf(exports, name) {
+  const { invariant } = exports;
+  return { ...(name.startsWith('job') && invariant?.call && { invariant }), ...exports.options, ...exports[name] };
+}
+
+/**
+ * @param {string} option
+ * @param {unknown} value
+ */
+function optionText(option, value) {
+  if (option === 'invariant') return String(Boolean(value));
+  const isJSON = ['known', 'calls'].includes(option) || (option === 'writable' && Array.isArray(value));
+  return String(isJSON ? JSON.stringify(value) : value);
+}
 
 export function describe() {
   disk.isolate();
@@ -48,8 +61,10 @@ function list(exports) {
       if (DURATIONS.includes(option) && Number.isNaN(Number(value))) {
         refusal(`${name}: ${option} is ${inspect(value)}: want a number of milliseconds, such as 30_000 for 30 s`, '');
       }
-      const text = option === 'known' || (option === 'writable' && Array.isArray(value)) ? JSON.stringify(value) : value;
-      machine.send(`declare 0 ${encode(option)} ${encode(String(text))}`);
+      if (option === 'invariant' && value && typeof value !== 'function') {
+        refusal(`${name}: invariant is not a function: want one that takes m, and asserts or returns a boolean`, '');
+      }
+      machine.send(`declare 0 ${encode(option)} ${encode(optionText(option, value))}`);
     }
   }
   sendSources();

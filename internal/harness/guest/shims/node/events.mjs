@@ -9,6 +9,7 @@ import * as jobs from './jobs.mjs';
 import { Machine, machine, switchTo } from './machine.mjs';
 import * as pristine from './pristine.mjs';
 import { traceCallers } from './stacks.mjs';
+import { accessed } from './store.mjs';
 import { earliest } from './timers.mjs';
 
 /** Node's own: its callback runs when no tick and no promise reaction is left. */
@@ -44,6 +45,8 @@ function nextEvent() {
       return jobs.construct(id, fields);
     case 'worked':
       return jobs.endWork(id, fields[0]);
+    case 'accessed':
+      return accessed(id, fields[0]);
     case 'timers':
       return host.send(`latest ${Math.max(0, ...[...machine.timers].map((t) => t.at).filter((at) => at <= id))}`);
     case 'locate':

@@ -3,15 +3,15 @@ import { failConstruction, finish, machineOf } from './calls.mjs';
 import { optionsOf } from './declarations.mjs';
 import * as disk from './disk.mjs';
 import { expected } from './errors.mjs';
-import { decode, encode } from './host.mjs';
+import { methodsOf } from './handlers.mjs';
+import { decode } from './host.mjs';
 import { local, machine, purpose } from './machine.mjs';
 import * as modules from './modules.mjs';
-import { refusal, site, stackOf } from './stacks.mjs';
+import { refusal, stackOf, tracedSite } from './stacks.mjs';
+import { newStore } from './store.mjs';
 
 /** @type {() => Map<number, (result: string) => void>} Ends each piece of work that is under way. */
 const entries = local(() => new Map());
-
-const tracedSite = () => (machine.traced ? encode(site()) : '');
 
 /** Finds a signal that is an argument, or the property signal of one. */
 function signalIn(/** @type {any[]} */ args) {
@@ -60,19 +60,20 @@ export async function construct(id, [encoded, ...fields]) {
   disk.isolate();
   try {
     const exports = await modules.main();
-    const { stops } = optionsOf(exports, name);
-    const m = machineOf(fields);
-    const run = await exports[name]({
-      ...m,
-      work: (/** @type {unknown[]} */ ...args) => work(stops ? signalIn(args) : undefined),
+    const options = optionsOf(exports, name);
+    const m = {
+      ...machineOf(fields),
+      work: (/** @type {unknown[]} */ ...args) => work(options.stops ? signalIn(args) : undefined),
       duty: async () => machine.send(`duty 0 ${tracedSite()}`),
-    });
-    if (typeof run !== 'function') {
-      refusal(`${name} must return the function that calls the application, as in "return () => nightly(m.work)"`, '');
+      store: newStore(),
+    };
+    const { request } = m;
+    const handle = methodsOf(await exports[name](m), options, m);
+    if (typeof handle === 'string') {
+      refusal(`${name} ${handle}`, '');
       return;
     }
-    const call = async (/** @type {{signal: AbortSignal}} */ { signal }) => void (await run({ signal }));
-    machine.handles.set(id, { handle: { run: call, lead: call }, request: m.request });
+    machine.handles.set(id, { handle, request });
     finish(id, 'ok');
   } catch (/** @type {any} */ error) {
     if (/MODULE_NOT_FOUND$/.test(error?.code)) refusal(error.message.split('\n')[0], stackOf(error));

@@ -46,6 +46,9 @@ export const stackOf = (/** @type {unknown} */ error) => format(framesOf(error))
 /** The lock's own frames behind a write. */
 export const site = () => format(runningFrames().filter(isOwn)) || machine.site;
 
+/** The field STACK of a stand-in's action. */
+export const tracedSite = () => (machine.traced ? encode(site()) : '');
+
 /** @type {Function | undefined} */
 let stopTracing;
 

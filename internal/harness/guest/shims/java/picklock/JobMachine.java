@@ -24,6 +24,11 @@ public interface JobMachine extends Machine {
     /** Work that an interrupt ends. */
     void workInterruptibly() throws InterruptedException;
 
+    /** The stand-in for a job's database. */
+    default Store store() {
+        throw new UnsupportedOperationException("only a simulated machine has a store");
+    }
+
     /** One step that only the leader may take. It takes no time. */
     void duty();
 }

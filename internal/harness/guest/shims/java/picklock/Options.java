@@ -77,6 +77,15 @@ public @interface Options {
     /** The job does its work without the lock if the server cannot be reached. */
     boolean failsOpen() default false;
 
+    /** Calls of one process may overlap, each on its own thread. */
+    boolean concurrent() default false;
+
+    /** The ways to call a job, such as "pay order-1": a public method and its arguments, which are strings. */
+    String[] calls() default {};
+
+    /** The job's invariant also holds when a fault costs a call its lease. */
+    boolean fenced() default false;
+
     /** How soon another leader must take over, in milliseconds. */
     int within() default 0;
 

@@ -9,7 +9,8 @@ class Call:
     """The argument of lock, try_lock, rlock and extend."""
 
     def __init__(self, number: int, method: str = "new", wait: int = -1) -> None:
-        self.number, self.method = number, method
+        self.number = number
+        self.method, _, self.index = method.partition(":")
         self.cancelled = False
         self.interrupt: Callable[[], object] = lambda: None
         self.stop: Callable[[], object] | None = None  # a leader loop's own way, which replaces the interruption

@@ -6,7 +6,7 @@ import json
 import os
 from typing import Any
 
-from . import host, modules, scheduler, stacks
+from . import handlers, host, modules, scheduler, stacks
 
 _IN_SECONDS = {
     "lock": ("lease", "recovery"),
@@ -57,10 +57,13 @@ def _list_classes() -> None:
     for name, cls in members.items():
         kinds = [kind for kind, base in bases.items() if _is_class(cls) and issubclass(cls, base)]
         if kinds and not name.startswith("_"):
-            if kinds[0] != "lock" and not callable(getattr(cls, "run", None)):
+            has_calls = kinds[0] == "job" and handlers.calls_of(cls)
+            if kinds[0] != "lock" and not has_calls and not callable(getattr(cls, "run", None)):
                 stacks.refuse(f"{name} needs the method run, which calls the application")
             scheduler.machine.send(f"{kinds[0]} 0 {host.encode(name)}")
             _list_options(kinds[0], cls)
+            if kinds[0] == "job":
+                handlers.declare(cls)
     send_sources()
 
 

@@ -18,6 +18,7 @@ from . import (
     pristine,
     scheduler,
     stacks,
+    store,
     threads,
 )
 from .call import Call, open_calls
@@ -89,8 +90,12 @@ def _next_event() -> None:
             open_calls.of(machine)[number].cancel(*fields)
         case "new":
             calls.handles.of(machine)[subject] = calls.Handle(number, *fields)
-        case "newjob" | "newleader":
+        case "newjob":
             calls.handles.of(machine)[subject] = jobs.Handle(number, *fields)
+        case "newleader":
+            calls.handles.of(machine)[subject] = jobs.LeaderHandle(number, *fields)
+        case "accessed":
+            store.replies.of(machine)[number] = host.decode(*fields)
         case "worked":
             jobs.end_work(number, *fields)
         case "sources":

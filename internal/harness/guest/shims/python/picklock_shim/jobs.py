@@ -4,17 +4,14 @@ from __future__ import annotations
 
 import inspect
 import threading
-from collections.abc import Awaitable, Callable, Coroutine, Generator
+from collections.abc import Awaitable, Callable, Coroutine, Generator, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from . import calls, disk, host, imports, modules, scheduler, stacks, threads
+from . import calls, disk, handlers, imports, modules, scheduler, stacks, threads
 from .call import Call
 from .stacks import WorkError
-
-
-def _site() -> str:
-    return host.encode(stacks.site() or stacks.origin.get()) if scheduler.machine.traced else ""
+from .store import Store
 
 
 class _Entry:
@@ -26,7 +23,7 @@ class _Entry:
         self._id = self._machine.next_id()
         self.result = ""
         _entries.of(self._machine)[self._id] = self
-        self._machine.send(f"work {self._id} {scheduler.purpose.get()} {_site()}")
+        self._machine.send(f"work {self._id} {scheduler.purpose.get()} {stacks.traced_site()}")
 
     def __enter__(self) -> _Entry:
         return self
@@ -71,13 +68,22 @@ class Machine(calls.Machine):
     """The argument of the constructor of a job or a leader loop."""
 
     _stops: bool
-    _is_async: bool
+    _are_async: list[bool]  # the entry points
+    store: Store
 
     WorkError = WorkError
 
     @property
     def work(self) -> Callable[..., Any]:
-        return self.work_async if self._is_async else self.work_sync
+        if all(self._are_async):
+            return self.work_async
+        return self._work_either if any(self._are_async) else self.work_sync
+
+    def _work_either(self, /, *args: object, **options: object) -> object:
+        import asyncio
+
+        work: Callable[..., object] = self.work_sync if asyncio._get_running_loop() is None else self.work_async
+        return work(*args, **options)
 
     def _signals(self, *arguments: Any) -> list[Any]:
         import asyncio  # after the replacements
@@ -112,20 +118,25 @@ class Machine(calls.Machine):
 
     def duty(self, /, *_: object, **__: object) -> Coroutine[None, None, None]:
         scheduler.check_alive()
-        scheduler.machine.send(f"duty 0 {_site()}")
+        scheduler.machine.send(f"duty 0 {stacks.traced_site()}")
         return _Done()
 
 
 class Handle(calls.Handle):
-    """An object with the method run, and the thread that calls it."""
+    """A job's object, and a thread that calls it."""
+
+    def _declared_calls(self, cls: type) -> list[Sequence[Any]]:
+        return handlers.calls_of(cls)
 
     def _construct(self, call: Call, name: str, on: calls.Machine) -> None:
         disk.isolate()
         cls = getattr(modules.main(), name)
-        is_async = inspect.iscoroutinefunction(cls.run)
-        machine = Machine(**vars(on), _stops=getattr(cls, "stops", False) is True, _is_async=is_async)
+        self._calls = self._declared_calls(cls) or [("run",)]
+        self._are_async = [inspect.iscoroutinefunction(getattr(cls, entry)) for entry, *_ in self._calls]
+        stops = getattr(cls, "stops", False) is True
+        machine = Machine(**vars(on), _stops=stops, _are_async=self._are_async, store=Store())
         try:
-            self._instantiate(call, lambda: cls(machine), is_async)
+            self._instantiate(call, lambda: cls(machine), any(self._are_async))
         except ModuleNotFoundError as error:
             if stacks.native_cause(error):
                 raise
@@ -134,19 +145,41 @@ class Handle(calls.Handle):
             call.finish("ok", " ".join(self._flags()))
 
     def _invoke(self, call: Call) -> None:
-        stop = getattr(self._lock, "stop", None) if call.method == "lead" else None
-        if callable(stop):
-            call.stop = lambda: threads.spawn(self._stop, (call, stop))
-        result = self._run(call, self._start_task if self._task else self._lock.run)
-        if not self._task and isinstance(result, Awaitable):
-            stacks.refuse("run returned an awaitable: define it with async def, and await that")
+        if call.method == "invariant":
+            call.finish("ok" if handlers.holds(call, lambda: self._evaluate(call)) else "busy")
+            return
+        index = int(call.index or 0)
+        entry, *inputs = self._calls[index]
+        method = getattr(self._lock, entry)
+        if self._are_async[index]:
+            import asyncio
+
+            # The application may cancel the task that it runs in, also after the call.
+            self._run(call, lambda: asyncio.create_task(method(*inputs)))
+        elif isinstance(method(*inputs), Awaitable):
+            stacks.refuse(f"{entry} returned an awaitable: define it with async def, and await that")
         call.finish("ok")
 
-    def _start_task(self) -> Awaitable[object]:
-        """The application may cancel the task that it runs in, also after the call."""
-        import asyncio
+    def _evaluate(self, call: Call) -> object:
+        result = self._lock.invariant()
+        if not isinstance(result, Awaitable):
+            return result
+        from .coroutines import Caller
 
-        return asyncio.create_task(self._lock.run())
+        self._task = self._task or Caller()
+        return self._run(call, lambda: result)
+
+
+class LeaderHandle(Handle):
+    """A leader loop's object, and the thread that runs it."""
+
+    def _declared_calls(self, cls: type) -> list[Sequence[Any]]:
+        return []
+
+    def _invoke(self, call: Call) -> None:
+        if callable(stop := getattr(self._lock, "stop", None)):
+            call.stop = lambda: threads.spawn(self._stop, (call, stop))
+        super()._invoke(call)
 
     def _stop(self, call: Call, stop: Callable[[], object]) -> None:
         scheduler.purpose.set(call.number)

@@ -153,6 +153,11 @@ def site() -> str:
     return _format(entry for entry in traceback.walk_stack(sys._getframe()) if is_own(entry[0].f_code.co_filename))
 
 
+def traced_site() -> str:
+    """The field STACK of a stand-in's action."""
+    return host.encode(site() or origin.get()) if scheduler.machine.traced else ""
+
+
 def note_sleep(caller: FrameType, seconds: float) -> None:
     """Reports a sleep that is the backoff of a client library."""
     path = caller.f_code.co_filename

@@ -56,8 +56,7 @@ class Caller implements Machine {
         });
     }
 
-    /** Gives a lock object one more thread. */
-    private Caller(Caller first, String name) {
+    Caller(Caller first, String name) {
         leaseMillis = first.leaseMillis;
         permits = first.permits;
         servers = first.servers;
@@ -68,10 +67,15 @@ class Caller implements Machine {
         task = Scheduler.spawn("client-" + name, this::serve);
     }
 
+    /** Gives the object one more thread. */
+    Caller share(String name) {
+        return new Caller(this, name);
+    }
+
     /** Finds the caller of an event "call". */
     static Caller named(Node node, String name) {
         if (!node.callers.containsKey(name)) {
-            node.callers.put(name, new Caller(node.callers.get(name.split("/")[0]), name));
+            node.callers.put(name, node.callers.get(name.split("/")[0]).share(name));
         }
         return node.callers.get(name);
     }

@@ -106,10 +106,18 @@ final class Declarations {
             if (options != null && !Objects.deepEquals(option.invoke(options), option.getDefaultValue())) {
                 Object value = option.invoke(options);
                 String text = value instanceof Known[] known ? json(known)
+                        : option.getName().equals("calls") ? json(Handlers.calls(c))
                         : value instanceof String[] texts ? json(texts) : value.toString();
                 Host.send("declare 0 " + Host.encode(option.getName()) + " " + Host.encode(text));
             }
         }
+        if (kindOf(c).equals("job")) {
+            Handlers.declare(c);
+        }
+    }
+
+    private static String json(List<String[]> lists) {
+        return lists.stream().map(Declarations::json).collect(Collectors.joining(",", "[", "]"));
     }
 
     private static String json(Known[] known) {

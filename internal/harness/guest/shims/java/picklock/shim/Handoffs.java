@@ -4,11 +4,13 @@ import static picklock.shim.Hook.Place.CALLS;
 import static picklock.shim.Hook.Place.ENTRY;
 
 import java.util.Iterator;
+import java.util.concurrent.RunnableScheduledFuture;
 import jdk.internal.misc.Unsafe;
 
 /** Carries the {@link Origin} of work that one thread queues for another: pooled tasks and ZooKeeper's requests. */
 public final class Handoffs {
     private static final String ZOOKEEPER = "org/apache/zookeeper/ClientCnxn";
+    private static final String SCHEDULED = "java/util/concurrent/ScheduledThreadPoolExecutor";
     private static final Unsafe UNSAFE = Unsafe.getUnsafe();
 
     record Queued(Object work, Origin origin) {}
@@ -34,6 +36,19 @@ public final class Handoffs {
     @Hook(value = "java/util/concurrent/ThreadPoolExecutor", receiver = true, at = ENTRY)
     public static void execute(Object pool, Runnable task) {
         put(task);
+    }
+
+    /** Among concurrent calls, a scheduled task must not count for the call that happened to start the pool's thread. */
+    @Hook(value = SCHEDULED, receiver = true, at = ENTRY)
+    public static void delayedExecute(Object pool, RunnableScheduledFuture<?> task) {
+        if (Scheduler.node.concurrent) {
+            put(task);
+        }
+    }
+
+    @Hook(value = SCHEDULED, receiver = true, at = ENTRY)
+    public static void reExecutePeriodic(Object pool, RunnableScheduledFuture<?> task) {
+        delayedExecute(pool, task);
     }
 
     @Hook(value = "java/lang/Runnable", receiver = true, at = CALLS)

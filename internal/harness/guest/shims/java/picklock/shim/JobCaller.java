@@ -4,6 +4,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import picklock.Job;
 import picklock.JobMachine;
 import picklock.Leader;
+import picklock.Store;
 
 /** A job or a leader loop, and the thread that calls it. */
 final class JobCaller extends Caller implements JobMachine {
@@ -15,18 +16,37 @@ final class JobCaller extends Caller implements JobMachine {
         node.isApplication = true;
     }
 
+    private JobCaller(JobCaller first, String name) {
+        super(first, name);
+        subject = first.subject;
+    }
+
+    @Override
+    Caller share(String name) {
+        return new JobCaller(this, name);
+    }
+
+    @Override
+    public Store store() {
+        return new StoreClient(node);
+    }
+
     @Override
     String construct(Class<?> c) throws ReflectiveOperationException {
+        node.concurrent = Handlers.isConcurrent(c);
         subject = Declarations.constructor(c).newInstance(this);
         return "";
     }
 
     @Override
     boolean invoke(Call call) throws Exception {
-        if (call.method().equals("lead")) {
-            ((Leader) subject).run();
-        } else {
-            ((Job) subject).run();
+        switch (call.method()) {
+            case "lead" -> ((Leader) subject).run();
+            case "run" -> ((Job) subject).run();
+            case "invariant" -> {
+                return Handlers.holds(subject, call.id());
+            }
+            default -> Handlers.call(subject, Integer.parseInt(call.method().substring("run:".length())));
         }
         return true;
     }

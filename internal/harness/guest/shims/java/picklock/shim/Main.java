@@ -60,6 +60,7 @@ public final class Main {
             case "new" -> node.callers.put(Long.toString(id), new Caller(id, fields));
             case "newjob", "newleader" -> node.callers.put(Long.toString(id), new JobCaller(id, fields));
             case "worked" -> node.worked.put(id, fields[0]);
+            case "accessed" -> node.accessed.put(id, fields.length == 0 ? "" : Host.decode(fields[0]));
             case "call" -> Caller.named(node, fields[0]).submit(id, fields);
             case "cancel" -> {
                 if (fields[0].equals("now")) { // every call knows its deadline

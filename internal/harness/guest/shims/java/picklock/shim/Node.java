@@ -42,12 +42,17 @@ final class Node {
     int leaseMillis;
     boolean ended;
     boolean preemptible;
+    boolean concurrent;
     boolean locatesTimers;
 
     /** Whether it runs a job or a leader loop, how often that has entered its work, and the results that have come. */
     boolean isApplication;
     long works;
     final Map<Long, String> worked = new HashMap<>();
+
+    /** Likewise for the store. */
+    long accesses;
+    final Map<Long, String> accessed = new HashMap<>();
 
     /** Where the lock's own code blocked last. */
     String site = "";
