@@ -31,7 +31,7 @@ var (
 	librarySeededOutside = isOutside
 	librarySharedRandom  = sharedRandom
 	libraryOnMachine     = isOnMachine
-	libraryOnMachineNet  = isOnMachine
+	libraryOnMachineNet  = hasSimulatedNetwork
 	libraryDial          = machineDial
 )
 
@@ -58,7 +58,10 @@ func isOnMachine() bool { return caller() != nil }
 
 func isOutside() bool { return currentTask() == nil }
 
-// machineDial is for callers on a machine, which may crash while it is called.
+// hasSimulatedNetwork is true after a crash too. Otherwise a deferred release would reach a real server on localhost.
+func hasSimulatedNetwork() bool { return !isOutside() }
+
+// machineDial is for callers on a machine, which may have crashed.
 func machineDial(ctx context.Context, network, address string) (net.Conn, error) {
 	if p := caller(); p != nil {
 		return p.Dial(ctx, network, address)

@@ -67,8 +67,10 @@ func TestExportedClient(t *testing.T) {
 	})
 }
 
+// Confined shows that the deferred release of a crashed process stays in the simulation.
 func TestLocalhost(t *testing.T) {
-	contend(t, func(m *picklock.Machine) call { return guarded(m, 1, cache.Default) })
+	in(t, "job-crash")
+	testJob(t, picklock.Job{Confined: true}, func(m *picklock.Machine) call { return guarded(m, 1, cache.Default) })
 }
 
 func TestOtherHost(t *testing.T) {
