@@ -3,6 +3,7 @@ package driver_test
 import (
 	"errors"
 	"net"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -22,8 +23,7 @@ func reach(how, target string) error {
 	case "subprocess":
 		_ = exec.Command("touch", target).Run()
 	case "socket":
-		address, _ := net.ResolveTCPAddr("tcp", target)
-		_, _ = net.DialTCP("tcp", nil, address)
+		_, _ = net.DialTCP("tcp", nil, net.TCPAddrFromAddrPort(netip.MustParseAddrPort(target)))
 	case "temporary":
 		file, err := os.CreateTemp("", "")
 		return errors.Join(err, file.Close())

@@ -37,7 +37,8 @@ class Job:
 `
 
 // nativeChange is one that the shim does not see.
-const nativeChange = `sqlite3.connect(":memory:").executescript("attach 'data' as d; create table if not exists d.t(x)")`
+const nativeChange = `sqlite3.connect(":memory:")` +
+	`.executescript("attach 'data' as d; create table if not exists d.t(x)")`
 
 func TestPythonChangesNoRealFile(t *testing.T) {
 	ways := []struct {
