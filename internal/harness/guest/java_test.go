@@ -53,7 +53,7 @@ func TestJavaLongMethods(t *testing.T) {
 class Branch { int n; int f() { if (n == 0) { %[1]s } return n; } }`, body))
 	s := start(t, prepare(t, File{Path: path}))
 	s.testTwice(t, "loop", `^3000\n--`)
-	s.testTwice(t, "branch", `unsupported .*Branch: the method f would have a conditional jump over more than 32 KB`)
+	s.testTwice(t, "branch", `unsupported .*Branch: .*the method f would have a conditional jump over more than 32 KB`)
 }
 
 func TestJavaRetryDuringCloseIsNoSpinLoop(t *testing.T) {
@@ -91,5 +91,46 @@ func TestJavaCompilerMessages(t *testing.T) {
 				t.Errorf("with %s: %v", classpath, failure)
 			}
 		}
+	}
+}
+
+// The key is the directory to write to, and the pause outlasts the timeout of the read.
+const javaDeployment = `@picklock.Options(servers = 3, serverVersion = "redis 7.0", confined = true, writable = %q)
+public class Deployed implements picklock.Lock {
+  final picklock.Machine m;
+  public Deployed(picklock.Machine m) { this.m = m; }
+  public boolean lock(long wait, Runnable lost) throws Exception {
+    new java.io.FileWriter(%q + "/" + m.key() + "/data").close();
+    java.io.File.createTempFile("scratch", "");
+    try (var s = new java.net.Socket(m.host(), m.port())) {
+      s.setSoTimeout(100);
+      s.getOutputStream().write("*1\r\n$4\r\nPING\r\n".getBytes());
+      System.out.println(m.urls().size() + new String(s.getInputStream().readNBytes(5)));
+    }
+    return true;
+  }
+  public void unlock() {}
+}`
+
+func TestJavaConfinedAndPaused(t *testing.T) {
+	root := writeTree(t, map[string]string{"allowed/data": "real", "other/data": "real"})
+	text := fmt.Sprintf(javaDeployment, filepath.Join(root, "allowed"), root)
+	s := start(t, prepare(t, File{Path: writeFile(t, "Deployed.java", text)}))
+	if d := s.declarations[0]; d.Servers != 3 || d.ServerVersion != "redis 7.0" {
+		t.Errorf("declared %+v", d.Lock)
+	}
+	for _, when := range []string{"before", "after"} {
+		got := transcript(s.run(t, "allowed", "lock", "pause c1 for 500ms on c1 "+when+" PING", 1))
+		if !strings.HasPrefix(got, "1+PONG\n") || !strings.Contains(got, "0.5s acquire ok") {
+			t.Errorf("a pause %s the request gives:\n%s", when, got)
+		}
+	}
+	if s.Launch().Confinement.Warning != "" {
+		return
+	}
+	outcome := s.run(t, "other", "lock", "", 1)
+	path := filepath.Join(root, "other/data")
+	if data, _ := os.ReadFile(path); string(data) != "real" || !strings.Contains(outcome.Timeline.Unsupported(), path) {
+		t.Errorf("the file has %q after:\n%s", data, transcript(outcome))
 	}
 }

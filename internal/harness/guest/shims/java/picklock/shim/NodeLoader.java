@@ -32,8 +32,8 @@ final class NodeLoader extends ClassLoader {
         }
         try (InputStream in = source.openStream()) {
             return Rewriter.rewrite(in.readAllBytes(), true, true);
-        } catch (IllegalArgumentException e) {
-            throw Stacks.refuse("picklock cannot instrument " + name + ": " + e.getMessage());
+        } catch (RuntimeException e) { // it is too large, or damaged
+            throw Stacks.refuse("picklock cannot instrument " + name + ": " + e);
         } catch (IOException e) {
             throw new ClassNotFoundException(name, e);
         }
