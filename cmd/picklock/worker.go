@@ -35,8 +35,8 @@ func newWorker() *cobra.Command {
 	return worker
 }
 
-// exitWithParent ends a worker whose parent was killed, as by a second interrupt. It would otherwise finish its block of
-// seeds first, which can take minutes. A guest ends with its worker.
+// exitWithParent ends a worker whose parent was killed, as by a second interrupt. It would otherwise finish its block
+// of seeds first, which can take minutes. A guest ends with its worker.
 func exitWithParent(parent int) {
 	for os.Getppid() == parent {
 		time.Sleep(time.Second)

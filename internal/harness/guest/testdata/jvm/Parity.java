@@ -14,7 +14,8 @@ public class Parity implements picklock.Lock {
             Arrays.sort(methods, Comparator.comparing(Method::getName));
             for (Method program : methods) {
                 if (Modifier.isPublic(program.getModifiers())) {
-                    System.out.println(program.getName() + ": " + programs.Language.Result.of(() -> program.invoke(null)));
+                    String result = programs.Language.Result.of(() -> program.invoke(null));
+                    System.out.println(program.getName() + ": " + result);
                 }
             }
         }

@@ -129,7 +129,8 @@ final class Stacks {
 
     /** Reports the exception that has ended a call, unless the simulation has thrown it. */
     static void raised(long call, Throwable error) {
-        if (chain(error).stream().noneMatch(e -> e instanceof JobMachine.WorkException || e instanceof Scheduler.Killed)) {
+        if (chain(error).stream()
+                .noneMatch(e -> e instanceof JobMachine.WorkException || e instanceof Scheduler.Killed)) {
             String stack = format(fromApplication(error.getStackTrace()));
             Scheduler.node.send("raised " + call + " " + Host.encode(withCauses(error)) + " " + Host.encode(stack));
         }
