@@ -99,6 +99,9 @@ func (l *votedLock) try(ctx context.Context) (bool, error) {
 		sleepUnlessDone(ctx, mathrand.N(100*time.Millisecond))
 		return false, nil
 	}
+	if l.lacks(renewalReloaded) {
+		l.vote(ctx, l.renew.Eval, l.token) // the servers know the script from now on
+	}
 	ctx, l.stop = context.WithCancel(l.running)
 	go l.keep(ctx, l.token)
 	return true, nil
@@ -107,7 +110,6 @@ func (l *votedLock) try(ctx context.Context) (bool, error) {
 func (l *votedLock) keep(ctx context.Context, token string) {
 	call := l.renew.Run
 	if l.lacks(renewalReloaded) {
-		l.vote(ctx, l.renew.Eval, token) // the servers know the script from now on
 		call = l.renew.EvalSha
 	}
 	for sleepUnlessDone(ctx, l.lease/5) {

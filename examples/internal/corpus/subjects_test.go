@@ -34,7 +34,7 @@ var subjectRows = []row{
 	// A fault excuses a lapse only if it left no time to renew, on each server and also without a TTL.
 	{
 		design: votedMajority, bug: renewalReloaded, defect: "overlap/unrenewed/unanswered", blames: "votedLock.vote.func1",
-		scenario: lateRival + faults("down redis1 for 1ms at 300ms", "down redis2 for 1ms at 700ms"),
+		suite: "steps", scenario: lateRival + faults("down redis1 for 1ms at 300ms", "down redis2 for 1ms at 700ms"),
 	},
 	{
 		design: votedMajority, label: "two servers in turn", limitation: "no-loss-signal",
@@ -46,7 +46,7 @@ var subjectRows = []row{
 	},
 	{
 		design: votedTimestamp, bug: renewalReloaded, defect: "overlap/unrenewed/unanswered", blames: "votedLock.vote.func1",
-		scenario: lateRival + faults("down redis for 1ms at 300ms"),
+		suite: "steps", scenario: lateRival + faults("down redis for 1ms at 300ms"),
 	},
 	{
 		design: votedTimestamp, label: "long outage", limitation: "no-loss-signal",

@@ -85,6 +85,7 @@ var disturbances = []disturbance{
 	{name: "server-restart", at: RequestStep | WorkStep, needs: only(duringWork), apply: func(s *script, at *Step) {
 		s.cue = at.before()
 		s.inject("down server for %s %s", s.gap/10, s.cue)
+		s.rivalWork = min(s.long, s.lease) // its renewals show the checker how soon those of the actor were due
 	}},
 	{name: "partition", at: RequestStep | WorkStep, apply: func(s *script, at *Step) {
 		s.inject("cut %s-server for %s %s", Actor, 2*s.outage, at.before())
