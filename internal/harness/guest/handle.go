@@ -188,7 +188,7 @@ func (h view) lost() <-chan struct{} { return h.current().lost }
 
 func (h view) acquire(method string) func(context.Context) error {
 	return func(ctx context.Context) error {
-		if h.repeatsRefusal() {
+		if ctx.Err() == nil && h.repeatsRefusal() { // a cancellation is part of the trace
 			return errBusy
 		}
 		c, err := h.call(ctx, method, newHold())
