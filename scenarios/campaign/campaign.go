@@ -241,21 +241,19 @@ type underway struct {
 	sighted map[lockDefect]bool
 	// last is the seed that the campaign ends with, as far as it is known: the first that has shown what was looked for,
 	// in the order in which rows take turns. Blocks behind it do not count. nil = none has.
-	last *turnEnd
+	last *position
 }
-
-// turnEnd is a place among the seeds of a row.
-type turnEnd struct{ row, place int }
 
 // counts reports whether a seed comes no later than the last one.
 func (r *underway) counts(row *rowRun, place int) bool {
-	return r.last == nil || place < r.last.place || place == r.last.place && row.number <= r.last.row
+	return r.last == nil || !r.last.before(row.position(place))
 }
 
 // rowRun is one row under way. Places count its seeds from 0.
 type rowRun struct {
 	*Row
 	number   int
+	pace     pace
 	from, to int            // the half-open range of places to run
 	cursor   int            // the next place to begin
 	counted  int            // the seeds before this place are in the tally
@@ -280,6 +278,7 @@ func (c *Campaign) begin() (*underway, error) {
 		row.Tally = newTally(row)
 		r.rows = append(r.rows, &rowRun{
 			Row: row, number: i, from: from, to: to, cursor: from, counted: from, waiting: map[int]*Tally{},
+			pace: c.paceOf(row, len(rows)),
 		})
 		r.all += to - from
 	}
@@ -361,7 +360,7 @@ func (r *underway) checked(row *rowRun) int {
 func (r *underway) turn() (turn *rowRun) {
 	evenly := r.TakeTurns || r.Enough != nil || r.Until != nil
 	for _, row := range r.rows {
-		behind := turn == nil || evenly && row.cursor-row.from < turn.cursor-turn.from
+		behind := turn == nil || evenly && row.position(row.cursor-row.from).before(turn.position(turn.cursor-turn.from))
 		if row.cursor < row.to && r.counts(row, row.cursor) && behind {
 			turn = row
 		}
@@ -427,7 +426,7 @@ func (r *underway) absorb(a answer) error {
 	}
 	if a.Catch != nil {
 		if place := a.Catch.Place - 1; r.counts(row, place) {
-			r.last = &turnEnd{row.number, place}
+			r.last = new(row.position(place))
 		}
 		if row.Catch == nil || a.Catch.Place < row.Catch.Place {
 			row.Catch = a.Catch
@@ -476,8 +475,7 @@ func (r *underway) settle() {
 // to be counted first, in the order in which rows take turns: one of these may end it.
 func (r *underway) due(row *rowRun) bool {
 	earlier := func(other *rowRun) bool {
-		return other.counted < other.to &&
-			(other.counted < row.counted || other.counted == row.counted && other.number < row.number)
+		return other.counted < other.to && other.position(other.counted).before(row.position(row.counted))
 	}
 	return r.counts(row, row.counted) && (r.Until == nil || !slices.ContainsFunc(r.rows, earlier))
 }
