@@ -34,6 +34,10 @@ var handlerRows = []row{
 		defect: "overlap/unlocked/same-process", blames: "shop.invoice",
 	},
 	{
+		design: invoiceHandler, bug: "flag of the process", label: "overtakes", step: "winner/store-get/thread-works",
+		defect: "overlap/unlocked/same-process", blames: "shop.invoice",
+	},
+	{
 		design: invoiceHandler, bug: "token of the process", step: "winner/EVAL/thread-overtakes",
 		defect: "overlap/identity/shared", blames: "shop.locked",
 	},

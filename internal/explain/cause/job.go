@@ -55,15 +55,20 @@ func (a *analysis) workOverlap() []Clause {
 	return append(a.outlived(b.Holder, b.Change), a.entered(Acquired, a.Result(b.Rival.Op)))
 }
 
-// sharedLock finds two calls of one process of which the second began to work on the first one's key.
+// sharedLock finds two calls of one process of which one began to work on the other's key.
 func (a *analysis) sharedLock(first, second *history.Event) []Clause {
 	if first.Index > second.Index {
 		first, second = second, first
 	}
 	locks := ledger.Filter(a.locksAt(second.Time), func(v *ledger.Version) bool { return v.Writer.Client == first.Node })
-	if first.Node != second.Node || len(locks) != 1 || locks[0].Writer.After >= first.Index ||
-		locks[0].Writer.Process == second.Process {
+	if first.Node != second.Node || len(locks) != 1 || locks[0].Writer.After >= first.Index {
 		return nil
+	}
+	if locks[0].Writer.Process == second.Process { // the other call has overtaken the holder
+		if len(a.ownKeys(first)) > 0 {
+			return nil
+		}
+		first, second = second, first
 	}
 	c := a.entered(SharedLock, second)
 	c.Value, c.Other = locks[0], locks[0].Writer

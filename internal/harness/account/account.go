@@ -93,6 +93,26 @@ var stages = map[tally.Stage]string{
 	tally.InBackground: "a background task", tally.OnStop: "a call that was told to stop",
 }
 
+// handlerOptions shows the user that they were recognized.
+func handlerOptions(a *ci.Application, rows []*campaign.Row) (names []string) {
+	i := slices.IndexFunc(rows, func(row *campaign.Row) bool { return row.Implementation == a.Implementation })
+	if i < 0 {
+		return nil
+	}
+	entry, _ := rows[i].Locks.Lookup(a.Implementation) // it has run
+	job := entry.Guarantees.Job
+	add := func(name string, declared bool) {
+		if declared {
+			names = append(names, name)
+		}
+	}
+	add("concurrent", job.Concurrent)
+	add(quantity.Plural(strings.Count(job.Calls, ",")+1, "call"), job.Calls != "")
+	add("invariant", job.Invariant)
+	add("fenced", job.Fenced)
+	return names
+}
+
 // Lines has the times, the counts and the errors, but for those that the result shows elsewhere. It is normal that
 // calls fail after a fault, so only verbose lists those errors.
 func Lines(a *ci.Application, rows []*campaign.Row, verbose bool) []string {
@@ -100,6 +120,7 @@ func Lines(a *ci.Application, rows []*campaign.Row, verbose bool) []string {
 	for _, t := range a.Times {
 		declared = append(declared, t.Name+" "+span(t.Value))
 	}
+	declared = append(declared, handlerOptions(a, rows)...)
 	calls, shown := &a.Calls, shownElsewhere(a, rows)
 	lines := []string{"declared: " + strings.Join(declared, ", "), counts(calls)}
 	for i, e := range slices.Concat(calls.Errors, calls.FaultErrors) {
