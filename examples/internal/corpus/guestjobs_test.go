@@ -12,6 +12,9 @@ var (
 	pythonSupervised = guestJob("python-supervised-loop", "python/jobs/leader_dies.py", "Supervised")
 	nodeRates        = guestJob("node-job", "node/jobs/error_means_go.cjs", "jobRepaired")
 	nodeFailsOpen    = guestJob("node-fail-open-job", "node/jobs/error_means_go.cjs", "jobOnPurpose")
+	pythonHandler    = guestJob("python-handler", "python/jobs/handler.py", "Repaired")
+	nodeHandler      = guestJob("node-handler", "node/jobs/handler.cjs", "jobRepaired")
+	javaHandler      = guestJob("java-handler", "java/Withdrawals.java", "Repaired")
 )
 
 var (
@@ -19,7 +22,7 @@ var (
 	ratesError   = clients("run 1s", "wait 200ms, run 300ms") + faults("oom server for 500ms at 100ms")
 )
 
-// guestJobRows are jobs and leader loops in Python and Node.
+// guestJobRows are jobs, handlers and leader loops in Python, Node and Java.
 var guestJobRows = []row{
 	{
 		design: pythonWaiting, bug: "Job", defect: "overlap/unlocked/refused", blames: "close_books",
@@ -33,4 +36,16 @@ var guestJobRows = []row{
 	{design: pythonSupervised, scenario: reaperOutage},
 	{design: nodeRates, bug: "job", defect: "overlap/unlocked/error", blames: "refreshRates", scenario: ratesError},
 	{design: nodeFailsOpen, limitation: "fails-open", scenario: ratesError},
+	{
+		design: pythonHandler, bug: "Job", step: "pay/winner/SET/thread-call",
+		defect: "data/stale/unlocked-read", blames: "pay",
+	},
+	{
+		design: nodeHandler, bug: "job", step: "book/winner/work/thread-works",
+		defect: "overlap/unlocked/same-process", blames: "Object.book",
+	},
+	{
+		design: javaHandler, bug: "Withdrawals", step: "withdraw/winner/store-swap/thread-call",
+		defect: "data/stale/unlocked-write", blames: "Withdrawals.book",
+	},
 }
