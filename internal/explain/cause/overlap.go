@@ -231,6 +231,11 @@ func (a *analysis) removed(b ledger.Breach) (clauses []Clause) {
 	case end.By.IsRequest():
 		c := a.on(Deleted, end)
 		c.Role, c.Member, c.Other = a.RoleOfRemoval(end.By, holder), b.Member, end.Previous.Writer
+		// On Redis an error reply means that the attempt has failed. On ZooKeeper it can be a refusal.
+		if e := a.Before(end.By); a.corrects(c.Role == ledger.Acquire && e != nil && e.Error != "" && !end.IsNode() &&
+			a.header.Function() == "") {
+			c.Role = ledger.CleanUp
+		}
 		if b.Member != "" {
 			c.Other = b.Own.By
 		}
