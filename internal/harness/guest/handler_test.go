@@ -61,8 +61,8 @@ func TestHandlers(t *testing.T) {
 func playHandler(t *testing.T, l Lock) string {
 	t.Helper()
 	scenario, err := scenarios.Parse("case.yaml", []byte("name: case\nclients: 2\nlock: {lease: 1s}\nprogram:\n"+
-		"  c1: [run 800ms, wait 500ms, run 1s]\n  c1/2: [wait 100ms, run 300ms as refund 7, wait 500ms, run 1s]\n  c2: [wait 1s]\n"+
-		"heal: 1s\nuntil: 3s\n"))
+		"  c1: [run 800ms, wait 500ms, run 1s]\n  c1/2: [wait 100ms, run 300ms as refund 7, wait 500ms, run 1s]\n"+
+		"  c2: [wait 1s]\nheal: 1s\nuntil: 3s\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
