@@ -93,7 +93,7 @@ func (tl *Timeline) judgeLeftBehind(_ Options, f *findings) Verdict {
 			later := calls[k]
 			v := Violation{Kind: KindLeftBehind, Key: tl.Header.Lock, From: returned, To: tl.timeAt(min(later.End, next))}
 			f.add(v, []int{c.Begin, c.End, later.Begin}, []int{tl.caller(c), tl.caller(later)},
-				"%s returned from the job at %s and kept %s, so that a call by %s at %s did not get to work",
+				"%s returned from the job at %s and kept %s, so that a call by %s at %s was refused or had to wait",
 				tl.Name(c.Process), returned, key, tl.Name(later.Process), later.Time)
 			break // later calls may only have met the same key
 		}

@@ -44,7 +44,7 @@ var jobRows = []*Kind{
 		has(Unlocked), has(SentNothing)),
 	row("overlap/unlocked/other-key", "machines lock different keys", has(OtherKey)),
 	row("overlap/unlocked/same-process", "a call works on the lock of another call of its process", has(SharedLock)),
-	row("overlap/deleted/skip", "a call that does not get the lock deletes the holder's key", has(Deleted), has(Skipped)),
+	row("overlap/deleted/skip", "a call that does no work deletes the holder's key", has(Deleted), has(Skipped)),
 
 	row("overlap/outlived/not-stopped", "the job promises to stop, but its work goes on after the lock is lost",
 		has(Working, stops), has(Expired)).

@@ -15,6 +15,9 @@ const reactionPart = 10
 
 // ignoredLoss finds work that went on although the job had asked for its key, and that had expired or was another's.
 func ignoredLoss(r *Recording) string {
+	if job := r.Header.Job; job != nil && job.Concurrent { // a request may be that of another call
+		return ""
+	}
 	index := keys.New(r.History)
 	for i := range r.Events {
 		work := &r.Events[i]
