@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -92,5 +94,39 @@ func TestShardsOfStepsAddUp(t *testing.T) {
 	merged, err := c.Judge(false)
 	if err != nil || !slices.Equal(merged[0].Cases, whole[0].Cases) || campaign.Conclude(merged) != campaign.AsExpected {
 		t.Errorf("merged: %v, %v", merged[0].Judgement, err)
+	}
+}
+
+// A follower of this loop exits, so only its restart within the declared time gives a leader.
+func TestStepsRestartALoopInTime(t *testing.T) {
+	loop := picklock.Leader{Lease: time.Second, Within: 2 * time.Second, Restarts: 200 * time.Millisecond}
+	loop.New = func(m *picklock.Machine) (func(context.Context) error, error) {
+		db := m.Redis()
+		return func(ctx context.Context) error {
+			if won, err := db.SetNX(ctx, "k", m.Name(), time.Second).Result(); !won {
+				return err
+			}
+			const renew = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('PEXPIRE', KEYS[1], 1000)"
+			for m.Duty(ctx) == nil && db.Eval(ctx, renew, []string{"k"}, m.Name()).Err() == nil {
+				m.Clock().Sleep(300 * time.Millisecond)
+			}
+			return nil
+		}, nil
+	}
+	entry, err := loop.Entry("loop")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := campaign.Campaign{
+		Scenarios: scenarios.Suite(entry, 1, loop.Lease)[:1], Implementations: []string{"loop"},
+		Locks: (*runner.Locks)(nil).With(entry),
+	}
+	rows, err := c.Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	at := slices.IndexFunc(rows[0].Properties, func(p tally.Property) bool { return p.Property == checker.Recovery })
+	if p := rows[0].Properties[at]; p.Violated > 0 || p.Holds == 0 {
+		t.Errorf("recovery holds in %d cases and fails in %d, first in %+v", p.Holds, p.Violated, p.First)
 	}
 }

@@ -73,6 +73,9 @@ type client struct {
 	calls    requests.Thread
 	threaded bool                               // its machine has several threads
 	under    atomic.Pointer[func(timeout bool)] // the call to the lock that it is in, where faults end calls
+
+	// resumesLoop skips the waits by which an enumerated case has placed the first start of a restarted loop.
+	resumesLoop bool
 }
 
 // errStop ends a program: the machine has crashed or the run is over.
@@ -194,7 +197,9 @@ func (c *client) steps(steps []scenarios.Step) error {
 		c.noteStep(i - 1)
 		switch step.Verb {
 		case scenarios.Wait:
-			c.thread.Wait(step.For, c.stream.Duration(step.For), c.wait)
+			if !c.resumesLoop {
+				c.thread.Wait(step.For, c.stream.Duration(step.For), c.wait)
+			}
 		case scenarios.Work:
 			c.work(c.withinOwnLease(c.thread.Work(step.For, c.stream.Duration(step.For))))
 		case scenarios.Lead:

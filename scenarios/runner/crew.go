@@ -14,6 +14,7 @@ type crew struct {
 	clients     []*client      // current incarnations, in order of machines and their threads
 	generations map[string]int // how often each machine has restarted with a new identity
 	unfinished  int            // programs
+	looped      []*sim.Node    // the machines whose loop has begun
 }
 
 // addClient adds the i-th client machine.
@@ -41,6 +42,7 @@ func (r *run) boot(node *sim.Node, i int) []*client {
 			return nil
 		}
 		c.threaded = len(programs) > 1
+		c.resumesLoop = r.scenario.FixedSeed != 0 && slices.Contains(r.looped, node)
 		if r.scenario.Threads.AreOwners() {
 			owner.Thread++
 		}

@@ -19,6 +19,7 @@ func forLoop(entry *impl.Entry) policy {
 func (c *client) runLoop() {
 	r, call := c.run, &functionCall{}
 	c.callFunction(call, func() {
+		r.looped = append(r.looped, c.node)
 		if r.finished(c); !r.awaitsDuty && r.world.Now() < r.scenario.Until {
 			r.awaitsDuty = true
 			r.unfinished++
