@@ -13,8 +13,9 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
-// These hooks of the instrumented build make a Process look like a process; see internal/harness/overlay/process.go. A crashed
-// process still runs while it unwinds. The hooks swallow what it does then, because a real one would do nothing.
+// These hooks of the instrumented build make a Process look like a process; see internal/harness/overlay/process.go. A
+// crashed process still runs while it unwinds. The hooks swallow what it does then, because a real one would do
+// nothing.
 //
 //go:linkname hookIdentity os.machineIdentity
 //go:linkname hookOutput os.machineOutput

@@ -9,8 +9,8 @@ import (
 )
 
 // Libraries call time.Now, time.After, context.WithTimeout, math/rand and net.Dial by themselves. In a build with the
-// overlay of internal/harness/overlay, the standard library asks the functions here first; the linker finds them by the names
-// that the directives give. In any other build nobody asks. They answer for code on a machine alone, see caller.
+// overlay of internal/harness/overlay, the standard library asks the functions here first; the linker finds them by the
+// names that the directives give. In any other build nobody asks. They answer for code on a machine alone, see caller.
 //
 //go:linkname libraryNow time.machineNow
 //go:linkname libraryTimer time.machineTimer

@@ -20,7 +20,7 @@ func TestWorkerEndsWithItsParent(t *testing.T) {
 	}
 	input, tasks := pipe()
 	answers, output := pipe()
-	parent := exec.CommandContext(t.Context(), "sh", "-c", "picklock worker; true")
+	parent := exec.CommandContext(t.Context(), "/bin/sh", "-c", "picklock worker; true")
 	parent.Stdin, parent.Stdout = input, output
 	if err := parent.Start(); err != nil {
 		t.Fatal(err)

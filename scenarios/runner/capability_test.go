@@ -364,7 +364,7 @@ func TestEveryKindOfFaultIsUsed(t *testing.T) {
 		}
 	}
 	for _, kind := range faults.Kinds() {
-		if !used[kind] {
+		if !used[kind] && !kind.Has(faults.Schedules) { // only enumerated cases have those
 			t.Errorf("no scenario has a fault such as %q", kind.Syntax())
 		}
 	}

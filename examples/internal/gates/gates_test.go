@@ -55,7 +55,7 @@ func recorded(t *testing.T) (r recording) {
 //
 //	go test ./internal/gates -run TestGates/plain/owner -picklock.shrink=0s    # one lock; the recording lists them
 //	go test ./internal/gates -run TestGates/plain -short                       # fewer seeds: checks names, not counts
-//	go test ./internal/gates -run TestGates/go-zookeeper -picklock.ignoreknown=true -picklock.shrink=0s    # today's entries
+//	go test ./internal/gates -run TestGates/go-zookeeper -picklock.ignoreknown=true -picklock.shrink=0s # today's entries
 func TestGates(t *testing.T) {
 	gates := recorded(t).Go
 	for _, name := range slices.Sorted(maps.Keys(gates)) {

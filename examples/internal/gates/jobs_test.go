@@ -25,7 +25,8 @@ func TestJobGates(t *testing.T) {
 	command := filepath.Join(directory, "picklock")
 	run(t, "../../..", "go", "build", "-o", command, "./cmd/picklock")
 	run(t, directory, long.Program(t, "npm"), "ci", "--ignore-scripts", "--no-audit", "--prefer-offline")
-	for _, file := range []string{"job.py", "known_job.py", "known_long_job.py", "job.js", "leader.js", "known_leader.js"} {
+	files := []string{"job.py", "known_job.py", "known_long_job.py", "job.js", "leader.js", "known_leader.js"}
+	for _, file := range files {
 		t.Run(file, func(t *testing.T) { run(t, directory, command, "run", "--in", file, "--shrink-budget", "0s") })
 	}
 	t.Run("stored", func(t *testing.T) {

@@ -16,7 +16,9 @@ import (
 // run runs the default seeds of some of the suite's scenarios.
 func run(t *testing.T, s Subject, change string, names ...string) []*campaign.Row {
 	c := suite(t, s, change)
-	c.Scenarios = slices.DeleteFunc(c.Scenarios, func(s *scenarios.Scenario) bool { return !slices.Contains(names, s.Name) })
+	c.Scenarios = slices.DeleteFunc(c.Scenarios, func(s *scenarios.Scenario) bool {
+		return !slices.Contains(names, s.Name)
+	})
 	rows, err := c.Run(t.Context())
 	if err != nil || len(rows) != len(names) {
 		t.Fatalf("%d rows: %v", len(rows), err)

@@ -28,7 +28,8 @@ var renewing = campaign.Description{
 
 // suiteRows are the default rows of a strict lock. Its first two rows each show the defects in so many seeds.
 func suiteRows(shown map[string]int) (rows []*campaign.Row) {
-	for i, s := range renewing.Suite() {
+	suite := renewing.Suite()
+	for i, s := range append(suite[1:], suite[0]) { // the defects of steps, which is the first, are not counted
 		row := &campaign.Row{
 			Scenario: s, Implementation: renewing.Name, Seeds: s.DefaultSeeds(scenarios.Expectation{}), Strategy: "uniform",
 			StrictWarnings: scenarios.Warnings(),
