@@ -114,7 +114,11 @@ func (tl *Timeline) disturbed(c *keys.Call) bool {
 
 // dataHit reports whether the server keeps data, and a request of the call failed or the server can have lost keys.
 func (tl *Timeline) dataHit(c *keys.Call) bool {
-	lost := slices.ContainsFunc(tl.Events, func(e history.Event) bool { return e.F == history.LeaseClock })
+	lost := slices.ContainsFunc(tl.Events, func(e history.Event) bool {
+		// A write to a connection that the server has reset fails without a request.
+		reset := e.Fault != nil && e.Fault.Kind == history.FaultDown && e.Time <= tl.timeAt(min(c.End, len(tl.Events)-1))
+		return e.F == history.LeaseClock || reset
+	})
 	return (lost || tl.disturbed(c)) &&
 		slices.ContainsFunc(tl.Events, func(e history.Event) bool { return tl.writesServerData(&e) })
 }

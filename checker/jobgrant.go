@@ -3,6 +3,7 @@ package checker
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/keys"
@@ -110,7 +111,7 @@ func (tl *Timeline) releasedEarly(f *findings) {
 			if e.Time >= w.end.time {
 				break
 			}
-			if tl.Header.Job.Concurrent && i > w.start.position &&
+			if tl.Header.Job.Concurrent &&
 				slices.ContainsFunc(tl.index.At(i), func(v *keys.Version) bool { return v.Created && own[v.Key] }) {
 				break // its lease has run out, and the key is that of another call now
 			}
@@ -131,4 +132,18 @@ func (tl *Timeline) releasedEarly(f *findings) {
 			}
 		}
 	}
+}
+
+// calledAt is when an acquire began. A call from a job's own timer is recorded only as its work begins, so it dates
+// from the write of the lock key that its machine has.
+func (tl *Timeline) calledAt(o *operation) time.Duration {
+	e := &tl.Events[o.call]
+	called := e.Time
+	if job := tl.Header.Job; job == nil || !job.Concurrent || o.ret == none || tl.Events[o.ret].Time > called {
+		return called
+	}
+	if own := keys.Latest(tl.index.By(e.Node, none, o.call)); len(own) > 0 && !own[len(own)-1].Gone {
+		return own[len(own)-1].Request.Time
+	}
+	return called
 }

@@ -47,7 +47,7 @@ func expiresWithin(v *keys.Version, length time.Duration) bool {
 // session's. In doubt a lease is taken to end sooner than it did.
 func (tl *Timeline) leasesOf(r *reliance) (all []lease) {
 	o := &tl.operations[r.acquire]
-	called, session := tl.Events[o.call].Time, false
+	called, session := tl.calledAt(o), false
 	for _, i := range tl.sentBetween(tl.clients[r.client].node, called-r.lease, r.end.time) {
 		e := &tl.Events[i]
 		session = session || keys.OnZooKeeper(e)

@@ -92,6 +92,12 @@ var handlerRows = []row{
 		defect: "data/stale/lost-lock", blames: "shop.issue",
 	},
 	{design: invoiceHandler, step: "winner/store-swap/overtaken", excused: true},
+	{
+		design: fillHandler, label: "overtaken", step: "winner/GET#2/thread-overtakes", excused: true,
+		limitation: "no-loss-signal",
+	},
+	{design: fillHandler, label: "reset", step: "winner/work/server-restart", excused: true},
+	{design: timerJob, label: "paused", step: "winner/SET#2/pause", limitation: "no-loss-signal"},
 	{design: transferHandler, step: "send/winner/store-put/crash", excused: true},
 	{design: fillHandler, step: "winner/SET#2/error-reply", excused: true},
 }
