@@ -155,6 +155,9 @@ func (b *billing) marking(ctx context.Context) error {
 		return err
 	}
 	defer b.release(ctx, owner)
+	if done, err := b.db.Exists(ctx, "done").Result(); err != nil || done > 0 {
+		return err
+	}
 	err, period := b.m.Work(ctx), 6*jobLease
 	if b.bug == "marks for good" {
 		period = 0
