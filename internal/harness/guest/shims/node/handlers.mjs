@@ -35,7 +35,7 @@ export function methodsOf(application, { calls = [], invariant }, m) {
   if (calls.length === 0 && !entry('run')) {
     return 'must return the function that calls the application, as in "return () => nightly(m.work)"';
   }
-  if (!invariant && entry('invariant')) {
+  if (!invariant && typeof application !== 'function' && entry('invariant')) {
     return 'returns an invariant that is not declared: add the option "invariant: (m, app) => app.invariant()"';
   }
   /** @param {[string, ...unknown[]]} call */
