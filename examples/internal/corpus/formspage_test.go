@@ -118,10 +118,10 @@ loose in places: bugs of etcd, Consul and Hazelcast are modelled on Redis or Zoo
     go test -run TestForms . -lease 1s                            # every correct lock passes
     go test -timeout 0 -run TestForms . -picklock.seed=2001-2125  # over 5,000 further seeds for each lock; takes hours
 
-Each mutant is a row of the [corpus](README.md), with a pinned case, its symptom and the name of its defect:
+Each mutant is a row of the [corpus](../corpus/README.md), with a pinned case, its symptom and the name of its defect:
 
-    go test . -run 'TestSuiteFinds/^deadline$' -find -v       # the suite finds this lock's mutants; logs the seeds
-    go test . -run 'TestRows/^deadline$' -stories /tmp/found  # writes their counterexamples
+    go test ../corpus -run 'TestSuiteFinds/^deadline$' -find -v       # the suite finds this lock's mutants; logs the seeds
+    go test ../corpus -run 'TestRows/^deadline$' -stories /tmp/found  # writes their counterexamples
 
 ## Mutants that model a report
 

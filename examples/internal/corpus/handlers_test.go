@@ -97,7 +97,7 @@ var handlerRows = []row{
 		limitation: "no-loss-signal",
 	},
 	{design: fillHandler, label: "reset", step: "winner/work/server-restart", excused: true},
-	{design: timerJob, label: "paused", step: "winner/SET#2/pause", limitation: "no-loss-signal"},
+	{design: timerJob, label: "paused", step: "winner/SET#2/pause", limitation: "pause"},
 	{design: transferHandler, step: "send/winner/store-put/crash", excused: true},
 	{design: fillHandler, step: "winner/SET#2/error-reply", excused: true},
 }
