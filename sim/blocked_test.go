@@ -48,3 +48,16 @@ func TestKnownLoopIsMeasuredInCPUTime(t *testing.T) {
 		}
 	}
 }
+
+func TestLoopIsBlamedAfterItHasHelpedTheCollector(t *testing.T) {
+	states := []string{"GC assist wait", "runnable", "preempted, synctest bubble 1"}
+	dump := stalledStacks(func() string {
+		state := states[0]
+		states = states[1:]
+		return "goroutine 6 [synctest.Wait (durable), synctest bubble 1]:\n\n" +
+			"goroutine 7 [" + state + "]:\nexample.com/job.grow()\n\t/job/grow.go:9 +0x1\n"
+	})
+	if crash, blamed := errors.AsType[*lockcode.Crash](hung(dump, 0)); !blamed || crash.Source != "grow.go:9" {
+		t.Errorf("got %v, want a spin loop at grow.go:9", crash)
+	}
+}

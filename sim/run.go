@@ -249,7 +249,7 @@ func (p bodyPanic) Unwrap() error { return p.panicError }
 // giveUp leaves the bubble behind: nothing can end a goroutine that waits for a mutex. Should the world only have been
 // slow, it finds itself failed and stops.
 func (r *run) giveUp() Result {
-	failure := &stuckError{Dump: stack(true)}
+	failure := &stuckError{Dump: stalledStacks(func() string { return stack(true) })}
 	failure.Mutex = heldMutex(failure.Dump)
 	if w := r.world.Load(); w != nil {
 		failure.At = time.Duration(w.now.Load())
