@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/scenarios/internal/sampling"
 )
 
 //go:embed suite/*.yaml jobs/*.yaml loops/*.yaml
@@ -24,6 +25,10 @@ func Suite(lock impl.Entry, servers int, lease time.Duration) []*Scenario {
 	var all []*Scenario
 	for _, s := range embedded(suite, tested.subject().Suite, tested.parse) {
 		for _, v := range tested.forKind(s) {
+			if lock.Library && sampling.Halved(v.Name) {
+				v.Seeds /= 2
+				v.Text = v.YAML()
+			}
 			from := *s.origin
 			from.suite, v.origin = v.Name, &from
 			all = append(all, v)

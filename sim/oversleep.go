@@ -12,6 +12,9 @@ type Oversleep struct {
 	After int
 	// OneWaiter limits After to one machine at a time, the first that could oversleep.
 	OneWaiter bool
+	// OncePerChange has a waiter whose attempt is a single request make one attempt after each change, and none before
+	// it. No change can get between the requests of such an attempt.
+	OncePerChange bool
 	// Step bounds one oversleep, for changes that no event announces, such as a deadline inside a value. It grows to an
 	// eighth of the time for which nothing has changed.
 	Step time.Duration
@@ -52,6 +55,7 @@ type waiter struct {
 	changes  uint64 // see oversleeping
 	unpaused int    // attempts in a row that followed a reply at once
 	longest  int64  // sleep that an attempt has followed
+	usual    int64  // such a sleep that has been repeated exactly, in this wait or an earlier one
 
 	slept             int64 // span of the timer that fired at wokeAt
 	wokeAt, repliedAt int64
@@ -59,6 +63,11 @@ type waiter struct {
 	late    []lateTimer
 	reply   *Message // that is held back
 	timeout int64    // the timer that bounded the latest such reply
+}
+
+// attemptsAtomically reports whether the latest attempt was one request, which has been answered.
+func (s *waiter) attemptsAtomically() bool {
+	return s.threads == 1 && s.unpaused == 0 && s.repliedAt != never
 }
 
 type lateTimer struct {
@@ -100,7 +109,10 @@ func (w *World) Observe(at time.Duration, f func()) {
 // SetWaiting tells that a thread of the machine has begun or ended a wait, and how many wait now.
 func (n *Node) SetWaiting(threads int) {
 	n.rouse()
-	n.waiter = waiter{threads: threads, wokeAt: never, repliedAt: never, late: n.waiter.late}
+	n.waiter = waiter{threads: threads, wokeAt: never, repliedAt: never, late: n.waiter.late, usual: n.waiter.usual}
+	if s, o := &n.waiter, n.world.over.Oversleep; o != nil && o.OncePerChange && threads == 1 && s.usual > 0 {
+		s.wokeAt, s.slept = n.world.now.Load(), s.usual // its sleep is known, so its first request counts as an attempt
+	}
 }
 
 // Attempted tells that the machine sends a request for what it waits for. Each dial counts as one.
@@ -115,6 +127,9 @@ func (n *Node) Attempted() {
 			return
 		}
 	case s.wokeAt == now:
+		if s.slept == s.longest {
+			s.usual = s.slept
+		}
 		s.longest, s.unpaused = max(s.longest, s.slept), 0
 	default:
 		return
@@ -182,8 +197,13 @@ func (n *Node) periodsToSkip(t *timer) int64 {
 	now := w.now.Load()
 	// A sleep that is longer than all before is no repetition: it is another timer, or a backoff that still grows.
 	repeated := t.library && t.span > 0 && t.span <= n.waiter.longest+int64(time.Microsecond)
-	if !n.repeats(w.over.After, refusals, t.purpose) || !repeated || t.overslept == t.generation ||
-		now-w.over.changedAt < refusals*t.span {
+	inWait, sinceChange, rest := w.over.After, refusals, refusals*t.span
+	once := w.over.OncePerChange && n.waiter.attemptsAtomically()
+	if once {
+		inWait, sinceChange, rest = inWait-1, 1, 0
+	}
+	if !n.repeats(inWait, sinceChange, t.purpose) || !repeated || t.overslept == t.generation ||
+		now-w.over.changedAt < rest {
 		return 0
 	}
 	end, step := w.over.stepAfter(now)
@@ -191,7 +211,10 @@ func (n *Node) periodsToSkip(t *timer) int64 {
 		return 0
 	}
 	periods := periodsTo(end-now, t.span)
-	next := w.nextChange(n, now+(periods+1)*t.span)
+	next := min(w.over.expiry, now+(periods+1)*t.span) // any other change rouses the waiter
+	if !once {
+		next = w.nextChange(n, next)
+	}
 	if next-now <= t.span {
 		return 0
 	}

@@ -12,6 +12,7 @@ type polling struct {
 	expiry  time.Duration
 	after   int
 	holds   bool
+	once    bool
 	prepare func(w *World, waiter *Node)
 }
 
@@ -38,7 +39,8 @@ func (p polling) attempts(t *testing.T) (at []time.Duration) {
 		waiter := w.NewNode(NodeConfig{Name: "c1"})
 		w.SetOversleep(&Oversleep{
 			After: max(p.after, 2), Step: pollStep, MayBeLate: func(*Node, any) bool { return !p.holds },
-			Expiry: func(after time.Duration) (time.Duration, bool) { return p.expiry, p.expiry > after },
+			OncePerChange: p.once,
+			Expiry:        func(after time.Duration) (time.Duration, bool) { return p.expiry, p.expiry > after },
 		})
 		waiter.SetWaiting(1)
 		process := waiter.Process()
@@ -82,6 +84,14 @@ func TestOversleepKeepsTheAttemptsAroundAnEvent(t *testing.T) {
 		if len(got) > 25 || between(got, event-period, event) != 1 || between(got, event, event+2*period) != 2 {
 			t.Errorf("%s at %v: attempts at %v", name, event, got)
 		}
+	}
+}
+
+func TestWaiterTriesOnceForEachChange(t *testing.T) {
+	const event = 33333 * time.Millisecond
+	got := polling{once: true, prepare: func(w *World, _ *Node) { w.At(event, func() {}) }}.attempts(t)
+	if between(got, event-time.Second, event+time.Second) != 1 || between(got, event, event+pollPause) != 1 {
+		t.Errorf("change at %v: attempts at %v", event, got)
 	}
 }
 

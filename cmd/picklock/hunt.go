@@ -182,7 +182,7 @@ func (h *huntCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Cam
 	}
 	c := &campaign.Campaign{
 		Implementations: []string{lock}, Seeds: h.flags.seeds, Transport: h.flags.transport, Workers: h.flags.workers,
-		Locks: h.flags.in.locks, Oversleep: h.flags.oversleep,
+		Locks: h.flags.in.locks, Oversleep: h.flags.oversleep, Brief: h.flags.oversleep,
 	}
 	c.SpareEarlierGates(nil)
 	if len(args) == 0 {

@@ -58,7 +58,7 @@ func (r *runCommand) attachJournal(
 		if r.next {
 			c.Seeds = stored.Seeds // chosen when the campaign started
 		}
-		if !cmd.Flags().Changed("oversleep") {
+		if c.Brief = stored.Brief; !cmd.Flags().Changed("oversleep") {
 			c.Oversleep, c.Sparing = stored.Oversleep, stored.Sparing
 		}
 		if err := journal.Fits(c, journal.Build()); err != nil {

@@ -157,7 +157,7 @@ func (r *runCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Camp
 	c := &campaign.Campaign{
 		Seeds: r.flags.seeds, Implementations: r.flags.locks, Transport: r.flags.transport, Strategy: r.strategy,
 		Workers: r.flags.workers, Twice: r.twice, Shard: r.shard, Clock: clockwork.NewRealClock(), Locks: r.in.locks,
-		Oversleep: r.flags.oversleep,
+		Oversleep: r.flags.oversleep, Brief: r.flags.oversleep,
 	}
 	if cmd.Flags().Changed("max-failures") && r.mostFailures < 1 {
 		return nil, usage("--max-failures %d: want a number above zero", r.mostFailures)

@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/internal/base/document"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/sampling"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -192,6 +193,11 @@ func (b *Baseline) narrowed(rows []*Row, kept []KnownViolation) (narrow []KnownV
 
 func (row *Row) complete() bool { return row.Ran > 0 && row.Ran == row.Seeds.Len() }
 
+func (row *Row) isHalved() bool {
+	return sampling.Halved(row.Scenario.Word()) && ofTest(row.Locks, row.Implementation) &&
+		slices.Equal(row.Seeds, row.Scenario.DefaultSeeds(row.Expectation))
+}
+
 // Shows reports whether any seed of the row had a bug pattern, a violation of a property, or Leaks.
 func (row *Row) Shows(what string) bool {
 	if what == string(Leaks) {
@@ -238,6 +244,7 @@ func (j *judging) staleEntries() {
 	for _, k := range j.row.Known {
 		switch {
 		case j.row.Shows(k.What):
+		case j.row.complete() && j.row.isHalved(): // an earlier release may have seen it in the other half
 		case j.row.complete():
 			j.add(Unexpected, KindPass, j.row.Seeds, "%s is listed in the baseline (%s) but did not occur in %d seeds: "+
 				"remove the entry if it is fixed", k.What, k.place, j.row.Ran)

@@ -38,6 +38,8 @@ type Campaign struct {
 	// Oversleep lets the waiters of user-supplied locks skip attempts in the scenarios that come with the program, see
 	// runner.Oversleep. It changes the run of a seed.
 	Oversleep bool
+	// Brief makes the runs that oversleep brief, see runner.Oversleep.
+	Brief bool
 	// Sparing names the locks that oversleep only sparingly, see SpareEarlierGates.
 	Sparing []string
 	// Twice runs every seed twice. Without it the first seed of a row is run again, and every seed that is reported.
@@ -114,6 +116,8 @@ type Row struct {
 
 	// Oversleep says that its seeds are run as runner.OversleepOf says, and Sparing that they do so sparingly.
 	Oversleep, Sparing bool `json:",omitempty"`
+	// Brief is that of the campaign.
+	Brief bool `json:",omitempty"`
 
 	// Locks are those of the campaign.
 	Locks *runner.Locks `json:"-"`
@@ -124,7 +128,7 @@ func (row *Row) Setup(seed uint64) runner.Setup {
 	return runner.Setup{
 		Scenario: row.Scenario, Implementation: row.Implementation, Locks: row.Locks, Seed: seed,
 		Transport: row.Transport, Strategy: row.Strategy,
-		Oversleep: oversleepOf(row.Scenario, seed, row.Oversleep, row.Sparing),
+		Oversleep: oversleepOf(row.Scenario, seed, row.Oversleep, row.Sparing, row.Brief),
 	}
 }
 
@@ -191,7 +195,7 @@ func (c *Campaign) rows() ([]*Row, error) {
 				Strategy: cmp.Or(c.Strategy, s.Strategy, strategy.Uniform),
 				Shard:    c.Shard, Known: c.Baseline.of(s, name), Locks: c.Locks,
 				Oversleep: c.Oversleep && s.Word() == s.Name, // a file of the user goes by its path
-				Sparing:   slices.Contains(c.Sparing, name),
+				Sparing:   slices.Contains(c.Sparing, name), Brief: c.Brief,
 			}
 			row.Accepted = c.Baseline.acceptedFor(row)
 			strict, err := c.strictFor(name)
@@ -333,6 +337,7 @@ func (r *underway) next() (task, bool) {
 		Row: row.number, Place: row.cursor, Scenario: string(row.Scenario.Text), Implementation: row.Implementation,
 		Transport: r.Transport, Strategies: r.Strategies, Seeds: row.Seeds.Part(row.cursor, end),
 		Twice: r.Twice || row.cursor == r.checked(row), Until: r.Until, Oversleep: row.Oversleep, Sparing: row.Sparing,
+		Brief: row.Brief,
 	}
 	if r.Until == nil || slices.Equal(r.Until, []runner.Wanted{{}}) { // a search for one violation takes it by any name
 		t.Named = r.NameDefects || len(row.Accepted) > 0

@@ -78,6 +78,7 @@ type journalDocument struct {
 	Strategy        string            `json:"strategy,omitempty"` // "" = what each scenario says
 	Twice           bool              `json:"twice,omitempty"`
 	Oversleep       bool              `json:"oversleep,omitempty"`
+	Brief           bool              `json:"brief,omitempty"`
 	Sparing         []string          `json:"sparing,omitempty"`
 	Only            [][]string        `json:"only,omitempty"` // Campaign.Only of each scenario
 	Surveys         surveys           `json:"surveys,omitempty"`
@@ -120,7 +121,7 @@ func documentOf(c *Campaign, b Build) journalDocument {
 	d := journalDocument{
 		Schema: journalSchema, Build: b, Implementations: c.Implementations, Seeds: c.Seeds.String(),
 		Shard: c.Shard, Transport: c.Transport, Strategy: c.Strategy, Twice: c.Twice, Oversleep: c.Oversleep,
-		Sparing: c.Sparing,
+		Sparing: c.Sparing, Brief: c.Brief,
 	}
 	for _, s := range c.Scenarios {
 		d.Scenarios = append(d.Scenarios, journalScenario{s.Word(), s.Source != "", string(s.Text)})
@@ -331,7 +332,8 @@ func (j *Journal) Campaign() (*Campaign, error) {
 	d := &j.document
 	c := &Campaign{
 		Implementations: d.Implementations, Transport: d.Transport, Strategy: d.Strategy, Twice: d.Twice, Journal: j,
-		Shard: d.Shard, Oversleep: d.Oversleep, Sparing: d.Sparing, Only: map[*scenarios.Scenario][]string{},
+		Shard: d.Shard, Oversleep: d.Oversleep, Sparing: d.Sparing, Brief: d.Brief,
+		Only: map[*scenarios.Scenario][]string{},
 	}
 	var err error
 	if d.Seeds != "" {
@@ -382,7 +384,7 @@ func (d journalDocument) fits(other journalDocument) error {
 		return differ("the strategies", cmp.Or(d.Strategy, standard), cmp.Or(other.Strategy, standard))
 	case d.Twice != other.Twice:
 		return errors.New("whether each seed is run twice differs")
-	case d.Oversleep != other.Oversleep || !slices.Equal(d.Sparing, other.Sparing):
+	case d.Oversleep != other.Oversleep || d.Brief != other.Brief || !slices.Equal(d.Sparing, other.Sparing):
 		return errors.New("whether waiters oversleep differs")
 	}
 	return nil

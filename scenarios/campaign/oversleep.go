@@ -26,12 +26,14 @@ func (c *Campaign) SpareEarlierGates(b *Baseline) {
 }
 
 // oversleepOf is how a seed oversleeps, by the fields of its row.
-func oversleepOf(s *scenarios.Scenario, seed uint64, allowed, sparing bool) runner.Oversleep {
+func oversleepOf(s *scenarios.Scenario, seed uint64, allowed, sparing, brief bool) runner.Oversleep {
 	switch {
 	case !allowed:
 		return runner.Oversleep{}
 	case sparing:
 		return runner.OversleepOf(s, seed).Sparing()
 	}
-	return runner.OversleepOf(s, seed)
+	o := runner.OversleepOf(s, seed)
+	o.Brief = brief
+	return o
 }

@@ -28,6 +28,7 @@ type task struct {
 	Seeds          scenarios.Seeds  `json:"seeds,omitempty"`
 	Twice          bool             `json:"twice,omitempty"`
 	Oversleep      bool             `json:"oversleep,omitempty"`
+	Brief          bool             `json:"brief,omitempty"`
 	Sparing        bool             `json:"sparing,omitempty"`
 	Until          []runner.Wanted  `json:"until,omitempty"`    // the first seed that shows one of these ends the block
 	Measured       bool             `json:"measured,omitempty"` // the figures of the one seed are wanted

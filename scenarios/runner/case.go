@@ -50,6 +50,7 @@ func newCase(setup Setup) (*testCase, error) {
 	c := &testCase{setup: setup, scenario: concrete, entry: entry, policy: policyFor(&entry)}
 	c.seed, c.setup.Seed = setup.Seed, cmp.Or(uint64(concrete.FixedSeed), setup.Seed)
 	c.setup.Transport = cmp.Or(c.policy.transport, setup.Transport)
+	c.setup.Oversleep.Brief = setup.Oversleep.Brief && c.mayBeBrief()
 	if setup.WorkloadOnly {
 		c.policy.learn, c.policy.afterwards = learnNothing, endThere
 	}

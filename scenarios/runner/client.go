@@ -49,6 +49,7 @@ type client struct {
 	constructed chan struct{} // closed once lock is set
 	owed        []belief      // inner releases that failed, and were not tried again with success
 	quietHolds  int           // see noteAcquired
+	turns       turns
 	started     []StepStart
 
 	// Engine's:
@@ -302,9 +303,12 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 	default:
 		c.entered(&e)
 	}
-	now := c.belief
+	now, outermost := c.belief, c.depth == 1 && len(c.entries) == 0
 	c.record(e, func() {
 		c.run.recorder.waits(c, false)
+		if held && outermost {
+			c.run.countTurn(c)
+		}
 		if held {
 			c.run.noteWin(c.calls.Latest())
 			c.run.policy.acquired(c)

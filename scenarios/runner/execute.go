@@ -11,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/effort"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/observer"
@@ -39,6 +40,7 @@ type run struct {
 	steps      *stepLog    // nil but in a base run
 	enough     func() bool // ends an experiment; nil in any other run
 	writers    keyWriters  // nil but in the first run of the experiment for lock keys
+	sent       int         // requests
 	hasCues    bool
 	answered   bool               // a dry run has shown what it was made for
 	observer   *observer.Observer // nil without a full trace
@@ -101,7 +103,7 @@ func (r *run) execute(t *testing.T) *recording {
 	o.Plan, o.Origins, o.Swarmed, o.Targeted = r.setup.Plan, r.drawn.Templates, r.drawn.Swarmed, r.drawn.Targeted
 	o.Hash, o.Events, o.Trace, o.Output = result.Hash, result.Events, result.Trace, result.Output
 	r.policy.report(r, &result)
-	o.Instrumented, o.Err = sim.Instrumented(), cmp.Or(result.Err, o.Err)
+	o.Instrumented, o.Err = sim.Instrumented(), cmp.Or(result.Err, o.Err, effort.Note(r.scenario.Name, r.sent))
 	if r.injector != nil {
 		o.Strikes = r.injector.Strikes()
 	}

@@ -22,6 +22,9 @@ type Oversleep struct {
 	After int
 	// UntilHeal makes it Sparing once liveness is checked.
 	UntilHeal bool `json:",omitempty"`
+	// Brief leaves out more of what only repeats itself: a waiter tries once for each change, and endless programs stop
+	// soon after the last fault, also on ZooKeeper. Jobs and loops ignore it.
+	Brief bool `json:",omitempty"`
 }
 
 const (
@@ -32,7 +35,7 @@ const (
 	// A Sparing run leaves spinningAttempts of each call alone, and has sparingSteps within the liveness bound.
 	spinningAttempts, sparingSteps = 2048, 32
 
-	afterPrefix, untilHealSuffix = "after-", "-until-heal"
+	afterPrefix, briefSuffix, untilHealSuffix = "after-", "-brief", "-until-heal"
 )
 
 // OversleepOf is how a seed of a search oversleeps.
@@ -48,22 +51,27 @@ func OversleepOf(s *scenarios.Scenario, seed uint64) Oversleep {
 
 // String is the form in replay files and scripts, such as "after-2-until-heal"; "" for the zero value.
 func (o Oversleep) String() string {
-	switch {
-	case o.After == 0:
+	if o.After == 0 {
 		return ""
-	case o.UntilHeal:
-		return afterPrefix + strconv.Itoa(o.After) + untilHealSuffix
 	}
-	return afterPrefix + strconv.Itoa(o.After)
+	text := afterPrefix + strconv.Itoa(o.After)
+	if o.Brief {
+		text += briefSuffix
+	}
+	if o.UntilHeal {
+		text += untilHealSuffix
+	}
+	return text
 }
 
 // ParseOversleep reads what String writes.
 func ParseOversleep(text string) (o Oversleep, err error) {
 	number, untilHeal := strings.CutSuffix(strings.TrimPrefix(text, afterPrefix), untilHealSuffix)
+	number, o.Brief = strings.CutSuffix(number, briefSuffix)
 	o.After, err = strconv.Atoi(number)
 	if o.UntilHeal = untilHeal; err != nil || o.After < 1 || o.String() != text {
 		return Oversleep{}, fmt.Errorf("want a number of attempts, as in %s or %s", Oversleep{After: fewAttempts},
-			Oversleep{fewAttempts, true})
+			Oversleep{After: fewAttempts, UntilHeal: true})
 	}
 	return o, nil
 }
@@ -79,7 +87,7 @@ func (o Oversleep) Sparing() Oversleep {
 // beginOversleep lets the waiters oversleep as the setup says.
 func (r *run) beginOversleep() {
 	o := r.setup.Oversleep
-	if r.oversleep(o, false); o.UntilHeal {
+	if r.oversleep(o, o.Brief && o.After == countedAttempts && r.footprint.budget == 0); o.UntilHeal {
 		r.world.At(r.scenario.Heal, func() { r.oversleep(o.Sparing(), r.policy.oneWaiter) })
 	}
 }
@@ -101,13 +109,14 @@ func (r *run) oversleep(o Oversleep, oneWaiter bool) {
 	}
 	r.world.SetOversleep(&sim.Oversleep{
 		After: o.After, OneWaiter: oneWaiter, Step: step, MayBeLate: r.mayBeLate, Expiry: servers.nextExpiry,
+		OncePerChange: o.Brief,
 	})
 }
 
 // noteOversleep records that a waiter has overslept so far, and when.
 func (r *run) noteOversleep() (at time.Duration) {
 	at, overslept := r.world.Overslept()
-	if overslept {
+	if overslept || r.settling.cutShort {
 		r.recording.outcome.Oversleep = r.setup.Oversleep
 	}
 	return at

@@ -7,7 +7,7 @@ import (
 )
 
 func TestParseOversleep(t *testing.T) {
-	for _, want := range []Oversleep{{After: 2}, {After: 128, UntilHeal: true}} {
+	for _, want := range []Oversleep{{After: 2}, {After: 128, UntilHeal: true}, {After: 2, Brief: true}} {
 		if got, err := ParseOversleep(want.String()); got != want || err != nil {
 			t.Errorf("%q is read as %v (%v)", want, got, err)
 		}

@@ -24,6 +24,8 @@ type policy struct {
 	cancelled func(c *client)
 	// drains says that requests which are on their way at the end of the workload still arrive.
 	drains bool
+	// abridges says that its runs follow Oversleep.Brief.
+	abridges bool
 	// ownKeys says that the subject names its keys and nodes itself.
 	ownKeys bool
 	// oneWaiter says that one waiter that gets through shows recovery, so that the others may oversleep.
@@ -81,7 +83,9 @@ func policyFor(entry *impl.Entry) policy {
 
 func forLock(entry *impl.Entry) policy {
 	if entry.Library {
-		return userSupplied(entry)
+		p := userSupplied(entry)
+		p.abridges = true
+		return p
 	}
 	p := policy{
 		describe: func(*history.Header) {}, cancel: (*run).cancelLock, drains: true,

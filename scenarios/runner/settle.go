@@ -12,6 +12,7 @@ import (
 type settling struct {
 	injected int
 	lastEnd  time.Duration
+	cutShort bool         // a brief run has dismissed a client
 	quiet    atomic.Int64 // when the effects of the whole plan are over; 0 while a fault is still to come
 }
 
@@ -23,6 +24,7 @@ func (r *run) noteInjected(fault faults.Fault) {
 		lasts += fault.By
 	}
 	s.lastEnd = max(s.lastEnd, r.world.Now()+lasts)
+	r.recallClients()
 	if s.injected++; s.injected == len(r.setup.Plan) {
 		s.quiet.Store(int64(s.lastEnd))
 	}
@@ -43,5 +45,6 @@ func (c *client) isQuiet() bool {
 // hasSettled reports whether the client need not begin another round. The machines of a job count together, since one
 // may skip for ever.
 func (c *client) hasSettled() bool {
-	return c.run.scenario.Settle > 0 && c.quietHolds+int(c.run.settledWorks.Load()) >= c.run.scenario.Settle
+	return c.turns.dismissed.Load() ||
+		c.run.scenario.Settle > 0 && c.quietHolds+int(c.run.settledWorks.Load()) >= c.run.scenario.Settle
 }

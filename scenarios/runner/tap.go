@@ -16,6 +16,9 @@ func (r *run) tap(point sim.Point, m *sim.Message) {
 			Housekeeping: isHousekeeping(m),
 			ToResource:   m.Server().Name() == scenarios.StoreMachine || m.Purpose == (inSection{}),
 		})
+		if m.Command() != "" {
+			r.sent++
+		}
 		r.winners.sends(request)
 		r.steps.sends(r, request, m)
 		r.date(request)

@@ -60,7 +60,7 @@ func findSymptom(b *testing.B, r row, program string) {
 	description := l.description()
 	suite := campaign.Campaign{
 		Scenarios: description.Suite(), Implementations: []string{l.entry.Name}, Locks: l.locks.With(l.entry),
-		Until: []runner.Wanted{{Property: r.violates}}, Oversleep: true,
+		Until: []runner.Wanted{{Property: r.violates}}, Oversleep: true, Brief: true,
 		Workers: campaign.Workers{Number: runtime.GOMAXPROCS(0), Command: workerCommand(program, l.entry.Name)},
 	}
 	if rows, err := suite.Run(b.Context()); err != nil || campaign.FirstCatch(rows) == nil {

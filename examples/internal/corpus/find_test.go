@@ -148,7 +148,7 @@ func (l *testedLock) runSuite(
 	}
 	c := campaign.Campaign{
 		Scenarios: part, Implementations: []string{entry.Name}, Locks: l.locks.With(entry), NameDefects: true,
-		Until: []runner.Wanted{until}, Oversleep: true,
+		Until: []runner.Wanted{until}, Oversleep: true, Brief: true,
 	}
 	if l.worker != nil {
 		c.Workers.Command = workerCommand(l.worker.program, entry.Name)

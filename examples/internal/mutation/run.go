@@ -77,7 +77,7 @@ func (b *bench) test(ctx context.Context, m Mutant) (Result, error) {
 	for _, part := range b.batches(lock.Suite(), i) {
 		c := campaign.Campaign{
 			Scenarios: part.scenarios, Implementations: []string{lock.Name}, Seeds: part.seeds, Until: []runner.Wanted{{}},
-			Locks: locks, Workers: campaign.Workers{Number: b.jobs, Command: command}, Oversleep: true,
+			Locks: locks, Workers: campaign.Workers{Number: b.jobs, Command: command}, Oversleep: true, Brief: true,
 		}
 		rows, err := c.Run(limited)
 		if limited.Err() != nil {

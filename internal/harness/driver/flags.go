@@ -67,6 +67,7 @@ func choose(c *campaign.Campaign, lock campaign.Description) error {
 	if c.Oversleep, err = strconv.ParseBool(cmp.Or(oversleepFlag.String(), "true")); err != nil {
 		return fmt.Errorf("-picklock.oversleep %s: want true or false", oversleepFlag)
 	}
+	c.Brief = c.Oversleep
 	c.SpareEarlierGates(nil)
 	if name := scenarioFlag.String(); name != "" {
 		var chosen []*scenarios.Scenario

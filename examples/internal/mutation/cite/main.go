@@ -132,6 +132,7 @@ func shrink(tests *locktest.Package, m mutant) (f *failure, err error) {
 		if s.Name == m.Kills[0].Scenario {
 			found.Setup.Scenario, found.Setup.Strategy = s, s.Strategy
 			found.Setup.Oversleep = runner.OversleepOf(s, found.Setup.Seed)
+			found.Setup.Oversleep.Brief = true
 		}
 	}
 	if found.Setup.Scenario == nil {
