@@ -75,10 +75,36 @@ func (tl *Timeline) changesData(c *keys.Call) bool {
 // writesServerData reports whether a request changed the application's data. If the lock's keys are not known, any
 // request can have, unless the application uses the store.
 func (tl *Timeline) writesServerData(e *history.Event) bool {
-	if e.F != history.Request || tl.index.LockKnown() {
+	if e.F != history.Request || tl.followsLock() {
 		return e.Effect != nil && slices.ContainsFunc(e.Effect.Keys, func(k history.KeyState) bool { return k.Aside })
 	}
 	return !slices.ContainsFunc(tl.Events, func(e history.Event) bool { return e.F == history.Access })
+}
+
+// followsLock reports whether the history shows each write, and whether it went to the lock. On ZooKeeper it does not.
+func (tl *Timeline) followsLock() bool { return tl.index.LockKnown() && tl.recordedEffects() }
+
+// reliedUntil is when a call sent the release that it ended with, or else its end. A lease that runs out while that
+// request is on its way has harmed none of its accesses.
+func (tl *Timeline) reliedUntil(c *keys.Call) instant {
+	end := tl.instantOf(min(c.End, len(tl.Events)-1))
+	own := slices.DeleteFunc(slices.Clone(tl.index.By(c.Node, c.Begin, end.position)), func(v *keys.Version) bool {
+		return v.Call != c
+	})
+	if !tl.followsLock() || len(own) == 0 || !own[len(own)-1].Gone {
+		return end
+	}
+	release := own[len(own)-1]
+	sent := instant{release.Request.Time - release.Request.Wait, release.Position}
+	for tl.timeAt(sent.position) > sent.time {
+		sent.position--
+	}
+	if tl.during(c, func(e *history.Event) bool {
+		return e.Time > sent.time && (e.F == history.Access || tl.writesServerData(e))
+	}) {
+		return end
+	}
+	return sent
 }
 
 // lostLease applies the rule for overlaps to a whole call, since it reads and writes before and after its work too.
@@ -90,7 +116,7 @@ func (tl *Timeline) lostLease(c *keys.Call) bool {
 	if o := &tl.operations[id]; o.outcome() == history.OK && tl.failedOpen(o) != nil {
 		return true
 	}
-	start, end := tl.instantOf(c.Begin), tl.instantOf(min(c.End, len(tl.Events)-1))
+	start, end := tl.instantOf(c.Begin), tl.reliedUntil(c)
 	return len(tl.losses(&reliance{
 		claim: &claim{client: tl.caller(c), acquire: id, start: start, end: end}, learns: neverTold, lease: tl.Header.Lease,
 		promises: []promise{{at: start, began: start.time}},

@@ -32,7 +32,7 @@ func decidedAt(c *keys.Call) int {
 // lockedThroughout reports whether a lock key of a call's inputs existed from a time until the call began. A skip of a
 // job that may have nothing to do says nothing by itself.
 func (tl *Timeline) lockedThroughout(since time.Duration, c *keys.Call) bool {
-	return tl.index.LockKnown() && slices.ContainsFunc(tl.index.Lives(), func(l *keys.Life) bool {
+	return tl.followsLock() && slices.ContainsFunc(tl.index.Lives(), func(l *keys.Life) bool {
 		by := l.First.Call
 		return l.From <= since && c.Time < l.To && (by == nil || tl.inputsOf(by)&tl.inputsOf(c) != 0) &&
 			tl.jumped(none, l.From, c.Time) == 0

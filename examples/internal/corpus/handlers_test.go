@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/checker"
 )
 
 func calls(list ...string) func(*picklock.Job) {
@@ -39,7 +40,7 @@ var handlerRows = []row{
 	},
 	{
 		design: invoiceHandler, bug: "token of the process", step: "winner/EVAL/thread-overtakes",
-		defect: "overlap/identity/shared", blames: "shop.locked",
+		defect: "overlap/identity/shared", blames: "shop.locked", violates: checker.Invariant,
 	},
 	{
 		design: timerJob, bug: "token of the process",
