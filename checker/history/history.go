@@ -35,7 +35,7 @@ type Header struct {
 	Replicated bool `json:"replicated,omitzero"`
 	// Permits is how many clients may hold the lock at once; 0 means 1.
 	Permits int `json:"permits,omitzero"`
-	// LockKeys are the keys on Redis that are such a lock, if fault-free runs have shown which they are.
+	// LockKeys are the keys or nodes that are such a lock, if fault-free runs have shown which they are.
 	LockKeys []string `json:"lock_keys,omitempty"`
 	// Job or Loop is set if the subject is a function of an application.
 	Job  *Job  `json:"job,omitzero"`

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"maps"
+	"path"
 	"slices"
 
 	"github.com/picklock-dev/picklock/faults"
@@ -31,7 +32,11 @@ func writerOf(args []string, key string, role faults.Call) keyWriter {
 func (all keyWriters) nearest(key string, w keyWriter) (nearest string) {
 	most := -1
 	for _, known := range slices.Sorted(maps.Keys(all)) {
-		if n := commonEnds(known, key); all[known] == w && n > most {
+		n := commonEnds(known, key)
+		if path.Dir(known) == path.Dir(key) { // the names in a directory can be random
+			n += len(key)
+		}
+		if all[known] == w && n > most {
 			nearest, most = known, n
 		}
 	}
@@ -65,4 +70,10 @@ func (r *run) recognizeKeys(args, written []string, role faults.Call) {
 			r.recorder.history.Header.LockKeys = f.keys
 		}
 	}
+}
+
+// isDataNode reports whether a new ephemeral node is known not to be the lock.
+func (r *run) isDataNode(node string) bool {
+	r.recognizeKeys([]string{"create", node}, []string{node}, 0)
+	return r.footprint.known() && !slices.Contains(r.footprint.keys, node)
 }

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -19,6 +20,24 @@ import (
 
 // mostCandidates bounds the experiments. The lock of an application with more keys stays unknown.
 const mostCandidates = 16
+
+func (r *redises) candidates() []string { return r.contents().names() }
+
+// candidates are the ephemeral nodes, if there are several. A single one cannot be confused with another.
+func (z *zooKeeper) candidates() (nodes []string) {
+	for rest := []string{"/"}; len(rest) > 0; rest = rest[1:] {
+		if _, stat, _ := z.latest().Peek(rest[0]); stat.EphemeralOwner != 0 {
+			nodes = append(nodes, rest[0])
+		}
+		for _, child := range z.latest().Children(rest[0]) {
+			rest = append(rest, path.Join(rest[0], child))
+		}
+	}
+	if slices.Sort(nodes); len(nodes) < 2 {
+		return nil
+	}
+	return nodes
+}
 
 // keyExperiment makes those runs.
 type keyExperiment struct {
@@ -78,7 +97,7 @@ func (x *keyExperiment) footprintOfCall() (f footprint) {
 	entry := entryOf(r, plan.Actor)
 	r.enough = func() bool {
 		if e := entry(); e != nil && !f.works {
-			f.works, x.live = true, r.backend.contents().names()
+			f.works, x.live = true, r.backend.candidates()
 		}
 		return f.works && (r.world.Now() > entry().Time+r.scenario.Lease/2 || len(x.live) == 0)
 	}

@@ -42,6 +42,8 @@ type backend interface {
 	available() bool
 	// contents are the keys on Redis.
 	contents() snapshot
+	// candidates are the keys or nodes that may be an application's lock.
+	candidates() []string
 	// census counts what the servers keep for clients, sessionCensus only what ends with a session.
 	census() warning.Census
 	sessionCensus() warning.Census

@@ -25,6 +25,9 @@ type queue struct {
 	makers   sync.Map    // by the data of a node, the *requests.Thread that made it
 	nodes    []queueNode // in order of creation
 	head     *queueNode
+	// isData tells whether a new ephemeral node is an application's data, and data has those that are.
+	isData func(node string) bool
+	data   map[string]bool
 }
 
 type queueNode struct {
@@ -146,10 +149,13 @@ func (q *queue) request(e zookeeper.Executed, op string, owner *client) {
 		event.Value = e.Created
 		if _, stat, exists := q.latest().Peek(e.Created); exists && q.recorder.history.Header.Opaque {
 			node := history.KeyState{Key: e.Created, Created: true, Ephemeral: stat.EphemeralOwner != 0}
+			if node.Ephemeral && q.isData(e.Created) {
+				node.Aside, q.data[e.Created] = true, true
+			}
 			event.Effect = &history.Effect{Keys: []history.KeyState{node}}
 		}
 	}
-	if e.Err != zookeeper.OK {
+	if event.Aside = q.data[event.Value]; e.Err != zookeeper.OK {
 		event.Error = e.Err.String()
 	}
 	if owner == nil {
