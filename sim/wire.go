@@ -238,6 +238,7 @@ func (c *wireConn) put(p []byte) error {
 	case c.closed:
 		return net.ErrClosed
 	case c.err != nil:
+		c.end.noteFailedWrite()
 		return c.err
 	case c.end.process.passed(c.write):
 		return os.ErrDeadlineExceeded

@@ -1,5 +1,7 @@
 package sim
 
+import "time"
+
 // Fate is something that happens to a message.
 type Fate uint8
 
@@ -68,5 +70,19 @@ func (n *Node) tellHeld() {
 func (e *end) tellBroken() {
 	if w := e.node.world; w.witness != nil && e == &e.conn.client && !e.process.dead.Load() {
 		w.witness.Broken(e.conn.id)
+	}
+}
+
+// FailedWrite tells when a client first wrote to a connection that was broken already. No message shows such an
+// attempt, and only a run with a full trace records it.
+func (w *World) FailedWrite(conn uint64) (time.Duration, bool) {
+	value, _ := w.failedWrites.Load(conn)
+	at, failed := value.(time.Duration)
+	return at, failed
+}
+
+func (e *end) noteFailedWrite() {
+	if w := e.node.world; w.config.Trace == Full && e == &e.conn.client {
+		w.failedWrites.LoadOrStore(e.conn.id, w.Now())
 	}
 }

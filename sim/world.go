@@ -78,9 +78,10 @@ type World struct {
 
 	unreachable []string // see Result; guarded by mutex
 
-	onReply func(*Message)
-	witness Witness
-	over    oversleeping
+	onReply      func(*Message)
+	witness      Witness
+	failedWrites sync.Map // see FailedWrite
+	over         oversleeping
 }
 
 // Numbers of event streams that no machine or link has. They come first in their instant, in this order.

@@ -80,7 +80,9 @@ func (w wording) thread() string { return w.t.c.Name(w.Clause.Event.Process) }
 
 // request names a request by its command, or an attempt to connect.
 func (w wording) request(e *ledger.Entry) string {
-	if e.IsHandshake() {
+	if e.IsFailedWrite() {
+		return w.say("%s's attempt to send to %s at %s", e.Client, e.Server, e.Sent)
+	} else if e.IsHandshake() {
 		return w.say("%s's attempt to connect to %s at %s", e.Client, e.Server, e.Sent)
 	}
 	return w.t.voice.request(w, e)

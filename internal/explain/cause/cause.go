@@ -8,6 +8,7 @@ package cause
 
 import (
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -25,15 +26,17 @@ type Data struct {
 	header  *history.Header
 	subject explainer
 	holds   []checker.Claim
+	// released is made when it is first needed.
+	released func() *ledger.Ledger
 }
 
 // Join ties the evidence about a lock to its history.
 func Join(tl *checker.Timeline, lock string, log *evidence.Log) *Data {
 	own := explainerOf(&tl.Header)
+	l := ledger.Join(tl.History, tl.Calls(), lock, tl.IsMutex() || own.exclusive, log)
 	return &Data{
-		Ledger: ledger.Join(tl.History, tl.Calls(), lock, tl.IsMutex() || own.exclusive, log), header: &tl.Header,
-		subject: own,
-		holds:   ledger.Filter(tl.Claims(), func(c checker.Claim) bool { return c.Lock == lock }),
+		Ledger: l, released: sync.OnceValue(l.AsReleased), header: &tl.Header, subject: own,
+		holds: ledger.Filter(tl.Claims(), func(c checker.Claim) bool { return c.Lock == lock }),
 	}
 }
 
@@ -90,6 +93,8 @@ type analysis struct {
 	firstSleeper      []Clause
 	unrenewedHold     *ledger.Grant
 	fenceInOtherReply bool
+	// lostLocks are the versions by which calls lost their locks before they accessed data.
+	lostLocks []*ledger.Version
 	// See corrects.
 	asReleased, corrected bool
 }
@@ -101,7 +106,7 @@ type finder func() []Clause
 func (d *Data) Explain(v checker.Violation) Cause {
 	a := &analysis{Data: d, v: v, at: StateTime(v)}
 	c := a.explain()
-	if a.corrected {
+	if a.corrected || d.released() != d.Ledger {
 		c.inherit(d.ExplainAsReleased(v))
 	}
 	c.inheritFromField()
@@ -124,6 +129,11 @@ func (a *analysis) explain() Cause {
 	for _, g := range a.grants {
 		for _, w := range g.Writes {
 			c.shown = append(c.shown, w.By, w.Writer)
+		}
+	}
+	for _, end := range a.lostLocks {
+		if c.shown = append(c.shown, end.Previous.Writer, end.By); end.Next.Exists() {
+			c.shown = append(c.shown, end.Next.By)
 		}
 	}
 	if d.header.Function() == "" {

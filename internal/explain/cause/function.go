@@ -2,6 +2,7 @@ package cause
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -146,7 +147,11 @@ func (a *analysis) obstacle() []Clause {
 			})
 	})
 	slices.SortStableFunc(keys, func(x, y *ledger.Version) int { return x.Created.By.Number - y.Created.By.Number })
-	if keys = a.LockKeys(keys); len(keys) == 0 || len(keys) > 1 && !a.OnZooKeeper() {
+	keys = a.LockKeys(keys)
+	if met := ledger.Filter(keys, a.blocks); a.corrects(len(keys) > 1 && len(met) == 1 && !a.OnZooKeeper()) {
+		keys = met
+	}
+	if len(keys) == 0 || len(keys) > 1 && !a.OnZooKeeper() {
 		return nil // nobody knows which key is the lock
 	}
 	v, writer := keys[0], keys[0].Writer
@@ -177,6 +182,15 @@ func (a *analysis) obstacle() []Clause {
 	return append(clauses, a.callEnd(writer)...)
 }
 
+// blocks reports whether a machine of the violation asked for a key, and then waited in a blocking command.
+func (a *analysis) blocks(v *ledger.Version) bool {
+	return slices.ContainsFunc(a.v.Processes, func(process int) bool {
+		sent := a.sentBetween(process, v.Created.By.Time, a.at)
+		n := len(sent)
+		return n > 1 && sent[n-1].Listens() && !sent[n-1].Answered(a.at) && sent[n-2].Addresses(v.Key)
+	})
+}
+
 // refreshed finds that the TTL of a key that stayed was set by a call of another machine, which did not get to work.
 func (a *analysis) refreshed(v *ledger.Version) []Clause {
 	by := v.TTLSet.By
@@ -199,7 +213,12 @@ func (a *analysis) locksAt(instant time.Duration) []*ledger.Version {
 
 // forLock keeps the requests that name a lock key, if there are any.
 func (a *analysis) forLock(sent []*ledger.Entry) []*ledger.Entry {
-	own := ledger.Filter(sent, func(e *ledger.Entry) bool { return slices.ContainsFunc(a.header.LockKeys, e.Addresses) })
+	own := ledger.Filter(sent, func(e *ledger.Entry) bool {
+		return slices.ContainsFunc(a.header.LockKeys, func(key string) bool {
+			// A node is listed by its directory, and created by the start of its name.
+			return e.Addresses(key) || a.OnZooKeeper() && len(e.Args) > 1 && strings.HasPrefix(key, e.Args[1])
+		})
+	})
 	if len(own) == 0 {
 		return sent
 	}

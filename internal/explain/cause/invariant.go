@@ -77,7 +77,7 @@ func (a *analysis) dataAccesses() (all []dataAccess) {
 }
 
 func (a *analysis) withGuard(x dataAccess) Clause {
-	if !a.Index.LockKnown() {
+	if !a.Index.LockKnown() || a.OnZooKeeper() { // a waiter has a node too
 		return x.Clause
 	}
 	x.Count = WithoutLock
@@ -90,7 +90,7 @@ func (a *analysis) withGuard(x dataAccess) Clause {
 				x.Count = WithLock
 				return x.Clause
 			} else if !a.From(end.By, x.call.Process) {
-				x.Count = AfterLoss
+				x.Count, a.lostLocks = AfterLoss, append(a.lostLocks, end)
 			}
 		}
 	}

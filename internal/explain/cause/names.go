@@ -23,7 +23,7 @@ var leakRows = []*Kind{
 		has(TTLSet, overTwoLeases), has(Stayed)),
 	row("stuck/leaked/restored", "a failover or restart brings back a key or member that had been removed",
 		has(Stayed), has(Reappeared)),
-	row("stuck/leaked/crash", "nothing removes what a crashed client wrote", has(Stayed), has(Crashed)),
+	row("stuck/leaked/crash", "what a crashed client wrote stays too long", has(Stayed), has(Crashed)),
 	row("stuck/leaked/lost-reply", "an acquire's write stays when its reply does not arrive",
 		has(Stayed), has(Replied, by(ledger.Acquire, ledger.Reentry), unanswered)),
 	row("stuck/leaked/clobbered", "a failed acquire replaces the holder's value, which then stays",

@@ -18,7 +18,10 @@ func (a *analysis) corrects(condition bool) bool {
 
 // ExplainAsReleased is Explain without those corrections. Its result may be false, and is never shown.
 func (d *Data) ExplainAsReleased(v checker.Violation) Cause {
-	return (&analysis{Data: d, v: v, at: StateTime(v), asReleased: true}).explain()
+	old := *d
+	old.Ledger = d.released()
+	old.header = &old.History.Header
+	return (&analysis{Data: &old, v: v, at: StateTime(v), asReleased: true}).explain()
 }
 
 // inherit takes the earlier names from the cause as it was released.

@@ -177,7 +177,12 @@ func (a *analysis) attempts(holder *ledger.Grant, set *ledger.Version, due time.
 			all = append(all, e)
 		}
 	}
-	for _, dial := range a.FailedConnections(a.Machine(holder.Process), set.By.Sent, holder.End-1) {
+	machine := a.Machine(holder.Process)
+	failed := a.FailedConnections(machine, set.By.Sent, holder.End-1)
+	if writes := a.FailedWrites(machine, set.By.Sent, due); a.corrects(len(all)+len(failed) == 0 && len(writes) > 0) {
+		failed = writes
+	}
+	for _, dial := range failed {
 		if a.Log.Servers <= 1 || dial.Server == set.Store {
 			all = append(all, dial)
 		}

@@ -41,6 +41,9 @@ type Log struct {
 	Absent map[string]bool `json:",omitempty"`
 }
 
+// Write stands in Handshakes for a write to a connection that was broken already.
+const Write = "write"
+
 // Dial stands in Handshakes for the attempt to connect.
 const Dial = "dial"
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
 
 // Failover is the fault of the latest promotion of a replica up to an instant; nil if there is none.
@@ -56,7 +57,19 @@ func (l *Ledger) ClockBehindExpiry(holder *Grant, end *Version, at time.Duration
 }
 
 // FailedConnections lists a machine's attempts to connect that began in a period and got no reply.
-func (l *Ledger) FailedConnections(machine string, from, to time.Duration) (failed []*Entry) {
+func (l *Ledger) FailedConnections(machine string, from, to time.Duration) []*Entry {
+	return Filter(l.handshakes(machine, from, to), func(e *Entry) bool { return !e.IsFailedWrite() })
+}
+
+// FailedWrites lists its writes to broken connections.
+func (l *Ledger) FailedWrites(machine string, from, to time.Duration) []*Entry {
+	return Filter(l.handshakes(machine, from, to), (*Entry).IsFailedWrite)
+}
+
+// IsFailedWrite reports whether the entry is one of those.
+func (e *Entry) IsFailedWrite() bool { return e.IsHandshake() && e.Args[0] == evidence.Write }
+
+func (l *Ledger) handshakes(machine string, from, to time.Duration) (failed []*Entry) {
 	for i := range l.Log.Handshakes {
 		if h := &l.Log.Handshakes[i]; h.Client == machine && from <= h.Sent && h.Sent <= to {
 			failed = append(failed, &Entry{Entry: h, Number: None, Op: None, Process: None})
@@ -65,5 +78,5 @@ func (l *Ledger) FailedConnections(machine string, from, to time.Duration) (fail
 	return failed
 }
 
-// IsHandshake reports whether the entry is one of [Ledger.FailedConnections].
+// IsHandshake reports whether the entry is one of [Ledger.FailedConnections] or [Ledger.FailedWrites].
 func (e *Entry) IsHandshake() bool { return e.Number == None }

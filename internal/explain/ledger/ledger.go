@@ -15,6 +15,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
 
@@ -44,6 +45,8 @@ type Ledger struct {
 	lastUsed map[string]time.Duration
 	byCall   map[int][]*Entry
 	helpers  map[evidence.Frame]bool
+
+	rewritten bool // see Version.rewrites
 }
 
 // call has the positions of a call's invocation and return. End is None while it is open.
@@ -51,6 +54,23 @@ type call = struct{ Begin, End int }
 
 // Join ties the evidence about a lock to the calls of its history.
 func Join[Call ~call](h *history.History, calls []Call, lock string, mutex bool, log *evidence.Log) *Ledger {
+	return join(h, calls, lock, mutex, log, false)
+}
+
+// AsReleased returns the ledger as 136acdfb made it, which is l itself if there is no difference. That release knew no
+// application's lock keys, and took a write of an equal value for a renewal.
+func (l *Ledger) AsReleased() *Ledger {
+	h := *l.History
+	isData := func(s Slot) bool { return !l.Directories[s.Key] && !l.Index.IsLock(s.Key) }
+	if subject.Of(&h.Header).HasData && l.Index.LockKnown() && slices.ContainsFunc(l.Slots, isData) {
+		h.Header.LockKeys = nil
+	} else if !l.rewritten {
+		return l
+	}
+	return join(&h, l.calls, l.lock, l.Mutex, l.Log, true)
+}
+
+func join[Call ~call](h *history.History, calls []Call, lock string, mutex bool, log *evidence.Log, old bool) *Ledger {
 	l := &Ledger{
 		History: h, Log: log, Directories: map[string]bool{}, Mutex: mutex, lock: lock, ops: map[int64]int{},
 		machines: map[int]string{}, versions: map[Slot][]*Version{}, used: map[string]time.Duration{},
@@ -71,6 +91,9 @@ func Join[Call ~call](h *history.History, calls []Call, lock string, mutex bool,
 			v := l.addVersion(e, c)
 			if !v.Exists() {
 				continue
+			}
+			if !old && v.rewrites() {
+				v.Writer, l.rewritten = e, true
 			}
 			content := [2]string{c.Key, c.After.Data}
 			if original := originals[content]; e.Kind == evidence.Restored && original != nil {

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
@@ -43,6 +44,19 @@ func (v *Version) follows(previous *Version) {
 	}
 }
 
+// rewrites reports whether another machine has replaced the value by an equal one.
+func (v *Version) rewrites() bool {
+	replaces := func(c evidence.Command) bool {
+		conditional := slices.ContainsFunc(c.Args, func(arg string) bool { return strings.EqualFold(arg, "NX") })
+		return slices.Contains(replacing, Verb(c.Args)) && c.Error == "" && c.Reply != "" && c.Reply != "nil" &&
+			c.Args[1] == v.Key && !conditional
+	}
+	return v.By.IsRequest() && v.By.Client != v.Writer.Client && slices.ContainsFunc(v.By.Commands(), replaces)
+}
+
+// replacing are the commands that write a value as a whole.
+var replacing = []string{"SET", "GETSET", "SETEX", "PSETEX", "SETDATA"}
+
 // copies notes that replication or a restart has reproduced the data of an earlier version.
 func (v *Version) copies(original *Version) {
 	v.Writer = original.Writer
@@ -69,7 +83,7 @@ func (v *Version) End() *Version {
 
 // Overwrote reports whether a request replaced a value as a whole.
 func (v *Version) Overwrote() bool {
-	return v.Writer == v.By && v.By.Runs(v.Key, "SET", "GETSET", "SETEX", "PSETEX", "SETDATA")
+	return v.Writer == v.By && v.By.Runs(v.Key, replacing...)
 }
 
 // Shortens reports whether the version moved the key's expiry earlier.

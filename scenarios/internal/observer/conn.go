@@ -1,7 +1,9 @@
 package observer
 
 import (
+	"maps"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
@@ -154,4 +156,20 @@ func (o *Observer) Broken(id uint64) {
 			c.reset(e, max(o.world.Now(), 1))
 		}
 	}
+}
+
+// failedWrites lists the requests that never left their clients, since the connection had been reset while it was idle.
+func (o *Observer) failedWrites() (all []*entry) {
+	for _, id := range slices.Sorted(maps.Keys(o.conns)) {
+		if at, failed := o.world.FailedWrite(id); failed && at > 0 {
+			c := o.conns[id]
+			e := o.entry(evidence.Unanswered, c.server)
+			e.Client, e.Args, e.Sent, e.Time = c.client, []string{evidence.Write}, at, at
+			e.SentAfter = int64(sort.Search(len(o.history.Events), func(i int) bool { return o.history.Events[i].Time > at }))
+			e.After, e.Through = e.SentAfter, e.SentAfter
+			c.reset(e, at)
+			all = append(all, e)
+		}
+	}
+	return all
 }

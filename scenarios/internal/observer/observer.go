@@ -234,7 +234,7 @@ func (o *Observer) Finish() *evidence.Log {
 	for _, name := range slices.Sorted(maps.Keys(o.servers)) {
 		o.servers[name].look(true)
 	}
-	var handshakes []*entry
+	handshakes := o.failedWrites()
 	for _, id := range slices.Sorted(maps.Keys(o.conns)) {
 		var ahead *entry
 		for _, e := range o.conns[id].pending {

@@ -26,12 +26,14 @@ type redisServer struct {
 	due    map[expiry]time.Duration
 	looked time.Duration
 	hashes map[string]redis.Key // those with fields that expire, as of that look
+	// changedBy has the client that has last written each key.
+	changedBy map[string]string
 }
 
 // Redis observes the machine that is about to be made with these options.
 func (o *Observer) Redis(options *redis.Options, machine func() *redis.Machine) {
 	s := &redisServer{Observer: o, name: options.Name, machine: machine, due: map[expiry]time.Duration{}}
-	o.servers[s.name] = s
+	o.servers[s.name], s.changedBy = s, map[string]string{}
 	onCommand, onRestart := options.OnCommand, options.OnRestart
 	options.OnCommand = func(e redis.Executed) {
 		if s.nested == nil {
@@ -79,7 +81,7 @@ func (s *redisServer) command(x redis.Executed) {
 		s.executed(c, command, s.began)
 	default:
 		e := s.executed(c, command, s.began)
-		e.Nested, e.Changes = s.nested, changes
+		e.Nested, e.Changes = s.nested, s.withEqualWrites(c.client, command, changes)
 		if slices.Contains(subscribing, strings.ToUpper(x.Args[0])) && e.Error == "" {
 			e.Topics = e.Args[1:]
 		}
@@ -87,6 +89,27 @@ func (s *redisServer) command(x redis.Executed) {
 	}
 	s.nested = nil
 }
+
+// withEqualWrites adds a write to another client's key that has left it as it was: two equal TTLs within a millisecond.
+func (s *redisServer) withEqualWrites(client string, own evidence.Command, all []evidence.Change) []evidence.Change {
+	for _, c := range append(slices.Clip(s.nested), own) {
+		verb := strings.ToUpper(c.Args[0])
+		if len(all) > 0 || !slices.Contains(leasing, verb) || c.Reply != "1" && c.Reply != "OK" {
+			continue
+		}
+		key := c.Args[1]
+		if before, by := s.stores[s.name][key], s.changedBy[key]; before != nil && by != "" && by != client {
+			s.stores[s.name][key] = new(*before)
+			all = append(all, evidence.Change{Store: s.name, Key: key, Before: before, After: s.stores[s.name][key]})
+		}
+	}
+	for _, c := range all {
+		s.changedBy[c.Key] = client
+	}
+	return all
+}
+
+var leasing = []string{"SETEX", "PSETEX", "EXPIRE", "PEXPIRE"}
 
 var subscribing = []string{"SUBSCRIBE", "PSUBSCRIBE", "SSUBSCRIBE"}
 
@@ -180,6 +203,13 @@ func replyText(reply any) string {
 			items[i] = replyText(item)
 		}
 		return "[" + strings.Join(items, " ") + "]"
+	case map[any]any:
+		var items []string
+		for key, value := range reply { // order-free: sorted below
+			items = append(items, replyText(key)+": "+replyText(value))
+		}
+		slices.Sort(items)
+		return "{" + strings.Join(items, ", ") + "}"
 	}
 	return visible.Text(fmt.Sprint(reply))
 }
