@@ -57,3 +57,16 @@ func (c *Case) Result() string {
 	}
 	return "not reached"
 }
+
+// JoinCases adds the results of further seeds to a list of cases.
+func JoinCases(all, more []Case) []Case {
+	for _, next := range more {
+		if i := slices.IndexFunc(all, func(c Case) bool { return c.Name == next.Name }); i >= 0 {
+			all[i].Reached += next.Reached
+			all[i].Violated += next.Violated
+		} else {
+			all = append(all, next)
+		}
+	}
+	return all
+}

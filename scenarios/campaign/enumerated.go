@@ -2,11 +2,9 @@ package campaign
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -42,15 +40,6 @@ func (j *Journal) surveys() surveys {
 		return nil
 	}
 	return j.document.Surveys
-}
-
-func (t *Tally) joinCase(next tally.Case) {
-	if i := slices.IndexFunc(t.Cases, func(c tally.Case) bool { return c.Name == next.Name }); i >= 0 {
-		t.Cases[i].Reached += next.Reached
-		t.Cases[i].Violated += next.Violated
-	} else {
-		t.Cases = append(t.Cases, next)
-	}
 }
 
 // enumeration is nil unless the row has enumerated cases.

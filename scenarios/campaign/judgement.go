@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -206,7 +207,12 @@ func (j *judging) tests() {
 // unexercised says that no seed of a row put mutual exclusion to the test.
 func unexercised(row *Row) string {
 	entry, _ := row.Locks.Lookup(row.Implementation)
-	return subject.Declared(entry.Guarantees).Words.Unexercised
+	words := subject.Declared(entry.Guarantees).Words
+	violated := slices.ContainsFunc(row.Properties, func(p tally.Property) bool { return p.Violated > 0 })
+	if c := row.Calls; words.StandIn == "" || violated || c != nil && c.Worked+c.RaisedAfterWork+c.Duties > 0 {
+		return words.Unexercised
+	}
+	return words.Unexercised + ": " + words.StandIn
 }
 
 // expectsFailure reports whether the row has a known bug, or shows an accepted defect other than a leak.

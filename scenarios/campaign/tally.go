@@ -119,7 +119,7 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 		t.Faults[origin] = tally.Fault{Planned: 1, Struck: min(outcome.Strikes[i], 1)}
 	}
 	if t.Drawn = drawnOf(outcome); outcome.Case != nil {
-		t.joinCase(*outcome.Case)
+		t.Cases = []tally.Case{*outcome.Case}
 	}
 	for i := range t.Marks {
 		t.Marks[i] = min(t.Marks[i], 1)
@@ -242,9 +242,7 @@ func (t *Tally) join(next *Tally) {
 	for _, d := range next.Defects {
 		t.joinDefect(d)
 	}
-	for _, c := range next.Cases {
-		t.joinCase(c)
-	}
+	t.Cases = tally.JoinCases(t.Cases, next.Cases)
 	t.Leaks.join(next.Leaks)
 	t.Unstable.join(next.Unstable)
 }

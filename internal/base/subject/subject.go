@@ -40,6 +40,8 @@ type Words struct {
 	Excused string
 	// Unexercised says that no run tested mutual exclusion.
 	Unexercised string
+	// StandIn is the advice for an application that has never worked.
+	StandIn string
 	// Limitations has the texts that differ from those of checker.Limitations, by name.
 	Limitations map[string]string
 }
@@ -64,9 +66,9 @@ var (
 		},
 		Words: Words{
 			Call: "calls the job", Limitations: withoutLossSignal,
-			Excused: "a fault may have cost it the lease: this work is excused for as long as the job cannot know",
-			Unexercised: "no seed had both some work and two machines that called the job: " +
-				"have the job call the stand-in for its work",
+			Excused:     "a fault may have cost it the lease: this work is excused for as long as the job cannot know",
+			Unexercised: "no seed had both some work and two machines that called the job",
+			StandIn:     "have the job call the stand-in for its work",
 		},
 	}
 	Loop = &Subject{
@@ -76,7 +78,7 @@ var (
 		},
 		Words: Words{
 			Call: "starts the loop", Cancel: "is told to stop", Limitations: withoutLossSignal,
-			Unexercised: "no loop did the duty in any seed: have the leader call the stand-in for its duty",
+			Unexercised: "no loop did the duty in any seed", StandIn: "have the leader call the stand-in for its duty",
 		},
 	}
 )

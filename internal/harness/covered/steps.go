@@ -16,7 +16,7 @@ const mostNamed = 3
 
 // Account says in a few lines which steps met which disturbances, and what was not reached.
 func Account(rows []*campaign.Row) (lines []string) {
-	for _, row := range rows {
+	for _, row := range joined(rows) {
 		if len(row.Cases) > 0 {
 			lines = append(lines, ofCases(row.Cases)...)
 		}
@@ -24,10 +24,26 @@ func Account(rows []*campaign.Row) (lines []string) {
 			lines = append(lines, "left out: "+visible.Line(omitted))
 		}
 	}
-	if idle := Scenarios(rows, injectedNothing); len(idle) > 0 {
+	if idle := Scenarios(joined(rows), injectedNothing); len(idle) > 0 {
 		lines = append(lines, "not checked, since none of their faults was injected: "+strings.Join(idle, ", "))
 	}
 	return lines
+}
+
+// joined adds the cases of a budget's further seeds to the row of the default seeds.
+func joined(rows []*campaign.Row) (all []*campaign.Row) {
+	for _, row := range rows {
+		i := slices.IndexFunc(all, func(first *campaign.Row) bool {
+			return first.Implementation == row.Implementation && first.Scenario.Word() == row.Scenario.Word()
+		})
+		if i < 0 {
+			all = append(all, new(*row))
+		} else {
+			all[i].Cases = tally.JoinCases(slices.Clone(all[i].Cases), row.Cases)
+			all[i].Drawn = slices.Concat(all[i].Drawn, row.Drawn)
+		}
+	}
+	return all
 }
 
 func injectedNothing(row *campaign.Row) bool {
@@ -62,7 +78,7 @@ var marks = map[string]string{"passed": "+", "violated": "x", "not reached": "?"
 
 // Table draws the steps against the disturbances. Its lines must not be wrapped.
 func Table(rows []*campaign.Row) (lines []string) {
-	for _, row := range rows {
+	for _, row := range joined(rows) {
 		disturbances, steps := tally.StepTable(row.Cases)
 		for i, name := range disturbances {
 			lines = append(lines, strings.Repeat("| ", i)+name)

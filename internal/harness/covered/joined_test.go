@@ -1,0 +1,24 @@
+package covered
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+func TestFurtherSeedsAddToTheirCases(t *testing.T) {
+	row := func(cases ...tally.Case) *campaign.Row {
+		return &campaign.Row{Scenario: &scenarios.Scenario{Name: "steps"}, Tally: campaign.Tally{Cases: cases}}
+	}
+	a, b := tally.Case{Name: "a", Reached: 1}, tally.Case{Name: "b", Reached: 1}
+	rows := []*campaign.Row{row(a, tally.Case{Name: "b"}), row(b)}
+	if got := joined(rows); len(got) != 1 || !slices.Equal(got[0].Cases, []tally.Case{a, b}) {
+		t.Errorf("got %d rows, the first with %v", len(got), got[0].Cases)
+	}
+	if rows[0].Cases[1].Reached != 0 {
+		t.Error("the row of the default seeds was changed")
+	}
+}
