@@ -88,6 +88,7 @@ func (r row) differences(res *result) (wrong []string) {
 	expect(r.probe == "" || res.failedProbe(r.probe), "the probe %s does not fail", r.probe)
 	expect(!r.onlyPorcupine || res.violatesOnlyForPorcupine(), "Porcupine is not alone in noticing it")
 	expect(r.pattern == "" || res.showsPattern(r.pattern), "the pattern %s is not recognized", r.pattern)
+	expect(r.lockKeys == nil || slices.Equal(res.Timeline.Header.LockKeys, r.lockKeys), "the lock is not %q", r.lockKeys)
 	expect(res.decidedByPorcupine(), "Porcupine has not decided")
 	if r.defect == "" && res.passes() { // a pass must not come from a case that has drifted
 		expect(!slices.Contains(res.Strikes, 0), "not all faults are injected: %v", res.Strikes)

@@ -134,6 +134,9 @@ func (l *tendedLock) tend(ctx context.Context, h *tendedHold) {
 		case isReply && l.lacks(survivesErrorReply):
 			return
 		case !errors.Is(err, errNotOwner), l.lacks(neverReacquires), l.lacks(neverRecreates):
+			if !errors.Is(err, errNotOwner) && time.Until(*h.until.Load()) < pause {
+				h.lose() // requests that fail at once never reach the timer in renew
+			}
 		case l.lacks(refusalSignalled):
 			return
 		default:

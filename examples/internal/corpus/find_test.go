@@ -146,6 +146,10 @@ func (l *testedLock) runSuite(
 	for _, name := range accepted {
 		entry.Known = append(entry.Known, impl.KnownDefect{Name: name})
 	}
+	part = slices.Clone(part)
+	for i, s := range part { // in the worker: only the instrumented build shows the lines at which a thread can stall
+		part[i] = runner.Enumerate(new(testing.T), runner.Setup{Scenario: s, Implementation: entry.Name, Locks: l.locks})
+	}
 	c := campaign.Campaign{
 		Scenarios: part, Implementations: []string{entry.Name}, Locks: l.locks.With(entry), NameDefects: true,
 		Until: []runner.Wanted{until}, Oversleep: true, Brief: true,

@@ -12,6 +12,7 @@ var (
 	pythonSupervised = guestJob("python-supervised-loop", "python/jobs/leader_dies.py", "Supervised")
 	nodeRates        = guestJob("node-job", "node/jobs/error_means_go.cjs", "jobRepaired")
 	nodeFailsOpen    = guestJob("node-fail-open-job", "node/jobs/error_means_go.cjs", "jobOnPurpose")
+	nodeElection     = guestJob("node-election", "node/jobs/two_step_election.cjs", "leaderRepaired")
 	pythonHandler    = guestJob("python-handler", "python/jobs/handler.py", "Repaired")
 	nodeHandler      = guestJob("node-handler", "node/jobs/handler.cjs", "jobRepaired")
 	javaHandler      = guestJob("java-handler", "java/Withdrawals.java", "Repaired")
@@ -36,6 +37,8 @@ var guestJobRows = []row{
 	{design: pythonSupervised, scenario: reaperOutage},
 	{design: nodeRates, bug: "job", defect: "overlap/unlocked/error", blames: "refreshRates", scenario: ratesError},
 	{design: nodeFailsOpen, limitation: "fails-open", scenario: ratesError},
+	getThenSet("Job"), getThenSet("Hourly"), getThenSet("Quick"),
+	{design: nodeElection, bug: "leader", step: "leader/SETNX/crash", defect: "stuck/leaked/no-ttl", blames: "campaign"},
 	{
 		design: pythonHandler, bug: "Job", step: "pay/winner/SET/thread-call",
 		defect: "data/stale/unlocked-read", blames: "pay",
@@ -48,4 +51,12 @@ var guestJobRows = []row{
 		design: javaHandler, bug: "Withdrawals", step: "withdraw/winner/store-swap/thread-call",
 		defect: "data/stale/unlocked-write", blames: "Withdrawals.book",
 	},
+}
+
+func getThenSet(class string) row {
+	return row{
+		design: guestJob("python-get-then-set-"+slug(class), "python/jobs/get_then_set.py", "Repaired"+class),
+		bug:    class, step: "winner/SET/rival-works",
+		defect: "overlap/overwritten/acquire", blames: "run", lockKeys: []string{"digest"},
+	}
 }

@@ -38,6 +38,8 @@ type row struct {
 	// blames is the function of the defect's source line, such as "plain.unlock"; "" = no line is blamed. Of a lock
 	// that kills its worker only the file is known, such as "plain.go".
 	blames string
+	// lockKeys are those that the experiment must find.
+	lockKeys []string
 	// violates is a property that must be violated, where the defect's name does not imply it.
 	violates checker.Property
 	// warning must be raised, and not by the twin.

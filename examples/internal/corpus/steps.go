@@ -164,3 +164,23 @@ var weeklyJob = &design{name: "job-weekly", quiet: true, function: func(bug, nam
 	}
 	return job.Entry(name)
 }}
+
+// gated counts its calls under a second lock, for which it waits in a blocking command.
+func (b *billing) gated(ctx context.Context) error {
+	owner, ttl := rand.Text(), jobLease
+	if b.bug == "gate has no TTL" {
+		ttl = 0
+	}
+	b.db.SetNX(ctx, "calls", 0, 0)
+	for {
+		if mine, err := b.db.SetNX(ctx, "gate", owner, ttl).Result(); err != nil {
+			return err
+		} else if mine {
+			break
+		}
+		b.db.BLPop(ctx, jobLease, "gate:open")
+	}
+	b.db.Incr(ctx, "calls")
+	b.db.Eval(context.WithoutCancel(ctx), deleteIfMine, []string{"gate"}, owner)
+	return b.skip(ctx)
+}

@@ -17,6 +17,7 @@ var (
 	checkFirstJob = jobDesign("job-check-first", (*billing).checkFirst, nil)
 	reportingJob  = jobDesign("job-reporting", (*billing).reporting, nil)
 	recordingJob  = jobDesign("job-recording", (*billing).recording, nil)
+	gatedJob      = jobDesign("job-gated", (*billing).gated, nil)
 	datedJob      = jobDesign("job-dated", (*billing).dated, nil)
 	nightlyJob    = jobDesign("job-nightly", (*billing).nightly, func(j *picklock.Job) { j.Every = 24 * time.Hour })
 	watchedJob    = jobDesign("job-watched", (*billing).watched, long)
@@ -55,6 +56,12 @@ var stepRows = []row{
 		defect: "leader/two/not-owner", blames: "reaper.elect",
 	},
 
+	// The renewal fails on a connection that was reset while it was idle, so no request shows it.
+	{
+		design: subject("renewing"), bug: "giveup", label: "idle", step: "renewer/work/partition",
+		defect: "overlap/unrenewed/gave-up", blames: "renewing.lock",
+	},
+
 	// The DEL is a step only after a lost reply.
 	{
 		design: reportingJob, bug: "cleans up in two steps", step: "winner/DEL/pause-before",
@@ -67,6 +74,12 @@ var stepRows = []row{
 		defect: "stuck/leaked/no-ttl", blames: "reaper.elect",
 	},
 
+	// Of two keys that stay, the one at which the calls wait is blamed.
+	{
+		design: gatedJob, bug: "gate has no TTL", step: "winner/INCR/crash",
+		defect: "stuck/leaked/no-ttl", blames: "billing.gated",
+	},
+
 	// Other keys are no grant.
 	{
 		design: recordingJob, bug: "ignores a failed extension", step: "winner/EVAL/pause-before",
@@ -75,6 +88,11 @@ var stepRows = []row{
 	{
 		design: recordingJob, bug: "gives up waiting", step: "refused/undisturbed",
 		defect: "overlap/unlocked/refused", blames: "billing.take",
+	},
+
+	{
+		design: memberLoop, bug: "asks once", step: "leader/duty/lease-lost",
+		defect: "leader/two/not-owner", blames: "groupMember.run", lockKeys: []string{"/leader"},
 	},
 
 	// A key for each period is correct only with Every.
