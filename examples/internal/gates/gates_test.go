@@ -2,6 +2,7 @@ package gates
 
 import (
 	"encoding/json"
+	"errors"
 	"maps"
 	"os"
 	"os/exec"
@@ -62,6 +63,25 @@ func TestGates(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			lock := lockNamed(t, name)
 			lock.Known = gates[name].entries()
+			picklock.Test(t, lock)
+		})
+	}
+}
+
+// TestSignedEntries is TestGates for the entries of 136acdfb. They have signatures, so their runs are brief.
+func TestSignedEntries(t *testing.T) {
+	var gates map[string][]picklock.Defect
+	text, err := os.ReadFile(filepath.Join("testdata", "136acdfb.json"))
+	if err = errors.Join(err, json.Unmarshal(text, &gates)); err != nil || len(gates) == 0 {
+		t.Fatalf("read %d gates: %v", len(gates), err)
+	}
+	for _, name := range slices.Sorted(maps.Keys(gates)) {
+		t.Run(name, func(t *testing.T) {
+			lock := lockNamed(t, name)
+			for _, entry := range gates[name] {
+				entry.Reason = "printed by the release"
+				lock.Known = append(lock.Known, entry)
+			}
 			picklock.Test(t, lock)
 		})
 	}
