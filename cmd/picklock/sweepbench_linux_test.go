@@ -16,6 +16,11 @@ func sweepCost(b *testing.B, args ...string) (seconds, megabytes float64) {
 	}
 	command := exec.Command(program)
 	command.Args, command.Dir = append([]string{"picklock", "sweep"}, args...), b.TempDir()
+	return costOf(b, command)
+}
+
+func costOf(b *testing.B, command *exec.Cmd) (seconds, megabytes float64) {
+	b.Helper()
 	if out, err := command.CombinedOutput(); err != nil {
 		b.Fatalf("%v\n%s", err, out)
 	}
