@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/base/effort"
+	counts "github.com/picklock-dev/picklock/internal/base/effort"
 )
 
 var beside = flag.String("beside", "", "a checkout of another release, for the ratios of BenchmarkSuite")
@@ -44,7 +44,7 @@ func BenchmarkSuite(b *testing.B) {
 			for b.Loop() {
 				log := filepath.Join(b.TempDir(), "effort")
 				seconds, megabytes := s.cost(b, "../..", log)
-				simulations, requests, err := effort.Sum(log)
+				simulations, requests, err := counts.Sum(log)
 				if err != nil {
 					b.Fatal(err)
 				}
@@ -78,7 +78,7 @@ func (s suiteSubject) cost(b *testing.B, checkout, log string) (seconds, megabyt
 	costOf(b, exec.Command("go", "-C", checkout, "build", "-o", program, "./cmd/picklock"))
 	picklock := func(log string, args ...string) (seconds, megabytes float64) {
 		command := exec.Command(program, args...)
-		command.Dir, command.Env = directory, append(os.Environ(), effort.Variable+"="+log)
+		command.Dir, command.Env = directory, append(os.Environ(), counts.Variable+"="+log)
 		return costOf(b, command)
 	}
 	run := []string{"run", "--jobs", "1", "--in"}
