@@ -31,8 +31,10 @@ func (w functionWords) label(e *history.Event) (spacetime.Kind, string) {
 		return spacetime.Belief, "writes " + e.Key + " = " + e.Value
 	case e.F == history.Access:
 		return spacetime.Belief, "reads " + e.Key + ": " + cmp.Or(e.Value, "nothing")
+	case e.F == history.Asserted && e.Error != "": // the violation's own label shares this row
+		return spacetime.Belief, "check fails"
 	case e.F == history.Asserted:
-		return spacetime.Belief, "invariant: " + cmp.Or(e.Error, "holds")
+		return spacetime.Belief, "invariant holds"
 	case e.Type == history.Invoke && e.Value != "":
 		return spacetime.Call, e.Value + "(" + e.Keys + ")"
 	case e.F == history.Stop:
