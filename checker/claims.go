@@ -87,7 +87,7 @@ func (tl *Timeline) findClaims() {
 			// Those of Redis are on record because they changed something, of ZooKeeper all are: there a node is the place.
 			if e.Call != 0 && (e.Command == commandCreate || e.Command == strings.ToUpper(e.Command)) {
 				first := written[e.Call].first
-				written[e.Call] = writes{cmp.Or(first, e.Time), e.Time}
+				written[e.Call] = writes{cmp.Or(first, e.Time), e.Time, lastsUntil(e)}
 			}
 		}
 		if !e.ByClient() {
@@ -290,8 +290,19 @@ func (tl *Timeline) start(h *hold, now instant, acquire int) {
 	})
 }
 
-// writes is when the requests of a call that changed something were executed; 0 = there were none.
-type writes struct{ first, last time.Duration }
+// writes has the times of a call's first and last write, and when the key of the last one ends; 0 = not known.
+type writes struct{ first, last, ends time.Duration }
+
+// lastsUntil is the end of the one key that a request has written; 0 if it has none, or if there are several.
+func lastsUntil(e *history.Event) time.Duration {
+	switch {
+	case e.Effect == nil || len(e.Effect.Keys) != 1:
+		return 0
+	case e.Effect.Keys[0].Gone:
+		return e.Time
+	}
+	return e.Effect.Keys[0].Expires
+}
 
 // leaseBegan is the earliest time at which the lease can have begun that an acquire relies on until its deadline.
 func (tl *Timeline) leaseBegan(o *operation, deadline time.Duration, written writes) time.Duration {
@@ -302,6 +313,9 @@ func (tl *Timeline) leaseBegan(o *operation, deadline time.Duration, written wri
 	const margin = 20 // by such a part of its lease a hold may end sooner, because clocks differ
 	lease := cmp.Or(tl.Events[o.ret].Lease, tl.Header.Lease)
 	began := deadline - lease
+	if written.ends != 0 && written.ends < deadline {
+		return began // the expiry was an instant, which a step of the clock can precede
+	}
 	since := written.last
 	if written.first >= began {
 		since = written.first // it may have been that of a session, and not that of the lock

@@ -14,6 +14,11 @@ var boundaryRows = []row{
 	// The lease dates from the request that fixed the expiry, unless the lock has waited since.
 	{design: boundary("renamed"), scenario: worksToDeadline},
 	{design: boundary("stale-time"), scenario: worksToDeadline},
+	{ // the expiry has passed when the request arrives
+		design: boundary("stale-time"), label: "step", limitation: "server-clock",
+		scenario: clients(holds("0s", "500ms"), holds("100ms", "100ms")) +
+			faults("clock redis step +2s on c1 before SET"),
+	},
 	{
 		design: boundary("stale-time"), bug: "broken", defect: "overlap/expired/short-ttl", blames: "byServerTime.func1",
 		scenario: clients(holds("0s", "500ms"), holds("50ms", "900ms"), holds("700ms", "100ms")),
