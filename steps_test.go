@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -128,5 +129,29 @@ func TestStepsRestartALoopInTime(t *testing.T) {
 	at := slices.IndexFunc(rows[0].Properties, func(p tally.Property) bool { return p.Property == checker.Recovery })
 	if p := rows[0].Properties[at]; p.Violated > 0 || p.Holds == 0 {
 		t.Errorf("recovery holds in %d cases and fails in %d, first in %+v", p.Holds, p.Violated, p.First)
+	}
+}
+
+func TestSurveyOfACallThatSpinsEndsEarly(t *testing.T) {
+	requests := 0
+	job := picklock.Job{Lease: time.Second, Longest: time.Second / 10}
+	job.New = func(m *picklock.Machine) (func(context.Context) error, error) {
+		db := m.Redis()
+		return func(ctx context.Context) error {
+			for db.Exists(ctx, "k").Err() == nil {
+				requests++
+			}
+			return nil
+		}, nil
+	}
+	entry, err := job.Entry("job")
+	if err != nil {
+		t.Fatal(err)
+	}
+	steps := runner.Enumerate(t, runner.Setup{
+		Scenario: scenarios.Suite(entry, 1, job.Lease)[0], Implementation: "job", Locks: (*runner.Locks)(nil).With(entry),
+	})
+	if !strings.Contains(steps.Survey, `"spins":true`) || requests > 10_000 {
+		t.Errorf("%d requests give the survey %s", requests, steps.Survey)
 	}
 }

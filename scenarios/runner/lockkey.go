@@ -93,13 +93,13 @@ func (x *keyExperiment) footprintOfCall() (f footprint) {
 	if r == nil {
 		return f
 	}
-	r.writers = keyWriters{}
+	r.writers, r.steps = keyWriters{}, &stepLog{}
 	entry := entryOf(r, plan.Actor)
 	r.enough = func() bool {
 		if e := entry(); e != nil && !f.works {
 			f.works, x.live = true, r.backend.candidates()
 		}
-		return f.works && (r.world.Now() > entry().Time+r.scenario.Lease/2 || len(x.live) == 0)
+		return r.steps.full() || f.works && (r.world.Now() > entry().Time+r.scenario.Lease/2 || len(x.live) == 0)
 	}
 	alone := x.execute(r)
 	if len(x.live) > 0 && len(x.live) <= mostCandidates && x.err == nil {

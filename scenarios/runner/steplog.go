@@ -21,7 +21,7 @@ import (
 	"github.com/picklock-dev/picklock/sim"
 )
 
-// mostLogged ends a base run in which the actor polls without a pause.
+// mostLogged ends a base run in which a machine polls without a pause.
 const mostLogged = 3000
 
 // stepLog follows the actor of a base run. A nil log records nothing.
@@ -31,6 +31,7 @@ type stepLog struct {
 	requests []loggedRequest
 	counts   map[requestPlace]int
 	sites    []loggedSite
+	others   int // requests of the other machines
 }
 
 // requestPlace is what the trigger of a fault counts.
@@ -66,7 +67,7 @@ type foundStep struct {
 	identity stepIdentity
 }
 
-func (l *stepLog) full() bool { return len(l.requests) > mostLogged }
+func (l *stepLog) full() bool { return max(len(l.requests), l.others) > mostLogged }
 
 // follow notes the lines at which the actor's threads can stall.
 func (l *stepLog) follow(r *run) {
@@ -88,7 +89,10 @@ func (l *stepLog) follow(r *run) {
 
 // sends numbers a request as the injector does.
 func (l *stepLog) sends(r *run, request requests.Request, m *sim.Message) {
-	if l == nil || request.Client != plan.Actor || request.Role == 0 {
+	if l == nil || request.Role == 0 {
+		return
+	} else if request.Client != plan.Actor {
+		l.others++
 		return
 	}
 	if l.counts == nil {

@@ -75,7 +75,8 @@ func (c *testCase) survey(t *testing.T) *Outcome {
 	s.Recovery = c.entry.Recovery
 	for round := range c.setup.SurveyRounds {
 		for _, base := range e.Cases() {
-			if err == nil && (round == 0 || base.Reveals() && (!s.NoCancel || base.Disturbance() != plan.Stop)) {
+			wanted := round == 0 || base.Reveals() && (!s.NoCancel || base.Disturbance() != plan.Stop)
+			if wanted && err == nil && !s.Spins {
 				err = s.takeSteps(base)
 			}
 		}
@@ -127,6 +128,8 @@ func (s *surveyor) takeSteps(base plan.StepCase) error {
 		}
 		s.Add(step.Step)
 	}
+	// The other base runs would be as long, and get no further.
+	s.Spins = r.steps.full() && !slices.ContainsFunc(s.Steps, func(x plan.Step) bool { return x.Kind == plan.WorkStep })
 	// A thread of Python cannot be cancelled, and a function in Node need not take a signal.
 	if s.entry.Guest && base.Disturbance() == plan.Stop && base.Step.Kind == plan.WorkStep {
 		s.NoCancel = slices.ContainsFunc(rec.history.Events, func(e history.Event) bool {

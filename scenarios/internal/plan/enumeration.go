@@ -194,6 +194,9 @@ func (e *Enumeration) Omissions() (lines []string) {
 	if e.Failure != "" {
 		lines = append(lines, "steps may be missing, since a base run failed: "+e.Failure)
 	}
+	if e.Spins {
+		lines = append(lines, "most steps are missing, since a call without a rival sent thousands of requests first")
+	}
 	if e.Omitted > 0 {
 		lines = append(lines, quantity.Plural(e.Omitted, "step")+" beyond the limit got no cases")
 	}

@@ -188,7 +188,9 @@ func (s *script) write(d *draft, pass uint64) error {
 	d.Survey, d.Seeds, d.FixedSeed = "", 1, firstSeed+int(pass%(math.MaxInt32-firstSeed))
 	d.Heal, d.Until, d.Grace, d.Midnight = s.heal, min(s.until, quantity.LongestSpan), s.bound, s.midnight
 	d.Threads, d.TimeServer = scenarios.OwnThreads, false
-	if d.Latency = sim.Fixed(s.gap / messagesPerGap); pass > 0 {
+	if d.Latency = sim.Fixed(s.gap / messagesPerGap); s.Spins {
+		d.Latency = sim.Fixed(s.gap) // the fast network would only multiply its requests
+	} else if pass > 0 {
 		d.Latency.Min /= 4
 	}
 	return d.inject("step", s.faults)

@@ -18,6 +18,8 @@ type Survey struct {
 	Period bool `json:"period,omitzero"`
 	// NoCancel says that a cancellation does not reach the job.
 	NoCancel bool `json:"no_cancel,omitzero"`
+	// Spins says that a call without a rival used up the requests of its base run before it worked.
+	Spins bool `json:"spins,omitzero"`
 	// Omitted counts the steps beyond the limits.
 	Omitted int `json:"omitted,omitzero"`
 	// Failure says why base runs are missing.
