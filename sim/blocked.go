@@ -105,20 +105,6 @@ func inExpectedLoop() bool {
 	return spins && slices.Contains(lockcode.ExpectedLoops(), crash.Loop)
 }
 
-// stalledStacks returns a dump that shows what holds a world up. Go takes a goroutine out of its bubble while it helps
-// the garbage collector, so one dump can miss a loop that allocates.
-func stalledStacks(take func() string) (dump string) {
-	const tries = 500
-	holdsUp := func(g lockcode.Goroutine) bool { return g.Bubble != "" && !strings.Contains(g.Text, "(durable)") }
-	for range tries {
-		if dump = take(); slices.ContainsFunc(lockcode.Goroutines(dump), holdsUp) {
-			break
-		}
-		time.Sleep(time.Millisecond)
-	}
-	return dump
-}
-
 // isBusy reports whether a goroutine computes, prints, or waits for a processor or the garbage collector.
 func isBusy(g lockcode.Goroutine) bool {
 	return slices.Contains([]string{"running", "runnable", "preempted", "copystack"}, g.State) ||

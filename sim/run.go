@@ -270,6 +270,20 @@ func (r *run) giveUp() Result {
 	return Result{Err: failure, End: failure.At}
 }
 
+// stalledStacks returns a dump that shows what holds a world up. Go takes a goroutine out of its bubble while it helps
+// the garbage collector, so one dump can miss a loop that allocates.
+func stalledStacks(take func() string) (dump string) {
+	const tries = 500
+	holdsUp := func(g lockcode.Goroutine) bool { return g.Bubble != "" && !strings.Contains(g.Text, "(durable)") }
+	for range tries {
+		if dump = take(); slices.ContainsFunc(lockcode.Goroutines(dump), holdsUp) {
+			break
+		}
+		time.Sleep(time.Millisecond)
+	}
+	return dump
+}
+
 // heldMutex finds in the stacks of all goroutines that some of the world wait for a mutex and all others for something
 // that takes time, which does not pass as long as anybody waits for a mutex. It returns a function that waits for one.
 func heldMutex(dump string) (function string) {
