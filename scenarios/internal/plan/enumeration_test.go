@@ -69,3 +69,16 @@ func FuzzSurvey(f *testing.F) {
 		}
 	})
 }
+
+func TestCasesFillASemaphore(t *testing.T) {
+	for _, permits := range []int{3, impl.MaxPermits} {
+		entry := impl.Entry{Backend: scenarios.RedisMachine, Library: true, Guarantees: impl.Guarantees{Permits: permits}}
+		s, _, err := Concrete(scenarios.Suite(entry, 1, time.Second)[0], entry.Guarantees, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := scenarios.Parse("case.yaml", s.YAML()); err != nil || s.Clients != permits+1 {
+			t.Errorf("%d permits get %d clients (%v)", permits, s.Clients, err)
+		}
+	}
+}

@@ -165,8 +165,20 @@ func (s *script) startRival(at *Step) {
 	s.call(Rival, s.rivalWork)
 }
 
+// occupy adds machines that keep all permits of a semaphore but one, until the faults are over.
+func (s *script) occupy() {
+	hold := s.lease * 9 / 10
+	for range s.lock.Permits - 1 {
+		machine := scenarios.Client(len(s.programs) + 1)
+		for range s.heal/hold + 1 {
+			s.call(machine, hold)
+		}
+	}
+}
+
 // write makes the script the case of a draft.
 func (s *script) write(d *draft, pass uint64) error {
+	s.occupy()
 	programs, clients := map[string]scenarios.Program{}, 0
 	for _, name := range slices.Sorted(maps.Keys(s.programs)) {
 		p := scenarios.Program{Rounds: 1}
