@@ -3,12 +3,14 @@ package picklock_test
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -62,5 +64,50 @@ func TestConcurrentUpdatesAreNotLost(t *testing.T) {
 	found, _ := outcome.Find(runner.Wanted{Property: checker.Invariant})
 	if want := strings.Repeat("|", 5*setup.Scenario.Clients); found.Violation.Text != want {
 		t.Errorf("the store has %q, want %q", found.Violation.Text, want)
+	}
+}
+
+// An invariant that takes what it reads would hold when it is evaluated again.
+func TestInvariantCannotRepairItsFailure(t *testing.T) {
+	inStore, onServer := counting(2), counting(2)
+	inStore.Invariant = func(ctx context.Context, m *picklock.Machine) error {
+		defer m.Store().Put(ctx, "calls", "")
+		return counting(2).Invariant(ctx, m)
+	}
+	onServer.New = func(m *picklock.Machine) (func(context.Context) error, error) {
+		db := m.Redis()
+		return func(ctx context.Context) error { return db.Append(ctx, "calls", "|").Err() }, nil
+	}
+	onServer.Invariant = func(ctx context.Context, m *picklock.Machine) error {
+		if calls := m.Redis().GetDel(ctx, "calls").Val(); len(calls) > 2 {
+			return errors.New(calls)
+		}
+		return nil
+	}
+	cut, err := faults.Parse("cut c1>redis for 1ms silent at 1ms")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for place, job := range map[string]picklock.Job{"store": inStore, "server": onServer} {
+		for _, c := range []struct {
+			program string
+			plan    faults.Plan
+			want    checker.Result
+		}{
+			{"run 1ms, repeat 1", nil, checker.Holds},
+			{"run 1ms, repeat 5", nil, checker.Violated},
+			{"run 1ms, repeat 5", faults.Plan{cut}, checker.Unknown},
+		} {
+			setup := setupOf(t, job, c.program)
+			setup.Plan, setup.Scenario.Heal = c.plan, time.Second
+			outcome, err := runner.Finish(t, setup)
+			if err != nil {
+				t.Fatal(err)
+			}
+			at := slices.IndexFunc(outcome.Verdicts, func(v checker.Verdict) bool { return v.Property == checker.Invariant })
+			if got := outcome.Verdicts[at]; got.Result != c.want {
+				t.Errorf("%s, %v: %v", place, c, got)
+			}
+		}
 	}
 }

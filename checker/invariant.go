@@ -30,7 +30,7 @@ var dataExcuses = []struct {
 func (tl *Timeline) judgeInvariant(_ Options, f *findings) Verdict {
 	at := slices.IndexFunc(tl.Events, func(e history.Event) bool { return e.F == history.Asserted })
 	if at < 0 {
-		return unknown("the invariant was not evaluated: a call had not ended, or no machine was left")
+		return unknown("the invariant has no result: a call had not ended, no machine was left, or it changed the data")
 	} else if tl.Events[at].Error == "" {
 		return holds("the invariant held after %s", quantity.Plural(len(tl.index.Calls()), "call"))
 	}

@@ -19,6 +19,7 @@ const mostStored = 64 << 10
 type database struct {
 	run    *run
 	values map[string]string
+	writes int
 	// pending has the accesses that are on their way, by the ticket in their request.
 	pending map[string]pendingAccess
 }
@@ -31,7 +32,7 @@ type pendingAccess struct {
 }
 
 func newDatabase(r *run) sim.Service {
-	r.database = &database{r, map[string]string{}, map[string]pendingAccess{}}
+	r.database = &database{run: r, values: map[string]string{}, pending: map[string]pendingAccess{}}
 	return r.database
 }
 
@@ -63,6 +64,7 @@ func (d *database) Command(args []string) (any, []byte, bool) {
 	e := history.Event{Type: history.Info, F: history.Access, Command: a.Command, Key: a.Key, Value: before}
 	if a.Command == declared.Put || a.Command == declared.Swap && before == a.Expected {
 		d.values[a.Key], e.Value, e.Accepted = a.Value, a.Value, true
+		d.writes++
 		r.world.Changed()
 	}
 	if e.Key, e.Value = visible.Text(e.Key), visible.Text(e.Value); !r.asserting && r.world.Now() >= 0 {

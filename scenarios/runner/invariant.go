@@ -45,13 +45,15 @@ func (r *run) assertInvariant() {
 }
 
 // evaluate returns a machine whose evaluation ended, and its result. It begins with the last, which faults hit least.
+// Once a failed evaluation has changed data, a later success proves nothing.
 func (r *run) evaluate() (by *client, failure error) {
+	changed := false
 	for _, c := range slices.Backward(slices.Clone(r.clients)) {
 		for range evaluations {
 			if c.calls.Dead || !closed(c.constructed) {
 				break
 			}
-			ended, result := false, error(nil)
+			ended, result, before := false, error(nil), r.dataWrites(c)
 			c.process.Go("invariant", func() {
 				ctx := declared.WithInvocation(c.process.Context(), declared.Invocation{Invariant: true})
 				err := c.lock.(declared.Function)(ctx)
@@ -59,14 +61,33 @@ func (r *run) evaluate() (by *client, failure error) {
 			})
 			if !r.await(func() bool { return ended }) {
 				break
-			} else if result == nil {
+			}
+			switch {
+			case result != nil:
+				if changed = changed || r.dataWrites(c) > before; by == nil || by == c {
+					by, failure = c, result
+				}
+			case !changed:
 				return c, nil
-			} else if by == nil || by == c {
-				by, failure = c, result
+			case r.disturbed(): // the failure may have been a broken connection
+				return nil, nil
+			default:
+				return by, failure
 			}
 		}
 	}
 	return by, failure
+}
+
+// dataWrites counts the writes to the store, and those of a machine to keys that are not known as its lock.
+func (r *run) dataWrites(c *client) int {
+	n, events := r.database.writes, r.recorder.history.Events
+	for i := range events {
+		if e := &events[i]; e.Effect != nil && e.Node == c.node.Name() && (e.Aside || !r.footprint.known()) {
+			n++
+		}
+	}
+	return n
 }
 
 // await runs the world until a condition holds, for the liveness bound at most.

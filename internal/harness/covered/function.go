@@ -77,7 +77,7 @@ func Unavoidable(rows []*campaign.Row) (lines []string) {
 			"a fencing token, or make the work idempotent", quantity.Plural(overlaps, "overlap"), tested.Name))
 	}
 	if invariant.Holds+invariant.Unknown > 0 {
-		lines = append(lines, fmt.Sprintf("the invariant held in %s; a fault excused it in %d, and %d did not evaluate it",
+		lines = append(lines, fmt.Sprintf("the invariant held in %s; a fault excused it in %d, and %d had no result",
 			quantity.Plural(invariant.Holds, "run"), invariant.Exempted, invariant.Unknown-invariant.Exempted))
 	}
 	return lines
