@@ -313,15 +313,19 @@ func (tl *Timeline) leaseBegan(o *operation, deadline time.Duration, written wri
 	const margin = 20 // by such a part of its lease a hold may end sooner, because clocks differ
 	lease := cmp.Or(tl.Events[o.ret].Lease, tl.Header.Lease)
 	began := deadline - lease
-	if written.ends != 0 && written.ends < deadline {
-		return began // the expiry was an instant, which a step of the clock can precede
-	}
 	since := written.last
 	if written.first >= began {
 		since = written.first // it may have been that of a session, and not that of the lock
 	}
 	if since = max(called, since); began+lease/margin < since {
 		return began // the lease is older than the call, such as that of a session
+	}
+	if written.ends != 0 && written.ends < deadline { // an absolute expiry can have been computed before a clock step
+		for _, e := range tl.jumps {
+			if e.Time >= began && e.Fault != nil && e.Fault.Kind == history.FaultClockStep {
+				return min(since, e.Time)
+			}
+		}
 	}
 	return since
 }

@@ -127,6 +127,23 @@ func TestWhatAFaultHasCost(t *testing.T) {
 	}
 }
 
+// The key ends long before the deadline. Of the faults before its write, only a clock step can be the reason.
+func TestFaultBeforeAShortLease(t *testing.T) {
+	for fault, want := range map[string]Result{
+		"kind=clock_step wait=900ms": Holds,
+		"kind=clock_step wait=100ms": Violated,
+		"kind=evict wait=1s":         Violated,
+		"kind=fail_over wait=1s":     Violated,
+	} {
+		script := "1s c1 invoke acquire job; 1.01s fault info lease-clock " + fault + "; " +
+			writesKey("1.02s", "c1", "call=1 creates=job@1.1s") + "1.03s c1 ok acquire job deadline=2s; " +
+			takes("1.2s", "c2", "9s", "deadline=9s") + at("1.5s", "c1", "ok", "release", "") + frees("5s", "c2")
+		if v := verdictOn(withFacts(t, script), MutualExclusion); v.Result != want {
+			t.Errorf("%s: %v", fault, v)
+		}
+	}
+}
+
 func TestInterruptedHolds(t *testing.T) {
 	const pause = "1.1s fault info fault node=c1 kind=pause for=2s; "
 	visit, end := takes("2.1s", "c2", "3.1s", "deadline=3s")+frees("2.2s", "c2"), at("6s", "c1", "ok", "release", "")
