@@ -237,6 +237,30 @@ func TestValues(t *testing.T) {
 	}
 }
 
+// Both clients send in the same millisecond, so the second request leaves the key as it was.
+func TestEqualWrites(t *testing.T) {
+	const relative, absolute = "SET k v PX 9000", "SET k v EXAT 4000000000"
+	for _, c := range []struct {
+		first, second string
+		changes       int
+	}{
+		{relative, relative, 1},
+		{relative, "SETEX k 9 v", 1},
+		{relative, "PEXPIRE k 9000", 1},
+		{absolute, "EXPIREAT k 4000000000", 1},
+		{absolute, "PEXPIREAT k 4000000000000", 1},
+		{relative, relative + " NX", 0},
+		{"SET k 1 PX 9000", "SET k 1 PX 9000 NX GET", 0},
+		{relative, "PEXPIRE k 9000 NX", 0},
+		{relative, "EXISTS k", 0},
+	} {
+		log := observe(t, nil, client(c.first), client(c.second))
+		if e := log.Entries[1]; e.Client != "c2" || len(e.Changes) != c.changes {
+			t.Errorf("%+v: %s has %d changes", c, e.Client, len(e.Changes))
+		}
+	}
+}
+
 type quiet struct{}
 
 func (quiet) Printf(string, ...any) {}

@@ -93,12 +93,12 @@ func (s *redisServer) command(x redis.Executed) {
 // withEqualWrites adds a write to another client's key that has left it as it was: two equal TTLs within a millisecond.
 func (s *redisServer) withEqualWrites(client string, own evidence.Command, all []evidence.Change) []evidence.Change {
 	for _, c := range append(slices.Clip(s.nested), own) {
-		verb := strings.ToUpper(c.Args[0])
-		if len(all) > 0 || !slices.Contains(leasing, verb) || c.Reply != "1" && c.Reply != "OK" {
+		if success, leases := leasing[strings.ToUpper(c.Args[0])]; len(all) > 0 || !leases || c.Reply != success {
 			continue
 		}
 		key := c.Args[1]
-		if before, by := s.stores[s.name][key], s.changedBy[key]; before != nil && by != "" && by != client {
+		before, by := s.stores[s.name][key], s.changedBy[key]
+		if before != nil && before.Deadline != 0 && by != "" && by != client {
 			s.stores[s.name][key] = new(*before)
 			all = append(all, evidence.Change{Store: s.name, Key: key, Before: before, After: s.stores[s.name][key]})
 		}
@@ -109,7 +109,10 @@ func (s *redisServer) withEqualWrites(client string, own evidence.Command, all [
 	return all
 }
 
-var leasing = []string{"SETEX", "PSETEX", "EXPIRE", "PEXPIRE"}
+// leasing has the commands that can set a TTL, with their reply if they have written.
+var leasing = map[string]string{
+	"SET": "OK", "SETEX": "OK", "PSETEX": "OK", "EXPIRE": "1", "PEXPIRE": "1", "EXPIREAT": "1", "PEXPIREAT": "1",
+}
 
 var subscribing = []string{"SUBSCRIBE", "PSUBSCRIBE", "SSUBSCRIBE"}
 
