@@ -155,3 +155,29 @@ func TestSurveyOfACallThatSpinsEndsEarly(t *testing.T) {
 		t.Errorf("%d requests give the survey %s", requests, steps.Survey)
 	}
 }
+
+func TestStepsAfterALongBaseRunAreReported(t *testing.T) {
+	for requests, want := range map[int]bool{10: false, 4000: true} {
+		job := picklock.Job{Lease: time.Hour, Longest: time.Minute}
+		job.New = func(m *picklock.Machine) (func(context.Context) error, error) {
+			db := m.Redis()
+			return func(ctx context.Context) error {
+				err := m.Work(ctx)
+				for i := 0; i < requests && err == nil; i++ {
+					err = db.Incr(ctx, "items").Err()
+				}
+				return err
+			}, nil
+		}
+		entry, err := job.Entry("job")
+		if err != nil {
+			t.Fatal(err)
+		}
+		steps := runner.Enumerate(t, runner.Setup{
+			Scenario: scenarios.Suite(entry, 1, job.Lease)[0], Implementation: "job", Locks: (*runner.Locks)(nil).With(entry),
+		})
+		if strings.Contains(steps.Survey, `"cut":`) != want {
+			t.Errorf("%d requests after the work give the survey %s", requests, steps.Survey)
+		}
+	}
+}

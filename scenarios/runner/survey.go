@@ -128,8 +128,11 @@ func (s *surveyor) takeSteps(base plan.StepCase) error {
 		}
 		s.Add(step.Step)
 	}
-	// The other base runs would be as long, and get no further.
-	s.Spins = r.steps.full() && !slices.ContainsFunc(s.Steps, func(x plan.Step) bool { return x.Kind == plan.WorkStep })
+	if r.steps.full() {
+		s.Cut++
+		// The other base runs would be as long, and get no further.
+		s.Spins = !slices.ContainsFunc(s.Steps, func(x plan.Step) bool { return x.Kind == plan.WorkStep })
+	}
 	// A thread of Python cannot be cancelled, and a function in Node need not take a signal.
 	if s.entry.Guest && base.Disturbance() == plan.Stop && base.Step.Kind == plan.WorkStep {
 		s.NoCancel = slices.ContainsFunc(rec.history.Events, func(e history.Event) bool {

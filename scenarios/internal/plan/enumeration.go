@@ -196,6 +196,9 @@ func (e *Enumeration) Omissions() (lines []string) {
 	}
 	if e.Spins {
 		lines = append(lines, "most steps are missing, since a call without a rival sent thousands of requests first")
+	} else if e.Cut > 0 {
+		lines = append(lines, "later steps may be missing, since "+quantity.Plural(e.Cut, "base run")+
+			" had to end after thousands of requests")
 	}
 	if e.Omitted > 0 {
 		lines = append(lines, quantity.Plural(e.Omitted, "step")+" beyond the limit got no cases")

@@ -56,6 +56,14 @@ func TestStepsBeyondTheLimitAreCounted(t *testing.T) {
 	}
 }
 
+func TestCutBaseRunsAreOneOmission(t *testing.T) {
+	for _, survey := range []Survey{{Cut: 2}, {Cut: 1, Spins: true}} {
+		if e := (Enumeration{Survey: survey}); len(e.Omissions()) != 1 {
+			t.Errorf("%+v: %v", survey, e.Omissions())
+		}
+	}
+}
+
 // FuzzSurvey expects a case or an error from any survey in a file.
 func FuzzSurvey(f *testing.F) {
 	f.Add(everyKindOfStep().String(), uint64(40))

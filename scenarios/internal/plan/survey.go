@@ -20,6 +20,8 @@ type Survey struct {
 	NoCancel bool `json:"no_cancel,omitzero"`
 	// Spins says that a call without a rival used up the requests of its base run before it worked.
 	Spins bool `json:"spins,omitzero"`
+	// Cut counts the base runs that used up their requests.
+	Cut int `json:"cut,omitzero"`
 	// Omitted counts the steps beyond the limits.
 	Omitted int `json:"omitted,omitzero"`
 	// Failure says why base runs are missing.
