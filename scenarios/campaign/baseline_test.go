@@ -117,3 +117,26 @@ func FuzzBaseline(f *testing.F) {
 		}
 	})
 }
+
+func TestEntryOfAHalvedScenario(t *testing.T) {
+	for _, c := range []struct {
+		scenario, lock string
+		seeds          int
+		want           Conclusion
+	}{
+		{"handoff", "mine", 10, AsExpected},
+		{"handoff", "mine", 20, Unexpected},
+		{"handoff", "redis/getset", 10, Unexpected},
+		{"contention", "mine", 10, Unexpected},
+	} {
+		r := &Row{
+			Scenario: &scenarios.Scenario{Name: c.scenario, Seeds: 10}, Implementation: c.lock,
+			Seeds: scenarios.SeedsUpTo(c.seeds),
+			Tally: Tally{Ran: c.seeds, Properties: []tally.Property{{Property: checker.MutualExclusion, Holds: c.seeds}}},
+		}
+		r.Rejudge(&Baseline{Known: []KnownViolation{{Scenario: c.scenario, Implementation: c.lock, What: "liveness"}}})
+		if r.Judgement.Conclusion != c.want {
+			t.Errorf("%+v: %v", c, r.Judgement)
+		}
+	}
+}
