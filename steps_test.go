@@ -132,6 +132,17 @@ func TestStepsRestartALoopInTime(t *testing.T) {
 	}
 }
 
+func stepsOf(t *testing.T, job picklock.Job) *scenarios.Scenario {
+	t.Helper()
+	entry, err := job.Entry("job")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return runner.Enumerate(t, runner.Setup{
+		Scenario: scenarios.Suite(entry, 1, job.Lease)[0], Implementation: "job", Locks: (*runner.Locks)(nil).With(entry),
+	})
+}
+
 func TestSurveyOfACallThatSpinsEndsEarly(t *testing.T) {
 	requests := 0
 	job := picklock.Job{Lease: time.Second, Longest: time.Second / 10}
@@ -144,13 +155,7 @@ func TestSurveyOfACallThatSpinsEndsEarly(t *testing.T) {
 			return nil
 		}, nil
 	}
-	entry, err := job.Entry("job")
-	if err != nil {
-		t.Fatal(err)
-	}
-	steps := runner.Enumerate(t, runner.Setup{
-		Scenario: scenarios.Suite(entry, 1, job.Lease)[0], Implementation: "job", Locks: (*runner.Locks)(nil).With(entry),
-	})
+	steps := stepsOf(t, job)
 	if !strings.Contains(steps.Survey, `"spins":true`) || requests > 10_000 {
 		t.Errorf("%d requests give the survey %s", requests, steps.Survey)
 	}
@@ -169,13 +174,7 @@ func TestStepsAfterALongBaseRunAreReported(t *testing.T) {
 				return err
 			}, nil
 		}
-		entry, err := job.Entry("job")
-		if err != nil {
-			t.Fatal(err)
-		}
-		steps := runner.Enumerate(t, runner.Setup{
-			Scenario: scenarios.Suite(entry, 1, job.Lease)[0], Implementation: "job", Locks: (*runner.Locks)(nil).With(entry),
-		})
+		steps := stepsOf(t, job)
 		if strings.Contains(steps.Survey, `"cut":`) != want {
 			t.Errorf("%d requests after the work give the survey %s", requests, steps.Survey)
 		}
