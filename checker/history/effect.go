@@ -25,7 +25,7 @@ type KeyState struct {
 // Traffic is what became of the requests that a machine sent to the lock's servers during a call. A request has failed
 // if it got an error, or no reply. An attempt to connect counts as a request.
 type Traffic struct {
-	// Disturbed says that one of them failed.
+	// Disturbed says that one of them failed, other than by a command that the server does not know.
 	Disturbed bool `json:"disturbed,omitzero"`
 	// Unanswered says that one failed and was not repeated with success, or that there was none.
 	Unanswered bool `json:"unanswered,omitzero"`

@@ -28,6 +28,7 @@ type exchange struct {
 
 	command string // with its script, if it runs one
 	arrived bool
+	probe   bool   // its only errors say that the server lacks a command
 	reply   uint64 // the number of the message that answers it; 0 = none yet
 }
 
@@ -62,6 +63,7 @@ func (t *Traffic) Message(fate sim.Fate, m *sim.Message) {
 		for _, x := range pending {
 			if x.arrived && x.reply == 0 {
 				x.reply, x.Failed = m.Number, isError(m.Payload())
+				x.probe = x.Failed && onlyUnknown(m.Payload())
 			}
 		}
 	case fate == sim.FateDelivered && (m.Number > 0 || m.What() == "opened"):
@@ -78,6 +80,11 @@ func (t *Traffic) Message(fate sim.Fate, m *sim.Message) {
 func isError(reply []byte) bool {
 	return bytes.HasPrefix(reply, []byte("-")) && !bytes.HasPrefix(reply, []byte("-NOSCRIPT")) ||
 		bytes.Contains(reply, []byte("\r\n-"))
+}
+
+// onlyUnknown reports whether all errors of a reply are about unknown commands. Clients try some when they connect.
+func onlyUnknown(reply []byte) bool {
+	return !isError(bytes.ReplaceAll(reply, []byte("-ERR unknown "), []byte("+")))
 }
 
 func (t *Traffic) sent(m *sim.Message) {
@@ -109,7 +116,7 @@ func (t *Traffic) sent(m *sim.Message) {
 // Broken implements sim.Witness.
 func (t *Traffic) Broken(conn uint64) {
 	for _, x := range t.pending[conn] {
-		x.Ended, x.Failed = max(t.now(), 1), true
+		x.Ended, x.Failed, x.probe = max(t.now(), 1), true, false
 	}
 	delete(t.pending, conn)
 }
@@ -143,7 +150,7 @@ func (w *Watch) Summary() history.Traffic {
 	sum := history.Traffic{Unanswered: len(w.exchanges) == 0}
 	for i, x := range w.exchanges {
 		if x.failed() {
-			sum.Disturbed = true
+			sum.Disturbed = sum.Disturbed || !x.probe || x.Ended == 0
 			sum.Unanswered = sum.Unanswered || !slices.ContainsFunc(w.exchanges[i+1:], func(later *exchange) bool {
 				return !later.failed() && !later.Dial && (x.Dial || later.command == x.command)
 			})
