@@ -180,3 +180,24 @@ func TestStepsAfterALongBaseRunAreReported(t *testing.T) {
 		}
 	}
 }
+
+// A mark in the store keeps the experiment's rival out, whichever key is removed.
+func TestSurveyReportsALockThatWasNotFound(t *testing.T) {
+	for _, marks := range []bool{false, true} {
+		job := picklock.Job{Lease: time.Second, Longest: time.Second / 10, Calls: make([]picklock.Call, 1)}
+		job.New = func(m *picklock.Machine) (func(context.Context) error, error) {
+			db := m.Redis()
+			return func(ctx context.Context) error {
+				if !db.SetNX(ctx, "lock", 1, time.Second).Val() || marks && m.Store().Get(ctx, "begun") != "" {
+					return nil
+				}
+				m.Store().Put(ctx, "begun", "yes")
+				return m.Work(ctx)
+			}, nil
+		}
+		survey := stepsOf(t, job).Survey
+		if strings.Contains(survey, `"no_key":`) != marks || strings.Contains(survey, `"no_leaks":`) != marks {
+			t.Errorf("marks=%v gives the survey %s", marks, survey)
+		}
+	}
+}

@@ -43,7 +43,10 @@ func StrikeRedis(m *redis.Machine, fault faults.Fault) bool {
 		}
 		return did("SET", fault.Path, foreign, "NX")
 	case faults.RemovePath:
-		return did("DEL", fault.Path)
+		_, live := m.Contents()[fault.Path]
+		removed := did("DEL", fault.Path)
+		m.Remove(fault.Path) // from the other databases
+		return removed || live
 	case faults.PresetCounter:
 		return did("SET", fault.Path, strconv.FormatInt(fault.Count, 10))
 	}

@@ -18,7 +18,7 @@ import (
 // This file finds the lock keys of a job or a loop. One machine is frozen at its work, all keys but one are removed,
 // and a rival is started. The key is a lock if it keeps the rival out. All other keys are the application's data.
 
-// mostCandidates bounds the experiments. The lock of an application with more keys stays unknown.
+// mostCandidates bounds the experiments.
 const mostCandidates = 16
 
 func (r *redises) candidates() []string { return r.contents().names() }
@@ -101,16 +101,38 @@ func (x *keyExperiment) footprintOfCall() (f footprint) {
 		}
 		return r.steps.full() || f.works && (r.world.Now() > entry().Time+r.scenario.Lease/2 || len(x.live) == 0)
 	}
-	alone := x.execute(r)
-	if len(x.live) > 0 && len(x.live) <= mostCandidates && x.err == nil {
+	if alone := x.execute(r); len(x.live) > 0 && x.err == nil {
 		f.keys, f.writers = x.lockKeys(keys.New(alone)), r.writers
 	}
 	return f
 }
 
+// freeRival is a rival beside none of the candidates. If they are too many, or it needs some of them as its data, they
+// are narrowed down by each filter in turn.
+func (x *keyExperiment) freeRival(filters ...func(string) bool) (entered *history.Event, wrote []string) {
+	if len(x.live) <= mostCandidates {
+		entered, wrote = x.rival(nil, keys.Forever)
+	}
+	for _, filter := range filters {
+		if rest := x.liveKeys(filter); entered == nil && rest != nil && len(rest) < len(x.live) {
+			x.live = rest
+			return x.freeRival(filters...)
+		}
+	}
+	return entered, wrote
+}
+
 func (x *keyExperiment) lockKeys(alone *keys.Index) []string {
-	free, wrote := x.rival(nil, keys.Forever)
-	if free == nil { // the lock is no key, or the application needs its data
+	created := func(key string) bool {
+		return slices.ContainsFunc(alone.All(), func(v *keys.Version) bool {
+			return v.Key == key && v.Created && v.Call != nil
+		})
+	}
+	released := func(key string) bool {
+		return slices.ContainsFunc(keys.Latest(alone.All()), func(v *keys.Version) bool { return v.Key == key && v.Gone })
+	}
+	free, wrote := x.freeRival(created, released)
+	if free == nil { // the lock is no key, or something else keeps the rival out
 		return nil
 	}
 	due := free.Time + plan.Gap(x.scenario, x.entry)
@@ -127,9 +149,6 @@ func (x *keyExperiment) lockKeys(alone *keys.Index) []string {
 	}
 	// The lock is broken, and keeps nobody out. It is what the rival failed to write, or what a call releases.
 	refused := func(key string) bool { return slices.Contains(wrote, key) && !slices.Contains(wroteBeside, key) }
-	released := func(key string) bool {
-		return slices.ContainsFunc(keys.Latest(alone.All()), func(v *keys.Version) bool { return v.Key == key && v.Gone })
-	}
 	both := func(key string) bool { return refused(key) && released(key) }
 	for _, test := range []func(string) bool{both, refused, released} {
 		if locks = x.liveKeys(test); locks != nil {

@@ -73,6 +73,9 @@ func (c *testCase) survey(t *testing.T) *Outcome {
 	}
 	s := &surveyor{c, e, t, map[stepIdentity]bool{}}
 	s.Recovery = c.entry.Recovery
+	onRedis := c.scenario.Server == scenarios.RedisMachine
+	s.NoKey = onRedis && c.footprint.works && !c.footprint.known()
+	s.NoLeaks = maySkip(c.entry.Guarantees.Job) && (s.NoKey || !onRedis)
 	for round := range c.setup.SurveyRounds {
 		for _, base := range e.Cases() {
 			wanted := round == 0 || base.Reveals() && (!s.NoCancel || base.Disturbance() != plan.Stop)

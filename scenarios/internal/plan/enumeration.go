@@ -206,6 +206,12 @@ func (e *Enumeration) Omissions() (lines []string) {
 	if e.lock.Job.Every > 0 && !e.Period {
 		lines = append(lines, "no case waits for the next period, since the idle application is too busy to simulate")
 	}
+	if e.NoKey {
+		lines = append(lines, "the lock's key was not found, so any write can pass for a grant or a renewal")
+	}
+	if e.NoLeaks {
+		lines = append(lines, "a lock that is left behind may go unnoticed, since a call can have nothing to do")
+	}
 	if e.NoCancel {
 		lines = append(lines, "no case cancels a call, since that does not reach the work")
 	}

@@ -56,8 +56,8 @@ func TestStepsBeyondTheLimitAreCounted(t *testing.T) {
 	}
 }
 
-func TestCutBaseRunsAreOneOmission(t *testing.T) {
-	for _, survey := range []Survey{{Cut: 2}, {Cut: 1, Spins: true}} {
+func TestEachGapIsOneOmission(t *testing.T) {
+	for _, survey := range []Survey{{Cut: 2}, {Cut: 1, Spins: true}, {NoKey: true}, {NoLeaks: true}} {
 		if e := (Enumeration{Survey: survey}); len(e.Omissions()) != 1 {
 			t.Errorf("%+v: %v", survey, e.Omissions())
 		}

@@ -18,6 +18,10 @@ type Survey struct {
 	Period bool `json:"period,omitzero"`
 	// NoCancel says that a cancellation does not reach the job.
 	NoCancel bool `json:"no_cancel,omitzero"`
+	// NoLeaks says that a lock which is left behind cannot be told from a call that has nothing to do.
+	NoLeaks bool `json:"no_leaks,omitzero"`
+	// NoKey says that the lock of an application on Redis was not found among its keys.
+	NoKey bool `json:"no_key,omitzero"`
 	// Spins says that a call without a rival used up the requests of its base run before it worked.
 	Spins bool `json:"spins,omitzero"`
 	// Cut counts the base runs that used up their requests.
