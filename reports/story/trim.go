@@ -157,5 +157,5 @@ func (f *finder) next(e *ledger.Entry) (found []*ledger.Version) {
 func (f *finder) isFixture(v *ledger.Version) bool {
 	c := f.d.t.c
 	return f.d.Directories[v.Key] || v.Store != "" && !f.removed[v.Slot] && v.Value.Deadline == 0 && v.Key != c.Key &&
-		!slices.Contains(c.Header.LockKeys, v.Key)
+		!f.d.Index.IsLock(v.Key)
 }

@@ -50,6 +50,7 @@ func (r *run) finishEvidence() {
 	if granted := r.scenario.SessionTimeout(); granted < r.scenario.Lease {
 		log.GrantedTimeout = granted
 	}
+	log.LockKeys = r.observer.KeyNames(r.recorder.history.Header.LockKeys)
 	decodeRecords(log)
 	r.locateMethods(log)
 	r.recording.outcome.Evidence = log

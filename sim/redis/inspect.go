@@ -54,6 +54,19 @@ func (m *Machine) Inspect(visit func(key, value string, deadline int64)) (millis
 	return m.InspectKeys(func(k Key) { visit(k.Name, k.Text, k.Deadline) })
 }
 
+// PlainName is a Key.Name as commands have it, without the database. The key must exist, or a client must wait for it.
+func (m *Machine) PlainName(name string) string {
+	_, key, _ := strings.Cut(name, ":")
+	for i, db := range m.dbs[:databases] {
+		k := keyOf{i, key}
+		awaits := func(w *waiter) bool { return slices.Contains(w.keys, k) }
+		if db != nil && k.name() == name && (db.Exists(key) || slices.ContainsFunc(m.blocked, awaits)) {
+			return key
+		}
+	}
+	return name
+}
+
 func (k keyOf) name() string {
 	if k.db > 0 {
 		return fmt.Sprintf("db%d:%s", k.db, k.key)

@@ -38,7 +38,7 @@ type claim struct {
 }
 
 func newClaim(tl *checker.Timeline, log *evidence.Log, clause cause.Clause) claim {
-	c := claim{Clause: clause, record: record{tl.History, log}, holds: tl.Claims()}
+	c := claim{Clause: clause, record: record{log.Aligned(tl.History), log}, holds: tl.Claims()}
 	if clause.Request != nil {
 		c.request = clause.Request.Entry
 	}

@@ -35,7 +35,7 @@ func Join(tl *checker.Timeline, lock string, log *evidence.Log) *Data {
 	own := explainerOf(&tl.Header)
 	l := ledger.Join(tl.History, tl.Calls(), lock, tl.IsMutex() || own.exclusive, log)
 	return &Data{
-		Ledger: l, released: sync.OnceValue(l.AsReleased), header: &tl.Header, subject: own,
+		Ledger: l, released: sync.OnceValue(l.AsReleased), header: &l.History.Header, subject: own,
 		holds: ledger.Filter(tl.Claims(), func(c checker.Claim) bool { return c.Lock == lock }),
 	}
 }

@@ -21,6 +21,10 @@ type Log struct {
 	Handshakes []Entry `json:",omitempty"`
 	// Failovers are the promotions of Redis replicas, in order.
 	Failovers []Failover `json:",omitempty"`
+	// LockKeys are those of the history as the entries name them, if that differs, as for a binary key.
+	LockKeys []string `json:",omitempty"`
+	// Qualified has the name with its database, such as "db1:job", of each key that the entries name otherwise.
+	Qualified map[string]string `json:",omitempty"`
 	// Records decodes those values that are records of a built-in lock.
 	Records map[string]history.Record `json:",omitempty"`
 	// Blocked has the stacks of the calls that had not returned at the end, by the index of their invocation.
@@ -51,6 +55,16 @@ const Dial = "dial"
 type Rerun struct {
 	// Shapes says for each of its violations what happened to the data, see package cause.
 	Shapes []string
+}
+
+// Aligned returns a history whose header names the lock keys as the entries do.
+func (l *Log) Aligned(h *history.History) *history.History {
+	if l == nil || l.LockKeys == nil {
+		return h
+	}
+	aligned := *h
+	aligned.Header.LockKeys = l.LockKeys
+	return &aligned
 }
 
 // Failover is the promotion of the server To in place of From. Fault is its index in the history.

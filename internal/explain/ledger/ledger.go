@@ -46,7 +46,8 @@ type Ledger struct {
 	byCall   map[int][]*Entry
 	helpers  map[evidence.Frame]bool
 
-	rewritten bool // see Version.rewrites
+	recorded  *history.History // before Log.Aligned
+	rewritten bool             // see Version.rewrites
 }
 
 // call has the positions of a call's invocation and return. End is None while it is open.
@@ -54,17 +55,21 @@ type call = struct{ Begin, End int }
 
 // Join ties the evidence about a lock to the calls of its history.
 func Join[Call ~call](h *history.History, calls []Call, lock string, mutex bool, log *evidence.Log) *Ledger {
-	return join(h, calls, lock, mutex, log, false)
+	l := join(log.Aligned(h), calls, lock, mutex, log, false)
+	l.recorded = h
+	return l
 }
 
 // AsReleased returns the ledger as 136acdfb made it, which is l itself if there is no difference. That release knew no
-// application's lock keys, and took a write of an equal value for a renewal.
+// application's lock keys, took a write of an equal value for a renewal, and did not recognize binary keys or those of
+// other databases.
 func (l *Ledger) AsReleased() *Ledger {
-	h := *l.History
+	h := *l.recorded
 	isData := func(s Slot) bool { return !l.Directories[s.Key] && !l.Index.IsLock(s.Key) }
-	if subject.Of(&h.Header).HasData && l.Index.LockKnown() && slices.ContainsFunc(l.Slots, isData) {
+	renamed := l.Log.Qualified != nil || l.Log.LockKeys != nil
+	if subject.Of(&h.Header).HasData && l.Index.LockKnown() && (renamed || slices.ContainsFunc(l.Slots, isData)) {
 		h.Header.LockKeys = nil
-	} else if !l.rewritten {
+	} else if !l.rewritten && !renamed {
 		return l
 	}
 	return join(&h, l.calls, l.lock, l.Mutex, l.Log, true)
@@ -88,6 +93,9 @@ func join[Call ~call](h *history.History, calls []Call, lock string, mutex bool,
 	for i := range log.Entries {
 		e := l.addEntry(&log.Entries[i])
 		for _, c := range e.Changes {
+			if old {
+				c.Key = cmp.Or(log.Qualified[c.Key], c.Key)
+			}
 			v := l.addVersion(e, c)
 			if !v.Exists() {
 				continue

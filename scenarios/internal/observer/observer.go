@@ -40,6 +40,8 @@ type Observer struct {
 	spawned    bool
 	looks      int // for a spawned goroutine
 	ended      bool
+
+	keys keyNames
 }
 
 // entry is an entry of the log in the making.
@@ -254,7 +256,7 @@ func (o *Observer) Finish() *evidence.Log {
 	o.ended = true
 	return &evidence.Log{
 		Entries: finished(o.entries), Handshakes: finished(handshakes), Failovers: o.failovers,
-		Blocked: o.blocked(), Background: o.background, Spawned: o.spawned,
+		Blocked: o.blocked(), Background: o.background, Spawned: o.spawned, Qualified: o.keys.qualified(),
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -258,6 +259,19 @@ func TestEqualWrites(t *testing.T) {
 		if e := log.Entries[1]; e.Client != "c2" || len(e.Changes) != c.changes {
 			t.Errorf("%+v: %s has %d changes", c, e.Client, len(e.Changes))
 		}
+	}
+}
+
+func TestKeysOfOtherDatabases(t *testing.T) {
+	log := observe(t, nil, client("SET db2:k v", "SELECT 1", "SET k v", "SELECT 0", "SET k v", "SELECT 3", "SET k v"))
+	var names []string
+	for _, e := range log.Entries {
+		for _, c := range e.Changes {
+			names = append(names, c.Key+"="+log.Qualified[c.Key])
+		}
+	}
+	if want := []string{"db2:k=", "k=db1:k", "db0:k=k", "db3:k="}; !slices.Equal(names, want) {
+		t.Errorf("got %q, want %q", names, want)
 	}
 }
 

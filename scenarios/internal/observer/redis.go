@@ -44,10 +44,17 @@ func (o *Observer) Redis(options *redis.Options, machine func() *redis.Machine) 
 			s.command(e)
 		}
 	}
+	onBlock := options.OnBlock
 	options.OnBlock = func(conn uint64, keys []string) {
+		if onBlock != nil {
+			onBlock(conn, keys)
+		}
 		if c := o.conns[conn]; o.active() && c != nil && len(c.pending) > 0 {
 			e, at := c.pending[0], o.position()
-			e.Topics, e.Blocked, e.Time, e.After, e.Through = printable(keys), o.world.Now(), o.world.Now(), at, at
+			e.Topics, e.Blocked, e.Time, e.After, e.Through = nil, o.world.Now(), o.world.Now(), at, at
+			for _, key := range keys {
+				e.Topics = append(e.Topics, s.keys.name(s.machine(), key))
+			}
 		}
 	}
 	options.OnRestart = func(p *sim.Process) {
@@ -133,8 +140,9 @@ func (s *redisServer) look(final bool) {
 func (s *redisServer) inspect(afterCommand bool) []evidence.Change {
 	now, hashes, node := store{}, map[string]redis.Key{}, s.machine().Node()
 	millis := s.machine().InspectKeys(func(k redis.Key) {
-		if now[text(k.Name)] = valueOf(k); len(k.FieldDeadlines) > 0 {
-			hashes[text(k.Name)] = k
+		name := s.keys.name(s.machine(), k.Name)
+		if now[name] = valueOf(k); len(k.FieldDeadlines) > 0 {
+			hashes[name] = k
 		}
 	})
 	wall := node.SteadyWall()
