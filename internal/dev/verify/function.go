@@ -2,6 +2,7 @@ package verify
 
 import (
 	"slices"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
@@ -89,14 +90,19 @@ func (c claim) accessed(writes bool) bool {
 	} else if by.F != history.Access || by.Key != c.Member || by.Accepted != writes || by.Time != c.To {
 		return false
 	}
-	stands := func(x evidence.Change) bool { // a renewal leaves the lock with its owner
+	stands := func(x evidence.Change, written time.Duration) bool { // a renewal leaves the lock with its owner
+		for _, f := range c.log.Failovers {
+			if f.From == x.Store && written <= f.Time && f.Time <= c.To {
+				x.Store = f.To
+			}
+		}
 		now := c.valueAt(x.Store, x.Key, c.To)
 		return now == x.After || c.Count == cause.WithLock && now != nil && now.Data == x.After.Data
 	}
 	locked := c.any(func(e *evidence.Entry) bool {
 		call, _ := c.call(e)
 		return call != nil && call.CallID == by.CallID && slices.ContainsFunc(e.Changes, func(x evidence.Change) bool {
-			return x.After != nil && slices.Contains(c.Header.LockKeys, x.Key) && stands(x)
+			return x.After != nil && slices.Contains(c.Header.LockKeys, x.Key) && stands(x, e.Time)
 		})
 	})
 	return c.Count == 0 || locked == (c.Count == cause.WithLock)

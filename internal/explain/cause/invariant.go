@@ -86,7 +86,9 @@ func (a *analysis) withGuard(x dataAccess) Clause {
 			if e.Sent < x.call.Time || e.Time > x.To || !a.From(e, x.call.Process) || !v.Exists() || !a.IsLockKey(v.Key) {
 				continue
 			}
-			if end := a.loss(v, x.call.Process); end == nil || end.By.Time > x.To {
+			if v = a.Promoted(v, x.To); v == nil {
+				x.Count = AfterLoss
+			} else if end := a.loss(v, x.call.Process); end == nil || end.By.Time > x.To {
 				x.Count = WithLock
 				return x.Clause
 			} else if !a.From(end.By, x.call.Process) {

@@ -3,6 +3,7 @@ package cause
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
@@ -298,7 +299,7 @@ func (a *analysis) ownerOf(b ledger.Breach) []Clause {
 // token finds that a request presented the token of a hold which it did not belong to.
 func (a *analysis) token(e *ledger.Entry, v *ledger.Version, holder *ledger.Grant) []Clause {
 	token := a.Presents(e, v)
-	if token == "" || !a.From(v.Writer, holder.Process) {
+	if token == "" || !a.From(v.Writer, holder.Process) || a.corrects(a.blindWrite(e, v)) {
 		return nil
 	}
 	c := a.of(SameToken, e)
@@ -312,6 +313,17 @@ func (a *analysis) token(e *ledger.Entry, v *ledger.Version, holder *ledger.Gran
 		return nil
 	}
 	return []Clause{c}
+}
+
+// blindWrite reports whether a request replaced a value that neither it nor its client had looked at. Another token
+// would have made no difference.
+func (a *analysis) blindWrite(e *ledger.Entry, v *ledger.Version) bool {
+	compares := slices.ContainsFunc(e.Args, func(arg string) bool {
+		return slices.Contains([]string{"GET", "IFEQ", "IFDEQ"}, strings.ToUpper(arg))
+	})
+	read := a.DecidingRead(e, v.Key)
+	return slices.Contains([]string{"SET", "SETEX", "PSETEX"}, ledger.Verb(e.Args)) && !compares &&
+		(read == nil || read.Number < v.Writer.Number)
 }
 
 // bypassed explains an acquire on ZooKeeper that succeeded behind an older node.

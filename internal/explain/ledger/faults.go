@@ -18,6 +18,25 @@ func (l *Ledger) Failover(until time.Duration) *history.Event {
 	return nil
 }
 
+// Promoted follows a version through the failovers up to an instant. It is nil if a new primary had no copy of it.
+func (l *Ledger) Promoted(v *Version, until time.Duration) *Version {
+	for _, f := range l.Log.Failovers {
+		end := v.End()
+		if f.From != v.Store || f.Time < v.By.Time || f.Time > until || end != nil && end.By.Time <= f.Time {
+			continue
+		}
+		copies := l.versions[Slot{f.To, v.Key}]
+		i := slices.IndexFunc(copies, func(c *Version) bool {
+			return c.Exists() && c.Writer == v.Writer && c.By.Time <= until
+		})
+		if i < 0 {
+			return nil
+		}
+		v = copies[i]
+	}
+	return v
+}
+
 // ClockFault is the latest fault up to an instant that changed the clock of one of some machines; nil if none did.
 func (l *Ledger) ClockFault(until time.Duration, machines ...string) *history.Event {
 	return l.LastEvent(until, func(e *history.Event) bool {
