@@ -23,9 +23,9 @@ type KeyState struct {
 }
 
 // Traffic is what became of the requests that a machine sent to the lock's servers during a call. A request has failed
-// if it got an error, or no reply. An attempt to connect counts as a request.
+// if it got no reply, or an error that a healthy server would not give. An attempt to connect counts as a request.
 type Traffic struct {
-	// Disturbed says that one of them failed, other than by a command that the server does not know.
+	// Disturbed says that one of them failed. One that the call merely did not wait for does not count.
 	Disturbed bool `json:"disturbed,omitzero"`
 	// Unanswered says that one failed and was not repeated with success, or that there was none.
 	Unanswered bool `json:"unanswered,omitzero"`

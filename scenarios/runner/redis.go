@@ -75,6 +75,7 @@ func (r *redises) newMachine(name string, server int) (machine *redis.Machine) {
 		OnRestart:     func(*sim.Process) { r.watcher.restarted(machine, server) },
 		OnAccept:      func(conn uint64, from *sim.Node) { recorder.clients[conn] = r.run.clientOn(from) },
 	}
+	recorder.followRedis(&options)
 	kept := &exchanges{run: r.run}
 	if r.run.setup.Exchanges {
 		kept.listen(&options)

@@ -7,6 +7,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
+	"github.com/picklock-dev/picklock/sim/redis"
 )
 
 // trafficRecorder puts into the returns of calls what became of their requests, see history.Traffic.
@@ -35,6 +36,10 @@ func (r *run) followTraffic() {
 		clients[scenarios.Client(i)] = true
 	}
 	traffic := requests.NewTraffic(r.world.Now, func(machine string) bool { return !clients[machine] })
+	traffic.RoundTrip = 2 * r.scenario.Latency.Max
+	if r.entry.Guarantees.Job.FailsOpen && r.footprint.known() && r.scenario.Server == scenarios.RedisMachine {
+		traffic.IsLock = func(key string) bool { return slices.Contains(r.footprint.keys, key) }
+	}
 	if r.scenario.Servers > 1 {
 		traffic.NamesServers, r.recorder.history.Header.Checks.Servers = true, r.scenario.Servers
 	}
@@ -42,10 +47,29 @@ func (r *run) followTraffic() {
 	r.recorder.traffic = &trafficRecorder{Traffic: traffic, calls: map[int]*requests.Watch{}, lease: r.scenario.Lease}
 }
 
+// followRedis has a server report the requests that it cannot serve, or makes wait.
+func (r *recorder) followRedis(options *redis.Options) {
+	onCommand := options.OnCommand
+	options.OnCommand = func(e redis.Executed) {
+		if e.Unavailable && r.traffic != nil {
+			r.traffic.Unavailable(e.Conn)
+		}
+		onCommand(e)
+	}
+	options.OnBlock = func(conn uint64, _ []string) {
+		if r.traffic != nil {
+			r.traffic.Blocked(conn)
+		}
+	}
+}
+
 // event sees each event before it is added to the history.
 func (t *trafficRecorder) event(e *history.Event) {
+	if t == nil {
+		return
+	}
+	t.Settle()
 	switch {
-	case t == nil:
 	case e.F == history.WorkloadEnd:
 		t.endHolds(func(uninformedHold) bool { return true })
 	case e.F == history.Crash:
@@ -63,15 +87,15 @@ func (t *trafficRecorder) event(e *history.Event) {
 }
 
 func (t *trafficRecorder) returned(e *history.Event, watch *requests.Watch) {
-	sum := watch.Summary()
+	sum := t.Summary(watch)
 	acquired := e.Type == history.OK && (e.F == history.Acquire || e.F == history.TryAcquire)
 	if acquired && e.Deadline == 0 && !e.Notifies {
-		e.Traffic = new(sum)
+		e.Traffic = sum
 		t.holds = append(t.holds, uninformedHold{e.Process, e.Hold, watch, e.Traffic})
 		return
 	}
 	if t.Stop(watch); sum.Disturbed || sum.Unanswered {
-		e.Traffic = new(sum)
+		e.Traffic = sum
 	}
 	if e.F == history.Release && e.Count == 0 {
 		t.endHolds(func(h uninformedHold) bool { return h.process == e.Process && h.slot == e.Hold })

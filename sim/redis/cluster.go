@@ -115,11 +115,11 @@ func (c *conn) route(cmd *command, args []string) string {
 	case owner == here && (destination == nil || missing == 0):
 		return ""
 	case owner == here:
-		return either(missing < len(keys), errTryAgain, destination.redirection("ASK", slot))
+		return c.cannotServe(either(missing < len(keys), errTryAgain, destination.redirection("ASK", slot)))
 	case destination == here && c.asking:
-		return either(missing > 0 && slices.Min(keys) != slices.Max(keys), errTryAgain, "")
+		return c.cannotServe(either(missing > 0 && slices.Min(keys) != slices.Max(keys), errTryAgain, ""))
 	}
-	return k.owner(slot).redirection("MOVED", slot)
+	return c.cannotServe(k.owner(slot).redirection("MOVED", slot))
 }
 
 // route is conn.route for a command that a script calls, which cannot be redirected.
@@ -234,7 +234,7 @@ func (g *migration) finish() {
 	for _, m := range g.from.machines {
 		for _, c := range slices.Clone(m.conns) {
 			if w := c.waiting; w != nil && len(w.keys) > 0 && g.covers(w.keys[0].key) {
-				m.finish(w, func(c *conn) { c.writeError(g.to.redirection("MOVED", Slot(w.keys[0].key))) })
+				m.finish(w, func(c *conn) { c.writeError(c.cannotServe(g.to.redirection("MOVED", Slot(w.keys[0].key)))) })
 			}
 			for _, channel := range slices.Clone(c.subscriptions[shards]) {
 				if g.covers(channel) {

@@ -41,6 +41,7 @@ type conn struct {
 	failure       *scriptFailure // of the next script that gets so far
 
 	effect               effect // of the running command
+	unavailable          bool   // of the running command, see Executed
 	asking, readsReplica bool   // ASKING and READONLY, in a cluster
 
 	toSentinel bool     // it has asked for the primary
@@ -213,12 +214,18 @@ func (c *conn) admit(args []string) (cmd *command, refusal string, redirected bo
 		}
 	}
 	if cmd.is(flagWrite) && c.server.follows() {
-		return cmd, errReadOnly, false
+		return cmd, c.cannotServe(errReadOnly), false
 	}
 	if c.server.pressure.conditions != [Busy + 1]int{} {
-		refusal = c.underPressure(cmd)
+		refusal = c.cannotServe(c.underPressure(cmd))
 	}
 	return cmd, refusal, false
+}
+
+// cannotServe records that the server's state is the reason for a refusal, if there is one, and returns it.
+func (c *conn) cannotServe(refusal string) string {
+	c.unavailable = c.unavailable || refusal != ""
+	return refusal
 }
 
 // perform runs a command whose number of arguments is right.
@@ -250,9 +257,11 @@ func (c *conn) observe(args []string, start int) {
 		id = c.server.caller.id
 	}
 	woken, effect := c.server.woken, c.effect
-	c.server.woken, c.effect = 0, asReplied
+	unavailable := c.unavailable && c.out[start] == '-' // a script can catch the error
+	c.server.woken, c.effect, c.unavailable = 0, asReplied, false
 	hook(Executed{
 		Conn: id, Args: args, Raw: c.out[start:], Nested: c.scripted || c.executing, Woken: woken, effect: effect,
+		Unavailable: unavailable,
 	})
 }
 

@@ -94,3 +94,36 @@ func TestThirdParty(t *testing.T) {
 		t.Errorf("nobody was woken: %v elements are left", got)
 	}
 }
+
+func TestUnavailable(t *testing.T) {
+	const write = `EVAL "return redis.call('SET', 'k', 1)" 0`
+	healthy := func(*server, *conn) {}
+	under := func(condition Condition) func(*server, *conn) {
+		return func(s *server, _ *conn) { s.pressure.conditions[condition]++ }
+	}
+	failing := func(s *server, c *conn) { s.FailScript(c.id, 1, func() bool { return true }) }
+	for _, test := range []struct {
+		state    func(*server, *conn)
+		requests string
+		want     int
+	}{
+		{healthy, "CLIENT MAINT_NOTIFICATIONS ON|NOSUCH|EVALSHA 00 0|ECHO -1|SET k v|LPOP k", 0},
+		{healthy, `EVAL "return redis.error_reply('BUSY')" 0`, 0},
+		{under(Loading), "GET k|NOSUCH", 1},
+		{under(Busy), "GET k", 1},
+		{under(OutOfMemory), "SET k v|GET k|" + write, 2},
+		{failing, write + "|SET k v|LPOP k", 1},
+		{failing, "MULTI|" + write + "|EXEC", 1},
+		{failing, `EVAL "redis.pcall('SET', 'k', 1)" 0|NOSUCH`, 0},
+	} {
+		got := 0
+		b := newBench(t, config{onCommand: func(e Executed) { got += either(e.Unavailable, 1, 0) }})
+		test.state(b.server, b.conn)
+		for request := range strings.SplitSeq(test.requests, "|") {
+			b.do(request)
+		}
+		if got != test.want {
+			t.Errorf("%s: %d commands found the server unavailable, want %d", test.requests, got, test.want)
+		}
+	}
+}

@@ -100,12 +100,12 @@ func (in *interpreter) request(L *lua.LState) (cmd *command, words []string, ref
 	case in.readOnly && cmd.is(flagWrite):
 		refusal = errScriptWrites
 	case cmd.is(flagWrite) && in.server.follows():
-		refusal = errReadOnly
+		refusal = in.caller.cannotServe(errReadOnly)
 	case in.server.under(OutOfMemory) && !in.script.declared && in.writes == 0 && cmd.grows(in.version):
-		refusal = errOutOfMemory // a script that has written is never stopped halfway
+		refusal = in.caller.cannotServe(errOutOfMemory) // a script that has written is never stopped halfway
 	default:
 		if refusal = in.route(cmd, words); refusal == "" && cmd.is(flagWrite) && in.fails() {
-			refusal = errScriptFailed
+			refusal = in.caller.cannotServe(errScriptFailed)
 		}
 	}
 	return cmd, words, refusal

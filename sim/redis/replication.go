@@ -169,7 +169,7 @@ func (c *conn) waitForReplicas(args []string, answer func(*conn)) {
 	millis, isTime := parseInteger(args[len(args)-1])
 	switch {
 	case c.server.follows():
-		c.writeError(errWaitOnReplica)
+		c.writeError(c.cannotServe(errWaitOnReplica))
 	case !isCount:
 		c.writeError(errNotInteger)
 	case !isTime:

@@ -108,9 +108,9 @@ func (c *conn) start(s *script, keys, argv []string, readOnly bool) {
 	case c.server.shard != nil && s.has("no-cluster"):
 		c.writeError("ERR Can not run script on cluster, 'no-cluster' flag is set.")
 	case writes && c.server.under(OutOfMemory) && !s.has("allow-oom"):
-		c.writeError(errOutOfMemory)
+		c.writeError(c.cannotServe(errOutOfMemory))
 	case writes && c.server.follows():
-		c.writeError(errReadOnly)
+		c.writeError(c.cannotServe(errReadOnly))
 	case writes && readOnly:
 		c.writeError("ERR Can not execute a script with write flag using *_ro command.")
 	default:

@@ -41,6 +41,9 @@ type Executed struct {
 	// Woken is how many clients have got something since the last command for which they waited: a message that they did
 	// not ask for, or the answer to a command that blocked.
 	Woken int
+	// Unavailable says that the reply is an error because of the server's state: a Condition, its role, a slot that it
+	// does not serve, or FailScript. A healthy server would give any other error too.
+	Unavailable bool
 
 	effect effect
 }

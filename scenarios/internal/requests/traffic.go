@@ -1,7 +1,6 @@
 package requests
 
 import (
-	"bytes"
 	"slices"
 	"time"
 
@@ -13,6 +12,10 @@ import (
 type Traffic struct {
 	// NamesServers has each attempt say where it went.
 	NamesServers bool
+	// RoundTrip is the longest that a request takes without a fault.
+	RoundTrip time.Duration
+	// IsLock, if set, knows the lock keys. Only a request for one of them then makes up for one that failed.
+	IsLock func(key string) bool
 
 	now      func() time.Duration
 	isServer func(machine string) bool
@@ -20,6 +23,14 @@ type Traffic struct {
 	watches  map[string][]*Watch    // by machine
 	leased   map[[2]string]bool     // by machine and key
 	recent   map[string][]*exchange // by machine, see Watch
+	open     []openSummary
+}
+
+// openSummary is disturbed only by requests that were still on their way, see Settle.
+type openSummary struct {
+	*history.Traffic
+
+	exchanges []*exchange
 }
 
 // exchange is a request with its reply.
@@ -27,8 +38,9 @@ type exchange struct {
 	history.Attempt
 
 	command string // with its script, if it runs one
+	aside   bool   // it names no lock key
 	arrived bool
-	probe   bool   // its only errors say that the server lacks a command
+	blocked bool   // the server has made it wait
 	reply   uint64 // the number of the message that answers it; 0 = none yet
 }
 
@@ -61,9 +73,8 @@ func (t *Traffic) Message(fate sim.Fate, m *sim.Message) {
 		}
 	case fate == sim.FateWritten && m.Number > 0:
 		for _, x := range pending {
-			if x.arrived && x.reply == 0 {
-				x.reply, x.Failed = m.Number, isError(m.Payload())
-				x.probe = x.Failed && onlyUnknown(m.Payload())
+			if x.executing() {
+				x.reply = m.Number
 			}
 		}
 	case fate == sim.FateDelivered && (m.Number > 0 || m.What() == "opened"):
@@ -76,16 +87,23 @@ func (t *Traffic) Message(fate sim.Fate, m *sim.Message) {
 	}
 }
 
-// isError reports whether a reply of Redis has an error. After NOSCRIPT clients send the script, which is routine.
-func isError(reply []byte) bool {
-	return bytes.HasPrefix(reply, []byte("-")) && !bytes.HasPrefix(reply, []byte("-NOSCRIPT")) ||
-		bytes.Contains(reply, []byte("\r\n-"))
+// Unavailable notes that a server's state kept it from serving a request of a connection.
+func (t *Traffic) Unavailable(conn uint64) {
+	for _, x := range t.pending[conn] {
+		x.Failed = x.Failed || x.executing()
+	}
 }
 
-// onlyUnknown reports whether all errors of a reply are about unknown commands. Clients try some when they connect.
-func onlyUnknown(reply []byte) bool {
-	return !isError(bytes.ReplaceAll(reply, []byte("-ERR unknown "), []byte("+")))
+// Blocked notes that a request of a connection waits on its server, as BLPOP does.
+func (t *Traffic) Blocked(conn uint64) {
+	for _, x := range t.pending[conn] {
+		x.blocked = x.blocked || x.executing()
+	}
 }
+
+func (x *exchange) executing() bool { return x.arrived && x.reply == 0 }
+
+func (x *exchange) waiting() bool { return x.blocked && x.executing() && !x.Failed }
 
 func (t *Traffic) sent(m *sim.Message) {
 	dial := m.Number == 0 && m.What() == "open"
@@ -103,6 +121,7 @@ func (t *Traffic) sent(m *sim.Message) {
 	if t.NamesServers {
 		x.Server = m.Server().Name()
 	}
+	x.aside = t.IsLock != nil && !dial && !slices.ContainsFunc(slices.Concat(m.Requests()...), t.IsLock)
 	x.OwnKey = t.leased != nil && slices.ContainsFunc(m.Args, func(arg string) bool {
 		return t.leased[[2]string{m.Client().Name(), arg}]
 	})
@@ -116,7 +135,7 @@ func (t *Traffic) sent(m *sim.Message) {
 // Broken implements sim.Witness.
 func (t *Traffic) Broken(conn uint64) {
 	for _, x := range t.pending[conn] {
-		x.Ended, x.Failed, x.probe = max(t.now(), 1), true, false
+		x.Ended, x.Failed = max(t.now(), 1), true
 	}
 	delete(t.pending, conn)
 }
@@ -146,18 +165,30 @@ func (t *Traffic) Stop(w *Watch) {
 func (x *exchange) failed() bool { return x.Failed || x.Ended == 0 }
 
 // Summary says what has become of the requests so far, and forgets those that were answered.
-func (w *Watch) Summary() history.Traffic {
-	sum := history.Traffic{Unanswered: len(w.exchanges) == 0}
+func (t *Traffic) Summary(w *Watch) *history.Traffic {
+	sum := &history.Traffic{Unanswered: len(w.exchanges) == 0}
 	for i, x := range w.exchanges {
 		if x.failed() {
-			sum.Disturbed = sum.Disturbed || !x.probe || x.Ended == 0
+			sum.Disturbed = true
 			sum.Unanswered = sum.Unanswered || !slices.ContainsFunc(w.exchanges[i+1:], func(later *exchange) bool {
-				return !later.failed() && !later.Dial && (x.Dial || later.command == x.command)
+				return !later.failed() && !later.Dial && !later.aside && (x.Dial || x.aside || later.command == x.command)
 			})
 		}
 	}
 	w.exchanges = slices.DeleteFunc(w.exchanges, func(x *exchange) bool { return !x.failed() })
+	overdue := func(x *exchange) bool { return x.Failed || !x.waiting() && t.now()-x.Sent > t.RoundTrip }
+	if sum.Disturbed && !slices.ContainsFunc(w.exchanges, overdue) {
+		t.open = append(t.open, openSummary{sum, slices.Clone(w.exchanges)})
+	}
 	return sum
+}
+
+// Settle clears Disturbed where a call had merely not waited for its requests, and they have since been served.
+func (t *Traffic) Settle() {
+	t.open = slices.DeleteFunc(t.open, func(s openSummary) bool {
+		s.Disturbed = slices.ContainsFunc(s.exchanges, func(x *exchange) bool { return x.failed() && !x.waiting() })
+		return !s.Disturbed || slices.ContainsFunc(s.exchanges, func(x *exchange) bool { return x.Failed })
+	})
 }
 
 // Attempts lists the requests.
