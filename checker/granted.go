@@ -115,10 +115,20 @@ func (tl *Timeline) failedOpen(o *operation) *exemption {
 	if tl.worksAgain(o) {
 		return tl.failedOpenAgain(o)
 	}
-	if traffic := tl.Events[o.ret].Traffic; traffic == nil || !traffic.Unanswered || !tl.affected(o) {
-		return nil
+	if row := tl.rowFor(neverGranted, ""); row != nil && tl.affected(o) && tl.unanswered(o) {
+		return row
 	}
-	return tl.rowFor(neverGranted, "")
+	return nil
+}
+
+// unanswered reports whether a request of a call failed for good. Traffic is that of the whole machine, so beside
+// another call a repetition that succeeded proves nothing.
+func (tl *Timeline) unanswered(o *operation) bool {
+	call, traffic := &tl.Events[o.call], tl.Events[o.ret].Traffic
+	beside := func(c *keys.Call) bool {
+		return c.Node == call.Node && c.CallID != call.CallID && c.Begin < o.ret && o.call < c.End
+	}
+	return traffic != nil && (traffic.Unanswered || traffic.Disturbed && slices.ContainsFunc(tl.index.Calls(), beside))
 }
 
 // affected reports whether a fault can have changed the course of a call.

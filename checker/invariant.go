@@ -108,19 +108,22 @@ func (tl *Timeline) reliedUntil(c *keys.Call) instant {
 }
 
 // lostLease applies the rule for overlaps to a whole call, since it reads and writes before and after its work too.
+// A call that never had the lock has lost nothing.
 func (tl *Timeline) lostLease(c *keys.Call) bool {
 	id := tl.operationAt(c.Begin)
-	if id == none {
+	if id == none || tl.operations[id].ret == none { // it was cut short
 		return false
 	}
-	if o := &tl.operations[id]; o.outcome() == history.OK && tl.failedOpen(o) != nil {
-		return true
-	}
-	start, end := tl.instantOf(c.Begin), tl.reliedUntil(c)
-	return len(tl.losses(&reliance{
+	o, start, end := &tl.operations[id], tl.instantOf(c.Begin), tl.reliedUntil(c)
+	r := &reliance{
 		claim: &claim{client: tl.caller(c), acquire: id, start: start, end: end}, learns: neverTold, lease: tl.Header.Lease,
 		promises: []promise{{at: start, began: start.time}},
-	})) > 0
+	}
+	unleased := !slices.ContainsFunc(tl.leasesOf(r), func(l lease) bool { return l.write != none })
+	if (unleased || o.outcome() == history.OK) && tl.failedOpen(o) != nil {
+		return true
+	}
+	return (!unleased || tl.granted(o)) && len(tl.losses(r)) > 0
 }
 
 // cutShort reports whether a call crashed, was cancelled, or ended in an error after one of its requests had failed.

@@ -84,7 +84,7 @@ func (tl *Timeline) failedOpenAgain(again *operation) *exemption {
 	parts := tl.earlierParts(again)
 	if !tl.affected(again) || !slices.ContainsFunc(parts, func(o *operation) bool {
 		traffic := tl.Events[o.ret].Traffic
-		return traffic != nil && (traffic.Unanswered && (traffic.Disturbed || o == parts[len(parts)-1]) ||
+		return traffic != nil && (tl.unanswered(o) && (traffic.Disturbed || o == parts[len(parts)-1]) ||
 			!tl.granted(again) && slices.ContainsFunc(traffic.Attempts, func(a history.Attempt) bool { return a.Failed }))
 	}) {
 		return nil
