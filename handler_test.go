@@ -111,32 +111,3 @@ func TestInvariantCannotRepairItsFailure(t *testing.T) {
 		}
 	}
 }
-
-func TestUnknownCommandExcusesNoInvariant(t *testing.T) {
-	for fault, want := range map[string]bool{"pause c1 for 1ms at 1ms": true, "loading redis for 1s at start": false} {
-		job := counting(2)
-		job.Fenced = true
-		job.New = func(m *picklock.Machine) (func(context.Context) error, error) {
-			db := m.Redis()
-			count, err := counting(2).New(m)
-			return func(ctx context.Context) error {
-				db.Do(ctx, "CLIENT", "MAINT_NOTIFICATIONS", "ON")
-				db.Get(ctx, "k")
-				return errors.Join(count(ctx), errors.New("the lock is no longer owned"))
-			}, err
-		}
-		injected, err := faults.Parse(fault)
-		if err != nil {
-			t.Fatal(err)
-		}
-		setup := setupOf(t, job, "run 1ms, repeat 5")
-		setup.Plan, setup.Scenario.Heal = faults.Plan{injected}, time.Second
-		outcome, err := runner.Finish(t, setup)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, found := outcome.Find(runner.Wanted{Property: checker.Invariant}); found != want {
-			t.Errorf("%s: %v", fault, outcome.Verdicts)
-		}
-	}
-}

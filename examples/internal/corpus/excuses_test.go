@@ -54,6 +54,12 @@ var excuseRows = []row{
 
 	// A fault, while it lasted, cost it the lease.
 	{
+		design: bareFractional, bug: exactLease, label: "evicted before its write",
+		defect: "overlap/expired/short-ttl", blames: "bareLock.try",
+		scenario: clients("lock, unlock", holds("100ms", "1150ms"), holds("200ms", "100ms")) +
+			faults("lose release of c1", "evict * on redis at 99ms"),
+	},
+	{
 		design: tendedSilent, bug: survivesErrorReply, defect: "overlap/unrenewed/gave-up", blames: "tendedLock.renew",
 		scenario: outlastsErrors + faults("loading redis for 100ms at 450ms"),
 	},

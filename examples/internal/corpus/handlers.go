@@ -32,8 +32,7 @@ func handlerDesign(name string, handle func(*shop, context.Context) error, decla
 	return &design{name: name, quiet: true, function: func(bug, name string) (impl.Entry, error) {
 		job := picklock.Job{Lease: jobLease, Longest: jobLease / 10, Concurrent: true, Invariant: uniqueInvoices}
 		job.New = func(m *picklock.Machine) (func(context.Context) error, error) {
-			s := &shop{m: m, db: m.Redis(), store: m.Store(), bug: bug}
-			variant.addData(m, s.db)
+			s := &shop{m: m, db: variant.client(m), store: m.Store(), bug: bug}
 			return func(ctx context.Context) error { return handle(s, ctx) }, nil
 		}
 		if declare != nil {
@@ -49,6 +48,12 @@ func uniqueInvoices(ctx context.Context, m *picklock.Machine) error {
 		return fmt.Errorf("an invoice was issued twice: %v", issued)
 	}
 	return nil
+}
+
+// drainedInvoices is uniqueInvoices, but takes what it reads.
+func drainedInvoices(ctx context.Context, m *picklock.Machine) error {
+	defer m.Store().Put(ctx, "invoices", "")
+	return uniqueInvoices(ctx, m)
 }
 
 // locked runs a section under the lock of a name, or skips it.
@@ -96,6 +101,21 @@ func (s *shop) invoice(ctx context.Context) error {
 		s.issue(ctx, number)
 	}
 	return err
+}
+
+// degrading issues an invoice without the lock, and without work, if the server does not answer.
+func (s *shop) degrading(ctx context.Context) error {
+	entered := false
+	err := s.locked(ctx, "", func() error {
+		entered = true
+		defer s.issue(ctx, s.next(ctx))
+		return s.m.Work(ctx)
+	})
+	if entered || err == nil && s.bug != "writes after a refusal" {
+		return err
+	}
+	s.issue(ctx, s.next(ctx))
+	return nil
 }
 
 // order issues one invoice for each order, by double-checked locking. Both entry points do that.
@@ -152,6 +172,19 @@ func (s *shop) fenced(ctx context.Context) error {
 		s.store.CompareAndSwap(ctx, "invoices", record, fmt.Sprint(record, " ", len(strings.Fields(record))))
 		return err
 	})
+}
+
+// probing is fenced with requests that fail, seem to fail, or wait on a healthy server. It reports a lost lease.
+func (s *shop) probing(ctx context.Context) error {
+	began := time.Now()
+	s.db.Do(ctx, "CLIENT", "MAINT_NOTIFICATIONS", "ON")
+	s.db.Eval(ctx, "return redis.error_reply('BUSY try later')", nil)
+	s.db.Echo(ctx, "-1")
+	go s.db.BLPop(ctx, 2*jobLease, "queue")
+	if err := s.fenced(ctx); err != nil || time.Since(began) < jobLease {
+		return err
+	}
+	return errNotHeld
 }
 
 // transfer waits for the locks of two accounts, and books on both.
@@ -231,3 +264,26 @@ var timerJob = &design{name: "job-timer", quiet: true, function: func(bug, name 
 	}
 	return job.Entry(name)
 }}
+
+// stockedHandler needs the articles that its constructor puts into database 1, where its lock is too.
+func stockedHandler(articles int, key string) *design {
+	build := func(bug, name string) (impl.Entry, error) {
+		job := picklock.Job{Lease: jobLease, Longest: jobLease / 10, Invariant: uniqueInvoices}
+		job.New = func(m *picklock.Machine) (func(context.Context) error, error) {
+			b := &billing{m: m, bug: bug, key: key, db: m.Redis(func(o *redis.Options) { o.DB = 1 })}
+			for i := range articles {
+				b.db.SetNX(context.Background(), fmt.Sprint("article:", i), 1, 0)
+			}
+			return func(ctx context.Context) error {
+				if err := b.db.Get(ctx, "article:0").Err(); err != nil {
+					return err
+				} else if bug == "refusal means go" {
+					return b.open(ctx)
+				}
+				return b.skip(ctx)
+			}, nil
+		}
+		return job.Entry(name)
+	}
+	return &design{name: fmt.Sprint("job-stocked-", articles), quiet: true, function: build}
+}

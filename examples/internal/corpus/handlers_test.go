@@ -22,6 +22,13 @@ var (
 	numberedHandler = handlerDesign("job-numbered", (*shop).numbered, calls("pay A-1", "pay A-2"))
 	fillHandler     = handlerDesign("job-fill", (*shop).fill, nil)
 	fencedHandler   = handlerDesign("job-fenced", (*shop).fenced, func(j *picklock.Job) { j.Fenced = true })
+	openHandler     = handlerDesign("job-degrading", (*shop).degrading, func(j *picklock.Job) { j.FailsOpen = true })
+	probingHandler  = handlerDesign("job-probing", (*shop).probing, func(j *picklock.Job) { j.Fenced = true })
+	drainedHandler  = handlerDesign("job-drained", (*shop).fenced, func(j *picklock.Job) {
+		j.Fenced, j.Invariant = true, drainedInvoices
+	})
+	smallStock      = stockedHandler(1, jobKey)
+	largeStock      = stockedHandler(20, "\xac\xed\x00\x05lock") // as Java serializes a key
 	transferHandler = handlerDesign("job-transfer", (*shop).transfer, func(j *picklock.Job) {
 		calls("send alice bob", "send bob alice")(j)
 		j.Invariant, j.Concurrent = balanced, false
@@ -64,6 +71,16 @@ var handlerRows = []row{
 		defect: "stuck/deadlock/key-order", blames: "shop.locked",
 	},
 
+	// The lock is found in another database, and among data that the job needs.
+	{
+		design: smallStock, bug: "expires later", step: "winner/SET/crash",
+		defect: "stuck/leaked/no-ttl", blames: "billing.take", lockKeys: []string{jobKey},
+	},
+	{
+		design: largeStock, bug: "refusal means go", step: "winner/work/rival-works",
+		defect: "overlap/unlocked/refused", blames: "billing.take",
+	},
+
 	// The invariant.
 	{
 		design: invoiceHandler, bug: "reads before the lock", step: "winner/SET/rival-call",
@@ -92,6 +109,16 @@ var handlerRows = []row{
 		design: fencedHandler, bug: "has no token", step: "winner/work/pause",
 		defect: "data/stale/lost-lock", blames: "shop.issue",
 	},
+	{
+		design: fencedHandler, bug: "has no token", label: "failover", defect: "data/stale/lost-lock", blames: "shop.issue",
+		scenario: clients("run 100ms", "wait 20ms, run 10ms") + "replicas: 1\n" + faults("fail over server on c1 after SET"),
+	},
+	{
+		design: invoiceHandler, bug: "writes after the release", label: "failover",
+		defect: "data/stale/unlocked-write", blames: "shop.issue",
+		scenario: clients("run 100ms", "wait 200ms, run 10ms") + "replicas: 1\nretries: 1\n" +
+			faults("fail over server losing nothing at 50ms", "slow c1>store by 300ms for 90ms at 100ms"),
+	},
 	{design: invoiceHandler, step: "winner/store-swap/overtaken", excused: true},
 	{
 		design: fillHandler, label: "overtaken", step: "winner/GET#2/thread-overtakes", excused: true,
@@ -101,4 +128,21 @@ var handlerRows = []row{
 	{design: timerJob, label: "paused", step: "winner/SET#2/pause", limitation: "pause"},
 	{design: transferHandler, step: "send/winner/store-put/crash", excused: true},
 	{design: fillHandler, step: "winner/SET#2/error-reply", excused: true},
+
+	// No excuse: a routine error, a second evaluation, and a lease that the call never had.
+	{
+		design: probingHandler, bug: "has no token", step: "winner/work/pause",
+		defect: "data/stale/lost-lock", blames: "shop.issue",
+	},
+	{
+		design: drainedHandler, bug: "has no token", step: "winner/work/pause",
+		defect: "data/stale/lost-lock", blames: "shop.issue",
+	},
+	{
+		design: openHandler, bug: "writes after a refusal", defect: "data/stale/unlocked-write", blames: "shop.issue",
+		scenario: clients("run 100ms", "wait 20ms, run 10ms") + faults("pause c2 for 1ms at 5ms"),
+	},
+	{design: openHandler, step: "refused/SET/error-reply", excused: true},
+	{design: openHandler, label: "crash", step: "refused/store-swap/crash", excused: true},
+	{design: openHandler, label: "another call is answered", step: "refused/store-get/thread-works", excused: true},
 }

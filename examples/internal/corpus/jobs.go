@@ -37,7 +37,7 @@ func jobDesign(name string, run func(*billing, context.Context) error, declare f
 			declare(&job)
 		}
 		job.New = func(m *picklock.Machine) (func(context.Context) error, error) {
-			b := &billing{m: m, bug: bug, key: jobKey, db: m.Redis(func(o *redis.Options) {
+			b := &billing{m: m, bug: bug, key: jobKey, db: variant.client(m, func(o *redis.Options) {
 				if o.ReadTimeout = jobLease / 5; bug == "no timeout" {
 					o.ReadTimeout = -1
 				}
@@ -45,7 +45,6 @@ func jobDesign(name string, run func(*billing, context.Context) error, declare f
 			if bug == "key of the machine" {
 				b.key += ":" + m.Name()
 			}
-			variant.addData(m, b.db)
 			return func(ctx context.Context) error { return run(b, ctx) }, nil
 		}
 		return job.Entry(name)
@@ -142,6 +141,17 @@ func (b *billing) open(ctx context.Context) error {
 		return nil
 	}
 	defer b.release(ctx, owner)
+	return b.m.Work(ctx)
+}
+
+// openWriting is open with a write of its data before the work.
+func (b *billing) openWriting(ctx context.Context) error {
+	owner := rand.Text()
+	if mine, err := b.take(ctx, owner); err == nil && !mine {
+		return nil
+	}
+	defer b.release(ctx, owner)
+	b.db.Set(ctx, "status", "running", 0)
 	return b.m.Work(ctx)
 }
 

@@ -135,6 +135,10 @@ var jobRows = []row{
 
 	// Failing open is excused after an error, and never after a refusal.
 	{design: openJob, scenario: duringWork + faults("oom redis for 100ms at 20ms"), limitation: "fails-open"},
+	{ // a request for its data is no second attempt
+		design:   jobDesign("job-open-writing", (*billing).openWriting, func(j *picklock.Job) { j.FailsOpen = true }),
+		scenario: duringWork + faults("lose reply of c2>redis on c2 before SET"), limitation: "fails-open",
+	},
 	{
 		design: openJob, bug: "refusal means go", scenario: duringWork + faults("oom redis for 10ms at 20ms"),
 		defect: "overlap/unlocked/refused", blames: "billing.take",

@@ -14,6 +14,7 @@ import (
 type jobVariant struct {
 	lease  time.Duration
 	prefix string // of the lock's name
+	db     int
 	data   bool
 }
 
@@ -21,16 +22,18 @@ type jobVariant struct {
 var variant = map[string]jobVariant{
 	"":      {lease: time.Second},
 	"data":  {lease: time.Second, data: true},
-	"name":  {lease: time.Second, prefix: "{app}:7 lock/"},
+	"name":  {lease: time.Second, prefix: "{app}:7 lock/", db: 3},
 	"scale": {lease: time.Minute},
 }[os.Getenv("PICKLOCK_CORPUS_VARIANT")]
 
 var jobLease, jobKey = variant.lease, variant.prefix + "billing"
 
-func (v jobVariant) addData(m *picklock.Machine, db *redis.Client) {
+func (v jobVariant) client(m *picklock.Machine, options ...func(*redis.Options)) *redis.Client {
+	db := m.Redis(append(options, func(o *redis.Options) { o.DB = v.db })...)
 	if v.data {
 		db.AddHook(unrelatedData{m.Name()})
 	}
+	return db
 }
 
 // unrelatedData writes a key that looks like a lease before each command, and reads another one after it.

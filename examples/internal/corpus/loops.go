@@ -32,8 +32,7 @@ func loopDesign(name string, run func(*reaper, context.Context) error, restarts 
 		return picklock.Leader{
 			Lease: jobLease, Within: 3 * jobLease, Restarts: restarts,
 			New: func(m *picklock.Machine) (func(context.Context) error, error) {
-				r := &reaper{m, m.Redis(func(o *redis.Options) { o.ReadTimeout = reaperTick }), bug, rand.Text()}
-				variant.addData(m, r.db)
+				r := &reaper{m, variant.client(m, func(o *redis.Options) { o.ReadTimeout = reaperTick }), bug, rand.Text()}
 				return func(ctx context.Context) error { return run(r, ctx) }, nil
 			},
 		}.Entry(name)

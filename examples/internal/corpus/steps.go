@@ -22,6 +22,8 @@ func (b *billing) checkFirst(ctx context.Context) error {
 	owner, set := rand.Text(), redis.SetArgs{Mode: "NX", TTL: jobLease}
 	if b.bug == "sets without NX" {
 		set.Mode = ""
+	} else if b.bug == "sets a constant without NX" {
+		owner, set.Mode = "locked", ""
 	}
 	if b.db.SetArgs(ctx, b.key, owner, set).Err() != nil {
 		return nil

@@ -30,6 +30,10 @@ var stepRows = []row{
 		design: checkFirstJob, bug: "sets without NX", step: "winner/SET/rival-works",
 		defect: "overlap/overwritten/acquire", blames: "billing.checkFirst",
 	},
+	{ // the second SET leaves the key as it was
+		design: checkFirstJob, bug: "sets a constant without NX", scenario: clients("run 100ms", "run 100ms"),
+		defect: "overlap/overwritten/acquire", blames: "billing.checkFirst",
+	},
 	{
 		design: reportingJob, bug: "expects a holder", step: "refused/GET/holder-releases",
 		defect: "code/panic/other", blames: "billing.reporting",
@@ -43,7 +47,7 @@ var stepRows = []row{
 		defect: "overlap/deleted/background", blames: "startingJob.func1.1",
 	},
 	{
-		design: watchedJob, bug: "asserts its hold", step: "renewer/steps.go:103/work-ends",
+		design: watchedJob, bug: "asserts its hold", step: "renewer/steps.go:105/work-ends",
 		defect: "code/panic/other", blames: "billing.watched.func1",
 	},
 	{design: watchedJob, bug: "works on", step: "renewer/work/pause", warning: scenarios.IgnoredLoss, limitation: "pause"},
