@@ -1,6 +1,7 @@
 package main
 
 import (
+	"flag"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -13,11 +14,16 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
 
+// debianPython has the redis-py whose requests the page shows.
+const debianPython = "/usr/bin/python3"
+
+var tutorialPython = flag.String("python", debianPython, "the interpreter for TestHandlerTutorial")
+
 // TestHandlerTutorial follows docs/tutorials/handler.md with the enumerated cases, and compares the headline and the
 // steps of each counterexample with those that it shows.
 func TestHandlerTutorial(t *testing.T) {
 	long.Only(t)
-	const python = "/usr/bin/python3" // the page shows the requests of Debian's redis-py
+	python := *tutorialPython
 	if err := exec.Command(python, "-c", "import redis").Run(); err != nil {
 		long.Missing(t, "the test needs %s with redis: %v", python, err)
 	}
@@ -43,6 +49,9 @@ func TestHandlerTutorial(t *testing.T) {
 		found := regexp.MustCompile(`(?s)(== 1\. ` + defect + `.*?\n\n.*?\n\n.*?\n)\n`).FindStringSubmatch(printed)
 		if found == nil {
 			t.Fatalf("the first defect is not %s:\n%s", defect, printed)
+		}
+		if python != debianPython {
+			return
 		}
 		if sample.Rewrite() {
 			write(t, path, strings.Replace(read(t, path), "```text\n"+shown, "```text\n"+found[1], 1))
