@@ -40,6 +40,10 @@ var guestJobRows = []row{
 	getThenSet("Job"), getThenSet("Hourly"), getThenSet("Quick"),
 	{design: nodeElection, bug: "leader", step: "leader/SETNX/crash", defect: "stuck/leaked/no-ttl", blames: "campaign"},
 	{
+		design: &design{name: "node-queued", guest: &guestFile{path: "node/queued.js", twin: "jobRepaired", libraries: true}},
+		bug:    "job", step: "winner/LLEN/partition", defect: "stuck/leaked/no-ttl", blames: "takeInSteps",
+	},
+	{
 		design: pythonHandler, bug: "Job", step: "pay/winner/SET/thread-call",
 		defect: "data/stale/unlocked-read", blames: "pay",
 	},

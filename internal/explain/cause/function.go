@@ -139,11 +139,14 @@ func (a *analysis) obstacle() []Clause {
 		if end := v.End(); end != nil {
 			gone = end.By.Time
 		}
-		return v.Writer.IsRequest() && v.Writer.Process != none && !a.Demoted(v.Store, a.at) &&
+		// A lock without a TTL needs no call to explain it. Data is in the way only if an idle call asked for it.
+		endless := a.Index.IsLock(v.Key) && !v.IsNode() && v.Value.Deadline == 0 && !timestamp.MatchString(v.Value.Data)
+		isData := a.Index.LockKnown() && !a.IsLockKey(v.Key) && !v.IsNode()
+		return v.Writer.IsRequest() && (v.Writer.Process != none || a.corrects(endless)) && !a.Demoted(v.Store, a.at) &&
 			a.lasts(v.Created.By.Time, gone) &&
 			slices.ContainsFunc(a.Entries[v.Created.By.Number+1:], func(e *ledger.Entry) bool {
 				return e.Kind == evidence.Executed && e.Time <= a.v.To && (e.Mentions(v.Key) || e.Shows(v)) &&
-					(e.Written(v.Key) == nil || e.Written(v.Key).Writer.Client != e.Client)
+					(e.Written(v.Key) == nil || e.Written(v.Key).Writer.Client != e.Client) && (!isData || e.Time >= a.v.From)
 			})
 	})
 	slices.SortStableFunc(keys, func(x, y *ledger.Version) int { return x.Created.By.Number - y.Created.By.Number })
