@@ -181,7 +181,7 @@ func TestStepsAfterALongBaseRunAreReported(t *testing.T) {
 	}
 }
 
-// A mark in the store keeps the experiment's rival out, whichever key is removed.
+// A mark in the store keeps the experiment's rival out, whichever key is removed. Many keys are no obstacle.
 func TestSurveyReportsALockThatWasNotFound(t *testing.T) {
 	for _, marks := range []bool{false, true} {
 		job := picklock.Job{Lease: time.Second, Longest: time.Second / 10, Calls: make([]picklock.Call, 1)}
@@ -191,6 +191,8 @@ func TestSurveyReportsALockThatWasNotFound(t *testing.T) {
 				if !db.SetNX(ctx, "lock", 1, time.Second).Val() || marks && m.Store().Get(ctx, "begun") != "" {
 					return nil
 				}
+				defer db.Del(ctx, "lock")
+				db.Eval(ctx, "for i = 1, 20 do redis.call('SET', 'item:' .. i, 1) end", nil)
 				m.Store().Put(ctx, "begun", "yes")
 				return m.Work(ctx)
 			}, nil
