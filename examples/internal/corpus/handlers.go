@@ -180,7 +180,7 @@ func (s *shop) probing(ctx context.Context) error {
 	s.db.Do(ctx, "CLIENT", "MAINT_NOTIFICATIONS", "ON")
 	s.db.Eval(ctx, "return redis.error_reply('BUSY try later')", nil)
 	s.db.Echo(ctx, "-1")
-	go s.db.BLPop(ctx, 2*jobLease, "queue")
+	go s.db.BLPop(ctx, 10*jobLease, "queue")
 	if err := s.fenced(ctx); err != nil || time.Since(began) < jobLease {
 		return err
 	}
