@@ -175,7 +175,7 @@ func TestStepsAfterALongBaseRunAreReported(t *testing.T) {
 			}, nil
 		}
 		steps := stepsOf(t, job)
-		if strings.Contains(steps.Survey, `"cut":`) != want {
+		if strings.Contains(steps.Survey, `"cut":`) != want || strings.Contains(steps.Survey, `"unfinished":`) != want {
 			t.Errorf("%d requests after the work give the survey %s", requests, steps.Survey)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/base/gap"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -52,16 +53,24 @@ func (row *Row) enumeration() *plan.Enumeration {
 	return e
 }
 
-// Omissions says which steps and disturbances have no result among the row's Cases, and why.
-func (row *Row) Omissions() []string {
+// Gaps lists the steps and disturbances that have no result among the row's Cases.
+func (row *Row) Gaps() []gap.Gap {
 	e := row.enumeration()
 	if e == nil {
 		return nil
 	}
-	lines := e.Omissions()
+	gaps := e.Gaps()
 	if all := len(e.Cases()); len(row.Cases) < all {
-		lines = append(lines, fmt.Sprintf("%d of %d cases have no result; seeds 1-%[2]d of %s run them all",
-			all-len(row.Cases), all, row.Scenario.Name))
+		gaps = append(gaps, gap.Gap{Kind: gap.CasesNotRun, Text: fmt.Sprintf(
+			"%d of %d cases have no result; seeds 1-%[2]d of %s run them all", all-len(row.Cases), all, row.Scenario.Name)})
+	}
+	return gaps
+}
+
+// Omissions words the row's Gaps.
+func (row *Row) Omissions() (lines []string) {
+	for _, g := range row.Gaps() {
+		lines = append(lines, g.Text)
 	}
 	return lines
 }

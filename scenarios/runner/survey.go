@@ -133,6 +133,7 @@ func (s *surveyor) takeSteps(base plan.StepCase) error {
 	}
 	if r.steps.full() {
 		s.Cut++
+		s.Unfinished = s.Unfinished || s.MustReturn(base) && inCall(rec.history, plan.Actor)
 		// The other base runs would be as long, and get no further.
 		s.Spins = !slices.ContainsFunc(s.Steps, func(x plan.Step) bool { return x.Kind == plan.WorkStep })
 	}
@@ -143,6 +144,16 @@ func (s *surveyor) takeSteps(base plan.StepCase) error {
 		})
 	}
 	return nil
+}
+
+// inCall reports whether a history ends while a machine acquires, holds or releases.
+func inCall(h *history.History, machine string) bool {
+	for _, e := range slices.Backward(h.Events) {
+		if e.Node == machine && e.ByClient() && (e.F == history.Acquire || e.F == history.Release) {
+			return e.Type == history.Invoke || e.F == history.Acquire && e.Type == history.OK
+		}
+	}
+	return false
 }
 
 // tryPeriod finds out whether the idle application is quiet enough to be simulated for a whole period.

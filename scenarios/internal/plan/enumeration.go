@@ -12,7 +12,6 @@ import (
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/declared"
-	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -187,35 +186,6 @@ func (d *draft) enumerate() error {
 	e.style.finish(s)
 	d.About = "The case " + c.Name() + "."
 	return s.write(d, pass)
-}
-
-// Omissions says what the cases leave out.
-func (e *Enumeration) Omissions() (lines []string) {
-	if e.Failure != "" {
-		lines = append(lines, "steps may be missing, since a base run failed: "+e.Failure)
-	}
-	if e.Spins {
-		lines = append(lines, "most steps are missing, since a call without a rival sent thousands of requests first")
-	} else if e.Cut > 0 {
-		lines = append(lines, "later steps may be missing, since "+quantity.Plural(e.Cut, "base run")+
-			" had to end after thousands of requests")
-	}
-	if e.Omitted > 0 {
-		lines = append(lines, quantity.Plural(e.Omitted, "step")+" beyond the limit got no cases")
-	}
-	if e.lock.Job.Every > 0 && !e.Period {
-		lines = append(lines, "no case waits for the next period, since the idle application is too busy to simulate")
-	}
-	if e.NoKey {
-		lines = append(lines, "the lock's key was not found, so any write can pass for a grant or a renewal")
-	}
-	if e.NoLeaks {
-		lines = append(lines, "a lock that is left behind may go unnoticed, since a call can have nothing to do")
-	}
-	if e.NoCancel {
-		lines = append(lines, "no case cancels a call, since that does not reach the work")
-	}
-	return lines
 }
 
 // WithSurvey returns a copy of a scenario with a survey, and with one seed for each case. The scenario's own seeds are

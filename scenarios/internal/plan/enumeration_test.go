@@ -51,15 +51,15 @@ func TestStepsBeyondTheLimitAreCounted(t *testing.T) {
 	for range mostSteps[RequestStep] + 3 {
 		e.Add(Step{Kind: RequestStep})
 	}
-	if e.Omitted != 3 || len(e.Omissions()) != 1 {
-		t.Errorf("%d steps were omitted: %v", e.Omitted, e.Omissions())
+	if e.Omitted != 3 || len(e.Gaps()) != 1 {
+		t.Errorf("%d steps were omitted: %v", e.Omitted, e.Gaps())
 	}
 }
 
-func TestEachGapIsOneOmission(t *testing.T) {
-	for _, survey := range []Survey{{Cut: 2}, {Cut: 1, Spins: true}, {NoKey: true}, {NoLeaks: true}} {
-		if e := (Enumeration{Survey: survey}); len(e.Omissions()) != 1 {
-			t.Errorf("%+v: %v", survey, e.Omissions())
+func TestEachCutIsOneGap(t *testing.T) {
+	for _, survey := range []Survey{{Cut: 2}, {Cut: 1, Spins: true}, {Cut: 1, Unfinished: true}, {NoKey: true}, {NoLeaks: true}} {
+		if e := (Enumeration{Survey: survey}); len(e.Gaps()) != 1 {
+			t.Errorf("%+v: %v", survey, e.Gaps())
 		}
 	}
 }

@@ -1,0 +1,36 @@
+package plan
+
+import (
+	"path"
+
+	"github.com/picklock-dev/picklock/internal/base/gap"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+)
+
+// MustReturn reports whether a base run has the plain call of the program: without a rival, a fault or long work.
+// If the survey does not see the end of that call, its release gets no cases.
+func (e *Enumeration) MustReturn(c StepCase) bool {
+	return c.Step == nil && e.style.ends && path.Base(c.role.name) == e.style.roles[0].name
+}
+
+// Gaps says what the cases leave out.
+func (e *Enumeration) Gaps() (gaps []gap.Gap) {
+	add := func(applies bool, kind gap.Kind, text string) {
+		if applies {
+			gaps = append(gaps, gap.Gap{Kind: kind, Text: text})
+		}
+	}
+	tooLong := e.Spins || e.Unfinished
+	add(e.Failure != "", gap.SurveyFailed, "steps may be missing, since a base run failed: "+e.Failure)
+	add(tooLong, gap.CallTooLong, "a call without a rival had not ended after thousands of requests, so its later steps "+
+		"got no cases: make it send fewer in the test, for example with less data")
+	add(e.Cut > 0 && !tooLong, gap.BaseRunCut, "later steps may be missing, since "+quantity.Plural(e.Cut, "base run")+
+		" had to end after thousands of requests")
+	add(e.Omitted > 0, gap.TooManySteps, quantity.Plural(e.Omitted, "step")+" beyond the limit got no cases")
+	add(e.lock.Job.Every > 0 && !e.Period, gap.CasesLeftOut,
+		"no case waits for the next period, since the idle application is too busy to simulate")
+	add(e.NoKey, gap.NoLockKey, "the lock's key was not found, so any write can pass for a grant or a renewal")
+	add(e.NoLeaks, gap.LeakUnnoticed, "a lock that is left behind may go unnoticed, since a call can have nothing to do")
+	add(e.NoCancel, gap.CasesLeftOut, "no case cancels a call, since that does not reach the work")
+	return gaps
+}
