@@ -216,6 +216,7 @@ func TestStoredVerdictsAreReadWhole(t *testing.T) {
 		"0f9f2e40/run", "0f9f2e40/run/shrunk", "0f9f2e40/python-lock", "0f9f2e40/user-lock/crossed",
 		"136acdfb/run", "136acdfb/run/shrunk", "136acdfb/python-lock", "136acdfb/user-lock/extremes",
 		"136acdfb/python-job", "136acdfb/node-leader",
+		"4511a4a1/run", "4511a4a1/run/shrunk", "4511a4a1/python-handler",
 	} {
 		run, err := reports.ReadRun(filepath.Join("testdata", "stored", dir))
 		if err != nil {

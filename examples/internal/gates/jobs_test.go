@@ -14,31 +14,66 @@ import (
 // TestJobGates runs the default suite on the jobs and leader loops that passed with 136acdfb. It needs a python3 with
 // redis-py, and installs the ioredis that they were recorded with.
 func TestJobGates(t *testing.T) {
-	if os.Getenv("PICKLOCK_GUEST_EXAMPLES") == "" {
-		long.Missing(t, "PICKLOCK_GUEST_EXAMPLES is not set, so the guests' runtimes may be missing")
-	}
-	directory := t.TempDir()
-	if err := cmp.Or(os.CopyFS(directory, os.DirFS("testdata/136acdfb")),
-		os.CopyFS(directory, os.DirFS("../../../cmd/picklock/testdata/stored/136acdfb"))); err != nil {
-		t.Fatal(err)
-	}
-	command := filepath.Join(directory, "picklock")
-	run(t, "../../..", "go", "build", "-o", command, "./cmd/picklock")
-	run(t, directory, long.Program(t, "npm"), "ci", "--ignore-scripts", "--no-audit", "--prefer-offline")
+	directory, command := unpack(t, "136acdfb")
 	files := []string{"job.py", "known_job.py", "known_long_job.py", "job.js", "leader.js", "known_leader.js"}
 	for _, file := range files {
 		t.Run(file, func(t *testing.T) { run(t, directory, command, "run", "--in", file, "--shrink-budget", "0s") })
 	}
 	t.Run("stored", func(t *testing.T) {
-		for path, want := range map[string]string{
+		expectReplays(t, directory, command, map[string]string{
 			"node-leader": "same run: hash 54aa342dc605ba27", "node-leader/shrunk.txt": "mutual-exclusion",
-		} {
-			replay := exec.CommandContext(t.Context(), command, "replay", path, "--in", "node-leader/leader.js")
-			replay.Dir = directory
-			output, err := replay.CombinedOutput()
-			if replay.ProcessState.ExitCode() != 1 || !strings.Contains(string(output), want) {
-				t.Errorf("%s: %v, want exit code 1 and %q\n%s", replay, err, want, output)
-			}
-		}
+		}, "--in", "node-leader/leader.js")
 	})
+}
+
+// TestHandlerGates is TestJobGates for 4511a4a1. It also installs the redis-py that they were recorded with.
+func TestHandlerGates(t *testing.T) {
+	directory, command := unpack(t, "4511a4a1")
+	python := filepath.Join(directory, "venv", "bin", "python")
+	run(t, directory, long.Program(t, "python3"), "-m", "venv", "venv")
+	run(t, directory, python, "-m", "pip", "install", "--quiet", "redis==8.2.1")
+	t.Run("known_handler.py", func(t *testing.T) {
+		run(t, directory, command, "run", "--in", "known_handler.py", "--runtime", python, "--shrink-budget", "0s")
+	})
+	t.Run("known_job.js", func(t *testing.T) {
+		run(t, directory, command, "run", "--in", "known_job.js", "--shrink-budget", "0s")
+	})
+	t.Run("stored", func(t *testing.T) {
+		expectReplays(t, directory, command, map[string]string{
+			"python-handler":            "same run: hash ddb6d5881ed87ffb",
+			"python-handler/case":       "same run: hash f4bef184ca0cbb3b",
+			"python-handler/shrunk.txt": "the run is as python-handler/shrunk.txt says",
+		}, "--in", "python-handler/job.py", "--runtime", python)
+	})
+}
+
+// unpack copies the gates and the stored files of a release into a directory with their npm packages, and builds the
+// command.
+func unpack(t *testing.T, release string) (directory, command string) {
+	t.Helper()
+	if os.Getenv("PICKLOCK_GUEST_EXAMPLES") == "" {
+		long.Missing(t, "PICKLOCK_GUEST_EXAMPLES is not set, so the guests' runtimes may be missing")
+	}
+	directory = t.TempDir()
+	if err := cmp.Or(os.CopyFS(directory, os.DirFS("testdata/"+release)),
+		os.CopyFS(directory, os.DirFS("../../../cmd/picklock/testdata/stored/"+release))); err != nil {
+		t.Fatal(err)
+	}
+	command = filepath.Join(directory, "picklock")
+	run(t, "../../..", "go", "build", "-o", command, "./cmd/picklock")
+	run(t, directory, long.Program(t, "npm"), "ci", "--ignore-scripts", "--no-audit", "--prefer-offline")
+	return directory, command
+}
+
+// expectReplays expects each saved failure to occur again, with a text in its output.
+func expectReplays(t *testing.T, directory, command string, wanted map[string]string, flags ...string) {
+	t.Helper()
+	for path, want := range wanted {
+		replay := exec.CommandContext(t.Context(), command, append([]string{"replay", path}, flags...)...)
+		replay.Dir = directory
+		output, err := replay.CombinedOutput()
+		if replay.ProcessState.ExitCode() != 1 || !strings.Contains(string(output), want) {
+			t.Errorf("%s: %v, want exit code 1 and %q\n%s", replay, err, want, output)
+		}
+	}
 }

@@ -20,8 +20,9 @@ var countedScenarios string
 
 // additions lists the scenarios that each release has added to the counted ones, the oldest first.
 var additions = [][]string{
-	{},           // 0f9f2e40
-	{"extremes"}, // 136acdfb
+	{},                                   // 0f9f2e40
+	{"extremes"},                         // 136acdfb
+	{"steps", "job-steps", "loop-steps"}, // 4511a4a1
 }
 
 // Counts reports whether the default seeds of a scenario of the suite are part of an entry's count.
