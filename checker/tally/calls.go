@@ -1,6 +1,7 @@
 package tally
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -27,6 +28,18 @@ type Calls struct {
 	Unreachable []string `json:"unreachable,omitempty"`
 	// TTL is the nearest to the lease of those that the application set before any fault.
 	TTL TTL `json:"ttl,omitzero"`
+	// PrivateDatabases are files of which several machines of one run have changed their private copies.
+	PrivateDatabases []string  `json:"private_databases,omitempty"`
+	Invariant        Invariant `json:"invariant,omitzero"`
+}
+
+// Invariant says how that of a job in Python, Node or Java was used.
+type Invariant struct {
+	// Reading counts those of the Evaluations that read the store, a server, or a file that a call had changed.
+	Evaluations int `json:"evaluations,omitempty"`
+	Reading     int `json:"reading,omitempty"`
+	// Ignored says why a member of that name was not taken as the option.
+	Ignored string `json:"ignored,omitempty"`
 }
 
 // Error is the first occurrence of an error of the application.
@@ -74,6 +87,10 @@ func (c *Calls) Add(next *Calls) {
 	c.Errors = union(c.Errors, next.Errors, Error.Same)
 	c.FaultErrors = union(c.FaultErrors, next.FaultErrors, Error.Same)
 	c.Unreachable = union(c.Unreachable, next.Unreachable, func(a, b string) bool { return a == b })
+	c.PrivateDatabases = union(c.PrivateDatabases, next.PrivateDatabases, func(a, b string) bool { return a == b })
+	c.Invariant.Evaluations += next.Invariant.Evaluations
+	c.Invariant.Reading += next.Invariant.Reading
+	c.Invariant.Ignored = cmp.Or(c.Invariant.Ignored, next.Invariant.Ignored)
 	if next.TTL.Sent > 0 && (c.TTL.Sent == 0 || next.TTL.Deviation() < c.TTL.Deviation()) {
 		c.TTL = next.TTL
 	}

@@ -101,6 +101,13 @@ func (f *guestFlags) load(
 	if g.Close(); err != nil {
 		return foreign, err
 	}
+	if g.HasUnclearInvariants() {
+		uses := askWorker[map[string]guest.InvariantUse](ctx, program, launch, "--invariants")
+		if err := g.SettleInvariants(uses); err != nil {
+			return foreign, err
+		}
+		launch = g.Launch()
+	}
 	for _, warning := range g.Warnings {
 		fmt.Fprintln(messages, visible.Line(warning))
 	}
@@ -146,17 +153,31 @@ func guestWorker(ctx context.Context, program string, launch guest.Launch, flags
 }
 
 // sampleOf has a worker take the sample. If that fails, no run is complete.
-func sampleOf(ctx context.Context, program string, launch guest.Launch) (sample guest.Sample) {
-	output, err := guestWorker(ctx, program, launch, "--sample").Output()
-	if err != nil || json.Unmarshal(output, &sample) != nil {
-		return nil
+func sampleOf(ctx context.Context, program string, launch guest.Launch) guest.Sample {
+	return askWorker[guest.Sample](ctx, program, launch, "--sample")
+}
+
+// askWorker returns what a worker prints for a flag; zero if it fails.
+func askWorker[T any](ctx context.Context, program string, launch guest.Launch, flag string) (none T) {
+	var printed T
+	output, err := guestWorker(ctx, program, launch, flag).Output()
+	if err != nil || json.Unmarshal(output, &printed) != nil {
+		return none
 	}
-	return sample
+	return printed
+}
+
+func printAnswer[T any](out io.Writer, find func() (T, error)) error {
+	found, err := find()
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(out).Encode(found)
 }
 
 // newGuestWorker is the worker for the locks of a guest.
 func newGuestWorker() *cobra.Command {
-	var samples bool
+	var samples, invariants bool
 	cmd := &cobra.Command{
 		Use:    "guest LAUNCH",
 		Hidden: true,
@@ -174,11 +195,9 @@ func newGuestWorker() *cobra.Command {
 			defer g.Close()
 			g.ShareProcessor()
 			if samples {
-				sample, err := g.Sample()
-				if err != nil {
-					return err
-				}
-				return json.NewEncoder(cmd.OutOrStdout()).Encode(sample)
+				return printAnswer(cmd.OutOrStdout(), g.Sample)
+			} else if invariants {
+				return printAnswer(cmd.OutOrStdout(), g.ObserveInvariants)
 			}
 			worker := campaign.NewWorker(cmd.InOrStdin(), cmd.OutOrStdout())
 			worker.Afresh = func(run func()) error { return g.Afresh(cmd.Context(), run) }
@@ -190,5 +209,6 @@ func newGuestWorker() *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&samples, "sample", false, "print the hash of a short run of each lock, and exit")
+	cmd.Flags().BoolVar(&invariants, "invariants", false, "print how each job uses its member invariant, and exit")
 	return cmd
 }

@@ -35,6 +35,10 @@ type Doubt struct {
 const (
 	NeverCompletes = "never-completes"
 	LeaseDiffers   = "lease-differs"
+
+	PrivateDatabase       = "private-database"
+	InvariantIgnored      = "invariant-ignored"
+	InvariantReadsNothing = "invariant-reads-nothing"
 )
 
 // doubts places those of all applications.

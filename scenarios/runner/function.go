@@ -35,6 +35,7 @@ type functions struct {
 	asserting bool
 	// account counts how the calls have ended.
 	account tally.Calls
+	data    applicationData
 }
 
 // functionCall is one call of a job or a loop.

@@ -32,7 +32,7 @@ func Of(rows []*campaign.Row) (all []ci.Application) {
 		all[i].Calls.Add(row.Calls)
 	}
 	for i := range all {
-		all[i].Doubts = doubts(&all[i].Calls)
+		all[i].Doubts = append(doubts(&all[i].Calls), dataDoubts(&all[i].Calls)...)
 	}
 	return all
 }

@@ -32,6 +32,10 @@ type declaration struct {
 	job          picklock.Job
 	leader       picklock.Leader
 	hasInvariant bool
+	// invariantIsMember says that a member's name has declared it, and ignoredInvariant why such a member has not.
+	invariantIsMember bool
+	ignoredInvariant  string
+	use               InvariantUse
 }
 
 // options are keyed in lower case without underscores, which fits the spelling of every language.

@@ -27,6 +27,7 @@
 //	                              which returns busy if it fails
 //	newleader CALL ...            like new, for a leader loop; its one method is lead
 //	sources 0                     ask for the action source of each loaded file
+//	observe 0                     send called if the job that is about to be made uses its member invariant
 //	worked WORK ok|error          the work returns, or throws
 //	accessed ACCESS <VALUE>       the store answers with the value that the key had
 //	call CALL HANDLE METHOD WAIT LEASE PERMITS <KEY>...
@@ -44,7 +45,8 @@
 //	job 0 <NAME>
 //	leader 0 <NAME>
 //	declare 0 <NAME> <VALUE>      an option of the latest lock
-//	attribute 0 <NAME> <VALUE>    the same, but it may also be the lock's own business
+//	attribute 0 <NAME> <VALUE>    the same, but it may also be the lock's own business. The value of invariant
+//	                              is true if the member can be called as one
 //	source 0 <PATH>               a file whose change makes it another lock
 //	described 0                   the list is complete
 //	unmatched 0 <NAME> <STACK>    answers sources: no import has used this replacement of a module
@@ -71,6 +73,12 @@
 //	leave WORK                    it ends that early
 //	access ACCESS CALL GET|PUT|SWAP <KEY> <VALUE> <EXPECTED> <STACK>
 //	                              it uses the store
+//	value 0 <TYPE>                the invariant has returned something other than a boolean
+//	called 0                      answers observe
+//	file 0 root <DIRECTORY>       where the machine has its private copies, each under its absolute path
+//	file 0 removed|database <PATH>
+//	                              it hides that real file from now on, or opens it as a database
+//	read 0 KIND <PATH>            the invariant uses a file; KIND is a declared.ReadKind
 //	duty 0 <STACK>
 //	log 0 <TEXT>
 //	abort 0 KIND <TEXT> <STACK>   the lock's code has failed; KIND is one of package lockcode.

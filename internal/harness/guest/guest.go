@@ -34,6 +34,7 @@ type Guest struct {
 	process  *process
 	machines []*machine
 	booted   int64
+	observes bool // see ObserveInvariants
 }
 
 // Lock is one lock, job or leader loop of a file.
@@ -72,7 +73,7 @@ func load(ctx context.Context, launch Launch, confinement Confinement) (*Guest, 
 		g.Close()
 		return nil, err
 	}
-	return g, g.describe(launch.Language)
+	return g, g.describe()
 }
 
 // ShareProcessor keeps this process and the guest on one processor until Close. It is for a process that does nothing
@@ -126,7 +127,7 @@ func (g *Guest) offstage(events ...event) (actions []action, err error) {
 }
 
 // describe loads the file. That also loads the libraries ahead of the first run.
-func (g *Guest) describe(language string) error {
+func (g *Guest) describe() error {
 	actions, err := g.offstage(newEvent("describe", 0))
 	if err != nil {
 		return err
@@ -155,12 +156,21 @@ func (g *Guest) describe(language string) error {
 	if !slices.ContainsFunc(actions, func(a action) bool { return a.verb == "described" }) {
 		return errors.New("the file waits for a server or a timer while it loads; do that where the lock is constructed")
 	}
+	return g.listLocks()
+}
+
+// listLocks makes Locks of the declarations.
+func (g *Guest) listLocks() error {
+	g.Locks = nil
 	for _, d := range g.declarations {
+		if why := g.launch.OwnInvariants[d.name]; why != "" {
+			g.ignoreInvariant(d, why)
+		}
 		describe := g.applicationEntry
 		if d.kind == lockKind {
 			describe = g.lockEntry
 		}
-		entry, err := describe(d, language)
+		entry, err := describe(d, g.launch.Language)
 		if err != nil {
 			return fmt.Errorf("%s: %w", d.name, err)
 		}

@@ -3,7 +3,6 @@ package guest
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -27,18 +26,21 @@ func (d *declaration) handlerOptions() map[string]any {
 // ownsAttribute reports whether an attribute has only its name in common with one of these. Since it may be a wrong
 // declaration too, there is a warning.
 func (g *Guest) ownsAttribute(d *declaration, name, value string) bool {
-	want := "True or False"
 	switch key := optionKey(name); {
 	case d.handlerOptions()[key] == nil:
 		return false
 	case key == "calls": // the shim has checked it
 		return true
 	case key == "invariant":
-		want = "a public method without parameters that asserts or returns a boolean"
+		if d.invariantIsMember = value == "true"; d.invariantIsMember {
+			return false
+		}
+		g.ignoreInvariant(d, "it is not a public method without parameters that asserts or returns a boolean")
+		return true
 	case value == "True" || value == "False":
 		return false
 	}
-	g.Warnings = append(g.Warnings, fmt.Sprintf("%s: %s declares nothing, since it is not %s", d.name, name, want))
+	g.Warnings = append(g.Warnings, fmt.Sprintf("%s: %s declares nothing, since it is not True or False", d.name, name))
 	return true
 }
 
@@ -82,28 +84,9 @@ func (d *declaration) method(ctx context.Context) string {
 	}))
 }
 
-// evaluate is the job's invariant.
-func (g *Guest) evaluate(ctx context.Context, d *declaration, on *picklock.Machine) error {
-	c, err := g.callApplication(ctx, d, on, "invariant")
-	if c == nil {
-		return err
-	}
-	g.mutex.Lock()
-	defer g.mutex.Unlock()
-	switch {
-	case c.raised != nil:
-		return c.raised
-	case c.accesses > 0:
-		c.handle.machine.refuse("the invariant has returned before the store answered it: await each access", "")
-	case errors.Is(err, errBusy):
-		return errors.New("it returned false")
-	}
-	return err
-}
-
 // access performs one access to the store.
 func (m *machine) access(a *action) {
-	if m.kind != jobKind {
+	if m.declaration == nil || m.declaration.kind != jobKind {
 		m.refuse("only a job has a store: remove it from the leader loop", a.detail)
 		return
 	}

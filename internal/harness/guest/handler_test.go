@@ -103,7 +103,7 @@ func TestWrongHandlerDeclarations(t *testing.T) {
 		{"set.py", timedJob + "calls = {('run',)}", "calls is not a list"},
 		{"missing.py", timedJob + "calls = [('pay', 'a')]", "calls names 'pay': define a method"},
 		{"arity.py", timedJob + "calls = [('run', 'a')]", "cannot call run('a'): too many"},
-		{"invariant.py", timedJob + "def invariant(self, m): pass", "cannot call invariant(): missing"},
+		{"invariant.py", timedJob + "concurrent = True\n  def invariant(self, m): pass", "cannot call invariant(): missing"},
 		{"fenced.py", timedJob + "fenced = True", "fenced and has no invariant"},
 		{"typo.py", timedJob + "concurent = True", `did you mean "concurrent"`},
 		{"flat.mjs", node + "calls: ['pay', 'a']}", "want an entry point and its inputs"},

@@ -55,7 +55,9 @@ func (m *machine) application(d *declaration) (_ *handle, err error) {
 func (m *machine) newApplication(d *declaration) (*handle, error) {
 	m.guest.enforce(d)
 	m.guest.mutex.Lock()
-	m.kind = d.kind
+	if m.declaration = d; m.guest.observes {
+		m.stepLocked(newEvent("observe", 0))
+	}
 	m.guest.mutex.Unlock()
 	h := &handle{machine: m}
 	members, err := h.construct("new"+string(d.kind), d.name, m.on)
@@ -66,10 +68,18 @@ func (m *machine) newApplication(d *declaration) (*handle, error) {
 		m.refuse(err.Error(), "")
 		return nil, err
 	}
+	m.dataSink().Constructed(declared.Application{Changes: m.fileChanges, IgnoredInvariant: d.ignoredInvariant})
 	m.guest.mutex.Lock()
 	defer m.guest.mutex.Unlock()
 	m.isApplication, h.shared = true, d.job.Concurrent
+	m.files.markConstructed()
 	return h, nil
+}
+
+func (m *machine) fileChanges() []declared.FileChange {
+	m.guest.mutex.Lock()
+	defer m.guest.mutex.Unlock()
+	return m.files.changes()
 }
 
 // contextOf says for which call, and from where, an action enters a stand-in. Only the guest knows whether a

@@ -35,6 +35,8 @@ type Launch struct {
 	Path        string       // of the user's file
 	Scratch     string       // the directory that a confined guest may write
 	Confinement *Confinement // nil until a guest has read the file's options
+	// OwnInvariants says, by the name of a job, why its member invariant is not the option.
+	OwnInvariants map[string]string
 }
 
 // language is all that the host knows about one.

@@ -44,9 +44,13 @@ type machine struct {
 	works         map[int64]context.CancelFunc // that are under way
 	workFailed    bool                         // the scenario has had one fail
 
-	kind         kind // of its application
+	declaration  *declaration // of its application
 	constructed  *handle
 	constructing chan struct{} // guards constructed; unlike a mutex, it lets simulated time pass
+
+	files      privateFiles
+	evaluation declared.Evaluation // the latest
+	evaluating int64               // the number of its call, while that runs
 
 	errors declared.ErrorSink
 	idling idling
@@ -70,6 +74,7 @@ func (g *Guest) machine(on *picklock.Machine) *machine {
 	g.machines = slices.DeleteFunc(g.machines, func(m *machine) bool {
 		ended := m.ended.Load()
 		if ended {
+			m.files.end()
 			_, _ = g.process.step(stamp{machine: m.id}, newEvent("end", 0)) // an error comes again in the next step
 		}
 		return ended
@@ -164,6 +169,7 @@ func (m *machine) stepLocked(e event) []action {
 	if !changesNothing(e, actions) {
 		m.changes++
 	}
+	m.observe(e, actions)
 	for i := 0; i < len(actions) && !m.exited.Load(); i++ {
 		m.perform(&actions[i], now)
 	}
@@ -203,6 +209,10 @@ func (m *machine) perform(a *action, now time.Time) {
 		m.work(a)
 	case "access":
 		m.access(a)
+	case "file":
+		m.files.note(a.word, a.text)
+	case "value":
+		m.refuse("the invariant returned a value of type "+a.text+": assert, or return a boolean", "")
 	case "leave":
 		m.leave(a.id)
 	case "duty":

@@ -54,8 +54,8 @@ type action struct {
 var shapes = map[string]string{
 	"lock": "it", "declare": "itd", "attribute": "itd", "source": "it", "described": "i", "latest": "i",
 	"from": "itd", "dial": "itn", "write": "intd", "keepalive": "in", "close": "i", "unmatched": "itd",
-	"parameter": "it",
-	"backoff":   "i", "point": "it", "return": "iwt", "until": "in", "token": "in", "lost": "i",
+	"parameter": "it", "file": "iwt", "read": "iwt", "called": "i", "value": "it",
+	"backoff": "i", "point": "it", "return": "iwt", "until": "in", "token": "in", "lost": "i",
 	"job": "it", "leader": "it", "work": "ind", "leave": "i", "duty": "id", "access": "inwtved",
 	"log": "it", "raised": "itd", "abort": "iwtd", "refuse": "itd", "idle": "i",
 }

@@ -44,17 +44,7 @@ func (g *Guest) Sample() (Sample, error) {
 func (g *Guest) sample() (Sample, error) {
 	sample := Sample{}
 	for i, lock := range g.Locks {
-		text := fmt.Sprintf("name: sample\nclients: 2\nprogram:\n  others: %s\nheal: 0s\nuntil: 3 leases\n",
-			samplePrograms[g.declarations[i].kind])
-		s, err := scenarios.ParseFor("sample.yaml", []byte(text), lock.Entry, lock.Description.Servers,
-			lock.Description.Lease)
-		if err != nil {
-			return nil, err
-		}
-		outcome, err := runner.Run(new(testing.T), runner.Setup{
-			Scenario: s, Implementation: lock.Entry.Name, Locks: (*runner.Locks)(nil).With(lock.Entry), Seed: 1,
-			WorkloadOnly: true,
-		})
+		outcome, err := g.sampleRun(i)
 		if err != nil {
 			return nil, err
 		}
@@ -64,6 +54,21 @@ func (g *Guest) sample() (Sample, error) {
 		}
 	}
 	return sample, nil
+}
+
+func (g *Guest) sampleRun(i int) (*runner.Outcome, error) {
+	lock := g.Locks[i]
+	text := fmt.Sprintf("name: sample\nclients: 2\nprogram:\n  others: %s\nheal: 0s\nuntil: 3 leases\n",
+		samplePrograms[g.declarations[i].kind])
+	s, err := scenarios.ParseFor("sample.yaml", []byte(text), lock.Entry, lock.Description.Servers,
+		lock.Description.Lease)
+	if err != nil {
+		return nil, err
+	}
+	return runner.Run(new(testing.T), runner.Setup{
+		Scenario: s, Implementation: lock.Entry.Name, Locks: (*runner.Locks)(nil).With(lock.Entry), Seed: 1,
+		WorkloadOnly: true,
+	})
 }
 
 // Covers reports whether this sample completes all runs that the shared one does. A package may not survive being

@@ -64,7 +64,9 @@ function list(exports) {
       if (option === 'invariant' && value && typeof value !== 'function') {
         refusal(`${name}: invariant is not a function: want one that takes m, and asserts or returns a boolean`, '');
       }
-      machine.send(`declare 0 ${encode(option)} ${encode(optionText(option, value))}`);
+      // The export invariant may be the application's own. An option is not.
+      const isExport = option === 'invariant' && !(option in { ...exports.options, ...exports[name] });
+      machine.send(`${isExport ? 'attribute' : 'declare'} 0 ${encode(option)} ${encode(optionText(option, value))}`);
     }
   }
   sendSources();

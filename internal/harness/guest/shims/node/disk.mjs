@@ -3,6 +3,7 @@
 import fs from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { encode } from './host.mjs';
 import { local, machine } from './machine.mjs';
 
 /** Is empty on each new machine. For a lock, only this is private. */
@@ -48,6 +49,17 @@ class Disk {
   hasCopies = false;
   /** @type {Map<unknown, number>} On the machine's clock, in seconds. */
   modified = new Map();
+  /** @type {Map<unknown, string>} The file behind each descriptor. */
+  opened = new Map();
+
+  /**
+   * Sends the action "file". The host follows only the files of jobs and leader loops.
+   * @param {'root' | 'removed' | 'database'} what
+   * @param {string} name
+   */
+  report(what, name) {
+    if (!this.scope) machine.send(`file 0 ${what} ${encode(name)}`);
+  }
 
   shows(/** @type {string} */ name) {
     return !this.removed.some((directory) => isBelow(name, directory));
@@ -123,7 +135,10 @@ class Disk {
       const copy = this.#copy(name);
       const real = this.shows(name) ? entryAt(name) : undefined;
       if (real?.isDirectory()) for (const entry of fs.readdirSync(name)) this.move(join(name, entry));
-      if (real) this.removed.push(name);
+      if (real) {
+        this.removed.push(name);
+        this.report('removed', name);
+      }
       return copy;
     });
   }
@@ -151,6 +166,7 @@ export const disk = local(() => new Disk());
 /** Makes all files of the running machine private. */
 export function isolate() {
   disk().scope = '';
+  disk().report('root', disk().root);
 }
 
 /**

@@ -1,4 +1,5 @@
 // Reads the host's events and applies them to machines.
+import * as callCount from './callcount.mjs';
 import * as calls from './calls.mjs';
 import * as declarations from './declarations.mjs';
 import * as disk from './disk.mjs';
@@ -51,6 +52,9 @@ function nextEvent() {
       return host.send(`latest ${Math.max(0, ...[...machine.timers].map((t) => t.at).filter((at) => at <= id))}`);
     case 'locate':
       return (machine.locates = true);
+    case 'observe':
+      machine.observes = true;
+      return callCount.start();
     case 'describe':
       return declarations.describe();
     case 'sources':

@@ -1,15 +1,16 @@
 // The entry points and the invariant of a job.
+import { wasCalled } from './callcount.mjs';
 import { isDefect, report, textOf } from './errors.mjs';
-import { purpose } from './machine.mjs';
+import { encode } from './host.mjs';
+import { machine, purpose } from './machine.mjs';
+import { reportingReads } from './reads.mjs';
 import { refusal, stackOf } from './stacks.mjs';
 
 /** @param {() => unknown} invariant */
 async function holds(invariant) {
   try {
     const result = await invariant();
-    if (result !== undefined && typeof result !== 'boolean') {
-      refusal(`the invariant returned a value of type ${typeof result}: assert, or return a boolean`, '');
-    }
+    if (result !== undefined && typeof result !== 'boolean') machine.send(`value 0 ${encode(typeof result)}`);
     return result !== false;
   } catch (/** @type {any} */ error) {
     // The values that node:assert has compared come after the first line.
@@ -18,6 +19,28 @@ async function holds(invariant) {
     report(purpose.getStore() ?? 0, error);
     return false;
   }
+}
+
+/**
+ * @param {Function | undefined} invariant
+ * @param {unknown[]} args
+ */
+function evaluate(invariant, ...args) {
+  try {
+    return invariant?.(...args);
+  } finally {
+    if (invariant && machine.observes) wasCalled(invariant); // so that this call does not count as the job's
+  }
+}
+
+/**
+ * Tells the host if a call of the job uses the invariant.
+ * @param {(call: {signal: AbortSignal}) => Promise<void>} call
+ * @param {Function} invariant
+ */
+function observed(call, invariant) {
+  return (/** @type {{signal: AbortSignal}} */ options) =>
+    call(options).finally(() => wasCalled(invariant) && machine.send('called 0'));
 }
 
 /**
@@ -40,12 +63,13 @@ export function methodsOf(application, { calls = [], invariant }, m) {
   }
   /** @param {[string, ...unknown[]]} call */
   function method([name, ...inputs]) {
-    return async (/** @type {{signal: AbortSignal}} */ { signal }) => void (await entry(name)(...inputs, { signal }));
+    const call = async (/** @type {{signal: AbortSignal}} */ { signal }) => void (await entry(name)(...inputs, { signal }));
+    return machine.observes && invariant ? observed(call, invariant) : call;
   }
   return {
     run: method(['run']),
     lead: method(['run']),
-    invariant: () => holds(() => invariant?.(m, application)),
+    invariant: () => reportingReads(() => holds(() => evaluate(invariant, m, application))),
     ...Object.fromEntries(calls.map((call, index) => [`run:${index}`, method(call)])),
   };
 }

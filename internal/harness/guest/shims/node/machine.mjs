@@ -44,6 +44,8 @@ export class Machine {
   hasLoaded = false;
   /** The host wants to know who starts its timers. */
   locates = false;
+  /** The host wants to know whether its job calls its own invariant. */
+  observes = false;
   /** It runs a leader loop. */
   leads = false;
   /** Where the lock last called its client library. */

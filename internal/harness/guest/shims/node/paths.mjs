@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { disk, isCopy, textOf, translating, withRealFiles } from './disk.mjs';
 import { local, machine, patch } from './machine.mjs';
+import { noteRead } from './reads.mjs';
 
 const WRITES = fs.constants.O_WRONLY | fs.constants.O_RDWR | fs.constants.O_CREAT | fs.constants.O_TRUNC;
 const WRITING = /^[xs]?[wa][xs]?$|\+$/;
@@ -35,6 +36,7 @@ function translated(real, uses, follows = true) {
   const changed = uses.lastIndexOf('write');
   return (/** @type {any[]} */ ...args) => {
     if (translating) return real(...args);
+    if (uses[0] === 'read' || uses[0] === 'date') noteRead(args[0], uses.length > 1 ? 'contents' : 'entry', follows);
     return withRealFiles((own) => {
       const paths = uses.map((use, i) => own[use](args[i], follows));
       const result = real(...paths, ...args.slice(paths.length));
@@ -50,6 +52,7 @@ function opening(/** @type {(...args: any[]) => any} */ real) {
   return (/** @type {any[]} */ ...args) => {
     const flags = args[1]?.flag ?? args[1];
     const writes = typeof flags === 'string' ? WRITING.test(flags) : typeof flags === 'number' && flags & WRITES;
+    if (!writes && !translating) noteRead(args[0], 'contents');
     return (writes ? toWrite : toRead)(...args);
   };
 }
@@ -61,6 +64,7 @@ function opening(/** @type {(...args: any[]) => any} */ real) {
  */
 function list(path, options) {
   const own = disk();
+  noteRead(path, 'contents');
   const found = /** @type {string} */ (own.read(path));
   if (!isCopy(found)) return fs.readdirSync(found, options);
   const name = own.nameOf(path);
@@ -75,6 +79,18 @@ function list(path, options) {
   return [...new Map([...real, ...entriesOf(found)])].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
 }
 
+/**
+ * Wraps a function that reads a file which is open already.
+ * @param {Function} real
+ * @param {(receiver: any, first: unknown) => unknown} fileOf gives a path or a descriptor
+ */
+function reading(real, fileOf) {
+  return /** @this {unknown} */ function (/** @type {unknown[]} */ ...args) {
+    noteRead(fileOf(this, args[0]), 'contents');
+    return real.apply(this, args);
+  };
+}
+
 /** A descriptor that was opened for reading may be that of a real file, and can change its attributes all the same. */
 function installDescriptors() {
   /** @type {() => Map<number, string | false>} */
@@ -84,9 +100,11 @@ function installDescriptors() {
     openSync: opening((path, flags, mode) => {
       const descriptor = openSync(path, flags, mode);
       realFiles().set(descriptor, !isCopy(path) && !disk().scope && resolve(textOf(path)));
+      disk().opened.set(descriptor, isCopy(path) ? path.slice(disk().root.length) : resolve(textOf(path)));
       return descriptor;
     }),
   });
+  for (const name of ['readSync', 'readvSync']) patch(fs, { [name]: reading(functions[name], (_, descriptor) => descriptor) });
   for (const name of ['chmodSync', 'chownSync', 'utimesSync']) {
     const real = functions[`f${name}`];
     patch(fs, {
@@ -120,17 +138,45 @@ function installTemporaryDirectories() {
   patch(fs.promises, { mkdtempDisposable: async (/** @type {string} */ prefix) => disposable(prefix) });
 }
 
-/** The location of the machine's copy of a database, whose latest changes may be in the files beside it. */
-function privateDatabase(/** @type {unknown} */ location) {
+/**
+ * The location of the machine's copy of a database, whose latest changes may be in the files beside it, and its name.
+ * @param {unknown} location
+ * @returns {[unknown, string?]}
+ */
+function privateDatabase(location) {
   const text = location instanceof URL ? location.href : textOf(location);
   const [, encoded, query] = /^file:(?:\/\/[^/]*)?([^?#]*)(.*)/s.exec(text) ?? [];
   const path = encoded === undefined ? text : decodeURIComponent(encoded);
-  if (['', ':memory:'].includes(path) || /[?&]mode=memory/.test(query)) return location;
+  if (['', ':memory:'].includes(path) || /[?&]mode=memory/.test(query)) return [location];
   return withRealFiles((own) => {
-    for (const suffix of ['-wal', '-journal']) own.move(own.nameOf(path) + suffix);
+    const name = own.nameOf(path);
+    own.report('database', name);
+    for (const suffix of ['-wal', '-journal']) own.move(name + suffix);
     const copy = textOf(own.write(path));
-    return encoded === undefined ? copy : `file:${copy.replace(/[%?#]/g, encodeURIComponent)}${query}`;
+    return [encoded === undefined ? copy : `file:${copy.replace(/[%?#]/g, encodeURIComponent)}${query}`, name];
   });
+}
+
+/** @type {WeakMap<object, string>} The file of each database and statement. */
+const databases = new WeakMap();
+
+/**
+ * SQLite reads its file in native code, so each statement that returns rows counts as a read.
+ * @param {any} database the prototype
+ * @param {any} statement the prototype
+ */
+function installStatements(database, statement) {
+  const { prepare } = database;
+  patch(database, {
+    prepare(/** @type {unknown[]} */ ...args) {
+      const [prepared, file] = [prepare.apply(this, args), databases.get(this)];
+      if (file) databases.set(prepared, file);
+      return prepared;
+    },
+  });
+  for (const name of ['all', 'get', 'iterate'].filter((name) => name in statement)) {
+    patch(statement, { [name]: reading(statement[name], (receiver) => databases.get(receiver)) });
+  }
 }
 
 function installSQLite() {
@@ -138,9 +184,15 @@ function installSQLite() {
   const sqlite = process.getBuiltinModule?.('node:sqlite');
   for (const name of Object.keys(sqlite ?? {}).filter((name) => name.startsWith('Database'))) {
     sqlite[name] = new Proxy(sqlite[name], {
-      construct: (real, [location, ...rest], target) => Reflect.construct(real, [privateDatabase(location), ...rest], target),
+      construct(real, [location, ...rest], target) {
+        const [copy, file] = privateDatabase(location);
+        const database = Reflect.construct(real, [copy, ...rest], target);
+        if (file) databases.set(database, file);
+        return database;
+      },
     });
   }
+  if (sqlite) installStatements(sqlite.DatabaseSync.prototype, sqlite.StatementSync.prototype);
 }
 
 function chdir(/** @type {string} */ path) {

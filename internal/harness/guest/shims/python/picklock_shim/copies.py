@@ -11,6 +11,8 @@ import shutil
 import urllib.parse
 from typing import Any
 
+from . import host, scheduler
+
 DIRECTORY = "/picklock"
 """Is empty on each new machine. For a lock, only this is private."""
 
@@ -36,6 +38,9 @@ class Disk:
         self.modified: dict[str, float] = {}  # on the machine's clock
         self.opened: dict[int, str] = {}  # the paths of descriptors
         self.cwd = self.real_cwd = FIRST_DIRECTORY
+        self.reports_reads = False  # while the invariant is evaluated
+        self.dbm_files: set[str] = set()
+        self.last_sqlite = ""  # the database that the latest connection has opened
         self._written = False
 
     def absolute(self, path: Any) -> str:
@@ -63,6 +68,19 @@ class Disk:
                 step, links = "/", links + 1
             resolved = step
         return resolved
+
+    def resolved(self, path: Any, follow: bool = True) -> str:
+        """The name by which the host knows a file."""
+        return self._without_links(self.absolute(path), follow)
+
+    def note_read(self, path: Any, kind: str, follow: bool = True) -> None:
+        if self.reports_reads and isinstance(path, str | bytes | os.PathLike):
+            scheduler.machine.send(f"read 0 {kind} {host.encode(self.resolved(path, follow))}")
+
+    def report(self, what: str, name: str) -> None:
+        """Sends the action "file". The host follows only the files of jobs and leader loops."""
+        if self.scope == "/":
+            scheduler.machine.send(f"file 0 {what} {host.encode(name)}")
 
     def _shows(self, name: str) -> bool:
         return not (name + "/").startswith(tuple(self.removed))
@@ -98,6 +116,7 @@ class Disk:
                     self.move(os.path.join(name, entry))
             if self._shows(name) and os.path.lexists(name):
                 self.removed.append(name + "/")
+                self.report("removed", name)
         return copy
 
     def sqlite(self, path: Any, follow: bool = True) -> Any:
@@ -108,10 +127,20 @@ class Disk:
             if "mode=memory" in uri.query:
                 return path
             return f"file:{urllib.parse.quote(self.sqlite(urllib.parse.unquote(uri.path)), '/:')}?{uri.query}"
-        return path if text in ("", ":memory:") else self._with_companions(text, "-wal", "-journal")
+        if text in ("", ":memory:"):
+            return path
+        if self.scope == "/":
+            self.last_sqlite = self.resolved(text)
+            self.report("database", self.last_sqlite)
+        return self._with_companions(text, "-wal", "-journal")
 
     def dbm(self, path: Any, follow: bool = True) -> Any:
-        return self._with_companions(os.fsdecode(path), ".db", ".dir", ".pag")
+        text, suffixes = os.fsdecode(path), (".db", ".dir", ".pag")
+        for suffix in ("", *suffixes):
+            self.dbm_files.add(name := self.resolved(text + suffix))
+            self.report("database", name)
+            self.note_read(name, "contents")
+        return self._with_companions(text, *suffixes)
 
     def _with_companions(self, path: str, *suffixes: str) -> Any:
         for suffix in suffixes:

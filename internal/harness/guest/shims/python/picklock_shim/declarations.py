@@ -86,6 +86,8 @@ def _list_options(kind: str, cls: type) -> None:
         elif option == "writable" and isinstance(value, str | os.PathLike | list | tuple | set):
             paths = [value] if isinstance(value, str | os.PathLike) else list(value)
             send(f"declare 0 {host.encode(option)} {host.encode(json.dumps(paths, default=str))}")
+        elif kind == "job" and option == "invariant" and callable(value):
+            continue  # see handlers.declare
         elif option[0].islower() and not hasattr(type(value), "__get__") and (kind == "lock" or value is not None):
             text = repr(_milliseconds(value) if option in _IN_SECONDS[kind] else value)
             send(f"attribute 0 {host.encode(option)} {host.encode(text)}")

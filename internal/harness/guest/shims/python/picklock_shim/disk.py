@@ -26,7 +26,37 @@ _chdir, _RealFileIO = os.chdir, io.FileIO
 
 def isolate() -> None:
     """Makes all files of the running machine private."""
-    _disks.of(scheduler.machine).scope = "/"
+    disk = _disks.of(scheduler.machine)
+    disk.scope = "/"
+    disk.report("root", disk.root)
+
+
+@contextlib.contextmanager
+def reporting_reads() -> Iterator[None]:
+    """Tells the host which files the running machine reads meanwhile, and which it has open for reading."""
+    with _real_files() as disk:
+        disk.reports_reads = True
+        readable = (name for descriptor, name in disk.opened.items() if _can_read(descriptor, disk.read(name)))
+        for name in sorted({*readable, *disk.dbm_files}):
+            disk.note_read(name, "open")
+    try:
+        yield
+    finally:
+        disk.reports_reads = False
+
+
+def _can_read(descriptor: int, place: str) -> bool:
+    try:
+        is_readable = fcntl.fcntl(descriptor, fcntl.F_GETFL) & os.O_ACCMODE != os.O_WRONLY
+        return is_readable and os.path.samestat(os.fstat(descriptor), os.stat(place))
+    except OSError:  # it has been closed
+        return False
+
+
+def _note_read(path: Any, kind: str) -> None:
+    if _disks.of(scheduler.machine).reports_reads and not _translating:
+        with _real_files() as disk:
+            disk.note_read(path, kind)
 
 
 def discard() -> None:
@@ -87,6 +117,8 @@ def _translated(real: Callable[..., Any], *uses: Callable[..., Any], follow: boo
         with _real_files() as disk:
             follows = options.get("follow_symlinks", follow)
             paths = [use(disk, path, follows) for use, path in zip(uses, given, strict=False)]
+            if given and not changes:
+                disk.note_read(given[0], "entry", follows)
             result = real(*paths, *given[len(paths) :], **options)
             if changes:
                 disk.modified[str(paths[-1])] = time.time()
@@ -161,6 +193,7 @@ def _merged(real: Callable[[Any], Any], present: Callable[[Any, list[str]], Any]
         if not _translating:
             with _real_files() as disk:
                 path = disk.opened.get(path, path) if isinstance(path, int) else path
+                disk.note_read(path, "contents")
                 if disk.read(path) is not path:
                     return present(path, disk.entries(path))
         return real(path)
@@ -185,10 +218,26 @@ def _opening(real: Callable[..., int]) -> Callable[..., int]:
     to_read, to_write = _translated(real, Disk.read), _translated(real, Disk.write)
 
     def function(path: Any, flags: int, mode: int = 0o777, *, dir_fd: int | None = None) -> int:
+        if flags & os.O_ACCMODE != os.O_WRONLY:
+            _note_read(_below(dir_fd, path), "contents")
         descriptor: int = (to_write if flags & _WRITES else to_read)(path, flags, mode, dir_fd=dir_fd)
         disk = _disks.of(scheduler.machine)
         disk.opened[descriptor] = disk.absolute(_below(dir_fd, path))
         return descriptor
+
+    return function
+
+
+def _tracing(connect: Callable[..., Any]) -> Callable[..., Any]:
+    """SQLite reads its file in native code, so each statement counts as a read."""
+
+    def function(*args: Any, **options: Any) -> Any:
+        disk = _disks.of(scheduler.machine)
+        disk.last_sqlite = ""
+        connection = connect(*args, **options)
+        if name := disk.last_sqlite:
+            connection.set_trace_callback(lambda _: _note_read(name, "contents"))
+        return connection
 
     return function
 
@@ -260,7 +309,8 @@ def install() -> None:
     for module, name, use in databases:
         with contextlib.suppress(ImportError):
             real = getattr(importlib.import_module(module), name)
-            replacements[id(real)] = _translated(real, use)
+            function = _translated(real, use)
+            replacements[id(real)] = _tracing(function) if use is Disk.sqlite else function
     _rebind(replacements | {id(real_open): open_file, id(io.FileIO): FileIO})
     patch(fcntl, flock=_waiting(fcntl.flock))
     os.putenv("SQLITE_TMPDIR", copies.SCRATCH)  # for large sorts

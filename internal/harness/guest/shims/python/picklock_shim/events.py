@@ -80,6 +80,8 @@ def _next_event() -> None:
             machine.preemptible = True
         case "locate":
             machine.locates = True
+        case "observe":
+            machine.observes = True
         case "tick":
             machine.ticked = machine.monotonic
         case "call":

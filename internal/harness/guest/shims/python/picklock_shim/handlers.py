@@ -32,26 +32,48 @@ def calls_of(cls: type) -> list[Sequence[Any]]:
     return list(calls)
 
 
-def _check_method(cls: type, name: str, *arguments: object) -> None:
+def _why_uncallable(cls: type, name: str, *arguments: object) -> str:
+    if isinstance(getattr(cls, name, None), property):
+        return f"{name} is a property: make it a method"
     if not callable(getattr(cls, name, None)):
-        stacks.refuse(f"{cls.__name__}: calls names {name!r}: define a method of that name")
+        return f"calls names {name!r}: define a method of that name"
     if inspect.isfunction(method := inspect.getattr_static(cls, name, None)):
         try:
             inspect.signature(method, follow_wrapped=False).bind(cls, *arguments)
         except TypeError as error:
-            stacks.refuse(f"{cls.__name__}: cannot call {name}({', '.join(map(repr, arguments))}): {error}")
+            return f"cannot call {name}({', '.join(map(repr, arguments))}): {error}"
+    return ""
 
 
 def declare(cls: type) -> None:
     if calls := calls_of(cls):
         for call in calls:
-            _check_method(cls, *call)
+            if why := _why_uncallable(cls, *call):
+                stacks.refuse(f"{cls.__name__}: {why}")
         scheduler.machine.send(f"declare 0 {host.encode('calls')} {host.encode(json.dumps(calls))}")
-    if callable(getattr(cls, "invariant", None)):
-        _check_method(cls, "invariant")
-        scheduler.machine.send(f"declare 0 {host.encode('invariant')} {host.encode('true')}")
-    elif isinstance(getattr(cls, "invariant", None), property):
-        stacks.refuse(f"{cls.__name__}: invariant is a property: make it a method")
+    member = getattr(cls, "invariant", None)
+    if callable(member) or isinstance(member, property):
+        why = _why_uncallable(cls, "invariant")
+        if why and (calls or any(getattr(cls, option, None) is True for option in ("concurrent", "fenced"))):
+            stacks.refuse(f"{cls.__name__}: {why}")  # a handler means the option
+        scheduler.machine.send(f"attribute 0 {host.encode('invariant')} {host.encode(why or 'true')}")
+
+
+class _Observed:
+    """Stands in for a member of a class, and reports each use of it."""
+
+    def __init__(self, member: Any) -> None:
+        self._member = member
+
+    def __get__(self, instance: object, owner: type) -> object:
+        scheduler.machine.send("called 0")
+        bind = getattr(type(self._member), "__get__", None)
+        return bind(self._member, instance, owner) if bind else self._member
+
+
+def observe_invariant(cls: Any) -> None:
+    """Each machine has loaded its own class, so no other is affected."""
+    cls.invariant = _Observed(inspect.getattr_static(cls, "invariant"))
 
 
 def holds(call: Call, invariant: Callable[[], object]) -> bool:
@@ -64,5 +86,5 @@ def holds(call: Call, invariant: Callable[[], object]) -> bool:
         stacks.raised(call.number, error)
         return False
     if result is not None and not isinstance(result, bool):
-        stacks.refuse(f"the invariant returned a value of type {type(result).__name__}: assert, or return a bool")
+        scheduler.machine.send(f"value 0 {host.encode(type(result).__name__)}")
     return result is not False

@@ -131,6 +131,8 @@ class Handle(calls.Handle):
     def _construct(self, call: Call, name: str, on: calls.Machine) -> None:
         disk.isolate()
         cls = getattr(modules.main(), name)
+        if scheduler.machine.observes:
+            handlers.observe_invariant(cls)
         self._calls = self._declared_calls(cls) or [("run",)]
         self._are_async = [inspect.iscoroutinefunction(getattr(cls, entry)) for entry, *_ in self._calls]
         stops = getattr(cls, "stops", False) is True
@@ -146,7 +148,9 @@ class Handle(calls.Handle):
 
     def _invoke(self, call: Call) -> None:
         if call.method == "invariant":
-            call.finish("ok" if handlers.holds(call, lambda: self._evaluate(call)) else "busy")
+            with disk.reporting_reads():
+                holds = handlers.holds(call, lambda: self._evaluate(call))
+            call.finish("ok" if holds else "busy")
             return
         index = int(call.index or 0)
         entry, *inputs = self._calls[index]

@@ -50,7 +50,7 @@ class Machine:
         self.entropy = random.Random(seed)
         self.random = random.Random(seed + 1)  # apart, so that random.seed leaves os.urandom alone
         self.monotonic = self.wall = self.ticked = 0
-        self.ended = self.preemptible = self.locates = False
+        self.ended = self.preemptible = self.locates = self.observes = False
         self.servers: list[tuple[str, int]] = []
         self.tasks: list[Task] = []
         self.locals: dict[object, Any] = {}  # see Local

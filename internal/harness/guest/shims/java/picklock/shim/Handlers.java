@@ -5,9 +5,14 @@ import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import picklock.Handler;
 import picklock.Options;
+import picklock.shim.classfile.ClassFile;
+import picklock.shim.classfile.ConstantPool;
+import picklock.shim.classfile.Instruction;
+import picklock.shim.classfile.Reference;
 
 /** The calls and the invariant that a job can declare. */
 final class Handlers {
@@ -49,11 +54,32 @@ final class Handlers {
         }
         Method invariant = method(c, INVARIANT);
         if (invariant != null && List.of(void.class, boolean.class, Boolean.class).contains(invariant.getReturnType())) {
-            Host.send("declare 0 " + Host.encode(INVARIANT) + " " + Host.encode("true"));
-        } else if (Stream.<Class<?>>iterate(c, of -> of != Object.class, Class::getSuperclass)
-                .flatMap(of -> Stream.of(of.getDeclaredMethods())).anyMatch(m -> m.getName().equals(INVARIANT))) {
+            Host.send("attribute 0 " + Host.encode(INVARIANT) + " " + Host.encode("true"));
+        } else if (lineage(c).flatMap(of -> Stream.of(of.getDeclaredMethods())).anyMatch(m -> m.getName().equals(INVARIANT))) {
             Host.send("attribute 0 " + Host.encode(INVARIANT) + " " + Host.encode("a helper"));
         }
+    }
+
+    private static Stream<Class<?>> lineage(Class<?> c) {
+        return Stream.iterate(c, of -> of != Object.class, Class::getSuperclass);
+    }
+
+    /** Whether the code of a job, of its superclasses or of the classes nested in them refers to its invariant. */
+    static boolean callsInvariant(Class<?> c) {
+        List<Reference> targets = lineage(c).map(of -> of.getName().replace('.', '/'))
+                .flatMap(owner -> Stream.of("()V", "()Z", "()Ljava/lang/Boolean;")
+                        .map(descriptor -> new Reference(owner, INVARIANT, descriptor)))
+                .toList();
+        return lineage(c).flatMap(of -> Stream.of(of.getNestMembers())).distinct()
+                .map(of -> ClassPath.read(ClassPath.find(of.getName().replace('.', '/')))).filter(Objects::nonNull)
+                .flatMap(Handlers::references).anyMatch(targets::contains);
+    }
+
+    /** The methods that a class calls or has handles of. An invariant that calls that of its superclass is left out. */
+    private static Stream<Reference> references(ClassFile c) {
+        Stream<Reference> calls = c.methods.stream().filter(m -> m.hasCode() && !m.name().equals(INVARIANT))
+                .flatMap(m -> Stream.of(m.code().instructions())).filter(Instruction::isCall).map(Instruction::reference);
+        return Stream.concat(calls, c.pool.indexesOf(ConstantPool.METHOD_HANDLE).stream().map(c.pool::targetOfHandle));
     }
 
     static void call(Object job, int index) throws ReflectiveOperationException {

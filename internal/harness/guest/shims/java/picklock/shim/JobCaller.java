@@ -34,6 +34,9 @@ final class JobCaller extends Caller implements JobMachine {
     @Override
     String construct(Class<?> c) throws ReflectiveOperationException {
         node.concurrent = Handlers.isConcurrent(c);
+        if (node.observes && Handlers.callsInvariant(c)) {
+            node.send("called 0");
+        }
         subject = Declarations.constructor(c).newInstance(this);
         return "";
     }

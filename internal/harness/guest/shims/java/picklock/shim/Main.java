@@ -56,6 +56,7 @@ public final class Main {
             case "data", "closed" -> node.connections.get((int) id).deliver(verb, fields[0]);
             case "preempt" -> node.preemptible = true;
             case "locate" -> node.locatesTimers = true;
+            case "observe" -> node.observes = true;
             case "tick" -> node.ticked = node.monotonic;
             case "new" -> node.callers.put(Long.toString(id), new Caller(id, fields));
             case "newjob", "newleader" -> node.callers.put(Long.toString(id), new JobCaller(id, fields));

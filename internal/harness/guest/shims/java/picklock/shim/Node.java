@@ -44,6 +44,7 @@ final class Node {
     boolean preemptible;
     boolean concurrent;
     boolean locatesTimers;
+    boolean observes;
 
     /** Whether it runs a job or a leader loop, how often that has entered its work, and the results that have come. */
     boolean isApplication;
