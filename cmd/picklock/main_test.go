@@ -165,7 +165,7 @@ func hostile(ts *testscript.TestScript, neg bool, args []string) {
 	name := filepath.Join("<script>alert(1)<", "script>\x1b[31m\"'\n::error::x%0A.yaml")
 	text := `name: hostile
 about: "<script>alert(1)</script>\x1b[31m"
-lock: {name: "<script>alert(1)</script>\x1b[31m\n::error::x ::error::y\n../../x\"'", lease: 200ms}
+lock: {name: "<script>alert(1)</script>\x1b[31m\n::error::x ::error::y ##[error]z\n../../x\"'", lease: 200ms}
 clients: 3
 program:
   c1: [lock, work 1s, unlock]

@@ -2,6 +2,7 @@ package visible
 
 import (
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
@@ -10,7 +11,9 @@ import (
 
 // Text renders a text so that nothing in it acts: control characters, with which a terminal can be painted over, marks
 // that turn the direction of writing, and bytes that are no text are written as their numbers. Line ends and tabs stay.
+// So is the start of a command to a build server.
 func Text(text string) string {
+	text = disarm(text, `\x23`)
 	if strings.IndexFunc(text, acts) < 0 && utf8.ValidString(text) {
 		return text
 	}
@@ -29,6 +32,20 @@ func Text(text string) string {
 	}
 	return b.String()
 }
+
+// logCommand starts a command to a build server wherever it stands in a line, as in ##[error] or ##vso[task.complete].
+var logCommand = regexp.MustCompile(`##[a-z]*\[`)
+
+// disarm replaces the second character of each such command.
+func disarm(text, escape string) string {
+	if !strings.Contains(text, "##") {
+		return text
+	}
+	return logCommand.ReplaceAllStringFunc(text, func(command string) string { return "#" + escape + command[2:] })
+}
+
+// JSON returns a JSON text with the same value, in which a build server finds no command.
+func JSON(text string) string { return disarm(text, `\u0023`) }
 
 // Line is Text for what must stay one line. A line that begins with two colons is a command in the log of a build, so
 // the first of them is written as its number.

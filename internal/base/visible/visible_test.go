@@ -1,6 +1,7 @@
 package visible
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -9,6 +10,17 @@ import (
 
 	_ "github.com/picklock-dev/picklock/internal/dev/seeded"
 )
+
+func TestCommandsToBuildServersAreDisarmed(t *testing.T) {
+	const text = "a ##[error]x ###vso[task.complete] ## [1] ##teamcity[b]"
+	if got := Line(text); logCommand.MatchString(got) || !strings.Contains(got, "[error]x") || !strings.Contains(got, "## [1]") {
+		t.Errorf("got %s", got)
+	}
+	var value string
+	if got := JSON(`"` + text + `"`); logCommand.MatchString(got) || json.Unmarshal([]byte(got), &value) != nil || value != text {
+		t.Errorf("got %s, which is %q", got, value)
+	}
+}
 
 // TestAnything checks that nothing that acts is left of any text, and that a rendered text stays as it is.
 func TestAnything(t *testing.T) {
