@@ -22,3 +22,19 @@ func TestListHasTheWholeSuite(t *testing.T) {
 		}
 	}
 }
+
+// Building all suites takes far longer than reading one file, and only a name can be that of a scenario in them.
+func TestRefusingAFileBuildsNoSuite(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "crowd.yaml")
+	load := func(clients string, valid bool) float64 {
+		write(t, file, "name: crowd\nclients: "+clients+"\nprogram: {others: [lock, unlock]}\n")
+		return testing.AllocsPerRun(1, func() {
+			if _, err := new(lockSource).loadScenario(file); (err == nil) != valid {
+				t.Errorf("with %s clients: %v", clients, err)
+			}
+		})
+	}
+	if refused, read := load("1001", false), load("2", true); refused > 10*read {
+		t.Errorf("refusing a file takes %v allocations, and reading one %v", refused, read)
+	}
+}

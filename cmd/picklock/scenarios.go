@@ -31,7 +31,8 @@ func (in *lockSource) loadScenario(word string) (*scenarios.Scenario, error) {
 	}
 	if in.pkg == nil {
 		scenario, err := scenarios.Load(word)
-		if err != nil && slices.ContainsFunc(wholeSuite(), func(s *scenarios.Scenario) bool { return s.Name == word }) {
+		named := func(s *scenarios.Scenario) bool { return s.Name == word }
+		if err != nil && !isFile(word) && slices.ContainsFunc(wholeSuite(), named) {
 			err = usage("%s is a scenario of the suite for user-supplied locks: name the lock's package or file with --in", word)
 		}
 		return scenario, err
