@@ -14,6 +14,8 @@ type Property struct {
 	Violated int              `json:"violated"`
 	Unknown  int              `json:"unknown"`
 	Skipped  int              `json:"skipped"` // not guaranteed by the lock
+	// Unchallenged counts those of Holds in which the property could not have been broken.
+	Unchallenged int `json:"unchallenged,omitempty"`
 	// GaveUp counts the unknown ones for which there was something to judge.
 	GaveUp int `json:"gave_up,omitempty"`
 	// Porcupine counts the histories that Porcupine decided.

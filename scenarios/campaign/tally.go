@@ -125,7 +125,11 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 		t.Marks[i] = min(t.Marks[i], 1)
 	}
 	for _, v := range outcome.Verdicts {
-		t.Properties = append(t.Properties, propertyOf(seed, v))
+		p := propertyOf(seed, v)
+		if tl := outcome.Timeline; p.Holds > 0 && tl != nil && !tl.Challenged(v.Property) {
+			p.Unchallenged = 1
+		}
+		t.Properties = append(t.Properties, p)
 	}
 	for _, f := range outcome.Mechanisms {
 		m := t.mechanism(tally.Mechanism{Number: f.Mechanism.Ref, Name: f.Mechanism.Name, First: tally.First{Seed: seed}})
@@ -199,6 +203,7 @@ func (t *Tally) join(next *Tally) {
 	for _, p := range next.Properties {
 		mine := t.property(p.Property)
 		mine.Holds += p.Holds
+		mine.Unchallenged += p.Unchallenged
 		mine.Violated += p.Violated
 		mine.Unknown += p.Unknown
 		mine.Skipped += p.Skipped

@@ -1,0 +1,89 @@
+package checker
+
+import (
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/subject"
+)
+
+// challenges has what a history must contain before a property can be broken in it. For example, a job whose calls
+// never meet keeps mutual exclusion even without a lock. A property has no entry if its own verdict is unknown in such
+// a history, as those of a lock are.
+var challenges = subject.Table[map[Property]func(*Timeline) bool]{
+	Job: map[Property]func(*Timeline) bool{
+		MutualExclusion:  (*Timeline).calledDuringWork,
+		GrantExclusivity: (*Timeline).followsLock,
+		ReleaseByOwner:   (*Timeline).outlivedItsLock,
+		Orphan:           (*Timeline).calledAfterReleaseWasDue,
+		Recovery:         (*Timeline).owedWorkAfterFault,
+		Invariant:        func(tl *Timeline) bool { return tl.hasFault() || tl.callsOverlap() },
+	},
+	Loop: map[Property]func(*Timeline) bool{
+		MutualExclusion: (*Timeline).callsOverlap,
+		OneLeader:       (*Timeline).callsOverlap,
+		Recovery:        (*Timeline).hasFault,
+	},
+}
+
+// Challenged reports whether a property that holds could have been broken in this history.
+func (tl *Timeline) Challenged(p Property) bool {
+	challenge := challenges.For(subject.Of(&tl.Header))[p]
+	return challenge == nil || challenge(tl)
+}
+
+func (tl *Timeline) hasFault() bool { return len(tl.faults) > 0 }
+
+func (tl *Timeline) callsOverlap() bool {
+	calls := tl.index.Calls()
+	for i := 1; i < len(calls); i++ {
+		if calls[i].Begin < calls[i-1].End {
+			return true
+		}
+	}
+	return false
+}
+
+// calledDuringWork reports whether a call wanted an input while another worked on it.
+func (tl *Timeline) calledDuringWork() bool {
+	return slices.ContainsFunc(tl.works(), func(w claim) bool {
+		return slices.ContainsFunc(tl.index.Calls(), func(c *keys.Call) bool {
+			return decidedAt(c) > w.start.position && tl.instantOf(c.Begin).before(w.end) && tl.inputsOf(c)&w.keys != 0
+		})
+	})
+}
+
+// outlivedItsLock reports whether another machine took a lock between the start of a call's work and its return.
+func (tl *Timeline) outlivedItsLock() bool {
+	return tl.followsLock() && slices.ContainsFunc(tl.index.Calls(), func(c *keys.Call) bool {
+		return c.Work != none && c.Returned && slices.ContainsFunc(tl.index.Between(c.Work, c.End), func(v *keys.Version) bool {
+			return v.Created && v.Request.Node != c.Node && (v.Call == nil || tl.inputsOf(v.Call)&tl.inputsOf(c) != 0)
+		})
+	})
+}
+
+// explainsSkips reports whether a call that a leaked lock keeps out can be told from one that has nothing to do.
+func (tl *Timeline) explainsSkips() bool { return !tl.Header.Job.MaySkip || tl.followsLock() }
+
+// calledAfterReleaseWasDue reports whether, without a fault, a call began when the lock of an earlier one had to be free.
+func (tl *Timeline) calledAfterReleaseWasDue() bool {
+	calls, firstFault := tl.index.Calls(), tl.firstObstruction()
+	return tl.recordedEffects() && tl.explainsSkips() && slices.ContainsFunc(calls, func(c *keys.Call) bool {
+		return c.Work != none && c.Returned && slices.ContainsFunc(calls, func(later *keys.Call) bool {
+			return later.Begin < firstFault && later.Time > tl.timeAt(c.End)+tl.releaseDue() &&
+				tl.inputsOf(later)&tl.inputsOf(c) != 0
+		})
+	})
+}
+
+// owedWorkAfterFault reports whether the history goes on after a fault until the job has to work again.
+func (tl *Timeline) owedWorkAfterFault() bool {
+	return tl.hasFault() && tl.explainsSkips() &&
+		tl.timeAt(len(tl.Events))-tl.timeAt(tl.faults[0]) >= tl.Header.Job.Every/markerPart
+}
+
+// releaseDue is how long after a call's return its lock may still refuse.
+func (tl *Timeline) releaseDue() time.Duration {
+	return max(tl.Header.Lease/releasePart, tl.Header.Job.Every)
+}
