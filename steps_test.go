@@ -181,6 +181,21 @@ func TestStepsAfterALongBaseRunAreReported(t *testing.T) {
 	}
 }
 
+func TestSurveyReportsACallThatOutlastsItsBaseRun(t *testing.T) {
+	for sleep, want := range map[time.Duration]bool{time.Second: false, time.Hour: true} {
+		job := picklock.Job{Lease: time.Second, Longest: time.Second / 10}
+		job.New = func(m *picklock.Machine) (func(context.Context) error, error) {
+			return func(ctx context.Context) error {
+				defer m.Clock().Sleep(sleep)
+				return m.Work(ctx)
+			}, nil
+		}
+		if survey := stepsOf(t, job).Survey; strings.Contains(survey, `"unfinished":`) != want {
+			t.Errorf("a sleep of %v after the work gives the survey %s", sleep, survey)
+		}
+	}
+}
+
 // A mark in the store keeps the experiment's rival out, whichever key is removed. Many keys are no obstacle.
 func TestSurveyReportsALockThatWasNotFound(t *testing.T) {
 	for _, marks := range []bool{false, true} {

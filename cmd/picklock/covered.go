@@ -6,16 +6,18 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/account"
 	"github.com/picklock-dev/picklock/internal/harness/covered"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// writeCoverage says what the applications of --in did, and what a pass did and did not check. Unless verbose, the
-// latter only counts the steps, and the overlaps that a job could not avoid.
-func (in *lockSource) writeCoverage(out io.Writer, rows []*campaign.Row, verbose bool) {
+// writeCoverage says what the applications of --in did, and what a pass did not check. Unless verbose, it only counts
+// what was checked: the steps, and the overlaps that a job could not avoid.
+func (in *lockSource) writeCoverage(out io.Writer, rows []*campaign.Row, decided decide.Result, verbose bool) {
 	describe := covered.Unavoidable
 	if verbose {
 		describe = covered.Lines
@@ -27,7 +29,7 @@ func (in *lockSource) writeCoverage(out io.Writer, rows []*campaign.Row, verbose
 			lines = account.Lines(&a, own, verbose)
 		}
 		if campaign.Conclude(own) == campaign.AsExpected {
-			lines = slices.Concat(lines, covered.Account(own), describe(own))
+			lines = slices.Concat(lines, covered.Account(own, decided.GapsOf(lock.Name)), describe(own))
 		}
 		if len(lines) == 0 {
 			continue
@@ -40,4 +42,45 @@ func (in *lockSource) writeCoverage(out io.Writer, rows []*campaign.Row, verbose
 			fmt.Fprintf(out, "\n  %s\n", strings.Join(table, "\n  "))
 		}
 	}
+}
+
+// writeCampaignGaps prints the gaps that belong to no lock.
+func writeCampaignGaps(out io.Writer, decided decide.Result) {
+	for _, g := range decided.Gaps {
+		if g.Lock == "" {
+			writeLine(out, "", g.Text)
+		}
+	}
+}
+
+// gapsOf gives the gaps the form of a result.
+func gapsOf(rows []*campaign.Row, gaps []decide.Gap) (all []ci.Gap) {
+	for _, g := range gaps {
+		own := ci.Gap{
+			Kind: string(g.Kind), Text: g.Text, Implementation: g.Lock, Blocking: g.Blocking, Properties: propertyNames(g.Properties),
+		}
+		for _, row := range g.Rows {
+			own.Rows = append(own.Rows, slices.Index(rows, row))
+		}
+		all = append(all, own)
+	}
+	return all
+}
+
+// checkedIn lists the properties that the rows have checked, for each lock of --in.
+func (in *lockSource) checkedIn(rows []*campaign.Row) (all []ci.Checked) {
+	for _, lock := range in.described() {
+		if own := decide.Of(rows, lock.Name); len(own) > 0 {
+			all = append(all, ci.Checked{Implementation: lock.Name, Properties: propertyNames(decide.GuaranteesOf(own).Checked)})
+		}
+	}
+	return all
+}
+
+func propertyNames(properties []checker.Property) []string {
+	names := []string{} // [] in JSON, and not null
+	for _, p := range properties {
+		names = append(names, string(p))
+	}
+	return names
 }

@@ -58,7 +58,8 @@ With a SCENARIO, seeds rotate through the scheduling strategies.
 Exit codes:
   0   no violation was found
   1   a violation was found
-  2   the lock was not exercised, or the search was interrupted`,
+  2   the lock was not exercised, the search was interrupted, or its budget
+      ended before the default seeds of the suite`,
 		Example: `  picklock hunt --in ./mylock
   picklock hunt dead-record --impl redis/getset
   picklock hunt late-release --in ./mylock --seeds 1-10000
@@ -120,7 +121,7 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	result := h.decide(rows)
+	result := h.decide(rows, len(args) > 0 || cmd.Flags().Changed("seeds"))
 	if h.flags.in.writeCrash(cmd.OutOrStdout(), result.Crash) {
 		return exit(exitViolation)
 	}
@@ -139,6 +140,9 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 			quantity.Plural(own, "seed"))}
 	}
 	writeNotFound(cmd.OutOrStdout(), c, rows, ran)
+	if len(rows) > 1 {
+		writeCampaignGaps(cmd.OutOrStdout(), result)
+	}
 	for _, line := range defects.Objections(result.Defects) {
 		fmt.Fprintln(cmd.OutOrStdout(), line)
 	}
@@ -147,10 +151,10 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 }
 
 // decide tolerates what the hunt is not for.
-func (h *huntCommand) decide(rows []*campaign.Row) decide.Result {
+func (h *huntCommand) decide(rows []*campaign.Row, ownSeeds bool) decide.Result {
 	o := decide.Options{
 		Locks: h.flags.in.described(), Besides: concludeBesides(h.flags.in.failedTests()),
-		Tolerate: []campaign.Kind{campaign.KindViolated, campaign.KindLeak},
+		Tolerate: []campaign.Kind{campaign.KindViolated, campaign.KindLeak}, OwnSeeds: ownSeeds,
 	}
 	if h.property != "" || h.mechanism != "" {
 		o.Tolerate = append(o.Tolerate, campaign.KindWarning)
@@ -236,7 +240,7 @@ func writeNotFound(out io.Writer, c *campaign.Campaign, rows []*campaign.Row, ra
 			}
 			if text := reason.Text; len(rows) == 1 {
 				besides = append(besides, text)
-			} else if reason.Conclusion != campaign.AsExpected {
+			} else if reason.Conclusion != campaign.AsExpected && reason.Kind != campaign.KindEndedEarly {
 				besides = append(besides, row.Scenario.Name+": "+text)
 			}
 		}

@@ -262,7 +262,7 @@ func TestInterrupt(t *testing.T) {
 		t.Errorf("the exit code is %d, want %d", code, exitUnknown)
 	}
 	want := regexp.MustCompile(`(?s)^RESULT[^\n]*\nas expected[^\n]*\n\n` +
-		`interrupted after [12]\d\d\d of 3000 seeds, nothing failed; resume with: picklock run --resume\n$`)
+		`interrupted after [12]\d\d\d of 3000 seeds, so the result is unknown; resume with: picklock run --resume\n$`)
 	if !want.Match(text) {
 		t.Errorf("it prints\n%s", text)
 	}
@@ -280,12 +280,12 @@ func TestInterruptAtOnce(t *testing.T) {
 	if code != exitUnknown || stderr.Len() > 0 {
 		t.Errorf("the exit code is %d, want %d; it says %q", code, exitUnknown, stderr.String())
 	}
-	want := regexp.MustCompile(`^interrupted after 0 of \d+ seeds, nothing failed; resume with: \S+ run --resume\n$`)
+	want := regexp.MustCompile(`^interrupted after 0 of \d+ seeds, so the result is unknown; resume with: \S+ run --resume\n$`)
 	if !want.MatchString(stdout.String()) {
 		t.Errorf("it prints\n%s", stdout.String())
 	}
 	for name, want := range map[string]string{
-		"junit.xml": `failures="0" errors="0"`, "result.json": `"failed": 0,`,
+		"junit.xml": `failures="0" errors="1"`, "result.json": `"failed": 0,`,
 	} {
 		if text := read(t, name); !strings.Contains(text, want) {
 			t.Errorf("%s does not say %q:\n%s", name, want, text)

@@ -60,6 +60,7 @@ func (r *reporter) merge(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	c.Baseline, c.Strict, c.Locks = r.baseline, r.strict, r.in.locks
+	r.ownSeeds = len(c.Seeds) > 0
 	others, complete := shardResults(journals)
 	rows, err := c.Judge(complete)
 	if err != nil {
@@ -83,7 +84,7 @@ func shardResults(journals []*campaign.Journal) (others []ci.Row, complete bool)
 			complete = false
 			continue
 		}
-		complete = complete && result.Complete && result.LeftOut == result.OutOfBudget()
+		complete = complete && result.Complete && result.LeftOut == result.OutOfBudget()+result.NotChecked()
 		for _, row := range result.Rows {
 			same := func(other ci.Row) bool {
 				return other.File == row.File && other.Implementation == row.Implementation && other.Passed == row.Passed

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/live"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -137,12 +138,12 @@ func (p *progress) speed(done int) int {
 }
 
 // row logs a finished row if all rows are wanted, or if it failed and no line for a defect has said so.
-func (p *progress) row(row *campaign.Row, all bool) {
+func (p *progress) row(row *campaign.Row, standing decide.Standing, all bool) {
 	unnamed := slices.ContainsFunc(row.Judgement.Reasons, func(r campaign.Reason) bool {
 		return r.Conclusion > campaign.Inconclusive && r.Kind != campaign.KindViolated
 	})
-	if p.columns == 0 && !row.Interrupted && (all || unnamed) {
+	if p.columns == 0 && !row.Interrupted && (all && !row.EndedEarly || unnamed) {
 		fmt.Fprintf(p.out, "%s %s: %s after %s in %.1fs\n", row.Scenario.Name, row.Implementation,
-			row.Judgement.Conclusion, quantity.Plural(row.Ran, "seed"), row.Elapsed.Seconds())
+			resultWord(row, standing), quantity.Plural(row.Ran, "seed"), row.Elapsed.Seconds())
 	}
 }

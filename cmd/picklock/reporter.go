@@ -30,6 +30,7 @@ type reporter struct {
 	newBaseline  string // file to write
 	shard        campaign.Shard
 	strict       []scenarios.Warning
+	ownSeeds     bool // the campaign does not have the default ones
 	verbose      bool
 	keeping      string
 	out          string // output directory

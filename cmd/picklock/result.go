@@ -34,7 +34,9 @@ func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, others []ci.Ro
 	if err := r.updateBaseline(rows); err != nil {
 		return err
 	}
-	decided := decide.Rows(new(testing.T), rows, decide.Options{Locks: r.in.described(), Besides: concludeBesides(others)})
+	options := r.deciding()
+	options.Besides = concludeBesides(others)
+	decided := decide.Rows(new(testing.T), rows, options)
 	violations, err := r.keepRuns(cmd, rows)
 	if err != nil {
 		return internal(err)
@@ -51,7 +53,7 @@ func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, others []ci.Ro
 		printed = true
 		writeDoubts(out, result)
 		r.writeDefects(out, rows, result, decided.Defects, examples)
-		r.writeText(cmd.Context(), out, rows, result, decided.Defects)
+		r.writeText(cmd.Context(), out, rows, result, decided)
 	}
 	if err := ci.Write(cmd.OutOrStdout(), r.formats, result, text); err != nil {
 		return internal(fmt.Errorf("--result-format %w", err))
@@ -59,18 +61,22 @@ func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, others []ci.Ro
 	if !printed { // JSON has only the first line of a crash's report
 		r.in.writeCrash(cmd.ErrOrStderr(), decided.Crash)
 	}
-	if err := r.keepResult(result); err != nil {
+	if err := r.keepResult(result, true); err != nil {
 		return err
 	}
 	return exit(result.ExitCode)
 }
 
-// keepResult writes the result to the folder of the campaign and brings the index up to date.
-func (r *reporter) keepResult(result *ci.Campaign) error {
+func (r *reporter) deciding() decide.Options {
+	return decide.Options{Locks: r.in.described(), OwnSeeds: r.ownSeeds}
+}
+
+// keepResult writes the result to the folder of the campaign, and brings the index up to date if asked to.
+func (r *reporter) keepResult(result *ci.Campaign, indexed bool) error {
 	err := disk.Replace(r.shard.Folder(r.out), disk.File{
 		Name: index.ResultFile, Write: func(w io.Writer) error { return ci.WriteJSON(w, result) },
 	})
-	if err == nil && result.Complete {
+	if err == nil && indexed {
 		err = index.Write(r.out)
 	}
 	if err != nil {
@@ -91,7 +97,8 @@ func (r *reporter) resultOf(
 		if !row.Shard.Whole() {
 			result.Shard = row.Shard.String()
 		}
-		own := r.in.rowOf(row, violations[row])
+		standing := r.deciding().Standing(row)
+		own := r.in.rowOf(row, standing, violations[row])
 		result.Seeds += own.Ran
 		result.AllSeeds += own.Wanted
 		switch {
@@ -102,27 +109,27 @@ func (r *reporter) resultOf(
 		default:
 			result.Failed++
 		}
-		if !own.LeftOut {
+		if standing != decide.Unfinished && standing != decide.Skipped {
 			counted = append(counted, row)
 			seen.markRepeated(row, own.Problems)
 		}
 		result.Rows = append(result.Rows, own)
 	}
+	result.Gaps, result.Checked = gapsOf(rows, decided.Gaps), r.in.checkedIn(rows)
 	result.Hash = fmt.Sprintf("%016x", campaign.Hash(counted))
 	result.Result, result.ExitCode = decided.Conclusion.String(), exitCode(decided.Conclusion)
 	return result
 }
 
-func (in *lockSource) rowOf(row *campaign.Row, violation *keptRun) ci.Row {
+func (in *lockSource) rowOf(row *campaign.Row, standing decide.Standing, violation *keptRun) ci.Row {
 	file := filepath.ToSlash(row.Scenario.Word())
 	if row.Scenario.Word() == row.Scenario.Name {
 		file = libraryFolder + "/" + row.Scenario.Name + ".yaml"
 	}
 	r := ci.Row{
 		Scenario: row.Scenario.Name, Implementation: row.Implementation, Transport: string(row.Transport),
-		Result: row.Judgement.Conclusion.String(), Passed: row.Judgement.Conclusion == campaign.AsExpected,
-		// It counts if it was run to its end, or far enough to fail.
-		LeftOut: row.LeftOut || row.Interrupted && row.Judgement.Conclusion <= campaign.Inconclusive || outOfBudget(row),
+		Result: resultWord(row, standing), Passed: standing == decide.Passed,
+		LeftOut: standing != decide.Passed && standing != decide.Failed,
 		Seeds:   row.Seeds.String(), Wanted: row.OwnSeeds().Len(), Ran: row.Ran,
 		Hash: fmt.Sprintf("%016x", row.Hash), File: file, Line: lineOf(row),
 		// Empty lists, which are [] in JSON and not null.
@@ -140,12 +147,11 @@ func (in *lockSource) rowOf(row *campaign.Row, violation *keptRun) ci.Row {
 	return r
 }
 
-// outOfBudget reports whether all that keeps a row from passing is that the budget ended before it tested the lock.
-func outOfBudget(row *campaign.Row) bool {
-	return row.EndedEarly && row.Judgement.Conclusion != campaign.AsExpected &&
-		!slices.ContainsFunc(row.Judgement.Reasons, func(r campaign.Reason) bool {
-			return r.Conclusion != campaign.AsExpected && r.Kind != campaign.KindNothingRan && r.Kind != campaign.KindUntested
-		})
+func resultWord(row *campaign.Row, standing decide.Standing) string {
+	if standing == decide.NotChecked {
+		return ci.NotChecked
+	}
+	return row.Judgement.Conclusion.String()
 }
 
 // lineOf returns the line of the scenario file that names the row's lock, or 1.
@@ -230,11 +236,11 @@ func (in *lockSource) reproduce(row *campaign.Row, reason campaign.Reason) strin
 
 // writeText tells the result in words. Its last line says how many rows passed and failed.
 func (r *reporter) writeText(
-	ctx context.Context, out io.Writer, rows []*campaign.Row, result *ci.Campaign, all []decide.Defect,
+	ctx context.Context, out io.Writer, rows []*campaign.Row, result *ci.Campaign, decided decide.Result,
 ) {
 	own := result.Rows[:len(rows)]
 	writeBesides(out, result.Rows[len(rows):])
-	own = slices.DeleteFunc(slices.Clone(own), func(row ci.Row) bool { return row.LeftOut })
+	own = slices.DeleteFunc(slices.Clone(own), func(row ci.Row) bool { return row.LeftOut && row.Result != ci.NotChecked })
 	r.writeRows(out, own)
 	repeated := 0
 	warned := map[[2]string]bool{} // many scenarios show the same warning
@@ -264,7 +270,7 @@ func (r *reporter) writeText(
 			showDivergence(out, setup, filepath.Join(r.out, seedFolder(r.out, row.Scenario, row.Implementation, setup.Seed)))
 		}
 	}
-	r.in.writeCoverage(out, rows, r.verbose)
+	r.in.writeCoverage(out, rows, decided, r.verbose)
 	if result.Complete || len(own) > 0 {
 		fmt.Fprintln(out)
 	}
@@ -272,22 +278,17 @@ func (r *reporter) writeText(
 		r.writeInterrupted(out, result)
 		return
 	}
-	untested := result.OutOfBudget()
-	if skipped := result.LeftOut - untested; skipped > 0 {
+	if skipped := result.LeftOut - result.OutOfBudget() - result.NotChecked(); skipped > 0 {
 		fmt.Fprintf(out, "%s skipped because of --max-failures\n", quantity.Plural(skipped, "row"))
-	} else if untested > 0 {
-		fmt.Fprintf(out, "the budget ended after %d of %d seeds and left %s untested, so this is no pass: raise --budget\n",
-			result.Seeds, result.AllSeeds, quantity.Plural(untested, "row"))
-	} else if result.Seeds < result.AllSeeds && len(own) > r.mostListed() {
-		fmt.Fprintf(out, "the budget ended after %d of %d seeds\n", result.Seeds, result.AllSeeds)
 	}
-	r.writeEntries(out, all)
+	writeCampaignGaps(out, decided)
+	r.writeEntries(out, decided.Defects)
 	r.writeBaselineSummary(out, rows)
 	if !r.shard.Whole() {
 		fmt.Fprintf(out, "shard %s: checks that need all seeds are left to \"picklock merge\"\n", r.shard)
 	}
 	fmt.Fprintf(out, "%s, hash %s\n", quantity.Plural(result.Seeds, "seed"), result.Hash)
-	fmt.Fprintf(out, "%d passed, %d failed\n", result.Passed, result.Failed)
+	fmt.Fprintln(out, result.Closing())
 }
 
 // warningKey is a warning's lock and name. What follows the name differs between scenarios.
@@ -298,8 +299,8 @@ func warningKey(row *ci.Row, p ci.Problem) [2]string {
 
 // writeInterrupted says how far an interrupted campaign has come, and how it goes on.
 func (r *reporter) writeInterrupted(out io.Writer, result *ci.Campaign) {
-	so := "nothing failed"
-	if result.Failed > 0 {
+	so := "so the result is unknown"
+	if !result.Unknown() {
 		so = fmt.Sprintf("%d failed", result.Failed)
 	}
 	words := []string{"run", "--resume"}
@@ -326,12 +327,14 @@ func (r *reporter) mostListed() int {
 
 // writeRows lists the rows; of many only those that are not as expected, unless all are asked for.
 func (r *reporter) writeRows(out io.Writer, rows []ci.Row) {
-	passed, failed := 0, 0
+	passed, failed, notChecked := 0, 0, 0
 	if all := len(rows); all > r.mostListed() && !r.verbose {
 		rows = slices.DeleteFunc(slices.Clone(rows), func(row ci.Row) bool { return row.Passed })
 		passed = all - len(rows)
+		rows = slices.DeleteFunc(rows, func(row ci.Row) bool { return row.Result == ci.NotChecked })
+		notChecked = all - passed - len(rows)
 		rows = slices.DeleteFunc(rows, explained)
-		failed = all - passed - len(rows)
+		failed = all - passed - notChecked - len(rows)
 	}
 	var cells [][]string
 	for _, row := range rows {
@@ -350,6 +353,9 @@ func (r *reporter) writeRows(out io.Writer, rows []ci.Row) {
 	if failed > 0 {
 		fmt.Fprintf(out, "%s failed by the listed defects alone; -v lists them\n", quantity.Plural(failed, "row"))
 	}
+	if notChecked > 0 {
+		fmt.Fprintf(out, "%s not checked; -v lists them\n", quantity.Plural(notChecked, "row"))
+	}
 	if passed > 0 {
 		fmt.Fprintf(out, "%s as expected; -v lists them\n", quantity.Plural(passed, "row"))
 	}
@@ -357,7 +363,7 @@ func (r *reporter) writeRows(out io.Writer, rows []ci.Row) {
 
 // explained reports whether a row fails, and by nothing but defects.
 func explained(row ci.Row) bool {
-	return !row.Passed && !slices.ContainsFunc(row.Problems, func(p ci.Problem) bool {
+	return !row.Passed && !row.LeftOut && !slices.ContainsFunc(row.Problems, func(p ci.Problem) bool {
 		return p.Severity != ci.Note && len(p.Defects) == 0
 	})
 }

@@ -49,8 +49,8 @@ A failing run lists its defects, each with a shrunk counterexample and an HTML
 report. A row is one lock in one scenario. The first unexpected violation of up
 to five rows is saved too; --keep saves more.
 
-With --in, what is left of --budget after the default seeds goes to further
-seeds.
+A --budget that ends before the default seeds makes the result unknown. With
+--in, what is left after them goes to further seeds.
 
 --resume continues an interrupted or killed run. To use several machines, run
 --shard on each and then "picklock merge", or use --queue.
@@ -102,6 +102,7 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	defer c.Journal.Close()
+	r.ownSeeds = len(c.Seeds) > 0
 	c.MostFailures, c.Baseline, c.Strict = r.mostFailures, r.baseline, r.strict
 	began := time.Now()
 	enough, cancel := r.flags.enough(cmd.Context())
@@ -131,7 +132,7 @@ func (r *runCommand) spend(
 	ctx context.Context, suite campaign.Campaign, rows []*campaign.Row, began time.Time, p *progress,
 ) ([]*campaign.Row, error) {
 	pass := func(more []*campaign.Row) bool {
-		result := decide.Rows(new(testing.T), slices.Concat(rows, more), decide.Options{Locks: r.in.described()})
+		result := decide.Rows(new(testing.T), slices.Concat(rows, more), r.deciding())
 		return result.Conclusion == campaign.AsExpected
 	}
 	spent, cancel := context.WithDeadline(ctx, began.Add(r.flags.budget))
@@ -190,16 +191,17 @@ func (r *runCommand) follow(p *progress) func(campaign.Progress) {
 	return func(now campaign.Progress) {
 		p.campaign(now)
 		if now.Finished != nil {
-			p.row(now.Finished, r.verbose)
+			p.row(now.Finished, r.deciding().Standing(now.Finished), r.verbose)
 			finished = append(finished, now.Finished)
 		}
 		if time.Since(written) < time.Second {
 			return
 		}
+		first := written.IsZero() // the index may still show the pass of an earlier campaign
 		written = time.Now()
 		result := r.resultOf(finished, nil, decide.Rows(nil, finished, decide.Options{Partial: true}))
 		result.Complete, result.Seeds, result.AllSeeds = false, now.Done, now.All
 		result.Now = &ci.Now{Speed: p.speed(now.Done), Workers: now.Workers, Violated: now.Violated}
-		_ = r.keepResult(result) // the last one counts
+		_ = r.keepResult(result, first) // the last one counts
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/base/upgrade"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 // Schema is the version of the JSON form.
@@ -34,7 +35,11 @@ type Campaign struct {
 	Defects []Defect `json:"defects,omitempty"`
 	// Applications has an entry for each job and leader loop.
 	Applications []Application `json:"applications,omitempty"`
-	Now          *Now          `json:"now,omitempty"` // while it runs
+	// Gaps are what was not checked.
+	Gaps []Gap `json:"gaps,omitempty"`
+	// Checked has an entry for each user-supplied lock.
+	Checked []Checked `json:"checked,omitempty"`
+	Now     *Now      `json:"now,omitempty"` // while it runs
 }
 
 // Now says how a campaign under way gets on.
@@ -51,8 +56,8 @@ type Row struct {
 	Transport      string `json:"transport"`
 	Result         string `json:"result"`
 	Passed         bool   `json:"passed"`
-	// LeftOut says that the row has neither passed nor failed: enough others had failed, or an interrupt or the end
-	// of the budget came first.
+	// LeftOut says that the row has neither passed nor failed: enough others had failed, an interrupt or the end of
+	// the budget came first, or its result is NotChecked.
 	LeftOut bool   `json:"left_out,omitempty"`
 	Seeds   string `json:"seeds"` // asked for, such as 1-500
 	Wanted  int    `json:"wanted"`
@@ -149,10 +154,15 @@ func (p *Problem) words() string { return strings.TrimSpace(p.Sentence + " " + p
 
 // WriteJSON writes the campaign as one JSON object.
 func WriteJSON(w io.Writer, c *Campaign) error {
-	encoder := json.NewEncoder(w)
+	var text strings.Builder
+	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")
-	return encoder.Encode(c)
+	if err := encoder.Encode(c); err != nil {
+		return err
+	}
+	_, err := io.WriteString(w, visible.JSON(text.String()))
+	return err
 }
 
 // ReadJSON reads what WriteJSON wrote.
@@ -186,7 +196,7 @@ func (x placed) location() (file string, line int) {
 // problems lists the failing defects, and what else is more than a note about rows that were not left out. The
 // weightiest come first.
 func (c *Campaign) problems() []placed {
-	all := append(c.defects(), c.doubts()...)
+	all := slices.Concat(c.defects(), c.unfinished(), c.doubts())
 	for i := range c.Rows {
 		for j := range c.Rows[i].Problems {
 			p := &c.Rows[i].Problems[j]
@@ -200,14 +210,11 @@ func (c *Campaign) problems() []placed {
 	return all
 }
 
-// closing is the line that says how many rows passed and failed.
-func (c *Campaign) closing() string { return fmt.Sprintf("%d passed, %d failed", c.Passed, c.Failed) }
-
 // OutOfBudget counts the rows that are left out because the time budget ended before they had tested their lock.
 func (c *Campaign) OutOfBudget() (rows int) {
 	endedEarly := func(p Problem) bool { return p.Kind == "ended-early" }
 	for i := range c.Rows {
-		if c.Rows[i].LeftOut && slices.ContainsFunc(c.Rows[i].Problems, endedEarly) {
+		if c.Rows[i].LeftOut && c.Rows[i].Result != NotChecked && slices.ContainsFunc(c.Rows[i].Problems, endedEarly) {
 			rows++
 		}
 	}

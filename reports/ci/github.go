@@ -23,7 +23,7 @@ const (
 // WriteSummary writes the page of Markdown for the summary of a step.
 func WriteSummary(w io.Writer, c *Campaign) error {
 	p := &page{}
-	p.add("## picklock: %s\n\n", c.closing())
+	p.add("## picklock: %s\n\n", c.Closing())
 	p.add("%d seeds, hash `%s`", c.Seeds, c.Hash)
 	if c.Shard != "" {
 		p.add(", shard %s", markdown(c.Shard))
@@ -33,6 +33,7 @@ func WriteSummary(w io.Writer, c *Campaign) error {
 	}
 	p.add("\n\n")
 	p.defects(c)
+	p.gaps(c)
 	p.table(c)
 	problems := c.problems()
 	told := problems[:min(len(problems), mostProblems)]
@@ -90,6 +91,19 @@ func (p *page) defects(c *Campaign) {
 	p.add("\n")
 }
 
+// gaps lists what was not checked.
+func (p *page) gaps(c *Campaign) {
+	for _, g := range c.Gaps[:min(len(c.Gaps), mostProblems)] {
+		p.add("- &#x25B2; %s\n", markdown(g.words()))
+	}
+	if more := len(c.Gaps) - mostProblems; more > 0 {
+		p.add("- and %d more\n", more)
+	}
+	if len(c.Gaps) > 0 {
+		p.add("\n")
+	}
+}
+
 // table shows the rows that did not pass, then the others as far as there is room.
 func (p *page) table(c *Campaign) {
 	p.add("| | scenario | implementation | seeds | found | violated |\n| --- | --- | --- | --- | --- | --- |\n")
@@ -109,10 +123,10 @@ func (p *page) table(c *Campaign) {
 	if rest := len(c.Rows) - c.LeftOut - shown; rest > 0 {
 		p.add("\nand %d more rows, which passed or are listed below\n", rest)
 	}
-	if c.LeftOut > 0 && !c.Complete || c.OutOfBudget() > 0 {
-		p.add("\nNot run to the end: %d.\n", c.LeftOut)
-	} else if c.LeftOut > 0 {
-		p.add("\nSkipped after the limit of failed rows: %d.\n", c.LeftOut)
+	if n := c.LeftOut - c.NotChecked(); n > 0 && !c.Complete || c.OutOfBudget() > 0 {
+		p.add("\nNot run to the end: %d.\n", n)
+	} else if n > 0 {
+		p.add("\nSkipped after the limit of failed rows: %d.\n", n)
 	}
 }
 

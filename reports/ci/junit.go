@@ -4,6 +4,7 @@ import (
 	"encoding/xml"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/picklock-dev/picklock/internal/base/visible"
@@ -60,8 +61,17 @@ func WriteJUnit(w io.Writer, c *Campaign) error {
 	for i := range c.Defects {
 		document.Suites = append(document.Suites, junitOfDefect(&c.Defects[i]))
 	}
+	for _, x := range c.unfinished() {
+		document.Suites = append(document.Suites, junitOfGap(x.problem))
+	}
 	for i := range c.Rows {
-		document.Suites = append(document.Suites, junitOf(&c.Rows[i]))
+		suite := junitOf(&c.Rows[i])
+		for _, g := range c.Gaps {
+			if slices.Contains(g.Rows, i) {
+				suite.Case.Out.Text += visible.Line(g.Text) + "\n"
+			}
+		}
+		document.Suites = append(document.Suites, suite)
 	}
 	for _, suite := range document.Suites {
 		document.Tests++
@@ -96,6 +106,15 @@ func junitOfDefect(d *Defect) junitSuite {
 	return suite
 }
 
+// junitOfGap is an error for an unfinished campaign. Its rows are only skipped, which readers take for a pass.
+func junitOfGap(p *Problem) junitSuite {
+	kind := visible.Line(p.Kind)
+	suite := junitSuite{Name: kind, Tests: 1, Case: junitCase{Name: kind, Class: "campaign"}}
+	suite.property("verdict", "unknown")
+	suite.Errors, suite.Case.Error = 1, &junitWords{Type: kind, Message: visible.Line(p.Text)}
+	return suite
+}
+
 func (s *junitSuite) property(name, value string) {
 	if value != "" {
 		s.Properties = append(s.Properties, junitProperty{name, visible.Line(value)})
@@ -120,7 +139,9 @@ func junitOf(row *Row) junitSuite {
 	if row.LeftOut {
 		suite.Skipped = 1
 		suite.Case.Skipped = &junitWords{Type: "left-out", Message: "skipped: the limit of failed rows was reached"}
-		if len(row.Problems) > 0 {
+		if row.Result == NotChecked {
+			suite.Case.Skipped = &junitWords{Type: "not-checked", Message: "not checked: no fault was injected"}
+		} else if len(row.Problems) > 0 {
 			suite.Case.Skipped.Message = visible.Line(row.Problems[0].Text)
 		}
 		return suite

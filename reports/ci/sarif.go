@@ -44,8 +44,17 @@ type (
 		Help             sarifMessage `json:"help"`
 	}
 	sarifInvocation struct {
-		ExecutionSuccessful bool `json:"executionSuccessful"`
-		ExitCode            int  `json:"exitCode"`
+		ExecutionSuccessful bool                `json:"executionSuccessful"`
+		ExitCode            int                 `json:"exitCode"`
+		Notifications       []sarifNotification `json:"toolExecutionNotifications,omitempty"`
+	}
+	sarifNotification struct {
+		Descriptor sarifReference `json:"descriptor"`
+		Level      Severity       `json:"level"`
+		Message    sarifMessage   `json:"message"`
+	}
+	sarifReference struct {
+		ID string `json:"id"`
 	}
 	sarifMessage struct {
 		Text string `json:"text"`
@@ -119,6 +128,7 @@ var descriptions = map[string]string{
 	"untested":          "A property or fault was not exercised often enough.",
 	"unsupported":       "The lock uses a feature that the simulated server lacks.",
 	"interrupted":       "The campaign was interrupted.",
+	"ended-early":       "The time budget ended before the campaign had a result.",
 	"nothing-ran":       "No seed was run.",
 	NeverCompletes:      "No call of a job returns normally after its work.",
 	LeaseDiffers:        "The declared lease is not the TTL that the application sets.",
@@ -130,7 +140,7 @@ func WriteSARIF(w io.Writer, c *Campaign) error {
 		Tool: sarifTool{sarifDriver{
 			Name: "picklock", Version: c.Version, InformationURI: informationURI, Rules: []sarifRule{},
 		}},
-		Invocations: []sarifInvocation{{ExecutionSuccessful: c.Complete, ExitCode: c.ExitCode}},
+		Invocations: []sarifInvocation{sarifInvocationOf(c)},
 		Results:     []sarifResult{},
 		ColumnKind:  "unicodeCodePoints",
 	}
@@ -158,6 +168,21 @@ func WriteSARIF(w io.Writer, c *Campaign) error {
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")
 	return encoder.Encode(sarifLog{sarifSchema, sarifVersion, []sarifRun{run}})
+}
+
+// sarifInvocationOf has the gaps as notifications, which raise no alerts. A campaign that is unknown because it is
+// unfinished is unsuccessful, or its readers would close the alerts that it did not get to.
+func sarifInvocationOf(c *Campaign) sarifInvocation {
+	cutShort := c.Unknown() && len(c.unfinished()) > 0
+	invocation := sarifInvocation{ExecutionSuccessful: c.Complete && !cutShort, ExitCode: c.ExitCode}
+	for _, g := range c.Gaps {
+		n := sarifNotification{sarifReference{visible.Line(g.Kind)}, Note, sarifMessage{visible.Line(g.words())}}
+		if g.Blocking {
+			n.Level = Warning
+		}
+		invocation.Notifications = append(invocation.Notifications, n)
+	}
+	return invocation
 }
 
 func sarifRuleOf(id string) sarifRule {

@@ -53,11 +53,13 @@ var page = template.Must(template.New("index").Funcs(template.FuncMap{
 		}
 		return x.Shards
 	},
-	"sign":   sign,
-	"class":  class,
-	"sorted": worstFirst,
-	"more":   func(all []string) int { return len(all) - 1 },
-	"time":   func(r Run) string { return r.Written.Format("2006-01-02 15:04:05") },
+	"sign":    sign,
+	"class":   class,
+	"overall": overall,
+	"leftOut": func(c *ci.Campaign) int { return c.LeftOut - c.NotChecked() },
+	"sorted":  worstFirst,
+	"more":    func(all []string) int { return len(all) - 1 },
+	"time":    func(r Run) string { return r.Written.Format("2006-01-02 15:04:05") },
 }).Parse(markup))
 
 // href is the reference to a file of a folder. Each part is escaped by itself, and none can be taken for a scheme.
@@ -81,6 +83,17 @@ func sign(v Verdict) string {
 	default:
 		return "?"
 	}
+}
+
+// overall sorts a finished campaign into the verdicts.
+func overall(c *ci.Campaign) Verdict {
+	switch {
+	case c.Unknown():
+		return Unknown
+	case c.Failed > 0:
+		return Violated
+	}
+	return Holds
 }
 
 // class sorts a row of a campaign into the verdicts.

@@ -87,8 +87,10 @@ func (row *Row) CaseOf(seed uint64) string {
 
 // surveyed judges a row whose steps are not all known, unless its seeds show why, or whose invariant has no result.
 func (j *judging) surveyed() {
-	if e := j.row.enumeration(); e != nil && e.Failure != "" && j.row.Crashes.Seeds+j.row.Failures.Seeds == 0 {
-		j.add(Inconclusive, KindUntested, nil, "the steps of the program could not be found: %s", e.Failure)
+	for _, g := range j.row.Gaps() {
+		if g.Kind == gap.SurveyFailed && j.row.Crashes.Seeds+j.row.Failures.Seeds == 0 {
+			j.add(Inconclusive, KindUntested, nil, "%s", g.Text)
+		}
 	}
 	for _, p := range j.row.Properties {
 		if p.Property == checker.Invariant && len(j.row.Cases) > 0 && p.Holds+p.Violated+p.Exempted == 0 {

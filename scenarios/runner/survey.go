@@ -131,9 +131,11 @@ func (s *surveyor) takeSteps(base plan.StepCase) error {
 		}
 		s.Add(step.Step)
 	}
+	if s.MustReturn(base) && (r.steps.full() || r.world.Now() >= r.scenario.Until) && inCall(rec.history, plan.Actor) {
+		s.Unfinished = true
+	}
 	if r.steps.full() {
 		s.Cut++
-		s.Unfinished = s.Unfinished || s.MustReturn(base) && inCall(rec.history, plan.Actor)
 		// The other base runs would be as long, and get no further.
 		s.Spins = !slices.ContainsFunc(s.Steps, func(x plan.Step) bool { return x.Kind == plan.WorkStep })
 	}

@@ -13,6 +13,7 @@ const (
 // The kinds that concern some rows of one lock.
 const (
 	Untested      Kind = "untested"       // a row did not exercise what it is for
+	Unsupported   Kind = "unsupported"    // a run used something that is not simulated
 	NoFault       Kind = "no-fault"       // none of a row's faults was injected
 	MissedFault   Kind = "missed-fault"   // one fault of a user's scenario was never injected
 	NotExercised  Kind = "not-exercised"  // no run could have broken a guarantee

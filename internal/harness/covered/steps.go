@@ -8,77 +8,42 @@ import (
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// mostNamed is how many cases or scenarios a line of the account names.
-const mostNamed = 3
-
-// Account says in a few lines which steps met which disturbances, and what was not reached.
-func Account(rows []*campaign.Row) (lines []string) {
-	for _, row := range joined(rows) {
+// Account says in a few lines which steps met which disturbances, and what the gaps of a pass are.
+func Account(rows []*campaign.Row, gaps []decide.Gap) (lines []string) {
+	for _, row := range decide.Joined(rows) {
 		if len(row.Cases) > 0 {
-			lines = append(lines, ofCases(row.Cases)...)
-		}
-		for _, omitted := range row.Omissions() {
-			lines = append(lines, "left out: "+visible.Line(omitted))
+			lines = append(lines, countCases(row.Cases))
 		}
 	}
-	if idle := Scenarios(joined(rows), injectedNothing); len(idle) > 0 {
-		lines = append(lines, "not checked, since none of their faults was injected: "+strings.Join(idle, ", "))
+	for _, g := range gaps {
+		lines = append(lines, visible.Line(g.Text))
 	}
 	return lines
 }
 
-// joined adds the cases of a budget's further seeds to the row of the default seeds.
-func joined(rows []*campaign.Row) (all []*campaign.Row) {
-	for _, row := range rows {
-		i := slices.IndexFunc(all, func(first *campaign.Row) bool {
-			return first.Implementation == row.Implementation && first.Scenario.Word() == row.Scenario.Word()
-		})
-		if i < 0 {
-			all = append(all, new(*row))
-		} else {
-			all[i].Cases = tally.JoinCases(slices.Clone(all[i].Cases), row.Cases)
-			all[i].Drawn = slices.Concat(all[i].Drawn, row.Drawn)
-		}
-	}
-	return all
-}
-
-func injectedNothing(row *campaign.Row) bool {
-	return len(row.Drawn) > 0 && !slices.ContainsFunc(row.Drawn, func(d tally.Drawn) bool { return d.Injected > 0 })
-}
-
-func ofCases(cases []tally.Case) (lines []string) {
-	var reached []tally.Case
-	var missed []string
+func countCases(cases []tally.Case) string {
+	reached := slices.DeleteFunc(slices.Clone(cases), func(c tally.Case) bool { return c.Reached == 0 })
 	sources := map[string]bool{}
-	for _, c := range cases {
-		if c.Reached == 0 {
-			missed = append(missed, c.Name)
-		} else if reached = append(reached, c); c.Source != "" {
+	for _, c := range reached {
+		if c.Source != "" {
 			sources[c.Source] = true
 		}
 	}
 	disturbances, steps := tally.StepTable(reached)
-	lines = append(lines, fmt.Sprintf("%s at %s met %s in %s", quantity.Plural(len(steps), "step"),
+	return fmt.Sprintf("%s at %s met %s in %s", quantity.Plural(len(steps), "step"),
 		quantity.Plural(len(sources), "source line"), quantity.Plural(len(disturbances), "disturbance"),
-		quantity.Plural(len(reached), "case")))
-	if n := len(missed); n > mostNamed {
-		missed = append(missed[:mostNamed], fmt.Sprintf("%d more", n-mostNamed))
-	}
-	if len(missed) > 0 {
-		lines = append(lines, "not reached: "+visible.Line(quantity.List(missed)))
-	}
-	return lines
+		quantity.Plural(len(reached), "case"))
 }
 
 var marks = map[string]string{"passed": "+", "violated": "x", "not reached": "?", "": "."}
 
 // Table draws the steps against the disturbances. Its lines must not be wrapped.
 func Table(rows []*campaign.Row) (lines []string) {
-	for _, row := range joined(rows) {
+	for _, row := range decide.Joined(rows) {
 		disturbances, steps := tally.StepTable(row.Cases)
 		for i, name := range disturbances {
 			lines = append(lines, strings.Repeat("| ", i)+name)

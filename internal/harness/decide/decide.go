@@ -20,6 +20,8 @@ type Options struct {
 	Besides campaign.Conclusion
 	// Partial says that more rows are to come, so that no count of an accepted defect is final.
 	Partial bool
+	// OwnSeeds says that the user chose the seeds. Otherwise a pass needs all the default ones, and a fault in some row.
+	OwnSeeds bool
 }
 
 // Result is what a campaign comes to. It is a pass if its conclusion is AsExpected.
@@ -34,6 +36,8 @@ type Result struct {
 	Problems []Problem
 	// Defects are those that fail a lock, the most frequent first, and then the accepted ones.
 	Defects []Defect
+	// Gaps are what was not checked. They are not known while the result is partial.
+	Gaps []Gap
 }
 
 // Problem is a reason for which a row does not pass.
@@ -46,6 +50,9 @@ type Problem struct {
 // as a reason. So is a row for an accepted defect that is gone, or does not fit its entry.
 func Rows(t *testing.T, rows []*campaign.Row, o Options) Result {
 	defects := o.defects(rows)
+	if !o.Partial {
+		o.requireEvidence(rows)
+	}
 	r := o.sum(rows)
 	for _, lock := range o.Locks {
 		own := Of(rows, lock.Name)
@@ -57,7 +64,9 @@ func Rows(t *testing.T, rows []*campaign.Row, o Options) Result {
 			r = o.sum(rows)
 		}
 	}
-	r.Conclusion, r.Defects = max(r.Conclusion, o.Besides), defects
+	if r.Conclusion, r.Defects = max(r.Conclusion, o.Besides), defects; !o.Partial {
+		r.Gaps = o.gaps(rows)
+	}
 	return r
 }
 
@@ -76,7 +85,7 @@ func object(row *campaign.Row, reason campaign.Reason) {
 
 // Of returns the rows of one lock.
 func Of(rows []*campaign.Row, lock string) []*campaign.Row {
-	return slices.DeleteFunc(slices.Clone(rows), func(row *campaign.Row) bool { return row.Implementation != lock })
+	return where(rows, func(row *campaign.Row) bool { return row.Implementation == lock })
 }
 
 func (o Options) sum(rows []*campaign.Row) Result {
@@ -84,11 +93,9 @@ func (o Options) sum(rows []*campaign.Row) Result {
 	var counted []*campaign.Row
 	for _, row := range rows {
 		conclusion := campaign.AsExpected
-		for _, reason := range row.Judgement.Reasons {
-			if reason.Conclusion != campaign.AsExpected && !slices.Contains(o.Tolerate, reason.Kind) {
-				r.Problems = append(r.Problems, Problem{row, reason})
-				conclusion = max(conclusion, reason.Conclusion)
-			}
+		for _, reason := range o.problems(row) {
+			r.Problems = append(r.Problems, Problem{row, reason})
+			conclusion = max(conclusion, reason.Conclusion)
 		}
 		if row.Interrupted {
 			r.Complete, conclusion = false, max(conclusion, campaign.Inconclusive)

@@ -3,14 +3,19 @@ package decide
 import (
 	"testing"
 
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
 func TestRows(t *testing.T) {
 	type rows = []*campaign.Row
 	row := func(reasons ...campaign.Reason) *campaign.Row {
-		return &campaign.Row{Judgement: campaign.Judgement{Reasons: reasons}}
+		return &campaign.Row{
+			Scenario: &scenarios.Scenario{}, Tally: campaign.Tally{Ran: 1}, Judgement: campaign.Judgement{Reasons: reasons},
+		}
 	}
+	interrupted, caught := row(), row()
+	interrupted.Interrupted, caught.Catch = true, &campaign.Catch{}
 	var (
 		leak     = campaign.Reason{Conclusion: campaign.Unexpected, Kind: campaign.KindLeak}
 		untested = campaign.Reason{Conclusion: campaign.Inconclusive, Kind: campaign.KindUntested}
@@ -32,8 +37,8 @@ func TestRows(t *testing.T) {
 		"a tolerated leak":  {rows{row(leak)}, lenient, campaign.AsExpected, 0},
 		"hidden by a leak":  {rows{row(leak, untested)}, lenient, campaign.Inconclusive, 1},
 		"a row without run": {rows{row(), row(idle)}, Options{}, campaign.Inconclusive, 1},
-		"interrupted":       {rows{{Interrupted: true}}, Options{}, campaign.Inconclusive, 0},
-		"caught":            {rows{{Catch: &campaign.Catch{}}, row(idle)}, Options{}, campaign.Violation, 1},
+		"interrupted":       {rows{interrupted}, Options{}, campaign.Inconclusive, 0},
+		"caught":            {rows{caught, row(idle)}, Options{}, campaign.Violation, 1},
 		"a regression case": {rows{row()}, Options{Besides: campaign.Unexpected}, campaign.Unexpected, 0},
 	} {
 		got := Rows(t, test.rows, test.options)

@@ -61,6 +61,8 @@ func (o *option) Set(value string) error {
 // shortSeeds is how many seeds of each scenario run with -short.
 const shortSeeds = 5
 
+func choosesSeeds() bool { return seedFlag.String() != "" || seedsFlag.String() != "" }
+
 // choose picks what the flags name.
 func choose(c *campaign.Campaign, lock campaign.Description) error {
 	var err error

@@ -52,25 +52,16 @@ func (tr *trial) summary(rows []*campaign.Row, result decide.Result) string {
 			lines = append(lines, fmt.Sprintf("%s (-picklock.strict=%s makes this a failure)", w, w.Name))
 		}
 	}
-	lines = slices.Concat(lines, covered.Account(rows), covered.Lines(rows), covered.Table(rows))
+	gaps := slices.Concat(result.GapsOf(""), result.GapsOf(tr.lock.Name))
+	lines = slices.Concat(lines, covered.Account(rows, gaps), covered.Lines(rows), covered.Table(rows))
 	if tr.replayed > 0 {
 		lines = append(lines, quantity.Plural(tr.replayed, "regression case")+" replayed")
 	}
 	if tr.whyPlain != "" {
 		lines = append(lines, tr.plainNote())
 	}
-	for _, note := range []struct {
-		format string
-		meets  func(*campaign.Row) bool
-	}{
-		{"the budget ended in %s", func(row *campaign.Row) bool { return row.EndedEarly }},
-		{"a seed ran differently the second time in %s; " + tr.nondeterminism(), func(row *campaign.Row) bool {
-			return row.Unstable.Seeds > 0
-		}},
-	} {
-		if names := covered.Scenarios(rows, note.meets); len(names) > 0 {
-			lines = append(lines, fmt.Sprintf(note.format, locktest.Some(names)))
-		}
+	if names := covered.Scenarios(rows, func(row *campaign.Row) bool { return row.Unstable.Seeds > 0 }); len(names) > 0 {
+		lines = append(lines, "a seed ran differently the second time in "+locktest.Some(names)+"; "+tr.nondeterminism())
 	}
 	return strings.Join(slices.Concat(lines, tr.build.Notes(), tr.output(rows)), "\n")
 }

@@ -165,6 +165,7 @@ func writeIndex(result decide.Result) error {
 func (tr *trial) decide(rows []*campaign.Row) decide.Result {
 	return decide.Rows(tr.t, rows, decide.Options{
 		Locks: []campaign.Description{tr.lock}, Tolerate: []campaign.Kind{campaign.KindUnstable, campaign.KindLeak},
+		OwnSeeds: choosesSeeds() || testing.Short(),
 	})
 }
 
@@ -213,7 +214,7 @@ func (tr *trial) search(ctx context.Context, suite campaign.Campaign) ([]*campai
 	}
 	spent, cancel := context.WithTimeout(ctx, tr.budget)
 	defer cancel()
-	if seedFlag.String() != "" || seedsFlag.String() != "" {
+	if choosesSeeds() {
 		suite.Enough = spent.Done()
 		return suite.Run(ctx)
 	}

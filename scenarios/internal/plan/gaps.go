@@ -22,8 +22,8 @@ func (e *Enumeration) Gaps() (gaps []gap.Gap) {
 	}
 	tooLong := e.Spins || e.Unfinished
 	add(e.Failure != "", gap.SurveyFailed, "steps may be missing, since a base run failed: "+e.Failure)
-	add(tooLong, gap.CallTooLong, "a call without a rival had not ended after thousands of requests, so its later steps "+
-		"got no cases: make it send fewer in the test, for example with less data")
+	add(tooLong, gap.CallTooLong, "a call without a rival had not ended after several leases or thousands of requests, "+
+		"so its later steps got no cases: shorten it in the test, with less data or without its sleeps")
 	add(e.Cut > 0 && !tooLong, gap.BaseRunCut, "later steps may be missing, since "+quantity.Plural(e.Cut, "base run")+
 		" had to end after thousands of requests")
 	add(e.Omitted > 0, gap.TooManySteps, quantity.Plural(e.Omitted, "step")+" beyond the limit got no cases")

@@ -24,7 +24,7 @@ type Survey struct {
 	NoKey bool `json:"no_key,omitzero"`
 	// Spins says that a call without a rival used up the requests of its base run before it worked.
 	Spins bool `json:"spins,omitzero"`
-	// Unfinished says that such a call used them up before it returned.
+	// Unfinished says that a call without a rival had not returned when its base run ended.
 	Unfinished bool `json:"unfinished,omitzero"`
 	// Cut counts the base runs that used up their requests.
 	Cut int `json:"cut,omitzero"`

@@ -1,4 +1,4 @@
-package covered
+package decide
 
 import (
 	"slices"
@@ -15,7 +15,7 @@ func TestFurtherSeedsAddToTheirCases(t *testing.T) {
 	}
 	a, b := tally.Case{Name: "a", Reached: 1}, tally.Case{Name: "b", Reached: 1}
 	rows := []*campaign.Row{row(a, tally.Case{Name: "b"}), row(b)}
-	if got := joined(rows); len(got) != 1 || !slices.Equal(got[0].Cases, []tally.Case{a, b}) {
+	if got := Joined(rows); len(got) != 1 || !slices.Equal(got[0].Cases, []tally.Case{a, b}) {
 		t.Errorf("got %d rows, the first with %v", len(got), got[0].Cases)
 	}
 	if rows[0].Cases[1].Reached != 0 {

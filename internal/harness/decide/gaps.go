@@ -1,0 +1,208 @@
+package decide
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/base/gap"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// Gap is something that a campaign was to check and did not. Every output shows these, and infers none of its own.
+type Gap struct {
+	gap.Gap
+	// Lock is empty if the gap concerns the whole campaign.
+	Lock string
+	Rows []*campaign.Row
+	// Blocking says that the result cannot be a pass. Any other gap only narrows what a pass covers.
+	Blocking bool
+	// Properties are those that no run could have broken, for the kind NotExercised.
+	Properties []checker.Property
+}
+
+// GapsOf returns those of one lock that a pass has to mention.
+func (r *Result) GapsOf(lock string) []Gap {
+	return slices.DeleteFunc(slices.Clone(r.Gaps), func(g Gap) bool { return g.Lock != lock || g.Blocking })
+}
+
+// gaps lists those of the campaign, and then those of each lock.
+func (o Options) gaps(rows []*campaign.Row) []Gap {
+	all := slices.Concat(
+		o.cutShort(rows, gap.Interrupted, func(row *campaign.Row) bool { return row.Interrupted }),
+		o.cutShort(rows, gap.Budget, func(row *campaign.Row) bool {
+			return row.EndedEarly && !row.Interrupted && row.Ran < row.OwnSeeds().Len()
+		}),
+	)
+	for _, lock := range locksOf(rows) {
+		own := Of(rows, lock)
+		found := slices.Concat(ofCases(own), o.withoutFaults(own), missedFaults(own))
+		found = append(o.ofReasons(own, found), found...)
+		if o.supplies(lock) {
+			found = append(found, notExercised(own)...)
+		}
+		for _, g := range found {
+			g.Lock = lock
+			all = append(all, g)
+		}
+	}
+	return all
+}
+
+// cutShort sums up the rows that an interrupt or the budget has ended.
+func (o Options) cutShort(rows []*campaign.Row, kind gap.Kind, ended func(*campaign.Row) bool) []Gap {
+	cut := where(rows, ended)
+	if len(cut) == 0 {
+		return nil
+	}
+	ran, wanted := 0, 0
+	for _, row := range rows {
+		ran, wanted = ran+row.Ran, wanted+row.OwnSeeds().Len()
+	}
+	g := Gap{Gap: gap.Gap{Kind: kind, Text: "interrupted"}, Rows: cut, Blocking: kind == gap.Interrupted}
+	if kind == gap.Budget {
+		g.Text = "the budget ended"
+	}
+	g.Text += fmt.Sprintf(" after %d of %s", ran, quantity.Plural(wanted, "seed"))
+	if unfinished := where(cut, func(row *campaign.Row) bool { return o.Standing(row) == Unfinished }); len(unfinished) > 0 {
+		g.Rows, g.Blocking = unfinished, true
+		if g.Text += " and left " + quantity.Plural(len(unfinished), "row") + " unfinished"; kind == gap.Budget {
+			g.Text += ": raise it"
+		}
+	}
+	return []Gap{g}
+}
+
+// ofReasons has the reasons for which finished rows are unknown, each once, unless a more exact gap is known.
+func (o Options) ofReasons(rows []*campaign.Row, known []Gap) (all []Gap) {
+	place := map[string]int{}
+	for _, row := range where(rows, func(row *campaign.Row) bool { return o.Standing(row) == Failed }) {
+		for _, r := range row.Judgement.Reasons {
+			kind, isGap := gapKinds[r.Kind]
+			if !isGap || r.Conclusion == campaign.AsExpected || r.Kind == campaign.KindInterrupted && row.Interrupted ||
+				slices.ContainsFunc(known, func(g Gap) bool { return g.Text == r.Text }) {
+				continue
+			}
+			i, seen := place[cmp.Or(r.Cause, r.Text)]
+			if !seen {
+				i, all = len(all), append(all, Gap{Gap: gap.Gap{Kind: kind, Text: r.Text}, Blocking: true})
+				place[cmp.Or(r.Cause, r.Text)] = i
+			}
+			all[i].Rows = append(all[i].Rows, row)
+		}
+	}
+	return all
+}
+
+var gapKinds = map[campaign.Kind]gap.Kind{
+	campaign.KindUntested: gap.Untested, campaign.KindNothingRan: gap.Untested,
+	campaign.KindUnsupported: gap.Unsupported, campaign.KindInterrupted: gap.Interrupted,
+}
+
+// mostNamedCases is how many cases a gap spells out.
+const mostNamedCases = 3
+
+// ofCases has the enumerated cases that were not planned, not run or not reached.
+func ofCases(rows []*campaign.Row) (all []Gap) {
+	for _, row := range Joined(rows) {
+		first := where(rows, sameScenario(row))[:1]
+		for _, g := range row.Gaps() {
+			blocking := slices.ContainsFunc(row.Judgement.Reasons, func(r campaign.Reason) bool { return r.Text == g.Text })
+			if !blocking {
+				g.Text = "left out: " + g.Text
+			}
+			all = append(all, Gap{Gap: g, Rows: first, Blocking: blocking})
+		}
+		var missed []string
+		for _, c := range row.Cases {
+			if c.Reached == 0 {
+				missed = append(missed, c.Name)
+			}
+		}
+		if n := len(missed); n > mostNamedCases {
+			missed = append(missed[:mostNamedCases], fmt.Sprintf("%d more", n-mostNamedCases))
+		}
+		if len(missed) > 0 {
+			all = append(all, Gap{Gap: gap.Gap{Kind: gap.NotReached, Text: "not reached: " + quantity.List(missed)}, Rows: first})
+		}
+	}
+	return all
+}
+
+// withoutFaults names the scenarios in which no seed injected a fault.
+func (o Options) withoutFaults(rows []*campaign.Row) []Gap {
+	var names []string
+	idle := where(rows, func(row *campaign.Row) bool {
+		return row.Ran > 0 && !slices.ContainsFunc(where(rows, sameScenario(row)), func(other *campaign.Row) bool {
+			return o.Standing(other) != NotChecked
+		})
+	})
+	for _, row := range idle {
+		if !slices.Contains(names, row.Scenario.Name) {
+			names = append(names, row.Scenario.Name)
+		}
+	}
+	if len(idle) == 0 {
+		return nil
+	}
+	text := "not checked, since none of their faults was injected: " + strings.Join(names, ", ")
+	return []Gap{{Gap: gap.Gap{Kind: gap.NoFault, Text: text}, Rows: idle}}
+}
+
+// missedFaults names the faults of a user's file that were never injected, in too few seeds to make it unknown. The
+// suite is written for any lock, so it always has some triggers that a given lock never meets.
+func missedFaults(rows []*campaign.Row) (all []Gap) {
+	for _, row := range rows {
+		s := row.Scenario
+		if row.EndedEarly || row.Judgement.Conclusion != campaign.AsExpected || s.Source == "" || s.Source == s.Name {
+			continue
+		}
+		for _, f := range row.Faults {
+			if f.Planned > 0 && f.Struck == 0 {
+				text := fmt.Sprintf("%s: %q was never injected: correct its trigger, or run more seeds", s.Source, f.Text)
+				all = append(all, Gap{Gap: gap.Gap{Kind: gap.MissedFault, Text: text}, Rows: []*campaign.Row{row}})
+			}
+		}
+	}
+	return all
+}
+
+// Joined has one row for each scenario of a lock: a copy of the first, with the cases of a budget's further seeds.
+func Joined(rows []*campaign.Row) (all []*campaign.Row) {
+	for _, row := range rows {
+		if i := slices.IndexFunc(all, sameScenario(row)); i < 0 {
+			all = append(all, new(*row))
+		} else {
+			all[i].Cases = tally.JoinCases(slices.Clone(all[i].Cases), row.Cases)
+		}
+	}
+	return all
+}
+
+func sameScenario(row *campaign.Row) func(*campaign.Row) bool {
+	return func(other *campaign.Row) bool {
+		return other.Implementation == row.Implementation && other.Scenario.Word() == row.Scenario.Word()
+	}
+}
+
+func where(rows []*campaign.Row, keep func(*campaign.Row) bool) []*campaign.Row {
+	return slices.DeleteFunc(slices.Clone(rows), func(row *campaign.Row) bool { return !keep(row) })
+}
+
+func locksOf(rows []*campaign.Row) (locks []string) {
+	for _, row := range rows {
+		if !slices.Contains(locks, row.Implementation) {
+			locks = append(locks, row.Implementation)
+		}
+	}
+	return locks
+}
+
+// supplies reports whether a lock is the user's.
+func (o Options) supplies(lock string) bool {
+	return slices.ContainsFunc(o.Locks, func(d campaign.Description) bool { return d.Name == lock })
+}
