@@ -619,7 +619,7 @@ func (e *end) execute(m *Message) {
 	}
 	reply := w.newMessage(e, messageReply)
 	reply.reply = value
-	reply.raw = append(reply.raw[:0], raw...)
+	reply.setReply(raw)
 	w.transmit(reply)
 }
 

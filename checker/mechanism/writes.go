@@ -183,7 +183,7 @@ func (r *replay) write(e *evidence.Entry, key string, args []string) {
 		if !slices.ContainsFunc(args, func(arg string) bool { return strings.EqualFold(arg, "KEEPTTL") }) {
 			k.ttl, k.expires = 0, 0
 		}
-	case "HSET", "HMSET", "HSETNX", "HINCRBY", "SADD", "ZADD", "LPUSH", "RPUSH":
+	case "HSET", "HMSET", "HSETNX", "HINCRBY", "HINCRBYFLOAT", "SADD", "ZADD", "LPUSH", "RPUSH":
 		k.members = append(slices.DeleteFunc(k.members, is), evidence.Member{Name: member, Value: stamp})
 	case "HDEL", "SREM", "ZREM", "LREM":
 		if k.members = slices.DeleteFunc(k.members, is); len(k.members) == 0 {

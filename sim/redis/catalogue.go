@@ -108,11 +108,11 @@ func commandGetKeys(c *conn, args []string) {
 // keysOf returns the keys, or shard channels, that a request names.
 func keysOf(cmd *command, args []string) []string {
 	switch cmd.name {
-	case "lmpop", "zmpop":
+	case "lmpop", "zmpop", "sintercard", "zdiff", "zinter", "zintercard", "zunion":
 		return counted(args[1:])
 	case "blmpop", "bzmpop", "eval", "evalsha", "eval_ro", "evalsha_ro", "fcall", "fcall_ro":
 		return counted(args[2:])
-	case "zinterstore", "zunionstore":
+	case "zdiffstore", "zinterstore", "zunionstore":
 		return append(args[1:2:2], counted(args[2:])...)
 	case "xread", "xreadgroup":
 		options := args[either(cmd.name == "xread", 1, 4):]

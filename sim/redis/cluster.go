@@ -64,8 +64,11 @@ func (k *Cluster) owner(slot int) *shard {
 	if s := k.moved[slot]; s != nil {
 		return s
 	}
-	return k.shards[slot*len(k.shards)/slots]
+	return k.firstOwner(slot)
 }
+
+// firstOwner is the shard that has a slot before any migration.
+func (k *Cluster) firstOwner(slot int) *shard { return k.shards[slot*len(k.shards)/slots] }
 
 func (s *shard) redirection(kind string, slot int) string {
 	return fmt.Sprintf("%s %d %s", kind, slot, s.primary.Address())
@@ -127,10 +130,13 @@ func (in *interpreter) route(cmd *command, args []string) string {
 	if in.server.shard == nil {
 		return ""
 	}
+	keys, unavailable := keysOf(cmd, args), in.caller.unavailable
 	if in.caller.route(cmd, args) != "" {
+		if k := in.server.shard.cluster; k.firstOwner(Slot(keys[0])) != in.home() {
+			in.caller.unavailable = unavailable // a healthy cluster refuses this too
+		}
 		return "ERR Script attempted to access a non local key in a cluster node"
 	}
-	keys := keysOf(cmd, args)
 	if len(keys) == 0 || !in.script.declared || in.script.has("allow-cross-slot-keys") {
 		return ""
 	}
@@ -138,6 +144,14 @@ func (in *interpreter) route(cmd *command, args []string) string {
 		return "ERR Script attempted to access keys that do not hash to the same slot"
 	}
 	return ""
+}
+
+// home is the shard on which the script runs in a cluster whose slots have not moved.
+func (in *interpreter) home() *shard {
+	if s := in.server; len(s.keys) > 0 {
+		return s.shard.cluster.firstOwner(Slot(s.keys[0]))
+	}
+	return in.server.shard
 }
 
 // busLatency is how long a published message takes to reach the other shards.

@@ -33,7 +33,7 @@ func asking(c *conn, _ *Cluster, _ []string) {
 
 // readMode is READONLY and READWRITE.
 func readMode(c *conn, args []string) {
-	if c.server.shard == nil && !c.version().has(never, 800) {
+	if c.server.shard == nil && !c.version().since(never, 800) {
 		c.writeError(errNoCluster)
 		return
 	}

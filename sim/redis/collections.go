@@ -78,7 +78,7 @@ func (c *conn) nestPairs(start int) {
 // takesAway reports whether a command takes members out of hashes or sorted sets.
 func takesAway(name string) bool {
 	switch strings.ToUpper(name) {
-	case "HDEL", "ZREM", "ZPOPMIN", "ZPOPMAX", "ZMPOP", "ZREMRANGEBYRANK", "ZREMRANGEBYSCORE":
+	case "HDEL", "ZREM", "ZPOPMIN", "ZPOPMAX", "ZMPOP", "ZREMRANGEBYLEX", "ZREMRANGEBYRANK", "ZREMRANGEBYSCORE":
 		return true
 	}
 	return false

@@ -44,13 +44,14 @@ var table = []struct {
 	flags int
 	run   handler
 }{
-	{`append 3 getdel 2 getset 3 hsetnx 4 incrbyfloat 3 linsert 5 lmpop -4 lpush -3
+	{`append 3 getdel 2 getset 3 hsetnx 4 linsert 5 lmpop -4 lpush -3
 		lpushx -3 lset 4 ltrim 4 persist 2 rename 3 renamenx 3 rpush -3 rpushx -3
 		zmpop -4 zrem -3 zremrangebyrank 4
-		zremrangebyscore 4`, flagWrite, delegate},
+		zremrangebylex 4 zremrangebyscore 4`, flagWrite, delegate},
 	{`dbsize 1 hexists 3 hget 3 hgetall 2 hkeys 2 hlen 2 hmget -3 hstrlen 3 hvals 2
 		keys 2 lindex 3 llen 2 lpos -3 lrange 4 mget -2 scard 2 sismember 3 smembers 2 smismember -3
-		strlen 2 type 2 zcard 2 zcount 4 zmscore -3 zscore 3`, flagReadOnly, delegate},
+		strlen 2 type 2 zcard 2 zcount 4 zlexcount 4 zmscore -3 zrangebylex -4 zrevrangebylex -4
+		zscore 3`, flagReadOnly, delegate},
 	{"command -1", flagContainer, commandInfo},
 	{"command|info -2", 0, commandInfo},
 	{"command|count 2", 0, commandCount},
@@ -58,7 +59,7 @@ var table = []struct {
 	{"command|getkeys -3", 0, commandGetKeys},
 
 	{"get 2", flagReadOnly, get},
-	{"getrange 4", flagReadOnly, getrange},
+	{"getrange 4 substr 4", flagReadOnly, getrange},
 	{"setrange 4", flagWrite, setrange},
 	{"set -3", flagWrite, set},
 	{"setex 4", flagWrite, setWithExpiry("EX")},
@@ -68,8 +69,21 @@ var table = []struct {
 	{"getex -2", flagWrite, getex},
 	{"incr 2 incrby 3", flagWrite, increment(1)},
 	{"decr 2 decrby 3", flagWrite, increment(-1)},
+	{"incrbyfloat 3", flagWrite, parsed(1, incrbyfloat)},
+
+	{"getbit 3", flagReadOnly, parsed(2, getbit)},
+	{"setbit 4", flagWrite, parsed(2, setbit)},
+	{"bitcount -2", flagReadOnly, parsed(2, bitcount)},
+	{"bitpos -3", flagReadOnly, parsed(2, bitpos)},
+	{"bitop -4", flagWrite, parsed(3, bitop)},
+	{"bitfield -2", flagWrite, parsed(2, bitfield)},
+	{"bitfield_ro -2", flagReadOnly, parsed(2, bitfield)},
+	{"pfadd -2", flagWrite, parsed(2, pfadd)},
+	{"pfcount -2", flagReadOnly, parsed(1, pfcount)},
+	{"pfmerge -2", flagWrite, parsed(1, pfmerge)},
 
 	{"del -2 unlink -2", flagWrite, forEachKey((*miniredis.RedisDB).Del)},
+	{"copy -3", flagWrite, parsed(1, copyKey)},
 	{"delex -2", flagWrite, delex},
 	{"delifeq 3", flagWrite, delifeq},
 	{"digest 2", flagReadOnly, digest},
@@ -104,6 +118,7 @@ var table = []struct {
 	{"smove 4", flagWrite, smove},
 	{"zrank -3 zrevrank -3", flagReadOnly, zrank},
 	{"hincrby 4", flagWrite, hincrby},
+	{"hincrbyfloat 4", flagWrite, parsed(1, hincrbyfloat)},
 	{"lpop -2 rpop -2", flagWrite, pop},
 	{"lrem 4", flagWrite, lrem},
 	{"spop -2", flagWrite, spop},
@@ -112,9 +127,28 @@ var table = []struct {
 	{"zadd -4", flagWrite, zadd},
 	{"zincrby 4", flagWrite, zincrby},
 	{"zpopmax -2 zpopmin -2", flagWrite, zpop},
-	{"zinterstore -4 zunionstore -4", flagWrite, zstore},
 	{"scan -2 hscan -3 sscan -3 zscan -3", flagReadOnly, scan},
 	{"zrange -4 zrangebyscore -4 zrevrange -4 zrevrangebyscore -4", flagReadOnly, paired},
+
+	{"sdiff -2", flagReadOnly, listedSet(byStore("SDIFFSTORE"))},
+	{"sinter -2", flagReadOnly, listedSet(byStore("SINTERSTORE"))},
+	{"sunion -2", flagReadOnly, listedSet(byStore("SUNIONSTORE"))},
+	{"sdiffstore -3", flagWrite, stored(byStore("SDIFFSTORE"))},
+	{"sinterstore -3", flagWrite, stored(byStore("SINTERSTORE"))},
+	{"sunionstore -3", flagWrite, stored(byStore("SUNIONSTORE"))},
+	{"zdiff -3", flagReadOnly, listedSorted(zdiff)},
+	{"zinter -3", flagReadOnly, listedSorted(byStore("ZINTERSTORE"))},
+	{"zunion -3", flagReadOnly, listedSorted(byStore("ZUNIONSTORE"))},
+	{"zdiffstore -4", flagWrite, stored(zdiff)},
+	{"zinterstore -4", flagWrite, stored(byStore("ZINTERSTORE"))},
+	{"zunionstore -4", flagWrite, stored(byStore("ZUNIONSTORE"))},
+	{"zrangestore -5", flagWrite, stored(zrangeInto)},
+	{"sintercard -3 zintercard -3", flagReadOnly, parsed(1, intercard)},
+
+	{"randomkey 1", flagReadOnly, randomkey},
+	{"hrandfield -2", flagReadOnly, randomMembers("hash", "WITHVALUES")},
+	{"srandmember -2", flagReadOnly, randomMembers("set", "")},
+	{"zrandmember -2", flagReadOnly, randomMembers("zset", "WITHSCORES")},
 
 	{"xadd -5", flagWrite, onStream(2, xadd)},
 	{"xdel -3", flagWrite, onStream(2, xdel)},

@@ -27,6 +27,8 @@ type conn struct {
 	closing bool // to be closed once out is sent
 	gone    bool
 
+	substitutes []substitute // see Hashed
+
 	db       int
 	resp3    bool
 	name     string
@@ -230,6 +232,7 @@ func (c *conn) cannotServe(refusal string) string {
 
 // perform runs a command whose number of arguments is right.
 func (c *conn) perform(cmd *command, args []string) {
+	c.server.life.commands++
 	if len(c.server.monitors) > 0 && !unmonitored[cmd.name] {
 		c.server.show(c, args)
 	}

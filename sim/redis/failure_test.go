@@ -3,6 +3,8 @@ package redis
 import (
 	"strings"
 	"testing"
+
+	"github.com/picklock-dev/picklock/sim"
 )
 
 const threeWrites = `redis.call('SET', 'a', 1); redis.call('GET', 'a'); redis.call('SET', 'b', 2); ` +
@@ -126,4 +128,26 @@ func TestUnavailable(t *testing.T) {
 			t.Errorf("%s: %d commands found the server unavailable, want %d", test.requests, got, test.want)
 		}
 	}
+}
+
+// The keys b and f are on the first shard, and c is on the second.
+func TestScriptOnAnotherShard(t *testing.T) {
+	sim.Run(t, sim.Config{Seed: 1}, func(w *sim.World) {
+		var last Executed
+		on := simulate(w, true, Options{OnCommand: func(e Executed) { last = e }})
+		check := func(request string, want bool) {
+			if reply := runScript(t, on, request); !strings.Contains(reply, "non local key") || last.Unavailable != want {
+				t.Errorf("%s: %s, unavailable: %t; want %t", request, reply, last.Unavailable, want)
+			}
+		}
+		check(`EVAL "return redis.call('get', 'c')" 1 b`, false)
+		check(`EVAL "return redis.call('get', 'c')" 0`, false)
+		on.machines[0].shard.beginMigration([]int{Slot("f")})
+		check(`EVAL "return redis.call('get', 'f')" 1 b`, true)
+	})
+}
+
+func TestReadOnlyNeedsACluster(t *testing.T) {
+	newBench(t, config{}).want("READONLY", ReplyError(errNoCluster))
+	newBench(t, config{version: mustParse(t, "valkey 8.0")}).want("READONLY", "OK")
 }

@@ -81,9 +81,9 @@ func eventOf(cmd *command, args []string) string {
 // classOf is the letter that enables an event.
 func classOf(event string) string {
 	switch event {
-	case "set", "incrby", "append", "setrange", "incrbyfloat":
+	case "set", "incrby", "append", "setrange", "incrbyfloat", "setbit", "pfadd":
 		return "$"
-	case "", "del", "expire", "persist", "rename_from", "rename_to":
+	case "", "del", "expire", "persist", "rename_from", "rename_to", "copy_to":
 		return "g"
 	case "rpush", "rpop":
 		return "l"

@@ -50,7 +50,8 @@ func comparableReply(args []string, reply string) string {
 	if strings.HasPrefix(reply, "-") {
 		return "-"
 	}
-	if slices.Contains(strings.Fields("KEYS SCAN SMEMBERS SSCAN HGETALL HKEYS HVALS HSCAN ZSCAN SPOP"), args[0]) {
+	if slices.Contains(strings.Fields(`KEYS SCAN SMEMBERS SSCAN HGETALL HKEYS HVALS HSCAN ZSCAN SPOP SDIFF SINTER SUNION
+		SRANDMEMBER HRANDFIELD ZRANDMEMBER`), args[0]) {
 		return strings.Join(slices.Sorted(strings.SplitSeq(reply, "\r\n")), " ")
 	}
 	return reply
@@ -61,7 +62,7 @@ const dumpScript = `
 local out = {}
 for _, k in ipairs(KEYS) do
 	local kind, v = redis.call('type', k).ok, false
-	if kind == 'string' then v = redis.call('get', k)
+	if kind == 'string' then v = redis.call('get', k) if v:find('^HYLL') then v = redis.call('pfcount', k) end
 	elseif kind == 'list' then v = redis.call('lrange', k, 0, -1)
 	elseif kind == 'set' then v = redis.call('smembers', k) table.sort(v)
 	elseif kind == 'zset' then v = redis.call('zrange', k, 0, -1, 'withscores')
@@ -106,7 +107,7 @@ func TestRealRandom(t *testing.T) {
 					"CONFIG SET notify-keyspace-events EA\n@%d PSUBSCRIBE *", 2+seed%2, strings.Join(g["SETUP"], "\n"), listener))
 			}
 			random := newGenerator(seed)
-			for range 150 {
+			for range 200 {
 				args := g.request(random)
 				if our, their := observe(ours, args), observe(theirs, args); !withinASecond(our, their) {
 					t.Errorf("%s, seed %d: %q\nours   %q\ntheirs %q", p.version, seed, args, our, their)

@@ -144,7 +144,7 @@ func TestRealOptions(t *testing.T) {
 	var lines [][]string
 	for _, path := range append(files, "testdata/requests.txt") {
 		for line := range strings.Lines(strings.ToUpper(readFile(t, path))) {
-			lines = append(lines, regexp.MustCompile(`[A-Z_-]+|[=~*$]`).FindAllString(line, -1))
+			lines = append(lines, regexp.MustCompile(`[A-Z_-][A-Z0-9_-]*|[=~*$]`).FindAllString(line, -1))
 		}
 	}
 	for _, m := range missingOptions {

@@ -21,7 +21,7 @@ type config struct {
 	// after calls f once the duration has passed on the machine, unless cancelled before. It serves the time-outs of
 	// blocking commands; without it they wait for ever.
 	after         func(d time.Duration, f func()) (cancel func())
-	seed          uint64 // decides what SPOP takes
+	seed          uint64 // decides what the random commands take
 	onCommand     func(Executed)
 	onBlock       func(conn uint64, keys []string)
 	onUnsupported func(feature string)
@@ -132,6 +132,9 @@ type process struct {
 	nested  *conn              // runs what it calls
 	random  uint64             // the state of math.random
 
+	samples *rand.Rand // see sampler
+	life    life       // for INFO
+
 	events    events // of keys, see keyevents.go
 	unnoticed []*unnoticed
 	tracked   bool   // somebody wants to know which keys change, see tracking.go
@@ -209,6 +212,7 @@ func (s *server) begin(config config) {
 	s.isSeeded, s.journal, s.replication, s.machine = false, nil, nil, nil
 	s.startProcess()
 	s.startClock()
+	s.life.began = s.clock.millis - firstUptime.Milliseconds()
 }
 
 // startProcess forgets what the process before kept in memory.
@@ -248,7 +252,11 @@ func (s *server) Restart(empty bool) {
 	for _, c := range s.conns {
 		c.gone = true
 	}
+	restarts := s.life.restarts
 	s.startProcess()
+	if s.life = (life{began: s.clock.millis, restarts: restarts + 1}); s.machine != nil {
+		s.life.began = s.machine.node.SteadyWall().UnixMilli()
+	}
 	if empty {
 		s.store.FlushAll()
 		s.streams, s.libraries = streams{}, nil

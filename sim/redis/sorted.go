@@ -4,7 +4,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 )
 
 // This file has the commands on sorted sets that the store answers differently from Redis.
@@ -60,7 +59,7 @@ func zaddRefusal(kind string, pairs []string, has func(option string) bool) stri
 	}
 	for pair := range slices.Chunk(pairs, 2) {
 		if score, err := strconv.ParseFloat(pair[0], 64); err != nil || math.IsNaN(score) {
-			return "ERR value is not a valid float"
+			return errNotFloat
 		}
 	}
 	return either(kind == "" || kind == "zset", "", errWrongType)
@@ -89,11 +88,7 @@ func (c *conn) rewriteScores(start int) {
 			c.writeNull()
 		case ',':
 			score, _ := strconv.ParseFloat(string(e.text), 64)
-			if text := c.version().formatDouble(score); c.resp3 {
-				c.writeLine(',', text)
-			} else {
-				c.writeBulk(text)
-			}
+			c.writeScore(score)
 		default:
 			c.out = append(c.out, raw[:len(raw)-len(rest)]...)
 		}
@@ -101,20 +96,11 @@ func (c *conn) rewriteScores(start int) {
 	}
 }
 
-// zstore is ZUNIONSTORE and ZINTERSTORE. The store clears the destination before it has checked or read the sources,
-// and keeps an empty result, so it writes to a scratch key.
-func zstore(c *conn, args []string) {
-	const scratch = "\x00scratch"
-	db, start := c.database(), len(c.out)
-	defer db.Del(scratch)
-	c.dispatch(slices.Concat([]string{args[0], scratch}, args[2:])...)
-	switch {
-	case c.failedSince(start):
-	case strings.HasPrefix(string(c.out[start:]), ":0"):
-		c.event("del")
-		db.Del(args[1])
-	default:
-		c.silently("RENAME", scratch, args[1])
+func (c *conn) writeScore(score float64) {
+	if text := c.version().formatDouble(score); c.resp3 {
+		c.writeLine(',', text)
+	} else {
+		c.writeBulk(text)
 	}
 }
 

@@ -79,52 +79,12 @@ func (c *conn) createStream(key string) *stream {
 	return all.byHandle[handle]
 }
 
-// streamRequest reads the arguments of a stream command. After the first error its methods return zero values, and the
-// handler must change nothing.
-type streamRequest struct {
-	*conn
-	args, rest []string
-	refusal    string
-}
+// streamRequest is the request of a stream command.
+type streamRequest struct{ *request }
 
-// onStream makes a handler whose arguments begin at args[from].
+// onStream is parsed for a stream command.
 func onStream(from int, run func(*streamRequest)) handler {
-	return func(c *conn, args []string) {
-		r := &streamRequest{conn: c, args: args, rest: args[from:]}
-		c.effect = unchanged
-		if run(r); r.refusal != "" {
-			c.writeError(r.refusal)
-		}
-	}
-}
-
-func (r *streamRequest) require(condition bool, refusal string) {
-	if !condition && r.refusal == "" {
-		r.refusal, r.rest = refusal, nil
-	}
-}
-
-// valid reports whether all arguments were read without an error.
-func (r *streamRequest) valid() bool {
-	r.require(len(r.rest) == 0, errSyntax)
-	return r.refusal == ""
-}
-
-func (r *streamRequest) word() (word string) {
-	if r.require(len(r.rest) > 0, errSyntax); len(r.rest) > 0 {
-		word, r.rest = r.rest[0], r.rest[1:]
-	}
-	return word
-}
-
-func (r *streamRequest) accept(option string) bool {
-	return len(r.rest) > 0 && strings.EqualFold(r.rest[0], option) && r.word() != ""
-}
-
-func (r *streamRequest) integer() int64 {
-	n, ok := parseInteger(r.word())
-	r.require(ok, errNotInteger)
-	return n
+	return parsed(from, func(r *request) { run(&streamRequest{r}) })
 }
 
 func (r *streamRequest) id() streamID { return r.parseID(r.word(), 0) }

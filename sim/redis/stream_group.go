@@ -8,6 +8,7 @@ import (
 
 type consumerGroup struct {
 	last    streamID         // delivered last
+	hasRead bool             // since it was created or moved
 	pending []*delivery      // not acknowledged, sorted by ID
 	seen    map[string]int64 // the consumers, with the time of their last request
 }
@@ -112,7 +113,7 @@ func xgroupDestroy(r *streamRequest) {
 func xgroupSetID(r *streamRequest) {
 	s, g := r.openGroup(r.word(), r.word())
 	if last := r.position(s); r.valid() {
-		g.last = last
+		g.last, g.hasRead = last, false
 		r.groupsChanged(r.args[2], "xgroup-setid")
 		r.writeOK()
 	}

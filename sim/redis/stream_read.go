@@ -87,7 +87,7 @@ func (r *streamRead) take(c cursor) (entries []entry) {
 	if c.undelivered {
 		entries = atMost(s.after(g.last), r.count)
 		for _, e := range entries {
-			if g.last, r.effect = e.id, changed; !r.noAck {
+			if g.last, g.hasRead, r.effect = e.id, true, changed; !r.noAck {
 				*g.deliver(e.id) = delivery{e.id, r.consumer, r.now(), 1}
 			}
 		}
@@ -188,7 +188,7 @@ func xinfoGroups(r *streamRequest) {
 		g := s.groups[name]
 		lag := int64(len(s.after(g.last)))
 		r.writeMap("name", name, "consumers", len(g.seen), "pending", len(g.pending), "last-delivered-id", g.last,
-			"entries-read", s.added-lag, "lag", lag)
+			"entries-read", either[any](g.hasRead, s.added-lag, nil), "lag", lag)
 	}
 }
 

@@ -235,7 +235,7 @@ func getrange(c *conn, args []string) {
 	if last, _ := parseInteger(args[3]); first < 0 && last < first {
 		args = []string{args[0], args[1], "1", "0"} // empty, although both ends are clamped to 0
 	}
-	delegate(c, args)
+	c.dispatch("GETRANGE", args[1], args[2], args[3])
 }
 
 // setrange bounds the string, which the store would allocate at any size.

@@ -65,9 +65,10 @@ var missingOptions = []missingOption{
 	{"client|list", "USER ADDR LADDR SKIPME MAXAGE", never, 801},
 	{"client|kill client|list", "NAME IDLE FLAGS LIB-NAME LIB-VER DB CAPA IP NOT-TYPE NOT-ID NOT-USER NOT-ADDR " +
 		"NOT-LADDR NOT-NAME NOT-FLAGS NOT-LIB-NAME NOT-LIB-VER NOT-DB NOT-CAPA NOT-IP", never, 900},
+	{"copy", "DB", 700, 702},
 	{"hscan", "NOVALUES", 704, 800},
 	{"zscan", "NOSCORES", never, 800},
-	{"zinterstore zunionstore", "COUNT", 808, never},
+	{"zinter zinterstore zunion zunionstore", "COUNT", 808, never},
 	{"xadd xtrim", "KEEPREF DELREF ACKED", 802, never},
 	{"xadd", "IDMP IDMPAUTO", 806, never},
 	{"xreadgroup", "CLAIM", 804, never},

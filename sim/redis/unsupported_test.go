@@ -10,7 +10,11 @@ import (
 
 func TestUnsupportedIsReported(t *testing.T) {
 	for _, test := range []struct{ version, request, want string }{
-		{"", "PFADD k a", "the command PFADD"},
+		{"", "GEOADD k 1 2 a", "the command GEOADD"},
+		{"", "COPY a b DB 1", "the option DB of COPY"},
+		{"", "INFO commandstats", `the section "commandstats" of INFO`},
+		{"", "SETBIT k 4000000000 1", "strings above 64 MiB"},
+		{"", "SRANDMEMBER k -9000000000", "a sample of more than 1,048,576 members"},
 		{"", "CLIENT UNBLOCK 1", "the command CLIENT UNBLOCK"},
 		{"", "JSON.SET k $ 1", "the command JSON.SET"},
 		{"", `EVAL "redis.pcall('sort', 'k') return 1" 0`, "the command SORT"},

@@ -97,11 +97,11 @@ var misuses = []struct {
 		}
 		picklock.Test(t, picklock.Lock{Lease: time.Second, New: sometimesStuck})
 	}},
-	{"a command of a real Redis", "unknown: the simulated Redis does not support the command PFADD", func(t *testing.T) {
+	{"a command of a real Redis", "unknown: the simulated Redis does not support the command DUMP", func(t *testing.T) {
 		picklock.Test(t, picklock.Lock{New: func(m *picklock.Machine) (picklock.Mutex, error) {
 			client := m.Redis()
 			add := func(ctx context.Context) error {
-				return client.PFAdd(ctx, m.Key()).Err()
+				return client.Dump(ctx, m.Key()).Err()
 			}
 			return picklock.Mutex{Lock: add, Unlock: add}, nil
 		}})

@@ -54,10 +54,10 @@ func (c *conn) serve(ctx context.Context, address string) {
 	c.deliver(wire, "open")
 	buffer := make([]byte, 4096)
 	for err == nil {
-		var n int
-		switch n, err = wire.Read(buffer); {
+		var data []byte
+		switch data, err = receive(wire, buffer); {
 		case err == nil:
-			c.deliver(wire, "data", hex.EncodeToString(buffer[:n]))
+			c.deliver(wire, "data", hex.EncodeToString(data))
 		case errors.Is(err, io.EOF):
 			c.deliver(wire, "closed", "eof")
 		case !errors.Is(err, net.ErrClosed):

@@ -28,6 +28,7 @@ func MessagePack(L *lua.LState) *lua.LTable {
 const (
 	maxPackDepth   = 16 // deeper tables become nil
 	maxUnpackDepth = 1000
+	maxLayout      = 1024 // keepLength takes quadratic time
 )
 
 // typed has the layout of the number that follows a type byte: a value, or the length of a string, array or map.
@@ -177,13 +178,18 @@ func (u *unpacker) value(depth int) lua.LValue {
 }
 
 func (u *unpacker) table(size int, isMap bool, depth int) lua.LValue {
-	table := u.L.NewTable()
+	table, hasNil := u.L.NewTable(), false
 	for i := range size {
 		var key lua.LValue = lua.LNumber(i + 1)
 		if isMap {
 			key = u.value(depth + 1)
 		}
-		u.L.RawSet(table, key, u.value(depth+1))
+		value := u.value(depth + 1)
+		u.L.RawSet(table, key, value)
+		hasNil = hasNil || value == lua.LNil
+	}
+	if hasNil && !isMap && size <= maxLayout {
+		keepLength(u.L, table, size)
 	}
 	return table
 }

@@ -1,0 +1,100 @@
+package redis
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// infoOf reads a reply of INFO. Its keys are like Server.hz.
+func infoOf(reply any) map[string]string {
+	fields, section := map[string]string{}, ""
+	for line := range strings.SplitSeq(reply.(string), "\r\n") {
+		if title, ok := strings.CutPrefix(line, "# "); ok {
+			section = title
+		} else if name, value, ok := strings.Cut(line, ":"); ok {
+			fields[section+"."+name] = value
+		}
+	}
+	return fields
+}
+
+// TestRealInfo requires every field of a primary and of a replica, and a number wherever they have one.
+func TestRealInfo(t *testing.T) {
+	unsimulated := regexp.MustCompile(`^(Modules|Threads|Errorstats|Keysizes)\.`)
+	numeric := regexp.MustCompile(`^-?\d{1,20}(\.\d+)?$`)
+	for _, p := range programs(t) {
+		primary := startProgram(t, p.path, "--appendonly", "yes", "--repl-diskless-sync-delay", "0")
+		replica := startProgram(t, p.path, "--replicaof", "127.0.0.1", strings.TrimPrefix(primary.address, "127.0.0.1:"))
+		replica.await("master_link_status:up", "INFO")
+		ours := newSimulatedPair(time.Now, time.Now)
+		for theirs, ours := range map[target]target{primary: ours.primary, replica: ours.replica} {
+			ours.(*simulated).server.config.version = p.version
+			got := infoOf(ask(ours, "INFO"))
+			for name, want := range infoOf(ask(theirs, "INFO")) {
+				if value, found := got[name]; !unsimulated.MatchString(name) &&
+					(!found || numeric.MatchString(want) && !numeric.MatchString(value)) {
+					t.Errorf("%s: %s is %q, want something like %q", p.version, name, value, want)
+				}
+			}
+		}
+	}
+}
+
+func TestInfoFollowsTheServer(t *testing.T) {
+	b := newBench(t, config{})
+	field := func(request, name string) string { return infoOf(b.do(request))[name] }
+	check := func(request, name, want string) {
+		t.Helper()
+		if got := field(request, name); got != want {
+			t.Errorf("%s: %s is %q, want %q", request, name, got, want)
+		}
+	}
+	b.do("SET a 1 EX 100")
+	b.do("SET b 1")
+	b.clock.move(time.Minute)
+	check("INFO", "Server.uptime_in_seconds", "86460")
+	check("INFO memory CLIENTS", "Clients.connected_clients", "1")
+	check("INFO memory CLIENTS", "Server.uptime_in_seconds", "")
+	b.want("INFO keyspace", "# Keyspace\r\ndb0:keys=2,expires=1,avg_ttl=40000\r\n")
+
+	first := field("INFO", "Server.run_id")
+	b.server.Restart(false)
+	b.conn = b.server.connect(2, &recorder{})
+	b.clock.move(3 * time.Second)
+	check("INFO everything", "Server.uptime_in_seconds", "3")
+	if field("INFO", "Server.run_id") == first {
+		t.Error("a restart has kept the run ID")
+	}
+
+	b.server.pressure.conditions[Loading]++
+	check("INFO persistence", "Persistence.loading", "1")
+	check("INFO", "Persistence.loading", "0")
+}
+
+// The hash is that of release 4511a4a1, whose INFO had eight fields.
+func TestInfoKeepsReleasedHashes(t *testing.T) {
+	result := sim.Run(t, sim.Config{Seed: 1, RuntimeTimers: true, Trace: sim.HashOnly}, func(w *sim.World) {
+		m := NewMachine(w, Options{Name: "redis"})
+		defer m.Release()
+		client(w, "c1", func(p *sim.Process) {
+			r, ctx := p.NewDirectClient(sim.DirectConfig{Address: "redis"}), p.Context()
+			_, _ = r.Do(ctx, "INFO")
+			_, _ = r.Do(ctx, "INFO", "replication")
+		})
+		client(w, "c2", func(p *sim.Process) {
+			conn, _ := p.Dial(p.Context(), "tcp", "redis:6379")
+			for line := range strings.SplitSeq("INFO|BLPOP q 1|INFO server|PING|INFO all|MULTI|INFO|INFO|EXEC", "|") {
+				_, _ = conn.Write(encode(strings.Fields(line)))
+			}
+		})
+		w.RunUntil(time.Minute, nil)
+	})
+	if got := fmt.Sprintf("%016x", result.Hash); got != "5995b9ccb0997ff0" || result.Err != nil {
+		t.Errorf("got the hash %s and the error %v", got, result.Err)
+	}
+}
