@@ -26,7 +26,7 @@ const writeFlags = unix.O_WRONLY | unix.O_RDWR | unix.O_CREAT | unix.O_TRUNC
 // guarded has the system calls by number. The operands are given as positions of arguments.
 var guarded = func() map[uint32]rule {
 	rules := map[uint32]rule{
-		unix.SYS_OPENAT:    on(file(0, 1)).onlyIf(2, writeFlags),
+		unix.SYS_OPENAT:    on(openedWith(0, 1)).onlyIf(2, writeFlags),
 		unix.SYS_OPENAT2:   on(openedForWriting),
 		unix.SYS_TRUNCATE:  on(file(cwd, 0)),
 		unix.SYS_MKDIRAT:   on(newEntry(0, 1)),
@@ -34,8 +34,8 @@ var guarded = func() map[uint32]rule {
 		unix.SYS_SYMLINKAT: on(newEntry(1, 2)),
 		unix.SYS_LINKAT:    on(file(0, 1), newEntry(2, 3)), // the file could be written through its new name
 		unix.SYS_UNLINKAT:  on(entry(0, 1)),
-		unix.SYS_RENAMEAT:  on(entry(0, 1), entry(2, 3)),
-		unix.SYS_RENAMEAT2: on(entry(0, 1), entry(2, 3)),
+		unix.SYS_RENAMEAT:  on(entry(0, 1), replaced(0, 1, 2, 3)),
+		unix.SYS_RENAMEAT2: on(entry(0, 1), replaced(0, 1, 2, 3)),
 
 		unix.SYS_FCHMOD:        on(descriptor),
 		unix.SYS_FCHMODAT:      on(file(0, 1)),

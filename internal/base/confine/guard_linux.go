@@ -85,7 +85,7 @@ func install(flags uintptr) (*Guard, error) {
 	program := unix.SockFprog{Len: uint16(len(code)), Filter: &code[0]}
 	fd, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, flags, uintptr(unsafe.Pointer(&program)))
 	if errno != 0 {
-		return nil, fmt.Errorf("that needs the seccomp notifications of Linux 5.7: %w", errno)
+		return nil, installError(errno)
 	}
 	_ = unix.SetNonblock(int(fd), true) // for Go's poller; it cannot fail on a new descriptor
 	g := &Guard{listener: os.NewFile(fd, "seccomp"), fd: int(fd), closed: make(chan struct{})}
@@ -95,6 +95,20 @@ func install(flags uintptr) (*Guard, error) {
 	}
 	go func() { _ = raw.Read(g.answerPending) }() // until Close
 	return g, nil
+}
+
+// errListener says that a filter with a listener was inherited. Linux allows one for each process.
+var errListener = errors.New("another program already supervises this one through seccomp, " +
+	"as WSL does with networkingMode=mirrored")
+
+func installError(errno unix.Errno) error {
+	switch errno {
+	case unix.EBUSY:
+		return errListener
+	case unix.EINVAL:
+		return errors.New("that needs the seccomp notifications of Linux 5.7")
+	}
+	return fmt.Errorf("seccomp: %w", errno)
 }
 
 // response is struct seccomp_notif_resp.
@@ -119,21 +133,25 @@ func (g *Guard) answerPending(fd uintptr) (done bool) {
 			continue // the call was interrupted
 		}
 		r := response{id: n.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE}
-		if g.refuses(&n) {
+		if g.refuses(fd, &n) {
 			r = response{id: n.id, errno: -int32(unix.EACCES)}
 		}
-		_ = ioctl(fd, unix.SECCOMP_IOCTL_NOTIF_SEND, unsafe.Pointer(&r)) // an interrupted call comes again
+		// If a signal has interrupted the call, it has had no effect. It comes again, or has failed with EINTR.
+		_ = ioctl(fd, unix.SECCOMP_IOCTL_NOTIF_SEND, unsafe.Pointer(&r))
 	}
 }
 
-func (g *Guard) refuses(n *notification) bool {
+func (g *Guard) refuses(fd uintptr, n *notification) bool {
 	p := g.policy.Load()
 	if p == nil {
 		return false
 	}
 	for _, operand := range guarded[n.number].operands {
 		if a := operand(n); a.Target != "" && !p.Allows(a) {
-			p.refused(a)
+			// A caller that was interrupted or killed may have reused the memory from which the target was read.
+			if ioctl(fd, unix.SECCOMP_IOCTL_NOTIF_ID_VALID, unsafe.Pointer(&n.id)) == 0 {
+				p.refused(a)
+			}
 			return true
 		}
 	}

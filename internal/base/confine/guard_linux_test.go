@@ -4,6 +4,7 @@ package confine
 
 import (
 	"errors"
+	"fmt"
 	"net"
 	"os"
 	"path/filepath"
@@ -73,11 +74,20 @@ func TestFiles(t *testing.T) {
 		"remove":        {"data", func() error { return os.Remove("data") }},
 		"move in":       {"data", func() error { return os.Rename("data", "own/new") }},
 		"move out":      {"data", func() error { return os.Rename("own/link", "data") }},
-		"mkdir":         {"new", func() error { return os.Mkdir("new", 0o700) }},
-		"symlink":       {"new", func() error { return os.Symlink("own", "new") }},
-		"chmod":         {"data", func() error { return os.Chmod("data", 0o400) }},
-		"touch":         {"data", func() error { return os.Chtimes("data", time.Unix(1, 0), time.Unix(1, 0)) }},
-		"fchmod":        {"data", func() error { return opened("data", func(fd int) error { return unix.Fchmod(fd, 0) }) }},
+		"move to new":   {"new", func() error { return os.Rename("own/link", "new") }},
+		"open": {"data", func() error {
+			fd, err := unix.Open("data", unix.O_WRONLY, 0)
+			return errors.Join(err, unix.Close(fd))
+		}},
+		"memory": {"", func() error {
+			fd, err := unix.MemfdCreate("own", 0)
+			return errors.Join(err, unix.Fchmod(fd, 0o600), write(fmt.Sprint("/proc/self/fd/", fd)), unix.Close(fd))
+		}},
+		"mkdir":   {"new", func() error { return os.Mkdir("new", 0o700) }},
+		"symlink": {"new", func() error { return os.Symlink("own", "new") }},
+		"chmod":   {"data", func() error { return os.Chmod("data", 0o400) }},
+		"touch":   {"data", func() error { return os.Chtimes("data", time.Unix(1, 0), time.Unix(1, 0)) }},
+		"fchmod":  {"data", func() error { return opened("data", func(fd int) error { return unix.Fchmod(fd, 0) }) }},
 		"unlinkat": {"data", func() error {
 			return opened("own", func(fd int) error { return unix.Unlinkat(fd, "../data", 0) })
 		}},
@@ -115,6 +125,42 @@ func TestExistingDirectoryIsNoRefusal(t *testing.T) {
 	refused, err := attempt(t, t.TempDir(), func() error { return os.Mkdir(directory, 0o700) })
 	if !errors.Is(err, os.ErrExist) || refused != nil {
 		t.Errorf("got %v and the refusals %v", err, refused)
+	}
+}
+
+func TestMissingFileIsNoRefusal(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for name, calls := range map[string]func() error{
+		"remove":   func() error { return os.Remove("missing") },
+		"rename":   func() error { return unix.Rename("missing", "new") },
+		"chmod":    func() error { return os.Chmod("missing", 0) },
+		"truncate": func() error { return os.Truncate("missing", 0) },
+		"open":     func() error { _, err := os.OpenFile("missing", os.O_RDWR, 0); return err },
+	} {
+		if refused, err := attempt(t, t.TempDir(), calls); !errors.Is(err, os.ErrNotExist) || refused != nil {
+			t.Errorf("%s: got %v and the refusals %v", name, err, refused)
+		}
+	}
+}
+
+func TestSecondListener(t *testing.T) {
+	_, err := attempt(t, t.TempDir(), func() error { _, err := install(0); return err })
+	if !errors.Is(err, errListener) {
+		t.Errorf("got %v", err)
+	}
+}
+
+// The notification is one that no longer waits, and its path cannot be read.
+func TestInterruptedCallIsNoRefusal(t *testing.T) {
+	if err := Available(); err != nil {
+		long.Missing(t, "%v", err)
+	}
+	g, err := onGuardedThread(func() error { return nil })
+	must(t, err)
+	defer g.Close()
+	g.Enforce(NewPolicy(nil, func(a Access) { t.Errorf("refused %v", a) }))
+	if !g.refuses(uintptr(g.fd), &notification{number: unix.SYS_UNLINKAT, arguments: [6]uint64{0, 1}}) {
+		t.Error("an unreadable path was allowed")
 	}
 }
 

@@ -4,6 +4,7 @@ package confine
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"net/netip"
 	"os"
@@ -32,12 +33,52 @@ const unreadable = "(name unreadable)"
 
 // file is what a path leads to.
 func file(directory, path int) operand {
-	return func(n *notification) Access { return n.path(directory, path, true) }
+	return func(n *notification) Access { return existing(n.path(directory, path, true)) }
 }
 
 // entry is the last element of a path, even if that is a symbolic link.
 func entry(directory, path int) operand {
-	return func(n *notification) Access { return n.path(directory, path, false) }
+	return func(n *notification) Access { return existing(n.path(directory, path, false)) }
+}
+
+// existing drops an access to a file that is missing. Such a call must fail as usual, for the sake of rm -f.
+func existing(a Access) Access {
+	if isMissing(a) {
+		return Access{}
+	}
+	return a
+}
+
+func isMissing(a Access) bool {
+	_, err := os.Lstat(a.Target)
+	return strings.HasPrefix(a.Target, "/") && errors.Is(err, os.ErrNotExist)
+}
+
+// replaced is the destination of a rename, unless its source is missing.
+func replaced(fromDirectory, from, directory, path int) operand {
+	return func(n *notification) Access {
+		if isMissing(n.path(fromDirectory, from, false)) {
+			return Access{}
+		}
+		return n.path(directory, path, false)
+	}
+}
+
+// created is a file that the call creates or truncates.
+func created(directory, path int) operand {
+	return func(n *notification) Access { return n.path(directory, path, true) }
+}
+
+// openedWith is the file of a call whose flags follow its path.
+func openedWith(directory, path int) operand {
+	return func(n *notification) Access { return n.opened(directory, path, n.arguments[path+1]) }
+}
+
+func (n *notification) opened(directory, path int, flags uint64) Access {
+	if flags&unix.O_CREAT != 0 {
+		return created(directory, path)(n)
+	}
+	return file(directory, path)(n)
 }
 
 // newEntry is an entry that the call creates. If it exists, the call must fail as usual, for the sake of mkdir -p.
@@ -52,17 +93,23 @@ func newEntry(directory, path int) operand {
 }
 
 func fileOrEntry(flags int) operand {
-	return func(n *notification) Access { return n.path(0, 1, n.arguments[flags]&unix.AT_SYMLINK_NOFOLLOW == 0) }
+	return func(n *notification) Access {
+		return existing(n.path(0, 1, n.arguments[flags]&unix.AT_SYMLINK_NOFOLLOW == 0))
+	}
 }
 
-func descriptor(n *notification) Access { return Access{Target: n.locate(0, "", true)} }
+func descriptor(n *notification) Access { return existing(Access{Target: n.locate(0, "", true)}) }
 
 // openedForWriting is the file of openat2, whose flags are in memory.
 func openedForWriting(n *notification) Access {
-	if how := n.read(n.arguments[2], 8); len(how) == 8 && binary.NativeEndian.Uint64(how)&writeFlags == 0 {
+	flags := uint64(writeFlags)
+	if how := n.read(n.arguments[2], 8); len(how) == 8 {
+		flags = binary.NativeEndian.Uint64(how)
+	}
+	if flags&writeFlags == 0 {
 		return Access{}
 	}
-	return n.path(0, 1, true)
+	return n.opened(0, 1, flags)
 }
 
 func peer(address, length int) operand {
@@ -107,7 +154,7 @@ func (n *notification) path(directory, path int, follow bool) Access {
 	return Access{Target: n.locate(directory, name, follow)}
 }
 
-// locate resolves a name as the caller would. It is empty for the caller's own pipes, streams and settings.
+// locate resolves a name as the caller would. It is empty for the caller's own pipes, streams, memory and settings.
 func (n *notification) locate(directory int, name string, follow bool) string {
 	own := fmt.Sprintf("/proc/%d/", n.thread)
 	switch {
@@ -123,7 +170,8 @@ func (n *notification) locate(directory int, name string, follow bool) string {
 	default:
 		name = own + "cwd/" + name
 	}
-	if name = resolve(name, follow); strings.HasPrefix(name, own) {
+	name = resolve(name, follow)
+	if strings.HasPrefix(name, own) || strings.HasPrefix(name, "/memfd:") && strings.HasSuffix(name, " (deleted)") {
 		return ""
 	}
 	return name
