@@ -28,7 +28,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           repository: picklock-dev/picklock
-          ref: 136acdfb5ace1e0631d581595bed6221f3fcc409 # replace with yours: git -C ../picklock rev-parse HEAD
+          ref: 4511a4a178518386b9508581ab8a7de24325bfc6 # replace with yours: git -C ../picklock rev-parse HEAD
           path: picklock
       - uses: actions/setup-go@v7
         with:
