@@ -180,7 +180,7 @@ func (r *run) watch() Result {
 			glance = time.After(glancePause) // no ticker: the world must get its turn between two glances
 		case <-tick.C:
 			if now := r.progress.Load(); now != last {
-				last, idle, held, meter, heap = now, 0, 0, cputime.Start(cputime.Self()), heapSize()
+				last, idle, held, meter, heap = now, 0, 0, cputime.Start(r.usage()), heapSize()
 				continue
 			}
 			if why := lockcode.Outgrown(heap, heapSize()); why != "" && r.config.Contain {
@@ -193,8 +193,9 @@ func (r *run) watch() Result {
 				held++ // or somebody is just about to get the mutex, on a machine that is busy
 			}
 			// If the loop starts goroutines, one look takes seconds.
-			runnable, cpu := wantsCPU(dump), cputime.Self()
-			switch meter.Add(period+cpu-began, cpu, runnable); {
+			usage := r.usage()
+			usage.Runnable = usage.Runnable || wantsCPU(dump)
+			switch meter.Add(period+cputime.Self()-began, usage); {
 			case meter.Spent() >= patience || held == surely:
 				return r.giveUp()
 			case meter.Starved(patience):
@@ -202,6 +203,14 @@ func (r *run) watch() Result {
 			}
 		}
 	}
+}
+
+// usage includes the subprocesses of the code under test, which has its process to itself.
+func (r *run) usage() cputime.Usage {
+	if r.config.Contain {
+		return cputime.Own()
+	}
+	return cputime.AsOne(cputime.Self())
 }
 
 // knownLoop recognizes a loop that has used up the patience of an earlier run.

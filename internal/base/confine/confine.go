@@ -71,6 +71,7 @@ func Warning(reason error) string {
 // Guard decides the system calls of a process and its descendants. Without a policy it allows all.
 type Guard struct {
 	policy   atomic.Pointer[Policy]
+	answered atomic.Int64
 	listener *os.File
 	fd       int
 	closed   chan struct{}
@@ -81,6 +82,9 @@ func (g *Guard) Enforce(p *Policy) { g.policy.Store(p) }
 
 // Descriptor is readable while a system call waits for the guard's goroutine.
 func (g *Guard) Descriptor() int { return g.fd }
+
+// Answered counts the system calls that have waited for the guard.
+func (g *Guard) Answered() int64 { return g.answered.Load() }
 
 // Close ends the guard. The guarded system calls of any process that is left then fail.
 func (g *Guard) Close() {

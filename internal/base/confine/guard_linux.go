@@ -132,6 +132,7 @@ func (g *Guard) answerPending(fd uintptr) (done bool) {
 		if ioctl(fd, unix.SECCOMP_IOCTL_NOTIF_RECV, unsafe.Pointer(&n)) != 0 {
 			continue // the call was interrupted
 		}
+		g.answered.Add(1)
 		r := response{id: n.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE}
 		if g.refuses(fd, &n) {
 			r = response{id: n.id, errno: -int32(unix.EACCES)}

@@ -7,25 +7,33 @@ import "time"
 // still reaches the limit, and the default of 20 s ends within the 10 minutes of go test.
 const wallFactor = 15
 
-// Meter measures a stretch in which a process makes no progress. Time in which it waits for a processor does not count.
+// parallelism is how many threads can work beside each other at no cost against the limit. A JVM compiles and collects
+// garbage on other threads. On an idle computer that takes no time, so it must take none on a busy one.
+const parallelism = 4
+
+// Meter measures a stretch in which a program makes no progress. Time in which it waits for a processor does not count.
 type Meter struct {
-	first, used  time.Duration // CPU time
-	wall, waited time.Duration
+	first, latest      Usage
+	used, wall, waited time.Duration
 }
 
-// Start begins a stretch of a process that has used so much CPU time.
-func Start(cpu time.Duration) Meter { return Meter{first: cpu} }
+// Start begins a stretch.
+func Start(now Usage) Meter { return Meter{first: now, latest: now} }
 
-// Add extends the stretch by a period, at whose end the process has used so much CPU time in all. It is runnable if it
-// wants more.
-func (m *Meter) Add(period, cpu time.Duration, runnable bool) {
-	m.wall, m.used = m.wall+period, max(m.used, cpu-m.first)
-	if !runnable {
-		m.waited += period
+// Add extends the stretch by a period, at whose end the usage was read.
+func (m *Meter) Add(period time.Duration, now Usage) {
+	m.wall += period
+	m.used = max(m.used, (now.CPU-m.first.CPU)/parallelism)
+	for id, cpu := range now.Threads { // order-free: a maximum
+		m.used = max(m.used, cpu-m.first.Threads[id])
 	}
+	if !now.Runnable {
+		m.waited += max(period-max(now.CPU-m.latest.CPU, 0)-max(now.Delay-m.latest.Delay, 0), 0)
+	}
+	m.latest = now
 }
 
-// Spent is how long the process has computed or been blocked. Threads that run in parallel count once.
+// Spent is how long the busiest thread has computed, and the whole program has been blocked.
 func (m *Meter) Spent() time.Duration { return min(m.wall, m.used+m.waited) }
 
 // Starved reports whether wall time has run out before the process could spend limit.

@@ -17,7 +17,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// timeoutVariable sets how much real time one step may take.
+// timeoutVariable sets how long one step may compute or be blocked.
 const timeoutVariable = "PICKLOCK_GUEST_TIMEOUT"
 
 // Guest is a process that has loaded a file of locks. It serves one run at a time.

@@ -40,6 +40,7 @@ type process struct {
 	refused, refusedInLoad atomic.Pointer[confine.Access]
 
 	steps    atomic.Int64 // odd during a step
+	lines    atomic.Int64 // that the guest has sent
 	world    atomic.Pointer[sim.Proxy]
 	exceeded atomic.Pointer[string] // the limit, see exceed
 	starved  atomic.Pointer[error]
@@ -88,6 +89,7 @@ func (p *process) watch() {
 	tick := time.NewTicker(period)
 	defer tick.Stop()
 	var meter cputime.Meter
+	var queue queueing
 	var size uint64 // early in the step
 	for last, measured := int64(0), false; ; {
 		// ranked: a tick after the exit changes nothing
@@ -104,9 +106,9 @@ func (p *process) watch() {
 		if world := p.world.Load(); world != nil {
 			world.Busy()
 		}
-		cpu, runnable := usage(p.command.Process.Pid)
+		usage := p.usage(&queue)
 		if !measured {
-			meter, size, measured = cputime.Start(cpu), resident(p.command.Process.Pid), true
+			meter, size, measured = cputime.Start(usage), resident(p.command.Process.Pid), true
 		}
 		if why := lockcode.Outgrown(size, resident(p.command.Process.Pid)); why != "" {
 			if p.exceeded.Load() != nil { // it has not stopped, and has grown as much again
@@ -115,7 +117,7 @@ func (p *process) watch() {
 			p.exceed(why)
 			size = resident(p.command.Process.Pid)
 		}
-		meter.Add(period, cpu, runnable)
+		meter.Add(period, usage)
 		switch timeout := p.limit(); {
 		case meter.Spent() >= timeout+exitGrace || p.exceeded.Load() != nil && meter.Starved(timeout+exitGrace):
 			kill(p.command)
@@ -159,6 +161,7 @@ func (p *process) step(at stamp, e event) ([]action, error) {
 			p.failure = p.death()
 			return nil, p.failure
 		}
+		p.lines.Add(1)
 		if size += len(line); size > mostStepBytes {
 			p.exceed("the code sent or printed over 32 MiB without waiting for anything simulated")
 			continue

@@ -5,19 +5,14 @@ import (
 	"time"
 )
 
-func TestParsePS(t *testing.T) {
-	for line, want := range map[string]struct {
-		cpu      time.Duration
-		runnable bool
-	}{
-		"R+     1:02.50\n": {62500 * time.Millisecond, true},
-		"Ss 01:00:03\n":    {time.Hour + 3*time.Second, false},
-		"U 0:00.01":        {10 * time.Millisecond, true},
-		"R soon":           {},
-		"":                 {},
-	} {
-		if cpu, runnable := parsePS(line); cpu != want.cpu || runnable != want.runnable {
-			t.Errorf("%q: got %v, %t; want %v", line, cpu, runnable, want)
+func TestQueueingCountsOnlyWhileTheGuestIsServed(t *testing.T) {
+	var q queueing
+	for i, look := range []struct {
+		served    int64
+		own, want time.Duration
+	}{{0, 5, 0}, {3, 7, 2}, {3, 20, 2}, {4, 21, 3}, {5, 1, 3}} { // a thread has ended before the last look
+		if got := q.add(look.served, look.own); got != look.want {
+			t.Errorf("look %d: got %d, want %d", i, got, look.want)
 		}
 	}
 }
