@@ -14,8 +14,9 @@ const (
 const errNotFloat = "ERR value is not a valid float"
 
 func (r *request) longDouble(text, refusal string) *big.Float {
-	f, _, err := big.ParseFloat(strings.TrimSuffix(strings.ToLower(text), "inity"), 10, mantissaBits, big.ToNearestEven)
-	if r.require(err == nil && inRange(f) && !strings.ContainsAny(text, "pP"), refusal); r.refusal != "" {
+	text = strings.Replace(strings.ToLower(text), "infinity", "inf", 1)
+	f, _, err := big.ParseFloat(text, 10, mantissaBits, big.ToNearestEven)
+	if r.require(err == nil && inRange(f) && !strings.Contains(text, "p"), refusal); r.refusal != "" {
 		return new(big.Float)
 	}
 	return f
