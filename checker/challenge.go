@@ -57,16 +57,17 @@ func (tl *Timeline) calledDuringWork() bool {
 // outlivedItsLock reports whether another machine took a lock between the start of a call's work and its return.
 func (tl *Timeline) outlivedItsLock() bool {
 	return tl.followsLock() && slices.ContainsFunc(tl.index.Calls(), func(c *keys.Call) bool {
-		return c.Work != none && c.Returned && slices.ContainsFunc(tl.index.Between(c.Work, c.End), func(v *keys.Version) bool {
+		byRival := func(v *keys.Version) bool {
 			return v.Created && v.Request.Node != c.Node && (v.Call == nil || tl.inputsOf(v.Call)&tl.inputsOf(c) != 0)
-		})
+		}
+		return c.Work != none && c.Returned && slices.ContainsFunc(tl.index.Between(c.Work, c.End), byRival)
 	})
 }
 
 // explainsSkips reports whether a call that a leaked lock keeps out can be told from one that has nothing to do.
 func (tl *Timeline) explainsSkips() bool { return !tl.Header.Job.MaySkip || tl.followsLock() }
 
-// calledAfterReleaseWasDue reports whether, without a fault, a call began when the lock of an earlier one had to be free.
+// calledAfterReleaseWasDue reports whether, without a fault, a call began when an earlier one had to have released.
 func (tl *Timeline) calledAfterReleaseWasDue() bool {
 	calls, firstFault := tl.index.Calls(), tl.firstObstruction()
 	return tl.recordedEffects() && tl.explainsSkips() && slices.ContainsFunc(calls, func(c *keys.Call) bool {

@@ -56,9 +56,8 @@ func writeCampaignGaps(out io.Writer, decided decide.Result) {
 // gapsOf gives the gaps the form of a result.
 func gapsOf(rows []*campaign.Row, gaps []decide.Gap) (all []ci.Gap) {
 	for _, g := range gaps {
-		own := ci.Gap{
-			Kind: string(g.Kind), Text: g.Text, Implementation: g.Lock, Blocking: g.Blocking, Properties: propertyNames(g.Properties),
-		}
+		own := ci.Gap{Kind: string(g.Kind), Text: g.Text, Implementation: g.Lock, Blocking: g.Blocking}
+		own.Properties = propertyNames(g.Properties)
 		for _, row := range g.Rows {
 			own.Rows = append(own.Rows, slices.Index(rows, row))
 		}

@@ -76,7 +76,7 @@ func (c *cutCampaign) changeSteps(change func(*scenarios.Scenario)) {
 
 func fewCases(c *cutCampaign) { c.changeSteps(func(s *scenarios.Scenario) { s.Seeds = 12 }) }
 
-// surveyed adds a fact to the survey. The tests of the root package have programs from which a survey learns such facts.
+// surveyed adds a fact to the survey. The root package tests that a survey learns such facts from programs.
 func surveyed(fact string) func(*cutCampaign) {
 	return func(c *cutCampaign) {
 		fewCases(c)
@@ -184,7 +184,8 @@ func newCutCampaign(t *testing.T, subject testSubject, before prelude, interrupt
 	c.Implementations, c.Locks = []string{entry.Name}, (*runner.Locks)(nil).With(entry)
 	suite := c.lock.Suite()
 	for _, name := range []string{subject.crash, subject.steps} {
-		c.Scenarios = append(c.Scenarios, suite[slices.IndexFunc(suite, func(s *scenarios.Scenario) bool { return s.Name == name })])
+		i := slices.IndexFunc(suite, func(s *scenarios.Scenario) bool { return s.Name == name })
+		c.Scenarios = append(c.Scenarios, suite[i])
 	}
 	c.Scenarios[0].Seeds = 4
 	return c

@@ -280,7 +280,8 @@ func TestInterruptAtOnce(t *testing.T) {
 	if code != exitUnknown || stderr.Len() > 0 {
 		t.Errorf("the exit code is %d, want %d; it says %q", code, exitUnknown, stderr.String())
 	}
-	want := regexp.MustCompile(`^interrupted after 0 of \d+ seeds, so the result is unknown; resume with: \S+ run --resume\n$`)
+	want := regexp.MustCompile(
+		`^interrupted after 0 of \d+ seeds, so the result is unknown; resume with: \S+ run --resume\n$`)
 	if !want.MatchString(stdout.String()) {
 		t.Errorf("it prints\n%s", stdout.String())
 	}

@@ -13,11 +13,13 @@ import (
 
 func TestCommandsToBuildServersAreDisarmed(t *testing.T) {
 	const text = "a ##[error]x ###vso[task.complete] ## [1] ##teamcity[b]"
-	if got := Line(text); logCommand.MatchString(got) || !strings.Contains(got, "[error]x") || !strings.Contains(got, "## [1]") {
+	got := Line(text)
+	if logCommand.MatchString(got) || !strings.Contains(got, "[error]x") || !strings.Contains(got, "## [1]") {
 		t.Errorf("got %s", got)
 	}
 	var value string
-	if got := JSON(`"` + text + `"`); logCommand.MatchString(got) || json.Unmarshal([]byte(got), &value) != nil || value != text {
+	got = JSON(`"` + text + `"`)
+	if logCommand.MatchString(got) || json.Unmarshal([]byte(got), &value) != nil || value != text {
 		t.Errorf("got %s, which is %q", got, value)
 	}
 }

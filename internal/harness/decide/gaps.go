@@ -68,7 +68,7 @@ func (o Options) cutShort(rows []*campaign.Row, kind gap.Kind, ended func(*campa
 		g.Text = "the budget ended"
 	}
 	g.Text += fmt.Sprintf(" after %d of %s", ran, quantity.Plural(wanted, "seed"))
-	if unfinished := where(cut, func(row *campaign.Row) bool { return o.Standing(row) == Unfinished }); len(unfinished) > 0 {
+	if unfinished := where(cut, o.stands(Unfinished)); len(unfinished) > 0 {
 		g.Rows, g.Blocking = unfinished, true
 		if g.Text += " and left " + quantity.Plural(len(unfinished), "row") + " unfinished"; kind == gap.Budget {
 			g.Text += ": raise it"
@@ -80,7 +80,7 @@ func (o Options) cutShort(rows []*campaign.Row, kind gap.Kind, ended func(*campa
 // ofReasons has the reasons for which finished rows are unknown, each once, unless a more exact gap is known.
 func (o Options) ofReasons(rows []*campaign.Row, known []Gap) (all []Gap) {
 	place := map[string]int{}
-	for _, row := range where(rows, func(row *campaign.Row) bool { return o.Standing(row) == Failed }) {
+	for _, row := range where(rows, o.stands(Failed)) {
 		for _, r := range row.Judgement.Reasons {
 			kind, isGap := gapKinds[r.Kind]
 			if !isGap || r.Conclusion == campaign.AsExpected || r.Kind == campaign.KindInterrupted && row.Interrupted ||
@@ -127,7 +127,8 @@ func ofCases(rows []*campaign.Row) (all []Gap) {
 			missed = append(missed[:mostNamedCases], fmt.Sprintf("%d more", n-mostNamedCases))
 		}
 		if len(missed) > 0 {
-			all = append(all, Gap{Gap: gap.Gap{Kind: gap.NotReached, Text: "not reached: " + quantity.List(missed)}, Rows: first})
+			text := "not reached: " + quantity.List(missed)
+			all = append(all, Gap{Gap: gap.Gap{Kind: gap.NotReached, Text: text}, Rows: first})
 		}
 	}
 	return all
@@ -137,9 +138,7 @@ func ofCases(rows []*campaign.Row) (all []Gap) {
 func (o Options) withoutFaults(rows []*campaign.Row) []Gap {
 	var names []string
 	idle := where(rows, func(row *campaign.Row) bool {
-		return row.Ran > 0 && !slices.ContainsFunc(where(rows, sameScenario(row)), func(other *campaign.Row) bool {
-			return o.Standing(other) != NotChecked
-		})
+		return row.Ran > 0 && o.noneChecked(where(rows, sameScenario(row)))
 	})
 	for _, row := range idle {
 		if !slices.Contains(names, row.Scenario.Name) {

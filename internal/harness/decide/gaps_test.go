@@ -4,10 +4,26 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
 )
+
+func TestInvariantThatReadsNoDataIsNotChecked(t *testing.T) {
+	locks := (*runner.Locks)(nil).With(impl.Entry{Name: "job", Guarantees: impl.Guarantees{Job: impl.Job{Longest: 1}}})
+	for reading, want := range []bool{false, true} {
+		row := &campaign.Row{Implementation: "job", Locks: locks}
+		row.Properties = []tally.Property{{Property: checker.Invariant, Holds: 5}}
+		row.Calls = &tally.Calls{Invariant: tally.Invariant{Evaluations: 5, Reading: reading}}
+		g := GuaranteesOf([]*campaign.Row{row})
+		if slices.Contains(g.Checked, checker.Invariant) != want || len(g.Checked)+len(g.NotExercised) != 1 {
+			t.Errorf("with %d evaluations that read data: %+v", reading, g)
+		}
+	}
+}
 
 func TestFurtherSeedsAddToTheirCases(t *testing.T) {
 	row := func(cases ...tally.Case) *campaign.Row {

@@ -75,6 +75,9 @@ func GuaranteesOf(rows []*campaign.Row) Guarantees {
 	}
 	g := Guarantees{terms: termsOf.For(SubjectOf(rows))}
 	for _, sum := range sums {
+		if sum.Property == checker.Invariant && readsNoData(rows) {
+			sum.Unchallenged = sum.Holds
+		}
 		switch {
 		case g.terms.name(sum.Property) == "" || sum.Property == checker.LockCode:
 		case sum.Holds > sum.Unchallenged || sum.Violated > 0:
@@ -84,6 +87,17 @@ func GuaranteesOf(rows []*campaign.Row) Guarantees {
 		}
 	}
 	return g
+}
+
+// readsNoData reports whether an invariant was watched, and never looked at what the calls of other machines change.
+func readsNoData(rows []*campaign.Row) bool {
+	var all tally.Calls
+	for _, row := range rows {
+		if row.Calls != nil {
+			all.Add(row.Calls)
+		}
+	}
+	return all.Invariant.Evaluations > 0 && all.Invariant.Reading == 0
 }
 
 // List words some of the properties.

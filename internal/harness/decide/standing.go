@@ -28,14 +28,14 @@ const (
 // Standing says how a row counts, once Rows has seen it.
 func (o Options) Standing(row *campaign.Row) Standing {
 	problems := o.problems(row)
-	conclusive := slices.ContainsFunc(problems, func(r campaign.Reason) bool { return r.Conclusion > campaign.Inconclusive })
+	fails := slices.ContainsFunc(problems, func(r campaign.Reason) bool { return r.Conclusion > campaign.Inconclusive })
 	needsSeeds := !slices.ContainsFunc(problems, func(r campaign.Reason) bool {
 		return r.Kind != campaign.KindNothingRan && r.Kind != campaign.KindUntested && r.Kind != campaign.KindEndedEarly
 	})
 	switch {
 	case row.LeftOut:
 		return Skipped
-	case row.Interrupted && !conclusive, row.EndedEarly && len(problems) > 0 && needsSeeds:
+	case row.Interrupted && !fails, row.EndedEarly && len(problems) > 0 && needsSeeds:
 		return Unfinished
 	case len(problems) > 0:
 		return Failed
@@ -43,6 +43,14 @@ func (o Options) Standing(row *campaign.Row) Standing {
 		return NotChecked
 	}
 	return Passed
+}
+
+func (o Options) stands(s Standing) func(*campaign.Row) bool {
+	return func(row *campaign.Row) bool { return o.Standing(row) == s }
+}
+
+func (o Options) noneChecked(rows []*campaign.Row) bool {
+	return len(where(rows, o.stands(NotChecked))) == len(rows)
 }
 
 // problems are the reasons that keep a row from passing.
@@ -87,7 +95,7 @@ func (o Options) requireEvidence(rows []*campaign.Row) {
 		groups = append(groups, Of(rows, lock.Name))
 	}
 	for _, group := range groups {
-		if !slices.ContainsFunc(group, func(row *campaign.Row) bool { return o.Standing(row) != NotChecked || !row.Shard.Whole() }) {
+		if len(group) > 0 && group[0].Shard.Whole() && o.noneChecked(group) {
 			for _, row := range group {
 				unknown(row, campaign.KindUntested, "none of the scenario's faults was injected, so nothing was checked")
 			}

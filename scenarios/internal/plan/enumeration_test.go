@@ -57,7 +57,9 @@ func TestStepsBeyondTheLimitAreCounted(t *testing.T) {
 }
 
 func TestEachCutIsOneGap(t *testing.T) {
-	for _, survey := range []Survey{{Cut: 2}, {Cut: 1, Spins: true}, {Cut: 1, Unfinished: true}, {NoKey: true}, {NoLeaks: true}} {
+	for _, survey := range []Survey{
+		{Cut: 2}, {Cut: 1, Spins: true}, {Cut: 1, Unfinished: true}, {NoKey: true}, {NoLeaks: true},
+	} {
 		if e := (Enumeration{Survey: survey}); len(e.Gaps()) != 1 {
 			t.Errorf("%+v: %v", survey, e.Gaps())
 		}
