@@ -74,7 +74,7 @@ func (tl *Timeline) timeAt(position int) time.Duration {
 // a cancellation during the work, after which the job can still release.
 func (tl *Timeline) judgeLeftBehind(_ Options, f *findings) Verdict {
 	calls, calm, judged := tl.index.Calls(), tl.firstObstruction(), 0
-	stays := max(tl.Header.Lease/releasePart, tl.Header.Job.Every)
+	stays := tl.releaseDue()
 	for _, c := range calls {
 		if !c.Returned || c.End > calm {
 			continue
@@ -182,7 +182,7 @@ func (tl *Timeline) unservedCalls(calls []*keys.Call, since, due time.Duration, 
 			continue
 		} else if c.Work == to && tl.timeAt(to)-c.Time < tl.Header.Lease { // it was only called late
 			continue
-		} else if tl.Header.Job.MaySkip && c.Work == none && c.Returned && !tl.lockedThroughout(since, c) {
+		} else if tl.Header.Job.MaySkip && c.Work == none && c.Returned && !tl.metStandingLock(since, c) {
 			continue
 		}
 		skipped = skipped || c.Returned && c.End < to && tl.timeAt(c.Begin) >= due

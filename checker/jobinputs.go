@@ -29,10 +29,11 @@ func decidedAt(c *keys.Call) int {
 	return c.End
 }
 
-// lockedThroughout reports whether a lock key of a call's inputs existed from a time until the call began. A skip of a
-// job that may have nothing to do says nothing by itself.
-func (tl *Timeline) lockedThroughout(since time.Duration, c *keys.Call) bool {
-	return tl.followsLock() && slices.ContainsFunc(tl.index.Lives(), func(l *keys.Life) bool {
+// metStandingLock reports whether a call asked for the lock, and a lock key of its inputs had existed since a time. A
+// skip of a job that may have nothing to do says nothing by itself. For example, a call that finds its receipt and
+// returns was not kept out, whatever has become of the lock.
+func (tl *Timeline) metStandingLock(since time.Duration, c *keys.Call) bool {
+	return tl.followsLock() && !tl.Events[c.End].Aside && slices.ContainsFunc(tl.index.Lives(), func(l *keys.Life) bool {
 		by := l.First.Call
 		return l.From <= since && c.Time < l.To && (by == nil || tl.inputsOf(by)&tl.inputsOf(c) != 0) &&
 			tl.jumped(none, l.From, c.Time) == 0

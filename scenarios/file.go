@@ -88,6 +88,7 @@ var keys = unlessDrawn([]key{
 	choice("warning", func(s *Scenario) *Warning { return &s.Warning }, append([]Warning{""}, Warnings()...)...),
 	number("grants", func(s *Scenario) *int { return &s.Grants }, 0, 0, 1_000_000),
 	number("settle", func(s *Scenario) *int { return &s.Settle }, 0, 0, 1000),
+	choice("aim", func(s *Scenario) *bool { return &s.Aim }, false, true),
 	scalar("target", readTargets, writeTargets),
 	scalar("swarm", func(s *Scenario, text string) (err error) {
 		if text != "" {

@@ -79,6 +79,9 @@ var andFail = phrase("and fail", func(s *Step) *bool { return &s.Fails })
 // untilItWorks is "[until it works]".
 var untilItWorks = phrase("until it works", func(s *Step) *bool { return &s.Retry })
 
+// andExit is "[and exit]".
+var andExit = phrase("and exit", func(s *Step) *bool { return &s.Exits })
+
 // asCall is "[as ENTRY INPUT...]".
 var asCall = operand{
 	read: func(s *Step, words []string) ([]string, error) {
@@ -115,7 +118,8 @@ func (s *Scenario) Misfit(g impl.Guarantees) string {
 	}
 	for _, name := range ProgramNames(s.Programs) {
 		p := s.Programs[name]
-		if strings.Contains(name, "/") && !g.Job.Concurrent {
+		machine, _, isThread := strings.Cut(name, "/")
+		if isThread && !g.Job.Concurrent {
 			return "a " + noun + " has one thread on each machine, unless it is a concurrent job: remove the program of " + name
 		}
 		for i, step := range p.Steps {
@@ -124,6 +128,9 @@ func (s *Scenario) Misfit(g impl.Guarantees) string {
 				return "the steps of a " + noun + " are wait and " + string(own) + ", and " + name + " has " + step.String()
 			case step.Call != "" && !slices.Contains(declared.Calls(strings.ToLower(g.Job.Calls)), step.Call):
 				return fmt.Sprintf("the job declares no call %q, which %s makes: add it to its calls", step.Call, name)
+			case step.Exits && (!step.Retry || i < len(p.Steps)-1 || p.Rounds != 1 || len(s.ThreadsOf(machine)) > 1):
+				return `"and exit" ends the process of ` + name + `: write "until it works and exit" as the last step of a ` +
+					"machine with one thread, without repeat"
 			case step.Verb == Loop && (i < len(p.Steps)-1 || p.Rounds != 1):
 				return "a loop is started once: make it the last step of " + name + ", without repeat"
 			}

@@ -34,6 +34,7 @@ type Step struct {
 	Read   bool      `json:",omitzero"` // Lock, Try: as a reader
 	Keys   string    `json:",omitzero"` // Lock, Try: the keys to take, with spaces between them
 	Fails  bool      `json:",omitzero"` // Run: the work fails
+	Exits  bool      `json:",omitzero"` // Run: its process exits between two calls, and after the last
 	Call   string    `json:",omitzero"` // Run: one of the job's calls, in lower case; "" = the first
 	SkipTo int       // Lock, Try: the step after its unlock
 

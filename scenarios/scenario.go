@@ -86,6 +86,9 @@ type Scenario struct {
 	Targets []faults.Call
 	// Settle stops a client once it has acquired the lock so many times after the last fault; 0 = never.
 	Settle int
+	// Aim adapts the scenario to a job that does its work only once: the faults go to the call that works, and the
+	// clients settle when nothing is left to do.
+	Aim bool
 	// Grants stops a run in full flow after so many successful acquires per thread, on average; 0 = never.
 	Grants int
 	// Warning is the defect that the scenario probes for; "" = none.

@@ -80,7 +80,7 @@ func init() {
 			name: Gather, operands: []operand{keyCount, heldFor}, lasts: true,
 			needs: guarantee{"KeyPerCall", func(g impl.Guarantees) bool { return g.KeyPerCall }},
 		},
-		{name: Run, operands: []operand{eachWork, andFail, untilItWorks, asCall}, lasts: true, needs: ofJob},
+		{name: Run, operands: []operand{eachWork, andFail, untilItWorks, andExit, asCall}, lasts: true, needs: ofJob},
 		{name: Loop, needs: ofLoop},
 	}
 }

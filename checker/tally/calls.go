@@ -19,6 +19,8 @@ type Calls struct {
 	Interrupted int `json:"interrupted"`
 	// Duties counts how often a loop did its duty.
 	Duties int `json:"duties,omitempty"`
+	// AimedRuns counts the runs whose faults were moved to the only call that works.
+	AimedRuns int `json:"aimed_runs,omitempty"`
 
 	// Errors came before any fault. Only the first few different ones are kept, as in the next two.
 	Errors []Error `json:"errors,omitempty"`
@@ -84,6 +86,7 @@ func (c *Calls) Add(next *Calls) {
 	c.RaisedAfterWork += next.RaisedAfterWork
 	c.Interrupted += next.Interrupted
 	c.Duties += next.Duties
+	c.AimedRuns += next.AimedRuns
 	c.Errors = union(c.Errors, next.Errors, Error.Same)
 	c.FaultErrors = union(c.FaultErrors, next.FaultErrors, Error.Same)
 	c.Unreachable = union(c.Unreachable, next.Unreachable, func(a, b string) bool { return a == b })

@@ -99,7 +99,8 @@ func (s journalScenario) parse() (*scenarios.Scenario, error) {
 	return scenarios.Parse(name, []byte(s.Text))
 }
 
-// same ignores the descriptions of a built-in scenario, which a later release may have reworded.
+// same ignores the descriptions of a built-in scenario, which a later release may have reworded, and the key "aim",
+// which it may have added.
 func (s journalScenario) same(other journalScenario) bool {
 	return s == other || !s.Own && !other.Own && s.Word == other.Word && s.withoutProse() == other.withoutProse()
 }
@@ -109,7 +110,7 @@ func (s journalScenario) withoutProse() string {
 	if err != nil {
 		return s.Text
 	}
-	scenario.About = ""
+	scenario.About, scenario.Aim = "", false
 	for i := range scenario.Implementations {
 		scenario.Implementations[i].Why = ""
 	}

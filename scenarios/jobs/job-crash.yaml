@@ -2,6 +2,7 @@ name: job-crash
 about: A machine crashes during its work, or between two requests before it.
 seeds: 6
 settle: 2
+aim: true
 clients: 3
 program:
   c1: [wait 0.03..0.2 leases, run 0.3..1 short, repeat]

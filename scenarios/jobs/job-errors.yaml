@@ -3,6 +3,7 @@ about: Redis answers with OOM, LOADING or BUSY for a while.
 needs: redis
 seeds: 4
 settle: 2
+aim: true
 clients: 3
 program:
   c1: [wait 0.03..0.2 leases, run 0.3..1 short, repeat]

@@ -4,6 +4,7 @@ needs: redis
 replicas: 1
 seeds: 4
 settle: 2
+aim: true
 clients: 3
 program:
   c1: [run 0.8..1 long, wait 0.05..0.3 leases, repeat]

@@ -3,6 +3,7 @@ about: The server is down for longer than clients commonly go on trying.
 conditions: long-outage
 seeds: 2
 settle: 2
+aim: true
 clients: 3
 program:
   c1: [wait 0.03..0.2 leases, run 0.3..1 short, repeat]

@@ -2,6 +2,7 @@ name: job-paused
 about: A machine is paused for longer than the lease, before, during or after its work.
 seeds: 6
 settle: 2
+aim: true
 clients: 3
 program:
   c1: [run 0.8..1 long, wait 0.05..0.3 leases, repeat]

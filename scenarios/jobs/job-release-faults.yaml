@@ -2,6 +2,7 @@ name: job-release-faults
 about: Each kind of fault hits a request after the work.
 seeds: 12
 settle: 2
+aim: true
 clients: 3
 program:
   c1: [wait 0.03..0.2 leases, run 0.3..1 short, repeat]

@@ -2,6 +2,7 @@ name: job-renewal-faults
 about: Each kind of fault hits a request during long work.
 seeds: 12
 settle: 2
+aim: true
 clients: 3
 program:
   c1: [run 0.8..1 long, wait 0.05..0.3 leases, repeat]

@@ -4,6 +4,7 @@ needs: redis
 conditions: resent-request, production-client
 seeds: 2
 settle: 2
+aim: true
 clients: 3
 program:
   c1: [wait 0.03..0.2 leases, run 0.3..1 short, repeat]

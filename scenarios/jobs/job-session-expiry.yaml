@@ -3,6 +3,7 @@ about: ZooKeeper expires the session of a machine during its work.
 needs: zookeeper
 seeds: 4
 settle: 2
+aim: true
 clients: 3
 program:
   c1: [run 0.8..1 long, wait 0.05..0.3 leases, repeat]

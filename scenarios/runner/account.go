@@ -77,7 +77,9 @@ func (r *run) reportLeaks(result *sim.Result) { r.recording.outcome.Leaks = resu
 // reportCalls ends the outcome of an application, whose goroutines may live as long as its process.
 func (r *run) reportCalls(result *sim.Result) {
 	calls, events := new(r.account), r.recorder.history.Events
-	calls.Unreachable = result.Unreachable
+	if calls.Unreachable = result.Unreachable; r.isAimed() {
+		calls.AimedRuns = 1
+	}
 	r.data.report(calls)
 	if i := slices.IndexFunc(events, func(e history.Event) bool { return e.F == history.FaultApplied }); i >= 0 {
 		events = events[:i] // a server's clock may be wrong from then on

@@ -77,6 +77,8 @@ type client struct {
 
 	// resumesLoop skips the waits by which an enumerated case has placed the first start of a restarted loop.
 	resumesLoop bool
+	// nextCall is set in a process that only goes on with the last step of the program.
+	nextCall *nextCall
 }
 
 // errStop ends a program: the machine has crashed or the run is over.
@@ -170,7 +172,9 @@ func (c *client) construct() {
 
 // main runs the program.
 func (c *client) main() {
-	c.construct()
+	if c.construct(); c.nextCall != nil {
+		c.program.Steps = c.program.Steps[len(c.program.Steps)-1:]
+	}
 	for round := 0; c.program.Rounds == 0 || round < c.program.Rounds; round++ {
 		began := c.run.world.Now()
 		if began >= c.run.scenario.Until || c.hasSettled() || c.steps(c.program.Steps) != nil {

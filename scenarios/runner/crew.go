@@ -15,6 +15,8 @@ type crew struct {
 	generations map[string]int // how often each machine has restarted with a new identity
 	unfinished  int            // programs
 	looped      []*sim.Node    // the machines whose loop has begun
+	// nextCalls has the machines that are being started for a further call, see exitWhenIdle.
+	nextCalls map[*sim.Node]*nextCall
 }
 
 // addClient adds the i-th client machine.
@@ -41,7 +43,8 @@ func (r *run) boot(node *sim.Node, i int) []*client {
 			r.fail(err)
 			return nil
 		}
-		c.threaded = len(programs) > 1
+		c.threaded, c.nextCall = len(programs) > 1, r.nextCalls[node]
+		delete(r.nextCalls, node)
 		c.resumesLoop = r.scenario.FixedSeed != 0 && slices.Contains(r.looped, node)
 		if r.scenario.Threads.AreOwners() {
 			owner.Thread++

@@ -75,7 +75,7 @@ type recording struct {
 
 func newRun(c *testCase) *run {
 	r := &run{testCase: *c, schedule: c.setup.schedule(), marks: strategy.NewMarks(), recorder: &recorder{}}
-	r.generations, r.recording.outcome = map[string]int{}, &Outcome{}
+	r.generations, r.nextCalls, r.recording.outcome = map[string]int{}, map[*sim.Node]*nextCall{}, &Outcome{}
 	r.cancelsCalls, r.cancelsCallers = has(c.setup.Plan, faults.CancelCall), has(c.setup.Plan, faults.CancelCaller)
 	r.recording.unsupported = c.footprint.refusal
 	r.hasCues = has(c.setup.Plan, faults.EndWait) || has(c.setup.Plan, faults.EndWork)

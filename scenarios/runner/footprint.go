@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 	"github.com/picklock-dev/picklock/sim/redis"
 )
@@ -18,6 +19,8 @@ type footprint struct {
 	// writers is for a job or a loop, and works says that it has worked or led.
 	writers keyWriters
 	works   bool
+	// onlyCall is nil, unless the job does its work in the first call and skips the next.
+	onlyCall plan.WorkingCall
 	// refusal says why no run of the application can have a verdict.
 	refusal string
 	// relayed says that a goroutine of the client library sends the requests of its calls.

@@ -30,6 +30,8 @@ type functions struct {
 	settledWorks atomic.Int64
 	// awaitsDuty says that the run goes on until a loop does the duty at the end of the workload.
 	awaitsDuty bool
+	// workIsDone says that a call of an aimed run has worked and returned without an error.
+	workIsDone bool
 	database   *database
 	// asserting says that the invariant is being evaluated.
 	asserting bool
@@ -53,6 +55,8 @@ type functionCall struct {
 	cancelled bool // by a fault
 
 	enteredStandIn, workSucceeded bool
+	// metLock says that its machine has sent a request for a lock key during the call.
+	metLock bool
 
 	work
 }
@@ -95,7 +99,9 @@ func (c *client) callFunction(call *functionCall, begun, ended func()) {
 	}
 	c.do(func() {
 		call.returned = true
+		c.run.markReturn(call, &returned)
 		c.add(returned)
+		c.noteReturn(call, err)
 		c.run.countCall(call, err)
 		if call.open && call.phase.Kind == faults.Acquire {
 			c.endPhase(history.Event{Type: history.Fail, F: history.Acquire, Error: returned.Error})

@@ -101,17 +101,34 @@ func (c *client) runJob(step scenarios.Step) {
 	if job := r.entry.Guarantees.Job; job.Every > 0 || maySkip(job) {
 		calls = idleCallsAfterHeal
 	}
-	for r.world.Now()+pause < s.Until {
-		if c.process.Clock().Sleep(pause); c.stopped() {
-			return
-		}
+	if c.nextCall != nil {
+		pause = c.nextCall.pause
+	}
+	for c.awaitCall(step, pause) {
 		healed := r.world.Now() >= s.Heal
 		if c.callJob(step) && healed {
-			return
+			break
 		} else if healed {
 			pause = max(pause, (s.Until-s.Heal)/calls)
 		}
 	}
+	if step.Exits && !c.stopped() {
+		c.do(func() { c.exitWhenIdle(nil) })
+	}
+}
+
+// awaitCall passes the pause before a call, and reports whether that is still to be made.
+func (c *client) awaitCall(step scenarios.Step, pause time.Duration) bool {
+	switch {
+	case c.nextCall != nil: // the process before has paused, and this one only needs to connect
+		c.nextCall, pause = nil, preparation
+	case c.run.world.Now()+pause >= c.run.scenario.Until:
+		return false
+	case step.Exits:
+		c.do(func() { c.exitWhenIdle(&nextCall{pause}) })
+	}
+	c.process.Clock().Sleep(pause)
+	return !c.stopped()
 }
 
 // These bound the calls of "run until it works". A job that may have nothing to do makes all of them, and gets fewer.

@@ -81,6 +81,7 @@ func (x *keyExperiment) footprint() footprint {
 	if !known || slices.ContainsFunc(inputs, func(input string) bool { return !slices.Contains(locked, input) }) {
 		all.keys, all.writers = nil, nil
 	}
+	all.onlyCall = x.onlyCall()
 	if x.entry.Guarantees.Job.Invariant {
 		all.refusal = x.tryInvariant()
 	}

@@ -340,6 +340,7 @@ func (r *recorder) undone(c *client) {
 func (r *recorder) decided(call *lockCall, how history.Type) {
 	r.add(history.Event{
 		Process: history.ProcessServer, Type: how, F: history.Served, Key: r.lock, Call: call.index,
+		CallID: r.history.Events[call.index-1].CallID,
 	})
 }
 
@@ -367,6 +368,6 @@ func (r *recorder) sender(conn uint64) *client {
 // sentFor names in a fact the call whose request caused it, and how long that was on its way.
 func (r *recorder) sentFor(e *history.Event, by *client) {
 	if call := r.executing.Call; call != nil && call.Thread == &by.calls {
-		e.Call, e.Wait = call.Index, r.world.Now()-r.executing.Left
+		e.Call, e.CallID, e.Wait = call.Index, call.ID, r.world.Now()-r.executing.Left
 	}
 }

@@ -25,6 +25,7 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	if err := c.policy.learn(c, t); err != nil {
 		return &Outcome{Err: err}, nil
 	}
+	c.aim()
 	if err := c.complete(t); err != nil {
 		return nil, err
 	}

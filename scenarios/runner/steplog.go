@@ -125,6 +125,9 @@ func (l *stepLog) steps(rec *recording) (all []foundStep) {
 	add := func(step plan.Step, after int, id stepIdentity) {
 		state := states[after]
 		step.Phase, step.InCall = state.phase, state.inCall
+		if !state.inCall && state.phase != plan.DuringWork {
+			step.Returned = state.returned
+		}
 		step.Behind = step.Phase == plan.BeforeWork && step.Begin < state.heldUntil
 		step.Leased = slices.ContainsFunc(joined.State(step.End), func(v *ledger.Version) bool {
 			return v.Value.Deadline != 0 && v.Writer.Client == plan.Actor && joined.MayBeLock(v)
@@ -222,6 +225,8 @@ type actorState struct {
 	inCall bool
 	// heldUntil is when the lock of the holder ends, as things stand.
 	heldUntil time.Duration
+	// returned is when its last call did.
+	returned time.Duration
 }
 
 // statesOf has the state before each event of a history, and after the last.
@@ -246,7 +251,7 @@ func statesOf(h *history.History) []actorState {
 		case e.Type == history.Invoke:
 			s.inCall = true
 		case e.F == history.Return, e.CallID == 0 && !e.StandsAlone():
-			s.inCall = false
+			s.inCall, s.returned = false, e.Time
 		}
 		states = append(states, s)
 	}

@@ -3,13 +3,16 @@ package runner
 import (
 	"cmp"
 	"encoding/json"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 	"github.com/picklock-dev/picklock/sim"
@@ -18,8 +21,9 @@ import (
 // surveyRounds are the undisturbed base runs, and those under a first disturbance.
 const surveyRounds = 2
 
-// mostIdleEvents is what a run may spend on heartbeats and timers while it waits for a job's next period.
-const mostIdleEvents = 2000
+// mostIdleEvents is what a run may spend on heartbeats and timers while it waits for a job's next period. Beyond it,
+// idle processes exit, and the whole run may have mostPeriodEvents.
+const mostIdleEvents, mostPeriodEvents = 2000, 100_000
 
 // Enumerate returns the scenario of a setup. If that has enumerated cases and no survey yet, the result is a copy with
 // the survey of the setup's lock, and with one seed for each case.
@@ -72,7 +76,7 @@ func (c *testCase) survey(t *testing.T) *Outcome {
 		return &Outcome{Err: err}
 	}
 	s := &surveyor{c, e, t, map[stepIdentity]bool{}}
-	s.Recovery = c.entry.Recovery
+	s.Version, s.Recovery = plan.SurveyVersion, c.entry.Recovery
 	onRedis := c.scenario.Server == scenarios.RedisMachine
 	s.NoKey = onRedis && c.footprint.works && !c.footprint.known()
 	s.NoLeaks = maySkip(c.entry.Guarantees.Job) && (s.NoKey || !onRedis)
@@ -91,7 +95,10 @@ func (c *testCase) survey(t *testing.T) *Outcome {
 }
 
 func (s *surveyor) baseRun(base plan.StepCase) (*run, error) {
-	scenario, injected, err := s.BaseRun(base)
+	return s.newRun(s.BaseRun(base))
+}
+
+func (s *surveyor) newRun(scenario *scenarios.Scenario, injected faults.Plan, err error) (*run, error) {
 	if err != nil {
 		return nil, err
 	}
@@ -158,24 +165,54 @@ func inCall(h *history.History, machine string) bool {
 	return false
 }
 
-// tryPeriod finds out whether the idle application is quiet enough to be simulated for a whole period.
+// tryPeriod finds out how a run can wait for a whole period: with the idle application running, or else without it.
 func (s *surveyor) tryPeriod() error {
 	r, err := s.baseRun(s.Cases()[0])
 	if err != nil {
 		return err
 	}
-	idle, events := r.scenario.Until, 0
+	idle := r.scenario.Until
 	r.scenario.Until += s.entry.Guarantees.Job.Every
 	r.scenario.Heal = r.scenario.Until
+	if s.Period, err = s.endsWithin(r, idle, mostIdleEvents); s.Period || err != nil {
+		return err
+	}
+	s.Period, s.Exits = true, true
+	for _, c := range s.Cases() {
+		if c.Step != nil || !s.Period || err != nil {
+			break
+		}
+		if r, err = s.newRun(s.WholeRun(c)); err == nil { // a process that keeps the lock does not exit
+			s.Period, err = s.endsWithin(r, idle, mostPeriodEvents)
+		}
+	}
+	return err
+}
+
+// endsWithin executes a run, and reports whether it had at most so many events after a time.
+func (s *surveyor) endsWithin(r *run, from time.Duration, most int) (bool, error) {
+	events := 0
 	r.enough = func() bool {
-		if r.world.Now() > idle {
+		if r.world.Now() > from {
 			events++
 		}
-		return events > mostIdleEvents
+		return events > most
 	}
-	err = r.execute(s.t).harnessError()
-	s.Period = events <= mostIdleEvents
-	return err
+	err := r.execute(s.t).harnessError()
+	return events <= most, err
+}
+
+// allInjected reports whether each fault of a case was. One that has a copy for each server needs to hit only one of
+// them, since the others may not have the key yet.
+func allInjected(o *Outcome) bool {
+	injected := map[string]bool{}
+	for i, f := range o.Plan {
+		if f.Kind == faults.Evict {
+			f.Node = "server"
+		}
+		injected[f.String()] = injected[f.String()] || i < len(o.Strikes) && o.Strikes[i] > 0
+	}
+	return !slices.Contains(slices.Collect(maps.Values(injected)), false) // order-free: all must be
 }
 
 // enumerated says which enumerated case a run was, and whether its disturbance came about; nil for any other run.
@@ -189,7 +226,7 @@ func (c *testCase) enumerated(rec *recording) *tally.Case {
 	if step := one.Step; step != nil {
 		result.Step, result.Source, result.Under = step.Name, step.Source, step.Under
 	}
-	if !slices.Contains(rec.outcome.Strikes, 0) && (rec.gap.raced || !one.Races()) && rec.unsupported == "" {
+	if allInjected(rec.outcome) && (rec.gap.raced || !one.Races()) && rec.unsupported == "" {
 		result.Reached = 1
 	}
 	if checker.Overall(rec.outcome.Verdicts) == checker.Violated {

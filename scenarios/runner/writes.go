@@ -94,6 +94,7 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 	}
 	changed := e.Changed()
 	w.noteOrigin(machine, server, e)
+	defer w.run.noteLockRequest(w.run.recorder.clients[e.Conn], e) // a new lock key is known by then
 	checks := w.run.recorder.history.Header.Checks
 	if !changed && !countsToZero(e) {
 		if !*w.wrote && readsConnections(e) {

@@ -56,6 +56,18 @@ func TestApplications(t *testing.T) {
 // violatedSteps has the first case that violates each property.
 func violatedSteps(t *testing.T, l *testedLock) map[string]string {
 	t.Helper()
+	first, row := map[string]string{}, runSteps(t, l)
+	for _, p := range row.Properties {
+		if p.Violated > 0 {
+			first[string(p.Property)] = row.CaseOf(p.First.Seed)
+		}
+	}
+	return first
+}
+
+// runSteps runs all enumerated cases of a lock.
+func runSteps(t *testing.T, l *testedLock) *campaign.Row {
+	t.Helper()
 	c := campaign.Campaign{
 		Scenarios: []*scenarios.Scenario{stepsOf(l).Scenario}, Implementations: []string{l.entry.Name}, Locks: l.locks,
 		Oversleep: true, Workers: campaign.Workers{Command: workerCommand(l.worker.program, l.entry.Name)},
@@ -64,11 +76,5 @@ func violatedSteps(t *testing.T, l *testedLock) map[string]string {
 	if err != nil || rows[0].Failures.Seeds+rows[0].Unstable.Seeds+rows[0].Unsupported.Seeds > 0 {
 		t.Fatalf("%s: %v %v", l.entry.Name, err, rows[0].Judgement)
 	}
-	first := map[string]string{}
-	for _, p := range rows[0].Properties {
-		if p.Violated > 0 {
-			first[string(p.Property)] = rows[0].CaseOf(p.First.Seed)
-		}
-	}
-	return first
+	return rows[0]
 }

@@ -25,7 +25,7 @@ var (
 // TestRows runs each row's case on its lock and on the twin.
 func TestRows(t *testing.T) {
 	forEachRow(t, func(t *testing.T, r row, w *worker) {
-		if r.missed != "" && r.scenario == "" && r.defect == "" && r.warning == "" {
+		if r.missed != "" && r.scenario == "" && r.step == "" && r.defect == "" && r.warning == "" {
 			t.Skip("no case shows it: " + r.missed)
 		}
 		l := w.lock(t, r, r.bug)

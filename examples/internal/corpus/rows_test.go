@@ -14,7 +14,7 @@ import (
 func allRows() []row {
 	return slices.Concat(
 		formsRows, kindRows, operationRows, scenarioRows, conditionRows, defectsRows, trialRows, guestRows, guestJobRows,
-		names, rules, misleading, extremeRows, jobRows, jobMarginRows, stepRows, handlerRows, loopRows,
+		names, rules, misleading, extremeRows, jobRows, jobMarginRows, stepRows, handlerRows, loopRows, reachRows,
 	)
 }
 

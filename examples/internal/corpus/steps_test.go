@@ -63,7 +63,7 @@ var stepRows = []row{
 	// The renewal fails on a connection that was reset while it was idle, so no request shows it.
 	{
 		design: subject("renewing"), bug: "giveup", label: "idle", step: "renewer/work/partition",
-		defect: "overlap/unrenewed/gave-up", blames: "renewing.lock",
+		defect: "overlap/unrenewed/gave-up", blames: "renewing.extend",
 	},
 
 	// The DEL is a step only after a lost reply.

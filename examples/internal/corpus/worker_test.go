@@ -102,6 +102,11 @@ func (w *worker) lock(t *testing.T, r row, bug string) *testedLock {
 
 // forEachRow runs a parallel subtest for each row, with one of the workers. In a worker it serves them.
 func forEachRow(t *testing.T, test func(*testing.T, row, *worker)) {
+	forSomeRows(t, func(row) bool { return true }, test)
+}
+
+// forSomeRows is forEachRow for the rows that are chosen.
+func forSomeRows(t *testing.T, chosen func(row) bool, test func(*testing.T, row, *worker)) {
 	switch {
 	case os.Getenv(campaign.ServeVariable) != "":
 		serve(t)
@@ -117,6 +122,9 @@ func forEachRow(t *testing.T, test func(*testing.T, row, *worker)) {
 		idle <- w
 	}
 	for _, r := range allRows() {
+		if !chosen(r) {
+			continue
+		}
 		t.Run(r.name(), func(t *testing.T) {
 			t.Parallel()
 			r.skipIfUnavailable(t)

@@ -14,6 +14,8 @@ type disturbance struct {
 	apply func(s *script, at *Step)
 	// See StepCase.Reveals and StepCase.Races.
 	reveals, races bool
+	// costsLease says that the actor lives on, and may have lost its lease.
+	costsLease bool
 	// eachCall has a case for each of a job's calls as the rival.
 	eachCall bool
 }
@@ -26,6 +28,8 @@ func (d *disturbance) meets(e *Enumeration, c StepCase) bool {
 
 // Stop is the disturbance that cancels a call or stops a loop.
 const Stop = "stop"
+
+const expireSession = "expire session of"
 
 const anyAction = RequestStep | StoreStep | WorkStep
 
@@ -43,16 +47,8 @@ var disturbances = []disturbance{
 	},
 	{name: "holder-releases", at: RequestStep, needs: only(behindHolder), reveals: true, apply: holderReleases},
 	{name: "holder-changes", at: RequestStep, needs: only(behindHolder), races: true, apply: holderChanges},
-	{name: "work-ends", at: RequestStep | ThreadStep, needs: only(returns, duringWork), apply: workEnds},
-	{name: "next-call", at: RequestStep | WorkStep, needs: only(returns, hasWorked), apply: func(s *script, at *Step) {
-		if at.Kind == RequestStep && at.Phase == DuringWork {
-			workEnds(s, at)
-		} else {
-			s.hold(at)
-		}
-		s.call(Actor, s.short)
-		s.rivalDelay = s.gap + s.gap/4
-	}},
+	{name: "work-ends", at: RequestStep | ThreadStep, needs: only(returns, whileWorking), apply: workEnds},
+	{name: "next-call", at: RequestStep | WorkStep, needs: only(returns, hasWorked), apply: nextCall},
 	{name: "midnight", at: WorkStep, apply: func(s *script, at *Step) { s.midnight = at.Begin + s.gap/4 }},
 
 	{name: "lost-reply", at: RequestStep, reveals: true, apply: func(s *script, at *Step) {
@@ -62,8 +58,10 @@ var disturbances = []disturbance{
 		s.inject("crash %s silent %s", Actor, at.after())
 		s.nextPeriod = true
 	}},
-	{name: "pause-before", at: RequestStep | StoreStep, apply: func(s *script, at *Step) { s.pause(at, at.before()) }},
-	{name: "pause", at: anyAction, apply: func(s *script, at *Step) { s.pause(at, at.after()) }},
+	{name: "pause-before", at: RequestStep | StoreStep, costsLease: true, apply: func(s *script, at *Step) {
+		s.pause(at, at.before())
+	}},
+	{name: "pause", at: anyAction, costsLease: true, apply: func(s *script, at *Step) { s.pause(at, at.after()) }},
 	{name: "overtaken", at: RequestStep | StoreStep, needs: only(hasInvariant), apply: func(s *script, at *Step) {
 		s.pause(at, at.before())
 		s.rivalWork = s.gap / 10
@@ -79,7 +77,10 @@ var disturbances = []disturbance{
 	{name: Stop, at: anyAction | ThreadStep, needs: only(stoppable), reveals: true, apply: func(s *script, at *Step) {
 		s.inject("%s of %s %s", s.style.stop, Actor, at.after())
 	}},
-	{name: "lease-lost", at: RequestStep | WorkStep, needs: only(hasLease), reveals: true, apply: loseLease},
+	{
+		name: "lease-lost", at: RequestStep | WorkStep, needs: only(hasLease), reveals: true, costsLease: true,
+		apply: loseLease,
+	},
 	{name: "holder-expires", at: RequestStep, needs: only(behindHolder), apply: holderExpires},
 	{name: "restart", at: anyAction, apply: func(s *script, at *Step) { s.inject("restart %s %s", Actor, at.after()) }},
 	{name: "server-restart", at: RequestStep | WorkStep, needs: only(duringWork), apply: func(s *script, at *Step) {
@@ -87,7 +88,7 @@ var disturbances = []disturbance{
 		s.inject("down server for %s %s", s.gap/10, s.cue)
 		s.rivalWork = min(s.long, s.lease) // its renewals show the checker how soon those of the actor were due
 	}},
-	{name: "partition", at: RequestStep | WorkStep, apply: func(s *script, at *Step) {
+	{name: "partition", at: RequestStep | WorkStep, costsLease: true, apply: func(s *script, at *Step) {
 		s.inject("cut %s-server for %s %s", Actor, 2*s.outage, at.before())
 		s.cue = at.before()
 		s.lasts(at, 2*s.outage)
@@ -104,6 +105,13 @@ func hasWorked(_ *Enumeration, c StepCase) bool    { return c.Step.Phase != Befo
 
 func concurrent(e *Enumeration, _ StepCase) bool   { return e.lock.Job.Concurrent }
 func hasInvariant(e *Enumeration, _ StepCase) bool { return e.lock.Job.Invariant }
+
+func whileWorking(e *Enumeration, c StepCase) bool { return e.isWorking(c.Step) }
+
+// isWorking reports whether the work goes on during a step. A holder does none while it re-enters or extends its lock.
+func (e *Enumeration) isWorking(at *Step) bool {
+	return at.Phase == DuringWork && (e.Version == 0 || !at.InCall || e.lock.IsJob())
+}
 
 func stoppable(e *Enumeration, c StepCase) bool {
 	return c.Step.InCall && !e.NoCancel && !strings.HasSuffix(c.Step.Under, "/"+Stop)
@@ -134,6 +142,16 @@ func localOvertakes(s *script, at *Step) {
 	s.cue, s.rivalDelay = at.before(), s.outage+s.gap+s.gap/4
 }
 
+func nextCall(s *script, at *Step) {
+	if at.Kind == RequestStep && s.isWorking(at) {
+		workEnds(s, at)
+	} else {
+		s.hold(at)
+	}
+	s.callAgain(at, s.short)
+	s.rivalDelay = s.gap + s.gap/4
+}
+
 func workEnds(s *script, at *Step) {
 	s.hold(at)
 	s.inject("end work of %s %s", Actor, at.before())
@@ -155,7 +173,7 @@ func loseLease(s *script, at *Step) {
 	if s.lock.onRedis() {
 		s.inject("evict * on server %s", at.after())
 	} else {
-		s.inject("expire session of %s %s", Actor, at.after())
+		s.inject("%s %s %s", expireSession, Actor, at.after())
 	}
 }
 
@@ -164,7 +182,7 @@ func holderExpires(s *script, at *Step) {
 		s.pause(at, at.before())
 	} else { // so long a pause would end the actor's session too
 		s.hold(at)
-		s.inject("expire session of %s %s", Holder, at.before())
+		s.inject("%s %s %s", expireSession, Holder, at.before())
 	}
 	s.rivalDelay += 2 * s.gap
 }

@@ -35,6 +35,9 @@ func NewEnumeration(s *scenarios.Scenario, g impl.Guarantees) (*Enumeration, err
 			return nil, fmt.Errorf("survey: %w; remove the key, and it is made again", err)
 		}
 	}
+	if e.Version < 0 || e.Version > SurveyVersion {
+		return nil, fmt.Errorf("survey: version %d is unknown here; remove the key, and it is made again", e.Version)
+	}
 	for _, step := range e.Steps {
 		if !slices.ContainsFunc(e.roles(), func(r role) bool { return r.name == step.Role }) {
 			return nil, fmt.Errorf("survey: there is no role %q here; remove the key, and it is made again", step.Role)
@@ -161,16 +164,20 @@ func (e *Enumeration) BaseRun(c StepCase) (*scenarios.Scenario, faults.Plan, err
 func (e *Enumeration) script(c StepCase) *script {
 	s := newScript(e)
 	s.ownCall, s.rivalCall = c.role.call, cmp.Or(c.rivalCall, c.role.call)
+	var disturbed []StepCase // the case in which the step has appeared, and then its own
+	if c.Step != nil {
+		disturbed = append(slices.DeleteFunc(e.Cases(), func(first StepCase) bool {
+			return first.Step == nil || first.Name() != c.Step.Under
+		}), c)
+	}
+	if slices.ContainsFunc(disturbed, s.outlastsLoss) {
+		s.ownWork, s.rivalWork = s.long, s.long
+		s.horizon += s.long
+	}
 	c.role.cast(s)
-	if c.Step == nil {
-		return s
+	for _, one := range disturbed {
+		s.disturb(one)
 	}
-	for _, first := range e.Cases() {
-		if c.Step.Under != "" && first.Name() == c.Step.Under && first.Step != nil {
-			s.disturb(first)
-		}
-	}
-	s.disturb(c)
 	return s
 }
 
@@ -181,11 +188,22 @@ func (d *draft) enumerate() error {
 		return err
 	}
 	c, pass := e.CaseOf(d.seed)
+	d.About = "The case " + c.Name() + "."
+	return e.wholeScript(c).write(d, pass)
+}
+
+func (e *Enumeration) wholeScript(c StepCase) *script {
 	s := e.script(c)
 	s.startRival(c.Step)
 	e.style.finish(s)
-	d.About = "The case " + c.Name() + "."
-	return s.write(d, pass)
+	return s
+}
+
+// WholeRun is a case with its rival and its later calls.
+func (e *Enumeration) WholeRun(c StepCase) (*scenarios.Scenario, faults.Plan, error) {
+	d := &draft{Scenario: copyOf(e.scenario), lock: e.lock}
+	err := e.wholeScript(c).write(d, 0)
+	return d.Scenario, d.added, err
 }
 
 // WithSurvey returns a copy of a scenario with a survey, and with one seed for each case. The scenario's own seeds are

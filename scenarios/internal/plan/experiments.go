@@ -63,3 +63,14 @@ func Sequence(like *scenarios.Scenario, entry impl.Entry) (*scenarios.Scenario, 
 	d := &draft{Scenario: s.scenario, lock: s.lock}
 	return d.Scenario, s.write(d, 0)
 }
+
+// SecondCall has the actor make a job's first call, and the rival make it again half a lease after that.
+func SecondCall(like *scenarios.Scenario, entry impl.Entry) (*scenarios.Scenario, error) {
+	s := experiment(like, entry)
+	s.call(Actor, s.gap)
+	s.add(Rival, wait(s.lease/2))
+	s.call(Rival, s.gap)
+	s.until = s.lease
+	d := &draft{Scenario: s.scenario, lock: s.lock}
+	return d.Scenario, s.write(d, 0)
+}

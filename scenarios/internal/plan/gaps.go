@@ -28,7 +28,7 @@ func (e *Enumeration) Gaps() (gaps []gap.Gap) {
 		" had to end after thousands of requests")
 	add(e.Omitted > 0, gap.TooManySteps, quantity.Plural(e.Omitted, "step")+" beyond the limit got no cases")
 	add(e.lock.Job.Every > 0 && !e.Period, gap.CasesLeftOut,
-		"no case waits for the next period, since the idle application is too busy to simulate")
+		"no case waits for the next period, since the application sends too many messages until then")
 	add(e.NoKey, gap.NoLockKey, "the lock's key was not found, so any write can pass for a grant or a renewal")
 	add(e.NoLeaks, gap.LeakUnnoticed, "a lock that is left behind may go unnoticed, since a call can have nothing to do")
 	add(e.NoCancel, gap.CasesLeftOut, "no case cancels a call, since that does not reach the work")

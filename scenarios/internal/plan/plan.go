@@ -39,6 +39,7 @@ func Draw(s *scenarios.Scenario, e scenarios.Expectation, seed uint64, strategyN
 func Fixed(s *scenarios.Scenario, plan faults.Plan) *scenarios.Scenario {
 	fixed := *s
 	fixed.Faults, fixed.Swarm, fixed.Targets, fixed.Strategy = nil, nil, nil, ""
+	fixed.Aim = false // it would move these faults
 	for _, fault := range plan {
 		fixed.Faults = append(fixed.Faults, faults.Fixed(fault))
 	}

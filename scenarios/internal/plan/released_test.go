@@ -80,3 +80,30 @@ func TestReleasedSeedsKeepTheirFaults(t *testing.T) {
 		}
 	}
 }
+
+// A journal names enumerated cases by their seeds and keeps its surveys, so those of 4511a4a1 must give the same cases.
+// The digests were computed by that release.
+func TestReleasedSurveysKeepTheirCases(t *testing.T) {
+	renewing := impl.Guarantees{Renewed: true}
+	periodic := impl.Guarantees{Job: impl.Job{Longest: time.Minute, Every: time.Hour, Stops: true, Concurrent: true}}
+	for want, entry := range map[string]impl.Entry{
+		"1c0d14d5283d": {Backend: scenarios.ZooKeeperMachine, Guarantees: renewing},
+		"1785236c6d14": {Backend: scenarios.RedisMachine, Guarantees: renewing},
+		"223647d48410": {Backend: scenarios.ZooKeeperMachine, Guarantees: periodic},
+	} {
+		survey, sum := everyKindOfStep(), sha256.New()
+		survey.Add(Step{Role: "winner", Name: "DEL", Kind: RequestStep, Phase: AfterWork, Request: "clean-up #1"})
+		entry.Library, survey.Period = true, true
+		s := WithSurvey(scenarios.Suite(entry, 1, time.Second)[0], entry.Guarantees, survey.String())
+		for seed := range scenarios.SeedsUpTo(s.Seeds).All() {
+			concrete, added, err := Concrete(s, entry.Guarantees, seed)
+			if err != nil {
+				t.Fatal(err)
+			}
+			fmt.Fprintf(sum, "%s%s", concrete.Text, added)
+		}
+		if got := fmt.Sprintf("%x", sum.Sum(nil)[:6]); got != want {
+			t.Errorf("the cases of %+v have the digest %s, want %s", entry.Guarantees, got, want)
+		}
+	}
+}

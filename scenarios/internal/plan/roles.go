@@ -52,13 +52,16 @@ func styleOf(g impl.Guarantees) style {
 
 // callUntilAllHaveWorked shows a lock that stays taken, and also a single machine that never works again.
 func callUntilAllHaveWorked(s *script) {
-	for _, machine := range []string{Actor, Rival, Holder} {
-		if s.programs[machine] != nil && (machine != Actor || !s.stranded) {
-			s.add(machine, "run "+quantity.Literal(s.gap)+" until it works")
+	step := "run " + quantity.Literal(s.gap) + " until it works"
+	if s.until = s.heal + s.long + 2*(s.bound+s.Recovery); s.nextPeriod && s.Period {
+		if s.until += 2 * s.lock.Job.Every; s.Exits {
+			step += " and exit"
 		}
 	}
-	if s.until = s.heal + s.long + 2*(s.bound+s.Recovery); s.nextPeriod && s.Period {
-		s.until += 2 * s.lock.Job.Every
+	for _, machine := range []string{Actor, Rival, Holder} {
+		if s.programs[machine] != nil && (machine != Actor || !s.stranded) {
+			s.add(machine, step)
+		}
 	}
 }
 
@@ -74,7 +77,7 @@ type role struct {
 	contended bool
 }
 
-func alone(s *script) { s.call(Actor, s.short) }
+func alone(s *script) { s.call(Actor, s.ownWork) }
 
 func working(s *script) {
 	s.call(Actor, s.long)
@@ -116,7 +119,7 @@ func afterFirstCall(s *script) {
 // taking casts a lock in steps of its own, around its work.
 func taking(before, after string) func(*script) {
 	return func(s *script) {
-		s.add(Actor, strings.Split(before+", work "+quantity.Literal(s.short)+", "+after, ", ")...)
+		s.add(Actor, strings.Split(before+", work "+quantity.Literal(s.ownWork)+", "+after, ", ")...)
 	}
 }
 

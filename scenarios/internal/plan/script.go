@@ -46,6 +46,8 @@ type script struct {
 	// The rival calls rivalDelay after the trigger cue, and works for rivalWork.
 	cue                   string
 	rivalDelay, rivalWork time.Duration
+	// ownWork is for how long the actor works, unless its role says otherwise.
+	ownWork time.Duration
 	// ownCall is the call that the actor and the holder make, if the job declares any.
 	ownCall, rivalCall string
 	// stranded says that the actor may be left with a half-open connection, and is not asked to work again.
@@ -63,6 +65,7 @@ func newScript(e *Enumeration) *script {
 		programs: map[string][]string{},
 	}
 	s.gap, s.rivalWork = min(longestGap, lease/gapsPerLease, s.short/2), s.short
+	s.ownWork = s.short
 	s.horizon = s.Lead + cmp.Or(e.lock.Loop.Within, lease) + lease
 	return s
 }
@@ -126,8 +129,25 @@ func (s *script) pause(at *Step, trigger string) {
 	s.inject("pause %s for %s %s", Actor, s.outage+s.gap, trigger)
 	s.cue, s.rivalDelay = trigger, s.outage
 	if s.lasts(at, s.outage); s.style.ends { // its next call shows whether it has harmed the rival's lock
-		s.call(Actor, s.gap)
+		s.callAgain(at, s.gap)
 	}
+}
+
+// callAgain gives the actor a further call. That waits for a step in the background, whose request would otherwise
+// count as one of the new call.
+func (s *script) callAgain(at *Step, work time.Duration) {
+	if at.Returned > 0 {
+		s.add(Actor, wait(at.End-at.Returned+s.gap/10))
+	}
+	s.call(Actor, work)
+}
+
+// outlastsLoss reports whether the actor and the rival hold for more than a lease in a case. A holder that has to notice
+// the loss of its lease is excused for so long, and a shorter overlap would not show that it never does.
+func (s *script) outlastsLoss(c StepCase) bool {
+	mustNotice := s.lock.Renewed || s.lock.Job.Stops
+	return s.Version > 0 && mustNotice && s.long > s.lease && c.disturbance.costsLease &&
+		c.Step.Phase != AfterWork && c.Step.Returned == 0
 }
 
 func (s *script) disturb(c StepCase) {
@@ -205,5 +225,16 @@ func (s *script) write(d *draft, pass uint64) error {
 	} else if pass > 0 {
 		d.Latency.Min /= 4
 	}
+	if s.Version > 0 {
+		return d.inject("step", expiriesLast(s.faults))
+	}
 	return d.inject("step", s.faults)
+}
+
+// expiriesLast orders faults. The watch events of an expired session hide the triggering request from the faults that
+// follow in the plan. The injector stays so, because saved failures on ZooKeeper would replay differently otherwise.
+func expiriesLast(faults []string) []string {
+	expires := func(fault string) bool { return strings.Contains(fault, expireSession) }
+	others := slices.DeleteFunc(slices.Clone(faults), expires)
+	return append(others, slices.DeleteFunc(slices.Clone(faults), func(f string) bool { return !expires(f) })...)
 }

@@ -9,6 +9,10 @@ import (
 
 // Survey is what base runs have shown of a program. Its enumerated cases are a pure function of this.
 type Survey struct {
+	// Version is SurveyVersion, or 0 in a survey of 4511a4a1. Journals name cases by their seeds, so a survey keeps the
+	// cases of its release.
+	Version int `json:"version,omitzero"`
+
 	Steps []Step `json:"steps"`
 	// Lead is how long a call waits before its first request.
 	Lead time.Duration `json:"lead,omitzero"`
@@ -16,6 +20,8 @@ type Survey struct {
 	Recovery time.Duration `json:"recovery,omitzero"`
 	// Period says that a run can afford to wait for a job's whole period.
 	Period bool `json:"period,omitzero"`
+	// Exits says that it can only if idle processes exit, as when each of them keeps a session alive.
+	Exits bool `json:"exits,omitzero"`
 	// NoCancel says that a cancellation does not reach the job.
 	NoCancel bool `json:"no_cancel,omitzero"`
 	// NoLeaks says that a lock which is left behind cannot be told from a call that has nothing to do.
@@ -34,6 +40,9 @@ type Survey struct {
 	Failure string `json:"failure,omitzero"`
 }
 
+// SurveyVersion is that of new surveys.
+const SurveyVersion = 1
+
 // Step is a point of the program at which a disturbance can meet it.
 type Step struct {
 	Role string `json:"role"`
@@ -51,6 +60,8 @@ type Step struct {
 	Behind bool `json:"behind,omitzero"`
 	Leased bool `json:"leased,omitzero"`
 	InCall bool `json:"in_call,omitzero"`
+	// Returned is when the actor's last call had returned, if the step comes after that.
+	Returned time.Duration `json:"returned,omitzero"`
 	// Begin and End are its times in the base run. They size a case; its disturbance is tied to the step itself.
 	Begin time.Duration `json:"begin"`
 	End   time.Duration `json:"end"`
