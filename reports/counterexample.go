@@ -34,6 +34,8 @@ type stepDocument struct {
 	Notes   string        `json:"notes,omitzero"`
 	File    string        `json:"file,omitzero"`
 	Line    int           `json:"line,omitzero"`
+
+	Acquired int64 `json:"acquired,omitzero"`
 }
 
 // fileOf omits the directory, so that equal runs give equal bytes on all machines.
@@ -52,6 +54,7 @@ func documentStory(s *story.Story) *storyDocument {
 		d.Steps = append(d.Steps, stepDocument{
 			Time: step.Time, Who: step.Who, Machine: step.Machine, Text: step.Text, Clock: step.Clock, Server: step.Server,
 			Command: step.Command, Reply: step.Reply, Notes: step.Notes, File: fileOf(step.Source), Line: step.Source.Line,
+			Acquired: step.Acquired,
 		})
 	}
 	return d
@@ -69,7 +72,7 @@ func (d *storyDocument) story() *story.Story {
 		s.Steps = append(s.Steps, story.Step{
 			Number: i + 1, Time: step.Time, Who: step.Who, Machine: step.Machine, Text: step.Text, Clock: step.Clock,
 			Server: step.Server, Command: step.Command, Reply: step.Reply, Notes: step.Notes,
-			Source: story.Source{File: step.File, Line: step.Line},
+			Source: story.Source{File: step.File, Line: step.Line}, Acquired: step.Acquired,
 		})
 	}
 	return s

@@ -141,7 +141,7 @@ func joinCalls(steps []ranked) []ranked {
 				s.absorb(before)
 			case before.role == request && s.role == response && turned <= k && s.Clock == "" &&
 				(before.caller == nil || s.rank > important || s.turning): // another goroutine's request need not explain it
-				before.notes = append(before.notes, s.Text)
+				before.notes, before.Acquired = append(before.notes, s.Text), s.Acquired
 				before.absorb(s)
 			}
 		}

@@ -61,6 +61,9 @@ const farBack = 500
 func (t *teller) clientStep(i int, s *ranked) {
 	e := &t.c.Events[i]
 	s.Who, s.Clock = t.c.Name(e.Process), t.c.Clocks.Reading("own clock", e.Clock, e.Time)
+	if chronicle.Acquires(e) && e.Type == history.OK {
+		s.Acquired = e.Index
+	}
 	f := e.F
 	if t.voice.step(t, i, s) {
 		f = ""

@@ -78,6 +78,9 @@ type Step struct {
 	Sent                   time.Duration
 	Detail                 string // the commands of its script or transaction
 	Notes                  string // what Text says of it in parentheses
+
+	// Acquired is the index of the event by which an acquire succeeded, if the step shows that; otherwise 0.
+	Acquired int64
 }
 
 // Tell explains a violation from the history alone. The finding names its bug pattern and may be nil. Equal arguments
