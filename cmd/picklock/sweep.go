@@ -61,8 +61,9 @@ Where clients repeat for ever without faults, a sweep measures a steady state,
 on servers that take time. "picklock calibrate" measures that time on yours.
 
 Sweep counts the runs with a violation, or with --find those that show a bug.
-Violations do not change the exit code: it is 0, or 2 if a run failed or the
-sweep was interrupted. Finished runs are kept.`
+Violations do not change the exit code: it is 0, or 2 if a run failed, the sweep
+was interrupted, or --budget cut the default seeds short. Finished runs are
+kept, and every figure says what is missing.`
 
 func newSweep(in *lockSource) *cobra.Command {
 	s := &sweepCommand{flags: searchFlags{in: in}}
@@ -154,7 +155,11 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	if err := s.real.prepare(cmd, sweep); err != nil {
 		return err
 	}
-	ran, all, err := s.perform(cmd, sweep, totals)
+	if err := s.plan(sweep, totals); err != nil {
+		return err
+	}
+	err = s.perform(cmd, sweep, totals)
+	ran, all := totals.Runs()
 	progress := fmt.Sprintf("after %d of %s", ran, quantity.Plural(all, "run"))
 	switch {
 	case err != nil:
@@ -169,25 +174,39 @@ func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
 	if !cmd.Flags().Changed("out") {
 		folder = s.ownFolder(folder, table)
 	}
-	if err = s.write(cmd, folder, sweep, totals, table); err == nil && ctx.Err() != nil {
+	switch err = s.write(cmd, folder, sweep, totals, table); {
+	case err == nil && ctx.Err() != nil:
 		return &exitError{exitUnknown, "interrupted " + progress + ", which were written"}
+	case err == nil && ran < all && !cmd.Flags().Changed("seeds"):
+		return &exitError{exitUnknown, "the budget ended " + progress + "; raise --budget, or vary fewer values"}
 	}
 	return err
 }
 
-// perform runs the sweep, and returns how many of its simulations finished.
-func (s *sweepCommand) perform(cmd *cobra.Command, sweep *campaign.Sweep, totals *chart.SweepTotals) (
-	ran, all int, err error,
-) {
+// plan tells the totals which runs to expect.
+func (s *sweepCommand) plan(sweep *campaign.Sweep, totals *chart.SweepTotals) error {
+	points, err := sweep.Points()
+	for i := range points {
+		points[i].RoundTrip = s.real.trips[points[i].Implementation]
+		totals.Plan(points[i], sweep.Seeds.Len())
+	}
+	for _, point := range points {
+		if _, onServer := s.real.trips[point.Implementation]; onServer {
+			point.Real, point.Profile = true, ""
+			totals.Plan(point, 1)
+		}
+	}
+	return err
+}
+
+// perform runs the sweep.
+func (s *sweepCommand) perform(cmd *cobra.Command, sweep *campaign.Sweep, totals *chart.SweepTotals) error {
 	enough, cancel := s.flags.enough(cmd.Context())
 	defer cancel()
 	p := newProgress(cmd.ErrOrStderr(), "sweeping")
 	defer p.end()
-	sweep.Enough, sweep.Progress = enough, func(done, total int) {
-		ran, all = done, total
-		p.runs(done, total)
-	}
-	err = sweep.Each(cmd.Context(), func(run measure.SweepRun) error {
+	sweep.Enough, sweep.Progress = enough, p.runs
+	return sweep.Each(cmd.Context(), func(run measure.SweepRun) error {
 		if _, problem, bad := strings.Cut(run.Error, declared.BadParameter); bad {
 			return usage("%s: %s", run.Implementation, problem)
 		}
@@ -197,7 +216,6 @@ func (s *sweepCommand) perform(cmd *cobra.Command, sweep *campaign.Sweep, totals
 		}
 		return nil
 	})
-	return ran, all, err
 }
 
 func (s *sweepCommand) quantities() (names []string) {
@@ -244,6 +262,7 @@ func (s *sweepCommand) write(
 	if s.find != "" {
 		fmt.Fprintf(out, "the plot for --find %s is %q\n", s.find, findPlot)
 	}
+	sayIncomplete(out, totals)
 	if failed != nil {
 		return &exitError{exitUnknown, fmt.Sprintf("a run failed: %s, %s, seed %d: %s", failed.Implementation,
 			failed.Varied(), failed.Seed, failed.Error)}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/base/textfile"
 	"github.com/picklock-dev/picklock/reports/chart"
 )
@@ -112,10 +113,23 @@ func (p *plotCommand) redraw(cmd *cobra.Command, file, folder string) error {
 	drawn, err := p.figures.drawSweep(cmd.OutOrStdout(), folder, totals, kinds)
 	if err != nil {
 		return err
-	} else if drawn == 0 {
+	}
+	if !totals.HasPlan() {
+		fmt.Fprintln(cmd.OutOrStdout(), "\nAn earlier release saved this sweep, and did not record whether it was cut short.")
+	}
+	defer sayIncomplete(cmd.OutOrStdout(), totals)
+	if drawn == 0 {
 		return exit(exitUnknown)
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "\n%s written to %s, each as .svg, .png, .pdf and .csv, and all in %s\n",
 		quantity.Plural(drawn, "plot"), folder, sweepPageFile)
 	return nil
+}
+
+// sayIncomplete ends the output with what the figures of a sweep lack.
+func sayIncomplete(out io.Writer, totals *chart.SweepTotals) {
+	if missing := totals.Incomplete(); missing != "" {
+		fmt.Fprintln(out)
+		table.Wrap(out, "", "", missing)
+	}
 }

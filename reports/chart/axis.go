@@ -59,11 +59,15 @@ func (s spaced) Ticks(low, high float64) []plot.Tick {
 	return ticks
 }
 
-// laneAxis has a lane of height 1 for each name, the first on top.
-func laneAxis(names []string) axis {
+// laneAxis has a lane of height 1 for each name, the first on top. Counts stand below the names.
+func laneAxis(names []string, counts ...string) axis {
 	var ticks plot.ConstantTicks
 	for i, name := range names {
-		ticks = append(ticks, plot.Tick{Value: lane(i, len(names)), Label: fit(name, style(labelSize), 170)})
+		label := fit(name, style(labelSize), 170)
+		if i < len(counts) {
+			label += "\n" + counts[i]
+		}
+		ticks = append(ticks, plot.Tick{Value: lane(i, len(names)), Label: label})
 	}
 	return axis{low: -0.5, high: float64(len(names)) - 0.5, ticks: ticks, lanes: true}
 }

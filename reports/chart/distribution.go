@@ -18,11 +18,27 @@ import (
 
 // waitPlot draws how long those who got a lock had waited for it.
 func waitPlot(samples []Sample) (*Figure, error) {
-	f, err := waits(seriesTitle("Acquire latency", samples), pool(samples, (*measure.Run).Waits))
+	all := pool(samples, (*measure.Run).Waits)
+	f, err := waits(seriesTitle("Acquire latency", samples), all)
 	if err == nil {
+		f.note = sharesNote(all, samples, "successful acquire")
 		f.caption += " Of all acquires" + eachLock(samples, outcomesNote) + "."
 	}
 	return f, err
+}
+
+// sharesNote says what the shares of each lock are taken of.
+func sharesNote(all []pooled, samples []Sample, noun string) string {
+	var values, runs []int
+	for i, g := range groups(samples) {
+		values, runs = append(values, all[i].n), append(runs, len(g.samples))
+	}
+	note := "Of " + countsWords(slices.Min(values), slices.Max(values), noun) + " in " +
+		countsWords(slices.Min(runs), slices.Max(runs), "run")
+	if len(all) > 1 {
+		note += " per lock"
+	}
+	return note + "."
 }
 
 // waits draws the share that had got the lock within a time.
@@ -106,16 +122,16 @@ func handoffs(title string, all []pooled) (*Figure, error) {
 	if total(all) == 0 {
 		return nil, errors.New("there was no handoff: no hold ended while a client waited")
 	}
-	whiskers := series{name: "p5 to p95", line: draw.LineStyle{Color: black, Width: 1}}
+	whiskers := series{name: "5th to 95th percentile", line: draw.LineStyle{Color: black, Width: 1}}
 	boxes := series{name: "quartiles", fill: skyBlue, line: whiskers.line}
 	medians := series{name: "median", line: draw.LineStyle{Color: black, Width: 2.5}}
 	extremes := series{name: "minimum and maximum", dot: circle(grey, 1.75)}
-	var names []string
+	var names, counts []string
 	rows := [][]string{{
 		"implementation", "handoffs", "least_s", "p5_s", "p25_s", "p50_s", "p75_s", "p95_s", "p99_s", "greatest_s",
 	}}
 	for i, d := range all {
-		names = append(names, fmt.Sprintf("%s (n = %d)", fit(d.name, style(labelSize), 130), d.n))
+		names, counts = append(names, fit(d.name, style(labelSize), 130)), append(counts, quantity.Plural(d.n, "handoff"))
 		row := []string{d.name, strconv.Itoa(d.n)}
 		for _, q := range []int{0, 50, 250, 500, 750, 950, 990, 1000} {
 			row = append(row, secondsOf(d.Quantile(q)))
@@ -134,7 +150,7 @@ func handoffs(title string, all []pooled) (*Figure, error) {
 		extremes.dots = append(extremes.dots, plotter.XY{X: at(0), Y: y}, plotter.XY{X: at(1000), Y: y})
 	}
 	return &Figure{
-		title: title, x: durationsOf("time", all), y: laneAxis(names), rows: rows,
+		title: title, x: durationsOf("handoff time", all), y: laneAxis(names, counts...), rows: rows,
 		height: frameHeight + 34*vg.Length(max(len(all), 2)), series: []series{whiskers, boxes, medians, extremes},
 		caption: "From the end of a hold to the next grant, while a client waits.",
 	}, nil
@@ -156,6 +172,7 @@ func fairnessPlot(samples []Sample) (*Figure, error) {
 			label: "later requests granted first", low: -0.5, high: float64(most) + 0.5, ticks: wholeNumbers,
 		},
 		y: shareAxis("share of waiters"), rows: distributionRows("overtaken", all, countOf),
+		note: sharesNote(all, samples, "wait"),
 		caption: "Jain's index of grants and of time held" + eachLock(samples, jainNote) +
 			". An index of 1 means equal shares, 1/n that one of n clients got everything.",
 	}

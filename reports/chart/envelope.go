@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sort"
 	"strconv"
+	"strings"
 	"time"
 
 	"gonum.org/v1/plot/plotter"
@@ -70,7 +71,7 @@ func (a PhaseAxis) text(value int64) string {
 // axis covers the values, with half their mean distance on both sides.
 func (a PhaseAxis) axis(values []int64) (covering axis, half float64) {
 	values = slices.Compact(slices.Sorted(slices.Values(values)))
-	low, high, label := a.number(values[0]), a.number(values[len(values)-1]), a.Name
+	low, high, label := a.number(values[0]), a.number(values[len(values)-1]), variedFaultWords(a.Name)
 	if a.Duration {
 		label += " (s)"
 	}
@@ -108,7 +109,7 @@ func ThresholdPlot(subject string, x PhaseAxis, probes []Probe) (*Figure, error)
 		}
 		if p.Broke && len(f.series[0].dots) == 0 {
 			f.series = append(f.series, series{
-				name: "first violation at " + value, line: curve(1),
+				name: "first violation at " + valueWords(value), line: curve(1),
 				lines: []plotter.XYs{{{X: at, Y: f.y.low}, {X: at, Y: f.y.high}}},
 			})
 		}
@@ -119,6 +120,8 @@ func ThresholdPlot(subject string, x PhaseAxis, probes []Probe) (*Figure, error)
 	}
 	f.x, _ = x.axis(values)
 	f.caption += unseenRate("value", unseen)
+	f.note = "Up to " + quantity.Plural(slices.MaxFunc(probes, func(a, b Probe) int { return a.Seeds - b.Seeds }).Seeds,
+		"run") + " per value." + unseenRate("value", unseen)
 	return f, nil
 }
 
@@ -151,10 +154,10 @@ var phaseShades = []struct {
 	fill color.NRGBA
 }{
 	{0, "no violation", pale(blue, 30)},
-	{0.1, "up to 10 %", pale(vermillion, 70)},
-	{0.5, "up to 50 %", pale(vermillion, 140)},
-	{math.Nextafter(1, 0), "over 50 %", pale(vermillion, 200)},
-	{1, "every seed", vermillion},
+	{0.1, "up to 10 % of runs", pale(vermillion, 70)},
+	{0.5, "up to 50 % of runs", pale(vermillion, 140)},
+	{math.Nextafter(1, 0), "over 50 % of runs", pale(vermillion, 200)},
+	{1, "every run", vermillion},
 }
 
 // PhasePlot draws a phase diagram. A cell's shade is the violation rate among the seeds that exercised the property.
@@ -194,17 +197,35 @@ func PhasePlot(phase *Phase) (*Figure, error) {
 			rate, share(low), share(high),
 		})
 	}
-	f.caption = quantity.Plural(phase.Cells[0].Seeds, "seed") + " per cell." + unseenRate("cell", unseen)
+	f.caption = phase.runsNote() + unseenRate("cell", unseen)
+	f.note = f.caption
 	if phase.Predicted != nil {
 		f.series = append(f.series, phase.prediction(x, y))
 	}
 	return f, nil
 }
 
+// runsNote says how many runs the shares of the cells are taken of.
+func (p *Phase) runsNote() string {
+	var tested []int
+	for _, c := range p.Cells {
+		if c.Seeds > c.Untested {
+			tested = append(tested, c.Seeds-c.Untested)
+		}
+	}
+	note := quantity.Plural(p.Cells[0].Seeds, "run") + " per cell"
+	if len(tested) > 0 && slices.Min(tested) < p.Cells[0].Seeds {
+		note += "; a share is of the " + countsWords(slices.Min(tested), slices.Max(tested), "run") +
+			" that exercised the property"
+	}
+	return note + "."
+}
+
 // prediction is the predicted threshold, clipped to the axes.
 func (p *Phase) prediction(x, y axis) series {
+	formula := strings.Replace(p.Predicted.Formula, p.X.Name, variedFaultWords(p.X.Name), 1)
 	line := series{
-		name: "predicted: " + p.Predicted.Formula, line: draw.LineStyle{Color: black, Width: 1.6, Dashes: []vg.Length{6, 4}},
+		name: "predicted: " + formula, line: draw.LineStyle{Color: black, Width: 1.6, Dashes: []vg.Length{6, 4}},
 	}
 	slope, offset := p.X.number(p.Predicted.Factor)/p.Y.number(1), p.X.number(p.Predicted.Offset)
 	left, right := (x.low-offset)/slope, (x.high-offset)/slope // infinite for a vertical line

@@ -83,14 +83,3 @@ func survival(finished, unfinished *histogram) func(yield func(ns int64, share f
 		}
 	}
 }
-
-// waitQuantile estimates a quantile of the cell's waits. If too many are unfinished to tell, it is at least the longest
-// that was observed.
-func (c *sweepCell) waitQuantile(thousandths int) (ns int64, atLeast bool) {
-	for ns, share := range survival(&c.Waits, &c.Unfinished) {
-		if share >= float64(thousandths)/1000-1e-9 {
-			return ns, false
-		}
-	}
-	return max(c.Waits.Quantile(1000), c.Unfinished.Quantile(1000)), true
-}

@@ -21,6 +21,7 @@ import (
 const (
 	mostFaults    = 300
 	mostLabelRows = 5
+	widestLabel   = 300 * vg.Length(1)
 	labelHeight   = 12 * vg.Length(1)
 )
 
@@ -38,9 +39,7 @@ func faultsOf(tl *checker.Timeline) []fault {
 	for i := range tl.Events {
 		e := &tl.Events[i]
 		if e.F == history.FaultApplied {
-			all = append(all, fault{
-				event: i, from: e.Time, to: chronicle.FaultEnd(tl, i), label: chronicle.FaultLabel(e.Command, e.Node),
-			})
+			all = append(all, fault{event: i, from: e.Time, to: chronicle.FaultEnd(tl, i), label: faultLabel(e)})
 		} else if e.F == history.Healed && len(all) > 0 {
 			all = append(all, fault{event: i, from: e.Time, to: e.Time, label: "healed"})
 		}
@@ -64,7 +63,7 @@ func (f *Figure) labels() []fault {
 	all := slices.Clone(f.faults)
 	for i := range all {
 		one := &all[i]
-		one.label = fit(one.label, style(smallSize), width/3)
+		one.label = fit(one.label, style(smallSize), min(width, widestLabel))
 		need := style(smallSize).Width(one.label) + 10
 		at := width * vg.Length((one.from.Seconds()-f.x.low)/(f.x.high-f.x.low))
 		at = max(min(at, width-need), 0)

@@ -6,6 +6,8 @@ import (
 	"image/png"
 	"io"
 	"math"
+	"regexp"
+	"slices"
 	"sort"
 	"strings"
 	"time"
@@ -34,7 +36,8 @@ const (
 	plotHeight     = 330 * vg.Length(1) // of most plots, with title and axes
 	frameHeight    = 66 * vg.Length(1)  // title, axis and its label
 	margin         = 10 * vg.Length(1)
-	textRow        = 15 * vg.Length(1) // of the legend and the caption
+	textRow        = 15 * vg.Length(1) // of the legend
+	lineHeight     = 12 * vg.Length(1) // of the caption
 	swatchWidth    = 26 * vg.Length(1)
 	axisLeft       = 60 * vg.Length(1) // what the vertical axis takes up, about
 	titleSize      = 13 * vg.Length(1)
@@ -42,8 +45,8 @@ const (
 	smallSize      = 9 * vg.Length(1)
 	dotsPerInchPNG = 144
 
-	paperScale = 7.0 / 9 // makes the smallest type 7 pt
-	paperEdge  = 1 * vg.Length(1)
+	paperScale = 7.0 / 9          // makes the smallest type 7 pt
+	paperEdge  = 4 * vg.Length(1) // 1.1 mm
 	paperDPI   = 300
 )
 
@@ -58,6 +61,8 @@ type Figure struct {
 	loose   annotations
 	scale   *colorBar // nil = there is none
 	caption string
+	note    string     // in place of the caption in print: what the numbers rest on
+	warning string     // what the data lack; every form of the figure shows it
 	rows    [][]string // of the CSV, the names of the columns first
 
 	// heading and remarks are the title and the caption without what a sweep's page says once for all its figures.
@@ -81,7 +86,7 @@ func (f *Figure) ForPaper(width vg.Length, title string) *Figure {
 }
 
 // Caption is what a publication has to say of the figure.
-func (f *Figure) Caption() string { return f.title + ". " + f.caption }
+func (f *Figure) Caption() string { return strings.TrimSpace(f.title+". "+f.warning) + " " + f.caption }
 
 // WriteSVG writes the figure as SVG. Equal figures give equal bytes.
 func (f *Figure) WriteSVG(w io.Writer) error {
@@ -167,7 +172,7 @@ func (f *Figure) layout() (width, height, scale vg.Length) {
 		height = f.diagram.height(f.inner()) + f.diagramTitle()
 	}
 	height = height + 2*f.edge() + labelHeight*vg.Length(f.labelRows()) +
-		textRow*vg.Length(f.scale.rows(f.inner())+len(f.legend())+len(f.lines()))
+		textRow*vg.Length(f.scale.rows(f.inner())+len(f.legend())) + lineHeight*vg.Length(len(f.lines()))
 	if f.paper > 0 {
 		return width, height, paperScale
 	}
@@ -201,7 +206,7 @@ func (f *Figure) draw(canvas vg.Canvas) {
 	c.Fill(c.Path())
 	c = draw.Crop(c, f.edge(), -f.edge(), f.edge(), -f.edge())
 	legend, lines := f.legend(), f.lines()
-	y := c.Min.Y + textRow*vg.Length(len(legend)+len(lines))
+	y := c.Min.Y + textRow*vg.Length(len(legend)) + lineHeight*vg.Length(len(lines))
 	top := y + textRow*vg.Length(f.scale.rows(f.inner()))
 	f.drawBody(draw.Crop(c, 0, 0, top-c.Min.Y, 0))
 	if f.scale != nil {
@@ -209,24 +214,29 @@ func (f *Figure) draw(canvas vg.Canvas) {
 	}
 	for _, row := range legend {
 		y -= textRow
-		x := c.Min.X
 		for _, s := range row {
+			x := c.Min.X + s.left
 			s.swatch(&c, vg.Rectangle{Min: vg.Point{X: x, Y: y + 2}, Max: vg.Point{X: x + swatchWidth, Y: y + 11}})
 			c.FillText(style(smallSize), vg.Point{X: x + swatchWidth + 4, Y: y + 3}, s.name)
-			x += s.legendWidth()
 		}
 	}
-	caption := style(smallSize)
-	caption.Color = grey
 	for _, line := range lines {
-		y -= textRow
-		c.FillText(caption, vg.Point{X: c.Min.X, Y: y + 3}, line)
+		y -= lineHeight
+		look := style(smallSize)
+		look.Color = line.color
+		c.FillText(look, vg.Point{X: c.Min.X, Y: y + 1}, line.text)
 	}
 }
 
 // drawBody draws the title and the plot or diagram.
 func (f *Figure) drawBody(c draw.Canvas) {
 	if f.diagram == nil {
+		if f.title == "" { // gonum/plot leaves the room for the labels of faults only below a title
+			c = draw.Crop(c, 0, 0, 0, -labelHeight*vg.Length(f.labelRows()))
+		}
+		if f.paper > 0 { // for marks at the end of the axis
+			c = draw.Crop(c, 0, -markRadius, 0, 0)
+		}
 		f.plot().Draw(f.labelAxes(c))
 		return
 	}
@@ -250,8 +260,10 @@ func (f *Figure) labelAxes(c draw.Canvas) draw.Canvas {
 	label := style(labelSize)
 	label.XAlign = text.XCenter
 	if f.x.label != "" {
-		c.FillText(label, vg.Point{X: (c.Min.X + axisLeft + c.Max.X) / 2, Y: c.Min.Y + 4}, f.x.label)
-		c = draw.Crop(c, 0, 0, textRow, 0)
+		for _, line := range slices.Backward(wrapName(f.x.label, (c.Size().X-axisLeft)*smallSize/labelSize)) {
+			c.FillText(label, vg.Point{X: (c.Min.X + axisLeft + c.Max.X) / 2, Y: c.Min.Y + 4}, line)
+			c = draw.Crop(c, 0, 0, textRow, 0)
+		}
 	}
 	if f.y.label != "" {
 		label.Rotation = math.Pi / 2
@@ -263,20 +275,32 @@ func (f *Figure) labelAxes(c draw.Canvas) draw.Canvas {
 	return c
 }
 
-// lines breaks the caption into lines that fit.
-func (f *Figure) lines() []string {
-	var lines []string
-	s, width := style(smallSize), f.inner()
+// textLine is a line of the text below the legend.
+type textLine struct {
+	text  string
+	color color.Color
+}
+
+// wordWithUnit matches what is not broken across lines: a word, or a number with its unit.
+var wordWithUnit = regexp.MustCompile(`\S*\d (%|[mµn]?s\b)\S*|\S+`)
+
+// lines breaks the warning and the caption, or in print the note, into lines that fit.
+func (f *Figure) lines() (lines []textLine) {
+	below := textLine{f.caption + f.unlabelled(), grey}
 	if f.paper > 0 {
-		return nil
+		below.text = f.note + f.unlabelled()
 	}
-	for _, word := range strings.Fields(visible.Line(f.caption + f.unlabelled())) {
-		word = fit(word, s, width)
-		if n := len(lines); n > 0 && s.Width(lines[n-1]+" "+word) <= width {
-			lines[n-1] += " " + word
-			continue
+	s, width := style(smallSize), f.inner()
+	for _, paragraph := range []textLine{{f.warning, darkRed}, below} {
+		first := len(lines)
+		for _, word := range wordWithUnit.FindAllString(visible.Line(paragraph.text), -1) {
+			word = fit(word, s, width)
+			if n := len(lines); n > first && s.Width(lines[n-1].text+" "+word) <= width {
+				lines[n-1].text += " " + word
+				continue
+			}
+			lines = append(lines, textLine{word, paragraph.color})
 		}
-		lines = append(lines, word)
 	}
 	return lines
 }

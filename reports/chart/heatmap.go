@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"gonum.org/v1/plot/plotter"
+	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -29,6 +30,7 @@ type heat struct {
 	name, title string
 	point       func(*sweepCell) (estimate, bool)
 	text        func(float64) string
+	find        string // what a share counts
 }
 
 // HeatMaps draws, for a sweep of exactly two quantities, each lock's main measurements over both. They are named
@@ -51,7 +53,7 @@ func (t *SweepTotals) HeatMaps() (all []NamedFigure) {
 			if err != nil || most == 0 || least <= 0 && h.kind.y.logarithmic {
 				continue
 			}
-			s.values, s.full = whole.values, whole.full
+			s.values, s.others, s.full = whole.values, whole.others, whole.full
 			name := h.name
 			if !t.oneLock() {
 				name += " " + lock
@@ -78,8 +80,8 @@ func (s *sweep) heats() (all []heat) {
 			if find != s.first.Find {
 				share.name += " " + find
 			}
-			share.title, share.point = s.label(name, s.label(find, "runs "+countedRuns(find))), shareShowing(find)
-			share.text = shareText
+			share.title, share.point = s.label(name, s.label(find, "runs with "+findWords(find))), shareShowing(find)
+			share.text, share.find = shareText, find
 			all = append(all, share)
 		}
 	}
@@ -119,34 +121,33 @@ func (h heat) scale(least, most float64) *colorBar {
 // draw prints the value in each cell, on the shade that the scale has for it.
 func (h heat) draw(s *sweep, scale *colorBar) *Figure {
 	second, _, _ := strings.Cut(s.first.Besides, "=")
-	besides := s.distinct(func(c *sweepCell) string { return c.Besides })
 	var rows []sweepValue
-	for _, text := range besides {
+	for _, text := range s.others {
 		rows = append(rows, sweepValue{text: strings.TrimPrefix(text, second+"=")})
 	}
 	lock := s.label(s.first.Lock, s.first.Lock)
 	scale.name = lock + ": " + h.title
 	f := &Figure{
-		title: scale.name, scale: scale, caption: h.kind.note + "Scenario " + s.first.Scenario + ".",
+		title: scale.name, scale: scale, caption: h.note(s) + "Scenario " + s.first.Scenario + ".",
 		x: ordinalAxis(s.quantityLabel(s.first.Quantity), s.values), y: ordinalAxis(s.quantityLabel(second), rows),
 		rows: [][]string{{"implementation", s.first.Quantity, second, h.kind.column, "ci_low", "ci_high", "runs"}},
 	}
-	fewer := 0
+	if needed := frameHeight + heatRowHeight*vg.Length(len(rows)); len(rows) > 4 {
+		f.height = needed
+	}
+	fewer, intervals := 0, false
 	for _, c := range s.cells {
 		e, known := h.point(c)
 		if !known {
 			continue
 		}
-		row := slices.Index(besides, c.Besides)
+		row := slices.Index(s.others, c.Besides)
 		at := plotter.XY{X: float64(slices.Index(s.values, sweepValue{c.Value, c.Number})), Y: float64(row)}
-		text := h.text(e.value)
-		if e.atLeast {
-			text = ">" + text
-		}
 		if e.runs < s.full {
 			fewer++
 		}
-		f.series = append(f.series, heatCell(at, scale.depth(e.value), text, fewerRuns(e.runs, s.full)))
+		intervals = intervals || h.kind.quantile > 0 && e.low < e.high
+		f.series = append(f.series, heatCell(at, scale.depth(e.value), h.texts(c, e, s.full)))
 		f.rows = append(f.rows, slices.Concat([]string{lock, c.Value, rows[row].text}, decimalsOf(e.value, e.low, e.high),
 			[]string{strconv.Itoa(e.runs)}))
 	}
@@ -156,7 +157,10 @@ func (h heat) draw(s *sweep, scale *colorBar) *Figure {
 			name: "no value", fill: pale(grey, 120), hatched: true, areas: []area{{f.x.low, f.x.high, f.y.low, f.y.high}},
 		})
 	}
-	f.explainRuns("cell", s.full, fewer, missing)
+	if f.explainRuns("cell", "", s.full, fewer, missing); intervals {
+		f.note += " Ranges are 95 % confidence intervals."
+	}
+	f.note += s.lackOfIntervals(h.kind)
 	if h.kind.name == violatedKind {
 		delete(s.tally.results, checker.Violated)
 	}
@@ -164,14 +168,45 @@ func (h heat) draw(s *sweep, scale *colorBar) *Figure {
 	return f
 }
 
-func heatCell(at plotter.XY, depth float64, text, remark string) series {
+// heatRowHeight has room for three lines of text.
+const heatRowHeight = 3*smallSize + 4
+
+func (h heat) note(s *sweep) string {
+	if h.kind.quantile > 0 {
+		return s.percentilesNote(h.kind) + " "
+	}
+	return h.kind.note + findNote([]string{h.find})
+}
+
+// texts are the lines of a cell: its value, and what that rests on.
+func (h heat) texts(c *sweepCell, e estimate, full int) []placedText {
+	texts := []placedText{{text: h.text(e.value)}}
+	if e.atLeast {
+		texts[0].text = ">" + texts[0].text
+	}
+	if h.kind.name == violatedKind {
+		found := c.FoundBy[h.find]
+		return append(texts, placedText{
+			text: fmt.Sprintf("%d of %d", found, e.runs), narrow: fmt.Sprintf("%d/%d", found, e.runs),
+		})
+	}
+	if h.kind.quantile > 0 && e.low < e.high {
+		interval := spanWords(h.text(e.low), h.text(e.high))
+		texts = append(texts, placedText{text: interval, narrow: strings.Replace(interval, " to ", "-", 1), optional: true})
+	}
+	if fewer := fewerRuns(e.runs, full); fewer != "" {
+		texts = append(texts, placedText{text: fewer})
+	}
+	return texts
+}
+
+func heatCell(at plotter.XY, depth float64, texts []placedText) series {
 	var ink color.Color = black
 	if depth > 0.7 {
 		ink = color.White
 	}
-	texts := []placedText{{at: at, text: text, color: ink}}
-	if remark != "" {
-		texts = []placedText{{at, text, ink, smallSize / 2}, {at, remark, ink, -smallSize / 2}}
+	for i := range texts {
+		texts[i].at, texts[i].color, texts[i].raise = at, ink, smallSize*(vg.Length(len(texts)-1)/2-vg.Length(i))
 	}
 	return series{
 		fill: shade(depth), line: draw.LineStyle{Color: color.White, Width: 1},

@@ -11,37 +11,55 @@ import (
 )
 
 const (
-	legendGap = 18 * vg.Length(1)
+	legendGap = 10 * vg.Length(1)
 	// longestLegendEntry, in lines, keeps an absurd name from making an absurd figure.
 	longestLegendEntry = 20
 )
 
-// legend lays out the named series in rows. A name that is too wide continues on rows without a swatch.
-func (f *Figure) legend() [][]series {
-	var rows [][]series
-	var seen []string
-	used := f.inner()
+// legendEntry is a series at its distance from the left edge.
+type legendEntry struct {
+	series
+
+	left vg.Length
+}
+
+// legend lays out the named series in aligned columns, with as few rows as fit. In a single column, a name that is too
+// wide continues on rows without a swatch.
+func (f *Figure) legend() (rows [][]legendEntry) {
+	var all []legendEntry
 	for _, s := range slices.Concat(f.series, f.faultMarks()) {
-		if s.name == "" || slices.Contains(seen, s.name) {
-			continue
+		s.name = visible.Line(s.name)
+		if s.name != "" && !slices.ContainsFunc(all, func(e legendEntry) bool { return e.name == s.name }) {
+			all = append(all, legendEntry{series: s})
 		}
-		seen = append(seen, s.name)
-		lines := wrapName(visible.Line(s.name), f.inner()-swatchWidth-legendGap)
-		s.name = lines[0]
-		if used += s.legendWidth(); used > f.inner() || len(lines) > 1 {
-			rows, used = append(rows, nil), s.legendWidth()
+	}
+	for n := 1; n < len(all); n++ {
+		columns := (len(all) + n - 1) / n
+		if columns <= int(f.inner()/swatchWidth) && alignColumns(all, columns) <= f.inner() {
+			return slices.Collect(slices.Chunk(all, columns))
 		}
-		rows[len(rows)-1] = append(rows[len(rows)-1], s)
-		for _, line := range lines[1:] {
-			rows, used = append(rows, []series{{name: line}}), f.inner()
+	}
+	for _, e := range all {
+		for _, line := range wrapName(e.name, f.inner()-swatchWidth-legendGap) {
+			e.name, e.left = line, 0
+			rows, e = append(rows, []legendEntry{e}), legendEntry{}
 		}
 	}
 	return rows
 }
 
-func (s *series) legendWidth() vg.Length {
-	return swatchWidth + style(smallSize).Width(s.name) + legendGap
+// alignColumns deals entries to columns, row by row, and returns the width of all.
+func alignColumns(all []legendEntry, columns int) (width vg.Length) {
+	for column := range columns {
+		left := width
+		for i := column; i < len(all); i += columns {
+			all[i].left, width = left, max(width, left+all[i].legendWidth()+legendGap)
+		}
+	}
+	return width - legendGap
 }
+
+func (s *series) legendWidth() vg.Length { return swatchWidth + 4 + style(smallSize).Width(s.name) }
 
 // wrapName breaks a name at spaces, or within a word that is wider than a line.
 func wrapName(name string, width vg.Length) (lines []string) {

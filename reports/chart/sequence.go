@@ -7,10 +7,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 	"github.com/picklock-dev/picklock/reports/story"
@@ -35,9 +37,13 @@ type sequence struct {
 	words            holdWords
 }
 
-// sequenceHold is a hold between two rows: it begins above the step from, and ends above the step to. The row after the
-// last step is that of the violation.
-type sequenceHold struct{ client, from, to int }
+// sequenceHold is a hold between two rows: it begins above the step from, or in it if that step acquires, and ends
+// above the step to. The row after the last step is that of the violation.
+type sequenceHold struct {
+	client, from, to int
+	acquires         bool
+	end              time.Duration
+}
 
 // sequencePlot draws the steps of a run's counterexample.
 func sequencePlot(sample Sample) (*Figure, error) {
@@ -109,7 +115,7 @@ func (s *sequence) findHolds(lock *chronicle.Lock) {
 		if client < 0 || hold.End < steps[0].Time || hold.Start > max(v.From, steps[len(steps)-1].Time) {
 			continue
 		}
-		h := sequenceHold{client: client}
+		h := sequenceHold{client: client, end: hold.End}
 		for _, step := range steps {
 			if step.Time <= hold.Start {
 				h.from++
@@ -121,10 +127,25 @@ func (s *sequence) findHolds(lock *chronicle.Lock) {
 		if h.to == len(steps) && hold.Start <= v.From && v.From < hold.End {
 			h.to++
 		}
+		if step := s.acquiringStep(hold); step >= 0 {
+			h.from, h.acquires = step, true
+		}
 		if h.from < h.to {
 			s.holds = append(s.holds, h)
 		}
 	}
+}
+
+// acquiringStep finds the step at which the bar of a hold begins; negative if there is none. A request is shown with
+// its reply, which arrives later. If another hold ended in between, a bar from that step would suggest an overlap.
+func (s *sequence) acquiringStep(hold checker.Claim) int {
+	step := slices.IndexFunc(s.story.Steps, func(step story.Step) bool { return step.Acquired == hold.Acquire })
+	if step < 0 || hold.Acquire == 0 || slices.ContainsFunc(s.holds, func(earlier sequenceHold) bool {
+		return earlier.to > step && s.story.Steps[step].Time < earlier.end && earlier.end <= hold.Start
+	}) {
+		return -1
+	}
+	return step
 }
 
 // cites reports whether a step is a request from the line that the cause names.

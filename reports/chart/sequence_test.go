@@ -95,3 +95,44 @@ func TestSequence(t *testing.T) {
 		}
 	}
 }
+
+func TestHoldBeginsAtTheStepThatAcquires(t *testing.T) {
+	s, _ := getSetRace(t, 5)
+	starts := func() (steps []int) {
+		f, err := DrawPlot(sequenceKind, s)
+		if err != nil {
+			t.Fatal(err)
+		}
+		diagram := f.diagram.(*sequence)
+		layout := diagram.layout(300)
+		for _, h := range diagram.holds {
+			top, _ := layout.extent(h)
+			steps = append(steps, slices.IndexFunc(layout.rows, func(row sequenceRow) bool { return row.top > top })-1)
+		}
+		return steps
+	}
+	var acquiring []int
+	for i, step := range s.Story.Steps {
+		if strings.Contains(step.Text, "acquired") {
+			acquiring = append(acquiring, i)
+		}
+	}
+	if got := starts(); len(acquiring) < 2 || !slices.Equal(got, acquiring) {
+		t.Errorf("the bars begin in the rows %v, and the rows %v acquire", got, acquiring)
+	}
+}
+
+// A hold that ends while the reply to the next holder travels does not overlap that holder's.
+func TestBarsOverlapOnlyIfHoldsDo(t *testing.T) {
+	s := &sequence{
+		story: &story.Story{Steps: []story.Step{{Time: 1}, {Time: 10, Acquired: 7}, {Time: 20}}},
+		holds: []sequenceHold{{from: 0, to: 2, end: 11}},
+	}
+	if step := s.acquiringStep(checker.Claim{Acquire: 7, Start: 12}); step >= 0 {
+		t.Errorf("the later bar begins at step %d, beside the earlier one", step)
+	}
+	s.holds[0].end = 13
+	if step := s.acquiringStep(checker.Claim{Acquire: 7, Start: 12}); step != 1 {
+		t.Errorf("the bar of an overlapping hold begins at step %d", step)
+	}
+}

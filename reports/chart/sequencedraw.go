@@ -96,6 +96,18 @@ func (s *sequence) layout(width vg.Length) *sequenceLayout {
 	return l
 }
 
+// extent is where the bar of a hold begins and ends. It begins where its client gets the reply that acquires.
+func (l *sequenceLayout) extent(h sequenceHold) (top, bottom vg.Length) {
+	row := l.rows[h.from]
+	if top, bottom = row.top+sequenceGap, l.bottom; h.acquires && len(row.reply) > 0 {
+		top += sequenceLine*vg.Length(len(row.request)+len(row.reply)) + arrowRoom
+	}
+	if h.to < len(l.rows) {
+		bottom = l.rows[h.to].top
+	}
+	return top, bottom
+}
+
 // height implements diagram.
 func (s *sequence) height(width vg.Length) vg.Length { return s.layout(width).bottom + sequenceGap }
 
@@ -144,13 +156,9 @@ func (s *sequence) draw(c draw.Canvas) {
 	p.fill(pale(vermillion, 45), 0, c.Size().X, violation.top+sequenceGap, p.bottom)
 	s.drawLanes(p)
 	for _, h := range s.holds {
-		bottom := p.bottom
-		if h.to < len(p.rows) {
-			bottom = p.rows[h.to].top
-		}
+		top, bottom := p.extent(h)
 		x := p.clientX[h.client]
-		p.fill(clients[clientColor(s.clients[h.client], h.client)], x-holdWidth/2, x+holdWidth/2,
-			p.rows[h.from].top+sequenceGap, bottom)
+		p.fill(clients[clientColor(s.clients[h.client], h.client)], x-holdWidth/2, x+holdWidth/2, top, bottom)
 	}
 	for i := range s.story.Steps {
 		s.drawStep(p, &s.story.Steps[i], p.rows[i])

@@ -1,8 +1,10 @@
 package chart
 
 import (
+	"cmp"
 	"image/color"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -23,6 +25,7 @@ var (
 	green      = color.NRGBA{R: 0, G: 158, B: 115, A: 255}
 	orange     = color.NRGBA{R: 230, G: 159, B: 0, A: 255}
 	vermillion = color.NRGBA{R: 213, G: 94, B: 0, A: 255}
+	darkRed    = color.NRGBA{R: 160, G: 30, B: 0, A: 255}
 	purple     = color.NRGBA{R: 204, G: 121, B: 167, A: 255}
 )
 
@@ -72,14 +75,14 @@ func glyph(c color.Color, radius vg.Length, shape draw.GlyphDrawer) draw.GlyphSt
 // series is marks that look alike and mean the same. Their places are in the units of the axes.
 type series struct {
 	name string // in the legend; empty = it is not explained there
-	key  string // a text that stands there in place of a mark
 
 	fill    color.Color // of areas
 	hatched bool        // areas stand out without their colour too
 	line    draw.LineStyle
 	dot     draw.GlyphStyle
 
-	caps vg.Length // half the width of the caps at the ends of error bars
+	caps     vg.Length   // half the width of the caps at the ends of error bars
+	uncapped plotter.XYs // the ends at which a bar was cut
 
 	areas []area
 	lines []plotter.XYs
@@ -87,12 +90,14 @@ type series struct {
 	texts []placedText
 }
 
-// placedText is written at a point.
+// placedText is written in the middle of a cell that is one unit wide.
 type placedText struct {
-	at    plotter.XY
-	text  string
-	color color.Color
-	raise vg.Length
+	at       plotter.XY
+	text     string
+	narrow   string // replaces a text that is wider than the cell
+	optional bool   // it is left out if it is still too wide
+	color    color.Color
+	raise    vg.Length
 }
 
 // area is a rectangle between two corners.
@@ -118,9 +123,9 @@ func (s *series) Plot(c draw.Canvas, p *plot.Plot) {
 			points = append(points, next)
 		}
 		c.StrokeLines(s.line, points)
-		if s.caps > 0 {
-			for _, end := range points {
-				c.StrokeLine2(s.line, end.X-s.caps, end.Y, end.X+s.caps, end.Y)
+		for _, end := range line {
+			if s.caps > 0 && !slices.Contains(s.uncapped, end) {
+				c.StrokeLine2(s.line, x(end.X)-s.caps, y(end.Y), x(end.X)+s.caps, y(end.Y))
 			}
 		}
 	}
@@ -130,7 +135,13 @@ func (s *series) Plot(c draw.Canvas, p *plot.Plot) {
 	for _, t := range s.texts {
 		look, at := style(smallSize), vg.Point{X: x(t.at.X), Y: y(t.at.Y) + t.raise}
 		look.Color, look.XAlign, look.YAlign = t.color, draw.XCenter, draw.YCenter
-		c.FillText(look, at, fit(t.text, look, 80))
+		room := x(t.at.X+0.5) - x(t.at.X-0.5) - 2
+		if look.Width(t.text) > room {
+			t.text = cmp.Or(t.narrow, t.text)
+		}
+		if !t.optional || look.Width(t.text) <= room {
+			c.FillText(look, at, fit(t.text, look, max(room, 80)))
+		}
 	}
 }
 
@@ -144,11 +155,6 @@ func (s *series) swatch(c *draw.Canvas, r vg.Rectangle) {
 	}
 	if s.dot.Shape != nil {
 		c.DrawGlyph(s.dot, middle)
-	}
-	if s.key != "" {
-		look := style(smallSize)
-		look.XAlign = draw.XCenter
-		c.FillText(look, vg.Point{X: middle.X, Y: r.Min.Y + 1}, s.key)
 	}
 }
 

@@ -30,6 +30,8 @@ type sweepKind struct {
 	draw func(s *sweep, k *sweepKind) (*Figure, error)
 	// none says why there is no plot if all points are zero; "" = there is one.
 	none string
+	// having is what a run needs in order to have a value, where many runs lack it.
+	having string
 	// greatest says that it shows the greatest value of the quantity alone.
 	greatest bool
 	// simulated says that it is not measured on a real server.
@@ -44,23 +46,27 @@ const (
 	jainKind        = "jain"
 )
 
+const anOverlap = "an overlap"
+
 func waitAxis(name string) axis {
-	return axis{label: name + " wait", ticks: logarithmicTicks(durationLabel), logarithmic: true}
+	return axis{label: name, ticks: logarithmicTicks(durationLabel), logarithmic: true}
 }
+
+var medianAxis, tailAxis = waitAxis("median wait"), waitAxis("99th percentile of wait")
 
 var sweepKinds = []sweepKind{
 	{
 		name: throughputKind, title: "Throughput", y: axis{label: "grants per second", ticks: decimals},
 		column: "grants_per_s", ofRun: func(m *measure.Summary) (float64, bool) { return throughput(m), m.Span > 0 },
 	},
-	{name: "wait", title: "Median wait", y: waitAxis("median"), column: "wait_s", quantile: 500, draw: medianWait},
-	{name: "wait-p99", title: "99th percentile of the wait", y: waitAxis("p99"), column: "wait_s", quantile: 990},
+	{name: "wait", title: "Median wait", y: medianAxis, column: "wait_s", quantile: 500, draw: medianWait},
+	{name: "wait-p99", title: "99th percentile of the wait", y: tailAxis, column: "wait_s", quantile: 990},
 	{
-		name: "wait-throughput", title: "Median wait against throughput", y: waitAxis("median"), quantile: 500,
+		name: "wait-throughput", title: "Median wait against throughput", y: medianAxis, quantile: 500,
 		draw: againstThroughput,
 	},
 	{
-		name: "wait-p99-throughput", title: "99th percentile of the wait against throughput", y: waitAxis("p99"),
+		name: "wait-p99-throughput", title: "99th percentile of the wait against throughput", y: tailAxis,
 		quantile: 990, draw: againstThroughput,
 	},
 	{name: "wait-cdf", greatest: true, simulated: true, draw: waitDistribution},
@@ -68,6 +74,7 @@ var sweepKinds = []sweepKind{
 		f, err := handoffs(s.at("Handoff time", func(c *sweepCell) *histogram { return &c.Handoffs }))
 		if err == nil {
 			f.caption += s.pooledNote()
+			f.note = s.pooledOver()
 		}
 		return f, err
 	}},
@@ -97,7 +104,7 @@ var sweepKinds = []sweepKind{
 	{
 		name: overlapKind, title: "Duration of overlaps", column: "longest_overlap_s", simulated: true,
 		y:    axis{label: "longest overlap", ticks: logarithmicTicks(durationLabel), logarithmic: true},
-		note: "The longest overlap of each run that has one. ", none: "no overlap was measured",
+		note: "The longest overlap of each run that has one. ", none: "no overlap was measured", having: anOverlap,
 		ofRun: func(m *measure.Summary) (float64, bool) {
 			return time.Duration(m.Overlaps.Quantile(1000)).Seconds(), len(m.Overlaps) > 0
 		},
@@ -106,7 +113,8 @@ var sweepKinds = []sweepKind{
 		name: holdersKind, title: "Simultaneous holders", column: "most_holders", simulated: true,
 		y:    axis{label: "most holders at once", ticks: decimals},
 		note: "The most holders at once in each run that has an overlap. ", none: "no overlap was measured",
-		ofRun: func(m *measure.Summary) (float64, bool) { return float64(m.MostHolders), m.MostHolders > 0 },
+		having: anOverlap,
+		ofRun:  func(m *measure.Summary) (float64, bool) { return float64(m.MostHolders), m.MostHolders > 0 },
 	},
 	{
 		name: jainKind, title: "Fairness", y: axis{label: "Jain's fairness index", high: 1, ticks: decimals},
@@ -131,7 +139,10 @@ func (k *sweepKind) point(c *sweepCell) (e estimate, known bool) {
 	}
 	ns, atLeast := c.waitQuantile(k.quantile)
 	e = exactly(onAxis(ns), c.Measured)
-	e.atLeast = atLeast
+	if e.atLeast = atLeast; !atLeast {
+		factor := max(c.waitFactor(k.quantile), 1)
+		e.low, e.high = e.value/factor, e.value*factor
+	}
 	return e, c.Waits.n+c.Unfinished.n > 0
 }
 
@@ -160,8 +171,8 @@ func (t *SweepTotals) Draw(kind string) (*Figure, error) {
 	if k.simulated {
 		t = t.only(func(c *sweepCell) bool { return !c.Real })
 	}
-	if k.greatest && len(t.cells) > 0 {
-		last := slices.MaxFunc(t.cells, func(a, b *sweepCell) int { return cmp.Compare(a.Number, b.Number) })
+	if ran := t.only((*sweepCell).ran); k.greatest && len(ran.cells) > 0 {
+		last := slices.MaxFunc(ran.cells, func(a, b *sweepCell) int { return cmp.Compare(a.Number, b.Number) })
 		t = t.only(func(c *sweepCell) bool { return c.Value == last.Value })
 	}
 	s, err := newSweep(t)
@@ -185,7 +196,8 @@ type sweep struct {
 	*SweepTotals
 
 	first  *sweepCell   // for the labels that all cells share
-	values []sweepValue // in rising order
+	values []sweepValue // in rising order, also those without a run
+	others []string     // the values of the further quantities, also those without a run
 	lines  []sweepLine
 	tally  tally
 	full   int // see fullRuns
@@ -194,7 +206,9 @@ type sweep struct {
 // sweepLine is a lock, or with one lock a value of the further quantities. Its cells are by value, nil where no run
 // finished.
 type sweepLine struct {
-	name        string
+	name        string // in the CSV
+	words       string // in the figure
+	ran         bool
 	cells, real []*sweepCell
 	look        draw.LineStyle
 }
@@ -210,18 +224,19 @@ func newSweep(t *SweepTotals) (*sweep, error) {
 	if len(s.cells) == 0 {
 		return nil, errors.New("no run finished, so there is nothing to draw")
 	}
-	s.first = s.cells[0]
-	for _, c := range s.cells {
+	s.first, s.others = s.cells[0], t.distinct(func(c *sweepCell) string { return c.Besides })
+	for _, c := range t.cells {
 		if v := (sweepValue{text: c.Value, number: c.Number}); !slices.Contains(s.values, v) {
 			s.values = append(s.values, v)
 		}
 	}
 	slices.SortStableFunc(s.values, func(a, b sweepValue) int { return cmp.Compare(a.number, b.number) })
 	ofOneLock, colors := t.oneLock(), colorsOf(t.locks())
-	for _, c := range s.cells {
+	for _, c := range t.cells {
 		name, look := s.label(c.Lock, c.Lock), curve(len(s.lines))
+		words := name
 		if ofOneLock && c.Besides != "" {
-			name = s.besidesLabel(c.Besides)
+			name, words = s.besidesLabel(c.Besides), s.besidesWords(c.Besides)
 		} else {
 			look.Color = colors[c.Lock]
 		}
@@ -229,7 +244,10 @@ func newSweep(t *SweepTotals) (*sweep, error) {
 		if k < 0 {
 			k = len(s.lines)
 			n := len(s.values)
-			s.lines = append(s.lines, sweepLine{name, make([]*sweepCell, n), make([]*sweepCell, n), look})
+			s.lines = append(s.lines, sweepLine{name, words, false, make([]*sweepCell, n), make([]*sweepCell, n), look})
+		}
+		if s.lines[k].ran = s.lines[k].ran || c.ran(); c.Measured == 0 {
+			continue
 		}
 		cells := s.lines[k].cells
 		if c.Real {
@@ -244,7 +262,7 @@ func newSweep(t *SweepTotals) (*sweep, error) {
 func (t *SweepTotals) tally() tally {
 	all := tally{results: map[checker.Result]int{}}
 	var parts []string
-	for _, c := range t.only(func(c *sweepCell) bool { return !c.Real }).cells {
+	for _, c := range t.only(func(c *sweepCell) bool { return !c.Real && c.ran() }).cells {
 		if w := c.Workload; w != nil { // a sweep that was saved without faults keeps its fingerprint
 			parts = append(parts, fmt.Sprintf("{%v %v %v %v}", w.Work, w.Think, w.Writes, w.Options))
 			parts = append(parts, w.Faults...)
@@ -271,6 +289,7 @@ func (s *sweep) finish(f *Figure, k *sweepKind) {
 	f.heading, f.remarks = strings.Replace(f.title, ": "+s.first.Scenario, "", 1), f.caption
 	f.caption += " " + s.conditions()
 	f.tell(s.tally)
+	f.warning = s.Incomplete()
 }
 
 // subject names in a title what all cells have in common and no legend says.
@@ -281,26 +300,43 @@ func (s *sweep) subject() string {
 	case s.oneLock():
 		return s.first.Scenario + ", " + s.label(s.first.Lock, s.first.Lock)
 	}
-	return s.first.Scenario + ", " + s.besidesLabel(s.first.Besides)
+	return s.first.Scenario + ", " + s.besidesWords(s.first.Besides)
 }
 
 // pooledNote says how many runs the lines of a distribution rest on.
 func (s *sweep) pooledNote() string {
 	note := " Each distribution is pooled over " + quantity.Plural(s.full, "run")
-	for _, line := range s.lines {
+	for _, line := range s.measuredLines() {
 		if runs := line.cells[0].Measured; runs < s.full {
-			note += fmt.Sprintf(", that of %s over %d", line.name, runs)
+			note += fmt.Sprintf(", that of %s over %d", line.words, runs)
 		}
 	}
 	return note + "."
 }
 
+// pooledOver is the short form of pooledNote for print, with the value that a distribution is taken at.
+func (s *sweep) pooledOver() string {
+	least := s.full
+	for _, c := range s.cells {
+		least = min(least, c.Measured)
+	}
+	return fmt.Sprintf("At %s; each distribution is pooled over %s.", s.onlyValue(), countsWords(least, s.full, "run"))
+}
+
+func (s *sweep) onlyValue() string {
+	return s.quantityLabel(s.first.Quantity) + " = " + s.values[0].label()
+}
+
+// measuredLines are those that a plot about one value of the quantity can draw.
+func (s *sweep) measuredLines() []sweepLine {
+	return slices.DeleteFunc(slices.Clone(s.lines), func(line sweepLine) bool { return line.cells[0] == nil })
+}
+
 // at has the title and the values of each line for a plot about one value of the quantity.
 func (s *sweep) at(title string, take func(*sweepCell) *histogram) (string, []pooled) {
 	var all []pooled
-	for _, line := range s.lines {
+	for _, line := range s.measuredLines() {
 		all = append(all, pooled{line.name, take(line.cells[0])})
 	}
-	return fmt.Sprintf("%s: %s, %s = %s", title, s.subject(), s.label(s.first.Quantity, s.first.Quantity),
-		s.values[0].text), all
+	return fmt.Sprintf("%s: %s, %s", title, s.subject(), s.onlyValue()), all
 }

@@ -161,13 +161,14 @@ func TestViolatedCaptionCountsWhatIsDrawn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(f.caption, "some/queue 1 of 5, some/polling 0 of 6") || strings.Contains(f.caption, "violation") {
+	if !strings.Contains(f.caption, "1 of 5 for some/queue; 0 of 6 for some/polling") ||
+		strings.Contains(f.caption, "violation") {
 		t.Errorf("caption: %s", f.caption)
 	}
 	if !strings.Contains(f.y.label, "R1") {
 		t.Errorf("axis: %s", f.y.label)
 	}
-	if a, b := f.series[1], f.series[4]; a.caps == b.caps {
+	if a, b := f.series[1], f.series[3]; a.caps == b.caps {
 		t.Errorf("the error bars of both locks have caps of %v", a.caps)
 	}
 }
@@ -180,7 +181,7 @@ func TestLegendIsComplete(t *testing.T) {
 		for _, row := range f.legend() {
 			var used vg.Length
 			for _, s := range row {
-				shown, used = shown+s.name, used+s.legendWidth()
+				shown, used = shown+s.name, s.left+s.legendWidth()
 			}
 			if used > f.inner() {
 				t.Errorf("%v mm: a row is %v wide, the figure %v", width, used, f.inner())

@@ -17,14 +17,10 @@ type sweepValue struct {
 
 // label is the value as an axis shows it.
 func (v sweepValue) label() string {
-	if d, err := time.ParseDuration(v.text); err != nil || v.text == "0" {
-		return v.text
-	} else if d < 0 {
-		return "-" + durationLabel(-d.Seconds())
-	} else if d > 0 {
-		return durationLabel(d.Seconds())
+	if d, err := time.ParseDuration(v.text); err == nil && d == 0 {
+		return "0"
 	}
-	return "0"
+	return valueWords(v.text)
 }
 
 // quantityAxis places the values: on a logarithmic scale if all are above zero, on a linear one if that keeps them
@@ -86,12 +82,24 @@ func (t *SweepTotals) quantityLabel(quantity string) string {
 		"readers": "share of readers",
 	}[quantity]
 	if !known {
-		usual = quantity
+		usual = variedFaultWords(quantity)
 	}
 	return t.label(quantity, usual)
 }
 
-// besidesLabel names the values of the further quantities.
+// besidesWords names the values of the further quantities in a figure.
+func (t *SweepTotals) besidesWords(besides string) string {
+	var parts []string
+	for rest := besides; rest != ""; {
+		var quantity, value string
+		quantity, rest, _ = strings.Cut(rest, "=")
+		value, rest, _ = strings.Cut(rest, " ")
+		parts = append(parts, t.quantityLabel(quantity)+" = "+valueWords(value))
+	}
+	return strings.Join(parts, ", ")
+}
+
+// besidesLabel names the values of the further quantities in a CSV file.
 func (t *SweepTotals) besidesLabel(besides string) string {
 	if quantity, value, _ := strings.Cut(besides, "="); t.Labels[quantity] != "" {
 		return t.Labels[quantity] + " = " + value

@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,6 +13,7 @@ import (
 
 // conditions says under which assumptions the runs were measured.
 func (t *SweepTotals) conditions() string {
+	t = t.only((*sweepCell).ran)
 	notes := []string{
 		t.workloadNote(), t.faultsNote(), t.optionsNote(), t.windowNote(), t.capacityNote(), t.roundTripNote(),
 	}
@@ -23,7 +25,7 @@ var settings = []struct {
 	quantity, name string
 	of             func(*sweepCell) string
 }{
-	{"clients", "clients", func(c *sweepCell) string { return fmt.Sprint(c.Clients) }},
+	{"clients", "", func(c *sweepCell) string { return quantity.Plural(c.Clients, "client") }},
 	{"work", "work per critical section", func(c *sweepCell) string {
 		if c.Workload == nil {
 			return ""
@@ -38,15 +40,19 @@ var settings = []struct {
 		}
 		return durations(c.Workload.Think)
 	}},
-	{"latency", "one-way latency", func(c *sweepCell) string { _, latency := c.timing(); return latency }},
-	{"lease", "lease", func(c *sweepCell) string { lease, _ := c.timing(); return lease }},
+	{"latency", "one-way latency", func(c *sweepCell) string { _, latency := c.timing(); return valueWords(latency) }},
+	{"lease", "lease", func(c *sweepCell) string { lease, _ := c.timing(); return valueWords(lease) }},
 }
 
 func durations(ranges []string) string {
 	if len(ranges) == 0 {
-		return "0s"
+		return "0 s"
 	}
-	return quantity.Choice(ranges)
+	var words []string
+	for _, text := range ranges {
+		words = append(words, valueWords(text))
+	}
+	return quantity.Choice(words)
 }
 
 func (c *sweepCell) timing() (lease, latency string) {
@@ -73,7 +79,7 @@ func (t *SweepTotals) workloadNote() string {
 			continue
 		}
 		if text := t.settingText(setting.of); text != "" {
-			parts = append(parts, setting.name+" "+text)
+			parts = append(parts, strings.TrimSpace(setting.name+" "+text))
 		}
 	}
 	if t.some(func(c *sweepCell) bool { return c.Workload == nil }) {
@@ -90,24 +96,58 @@ func (t *SweepTotals) settingText(of func(*sweepCell) string) string {
 	return t.byLock(func(lock *SweepTotals) string {
 		values := lock.distinct(of)
 		if len(values) > 1 { // it follows what was varied, as times that are given in leases do
-			return "from " + values[0] + " to " + values[len(values)-1]
+			return "from " + enclosed(values[0]) + " to " + enclosed(values[len(values)-1])
 		}
 		return values[0]
 	})
 }
 
+// enclosed puts a range in parentheses, for use as the end of another one.
+func enclosed(text string) string {
+	if strings.Contains(text, " to ") {
+		return "(" + text + ")"
+	}
+	return text
+}
+
 // faultsNote says nothing of a sweep without faults, since earlier releases saved none.
 func (t *SweepTotals) faultsNote() string {
-	faulty := func(c *sweepCell) bool { return c.Workload != nil && len(c.Workload.Faults) > 0 }
-	if !t.some(faulty) {
+	if !t.some(func(c *sweepCell) bool { return len(c.faults()) > 0 }) {
 		return ""
 	}
-	return "Faults: " + t.settingText(func(c *sweepCell) string {
-		if !faulty(c) {
-			return "none"
+	return "Faults: " + t.byLock((*SweepTotals).faultsText) + "."
+}
+
+func (c *sweepCell) faults() []string {
+	if c.Workload == nil {
+		return nil
+	}
+	return c.Workload.Faults
+}
+
+// faultsText words the faults that all cells have, and then the others of the first and the last cell.
+func (t *SweepTotals) faultsText() string {
+	varied := func(fault string) bool {
+		return t.some(func(c *sweepCell) bool { return !slices.Contains(c.faults(), fault) })
+	}
+	words := func(c *sweepCell, wantVaried bool) string {
+		text, _ := c.timing()
+		lease, _ := time.ParseDuration(text)
+		var sentences []string
+		for _, fault := range c.faults() {
+			if varied(fault) == wantVaried {
+				sentences = append(sentences, faultSentence(fault, lease))
+			}
 		}
-		return strings.Join(c.Workload.Faults, "; ")
-	}) + "."
+		return strings.Join(sentences, "; ")
+	}
+	common := words(t.cells[0], false)
+	first, last := words(t.cells[0], true), words(t.cells[len(t.cells)-1], true)
+	if first == last {
+		return cmp.Or(strings.Trim(common+"; "+first, "; "), "none")
+	}
+	quoted := func(text string) string { return cmp.Or(strings.TrimSuffix(`"`+text+`"`, `""`), "none") }
+	return strings.TrimPrefix(common+"; varied from "+quoted(first)+" to "+quoted(last), "; ")
 }
 
 // optionsNote gives the options that decide a lock's timing, such as how often it polls, unless its name has them.
@@ -133,7 +173,7 @@ func (t *SweepTotals) optionsNote() string {
 func (t *SweepTotals) roundTripNote() string {
 	text := t.byLock(func(lock *SweepTotals) string {
 		if trip := lock.cells[0].RoundTrip; trip > 0 {
-			return quantity.Literal(trip.Round(time.Microsecond))
+			return durationLabel(trip.Round(time.Microsecond).Seconds())
 		}
 		return ""
 	})
@@ -209,22 +249,23 @@ func fewerRuns(runs, full int) string {
 	if runs >= full {
 		return ""
 	}
-	return fmt.Sprint("n=", runs)
+	return quantity.Plural(runs, "run")
 }
 
-// explainRuns says in the caption how many runs the points rest on. The legend explains the labels too, since a figure
-// for print has no caption.
-func (f *Figure) explainRuns(place string, full, fewer, missing int) {
+// explainRuns says how many runs the points rest on, in the caption and in the note that replaces it in print. A run
+// counts if it has what having names, such as "an overlap".
+func (f *Figure) explainRuns(place, having string, full, fewer, missing int) {
 	if full == 0 {
 		return
 	}
 	f.caption = strings.TrimSpace(fmt.Sprintf("%s Each %s rests on %s", f.caption, place, quantity.Plural(full, "run")))
+	f.note = quantity.Plural(full, "run") + " per " + place
 	if fewer > 0 {
-		f.caption += ", or on n where it says so"
-		f.series = append(f.series, series{name: fmt.Sprintf("only n of %d runs have a value", full), key: "n="})
+		f.caption += ", unless its label gives fewer"
+		f.note += "; labels count the runs with " + cmp.Or(having, "a value")
 	}
 	if missing > 0 {
 		f.caption += "; no run has a value for " + quantity.Plural(missing, place)
 	}
-	f.caption += "."
+	f.caption, f.note = f.caption+".", f.note+"."
 }

@@ -24,6 +24,11 @@ type savedSweep struct {
 
 // Save writes the totals for ReadSweep.
 func (t *SweepTotals) Save(w io.Writer) error {
+	for _, c := range t.cells {
+		for _, thousandths := range waitPercentiles {
+			c.waitFactor(thousandths) // fills in WaitFactors
+		}
+	}
 	return json.NewEncoder(w).Encode(savedSweep{sweepFormat, t.cells})
 }
 
@@ -49,13 +54,25 @@ func ReadSweep(text []byte) (*SweepTotals, error) {
 			c.Figures[jainKind] = spread{}.with(float64(c.Jain) / million)
 		}
 	}
-	return &SweepTotals{cells: saved.Cells}, nil
+	t := &SweepTotals{cells: saved.Cells}
+	if !t.HasPlan() {
+		t.implyPlan()
+	}
+	return t, nil
 }
 
 // plausible refuses numbers that no sweep gives and no axis can show.
 func (c *sweepCell) plausible() bool {
 	if c == nil || c.Measured < 0 || c.Runs < c.Measured || c.Unknown < 0 || c.Found < 0 || c.Found > c.decided() {
 		return false
+	}
+	if c.Planned < 0 || c.Planned > 0 && c.Planned < c.Runs || c.expected() > math.MaxInt/(8*mostSweepCells) {
+		return false
+	}
+	for _, factor := range c.WaitFactors { // order-free: all must hold
+		if factor != 0 && factor < 1 {
+			return false
+		}
 	}
 	for _, found := range c.FoundBy { // order-free: all must hold
 		if found < 0 || found > c.decided() {

@@ -16,6 +16,7 @@ import (
 const (
 	meansNote = "Means over runs; bars are 95 % confidence intervals."
 	waitsNote = "Over the waits of all runs. An unfinished wait counts for as long as it lasted (Kaplan-Meier estimate)."
+	cutNote   = " A bar without a cap goes on beyond a factor of 10."
 	realNote  = " Hollow marks are one run each on a real server; one that was moved aside is tied to its place."
 )
 
@@ -31,8 +32,12 @@ type lines struct {
 	*Figure
 
 	curves         []drawnLine
-	full           int // see fullRuns
-	fewer, missing int // simulated points with fewer runs, and with none
+	full           int    // see fullRuns
+	fewer, missing int    // simulated points with fewer runs, and with none
+	bars, cut      int    // error bars, and their ends that are not drawn
+	having         string // see sweepKind
+	lack           string // see lackOfIntervals
+	scattered      bool   // the points of different lines have different places
 }
 
 // drawnLine is a line with its error bars.
@@ -55,7 +60,7 @@ func (s *sweep) newLines(k *sweepKind, title string, x, y axis, columns ...strin
 	if y.label = s.label(k.name, y.label); y.logarithmic {
 		y.label += " (log scale)"
 	}
-	return &lines{full: s.full, Figure: &Figure{
+	return &lines{full: s.full, having: k.having, lack: s.lackOfIntervals(k), Figure: &Figure{
 		title: title + ": " + s.subject(), x: x, y: y,
 		rows: [][]string{slices.Concat([]string{"implementation", s.first.Quantity, "figure"}, columns, []string{"runs"})},
 	}}
@@ -110,9 +115,6 @@ func decimalsOf(values ...float64) (texts []string) {
 
 // add draws the i-th line. One that equals an earlier line is not drawn over it: the legend says so.
 func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
-	if len(points) == 0 {
-		name += " (no value)"
-	}
 	for k := range l.curves {
 		if len(points) > 0 && slices.EqualFunc(l.curves[k].points, points, func(a, b point) bool {
 			return a.x == b.x && a.estimate == b.estimate && a.cell.Real == b.cell.Real
@@ -125,7 +127,9 @@ func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
 	line := series{name: name, line: look, dot: glyph(look.Color, 2.75, shape)}
 	// Bars stand at their true place. Caps of different widths tell those of several lines apart.
 	bars := series{line: draw.LineStyle{Color: look.Color, Width: 0.75}, caps: 2 + vg.Length(i%5)}
-	shape.hollow = true
+	if shape.hollow = true; l.scattered {
+		bars.caps = 2
+	}
 	for _, p := range points {
 		at := plotter.XY{X: p.x, Y: p.value}
 		if p.cell.Real {
@@ -133,14 +137,7 @@ func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
 			continue
 		}
 		line.dots = append(line.dots, at)
-		if l.y.logarithmic {
-			p.low = max(p.low, p.value/10)
-		} else if l.y.high > 0 {
-			p.high = min(p.high, l.y.high)
-		}
-		if p.low < p.high {
-			bars.lines = append(bars.lines, plotter.XYs{{X: p.x, Y: p.low}, {X: p.x, Y: p.high}})
-		}
+		l.addBar(&bars, p)
 		label := looseLabel{at: at, text: p.label, color: look.Color, rank: innerLabel}
 		if fewer := fewerRuns(p.runs, l.full); fewer != "" {
 			label.text, label.rank = strings.TrimPrefix(p.label+", "+fewer, ", "), requiredLabel
@@ -154,6 +151,38 @@ func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
 	}
 	line.lines = []plotter.XYs{line.dots}
 	l.curves = append(l.curves, drawnLine{line, bars, points})
+}
+
+// addBar draws a point's interval. On a logarithmic axis a very wide one is cut, or it would flatten all lines.
+func (l *lines) addBar(bars *series, p point) {
+	if p.low >= p.high {
+		return
+	}
+	ends := plotter.XYs{{X: p.x, Y: p.low}, {X: p.x, Y: p.high}}
+	for i := range ends {
+		if shown := min(max(ends[i].Y, p.value/10), p.value*10); l.y.logarithmic && shown != ends[i].Y {
+			ends[i].Y = shown
+			bars.uncapped = append(bars.uncapped, ends[i])
+			l.cut++
+		} else if !l.y.logarithmic && l.y.high > 0 {
+			ends[i].Y = min(ends[i].Y, l.y.high)
+		}
+	}
+	bars.lines = append(bars.lines, ends)
+	l.bars++
+}
+
+// legendName says why a line has no points.
+func (l *lines) legendName(line sweepLine, name string, points []point) string {
+	switch {
+	case len(points) > 0:
+		return name
+	case !line.ran:
+		return name + " (not run)"
+	case l.having != "" && slices.ContainsFunc(line.cells, func(c *sweepCell) bool { return c != nil }):
+		return name + " (no run with " + l.having + ")"
+	}
+	return name + " (no value)"
 }
 
 func (p point) realMark(shape draw.GlyphStyle) looseMark {
@@ -185,7 +214,12 @@ func (l *lines) fitted() (*Figure, error) {
 			low, high = min(low, at.Y), max(high, at.Y)
 		}
 	}
-	l.explainRuns("point", l.full, l.fewer, l.missing)
+	if l.explainRuns("point", l.having, l.full, l.fewer, l.missing); l.bars > 0 {
+		l.note += " Bars are 95 % confidence intervals."
+	}
+	if l.note += l.lack; l.cut > 0 {
+		l.caption, l.note = l.caption+cutNote, l.note+cutNote
+	}
 	if len(l.loose.marks) > 0 {
 		l.series, l.caption = append(l.series, realMark), l.caption+realNote
 	}
@@ -214,14 +248,14 @@ func againstQuantity(s *sweep, k *sweepKind) (*Figure, error) {
 	l, places := s.overQuantity(k, k.title, k.y)
 	what, nonzero := "", false
 	if l.caption = k.note + meansNote; k.quantile > 0 {
-		l.caption, what = waitsNote, fmt.Sprint("p", k.quantile/10)
+		l.caption, what = s.percentilesNote(k), fmt.Sprint("p", k.quantile/10)
 	} else if !s.some(func(c *sweepCell) bool { return c.Measured > 1 }) {
 		l.caption = strings.TrimSpace(k.note)
 	}
 	for i, line := range s.lines {
 		points := l.points(line, places, k.point)
 		nonzero = nonzero || slices.ContainsFunc(points, func(p point) bool { return p.value > 0 })
-		l.add(i, line.look, line.name, points)
+		l.add(i, line.look, l.legendName(line, line.words, points), points)
 		l.tabulate(line.name, what, points)
 	}
 	if k.none != "" && !nonzero {
@@ -247,6 +281,7 @@ func medianWait(s *sweep, k *sweepKind) (*Figure, error) {
 func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
 	x := axis{label: s.label(throughputKind, "grants per second"), ticks: decimals}
 	l := s.newLines(k, k.title, x, k.y, "grants_per_s", "wait_s")
+	l.scattered = true
 	least, most := math.Inf(1), 0.0
 	for i, line := range s.lines {
 		points := l.points(line, ordinals(len(s.values)), k.point)
@@ -257,19 +292,19 @@ func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
 			least, most = min(least, p.x), max(most, p.x)
 			l.rows = append(l.rows, p.row(line.name, fmt.Sprint("p", k.quantile/10), p.x, p.value))
 		}
-		l.add(i, line.look, line.name, points)
+		l.add(i, line.look, l.legendName(line, line.words, points), points)
 	}
 	room := max(most-least, most/5, 1e-3) / 12
 	l.x.low, l.x.high = max(least-room, 0), most+room
 	var values []string
 	for _, v := range s.values {
-		values = append(values, v.text)
+		values = append(values, v.label())
 	}
 	l.caption = fmt.Sprintf("Each line joins %s = %s; points are labelled where there is room. %s",
-		s.quantityLabel(s.first.Quantity), strings.Join(values, ", "), waitsNote)
+		s.quantityLabel(s.first.Quantity), strings.Join(values, ", "), s.percentilesNote(k))
 	f, err := l.fitted()
 	if err == nil {
-		f.series = append(f.series, series{name: "labels: " + s.quantityLabel(s.first.Quantity)})
+		f.note = "Labels: " + s.quantityLabel(s.first.Quantity) + ". " + f.note
 	}
 	return f, err
 }
@@ -280,14 +315,14 @@ func waitDistribution(s *sweep, _ *sweepKind) (*Figure, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.caption, f.rows = waitsNote+s.pooledNote(), f.rows[:1]
-	for i, line := range s.lines {
+	f.caption, f.note, f.rows = waitsNote+s.pooledNote(), s.pooledOver(), f.rows[:1]
+	for i, line := range s.measuredLines() {
 		c, steps := line.cells[0], plotter.XYs{{X: f.x.low}}
 		for ns, share := range survival(&c.Waits, &c.Unfinished) {
 			steps = append(steps, plotter.XY{X: onAxis(ns), Y: steps[len(steps)-1].Y}, plotter.XY{X: onAxis(ns), Y: share})
 			f.rows = append(f.rows, []string{line.name, secondsOf(ns), strconv.Itoa(c.Waits.counts[ns]), decimal(share, 6)})
 		}
-		f.series[i].lines, f.series[i].line = []plotter.XYs{steps}, line.look
+		f.series[i] = series{name: line.words, line: line.look, lines: []plotter.XYs{steps}}
 	}
 	return f, nil
 }

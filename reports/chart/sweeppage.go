@@ -55,6 +55,7 @@ func (t *SweepTotals) WritePage(w io.Writer, figures []NamedFigure) error {
 	first := t.cells[0]
 	page := struct {
 		Title, About string
+		Warning      string
 		Theme        template.CSS
 		Summary      pageTable
 		Key          [][]string
@@ -62,6 +63,7 @@ func (t *SweepTotals) WritePage(w io.Writer, figures []NamedFigure) error {
 	}{
 		Title: fmt.Sprintf("Sweep of %s over %s", first.Scenario, t.quantityLabel(first.Quantity)),
 		About: t.conditions() + " " + t.tally().String(), Theme: template.CSS(theme.CSS), Key: t.key(t.shownColumns()),
+		Warning: t.Incomplete(),
 	}
 	var err error
 	if page.Summary, err = t.comparison(); err != nil {

@@ -85,7 +85,7 @@ func TestTableAndPlotAgreeAndCountTheirRuns(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", what, test.got, test.want)
 		}
 	}
-	if !strings.Contains(text.String(), "9.00 (2)") || !slices.Contains(drawnTexts(f), "n=2") ||
+	if !strings.Contains(text.String(), "9.00 (2)") || !slices.Contains(drawnTexts(f), "2 runs") ||
 		!strings.Contains(f.caption, "no run has a value for 1 point") {
 		t.Errorf("the missing runs do not show in\n%s\n%q\n%s", &text, drawnTexts(f), f.caption)
 	}
@@ -105,7 +105,8 @@ func TestCaptionGivesTheConditions(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		"Workload: think time 2ms..20ms; one-way latency 1ms..2ms; lease 1s.", "interval=100ms", "busy machine", "3.151ms",
+		"Workload: think time 2 to 20 ms; one-way latency 1 to 2 ms; lease 1 s.", "interval=100ms", "busy machine",
+		"3.151 ms",
 	} {
 		if !strings.Contains(f.caption, want) {
 			t.Errorf("the caption lacks %q: %s", want, f.caption)
@@ -116,7 +117,8 @@ func TestCaptionGivesTheConditions(t *testing.T) {
 func TestHeatMaps(t *testing.T) {
 	maps := sparseSweep().HeatMaps()
 	for name, wanted := range map[string][]string{
-		"violated-map": {"0 %", "25 %", "50 %", "100 %"}, "requests-map": {"6.25", "n=2", "no value"},
+		"violated-map": {"0 %", "25 %", "50 %", "100 %", "0 of 4", "1 of 4"},
+		"requests-map": {"6.25", "2 runs", "no value"},
 	} {
 		texts := drawnTexts(maps[slices.IndexFunc(maps, func(f NamedFigure) bool { return f.Name == name })].Figure)
 		for _, want := range wanted {

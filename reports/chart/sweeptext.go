@@ -33,11 +33,11 @@ func (t *SweepTotals) textColumns() []textColumn {
 	if strings.Contains(first.Quantity, "?") {
 		value.header, value.key = "  VALUE", "the ? in: "+visible.Line(first.Quantity)
 	}
-	columns := []textColumn{value, {"RUNS", "", func(c *sweepCell) string { return strconv.Itoa(c.Runs) }}}
+	columns := []textColumn{value, {"RUNS", "", (*sweepCell).runsText}}
 	if finds := first.finds(); len(finds) > 1 {
 		for _, find := range finds {
 			columns = append(columns, textColumn{strings.ToUpper(find), "runs " + countedRuns(find), func(c *sweepCell) string {
-				return strconv.Itoa(c.FoundBy[find])
+				return c.foundText(c.FoundBy[find])
 			}})
 		}
 		return append(columns, textColumn{"UNDECIDED", "", (*sweepCell).undecided})
@@ -52,14 +52,24 @@ func (t *SweepTotals) textColumns() []textColumn {
 		{"REQUESTS", "server requests per grant", meanText(requestsKind, twoDecimals)},
 		{"BUSY", "server utilization", meanText(utilizationKind, func(v float64) string { return percent(v, 1) })},
 		{"JAIN", "Jain's fairness index of grants per client; 1 means equal shares", meanText(jainKind, twoDecimals)},
-		{"FOUND", t.foundKey(), func(c *sweepCell) string {
-			if c.Real {
-				return ""
-			}
-			return strconv.Itoa(c.Found)
-		}},
+		{"FOUND", t.foundKey(), func(c *sweepCell) string { return c.foundText(c.Found) }},
 		{"UNDECIDED", "", (*sweepCell).undecided},
 	}...)
+}
+
+func (c *sweepCell) runsText() string {
+	if c.Runs < c.expected() {
+		return fmt.Sprintf("%d of %d", c.Runs, c.expected())
+	}
+	return strconv.Itoa(c.Runs)
+}
+
+// foundText is empty where no run was checked, since 0 would read as a pass.
+func (c *sweepCell) foundText(runs int) string {
+	if c.Real || c.Measured == 0 {
+		return ""
+	}
+	return strconv.Itoa(runs)
 }
 
 func twoDecimals(v float64) string { return decimal(v, 2) }
@@ -171,11 +181,11 @@ func (t *SweepTotals) summary() [][]string {
 		"implementation", "varied", "runs", "grants_per_s", "wait_p50_s", "wait_p99_s", "requests_per_grant",
 		"jain_fairness", "found", "unknown", "failed", "waits", "unfinished", "lower_bounds", "utilization", "server",
 		"grants_per_s_runs", "requests_per_grant_runs", "jain_fairness_runs", "longest_overlap_s", "most_holders",
-		"overlap_runs",
+		"overlap_runs", "planned_runs",
 	}}
-	for _, c := range t.cells {
+	for _, c := range t.only(func(c *sweepCell) bool { return c.ran() || c.Planned > 0 }).cells {
 		var waits, bounds []string
-		for _, thousandths := range []int{500, 990} {
+		for _, thousandths := range waitPercentiles {
 			ns, atLeast := c.waitQuantile(thousandths)
 			if c.Waits.n+c.Unfinished.n == 0 {
 				waits = append(waits, "")
@@ -183,7 +193,10 @@ func (t *SweepTotals) summary() [][]string {
 				bounds = append(bounds, fmt.Sprint("p", thousandths/10))
 			}
 		}
-		busy := ""
+		busy, planned := "", ""
+		if c.Planned > 0 {
+			planned = strconv.Itoa(c.Planned)
+		}
 		if c.Busy > 0 {
 			busy = c.mean(utilizationKind, 4)
 		}
@@ -195,7 +208,7 @@ func (t *SweepTotals) summary() [][]string {
 			strconv.Itoa(c.Runs - c.Measured), strconv.Itoa(c.Waits.n + c.Unfinished.n), strconv.Itoa(c.Unfinished.n),
 			strings.Join(bounds, " "), busy, serverText(c.Profile, c.Real, c.Saturated),
 			runs(throughputKind), runs(requestsKind), runs(jainKind), c.mean(overlapKind, 6), c.mean(holdersKind, 2),
-			runs(overlapKind),
+			runs(overlapKind), planned,
 		})
 	}
 	return rows

@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -22,6 +23,8 @@ type SweepTotals struct {
 
 	cells  []*sweepCell
 	failed *measure.SweepRun // the first
+	whole  *SweepTotals      // the sweep that these cells were taken from; nil = they are all of it
+	headed bool              // Table has its header
 }
 
 // sweepCell totals consecutive runs of one lock with one combination of values. Save stores it.
@@ -45,6 +48,11 @@ type sweepCell struct {
 	RoundTrip   time.Duration     `json:"round_trip,omitzero"`
 	Workload    *measure.Workload `json:"workload,omitempty"`
 
+	// Planned is how many runs the cell was to have; 0 = that was not recorded. Then implied is how many the other cells
+	// show that it was to have.
+	Planned int `json:"planned,omitzero"`
+	implied int
+
 	Seeds    seedSet                `json:"seeds"`
 	Results  map[checker.Result]int `json:"results"`
 	Shown    map[string]int         `json:"shown"` // runs by property or mechanism
@@ -65,6 +73,10 @@ type sweepCell struct {
 	Unfinished histogram         `json:"unfinished"`
 	Handoffs   histogram         `json:"handoffs"`
 	Figures    map[string]spread `json:"figures"` // by kind of plot
+
+	// WaitFactors has the results of waitFactor, by percentile in thousandths. The batches are not saved.
+	WaitFactors map[int]float64 `json:"wait_factors,omitempty"`
+	batches     []*batch
 }
 
 func (c *sweepCell) varied() string {
@@ -86,11 +98,15 @@ func totalsOf(runs []measure.SweepRun) *SweepTotals {
 
 // Add adds a run. It fails only if Table cannot be written.
 func (t *SweepTotals) Add(r measure.SweepRun) error {
-	skipHeader := min(len(t.cells), 1)
 	if t.count(&r); t.Table == nil {
 		return nil
 	}
-	return table.Write(t.Table, sweepRows([]measure.SweepRun{r})[skipHeader:])
+	rows := sweepRows([]measure.SweepRun{r})
+	if t.headed {
+		rows = rows[1:]
+	}
+	t.headed = true
+	return table.Write(t.Table, rows)
 }
 
 func (t *SweepTotals) cellOf(r *measure.SweepRun) *sweepCell {
@@ -103,7 +119,8 @@ func (t *SweepTotals) cellOf(r *measure.SweepRun) *sweepCell {
 		Scenario: r.Scenario, Lock: r.Name(), Quantity: r.Quantity, Value: r.Value, Number: r.Number, Besides: r.Besides,
 		Find: r.Find, Profile: r.Profile, Timing: fmt.Sprint(r.Lease, r.LatencyLow, r.LatencyHigh), Clients: r.Clients,
 		Real: r.Real, Results: map[checker.Result]int{}, Shown: map[string]int{}, FoundBy: map[string]int{},
-		Figures: map[string]spread{}, BusyProfile: r.BusyProfile, RoundTrip: r.RoundTrip, Workload: r.Workload,
+		Seeds: seedSet{}, Figures: map[string]spread{},
+		BusyProfile: r.BusyProfile, RoundTrip: r.RoundTrip, Workload: r.Workload,
 	}
 	t.cells = append(t.cells, c)
 	return c
@@ -143,6 +160,7 @@ func (t *SweepTotals) count(r *measure.SweepRun) {
 	c.Jain += m.JainGrants
 	c.Waits.addAll(m.Waits)
 	c.Unfinished.addAll(m.Unfinished)
+	c.addBatch(m)
 	c.Handoffs.addAll(m.HandOverTimes)
 	for i := range sweepKinds {
 		if k := &sweepKinds[i]; k.ofRun != nil && (!r.Real || !k.simulated || k.name == jainKind) {
@@ -179,7 +197,7 @@ func (t *SweepTotals) distinct(label func(*sweepCell) string) (all []string) {
 
 func (t *SweepTotals) only(keep func(*sweepCell) bool) *SweepTotals {
 	cells := slices.DeleteFunc(slices.Clone(t.cells), func(c *sweepCell) bool { return !keep(c) })
-	return &SweepTotals{Labels: t.Labels, cells: cells}
+	return &SweepTotals{Labels: t.Labels, cells: cells, whole: cmp.Or(t.whole, t)}
 }
 
 func (t *SweepTotals) some(is func(*sweepCell) bool) bool { return slices.ContainsFunc(t.cells, is) }

@@ -65,11 +65,11 @@ var outcomes = []struct {
 	counted string // after a number of acquires
 	dot     draw.GlyphStyle
 }{
-	{measure.Done, "done", "", circle(blue, 1.5)},
+	{measure.Done, "succeeded", "", circle(blue, 1.5)},
 	{measure.Reentered, "re-entry", "re-entries", glyph(skyBlue, 2.25, draw.RingGlyph{})},
 	{measure.Refused, "refused", "refused", glyph(orange, 2.5, draw.PlusGlyph{})},
-	{measure.Unknown, "an error", "failed", glyph(vermillion, 2.5, draw.CrossGlyph{})},
-	{measure.Open, "no answer", "never returned", glyph(purple, 2.5, draw.TriangleGlyph{})},
+	{measure.Unknown, "failed", "failed", glyph(vermillion, 2.5, draw.CrossGlyph{})},
+	{measure.Open, "never returned", "never returned", glyph(purple, 2.5, draw.TriangleGlyph{})},
 }
 
 // latencyPlot draws for each call how long it took.

@@ -6,22 +6,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/checker/mechanism"
 )
-
-// countedRuns completes "runs ..." for what a sweep counts: bug patterns, properties, or any violation.
-func countedRuns(find string) string {
-	if first, rest, several := strings.Cut(find, ","); several {
-		return countedRuns(first) + " or " + countedRuns(rest)
-	}
-	if m, known := mechanism.Named(find); known {
-		return fmt.Sprintf("with bug %s (%s)", m.Ref, m.Name)
-	}
-	if find != "" {
-		return "violating " + find
-	}
-	return "with a violation"
-}
 
 // shareShowing estimates the share of a cell's decided runs that show something.
 func shareShowing(find string) func(*sweepCell) (estimate, bool) {
@@ -42,7 +27,7 @@ func violatedShare(s *sweep, k *sweepKind) (*Figure, error) {
 	if !s.some(func(c *sweepCell) bool { return c.Found > 0 }) {
 		return nil, errors.New("there is no run " + what)
 	}
-	y := shareAxis(s.label(finds[0], "runs "+what))
+	y := shareAxis(s.label(finds[0], "runs with "+findWords(finds[0])))
 	if y.low = -0.03; len(finds) > 1 { // keeps a line at zero off the axis
 		y.label = "share of runs"
 	}
@@ -51,26 +36,27 @@ func violatedShare(s *sweep, k *sweepKind) (*Figure, error) {
 	for i, line := range s.lines {
 		for j, find := range finds {
 			points := l.points(line, places, shareShowing(find))
-			name, figure := line.name, ""
+			name, figure, counted := line.words, "", s.label(find, findWords(find))
 			if len(finds) > 1 {
-				name, figure = line.name+": "+s.label(find, find), find
+				name, figure = line.words+": "+counted, find
 			}
 			l.tabulate(line.name, figure, points)
 			look := line.look
 			if len(finds) > 1 && len(s.lines) == 1 {
-				name, look = s.label(find, find), curve(j)
+				name, look = counted, curve(j)
 			} else if len(finds) > 1 { // colour shows the lock, and dashes what is counted
 				look.Dashes = curve(j).Dashes
 			}
-			l.add(i*len(finds)+j, look, name, points)
+			l.add(i*len(finds)+j, look, l.legendName(line, name, points), points)
 			found, runs := 0, 0
 			for _, p := range points {
 				found, runs = found+p.cell.FoundBy[find], runs+p.runs
 			}
-			counts = append(counts, fmt.Sprintf("%s %d of %d", name, found, runs))
+			counts = append(counts, fmt.Sprintf("%d of %d for %s", found, runs, name))
 		}
 	}
-	l.caption = "Bars are 95 % Wilson confidence intervals. Counted: " + strings.Join(counts, ", ") + "."
+	l.caption = findNote(finds) + "Bars are 95 % Wilson confidence intervals. Counted: " +
+		strings.Join(counts, "; ") + "."
 	if s.some(func(c *sweepCell) bool { return c.Unknown > 0 }) {
 		l.caption += " A run with an unknown result has no value."
 	}

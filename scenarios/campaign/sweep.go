@@ -71,6 +71,16 @@ func (s *Sweep) Run(ctx context.Context) ([]measure.SweepRun, error) {
 	return runs, nil
 }
 
+// Points lists each lock with each combination of values, in the order of Run, as a run without a seed or a result.
+func (s *Sweep) Points() ([]measure.SweepRun, error) {
+	cells, err := s.plan()
+	var points []measure.SweepRun
+	for _, c := range cells {
+		points = append(points, c.labels)
+	}
+	return points, err
+}
+
 // sweepWindow bounds how far workers may run ahead of a slow seed, since their results wait in memory.
 const sweepWindow = 1024
 

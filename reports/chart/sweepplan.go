@@ -1,0 +1,175 @@
+package chart
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+)
+
+// Plan announces how many runs a point is to have, so that tables and figures can say which ones are missing. The
+// point is a run without a seed or a result. Call it for each point before any run is added.
+func (t *SweepTotals) Plan(point measure.SweepRun, runs int) { t.cellOf(&point).Planned = runs }
+
+// HasPlan reports whether the planned runs are known. Without them, a lock or a value that never ran leaves no trace.
+func (t *SweepTotals) HasPlan() bool { return t.some(func(c *sweepCell) bool { return c.Planned > 0 }) }
+
+// Runs counts the runs that were made and those that should have been, on real servers too.
+func (t *SweepTotals) Runs() (made, expected int) {
+	for _, c := range t.cells {
+		made, expected = made+c.Runs, expected+c.expected()
+	}
+	return made, expected
+}
+
+// expected is how many runs the cell has in a complete sweep, as far as that is known.
+func (c *sweepCell) expected() int { return max(c.Runs, c.Planned, c.implied) }
+
+func (c *sweepCell) ran() bool { return c.Runs > 0 }
+
+// implyPlan finds the gaps of a sweep that was saved without its plan. Every sweep runs all its locks with all its
+// values and seeds, and once on a real server if its lock was fitted to one.
+func (t *SweepTotals) implyPlan() {
+	type place struct {
+		lock, besides, value string
+		real                 bool
+	}
+	cells, numbers, onServer := map[place]*sweepCell{}, map[string]int64{}, map[string]bool{}
+	for _, c := range t.cells {
+		cells[place{c.Lock, c.Besides, c.Value, c.Real}], numbers[c.Value] = c, c.Number
+		onServer[c.Lock] = onServer[c.Lock] || c.Real || c.RoundTrip > 0
+	}
+	locks, seeds, first := t.locks(), t.fullRuns(), t.cells[0]
+	besides := t.distinct(func(c *sweepCell) string { return c.Besides })
+	values := t.distinct(func(c *sweepCell) string { return c.Value })
+	if len(locks)*len(besides)*len(values) > 2*mostSweepCells { // runs are made in order, so no command saved this
+		return
+	}
+	imply := func(p place, runs int) {
+		c := cells[p]
+		if c == nil {
+			c = &sweepCell{
+				Scenario: first.Scenario, Quantity: first.Quantity, Find: first.Find, Lock: p.lock, Besides: p.besides,
+				Value: p.value, Number: numbers[p.value], Real: p.real,
+			}
+			t.cells = append(t.cells, c)
+		}
+		c.implied = runs
+	}
+	for _, lock := range locks {
+		for _, others := range besides {
+			for _, value := range values {
+				if imply(place{lock, others, value, false}, seeds); onServer[lock] {
+					imply(place{lock, others, value, true}, 1)
+				}
+			}
+		}
+	}
+}
+
+// shortfall is one way in which a run can fail to count.
+type shortfall struct {
+	one, several string // after a number of runs
+	runs         func(*sweepCell) int
+}
+
+var shortfalls = []shortfall{
+	{"was not made", "were not made", func(c *sweepCell) int { return c.expected() - c.Runs }},
+	{"failed", "failed", func(c *sweepCell) int { return c.Runs - c.Measured }},
+	{"has an unknown result", "have an unknown result", func(c *sweepCell) int { return c.Unknown }},
+}
+
+// gap is the runs of one lock, simulated or on a real server, that have one shortfall.
+type gap struct {
+	lock   string
+	real   bool
+	runs   int
+	all    bool // the lock has no other runs
+	points []*sweepCell
+}
+
+func (t *SweepTotals) gaps(s shortfall) (gaps []gap) {
+	for _, real := range []bool{false, true} {
+		for _, lock := range t.locks() {
+			g := gap{lock: lock, real: real, all: true}
+			for _, c := range t.cells {
+				if c.Lock != lock || c.Real != real {
+					continue
+				}
+				if g.all = g.all && s.runs(c) == c.expected(); s.runs(c) > 0 {
+					g.runs, g.points = g.runs+s.runs(c), append(g.points, c)
+				}
+			}
+			if g.runs > 0 {
+				gaps = append(gaps, g)
+			}
+		}
+	}
+	return gaps
+}
+
+// These bound the text of Incomplete, which has to fit below a figure.
+const (
+	mostNamedGaps   = 8
+	mostNamedPoints = 4
+)
+
+// Incomplete says which runs of the sweep were not made, failed or have an unknown result; "" if there are none.
+func (t *SweepTotals) Incomplete() string {
+	t = cmp.Or(t.whole, t)
+	_, expected := t.Runs()
+	var sentences []string
+	for _, s := range shortfalls {
+		var places []string
+		runs, gaps := 0, t.gaps(s)
+		for i, g := range gaps {
+			if runs += g.runs; i < mostNamedGaps {
+				places = append(places, t.gapText(g))
+			} else if i == mostNamedGaps {
+				places = append(places, "some of "+quantity.Plural(len(gaps)-i, "further lock"))
+			}
+		}
+		verb := s.several
+		if runs == 1 {
+			verb = s.one
+		}
+		if runs > 0 {
+			sentences = append(sentences, fmt.Sprintf("%d of %s %s (%s).", runs, quantity.Plural(expected, "run"), verb,
+				strings.Join(places, "; ")))
+		}
+	}
+	if len(sentences) == 0 {
+		return ""
+	}
+	if made, _ := t.Runs(); made < expected && !t.HasPlan() {
+		sentences = append(sentences, "More may have been planned.")
+	}
+	return visible.Line("Incomplete sweep: " + strings.Join(sentences, " "))
+}
+
+func (t *SweepTotals) gapText(g gap) string {
+	lock := t.label(g.lock, g.lock)
+	if g.real {
+		lock += " on the real server"
+	}
+	if g.all {
+		return "all of " + lock
+	}
+	if len(g.points) > mostNamedPoints {
+		return fmt.Sprintf("%d of %s at %d points", g.runs, lock, len(g.points))
+	}
+	var values []string
+	for _, c := range g.points {
+		value := sweepValue{text: c.Value}.label()
+		if c.Besides != "" {
+			value += " with " + t.besidesWords(c.Besides)
+		}
+		values = append(values, value)
+	}
+	return fmt.Sprintf("%d of %s at %s = %s", g.runs, lock, t.quantityLabel(g.points[0].Quantity),
+		quantity.List(slices.Compact(values)))
+}

@@ -1,0 +1,201 @@
+package chart
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/measure"
+)
+
+// completeSweep is sweepOf without its failed run, and with a real server for the first lock.
+func completeSweep(t *testing.T) []measure.SweepRun {
+	runs := sweepOf(t)
+	runs[2].Summary, runs[2].Result, runs[2].Error = runs[3].Summary, checker.Holds, ""
+	for _, i := range []int{0, 2, 4} {
+		runs[i].RoundTrip, runs[i+1].RoundTrip = 1e6, 1e6
+		onServer := runs[i]
+		onServer.Real = true
+		runs = append(runs, onServer)
+	}
+	return runs
+}
+
+func reread(t *testing.T, totals *SweepTotals) *SweepTotals {
+	t.Helper()
+	var saved bytes.Buffer
+	if err := totals.Save(&saved); err != nil {
+		t.Fatal(err)
+	}
+	read, err := ReadSweep(saved.Bytes())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return read
+}
+
+// gapsOf lists the gaps as "shortfall lock real runs points".
+func gapsOf(totals *SweepTotals) (all []string) {
+	for i, s := range shortfalls {
+		for _, g := range totals.gaps(s) {
+			name := []string{"unmade", "failed", "unknown"}[i]
+			all = append(all, fmt.Sprintf("%s %s %v %d %d", name, g.lock, g.real, g.runs, len(g.points)))
+		}
+	}
+	return all
+}
+
+func TestIncompleteSweep(t *testing.T) {
+	type runs = []measure.SweepRun
+	without := func(drop func(measure.SweepRun) bool) func(runs) runs {
+		return func(all runs) runs { return slices.DeleteFunc(all, drop) }
+	}
+	complete := completeSweep(t)
+	for name, test := range map[string]struct {
+		cut       func(runs) runs
+		want      []string
+		traceless bool // without a plan
+	}{
+		"nothing": {cut: func(all runs) runs { return all }},
+		"a lock": {
+			without(func(r measure.SweepRun) bool { return r.Implementation == "some/polling" }),
+			[]string{"unmade some/polling false 6 3"},
+			true,
+		},
+		"a value": {
+			without(func(r measure.SweepRun) bool { return r.Clients == 12 }),
+			[]string{"unmade some/queue false 2 1", "unmade some/polling false 2 1", "unmade some/queue true 1 1"},
+			true,
+		},
+		"a seed": {
+			without(func(r measure.SweepRun) bool { return r.Seed == 2 }),
+			[]string{"unmade some/queue false 3 3", "unmade some/polling false 3 3"},
+			true,
+		},
+		"a point and a half": {
+			func(all runs) runs { return slices.Delete(all, 9, 12) },
+			[]string{"unmade some/polling false 3 2"}, false,
+		},
+		"the real server": {
+			without(func(r measure.SweepRun) bool { return r.Real }),
+			[]string{"unmade some/queue true 3 3"}, false,
+		},
+		"a lock that always fails": {func(all runs) runs {
+			for i := 6; i < 12; i++ {
+				all[i].Summary, all[i].Result = nil, ""
+			}
+			return all
+		}, []string{"failed some/polling false 6 3"}, false},
+		"an unknown result": {
+			func(all runs) runs { all[7].Result = checker.Unknown; return all },
+			[]string{"unknown some/polling false 1 1"},
+			false,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			made, planned := test.cut(slices.Clone(complete)), &SweepTotals{}
+			for _, c := range complete {
+				planned.Plan(c, map[bool]int{false: 2, true: 1}[c.Real])
+			}
+			for i := range made {
+				planned.count(&made[i])
+			}
+			forms := map[string]*SweepTotals{"at once": planned, "saved": reread(t, planned)}
+			if !test.traceless {
+				forms["saved without a plan"] = reread(t, totalsOf(made))
+			}
+			for form, totals := range forms {
+				if got := gapsOf(totals); !slices.Equal(got, test.want) {
+					t.Errorf("%s: the gaps are %q, want %q", form, got, test.want)
+				}
+				checkWarnings(t, totals, len(test.want) > 0)
+			}
+		})
+	}
+}
+
+// checkWarnings wants every figure to show the sweep's whole warning, in print too.
+func checkWarnings(t *testing.T, totals *SweepTotals, incomplete bool) {
+	t.Helper()
+	warning := totals.Incomplete()
+	if (warning != "") != incomplete {
+		t.Errorf("the warning is %q", warning)
+	}
+	for _, kind := range SweepKinds() {
+		f, err := totals.Draw(kind)
+		if err != nil {
+			if kind != violatedKind && kind != overlapKind && kind != holdersKind { // their one run may be cut
+				t.Errorf("%s: %v", kind, err)
+			}
+			continue
+		}
+		if shown := strings.Join(drawnTexts(f), " "); f.warning != warning || !strings.Contains(shown, warning) ||
+			!strings.Contains(f.Caption(), warning) {
+			t.Errorf("%s shows %q, want %q in it", kind, shown, warning)
+		}
+	}
+}
+
+func TestWarningNamesWhatIsMissing(t *testing.T) {
+	runs, totals := sweepOf(t), &SweepTotals{Labels: map[string]string{"some/polling": "Polling"}}
+	for _, r := range runs {
+		totals.Plan(r, 2)
+	}
+	runs[0].Result = checker.Unknown
+	for i := range runs[:3] {
+		totals.count(&runs[i])
+	}
+	want := "Incomplete sweep: 9 of 12 runs were not made (3 of some/queue at clients = 6 and 12; all of Polling). " +
+		"1 of 12 runs failed (1 of some/queue at clients = 6). " +
+		"1 of 12 runs has an unknown result (1 of some/queue at clients = 3)."
+	if got := totals.Incomplete(); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+	summary := totals.summary()
+	got := slices.Concat(column(summary, "runs"), column(summary, "planned_runs"))
+	if strings.Join(got, "") != "210000222222" {
+		t.Errorf("the summary has the runs and planned runs %v", got)
+	}
+	f, err := totals.Draw(throughputKind)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if texts := drawnTexts(f); !slices.Contains(texts, "Polling (not run)") || !slices.Contains(texts, "12") {
+		t.Errorf("the lock or the value without runs is not among %q", texts)
+	}
+}
+
+func TestHeatMapKeepsARowThatWasNotRun(t *testing.T) {
+	totals := sparseSweep()
+	totals.Plan(measure.SweepRun{
+		Implementation: "some/lock", Quantity: "clients", Value: "2", Number: 2, Besides: "work=1s",
+	}, 4)
+	f := totals.HeatMaps()[0]
+	texts := drawnTexts(f.Figure)
+	if f.warning == "" || !slices.Contains(texts, "1 s") || !slices.Contains(texts, "no value") {
+		t.Errorf("%s shows %q", f.Name, texts)
+	}
+}
+
+// The file was saved by 4511a4a1, which recorded neither a plan nor intervals of percentiles.
+func TestSweepWithoutPlan(t *testing.T) {
+	text, err := os.ReadFile("testdata/sweep-without-plan.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	totals, err := ReadSweep(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	f, err := totals.Draw("wait")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if totals.HasPlan() || len(f.rows) != 5 || !slices.Equal(column(f.rows, "ci_high"), column(f.rows, "wait_s")) {
+		t.Errorf("plan: %v, rows: %q", totals.HasPlan(), f.rows)
+	}
+}

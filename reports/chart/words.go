@@ -1,0 +1,108 @@
+package chart
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+)
+
+// violationWords complete "runs with ..." for the violations of each property.
+var violationWords = map[checker.Property]string{
+	checker.MutualExclusion: "overlaps", checker.OneLeader: "two leaders", checker.GrantExclusivity: "double grants",
+	checker.Linearizability: "non-linearizable results", checker.ReleaseByOwner: "wrong releases",
+	checker.Errors: "errors without a fault", checker.Renewal: "renewal failures", checker.Reentrancy: "wrong hold counts",
+	checker.TokenOrder: "tokens out of order", checker.NotEarly: "early takeovers",
+	checker.UseInLease: "writes after the lease", checker.Resource: "stale writes",
+	checker.ResourceFenced: "accepted stale writes", checker.TruthfulRefusal: "needless refusals",
+	checker.PhantomEffect: "leftovers of refusals", checker.Clobber: "overwrites", checker.Orphan: "leaked keys",
+	checker.LostWakeUp: "lost wake-ups", checker.Starvation: "starvation", checker.Order: "grants out of order",
+	checker.Recovery: "no recovery", checker.SessionExpiry: "leftovers of sessions",
+	checker.Liveness: "liveness violations", checker.LockCode: "panics or failed assertions",
+	checker.Invariant: "a broken invariant", checker.OncePerPeriod: "repeats in one period",
+}
+
+// findWords completes "runs with ..." for one thing that a sweep counts: a bug pattern, a property, or any violation.
+func findWords(find string) string {
+	if m, known := mechanism.Named(find); known {
+		return "bug " + m.Ref
+	} else if words, known := violationWords[checker.Property(find)]; known {
+		return words
+	} else if find != "" {
+		return "violations of " + find
+	}
+	return "a violation"
+}
+
+// countedRuns completes "runs ..." for all that a sweep counts, with the names that --find takes.
+func countedRuns(finds string) string {
+	var all []string
+	for find := range strings.SplitSeq(finds, ",") {
+		words := findWords(find)
+		if m, known := mechanism.Named(find); known {
+			words += " (" + m.Name + ")"
+		} else if !strings.HasSuffix(words, find) {
+			words += " (" + find + ")"
+		}
+		all = append(all, words)
+	}
+	return "with " + quantity.Choice(all)
+}
+
+// findNote defines what a sweep counts, for a caption.
+func findNote(finds []string) (note string) {
+	for _, find := range finds {
+		if m, known := mechanism.Named(find); known {
+			note += fmt.Sprintf("In bug %s, %s. ", m.Ref, m.About)
+		} else if p := checker.Property(find); p != checker.Liveness && p.About() != "" {
+			note += fmt.Sprintf("The property %s requires that %s. ", find, p.About())
+		}
+	}
+	return note
+}
+
+// timeWords is durationLabel for any time.
+func timeWords(seconds float64) string {
+	switch {
+	case seconds < 0:
+		return "-" + durationLabel(-seconds)
+	case seconds == 0:
+		return "0 s"
+	}
+	return durationLabel(seconds)
+}
+
+// valueWords turns "2ms" into "2 ms", and "4ms..20ms" into "4 to 20 ms". What is no time stays as it is.
+func valueWords(text string) string {
+	var ends []string
+	for end := range strings.SplitSeq(text, "..") {
+		d, err := time.ParseDuration(end)
+		if err != nil || end == "0" {
+			return text
+		}
+		ends = append(ends, timeWords(d.Seconds()))
+	}
+	return spanWords(ends[0], ends[len(ends)-1])
+}
+
+// spanWords joins two amounts, and names a common unit once.
+func spanWords(low, high string) string {
+	if low == high {
+		return low
+	}
+	if number, unit, _ := strings.Cut(low, " "); strings.HasSuffix(high, " "+unit) {
+		low = number
+	}
+	return low + " to " + high
+}
+
+// countsWords is "3 runs", or "2 to 3 runs".
+func countsWords(least, most int, noun string) string {
+	if least == most {
+		return quantity.Plural(most, noun)
+	}
+	return fmt.Sprintf("%d to %s", least, quantity.Plural(most, noun))
+}
