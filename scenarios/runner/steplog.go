@@ -59,6 +59,8 @@ type stepIdentity struct {
 	action, replies string
 	phase           plan.Phase
 	behind, waited  bool
+	// entry tells apart entry points that run the same lines, since they may do so with other data.
+	entry string
 }
 
 type foundStep struct {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -120,7 +121,7 @@ func (s *surveyor) takeSteps(base plan.StepCase) error {
 		return err
 	}
 	for _, step := range r.steps.steps(rec) {
-		if step.Kind == plan.WorkStep {
+		if step.identity.entry = path.Dir(base.Role()); step.Kind == plan.WorkStep {
 			step.identity.action = base.Role()
 		}
 		if base.Step != nil && !s.seen[step.identity] { // a cleanup is one step, whichever failure it follows
