@@ -21,6 +21,10 @@ type Defect struct {
 	// Signatures limits the entry to the bugs that were seen, so that another bug with the same name fails the test.
 	// They are separated by semicolons, as in "Lock: SET; TryLock: SET". If it is empty, the name alone decides.
 	Signatures string
+	// Needs is the least that a run needs to show the defect: "no fault", "a fault" or "a severe fault". The test fails
+	// if an enumerated case shows it with less. It is empty for a warning, and in the entries of earlier releases, which
+	// also accept the defects that had their name then.
+	Needs string
 }
 
 // known validates the accepted defects.

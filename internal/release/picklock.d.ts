@@ -62,6 +62,7 @@ export interface Defect {
   seeds: number;
   reason: string;
   signatures?: string;
+  needs?: string;
 }
 
 interface Options {

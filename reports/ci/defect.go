@@ -12,6 +12,8 @@ type Defect struct {
 	// Signatures are those that occurred, as an entry lists them. Under the status new-signature, they and Seeds
 	// are only the new ones.
 	Signatures string `json:"signatures,omitempty"`
+	// Needs is the least that a run needed to show it, as an entry says it.
+	Needs string `json:"needs,omitempty"`
 	// Note says what has changed about an accepted defect without failing the lock.
 	Note string `json:"note,omitempty"`
 	// Row is the index of the row with its first seed.

@@ -341,7 +341,7 @@ func (r *underway) next() (task, bool) {
 	}
 	if r.Until == nil || slices.Equal(r.Until, []runner.Wanted{{}}) { // a search for one violation takes it by any name
 		t.Named = r.NameDefects || len(row.Accepted) > 0
-		t.Accepted, t.Inherited = row.acceptedNames()
+		t.Accepted, t.Corrected, t.Inherited = row.acceptedNames()
 	}
 	if t.Strategies == nil {
 		t.Strategies = []string{row.Strategy}

@@ -18,8 +18,12 @@ type Defect struct {
 	Name   string `json:"name"`
 	About  string `json:"about"`
 	Source string `json:"source,omitempty"` // such as lock.go:34
-	// Signature tells apart the bugs that share a name; "" = no call is blamed.
+	// Signature tells apart the bugs that share a name. In results of earlier releases it is "" if no call is blamed.
 	Signature string `json:"signature,omitempty"`
+	// FormerSignature is the one that 4511a4a1 gave it, or "none", if that was a different one.
+	FormerSignature string `json:"former_signature,omitempty"`
+	// Needs classifies the faults of the run, as in [impl.KnownDefect]. Results of earlier releases lack it.
+	Needs string `json:"needs,omitempty"`
 	// Formerly is the name that an earlier release gave such a seed, if that was a different one.
 	Formerly string `json:"formerly,omitempty"`
 	// Previously is the name that 136acdfb gave it, if the name or the signature was a different one.
@@ -40,6 +44,7 @@ func newDefect(d cause.Defect, seed uint64, p checker.Property) Defect {
 	return Defect{
 		Name: d.Name, About: d.About, Source: d.Site(), First: tally.First{Seed: seed}, Property: p, Seeds: 1,
 		Properties: []checker.Property{p}, Signature: d.Signature, Formerly: d.Formerly, Previously: d.Previously,
+		FormerSignature: d.FormerSignature, Needs: accepted.NeedsUnknown,
 	}.withVariant()
 }
 
@@ -70,6 +75,7 @@ func defectOf(seed uint64, first, rerun *runner.Outcome, violated []checker.Prop
 		if choice, found := outcome.Defect(func(p checker.Property) bool { return slices.Contains(violated, p) }); found {
 			d := newDefect(choice.Defect, seed, choice.Property)
 			d.Hash, d.Properties = first.Hash, violated
+			d.Needs = needsOf(outcome.Plan, outcome.Strikes, outcome.Timeline.Header.Lease)
 			return d.withVariant(), true
 		}
 	}
@@ -120,13 +126,16 @@ func (row *Row) AcceptsVariant(d Defect) bool {
 }
 
 // acceptedNames is what a worker needs for the answer of AcceptsVariant.
-func (row *Row) acceptedNames() (names, former []string) {
+func (row *Row) acceptedNames() (names, corrected, former []string) {
 	for _, k := range row.Accepted {
+		if accepted.Corrected(k.KnownDefect, k.Name) {
+			corrected = append(corrected, k.Name)
+		}
 		if names = append(names, k.Name); accepted.Inherits(k.KnownDefect, k.Name) {
 			former = append(former, k.Name)
 		}
 	}
-	return names, former
+	return names, corrected, former
 }
 
 // variants lists those of all defects.

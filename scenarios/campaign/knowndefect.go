@@ -25,11 +25,12 @@ type KnownDefect struct {
 	Place string
 }
 
-type defectEntry struct{ Implementation, Name, Seeds, Signatures, In, Reason document.Text }
+type defectEntry struct{ Implementation, Name, Seeds, Signatures, Needs, In, Reason document.Text }
 
 // read validates the entry. A missing key is reported at the position of the entry.
 func (e *defectEntry) read(locks *runner.Locks, file string, before []KnownDefect) (k KnownDefect, err error) {
-	at := cmp.Or(e.Name, e.Implementation, e.Seeds, e.Signatures, e.In, e.Reason, document.Text{Line: 1, Column: 1})
+	at := cmp.Or(e.Name, e.Implementation, e.Seeds, e.Signatures, e.Needs, e.In, e.Reason,
+		document.Text{Line: 1, Column: 1})
 	lock, err := locks.Catalogue().Lookup(e.Implementation.Value)
 	if err != nil {
 		return k, document.At(cmp.Or(e.Implementation, at), fmt.Errorf("implementation: %w", err))
@@ -37,7 +38,7 @@ func (e *defectEntry) read(locks *runner.Locks, file string, before []KnownDefec
 	k = KnownDefect{
 		KnownDefect: impl.KnownDefect{
 			Name: e.Name.Value, Reason: strings.Join(strings.Fields(e.Reason.Value), " "),
-			Signatures: strings.Join(strings.Fields(e.Signatures.Value), " "),
+			Signatures: strings.Join(strings.Fields(e.Signatures.Value), " "), Needs: e.Needs.Value,
 		},
 		Implementation: lock.Name, In: strings.Join(strings.Fields(e.In.Value), " "),
 		Place: fmt.Sprintf("%s:%d:%d", file, at.Line, at.Column),
@@ -64,6 +65,9 @@ func (k KnownDefect) write(text *strings.Builder) {
 		k.Seeds)
 	if k.Signatures != "" {
 		fmt.Fprintf(text, "    signatures: %s\n", document.Quote(k.Signatures))
+	}
+	if k.Needs != "" {
+		fmt.Fprintf(text, "    needs: %s\n", document.Quote(k.Needs))
 	}
 	if k.In != "" {
 		fmt.Fprintf(text, "    in: %s\n", document.Quote(k.In))

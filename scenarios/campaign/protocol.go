@@ -32,10 +32,11 @@ type task struct {
 	Sparing        bool             `json:"sparing,omitempty"`
 	Until          []runner.Wanted  `json:"until,omitempty"`    // the first seed that shows one of these ends the block
 	Measured       bool             `json:"measured,omitempty"` // the figures of the one seed are wanted
-	// Named has each failing seed named after its defect. Those with a name in Accepted, or a former name in
-	// Inherited, do not end the block.
+	// Named has each failing seed named after its defect. Those with a name in Accepted, or an earlier name in
+	// Corrected or Inherited, do not end the block.
 	Named     bool     `json:"named,omitempty"`
 	Accepted  []string `json:"accepted,omitempty"`
+	Corrected []string `json:"corrected,omitempty"`
 	Inherited []string `json:"inherited,omitempty"`
 	// Loops have hung earlier workers, see lockcode.ExpectLoops.
 	Loops []string `json:"loops,omitempty"`
@@ -56,7 +57,7 @@ func (t task) goesOnAfter(d Defect) bool {
 
 // accepts is Row.AcceptsVariant in a worker.
 func (t task) accepts(d Defect) bool {
-	return slices.Contains(t.Accepted, d.Name) || slices.Contains(t.Accepted, d.Previously) ||
+	return slices.Contains(t.Accepted, d.Name) || slices.Contains(t.Corrected, d.Previously) ||
 		slices.Contains(t.Inherited, d.Formerly)
 }
 

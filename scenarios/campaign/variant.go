@@ -7,8 +7,8 @@ import (
 	"github.com/picklock-dev/picklock/checker/tally"
 )
 
-// Variant counts the seeds of a [Defect] that share a signature, former names and a source line. Its fields mean what
-// those of Defect do.
+// Variant counts the seeds of a [Defect] that share a signature, former names, a source line and their needs. Its
+// fields mean what those of Defect do.
 type Variant struct {
 	Signature  string `json:"signature,omitempty"`
 	Formerly   string `json:"formerly,omitempty"`
@@ -20,6 +20,9 @@ type Variant struct {
 	Property   checker.Property   `json:"property"`
 	Seeds      int                `json:"seeds"`
 	Properties []checker.Property `json:"properties"`
+
+	FormerSignature string `json:"former_signature,omitempty"`
+	Needs           string `json:"needs,omitempty"`
 }
 
 // withVariant gives the defect of one seed its only variant.
@@ -27,6 +30,7 @@ func (d Defect) withVariant() Defect {
 	d.Variants = []Variant{{
 		Signature: d.Signature, Formerly: d.Formerly, Source: d.Source, About: d.About, First: d.First, Hash: d.Hash,
 		Property: d.Property, Seeds: d.Seeds, Properties: d.Properties, Previously: d.Previously,
+		FormerSignature: d.FormerSignature, Needs: d.Needs,
 	}}
 	return d
 }
@@ -40,7 +44,7 @@ func (d Defect) Split() (parts []Defect) {
 		parts = append(parts, Defect{
 			Name: d.Name, Crash: d.Crash, Signature: v.Signature, Formerly: v.Formerly, Source: v.Source, About: v.About,
 			First: v.First, Hash: v.Hash, Property: v.Property, Seeds: v.Seeds, Properties: v.Properties,
-			Previously: v.Previously, Variants: []Variant{v},
+			Previously: v.Previously, FormerSignature: v.FormerSignature, Needs: v.Needs, Variants: []Variant{v},
 		})
 	}
 	return parts
@@ -51,7 +55,7 @@ func joinVariants(all, next []Variant) []Variant {
 	for _, v := range next {
 		i := slices.IndexFunc(all, func(known Variant) bool {
 			return known.Signature == v.Signature && known.Formerly == v.Formerly && known.Source == v.Source &&
-				known.Previously == v.Previously
+				known.Previously == v.Previously && known.FormerSignature == v.FormerSignature && known.Needs == v.Needs
 		})
 		if i < 0 {
 			v.Properties = slices.Clone(v.Properties)

@@ -49,12 +49,22 @@ func TestVariantsSurviveAnySplit(t *testing.T) {
 }
 
 func TestSearchPassesOverFormerNames(t *testing.T) {
-	for signatures, want := range map[string]bool{"": true, "Lock: SET": false} {
-		row := &Row{Accepted: []KnownDefect{{KnownDefect: impl.KnownDefect{Name: "old", Signatures: signatures}}}}
-		search := task{Named: true, Until: []runner.Wanted{{}}}
-		search.Accepted, search.Inherited = row.acceptedNames()
-		if d := (Defect{Name: "new", Formerly: "old"}); search.goesOnAfter(d) != want || row.AcceptsVariant(d) != want {
-			t.Errorf("with the signatures %q, want %v", signatures, want)
+	formerly, previously := Defect{Name: "new", Formerly: "old"}, Defect{Name: "new", Previously: "old"}
+	for _, test := range []struct {
+		signatures, needs string
+		seed              Defect
+		want              bool
+	}{
+		{"", "", formerly, true},
+		{"Lock: SET", "", formerly, false},
+		{"Lock: SET", "", previously, true},
+		{"Lock: SET", "a fault", previously, false},
+	} {
+		entry := impl.KnownDefect{Name: "old", Signatures: test.signatures, Needs: test.needs}
+		row, search := &Row{Accepted: []KnownDefect{{KnownDefect: entry}}}, task{Named: true, Until: []runner.Wanted{{}}}
+		search.Accepted, search.Corrected, search.Inherited = row.acceptedNames()
+		if search.goesOnAfter(test.seed) != test.want || row.AcceptsVariant(test.seed) != test.want {
+			t.Errorf("%+v under %+v: want %v", test.seed, entry, test.want)
 		}
 	}
 }

@@ -53,7 +53,7 @@ func (o *Outcome) findDefect(w Wanted) (Choice, bool) {
 			continue
 		}
 		if choice := name(v); choice.Defect.Name == w.Defect &&
-			(w.Signature == "" || choice.Defect.Signature == w.Signature) {
+			(w.Signature == "" || w.Signature == choice.Defect.Signature || w.Signature == choice.Defect.FormerSignature) {
 			return choice, true
 		}
 	}

@@ -67,7 +67,7 @@ func measure(t *testing.T, s Subject, changes []string) {
 	signed := accept(runSuite(t, s, ""))
 	unsigned := &campaign.Baseline{Defects: slices.Clone(signed.Defects)}
 	for i, k := range signed.Defects {
-		unsigned.Defects[i].Signatures = ""
+		unsigned.Defects[i].Signatures, unsigned.Defects[i].Needs = "", ""
 		fmt.Printf("%s accepts %s in %d seeds of %s: %s\n", s.Name, k.Name, k.Seeds, k.In, k.Signatures)
 	}
 	for _, change := range changes {

@@ -43,13 +43,28 @@ func Check[W ~string](d impl.KnownDefect, warnings []W) error {
 		return fmt.Errorf("%s has no reason: say why it is accepted", d.Name)
 	case d.Signatures != "" && IsWarning(d.Name):
 		return fmt.Errorf("%s is a warning, which has no signatures: remove them", d.Name)
-	case d.Signatures != "" && len(Split(d.Signatures)) == 0:
+	case IsExact(d) && IsWarning(d.Name):
+		return fmt.Errorf("%s is a warning, whose entry does not say what it needs: remove that field", d.Name)
+	case IsExact(d) && !slices.Contains(needs, d.Needs):
+		return fmt.Errorf("%s needs %.80q: want %q, %q or %q, as the failure prints it", d.Name, d.Needs, NeedsNoFault,
+			NeedsFault, NeedsSevereFault)
+	}
+	return checkSignatures(d)
+}
+
+func checkSignatures(d impl.KnownDefect) error {
+	listed := Split(d.Signatures)
+	if len(listed) == 0 && IsExact(d) {
+		return fmt.Errorf("%s has no signatures: copy the whole entry from the failure", d.Name)
+	} else if len(listed) == 0 && d.Signatures != "" {
 		return fmt.Errorf("%s has the signatures %q: copy them from the failure, or leave them out", d.Name, d.Signatures)
 	}
-	for _, s := range Split(d.Signatures) {
-		if !cause.IsSignature(s) {
+	for _, s := range listed {
+		if !cause.IsExactSignature(s) {
 			return fmt.Errorf("%s lists %.80q, which is not a signature: copy them from the failure, as in %q", d.Name, s,
 				"Lock: SET; Unlock: DEL after GET")
+		} else if !IsExact(d) && !cause.IsSignature(s) {
+			return fmt.Errorf("%s lists %.80q and lacks the field needs: copy the whole entry from the failure", d.Name, s)
 		}
 	}
 	return nil

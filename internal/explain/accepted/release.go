@@ -9,8 +9,11 @@ import (
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
 
-// An entry does not say which release printed it, and users do not update theirs. This file has every rule that keeps
-// an earlier release's entries valid. examples/internal/gates tests them with recorded entries.
+// Users do not update their entries. This file has every rule that keeps those of releases up to 4511a4a1 valid, which
+// do not say which release printed them. examples/internal/gates tests the rules with recorded entries.
+
+// IsExact reports whether an entry was printed after 4511a4a1. No rule of this file applies to it.
+func IsExact(entry impl.KnownDefect) bool { return entry.Needs != "" }
 
 // countedScenarios has a line for each scenario that an entry's count refers to, with the most default seeds that it
 // may have. The list never grows, so a scenario that is added to the suite cannot push a count over its limit.
@@ -51,7 +54,9 @@ func Inherits(entry impl.KnownDefect, formerly string) bool {
 
 // Corrected reports whether an entry accepts a seed whose cause has been corrected since 136acdfb, which gave it the
 // name previously. The seed's signature is that of another request now, and is not compared.
-func Corrected(entry impl.KnownDefect, previously string) bool { return entry.Name == previously }
+func Corrected(entry impl.KnownDefect, previously string) bool {
+	return !IsExact(entry) && entry.Name == previously
+}
 
 // CountsSeed reports whether a seed with that former name counts against an entry's limit. It does not if the entry's
 // release may have lacked the check that fails it.
@@ -62,7 +67,7 @@ func CountsSeed(entry impl.KnownDefect, formerly string) bool {
 // Owner names the entry for which a seed counts. If both its name and an earlier one are accepted,
 // either may be right, and preferFormer decides.
 func Owner(entries []impl.KnownDefect, seed cause.Defect, preferFormer bool) string {
-	named := func(k impl.KnownDefect) bool { return k.Name == seed.Name && Covers(k, seed.Signature) }
+	named := func(k impl.KnownDefect) bool { return k.Name == seed.Name && Covers(k, seed) }
 	if slices.ContainsFunc(entries, func(k impl.KnownDefect) bool { return Corrected(k, seed.Previously) }) &&
 		(preferFormer || !slices.ContainsFunc(entries, named)) {
 		return seed.Previously
@@ -88,9 +93,45 @@ func PredateOversleep(entries []impl.KnownDefect) bool {
 // then not stale, since the user has fixed nothing.
 func OnlyOfLocks(name string) bool { return name == cause.OfCrash(cause.Leak).Name }
 
-// formerSignature is what 136acdfb printed for a signature. It left out the command that failed, and took a failed
+// SignatureFor is the signature of a seed in the form in which an entry lists it.
+func SignatureFor(entry impl.KnownDefect, seed cause.Defect) string {
+	switch {
+	case IsExact(entry) || seed.FormerSignature == "":
+		return seed.Signature
+	case seed.FormerSignature == cause.NoSignature:
+		return ""
+	}
+	return seed.FormerSignature
+}
+
+// coveredFormerly is Covers for an entry that is not exact. One without signatures accepts all.
+func coveredFormerly(entry impl.KnownDefect, signature string) bool {
+	listed := Split(entry.Signatures)
+	isFailure := func(s string) bool { return strings.HasSuffix(s, cause.CommandFailed) }
+	if signature == cause.ConnectFailed && slices.ContainsFunc(listed, isFailure) {
+		return true // any command can fail in this way
+	}
+	return entry.Signatures == "" || slices.ContainsFunc(listed, func(s string) bool { return standsFor(s, signature) })
+}
+
+// standsFor reports whether a listed signature is the start of another, or is what 136acdfb printed for it.
+func standsFor(listed, signature string) bool {
+	return startsWith(normal(signature), listed) || listed == withoutFailure(signature)
+}
+
+// widenedFormerly reports whether a signature lacks the last words of a listed one, as when a check was dropped.
+func widenedFormerly(entry impl.KnownDefect, signature string) bool {
+	return slices.ContainsFunc(Split(entry.Signatures), func(s string) bool { return startsWith(s, normal(signature)) })
+}
+
+func startsWith(signature, start string) bool {
+	own, first := words(signature), words(start)
+	return len(first) <= len(own) && slices.Equal(first, own[:len(first)])
+}
+
+// withoutFailure is what 136acdfb printed for a signature. It left out the command that failed, and took a failed
 // connection for a background request.
-func formerSignature(signature string) string {
+func withoutFailure(signature string) string {
 	if signature == cause.ConnectFailed {
 		return cause.Background
 	}
@@ -100,16 +141,14 @@ func formerSignature(signature string) string {
 	return signature
 }
 
-// Refine replaces the signatures of 136acdfb in a list by the more exact ones that have occurred in their place.
-func Refine(list string, occurred ...string) string {
-	kept, exact := Split(list), []string(nil)
-	for _, s := range occurred {
-		if former := formerSignature(s); slices.Contains(Split(list), former) && !slices.Contains(occurred, former) {
-			kept, exact = slices.DeleteFunc(kept, func(listed string) bool { return listed == former }), append(exact, s)
+// Refine returns an entry's signatures with those of some seeds. The seeds' own replace the ones that an earlier
+// release has printed for them.
+func Refine(entry impl.KnownDefect, seeds ...cause.Defect) string {
+	kept, own := Split(entry.Signatures), []string(nil)
+	for _, seed := range seeds {
+		if own = append(own, seed.Signature); !IsExact(entry) {
+			kept = slices.DeleteFunc(kept, func(listed string) bool { return standsFor(listed, SignatureFor(entry, seed)) })
 		}
 	}
-	if exact == nil {
-		return list
-	}
-	return Add(strings.Join(kept, separator), exact...)
+	return Add(strings.Join(kept, separator), own...)
 }

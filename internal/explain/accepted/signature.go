@@ -30,29 +30,17 @@ func Split(list string) (signatures []string) {
 
 // Add extends a list by the signatures that it does not cover. The result is sorted, and no item covers another.
 func Add(list string, signatures ...string) string {
-	all := Split(list)
+	kept, all := []string(nil), Split(list)
 	for _, s := range signatures {
-		all = append(all, normal(s))
+		all = append(all, cause.ForEachKey(s)...)
 	}
-	// A signature comes before those that it covers.
-	slices.SortStableFunc(all, func(a, b string) int { return slices.Compare(words(a), words(b)) })
-	var kept []string
 	for _, s := range all {
-		if s != "" && !covered(kept, s) {
-			kept = append(kept, s)
+		if s = normal(s); s != "" && !slices.ContainsFunc(kept, func(k string) bool { return parse(k).covers(parse(s)) }) {
+			kept = append(slices.DeleteFunc(kept, func(k string) bool { return parse(s).covers(parse(k)) }), s)
 		}
 	}
+	slices.SortStableFunc(kept, func(a, b string) int { return slices.Compare(words(a), words(b)) })
 	return strings.Join(kept, separator+" ")
-}
-
-// covered reports whether a signature is listed, or adds words to a listed one. "Unlock: DEL" covers "Unlock: DEL after
-// GET": a further check narrows a bug, whereas a dropped one widens it.
-func covered(listed []string, signature string) bool {
-	own := words(signature)
-	return slices.ContainsFunc(listed, func(s string) bool {
-		start := words(s)
-		return len(start) <= len(own) && slices.Equal(start, own[:len(start)])
-	})
 }
 
 // synonyms are commands that a client library, or another version of it, sends for the same operation.
@@ -70,21 +58,69 @@ func words(signature string) []string {
 	return all
 }
 
-// Covers reports whether an entry accepts a signature of its name. An entry without signatures accepts all. A seed
-// without one gives no sign of another bug.
-func Covers(entry impl.KnownDefect, signature string) bool {
-	listed := Split(entry.Signatures)
-	isFailure := func(s string) bool { return strings.HasSuffix(s, cause.CommandFailed) }
-	if signature == cause.ConnectFailed && slices.ContainsFunc(listed, isFailure) {
-		return true // any command can fail in this way
-	}
-	return entry.Signatures == "" || signature == "" || covered(listed, normal(signature)) ||
-		slices.Contains(listed, formerSignature(signature))
+// parts are those of a signature such as "pay(): DEL after GET on lock:{id}".
+type parts struct {
+	entry  string // "pay()"; "" = it names no entry point
+	action string // "pay(): DEL after GET"
+	key    string // "lock:{id}"; "" = it names none
 }
 
-// Widens reports whether a signature lacks the last words of a listed one, as when a check was dropped.
-func Widens(entry impl.KnownDefect, signature string) bool {
-	return slices.ContainsFunc(Split(entry.Signatures), func(s string) bool {
-		return covered([]string{normal(signature)}, s)
+func parse(signature string) (p parts) {
+	if !strings.HasPrefix(signature, cause.Invariant) && !strings.HasPrefix(signature, cause.FatalError) {
+		signature, p.key, _ = strings.Cut(signature, cause.KeyMark)
+	}
+	first, _, _ := strings.Cut(signature, " ")
+	if first = strings.TrimSuffix(first, ":"); strings.HasSuffix(first, cause.EntryMark) {
+		p.entry = first
+	}
+	p.action = strings.Join(words(signature), " ")
+	return p
+}
+
+// covers reports whether another signature is the same, or narrower. "Unlock: DEL" covers "Unlock: DEL after GET": a
+// further check narrows a bug, whereas a dropped one widens it. A signature without a key covers every key, and a
+// method with only its colon covers every command.
+func (p parts) covers(other parts) bool {
+	return (p.key == "" || p.key == other.key) && (p.action == other.action ||
+		strings.HasPrefix(other.action, p.action+" after ") ||
+		strings.HasSuffix(p.action, ":") && strings.HasPrefix(other.action, p.action+" "))
+}
+
+// anyListed reports whether a signature of an entry passes a test.
+func anyListed(entry impl.KnownDefect, test func(parts) bool) bool {
+	return slices.ContainsFunc(Split(entry.Signatures), func(s string) bool { return test(parse(s)) })
+}
+
+// Covers reports whether an entry accepts the signature of a seed with its name.
+func Covers(entry impl.KnownDefect, seed cause.Defect) bool { return len(Uncovered(entry, seed)) == 0 }
+
+// Uncovered lists what an entry's signatures lack for a seed. A seed that blames no call gives no sign of another bug.
+func Uncovered(entry impl.KnownDefect, seed cause.Defect) []string {
+	switch signature := SignatureFor(entry, seed); {
+	case signature == "", signature == cause.Unattributed, !IsExact(entry) && coveredFormerly(entry, signature):
+		return nil
+	case !IsExact(entry):
+		return []string{signature}
+	}
+	return slices.DeleteFunc(cause.ForEachKey(seed.Signature), func(signature string) bool {
+		own := parse(normal(signature))
+		return anyListed(entry, func(listed parts) bool {
+			// Any command can fail for want of a connection.
+			return listed.covers(own) || listed.entry == own.entry && strings.HasSuffix(own.action, cause.ConnectFailed) &&
+				strings.HasSuffix(listed.action, cause.CommandFailed)
+		})
+	})
+}
+
+// MayBeRelated reports whether a seed that an entry does not cover can still show the accepted bug. It cannot if it has
+// dropped a check of a listed signature, or if none has its entry point and key.
+func MayBeRelated(entry impl.KnownDefect, seed cause.Defect) bool {
+	if !IsExact(entry) {
+		return !widenedFormerly(entry, SignatureFor(entry, seed))
+	}
+	return !slices.ContainsFunc(Uncovered(entry, seed), func(signature string) bool {
+		own := parse(normal(signature))
+		return anyListed(entry, own.covers) ||
+			!anyListed(entry, func(listed parts) bool { return listed.entry == own.entry && listed.key == own.key })
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
 
 func TestCovers(t *testing.T) {
@@ -13,8 +14,56 @@ func TestCovers(t *testing.T) {
 		"Lock: SETNX": true, "Unlock: UNLINK after GET": true, "Lock": false, "Lock: SETRANGE": false,
 		"TryLock: SET": false, "Unlock: DEL": false,
 	} {
-		if Covers(entry, signature) != want {
+		if Covers(entry, cause.Defect{Signature: signature}) != want {
 			t.Errorf("%q: want %v", signature, want)
+		}
+	}
+}
+
+func TestExactEntryCovers(t *testing.T) {
+	entry := impl.KnownDefect{Needs: NeedsFault, Signatures: "pay(): race on {id}; pay(): race on stock; " +
+		"pay(): DEL on lock:{id}; pay(): SET failed; ship(): SET; invariant: paid twice on a day"}
+	for signature, want := range map[string]bool{
+		"pay(): race on {id}": true, "pay(): race on stock and {id}": true, "pay(): race on coupon and {id}": false,
+		"refund(): race on {id}": false, "pay(): race on {id}:total": false, "pay()": false,
+		"pay(): UNLINK after GET on lock:{id}": true, "pay(): DEL on mail": false, "job: DEL on lock:{id}": false,
+		"pay(): connect failed": true, "refund(): connect failed": false, "pay(): GET failed": false,
+		"ship(): SET on any": true, "ship(): SET failed": false, cause.Unattributed: true,
+		"invariant: paid twice on a day": true, "invariant: paid twice on a day again": false,
+	} {
+		if Covers(entry, cause.Defect{Signature: signature, FormerSignature: cause.NoSignature}) != want {
+			t.Errorf("%q: want %v", signature, want)
+		}
+	}
+}
+
+func TestOlderEntryComparesFormerSignature(t *testing.T) {
+	entry := impl.KnownDefect{Signatures: "job: SET"}
+	for former, want := range map[string]bool{"job: SET": true, cause.NoSignature: true, "job: DEL": false} {
+		if Covers(entry, cause.Defect{Signature: "pay(): SET on lock:{id}", FormerSignature: former}) != want {
+			t.Errorf("%q: want %v", former, want)
+		}
+	}
+}
+
+func TestIncompleteEntriesAreRefused(t *testing.T) {
+	for _, test := range []struct {
+		name, signatures, needs string
+		valid                   bool
+	}{
+		{"data/stale/read", "pay(): race on {id}; job: race on a; a.b/c(): DEL after GET on x", NeedsNoFault, true},
+		{"data/stale/read", "pay(); pay(): connect failed; pay(): SET failed; invariant:; Lock: SET", NeedsFault, true},
+		{"code/failed/process", cause.Unattributed, NeedsUnknown, true},
+		{"data/stale/read", "pay(): race on {id}", "", false},
+		{"data/stale/read", "", NeedsNoFault, false},
+		{"data/stale/read", "pay(): race on {id}", "none", false},
+		{"data/stale/read", "pay: race on {id}", NeedsNoFault, false},
+		{"data/stale/read", "pay(): race on a, pay(): race on b", NeedsNoFault, false},
+		{"busy-waiting", "", NeedsNoFault, false},
+	} {
+		entry := impl.KnownDefect{Name: test.name, Reason: "later", Signatures: test.signatures, Needs: test.needs}
+		if err := Check(entry, []string{"busy-waiting"}); (err == nil) != test.valid {
+			t.Errorf("%+v: %v", entry, err)
 		}
 	}
 }
@@ -23,7 +72,7 @@ func TestAddedSignaturesAreCovered(t *testing.T) {
 	signatures := []string{"Lock: A;B", "Lock: \x1b[0m\n", "Lock: SET after GET", "Lock: SETNX", "Lock: HSET"}
 	entry := impl.KnownDefect{Signatures: Add("", signatures...)}
 	for _, s := range signatures {
-		if !Covers(entry, s) {
+		if !Covers(entry, cause.Defect{Signature: s}) {
 			t.Errorf("%q does not cover %q", entry.Signatures, s)
 		}
 	}

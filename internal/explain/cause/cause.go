@@ -48,6 +48,8 @@ type Cause struct {
 	// Source is the line of the lock to look at first. The strings are those of [Defect].
 	Source                          evidence.Frame
 	Signature, Formerly, Previously string
+	// Exact is Signature with the entry point and the key of a job or a loop.
+	Exact string
 
 	// shown are the writes of the holders, which a counterexample needs although no clause may cite them.
 	shown []*ledger.Entry
@@ -95,6 +97,8 @@ type analysis struct {
 	fenceInOtherReply bool
 	// lostLocks are the versions by which calls lost their locks before they accessed data.
 	lostLocks []*ledger.Version
+	// raced are the keys whose outdated values a call had when it wrote. The clauses cite only one of them.
+	raced []string
 	// See corrects.
 	asReleased, corrected bool
 }
@@ -125,7 +129,7 @@ func (a *analysis) explain() Cause {
 	if c.Kind, blamed = d.name(c.Clauses); blamed != nil {
 		c.Source, c.Signature = blamed.Source, d.signature(blamed)
 	}
-	c.Kind = d.subject.worded(c.Kind)
+	c.Kind, c.Exact = d.subject.worded(c.Kind), a.exactSignature(c, blamed)
 	for _, g := range a.grants {
 		for _, w := range g.Writes {
 			c.shown = append(c.shown, w.By, w.Writer)

@@ -21,8 +21,10 @@ type Defect struct {
 	// Source is the line of the lock to look at first; zero if none is known.
 	Source evidence.Frame `json:",omitzero"`
 	// Signature tells apart the bugs that share a name. It has the lock's method, the blamed command and the one that
-	// the call sent before it, such as "Lock: SET after GET". It is "" if nothing is blamed.
+	// the call sent before it, such as "Lock: SET after GET". That of a job or a loop has the entry point and the key.
 	Signature string `json:",omitempty"`
+	// FormerSignature is the one that 4511a4a1 gave it, or NoSignature, if that was a different one.
+	FormerSignature string `json:",omitempty"`
 	// Formerly is the name that an earlier release gave such a seed, if that was a different one.
 	Formerly string `json:",omitempty"`
 	// Previously is the name that 136acdfb gave it, if the name or the signature was a different one.
@@ -41,7 +43,7 @@ func (d Defect) Site() string {
 func (c Cause) Defect(p checker.Property, v checker.Violation) Defect {
 	class := classOf(p, v.Kind)
 	unnamed := class + "/" + unknown + "/" + v.Kind
-	d := Defect{Name: unnamed, About: string(p) + " is violated", Source: c.Source, Signature: c.Signature}
+	d := Defect{Name: unnamed, About: string(p) + " is violated", Source: c.Source}.signed(c.Exact, c.Signature)
 	if c.Kind != nil {
 		d.Name, d.About = c.Kind.nameIn(class), c.Kind.About
 	}
@@ -59,16 +61,24 @@ func (c Cause) Defect(p checker.Property, v checker.Violation) Defect {
 	return d
 }
 
+// signed gives a defect its signatures. Either is "" if it blames nothing.
+func (d Defect) signed(exact, former string) Defect {
+	if d.Signature = cmp.Or(exact, Unattributed); d.Signature != former {
+		d.FormerSignature = cmp.Or(former, NoSignature)
+	}
+	return d
+}
+
 // OfPattern is the defect of a built-in lock, whose decoded data shows a bug pattern.
 func OfPattern(p checker.Property, v checker.Violation, name, about string) Defect {
-	return Defect{Name: classOf(p, v.Kind) + "/" + pattern + "/" + name, About: about}
+	return Defect{Name: classOf(p, v.Kind) + "/" + pattern + "/" + name, About: about}.signed("", "")
 }
 
 // OfCrash is the defect of a run that has no violation to explain: lockcode.Spin, DataRace or Leak. Any other kind
 // says that the process died.
 func OfCrash(kind string) Defect {
 	k, _ := nameOf(nil, []Clause{{Fact: Aborted, Event: &history.Event{Command: kind}}})
-	return Defect{Name: k.Name, About: k.About}
+	return Defect{Name: k.Name, About: k.About}.signed("", "")
 }
 
 // Violated is a violation with its property.

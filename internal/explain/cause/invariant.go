@@ -42,11 +42,27 @@ func (a *analysis) brokenInvariant() []Clause {
 			case x.call != write.call && x.Fact == DataWrite:
 				changed[x.Member] = x
 			case x.call == write.call && outdated && x.Fact == DataRead:
+				a.raced = append(staleKeys(all[:i], write.call), x.Member)
 				return []Clause{a.withGuard(x), a.withGuard(other), a.withGuard(write), broken}
 			}
 		}
 	}
 	return []Clause{broken}
+}
+
+// staleKeys lists the keys that another call has changed since a call read them last.
+func staleKeys(all []dataAccess, call *history.Event) (keys []string) {
+	read := map[string]bool{}
+	for _, x := range all {
+		switch {
+		case x.call == call:
+			read[x.Member] = x.Fact == DataRead
+			keys = slices.DeleteFunc(keys, func(key string) bool { return key == x.Member })
+		case x.Fact == DataWrite && read[x.Member]:
+			keys = append(keys, x.Member)
+		}
+	}
+	return keys
 }
 
 // dataAccesses lists them by their time, which is in To.

@@ -14,15 +14,15 @@ const (
 	Background    = "background"     // the method of a request for which no call waited
 	CommandFailed = " failed"        // follows a command that got an error, or no reply in time
 	ConnectFailed = "connect failed" // a whole signature: no command was sent
+	FatalError    = "error:"         // precedes the kind of a panic or an exception
 )
 
 const (
-	fatalError    = "error:" // precedes the kind of a panic or an exception
 	methodSyntax  = `((Try)?R?Lock|R?Unlock|Extend|IsLocked|IsHeld|job|loop|` + Background + `)`
 	commandSyntax = ` [A-Z][A-Z0-9._ -]*`
 )
 
-var signatureSyntax = regexp.MustCompile(`^(` + ConnectFailed + `|` + fatalError + `.*|` + methodSyntax +
+var signatureSyntax = regexp.MustCompile(`^(` + ConnectFailed + `|` + FatalError + `.*|` + methodSyntax +
 	`(:|:` + commandSyntax + `( after` + commandSyntax + `|` + CommandFailed + `)?)?)$`)
 
 // IsSignature reports whether a text has the form of a signature, or is a method with its colon.
@@ -32,7 +32,7 @@ func IsSignature(text string) bool { return signatureSyntax.MatchString(text) }
 // is that a request failed, it adds that command. Other clauses have none, since a fault can stop a call anywhere.
 func (d *Data) signature(c *Clause) string {
 	if c.Fact == Aborted && c.Event.Command == lockcode.Panic {
-		return strings.TrimSpace(fatalError + " " + lockcode.KindOf(c.Event.Error))
+		return strings.TrimSpace(FatalError + " " + lockcode.KindOf(c.Event.Error))
 	}
 	e, method := c.Request, Background
 	switch {

@@ -104,8 +104,7 @@ func (g *gate) owned(k campaign.KnownDefect) occurrences {
 		entries = append(entries, entry.KnownDefect)
 	}
 	return g.all.where(func(x occurrence) bool {
-		seed := cause.Defect{Name: x.Name, Signature: x.Signature, Formerly: x.Formerly, Previously: x.Previously}
-		return accepted.Owner(entries, seed, g.byFormerName) == k.Name
+		return accepted.Owner(entries, x.seed(), g.byFormerName) == k.Name
 	})
 }
 
@@ -113,17 +112,23 @@ func (g *gate) owned(k campaign.KnownDefect) occurrences {
 func (g *gate) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
 	owned := g.owned(k)
 	unlisted, related := g.unlisted(k, owned)
-	shown := owned
-	if len(unlisted) > 0 {
-		shown = unlisted
+	status, shown, eased := Accepted, owned, g.eased(k, owned)
+	switch {
+	case len(unlisted) > 0:
+		status, shown = Unlisted, unlisted
+	case len(eased) > 0:
+		status, shown = Frequent, eased
+	case g.overLimit(k):
+		status = Frequent
 	}
 	d := shown.defect(row, k.Name)
-	d.Status, d.Entry, d.Listed, d.Counted, d.Related = Accepted, k, k.KnownDefect, g.counts(k), related.signatures("")
+	d.Status, d.Listed, d.Counted, d.eased = status, k.KnownDefect, g.counts(k), len(eased) > 0
+	d.Entry, d.Signatures, d.Related = g.updated(k, owned), shown.signaturesFor(k), related.uncovered(k)
+	if status == Unlisted {
+		d.Signatures = unlisted.uncovered(k)
+	}
 	if d.Counted {
-		d.Entry, d.Uncounted = owned.entry(k, k.Name), owned.uncounted()
-		d.refined = owned.refine(k.Signatures) != k.Signatures
-	} else if k.Signatures != "" {
-		d.Entry.Signatures = owned.signatures(k.Signatures)
+		d.Uncounted = owned.uncounted()
 	}
 	inherited := g.all.where(func(x occurrence) bool {
 		return accepted.Inherits(k.KnownDefect, x.Formerly) || accepted.Corrected(k.KnownDefect, x.Previously)
@@ -132,14 +137,11 @@ func (g *gate) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
 		d.Successors = g.successors(k, inherited)
 	} else if len(owned.named(k.Name)) < len(owned) {
 		d.Successors = g.successors(k, owned)
+	} else if exact := owned.exact(d.Entry); !d.Fails() && !accepted.IsExact(d.Listed) && exact.Needs != "" {
+		d.Exact = &exact
 	}
-	switch {
-	case len(unlisted) > 0:
-		d.Status = Unlisted
-	case g.overLimit(k):
-		d.Status = Frequent
-	case row.Calls != nil && accepted.OnlyOfLocks(k.Name):
-	case d.Counted && !inherited.inSuite() && !g.recurs(k):
+	removed := row.Calls != nil && accepted.OnlyOfLocks(k.Name)
+	if !d.Fails() && !removed && d.Counted && !inherited.inSuite() && !g.recurs(k) {
 		if d.absent = true; k.Seeds >= accepted.Recurring {
 			d.Status = Gone
 		}
@@ -150,32 +152,59 @@ func (g *gate) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
 	return d
 }
 
+// updated changes an entry so that it accepts its seeds. One of an earlier release becomes exact only if all seeds of
+// its count have run, since it may also accept signatures that the other seeds have.
+func (g *gate) updated(k campaign.KnownDefect, owned occurrences) campaign.KnownDefect {
+	switch {
+	case g.counts(k):
+		return owned.entry(k, k.Name)
+	case accepted.IsExact(k.KnownDefect):
+		return owned.exact(k)
+	case k.Signatures != "":
+		k.Signatures = accepted.Add(k.Signatures, accepted.Split(owned.signaturesFor(k))...)
+	}
+	return k
+}
+
+// eased returns the enumerated cases that need least to show a defect, if that is less than its entry says. Other seeds
+// are left to the count, since chance decides whether one of them meets a narrow race.
+func (g *gate) eased(k campaign.KnownDefect, owned occurrences) occurrences {
+	eased := owned.where(func(x occurrence) bool {
+		return g.whole && x.row.Scenario.Cases == scenarios.Enumerated && accepted.Eased(k.KnownDefect, x.Needs)
+	})
+	least := eased.exact(k).Needs
+	return eased.where(func(x occurrence) bool { return x.Needs == least })
+}
+
 // recurs reports whether the name of an entry occurs with a listed signature, for whichever entry that counts.
 func (g *gate) recurs(k campaign.KnownDefect) bool {
 	return g.all.named(k.Name).where(func(x occurrence) bool {
-		return accepted.Covers(k.KnownDefect, x.Signature)
+		return accepted.Covers(k.KnownDefect, x.seed())
 	}).inSuite()
 }
 
 // unlisted returns the seeds with a signature that an entry does not cover. A bug often has a rare signature that other
 // timing or other seeds bring out, such as a TryLock that shares its code with Lock. So a signature is only related if
-// it blames the same lines as the listed ones do in this run, is within the limit of an entry with no seeds, and has
-// dropped no check.
+// it blames the same lines as the listed ones do in this run, is within the limit of an entry with no seeds, has dropped
+// no check, and has the entry point and the key of a listed one.
 func (g *gate) unlisted(k campaign.KnownDefect, owned occurrences) (unlisted, related occurrences) {
 	if !g.whole {
 		return nil, nil
 	}
 	covers := func(x occurrence) bool {
-		return accepted.Covers(k.KnownDefect, x.Signature) || accepted.Corrected(k.KnownDefect, x.Previously)
+		return accepted.Covers(k.KnownDefect, x.seed()) || accepted.Corrected(k.KnownDefect, x.Previously)
 	}
-	listed := owned.where(func(x occurrence) bool { return covers(x) && x.Signature != "" && x.Source != "" })
+	signature := func(x occurrence) string { return accepted.SignatureFor(k.KnownDefect, x.seed()) }
+	listed := owned.where(func(x occurrence) bool {
+		return covers(x) && signature(x) != "" && signature(x) != cause.Unattributed && x.Source != ""
+	})
 	elsewhere := func(x occurrence) bool {
 		return !slices.ContainsFunc(listed, func(known occurrence) bool { return known.Source == x.Source })
 	}
 	for _, x := range owned.where(func(x occurrence) bool { return !covers(x) }) {
-		same := owned.where(func(other occurrence) bool { return other.Signature == x.Signature })
+		same := owned.where(func(other occurrence) bool { return signature(other) == signature(x) })
 		if slices.ContainsFunc(same, elsewhere) || g.counts(k) && same.sampled() > accepted.Limit(0) ||
-			accepted.Widens(k.KnownDefect, x.Signature) {
+			!accepted.MayBeRelated(k.KnownDefect, x.seed()) {
 			unlisted = append(unlisted, x)
 		} else {
 			related = append(related, x)

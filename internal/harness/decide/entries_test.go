@@ -164,7 +164,7 @@ func TestEntries(t *testing.T) {
 		"signatures without the failed command": {
 			listed: entries{entry(release, 20, "background; job")},
 			seen:   []seen{{release, "job: SET failed", "a:1", "", 12}, {release, "connect failed", "a:2", "", 8}},
-			want:   statuses{release: Accepted}, notes: 1,
+			want:   statuses{release: Accepted},
 			written: entries{entry(release, 20, "connect failed; job: SET failed")},
 		},
 		"a method alone covers no write": {

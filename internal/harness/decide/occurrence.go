@@ -6,6 +6,7 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -74,32 +75,56 @@ func (all occurrences) uncounted() string {
 	return fmt.Sprintf("%d in %s", others.seeds(), quantity.List(places))
 }
 
-func (all occurrences) eachSignature() (signatures []string) {
-	for _, x := range all {
-		signatures = append(signatures, x.Signature)
+// seed is what the rules for entries know of an occurrence.
+func (x occurrence) seed() cause.Defect {
+	return cause.Defect{
+		Name: x.Name, Signature: x.Signature, FormerSignature: x.FormerSignature, Formerly: x.Formerly,
+		Previously: x.Previously,
 	}
-	return signatures
 }
 
-// signatures extends a list of signatures by those that occurred.
-func (all occurrences) signatures(list string) string {
-	return accepted.Add(list, all.eachSignature()...)
+// signatures lists those that occurred.
+func (all occurrences) signatures() string { return all.exact(campaign.KnownDefect{}).Signatures }
+
+// signaturesFor is signatures, in the form in which an entry lists them.
+func (all occurrences) signaturesFor(k campaign.KnownDefect) string {
+	var own []string
+	for _, x := range all {
+		own = append(own, accepted.SignatureFor(k.KnownDefect, x.seed()))
+	}
+	return accepted.Add("", own...)
 }
 
-func (all occurrences) refine(list string) string {
-	return accepted.Refine(list, all.eachSignature()...)
+// uncovered lists the signatures that an entry lacks.
+func (all occurrences) uncovered(k campaign.KnownDefect) string {
+	var lacking []string
+	for _, x := range all {
+		lacking = append(lacking, accepted.Uncovered(k.KnownDefect, x.seed())...)
+	}
+	return accepted.Add("", lacking...)
 }
 
-// entry changes an entry so that it accepts these seeds. It keeps the listed signatures, which may be rare.
-func (all occurrences) entry(k campaign.KnownDefect, name string) campaign.KnownDefect {
-	k.Name, k.Seeds, k.Signatures = name, all.sampled(), all.signatures(all.refine(k.Signatures))
+// exact changes an entry so that it has the signatures and the needs of these seeds. It keeps other listed signatures,
+// which may be rare. Warnings and the results of earlier releases have no needs, so their entries get none.
+func (all occurrences) exact(k campaign.KnownDefect) campaign.KnownDefect {
+	seeds, needs := []cause.Defect(nil), k.Needs
+	for _, x := range all {
+		seeds, needs = append(seeds, x.seed()), accepted.Mildest(needs, x.Needs)
+	}
+	k.Signatures, k.Needs = accepted.Refine(k.KnownDefect, seeds...), needs
 	return k
+}
+
+// entry changes an entry so that it accepts these seeds, and counts them.
+func (all occurrences) entry(k campaign.KnownDefect, name string) campaign.KnownDefect {
+	k.Name, k.Seeds = name, all.sampled()
+	return all.exact(k)
 }
 
 // defect sums the occurrences and describes the lowest seed, of the enumerated cases if one shows it. Without any, it
 // has the given row and name.
 func (all occurrences) defect(row *campaign.Row, name string) Defect {
-	d := Defect{Defect: campaign.Defect{Name: name}, Row: row, Signatures: all.signatures("")}
+	d := Defect{Defect: campaign.Defect{Name: name}, Row: row, Signatures: all.signatures()}
 	for i, x := range all {
 		enumerated, chosen := len(x.row.Cases) > 0, len(d.Row.Cases) > 0
 		if i == 0 || enumerated && !chosen || enumerated == chosen && x.Seed < d.Seed {
@@ -110,6 +135,6 @@ func (all occurrences) defect(row *campaign.Row, name string) Defect {
 	if !slices.ContainsFunc(all, func(x occurrence) bool { return x.Source != d.Source || x.Variants == nil }) {
 		d.line = d.Source
 	}
-	d.Seeds, d.Variants = all.seeds(), nil
+	d.Seeds, d.Variants, d.Needs = all.seeds(), nil, all.exact(campaign.KnownDefect{}).Needs
 	return d
 }

@@ -35,6 +35,9 @@ func (d *Defect) Objection() string {
 	case d.Status == Unlisted:
 		return fmt.Sprintf("%s is accepted for %q%s but also occurs as %q, first in seed %d of %s: look for a new bug "+
 			"with the same name", d.Listed.Name, d.Listed.Signatures, d.place(), d.Signatures, d.Seed, d.Row.Scenario.Name)
+	case d.Status == Frequent && d.eased:
+		return fmt.Sprintf("%s is accepted as needing %s%s but seed %d of %s shows it with %s: look for a new bug with "+
+			"the same name", d.Listed.Name, d.Listed.Needs, d.place(), d.Seed, d.Row.Scenario.Name, d.Needs)
 	case d.Status == Frequent:
 		return fmt.Sprintf("%s but occurs in %s, and the limit is %d: look for a new bug with the same name", d.listing(),
 			d.Count(), accepted.Limit(d.Listed.Seeds))
@@ -46,19 +49,23 @@ func (d *Defect) Objection() string {
 	return ""
 }
 
-// Notes say what has changed about an accepted defect without failing its lock. That of a new name comes last.
+// Notes say what has changed about an accepted defect without failing its lock. That of a new entry comes last.
 func (d *Defect) Notes() (notes []string) {
 	if d.absent && !d.Fails() && d.Listed.Seeds > 0 && d.Seeds == 0 {
 		notes = append(notes, d.listing()+" and did not occur; so rare a defect comes and goes with timing, and may "+
 			"still be there")
 	}
-	if d.refined && !d.Fails() {
-		notes = append(notes, fmt.Sprintf("%s is accepted%s whichever command fails: to notice a new bug with this name, "+
-			"set its signatures to %q", d.Listed.Name, d.place(), d.Entry.Signatures))
+	if d.absent && d.Listed.Seeds == 0 && d.Seeds == 0 && accepted.IsExact(d.Listed) {
+		notes = append(notes, fmt.Sprintf("%s is accepted%s and did not occur; remove the entry if the bug is fixed",
+			d.Listed.Name, d.place()))
 	}
 	if d.Related != "" {
 		notes = append(notes, fmt.Sprintf("%s also occurs as %q, at a source line of its accepted signatures",
 			d.Listed.Name, d.Related))
+	}
+	if d.Exact != nil {
+		notes = append(notes, fmt.Sprintf("the entry for %s%s is from an earlier release, and may also accept other bugs",
+			d.Listed.Name, d.place()))
 	}
 	var names []string
 	partly := ""

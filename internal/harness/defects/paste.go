@@ -16,25 +16,29 @@ import (
 // syntax is how a language lists accepted defects.
 type syntax struct {
 	where string
-	// entry takes the name, the count, the formatted signatures and the reason.
-	entry, signatures string
-	quote             func(string) string
+	// entry takes the name, the count, the formatted optional fields and the reason.
+	entry, signatures, needs string
+	quote                    func(string) string
 }
 
 var (
 	goSyntax = syntax{
 		"the %s's Known: []picklock.Defect{...}", `{Name: %s, Seeds: %d,%s Reason: %s},`, ` Signatures: %s,`,
-		strconv.Quote,
+		` Needs: %s,`, strconv.Quote,
 	}
 	// guestSyntax is keyed by the first part of a lock's name.
 	guestSyntax = map[string]syntax{
 		"python": {
-			"the class's known = [...]", `{"name": %s, "seeds": %d,%s "reason": %s},`, ` "signatures": %s,`, quoteIn(`"`),
+			"the class's known = [...]", `{"name": %s, "seeds": %d,%s "reason": %s},`, ` "signatures": %s,`,
+			` "needs": %s,`, quoteIn(`"`),
 		},
-		"node": {"the option known: [...]", `{ name: %s, seeds: %d,%s reason: %s },`, ` signatures: %s,`, quoteIn(`'`)},
+		"node": {
+			"the option known: [...]", `{ name: %s, seeds: %d,%s reason: %s },`, ` signatures: %s,`, ` needs: %s,`,
+			quoteIn(`'`),
+		},
 		"java": {
 			"@Options(known = {...})", `@picklock.Known(name = %s, seeds = %d,%s reason = %s),`, ` signatures = %s,`,
-			quoteIn(`"`),
+			` needs = %s,`, quoteIn(`"`),
 		},
 	}
 )
@@ -62,14 +66,18 @@ func (s syntax) line(k campaign.KnownDefect) string {
 		if k.In != "" {
 			in = ", in: " + document.Quote(k.In)
 		}
-		s = syntax{signatures: " signatures: %s,", quote: document.Quote, entry: "- {implementation: " +
-			strings.ReplaceAll(document.Quote(k.Implementation)+in, "%", "%%") + ", name: %s, seeds: %d,%s reason: %s}"}
+		s = syntax{signatures: " signatures: %s,", needs: " needs: %s,", quote: document.Quote}
+		s.entry = "- {implementation: " + strings.ReplaceAll(document.Quote(k.Implementation)+in, "%", "%%") +
+			", name: %s, seeds: %d,%s reason: %s}"
 	}
-	signatures := ""
+	optional := ""
 	if k.Signatures != "" {
-		signatures = fmt.Sprintf(s.signatures, s.quote(k.Signatures))
+		optional = fmt.Sprintf(s.signatures, s.quote(k.Signatures))
 	}
-	return "    " + visible.Line(fmt.Sprintf(s.entry, s.quote(k.Name), k.Seeds, signatures, s.quote(k.Reason)))
+	if k.Needs != "" {
+		optional += fmt.Sprintf(s.needs, s.quote(k.Needs))
+	}
+	return "    " + visible.Line(fmt.Sprintf(s.entry, s.quote(k.Name), k.Seeds, optional, s.quote(k.Reason)))
 }
 
 // HowToAccept gives the lines to paste into a user-supplied lock's declaration. It is empty if there are none.
@@ -110,15 +118,12 @@ func countDifference(d decide.Defect) string {
 	return visible.Line(text)
 }
 
-// Notes says what has changed about the accepted defects without failing a lock, and gives the entries for new names.
-// locks are the user-supplied ones.
+// Notes says what has changed about the accepted defects without failing a lock, and gives the entries that replace
+// those of earlier releases. locks are the user-supplied ones.
 func Notes(all []decide.Defect, locks ...campaign.Description) (lines []string) {
 	for _, d := range all {
 		for _, note := range d.Notes() {
 			lines = append(lines, visible.Line("note: "+note))
-		}
-		if d.Successors == nil || !d.Counted {
-			continue
 		}
 		s := goSyntax
 		for _, lock := range locks {
@@ -126,9 +131,16 @@ func Notes(all []decide.Defect, locks ...campaign.Description) (lines []string) 
 				s = syntaxOf(lock)
 			}
 		}
-		lines[len(lines)-1] += ". Replace it, and any entry with a name below, by:"
-		for _, k := range d.Successors {
-			lines[len(lines)-1] += "\n" + s.line(k)
+		switch last := len(lines) - 1; {
+		case d.Exact != nil && d.Counted:
+			lines[last] += ". Replace it by:\n" + s.line(*d.Exact)
+		case d.Exact != nil:
+			lines[last] += ". The exact entry for the seeds of this run is:\n" + s.line(*d.Exact)
+		case d.Successors != nil && d.Counted:
+			lines[last] += ". Replace it, and any entry with a name below, by:"
+			for _, k := range d.Successors {
+				lines[last] += "\n" + s.line(k)
+			}
 		}
 	}
 	return lines

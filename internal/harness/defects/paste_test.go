@@ -12,6 +12,7 @@ import (
 var pasted = campaign.KnownDefect{
 	KnownDefect: impl.KnownDefect{
 		Name: "stuck/leaked/no-ttl", Seeds: 3, Signatures: "Lock: SET; TryLock: SET", Reason: `it's "50%", {late}`,
+		Needs: "a fault",
 	},
 	Implementation: "redis/getset", In: "a 1-9",
 }
@@ -19,13 +20,13 @@ var pasted = campaign.KnownDefect{
 func TestEntryInEachLanguage(t *testing.T) {
 	for lock, want := range map[string]string{
 		"TestLock": `{Name: "stuck/leaked/no-ttl", Seeds: 3, Signatures: "Lock: SET; TryLock: SET", ` +
-			`Reason: "it's \"50%\", {late}"},`,
+			`Needs: "a fault", Reason: "it's \"50%\", {late}"},`,
 		"python/Lock": `{"name": "stuck/leaked/no-ttl", "seeds": 3, "signatures": "Lock: SET; TryLock: SET", ` +
-			`"reason": "it's \"50%\", {late}"},`,
+			`"needs": "a fault", "reason": "it's \"50%\", {late}"},`,
 		"node/lock": `{ name: 'stuck/leaked/no-ttl', seeds: 3, signatures: 'Lock: SET; TryLock: SET', ` +
-			`reason: 'it\'s "50%", {late}' },`,
+			`needs: 'a fault', reason: 'it\'s "50%", {late}' },`,
 		"java/Lock": `@picklock.Known(name = "stuck/leaked/no-ttl", seeds = 3, signatures = "Lock: SET; TryLock: SET", ` +
-			`reason = "it's \"50%\", {late}"),`,
+			`needs = "a fault", reason = "it's \"50%\", {late}"),`,
 	} {
 		if got := strings.TrimSpace(syntaxOf(campaign.Description{Name: lock}).line(pasted)); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
@@ -33,17 +34,19 @@ func TestEntryInEachLanguage(t *testing.T) {
 	}
 }
 
-func TestSuccessorReadsAsBaseline(t *testing.T) {
+func TestReplacementReadsAsBaseline(t *testing.T) {
 	k := pasted
-	k.Place = "b.yaml:1:1"
-	notes := Notes([]decide.Defect{{
-		Row: &campaign.Row{}, Status: decide.Accepted, Counted: true, Successors: []campaign.KnownDefect{k},
-		Listed: impl.KnownDefect{Name: "stuck/leaked/crash"},
-	}})
-	_, entries, _ := strings.Cut(strings.Join(notes, "\n"), "\n")
-	b, err := campaign.ParseBaseline("b.yaml", []byte("defects:\n"+entries+"\n"))
-	if err != nil || len(b.Defects) != 1 || b.Defects[0].KnownDefect != k.KnownDefect || b.Defects[0].In != k.In {
-		t.Errorf("%s\nis read as %+v: %v", notes, b, err)
+	k.Place, k.Signatures = "b.yaml:1:1", "pay(): race on {id}; pay(): SET on lock:{id}"
+	for _, d := range []decide.Defect{
+		{Counted: true, Successors: []campaign.KnownDefect{k}}, {Counted: true, Exact: &k}, {Exact: &k},
+	} {
+		d.Row, d.Status, d.Listed = &campaign.Row{}, decide.Accepted, impl.KnownDefect{Name: "stuck/leaked/crash"}
+		notes := Notes([]decide.Defect{d})
+		_, entries, _ := strings.Cut(strings.Join(notes, "\n"), "\n")
+		b, err := campaign.ParseBaseline("b.yaml", []byte("defects:\n"+entries+"\n"))
+		if err != nil || len(b.Defects) != 1 || b.Defects[0].KnownDefect != k.KnownDefect || b.Defects[0].In != k.In {
+			t.Errorf("%s\nis read as %+v: %v", notes, b, err)
+		}
 	}
 }
 

@@ -58,7 +58,7 @@ func TestDefects(t *testing.T) {
 	for _, test := range []struct{ known, flag, want string }{
 		{"", "", `2 defects in 12 seeds\s+1. ` + release + `.*defects_test.go:\d+\)\s+2. ` + crash +
 			`[^\n]*defects_test.go:\d+\).*Two holders at once.*unlock of unlocked mutex` +
-			`.*\{Name: "` + release + `", Seeds: 0, Signatures: "Unlock: DEL", Reason: ""\},.*FAIL`},
+			`.*\{Name: "` + release + `", Seeds: 0, Signatures: "Unlock: DEL", Needs: "no fault", Reason: ""\},.*FAIL`},
 		{release + "=Unlock: " + crash, "", `only accepted defects.*PASS`},
 		{release + "=Lock: " + crash, "", `1 defect in 12 seeds.*also occurs as "Unlock: DEL".*Two holders at once` +
 			`.*Seeds: 1, Signatures: "Lock:; Unlock: DEL", Reason: "later"\},.*FAIL`},

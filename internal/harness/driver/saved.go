@@ -48,12 +48,13 @@ func (tr *trial) accepts(d cause.Defect) (remark string, accepts bool) {
 	}
 	for _, k := range *tr.lock.Known {
 		switch {
-		case k.Name == d.Name && (accepted.Covers(k, d.Signature) || accepted.Corrected(k, d.Previously)):
+		case k.Name == d.Name && (accepted.Covers(k, d) || accepted.Corrected(k, d.Previously)):
 			return "shows the accepted defect " + d.Name, true
 		case accepted.Inherits(k, d.Formerly), accepted.Corrected(k, d.Previously):
 			remark, accepts = fmt.Sprintf("shows the accepted defect %s, which is now named %s", k.Name, d.Name), true
 		case k.Name == d.Name && !accepts:
-			remark = fmt.Sprintf("; %s is accepted, but not with the signature %q", d.Name, accepted.Add("", d.Signature))
+			remark = fmt.Sprintf("; %s is accepted, but not with the signature %q", d.Name,
+				accepted.Add("", accepted.Uncovered(k, d)...))
 		}
 	}
 	return remark, accepts

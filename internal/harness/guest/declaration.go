@@ -132,7 +132,7 @@ func decodeKnown(value string, known *[]picklock.Defect) error {
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(known); err != nil {
 		return fmt.Errorf("known: want a list of entries, each with a name, a whole number of seeds, a reason and "+
-			"optionally a string of signatures (%w)", err)
+			"optionally the strings signatures and needs (%w)", err)
 	}
 	return nil
 }

@@ -96,7 +96,7 @@ func TestKnownDefects(t *testing.T) {
 	const reason = `"it's \"é\", [later]"`
 	entry := impl.KnownDefect{Name: "stuck/leaked/no-ttl", Seeds: 9, Reason: `it's "é", [later]`}
 	signed := entry
-	signed.Signatures = "Lock: SET; TryLock: SET"
+	signed.Signatures, signed.Needs = "Lock: SET; TryLock: SET", "a fault"
 	for _, c := range []struct {
 		file, text string
 		want       []impl.KnownDefect
@@ -118,18 +118,18 @@ func TestKnownDefects(t *testing.T) {
 		},
 		{
 			"signed.py", pythonLock + "  known = [{'name': 'stuck/leaked/no-ttl', 'seeds': 9, " +
-				"'signatures': 'Lock: SET; TryLock: SET', 'reason': " + reason + "}]",
+				"'signatures': 'Lock: SET; TryLock: SET', 'needs': 'a fault', 'reason': " + reason + "}]",
 			[]impl.KnownDefect{signed},
 		},
 		{
 			"signed.js", "export const lock = () => {}, options = {known: [{name: 'stuck/leaked/no-ttl', seeds: 9, " +
-				"signatures: 'Lock: SET; TryLock: SET', reason: " + reason + "}]}",
+				"signatures: 'Lock: SET; TryLock: SET', needs: 'a fault', reason: " + reason + "}]}",
 			[]impl.KnownDefect{signed},
 		},
 		{
 			"B.java", `class B { @picklock.Options(known = @picklock.Known(name = "stuck/leaked/no-ttl", seeds = 9, ` +
-				`signatures = "Lock: SET; TryLock: SET", reason = ` + strings.ReplaceAll(reason, "é", `\u00e9`) + ")) " +
-				javaLock + "}",
+				`signatures = "Lock: SET; TryLock: SET", needs = "a fault", reason = ` +
+				strings.ReplaceAll(reason, "é", `\u00e9`) + ")) " + javaLock + "}",
 			[]impl.KnownDefect{signed},
 		},
 	} {

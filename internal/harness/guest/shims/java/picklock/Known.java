@@ -17,4 +17,7 @@ public @interface Known {
 
     /** Limits the entry to these signatures, separated by semicolons. If it is empty, the name alone decides. */
     String signatures() default "";
+
+    /** The least that a run needs to show it: "no fault", "a fault" or "a severe fault". Empty for a warning. */
+    String needs() default "";
 }

@@ -124,7 +124,7 @@ final class Declarations {
         StringJoiner list = new StringJoiner(",", "[", "]");
         for (Known k : known) {
             list.add("{\"name\":" + json(k.name()) + ",\"seeds\":" + k.seeds() + ",\"reason\":" + json(k.reason())
-                    + ",\"signatures\":" + json(k.signatures()) + "}");
+                    + ",\"signatures\":" + json(k.signatures()) + ",\"needs\":" + json(k.needs()) + "}");
         }
         return list.toString();
     }
