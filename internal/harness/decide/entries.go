@@ -91,7 +91,7 @@ func (g *gate) exceeded() (n int) {
 // overLimit reports whether an entry has too many seeds.
 func (g *gate) overLimit(k campaign.KnownDefect) bool {
 	counted := g.owned(k).where(func(x occurrence) bool { return accepted.CountsSeed(k.KnownDefect, x.Formerly) })
-	return g.counts(k) && counted.sampled() > accepted.Limit(k.Seeds)
+	return g.counts(k) && counted.sampledFor(k) > accepted.Limit(k.Seeds)
 }
 
 // counts reports whether all the seeds ran to which an entry's count refers.
@@ -203,7 +203,7 @@ func (g *gate) unlisted(k campaign.KnownDefect, owned occurrences) (unlisted, re
 	}
 	for _, x := range owned.where(func(x occurrence) bool { return !covers(x) }) {
 		same := owned.where(func(other occurrence) bool { return signature(other) == signature(x) })
-		if slices.ContainsFunc(same, elsewhere) || g.counts(k) && same.sampled() > accepted.Limit(0) ||
+		if slices.ContainsFunc(same, elsewhere) || g.counts(k) && same.sampledFor(k) > accepted.Limit(0) ||
 			!accepted.MayBeRelated(k.KnownDefect, x.seed()) {
 			unlisted = append(unlisted, x)
 		} else {

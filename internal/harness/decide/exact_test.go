@@ -3,6 +3,7 @@ package decide
 import (
 	"testing"
 
+	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -70,6 +71,16 @@ func TestExactEntries(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestOlderEntryDoesNotCountAimedRows(t *testing.T) {
+	for needs, want := range map[string]Status{"": Accepted, accepted.NeedsFault: Frequent} {
+		rows, k := rowsWith([]seen{{release, "job: DEL", "a:1", "", 11}}), entry(release, 0, "job: DEL")
+		rows[0].Calls, k.Needs = &tally.Calls{AimedRuns: 1}, needs
+		if got := decideUnder(t, rows, baselineWith([]impl.KnownDefect{k})).Defects[0].Status; got != want {
+			t.Errorf("with the needs %q the defect is %s, want %s", needs, got, want)
+		}
 	}
 }
 

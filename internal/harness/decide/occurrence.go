@@ -51,6 +51,14 @@ func (all occurrences) sampled() int {
 	return all.where(func(x occurrence) bool { return x.sampled }).seeds()
 }
 
+// sampledFor is sampled, without the rows that an entry's release ran in another way. Up to 4511a4a1, faults were not
+// aimed at the call that works, so far fewer seeds showed a defect of a job that works once.
+func (all occurrences) sampledFor(k campaign.KnownDefect) int {
+	return all.where(func(x occurrence) bool {
+		return accepted.IsExact(k.KnownDefect) || x.row.Calls == nil || x.row.Calls.AimedRuns == 0
+	}).sampled()
+}
+
 // inSuite reports whether a counted seed is among them, or one of a scenario that was added later.
 func (all occurrences) inSuite() bool {
 	return slices.ContainsFunc(all, func(x occurrence) bool { return x.sampled || !accepted.Counts(x.row.Scenario.Name) })
