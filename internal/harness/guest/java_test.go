@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -17,23 +19,52 @@ import (
 
 func TestJavaProgramsRunAsWithoutTheShim(t *testing.T) {
 	launch := prepare(t, File{Path: "testdata/jvm/Parity.java"})
+	classes, jar, programs := compilePrograms(t, launch.Args[0])
 	arguments := launch.Args
 	interfaces := slices.IndexFunc(arguments, func(a string) bool { return strings.HasPrefix(a, "-Xbootclasspath") })
-	classpath := arguments[slices.Index(arguments, "-cp")+1]
-	output, err := exec.CommandContext(t.Context(), "java", arguments[interfaces], "-cp", classpath, "Parity").Output()
+	classpath := slices.Index(arguments, "-cp") + 1
+	main := arguments[classpath]
+	plain := exec.CommandContext(t.Context(), "java", arguments[interfaces], "-cp", classes+":"+main, "Parity")
+	output, err := plain.Output()
 	want := strings.Split(strings.TrimSpace(string(output)), "\n")
-	if err != nil || len(want) != 37 {
-		t.Fatalf("without the shim: %v\n%s", err, output)
+	if err != nil || len(want) != programs {
+		t.Fatalf("without the shim, want %d lines: %v\n%s", programs, err, output)
 	}
-	for _, shared := range []string{"", "programs"} { // as the application's own classes, and as a library's
-		arguments[len(arguments)-1] = shared
+	for _, c := range []struct{ library, shared string }{{classes, ""}, {classes, "programs"}, {jar, ""}} {
+		arguments[classpath], arguments[len(arguments)-1] = c.library+":"+main, c.shared
 		outcome := start(t, launch).run(t, "job", "lock", "", 1)
 		for _, machine := range []string{"c1", "c2"} {
-			if !slices.Equal(printed(outcome, machine), want) {
-				t.Fatalf("%s differs with --shared %q:\n%s\nwant:\n%s", machine, shared, transcript(outcome), output)
+			if diff := cmp.Diff(want, printed(outcome, machine)); diff != "" {
+				t.Errorf("%s differs with %+v (-plain +shim):\n%s", machine, c, diff)
 			}
 		}
 	}
+}
+
+// compilePrograms builds those that the JDK supports, with its default options, and says how many there are.
+func compilePrograms(t *testing.T, java string) (classes, jar string, programs int) {
+	t.Helper()
+	javac, err := findCompiler(t.Context(), java)
+	if err != nil {
+		t.Fatal(err)
+	}
+	sources, _ := filepath.Glob("testdata/jvm/programs/*.java")
+	classes, jar, programs = t.TempDir(), filepath.Join(t.TempDir(), "programs.jar"), 37
+	root := unpack(t, "java-releases.txtar")
+	for release, count := range map[int]int{17: 8, 21: 8, 25: 5} {
+		if release <= javac.release {
+			sources, programs = append(sources, filepath.Join(root, fmt.Sprintf("Java%d.java", release))), programs+count
+		}
+	}
+	args := append([]string{"-J-XX:TieredStopAtLevel=1", "-g", "-encoding", "UTF-8", "-d", classes}, sources...)
+	if output, err := exec.CommandContext(t.Context(), javac.path, args...).CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, output)
+	}
+	archive, err := agentJar(classes) // its manifest has no effect on a class path
+	if err != nil || os.WriteFile(jar, archive, 0o600) != nil {
+		t.Fatal("cannot write the jar:", err)
+	}
+	return classes, jar, programs
 }
 
 func TestJavaPatchedLibrariesVerify(t *testing.T) {

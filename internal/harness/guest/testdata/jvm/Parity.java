@@ -1,5 +1,6 @@
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -9,7 +10,14 @@ public class Parity implements picklock.Lock {
     public Parity(picklock.Machine m) {}
 
     public static void main(String[] arguments) throws Exception {
-        for (Class<?> c : List.of(programs.Initializers.class, programs.Language.class, programs.Concurrency.class)) {
+        List<Class<?>> classes =
+                new ArrayList<>(List.of(programs.Initializers.class, programs.Language.class, programs.Concurrency.class));
+        for (int release : List.of(17, 21, 25)) {
+            if (release <= Runtime.version().feature()) {
+                classes.add(Class.forName("programs.Java" + release));
+            }
+        }
+        for (Class<?> c : classes) {
             Method[] methods = c.getDeclaredMethods();
             Arrays.sort(methods, Comparator.comparing(Method::getName));
             for (Method program : methods) {

@@ -28,7 +28,8 @@ final class Hooks {
     static {
         for (Class<?> hooks : List.of(Threads.class, Monitors.class, Clocks.class, Entropy.class, Processes.class,
                 Network.class, Interfaces.class, Services.class, Escapes.class, Netty.class, Wheel.class,
-                Handoffs.class, Reflection.class, Spinning.class, Logging.class, Futures.class, Spring.class)) {
+                Handoffs.class, Reflection.class, Spinning.class, Logging.class, Futures.class, Spring.class,
+                Switches.class)) {
             for (Method method : hooks.getMethods()) {
                 if (method.isAnnotationPresent(Hook.class)) {
                     add(method, method.getAnnotation(Hook.class));
