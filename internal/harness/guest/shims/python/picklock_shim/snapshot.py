@@ -4,6 +4,7 @@ It follows the garbage collector's references, so it also reaches closures, slot
 because == would wake a framework's lazy objects.
 """
 
+import _abc  # type: ignore[import-not-found]
 import contextlib
 import ctypes
 import functools
@@ -11,6 +12,7 @@ import gc
 import itertools
 import operator
 import random
+from abc import ABC, ABCMeta, get_cache_token
 from collections import OrderedDict, deque
 from collections.abc import Callable, Collection, Iterable, Iterator
 from types import CellType, CodeType, FrameType, FunctionType, MemberDescriptorType
@@ -20,7 +22,8 @@ from . import patch
 
 _GROUP = 128  # objects that are compared at once
 _ABSENT = object()
-_LEAVES = {str, int, bool, float, bytes, type(None), CodeType, FrameType}
+_AbstractState = type(vars(ABC)["_abc_impl"])  # its sets are valid only with a version that native code keeps
+_LEAVES = {str, int, bool, float, bytes, type(None), CodeType, FrameType, _AbstractState}
 _Cache: Any = functools._lru_cache_wrapper
 # A proxy may define __dict__ as that of its target.
 _generic_dict = ctypes.PYFUNCTYPE(ctypes.py_object, ctypes.c_void_p, ctypes.c_void_p)(
@@ -149,6 +152,46 @@ class _Records:
                 slot.__delete__(owner) if value is _ABSENT else slot.__set__(owner, value)
 
 
+class _Attribute:
+    """One that functions keep outside of their dictionary."""
+
+    def __init__(self, functions: list[FunctionType], name: str) -> None:
+        self._functions, self._name, self._get = functions, name, operator.attrgetter(name)
+        self._saved = list(map(self._get, functions))
+
+    def restore(self, displaced: list[object]) -> None:
+        if _same(map(self._get, self._functions), self._saved):
+            return
+        for function, value in zip(self._functions, self._saved, strict=True):
+            if self._get(function) is not value:
+                displaced.append(self._get(function))
+                setattr(function, self._name, value)
+
+
+def _registered(cls: ABCMeta) -> list[type]:
+    return [member for reference in _abc._get_dump(cls)[0] if (member := reference()) is not None]
+
+
+class _Registries:
+    """The virtual subclasses of abstract classes, which native code keeps."""
+
+    def __init__(self, classes: list[ABCMeta]) -> None:
+        self._saved, self._token = [(cls, _registered(cls)) for cls in classes], get_cache_token()
+
+    def restore(self, displaced: list[object]) -> None:
+        if self._token == get_cache_token():  # no class at all has been registered
+            return
+        if changed := [(cls, saved) for cls, saved in self._saved if len(_registered(cls)) != len(saved)]:
+            for cls, _ in changed:
+                _abc._reset_registry(cls)
+            for cls, _ in self._saved:  # a superclass has cached its answer too
+                _abc._reset_caches(cls)
+            for cls, saved in changed:
+                for member in saved:
+                    ABCMeta.register(cls, member)
+        self._token = get_cache_token()
+
+
 @functools.cache
 def _container_base(cls: type) -> type | None:
     return next((base for base in (OrderedDict, dict, list, set, deque) if issubclass(cls, base)), None)
@@ -161,6 +204,8 @@ class Snapshot:
         self._containers: list[_Container] = []
         self._records: list[object] = []
         self._generators: list[tuple[random.Random, Any]] = []
+        self._functions: list[FunctionType] = []
+        self._abstract: list[ABCMeta] = []
         pending, seen = list(roots), set(foreign)
         while pending:
             value = pending.pop()
@@ -168,19 +213,24 @@ class Snapshot:
                 seen.add(id(value))
                 if type(value) not in _LEAVES and not is_foreign(value):
                     pending.extend(self._save(value))
-        self._groups: list[_Containers | _Records] = [
+        self._groups: list[_Containers | _Records | _Attribute | _Registries] = [
             *(_Containers(self._containers[i : i + _GROUP]) for i in range(0, len(self._containers), _GROUP)),
             *(_Records(self._records[i : i + _GROUP]) for i in range(0, len(self._records), _GROUP)),
+            *(_Attribute(self._functions, name) for name in ("__defaults__", "__kwdefaults__", "__code__")),
+            _Registries(self._abstract),
         ]
 
     def _save(self, value: Any) -> list[Any]:
         """Returns what the value refers to."""
         cls: Any = type(value)
         if cls is FunctionType:  # attributes that it gets later need a dictionary now
+            self._functions.append(value)
             return [value.__dict__, value.__closure__, value.__defaults__, value.__kwdefaults__]
         if issubclass(cls, type):
             attributes = gc.get_referents(vars(value))[0]
             self._containers.append(_Class(value, attributes))
+            if issubclass(cls, ABCMeta) and "_abc_impl" in attributes:
+                self._abstract.append(value)
             return [cls, *value.__bases__, *attributes.values()]
         if cls is _Cache and value.cache_info().maxsize:  # its dictionary belongs to a list in C
             return [value.__wrapped__]
