@@ -1,6 +1,8 @@
 package guest
 
 import (
+	"errors"
+	"flag"
 	"fmt"
 	"io/fs"
 	"os"
@@ -99,6 +101,7 @@ func TestNodeTypeScript(t *testing.T) {
 		"syntax.ts":       `^SyntaxError: Type expected.*syntax.ts:2\)$`,
 		"damaged/job.ts":  `damaged/tsconfig.json is not valid JSON`,
 		"circular/job.ts": `circular/tsconfig.json extends itself$`,
+		"dangling/job.ts": `dangling/tsconfig.json refers to .*/absent/tsconfig.json, which was not found`,
 	} {
 		launch, err := File{Path: filepath.Join(root, file)}.Prepare(t.Context(), t.TempDir())
 		got := fmt.Sprint(err)
@@ -108,6 +111,36 @@ func TestNodeTypeScript(t *testing.T) {
 		if !regexp.MustCompile(want).MatchString(got) {
 			t.Errorf("%s: want %s, got:\n%s", file, want, got)
 		}
+	}
+}
+
+var allProjects = flag.Bool("projects", false, "compile every kind of TypeScript project, which takes seconds each")
+
+func TestNodeTypeScriptProjects(t *testing.T) {
+	root := withNodeLibraries(t, unpack(t, "tsconfigs.txtar"))
+	job, err := os.ReadFile(filepath.Join(root, "job.ts"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	// How a class treats its fields shows whose options were used. The defaults are those of TypeScript 5.
+	for project, fields := range map[string]string{
+		"bare": "assigns", "init": "defines", "nodenext": "defines", "next": "assigns", "nest": "assigns",
+		"bun": "defines", "vite": "defines", "nx": "defines", "package": "defines",
+	} {
+		if !*allProjects && project != "next" && project != "vite" && project != "package" {
+			continue
+		}
+		t.Run(project, func(t *testing.T) {
+			path := filepath.Join(root, project, "job.ts")
+			err := os.CopyFS(filepath.Join(root, project, "src"), os.DirFS(filepath.Join(root, "src")))
+			if err := errors.Join(err, os.WriteFile(path, job, 0o600)); err != nil {
+				t.Fatal(err)
+			}
+			got := playJob(t, start(t, prepare(t, File{Path: path})).Locks[0], "run 100ms", "")
+			if want := "true abc aliased " + fields + "\n--"; !strings.HasPrefix(got, want) {
+				t.Errorf("want %s, got:\n%s", want, got)
+			}
+		})
 	}
 }
 

@@ -3,15 +3,16 @@
 import { realpathSync } from 'node:fs';
 import Module from 'node:module';
 import { dirname, extname } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 import vm from 'node:vm';
 import * as frameworks from './frameworks.mjs';
+import { newModuleClass } from './hooks.mjs';
 import * as linking from './linking.mjs';
 import { drawingFrom, forAllMachines, local, machine, patch } from './machine.mjs';
 import { memoize } from './memoize.mjs';
 import * as pristine from './pristine.mjs';
 import * as replacements from './replacements.mjs';
-import { importResolver, isInstalled, nodeResolver, requireResolver, unlessMissing } from './resolution.mjs';
+import { fileOf, importResolver, isInstalled, nodeResolver, requireResolver, unlessMissing, urlOf } from './resolution.mjs';
 import { COMMONJS_VARIABLES, filesRead, isESModule, read, syntaxError } from './sources.mjs';
 import { LIBRARIES, NativeAddonError, refusal, replacing } from './stacks.mjs';
 import { isTypeScript } from './typescript.mjs';
@@ -51,7 +52,22 @@ const own = local(() => ({
   borrowed: new Set(),
   /** How many unshared modules it has loaded. */
   loaded: 0,
+  /** @type {any} Its class Module, once it has imported that. */
+  Module: undefined,
 }));
+
+function ownModuleClass() {
+  const fileOfParent = (/** @type {import('./hooks.mjs').Parent} */ parent) => parent?.filename ?? mainFile;
+  return (own().Module ??= newModuleClass({
+    load: (id, parent) => requireFrom(id, fileOfParent(parent)),
+    resolve(id, parent, _, options) {
+      const needsNoFile = TYPESCRIPT_HOOKS.test(id) || replacements.find(id, fileOfParent(parent));
+      return needsNoFile ? id : resolveFrom(id, fileOfParent(parent), options);
+    },
+    cache: own().commonJS,
+    extensions: own().extensions,
+  }));
+}
 
 const registryOf = (/** @type {string} */ file) => (isFramework(file) ? frameworks.instance() : own());
 
@@ -89,10 +105,11 @@ const forwarding = memoize((file) => {
  */
 function locate(specifier, parent, resolver) {
   if (TYPESCRIPT_HOOKS.test(specifier)) return { exports: {} };
+  if (/^(node:)?module$/.test(specifier) && !isFramework(parent)) return { exports: ownModuleClass() };
   let found;
   try {
     const file = () => resolver(parent)(specifier);
-    found = replacements.find(specifier, parent) ?? replacements.find(file(), parent) ?? file();
+    found = replacements.find(specifier, parent) ?? replacements.find(fileOf(file()), parent) ?? file();
   } catch (/** @type {any} */ error) {
     if (/MODULE_NOT_FOUND$/.test(error.code)) explainMissing(error, specifier, parent);
     throw error;
@@ -136,17 +153,34 @@ const entryPoint = () => ({ id: '.', filename: mainFile, path: dirname(mainFile)
 const searchPaths = memoize((file) => /** @type {any} */ (Module)._nodeModulePaths(dirname(file)));
 const pathsOf = (/** @type {string} */ file) => [...searchPaths(file)];
 
-/** @param {string} parent */
-function requireFor(parent) {
+/**
+ * @param {string} id
+ * @param {string} parent
+ * @param {{paths?: string[]}} [options]
+ */
+const resolveFrom = (id, parent, options) => (options?.paths ? nodeResolver(parent)(id, options) : requireResolver(parent)(id));
+
+/**
+ * @param {string} id
+ * @param {string} parent
+ */
+function requireFrom(id, parent) {
+  const found = locate(id, parent, requireResolver);
+  if (typeof found !== 'string') return found.exports;
+  if (isUnshared(parent)) unsharedImports.add(found);
+  return requireFile(found);
+}
+
+/**
+ * @param {string} parent
+ * @param {object} module what a hook gets as the parent
+ */
+function requireFor(parent, module = { id: parent, filename: parent, path: dirname(parent), paths: pathsOf(parent) }) {
+  const hooks = () => (isFramework(parent) ? undefined : own().Module);
   const resolve = (/** @type {string} */ id, /** @type {{paths?: string[]}} */ options) =>
-    options?.paths ? nodeResolver(parent)(id, options) : requireResolver(parent)(id);
+    resolveFrom(hooks()?._resolveFilename(id, module, false, options) ?? id, parent, options);
   resolve.paths = (/** @type {string} */ id) => nodeResolver(parent).paths(id);
-  const require = (/** @type {string} */ id) => {
-    const found = locate(id, parent, requireResolver);
-    if (typeof found !== 'string') return found.exports;
-    if (isUnshared(parent)) unsharedImports.add(found);
-    return requireFile(found);
-  };
+  const require = (/** @type {string} */ id) => (hooks() ? hooks().prototype.require.call(module, id) : requireFrom(id, parent));
   return Object.assign(require, { resolve, cache: own().commonJS, extensions: own().extensions, main: entryPoint() });
 }
 
@@ -172,7 +206,7 @@ class CommonJSModule {
     this.id = this.filename = file;
     this.path = dirname(file);
     this.paths = pathsOf(file);
-    this.require = requireFor(file);
+    this.require = requireFor(file, this);
     this.parent = this.require.main;
   }
 
@@ -235,13 +269,14 @@ function evaluateNow(/** @type {vm.Module} */ module) {
   return module;
 }
 
-/** @param {string} file */
-function parseESModule(file) {
+/** @param {string} id */
+function parseESModule(id) {
+  const file = fileOf(id);
   const text = read(file);
   const initializeImportMeta = (/** @type {ImportMeta} */ meta) => {
-    const url = pathToFileURL(file).href;
+    const url = urlOf(id);
     const resolve = (/** @type {string} */ specifier) => import.meta.resolve(specifier, url);
-    Object.assign(meta, { url, filename: file, dirname: dirname(file), resolve });
+    Object.assign(meta, { url, resolve }, file.startsWith('/') && { filename: file, dirname: dirname(file) });
   };
   try {
     return new vm.SourceTextModule(text, { identifier: file, initializeImportMeta, importModuleDynamically: importerFor(file) });
@@ -316,15 +351,16 @@ class Graph {
     return frameworks.instance().loading(() => evaluateNow(new Graph().load(found, parent)));
   }
 
-  /** @param {string} file */
-  #add(file) {
+  /** @param {string} id */
+  #add(id) {
+    const file = fileOf(id);
     const isCommonJS = !isESModule(file);
     // It must run now, to show the names of its exports. So must the modules before it, which may configure it.
     if (isCommonJS && !isShared(file) && !isFramework(file)) this.#ready.splice(0).forEach(evaluateNow);
-    const module = isCommonJS ? wrap(requireFile(file)) : parseESModule(file);
-    registryOf(file).esModules.set(file, module);
+    const module = isCommonJS ? wrap(requireFile(file)) : parseESModule(id);
+    registryOf(file).esModules.set(id, module);
     if (isCommonJS) return module;
-    this.#files.push(file);
+    this.#files.push(id);
     open.set(module, this);
     linking.link(module, memoize((specifier) => this.#moduleOf(locate(specifier, file, importResolver), file)));
     open.delete(module);

@@ -11,6 +11,12 @@ const { createRequire, isBuiltin } = Module; // Node's own, before it is replace
 
 export const isPath = (/** @type {string} */ specifier) => /^\.{0,2}(\/|$)/.test(specifier);
 export const isInstalled = (/** @type {string} */ file) => file.includes('/node_modules/');
+export const isData = (/** @type {string} */ id) => id.startsWith('data:');
+
+/** A module is known by its path. One that is imported with a query is another instance, and is known by its URL. */
+export const fileOf = (/** @type {string} */ id) => (id.startsWith('file:') ? fileURLToPath(id) : id);
+export const urlOf = (/** @type {string} */ id) => (id.startsWith('/') ? pathToFileURL(id).href : id);
+
 const isFile = (/** @type {string} */ path) => existsSync(path) && statSync(path).isFile();
 
 /**
@@ -40,11 +46,12 @@ function outputIn(/** @type {string} */ outDir, /** @type {string} */ source) {
 }
 
 function byProject(/** @type {string} */ specifier, /** @type {string} */ parent) {
+  if (isData(parent)) return undefined;
   if (isPath(specifier)) {
     const source = sourceAt(resolve(dirname(parent), specifier));
     return source && [parent, source].some(isTypeScript) ? source : undefined;
   }
-  const project = isInstalled(parent) || isBuiltin(specifier) ? undefined : projectOf(dirname(parent));
+  const project = isInstalled(parent) || isBuiltin(specifier) ? undefined : projectOf(parent);
   const source = project && aliasesOf(project, specifier).map(sourceAt).find((file) => file && !file.endsWith('.d.ts'));
   if (!source || !project.outDir || isTypeScript(parent) || !parent.startsWith(`${project.outDir}/`)) return source;
   return outputIn(project.outDir, source) ?? source;
@@ -54,11 +61,12 @@ export const nodeResolver = memoize((parent) => createRequire(parent).resolve);
 const byRequire = (/** @type {string} */ specifier, /** @type {string} */ parent) => nodeResolver(parent)(specifier);
 
 function byImport(/** @type {string} */ specifier, /** @type {string} */ parent) {
-  const url = import.meta.resolve(specifier, pathToFileURL(parent).href);
+  const url = import.meta.resolve(specifier, urlOf(parent));
   if (!url.startsWith('file:')) return url;
+  const { search, hash } = new URL(url);
   const path = fileURLToPath(url);
   const found = isFile(path) ? path : byProject(path, parent);
-  if (found) return found;
+  if (found) return search || hash ? pathToFileURL(found).href + search + hash : found;
   throw Object.assign(new Error(`Cannot find module '${path}' imported from ${parent}`), { code: 'ERR_MODULE_NOT_FOUND' });
 }
 

@@ -5,6 +5,7 @@ import { dirname, extname, join } from 'node:path';
 import vm from 'node:vm';
 import { withRealFiles } from './disk.mjs';
 import { memoize } from './memoize.mjs';
+import { isData } from './resolution.mjs';
 import { refusal } from './stacks.mjs';
 import * as tsconfig from './tsconfig.mjs';
 import { compile, isTypeScript, outputOf } from './typescript.mjs';
@@ -24,10 +25,21 @@ function compiled(/** @type {string} */ file) {
 
 /** @type {Map<string, string>} */
 const texts = new Map();
-export const read = memoize(
+const readFile = memoize(
   (file) => readFileSync(isTypeScript(file) ? compiled(file) : file, 'utf8').replace(/^\uFEFF/, ''),
   texts,
 );
+
+/** The ES module that a data: URL stands for. */
+function readData(/** @type {string} */ url) {
+  const [, type = '', parameters = '', body = ''] = /^([^;,]*)([^,]*),(.*)/s.exec(new URL(url).pathname) ?? [];
+  const text = Buffer.from(decodeURIComponent(body), parameters.endsWith(';base64') ? 'base64' : 'utf8').toString();
+  if (/^(text|application)\/javascript$/i.test(type)) return text;
+  if (type === 'application/json') return `export default JSON.parse(${JSON.stringify(text)})`;
+  throw Object.assign(new RangeError(`Unknown module format: ${type} for URL ${url}`), { code: 'ERR_UNKNOWN_MODULE_FORMAT' });
+}
+
+export const read = (/** @type {string} */ file) => (isData(file) ? readData(file) : readFile(file));
 
 export const filesRead = () => [...texts.keys(), ...tsconfig.files];
 
@@ -39,6 +51,7 @@ const packageType = memoize((directory) => {
 });
 
 export const isESModule = memoize((file) => {
+  if (isData(file)) return true;
   if (!isTypeScript(file)) {
     if (extname(file) !== '.js') return extname(file) === '.mjs';
     const type = packageType(dirname(file));

@@ -38,20 +38,33 @@ function compilerFor(/** @type {string} */ file) {
   }
   const { version, bin } = JSON.parse(fs.readFileSync(manifest, 'utf8'));
   const [major, minor] = version.split('.').map(Number);
-  return { program: join(dirname(manifest), bin.tsc ?? Object.values(bin)[0]), hasNoCheck: major * 100 + minor >= 506 };
+  return { program: join(dirname(manifest), bin.tsc ?? Object.values(bin)[0]), major, hasNoCheck: major * 100 + minor >= 506 };
+}
+
+/**
+ * Chooses a target that Node runs correctly. It does not run the decorators of ESNext. In ES5, a subclass of Error
+ * loses its class and a loop over a Set does nothing; projects with that target leave the output to another tool.
+ * @param {import('./tsconfig.mjs').Project} project
+ * @param {number} major the release of TypeScript
+ */
+function targetOf({ target, module }, major) {
+  const implied = major >= 6 || module?.startsWith('node') ? 'esnext' : 'es5';
+  if ((target ?? implied) === 'esnext') return { target: 'es2022' };
+  // ES2021 is the last in which class fields are assigned, as in ES5. The default of module depends on the target.
+  return /^es[35]$/.test(target ?? implied) ? { target: 'es2021', module: module ?? 'commonjs' } : {};
 }
 
 /**
  * Makes a configuration that compiles a file and its imports as the project does, without checking their types.
  * @param {string} file
  * @param {string} outDir
+ * @param {number} major the release of TypeScript
  */
-function configure(file, outDir) {
-  const project = projectOf(dirname(file));
+function configure(file, outDir, major) {
+  const project = projectOf(file);
   const compilerOptions = {
-    ...(project ? { paths: project.paths } : WITHOUT_PROJECT),
-    ...(/^esnext$/i.test(`${project?.target}`) && { target: 'es2022' }), // Node does not run decorators
-    ...(project?.jsx === 'preserve' && { jsx: 'react-jsx' }),
+    ...(project ? { paths: project.paths, ...targetOf(project, major) } : WITHOUT_PROJECT),
+    ...(['preserve', 'react-native'].includes(`${project?.jsx}`) && { jsx: 'react-jsx' }),
     ...Object.fromEntries(UNSET.map((name) => [name, null])),
     outDir,
     rootDir: '/',
@@ -62,13 +75,22 @@ function configure(file, outDir) {
   return { extends: project?.file, compilerOptions, files: [file], include: [] };
 }
 
+/**
+ * @param {import('./tsconfig.mjs').Project | undefined} project
+ * @param {string} output the path of the source, with the extension of its output
+ */
+function hasSourceIn(project, output) {
+  const source = ['.$1ts', '.tsx'].map((extension) => output.replace(/\.([cm]?)js$/, extension)).find((path) => fs.existsSync(path));
+  return source !== undefined && projectOf(source) === project;
+}
+
 /** Fills the cache for a file and for what it imports from its own project, unless that has been done. */
 export function compile(/** @type {string} */ file) {
   if (fs.existsSync(outputOf(file))) return;
-  const { program, hasNoCheck } = compilerFor(file);
+  const { program, major, hasNoCheck } = compilerFor(file);
   const work = fs.mkdtempSync(`${CACHE}-`);
   const outDir = join(work, 'out');
-  fs.writeFileSync(join(work, 'tsconfig.json'), JSON.stringify(configure(file, outDir)));
+  fs.writeFileSync(join(work, 'tsconfig.json'), JSON.stringify(configure(file, outDir, major)));
   const args = [program, '--project', work, '--pretty', 'false', ...(hasNoCheck ? ['--noCheck'] : [])];
   const run = spawnSync(process.execPath, args, { cwd: '/', env: ENVIRONMENT, encoding: 'utf8', maxBuffer: 1 << 26 });
   const [, source, line, message] = SYNTAX_ERROR.exec(run.stdout) ?? [];
@@ -78,7 +100,7 @@ export function compile(/** @type {string} */ file) {
     throw new ProjectError(`tsc wrote nothing for ${file}: ${/\w*error.*/i.exec(output)?.[0] ?? 'it has only declarations'}`);
   }
   for (const name of fs.readdirSync(outDir, { recursive: true, encoding: 'utf8' })) {
-    if (!fs.statSync(join(outDir, name)).isFile() || projectOf(dirname(`/${name}`)) !== projectOf(dirname(file))) continue;
+    if (!fs.statSync(join(outDir, name)).isFile() || !hasSourceIn(projectOf(file), `/${name}`)) continue;
     fs.mkdirSync(dirname(join(CACHE, name)), { recursive: true });
     fs.renameSync(join(outDir, name), join(CACHE, name)); // so another guest never reads half a file
   }
