@@ -9,7 +9,9 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -50,12 +52,24 @@ func play(l *testedLock, setup runner.Setup, trace sim.TraceMode) (*result, erro
 	if res.choice, res.violated = outcome.Defect(nil); res.violated {
 		res.defect = res.choice.Defect.Name
 		res.blames, err = functionOf(res.choice.Defect.Source)
+		err = errors.Join(err, checkEntry(res.choice.Defect))
 	} else if i := slices.IndexFunc(outcome.Verdicts, func(v checker.Verdict) bool { return v.GaveUp }); i >= 0 {
 		return nil, fmt.Errorf("no verdict: %v", outcome.Verdicts[i])
 	} else if len(outcome.Leaks) > 0 {
 		res.defect = cause.OfCrash(cause.Leak).Name
 	}
 	return res, err
+}
+
+// checkEntry expects a defect to have a signature, with which its entry is valid and accepts it.
+func checkEntry(d cause.Defect) error {
+	entry := impl.KnownDefect{
+		Name: d.Name, Signatures: accepted.Add("", d.Signature), Needs: accepted.NeedsNoFault, Reason: "later",
+	}
+	if !accepted.Covers(entry, d) {
+		return fmt.Errorf("%+v does not accept the signature %q", entry, d.Signature)
+	}
+	return accepted.Check(entry, scenarios.Warnings())
 }
 
 func (res *result) event(matches func(history.Event) bool) (history.Event, bool) {
