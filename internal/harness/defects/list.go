@@ -111,7 +111,8 @@ func Accepted(all []decide.Defect) (lines []string) {
 // Vague warns of each entry that accepts whatever has no more specific name.
 func Vague(all []decide.Defect) (lines []string) {
 	for _, d := range all {
-		if k := d.Listed; d.Status != decide.New && k.Signatures == "" && !cause.HasCause(k.Name) {
+		k := d.Listed
+		if d.Status != decide.New && (k.Signatures == "" || k.Signatures == cause.Unattributed) && !cause.HasCause(k.Name) {
 			lines = append(lines, visible.Line(fmt.Sprintf("warning: %s accepts %s, a general name that may hide other bugs",
 				d.Row.Implementation, k.Name)))
 		}
