@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/examples/internal/forms"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -63,12 +64,13 @@ var reachRows = []row{
 	},
 }
 
-// reachSample has a correct design of each kind whose cases are hard to reach, with the number of cases that it can have.
+// reachSample has a correct design of each kind whose cases are hard to reach, and how many it must keep.
 var reachSample = map[*design]int{
-	watchedNode: 257, form("hash"): 141, form("redlock3"): 140, orderHandler: 231, stopJob: 92, electLoop: 138,
+	watchedNode: 342, form("hash-renewing"): 159, form("redlock-replicated"): 140,
+	orderHandler: 418, stopJob: 92, electLoop: 138,
 }
 
-// TestCasesAreReached runs the enumerated cases of the sample. With -find it runs those of every correct Go design, of
+// TestCasesAreReached runs the enumerated cases of the sample. With -find it runs those of every form, job and loop, of
 // which 99 in 100 must be reached.
 func TestCasesAreReached(t *testing.T) {
 	var planned, reached atomic.Int64
@@ -84,7 +86,9 @@ func TestCasesAreReached(t *testing.T) {
 	isFirst := func(r row) bool {
 		first := !seen[r.design.name]
 		seen[r.design.name] = true
-		return first && r.inWorker() && (*findFlag || least[r.design.name] > 0)
+		isExample := r.design.function != nil || slices.ContainsFunc(slices.Concat(forms.Forms, forms.Kinds),
+			func(f forms.Form) bool { return f.Name == r.design.name })
+		return first && (*findFlag && isExample || least[r.design.name] > 0)
 	}
 	forSomeRows(t, isFirst, func(t *testing.T, r row, w *worker) {
 		cases := runSteps(t, w.lock(t, r, "")).Cases

@@ -52,11 +52,21 @@ func (l *watchedQueue) lock(ctx context.Context) error {
 		if won, err := l.attempt(ctx); won {
 			return nil
 		} else if err != nil {
-			sleepUnlessDone(ctx, retryInterval)
+			l.catchUp(ctx)
 		}
 	}
 	go l.leave(l.token)
 	return ctx.Err()
+}
+
+// catchUp waits until the server knows what has become of a failed request. It may be another one of an ensemble.
+func (l *watchedQueue) catchUp(ctx context.Context) bool {
+	for sleepUnlessDone(ctx, retryInterval) {
+		if _, err := l.conn.Sync(l.dir); err == nil {
+			return true
+		}
+	}
+	return false
 }
 
 // attempt joins the queue, waits for the predecessor, or wins.
@@ -131,7 +141,8 @@ func (l *watchedQueue) unlock(context.Context) error {
 
 // leave tries until the token's node is gone, since it would stay for as long as the session.
 func (l *watchedQueue) leave(token string) {
-	for trying := true; trying; trying = sleepUnlessDone(l.running, retryInterval) {
+	_, unsure := l.conn.Sync(l.dir)
+	for trying := unsure == nil || l.catchUp(l.running); trying; trying = l.catchUp(l.running) {
 		nodes, own, err := l.queue(token)
 		if err == nil && own >= 0 {
 			err = l.conn.Delete(l.dir+"/"+nodes[own], -1)

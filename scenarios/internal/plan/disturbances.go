@@ -29,7 +29,8 @@ func (d *disturbance) meets(e *Enumeration, c StepCase) bool {
 // Stop is the disturbance that cancels a call or stops a loop.
 const Stop = "stop"
 
-const expireSession = "expire session of"
+// These begin the faults by which a server ends a lease.
+const expireSession, evictKeys = "expire session of", "evict * on server"
 
 const anyAction = RequestStep | StoreStep | WorkStep
 
@@ -171,7 +172,7 @@ func holderChanges(s *script, at *Step) {
 
 func loseLease(s *script, at *Step) {
 	if s.lock.onRedis() {
-		s.inject("evict * on server %s", at.after())
+		s.inject("%s %s", evictKeys, at.after())
 	} else {
 		s.inject("%s %s %s", expireSession, Actor, at.after())
 	}

@@ -147,7 +147,7 @@ func (s *script) callAgain(at *Step, work time.Duration) {
 func (s *script) outlastsLoss(c StepCase) bool {
 	mustNotice := s.lock.Renewed || s.lock.Job.Stops
 	return s.Version > 0 && mustNotice && s.long > s.lease && c.disturbance.costsLease &&
-		c.Step.Phase != AfterWork && c.Step.Returned == 0
+		(c.Step.Phase == BeforeWork && c.Step.Returned == 0 || s.isWorking(c.Step))
 }
 
 func (s *script) disturb(c StepCase) {
@@ -226,15 +226,22 @@ func (s *script) write(d *draft, pass uint64) error {
 		d.Latency.Min /= 4
 	}
 	if s.Version > 0 {
-		return d.inject("step", expiriesLast(s.faults))
+		return d.inject("step", lossesLast(s.faults))
 	}
 	return d.inject("step", s.faults)
 }
 
-// expiriesLast orders faults. The watch events of an expired session hide the triggering request from the faults that
-// follow in the plan. The injector stays so, because saved failures on ZooKeeper would replay differently otherwise.
-func expiriesLast(faults []string) []string {
-	expires := func(fault string) bool { return strings.Contains(fault, expireSession) }
-	others := slices.DeleteFunc(slices.Clone(faults), expires)
-	return append(others, slices.DeleteFunc(slices.Clone(faults), func(f string) bool { return !expires(f) })...)
+// lossesLast orders faults. The end of a session or a key can send watch events or writes to a replica, and these hide
+// the triggering request from the faults that follow in the plan. The injector stays so, because saved failures would
+// replay differently otherwise.
+func lossesLast(faults []string) []string {
+	var others, losses []string
+	for _, fault := range faults {
+		if strings.Contains(fault, expireSession) || strings.Contains(fault, evictKeys) {
+			losses = append(losses, fault)
+		} else {
+			others = append(others, fault)
+		}
+	}
+	return append(others, losses...)
 }
