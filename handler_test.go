@@ -84,9 +84,12 @@ func TestInvariantCannotRepairItsFailure(t *testing.T) {
 		}
 		return nil
 	}
-	cut, err := faults.Parse("cut c1>redis for 1ms silent at 1ms")
-	if err != nil {
-		t.Fatal(err)
+	cutOff := func(machine string) faults.Plan {
+		cut, err := faults.Parse("cut " + machine + ">redis for 1ms silent at 500ms")
+		if err != nil {
+			t.Fatal(err)
+		}
+		return faults.Plan{cut}
 	}
 	for place, job := range map[string]picklock.Job{"store": inStore, "server": onServer} {
 		for _, c := range []struct {
@@ -96,7 +99,8 @@ func TestInvariantCannotRepairItsFailure(t *testing.T) {
 		}{
 			{"run 1ms, repeat 1", nil, checker.Holds},
 			{"run 1ms, repeat 5", nil, checker.Violated},
-			{"run 1ms, repeat 5", faults.Plan{cut}, checker.Unknown},
+			{"run 1ms, repeat 5", cutOff("c2"), checker.Unknown}, // the last machine evaluates first
+			{"run 1ms, repeat 5", cutOff("c1"), checker.Violated},
 		} {
 			setup := setupOf(t, job, c.program)
 			setup.Plan, setup.Scenario.Heal = c.plan, time.Second

@@ -69,7 +69,7 @@ func (r *run) evaluate() (by *client, failure error) {
 				}
 			case !changed:
 				return c, nil
-			case r.disturbed() && !r.spared(c): // the failure may have been a broken connection
+			case r.exposed.has(by): // the failure may have been a broken connection
 				return nil, nil
 			default:
 				return by, failure
@@ -77,15 +77,6 @@ func (r *run) evaluate() (by *client, failure error) {
 		}
 	}
 	return by, failure
-}
-
-// spared reports whether all faults were injected into other client machines.
-func (r *run) spared(c *client) bool {
-	return !slices.ContainsFunc(r.recorder.history.Events, func(e history.Event) bool {
-		return e.Fault != nil && !slices.ContainsFunc(r.clients, func(other *client) bool {
-			return other.node != c.node && other.node.Name() == e.Node
-		})
-	})
 }
 
 // dataWrites counts the writes to the store, and those of a machine to keys that are not known as its lock.
