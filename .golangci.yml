@@ -177,6 +177,8 @@ linters:
         - pattern: ^rand\.((Exp|Float|Int|Norm|Uint)\w*|N|Perm|Prime|Read|Seed|Shuffle|Text)$
           pkg: ^(crypto/rand|math/rand(/v2)?)$
           msg: it differs from run to run; draw from a keyed stream
+        - pattern: ^history\.(Event\.Fault|FaultApplied|LeaseClock)$
+          msg: rules read the impacts of faults, which package impact derives once
         - pattern: ^maphash\.MakeSeed$
           msg: it differs from run to run; use a hash without a seed
         - pattern: ^sync\.(Mutex|RWMutex|Cond|NewCond|Locker)$
@@ -205,6 +207,7 @@ linters:
       - {path: '_test\.go$', linters: [forbidigo, funlen]}
       - {path-except: ^(sim|impl|checker|faults|scenarios|reports)/, linters: [forbidigo]}
       - {path-except: ^impl/, linters: [forbidigo], text: held across}
+      - {path-except: '^checker/[^/]+\.go$', linters: [forbidigo], text: rules read the impacts}
       - {source: // never held across, linters: [forbidigo], text: held across}
       # A world lives in the bubble of a test; go-zookeeper takes GUIDs from crypto/rand, which a run seeds; workers are
       # processes.

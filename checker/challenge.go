@@ -33,7 +33,7 @@ func (tl *Timeline) Challenged(p Property) bool {
 	return challenge == nil || challenge(tl)
 }
 
-func (tl *Timeline) hasFault() bool { return len(tl.faults) > 0 }
+func (tl *Timeline) hasFault() bool { return len(tl.impacts) > 0 }
 
 func (tl *Timeline) callsOverlap() bool {
 	calls := tl.index.Calls()
@@ -81,7 +81,7 @@ func (tl *Timeline) calledAfterReleaseWasDue() bool {
 // owedWorkAfterFault reports whether the history goes on after a fault until the job has to work again.
 func (tl *Timeline) owedWorkAfterFault() bool {
 	return tl.hasFault() && tl.explainsSkips() &&
-		tl.timeAt(len(tl.Events))-tl.timeAt(tl.faults[0]) >= tl.Header.Job.Every/markerPart
+		tl.timeAt(len(tl.Events))-tl.impacts[0].From >= tl.Header.Job.Every/markerPart
 }
 
 // releaseDue is how long after a call's return its lock may still refuse.

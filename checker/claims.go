@@ -83,7 +83,7 @@ func (tl *Timeline) findClaims() {
 	written := map[int64]writes{} // by call
 	for i := range tl.Events {
 		e := &tl.Events[i]
-		if e.F == history.Request && !e.Aside && len(tl.jumps) > 0 {
+		if e.F == history.Request && !e.Aside && len(tl.earlyEnds) > 0 {
 			// Those of Redis are on record because they changed something, of ZooKeeper all are: there a node is the place.
 			if e.Call != 0 && (e.Command == commandCreate || e.Command == strings.ToUpper(e.Command)) {
 				first := written[e.Call].first
@@ -131,7 +131,6 @@ func (tl *Timeline) findClaims() {
 		}
 	}
 	tl.endClaims()
-	tl.findFreezes()
 	for _, log := range tl.locks {
 		tl.protect(log)
 	}
@@ -321,8 +320,8 @@ func (tl *Timeline) leaseBegan(o *operation, deadline time.Duration, written wri
 		return began // the lease is older than the call, such as that of a session
 	}
 	if written.ends != 0 && written.ends < deadline { // an absolute expiry can have been computed before a clock step
-		for _, e := range tl.jumps {
-			if e.Time >= began && e.Fault != nil && e.Fault.Kind == history.FaultClockStep {
+		for _, e := range tl.earlyEnds {
+			if e.Time >= began && e.Kind == history.FaultClockStep {
 				return min(since, e.Time)
 			}
 		}
@@ -355,7 +354,7 @@ func (tl *Timeline) acquired(c, id int, now instant, written writes) {
 		tl.locks[o.lock].holds[h.claim].last = id
 		if !inner || e.Deadline != 0 && e.Deadline != h.deadline { // the same deadline promises nothing new
 			// Histories without typed faults do not say which deadlines were assumed.
-			uninformed := e.Assumed || len(tl.jumps) > 0 && tl.jumps[0].Fault == nil
+			uninformed := e.Assumed || len(tl.earlyEnds) > 0 && tl.earlyEnds[0].Untyped
 			tl.promised(h, promise{now, tl.leaseBegan(o, e.Deadline, written), e.Deadline, uninformed})
 		}
 	}
@@ -425,7 +424,7 @@ func (tl *Timeline) releaseReturned(c, id int, now instant) {
 // promised gives an open hold its next deadline.
 func (tl *Timeline) promised(h *hold, p promise) {
 	h.deadline = p.deadline
-	if log := tl.locks[h.lock]; len(tl.jumps) > 0 {
+	if log := tl.locks[h.lock]; len(tl.earlyEnds) > 0 {
 		if log.promises == nil {
 			log.promises = make(map[int32][]promise)
 		}

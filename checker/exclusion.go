@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -29,8 +28,8 @@ func (tl *Timeline) judgeExclusion(_ Options, f *findings) Verdict {
 		v = tl.excluded()
 		if v.Exempted = len(tl.exempted); v.Exempted > 0 {
 			v.Limit = tl.exempted[0].Text
-		} else if len(tl.jumps) > 0 && v.Result == Holds {
-			v.Limit = tl.rowOf(tl.jumps[0]).Text
+		} else if len(tl.earlyEnds) > 0 && v.Result == Holds {
+			v.Limit = tl.rowOf(tl.earlyEnds[0]).Text
 		}
 	}
 	v.By = decided.By
@@ -208,28 +207,6 @@ func sortViolations(violations []Violation) {
 	})
 }
 
-// The first words of kinds of faults, as far as they explain violations.
-const (
-	faultPause  = "pause"
-	faultClock  = "clock"
-	faultStarve = "starve"
-)
-
-// faultBetween reports whether a fault of a kind struck a machine between two positions; "" is any machine.
-func (tl *Timeline) faultBetween(kind, node string, from, to int) bool {
-	for _, i := range tl.faults[firstAfter(tl.faults, from-1):firstAfter(tl.faults, to-1)] {
-		e := &tl.Events[i]
-		text := e.Command // all that older histories have
-		if e.Fault != nil {
-			text = string(e.Fault.Kind)
-		}
-		if word, _, _ := strings.Cut(text, " "); word == kind && (node == "" || e.Node == node) {
-			return true
-		}
-	}
-	return false
-}
-
 // causeOfLoss says why the hold of a claim was over, or counted as over, at a position at which its client still relied
 // on it: its clock or that of a server was wrong, it stood still, the server ended the hold before its time, or none of
 // these, and then the lock itself is to blame. It is empty where the history does not tell.
@@ -258,11 +235,10 @@ func (tl *Timeline) causeOfLoss(log *lockLog, c *claim, at int) Cause {
 
 // faultOf says which fault explains that a client relied on a claim for too long.
 func (tl *Timeline) faultOf(c *claim, at int) Cause {
-	o := &tl.operations[c.acquire]
-	if tl.faultBetween(faultPause, tl.clients[c.client].node, o.call, at) {
+	if tl.injectedSinceAcquire(history.FaultPause, c, at) {
 		return CausePause
 	}
-	if tl.faultBetween(faultClock, "", 0, at) {
+	if tl.clockFaultBefore(at) {
 		return CauseSkew
 	}
 	return ""

@@ -215,10 +215,10 @@ func (tl *Timeline) unaware(r *reliance, l loss) (windows []window) {
 		if next := slices.IndexFunc(l.later, func(p promise) bool { return !p.uninformed }); next >= 0 {
 			w.to = l.later[next].at
 		}
-	case r.learns == neverTold || l.row.manner == cutsShort && l.jump.Fault == nil: // older histories have no freezes
+	case r.learns == neverTold || l.row.manner == cutsShort && l.end.Untyped: // older histories have no freezes
 	case l.row.manner == cutsShort:
 		// No renewal succeeds any more, so the lease that the lock counts on is its last.
-		w.to = tl.through(tl.afterRunning(r.client, l.jump.Time, r.lease+clockMargin(r.lease)))
+		w.to = tl.through(tl.afterRunning(r.client, l.end.Time, r.lease+clockMargin(r.lease)))
 	default:
 		// The signal was due before the rival came. A freeze postpones it, and the timers that were about to be set.
 		for _, rival := range r.contests {

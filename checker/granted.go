@@ -131,21 +131,6 @@ func (tl *Timeline) unanswered(o *operation) bool {
 	return traffic != nil && (traffic.Unanswered || traffic.Disturbed && slices.ContainsFunc(tl.index.Calls(), beside))
 }
 
-// affected reports whether a fault can have changed the course of a call.
-func (tl *Timeline) affected(o *operation) bool {
-	return o.ret == none || tl.firstFaultAt(o.client) < o.ret
-}
-
-// firstFaultAt is the position of the first fault that reached a client, forever if none did.
-func (tl *Timeline) firstFaultAt(c int) int {
-	for _, i := range tl.faults {
-		if tl.reaches(&tl.Events[i], tl.clients[c].node) {
-			return i
-		}
-	}
-	return forever
-}
-
 // withoutGrant finds the acquires that succeeded without a grant. It is no fault if the lock says at once that the
 // hold is over, but a deadline that was only assumed does not tell the application so.
 func (tl *Timeline) withoutGrant(log *lockLog, f *findings) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/internal/impact"
 	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
@@ -131,23 +132,20 @@ func (tl *Timeline) cutShort(c *keys.Call) bool {
 	if !c.Returned {
 		return true
 	}
-	return tl.Events[c.End].Error != "" && tl.disturbed(c) || tl.during(c, func(e *history.Event) bool {
-		return e.Fault != nil && (e.Fault.Kind == history.FaultCancelCaller || e.Fault.Kind == history.FaultCancelCall)
-	})
+	return tl.Events[c.End].Error != "" && tl.disturbed(c) ||
+		tl.impacts.Between(c.Begin, c.End).Has(func(i impact.Impact) bool {
+			return i.Effect == impact.Cancels && i.Machine == c.Node
+		})
 }
 
 func (tl *Timeline) disturbed(c *keys.Call) bool {
-	return tl.firstFaultAt(tl.caller(c)) < c.End &&
+	return len(tl.impactsOn(tl.caller(c)).Before(c.End)) > 0 &&
 		tl.during(c, func(e *history.Event) bool { return e.Traffic != nil && e.Traffic.Disturbed })
 }
 
 // dataHit reports whether the server keeps data, and a request of the call failed or the server can have lost keys.
 func (tl *Timeline) dataHit(c *keys.Call) bool {
-	lost := slices.ContainsFunc(tl.Events, func(e history.Event) bool {
-		// A write to a connection that the server has reset fails without a request.
-		reset := e.Fault != nil && e.Fault.Kind == history.FaultDown && e.Time <= tl.timeAt(min(c.End, len(tl.Events)-1))
-		return e.F == history.LeaseClock || reset
-	})
-	return (lost || tl.disturbed(c)) &&
+	reset := tl.impacts.Until(tl.timeAt(c.End)).Has(func(i impact.Impact) bool { return i.ResetsConnections })
+	return (tl.keysLost || reset || tl.disturbed(c)) &&
 		slices.ContainsFunc(tl.Events, func(e history.Event) bool { return tl.writesServerData(&e) })
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/internal/impact"
 	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
@@ -115,13 +115,12 @@ func (tl *Timeline) keptOut(c *keys.Call, until time.Duration, next, calm int) b
 
 // firstObstruction is the position of the first fault, other than a cancellation during the work.
 func (tl *Timeline) firstObstruction() int {
-	for _, i := range tl.faults {
-		e := &tl.Events[i]
-		cancels := e.Fault != nil && (e.Fault.Kind == history.FaultCancelCaller || e.Fault.Kind == history.FaultCancelCall)
-		if !cancels || !slices.ContainsFunc(tl.works(), func(w claim) bool {
-			return tl.clients[w.client].node == e.Node && w.start.position < i && tl.instantOf(i).before(w.end)
+	for _, i := range tl.impacts {
+		if i.Effect != impact.Cancels || !slices.ContainsFunc(tl.works(), func(w claim) bool {
+			return tl.clients[w.client].node == i.Machine && w.start.position < i.Position &&
+				tl.instantOf(i.Position).before(w.end)
 		}) {
-			return i
+			return i.Position
 		}
 	}
 	return len(tl.Events)

@@ -14,7 +14,7 @@ func (tl *Timeline) judgeForeignWrites(_ Options, f *findings) Verdict {
 	}
 	judged := false
 	for _, v := range tl.index.All() {
-		if len(tl.jumps) > 0 && v.Request.Time >= tl.jumps[0].Time {
+		if len(tl.earlyEnds) > 0 && v.Request.Time >= tl.earlyEnds[0].Time {
 			break // a server may have lost a key, or kept a former one, without a request
 		}
 		if !afterWorkBegan(v) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/internal/impact"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
@@ -116,6 +117,6 @@ func (tl *Timeline) firstUnexcused(log *lockLog, old, next reign) (at time.Durat
 
 // untypedFault excuses a leader in a history that does not say how long its faults lasted.
 func (tl *Timeline) untypedFault(c *claim, at int) bool {
-	return len(tl.faults) > 0 && tl.Events[tl.faults[0]].Fault == nil && (tl.faultOf(c, at) != "" ||
-		tl.faultBetween(faultStarve, tl.clients[c.client].node, tl.operations[c.acquire].call, at))
+	return len(tl.impacts) > 0 && tl.impacts[0].Effect == impact.Unknown &&
+		(tl.faultOf(c, at) != "" || tl.injectedSinceAcquire(history.FaultStarveTimers, c, at))
 }

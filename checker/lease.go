@@ -84,7 +84,7 @@ func (tl *Timeline) refusedAt(fact int) bool {
 
 // clockFault is skew if a clock was tampered with before a position, and early expiry otherwise.
 func (tl *Timeline) clockFault(at int) Cause {
-	if tl.faultBetween(faultClock, "", 0, at) {
+	if tl.clockFaultBefore(at) {
 		return CauseSkew
 	}
 	return CauseEarly

@@ -68,9 +68,9 @@ func (tl *Timeline) judgeTurns(_ Options, f *findings) Verdict {
 // excuseOfTurns is the limitation of a server that ended a lease early, if the former leader cannot have noticed yet.
 func (tl *Timeline) excuseOfTurns(first, last leaderChange) string {
 	lease := tl.Header.Lease + clockMargin(tl.Header.Lease)
-	for _, e := range tl.jumps {
+	for _, e := range tl.earlyEnds {
 		for _, d := range []duty{last.from, last.to} {
-			if e.Time <= first.to.time && tl.concerns(e, d.client) &&
+			if e.Time <= first.to.time && e.Reaches(tl.clients[d.client].node) &&
 				min(last.from.time, last.to.time) <= tl.afterRunning(d.client, e.Time, lease) {
 				return tl.rowOf(e).Text
 			}
@@ -81,11 +81,8 @@ func (tl *Timeline) excuseOfTurns(first, last leaderChange) string {
 
 // judgeChanges finds a change of the leader before the first fault, or once the loops have had their time to recover.
 func (tl *Timeline) judgeChanges(options Options, f *findings) Verdict {
-	calm, settled := len(tl.Events), time.Duration(forever)
-	if len(tl.faults) > 0 {
-		calm = tl.faults[0]
-	}
-	if tl.healed != none && options.LivenessBound > 0 && (len(tl.faults) == 0 || tl.faults[len(tl.faults)-1] < tl.healed) {
+	calm, settled := tl.firstFault(), time.Duration(forever)
+	if tl.healed != none && options.LivenessBound > 0 && len(tl.impacts.Before(tl.healed)) == len(tl.impacts) {
 		settled = tl.Events[tl.healed].Time + options.LivenessBound + tl.Header.Lease
 	}
 	duties, steady := tl.duties(), 0

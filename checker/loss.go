@@ -2,10 +2,13 @@ package checker
 
 import (
 	"cmp"
+	"iter"
+	"math"
 	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/internal/impact"
 )
 
 // loss says that a fault has cost a holder its lease.
@@ -13,7 +16,7 @@ type loss struct {
 	at  time.Duration // the earliest time at which the lease can have ended
 	row *exemption
 	// Of a lease that the server ended early: that event, and the deadlines after the one that it broke.
-	jump  *history.Event
+	end   *impact.EarlyEnd
 	later []promise
 	// minor says that the hold could do without that server. Calls may fail for such a loss, but no rival gets in.
 	minor bool
@@ -26,53 +29,52 @@ func (tl *Timeline) losses(r *reliance) []loss {
 		return tl.brokenPromises(r)
 	}
 	leases := tl.leasesOf(r)
-	return append(tl.earlyEnds(r, leases), tl.lapses(r, leases)...)
+	return append(tl.shortenedLeases(r, leases), tl.lapses(r, leases)...)
 }
 
-// rowOf finds the row that excuses a LeaseClock event; nil if the lock has to survive it. Histories without typed
-// faults only tell a failover apart.
-func (tl *Timeline) rowOf(e *history.Event) *exemption {
-	switch {
-	case e.Fault != nil:
-		return tl.rowFor(cutsShort, e.Fault.Kind)
-	case e.Command == history.CommandRestart:
-		return tl.rowFor(cutsShort, history.FaultFailOver)
+// rowOf finds the row that excuses an early end; nil if the lock has to survive it.
+func (tl *Timeline) rowOf(e *impact.EarlyEnd) *exemption { return tl.rowFor(cutsShort, e.Kind) }
+
+// earlyEndsFor yields the early ends of a client's leases between two times. For none, they are those of all leases.
+func (tl *Timeline) earlyEndsFor(c int, from, to time.Duration) iter.Seq[*impact.EarlyEnd] {
+	return func(yield func(*impact.EarlyEnd) bool) {
+		for _, e := range tl.earlyEnds {
+			reaches := e.ReachesAll() || c != none && e.Reaches(tl.clients[c].node)
+			if reaches && from <= e.Time && e.Time <= to && !yield(e) {
+				return
+			}
+		}
 	}
-	return tl.rowFor(cutsShort, history.FaultRemove)
-}
-
-// concerns reports whether a LeaseClock event shortens the leases of a client.
-func (tl *Timeline) concerns(jump *history.Event, c int) bool {
-	return !jump.Aside && (tl.byNode[jump.Node] == nil || c != none && tl.clients[c].node == jump.Node)
 }
 
 // jumped is by how much servers shortened the leases of a client between two times.
 func (tl *Timeline) jumped(c int, from, to time.Duration) (by time.Duration) {
-	for _, e := range tl.jumps {
-		if from <= e.Time && e.Time <= to && tl.concerns(e, c) {
-			by += e.Wait
-		}
+	for e := range tl.earlyEndsFor(c, from, to) {
+		by += e.By
 	}
 	return by
 }
 
 // rolledBack reports whether a client's server can have gone back to an earlier state between two times. Only then can
-// it still know of a hold that a rival has interrupted. Histories without typed faults do not say.
+// it still know of a hold that a rival has interrupted.
 func (tl *Timeline) rolledBack(c int, from, to time.Duration) bool {
-	return slices.ContainsFunc(tl.jumps, func(e *history.Event) bool {
-		return from <= e.Time && e.Time <= to && tl.concerns(e, c) && (e.Fault == nil || e.Command == history.CommandRestart)
-	})
+	for e := range tl.earlyEndsFor(c, from, to) {
+		if e.RollsBack {
+			return true
+		}
+	}
+	return false
 }
 
 // brokenPromises finds the deadlines that a server did not keep, unless a renewal came in time.
 func (tl *Timeline) brokenPromises(r *reliance) (losses []loss) {
-	for _, e := range tl.jumps {
+	for e := range tl.earlyEndsFor(r.client, math.MinInt64, r.end.time) {
 		for k, p := range r.promises {
-			if e.Time < p.began || e.Time > r.end.time || !tl.concerns(e, r.client) {
+			if e.Time < p.began {
 				continue
 			}
 			at := max(e.Time, p.at.time, p.deadline-tl.jumped(r.client, p.began, e.Time))
-			l := loss{at: at, row: tl.rowOf(e), jump: e, later: r.promises[k+1:]}
+			l := loss{at: at, row: tl.rowOf(e), end: e, later: r.promises[k+1:]}
 			if len(l.later) == 0 || l.at <= l.later[0].at.time {
 				losses = append(losses, l)
 			}
@@ -81,8 +83,8 @@ func (tl *Timeline) brokenPromises(r *reliance) (losses []loss) {
 	return losses
 }
 
-// earlyEnds finds the leases that a server ended early. A step of its clock takes only so much of one.
-func (tl *Timeline) earlyEnds(r *reliance, leases []lease) (losses []loss) {
+// shortenedLeases finds the leases that a server ended early. A step of its clock takes only a part of one.
+func (tl *Timeline) shortenedLeases(r *reliance, leases []lease) (losses []loss) {
 	if len(r.promises) == 0 {
 		return nil
 	}
@@ -92,12 +94,9 @@ func (tl *Timeline) earlyEnds(r *reliance, leases []lease) (losses []loss) {
 			began = min(began, l.set)
 		}
 	}
-	for _, e := range tl.jumps {
-		if e.Time < began || e.Time > r.end.time || !tl.concerns(e, r.client) {
-			continue
-		}
+	for e := range tl.earlyEndsFor(r.client, began, r.end.time) {
 		at := e.Time
-		if e.Fault != nil && e.Fault.Kind == history.FaultClockStep && len(leases) > 0 {
+		if e.Kind == history.FaultClockStep && len(leases) > 0 {
 			at = never.time
 			for _, l := range leases {
 				if end := l.lapse - tl.jumped(r.client, l.set, e.Time); l.set <= e.Time && max(end, e.Time) <= l.end {
@@ -106,7 +105,7 @@ func (tl *Timeline) earlyEnds(r *reliance, leases []lease) (losses []loss) {
 			}
 		}
 		if at != never.time {
-			losses = append(losses, loss{at: max(at, r.start.time), row: tl.rowOf(e), jump: e})
+			losses = append(losses, loss{at: max(at, r.start.time), row: tl.rowOf(e), end: e})
 		}
 	}
 	return losses
@@ -126,7 +125,7 @@ func (tl *Timeline) lapses(r *reliance, leases []lease) (losses []loss) {
 		}
 		longest := slices.MaxFunc(during, func(x, y obstacle) int { return cmp.Compare(x.to-x.from, y.to-y.from) })
 		how := obstructs
-		if isFreeze(longest.kind) {
+		if longest.frozen {
 			how = freezes
 		}
 		if row := tl.rowFor(how, longest.kind); row != nil {

@@ -146,7 +146,7 @@ func (tl *Timeline) refusedReads(log *lockLog, f *findings) {
 // leftRoom reports whether a call inside a claim returned before the first fault, and had the time to succeed in it.
 func (tl *Timeline) leftRoom(c *claim, o *operation, stillHeld bool) bool {
 	call, ample := &tl.Events[o.call], tl.Header.Lease/amplePart
-	if o.ret == none || o.ret > tl.calm() || c.end.time < call.Time || o.timed && call.Wait < ample {
+	if o.ret == none || o.ret > tl.firstFault() || c.end.time < call.Time || o.timed && call.Wait < ample {
 		return false
 	}
 	return c.deadline == 0 && stillHeld || c.deadline-call.Time > max(ample, roundTrips)

@@ -2,50 +2,36 @@ package checker
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/internal/impact"
 )
 
 // obstacle is a time in which a fault kept a lock from running, or from reaching its server.
 type obstacle struct {
 	kind     history.FaultKind
+	frozen   bool
 	from, to time.Duration
 }
 
-func isFreeze(k history.FaultKind) bool {
-	return k == history.FaultPause || k == history.FaultStarveTimers || k == history.FaultReorderTimers ||
-		k == history.FaultStall
-}
-
-// findFreezes gives each client machine the times in which the lock's code, or a part of it, did not run.
-func (tl *Timeline) findFreezes() {
-	for _, i := range tl.faults {
-		e := &tl.Events[i]
-		if m := tl.byNode[e.Node]; m != nil && e.Fault != nil && isFreeze(e.Fault.Kind) {
-			m.freezes = append(m.freezes, obstacle{e.Fault.Kind, e.Time, tl.faultEnd(i)})
+// freezesOf yields the times in which the code of a client, or a part of it, did not run.
+func (tl *Timeline) freezesOf(c int) iter.Seq[obstacle] {
+	return func(yield func(obstacle) bool) {
+		for _, i := range tl.impactsOn(c) {
+			if i.Effect == impact.Freezes && !yield(obstacle{i.Kind, true, i.From, i.To}) {
+				return
+			}
 		}
 	}
-}
-
-// faultEnd is when the typed fault at a position ended. The heal ends all but a stall.
-func (tl *Timeline) faultEnd(i int) time.Duration {
-	e := &tl.Events[i]
-	end := e.Time + e.Fault.For
-	if e.Fault.Kind == history.FaultClockDrift {
-		end = tl.Events[len(tl.Events)-1].Time
-	}
-	if tl.healed > i && e.Fault.Kind != history.FaultStall {
-		return min(end, tl.Events[tl.healed].Time)
-	}
-	return end
 }
 
 // afterRunning is when the lock of a client has had a span of running time since from.
 func (tl *Timeline) afterRunning(c int, from, span time.Duration) time.Duration {
 	end := from + span
-	for _, f := range tl.clients[c].machine.freezes {
+	for f := range tl.freezesOf(c) {
 		if f.from <= end && f.to > from {
 			end, from = end+f.to-max(f.from, from), f.to
 		}
@@ -53,15 +39,9 @@ func (tl *Timeline) afterRunning(c int, from, span time.Duration) time.Duration 
 	return end
 }
 
-// reaches reports whether a fault was injected into a client machine, its links or the servers.
-func (tl *Timeline) reaches(e *history.Event, node string) bool {
-	other := func(machine string) bool { return machine != "" && machine != node && tl.byNode[machine] != nil }
-	return e.Fault == nil || !other(e.Node) && !other(e.Fault.From) && !other(e.Fault.To)
-}
-
 // obstacles lists what was in a holder's way while a lease ran, by its start.
 func (tl *Timeline) obstacles(r *reliance, l lease) []obstacle {
-	all := slices.Clone(tl.clients[r.client].machine.freezes)
+	all := slices.Collect(tl.freezesOf(r.client))
 	if r.learns == neverTold {
 		all = append(all, tl.outages(r, l)...)
 	}
@@ -73,17 +53,13 @@ func (tl *Timeline) obstacles(r *reliance, l lease) []obstacle {
 // outages are the times in which faults kept a holder from its server: while they lasted, and while a request or a
 // reconnection that they had hit was under way.
 func (tl *Timeline) outages(r *reliance, l lease) (all []obstacle) {
-	node, first := tl.clients[r.client].node, never.time
-	for _, i := range tl.faults {
-		e := &tl.Events[i]
-		if e.Time > r.end.time || !tl.reaches(e, node) {
-			continue
-		}
+	first := never.time
+	for _, i := range tl.impactsOn(r.client).Until(r.end.time) {
 		if o, is := tl.outage(i, r); is {
 			all = append(all, o)
 		}
-		if e.Fault == nil || !e.Fault.Kind.SetsClock() {
-			first = min(first, e.Time)
+		if !i.ChangesClock() {
+			first = min(first, i.From)
 		}
 	}
 	for _, a := range tl.earlierFailures(r, l) {
@@ -114,26 +90,22 @@ func (l lease) overtook(a history.Attempt) bool {
 	return a.Ended == 0 && !a.Dial && l.write != none && l.slot.Server == "" && a.Sent < l.sent
 }
 
-// outage is the time for which the fault at a position kept a holder from its server, if it did.
-func (tl *Timeline) outage(i int, r *reliance) (o obstacle, is bool) {
-	e, recorded := &tl.Events[i], tl.Header.Checks != nil && tl.Header.Checks.Traffic
-	o = obstacle{from: e.Time, to: never.time}
-	switch f := e.Fault; {
-	case f == nil:
+// outage is the time for which a fault kept a holder from its server, if it did.
+func (tl *Timeline) outage(i impact.Impact, r *reliance) (o obstacle, is bool) {
+	o = obstacle{from: i.From, to: never.time}
+	switch i.Effect {
+	case impact.Unknown:
 		return o, true
-	case f.Kind.SetsClock() && f.Kind != history.FaultClockDrift, isFreeze(f.Kind) && tl.byNode[e.Node] != nil:
+	case impact.SetsClock, impact.Freezes:
 		return o, false
-	case f.Kind == history.FaultCancelCall, f.Kind == history.FaultCancelCaller:
-		// Renewals may be tied to the context of the acquire.
-		return o, tl.operations[r.acquire].call < i && e.Time <= r.start.time
+	case impact.Cancels: // renewals may be tied to the context of the acquire
+		return o, tl.operations[r.acquire].call < i.Position && i.From <= r.start.time
 	}
-	o.to = tl.faultEnd(i) + e.Fault.By
-	if recorded {
+	if o.to = i.Cleared; tl.Header.Checks != nil && tl.Header.Checks.Traffic {
 		return o, o.to > o.from
 	}
 	// Without the holder's attempts, only a loss that it heard of at once is known to have been over.
-	lost := e.Fault.Kind == history.FaultLoseRequest || e.Fault.Kind == history.FaultLoseReply
-	if (!lost || e.Fault.Silent) && !tl.wroteAgain(tl.clients[r.client].node, o.to, r.end.time) {
+	if !i.Noticed && !tl.wroteAgain(tl.clients[r.client].node, o.to, r.end.time) {
 		o.to = never.time
 	}
 	return o, true

@@ -220,7 +220,7 @@ func (tl *Timeline) placesByChange(log *lockLog, changes map[int]int) (places []
 		o := &tl.operations[id]
 		entry, entered, ok := tl.contends(o)
 		door, asked := changes[o.call]
-		if !ok || !asked || len(tl.faults) > 0 && tl.faults[0] < entry {
+		if !ok || !asked || len(tl.impacts.Before(entry)) > 0 {
 			continue
 		}
 		earliest, latest := tl.doorway(o, door)

@@ -36,10 +36,7 @@ func (tl *Timeline) mayDifferInPeriod(positions ...int) bool {
 
 // judgePeriod finds work that follows the completed work of another call in the same period, before any fault.
 func (tl *Timeline) judgePeriod(_ Options, f *findings) Verdict {
-	calm, calls, judged := len(tl.Events), tl.index.Calls(), 0
-	if len(tl.faults) > 0 {
-		calm = tl.faults[0]
-	}
+	calm, calls, judged := tl.firstFault(), tl.index.Calls(), 0
 	for _, done := range calls {
 		if done.Work == none || done.Work > calm || !tl.completed(done) {
 			continue

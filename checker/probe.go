@@ -73,7 +73,7 @@ func (tl *Timeline) failedProbe(at int, kind string, f *findings) {
 	if client != none {
 		who = tl.name(client)
 	}
-	if len(tl.faults) > 0 {
+	if len(tl.impacts) > 0 {
 		when = "after the faults had ended"
 	}
 	if e.Count > 1 {

@@ -23,7 +23,7 @@ func (tl *Timeline) relianceOn(c *claim, promises []promise) *reliance {
 // with it.
 func (tl *Timeline) protect(log *lockLog) {
 	log.claims = log.holds
-	if len(tl.jumps) == 0 && (!tl.Header.Opaque || len(tl.faults) == 0) {
+	if len(tl.earlyEnds) == 0 && (!tl.Header.Opaque || len(tl.impacts) == 0) {
 		return
 	}
 	contests := make(map[*claim][]time.Duration)

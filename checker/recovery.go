@@ -177,25 +177,12 @@ func (tl *Timeline) wonTooLate(o *operation) bool {
 // Before the first fault nothing is wrong with the servers, the network, the clocks or the machines. What goes wrong
 // all the same is the lock's doing.
 
-// calm is the position of the first fault: before it no fault is an excuse.
-func (tl *Timeline) calm() int {
-	if len(tl.faults) == 0 {
-		return len(tl.Events)
-	}
-	return tl.faults[0]
-}
-
-// faultBy reports whether a fault had been injected by a time, be it in the same instant.
-func (tl *Timeline) faultBy(at time.Duration) bool {
-	return len(tl.faults) > 0 && tl.Events[tl.faults[0]].Time <= at
-}
-
 // judgeFailures finds the calls that ended in an error although nothing had gone wrong, and the tries that were refused
 // for no reason. An acquire may fail where others want the lock, since not every lock tells "somebody else has it" from
 // an error, and where the caller has a hold to give back that ended by itself. A release may fail once its lease is
 // over.
 func (tl *Timeline) judgeFailures(options Options, f *findings) Verdict {
-	answered, calm := 0, tl.calm()
+	answered, calm := 0, tl.firstFault()
 	for _, log := range tl.locks {
 		tl.failedExtensions(log, f)
 		tl.needlessLosses(log, f)

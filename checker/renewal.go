@@ -150,7 +150,7 @@ func (tl *Timeline) intervening(log *lockLog, won *operation, before int) *claim
 // failedExtensions finds the extensions of a valid hold that failed before the first fault.
 func (tl *Timeline) failedExtensions(log *lockLog, f *findings) {
 	for _, x := range log.extensions {
-		if o := &tl.operations[x.operation]; x.standing && o.outcome() != history.OK && o.ret < tl.calm() {
+		if o := &tl.operations[x.operation]; x.standing && o.outcome() != history.OK && o.ret < tl.firstFault() {
 			tl.needless(log, o, KindNeedlessError, "failed", "its lease had not expired", f)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/internal/impact"
 	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/internal/base/subject"
 )
@@ -115,33 +116,34 @@ type Timeline struct {
 	byKey        map[string]int
 	latest       int // the lock that lockOf found last
 	writes       []write
-	faults       []int            // positions of the faults
-	requests     []int            // positions of the requests to servers, without those that are Aside
-	sent         map[string][]int // positions of all requests of a user-supplied lock, by machine
-	pace         time.Duration    // see renewalPace; 0 = not needed yet
-	probes       []int            // positions of the results of the recovery check
-	recovery     time.Duration    // see history.AllowRecovery
-	election     time.Duration    // see history.AllowElection
-	leads        []int            // positions at which a client began to lead, or stepped down
-	jumps        []*history.Event // the LeaseClock events that the exemption table excuses
-	exempted     []*exemption     // the row of each exempted overlap
-	keys         []string         // that calls name, see access
-	readers      bool             // some call is that of a reader
-	multiKey     bool             // some call names several keys
-	weighted     bool             // some call asks for several permits
-	severalHolds bool             // some process has several holds of a lock at once
-	queries      []int            // the operations that are queries
-	healed       int              // position of the last heal, none if there was none
-	end          int              // position of the end of the workload, none if there was none
+	impacts      impact.List        // of the faults
+	requests     []int              // positions of the requests to servers, without those that are Aside
+	sent         map[string][]int   // positions of all requests of a user-supplied lock, by machine
+	pace         time.Duration      // see renewalPace; 0 = not needed yet
+	probes       []int              // positions of the results of the recovery check
+	recovery     time.Duration      // see history.AllowRecovery
+	election     time.Duration      // see history.AllowElection
+	leads        []int              // positions at which a client began to lead, or stepped down
+	earlyEnds    []*impact.EarlyEnd // those that the exemption table excuses
+	keysLost     bool               // a server ended leases early or can have lost other keys, whether or not that is excused
+	exempted     []*exemption       // the row of each exempted overlap
+	keys         []string           // that calls name, see access
+	readers      bool               // some call is that of a reader
+	multiKey     bool               // some call names several keys
+	weighted     bool               // some call asks for several permits
+	severalHolds bool               // some process has several holds of a lock at once
+	queries      []int              // the operations that are queries
+	healed       int                // position of the last heal, none if there was none
+	end          int                // position of the end of the workload, none if there was none
 }
 
 // machine keeps track of what the clients of one node do while the history is read.
 type machine struct {
-	clients  []int // in order of appearance
-	numbered []int // the same by process, which is the order of the threads in a scenario
-	open     []int // operations that are open right now
-	writes   []int // write operations in order of their calls
-	freezes  []obstacle
+	clients  []int       // in order of appearance
+	numbered []int       // the same by process, which is the order of the threads in a scenario
+	open     []int       // operations that are open right now
+	writes   []int       // write operations in order of their calls
+	impacts  impact.List // those that reached it
 }
 
 // write is one write that the resource executed.
@@ -207,16 +209,13 @@ func (tl *Timeline) read() {
 			tl.recovery = e.Wait
 		case e.F == history.Allowance && e.Command == history.AllowElection:
 			tl.election = e.Wait
-		case e.F == history.FaultApplied:
-			tl.faults = append(tl.faults, i)
-		case e.F == history.LeaseClock && tl.rowOf(e) != nil:
-			tl.jumps = append(tl.jumps, e)
 		case e.F == history.Healed:
 			tl.healed = i
 		case e.F == history.WorkloadEnd:
 			tl.end = i
 		}
 	}
+	tl.readImpacts()
 	tl.sortLocks()
 	tl.findClaims()
 	for _, log := range tl.locks {

@@ -89,7 +89,7 @@ func (tl *Timeline) tokensOf(log *lockLog) []grantedToken {
 		c := &log.claims[i]
 		if o := &tl.operations[c.acquire]; c.token != 0 && c.start.position == o.ret {
 			g := grantedToken{claim: c, call: o.call, ret: o.ret}
-			if tl.Header.Opaque && c.deadline != 0 && !c.empty() && len(tl.jumps) == 0 {
+			if tl.Header.Opaque && c.deadline != 0 && !c.empty() && len(tl.earlyEnds) == 0 {
 				g.call = o.ret // it was still valid then, so no later grant can have returned before
 			}
 			grants = append(grants, g)

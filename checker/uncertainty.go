@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/internal/impact"
 )
 
 // uncertainty is what a history leaves open about the server's state: when grants ended, and what calls of unknown
@@ -32,24 +33,15 @@ type trace struct {
 	by    *operation
 }
 
-// keepData are the faults of a server after which its data is what the recorded writes have left.
-var keepData = []history.FaultKind{
-	history.FaultPause, history.FaultDown, history.FaultCut, history.FaultSlow, history.FaultLoading, history.FaultBusy,
-	history.FaultOutOfMemory,
-}
-
 func (tl *Timeline) uncertaintyOf(log *lockLog, options Options) *uncertainty {
 	u := &uncertainty{tl: tl, log: log, servers: forever, unrecorded: forever}
 	if tl.recordedEffects() {
 		u.keys = tl.findKeyLives()
 	}
-	client := func(name string) bool { return name != "" && tl.byNode[name] != nil }
-	for _, i := range slices.Backward(tl.faults) {
-		e := &tl.Events[i]
-		if f := e.Fault; f == nil || f.Kind == history.FaultExpireSession ||
-			!client(e.Node) && !client(f.From) && !client(f.To) {
-			if u.servers = i; u.keys == nil || f == nil || !slices.Contains(keepData, f.Kind) {
-				u.unrecorded = i
+	for _, i := range slices.Backward(tl.impacts) {
+		if i.OnServer {
+			if u.servers = i.Position; u.keys == nil || i.MayChangeData {
+				u.unrecorded = i.Position
 			}
 		}
 	}
@@ -73,11 +65,8 @@ func (u *uncertainty) hit(o *operation) bool {
 		o.acquires() && len(tl.sentDuring(o)) > 0 {
 		return true
 	}
-	return slices.ContainsFunc(tl.faults[:firstAfter(tl.faults, o.ret)], func(i int) bool {
-		e := &tl.Events[i]
-		return tl.reaches(e, tl.clients[o.client].node) &&
-			(e.Fault == nil || e.Fault.Kind.SetsClock() || tl.faultEnd(i)+e.Fault.By >= tl.Events[o.call].Time)
-	})
+	called := tl.Events[o.call].Time
+	return tl.impactsOn(o.client).Before(o.ret).Has(func(i impact.Impact) bool { return i.InForceSince(called) })
 }
 
 func (u *uncertainty) findTraces(options Options) {
@@ -112,7 +101,7 @@ func (u *uncertainty) findTraces(options Options) {
 		case o.outcome() == history.OK && !u.log.claims[o.claim].empty(),
 			o.refusedAtOnce() && tl.recordedCalls() && !wrote[call.Index]:
 			t.to = tl.Events[o.ret].Time
-		case o.outcome() != history.OK && tl.firstFaultAt(o.client) == forever: // no fault hinders its cleanup
+		case o.outcome() != history.OK && len(tl.impactsOn(o.client)) == 0: // no fault hinders its cleanup
 			t.to = tl.leftoverEnd(o, options)
 		}
 		u.addTrace(t, id)
@@ -269,8 +258,8 @@ func (u *uncertainty) grants(options Options) (all []grant) {
 // hindered reports whether a fault can have hit a release, or the requests that finish it in the background.
 func (u *uncertainty) hindered(release *operation) bool {
 	tl := u.tl
-	first := tl.firstFaultAt(release.client)
-	return first != forever && tl.Events[first].Time < tl.Events[release.ret].Time+staleness
+	impacts := tl.impactsOn(release.client)
+	return len(impacts) > 0 && impacts[0].From < tl.Events[release.ret].Time+staleness
 }
 
 // grantedFrom is the earliest time at which a successful acquire can have taken effect: its first write, or its call if
