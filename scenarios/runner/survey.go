@@ -139,7 +139,9 @@ func (s *surveyor) takeSteps(base plan.StepCase) error {
 		}
 		s.Add(step.Step)
 	}
-	if s.MustReturn(base) && (r.steps.full() || r.world.Now() >= r.scenario.Until) && inCall(rec.history, plan.Actor) {
+	// A run that the code has ended, by a panic or an unsupported command, reports that itself.
+	ranOut := rec.outcome.Err == nil && rec.unsupported == "" && (r.steps.full() || r.world.Now() >= r.scenario.Until)
+	if ranOut && s.MustReturn(base) && inCall(rec.history, plan.Actor) {
 		s.Unfinished = true
 	}
 	if r.steps.full() {
