@@ -240,7 +240,7 @@ func writeNotFound(out io.Writer, c *campaign.Campaign, rows []*campaign.Row, ra
 			}
 			if text := reason.Text; len(rows) == 1 {
 				besides = append(besides, text)
-			} else if reason.Conclusion != campaign.AsExpected && reason.Kind != campaign.KindEndedEarly {
+			} else if reason.Conclusion != campaign.AsExpected && row.Ran > 0 && reason.Kind != campaign.KindEndedEarly {
 				besides = append(besides, row.Scenario.Name+": "+text)
 			}
 		}
