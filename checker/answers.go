@@ -7,11 +7,8 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/linearizability"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
-
-// staleness is how old an answer about other clients may be. Releases finish in the background, and followers and
-// client-side caches lag.
-const staleness = 100 * time.Millisecond
 
 // answer is a result that states something about the lock: a refusal, a query or an extension.
 type answer struct {
@@ -75,7 +72,7 @@ func (tl *Timeline) answersOf(log *lockLog) (all []answer) {
 	add := func(o *operation, mine, yes bool) {
 		a := answer{o, mine, yes, tl.accessOf(o), tl.Events[o.call].Time, tl.Events[o.ret].Time}
 		if !mine {
-			a.from -= staleness
+			a.from -= tolerance.StaleAnswer
 		}
 		if tl.end == none || o.ret < tl.end { // the recovery check has rules of its own
 			all = append(all, a)

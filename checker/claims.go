@@ -309,14 +309,13 @@ func (tl *Timeline) leaseBegan(o *operation, deadline time.Duration, written wri
 	if deadline == 0 {
 		return max(called, written.last)
 	}
-	const margin = 20 // by such a part of its lease a hold may end sooner, because clocks differ
 	lease := cmp.Or(tl.Events[o.ret].Lease, tl.Header.Lease)
 	began := deadline - lease
 	since := written.last
 	if written.first >= began {
 		since = written.first // it may have been that of a session, and not that of the lock
 	}
-	if since = max(called, since); began+lease/margin < since {
+	if since = max(called, since); began+lease/marginPart < since {
 		return began // the lease is older than the call, such as that of a session
 	}
 	if written.ends != 0 && written.ends < deadline { // an absolute expiry can have been computed before a clock step

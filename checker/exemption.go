@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
 // This file has the one rule by which an overlap is inherent. All of this must be recorded:
@@ -218,7 +219,7 @@ func (tl *Timeline) unaware(r *reliance, l loss) (windows []window) {
 	case r.learns == neverTold || l.row.manner == cutsShort && l.end.Untyped: // older histories have no freezes
 	case l.row.manner == cutsShort:
 		// No renewal succeeds any more, so the lease that the lock counts on is its last.
-		w.to = tl.through(tl.afterRunning(r.client, l.end.Time, r.lease+clockMargin(r.lease)))
+		w.to = tl.through(tl.afterRunning(r.client, l.end.Time, r.lease+tolerance.Clock(r.lease)))
 	default:
 		// The signal was due before the rival came. A freeze postpones it, and the timers that were about to be set.
 		for _, rival := range r.contests {
@@ -232,6 +233,3 @@ func (tl *Timeline) unaware(r *reliance, l loss) (windows []window) {
 	}
 	return []window{w}
 }
-
-// clockMargin is by how much client and server may disagree about a lease: drift, and the server's milliseconds.
-func clockMargin(lease time.Duration) time.Duration { return lease/100 + 2*time.Millisecond }

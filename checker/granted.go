@@ -7,6 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
 // granted reports whether data on a server can stand for a successful acquire: its machine wrote a lock key during the
@@ -165,7 +166,7 @@ func (tl *Timeline) ignoredHolder(log *lockLog, o *operation) *claim {
 	call, ret := &tl.Events[o.call], &tl.Events[o.ret]
 	lease := cmp.Or(ret.Lease, tl.Header.Lease)
 	// An assumed deadline is one margin before the end of the lease, and the lock may be wrong by another.
-	if !ret.Assumed || call.Time <= ret.Deadline+2*clockMargin(lease) || !tl.recordedEffects() || tl.permits() > 1 ||
+	if !ret.Assumed || call.Time <= ret.Deadline+2*tolerance.Clock(lease) || !tl.recordedEffects() || tl.permits() > 1 ||
 		tl.jumped(o.client, ret.Deadline-lease, ret.Time) > 0 {
 		return nil
 	}

@@ -11,14 +11,6 @@ import (
 
 const noWork = "no call of the job entered the work"
 
-// Parts of the lease. Each has corpus rows on both sides.
-const (
-	// releasePart is the time that a release in the background gets after the job has returned.
-	releasePart = 2
-	// handoverPart is the time in which a skip is put down to a rival that was about to work.
-	handoverPart = 8
-)
-
 // knownToWork reports whether a base run has reached the stand-in. A run that never does is then stuck.
 func (tl *Timeline) knownToWork() bool { return tl.Header.Checks != nil && tl.Header.Checks.Works }
 

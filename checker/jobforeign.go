@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
 // judgeForeignWrites finds a call that has worked, and then deletes or renews the lock key of another machine. No fault
@@ -48,9 +49,6 @@ func (tl *Timeline) grantUnder(write *keys.Version) (grant *keys.Version) {
 	return grant
 }
 
-// leaseTolerance divides the lease into the amount by which the TTL of a lock may differ from it.
-const leaseTolerance = 10
-
 // isGrant reports whether a call wrote the lock key on its way to the work. It has created a known lock key, or this
 // is the only key that it gave a TTL of about one lease.
 func (tl *Timeline) isGrant(write *keys.Version) bool {
@@ -62,7 +60,7 @@ func (tl *Timeline) isGrant(write *keys.Version) bool {
 	}
 	var leased []string
 	for _, v := range tl.index.By(c.Node, c.Begin, c.Work) {
-		if v.Leased && (v.Expires-v.Request.Time-lease).Abs() <= lease/leaseTolerance && !slices.Contains(leased, v.Key) {
+		if v.Leased && (v.Expires-v.Request.Time-lease).Abs() <= tolerance.TTL(lease) && !slices.Contains(leased, v.Key) {
 			leased = append(leased, v.Key)
 		}
 	}

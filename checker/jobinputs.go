@@ -40,10 +40,6 @@ func (tl *Timeline) metStandingLock(since time.Duration, c *keys.Call) bool {
 	})
 }
 
-// deadlockPart divides the lease into the time for which two calls must wait for each other. An expiry ends such a
-// wait, and calls that give up sooner have resolved it themselves.
-const deadlockPart = 2
-
 // deadlocks finds two calls on the same two inputs that each have a lock key, and wait while nobody works.
 func (tl *Timeline) deadlocks(f *findings) {
 	if !tl.multiKey {

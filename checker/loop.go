@@ -7,6 +7,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
 // duty is one that a loop has done.
@@ -67,7 +68,7 @@ func (tl *Timeline) judgeTurns(_ Options, f *findings) Verdict {
 
 // excuseOfTurns is the limitation of a server that ended a lease early, if the former leader cannot have noticed yet.
 func (tl *Timeline) excuseOfTurns(first, last leaderChange) string {
-	lease := tl.Header.Lease + clockMargin(tl.Header.Lease)
+	lease := tl.Header.Lease + tolerance.Clock(tl.Header.Lease)
 	for _, e := range tl.earlyEnds {
 		for _, d := range []duty{last.from, last.to} {
 			if e.Time <= first.to.time && e.Reaches(tl.clients[d.client].node) &&

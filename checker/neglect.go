@@ -4,12 +4,11 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
 // This file says when a lease ran out by the lock's own neglect, although a fault had come before.
-
-// slowestPacePart divides the lease into the pause between renewals that a lock may have without showing it in a run.
-const slowestPacePart = 2
 
 // gaveUp reports whether a lease ran out because the lock had stopped trying: the faults were over with time to spare,
 // and yet it sent nothing for a whole lease.
@@ -71,7 +70,7 @@ func (tl *Timeline) ranOutUnwritten(r *reliance, l lease, during []obstacle) boo
 		return false
 	}
 	rival := r.contests[k]
-	writes := tl.sentBetween(tl.clients[r.client].node, l.set+clockMargin(r.lease), rival)
+	writes := tl.sentBetween(tl.clients[r.client].node, l.set+tolerance.Clock(r.lease), rival)
 	return !slices.ContainsFunc(writes, func(i int) bool { return tl.Events[i].Server == l.slot.Server }) &&
 		!slices.ContainsFunc(during, func(o obstacle) bool { return l.lapse <= o.from && o.from <= rival }) &&
 		tl.renewsByWriting(l.slot.Key)
@@ -91,11 +90,10 @@ func (tl *Timeline) renewsByWriting(key string) bool {
 	return false
 }
 
-// renewalRoom is the time in which a renewal is due. A lock may leave out a last attempt that would come just before
-// the end of its lease.
+// renewalRoom is the time in which a renewal is due.
 func (tl *Timeline) renewalRoom(length time.Duration) time.Duration {
 	pace := tl.renewalPace(length)
-	return pace + pace/2
+	return pace + pace/renewalSlackPart
 }
 
 // renewalPace is the longest time that the lock has let pass between two renewals with no fault in its way. If it has

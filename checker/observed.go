@@ -2,7 +2,6 @@ package checker
 
 import (
 	"slices"
-	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -151,12 +150,6 @@ func (tl *Timeline) leftRoom(c *claim, o *operation, stillHeld bool) bool {
 	}
 	return c.deadline == 0 && stillHeld || c.deadline-call.Time > max(ample, roundTrips)
 }
-
-// An amplePart of a lease is time enough for a re-acquire, whatever margins the lock keeps.
-const amplePart = 2
-
-// roundTrips is a time in which any re-acquire is answered when there is no fault.
-const roundTrips = 100 * time.Millisecond
 
 // unlessOverlap is the verdict on calls whose misbehaviour clients can observe only as an overlap.
 func (tl *Timeline) unlessOverlap(call, otherwise string, counts func(*operation) bool) Verdict {

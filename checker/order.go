@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 	"sort"
-	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -230,14 +229,6 @@ func (tl *Timeline) placesByChange(log *lockLog, changes map[int]int) (places []
 	}
 	return places
 }
-
-const (
-	// A write within a promptDoorwayPart of the lease is where an acquire joins the queue. After a doorwayPart it has.
-	promptDoorwayPart = 4
-	doorwayPart       = 2
-	// leastDoorwayLease leaves a few round trips for that under any lease.
-	leastDoorwayLease = 400 * time.Millisecond
-)
 
 // doorway bounds when an acquire joined the queue. A lock without a queue changes nothing until it wins, and would
 // never be out of order, so half a lease of waiting counts as a place. Threads may queue inside their process first.

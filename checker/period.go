@@ -3,7 +3,6 @@ package checker
 import (
 	"math"
 	"slices"
-	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/keys"
@@ -15,13 +14,6 @@ const OncePerPeriod Property = "once-per-period"
 
 // KindRepeated says that two calls did the work of one period.
 const KindRepeated = "repeated"
-
-const (
-	// zoneStep divides the offset of every time zone.
-	zoneStep = 15 * time.Minute
-	// markerPart: a marker may expire early, so that the next scheduled call finds it gone, but lasts this part of Every.
-	markerPart = 2
-)
 
 // mayDifferInPeriod reports whether a period of the calendar can have begun between the clocks of some events. A job
 // does not declare its time zone.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
 // judgeRecovery asks whether the faults are really over once they have stopped: every call that was under way then ends
@@ -94,17 +95,6 @@ func (tl *Timeline) servedOthers(o *operation, m *aftermath) bool {
 	}
 	return false
 }
-
-const (
-	// errorsInRow is how many errors one after another, and no success, show that a client will not get in any more.
-	errorsInRow = 3
-	// A lock may give up a timeoutPart before its timeout: it rounds that, or its clock runs fast.
-	timeoutPart = 100
-	// leftoverLeases is how long what an acquire has left can last: a delayed request may give it a second lease.
-	leftoverLeases = 2
-	// A lock may signal a loss ahead of time, but not in the first earlyLossPart of a lease.
-	earlyLossPart = 2
-)
 
 // errorRow is what a client was told about its acquires after the heal.
 type errorRow struct {
@@ -234,7 +224,7 @@ func (tl *Timeline) leftoverEnd(o *operation, options Options) time.Duration {
 	if o.ret == none || options.LivenessBound <= 0 {
 		return never.time
 	}
-	return tl.Events[o.ret].Time + max(options.LivenessBound, leftoverLeases*tl.Header.Lease)
+	return tl.Events[o.ret].Time + max(options.LivenessBound, tolerance.LeftoverLeases*tl.Header.Lease)
 }
 
 // needlessLosses finds the loss signals that came early in a lease, before the first fault. Such a signal would

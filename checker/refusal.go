@@ -180,7 +180,7 @@ func (tl *Timeline) leftOver(log *lockLog, t *term, o *operation, since int, f *
 	since, to := max(since, tl.healed), min(t.to, len(tl.Events)-1)
 	limit := tl.Header.Lease
 	if t.over == 0 && tl.Events[to].Command == history.CommandExpire {
-		limit += limit / 2 // a session expires at the server's next tick, which is at most half a timeout later
+		limit += limit / sessionTickPart
 	}
 	if tl.Events[to].Time-tl.Events[since].Time > limit {
 		tl.phantom(log, o, t.from, f)

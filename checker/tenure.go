@@ -7,6 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
 // lease is one lease of one key that a hold rests on, from a write to the next.
@@ -40,7 +41,7 @@ func (tl *Timeline) sessionLease() bool {
 
 // expiresWithin reports whether a write left a key with a TTL of at most a lease. A longer one only removes garbage.
 func expiresWithin(v *keys.Version, length time.Duration) bool {
-	return v.Expiry() <= v.Request.Time+length+clockMargin(length)
+	return v.Expiry() <= v.Request.Time+length+tolerance.Clock(length)
 }
 
 // leasesOf lists the leases of a hold. They include those of keys that its machine had written before, such as a
@@ -93,7 +94,7 @@ func (tl *Timeline) afterWrite(all []lease, i int, r *reliance) []lease {
 		if next.lapse = next.sent + r.lease; next.dated {
 			next.lapse = min(next.lapse, k.Expires)
 		}
-		if next.lapse -= clockMargin(r.lease); !k.Gone {
+		if next.lapse -= tolerance.Clock(r.lease); !k.Gone {
 			all = append(all, next)
 		}
 	}

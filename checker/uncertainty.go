@@ -8,6 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/internal/impact"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
 // uncertainty is what a history leaves open about the server's state: when grants ended, and what calls of unknown
@@ -219,7 +220,7 @@ func (u *uncertainty) nearAssumedEnd(a answer) bool {
 		o := &u.tl.operations[c.last]
 		granted := &u.tl.Events[o.ret]
 		return c.client == a.client && c.start.time <= a.to && a.from <= c.end.time && granted.Assumed &&
-			a.to > u.tl.Events[u.tl.operations[c.acquire].call].Time+cmp.Or(granted.Lease, u.tl.Header.Lease)/2
+			a.to > u.tl.Events[u.tl.operations[c.acquire].call].Time+cmp.Or(granted.Lease, u.tl.Header.Lease)/assumedHoldPart
 	})
 }
 
@@ -259,7 +260,7 @@ func (u *uncertainty) grants(options Options) (all []grant) {
 func (u *uncertainty) hindered(release *operation) bool {
 	tl := u.tl
 	impacts := tl.impactsOn(release.client)
-	return len(impacts) > 0 && impacts[0].From < tl.Events[release.ret].Time+staleness
+	return len(impacts) > 0 && impacts[0].From < tl.Events[release.ret].Time+tolerance.StaleAnswer
 }
 
 // grantedFrom is the earliest time at which a successful acquire can have taken effect: its first write, or its call if

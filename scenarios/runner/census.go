@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/internal/base/declared"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 	"github.com/picklock-dev/picklock/sim"
@@ -35,7 +36,7 @@ func (d *director) measureGrowth(c *client) {
 				return
 			}
 		}
-		d.pass(leftoverLeases*d.scenario.Lease + clientTimeout)
+		d.pass(tolerance.LeftoverLeases*d.scenario.Lease + clientTimeout)
 		if counts = append(counts, d.census()); len(counts) == 2 && counts[1].Exceeds(counts[0]) == nil {
 			return
 		}
@@ -140,7 +141,7 @@ func (d *director) measureNames(c *client) {
 			d.failure, d.holders = nil, nil
 			return
 		}
-		d.pass(leftoverLeases*d.scenario.Lease + clientTimeout)
+		d.pass(tolerance.LeftoverLeases*d.scenario.Lease + clientTimeout)
 		before := latest
 		latest = d.nameCensus(used)
 		growing = slices.DeleteFunc(growing, func(name scenarios.Warning) bool { return latest[name] <= before[name] })

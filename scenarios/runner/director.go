@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/scenarios/internal/warning"
@@ -111,7 +112,7 @@ func (d *director) finish(call *directed) bool {
 // bound is the liveness bound, but at least as long as leftovers can last.
 func (d *director) bound() time.Duration {
 	s := d.scenario
-	least := leftoverLeases*s.Lease + clientTimeout + time.Second
+	least := tolerance.LeftoverLeases*s.Lease + clientTimeout + time.Second
 	if s.Server == scenarios.ZooKeeperMachine {
 		least = scenarios.ZooKeeperBound(s.Lease)
 	}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/internal/base/declared"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/impl"
@@ -211,10 +212,5 @@ func (c *client) outside() {
 	c.renewed()
 }
 
-const (
-	driftPart  = 100                  // clocks may run 1 % apart
-	expiryUnit = 2 * time.Millisecond // servers count whole milliseconds, at both ends of a lease
-)
-
 // leaseKept is for how long after its request a hold can be relied on.
-func leaseKept(lease time.Duration) time.Duration { return lease - lease/driftPart - expiryUnit }
+func leaseKept(lease time.Duration) time.Duration { return lease - tolerance.Clock(lease) }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/declared"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -83,7 +84,7 @@ func (d *director) probeQueries(c *client) {
 	}
 	d.pass(settleTime)
 	if d.query(c, true); d.release(c) {
-		d.pass(staleAnswer)
+		d.pass(tolerance.StaleAnswer)
 		d.exercised(history.ProbeQuery)
 		d.query(c, false)
 	}

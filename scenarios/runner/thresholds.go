@@ -16,14 +16,10 @@ const (
 	longestBriefWait = time.Second
 	// settleTime lets a release take effect that the lock finishes in the background.
 	settleTime = 20 * time.Millisecond
-	// staleAnswer is how old the checker lets an answer about other clients be.
-	staleAnswer = 100 * time.Millisecond
 
 	// attempts is how often a probe must fail, one bound apart. A correct handle may still have a dead connection in its
 	// pool, or meet what a crashed client left behind.
 	attempts = 5
-	// leftoverLeases is how long that can last: a delayed request may give it a second lease.
-	leftoverLeases = 2
 	// boundsPerCall is how long a call may take: one bound for the leftovers, and one for its own backoff.
 	boundsPerCall = 2
 	// An extension must move the deadline by a movedPart of the time that has passed. Locks keep margins of their own.

@@ -11,13 +11,11 @@ import (
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
-
-// leaseTolerance divides the lease into the deviation that a margin or a rounded TTL explains.
-const leaseTolerance = 10
 
 // Of sums the rows of each application that has made a run. A lock has no entry.
 func Of(rows []*campaign.Row) (all []ci.Application) {
@@ -50,7 +48,7 @@ func times(row *campaign.Row) []ci.Time {
 }
 
 func doubts(calls *tally.Calls) (all []ci.Doubt) {
-	if ttl := calls.TTL; ttl.Deviation() > ttl.Lease/leaseTolerance {
+	if ttl := calls.TTL; ttl.Deviation() > tolerance.TTL(ttl.Lease) {
 		all = append(all, ci.Doubt{Kind: ci.LeaseDiffers, Text: fmt.Sprintf("the declared lease is %s, but the TTL that "+
 			"is sent for %.80q is %s; the result assumes the declared one, so first correct whichever is wrong",
 			span(ttl.Lease), ttl.Key, span(ttl.Sent))})
