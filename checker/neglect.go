@@ -99,21 +99,27 @@ func (tl *Timeline) renewalRoom(length time.Duration) time.Duration {
 // renewalPace is the longest time that the lock has let pass between two renewals with no fault in its way. If it has
 // shown none, it is the longest that leaves room for a second attempt.
 func (tl *Timeline) renewalPace(length time.Duration) time.Duration {
-	if tl.pace != 0 {
-		return tl.pace
+	if tl.pace == 0 {
+		tl.pace = tl.longestRenewalPause()
 	}
+	if tl.pace == none {
+		return length / slowestPacePart
+	}
+	return tl.pace
+}
+
+// longestRenewalPause is none if no lease was renewed without a fault in its way.
+func (tl *Timeline) longestRenewalPause() time.Duration {
+	longest := time.Duration(none)
 	for _, log := range tl.locks {
 		for k := range log.holds {
 			r := tl.relianceOn(&log.holds[k], nil)
 			for _, l := range tl.leasesOf(r) {
-				if l.renewedInTime() && l.end-l.set > tl.pace && len(tl.obstacles(r, l)) == 0 {
-					tl.pace = l.end - l.set
+				if l.renewedInTime() && l.end-l.set > max(longest, 0) && len(tl.obstacles(r, l)) == 0 {
+					longest = l.end - l.set
 				}
 			}
 		}
 	}
-	if tl.pace == 0 {
-		tl.pace = length / slowestPacePart
-	}
-	return tl.pace
+	return longest
 }

@@ -119,7 +119,7 @@ type Timeline struct {
 	impacts      impact.List        // of the faults
 	requests     []int              // positions of the requests to servers, without those that are Aside
 	sent         map[string][]int   // positions of all requests of a user-supplied lock, by machine
-	pace         time.Duration      // see renewalPace; 0 = not needed yet
+	pace         time.Duration      // see longestRenewalPause; 0 = not needed yet
 	probes       []int              // positions of the results of the recovery check
 	recovery     time.Duration      // see history.AllowRecovery
 	election     time.Duration      // see history.AllowElection
