@@ -14,8 +14,12 @@ func TestNeedsAreThoseOfTheWorstInjectedFault(t *testing.T) {
 		accepted.NeedsNoFault: {{Kind: faults.Gap, For: lease}, {Kind: faults.EndWait}, {Kind: faults.EndWork}},
 		accepted.NeedsFault:   {{Kind: faults.Crash}, {Kind: faults.LoseReply}, {Kind: faults.Pause, For: lease / 2}},
 		accepted.NeedsSevereFault: {
-			{Kind: faults.Pause, For: lease}, {Kind: faults.DelayRequest, By: lease}, {Kind: faults.Evict},
-			{Kind: faults.ExpireSession}, {Kind: faults.Restart, Empty: true}, {Kind: faults.FailOver},
+			{Kind: faults.Pause, For: lease},
+			{Kind: faults.DelayRequest, By: lease},
+			{Kind: faults.Evict},
+			{Kind: faults.ExpireSession},
+			{Kind: faults.Restart, Empty: true},
+			{Kind: faults.FailOver},
 			{Kind: faults.ClockStep, By: -lease},
 		},
 	} {

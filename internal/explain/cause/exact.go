@@ -15,8 +15,10 @@ const (
 	Unattributed = "unattributed"
 	// Invariant begins the signature of an invariant that fails without a recorded race.
 	Invariant = "invariant:"
-	// EntryMark follows the name of an entry point, and KeyMark precedes a key.
-	EntryMark, KeyMark = "()", " on "
+	// EntryMark follows the name of an entry point.
+	EntryMark = "()"
+	// KeyMark precedes a key.
+	KeyMark = " on "
 
 	race, keySeparator = "race", " and "
 )

@@ -185,8 +185,8 @@ func (g *gate) recurs(k campaign.KnownDefect) bool {
 
 // unlisted returns the seeds with a signature that an entry does not cover. A bug often has a rare signature that other
 // timing or other seeds bring out, such as a TryLock that shares its code with Lock. So a signature is only related if
-// it blames the same lines as the listed ones do in this run, is within the limit of an entry with no seeds, has dropped
-// no check, and has the entry point and the key of a listed one.
+// it blames the same lines as the listed ones do in this run, is within the limit of an entry with no seeds, has
+// dropped no check, and has the entry point and the key of a listed one.
 func (g *gate) unlisted(k campaign.KnownDefect, owned occurrences) (unlisted, related occurrences) {
 	if !g.whole {
 		return nil, nil

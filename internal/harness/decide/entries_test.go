@@ -162,9 +162,9 @@ func TestEntries(t *testing.T) {
 			want:   statuses{release: Unlisted}, seed: 2,
 		},
 		"signatures without the failed command": {
-			listed: entries{entry(release, 20, "background; job")},
-			seen:   []seen{{release, "job: SET failed", "a:1", "", 12}, {release, "connect failed", "a:2", "", 8}},
-			want:   statuses{release: Accepted},
+			listed:  entries{entry(release, 20, "background; job")},
+			seen:    []seen{{release, "job: SET failed", "a:1", "", 12}, {release, "connect failed", "a:2", "", 8}},
+			want:    statuses{release: Accepted},
 			written: entries{entry(release, 20, "connect failed; job: SET failed")},
 		},
 		"a method alone covers no write": {

@@ -85,7 +85,9 @@ func TestOlderEntryDoesNotCountAimedRows(t *testing.T) {
 }
 
 func TestExactEntryInheritsNoName(t *testing.T) {
-	for needs, want := range map[string]campaign.Conclusion{"": campaign.AsExpected, accepted.NeedsFault: campaign.Violation} {
+	for needs, want := range map[string]campaign.Conclusion{
+		"": campaign.AsExpected, accepted.NeedsFault: campaign.Violation,
+	} {
 		rows, k := rowsWith([]seen{{cleanUp, "Lock: DEL", "a:1", "", 3}}), entry(release, 3, "Lock: DEL")
 		rows[0].Defects[0].Variants[0].Previously, k.Needs = release, needs
 		if got := decideUnder(t, rows, baselineWith([]impl.KnownDefect{k})).Conclusion; got != want {
