@@ -47,8 +47,8 @@
 //
 // The properties of a lock take O(n log n) time. Those of a job compare its calls with each other, which can take
 // quadratic time. Linearizability needs a search, which is exact and is as fast while few operations have an unknown
-// outcome. Where too many orders are possible it says Unknown. All limits count steps and not time, so that a verdict is
-// a function of the history.
+// outcome. Where too many orders are possible it says Unknown. All limits count steps and not time, so that a verdict
+// is a function of the history.
 //
 // A refusal that the server's record explains is not put to the lock object, which knows no records. The server may
 // end a hold at any time after its own client took it as over, so an early grant after that is not noticed here.

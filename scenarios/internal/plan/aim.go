@@ -57,7 +57,9 @@ func (w WorkingCall) moments(machine faults.NodeRef) []faults.Trigger {
 	all := []faults.Trigger{{Moment: faults.InSection, Node: machine, Nth: 1}}
 	for _, role := range []faults.Call{faults.Acquire, faults.Release} {
 		for place := range w[role] {
-			all = append(all, faults.Trigger{Moment: faults.BeforeRequest, Node: machine, Call: role, Request: place + 1, Nth: 1})
+			all = append(all, faults.Trigger{
+				Moment: faults.BeforeRequest, Node: machine, Call: role, Request: place + 1, Nth: 1,
+			})
 		}
 	}
 	return all

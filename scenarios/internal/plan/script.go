@@ -142,7 +142,7 @@ func (s *script) callAgain(at *Step, work time.Duration) {
 	s.call(Actor, work)
 }
 
-// outlastsLoss reports whether the actor and the rival hold for more than a lease in a case. A holder that has to notice
+// outlastsLoss reports whether the actor and the rival hold for more than a lease in a case. A holder that must notice
 // the loss of its lease is excused for so long, and a shorter overlap would not show that it never does.
 func (s *script) outlastsLoss(c StepCase) bool {
 	mustNotice := s.lock.Renewed || s.lock.Job.Stops
