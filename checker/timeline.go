@@ -125,7 +125,7 @@ type Timeline struct {
 	election     time.Duration      // see history.AllowElection
 	leads        []int              // positions at which a client began to lead, or stepped down
 	earlyEnds    []*impact.EarlyEnd // those that the exemption table excuses
-	keysLost     bool               // a server ended leases early or can have lost other keys, whether or not that is excused
+	keysLost     bool               // a server can have lost keys, whether or not that is excused
 	exempted     []*exemption       // the row of each exempted overlap
 	keys         []string           // that calls name, see access
 	readers      bool               // some call is that of a reader

@@ -78,11 +78,13 @@ func TestIncompleteSweep(t *testing.T) {
 		},
 		"a point and a half": {
 			func(all runs) runs { return slices.Delete(all, 9, 12) },
-			[]string{"unmade some/polling false 3 2"}, false,
+			[]string{"unmade some/polling false 3 2"},
+			false,
 		},
 		"the real server": {
 			without(func(r measure.SweepRun) bool { return r.Real }),
-			[]string{"unmade some/queue true 3 3"}, false,
+			[]string{"unmade some/queue true 3 3"},
+			false,
 		},
 		"a lock that always fails": {func(all runs) runs {
 			for i := 6; i < 12; i++ {

@@ -1,7 +1,7 @@
 // Package impact says what each fault of a history did: whom it reached, for how long, and with what effect.
 //
-// The rules of the checker read these records, and never the events of faults. Histories of the first releases have only
-// the text of a fault. They are brought into the same form here, with the effect Unknown.
+// The rules of the checker read these records, and never the events of faults. Histories of the first releases have
+// only the text of a fault. They are brought into the same form here, with the effect Unknown.
 //
 // For example, "cut c1-redis for 3s" at 10 s reaches c1 and no other client. Its effect is Obstructs, from 10 s until
 // 13 s or the heal. "down redis for 3s" has the same effect on every client.

@@ -21,7 +21,8 @@ func fault(kind history.FaultKind, lasts time.Duration) *history.Fault {
 func read(e history.Event) (List, []EarlyEnd) {
 	e.Process, e.Time = history.ProcessFault, 10*second
 	return Of(&history.History{Events: []history.Event{
-		e, {Process: history.ProcessFault, F: history.Healed, Time: 12 * second},
+		e,
+		{Process: history.ProcessFault, F: history.Healed, Time: 12 * second},
 		{Process: history.ProcessFault, F: history.WorkloadEnd, Time: 20 * second},
 	}}, isClient)
 }

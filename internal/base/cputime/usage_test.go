@@ -44,7 +44,7 @@ func TestRealDescendantIsFound(t *testing.T) {
 	if _, err := os.Stat("/proc/thread-self/children"); err != nil {
 		t.Skip(err)
 	}
-	shell := exec.Command("sh", "-c", `sh -c 'echo $$; read line'; exit 0`)
+	shell := exec.Command("/bin/sh", "-c", `/bin/sh -c 'echo $$; read line'; exit 0`)
 	input, _ := shell.StdinPipe()
 	output, _ := shell.StdoutPipe()
 	if err := shell.Start(); err != nil {
