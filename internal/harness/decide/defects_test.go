@@ -111,7 +111,7 @@ func TestDefects(t *testing.T) {
 		"some scenarios":      {nil, counts{release: 10}, part, pass, statuses{release: Accepted}},
 		"other seeds":         {counts{release: 50}, counts{release: 2}, short, pass, statuses{release: Accepted}},
 		"new in other seeds":  {counts{release: 1}, nil, short, fail, statuses{release: New}},
-		"ended early":         {nil, counts{release: 10}, cut, pass, statuses{release: Accepted}},
+		"ended early":         {nil, counts{release: 10}, cut, campaign.Inconclusive, statuses{release: Accepted}},
 		"further seeds":       {counts{release: 1}, counts{release: 2}, budget, pass, statuses{release: Accepted}},
 		"gone in the default": {nil, counts{release: 10}, budget, differs, statuses{release: Gone}},
 	} {
@@ -134,8 +134,12 @@ func TestDefects(t *testing.T) {
 			t.Errorf("%s: got %v, want %v\n%s", name, result.Conclusion, test.conclusion, diff)
 		}
 		written, err := campaign.ParseBaseline("b.yaml", []byte(Accepting(b, r, o, "later").String()))
-		if err != nil || len(written.Known) > 0 || decide(written).Conclusion != pass {
-			t.Errorf("%s: the written baseline does not pass (%v):\n%s", name, err, written)
+		want := pass
+		if test.conclusion == campaign.Inconclusive { // no entry makes up for seeds that were not run
+			want = campaign.Inconclusive
+		}
+		if err != nil || len(written.Known) > 0 || decide(written).Conclusion != want {
+			t.Errorf("%s: the written baseline does not give %v (%v):\n%s", name, want, err, written)
 		}
 	}
 }
