@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/textfile"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -17,30 +19,30 @@ import (
 )
 
 // compareRuns shows the first event at which two runs part, and what led to it.
-func (in *lockSource) compareRuns(out io.Writer, name, against string) error {
-	one, err := in.traceOf(name)
+func compareRuns(in *source.LockSource, out io.Writer, name, against string) error {
+	one, err := traceOf(in, name)
 	if err != nil {
 		return err
 	}
-	other, err := in.traceOf(against)
+	other, err := traceOf(in, against)
 	if err != nil {
 		return err
 	}
 	if difference := sim.FirstDifference(one, other); difference != "" {
 		fmt.Fprintf(out, "one run:   %s\nthe other: %s\n%s\n", name, against, difference)
-		return exit(exitViolation)
+		return cli.Exit(cli.ExitViolation)
 	}
 	fmt.Fprintf(out, "the runs are the same: %s\n", quantity.Plural(len(one.Entries), "event"))
 	return nil
 }
 
 // traceOf finds the trace of a run: a file, or what comes out when the run is run.
-func (in *lockSource) traceOf(name string) (*sim.Trace, error) {
+func traceOf(in *source.LockSource, name string) (*sim.Trace, error) {
 	file := name
 	if info, err := os.Stat(name); err == nil && info.IsDir() {
-		file = filepath.Join(name, traceFile)
+		file = filepath.Join(name, cli.TraceFile)
 	}
-	if strings.EqualFold(filepath.Ext(file), filepath.Ext(traceFile)) {
+	if strings.EqualFold(filepath.Ext(file), filepath.Ext(cli.TraceFile)) {
 		if f, err := textfile.Open(file, textfile.MaxHistory()); err == nil {
 			defer f.Close()
 			trace, err := sim.ReadJSONL(textfile.NewReader(f))
@@ -52,14 +54,14 @@ func (in *lockSource) traceOf(name string) (*sim.Trace, error) {
 			return nil, fmt.Errorf("trace %s: %w", file, err)
 		}
 	}
-	setup, err := in.files().ReadSetup(name)
+	setup, err := in.Files().ReadSetup(name)
 	if err != nil {
 		return nil, err
 	}
 	setup.Trace = sim.Full
 	outcome, err := runner.Finish(new(testing.T), setup)
 	if err != nil {
-		return nil, internal(fmt.Errorf("%s: %w", name, err))
+		return nil, cli.Internal(fmt.Errorf("%s: %w", name, err))
 	}
 	return &outcome.Trace, nil
 }

@@ -12,23 +12,15 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/servers"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/impl/timeserver"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim/zookeeper"
 )
 
 // This file keeps the command lines of earlier releases working. The first was named lockstep.
-
-// defaultOutput keeps the old output directory for scripts that call the program by its old name.
-func defaultOutput() string {
-	if programName() == "lockstep" {
-		return "lockstep-out"
-	}
-	return "picklock-out"
-}
-
-// plotAliases maps old names of plots to current ones.
-var plotAliases = map[string]string{"hand-over": "handoff"}
 
 // formerFlags has for each command the old names of its flags, with the current ones.
 var formerFlags = map[string]map[string]string{
@@ -53,12 +45,12 @@ func acceptFormerFlags(root *cobra.Command) {
 // aliases returns the old spellings of current commands.
 func aliases() []*cobra.Command {
 	return []*cobra.Command{
-		takesPackage(diffAlias),
-		alias("version", "--version", noArguments, func(cmd *cobra.Command, _ []string) error {
-			_, err := fmt.Fprintln(cmd.OutOrStdout(), programName(), version())
+		source.TakesPackage(diffAlias),
+		alias("version", "--version", cli.NoArguments, func(cmd *cobra.Command, _ []string) error {
+			_, err := fmt.Fprintln(cmd.OutOrStdout(), cli.ProgramName(), version())
 			return err
 		}),
-		takesPackage(shrinkAlias), timeServerAlias(), zooKeeperAlias(),
+		source.TakesPackage(shrinkAlias), timeServerAlias(), zooKeeperAlias(),
 	}
 }
 
@@ -68,13 +60,13 @@ func alias(use, current string, args cobra.PositionalArgs, run func(*cobra.Comma
 	}
 }
 
-func diffAlias(in *lockSource) *cobra.Command {
+func diffAlias(in *source.LockSource) *cobra.Command {
 	return alias("diff A B", "replay A --against B", cobra.ExactArgs(2), func(cmd *cobra.Command, args []string) error {
-		return in.compareRuns(cmd.OutOrStdout(), args[0], args[1])
+		return compareRuns(in, cmd.OutOrStdout(), args[0], args[1])
 	})
 }
 
-func shrinkAlias(in *lockSource) *cobra.Command {
+func shrinkAlias(in *source.LockSource) *cobra.Command {
 	replay := newReplay(in)
 	cmd := alias("shrink FILE|DIR", "replay --shrink", replay.Args, replay.RunE)
 	_ = replay.Flags().Set("shrink", "true")
@@ -90,30 +82,30 @@ const listenUsage = "loopback `address` and port; port 0 picks a free one"
 
 func timeServerAlias() *cobra.Command {
 	var listen string
-	cmd := alias("timeserver", "server time", noArguments, func(cmd *cobra.Command, _ []string) error {
+	cmd := alias("timeserver", "server time", cli.NoArguments, func(cmd *cobra.Command, _ []string) error {
 		server := timeserver.Server{Clock: clockwork.NewRealClock()}
-		return serve(cmd, listen, "time server on %s", server.Serve)
+		return servers.Serve(cmd, listen, "time server on %s", server.Serve)
 	})
-	cmd.Flags().StringVar(&listen, "listen", onPort(9999), listenUsage)
+	cmd.Flags().StringVar(&listen, "listen", servers.OnPort(9999), listenUsage)
 	return cmd
 }
 
 func zooKeeperAlias() *cobra.Command {
 	var listen string
 	var settings zookeeper.Settings
-	cmd := alias("zookeeper", "server zookeeper", noArguments, func(cmd *cobra.Command, _ []string) error {
+	cmd := alias("zookeeper", "server zookeeper", cli.NoArguments, func(cmd *cobra.Command, _ []string) error {
 		if settings.Tick < time.Millisecond || settings.Tick > time.Hour {
-			return usage("--tick %v: want 1ms to 1h", settings.Tick)
+			return cli.Usage("--tick %v: want 1ms to 1h", settings.Tick)
 		}
-		server, _, err := runner.RecordZooKeeper("", []string{"client"}, settings, tellFault(cmd))
+		server, _, err := runner.RecordZooKeeper("", []string{"client"}, settings, servers.TellFault(cmd))
 		if err != nil {
-			return internal(err)
+			return cli.Internal(err)
 		}
-		return serve(cmd, listen, "ZooKeeper on %s", func(ctx context.Context, listener net.Listener) error {
+		return servers.Serve(cmd, listen, "ZooKeeper on %s", func(ctx context.Context, listener net.Listener) error {
 			return server.Serve(ctx, []net.Listener{listener})
 		})
 	})
-	cmd.Flags().StringVar(&listen, "listen", onPort(2181), listenUsage)
+	cmd.Flags().StringVar(&listen, "listen", servers.OnPort(2181), listenUsage)
 	cmd.Flags().DurationVar(&settings.Tick, "tick", zookeeper.DefaultTick, "unit of session timeouts")
 	return cmd
 }

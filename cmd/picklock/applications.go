@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/harness/account"
 	"github.com/picklock-dev/picklock/reports/ci"
@@ -17,25 +18,17 @@ func applicationsOf(rows []*campaign.Row) []ci.Application {
 	all := account.Of(rows)
 	for _, a := range all {
 		for i, d := range a.Doubts {
-			a.Doubts[i].File, a.Doubts[i].Line = inRepository(d.File, d.Line)
+			a.Doubts[i].File, a.Doubts[i].Line = cli.InRepository(d.File, d.Line)
 		}
 		for _, errors := range [][]tally.Error{a.Calls.Errors, a.Calls.FaultErrors} {
 			for i, e := range errors {
-				if file := repositoryPath(e.File); file != "" {
+				if file := cli.RepositoryPath(e.File); file != "" {
 					errors[i].File = file
 				}
 			}
 		}
 	}
 	return all
-}
-
-// inRepository makes a position relative to the checkout; zero if it lies outside.
-func inRepository(file string, line int) (string, int) {
-	if file = repositoryPath(file); file == "" {
-		return "", 0
-	}
-	return file, line
 }
 
 // writeDoubts comes before the defects, which a wrong declaration may have caused.

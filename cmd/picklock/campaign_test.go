@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
@@ -78,7 +79,7 @@ func TestExitCodes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for line := range strings.Lines(exitHelp) {
+	for line := range strings.Lines(cli.ExitHelp) {
 		code, _, found := strings.Cut(strings.TrimSpace(line), " ")
 		if _, err := strconv.Atoi(code); found && err == nil && !strings.Contains(string(text), "\n| "+code+" |") {
 			t.Errorf("the page does not give exit code %s", code)

@@ -16,6 +16,8 @@ import (
 	"github.com/jonboulle/clockwork"
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -23,7 +25,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
-func newConfirm(in *lockSource) *cobra.Command {
+func newConfirm(in *source.LockSource) *cobra.Command {
 	c := &confirmCommand{in: in}
 	cmd := &cobra.Command{
 		Use:   "confirm FILE|DIR",
@@ -53,7 +55,7 @@ Exit codes:
 		Example: `  picklock confirm picklock-out/latest
   picklock confirm picklock-out/latest --redis 127.0.0.1:7777
   picklock confirm picklock-out/swarm/TestMyLock/seed-3 --in ./mylock`,
-		Args: oneArgument("one replay file, or a directory with one"),
+		Args: cli.OneArgument("one replay file, or a directory with one"),
 	}
 	cmd.Flags().StringSliceVar(&c.redis, "redis", nil,
 		"`addresses` of empty Redis servers, with commas (default new ones)")
@@ -63,7 +65,7 @@ Exit codes:
 }
 
 type confirmCommand struct {
-	in        *lockSource
+	in        *source.LockSource
 	redis     []string
 	zooKeeper string
 }
@@ -72,10 +74,10 @@ type confirmCommand struct {
 func (c *confirmCommand) run(cmd *cobra.Command, name string) error {
 	for _, address := range append([]string{c.zooKeeper}, c.redis...) {
 		if strings.Contains(address, "@") && !filepath.IsAbs(address) {
-			return usage("confirm cannot log in: want the host:port of a server without a password")
+			return cli.Usage("confirm cannot log in: want the host:port of a server without a password")
 		}
 	}
-	file, setup, err := c.in.files().ReadReplay(name)
+	file, setup, err := c.in.Files().ReadReplay(name)
 	if err != nil {
 		return err
 	}
@@ -85,31 +87,31 @@ func (c *confirmCommand) run(cmd *cobra.Command, name string) error {
 	setup.Exchanges = true
 	played, err := file.Play(new(testing.T), setup)
 	if err != nil {
-		return internal(fmt.Errorf("confirm %s: %w", name, err))
+		return cli.Internal(fmt.Errorf("confirm %s: %w", name, err))
 	}
 	if !played.Shows {
 		return fmt.Errorf("%s: the violation no longer occurs: there is nothing to confirm", name)
 	}
 	choice := played.Choice
 	told := kept.Story(played.Outcome, choice)
-	writeLine(cmd.OutOrStdout(), "", told.Headline)
+	cli.WriteLine(cmd.OutOrStdout(), "", told.Headline)
 	ask := c.askRedis
 	if setup.Scenario.Server == scenarios.ZooKeeperMachine {
 		ask = c.askZooKeeper
 	}
 	result, err := ask(cmd.Context(), played.Outcome)
 	if cmd.Context().Err() != nil {
-		return &exitError{exitUnknown, "interrupted"}
+		return cli.Fail(cli.ExitUnknown, "interrupted")
 	} else if errors.Is(err, confirm.ErrBusy) {
-		return &exitError{exitUnknown, err.Error()}
+		return cli.Fail(cli.ExitUnknown, err.Error())
 	} else if err != nil {
 		return fmt.Errorf("confirm: %w", err)
 	}
-	writeLine(cmd.OutOrStdout(), "", result.String())
+	cli.WriteLine(cmd.OutOrStdout(), "", result.String())
 	if !result.Confirmed() {
-		return exit(exitViolation)
+		return cli.Exit(cli.ExitViolation)
 	}
-	writeLine(cmd.OutOrStdout(), "", result.Limits())
+	cli.WriteLine(cmd.OutOrStdout(), "", result.Limits())
 	return nil
 }
 
@@ -118,11 +120,11 @@ func confirmable(setup runner.Setup) error {
 	for _, fault := range setup.Plan {
 		empty := fault.Kind == faults.Restart && fault.Empty && fault.Node == scenarios.ZooKeeperMachine
 		if empty || fault.Kind.Needs()&faults.WithSimulatedServer != 0 {
-			return &exitError{exitUnknown, fmt.Sprintf("cannot inject into a real server: %q", fault)}
+			return cli.Fail(cli.ExitUnknown, fmt.Sprintf("cannot inject into a real server: %q", fault))
 		}
 	}
 	if setup.Scenario.Replicas > 0 {
-		return &exitError{exitUnknown, "a run with replicas cannot be confirmed"}
+		return cli.Fail(cli.ExitUnknown, "a run with replicas cannot be confirmed")
 	}
 	return nil
 }
@@ -163,7 +165,7 @@ func startRedis(ctx context.Context) (socket string, stop func(), err error) {
 	}
 	dir, err := os.MkdirTemp("", "picklock-redis-")
 	if err != nil {
-		return "", nil, internal(cause(err))
+		return "", nil, cli.Internal(cli.Cause(err))
 	}
 	socket = filepath.Join(dir, "socket")
 	server := exec.Command(program, "--port", "0", "--unixsocket", socket, "--save", "")
@@ -185,20 +187,20 @@ func startZooKeeper(ctx context.Context) (address string, stop func(), err error
 	}
 	free, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
-		return "", nil, internal(err)
+		return "", nil, cli.Internal(err)
 	}
 	_ = free.Close()
 	address = free.Addr().String()
 	_, port, _ := net.SplitHostPort(address)
 	dir, err := os.MkdirTemp("", "picklock-zookeeper-")
 	if err != nil {
-		return "", nil, internal(cause(err))
+		return "", nil, cli.Internal(cli.Cause(err))
 	}
 	settings := fmt.Sprintf("dataDir=%s\nclientPort=%s\nclientPortAddress=127.0.0.1\nmaxClientCnxns=0\n"+
 		"maxSessionTimeout=3600000\nadmin.enableServer=false\n", dir, port)
 	file := filepath.Join(dir, "zoo.cfg")
 	if err := os.WriteFile(file, []byte(settings), 0o600); err != nil {
-		return "", nil, internal(cause(err))
+		return "", nil, cli.Internal(cli.Cause(err))
 	}
 	server := exec.Command("java", "-Xmx512m", "-Dzookeeper.extendedTypesEnabled=true",
 		"-Dzookeeper.jmx.log4j.disable=true", "-cp", zooKeeperArchive,

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/account"
 	"github.com/picklock-dev/picklock/internal/harness/covered"
@@ -17,12 +19,12 @@ import (
 
 // writeCoverage says what the applications of --in did, and what a pass did not check. Unless verbose, it only counts
 // what was checked: the steps, and the overlaps that a job could not avoid.
-func (in *lockSource) writeCoverage(out io.Writer, rows []*campaign.Row, decided decide.Result, verbose bool) {
+func writeCoverage(in *source.LockSource, out io.Writer, rows []*campaign.Row, decided decide.Result, verbose bool) {
 	describe := covered.Unavoidable
 	if verbose {
 		describe = covered.Lines
 	}
-	for _, lock := range in.described() {
+	for _, lock := range in.Described() {
 		own := decide.Of(rows, lock.Name)
 		var lines []string
 		for _, a := range account.Of(own) {
@@ -36,7 +38,7 @@ func (in *lockSource) writeCoverage(out io.Writer, rows []*campaign.Row, decided
 		}
 		fmt.Fprintf(out, "\n%s:\n", visible.Line(lock.Name))
 		for _, line := range lines {
-			writeLine(out, "  ", line)
+			cli.WriteLine(out, "  ", line)
 		}
 		if table := covered.Table(own); verbose && len(table) > 0 {
 			fmt.Fprintf(out, "\n  %s\n", strings.Join(table, "\n  "))
@@ -48,7 +50,7 @@ func (in *lockSource) writeCoverage(out io.Writer, rows []*campaign.Row, decided
 func writeCampaignGaps(out io.Writer, decided decide.Result) {
 	for _, g := range decided.Gaps {
 		if g.Lock == "" {
-			writeLine(out, "", g.Text)
+			cli.WriteLine(out, "", g.Text)
 		}
 	}
 }
@@ -67,8 +69,8 @@ func gapsOf(rows []*campaign.Row, gaps []decide.Gap) (all []ci.Gap) {
 }
 
 // checkedIn lists the properties that the rows have checked, for each lock of --in.
-func (in *lockSource) checkedIn(rows []*campaign.Row) (all []ci.Checked) {
-	for _, lock := range in.described() {
+func checkedIn(in *source.LockSource, rows []*campaign.Row) (all []ci.Checked) {
+	for _, lock := range in.Described() {
 		if own := decide.Of(rows, lock.Name); len(own) > 0 {
 			all = append(all, ci.Checked{Implementation: lock.Name, Properties: propertyNames(decide.GuaranteesOf(own).Checked)})
 		}

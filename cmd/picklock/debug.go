@@ -8,13 +8,15 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
 )
 
-func newDebug(in *lockSource) *cobra.Command {
+func newDebug(in *source.LockSource) *cobra.Command {
 	step := 0
 	cmd := &cobra.Command{
 		Use:   "debug FILE|DIRECTORY --in PACKAGE",
@@ -23,24 +25,24 @@ func newDebug(in *lockSource) *cobra.Command {
 stops at one of its steps. There is no watchdog, and stepping does not change
 the run. The command dlv must be in PATH.`,
 		Example: "  picklock debug picklock-out/cut-holding/TestLock/seed-1 --in . --step 3",
-		Args:    oneArgument("one replay file or script, or a directory with a replay file"),
+		Args:    cli.OneArgument("one replay file or script, or a directory with a replay file"),
 		PreRunE: func(cmd *cobra.Command, _ []string) error {
 			if !cmd.Flags().Changed("in") {
-				return usage("name the package of the lock's test with --in")
+				return cli.Usage("name the package of the lock's test with --in")
 			}
 			if _, err := exec.LookPath("dlv"); err != nil {
 				return errors.New("dlv is not in PATH: go install github.com/go-delve/delve/cmd/dlv@latest")
 			}
 			return nil
 		},
-		RunE: func(cmd *cobra.Command, args []string) error { return in.debugRun(cmd, args[0], step) },
+		RunE: func(cmd *cobra.Command, args []string) error { return debugRun(in, cmd, args[0], step) },
 	}
 	cmd.Flags().IntVar(&step, "step", 0, "stop at step `N` of the counterexample (default at the start of the run)")
 	return cmd
 }
 
-func (in *lockSource) debugRun(cmd *cobra.Command, name string, step int) error {
-	setup, err := in.files().ReadSetup(name)
+func debugRun(in *source.LockSource, cmd *cobra.Command, name string, step int) error {
+	setup, err := in.Files().ReadSetup(name)
 	if err != nil {
 		return err
 	}
@@ -62,15 +64,15 @@ func (in *lockSource) debugRun(cmd *cobra.Command, name string, step int) error 
 		}
 	}
 	if step < 0 || step >= len(stops) {
-		return usage("--step %d: the counterexample of this run has %d steps", step, len(stops)-1)
+		return cli.Usage("--step %d: the counterexample of this run has %d steps", step, len(stops)-1)
 	}
-	delve, err := in.pkg.Delve(setup, stops[step])
+	delve, err := in.Pkg.Delve(setup, stops[step])
 	if err != nil {
 		return err
 	}
 	delve.Stdin, delve.Stdout, delve.Stderr = cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr()
 	if err := delve.Run(); err != nil {
-		return internal(fmt.Errorf("dlv: %w", err))
+		return cli.Internal(fmt.Errorf("dlv: %w", err))
 	}
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
@@ -31,8 +32,8 @@ func TestReadme(t *testing.T) {
 	}
 	folder := t.TempDir()
 	printed, code := run(t, folder, strings.Fields(text[at[2]:at[3]])...)
-	if code != exitViolation {
-		t.Fatalf("the README's example exits %d, want %d\n%s", code, exitViolation, printed)
+	if code != cli.ExitViolation {
+		t.Fatalf("the README's example exits %d, want %d\n%s", code, cli.ExitViolation, printed)
 	}
 	plots, err := filepath.Glob(filepath.Join(folder, "picklock-out", "*", "*", "*", "shrunk", "plots", "holders.png"))
 	if err != nil || len(plots) != 1 {
@@ -61,8 +62,8 @@ func TestShownScenario(t *testing.T) {
 	}
 	folder := t.TempDir()
 	write(t, filepath.Join(folder, "scenario.yaml"), scenario)
-	if printed, code := run(t, folder, "run", "scenario.yaml"); code != exitExpected {
-		t.Errorf("the scenario exits %d, want %d\n%s", code, exitExpected, printed)
+	if printed, code := run(t, folder, "run", "scenario.yaml"); code != cli.ExitExpected {
+		t.Errorf("the scenario exits %d, want %d\n%s", code, cli.ExitExpected, printed)
 	}
 }
 

@@ -11,7 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/exhaustive"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
@@ -32,48 +34,48 @@ func (h *huntCommand) checkExhaustive(cmd *cobra.Command) error {
 		flags, problem = []string{"seeds", "jobs", "queue", "in"}, "cannot be used with"
 	}
 	if i := slices.IndexFunc(flags, cmd.Flags().Changed); i >= 0 {
-		return usage("--%s %s --strategy %s", flags[i], problem, exhaustiveStrategy)
+		return cli.Usage("--%s %s --strategy %s", flags[i], problem, exhaustiveStrategy)
 	}
 	if h.deviations < 0 {
-		return usage("--deviations %d: want zero or more", h.deviations)
+		return cli.Usage("--deviations %d: want zero or more", h.deviations)
 	}
 	return nil
 }
 
-// exhaustive shows the share of sampled states that is explored. That grows too unevenly to predict the time left.
-func (p *progress) exhaustive(now exhaustive.Progress) {
+// showExhaustive shows the share of sampled states that is explored. That grows too unevenly to predict the time left.
+func showExhaustive(p *save.Progress, now exhaustive.Progress) {
 	state := fmt.Sprintf("%d runs, %d states", now.Runs, now.States)
 	switch {
 	case now.Checked > 0:
-		p.show(p.bar(float64(now.Checked)/float64(now.Checks)) +
+		p.Show(p.Bar(float64(now.Checked)/float64(now.Checks)) +
 			fmt.Sprintf("cross-check %d of %d", now.Checked, now.Checks))
 	case now.Sampled > 0:
 		share := float64(now.Covered) / float64(now.Sampled)
-		p.show(p.bar(share) + fmt.Sprintf("%s, %d %% of a sample", state, int(100*share)))
+		p.Show(p.Bar(share) + fmt.Sprintf("%s, %d %% of a sample", state, int(100*share)))
 	default:
-		p.show(state)
+		p.Show(state)
 	}
 }
 
 // exhaust searches the campaign's scenario exhaustively and reports the first violation.
 func (h *huntCommand) exhaust(cmd *cobra.Command, c *campaign.Campaign) error {
-	ctx, out, p := cmd.Context(), cmd.OutOrStdout(), newProgress(cmd.ErrOrStderr(), "searching")
-	if h.flags.budget > 0 {
-		limited, cancel := context.WithTimeout(ctx, h.flags.budget)
+	ctx, out, p := cmd.Context(), cmd.OutOrStdout(), save.NewProgress(cmd.ErrOrStderr(), "searching")
+	if h.flags.Budget > 0 {
+		limited, cancel := context.WithTimeout(ctx, h.flags.Budget)
 		defer cancel()
 		ctx = limited
 	}
 	x := &exhaustive.Search{
 		Scenario: c.Scenarios[0], Implementation: c.Implementations[0], Transport: c.Transport, All: h.all,
 		Wanted:   runner.Wanted{Property: checker.Property(h.property), Mechanism: h.mechanism},
-		Progress: p.exhaustive,
+		Progress: func(now exhaustive.Progress) { showExhaustive(p, now) },
 	}
 	if cmd.Flags().Changed("deviations") {
 		x.Bound = &h.deviations
 	}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // a simulation is fastest on one processor
 	r, err := x.Run(ctx)
-	if p.end(); err != nil {
+	if p.End(); err != nil {
 		return err
 	}
 	size := quantity.Plural(r.Runs, "run") + " and " + quantity.Plural(r.States, "state")
@@ -90,7 +92,7 @@ func (h *huntCommand) exhaust(cmd *cobra.Command, c *campaign.Campaign) error {
 		return nil
 	case r.Found == nil && r.Doubt != "":
 		say("unknown after %s: %s", size, r.Doubt)
-		return exit(exitUnknown)
+		return cli.Exit(cli.ExitUnknown)
 	case r.Found == nil:
 		say("not complete: no violation of %s in %s with %s", r.Properties, size, r.Bounded)
 		return nil
@@ -104,10 +106,10 @@ func (h *huntCommand) exhaust(cmd *cobra.Command, c *campaign.Campaign) error {
 	found, shows := kept.Finding{Setup: *r.Found}, false
 	found.Setup.Trace = sim.Full
 	if found.Outcome, err = runner.Finish(new(testing.T), found.Setup); err != nil {
-		return internal(err)
+		return cli.Internal(err)
 	}
 	if found.Choice, shows = found.Outcome.Find(r.Wanted); !shows {
-		return &exitError{exitNotDeterministic, "the violation did not recur when its run was replayed"}
+		return cli.Fail(cli.ExitNotDeterministic, "the violation did not recur when its run was replayed")
 	}
-	return h.explain(cmd, filepath.Join(x.Scenario.Name, fileName(x.Implementation), "schedule"), found)
+	return h.explain(cmd, filepath.Join(x.Scenario.Name, cli.FileName(x.Implementation), "schedule"), found)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/sample"
 	"github.com/picklock-dev/picklock/reports/chart"
@@ -49,7 +50,7 @@ func checkConsoleExample(t *testing.T, folder, example string) {
 	for i := range words {
 		words[i] = strings.Trim(words[i], "'")
 	}
-	printed, code, want := "", exitExpected, exitExpected
+	printed, code, want := "", cli.ExitExpected, cli.ExitExpected
 	switch {
 	case words[0] == "cat":
 		printed = read(t, filepath.Join(folder, words[1]))
@@ -59,7 +60,7 @@ func checkConsoleExample(t *testing.T, folder, example string) {
 		printed, code = run(t, folder, words[1:]...)
 	}
 	if words[1] == "hunt" && !strings.HasPrefix(shown, "complete ") || words[1] == "replay" {
-		want = exitViolation
+		want = cli.ExitViolation
 	}
 	pattern := regexp.MustCompile("(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(shown), `\.\.\.`, ".*") + "\n?$")
 	if code != want || !pattern.MatchString(printed) {

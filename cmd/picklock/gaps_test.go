@@ -16,6 +16,8 @@ import (
 	"github.com/redis/go-redis/v9"
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/internal/base/gap"
 	"github.com/picklock-dev/picklock/internal/dev/long"
@@ -93,10 +95,10 @@ var cuts = []struct {
 	exit, passed, notChecked int
 }{
 	{name: "nothing", cut: func(*cutCampaign) {}, passed: 2},
-	{name: "budget", cut: func(c *cutCampaign) { c.budget(12) }, gap: gap.Budget, exit: exitUnknown},
-	{name: "budget before any seed", cut: func(c *cutCampaign) { c.budget(0) }, gap: gap.Budget, exit: exitNothingRan},
+	{name: "budget", cut: func(c *cutCampaign) { c.budget(12) }, gap: gap.Budget, exit: cli.ExitUnknown},
+	{name: "budget before any seed", cut: func(c *cutCampaign) { c.budget(0) }, gap: gap.Budget, exit: cli.ExitNothingRan},
 	{
-		name: "budget in the last row", gap: gap.Budget, exit: exitUnknown, passed: 1,
+		name: "budget in the last row", gap: gap.Budget, exit: cli.ExitUnknown, passed: 1,
 		cut: func(c *cutCampaign) { fewCases(c); c.budget(13) },
 	},
 	{
@@ -104,14 +106,17 @@ var cuts = []struct {
 		cut: func(c *cutCampaign) { c.Seeds = scenarios.SeedsUpTo(1000); c.budget(16) },
 	},
 	{
-		name: "interrupt", gap: gap.Interrupted, exit: exitUnknown, passed: 1,
+		name: "interrupt", gap: gap.Interrupted, exit: cli.ExitUnknown, passed: 1,
 		cut: func(c *cutCampaign) { c.after(c.Scenarios[0].Seeds+2, c.interrupt) },
 	},
 	{name: "limit of cases", cut: fewCases, gap: gap.CasesNotRun, passed: 2},
-	{name: "limit of a base run", cut: surveyed(`"unfinished":true`), gap: gap.CallTooLong, exit: exitUnknown, passed: 1},
+	{
+		name: "limit of a base run", cut: surveyed(`"unfinished":true`), gap: gap.CallTooLong, exit: cli.ExitUnknown,
+		passed: 1,
+	},
 	{name: "limit of requests", cut: surveyed(`"cut":1`), gap: gap.BaseRunCut, passed: 2},
 	{name: "limit of steps", cut: surveyed(`"omitted":1`), gap: gap.TooManySteps, passed: 2},
-	{name: "failed base run", cut: surveyed(`"failure":"no"`), gap: gap.SurveyFailed, exit: exitUnknown, passed: 1},
+	{name: "failed base run", cut: surveyed(`"failure":"no"`), gap: gap.SurveyFailed, exit: cli.ExitUnknown, passed: 1},
 	{name: "cases left out", cut: surveyed(`"no_cancel":true`), gap: gap.CasesLeftOut, passed: 2},
 	{name: "no lock key", cut: surveyed(`"no_key":true`), gap: gap.NoLockKey, passed: 2},
 	{
@@ -126,11 +131,11 @@ var cuts = []struct {
 		cut: func(c *cutCampaign) { c.Scenarios[1] = c.idle() },
 	},
 	{
-		name: "no row with a fault", gap: gap.Untested, exit: exitUnknown,
+		name: "no row with a fault", gap: gap.Untested, exit: cli.ExitUnknown,
 		cut: func(c *cutCampaign) { c.Scenarios = []*scenarios.Scenario{c.idle()} },
 	},
 	{
-		name: "unsupported command", gap: gap.Unsupported, exit: exitUnknown,
+		name: "unsupported command", gap: gap.Unsupported, exit: cli.ExitUnknown,
 		before: func(ctx context.Context, db *redis.Client) { db.Do(ctx, "MIGRATE", "host", 1, "k", 0, 1) },
 		cut:    func(c *cutCampaign) { c.Scenarios = c.Scenarios[:1] },
 	},
@@ -158,7 +163,7 @@ func TestEveryFormatShowsWhatWasCutShort(t *testing.T) {
 				i := slices.IndexFunc(result.Gaps, func(g ci.Gap) bool { return g.Kind == string(test.gap) })
 				if test.gap == "" {
 					out.agree(t, nil)
-				} else if i < 0 || result.Gaps[i].Blocking != (test.exit != exitExpected) {
+				} else if i < 0 || result.Gaps[i].Blocking != (test.exit != cli.ExitExpected) {
 					t.Fatalf("want a gap %s, got %+v", test.gap, result.Gaps)
 				} else {
 					out.agree(t, &result.Gaps[i])
@@ -203,7 +208,7 @@ func (c *cutCampaign) report(ctx context.Context) outputs {
 	if err != nil {
 		t.Fatal(err)
 	}
-	in := &lockSource{pkg: &locktest.Package{Locks: []campaign.Description{c.lock}}, locks: c.Locks}
+	in := &source.LockSource{Pkg: &locktest.Package{Locks: []campaign.Description{c.lock}}, Locks: c.Locks}
 	r := &reporter{in: in, out: dir, ownSeeds: len(c.Seeds) > 0, formatNames: []string{"text"}}
 	for _, format := range []string{"json", "junit", "sarif", "github"} {
 		r.formatNames = append(r.formatNames, format+"="+filepath.Join(dir, format))
@@ -216,7 +221,7 @@ func (c *cutCampaign) report(ctx context.Context) outputs {
 	cmd.SetContext(ctx)
 	cmd.SetOut(&text)
 	cmd.SetErr(io.Discard)
-	_, exit := outcome(r.tell(cmd, rows, nil))
+	_, exit := cli.Outcome(r.tell(cmd, rows, nil))
 	file := func(name string) string { return read(t, filepath.Join(dir, name)) }
 	return outputs{exit, text.String(), file("json"), file("junit"), file("sarif"), file("github"), file("index.html")}
 }
@@ -232,7 +237,7 @@ func (o outputs) result(t *testing.T) *ci.Campaign {
 // agree checks that each format has the answer of the exit code, the same passed rows, and the gap if there is one.
 func (o outputs) agree(t *testing.T, g *ci.Gap) {
 	t.Helper()
-	result, pass := o.result(t), o.exit == exitExpected
+	result, pass := o.result(t), o.exit == cli.ExitExpected
 	var junit struct {
 		Tests    int `xml:"tests,attr"`
 		Failures int `xml:"failures,attr"`

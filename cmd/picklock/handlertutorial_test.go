@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
@@ -45,7 +46,7 @@ func TestHandlerTutorial(t *testing.T) {
 	}
 	fails := func(defect, shown string) {
 		t.Helper()
-		printed := step(exitViolation)
+		printed := step(cli.ExitViolation)
 		found := regexp.MustCompile(`(?s)(== 1\. ` + defect + `.*?\n\n.*?\n\n.*?\n)\n`).FindStringSubmatch(printed)
 		if found == nil {
 			t.Fatalf("the first defect is not %s:\n%s", defect, printed)
@@ -62,13 +63,13 @@ func TestHandlerTutorial(t *testing.T) {
 
 	fails("data/stale/unlocked-read", blocks["text"][0])
 	shop = applyHunk(shop, blocks["diff"][0])
-	if printed := step(exitExpected); !strings.Contains(printed, "a fault excused it") {
+	if printed := step(cli.ExitExpected); !strings.Contains(printed, "a fault excused it") {
 		t.Errorf("the pass does not mention the excused runs:\n%s", printed)
 	}
 	job = applyHunk(job, blocks["diff"][1])
 	fails("data/stale/lost-lock", blocks["text"][1])
 	shop = applyHunk(shop, blocks["diff"][2])
-	if printed := step(exitExpected); !strings.Contains(printed, "concurrent, 1 call, invariant, fenced") {
+	if printed := step(cli.ExitExpected); !strings.Contains(printed, "concurrent, 1 call, invariant, fenced") {
 		t.Errorf("the pass does not list the declarations:\n%s", printed)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 )
 
 // TestHelpFits keeps the help readable: that of the program on a terminal of 24 lines, all of it in 80 columns. The
@@ -22,7 +24,7 @@ func TestHelpFits(t *testing.T) {
 			t.Errorf("the help has %d lines, and a prompt follows", lines)
 		}
 		for line := range strings.Lines(text.String()) {
-			if n := utf8.RuneCountInString(line) - 1; n > helpWidth && cmd.Name() != "check" {
+			if n := utf8.RuneCountInString(line) - 1; n > cli.HelpWidth && cmd.Name() != "check" {
 				t.Errorf("%s: %d columns: %s", cmd.Name(), n, line)
 			}
 		}
@@ -70,7 +72,7 @@ func parseCommand(line string) error {
 	root := newRoot(streams{})
 	cmd, rest, err := root.Find(exampleWords(line))
 	if err == nil && cmd == root {
-		return unknownCommand(root, line)
+		return cli.UnknownCommand(root, line)
 	}
 	if err != nil {
 		return err

@@ -13,6 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"
@@ -26,7 +29,7 @@ import (
 
 // huntCommand is "hunt" with its flags.
 type huntCommand struct {
-	flags      searchFlags
+	flags      source.SearchFlags
 	shrinking  shrinkFlags
 	property   string
 	mechanism  string
@@ -41,8 +44,8 @@ type huntCommand struct {
 // huntSeeds is how many seeds a hunt tries unless it is told otherwise.
 const huntSeeds = 1000
 
-func newHunt(in *lockSource) *cobra.Command {
-	h := &huntCommand{flags: searchFlags{in: in}, shrinking: shrinkFlags{in: in}}
+func newHunt(in *source.LockSource) *cobra.Command {
+	h := &huntCommand{flags: source.SearchFlags{In: in}, shrinking: shrinkFlags{in: in}}
 	cmd := &cobra.Command{
 		Use:   "hunt [SCENARIO] --impl LOCK | --in PACKAGE",
 		Short: "Find a seed that breaks a lock, and shrink it",
@@ -69,19 +72,19 @@ Exit codes:
 			if len(args) == 0 && cmd.Flags().Changed("in") {
 				return nil
 			}
-			return oneArgument("one scenario")(cmd, args)
+			return cli.OneArgument("one scenario")(cmd, args)
 		},
 		RunE: h.run,
 	}
-	h.flags.register(cmd, fmt.Sprintf("`seeds` to try, such as 1-500 (default 1-%d)", huntSeeds),
-		"`lock` to test; see \"picklock list\"", "output `directory` (default "+outputFolder+"/SCENARIO/LOCK/seed-N)")
-	h.flags.registerBudget(cmd)
-	h.flags.registerOversleep(cmd)
-	h.flags.registerQueue(cmd)
+	h.flags.Register(cmd, fmt.Sprintf("`seeds` to try, such as 1-500 (default 1-%d)", huntSeeds),
+		"`lock` to test; see \"picklock list\"", "output `directory` (default "+cli.OutputFolder+"/SCENARIO/LOCK/seed-N)")
+	h.flags.RegisterBudget(cmd)
+	h.flags.RegisterOversleep(cmd)
+	h.flags.RegisterQueue(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&h.property, "property", "", "find only violations of this `property`, such as mutual-exclusion")
 	flags.StringVar(&h.mechanism, "find", "", "find only this known `bug`, such as R1, or a property")
-	parse(cmd, &h.strategies, "strategy", "`strategies` to rotate through: "+strings.Join(strategy.Names(), ", ")+
+	cli.Parse(cmd, &h.strategies, "strategy", "`strategies` to rotate through: "+strings.Join(strategy.Names(), ", ")+
 		"; or "+exhaustiveStrategy+" (default those that suit the scenario)", readStrategies)
 	flags.BoolVar(&h.noShrink, "no-shrink", false, "report the run without shrinking it")
 	flags.IntVar(&h.deviations, "deviations", 0, "limit an exhaustive search to `N` deviations from the fastest schedule")
@@ -112,18 +115,18 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 	if h.isExhaustive() {
 		return h.exhaust(cmd, c)
 	}
-	enough, cancel := h.flags.enough(cmd.Context())
+	enough, cancel := h.flags.Enough(cmd.Context())
 	defer cancel()
-	p := newProgress(cmd.ErrOrStderr(), "hunting").within(h.flags.budget)
-	c.Enough, c.Progress = enough, p.campaign
+	p := save.NewProgress(cmd.ErrOrStderr(), "hunting").Within(h.flags.Budget)
+	c.Enough, c.Progress = enough, p.Campaign
 	rows, err := c.Run(cmd.Context())
-	p.end()
+	p.End()
 	if err != nil {
 		return err
 	}
 	result := h.decide(rows, len(args) > 0 || cmd.Flags().Changed("seeds"))
-	if h.flags.in.writeCrash(cmd.OutOrStdout(), result.Crash) {
-		return exit(exitViolation)
+	if h.flags.In.WriteCrash(cmd.OutOrStdout(), result.Crash) {
+		return cli.Exit(cli.ExitViolation)
 	}
 	if found := result.Catch; found != nil {
 		if len(args) == 0 {
@@ -136,8 +139,8 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 		ran, own = ran+row.Ran, own+row.Seeds.Len()
 	}
 	if cmd.Context().Err() != nil {
-		return &exitError{exitUnknown, fmt.Sprintf("interrupted after %d of %s, nothing found", ran,
-			quantity.Plural(own, "seed"))}
+		return cli.Fail(cli.ExitUnknown, fmt.Sprintf("interrupted after %d of %s, nothing found", ran,
+			quantity.Plural(own, "seed")))
 	}
 	writeNotFound(cmd.OutOrStdout(), c, rows, ran)
 	if len(rows) > 1 {
@@ -146,14 +149,14 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 	for _, line := range defects.Objections(result.Defects) {
 		fmt.Fprintln(cmd.OutOrStdout(), line)
 	}
-	writeBesides(cmd.OutOrStdout(), h.flags.in.failedTests())
-	return exit(exitCode(result.Conclusion))
+	writeBesides(cmd.OutOrStdout(), h.flags.In.FailedTests())
+	return cli.Exit(cli.ExitCode(result.Conclusion))
 }
 
 // decide tolerates what the hunt is not for.
 func (h *huntCommand) decide(rows []*campaign.Row, ownSeeds bool) decide.Result {
 	o := decide.Options{
-		Locks: h.flags.in.described(), Besides: concludeBesides(h.flags.in.failedTests()),
+		Locks: h.flags.In.Described(), Besides: concludeBesides(h.flags.In.FailedTests()),
 		Tolerate: []campaign.Kind{campaign.KindViolated, campaign.KindLeak}, OwnSeeds: ownSeeds,
 	}
 	if h.property != "" || h.mechanism != "" {
@@ -164,42 +167,42 @@ func (h *huntCommand) decide(rows []*campaign.Row, ownSeeds bool) decide.Result 
 
 // campaign reads the flags and loads the scenario, or the suite of --in.
 func (h *huntCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Campaign, error) {
-	if err := h.flags.read(cmd, huntSeeds); err != nil {
+	if err := h.flags.Read(cmd, huntSeeds); err != nil {
 		return nil, err
 	}
 	if err := h.shrinking.check(); err != nil {
 		return nil, err
 	}
-	lock, err := h.flags.oneLock()
+	lock, err := h.flags.OneLock()
 	if err != nil {
 		return nil, err
 	}
-	folder, err := outFolder(cmd, outputFolder)
+	folder, err := cli.OutFolder(cmd, cli.OutputFolder)
 	if err != nil {
 		return nil, err
 	}
-	if h.runs = folder; cmd.Flags().Changed("out") && !holdsRuns(folder) {
+	if h.runs = folder; cmd.Flags().Changed("out") && !cli.HoldsRuns(folder) {
 		if err := reports.Replaceable(folder); err != nil {
-			return nil, usage("--out: %s: %w", folder, err)
+			return nil, cli.Usage("--out: %s: %w", folder, err)
 		}
-		h.runs, h.folder = outputFolder, folder
+		h.runs, h.folder = cli.OutputFolder, folder
 	}
 	c := &campaign.Campaign{
-		Implementations: []string{lock}, Seeds: h.flags.seeds, Transport: h.flags.transport, Workers: h.flags.workers,
-		Locks: h.flags.in.locks, Oversleep: h.flags.oversleep, Brief: h.flags.oversleep,
+		Implementations: []string{lock}, Seeds: h.flags.Seeds, Transport: h.flags.Transport, Workers: h.flags.Workers,
+		Locks: h.flags.In.Locks, Oversleep: h.flags.Oversleep, Brief: h.flags.Oversleep,
 	}
 	c.SpareEarlierGates(nil)
 	if len(args) == 0 {
 		for _, flag := range []string{"property", "find", "strategy"} {
 			if cmd.Flags().Changed(flag) {
-				return nil, usage("--%s needs a SCENARIO argument", flag)
+				return nil, cli.Usage("--%s needs a SCENARIO argument", flag)
 			}
 		}
 		c.Until = []runner.Wanted{{}}
-		c.Scenarios, err = h.flags.in.suite("")
+		c.Scenarios, err = h.flags.In.Suite("")
 		return c, err
 	}
-	scenario, err := h.flags.in.loadScenario(args[0])
+	scenario, err := h.flags.In.LoadScenario(args[0])
 	if err != nil {
 		return nil, err
 	}
@@ -210,9 +213,9 @@ func (h *huntCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Cam
 	if c.Until, err = campaign.Prey(scenario, lock, h.property, h.mechanism); err != nil {
 		return nil, err
 	}
-	supplied := slices.ContainsFunc(h.flags.in.described(), func(d campaign.Description) bool { return d.Name == lock })
+	supplied := slices.ContainsFunc(h.flags.In.Described(), func(d campaign.Description) bool { return d.Name == lock })
 	if supplied && mechanism.Known(h.mechanism) && (scenario.Server != scenarios.RedisMachine || scenario.Servers > 1) {
-		return nil, usage("--find %s: your own lock gets bug patterns only on one Redis server; use --property, or "+
+		return nil, cli.Usage("--find %s: your own lock gets bug patterns only on one Redis server; use --property, or "+
 			"\"picklock run\" for the names of its defects", h.mechanism)
 	}
 	return c, runner.Check(runner.Setup{Scenario: scenario, Implementation: lock, Locks: c.Locks, Seed: 1})
@@ -247,7 +250,7 @@ func writeNotFound(out io.Writer, c *campaign.Campaign, rows []*campaign.Row, ra
 	}
 	fmt.Fprintf(out, "%s in %s of %s with %s%s\n", what, quantity.Plural(ran, "seed"), rows[0].Implementation, with, end)
 	for _, text := range besides {
-		writeLine(out, "  ", text)
+		cli.WriteLine(out, "  ", text)
 	}
 	for i, seeds := range rows[0].Marks {
 		if len(rows) == 1 {
@@ -259,17 +262,17 @@ func writeNotFound(out io.Writer, c *campaign.Campaign, rows []*campaign.Row, ra
 // report runs the seed that was found again and explains it.
 func (h *huntCommand) report(cmd *cobra.Command, c *campaign.Campaign, row *campaign.Row) error {
 	out, catch := cmd.OutOrStdout(), row.Catch
-	place := seedFolder(h.runs, row.Scenario, row.Implementation, catch.Seed)
+	place := cli.SeedFolder(h.runs, row.Scenario, row.Implementation, catch.Seed)
 	found, err := kept.Reproduce(row, c.Until...)
 	if err != nil && !errors.Is(err, kept.ErrNotReproduced) {
-		return internal(fmt.Errorf("seed %d failed, but %w", catch.Seed, err))
+		return cli.Internal(fmt.Errorf("seed %d failed, but %w", catch.Seed, err))
 	}
 	if found.Nondeterministic {
 		fmt.Fprintf(out, "seed %d failed, and ran differently when it was run again\n", catch.Seed)
 	}
-	if err != nil || found.Nondeterministic && h.flags.in.pkg == nil { // a user's violation counts even so
+	if err != nil || found.Nondeterministic && h.flags.In.Pkg == nil { // a user's violation counts even so
 		showDivergence(out, found.Setup, filepath.Join(h.runs, place))
-		return exit(exitNotDeterministic)
+		return cli.Exit(cli.ExitNotDeterministic)
 	}
 	fmt.Fprintf(out, "found in seed %d, after %s\n", catch.Seed, quantity.Plural(row.Ran, "seed"))
 	if n := row.Failures.Seeds; n > 0 {
@@ -283,24 +286,24 @@ func (h *huntCommand) report(cmd *cobra.Command, c *campaign.Campaign, row *camp
 func (h *huntCommand) explain(cmd *cobra.Command, place string, found kept.Finding) error {
 	folder := cmp.Or(h.folder, filepath.Join(h.runs, place))
 	run := found.Run()
-	err := writeRun(folder, run)
+	err := save.WriteRun(folder, run)
 	if err == nil && h.folder == "" {
-		err = publish(h.runs, place)
+		err = save.Publish(h.runs, place)
 	}
 	if err != nil {
-		return internal(err)
+		return cli.Internal(err)
 	}
 	if h.noShrink {
-		h.flags.in.writeCounterexample(cmd.OutOrStdout(), run, folder)
-		return exit(exitViolation)
+		writeCounterexample(h.flags.In, cmd.OutOrStdout(), run, folder)
+		return cli.Exit(cli.ExitViolation)
 	}
-	return h.shrinking.shrink(cmd, found.Shrink(), folder, filepath.Join(folder, shrunkFolder))
+	return h.shrinking.shrink(cmd, found.Shrink(), folder, filepath.Join(folder, cli.ShrunkFolder))
 }
 
 // writeCounterexample prints a saved run's counterexample and where its files are.
-func (in *lockSource) writeCounterexample(out io.Writer, run reports.Run, folder string) {
-	fmt.Fprintf(out, "\n%s\n", run.Story.Wrapped(terminalWidth(out)))
-	writeLine(out, "written to ", folder)
-	writeLine(out, "report: ", filepath.Join(folder, reportFile))
-	fmt.Fprintf(out, "run it again with: %s\n", in.again("replay", folder))
+func writeCounterexample(in *source.LockSource, out io.Writer, run reports.Run, folder string) {
+	fmt.Fprintf(out, "\n%s\n", run.Story.Wrapped(save.TerminalWidth(out)))
+	cli.WriteLine(out, "written to ", folder)
+	cli.WriteLine(out, "report: ", filepath.Join(folder, cli.ReportFile))
+	fmt.Fprintf(out, "run it again with: %s\n", in.Again("replay", folder))
 }

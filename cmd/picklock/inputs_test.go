@@ -19,7 +19,9 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/textfile"
 	"github.com/picklock-dev/picklock/reports"
@@ -60,7 +62,7 @@ func fixture(t *testing.T, name string) string {
 
 func TestReadersIgnoreEncodingAndSpacing(t *testing.T) {
 	readHistory := func(name string) (any, error) {
-		r, _, err := readRecording(nil, name, foreign.Auto)
+		r, _, err := cli.ReadRecording(nil, name, foreign.Auto)
 		return r, err
 	}
 	stored := func(name string) string { return fixture(t, "stored/f77446a/"+name) }
@@ -88,7 +90,7 @@ func TestReadersIgnoreEncodingAndSpacing(t *testing.T) {
 			return faults.ParseTemplates(string(text), time.Second)
 		}},
 		"trace.jsonl": {fixture(t, "run/trace.jsonl"), func(name string) (any, error) {
-			return new(lockSource).traceOf(name)
+			return traceOf(new(source.LockSource), name)
 		}},
 		"history.jsonl": {stored("run/history.jsonl"), readHistory},
 		"history.edn":   {"; é\n[{:process 0 :type :invoke\n:f :lock}\n{:process 0 :type :ok :f :lock}]\n", readHistory},
@@ -204,7 +206,7 @@ func TestLockstepAllowListStillPasses(t *testing.T) {
 	if err := txtar.Write(archive, dir); err != nil {
 		t.Fatal(err)
 	}
-	if out, code := run(t, dir, "run", "shared-random.yaml", "--impl", "redis/setnx-px"); code != exitExpected {
+	if out, code := run(t, dir, "run", "shared-random.yaml", "--impl", "redis/setnx-px"); code != cli.ExitExpected {
 		t.Errorf("exit %d:\n%s", code, out)
 	}
 }
@@ -242,7 +244,8 @@ func TestHugeFilesAreRefused(t *testing.T) {
 	} {
 		var out strings.Builder
 		code := execute(t.Context(), append(command, huge), streams{out: &out, err: &out})
-		if code != exitUsage || !regexp.MustCompile(`^.*larger than the limit of \d+ MiB.*\n$`).MatchString(out.String()) {
+		if code != cli.ExitUsage ||
+			!regexp.MustCompile(`^.*larger than the limit of \d+ MiB.*\n$`).MatchString(out.String()) {
 			t.Errorf("%v: exit %d: %s", command, code, &out)
 		}
 	}
@@ -254,7 +257,7 @@ func TestHugeFilesAreRefused(t *testing.T) {
 func TestChangedHashOfTheSameVersionIsNondeterminism(t *testing.T) {
 	defer func(version string) { thisVersion = version }(thisVersion)
 	file := filepath.Join(t.TempDir(), "replay.txt")
-	for version, want := range map[string]int{"v1.0.0": exitNotDeterministic, "v1.0.0+dirty": exitViolation} {
+	for version, want := range map[string]int{"v1.0.0": cli.ExitNotDeterministic, "v1.0.0+dirty": cli.ExitViolation} {
 		thisVersion = version
 		text := strings.NewReplacer("devel", version, "hash 6", "hash 0").Replace(fixture(t, "stored/f77446a/run/replay.txt"))
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {

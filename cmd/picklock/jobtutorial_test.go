@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
@@ -43,7 +44,7 @@ func TestJobTutorial(t *testing.T) {
 	}
 
 	billing, job, command, shown := blocks["python"][0], blocks["python"][1], blocks["sh"][1], blocks["text"][0]
-	printed := step(billing, job, command, exitViolation)
+	printed := step(billing, job, command, cli.ExitViolation)
 	found := regexp.MustCompile(`(?s)== 1\..*?\ncause: .*?\n\n`).FindString(printed)
 	if found = strings.TrimSuffix(found, "\n"); sample.Rewrite() {
 		write(t, path, strings.Replace(page, shown, found, 1))
@@ -57,10 +58,10 @@ func TestJobTutorial(t *testing.T) {
 
 	before, added, _ := strings.Cut(blocks["diff"][0][1:], "+")
 	fixed := strings.Replace(billing, before, before+added, 1)
-	step(fixed, job, command+" --seeds 1-2", exitExpected)
+	step(fixed, job, command+" --seeds 1-2", cli.ExitExpected)
 
 	slow := strings.Replace(job, "longest = 120", "longest = 600", 1)
-	printed = step(fixed, slow, command+" job-longest", exitViolation)
+	printed = step(fixed, slow, command+" job-longest", cli.ExitViolation)
 	if !strings.Contains(printed, "overlap/outlived/") {
 		t.Errorf("work that outlasts the lease gives:\n%s", printed)
 	}

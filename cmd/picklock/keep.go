@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,11 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
-	"github.com/picklock-dev/picklock/reports"
-	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/reports/story"
@@ -40,7 +38,7 @@ type keptRun struct {
 func (k *keptRun) describe(p *ci.Problem) {
 	p.Folder, p.Plan, p.Diagram = filepath.ToSlash(k.place), k.plan, k.diagram
 	p.Sentence, p.Story = k.story.Headline, k.story.String()
-	if file := repositoryPath(k.story.Source.File); file != "" {
+	if file := cli.RepositoryPath(k.story.Source.File); file != "" {
 		p.File, p.Line = file, k.story.Source.Line
 	}
 }
@@ -61,7 +59,7 @@ const (
 
 func parseKeeping(text string) (string, error) {
 	if !slices.Contains([]string{keepUnexpected, keepFirst, keepAll}, text) {
-		return "", usage("--keep %q: want %s, %s or %s", text, keepUnexpected, keepFirst, keepAll)
+		return "", cli.Usage("--keep %q: want %s, %s or %s", text, keepUnexpected, keepFirst, keepAll)
 	}
 	return text, nil
 }
@@ -82,10 +80,10 @@ func (r *reporter) toKeep(rows []*campaign.Row, row *campaign.Row) (seeds []uint
 // standard error how far it is, where everything is, and which runs could not be kept.
 func (r *reporter) keepRuns(cmd *cobra.Command, rows []*campaign.Row) (map[*campaign.Row]*keptRun, error) {
 	errOut, violations := cmd.ErrOrStderr(), map[*campaign.Row]*keptRun{}
-	p := newProgress(errOut, "writing directories")
+	p := save.NewProgress(errOut, "writing directories")
 	latest, written, missed := "", 0, []string(nil)
 	keep := func(row *campaign.Row, seed uint64, property checker.Property) *keptRun {
-		k, err := r.keepRun(rowFolder(r.out, rows, row, seed), row, seed, property)
+		k, err := r.keepRun(cli.RowFolder(r.out, rows, row, seed), row, seed, property)
 		if err != nil {
 			missed = append(missed, fmt.Sprintf("seed %d of %s could not be saved: %v", seed, row.Implementation, err))
 			return nil
@@ -109,10 +107,10 @@ func (r *reporter) keepRuns(cmd *cobra.Command, rows []*campaign.Row) (map[*camp
 			if k := violations[row]; k != nil && k.seed == seed || keep(row, seed, "") != nil {
 				written++
 			}
-			p.show(fmt.Sprintf("%d of %d of %s", i+1, len(seeds), row.Scenario.Name))
+			p.Show(fmt.Sprintf("%d of %d of %s", i+1, len(seeds), row.Scenario.Name))
 		}
 	}
-	p.end()
+	p.End()
 	for _, text := range missed {
 		fmt.Fprintln(errOut, visible.Line(text))
 	}
@@ -126,7 +124,7 @@ func (r *reporter) keepRuns(cmd *cobra.Command, rows []*campaign.Row) (map[*camp
 	if latest == "" {
 		return violations, nil
 	}
-	return violations, publish(r.out, latest)
+	return violations, save.Publish(r.out, latest)
 }
 
 // keepRun runs a seed again and writes its folder, with the story of how the property is violated if one is named.
@@ -137,7 +135,7 @@ func (r *reporter) keepRun(place string, row *campaign.Row, seed uint64, propert
 	if err != nil {
 		return nil, err
 	}
-	if k.story, err = keepOutcome(folder, setup, outcome, property); err != nil || property == "" {
+	if k.story, err = save.KeepOutcome(folder, setup, outcome, property); err != nil || property == "" {
 		return k, err
 	}
 	if k.story == nil {
@@ -146,31 +144,7 @@ func (r *reporter) keepRun(place string, row *campaign.Row, seed uint64, propert
 	for _, fault := range outcome.Plan {
 		k.plan = append(k.plan, fault.String())
 	}
-	diagram, _ := os.ReadFile(filepath.Join(folder, diagramFile)) // not every violation has one
+	diagram, _ := os.ReadFile(filepath.Join(folder, cli.DiagramFile)) // not every violation has one
 	k.diagram = string(diagram)
 	return k, nil
-}
-
-// keepOutcome writes the folder of a run that is over. It returns the story of how the property is violated, or any if
-// it is empty. Without a violation there is none, and the folder says that the property held, or the first that did.
-func keepOutcome(
-	folder string, setup runner.Setup, outcome *runner.Outcome, property checker.Property,
-) (*story.Story, error) {
-	choice, violated := outcome.Find(runner.Wanted{Property: property})
-	if !violated {
-		held := slices.IndexFunc(outcome.Verdicts, func(v checker.Verdict) bool {
-			return v.Result == checker.Holds && !v.Skipped
-		})
-		if choice.Property = cmp.Or(property, checker.MutualExclusion); property == "" && held >= 0 {
-			choice.Property = outcome.Verdicts[held].Property
-		}
-	}
-	run := kept.Of(setup, outcome, choice)
-	return run.Story, writeRun(folder, run)
-}
-
-// writeRun writes the folder of a run, with its plots.
-func writeRun(folder string, run reports.Run) error {
-	run.Plots = chart.WritePlots
-	return reports.WriteFolder(folder, run)
 }

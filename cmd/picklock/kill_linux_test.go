@@ -14,6 +14,7 @@ import (
 	"testing"
 	"unsafe"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -52,7 +53,7 @@ func TestKilled(t *testing.T) {
 	calm, disturbed := killedFolder(t), killedFolder(t)
 	seeds := "1-" + strconv.Itoa(*killSeeds)
 	want := tellKilled(t, calm, "killed.yaml", "--seeds", seeds)
-	journal := campaign.Folder(filepath.Join(disturbed, outputFolder))
+	journal := campaign.Folder(filepath.Join(disturbed, cli.OutputFolder))
 	if err := os.MkdirAll(journal, 0o755); err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +80,7 @@ func TestKilled(t *testing.T) {
 			t.Errorf("%s differs after %d kills:\n%s\nwithout:\n%s", name, killed, got[name], text)
 		}
 	}
-	left, err := filepath.Glob(filepath.Join(disturbed, outputFolder, "*", "*", ".*"))
+	left, err := filepath.Glob(filepath.Join(disturbed, cli.OutputFolder, "*", "*", ".*"))
 	left = slices.DeleteFunc(left, func(path string) bool { return filepath.Base(path) == ".sha256" }) // of latest/shrunk
 	if err != nil || len(left) > 0 {
 		t.Errorf("unfinished folders are left: %v, %v", left, err)
@@ -110,7 +111,7 @@ func tellKilled(t *testing.T, dir string, args ...string) map[string][]byte {
 	args = append(args, "--format", "text,json=result.json,junit=junit.xml")
 	process := killedCommand(t, dir, args...)
 	text, err := process.Output()
-	if code := process.ProcessState.ExitCode(); code != exitDiffers {
+	if code := process.ProcessState.ExitCode(); code != cli.ExitDiffers {
 		t.Fatalf("it ends with %d, %v:\n%s", code, err, text)
 	}
 	told := map[string][]byte{"the text": text}

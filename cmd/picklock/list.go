@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
@@ -61,7 +63,7 @@ func allListed() (all []listed) {
 		}
 	}
 	add("SCENARIOS, for built-in locks", scenarios.Library())
-	add(suiteSection, wholeSuite())
+	add(suiteSection, source.WholeSuite())
 	add(functionSection, functionSuites())
 	for _, e := range runner.Catalogue().List() {
 		all = append(all, listed{"LOCKS", e.Name, e.About, nil, func(out io.Writer) { listImplementation(out, e) }})
@@ -79,7 +81,7 @@ func list(out io.Writer, name string, verbose bool) error {
 		return !strings.Contains(item.name, name) || ofSuite && item.section != suiteSection
 	})
 	if len(items) == 0 {
-		return usage("no scenario and no lock has %q in its name", name)
+		return cli.Usage("no scenario and no lock has %q in its name", name)
 	}
 	if i := slices.IndexFunc(items, func(item listed) bool { return item.name == name }); i >= 0 && !verbose {
 		if items[i].file == nil {
@@ -114,33 +116,6 @@ func clipped(line string) string {
 		return line
 	}
 	return line[:max(strings.LastIndex(line[:table.Width-len(more)+1], " "), 0)] + more
-}
-
-// wholeSuite has the scenarios of the suite for any lock, each fitted to the simplest lock that it applies to.
-func wholeSuite() (all []*scenarios.Scenario) {
-	every := impl.Guarantees{Renewed: true, Reentrant: true, CleansUp: true, Fair: true, SharedHandle: true, Extends: true}
-	readers, permits, keys, cluster := every, every, every, every
-	readers.ReadWrite, permits.Permits, keys.Keys, cluster.Cluster = true, 2, 2, true
-	readers.Downgrades, readers.Queries, permits.PermitsPerCall = true, true, true
-	keys.KeyPerCall, keys.LeasePerCall = true, true
-	for _, g := range []impl.Guarantees{{}, every, cluster, readers, permits, keys} {
-		for _, on := range []struct {
-			backend string
-			servers int
-		}{{scenarios.RedisMachine, 1}, {scenarios.RedisMachine, 3}, {scenarios.ZooKeeperMachine, 1}} {
-			lock := impl.Entry{Library: true, Backend: on.backend, Guarantees: g}
-			if g.Cluster && (on.servers > 1 || on.backend != scenarios.RedisMachine) {
-				continue
-			}
-			for _, s := range scenarios.Suite(lock, on.servers, time.Second) {
-				if !slices.ContainsFunc(all, func(other *scenarios.Scenario) bool { return other.Name == s.Name }) {
-					all = append(all, s)
-				}
-			}
-		}
-	}
-	slices.SortFunc(all, func(a, b *scenarios.Scenario) int { return strings.Compare(a.Name, b.Name) })
-	return all
 }
 
 const functionSection = "THE SUITES for jobs and leader loops"

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -14,7 +15,7 @@ func TestListHasTheWholeSuite(t *testing.T) {
 	if len(files) == 0 {
 		t.Fatal("the suite's files have moved")
 	}
-	listed := wholeSuite()
+	listed := source.WholeSuite()
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
 		if !slices.ContainsFunc(listed, func(s *scenarios.Scenario) bool { return s.Name == name }) {
@@ -29,7 +30,7 @@ func TestRefusingAFileBuildsNoSuite(t *testing.T) {
 	load := func(clients string, valid bool) float64 {
 		write(t, file, "name: crowd\nclients: "+clients+"\nprogram: {others: [lock, unlock]}\n")
 		return testing.AllocsPerRun(1, func() {
-			if _, err := new(lockSource).loadScenario(file); (err == nil) != valid {
+			if _, err := new(source.LockSource).LoadScenario(file); (err == nil) != valid {
 				t.Errorf("with %s clients: %v", clients, err)
 			}
 		})

@@ -23,10 +23,11 @@ import (
 	"github.com/jonboulle/clockwork"
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/servers"
 	"github.com/picklock-dev/picklock/impl/timeserver"
-	"github.com/picklock-dev/picklock/scenarios/campaign"
-
 	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
 // TestMain lets this test binary be the command as well, for the scripts and for the workers that the command starts.
@@ -258,8 +259,8 @@ func TestInterrupt(t *testing.T) {
 		t.Fatal(err)
 	}
 	process.Wait()
-	if code := process.ProcessState.ExitCode(); code != exitUnknown {
-		t.Errorf("the exit code is %d, want %d", code, exitUnknown)
+	if code := process.ProcessState.ExitCode(); code != cli.ExitUnknown {
+		t.Errorf("the exit code is %d, want %d", code, cli.ExitUnknown)
 	}
 	want := regexp.MustCompile(`(?s)^RESULT[^\n]*\nas expected[^\n]*\n\n` +
 		`interrupted after [12]\d\d\d of 3000 seeds, so the result is unknown; resume with: picklock run --resume\n$`)
@@ -277,8 +278,8 @@ func TestInterruptAtOnce(t *testing.T) {
 	code := execute(ctx, []string{
 		"run", "dead-record", "--seeds", "1-20", "--format", "text,junit=junit.xml,json=result.json",
 	}, streams{strings.NewReader(""), &stdout, &stderr})
-	if code != exitUnknown || stderr.Len() > 0 {
-		t.Errorf("the exit code is %d, want %d; it says %q", code, exitUnknown, stderr.String())
+	if code != cli.ExitUnknown || stderr.Len() > 0 {
+		t.Errorf("the exit code is %d, want %d; it says %q", code, cli.ExitUnknown, stderr.String())
 	}
 	want := regexp.MustCompile(
 		`^interrupted after 0 of \d+ seeds, so the result is unknown; resume with: \S+ run --resume\n$`)
@@ -333,8 +334,8 @@ func askTime(t *testing.T, address string, published bool) {
 func TestPanic(t *testing.T) {
 	var stderr strings.Builder
 	code := execute(t.Context(), []string{"list"}, streams{strings.NewReader(""), panicking{}, &stderr})
-	if code != exitInternal {
-		t.Errorf("the exit code is %d, want %d", code, exitInternal)
+	if code != cli.ExitInternal {
+		t.Errorf("the exit code is %d, want %d", code, cli.ExitInternal)
 	}
 	message := stderr.String()
 	if strings.Count(message, "\n") != 1 || !strings.Contains(message, "the disk is on fire at ") ||
@@ -352,7 +353,7 @@ func TestExitCode(t *testing.T) {
 		campaign.AsExpected: 0, campaign.Violation: 1, campaign.Inconclusive: 2, campaign.Unexpected: 3,
 		campaign.NothingRan: 4, campaign.NotDeterministic: 5, campaign.Broken: 70,
 	} {
-		if got := exitCode(conclusion); got != want {
+		if got := cli.ExitCode(conclusion); got != want {
 			t.Errorf("%q has exit code %d, want %d", conclusion, got, want)
 		}
 	}
@@ -364,7 +365,7 @@ func TestCheckLoopback(t *testing.T) {
 		"0.0.0.0:9999": false, ":9999": false, "[::]:9999": false, "192.168.1.2:9999": false, "localhost:9999": false,
 		"127.0.0.1": false, "127.0.0.1:x": false, "127.0.0.1:70000": false, "": false,
 	} {
-		if err := checkLoopback(address); (err == nil) != fine {
+		if err := servers.CheckLoopback(address); (err == nil) != fine {
 			t.Errorf("checkLoopback(%q) = %v", address, err)
 		}
 	}

@@ -9,12 +9,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-func newMerge(in *lockSource) *cobra.Command {
+func newMerge(in *source.LockSource) *cobra.Command {
 	r := &reporter{in: in}
 	cmd := &cobra.Command{
 		Use:   "merge DIR...",
@@ -26,19 +28,19 @@ shards must be present. If the shards ran with --in, give it here too.
 Given one unsharded run, it reports that run again, for example in another
 format or against another baseline.
 
-` + exitHelp,
+` + cli.ExitHelp,
 		Example: `  picklock merge picklock-out
   picklock merge part-1 part-2 part-3 --result-format text,junit=junit.xml`,
 		RunE: r.merge,
 	}
 	r.register(cmd)
-	cmd.Flags().String("out", outputFolder, "`directory` for counterexamples and the merged result")
+	cmd.Flags().String("out", cli.OutputFolder, "`directory` for counterexamples and the merged result")
 	return cmd
 }
 
 func (r *reporter) merge(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
-		return usage("want the output directories of the shards, such as %s", outputFolder)
+		return cli.Usage("want the output directories of the shards, such as %s", cli.OutputFolder)
 	}
 	if err := r.read(cmd); err != nil {
 		return err
@@ -59,16 +61,16 @@ func (r *reporter) merge(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	c.Baseline, c.Strict, c.Locks = r.baseline, r.strict, r.in.locks
+	c.Baseline, c.Strict, c.Locks = r.baseline, r.strict, r.in.Locks
 	r.ownSeeds = len(c.Seeds) > 0
 	others, complete := shardResults(journals)
 	rows, err := c.Judge(complete)
 	if err != nil {
 		return fmt.Errorf("%s: %w; a campaign that ran with --in needs it here too", merged.Dir(), err)
 	}
-	build := r.in.build()
+	build := r.in.Build()
 	if i := slices.IndexFunc(journals, func(j *campaign.Journal) bool { return j.Build() != build }); i >= 0 {
-		writeLine(cmd.ErrOrStderr(), "note: ", journals[i].Dir()+" was recorded by another build; reporting its results")
+		cli.WriteLine(cmd.ErrOrStderr(), "note: ", journals[i].Dir()+" was recorded by another build; reporting its results")
 	}
 	return r.tell(cmd, rows, others)
 }
@@ -89,8 +91,8 @@ func shardResults(journals []*campaign.Journal) (others []ci.Row, complete bool)
 			same := func(other ci.Row) bool {
 				return other.File == row.File && other.Implementation == row.Implementation && other.Passed == row.Passed
 			}
-			if len(row.Problems) > 0 && besides[row.Problems[0].Kind] != 0 && !slices.ContainsFunc(others, same) {
-				row.Problems[0].Weight = int(besides[row.Problems[0].Kind])
+			if len(row.Problems) > 0 && source.Besides[row.Problems[0].Kind] != 0 && !slices.ContainsFunc(others, same) {
+				row.Problems[0].Weight = int(source.Besides[row.Problems[0].Kind])
 				others = append(others, row)
 			}
 		}

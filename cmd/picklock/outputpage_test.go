@@ -21,6 +21,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/reports"
@@ -112,7 +113,7 @@ func everyFile(t *testing.T) map[string]string {
 		Timeline: read.Timeline, Verdicts: read.Verdicts, Replay: "picklock replay 2\n", Scenario: []byte("name: mine\n"),
 		Script: "run\n",
 		Trace: func(w io.Writer) error {
-			text, err := os.ReadFile(filepath.Join(folder, traceFile))
+			text, err := os.ReadFile(filepath.Join(folder, cli.TraceFile))
 			if err != nil {
 				return err
 			}
@@ -210,14 +211,14 @@ func TestOutputPage(t *testing.T) {
 	if err := history.Encode(&text, all); err != nil {
 		t.Fatal(err)
 	}
-	same(t, historyFile, page[historyFile], keysOf(t, text.Bytes()))
-	same(t, traceFile, page[traceFile], sourceKeys(t, "sim", "Entry"))
+	same(t, cli.HistoryFile, page[cli.HistoryFile], keysOf(t, text.Bytes()))
+	same(t, cli.TraceFile, page[cli.TraceFile], sourceKeys(t, "sim", "Entry"))
 
 	verdict := filled(reflect.New(reflect.TypeFor[checker.Verdict]()).Elem()).Interface()
 	keys := sourceKeys(t, "reports", "verdictDocument")
 	keys = slices.DeleteFunc(keys, func(key string) bool { return key == "verdicts" })
 	keys = append(keys, keysOf(t, marshal(t, map[string]any{"verdicts": []any{verdict}}))...)
-	same(t, verdictFile, page[verdictFile], keys)
+	same(t, cli.VerdictFile, page[cli.VerdictFile], keys)
 
 	result := filled(reflect.New(reflect.TypeFor[ci.Campaign]()).Elem()).Interface()
 	same(t, "result.json", page["result.json"], keysOf(t, marshal(t, result)))
@@ -262,17 +263,17 @@ func TestOutputPageOfCommands(t *testing.T) {
 		name, _, _ := strings.Cut(vary, "=")
 		command("sweep", "zk-herd", "--impl", "zk/fair,zk/polling", "--vary", vary, "--seeds", "1",
 			"--profile", "loopback", "--out",
-			filepath.Join(outputFolder, "sweep", name))
+			filepath.Join(cli.OutputFolder, "sweep", name))
 	}
 	var left []string
 	seen := map[string][]string{}
-	for name, path := range listing(t, filepath.Join(dir, outputFolder)) {
+	for name, path := range listing(t, filepath.Join(dir, cli.OutputFolder)) {
 		base := filepath.Base(name)
 		switch {
 		case strings.Contains(name, "/seed-"):
 			inside := name[strings.Index(name, "/seed-")+1:]
 			_, inside, _ = strings.Cut(inside, "/")
-			inside = strings.TrimPrefix(inside, shrunkFolder+"/") // a run directory too
+			inside = strings.TrimPrefix(inside, cli.ShrunkFolder+"/") // a run directory too
 			if !slices.Contains(page["The run directory"], inside) && filepath.Ext(inside) != ".txt" {
 				t.Errorf("a run leaves %s, and the page does not tell of it", inside)
 			}

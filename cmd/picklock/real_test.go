@@ -14,12 +14,14 @@ import (
 	"github.com/go-zookeeper/zk"
 	"github.com/redis/go-redis/v9"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/plots"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
 // realServers starts Debian's Redis and ZooKeeper on loopback, or skips.
-func realServers(tb testing.TB) addressFlags {
+func realServers(tb testing.TB) plots.AddressFlags {
 	tb.Helper()
 	_, noRedis := exec.LookPath("redis-server")
 	if _, noZooKeeper := os.Stat(zooKeeperArchive); noRedis != nil || noZooKeeper != nil {
@@ -29,19 +31,19 @@ func realServers(tb testing.TB) addressFlags {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	servers := addressFlags{redis: free.Addr().String()}
+	servers := plots.AddressFlags{Redis: free.Addr().String()}
 	port := fmt.Sprint(free.Addr().(*net.TCPAddr).Port)
 	_ = free.Close()
 	stop, err := launch(tb.Context(), exec.Command("redis-server", "--bind", "127.0.0.1", "--port", port, "--save", ""),
 		tb.TempDir(), func() bool {
-			conn, err := net.Dial("tcp", servers.redis)
+			conn, err := net.Dial("tcp", servers.Redis)
 			return err == nil && conn.Close() == nil
 		})
 	if err != nil {
 		tb.Fatal(err)
 	}
 	tb.Cleanup(stop)
-	if servers.zooKeeper, stop, err = startZooKeeper(tb.Context()); err != nil {
+	if servers.ZooKeeper, stop, err = startZooKeeper(tb.Context()); err != nil {
 		tb.Fatal(err)
 	}
 	tb.Cleanup(stop)
@@ -54,27 +56,27 @@ func TestRealServersAreLeftAsFound(t *testing.T) {
 		t.Skip("it starts real servers; PICKLOCK_LONG=1 has it run")
 	}
 	servers, folder := realServers(t), t.TempDir()
-	client := redis.NewClient(&redis.Options{Addr: servers.redis})
+	client := redis.NewClient(&redis.Options{Addr: servers.Redis})
 	defer client.Close()
-	conn, _, err := zk.Connect([]string{servers.zooKeeper}, time.Minute, zk.WithLogInfo(false))
+	conn, _, err := zk.Connect([]string{servers.ZooKeeper}, time.Minute, zk.WithLogInfo(false))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Close()
 	client.Set(t.Context(), "theirs", 1, 0)
 
-	addresses := []string{"--redis", servers.redis, "--zookeeper", servers.zooKeeper}
-	if printed, code := run(t, folder, append(addresses, "calibrate", "--budget", "1s")...); code != exitExpected {
+	addresses := []string{"--redis", servers.Redis, "--zookeeper", servers.ZooKeeper}
+	if printed, code := run(t, folder, append(addresses, "calibrate", "--budget", "1s")...); code != cli.ExitExpected {
 		t.Fatalf("calibrate exits %d\n%s", code, printed)
 	}
-	p, err := scenarios.LoadProfile(filepath.Join(folder, outputFolder, profileFile))
+	p, err := scenarios.LoadProfile(filepath.Join(folder, cli.OutputFolder, plots.ProfileFile))
 	if err != nil || p.Redis.Command <= 0 || p.ZooKeeper.Read <= 0 || p.ZooKeeper.Write <= 0 {
 		t.Errorf("the profile is %+v, %v", p, err)
 	}
 
 	printed, code := run(t, folder, append(addresses, "sweep", "--impl", "redis/pubsub,zk/herd", "--vary", "clients=3",
 		"--seeds", "1", "--real-time", "500ms")...)
-	if code != exitExpected || strings.Count(printed, ", real server") != 2 {
+	if code != cli.ExitExpected || strings.Count(printed, ", real server") != 2 {
 		t.Errorf("sweep exits %d\n%s", code, printed)
 	}
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/plots"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/realload"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -47,7 +48,7 @@ func BenchmarkAgainstRealServers(b *testing.B) {
 	addresses := realServers(b)
 	var points []*realPoint
 	profile := scenarios.Profile{Name: "calibrated"}
-	for _, server := range addresses.servers() {
+	for _, server := range addresses.Servers() {
 		if err := server.Calibrate(b.Context(), 10*time.Second, &profile); err != nil {
 			b.Fatal(err)
 		}
@@ -98,7 +99,7 @@ func measureReal(b *testing.B, server realload.Server, profile scenarios.Profile
 	}
 	fmt.Printf("%s: round trip %v\n", server.Kind, trip)
 	for workload, program := range realWorkloads {
-		for _, name := range sweepLocks {
+		for _, name := range plots.SweepLocks {
 			lock, err := runner.Catalogue().Lookup(name)
 			if err != nil {
 				b.Fatal(err)

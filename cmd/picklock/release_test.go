@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/servers"
 )
 
 // TestReleasedCommandLines checks that the scripts of the releases use each released command with each of its flags.
@@ -62,7 +64,7 @@ func copyDir(ts *testscript.TestScript, _ bool, args []string) {
 }
 
 func freePort(ts *testscript.TestScript, _ bool, args []string) {
-	listener, err := net.Listen("tcp", onPort(0))
+	listener, err := net.Listen("tcp", servers.OnPort(0))
 	ts.Check(err)
 	ts.Setenv(args[0], strconv.Itoa(listener.Addr().(*net.TCPAddr).Port))
 	ts.Check(listener.Close())

@@ -11,6 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/textfile"
 	"github.com/picklock-dev/picklock/internal/base/visible"
@@ -23,14 +26,14 @@ import (
 
 // replayCommand is "replay" with its flags.
 type replayCommand struct {
-	in              *lockSource
+	in              *source.LockSource
 	transport       runner.Transport
 	against, out    string
 	rewrite, shrink bool
 	shrinking       shrinkFlags
 }
 
-func newReplay(in *lockSource) *cobra.Command {
+func newReplay(in *source.LockSource) *cobra.Command {
 	r := &replayCommand{in: in, shrinking: shrinkFlags{in: in}}
 	cmd := &cobra.Command{
 		Use:        "replay FILE|DIR",
@@ -57,18 +60,18 @@ Exit codes:
   picklock replay replay.txt --against trace.jsonl
   picklock replay shrunk.txt --rewrite
   picklock replay picklock-out/late-release/TestMyLock/seed-3 --in ./mylock`,
-		Args: oneArgument("one replay file or script, or a directory with a replay file"),
+		Args: cli.OneArgument("one replay file or script, or a directory with a replay file"),
 		RunE: r.run,
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&r.shrink, "shrink", false, "shrink the run")
 	r.shrinking.register(cmd)
 	flags.StringVar(&r.out, "out", "",
-		"`directory` for the report and plots (default with --shrink "+shrunkFolder+
+		"`directory` for the report and plots (default with --shrink "+cli.ShrunkFolder+
 			" beside the replay file, else none)")
 	flags.StringVar(&r.against, "against", "", "compare with this `run`")
 	flags.BoolVar(&r.rewrite, "rewrite", false, "update the script")
-	parse(cmd, &r.transport, "transport", "`transport` to use: direct or wire (default that of the file)",
+	cli.Parse(cmd, &r.transport, "transport", "`transport` to use: direct or wire (default that of the file)",
 		runner.ParseTransport)
 	return cmd
 }
@@ -80,27 +83,27 @@ func (r *replayCommand) run(cmd *cobra.Command, args []string) error {
 	out, name := cmd.OutOrStdout(), args[0]
 	if r.out != "" && !r.shrink {
 		if sameFolder(r.out, name) || sameFolder(r.out, filepath.Dir(name)) {
-			return usage("--out: %s contains the run to replay; choose another directory", r.out)
+			return cli.Usage("--out: %s contains the run to replay; choose another directory", r.out)
 		}
-		if holdsRuns(r.out) {
-			return usage("--out: %s holds other results, and replay writes one run; name a new directory, such as %s", r.out,
+		if cli.HoldsRuns(r.out) {
+			return cli.Usage("--out: %s holds other results, and replay writes one run; name a new directory, such as %s", r.out,
 				filepath.Join(r.out, "replayed"))
 		} else if err := reports.Replaceable(r.out); err != nil {
-			return usage("--out: %s: %w", r.out, err)
+			return cli.Usage("--out: %s: %w", r.out, err)
 		}
 	}
 	text, _ := textfile.Read(name, textfile.MaxReplay) // whoever reads it next says what is wrong
 	switch script := search.IsScript(text); {
 	case r.against != "":
-		return r.in.compareRuns(out, name, r.against)
+		return compareRuns(r.in, out, name, r.against)
 	case r.shrink:
 		return r.shrinkReplay(cmd, name)
 	case script && r.transport != "":
-		return usage("--transport: a script has its own, write transport=%s into its run", r.transport)
+		return cli.Usage("--transport: a script has its own, write transport=%s into its run", r.transport)
 	case script:
 		return r.replayScript(out, name)
 	case r.rewrite:
-		return usage("--rewrite needs a script, and %s is not one", name)
+		return cli.Usage("--rewrite needs a script, and %s is not one", name)
 	}
 	return r.replay(out, name)
 }
@@ -117,10 +120,10 @@ func (r *replayCommand) keep(out io.Writer, setup runner.Setup, outcome *runner.
 	if r.out == "" {
 		return nil
 	}
-	if _, err := keepOutcome(r.out, setup, outcome, ""); err != nil {
-		return internal(err)
+	if _, err := save.KeepOutcome(r.out, setup, outcome, ""); err != nil {
+		return cli.Internal(err)
 	}
-	writeLine(out, "written to ", r.out)
+	cli.WriteLine(out, "written to ", r.out)
 	return nil
 }
 
@@ -133,15 +136,15 @@ func (r *replayCommand) check(cmd *cobra.Command) error {
 		}
 	}
 	if len(given) > 1 {
-		return usage("--%s and --%s cannot be used together", given[0], given[1])
+		return cli.Usage("--%s and --%s cannot be used together", given[0], given[1])
 	}
 	for _, name := range []string{"shrink-budget", "shrink-runs"} {
 		if cmd.Flags().Changed(name) && !r.shrink {
-			return usage("--%s needs --shrink", name)
+			return cli.Usage("--%s needs --shrink", name)
 		}
 	}
 	if cmd.Flags().Changed("out") && !r.shrink {
-		if _, err := outFolder(cmd, ""); err != nil {
+		if _, err := cli.OutFolder(cmd, ""); err != nil {
 			return err
 		}
 	}
@@ -150,7 +153,7 @@ func (r *replayCommand) check(cmd *cobra.Command) error {
 
 // replay runs a replay file and tells the result.
 func (r *replayCommand) replay(out io.Writer, name string) error {
-	file, setup, err := r.in.files().ReadReplay(name)
+	file, setup, err := r.in.Files().ReadReplay(name)
 	if err != nil {
 		return err
 	}
@@ -158,32 +161,32 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	setup.Trace = sim.Full // for the commands and source lines of the counterexample
 	played, err := file.Play(new(testing.T), setup)
 	if err != nil {
-		return internal(fmt.Errorf("replay %s: %w", name, err))
+		return cli.Internal(fmt.Errorf("replay %s: %w", name, err))
 	}
 	if played.Shows {
 		choice := played.Choice
-		fmt.Fprintf(out, "%s\n", kept.Story(played.Outcome, choice).Wrapped(terminalWidth(out)))
+		fmt.Fprintf(out, "%s\n", kept.Story(played.Outcome, choice).Wrapped(save.TerminalWidth(out)))
 	}
-	sameProgram := isThisBuild(file.Program) && r.in.pkg == nil // the lock of a test changes without a version
+	sameProgram := isThisBuild(file.Program) && r.in.Pkg == nil // the lock of a test changes without a version
 	r.writeSameness(out, file, played, setup.Transport)
 	switch {
 	case played.Shows:
-		writeLine(out, "violation reproduced: ", file.Violation())
+		cli.WriteLine(out, "violation reproduced: ", file.Violation())
 	case file.Holds:
-		writeLine(out, "not violated, as the file says: ", file.Violation())
+		cli.WriteLine(out, "not violated, as the file says: ", file.Violation())
 	default:
-		writeLine(out, "violation not reproduced: ", file.Violation())
+		cli.WriteLine(out, "violation not reproduced: ", file.Violation())
 	}
 	if err := r.keep(out, setup, played.Outcome); err != nil {
 		return err
 	}
 	switch {
 	case !played.Same && sameProgram && setup.Transport == file.Transport && !file.Holds:
-		return exit(exitNotDeterministic)
-	case !played.Same && r.in.pkg == nil && !repeats(setup, played.Hash):
-		return &exitError{exitNotDeterministic, "the run is nondeterministic: two replays had different traces"}
+		return cli.Exit(cli.ExitNotDeterministic)
+	case !played.Same && r.in.Pkg == nil && !repeats(setup, played.Hash):
+		return cli.Fail(cli.ExitNotDeterministic, "the run is nondeterministic: two replays had different traces")
 	case played.Shows:
-		return exit(exitViolation)
+		return cli.Exit(cli.ExitViolation)
 	default:
 		return nil
 	}
@@ -204,14 +207,14 @@ func repeats(setup runner.Setup, hash uint64) bool {
 
 // replayScript runs a script and holds what comes out against what it says.
 func (r *replayCommand) replayScript(out io.Writer, name string) error {
-	script, err := r.in.files().ReadScript(name)
+	script, err := r.in.Files().ReadScript(name)
 	if err != nil {
 		return err
 	}
 	r.traced(&script.Setup)
 	outcome, events, err := script.Play(new(testing.T))
 	if err != nil {
-		return internal(fmt.Errorf("replay %s: %w", name, err))
+		return cli.Internal(fmt.Errorf("replay %s: %w", name, err))
 	}
 	same := events == script.Expected || !r.rewrite && script.Matches(events)
 	fmt.Fprint(out, events)
@@ -220,20 +223,20 @@ func (r *replayCommand) replayScript(out io.Writer, name string) error {
 	}
 	switch {
 	case same:
-		writeLine(out, "\n", "the run is as "+name+" says")
+		cli.WriteLine(out, "\n", "the run is as "+name+" says")
 	case r.rewrite:
 		script.Expected = events
 		if err := disk.ReplaceText(name, script.String()); err != nil {
-			return internal(err)
+			return cli.Internal(err)
 		}
-		writeLine(out, "\n", "updated "+name)
+		cli.WriteLine(out, "\n", "updated "+name)
 	default:
 		fmt.Fprintf(out, "\n%s\nupdate the script with: %s\n", script.Difference(events),
-			r.in.again("replay", name, "--rewrite"))
-		return exit(exitDiffers)
+			r.in.Again("replay", name, "--rewrite"))
+		return cli.Exit(cli.ExitDiffers)
 	}
 	if checker.Overall(outcome.Verdicts) == checker.Violated {
-		return exit(exitViolation)
+		return cli.Exit(cli.ExitViolation)
 	}
 	return nil
 }
@@ -250,7 +253,7 @@ func (r *replayCommand) writeSameness(
 	case over != file.Transport:
 		fmt.Fprintf(out, "the trace differs: this run used the transport %s, and the recorded one %s\n", over, file.Transport)
 		return
-	case r.in.pkg != nil:
+	case r.in.Pkg != nil:
 		why = "the lock, the scenario or picklock has changed"
 	case file.Program != thisVersion:
 		why = fmt.Sprintf("picklock %s wrote it and this is %s", visible.Line(file.Program), thisVersion)

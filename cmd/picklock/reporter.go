@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
@@ -22,7 +24,7 @@ import (
 
 // reporter reports the result of a campaign, for run and merge.
 type reporter struct {
-	in           *lockSource
+	in           *source.LockSource
 	formatNames  []string
 	formats      []ci.Format
 	baselineFile string
@@ -45,13 +47,13 @@ func (r *reporter) register(cmd *cobra.Command) {
 	flags.StringVar(&r.newBaseline, "write-baseline", "", "accept this run's defects and write them to a `file`")
 	flags.DurationVar(&r.shrinkBudget, "shrink-budget", search.ShrinkTimeCap,
 		"`time` limit for shrinking the counterexamples of all defects; 0s for none")
-	parse(cmd, &r.strict, "strict", "`warnings` that fail the run: all, or names with commas", scenarios.ParseWarnings)
+	cli.Parse(cmd, &r.strict, "strict", "`warnings` that fail the run: all, or names with commas", scenarios.ParseWarnings)
 	flags.BoolVarP(&r.verbose, "verbose", "v", false, "list every row, and with --in what a pass did not check")
 }
 
 // read validates the flags before anything runs.
 func (r *reporter) read(cmd *cobra.Command) (err error) {
-	if r.out, err = outFolder(cmd, outputFolder); err != nil {
+	if r.out, err = cli.OutFolder(cmd, cli.OutputFolder); err != nil {
 		return err
 	}
 	if err := r.readFormats(); err != nil {
@@ -62,14 +64,14 @@ func (r *reporter) read(cmd *cobra.Command) (err error) {
 	}
 	if r.newBaseline != "" {
 		if err := disk.CheckFolder(filepath.Dir(r.newBaseline)); err != nil {
-			return usage("--write-baseline: %w", err)
+			return cli.Usage("--write-baseline: %w", err)
 		}
 		if _, err := os.Stat(r.newBaseline); err == nil && r.baselineFile == "" {
 			r.baselineFile = r.newBaseline // keep the reasons that were written into it
 		}
 	}
 	if r.baselineFile != "" {
-		r.baseline, err = campaign.ReadBaselineFor(r.in.locks, r.baselineFile)
+		r.baseline, err = campaign.ReadBaselineFor(r.in.Locks, r.baselineFile)
 	}
 	return err
 }
@@ -84,14 +86,14 @@ func (r *reporter) readShrinkBudget(cmd *cobra.Command) (err error) {
 		r.shrinkBudget, err = quantity.ParseDuration(value)
 	}
 	if err != nil || r.shrinkBudget < 0 {
-		return usage("%s %s: want a duration, such as 10s", name, text)
+		return cli.Usage("%s %s: want a duration, such as 10s", name, text)
 	}
 	return nil
 }
 
 func (r *reporter) readFormats() (err error) {
 	if r.formats, err = ci.ParseFormats(r.formatNames); err != nil {
-		return usage("--result-format %w", err)
+		return cli.Usage("--result-format %w", err)
 	}
 	return nil
 }
@@ -101,14 +103,14 @@ func (r *reporter) updateBaseline(rows []*campaign.Row) error {
 	if r.newBaseline == "" {
 		return nil
 	}
-	updated := decide.Accepting(r.baseline, rows, decide.Options{Locks: r.in.described()},
+	updated := decide.Accepting(r.baseline, rows, decide.Options{Locks: r.in.Described()},
 		"recorded by picklock "+kept.Version()+"; no reason given yet")
 	err := disk.ReplaceText(r.newBaseline, updated.String())
 	if err == nil {
-		r.baseline, err = campaign.ReadBaselineFor(r.in.locks, r.newBaseline)
+		r.baseline, err = campaign.ReadBaselineFor(r.in.Locks, r.newBaseline)
 	}
 	if err != nil {
-		return internal(fmt.Errorf("--write-baseline: %w", err))
+		return cli.Internal(fmt.Errorf("--write-baseline: %w", err))
 	}
 	for _, row := range rows {
 		row.Rejudge(r.baseline)
@@ -135,25 +137,5 @@ func (r *reporter) writeBaselineSummary(out io.Writer, rows []*campaign.Row) {
 	if rest := len(r.baseline.Known) - tried; rest > 0 {
 		text += fmt.Sprintf(", %d more in rows that were not run", rest)
 	}
-	writeLine(out, "baseline ", text)
-}
-
-// repositoryPath returns a source file's path as annotations need it: relative to the root of the enclosing Git
-// checkout, or else to the working directory. It returns "" for a file elsewhere, such as in the module cache.
-func repositoryPath(file string) string {
-	root, err := os.Getwd()
-	if err != nil {
-		return ""
-	}
-	for dir := root; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if _, err := os.Stat(filepath.Join(dir, ".git")); err == nil {
-			root = dir
-			break
-		}
-	}
-	relative, err := filepath.Rel(root, file)
-	if err != nil || !filepath.IsLocal(relative) {
-		return ""
-	}
-	return filepath.ToSlash(relative)
+	cli.WriteLine(out, "baseline ", text)
 }

@@ -12,6 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
@@ -39,11 +42,11 @@ func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, others []ci.Ro
 	decided := decide.Rows(new(testing.T), rows, options)
 	violations, err := r.keepRuns(cmd, rows)
 	if err != nil {
-		return internal(err)
+		return cli.Internal(err)
 	}
 	examples, err := r.keepDefects(cmd, rows, decided.Defects, violations)
 	if err != nil {
-		return internal(err)
+		return cli.Internal(err)
 	}
 	result := r.resultOf(rows, violations, decided)
 	r.addDefects(result, rows, decided.Defects, examples)
@@ -56,19 +59,19 @@ func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, others []ci.Ro
 		r.writeText(cmd.Context(), out, rows, result, decided)
 	}
 	if err := ci.Write(cmd.OutOrStdout(), r.formats, result, text); err != nil {
-		return internal(fmt.Errorf("--result-format %w", err))
+		return cli.Internal(fmt.Errorf("--result-format %w", err))
 	}
 	if !printed { // JSON has only the first line of a crash's report
-		r.in.writeCrash(cmd.ErrOrStderr(), decided.Crash)
+		r.in.WriteCrash(cmd.ErrOrStderr(), decided.Crash)
 	}
 	if err := r.keepResult(result, true); err != nil {
 		return err
 	}
-	return exit(result.ExitCode)
+	return cli.Exit(result.ExitCode)
 }
 
 func (r *reporter) deciding() decide.Options {
-	return decide.Options{Locks: r.in.described(), OwnSeeds: r.ownSeeds}
+	return decide.Options{Locks: r.in.Described(), OwnSeeds: r.ownSeeds}
 }
 
 // keepResult writes the result to the folder of the campaign, and brings the index up to date if asked to.
@@ -80,7 +83,7 @@ func (r *reporter) keepResult(result *ci.Campaign, indexed bool) error {
 		err = index.Write(r.out)
 	}
 	if err != nil {
-		return internal(cause(err))
+		return cli.Internal(cli.Cause(err))
 	}
 	return nil
 }
@@ -98,7 +101,7 @@ func (r *reporter) resultOf(
 			result.Shard = row.Shard.String()
 		}
 		standing := r.deciding().Standing(row)
-		own := r.in.rowOf(row, standing, violations[row])
+		own := rowOf(r.in, row, standing, violations[row])
 		result.Seeds += own.Ran
 		result.AllSeeds += own.Wanted
 		switch {
@@ -115,20 +118,20 @@ func (r *reporter) resultOf(
 		}
 		result.Rows = append(result.Rows, own)
 	}
-	result.Gaps, result.Checked = gapsOf(rows, decided.Gaps), r.in.checkedIn(rows)
+	result.Gaps, result.Checked = gapsOf(rows, decided.Gaps), checkedIn(r.in, rows)
 	result.Hash = fmt.Sprintf("%016x", campaign.Hash(counted))
-	result.Result, result.ExitCode = decided.Conclusion.String(), exitCode(decided.Conclusion)
+	result.Result, result.ExitCode = decided.Conclusion.String(), cli.ExitCode(decided.Conclusion)
 	return result
 }
 
-func (in *lockSource) rowOf(row *campaign.Row, standing decide.Standing, violation *keptRun) ci.Row {
+func rowOf(in *source.LockSource, row *campaign.Row, standing decide.Standing, violation *keptRun) ci.Row {
 	file := filepath.ToSlash(row.Scenario.Word())
 	if row.Scenario.Word() == row.Scenario.Name {
 		file = libraryFolder + "/" + row.Scenario.Name + ".yaml"
 	}
 	r := ci.Row{
 		Scenario: row.Scenario.Name, Implementation: row.Implementation, Transport: string(row.Transport),
-		Result: resultWord(row, standing), Passed: standing == decide.Passed,
+		Result: save.ResultWord(row, standing), Passed: standing == decide.Passed,
 		LeftOut: standing != decide.Passed && standing != decide.Failed,
 		Seeds:   row.Seeds.String(), Wanted: row.OwnSeeds().Len(), Ran: row.Ran,
 		Hash: fmt.Sprintf("%016x", row.Hash), File: file, Line: lineOf(row),
@@ -142,16 +145,9 @@ func (in *lockSource) rowOf(row *campaign.Row, standing decide.Standing, violati
 		r.Known = append(r.Known, ci.Known{Find: k.What, Reason: k.Reason, Shown: row.Shows(k.What)})
 	}
 	for _, reason := range grouped(row.Judgement.Reasons) {
-		r.Problems = append(r.Problems, in.problemOf(row, reason, violation))
+		r.Problems = append(r.Problems, problemOf(in, row, reason, violation))
 	}
 	return r
-}
-
-func resultWord(row *campaign.Row, standing decide.Standing) string {
-	if standing == decide.NotChecked {
-		return ci.NotChecked
-	}
-	return row.Judgement.Conclusion.String()
 }
 
 // lineOf returns the line of the scenario file that names the row's lock, or 1.
@@ -184,25 +180,13 @@ func grouped(reasons []campaign.Reason) []campaign.Reason {
 	return all
 }
 
-// severities of conclusions: a difference is an error, what could not be decided is a warning.
-func severity(c campaign.Conclusion) ci.Severity {
-	switch c {
-	case campaign.AsExpected:
-		return ci.Note
-	case campaign.NothingRan, campaign.Inconclusive:
-		return ci.Warning
-	default:
-		return ci.Error
-	}
-}
-
-func (in *lockSource) problemOf(row *campaign.Row, reason campaign.Reason, violation *keptRun) ci.Problem {
+func problemOf(in *source.LockSource, row *campaign.Row, reason campaign.Reason, violation *keptRun) ci.Problem {
 	p := ci.Problem{
-		Kind: string(reason.Kind), Property: string(reason.Property), Severity: severity(reason.Conclusion),
+		Kind: string(reason.Kind), Property: string(reason.Property), Severity: source.Severity(reason.Conclusion),
 		Text: reason.Text, Weight: int(reason.Conclusion), Defects: reason.Defects,
 	}
-	if p.File, p.Line = inRepository(reason.File, reason.Line); len(reason.Seeds) > 0 {
-		p.Seeds, p.Command = reason.Seeds.String(), in.reproduce(row, reason)
+	if p.File, p.Line = cli.InRepository(reason.File, reason.Line); len(reason.Seeds) > 0 {
+		p.Seeds, p.Command = reason.Seeds.String(), reproduce(in, row, reason)
 	}
 	if violation != nil && reason.Kind == campaign.KindViolated {
 		violation.describe(&p)
@@ -211,7 +195,7 @@ func (in *lockSource) problemOf(row *campaign.Row, reason campaign.Reason, viola
 }
 
 // reproduce is the command that shows what a reason is about.
-func (in *lockSource) reproduce(row *campaign.Row, reason campaign.Reason) string {
+func reproduce(in *source.LockSource, row *campaign.Row, reason campaign.Reason) string {
 	violated := reason.Kind == campaign.KindViolated
 	words := []string{"run", row.Scenario.Word()}
 	if violated {
@@ -225,13 +209,13 @@ func (in *lockSource) reproduce(row *campaign.Row, reason campaign.Reason) strin
 		words = append(words, "--transport", string(row.Transport))
 	}
 	own, _ := row.Locks.Lookup(row.Implementation) // the command has no baseline
-	if in.pkg != nil && (!row.Oversleep || row.Sparing && len(own.Known) == 0) && row.Scenario.Source == "" {
+	if in.Pkg != nil && (!row.Oversleep || row.Sparing && len(own.Known) == 0) && row.Scenario.Source == "" {
 		words = append(words, "--oversleep=false")
 	}
 	if reason.Conclusion == campaign.NotDeterministic {
 		words = append(words, "--twice")
 	}
-	return in.again(words...)
+	return in.Again(words...)
 }
 
 // writeText tells the result in words. Its last line says how many rows passed and failed.
@@ -267,10 +251,10 @@ func (r *reporter) writeText(
 		if row.Unstable.Seeds > 0 && ctx.Err() == nil {
 			setup := rowSetup(row, row.Unstable.First[0].Seed)
 			fmt.Fprintln(out)
-			showDivergence(out, setup, filepath.Join(r.out, seedFolder(r.out, row.Scenario, row.Implementation, setup.Seed)))
+			showDivergence(out, setup, filepath.Join(r.out, cli.SeedFolder(r.out, row.Scenario, row.Implementation, setup.Seed)))
 		}
 	}
-	r.in.writeCoverage(out, rows, decided, r.verbose)
+	writeCoverage(r.in, out, rows, decided, r.verbose)
 	if result.Complete || len(own) > 0 {
 		fmt.Fprintln(out)
 	}
@@ -304,7 +288,7 @@ func (r *reporter) writeInterrupted(out io.Writer, result *ci.Campaign) {
 		so = fmt.Sprintf("%d failed", result.Failed)
 	}
 	words := []string{"run", "--resume"}
-	if r.out != outputFolder {
+	if r.out != cli.OutputFolder {
 		words = append(words, "--out", r.out)
 	}
 	if !r.shard.Whole() {
@@ -314,12 +298,12 @@ func (r *reporter) writeInterrupted(out io.Writer, result *ci.Campaign) {
 		words = append(words, "--baseline", r.baseline.Source)
 	}
 	fmt.Fprintf(out, "interrupted after %d of %s, %s; resume with: %s\n", result.Seeds,
-		quantity.Plural(result.AllSeeds, "seed"), so, r.in.again(words...))
+		quantity.Plural(result.AllSeeds, "seed"), so, r.in.Again(words...))
 }
 
 // mostListed is the number of rows above which those that passed are only counted.
 func (r *reporter) mostListed() int {
-	if r.in.pkg != nil { // the list of defects says it all, and a job's suite is short
+	if r.in.Pkg != nil { // the list of defects says it all, and a job's suite is short
 		return 5
 	}
 	return 20
@@ -386,14 +370,14 @@ func (r *reporter) writeNotes(out io.Writer, row *ci.Row) {
 	}
 	for _, p := range row.Problems {
 		if p.Sentence != "" {
-			writeLine(out, "  ", p.Sentence)
+			cli.WriteLine(out, "  ", p.Sentence)
 		}
-		writeLine(out, "  ", p.Text)
+		cli.WriteLine(out, "  ", p.Text)
 		if p.Command != "" {
 			fmt.Fprintf(out, "    %s\n", p.Command)
 		}
 		if p.Folder != "" {
-			writeLine(out, "    ", "written to "+filepath.Join(r.out, filepath.FromSlash(p.Folder)))
+			cli.WriteLine(out, "    ", "written to "+filepath.Join(r.out, filepath.FromSlash(p.Folder)))
 		}
 	}
 }
@@ -404,7 +388,7 @@ func showDivergence(out io.Writer, setup runner.Setup, dir string) {
 	one, other, difference, err := search.Diverge(new(testing.T), setup, tries)
 	switch {
 	case err != nil:
-		writeLine(out, "", err.Error())
+		cli.WriteLine(out, "", err.Error())
 		return
 	case difference == "":
 		fmt.Fprintf(out, "seed %d ran the same way %d times in one process; the difference was not reproduced\n",
@@ -415,13 +399,8 @@ func showDivergence(out io.Writer, setup runner.Setup, dir string) {
 	err = disk.Replace(dir, disk.File{Name: "run-1.jsonl", Write: one.Trace.WriteJSONL},
 		disk.File{Name: "run-2.jsonl", Write: other.Trace.WriteJSONL})
 	if err != nil {
-		writeLine(out, "", "the traces could not be saved: "+err.Error())
+		cli.WriteLine(out, "", "the traces could not be saved: "+err.Error())
 		return
 	}
-	writeLine(out, "", "both traces are in "+dir)
-}
-
-// writeLine writes one line of a text that may have words of others in it.
-func writeLine(w io.Writer, before, text string) {
-	fmt.Fprintf(w, "%s%s\n", before, visible.Line(text))
+	cli.WriteLine(out, "", "both traces are in "+dir)
 }

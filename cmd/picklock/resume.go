@@ -13,10 +13,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -27,7 +27,7 @@ import (
 func (r *runCommand) attachJournal(
 	cmd *cobra.Command, args []string, c *campaign.Campaign,
 ) (*campaign.Campaign, error) {
-	dir, build := r.shard.Folder(r.out), r.in.build()
+	dir, build := r.shard.Folder(r.out), r.in.Build()
 	unfinished, _ := filepath.Glob(filepath.Join(dir, ".*.partial-*"))
 	for _, name := range unfinished {
 		_ = os.Remove(name) // left by a killed run
@@ -38,7 +38,7 @@ func (r *runCommand) attachJournal(
 	journal, err := campaign.OpenJournal(r.out, r.shard)
 	if errors.Is(err, campaign.ErrNoJournal) {
 		if others, _ := campaign.FindJournals(r.out); len(others) > 0 && !r.namesWork(cmd, args) {
-			return nil, usage("--resume: %s has no campaign, but %s has; give the --out and --shard of that run", dir,
+			return nil, cli.Usage("--resume: %s has no campaign, but %s has; give the --out and --shard of that run", dir,
 				others[0].Dir())
 		}
 		what := quantity.Plural(len(c.Scenarios), "scenario")
@@ -76,10 +76,10 @@ func (r *runCommand) attachJournal(
 // stored is the campaign of --in that --resume continues if the command line names none; otherwise nil. attachJournal
 // reports a journal that cannot be read.
 func (r *runCommand) stored(cmd *cobra.Command, args []string) *campaign.Campaign {
-	if !r.resume || r.namesWork(cmd, args) || r.in.pkg == nil {
+	if !r.resume || r.namesWork(cmd, args) || r.in.Pkg == nil {
 		return nil
 	}
-	journal, err := campaign.OpenJournal(cmp.Or(cmd.Flag("out").Value.String(), outputFolder), r.shard)
+	journal, err := campaign.OpenJournal(cmp.Or(cmd.Flag("out").Value.String(), cli.OutputFolder), r.shard)
 	if err != nil {
 		return nil
 	}
@@ -106,7 +106,7 @@ func (r *runCommand) restart(
 	if previous == dir {
 		var err error
 		if previous, err = setAside(dir); err != nil {
-			return nil, internal(fmt.Errorf("--resume: %w", disk.Plain(err)))
+			return nil, cli.Internal(fmt.Errorf("--resume: %w", disk.Plain(err)))
 		}
 	}
 	fmt.Fprintf(cmd.ErrOrStderr(), "another build started this campaign: running it again from its first seed; "+
@@ -151,7 +151,7 @@ func (r *runCommand) nextSeeds(errOut io.Writer) (scenarios.Seeds, error) {
 		err = nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("--seeds next: %s does not contain a seed number: %w", file, cause(err))
+		return nil, fmt.Errorf("--seeds next: %s does not contain a seed number: %w", file, cli.Cause(err))
 	}
 	seeds := scenarios.Seeds{{First: last + 1, Last: last + nextSeeds}}
 	fmt.Fprintf(errOut, "the next seeds are %s; --seeds %s runs them again\n", seeds, seeds)
@@ -172,7 +172,7 @@ func (r *runCommand) begin(
 			setup := runner.Setup{Scenario: c.Scenarios[0], Implementation: c.Implementations[0], Locks: c.Locks, Seed: 1}
 			why = cmp.Or(runner.Check(setup), why)
 		}
-		return nil, &exitError{exitNothingRan, "nothing ran: " + why.Error()}
+		return nil, cli.Fail(cli.ExitNothingRan, "nothing ran: "+why.Error())
 	}
 	if r.next {
 		if c.Seeds, err = r.nextSeeds(cmd.ErrOrStderr()); err != nil {
@@ -180,19 +180,10 @@ func (r *runCommand) begin(
 		}
 	}
 	if err = os.Remove(filepath.Join(dir, index.ResultFile)); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return nil, internal(cause(err))
+		return nil, cli.Internal(cli.Cause(err))
 	}
 	if c.Journal, err = campaign.BeginJournal(dir, c, b); err != nil {
-		return nil, internal(err)
+		return nil, cli.Internal(err)
 	}
 	return c, nil
-}
-
-// build names this program, and the very build that runs the seeds.
-func (in *lockSource) build() campaign.Build {
-	program, _ := os.Executable()
-	if in.pkg != nil {
-		program = in.pkg.Build
-	}
-	return campaign.BuildOf(kept.Version(), program)
 }

@@ -5,14 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"runtime"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/histories"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/plots"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/servers"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/starter"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 )
@@ -27,36 +30,26 @@ type streams struct {
 func execute(ctx context.Context, args []string, std streams) (code int) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			fmt.Fprintf(std.err, "%s: %s\n", programName(), describePanic(cause))
-			code = exitInternal
+			fmt.Fprintf(std.err, "%s: %s\n", cli.ProgramName(), cli.DescribePanic(cause))
+			code = cli.ExitInternal
 		}
 	}()
 	root := newRoot(std)
 	root.SetArgs(args)
 	ran, err := root.ExecuteContextC(ctx)
-	message, code := outcome(err)
-	if mistake := (usageError{}); errors.As(err, &mistake) {
+	message, code := cli.Outcome(err)
+	if mistake := (cli.UsageError{}); errors.As(err, &mistake) {
 		message += fmt.Sprintf(" (see %q)", ran.CommandPath()+" --help")
 	}
 	if message != "" {
-		fmt.Fprintf(std.err, "%s: %s\n", programName(), oneLine(visible.WithoutCredentials(message, args...)))
+		fmt.Fprintf(std.err, "%s: %s\n", cli.ProgramName(), cli.OneLine(visible.WithoutCredentials(message, args...)))
 	}
 	return code
 }
 
-// programName is what the user typed to get here.
-func programName() string {
-	if len(os.Args) > 0 {
-		if name := strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe"); name != "" && name != "." {
-			return name
-		}
-	}
-	return "picklock"
-}
-
 func newRoot(std streams) *cobra.Command {
 	root := &cobra.Command{
-		Use:     programName(),
+		Use:     cli.ProgramName(),
 		Version: version(),
 		Long:    "Picklock finds the interleaving that breaks a distributed lock.",
 		Example: `Example: picklock hunt dead-record --impl redis/getset
@@ -68,17 +61,17 @@ More:    picklock COMMAND --help`,
 			if len(args) == 0 {
 				cmd.SetOut(std.err)
 				_ = cmd.Help()
-				return exit(exitUsage)
+				return cli.Exit(cli.ExitUsage)
 			}
-			return unknownCommand(cmd, args[0])
+			return cli.UnknownCommand(cmd, args[0])
 		},
 	}
 	root.SetIn(std.in)
 	root.SetOut(std.out)
 	root.SetErr(std.err)
-	root.SetFlagErrorFunc(flagError)
-	root.SetHelpFunc(writeHelp)
-	root.SetHelpCommand(newHelp(root))
+	root.SetFlagErrorFunc(cli.FlagError)
+	root.SetHelpFunc(cli.WriteHelp)
+	root.SetHelpCommand(cli.NewHelp(root))
 	root.SetVersionTemplate("picklock {{.Version}}\n")
 	root.SuggestionsMinimumDistance = 2
 	root.CompletionOptions.HiddenDefaultCmd = true
@@ -88,14 +81,16 @@ More:    picklock COMMAND --help`,
 		commands []*cobra.Command
 	}{
 		{"Test a lock", []*cobra.Command{
-			takesPackage(newHunt), takesPackage(newRun), takesPackage(newMerge),
-			takesPackage(newSweep), takesPackage(newEnvelope), newList(), newInit(),
+			source.TakesPackage(newHunt), source.TakesPackage(newRun), source.TakesPackage(newMerge),
+			source.TakesPackage(plots.NewSweep), source.TakesPackage(plots.NewEnvelope), newList(), starter.NewInit(),
 		}},
 		{"Understand a run", []*cobra.Command{
-			takesPackage(newReplay), takesPackage(newDebug), takesPackage(newConfirm), newPlot(), newExport(),
+			source.TakesPackage(newReplay), source.TakesPackage(newDebug), source.TakesPackage(newConfirm), plots.NewPlot(),
+			histories.NewExport(),
 		}},
 		{"Files and servers", []*cobra.Command{
-			newServe(), newServer(), newCalibrate(), newCheck(), newConvert(), takesPackage(newWork),
+			servers.NewServe(), servers.NewServer(), plots.NewCalibrate(), histories.NewCheck(), histories.NewConvert(),
+			source.TakesPackage(source.NewWork),
 		}},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
@@ -104,12 +99,12 @@ More:    picklock COMMAND --help`,
 			root.AddCommand(command)
 		}
 	}
-	for _, command := range append(aliases(), newHerd(), newStrategies(), newWorker()) {
+	for _, command := range append(aliases(), plots.NewHerd(), plots.NewStrategies(), source.NewWorker()) {
 		command.Hidden = true
 		root.AddCommand(command)
 	}
 	acceptFormerFlags(root)
-	relaxDurations(root)
+	cli.RelaxDurations(root)
 	return root
 }
 
@@ -117,22 +112,4 @@ More:    picklock COMMAND --help`,
 func version() string {
 	return fmt.Sprintf("%s (history schema %d, %s %s/%s)", kept.Version(), history.Schema, runtime.Version(), runtime.GOOS,
 		runtime.GOARCH)
-}
-
-// noArguments refuses arguments.
-func noArguments(_ *cobra.Command, args []string) error {
-	if len(args) > 0 {
-		return usage("%q: this command takes no arguments", args[0])
-	}
-	return nil
-}
-
-// oneArgument wants one argument and says which.
-func oneArgument(what string) cobra.PositionalArgs {
-	return func(_ *cobra.Command, args []string) error {
-		if len(args) != 1 {
-			return usage("want %s, not %d", what, len(args))
-		}
-		return nil
-	}
 }

@@ -11,6 +11,9 @@ import (
 	"github.com/jonboulle/clockwork"
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/harness/budget"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/reports/ci"
@@ -23,7 +26,7 @@ import (
 // runCommand is "run" with its flags.
 type runCommand struct {
 	reporter
-	flags        searchFlags
+	flags        source.SearchFlags
 	twice        bool
 	strategy     string
 	pinned       string // folder of replay files
@@ -32,8 +35,8 @@ type runCommand struct {
 	mostFailures int
 }
 
-func newRun(in *lockSource) *cobra.Command {
-	r := &runCommand{reporter: reporter{in: in}, flags: searchFlags{in: in}}
+func newRun(in *source.LockSource) *cobra.Command {
+	r := &runCommand{reporter: reporter{in: in}, flags: source.SearchFlags{In: in}}
 	cmd := &cobra.Command{
 		Use:   "run [SCENARIO...]",
 		Short: "Run scenarios and check the results",
@@ -55,7 +58,7 @@ A --budget that ends before the default seeds makes the result unknown. With
 --resume continues an interrupted or killed run. To use several machines, run
 --shard on each and then "picklock merge", or use --queue.
 
-` + exitHelp,
+` + cli.ExitHelp,
 		Example: `  picklock run
   picklock run --in ./mylock --seeds 1-1000
   picklock run dead-record ./mine.yaml --seeds 1-500
@@ -63,24 +66,24 @@ A --budget that ends before the default seeds makes the result unknown. With
   picklock run --result-format text,junit=junit.xml --budget 5m`,
 		RunE: r.run,
 	}
-	r.flags.next, in.onFailedTests = &r.next, r.tellFailedTests
-	r.flags.register(cmd, "`seeds` to run, such as 1-500 or 7,9, or next: 1000 that earlier runs have not "+
+	r.flags.Next, in.OnFailedTests = &r.next, r.tellFailedTests
+	r.flags.Register(cmd, "`seeds` to run, such as 1-500 or 7,9, or next: 1000 that earlier runs have not "+
 		"used (default as many as each scenario needs)",
 		"`locks` to test, with commas (default those that the scenario names)",
-		"output `directory`, also for --resume (default "+outputFolder+")")
-	r.flags.registerBudget(cmd)
-	r.flags.registerQueue(cmd)
-	r.flags.registerOversleep(cmd)
+		"output `directory`, also for --resume (default "+cli.OutputFolder+")")
+	r.flags.RegisterBudget(cmd)
+	r.flags.RegisterQueue(cmd)
+	r.flags.RegisterOversleep(cmd)
 	flags := cmd.Flags()
 	r.register(cmd)
-	parse(cmd, &r.shard, "shard", "run one `part` of the seeds, such as 1/4", campaign.ParseShard)
-	parse(cmd, &r.strategy, "strategy", "`strategy` for all seeds: "+strings.Join(strategy.Names(), ", ")+
+	cli.Parse(cmd, &r.shard, "shard", "run one `part` of the seeds, such as 1/4", campaign.ParseShard)
+	cli.Parse(cmd, &r.strategy, "strategy", "`strategy` for all seeds: "+strings.Join(strategy.Names(), ", ")+
 		", "+strategy.Mixed+" (default the scenario's)",
 		func(name string) (string, error) { return name, strategy.Check(name) })
 	flags.BoolVar(&r.twice, "twice", false, "run every seed twice and compare")
 	flags.BoolVar(&r.resume, "resume", false, "continue the run in the directory of --out")
 	flags.IntVar(&r.mostFailures, "max-failures", 0, "stop after `N` rows have failed (default never)")
-	parse(cmd, &r.keeping, "keep", "`runs` to save: unexpected (violations), first (also the first of "+
+	cli.Parse(cmd, &r.keeping, "keep", "`runs` to save: unexpected (violations), first (also the first of "+
 		"each row) or all (default unexpected; a single run is always saved)", parseKeeping)
 	flags.StringVar(&r.pinned, "pinned", search.PinnedFolder, "`directory` of regression cases (\"\" = none)")
 	return cmd
@@ -105,42 +108,42 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 	r.ownSeeds = len(c.Seeds) > 0
 	c.MostFailures, c.Baseline, c.Strict = r.mostFailures, r.baseline, r.strict
 	began := time.Now()
-	enough, cancel := r.flags.enough(cmd.Context())
+	enough, cancel := r.flags.Enough(cmd.Context())
 	defer cancel()
 	c.Enough, c.NameDefects = enough, true
-	p := newProgress(cmd.ErrOrStderr(), "running").within(r.flags.budget)
+	p := save.NewProgress(cmd.ErrOrStderr(), "running").Within(r.flags.Budget)
 	c.Progress = r.follow(p)
 	rows, err := c.Run(cmd.Context())
 	if err == nil && r.spendsBudget(args) {
 		rows, err = r.spend(cmd.Context(), *c, rows, began, p)
 	}
-	p.end()
+	p.End()
 	if err != nil {
 		return err
 	}
-	return r.tell(cmd, rows, append(r.in.failedTests(), pinned...))
+	return r.tell(cmd, rows, append(r.in.FailedTests(), pinned...))
 }
 
 // spendsBudget reports whether the budget adds to the default seeds of the suite. Otherwise it only limits the run.
 func (r *runCommand) spendsBudget(args []string) bool {
-	return r.flags.budget > 0 && r.in.pkg != nil && len(args) == 0 && len(r.flags.seeds) == 0 && !r.next &&
-		r.shard.Whole() && !r.resume && r.flags.queue == "" && r.newBaseline == ""
+	return r.flags.Budget > 0 && r.in.Pkg != nil && len(args) == 0 && len(r.flags.Seeds) == 0 && !r.next &&
+		r.shard.Whole() && !r.resume && r.flags.Queue == "" && r.newBaseline == ""
 }
 
 // spend adds the rows for which the rest of the budget is enough, if those of the default seeds pass.
 func (r *runCommand) spend(
-	ctx context.Context, suite campaign.Campaign, rows []*campaign.Row, began time.Time, p *progress,
+	ctx context.Context, suite campaign.Campaign, rows []*campaign.Row, began time.Time, p *save.Progress,
 ) ([]*campaign.Row, error) {
 	pass := func(more []*campaign.Row) bool {
 		result := decide.Rows(new(testing.T), slices.Concat(rows, more), r.deciding())
 		return result.Conclusion == campaign.AsExpected
 	}
-	spent, cancel := context.WithDeadline(ctx, began.Add(r.flags.budget))
+	spent, cancel := context.WithDeadline(ctx, began.Add(r.flags.Budget))
 	defer cancel()
 	if spent.Err() != nil || !pass(nil) {
 		return rows, nil
 	}
-	suite.Progress = p.campaign
+	suite.Progress = p.Campaign
 	more, err := budget.Spend(ctx, spent, suite, pass)
 	return append(rows, more...), err
 }
@@ -149,49 +152,49 @@ func (r *runCommand) spend(
 func (r *runCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Campaign, error) {
 	stored := r.stored(cmd, args)
 	if stored != nil {
-		r.flags.locks = stored.Implementations // the package's other locks may have other suites
+		r.flags.Locks = stored.Implementations // the package's other locks may have other suites
 	}
-	err := r.flags.read(cmd, 0)
+	err := r.flags.Read(cmd, 0)
 	if err != nil {
 		return nil, err
 	}
 	c := &campaign.Campaign{
-		Seeds: r.flags.seeds, Implementations: r.flags.locks, Transport: r.flags.transport, Strategy: r.strategy,
-		Workers: r.flags.workers, Twice: r.twice, Shard: r.shard, Clock: clockwork.NewRealClock(), Locks: r.in.locks,
-		Oversleep: r.flags.oversleep, Brief: r.flags.oversleep,
+		Seeds: r.flags.Seeds, Implementations: r.flags.Locks, Transport: r.flags.Transport, Strategy: r.strategy,
+		Workers: r.flags.Workers, Twice: r.twice, Shard: r.shard, Clock: clockwork.NewRealClock(), Locks: r.in.Locks,
+		Oversleep: r.flags.Oversleep, Brief: r.flags.Oversleep,
 	}
 	if cmd.Flags().Changed("max-failures") && r.mostFailures < 1 {
-		return nil, usage("--max-failures %d: want a number above zero", r.mostFailures)
+		return nil, cli.Usage("--max-failures %d: want a number above zero", r.mostFailures)
 	}
 	if stored != nil {
 		c.Scenarios, c.Only = stored.Scenarios, stored.Only
-	} else if len(args) == 0 && r.in.pkg != nil {
-		c.SetSuites(r.in.described())
+	} else if len(args) == 0 && r.in.Pkg != nil {
+		c.SetSuites(r.in.Described())
 	} else if len(args) == 0 {
 		c.Scenarios = scenarios.Library()
 	}
 	for _, word := range args {
-		scenario, err := r.in.loadScenario(word)
+		scenario, err := r.in.LoadScenario(word)
 		if err != nil {
 			return nil, err
 		}
 		c.Scenarios = append(c.Scenarios, scenario)
 	}
 	if len(args) > 0 {
-		err = r.in.checkFit(c)
+		err = r.in.CheckFit(c)
 	}
 	return c, cmp.Or(r.read(cmd), err)
 }
 
 // follow shows how far the campaign is, and keeps the result of the rows that are finished in its folder while it runs,
 // so that "picklock serve" can show that too.
-func (r *runCommand) follow(p *progress) func(campaign.Progress) {
+func (r *runCommand) follow(p *save.Progress) func(campaign.Progress) {
 	var finished []*campaign.Row
 	written := time.Time{}
 	return func(now campaign.Progress) {
-		p.campaign(now)
+		p.Campaign(now)
 		if now.Finished != nil {
-			p.row(now.Finished, r.deciding().Standing(now.Finished), r.verbose)
+			p.Row(now.Finished, r.deciding().Standing(now.Finished), r.verbose)
 			finished = append(finished, now.Finished)
 		}
 		if time.Since(written) < time.Second {
@@ -201,7 +204,7 @@ func (r *runCommand) follow(p *progress) func(campaign.Progress) {
 		written = time.Now()
 		result := r.resultOf(finished, nil, decide.Rows(nil, finished, decide.Options{Partial: true}))
 		result.Complete, result.Seeds, result.AllSeeds = false, now.Done, now.All
-		result.Now = &ci.Now{Speed: p.speed(now.Done), Workers: now.Workers, Violated: now.Violated}
+		result.Now = &ci.Now{Speed: p.Speed(now.Done), Workers: now.Workers, Violated: now.Violated}
 		_ = r.keepResult(result, first) // the last one counts
 	}
 }

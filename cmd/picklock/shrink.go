@@ -11,6 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
@@ -18,12 +21,9 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/search"
 )
 
-// shrunkFolder is where a shrunk run goes, in the folder of the run that was shrunk.
-const shrunkFolder = "shrunk"
-
 // shrinkFlags are the flags of the commands that shrink.
 type shrinkFlags struct {
-	in     *lockSource
+	in     *source.LockSource
 	budget time.Duration
 	runs   int
 }
@@ -37,17 +37,17 @@ func (f *shrinkFlags) register(cmd *cobra.Command) {
 // check reports flags that make no sense.
 func (f *shrinkFlags) check() error {
 	if f.budget <= 0 {
-		return usage("--shrink-budget %v: want a positive duration, such as 10s", f.budget)
+		return cli.Usage("--shrink-budget %v: want a positive duration, such as 10s", f.budget)
 	}
 	if f.runs < 0 {
-		return usage("--shrink-runs %d: want a number of runs, such as 500", f.runs)
+		return cli.Usage("--shrink-runs %d: want a number of runs, such as 500", f.runs)
 	}
 	return nil
 }
 
 // shrinkReplay shrinks the run of a replay file.
 func (r *replayCommand) shrinkReplay(cmd *cobra.Command, name string) error {
-	file, setup, err := r.in.files().ReadReplay(name)
+	file, setup, err := r.in.Files().ReadReplay(name)
 	if err != nil {
 		return err
 	}
@@ -58,20 +58,20 @@ func (r *replayCommand) shrinkReplay(cmd *cobra.Command, name string) error {
 	if info, err := os.Stat(name); err == nil && !info.IsDir() {
 		folder = filepath.Dir(name)
 	}
-	out := filepath.Join(folder, shrunkFolder)
+	out := filepath.Join(folder, cli.ShrunkFolder)
 	if cmd.Flags().Changed("out") {
 		if out = r.out; out == "" {
-			return usage("--out: want a directory name")
+			return cli.Usage("--out: want a directory name")
 		}
 	}
 	if err := disk.CheckFolder(out); err != nil {
-		return usage("--out: %w", err)
+		return cli.Usage("--out: %w", err)
 	}
 	if sameFolder(out, folder) {
-		return usage("--out: %s contains the run to shrink; choose another directory", out)
+		return cli.Usage("--out: %s contains the run to shrink; choose another directory", out)
 	}
 	if err := reports.Replaceable(out); err != nil {
-		return usage("--out: %s: %w", out, err)
+		return cli.Usage("--out: %s: %w", out, err)
 	}
 	shrink := &search.Shrink{Setup: setup, Wanted: file.Wanted}
 	return r.shrinking.shrink(cmd, shrink, name, out)
@@ -92,20 +92,20 @@ func (f *shrinkFlags) shrink(cmd *cobra.Command, shrink *search.Shrink, name, fo
 	spent, cancel := context.WithTimeout(cmd.Context(), f.budget)
 	defer cancel()
 	shrink.Enough, shrink.Runs = spent.Done(), f.runs
-	p := newProgress(cmd.ErrOrStderr(), "shrinking")
+	p := save.NewProgress(cmd.ErrOrStderr(), "shrinking")
 	shrink.Progress = func(now search.ShrinkProgress) {
-		p.show(quantity.Plural(now.Runs, "run") + ", " + now.Size.String())
+		p.Show(quantity.Plural(now.Runs, "run") + ", " + now.Size.String())
 	}
 	shrunk, err := shrink.Run(new(testing.T))
-	p.end()
+	p.End()
 	if errors.Is(err, search.ErrNotRepeated) {
-		return &exitError{exitNotDeterministic, fmt.Sprintf("%s: %v; \"picklock replay\" shows details", name, err)}
+		return cli.Fail(cli.ExitNotDeterministic, fmt.Sprintf("%s: %v; \"picklock replay\" shows details", name, err))
 	} else if err != nil {
-		return internal(fmt.Errorf("%s could not be shrunk: %w", name, err))
+		return cli.Internal(fmt.Errorf("%s could not be shrunk: %w", name, err))
 	}
 	run := kept.Shrunk(shrunk)
-	if err := writeRun(folder, run); err != nil {
-		return internal(err)
+	if err := save.WriteRun(folder, run); err != nil {
+		return cli.Internal(err)
 	}
 	more := ""
 	if !shrunk.Complete {
@@ -114,7 +114,7 @@ func (f *shrinkFlags) shrink(cmd *cobra.Command, shrink *search.Shrink, name, fo
 	out := cmd.OutOrStdout()
 	fmt.Fprintf(out, "shrunk from %s to %s, in %s%s\n", shrunk.Before, shrunk.After, quantity.Plural(shrunk.Runs, "run"),
 		more)
-	f.in.writeCounterexample(out, run, folder)
-	writeLine(out, "editable script: ", filepath.Join(folder, search.ScriptFile))
-	return exit(exitViolation)
+	writeCounterexample(f.in, out, run, folder)
+	cli.WriteLine(out, "editable script: ", filepath.Join(folder, search.ScriptFile))
+	return cli.Exit(cli.ExitViolation)
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/plots"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
@@ -24,13 +26,13 @@ func TestInterruptedSweep(t *testing.T) {
 	go io.Copy(io.Discard, stderr)
 	printed, _ := io.ReadAll(stdout)
 	process.Wait()
-	if code := process.ProcessState.ExitCode(); code != exitUnknown {
-		t.Errorf("the exit code is %d, want %d", code, exitUnknown)
+	if code := process.ProcessState.ExitCode(); code != cli.ExitUnknown {
+		t.Errorf("the exit code is %d, want %d", code, cli.ExitUnknown)
 	}
 	for name, text := range map[string]string{
 		"the output":  strings.ReplaceAll(string(printed), "\n", " "),
-		"the caption": read(t, filepath.Join(folder, captionsFile)),
-		"the page":    read(t, filepath.Join(folder, sweepPageFile)),
+		"the caption": read(t, filepath.Join(folder, plots.CaptionsFile)),
+		"the page":    read(t, filepath.Join(folder, plots.SweepPageFile)),
 	} {
 		if !strings.Contains(text, "all of zk/herd") {
 			t.Errorf("%s does not name the lock that never ran", name)

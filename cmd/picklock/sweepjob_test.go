@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/plots"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
@@ -35,9 +37,9 @@ func TestSweepOfAJob(t *testing.T) {
 			t.Fatalf("%s exits %d, want %d\n%s", flags, code, want, printed)
 		}
 	}
-	sweep("--vary tll=10s", exitUsage)
-	sweep("--vary work=5s,16s,28s --vary ttl=10s,20s", exitExpected)
-	rows, err := csv.NewReader(strings.NewReader(read(t, filepath.Join(folder, "out", sweepFile)))).ReadAll()
+	sweep("--vary tll=10s", cli.ExitUsage)
+	sweep("--vary work=5s,16s,28s --vary ttl=10s,20s", cli.ExitExpected)
+	rows, err := csv.NewReader(strings.NewReader(read(t, filepath.Join(folder, "out", plots.SweepFile)))).ReadAll()
 	if err != nil {
 		t.Fatal(err)
 	}

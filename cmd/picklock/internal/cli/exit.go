@@ -1,0 +1,130 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"runtime"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// The exit codes.
+const (
+	ExitExpected         = 0
+	ExitViolation        = 1
+	ExitUnknown          = 2
+	ExitDiffers          = 3
+	ExitNothingRan       = 4
+	ExitNotDeterministic = 5
+	ExitUsage            = 64
+	ExitInternal         = 70
+)
+
+// ExitHelp lists the exit codes for the help of a command.
+const ExitHelp = `Exit codes:
+  0   every result is the expected one
+  1   a violation was found
+  2   unknown: something was not exercised often enough
+  3   a result differs from the scenario's expectation or the baseline
+  4   nothing ran
+  5   two runs of one seed differed
+  64  invalid command line or input file
+  70  internal error`
+
+// ExitCode is the exit code for a conclusion.
+func ExitCode(c campaign.Conclusion) int {
+	return [...]int{
+		campaign.AsExpected: ExitExpected, campaign.NothingRan: ExitNothingRan, campaign.Inconclusive: ExitUnknown,
+		campaign.Violation: ExitViolation, campaign.Unexpected: ExitDiffers,
+		campaign.NotDeterministic: ExitNotDeterministic, campaign.Broken: ExitInternal,
+	}[c]
+}
+
+// ExitError ends the command with a code. An empty message means that all has been said.
+type ExitError struct {
+	Code    int
+	Message string
+}
+
+func (e *ExitError) Error() string { return e.Message }
+
+// Exit ends the command with a code when everything has been said; nil for 0.
+func Exit(code int) error {
+	if code == ExitExpected {
+		return nil
+	}
+	return &ExitError{Code: code}
+}
+
+// Fail ends the command with a code and a message.
+func Fail(code int, message string) error { return &ExitError{code, message} }
+
+// Internal marks an error as a failure of the program or of the machine that it runs on.
+func Internal(err error) error {
+	return &ExitError{ExitInternal, err.Error()}
+}
+
+// UsageError is a mistake on the command line, for which the help of the command is the place to look.
+type UsageError struct{ error }
+
+func (e UsageError) Unwrap() error { return e.error }
+
+// Usage words a mistake on the command line.
+func Usage(format string, args ...any) error { return UsageError{fmt.Errorf(format, args...)} }
+
+// Outcome turns what a command returned into the line to print and the exit code. Errors without a code of their own
+// are about the command line or a file.
+func Outcome(err error) (line string, code int) {
+	var e *ExitError
+	switch {
+	case err == nil:
+		return "", ExitExpected
+	case errors.As(err, &e):
+		return e.Message, e.Code
+	default:
+		return err.Error(), ExitUsage
+	}
+}
+
+// OneLine joins the lines of a message, and shows what in it would paint over a terminal.
+func OneLine(message string) string {
+	return visible.Line(strings.Join(strings.Fields(message), " "))
+}
+
+// DescribePanic says in one line what went wrong and where. It is for the deferred function that recovers.
+func DescribePanic(cause any) string {
+	message := OneLine(fmt.Sprint(cause))
+	if place := panicPlace(); place != "" {
+		message += " at " + place
+	}
+	return "internal error, please report it: " + message
+}
+
+// panicPlace is the innermost function of this program that panicked.
+func panicPlace() string {
+	var callers [64]uintptr
+	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers[:])])
+	panicking := false
+	for {
+		frame, more := frames.Next()
+		if panicking && !strings.HasPrefix(frame.Function, "runtime.") {
+			return fmt.Sprintf("%s, line %d", frame.Function, frame.Line)
+		}
+		panicking = panicking || frame.Function == "runtime.gopanic"
+		if !more {
+			return ""
+		}
+	}
+}
+
+// Interrupted returns an error if the command was interrupted before it had a result.
+func Interrupted(cmd *cobra.Command) error {
+	if cmd.Context().Err() != nil {
+		return &ExitError{ExitUnknown, "interrupted; nothing was written"}
+	}
+	return nil
+}

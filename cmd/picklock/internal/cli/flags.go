@@ -1,0 +1,68 @@
+package cli
+
+import (
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/internal/base/disk"
+)
+
+// parsed is a flag whose text is read, and refused if it is wrong, with the command line.
+type parsed[T any] struct {
+	name, text string
+	into       *T
+	read       func(text string) (T, error)
+}
+
+func (p *parsed[T]) String() string { return p.text }
+
+func (p *parsed[T]) Type() string { return "string" }
+
+func (p *parsed[T]) Set(text string) error {
+	value, err := p.read(text)
+	if errors.As(err, new(UsageError)) {
+		return err
+	} else if err != nil {
+		return Usage("--%s: %w", p.name, err)
+	}
+	*p.into, p.text = value, text
+	return nil
+}
+
+// Parse adds a flag that is read by a function.
+func Parse[T any](cmd *cobra.Command, into *T, name, usage string, read func(string) (T, error)) {
+	cmd.Flags().Var(&parsed[T]{name: name, into: into, read: read}, name, usage)
+}
+
+// OutFolder is the folder of --out, or another one without the flag, if it can be written.
+func OutFolder(cmd *cobra.Command, otherwise string) (string, error) {
+	folder := otherwise
+	if flag := cmd.Flags().Lookup("out"); flag.Changed {
+		if folder = flag.Value.String(); folder == "" {
+			return "", Usage("--out: want a directory name")
+		}
+	}
+	if err := disk.CheckFolder(folder); err != nil {
+		return "", Usage("--out: %w", err)
+	}
+	return folder, nil
+}
+
+// NoArguments refuses arguments.
+func NoArguments(_ *cobra.Command, args []string) error {
+	if len(args) > 0 {
+		return Usage("%q: this command takes no arguments", args[0])
+	}
+	return nil
+}
+
+// OneArgument wants one argument and says which.
+func OneArgument(what string) cobra.PositionalArgs {
+	return func(_ *cobra.Command, args []string) error {
+		if len(args) != 1 {
+			return Usage("want %s, not %d", what, len(args))
+		}
+		return nil
+	}
+}

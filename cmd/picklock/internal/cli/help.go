@@ -1,0 +1,98 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/picklock-dev/picklock/internal/base/near"
+)
+
+// HelpWidth is how many columns the help takes at most.
+const HelpWidth = 80
+
+// NewHelp is the command "help", for those who type that.
+func NewHelp(root *cobra.Command) *cobra.Command {
+	return &cobra.Command{
+		Use:    "help [COMMAND]",
+		Hidden: true,
+		RunE: func(_ *cobra.Command, args []string) error {
+			cmd, _, err := root.Find(args)
+			if err == nil && cmd == root && len(args) > 0 {
+				err = UnknownCommand(root, args[0])
+			}
+			if err != nil {
+				return err
+			}
+			return cmd.Help()
+		},
+	}
+}
+
+// WriteHelp writes the help of a command. That of the program fits a terminal of 24 lines.
+func WriteHelp(cmd *cobra.Command, _ []string) {
+	out := cmd.OutOrStdout()
+	if cmd.HasParent() {
+		cmd.DisableFlagsInUseLine = true // they are listed
+		fmt.Fprintf(out, "Usage: %s\n\n%s\n\n%s\n", cmd.UseLine(), cmd.Example, cmd.Long)
+	} else {
+		fmt.Fprintln(out, cmd.Long)
+	}
+	list := func(title, group string) {
+		fmt.Fprintf(out, "%s:\n", title)
+		for _, c := range cmd.Commands() {
+			if c.IsAvailableCommand() && c.GroupID == group {
+				fmt.Fprintf(out, "  %-11s%s\n", c.Name(), c.Short)
+			}
+		}
+	}
+	for _, group := range cmd.Groups() {
+		list(group.Title, group.ID)
+	}
+	if !cmd.HasParent() {
+		fmt.Fprintln(out, cmd.Example)
+		return
+	}
+	if cmd.HasAvailableSubCommands() {
+		list("\nCommands", "")
+	}
+	fmt.Fprintf(out, "\nFlags:\n%s", cmd.LocalFlags().FlagUsagesWrapped(HelpWidth))
+}
+
+// UnknownCommand words the error about a word that is no command.
+func UnknownCommand(root *cobra.Command, word string) error {
+	near := root.SuggestionsFor(word)
+	if root.Flags().Lookup(word) != nil {
+		near = []string{"--" + word}
+	}
+	if len(near) > 0 {
+		return Usage("unknown command %q; did you mean %q?", word, near[0])
+	}
+	var names []string
+	for _, c := range root.Commands() {
+		if c.GroupID != "" {
+			names = append(names, c.Name())
+		}
+	}
+	return Usage("unknown command %q: want one of %s", word, strings.Join(names, ", "))
+}
+
+// FlagError words an error about a flag, with the one that may have been meant.
+func FlagError(cmd *cobra.Command, err error) error {
+	if mistake := (UsageError{}); errors.As(err, &mistake) {
+		return mistake
+	}
+	unknown := new(pflag.NotExistError)
+	if !errors.As(err, &unknown) {
+		return UsageError{err}
+	}
+	var names []string
+	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
+	if meant := near.Meant("--"+unknown.GetSpecifiedName(), names); meant != "" {
+		return Usage("%w; %s", err, meant)
+	}
+	return UsageError{err}
+}

@@ -1,0 +1,198 @@
+package histories
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/foreign"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/recorded"
+	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/table"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+)
+
+// checked is the result of "check" for one file.
+type checked struct {
+	File         string            `json:"file"`
+	Format       foreign.Format    `json:"format"`
+	Object       foreign.Object    `json:"object"`
+	Model        string            `json:"model"`
+	AssumedModel bool              `json:"assumed_model"`
+	Events       int               `json:"events"`
+	Operations   int               `json:"operations"`
+	Clients      int               `json:"clients"`
+	Keys         int               `json:"keys"`
+	Assumed      []string          `json:"assumed"`
+	Verdicts     []checker.Verdict `json:"verdicts"`
+
+	history *history.History
+	with    recorded.Checker
+}
+
+// unreadable takes the place of checked for a file that cannot be read.
+type unreadable struct {
+	File  string `json:"file"`
+	Error string `json:"error"`
+}
+
+func newChecked(name string, r *foreign.Recording, with recorded.Checker) *checked {
+	c := &checked{
+		File: name, Format: r.Format, Object: with.Object, Model: "owner", Events: len(r.Events), Keys: len(r.Locks()),
+		Assumed: append([]string{}, r.Assumed...), Verdicts: with.Check(&r.History), history: &r.History, with: with,
+	}
+	clients, keys := map[int]bool{}, map[string]bool{}
+	for i := range r.Events {
+		if e := &r.Events[i]; e.Process >= 0 && e.Type == history.Invoke {
+			c.Operations, clients[e.Process], keys[e.Key] = c.Operations+1, true, true
+		}
+	}
+	switch c.Clients = len(clients); {
+	case with.Object != foreign.Lock:
+		c.Model, c.Keys = string(with.Object), len(keys)
+	case with.Model.Name != "":
+		c.Model = with.Model.Name
+	case r.Header.Permits > 1:
+		c.Model = fmt.Sprintf("semaphore:%d", r.Header.Permits)
+	case with.Guarantees.Leased:
+		c.Model = "lease"
+	case with.Guarantees.Reentrant:
+		c.Model = "reentrant"
+	}
+	return c
+}
+
+// code is the file's exit code. Unknown is not a pass, except for a secondary property that nobody asked for.
+func (c *checked) code() int {
+	code := cli.ExitExpected
+	for _, v := range c.Verdicts {
+		primary := v.Property == checker.MutualExclusion || v.Property == checker.Linearizability
+		switch {
+		case v.Disagreement:
+			return cli.ExitInternal
+		case v.Result == checker.Violated:
+			code = cli.ExitViolation
+		case v.Result == checker.Unknown && (c.with.Properties != nil || v.GaveUp || primary):
+			code = worseCheck(code, cli.ExitUnknown)
+		}
+	}
+	return code
+}
+
+func (c *checked) write(out io.Writer) {
+	format, keys, model := string(c.Format)+", ", "key", c.Model
+	if c.Format == foreign.Picklock {
+		format = ""
+	}
+	if c.Object == foreign.Lock {
+		keys = "lock"
+	}
+	if c.AssumedModel {
+		model += ", assumed"
+	}
+	cli.WriteLine(out, "", fmt.Sprintf("%s: %s%s by %s on %s", c.File, format, quantity.Plural(c.Operations, "operation"),
+		quantity.Plural(c.Clients, "client"), quantity.Plural(c.Keys, keys)))
+	for _, assumed := range c.Assumed {
+		cli.WriteLine(out, "  assumed: ", assumed)
+	}
+	if c.history.Header.ServerOnly {
+		fmt.Fprintln(out, "  server events only: the clients' calls and holds are unknown")
+	} else {
+		cli.WriteLine(out, "  model: ", model)
+	}
+	var rows [][]string
+	for _, v := range c.Verdicts {
+		if !v.Skipped {
+			rows = append(rows, []string{string(v.Result), string(v.Property), visible.Line(v.Why)})
+		} else if slices.Contains(c.with.Properties, v.Property) {
+			rows = append(rows, []string{"skipped", string(v.Property), visible.Line(v.Why)})
+		}
+	}
+	table.Text(out, nil, rows)
+	for _, v := range c.Verdicts {
+		if v.Found > 0 {
+			fmt.Fprintf(out, "\n%s: %d found\n", v.Property, v.Found)
+		}
+		listed := v.Violations[:min(len(v.Violations), 10)]
+		for _, x := range listed {
+			cli.WriteLine(out, "  ", x.Text+c.references(x))
+		}
+		if v.Found > len(listed) {
+			fmt.Fprintf(out, "  and %d more\n", v.Found-len(listed))
+		}
+	}
+}
+
+// references names the events of a violation, its cause and the last event's error.
+func (c *checked) references(x checker.Violation) string {
+	if len(x.Events) == 0 {
+		return ""
+	}
+	text := " (events " + strings.ReplaceAll(strings.Trim(fmt.Sprint(x.Events), "[]"), " ", ", ")
+	if x.Cause != "" {
+		text += "; cause: " + string(x.Cause)
+	}
+	events := c.history.Events
+	i := sort.Search(len(events), func(i int) bool { return events[i].Index >= slices.Max(x.Events) })
+	if i < len(events) && events[i].Error != "" {
+		text += "; last error: " + events[i].Error
+	}
+	return text + ")"
+}
+
+// writeEvidence writes the trimmed history and the page of the first violation. Without a violation, the page shows
+// the first lock if that is linearizable.
+func (c *checked) writeEvidence(notes io.Writer, trim, page string) error {
+	i := slices.IndexFunc(c.Verdicts, func(v checker.Verdict) bool { return len(v.Violations) > 0 })
+	if i < 0 {
+		fmt.Fprintln(notes, "there is no violation to show")
+		if page != "" && slices.ContainsFunc(c.Verdicts, func(v checker.Verdict) bool {
+			return v.Property == checker.Linearizability && v.Result == checker.Holds
+		}) {
+			return c.writePage(notes, page, c.history, c.history.Locks()[0])
+		}
+		return nil
+	}
+	property, x := c.Verdicts[i].Property, c.Verdicts[i].Violations[0]
+	short := c.with.Trim(c.history, property, x)
+	if trim != "" {
+		if err := disk.ReplaceFile(trim, func(w io.Writer) error { return history.Encode(w, short) }); err != nil {
+			return fmt.Errorf("--trim: %w", err)
+		}
+		cli.WriteLine(notes, "", fmt.Sprintf("wrote %s: %d of %d events, which violate %s", trim, len(short.Events), c.Events,
+			property))
+	}
+	if page == "" {
+		return nil
+	}
+	if locks := short.Locks(); len(locks) > 0 && !slices.Contains(locks, x.Key) {
+		x.Key = locks[0] // the violation names the protected resource
+	}
+	return c.writePage(notes, page, short, x.Key)
+}
+
+func (c *checked) writePage(notes io.Writer, file string, h *history.History, lock string) error {
+	var page bytes.Buffer
+	complete, err := c.with.Model.WritePage(&page, checker.NewTimeline(h), c.with.Options, lock)
+	if err == nil {
+		err = disk.ReplaceText(file, page.String())
+	}
+	if err != nil {
+		return fmt.Errorf("--page: %w", err)
+	}
+	calls := "calls"
+	if !complete {
+		calls = "first calls"
+	} else if h != c.history {
+		calls = "violating calls"
+	}
+	cli.WriteLine(notes, "", fmt.Sprintf("wrote %s: the %s on %s", file, calls, lock))
+	return nil
+}

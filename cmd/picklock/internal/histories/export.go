@@ -1,0 +1,85 @@
+package histories
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/export"
+	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/reports"
+	"github.com/picklock-dev/picklock/reports/page"
+)
+
+var exportFormats = []string{"perfetto", "shiviz", "csv"}
+
+type exportCommand struct{ to, table, trace, out string }
+
+// NewExport makes the command export.
+func NewExport() *cobra.Command {
+	x := &exportCommand{}
+	cmd := &cobra.Command{
+		Use:   "export DIR|HISTORY",
+		Short: "Export a run for Perfetto or ShiViz, or as CSV",
+		Long: `Export converts a run directory or a history for other tools. "-" reads a
+history from standard input.
+
+  perfetto  Trace Event Format, for Perfetto and Chrome's trace viewer
+  shiviz    a log with vector clocks; needs the run's trace
+  csv       a table of events, calls or holds`,
+		Example: `  picklock export picklock-out/latest --to perfetto --out trace.json
+  picklock export history.jsonl --to csv --table calls`,
+		Args: cli.OneArgument("one run directory or history"),
+		RunE: x.run,
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&x.to, "to", exportFormats[0], "output `format`: "+strings.Join(exportFormats, ", "))
+	flags.StringVar(&x.table, "table", reports.Tables()[0], "`table` for csv: "+strings.Join(reports.Tables(), ", "))
+	flags.StringVar(&x.trace, "trace", "", "trace `file` (default that of the directory)")
+	flags.StringVar(&x.out, "out", "", "output `file` (default standard output)")
+	return cmd
+}
+
+func (x *exportCommand) run(cmd *cobra.Command, args []string) error {
+	x.to, x.table = strings.ToLower(x.to), strings.ToLower(x.table)
+	switch changed := cmd.Flags().Changed; {
+	case !slices.Contains(exportFormats, x.to):
+		return cli.Usage("--to %q: want one of %s", x.to, strings.Join(exportFormats, ", "))
+	case changed("table") && x.to != "csv":
+		return cli.Usage("--table needs --to csv")
+	case !slices.Contains(reports.Tables(), x.table):
+		return cli.Usage("--table %q: want one of %s", x.table, strings.Join(reports.Tables(), ", "))
+	case changed("trace") && x.to == "csv":
+		return cli.Usage("--trace cannot be used with --to csv")
+	case changed("out") && x.out == "":
+		return cli.Usage("--out: want a file name")
+	}
+	run, err := cli.ReadRun(cmd, args[0])
+	if err != nil {
+		return err
+	} else if run.Timeline.Err != nil {
+		return fmt.Errorf("%s: %w", args[0], run.Timeline.Err)
+	}
+	write := func(w io.Writer) error { return reports.WriteTable(w, run.Timeline, x.table) }
+	if x.to != "csv" {
+		trace, err := cli.ReadTrace(cmd, args[0], x.trace)
+		if err != nil {
+			return err
+		}
+		p := page.New(run.Timeline, run.Verdicts, nil, trace)
+		write = func(w io.Writer) error {
+			if x.to == "shiviz" {
+				return export.WriteShiViz(w, p)
+			}
+			return export.WritePerfetto(w, export.Run{Timeline: run.Timeline, Page: p, Verdicts: run.Verdicts})
+		}
+	}
+	if x.out != "" {
+		return disk.ReplaceFile(x.out, write)
+	}
+	return write(cmd.OutOrStdout())
+}

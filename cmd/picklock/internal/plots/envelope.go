@@ -1,0 +1,240 @@
+package plots
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/envelope"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
+	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/scenarios"
+)
+
+const (
+	envelopeSeeds = 20
+	envelopeName  = "envelope" // of its directory and its files
+)
+
+type envelopeCommand struct {
+	flags                  source.SearchFlags
+	figures                figureFlags
+	vary, from, to, labels []string
+	property, step, paper  string
+	points                 []int
+
+	search envelope.Envelope
+	folder string
+	names  []string // of the axes
+}
+
+// NewEnvelope makes the command envelope.
+func NewEnvelope(in *source.LockSource) *cobra.Command {
+	e := &envelopeCommand{flags: source.SearchFlags{In: in}}
+	cmd := &cobra.Command{
+		Use:   "envelope SCENARIO --vary QUANTITY=FROM,TO",
+		Short: "Find the smallest fault that breaks a lock",
+		Long: `Envelope bisects one number of a scenario. It prints the largest value at which
+the property held in every seed, the smallest at which a seed violated it, and
+the failure rate that so many seeds can miss. It saves both runs, and plots all
+values that it tried.
+
+A QUANTITY is any that "picklock sweep" varies: lease, latency, work, think,
+clients, a numeric option of the lock, "skew NODE", "drift NODE", "pause NODE",
+or a fault with ? for its number, such as "pause c1 for ? at 2s". The ends of
+its range follow it, or are given as --from and --to.
+
+With two quantities, envelope runs all seeds for every pair of values and draws
+a phase diagram.
+
+Exit codes:
+  0   the search has an answer
+  2   there are several thresholds, or the property was not exercised`,
+		Example: `  picklock envelope envelope-clock --impl redis/getset \
+      --vary 'clock timeserver step +? at 1s=0s,20s'
+  picklock envelope envelope-pause --impl 'redis/setnx-px!no-validity-check' \
+      --vary 'pause c1=0s,2s' --vary lease=1s,2s`,
+		Args: cli.OneArgument("one scenario"),
+		RunE: e.run,
+	}
+	e.flags.Register(cmd, fmt.Sprintf("`seeds` to run at each value (default 1-%d)", envelopeSeeds),
+		"`lock` to test; see \"picklock list\"", "output `directory` (default "+cli.OutputFolder+"/SCENARIO/LOCK/envelope)")
+	e.figures.register(cmd)
+	flags := cmd.Flags()
+	flags.StringArrayVar(&e.vary, "vary", nil, "`quantity=from,to` to vary; give two for a phase diagram")
+	flags.StringArrayVar(&e.from, "from", nil, "smallest `value`, one for each --vary without =")
+	flags.StringArrayVar(&e.to, "to", nil, "largest `value`, one for each --vary without =")
+	flags.StringArrayVar(&e.labels, "label", nil, "`QUANTITY=LABEL` relabels an axis; repeatable")
+	flags.StringVar(&e.step, "step", "", "`resolution` of the bisection (default at most 1/10,000 of the range)")
+	flags.IntSliceVar(&e.points, "points", []int{11}, "`N` values per axis of a phase diagram, or N,M")
+	flags.StringVar(&e.paper, "predicted", "", "`formula` of a predicted threshold to draw, such as 'lease - 496ms'")
+	flags.StringVar(&e.property, "property", string(checker.MutualExclusion), "`property` that must hold")
+	return cmd
+}
+
+func (e *envelopeCommand) run(cmd *cobra.Command, args []string) error {
+	if err := e.flags.Read(cmd, envelopeSeeds); err != nil {
+		return err
+	}
+	lock, err := e.flags.OneLock()
+	if err != nil {
+		return err
+	}
+	scenario, err := e.flags.In.ScenarioFor(args[0], lock)
+	if err != nil {
+		return err
+	}
+	e.folder, err = cli.OutFolder(cmd, filepath.Join(cli.OutputFolder, scenario.Name, cli.FileName(lock), envelopeName))
+	if err != nil {
+		return err
+	}
+	axes, err := e.axes(cmd, scenario, lock)
+	if err == nil {
+		err = e.nameAxes(axes)
+	}
+	if err != nil {
+		return err
+	}
+	for _, axis := range axes {
+		for _, fault := range axis.Magnitude.Beside(scenario, lock) {
+			fmt.Fprintf(cmd.ErrOrStderr(), "note: the scenario's fault %q applies in addition to %q\n", fault, axis.Magnitude)
+		}
+	}
+	e.search = envelope.Envelope{
+		Scenario: scenario, Implementation: lock, Seeds: e.flags.Seeds, Transport: e.flags.Transport,
+		Workers: e.flags.Workers, Property: checker.Property(e.property), Locks: e.flags.In.Locks,
+	}
+	if len(axes) == 2 {
+		return e.grid(cmd, axes[0], axes[1])
+	} else if e.paper != "" {
+		return cli.Usage("--predicted needs two --vary flags")
+	}
+	return e.bisect(cmd, axes[0])
+}
+
+func (e *envelopeCommand) axes(
+	cmd *cobra.Command, s *scenarios.Scenario, implementation string,
+) ([]envelope.Axis, error) {
+	if n := len(e.vary); n < 1 || n > 2 {
+		return nil, cli.Usage("want one --vary, or two for a phase diagram, not %d", n)
+	}
+	lock, err := e.flags.In.Locks.Lookup(implementation)
+	if err = cmp.Or(err, e.splitRanges()); err != nil {
+		return nil, err
+	}
+	switch {
+	case len(e.points) > 2 || len(e.points) == 0:
+		return nil, cli.Usage("--points: want one number, or one for each --vary")
+	case len(e.vary) == 1 && cmd.Flags().Changed("points"):
+		return nil, cli.Usage("--points needs two --vary flags; with one, use --step")
+	case len(e.vary) == 2 && cmd.Flags().Changed("step"):
+		return nil, cli.Usage("--step needs one --vary flag; with two, use --points")
+	}
+	var axes []envelope.Axis
+	for i, text := range e.vary {
+		m, err := envelope.ParseMagnitude(text, s, lock)
+		if err != nil {
+			return nil, cli.Usage("--%w", err)
+		}
+		axis := envelope.Axis{Magnitude: m, Points: e.points[min(i, len(e.points)-1)]}
+		for _, value := range []struct {
+			flag, text string
+			into       *int64
+		}{{"from", e.from[i], &axis.From}, {"to", e.to[i], &axis.To}, {"step", e.step, &axis.Step}} {
+			if value.text == "" {
+				continue
+			}
+			if *value.into, err = m.ParseValue(value.text); err != nil {
+				return nil, cli.Usage("--%s: %w", value.flag, err)
+			}
+		}
+		if cmd.Flags().Changed("step") && axis.Step <= 0 {
+			return nil, cli.Usage("--step %q: want a step above zero, such as 1ms", e.step)
+		}
+		const mostPoints = 100
+		if axis.Points < 2 || axis.Points > mostPoints {
+			return nil, cli.Usage("--points %d: want 2 to %d", axis.Points, mostPoints)
+		}
+		axes = append(axes, axis)
+	}
+	return axes, nil
+}
+
+func (e *envelopeCommand) nameAxes(axes []envelope.Axis) error {
+	for _, axis := range axes {
+		e.names = append(e.names, axis.Magnitude.String())
+	}
+	for _, text := range e.labels {
+		name, label, _ := strings.Cut(text, "=")
+		i := slices.Index(e.vary, name)
+		if label = strings.TrimSpace(label); i < 0 || label == "" {
+			return cli.Usage("--label %q: want QUANTITY=LABEL, where QUANTITY is one of %q", text, e.vary)
+		}
+		e.names[i] = label
+	}
+	return nil
+}
+
+// splitRanges moves the ends of each QUANTITY=FROM,TO to their places among --from and --to.
+func (e *envelopeCommand) splitRanges() error {
+	bare := len(slices.DeleteFunc(slices.Clone(e.vary), func(text string) bool { return strings.Contains(text, "=") }))
+	if len(e.from) != bare || len(e.to) != bare {
+		return cli.Usage("want a --from and a --to for each --vary without =FROM,TO, not %d and %d for %d", len(e.from),
+			len(e.to), bare)
+	}
+	for i, text := range e.vary {
+		name, values, inline := strings.Cut(text, "=")
+		if !inline {
+			continue
+		}
+		ends := strings.Split(strings.ReplaceAll(values, " ", ""), ",")
+		if len(ends) != 2 || slices.Contains(ends, "") {
+			return cli.Usage("--vary %q: want the two ends of a range, such as lease=1s,10s; sweep takes a list", text)
+		}
+		e.vary[i], e.from, e.to = name, slices.Insert(e.from, i, ends[0]), slices.Insert(e.to, i, ends[1])
+	}
+	return nil
+}
+
+// parsePaper parses the predicted threshold of x as a linear function of y, such as "2*lease - 496ms".
+func parsePaper(text, label string, x, y envelope.Axis) (*chart.PhaseBound, error) {
+	name := y.Magnitude.String()
+	mistake := cli.Usage("--predicted %q: want %s as a function of %s, such as %q", text, x.Magnitude, name,
+		name+" - 10ms")
+	bound := &chart.PhaseBound{Factor: 1, Formula: fmt.Sprintf("%s = %s", label, strings.TrimSpace(text))}
+	rest := strings.TrimSpace(text)
+	if factor, after, scaled := strings.Cut(rest, "*"); scaled {
+		n, err := strconv.ParseInt(strings.TrimSpace(factor), 10, 32)
+		if err != nil {
+			return nil, mistake
+		}
+		bound.Factor, rest = n, strings.TrimSpace(after)
+	}
+	rest, known := strings.CutPrefix(rest, name)
+	if !known {
+		return nil, mistake
+	}
+	rest = strings.TrimSpace(rest)
+	if rest == "" {
+		return bound, nil
+	}
+	sign := int64(1)
+	if rest[0] == '-' {
+		sign = -1
+	} else if rest[0] != '+' {
+		return nil, mistake
+	}
+	offset, err := x.Magnitude.ParseValue(strings.TrimSpace(rest[1:]))
+	if err != nil {
+		return nil, mistake
+	}
+	bound.Offset = sign * offset
+	return bound, nil
+}

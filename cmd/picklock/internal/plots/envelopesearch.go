@@ -1,0 +1,149 @@
+package plots
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/envelope"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/table"
+	"github.com/picklock-dev/picklock/reports"
+	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/scenarios/strategy"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// bisect finds the threshold of one quantity and reports it.
+func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
+	p := save.NewProgress(cmd.ErrOrStderr(), "searching")
+	e.search.Progress = p.Runs
+	bound, err := e.search.Bisect(cmd.Context(), axis)
+	p.End()
+	if err := cmp.Or(cli.Interrupted(cmd), err); err != nil {
+		return err
+	}
+	out, text := cmd.OutOrStdout(), axis.Magnitude.ValueText
+	fmt.Fprintf(out, "%s, against %s, %s at each value:\n", e.subject(), axis.Magnitude,
+		quantity.Plural(e.search.Seeds.Len(), "seed"))
+	held, broke := filepath.Join(e.folder, "held"), filepath.Join(e.folder, "broke")
+	if err := cmp.Or(e.save(held, bound.Held), e.save(broke, bound.Broke)); err != nil {
+		return err
+	}
+	code := cli.ExitExpected
+	switch {
+	case bound.Held == nil:
+		fmt.Fprintf(out, "  already broken at the start of the range, %s\n", text(axis.From))
+	case bound.Held.Tested == 0:
+		fmt.Fprintf(out, "  unknown at %s: the property was not exercised, or no fault was injected\n",
+			text(bound.Held.Value))
+		code = cli.ExitUnknown
+	default:
+		fmt.Fprintf(out, "  held up to %s, run it with: %s\n", text(bound.Held.Value), e.flags.In.Again("replay", held))
+	}
+	if b := bound.Broke; b != nil {
+		fmt.Fprintf(out, "  breaks from %s (seed %d), run it with: %s\n", text(b.Value), b.Seed,
+			e.flags.In.Again("replay", broke))
+	} else {
+		fmt.Fprintf(out, "no violation up to %s\n", text(axis.To))
+	}
+	if len(bound.Against) > 0 {
+		fmt.Fprintf(out, "there are several thresholds, or too few seeds: no violation at %s\n", text(bound.Against[0].Value))
+		code = cli.ExitUnknown
+	}
+	sayConfidence(out, bound.Probes)
+	var probes []chart.Probe
+	for _, p := range bound.Probes {
+		probes = append(probes, chart.Probe{
+			Value: p.Value, Seeds: p.Ran, Tested: p.Tested, Broke: p.Broke, Untested: p.Tested == 0, Seed: p.Seed,
+		})
+	}
+	return cmp.Or(e.figures.write(out, e.folder, envelopeName, func() (*chart.Figure, error) {
+		return chart.ThresholdPlot(e.subject(), e.phaseAxis(0, axis), probes)
+	}), cli.Exit(code))
+}
+
+// sayConfidence states how often a value may fail although none of its seeds did.
+func sayConfidence(out io.Writer, probes []*envelope.Probe) {
+	if seeds, rate := envelope.Confidence(probes); seeds > 0 {
+		table.Wrap(out, "", "  ", fmt.Sprintf("confidence: a value that held may still fail in up to %s of runs "+
+			"(95 %% Wilson interval, %s that exercised the property); more --seeds narrow that",
+			quantity.PercentUp(rate), quantity.Plural(seeds, "seed")))
+	}
+}
+
+func (e *envelopeCommand) subject() string {
+	return fmt.Sprintf("%s of %s with %s", e.search.Property, e.search.Implementation, e.search.Scenario.Name)
+}
+
+func (e *envelopeCommand) phaseAxis(i int, a envelope.Axis) chart.PhaseAxis {
+	return chart.PhaseAxis{Name: e.names[i], Duration: a.Magnitude.Duration()}
+}
+
+// save writes the run on one side of the threshold. If there is none, it removes that of an earlier search.
+func (e *envelopeCommand) save(folder string, probe *envelope.Probe) error {
+	if err := reports.Replaceable(folder); err != nil {
+		return cli.Usage("--out: %s: %w", folder, err)
+	}
+	if probe == nil {
+		return os.RemoveAll(folder)
+	}
+	setup := runner.Setup{
+		Scenario: probe.Scenario, Implementation: e.search.Implementation, Seed: probe.Seed, Transport: e.search.Transport,
+		Strategy: cmp.Or(probe.Scenario.Strategy, strategy.Uniform), Trace: sim.Full, Locks: e.search.Locks,
+	}
+	outcome, err := runner.Finish(new(testing.T), setup)
+	if err != nil {
+		return cli.Internal(err)
+	}
+	if _, broke := outcome.Find(runner.Wanted{Property: e.search.Property}); broke != probe.Broke {
+		return cli.Fail(cli.ExitNotDeterministic, fmt.Sprintf("seed %d had another result when it was rerun", probe.Seed))
+	}
+	if _, err := save.KeepOutcome(folder, setup, outcome, e.search.Property); err != nil {
+		return cli.Internal(err)
+	}
+	return nil
+}
+
+// grid runs every pair of values and draws the phase diagram.
+func (e *envelopeCommand) grid(cmd *cobra.Command, x, y envelope.Axis) (err error) {
+	phase := &chart.Phase{Subject: e.subject(), X: e.phaseAxis(0, x), Y: e.phaseAxis(1, y)}
+	if e.paper != "" {
+		if phase.Predicted, err = parsePaper(e.paper, phase.X.Name, x, y); err != nil {
+			return err
+		}
+	}
+	p := save.NewProgress(cmd.ErrOrStderr(), "searching")
+	e.search.Progress = p.Runs
+	cells, err := e.search.Grid(cmd.Context(), x, y)
+	p.End()
+	if err := cmp.Or(cli.Interrupted(cmd), err); err != nil {
+		return err
+	}
+	broken, violated, untested, runs := 0, 0, 0, 0
+	var probes []*envelope.Probe
+	for _, c := range cells {
+		probes = append(probes, &envelope.Probe{Broke: c.Violated > 0, Tested: c.Ran - c.Untested})
+		phase.Cells = append(phase.Cells, chart.PhaseCell{
+			X: c.X, Y: c.Y, Seeds: c.Ran, Violated: c.Violated, Untested: c.Untested,
+		})
+		broken, violated, untested, runs = broken+min(c.Violated, 1), violated+c.Violated, untested+c.Untested, runs+c.Ran
+	}
+	out := cmd.OutOrStdout()
+	fmt.Fprintf(out, "%s: violated at %d of %d points, in %d of %d runs\n", e.subject(), broken, len(cells),
+		violated, runs)
+	sayConfidence(out, probes)
+	err = e.figures.write(out, e.folder, envelopeName, func() (*chart.Figure, error) { return chart.PhasePlot(phase) })
+	if err == nil && untested == runs {
+		return cli.Fail(cli.ExitUnknown, fmt.Sprintf("no run exercised %s", e.search.Property))
+	}
+	return err
+}

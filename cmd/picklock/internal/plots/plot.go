@@ -1,0 +1,250 @@
+package plots
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"gonum.org/v1/plot/vg"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
+	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/reports/page"
+)
+
+// plotCommand is "plot" with its flags.
+type plotCommand struct {
+	kinds   []string
+	labels  []string
+	figures figureFlags
+}
+
+// figureFlags say where the figures of a command are to stand.
+type figureFlags struct {
+	width vg.Length
+	title string
+
+	cmd   *cobra.Command // whose standard error gets notes
+	noted []string
+}
+
+func (f *figureFlags) register(cmd *cobra.Command) {
+	f.cmd = cmd
+	cli.Parse(cmd, &f.width, "width", "`width` on paper, such as 85mm, with 7 pt text; captions.txt has the captions",
+		readWidth)
+	cmd.Flags().StringVar(&f.title, "title", "", "with --width, the `title` of the figures (default none)")
+}
+
+func readWidth(text string) (vg.Length, error) {
+	width, err := vg.ParseLength(text)
+	if err != nil || width < 50*vg.Millimeter || width > vg.Length(500)*vg.Millimeter {
+		return 0, fmt.Errorf("%q: want a width from 50mm to 500mm", text)
+	}
+	return width, nil
+}
+
+// NewPlot makes the command plot.
+func NewPlot() *cobra.Command {
+	p := &plotCommand{}
+	cmd := &cobra.Command{
+		Use:   "plot DIR|FILE...",
+		Short: "Plot waits, handoffs, queues and fairness",
+		Long: `Plot draws one run, every run below a directory, or a history file, which may
+come from another tool. It writes each plot as SVG, PNG, PDF and CSV. Plots that
+compare locks combine all runs of each lock; plots over time need a single run.
+
+Given the directory of a sweep, it draws that sweep's figures again, for example
+with --label and --width.
+
+It exits 0 if it drew something, and 2 if not.`,
+		Example: `  picklock plot picklock-out/latest
+  picklock plot picklock-out --kind wait,fairness --out compared
+  picklock plot picklock-out/sweep/contention/clients --label zk/herd=Herd`,
+		RunE: p.run,
+	}
+	flags := cmd.Flags()
+	flags.StringSliceVar(&p.kinds, "kind", nil, "`kinds` of plots: "+strings.Join(chart.PlotKinds(), ", ")+
+		", or those of a sweep (default all)")
+	registerLabels(cmd, &p.labels)
+	flags.String("out", "", "output `directory` (default "+filepath.ToSlash(plotFolder())+")")
+	p.figures.register(cmd)
+	return cmd
+}
+
+// plotFolder is what is written without --out.
+func plotFolder() string { return filepath.Join(cli.OutputFolder, "plots") }
+
+func (p *plotCommand) run(cmd *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return cli.Usage("want the directory of a run, or a history file")
+	}
+	folder, err := cli.OutFolder(cmd, plotFolder())
+	if err != nil {
+		return err
+	}
+	if file := savedSweep(args[0]); file != "" && len(args) == 1 {
+		return p.redraw(cmd, file, folder)
+	} else if len(p.labels) > 0 {
+		return cli.Usage("--label: want the directory of one sweep, with its %s", savedSweepFile)
+	}
+	if p.kinds, err = p.kindsAmong(cmd, chart.PlotKinds()); err != nil {
+		return err
+	}
+	files, err := findRuns(args)
+	if err != nil {
+		return err
+	}
+	var samples []chart.Sample
+	for _, file := range files {
+		sample, err := cli.UntilInterrupted(cmd.Context(), func() (chart.Sample, error) { return readSample(cmd, file) })
+		if cmd.Context().Err() != nil {
+			return cli.Fail(cli.ExitUnknown, "interrupted")
+		} else if err != nil {
+			return err
+		}
+		samples = append(samples, sample)
+	}
+	if len(samples) == 1 && slices.Contains(p.kinds, "clock") {
+		trace, err := cli.ReadTrace(cmd, files[0], "")
+		if err != nil {
+			cli.WriteLine(cmd.ErrOrStderr(), "note: clocks are drawn from the history: ", err.Error())
+		} else if trace != nil {
+			samples[0].Page = page.New(samples[0].Timeline, nil, nil, trace)
+		}
+	}
+	out := cmd.OutOrStdout()
+	drawn, err := p.figures.draw(out, folder, p.kinds, func(kind string) (*chart.Figure, error) {
+		return chart.DrawPlot(cmp.Or(plotAliases[kind], kind), samples...)
+	})
+	if err != nil {
+		return err
+	} else if drawn == 0 {
+		return cli.Exit(cli.ExitUnknown)
+	}
+	fmt.Fprintf(out, "\n%s of %s written to %s, each as .svg, .png, .pdf and .csv\n", quantity.Plural(drawn, "plot"),
+		quantity.Plural(len(samples), "run"), folder)
+	return nil
+}
+
+// CaptionsFile has what figures for paper do not say by themselves.
+const CaptionsFile = "captions.txt"
+
+// draw writes a figure of each kind, prints where it is or why there is none, and counts them.
+func (f *figureFlags) draw(
+	out io.Writer, folder string, kinds []string, draw func(kind string) (*chart.Figure, error),
+) (drawn int, err error) {
+	var captions strings.Builder
+	for _, kind := range kinds {
+		figure, err := draw(kind)
+		if err != nil {
+			fmt.Fprintf(out, "%s: not drawn: %s\n", kind, cli.OneLine(err.Error()))
+			continue
+		}
+		if f.width > 0 {
+			fmt.Fprintf(&captions, "%s: %s\n\n", kind, figure.Caption())
+			figure = figure.ForPaper(f.width, f.title)
+		}
+		if err := chart.WriteFigure(folder, kind, figure); err != nil {
+			return drawn, cli.Internal(err)
+		}
+		fmt.Fprintf(out, "%s: %s\n", kind, filepath.Join(folder, kind+".svg"))
+		f.noteGlyphs(figure)
+		drawn++
+	}
+	if captions.Len() > 0 {
+		if err := disk.ReplaceText(filepath.Join(folder, CaptionsFile), captions.String()); err != nil {
+			return drawn, cli.Internal(err)
+		}
+	}
+	return drawn, save.PublishFigures(folder)
+}
+
+// noteGlyphs warns of characters that a figure's files lack, once for the same ones.
+func (f *figureFlags) noteGlyphs(figure *chart.Figure) {
+	if missing := figure.MissingGlyphs(); missing != "" && !slices.Contains(f.noted, missing) {
+		f.noted = append(f.noted, missing)
+		cli.WriteLine(f.cmd.ErrOrStderr(), "note: ", missing+"; use the SVG, or other characters")
+	}
+}
+
+// kindsAmong checks the kinds of plots that were asked for; without the flag they are all.
+func (p *plotCommand) kindsAmong(cmd *cobra.Command, all []string) (kinds []string, err error) {
+	if !cmd.Flags().Changed("kind") {
+		return all, nil
+	}
+	for kind := range strings.SplitSeq(strings.Join(p.kinds, ","), ",") {
+		kind = strings.TrimSpace(kind)
+		if !slices.Contains(all, kind) && !slices.Contains(all, plotAliases[kind]) {
+			return nil, cli.Usage("--kind %q: want one of %s", kind, strings.Join(all, ", "))
+		}
+		kinds = append(kinds, kind)
+	}
+	return kinds, nil
+}
+
+// findRuns lists the runs that arguments name, those below a folder in the order of their paths.
+func findRuns(args []string) ([]string, error) {
+	var runs []string
+	for _, arg := range args {
+		info, err := os.Stat(arg)
+		if arg == "-" || err == nil && !info.IsDir() {
+			runs = append(runs, arg)
+			continue
+		}
+		folder, err := filepath.EvalSymlinks(arg) // a walk follows no link, not even the one at which it begins
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", arg, cli.Cause(err))
+		}
+		found := len(runs)
+		err = filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
+			switch {
+			case err != nil:
+				return err
+			case entry.IsDir() && path != folder && (strings.HasPrefix(entry.Name(), ".") || entry.Name() == cli.ShrunkFolder):
+				return fs.SkipDir // unfinished, or the run in whose folder it lies once more
+			case entry.Name() == cli.HistoryFile && entry.Type().IsRegular():
+				runs = append(runs, filepath.Dir(path))
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, disk.Plain(err)
+		}
+		if _, err := os.Stat(filepath.Join(folder, SweepFile)); err == nil && len(runs) == found {
+			return nil, fmt.Errorf("%s: name a sweep alone; if it has no %s, run it again", arg, savedSweepFile)
+		} else if len(runs) == found {
+			return nil, fmt.Errorf("%s: there is no %s in it or below it; name the directory of a run", arg, cli.HistoryFile)
+		}
+	}
+	return runs, nil
+}
+
+// readSample reads and measures a run.
+func readSample(cmd *cobra.Command, source string) (chart.Sample, error) {
+	run, err := cli.ReadRun(cmd, source)
+	if err != nil {
+		return chart.Sample{}, err
+	}
+	sample := chart.Sample{Violation: chart.FirstViolation(run.Verdicts), Story: run.Story}
+	if len(run.Verdicts) > 0 {
+		sample.Result = checker.Overall(run.Verdicts)
+	}
+	if sample.Run, err = measure.Of(run.Timeline); err != nil {
+		return chart.Sample{}, fmt.Errorf("%s: %w", source, err)
+	}
+	return sample, nil
+}
+
+// plotAliases maps old names of plots to current ones.
+var plotAliases = map[string]string{"hand-over": "handoff"}

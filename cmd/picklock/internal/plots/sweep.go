@@ -1,0 +1,275 @@
+package plots
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
+	"github.com/picklock-dev/picklock/internal/base/declared"
+	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/reports/index"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// sweepCommand is "sweep" with its flags.
+type sweepCommand struct {
+	flags   source.SearchFlags
+	figures figureFlags
+	real    realSweep
+	vary    [][]scenarios.Variation
+	find    string
+	labels  []string
+	grants  int
+	profile string
+}
+
+// What a sweep takes by default, and the table that it writes.
+const (
+	sweepSeeds     = 10
+	steadySeeds    = 3 // each run has hundreds of grants
+	sweepScenario  = "contention"
+	sweepVariation = "clients=2,4,8,16,32"
+	SweepFile      = "sweep.csv"
+)
+
+// SweepLocks are compared where neither the scenario nor a flag names locks: on each server one that polls and one that
+// wakes all waiters, and one that wakes only the next.
+var SweepLocks = []string{"redis/setnx-px", "redis/pubsub", "zk/polling", "zk/herd", "zk/fair-repaired"}
+
+const sweepHelp = `Sweep runs several locks with the same seeds while a quantity grows. It compares
+throughput, waits, requests, server utilization and fairness: in a table, in
+plots, and in one HTML page. Without a SCENARIO, 2 to 32 clients share one lock.
+
+Quantities are clients=2,4,8 (further clients do what the last one does),
+lease=1s,10s, latency=1ms,2ms..5ms (one-way), work=0s,10ms, think=1ms,1s, a
+lock's option such as retry=1ms,10ms, "skew c2", and a fault with ? for its
+number. It replaces the same fault of the scenario, or is added; 0s is none.
+A semaphore also has permits=1,2,4, and a read-write lock readers=0%,50%,100%.
+With --in, an option is what the constructor reads as a parameter.
+A second --vary runs all combinations, and draws heat maps.
+
+Where clients repeat for ever without faults, a sweep measures a steady state,
+on servers that take time. "picklock calibrate" measures that time on yours.
+
+Sweep counts the runs with a violation, or with --find those that show a bug.
+Violations do not change the exit code: it is 0, or 2 if a run failed, the sweep
+was interrupted, or --budget cut the default seeds short. Finished runs are
+kept, and every figure says what is missing.`
+
+// NewSweep makes the command sweep.
+func NewSweep(in *source.LockSource) *cobra.Command {
+	s := &sweepCommand{flags: source.SearchFlags{In: in}}
+	cmd := &cobra.Command{
+		Use:   "sweep [SCENARIO] --vary clients=2,4,8",
+		Short: "Compare locks as clients, times, options or faults vary",
+		Long:  sweepHelp,
+		Example: `  picklock sweep --vary clients=2,4,8,16,32,64
+  picklock sweep --vary clients=2,10 --vary work=1ms,50ms --in ./mylock
+  picklock sweep --impl zk/polling:interval=5ms,zk/polling:interval=50ms
+  picklock sweep dead-record --find R1 --vary latency=1ms,2ms --seeds 1-400
+  picklock sweep renewal --vary 'pause c1 for ? at 1s=0s,500ms,1s,2s'
+  picklock sweep --impl redis/pubsub --redis 127.0.0.1:6379 --width 85mm`,
+		Args: cobra.MaximumNArgs(1),
+		RunE: s.run,
+	}
+	s.flags.Register(cmd, fmt.Sprintf("`seeds` of each combination (default 1-%d, or 1-%d for a steady state)", sweepSeeds,
+		steadySeeds), "`locks` to compare, with commas, each as LOCK or LOCK:OPTION=VALUE (default those that the "+
+		"scenario names, or "+strings.Join(SweepLocks, ", ")+")",
+		"output `directory` (default "+cli.OutputFolder+"/sweep/SCENARIO/QUANTITY)")
+	s.flags.RegisterBudget(cmd)
+	s.figures.register(cmd)
+	s.real.register(cmd)
+	registerLabels(cmd, &s.labels)
+	cli.Parse(cmd, &s.find, "find", "count only runs that violate these `properties` or show these bug patterns, such as "+
+		"R1,clobber", knownFindings)
+	cli.Parse(cmd, &s.vary, "vary", "`quantity` to vary and its values, such as clients=2,4,8", s.another)
+	cmd.Flags().StringVar(&s.profile, "profile", "",
+		"service `times` of the servers: none, loopback or a file (default loopback for a steady state)")
+	cmd.Flags().IntVar(&s.grants, "grants", measure.FairnessGrants,
+		"measure a steady state over `N` grants per client; 0 measures whole runs")
+	return cmd
+}
+
+// knownFinding checks what a mechanism or a property is called.
+func knownFinding(name string) (string, error) {
+	if !mechanism.Known(name) && !checker.Property(name).Known() {
+		return "", fmt.Errorf("want a property, or a bug such as R1; docs/reference/verdicts.md and FAULTS.md have them")
+	}
+	return name, nil
+}
+
+func knownFindings(text string) (string, error) {
+	names := strings.Split(strings.ReplaceAll(text, " ", ""), ",")
+	for i, name := range names {
+		if _, err := knownFinding(name); err != nil {
+			return "", err
+		} else if slices.Contains(names[:i], name) {
+			return "", fmt.Errorf("%s is named twice", name)
+		}
+	}
+	return strings.Join(names, ","), nil
+}
+
+// another reads one more quantity to vary.
+func (s *sweepCommand) another(text string) ([][]scenarios.Variation, error) {
+	values, err := scenarios.ParseVariations(text)
+	if err != nil {
+		return nil, err
+	}
+	for _, before := range s.vary {
+		if before[0].Quantity == values[0].Quantity {
+			return nil, fmt.Errorf("%s is varied twice; give all its values at once, with commas", values[0].Quantity)
+		}
+	}
+	return append(s.vary, values), nil
+}
+
+func (s *sweepCommand) run(cmd *cobra.Command, args []string) error {
+	ctx := cmd.Context()
+	sweep, err := s.sweep(cmd, append(args, sweepScenario)[0])
+	if err != nil {
+		return err
+	}
+	folder, err := cli.OutFolder(cmd, filepath.Join(cli.OutputFolder, "sweep", sweep.Entrants[0].Scenario.Name))
+	if err != nil {
+		return err
+	}
+	table, err := disk.NewSpool()
+	if err != nil {
+		return cli.Internal(err)
+	}
+	defer table.Close()
+	totals := &chart.SweepTotals{Table: table}
+	names := slices.Concat(sweep.Names(), s.quantities(), strings.Split(s.find, ","))
+	if totals.Labels, err = chart.ParseLabels(s.labels, names); err != nil {
+		return cli.Usage("--label %w", err)
+	}
+	if err := s.real.prepare(cmd, sweep); err != nil {
+		return err
+	}
+	if err := s.plan(sweep, totals); err != nil {
+		return err
+	}
+	err = s.perform(cmd, sweep, totals)
+	ran, all := totals.Runs()
+	progress := fmt.Sprintf("after %d of %s", ran, quantity.Plural(all, "run"))
+	switch {
+	case err != nil:
+		return err
+	case ran == 0 && ctx.Err() != nil:
+		return cli.Fail(cli.ExitUnknown, "interrupted before any run finished; nothing was written")
+	case ran == 0:
+		return cli.Fail(cli.ExitNothingRan, "the budget ended before any run finished; nothing was written")
+	case ran < all && ctx.Err() == nil:
+		fmt.Fprintf(cmd.OutOrStdout(), "the budget ended %s\n\n", progress)
+	}
+	if !cmd.Flags().Changed("out") {
+		folder = s.ownFolder(folder, table)
+	}
+	switch err = s.write(cmd, folder, sweep, totals, table); {
+	case err == nil && ctx.Err() != nil:
+		return cli.Fail(cli.ExitUnknown, "interrupted "+progress+", which were written")
+	case err == nil && ran < all && !cmd.Flags().Changed("seeds"):
+		return cli.Fail(cli.ExitUnknown, "the budget ended "+progress+"; raise --budget, or vary fewer values")
+	}
+	return err
+}
+
+// plan tells the totals which runs to expect.
+func (s *sweepCommand) plan(sweep *campaign.Sweep, totals *chart.SweepTotals) error {
+	points, err := sweep.Points()
+	for i := range points {
+		points[i].RoundTrip = s.real.trips[points[i].Implementation]
+		totals.Plan(points[i], sweep.Seeds.Len())
+	}
+	for _, point := range points {
+		if _, onServer := s.real.trips[point.Implementation]; onServer {
+			point.Real, point.Profile = true, ""
+			totals.Plan(point, 1)
+		}
+	}
+	return err
+}
+
+// perform runs the sweep.
+func (s *sweepCommand) perform(cmd *cobra.Command, sweep *campaign.Sweep, totals *chart.SweepTotals) error {
+	enough, cancel := s.flags.Enough(cmd.Context())
+	defer cancel()
+	p := save.NewProgress(cmd.ErrOrStderr(), "sweeping")
+	defer p.End()
+	sweep.Enough, sweep.Progress = enough, p.Runs
+	return sweep.Each(cmd.Context(), func(run measure.SweepRun) error {
+		if _, problem, bad := strings.Cut(run.Error, declared.BadParameter); bad {
+			return cli.Usage("%s: %s", run.Implementation, problem)
+		}
+		run.RoundTrip = s.real.trips[run.Implementation]
+		if err := totals.Add(run); err != nil {
+			return cli.Internal(err)
+		}
+		return nil
+	})
+}
+
+func (s *sweepCommand) quantities() (names []string) {
+	for _, values := range s.vary {
+		names = append(names, string(values[0].Quantity))
+	}
+	return names
+}
+
+// ownFolder is a folder for this sweep: its quantities name it, and a number if another sweep has that name already.
+func (s *sweepCommand) ownFolder(base string, table *disk.Spool) string {
+	base = filepath.Join(base, cli.FileName(strings.Join(s.quantities(), " ")))
+	for n, folder := 2, base; ; n++ {
+		if !table.Conflicts(filepath.Join(folder, SweepFile)) {
+			return folder
+		}
+		folder = fmt.Sprintf("%s-%d", base, n)
+	}
+}
+
+// write writes the tables and the figures.
+func (s *sweepCommand) write(
+	cmd *cobra.Command, folder string, sweep *campaign.Sweep, totals *chart.SweepTotals, table *disk.Spool,
+) error {
+	out := cmd.OutOrStdout()
+	failed := totals.WriteText(out)
+	fmt.Fprintln(out)
+	err := disk.Replace(folder, disk.File{Name: SweepFile, Write: table.CopyTo},
+		disk.File{Name: index.SummaryFile, Write: totals.WriteSummary}, disk.File{Name: savedSweepFile, Write: totals.Save},
+		disk.File{Name: scenarios.ScenarioFile, Write: disk.Text(string(sweep.Entrants[0].Scenario.YAML()))})
+	if err != nil {
+		return cli.Internal(fmt.Errorf("cannot write the table %s: %w", filepath.Join(folder, SweepFile), err))
+	}
+	kinds := chart.SweepKinds()
+	if s.find != "" { // the figure that was asked for comes first
+		kinds = append([]string{findPlot}, slices.DeleteFunc(kinds, func(kind string) bool { return kind == findPlot })...)
+	}
+	if _, err := s.figures.drawSweep(out, folder, totals, kinds); err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "\nwritten to %s:\n  %s (one row per run), %s (this table), %s,\n"+
+		"  each plot as .svg, .png, .pdf and .csv, and all of them in %s\n", folder, SweepFile, index.SummaryFile,
+		scenarios.ScenarioFile, SweepPageFile)
+	if s.find != "" {
+		fmt.Fprintf(out, "the plot for --find %s is %q\n", s.find, findPlot)
+	}
+	sayIncomplete(out, totals)
+	if failed != nil {
+		return cli.Fail(cli.ExitUnknown, fmt.Sprintf("a run failed: %s, %s, seed %d: %s", failed.Implementation,
+			failed.Varied(), failed.Seed, failed.Error))
+	}
+	return nil
+}

@@ -1,0 +1,168 @@
+package plots
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// mostGrants is the largest window per client.
+const mostGrants = 100_000
+
+// sweep reads the flags and loads the scenario, for each lock the one that is for its server.
+func (s *sweepCommand) sweep(cmd *cobra.Command, word string) (*campaign.Sweep, error) {
+	written := s.flags.Locks
+	s.flags.Locks = nil
+	for _, text := range written {
+		if lock, _ := splitOptions(text); lock == text || !slices.Contains(s.flags.Locks, lock) &&
+			!slices.Contains(written, lock) {
+			s.flags.Locks = append(s.flags.Locks, lock)
+		}
+	}
+	if err := s.flags.Read(cmd, sweepSeeds); err != nil {
+		return nil, err
+	}
+	if len(s.vary) == 0 && word != sweepScenario {
+		return nil, cli.Usage("--vary: want a quantity and its values, such as clients=2,4,8")
+	} else if len(s.vary) == 0 {
+		s.vary, _ = s.another(sweepVariation)
+	}
+	locks, err := s.locks(word, written)
+	if err != nil {
+		return nil, err
+	}
+	sweep := &campaign.Sweep{
+		Variations: s.vary, Seeds: s.flags.Seeds, Transport: s.flags.Transport, Workers: s.flags.Workers,
+		Find: s.find, Locks: s.flags.In.Locks, Options: map[int]map[string]string{},
+	}
+	for i, lock := range locks {
+		_, sweep.Options[i] = splitOptions(lock)
+		entrant, err := s.entrant(word, lock)
+		if err != nil {
+			return nil, err
+		}
+		sweep.Entrants = append(sweep.Entrants, entrant)
+		if names := sweep.Names(); slices.Index(names, names[len(names)-1]) < len(names)-1 {
+			return nil, cli.Usage("--impl: %s is named twice", names[len(names)-1])
+		}
+	}
+	return sweep, s.chooseMeasurement(cmd, sweep)
+}
+
+// locks lists what is compared, as the user writes it.
+func (s *sweepCommand) locks(word string, written []string) (locks []string, err error) {
+	switch {
+	case len(written) > 0:
+		return written, nil
+	case len(s.flags.Locks) > 0: // those of --in
+		return s.flags.Locks, nil
+	case word == sweepScenario:
+		return SweepLocks, nil
+	}
+	scenario, err := s.flags.In.LoadScenario(word)
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range scenario.Implementations {
+		locks = append(locks, e.Implementation)
+	}
+	if len(locks) == 0 {
+		return nil, cli.Usage("--impl: scenario %s names no lock; name some", scenario.Name)
+	}
+	return locks, nil
+}
+
+// optionStart lets a value have colons, as an ACL does.
+var optionStart = regexp.MustCompile(`:([a-z][a-z0-9-]*)=`)
+
+// splitOptions reads "redis/setnx-px:retry=1ms:renew=on".
+func splitOptions(text string) (lock string, options map[string]string) {
+	parts, options := optionStart.Split(text, -1), map[string]string{}
+	for i, match := range optionStart.FindAllStringSubmatch(text, -1) {
+		options[match[1]] = parts[i+1]
+	}
+	if len(options) == 0 {
+		return text, nil
+	}
+	return parts[0], options
+}
+
+func (s *sweepCommand) entrant(word, written string) (campaign.Entrant, error) {
+	name, options := splitOptions(written)
+	entry, err := s.flags.In.Locks.Catalogue().Lookup(strings.TrimSpace(name))
+	if err != nil {
+		return campaign.Entrant{}, err
+	}
+	scenario, err := s.scenarioFor(word, entry)
+	if err != nil {
+		return campaign.Entrant{}, err
+	}
+	for _, option := range slices.Sorted(maps.Keys(options)) {
+		if slices.Contains(s.quantities(), option) {
+			return campaign.Entrant{}, cli.Usage("--impl %s: %s is also varied; give it once", written, option)
+		}
+	}
+	return campaign.Entrant{Scenario: scenario, Implementation: entry.Name}, nil
+}
+
+// jobSweep keeps calling a job, so that there are rivals however long its work takes. The number of rounds, which no
+// run reaches, has whole runs measured: a steady state of long work would take days.
+const jobSweep = `name: job-calls
+about: Machines call the job again and again, without faults.
+clients: 3
+program:
+  others: [wait 0.1..0.3 leases + 0..0.2 longest, run 0.5..1 longest, repeat 1000]
+heal: 0s
+until: 10 leases + 5 longest
+`
+
+// scenarioFor loads a scenario. The default one depends on the subject.
+func (s *sweepCommand) scenarioFor(word string, entry impl.Entry) (*scenarios.Scenario, error) {
+	in := s.flags.In
+	switch {
+	case word == sweepScenario && entry.Guarantees.IsJob():
+		i := slices.IndexFunc(in.Pkg.Locks, func(d campaign.Description) bool { return d.Name == entry.Name })
+		return scenarios.ParseFor("job-calls.yaml", []byte(jobSweep), entry, in.Pkg.Locks[i].Servers, entry.Lease)
+	case word == sweepScenario && entry.Guarantees.IsLoop():
+		return nil, cli.Usage("%s is a leader loop: name a scenario for it, such as loop-crash", entry.Name)
+	}
+	return in.ScenarioFor(word, entry.Name)
+}
+
+// chooseMeasurement decides between a steady state and whole runs, and gives the servers their service times. The
+// scenarios of the library keep theirs, which are zero.
+func (s *sweepCommand) chooseMeasurement(cmd *cobra.Command, sweep *campaign.Sweep) error {
+	flags := cmd.Flags()
+	profile, err := scenarios.LoadProfile(s.profile)
+	if err != nil {
+		return cli.Usage("--profile: %w", err)
+	}
+	if s.grants < 0 || s.grants > mostGrants {
+		return cli.Usage("--grants %d: want a number from 0 to %d", s.grants, mostGrants)
+	}
+	if flags.Changed("grants") || s.find == "" && sweep.CanBeSteady() {
+		sweep.Grants = s.grants
+	}
+	if sweep.Grants > 0 && !flags.Changed("seeds") {
+		sweep.Seeds = scenarios.SeedsUpTo(steadySeeds)
+	}
+	for _, e := range sweep.Entrants {
+		if flags.Changed("grants") {
+			e.Scenario.Grants = 0
+		}
+		if flags.Changed("profile") {
+			e.Scenario.Profile = profile
+		} else if sweep.Grants > 0 && e.Scenario.Source != "" && e.Scenario.Profile.Name == "" {
+			e.Scenario.Profile, _ = scenarios.LoadProfile(scenarios.DefaultProfile)
+		}
+	}
+	return nil
+}

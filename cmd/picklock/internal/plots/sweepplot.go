@@ -1,0 +1,137 @@
+package plots
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
+	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/table"
+	"github.com/picklock-dev/picklock/internal/base/textfile"
+	"github.com/picklock-dev/picklock/reports/chart"
+)
+
+const (
+	findPlot       = "violated"
+	savedSweepFile = "sweep.json"
+	SweepPageFile  = "sweep.html"
+
+	largestSavedSweep = 256 << 20
+)
+
+func registerLabels(cmd *cobra.Command, labels *[]string) {
+	cmd.Flags().StringArrayVar(labels, "label", nil, "`NAME=LABEL` relabels a lock, a quantity, a --find, or the "+
+		"vertical axis of a kind of plot in a sweep's figures; repeatable")
+}
+
+// drawSweep writes the figures of a sweep and their page, and counts them. Where several quantities were varied and
+// there are several locks, each value of the others has a folder of plots.
+func (f *figureFlags) drawSweep(out io.Writer, folder string, totals *chart.SweepTotals, kinds []string) (int, error) {
+	maps, names := map[string]*chart.Figure{}, []string{}
+	for _, m := range totals.HeatMaps() {
+		if kind, _, _ := strings.Cut(m.Name, "-map"); slices.Contains(kinds, kind) {
+			maps[cli.FileName(m.Name)], names = m.Figure, append(names, cli.FileName(m.Name))
+		}
+	}
+	var all []chart.NamedFigure
+	drawIn := func(sub string, names []string, part *chart.SweepTotals) error {
+		_, err := f.draw(out, filepath.Join(folder, sub), names, func(name string) (figure *chart.Figure, err error) {
+			if figure = maps[name]; figure == nil {
+				figure, err = part.Draw(name)
+			}
+			if err == nil {
+				all = append(all, chart.NamedFigure{Name: path.Join(sub, name), Figure: figure})
+			}
+			return figure, err
+		})
+		return err
+	}
+	for besides, part := range totals.Parts {
+		if besides == "" {
+			kinds, names = append(kinds, names...), nil
+		}
+		if err := drawIn(cli.FileName(besides), kinds, part); err != nil {
+			return 0, err
+		}
+	}
+	if err := drawIn("", names, nil); err != nil {
+		return 0, err
+	}
+	page := disk.File{Name: SweepPageFile, Write: func(w io.Writer) error { return totals.WritePage(w, all) }}
+	if err := disk.Replace(folder, page); err != nil {
+		return 0, cli.Internal(err)
+	}
+	return len(all), save.PublishFigures(folder)
+}
+
+// savedSweep finds the file of the sweep that an argument of plot names; "" if it names none.
+func savedSweep(arg string) string {
+	for _, file := range []string{filepath.Join(arg, savedSweepFile), arg} {
+		if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() &&
+			(strings.EqualFold(filepath.Base(file), savedSweepFile) || hasSweepFormat(file)) {
+			return file
+		}
+	}
+	return ""
+}
+
+// hasSweepFormat recognizes a saved sweep that was renamed by its first key.
+func hasSweepFormat(name string) bool {
+	file, err := os.Open(name)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	start, _ := io.ReadAll(io.LimitReader(textfile.NewReader(file), 64))
+	return strings.HasPrefix(strings.TrimLeft(string(start), "{ \t\r\n"), `"sweep_format"`)
+}
+
+// redraw draws the figures of a saved sweep.
+func (p *plotCommand) redraw(cmd *cobra.Command, file, folder string) error {
+	text, err := textfile.Read(file, largestSavedSweep)
+	if err != nil {
+		return fmt.Errorf("%s: %w", file, err)
+	}
+	totals, err := chart.ReadSweep([]byte(text))
+	if err != nil {
+		return fmt.Errorf("%s: %w", file, err)
+	}
+	if totals.Labels, err = chart.ParseLabels(p.labels, totals.Names()); err != nil {
+		return cli.Usage("--label %w", err)
+	}
+	kinds, err := p.kindsAmong(cmd, chart.SweepKinds())
+	if err != nil {
+		return err
+	}
+	drawn, err := p.figures.drawSweep(cmd.OutOrStdout(), folder, totals, kinds)
+	if err != nil {
+		return err
+	}
+	if !totals.HasPlan() {
+		fmt.Fprintln(cmd.OutOrStdout(), "\nAn earlier release saved this sweep, and did not record whether it was cut short.")
+	}
+	defer sayIncomplete(cmd.OutOrStdout(), totals)
+	if drawn == 0 {
+		return cli.Exit(cli.ExitUnknown)
+	}
+	fmt.Fprintf(cmd.OutOrStdout(), "\n%s written to %s, each as .svg, .png, .pdf and .csv, and all in %s\n",
+		quantity.Plural(drawn, "plot"), folder, SweepPageFile)
+	return nil
+}
+
+// sayIncomplete ends the output with what the figures of a sweep lack.
+func sayIncomplete(out io.Writer, totals *chart.SweepTotals) {
+	if missing := totals.Incomplete(); missing != "" {
+		fmt.Fprintln(out)
+		table.Wrap(out, "", "", missing)
+	}
+}

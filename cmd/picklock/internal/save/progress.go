@@ -1,0 +1,162 @@
+package save
+
+import (
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/term"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/internal/harness/live"
+	"github.com/picklock-dev/picklock/reports/ci"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// Progress draws a progress bar on a terminal. Elsewhere it logs an occasional line.
+type Progress struct {
+	out     io.Writer
+	task    string
+	columns int // of the terminal; 0 = out is not one
+	now     func() time.Time
+	budget  time.Duration // 0 = none
+
+	begin, printed time.Time
+	resumed        int // units that were done at the first update; -1 before it
+}
+
+const (
+	redrawEvery = 100 * time.Millisecond
+	barWidth    = 16
+	eraseLine   = "\r\x1b[K"
+)
+
+// NewProgress starts to report the progress of a task on out.
+func NewProgress(out io.Writer, task string) *Progress {
+	now := time.Now()
+	return &Progress{
+		out: out, task: task, columns: TerminalWidth(out), now: time.Now, begin: now, printed: now, resumed: -1,
+	}
+}
+
+// Within limits the estimate of the remaining time to a budget.
+func (p *Progress) Within(budget time.Duration) *Progress {
+	p.budget = budget
+	return p
+}
+
+// TerminalWidth returns the width of a terminal, or 0 for any other writer.
+func TerminalWidth(out io.Writer) int {
+	file, ok := out.(*os.File)
+	if !ok || !term.IsTerminal(int(file.Fd())) {
+		return 0
+	}
+	if columns, _, err := term.GetSize(int(file.Fd())); err == nil && columns > 0 {
+		return columns
+	}
+	return cli.HelpWidth
+}
+
+// Show reports the state of work whose size is unknown.
+func (p *Progress) Show(state string) {
+	now, line := p.now(), p.task+": "+state
+	switch since := now.Sub(p.printed); {
+	case p.columns > 0 && since >= redrawEvery:
+		fmt.Fprintf(p.out, "%s%.*s", eraseLine, p.columns-1, line) // a wrapped line could not be erased
+	case p.columns == 0 && live.Due(now.Sub(p.begin), since):
+		fmt.Fprintln(p.out, line)
+	default:
+		return
+	}
+	p.printed = now
+}
+
+// Count reports that done of all units are finished.
+func (p *Progress) Count(done, all int, unit string, details ...string) {
+	if p.resumed < 0 {
+		p.resumed = done
+	}
+	state := fmt.Sprintf("%d of %s", done, quantity.Plural(all, unit))
+	elapsed, share := p.now().Sub(p.begin).Seconds(), float64(done)/float64(max(all, 1))
+	// The first units also pay for starting workers, so an earlier estimate would be many times too long.
+	settled := done-p.resumed >= (all-p.resumed)/10 || elapsed >= time.Minute.Seconds()
+	if elapsed >= 1 && done > p.resumed && (settled || p.budget > 0) {
+		const longest = 1e9 // seconds; more would overflow a Duration
+		left := min(elapsed*float64(all-done)/float64(done-p.resumed), longest)
+		if budget := p.budget.Seconds(); budget > 0 {
+			left, share = min(left, budget-elapsed), max(share, elapsed/budget)
+		}
+		state += fmt.Sprintf(", %v left", time.Duration(max(math.Ceil(left), 0))*time.Second)
+	}
+	p.Show(p.Bar(share) + strings.Join(append([]string{state}, details...), ", "))
+}
+
+// Bar draws a share on a terminal, and nothing elsewhere.
+func (p *Progress) Bar(share float64) string {
+	if p.columns == 0 {
+		return ""
+	}
+	return fmt.Sprintf("[%-*s] ", barWidth, strings.Repeat("=", int(min(share, 1)*barWidth)))
+}
+
+// End erases the bar.
+func (p *Progress) End() {
+	if p.columns > 0 {
+		fmt.Fprint(p.out, eraseLine)
+	}
+}
+
+// Runs shows how many runs are done.
+func (p *Progress) Runs(done, all int) { p.Count(done, all, "run") }
+
+// Campaign shows how far a campaign is.
+func (p *Progress) Campaign(now campaign.Progress) {
+	if now.Sighted != nil {
+		p.End()
+		fmt.Fprintln(p.out, live.Sighting(now.Sighted))
+	}
+	var details []string
+	if now.Failing > 0 {
+		details = append(details, quantity.Plural(now.Failing, "row")+" failing")
+	}
+	if now.Workers > 0 {
+		details = append(details, quantity.Plural(now.Workers, "worker"))
+	}
+	if speed := p.Speed(now.Done); speed > 0 {
+		details = append(details, fmt.Sprintf("%d/s", speed))
+	}
+	p.Count(now.Done, now.All, "seed", details...)
+}
+
+// Speed returns the units per second so far.
+func (p *Progress) Speed(done int) int {
+	if p.resumed < 0 {
+		return 0
+	}
+	return int(float64(done-p.resumed) / max(p.now().Sub(p.begin), redrawEvery).Seconds())
+}
+
+// Row logs a finished row if all rows are wanted, or if it failed and no line for a defect has said so.
+func (p *Progress) Row(row *campaign.Row, standing decide.Standing, all bool) {
+	unnamed := slices.ContainsFunc(row.Judgement.Reasons, func(r campaign.Reason) bool {
+		return r.Conclusion > campaign.Inconclusive && r.Kind != campaign.KindViolated
+	})
+	if p.columns == 0 && !row.Interrupted && (all && !row.EndedEarly || unnamed) {
+		fmt.Fprintf(p.out, "%s %s: %s after %s in %.1fs\n", row.Scenario.Name, row.Implementation,
+			ResultWord(row, standing), quantity.Plural(row.Ran, "seed"), row.Elapsed.Seconds())
+	}
+}
+
+// ResultWord is a row's result as the user sees it.
+func ResultWord(row *campaign.Row, standing decide.Standing) string {
+	if standing == decide.NotChecked {
+		return ci.NotChecked
+	}
+	return row.Judgement.Conclusion.String()
+}

@@ -1,0 +1,43 @@
+package save
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestProgress(t *testing.T) {
+	for name, test := range map[string]struct {
+		columns, resumed int
+		budget           time.Duration
+		want             string // the end of the output after 60 s at 10 runs a second
+		lines            int
+	}{
+		"terminal": {columns: 80, want: eraseLine + "work: [====            ] 600 of 2400 runs, 3m0s left"},
+		"narrow":   {columns: 12, want: eraseLine + "work: [===="},
+		"resumed":  {columns: 80, resumed: 1200, want: "[============    ] 1800 of 2400 runs, 1m0s left"},
+		"budget":   {columns: 80, budget: 2 * time.Minute, want: "[========        ] 600 of 2400 runs, 1m0s left"},
+		"piped":    {want: "\nwork: 450 of 2400 runs, 3m15s left\n", lines: 4},
+	} {
+		var out strings.Builder
+		p := NewProgress(&out, "work").Within(test.budget)
+		p.columns = test.columns
+		for second := range 61 {
+			p.now = func() time.Time { return p.begin.Add(time.Duration(second) * time.Second) }
+			p.Runs(test.resumed+10*second, 2400)
+		}
+		if got := out.String(); !strings.HasSuffix(got, test.want) || strings.Count(got, "\n") != test.lines {
+			t.Errorf("%s: got %q, want %d lines ending in %q", name, got, test.lines, test.want)
+		}
+	}
+}
+
+func TestNoEstimateFromTheFirstSeeds(t *testing.T) {
+	var out strings.Builder
+	p := NewProgress(&out, "work")
+	p.Runs(0, 872)
+	p.now = func() time.Time { return p.begin.Add(10 * time.Second) }
+	if p.Runs(8, 872); out.String() != "work: 8 of 872 runs\n" {
+		t.Errorf("got %q", out.String())
+	}
+}

@@ -1,0 +1,37 @@
+package save
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/reports"
+	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/reports/story"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// KeepOutcome writes the folder of a run that is over. It returns the story of how the property is violated, or any if
+// it is empty. Without a violation there is none, and the folder says that the property held, or the first that did.
+func KeepOutcome(
+	folder string, setup runner.Setup, outcome *runner.Outcome, property checker.Property,
+) (*story.Story, error) {
+	choice, violated := outcome.Find(runner.Wanted{Property: property})
+	if !violated {
+		held := slices.IndexFunc(outcome.Verdicts, func(v checker.Verdict) bool {
+			return v.Result == checker.Holds && !v.Skipped
+		})
+		if choice.Property = cmp.Or(property, checker.MutualExclusion); property == "" && held >= 0 {
+			choice.Property = outcome.Verdicts[held].Property
+		}
+	}
+	run := kept.Of(setup, outcome, choice)
+	return run.Story, WriteRun(folder, run)
+}
+
+// WriteRun writes the folder of a run, with its plots.
+func WriteRun(folder string, run reports.Run) error {
+	run.Plots = chart.WritePlots
+	return reports.WriteFolder(folder, run)
+}

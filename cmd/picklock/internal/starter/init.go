@@ -1,0 +1,186 @@
+package starter
+
+import (
+	"cmp"
+	"embed"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"go/build"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+)
+
+//go:embed templates/*.*
+var starterFiles embed.FS
+
+// starter is a first test in one language.
+type starter struct {
+	lock starterFile
+	// runners make the language's own test runner run the lock. The user may have files of those names.
+	runners []starterFile
+	next    []string // the commands that run it
+}
+
+// starterFile is a template, and where it goes. The pairs of renames apply to its text.
+type starterFile struct {
+	template, path string
+	renames        []string
+}
+
+var starters = map[string]func() starter{
+	"go": goStarter, "java": javaStarter, "node": nodeStarter, "python": pythonStarter,
+}
+
+// jobStarters test the application's function that takes a lock.
+var jobStarters = map[string]func() starter{
+	"go":     func() starter { return goStarterOf("job_test.go.txt", "picklock_job_test.go") },
+	"java":   func() starter { return javaStarterOf("Job") },
+	"node":   func() starter { return nodeStarterOf("job") },
+	"python": func() starter { return pythonStarterOf("job") },
+}
+
+func goStarter() starter { return goStarterOf("picklock_test.go.txt", "picklock_test.go") }
+
+func goStarterOf(template, path string) starter {
+	lock := starterFile{template: template, path: path}
+	if here, err := build.ImportDir(".", 0); err == nil {
+		lock.renames = []string{"package lock_test", "package " + here.Name + "_test"}
+	}
+	return starter{lock: lock, next: append(moduleSetup(), "go mod tidy", "go test")}
+}
+
+func pythonStarter() starter { return pythonStarterOf("lock") }
+func javaStarter() starter   { return javaStarterOf("Lock") }
+func nodeStarter() starter   { return nodeStarterOf("lock") }
+
+func pythonStarterOf(subject string) starter {
+	name := subject + ".py"
+	renames := []string{"lock.py", name, "test_lock", "test_" + subject}
+	return starter{
+		lock:    starterFile{name, name, nil},
+		runners: []starterFile{{"test_lock.py", "test_" + name, renames}},
+		next:    []string{"python3 -m pip install redis pytest", "picklock run --in " + name + "    # or: python3 -m pytest"},
+	}
+}
+
+// javaStarterOf keeps the lock out of the project's source directories, since only picklock can compile it.
+func javaStarterOf(subject string) starter {
+	name, test := "My"+subject+".java", "Picklock"+strings.TrimSuffix(subject, "Lock")+"Test"
+	s := starter{lock: starterFile{name, name, nil}}
+	project := cmp.Or(findAbove("pom.xml"), findAbove("build.gradle"), findAbove("build.gradle.kts"))
+	root, below, other := ".", ".", "mvn test"
+	if here, _ := os.Getwd(); project == "" {
+		s.runners = []starterFile{{"pom.xml", "pom.xml", nil}}
+	} else {
+		root, _ = filepath.Rel(here, filepath.Dir(project))
+		below, _ = filepath.Rel(filepath.Dir(project), here)
+		other = "the project's tests, with JUnit 5"
+	}
+	lock, _ := json.Marshal(filepath.Join(below, s.lock.path)) // a string literal of Java too
+	s.runners = append(s.runners, starterFile{
+		"PicklockTest.java", filepath.Join(root, "src/test/java", test+".java"),
+		[]string{`"MyLock.java"`, string(lock), "MyLock.java", name, "PicklockTest", test},
+	})
+	s.next = []string{"picklock run --in " + name + "    # or: " + other}
+	return s
+}
+
+// NewInit makes the command init.
+func NewInit() *cobra.Command {
+	languages := slices.Sorted(maps.Keys(starters))
+	var job bool
+	cmd := &cobra.Command{
+		Use:   "init " + strings.Join(languages, "|"),
+		Short: "Write a starter test for your own lock or job",
+		Long: "Init writes a small lock into the current directory, and a test that runs the\n" +
+			"suite on it with go test, pytest, node --test, Vitest, Jest or JUnit.\n" +
+			"It overwrites nothing.\n" +
+			"With --job it writes a job instead: a function that does its work under a lock.",
+		Example:   "  picklock init python\n  picklock init node --job",
+		ValidArgs: languages,
+		Args:      cli.OneArgument("one language (" + strings.Join(languages, ", ") + ")"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			choose, known := starters[args[0]]
+			if !known {
+				return cli.Usage("no starter for %q: want %s", args[0], strings.Join(languages, ", "))
+			}
+			if job {
+				choose = jobStarters[args[0]]
+			}
+			return choose().write(cmd.OutOrStdout())
+		},
+	}
+	cmd.Flags().BoolVar(&job, "job", false, "write a job that uses a lock, instead of a lock")
+	return cmd
+}
+
+func (s starter) write(out io.Writer) error {
+	if err := s.lock.write(); errors.Is(err, fs.ErrExist) {
+		return fmt.Errorf("%s exists already; move it, or run this in another directory", s.lock.path)
+	} else if err != nil {
+		return err
+	}
+	written := []string{s.lock.path}
+	for _, f := range s.runners {
+		if err := f.write(); errors.Is(err, fs.ErrExist) {
+			fmt.Fprintf(out, "%s exists already, and is left as it is\n", f.path)
+		} else if err != nil {
+			return err
+		} else {
+			written = append(written, f.path)
+		}
+	}
+	fmt.Fprintf(out, "wrote %s; run it with:\n  %s\n", quantity.List(written), strings.Join(s.next, "\n  "))
+	return nil
+}
+
+func (f starterFile) write() error {
+	template, err := starterFiles.ReadFile("templates/" + f.template)
+	if err != nil {
+		return cli.Internal(err)
+	}
+	if err := os.MkdirAll(filepath.Dir(f.path), 0o777); err != nil {
+		return err
+	}
+	file, err := os.OpenFile(f.path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	if err != nil {
+		return err
+	}
+	_, err = strings.NewReplacer(f.renames...).WriteString(file, string(template))
+	return errors.Join(err, file.Close())
+}
+
+// moduleSetup lists the commands after which the current directory is in a Go module that finds picklock.
+func moduleSetup() (commands []string) {
+	const module = "github.com/picklock-dev/picklock"
+	text, err := os.ReadFile(findAbove("go.mod"))
+	if err != nil {
+		commands = append(commands, "go mod init example.com/lock")
+	}
+	if !slices.Contains(strings.Fields(string(text)), module) { // there is no tagged release to download
+		commands = append(commands, "go mod edit -require "+module+"@v0.0.0 -replace "+module+"=/path/to/picklock")
+	}
+	return commands
+}
+
+// findAbove finds a file in the current directory or the nearest of its parents; "" if there is none.
+func findAbove(name string) string {
+	directory, _ := os.Getwd()
+	for below := ""; directory != below; below, directory = directory, filepath.Dir(directory) {
+		if _, err := os.Stat(filepath.Join(directory, name)); err == nil {
+			return filepath.Join(directory, name)
+		}
+	}
+	return ""
+}
