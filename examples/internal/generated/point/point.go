@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// mostBugs is how many bugs a point can have. To raise it, Valid must also refuse bugs that hide each other.
-const mostBugs = 1
+// mostBugs is how many bugs a point can have.
+const mostBugs = 2
 
 // Point is a set of words, written with dots, as in "handler.hash.poll.metrics.bug-plaindel". It is immutable.
 type Point struct {
@@ -118,8 +118,10 @@ func (p Point) misfit() string {
 			return chosen[0].name + " does not fit the other words"
 		}
 	}
-	if len(p.Bugs()) > mostBugs {
+	if all := p.Bugs(); len(all) > mostBugs {
 		return "it has too many bugs"
+	} else if len(all) == mostBugs && !independent(all[0], all[1]) {
+		return "its bugs are not independent"
 	}
 	for _, b := range p.Bugs() {
 		if !b.realIn(p) {

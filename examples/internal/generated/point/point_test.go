@@ -21,14 +21,16 @@ func TestParse(t *testing.T) {
 		t.Errorf("got %s with the twin %s", p, p.Twin())
 	}
 	for text, want := range map[string]string{
-		"":                              `unknown word ""`,
-		"job.hsah":                      `unknown word "hsah"`,
-		"hash":                          "no subject",
-		"job.hash.zset":                 "hash and zset exclude each other",
-		"job.longwork":                  "longwork does not fit",
-		"job.watchdog.bug-shortlease":   "bug-shortlease need not be a bug",
-		"job.bug-getdel.bug-shortlease": "too many bugs",
-		"job.python.zset":               "zset is only written in Go",
+		"":                            `unknown word ""`,
+		"job.hsah":                    `unknown word "hsah"`,
+		"hash":                        "no subject",
+		"job.hash.zset":               "hash and zset exclude each other",
+		"job.longwork":                "longwork does not fit",
+		"job.watchdog.bug-shortlease": "bug-shortlease need not be a bug",
+		"job.bug-getdel.bug-plaindel": "not independent",
+
+		"job.bug-getset.bug-getdel.bug-shortlease": "too many bugs",
+		"job.python.zset":                          "zset is only written in Go",
 	} {
 		if _, err := Parse(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %s", text, err, want)
