@@ -59,6 +59,8 @@ type Description struct {
 	Known *[]impl.KnownDefect `json:",omitempty"`
 	// Confined is as in impl.Entry.
 	Confined bool `json:",omitempty"`
+	// Draft says what the user has yet to fill in. Such an adapter can fail, but it cannot pass.
+	Draft string `json:",omitempty"`
 }
 
 // DescriptionOf describes a lock with its number of servers and its lease.

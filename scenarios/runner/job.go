@@ -52,11 +52,14 @@ var eighths = [...]time.Duration{8, 6, 7}
 
 // enter counts a piece of work, and says how long it takes and how it ends. Only the first one fails, halfway through:
 // a job may try again, and pieces that run beside it are still running then.
-func (w *work) enter() (span time.Duration, result error) {
+func (w *work) enter(isWrite bool) (span time.Duration, result error) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	if w.running++; w.running == 1 {
 		w.idle = make(chan struct{})
+	}
+	if isWrite {
+		return declared.WriteTime, nil
 	}
 	if w.entries++; w.fails && w.entries == 1 {
 		return w.span / 2, declared.ErrWork
@@ -166,7 +169,7 @@ func (s standIn) Work(ctx context.Context) error {
 		defer s.endTimerCall(call)
 	}
 	stack := c.source(ctx)
-	span, result := call.enter()
+	span, result := call.enter(declared.IsWrite(ctx))
 	defer call.leave()
 	c.do(func() { call.by.workBegins(stack) })
 	life, end := context.WithCancel(c.process.Context())

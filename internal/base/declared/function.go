@@ -61,3 +61,14 @@ func Stack(ctx context.Context) (stack []runtime.Frame, given bool) {
 	stack, given = ctx.Value(stackKey{}).([]runtime.Frame)
 	return stack, given
 }
+
+type writeKey struct{}
+
+// WriteTime is how long a single write takes.
+const WriteTime = time.Millisecond
+
+// AsWrite marks a piece of work as a single write. It needs the lock like any other, but is short and never fails.
+func AsWrite(ctx context.Context) context.Context { return context.WithValue(ctx, writeKey{}, true) }
+
+// IsWrite reports whether AsWrite has made ctx.
+func IsWrite(ctx context.Context) bool { return ctx.Value(writeKey{}) != nil }

@@ -59,7 +59,7 @@ func Rows(t *testing.T, rows []*campaign.Row, o Options) Result {
 		if r.Catch != nil || o.sum(own).Conclusion != campaign.AsExpected {
 			continue
 		}
-		if err := cmp.Or(checkRenewal(t, own[0].Locks, lock), checkCleanUp(own, lock)); err != nil {
+		if err := cmp.Or(checkDraft(lock), checkRenewal(t, own[0].Locks, lock), checkCleanUp(own, lock)); err != nil {
 			object(own[0], campaign.Reason{Conclusion: campaign.Inconclusive, Kind: campaign.KindUntested, Text: err.Error()})
 			r = o.sum(rows)
 		}

@@ -32,6 +32,7 @@ type declaration struct {
 	job          picklock.Job
 	leader       picklock.Leader
 	hasInvariant bool
+	isDraft      bool
 	// invariantIsMember says that a member's name has declared it, and ignoredInvariant why such a member has not.
 	invariantIsMember bool
 	ignoredInvariant  string
@@ -61,6 +62,9 @@ func (d *declaration) set(name, value string, strict bool) error {
 	key, options := optionKey(name), d.options()
 	options["cluster"], options["servers"], options["serverversion"] = &d.Cluster, &d.Servers, &d.ServerVersion
 	options["confined"], options["writable"] = &d.Confined, (*paths)(&d.Writable)
+	if d.kind == jobKind && key == "picklockdraft" {
+		options[key] = &d.isDraft
+	}
 	maps.Copy(options, d.handlerOptions())
 	d.stated = append(d.stated, key)
 	truth, errTruth := strconv.ParseBool(value)

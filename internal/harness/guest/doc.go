@@ -70,6 +70,7 @@
 //	token CALL NUMBER
 //	lost CALL
 //	work WORK CALL <STACK>        the application enters the stand-in for its work
+//	effect WORK CALL <STACK>      the same for a single write, which is short and never fails
 //	leave WORK                    it ends that early
 //	access ACCESS CALL GET|PUT|SWAP <KEY> <VALUE> <EXPECTED> <STACK>
 //	                              it uses the store
@@ -80,6 +81,8 @@
 //	                              it hides that real file from now on, or opens it as a database
 //	read 0 KIND <PATH>            the invariant uses a file; KIND is a declared.ReadKind
 //	duty 0 <STACK>
+//	lockkey 0 <PATTERN>           the constructor declares a lock key
+//	drafted 0 <JSON>              the Draft of an adapter is complete
 //	log 0 <TEXT>
 //	abort 0 KIND <TEXT> <STACK>   the lock's code has failed; KIND is one of package lockcode.
 //	                              For a job or a leader loop, exit only ends the process

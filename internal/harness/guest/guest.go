@@ -34,7 +34,8 @@ type Guest struct {
 	process  *process
 	machines []*machine
 	booted   int64
-	observes bool // see ObserveInvariants
+	observes bool   // see ObserveInvariants
+	drafted  string // see WriteDraft
 }
 
 // Lock is one lock, job or leader loop of a file.
@@ -176,6 +177,7 @@ func (g *Guest) listLocks() error {
 		}
 		entry.Guest = true
 		description := campaign.DescriptionOf(entry, d.Servers, d.withDefaults().Lease)
+		description.Draft = d.leftToDo()
 		entry.OwnSession = true
 		g.Locks = append(g.Locks, Lock{entry, description})
 	}

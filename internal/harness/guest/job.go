@@ -96,6 +96,9 @@ func (m *machine) contextOf(a *action) (ctx context.Context, purpose any) {
 func (m *machine) work(a *action) {
 	id := a.id
 	ctx, purpose := m.contextOf(a)
+	if a.verb == "effect" {
+		ctx = declared.AsWrite(ctx)
+	}
 	ctx, m.works[id] = context.WithCancel(ctx)
 	defer m.process.Work(purpose)()
 	m.process.Go("guest work", func() {

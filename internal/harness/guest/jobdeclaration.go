@@ -39,6 +39,9 @@ func (g *Guest) applicationEntry(d *declaration, language string) (impl.Entry, e
 	l.New, l.Lease, l.ZooKeeper, l.Strict, l.Known = construct, d.Lease, d.ZooKeeper, d.Strict, d.Known
 	j.Cluster, j.Servers, j.ServerVersion, j.Recovery = d.Cluster, d.Servers, d.ServerVersion, d.Recovery
 	l.Cluster, l.Servers, l.ServerVersion = d.Cluster, d.Servers, d.ServerVersion
+	if d.isDraft && j.Longest == 0 {
+		j.Longest = d.assumedLongest()
+	}
 	if d.hasInvariant {
 		j.Invariant = func(ctx context.Context, on *picklock.Machine) error { return g.evaluate(ctx, d, on) }
 	}

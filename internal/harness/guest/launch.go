@@ -15,6 +15,7 @@ import (
 )
 
 //go:embed shims/python/*.py shims/python/picklock_shim/*.py shims/node/*.mjs shims/java
+//go:embed shims/python/picklock_shim/slicing/*.py shims/python/picklock_shim/drafting/*.py
 var shims embed.FS
 
 // File is a source file that defines locks, and how to run it.

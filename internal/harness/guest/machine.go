@@ -205,8 +205,10 @@ func (m *machine) perform(a *action, now time.Time) {
 		} else {
 			m.process.Abort(a.word, a.text, a.detail)
 		}
-	case "work":
+	case "work", "effect":
 		m.work(a)
+	case "drafted":
+		m.guest.drafted = a.text
 	case "access":
 		m.access(a)
 	case "file":

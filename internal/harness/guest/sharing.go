@@ -57,9 +57,12 @@ func (g *Guest) sample() (Sample, error) {
 }
 
 func (g *Guest) sampleRun(i int) (*runner.Outcome, error) {
-	lock := g.Locks[i]
-	text := fmt.Sprintf("name: sample\nclients: 2\nprogram:\n  others: %s\nheal: 0s\nuntil: 3 leases\n",
-		samplePrograms[g.declarations[i].kind])
+	return runWorkload(g.Locks[i], fmt.Sprintf("name: sample\nclients: 2\nprogram:\n  others: %s\nheal: 0s\nuntil: 3 leases\n",
+		samplePrograms[g.declarations[i].kind]))
+}
+
+// runWorkload makes one run of a scenario, without experiments.
+func runWorkload(lock Lock, text string) (*runner.Outcome, error) {
 	s, err := scenarios.ParseFor("sample.yaml", []byte(text), lock.Entry, lock.Description.Servers,
 		lock.Description.Lease)
 	if err != nil {

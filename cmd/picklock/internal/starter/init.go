@@ -28,14 +28,16 @@ var starterFiles embed.FS
 type starter struct {
 	lock starterFile
 	// runners make the language's own test runner run the lock. The user may have files of those names.
-	runners []starterFile
-	next    []string // the commands that run it
+	runners   []starterFile
+	next      []string // the commands that run it
+	hasBlanks bool     // which the user must fill in first
 }
 
 // starterFile is a template, and where it goes. The pairs of renames apply to its text.
 type starterFile struct {
 	template, path string
 	renames        []string
+	text           string // in place of a template
 }
 
 var starters = map[string]func() starter{
@@ -68,8 +70,8 @@ func pythonStarterOf(subject string) starter {
 	name := subject + ".py"
 	renames := []string{"lock.py", name, "test_lock", "test_" + subject}
 	return starter{
-		lock:    starterFile{name, name, nil},
-		runners: []starterFile{{"test_lock.py", "test_" + name, renames}},
+		lock:    starterFile{template: name, path: name},
+		runners: []starterFile{{template: "test_lock.py", path: "test_" + name, renames: renames}},
 		next:    []string{"python3 -m pip install redis pytest", "picklock run --in " + name + "    # or: python3 -m pytest"},
 	}
 }
@@ -77,11 +79,11 @@ func pythonStarterOf(subject string) starter {
 // javaStarterOf keeps the lock out of the project's source directories, since only picklock can compile it.
 func javaStarterOf(subject string) starter {
 	name, test := "My"+subject+".java", "Picklock"+strings.TrimSuffix(subject, "Lock")+"Test"
-	s := starter{lock: starterFile{name, name, nil}}
+	s := starter{lock: starterFile{template: name, path: name}}
 	project := cmp.Or(findAbove("pom.xml"), findAbove("build.gradle"), findAbove("build.gradle.kts"))
 	root, below, other := ".", ".", "mvn test"
 	if here, _ := os.Getwd(); project == "" {
-		s.runners = []starterFile{{"pom.xml", "pom.xml", nil}}
+		s.runners = []starterFile{{template: "pom.xml", path: "pom.xml"}}
 	} else {
 		root, _ = filepath.Rel(here, filepath.Dir(project))
 		below, _ = filepath.Rel(filepath.Dir(project), here)
@@ -89,8 +91,8 @@ func javaStarterOf(subject string) starter {
 	}
 	lock, _ := json.Marshal(filepath.Join(below, s.lock.path)) // a string literal of Java too
 	s.runners = append(s.runners, starterFile{
-		"PicklockTest.java", filepath.Join(root, "src/test/java", test+".java"),
-		[]string{`"MyLock.java"`, string(lock), "MyLock.java", name, "PicklockTest", test},
+		template: "PicklockTest.java", path: filepath.Join(root, "src/test/java", test+".java"),
+		renames: []string{`"MyLock.java"`, string(lock), "MyLock.java", name, "PicklockTest", test},
 	})
 	s.next = []string{"picklock run --in " + name + "    # or: " + other}
 	return s
@@ -100,19 +102,28 @@ func javaStarterOf(subject string) starter {
 func NewInit() *cobra.Command {
 	languages := slices.Sorted(maps.Keys(starters))
 	var job bool
+	var runtime string
 	cmd := &cobra.Command{
-		Use:   "init " + strings.Join(languages, "|"),
+		Use:   "init " + strings.Join(languages, "|") + "|FILE:FUNCTION",
 		Short: "Write a starter test for your own lock or job",
 		Long: "Init writes a small lock into the current directory, and a test that runs the\n" +
 			"suite on it with go test, pytest, node --test, Vitest, Jest or JUnit.\n" +
 			"It overwrites nothing.\n" +
-			"With --job it writes a job instead: a function that does its work under a lock.",
-		Example:   "  picklock init python\n  picklock init node --job",
+			"With --job it writes a job instead: a function that does its work under a lock.\n\n" +
+			"FILE:FUNCTION or FILE:CLASS.METHOD names a job of your own. A Python function is\n" +
+			"run in the simulator, to find its lock and its work and draft its test. For\n" +
+			"Node, Go and Java, the test has places to fill in.",
+		Example:   "  picklock init python\n  picklock init node --job\n  picklock init app/tasks.py:sync_orders",
 		ValidArgs: languages,
-		Args:      cli.OneArgument("one language (" + strings.Join(languages, ", ") + ")"),
+		Args:      cli.OneArgument("one language (" + strings.Join(languages, ", ") + ") or FILE:FUNCTION"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			choose, known := starters[args[0]]
-			if !known {
+			if runtime != "" && !strings.Contains(args[0], ".py:") {
+				return cli.Usage("--runtime needs a Python function, such as app/tasks.py:nightly")
+			}
+			if strings.ContainsAny(args[0], ".:") {
+				return initFunction(cmd, args[0], runtime)
+			} else if !known {
 				return cli.Usage("no starter for %q: want %s", args[0], strings.Join(languages, ", "))
 			}
 			if job {
@@ -122,6 +133,7 @@ func NewInit() *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&job, "job", false, "write a job that uses a lock, instead of a lock")
+	cmd.Flags().StringVar(&runtime, "runtime", "", "the `program` that runs a Python function, if not python3")
 	return cmd
 }
 
@@ -141,13 +153,19 @@ func (s starter) write(out io.Writer) error {
 			written = append(written, f.path)
 		}
 	}
-	fmt.Fprintf(out, "wrote %s; run it with:\n  %s\n", quantity.List(written), strings.Join(s.next, "\n  "))
+	first := ""
+	if s.hasBlanks {
+		first = "complete each FILL IN, and "
+	}
+	fmt.Fprintf(out, "wrote %s; %srun it with:\n  %s\n", quantity.List(written), first, strings.Join(s.next, "\n  "))
 	return nil
 }
 
 func (f starterFile) write() error {
 	template, err := starterFiles.ReadFile("templates/" + f.template)
-	if err != nil {
+	if f.text != "" {
+		template = []byte(f.text)
+	} else if err != nil {
 		return cli.Internal(err)
 	}
 	if err := os.MkdirAll(filepath.Dir(f.path), 0o777); err != nil {

@@ -49,13 +49,13 @@ func nodeStarterOf(subject string) starter {
 	if findAbove(filepath.Join("node_modules", ".bin", command)) != "" { // which is not in PATH
 		command = "npx picklock"
 	}
-	test, other := starterFile{"lock.test.mjs", subject + ".test.mjs", renames}, "node --test"
+	test, other := starterFile{template: "lock.test.mjs", path: subject + ".test.mjs", renames: renames}, "node --test"
 	if runner := project.runner(); runner != "" {
 		test, other = project.runnerTest(subject), "npx "+strings.Replace(runner, "vitest", "vitest run", 1)
 		test.renames = append(test.renames, renames...)
 	}
 	return starter{
-		lock:    starterFile{subject + ".js", name, renames},
+		lock:    starterFile{template: subject + ".js", path: name, renames: renames},
 		runners: []starterFile{test},
 		next:    []string{"npm install ioredis", command + " run --in " + name + "    # or: " + other},
 	}

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import inspect
+import os
 import threading
 from collections.abc import Awaitable, Callable, Coroutine, Generator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
-from . import calls, disk, handlers, imports, modules, scheduler, stacks, threads
+from . import calls, disk, handlers, host, imports, modules, scheduler, stacks, threads
 from .call import Call
 from .stacks import WorkError
 from .store import Store
@@ -17,13 +18,13 @@ from .store import Store
 class _Entry:
     """One piece of work, from the entry into the stand-in until the host or the application ends it."""
 
-    def __init__(self) -> None:
+    def __init__(self, verb: str) -> None:
         scheduler.check_alive()
         self._machine = scheduler.machine
         self._id = self._machine.next_id()
         self.result = ""
         _entries.of(self._machine)[self._id] = self
-        self._machine.send(f"work {self._id} {scheduler.purpose.get()} {stacks.traced_site()}")
+        self._machine.send(f"{verb} {self._id} {scheduler.purpose.get()} {stacks.traced_site()}")
 
     def __enter__(self) -> _Entry:
         return self
@@ -70,8 +71,25 @@ class Machine(calls.Machine):
     _stops: bool
     _are_async: list[bool]  # the entry points
     store: Store
+    _verb: str = "work"
 
     WorkError = WorkError
+
+    def lock_keys(self, *patterns: str) -> None:
+        if not patterns or not all(isinstance(pattern, str) for pattern in patterns):
+            stacks.refuse('m.lock_keys wants strings, as in m.lock_keys("lock:*")')
+        for pattern in patterns:
+            scheduler.machine.send(f"lockkey 0 {host.encode(pattern)}")
+
+    def application(self, root: str = ".") -> Any:
+        from .slicing import application, hooks  # most jobs need not compile these
+
+        root = os.path.normpath(os.path.join(os.path.dirname(str(modules.main().__file__)), root))
+        return application.Application(hooks.Hooks(self, root), root)
+
+    def _briefly(self) -> Machine:
+        """The same machine, with work that is short and never fails."""
+        return replace(self, _verb="effect")
 
     @property
     def work(self) -> Callable[..., Any]:
@@ -93,7 +111,7 @@ class Machine(calls.Machine):
     def work_sync(self, /, *args: object, **options: object) -> None:
         signals = self._signals(*args, *options.values())
         if not any(signal.is_set() for signal in signals):
-            with _Entry() as entry:
+            with _Entry(self._verb) as entry:
                 scheduler.block(lambda: entry.result or any(signal.is_set() for signal in signals))
 
     async def work_async(self, /, *args: object, **options: object) -> None:
@@ -103,7 +121,7 @@ class Machine(calls.Machine):
         if any(signal.is_set() for signal in signals):
             return
         loop, over = asyncio.get_running_loop(), asyncio.Event()
-        with _Entry() as entry:
+        with _Entry(self._verb) as entry:
 
             def watch() -> None:
                 scheduler.block(lambda: entry.result or over.is_set() or any(signal.is_set() for signal in signals))

@@ -93,7 +93,8 @@ def loading() -> Iterator[None]:
     try:
         yield
     finally:
-        names = [name for name in sys.modules.keys() - before if name.partition(".")[0] not in sys.stdlib_module_names]
+        ours = {*sys.stdlib_module_names, __package__}
+        names = [name for name in sys.modules.keys() - before if name.partition(".")[0] not in ours]
         modules = [vars(module) for name in sorted(names) if type(module := sys.modules[name]) is ModuleType]
         _packages.update(name.partition(".")[0] for name in names)
         _seen.update({id(common): common for common in (sys.modules, sys.path, sys.meta_path, sys.argv)})

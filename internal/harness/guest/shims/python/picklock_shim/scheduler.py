@@ -64,6 +64,7 @@ class Machine:
         self.lists: dict[tuple[object, str], list[object]] = {}  # attributes of objects that all machines share
         self.output = b""  # an incomplete line
         self.site = ""  # where the lock's own code blocked last
+        self.may_be_made_up: Callable[[BaseException], bool] = lambda _: False  # set by m.application
         self._last_id = FIRST_ID
 
     def next_id(self) -> int:

@@ -27,7 +27,7 @@ _GROUP: Any = getattr(builtins, "BaseExceptionGroup", ())  # since Python 3.11
 _MAX_CAUSES = 3
 
 # What these say is wrong with the code, like a panic in Go. Any other exception is the error result of a call.
-_DEFECTS = (
+DEFECTS = (
     ArithmeticError,
     AssertionError,
     AttributeError,
@@ -212,11 +212,19 @@ def describe(error: BaseException) -> str:
     return f"{type(error).__name__}: {text}".removesuffix(": ")
 
 
+def follows_fault(error: BaseException) -> bool:
+    """Whether a failed request or failed work has led to an error."""
+    return any(
+        isinstance(cause, WorkError) or type(cause).__module__.startswith(("redis.", "valkey."))
+        for cause in chain(error, suppressed=True)
+    )
+
+
 def is_defect(error: BaseException) -> bool:
     """Whether an error ends the run."""
-    if native_cause(error):
+    if native_cause(error) or scheduler.machine.may_be_made_up(error):
         return True
-    if not isinstance(error, _DEFECTS):
+    if not isinstance(error, DEFECTS):
         return False
     paths = [frame.f_code.co_filename for frame, _ in traceback.walk_tb(error.__traceback__)]
     return next((is_own(path) for path in reversed(paths) if not _is_runtime(path)), True)
@@ -237,6 +245,9 @@ def abort(error: BaseException) -> None:
     kind = "exit" if isinstance(error, SystemExit) else "assertion" if isinstance(error, AssertionError) else "panic"
     if native := native_cause(error):
         report("refuse 0", str(native), of_error(error))
+    elif scheduler.machine.may_be_made_up(error):
+        remedy = "a stub or a guess may have caused it: if so, add app.provide, app.assume or app.skip"
+        report("refuse 0", f"{describe(error)}; {remedy}", of_error(error))
     elif isinstance(error, TypeError) and _INERT.search(describe(error)):
         remedy = "the value is from a module that m.replace has left inert: give that module what the application needs"
         report("refuse 0", f"{describe(error)}; {remedy}", of_error(error))

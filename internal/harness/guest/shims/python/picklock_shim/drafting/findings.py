@@ -1,0 +1,99 @@
+"""Concludes the lease, the lock key and the work from the trials of a winner and its rival."""
+
+import fnmatch
+import os
+import re
+import sys
+
+from ..slicing import rewrite, stubs
+from . import effects
+from .adapter import Findings, Line
+from .keyspace import Key
+from .trial import Call, Trial, place
+
+_USUAL_LEASE = 60
+_LONGEST_LEASE = 7 * 24 * 3600  # as on the host
+
+
+def _pattern(key: Key, trial: Trial) -> str:
+    """Arguments and dates in the key may change. Empty if a pattern for those would match the job's data too."""
+    pattern = re.sub(r"\*+", "*", re.sub(rf"{stubs.TEXT.pattern}|(?<!^:)\b[0-9a-f]*\d[-0-9a-f]*|\d\d+", "*", key.name))
+    others = [name for name in trial.keyspace.keys if name != key.name]
+    return "" if not re.search(r"[^\W\d]", pattern) or fnmatch.filter(others, pattern.replace("[", "[[]")) else pattern
+
+
+def _lease(trial: Trial) -> tuple[float, str]:
+    lock = trial.lock
+    if lock and lock.ttl:
+        made_up = any(guess.comment == "made up" and guess.value != '"1"' for guess in trial.draft.guesses)
+        doubt = "; GUESS: it may follow from a made-up number below" * made_up
+        return min(lock.ttl, _LONGEST_LEASE), f"seconds: the TTL that {lock.place} sets{doubt}"
+    if lock and re.fullmatch(r"\d+(\.\d+)?", lock.value):
+        for unit in (1, 1000):
+            if 1 <= (span := float(lock.value) / unit - trial.began) <= _LONGEST_LEASE:
+                return round(span), f"GUESS: seconds until the time that {lock.place} stores in the lock"
+    return _USUAL_LEASE, "GUESS: no TTL was seen. State the seconds after which a dead holder's lock should be free"
+
+
+def _line(function: str, call: Call, lock: Key) -> Line:
+    site = call.site
+    is_ambiguous = any(each.name == site.name and each.ordinal > 1 for each in rewrite.sites)
+    comment = place(site.path, site.line) + ", after the release" * (lock.name not in call.present)
+    return Line(function, site.exact if is_ambiguous else site.name, comment=comment)
+
+
+def _add_work(found: Findings, winner: Trial, rival: Trial | None, lock: Key) -> None:
+    candidates, shared = effects.after_acquire(winner), rival.reached() if rival else set()
+    own = [(call, weight) for call, weight in candidates if call.site.exact not in shared]
+    # A rival may share the winner's cleanup. If it shares all that matters, it has ignored its refusal.
+    main = effects.main(winner, own if any(weight > 1 for _, weight in own) else candidates)
+    if not main:
+        found.notes.append("the call took the lock and did no work; name a function that does both, or name the work")
+        return
+    if main.site.exact in shared:
+        found.notes.append("a second caller did the work too, while the first held the lock")
+    writes = [call for call, weight in own if weight >= effects.WRITE and call.site != main.site]
+    found.work = [_line("app.work", main, lock), *dict.fromkeys(_line("app.write", call, lock) for call in writes)]
+    found.summary += [f"{line.function[4:]}: {line.name.partition(': ')[2]} ({line.comment})" for line in found.work]
+    held = [key for key in winner.keyspace.locks() if key.conditional and key.released and key.name in main.present]
+    patterns = {_pattern(key, winner): key.place for key in (lock, *held)}
+    if "" not in patterns:  # or the suite finds them by experiment
+        found.keys = [Line("m.lock_keys", pattern, comment=f"taken at {at}") for pattern, at in patterns.items()]
+
+
+def _progress(trial: Trial) -> str:
+    caller, target = trial.caller, trial.draft.target
+    sites = [call.site for call in caller.calls] + [each.site for each in caller.conditions]
+    lines = [site.line for site in sites if site.path == target.path and site.line in target.lines]
+    reached = place(target.path, max(lines, default=target.lines.start))
+    traffic = "used Redis" if trial.keyspace.requests else "sent nothing to Redis"
+    return (
+        f"no lock was taken: the call got as far as {reached} and {traffic}; lead it on with app.provide or app.assume"
+    )
+
+
+def conclude(winner: Trial, rival: Trial | None) -> Findings:
+    found, lock, caller, (lease, origin) = Findings(), winner.lock, winner.caller, _lease(winner)
+    found.options = [
+        ("picklock_draft = True", "it cannot pass: delete this line when you have checked each GUESS"),
+        (f"lease = {lease:g}", origin),
+        ("longest = None", "FILL IN: how many seconds the work can take in production"),
+    ]
+    if lock:
+        found.summary.append(f"lock: {lock.name} ({lock.place}), " + (f"TTL {lock.ttl:g} s" if lock.ttl else "no TTL"))
+        _add_work(found, winner, rival, lock)
+        if lock.ttl and not lock.released:
+            advice = "GUESS: the call keeps its lock, so it runs once in this time. Delete this if it should release"
+            found.options.append((f"every = {lease:g}", advice))
+    else:
+        found.notes.append(_progress(winner))
+        found.notes += [f"the decorator {name} is a stub, and takes no lock" for name in caller.noted("decorator")]
+        found.notes += [f"not loaded: {text.removeprefix(os.getcwd() + '/')}" for text in caller.noted("unloaded")[:3]]
+    found.notes += [f"{name} is not installed for {sys.executable}" for name in caller.noted("missing")]
+    if caller.problem or caller.raised:
+        found.notes.append(f"the call met {caller.problem or caller.raised}")
+    elif not caller.returned:
+        found.notes.append("the call did not return; if it is a leader loop, test it with a class Leader")
+    if rival and rival.caller.problem and not caller.problem:
+        found.notes.append(f"a refused call met {rival.caller.problem}")
+    return found

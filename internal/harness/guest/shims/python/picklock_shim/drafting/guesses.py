@@ -1,0 +1,161 @@
+"""Proposes changes to a draft, from what its trial has recorded."""
+
+import ast
+import contextlib
+import functools
+import os
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+from ..slicing import libraries, project, stubs
+from .adapter import Draft, Line, quoted
+from .trial import Condition, Trial, place
+
+_COMMANDS = re.compile(r"a?(get|set|add|delete|touch)|setex|exists|p?expire|p?ttl|incr|eval|pipeline|ping|lock|hset")
+_SWITCH = re.compile(r"enable|disable|redis|settings|config|environ|getenv|running|connected|initiali[sz]ed", re.I)
+_ADDRESS = re.compile(r"\w*(?:REDIS|VALKEY|BROKER|CACHE)\w*?(URL|URI|DSN|HOST|PORT)")
+
+
+def _number(node: ast.expr) -> float | None:
+    """The value of 5 * 60, or the default in int(os.getenv("TTL", "300"))."""
+    if isinstance(node, ast.Call):
+        given = [keyword.value for keyword in node.keywords if keyword.arg == "default"] + node.args[::-1]
+        return _number(given[0]) if given and "timedelta" not in ast.unparse(node.func) else None
+    if isinstance(node, ast.BinOp) and (left := _number(node.left)) and (right := _number(node.right)):
+        return {"Mult": left * right, "Add": left + right, "Sub": left - right}.get(type(node.op).__name__)
+    if isinstance(node, ast.Constant) and re.fullmatch(r"\d+(\.\d+)?", text := str(node.value)):
+        return float(text) if "." in text else int(text)
+    return None
+
+
+@functools.cache
+def _settings(root: str) -> dict[str, tuple[float, str]]:
+    """The numbers in the project's settings files, with their places."""
+    found: dict[str, tuple[float, str]] = {}
+    for path in project.files(root):
+        if project.SETTINGS.search(name := path.removeprefix(root)) and "test" not in name:
+            with contextlib.suppress(OSError, SyntaxError, ValueError):
+                for node in ast.walk(ast.parse(Path(path).read_bytes())):
+                    if isinstance(node, ast.Assign | ast.AnnAssign) and node.value and (value := _number(node.value)):
+                        target = node.targets[0] if isinstance(node, ast.Assign) else node.target
+                        found.setdefault(ast.unparse(target), (value, place(path, node.lineno)))
+    return found
+
+
+def _last_name(path: str) -> str:
+    return str(["", *re.findall(r"\w+", path)][-1])
+
+
+def _numbers(trial: Trial) -> Iterator[Line]:
+    for kind, path in trial.caller.notes:
+        if kind in ("number", "seconds", "milliseconds"):
+            name = _last_name(path)
+            if setting := _settings(trial.draft.target.root).get(name):
+                yield Line("app.provide", path, str(setting[0]), f"from {setting[1]}")
+            elif kind != "number" or libraries.DURATION.search(name):
+                number = libraries.made_up_number(f"px {name}" if kind == "milliseconds" else name)
+                yield Line("app.provide", path, str(number), "made up")
+
+
+def _tokens(trial: Trial) -> Iterator[Line]:
+    """A token that is equal on all machines would be a defect of the draft."""
+    for key in trial.keyspace.locks():
+        for path in stubs.TEXT.findall(key.value):
+            if path in stubs.TEXT.findall(key.name):
+                yield Line("app.provide", path, quoted(_last_name(path)), "is in the lock's key and value")
+            else:
+                yield Line("app.unique", path, comment="is in the lock's value, so taken to differ in each call")
+
+
+def _variables(trial: Trial) -> Iterator[Line]:
+    errors = " ".join([trial.caller.problem, *trial.caller.noted("unloaded")])
+    required = re.findall(r"KeyError: '([A-Z][A-Z0-9_]+)'", errors)
+    for name in required + trial.caller.noted("variable"):
+        if address := _ADDRESS.fullmatch(name):
+            yield Line("os.environ", name, {"HOST": "m.host", "PORT": "str(m.port)"}.get(address[1], "m.url"))
+        elif name in required and name not in os.environ:
+            number = libraries.made_up_number(name) if libraries.DURATION.search(name) else 1
+            yield Line("os.environ", name, quoted(str(number)), "made up")
+
+
+def _client(path: str, is_async: bool) -> Line:
+    value = "app.async_redis()" if is_async else "app.redis()"
+    return Line("app.provide", path, value, "pass the options of your own client")
+
+
+def _clients(trial: Trial) -> Iterator[Line]:
+    """A stub that is used like a Redis client is one."""
+    is_async = trial.draft.target.is_async
+    for call in trial.caller.calls:
+        owner, _, method = call.path.rpartition(".")
+        name, is_command = _last_name(re.sub(r"'.*?'", "", owner)), _COMMANDS.fullmatch(method)
+        is_django = re.fullmatch(r"django\.core\.cache\.cache(s\[[^]]*\])?", owner)
+        if is_django or (name.endswith("cache") and method == "add"):
+            yield Line("app.provide", owner, "app.django_cache()", "the cache is taken to be Redis")
+        elif (
+            method == "setnx"
+            or (method == "set" and "nx" in call.words)
+            or (method == "lock" and "timeout" in call.words)
+            or (is_command and project.REDIS.search(name + call.site.name.partition(": ")[2]) and "(" not in name)
+        ):
+            yield _client(owner, call.site.awaited or (is_async and method in ("lock", "pipeline")))
+            return  # later stubs may be the replies of this one
+    yield from (_client(path, is_async) for path in trial.caller.noted("client"))
+
+
+def required(trial: Trial) -> list[Line]:
+    """Changes that are made whether or not the call then gets further."""
+    for propose in (_variables, _clients, _numbers, _tokens):
+        if lines := [line for line in propose(trial) if not trial.draft.has(line.name)]:
+            return lines
+    return []
+
+
+def opposite(condition: Condition, once: bool = False) -> Line:
+    site, answer = condition.site, condition.answer
+    value = f"{answer}, {not answer}" if once else str(not answer)
+    return Line("app.assume", site.name, value, place(site.path, site.line) + ", in turn" * once)
+
+
+def _other_clients(trial: Trial) -> Iterator[Line]:
+    for guess in trial.draft.guesses:
+        if guess.value.endswith("redis()"):
+            yield replace(guess, value=guess.value.replace("()", "(decode_responses=True)"))
+            yield _client(guess.name, "async" not in guess.value)
+    if not trial.lock:
+        for path in trial.caller.noted("unset"):
+            yield _client(path, trial.draft.target.is_async)
+
+
+def _conditions(trial: Trial) -> Iterator[Line]:
+    caller = trial.caller
+    for condition in reversed(caller.conditions):
+        if not caller.returned and not caller.problem and (condition.is_stub or condition.is_loop):
+            yield opposite(condition, once=True)
+        is_switch = not trial.lock and _SWITCH.search(condition.site.name.partition(": ")[2])
+        if condition.is_loop and is_switch:
+            yield opposite(replace(condition, answer=not condition.answer), once=True)
+        elif not condition.is_loop and (condition.is_stub or is_switch):
+            yield opposite(condition)
+
+
+def _skips(trial: Trial) -> Iterator[Line]:
+    """The calls that lead to the problem. One that is part of the lock must run."""
+    for at in trial.caller.stack:
+        for call in reversed(trial.caller.calls):
+            is_lock = call.kind == "client" or re.search(rf"{project.LOCK.pattern}|release", call.site.name.split()[1])
+            if place(call.site.path, call.site.line) == at and not is_lock and not call.path:
+                yield Line("app.skip", call.site.name, comment=f"{at} cannot run on stubs")
+
+
+def optional(trial: Trial) -> Iterator[Draft]:
+    """Drafts with one change each, the most promising first."""
+    draft, arguments = trial.draft, trial.draft.target.arguments
+    if "argument" in trial.caller.problem:  # a decorator passes one itself, or takes one
+        choices = [arguments[:i] + arguments[i + 1 :] for i in range(len(arguments))]
+        for choice in [*choices, ('app.stub("self")', *arguments)]:
+            yield replace(draft, target=replace(draft.target, arguments=choice))
+    new = (line for line in (*_skips(trial), *_conditions(trial)) if not draft.has(line.name))
+    yield from map(draft.adding, dict.fromkeys((*_other_clients(trial), *new)))
