@@ -37,6 +37,10 @@ const (
 
 	HungCall Warning = "hung-call" // a call of a job never returns, while other machines do the work
 
+	// Errors of a job without a fault. "all" leaves them out, so that a gate that passed before them still does.
+	InterleavingError Warning = "interleaving-error" // a call fails only if its steps interleave with another's
+	ErrorAfterWork    Warning = "error-after-work"   // a call fails although its work is complete
+
 	// What a caller has to know of the lock's interface. Many correct locks have these, so "all" leaves them out.
 	AssumedDeadline Warning = "assumed-deadline" // the caller has to work out for itself when its hold ends
 	LateLossSignal  Warning = "late-loss-signal" // a loss is signalled for a hold that was released with success
@@ -57,21 +61,22 @@ func Warnings() []Warning {
 	return []Warning{
 		IgnoresContext, BusyWaiting, MinorityStall, FragileRenewal, SelfBlocking,
 		LongLease, FixedLease, SlowPolling, UnknownDeadline, UnretryableRelease, EmptyRestart, WaitingTry, RepeatedToken,
-		CancelledRelease, ContendedError, HungCall,
+		CancelledRelease, ContendedError, HungCall, InterleavingError, ErrorAfterWork,
 		AssumedDeadline, LateLossSignal, IgnoredLoss,
 		LeakedKeys, LeakedSubscriptions, LeakedSessions, LeakedNodes, LeakedWatches, LeakedConnections, LeakedGoroutines,
 	}
 }
 
 // ParseWarnings reads names of warnings with commas between them, or "all". That stands for all but
-// AssumedDeadline, LateLossSignal and IgnoredLoss, which have to be named.
+// AssumedDeadline, LateLossSignal, IgnoredLoss, InterleavingError and ErrorAfterWork, which have to be named.
 func ParseWarnings(text string) ([]Warning, error) {
 	var named []Warning
 	for _, word := range commaList(strings.ToLower(text)) {
 		switch {
 		case word == "all":
 			named = append(named, slices.DeleteFunc(Warnings(), func(w Warning) bool {
-				return w == AssumedDeadline || w == LateLossSignal || w == IgnoredLoss
+				return w == AssumedDeadline || w == LateLossSignal || w == IgnoredLoss || w == InterleavingError ||
+					w == ErrorAfterWork
 			})...)
 		case slices.Contains(Warnings(), Warning(word)):
 			named = append(named, Warning(word))

@@ -34,6 +34,7 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	}
 	rec, outcome := c.decide(t)
 	outcome.Case = c.enumerated(rec)
+	c.warnOfCallErrors(t, rec)
 	c.citeWarnings(t, rec)
 	c.rerunWithoutClockFaults(t, outcome)
 	return outcome, nil

@@ -108,9 +108,9 @@ func (r row) otherWarnings(res *result) []scenarios.Warning {
 	})
 }
 
-// strictWarnings are those that "all" stands for.
+// strictWarnings are those that "all" stands for, and the errors of a job.
 func strictWarnings() []scenarios.Warning {
-	all, _ := scenarios.ParseWarnings("all")
+	all, _ := scenarios.ParseWarnings("all, interleaving-error, error-after-work")
 	return all
 }
 
