@@ -11,6 +11,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/explain/severity"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
@@ -63,6 +64,8 @@ type Campaign struct {
 	Baseline *Baseline
 	// Strict lists the warnings that count as violations, beside those that a lock names itself.
 	Strict []scenarios.Warning
+	// FailOn is the level from which a defect fails its lock: "critical", "high" or "medium". By default all do.
+	FailOn severity.Level
 	// NameDefects fills Tally.Defects: each seed that fails unexpectedly is run again to find its cause. A crash is then
 	// the defect of its seed, and does not stop the lock's other seeds. It is implied for a lock with accepted defects.
 	NameDefects bool
@@ -113,6 +116,8 @@ type Row struct {
 	Strict bool
 	// StrictWarnings are all warnings that are.
 	StrictWarnings []scenarios.Warning
+	// FailOn is that of the campaign.
+	FailOn severity.Level `json:",omitempty"`
 
 	// Oversleep says that its seeds are run as runner.OversleepOf says, and Sparing that they do so sparingly.
 	Oversleep, Sparing bool `json:",omitempty"`
@@ -195,7 +200,7 @@ func (c *Campaign) rows() ([]*Row, error) {
 				Strategy: cmp.Or(c.Strategy, s.Strategy, strategy.Uniform),
 				Shard:    c.Shard, Known: c.Baseline.of(s, name), Locks: c.Locks,
 				Oversleep: c.Oversleep && s.Word() == s.Name, // a file of the user goes by its path
-				Sparing:   slices.Contains(c.Sparing, name), Brief: c.Brief,
+				Sparing:   slices.Contains(c.Sparing, name), Brief: c.Brief, FailOn: c.FailOn,
 			}
 			row.Accepted = c.Baseline.acceptedFor(row)
 			strict, err := c.strictFor(name)
@@ -337,10 +342,10 @@ func (r *underway) next() (task, bool) {
 		Row: row.number, Place: row.cursor, Scenario: string(row.Scenario.Text), Implementation: row.Implementation,
 		Transport: r.Transport, Strategies: r.Strategies, Seeds: row.Seeds.Part(row.cursor, end),
 		Twice: r.Twice || row.cursor == r.checked(row), Until: r.Until, Oversleep: row.Oversleep, Sparing: row.Sparing,
-		Brief: row.Brief,
+		Brief: row.Brief, FailOn: row.FailOn,
 	}
 	if r.Until == nil || slices.Equal(r.Until, []runner.Wanted{{}}) { // a search for one violation takes it by any name
-		t.Named = r.NameDefects || len(row.Accepted) > 0
+		t.Named = r.NameDefects || len(row.Accepted) > 0 || row.FailOn != ""
 		t.Accepted, t.Corrected, t.Inherited = row.acceptedNames()
 	}
 	if t.Strategies == nil {

@@ -9,6 +9,8 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/repair"
+	"github.com/picklock-dev/picklock/internal/explain/severity"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -24,6 +26,9 @@ type Defect struct {
 	FormerSignature string `json:"former_signature,omitempty"`
 	// Needs classifies the faults of the run, as in [impl.KnownDefect]. Results of earlier releases lack it.
 	Needs string `json:"needs,omitempty"`
+	// Severity says how bad the run is, and Clues which repair it needs. Results of earlier releases lack them.
+	Severity severity.Severity `json:"severity,omitzero"`
+	Clues    repair.Clues      `json:"clues,omitzero"`
 	// Formerly is the name that an earlier release gave such a seed, if that was a different one.
 	Formerly string `json:"formerly,omitempty"`
 	// Previously is the name that 136acdfb gave it, if the name or the signature was a different one.
@@ -51,6 +56,13 @@ func newDefect(d cause.Defect, seed uint64, p checker.Property) Defect {
 func crashDefect(seed uint64, crash *lockcode.Crash) Defect {
 	d := newDefect(cause.OfCrash(crash.Kind), seed, checker.LockCode)
 	d.Source, d.Crash = crash.Source, crash.Report
+	d.Severity.Effect = severity.Crash
+	return d.withVariant()
+}
+
+func leakDefect(seed uint64) Defect {
+	d := newDefect(cause.OfCrash(cause.Leak), seed, Leaks)
+	d.Severity.Effect = severity.Leak
 	return d.withVariant()
 }
 
@@ -76,6 +88,7 @@ func defectOf(seed uint64, first, rerun *runner.Outcome, violated []checker.Prop
 			d := newDefect(choice.Defect, seed, choice.Property)
 			d.Hash, d.Properties = first.Hash, violated
 			d.Needs = needsOf(outcome.Plan, outcome.Strikes, outcome.Timeline.Header.Lease)
+			d.assess(outcome, choice.Violation)
 			return d.withVariant(), true
 		}
 	}
@@ -146,14 +159,14 @@ func (t *Tally) variants() (all []Defect) {
 	return all
 }
 
-// unaccepted names the defects that violate a property and are not accepted. excused says that accepted defects
-// explain all its violations; those of a campaign without names are never excused.
+// unaccepted names the defects that violate a property and are neither accepted nor waived. excused says that such
+// defects explain all its violations; those of a campaign without names are never excused.
 func (row *Row) unaccepted(p checker.Property) (names []string, excused bool) {
 	for _, d := range row.variants() {
 		if d.Crash != "" || !slices.Contains(d.Properties, p) {
 			continue
 		}
-		if excused = true; !row.AcceptsVariant(d) && !slices.Contains(names, d.Name) {
+		if excused = true; !row.AcceptsVariant(d) && !row.Waives(d) && !slices.Contains(names, d.Name) {
 			names = append(names, d.Name)
 		}
 	}

@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -83,6 +84,16 @@ func (row *Row) CaseOf(seed uint64) string {
 	}
 	c, _ := e.CaseOf(seed)
 	return c.Name()
+}
+
+// SeedOf is the first seed of the enumerated case with a name.
+func (row *Row) SeedOf(name string) (seed uint64, exists bool) {
+	e := row.enumeration()
+	if e == nil {
+		return 0, false
+	}
+	i := slices.IndexFunc(e.Cases(), func(c plan.StepCase) bool { return c.Name() == name })
+	return uint64(i + 1), i >= 0
 }
 
 // surveyed judges a row whose steps are not all known, unless its seeds show why, or whose invariant has no result.

@@ -215,10 +215,12 @@ func unexercised(row *Row) string {
 	return words.Unexercised + ": " + words.StandIn
 }
 
-// expectsFailure reports whether the row has a known bug, or shows an accepted defect other than a leak.
+// expectsFailure reports whether the row has a known bug, or shows an accepted or waived defect other than a leak.
 func (row *Row) expectsFailure() bool {
 	return len(row.Expectation.Find)+len(row.Known) > 0 ||
-		slices.ContainsFunc(row.variants(), func(d Defect) bool { return d.Property != Leaks && row.AcceptsVariant(d) })
+		slices.ContainsFunc(row.variants(), func(d Defect) bool {
+			return d.Property != Leaks && (row.AcceptsVariant(d) || row.Waives(d))
+		})
 }
 
 // enoughToStrike is how many seeds have to plan a fault before it says something that it never struck a lock from

@@ -9,7 +9,6 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
@@ -116,7 +115,7 @@ func (p performer) run(setup runner.Setup, t task) (*runner.Outcome, Tally) {
 		violated = unexpected(&one, expectation)
 	}
 	if t.Named && one.Leaks.Seeds > 0 {
-		one.joinDefect(newDefect(cause.OfCrash(cause.Leak), setup.Seed, Leaks))
+		one.joinDefect(leakDefect(setup.Seed))
 	}
 	if outcome.Err != nil || !p.isNew(setup, &one) && !t.Twice && len(violated) == 0 {
 		return outcome, one

@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
+	"github.com/picklock-dev/picklock/internal/explain/severity"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
@@ -38,6 +39,8 @@ type task struct {
 	Accepted  []string `json:"accepted,omitempty"`
 	Corrected []string `json:"corrected,omitempty"`
 	Inherited []string `json:"inherited,omitempty"`
+	// FailOn is the level below which a defect does not end the block either.
+	FailOn severity.Level `json:"fail_on,omitempty"`
 	// Loops have hung earlier workers, see lockcode.ExpectLoops.
 	Loops []string `json:"loops,omitempty"`
 	// Run is a run by itself, see TestBinary. Of the fields above it has the Implementation only.
@@ -52,7 +55,7 @@ func (t task) part(from, to int) task {
 
 // goesOnAfter reports whether the seeds that follow one with a defect are still wanted.
 func (t task) goesOnAfter(d Defect) bool {
-	return t.Named && (t.Until == nil || t.accepts(d))
+	return t.Named && (t.Until == nil || t.accepts(d) || d.Severity.Below(t.FailOn))
 }
 
 // accepts is Row.AcceptsVariant in a worker.

@@ -5,10 +5,12 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/explain/repair"
+	"github.com/picklock-dev/picklock/internal/explain/severity"
 )
 
-// Variant counts the seeds of a [Defect] that share a signature, former names, a source line and their needs. Its
-// fields mean what those of Defect do.
+// Variant counts the seeds of a [Defect] that share a signature, former names, a source line, their needs and their
+// effect. Its fields mean what those of Defect do, but Severity has the lengths of the seed with the shortest fault.
 type Variant struct {
 	Signature  string `json:"signature,omitempty"`
 	Formerly   string `json:"formerly,omitempty"`
@@ -23,6 +25,9 @@ type Variant struct {
 
 	FormerSignature string `json:"former_signature,omitempty"`
 	Needs           string `json:"needs,omitempty"`
+
+	Severity severity.Severity `json:"severity,omitzero"`
+	Clues    repair.Clues      `json:"clues,omitzero"`
 }
 
 // withVariant gives the defect of one seed its only variant.
@@ -30,7 +35,7 @@ func (d Defect) withVariant() Defect {
 	d.Variants = []Variant{{
 		Signature: d.Signature, Formerly: d.Formerly, Source: d.Source, About: d.About, First: d.First, Hash: d.Hash,
 		Property: d.Property, Seeds: d.Seeds, Properties: d.Properties, Previously: d.Previously,
-		FormerSignature: d.FormerSignature, Needs: d.Needs,
+		FormerSignature: d.FormerSignature, Needs: d.Needs, Severity: d.Severity, Clues: d.Clues,
 	}}
 	return d
 }
@@ -45,6 +50,7 @@ func (d Defect) Split() (parts []Defect) {
 			Name: d.Name, Crash: d.Crash, Signature: v.Signature, Formerly: v.Formerly, Source: v.Source, About: v.About,
 			First: v.First, Hash: v.Hash, Property: v.Property, Seeds: v.Seeds, Properties: v.Properties,
 			Previously: v.Previously, FormerSignature: v.FormerSignature, Needs: v.Needs, Variants: []Variant{v},
+			Severity: v.Severity, Clues: v.Clues,
 		})
 	}
 	return parts
@@ -55,7 +61,8 @@ func joinVariants(all, next []Variant) []Variant {
 	for _, v := range next {
 		i := slices.IndexFunc(all, func(known Variant) bool {
 			return known.Signature == v.Signature && known.Formerly == v.Formerly && known.Source == v.Source &&
-				known.Previously == v.Previously && known.FormerSignature == v.FormerSignature && known.Needs == v.Needs
+				known.Previously == v.Previously && known.FormerSignature == v.FormerSignature && known.Needs == v.Needs &&
+				known.Severity.Alike(v.Severity) && known.Clues == v.Clues
 		})
 		if i < 0 {
 			v.Properties = slices.Clone(v.Properties)
@@ -63,6 +70,7 @@ func joinVariants(all, next []Variant) []Variant {
 			continue
 		}
 		all[i].Seeds, all[i].Properties = all[i].Seeds+v.Seeds, union(all[i].Properties, v.Properties)
+		all[i].Severity = all[i].Severity.Join(v.Severity)
 	}
 	return all
 }

@@ -1,0 +1,72 @@
+package repair
+
+// consequence says that one bug also shows under other names, which its repair then removes.
+type consequence struct {
+	from, names string
+	// when compares a run of the first defect with one of such a name; nil = nothing more is asked.
+	when func(origin, run Run) bool
+}
+
+var consequences = []consequence{
+	// A name without a cause has no repair of its own.
+	{from: "overlap/*/* lease/*/* leader/two/* leader/changed/* leader/stopped/*", names: unnamedBreaches},
+	{from: "stuck/*/* leader/none/* errors/handle/*", names: "stuck/unknown/* leader/unknown/no-duty errors/unknown/*"},
+	{from: "data/stale/*", names: "data/unknown/* data/stale/read"},
+	{from: "token/counted/*", names: "token/unknown/*"},
+
+	// What a lock was to protect goes wrong once it lets two in.
+	{from: "overlap/*/*", names: "errors/needless/release errors/needless/extend"},
+	{from: "overlap/unlocked/* overlap/unchecked/* overlap/outlived/* overlap/identity/*", names: "data/stale/read"},
+	{from: "overlap/deleted/* overlap/overwritten/*", names: "data/stale/* period/repeated/*", when: afterTakeover},
+	{from: "overlap/*/* leader/changed/taken leader/stopped/duty", names: "leader/two/not-owner"},
+	{from: "overlap/outlived/*", names: "data/stale/lost-lock", when: notFenced},
+	{from: "overlap/unlocked/released", names: "data/stale/unlocked-write period/repeated/*"},
+	{from: "overlap/unlocked/other-key", names: "period/repeated/not-marked"},
+
+	// One request gets its name from the kind of call that happened to send it.
+	{from: "overlap/deleted/*", names: "overlap/deleted/* leader/changed/taken", when: sameRequest},
+	{from: "overlap/overwritten/*", names: "overlap/overwritten/* overlap/expired/shortened", when: sameRequest},
+	{from: "code/panic/*", names: "code/panic/*", when: sameRequest},
+	{from: "overlap/deleted/release", names: "overlap/deleted/skip overlap/deleted/clean-up"},
+	{from: "overlap/identity/*", names: "overlap/deleted/* overlap/overwritten/re* " +
+		"overlap/overwritten/background overlap/unlocked/same-process */unchecked/extend lease/unchecked/*"},
+
+	// An EXPIRE that is sent apart from its SET can be lost, or reach the next holder's key.
+	{from: "stuck/leaked/no-ttl", names: "overlap/overwritten/acquire overlap/expired/shortened", when: onlyTTL},
+	{from: "stuck/leaked/no-ttl", names: "stuck/leaked/refreshed"},
+
+	// A caller that goes on without a grant finds the server in any state.
+	{from: "overlap/unlocked/refused overlap/unlocked/error overlap/unchecked/no-write", names: "overlap/unchecked/*"},
+	{from: "overlap/unchecked/order overlap/unchecked/wake-up", names: "overlap/unchecked/limit"},
+	{from: "overlap/unchecked/own-node", names: "overlap/unlocked/lost"},
+
+	// A lease that runs out is noticed in several ways.
+	{from: "overlap/outlived/not-renewed overlap/outlived/renewal-ended", names: "overlap/unlocked/lost"},
+	{from: "*/unrenewed/gave-up */unrenewed/stopped */unrenewed/never-started", names: "*/unrenewed/too-late"},
+	{from: "overlap/expired/short-ttl", names: "*/unrenewed/too-late overlap/expired/deadline"},
+	{from: "overlap/expired/clock", names: "overlap/deleted/acquire overlap/overwritten/acquire"},
+	{from: "overlap/outlived/renewal-ended", names: "overlap/outlived/not-renewed"},
+
+	// A lock that stays blocks whoever comes next.
+	{from: "stuck/leaked/no-ttl", names: blockedByKey, when: withoutTTL},
+	{from: "stuck/leaked/*", names: "errors/needless/acquire leader/none/late"},
+	{from: "stuck/leaked/abandoned stuck/leaked/lost-reply stuck/leaked/renewed", names: "leader/none/kept"},
+	{from: "stuck/leaked/renewed", names: "stuck/left/* stuck/leaked/release stuck/leaked/failed-release"},
+	{from: "stuck/leaked/release", names: "stuck/leaked/failed-release"},
+	{from: "stuck/left/returned", names: "stuck/left/*"},
+	{from: "stuck/left/failed-work", names: "stuck/left/cancelled"},
+}
+
+const (
+	unnamedBreaches = "overlap/unknown/* lease/unknown/* data/unknown/* period/unknown/* token/unknown/* " +
+		"errors/unknown/* leader/unknown/turns leader/unknown/leader-changed"
+	blockedByKey = "stuck/idle/no-request stuck/left/skipped stuck/leaked/* leader/none/kept"
+)
+
+func sameRequest(origin, run Run) bool { return run.Source != "" && run.Source == origin.Source }
+func afterTakeover(_, run Run) bool    { return run.Clues.Taken && !run.Clues.Fenced }
+func onlyTTL(_, run Run) bool          { return run.Clues.OnlyTTL }
+func withoutTTL(_, run Run) bool       { return run.Clues.NoTTL }
+
+// notFenced is false if the data is promised to survive any loss of the lock, which no repair of the lock achieves.
+func notFenced(_, run Run) bool { return !run.Clues.Fenced }

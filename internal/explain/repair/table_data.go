@@ -1,0 +1,44 @@
+package repair
+
+// dataRepairs are about what the lock protects.
+var dataRepairs = []Repair{
+	{
+		"data/stale/unlocked-read period/repeated/stale-read",
+		"Read the data, or repeat the check, after the lock is acquired, and use only that value.",
+		"Another call can run from start to end between a read and the acquire. The lock is then free, and the " +
+			"value is out of date.",
+	},
+	{
+		"data/stale/unlocked-write",
+		"Take the lock on every path that writes this data, and finish the write or commit before the release.",
+		"The next holder reads the old value if the write is still to come.",
+	},
+	{
+		"data/stale/lost-lock",
+		"Make the write conditional, with a compare-and-swap, a fencing token or an idempotency key. Unless you " +
+			"declare {Fenced}, a TTL that outlasts the whole call is enough.",
+		"A pause can outlast any lease, so only the store can refuse a write that comes too late.",
+	},
+	{
+		"data/stale/read",
+		"Hold one and the same lock from before the read until after the write, or make them one atomic update.",
+		"A write that is computed from an outdated read undoes or repeats the other call's.",
+	},
+	{
+		"period/repeated/not-marked",
+		"Mark the period as done before the release, and check the mark under the lock; or keep the lock until " +
+			"the period ends. If the work may repeat, remove {Every}.",
+		"A lock keeps calls apart, but a machine that starts a moment later finds it free again.",
+	},
+	{
+		"token/counted/reset",
+		"Keep the counter in a key of its own that has no TTL and is never deleted.",
+		"A counter that starts again issues tokens that the resource has already seen.",
+	},
+	{
+		"token/counted/separately token/counted/on-client",
+		"Take the fencing token from the server, in the request that grants the lock: INCR in the script, or the " +
+			"node's zxid.",
+		"Otherwise the order of the tokens can differ from that of the holds.",
+	},
+}

@@ -1,0 +1,68 @@
+package repair
+
+// warningRepairs are those that no defect shares.
+var warningRepairs = []Repair{
+	{
+		"error-after-work",
+		"Catch and log errors that come after the work, such as that of a release whose lease has ended, and " +
+			"return the work's result.",
+		"The caller takes the error for a failure, and repeats work that is complete.",
+	},
+	{
+		"interleaving-error",
+		"Read the state again before raising the error, or read it in one atomic request: another call can finish " +
+			"between two reads.",
+		"The call succeeds before, during and after another one, and fails only if that one moves on between two " +
+			"of its steps.",
+	},
+	{
+		"ignores-context",
+		"Select on ctx.Done() wherever the acquire waits.",
+		"A caller that has given up stays blocked, and may still get the lock.",
+	},
+	{
+		"minority-stall",
+		"Ask the servers in parallel, each with a timeout well below the lease.",
+		"One silent server otherwise uses up the lease that the others have granted.",
+	},
+	{
+		"self-blocking",
+		"Treat a key that has your own token as a successful acquire.",
+		"The client resends a request whose reply was lost, and the second attempt meets the key of the first.",
+	},
+	{
+		"fixed-lease",
+		"Take the lease from the machine.",
+		"Some scenarios need a long lease to tell a cleanup from an expiry.",
+	},
+	{
+		"slow-polling",
+		"Poll at a short, bounded interval, or listen for the release.",
+		"The lock stays unused until a waiter looks again.",
+	},
+	{
+		"unknown-deadline assumed-deadline",
+		"Report the hold's deadline with {Until}, or its loss with {Lost}.",
+		"A holder can stop in time only if it knows when its lease ends.",
+	},
+	{
+		"waiting-try",
+		"Make a single attempt in {TryLock}.",
+		"Its callers expect an immediate answer.",
+	},
+	{
+		"leaked-keys leaked-nodes",
+		"Delete the lock's auxiliary keys and nodes on every path, or let them expire.",
+		"What each use leaves behind fills the server.",
+	},
+	{
+		"leaked-subscriptions leaked-watches",
+		"Unsubscribe or remove the watch on every path out of a wait.",
+		"The server keeps each one for as long as the connection or session lasts.",
+	},
+	{
+		"leaked-sessions leaked-connections",
+		"Reuse one client, or close each on every path.",
+		"A server accepts only so many connections.",
+	},
+}

@@ -1,0 +1,60 @@
+package severity
+
+import (
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+)
+
+func TestLevels(t *testing.T) {
+	for _, test := range []struct {
+		s         Severity
+		level     Level
+		belowHigh bool
+	}{
+		{Severity{Effect: Duplicate, Needs: NoFault}, Critical, false},
+		{Severity{Effect: Crash}, Critical, false},
+		{Severity{Effect: Blocked, Needs: OneFault}, High, false},
+		{Severity{Effect: Delayed, Delay: 24 * time.Hour, Needs: FailedCall}, High, false},
+		{Severity{Effect: Duplicate, Needs: SevereFault}, Medium, true},
+		{Severity{Effect: Delayed, Delay: time.Minute, Needs: NoFault}, Medium, true},
+		{Severity{Effect: Delayed, Delay: time.Minute, Needs: FailedCall}, Low, true},
+		{Severity{Effect: Delayed, Needs: FailedCall, Beside: WrongData}, Low, false},
+		{Severity{Effect: Leak}, Low, true},
+		{Severity{}, "", false},
+		{Severity{Effect: "of a later release", Needs: SevereFault}, "", false},
+	} {
+		if s := test.s; s.Level() != test.level || s.Below(High) != test.belowHigh || s.Below("") || s.Below(Low) {
+			t.Errorf("%+v has the level %q, and Below(High) is %v", s, s.Level(), s.Below(High))
+		}
+	}
+}
+
+func TestEffects(t *testing.T) {
+	h := &history.History{Events: []history.Event{
+		{Time: 8, Process: 1, F: history.Acquire, Type: history.OK},
+		{Time: 10, F: history.WorkloadEnd},
+		{Time: 11, Process: 2, F: history.Acquire, Type: history.OK}, // a probe
+	}}
+	broken := []cause.Violated{{Violation: checker.Violation{Kind: checker.KindBrokenInvariant}}}
+	for _, test := range []struct {
+		kind   string
+		to     time.Duration
+		others []cause.Violated
+		want   Severity
+	}{
+		{checker.KindStuck, 8, nil, Severity{Effect: Delayed, Delay: 6}},
+		{checker.KindStuck, 10, nil, Severity{Effect: Blocked}},
+		{checker.KindPending, 8, nil, Severity{Effect: Blocked}},
+		{checker.KindOverlap, 8, broken, Severity{Effect: Duplicate, Beside: WrongData}},
+		{"a new kind", 8, nil, Severity{Effect: Unprotected}},
+	} {
+		v := checker.Violation{Kind: test.kind, From: 2, To: test.to, Processes: []int{2}}
+		if got := Of(h, v, nil, test.others); got != test.want {
+			t.Errorf("%s until %d: got %+v, want %+v", test.kind, test.to, got, test.want)
+		}
+	}
+}
