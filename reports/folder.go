@@ -18,6 +18,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/repair"
 	"github.com/picklock-dev/picklock/reports/page"
 	"github.com/picklock-dev/picklock/reports/spacetime"
 	"github.com/picklock-dev/picklock/reports/story"
@@ -252,6 +253,7 @@ func fill(dir string, run Run) error {
 	page := page.WithEvidence(run.Timeline, run.Verdicts, run.Story, trace, run.Evidence)
 	if page.Story != nil {
 		page.Story.Defect = run.Defect
+		page.Story.Fix = repair.Fix(run.Defect, repair.LanguageOf(run.Timeline.Header.Implementation))
 	}
 	if run.Hash != 0 {
 		page.Facts = append(page.Facts, spacetime.Fact{"hash", fmt.Sprintf("%016x", run.Hash)})

@@ -120,6 +120,10 @@ func (m *pageMaker) laneOf(e *history.Event) int {
 	switch {
 	case e.F == history.Applied:
 		return m.lane(e.Key)
+	case e.F == history.Access:
+		return m.lane(m.store())
+	case e.F == history.Asserted: // it is about the data of all machines
+		return spacetime.None
 	case chronicle.IsFact(e) || e.F == history.Request || e.F == history.Served:
 		return m.serverAt(e.Time)
 	case e.Process >= 0:
@@ -252,7 +256,8 @@ func (w *weaver) addEvent(h, next, end int) {
 		return
 	}
 	switch {
-	case e.Process >= 0 && e.F != history.Applied:
+	case e.F == history.Asserted:
+	case e.Process >= 0 && e.F != history.Applied && e.F != history.Access:
 		row.Cause = w.lastInput(lane)
 	case e.F == history.FaultApplied:
 		if row.Cause = w.lastNow(e); next < end && w.entries[next].Kind == spacetime.Node {
@@ -266,7 +271,7 @@ func (w *weaver) addEvent(h, next, end int) {
 			row.Cause = cause
 		}
 	}
-	if row.SkewKnown = lane != spacetime.None; row.SkewKnown {
+	if row.SkewKnown = lane != spacetime.None && e.F != history.Access; row.SkewKnown {
 		row.Skew, row.SkewKnown = w.clockAt(e)
 	}
 	row.Bent = e.F == history.FaultApplied && chronicle.ReadFault(e.Command).Kind.SetsClock()
@@ -366,6 +371,8 @@ func (m *pageMaker) eventWords(h int) (spacetime.Kind, string) {
 		label = "steps down"
 	case history.Renew:
 		label = "lease renewed"
+	case history.Access:
+		kind, label = spacetime.Applied, m.thread(e.Process)+" "+accessLabel(e)
 	case history.Crash:
 		label = "crashed"
 	default:

@@ -27,14 +27,10 @@ func (w functionWords) label(e *history.Event) (spacetime.Kind, string) {
 	switch {
 	case e.F == history.Duty:
 		return spacetime.Belief, "duty"
-	case e.F == history.Access && e.Accepted:
-		return spacetime.Belief, "writes " + e.Key + " = " + e.Value
-	case e.F == history.Access:
-		return spacetime.Belief, "reads " + e.Key + ": " + cmp.Or(e.Value, "nothing")
-	case e.F == history.Asserted && e.Error != "": // the violation's own label shares this row
-		return spacetime.Belief, "check fails"
+	case e.F == history.Asserted && e.Error != "":
+		return spacetime.Phase, "invariant fails: " + e.Error
 	case e.F == history.Asserted:
-		return spacetime.Belief, "invariant holds"
+		return spacetime.Phase, "invariant holds"
 	case e.Type == history.Invoke && e.Value != "":
 		return spacetime.Call, e.Value + "(" + e.Keys + ")"
 	case e.F == history.Stop:
@@ -55,4 +51,11 @@ func (w functionWords) label(e *history.Event) (spacetime.Kind, string) {
 		return spacetime.OK, "work begins"
 	}
 	return spacetime.Refused, w.idle
+}
+
+func accessLabel(e *history.Event) string {
+	if e.Accepted {
+		return "writes " + e.Key + " = " + e.Value
+	}
+	return "reads " + e.Key + ": " + cmp.Or(e.Value, "nothing")
 }

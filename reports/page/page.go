@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -43,6 +44,7 @@ func WithEvidence(
 	m.addBands(verdicts)
 	m.describe(verdicts, violation)
 	m.splitThreads()
+	m.foldDuties()
 	return m.page
 }
 
@@ -113,6 +115,8 @@ func (m *pageMaker) addLanes() {
 			}
 		case e.F == history.Applied:
 			serve(e.Key)
+		case e.F == history.Access:
+			serve(m.store())
 		}
 	}
 	for i := range m.entries {
@@ -207,6 +211,9 @@ func (m *pageMaker) keeper(client map[string]bool) string {
 	}
 	return "server"
 }
+
+// store names the lane of a job's database.
+func (m *pageMaker) store() string { return cmp.Or(m.c.Header.Resource, "store") }
 
 // lane is the number of a machine's lane, none if it has none.
 func (m *pageMaker) lane(name string) int {

@@ -39,7 +39,7 @@ func (m *pageMaker) addStory(s *story.Story) {
 		}
 		out.Steps = append(out.Steps, spacetime.Step{
 			Number: step.Number, Time: step.Time, Who: step.Who, Lane: m.lane(who), Clock: step.Clock, Text: step.Text,
-			Event: row, Detail: step.Detail, Source: snippet(step.Source),
+			Event: row, Detail: step.Detail, Stale: step.Stale, Source: snippet(step.Source),
 		})
 	}
 	slices.Sort(out.Messages)

@@ -16,6 +16,7 @@ type encoded struct {
 	Bands    []Band       `json:"bands"`
 	Strings  []string     `json:"strings"`
 	Works    bool         `json:"works,omitzero"`
+	Folded   []int        `json:"folded,omitempty"`
 }
 
 // encodedBar is a bar with the numbers of its texts in place of these.
@@ -70,6 +71,7 @@ func (p *Page) encoded() encoded {
 	e := encoded{
 		Title: p.Title, Facts: list(p.Facts), Verdicts: list(p.Verdicts), Story: p.Story, Notices: p.Notices,
 		Lanes: list(p.Lanes), Events: p.columns(texts), Bars: []encodedBar{}, Bands: list(p.Bands), Works: p.Works,
+		Folded: p.Folded,
 	}
 	for _, b := range p.Bars {
 		e.Bars = append(e.Bars, encodedBar{b, texts.number(b.Label), texts.number(b.Detail)})

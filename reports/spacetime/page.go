@@ -21,6 +21,8 @@ type Page struct {
 	Bands  []Band
 	// Works says that a Hold is the work of a job, which may run without the lock.
 	Works bool
+	// Folded are events that only repeat an earlier one. They are hidden when the page opens.
+	Folded []int
 }
 
 // Fact is one line about the run: a name and a value.
@@ -37,6 +39,7 @@ type Verdict struct {
 // Story is what went wrong, in numbered steps.
 type Story struct {
 	Defect     string `json:"defect,omitempty"` // its name, if it has one
+	Fix        string `json:"fix,omitempty"`    // what to change
 	Headline   string `json:"headline"`
 	Mechanism  string `json:"mechanism"`
 	Conclusion string `json:"conclusion"`
@@ -72,6 +75,7 @@ type Step struct {
 	Text   string        `json:"text"`
 	Event  int           `json:"event"`            // None for what is no event, such as the end of a lease
 	Detail string        `json:"detail,omitempty"` // such as the commands that a script ran
+	Stale  bool          `json:"stale,omitempty"`  // a read whose value was out of date when it was used
 	Source *Source       `json:"source,omitempty"`
 }
 

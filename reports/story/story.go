@@ -81,6 +81,8 @@ type Step struct {
 
 	// Acquired is the index of the event by which an acquire succeeded, if the step shows that; otherwise 0.
 	Acquired int64
+	// Stale says that it is a read whose value another call changed before it was used.
+	Stale bool
 }
 
 // Tell explains a violation from the history alone. The finding names its bug pattern and may be nil. Equal arguments
@@ -109,8 +111,13 @@ func Explain(
 	if log != nil && len(tl.Events) > 0 {
 		t.data = newDataLog(t, log)
 		c = t.data.Explain(violation)
+		known := len(c.Clauses)
+		c = t.data.withAccesses(c)
 		t.data.focus(c)
 		story.Conclusion, story.Source = t.data.word(c), Source(c.Source)
+		if len(c.Clauses) > known {
+			story.Conclusion = "see the last reads and writes: " + story.Conclusion
+		}
 	}
 	if trusted != nil && trusted.Text != violation.Text &&
 		(c.Kind == nil || trusted.Mechanism != mechanism.ForeignDelete) {
@@ -125,6 +132,7 @@ func Explain(
 	story.Title = title(&tl.Header, property)
 	candidates := t.candidates()
 	kept := trim(candidates)
+	markStaleRead(kept, c)
 	story.Omitted = len(candidates) - len(kept)
 	for i := range kept {
 		kept[i].Number = i + 1

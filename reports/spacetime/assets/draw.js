@@ -23,6 +23,7 @@ function clipText(text, width, character) {
 }
 
 const cited = new Set(story?.cited);
+const staleRead = steps.find(step => step.stale)?.event ?? -1;
 const stepLane = step => step.event >= 0 && run.lane[step.event] >= 0 ? run.lane[step.event] : step.lane;
 const ownerClass = lane => lane >= 0 ? " own" + lane % OWN : " ownless";
 
@@ -390,7 +391,8 @@ class Painter {
       const y = this.rowY(row);
       if (lane >= 0 && !this.shownLane(lane)) continue;
       const name = "mark " + kindNames[run.kind[row]] + (run.control[row] ? " control" : "") +
-        (chain && chain.has(row) ? " linked" : "") + (row === selected ? " selected" : "") + (cited.has(row) ? " cited" : "");
+        (chain && chain.has(row) ? " linked" : "") + (row === selected ? " selected" : "") + (cited.has(row) ? " cited" : "") +
+        (row === staleRead ? " stale" : "");
       const m = el("g", {class: name, "data-row": row}, g);
       el("title", {}, m, `${seconds(run.time[row], 6)}  ${sentence(row)}`);
       if (lane < 0) {
@@ -444,7 +446,8 @@ class Painter {
     const lane = run.lane[row], x = this.x(lane), kind = run.kind[row];
     const leftward = kind === SEND && this.shownLane(run.peer[row]) && this.x(run.peer[row]) < x;
     const server = lanes[lane].server, left = leftward && !server; // arrows crowd the left side of a server
-    const text = hasLine(row) && kind !== DROP ? (leftward && server ? "← " : "") + labelOf(row) : "";
+    const prefix = row === staleRead ? "stale: " : leftward && server ? "← " : "";
+    const text = hasLine(row) && kind !== DROP ? prefix + labelOf(row) : "";
     const indent = server && this.badgeLanes.has(lane) ? 19 : 0;
     const reading = this.scene.clocks && this.claim("clock" + lane, y) ? this.reading(row) : null;
     const side = lane + (left ? "left" : "right");

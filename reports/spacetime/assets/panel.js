@@ -71,6 +71,7 @@ function fillStory(goTo) {
   }
   html("p", {class: "headline"}, panel, story.headline);
   if (story.conclusion) html("p", {class: "conclusion"}, panel, "Cause: " + story.conclusion);
+  if (story.fix) html("p", {class: "fix"}, panel, "Fix: " + story.fix);
   if (story.source) addSource(panel, story.source);
   if (story.mechanism) html("p", {class: "mechanism"}, panel, "Bug pattern: " + story.mechanism);
   const list = html("ol", {id: "steps"}, panel);
@@ -83,6 +84,7 @@ function fillStory(goTo) {
     html("b", {}, when, step.who);
     html("span", {}, when, seconds(step.time));
     if (step.clock) html("span", {class: "clock off"}, when, step.clock);
+    if (step.stale) html("span", {class: "stale"}, when, "stale read");
     html("span", {class: "what"}, body, step.text);
     if (step.source) html("span", {class: "place"}, when, step.source.place);
     const more = html("div", {class: "more"}, item);

@@ -139,5 +139,5 @@ class Scale {
 // hasLine reports whether an event has a label in the picture. What arrives is labelled where it was sent.
 function hasLine(row) {
   const kind = run.kind[row];
-  return kind !== DELIVER && kind !== TIMER;
+  return kind !== DELIVER && kind !== TIMER || row === staleRead;
 }

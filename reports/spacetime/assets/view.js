@@ -2,14 +2,17 @@
 
 const onServer = row => run.lane[row] >= 0 && lanes[run.lane[row]].server;
 
+const folded = new Set(source.folded);
+
 const groups = [
   ["Requests and replies", row => isMessage(row) && !run.control[row] || run.kind[row] === NOTE && onServer(row)],
   ["Connections", row => isMessage(row) && run.control[row]],
   ["Timers", row => run.kind[row] === TIMER],
-  ["Calls and returns", row => run.kind[row] >= CALL && run.kind[row] <= UNKNOWN || run.kind[row] === BELIEF],
+  ["Calls and returns", row => run.kind[row] >= CALL && run.kind[row] <= UNKNOWN || run.kind[row] === BELIEF && !folded.has(row)],
   ["Lock state", row => run.kind[row] === RECORD],
-  ["Writes to the resource", row => run.kind[row] === APPLIED],
+  [source.works ? "Reads and writes of the store" : "Writes to the resource", row => run.kind[row] === APPLIED],
   ["Faults and machines", row => [FAULT, NODE, PHASE, NOTE].includes(run.kind[row])],
+  ["Repeated duties", row => folded.has(row)],
 ];
 const groupOf = new Uint8Array(count);
 for (let i = 0; i < count; i++) groupOf[i] = Math.max(groups.findIndex(g => g[1](i)), 0);
@@ -18,7 +21,7 @@ const calls = groupOf.some(g => !traffic.includes(g));
 
 const state = {
   linear: false, fitted: false, clocks: anyClockOff, zoom: 1, widen: 1, selected: -1, step: -1, words: [],
-  lanesOff: new Set(), groupsOff: new Set(calls ? traffic : []),
+  lanesOff: new Set(), groupsOff: new Set(calls ? [...traffic, groups.length - 1] : []),
 };
 const diagram = $("diagram"), picture = $("picture"), map = $("map");
 const scene = {chain: null, selected: -1, step: -1};
@@ -240,7 +243,10 @@ function setLinear(linear) {
 
 function select(row, options = {}) {
   if (row >= count) return;
-  if (row >= 0 && !scene.visible[row] && state.groupsOff.has(groupOf[row])) showTraffic(true);
+  if (row >= 0 && !scene.visible[row] && state.groupsOff.has(groupOf[row])) {
+    if (folded.has(row)) state.groupsOff.delete(groupOf[row]);
+    showTraffic(true);
+  }
   state.selected = row;
   if (row < 0) state.step = -1;
   else if (!options.step) state.step = steps.findIndex(s => s.event === row);
