@@ -71,9 +71,9 @@ func TestGatePage(t *testing.T) {
 }
 
 var (
-	bothBugs       = regexp.MustCompile(`(?s)3 defects .* overlap/deleted/release .* stuck/leaked/no-ttl `)
+	bothBugs       = regexp.MustCompile(`(?s)2 defects .*1\. overlap/deleted/release .*2\. stuck/leaked/no-ttl `)
 	shownFailure   = regexp.MustCompile("(?s)\n\\$ go test\n(.*?)```")
-	printedFailure = regexp.MustCompile(`(?s)mylock_test.go:\d+: (.*?run it again: [^\n]*\n)`)
+	printedFailure = regexp.MustCompile(`(?s)(== 1\..*?run it again: [^\n]*\n).*?(\d+ defects in .*?next: [^\n]*\n)`)
 )
 
 var (
@@ -91,14 +91,14 @@ func checkFailure(t *testing.T, page, out string) {
 	}
 }
 
-// checkShownFailure compares the failure that the page shows with the printed one, up to its first defect's end.
+// checkShownFailure compares the failure that the page shows with the printed one: its first defect, and the list.
 func checkShownFailure(t *testing.T, out string) {
 	text, err := os.ReadFile(gatePage)
 	at, found := shownFailure.FindSubmatchIndex(text), printedFailure.FindStringSubmatch(out)
 	if at == nil || found == nil {
 		t.Fatalf("the page shows no failure, or none was printed: %v\n%s", err, out)
 	}
-	printed := strings.ReplaceAll(found[1], "\n        ", "\n")
+	printed := strings.ReplaceAll(found[1]+"\n...\n\n"+found[2], "\n        ", "\n")
 	if sample.Rewrite() {
 		if err := os.WriteFile(gatePage, slices.Concat(text[:at[2]], []byte(printed), text[at[3]:]), 0o644); err != nil {
 			t.Fatal(err)

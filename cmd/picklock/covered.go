@@ -26,9 +26,12 @@ func writeCoverage(in *source.LockSource, out io.Writer, rows []*campaign.Row, d
 	}
 	for _, lock := range in.Described() {
 		own := decide.Of(rows, lock.Name)
+		failsIt := func(d decide.Defect) bool { return d.Shows() && d.Row.Implementation == lock.Name }
 		var lines []string
 		for _, a := range account.Of(own) {
-			lines = account.Lines(&a, own, verbose)
+			if lines = account.Lines(&a, own, verbose); !verbose && slices.ContainsFunc(decided.Defects, failsIt) {
+				lines = account.Errors(&a, own, verbose)
+			}
 		}
 		if campaign.Conclude(own) == campaign.AsExpected {
 			lines = slices.Concat(lines, covered.Account(own, decided.GapsOf(lock.Name)), describe(own))

@@ -61,7 +61,7 @@ func (r *reporter) merge(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	c.Baseline, c.Strict, c.Locks = r.baseline, r.strict, r.in.Locks
+	c.Baseline, c.Strict, c.FailOn, c.Locks = r.baseline, r.strict, r.failOn, r.in.Locks
 	r.ownSeeds = len(c.Seeds) > 0
 	others, complete := shardResults(journals)
 	rows, err := c.Judge(complete)

@@ -14,8 +14,11 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/explain/severity"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/internal/harness/defects"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/recheck"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -37,6 +40,9 @@ type reporter struct {
 	keeping      string
 	out          string // output directory
 	shrinkBudget time.Duration
+	failOn       severity.Level
+	firstSeen    defects.FirstSeen
+	lastFailures []*recheck.Memory
 }
 
 func (r *reporter) register(cmd *cobra.Command) {
@@ -48,7 +54,9 @@ func (r *reporter) register(cmd *cobra.Command) {
 	flags.DurationVar(&r.shrinkBudget, "shrink-budget", search.ShrinkTimeCap,
 		"`time` limit for shrinking the counterexamples of all defects; 0s for none")
 	cli.Parse(cmd, &r.strict, "strict", "`warnings` that fail the run: all, or names with commas", scenarios.ParseWarnings)
-	flags.BoolVarP(&r.verbose, "verbose", "v", false, "list every row, and with --in what a pass did not check")
+	cli.Parse(cmd, &r.failOn, "fail-on", "`level` from which a defect fails the run: critical, high, medium or low "+
+		"(default low)", severity.ParseLevel)
+	flags.BoolVarP(&r.verbose, "verbose", "v", false, "add every row, counts, signatures, and what a pass did not check")
 }
 
 // read validates the flags before anything runs.
@@ -61,6 +69,11 @@ func (r *reporter) read(cmd *cobra.Command) (err error) {
 	}
 	if err := r.readShrinkBudget(cmd); err != nil {
 		return err
+	}
+	if level := os.Getenv(failOnVariable); level != "" && r.failOn == "" {
+		if r.failOn, err = severity.ParseLevel(level); err != nil {
+			return cli.Usage("%s: %w", failOnVariable, err)
+		}
 	}
 	if r.newBaseline != "" {
 		if err := disk.CheckFolder(filepath.Dir(r.newBaseline)); err != nil {
@@ -75,6 +88,9 @@ func (r *reporter) read(cmd *cobra.Command) (err error) {
 	}
 	return err
 }
+
+// failOnVariable is the default of --fail-on, as it is of the option in a test.
+const failOnVariable = "PICKLOCK_FAILON"
 
 // shrinkVariable is the default of --shrink-budget, as it is of the option in a test.
 const shrinkVariable = "PICKLOCK_SHRINK"

@@ -40,11 +40,12 @@ func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, others []ci.Ro
 	options := r.deciding()
 	options.Besides = concludeBesides(others)
 	decided := decide.Rows(new(testing.T), rows, options)
+	gone := r.rememberFailures(cmd.ErrOrStderr(), rows, decided.Defects)
 	violations, err := r.keepRuns(cmd, rows)
 	if err != nil {
 		return cli.Internal(err)
 	}
-	examples, err := r.keepDefects(cmd, rows, decided.Defects, violations)
+	examples, err := r.keepDefects(cmd, rows, decided, violations)
 	if err != nil {
 		return cli.Internal(err)
 	}
@@ -53,10 +54,15 @@ func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, others []ci.Ro
 	addBesides(result, others)
 	printed := false
 	text := func(out io.Writer) {
-		printed = true
+		printed, out = true, &paragraphs{out: out}
 		writeDoubts(out, result)
-		r.writeDefects(out, rows, result, decided.Defects, examples)
+		r.writeCounterexamples(out, decided.Defects, examples)
 		r.writeText(cmd.Context(), out, rows, result, decided)
+		if r.writeRanking(out, rows, decided.Defects, gone); result.Complete {
+			fmt.Fprintln(out, result.Closing()) // scripts read the last line
+		} else {
+			r.writeInterrupted(out, result)
+		}
 	}
 	if err := ci.Write(cmd.OutOrStdout(), r.formats, result, text); err != nil {
 		return cli.Internal(fmt.Errorf("--result-format %w", err))
@@ -218,16 +224,20 @@ func reproduce(in *source.LockSource, row *campaign.Row, reason campaign.Reason)
 	return in.Again(words...)
 }
 
-// writeText tells the result in words. Its last line says how many rows passed and failed.
+// writeText has the rows, and all that is no defect.
 func (r *reporter) writeText(
 	ctx context.Context, out io.Writer, rows []*campaign.Row, result *ci.Campaign, decided decide.Result,
 ) {
 	own := result.Rows[:len(rows)]
 	writeBesides(out, result.Rows[len(rows):])
 	own = slices.DeleteFunc(slices.Clone(own), func(row ci.Row) bool { return row.LeftOut && row.Result != ci.NotChecked })
-	r.writeRows(out, own)
+	terse := r.terse(decided)
+	r.writeRows(out, own, terse)
 	repeated := 0
 	warned := map[[2]string]bool{} // many scenarios show the same warning
+	for _, w := range decided.Warnings {
+		warned[[2]string{w.Row.Implementation, "warning " + w.Name}] = result.Complete // it has had its counterexample
+	}
 	for _, row := range own {
 		if onlyRepeats(row) && !r.verbose {
 			repeated++
@@ -236,10 +246,14 @@ func (r *reporter) writeText(
 		row.Problems = slices.DeleteFunc(slices.Clone(row.Problems), func(p ci.Problem) bool {
 			return p.Repeated || p.Kind == string(campaign.KindWarning) && p.Severity == ci.Note && warned[warningKey(&row, p)]
 		})
-		routine := explained(row) || !slices.ContainsFunc(row.Problems, func(p ci.Problem) bool {
+		if terse && explained(row) { // its warnings remain
+			row.Problems = slices.DeleteFunc(row.Problems, func(p ci.Problem) bool { return p.Severity != ci.Note })
+		}
+		listed := explained(row) && (!terse || len(own) > r.mostListed())
+		routine := listed || !slices.ContainsFunc(row.Problems, func(p ci.Problem) bool {
 			return p.Kind != string(campaign.KindAlso) && p.Kind != string(campaign.KindEndedEarly)
 		})
-		if !routine || r.verbose || len(own) <= r.mostListed() {
+		if !routine || r.verbose || len(own) <= r.mostListed() && !terse {
 			r.writeNotes(out, &row)
 			for _, p := range row.Problems {
 				warned[warningKey(&row, p)] = true
@@ -259,20 +273,20 @@ func (r *reporter) writeText(
 		fmt.Fprintln(out)
 	}
 	if !result.Complete {
-		r.writeInterrupted(out, result)
 		return
 	}
 	if skipped := result.LeftOut - result.OutOfBudget() - result.NotChecked(); skipped > 0 {
 		fmt.Fprintf(out, "%s skipped because of --max-failures\n", quantity.Plural(skipped, "row"))
 	}
 	writeCampaignGaps(out, decided)
-	r.writeEntries(out, decided.Defects)
+	r.writeEntries(out, decided)
 	r.writeBaselineSummary(out, rows)
 	if !r.shard.Whole() {
 		fmt.Fprintf(out, "shard %s: checks that need all seeds are left to \"picklock merge\"\n", r.shard)
 	}
-	fmt.Fprintf(out, "%s, hash %s\n", quantity.Plural(result.Seeds, "seed"), result.Hash)
-	fmt.Fprintln(out, result.Closing())
+	if !terse {
+		fmt.Fprintf(out, "%s, hash %s\n", quantity.Plural(result.Seeds, "seed"), result.Hash)
+	}
 }
 
 // warningKey is a warning's lock and name. What follows the name differs between scenarios.
@@ -294,6 +308,9 @@ func (r *reporter) writeInterrupted(out io.Writer, result *ci.Campaign) {
 	if !r.shard.Whole() {
 		words = append(words, "--shard", r.shard.String())
 	}
+	if r.failOn != "" {
+		words = append(words, "--fail-on", string(r.failOn))
+	}
 	if r.baseline != nil {
 		words = append(words, "--baseline", r.baseline.Source)
 	}
@@ -310,9 +327,9 @@ func (r *reporter) mostListed() int {
 }
 
 // writeRows lists the rows; of many only those that are not as expected, unless all are asked for.
-func (r *reporter) writeRows(out io.Writer, rows []ci.Row) {
+func (r *reporter) writeRows(out io.Writer, rows []ci.Row, terse bool) {
 	passed, failed, notChecked := 0, 0, 0
-	if all := len(rows); all > r.mostListed() && !r.verbose {
+	if all := len(rows); all > r.mostListed() && !r.verbose || terse {
 		rows = slices.DeleteFunc(slices.Clone(rows), func(row ci.Row) bool { return row.Passed })
 		passed = all - len(rows)
 		rows = slices.DeleteFunc(rows, func(row ci.Row) bool { return row.Result == ci.NotChecked })
@@ -334,6 +351,9 @@ func (r *reporter) writeRows(out io.Writer, rows []ci.Row) {
 		})
 	}
 	table.Text(out, []string{"RESULT", "SCENARIO", "IMPLEMENTATION", "SEEDS", "FOUND", "VIOLATED"}, cells)
+	if terse { // the last line has the counts
+		return
+	}
 	if failed > 0 {
 		fmt.Fprintf(out, "%s failed by the listed defects alone; -v lists them\n", quantity.Plural(failed, "row"))
 	}

@@ -49,11 +49,10 @@ func execute(ctx context.Context, args []string, std streams) (code int) {
 
 func newRoot(std streams) *cobra.Command {
 	root := &cobra.Command{
-		Use:     cli.ProgramName(),
-		Version: version(),
-		Long:    "Picklock finds the interleaving that breaks a distributed lock.",
-		Example: `Example: picklock hunt dead-record --impl redis/getset
-More:    picklock COMMAND --help`,
+		Use:           cli.ProgramName(),
+		Version:       version(),
+		Long:          "Picklock finds the interleaving that breaks a distributed lock.",
+		Example:       "Try: picklock hunt dead-record --impl redis/getset, or picklock COMMAND --help",
 		Args:          cobra.ArbitraryArgs,
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -85,8 +84,8 @@ More:    picklock COMMAND --help`,
 			source.TakesPackage(plots.NewSweep), source.TakesPackage(plots.NewEnvelope), newList(), starter.NewInit(),
 		}},
 		{"Understand a run", []*cobra.Command{
-			source.TakesPackage(newReplay), source.TakesPackage(newDebug), source.TakesPackage(newConfirm), plots.NewPlot(),
-			histories.NewExport(),
+			newExplain(), source.TakesPackage(newReplay), source.TakesPackage(newDebug), source.TakesPackage(newConfirm),
+			plots.NewPlot(), histories.NewExport(),
 		}},
 		{"Files and servers", []*cobra.Command{
 			servers.NewServe(), servers.NewServer(), plots.NewCalibrate(), histories.NewCheck(), histories.NewConvert(),

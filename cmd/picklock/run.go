@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -48,7 +49,7 @@ with --in the suite for that package's locks.
 Regression cases run first: the replay files and scripts below the directory
 "scenarios". After fixing a bug, change "violated" to "holds" in its file.
 
-A failing run lists its defects, each with a shrunk counterexample and an HTML
+A failing run ranks its defects, each with a fix, a counterexample and an HTML
 report. A row is one lock in one scenario. The first unexpected violation of up
 to five rows is saved too; --keep saves more.
 
@@ -106,13 +107,15 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	defer c.Journal.Close()
 	r.ownSeeds = len(c.Seeds) > 0
-	c.MostFailures, c.Baseline, c.Strict = r.mostFailures, r.baseline, r.strict
+	c.MostFailures, c.Baseline, c.Strict, c.FailOn = r.mostFailures, r.baseline, r.strict, r.failOn
+	r.firstSeen.Out = r.shard.Folder(r.out)
+	r.tryLastFailures(cmd, c)
 	began := time.Now()
 	enough, cancel := r.flags.Enough(cmd.Context())
 	defer cancel()
 	c.Enough, c.NameDefects = enough, true
 	p := save.NewProgress(cmd.ErrOrStderr(), "running").Within(r.flags.Budget)
-	c.Progress = r.follow(p)
+	c.Progress = r.follow(cmd.ErrOrStderr(), p)
 	rows, err := c.Run(cmd.Context())
 	if err == nil && r.spendsBudget(args) {
 		rows, err = r.spend(cmd.Context(), *c, rows, began, p)
@@ -143,7 +146,10 @@ func (r *runCommand) spend(
 	if spent.Err() != nil || !pass(nil) {
 		return rows, nil
 	}
-	suite.Progress = p.Campaign
+	suite.Progress = func(now campaign.Progress) {
+		_ = r.firstSeen.Save(now.Sighted) // the final counterexample reports a directory that cannot be written
+		p.Campaign(now)
+	}
 	more, err := budget.Spend(ctx, spent, suite, pass)
 	return append(rows, more...), err
 }
@@ -188,10 +194,11 @@ func (r *runCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Camp
 
 // follow shows how far the campaign is, and keeps the result of the rows that are finished in its folder while it runs,
 // so that "picklock serve" can show that too.
-func (r *runCommand) follow(p *save.Progress) func(campaign.Progress) {
+func (r *runCommand) follow(errOut io.Writer, p *save.Progress) func(campaign.Progress) {
 	var finished []*campaign.Row
 	written := time.Time{}
 	return func(now campaign.Progress) {
+		note(errOut, r.firstSeen.Save(now.Sighted))
 		p.Campaign(now)
 		if now.Finished != nil {
 			p.Row(now.Finished, r.deciding().Standing(now.Finished), r.verbose)

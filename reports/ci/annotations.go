@@ -15,7 +15,7 @@ const mostAnnotations = 5
 func WriteAnnotations(w io.Writer, c *Campaign) error {
 	problems := c.problems()
 	for _, x := range problems[:min(len(problems), mostAnnotations)] {
-		message := x.row.Scenario + ", " + x.row.Implementation + ": " + x.problem.words()
+		message := x.row.Scenario + ", " + x.row.Implementation + ": " + x.problem.words() + x.advice()
 		if x.problem.Command != "" {
 			message += "\nRun it again: " + x.problem.Command
 		}

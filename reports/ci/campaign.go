@@ -31,7 +31,7 @@ type Campaign struct {
 	Failed   int    `json:"failed"`
 	LeftOut  int    `json:"left_out"` // rows that neither passed nor failed
 	Rows     []Row  `json:"rows"`
-	// Defects are those that fail a lock, the most frequent first, and then the accepted ones.
+	// Defects are those that fail a lock, the worst first, and then the waived and the accepted ones.
 	Defects []Defect `json:"defects,omitempty"`
 	// Applications has an entry for each job and leader loop.
 	Applications []Application `json:"applications,omitempty"`

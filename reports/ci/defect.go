@@ -1,10 +1,12 @@
 package ci
 
+import "github.com/picklock-dev/picklock/internal/base/visible"
+
 // Defect is a defect or a warning of one lock, over all its rows.
 type Defect struct {
 	Name           string `json:"name"`
 	Implementation string `json:"implementation"`
-	Status         string `json:"status"` // new, new-signature, more-frequent, gone or accepted
+	Status         string `json:"status"` // new, new-signature, more-frequent, gone, waived or accepted
 	Seeds          int    `json:"seeds"`  // that show it
 	About          string `json:"about,omitempty"`
 	Source         string `json:"source,omitempty"` // such as lock.go:34
@@ -14,12 +16,50 @@ type Defect struct {
 	Signatures string `json:"signatures,omitempty"`
 	// Needs is the least that a run needed to show it, as an entry says it.
 	Needs string `json:"needs,omitempty"`
+	// Level is critical, high, medium or low. It follows from Effect and Precondition, which Impact puts into words.
+	// Warnings and the results of earlier releases have none of these.
+	Level        string `json:"level,omitempty"`
+	Effect       string `json:"effect,omitempty"`
+	Precondition string `json:"precondition,omitempty"`
+	Impact       string `json:"impact,omitempty"`
+	// Fix says what to change.
+	Fix string `json:"fix,omitempty"`
+	// Under names the defect of the same lock whose fix also removes this one.
+	Under string `json:"under,omitempty"`
 	// Note says what has changed about an accepted defect without failing the lock.
 	Note string `json:"note,omitempty"`
-	// Row is the index of the row with its first seed.
+	// Row is the index of the row with the seed of its counterexample.
 	Row int `json:"row"`
-	// Problem is nil if the defect is accepted.
+	// Problem is nil if the defect is accepted, and a warning if it is waived.
 	Problem *Problem `json:"problem,omitempty"`
+}
+
+// Fails reports whether the defect keeps its lock from passing.
+func (d Defect) Fails() bool { return d.Problem != nil && d.Status != "waived" }
+
+// rating is the level with its reason; "" if there is none.
+func (d Defect) rating() string {
+	if d.Level == "" {
+		return ""
+	}
+	return d.Level + ": " + d.Impact
+}
+
+// advice has the lines that follow the message of a defect's problem.
+func (x placed) advice() (text string) {
+	d := x.defect
+	if d == nil {
+		return ""
+	}
+	if d.Level != "" {
+		text = "\nLevel " + visible.Line(d.rating())
+	}
+	if d.Under != "" {
+		return text + "\nIt follows from " + visible.Line(d.Under) + "; fix that first."
+	} else if d.Fix != "" {
+		return text + "\nFix: " + visible.Line(d.Fix)
+	}
+	return text
 }
 
 // defects places the problems of the defects.

@@ -83,10 +83,11 @@ func (p *page) defects(c *Campaign) {
 	if len(c.Defects) == 0 {
 		return
 	}
-	p.add("| defect | implementation | status | seeds | cause | source |\n| --- | --- | --- | --- | --- | --- |\n")
+	p.add("| defect | implementation | status | seeds | cause | source | level |\n")
+	p.add("| --- | --- | --- | --- | --- | --- | --- |\n")
 	for _, d := range c.Defects {
-		p.add("| %s | %s | %s | %d | %s | %s |\n", markdown(d.Name), markdown(d.Implementation), markdown(d.Status), d.Seeds,
-			markdown(d.About), markdown(d.Source))
+		p.add("| %s | %s | %s | %d | %s | %s | %s |\n", markdown(d.Name), markdown(d.Implementation), markdown(d.Status),
+			d.Seeds, markdown(d.About), markdown(d.Source), markdown(d.rating()))
 	}
 	p.add("\n")
 }

@@ -1,6 +1,7 @@
 package ci
 
 import (
+	"cmp"
 	"encoding/xml"
 	"fmt"
 	"io"
@@ -90,15 +91,18 @@ func WriteJUnit(w io.Writer, c *Campaign) error {
 	return err
 }
 
-// junitOfDefect is the suite of a defect. An accepted one is skipped, as expected failures are in other tools.
+// junitOfDefect is the suite of a defect. An accepted or waived one is skipped, as expected failures usually are.
 func junitOfDefect(d *Defect) junitSuite {
 	lock := visible.Line(d.Implementation)
 	suite := junitSuite{Name: d.Name + " " + lock, Tests: 1, Case: junitCase{Name: d.Name, Class: lock}}
 	suite.property("defect", d.Name)
 	suite.property("implementation", d.Implementation)
 	suite.property("status", d.Status)
-	if d.Problem == nil {
-		suite.Skipped, suite.Case.Skipped = 1, &junitWords{Type: d.Status, Message: visible.Line(d.Reason)}
+	suite.property("level", d.Level)
+	suite.property("impact", d.Impact)
+	suite.property("fix", d.Fix)
+	if !d.Fails() {
+		suite.Skipped, suite.Case.Skipped = 1, &junitWords{Type: d.Status, Message: visible.Line(cmp.Or(d.Reason, d.rating()))}
 		return suite
 	}
 	suite.File = visible.Line(d.Problem.File)

@@ -63,6 +63,7 @@ type (
 		RuleID       string            `json:"ruleId"`
 		RuleIndex    int               `json:"ruleIndex"`
 		Level        string            `json:"level"`
+		Rank         int               `json:"rank,omitempty"`
 		Message      sarifMessage      `json:"message"`
 		Locations    []sarifLocation   `json:"locations"`
 		Fingerprints map[string]string `json:"partialFingerprints"`
@@ -92,6 +93,10 @@ type (
 		Kind           string   `json:"kind"`
 		Defect         string   `json:"defect,omitempty"`
 		Signatures     string   `json:"signatures,omitempty"`
+		Level          string   `json:"level,omitempty"`
+		Effect         string   `json:"effect,omitempty"`
+		Precondition   string   `json:"precondition,omitempty"`
+		Under          string   `json:"under,omitempty"`
 		Seeds          string   `json:"seeds,omitempty"`
 		Command        string   `json:"command,omitempty"`
 		Folder         string   `json:"folder,omitempty"`
@@ -112,6 +117,9 @@ const (
 	// mostResults is GitHub's limit per run.
 	mostResults = 25_000
 )
+
+// sarifRanks puts the levels of defects on SARIF's scale of priorities, which ends at 100.
+var sarifRanks = map[string]int{"critical": 100, "high": 75, "medium": 50, "low": 25}
 
 // descriptions explain the rules that are not properties.
 var descriptions = map[string]string{
@@ -199,7 +207,7 @@ func sarifRuleOf(id string) sarifRule {
 }
 
 func sarifOf(x placed, rule string, index int) sarifResult {
-	text := visible.Line(x.row.Scenario + ", " + x.row.Implementation + ": " + x.problem.words())
+	text := visible.Line(x.row.Scenario+", "+x.row.Implementation+": "+x.problem.words()) + x.advice()
 	if x.problem.Command != "" {
 		text += "\nRun it again: " + visible.Line(x.problem.Command)
 	}
@@ -221,7 +229,9 @@ func sarifOf(x placed, rule string, index int) sarifResult {
 	}
 	if d := x.defect; d != nil {
 		result.Properties.Defect, result.Fingerprints[defectKey] = d.Name, digest(d.Implementation, d.Name)
-		result.Properties.Signatures = d.Signatures
+		bag := &result.Properties
+		bag.Signatures, bag.Under, result.Rank = d.Signatures, d.Under, sarifRanks[d.Level]
+		bag.Level, bag.Effect, bag.Precondition = d.Level, d.Effect, d.Precondition
 	}
 	return result
 }

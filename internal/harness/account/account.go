@@ -111,16 +111,20 @@ func handlerOptions(a *ci.Application, rows []*campaign.Row) (names []string) {
 	return names
 }
 
-// Lines has the times, the counts and the errors, but for those that the result shows elsewhere. It is normal that
-// calls fail after a fault, so only verbose lists those errors.
+// Lines has the times, the counts and the errors.
 func Lines(a *ci.Application, rows []*campaign.Row, verbose bool) []string {
 	var declared []string
 	for _, t := range a.Times {
 		declared = append(declared, t.Name+" "+span(t.Value))
 	}
 	declared = append(declared, handlerOptions(a, rows)...)
+	return append([]string{"declared: " + strings.Join(declared, ", "), counts(&a.Calls)}, Errors(a, rows, verbose)...)
+}
+
+// Errors lists those that the result does not show elsewhere. It is normal that calls fail after a fault, so only
+// verbose lists those errors.
+func Errors(a *ci.Application, rows []*campaign.Row, verbose bool) (lines []string) {
 	calls, shown := &a.Calls, shownElsewhere(a, rows)
-	lines := []string{"declared: " + strings.Join(declared, ", "), counts(calls)}
 	for i, e := range slices.Concat(calls.Errors, calls.FaultErrors) {
 		when := "without a fault"
 		if i >= len(calls.Errors) {

@@ -19,6 +19,7 @@ func Accepting(b *campaign.Baseline, rows []*campaign.Row, o Options, reason str
 	var entries, successors []campaign.KnownDefect
 	for _, d := range o.defects(rows) {
 		switch {
+		case d.Status == Waived:
 		case d.Status != New && d.Entry.Place == "": // the lock lists it
 		case d.absent && d.Status == Accepted: // it is too rare to count as fixed
 		case d.Status == Gone && d.Seeds == 0:

@@ -34,8 +34,10 @@ type Result struct {
 	Catch *campaign.Row
 	// Problems are the reasons against a pass, in the order of the rows.
 	Problems []Problem
-	// Defects are those that fail a lock, the most frequent first, and then the accepted ones.
+	// Defects are those that fail a lock, the worst first, and then the waived and the accepted ones.
 	Defects []Defect
+	// Warnings are those that fail nothing and have a counterexample.
+	Warnings []Defect
 	// Gaps are what was not checked. They are not known while the result is partial.
 	Gaps []Gap
 }
@@ -65,7 +67,7 @@ func Rows(t *testing.T, rows []*campaign.Row, o Options) Result {
 		}
 	}
 	if r.Conclusion, r.Defects = max(r.Conclusion, o.Besides), defects; !o.Partial {
-		r.Gaps = o.gaps(rows)
+		r.Gaps, r.Warnings = o.gaps(rows), incidents(rows)
 	}
 	return r
 }

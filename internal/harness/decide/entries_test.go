@@ -250,15 +250,13 @@ func TestEntries(t *testing.T) {
 	}
 }
 
-func TestConsequencesOfOneLine(t *testing.T) {
+func TestGroupsByRepair(t *testing.T) {
 	for name, test := range map[string]struct {
 		seen  []seen
 		under string
 	}{
-		"one line":       {[]seen{{release, "", "a:1", "", 9}, {cleanUp, "", "a:1", "", 2}}, release},
-		"another line":   {[]seen{{release, "", "a:1", "", 9}, {cleanUp, "", "a:2", "", 2}}, ""},
-		"a further line": {[]seen{{release, "", "a:1", "", 9}, {cleanUp, "", "a:1", "", 2}, {cleanUp, "", "a:2", "", 1}}, ""},
-		"no line":        {[]seen{{release, "", "", "", 9}, {cleanUp, "", "", "", 2}}, ""},
+		"a consequence at another line": {[]seen{{release, "", "a:1", "", 9}, {cleanUp, "", "a:2", "", 2}}, release},
+		"another repair at one line":    {[]seen{{release, "", "a:1", "", 9}, {"stuck/leaked/no-ttl", "", "a:1", "", 2}}, ""},
 	} {
 		all := decideUnder(t, rowsWith(test.seen), nil).Defects
 		if got := []string{all[0].Under, all[1].Under}; !slices.Equal(got, []string{"", test.under}) {

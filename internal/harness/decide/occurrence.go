@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -129,19 +130,19 @@ func (all occurrences) entry(k campaign.KnownDefect, name string) campaign.Known
 	return all.exact(k)
 }
 
-// defect sums the occurrences and describes the lowest seed, of the enumerated cases if one shows it. Without any, it
-// has the given row and name.
+// defect sums the occurrences and describes the worst. Among equals that is the lowest seed, of the enumerated cases if
+// one shows it. Without any, it has the given row and name.
 func (all occurrences) defect(row *campaign.Row, name string) Defect {
-	d := Defect{Defect: campaign.Defect{Name: name}, Row: row, Signatures: all.signatures()}
-	for i, x := range all {
-		enumerated, chosen := len(x.row.Cases) > 0, len(d.Row.Cases) > 0
-		if i == 0 || enumerated && !chosen || enumerated == chosen && x.Seed < d.Seed {
-			d.Defect, d.Row = x.Defect, x.row
-		}
+	d := Defect{Defect: campaign.Defect{Name: name}, Row: row, Signatures: all.signatures(), runs: all}
+	if len(all) > 0 {
+		enumerated := func(x occurrence) int { return min(len(x.row.Cases), 1) }
+		worst := slices.MinFunc(all, func(a, b occurrence) int {
+			return cmp.Or(a.Severity.Compare(b.Severity), enumerated(b)-enumerated(a), cmp.Compare(a.Seed, b.Seed))
+		})
+		d.Defect, d.Row = worst.Defect, worst.row
 	}
-	// Without variants, only the line of a row's first seed is known.
-	if !slices.ContainsFunc(all, func(x occurrence) bool { return x.Source != d.Source || x.Variants == nil }) {
-		d.line = d.Source
+	for _, x := range all.where(func(x occurrence) bool { return x.Severity.Alike(d.Severity) }) {
+		d.Severity = d.Severity.Join(x.Severity)
 	}
 	d.Seeds, d.Variants, d.Needs = all.seeds(), nil, all.exact(campaign.KnownDefect{}).Needs
 	return d

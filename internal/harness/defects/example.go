@@ -18,7 +18,7 @@ import (
 // MaxExamples is how many defects of one result get a counterexample.
 const MaxExamples = 10
 
-// Example is the first seed of a defect.
+// Example is the worst seed of a defect.
 type Example struct {
 	decide.Defect
 	// Found is the seed as it ran; its Outcome is nil if there is no history to show.
@@ -28,16 +28,17 @@ type Example struct {
 	Err    error
 }
 
-// HasHistory is false for warnings, leaks and crashes, whose report is their text.
+// HasHistory is false for leaks, crashes and most warnings, whose report is their text.
 func HasHistory(d decide.Defect) bool {
-	return d.Crash == "" && d.Property != campaign.Leaks && !accepted.IsWarning(d.Name)
+	return d.Crash == "" && d.Property != campaign.Leaks && (!accepted.IsWarning(d.Name) || decide.HasIncident(d.Name))
 }
 
-// Examples runs the first seeds of the defects again and shrinks them, in the order of List. Each gets an equal part
+// Examples runs the seeds of the first defects again and shrinks them. Each gets an equal part
 // of the time that is left of the limit. The end of ctx ends the shrinking too.
-func Examples(ctx context.Context, t *testing.T, all []decide.Defect, limit time.Duration) (examples []Example) {
-	showing := Showing(all)
-	showing = showing[:min(len(showing), MaxExamples)]
+func Examples(
+	ctx context.Context, t *testing.T, all []decide.Defect, limit time.Duration, seen *FirstSeen,
+) (examples []Example) {
+	showing := all[:min(len(all), MaxExamples)]
 	left := 0
 	for _, d := range showing {
 		if HasHistory(d) {
@@ -48,7 +49,8 @@ func Examples(ctx context.Context, t *testing.T, all []decide.Defect, limit time
 	for _, d := range showing {
 		e := Example{Defect: d}
 		if HasHistory(d) {
-			e.find(ctx, t, time.Until(end)/time.Duration(left))
+			e.reproduce(seen)
+			e.shrink(ctx, t, time.Until(end)/time.Duration(left))
 			left--
 		}
 		examples = append(examples, e)
@@ -56,14 +58,23 @@ func Examples(ctx context.Context, t *testing.T, all []decide.Defect, limit time
 	return examples
 }
 
-func (e *Example) find(ctx context.Context, t *testing.T, limit time.Duration) {
-	if e.Found, e.Err = kept.ReproduceDefect(e.Row, e.Defect.Defect); e.Err != nil {
-		e.Found.Outcome = nil
-		return
+// reproduce takes the run that was seen first if it is of the same seed, or if this one does not fail again.
+func (e *Example) reproduce(seen *FirstSeen) {
+	first := seen.Examples([]decide.Defect{e.Defect})
+	if len(first) == 0 || first[0].Row != e.Row || first[0].Seed != e.Seed {
+		if e.Found, e.Err = kept.ReproduceDefect(e.Row, e.Defect.Defect); e.Err == nil {
+			return
+		}
 	}
+	if e.Found.Outcome = nil; len(first) > 0 {
+		*e = first[0]
+	}
+}
+
+func (e *Example) shrink(ctx context.Context, t *testing.T, limit time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	if ctx.Err() == nil {
+	if ctx.Err() == nil && e.Found.Outcome != nil && e.Found.Warning == "" {
 		shrink := e.Found.Shrink()
 		shrink.Enough = ctx.Done()
 		e.Shrunk, e.Err = shrink.Run(t)
@@ -80,8 +91,16 @@ func (e *Example) Run() (run reports.Run, exists bool) {
 	return run, false
 }
 
-// Text is the counterexample of run, which is the result of Run, under the number that List gives the defect.
-// columns is the width of the terminal, or 0.
+// FolderSuffix keeps the directory of a warning apart from that of a defect in the same seed.
+func (e *Example) FolderSuffix() string {
+	if e.Found.Warning == "" {
+		return ""
+	}
+	return "-" + e.Name
+}
+
+// Text is the counterexample of run, which is the result of Run, under the number that List gives the defect;
+// a warning that fails nothing has the number 0. columns is the width of the terminal, or 0.
 func (e *Example) Text(number int, run reports.Run, columns int) string {
 	if run.Story != nil && run.Timeline.Header.Opaque { // its property and bug pattern would be further names
 		story := *run.Story
@@ -99,7 +118,7 @@ func (e *Example) Text(number int, run reports.Run, columns int) string {
 			size += ": " + kept.Lines(e.Err.Error())
 		}
 	case e.Err != nil:
-		body = kept.Lines(fmt.Sprintf("%s was violated, but %v", e.Property, e.Err)) + "\n"
+		body = kept.Lines(fmt.Sprintf("%s, but %v", e.About, e.Err)) + "\n"
 	case e.Crash != "":
 		body = kept.Lines(e.Crash) + "\n"
 	case e.Property == campaign.Leaks:
@@ -110,7 +129,11 @@ func (e *Example) Text(number int, run reports.Run, columns int) string {
 	if name := e.Row.CaseOf(e.Seed); name != "" {
 		size = ", the case " + visible.Line(name) + size
 	}
-	return fmt.Sprintf("== %d. %s\n\n%s\n(found in seed %d of %s%s)", number, e.Name, body, e.Seed, e.Row.Scenario.Name,
+	label := "warning"
+	if number > 0 {
+		label = fmt.Sprintf("%d.", number)
+	}
+	return fmt.Sprintf("== %s %s\n\n%s\n(found in seed %d of %s%s)", label, e.Name, body, e.Seed, e.Row.Scenario.Name,
 		size)
 }
 

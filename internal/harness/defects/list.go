@@ -5,12 +5,13 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/repair"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -28,10 +29,11 @@ func under(all []decide.Defect, d decide.Defect) []decide.Defect {
 	})
 }
 
-// List counts the defects that fail a lock and gives each a line. It is empty if there is none.
-func List(all []decide.Defect, rows []*campaign.Row) string {
-	showing := Showing(all)
-	if len(showing) == 0 {
+// List ranks the defects that are not accepted, each with its effect and its fix. It is empty if there is none. verbose
+// adds counts and signatures.
+func List(all []decide.Defect, rows []*campaign.Row, verbose bool) string {
+	heads := slices.DeleteFunc(slices.Clone(all), func(d decide.Defect) bool { return !d.Open() || d.Under != "" })
+	if len(heads) == 0 {
 		return ""
 	}
 	seeds, several := 0, false
@@ -39,30 +41,75 @@ func List(all []decide.Defect, rows []*campaign.Row) string {
 		seeds, several = seeds+row.Ran, several || row.Implementation != rows[0].Implementation
 	}
 	var text strings.Builder
-	fmt.Fprintf(&text, "%s in %s", quantity.Plural(len(showing), "defect"), quantity.Plural(seeds, "seed"))
-	if n := len(slices.DeleteFunc(slices.Clone(all), func(d decide.Defect) bool { return d.Under == "" })); n > 0 {
-		fmt.Fprintf(&text, ", and %d more at the same source line", n)
-	}
+	fmt.Fprintf(&text, "%s in %s", quantity.Plural(len(heads), "defect"), quantity.Plural(seeds, "seed"))
 	if campaign.FirstCatch(rows) != nil {
 		text.WriteString("; the run stopped at the first")
 	}
-	text.WriteString("\n\n")
-	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	line := func(label string, d decide.Defect, about string) {
-		fmt.Fprintf(table, "%s %s\t", label, d.Name)
+	text.WriteString("\n")
+	for i, d := range heads {
+		title := d.Name
 		if several {
-			fmt.Fprintf(table, "%s\t", visible.Line(d.Row.Implementation))
+			title += "  " + d.Row.Implementation
 		}
-		fmt.Fprintf(table, "%s\t%s\n", quantity.Plural(d.Seeds, "seed"), visible.Line(about))
-	}
-	for i, d := range showing {
-		line(fmt.Sprintf("%d.", i+1), d, About(d))
-		for _, minor := range under(all, d) {
-			line("   +", minor, fmt.Sprintf("%s (same line; seed %d of %s)", minor.About, minor.Seed, minor.Row.Scenario.Name))
+		fmt.Fprintf(&text, "\n%d. %s\n", i+1, visible.Line(title+"  "+About(d)))
+		for _, line := range details(d, under(all, d), verbose) {
+			fmt.Fprintf(&text, "   %s\n", visible.Line(line))
 		}
+		table.Wrap(&text, "   fix: ", "        ", Fix(d))
 	}
-	_ = table.Flush() // a Builder does not fail
 	return strings.TrimSuffix(text.String(), "\n")
+}
+
+func details(d decide.Defect, consequences []decide.Defect, verbose bool) (lines []string) {
+	if impact := Impact(d); d.Status == decide.Waived {
+		lines = append(lines, fmt.Sprintf("%s: %s (passes: below %s)", d.Severity.Level(), impact, d.Row.FailOn))
+	} else if impact != "" {
+		lines = append(lines, fmt.Sprintf("%s: %s", d.Severity.Level(), impact))
+	}
+	if verbose {
+		lines = append(lines, bookkeeping(d))
+	}
+	for _, other := range consequences {
+		line := "also shows as " + other.Name
+		if other.Source != "" && other.Source != d.Source {
+			line += " (" + other.Source + ")"
+		}
+		if verbose {
+			line += ", " + bookkeeping(other)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+func bookkeeping(d decide.Defect) string {
+	text := fmt.Sprintf("in %s, such as %d of %s", quantity.Plural(d.Seeds, "seed"), d.Seed, d.Row.Scenario.Name)
+	if d.Signatures != "" {
+		text += "; signatures: " + d.Signatures
+	}
+	return text
+}
+
+// Impact says what a defect does and what that needs. It is "" for a warning.
+func Impact(d decide.Defect) string {
+	return d.Severity.Describe(decide.SubjectOf([]*campaign.Row{d.Row}))
+}
+
+// Fix says what to change, with options in the spelling of the lock's language.
+func Fix(d decide.Defect) string { return repair.Fix(d.Name, repair.LanguageOf(d.Row.Implementation)) }
+
+// Next is the one thing to do after a failure. It is empty if no defect fails a lock by occurring.
+func Next(all []decide.Defect) string {
+	showing := Showing(all)
+	if len(showing) == 0 {
+		return ""
+	}
+	first, place := showing[0], ""
+	if first.Source != "" {
+		place = " (" + first.Source + ")"
+	}
+	return visible.Line(fmt.Sprintf("next: fix defect 1%s and run again; for the reason, see: picklock explain %s", place,
+		first.Name))
 }
 
 // About is a defect's cause with its source line.
@@ -91,7 +138,7 @@ func Objections(all []decide.Defect) (lines []string) {
 // Accepted has a line for each accepted defect.
 func Accepted(all []decide.Defect) (lines []string) {
 	for _, d := range all {
-		if d.Fails() {
+		if d.Status != decide.Accepted {
 			continue
 		}
 		checked := fmt.Sprintf("%s; at most %d", d.Count(), accepted.Limit(d.Listed.Seeds))
@@ -112,7 +159,7 @@ func Accepted(all []decide.Defect) (lines []string) {
 func Vague(all []decide.Defect) (lines []string) {
 	for _, d := range all {
 		k := d.Listed
-		if d.Status != decide.New && (k.Signatures == "" || k.Signatures == cause.Unattributed) && !cause.HasCause(k.Name) {
+		if k.Name != "" && (k.Signatures == "" || k.Signatures == cause.Unattributed) && !cause.HasCause(k.Name) {
 			lines = append(lines, visible.Line(fmt.Sprintf("warning: %s accepts %s, a general name that may hide other bugs",
 				d.Row.Implementation, k.Name)))
 		}

@@ -84,13 +84,9 @@ func (s syntax) line(k campaign.KnownDefect) string {
 func HowToAccept(all []decide.Defect, lock campaign.Description) string {
 	s := syntaxOf(lock)
 	lines, counted := []string{"to accept a defect, give its line a reason and put it into " + s.where}, true
-	var differences []string
 	for _, d := range all {
 		if !d.Shows() || d.Row.Implementation != lock.Name || d.Entry.Place != "" {
 			continue
-		}
-		if d.Counted && d.Entry.In == "" && d.Entry.Seeds != d.Seeds {
-			differences = append(differences, countDifference(d))
 		}
 		for _, k := range d.Entries() {
 			if d.Status == decide.New && (!d.Counted || k.In != "") {
@@ -106,7 +102,17 @@ func HowToAccept(all []decide.Defect, lock campaign.Description) string {
 	} else if !counted {
 		lines = append(lines, "the count is that of the suite's default seeds; a run of all of them prints it")
 	}
-	return strings.Join(append(lines, differences...), "\n")
+	return strings.Join(lines, "\n")
+}
+
+// CountDifferences has a line for each entry of HowToAccept whose count is not the defect's number of seeds.
+func CountDifferences(all []decide.Defect) (lines []string) {
+	for _, d := range all {
+		if d.Shows() && d.Entry.Place == "" && d.Counted && d.Entry.In == "" && d.Entry.Seeds != d.Seeds {
+			lines = append(lines, countDifference(d))
+		}
+	}
+	return lines
 }
 
 // countDifference says why an entry has another count than the list of defects.

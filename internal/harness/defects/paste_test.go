@@ -72,7 +72,7 @@ func TestDifferingCountsAreExplained(t *testing.T) {
 		Defect: campaign.Defect{Name: pasted.Name, Seeds: 5}, Row: &campaign.Row{}, Status: decide.New, Counted: true,
 		Entry: campaign.KnownDefect{KnownDefect: pasted.KnownDefect}, Uncounted: "2 in extremes",
 	}
-	failure := HowToAccept([]decide.Defect{d}, campaign.Description{})
+	failure := CountDifferences([]decide.Defect{d})[0]
 	d.Status, d.Listed = decide.Accepted, pasted.KnownDefect
 	for _, text := range []string{failure, Accepted([]decide.Defect{d})[0]} {
 		if !strings.Contains(text, "3, not counting 2 in extremes") {

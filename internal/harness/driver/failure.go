@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"testing"
 
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
@@ -24,19 +25,38 @@ import (
 func (tr *trial) failures(ctx context.Context, rows []*campaign.Row, result decide.Result) []string {
 	objections := defects.Objections(result.Defects)
 	notes := defects.Notes(result.Defects, tr.lock)
-	list := defects.List(result.Defects, rows)
-	if list == "" {
-		return slices.Concat(objections, tr.incomplete(ctx, rows, result), notes)
+	list := defects.List(result.Defects, rows, testing.Verbose())
+	showing := defects.Showing(result.Defects)
+	if len(showing) == 0 {
+		return nonEmpty(slices.Concat(objections, tr.incomplete(ctx, rows, result), notes, []string{list}))
 	}
-	parts := []string{list, strings.Join(append(objections, notes...), "\n")}
-	for i, e := range defects.Examples(tr.beforeTimeout(1), tr.t, result.Defects, tr.shrinking) {
+	parts := []string{"the counterexamples come first, and the list of defects last"}
+	for i, e := range defects.Examples(tr.beforeTimeout(1), tr.t, showing, tr.shrinking, &tr.firstSeen) {
 		parts = append(parts, tr.counterexample(i+1, &e))
 	}
-	parts = append(parts, defects.Omitted(result.Defects), defects.HowToAccept(result.Defects, tr.lock))
+	tr.firstSeen.Discard()
+	if testing.Verbose() {
+		notes = append(notes, defects.CountDifferences(result.Defects)...)
+	}
+	parts = append(parts, defects.Omitted(result.Defects), strings.Join(tr.incidents(result), "\n"),
+		defects.HowToAccept(result.Defects, tr.lock), strings.Join(append(objections, notes...), "\n"))
 	if !tr.failFast {
 		parts = append(parts, tr.unfinished(ctx, rows, result))
 	}
-	return []string{strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "\n\n")}
+	return []string{strings.Join(nonEmpty(append(parts, list, defects.Next(result.Defects))), "\n\n")}
+}
+
+func nonEmpty(parts []string) []string {
+	return slices.DeleteFunc(parts, func(part string) bool { return part == "" })
+}
+
+// incidents has the warnings that come with a counterexample, each with the command that shows and saves it.
+func (tr *trial) incidents(result decide.Result) (lines []string) {
+	for _, w := range result.Warnings {
+		lines = append(lines, visible.Line("warning "+w.Name+": "+w.About), "fix: "+defects.Fix(w),
+			tr.footer(w.Row.Scenario, w.Seed)+" -picklock.strict="+w.Name)
+	}
+	return lines
 }
 
 // nondeterminism says why runs of one seed differ, and what to do.
@@ -55,7 +75,7 @@ func (tr *trial) counterexample(number int, e *defects.Example) string {
 		lines = append(lines, "the seed does not always run like this; "+tr.nondeterminism())
 	}
 	if exists {
-		lines = append(lines, tr.save(run, e.Row.Scenario.Name, e.Seed))
+		lines = append(lines, tr.save(run, e))
 	}
 	footer := tr.footer(e.Row.Scenario, e.Seed)
 	if accepted.IsWarning(e.Name) {
@@ -71,9 +91,9 @@ func (tr *trial) counterexample(number int, e *defects.Example) string {
 }
 
 // save writes a failure's directory and says where it is.
-func (tr *trial) save(run reports.Run, scenario string, seed uint64) string {
+func (tr *trial) save(run reports.Run, e *defects.Example) string {
 	lock := strings.ReplaceAll(tr.lock.Name, "/", "-")
-	folder := filepath.Join(cmp.Or(outFlag.String(), "picklock-out"), scenario, lock, fmt.Sprintf("seed-%d", seed))
+	folder := filepath.Join(outFolder(), e.Row.Scenario.Name, lock, fmt.Sprintf("seed-%d%s", e.Seed, e.FolderSuffix()))
 	if err := reports.WriteFolder(folder, run); err != nil {
 		return err.Error()
 	}

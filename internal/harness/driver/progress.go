@@ -2,7 +2,6 @@ package driver
 
 import (
 	"fmt"
-	"os"
 	"testing"
 	"time"
 
@@ -32,16 +31,15 @@ func (tr *trial) noteIfSlow(text string) (done func()) {
 	}
 }
 
-// follow prints each defect when it is first seen and, with -v, how many seeds have run.
+// follow saves and prints each defect when it is first seen and, with -v, how many seeds have run.
 func (tr *trial) follow() func(campaign.Progress) {
 	began := time.Now()
 	printed := began
 	return func(now campaign.Progress) {
 		switch {
-		case now.Sighted != nil && testing.Verbose():
-			tr.note("%s", live.Sighting(now.Sighted))
 		case now.Sighted != nil:
-			fmt.Fprintln(os.Stderr, "picklock:", live.Sighting(now.Sighted))
+			tr.announce(tr.firstSeen.Save(now.Sighted))
+			tr.announce(live.Sighting(now.Sighted))
 		case live.Due(time.Since(began), time.Since(printed)):
 			printed = time.Now()
 			count := fmt.Sprintf("%d of %s", now.Done, quantity.Plural(now.All, "seed"))

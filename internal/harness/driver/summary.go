@@ -44,16 +44,20 @@ func (tr *trial) summary(rows []*campaign.Row, result decide.Result) string {
 	if slices.ContainsFunc(result.Defects, func(d decide.Defect) bool { return d.Seeds > 0 }) {
 		verdict = "only accepted defects"
 	}
+	waived := defects.List(result.Defects, rows, testing.Verbose())
+	if waived != "" {
+		verdict = fmt.Sprintf("no new defect of the level %s or above", rows[0].FailOn)
+	}
 	lines := append([]string{fmt.Sprintf("%s of %s: %s (hash %016x)", quantity.Plural(seedsRun(rows), "seed"),
 		quantity.Plural(len(all), "scenario"), verdict, campaign.Hash(rows))}, defects.Accepted(result.Defects)...)
 	lines = append(lines, defects.Notes(result.Defects, tr.lock)...)
 	for _, w := range campaign.Warnings(rows) {
-		if !w.Row.Accepts(string(w.Name)) {
+		if !w.Row.Accepts(string(w.Name)) && !decide.HasIncident(string(w.Name)) {
 			lines = append(lines, fmt.Sprintf("%s (-picklock.strict=%s makes this a failure)", w, w.Name))
 		}
 	}
 	gaps := slices.Concat(result.GapsOf(""), result.GapsOf(tr.lock.Name))
-	lines = slices.Concat(lines, covered.Account(rows, gaps), covered.Lines(rows), covered.Table(rows))
+	lines = slices.Concat(lines, tr.incidents(result), covered.Account(rows, gaps), covered.Lines(rows), covered.Table(rows))
 	if tr.replayed > 0 {
 		lines = append(lines, quantity.Plural(tr.replayed, "regression case")+" replayed")
 	}
@@ -63,7 +67,7 @@ func (tr *trial) summary(rows []*campaign.Row, result decide.Result) string {
 	if names := covered.Scenarios(rows, func(row *campaign.Row) bool { return row.Unstable.Seeds > 0 }); len(names) > 0 {
 		lines = append(lines, "a seed ran differently the second time in "+locktest.Some(names)+"; "+tr.nondeterminism())
 	}
-	return strings.Join(slices.Concat(lines, tr.build.Notes(), tr.output(rows)), "\n")
+	return strings.Join(slices.Concat(lines, tr.build.Notes(), tr.output(rows), nonEmpty([]string{waived})), "\n")
 }
 
 // output is what the lock logged and printed, if a single run was asked for.

@@ -2,7 +2,6 @@
 package driver
 
 import (
-	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/chance"
+	"github.com/picklock-dev/picklock/internal/explain/severity"
 	"github.com/picklock-dev/picklock/internal/harness/budget"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"
@@ -83,6 +83,7 @@ type trial struct {
 	budget, shrinking time.Duration
 	failFast          bool
 	replayed          int // saved failures
+	firstSeen         defects.FirstSeen
 }
 
 // run fails the test for what it finds. An error says that it could not look.
@@ -122,12 +123,14 @@ func (tr *trial) test(ctx context.Context, suite campaign.Campaign) error {
 		tr.t.Error(failure)
 		return nil
 	}
-	suite.Progress = tr.follow()
+	remember := tr.tryLastFailures(ctx, &suite)
+	tr.firstSeen.Out, suite.Progress = outFolder(), tr.follow()
 	rows, err := tr.search(ctx, suite)
 	if err != nil {
 		return err
 	}
 	result := tr.decide(rows)
+	remember(rows, result)
 	for _, warning := range defects.Vague(result.Defects) {
 		fmt.Fprintln(os.Stderr, "picklock:", warning) // seen without -v too
 	}
@@ -152,7 +155,7 @@ func (tr *trial) test(ctx context.Context, suite campaign.Campaign) error {
 
 // writeIndex lists the reports that this and earlier tests have saved.
 func writeIndex(result decide.Result) error {
-	out := cmp.Or(outFlag.String(), "picklock-out")
+	out := outFolder()
 	if info, err := os.Stat(out); err != nil || !info.IsDir() || // the failure says why its report is missing
 		!slices.ContainsFunc(defects.Showing(result.Defects), defects.HasHistory) {
 		return nil
@@ -183,6 +186,11 @@ func (tr *trial) configure() (c *campaign.Campaign, err error) {
 	c = &campaign.Campaign{
 		Scenarios: tr.lock.Suite(), Implementations: []string{tr.lock.Name}, Locks: tr.locks, Strict: tr.strict,
 		NameDefects: true, TakeTurns: true,
+	}
+	if level := failOnFlag.String(); level != "" {
+		if c.FailOn, err = severity.ParseLevel(level); err != nil {
+			return nil, fmt.Errorf("-picklock.failon: %w", err)
+		}
 	}
 	if tr.failFast = tr.failFast || flag.Lookup("test.failfast").Value.String() == "true"; tr.failFast {
 		c.Until = []runner.Wanted{{}}

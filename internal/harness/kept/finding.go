@@ -7,7 +7,9 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/reports"
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
@@ -19,6 +21,8 @@ type Finding struct {
 	Setup   runner.Setup
 	Outcome *runner.Outcome
 	Choice  runner.Choice
+	// Warning is set if Choice has the incident of a warning, and no violation.
+	Warning scenarios.Warning
 	// Nondeterministic says that the seed did not run as it had in the campaign.
 	Nondeterministic bool
 }
@@ -36,6 +40,9 @@ func Reproduce(row *campaign.Row, wanted ...runner.Wanted) (Finding, error) {
 
 // ReproduceDefect is Reproduce for the first seed of one of the row's defects.
 func ReproduceDefect(row *campaign.Row, d campaign.Defect) (Finding, error) {
+	if accepted.IsWarning(d.Name) {
+		return reproduceWarning(row, d.Seed, scenarios.Warning(d.Name))
+	}
 	return reproduce(row, campaign.Catch{Seed: d.Seed, Strategy: row.Strategy, Hash: d.Hash},
 		runner.Wanted{Property: d.Property, Defect: d.Name, Signature: d.Signature}, runner.Wanted{Property: d.Property})
 }
@@ -57,7 +64,12 @@ func reproduce(row *campaign.Row, catch campaign.Catch, wanted ...runner.Wanted)
 }
 
 // Run is the finding as it was found.
-func (f Finding) Run() reports.Run { return Of(f.Setup, f.Outcome, f.Choice) }
+func (f Finding) Run() reports.Run {
+	if f.Warning != "" {
+		return f.warningRun()
+	}
+	return Of(f.Setup, f.Outcome, f.Choice)
+}
 
 // Shrink prepares the search for a smaller run with the same violation.
 func (f Finding) Shrink() *search.Shrink {

@@ -1,0 +1,86 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/fixes"
+	"github.com/picklock-dev/picklock/internal/base/near"
+	"github.com/picklock-dev/picklock/internal/base/table"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/repair"
+	"github.com/picklock-dev/picklock/scenarios"
+)
+
+func newExplain() *cobra.Command {
+	return &cobra.Command{
+		Use:   "explain [NAME...]",
+		Short: "Say why a defect happens and how to fix it",
+		Long: `Explain prints the reason for a defect or a warning, and what to change. Common
+defects come with a broken and a repaired example. The end of a name is enough
+if only one name has it. Without a NAME, it lists them all.`,
+		Example: `  picklock explain overlap/deleted/release
+  picklock explain no-ttl hung-call`,
+		RunE: explain,
+	}
+}
+
+func explain(cmd *cobra.Command, args []string) (err error) {
+	all := slices.Sorted(slices.Values(cause.Names()))
+	for _, warning := range scenarios.Warnings() {
+		all = append(all, string(warning))
+	}
+	if len(args) == 0 {
+		fmt.Fprintln(cmd.OutOrStdout(), strings.Join(all, "\n"))
+	}
+	for i := range args {
+		if args[i], err = completeName(args[i], all); err != nil {
+			return err
+		}
+	}
+	for i, name := range args {
+		if i > 0 {
+			fmt.Fprintln(cmd.OutOrStdout())
+		}
+		writeExplanation(cmd.OutOrStdout(), name)
+	}
+	return nil
+}
+
+func completeName(word string, all []string) (string, error) {
+	name := strings.ToLower(strings.TrimSpace(word))
+	if slices.Contains(all, name) || cause.Known(name) {
+		return name, nil
+	}
+	ending := slices.DeleteFunc(slices.Clone(all), func(full string) bool { return !strings.HasSuffix(full, "/"+name) })
+	switch len(ending) {
+	case 0:
+		return "", cli.Usage("no defect or warning is named %q; %s", word,
+			cmp.Or(near.Meant(name, all), "copy the name from the list of defects"))
+	case 1:
+		return ending[0], nil
+	}
+	return "", cli.Usage("%q ends several names: choose one of %s", word, strings.Join(ending, ", "))
+}
+
+func writeExplanation(out io.Writer, name string) {
+	fmt.Fprintf(out, "%s\n\n", visible.Line(name))
+	for _, kind := range cause.Table() {
+		if _, rest, _ := strings.Cut(kind.Name, "/"); name == kind.Name || name == kind.Also+"/"+rest {
+			table.Wrap(out, "What: ", "      ", strings.ToUpper(kind.About[:1])+kind.About[1:]+".")
+		}
+	}
+	table.Wrap(out, "Why:  ", "      ", repair.Of(name).Why)
+	table.Wrap(out, "Fix:  ", "      ", repair.Fix(name, "go"))
+	if example := fixes.Example(name); example != "" {
+		fmt.Fprintf(out, "\nAn example in Python, in which m.work stands for the work and m.store for a database:\n\n%s",
+			example)
+	}
+}

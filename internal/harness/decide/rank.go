@@ -1,0 +1,62 @@
+package decide
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/picklock-dev/picklock/internal/explain/repair"
+)
+
+// rank sorts defects: those that occur and are not accepted come first, the worst at the top. Which seeds show a defect
+// depends on the suite, so their number only breaks ties.
+func rank(all []Defect) {
+	place := func(d Defect) int { return slices.Index([]Status{Waived, Gone, Accepted}, d.Status) }
+	slices.SortStableFunc(all, func(a, b Defect) int {
+		return cmp.Or(place(a)-place(b), a.Severity.Compare(b.Severity), b.Seeds-a.Seeds, cmp.Compare(a.Name, b.Name))
+	})
+}
+
+// escalate gives a defect of one lock the worst effect of its runs, unless another defect already reports that. A run
+// has only one name, so a broken invariant could otherwise hide behind a lock that was kept too long.
+func escalate(all []Defect) {
+	for i := range all {
+		d := &all[i]
+		for _, x := range d.runs {
+			whole := x.Severity.OfRun()
+			reported := slices.ContainsFunc(all, func(other Defect) bool {
+				return (other.Shows() || x.row.FailOn == "") && other.Severity.Compare(whole) <= 0
+			})
+			if !reported && whole.Compare(d.Severity) < 0 && whole.Level() != d.Severity.Level() {
+				d.Severity = whole
+			}
+		}
+	}
+}
+
+// group puts each open defect of one lock under the one whose repair removes it. That one gets the worse severity.
+func group(all []Defect) {
+	rank(all)
+	var open []repair.Defect
+	for _, d := range all {
+		if d.Open() { // these come first, so the indices are those of all
+			open = append(open, d.forGrouping())
+		}
+	}
+	for i, j := range repair.Group(open) {
+		d, head := &all[i], &all[j]
+		if d.Name == head.Name || d.Fails() && !head.Fails() {
+			continue
+		}
+		if d.Under = head.Name; d.Severity.Compare(head.Severity) < 0 {
+			head.Severity = d.Severity
+		}
+	}
+}
+
+func (d *Defect) forGrouping() repair.Defect {
+	own := repair.Defect{Name: d.Name}
+	for _, x := range d.runs {
+		own.Runs = append(own.Runs, repair.Run{Needs: x.Severity.Needs, Clues: x.Clues, Source: x.Source})
+	}
+	return own
+}

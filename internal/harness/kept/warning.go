@@ -1,0 +1,40 @@
+package kept
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/reports"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// reproduceWarning runs the seed of a warning that has an incident.
+func reproduceWarning(row *campaign.Row, seed uint64, name scenarios.Warning) (f Finding, err error) {
+	f.Setup, f.Warning = row.Setup(seed), name
+	f.Setup.Trace = sim.Full
+	if f.Outcome, err = runner.Finish(new(testing.T), f.Setup); err != nil {
+		return f, fmt.Errorf("it could not be run again: %w", err)
+	}
+	incident, shows := f.Outcome.Incidents[name]
+	if f.Choice = (runner.Choice{Property: checker.Errors, Violation: incident}); !shows {
+		return f, ErrNotReproduced
+	}
+	return f, nil
+}
+
+// warningRun has the counterexample of a warning. Its replay file records the run's verdict, of which a warning is no
+// part.
+func (f Finding) warningRun() reports.Run {
+	verdict, violated := f.Outcome.Find(runner.Wanted{})
+	if !violated {
+		verdict.Property = checker.MutualExclusion
+	}
+	run, story := Of(f.Setup, f.Outcome, verdict), Story(f.Outcome, f.Choice)
+	story.Title = "warning " + string(f.Warning)
+	run.Story, run.Defect = &story, string(f.Warning)
+	return run
+}
