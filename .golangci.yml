@@ -179,6 +179,8 @@ linters:
           msg: it differs from run to run; draw from a keyed stream
         - pattern: ^history\.(Event\.Fault|FaultApplied|LeaseClock)$
           msg: rules read the impacts of faults, which package impact derives once
+        - pattern: ^(history\.(Event\.Effect|KeyState)|keys\.(New|Index|Version|Latest))$
+          msg: rules read the ownership of keys, which package ownership derives once
         - pattern: ^maphash\.MakeSeed$
           msg: it differs from run to run; use a hash without a seed
         - pattern: ^sync\.(Mutex|RWMutex|Cond|NewCond|Locker)$
@@ -207,7 +209,7 @@ linters:
       - {path: '_test\.go$', linters: [forbidigo, funlen]}
       - {path-except: ^(sim|impl|checker|faults|scenarios|reports)/, linters: [forbidigo]}
       - {path-except: ^impl/, linters: [forbidigo], text: held across}
-      - {path-except: '^checker/[^/]+\.go$', linters: [forbidigo], text: rules read the impacts}
+      - {path-except: '^checker/[^/]+\.go$', linters: [forbidigo], text: rules read the}
       - {source: // never held across, linters: [forbidigo], text: held across}
       # A world lives in the bubble of a test; go-zookeeper takes GUIDs from crypto/rand, which a run seeds; workers are
       # processes.

@@ -115,6 +115,17 @@ func (m *Machine) Work(ctx context.Context) error { return m.standIn("Work", "Jo
 // not done and Duty returns ctx.Err().
 func (m *Machine) Duty(ctx context.Context) error { return m.standIn("Duty", "Leader").Duty(ctx) }
 
+// LockKeys declares which keys of Redis, or nodes of ZooKeeper, are the lock of a [Job] or a [Leader]. Call it in New.
+// In a pattern, * stands for any text and ? for one byte. All other keys are the application's data.
+//
+// Without a declaration picklock finds the keys by experiment, and warns if it cannot.
+func (m *Machine) LockKeys(patterns ...string) {
+	if m.subject != "Job" && m.subject != "Leader" {
+		panic("Machine.LockKeys is for the test of a picklock.Job or a picklock.Leader")
+	}
+	declared.StandInOf(m.env.Context).LockKeys(patterns)
+}
+
 func (m *Machine) standIn(method, subject string) declared.StandIn {
 	if m.subject != subject {
 		panic(fmt.Sprintf("Machine.%s is for the test of a picklock.%s", method, subject))

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/internal/base/subject"
 )
 
@@ -36,7 +37,7 @@ func (tl *Timeline) Challenged(p Property) bool {
 func (tl *Timeline) hasFault() bool { return len(tl.impacts) > 0 }
 
 func (tl *Timeline) callsOverlap() bool {
-	calls := tl.index.Calls()
+	calls := tl.owners.Calls()
 	for i := 1; i < len(calls); i++ {
 		if calls[i].Begin < calls[i-1].End {
 			return true
@@ -48,7 +49,7 @@ func (tl *Timeline) callsOverlap() bool {
 // calledDuringWork reports whether a call wanted an input while another worked on it.
 func (tl *Timeline) calledDuringWork() bool {
 	return slices.ContainsFunc(tl.works(), func(w claim) bool {
-		return slices.ContainsFunc(tl.index.Calls(), func(c *keys.Call) bool {
+		return slices.ContainsFunc(tl.owners.Calls(), func(c *keys.Call) bool {
 			return decidedAt(c) > w.start.position && tl.instantOf(c.Begin).before(w.end) && tl.inputsOf(c)&w.keys != 0
 		})
 	})
@@ -56,11 +57,13 @@ func (tl *Timeline) calledDuringWork() bool {
 
 // outlivedItsLock reports whether another machine took a lock between the start of a call's work and its return.
 func (tl *Timeline) outlivedItsLock() bool {
-	return tl.followsLock() && slices.ContainsFunc(tl.index.Calls(), func(c *keys.Call) bool {
-		byRival := func(v *keys.Version) bool {
-			return v.Created && v.Request.Node != c.Node && (v.Call == nil || tl.inputsOf(v.Call)&tl.inputsOf(c) != 0)
+	return tl.followsLock() && slices.ContainsFunc(tl.owners.Calls(), func(c *keys.Call) bool {
+		byRival := func(t *ownership.Tenure) bool {
+			w := t.Taken()
+			return c.Work < w.Position && w.Position <= c.End && w.Created && w.Machine != c.Node &&
+				(w.Call == nil || tl.inputsOf(w.Call)&tl.inputsOf(c) != 0)
 		}
-		return c.Work != none && c.Returned && slices.ContainsFunc(tl.index.Between(c.Work, c.End), byRival)
+		return c.Work != none && c.Returned && slices.ContainsFunc(tl.owners.Tenures(), byRival)
 	})
 }
 
@@ -69,8 +72,8 @@ func (tl *Timeline) explainsSkips() bool { return !tl.Header.Job.MaySkip || tl.f
 
 // calledAfterReleaseWasDue reports whether, without a fault, a call began when an earlier one had to have released.
 func (tl *Timeline) calledAfterReleaseWasDue() bool {
-	calls, firstFault := tl.index.Calls(), tl.firstObstruction()
-	return tl.recordedEffects() && tl.explainsSkips() && slices.ContainsFunc(calls, func(c *keys.Call) bool {
+	calls, firstFault := tl.owners.Calls(), tl.firstObstruction()
+	return tl.owners.Complete() && tl.explainsSkips() && slices.ContainsFunc(calls, func(c *keys.Call) bool {
 		return c.Work != none && c.Returned && slices.ContainsFunc(calls, func(later *keys.Call) bool {
 			return later.Begin < firstFault && later.Time > tl.timeAt(c.End)+tl.releaseDue() &&
 				tl.inputsOf(later)&tl.inputsOf(c) != 0

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/ownership"
 )
 
 // instant is a point of simulated time. Events at the same time are ordered by their position; a deadline comes before
@@ -87,7 +88,7 @@ func (tl *Timeline) findClaims() {
 			// Those of Redis are on record because they changed something, of ZooKeeper all are: there a node is the place.
 			if e.Call != 0 && (e.Command == commandCreate || e.Command == strings.ToUpper(e.Command)) {
 				first := written[e.Call].first
-				written[e.Call] = writes{cmp.Or(first, e.Time), e.Time, lastsUntil(e)}
+				written[e.Call] = writes{cmp.Or(first, e.Time), e.Time, ownership.KeyEnd(e)}
 			}
 		}
 		if !e.ByClient() {
@@ -291,17 +292,6 @@ func (tl *Timeline) start(h *hold, now instant, acquire int) {
 
 // writes has the times of a call's first and last write, and when the key of the last one ends; 0 = not known.
 type writes struct{ first, last, ends time.Duration }
-
-// lastsUntil is the end of the one key that a request has written; 0 if it has none, or if there are several.
-func lastsUntil(e *history.Event) time.Duration {
-	switch {
-	case e.Effect == nil || len(e.Effect.Keys) != 1:
-		return 0
-	case e.Effect.Keys[0].Gone:
-		return e.Time
-	}
-	return e.Effect.Keys[0].Expires
-}
 
 // leaseBegan is the earliest time at which the lease can have begun that an acquire relies on until its deadline.
 func (tl *Timeline) leaseBegan(o *operation, deadline time.Duration, written writes) time.Duration {

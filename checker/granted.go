@@ -6,86 +6,48 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/internal/impact"
 	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
-// granted reports whether data on a server can stand for a successful acquire: its machine wrote a lock key during the
-// call, still had one, or was handed one. Where the history does not show all writes, every acquire counts as granted.
+// granted reports whether data on a server can stand for a successful acquire.
 func (tl *Timeline) granted(o *operation) bool {
-	if tl.recordedEffects() && tl.worksAgain(o) {
+	if tl.owners.Complete() && tl.worksAgain(o) {
 		return tl.stillGranted(o)
 	}
-	return !tl.recordedEffects() || tl.wroteLockKey(o) || tl.keptLockKey(o) || tl.lostLockKey(o) || tl.handedOver(o)
+	return tl.owners.Granted(success{tl, o})
 }
 
-// sentDuring lists the requests of its machine that were executed during a call.
-func (tl *Timeline) sentDuring(o *operation) []int {
-	all := tl.sent[tl.clients[o.client].node]
-	return all[firstAfter(all, o.call):firstAfter(all, o.ret)]
+// success is an ownership.Acquire.
+type success struct {
+	tl *Timeline
+	*operation
 }
 
-// wroteLockKey reports whether the machine of a call wrote a lock key during it, and did not undo that. If the server
-// answered the call, any other change may be the grant too, such as taking the last token from a list.
-func (tl *Timeline) wroteLockKey(o *operation) bool {
-	traffic := tl.Events[o.ret].Traffic
-	answered := traffic == nil || !traffic.Unanswered
-	var removed []keys.Slot
-	for _, v := range slices.Backward(tl.index.By(tl.clients[o.client].node, o.call, o.ret)) {
-		switch at := slices.Index(removed, v.Slot()); {
-		case v.Gone && tl.ofAnotherThread(v.Position, o): // that undoes nothing of this call
-		case v.Gone:
-			removed = append(removed, v.Slot())
-		case at < 0 && (answered || !v.Aside):
-			return true
-		case at >= 0 && v.Created:
-			removed = slices.Delete(removed, at, at+1)
-		}
-	}
-	return len(removed) > 0 && answered
+func (s success) Span() (machine string, call, ret int) {
+	return s.tl.clients[s.client].node, s.call, s.ret
 }
 
-// ofAnotherThread reports whether the request at a position is that of another thread than a call's.
-func (tl *Timeline) ofAnotherThread(i int, o *operation) bool {
-	id := tl.operationOf(&tl.Events[i], i)
-	return id != none && tl.operations[id].client != o.client
+func (s success) Answered() bool {
+	traffic := s.tl.Events[s.ret].Traffic
+	return traffic == nil || !traffic.Unanswered
 }
 
-// keptLockKey reports whether the machine of a call had a lock key from before, as for a re-entry or a handover among
-// its threads. One that has expired counts until a call has failed, since the machine need not know; see ignoredHolder.
-func (tl *Timeline) keptLockKey(o *operation) bool {
-	node := tl.clients[o.client].node
-	leased := func(v *keys.Version) bool { return expiresWithin(v, tl.Header.Lease) }
-	own := tl.index.By(node, none, o.ret)
-	// Among unknown keys, those with a lease are the lock, and the others its counters.
-	if !tl.index.LockKnown() && slices.ContainsFunc(tl.index.All(), leased) {
-		own = slices.DeleteFunc(slices.Clone(own), func(v *keys.Version) bool { return !v.Gone && !leased(v) })
-	}
-	own = keys.Latest(own)
-	return slices.ContainsFunc(own, func(v *keys.Version) bool {
-		unnoticed := v.Position == own[len(own)-1].Position && !tl.failedBetween(node, v.Position, o.call)
-		return !v.Gone && (v.Expiry() >= tl.Events[o.call].Time || unnoticed)
-	})
+func (s success) ByOtherThread(i int) bool {
+	id := s.tl.operationOf(&s.tl.Events[i], i)
+	return id != none && s.tl.operations[id].client != s.client
 }
 
-// lostLockKey reports whether a fault took a lock key that the machine of a call would still have, and the machine
-// made the key anew. What it did with the new one says nothing of the old, on which another thread may rely.
-func (tl *Timeline) lostLockKey(o *operation) bool {
-	own := map[keys.Slot]*keys.Version{}
-	for _, v := range tl.index.By(tl.clients[o.client].node, none, o.ret) {
-		if old := own[v.Slot()]; old != nil && !old.Aside && !old.Gone && old.Expires > tl.Events[o.call].Time &&
-			v.Created && tl.jumped(o.client, old.Request.Time, v.Request.Time) > 0 {
-			return true
-		}
-		own[v.Slot()] = v
-	}
-	return false
+func (s success) MayRelease(i int) bool {
+	id := s.tl.operationOf(&s.tl.Events[i], i)
+	return id == none || s.tl.operations[id].f() == history.Release
 }
 
-// failedBetween reports whether an acquire or release on a machine returned without success between two positions.
-func (tl *Timeline) failedBetween(node string, from, to int) bool {
-	for i := from; i < to; i++ {
-		if id := tl.operationAt(i); id != none && tl.Events[i].Node == node {
+func (s success) FailedSince(from int) bool {
+	tl := s.tl
+	for i := from; i < s.call; i++ {
+		if id := tl.operationAt(i); id != none && tl.Events[i].Node == tl.clients[s.client].node {
 			if o := &tl.operations[id]; o.ret == i && o.lock != none && o.outcome() != history.OK {
 				return true
 			}
@@ -94,20 +56,12 @@ func (tl *Timeline) failedBetween(node string, from, to int) bool {
 	return false
 }
 
-// handedOver reports whether another machine can have written a lock key for a call: by a release during it, or by
-// any request since the caller's machine last wrote another key, such as a queue.
-func (tl *Timeline) handedOver(o *operation) bool {
-	node, from := tl.clients[o.client].node, o.call
-	own := tl.sent[node][:firstAfter(tl.sent[node], o.ret)]
-	queued := len(own) > 0 && tl.Events[own[len(own)-1]].Aside
-	if queued {
-		from = min(from, own[len(own)-1])
-	}
-	return slices.ContainsFunc(tl.index.Between(from, o.ret), func(v *keys.Version) bool {
-		id := tl.operationOf(v.Request, v.Position)
-		return v.Request.Node != node && !v.Aside && !v.Gone &&
-			(queued || id == none || tl.operations[id].f() == history.Release)
-	})
+func (s success) EndedEarly(from, to time.Duration) bool { return s.tl.jumped(s.client, from, to) > 0 }
+
+// sentDuring lists the requests of its machine that were executed during a call.
+func (tl *Timeline) sentDuring(o *operation) []int {
+	all := tl.owners.Requests(tl.clients[o.client].node)
+	return all[firstAfter(all, o.call):firstAfter(all, o.ret)]
 }
 
 // failedOpen is the row that excuses an acquire without a grant, if the lock is declared to go on when a fault keeps
@@ -126,10 +80,22 @@ func (tl *Timeline) failedOpen(o *operation) *exemption {
 // another call a repetition that succeeded proves nothing.
 func (tl *Timeline) unanswered(o *operation) bool {
 	call, traffic := &tl.Events[o.call], tl.Events[o.ret].Traffic
+	if tl.Header.Checks != nil && tl.Header.Checks.Nodes && (traffic != nil && traffic.Disturbed || tl.lackedSession(o)) {
+		return true
+	}
 	beside := func(c *keys.Call) bool {
 		return c.Node == call.Node && c.CallID != call.CallID && c.Begin < o.ret && o.call < c.End
 	}
-	return traffic != nil && (traffic.Unanswered || traffic.Disturbed && slices.ContainsFunc(tl.index.Calls(), beside))
+	return traffic != nil && (traffic.Unanswered || traffic.Disturbed && slices.ContainsFunc(tl.owners.Calls(), beside))
+}
+
+// lackedSession reports whether a fault can have left a client of ZooKeeper without a connection during a call. Its
+// requests then fail before they are sent.
+func (tl *Timeline) lackedSession(o *operation) bool {
+	return tl.impactsOn(o.client).Before(o.ret).Has(func(i impact.Impact) bool {
+		return (i.Effect == impact.Obstructs || i.Effect == impact.Freezes) &&
+			i.InForceSince(tl.Events[o.call].Time-tl.Header.Lease)
+	})
 }
 
 // withoutGrant finds the acquires that succeeded without a grant. It is no fault if the lock says at once that the

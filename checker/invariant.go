@@ -6,6 +6,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/internal/impact"
 	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
@@ -33,9 +34,9 @@ func (tl *Timeline) judgeInvariant(_ Options, f *findings) Verdict {
 	if at < 0 {
 		return unknown("the invariant has no result: a call had not ended, no machine was left, or it changed the data")
 	} else if tl.Events[at].Error == "" {
-		return holds("the invariant held after %s", quantity.Plural(len(tl.index.Calls()), "call"))
+		return holds("the invariant held after %s", quantity.Plural(len(tl.owners.Calls()), "call"))
 	}
-	writers := slices.DeleteFunc(slices.Clone(tl.index.Calls()), func(c *keys.Call) bool { return !tl.changesData(c) })
+	writers := slices.DeleteFunc(slices.Clone(tl.owners.Calls()), func(c *keys.Call) bool { return !tl.changesData(c) })
 	for _, excuse := range dataExcuses {
 		if slices.ContainsFunc(writers, func(c *keys.Call) bool { return excuse.applies(tl, c) }) {
 			v := unknown("the invariant does not hold, which is excused: %s", excuse.text)
@@ -77,26 +78,31 @@ func (tl *Timeline) changesData(c *keys.Call) bool {
 // request can have, unless the application uses the store.
 func (tl *Timeline) writesServerData(e *history.Event) bool {
 	if e.F != history.Request || tl.followsLock() {
-		return e.Effect != nil && slices.ContainsFunc(e.Effect.Keys, func(k history.KeyState) bool { return k.Aside })
+		return ownership.WritesData(e)
 	}
 	return !slices.ContainsFunc(tl.Events, func(e history.Event) bool { return e.F == history.Access })
 }
 
-// followsLock reports whether the history shows each write, and whether it went to the lock. On ZooKeeper it does not.
-func (tl *Timeline) followsLock() bool { return tl.index.LockKnown() && tl.recordedEffects() }
+// followsLock reports whether the history shows each write, and whether it went to the lock.
+func (tl *Timeline) followsLock() bool { return tl.owners.KeysKnown() && tl.owners.Complete() }
 
 // reliedUntil is when a call sent the release that it ended with, or else its end. A lease that runs out while that
-// request is on its way has harmed none of its accesses.
+// request is on its way has harmed none of its accesses. A call ends with the last write that it has left behind.
 func (tl *Timeline) reliedUntil(c *keys.Call) instant {
 	end := tl.instantOf(min(c.End, len(tl.Events)-1))
-	own := slices.DeleteFunc(slices.Clone(tl.index.By(c.Node, c.Begin, end.position)), func(v *keys.Version) bool {
-		return v.Call != c
+	for i := end.position; i < len(tl.Events); i++ {
+		if e := &tl.Events[i]; e.CallID == c.CallID && e.F == history.Request && tl.writesServerData(e) {
+			end = tl.instantOf(i)
+		}
+	}
+	own := slices.DeleteFunc(slices.Clone(tl.owners.Writes(c.Node, c.Begin, end.position)), func(w *ownership.Write) bool {
+		return w.Call != c
 	})
-	if !tl.followsLock() || len(own) == 0 || !own[len(own)-1].Gone {
+	if !tl.followsLock() || len(own) == 0 || own[len(own)-1].Keeps() {
 		return end
 	}
 	release := own[len(own)-1]
-	sent := instant{release.Request.Time - release.Request.Wait, release.Position}
+	sent := instant{release.Sent, release.Position}
 	for tl.timeAt(sent.position) > sent.time {
 		sent.position--
 	}
@@ -120,7 +126,7 @@ func (tl *Timeline) lostLease(c *keys.Call) bool {
 		claim: &claim{client: tl.caller(c), acquire: id, start: start, end: end}, learns: neverTold, lease: tl.Header.Lease,
 		promises: []promise{{at: start, began: start.time}},
 	}
-	unleased := !slices.ContainsFunc(tl.leasesOf(r), func(l lease) bool { return l.write != none })
+	unleased := !slices.ContainsFunc(tl.leasesOf(r), func(l lease) bool { return l.Write != none })
 	if (unleased || o.outcome() == history.OK) && tl.failedOpen(o) != nil {
 		return true
 	}

@@ -6,10 +6,15 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/internal/impact"
 	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
-const noWork = "no call of the job entered the work"
+const (
+	noWork      = "no call of the job entered the work"
+	noOwnership = "no lock key is known, or the history does not show what requests wrote"
+)
 
 // knownToWork reports whether a base run has reached the stand-in. A run that never does is then stuck.
 func (tl *Timeline) knownToWork() bool { return tl.Header.Checks != nil && tl.Header.Checks.Works }
@@ -65,7 +70,10 @@ func (tl *Timeline) timeAt(position int) time.Duration {
 // to work. A release in the background has had its time by then. Any fault can keep a release from working, except for
 // a cancellation during the work, after which the job can still release.
 func (tl *Timeline) judgeLeftBehind(_ Options, f *findings) Verdict {
-	calls, calm, judged := tl.index.Calls(), tl.firstObstruction(), 0
+	if !tl.owners.Complete() {
+		return skipped(noOwnership)
+	}
+	calls, calm, judged := tl.owners.Calls(), tl.firstObstruction(), 0
 	stays := tl.releaseDue()
 	for _, c := range calls {
 		if !c.Returned || c.End > calm {
@@ -94,6 +102,28 @@ func (tl *Timeline) judgeLeftBehind(_ Options, f *findings) Verdict {
 		return unknown("no call without a fault was followed by another")
 	}
 	return holds("%s returned, and none left the lock behind", quantity.Plural(judged, "call"))
+}
+
+// keptKey finds a lock key that a call took before it worked, and that nobody else had touched at a position. until is
+// when it expires. What a call first writes after its work may be a result, and is not its lock.
+func (tl *Timeline) keptKey(c *keys.Call, at int) (key string, until time.Duration) {
+	tookIt := func(w *ownership.Write) bool { return c.Begin < w.Position && w.Position < decidedAt(c) }
+	for _, last := range tl.owners.Kept(c.Node, c.Begin, at) {
+		t := last.Tenure
+		touched := len(t.Foreign) > 0 && t.Foreign[0].Position <= at
+		if t.StandsAt(at, tl.timeAt(at)) && !touched && tl.isOnlyOf(c, last, at) && slices.ContainsFunc(t.Writes, tookIt) &&
+			(key == "" || last.Expiry() < until) {
+			key, until = last.Key, last.Expiry()
+		}
+	}
+	return key, until
+}
+
+// isOnlyOf reports whether a write of a call's machine is not that of a call beside it, as far as a position shows.
+func (tl *Timeline) isOnlyOf(c *keys.Call, w *ownership.Write, at int) bool {
+	return !slices.ContainsFunc(tl.owners.Calls(), func(other *keys.Call) bool {
+		return c.RunsBeside(other) && (w.Call == other || w.Call == nil && other.End > at)
+	})
 }
 
 // keptOut reports whether a call skipped, or waited, for as long as a key lasted. next is where the next work began.
@@ -142,7 +172,7 @@ func (tl *Timeline) resumes(input uint64, bound time.Duration, f *findings) (res
 	works, calls := tl.worksOn(input), tl.callsOn(input)
 	from := tl.healed // of the present time without work
 	idle := func(to int) {
-		due := tl.timeAt(from) + bound
+		due := tl.furtherLeasesEnd(from) + bound
 		if from > to || tl.timeAt(to) <= due {
 			return
 		}
@@ -162,6 +192,23 @@ func (tl *Timeline) resumes(input uint64, bound time.Duration, f *findings) (res
 	}
 	idle(len(tl.Events))
 	return resumed
+}
+
+// furtherLeasesEnd is the time of a position, or the end of a further lock that stood then with a longer lease of its
+// own. If a batch is locked for two minutes and its item for the declared 30 s, a crash may block the job for two minutes.
+func (tl *Timeline) furtherLeasesEnd(at int) time.Duration {
+	now := tl.timeAt(at)
+	if tl.Header.Checks == nil || tl.Header.Checks.LongestLease == 0 {
+		return now
+	}
+	end, declared, longest := now, tl.Header.Lease, tl.Header.Checks.LongestLease
+	for _, t := range tl.owners.Tenures() {
+		// A request that was sent earlier can arrive, or fail on a broken connection, after the heal.
+		if own := t.Lease(); t.Taken().Sent <= now+declared && own > declared+tolerance.TTL(declared) {
+			end = max(end, min(t.End, max(now, t.Taken().Time)+longest))
+		}
+	}
+	return end
 }
 
 // unservedCalls lists a call of each machine that still wanted to work at a time, and had not by a position. It is

@@ -1,30 +1,26 @@
 package checker
 
-import (
-	"slices"
-
-	"github.com/picklock-dev/picklock/internal/base/keys"
-	"github.com/picklock-dev/picklock/internal/base/tolerance"
-)
+import "github.com/picklock-dev/picklock/internal/base/ownership"
 
 // judgeForeignWrites finds a call that has worked, and then deletes or renews the lock key of another machine. No fault
 // excuses that: whoever may have lost the lock has to let the server check the owner.
 func (tl *Timeline) judgeForeignWrites(_ Options, f *findings) Verdict {
-	if !tl.recordedEffects() {
-		return skipped("the history does not show what requests wrote")
+	if !tl.owners.Complete() {
+		return skipped(noOwnership)
+	}
+	// After an early end, Redis may have lost a key, or kept a former one, without a request.
+	counts := func(w *ownership.Write) bool {
+		return w != nil && w.Call != nil && w.Call.Work != none && w.Call.Work < w.Position &&
+			(len(tl.earlyEnds) == 0 || w.Time < tl.earlyEnds[0].Time || w.Ephemeral)
 	}
 	judged := false
-	for _, v := range tl.index.All() {
-		if len(tl.earlyEnds) > 0 && v.Request.Time >= tl.earlyEnds[0].Time {
-			break // a server may have lost a key, or kept a former one, without a request
-		}
-		if !afterWorkBegan(v) {
-			continue
-		}
-		grant := tl.grantUnder(v)
-		own := grant != nil && grant.Request.Node == v.Request.Node
-		if judged = judged || !own || v.Gone; grant != nil && !own && (v.Gone || v.Leased) {
-			tl.foreignWrite(v, grant, f)
+	for _, t := range tl.owners.Tenures() {
+		judged = judged || counts(t.EndedBy) || counts(t.Taken())
+		for _, w := range t.Foreign {
+			if grant := grantBefore(t, w); grant != nil && counts(w) && w.Machine != grant.Machine && (w.Gone || w.Leased) {
+				judged = true
+				tl.foreignWrite(w, grant, f)
+			}
 		}
 	}
 	if !judged {
@@ -33,46 +29,34 @@ func (tl *Timeline) judgeForeignWrites(_ Options, f *findings) Verdict {
 	return holds("no call deleted or renewed the lock of another machine")
 }
 
-func afterWorkBegan(v *keys.Version) bool {
-	return v.Call != nil && v.Call.Work != none && v.Call.Work < v.Position
-}
-
-// grantUnder finds the write by which a call had taken the lock that a version replaced; nil if that was nobody's.
-func (tl *Timeline) grantUnder(write *keys.Version) (grant *keys.Version) {
-	for v := write; !v.Created && v.Previous != nil && v.Request.Time < v.Previous.Expires; {
-		if v = v.Previous; v.Request.Node != write.Previous.Request.Node {
+// grantBefore is the write by which a call had taken a tenure on its way to the work, before a foreign write. It is nil
+// if there is none, or if the key had no lease: its value may then say that it has expired.
+func grantBefore(t *ownership.Tenure, foreign *ownership.Write) (grant *ownership.Write) {
+	leased := false
+	for _, w := range t.Writes {
+		if w.Position > foreign.Position {
 			break
-		} else if tl.isGrant(v) {
-			grant = v
 		}
+		if leased = w.Ephemeral || foreign.Time < w.Expires; grant == nil && w.Call != nil && w.Position < w.Call.Work {
+			grant = w
+		}
+	}
+	if !leased {
+		return nil
 	}
 	return grant
 }
 
-// isGrant reports whether a call wrote the lock key on its way to the work. It has created a known lock key, or this
-// is the only key that it gave a TTL of about one lease.
-func (tl *Timeline) isGrant(write *keys.Version) bool {
-	c, lease := write.Call, tl.Header.Lease
-	if c == nil || c.Work < write.Position {
-		return false
-	} else if tl.index.LockKnown() && write.Created {
-		return true
-	}
-	var leased []string
-	for _, v := range tl.index.By(c.Node, c.Begin, c.Work) {
-		if v.Leased && (v.Expires-v.Request.Time-lease).Abs() <= tolerance.TTL(lease) && !slices.Contains(leased, v.Key) {
-			leased = append(leased, v.Key)
-		}
-	}
-	return slices.Equal(leased, []string{write.Key})
-}
-
-func (tl *Timeline) foreignWrite(write, grant *keys.Version, f *findings) {
-	own, theirs, at := tl.caller(write.Call), tl.caller(grant.Call), write.Request.Time
+func (tl *Timeline) foreignWrite(write, grant *ownership.Write, f *findings) {
+	own, theirs, at := tl.caller(write.Call), tl.caller(grant.Call), write.Time
 	v, did := Violation{Kind: KindForeignRenewal, Key: tl.Header.Lock, From: at, To: at}, "renewed"
 	if write.Gone {
 		v.Kind, did = KindForeignRelease, "deleted"
 	}
+	owner := tl.name(theirs)
+	if own == theirs {
+		owner = "its own later call"
+	}
 	f.add(v, []int{grant.Position, write.Position}, []int{own, theirs}, "at %s %s %s %s, which was the lock of %s", at,
-		tl.name(own), did, write.Key, tl.name(theirs))
+		tl.name(own), did, write.Key, owner)
 }

@@ -2,19 +2,18 @@ package checker
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
 // judgeWorkGranted finds work that began without a grant, or went on after its release.
 func (tl *Timeline) judgeWorkGranted(_ Options, f *findings) Verdict {
 	switch {
-	case !tl.recordedEffects():
-		return skipped("the history does not show which writes were grants")
+	case !tl.owners.Complete():
+		return skipped(noOwnership)
 	case len(tl.works()) == 0:
 		return unknown(noWork)
 	}
@@ -29,7 +28,7 @@ func (tl *Timeline) judgeWorkGranted(_ Options, f *findings) Verdict {
 
 // worksAgain reports whether an acquire stands for further work of a job's call.
 func (tl *Timeline) worksAgain(o *operation) bool {
-	c := tl.index.CallOf(&tl.Events[o.call])
+	c := tl.owners.CallOf(&tl.Events[o.call])
 	return c != nil && c.Begin != o.call
 }
 
@@ -51,20 +50,21 @@ func (tl *Timeline) stillGranted(again *operation) bool {
 		return true
 	}
 	first := parts[len(parts)-1]
-	written := tl.index.By(tl.clients[again.client].node, first.call, again.ret)
-	if !slices.ContainsFunc(written, func(v *keys.Version) bool { return v.Expires != 0 }) {
-		return first.outcome() == history.OK && !tl.worksAgain(first) && tl.granted(first) || tl.keptLockKey(again)
+	node, leased := tl.clients[again.client].node, func(w *ownership.Write) bool { return w.Expires != 0 || w.Ephemeral }
+	if !slices.ContainsFunc(tl.owners.Writes(node, first.call, again.ret), leased) {
+		return first.outcome() == history.OK && !tl.worksAgain(first) && tl.granted(first) ||
+			tl.owners.KeptKey(success{tl, again})
 	}
-	return slices.ContainsFunc(keys.Latest(written), func(v *keys.Version) bool {
-		return v.Expires != 0 && (v.Expires >= tl.Events[again.ret].Time || !tl.renewalFailed(again, parts, v))
+	return slices.ContainsFunc(tl.owners.Kept(node, first.call, again.ret), func(w *ownership.Write) bool {
+		return leased(w) && (w.Expiry() >= tl.Events[again.ret].Time || !tl.renewalFailed(again, parts, w))
 	})
 }
 
 // renewalFailed reports whether a job had asked for a key again since its last write, and knew before it went on that
 // this had not renewed it. After a freeze, a request without a reply tells nothing: the job may not have waited for it
 // yet.
-func (tl *Timeline) renewalFailed(again *operation, parts []*operation, k *keys.Version) bool {
-	sent, began := k.Request.Time-k.Request.Wait, tl.Events[again.ret].Time
+func (tl *Timeline) renewalFailed(again *operation, parts []*operation, k *ownership.Write) bool {
+	sent, began := k.Sent, tl.Events[again.ret].Time
 	frozen := tl.afterRunning(again.client, sent, began-sent) > began
 	return slices.ContainsFunc(parts, func(o *operation) bool {
 		traffic := tl.Events[o.ret].Traffic
@@ -92,8 +92,8 @@ func (tl *Timeline) failedOpenAgain(again *operation) *exemption {
 	return row
 }
 
-// releasedEarly finds the work during which its machine removed the last key that it had written in that call. Work
-// that was cancelled may take a moment to notice, and a renewal that sets an expiry in the past is no release.
+// releasedEarly finds the work during which its machine removed the last key that it had taken in that call. Work that
+// was cancelled may take a moment to notice.
 func (tl *Timeline) releasedEarly(f *findings) {
 	for _, w := range tl.works() {
 		if p := w.end.position; w.ending == EndsLost || w.ending == EndsReleased &&
@@ -101,35 +101,24 @@ func (tl *Timeline) releasedEarly(f *findings) {
 			continue
 		}
 		o := &tl.operations[w.acquire]
-		call, sent := tl.index.CallOf(&tl.Events[o.call]), tl.sent[tl.clients[w.client].node]
-		if call == nil { // the history has lost its beginning
+		call := tl.owners.CallOf(&tl.Events[o.call])
+		if call == nil || tl.failedOpen(o) != nil { // without a call, the history has lost its beginning
 			continue
 		}
-		own := map[string]bool{} // whether the key had been written before the work
-		for _, i := range sent[firstAfter(sent, call.Begin):] {
-			e := &tl.Events[i]
-			if e.Time >= w.end.time {
-				break
+		for _, taken := range tl.owners.Kept(call.Node, call.Begin, w.start.position) {
+			end := taken.Tenure.EndedBy
+			if end == nil || end.Machine != call.Node || end.Lapses || end.Time >= w.end.time ||
+				!tl.isOnlyOf(call, taken, taken.Position) || len(tl.owners.Kept(call.Node, call.Begin, end.Position)) > 0 {
+				continue
 			}
-			if tl.Header.Job.Concurrent &&
-				slices.ContainsFunc(tl.index.At(i), func(v *keys.Version) bool { return v.Created && own[v.Key] }) {
-				break // its lease has run out, and the key is that of another call now
+			if taken.Tenure.Ending == ownership.Deleted && end.Call != nil && taken.Call != nil {
+				tl.foreignWrite(end, taken, f)
+			} else {
+				f.add(Violation{Kind: KindReleasedEarly, Key: tl.Header.Lock, From: end.Time, To: w.end.time},
+					[]int{w.start.position, end.Position}, []int{w.client},
+					"%s released the lock at %s, and its work went on until %s", tl.name(w.client), end.Time, w.end.time)
 			}
-			released := false
-			for _, k := range tl.index.At(i) {
-				if released = released || k.Gone && own[k.Key]; k.Gone {
-					delete(own, k.Key)
-				} else {
-					own[k.Key] = own[k.Key] || i < w.start.position
-				}
-			}
-			expires := strings.Contains(e.Command, "EXPIRE") || e.Command == "SET"
-			if released && !expires && len(own) == 0 && i > w.start.position && tl.failedOpen(o) == nil {
-				f.add(Violation{Kind: KindReleasedEarly, Key: tl.Header.Lock, From: e.Time, To: w.end.time},
-					[]int{w.start.position, i}, []int{w.client}, "%s released the lock at %s, and its work went on until %s",
-					tl.name(w.client), e.Time, w.end.time)
-				break
-			}
+			break
 		}
 	}
 }
@@ -142,8 +131,8 @@ func (tl *Timeline) calledAt(o *operation) time.Duration {
 	if job := tl.Header.Job; job == nil || !job.Concurrent || o.ret == none || tl.Events[o.ret].Time > called {
 		return called
 	}
-	if own := keys.Latest(tl.index.By(e.Node, none, o.call)); len(own) > 0 && !own[len(own)-1].Gone {
-		return own[len(own)-1].Request.Time
+	if own := tl.owners.Writes(e.Node, none, o.call); len(own) > 0 && own[len(own)-1].Keeps() {
+		return own[len(own)-1].Time
 	}
 	return called
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
@@ -14,7 +15,7 @@ func (tl *Timeline) inputsOf(c *keys.Call) uint64 { return tl.keySet(c.Keys) }
 
 // callsOn and worksOn list those that have one of some inputs.
 func (tl *Timeline) callsOn(inputs uint64) []*keys.Call {
-	return slices.DeleteFunc(slices.Clone(tl.index.Calls()), func(c *keys.Call) bool { return tl.inputsOf(c)&inputs == 0 })
+	return slices.DeleteFunc(slices.Clone(tl.owners.Calls()), func(c *keys.Call) bool { return tl.inputsOf(c)&inputs == 0 })
 }
 
 func (tl *Timeline) worksOn(inputs uint64) []claim {
@@ -33,27 +34,29 @@ func decidedAt(c *keys.Call) int {
 // skip of a job that may have nothing to do says nothing by itself. For example, a call that finds its receipt and
 // returns was not kept out, whatever has become of the lock.
 func (tl *Timeline) metStandingLock(since time.Duration, c *keys.Call) bool {
-	return tl.followsLock() && !tl.Events[c.End].Aside && slices.ContainsFunc(tl.index.Lives(), func(l *keys.Life) bool {
-		by := l.First.Call
-		return l.From <= since && c.Time < l.To && (by == nil || tl.inputsOf(by)&tl.inputsOf(c) != 0) &&
-			tl.jumped(none, l.From, c.Time) == 0
-	})
+	return tl.followsLock() && !tl.Events[c.End].Aside &&
+		slices.ContainsFunc(tl.owners.Tenures(), func(t *ownership.Tenure) bool {
+			l, by := t.Life, t.Taken().Call
+			return l.From <= since && c.Time < l.To && (by == nil || tl.inputsOf(by)&tl.inputsOf(c) != 0) &&
+				tl.jumped(none, l.From, c.Time) == 0
+		})
 }
 
 // deadlocks finds two calls on the same two inputs that each have a lock key, and wait while nobody works.
 func (tl *Timeline) deadlocks(f *findings) {
-	if !tl.multiKey {
+	if !tl.multiKey || !tl.owners.Complete() {
 		return
 	}
-	var taken []*keys.Version
-	for _, v := range tl.index.Between(none, tl.firstObstruction()) {
-		if v.Call == nil || !v.Created || v.Position > decidedAt(v.Call) {
+	var taken []*ownership.Write
+	for _, t := range tl.owners.Tenures() {
+		v := t.Taken()
+		if v.Call == nil || !v.Created || v.Position > min(decidedAt(v.Call), tl.firstObstruction()) {
 			continue
 		}
 		for _, w := range taken {
 			common := tl.inputsOf(v.Call) & tl.inputsOf(w.Call)
-			from, next := v.Request.Time, tl.nextWork(v.Position, tl.inputsOf(v.Call)|tl.inputsOf(w.Call))
-			to := min(v.Life.To, w.Life.To, tl.timeAt(min(decidedAt(v.Call), decidedAt(w.Call), next, tl.firstObstruction())))
+			from, next := v.Time, tl.nextWork(v.Position, tl.inputsOf(v.Call)|tl.inputsOf(w.Call))
+			to := min(t.End, w.Tenure.End, tl.timeAt(min(decidedAt(v.Call), decidedAt(w.Call), next, tl.firstObstruction())))
 			if w.Call != v.Call && bits.OnesCount64(common) > 1 && to-from >= tl.Header.Lease/deadlockPart {
 				f.add(Violation{Kind: KindKeyOrder, Key: tl.Header.Lock, From: from, To: to},
 					[]int{w.Call.Begin, v.Call.Begin, w.Position, v.Position}, []int{tl.caller(v.Call), tl.caller(w.Call)},

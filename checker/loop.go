@@ -113,7 +113,7 @@ func (tl *Timeline) judgeChanges(options Options, f *findings) Verdict {
 // judgeStops finds a duty of a loop that was told to stop and has returned.
 func (tl *Timeline) judgeStops(_ Options, f *findings) Verdict {
 	stopped, duties := 0, tl.duties()
-	for _, c := range tl.index.Calls() {
+	for _, c := range tl.owners.Calls() {
 		if c.Stop == none || !c.Returned {
 			continue
 		}
@@ -136,7 +136,7 @@ func (tl *Timeline) judgeStops(_ Options, f *findings) Verdict {
 func (tl *Timeline) judgeDuties(options Options, f *findings) Verdict {
 	duties := tl.duties()
 	var loops []*keys.Call // that no fault has ended; one that ends by itself has only itself to blame
-	for _, c := range tl.index.Calls() {
+	for _, c := range tl.owners.Calls() {
 		crashed := tl.clients[tl.caller(c)].crashed
 		if c.Stop == none && (crashed == none || tl.Events[crashed].Command == history.Exited) {
 			loops = append(loops, c)
@@ -171,4 +171,9 @@ func (tl *Timeline) judgeDuties(options Options, f *findings) Verdict {
 		return unknown("the run ended before a duty was due")
 	}
 	return holds("the duty was done in time after the heal")
+}
+
+// gaveUpLead reports whether a client removed a key or a node between two duties.
+func (tl *Timeline) gaveUpLead(client int, c leaderChange) bool {
+	return tl.owners.GaveUp(tl.clients[client].node, c.from.position, c.to.position)
 }

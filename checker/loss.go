@@ -90,8 +90,8 @@ func (tl *Timeline) shortenedLeases(r *reliance, leases []lease) (losses []loss)
 	}
 	began := r.promises[0].began
 	for _, l := range leases {
-		if l.write != none || tl.sessionLease() {
-			began = min(began, l.set)
+		if l.Write != none || tl.sessionLease() || l.Session {
+			began = min(began, l.Set)
 		}
 	}
 	for e := range tl.earlyEndsFor(r.client, began, r.end.time) {
@@ -99,7 +99,7 @@ func (tl *Timeline) shortenedLeases(r *reliance, leases []lease) (losses []loss)
 		if e.Kind == history.FaultClockStep && len(leases) > 0 {
 			at = never.time
 			for _, l := range leases {
-				if end := l.lapse - tl.jumped(r.client, l.set, e.Time); l.set <= e.Time && max(end, e.Time) <= l.end {
+				if end := l.Lapse - tl.jumped(r.client, l.Set, e.Time); l.Set <= e.Time && max(end, e.Time) <= l.End {
 					at = min(at, max(end, e.Time))
 				}
 			}
@@ -116,7 +116,7 @@ func (tl *Timeline) shortenedLeases(r *reliance, leases []lease) (losses []loss)
 func (tl *Timeline) lapses(r *reliance, leases []lease) (losses []loss) {
 	servers := map[string]bool{}
 	for _, l := range leases {
-		if l.lapse >= l.end {
+		if l.Lapse >= l.End {
 			continue
 		}
 		during := tl.obstacles(r, l)
@@ -129,8 +129,8 @@ func (tl *Timeline) lapses(r *reliance, leases []lease) (losses []loss) {
 			how = freezes
 		}
 		if row := tl.rowFor(how, longest.kind); row != nil {
-			losses = append(losses, loss{at: max(l.lapse, during[0].from), row: row})
-			servers[l.slot.Server] = true
+			losses = append(losses, loss{at: max(l.Lapse, during[0].from), row: row})
+			servers[l.Slot.Server] = true
 		}
 	}
 	// A lease that the history does not show has no server, and may be on all of them.
@@ -150,8 +150,8 @@ func (tl *Timeline) keptMajority(r *reliance, leases []lease, without map[string
 	}
 	kept := map[string]bool{}
 	for _, l := range leases {
-		if l.set <= r.start.time && l.renewedInTime() && !without[l.slot.Server] {
-			kept[l.slot.Server] = true
+		if l.Set <= r.start.time && l.RenewedInTime() && !without[l.Slot.Server] {
+			kept[l.Slot.Server] = true
 		}
 	}
 	return 2*len(kept) > tl.Header.Checks.Servers

@@ -17,12 +17,12 @@ func (tl *Timeline) gaveUp(r *reliance, l lease, during []obstacle) bool {
 	for _, a := range tl.attempts(r) {
 		busy = append(busy, obstacle{from: a.Sent, to: a.Ended})
 	}
-	busy = append(busy, obstacle{from: l.end})
+	busy = append(busy, obstacle{from: l.End})
 	slices.SortStableFunc(busy, func(x, y obstacle) int { return cmp.Compare(x.from, y.from) })
-	idle := l.sent
+	idle := l.Sent
 	for _, next := range busy {
-		if min(next.from, l.end)-idle >= r.lease+tl.recovery {
-			return idle+tl.renewalRoom(r.lease) < l.lapse
+		if min(next.from, l.End)-idle >= r.lease+tl.recovery {
+			return idle+tl.renewalRoom(r.lease) < l.Lapse
 		}
 		idle = max(idle, next.to)
 	}
@@ -32,23 +32,23 @@ func (tl *Timeline) gaveUp(r *reliance, l lease, during []obstacle) bool {
 // hadTime reports whether a lease ran out although the lock was connected to its server again, with nothing in its way,
 // for long enough to renew it. What it sent in that time does not matter, since none of it was a renewal that worked.
 func (tl *Timeline) hadTime(r *reliance, l lease, during []obstacle) bool {
-	free := l.set
+	free := l.Set
 	for _, o := range during {
-		if o.from < l.lapse {
+		if o.from < l.Lapse {
 			free = max(free, o.to)
 		}
 	}
 	spare, connected, freeHere := time.Duration(0), false, free
 	for _, a := range tl.attempts(r) {
-		if connected && a.Sent >= l.lapse {
+		if connected && a.Sent >= l.Lapse {
 			break
 		}
 		// A lock may ask its servers in turn, so the time of a request to any of them is not spare.
-		if spare += max(min(a.Sent, l.lapse)-free, 0); a.Dial {
+		if spare += max(min(a.Sent, l.Lapse)-free, 0); a.Dial {
 			spare = 0 // a client library chooses when it connects again
 		}
 		ended := cmp.Or(a.Ended, never.time)
-		if free = max(free, ended); a.Server != l.slot.Server {
+		if free = max(free, ended); a.Server != l.Slot.Server {
 			continue
 		}
 		if a.Dial || a.Sent >= freeHere {
@@ -56,24 +56,24 @@ func (tl *Timeline) hadTime(r *reliance, l lease, during []obstacle) bool {
 		}
 		freeHere = max(freeHere, ended)
 	}
-	spare += max(l.lapse-free, 0)
+	spare += max(l.Lapse-free, 0)
 	needed := max(tl.renewalRoom(r.lease), r.lease/slowestPacePart) + tl.recovery
-	return connected && spare > needed && (l.dated || tl.ranOutUnwritten(r, l, during))
+	return connected && spare > needed && (l.Dated || tl.ranOutUnwritten(r, l, during))
 }
 
 // ranOutUnwritten reports whether a lease without a TTL is known to have run out. The lock keeps such a lease by
 // writing its key, and yet its machine wrote nothing to that server until a rival came. Since the lease may be longer
 // than declared, no fault must have begun after its declared end either.
 func (tl *Timeline) ranOutUnwritten(r *reliance, l lease, during []obstacle) bool {
-	k := slices.IndexFunc(r.contests, func(at time.Duration) bool { return at >= l.lapse })
-	if k < 0 || l.write == none || !tl.recordedEffects() {
+	k := slices.IndexFunc(r.contests, func(at time.Duration) bool { return at >= l.Lapse })
+	if k < 0 || l.Write == none || !tl.recordedEffects() {
 		return false
 	}
 	rival := r.contests[k]
-	writes := tl.sentBetween(tl.clients[r.client].node, l.set+tolerance.Clock(r.lease), rival)
-	return !slices.ContainsFunc(writes, func(i int) bool { return tl.Events[i].Server == l.slot.Server }) &&
-		!slices.ContainsFunc(during, func(o obstacle) bool { return l.lapse <= o.from && o.from <= rival }) &&
-		tl.renewsByWriting(l.slot.Key)
+	writes := tl.owners.RequestsBetween(tl.clients[r.client].node, l.Set+tolerance.Clock(r.lease), rival)
+	return !slices.ContainsFunc(writes, func(i int) bool { return tl.Events[i].Server == l.Slot.Server }) &&
+		!slices.ContainsFunc(during, func(o obstacle) bool { return l.Lapse <= o.from && o.from <= rival }) &&
+		tl.renewsByWriting(l.Slot.Key)
 }
 
 // renewsByWriting reports whether some hold of the run has written a key again within its lease.
@@ -81,7 +81,7 @@ func (tl *Timeline) renewsByWriting(key string) bool {
 	for _, log := range tl.locks {
 		for k := range log.holds {
 			if slices.ContainsFunc(tl.leasesOf(tl.relianceOn(&log.holds[k], nil)), func(l lease) bool {
-				return l.slot.Key == key && l.renewedInTime()
+				return l.Slot.Key == key && l.RenewedInTime()
 			}) {
 				return true
 			}
@@ -115,8 +115,8 @@ func (tl *Timeline) longestRenewalPause() time.Duration {
 		for k := range log.holds {
 			r := tl.relianceOn(&log.holds[k], nil)
 			for _, l := range tl.leasesOf(r) {
-				if l.renewedInTime() && l.end-l.set > max(longest, 0) && len(tl.obstacles(r, l)) == 0 {
-					longest = l.end - l.set
+				if l.RenewedInTime() && l.End-l.Set > max(longest, 0) && len(tl.obstacles(r, l)) == 0 {
+					longest = l.End - l.Set
 				}
 			}
 		}

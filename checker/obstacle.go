@@ -45,7 +45,7 @@ func (tl *Timeline) obstacles(r *reliance, l lease) []obstacle {
 	if r.learns == neverTold {
 		all = append(all, tl.outages(r, l)...)
 	}
-	all = slices.DeleteFunc(all, func(o obstacle) bool { return o.to < l.sent || o.from > l.end })
+	all = slices.DeleteFunc(all, func(o obstacle) bool { return o.to < l.Sent || o.from > l.End })
 	slices.SortStableFunc(all, func(x, y obstacle) int { return cmp.Compare(x.from, y.from) })
 	return all
 }
@@ -63,14 +63,14 @@ func (tl *Timeline) outages(r *reliance, l lease) (all []obstacle) {
 		}
 	}
 	for _, a := range tl.earlierFailures(r, l) {
-		if to := cmp.Or(a.Ended, never.time); first != never.time && to >= first && !l.overtook(a) {
+		if to := cmp.Or(a.Ended, never.time); first != never.time && to >= first && !overtook(l, a) {
 			all = append(all, obstacle{from: max(a.Sent, first), to: to})
 		}
 	}
 	attempts := tl.attempts(r)
 	for k, a := range attempts {
 		o := obstacle{from: max(a.Sent, first), to: cmp.Or(a.Ended, never.time)}
-		if !a.Failed || o.to < first || first == never.time || l.overtook(a) {
+		if !a.Failed || o.to < first || first == never.time || overtook(l, a) {
 			continue
 		}
 		// A client library waits before it connects again. One that connects as soon as the release is called did not.
@@ -86,8 +86,8 @@ func (tl *Timeline) outages(r *reliance, l lease) (all []obstacle) {
 
 // overtook reports whether a lease was requested from the only server after a request that never ended. The lock then
 // did not wait for that request.
-func (l lease) overtook(a history.Attempt) bool {
-	return a.Ended == 0 && !a.Dial && l.write != none && l.slot.Server == "" && a.Sent < l.sent
+func overtook(l lease, a history.Attempt) bool {
+	return a.Ended == 0 && !a.Dial && l.Write != none && l.Slot.Server == "" && a.Sent < l.Sent
 }
 
 // outage is the time for which a fault kept a holder from its server, if it did.
@@ -113,7 +113,7 @@ func (tl *Timeline) outage(i impact.Impact, r *reliance) (o obstacle, is bool) {
 
 // wroteAgain reports whether a machine sent a write to its only server between two times.
 func (tl *Timeline) wroteAgain(node string, since, until time.Duration) bool {
-	return slices.ContainsFunc(tl.sentBetween(node, since, until-1), func(i int) bool {
+	return slices.ContainsFunc(tl.owners.RequestsBetween(node, since, until-1), func(i int) bool {
 		e := &tl.Events[i]
 		return !e.Aside && e.Server == "" && e.Time-e.Wait > since
 	})
@@ -131,7 +131,7 @@ func (tl *Timeline) attempts(r *reliance) []history.Attempt {
 // that is older still, such as that of a session.
 func (tl *Timeline) earlierFailures(r *reliance, l lease) []history.Attempt {
 	o := &tl.operations[r.acquire]
-	if traffic := tl.Events[o.ret].Traffic; traffic != nil && l.set < tl.Events[o.call].Time {
+	if traffic := tl.Events[o.ret].Traffic; traffic != nil && l.Set < tl.Events[o.call].Time {
 		return traffic.Earlier
 	}
 	return nil

@@ -28,7 +28,7 @@ func (tl *Timeline) mayDifferInPeriod(positions ...int) bool {
 
 // judgePeriod finds work that follows the completed work of another call in the same period, before any fault.
 func (tl *Timeline) judgePeriod(_ Options, f *findings) Verdict {
-	calm, calls, judged := tl.firstFault(), tl.index.Calls(), 0
+	calm, calls, judged := tl.firstFault(), tl.owners.Calls(), 0
 	for _, done := range calls {
 		if done.Work == none || done.Work > calm || !tl.completed(done) {
 			continue
@@ -86,7 +86,7 @@ func (tl *Timeline) ofTwoPeriods(overlap Violation) bool {
 	var locked []string
 	for _, process := range overlap.Processes {
 		var call *keys.Call
-		for _, c := range tl.index.Calls() {
+		for _, c := range tl.owners.Calls() {
 			if c.Process == process && c.Work != none && tl.timeAt(c.Work) <= overlap.From {
 				call = c
 			}
@@ -94,11 +94,11 @@ func (tl *Timeline) ofTwoPeriods(overlap Violation) bool {
 		if call == nil {
 			return false
 		}
-		own := keys.Latest(tl.index.By(call.Node, call.Begin, call.Work))
-		if len(own) == 0 || slices.Contains(locked, own[len(own)-1].Key) {
+		own := tl.owners.Kept(call.Node, call.Begin, call.Work)
+		if len(own) == 0 || slices.Contains(locked, keys.Place(own[len(own)-1].Key)) {
 			return false
 		}
-		locked, positions = append(locked, own[len(own)-1].Key), append(positions, call.Begin, call.Work)
+		locked, positions = append(locked, keys.Place(own[len(own)-1].Key)), append(positions, call.Begin, call.Work)
 	}
 	return tl.mayDifferInPeriod(positions...)
 }

@@ -89,12 +89,12 @@ func (tl *Timeline) abandoned(log *lockLog, f *findings) {
 				continue
 			}
 			for _, l := range tl.leasesOf(r) {
-				if l.write != none && l.lapse <= next.start.time && next.start.time <= l.end &&
-					!tl.wroteAgain(tl.clients[c.client].node, l.set, next.start.time) {
-					f.add(Violation{Kind: KindNotRenewed, Key: log.key, From: l.sent, To: next.start.time},
-						[]int{tl.operations[c.acquire].ret, l.write, next.start.position}, []int{c.client, next.client},
+				if l.Write != none && l.Lapse <= next.start.time && next.start.time <= l.End &&
+					!tl.wroteAgain(tl.clients[c.client].node, l.Set, next.start.time) {
+					f.add(Violation{Kind: KindNotRenewed, Key: log.key, From: l.Sent, To: next.start.time},
+						[]int{tl.operations[c.acquire].ret, l.Write, next.start.position}, []int{c.client, next.client},
 						"%s stopped renewing %s after %s although the server was reachable, and %s acquired it at %s",
-						tl.name(c.client), log.key, l.sent, tl.name(next.client), next.start.time)
+						tl.name(c.client), log.key, l.Sent, tl.name(next.client), next.start.time)
 					break
 				}
 			}

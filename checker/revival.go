@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/keys"
 )
 
 // revivals finds the holds that went on after another client had held the lock, although their holders could know by
@@ -72,15 +71,12 @@ func (tl *Timeline) latestAcquire(c *claim) int {
 
 // foreignRenewals finds the renewals of a former holder that set the TTL of a lock key which its successor had created.
 func (tl *Timeline) foreignRenewals(f *findings) {
-	if !tl.recordedEffects() || !tl.index.LockKnown() || tl.permits() > 1 {
+	if !tl.recordedEffects() || !tl.owners.KeysKnown() || tl.permits() > 1 {
 		return
 	}
 	reported := map[int]bool{} // by the position of the request that created the key
-	for _, v := range tl.index.All() {
-		if by := v.Creator; by != nil && !v.Aside && v.Leased && by.Request.Node != v.Request.Node &&
-			!reported[by.Position] && !hasShare(v) {
-			reported[by.Position] = tl.foreignRenewal(v.Position, by.Position, f)
-		}
+	for renewed, created := range tl.owners.ForeignTTLs() {
+		reported[created] = reported[created] || tl.foreignRenewal(renewed, created, f)
 	}
 }
 
@@ -106,17 +102,6 @@ func (tl *Timeline) foreignRenewal(i, created int, f *findings) bool {
 		[]int{own.client, rival.client}, "at %s a renewal by %s set the TTL of the key with which %s had acquired %s",
 		e.Time, tl.name(own.client), tl.name(rival.client), key)
 	return true
-}
-
-// hasShare reports whether the machine of a write has put data into the key since that was created, as into a list of
-// sessions. The TTL of such a key is not its creator's alone.
-func hasShare(write *keys.Version) bool {
-	for v := write.Creator; v != nil && v.Request.Time <= write.Request.Time; v = v.Next {
-		if v.Request.Node == write.Request.Node && !v.Leased && !v.Gone {
-			return true
-		}
-	}
-	return false
 }
 
 // calledAgain reports whether a machine was in an acquire between two positions. Then it may have a share in a key.

@@ -9,8 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/internal/impact"
-	"github.com/picklock-dev/picklock/internal/base/keys"
-	"github.com/picklock-dev/picklock/internal/base/subject"
+	"github.com/picklock-dev/picklock/internal/base/ownership"
 )
 
 // none stands for "no such index" wherever an index is kept.
@@ -104,7 +103,7 @@ type Timeline struct {
 	Err error
 
 	rules        *rules
-	index        *keys.Index
+	owners       *ownership.Record
 	clients      []client
 	numbers      history.Processes[int] // of clients, plus one
 	byNode       map[string]*machine
@@ -118,7 +117,6 @@ type Timeline struct {
 	writes       []write
 	impacts      impact.List        // of the faults
 	requests     []int              // positions of the requests to servers, without those that are Aside
-	sent         map[string][]int   // positions of all requests of a user-supplied lock, by machine
 	pace         time.Duration      // see longestRenewalPause; 0 = not needed yet
 	probes       []int              // positions of the results of the recovery check
 	recovery     time.Duration      // see history.AllowRecovery
@@ -159,13 +157,12 @@ func NewTimeline(h *history.History) *Timeline {
 	tl := &Timeline{
 		History:    h,
 		rules:      rulesOf(&h.Header),
-		index:      keys.New(h),
+		owners:     ownership.Of(h),
 		Err:        h.Validate(),
 		operations: make([]operation, 0, len(h.Events)/2+1),
 		byNode:     make(map[string]*machine),
 		byOwner:    make(map[string][]int),
 		byKey:      make(map[string]int),
-		sent:       make(map[string][]int),
 		at:         make([]int32, len(h.Events)),
 		cause:      make([]int32, len(h.Events)),
 		healed:     none,
@@ -199,9 +196,6 @@ func (tl *Timeline) read() {
 		case e.F == history.Request:
 			if !e.Aside {
 				tl.requests = append(tl.requests, i)
-			}
-			if tl.Header.Opaque && (!e.Aside || !subject.Of(&tl.Header).HasData) {
-				tl.sent[e.Node] = append(tl.sent[e.Node], i)
 			}
 		case e.F == history.Probe:
 			tl.probes = append(tl.probes, i)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/internal/impact"
+	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
@@ -19,7 +20,7 @@ type uncertainty struct {
 	// servers is the position of the first fault that was not confined to clients. From unrecorded on, a fault can have
 	// changed the lock's data in ways that the history does not show.
 	servers, unrecorded int
-	keys                *keyLives // nil if the history does not show them
+	keys                *ownership.Presence // nil if the history does not show them
 	traces              []trace
 	claimed             []time.Duration // the latest end of the claims up to each
 }
@@ -37,7 +38,7 @@ type trace struct {
 func (tl *Timeline) uncertaintyOf(log *lockLog, options Options) *uncertainty {
 	u := &uncertainty{tl: tl, log: log, servers: forever, unrecorded: forever}
 	if tl.recordedEffects() {
-		u.keys = tl.findKeyLives()
+		u.keys = tl.owners.Presence()
 	}
 	for _, i := range slices.Backward(tl.impacts) {
 		if i.OnServer {
@@ -121,7 +122,7 @@ func (u *uncertainty) addTrace(t trace, id int) {
 	}
 	from, to := never.time, time.Duration(0)
 	for i := range u.writesOf(id, t.to) {
-		from, to = min(from, u.tl.Events[i].Time), max(to, u.keys.lastsUntil(i))
+		from, to = min(from, u.tl.Events[i].Time), max(to, u.keys.LastsUntil(i))
 		if len(u.tl.Header.LockKeys) == 0 {
 			to = never.time // the absence of a key may be what keeps others out
 			break
@@ -136,7 +137,7 @@ func (u *uncertainty) addTrace(t trace, id int) {
 // during it.
 func (u *uncertainty) writesOf(id int, until time.Duration) iter.Seq[int] {
 	tl, o := u.tl, &u.tl.operations[id]
-	all, returned := tl.sent[tl.clients[o.client].node], never.time
+	all, returned := tl.owners.Requests(tl.clients[o.client].node), never.time
 	if o.ret != none {
 		returned = tl.Events[o.ret].Time
 	}
@@ -206,7 +207,7 @@ func (u *uncertainty) unfounded(a answer) bool {
 	if a.mine || !a.yes || u.keys == nil || len(u.tl.Header.LockKeys) == 0 {
 		return false
 	}
-	_, occupied := lifeDuring(u.keys.occupied, a.from, a.to)
+	occupied := u.keys.Occupied(a.from, a.to)
 	// A lock may answer from its own state while its caller has yet to release a hold.
 	return !occupied && !slices.ContainsFunc(u.traces, func(t trace) bool {
 		return t.local && t.client == a.client && t.from <= a.to && a.from <= t.to
@@ -267,7 +268,7 @@ func (u *uncertainty) hindered(release *operation) bool {
 // it made none.
 func (u *uncertainty) grantedFrom(id int) time.Duration {
 	o := &u.tl.operations[id]
-	if during := u.tl.sentDuring(o); u.keys != nil && len(during) > 0 && !u.tl.handedOver(o) {
+	if during := u.tl.sentDuring(o); u.keys != nil && len(during) > 0 && !u.tl.owners.HandedOver(success{u.tl, o}) {
 		return u.tl.Events[during[0]].Time
 	}
 	return u.tl.Events[o.call].Time

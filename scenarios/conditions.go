@@ -46,6 +46,9 @@ const (
 	LateLossSignal  Warning = "late-loss-signal" // a loss is signalled for a hold that was released with success
 	IgnoredLoss     Warning = "ignored-loss"     // a job works on after a renewal was refused
 
+	// UnknownLockKeys says that those of a job or a loop were neither declared nor proved. It is newer than "all".
+	UnknownLockKeys Warning = "unknown-lock-keys"
+
 	// Something accumulates.
 	LeakedKeys          Warning = "leaked-keys"
 	LeakedSubscriptions Warning = "leaked-subscriptions"
@@ -62,13 +65,14 @@ func Warnings() []Warning {
 		IgnoresContext, BusyWaiting, MinorityStall, FragileRenewal, SelfBlocking,
 		LongLease, FixedLease, SlowPolling, UnknownDeadline, UnretryableRelease, EmptyRestart, WaitingTry, RepeatedToken,
 		CancelledRelease, ContendedError, HungCall, InterleavingError, ErrorAfterWork,
-		AssumedDeadline, LateLossSignal, IgnoredLoss,
+		AssumedDeadline, LateLossSignal, IgnoredLoss, UnknownLockKeys,
 		LeakedKeys, LeakedSubscriptions, LeakedSessions, LeakedNodes, LeakedWatches, LeakedConnections, LeakedGoroutines,
 	}
 }
 
 // ParseWarnings reads names of warnings with commas between them, or "all". That stands for all but
-// AssumedDeadline, LateLossSignal, IgnoredLoss, InterleavingError and ErrorAfterWork, which have to be named.
+// AssumedDeadline, LateLossSignal, IgnoredLoss, InterleavingError, ErrorAfterWork and UnknownLockKeys, which have to
+// be named.
 func ParseWarnings(text string) ([]Warning, error) {
 	var named []Warning
 	for _, word := range commaList(strings.ToLower(text)) {
@@ -76,7 +80,7 @@ func ParseWarnings(text string) ([]Warning, error) {
 		case word == "all":
 			named = append(named, slices.DeleteFunc(Warnings(), func(w Warning) bool {
 				return w == AssumedDeadline || w == LateLossSignal || w == IgnoredLoss || w == InterleavingError ||
-					w == ErrorAfterWork
+					w == ErrorAfterWork || w == UnknownLockKeys
 			})...)
 		case slices.Contains(Warnings(), Warning(word)):
 			named = append(named, Warning(word))

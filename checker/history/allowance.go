@@ -45,4 +45,10 @@ type Checks struct {
 	Servers int `json:"servers,omitzero"`
 	// FailsOpen says that the caller is declared to go on without the lock when the server does not answer.
 	FailsOpen bool `json:"fails_open,omitzero"`
+	// Nodes is Effects for a job or a loop on ZooKeeper. The end of a session has the nodes that it removed as its Effect.
+	Nodes bool `json:"nodes,omitzero"`
+	// NoLockKey says that the lock keys of a job or a loop were neither declared nor proved.
+	NoLockKey bool `json:"no_lock_key,omitzero"`
+	// LongestLease is that of a further lock of a job or a loop, if it is longer than the lease of the header.
+	LongestLease time.Duration `json:"longest_lease,omitzero"`
 }

@@ -20,6 +20,10 @@ type KeyState struct {
 	Leased  bool          `json:"leased,omitzero"`
 	// Ephemeral says that it ends with the ZooKeeper session.
 	Ephemeral bool `json:"ephemeral,omitzero"`
+	// Added and Removed are the members that the write has changed in a lock key of a job or a loop. They are escaped as
+	// in the query of a URL, and separated by spaces.
+	Added   string `json:"added,omitzero"`
+	Removed string `json:"removed,omitzero"`
 }
 
 // Traffic is what became of the requests that a machine sent to the lock's servers during a call. A request has failed

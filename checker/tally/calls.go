@@ -33,6 +33,18 @@ type Calls struct {
 	// PrivateDatabases are files of which several machines of one run have changed their private copies.
 	PrivateDatabases []string  `json:"private_databases,omitempty"`
 	Invariant        Invariant `json:"invariant,omitzero"`
+	// LockKeys are the keys that the checks took for the lock.
+	LockKeys []LockKey `json:"lock_keys,omitempty"`
+}
+
+// LockKey is a key or node of an application's lock, or a family of them.
+type LockKey struct {
+	// Pattern has a * for each part that varies.
+	Pattern string `json:"pattern"`
+	// Basis says how it is known: "declared", "proved", "refused" or "only-key".
+	Basis string `json:"basis"`
+	// Lease is the TTL that its holder sets; 0 = none.
+	Lease time.Duration `json:"lease,omitzero"`
 }
 
 // Invariant says how that of a job in Python, Node or Java was used.
@@ -91,6 +103,9 @@ func (c *Calls) Add(next *Calls) {
 	c.FaultErrors = union(c.FaultErrors, next.FaultErrors, Error.Same)
 	c.Unreachable = union(c.Unreachable, next.Unreachable, func(a, b string) bool { return a == b })
 	c.PrivateDatabases = union(c.PrivateDatabases, next.PrivateDatabases, func(a, b string) bool { return a == b })
+	if len(c.LockKeys) == 0 { // all runs that know them have the same
+		c.LockKeys = next.LockKeys
+	}
 	c.Invariant.Evaluations += next.Invariant.Evaluations
 	c.Invariant.Reading += next.Invariant.Reading
 	c.Invariant.Ignored = cmp.Or(c.Invariant.Ignored, next.Invariant.Ignored)

@@ -348,6 +348,8 @@ func (w wording) ofRenewals() string {
 func (w wording) ofOthers() string {
 	e, event := w.Request, w.Clause.Event
 	switch w.Fact {
+	case cause.OtherKey:
+		return w.say("%s wrote %s, and %s wrote %s", w.Other, w.short(w.Member), w.Request, w.Value)
 	case cause.SameToken:
 		return w.say("%s sent the token %s, as %s had", e, w.value(w.Member), w.Other)
 	case cause.ReusedToken:

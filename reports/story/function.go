@@ -120,7 +120,13 @@ func (w wording) ofFunction() string {
 			w.Other.Time)
 	case cause.Acquired, cause.Worked:
 		return w.say("%s began the work at %s", w.thread(), e.Time) + site(sourceOf(w.Log.Entered[e.Index]))
+	case cause.WroteToFew:
+		return w.say("%s began the work at %s with the lock on only %d of %d servers%s", w.thread(), e.Time, w.Count,
+			w.Log.Servers, at)
 	case cause.Unlocked:
+		if w.Member != "" {
+			return w.say("%s began the work at %s%s without the lock %s", w.thread(), e.Time, at, w.short(w.Member))
+		}
 		return w.say("%s began the work at %s%s without the lock", w.thread(), e.Time, at)
 	case cause.Working, cause.Held:
 		return w.say("%s was still working at %s", w.thread(), w.To) + site(sourceOf(w.Log.Entered[e.Index]))
@@ -142,8 +148,6 @@ func (w wording) ofFunction() string {
 		return "the work of that call had ended by then"
 	case cause.LetGo:
 		return w.say("%s deleted its own %s at %s", w.Request, w.Value, w.Request.Time)
-	case cause.OtherKey:
-		return w.say("%s wrote %s, and %s wrote %s", w.Other, w.short(w.Member), w.Request, w.Value)
 	case cause.SentNothing:
 		if w.From == w.To {
 			return w.say("no request had left %s since the call", w.thread())

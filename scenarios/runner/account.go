@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/tally"
@@ -81,6 +80,7 @@ func (r *run) reportCalls(result *sim.Result) {
 		calls.AimedRuns = 1
 	}
 	r.data.report(calls)
+	calls.LockKeys = r.usedLockKeys()
 	if i := slices.IndexFunc(events, func(e history.Event) bool { return e.F == history.FaultApplied }); i >= 0 {
 		events = events[:i] // a server's clock may be wrong from then on
 	}
@@ -91,8 +91,7 @@ func (r *run) reportCalls(result *sim.Result) {
 		}
 		for _, k := range e.Effect.Keys {
 			if k.Leased && !k.Aside && k.Expires > 0 {
-				sent := (k.Expires - e.Time).Round(time.Millisecond) - time.Millisecond // a key lasts through its last one
-				calls.Add(&tally.Calls{TTL: tally.TTL{Key: k.Key, Sent: sent, Lease: r.entry.Lease}})
+				calls.Add(&tally.Calls{TTL: tally.TTL{Key: k.Key, Sent: sentTTL(e, k), Lease: r.entry.Lease}})
 			}
 		}
 	}

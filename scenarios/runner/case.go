@@ -27,6 +27,8 @@ type testCase struct {
 	footprint   footprint
 	// recordsRecovery says that the calls of the recovery check are recorded, because it has failed before.
 	recordsRecovery bool
+	// clockOffset is added to all wall clocks.
+	clockOffset time.Duration
 	// evidenceAt, if set, ends the evidence then.
 	evidenceAt time.Duration
 }

@@ -50,6 +50,7 @@ func (c *testCase) warn(rec *recording) {
 	rec.warnings = warning.Find(&warning.Recording{
 		History: rec.history, Scenario: c.scenario, Requests: rec.requests,
 		Observed: c.footprint.Observed, Growth: rec.growth, Inspected: c.inspected(), LateSignal: rec.lateSignal,
+		Candidates: c.footprint.locks.Candidates,
 	})
 }
 

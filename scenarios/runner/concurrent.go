@@ -10,12 +10,10 @@ import (
 	"github.com/picklock-dev/picklock/sim"
 )
 
-// callOf finds the call for which a stand-in is entered; nil if there is none. Among concurrent calls it goes by the
-// context, or else by the goroutine that started this one.
-func (s standIn) callOf(ctx context.Context) *functionCall {
-	if !s.run.entry.Guarantees.Job.Concurrent {
-		return s.called.Load()
-	}
+func (s standIn) latestCall(context.Context) *functionCall { return s.called.Load() }
+
+// concurrentCall finds a call by its context, or else by the goroutine that started this one.
+func (s standIn) concurrentCall(ctx context.Context) *functionCall {
 	call, _ := declared.InvocationOf(ctx).Call.(*functionCall)
 	if first, is := sim.Purpose().(*requests.Call); is && call == nil {
 		call, _ = first.Of.(*functionCall)

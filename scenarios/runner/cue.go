@@ -88,13 +88,15 @@ func (g *gap) arrived(from string, now time.Duration) {
 	g.raced = g.raced || now < g.end && from != g.machine
 }
 
-// setMidnight sets all wall clocks for the scenario's midnight. That is no fault, since they agree and never jump.
-func (r *run) setMidnight() {
-	if r.scenario.Midnight == 0 {
-		return
-	}
+// setClocks sets all wall clocks for the scenario's midnight, or to another date. That is no fault, since they agree
+// and never jump.
+func (r *run) setClocks() {
 	for _, node := range r.world.Nodes() {
-		then := node.SteadyWall().Round(0).Add(r.scenario.Midnight - r.world.Now())
-		node.SetClockOffset(then.Truncate(24 * time.Hour).Sub(then))
+		if r.clockOffset != 0 {
+			node.SetClockOffset(r.clockOffset)
+		} else if r.scenario.Midnight != 0 {
+			then := node.SteadyWall().Round(0).Add(r.scenario.Midnight - r.world.Now())
+			node.SetClockOffset(then.Truncate(24 * time.Hour).Sub(then))
+		}
 	}
 }

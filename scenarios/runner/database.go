@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/declared"
@@ -19,10 +20,13 @@ const mostStored = 64 << 10
 type database struct {
 	run    *run
 	values map[string]string
-	writes int
+	// writes are those that took effect, in order.
+	writes []storeWrite
 	// pending has the accesses that are on their way, by the ticket in their request.
 	pending map[string]pendingAccess
 }
+
+type storeWrite struct{ machine, key, before string }
 
 type pendingAccess struct {
 	declared.Access
@@ -39,7 +43,7 @@ func newDatabase(r *run) sim.Service {
 // Store implements declared.StandIn.
 func (s standIn) Store(ctx context.Context, a declared.Access) string {
 	c := s.client
-	if call := s.callOf(ctx); call != nil {
+	if call := s.run.policy.callOf(s, ctx); call != nil {
 		c = call.by
 	}
 	if size := len(a.Key) + len(a.Value); a.Key == "" || size > mostStored {
@@ -64,13 +68,24 @@ func (d *database) Command(args []string) (any, []byte, bool) {
 	e := history.Event{Type: history.Info, F: history.Access, Command: a.Command, Key: a.Key, Value: before}
 	if a.Command == declared.Put || a.Command == declared.Swap && before == a.Expected {
 		d.values[a.Key], e.Value, e.Accepted = a.Value, a.Value, true
-		d.writes++
+		if r.world.Now() >= 0 {
+			d.writes = append(d.writes, storeWrite{a.by.node.Name(), a.Key, before})
+		}
 		r.world.Changed()
 	}
 	if e.Key, e.Value = visible.Text(e.Key), visible.Text(e.Value); !r.asserting && r.world.Now() >= 0 {
 		r.noteEntered(a.by.add(e), a.stack)
 	}
 	return before, []byte(before), false
+}
+
+// undo takes back the writes of a machine.
+func (d *database) undo(machine string) {
+	for _, w := range slices.Backward(d.writes) {
+		if w.machine == machine {
+			d.values[w.key] = w.before
+		}
+	}
 }
 
 func (d *database) Accept(*sim.ServiceConn) sim.Session { return d }

@@ -39,7 +39,6 @@ type run struct {
 	winners    *winners    // nil but in a dry run
 	steps      *stepLog    // nil but in a base run
 	enough     func() bool // ends an experiment; nil in any other run
-	writers    keyWriters  // nil but in the first run of the experiment for lock keys
 	sent       int         // requests
 	hasCues    bool
 	answered   bool               // a dry run has shown what it was made for
@@ -67,6 +66,8 @@ type recording struct {
 	gap        gap
 	// oversleptAt is when a waiter of the workload last began to oversleep.
 	oversleptAt time.Duration
+	// doubtsLockKeys says that a call has worked under a key that may be a lock, and is not known as one.
+	doubtsLockKeys bool
 	// unsupported names what a simulated server lacked, if that ended the run.
 	unsupported string
 	// outcome has what is reported as it was recorded.
@@ -243,7 +244,7 @@ func (r *run) build() {
 	for i := 1; i <= s.Clients; i++ {
 		nodes = append(nodes, r.addClient(i))
 	}
-	r.setMidnight()
+	r.setClocks()
 	r.steps.follow(r)
 	// Only now, since a client library may dial at once, from a goroutine of its own: the world must have all machines.
 	for i, node := range nodes {
@@ -267,7 +268,8 @@ func (c *testCase) header() history.Header {
 		Opaque: c.policy.opaque, LockKeys: c.footprint.keys, Renews: g.Renewed, Replicated: g.Replicated,
 		Checks: &history.Checks{
 			Grace: c.scenario.Grace, Reentrant: g.Reentrant, Fenced: g.Fenced, Leased: g.Leased, Fair: g.Fair,
-			NotifiesLoss: g.NotifiesLoss, SessionLease: c.footprint.session, Works: c.footprint.works,
+			NotifiesLoss: g.NotifiesLoss, SessionLease: c.footprint.session, Works: c.footprint.locks.Works,
+			NoLockKey: c.policy.ownKeys && !c.footprint.known(), LongestLease: c.footprint.locks.LongestLease(c.entry.Lease),
 		},
 	}
 	c.policy.describe(&h)

@@ -21,6 +21,7 @@ type applicationData struct {
 	mutex     sync.Mutex // never held across a wait
 	processes []applicationProcess
 	invariant tally.Invariant
+	lockKeys  []string // the declared patterns
 }
 
 type applicationProcess struct {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/lockkeys"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 	"github.com/picklock-dev/picklock/sim/redis"
@@ -16,9 +17,8 @@ import (
 type footprint struct {
 	// keys are the lock on Redis: deleting one lets a rival in. Nil if they are not known.
 	keys []string
-	// writers is for a job or a loop, and works says that it has worked or led.
-	writers keyWriters
-	works   bool
+	// locks has the patterns of the keys of a job or a loop.
+	locks lockkeys.Set
 	// onlyCall is nil, unless the job does its work in the first call and skips the next.
 	onlyCall plan.WorkingCall
 	// refusal says why no run of the application can have a verdict.

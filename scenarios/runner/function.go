@@ -57,6 +57,8 @@ type functionCall struct {
 	enteredStandIn, workSucceeded bool
 	// metLock says that its machine has sent a request for a lock key during the call.
 	metLock bool
+	// wroteUntested says that it has written a key which is known neither as a lock nor as data.
+	wroteUntested bool
 
 	work
 }
@@ -66,7 +68,7 @@ type functionCall struct {
 func forFunction(entry *impl.Entry) policy {
 	p := userSupplied(entry)
 	p.learn, p.afterwards = (*testCase).learnApplication, endThere
-	p.report = (*run).reportCalls
+	p.report, p.options = (*run).reportCalls, declared.OptionsOf(entry.Guarantees.Job)
 	p.explains = func(*scenarios.Scenario) bool { return false }
 	p.cancel, p.drains, p.ownKeys = (*run).cancelFunction, false, true
 	return p

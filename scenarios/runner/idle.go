@@ -71,7 +71,7 @@ func (r *redises) keepsLock(node *sim.Node) bool {
 }
 
 func (z *zooKeeper) keepsLock(node *sim.Node) bool {
-	isLock := func(path string) bool { return !z.run.isDataNode(path) }
+	isLock := func(path string) bool { return !z.run.isDataKey(path) }
 	return slices.ContainsFunc(z.machines, func(m *zookeeper.Machine) bool {
 		return slices.ContainsFunc(m.SessionsOf(node), func(s zookeeper.SessionInfo) bool {
 			return slices.ContainsFunc(s.Ephemerals, isLock)

@@ -9,6 +9,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/scenarios/internal/lockkeys"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 )
 
@@ -81,7 +82,7 @@ func (r *run) evaluate() (by *client, failure error) {
 
 // dataWrites counts the writes to the store, and those of a machine to keys that are not known as its lock.
 func (r *run) dataWrites(c *client) int {
-	n, events := r.database.writes, r.recorder.history.Events
+	n, events := len(r.database.writes), r.recorder.history.Events
 	for i := range events {
 		if e := &events[i]; e.Effect != nil && e.Node == c.node.Name() && (e.Aside || !r.footprint.known()) {
 			n++
@@ -100,7 +101,7 @@ func (r *run) await(holds func() bool) bool {
 
 // tryInvariant says why the invariant tells nothing about the lock; "" if it holds for calls that do not overlap.
 func (x *keyExperiment) tryInvariant() string {
-	r := x.newRun(false, nil)
+	r := x.newRun(lockkeys.Setting{})
 	if r == nil {
 		return ""
 	}

@@ -23,11 +23,14 @@ func forJob(entry *impl.Entry) policy {
 	p.describe = func(h *history.Header) {
 		h.Job = &history.Job{
 			Longest: job.Longest, Every: job.Every, Stops: job.Stops, Concurrent: job.Concurrent,
-			MaySkip: maySkip(job), Invariant: job.Invariant, Fenced: job.Fenced,
+			MaySkip: p.options.MaySkip, Invariant: job.Invariant, Fenced: job.Fenced,
 		}
 		h.Checks.FailsOpen = job.FailsOpen
 	}
-	p.oneWaiter, p.sharesHandle, p.asserts = true, true, job.Invariant
+	p.oneWaiter, p.sharesHandle, p.asserts = true, true, p.options.Invariant
+	if p.callOf = standIn.latestCall; p.options.Concurrent {
+		p.callOf = standIn.concurrentCall
+	}
 	p.store, p.storeTimeout = newDatabase, quantity.LongestSpan
 	return p
 }
@@ -101,7 +104,7 @@ func (c *client) runJob(step scenarios.Step) {
 	// A lock counts as left behind after half a lease. Each machine has its own pace, so that their calls do not collide.
 	pause := s.Lease*6/10 + s.Lease/100*time.Duration(c.machine)
 	calls := time.Duration(callsAfterHeal)
-	if job := r.entry.Guarantees.Job; job.Every > 0 || maySkip(job) {
+	if r.policy.options.Remembers {
 		calls = idleCallsAfterHeal
 	}
 	if c.nextCall != nil {
@@ -137,11 +140,9 @@ func (c *client) awaitCall(step scenarios.Step, pause time.Duration) bool {
 // These bound the calls of "run until it works". A job that may have nothing to do makes all of them, and gets fewer.
 const callsAfterHeal, idleCallsAfterHeal = 20, 5
 
-func maySkip(job impl.Job) bool { return job.Invariant || job.Calls != "" }
-
 // callJob reports whether the call has worked. Work that outlives the call is waited for.
 func (c *client) callJob(step scenarios.Step) (worked bool) {
-	calls := declared.Calls(c.run.entry.Guarantees.Job.Calls)
+	calls := c.run.policy.options.Calls
 	named := slices.IndexFunc(calls, func(call string) bool { return strings.EqualFold(call, step.Call) })
 	call := &functionCall{words: strings.Fields(calls[max(named, 0)])}
 	call.span, call.fails = c.thread.Work(step.For, c.stream.Duration(step.For)), step.Fails
@@ -152,8 +153,8 @@ func (c *client) callJob(step scenarios.Step) (worked bool) {
 
 // Work implements declared.StandIn.
 func (s standIn) Work(ctx context.Context) error {
-	call := s.callOf(ctx)
-	if call == nil && !s.run.entry.Guarantees.Job.Concurrent {
+	call := s.run.policy.callOf(s, ctx)
+	if call == nil && !s.run.policy.options.Concurrent {
 		sim.Proxy{Process: s.process}.Abort(lockcode.Unsupported, "the work was entered before the job was called: enter "+
 			"it only from the job's function, or declare the job as concurrent", lockcode.Stack())
 		return declared.ErrWork
@@ -205,6 +206,9 @@ func (c *client) workBegins(stack []evidence.Frame) {
 	call.ending = ""
 	began := history.Event{Type: history.OK, F: history.Acquire, Count: 1, Notifies: r.entry.Guarantees.Job.Stops}
 	r.noteEntered(c.endPhase(began), stack)
+	if !call.workSucceeded {
+		r.doubtLockKeys(call)
+	}
 	r.noteBackground(c)
 	r.recorder.hold(c, belief{depth: 1})
 	r.injector.InSection(c.node.Name())

@@ -45,6 +45,7 @@ func (s standIn) Duty(ctx context.Context) error {
 		r.noteEntered(c.add(history.Event{Type: history.Info, F: history.Duty}), stack)
 		if r.account.Duties++; c.function != nil {
 			c.function.enteredStandIn = true
+			r.doubtLockKeys(c.function)
 		}
 		r.recorder.waits(c, false) // for good: a former leader must not oversleep the news either
 		for _, other := range r.clients {

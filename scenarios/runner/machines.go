@@ -44,6 +44,8 @@ type backend interface {
 	contents() snapshot
 	// candidates are the keys or nodes that may be an application's lock.
 	candidates() []string
+	// remove has a third party delete some of them.
+	remove(keys []string)
 	// keepsLock reports whether a lock depends on the process of a client machine, which renews it or has its session.
 	keepsLock(client *sim.Node) bool
 	// census counts what the servers keep for clients, sessionCensus only what ends with a session.

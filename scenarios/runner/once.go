@@ -1,22 +1,19 @@
 package runner
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/scenarios/internal/lockkeys"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
-	"github.com/picklock-dev/picklock/sim/redis"
 )
 
 // This file is about jobs that do their work once and then return early, such as a handler whose order is paid.
 
 // onlyCall returns the requests of a job's first call, if the next call does not work. Otherwise it returns nil.
 func (x *keyExperiment) onlyCall() plan.WorkingCall {
-	if job := x.entry.Guarantees.Job; !maySkip(job) && job.Every == 0 {
+	if !x.policy.options.Remembers {
 		return nil
 	}
-	r := x.newRun(false, nil)
+	r := x.newRun(lockkeys.Setting{})
 	if r == nil {
 		return nil
 	}
@@ -62,26 +59,7 @@ func (c *client) noteReturn(call *functionCall, err error) {
 	}
 }
 
-// noteLockRequest tells the calls of a machine that it has sent a request which reads or writes the lock. A script's
-// commands come here one by one.
-func (r *run) noteLockRequest(by *client, e redis.Executed) {
-	if by == nil || r.entry.Guarantees.Job.Longest == 0 {
-		return
-	}
-	isLock := func(arg string) bool { return slices.Contains(r.footprint.keys, arg) }
-	searches := strings.EqualFold(e.Args[0], "KEYS") || strings.EqualFold(e.Args[0], "SCAN")
-	if !searches && !slices.ContainsFunc(e.Args, isLock) {
-		return
-	}
-	for _, c := range r.clients {
-		if c.node == by.node && c.function != nil {
-			c.function.metLock = true
-		}
-	}
-}
-
 // markReturn says in the return of a call whether it has had nothing to do with the lock.
 func (r *run) markReturn(call *functionCall, e *history.Event) {
-	_, onRedis := r.backend.(*redises)
-	e.Aside = onRedis && maySkip(r.entry.Guarantees.Job) && r.footprint.known() && !call.metLock
+	e.Aside = r.policy.options.MaySkip && r.footprint.known() && !call.metLock
 }

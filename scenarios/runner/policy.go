@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"context"
 	"testing"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/chance"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/sim"
@@ -17,6 +19,9 @@ import (
 // once.
 type policy struct {
 	subject *subject.Subject
+	options declared.Options
+	// callOf finds the call of a job for which a stand-in is entered; nil if there is none.
+	callOf func(standIn, context.Context) *functionCall
 	// describe adds the subject's declarations to the header.
 	describe func(*history.Header)
 	// cancel injects a cancellation into a machine, and cancelled is told when it takes effect on a job or a loop.

@@ -46,6 +46,10 @@ func (c *testCase) record(t *testing.T) *recording {
 	execute := func(recordsRecovery bool) *recording {
 		c.recordsRecovery = recordsRecovery
 		rec := newRun(c).execute(t)
+		if rec.doubtsLockKeys {
+			c.footprint.keys, c.footprint.locks.Locks = nil, nil
+			rec = newRun(c).execute(t)
+		}
 		rec.outcome.Unrecovered = rec.failedRecovery()
 		return rec
 	}

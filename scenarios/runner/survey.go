@@ -78,9 +78,8 @@ func (c *testCase) survey(t *testing.T) *Outcome {
 	}
 	s := &surveyor{c, e, t, map[stepIdentity]bool{}}
 	s.Version, s.Recovery = plan.SurveyVersion, c.entry.Recovery
-	onRedis := c.scenario.Server == scenarios.RedisMachine
-	s.NoKey = onRedis && c.footprint.works && !c.footprint.known()
-	s.NoLeaks = maySkip(c.entry.Guarantees.Job) && (s.NoKey || !onRedis)
+	s.NoKey = c.footprint.locks.Works && !c.footprint.known()
+	s.NoLeaks, s.LongestLease = c.policy.options.MaySkip && s.NoKey, c.footprint.locks.LongestLease(c.entry.Lease)
 	for round := range c.setup.SurveyRounds {
 		for _, base := range e.Cases() {
 			wanted := round == 0 || base.Reveals() && (!s.NoCancel || base.Disturbance() != plan.Stop)
@@ -123,6 +122,10 @@ func (s *surveyor) takeSteps(base plan.StepCase) error {
 	for _, step := range r.steps.steps(rec) {
 		if step.identity.entry = path.Dir(base.Role()); step.Kind == plan.WorkStep {
 			step.identity.action = base.Role()
+		}
+		// If the work is done only once, no rival wants the lock at the release unless the work has failed.
+		if s.footprint.onlyCall != nil && base.Step == nil && base.Fails() && step.Phase == plan.AfterWork {
+			step.identity.entry = base.Role()
 		}
 		if base.Step != nil && !s.seen[step.identity] { // a cleanup is one step, whichever failure it follows
 			step.identity.replies, step.identity.waited = "", false

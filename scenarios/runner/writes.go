@@ -2,16 +2,17 @@ package runner
 
 import (
 	"context"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/picklock-dev/picklock/scenarios/internal/requests"
-
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/sim/redis"
 )
 
@@ -19,7 +20,8 @@ import (
 type writeWatcher struct {
 	*redises
 
-	expiries map[serverKey]int64 // of the keys that the latest write left in place
+	expiries map[serverKey]int64    // of the keys that the latest write left in place
+	members  map[serverKey][]string // of an application's lock keys
 	// promotions has, by server, the failover that is under way.
 	promotions map[int]promotion
 	wrote      *bool // whether any client has
@@ -34,7 +36,7 @@ type promotion struct {
 
 func watchWrites(r *redises) watcher {
 	r.run.recorder.history.Header.Checks.Effects = true
-	return writeWatcher{r, map[serverKey]int64{}, map[int]promotion{}, new(false), origins{}}
+	return writeWatcher{r, map[serverKey]int64{}, map[serverKey][]string{}, map[int]promotion{}, new(false), origins{}}
 }
 
 func (writeWatcher) connect(*client, *impl.Environment) []func(context.Context) { return nil }
@@ -94,7 +96,9 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 	}
 	changed := e.Changed()
 	w.noteOrigin(machine, server, e)
-	defer w.run.noteLockRequest(w.run.recorder.clients[e.Conn], e) // a new lock key is known by then
+	if w.run.policy.ownKeys && w.meetsLock(e) {
+		w.run.noteLockRequest(w.run.recorder.clients[e.Conn])
+	}
 	checks := w.run.recorder.history.Header.Checks
 	if !changed && !countsToZero(e) {
 		if !*w.wrote && readsConnections(e) {
@@ -108,12 +112,15 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 		w.unreplicated(server) // what a demoted primary grants is worth nothing
 	}
 	r, f := w.run.recorder, &w.run.footprint
-	w.run.recognizeKeys(e.Args, e.Keys(), r.log.Arrived(e.Conn).Role)
+	for _, key := range e.Keys() {
+		w.run.noteWrite(r.clients[e.Conn], key)
+	}
 	request, effect := r.log.Arrived(e.Conn), w.effect(machine, server, e)
 	by, call := r.clients[e.Conn], request.Call
 	if changed {
 		w.date(server, effect, request)
 	}
+	w.addOwnership(machine, server, e, effect)
 	fact := history.Event{
 		Process: history.ProcessServer, Type: history.Info, F: history.Request, Key: r.lock,
 		Command: strings.ToUpper(e.Args[0]), Value: strings.Join(e.Args[1:], " "), Effect: effect,
@@ -142,6 +149,43 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 		}
 	}
 	r.add(fact)
+}
+
+// meetsLock reports whether a command reads or writes a lock key. A script's commands come here one by one.
+func (w writeWatcher) meetsLock(e redis.Executed) bool {
+	searches := strings.EqualFold(e.Args[0], "KEYS") || strings.EqualFold(e.Args[0], "SCAN")
+	return searches || slices.ContainsFunc(e.Keys(), w.run.isLockKey)
+}
+
+// addOwnership completes an effect by what tells the holders of a shared key apart. The deadlines of released seeds are
+// dated without it.
+func (w writeWatcher) addOwnership(machine *redis.Machine, server int, e redis.Executed, effect *history.Effect) {
+	for i := range effect.Keys {
+		k := &effect.Keys[i]
+		// Two holders can set the same expiry within a millisecond.
+		if k.Leased = k.Leased || k.Expires != 0 && keys.SetsOnlyTTL(e.Args[0]); k.Aside || !w.run.policy.ownKeys ||
+			!w.run.footprint.known() {
+			continue
+		}
+		before, after := w.members[serverKey{server, k.Key}], machine.MemberNames(k.Key)
+		if w.members[serverKey{server, k.Key}] = after; k.Created {
+			before = nil
+		}
+		if !k.Gone {
+			k.Added, k.Removed = missingFrom(before, after), missingFrom(after, before)
+		}
+	}
+}
+
+// missingFrom lists the members that a collection lacks, in the form of history.KeyState.Added.
+func missingFrom(collection, members []string) string {
+	var missing []string
+	for _, m := range members {
+		if !slices.Contains(collection, m) {
+			missing = append(missing, url.QueryEscape(m))
+		}
+	}
+	return strings.Join(missing, " ")
 }
 
 // countsToZero reports whether a command has changed a number although its reply is 0. The triggers and deadlines of

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -25,9 +26,8 @@ type queue struct {
 	makers   sync.Map    // by the data of a node, the *requests.Thread that made it
 	nodes    []queueNode // in order of creation
 	head     *queueNode
-	// isData tells whether a new ephemeral node is an application's data, and data has those that are.
-	isData func(node string) bool
-	data   map[string]bool
+	// application records the requests of a job or a loop, which chooses its own paths; nil for a lock.
+	application *nodeWatcher
 }
 
 type queueNode struct {
@@ -49,9 +49,10 @@ func (q *queue) executed(machine *zookeeper.Machine, e zookeeper.Executed) {
 	op, before := e.Op.String(), q.head
 	ends := op == "closeSession" || op == "expire"
 	ofKey := !q.mutex && strings.HasPrefix(e.Path, q.lock+keySeparator)
-	// An application chooses its own paths.
-	ofFunction := q.recorder.ownKeys && (e.Created != "" || op == "delete")
-	if e.Path == q.lock || strings.HasPrefix(e.Path, q.lock+"/") || ofKey || ends || len(e.Fired) > 0 || ofFunction {
+	if q.application != nil {
+		q.application.executed(e, cmp.Or(owner, q.sessions[e.Session]))
+		q.fired(e)
+	} else if e.Path == q.lock || strings.HasPrefix(e.Path, q.lock+"/") || ofKey || ends || len(e.Fired) > 0 {
 		q.request(e, op, owner)
 	}
 	if q.mutex && e.Err == zookeeper.OK && e.Created != "" && path.Dir(e.Created) == q.lock {
@@ -149,13 +150,10 @@ func (q *queue) request(e zookeeper.Executed, op string, owner *client) {
 		event.Value = e.Created
 		if _, stat, exists := q.latest().Peek(e.Created); exists && q.recorder.history.Header.Opaque {
 			node := history.KeyState{Key: e.Created, Created: true, Ephemeral: stat.EphemeralOwner != 0}
-			if node.Ephemeral && q.isData(e.Created) {
-				node.Aside, q.data[e.Created] = true, true
-			}
 			event.Effect = &history.Effect{Keys: []history.KeyState{node}}
 		}
 	}
-	if event.Aside = q.data[event.Value]; e.Err != zookeeper.OK {
+	if e.Err != zookeeper.OK {
 		event.Error = e.Err.String()
 	}
 	if owner == nil {

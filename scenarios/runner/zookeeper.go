@@ -43,7 +43,10 @@ func (z *zooKeeper) build() {
 	r := z.run
 	z.queue = &queue{
 		recorder: r.recorder, latest: z.latest, lock: r.scenario.Lock, mutex: r.isMutex(),
-		owners: map[uint64]*client{}, sessions: map[int64]*client{}, isData: r.isDataNode, data: map[string]bool{},
+		owners: map[uint64]*client{}, sessions: map[int64]*client{},
+	}
+	if r.policy.ownKeys {
+		z.queue.application = watchNodes(z)
 	}
 	for _, name := range r.scenario.Ensemble() {
 		z.machines = append(z.machines, z.newMachine(name))

@@ -63,6 +63,18 @@ func (m *Machine) Expiry(key string) (deadline int64, exists bool) {
 	return 0, false
 }
 
+// MemberNames lists the fields or members of a key in any database; nil if it is no collection.
+func (m *Machine) MemberNames(key string) (names []string) {
+	for _, db := range m.dbs[:databases] {
+		if db != nil {
+			for _, member := range membersOf(db, key) {
+				names = append(names, member.Name)
+			}
+		}
+	}
+	return names
+}
+
 // NextExpiry is a simulated time before which nothing expires; false if nothing will. It has no effect on the run.
 func (m *Machine) NextExpiry() (time.Duration, bool) {
 	if m.clock.earliest == math.MaxInt64 {

@@ -57,6 +57,15 @@ const (
 	unchanged
 )
 
+// IsWrite reports whether the command is one for changing data, whether or not it did.
+func (e Executed) IsWrite() bool {
+	if len(e.Args) == 0 {
+		return false
+	}
+	cmd, _ := lookup(e.Args)
+	return cmd != nil && cmd.is(flagWrite)
+}
+
 // Changed reports whether the command has changed data, as far as its reply says. The reply of HSET counts new fields
 // only, so it counts as a change in any case.
 func (e Executed) Changed() bool {

@@ -19,7 +19,8 @@ func checkCallIDs(t *testing.T, res *result) {
 		old.Events[i].CallID = 0
 	}
 	for i, e := range old.WithCallIDs().Events {
-		if e.CallID != recorded[i].CallID {
+		// No release that lacked call IDs tied a request to ZooKeeper to its call.
+		if (e.ByClient() || e.Call != 0) && e.CallID != recorded[i].CallID {
 			t.Fatalf("event %d gets the call %d, and was recorded with %d", e.Index, e.CallID, recorded[i].CallID)
 		}
 	}

@@ -34,6 +34,8 @@ type StandIn interface {
 	Duty(ctx context.Context) error
 	// Store returns the value that the key had before the access.
 	Store(ctx context.Context, a Access) string
+	// LockKeys declares patterns for the keys of the lock.
+	LockKeys(patterns []string)
 }
 
 type standInKey struct{}

@@ -38,9 +38,7 @@ func (x *Index) addToCall(i int, e *history.Event) {
 	}
 }
 
-// Owns reports whether a version is the call's. A call inherits what earlier calls on its machine wrote, and nothing
-// from a call that runs beside it.
-func (c *Call) Owns(v *Version) bool {
-	beside := v.Call != nil && v.Call != c && v.Call.Begin < c.End && c.Begin < v.Call.End
-	return v.Request.Node == c.Node && !beside
+// RunsBeside reports whether another call of the same machine overlaps this one.
+func (c *Call) RunsBeside(other *Call) bool {
+	return other != c && other.Node == c.Node && other.Begin < c.End && c.Begin < other.End
 }

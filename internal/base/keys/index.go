@@ -5,6 +5,7 @@ package keys
 import (
 	"cmp"
 	"math"
+	"regexp"
 	"slices"
 	"sort"
 	"strings"
@@ -102,6 +103,11 @@ func (x *Index) add(v, previous *Version) {
 // OnZooKeeper reports whether a request went to ZooKeeper. Commands of Redis are recorded in upper case.
 func OnZooKeeper(e *history.Event) bool { return e.Command != strings.ToUpper(e.Command) }
 
+// SetsOnlyTTL reports whether a command of Redis gives a key an expiry and leaves its data alone.
+func SetsOnlyTTL(command string) bool {
+	return slices.Contains([]string{"EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT", "GETEX"}, strings.ToUpper(command))
+}
+
 // written is what a request wrote. Without its Effect that is the first argument, with no TTL.
 func written(e *history.Event) []history.KeyState {
 	switch {
@@ -153,3 +159,8 @@ func Latest(versions []*Version) (latest []*Version) {
 	slices.Reverse(latest)
 	return latest
 }
+
+var sequentialNode = regexp.MustCompile(`^(/.*/|/)[^/]*\d{10}$`)
+
+// Place is what rivals compete for: the directory of a sequential node, and otherwise the key.
+func Place(key string) string { return sequentialNode.ReplaceAllString(key, "$1") }

@@ -128,7 +128,8 @@ func (c claim) hasRole() bool {
 	case ledger.Release, ledger.InnerRelease:
 		return c.Fact == cause.Aborted || is(history.Release)
 	case ledger.Renewal:
-		return c.Fact == cause.Aborted || is(history.Extend) || background && c.Header.Renews
+		return c.Fact == cause.Aborted || is(history.Extend) || background && c.Header.Renews ||
+			c.Header.Function() != "" && c.made.Before != nil && setsTTL(c.made)
 	case ledger.Query:
 		return c.Fact == cause.Aborted || is(history.IsLocked) || is(history.IsHeld)
 	case ledger.Background:

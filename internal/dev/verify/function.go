@@ -2,6 +2,7 @@ package verify
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -34,7 +35,7 @@ var functionChecks = map[cause.Fact]func(claim) bool{
 		})
 	},
 	cause.OtherKey: func(c claim) bool {
-		return c.request == c.by && c.other.Client != c.by.Client && c.Member != c.key &&
+		return c.request == c.by && c.other != c.by && c.Member != c.key &&
 			change(c.other, c.Member).After != nil
 	},
 	cause.SentNothing: func(c claim) bool {
@@ -116,7 +117,7 @@ func (c claim) sentMeanwhile(e *evidence.Entry) bool {
 func (c claim) hasKey() bool {
 	return c.any(func(e *evidence.Entry) bool {
 		return c.sentBy(e) && e.After < c.Event.Index && slices.ContainsFunc(e.Changes, func(x evidence.Change) bool {
-			return x.After != nil && (x.After.Deadline != 0 || x.After.Ephemeral) &&
+			return x.After != nil && (x.After.Deadline != 0 || x.After.Ephemeral) && strings.HasPrefix(x.Key, c.Member) &&
 				(len(c.Header.LockKeys) == 0 || slices.Contains(c.Header.LockKeys, x.Key)) &&
 				c.valueAt(x.Store, x.Key, c.Event.Time) == x.After
 		})

@@ -8,6 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
 
@@ -45,7 +46,8 @@ func (c claim) serversWritten() (servers []string) {
 					return y.Store == "" && strings.HasPrefix(y.Key, x.Key+"/")
 				})
 			})
-			if e.After < c.Event.Index && !isDirectory {
+			isData := c.Fact == cause.WroteToFew && c.Header.LockKeys != nil && !slices.Contains(c.Header.LockKeys, x.Key)
+			if e.After < c.Event.Index && !isDirectory && !isData {
 				left[[2]string{x.Store, x.Key}] = x.After != nil
 			}
 		}

@@ -99,6 +99,8 @@ type analysis struct {
 	lostLocks []*ledger.Version
 	// raced are the keys whose outdated values a call had when it wrote. The clauses cite only one of them.
 	raced []string
+	// focus is the one of several locks that the finders of a job look at, see keys.Place; "" = all.
+	focus string
 	// See corrects.
 	asReleased, corrected bool
 }

@@ -139,9 +139,15 @@ func (d *Data) about(fact Fact, op int) Clause {
 	return c
 }
 
-// deciding are the requests of a call, without those by which it only tidies its connection at the end.
+// deciding are the requests of a call, without those by which it only tidies its connection at the end. Incidental ones
+// are left out too, unless they can have failed the call.
 func (d *Data) deciding(op int) []*ledger.Entry {
 	requests := d.Requests(op)
+	if rest := ledger.Filter(requests, func(e *ledger.Entry) bool {
+		return !d.Incidental(e) || !d.Succeeded(op) && (e.Arrived == 0 || e.Error != "" && e.Error != nodeExists)
+	}); len(rest) > 0 {
+		requests = rest
+	}
 	for len(requests) > 1 &&
 		slices.Contains([]string{"UNWATCH", "DISCARD", "UNSUBSCRIBE"}, ledger.Verb(ledger.Last(requests).Args)) {
 		requests = requests[:len(requests)-1]

@@ -7,12 +7,23 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
-// ofFunction is find for a job or a leader loop.
+// ofFunction is find for a job or a leader loop. If no lock key is known, the cause names no key: it could be data.
 func (a *analysis) ofFunction() []Clause {
+	clauses, checks := a.functionFacts(), a.header.Checks
+	namesKey := func(c Clause) bool { return c.Value != nil }
+	if !a.corrects(checks != nil && checks.NoLockKey && slices.ContainsFunc(clauses, namesKey)) {
+		return clauses
+	}
+	a.clock = nil
+	return nil
+}
+
+func (a *analysis) functionFacts() []Clause {
 	switch a.v.Kind {
 	case checker.KindOverlap:
 		return a.workOverlap()
@@ -73,31 +84,24 @@ func (a *analysis) ownKeys(before *history.Event) (own []*ledger.Version) {
 			continue
 		}
 		for _, v := range e.Versions {
-			if v.Exists() && !a.Directories[v.Key] && a.MayBeLock(v) {
-				own = append(slices.DeleteFunc(own, func(w *ledger.Version) bool { return w.Key == v.Key }), v)
+			if a.Keeps(v) && !a.Directories[v.Key] && a.MayBeLock(v) && a.inFocus(v.Key) {
+				own = append(slices.DeleteFunc(own, func(w *ledger.Version) bool {
+					return w.Key == v.Key && !a.corrects(w.Store != v.Store && a.Log.Servers > 1)
+				}), v)
 			}
 		}
 	}
 	return a.LockKeys(slices.DeleteFunc(own, func(v *ledger.Version) bool {
-		end := a.loss(v, before.Process)
+		end, _ := a.Loss(v)
 		return end != nil && call != nil && end.By.After < call.Index
 	}))
 }
 
-// loss is the version by which a process lost a key that it had written: it was removed, or another client wrote to it.
-// It is nil if that never happened.
-func (a *analysis) loss(v *ledger.Version, process int) *ledger.Version {
-	for v = v.Next; v.Exists(); v = v.Next {
-		if v.Writer == v.By && v.By.IsRequest() && !a.From(v.By, process) {
-			break
-		}
-	}
-	return v
-}
+func (a *analysis) inFocus(key string) bool { return a.focus == "" || keys.Place(key) == a.focus }
 
 // stands reports whether a process still had a key at an event of its own.
 func (a *analysis) stands(v *ledger.Version, at *history.Event) bool {
-	end := a.loss(v, at.Process)
+	end, _ := a.Loss(v)
 	return end == nil || end.By.Time > at.Time || end.By.Time == at.Time && end.By.After >= at.Index
 }
 
@@ -134,14 +138,17 @@ func (a *analysis) ending(end *ledger.Version) []Clause {
 
 // obstacle finds a key that stayed for most of a time without work or duty, and that another machine ran into.
 func (a *analysis) obstacle() []Clause {
-	keys := ledger.Filter(a.State(a.at), func(v *ledger.Version) bool {
+	found := ledger.Filter(a.State(a.at), func(v *ledger.Version) bool {
 		gone := a.v.To
 		if end := v.End(); end != nil {
 			gone = end.By.Time
 		}
 		// A lock without a TTL needs no call to explain it. Data is in the way only if an idle call asked for it.
-		endless := a.Index.IsLock(v.Key) && !v.IsNode() && v.Value.Deadline == 0 && !timestamp.MatchString(v.Value.Data)
-		isData := a.Index.LockKnown() && !a.IsLockKey(v.Key) && !v.IsNode()
+		endless := a.Index.IsLock(v.Key) && v.Value.Deadline == 0 && !timestamp.MatchString(v.Value.Data)
+		isData := a.Index.LockKnown() && !a.IsLockKey(v.Key)
+		if isData && (a.subject.lasting || a.header.Job.MaySkip || v.IsNode() && !a.onlyRead(v)) {
+			return false // a receipt is meant to stay
+		}
 		return v.Writer.IsRequest() && (v.Writer.Process != none || a.corrects(endless)) && !a.Demoted(v.Store, a.at) &&
 			a.lasts(v.Created.By.Time, gone) &&
 			slices.ContainsFunc(a.Entries[v.Created.By.Number+1:], func(e *ledger.Entry) bool {
@@ -149,15 +156,15 @@ func (a *analysis) obstacle() []Clause {
 					(e.Written(v.Key) == nil || e.Written(v.Key).Writer.Client != e.Client) && (!isData || e.Time >= a.v.From)
 			})
 	})
-	slices.SortStableFunc(keys, func(x, y *ledger.Version) int { return x.Created.By.Number - y.Created.By.Number })
-	keys = a.LockKeys(keys)
-	if met := ledger.Filter(keys, a.blocks); a.corrects(len(keys) > 1 && len(met) == 1 && !a.OnZooKeeper()) {
-		keys = met
+	slices.SortStableFunc(found, func(x, y *ledger.Version) int { return x.Created.By.Number - y.Created.By.Number })
+	found = a.LockKeys(found)
+	if met := ledger.Filter(found, a.blocks); a.corrects(len(found) > 1 && len(met) == 1 && !a.OnZooKeeper()) {
+		found = met
 	}
-	if len(keys) == 0 || len(keys) > 1 && !a.OnZooKeeper() {
+	if len(found) == 0 || len(found) > 1 && !a.OnZooKeeper() && !a.corrects(a.Index.IsLock(found[0].Key)) {
 		return nil // nobody knows which key is the lock
 	}
-	v, writer := keys[0], keys[0].Writer
+	v, writer := found[0], found[0].Writer
 	clauses := []Clause{a.stayed(v, "", writer)}
 	if refreshed := a.refreshed(v); refreshed != nil {
 		return refreshed
@@ -183,6 +190,13 @@ func (a *analysis) obstacle() []Clause {
 		clauses = append(clauses, a.replied(writer, a.at))
 	}
 	return append(clauses, a.callEnd(writer)...)
+}
+
+// onlyRead reports whether no request for a node tried to write it during the violation.
+func (a *analysis) onlyRead(v *ledger.Version) bool {
+	return !slices.ContainsFunc(a.Entries, func(e *ledger.Entry) bool {
+		return e.Time >= a.v.From && e.Writes && e.Mentions(v.Key)
+	})
 }
 
 // blocks reports whether a machine of the violation asked for a key, and then waited in a blocking command.
@@ -216,16 +230,22 @@ func (a *analysis) locksAt(instant time.Duration) []*ledger.Version {
 
 // forLock keeps the requests that name a lock key, if there are any.
 func (a *analysis) forLock(sent []*ledger.Entry) []*ledger.Entry {
-	own := ledger.Filter(sent, func(e *ledger.Entry) bool {
-		return slices.ContainsFunc(a.header.LockKeys, func(key string) bool {
-			// A node is listed by its directory, and created by the start of its name.
-			return e.Addresses(key) || a.OnZooKeeper() && len(e.Args) > 1 && strings.HasPrefix(key, e.Args[1])
-		})
-	})
-	if len(own) == 0 {
-		return sent
+	if own := ledger.Filter(sent, a.namesLock); len(own) > 0 {
+		return own
 	}
-	return own
+	return sent
+}
+
+func (a *analysis) namesLock(e *ledger.Entry) bool {
+	return slices.ContainsFunc(a.header.LockKeys, func(key string) bool {
+		return a.inFocus(key) && (e.Addresses(key) || inQueueOf(e, key))
+	})
+}
+
+// inQueueOf reports whether a request lists the directory of a sequential node, or names a node in it.
+func inQueueOf(e *ledger.Entry, node string) bool {
+	queue := keys.Place(node)
+	return queue != node && len(e.Args) > 1 && strings.HasPrefix(e.Args[1]+"/", queue)
 }
 
 // callEnd says how the call ended that had sent a request, if it had by the time in question.
@@ -262,7 +282,7 @@ func (a *analysis) idleMachines() (clauses []Clause) {
 			continue
 		}
 		sent := ledger.Last(a.sentBetween(process, -1, a.v.To))
-		source := a.Source(sent)
+		source := a.Source(ledger.Last(a.forLock(a.sentBetween(process, -1, a.v.To))))
 		if a.subject.lasting && last.F == history.Return {
 			clauses = append(clauses, Clause{Fact: CallEnded, Event: last, Source: source})
 			continue

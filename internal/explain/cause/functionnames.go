@@ -4,7 +4,7 @@ import "github.com/picklock-dev/picklock/checker/history"
 
 // Facts about jobs and leader loops.
 const (
-	Unlocked    Fact = "unlocked"     // the work began with Event, and no lock key that its machine had written stood
+	Unlocked    Fact = "unlocked"     // the work began with Event, and its machine had no lock key, or not the lock Member
 	Working     Fact = "working"      // the work that began with Event had not ended before To
 	WorkEnded   Fact = "work-ended"   // the work failed or was cancelled with Event
 	CallEnded   Fact = "call-ended"   // the job or loop returned with Event
@@ -61,10 +61,11 @@ var jobRows = []*Kind{
 		has(DataWrite, guarded(WithoutLock))),
 	row("data/stale/unlocked-read", "a call reads without the lock, and another changes the data before it writes",
 		has(DataRead, guarded(WithoutLock))),
-	row("data/stale/read", "another call changes the data between the read and the write of a call", has(DataRead)),
+	row("data/stale/read", "another call changes the data between the read and the write of a call",
+		has(DataRead), lacks(Worked)),
 
 	row("period/repeated/stale-read", "a call reads the period's marker before it has the lock, and not again",
-		has(Outdated), has(Worked)),
+		has(Outdated), has(Worked)).or(has(DataRead), has(Worked)),
 	row("period/repeated/not-marked", "nothing keeps a second call from doing the work of the period", has(Worked)),
 
 	row("stuck/leaked/refreshed", "a call that is refused renews the key of another, which then does not expire",
@@ -82,7 +83,8 @@ var jobRows = []*Kind{
 
 var loopRows = []*Kind{
 	row("leader/stopped/duty", "the duty goes on after the loop was stopped", has(DidDuty), has(Stopped)),
-	row("leader/two/not-owner", "a machine does the duty while the lock is another's", has(NotOwner)),
+	row("leader/two/not-owner", "a machine does the duty while the lock is another's",
+		has(Replied, afterLoss), has(NotOwner)).or(has(NotOwner)),
 	row("leader/changed/expired", "the leader's key expires, and another machine takes over",
 		has(TTLSet), has(Expired), has(DidDuty)).or(has(Renewed), has(Expired), has(DidDuty)),
 	row("leader/changed/released", "the leader gives the lock up, and another machine takes over",
@@ -100,6 +102,9 @@ var loopRows = []*Kind{
 func refusal(h *history.Header, c *Clause) bool {
 	return answered(h, c) || c.Request.Answered(c.To) && c.Request.Error == nodeExists
 }
+
+// afterLoss is true of a reply that cites the end of its machine's key.
+func afterLoss(_ *history.Header, c *Clause) bool { return c.Value != nil }
 
 func noAnswer(h *history.Header, c *Clause) bool { return !refusal(h, c) }
 func stops(h *history.Header, _ *Clause) bool    { return h.Job != nil && h.Job.Stops }

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
@@ -16,18 +18,58 @@ func (a *analysis) workOf(process int) *history.Event {
 	})
 }
 
-// workOverlap explains why two calls worked at once.
+// workOverlap explains why two calls worked at once. Each lock that both wanted has failed to keep them apart, and the
+// cause is that of the outermost one which has a name.
 func (a *analysis) workOverlap() []Clause {
-	var works []*history.Event
-	for _, process := range a.v.Processes {
-		work := a.workOf(process)
-		if work == nil {
-			return nil
+	first, second := a.workOf(a.v.Processes[0]), a.workOf(a.v.Processes[1])
+	if first == nil || second == nil {
+		return nil
+	}
+	all := func() []Clause { return a.overlapUnder("", first, second) }
+	x, y := a.ownKeys(first), a.ownKeys(second)
+	var places []string
+	for _, v := range slices.Concat(x, y) {
+		if !slices.Contains(places, keys.Place(v.Key)) {
+			places = append(places, keys.Place(v.Key))
 		}
-		g := &ledger.Grant{Process: process, Op: a.Op(work), Start: work.Time, End: a.v.To, Writes: a.ownKeys(work)}
-		g.Last = ledger.Last(a.sentBetween(process, a.callOf(work).Time-1, work.Time))
-		g.Latest = g.Last
-		works, a.grants = append(works, work), append(a.grants, g)
+	}
+	if !a.corrects(len(places) > 1 && len(x) > 0 && len(y) > 0 && a.Index.LockKnown()) {
+		return all()
+	}
+	var finders []finder
+	for _, place := range places {
+		if a.wanted(place, first) && a.wanted(place, second) {
+			finders = append(finders, func() []Clause { return a.overlapUnder(place, first, second) })
+		}
+	}
+	if finders != nil {
+		return a.first(finders...)
+	}
+	return append(a.otherKey(x[0], y[0]), a.working(first), a.entered(Acquired, second))
+}
+
+// wanted reports whether a call had, or had asked for, one of several locks when it began to work.
+func (a *analysis) wanted(place string, work *history.Event) bool {
+	a.focus = place
+	defer func() { a.focus = "" }()
+	return len(a.ownKeys(work)) > 0 ||
+		slices.ContainsFunc(a.sentBetween(work.Process, a.callOf(work).Time-1, work.Time), func(e *ledger.Entry) bool {
+			return a.From(e, work.Process) && a.namesLock(e)
+		})
+}
+
+// overlapUnder is workOverlap for one lock.
+func (a *analysis) overlapUnder(place string, works ...*history.Event) []Clause {
+	a.focus, a.grants = place, nil
+	defer func() { a.focus = "" }()
+	for _, work := range works {
+		g := &ledger.Grant{Process: work.Process, Op: a.Op(work), Start: work.Time, End: a.v.To, Writes: a.ownKeys(work)}
+		// What an earlier attempt has given back is no part of the grant.
+		if rest := ledger.Filter(g.Writes, func(v *ledger.Version) bool { return !a.gaveBack(v, work) }); len(rest) > 0 {
+			g.Writes = rest
+		}
+		g.Last = ledger.Last(a.forLock(a.sentBetween(work.Process, a.callOf(work).Time-1, work.Time)))
+		g.Latest, a.grants = g.Last, append(a.grants, g)
 	}
 	if clauses := a.sharedLock(works[0], works[1]); clauses != nil {
 		return clauses
@@ -38,14 +80,14 @@ func (a *analysis) workOverlap() []Clause {
 		}
 	}
 	b := a.Breach(a.grants, a.at)
-	switch {
-	case b.How == 0:
-		return a.otherKeys(a.grants[0], a.grants[1])
-	case b.How == ledger.Unwritten:
+	switch x, y := a.grants[0].Writes, a.grants[1].Writes; {
+	case b.How == 0 && len(x) == 1 && len(y) == 1 && x[0].Key != y[0].Key:
+		return append(a.otherKey(x[0], y[0]), a.working(works[0]), a.entered(Acquired, works[1]))
+	case b.How == 0, b.How == ledger.Unwritten:
 		return nil
 	case b.How != ledger.Removed:
 		return a.breach(b)
-	case b.Change.By.IsRequest() && !a.From(b.Change.By, b.Holder.Process):
+	case b.Change.By.IsRequest() && (!a.From(b.Change.By, b.Holder.Process) || a.corrects(a.wasDeleted(b.Own))):
 		clauses := a.breach(b)
 		if r := a.Result(b.Change.By.Op); r != nil && r.Type == history.Fail {
 			clauses = append(clauses, Clause{Fact: Skipped, Event: a.latest(r.Process, r.Index, isReturn)})
@@ -55,12 +97,42 @@ func (a *analysis) workOverlap() []Clause {
 	return append(a.outlived(b.Holder, b.Change), a.entered(Acquired, a.Result(b.Rival.Op)))
 }
 
+// wasDeleted reports whether a request of another call removed a key.
+func (a *analysis) wasDeleted(own *ledger.Version) bool {
+	_, how := a.Loss(own)
+	return how == ownership.Deleted
+}
+
+// gaveBack reports whether a call had released a key before an event.
+func (a *analysis) gaveBack(own *ledger.Version, before *history.Event) bool {
+	_, how := a.Loss(own)
+	return how == ownership.Released && !a.stands(own, before)
+}
+
+// withdrew reports whether a call removed what it had written because its attempt had failed: it had no majority, or
+// no listing had shown its node in front.
+func (a *analysis) withdrew(own []*ledger.Version, end *ledger.Version, sent []*ledger.Entry) bool {
+	v := own[len(own)-1]
+	if keys.Place(v.Key) != v.Key {
+		return !slices.ContainsFunc(sent, func(e *ledger.Entry) bool {
+			return e.Shows(v) && e.Answered(end.By.Sent) && !slices.ContainsFunc(a.locksAt(e.Time), func(w *ledger.Version) bool {
+				return e.Shows(w) && w.Created.By.Number < v.Created.By.Number
+			})
+		})
+	}
+	return 2*len(ledger.Filter(own, func(w *ledger.Version) bool {
+		return w.Key == v.Key && w.By.Answered(end.By.Sent)
+	})) <= a.Log.Servers
+}
+
 // sharedLock finds two calls of one process of which one began to work on the other's key.
 func (a *analysis) sharedLock(first, second *history.Event) []Clause {
 	if first.Index > second.Index {
 		first, second = second, first
 	}
-	locks := ledger.Filter(a.locksAt(second.Time), func(v *ledger.Version) bool { return v.Writer.Client == first.Node })
+	locks := ledger.Filter(a.locksAt(second.Time), func(v *ledger.Version) bool {
+		return v.Writer.Client == first.Node && a.inFocus(v.Key)
+	})
 	if first.Node != second.Node || len(locks) != 1 || locks[0].Writer.After >= first.Index {
 		return nil
 	}
@@ -90,7 +162,7 @@ func (a *analysis) unlocked(work *history.Event) []Clause {
 		return nil
 	}
 	own, began := a.ownKeys(work), a.entered(Unlocked, work)
-	if slices.ContainsFunc(own, func(v *ledger.Version) bool { return a.stands(v, work) }) {
+	if began.Member = a.focus; slices.ContainsFunc(own, func(v *ledger.Version) bool { return a.stands(v, work) }) {
 		return nil
 	}
 	call := a.callOf(work)
@@ -98,13 +170,16 @@ func (a *analysis) unlocked(work *history.Event) []Clause {
 	sent = ledger.Filter(sent, func(e *ledger.Entry) bool { return e.SentAfter < work.Index && !e.Uncached() })
 	if len(own) > 0 {
 		v := own[len(own)-1]
-		end := a.loss(v, work.Process)
+		end, how := a.Loss(v)
 		asked := ledger.Last(ledger.Filter(sent, func(e *ledger.Entry) bool {
-			return e.Sent > v.By.Sent && e.Addresses(v.Key)
+			return e.Sent > v.By.Sent && (e.Addresses(v.Key) || e.Lists() && a.namesLock(e) && e.Number > end.By.Number)
 		}))
 		switch {
-		case end.By.IsRequest() && a.From(end.By, work.Process) && v.By.Answered(end.By.Sent):
-			return []Clause{a.on(LetGo, end), a.working(work)}
+		case how == ownership.Released && v.By.Answered(end.By.Sent):
+			if !a.corrects(a.withdrew(own, end, sent)) {
+				return []Clause{a.on(LetGo, end), a.working(work)}
+			}
+			sent = ledger.Filter(sent, func(e *ledger.Entry) bool { return e.Sent < end.By.Sent })
 		case !v.By.Answered(work.Time) || v.By.SentAfter < call.Index: // the call was never told that it had the key
 		case asked == nil || end.By.IsRequest():
 			return nil
@@ -118,7 +193,7 @@ func (a *analysis) unlocked(work *history.Event) []Clause {
 			return []Clause{a.of(ExpiredAtOnce, e), began}
 		}
 	}
-	heard := cmp.Or(decisive(a.forLock(sent), work), ledger.Last(a.FailedConnections(work.Node, call.Time, work.Time)))
+	heard := cmp.Or(a.decisive(ledger.Filter(sent, a.namesLock), work), a.failureOf(call, work, sent))
 	switch {
 	case heard == nil && len(a.sentBetween(work.Process, call.Time-1, work.Time)) == 0:
 		return []Clause{{Fact: SentNothing, Event: work, From: call.Time, To: work.Time}, began}
@@ -129,13 +204,24 @@ func (a *analysis) unlocked(work *history.Event) []Clause {
 		a.met(heard), []Clause{began})
 }
 
+// failureOf is for a call whose requests for a known lock key say nothing. One can have failed before it was sent.
+func (a *analysis) failureOf(call, work *history.Event, sent []*ledger.Entry) *ledger.Entry {
+	unsent := ledger.Last(a.FailedConnections(work.Node, call.Time, work.Time))
+	if !a.Index.LockKnown() {
+		return cmp.Or(a.decisive(sent, work), unsent)
+	} else if len(sent) > 0 {
+		unsent = cmp.Or(unsent, ledger.Last(a.FailedWrites(work.Node, call.Time, work.Time)))
+	}
+	return cmp.Or(unsent, a.decisive(sent, work))
+}
+
 // met finds the key of another machine that a request ran into, if its reply arrived.
 func (a *analysis) met(e *ledger.Entry) []Clause {
 	if e.Kind != evidence.Executed || e.Arrived == 0 || e.Error != "" && e.Error != nodeExists {
 		return nil
 	}
 	for _, v := range a.locksAt(e.Time) {
-		if v.By.IsRequest() && v.By.Client != e.Client && (e.Mentions(v.Key) || e.Shows(v)) {
+		if v.By.IsRequest() && !ledger.SameClient(v.By, e) && (e.Mentions(v.Key) || e.Shows(v)) {
 			return []Clause{{Fact: Present, Value: v, Other: v.By, To: e.Time}}
 		}
 	}
@@ -147,10 +233,14 @@ const nodeExists = "NodeExists"
 
 // decisive picks the request on which a call went on to work: the last that failed and was not repeated with success,
 // or else the last that changed nothing.
-func decisive(sent []*ledger.Entry, work *history.Event) (last *ledger.Entry) {
+func (a *analysis) decisive(sent []*ledger.Entry, work *history.Event) (last *ledger.Entry) {
 	answered := map[string]bool{}
 	for _, e := range slices.Backward(sent) {
-		switch verb := ledger.Verb(e.Args); {
+		verb := ledger.Verb(e.Args)
+		if a.Log.Servers > 1 { // one server's reply does not make up for another's
+			verb += " " + e.Server
+		}
+		switch {
 		case e.Answered(work.Time) && (e.Error == "" || e.Error == nodeExists):
 			if answered[verb] = true; last == nil && len(e.Versions) == 0 {
 				last = e
@@ -191,7 +281,11 @@ func (a *analysis) outlived(holder *ledger.Grant, end *ledger.Version) []Clause 
 func (a *analysis) releasedEarly() []Clause {
 	work := a.workOf(a.v.Processes[0])
 	for _, v := range a.ownKeys(work) {
-		if end := v.End(); end != nil && end.By.Time == a.at && a.From(end.By, work.Process) {
+		switch end, how := a.Loss(v); {
+		case end == nil || end.By.Time != a.at:
+		case how == ownership.Deleted && a.corrects(true):
+			return a.deleted(end)
+		case how == ownership.Released:
 			working := a.working(work)
 			working.To = a.v.To
 			return []Clause{a.on(LetGo, end), working}
@@ -202,31 +296,40 @@ func (a *analysis) releasedEarly() []Clause {
 
 // foreignWrite finds the request that deleted or changed another machine's key at the violation.
 func (a *analysis) foreignWrite() []Clause {
+	owner := a.v.Processes[len(a.v.Processes)-1]
 	for _, e := range a.Entries {
 		for _, v := range e.Versions {
 			if e.Time != a.at || !a.From(e, a.v.Processes[0]) || !v.Previous.Exists() ||
-				!a.From(v.Previous.Writer, a.v.Processes[1]) {
+				!a.From(v.Previous.Writer, owner) || !a.MayBeLock(v.Previous) {
 				continue
 			}
 			if v.Exists() {
 				return a.changed(v)
 			}
-			c := a.on(Deleted, v)
-			c.Other = v.Previous.Writer
-			return append([]Clause{c}, a.prior(v)...)
+			if e.Process == owner && !a.corrects(true) {
+				return []Clause{a.on(LetGo, v), a.working(a.workOf(e.Process))}
+			}
+			return a.deleted(v)
 		}
 	}
 	return nil
 }
 
-// otherKeys finds that two calls each have one key, and not the same.
-func (a *analysis) otherKeys(x, y *ledger.Grant) []Clause {
-	if len(x.Writes) != 1 || len(y.Writes) != 1 || x.Writes[0].Key == y.Writes[0].Key {
-		return nil
+// deleted says that a request removed what another call had written.
+func (a *analysis) deleted(end *ledger.Version) []Clause {
+	c := a.on(Deleted, end)
+	c.Other = end.Previous.Writer
+	return append([]Clause{c}, a.prior(end)...)
+}
+
+// otherKey says that two holders have taken different keys.
+func (a *analysis) otherKey(first, second *ledger.Version) []Clause {
+	c := a.on(OtherKey, second.Created)
+	if !c.Request.IsRequest() {
+		c = a.on(OtherKey, second)
 	}
-	c := a.on(OtherKey, y.Writes[0])
-	c.Other, c.Member = x.Writes[0].By, x.Writes[0].Key
-	return []Clause{c, a.working(a.Result(x.Op)), a.entered(Acquired, a.Result(y.Op))}
+	c.Other, c.Member = first.Writer, first.Key
+	return []Clause{c}
 }
 
 // leftBehind says which key a call kept, and how the call had ended.

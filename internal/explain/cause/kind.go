@@ -153,5 +153,5 @@ func short(h *history.Header, c *Clause) bool {
 }
 
 func overTwoLeases(h *history.Header, c *Clause) bool {
-	return h.Lease > 0 && c.Value.Value.TTL > 2*h.Lease
+	return h.Lease > 0 && c.Value.Value.TTL > 2*h.Lease && (h.Checks == nil || c.Value.Value.TTL > 2*h.Checks.LongestLease)
 }

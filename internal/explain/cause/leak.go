@@ -98,7 +98,7 @@ func (d *Data) wroteAgain(v *ledger.Version) bool {
 func (a *analysis) leakedNode() []Clause {
 	state := ledger.Filter(a.State(a.at), func(v *ledger.Version) bool {
 		end := v.End()
-		return v.IsNode() && (end == nil || a.lasts(v.Created.By.Time, end.By.Time))
+		return v.IsNode() && a.Consulted(v.Key) && (end == nil || a.lasts(v.Created.By.Time, end.By.Time))
 	})
 	slices.SortStableFunc(state, func(x, y *ledger.Version) int { return x.Created.By.Number - y.Created.By.Number })
 	queued := slices.ContainsFunc(state, func(v *ledger.Version) bool { return v.Value.Ephemeral })
@@ -168,6 +168,9 @@ func (a *analysis) leftMember(v *ledger.Version, member string) []Clause {
 			return append([]Clause{stayed}, a.writerEnd(origin, origin.By)...)
 		}
 	} else if a.stale(added, member) {
+		if w := a.MemberRenewedUnheld(added, member, a.v.To); a.corrects(w != nil) {
+			return []Clause{a.stayed(added, member, added.By), a.of(RenewedUnheld, w.By)}
+		}
 		return append([]Clause{a.stayed(added, member, added.By)}, a.writerEnd(added, added.By)...)
 	}
 	return nil

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
@@ -13,28 +15,68 @@ func (a *analysis) leaderChanged() []Clause {
 	for _, index := range a.v.Events {
 		duties = append(duties, a.Event(index))
 	}
+	old, next := duties[len(duties)-2], duties[len(duties)-1]
+	own, theirs := a.standingKeys(old), a.standingKeys(next)
+	took := a.entered(DidDuty, next)
+	if a.corrects(len(own) > 0 && len(theirs) > 0 && a.Index.LockKnown() && !shareLock(own, theirs)) {
+		return append(a.otherKey(own[0], theirs[0]), a.entered(DidDuty, old), took)
+	}
 	for _, duty := range slices.Backward(duties) {
 		if c := a.notOwner(duty); c != nil {
 			return c
 		}
 	}
-	old, next := duties[len(duties)-2], duties[len(duties)-1]
-	own := ledger.Filter(a.ownKeys(old), func(v *ledger.Version) bool { return a.stands(v, old) })
-	if len(own) != 1 {
+	if len(own) == 0 || len(own) > 1 && !a.Index.LockKnown() {
 		return nil
 	}
-	end, took := a.loss(own[0], old.Process), a.entered(DidDuty, next)
+	end, how := a.Loss(own[0])
 	switch {
 	case end == nil || end.By.Time > next.Time:
 		return nil
 	case end.Exists():
 		return append(a.changed(end), took)
-	case end.By.IsRequest() && !a.From(end.By, old.Process):
+	case how == ownership.Deleted:
 		c := a.on(Deleted, end)
 		c.Other = end.Previous.Writer
 		return []Clause{c, took}
 	}
 	return append(a.ending(end), took)
+}
+
+// standingKeys lists the lock keys that a process had at an event of its own.
+func (a *analysis) standingKeys(at *history.Event) []*ledger.Version {
+	return ledger.Filter(a.ownKeys(at), func(v *ledger.Version) bool { return a.stands(v, at) })
+}
+
+func shareLock(x, y []*ledger.Version) bool {
+	return slices.ContainsFunc(x, func(v *ledger.Version) bool {
+		return slices.ContainsFunc(y, func(w *ledger.Version) bool { return keys.Place(v.Key) == keys.Place(w.Key) })
+	})
+}
+
+// firstAfterLoss is the first request for the lock that the server answered after the machine of a duty had lost its
+// key. The loop could have known from then on.
+func (a *analysis) firstAfterLoss(duty *history.Event, sent []*ledger.Entry) []Clause {
+	var end *ledger.Version
+	for _, e := range sent {
+		for _, v := range e.Versions {
+			if v.Writer == e && a.Keeps(v) && a.IsLockKey(v.Key) {
+				if lost, how := a.Loss(v); how == ownership.Released {
+					end = nil
+				} else {
+					end = lost
+				}
+			}
+		}
+	}
+	for _, e := range sent {
+		if a.corrects(end != nil && e.Number > end.By.Number && e.Answered(duty.Time) && e.Error == "") {
+			c := a.replied(e, duty.Time)
+			c.Value = end
+			return []Clause{c}
+		}
+	}
+	return nil
 }
 
 // notOwner finds that no key that existed at a duty had the data of its machine, and that one had another's. On
@@ -53,13 +95,16 @@ func (a *analysis) notOwner(duty *history.Event) []Clause {
 	c.Value, c.Other = state[0], state[0].Writer
 	var clauses []Clause
 	for _, v := range a.ownKeys(duty) {
-		if end := a.loss(v, duty.Process); end != nil && !end.Exists() && end.By.IsRequest() &&
+		if end, _ := a.Loss(v); end != nil && !end.Exists() && end.By.IsRequest() &&
 			end.By.Client != duty.Node && end.By.Time <= duty.Time {
 			clauses = []Clause{a.on(Deleted, end)}
 			clauses[0].Other = end.Previous.Writer
 		}
 	}
-	if last := ledger.Last(a.forLock(a.sentBetween(duty.Process, -1, duty.Time))); last != nil {
+	sent := a.forLock(a.sentBetween(duty.Process, -1, duty.Time))
+	if first := a.firstAfterLoss(duty, sent); first != nil && clauses == nil {
+		clauses = first
+	} else if last := ledger.Last(sent); last != nil {
 		clauses = append(clauses, a.replied(last, duty.Time))
 	}
 	return append(clauses, c)

@@ -51,7 +51,7 @@ var overlapRows = []*Kind{
 		has(Deleted, by(ledger.InnerRelease))),
 	row("overlap/deleted/clean-up", "the cleanup of a failed attempt deletes a holder's key",
 		has(Deleted, by(ledger.CleanUp))),
-	row("overlap/deleted/acquire", "an acquire deletes a holder's key", has(Deleted, by(ledger.Acquire))),
+	row("overlap/deleted/acquire", "an acquire deletes a holder's key", has(Deleted, by(ledger.Acquire)), lacks(Delayed)),
 	row("overlap/deleted/renewal", "a renewal or Extend deletes a holder's key", has(Deleted, by(ledger.Renewal))),
 	row("overlap/deleted/background", "a request that no call waits for deletes a holder's key",
 		has(Deleted, by(ledger.Background))),
@@ -86,7 +86,7 @@ var overlapRows = []*Kind{
 	row("overlap/expired/short-ttl", "the key's TTL is shorter than the lease", has(TTLSet, short), has(Expired)).
 		or(has(ExpiredAtOnce, relative)),
 	row("overlap/expired/late-start", "the holder does not count its lease from the request, whose reply came late",
-		has(Delayed), has(Expired)),
+		has(Delayed), has(Expired)).or(has(Delayed), has(Deleted)),
 	row("overlap/expired/deadline", "the holder's deadline is later than the key's expiry",
 		has(Deadline), has(Expired)),
 

@@ -7,6 +7,8 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/ownership"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
@@ -38,12 +40,52 @@ func (a *analysis) overlap() []Clause {
 		grants = append(grants, g)
 	}
 	a.grants = grants
-	clauses := a.first(a.falselyExtended, a.cutShort, func() []Clause { return a.breach(a.Breach(grants, a.at)) })
+	clauses := a.first(a.falselyExtended, a.cutShort, a.separateKeys, func() []Clause {
+		return a.breach(a.Breach(grants, a.at))
+	})
 	if slices.ContainsFunc(grants, a.uncertain) {
 		a.withheld, a.clock = clauses, nil
 		return nil
 	}
 	return clauses
+}
+
+// separateKeys finds two holders of a mutex whose acquires each created a key that the other's machine never asks for,
+// and that compete for no key which a request releases.
+func (a *analysis) separateKeys() []Clause {
+	if !a.Mutex || len(a.grants) != 2 || a.Index.LockKnown() {
+		return nil
+	}
+	var own []*ledger.Version
+	for i, g := range a.grants {
+		shared := func(v *ledger.Version) bool {
+			return slices.ContainsFunc(a.Entries, func(e *ledger.Entry) bool {
+				return e.Client == a.Machine(a.grants[1-i].Process) && (e.Addresses(v.Key) || inQueueOf(e, v.Key) || e.Shows(v) ||
+					slices.Contains(e.Items, v.Key))
+			})
+		}
+		released := ledger.Filter(g.Writes, func(v *ledger.Version) bool {
+			_, how := a.Loss(v)
+			return how == ownership.Released || how == ownership.Deleted || !shared(v)
+		})
+		if len(released) == 0 || slices.ContainsFunc(released, shared) || a.searches(g) {
+			return nil
+		}
+		own = append(own, released[0])
+	}
+	if !a.corrects(true) {
+		return nil
+	}
+	return append(a.otherKey(own[0], own[1]), a.about(Acquired, a.grants[1].Op))
+}
+
+// searches reports whether an acquire looked for keys whose names it did not know.
+func (a *analysis) searches(g *ledger.Grant) bool {
+	return slices.ContainsFunc(a.Requests(g.Op), func(e *ledger.Entry) bool {
+		return slices.ContainsFunc(e.Commands(), func(c evidence.Command) bool {
+			return ledger.Verb(c.Args) == "KEYS" || ledger.Verb(c.Args) == "SCAN"
+		})
+	})
 }
 
 // uncertain reports whether a write that counts as a grant's may be that of another thread's acquire.
@@ -80,7 +122,11 @@ func (a *analysis) overlapInRecovery() []Clause {
 	for _, r := range holders {
 		a.grants = append(a.grants, a.Grant(a.Op(r), r.Time, inner.at, inner.at))
 	}
-	return inner.breach(a.Breach(a.grants, inner.at))
+	clauses := inner.breach(a.Breach(a.grants, inner.at))
+	if a.corrects(inner.clock != nil) {
+		a.clock = inner.clock
+	}
+	return clauses
 }
 
 // falselyExtended finds an Extend that succeeded at the violation, after another thread had acquired the lock.
@@ -244,7 +290,7 @@ func (a *analysis) removed(b ledger.Breach) (clauses []Clause) {
 		if c.Role != ledger.InnerRelease {
 			clauses = append(clauses, a.ownerOf(b)...)
 		}
-		clauses = append(clauses, a.acquired(b)...)
+		clauses = slices.Concat(clauses, a.lateMember(b), a.acquired(b))
 	case end.IsNode():
 		clauses = []Clause{a.wrote(holder, b.Own), a.lost(end), a.held(holder)}
 	default:
@@ -263,10 +309,27 @@ func (a *analysis) removed(b ledger.Breach) (clauses []Clause) {
 	return clauses
 }
 
+// lateMember explains a member that a rival removed a whole lease after it was written, by a reply that came late.
+func (a *analysis) lateMember(b ledger.Breach) []Clause {
+	lease := a.header.Lease
+	if b.Own.NewMember() == "" || a.header.Function() != "" || a.RoleOf(b.Change.By) != ledger.Acquire ||
+		b.Change.By.Time < b.Own.By.Time+lease-tolerance.Clock(lease) {
+		return nil
+	}
+	if delayed := a.delayed(b.Holder, b.Own.By, lease); a.corrects(delayed != nil) {
+		return delayed
+	}
+	return nil
+}
+
 // changed says that a request wrote to what another client had written.
 func (a *analysis) changed(v *ledger.Version) []Clause {
 	c := a.on(Changed, v)
 	c.Other = v.Previous.Writer
+	// All that a job sends after its work counts as its release, also the last request of its watchdog.
+	if a.corrects(a.header.Function() != "" && c.Role == ledger.Release && v.Writer != v.By && !v.Shortens()) {
+		c.Role = ledger.Renewal
+	}
 	return slices.Concat([]Clause{c}, a.prior(v), a.faultsOf(v.By, v.By.Time))
 }
 

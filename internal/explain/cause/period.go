@@ -1,20 +1,37 @@
 package cause
 
-import "github.com/picklock-dev/picklock/internal/explain/ledger"
+import (
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
+)
 
 // repeated explains why a call did the work of a period again.
 func (a *analysis) repeated() []Clause {
 	first, second := a.Event(a.v.Events[0]), a.Event(a.v.Events[1])
+	if clauses := a.unlocked(second); a.corrects(a.Index.LockKnown() && has(Present).find(a.header, clauses) != nil) {
+		return clauses // the marker was there, and the call went on all the same
+	}
 	works := []Clause{a.entered(Worked, first), a.entered(Worked, second)}
 	sent := a.sentBetween(second.Process, a.callOf(second).Time-1, second.Time)
 	for _, marker := range a.State(second.Time) {
 		read := ledger.Last(ledger.Filter(sent, func(e *ledger.Entry) bool { return e.Mentions(marker.Key) }))
 		if read != nil && marker.By.IsRequest() && !a.From(marker.By, second.Process) && read.Number < marker.By.Number &&
-			len(read.Versions) == 0 {
+			len(read.Versions) == 0 && !triesToWrite(read, marker.Key) && marker.By.Time >= a.acquiredAt(a.callOf(first)) {
 			c := a.of(Outdated, read)
 			c.Value, c.Other, c.To = marker, marker.By, second.Time
 			return append([]Clause{c}, works...)
 		}
 	}
-	return works
+	return append(a.outdatedInStore(second), works...)
+}
+
+// outdatedInStore finds a marker in the store that another call wrote after the last read of a call, and before its work.
+func (a *analysis) outdatedInStore(work *history.Event) []Clause {
+	before := ledger.Filter(a.dataAccesses(), func(x dataAccess) bool { return x.Request == nil && x.To <= work.Time })
+	for _, r := range races(append(before, dataAccess{Clause: Clause{Fact: DataWrite}, call: a.callOf(work)})) {
+		if a.corrects(r.write.call == a.callOf(work) && !r.readAgain) {
+			return []Clause{r.read.Clause, r.change.Clause}
+		}
+	}
+	return nil
 }

@@ -22,6 +22,7 @@ func (a *analysis) asleep() (ofReturned []Clause) {
 			switch {
 			case !a.From(e, process), a.Late(e) && !ledger.Acquires(a.Invocation(e.Op)):
 			case a.Late(e) && strings.HasSuffix(ledger.Verb(e.Args), "SUBSCRIBE"): // the client has reconnected
+			case a.InBackground(e) && a.Incidental(e): // a heartbeat
 			case e.Sent > a.at:
 				woke = min(woke, e.Sent)
 			case last == nil || e.Sent >= last.Sent:
@@ -132,7 +133,7 @@ func (a *analysis) watched(e *ledger.Entry) (watched, own *ledger.Version) {
 		if v.IsNode() && e.Mentions(v.Key) {
 			watched = v
 		}
-		if v.Created.Writer.Op == e.Op {
+		if v.Created.Writer.Op == e.Op && a.Consulted(v.Key) {
 			own = v
 		}
 	}

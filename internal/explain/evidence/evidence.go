@@ -142,6 +142,8 @@ type Command struct {
 	// Items are the strings and numbers in any other reply, with arrays flattened. A nil reply has none, and a long one
 	// its first 1,024.
 	Items []string `json:",omitempty"`
+	// Writes says that it is a command for changing data, whether or not it did.
+	Writes bool `json:",omitempty"`
 }
 
 // Frame is a position in the source of a lock.

@@ -30,10 +30,15 @@ func (l *Ledger) Grant(op int, start, end, at time.Duration) *Grant {
 		if !l.From(e, g.Process) || e.SentAfter < begin.Index || e.Sent > at || e.Op != None && e.Op < g.Op {
 			continue
 		}
-		if g.Latest = e; !during {
-			continue
+		incidental := g.Last != nil && l.Incidental(e)
+		if !incidental {
+			g.Latest = e
 		}
-		g.Last = e
+		if !during {
+			continue
+		} else if !incidental {
+			g.Last = e
+		}
 		for _, v := range e.Versions {
 			g.Writes = slices.DeleteFunc(g.Writes, func(w *Version) bool { return w.Slot == v.Slot })
 			if v.Exists() && !l.Directories[v.Key] {

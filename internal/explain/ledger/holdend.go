@@ -23,6 +23,17 @@ func (l *Ledger) RenewedUnheld(v *Version, until time.Duration) *Version {
 	return nil
 }
 
+// MemberRenewedUnheld is RenewedUnheld for the member that a version has added.
+func (l *Ledger) MemberRenewedUnheld(added *Version, member string, until time.Duration) *Version {
+	for w := added.Next; w.Has(member) && w.By.Time <= until; w = w.Next {
+		if e := w.By; e.IsRequest() && e.Names(member) && l.RoleOf(e) == Renewal && !l.holding(e, e.Time) &&
+			!l.holding(e, e.Sent) {
+			return w
+		}
+	}
+	return nil
+}
+
 // holding reports whether the sender of a request was between an acquire and the return of its last release.
 func (l *Ledger) holding(e *Entry, at time.Duration) bool {
 	latest := l.LastEvent(at, func(x *history.Event) bool {

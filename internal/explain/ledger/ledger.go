@@ -11,6 +11,7 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -36,18 +37,21 @@ type Ledger struct {
 	// Mutex says that the lock has one holder at a time.
 	Mutex bool
 
-	lock     string
-	calls    []call
-	ops      map[int64]int  // calls, by the index of their invocation and of their return
-	machines map[int]string // by process
-	versions map[Slot][]*Version
-	used     map[string]time.Duration // servers, with the time of their first request
-	lastUsed map[string]time.Duration
-	byCall   map[int][]*Entry
-	helpers  map[evidence.Frame]bool
+	lock      string
+	calls     []call
+	ops       map[int64]int  // calls, by the index of their invocation and of their return
+	machines  map[int]string // by process
+	versions  map[Slot][]*Version
+	used      map[string]time.Duration // servers, with the time of their first request
+	lastUsed  map[string]time.Duration
+	byCall    map[int][]*Entry
+	helpers   map[evidence.Frame]bool
+	tenures   func() *tenures
+	consulted func() map[string]bool
 
-	recorded  *history.History // before Log.Aligned
-	rewritten bool             // see Version.rewrites
+	recorded   *history.History // before Log.Aligned
+	asReleased bool
+	rewritten  bool // see Version.rewrites
 }
 
 // call has the positions of a call's invocation and return. End is None while it is open.
@@ -69,7 +73,7 @@ func (l *Ledger) AsReleased() *Ledger {
 	renamed := l.Log.Qualified != nil || l.Log.LockKeys != nil
 	if subject.Of(&h.Header).HasData && l.Index.LockKnown() && (renamed || slices.ContainsFunc(l.Slots, isData)) {
 		h.Header.LockKeys = nil
-	} else if !l.rewritten && !renamed {
+	} else if !l.rewritten && !renamed && !slices.ContainsFunc(l.Slots, func(s Slot) bool { return !l.Consulted(s.Key) }) {
 		return l
 	}
 	return join(&h, l.calls, l.lock, l.Mutex, l.Log, true)
@@ -81,6 +85,7 @@ func join[Call ~call](h *history.History, calls []Call, lock string, mutex bool,
 		machines: map[int]string{}, versions: map[Slot][]*Version{}, used: map[string]time.Duration{},
 		lastUsed: map[string]time.Duration{}, byCall: map[int][]*Entry{}, helpers: findHelpers(log), Index: keys.New(h),
 	}
+	l.tenures, l.consulted, l.asReleased = sync.OnceValue(l.deriveTenures), sync.OnceValue(l.findConsulted), old
 	for op, c := range calls {
 		l.calls = append(l.calls, call(c))
 		begin := l.Invocation(op)
@@ -224,6 +229,7 @@ func (l *Ledger) MayBeLock(v *Version) bool {
 func (l *Ledger) LockKeys(versions []*Version) []*Version {
 	for _, likely := range []func(*Version) bool{
 		func(v *Version) bool { return l.IsLockKey(v.Key) },
+		func(v *Version) bool { return v.expires() && l.Consulted(v.Key) },
 		(*Version).expires,
 	} {
 		if rest := Filter(versions, likely); len(rest) > 0 {

@@ -31,6 +31,11 @@ var dataRepairs = []Repair{
 		"A lock keeps calls apart, but a machine that starts a moment later finds it free again.",
 	},
 	{
+		"unknown-lock-keys",
+		"Declare the keys of the lock in the constructor: m.LockKeys in Go, m.lock_keys in Python, or m.lockKeys.",
+		"Without them picklock cannot tell the lock from the data, and leaves out the checks that need to.",
+	},
+	{
 		"token/counted/reset",
 		"Keep the counter in a key of its own that has no TTL and is never deleted.",
 		"A counter that starts again issues tokens that the resource has already seen.",

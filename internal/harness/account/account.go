@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/tolerance"
@@ -92,23 +93,13 @@ var stages = map[tally.Stage]string{
 }
 
 // handlerOptions shows the user that they were recognized.
-func handlerOptions(a *ci.Application, rows []*campaign.Row) (names []string) {
+func handlerOptions(a *ci.Application, rows []*campaign.Row) []string {
 	i := slices.IndexFunc(rows, func(row *campaign.Row) bool { return row.Implementation == a.Implementation })
 	if i < 0 {
 		return nil
 	}
 	entry, _ := rows[i].Locks.Lookup(a.Implementation) // it has run
-	job := entry.Guarantees.Job
-	add := func(name string, declared bool) {
-		if declared {
-			names = append(names, name)
-		}
-	}
-	add("concurrent", job.Concurrent)
-	add(quantity.Plural(strings.Count(job.Calls, ",")+1, "call"), job.Calls != "")
-	add("invariant", job.Invariant)
-	add("fenced", job.Fenced)
-	return names
+	return declared.OptionsOf(entry.Guarantees.Job).Names
 }
 
 // Lines has the times, the counts and the errors.
@@ -121,10 +112,11 @@ func Lines(a *ci.Application, rows []*campaign.Row, verbose bool) []string {
 	return append([]string{"declared: " + strings.Join(declared, ", "), counts(&a.Calls)}, Errors(a, rows, verbose)...)
 }
 
-// Errors lists those that the result does not show elsewhere. It is normal that calls fail after a fault, so only
-// verbose lists those errors.
+// Errors names the lock keys, and lists the errors that the result does not show elsewhere. It is normal that calls
+// fail after a fault, so only verbose lists those errors.
 func Errors(a *ci.Application, rows []*campaign.Row, verbose bool) (lines []string) {
 	calls, shown := &a.Calls, shownElsewhere(a, rows)
+	lines = []string{lockKeys(calls)}
 	for i, e := range slices.Concat(calls.Errors, calls.FaultErrors) {
 		when := "without a fault"
 		if i >= len(calls.Errors) {

@@ -126,6 +126,7 @@ var subscribing = []string{"SUBSCRIBE", "PSUBSCRIBE", "SSUBSCRIBE"}
 func commandOf(x redis.Executed) evidence.Command {
 	return evidence.Command{
 		Args: printable(x.Args), Reply: replyText(x.Reply()), Error: text(x.ErrorCode()), Items: items(x.Items()),
+		Writes: x.IsWrite(),
 	}
 }
 

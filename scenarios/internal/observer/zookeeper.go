@@ -75,6 +75,7 @@ func (s *zooKeeperServer) request(x zookeeper.Executed, before int64) {
 func operation(x zookeeper.Executed) evidence.Command {
 	command := evidence.Command{
 		Args: printable(x.Words()), Reply: visible.Text(x.ReplyText()), Items: items(slices.Values(x.Items())),
+		Writes: x.Logged(),
 	}
 	if code := x.Failure(); code != zookeeper.OK {
 		command.Error = code.String()

@@ -54,6 +54,7 @@ var disturbances = []disturbance{
 
 	{name: "lost-reply", at: RequestStep, reveals: true, apply: func(s *script, at *Step) {
 		s.inject("lose reply to %s of %s", at.Request, Actor)
+		s.mayLeakNode()
 	}},
 	{name: "crash", at: anyAction, apply: func(s *script, at *Step) {
 		s.inject("crash %s silent %s", Actor, at.after())
@@ -74,6 +75,7 @@ var disturbances = []disturbance{
 	{name: "lost-request", at: RequestStep, apply: func(s *script, at *Step) {
 		s.inject("lose %s of %s silent", at.Request, Actor)
 		s.cue, s.stranded = at.before(), true
+		s.mayLeakNode()
 	}},
 	{name: Stop, at: anyAction | ThreadStep, needs: only(stoppable), reveals: true, apply: func(s *script, at *Step) {
 		s.inject("%s of %s %s", s.style.stop, Actor, at.after())
@@ -104,8 +106,8 @@ func behindHolder(_ *Enumeration, c StepCase) bool { return c.Step.Behind && c.r
 func duringWork(_ *Enumeration, c StepCase) bool   { return c.Step.Phase == DuringWork }
 func hasWorked(_ *Enumeration, c StepCase) bool    { return c.Step.Phase != BeforeWork }
 
-func concurrent(e *Enumeration, _ StepCase) bool   { return e.lock.Job.Concurrent }
-func hasInvariant(e *Enumeration, _ StepCase) bool { return e.lock.Job.Invariant }
+func concurrent(e *Enumeration, _ StepCase) bool   { return e.options.Concurrent }
+func hasInvariant(e *Enumeration, _ StepCase) bool { return e.options.Invariant }
 
 func whileWorking(e *Enumeration, c StepCase) bool { return e.isWorking(c.Step) }
 
@@ -120,6 +122,14 @@ func stoppable(e *Enumeration, c StepCase) bool {
 
 // hasLease is always true of a session.
 func hasLease(e *Enumeration, c StepCase) bool { return !e.lock.onRedis() || c.Step.Leased }
+
+// mayLeakNode has a periodic job on ZooKeeper wait for its next period after a failed request. A node that is left
+// behind stays for as long as its session, which no TTL ends.
+func (s *script) mayLeakNode() {
+	if s.Version > 1 && s.Period && !s.lock.onRedis() {
+		s.nextPeriod, s.stranded = true, false
+	}
+}
 
 func wholeCall(s *script, at *Step) {
 	s.hold(at)

@@ -25,11 +25,13 @@ type Enumeration struct {
 	scenario *scenarios.Scenario
 	lock     tested
 	style    style
+	options  declared.Options
 }
 
 // NewEnumeration reads the survey of a scenario. Without one, there are only the undisturbed cases.
 func NewEnumeration(s *scenarios.Scenario, g impl.Guarantees) (*Enumeration, error) {
 	e := &Enumeration{scenario: s, lock: tested{g, s.Server, s.Servers, s.Lease}, style: styleOf(g)}
+	e.options = declared.OptionsOf(g.Job)
 	if s.Survey != "" {
 		if err := json.Unmarshal([]byte(s.Survey), &e.Survey); err != nil {
 			return nil, fmt.Errorf("survey: %w; remove the key, and it is made again", err)
@@ -67,7 +69,7 @@ func (e *Enumeration) roles() (all []role) {
 	return all
 }
 
-func (e *Enumeration) calls() []string { return declared.Calls(e.lock.Job.Calls) }
+func (e *Enumeration) calls() []string { return e.options.Calls }
 
 // StepCase is one step under one disturbance, or a role without any.
 type StepCase struct {
@@ -109,6 +111,9 @@ func (c StepCase) Reveals() bool {
 
 // Races reports whether the case is about what another machine sends during a gap.
 func (c StepCase) Races() bool { return c.Step != nil && c.Step.Request != "" && c.disturbance.races }
+
+// Fails reports whether the actor's work fails.
+func (c StepCase) Fails() bool { return path.Base(c.role.name) == failing }
 
 // Preempts reports whether the lines at which a thread can stall are steps in this base run.
 func (c StepCase) Preempts() bool { return c.Step == nil && c.role.preempts }

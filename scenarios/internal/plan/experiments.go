@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
 )
@@ -27,29 +26,22 @@ func experiment(like *scenarios.Scenario, entry impl.Entry) *script {
 	return newScript(e)
 }
 
-// KeyExperiment has the actor work. With a rival, the actor is then frozen, some keys are removed and the rival calls.
+// KeyExperiment has a holder make a call, and a rival wait for its cue to make the same. If the call is a later one, a
+// third machine has made the job's first call before.
 func KeyExperiment(
-	like *scenarios.Scenario, entry impl.Entry, call string, withRival bool, removed []string,
-) (*scenarios.Scenario, faults.Plan, error) {
+	like *scenarios.Scenario, entry impl.Entry, call, holder, rival string, later bool,
+) (*scenarios.Scenario, error) {
 	s := experiment(like, entry)
+	if later {
+		s.call(Holder, s.gap)
+		s.add(holder, wait(s.lease/4))
+	}
 	s.heal, s.until, s.ownCall, s.rivalCall = s.horizon, s.horizon, call, call
-	if alone(s); withRival {
-		s.inject("pause %s for %s in its section", Actor, s.heal)
-		s.await(Rival, "in section of "+Actor)
-		s.call(Rival, s.short)
-	} else {
-		s.add(Rival, wait(time.Nanosecond))
-	}
+	s.call(holder, s.short)
+	s.add(rival, wait(s.horizon))
+	s.call(rival, s.short)
 	d := &draft{Scenario: s.scenario, lock: s.lock}
-	err := s.write(d, 0)
-	atWork := faults.When{{Moment: faults.InSection, Node: Actor, Nth: 1}}
-	for _, server := range d.ServerMachines() {
-		for _, key := range removed { // the grammar cannot write every name
-			remove := faults.Fault{Kind: faults.RemovePath, Node: faults.NodeRef(server), Path: key, When: atWork}
-			d.added = append(d.added, remove)
-		}
-	}
-	return d.Scenario, d.added, err
+	return d.Scenario, s.write(d, 0)
 }
 
 // Sequence has one machine make each of a job's calls twice, one at a time and without faults.

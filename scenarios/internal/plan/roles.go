@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/subject"
 )
@@ -53,7 +54,7 @@ func styleOf(g impl.Guarantees) style {
 // callUntilAllHaveWorked shows a lock that stays taken, and also a single machine that never works again.
 func callUntilAllHaveWorked(s *script) {
 	step := "run " + quantity.Literal(s.gap) + " until it works"
-	if s.until = s.heal + s.long + 2*(s.bound+s.Recovery); s.nextPeriod && s.Period {
+	if s.until = s.heal + s.long + s.LongestLease + 2*(s.bound+s.Recovery); s.nextPeriod && s.Period {
 		if s.until += 2 * s.lock.Job.Every; s.Exits {
 			step += " and exit"
 		}
@@ -123,6 +124,8 @@ func taking(before, after string) func(*script) {
 	}
 }
 
+const failing = "failing"
+
 var jobRoles = []role{
 	{name: "winner", cast: alone, ownWork: true, preempts: true},
 	{name: "refused", contended: true, cast: func(s *script) {
@@ -134,10 +137,8 @@ var jobRoles = []role{
 		name: "renewer", cast: working, ownWork: true, preempts: true,
 		needs: func(l tested) bool { return l.Job.Longest > l.lease/10 },
 	},
-	{name: "later", cast: afterFirstCall, needs: func(l tested) bool {
-		return l.Job.Every > 0 || l.Job.Invariant || l.Job.Calls != ""
-	}},
-	{name: "failing", cast: func(s *script) { s.add(Actor, "run "+quantity.Literal(s.short)+" and fail") }},
+	{name: "later", cast: afterFirstCall, needs: func(l tested) bool { return declared.OptionsOf(l.Job).Remembers }},
+	{name: failing, cast: func(s *script) { s.add(Actor, "run "+quantity.Literal(s.short)+" and fail") }},
 	{name: "successor", cast: succeeding},
 	{name: "starting", cast: starting, contended: true},
 }

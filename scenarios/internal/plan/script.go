@@ -61,7 +61,7 @@ func newScript(e *Enumeration) *script {
 	longest := e.style.longest(e.lock)
 	s := &script{
 		Enumeration: e, lease: lease, bound: cmp.Or(e.lock.Loop.Within, e.scenario.RecoveryBound()),
-		short: min(longest, lease/10), long: min(longest, 3*lease), outage: lease + lease/2,
+		short: min(longest, lease/10), long: min(longest, 3*lease), outage: max(lease, e.LongestLease) + lease/2,
 		programs: map[string][]string{},
 	}
 	s.gap, s.rivalWork = min(longestGap, lease/gapsPerLease, s.short/2), s.short

@@ -9,8 +9,8 @@ import (
 
 // Survey is what base runs have shown of a program. Its enumerated cases are a pure function of this.
 type Survey struct {
-	// Version is SurveyVersion, or 0 in a survey of 4511a4a1. Journals name cases by their seeds, so a survey keeps the
-	// cases of its release.
+	// Version is up to SurveyVersion, and 0 in a survey of 4511a4a1. Journals name cases by their seeds, so a survey
+	// keeps the cases of its release.
 	Version int `json:"version,omitzero"`
 
 	Steps []Step `json:"steps"`
@@ -18,6 +18,8 @@ type Survey struct {
 	Lead time.Duration `json:"lead,omitzero"`
 	// Recovery is the declared time that the client needs after a fault.
 	Recovery time.Duration `json:"recovery,omitzero"`
+	// LongestLease is that of a further lock, if it is longer than the declared one.
+	LongestLease time.Duration `json:"longest_lease,omitzero"`
 	// Period says that a run can afford to wait for a job's whole period.
 	Period bool `json:"period,omitzero"`
 	// Exits says that it can only if idle processes exit, as when each of them keeps a session alive.
@@ -26,7 +28,7 @@ type Survey struct {
 	NoCancel bool `json:"no_cancel,omitzero"`
 	// NoLeaks says that a lock which is left behind cannot be told from a call that has nothing to do.
 	NoLeaks bool `json:"no_leaks,omitzero"`
-	// NoKey says that the lock of an application on Redis was not found among its keys.
+	// NoKey says that the lock keys of an application were neither declared nor proved.
 	NoKey bool `json:"no_key,omitzero"`
 	// Spins says that a call without a rival used up the requests of its base run before it worked.
 	Spins bool `json:"spins,omitzero"`
@@ -41,7 +43,7 @@ type Survey struct {
 }
 
 // SurveyVersion is that of new surveys.
-const SurveyVersion = 1
+const SurveyVersion = 2
 
 // Step is a point of the program at which a disturbance can meet it.
 type Step struct {

@@ -9,7 +9,8 @@ import (
 )
 
 // ofJob lists the warnings of a job. Those of a lock are about calls that it does not have.
-func ofJob(r *Recording) (found []Finding) {
+func ofJob(r *Recording) []Finding {
+	found := ofApplication(r)
 	if text, site := hungCall(r); text != "" {
 		found = append(found, Finding{scenarios.HungCall, text, site})
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
@@ -18,7 +18,7 @@ func ignoredLoss(r *Recording) string {
 	if job := r.Header.Job; job != nil && job.Concurrent { // a request may be that of another call
 		return ""
 	}
-	index := keys.New(r.History)
+	owners := ownership.Of(r.History)
 	for i := range r.Events {
 		work := &r.Events[i]
 		if work.F != history.Acquire || work.Type != history.OK || work.Traffic == nil {
@@ -27,17 +27,13 @@ func ignoredLoss(r *Recording) string {
 		length := slices.IndexFunc(r.Events[i:], func(e history.Event) bool {
 			return e.CallID == work.CallID && e.F == history.Release
 		})
-		own := keys.Latest(index.By(work.Node, index.CallOf(work).Begin, i+length))
-		if length < 0 || len(own) == 0 || !index.LockKnown() {
+		own := owners.Kept(work.Node, owners.CallOf(work).Begin, i+length)
+		if length < 0 || len(own) == 0 || !owners.KeysKnown() {
 			continue
 		}
 		lost, end := time.Duration(0), r.Events[i+length].Time
-		for _, v := range own {
-			if v.Next != nil && v.Next.Created {
-				lost = max(lost, min(v.Expiry(), v.Next.Request.Time))
-			} else {
-				lost = max(lost, v.Expiry())
-			}
+		for _, w := range own {
+			lost = max(lost, w.Tenure.Life.To)
 		}
 		for _, a := range work.Traffic.Attempts {
 			if a.OwnKey && !a.Failed && a.Sent > max(lost, work.Time) && end-a.Ended > r.Header.Lease/reactionPart &&

@@ -24,6 +24,8 @@ type Recording struct {
 	Inspected bool
 	// LateSignal is the return of the first successful release whose hold was then signalled as lost; nil = none.
 	LateSignal *history.Event
+	// Candidates are the keys that an application writes before its work.
+	Candidates []string
 }
 
 // Finding is a warning with its evidence.
@@ -61,8 +63,8 @@ var detectors = []struct {
 
 // Find lists the warnings of a run.
 func Find(r *Recording) []Finding {
-	none := func(*Recording) []Finding { return nil }
-	return subject.Table[func(*Recording) []Finding]{Lock: ofLock, Job: ofJob, Loop: none}.For(subject.Of(&r.Header))(r)
+	finders := subject.Table[func(*Recording) []Finding]{Lock: ofLock, Job: ofJob, Loop: ofApplication}
+	return finders.For(subject.Of(&r.Header))(r)
 }
 
 func ofLock(r *Recording) (found []Finding) {

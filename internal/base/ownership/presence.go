@@ -1,4 +1,4 @@
-package checker
+package ownership
 
 import (
 	"sort"
@@ -7,16 +7,17 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/keys"
 )
 
-// keyLives is the recorded state of the keys of a user-supplied lock on Redis.
-type keyLives struct {
+// Presence is the recorded state of the keys of a user-supplied lock on Redis.
+type Presence struct {
 	index *keys.Index
 	// locked and occupied are the times in which some lock key, and any key, existed: disjoint and in order.
 	locked, occupied []keys.Life
 }
 
-func (tl *Timeline) findKeyLives() *keyLives {
-	lives := &keyLives{index: tl.index}
-	for _, life := range tl.index.Lives() {
+// Presence says when keys existed, whoever had them.
+func (r *Record) Presence() *Presence {
+	lives := &Presence{index: r.index}
+	for _, life := range r.index.Lives() {
 		if lives.occupied = joined(lives.occupied, *life); !life.First.Aside {
 			lives.locked = joined(lives.locked, *life)
 		}
@@ -42,14 +43,14 @@ func lifeDuring(lives []keys.Life, from, to time.Duration) (keys.Life, bool) {
 	return lives[k], true
 }
 
-// lastsUntil is when nothing can be left of the write at a position: its keys are gone, and so is any lock key to which
+// LastsUntil is when nothing can be left of the write at a position: its keys are gone, and so is any lock key to which
 // a release can have moved it.
-func (lives *keyLives) lastsUntil(write int) (end time.Duration) {
+func (lives *Presence) LastsUntil(write int) (end time.Duration) {
 	for _, v := range lives.index.At(write) {
 		// What is missing may keep others out too, as a token that was taken from a list.
 		life := v.Life
 		if v.Gone && life.First.Request.Node != v.Request.Node || v.Aside && v.Expires == 0 {
-			return never.time
+			return keys.Forever
 		} else if v.Gone {
 			continue
 		}
@@ -59,4 +60,10 @@ func (lives *keyLives) lastsUntil(write int) (end time.Duration) {
 		}
 	}
 	return end
+}
+
+// Occupied reports whether any key existed at some time of a period.
+func (lives *Presence) Occupied(from, to time.Duration) bool {
+	_, occupied := lifeDuring(lives.occupied, from, to)
+	return occupied
 }
