@@ -23,6 +23,7 @@ var (
 	pointsFlag   = flag.String("points", "", "TestScore: points to run, with commas or spaces between them")
 	everyFlag    = flag.Bool("every", false, "TestScore: judge every defect of a program, and not only its first")
 	reduceFlag   = flag.Bool("reduce", false, "TestScore: reduce each mistake to its fewest words")
+	twinsFlag    = flag.Bool("twins", true, "TestScore: run the twins; otherwise they are taken to pass")
 	reportFlag   = flag.Bool("report", false, "TestScore: print the counterexamples")
 )
 
@@ -84,14 +85,20 @@ func TestScore(t *testing.T) {
 		t.Skip("needs -draw or -points")
 	}
 	b, score := newBench(t), Score{}
+	leftOut := func(p point.Point) bool {
+		return !*twinsFlag && !slices.ContainsFunc(points, func(q point.Point) bool { return q.String() == p.String() })
+	}
 	resultOf := func(p point.Point) Result {
+		if leftOut(p) {
+			return Result{Verdict: Pass}
+		}
 		in := scope{every: *everyFlag}
 		if testing.Short() && len(p.Bugs()) == 0 {
 			in.seeds = shortSeeds
 		}
 		return b.result(t, p, in)
 	}
-	for _, p := range withTwins(points) {
+	for _, p := range slices.DeleteFunc(withTwins(points), leftOut) {
 		mistakes, r := Judge(p, resultOf), resultOf(p)
 		score.Add(p, mistakes)
 		outcome := string(r.Verdict)
@@ -99,7 +106,7 @@ func TestScore(t *testing.T) {
 			outcome += " " + d.Name
 		}
 		fmt.Printf("%s\t%s\t%s\n", p, outcome, cmp.Or(mistakes.String(), "right"))
-		if *reportFlag && (len(mistakes) > 0 || *drawFlag == 0) {
+		if *reportFlag && (len(mistakes) > 0 || len(points) == 1) {
 			fmt.Printf("    lock keys: %q\n    %s\n", r.LockKeys, strings.ReplaceAll(r.Report, "\n", "\n    "))
 		}
 		for _, m := range mistakes {

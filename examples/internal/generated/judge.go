@@ -36,6 +36,8 @@ type Result struct {
 type Defect struct {
 	Name, Scenario string
 	Files, Keys    []string
+	// Refuted says which facts of the cause the run does not support.
+	Refuted error
 }
 
 // Kind is a way in which a result can be wrong.
@@ -51,6 +53,7 @@ const (
 	MissingKey Kind = "missing-key" // the role of a correct program's lock that is not found
 	WrongName  Kind = "wrong-name"  // the defect
 	WrongBlame Kind = "wrong-blame" // the role of the harmless key that a cause cites, or "code"
+	FalseCause Kind = "false-cause" // the defect
 	Differs    Kind = "differs"     // "verdict" or "keys", from those of the Go program
 )
 
@@ -109,6 +112,9 @@ func causeMistakes(p point.Point, defects []Defect) (all Mistakes) {
 	for _, d := range defects {
 		if !slices.ContainsFunc(p.Bugs(), func(b point.Bug) bool { return b.NamedBy(d.Name) }) {
 			all = append(all, Mistake{WrongName, d.Name})
+		}
+		if d.Refuted != nil {
+			all = append(all, Mistake{FalseCause, d.Name})
 		}
 		before := len(all)
 		for _, role := range rolesOf(d.Keys) {

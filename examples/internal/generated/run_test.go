@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/examples/internal/generated/point"
 	"github.com/picklock-dev/picklock/examples/internal/generated/program"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/dev/verify"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
@@ -178,6 +179,9 @@ func resultOf(decided decide.Result) (r Result, err error) {
 		r.Defects, r.LockKeys = append(r.Defects, defect), append(r.LockKeys, f.Outcome.Timeline.Header.LockKeys...)
 		r.Report += fmt.Sprintf("%s in seed %d of %s %s\n%s\n", d.Name, d.Seed, defect.Scenario, d.Row.CaseOf(d.Seed),
 			kept.Story(f.Outcome, f.Choice))
+		if defect.Refuted != nil {
+			r.Report += defect.Refuted.Error() + "\n"
+		}
 	}
 	switch {
 	case len(r.Defects) > 0:
@@ -197,7 +201,7 @@ func resultOf(decided decide.Result) (r Result, err error) {
 func citations(f kept.Finding) (d Defect) {
 	tl := f.Outcome.Timeline
 	explained := cause.Join(tl, tl.Header.Lock, f.Outcome.Evidence).Explain(f.Choice.Violation)
-	d.Files = []string{explained.Source.File}
+	d.Files, d.Refuted = []string{explained.Source.File}, verify.Cause(tl, f.Outcome.Evidence, explained.Clauses)
 	for _, c := range explained.Clauses {
 		if c.Value != nil {
 			d.Keys = append(d.Keys, c.Value.Key)

@@ -34,7 +34,7 @@ func (s *Score) Add(p point.Point, mistakes Mistakes) {
 	count(&s.WrongKeys, mistakes.Has(WrongKey))
 	count(&s.MissingKeys, mistakes.Has(MissingKey))
 	count(&s.Found, found)
-	count(&s.Fitting, found && !mistakes.Has(WrongName, WrongBlame))
+	count(&s.Fitting, found && !mistakes.Has(WrongName, WrongBlame, FalseCause))
 	count(&s.Differing, mistakes.Has(Differs))
 }
 
