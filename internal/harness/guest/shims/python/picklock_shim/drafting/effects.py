@@ -28,12 +28,12 @@ def weight(call: Call, locks: list[str]) -> int:
     if project.TELEMETRY.search(f"{callee}.{call.path}") or _LOGS.fullmatch(name) or project.LOCK.search(callee):
         return 0
     if call.kind == "client":
-        about_lock = any(key.endswith(word) or key in word for key in locks for word in call.words[-1:])
-        return WRITE if _REDIS_WRITES.fullmatch(name) and not about_lock and "nx" not in call.words else 0
+        return WRITE if _REDIS_WRITES.fullmatch(name) and not call.names(locks) and "nx" not in call.words else 0
     if call.kind == "library":
         return WRITE if _FILE_WRITES.fullmatch(name) else int(name in ("sleep", "print"))
     if call.kind == "own":
-        return 0 if call.requests or _READS.match(name) else 2
+        acts = call.site.discarded or _WRITES.search(name)
+        return 0 if call.requests or _READS.match(name) else 2 if acts else 1
     if _READS.match(name) and "_or_create" not in name:
         return 1
     return WRITE + 1 if _WRITES.search(name) or call.site.discarded else 2
@@ -46,6 +46,15 @@ def after_acquire(trial: Trial) -> list[tuple[Call, int]]:
     before = {call.site.exact for call in trial.caller.calls if lock.name not in call.created}
     weighted = [(call, weight(call, [lock.name])) for call in trial.caller.calls if call.site.exact not in before]
     return [(call, weight) for call, weight in weighted if weight]
+
+
+def has_work(trial: Trial) -> bool:
+    return any(weight > 1 for _, weight in after_acquire(trial))
+
+
+def is_follow_up(call: Call, lock: str) -> bool:
+    """A task is enqueued after the release on purpose: it may need the lock itself."""
+    return lock not in call.present and bool(re.search(r"\.(delay|apply_async|enqueue\w*|send_task)$", call.site.name))
 
 
 def main(trial: Trial, candidates: list[tuple[Call, int]]) -> Call | None:

@@ -37,7 +37,7 @@ def _lease(trial: Trial) -> tuple[float, str]:
 
 def _line(function: str, call: Call, lock: Key) -> Line:
     site = call.site
-    is_ambiguous = any(each.name == site.name and each.ordinal > 1 for each in rewrite.sites)
+    is_ambiguous = any(each.name == site.name and each.path == site.path and each.ordinal > 1 for each in rewrite.sites)
     comment = place(site.path, site.line) + ", after the release" * (lock.name not in call.present)
     return Line(function, site.exact if is_ambiguous else site.name, comment=comment)
 
@@ -53,6 +53,7 @@ def _add_work(found: Findings, winner: Trial, rival: Trial | None, lock: Key) ->
     if main.site.exact in shared:
         found.notes.append("a second caller did the work too, while the first held the lock")
     writes = [call for call, weight in own if weight >= effects.WRITE and call.site != main.site]
+    writes = [call for call in writes if not effects.is_follow_up(call, lock.name)]
     found.work = [_line("app.work", main, lock), *dict.fromkeys(_line("app.write", call, lock) for call in writes)]
     found.summary += [f"{line.function[4:]}: {line.name.partition(': ')[2]} ({line.comment})" for line in found.work]
     held = [key for key in winner.keyspace.locks() if key.conditional and key.released and key.name in main.present]
@@ -86,9 +87,10 @@ def conclude(winner: Trial, rival: Trial | None) -> Findings:
             advice = "GUESS: the call keeps its lock, so it runs once in this time. Delete this if it should release"
             found.options.append((f"every = {lease:g}", advice))
     else:
+        unloaded = caller.noted("unloaded", "unloaded class")
         found.notes.append(_progress(winner))
         found.notes += [f"the decorator {name} is a stub, and takes no lock" for name in caller.noted("decorator")]
-        found.notes += [f"not loaded: {text.removeprefix(os.getcwd() + '/')}" for text in caller.noted("unloaded")[:3]]
+        found.notes += [f"not loaded: {text.removeprefix(os.getcwd() + '/')}" for text in unloaded[:3]]
     found.notes += [f"{name} is not installed for {sys.executable}" for name in caller.noted("missing")]
     if caller.problem or caller.raised:
         found.notes.append(f"the call met {caller.problem or caller.raised}")

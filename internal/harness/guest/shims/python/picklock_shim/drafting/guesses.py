@@ -10,12 +10,14 @@ from dataclasses import replace
 from pathlib import Path
 
 from ..slicing import libraries, project, stubs
+from . import effects
 from .adapter import Draft, Line, quoted
 from .trial import Condition, Trial, place
 
 _COMMANDS = re.compile(r"a?(get|set|add|delete|touch)|setex|exists|p?expire|p?ttl|incr|eval|pipeline|ping|lock|hset")
+_DATA_READS = re.compile(r"h?m?get|hgetall|smembers|[lz]range\w*|[lrs]pop|keys|scan_iter")
 _SWITCH = re.compile(r"enable|disable|redis|settings|config|environ|getenv|running|connected|initiali[sz]ed", re.I)
-_ADDRESS = re.compile(r"\w*(?:REDIS|VALKEY|BROKER|CACHE)\w*?(URL|URI|DSN|HOST|PORT)")
+_ADDRESS = re.compile(r"\w*(?:REDIS|VALKEY|BROKER|CACHE)\w*?(URL|URI|DSN|HOST|PORT)(?:NAME)?")
 
 
 def _number(node: ast.expr) -> float | None:
@@ -48,23 +50,29 @@ def _last_name(path: str) -> str:
     return str(["", *re.findall(r"\w+", path)][-1])
 
 
+def _is_setting(path: str) -> bool:
+    """Unlike a duration in the application's data, one in its settings or arguments can be part of the lock."""
+    return "()" not in path or bool(project.SETTINGS.search(path) or project.LOCK.search(path))
+
+
 def _numbers(trial: Trial) -> Iterator[Line]:
     for kind, path in trial.caller.notes:
         if kind in ("number", "seconds", "milliseconds"):
             name = _last_name(path)
             if setting := _settings(trial.draft.target.root).get(name):
                 yield Line("app.provide", path, str(setting[0]), f"from {setting[1]}")
-            elif kind != "number" or libraries.DURATION.search(name):
+            elif kind != "number" or (libraries.DURATION.search(name) and _is_setting(path)):
                 number = libraries.made_up_number(f"px {name}" if kind == "milliseconds" else name)
                 yield Line("app.provide", path, str(number), "made up")
 
 
 def _tokens(trial: Trial) -> Iterator[Line]:
     """A token that is equal on all machines would be a defect of the draft."""
+    inputs = stubs.TEXT.findall(" ".join(trial.keyspace.keys))
     for key in trial.keyspace.locks():
-        for path in stubs.TEXT.findall(key.value):
-            if path in stubs.TEXT.findall(key.name):
-                yield Line("app.provide", path, quoted(_last_name(path)), "is in the lock's key and value")
+        for path in stubs.TEXT.findall(key.value) if key.conditional or key is trial.lock else ():
+            if path in inputs:  # two calls must ask for the same lock
+                yield Line("app.provide", path, quoted(_last_name(path)), "is in a key and in the lock's value")
             else:
                 yield Line("app.unique", path, comment="is in the lock's value, so taken to differ in each call")
 
@@ -141,11 +149,25 @@ def _conditions(trial: Trial) -> Iterator[Line]:
             yield opposite(condition)
 
 
+def _is_part_of_lock(site: str) -> bool:
+    return bool(project.LOCK.search(site.partition(": ")[2]) or re.search(r"acquire|release|renew|extend", site))
+
+
+def _empty_reads(trial: Trial) -> Iterator[Line]:
+    """A function may need data on Redis to reach its lock or its work, and the simulated server has none."""
+    locks = [key.name for key in trial.keyspace.locks()]
+    for call in reversed(trial.caller.calls):
+        reads = call.kind == "client" and _DATA_READS.fullmatch(call.site.name.rpartition(".")[2])
+        if reads and not _is_part_of_lock(" ".join([call.site.name, *call.words])) and not call.names(locks):
+            at = place(call.site.path, call.site.line)
+            yield Line("app.skip", call.site.exact, comment=f"{at} reads data that the simulated Redis does not have")
+
+
 def _skips(trial: Trial) -> Iterator[Line]:
     """The calls that lead to the problem. One that is part of the lock must run."""
     for at in trial.caller.stack:
         for call in reversed(trial.caller.calls):
-            is_lock = call.kind == "client" or re.search(rf"{project.LOCK.pattern}|release", call.site.name.split()[1])
+            is_lock = call.kind == "client" or _is_part_of_lock(call.site.name)
             if place(call.site.path, call.site.line) == at and not is_lock and not call.path:
                 yield Line("app.skip", call.site.name, comment=f"{at} cannot run on stubs")
 
@@ -157,5 +179,6 @@ def optional(trial: Trial) -> Iterator[Draft]:
         choices = [arguments[:i] + arguments[i + 1 :] for i in range(len(arguments))]
         for choice in [*choices, ('app.stub("self")', *arguments)]:
             yield replace(draft, target=replace(draft.target, arguments=choice))
-    new = (line for line in (*_skips(trial), *_conditions(trial)) if not draft.has(line.name))
+    reads = () if effects.has_work(trial) else _empty_reads(trial)
+    new = (line for line in (*_skips(trial), *_conditions(trial), *reads) if not draft.has(line.name))
     yield from map(draft.adding, dict.fromkeys((*_other_clients(trial), *new)))

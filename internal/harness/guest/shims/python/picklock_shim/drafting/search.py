@@ -8,6 +8,7 @@ from .adapter import Draft
 from .trial import Trial
 
 _MOST_TRIALS = 300
+_ENOUGH_TRIALS = 40  # once a draft runs cleanly
 _MOST_ROUNDS = 8  # of required changes
 _MOST_CHOICES = 40  # for one step
 
@@ -16,8 +17,7 @@ def _milestones(trial: Trial) -> tuple[bool, ...]:
     caller, lock = trial.caller, trial.lock
     if not lock:
         return (False,)
-    works = any(weight > 1 for _, weight in effects.after_acquire(trial))
-    return True, works, caller.returned and not caller.problem, lock.released, not caller.raised
+    return True, effects.has_work(trial), caller.returned and not caller.problem, lock.released, not caller.raised
 
 
 def _score(trial: Trial) -> tuple[tuple[bool, ...], int]:
@@ -41,7 +41,7 @@ class Search:
         """Best-first search. A trial that reaches new code is followed up even if it is worse, as behind two guards."""
         best = yield from self._evaluate(draft)
         frontier, covered = [best], best.reached()
-        while frontier and len(self._tried) < _MOST_TRIALS:
+        while frontier and len(self._tried) < (_ENOUGH_TRIALS if all(_milestones(best)) else _MOST_TRIALS):
             base = max(frontier, key=_score)
             frontier.remove(base)
             for changed in list(guesses.optional(base))[:_MOST_CHOICES]:

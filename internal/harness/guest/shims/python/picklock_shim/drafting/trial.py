@@ -33,6 +33,10 @@ class Call:
     created: frozenset[str]  # by then
     requests: bool = False  # it has sent some
 
+    def names(self, keys: list[str]) -> bool:
+        """Whether it is about one of these keys, to which a cache may have added a prefix."""
+        return any(f":{key}".endswith(f":{word}") for key in keys for word in self.words[-1:])
+
 
 @dataclass
 class Condition:
@@ -121,7 +125,7 @@ class Caller(hooks.Hooks):
         if not self.loader.depth:
             self._keyspace.refresh()
             kind = "own" if hooks.is_own(function) else "client" if libraries.is_client(function) else "library"
-            if path or site.name in self.skipped or _DELEGATES.search(site.name):
+            if path or (site.name in self.skipped and kind != "client") or _DELEGATES.search(site.name):
                 kind = "stub"
             words = [*options, *(str(arg) for arg in args[:1] if type(arg) in (str, stubs.Stub))]
             keys = frozenset(self._keyspace.present), frozenset(self._keyspace.keys)

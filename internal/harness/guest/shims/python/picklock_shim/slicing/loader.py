@@ -1,5 +1,6 @@
 """Loads a project name by name, so that only the statements that a function depends on are run."""
 
+import ast
 import builtins
 import importlib
 import sys
@@ -10,7 +11,7 @@ from typing import Any
 from .. import modules, replacements, scheduler, stacks
 from . import project, rewrite, stubs
 
-_MOST_PRELOADED = 300  # names; others are defined when they are first used
+_MOST_PRELOADED = 30  # names; others are defined when they are first used
 
 
 class _Builtins(dict[str, Any]):
@@ -143,7 +144,9 @@ class Loader:
             if isinstance(error, SyntaxError) or stacks.follows_fault(error):
                 self._executed.discard((module, index))
                 raise
-            self._owner.note("unloaded", f"{source.path}:{source.body[index].lineno} ({stacks.describe(error)})")
+            statement = source.body[index]
+            kind = "unloaded class" if isinstance(statement, ast.ClassDef) else "unloaded"
+            self._owner.note(kind, f"{source.path}:{statement.lineno} ({stacks.describe(error)})")
         finally:
             self.depth -= 1
 
@@ -160,7 +163,7 @@ class Loader:
 
         members: dict[str, Any] = {
             "__getattr__": missing,
-            "__init__": lambda instance, *_, **fields: vars(instance).update(fields),
+            "__init__": lambda instance, *_, **fields: instance.__dict__.update(fields),
             "__class_getitem__": lambda cls, _: cls,
         }
         # super() does not fall back on __getattr__.

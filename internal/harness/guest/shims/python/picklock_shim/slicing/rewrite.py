@@ -18,6 +18,7 @@ HOOKS = "__picklock__"
 
 _READ_THEIR_FRAME = ("super", "locals", "globals", "vars", "dir", "eval", "exec")
 _AWAIT_THEIR_ARGUMENTS = re.compile(r"\b(gather|wait_for|shield|create_task|ensure_future|asyncio\.run|\w+_complete)$")
+_USUALLY_FALSE = (ast.Is, ast.Eq, ast.Lt, ast.LtE, ast.NotIn)  # as in a guard clause
 _CLIENT = re.compile(r"redis|valkey|client|conn|\br$", re.I)
 
 
@@ -113,7 +114,7 @@ class _Rewriter(ast.NodeTransformer):
         if isinstance(node, ast.UnaryOp) and isinstance(node.op, ast.Not):
             node.operand = self._condition(node.operand, None if enters is None else not enters)
             return node
-        unlikely = isinstance(node, ast.Compare) and isinstance(node.ops[0], ast.Is | ast.Eq | ast.Lt | ast.LtE)
+        unlikely = isinstance(node, ast.Compare) and isinstance(node.ops[0], _USUALLY_FALSE)
         answers = (not unlikely,) if enters is None else (enters, not enters)
         text = _callee(node.value if isinstance(node, ast.Await) else node)
         if isinstance(node, ast.Call) and len(ast.unparse(node)) < 60:
