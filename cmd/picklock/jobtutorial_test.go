@@ -43,7 +43,16 @@ func TestJobTutorial(t *testing.T) {
 		return printed
 	}
 
-	billing, job, command, shown := blocks["python"][0], blocks["python"][1], blocks["sh"][1], blocks["text"][0]
+	billing, job, command, shown := blocks["python"][0], blocks["python"][1], blocks["sh"][2], blocks["text"][0]
+	write(t, filepath.Join(folder, "billing.py"), billing)
+	if printed, code := run(t, folder, strings.Fields(blocks["sh"][1])[1:]...); code != cli.ExitExpected {
+		t.Fatalf("init exits %d\n%s", code, printed)
+	}
+	if draft := read(t, filepath.Join(folder, "job.py")); sample.Rewrite() {
+		page, job = strings.Replace(page, job, draft, 1), draft
+	} else if diff := cmp.Diff(job, draft); diff != "" {
+		t.Errorf("the draft differs (-page +written); -rewrite takes it over:\n%s", diff)
+	}
 	printed := step(billing, job, command, cli.ExitViolation)
 	found := regexp.MustCompile(`(?s)== 1\..*?\ncause: .*?\n\n`).FindString(printed)
 	if found = strings.TrimSuffix(found, "\n"); sample.Rewrite() {
@@ -51,13 +60,16 @@ func TestJobTutorial(t *testing.T) {
 	} else if diff := cmp.Diff(shown, found); diff != "" {
 		t.Errorf("the counterexample differs (-page +printed); -rewrite takes it over:\n%s", diff)
 	}
-	checkReadmeJob(t, job, found)
+	checkReadmeJob(t, blocks["sh"][1], found)
 	if !strings.Contains(found, "the reply is lost") {
 		t.Errorf("the page speaks of a lost reply, and the counterexample is:\n%s", found)
 	}
 
 	before, added, _ := strings.Cut(blocks["diff"][0][1:], "+")
 	fixed := strings.Replace(billing, before, before+added, 1)
+	step(fixed, job, command+" job-longest", cli.ExitUnknown)
+	job = regexp.MustCompile(`.*picklock_draft.*\n`).ReplaceAllString(job, "")
+	job = strings.Replace(job, "longest = None", "longest = 120", 1)
 	step(fixed, job, command+" --seeds 1-2", cli.ExitExpected)
 
 	slow := strings.Replace(job, "longest = 120", "longest = 600", 1)
@@ -67,13 +79,13 @@ func TestJobTutorial(t *testing.T) {
 	}
 }
 
-// checkReadmeJob expects the README to show the tutorial's job, and its counterexample's headline, steps and cause.
-func checkReadmeJob(t *testing.T, job, counterexample string) {
+// checkReadmeJob expects the README to show the tutorial's init, and its counterexample's headline, steps and cause.
+func checkReadmeJob(t *testing.T, command, counterexample string) {
 	t.Helper()
 	path := filepath.Join(docs, "..", "README.md")
 	text, parts := read(t, path), strings.Split(counterexample, "\n\n")
 	at := regexp.MustCompile("(?s)\\$ picklock run --in job.py\n(.*?)```").FindStringSubmatchIndex(text)
-	if _, class, _ := strings.Cut(job, "class "); at == nil || len(parts) < 4 || !strings.Contains(text, class) {
+	if at == nil || len(parts) < 4 || !strings.Contains(text, command) {
 		t.Fatalf("the README does not show the tutorial's job, or this is no counterexample:\n%s", counterexample)
 	}
 	brief := parts[1] + "\n\n" + parts[2] + "\n\n" + parts[len(parts)-1]

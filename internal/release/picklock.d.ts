@@ -41,6 +41,8 @@ export interface Store {
 /** The argument of an exported job or leader loop. */
 export interface JobMachine extends Machine {
   store: Store;
+  /** Declares, before the first call, which keys or nodes are the lock. In a pattern, * matches any text. */
+  lockKeys(...patterns: string[]): void;
   /** Stands in for the protected work, and may reject. With stops, it rejects once a signal in its arguments aborts. */
   work(...args: unknown[]): Promise<void>;
   /** Stands in for what only the leader may do. It is done at once. */

@@ -3,7 +3,7 @@
 from collections.abc import Awaitable, Callable
 from typing import Any, Protocol
 
-__all__ = ["Call", "JobMachine", "Machine", "Request", "Store"]
+__all__ = ["Application", "Call", "JobMachine", "Machine", "Request", "Store"]
 
 
 class Request(Protocol):
@@ -62,11 +62,57 @@ class Store(Protocol):
         """Is like update, and lets other tasks run."""
 
 
+class Application(Protocol):
+    """The part of an application that leads to Redis. A call or condition is named like "nightly: order.save"."""
+
+    def work(self, call: str) -> None:
+        """Names the main work, which takes up to longest and sometimes fails."""
+
+    def write(self, call: str) -> None:
+        """Names a short call that needs the lock too."""
+
+    def skip(self, call: str) -> None:
+        """Has a call return a stub without running."""
+
+    def assume(self, condition: str, answer: bool, *later: bool) -> None:
+        """Gives a condition these answers in turn."""
+
+    def provide(self, path: str, value: object) -> None:
+        """Puts a value in place of a stub or a module's variable."""
+
+    def unique(self, path: str) -> None:
+        """Makes a stub a new string in each call of the job."""
+
+    def keep(self, name: str) -> None:
+        """Runs MODULE:NAME although it does not lead to Redis."""
+
+    def stub(self, path: str) -> Any:
+        """A value that accepts any operation, or what was provided for it."""
+
+    def redis(self, **options: object) -> Any:
+        """A client of the simulated server."""
+
+    def async_redis(self, **options: object) -> Any:
+        """An asyncio client of the simulated server."""
+
+    def django_cache(self, **options: object) -> Any:
+        """A cache on the simulated server that behaves like django-redis."""
+
+    def load(self, name: str) -> Any:
+        """The function or class MODULE:NAME."""
+
+
 class JobMachine(Machine, Protocol):
     """The argument of the constructor of a job or a leader loop."""
 
     WorkError: type[RuntimeError]
     store: Store
+
+    def lock_keys(self, *patterns: str) -> None:
+        """Declares, in the constructor, which keys or nodes are the lock. In a pattern, * matches any text."""
+
+    def application(self, root: str = ".") -> Application:
+        """Loads an application with stubs. Its imports start at root, which is relative to this test."""
 
     def work(self, *args: object, **options: object) -> Any:
         """Stands in for the protected work. It is work_async if the entry point is async, and otherwise work_sync."""

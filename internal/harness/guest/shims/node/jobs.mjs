@@ -4,7 +4,7 @@ import { optionsOf } from './declarations.mjs';
 import * as disk from './disk.mjs';
 import { expected } from './errors.mjs';
 import { methodsOf } from './handlers.mjs';
-import { decode } from './host.mjs';
+import { decode, encode } from './host.mjs';
 import { local, machine, purpose } from './machine.mjs';
 import * as modules from './modules.mjs';
 import { refusal, stackOf, tracedSite } from './stacks.mjs';
@@ -12,6 +12,15 @@ import { newStore } from './store.mjs';
 
 /** @type {() => Map<number, (result: string) => void>} Ends each piece of work that is under way. */
 const entries = local(() => new Map());
+
+/** @param {string[]} patterns */
+function lockKeys(...patterns) {
+  if (patterns.length === 0 || patterns.some((pattern) => typeof pattern !== 'string')) {
+    refusal("m.lockKeys wants strings, as in m.lockKeys('lock:*')", '');
+    return;
+  }
+  for (const pattern of patterns) machine.send(`lockkey 0 ${encode(pattern)}`);
+}
 
 /** Finds a signal that is an argument, or the property signal of one. */
 function signalIn(/** @type {any[]} */ args) {
@@ -66,6 +75,7 @@ export async function construct(id, [encoded, ...fields]) {
       work: (/** @type {unknown[]} */ ...args) => work(options.stops ? signalIn(args) : undefined),
       duty: async () => machine.send(`duty 0 ${tracedSite()}`),
       store: newStore(),
+      lockKeys,
     };
     const { request } = m;
     const handle = methodsOf(await exports[name](m), options, m);

@@ -29,6 +29,9 @@ public interface JobMachine extends Machine {
         throw new UnsupportedOperationException("only a simulated machine has a store");
     }
 
+    /** Declares, in the constructor, which keys or nodes are the lock. In a pattern, * matches any text. */
+    default void lockKeys(String... patterns) {}
+
     /** One step that only the leader may take. It takes no time. */
     void duty();
 }

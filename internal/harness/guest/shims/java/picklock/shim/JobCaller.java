@@ -27,6 +27,13 @@ final class JobCaller extends Caller implements JobMachine {
     }
 
     @Override
+    public void lockKeys(String... patterns) {
+        for (String pattern : patterns) {
+            node.send("lockkey 0 " + Host.encode(pattern));
+        }
+    }
+
+    @Override
     public Store store() {
         return new StoreClient(node);
     }

@@ -85,9 +85,10 @@ def conclude(winner: Trial, rival: Trial | None) -> Findings:
         _add_work(found, winner, rival, lock)
         if lock.ttl and not lock.released:
             advice = "GUESS: the call keeps its lock, so it runs once in this time. Delete this if it should release"
-            found.options.append((f"every = {lease:g}", advice))
+            kept = [key.ttl for key in winner.keyspace.locks() if key.conditional and not key.released]
+            found.options.append((f"every = {max([lease, *kept]):.10g}", advice))
     else:
-        unloaded = caller.noted("unloaded", "unloaded class")
+        unloaded = caller.noted("needed", "unloaded")
         found.notes.append(_progress(winner))
         found.notes += [f"the decorator {name} is a stub, and takes no lock" for name in caller.noted("decorator")]
         found.notes += [f"not loaded: {text.removeprefix(os.getcwd() + '/')}" for text in unloaded[:3]]

@@ -71,14 +71,12 @@ def _tokens(trial: Trial) -> Iterator[Line]:
     inputs = stubs.TEXT.findall(" ".join(trial.keyspace.keys))
     for key in trial.keyspace.locks():
         for path in stubs.TEXT.findall(key.value) if key.conditional or key is trial.lock else ():
-            if path in inputs:  # two calls must ask for the same lock
-                yield Line("app.provide", path, quoted(_last_name(path)), "is in a key and in the lock's value")
-            else:
+            if path not in inputs:  # two calls must ask for the same lock
                 yield Line("app.unique", path, comment="is in the lock's value, so taken to differ in each call")
 
 
 def _variables(trial: Trial) -> Iterator[Line]:
-    errors = " ".join([trial.caller.problem, *trial.caller.noted("unloaded")])
+    errors = " ".join([trial.caller.problem, *trial.caller.noted("needed")])
     required = re.findall(r"KeyError: '([A-Z][A-Z0-9_]+)'", errors)
     for name in required + trial.caller.noted("variable"):
         if address := _ADDRESS.fullmatch(name):
@@ -102,11 +100,8 @@ def _clients(trial: Trial) -> Iterator[Line]:
         is_django = re.fullmatch(r"django\.core\.cache\.cache(s\[[^]]*\])?", owner)
         if is_django or (name.endswith("cache") and method == "add"):
             yield Line("app.provide", owner, "app.django_cache()", "the cache is taken to be Redis")
-        elif (
-            method == "setnx"
-            or (method == "set" and "nx" in call.words)
-            or (method == "lock" and "timeout" in call.words)
-            or (is_command and project.REDIS.search(name + call.site.name.partition(": ")[2]) and "(" not in name)
+        elif owner in trial.caller.noted("acquire") or (
+            is_command and project.REDIS.search(name + call.site.name.partition(": ")[2])
         ):
             yield _client(owner, call.site.awaited or (is_async and method in ("lock", "pipeline")))
             return  # later stubs may be the replies of this one

@@ -50,6 +50,10 @@ def place(path: str, line: int) -> str:
     return f"{os.path.relpath(path)}:{line}"
 
 
+def _places(stack: str) -> list[str]:
+    return [place(path, int(line)) for path, line in re.findall(r"(?m)^ +(.+):(\d+)$", stack)]
+
+
 class Caller(hooks.Hooks):
     """One process that calls the function."""
 
@@ -85,13 +89,13 @@ class Caller(hooks.Hooks):
             if hooks.may_be_made_up(error):
                 self.swallowed(error)
             else:
-                self.raised = stacks.describe(error)
+                self.raised, self.stack = stacks.describe(error), self.stack or _places(stacks.of_error(error))
         self._keyspace.refresh()
         self.returned = True
 
     def fail(self, text: str, stack: str) -> None:
         if not self.problem and not self.stopped and not scheduler.machine.ended:
-            self.stack = [place(path, int(line)) for path, line in re.findall(r"(?m)^ +(.+):(\d+)$", stack)]
+            self.stack = _places(stack)
             self.problem = f"{text} ({self.stack[0]})" if self.stack else text
 
     def swallowed(self, error: BaseException) -> None:

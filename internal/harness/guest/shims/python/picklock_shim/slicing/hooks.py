@@ -98,6 +98,8 @@ class Hooks:
         """Is told what "picklock init" searches by."""
         if kind == "missing":
             stacks.refuse(f"the application needs {name}: install it for {sys.executable}, or use --runtime")
+        if kind == "acquire":  # the work would seem to run without a lock
+            stacks.refuse(f"the Redis client is a stub: add app.provide({name!r}, app.redis())")
 
     def _count(self, name: str) -> int:
         """How often the running call of the job has been here before."""
@@ -118,6 +120,9 @@ class Hooks:
             self.provided[path] = self.loader.load(*self.loader.omitted[path])
         if callable(real := self.provided.get(path)) and not stubs.is_stub(real):
             return real(*args, **options)
+        client, _, method = path.rpartition(".")
+        if method == "setnx" or (method == "set" and "nx" in options) or (method == "lock" and "timeout" in options):
+            self.note("acquire", client)
         if len(args) == 1 and type(args[0]) is FunctionType and (self.loader.depth or "wraps" in path):
             return self._undecorated(args[0])
         inputs = [value for value in values if type(value) in (str, int, stubs.Stub)]
@@ -189,6 +194,8 @@ class Hooks:
         stub, other = (left, right) if stubs.is_stub(left) else (right, left)
         if operation in ("Eq", "NotEq") and other in (stub, repr(stub), repr(stub).encode()):
             return operation == "Eq"
+        if operation in ("In", "NotIn") and isinstance(right, dict | set | list) and (not right or left in right):
+            return _COMPARISONS[operation](left, right)  # the application's own table, such as one of held locks
         if type(other) is float:
             self.note("number", stubs.path_of(stub))
         return stub

@@ -110,7 +110,7 @@ def call(owner: stubs.Owner, function: Callable[..., Any], args: tuple[Any, ...]
         return function(args[0], args[1] if len(args) > 1 else stubs.derive(stub, "[]"))
     try:
         return function(*args, **options)
-    except (TypeError, ValueError, AttributeError, LookupError, FileNotFoundError):
+    except (TypeError, ValueError, AttributeError, LookupError, ArithmeticError, FileNotFoundError):
         if any(map(inspect.isroutine, args)):  # the error may be that of a callback
             raise
         return stub

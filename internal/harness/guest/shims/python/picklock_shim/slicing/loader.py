@@ -145,7 +145,8 @@ class Loader:
                 self._executed.discard((module, index))
                 raise
             statement = source.body[index]
-            kind = "unloaded class" if isinstance(statement, ast.ClassDef) else "unloaded"
+            is_client = not isinstance(statement, ast.ClassDef) and project.REDIS.search(ast.unparse(statement))
+            kind = "needed" if is_client else "unloaded"
             self._owner.note(kind, f"{source.path}:{statement.lineno} ({stacks.describe(error)})")
         finally:
             self.depth -= 1
