@@ -2,6 +2,7 @@ package picklock
 
 import (
 	"context"
+	"time"
 
 	"github.com/picklock-dev/picklock/internal/base/declared"
 )
@@ -18,6 +19,11 @@ func (m *Machine) Store() *Store { return &Store{m.standIn("Store", "Job")} }
 // Get reads a key.
 func (s *Store) Get(ctx context.Context, key string) string {
 	return s.standIn.Store(ctx, declared.Access{Command: declared.Get, Key: key})
+}
+
+// GetLagging reads the value that a key had some time ago, as a replica or a search index would return it.
+func (s *Store) GetLagging(ctx context.Context, key string, lag time.Duration) string {
+	return s.standIn.Store(ctx, declared.Access{Command: declared.Get, Key: key, Lag: lag})
 }
 
 // Put writes a key.

@@ -40,7 +40,7 @@ const (
 	Duty   = "duty"   // the loop did its duty
 	Stop   = "stop"   // the loop was told to stop
 	// Access is one to the store, at the time at which that executed it. Key and Value say what was read or written, and
-	// Accepted that it was a write which took effect.
+	// Accepted that it was a write which took effect. Wait is the lag of a read that has missed a write.
 	Access = "access"
 	// Asserted is the evaluation of the invariant. Error says why it does not hold.
 	Asserted = "asserted"

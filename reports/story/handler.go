@@ -16,6 +16,8 @@ func accessText(e *history.Event) string {
 	switch {
 	case e.Accepted:
 		return fmt.Sprintf("writes %s = %s", key, value)
+	case e.Wait > 0:
+		return fmt.Sprintf("reads %s -> %s, as it was %v ago", key, value, e.Wait)
 	case e.Command == declared.Swap:
 		return fmt.Sprintf("does not write %s, which has changed to %s", key, value)
 	}
@@ -45,6 +47,9 @@ func (w wording) ofHandler() string {
 		did := map[cause.Fact]string{cause.DataRead: "read", cause.DataWrite: "wrote"}[w.Fact]
 		if w.Request != nil {
 			return w.say("%s %s %s at %s", w.Request, did, w.short(w.Member), w.To) + guardWords[w.Count]
+		}
+		if e.Wait > 0 {
+			did += " an earlier value of"
 		}
 		return w.say("%s %s %s at %s%s", w.thread(), did, w.short(w.Member), w.To, at) + guardWords[w.Count]
 	case cause.Broken:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/declared"
@@ -26,7 +27,10 @@ type database struct {
 	pending map[string]pendingAccess
 }
 
-type storeWrite struct{ machine, key, before string }
+type storeWrite struct {
+	machine, key, before string
+	time                 time.Duration
+}
 
 type pendingAccess struct {
 	declared.Access
@@ -64,12 +68,15 @@ func (d *database) Command(args []string) (any, []byte, bool) {
 	r, ticket := d.run, args[len(args)-1]
 	a := d.pending[ticket]
 	delete(d.pending, ticket)
-	before := d.values[a.Key]
+	before := d.valueAt(a.Key, r.world.Now()-a.Lag)
 	e := history.Event{Type: history.Info, F: history.Access, Command: a.Command, Key: a.Key, Value: before}
+	if before != d.values[a.Key] {
+		e.Wait = a.Lag
+	}
 	if a.Command == declared.Put || a.Command == declared.Swap && before == a.Expected {
 		d.values[a.Key], e.Value, e.Accepted = a.Value, a.Value, true
 		if r.world.Now() >= 0 {
-			d.writes = append(d.writes, storeWrite{a.by.node.Name(), a.Key, before})
+			d.writes = append(d.writes, storeWrite{a.by.node.Name(), a.Key, before, r.world.Now()})
 		}
 		r.world.Changed()
 	}
@@ -77,6 +84,18 @@ func (d *database) Command(args []string) (any, []byte, bool) {
 		r.noteEntered(a.by.add(e), a.stack)
 	}
 	return before, []byte(before), false
+}
+
+func (d *database) valueAt(key string, at time.Duration) string {
+	value := d.values[key]
+	for _, w := range slices.Backward(d.writes) {
+		if w.time <= at {
+			break
+		} else if w.key == key {
+			value = w.before
+		}
+	}
+	return value
 }
 
 // undo takes back the writes of a machine.

@@ -70,6 +70,9 @@ func (s *shop) locked(ctx context.Context, name string, section func() error) er
 }
 
 func (s *shop) next(ctx context.Context) string {
+	if s.bug == "reads a replica" {
+		return strconv.Itoa(len(strings.Fields(s.store.GetLagging(ctx, "invoices", jobLease/4))))
+	}
 	return strconv.Itoa(len(strings.Fields(s.store.Get(ctx, "invoices"))))
 }
 

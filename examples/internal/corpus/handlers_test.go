@@ -36,6 +36,11 @@ var (
 )
 
 var handlerRows = []row{
+	{
+		design: invoiceHandler, bug: "reads a replica", scenario: clients("run 50ms", "wait 150ms, run 50ms"),
+		defect: "data/stale/lagging-read", blames: "shop.next",
+	},
+
 	// Calls of one process.
 	{
 		design: invoiceHandler, bug: "flag of the process", step: "winner/work/thread-works",

@@ -3,6 +3,7 @@ package declared
 import (
 	"context"
 	"strings"
+	"time"
 )
 
 // Invocation says what a Function is called for.
@@ -39,4 +40,8 @@ const (
 )
 
 // Access is a request to the store.
-type Access struct{ Command, Key, Value, Expected string }
+type Access struct {
+	Command, Key, Value, Expected string
+	// Lag is for how long a write stays invisible to a Get.
+	Lag time.Duration
+}

@@ -55,6 +55,8 @@ var jobRows = []*Kind{
 	row("overlap/outlived/not-renewed", "the work outlasts the lease, and nothing renews it in time",
 		has(TTLSet), has(LeftAlone), has(Expired), has(Working)),
 
+	row("data/stale/lagging-read", "a call reads before the write of the call before it is visible",
+		has(DataRead, lagged)),
 	row("data/stale/lost-lock", "a call writes after its lock has ended, and another has changed what it had read",
 		has(DataWrite, guarded(AfterLoss))),
 	row("data/stale/unlocked-write", "a call writes without the lock, while another uses the same data",

@@ -37,7 +37,12 @@ type dataAccess struct {
 // brokenInvariant finds a call that wrote after another had changed what it had read.
 func (a *analysis) brokenInvariant() []Clause {
 	broken := a.entered(Broken, a.cited(func(e *history.Event) bool { return e.F == history.Asserted }))
-	all := races(a.dataAccesses())
+	accesses := a.dataAccesses()
+	if r, found := missedWrite(accesses); found {
+		a.raced = []string{r.read.Member}
+		return []Clause{a.withGuard(r.change), a.withGuard(r.read), a.withGuard(r.write), broken}
+	}
+	all := races(accesses)
 	if len(all) == 0 {
 		return []Clause{broken}
 	}

@@ -3,6 +3,7 @@ package cause
 import (
 	"slices"
 
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
@@ -36,6 +37,25 @@ func races(all []dataAccess) (found []dataRace) {
 	}
 	return found
 }
+
+// missedWrite finds a read that lagged behind the write of another call, and the write that its own call then made.
+func missedWrite(all []dataAccess) (r dataRace, found bool) {
+	for i, read := range all {
+		if !lagged(nil, &read.Clause) {
+			continue
+		}
+		missed := slices.IndexFunc(all[:i], func(x dataAccess) bool {
+			return x.Fact == DataWrite && x.Member == read.Member && x.call != read.call && x.To > read.To-read.Event.Wait
+		})
+		own := slices.IndexFunc(all[i:], func(x dataAccess) bool { return x.Fact == DataWrite && x.call == read.call })
+		if missed >= 0 && own >= 0 {
+			return dataRace{read: read, change: all[missed], write: all[i+own]}, true
+		}
+	}
+	return r, false
+}
+
+func lagged(_ *history.Header, c *Clause) bool { return c.Event != nil && c.Event.Wait > 0 }
 
 // mostTelling picks the race that is most like a lost update of protected data. Applications also race for caches and
 // logs, which break no invariant.

@@ -20,6 +20,11 @@ var dataRepairs = []Repair{
 		"A pause can outlast any lease, so only the store can refuse a write that comes too late.",
 	},
 	{
+		"data/stale/lagging-read",
+		"Read from the primary under the lock, or keep the lock until the write is visible.",
+		"A replica or a search index can still have the old value when the next call gets the lock.",
+	},
+	{
 		"data/stale/read",
 		"Hold one and the same lock from before the read until after the write, or make them one atomic update.",
 		"A write that is computed from an outdated read undoes or repeats the other call's.",
