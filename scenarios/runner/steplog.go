@@ -197,6 +197,7 @@ func (r loggedRequest) step(
 			id.replies += fmt.Sprint(e.Error, len(e.Items) == 0 || e.Items[0] == "0", len(e.Versions) > 0)
 		}
 		step.Source, step.End = cmp.Or(step.Source, siteOf(l.Source(e))), max(step.End, e.Time)
+		step.Watches = step.Watches || e.Watches() && l.OnZooKeeper()
 	}
 	step.Name = visible.Line(strings.Join(slices.Compact(verbs), "+"))
 	return step, id

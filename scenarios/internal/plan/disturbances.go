@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -95,6 +96,12 @@ var disturbances = []disturbance{
 		s.inject("cut %s-server for %s %s", Actor, 2*s.outage, at.before())
 		s.cue = at.before()
 		s.lasts(at, 2*s.outage)
+	}},
+	{name: "waiter-leaves", at: RequestStep, needs: only(behindHolder, queues), apply: waiterLeaves},
+	{name: "expires-waiting", at: RequestStep, needs: only(behindHolder, queues), apply: func(s *script, at *Step) {
+		s.inject("%s %s at %s", expireSession, Actor, at.End+s.gap/4) // lease-lost would fail the request instead
+		s.rivalWork = s.long
+		s.lasts(at, s.long)
 	}},
 }
 
@@ -196,4 +203,17 @@ func holderExpires(s *script, at *Step) {
 		s.inject("%s %s %s", expireSession, Holder, at.before())
 	}
 	s.rivalDelay += 2 * s.gap
+}
+
+// queues is true of a waiter on ZooKeeper, where the next in line watches the one ahead and not the holder.
+func queues(e *Enumeration, c StepCase) bool {
+	return e.Version > 1 && !e.lock.onRedis() && c.Step.Under == "" && c.Step.Watches && path.Base(c.Role()) != "starting"
+}
+
+// waiterLeaves puts the rival ahead of the actor, and ends its session at the step.
+func waiterLeaves(s *script, at *Step) {
+	s.hold(at)
+	s.inject("%s %s %s", expireSession, Rival, at.before())
+	s.programs[Actor] = slices.Insert(s.programs[Actor], 1, wait(s.gap/4))
+	s.cue = "in section of " + Holder
 }

@@ -29,20 +29,28 @@ func everyKindOfStep() *Survey {
 }
 
 func TestEveryDisturbanceMakesAFile(t *testing.T) {
-	s := WithSurvey(stepsScenario(), enumeratedJob, everyKindOfStep().String())
-	e, _ := NewEnumeration(s, enumeratedJob)
-	names, met := map[string]bool{}, map[string]bool{}
-	for i, c := range e.Cases() {
-		concrete, added, err := Concrete(s, enumeratedJob, uint64(i+1))
-		if err == nil {
-			_, err = scenarios.Parse("case", Fixed(concrete, added).YAML())
+	met, survey := map[string]bool{}, everyKindOfStep()
+	survey.Version, survey.Steps[0].Watches = SurveyVersion, true
+	for _, backend := range []string{scenarios.RedisMachine, scenarios.ZooKeeperMachine} {
+		entry := impl.Entry{Library: true, Backend: backend, Guarantees: enumeratedJob}
+		s := WithSurvey(scenarios.Suite(entry, 1, time.Second)[0], enumeratedJob, survey.String())
+		e, _ := NewEnumeration(s, enumeratedJob)
+		names := map[string]bool{}
+		for i, c := range e.Cases() {
+			concrete, added, err := Concrete(s, enumeratedJob, uint64(i+1))
+			if err == nil {
+				_, err = scenarios.Parse("case", Fixed(concrete, added).YAML())
+			}
+			if names[c.Name()], met[c.Disturbance()] = true, true; err != nil {
+				t.Errorf("%s: %v", c.Name(), err)
+			}
 		}
-		if names[c.Name()], met[c.Disturbance()] = true, true; err != nil {
-			t.Errorf("%s: %v", c.Name(), err)
+		if len(names) != s.Seeds {
+			t.Errorf("%d seeds on %s have %d names", s.Seeds, backend, len(names))
 		}
 	}
-	if len(names) != s.Seeds || len(met) != len(disturbances)+1 {
-		t.Errorf("%d seeds have %d names and the disturbances %v", s.Seeds, len(names), met)
+	if len(met) != len(disturbances)+1 {
+		t.Errorf("the cases have the disturbances %v", met)
 	}
 }
 

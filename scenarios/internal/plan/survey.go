@@ -57,6 +57,8 @@ type Step struct {
 	Phase  Phase    `json:"phase"`
 	// Request is its request in the grammar of faults, such as "request #2 of acquire #1".
 	Request string `json:"request,omitzero"`
+	// Watches says that it sets a watch on ZooKeeper.
+	Watches bool `json:"watches,omitzero"`
 	// Behind says that another machine has the lock, Leased that the actor has a key with a TTL after the step, and
 	// InCall that it has a call to cancel.
 	Behind bool `json:"behind,omitzero"`
