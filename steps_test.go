@@ -196,14 +196,15 @@ func TestSurveyReportsACallThatOutlastsItsBaseRun(t *testing.T) {
 	}
 }
 
-// A mark in the store keeps the experiment's rival out, whichever key is removed. Many keys are no obstacle.
+// A job that is kept out only by a mark in the store has no lock key. Beside a lock, a mark and many keys are no
+// obstacle.
 func TestSurveyReportsALockThatWasNotFound(t *testing.T) {
-	for _, marks := range []bool{false, true} {
+	for _, locks := range []bool{false, true} {
 		job := picklock.Job{Lease: time.Second, Longest: time.Second / 10, Calls: make([]picklock.Call, 1)}
 		job.New = func(m *picklock.Machine) (func(context.Context) error, error) {
 			db := m.Redis()
 			return func(ctx context.Context) error {
-				if !db.SetNX(ctx, "lock", 1, time.Second).Val() || marks && m.Store().Get(ctx, "begun") != "" {
+				if locks && !db.SetNX(ctx, "lock", 1, time.Second).Val() || m.Store().Get(ctx, "begun") != "" {
 					return nil
 				}
 				defer db.Del(ctx, "lock")
@@ -213,8 +214,8 @@ func TestSurveyReportsALockThatWasNotFound(t *testing.T) {
 			}, nil
 		}
 		survey := stepsOf(t, job).Survey
-		if strings.Contains(survey, `"no_key":`) != marks || strings.Contains(survey, `"no_leaks":`) != marks {
-			t.Errorf("marks=%v gives the survey %s", marks, survey)
+		if strings.Contains(survey, `"no_key":`) == locks || strings.Contains(survey, `"no_leaks":`) == locks {
+			t.Errorf("locks=%v gives the survey %s", locks, survey)
 		}
 	}
 }

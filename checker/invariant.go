@@ -152,6 +152,16 @@ func (tl *Timeline) disturbed(c *keys.Call) bool {
 // dataHit reports whether the server keeps data, and a request of the call failed or the server can have lost keys.
 func (tl *Timeline) dataHit(c *keys.Call) bool {
 	reset := tl.impacts.Until(tl.timeAt(c.End)).Has(func(i impact.Impact) bool { return i.ResetsConnections })
-	return (tl.keysLost || reset || tl.disturbed(c)) &&
+	return (tl.keysLost || reset || tl.disturbed(c) || tl.obstructedAfterReturn(c)) &&
 		slices.ContainsFunc(tl.Events, func(e history.Event) bool { return tl.writesServerData(&e) })
+}
+
+// obstructedAfterReturn reports whether a call returned before its release was executed, and a fault then kept requests
+// of its machine from the server. The writes that it had queued can be among them.
+func (tl *Timeline) obstructedAfterReturn(c *keys.Call) bool {
+	returned := tl.timeAt(c.End)
+	return len(tl.owners.Kept(c.Node, c.Begin, c.End)) > 0 &&
+		tl.impactsOn(tl.caller(c)).Until(returned+roundTrips).Has(func(i impact.Impact) bool {
+			return i.Effect == impact.Obstructs && i.InForceSince(returned)
+		})
 }

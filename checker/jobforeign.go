@@ -17,7 +17,8 @@ func (tl *Timeline) judgeForeignWrites(_ Options, f *findings) Verdict {
 	for _, t := range tl.owners.Tenures() {
 		judged = judged || counts(t.EndedBy) || counts(t.Taken())
 		for _, w := range t.Foreign {
-			if grant := grantBefore(t, w); grant != nil && counts(w) && w.Machine != grant.Machine && (w.Gone || w.Leased) {
+			if grant := grantBefore(t, w); grant != nil && counts(w) && w.Machine != grant.Machine && (w.Gone || w.Leased) &&
+				tl.owners.IsLock(t) {
 				judged = true
 				tl.foreignWrite(w, grant, f)
 			}

@@ -129,8 +129,8 @@ func causeMistakes(p point.Point, defects []Defect) (all Mistakes) {
 	return all
 }
 
-// keyMistakes asks only a correct program for all its locks, since nothing proves a key that keeps nobody out. On
-// ZooKeeper no keys stand for all ephemeral nodes.
+// keyMistakes asks only a correct program for all its locks, since nothing proves a key that keeps nobody out. A
+// library on ZooKeeper has none, since its session dates its holds.
 func keyMistakes(p point.Point, keys []string) (all Mistakes) {
 	roles := rolesOf(keys)
 	for _, role := range roles {
@@ -138,7 +138,7 @@ func keyMistakes(p point.Point, keys []string) (all Mistakes) {
 			all = append(all, Mistake{WrongKey, role.Name})
 		}
 	}
-	if len(p.Bugs()) > 0 || p.OnZooKeeper() && len(keys) == 0 {
+	if len(p.Bugs()) > 0 || p.OnZooKeeper() && p.IsLibrary() {
 		return all
 	}
 	for _, lock := range program.Locks(p) {

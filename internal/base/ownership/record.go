@@ -58,6 +58,14 @@ func (r *Record) Complete() bool { return (r.checks.Effects || r.checks.Nodes) &
 // KeysKnown reports whether the history names the lock keys.
 func (r *Record) KeysKnown() bool { return r.index.LockKnown() }
 
+// IsLock reports whether a tenure is known to be of the lock. In an older history without lock keys, its TTL tells.
+func (r *Record) IsLock(t *Tenure) bool { return r.KeysKnown() || r.Complete() && r.isLease(t.Lease()) }
+
+func (r *Record) isLease(ttl time.Duration) bool {
+	lease := r.history.Header.Lease
+	return (ttl - lease).Abs() <= tolerance.TTL(lease)
+}
+
 // Tenures lists them by their start.
 func (r *Record) Tenures() []*Tenure { return r.derived().tenures }
 
@@ -123,9 +131,9 @@ func (r *Record) derive() *derived {
 // lockTest brings the histories of releases up to 4511a4a1 into today's form. If one of those names no lock keys, they
 // are the keys that get a TTL of one lease, or else all keys.
 func (r *Record) lockTest() func(*keys.Version) bool {
-	leased, lease := map[string]bool{}, r.history.Header.Lease
+	leased := map[string]bool{}
 	for _, v := range r.index.All() {
-		if !r.KeysKnown() && r.Complete() && v.Leased && (v.Expires-v.Request.Time-lease).Abs() <= tolerance.TTL(lease) {
+		if !r.KeysKnown() && r.Complete() && v.Leased && r.isLease(v.Expires-v.Request.Time) {
 			leased[v.Key] = true
 		}
 	}

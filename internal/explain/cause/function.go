@@ -93,8 +93,19 @@ func (a *analysis) ownKeys(before *history.Event) (own []*ledger.Version) {
 	}
 	return a.LockKeys(slices.DeleteFunc(own, func(v *ledger.Version) bool {
 		end, _ := a.Loss(v)
-		return end != nil && call != nil && end.By.After < call.Index
+		return call != nil && (end != nil && end.By.After < call.Index || a.corrects(a.isForAnother(v, call, before)))
 	}))
+}
+
+// isForAnother reports whether an earlier call wrote a key, such as that of the last period, and this one has only
+// asked for others.
+func (a *analysis) isForAnother(v *ledger.Version, call, before *history.Event) bool {
+	if v.By.SentAfter >= call.Index {
+		return false
+	}
+	asked := ledger.Filter(a.sentBetween(call.Process, call.Time-1, before.Time), a.namesLock)
+	return len(asked) > 0 &&
+		!slices.ContainsFunc(asked, func(e *ledger.Entry) bool { return e.Addresses(v.Key) || inQueueOf(e, v.Key) })
 }
 
 func (a *analysis) inFocus(key string) bool { return a.focus == "" || keys.Place(key) == a.focus }

@@ -32,7 +32,7 @@ func (a *analysis) leaderChanged() []Clause {
 	end, how := a.Loss(own[0])
 	switch {
 	case end == nil || end.By.Time > next.Time:
-		return nil
+		return a.joined(own[0], took)
 	case end.Exists():
 		return append(a.changed(end), took)
 	case how == ownership.Deleted:
@@ -41,6 +41,16 @@ func (a *analysis) leaderChanged() []Clause {
 		return []Clause{c, took}
 	}
 	return append(a.ending(end), took)
+}
+
+// joined finds the write by which a second leader added its member to the key of the first.
+func (a *analysis) joined(v *ledger.Version, took Clause) []Clause {
+	for v = a.At(v.Slot, took.Event.Time); len(v.Members()) > 1; v = v.Previous {
+		if a.corrects(v.NewMember() != "" && v.By.IsRequest() && v.Previous.Exists()) {
+			return append(a.changed(v), took)
+		}
+	}
+	return nil
 }
 
 // standingKeys lists the lock keys that a process had at an event of its own.

@@ -8,8 +8,10 @@ import (
 // repeated explains why a call did the work of a period again.
 func (a *analysis) repeated() []Clause {
 	first, second := a.Event(a.v.Events[0]), a.Event(a.v.Events[1])
-	if clauses := a.unlocked(second); a.corrects(a.Index.LockKnown() && has(Present).find(a.header, clauses) != nil) {
-		return clauses // the marker was there, and the call went on all the same
+	for _, work := range []*history.Event{second, first} {
+		if clauses := a.unlocked(work); a.corrects(a.Index.LockKnown() && has(Present).find(a.header, clauses) != nil) {
+			return clauses // the marker was there, and the call went on all the same
+		}
 	}
 	works := []Clause{a.entered(Worked, first), a.entered(Worked, second)}
 	sent := a.sentBetween(second.Process, a.callOf(second).Time-1, second.Time)

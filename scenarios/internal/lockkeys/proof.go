@@ -45,8 +45,9 @@ func (x *experiment) prove() ([]string, Basis) {
 
 // blockers finds each key that keeps a rival out by itself. free is the rival beside none of them.
 func (x *experiment) blockers(t Trial) (found []string, free Result) {
-	// A rival may need some of the keys as its data, so ever fewer are removed.
+	// A constructor may have taken the lock, and a rival may need some of the keys as its data.
 	for i, suspect := range []func(Key) bool{
+		func(k Key) bool { return k.AtWork && k.Written },
 		func(k Key) bool { return k.AtWork },
 		func(k Key) bool { return k.AtWork && k.Created },
 		func(k Key) bool { return k.AtWork && k.Released },

@@ -95,6 +95,8 @@ var dimensions = []dimension{
 	surrounding("retry", always),
 	surrounding("alwaysrelease", always),
 	surrounding("asyncnotes", beside("metrics", "status", "info", "log", "lastrun")),
+
+	oneOf(25, word{"declared", not(Point.IsLibrary)}), // the lock keys; otherwise picklock has to prove them
 }
 
 // portable are the words that the programs in Python, Node and Java know.

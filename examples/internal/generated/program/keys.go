@@ -34,6 +34,31 @@ func (a *process) lockKey(lock string, call picklock.Call, stamp string) string 
 	return "lock:" + lock + rest
 }
 
+// lockPatterns match the program's lock keys, and none of the keys that begin with their names.
+func (a *process) lockPatterns() (patterns []string) {
+	calls := job(a.Point).Calls
+	if calls == nil {
+		calls = []picklock.Call{{}}
+	}
+	for _, lock := range Locks(a.Point) {
+		for _, call := range calls {
+			pattern := varying.ReplaceAllStringFunc(a.lockKey(lock, call, "2000-01-01T00"), func(part string) string {
+				return strings.Repeat("?", len(part))
+			})
+			if a.Has("zkqueue") {
+				pattern += "/*"
+			}
+			if a.OnZooKeeper() {
+				pattern = "/" + pattern
+			}
+			patterns = append(patterns, pattern)
+		}
+	}
+	return patterns
+}
+
+var varying = regexp.MustCompile(`[0-9a-f]{40}|\d`)
+
 // Use is what a program has a key or a node for.
 type Use int
 

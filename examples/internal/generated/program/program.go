@@ -139,6 +139,9 @@ func processOf(p point.Point, m *picklock.Machine) *process {
 		if p.OnRedis() {
 			a.connect()
 		}
+		if p.Has("declared") {
+			m.LockKeys(a.lockPatterns()...)
+		}
 		if p.Has("heartbeat") {
 			go a.heartbeat()
 		}

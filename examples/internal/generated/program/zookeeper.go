@@ -81,10 +81,14 @@ const (
 )
 
 func (l *lock) awaitTurn(ctx context.Context, watch bool) (bool, error) {
-	for {
+	for waited := false; ; waited = true {
 		l.leasedAt(time.Now())
 		// A semaphore's waiter can follow any of the holders, so it watches the whole queue.
 		nodes, changed, err := l.list(watch && l.permits > 1)
+		if waited && errors.Is(err, zk.ErrNoServer) { // a waiter keeps its place while the client reconnects
+			l.leasedAt(time.Now())
+			nodes, changed, err = l.list(l.permits > 1)
+		}
 		if err != nil {
 			return false, err
 		} else if !slices.Contains(nodes, l.node) && !l.Has("bug-ownnode") {
