@@ -33,6 +33,8 @@ export interface Machine extends Request {
 /** Stands in for a job's database. It has JSON values, is common to all machines, starts empty and never fails. */
 export interface Store {
   get(key: string, fallback?: unknown): Promise<any>;
+  /** Reads the value that a key had lag milliseconds ago, as a replica would return it. */
+  getLagging(key: string, lag: number, fallback?: unknown): Promise<any>;
   put(key: string, value: unknown): Promise<void>;
   /** Changes a key atomically, and returns its new value. change runs again if a write came in between. */
   update<T = any>(key: string, change: (old: T) => T, fallback?: T): Promise<T>;

@@ -73,7 +73,7 @@
 //	effect WORK CALL <STACK>      the same for a single write, which is short and never fails
 //	leave WORK                    it ends that early
 //	access ACCESS CALL GET|PUT|SWAP <KEY> <VALUE> <EXPECTED> <STACK>
-//	                              it uses the store
+//	                              it uses the store; the VALUE of a GET is empty, or the span by which it lags
 //	value 0 <TYPE>                the invariant has returned something other than a boolean
 //	called 0                      answers observe
 //	file 0 root <DIRECTORY>       where the machine has its private copies, each under its absolute path

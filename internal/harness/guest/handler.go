@@ -96,6 +96,9 @@ func (m *machine) access(a *action) {
 	}
 	ctx, purpose := m.contextOf(a)
 	id, access := a.id, declared.Access{Command: a.word, Key: a.text, Value: a.value, Expected: a.expected}
+	if lag, err := strconv.ParseInt(a.value, 10, 64); err == nil && a.word == declared.Get {
+		access.Value, access.Lag = "", micros(lag)
+	}
 	defer m.process.Work(purpose)()
 	m.process.Go("guest access", func() {
 		before := declared.StandInOf(m.on.Environment().Context).Store(ctx, access)

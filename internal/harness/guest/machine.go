@@ -207,6 +207,8 @@ func (m *machine) perform(a *action, now time.Time) {
 		}
 	case "work", "effect":
 		m.work(a)
+	case "lockkey":
+		m.on.LockKeys(a.text)
 	case "drafted":
 		m.guest.drafted = a.text
 	case "access":

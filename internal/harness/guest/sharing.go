@@ -57,7 +57,8 @@ func (g *Guest) sample() (Sample, error) {
 }
 
 func (g *Guest) sampleRun(i int) (*runner.Outcome, error) {
-	return runWorkload(g.Locks[i], fmt.Sprintf("name: sample\nclients: 2\nprogram:\n  others: %s\nheal: 0s\nuntil: 3 leases\n",
+	return runWorkload(g.Locks[i], fmt.Sprintf(
+		"name: sample\nclients: 2\nprogram:\n  others: %s\nheal: 0s\nuntil: 3 leases\n",
 		samplePrograms[g.declarations[i].kind]))
 }
 

@@ -20,10 +20,12 @@ import (
 	"github.com/picklock-dev/picklock/reports/chart"
 )
 
+// SweepPageFile is the page with all figures of a sweep.
+const SweepPageFile = "sweep.html"
+
 const (
 	findPlot       = "violated"
 	savedSweepFile = "sweep.json"
-	SweepPageFile  = "sweep.html"
 
 	largestSavedSweep = 256 << 20
 )

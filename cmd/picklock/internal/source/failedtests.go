@@ -62,7 +62,7 @@ func (in *LockSource) FailedTests() (rows []ci.Row) {
 	return rows
 }
 
-// severities of conclusions: a difference is an error, what could not be decided is a warning.
+// Severity ranks a conclusion: a difference is an error, what could not be decided is a warning.
 func Severity(c campaign.Conclusion) ci.Severity {
 	switch c {
 	case campaign.AsExpected:

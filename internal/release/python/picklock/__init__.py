@@ -46,6 +46,9 @@ class Store(Protocol):
     def get(self, key: str, default: object = None) -> Any:
         """Reads a key. Other calls can come between two accesses."""
 
+    def get_lagging(self, key: str, lag: float, default: object = None) -> Any:
+        """Reads the value that a key had lag seconds ago, as a replica would return it."""
+
     def put(self, key: str, value: object) -> None:
         """Writes a key."""
 
@@ -54,6 +57,9 @@ class Store(Protocol):
 
     async def get_async(self, key: str, default: object = None) -> Any:
         """Is like get, and lets other tasks run."""
+
+    async def get_lagging_async(self, key: str, lag: float, default: object = None) -> Any:
+        """Is like get_lagging, and lets other tasks run."""
 
     async def put_async(self, key: str, value: object) -> None:
         """Is like put, and lets other tasks run."""

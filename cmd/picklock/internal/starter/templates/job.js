@@ -20,7 +20,8 @@ async function nightly(redis, charge) {
 }
 
 // In milliseconds: the TTL that the job gives its lock, and how long the work can take.
-exports.options = { lease: 60_000, longest: 20_000 };
+// With strict, the test fails if the lock is not found; m.lockKeys('lock:*') then names it.
+exports.options = { lease: 60_000, longest: 20_000, strict: 'unknown-lock-keys' };
 
 /** @type {import('picklock').Job} */
 exports.job = (m) => {

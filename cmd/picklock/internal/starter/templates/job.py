@@ -18,6 +18,7 @@ def nightly(client: redis.Redis, charge: Callable[[], object]) -> None:
 class Job:
     lease = 60  # seconds: the TTL that the job gives its lock
     longest = 20  # seconds: how long the work can take
+    strict = "unknown-lock-keys"  # fail if the lock is not found; m.lock_keys("lock:*") then names it
 
     def __init__(self, m: "picklock.JobMachine") -> None:
         self.client = redis.Redis.from_url(m.url, socket_timeout=2)

@@ -47,6 +47,14 @@ export const newStore = () => ({
     return text ? JSON.parse(text) : fallback;
   },
 
+  async getLagging(/** @type {string} */ key, /** @type {number} */ lag, /** @type {unknown} */ fallback) {
+    if (typeof lag !== 'number' || !(lag >= 0 && lag < 1e12)) {
+      throw refusal(`m.store got the lag ${inspect(lag)}: want a number of milliseconds, 0 or more`);
+    }
+    const text = await access(tracedSite(), 'GET', key, String(Math.round(lag * 1000)));
+    return text ? JSON.parse(text) : fallback;
+  },
+
   async put(/** @type {string} */ key, /** @type {unknown} */ value) {
     await access(tracedSite(), 'PUT', key, dump(value));
   },

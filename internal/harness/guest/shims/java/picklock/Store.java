@@ -9,6 +9,11 @@ import java.util.function.UnaryOperator;
 public interface Store {
     String get(String key, String fallback);
 
+    /** Reads the value that a key had {@code lag} milliseconds ago, as a replica would return it. */
+    default String getLagging(String key, int lag, String fallback) {
+        throw new UnsupportedOperationException("only the store of a simulated machine keeps old values");
+    }
+
     void put(String key, String value);
 
     /** Changes a key atomically, and returns its new value. {@code change} runs again if a write came in between. */

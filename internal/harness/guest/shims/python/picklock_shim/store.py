@@ -21,6 +21,12 @@ def _load(text: str, default: object) -> Any:
     return json.loads(text) if text else default
 
 
+def _lag(seconds: object) -> str:
+    if not isinstance(seconds, int | float) or not 0 <= seconds < 1e9:
+        stacks.refuse(f"m.store got the lag {seconds!r}: want a number of seconds, 0 or more")
+    return str(round(seconds * 1e6))
+
+
 def _send(command: str, key: object, value: str = "", expected: str = "") -> int:
     scheduler.check_alive()
     if not isinstance(key, str):
@@ -57,6 +63,9 @@ class Store:
     def get(self, key: str, default: object = None) -> Any:
         return _load(_receive(_send("GET", key)), default)
 
+    def get_lagging(self, key: str, lag: float, default: object = None) -> Any:
+        return _load(_receive(_send("GET", key, _lag(lag))), default)
+
     def put(self, key: str, value: object) -> None:
         _receive(_send("PUT", key, _dump(value)))
 
@@ -69,6 +78,9 @@ class Store:
 
     async def get_async(self, key: str, default: object = None) -> Any:
         return _load(await _receive_async(_send("GET", key)), default)
+
+    async def get_lagging_async(self, key: str, lag: float, default: object = None) -> Any:
+        return _load(await _receive_async(_send("GET", key, _lag(lag))), default)
 
     async def put_async(self, key: str, value: object) -> None:
         await _receive_async(_send("PUT", key, _dump(value)))

@@ -12,6 +12,15 @@ record StoreClient(Node node) implements Store {
     }
 
     @Override
+    public String getLagging(String key, int lag, String fallback) {
+        if (lag < 0) {
+            throw Stacks.refuse("the store got the lag " + lag + ": want a number of milliseconds, 0 or more");
+        }
+        String value = access("GET", key, Long.toString(lag * 1000L), "");
+        return value.isEmpty() ? fallback : value;
+    }
+
+    @Override
     public void put(String key, String value) {
         access("PUT", key, value, "");
     }

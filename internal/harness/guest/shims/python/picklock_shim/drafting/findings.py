@@ -99,4 +99,8 @@ def conclude(winner: Trial, rival: Trial | None) -> Findings:
         found.notes.append("the call did not return; if it is a leader loop, test it with a class Leader")
     if rival and rival.caller.problem and not caller.problem:
         found.notes.append(f"a refused call met {rival.caller.problem}")
+    if found.work and not found.keys:
+        found.options.append(
+            ('strict = "unknown-lock-keys"', "fail if the lock is not found; m.lock_keys then names it")
+        )
     return found
