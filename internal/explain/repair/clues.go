@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
@@ -16,6 +17,8 @@ type Clues struct {
 	Taken bool `json:"taken,omitempty"`
 	// OnlyTTL says that the blamed request changed the TTL of a key, and not its value.
 	OnlyTTL bool `json:"only_ttl,omitempty"`
+	// Stopped says that a loop of the violation had been told to stop.
+	Stopped bool `json:"stopped,omitempty"`
 	// Fenced says that the job declares that option.
 	Fenced bool `json:"fenced,omitempty"`
 }
@@ -39,6 +42,9 @@ func CluesOf(data *cause.Data, v checker.Violation, facts []cause.Clause) Clues 
 		OnlyTTL: slices.ContainsFunc(facts, func(c cause.Clause) bool {
 			return c.Fact == cause.Changed && c.Value.Writer != c.Value.By
 		}),
+		Stopped: data.LastEvent(at, func(e *history.Event) bool {
+			return e.F == history.Stop && slices.Contains(v.Processes, e.Process)
+		}) != nil,
 		Fenced: job != nil && job.Fenced,
 	}
 }

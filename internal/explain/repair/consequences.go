@@ -1,5 +1,7 @@
 package repair
 
+import "github.com/picklock-dev/picklock/internal/explain/severity"
+
 // consequence says that one bug also shows under other names, which its repair then removes.
 type consequence struct {
 	from, names string
@@ -10,7 +12,9 @@ type consequence struct {
 var consequences = []consequence{
 	// A name without a cause has no repair of its own.
 	{from: "overlap/*/* lease/*/* leader/two/* leader/changed/* leader/stopped/*", names: unnamedBreaches},
-	{from: "stuck/*/* leader/none/* errors/handle/*", names: "stuck/unknown/* leader/unknown/no-duty errors/unknown/*"},
+	{from: "stuck/*/* leader/none/* errors/handle/*", names: "stuck/unknown/* leader/unknown/no-duty"},
+	{from: "stuck/*/* errors/*/*", names: "errors/unknown/*"},
+	{from: "leader/unknown/turns", names: "leader/unknown/leader-changed"},
 	{from: "data/stale/*", names: "data/unknown/* data/stale/read"},
 	{from: "token/counted/*", names: "token/unknown/*"},
 
@@ -18,10 +22,12 @@ var consequences = []consequence{
 	{from: "overlap/*/*", names: "errors/needless/release errors/needless/extend"},
 	{from: "overlap/unlocked/* overlap/unchecked/* overlap/outlived/* overlap/identity/*", names: "data/stale/read"},
 	{from: "overlap/deleted/* overlap/overwritten/*", names: "data/stale/* period/repeated/*", when: afterTakeover},
-	{from: "overlap/*/* leader/changed/taken leader/stopped/duty", names: "leader/two/not-owner"},
+	{from: "overlap/unlocked/* overlap/unchecked/* overlap/identity/*", names: "leader/two/not-owner"},
+	{from: "overlap/*/* leader/changed/taken", names: "leader/two/not-owner", when: afterTakeover},
+	{from: "leader/stopped/duty", names: "leader/two/not-owner", when: afterStop},
 	{from: "overlap/outlived/*", names: "data/stale/lost-lock", when: notFenced},
 	{from: "overlap/unlocked/released", names: "data/stale/unlocked-write period/repeated/*"},
-	{from: "overlap/unlocked/other-key", names: "period/repeated/not-marked"},
+	{from: "overlap/unlocked/other-key", names: "period/repeated/not-marked overlap/unchecked/order"},
 
 	// One request gets its name from the kind of call that happened to send it.
 	{from: "overlap/deleted/*", names: "overlap/deleted/* leader/changed/taken", when: sameRequest},
@@ -52,20 +58,24 @@ var consequences = []consequence{
 	{from: "stuck/leaked/*", names: "errors/needless/acquire leader/none/late"},
 	{from: "stuck/leaked/abandoned stuck/leaked/lost-reply stuck/leaked/renewed", names: "leader/none/kept"},
 	{from: "stuck/leaked/renewed", names: "stuck/left/* stuck/leaked/release stuck/leaked/failed-release"},
+	{from: "stuck/leaked/refreshed", names: "stuck/left/returned stuck/left/skipped"},
 	{from: "stuck/leaked/release", names: "stuck/leaked/failed-release"},
 	{from: "stuck/left/returned", names: "stuck/left/*"},
 	{from: "stuck/left/failed-work", names: "stuck/left/cancelled"},
+	{from: "stuck/left/cancelled", names: "stuck/left/skipped", when: afterFailedCall},
 }
 
 const (
 	unnamedBreaches = "overlap/unknown/* lease/unknown/* data/unknown/* period/unknown/* token/unknown/* " +
-		"errors/unknown/* leader/unknown/turns leader/unknown/leader-changed"
+		"errors/unknown/* stuck/unknown/unrecovered leader/unknown/turns leader/unknown/leader-changed"
 	blockedByKey = "stuck/idle/no-request stuck/left/skipped stuck/leaked/* leader/none/kept"
 )
 
 func sameRequest(origin, run Run) bool { return run.Source != "" && run.Source == origin.Source }
 func afterTakeover(_, run Run) bool    { return run.Clues.Taken && !run.Clues.Fenced }
 func onlyTTL(_, run Run) bool          { return run.Clues.OnlyTTL }
+func afterStop(_, run Run) bool        { return run.Clues.Stopped }
+func afterFailedCall(_, run Run) bool  { return run.Needs == severity.FailedCall }
 func withoutTTL(_, run Run) bool       { return run.Clues.NoTTL }
 
 // notFenced is false if the data is promised to survive any loss of the lock, which no repair of the lock achieves.

@@ -48,7 +48,7 @@ func Group(all []Defect) []int {
 
 // sharesRepair is false for general advice, which is no single change.
 func sharesRepair(a, b string) bool {
-	return Of(a) != nil && Of(a) == Of(b) && !matches("*/pattern/* code/*/* leaked-*", a)
+	return Of(a) != nil && Of(a) == Of(b) && !matches("*/unknown/* */pattern/* code/*/* leaked-*", a)
 }
 
 // origin finds the group that a group follows from. Several may have to explain its runs; it is then the first.

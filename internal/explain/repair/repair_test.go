@@ -22,7 +22,7 @@ func allNames() []string {
 	for _, kind := range []string{checker.KindNoDuty, checker.KindTurns, checker.KindLeaderChanged} {
 		names = append(names, "leader/unknown/"+kind)
 	}
-	return names
+	return append(names, "stuck/unknown/"+checker.KindUnrecovered)
 }
 
 func TestEveryNameHasAFix(t *testing.T) {

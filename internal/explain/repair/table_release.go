@@ -61,8 +61,8 @@ var releaseRepairs = []Repair{
 	},
 	{
 		"stuck/left/skipped stuck/leaked/abandoned stuck/leaked/lost-reply",
-		"Remove your own key or node on every path that returns without using it: an early return, a timeout, an " +
-			"error. After a lost reply, find the node by a unique prefix, after a sync.",
+		"Let a refused acquire write nothing, as with NX, and remove your own key or node on every early return, " +
+			"timeout or error. After a lost reply, find the node by a unique prefix, after a sync.",
 		"A request that seems to have failed can have been executed, and what it wrote keeps others out.",
 	},
 	{
