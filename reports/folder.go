@@ -45,6 +45,8 @@ type Run struct {
 	Story  *story.Story // nil when nothing was violated
 	// Defect is the name of the defect that Story shows; empty = it has none.
 	Defect string
+	// Rating is the level, effect and precondition of that defect over its campaign; empty = unknown.
+	Rating string
 	// Evidence is that of a fully traced run, and nil otherwise.
 	Evidence *evidence.Log
 	// Plots makes the folder of the run's plots; nil = there are none. The command uses chart.WritePlots.
@@ -252,7 +254,7 @@ func fill(dir string, run Run) error {
 	trace, unread := spacetime.ReadTrace(&traced)
 	page := page.WithEvidence(run.Timeline, run.Verdicts, run.Story, trace, run.Evidence)
 	if page.Story != nil {
-		page.Story.Defect = run.Defect
+		page.Story.Defect, page.Story.Rating = run.Defect, run.Rating
 		page.Story.Fix = repair.Fix(run.Defect, repair.LanguageOf(run.Timeline.Header.Implementation))
 	}
 	if run.Hash != 0 {

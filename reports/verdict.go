@@ -25,6 +25,7 @@ type verdictDocument struct {
 	Verdicts       []checker.Verdict   `json:"verdicts"`
 	Mechanisms     []mechanismDocument `json:"mechanisms"`
 	Defect         string              `json:"defect,omitzero"`
+	Rating         string              `json:"rating,omitzero"`
 	Counterexample *storyDocument      `json:"counterexample,omitzero"`
 }
 
@@ -49,6 +50,7 @@ func writeVerdict(w io.Writer, run *Run) error {
 		Transport: header.Transport, Hash: fmt.Sprintf("%016x", run.Hash), Result: checker.Overall(run.Verdicts),
 		Plan: append([]string{}, header.Plan...), Verdicts: append([]checker.Verdict{}, run.Verdicts...),
 		Mechanisms: []mechanismDocument{}, Defect: run.Defect, Counterexample: documentStory(run.Story),
+		Rating: run.Rating,
 	}
 	for _, f := range run.Findings {
 		document.Mechanisms = append(document.Mechanisms, mechanismDocument{

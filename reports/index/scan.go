@@ -42,6 +42,7 @@ type Run struct {
 	Transport      string
 	Verdict        Verdict
 	Defect         string   // its name, if the run has one
+	Rating         string   // the level of that defect, with the reason
 	Why            string   // what was violated, in a sentence
 	Violated       []string // properties
 	Unknown        []string
@@ -221,6 +222,7 @@ func (s *Scanner) run(folder fs.FS, dir string, info fs.FileInfo) Run {
 	if err == nil { // describe the run that the link opens, under the seed that found it
 		if small := readRun(folder, path.Join(dir, shrunkFolder)); small.Verdict == Violated {
 			run.Defect, run.Why, run.Violated, run.Mechanisms = small.Defect, small.Why, small.Violated, small.Mechanisms
+			run.Rating = small.Rating
 		}
 	}
 	return run
@@ -234,6 +236,7 @@ type verdictDocument struct {
 	Transport      string      `json:"transport"`
 	Result         Verdict     `json:"result"`
 	Defect         string      `json:"defect"`
+	Rating         string      `json:"rating"`
 	Verdicts       []struct {
 		Property string  `json:"property"`
 		Result   Verdict `json:"result"`
@@ -263,7 +266,7 @@ func readRun(folder fs.FS, dir string) Run {
 		return run
 	}
 	run.Scenario, run.Implementation, run.Seed, run.Transport = d.Scenario, d.Implementation, d.Seed.String(), d.Transport
-	run.Defect = d.Defect
+	run.Defect, run.Rating = d.Defect, d.Rating
 	if d.Result == Violated || d.Result == Unknown || d.Result == Holds {
 		run.Verdict = d.Result
 	}

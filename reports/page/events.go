@@ -200,6 +200,9 @@ func (m *pageMaker) messageWords(x *spacetime.Entry) string {
 	if x.Kind == spacetime.Drop {
 		return "lost: " + spacetime.Shorten(text[strings.LastIndex(text, ": ")+1:])
 	}
+	if m.c.Header.Job != nil && x.To == m.store() {
+		text = accessTicket.ReplaceAllString(text, "")
+	}
 	label, known := m.words[text]
 	if !known {
 		label = spacetime.Shorten(m.readable(spacetime.Words(text)))
@@ -372,7 +375,7 @@ func (m *pageMaker) eventWords(h int) (spacetime.Kind, string) {
 	case history.Renew:
 		label = "lease renewed"
 	case history.Access:
-		kind, label = spacetime.Applied, m.thread(e.Process)+" "+accessLabel(e)
+		kind, label = spacetime.Applied, accessLabel(e)
 	case history.Crash:
 		label = "crashed"
 	default:

@@ -2,6 +2,7 @@ package page
 
 import (
 	"cmp"
+	"regexp"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/subject"
@@ -53,9 +54,12 @@ func (w functionWords) label(e *history.Event) (spacetime.Kind, string) {
 	return spacetime.Refused, w.idle
 }
 
+// accessTicket ends a request to the store. It is the harness's, and means nothing to a reader.
+var accessTicket = regexp.MustCompile(` +\d+\.\d+$`)
+
 func accessLabel(e *history.Event) string {
 	if e.Accepted {
-		return "writes " + e.Key + " = " + e.Value
+		return e.Key + " := " + e.Value
 	}
-	return "reads " + e.Key + ": " + cmp.Or(e.Value, "nothing")
+	return e.Key + " is " + cmp.Or(e.Value, "unset")
 }

@@ -39,6 +39,7 @@ type Verdict struct {
 // Story is what went wrong, in numbered steps.
 type Story struct {
 	Defect     string `json:"defect,omitempty"` // its name, if it has one
+	Rating     string `json:"rating,omitempty"` // the level of its defect, with the reason
 	Fix        string `json:"fix,omitempty"`    // what to change
 	Headline   string `json:"headline"`
 	Mechanism  string `json:"mechanism"`

@@ -83,12 +83,16 @@ func (e *Example) shrink(ctx context.Context, t *testing.T, limit time.Duration)
 
 // Run is the smallest run that shows the defect, if it has a history.
 func (e *Example) Run() (run reports.Run, exists bool) {
-	if e.Shrunk != nil {
-		return kept.Shrunk(e.Shrunk), true
-	} else if e.Found.Outcome != nil {
-		return e.Found.Run(), true
+	switch {
+	case e.Shrunk != nil:
+		run = kept.Shrunk(e.Shrunk)
+	case e.Found.Outcome != nil:
+		run = e.Found.Run()
+	default:
+		return run, false
 	}
-	return run, false
+	run.Rating = rating(e.Defect)
+	return run, true
 }
 
 // FolderSuffix keeps the directory of a warning apart from that of a defect in the same seed.

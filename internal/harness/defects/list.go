@@ -61,10 +61,10 @@ func List(all []decide.Defect, rows []*campaign.Row, verbose bool) string {
 }
 
 func details(d decide.Defect, consequences []decide.Defect, verbose bool) (lines []string) {
-	if impact := Impact(d); d.Status == decide.Waived {
-		lines = append(lines, fmt.Sprintf("%s: %s (passes: below %s)", d.Severity.Level(), impact, d.Row.FailOn))
-	} else if impact != "" {
-		lines = append(lines, fmt.Sprintf("%s: %s", d.Severity.Level(), impact))
+	if line := rating(d); d.Status == decide.Waived {
+		lines = append(lines, fmt.Sprintf("%s (passes: below %s)", line, d.Row.FailOn))
+	} else if line != "" {
+		lines = append(lines, line)
 	}
 	if verbose {
 		lines = append(lines, bookkeeping(d))
@@ -88,6 +88,13 @@ func bookkeeping(d decide.Defect) string {
 		text += "; signatures: " + d.Signatures
 	}
 	return text
+}
+
+func rating(d decide.Defect) string {
+	if d.Severity.Level() == "" {
+		return ""
+	}
+	return string(d.Severity.Level()) + ": " + Impact(d)
 }
 
 // Impact says what a defect does and what that needs. It is "" for a warning.

@@ -37,7 +37,7 @@ type Result struct {
 }
 
 func (r Result) String() string {
-	return visible.Line(fmt.Sprintf("%s: since the last run, %s %s", r.Lock, r.Name, r.State))
+	return visible.Line(fmt.Sprintf("%s: the last run's %s %s", r.Lock, r.Name, r.State))
 }
 
 // Try runs the seed of each failure whose scenario the campaign has, and reports its result at once.

@@ -125,6 +125,7 @@ function sentence(row) {
     case TIMER: return `${who}: ${label}`;
     case CALL: return `${who} calls ${label}`;
     case OK: case REFUSED: case UNKNOWN: return `${who} returns: ${label}`;
+    case APPLIED: return `${who}: ${label}` + (source.works ? `, for ${peer}` : "");
     case RECORD: return `${who}: ${label}` + (peer ? `, by ${peer}` : "");
     case FAULT: return `fault${who ? " at " + who : ""}: ${label}`;
     default: return who ? `${who}: ${label}` : label;

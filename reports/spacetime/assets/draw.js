@@ -511,7 +511,7 @@ class Painter {
       let x = this.shownLane(lane) ? this.x(lane) - 19 - this.barsBeside(lane) : this.scene.gutter + 12 - this.scrollX;
       const covers = at => placed.some(other => Math.hypot(other.x - at, other.y - y) < 17);
       if (this.shownLane(lane) && lanes[lane].server && !covers(this.x(lane) + 17)) x = this.x(lane) + 17; // clear of arrowheads
-      while (covers(x)) x -= 19;
+      while (covers(x) && x - 19 > this.scene.gutter - this.scrollX) x -= 19; // the times would hide it
       placed.push({x, y});
       const b = el("g", {class: "badge" + ownerClass(step.lane) + (i === this.scene.step ? " current" : ""), "data-step": i}, g);
       el("circle", {cx: x, cy: y, r: 8.5}, b);

@@ -70,6 +70,7 @@ function fillStory(goTo) {
     return;
   }
   html("p", {class: "headline"}, panel, story.headline);
+  if (story.rating) html("p", {class: "rating"}, panel, "Level " + story.rating);
   if (story.conclusion) html("p", {class: "conclusion"}, panel, "Cause: " + story.conclusion);
   if (story.fix) html("p", {class: "fix"}, panel, "Fix: " + story.fix);
   if (story.source) addSource(panel, story.source);

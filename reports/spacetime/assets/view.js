@@ -213,6 +213,8 @@ function showRun() {
     const [step, end] = [time, overlap?.to ?? time].map(t => scene.scale.yOf(t) * state.zoom);
     diagram.scrollTop = Math.max(Math.min(end, step + height / 3) + 2 * ROW - height, 0);
   }
+  // An invariant is checked long after the race that broke it.
+  if (staleRead >= 0) diagram.scrollTop = Math.max(scene.scale.y[staleRead] * state.zoom - 4 * ROW, 0);
 }
 
 function reveal(y, lane, center) {
