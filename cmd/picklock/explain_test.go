@@ -15,7 +15,7 @@ import (
 )
 
 const exampleJobs = `
-class BrokenJob:
+class Job:
     lease, longest = %d, 10
 
     def __init__(self, m):
@@ -25,7 +25,7 @@ class BrokenJob:
         broken(self.r, self.m)
 %s
 
-class RepairedJob(BrokenJob):
+class RepairedJob(Job):
     lease = 30
 
     def run(self):
@@ -72,7 +72,7 @@ func TestExplainedExamples(t *testing.T) {
 					findings = append(findings, d.Implementation+" "+d.Name)
 				}
 			}
-			if !slices.Equal(findings, []string{"python/BrokenJob " + name}) || result.Passed != 1 {
+			if !slices.Equal(findings, []string{"python/Job " + name}) || result.Passed != 1 {
 				t.Errorf("the findings are %q, and %d rows passed", findings, result.Passed)
 			}
 		})
