@@ -28,6 +28,8 @@ def weight(call: Call, locks: list[str]) -> int:
     if project.TELEMETRY.search(f"{callee}.{call.path}") or _LOGS.fullmatch(name) or project.LOCK.search(callee):
         return 0
     if call.kind == "client":
+        if call.callers and re.search(r"acquire|release|unlock", call.site.name):  # the lock's own records
+            return 0
         return WRITE if _REDIS_WRITES.fullmatch(name) and not call.names(locks) and "nx" not in call.words else 0
     if call.kind == "library":
         return WRITE if _FILE_WRITES.fullmatch(name) else int(name in ("sleep", "print"))
@@ -55,6 +57,12 @@ def has_work(trial: Trial) -> bool:
 def is_follow_up(call: Call, lock: str) -> bool:
     """A task is enqueued after the release on purpose: it may need the lock itself."""
     return lock not in call.present and bool(re.search(r"\.(delay|apply_async|enqueue\w*|send_task)$", call.site.name))
+
+
+def outermost(write: Call, work: Call, lock: str) -> Call:
+    """The call of the helper that a write is in. Other paths may use that helper without the lock, and rightly so."""
+    alike = (each for each in write.callers if (lock in each.present) == (lock in write.present))
+    return next((each for each in alike if lock in each.created and each not in work.callers), write)
 
 
 def main(trial: Trial, candidates: list[tuple[Call, int]]) -> Call | None:

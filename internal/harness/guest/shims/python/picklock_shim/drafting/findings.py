@@ -52,8 +52,11 @@ def _add_work(found: Findings, winner: Trial, rival: Trial | None, lock: Key) ->
         return
     if main.site.exact in shared:
         found.notes.append("a second caller did the work too, while the first held the lock")
-    writes = [call for call, weight in own if weight >= effects.WRITE and call.site != main.site]
-    writes = [call for call in writes if not effects.is_follow_up(call, lock.name)]
+    writes = [call for call, weight in own if weight >= effects.WRITE]
+    writes = [effects.outermost(call, main, lock.name) for call in writes if not effects.is_follow_up(call, lock.name)]
+    # If the job keeps several keys, only what follows all of them is done once in a period.
+    kept = {key.name for key in winner.keyspace.locks() if key.conditional and not key.released} & main.created
+    writes = [call for call in writes if call.site != main.site and (lock.released or kept <= call.created)]
     found.work = [_line("app.work", main, lock), *dict.fromkeys(_line("app.write", call, lock) for call in writes)]
     found.summary += [f"{line.function[4:]}: {line.name.partition(': ')[2]} ({line.comment})" for line in found.work]
     held = [key for key in winner.keyspace.locks() if key.conditional and key.released and key.name in main.present]

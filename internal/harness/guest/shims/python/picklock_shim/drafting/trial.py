@@ -23,7 +23,7 @@ _LONGEST_WAIT = 10  # of a rival
 _DELEGATES = re.compile(r"(to_thread|run_in_executor|run_in_threadpool|submit|sync_to_async\(\))$")
 
 
-@dataclass
+@dataclass(eq=False)
 class Call:
     site: Site
     kind: str  # stub, client, own or library
@@ -31,6 +31,7 @@ class Call:
     words: list[str]  # its keywords, and its first argument if that is a string
     present: frozenset[str]  # the keys when it began
     created: frozenset[str]  # by then
+    callers: list["Call"]  # of the application's functions, the outermost first
     requests: bool = False  # it has sent some
 
     def names(self, keys: list[str]) -> bool:
@@ -50,6 +51,10 @@ def place(path: str, line: int) -> str:
     return f"{os.path.relpath(path)}:{line}"
 
 
+def _frames() -> list[tuple[str, int]]:
+    return [(frame.f_code.co_filename, line) for frame, line in traceback.walk_stack(sys._getframe())]
+
+
 def _places(stack: str) -> list[str]:
     return [place(path, int(line)) for path, line in re.findall(r"(?m)^ +(.+):(\d+)$", stack)]
 
@@ -60,6 +65,7 @@ class Caller(hooks.Hooks):
     def __init__(self, m: jobs.Machine, draft: adapter.Draft, keyspace: Keyspace, freezes_at: int = -1) -> None:
         super().__init__(m, draft.target.root)
         self._draft, self._keyspace, self._freezes_at, self._steps = draft, keyspace, freezes_at, 0
+        self._entered: dict[tuple[str, int], Call] = {}
         self.calls: list[Call] = []
         self.conditions: list[Condition] = []
         self.notes: dict[tuple[str, str], None] = {}
@@ -133,11 +139,15 @@ class Caller(hooks.Hooks):
                 kind = "stub"
             words = [*options, *(str(arg) for arg in args[:1] if type(arg) in (str, stubs.Stub))]
             keys = frozenset(self._keyspace.present), frozenset(self._keyspace.keys)
-            self.calls.append(Call(site, kind, path, words, *keys))
+            outer = [frame for frame in reversed(_frames()) if frame != (site.path, site.line)]
+            callers = [self._entered[frame] for frame in outer if frame in self._entered]
+            self.calls.append(Call(site, kind, path, words, *keys, callers))
+            if kind == "own":
+                self._entered[site.path, site.line] = self.calls[-1]
         return super().perform(site, function, args, options)
 
     def sending(self, data: bytes) -> None:
-        frames = [(f.f_code.co_filename, line) for f, line in traceback.walk_stack(sys._getframe())]
+        frames = _frames()
         for call in self.calls:
             call.requests |= (call.site.path, call.site.line) in frames
         own = [frame for frame in frames if stacks.is_own(frame[0]) and not stacks.installed_name(frame[0])]

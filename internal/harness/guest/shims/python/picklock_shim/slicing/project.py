@@ -78,7 +78,7 @@ def _changed(statement: ast.stmt) -> str:
 def files(root: str) -> list[str]:
     found: list[str] = []
     for directory, below, names in os.walk(root):
-        below[:] = sorted(each for each in below if each.isidentifier() and each not in ("node_modules", "venv"))
+        below[:] = sorted(each for each in below if "." not in each and each not in ("node_modules", "venv"))
         found += [os.path.join(directory, name) for name in sorted(names) if name.endswith(".py")]
     return found
 
