@@ -32,7 +32,7 @@ packages() {
 	# The guests' libraries go into a copy, so nothing is left in the tree.
 	tar -c --exclude node_modules --exclude maven/lib internal/harness/guest internal/release examples/guests \
 		examples/internal/comparison examples/internal/generated/program/guests \
-		examples/findings examples/internal/releases/{node,python,releases.py} cmd/picklock/internal/starter/templates | tar -x -C "$scratch/tree"
+		examples/findings examples/internal/releases/{node,python,releases.py} cmd/picklock/internal/{starter/templates,fixes/examples} | tar -x -C "$scratch/tree"
 	npm_install examples/guests/node
 	maven_install examples/guests/maven
 }

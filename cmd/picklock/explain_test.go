@@ -14,7 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/reports/ci"
 )
 
-const exampleJobs = `
+const exampleJob = `
 class Job:
     lease, longest = %d, 10
 
@@ -22,14 +22,7 @@ class Job:
         self.m, self.r = m, Redis.from_url(m.url, socket_timeout=2)
 
     def run(self):
-        broken(self.r, self.m)
-%s
-
-class RepairedJob(Job):
-    lease = 30
-
-    def run(self):
-        repaired(self.r, self.m)
+        %s(self.r, self.m)
 `
 
 const exampleInvariant = `
@@ -41,9 +34,8 @@ const exampleInvariant = `
 // pass, in all enumerated cases.
 func TestExplainedExamples(t *testing.T) {
 	long.Only(t)
-	const python = "/usr/bin/python3"
-	if err := exec.Command(python, "-c", "import redis").Run(); err != nil {
-		long.Missing(t, "the test needs %s with redis: %v", python, err)
+	if err := exec.Command(debianPython, "-c", "import redis").Run(); err != nil {
+		long.Missing(t, "the test needs %s with redis: %v", debianPython, err)
 	}
 	names := slices.DeleteFunc(cause.Names(), func(name string) bool { return fixes.Example(name) == "" })
 	if files, _ := filepath.Glob("internal/fixes/examples/*.py"); len(files) != len(names) || len(names) == 0 {
@@ -51,30 +43,38 @@ func TestExplainedExamples(t *testing.T) {
 	}
 	for _, name := range names {
 		t.Run(fixes.Module(name), func(t *testing.T) {
-			folder, source := t.TempDir(), read(t, "internal/fixes/examples/"+fixes.Module(name)+".py")
-			lease, invariant := 30, ""
-			if strings.Contains(source, "timeout=3,") {
-				lease = 3
-			} else if strings.Contains(source, "m.store") {
-				invariant = exampleInvariant
+			source := read(t, "internal/fixes/examples/"+fixes.Module(name)+".py")
+			if findings, _ := runExample(t, source, "broken"); !slices.Equal(findings, []string{name}) {
+				t.Errorf("the broken example has the findings %q", findings)
 			}
-			source = strings.Replace(source, "from picklock import JobMachine", "JobMachine = object", 1)
-			write(t, filepath.Join(folder, "job.py"), source+fmt.Sprintf(exampleJobs, lease, invariant))
-			printed, _ := run(t, folder, "run", "job-steps", "--in", "job.py", "--runtime", python, "--jobs", "1",
-				"--shrink-budget", "0s", "--result-format", "json")
-			result, err := ci.ReadJSON(strings.NewReader(printed))
-			if err != nil {
-				t.Fatal(err)
-			}
-			var findings []string
-			for _, d := range result.Defects {
-				if d.Under == "" {
-					findings = append(findings, d.Implementation+" "+d.Name)
-				}
-			}
-			if !slices.Equal(findings, []string{"python/Job " + name}) || result.Passed != 1 {
-				t.Errorf("the findings are %q, and %d rows passed", findings, result.Passed)
+			if findings, code := runExample(t, source, "repaired"); code != 0 {
+				t.Errorf("the repaired example exits %d, with the findings %q", code, findings)
 			}
 		})
 	}
+}
+
+func runExample(t *testing.T, source, function string) (findings []string, code int) {
+	t.Helper()
+	folder, lease := t.TempDir(), 30
+	if function == "broken" && strings.Contains(source, "timeout=3,") {
+		lease = 3
+	}
+	source = strings.Replace(source, "from picklock import JobMachine", "JobMachine = object", 1)
+	if source += fmt.Sprintf(exampleJob, lease, function); strings.Contains(source, "m.store") {
+		source += exampleInvariant
+	}
+	write(t, filepath.Join(folder, "job.py"), source)
+	printed, code := run(t, folder, "run", "job-steps", "--in", "job.py", "--runtime", debianPython, "--jobs", "1",
+		"--shrink-budget", "0s", "--result-format", "json")
+	result, err := ci.ReadJSON(strings.NewReader(printed))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, d := range result.Defects {
+		if d.Under == "" {
+			findings = append(findings, d.Name)
+		}
+	}
+	return findings, code
 }

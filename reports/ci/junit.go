@@ -102,7 +102,8 @@ func junitOfDefect(d *Defect) junitSuite {
 	suite.property("impact", d.Impact)
 	suite.property("fix", d.Fix)
 	if !d.Fails() {
-		suite.Skipped, suite.Case.Skipped = 1, &junitWords{Type: d.Status, Message: visible.Line(cmp.Or(d.Reason, d.rating()))}
+		why := visible.Line(cmp.Or(d.Reason, d.rating()))
+		suite.Skipped, suite.Case.Skipped = 1, &junitWords{Type: d.Status, Message: why}
 		return suite
 	}
 	suite.File = visible.Line(d.Problem.File)

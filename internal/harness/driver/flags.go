@@ -23,7 +23,7 @@ var (
 	seedFlag     = setting("seed", "the seed to run, as a failure names it, or a range such as 1001-2000")
 	scenarioFlag = setting("scenario", "the scenario to run: a name from the suite, or a file")
 	strictFlag   = setting("strict", "the warnings that fail the test: all, or names with commas")
-	failOnFlag   = setting("failon", "the level from which a defect fails the test: critical, high, medium or low (default)")
+	failOnFlag   = setting("failon", "the level from which a defect fails: critical, high, medium or low (default)")
 	outFlag      = setting("out", "the directory for failure reports (default picklock-out beside the test)")
 	buildFlag    = setting("build", "instrumented or plain (default instrumented, or plain where that cannot be built)")
 

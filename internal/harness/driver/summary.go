@@ -57,7 +57,8 @@ func (tr *trial) summary(rows []*campaign.Row, result decide.Result) string {
 		}
 	}
 	gaps := slices.Concat(result.GapsOf(""), result.GapsOf(tr.lock.Name))
-	lines = slices.Concat(lines, tr.incidents(result), covered.Account(rows, gaps), covered.Lines(rows), covered.Table(rows))
+	lines = slices.Concat(lines, tr.incidents(result), covered.Account(rows, gaps), covered.Lines(rows),
+		covered.Table(rows))
 	if tr.replayed > 0 {
 		lines = append(lines, quantity.Plural(tr.replayed, "regression case")+" replayed")
 	}

@@ -180,7 +180,8 @@ func TestSpinLoop(t *testing.T) {
 	// The seeds after a spin run too. Only the first may take the watchdog's 20 s, or the timeout ends the run.
 	m.env = []string{"GOMAXPROCS=1"}
 	m.expect(map[string]string{
-		"Spin": `spin loop` + withStack + `.*1 defect in 10 seeds\s+1. code/spin-loop/no-wait`,
+		"Spin": `spin loop` + strings.TrimSuffix(withStack, "--- FAIL") +
+			`1 defect in 10 seeds\s+1. code/spin-loop/no-wait.*in 10 seeds, such as.*--- FAIL`,
 	}, "-picklock.seeds=10", "-picklock.failfast=false", "-timeout=150s")
 }
 
