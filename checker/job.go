@@ -195,7 +195,7 @@ func (tl *Timeline) resumes(input uint64, bound time.Duration, f *findings) (res
 }
 
 // furtherLeasesEnd is the time of a position, or the end of a further lock that stood then with a longer lease of its
-// own. If a batch is locked for two minutes and its item for the declared 30 s, a crash may block the job for two minutes.
+// own. If a batch is locked for 2 min and its item for the declared 30 s, a crash may block the job for 2 min.
 func (tl *Timeline) furtherLeasesEnd(at int) time.Duration {
 	now := tl.timeAt(at)
 	if tl.Header.Checks == nil || tl.Header.Checks.LongestLease == 0 {

@@ -36,12 +36,12 @@ func (w *nodeWatcher) executed(e zookeeper.Executed, by *client) {
 	if isQueue || r.isLockKey(event.Value) {
 		r.noteLockRequest(by)
 	}
-	switch {
+	switch writes := e.Created != "" || op == "setData" || op == "delete"; {
 	case e.Err != zookeeper.OK:
 		return
 	case op == "closeSession" || op == "expire":
 		event.Effect = &history.Effect{Keys: w.vanished()}
-	case (e.Created != "" || op == "setData" || op == "delete") && (r.isLockKey(event.Value) || !w.isAboveLock(event.Value)):
+	case writes && (r.isLockKey(event.Value) || !w.isAboveLock(event.Value)):
 		r.noteWrite(by, event.Value)
 		state := w.written(event.Value, e.Created != "", op == "delete")
 		event.Effect, event.Aside = &history.Effect{Keys: []history.KeyState{state}}, state.Aside

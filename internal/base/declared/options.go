@@ -1,7 +1,8 @@
 package declared
 
 import (
-	"github.com/picklock-dev/picklock/impl"
+	"time"
+
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
@@ -19,8 +20,20 @@ type Options struct {
 	Remembers, Repeats bool
 }
 
+// declaration has the fields of impl.Job, which is in a higher layer.
+type declaration = struct {
+	Longest    time.Duration
+	Every      time.Duration `json:",omitzero"`
+	Stops      bool          `json:",omitzero"`
+	FailsOpen  bool          `json:",omitzero"`
+	Concurrent bool          `json:",omitzero"`
+	Calls      string        `json:",omitzero"`
+	Invariant  bool          `json:",omitzero"`
+	Fenced     bool          `json:",omitzero"`
+}
+
 // OptionsOf derives them. The job of a lock or a loop is the zero value.
-func OptionsOf(job impl.Job) Options {
+func OptionsOf(job declaration) Options {
 	o := Options{Calls: Calls(job.Calls), Concurrent: job.Concurrent, Invariant: job.Invariant}
 	for _, option := range []struct {
 		name              string

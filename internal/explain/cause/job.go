@@ -115,9 +115,8 @@ func (a *analysis) withdrew(own []*ledger.Version, end *ledger.Version, sent []*
 	v := own[len(own)-1]
 	if keys.Place(v.Key) != v.Key {
 		return !slices.ContainsFunc(sent, func(e *ledger.Entry) bool {
-			return e.Shows(v) && e.Answered(end.By.Sent) && !slices.ContainsFunc(a.locksAt(e.Time), func(w *ledger.Version) bool {
-				return e.Shows(w) && w.Created.By.Number < v.Created.By.Number
-			})
+			ahead := func(w *ledger.Version) bool { return e.Shows(w) && w.Created.By.Number < v.Created.By.Number }
+			return e.Shows(v) && e.Answered(end.By.Sent) && !slices.ContainsFunc(a.locksAt(e.Time), ahead)
 		})
 	}
 	return 2*len(ledger.Filter(own, func(w *ledger.Version) bool {

@@ -27,7 +27,7 @@ func (a *analysis) repeated() []Clause {
 	return append(a.outdatedInStore(second), works...)
 }
 
-// outdatedInStore finds a marker in the store that another call wrote after the last read of a call, and before its work.
+// outdatedInStore finds a marker in the store that another call wrote between the last read of a call and its work.
 func (a *analysis) outdatedInStore(work *history.Event) []Clause {
 	before := ledger.Filter(a.dataAccesses(), func(x dataAccess) bool { return x.Request == nil && x.To <= work.Time })
 	for _, r := range races(append(before, dataAccess{Clause: Clause{Fact: DataWrite}, call: a.callOf(work)})) {
