@@ -15,7 +15,8 @@ func (tl *Timeline) inputsOf(c *keys.Call) uint64 { return tl.keySet(c.Keys) }
 
 // callsOn and worksOn list those that have one of some inputs.
 func (tl *Timeline) callsOn(inputs uint64) []*keys.Call {
-	return slices.DeleteFunc(slices.Clone(tl.owners.Calls()), func(c *keys.Call) bool { return tl.inputsOf(c)&inputs == 0 })
+	calls := slices.Clone(tl.owners.Calls())
+	return slices.DeleteFunc(calls, func(c *keys.Call) bool { return tl.inputsOf(c)&inputs == 0 })
 }
 
 func (tl *Timeline) worksOn(inputs uint64) []claim {

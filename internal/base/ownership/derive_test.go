@@ -24,7 +24,8 @@ func TestDerive(t *testing.T) {
 	}{
 		"renewed and released": {
 			[]Write{
-				take, {Machine: "c1", Time: 20, Expires: 50, Leased: true, OnlyTTL: true},
+				take,
+				{Machine: "c1", Time: 20, Expires: 50, Leased: true, OnlyTTL: true},
 				{Machine: "c1", Sent: 40, Time: 40, Gone: true},
 			},
 			[]tenure{{"c1", Released, 40, 2, 0}},
@@ -59,7 +60,9 @@ func TestDerive(t *testing.T) {
 		},
 		"members share a key": {
 			[]Write{
-				member, {Machine: "c2", Time: 2, Added: []string{"b"}}, {Machine: "c1", Time: 3},
+				member,
+				{Machine: "c2", Time: 2, Added: []string{"b"}},
+				{Machine: "c1", Time: 3},
 				{Machine: "c1", Time: 4, Removed: []string{"a"}},
 			},
 			[]tenure{{"c1", Released, 4, 2, 0}, {"c2", Standing, keys.Forever, 1, 0}},
