@@ -83,6 +83,12 @@ func (tl *Timeline) unanswered(o *operation) bool {
 	if tl.Header.Checks != nil && tl.Header.Checks.Nodes && (traffic != nil && traffic.Disturbed || tl.lackedSession(o)) {
 		return true
 	}
+	// A write to a connection that the server has reset fails without a request.
+	if tl.impactsOn(o.client).Between(o.call, o.ret).Has(func(i impact.Impact) bool {
+		return i.ResetsConnections && i.InForceSince(tl.timeAt(o.ret))
+	}) {
+		return true
+	}
 	beside := func(c *keys.Call) bool {
 		return c.Node == call.Node && c.CallID != call.CallID && c.Begin < o.ret && o.call < c.End
 	}

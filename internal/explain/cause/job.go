@@ -179,6 +179,8 @@ func (a *analysis) unlocked(work *history.Event) []Clause {
 				return []Clause{a.on(LetGo, end), a.working(work)}
 			}
 			sent = ledger.Filter(sent, func(e *ledger.Entry) bool { return e.Sent < end.By.Sent })
+		case how == ownership.Released && v.By.SentAfter >= call.Index && a.corrects(true): // a cleanup is no retry
+			sent = ledger.Filter(sent, func(e *ledger.Entry) bool { return e.Sent <= v.By.Sent })
 		case !v.By.Answered(work.Time) || v.By.SentAfter < call.Index: // the call was never told that it had the key
 		case asked == nil || end.By.IsRequest():
 			return nil
@@ -267,7 +269,9 @@ func (a *analysis) outlived(holder *ledger.Grant, end *ledger.Version) []Clause 
 		alone.From = tried.Sent
 		between = slices.Concat([]Clause{a.replied(tried, a.at)}, a.faultsOf(tried, a.at), []Clause{alone})
 	}
-	if tried != nil && tried.Answered(end.By.Time) && tried.Error == "" && tried.Sent >= work.Time {
+	if tried != nil && a.corrects(a.Log.Servers > 1 && tried.Server != set.Store && tried.Sent >= work.Time) {
+		between = nil // the reply of another server says nothing about this key
+	} else if tried != nil && tried.Answered(end.By.Time) && tried.Error == "" && tried.Sent >= work.Time {
 		between = []Clause{a.of(Ineffective, tried)}
 		between[0].Value = set
 	} else if tried != nil && tried.Answered(work.Time) && tried.Error == "" { // it was part of the acquire

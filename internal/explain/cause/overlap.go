@@ -335,7 +335,8 @@ func (a *analysis) changed(v *ledger.Version) []Clause {
 
 // prior cites what the request that made a version acted on: a read of the key, or a request that went unanswered.
 func (a *analysis) prior(v *ledger.Version) []Clause {
-	if e := a.Before(v.By); e != nil && !e.Answered(v.By.Sent) && !a.InBackground(v.By) && e.Faults != nil {
+	if e := a.Before(v.By); e != nil && !e.Answered(v.By.Sent) && !a.InBackground(v.By) && e.Faults != nil &&
+		!a.Incidental(e) {
 		return append([]Clause{a.replied(e, v.By.Sent)}, a.faultsOf(e, v.By.Sent)...)
 	}
 	read := a.DecidingRead(v.By, v.Key)
