@@ -37,7 +37,7 @@ func TestCauses(t *testing.T) {
 		{"short-ttl", twoClients, overlap, "a TTL of 0.050 s", "L5"},
 		{"ignores-reply", twoClients, overlap, "had left no new data", "L9"},
 		{"minority", twoClients + "servers: 3", overlap, "only 1 of 3 servers", ""},
-		{"own-key", twoClients, overlap, "got the reply OK", ""},
+		{"own-key", twoClients, overlap, "machines lock different keys", ""},
 		{"counter", twoClients, overlap, "got the reply 2", ""},
 		{"no-ttl", twoClients + "faults: crash c1 at 100ms", stuck, "c1 crashed", "L7"},
 		{"sleeps", twoClients, stuck, "sent no further request", "L8"},
