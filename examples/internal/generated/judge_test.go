@@ -48,7 +48,7 @@ func TestJudge(t *testing.T) {
 		}
 	}
 	want := Score{
-		Correct: 9, Broken: 6, FalseAlarms: 1, Misses: 1, Unknown: 1, WrongKeys: 2, MissingKeys: 2,
+		Correct: 10, Broken: 6, FalseAlarms: 1, Misses: 1, Unknown: 1, WrongKeys: 2, MissingKeys: 3,
 		Found: 4, Fitting: 1, Differing: 1,
 	}
 	if score != want {
