@@ -101,7 +101,7 @@ func (m *machine) access(a *action) {
 	}
 	defer m.process.Work(purpose)()
 	m.process.Go("guest access", func() {
-		before := declared.StandInOf(m.on.Environment().Context).Store(ctx, access)
+		before := m.standIn.Store(ctx, access)
 		m.guest.mutex.Lock()
 		defer m.guest.mutex.Unlock()
 		if c != nil {

@@ -39,7 +39,7 @@ func (g *Guest) evaluate(ctx context.Context, d *declaration, on *picklock.Machi
 }
 
 func (m *machine) dataSink() declared.DataSink {
-	return declared.StandInOf(m.on.Environment().Context).(declared.DataSink)
+	return m.standIn.(declared.DataSink)
 }
 
 // observe notes what the actions of a step show about the invariant and the store.

@@ -101,10 +101,3 @@ func (f File) Prepare(ctx context.Context, directory string) (Launch, error) {
 	launch.Args = append(launch.Args, strings.Join(f.Shared, ","))
 	return launch, err
 }
-
-func launchPython(_ context.Context, f File, shim string) (Launch, error) {
-	return Launch{
-		Args: []string{f.Runtime, "-B", filepath.Join(shim, "main.py"), f.Path},
-		Env:  []string{"PYTHONHASHSEED=0"}, // or the order of sets would differ between guests
-	}, nil
-}

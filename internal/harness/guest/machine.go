@@ -52,8 +52,9 @@ type machine struct {
 	evaluation declared.Evaluation // the latest
 	evaluating int64               // the number of its call, while that runs
 
-	errors declared.ErrorSink
-	idling idling
+	standIn declared.StandIn
+	errors  declared.ErrorSink
+	idling  idling
 
 	timer  clockwork.Timer
 	wakeAt int64
@@ -111,8 +112,9 @@ func (m *machine) boot() bool {
 	if m.guest.launch.Language == "node" { // its event loop has the timers before the sockets
 		m.process.SetTimersFirst()
 	}
-	environment := m.on.Environment()
-	m.errors = declared.StandInOf(environment.Context).(declared.ErrorSink)
+	environment := m.on.Environment() // only once, since it makes Redis clients
+	m.standIn = declared.StandInOf(environment.Context)
+	m.errors = m.standIn.(declared.ErrorSink)
 	traced := "0"
 	if m.process.Traced() {
 		traced = "1"

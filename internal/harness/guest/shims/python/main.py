@@ -3,12 +3,18 @@
 The Go package guest documents the protocol.
 """
 
+import gc
 import sys
 
 if sys.hexversion < 0x030A0000:
     sys.exit("picklock needs Python 3.10 or later")
 
-from picklock_shim import (
+from picklock_shim import bytecode
+
+gc.disable()  # module events collects between runs
+bytecode.install()
+
+from picklock_shim import (  # noqa: E402 - these come from the cache
     clocks,
     disk,
     entropy,
@@ -32,4 +38,5 @@ stdlib.install()
 tls.install()
 modules.install(sys.argv[1], sys.argv[2].split(","), unshared="unshared" in sys.argv[3:])
 frameworks.install()
+bytecode.leave_user_cache()
 events.serve()

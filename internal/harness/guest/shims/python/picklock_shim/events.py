@@ -125,7 +125,7 @@ def _begin() -> None:
 
 
 def serve() -> None:
-    gc.disable()
+    gc.freeze()  # no collection needs to visit the shim and its imports
     scheduler.next_event, scheduler.before_blocking = _next_event, _note_site
     start_new_thread(_begin, ())
     try:
