@@ -71,7 +71,7 @@ type Campaign struct {
 	NameDefects bool
 	// Journal keeps the result of every block; what it holds already is not run again. nil = nothing is kept.
 	Journal *Journal
-	// Clock measures Row.Elapsed; it decides nothing. None = it is not measured.
+	// Clock measures Row.Elapsed, and repeats Progress while the workers are busy. It decides nothing, and may be nil.
 	Clock clockwork.Clock
 	// Progress is told of each block that was run, each new defect and each row that is finished; it may be nil.
 	Progress func(Progress)
@@ -86,6 +86,8 @@ type Progress struct {
 	Finished  *Row // the row that is finished now, nil = none
 	// Sighted is a defect that was seen just now for the first time; nil = none.
 	Sighted *Sighting
+	// Preparing is set, and nothing else, until the first seed can run.
+	Preparing *Preparation
 }
 
 // Row is the result of one implementation in one scenario.
@@ -106,6 +108,7 @@ type Row struct {
 	Interrupted, EndedEarly, LeftOut bool
 
 	Tally
+	// Elapsed is how long the workers together were busy with its seeds.
 	Elapsed time.Duration
 	// Catch is the first seed that showed what the campaign was to end with; nil = none did.
 	Catch *Catch
@@ -148,11 +151,13 @@ type Catch struct {
 // Run runs the campaign. The rows come in the order of scenarios and implementations. When ctx ends the rows tell how
 // far they came. An error says that the campaign could not be run at all, or that its journal cannot be written.
 func (c *Campaign) Run(ctx context.Context) ([]*Row, error) {
-	r, err := c.begin()
+	r, err := c.begin(ctx)
 	if err != nil {
 		return nil, err
 	}
-	err = c.Workers.run(ctx, c.Locks, r.next, r.absorb)
+	workers := c.Workers
+	workers.ticks = c.ticks(func() { r.tell(nil) })
+	err = workers.run(ctx, c.Locks, r.next, r.absorb)
 	if err != nil && !errors.Is(err, context.Canceled) {
 		return nil, err
 	}
@@ -269,15 +274,14 @@ type rowRun struct {
 	waiting  map[int]*Tally // by their first places: blocks that have come before one that goes before them
 	kept     []span         // blocks beyond the cursor that the journal had
 	finished bool
-	start    time.Time
 }
 
 // span is the places from one to before another.
 type span struct{ from, to int }
 
 // begin makes the rows and takes in what the journal holds.
-func (c *Campaign) begin() (*underway, error) {
-	rows, _, err := c.enumeratedRows(c.Journal.surveys())
+func (c *Campaign) begin(ctx context.Context) (*underway, error) {
+	rows, err := c.preparedRows(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -333,9 +337,6 @@ func (r *underway) next() (task, bool) {
 	row := r.turn()
 	if row == nil {
 		return task{}, false
-	}
-	if row.start.IsZero() && r.Clock != nil {
-		row.start = r.Clock.Now()
 	}
 	end := row.cursor + row.block()
 	t := task{
@@ -452,6 +453,7 @@ func (r *underway) absorb(a answer) error {
 		r.halt(row, end)
 	}
 	row.waiting[a.Place] = &a.Tally
+	row.Elapsed += a.took
 	r.done += a.Ran
 	r.announce(row, &a.Tally)
 	r.tell(nil)
@@ -500,9 +502,6 @@ func (r *underway) finish(row *rowRun) {
 	row.waiting = nil
 	row.inOrder()
 	row.finished = true
-	if !row.start.IsZero() {
-		row.Elapsed = r.Clock.Since(row.start)
-	}
 	row.Judgement = judge(row.Row)
 	if row.Judgement.Conclusion != AsExpected {
 		r.failed++

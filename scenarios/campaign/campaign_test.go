@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -59,6 +60,8 @@ func TestWorkerProcess(t *testing.T) {
 	case "be a queue that dies at once":
 		fmt.Fprintln(os.Stderr, "no room left")
 		beQueue(0)
+	case "never answer":
+		_, _ = io.Copy(io.Discard, os.Stdin)
 	case "die at once":
 		fmt.Fprintln(os.Stderr, "a lock talks\nfatal error: nobody knows\nand more")
 		os.Exit(3)
@@ -334,7 +337,7 @@ func TestFaultThatNeverStrikes(t *testing.T) {
 // when its block comes a second time or after a later one, and that a seed whose second run is another one is told of.
 func TestCampaignConfirms(t *testing.T) {
 	c := testCampaign(t, Workers{}, calm)
-	r, err := c.begin()
+	r, err := c.begin(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,46 +2,46 @@ package campaign
 
 import (
 	"fmt"
+	"maps"
 	"slices"
-	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/base/gap"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
-	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // surveys has the survey of each row with enumerated cases, by its scenario and its lock. A journal keeps them, so that
 // shards are merged without the program.
 type surveys map[string]string
 
-// enumeratedRows is rows, with one seed for each enumerated case. The workers get the steps with the scenario.
-func (c *Campaign) enumeratedRows(known surveys) ([]*Row, surveys, error) {
-	rows, err := c.rows()
-	made := surveys{}
-	for _, row := range rows {
-		if row.Scenario.Cases != scenarios.Enumerated {
-			continue
-		}
-		key := row.Scenario.Word() + " " + row.Implementation
-		if entry, _ := c.Locks.Lookup(row.Implementation); known[key] != "" {
-			row.Scenario = plan.WithSurvey(row.Scenario, entry.Guarantees, known[key])
-		} else {
-			row.Scenario = runner.Enumerate(new(testing.T), row.Setup(1))
-		}
-		if made[key] = row.Scenario.Survey; len(c.Seeds) == 0 {
-			row.Seeds = row.Scenario.DefaultSeeds(row.Expectation)
-		}
-	}
-	return rows, made, err
-}
-
 func (j *Journal) surveys() surveys {
 	if j == nil {
 		return nil
 	}
 	return j.document.Surveys
+}
+
+// addSurvey saves one, unless it is empty or the journal is only read.
+func (j *Journal) addSurvey(key, survey string) error {
+	if j == nil || j.file == nil || survey == "" {
+		return nil
+	}
+	j.document.Surveys, _ = j.document.Surveys.joined(surveys{key: survey})
+	if err := j.writeDocument(); err != nil {
+		return fmt.Errorf("the campaign cannot be saved: %w", err)
+	}
+	return nil
+}
+
+// joined has the surveys of both, and reports whether they agree. A shard that ended while it prepared lacks some.
+func (s surveys) joined(other surveys) (all surveys, agree bool) {
+	all, reversed := surveys{}, surveys{}
+	maps.Copy(all, s)
+	maps.Copy(all, other)
+	maps.Copy(reversed, other)
+	maps.Copy(reversed, s)
+	return all, maps.Equal(all, reversed)
 }
 
 // enumeration is nil unless the row has enumerated cases.
@@ -59,6 +59,9 @@ func (row *Row) Gaps() []gap.Gap {
 	e := row.enumeration()
 	if e == nil {
 		return nil
+	}
+	if row.Scenario.Survey == "" {
+		return []gap.Gap{{Kind: gap.CasesNotRun, Text: "all cases, since the run ended before the steps were listed"}}
 	}
 	gaps := e.Gaps()
 	if all := len(e.Cases()); len(row.Cases) < all {

@@ -136,7 +136,6 @@ func documentOf(c *Campaign, b Build) journalDocument {
 // BeginJournal begins a new journal in a folder. A journal that was there is replaced.
 func BeginJournal(dir string, c *Campaign, b Build) (*Journal, error) {
 	j := &Journal{dir: dir, document: documentOf(c, b)}
-	_, j.document.Surveys, _ = c.enumeratedRows(nil) // running the campaign reports the error
 	if err := j.begin(); err != nil {
 		return nil, fmt.Errorf("the campaign cannot be saved: %w", err)
 	}
@@ -157,6 +156,10 @@ func (j *Journal) begin() error {
 	if err := j.open(); err != nil {
 		return err
 	}
+	return j.writeDocument()
+}
+
+func (j *Journal) writeDocument() error {
 	text, err := json.MarshalIndent(j.document, "", "  ")
 	if err != nil {
 		return err

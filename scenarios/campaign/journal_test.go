@@ -53,7 +53,7 @@ func made(t task) answer {
 // broken off; it reports whether it came to its end.
 func drive(t testing.TB, c *Campaign, choose func(most int) int, stop int) ([]*Row, bool) {
 	t.Helper()
-	r, err := c.begin()
+	r, err := c.begin(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -307,7 +307,7 @@ func FuzzJournal(f *testing.F) {
 			return
 		}
 		if c, err := j.Campaign(); err == nil && c.Seeds.Len() < 1000 {
-			if r, err := c.begin(); err == nil {
+			if r, err := c.begin(t.Context()); err == nil {
 				r.end(true)
 			}
 		}

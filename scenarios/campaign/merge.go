@@ -1,9 +1,9 @@
 package campaign
 
 import (
+	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -79,7 +79,8 @@ func Merge(journals ...*Journal) (*Journal, error) {
 		if err := merged.document.fits(d); err != nil {
 			return nil, fmt.Errorf("%s and %s cannot be merged: %w", first.dir, j.dir, err)
 		}
-		if !maps.Equal(merged.document.Surveys, d.Surveys) {
+		var agree bool
+		if merged.document.Surveys, agree = merged.document.Surveys.joined(d.Surveys); !agree {
 			return nil, fmt.Errorf("%s and %s cannot be merged: their programs take different steps", first.dir, j.dir)
 		}
 		for row, blocks := range j.blocks { // order-free: rows are independent
@@ -98,7 +99,9 @@ func Merge(journals ...*Journal) (*Journal, error) {
 // Judge evaluates the results in the campaign's journal without running anything. Rows with missing seeds count as
 // interrupted, unless budgeted says that a time budget ended the campaign.
 func (c *Campaign) Judge(budgeted bool) ([]*Row, error) {
-	r, err := c.begin()
+	ended, end := context.WithCancel(context.Background())
+	end() // a survey that the journal lacks stays unmade
+	r, err := c.begin(ended)
 	if err != nil {
 		return nil, err
 	}

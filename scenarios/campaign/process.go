@@ -9,6 +9,8 @@ import (
 	"os/exec"
 	"slices"
 	"time"
+
+	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // workerProcess is a process that performs one task after the other, and then another one in its place if it dies.
@@ -26,6 +28,8 @@ type process struct {
 	in      io.WriteCloser
 	tasks   *json.Encoder
 	answers *json.Decoder
+	// unconfirmed says that it has run seeds without repeating their failures in a new process.
+	unconfirmed bool
 }
 
 func startProcess(command *exec.Cmd) (*process, error) {
@@ -51,6 +55,9 @@ var errNoWorker = errors.New("a worker process cannot be started")
 
 // block has the process run a block of seeds. After a crash that is a defect of its seed, a new process goes on.
 func (p *workerProcess) block(ctx context.Context, t task) (answer, error) {
+	if t.Run != nil {
+		return p.single(ctx, t), nil
+	}
 	a, err := p.untilCrash(ctx, t)
 	for n := t.Seeds.Len(); err == nil && a.Crash != nil; {
 		if a.Halt, a.Crash = false, nil; a.Ran < n {
@@ -60,6 +67,15 @@ func (p *workerProcess) block(ctx context.Context, t task) (answer, error) {
 		}
 	}
 	return a, err
+}
+
+// single has the process make a run by itself. Its death is the error of that run.
+func (p *workerProcess) single(ctx context.Context, t task) answer {
+	a, err := p.perform(ctx, t)
+	if err != nil {
+		a.Place, a.Outcome = t.Place, &sentOutcome{Outcome: runner.Outcome{Err: err}}
+	}
+	return a
 }
 
 // append adds the answer for the seeds that follow.
@@ -116,30 +132,9 @@ func (p *workerProcess) upTo(ctx context.Context, t task, died *death) (a answer
 
 // perform has the process perform a task. Any other error than errNoWorker says why it died.
 func (p *workerProcess) perform(ctx context.Context, t task) (result answer, err error) {
-	if p.process == nil {
-		ctx, stop := context.WithCancel(ctx)
-		started, err := startProcess(p.start(ctx))
-		if err != nil {
-			stop()
-			return result, fmt.Errorf("%w: %w", errNoWorker, err)
-		}
-		p.process, p.stop = started, stop
-	}
 	t.Loops = p.loops
-	_ = p.tasks.Encode(t) // when that fails, the process is dying and has no answer
-	if err := p.answers.Decode(&result); err != nil {
-		died := p.process
-		why := p.end()
-		if d := died.errors.death(died.command.ProcessState); d != nil && errors.Is(err, io.EOF) {
-			return result, d
-		}
-		if !errors.Is(err, io.EOF) {
-			why = fmt.Sprintf("its output is malformed: %v", err)
-		}
-		if line := died.errors.text(); line != "" {
-			why += ": " + line
-		}
-		return result, errors.New("the worker process ended: " + why)
+	if err := p.exchange(ctx, &t, &result); err != nil {
+		return result, err
 	}
 	crash := result.Crash
 	if result.Outcome != nil {
@@ -148,11 +143,56 @@ func (p *workerProcess) perform(ctx context.Context, t task) (result answer, err
 	if crash != nil && crash.Loop != "" && !slices.Contains(p.loops, crash.Loop) {
 		p.loops = append(p.loops, crash.Loop)
 	}
-	if result.Spent {
+	if p.unconfirmed = p.unconfirmed || t.Run == nil && !result.Confirmed; result.Spent {
 		p.end()
-		result.Spent = false
 	}
+	result.Spent, result.Confirmed = false, false
 	return result, nil
+}
+
+// exchange sends a task, unless that is nil, and reads a reply. The end of ctx ends the process only meanwhile, so that
+// an idle one outlives its campaign.
+func (p *workerProcess) exchange(ctx context.Context, t *task, reply any) error {
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	if p.process == nil {
+		life, stop := context.WithCancel(context.WithoutCancel(ctx))
+		started, err := startProcess(p.start(life))
+		if err != nil {
+			stop()
+			return fmt.Errorf("%w: %w", errNoWorker, err)
+		}
+		p.process, p.stop = started, stop
+	}
+	spare := context.AfterFunc(ctx, p.stop)
+	if t != nil {
+		_ = p.tasks.Encode(t) // when that fails, the process is dying and has no answer
+	}
+	err := p.answers.Decode(reply)
+	if !spare() {
+		p.end()
+		return ctx.Err()
+	} else if err != nil {
+		return p.whyDied(err)
+	}
+	return nil
+}
+
+// whyDied ends a process whose reply could not be read.
+func (p *workerProcess) whyDied(unreadable error) error {
+	died := p.process
+	why := p.end()
+	if d := died.errors.death(died.command.ProcessState); d != nil && errors.Is(unreadable, io.EOF) {
+		return d
+	}
+	if !errors.Is(unreadable, io.EOF) {
+		why = fmt.Sprintf("its output is malformed: %v", unreadable)
+	}
+	if line := died.errors.text(); line != "" {
+		why += ": " + line
+	}
+	return errors.New("the worker process ended: " + why)
 }
 
 // grace is how long a process may take to end with its input before it is killed. One that tests a lock may have

@@ -8,6 +8,7 @@ import (
 	"io"
 	"runtime"
 	"slices"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
@@ -94,6 +95,10 @@ type answer struct {
 	Crash *lockcode.Crash `json:"crash,omitempty"`
 	// Workers is how many work for a queue by now. It answers nothing.
 	Workers *int `json:"workers,omitempty"`
+	// Confirmed says that the worker repeats its failures in a new process, see Worker.Afresh.
+	Confirmed bool `json:"confirmed,omitempty"`
+
+	took time.Duration
 }
 
 // ServeWorker is what a worker process does: it runs the tasks that come in until in ends. Every task gets its answer;
@@ -151,7 +156,7 @@ func (w *Worker) Serve(lock string) (more bool, err error) {
 		w.afterRun, w.afresh = w.AfterRun, w.Afresh
 		lockcode.ExpectLoops(t.Loops)
 		a := w.perform(w.Locks, *t)
-		a.Spent = a.Halt || runtime.NumGoroutine() > mostLeft
+		a.Spent, a.Confirmed = a.Halt || runtime.NumGoroutine() > mostLeft, w.Afresh != nil
 		if err := w.results.Encode(a); err != nil {
 			return false, fmt.Errorf("worker: a result cannot be written: %w", err)
 		} else if a.Spent {

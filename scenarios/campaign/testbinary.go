@@ -29,7 +29,7 @@ const (
 
 // Protocol is the version of what is said between a TestBinary and the process that uses it. It rises with every change
 // of Description, Setup, Outcome, task and answer, and of what they are made of.
-const Protocol = 14
+const Protocol = 15
 
 // TestPattern is what the flag -run of a test binary wants for the tests with these full names.
 func TestPattern(tests ...string) string {
@@ -137,7 +137,7 @@ func ofTest(locks *runner.Locks, implementation string) bool {
 type TestBinary struct {
 	// Command makes the command that starts a process, as for Workers.
 	Command func(ctx context.Context) *exec.Cmd
-	process workerProcess
+	pool    *pool
 }
 
 // Add returns locks with one more, which this binary runs.
@@ -148,8 +148,29 @@ func (b *TestBinary) Add(locks *runner.Locks, d Description) *runner.Locks {
 // Register is Add for the catalogue of this program.
 func (b *TestBinary) Register(d Description) { runner.RegisterRemote(*d.entry(), b.run) }
 
-// Close ends the process. It must be called.
-func (b *TestBinary) Close() { b.process.end() }
+// Workers returns so many workers that share their processes with b. A campaign also prepares with all of them.
+func (b *TestBinary) Workers(number int) Workers {
+	return Workers{Command: b.Command, Number: number, pool: b.processes()}
+}
+
+// Start is for a worker that prints one JSON value before it reads tasks. It starts that in place of all others, and
+// reads the value into greeting.
+func (b *TestBinary) Start(ctx context.Context, command func(context.Context) *exec.Cmd, greeting any) error {
+	b.Close()
+	p := b.processes().take(command)
+	defer b.pool.put(p)
+	return p.exchange(ctx, nil, greeting)
+}
+
+// Close ends the processes. It must be called.
+func (b *TestBinary) Close() { b.processes().drain() }
+
+func (b *TestBinary) processes() *pool {
+	if b.pool == nil {
+		b.pool = &pool{}
+	}
+	return b.pool
+}
 
 // sentOutcome is an Outcome on its way back. A timeline travels as its history, and errors as their texts.
 type sentOutcome struct {
@@ -162,14 +183,17 @@ type sentOutcome struct {
 
 // run is Run, over there.
 func (b *TestBinary) run(setup runner.Setup) (*runner.Outcome, error) {
-	b.process.start = b.Command
-	result, err := b.process.perform(context.Background(), task{Implementation: setup.Implementation, Run: &setup})
-	if err != nil {
-		return &runner.Outcome{Err: err}, nil
-	}
-	back := result.Outcome
+	p := b.processes().take(b.Command)
+	defer b.pool.put(p)
+	return p.single(context.Background(), task{Implementation: setup.Implementation, Run: &setup}).Outcome.receive()
+}
+
+// receive undoes send.
+func (back *sentOutcome) receive() (*runner.Outcome, error) {
 	if back.Refused != "" {
 		return nil, errors.New(back.Refused)
+	} else if back.Outcome.Err != nil { // its process has died
+		return &back.Outcome, nil
 	}
 	back.Outcome.Timeline = checker.NewTimeline(&back.History)
 	if back.Crash != nil {

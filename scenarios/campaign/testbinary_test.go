@@ -54,7 +54,7 @@ func TestTestBinary(t *testing.T) {
 			return found
 		})
 	}
-	if binary.process.command == nil {
+	if len(binary.pool.idle) != 1 {
 		t.Error("the test binary was not asked")
 	}
 }

@@ -26,6 +26,18 @@ type Workers struct {
 	// Queue makes the command that starts a program which hands tasks to workers on any number of machines, see relay.
 	// Where there is one, nothing is run here.
 	Queue func() *exec.Cmd
+
+	pool  *pool // nil unless they are those of a TestBinary
+	ticks ticks
+}
+
+// local returns the workers for runs by themselves. Only those of a TestBinary are known to have the campaign's locks.
+func (w Workers) local(most int) Workers {
+	if w.pool == nil {
+		return Workers{}
+	}
+	w.Queue, w.Number = nil, min(w.Number, most)
+	return w
 }
 
 // WorkerEnvironment is the environment of a worker: it has one processor. Worlds are small and short, so that it is
@@ -44,8 +56,10 @@ func WorkerEnvironment() []string {
 func (w Workers) run(
 	ctx context.Context, locks *runner.Locks, next func() (task, bool), absorb func(answer) error,
 ) (err error) {
-	if w.Command == nil && w.Queue == nil {
-		return runHere(ctx, locks, next, absorb)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	} else if w.Command == nil && w.Queue == nil {
+		return w.runHere(ctx, locks, next, absorb)
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	tasks, answers, failed, wait := w.begin(ctx)
@@ -56,6 +70,8 @@ func (w Workers) run(
 		}
 		cancel(err)
 	}()
+	tick, stop := w.ticks.start()
+	defer stop()
 	missing := 0
 	t, some := next()
 	for some || missing > 0 {
@@ -79,6 +95,8 @@ func (w Workers) run(
 			if !some {
 				t, some = next()
 			}
+		case <-tick:
+			w.ticks.each()
 		case err := <-failed:
 			return err
 		case <-ctx.Done():
@@ -110,13 +128,18 @@ func (w Workers) begin(ctx context.Context) (tasks chan task, answers chan answe
 }
 
 // runHere is run without any process.
-func runHere(ctx context.Context, locks *runner.Locks, next func() (task, bool), absorb func(answer) error) error {
+func (w Workers) runHere(
+	ctx context.Context, locks *runner.Locks, next func() (task, bool), absorb func(answer) error,
+) error {
 	here := newPerformer()
 	for t, some := next(); some; t, some = next() {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		if err := absorb(here.perform(locks, t)); errors.Is(err, errOver) {
+		elapsed := w.ticks.stopwatch()
+		a := here.perform(locks, t)
+		a.took = elapsed()
+		if err := absorb(a); errors.Is(err, errOver) {
 			return nil
 		} else if err != nil {
 			return err
@@ -127,13 +150,22 @@ func runHere(ctx context.Context, locks *runner.Locks, next func() (task, bool),
 
 // work keeps one process at work. It fails when a process cannot be started.
 func (w Workers) work(ctx context.Context, tasks <-chan task, answers chan<- answer) error {
-	process := workerProcess{start: w.Command}
-	defer process.end()
+	var process *workerProcess
+	defer func() {
+		if process != nil {
+			w.pool.put(process)
+		}
+	}()
 	for {
 		select {
 		case t := <-tasks:
+			if process == nil { // only now, so that the first task goes to a process that runs already
+				process = w.pool.take(w.Command)
+				process.loops = nil // the hang that a campaign reports has had its whole time
+			}
+			elapsed := w.ticks.stopwatch()
 			a, err := process.block(ctx, t)
-			if ctx.Err() != nil {
+			if a.took = elapsed(); ctx.Err() != nil {
 				return nil
 			} else if err != nil {
 				return err

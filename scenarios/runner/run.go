@@ -11,7 +11,7 @@ import (
 //
 // t is only what testing/synctest asks for; new(testing.T) serves outside of tests.
 func Run(t *testing.T, setup Setup) (*Outcome, error) {
-	if setup.SurveyRounds == 0 {
+	if !setup.isSurvey() {
 		setup.Scenario = Enumerate(t, setup)
 	}
 	c, err := newCase(setup)
@@ -29,7 +29,7 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	if err := c.complete(t); err != nil {
 		return nil, err
 	}
-	if setup.SurveyRounds > 0 {
+	if setup.isSurvey() {
 		return c.survey(t), nil
 	}
 	rec, outcome := c.decide(t)

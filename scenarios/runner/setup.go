@@ -10,6 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/survey"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -49,6 +50,8 @@ type Setup struct {
 
 	// SurveyRounds, if set, asks for Outcome.Survey in place of a run; see Enumerate.
 	SurveyRounds int `json:",omitempty"`
+	// SurveyRequest, if set, asks for Outcome.SurveyReply; see EnumerateBy.
+	SurveyRequest *survey.Request `json:",omitempty"`
 
 	// Unrecovered is that of an earlier outcome of this run. It saves time, and changes no result.
 	Unrecovered bool `json:",omitempty"`
@@ -113,6 +116,8 @@ type Outcome struct {
 	// Case is set in a scenario with enumerated cases, and Survey if the setup has asked for it.
 	Case   *tally.Case `json:",omitempty"`
 	Survey string      `json:",omitempty"`
+	// SurveyReply answers Setup.SurveyRequest.
+	SurveyReply survey.Reply `json:",omitzero"`
 	// Instrumented says that the instrumented build made the run.
 	Instrumented bool
 	// Evidence is what counterexamples show of requests, replies and source lines; nil without a full trace.

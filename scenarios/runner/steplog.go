@@ -18,6 +18,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
+	"github.com/picklock-dev/picklock/scenarios/internal/survey"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -51,22 +52,6 @@ type loggedSite struct {
 	line  string
 	at    time.Duration
 	after int
-}
-
-// stepIdentity is equal for the repetitions of one step, such as the polls of a waiter.
-type stepIdentity struct {
-	// action has the commands and their stacks, and replies the kinds of their replies.
-	action, replies string
-	phase           plan.Phase
-	behind, waited  bool
-	// entry tells apart entry points that run the same lines, since they may do so with other data.
-	entry string
-}
-
-type foundStep struct {
-	plan.Step
-
-	identity stepIdentity
 }
 
 func (l *stepLog) full() bool { return max(len(l.requests), l.others) > mostLogged }
@@ -120,11 +105,11 @@ func (l *stepLog) sends(r *run, request requests.Request, m *sim.Message) {
 }
 
 // steps lists what the actor did, in order and with repetitions.
-func (l *stepLog) steps(rec *recording) (all []foundStep) {
+func (l *stepLog) steps(rec *recording) (all []survey.Step) {
 	tl := checker.NewTimeline(rec.history)
 	joined := ledger.Join(tl.History, tl.Calls(), tl.Header.Lock, tl.IsMutex(), rec.outcome.Evidence)
 	states := statesOf(rec.history)
-	add := func(step plan.Step, after int, id stepIdentity) {
+	add := func(step plan.Step, after int, id survey.Identity) {
 		state := states[after]
 		step.Phase, step.InCall = state.phase, state.inCall
 		if !state.inCall && state.phase != plan.DuringWork {
@@ -134,9 +119,9 @@ func (l *stepLog) steps(rec *recording) (all []foundStep) {
 		step.Leased = slices.ContainsFunc(joined.State(step.End), func(v *ledger.Version) bool {
 			return v.Value.Deadline != 0 && v.Writer.Client == plan.Actor && joined.MayBeLock(v)
 		})
-		id.phase, id.behind = step.Phase, step.Behind
-		id.waited = step.Phase == plan.BeforeWork && !step.Behind && len(all) > 0 && all[0].Behind
-		all = append(all, foundStep{step, id})
+		id.Phase, id.Behind = step.Phase, step.Behind
+		id.Waited = step.Phase == plan.BeforeWork && !step.Behind && len(all) > 0 && all[0].Behind
+		all = append(all, survey.Step{Step: step, Identity: id})
 	}
 	sent := map[time.Duration][]*ledger.Entry{}
 	for _, e := range joined.Entries {
@@ -145,7 +130,7 @@ func (l *stepLog) steps(rec *recording) (all []foundStep) {
 		}
 	}
 	for _, request := range l.requests {
-		if step, id := request.step(joined, sent, states[request.after].phase); id.action != "" {
+		if step, id := request.step(joined, sent, states[request.after].phase); id.Action != "" {
 			add(step, request.after, id)
 		}
 	}
@@ -155,23 +140,23 @@ func (l *stepLog) steps(rec *recording) (all []foundStep) {
 		if step.Source = siteOf(joined.Top(joined.Log.Entered[e.Index])); e.F == history.Duty {
 			step.Name = "duty"
 		}
-		add(step, i+1, stepIdentity{})
+		add(step, i+1, survey.Identity{})
 	}
 	for _, site := range l.sites {
 		if states[site.after].phase == plan.AfterWork { // neither a stop nor the end of the work can meet it
 			continue
 		}
 		add(plan.Step{Kind: plan.ThreadStep, Name: site.line, Source: site.line, Begin: site.at, End: site.at},
-			site.after, stepIdentity{action: site.line})
+			site.after, survey.Identity{Action: site.line})
 	}
-	slices.SortStableFunc(all, func(a, b foundStep) int { return cmp.Compare(a.Begin, b.Begin) })
+	slices.SortStableFunc(all, func(a, b survey.Step) int { return cmp.Compare(a.Begin, b.Begin) })
 	return all
 }
 
 // step takes the entries of a message out of those that were sent. A pipeline is one step, since no fault can part it.
 func (r loggedRequest) step(
 	l *ledger.Ledger, sent map[time.Duration][]*ledger.Entry, phase plan.Phase,
-) (step plan.Step, id stepIdentity) {
+) (step plan.Step, id survey.Identity) {
 	step = plan.Step{Kind: plan.RequestStep, Request: r.trigger, Begin: r.left, End: r.left}
 	if r.server == scenarios.StoreMachine {
 		return r.storeStep(l)
@@ -191,10 +176,10 @@ func (r loggedRequest) step(
 			continue
 		}
 		if verbs = append(verbs, verb); verb == "EVAL" && len(args) > 1 {
-			id.action += ledger.Digest(args)
+			id.Action += ledger.Digest(args)
 		}
-		if id.action += fmt.Sprint(verb, e.Stack); phase == plan.BeforeWork { // a grant and a refusal are two steps
-			id.replies += fmt.Sprint(e.Error, len(e.Items) == 0 || e.Items[0] == "0", len(e.Versions) > 0)
+		if id.Action += fmt.Sprint(verb, e.Stack); phase == plan.BeforeWork { // a grant and a refusal are two steps
+			id.Replies += fmt.Sprint(e.Error, len(e.Items) == 0 || e.Items[0] == "0", len(e.Versions) > 0)
 		}
 		step.Source, step.End = cmp.Or(step.Source, siteOf(l.Source(e))), max(step.End, e.Time)
 		step.Watches = step.Watches || e.Watches() && l.OnZooKeeper()
@@ -203,13 +188,13 @@ func (r loggedRequest) step(
 	return step, id
 }
 
-func (r loggedRequest) storeStep(l *ledger.Ledger) (step plan.Step, id stepIdentity) {
+func (r loggedRequest) storeStep(l *ledger.Ledger) (step plan.Step, id survey.Identity) {
 	for _, e := range l.History.Events[r.after:] {
 		if stack := l.Log.Entered[e.Index]; e.F == history.Access && e.Node == plan.Actor {
 			return plan.Step{
 				Kind: plan.StoreStep, Name: "store-" + strings.ToLower(e.Command), Source: siteOf(l.Top(stack)),
 				Request: r.trigger, Begin: r.left, End: e.Time,
-			}, stepIdentity{action: fmt.Sprint(e.Command, stack)}
+			}, survey.Identity{Action: fmt.Sprint(e.Command, stack)}
 		}
 	}
 	return step, id

@@ -69,6 +69,9 @@ func (e *Enumeration) roles() (all []role) {
 	return all
 }
 
+// IsPeriodic reports whether the program is a job with a period.
+func (e *Enumeration) IsPeriodic() bool { return e.lock.Job.Every > 0 }
+
 func (e *Enumeration) calls() []string { return e.options.Calls }
 
 // StepCase is one step under one disturbance, or a role without any.

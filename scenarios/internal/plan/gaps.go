@@ -27,7 +27,7 @@ func (e *Enumeration) Gaps() (gaps []gap.Gap) {
 	add(e.Cut > 0 && !tooLong, gap.BaseRunCut, "later steps may be missing, since "+quantity.Plural(e.Cut, "base run")+
 		" had to end after thousands of requests")
 	add(e.Omitted > 0, gap.TooManySteps, quantity.Plural(e.Omitted, "step")+" beyond the limit got no cases")
-	add(e.lock.Job.Every > 0 && !e.Period, gap.CasesLeftOut,
+	add(e.IsPeriodic() && !e.Period, gap.CasesLeftOut,
 		"no case waits for the next period, since the application sends too many messages until then")
 	add(e.NoKey, gap.NoLockKey, "no lock key is known, so work without the lock, a release of another's lock and a "+
 		"lock that is left behind were not checked: declare the lock keys in the constructor")
