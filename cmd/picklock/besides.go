@@ -51,12 +51,12 @@ func writeBesides(out io.Writer, rows []ci.Row) {
 }
 
 // tellFailedTests writes the machine-readable result of a package whose failed tests have left no lock to run.
-func (r *reporter) tellFailedTests(cmd *cobra.Command) error {
+func (r *reporter) tellFailedTests(cmd *cobra.Command, exitCode int) error {
 	if err := r.readFormats(); err != nil {
 		return err
 	}
 	result := r.resultOf(nil, nil, decide.Result{Conclusion: campaign.NothingRan, Complete: true})
-	result.ExitCode = cli.ExitUsage
+	result.ExitCode = exitCode
 	addBesides(result, r.in.FailedTests())
 	return ci.Write(cmd.OutOrStdout(), r.formats, result, func(io.Writer) {})
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/recheck"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -15,7 +16,7 @@ import (
 
 // tryLastFailures runs the seeds that failed the locks of --in last time. A campaign with a budget has no time to
 // spare, and one that resumes has the same code, so these only compare their results.
-func (r *runCommand) tryLastFailures(cmd *cobra.Command, c *campaign.Campaign) {
+func (r *runCommand) tryLastFailures(cmd *cobra.Command, c *campaign.Campaign, p *save.Progress) {
 	for _, lock := range r.in.Described() {
 		if !r.shard.Whole() || !slices.Contains(c.Implementations, lock.Name) {
 			continue
@@ -23,7 +24,10 @@ func (r *runCommand) tryLastFailures(cmd *cobra.Command, c *campaign.Campaign) {
 		memory, err := recheck.Open(r.out, cmd.Flag("in").Value.String(), lock.Name)
 		note(cmd.ErrOrStderr(), err)
 		if r.lastFailures = append(r.lastFailures, memory); r.flags.Budget == 0 && !r.resume && c.Seeds.Len() != 1 {
-			memory.Try(cmd.Context(), c, func(result recheck.Result) { fmt.Fprintln(cmd.ErrOrStderr(), result) })
+			memory.Try(cmd.Context(), c, func(result recheck.Result) {
+				p.End()
+				fmt.Fprintln(cmd.ErrOrStderr(), result)
+			})
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/jonboulle/clockwork"
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/checker/mechanism"
@@ -117,8 +118,8 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	enough, cancel := h.flags.Enough(cmd.Context())
 	defer cancel()
-	p := save.NewProgress(cmd.ErrOrStderr(), "hunting").Within(h.flags.Budget)
-	c.Enough, c.Progress = enough, p.Campaign
+	p := save.NewProgress(cmd.ErrOrStderr(), "hunting").Within(h.flags.Left()).Promptly(h.flags.In.Pkg != nil)
+	c.Enough, c.Progress, c.Clock = enough, p.Campaign, clockwork.NewRealClock()
 	rows, err := c.Run(cmd.Context())
 	p.End()
 	if err != nil {

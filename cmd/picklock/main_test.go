@@ -136,13 +136,16 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
+// progressLine appears or not with the speed of the machine.
+var progressLine = regexp.MustCompile(`(?m)^(preparing \(\w+\)|running|hunting|shrinking): .*\n`)
+
 func lines(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 2 {
 		ts.Fatalf("usage: lines N FILE")
 	}
 	want, err := strconv.Atoi(args[0])
 	ts.Check(err)
-	if got := strings.Count(ts.ReadFile(args[1]), "\n"); got != want {
+	if got := strings.Count(progressLine.ReplaceAllString(ts.ReadFile(args[1]), ""), "\n"); got != want {
 		ts.Fatalf("%s has %d lines, want %d", args[1], got, want)
 	}
 }

@@ -56,7 +56,8 @@ func (r *reporter) register(cmd *cobra.Command) {
 	cli.Parse(cmd, &r.strict, "strict", "`warnings` that fail the run: all, or names with commas", scenarios.ParseWarnings)
 	cli.Parse(cmd, &r.failOn, "fail-on", "`level` from which a defect fails the run: critical, high, medium or low "+
 		"(default low)", severity.ParseLevel)
-	flags.BoolVarP(&r.verbose, "verbose", "v", false, "add every row, counts, signatures, and what a pass did not check")
+	flags.BoolVarP(&r.verbose, "verbose", "v", false,
+		"add every row with its time, counts, signatures, and what a pass did not check")
 }
 
 // read validates the flags before anything runs.

@@ -108,6 +108,9 @@ func (r *reporter) resultOf(
 		}
 		standing := r.deciding().Standing(row)
 		own := rowOf(r.in, row, standing, violations[row])
+		if r.verbose { // otherwise equal campaigns give equal bytes
+			own.Seconds = float64(row.Elapsed.Microseconds()) / 1e6
+		}
 		result.Seeds += own.Ran
 		result.AllSeeds += own.Wanted
 		switch {

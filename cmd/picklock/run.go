@@ -98,7 +98,10 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 	if r.newBaseline == "" { // a new one has signatures
 		c.SpareEarlierGates(r.baseline)
 	}
-	pinned, err := r.playPinned(cmd, c.Implementations)
+	var pinned []ci.Row
+	save.NewProgress(cmd.ErrOrStderr(), "").While("running the regression cases", func() {
+		pinned, err = r.playPinned(cmd, c.Implementations)
+	})
 	if err != nil {
 		return err
 	}
@@ -109,16 +112,15 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 	r.ownSeeds = len(c.Seeds) > 0
 	c.MostFailures, c.Baseline, c.Strict, c.FailOn = r.mostFailures, r.baseline, r.strict, r.failOn
 	r.firstSeen.Out = r.shard.Folder(r.out)
-	r.tryLastFailures(cmd, c)
-	began := time.Now()
 	enough, cancel := r.flags.Enough(cmd.Context())
 	defer cancel()
 	c.Enough, c.NameDefects = enough, true
-	p := save.NewProgress(cmd.ErrOrStderr(), "running").Within(r.flags.Budget)
+	p := save.NewProgress(cmd.ErrOrStderr(), "running").Within(r.flags.Left()).Promptly(r.in.Pkg != nil)
 	c.Progress = r.follow(cmd.ErrOrStderr(), p)
+	r.tryLastFailures(cmd, c, p)
 	rows, err := c.Run(cmd.Context())
 	if err == nil && r.spendsBudget(args) {
-		rows, err = r.spend(cmd.Context(), *c, rows, began, p)
+		rows, err = r.spend(cmd.Context(), *c, rows, p)
 	}
 	p.End()
 	if err != nil {
@@ -135,13 +137,13 @@ func (r *runCommand) spendsBudget(args []string) bool {
 
 // spend adds the rows for which the rest of the budget is enough, if those of the default seeds pass.
 func (r *runCommand) spend(
-	ctx context.Context, suite campaign.Campaign, rows []*campaign.Row, began time.Time, p *save.Progress,
+	ctx context.Context, suite campaign.Campaign, rows []*campaign.Row, p *save.Progress,
 ) ([]*campaign.Row, error) {
 	pass := func(more []*campaign.Row) bool {
 		result := decide.Rows(new(testing.T), slices.Concat(rows, more), r.deciding())
 		return result.Conclusion == campaign.AsExpected
 	}
-	spent, cancel := context.WithDeadline(ctx, began.Add(r.flags.Budget))
+	spent, cancel := context.WithTimeout(ctx, r.flags.Left())
 	defer cancel()
 	if spent.Err() != nil || !pass(nil) {
 		return rows, nil

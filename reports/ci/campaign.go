@@ -63,6 +63,8 @@ type Row struct {
 	Wanted  int    `json:"wanted"`
 	Ran     int    `json:"ran"`
 	Hash    string `json:"hash"`
+	// Seconds is how long the workers of this command were busy with the row. Only a verbose result has it.
+	Seconds float64 `json:"seconds,omitempty"`
 	// File is the scenario's, as seen from where the command was run, with slashes.
 	File       string            `json:"file"`
 	Line       int               `json:"line,omitempty"` // of the implementation in File

@@ -101,7 +101,7 @@ func (b *bench) start(t *testing.T, p point.Point) subject {
 	}}
 	entry := entryOf(t, p)
 	lock := campaign.DescriptionOf(entry, program.Servers(p), entry.Lease)
-	return subject{lock, worker.Add(nil, lock), campaign.Workers{Command: worker.Command}, worker.Close}
+	return subject{lock, worker.Add(nil, lock), worker.Workers(1), worker.Close}
 }
 
 func (b *bench) result(t *testing.T, p point.Point, in scope) Result {

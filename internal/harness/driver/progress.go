@@ -17,36 +17,29 @@ func (tr *trial) note(format string, args ...any) {
 	}
 }
 
-// noteIfSlow logs a note unless done is called soon.
-func (tr *trial) noteIfSlow(text string) (done func()) {
-	noted := make(chan struct{})
-	timer := time.AfterFunc(live.FirstGap, func() {
-		defer close(noted)
-		tr.note("%s", text)
-	})
-	return func() {
-		if !timer.Stop() {
-			<-noted
-		}
+// progress notes the state of a stage, if a line is due.
+func (tr *trial) progress(stage, state string) {
+	if now := time.Now(); tr.log.Due(now, stage) {
+		tr.note("%v: %s", now.Sub(tr.log.Began).Round(time.Second), state)
 	}
 }
 
-// follow saves and prints each defect when it is first seen and, with -v, how many seeds have run.
-func (tr *trial) follow() func(campaign.Progress) {
-	began := time.Now()
-	printed := began
-	return func(now campaign.Progress) {
-		switch {
-		case now.Sighted != nil:
-			tr.announce(tr.firstSeen.Save(now.Sighted))
-			tr.announce(live.Sighting(now.Sighted))
-		case live.Due(time.Since(began), time.Since(printed)):
-			printed = time.Now()
-			count := fmt.Sprintf("%d of %s", now.Done, quantity.Plural(now.All, "seed"))
-			if tr.budget > 0 { // it decides how many run
-				count = quantity.Plural(now.Done, "seed")
-			}
-			tr.note("%s after %v", count, printed.Sub(began).Round(time.Second))
-		}
+// while notes a stage until work returns.
+func (tr *trial) while(stage string, work func()) {
+	live.While(work, func() { tr.progress(stage, stage) })
+}
+
+// follow saves and prints each defect when it is first seen and, with -v, how far the campaign has come.
+func (tr *trial) follow(now campaign.Progress) {
+	switch {
+	case now.Preparing != nil:
+		tr.progress(live.Preparation(now.Preparing))
+	case now.Sighted != nil:
+		tr.announce(tr.firstSeen.Save(now.Sighted))
+		tr.announce(live.Sighting(now.Sighted))
+	case tr.budget > 0: // it decides how many run
+		tr.progress("running", "ran "+quantity.Plural(now.Done, "seed"))
+	default:
+		tr.progress("running", fmt.Sprintf("ran %d of %s", now.Done, quantity.Plural(now.All, "seed")))
 	}
 }

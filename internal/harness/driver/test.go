@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jonboulle/clockwork"
+
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/internal/explain/severity"
@@ -19,6 +21,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/live"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -84,6 +87,7 @@ type trial struct {
 	failFast          bool
 	replayed          int // saved failures
 	firstSeen         defects.FirstSeen
+	log               live.Log
 }
 
 // run fails the test for what it finds. An error says that it could not look.
@@ -96,9 +100,8 @@ func (tr *trial) run() error {
 		return err
 	}
 	ctx := tr.beforeTimeout(2)
-	built := tr.noteIfSlow("building the instrumented worker; the first time this compiles the standard library")
-	err = tr.chooseBuild(ctx)
-	if built(); err != nil {
+	tr.log = live.NewLog(time.Now())
+	if tr.while(live.Building, func() { err = tr.chooseBuild(ctx) }); err != nil {
 		return err
 	}
 	if logsInputs() {
@@ -106,7 +109,7 @@ func (tr *trial) run() error {
 	}
 	single.Command = tr.worker(tr.build.Program)
 	defer single.Close()
-	suite.Workers = campaign.Workers{Number: runtime.GOMAXPROCS(0), Command: single.Command}
+	suite.Workers = single.Workers(runtime.GOMAXPROCS(0))
 	if err := tr.test(ctx, *suite); err != nil {
 		return err
 	}
@@ -123,8 +126,8 @@ func (tr *trial) test(ctx context.Context, suite campaign.Campaign) error {
 		tr.t.Error(failure)
 		return nil
 	}
+	tr.firstSeen.Out, suite.Progress, suite.Clock = outFolder(), tr.follow, clockwork.NewRealClock()
 	remember := tr.tryLastFailures(ctx, &suite)
-	tr.firstSeen.Out, suite.Progress = outFolder(), tr.follow()
 	rows, err := tr.search(ctx, suite)
 	if err != nil {
 		return err
@@ -136,9 +139,8 @@ func (tr *trial) test(ctx context.Context, suite campaign.Campaign) error {
 	}
 	tr.logAccount(rows)
 	if result.Conclusion != campaign.AsExpected {
-		shrunk := tr.noteIfSlow("shrinking one seed of each defect")
-		failures := tr.failures(ctx, rows, result)
-		shrunk()
+		var failures []string
+		tr.while("shrinking one seed of each defect", func() { failures = tr.failures(ctx, rows, result) })
 		for _, failure := range failures {
 			tr.t.Error(failure)
 		}
@@ -147,7 +149,7 @@ func (tr *trial) test(ctx context.Context, suite campaign.Campaign) error {
 	}
 	tr.t.Log(tr.summary(rows, result))
 	if tr.build.Covering != "" {
-		suite.Workers.Command = tr.worker(tr.build.Covering)
+		suite.Workers = campaign.Workers{Number: suite.Workers.Number, Command: tr.worker(tr.build.Covering)}
 		_, err = suite.Run(ctx)
 	}
 	return err

@@ -15,12 +15,12 @@ type Foreign struct {
 	Build  string // a file that changes whenever the locks do
 }
 
-// OpenForeign is Open for such locks. load is given a directory that lasts until Close.
-func (p *Package) OpenForeign(load func(directory string) (Foreign, error)) (err error) {
+// OpenForeign is Open for such locks. load is given a directory that lasts until Close, and may start the first worker.
+func (p *Package) OpenForeign(load func(directory string, runs *campaign.TestBinary) (Foreign, error)) (err error) {
 	if p.temporary, err = os.MkdirTemp("", "picklock-"); err != nil {
 		return err
 	}
-	foreign, err := load(p.temporary)
+	foreign, err := load(p.temporary, &p.runs)
 	if err != nil {
 		return err
 	}

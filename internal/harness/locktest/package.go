@@ -35,7 +35,7 @@ type Package struct {
 	folder    string
 	temporary string
 	worker    func(context.Context) *exec.Cmd // of Foreign
-	runs      *campaign.TestBinary
+	runs      campaign.TestBinary
 }
 
 // Open builds the test binary and asks it for its locks. What the compiler or a test says goes to messages.
@@ -63,17 +63,18 @@ func (p *Package) Open(ctx context.Context, messages io.Writer) error {
 }
 
 func (p *Package) register() {
-	p.runs = &campaign.TestBinary{Command: p.Worker}
+	p.runs.Command = p.Worker
 	for _, lock := range p.Locks {
 		p.Catalogue = p.runs.Add(p.Catalogue, lock)
 	}
 }
 
+// Workers run the locks of an open package.
+func (p *Package) Workers(number int) campaign.Workers { return p.runs.Workers(number) }
+
 // Close ends what Open has begun.
 func (p *Package) Close() {
-	if p.runs != nil {
-		p.runs.Close()
-	}
+	p.runs.Close()
 	if p.temporary != "" {
 		_ = os.RemoveAll(p.temporary)
 	}

@@ -42,6 +42,9 @@ func (r Result) String() string {
 
 // Try runs the seed of each failure whose scenario the campaign has, and reports its result at once.
 func (m *Memory) Try(ctx context.Context, c *campaign.Campaign, report func(Result)) {
+	if len(m.failures) == 0 || c.Prepare(ctx) != nil { // running the campaign reports the error
+		return
+	}
 	for _, f := range m.failures {
 		i := slices.IndexFunc(c.Scenarios, func(s *scenarios.Scenario) bool {
 			return s.Word() == f.Scenario && (c.Only[s] == nil || slices.Contains(c.Only[s], m.lock))
@@ -57,7 +60,7 @@ func (m *Memory) Try(ctx context.Context, c *campaign.Campaign, report func(Resu
 
 func (m *Memory) try(ctx context.Context, c *campaign.Campaign, s *scenarios.Scenario, f failure) State {
 	row := &campaign.Row{Scenario: s, Implementation: m.lock, Locks: c.Locks}
-	row.Scenario = runner.Enumerate(new(testing.T), row.Setup(1)) // the campaign reuses this survey
+	row.Scenario = runner.Enumerate(new(testing.T), row.Setup(1)) // Prepare has made the survey
 	seed, exists := f.seedIn(row)
 	if !exists {
 		return StepGone

@@ -13,6 +13,7 @@ import (
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/live"
 	"github.com/picklock-dev/picklock/reports/ci"
@@ -27,8 +28,10 @@ type Progress struct {
 	now     func() time.Time
 	budget  time.Duration // 0 = none
 
-	begin, printed time.Time
-	resumed        int // units that were done at the first update; -1 before it
+	log     live.Log
+	stage   string    // of its own lines, see live.Log
+	begin   time.Time // of the units
+	resumed int       // units that were done at the first update; -1 before it
 }
 
 const (
@@ -41,13 +44,21 @@ const (
 func NewProgress(out io.Writer, task string) *Progress {
 	now := time.Now()
 	return &Progress{
-		out: out, task: task, columns: TerminalWidth(out), now: time.Now, begin: now, printed: now, resumed: -1,
+		out: out, task: task, columns: TerminalWidth(out), now: time.Now, begin: now, log: live.NewLog(now), resumed: -1,
 	}
 }
 
 // Within limits the estimate of the remaining time to a budget.
 func (p *Progress) Within(budget time.Duration) *Progress {
 	p.budget = budget
+	return p
+}
+
+// Promptly has the first line in a log come sooner, for work whose speed depends on the user's code.
+func (p *Progress) Promptly(prompt bool) *Progress {
+	if prompt {
+		p.stage = p.task
+	}
 	return p
 }
 
@@ -64,17 +75,27 @@ func TerminalWidth(out io.Writer) int {
 }
 
 // Show reports the state of work whose size is unknown.
-func (p *Progress) Show(state string) {
-	now, line := p.now(), p.task+": "+state
-	switch since := now.Sub(p.printed); {
-	case p.columns > 0 && since >= redrawEvery:
+func (p *Progress) Show(state string) { p.print(p.stage, p.task+": "+state) }
+
+func (p *Progress) print(stage, line string) {
+	switch now := p.now(); {
+	case p.columns > 0 && now.Sub(p.log.Printed) >= redrawEvery:
 		fmt.Fprintf(p.out, "%s%.*s", eraseLine, p.columns-1, line) // a wrapped line could not be erased
-	case p.columns == 0 && live.Due(now.Sub(p.begin), since):
+		p.log.Printed = now
+	case p.columns == 0 && p.log.Due(now, stage):
 		fmt.Fprintln(p.out, line)
-	default:
-		return
 	}
-	p.printed = now
+}
+
+// While shows a stage of the preparation until work returns. Nothing else may write to the output meanwhile.
+func (p *Progress) While(stage string, work func()) {
+	defer p.End()
+	live.While(work, func() { p.prepare(stage, visible.Line(stage)) })
+}
+
+func (p *Progress) prepare(stage, state string) {
+	p.begin = p.now() // the speed of the units leaves this time out
+	p.print(stage, fmt.Sprintf("preparing (%v): %s", p.begin.Sub(p.log.Began).Round(time.Second), state))
 }
 
 // Count reports that done of all units are finished.
@@ -90,7 +111,8 @@ func (p *Progress) Count(done, all int, unit string, details ...string) {
 		const longest = 1e9 // seconds; more would overflow a Duration
 		left := min(elapsed*float64(all-done)/float64(done-p.resumed), longest)
 		if budget := p.budget.Seconds(); budget > 0 {
-			left, share = min(left, budget-elapsed), max(share, elapsed/budget)
+			spent := p.now().Sub(p.log.Began).Seconds()
+			left, share = min(left, budget-spent), max(share, spent/budget)
 		}
 		state += fmt.Sprintf(", %v left", time.Duration(max(math.Ceil(left), 0))*time.Second)
 	}
@@ -117,6 +139,10 @@ func (p *Progress) Runs(done, all int) { p.Count(done, all, "run") }
 
 // Campaign shows how far a campaign is.
 func (p *Progress) Campaign(now campaign.Progress) {
+	if now.Preparing != nil {
+		p.prepare(live.Preparation(now.Preparing))
+		return
+	}
 	if now.Sighted != nil {
 		p.End()
 		fmt.Fprintln(p.out, live.Sighting(now.Sighted))
@@ -147,7 +173,8 @@ func (p *Progress) Row(row *campaign.Row, standing decide.Standing, all bool) {
 	unnamed := slices.ContainsFunc(row.Judgement.Reasons, func(r campaign.Reason) bool {
 		return r.Conclusion > campaign.Inconclusive && r.Kind != campaign.KindViolated
 	})
-	if p.columns == 0 && !row.Interrupted && (all && !row.EndedEarly || unnamed) {
+	if !row.Interrupted && (all && !row.EndedEarly || unnamed && p.columns == 0) {
+		p.End()
 		fmt.Fprintf(p.out, "%s %s: %s after %s in %.1fs\n", row.Scenario.Name, row.Implementation,
 			ResultWord(row, standing), quantity.Plural(row.Ran, "seed"), row.Elapsed.Seconds())
 	}

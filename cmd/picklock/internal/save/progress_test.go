@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
 func TestProgress(t *testing.T) {
@@ -39,5 +41,26 @@ func TestNoEstimateFromTheFirstSeeds(t *testing.T) {
 	p.now = func() time.Time { return p.begin.Add(10 * time.Second) }
 	if p.Runs(8, 872); out.String() != "work: 8 of 872 runs\n" {
 		t.Errorf("got %q", out.String())
+	}
+}
+
+func TestEachStageIsLoggedSoonAndThenSeldom(t *testing.T) {
+	var out strings.Builder
+	p := NewProgress(&out, "running").Promptly(true)
+	for second := range 17 {
+		p.now = func() time.Time { return p.log.Began.Add(time.Duration(second) * time.Second) }
+		now := campaign.Progress{All: 9}
+		if second < 15 {
+			now.Preparing = &campaign.Preparation{Implementation: "job", HasKeys: second > 12, Runs: 2}
+		}
+		p.Campaign(now)
+	}
+	const want = `preparing (1s): finding the lock keys of job
+preparing (11s): finding the lock keys of job
+preparing (13s): listing the steps of job, 2 runs so far
+running: 0 of 9 seeds
+`
+	if out.String() != want {
+		t.Errorf("got\n%s", &out)
 	}
 }

@@ -61,6 +61,7 @@ func (f *SearchFlags) readSeeds(text string) (scenarios.Seeds, error) {
 
 // RegisterBudget adds the flag that ends a search by time, to the commands whose result is worth something then.
 func (f *SearchFlags) RegisterBudget(cmd *cobra.Command) {
+	f.In.budget = &f.Budget
 	cmd.Flags().DurationVar(&f.Budget, "budget", 0,
 		"start no new run after this `time`, such as 30s or 5m (default no limit)")
 }
@@ -139,8 +140,13 @@ func (f *SearchFlags) Enough(ctx context.Context) (<-chan struct{}, context.Canc
 	if f.Budget <= 0 {
 		return nil, func() {}
 	}
-	spent, cancel := context.WithTimeout(ctx, f.Budget)
+	spent, cancel := f.In.withinBudget(ctx)
 	return spent.Done(), cancel
+}
+
+// Left is the rest of the budget, once Enough has been called; 0 without a budget.
+func (f *SearchFlags) Left() time.Duration {
+	return min(max(f.Budget-time.Since(f.In.compiled), 1), f.Budget)
 }
 
 // LookUp looks up the names of locks, so that a wrong one is reported before anything runs, and writes them as the

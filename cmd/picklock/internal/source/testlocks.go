@@ -8,6 +8,7 @@ import (
 	"os/signal"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -28,9 +29,12 @@ type LockSource struct {
 	// chosen are the locks of --in that the command runs, once LookUp has been called.
 	chosen []campaign.Description
 	// OnFailedTests is called instead of the command if failed tests have left no lock; it may be nil.
-	OnFailedTests func(*cobra.Command) error
+	OnFailedTests func(cmd *cobra.Command, exitCode int) error
 	// unloadable says why the file of --in could not be loaded; nil if it was.
 	unloadable *guest.LoadError
+	// budget is that of the command, if it has the flag. It starts when the code is compiled.
+	budget   *time.Duration
+	compiled time.Time
 }
 
 // TakesPackage makes a command with the flag --in. Its LockSource is valid while it runs.
@@ -65,14 +69,10 @@ func TakesPackage(newCommand func(*LockSource) *cobra.Command) *cobra.Command {
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // else "| head" would end the process and leave files behind
 		defer p.Close()
 		in.Pkg = p
-		if err := guests.open(cmd.Context(), p, cmd.ErrOrStderr()); cmd.Context().Err() != nil {
+		if err := in.open(cmd, &guests); cmd.Context().Err() != nil {
 			return cli.Fail(cli.ExitUnknown, "interrupted")
 		} else if err != nil {
-			in.unloadable, _ = errors.AsType[*guest.LoadError](err)
-			if err = fmt.Errorf("--in %s: %w", p.Name, err); len(in.FailedTests()) > 0 && in.OnFailedTests != nil {
-				err = errors.Join(err, in.OnFailedTests(cmd))
-			}
-			return err
+			return in.failToOpen(cmd, err)
 		}
 		for _, note := range p.Notes() {
 			cli.WriteLine(cmd.ErrOrStderr(), "note: ", note)
@@ -81,6 +81,19 @@ func TakesPackage(newCommand func(*LockSource) *cobra.Command) *cobra.Command {
 		return run(cmd, args)
 	}
 	return cmd
+}
+
+// failToOpen has the command write a result, if there is a row for it.
+func (in *LockSource) failToOpen(cmd *cobra.Command, err error) error {
+	code := cli.ExitUsage
+	in.unloadable, _ = errors.AsType[*guest.LoadError](err)
+	if err = fmt.Errorf("--in %s: %w", in.Pkg.Name, err); errors.Is(err, errBudget) {
+		code, err = cli.ExitNothingRan, cli.Fail(cli.ExitNothingRan, err.Error())
+	}
+	if len(in.FailedTests()) > 0 && in.OnFailedTests != nil {
+		err = errors.Join(err, in.OnFailedTests(cmd, code))
+	}
+	return err
 }
 
 func readBuild(text string) (instrumented bool, _ error) {

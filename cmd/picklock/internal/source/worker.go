@@ -48,7 +48,7 @@ func exitWithParent(parent int) {
 // workers starts this program again, or the test binary of --in, each time on one processor.
 func (in *LockSource) workers(number int) (campaign.Workers, error) {
 	if in.Pkg != nil {
-		return campaign.Workers{Number: number, Command: in.Pkg.Worker}, nil
+		return in.Pkg.Workers(number), nil
 	}
 	program, err := os.Executable()
 	if err != nil {
