@@ -3,10 +3,13 @@ package chart
 import (
 	"math"
 	"strconv"
+	"strings"
 	"time"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
+
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 // axis is one direction of a chart.
@@ -15,6 +18,7 @@ type axis struct {
 	low, high   float64
 	ticks       plot.Ticker
 	logarithmic bool
+	shrinks     bool // high bounds the error bars, and the axis ends above the data
 	lanes       bool // it has names instead of a scale
 }
 
@@ -59,13 +63,18 @@ func (s spaced) Ticks(low, high float64) []plot.Tick {
 	return ticks
 }
 
-// laneAxis has a lane of height 1 for each name, the first on top. Counts stand below the names.
+// laneAxis has a lane of height 1 for each name, the first on top. Counts stand below the names, which then
+// take up to two lines.
 func laneAxis(names []string, counts ...string) axis {
 	var ticks plot.ConstantTicks
 	for i, name := range names {
 		label := fit(name, style(labelSize), 170)
 		if i < len(counts) {
-			label += "\n" + counts[i]
+			lines := wrapName(visible.Line(name), 110)
+			if len(lines) > 2 {
+				lines = []string{lines[0], fit(strings.Join(lines[1:], " "), style(smallSize), 110)}
+			}
+			label = strings.Join(append(lines, counts[i]), "\n")
 		}
 		ticks = append(ticks, plot.Tick{Value: lane(i, len(names)), Label: label})
 	}
@@ -82,6 +91,18 @@ func shareAxis(label string) axis {
 		ticks = append(ticks, plot.Tick{Value: float64(i) / 4, Label: strconv.Itoa(25*i) + " %"})
 	}
 	return axis{label: label, high: 1, ticks: ticks}
+}
+
+// percentTicks marks shares at round percentages.
+type percentTicks struct{}
+
+// Ticks implements plot.Ticker.
+func (percentTicks) Ticks(low, high float64) []plot.Tick {
+	ticks := decimals.Ticks(100*low, 100*high)
+	for i, tick := range ticks {
+		ticks[i] = plot.Tick{Value: tick.Value / 100, Label: tick.Label + " %"}
+	}
+	return ticks
 }
 
 // durationAxis is a logarithmic axis of times, with a little room on both sides.

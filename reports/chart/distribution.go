@@ -18,20 +18,18 @@ import (
 
 // waitPlot draws how long those who got a lock had waited for it.
 func waitPlot(samples []Sample) (*Figure, error) {
-	all := pool(samples, (*measure.Run).Waits)
-	f, err := waits(seriesTitle("Acquire latency", samples), all)
-	if err == nil {
-		f.note = sharesNote(all, samples, "successful acquire")
-		f.caption += " Of all acquires" + eachLock(samples, outcomesNote) + "."
-	}
-	return f, err
+	all := pool(samples, (*measure.Run).Waits, waitPercentiles...)
+	return waits(&Figure{
+		title: seriesTitle("Wait", samples), note: sharesNote(all, "successful acquire"),
+		caption: "Only successful acquires are drawn. Of all acquires" + eachLock(samples, outcomesNote) + ".",
+	}, all)
 }
 
 // sharesNote says what the shares of each lock are taken of.
-func sharesNote(all []pooled, samples []Sample, noun string) string {
+func sharesNote(all []pooled, noun string) string {
 	var values, runs []int
-	for i, g := range groups(samples) {
-		values, runs = append(values, all[i].n), append(runs, len(g.samples))
+	for _, d := range all {
+		values, runs = append(values, d.n), append(runs, d.runs)
 	}
 	note := "Of " + countsWords(slices.Min(values), slices.Max(values), noun) + " in " +
 		countsWords(slices.Min(runs), slices.Max(runs), "run")
@@ -42,27 +40,34 @@ func sharesNote(all []pooled, samples []Sample, noun string) string {
 }
 
 // waits draws the share that had got the lock within a time.
-func waits(title string, all []pooled) (*Figure, error) {
+func waits(f *Figure, all []pooled) (*Figure, error) {
 	if total(all) == 0 {
 		return nil, errors.New("no acquire succeeded")
 	}
-	f := &Figure{
-		title: title, x: durationsOf("acquire latency", all),
-		y: shareAxis("cumulative share of acquires"), rows: distributionRows("wait_s", all, secondsOf),
-		caption: "Only successful acquires are drawn.",
-	}
-	for i, d := range all {
-		level, seen := 0.0, 0
-		line := plotter.XYs{{X: f.x.low}}
-		for v, n := range d.Counts {
-			seen += n
-			before := level
-			level = float64(seen) / float64(d.n)
-			line = append(line, plotter.XY{X: onAxis(v), Y: before}, plotter.XY{X: onAxis(v), Y: level})
+	f.x, f.y = durationsOf("wait for the lock", all), shareAxis("cumulative share of acquires")
+	f.y.high *= 1.04 // for the caps at the 99th percentile
+	columns := []string{"implementation", "wait_s", "count", "share"}
+	f.rows = [][]string{append(columns, intervalColumns(waitPercentiles)...)}
+	intervals := intervalBars{figure: f}
+	for _, d := range all {
+		bars, level := intervalSeries(d.look.Color), 0.0
+		var line plotter.XYs
+		for ns, share := range survival(d.histogram, d.unfinished) {
+			row := []string{d.name, secondsOf(ns), strconv.Itoa(d.counts[ns]), decimal(share, 6), strconv.Itoa(d.runs)}
+			for _, q := range waitPercentiles {
+				factor := 0.0
+				if reaches(share, q) && !reaches(level, q) {
+					factor = d.factors[q]
+					intervals.add(&bars, ns, factor, float64(q)/1000)
+				}
+				row = append(row, intervalCells(ns, factor)...)
+			}
+			line = append(line, plotter.XY{X: onAxis(ns), Y: level}, plotter.XY{X: onAxis(ns), Y: share})
+			f.rows, level = append(f.rows, row), share
 		}
-		line = append(line, plotter.XY{X: f.x.high, Y: level})
-		f.series = append(f.series, series{name: d.name, line: curve(i), lines: []plotter.XYs{line}})
+		f.series = append(f.series, series{name: d.words, line: d.look, lines: []plotter.XYs{line}}, bars)
 	}
+	intervals.explain(all, "the 50th, 90th and 99th percentile")
 	return f, nil
 }
 
@@ -114,11 +119,12 @@ func durationsOf(label string, all []pooled) axis {
 
 // handoffPlot draws how long handoffs took.
 func handoffPlot(samples []Sample) (*Figure, error) {
-	return handoffs(seriesTitle("Handoff time", samples), pool(samples, (*measure.Run).HandOverTimes))
+	all := pool(samples, (*measure.Run).HandOverTimes, handoffPercentiles...)
+	return handoffs(&Figure{title: seriesTitle("Handoff time", samples), note: sharesNote(all, "handoff")}, all)
 }
 
 // handoffs draws a row with a box for each lock.
-func handoffs(title string, all []pooled) (*Figure, error) {
+func handoffs(f *Figure, all []pooled) (*Figure, error) {
 	if total(all) == 0 {
 		return nil, errors.New("there was no handoff: no hold ended while a client waited")
 	}
@@ -126,34 +132,55 @@ func handoffs(title string, all []pooled) (*Figure, error) {
 	boxes := series{name: "quartiles", fill: skyBlue, line: whiskers.line}
 	medians := series{name: "median", line: draw.LineStyle{Color: black, Width: 2.5}}
 	extremes := series{name: "minimum and maximum", dot: circle(grey, 1.75)}
+	f.x, f.rows = durationsOf("handoff time", all), handoffRows(all)
+	intervals, bars := intervalBars{figure: f}, intervalSeries(vermillion)
 	var names, counts []string
-	rows := [][]string{{
-		"implementation", "handoffs", "least_s", "p5_s", "p25_s", "p50_s", "p75_s", "p95_s", "p99_s", "greatest_s",
-	}}
 	for i, d := range all {
-		names, counts = append(names, fit(d.name, style(labelSize), 130)), append(counts, quantity.Plural(d.n, "handoff"))
-		row := []string{d.name, strconv.Itoa(d.n)}
-		for _, q := range []int{0, 50, 250, 500, 750, 950, 990, 1000} {
-			row = append(row, secondsOf(d.Quantile(q)))
-		}
-		rows = append(rows, row)
+		names, counts = append(names, d.words), append(counts, quantity.Plural(d.n, "handoff"))
 		if d.n == 0 {
 			continue
 		}
 		y, at := lane(i, len(all)), func(q int) float64 { return onAxis(d.Quantile(q)) }
+		for k, q := range []int{50, 250, 500, 750, 950} { // staggered, since the intervals of neighbours can overlap
+			intervals.add(&bars, d.Quantile(q), d.factors[q], y-0.1-0.14*math.Abs(float64(k-2)))
+		}
+		if d.factors[500] > 0 {
+			y += 0.22
+		}
 		whiskers.lines = append(whiskers.lines, plotter.XYs{{X: at(50), Y: y}, {X: at(950), Y: y}})
 		for _, q := range []int{50, 950} {
 			whiskers.lines = append(whiskers.lines, plotter.XYs{{X: at(q), Y: y - 0.1}, {X: at(q), Y: y + 0.1}})
 		}
-		boxes.areas = append(boxes.areas, area{at(250), at(750), y - 0.25, y + 0.25})
-		medians.lines = append(medians.lines, plotter.XYs{{X: at(500), Y: y - 0.25}, {X: at(500), Y: y + 0.25}})
+		boxes.areas = append(boxes.areas, area{at(250), at(750), y - 0.18, y + 0.18})
+		medians.lines = append(medians.lines, plotter.XYs{{X: at(500), Y: y - 0.18}, {X: at(500), Y: y + 0.18}})
 		extremes.dots = append(extremes.dots, plotter.XY{X: at(0), Y: y}, plotter.XY{X: at(1000), Y: y})
 	}
-	return &Figure{
-		title: title, x: durationsOf("handoff time", all), y: laneAxis(names, counts...), rows: rows,
-		height: frameHeight + 34*vg.Length(max(len(all), 2)), series: []series{whiskers, boxes, medians, extremes},
-		caption: "From the end of a hold to the next grant, while a client waits.",
-	}, nil
+	f.y, f.height = laneAxis(names, counts...), frameHeight+38*vg.Length(max(len(all), 2))
+	if intervals.drawn > 0 {
+		bars.name = "confidence interval"
+	}
+	f.series = []series{whiskers, boxes, medians, extremes, bars}
+	f.caption = "From the end of a hold to the next grant, while a client waits." + f.caption
+	intervals.explain(all, "the percentiles above them")
+	return f, nil
+}
+
+func handoffRows(all []pooled) [][]string {
+	rows := [][]string{append([]string{
+		"implementation", "handoffs", "least_s", "p5_s", "p25_s", "p50_s", "p75_s", "p95_s", "p99_s", "greatest_s",
+	}, intervalColumns(handoffPercentiles)...)}
+	for _, d := range all {
+		row := []string{d.name, strconv.Itoa(d.n)}
+		for _, q := range slices.Concat([]int{0}, handoffPercentiles, []int{1000}) {
+			row = append(row, secondsOf(d.Quantile(q)))
+		}
+		row = append(row, strconv.Itoa(d.runs))
+		for _, q := range handoffPercentiles {
+			row = append(row, intervalCells(d.Quantile(q), d.factors[q])...)
+		}
+		rows = append(rows, row)
+	}
+	return rows
 }
 
 // fairnessPlot draws how often a waiter was overtaken, and says how evenly the lock was shared.
@@ -172,7 +199,7 @@ func fairnessPlot(samples []Sample) (*Figure, error) {
 			label: "later requests granted first", low: -0.5, high: float64(most) + 0.5, ticks: wholeNumbers,
 		},
 		y: shareAxis("share of waiters"), rows: distributionRows("overtaken", all, countOf),
-		note: sharesNote(all, samples, "wait"),
+		note: sharesNote(all, "wait"),
 		caption: "Jain's index of grants and of time held" + eachLock(samples, jainNote) +
 			". An index of 1 means equal shares, 1/n that one of n clients got everything.",
 	}
@@ -218,7 +245,7 @@ func overlapPlot(samples []Sample) (*Figure, error) {
 	}
 	f := &Figure{
 		title: seriesTitle("Overlapping holds", samples), x: durationsOf("overlap duration", all),
-		rows:    distributionRows("overlap_s", all, secondsOf),
+		rows: distributionRows("overlap_s", all, secondsOf), note: sharesNote(all, "overlap"),
 		caption: fmt.Sprintf("%s in all; %d bins per decade.", quantity.Plural(total(all), "overlap"), overlapBins),
 	}
 	edge := func(bin float64) float64 { return math.Pow(10, bin/overlapBins) }

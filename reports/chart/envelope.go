@@ -126,7 +126,7 @@ func ThresholdPlot(subject string, x PhaseAxis, probes []Probe) (*Figure, error)
 }
 
 // probeResults are the rows of a threshold plot.
-var probeResults = []string{"violated", "held", "not exercised"}
+var probeResults = []string{"violation", "no violation", "not exercised"}
 
 func (p Probe) result() string {
 	switch {

@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"cmp"
 	"fmt"
 	"image/color"
 	"slices"
@@ -41,10 +42,18 @@ func faultsOf(tl *checker.Timeline) []fault {
 		if e.F == history.FaultApplied {
 			all = append(all, fault{event: i, from: e.Time, to: chronicle.FaultEnd(tl, i), label: faultLabel(e)})
 		} else if e.F == history.Healed && len(all) > 0 {
-			all = append(all, fault{event: i, from: e.Time, to: e.Time, label: "healed"})
+			all = append(all, fault{event: i, from: e.Time, to: e.Time, label: "no new faults"})
 		}
 	}
 	return all
+}
+
+// detail is the fault's text in a CSV.
+func (f fault) detail(e *history.Event) string {
+	if e.F == history.Healed {
+		return cmp.Or(e.Command, "healed")
+	}
+	return cmp.Or(e.Command, f.label)
 }
 
 // addFaults marks faults over an axis of time.

@@ -1,7 +1,6 @@
 package chart
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 	"strconv"
@@ -143,7 +142,7 @@ func (d *holding) addFaults() {
 		e := &d.c.Events[one.event]
 		m := mark{
 			kind: faulted, lane: slices.Index(d.machines, e.Node), process: -1, from: one.from, to: one.to,
-			detail: cmp.Or(e.Command, one.label),
+			detail: one.detail(e),
 		}
 		if !d.add(m) {
 			continue

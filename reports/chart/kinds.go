@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 
+	"gonum.org/v1/plot/vg/draw"
+
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -211,17 +213,27 @@ func groups(samples []Sample) []group {
 type pooled struct {
 	name string
 	*histogram
+
+	unfinished *histogram // waits that had not ended
+	runs       int
+	factors    factors
+	words      string // its name in a figure
+	look       draw.LineStyle
 }
 
-// pool puts together what measures take of the runs of each lock.
-func pool(samples []Sample, take func(*measure.Run) measure.Distribution) []pooled {
+// pool puts together what measures take of the runs of each lock, with intervals for the given percentiles.
+func pool(samples []Sample, take func(*measure.Run) measure.Distribution, percentiles ...int) []pooled {
 	var all []pooled
 	for _, g := range groups(samples) {
 		values := &histogram{exact: true}
 		for _, s := range g.samples {
 			values.addAll(take(s.Run))
 		}
-		all = append(all, pooled{g.name, values})
+		d := pooled{g.name, values, &histogram{}, len(g.samples), nil, g.name, curve(len(all))}
+		if len(percentiles) > 0 {
+			d.factors = factorsOf(g.samples, take, percentiles)
+		}
+		all = append(all, d)
 	}
 	return all
 }

@@ -7,43 +7,71 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
-// waitBatches is into how many groups the runs of a point are dealt for the intervals of its percentiles.
-const waitBatches = 10
+// mostBatches is into how many groups runs are dealt for the intervals of percentiles.
+const mostBatches = 10
 
-// waitPercentiles are those that a sweep reports, in thousandths.
-var waitPercentiles = []int{500, 990}
+const notRecordedNote = " Confidence intervals were not recorded."
 
-// batch has the waits of some runs. They are rounded, which bounds its size.
+// The percentiles that get an interval, in thousandths.
+var (
+	waitPercentiles    = []int{500, 900, 990}
+	handoffPercentiles = []int{50, 250, 500, 750, 950, 990}
+)
+
+// factors has the 95 % confidence intervals of percentiles, by thousandths. An interval reaches from the percentile
+// divided by its factor to the percentile times its factor. The factor is 0 if the runs allow no interval.
+type factors map[int]float64
+
+// batch has the waits or handoff times of some runs. They are rounded, which bounds its size.
 type batch struct{ finished, unfinished histogram }
 
 func newBatch() *batch { return &batch{histogram{rounded: true}, histogram{rounded: true}} }
 
-// addBatch deals the waits of the cell's latest run to a batch.
+type batches []*batch
+
+// add deals the values of a run, counted from 0, to a batch.
+func (b *batches) add(run int, finished, unfinished measure.Distribution) {
+	if len(*b) < mostBatches {
+		*b = append(*b, newBatch())
+	}
+	(*b)[run%mostBatches].finished.addAll(finished)
+	(*b)[run%mostBatches].unfinished.addAll(unfinished)
+}
+
+func (b *batches) factors(percentiles []int) factors {
+	all := factors{}
+	for _, thousandths := range percentiles {
+		all[thousandths] = sectioned(*b, thousandths)
+	}
+	return all
+}
+
+// addBatch adds the cell's latest run to its batches.
 func (c *sweepCell) addBatch(m *measure.Summary) {
-	if len(c.batches) < waitBatches {
-		c.batches = append(c.batches, newBatch())
-	}
-	b := c.batches[(c.Measured-1)%waitBatches]
-	c.WaitFactors = map[int]float64{}
-	b.finished.addAll(m.Waits)
-	b.unfinished.addAll(m.Unfinished)
+	c.waitBatches.add(c.Measured-1, m.Waits, m.Unfinished)
+	c.handoffBatches.add(c.Measured-1, m.HandOverTimes, nil)
+	c.WaitFactors, c.HandoffFactors = nil, nil
 }
 
-// waitFactor gives the 95 % confidence interval of a percentile of the cell's waits: it reaches from the percentile
-// divided by the factor to the percentile times the factor. It is 0 if the runs allow no interval.
-func (c *sweepCell) waitFactor(thousandths int) float64 {
-	if c.batches == nil { // the cell was read from a file
-		return c.WaitFactors[thousandths]
+// waitFactors is nil if the cell was read from a file without intervals.
+func (c *sweepCell) waitFactors() factors {
+	if c.WaitFactors == nil && c.waitBatches != nil {
+		c.WaitFactors = c.waitBatches.factors(waitPercentiles)
 	}
-	factor, known := c.WaitFactors[thousandths]
-	if !known {
-		factor = sectioned(c.batches, thousandths)
-		c.WaitFactors[thousandths] = factor
-	}
-	return factor
+	return c.WaitFactors
 }
 
-// sectioned computes waitFactor. The waits of one run depend on each other, so an interval that counts single waits
+// handoffFactors is nil if the cell was read from a file without intervals.
+func (c *sweepCell) handoffFactors() factors {
+	if c.HandoffFactors == nil && c.handoffBatches != nil {
+		c.HandoffFactors = c.handoffBatches.factors(handoffPercentiles)
+	}
+	return c.HandoffFactors
+}
+
+func (c *sweepCell) waitFactor(thousandths int) float64 { return c.waitFactors()[thousandths] }
+
+// sectioned computes a factor. The waits of one run depend on each other, so an interval that counts single waits
 // would be too narrow. This one uses sectioning: independent batches of runs each give the percentile, and a t interval
 // on the logarithmic scale follows from their distances to the pooled one. It takes as many batches as have enough
 // waits.
@@ -62,7 +90,7 @@ func sectioned(batches []*batch, thousandths int) float64 {
 }
 
 // logPercentiles merges batches into n, and returns the logarithm of a percentile of each. It reports whether each has
-// enough waits to determine it: at least five, and at least one beyond the percentile.
+// enough waits to determine it: at least five, and at least one on each side of the percentile.
 func logPercentiles(batches []*batch, n, thousandths int) (logs []float64, enough bool) {
 	for i := range n {
 		merged := newBatch()
@@ -71,7 +99,7 @@ func logPercentiles(batches []*batch, n, thousandths int) (logs []float64, enoug
 			merged.unfinished.merge(&batches[k].unfinished)
 		}
 		ns, atLeast := percentile(&merged.finished, &merged.unfinished, thousandths)
-		if atLeast || merged.finished.n < max(5, 1000/(1000-thousandths)) {
+		if atLeast || merged.finished.n < max(5, 1000/min(thousandths, 1000-thousandths)) {
 			return nil, false
 		}
 		logs = append(logs, math.Log(onAxis(ns)))
@@ -88,12 +116,15 @@ func (c *sweepCell) waitQuantile(thousandths int) (ns int64, atLeast bool) {
 // observed.
 func percentile(finished, unfinished *histogram, thousandths int) (ns int64, atLeast bool) {
 	for ns, share := range survival(finished, unfinished) {
-		if share >= float64(thousandths)/1000-1e-9 {
+		if reaches(share, thousandths) {
 			return ns, false
 		}
 	}
 	return max(finished.Quantile(1000), unfinished.Quantile(1000)), true
 }
+
+// reaches reports whether a cumulative share is at or beyond a percentile, allowing for rounding.
+func reaches(share float64, thousandths int) bool { return share >= float64(thousandths)/1000-1e-9 }
 
 // percentilesNote says how the percentiles of the wait and their intervals were estimated.
 func (s *sweep) percentilesNote(k *sweepKind) string {
@@ -115,7 +146,7 @@ func (s *sweep) lackOfIntervals(k *sweepKind) string {
 	case without < len(points.cells):
 		return " Too few runs or waits for an interval at " + quantity.Plural(without, "point") + "."
 	case !s.some(func(c *sweepCell) bool { return c.WaitFactors != nil }):
-		return " Confidence intervals were not recorded."
+		return notRecordedNote
 	}
 	return " Too few runs or waits for confidence intervals."
 }

@@ -18,6 +18,7 @@ func waitsCell(random *rand.Rand, runs, waits int) *sweepCell {
 			summary.Waits = append(summary.Waits, int64(1e7*math.Exp(level+0.4*random.NormFloat64())))
 		}
 		slices.Sort(summary.Waits)
+		summary.HandOverTimes = summary.Waits
 		totals.count(&measure.SweepRun{Summary: summary})
 	}
 	return totals.cells[0]

@@ -81,8 +81,9 @@ type series struct {
 	line    draw.LineStyle
 	dot     draw.GlyphStyle
 
-	caps     vg.Length   // half the width of the caps at the ends of error bars
-	uncapped plotter.XYs // the ends at which a bar was cut
+	caps       vg.Length   // half the width of the caps at the ends of error bars
+	horizontal bool        // of error bars
+	uncapped   plotter.XYs // the ends at which a bar was cut
 
 	areas []area
 	lines []plotter.XYs
@@ -125,7 +126,7 @@ func (s *series) Plot(c draw.Canvas, p *plot.Plot) {
 		c.StrokeLines(s.line, points)
 		for _, end := range line {
 			if s.caps > 0 && !slices.Contains(s.uncapped, end) {
-				c.StrokeLine2(s.line, x(end.X)-s.caps, y(end.Y), x(end.X)+s.caps, y(end.Y))
+				s.drawCap(&c, vg.Point{X: x(end.X), Y: y(end.Y)})
 			}
 		}
 	}
@@ -143,6 +144,14 @@ func (s *series) Plot(c draw.Canvas, p *plot.Plot) {
 			c.FillText(look, at, fit(t.text, look, max(room, 80)))
 		}
 	}
+}
+
+func (s *series) drawCap(c *draw.Canvas, at vg.Point) {
+	half := vg.Point{X: s.caps}
+	if s.horizontal {
+		half = vg.Point{Y: s.caps}
+	}
+	c.StrokeLines(s.line, []vg.Point{at.Sub(half), at.Add(half)})
 }
 
 // swatch is the mark in the legend.

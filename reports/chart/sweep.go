@@ -70,14 +70,7 @@ var sweepKinds = []sweepKind{
 		quantile: 990, draw: againstThroughput,
 	},
 	{name: "wait-cdf", greatest: true, simulated: true, draw: waitDistribution},
-	{name: "handoff", greatest: true, simulated: true, draw: func(s *sweep, _ *sweepKind) (*Figure, error) {
-		f, err := handoffs(s.at("Handoff time", func(c *sweepCell) *histogram { return &c.Handoffs }))
-		if err == nil {
-			f.caption += s.pooledNote()
-			f.note = s.pooledOver()
-		}
-		return f, err
-	}},
+	{name: "handoff", greatest: true, simulated: true, draw: handoffDistribution},
 	{
 		name: requestsKind, title: "Server requests per grant", column: "requests_per_grant",
 		y:    axis{label: "requests per grant", logarithmic: true, ticks: logarithmicTicks(countLabel)},
@@ -87,7 +80,8 @@ var sweepKinds = []sweepKind{
 		},
 	},
 	{
-		name: utilizationKind, title: "Server utilization", y: shareAxis("server utilization"), column: "utilization",
+		name: utilizationKind, title: "Server utilization", column: "utilization",
+		y:    axis{label: "server utilization", high: 1, ticks: percentTicks{}, shrinks: true},
 		note: "The share of the time in which the busiest server worked. ", simulated: true,
 		none:  "requests take no server time; see --profile",
 		ofRun: func(m *measure.Summary) (float64, bool) { return float64(m.Busy) / float64(max(m.Span, 1)), m.Span > 0 },
@@ -123,7 +117,8 @@ var sweepKinds = []sweepKind{
 		ofRun: func(m *measure.Summary) (float64, bool) { return float64(m.JainGrants) / million, m.Got > 0 },
 	},
 	{
-		name: "overtakes", title: "Most overtakes of a waiter", y: axis{label: "overtakes", ticks: decimals},
+		name: "overtakes", title: "Most overtakes of a waiter",
+		y:      axis{label: "most overtakes of one waiter", ticks: decimals},
 		column: "most_overtakes", simulated: true,
 		note: "The largest number of later requests that were granted before one waiter. ",
 		ofRun: func(m *measure.Summary) (float64, bool) {
@@ -332,11 +327,14 @@ func (s *sweep) measuredLines() []sweepLine {
 	return slices.DeleteFunc(slices.Clone(s.lines), func(line sweepLine) bool { return line.cells[0] == nil })
 }
 
-// at has the title and the values of each line for a plot about one value of the quantity.
-func (s *sweep) at(title string, take func(*sweepCell) *histogram) (string, []pooled) {
+// at begins a plot about one value of the quantity, and returns the values of each line.
+func (s *sweep) at(title string, take func(*sweepCell) pooled) (*Figure, []pooled) {
 	var all []pooled
 	for _, line := range s.measuredLines() {
-		all = append(all, pooled{line.name, take(line.cells[0])})
+		d := take(line.cells[0])
+		d.name, d.words, d.look, d.runs = line.name, line.words, line.look, line.cells[0].Measured
+		all = append(all, d)
 	}
-	return fmt.Sprintf("%s: %s, %s", title, s.subject(), s.onlyValue()), all
+	title = fmt.Sprintf("%s: %s, %s", title, s.subject(), s.onlyValue())
+	return &Figure{title: title, caption: s.pooledNote(), note: s.pooledOver()}, all
 }

@@ -25,9 +25,7 @@ type savedSweep struct {
 // Save writes the totals for ReadSweep.
 func (t *SweepTotals) Save(w io.Writer) error {
 	for _, c := range t.cells {
-		for _, thousandths := range waitPercentiles {
-			c.waitFactor(thousandths) // fills in WaitFactors
-		}
+		c.WaitFactors, c.HandoffFactors = c.waitFactors(), c.handoffFactors()
 	}
 	return json.NewEncoder(w).Encode(savedSweep{sweepFormat, t.cells})
 }
@@ -69,10 +67,8 @@ func (c *sweepCell) plausible() bool {
 	if c.Planned < 0 || c.Planned > 0 && c.Planned < c.Runs || c.expected() > math.MaxInt/(8*mostSweepCells) {
 		return false
 	}
-	for _, factor := range c.WaitFactors { // order-free: all must hold
-		if factor != 0 && factor < 1 {
-			return false
-		}
+	if !c.WaitFactors.plausible() || !c.HandoffFactors.plausible() {
+		return false
 	}
 	for _, found := range c.FoundBy { // order-free: all must hold
 		if found < 0 || found > c.decided() {
@@ -84,6 +80,15 @@ func (c *sweepCell) plausible() bool {
 			return false
 		}
 		if rounding := s.Mean / 1e9; s.Mean+rounding < s.Least || s.Mean-rounding > s.Greatest {
+			return false
+		}
+	}
+	return true
+}
+
+func (f factors) plausible() bool {
+	for _, factor := range f { // order-free: all must hold
+		if factor != 0 && factor < 1 {
 			return false
 		}
 	}

@@ -235,7 +235,7 @@ func (l *lines) fitted() (*Figure, error) {
 	case l.y.logarithmic:
 		room := max(1.25, math.Pow(high/low, 0.07), math.Sqrt(2.5*low/high)) // the last leaves room for a labelled tick
 		l.y.low, l.y.high = low/room, high*room
-	case l.y.high == 0:
+	case l.y.high == 0, l.y.shrinks:
 		l.y.high = max(high, 1e-3) * 1.08
 	default:
 		l.y.high *= 1.04
@@ -304,25 +304,22 @@ func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
 		s.quantityLabel(s.first.Quantity), strings.Join(values, ", "), s.percentilesNote(k))
 	f, err := l.fitted()
 	if err == nil {
-		f.note = "Labels: " + s.quantityLabel(s.first.Quantity) + ". " + f.note
+		f.note = "Point labels: " + s.quantityLabel(s.first.Quantity) + ". " + f.note
 	}
 	return f, err
 }
 
 // waitDistribution draws the share of waits that ended within a time.
 func waitDistribution(s *sweep, _ *sweepKind) (*Figure, error) {
-	f, err := waits(s.at("Wait", func(c *sweepCell) *histogram { return &c.Waits }))
-	if err != nil {
-		return nil, err
-	}
-	f.caption, f.note, f.rows = waitsNote+s.pooledNote(), s.pooledOver(), f.rows[:1]
-	for i, line := range s.measuredLines() {
-		c, steps := line.cells[0], plotter.XYs{{X: f.x.low}}
-		for ns, share := range survival(&c.Waits, &c.Unfinished) {
-			steps = append(steps, plotter.XY{X: onAxis(ns), Y: steps[len(steps)-1].Y}, plotter.XY{X: onAxis(ns), Y: share})
-			f.rows = append(f.rows, []string{line.name, secondsOf(ns), strconv.Itoa(c.Waits.counts[ns]), decimal(share, 6)})
-		}
-		f.series[i] = series{name: line.words, line: line.look, lines: []plotter.XYs{steps}}
-	}
-	return f, nil
+	f, all := s.at("Wait", func(c *sweepCell) pooled {
+		return pooled{histogram: &c.Waits, unfinished: &c.Unfinished, factors: c.waitFactors()}
+	})
+	f.caption = waitsNote + f.caption
+	return waits(f, all)
+}
+
+func handoffDistribution(s *sweep, _ *sweepKind) (*Figure, error) {
+	return handoffs(s.at("Handoff time", func(c *sweepCell) pooled {
+		return pooled{histogram: &c.Handoffs, factors: c.handoffFactors()}
+	}))
 }

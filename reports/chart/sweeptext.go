@@ -185,7 +185,7 @@ func (t *SweepTotals) summary() [][]string {
 	}}
 	for _, c := range t.only(func(c *sweepCell) bool { return c.ran() || c.Planned > 0 }).cells {
 		var waits, bounds []string
-		for _, thousandths := range waitPercentiles {
+		for _, thousandths := range summaryPercentiles {
 			ns, atLeast := c.waitQuantile(thousandths)
 			if c.Waits.n+c.Unfinished.n == 0 {
 				waits = append(waits, "")
@@ -259,3 +259,6 @@ func (c *sweepCell) undecided() string {
 	}
 	return ""
 }
+
+// summaryPercentiles are the percentiles of the wait that the summary has columns for, in thousandths.
+var summaryPercentiles = []int{500, 990}

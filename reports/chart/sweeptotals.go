@@ -74,9 +74,11 @@ type sweepCell struct {
 	Handoffs   histogram         `json:"handoffs"`
 	Figures    map[string]spread `json:"figures"` // by kind of plot
 
-	// WaitFactors has the results of waitFactor, by percentile in thousandths. The batches are not saved.
-	WaitFactors map[int]float64 `json:"wait_factors,omitempty"`
-	batches     []*batch
+	// The factors are computed from the batches on demand. The batches are not saved.
+	WaitFactors    factors `json:"wait_factors,omitempty"`
+	HandoffFactors factors `json:"handoff_factors,omitempty"`
+
+	waitBatches, handoffBatches batches
 }
 
 func (c *sweepCell) varied() string {

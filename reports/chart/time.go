@@ -114,7 +114,7 @@ func latencyAxis(s Sample) axis {
 			low = min(low, s.Calls[i].Took)
 		}
 	}
-	return durationAxis("latency", min(low, high), high)
+	return durationAxis("duration of call", min(low, high), high)
 }
 
 // dot is a call that is drawn, and how many it stands for.
