@@ -268,6 +268,8 @@ var reservedNames = []string{"campaign", "latest", "plots", "sweep"}
 
 func checkName(name string) error {
 	switch {
+	case name == "":
+		return errors.New(`name "": a scenario needs a name; want a line such as "name: dead-record"`)
 	case !IsName(name):
 		return fmt.Errorf("name %q: want lowercase letters, digits and dashes, such as dead-record", name)
 	case slices.Contains(reservedNames, name):

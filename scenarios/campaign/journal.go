@@ -199,6 +199,9 @@ func ReadJournal(dir string) (*Journal, error) {
 
 // decode reads JSON that this program has written, so it knows every key.
 func decode(text []byte, into any) error {
+	if len(bytes.TrimSpace(text)) == 0 {
+		return errors.New("it is empty")
+	}
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.DisallowUnknownFields()
 	return decoder.Decode(into)
@@ -223,10 +226,12 @@ func (j *Journal) readResults() error {
 		} else if err != nil {
 			return err
 		}
+		if j.whole += int64(len(line)); len(bytes.TrimSpace(line)) == 0 {
+			continue
+		}
 		if err := read(line); err != nil {
 			return fmt.Errorf("%s:%d: %w; start a new campaign", name, number, err)
 		}
-		j.whole += int64(len(line))
 	}
 	j.sortBlocks()
 	return nil

@@ -233,11 +233,13 @@ func TestEvenly(t *testing.T) {
 func TestReadJournalErrors(t *testing.T) {
 	for _, test := range []struct{ name, campaign, results, want string }{
 		{"nothing", "", "", "it holds no campaign"},
+		{"empty", "\n", "", "campaign.json: it is empty; start a new campaign"},
 		{"no JSON", "{", "", "campaign.json: unexpected EOF; start a new campaign"},
 		{"another schema", `{"schema":"picklock-campaign/9"}`, "", `its schema is "picklock-campaign/9" and this`},
 		{"an unknown key", `{"schema":"picklock-campaign/4","x":1}`, "", `unknown field "x"`},
 		{"no results", `{"schema":"picklock-campaign/4"}`, "", "results.jsonl: no such file or directory"},
 		{"a bad line", `{"schema":"picklock-campaign/4"}`, "{\"ran\":1}\n{\"row\":}\n", "results.jsonl:2: "},
+		{"after blank lines", `{"schema":"picklock-campaign/4"}`, "{\"ran\":1}\n\n \r\n{\"row\":}\n", "results.jsonl:4: "},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			dir := t.TempDir()

@@ -106,6 +106,9 @@ func oneLine(err error, something string) error {
 		position.Line, position.Column = token.Position.Line, token.Position.Column
 	}
 	message := located.GetMessage()
+	if strings.Contains(message, "found character '\t'") {
+		message = "YAML does not allow a tab here; indent with spaces"
+	}
 	var unknown *yaml.UnknownFieldError
 	if errors.As(err, &unknown) {
 		message = strings.Replace(message, "unknown field", "unknown key", 1) + "; see " + pageOf(something) + " for the keys"
