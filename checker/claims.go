@@ -74,6 +74,8 @@ type hold struct {
 	resumes   int32 // the levels that are held again then; further stale ones may be those of a dead process
 	lost      bool  // the lock reported the loss: no renewal brings the hold back
 	deadline  time.Duration
+	// confirmed is when the last lease began that the lock itself has won or stated.
+	confirmed time.Duration
 }
 
 // findClaims turns the events into the holds of every lock, sorted by their start, and these into claims.
@@ -417,6 +419,9 @@ func (tl *Timeline) promised(h *hold, p promise) {
 		if log.promises == nil {
 			log.promises = make(map[int32][]promise)
 		}
+		if !p.uninformed || log.promises[h.claim] == nil {
+			h.confirmed = p.began
+		}
 		log.promises[h.claim] = append(log.promises[h.claim], p)
 	}
 }
@@ -429,13 +434,17 @@ func (tl *Timeline) renew(h *hold, e *history.Event, now instant) {
 		return
 	}
 	h.deadline = max(e.Deadline, now.time)
+	lapsed, uninformed := h.claim == none, e.Assumed && e.F == history.Renew
 	if levels := min(h.resumes, h.stale); h.claim == none && h.resume != none && levels > 0 && e.Deadline > now.time {
 		h.depth, h.stale = levels, h.stale-levels
 		tl.start(h, now, h.resume)
 	}
 	if h.claim != none {
 		began := e.Deadline - tl.relianceOn(&tl.locks[h.lock].holds[h.claim], nil).lease
-		tl.promised(h, promise{now, began, h.deadline, e.Assumed && e.F == history.Renew})
+		if lapsed && uninformed { // the deadline may be that of a new session, so an earlier loss is still unknown
+			began = min(began, h.confirmed)
+		}
+		tl.promised(h, promise{now, began, h.deadline, uninformed})
 	}
 }
 

@@ -193,3 +193,23 @@ func TestAnswersAndKeys(t *testing.T) {
 		}
 	}
 }
+
+// A paused holder's assumed deadline can pass and then move on, with a new session that does not have the hold.
+func TestHoldResumesAfterItsSessionExpired(t *testing.T) {
+	const expiry = " fault info lease-clock node=c1 kind=expire_session wait=1s; "
+	held := takes("1s", "c1", "2s", "deadline=2s assumed=yes")
+	for name, c := range map[string]struct {
+		start, assumed string
+		want           Result
+	}{
+		"an assumed deadline":       {held + "1.1s" + expiry, "yes", Holds},
+		"a stated deadline":         {held + "1.1s" + expiry, "no", Violated},
+		"an expiry before the hold": {"0.5s" + expiry + held, "yes", Violated},
+	} {
+		script := c.start + "2.2s c1 info renew job deadline=2.8s assumed=" + c.assumed + "; " +
+			takes("2.4s", "c2", "3.4s", "deadline=3.4s") + at("2.6s", "c1", "ok", "release", "") + frees("2.7s", "c2")
+		if v := verdictOn(withFacts(t, script), MutualExclusion); v.Result != c.want {
+			t.Errorf("%s: %v", name, v)
+		}
+	}
+}

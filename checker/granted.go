@@ -96,11 +96,14 @@ func (tl *Timeline) unanswered(o *operation) bool {
 }
 
 // lackedSession reports whether a fault can have left a client of ZooKeeper without a connection during a call. Its
-// requests then fail before they are sent.
+// requests then fail before they are sent. A call that went back to waiting for its turn has got over earlier faults.
 func (tl *Timeline) lackedSession(o *operation) bool {
+	since, waited := tl.owners.LastWait(success{tl, o})
+	if !waited {
+		since = tl.Events[o.call].Time - tl.Header.Lease
+	}
 	return tl.impactsOn(o.client).Before(o.ret).Has(func(i impact.Impact) bool {
-		return (i.Effect == impact.Obstructs || i.Effect == impact.Freezes) &&
-			i.InForceSince(tl.Events[o.call].Time-tl.Header.Lease)
+		return (i.Effect == impact.Obstructs || i.Effect == impact.Freezes) && i.InForceSince(since)
 	})
 }
 

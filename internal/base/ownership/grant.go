@@ -4,6 +4,7 @@ import (
 	"path"
 	"slices"
 	"sort"
+	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/internal/base/keys"
@@ -139,4 +140,23 @@ func (r *Record) wonWithout(t *Tenure, ret int) (listedAfter bool) {
 		}
 	}
 	return listedAfter
+}
+
+// LastWait is when a call on ZooKeeper last began a complete wait: it listed the queue, was notified, and listed again.
+func (r *Record) LastWait(a Acquire) (began time.Duration, found bool) {
+	machine, call, ret := a.Span()
+	events, listedAgain, notified := r.history.Events, false, false
+	for _, i := range slices.Backward(r.RequestsBetween(machine, events[call].Time, events[ret].Time)) {
+		switch e := &events[i]; {
+		case i < call || i > ret:
+		case e.Command == "event":
+			notified = listedAgain
+		case e.CallID != events[call].CallID || !strings.HasPrefix(e.Command, "getChildren"):
+		case notified:
+			return e.Time, true
+		default:
+			listedAgain = true
+		}
+	}
+	return 0, false
 }
