@@ -129,8 +129,9 @@ func (l *stepLog) steps(rec *recording) (all []survey.Step) {
 			sent[e.Sent] = append(sent[e.Sent], e)
 		}
 	}
-	for _, request := range l.requests {
+	for i, request := range l.requests {
 		if step, id := request.step(joined, sent, states[request.after].phase); id.Action != "" {
+			step.Copies = request.copies(l.requests[i+1:])
 			add(step, request.after, id)
 		}
 	}
@@ -151,6 +152,18 @@ func (l *stepLog) steps(rec *recording) (all []survey.Step) {
 	}
 	slices.SortStableFunc(all, func(a, b survey.Step) int { return cmp.Compare(a.Begin, b.Begin) })
 	return all
+}
+
+// copies lists the triggers of the next requests, for as long as they repeat this one on further servers.
+func (r loggedRequest) copies(next []loggedRequest) (triggers []string) {
+	servers := []string{r.server}
+	for _, other := range next {
+		if slices.Contains(servers, other.server) || !slices.EqualFunc(r.commands, other.commands, slices.Equal) {
+			break
+		}
+		servers, triggers = append(servers, other.server), append(triggers, other.trigger)
+	}
+	return triggers
 }
 
 // step takes the entries of a message out of those that were sent. A pipeline is one step, since no fault can part it.

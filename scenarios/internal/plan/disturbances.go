@@ -98,11 +98,7 @@ var disturbances = []disturbance{
 		s.lasts(at, 2*s.outage)
 	}},
 	{name: "waiter-leaves", at: RequestStep, needs: only(behindHolder, queues), apply: waiterLeaves},
-	{name: "expires-waiting", at: RequestStep, needs: only(behindHolder, queues), apply: func(s *script, at *Step) {
-		s.inject("%s %s at %s", expireSession, Actor, at.End+s.gap/4) // lease-lost would fail the request instead
-		s.rivalWork = s.long
-		s.lasts(at, s.long)
-	}},
+	{name: "expires-waiting", at: RequestStep, needs: only(behindHolder, queues), apply: expiresWaiting},
 }
 
 func only(all ...precondition) []precondition { return all }
@@ -139,7 +135,11 @@ func (s *script) mayLeakNode() {
 }
 
 func wholeCall(s *script, at *Step) {
-	s.hold(at)
+	if s.hold(at); s.options.Remembers && at.Phase == BeforeWork {
+		for _, request := range at.Copies { // they would win a majority, and keep the rival from changing the data
+			s.inject("gap of %s for %s before %s of %s", Actor, s.gap, request, Actor)
+		}
+	}
 	s.rivalWork = s.gap / 10
 }
 
@@ -216,4 +216,16 @@ func waiterLeaves(s *script, at *Step) {
 	s.inject("%s %s %s", expireSession, Rival, at.before())
 	s.programs[Actor] = slices.Insert(s.programs[Actor], 1, wait(s.gap/4))
 	s.cue = "in section of " + Holder
+}
+
+// expiresWaiting ends the actor's session after the step. lease-lost would fail the request instead.
+func expiresWaiting(s *script, at *Step) {
+	s.inject("%s %s at %s", expireSession, Actor, at.End+s.gap/4)
+	s.rivalWork = s.long
+	s.lasts(at, s.long)
+	if s.options.Remembers { // work that succeeds may leave the waiters nothing to do
+		work, _, _ := strings.Cut(s.programs[Holder][0], " as ")
+		s.programs[Holder] = nil
+		s.add(Holder, work+" and fail")
+	}
 }

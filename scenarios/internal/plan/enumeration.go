@@ -128,7 +128,7 @@ func (e *Enumeration) OwnWork(c StepCase) bool {
 	}))
 }
 
-// Cases lists the cases in the order of their seeds. A limit on the seeds cuts the last rows of the table first.
+// Cases lists the cases in the order of their seeds. A limit on the seeds cuts the last ones.
 func (e *Enumeration) Cases() (all []StepCase) {
 	roles := map[string]role{}
 	for _, r := range e.roles() {
@@ -148,6 +148,9 @@ func (e *Enumeration) Cases() (all []StepCase) {
 				}
 			}
 		}
+	}
+	if e.Version > 1 && len(all) > defaultCases {
+		return repeatsLast(all)
 	}
 	return all
 }

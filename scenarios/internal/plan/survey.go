@@ -57,6 +57,8 @@ type Step struct {
 	Phase  Phase    `json:"phase"`
 	// Request is its request in the grammar of faults, such as "request #2 of acquire #1".
 	Request string `json:"request,omitzero"`
+	// Copies are the same request to the other servers.
+	Copies []string `json:"copies,omitempty"`
 	// Watches says that it sets a watch on ZooKeeper.
 	Watches bool `json:"watches,omitzero"`
 	// Behind says that another machine has the lock, Leased that the actor has a key with a TTL after the step, and

@@ -1,0 +1,34 @@
+package plan
+
+import (
+	"fmt"
+	"testing"
+)
+
+func TestTheLimitCutsRepeatedLines(t *testing.T) {
+	survey, s := Survey{Version: SurveyVersion}, stepsScenario()
+	for i := range mostSteps[RequestStep] {
+		survey.Add(Step{
+			Role: "refused", Name: "SET", Source: fmt.Sprint("job.py:", i/2), Kind: RequestStep, Request: "acquire #1",
+			Behind: true, Leased: true, InCall: true,
+		})
+	}
+	e, err := NewEnumeration(WithSurvey(s, enumeratedJob, survey.String()), enumeratedJob)
+	if err != nil {
+		t.Fatal(err)
+	}
+	all, met := e.Cases(), map[[2]string]bool{}
+	if s.Seeds != defaultCases || len(all) <= s.Seeds {
+		t.Fatalf("%d cases, a limit of %d, and defaultCases is %d", len(all), s.Seeds, defaultCases)
+	}
+	for i, c := range all {
+		if c.Step == nil {
+			continue
+		}
+		if meeting := [2]string{c.Step.Source, c.Disturbance()}; i < s.Seeds {
+			met[meeting] = true
+		} else if !met[meeting] {
+			t.Errorf("%s is cut, and no other case has %v", c.Name(), meeting)
+		}
+	}
+}
