@@ -84,8 +84,9 @@ func (c claim) accessed(writes bool) bool {
 	by := c.Event
 	if c.request != nil {
 		by, _ = c.call(c.request)
+		sets := writes && c.request.Writes && c.request.Reply == "OK" // also to the value that it had
 		if c.request.Time != c.To || !slices.Contains(words(c.request), c.Member) ||
-			(change(c.request, c.Member).Key != "") != writes {
+			(change(c.request, c.Member).Key != "" || sets) != writes {
 			return false
 		}
 	} else if by.F != history.Access || by.Key != c.Member || by.Accepted != writes || by.Time != c.To {

@@ -118,8 +118,17 @@ func (c claim) renewerEnded() bool {
 		return g.Time != c.To || g.Machine != c.Event.Node
 	})
 	return len(seen) > 0 && !slices.ContainsFunc(seen, func(g evidence.Goroutine) bool {
-		return len(g.Stack) > 0 && (g.Call == 0 || g.Call == c.invocation(c.Event).Index)
+		return len(g.Stack) > 0 && (g.Call == 0 && !c.avoidsLock(g) || g.Call == c.invocation(c.Event).Index)
 	})
+}
+
+// avoidsLock reports whether the function of a goroutine sends requests, and none of them names a lock key.
+func (c claim) avoidsLock(g evidence.Goroutine) bool {
+	own := func(e *evidence.Entry) bool {
+		return len(e.Stack) > 0 && e.Stack[len(e.Stack)-1].Function == g.Stack[len(g.Stack)-1].Function
+	}
+	isLock := func(word string) bool { return slices.Contains(c.Header.LockKeys, word) }
+	return c.any(own) && !c.any(func(e *evidence.Entry) bool { return own(e) && slices.ContainsFunc(words(e), isLock) })
 }
 
 // prolonging lists the requests that postponed the expiry of the clause's key in a period, while it existed.

@@ -145,7 +145,7 @@ func (d *Data) deciding(op int) []*ledger.Entry {
 	requests := d.Requests(op)
 	if rest := ledger.Filter(requests, func(e *ledger.Entry) bool {
 		return !d.Incidental(e) || !d.Succeeded(op) && (e.Arrived == 0 || e.Error != "" && e.Error != nodeExists)
-	}); len(rest) > 0 {
+	}); len(rest) > 0 || d.Invocation(op).F == history.Release && d.header.Function() == "" {
 		requests = rest
 	}
 	for len(requests) > 1 &&
@@ -183,8 +183,9 @@ func (d *Data) lastHeard(op int) []Clause {
 		return append([]Clause{d.replied(last, r.Time)}, d.faultsOf(last, r.Time)...)
 	}
 	for _, e := range d.Entries {
-		if e.IsRequest() && e.Op == none && e.Client == invoke.Node && invoke.Time <= e.Sent && e.Sent <= r.Time {
-			return nil // it may be the call's
+		if e.Op == op && !d.Late(e) ||
+			e.IsRequest() && e.Op == none && e.Client == invoke.Node && invoke.Time <= e.Sent && e.Sent <= r.Time {
+			return nil // it is incidental, or may be the call's
 		}
 	}
 	silent := d.about(Silent, op)

@@ -175,7 +175,7 @@ func (a *analysis) obstacle() []Clause {
 	if len(found) == 0 || len(found) > 1 && !a.OnZooKeeper() && !a.corrects(a.Index.IsLock(found[0].Key)) {
 		return nil // nobody knows which key is the lock
 	}
-	v, writer := found[0], found[0].Writer
+	v, writer := found[0], a.taker(found[0])
 	clauses := []Clause{a.stayed(v, "", writer)}
 	if refreshed := a.refreshed(v); refreshed != nil {
 		return refreshed
@@ -201,6 +201,17 @@ func (a *analysis) obstacle() []Clause {
 		clauses = append(clauses, a.replied(writer, a.at))
 	}
 	return append(clauses, a.callEnd(writer)...)
+}
+
+// taker is the writer of a key, or the request that added the member whose score or value that one has renewed.
+func (a *analysis) taker(v *ledger.Version) *ledger.Entry {
+	for _, m := range v.Members() {
+		if added, _ := v.Span(m.Name); a.corrects(added.By != v.Writer && added.By.Op != none && v.NewMember() == "" &&
+			v.Writer.Names(m.Name) && ledger.SameClient(added.By, v.Writer)) {
+			return added.By
+		}
+	}
+	return v.Writer
 }
 
 // onlyRead reports whether no request for a node tried to write it during the violation.

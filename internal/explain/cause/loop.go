@@ -34,6 +34,9 @@ func (a *analysis) leaderChanged() []Clause {
 	case end == nil || end.By.Time > next.Time:
 		return a.joined(own[0], took)
 	case end.Exists():
+		if shared := a.passedAsOwner(end.By, old.Process); shared != nil {
+			return append(shared, took)
+		}
 		return append(a.changed(end), took)
 	case how == ownership.Deleted:
 		c := a.on(Deleted, end)

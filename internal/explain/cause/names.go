@@ -88,7 +88,7 @@ var overlapRows = []*Kind{
 	row("overlap/expired/late-start", "the holder does not count its lease from the request, whose reply came late",
 		has(Delayed), has(Expired)).or(has(Delayed), has(Deleted)),
 	row("overlap/expired/deadline", "the holder's deadline is later than the key's expiry",
-		has(Deadline), has(Expired)),
+		has(Deadline), has(Expired)).or(has(Replied, by(ledger.Renewal), noAnswer), has(Deadline)),
 
 	leaseRow("overlap/unrenewed/never-started", "no renewal is ever sent", has(NeverRenewed)),
 	leaseRow("overlap/unrenewed/no-effect", "a renewal reaches the key in time and does not prolong it",
@@ -113,7 +113,7 @@ var overlapRows = []*Kind{
 		has(WroteNothing)),
 	row("overlap/unchecked/minority", "an acquire succeeds without a majority of the servers", has(WroteToFew)),
 	row("overlap/unchecked/wake-up", "a waiter stops waiting and succeeds without listing the queue again",
-		has(Acquired), has(Present, ofMutex), has(Watched)),
+		has(Acquired), has(Present), has(Watched)),
 	row("overlap/unchecked/order", "an acquire succeeds behind an older node without waiting for it",
 		has(Acquired), has(Present, ofMutex)),
 	row("overlap/unchecked/limit", "an acquire succeeds although conflicting holders are on the server",

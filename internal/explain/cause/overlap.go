@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -41,13 +42,31 @@ func (a *analysis) overlap() []Clause {
 	}
 	a.grants = grants
 	clauses := a.first(a.falselyExtended, a.cutShort, a.separateKeys, func() []Clause {
-		return a.breach(a.Breach(grants, a.at))
+		b := a.Breach(grants, a.at)
+		return a.first(func() []Clause { return a.overstayed(b) }, func() []Clause { return a.breach(b) })
 	})
 	if slices.ContainsFunc(grants, a.uncertain) {
 		a.withheld, a.clock = clauses, nil
 		return nil
 	}
 	return clauses
+}
+
+// overstayed explains a breach that a correct lock has too: a failover, or the removal of an old member. The defect is
+// then a deadline that no renewal has earned.
+func (a *analysis) overstayed(b ledger.Breach) []Clause {
+	regular := b.How == ledger.Unreplicated || b.How == ledger.Admitted && a.Failover(a.at) != nil ||
+		b.How == ledger.Removed && (b.Change.By.Kind == evidence.Restored ||
+			b.Member != "" && a.RoleOf(b.Change.By) == ledger.Acquire)
+	if !regular || a.Log.Servers > 1 {
+		return nil
+	}
+	for _, g := range append([]*ledger.Grant{b.Holder}, b.Others...) {
+		if clauses := a.unearnedDeadline(g); clauses != nil {
+			return clauses
+		}
+	}
+	return nil
 }
 
 // separateKeys finds two holders of a mutex whose acquires each created a key that the other's machine never asks for,
@@ -142,9 +161,26 @@ func (a *analysis) falselyExtended() []Clause {
 		return e.Index < r.Index && ledger.Acquires(e) && e.Type == history.OK
 	})
 	if latest != nil && latest.Process != r.Process {
-		return append([]Clause{a.about(Interrupted, a.Op(latest))}, clauses...)
+		shared := a.passedAsOwner(ledger.Last(a.deciding(a.Op(r))), latest.Process)
+		return slices.Concat([]Clause{a.about(Interrupted, a.Op(latest))}, clauses, shared)
 	}
 	return clauses
+}
+
+// passedAsOwner finds that a script read the key of another thread, and then wrote to it with that thread's token. The
+// request may be nil.
+func (a *analysis) passedAsOwner(e *ledger.Entry, owner int) []Clause {
+	if e == nil || a.From(e, owner) {
+		return nil
+	}
+	for _, v := range e.Versions {
+		if v.Previous.Exists() && a.MayBeLock(v.Previous) && !triesToWrite(e, v.Key) {
+			if same := a.token(e, v.Previous, &ledger.Grant{Process: owner}); a.corrects(same != nil) {
+				return same
+			}
+		}
+	}
+	return nil
 }
 
 // cutShort finds a re-entry with a lease of its own that moved the end of its hold earlier.
@@ -225,15 +261,28 @@ func (a *analysis) breach(b ledger.Breach) []Clause {
 		c.Other, c.Member = b.Own.By, b.Member
 		return []Clause{c, a.about(Acquired, b.Rival.Op)}
 	case ledger.Admitted:
-		clauses := []Clause{a.about(Acquired, b.Rival.Op)}
-		for _, g := range b.Others {
-			c := a.present(g.Writes[0], b.Rival)
-			c.Member, c.Count = g.Writes[0].NewMember(), len(b.Others)
-			clauses = append(clauses, c)
-		}
-		return clauses
+		return a.admitted(b)
 	}
 	return nil
+}
+
+// admitted explains an acquire beside too many holders. It points at the last request about their key or queue.
+func (a *analysis) admitted(b ledger.Breach) []Clause {
+	clauses, own := []Clause{a.about(Acquired, b.Rival.Op)}, b.Rival.Writes[0]
+	for _, e := range a.deciding(b.Rival.Op) {
+		if e.Addresses(own.Key) || e.Addresses(b.Holder.Writes[0].Key) || inQueueOf(e, own.Key) {
+			clauses[0].Source = cmp.Or(a.Source(e), clauses[0].Source)
+		}
+	}
+	for _, g := range b.Others {
+		c := a.present(g.Writes[0], b.Rival)
+		c.Member, c.Count = g.Writes[0].NewMember(), len(b.Others)
+		clauses = append(clauses, c)
+	}
+	if last := a.lastLook(b.Rival.Op); a.corrects(own.IsNode() && a.has(last, Watched)) {
+		return append(clauses, last...)
+	}
+	return clauses
 }
 
 // replaced blames the write to a holder's data, unless the holder's session had ended before it.
@@ -326,11 +375,23 @@ func (a *analysis) lateMember(b ledger.Breach) []Clause {
 func (a *analysis) changed(v *ledger.Version) []Clause {
 	c := a.on(Changed, v)
 	c.Other = v.Previous.Writer
-	// All that a job sends after its work counts as its release, also the last request of its watchdog.
-	if a.corrects(a.header.Function() != "" && c.Role == ledger.Release && v.Writer != v.By && !v.Shortens()) {
+	// All that a job sends before or after its work counts as its acquire or release, also the requests of its watchdog.
+	if a.corrects(a.header.Function() != "" && !v.Shortens() &&
+		(c.Role == ledger.Release && v.Writer != v.By || c.Role == ledger.Acquire && a.followsGrant(v))) {
 		c.Role = ledger.Renewal
 	}
 	return slices.Concat([]Clause{c}, a.prior(v), a.faultsOf(v.By, v.By.Time))
+}
+
+// followsGrant reports whether the call of a job that made a version had won a lease of that key by another command or
+// script, and had not given it back.
+func (a *analysis) followsGrant(v *ledger.Version) bool {
+	return !a.subject.lasting && slices.ContainsFunc(a.Requests(v.By.Op), func(e *ledger.Entry) bool {
+		won := e.Written(v.Key)
+		_, how := a.Loss(won)
+		return won.Exists() && won.Value.Deadline != 0 && how == ownership.Expired && e.Answered(v.By.Sent) &&
+			ledger.Action(e.Args) != ledger.Action(v.By.Args)
+	})
 }
 
 // prior cites what the request that made a version acted on: a read of the key, or a request that went unanswered.
@@ -392,8 +453,12 @@ func (a *analysis) blindWrite(e *ledger.Entry, v *ledger.Version) bool {
 
 // bypassed explains an acquire on ZooKeeper that succeeded behind an older node.
 func (a *analysis) bypassed(b ledger.Breach) []Clause {
-	clauses := []Clause{a.about(Acquired, b.Rival.Op), a.present(b.Own, b.Rival)}
-	requests := a.Requests(b.Rival.Op)
+	return append([]Clause{a.about(Acquired, b.Rival.Op), a.present(b.Own, b.Rival)}, a.lastLook(b.Rival.Op)...)
+}
+
+// lastLook cites the watch or the listing after which an acquire succeeded.
+func (a *analysis) lastLook(op int) []Clause {
+	requests := a.Requests(op)
 	for i, e := range slices.Backward(requests) {
 		next := a.Result(e.Op).Time
 		if i+1 < len(requests) {
@@ -401,12 +466,12 @@ func (a *analysis) bypassed(b ledger.Breach) []Clause {
 		}
 		switch {
 		case e.Watches() && (!e.Lists() || e.Arrived < next): // a listing with a watch may end the call at once
-			return append(clauses, a.of(Watched, e))
+			return []Clause{a.of(Watched, e)}
 		case e.Lists():
-			return append(clauses, a.replied(e, a.at))
+			return []Clause{a.replied(e, a.at)}
 		}
 	}
-	return append(clauses, a.lastHeard(b.Rival.Op)...)
+	return a.lastHeard(op)
 }
 
 // acquired adds the rival's success, unless the rival's acquire made the change itself.

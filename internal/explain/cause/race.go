@@ -19,7 +19,9 @@ type dataRace struct {
 // races lists them by their write. Of those with one write, the latest read comes first.
 func races(all []dataAccess) (found []dataRace) {
 	for i, write := range all {
-		if write.Fact != DataWrite {
+		if write.setsSameValue() {
+			write.Fact = DataWrite
+		} else if write.Fact != DataWrite {
 			continue
 		}
 		changed, readAgain := map[string]dataAccess{}, map[string]bool{}
@@ -36,6 +38,12 @@ func races(all []dataAccess) (found []dataRace) {
 		}
 	}
 	return found
+}
+
+// setsSameValue reports whether a write succeeded and changed nothing, as when a second call sets a marker.
+func (x dataAccess) setsSameValue() bool {
+	e := x.Request
+	return x.Fact == DataRead && x.everRead && e != nil && ledger.Verb(e.Args) == "SET" && e.Reply == "OK"
 }
 
 // missedWrite finds a read that lagged behind the write of another call, and the write that its own call then made.

@@ -241,13 +241,50 @@ func (a *analysis) renewer(holder *ledger.Grant, set *ledger.Version) (clauses [
 	for _, g := range a.Log.Background {
 		switch {
 		case g.Time != a.at || g.Machine != a.Machine(holder.Process):
-		case len(g.Stack) > 0 && (g.Call == 0 || g.Call >= a.Invocation(firstRenewer(holder, set)).Index):
+		case len(g.Stack) > 0 && (g.Call == 0 || g.Call >= a.Invocation(firstRenewer(holder, set)).Index) &&
+			!a.hasOtherTask(g, set.Key):
 			return []Clause{{Fact: WaitsAt, To: a.at, Source: g.Stack[len(g.Stack)-1]}} // inner frames only sleep
 		case a.Log.Spawned:
 			clauses = []Clause{{Fact: RenewerEnded, Event: a.Result(holder.Op), To: a.at}}
 		}
 	}
 	return clauses
+}
+
+// hasOtherTask reports whether a goroutine of no call sends only requests that the lock does not depend on, as a
+// heartbeat does.
+func (a *analysis) hasOtherTask(g evidence.Goroutine, key string) bool {
+	sent := ledger.Filter(a.Entries, func(e *ledger.Entry) bool {
+		return len(e.Stack) > 0 && e.Stack[len(e.Stack)-1].Function == g.Stack[len(g.Stack)-1].Function
+	})
+	return g.Call == 0 && len(sent) > 0 &&
+		!slices.ContainsFunc(sent, func(e *ledger.Entry) bool { return !a.Incidental(e) || e.Addresses(key) })
+}
+
+// unearnedDeadline finds a holder whose deadline moved beyond the lease of its last write, after a renewal had failed.
+func (a *analysis) unearnedDeadline(holder *ledger.Grant) []Clause {
+	stated := a.LastEvent(a.at, func(e *history.Event) bool { return e.Process == holder.Process && e.Deadline != 0 })
+	if stated == nil || stated.F != history.Renew || stated.Assumed || len(holder.Writes) != 1 || a.OnZooKeeper() {
+		return nil
+	}
+	set := holder.Writes[0]
+	for _, e := range a.Entries {
+		if v := e.Written(set.Key); v.Exists() && a.From(e, holder.Process) && e.Time <= stated.Time {
+			set = v
+		}
+	}
+	if set.Value.Deadline == 0 || stated.Deadline <= a.leaseEnd(set) {
+		return nil
+	}
+	tried, _ := a.attempts(holder, set, stated.Time)
+	if !a.corrects(tried != nil && (tried.Error != "" || !tried.Answered(stated.Time))) {
+		return nil
+	}
+	failed := a.replied(tried, stated.Time)
+	if failed.Role = ledger.Renewal; tried.IsHandshake() {
+		failed.Source = a.Source(a.firstRenewal(set.Key))
+	}
+	return []Clause{a.on(TTLSet, set.TTLSet), failed, {Fact: Deadline, Event: stated, Source: failed.Source}}
 }
 
 // firstRenewal is the first request of the run that the lock of a successful acquire sent to a key in the background;

@@ -34,7 +34,7 @@ func (a *analysis) asleep() (ofReturned []Clause) {
 		if last == nil || !a.waits(last) || !a.lasts(last.Sent, woke) || a.corrects(!a.open(last.Op)) {
 			continue
 		}
-		clauses := a.beforeSilence(last, freed, woke)
+		clauses := a.beforeSilence(a.lastForLock(last), freed, woke)
 		if clauses == nil {
 			continue
 		}
@@ -51,9 +51,19 @@ func (a *analysis) asleep() (ofReturned []Clause) {
 	return ofReturned
 }
 
+// lastForLock goes back from the last request of a call over those that were answered and do not concern the lock.
+func (a *analysis) lastForLock(last *ledger.Entry) *ledger.Entry {
+	for _, e := range slices.Backward(a.Requests(last.Op)) {
+		if e.Number <= last.Number && (!a.Incidental(e) || !e.Answered(a.at) || e.Listens()) {
+			return e
+		}
+	}
+	return last
+}
+
 // silence says that a call sent nothing after a request, and where it waits.
 func (a *analysis) silence(last *ledger.Entry, until time.Duration) []Clause {
-	c := a.of(Silent, last)
+	c := a.of(Silent, a.lastForLock(last))
 	if c.From, c.To = last.Sent, until; a.Result(last.Op) != nil {
 		c.To = min(until, a.Result(last.Op).Time)
 	}

@@ -26,10 +26,7 @@ func findHelpers(log *evidence.Log) map[evidence.Frame]bool {
 	first, helpers := map[use]sending{}, map[evidence.Frame]bool{}
 	for i := range log.Entries {
 		e := &log.Entries[i]
-		command, path := Verb(e.Args), ""
-		if command == "EVAL" && len(e.Args) > 1 {
-			command = Digest(e.Args)
-		}
+		command, path := Action(e.Args), ""
 		for k, frame := range e.Stack {
 			u, callers := use{frame, path}, e.Stack[k+1:]
 			if known, seen := first[u]; !seen {
@@ -44,6 +41,14 @@ func findHelpers(log *evidence.Log) map[evidence.Frame]bool {
 		}
 	}
 	return helpers
+}
+
+// Action is the name of a command, or the digest of the script that it runs.
+func Action(args []string) string {
+	if Verb(args) == "EVAL" && len(args) > 1 {
+		return Digest(args)
+	}
+	return Verb(args)
 }
 
 // Digest identifies the script of an EVAL or EVALSHA as Redis does.
