@@ -37,6 +37,8 @@ var (
 	oneKey = unless("datedkey", "claim")
 	// A compare-and-swap keeps the data right without any lock.
 	noSwap = unless("fenced")
+	// The inner lock never waits, so a bug in the wait leaves it correct, and it alone keeps the calls apart.
+	oneLock = unless("nested")
 
 	queueWatch = allOf(beside("zkqueue"), beside("subscribe"))
 )
@@ -86,7 +88,8 @@ var releaseBugs = []Bug{
 		unless("zkqueue", "alwaysrelease")),
 	bug("sharedtoken", "overlap/identity/shared overlap/deleted/release overlap/overwritten/renewal"+notOwner,
 		Point.OnRedis, oneLease, noMark, unless("claim", "alwaysrelease", "servers3")),
-	bug("keeponerror", "stuck/left/failed-work stuck/left/cancelled", beside("job", "handler"), noMark),
+	bug("keeponerror", "stuck/left/failed-work stuck/left/cancelled stuck/left/skipped", // a read can fail first
+		beside("job", "handler"), noMark),
 	bug("cancelrelease", "stuck/left/cancelled", beside("job", "handler"), Point.OnRedis, unless("asyncrelease"), noMark),
 	bug("earlyrelease", "overlap/unlocked/released data/stale/unlocked-*",
 		beside("job", "periodic", "handler"), not(Point.Renews)),
@@ -145,9 +148,10 @@ var handleBugs = []Bug{
 // queueBugs have been reported for recipes on ZooKeeper.
 var queueBugs = []Bug{
 	// An event of the watch is taken for the lock.
-	bug("wakeup", "overlap/unchecked/wake-up", queueWatch, unless("loop"), noMark),
+	bug("wakeup", "overlap/unchecked/wake-up", queueWatch, unless("loop"), noMark, oneLock),
 	// A predecessor that is gone before the watch is set is taken for the lock.
-	bug("absent", "overlap/unchecked/order overlap/unchecked/wake-up", queueWatch, unless("loop", "semaphore"), noMark),
+	bug("absent", "overlap/unchecked/order overlap/unchecked/wake-up",
+		queueWatch, unless("loop", "semaphore"), noMark, oneLock),
 	// A wait that times out is taken for the lock.
 	bug("timeoutwins", "overlap/unchecked/order overlap/unchecked/wake-up overlap/unchecked/limit",
 		queueWatch, Point.IsLibrary),
