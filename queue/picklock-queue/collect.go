@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
-	"math"
 	"os"
 	"sync"
 	"time"
@@ -27,7 +26,7 @@ type collector struct {
 
 	mu      sync.Mutex
 	open    map[spot][]byte // tasks without an answer
-	bound   int             // the place of the first catch; tasks behind it are not wanted any more
+	bounds  map[int]int     // by row, the place of its first catch
 	workers map[string]crew
 	number  int // of workers, as it was told last
 
@@ -42,10 +41,17 @@ type crew struct {
 	seen time.Time
 }
 
+// wants reports whether a task comes before the catch of its row. The places of different rows cannot be compared,
+// since some rows take longer turns.
+func (c *collector) wants(t spot) bool {
+	bound, caught := c.bounds[t.Row]
+	return !caught || t.Place <= bound
+}
+
 // collect works until in ends.
 func collect(a address, build string, in io.Reader, out io.Writer) error {
 	c := &collector{
-		name: collectorName(), build: build, replicas: a.replicas(), open: map[spot][]byte{}, bound: math.MaxInt,
+		name: collectorName(), build: build, replicas: a.replicas(), open: map[spot][]byte{}, bounds: map[int]int{},
 		workers: map[string]crew{}, number: -1, out: out,
 	}
 	var options []nats.Option
@@ -192,7 +198,7 @@ func (c *collector) care(limit time.Duration) error {
 		c.mu.Lock()
 		open := make(map[spot][]byte, len(c.open))
 		for t, text := range c.open {
-			if t.Place <= c.bound {
+			if c.wants(t) {
 				open[t] = text
 			}
 		}
@@ -216,7 +222,7 @@ func (c *collector) asked(m *nats.Msg) {
 	var t spot
 	answer := "no"
 	c.mu.Lock()
-	if json.Unmarshal(m.Data, &t) == nil && c.open[t] != nil && t.Place <= c.bound {
+	if json.Unmarshal(m.Data, &t) == nil && c.open[t] != nil && c.wants(t) {
 		answer = "yes"
 	}
 	c.mu.Unlock()
@@ -235,8 +241,8 @@ func (c *collector) told(m *nats.Msg) {
 		c.mu.Lock()
 		missing := c.open[a.spot] != nil
 		delete(c.open, a.spot)
-		if a.Catch != nil {
-			c.bound = min(c.bound, a.Catch.Place-1)
+		if a.Catch != nil && c.wants(a.spot) {
+			c.bounds[a.Row] = a.Catch.Place - 1
 		}
 		c.mu.Unlock()
 		if missing {

@@ -2,7 +2,7 @@
 //
 // Picklock starts it and talks to it with JSON lines, in the words in which it talks to its own worker processes. Of
 // those this program knows only what it needs: row and place, by which tasks and their answers are told apart, and the
-// place of a catch, behind which no task counts any more.
+// place of a catch, behind which no task of its row counts any more.
 //
 //	picklock-queue collect ADDRESS BUILD      reads tasks and writes answers, for "picklock run --queue"
 //	picklock-queue work ADDRESS BUILD JOBS    writes tasks and reads answers, for "picklock work"

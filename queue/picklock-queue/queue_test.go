@@ -117,14 +117,14 @@ func TestTasks(t *testing.T) {
 		fmt.Fprintln(worker.in, `{"row":1,"place":7,"ran":1,"catch":{"place":8}}`)
 	}
 	collector.expect(t, `{"row":1,"place":7,"ran":1,"catch":{"place":8}}`)
-	fmt.Fprintln(collector.in, `{"row":0,"place":9}`)
-	fmt.Fprintln(collector.in, `{"row":0,"place":6}`)
+	fmt.Fprintln(collector.in, `{"row":1,"place":9}`)
+	fmt.Fprintln(collector.in, `{"row":0,"place":10}`)
 	line, err := worker.out.ReadString('\n')
-	if want := `{"row":0,"place":6}` + "\n"; line != want {
+	if want := `{"row":0,"place":10}` + "\n"; line != want {
 		t.Errorf("after the catch comes %s, %v, want %s", line, err, want)
 	}
-	fmt.Fprintln(worker.in, `{"row":0,"place":6,"ran":1}`)
-	collector.expect(t, `{"row":0,"place":6,"ran":1}`)
+	fmt.Fprintln(worker.in, `{"row":0,"place":10,"ran":1}`)
+	collector.expect(t, `{"row":0,"place":10,"ran":1}`)
 	fmt.Fprintln(collector.in, `{"over":true}`)
 	if err := <-collector.ended; err != nil {
 		t.Error(err)
