@@ -143,7 +143,7 @@ func (row *Row) Setup(seed uint64) runner.Setup {
 // Catch is a seed that showed what was looked for.
 type Catch struct {
 	Seed     uint64 `json:"seed"`
-	Place    int    `json:"place"` // among the seeds of the row, from 1
+	Place    int    `json:"place"` // among the seeds of the row in the order in which they run, from 1
 	Strategy string `json:"strategy"`
 	Hash     uint64 `json:"hash"` // of the run
 }
@@ -268,6 +268,7 @@ type rowRun struct {
 	*Row
 	number   int
 	pace     pace
+	order    caseOrder
 	from, to int            // the half-open range of places to run
 	cursor   int            // the next place to begin
 	counted  int            // the seeds before this place are in the tally
@@ -291,7 +292,6 @@ func (c *Campaign) begin(ctx context.Context) (*underway, error) {
 		row.Tally = newTally(row)
 		r.rows = append(r.rows, &rowRun{
 			Row: row, number: i, from: from, to: to, cursor: from, counted: from, waiting: map[int]*Tally{},
-			pace: c.paceOf(row, len(rows)),
 		})
 		r.all += to - from
 	}
@@ -301,6 +301,8 @@ func (c *Campaign) begin(ctx context.Context) (*underway, error) {
 		}
 	}
 	for _, row := range r.rows {
+		row.orderCases()
+		row.pace = c.paceOf(row, len(rows))
 		row.skip()
 	}
 	r.settle()
@@ -321,6 +323,9 @@ const mostSeeds = 10_000
 // first results come at once, rows that take turns have equal shares, workers end together, little is lost when one
 // dies, and a billion seeds are some hundred thousand blocks.
 func (row *rowRun) block() int {
+	if row.cursor < row.order.end {
+		return 1
+	}
 	end := row.to
 	if len(row.kept) > 0 {
 		end = row.kept[0].from
@@ -338,10 +343,10 @@ func (r *underway) next() (task, bool) {
 	if row == nil {
 		return task{}, false
 	}
-	end := row.cursor + row.block()
+	first, size := row.order.seedPlace(row.cursor), row.block()
 	t := task{
 		Row: row.number, Place: row.cursor, Scenario: string(row.Scenario.Text), Implementation: row.Implementation,
-		Transport: r.Transport, Strategies: r.Strategies, Seeds: row.Seeds.Part(row.cursor, end),
+		Transport: r.Transport, Strategies: r.Strategies, Seeds: row.Seeds.Part(first, first+size),
 		Twice: r.Twice || row.cursor == r.checked(row), Until: r.Until, Oversleep: row.Oversleep, Sparing: row.Sparing,
 		Brief: row.Brief, FailOn: row.FailOn,
 	}
@@ -352,7 +357,7 @@ func (r *underway) next() (task, bool) {
 	if t.Strategies == nil {
 		t.Strategies = []string{row.Strategy}
 	}
-	row.cursor = end
+	row.cursor += size
 	row.skip()
 	return t, true
 }
@@ -444,7 +449,7 @@ func (r *underway) absorb(a answer) error {
 		}
 	}
 	if r.Journal != nil {
-		if err := r.Journal.add(a.block); err != nil {
+		if err := r.Journal.add(block{a.Row, row.order.seedPlace(a.Place), a.Tally}); err != nil {
 			return err
 		}
 	}
@@ -472,8 +477,8 @@ func (r *underway) settle() {
 		for _, row := range r.rows {
 			for block := row.waiting[row.counted]; block != nil && r.due(row); block = row.waiting[row.counted] {
 				delete(row.waiting, row.counted)
+				row.count(row.counted, block)
 				row.counted += block.Ran
-				row.join(block)
 				settled = true
 			}
 			if !row.finished && row.counted >= row.to {
@@ -496,9 +501,10 @@ func (r *underway) due(row *rowRun) bool {
 func (r *underway) finish(row *rowRun) {
 	for _, place := range slices.Sorted(maps.Keys(row.waiting)) {
 		if place < row.to && r.counts(row, place) {
-			row.join(row.waiting[place])
+			row.count(place, row.waiting[place])
 		}
 	}
+	row.countHeld()
 	row.waiting = nil
 	row.inOrder()
 	row.finished = true
@@ -535,6 +541,9 @@ func (r *underway) end(interrupted bool) []*Row {
 	var rows []*Row
 	failed := 0
 	for _, row := range r.rows {
+		if row.Catch != nil && !r.counts(row, row.Catch.Place-1) {
+			row.Catch = nil // it came back before one whose turn was earlier
+		}
 		if r.MostFailures > 0 && failed >= r.MostFailures { // it is as if none of its seeds had been run
 			row.Row = &Row{
 				Scenario: row.Scenario, Implementation: row.Implementation, Expectation: row.Expectation, Stated: row.Stated,

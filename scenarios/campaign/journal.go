@@ -99,8 +99,8 @@ func (s journalScenario) parse() (*scenarios.Scenario, error) {
 	return scenarios.Parse(name, []byte(s.Text))
 }
 
-// same ignores the descriptions of a built-in scenario, which a later release may have reworded, and the key "aim",
-// which it may have added.
+// same ignores the descriptions of a built-in scenario, which a later release may have reworded, the key "aim",
+// which it may have added, and the default seeds.
 func (s journalScenario) same(other journalScenario) bool {
 	return s == other || !s.Own && !other.Own && s.Word == other.Word && s.withoutProse() == other.withoutProse()
 }
@@ -110,7 +110,7 @@ func (s journalScenario) withoutProse() string {
 	if err != nil {
 		return s.Text
 	}
-	scenario.About, scenario.Aim = "", false
+	scenario.About, scenario.Aim, scenario.Seeds = "", false, 1
 	for i := range scenario.Implementations {
 		scenario.Implementations[i].Why = ""
 	}
