@@ -94,7 +94,7 @@ func TestScore(t *testing.T) {
 		}
 		in := scope{every: *everyFlag}
 		if testing.Short() && len(p.Bugs()) == 0 {
-			in.seeds = shortSeeds
+			in.seeds, in.allCases = shortSeeds, true
 		}
 		return b.result(t, p, in)
 	}

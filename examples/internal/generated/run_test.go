@@ -59,6 +59,7 @@ type scope struct {
 	scenario string
 	seeds    int // the most of each scenario
 	every    bool
+	allCases bool // the enumerated cases are exempt from seeds
 }
 
 // bench runs programs, and remembers their results.
@@ -135,7 +136,7 @@ func (s subject) test(t *testing.T, in scope) (Result, error) {
 		c.Until = []runner.Wanted{{}}
 	}
 	for _, scenario := range c.Scenarios {
-		if in.seeds > 0 {
+		if in.seeds > 0 && (scenario.Cases != scenarios.Enumerated || !in.allCases) {
 			scenario.Seeds = min(scenario.Seeds, in.seeds)
 		}
 	}
