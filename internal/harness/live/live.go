@@ -62,7 +62,7 @@ func While(work, tick func()) {
 }
 
 // Building is the stage in which Go code is compiled.
-const Building = "building the test; the first time this compiles the standard library"
+const Building = "building the test"
 
 // Preparation names the stage of a campaign that has no seed yet, and says how far it has come.
 func Preparation(p *campaign.Preparation) (stage, state string) {

@@ -40,6 +40,7 @@ func announceFirstBuild() {
 	if terminal, err := os.OpenFile("/dev/tty", os.O_WRONLY, 0); err == nil {
 		defer terminal.Close()
 		out = terminal
+		fmt.Fprint(out, "\r") // the notice replaces a line of progress
 	}
 	fmt.Fprintln(out, "picklock: compiling the standard library with simulated clocks; this takes a minute or two, once")
 }
