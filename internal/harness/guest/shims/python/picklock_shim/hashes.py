@@ -17,6 +17,7 @@ _PY_TP_HASH = 59
 _build_class = builtins.__build_class__
 _constant = ctypes.PYFUNCTYPE(ctypes.c_ssize_t, ctypes.c_void_p)(lambda _: 1)
 _get_slot = ctypes.PYFUNCTYPE(ctypes.c_void_p, ctypes.py_object, ctypes.c_int)(("PyType_GetSlot", ctypes.pythonapi))
+_CONSTANT = ctypes.cast(_constant, ctypes.c_void_p).value
 _BY_ADDRESS = _get_slot(object, _PY_TP_HASH)
 _OFFSET = list((ctypes.c_void_p * 24).from_address(id(object))).index(_BY_ADDRESS) * ctypes.sizeof(ctypes.c_void_p)
 
@@ -24,7 +25,7 @@ _OFFSET = list((ctypes.c_void_p * 24).from_address(id(object))).index(_BY_ADDRES
 def _equalize(cls: type) -> None:
     slot = ctypes.c_void_p.from_address(id(cls) + _OFFSET)
     if slot.value == _BY_ADDRESS and not issubclass(cls, type):  # Python keeps large tables of classes
-        slot.value = ctypes.cast(_constant, ctypes.c_void_p).value
+        slot.value = _CONSTANT
 
 
 def _build_equalized(*args: Any, **keywords: Any) -> Any:

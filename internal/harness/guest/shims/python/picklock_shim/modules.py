@@ -6,6 +6,8 @@ The standard library, the client libraries and what these import are loaded once
 import contextlib
 import functools
 import importlib.util
+import itertools
+import operator
 import os
 import random
 import sys
@@ -178,7 +180,8 @@ def _take_out(names: set[str]) -> dict[str, ModuleType]:
 
 def _claim_entries(machine: scheduler.Machine) -> None:
     known = _common | _processes.of(machine).borrowed
-    machine.module_names.update(name for name, module in sys.modules.items() if known.get(name, known) is not module)
+    expected = map(known.get, sys.modules, itertools.repeat(known))
+    machine.module_names.update(itertools.compress(sys.modules, map(operator.is_not, sys.modules.values(), expected)))
 
 
 def borrowed() -> dict[str, ModuleType]:

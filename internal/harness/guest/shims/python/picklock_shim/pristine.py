@@ -5,13 +5,15 @@ and native code are out of its reach.
 """
 
 import contextlib
+import functools
+import gc
 import sys
 from collections import OrderedDict, defaultdict, deque
 from collections.abc import Iterable, Iterator
-from types import MappingProxyType, ModuleType
+from types import ModuleType
 from typing import Any
 
-from . import threads
+from . import threads, versions
 
 _MAPPINGS = (dict, defaultdict, OrderedDict)
 _SEQUENCES = (list, deque)
@@ -25,7 +27,7 @@ class _Part:
 
     def __init__(self, owner: Any) -> None:
         self.owner = owner
-        self.live: Any = vars(owner) if isinstance(owner, type) else owner
+        self.live: Any = gc.get_referents(vars(owner))[0] if isinstance(owner, type) else owner
         self.saved = self.live.copy()
 
     def changed(self) -> bool:
@@ -35,7 +37,7 @@ class _Part:
             return True
 
     def restore(self) -> None:
-        if isinstance(self.live, (*_MAPPINGS, MappingProxyType)):
+        if isinstance(self.live, _MAPPINGS):
             self._restore_entries()
         else:
             self.live.clear()
@@ -102,6 +104,7 @@ def loading() -> Iterator[None]:
         for part in changed:
             part.saved = part.live.copy()
         _save(modules)
+        _tracker.cache_clear()
         for part in changed:
             _save(list(part.saved.values() if isinstance(part.saved, dict) else part.saved))
 
@@ -111,7 +114,20 @@ def covered() -> Iterable[int]:
     return _seen.keys()
 
 
+@functools.cache
+def _tracker() -> tuple[versions.Watch[_Part], list[_Part]]:
+    """The parts that are watched from now on, and those that have to be compared."""
+    watched = [part for part in _parts if versions.has_version(part.live)]
+    watch = versions.Watch([(part.live, part) for part in watched])
+    for part in watched:
+        part.restore()
+    return watch, [part for part in _parts if not versions.has_version(part.live)]
+
+
 def restore() -> None:
-    for part in _parts:
+    watch, compared = _tracker()
+    for part in watch.written():
+        part.restore()
+    for part in compared:
         if part.changed():
             part.restore()

@@ -11,7 +11,7 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
-from . import host, patch, scheduler, stacks
+from . import host, patch, scheduler, snapshot, stacks
 
 _PROCESSORS = 2  # pools are sized by this number, so it must not depend on the computer
 
@@ -51,9 +51,11 @@ class _Output(io.BytesIO):
         """Does nothing: other machines still need it."""
 
 
-def _audit(event: str, _: object) -> None:
+def _audit(event: str, arguments: tuple[Any, ...]) -> None:
     if event in _ESCAPES:
         stacks.unsupported(f"{_ESCAPES[event]} ({event})")
+    elif event in {"object.__setattr__", "object.__delattr__"}:  # a second hook would slow down every event
+        snapshot.before_assignment(*arguments)
 
 
 def _refusing(what: str) -> Callable[..., None]:

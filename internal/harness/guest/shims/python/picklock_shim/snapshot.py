@@ -18,7 +18,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from types import CellType, CodeType, FrameType, FunctionType, MemberDescriptorType
 from typing import Any, cast
 
-from . import patch
+from . import patch, versions
 
 _GROUP = 128  # objects that are compared at once
 _ABSENT = object()
@@ -75,6 +75,11 @@ class _Container:
         )
         self.saved = [tuple(view) for view in self.views]
 
+    def restore_if_changed(self, displaced: list[object]) -> None:
+        if len(self.views[0]) != len(self.saved[0]) or not all(map(_same, self.views, self.saved)):
+            displaced.extend(_flatten(self.views))
+            self.restore()
+
     def restore(self) -> None:
         self.base.clear(self.owner)
         if issubclass(self.base, dict):
@@ -114,10 +119,19 @@ class _Containers:
         if list(map(len, self._views)) == self._sizes and _same(_flatten(self._filled), self._saved):
             return
         for member in self._members:
-            views, saved = member.views, member.saved
-            if len(views[0]) != len(saved[0]) or not all(map(_same, views, saved)):
-                displaced.extend(_flatten(views))
-                member.restore()
+            member.restore_if_changed(displaced)
+
+
+class _EmptyDictionaries:
+    """Most are those of functions."""
+
+    def __init__(self, dictionaries: list[dict[object, object]]) -> None:
+        self._dictionaries = dictionaries
+
+    def restore(self, displaced: list[object]) -> None:
+        for filled in filter(None, self._dictionaries):
+            displaced.append(filled.copy())
+            filled.clear()
 
 
 @functools.cache
@@ -152,20 +166,29 @@ class _Records:
                 slot.__delete__(owner) if value is _ABSENT else slot.__set__(owner, value)
 
 
-class _Attribute:
-    """One that functions keep outside of their dictionary."""
+class _Functions:
+    """The code and the defaults of functions. Each assignment raises an audit event, so nothing is compared."""
 
-    def __init__(self, functions: list[FunctionType], name: str) -> None:
-        self._functions, self._name, self._get = functions, name, operator.attrgetter(name)
-        self._saved = list(map(self._get, functions))
+    def __init__(self, functions: list[FunctionType]) -> None:
+        self.saved: dict[tuple[FunctionType, str], object] = {}
+        self.members = frozenset(functions)
+        _function_groups.append(self)
 
     def restore(self, displaced: list[object]) -> None:
-        if _same(map(self._get, self._functions), self._saved):
-            return
-        for function, value in zip(self._functions, self._saved, strict=True):
-            if self._get(function) is not value:
-                displaced.append(self._get(function))
-                setattr(function, self._name, value)
+        for (function, name), value in self.saved.items():
+            displaced.append(getattr(function, name))
+            setattr(function, name, value)
+
+
+_function_groups: list[_Functions] = []
+
+
+def before_assignment(owner: object, name: str, *_: object) -> None:
+    """Takes the audit events object.__setattr__ and object.__delattr__."""
+    if type(owner) is FunctionType:
+        for group in _function_groups:
+            if owner in group.members:
+                group.saved.setdefault((owner, name), getattr(owner, name))
 
 
 def _registered(cls: ABCMeta) -> list[type]:
@@ -202,6 +225,7 @@ class Snapshot:
 
     def __init__(self, roots: Iterable[object], foreign: set[int], is_foreign: Callable[[Any], bool]) -> None:
         self._containers: list[_Container] = []
+        self._empty: list[dict[object, object]] = []
         self._records: list[object] = []
         self._generators: list[tuple[random.Random, Any]] = []
         self._functions: list[FunctionType] = []
@@ -209,14 +233,19 @@ class Snapshot:
         pending, seen = list(roots), set(foreign)
         while pending:
             value = pending.pop()
-            if id(value) not in seen:
-                seen.add(id(value))
-                if type(value) not in _LEAVES and not is_foreign(value):
+            if type(value) not in _LEAVES and (address := id(value)) not in seen:
+                seen.add(address)
+                if type(value) is dict and not value:
+                    self._empty.append(value)
+                elif not is_foreign(value):
                     pending.extend(self._save(value))
-        self._groups: list[_Containers | _Records | _Attribute | _Registries] = [
-            *(_Containers(self._containers[i : i + _GROUP]) for i in range(0, len(self._containers), _GROUP)),
+        self._watch = versions.Watch([(c.owner, c) for c in self._containers if versions.has_version(c.owner)])
+        compared = [c for c in self._containers if not versions.has_version(c.owner)]
+        self._groups: list[_EmptyDictionaries | _Containers | _Records | _Functions | _Registries] = [
+            _EmptyDictionaries(self._empty),
+            *(_Containers(compared[i : i + _GROUP]) for i in range(0, len(compared), _GROUP)),
             *(_Records(self._records[i : i + _GROUP]) for i in range(0, len(self._records), _GROUP)),
-            *(_Attribute(self._functions, name) for name in ("__defaults__", "__kwdefaults__", "__code__")),
+            _Functions(self._functions),
             _Registries(self._abstract),
         ]
 
@@ -249,6 +278,8 @@ class Snapshot:
     def restore(self) -> list[object]:
         """Returns the values that it has displaced. Their finalizers may change the objects again."""
         displaced: list[object] = []
+        for container in self._watch.written():
+            container.restore_if_changed(displaced)
         for group in self._groups:
             group.restore(displaced)
         for generator, state in self._generators:
