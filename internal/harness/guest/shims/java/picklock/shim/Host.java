@@ -2,12 +2,13 @@ package picklock.shim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.BufferedReader;
+import java.io.FileInputStream;
 import java.io.FileOutputStream;
-import java.io.FileReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.util.Arrays;
 import java.util.HexFormat;
 
 /** The pipes to picklock. */
@@ -15,13 +16,14 @@ final class Host {
     static final HexFormat HEX = HexFormat.of();
     private static final PrintStream ERRORS = System.err;
     private static final StringBuilder ACTIONS = new StringBuilder();
-    private static BufferedReader events;
+    private static byte[] received = new byte[8192];
+    private static InputStream events;
     private static OutputStream replies;
 
     private Host() {}
 
     static void open() throws IOException {
-        events = new BufferedReader(new FileReader("/dev/fd/3", UTF_8));
+        events = new FileInputStream("/dev/fd/3");
         replies = new FileOutputStream("/dev/fd/4");
     }
 
@@ -42,14 +44,26 @@ final class Host {
         try {
             replies.write(ACTIONS.toString().getBytes(UTF_8));
             ACTIONS.setLength(0);
-            String line = events.readLine();
-            if (line != null) {
-                return line.split(" ");
-            }
-            throw die("");
+            return readLine().split(" ");
         } catch (IOException e) {
             throw die(e.toString());
         }
+    }
+
+    /** The host sends one line at a time. A Reader would ask for more, with two further system calls in each step. */
+    private static String readLine() throws IOException {
+        int size = 0;
+        do {
+            if (size == received.length) {
+                received = Arrays.copyOf(received, 2 * size);
+            }
+            int count = events.read(received, size, received.length - size);
+            if (count < 0) {
+                throw die("");
+            }
+            size += count;
+        } while (received[size - 1] != '\n');
+        return new String(received, 0, size - 1, UTF_8);
     }
 
     static Error die(String lastWords) {

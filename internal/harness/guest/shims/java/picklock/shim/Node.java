@@ -24,7 +24,7 @@ final class Node {
     final String timeServer;
     final long pid;
     final boolean traced;
-    final ClassLoader loader = new NodeLoader();
+    final ClassLoader loader = new NodeLoader((int) serial);
     final List<Task> tasks = new ArrayList<>();
     final List<Connection> connections = new ArrayList<>();
     final Map<String, Caller> callers = new HashMap<>();

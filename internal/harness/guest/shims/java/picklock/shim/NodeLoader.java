@@ -3,6 +3,9 @@ package picklock.shim;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
+import java.security.CodeSigner;
+import java.security.CodeSource;
+import java.security.ProtectionDomain;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -10,6 +13,16 @@ import java.util.concurrent.ConcurrentHashMap;
 final class NodeLoader extends ClassLoader {
     private static final byte[] NOT_PRIVATE = {};
     private static final Map<String, byte[]> REWRITTEN = new ConcurrentHashMap<>();
+
+    /** One for all machines: the JVM keeps domains in a table by identity hash, where all would collide. */
+    private static final ProtectionDomain DOMAIN =
+            new ProtectionDomain(new CodeSource(null, (CodeSigner[]) null), null, getSystemClassLoader(), null);
+
+    final int number;
+
+    NodeLoader(int number) {
+        this.number = number;
+    }
 
     @Override
     protected synchronized Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
@@ -22,7 +35,7 @@ final class NodeLoader extends ClassLoader {
             code = read(name.replace('.', '/'));
             REWRITTEN.put(name, code);
         }
-        return code == NOT_PRIVATE ? getParent().loadClass(name) : defineClass(name, code, 0, code.length);
+        return code == NOT_PRIVATE ? getParent().loadClass(name) : defineClass(name, code, 0, code.length, DOMAIN);
     }
 
     private static byte[] read(String name) throws ClassNotFoundException {

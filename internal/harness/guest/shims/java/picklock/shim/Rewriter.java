@@ -98,6 +98,7 @@ final class Rewriter {
         if (Hooks.OWNERS.contains(owner.name)) {
             hookBody();
             StaticsRewriter.applyToJdk(method);
+            MethodTypes.apply(method);
         }
         if ((whole || owner.name.endsWith("Thread")) && method.name().equals("run")
                 && method.descriptor().equals("()V")) {

@@ -91,7 +91,7 @@ final class Stacks {
 
     /** Whether the innermost static initializer that runs is one that the JVM runs once, for all machines. */
     static boolean initializesForAll() {
-        return WALKER.walk(frames -> frames
+        return CallingClasses.anyInitializing() && WALKER.walk(frames -> frames
                 .filter(frame -> frame.getMethodName().equals(Statics.INITIALIZER)
                         || frame.getMethodName().equals("<clinit>")
                         && !(frame.getDeclaringClass().getClassLoader() instanceof NodeLoader))
