@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"flag"
 	"os"
 	"os/exec"
@@ -18,9 +19,15 @@ type suiteSubject struct {
 	init []string // of a starter
 	in   string   // its file, or the example's in the repository
 	impl string
+
+	classpath string // if not the jars of examples/guests/maven
+	finds     bool   // a defect, so the command exits with 1
+	// project writes a passing Python project, with job.py and requirements.txt.
+	project func(b *testing.B, directory string)
 }
 
 var suiteSubjects = []suiteSubject{
+	{name: "built-in"},
 	{name: "go-lock", in: "examples/textbook"},
 	{name: "python-lock", init: []string{"python"}, in: "lock.py"},
 	{name: "node-lock", init: []string{"node"}, in: "lock.js"},
@@ -31,19 +38,29 @@ var suiteSubjects = []suiteSubject{
 	{name: "java-job", init: []string{"java", "--job"}, in: "MyJob.java"},
 	{name: "spring", in: "examples/guests/maven/SpringLocks.java", impl: "java/Polling"},
 	{name: "redisson", in: "examples/guests/maven/RedissonLocks.java", impl: "java/Watched"},
+	{
+		name: "curator", in: "examples/guests/java/Curator.java", impl: "java/Listening", finds: true,
+		classpath: "/usr/share/java/slf4j-nop.jar:/usr/share/java/curator-recipes.jar",
+	},
+	{name: "handler", in: "job.py", project: tutorialHandler},
+	{name: "django", in: "job.py", project: repairedProject("django-celery", "billing/tasks.py",
+		`lock("billing"`, `lock("billing", timeout=60`)},
+	{name: "fastapi", in: "job.py", project: repairedProject("fastapi", "reports/main.py",
+		"client.delete(lock.name)", "lock.release()")},
 }
 
-// BenchmarkSuite measures whole default suites with one worker. The guests need PICKLOCK_GUEST_EXAMPLES, and -short
-// leaves them out.
+// BenchmarkSuite measures whole default suites with one worker. The guests need PICKLOCK_GUEST_EXAMPLES, and the
+// Python projects install their requirements with pip. -short leaves out these and the built-in locks.
 func BenchmarkSuite(b *testing.B) {
 	for _, s := range suiteSubjects {
 		if testing.Short() && !s.inGo() {
 			continue
 		}
 		b.Run(s.name, func(b *testing.B) {
+			project := s.install(b)
 			for b.Loop() {
 				log := filepath.Join(b.TempDir(), "effort")
-				seconds, megabytes := s.cost(b, "../..", log)
+				seconds, megabytes := s.cost(b, "../..", project, log)
 				simulations, requests, err := counts.Sum(log)
 				if err != nil {
 					b.Fatal(err)
@@ -53,18 +70,19 @@ func BenchmarkSuite(b *testing.B) {
 				b.ReportMetric(float64(simulations), "simulations")
 				b.ReportMetric(float64(requests), "requests")
 				if *beside != "" {
-					other, _ := s.cost(b, *beside, "")
-					b.ReportMetric(seconds/other, "ratio")
+					otherSeconds, otherMegabytes := s.cost(b, *beside, project, "")
+					b.ReportMetric(seconds/otherSeconds, "ratio")
+					b.ReportMetric(otherMegabytes, "MB-beside")
 				}
 			}
 		})
 	}
 }
 
-func (s suiteSubject) inGo() bool { return filepath.Ext(s.in) == "" }
+func (s suiteSubject) inGo() bool { return s.in != "" && filepath.Ext(s.in) == "" }
 
 // cost runs the suite with the command and the sources of a checkout.
-func (s suiteSubject) cost(b *testing.B, checkout, log string) (seconds, megabytes float64) {
+func (s suiteSubject) cost(b *testing.B, checkout, project, log string) (seconds, megabytes float64) {
 	b.Helper()
 	directory, libraries := b.TempDir(), os.Getenv("PICKLOCK_GUEST_EXAMPLES")
 	checkout, err := filepath.Abs(checkout)
@@ -79,10 +97,21 @@ func (s suiteSubject) cost(b *testing.B, checkout, log string) (seconds, megabyt
 	picklock := func(log string, args ...string) (seconds, megabytes float64) {
 		command := exec.Command(program, args...)
 		command.Dir, command.Env = directory, append(os.Environ(), counts.Variable+"="+log)
+		if project != "" { // in place of the wheel
+			command.Env = append(command.Env, "PYTHONPATH="+filepath.Join(checkout, "internal/release/python"))
+		}
+		if s.finds {
+			return costWithStatus(b, command, 1)
+		}
 		return costOf(b, command)
 	}
 	run := []string{"run", "--jobs", "1", "--in"}
-	if s.init != nil {
+	switch {
+	case s.in == "":
+		return picklock(log, "run", "--jobs", "1")
+	case project != "":
+		return picklock(log, append(run, filepath.Join(project, s.in), "--runtime", project+"/.venv/bin/python")...)
+	case s.init != nil:
 		picklock("", append([]string{"init"}, s.init...)...)
 		return picklock(log, append(run, s.in)...)
 	}
@@ -92,7 +121,7 @@ func (s suiteSubject) cost(b *testing.B, checkout, log string) (seconds, megabyt
 	if s.inGo() {
 		picklock("", append(run, "--seeds", "1")...) // fills the build cache
 	} else {
-		run = append(run, "--classpath", filepath.Join(libraries, "maven", "lib", "*"))
+		run = append(run, "--classpath", cmp.Or(s.classpath, filepath.Join(libraries, "maven", "lib", "*")))
 	}
 	return picklock(log, run...)
 }

@@ -21,8 +21,13 @@ func sweepCost(b *testing.B, args ...string) (seconds, megabytes float64) {
 
 func costOf(b *testing.B, command *exec.Cmd) (seconds, megabytes float64) {
 	b.Helper()
-	if out, err := command.CombinedOutput(); err != nil {
-		b.Fatalf("%v\n%s", err, out)
+	return costWithStatus(b, command, 0)
+}
+
+func costWithStatus(b *testing.B, command *exec.Cmd, status int) (seconds, megabytes float64) {
+	b.Helper()
+	if out, err := command.CombinedOutput(); command.ProcessState.ExitCode() != status {
+		b.Fatalf("want exit status %d, got %v\n%s", status, err, out)
 	}
 	state := command.ProcessState
 	return (state.UserTime() + state.SystemTime()).Seconds(), float64(state.SysUsage().(*syscall.Rusage).Maxrss) / 1000
