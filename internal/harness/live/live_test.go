@@ -7,12 +7,12 @@ import (
 
 func TestLogIsNeitherSilentNorFlooded(t *testing.T) {
 	for length, most := range map[time.Duration]int{9 * time.Second: 0, time.Minute: 5, time.Hour: 25} {
-		lines, last := 0, time.Duration(0)
+		lines, last, log := 0, time.Duration(0), NewLog(time.Time{})
 		for now := last; now <= length; now += time.Second {
-			if now-last > longestGap || lines == 0 && now > FirstGap {
+			if now-last > longestGap || lines == 0 && now > firstGap {
 				t.Fatalf("no line between %v and %v", last, now)
 			}
-			if Due(now, now-last) {
+			if log.Due(time.Time{}.Add(now), "") {
 				lines, last = lines+1, now
 			}
 		}
