@@ -29,8 +29,12 @@ var standardSources = func() string {
 	return path.Dir(path.Dir(file))
 }()
 
+// patched matches a file of the instrumented standard library. Go's build cache keeps the path that such a file had
+// when it was compiled, which may be that of another user's overlay, or of an earlier release's.
+var patched = regexp.MustCompile(`/picklock/clocks-[0-9a-f]+/go/src/`)
+
 func isStandard(f runtime.Frame) bool {
-	return strings.HasPrefix(f.File, standardSources+"/") ||
+	return strings.HasPrefix(f.File, standardSources+"/") || patched.MatchString(f.File) ||
 		standardSources == "." && !strings.Contains(strings.Split(f.File, "/")[0], ".")
 }
 

@@ -3,9 +3,12 @@ package overlay
 import (
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
 func TestRewriteFile(t *testing.T) {
@@ -116,5 +119,20 @@ func TestStoreFindsWhatIsThere(t *testing.T) {
 	}
 	if entries, err := os.ReadDir(cache); err != nil || len(entries) != 2 {
 		t.Errorf("%v, %v; want two folders and nothing unfinished", entries, err)
+	}
+}
+
+// A restored build cache has packages from an overlay that this program was not built with.
+func TestAnotherOverlayIsNotCodeUnderTest(t *testing.T) {
+	cache := filepath.Join(t.TempDir(), "picklock")
+	folder, err := store(cache, t.TempDir(), map[string][]byte{"context/context.go": nil})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for parent, want := range map[string]bool{folder: false, cache: true} {
+		file := filepath.ToSlash(filepath.Join(parent, link, "src", "context", "context.go"))
+		if got := lockcode.Owns(runtime.Frame{File: file}); got != want {
+			t.Errorf("Owns(%s) = %t, want %t", file, got, want)
+		}
 	}
 }
