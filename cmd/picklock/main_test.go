@@ -249,6 +249,9 @@ func TestInterrupt(t *testing.T) {
 	process, stdout, stderr := start(t, "run", "dead-record", "--impl", "redis/getset-repaired,redis/setnx-px",
 		"--seeds", "1-1500", "--jobs", "2", "-v")
 	line, err := stderr.ReadString('\n')
+	for err == nil && strings.HasPrefix(line, "running: ") { // on a slow machine
+		line, err = stderr.ReadString('\n')
+	}
 	if want := "dead-record redis/getset-repaired: as expected after 1500 seeds in "; err != nil ||
 		!strings.HasPrefix(line, want) {
 		t.Fatalf("the first row ends with %q, %v, want %q", line, err, want)
