@@ -81,10 +81,11 @@ var (
 	lateStep    = regexp.MustCompile(`(?m)^ +16\. .*`)
 )
 
-// checkFailure checks what the page says about the failure: its entry is the printed one, and it takes a few steps.
+// checkFailure checks what the page says about the failure: its entries were printed, and it takes a few steps.
 func checkFailure(t *testing.T, page, out string) {
-	if entry := pastedEntry.FindString(page); entry == "" || !strings.Contains(out, entry) {
-		t.Errorf("the page's entry %q is not among those printed:\n%s", entry, out)
+	entries := pastedEntry.FindAllString(page, -1)
+	if entries == nil || slices.ContainsFunc(entries, func(entry string) bool { return !strings.Contains(out, entry) }) {
+		t.Errorf("the page's entries %q are not among those printed:\n%s", entries, out)
 	}
 	if step := lateStep.FindString(out); step != "" {
 		t.Errorf("a counterexample has more than 15 steps: %s", step)
