@@ -157,7 +157,7 @@ var reports = []report{
 		url:       "https://github.com/AOL-archive/micro-server/pull/98",
 		mechanism: "a holder that acquires again queues behind itself",
 		name:      "queuesBehindItself", port: queuesBehindItself,
-		found: "errors/needless/acquire",
+		found: "stuck/unknown/pending",
 	},
 	{
 		url:       "https://github.com/samuel/go-zookeeper/pull/10",
