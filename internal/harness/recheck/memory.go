@@ -63,8 +63,12 @@ func (m *Memory) exists() bool {
 	return err == nil
 }
 
-// save touches nothing after a pass that follows a pass, so that go test can cache it.
-func (m *Memory) save() (err error) {
+// save leaves a file alone that already has the failures, so that go test can cache a pass.
+func (m *Memory) save(failures []failure) (err error) {
+	if len(failures) > 0 && slices.Equal(failures, m.failures) && m.exists() {
+		return nil
+	}
+	m.failures = failures
 	if len(m.failures) > 0 {
 		text, _ := json.MarshalIndent(m.failures, "", "  ") // it has only strings and numbers
 		if err = os.MkdirAll(filepath.Dir(m.file), 0o777); err == nil {

@@ -136,6 +136,5 @@ func (m *Memory) Update(rows []*campaign.Row, defects []decide.Defect) (gone []R
 			now = append(now, f)
 		}
 	}
-	m.failures = now
-	return gone, m.save()
+	return gone, m.save(now)
 }

@@ -67,7 +67,7 @@ func TestStoredFile(t *testing.T) {
 	const entry = `[{"name": "a/b/c", "scenario": "s", "seed": 3, "later": true}]`
 	out := t.TempDir()
 	m, _ := Open(out, "a", lock)
-	if m.failures = []failure{{}}; m.save() != nil {
+	if m.save([]failure{{}}) != nil {
 		t.Fatal("the file cannot be written")
 	}
 	for _, test := range []struct {
