@@ -485,7 +485,7 @@ var codeNames = []row{
 	},
 	{design: withStatistics, bug: "never-stops", defect: "code/leaked/goroutines", scenario: oneHold},
 	{
-		design: withStatistics, bug: "unlocks-twice", defect: "code/failed/process", blames: "panic.go",
+		design: withStatistics, bug: "unlocks-twice", defect: "code/failed/process", blames: "failing.go",
 		scenario: oneHold + faults("lose acquire of c1"),
 	},
 }
