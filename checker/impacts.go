@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/checker/internal/impact"
+	"github.com/picklock-dev/picklock/internal/base/impact"
 )
 
 // readImpacts needs the machines of all clients.
