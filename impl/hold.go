@@ -1,0 +1,26 @@
+package impl
+
+import (
+	"context"
+	"time"
+)
+
+// Hold is one acquisition from a redislock.Locker or a zklock.Locker. It is renewed until it is released or lost, and
+// it must be released in either case. Its methods are safe for concurrent use.
+type Hold interface {
+	// Context ends when the hold may be lost, when it is released, and when its Locker is closed; context.Cause says
+	// which. It has the values of the context given to Acquire, but not its deadline or cancellation.
+	//
+	// The context carries the hold: a call that passes it to the same Locker with the same name re-enters at once,
+	// from any goroutine. The lock is freed when all those holds are released.
+	Context() context.Context
+	// Token is the fencing token. It is higher than that of each earlier holder. A re-entry has the same token.
+	Token() int64
+	// Deadline is when the hold is lost unless it is renewed before. Each renewal moves it.
+	Deadline() time.Time
+	// Release ends the hold, whatever it returns, and may be called again. ctx only limits the wait for the server.
+	//
+	// An error that matches ErrLost means that the hold had been lost, so the work may have overlapped with a rival's.
+	// Any other error means that the server has not confirmed the release, which is then retried in the background.
+	Release(ctx context.Context) error
+}

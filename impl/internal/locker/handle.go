@@ -1,0 +1,134 @@
+package locker
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/picklock-dev/picklock/impl"
+)
+
+const (
+	noLossSignal      = "no-loss-signal"
+	innerReleaseFrees = "inner-release-frees"
+	releaseNotRetried = "release-not-retried"
+)
+
+// Ablations returns the mutants of this package, for the catalogue entry of a Locker.
+func Ablations() []impl.Ablation {
+	return []impl.Ablation{
+		{Name: noLossSignal, About: "the context of a lost hold stays live; two leaders"},
+		{Name: innerReleaseFrees, About: "the release of a re-entry frees the lock; two holders"},
+		{Name: releaseNotRetried, About: "a failed release is not retried, so the lock stays taken"},
+	}
+}
+
+// Handle is one thread's use of one name of a Locker, as the impl.Lock that scenarios drive.
+type Handle struct {
+	locker *Locker
+	name   string
+
+	mutex       sync.Mutex  // never held across a wait
+	holds       []impl.Hold // the innermost last
+	unconfirmed impl.Hold   // for an Unlock that is repeated after an error
+}
+
+// Handle returns a handle that holds nothing.
+func (l *Locker) Handle(name string) *Handle { return &Handle{locker: l, name: name} }
+
+// For returns a handle for another thread that shares the Locker.
+func (h *Handle) For(impl.Owner) impl.Lock { return h.locker.Handle(h.name) }
+
+// Close closes the Locker.
+func (h *Handle) Close() error { return h.locker.Close() }
+
+// Lock calls Acquire.
+func (h *Handle) Lock(ctx context.Context) error { return h.enter(ctx, h.locker.Acquire) }
+
+// TryLock calls TryAcquire.
+func (h *Handle) TryLock(ctx context.Context) (bool, error) {
+	err := h.enter(ctx, h.locker.TryAcquire)
+	if errors.Is(err, ErrTaken) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// TryLockFor calls Acquire with a timeout. A timeout is an error, because it does not show that the lock was taken.
+func (h *Handle) TryLockFor(ctx context.Context, wait time.Duration) (bool, error) {
+	if wait <= 0 {
+		return h.TryLock(ctx)
+	}
+	limited, cancel := impl.WithTimeout(ctx, h.locker.runtime.Clock, wait)
+	defer cancel()
+	err := h.Lock(limited)
+	return err == nil, err
+}
+
+func (h *Handle) enter(ctx context.Context, acquire func(context.Context, string) (impl.Hold, error)) error {
+	if outer := h.outermost(); outer != nil {
+		ctx = context.WithValue(ctx, holdKey{h.locker, h.name}, outer)
+	}
+	held, err := acquire(ctx, h.name)
+	if err == nil {
+		h.mutex.Lock()
+		defer h.mutex.Unlock()
+		h.holds, h.unconfirmed = append(h.holds, held), nil
+	}
+	return err
+}
+
+// Unlock releases the innermost hold.
+func (h *Handle) Unlock(ctx context.Context) error {
+	h.mutex.Lock()
+	held := h.unconfirmed
+	if last := len(h.holds) - 1; last >= 0 {
+		held, h.holds = h.holds[last], h.holds[:last]
+	}
+	h.unconfirmed = nil
+	h.mutex.Unlock()
+	if held == nil {
+		return h.locker.describe("release", h.name, impl.ErrNotOwner)
+	}
+	err := held.Release(ctx)
+	if err != nil && !errors.Is(err, impl.ErrLost) {
+		h.mutex.Lock()
+		defer h.mutex.Unlock()
+		h.unconfirmed = held
+	}
+	return err
+}
+
+func (h *Handle) outermost() impl.Hold {
+	h.mutex.Lock()
+	defer h.mutex.Unlock()
+	if len(h.holds) == 0 {
+		return nil
+	}
+	return h.holds[0]
+}
+
+// Token implements impl.Fenced.
+func (h *Handle) Token() int64 {
+	if held := h.outermost(); held != nil {
+		return held.Token()
+	}
+	return 0
+}
+
+// Deadline implements impl.Leased.
+func (h *Handle) Deadline() time.Time {
+	if held := h.outermost(); held != nil {
+		return held.Deadline()
+	}
+	return time.Time{}
+}
+
+// Lost implements impl.LossNotifier. The last Unlock closes the channel too.
+func (h *Handle) Lost() <-chan struct{} {
+	if held := h.outermost(); held != nil {
+		return held.Context().Done()
+	}
+	return nil
+}

@@ -1,0 +1,210 @@
+// Package locker is the part of redislock.Locker and zklock.Locker that does not depend on the server.
+//
+// A [Backend] obtains a [Grant] from its server and keeps it alive. The [Locker] turns grants into holds: it adds
+// contexts, re-entry, final releases and Close. [Handle] adapts a Locker to the catalogue.
+package locker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/picklock-dev/picklock/impl"
+)
+
+// Backend is the protocol of one kind of server. It is called from many goroutines.
+type Backend interface {
+	// Acquire obtains the lock. With wait it queues and retries after transient errors; without, it makes one attempt
+	// and may return ErrTaken. As soon as ctx ends it returns the transient error that it was retrying, or else the error
+	// of ctx. After any error it removes what it may have left on the server, through Runtime.Retry.
+	Acquire(ctx context.Context, name string, wait bool) (*Grant, error)
+	// Close frees the connections. It is called once, after Runtime.Context has ended.
+	Close() error
+}
+
+// Locker implements the methods of the two public Lockers, which document them.
+type Locker struct {
+	prefix     string
+	runtime    *Runtime
+	backend    Backend
+	open       context.Context // ends when Close begins
+	beginClose context.CancelFunc
+	closed     chan struct{}
+	closeErr   error
+
+	mutex   sync.Mutex // never held across a wait
+	closing bool
+	grants  map[*Grant]struct{}
+}
+
+// New returns a Locker whose errors begin with prefix, the name of its package.
+func New(prefix string, runtime *Runtime, backend Backend) *Locker {
+	l := &Locker{
+		prefix: prefix, runtime: runtime, backend: backend, closed: make(chan struct{}), grants: map[*Grant]struct{}{},
+	}
+	l.open, l.beginClose = context.WithCancel(runtime.Context)
+	return l
+}
+
+// Do runs work under the lock. A release that is merely unconfirmed is no error, because the work was protected.
+func (l *Locker) Do(ctx context.Context, name string, work func(context.Context, int64) error) (err error) {
+	if work == nil {
+		return l.describe("acquire", name, errors.New("work is nil; pass the function to run under the lock"))
+	}
+	h, err := l.acquire(ctx, ctx, name, true)
+	if err != nil {
+		return l.describe("acquire", name, err)
+	}
+	defer func() {
+		switch released := h.Release(context.WithoutCancel(ctx)); {
+		case !errors.Is(released, impl.ErrLost):
+			if errors.Is(err, context.Canceled) && errors.Is(context.Cause(h.Context()), ErrClosed) {
+				err = fmt.Errorf("%w: %w", err, ErrClosed)
+			}
+		case err == nil:
+			err = released
+		case !errors.Is(err, impl.ErrLost):
+			err = fmt.Errorf("%w (%w)", err, released)
+		}
+	}()
+	return work(h.Context(), h.Token())
+}
+
+// Acquire waits for the lock. The hold outlives ctx.
+func (l *Locker) Acquire(ctx context.Context, name string) (impl.Hold, error) {
+	h, err := l.acquire(ctx, context.WithoutCancel(ctx), name, true)
+	return h, l.describe("acquire", name, err)
+}
+
+// TryAcquire makes one attempt. The hold outlives ctx.
+func (l *Locker) TryAcquire(ctx context.Context, name string) (impl.Hold, error) {
+	h, err := l.acquire(ctx, context.WithoutCancel(ctx), name, false)
+	return h, l.describe("acquire", name, err)
+}
+
+// acquire returns a hold whose context is derived from parent.
+func (l *Locker) acquire(ctx, parent context.Context, name string, wait bool) (impl.Hold, error) {
+	if name == "" {
+		return nil, errEmptyName
+	}
+	defer l.runtime.Track()()
+	if err := l.interrupted(ctx); err != nil {
+		return nil, err
+	}
+	key := holdKey{l, name}
+	// A context can outlive its hold, through context.WithoutCancel. Its caller then queues like any other.
+	for outer, _ := ctx.Value(key).(*hold); outer != nil; outer = outer.outer {
+		if h, err := l.admit(parent, &hold{holdKey: key, grant: outer.grant, outer: outer}); err != ErrReleased {
+			return h, err
+		}
+	}
+	for {
+		grant, err := l.obtain(ctx, name, wait)
+		if err != nil {
+			return nil, err
+		}
+		h, err := l.admit(parent, &hold{holdKey: key, grant: grant})
+		if err == nil {
+			return h, nil
+		}
+		if grant.discard(); err == ErrClosed {
+			return nil, err
+		} else if !wait {
+			return nil, errLateGrant
+		}
+	}
+}
+
+// obtain calls the backend, until ctx ends or the Locker closes.
+func (l *Locker) obtain(ctx context.Context, name string, wait bool) (*Grant, error) {
+	waiting, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(l.open, cancel)()
+	grant, err := l.backend.Acquire(waiting, name, wait)
+	reason := l.interrupted(ctx)
+	switch {
+	case reason == nil:
+		return grant, err
+	case err == nil:
+		grant.discard()
+	case err != waiting.Err():
+		reason = fmt.Errorf("%w; last error: %w", reason, err)
+	}
+	return nil, reason
+}
+
+func (l *Locker) interrupted(ctx context.Context) error {
+	if l.open.Err() != nil {
+		return ErrClosed
+	}
+	return contextError(ctx)
+}
+
+// admit gives h its context and adds it to its grant.
+func (l *Locker) admit(parent context.Context, h *hold) (impl.Hold, error) {
+	h.ctx, h.cancel = context.WithCancelCause(parent)
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	err := ErrClosed
+	if !l.closing {
+		err = h.grant.join(h)
+	}
+	if err != nil {
+		h.cancel(err)
+		return nil, err
+	}
+	l.grants[h.grant] = struct{}{}
+	return h, nil
+}
+
+func (l *Locker) forget(g *Grant) {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	delete(l.grants, g)
+}
+
+// closeGrace is how long Close waits for the server to confirm releases.
+const closeGrace = 2 * time.Second
+
+// Close ends all waits and the contexts of all holds. It frees no lock under a holder that may still be working: it
+// waits until each hold is released or past its deadline.
+func (l *Locker) Close() error {
+	l.mutex.Lock()
+	again, grants := l.closing, slices.Collect(maps.Keys(l.grants)) // order-free: all are treated alike
+	l.closing = true
+	l.mutex.Unlock()
+	if again {
+		<-l.closed
+		return l.closeErr
+	}
+	defer close(l.closed)
+	l.beginClose()
+	for _, g := range grants {
+		g.interrupt()
+	}
+	r := l.runtime
+	for _, g := range grants {
+		if g.check() == nil {
+			r.Await(r.Context, g.vacated, r.Clock.Until(g.Deadline()))
+		}
+	}
+	drained := r.drain(closeGrace)
+	r.stop()
+	if err := l.backend.Close(); err != nil {
+		l.closeErr = fmt.Errorf("%s: close: %w", l.prefix, err)
+	} else if !drained {
+		l.closeErr = fmt.Errorf("%s: close: the server has not confirmed every release; those locks will expire", l.prefix)
+	}
+	return l.closeErr
+}
+
+func (l *Locker) describe(operation, name string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%s: %s %q: %w", l.prefix, operation, name, err)
+}
