@@ -90,6 +90,10 @@ const (
 	EndWait // a client goes on with its program
 	EndWork // the work of a client is done
 
+	NoReplicas  // a Redis answers NOREPLICAS to writes for a while
+	Misconf     // a Redis answers MISCONF to writes for a while
+	ClusterDown // a node of a Redis Cluster answers CLUSTERDOWN for a while
+
 	endOfKinds
 )
 

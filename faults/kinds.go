@@ -199,6 +199,19 @@ var forms = []form{
 		kind: EndWork, syntax: "end work [of] NODE WHEN", effect: "finishes its work",
 		traits: Schedules | byProgram, needs: WithSimulatedClients,
 	},
+	{
+		kind: NoReplicas, syntax: "noreplicas NODE for DURATION WHEN", effect: "answers NOREPLICAS to writes for {for}",
+		traits: byProgram | ofServer, needs: WithRedis | WithSimulatedServer, swarm: byName(aServer, forASpan),
+	},
+	{
+		kind: Misconf, syntax: "misconf NODE for DURATION WHEN", effect: "answers MISCONF to writes for {for}",
+		traits: byProgram | ofServer, needs: WithRedis | WithSimulatedServer, swarm: byName(aServer, forASpan),
+	},
+	{
+		kind: ClusterDown, syntax: "clusterdown NODE for DURATION WHEN", effect: "answers CLUSTERDOWN for {for}",
+		traits: byProgram | ofServer, needs: WithRedis | WithCluster | WithSimulatedServer,
+		swarm: byName(aServer, forASpan),
+	},
 }
 
 // The clauses ask the table for traits, so they cannot be part of its initializer.

@@ -224,7 +224,8 @@ func drawRequest(t *rapid.T, trigger Trigger) Trigger {
 // usedBy tells which of the numbers By, Drift, For and Count a kind uses, in the order of values.
 func usedBy(kind Kind) [4]*measure {
 	switch kind {
-	case Gap, Pause, Cut, Down, StarveTimers, ReorderTimers, FailOver, Loading, OutOfMemory, Busy, MigrateSlots:
+	case Gap, Pause, Cut, Down, StarveTimers, ReorderTimers, FailOver, Loading, OutOfMemory, Busy, MigrateSlots,
+		NoReplicas, Misconf, ClusterDown:
 		return [4]*measure{nil, nil, &length}
 	case Slow:
 		return [4]*measure{&length, nil, &length}

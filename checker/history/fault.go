@@ -48,6 +48,13 @@ const (
 	FaultBusy          FaultKind = "busy"
 	FaultOutOfMemory   FaultKind = "oom"
 	FaultFailOver      FaultKind = "fail over"
+	FaultNoReplicas    FaultKind = "noreplicas"
+	FaultMisconf       FaultKind = "misconf"
+	FaultClusterDown   FaultKind = "clusterdown"
+
+	// FaultStaleSession is only ever the cause of a LeaseClock: ZooKeeper's leader has expired a session that another
+	// server still answered.
+	FaultStaleSession FaultKind = "stale session"
 )
 
 // SetsClock reports whether the fault changes what a clock shows.

@@ -16,10 +16,15 @@ const foreign = "foreign"
 
 var conditions = map[faults.Kind]redis.Condition{
 	faults.Loading: redis.Loading, faults.OutOfMemory: redis.OutOfMemory, faults.Busy: redis.Busy,
+	faults.NoReplicas: redis.NoReplicas, faults.Misconf: redis.Misconf, faults.ClusterDown: redis.ClusterDown,
 }
 
 // StrikeRedis carries out a fault that is about what a Redis knows, and reports whether there was something to strike.
 func StrikeRedis(m *redis.Machine, fault faults.Fault) bool {
+	if condition, refuses := conditions[fault.Kind]; refuses {
+		m.Refuse(condition, fault.For)
+		return condition != redis.ClusterDown || m.InCluster()
+	}
 	did := func(args ...string) bool {
 		reply := m.ThirdParty(args...)
 		return reply != nil && reply != int64(0)
@@ -29,9 +34,6 @@ func StrikeRedis(m *redis.Machine, fault faults.Fault) bool {
 		return m.RollBack(fault.By)
 	case faults.Evict:
 		return m.Evict(fault.Path)
-	case faults.Loading, faults.OutOfMemory, faults.Busy:
-		m.Refuse(conditions[fault.Kind], fault.For)
-		return true
 	case faults.DelayExpiry:
 		m.DelayExpiry(fault.By)
 		return true

@@ -57,6 +57,9 @@ func NewCluster(slot int, groups ...*Group) *Cluster {
 // FirstWrite returns the slot of the first key that a client has tried to write.
 func (k *Cluster) FirstWrite() (slot int, ok bool) { return max(k.written, 0), k.written >= 0 }
 
+// InCluster reports whether the machine is a node of a Redis Cluster.
+func (m *Machine) InCluster() bool { return m.shard != nil }
+
 // Address is the host and port that lead to this machine, whatever its role.
 func (m *Machine) Address() string { return fmt.Sprintf("%s:%d", m.address, portOfAll) }
 
@@ -78,6 +81,8 @@ const (
 	errNoCluster = "ERR This instance has cluster support disabled"
 	errCrossSlot = "CROSSSLOT Keys in request don't hash to the same slot"
 	errTryAgain  = "TRYAGAIN Multiple keys request during rehashing of slot"
+
+	errClusterDown = "CLUSTERDOWN The cluster is down"
 )
 
 // route returns the error with which a cluster node refuses or redirects a request, or "" if it serves it.
@@ -111,6 +116,8 @@ func (c *conn) route(cmd *command, args []string) string {
 		k.written = slot
 	}
 	switch owner, destination := k.owner(slot), k.importing[slot]; {
+	case c.server.under(ClusterDown) && !isChannel:
+		return c.cannotServe(errClusterDown)
 	case c.server.follows():
 		if owner == here && (c.readsReplica || isChannel) && !writes {
 			return ""

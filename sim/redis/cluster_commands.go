@@ -70,9 +70,10 @@ func (s *shard) ranges() []slotRange {
 	return slices.DeleteFunc(s.cluster.ranges(), func(r slotRange) bool { return r.owner != s })
 }
 
-// nodes returns the primary, then the replicas.
-func (s *shard) nodes() []*Machine {
-	return append([]*Machine{s.primary}, without(slices.Clone(s.machines), s.primary)...)
+// nodes returns the primary, then the replicas, as the server of a connection knows them.
+func (s *shard) nodes(c *conn) []*Machine {
+	primary := s.primaryFor(c.server.machine)
+	return append([]*Machine{primary}, without(slices.Clone(s.machines), primary)...)
 }
 
 func (m *Machine) nodeID() string { return sha1Hex(m.node.Name()) }
@@ -81,7 +82,7 @@ func clusterSlots(c *conn, k *Cluster, _ []string) {
 	var reply []any
 	for _, r := range k.ranges() {
 		row := []any{r.first, r.last}
-		for i, m := range r.owner.nodes() {
+		for i, m := range r.owner.nodes(c) {
 			if i == 0 || !m.node.Crashed() {
 				row = append(row, []any{m.address, portOfAll, m.nodeID(), replyMap{}})
 			}
@@ -98,7 +99,7 @@ func clusterShards(c *conn, k *Cluster, _ []string) {
 		for _, r := range s.ranges() {
 			bounds = append(bounds, r.first, r.last)
 		}
-		for i, m := range s.nodes() {
+		for i, m := range s.nodes(c) {
 			nodes = append(nodes, replyMap{
 				"id", m.nodeID(), "port", portOfAll, "ip", m.address, "endpoint", m.address,
 				"role", either(i == 0, "master", "replica"), "replication-offset", m.replication.offset,
@@ -112,10 +113,10 @@ func clusterShards(c *conn, k *Cluster, _ []string) {
 func clusterNodes(c *conn, k *Cluster, _ []string) {
 	var text []byte
 	for epoch, s := range k.shards {
-		for i, m := range s.nodes() {
+		for i, m := range s.nodes(c) {
 			text = fmt.Appendf(text, "%s %s@1%d %s%s 0 0 %d %s", m.nodeID(), m.Address(), portOfAll,
-				either(m.server == c.server, "myself,", ""), either(i == 0, "master -", "slave "+s.primary.nodeID()), epoch+1,
-				either(m.node.Crashed(), "disconnected", "connected"))
+				either(m.server == c.server, "myself,", ""), either(i == 0, "master -", "slave "+s.nodes(c)[0].nodeID()),
+				epoch+1, either(m.node.Crashed(), "disconnected", "connected"))
 			for _, r := range either(i == 0, s.ranges(), nil) {
 				if text = fmt.Appendf(text, " %d", r.first); r.last > r.first {
 					text = fmt.Appendf(text, "-%d", r.last)

@@ -218,7 +218,7 @@ func (c *conn) admit(args []string) (cmd *command, refusal string, redirected bo
 	if cmd.is(flagWrite) && c.server.follows() {
 		return cmd, c.cannotServe(errReadOnly), false
 	}
-	if c.server.pressure.conditions != [Busy + 1]int{} {
+	if c.server.pressure.conditions != [conditionCount]int{} {
 		refusal = c.cannotServe(c.underPressure(cmd))
 	}
 	return cmd, refusal, false

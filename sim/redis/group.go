@@ -16,6 +16,7 @@ type Group struct {
 	name     string
 	machines []*Machine
 	primary  *Machine
+	unaware  *Machine // an old primary whose side of a partition has not learned of the failover
 }
 
 // portOfAll is the one on which all machines of a group listen.
@@ -83,11 +84,15 @@ func (g *Group) FailOver(to *Machine, everything bool, goesOn time.Duration) {
 		}
 	}
 	for _, m := range g.machines {
-		m.topics.find(channels, switched).deliver("message", switched, fmt.Sprintf("%s %s %d %s %d", g.name, old.address,
-			portOfAll, to.address, portOfAll))
-		m.settle()
+		if m != g.unaware {
+			g.announce(m, old)
+		}
 	}
 	retire := func() {
+		if g.unaware == old {
+			g.unaware = nil
+			g.announce(old, old)
+		}
 		if g.primary != old {
 			old.follow(g.primary)
 		}
@@ -97,6 +102,28 @@ func (g *Group) FailOver(to *Machine, everything bool, goesOn time.Duration) {
 	} else {
 		retire()
 	}
+}
+
+// FailOverUnnoticed is FailOver for a primary that is partitioned from the other servers. While it goes on, its
+// Sentinel and its view of the cluster still name it as the primary.
+func (g *Group) FailOverUnnoticed(to *Machine, everything bool, goesOn time.Duration) {
+	g.unaware = g.primary
+	g.FailOver(to, everything, goesOn)
+}
+
+// primaryFor is the primary as a machine knows it.
+func (g *Group) primaryFor(m *Machine) *Machine {
+	if m != nil && m == g.unaware {
+		return m
+	}
+	return g.primary
+}
+
+// announce has the Sentinel of a machine tell its subscribers of the new primary.
+func (g *Group) announce(m, old *Machine) {
+	m.topics.find(channels, switched).deliver("message", switched, fmt.Sprintf("%s %s %d %s %d", g.name, old.address,
+		portOfAll, g.primary.address, portOfAll))
+	m.settle()
 }
 
 // follow makes the machine a replica of another.
@@ -173,7 +200,7 @@ func sentinel(c *conn, args []string) {
 	c.toSentinel = true
 	name, primary, replicas := m.node.Name(), m, []*Machine(nil)
 	if g := m.group; g != nil {
-		name, primary = g.name, g.primary
+		name, primary = g.name, g.primaryFor(m)
 		replicas = slices.DeleteFunc(slices.Clone(g.machines), func(m *Machine) bool { return m.primary != primary })
 	}
 	switch {

@@ -101,6 +101,8 @@ func (in *interpreter) request(L *lua.LState) (cmd *command, words []string, ref
 		refusal = errScriptWrites
 	case cmd.is(flagWrite) && in.server.follows():
 		refusal = in.caller.cannotServe(errReadOnly)
+	case cmd.is(flagWrite) && in.caller.writeRefusal() != "":
+		refusal = in.caller.cannotServe(in.caller.writeRefusal())
 	case in.server.under(OutOfMemory) && !in.script.declared && in.writes == 0 && cmd.grows(in.version):
 		refusal = in.caller.cannotServe(errOutOfMemory) // a script that has written is never stopped halfway
 	default:

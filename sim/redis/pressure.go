@@ -14,11 +14,16 @@ const (
 	Loading     Condition = iota // LOADING: it reads its data set
 	OutOfMemory                  // OOM: it has reached maxmemory and cannot evict
 	Busy                         // BUSY: another client's script has run too long
+	NoReplicas                   // NOREPLICAS: it has fewer replicas than min-replicas-to-write
+	Misconf                      // MISCONF: its last snapshot has failed
+	ClusterDown                  // CLUSTERDOWN: some slot of its cluster has no primary
+
+	conditionCount
 )
 
 // pressure is what faults have done to a server. It outlasts a restart.
 type pressure struct {
-	conditions  [Busy + 1]int // how many faults keep up each
+	conditions  [conditionCount]int // how many faults keep up each
 	expiryDelay time.Duration
 }
 
@@ -42,8 +47,10 @@ func (c *conn) underPressure(cmd *command) string {
 		return ""
 	}
 	grows, needsData := cmd.grows(c.version()), !cmd.spec.flagged("loading")
+	writes := cmd.is(flagWrite)
 	if t := c.transaction; t != nil && cmd.name == "exec" {
 		for _, q := range t.queue {
+			writes = writes || q.cmd.is(flagWrite)
 			grows, needsData = grows || q.cmd.grows(c.version()), needsData || !q.cmd.spec.flagged("loading")
 		}
 	} else if t != nil && !runsInsideMulti[cmd.name] && !c.version().since(702, 702) {
@@ -52,11 +59,24 @@ func (c *conn) underPressure(cmd *command) string {
 	switch name := either(c.version().since(never, 800), "Valkey", "Redis"); {
 	case s.under(OutOfMemory) && grows:
 		return errOutOfMemory
+	case writes && c.writeRefusal() != "", cmd.name == "ping" && s.under(Misconf):
+		return c.writeRefusal()
 	case s.under(Loading) && needsData:
 		return "LOADING " + name + " is loading the dataset in memory"
 	case s.under(Busy) && !cmd.spec.flagged("allow_busy") &&
 		!(c.version().since(never, 901) && slices.Contains(valkeyAllowsBusy, cmd.name)):
 		return "BUSY " + name + " is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE."
+	}
+	return ""
+}
+
+// writeRefusal returns the error with which a condition refuses every write, or "".
+func (c *conn) writeRefusal() string {
+	switch name := either(c.version().since(never, 800), "Valkey", "Redis"); {
+	case c.server.under(Misconf):
+		return "MISCONF " + name + " is configured to save RDB snapshots, but it's currently unable to persist to disk."
+	case c.server.under(NoReplicas):
+		return "NOREPLICAS Not enough good replicas to write."
 	}
 	return ""
 }

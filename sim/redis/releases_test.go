@@ -166,8 +166,11 @@ func (s *simulation) addresses() (all []string) {
 
 func (s *simulation) do(action, argument string) {
 	switch m := s.machines[0]; action {
-	case "loading", "oom", "busy":
-		m.Refuse(map[string]Condition{"loading": Loading, "oom": OutOfMemory, "busy": Busy}[action], time.Minute)
+	case "loading", "oom", "busy", "noreplicas", "misconf", "clusterdown":
+		m.Refuse(map[string]Condition{
+			"loading": Loading, "oom": OutOfMemory, "busy": Busy, "noreplicas": NoReplicas, "misconf": Misconf,
+			"clusterdown": ClusterDown,
+		}[action], time.Minute)
 	case "recover":
 		s.pass(time.Minute)
 	case "sleep":
@@ -196,6 +199,7 @@ func (r *real) id() string   { return fmt.Sprint(ask(r, "CLUSTER", "MYID")) }
 func deploy(t *testing.T, p program, cluster bool) (nodes realNodes) {
 	if !cluster {
 		return realNodes{startProgram(t, p.path, "--appendonly", "yes", "--appendfsync", "always",
+			"--enable-protected-configs", "local",
 			"--enable-debug-command", "local", "--user", "app", "on", ">secret", "~*", "&*", "+@all",
 			"--busy-reply-threshold", "500", "--loading-process-events-interval-bytes", "1024", "--rdbcompression", "no")}
 	}
@@ -241,6 +245,15 @@ func (r realNodes) do(action, argument string) {
 		first.await("LOADING", "DBSIZE")
 	case "oom":
 		ask(first, "CONFIG", "SET", "maxmemory", "1")
+	case "noreplicas":
+		first.await("OK", "CONFIG", "SET", "min-replicas-to-write", "1")
+	case "misconf": // a snapshot cannot replace a directory
+		first.await("OK", "CONFIG", "SET", "save", "3600 1", "dbfilename", "appendonlydir")
+		first.await("Background", "BGSAVE")
+		first.await("rdb_last_bgsave_status:err", "INFO", "persistence")
+	case "clusterdown":
+		first.await("OK", "CLUSTER", "DELSLOTS", "0")
+		first.await("cluster_state:fail", "CLUSTER", "INFO")
 	case "busy":
 		first.send(background, []string{"EVAL", "while true do end", "0"})
 		first.await("BUSY", "DBSIZE")

@@ -111,6 +111,8 @@ func (c *conn) start(s *script, keys, argv []string, readOnly bool) {
 		c.writeError(c.cannotServe(errOutOfMemory))
 	case writes && c.server.follows():
 		c.writeError(c.cannotServe(errReadOnly))
+	case writes && c.writeRefusal() != "":
+		c.writeError(c.cannotServe(c.writeRefusal()))
 	case writes && readOnly:
 		c.writeError("ERR Can not execute a script with write flag using *_ro command.")
 	default:

@@ -16,11 +16,13 @@ type Ensemble struct {
 	dialled map[uint64]*side // by connection: the ends that are still to be taken up
 	done    int              // transactions that some server has carried out
 	elected time.Duration    // simulated time at which the latest leader began to serve
+
+	syncLimit int // in ticks
 }
 
 // NewEnsemble makes an ensemble of machines that are still empty. The first leads.
 func NewEnsemble(machines ...*Machine) *Ensemble {
-	e := &Ensemble{epoch: 1, dialled: map[uint64]*side{}}
+	e := &Ensemble{epoch: 1, dialled: map[uint64]*side{}, syncLimit: DefaultSyncLimit}
 	for i, machine := range machines {
 		m := &member{Machine: machine, ensemble: e, rank: i, epoch: e.epoch, serving: true}
 		machine.member, machine.clients = m, machines[0].clients
@@ -93,8 +95,12 @@ type transaction struct {
 	do    func(*Server)
 }
 
-// syncLimit is for how many ticks servers go without a word from each other before they part.
-const syncLimit = 2
+// DefaultSyncLimit is the syncLimit of a new ensemble, in ticks.
+const DefaultSyncLimit = 2
+
+// SetSyncLimit sets after how many ticks of silence a leader and a follower give each other up. A partitioned server
+// answers reads and pings for that long.
+func (e *Ensemble) SetSyncLimit(ticks int) { e.syncLimit = ticks }
 
 // member is a machine as one of an ensemble. It leads, or it follows, or it looks for somebody to follow, and others
 // for it.
@@ -148,12 +154,12 @@ func (m *member) beat() {
 	m.node.After(m.ticks(1)/2, m.beat)
 	silent := func(s *side, ticks int) bool { return m.Elapsed()-s.heard >= m.ticks(ticks) }
 	for _, f := range slices.Clone(m.followers) {
-		if silent(f, syncLimit) {
+		if silent(f, m.ensemble.syncLimit) {
 			m.dismiss(f)
 		}
 	}
 	switch {
-	case m.leads && !m.isMajority(len(m.followers)+1), m.follows() && silent(m.leader, syncLimit):
+	case m.leads && !m.isMajority(len(m.followers)+1), m.follows() && silent(m.leader, m.ensemble.syncLimit):
 		m.stop()
 	case m.leader != nil && !m.joined && silent(m.leader, 1):
 		m.leader.close()

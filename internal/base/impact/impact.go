@@ -134,7 +134,7 @@ const timeServer = "timeserver"
 // keepData are the faults of a server after which its data is what the recorded writes have left.
 var keepData = []history.FaultKind{
 	history.FaultPause, history.FaultDown, history.FaultCut, history.FaultSlow, history.FaultLoading, history.FaultBusy,
-	history.FaultOutOfMemory,
+	history.FaultOutOfMemory, history.FaultNoReplicas, history.FaultMisconf, history.FaultClusterDown,
 }
 
 // untypedKinds are those that the text of a fault tells, by its first word.

@@ -138,6 +138,7 @@ func (o *Observer) culprits(fate sim.Fate, c *conn, f *flight, m *sim.Message) [
 // refusals are the faults for which a Redis server answers with an error.
 var refusals = map[string]faults.Kind{
 	"LOADING": faults.Loading, "OOM": faults.OutOfMemory, "BUSY": faults.Busy,
+	"NOREPLICAS": faults.NoReplicas, "MISCONF": faults.Misconf, "CLUSTERDOWN": faults.ClusterDown,
 	"ASK": faults.MigrateSlots, "TRYAGAIN": faults.MigrateSlots,
 }
 
