@@ -25,10 +25,8 @@ func (tl *Timeline) judgeExclusion(_ Options, f *findings) Verdict {
 		v.Why = sentence("%s; %s in all, %s in total, the longest %s",
 			v.Violations[0].Text, quantity.Plural(f.found, "overlap"), f.sum, f.longest)
 	} else {
-		v = tl.excluded()
-		if v.Exempted = len(tl.exempted); v.Exempted > 0 {
-			v.Limit = tl.exempted[0].Text
-		} else if len(tl.earlyEnds) > 0 && v.Result == Holds {
+		v = tl.withExcuses(tl.excluded(), tl.exempted)
+		if v.Exempted == 0 && len(tl.earlyEnds) > 0 && v.Result == Holds {
 			v.Limit = tl.rowOf(tl.earlyEnds[0]).Text
 		}
 	}
@@ -124,15 +122,21 @@ func (tl *Timeline) sweep(log *lockLog, f *findings) (found bool) {
 			f.sum += end.time - from.time
 			covered = end
 		}
-		if tl.permits() > 1 {
-			tl.excess(log, append(rivals, c), end, f)
-			continue
-		}
-		for _, o := range rivals {
-			tl.overlap(log, o, c, f)
-		}
+		tl.describeConflict(log, c, rivals, f)
 	}
 	return found
+}
+
+// describeConflict describes a claim that began while its rivals held the lock.
+func (tl *Timeline) describeConflict(log *lockLog, c *claim, rivals []*claim, f *findings) {
+	if tl.permits() > 1 {
+		end := tl.conflictEnd(c, rivals)
+		tl.excess(log, append(rivals, c), end, f)
+		return
+	}
+	for _, o := range rivals {
+		tl.overlap(log, o, c, f)
+	}
 }
 
 // excess describes more holders than permits.

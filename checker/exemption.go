@@ -9,20 +9,31 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/tolerance"
 )
 
-// This file has the one rule by which an overlap is inherent. All of this must be recorded:
+// This file has the one rule by which an overlap is excused. All of this must be recorded:
 //
 //  1. The holder had a grant (granted).
 //  2. A fault, while it lasted, cost it the lease (losses).
 //  3. The holder could not have known yet (unaware).
 //  4. Once it can know, it stops (revivals, and the conflict rule for the rest of the hold).
 
-// Limitation is an instance of the rule by which an overlap is inherent: a fault has cost a holder its lease, and no
-// lock with the declared guarantees can know that yet. Such an overlap is counted and is no violation.
+// Limitation is an instance of the rule by which an overlap is excused: a fault has cost a holder its lease, and the
+// lock has not promised to survive that. Such an overlap is counted and is no violation.
 type Limitation struct {
 	Name        string
 	Holders     string // whose holds it applies to
 	From, Until string // when it starts and ends
 	Text        string // as printed
+}
+
+// Warning names the warning that such an overlap raises, because a better lock avoids it. It is "" if the overlap is
+// inherent or declared.
+func (l Limitation) Warning() string {
+	for i := range exemptions {
+		if exemptions[i].Name == l.Name {
+			return exemptions[i].warning
+		}
+	}
+	return ""
 }
 
 // Limitations lists all exemptions from mutual exclusion.
@@ -47,60 +58,71 @@ const (
 type exemption struct {
 	Limitation
 	manner  manner
-	faults  []history.FaultKind        // nil = any other
-	applies func(*history.Header) bool // nil = to every lock
+	faults  []history.FaultKind  // nil = any other
+	applies func(*Timeline) bool // nil = to every lock
+	warning string
 }
 
 const (
 	untilAware      = "the holder can know"
 	withoutDeadline = "user-supplied locks that state no deadline, and leaders, on that machine"
 	leaseEnd        = "the end of the lease"
+	noLockDelay     = "no-lock-delay"
 )
 
-// exemptions is the only place in which a fault excuses a holder.
+// exemptions is the only place in which a fault excuses a holder. For each row with a warning, the corpus has a
+// lock that passes the same case without an overlap.
 var exemptions = []exemption{
 	{
 		Limitation: Limitation{
 			"server-clock", "all", "the end of the lease less the step", untilAware,
 			"a forward step of the server's clock ends a lease early, and its holder cannot know",
 		},
-		manner: cutsShort, faults: []history.FaultKind{history.FaultClockStep},
+		manner: cutsShort, faults: []history.FaultKind{history.FaultClockStep}, warning: noLockDelay,
 	},
 	{
 		Limitation: Limitation{
 			"session-expiry", "those of the session", "the expiry", untilAware,
 			"a server can expire a session before its timeout, and the holder cannot know",
 		},
-		manner: cutsShort, faults: []history.FaultKind{history.FaultExpireSession},
+		manner: cutsShort, faults: []history.FaultKind{history.FaultExpireSession}, warning: noLockDelay,
 	},
 	{
 		Limitation: Limitation{
 			"removal", "all", "the removal", untilAware,
 			"when the server or a third party ends a hold early, its holder cannot know",
 		},
-		manner: cutsShort, faults: []history.FaultKind{history.FaultRemove},
+		manner: cutsShort, faults: []history.FaultKind{history.FaultRemove}, warning: noLockDelay,
 	},
 	{
 		Limitation: Limitation{
 			"eviction", "all", "the eviction", untilAware,
 			"a server that evicts the lock key ends the hold early; use maxmemory-policy noeviction",
 		},
-		manner: cutsShort, faults: []history.FaultKind{history.FaultEvict},
+		manner: cutsShort, faults: []history.FaultKind{history.FaultEvict}, warning: noLockDelay,
 	},
 	{
 		Limitation: Limitation{
 			"failover", "user-supplied locks that are not `Replicated`", "the promotion", untilAware,
 			"a promoted replica may not have replicated a hold, and its holder cannot know",
 		},
-		manner: cutsShort, faults: []history.FaultKind{history.FaultFailOver},
-		applies: func(h *history.Header) bool { return !h.Replicated },
+		manner: cutsShort, faults: []history.FaultKind{history.FaultFailOver}, warning: "unreplicated-hold",
+		applies: func(tl *Timeline) bool { return !tl.Header.Replicated },
 	},
 	{
 		Limitation: Limitation{
 			"empty-restart", "all, under the condition of that name", "the restart", untilAware,
 			"a server that restarts without its data can cost a holder its majority",
 		},
-		manner: cutsShort, faults: []history.FaultKind{history.FaultRestart},
+		manner: cutsShort, faults: []history.FaultKind{history.FaultRestart}, warning: "empty-restart",
+	},
+	{
+		Limitation: Limitation{
+			"stale-session", "those of the session, if the lock states no deadline", "the expiry", untilAware,
+			"a lagging or partitioned ZooKeeper server goes on answering a client whose session has expired",
+		},
+		manner: cutsShort, faults: []history.FaultKind{history.FaultStaleSession}, warning: "stale-session",
+		applies: func(tl *Timeline) bool { return !tl.ownDeadlines },
 	},
 	{
 		Limitation: Limitation{
@@ -122,14 +144,15 @@ var exemptions = []exemption{
 			"no-loss-signal", "user-supplied locks with neither a deadline nor `Lost`", leaseEnd, "the release",
 			"a renewing lock with neither Until nor Lost cannot tell its holder that a fault cost it the lease",
 		},
-		manner: obstructs,
+		manner: obstructs, warning: "unsignalled-loss",
 	},
 	{
 		Limitation: Limitation{
 			"fails-open", "jobs that are declared to fail open", "the start of the work", "its end",
 			"work that is declared to go on when the server does not answer can run beside other work",
 		},
-		manner: neverGranted, applies: func(h *history.Header) bool { return h.Checks != nil && h.Checks.FailsOpen },
+		manner:  neverGranted,
+		applies: func(tl *Timeline) bool { return tl.Header.Checks != nil && tl.Header.Checks.FailsOpen },
 	},
 }
 
@@ -138,7 +161,7 @@ func (tl *Timeline) rowFor(m manner, kind history.FaultKind) *exemption {
 	for i := range exemptions {
 		row := &exemptions[i]
 		if row.manner == m && (row.faults == nil || slices.Contains(row.faults, kind)) &&
-			(row.applies == nil || row.applies(&tl.Header)) {
+			(row.applies == nil || row.applies(tl)) {
 			return row
 		}
 	}

@@ -61,8 +61,9 @@ func TestExemptions(t *testing.T) {
 	cases := map[string][2]takeover{
 		"server-clock": early("clock_step"), "session-expiry": early("expire_session"), "removal": early("remove"),
 		"eviction": early("evict"), "failover": early("fail_over"), "empty-restart": early("restart"),
-		"pause": {{signals, pause, "11s", "14s"}, {signals, pause, "11s", "25s"}},
-		"stall": {{signals, stall, "11s", "11.5s"}, {signals, stall, "11s", "13s"}},
+		"stale-session": early("stale_session"),
+		"pause":         {{signals, pause, "11s", "14s"}, {signals, pause, "11s", "25s"}},
+		"stall":         {{signals, stall, "11s", "11.5s"}, {signals, stall, "11s", "13s"}},
 		"no-loss-signal": {
 			{"", cut + "20s", "11s", "60s"}, {"", cut + "1s;4s server info request job node=c1 command=EVAL", "14s", "60s"},
 		},

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -14,6 +15,9 @@ func (tl *Timeline) readImpacts() {
 	for name, m := range tl.byNode { // order-free: each machine by itself
 		m.impacts = tl.impacts.Reaching(name)
 	}
+	tl.ownDeadlines = len(ends) > 0 && slices.ContainsFunc(tl.Events, func(e history.Event) bool {
+		return e.ByClient() && e.Deadline != 0 && !e.Assumed
+	})
 	for i := range ends {
 		if tl.keysLost = true; tl.rowOf(&ends[i]) != nil {
 			tl.earlyEnds = append(tl.earlyEnds, &ends[i])

@@ -23,7 +23,7 @@ func (tl *Timeline) judgeLeaders(_ Options, f *findings) Verdict {
 		return unknown("nobody led")
 	}
 	changes := 0
-	var exempted []string
+	var exempted excuses
 	for _, log := range tl.locks {
 		var lasting []reign // those that another may overlap
 		latest := none
@@ -34,16 +34,12 @@ func (tl *Timeline) judgeLeaders(_ Options, f *findings) Verdict {
 			latest = r.client
 			lasting = slices.DeleteFunc(lasting, func(old reign) bool { return old.to.time <= r.from.time })
 			for _, old := range lasting {
-				from, limit := tl.firstUnexcused(log, old, r)
-				if limit != "" {
-					exempted = append(exempted, limit)
+				from, row := tl.firstUnexcused(log, old, r)
+				if row != nil {
+					exempted.add(row, func(f *findings) { tl.twoLeaders(log, old, r, r.from.time, f) })
 					continue
 				}
-				v := Violation{Kind: KindTwoLeaders, Key: log.key, From: from, To: earlier(old.to, r.to).time}
-				f.longest = max(f.longest, v.To-v.From)
-				f.add(v, []int{old.from.position, r.from.position, earlier(old.to, r.to).position}, []int{old.client, r.client},
-					"%s and %s both led as holders of %s %s", tl.name(old.client), tl.name(r.client), log.key,
-					quantity.Span(v.From, v.To))
+				tl.twoLeaders(log, old, r, from, f)
 			}
 			lasting = append(lasting, r)
 		}
@@ -51,11 +47,17 @@ func (tl *Timeline) judgeLeaders(_ Options, f *findings) Verdict {
 	if changes == 0 {
 		return unknown("the leader never changed, so the property was not exercised")
 	}
-	v := holds("%s of leader, no two led at once", quantity.Plural(changes, "change"))
-	if v.Exempted = len(exempted); v.Exempted > 0 {
-		v.Limit = exempted[0]
-	}
-	return v
+	return tl.withExcuses(holds("%s of leader, no two led at once", quantity.Plural(changes, "change")), exempted)
+}
+
+// twoLeaders describes two reigns that overlap from a time on.
+func (tl *Timeline) twoLeaders(log *lockLog, old, next reign, from time.Duration, f *findings) {
+	end := earlier(old.to, next.to)
+	v := Violation{Kind: KindTwoLeaders, Key: log.key, From: from, To: end.time}
+	f.longest = max(f.longest, v.To-v.From)
+	f.add(v, []int{old.from.position, next.from.position, end.position}, []int{old.client, next.client},
+		"%s and %s both led as holders of %s %s", tl.name(old.client), tl.name(next.client), log.key,
+		quantity.Span(v.From, v.To))
 }
 
 // reigns lists who led by a lock, in the order in which they began.
@@ -82,8 +84,8 @@ func (tl *Timeline) reigns(key string) []reign {
 	return reigns
 }
 
-// firstUnexcused is when two reigns first overlapped outside of all exemptions. If they never did, limit says why.
-func (tl *Timeline) firstUnexcused(log *lockLog, old, next reign) (at time.Duration, limit string) {
+// firstUnexcused is when two reigns first overlapped outside of all exemptions. If they never did, row says why.
+func (tl *Timeline) firstUnexcused(log *lockLog, old, next reign) (at time.Duration, row *exemption) {
 	var windows []window
 	for _, r := range []reign{old, next} {
 		k := sort.Search(len(log.holds), func(k int) bool { return r.from.before(log.holds[k].start) }) - 1
@@ -95,7 +97,7 @@ func (tl *Timeline) firstUnexcused(log *lockLog, old, next reign) (at time.Durat
 		}
 		c := log.holds[k]
 		if r == old && tl.untypedFault(&c, next.from.position) {
-			return 0, "a leader that is paused, or whose clock is wrong, cannot step down in time"
+			return 0, &untypedExemption
 		}
 		c.end = r.to
 		leader := tl.relianceOn(&c, log.promises[int32(k)])
@@ -108,12 +110,16 @@ func (tl *Timeline) firstUnexcused(log *lockLog, old, next reign) (at time.Durat
 	for _, w := range windows {
 		if w.from.time <= at && at <= w.to.time {
 			if at = w.to.time; at >= earlier(old.to, next.to).time {
-				return 0, w.row.Text
+				return 0, w.row
 			}
 		}
 	}
-	return at, ""
+	return at, nil
 }
+
+var untypedExemption = exemption{Limitation: Limitation{
+	Text: "a leader that is paused, or whose clock is wrong, cannot step down in time",
+}}
 
 // untypedFault excuses a leader in a history that does not say how long its faults lasted.
 func (tl *Timeline) untypedFault(c *claim, at int) bool {

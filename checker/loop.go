@@ -43,7 +43,7 @@ const noDuty = "no loop did the duty"
 // leader is no violation, since it may have been paused after it had looked at its lease.
 func (tl *Timeline) judgeTurns(_ Options, f *findings) Verdict {
 	duties := tl.duties()
-	all, v := leaderChanges(duties), holds("no two machines took turns at the duty")
+	all, exempted := leaderChanges(duties), excuses{}
 	for i := 0; i+2 < len(all); i++ {
 		first, last := all[i], all[i+2]
 		if first.from.client != last.from.client || first.to.client != last.to.client ||
@@ -51,33 +51,36 @@ func (tl *Timeline) judgeTurns(_ Options, f *findings) Verdict {
 			tl.gaveUpLead(last.from.client, last) {
 			continue
 		}
-		if limit := tl.excuseOfTurns(first, last); limit != "" {
-			v.Exempted, v.Limit = v.Exempted+1, limit
-			continue
+		describe := func(f *findings) {
+			turns := Violation{Kind: KindTurns, Key: tl.Header.Lock, From: first.from.time, To: last.to.time}
+			f.add(turns, []int{first.from.position, first.to.position, all[i+1].to.position, last.to.position},
+				[]int{first.from.client, first.to.client}, "%s and %s did the duty in turns %s", tl.name(first.from.client),
+				tl.name(first.to.client), quantity.Span(turns.From, turns.To))
 		}
-		turns := Violation{Kind: KindTurns, Key: tl.Header.Lock, From: first.from.time, To: last.to.time}
-		f.add(turns, []int{first.from.position, first.to.position, all[i+1].to.position, last.to.position},
-			[]int{first.from.client, first.to.client}, "%s and %s did the duty in turns %s", tl.name(first.from.client),
-			tl.name(first.to.client), quantity.Span(turns.From, turns.To))
+		if row := tl.excuseOfTurns(first, last); row != nil {
+			exempted.add(row, describe)
+		} else {
+			describe(f)
+		}
 	}
 	if len(duties) == 0 {
 		return unknown(noDuty)
 	}
-	return v
+	return tl.withExcuses(holds("no two machines took turns at the duty"), exempted)
 }
 
 // excuseOfTurns is the limitation of a server that ended a lease early, if the former leader cannot have noticed yet.
-func (tl *Timeline) excuseOfTurns(first, last leaderChange) string {
+func (tl *Timeline) excuseOfTurns(first, last leaderChange) *exemption {
 	lease := tl.Header.Lease + tolerance.Clock(tl.Header.Lease)
 	for _, e := range tl.earlyEnds {
 		for _, d := range []duty{last.from, last.to} {
 			if e.Time <= first.to.time && e.Reaches(tl.clients[d.client].node) &&
 				min(last.from.time, last.to.time) <= tl.afterRunning(d.client, e.Time, lease) {
-				return tl.rowOf(e).Text
+				return tl.rowOf(e)
 			}
 		}
 	}
-	return ""
+	return nil
 }
 
 // judgeChanges finds a change of the leader before the first fault, or once the loops have had their time to recover.

@@ -78,7 +78,8 @@ func (tl *Timeline) countExempted(log *lockLog, windows map[*claim][]window) {
 			}
 		}
 		if row != nil {
-			tl.exempted = append(tl.exempted, row)
+			rivals := slices.Clone(holders)
+			tl.exempted.add(row, func(f *findings) { tl.describeConflict(log, next, rivals, f) })
 		}
 	}
 }

@@ -124,7 +124,8 @@ type Timeline struct {
 	leads        []int              // positions at which a client began to lead, or stepped down
 	earlyEnds    []*impact.EarlyEnd // those that the exemption table excuses
 	keysLost     bool               // a server can have lost keys, whether or not that is excused
-	exempted     []*exemption       // the row of each exempted overlap
+	ownDeadlines bool               // the lock states deadlines; known only if a lease has ended early
+	exempted     excuses            // of overlapping holds
 	keys         []string           // that calls name, see access
 	readers      bool               // some call is that of a reader
 	multiKey     bool               // some call names several keys

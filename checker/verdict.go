@@ -203,6 +203,8 @@ type Verdict struct {
 	Disagreement bool `json:"disagreement,omitempty"`
 	// Exempted counts the overlaps that one of the Limitations covers.
 	Exempted int `json:"exempted,omitempty"`
+	// ExcusedOverlaps has the first of them for each limitation.
+	ExcusedOverlaps []ExcusedOverlap `json:"-"`
 	// Answers counts the refusals, queries and extensions that were checked for linearizability. Excused counts those
 	// that were not, because a fault or a call of unknown effect can explain any result.
 	Answers int `json:"answers,omitempty"`

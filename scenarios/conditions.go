@@ -49,6 +49,12 @@ const (
 	// UnknownLockKeys says that those of a job or a loop were neither declared nor proved. It is newer than "all".
 	UnknownLockKeys Warning = "unknown-lock-keys"
 
+	// Excused overlaps that a better lock avoids, as is EmptyRestart. They are newer than "all".
+	StaleSession     Warning = "stale-session"     // a holder trusts a ZooKeeper server that has lost its leader
+	UnsignalledLoss  Warning = "unsignalled-loss"  // a holder goes on after its renewals have failed
+	UnreplicatedHold Warning = "unreplicated-hold" // a promoted replica lacks the hold
+	NoLockDelay      Warning = "no-lock-delay"     // the server ends a hold early, and a rival enters at once
+
 	// Something accumulates.
 	LeakedKeys          Warning = "leaked-keys"
 	LeakedSubscriptions Warning = "leaked-subscriptions"
@@ -67,20 +73,25 @@ func Warnings() []Warning {
 		CancelledRelease, ContendedError, HungCall, InterleavingError, ErrorAfterWork,
 		AssumedDeadline, LateLossSignal, IgnoredLoss, UnknownLockKeys,
 		LeakedKeys, LeakedSubscriptions, LeakedSessions, LeakedNodes, LeakedWatches, LeakedConnections, LeakedGoroutines,
+		StaleSession, UnsignalledLoss, UnreplicatedHold, NoLockDelay,
 	}
 }
 
-// ParseWarnings reads names of warnings with commas between them, or "all". That stands for all but
-// AssumedDeadline, LateLossSignal, IgnoredLoss, InterleavingError, ErrorAfterWork and UnknownLockKeys, which have to
-// be named.
+// onlyByName are the warnings that "all" leaves out.
+var onlyByName = []Warning{
+	AssumedDeadline, LateLossSignal, IgnoredLoss, InterleavingError, ErrorAfterWork, UnknownLockKeys,
+	StaleSession, UnsignalledLoss, UnreplicatedHold, NoLockDelay,
+}
+
+// ParseWarnings reads names of warnings with commas between them, or "all". That leaves out the warnings that many
+// correct locks raise, and those that would fail a gate of an earlier release.
 func ParseWarnings(text string) ([]Warning, error) {
 	var named []Warning
 	for _, word := range commaList(strings.ToLower(text)) {
 		switch {
 		case word == "all":
 			named = append(named, slices.DeleteFunc(Warnings(), func(w Warning) bool {
-				return w == AssumedDeadline || w == LateLossSignal || w == IgnoredLoss || w == InterleavingError ||
-					w == ErrorAfterWork || w == UnknownLockKeys
+				return slices.Contains(onlyByName, w)
 			})...)
 		case slices.Contains(Warnings(), Warning(word)):
 			named = append(named, Warning(word))

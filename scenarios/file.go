@@ -68,6 +68,9 @@ var keys = unlessDrawn([]key{
 		return fmt.Sprintf("{name: %s, lease: %s}", document.Quote(s.Lock), quantity.Literal(s.Lease))
 	}},
 	maxSessionTimeoutKey,
+	syncLimitKey,
+	counterSticksKey,
+	containerSweepKey,
 	number("seeds", func(s *Scenario) *int { return &s.Seeds }, leastSeeds, 1, maxSeeds),
 	number("fixed-seed", func(s *Scenario) *int { return &s.FixedSeed }, 0, 0, math.MaxInt32),
 	number("clients", func(s *Scenario) *int { return &s.Clients }, 0, 1, mostClients),

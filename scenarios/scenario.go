@@ -49,6 +49,12 @@ type Scenario struct {
 	Clients  int // machines c1, c2, ...
 	// MaxSessionTimeout is ZooKeeper's maxSessionTimeout; zero grants the lease. See SessionTimeout.
 	MaxSessionTimeout time.Duration
+	// SyncLimit is the syncLimit of a ZooKeeper ensemble, in ticks; 0 = two ticks.
+	SyncLimit int
+	// CounterSticks keeps ZooKeeper's sequence counter at its largest value, as since 3.6. Otherwise it wraps.
+	CounterSticks bool
+	// ContainerSweep is how often ZooKeeper removes empty container nodes; 0 = every minute.
+	ContainerSweep time.Duration
 	// Permits is the size of a semaphore; 0 = the one that the lock declares.
 	Permits int
 	// Identity says how the Owners of the clients differ.

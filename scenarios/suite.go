@@ -70,6 +70,7 @@ var requirements = map[string]requirement{
 	"clean-up":      {met: func(l fitting) bool { return l.Guarantees.CleansUp }},
 	"shared-handle": {met: func(l fitting) bool { return l.Guarantees.SharedHandle }},
 	"majority":      {met: func(l fitting) bool { return l.servers > 2 }},
+	"one-primary":   {met: func(l fitting) bool { return l.servers == 1 }},
 	"redis":         {met: func(l fitting) bool { return l.Backend == RedisMachine }},
 	"zookeeper":     {met: func(l fitting) bool { return l.Backend == ZooKeeperMachine }},
 	"cluster":       {met: func(l fitting) bool { return l.Guarantees.Cluster }},

@@ -18,9 +18,9 @@ import (
 )
 
 // writeCoverage says what the applications of --in did, and what a pass did not check. Unless verbose, it only counts
-// what was checked: the steps, and the overlaps that a job could not avoid.
+// what was checked: the steps, and the runs of an invariant.
 func writeCoverage(in *source.LockSource, out io.Writer, rows []*campaign.Row, decided decide.Result, verbose bool) {
-	describe := covered.Unavoidable
+	describe := covered.Invariant
 	if verbose {
 		describe = covered.Lines
 	}
@@ -47,6 +47,35 @@ func writeCoverage(in *source.LockSource, out io.Writer, rows []*campaign.Row, d
 			fmt.Fprintf(out, "\n  %s\n", strings.Join(table, "\n  "))
 		}
 	}
+}
+
+// writeExcused counts the excused overlaps, and warns of those that a better lock avoids. Defects come first, so a
+// terse result has only the count.
+func (r *reporter) writeExcused(out io.Writer, rows []*campaign.Row, terse bool) {
+	for _, line := range covered.Excused(rows) {
+		cli.WriteLine(out, "", line)
+	}
+	warnings, several := decide.AvoidableOverlaps(rows), len(lockNames(rows)) > 1
+	if terse || len(warnings) == 0 || several && r.in.Pkg == nil && !r.verbose {
+		return
+	}
+	for _, w := range warnings {
+		where := w.Row.Scenario.Name
+		if several {
+			where += ", " + w.Row.Implementation
+		}
+		cli.WriteLine(out, "  ", fmt.Sprintf("%s (%s)", w, where))
+	}
+	fmt.Fprintln(out, "  --strict NAME makes a warning a failure, with a counterexample and a fix")
+}
+
+// lockNames lists the locks of some rows, sorted.
+func lockNames(rows []*campaign.Row) (names []string) {
+	for _, row := range rows {
+		names = append(names, row.Implementation)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // writeCampaignGaps prints the gaps that belong to no lock.

@@ -241,6 +241,9 @@ func (r *reporter) writeText(
 	for _, w := range decided.Warnings {
 		warned[[2]string{w.Row.Implementation, "warning " + w.Name}] = result.Complete // it has had its counterexample
 	}
+	for _, w := range decide.AvoidableOverlaps(rows) {
+		warned[[2]string{w.Row.Implementation, "warning " + string(w.Name)}] = true // see writeExcused
+	}
 	for _, row := range own {
 		if onlyRepeats(row) && !r.verbose {
 			repeated++
@@ -281,6 +284,7 @@ func (r *reporter) writeText(
 	if skipped := result.LeftOut - result.OutOfBudget() - result.NotChecked(); skipped > 0 {
 		fmt.Fprintf(out, "%s skipped because of --max-failures\n", quantity.Plural(skipped, "row"))
 	}
+	r.writeExcused(out, rows, terse)
 	writeCampaignGaps(out, decided)
 	r.writeEntries(out, decided)
 	r.writeBaselineSummary(out, rows)

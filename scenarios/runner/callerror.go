@@ -7,7 +7,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
@@ -42,10 +41,7 @@ func (rec *recording) warnOf(name scenarios.Warning, stage tally.Stage, e warnin
 	}); i >= 0 {
 		incident.Text += " (" + lockcode.Site(runtime.Frame{File: o.Calls.Errors[i].File, Line: o.Calls.Errors[i].Line}) + ")"
 	}
-	if o.Incidents == nil {
-		o.Incidents = map[scenarios.Warning]checker.Violation{}
-	}
-	o.Incidents[name], rec.warnings = incident, append(rec.warnings, warning.Finding{Name: name, Text: incident.Text})
+	rec.raise(name, incident, incident.Text)
 }
 
 // isOrdinary reports whether a call also gets its error alone, during the work of a rival, or after the earlier calls.

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 )
@@ -36,7 +38,7 @@ func (c *testCase) check(rec *recording) *Outcome {
 	if i := slices.IndexFunc(o.Verdicts, func(v checker.Verdict) bool { return v.Disagreement }); i >= 0 {
 		o.Err = errors.New(o.Verdicts[i].Why)
 	}
-	warnOfEmptyRestart(o)
+	rec.warnOfAvoidableOverlaps()
 	if o.violates(checker.Recovery) { // the calls of a job may be waiting, and not hung
 		rec.warnings = slices.DeleteFunc(rec.warnings, func(w warning.Finding) bool { return w.Name == scenarios.HungCall })
 	}
@@ -52,6 +54,28 @@ func (c *testCase) warn(rec *recording) {
 		Observed: c.footprint.Observed, Growth: rec.growth, Inspected: c.inspected(), LateSignal: rec.lateSignal,
 		Candidates: c.footprint.locks.Candidates,
 	})
+}
+
+// warnOfAvoidableOverlaps reports the excused overlaps that a better lock would not have had.
+func (rec *recording) warnOfAvoidableOverlaps() {
+	for _, v := range rec.outcome.Verdicts {
+		for _, x := range v.ExcusedOverlaps {
+			name := scenarios.Warning(x.Limitation.Warning())
+			if _, raised := rec.outcome.Incidents[name]; name != "" && !raised {
+				words := subject.Of(&rec.history.Header).Words.Limitations
+				rec.raise(name, x.Overlap, x.Overlap.Text+": "+cmp.Or(words[x.Limitation.Name], x.Limitation.Text))
+			}
+		}
+	}
+}
+
+// raise adds a warning whose incident a counterexample can show.
+func (rec *recording) raise(name scenarios.Warning, incident checker.Violation, text string) {
+	o := rec.outcome
+	if o.Incidents == nil {
+		o.Incidents = map[scenarios.Warning]checker.Violation{}
+	}
+	o.Incidents[name], rec.warnings = incident, append(rec.warnings, warning.Finding{Name: name, Text: text})
 }
 
 // reportWarnings puts the warnings into the outcome.

@@ -1,11 +1,9 @@
 package runner
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -61,21 +59,4 @@ func container(s *scenarios.Scenario) (identity sim.Identity) {
 // losesData reports whether a fault is the empty restart of the condition, which ends leases. Any other is not exempt.
 func (r *run) losesData(fault faults.Fault) bool {
 	return fault.Kind == faults.Restart && fault.Empty && slices.Contains(r.scenario.Conditions, plan.EmptyRestart)
-}
-
-// warnOfEmptyRestart reports an overlap that was exempted because a server had lost its data.
-func warnOfEmptyRestart(o *Outcome) {
-	limitations := checker.Limitations()
-	row := slices.IndexFunc(limitations, func(l checker.Limitation) bool { return l.Name == plan.EmptyRestart })
-	if !slices.ContainsFunc(o.Verdicts, func(v checker.Verdict) bool {
-		return v.Exempted > 0 && v.Limit == limitations[row].Text
-	}) {
-		return
-	}
-	restart := slices.IndexFunc(o.Plan, func(f faults.Fault) bool { return f.Kind == faults.Restart && f.Empty })
-	if o.Warnings == nil {
-		o.Warnings = map[scenarios.Warning]string{}
-	}
-	o.Warnings[scenarios.EmptyRestart] = fmt.Sprintf("two clients held the lock after %s had restarted without its "+
-		"data; keep a restarted server out of service for one lease, or sync every write to disk", o.Plan[restart].Node)
 }

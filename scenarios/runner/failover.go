@@ -5,6 +5,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 	"github.com/picklock-dev/picklock/sim/redis"
 )
 
@@ -47,7 +48,11 @@ func (r *redises) failOver(server string, fault *faults.Fault) bool {
 		r.run.recorder.allow(history.AllowSetBack, -ahead)
 		r.watcher.promoting(i, ahead, unheard > 0)
 		r.run.observer.FailOver(server, group.Primary().Node().Name(), to.Node().Name())
-		group.FailOver(to, kept, goesOn)
+		if slices.Contains(r.run.scenario.Conditions, plan.ReplicaPartition) {
+			group.FailOverUnnoticed(to, kept, goesOn)
+		} else {
+			group.FailOver(to, kept, goesOn)
+		}
 		r.machines[i] = to
 		r.watcher.restarted(to, i)
 	})

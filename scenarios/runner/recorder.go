@@ -100,11 +100,12 @@ func (r *recorder) fault(index int, fault faults.Fault, machine string) {
 
 // leasesEnd records that a server ends leases by so much before the time that it guaranteed. Command is
 // CommandRestart if it does so because another machine took its place, else "".
-func (r *recorder) leasesEnd(machine string, by time.Duration, cause faults.Kind, command string) {
+func (r *recorder) leasesEnd(machine string, by time.Duration, cause history.FaultKind, command string) {
 	r.add(history.Event{
 		Process: history.ProcessFault, Type: history.Info, F: history.LeaseClock, Node: machine, Wait: by, Command: command,
-		Fault: &history.Fault{Kind: history.FaultKind(cause.String())},
-		Aside: (cause == faults.RemovePath || cause == faults.Evict) && r.removedAside && r.removedAt == r.world.Now(),
+		Fault: &history.Fault{Kind: cause},
+		Aside: (cause == history.FaultRemove || cause == history.FaultEvict) && r.removedAside &&
+			r.removedAt == r.world.Now(),
 	})
 }
 

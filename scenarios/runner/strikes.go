@@ -74,7 +74,7 @@ func (r *run) struck(index int, fault faults.Fault, machine string) {
 		r.recorder.allow(history.AllowSetBack, -fault.By)
 	}
 	if by := r.shortens(fault, machine); by > 0 {
-		r.recorder.leasesEnd(machine, by, fault.Kind, "")
+		r.recorder.leasesEnd(machine, by, history.FaultKind(fault.Kind.String()), "")
 	}
 	switch {
 	case fault.Kind.Has(faults.StopsMachine):

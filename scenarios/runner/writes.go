@@ -80,14 +80,14 @@ func (w writeWatcher) promoting(server int, ahead time.Duration, lagging bool) {
 		w.unreplicated(server)
 	}
 	if ahead > 0 {
-		w.run.recorder.leasesEnd(name, ahead, faults.ClockStep, history.CommandRestart)
+		w.run.recorder.leasesEnd(name, ahead, history.FaultClockStep, history.CommandRestart)
 	}
 }
 
 // unreplicated records that the primary of a server may not know of a lease.
 func (w writeWatcher) unreplicated(server int) {
 	s := w.run.scenario
-	w.run.recorder.leasesEnd(s.ServerMachines()[server], s.Lease, faults.FailOver, history.CommandRestart)
+	w.run.recorder.leasesEnd(s.ServerMachines()[server], s.Lease, history.FaultFailOver, history.CommandRestart)
 }
 
 func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Executed) {

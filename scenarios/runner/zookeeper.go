@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -27,6 +28,8 @@ type zooKeeper struct {
 	ensemble *zookeeper.Ensemble // nil = the machine is alone
 	queue    *queue
 	expired  []int64 // sessions
+	forced   bool    // a fault is being applied to the ensemble
+	usesTTLs bool    // a client has created a TTL node
 }
 
 // latest is the machine that has heard of everything.
@@ -53,13 +56,19 @@ func (z *zooKeeper) build() {
 	}
 	if z.machine = z.machines[0]; len(z.machines) > 1 {
 		z.ensemble = zookeeper.NewEnsemble(z.machines...)
+		z.ensemble.SetSyncLimit(cmp.Or(r.scenario.SyncLimit, zookeeper.DefaultSyncLimit))
 		z.allowHandshake()
 	}
 }
 
 func (z *zooKeeper) newMachine(name string) (machine *zookeeper.Machine) {
 	q := z.queue
-	settings := zookeeper.Settings{Tick: z.run.scenario.SessionTimeout() / ticksPerLease}
+	settings := zookeeper.Settings{
+		Tick: z.run.scenario.SessionTimeout() / ticksPerLease, CounterSticks: z.run.scenario.CounterSticks,
+	}
+	if sweep := z.run.scenario.ContainerSweep; sweep != 0 {
+		settings.Sweep = max(sweep, time.Millisecond)
+	}
 	if limit := z.run.scenario.MaxSessionTimeout; limit != 0 {
 		settings.MaxSessionTimeout = max(limit, z.run.scenario.SessionTimeout())
 	}
@@ -69,7 +78,8 @@ func (z *zooKeeper) newMachine(name string) (machine *zookeeper.Machine) {
 			if e.Unsupported != "" {
 				z.run.unsupported("ZooKeeper", e.Unsupported)
 			}
-			z.tooEarly(e)
+			z.usesTTLs = z.usesTTLs || createsTTLNode(e)
+			z.noteStaleSession(e)
 			q.executed(machine, e)
 		},
 		OnAccept: func(conn uint64, from *sim.Node) { q.owners[conn] = z.run.clientOn(from) },
@@ -85,9 +95,13 @@ func (z *zooKeeper) newMachine(name string) (machine *zookeeper.Machine) {
 	return machine
 }
 
-// tooEarly records it when a session ends although a server has answered its client within the time-out. In an ensemble
-// the leader hears of that later, or never if the server is cut off. No lock can help it.
-func (z *zooKeeper) tooEarly(e zookeeper.Executed) {
+func createsTTLNode(e zookeeper.Executed) bool {
+	return e.Op.String() == "createTTL" || slices.ContainsFunc(e.Nested(), createsTTLNode)
+}
+
+// noteStaleSession records that an ensemble has expired a session although one of its servers had answered the client
+// within the timeout, or answers it afterwards. The checker decides whether the lock had to allow for that.
+func (z *zooKeeper) noteStaleSession(e zookeeper.Executed) {
 	c := z.queue.sessions[e.Session]
 	if z.ensemble == nil || e.Again || c == nil {
 		return
@@ -97,8 +111,12 @@ func (z *zooKeeper) tooEarly(e zookeeper.Executed) {
 		until, _ := c.link.session()
 		z.expired, early = append(z.expired, e.Session), !until.IsZero() && c.process.Clock().Until(until) > 0
 	}
+	cause := history.FaultStaleSession
+	if z.forced {
+		cause = history.FaultExpireSession
+	}
 	if early {
-		z.run.recorder.leasesEnd(c.node.Name(), z.run.scenario.Lease, faults.ExpireSession, "")
+		z.run.recorder.leasesEnd(c.node.Name(), z.run.scenario.Lease, cause, "")
 	}
 }
 
@@ -106,7 +124,13 @@ func (z *zooKeeper) next() string { return z.queue.next() }
 
 func (z *zooKeeper) failScript(string, uint64, int64, func() bool) {}
 
-func (z *zooKeeper) shortened(_ string, by time.Duration) time.Duration { return by }
+// shortened is by how much a step of the wall clock shortens a lease. Sessions follow the monotonic clock.
+func (z *zooKeeper) shortened(_ string, by time.Duration) time.Duration {
+	if !z.usesTTLs {
+		return 0
+	}
+	return by
+}
 
 func (z *zooKeeper) injected(fault faults.Fault) {
 	r := z.run
@@ -167,6 +191,10 @@ func (z *zooKeeper) connect(c *client, environment *impl.Environment, elder []*c
 
 func (z *zooKeeper) act(machine string, fault *faults.Fault) bool {
 	client := z.run.world.Node(machine)
+	if fault.Kind == faults.RemovePath { // a directory can be removed only while it is empty, so no hold ends with it
+		_, stat, _ := z.latest().Peek(fault.Path)
+		z.run.recorder.removedAside, z.run.recorder.removedAt = stat.Cversion != 0, z.run.world.Now()
+	}
 	switch {
 	case z.ensemble == nil:
 		return servers.StrikeZooKeeper(z.machine, client, *fault)
@@ -178,7 +206,11 @@ func (z *zooKeeper) act(machine string, fault *faults.Fault) bool {
 			z.ensemble.FailOver()
 			return
 		}
-		z.ensemble.Order(func(m *zookeeper.Machine) { servers.StrikeZooKeeper(m, client, *fault) })
+		z.ensemble.Order(func(m *zookeeper.Machine) {
+			z.forced = true
+			servers.StrikeZooKeeper(m, client, *fault)
+			z.forced = false
+		})
 	})
 	return true
 }

@@ -16,6 +16,28 @@ var warningRepairs = []Repair{
 			"of its steps.",
 	},
 	{
+		"stale-session",
+		"Confirm the hold with a write, which needs a quorum, and stop if none has succeeded for half a session. " +
+			"Or have the resource check a fencing token.",
+		"A server without a quorum answers reads and pings for syncLimit ticks, so the client sees a live session.",
+	},
+	{
+		"unsignalled-loss",
+		"Stop the work when no renewal has succeeded for a lease, counted from when the last successful one was sent.",
+		"A holder that cannot reach its server is never told that its lease has ended.",
+	},
+	{
+		"unreplicated-hold",
+		"Confirm each acquire and renewal with WAIT on the same connection. Or have the resource check a fencing token.",
+		"Redis replicates asynchronously, and a replaced primary goes on taking writes until it learns of the failover.",
+	},
+	{
+		"no-lock-delay",
+		"Have the resource check a fencing token. Or leave a mark at each release, and wait one lease before entering " +
+			"if an acquire finds none.",
+		"A holder whose key or session has ended early relies on it until its next renewal or its deadline.",
+	},
+	{
 		"ignores-context",
 		"Select on ctx.Done() wherever the acquire waits.",
 		"A caller that has given up stays blocked, and may still get the lock.",

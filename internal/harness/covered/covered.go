@@ -9,7 +9,6 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
-	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -22,7 +21,7 @@ var optional = []checker.Property{
 }
 
 // details has the lines that only one subject needs.
-var details = subject.Table[func([]*campaign.Row) []string]{Lock: ofLock, Job: Unavoidable, Loop: Unavoidable}
+var details = subject.Table[func([]*campaign.Row) []string]{Lock: ofLock, Job: Invariant, Loop: Invariant}
 
 // Lines describes the coverage of one lock's rows.
 func Lines(rows []*campaign.Row) []string {
@@ -48,15 +47,15 @@ func Scenarios(rows []*campaign.Row, meets func(*campaign.Row) bool) (names []st
 	return names
 }
 
-// ofLock says how the properties were checked, which further ones could be, and how many overlaps were exempted.
+// ofLock says how the properties were checked, and which further ones could be.
 func ofLock(rows []*campaign.Row) []string {
-	sums, exempted, seeds := map[checker.Property]tally.Property{}, 0, 0
+	sums, seeds := map[checker.Property]tally.Property{}, 0
 	for _, row := range rows {
 		seeds += row.Ran
 		for _, p := range row.Properties {
 			sum := sums[p.Property]
 			sum.Porcupine, sum.Answers, sum.Excused = sum.Porcupine+p.Porcupine, sum.Answers+p.Answers, sum.Excused+p.Excused
-			sums[p.Property], exempted = sum, exempted+p.Exempted
+			sums[p.Property] = sum
 		}
 	}
 	lines := []string{fmt.Sprintf("Porcupine checked %d of %d histories for mutual exclusion and linearizability",
@@ -65,11 +64,7 @@ func ofLock(rows []*campaign.Row) []string {
 		lines = append(lines, fmt.Sprintf("%d of %d refusals, queries and extensions were checked; a fault or a call of "+
 			"unknown effect could explain any result of the others", sum.Answers, sum.Answers+sum.Excused))
 	}
-	lines = append(lines, undeclared(decide.GuaranteesOf(rows))...)
-	if exempted > 0 {
-		lines = append(lines, quantity.Plural(exempted, "overlap")+" exempted by the limitations below")
-	}
-	return lines
+	return append(lines, undeclared(decide.GuaranteesOf(rows))...)
 }
 
 // undeclared names the properties that the user can switch on.

@@ -8,33 +8,50 @@ import (
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/subject"
-	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// Unavoidable counts the excused overlaps of a job or a leader loop, and the runs that broke its invariant with an
-// excuse. It is nil for a lock.
-func Unavoidable(rows []*campaign.Row) (lines []string) {
-	tested, overlaps, invariant := decide.SubjectOf(rows), 0, tally.Property{}
+// Invariant counts the runs in which the invariant of a job held, and those that broke it with an excuse.
+func Invariant(rows []*campaign.Row) (lines []string) {
+	var invariant tally.Property
 	for _, row := range rows {
 		for _, p := range row.Properties {
-			if p.Property != checker.Invariant {
-				overlaps += p.Exempted
-				continue
+			if p.Property == checker.Invariant {
+				invariant.Holds, invariant.Unknown = invariant.Holds+p.Holds, invariant.Unknown+p.Unknown
+				invariant.Exempted += p.Exempted
 			}
-			invariant.Holds, invariant.Unknown = invariant.Holds+p.Holds, invariant.Unknown+p.Unknown
-			invariant.Exempted += p.Exempted
 		}
-	}
-	if tested != subject.Lock && overlaps > 0 {
-		lines = append(lines, fmt.Sprintf("%s that this %s could not avoid: to make them harmless, have the resource check "+
-			"a fencing token, or make the work idempotent", quantity.Plural(overlaps, "overlap"), tested.Name))
 	}
 	if invariant.Holds+invariant.Unknown > 0 {
 		lines = append(lines, fmt.Sprintf("the invariant held in %s; a fault excused it in %d, and %d had no result",
 			quantity.Plural(invariant.Holds, "run"), invariant.Exempted, invariant.Unknown-invariant.Exempted))
 	}
 	return lines
+}
+
+// Excused has a line that counts the excused overlaps, if there are any.
+func Excused(rows []*campaign.Row) []string {
+	n := ExcusedOverlaps(rows)
+	if n == 0 {
+		return nil
+	}
+	return []string{quantity.Plural(n, "overlap") + " excused after a fault; fencing tokens or idempotent work make " +
+		"overlaps harmless"}
+}
+
+// ExcusedOverlaps counts the overlaps that a limitation covers. Two leaders are often two holders as well, so a row
+// counts with the property that has more.
+func ExcusedOverlaps(rows []*campaign.Row) (n int) {
+	for _, row := range rows {
+		most := 0
+		for _, p := range row.Properties {
+			if p.Property != checker.Invariant {
+				most = max(most, p.Exempted)
+			}
+		}
+		n += most
+	}
+	return n
 }
 
 // limitation words the limitation with a text for a subject.

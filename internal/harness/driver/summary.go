@@ -52,13 +52,13 @@ func (tr *trial) summary(rows []*campaign.Row, result decide.Result) string {
 		quantity.Plural(len(all), "scenario"), verdict, campaign.Hash(rows))}, defects.Accepted(result.Defects)...)
 	lines = append(lines, defects.Notes(result.Defects, tr.lock)...)
 	for _, w := range campaign.Warnings(rows) {
-		if !w.Row.Accepts(string(w.Name)) && !decide.HasIncident(string(w.Name)) {
+		if !w.Row.Accepts(string(w.Name)) && !decide.AlwaysShown(string(w.Name)) {
 			lines = append(lines, fmt.Sprintf("%s (-picklock.strict=%s makes this a failure)", w, w.Name))
 		}
 	}
 	gaps := slices.Concat(result.GapsOf(""), result.GapsOf(tr.lock.Name))
 	lines = slices.Concat(lines, tr.incidents(result), covered.Account(rows, gaps), covered.Lines(rows),
-		covered.Table(rows))
+		covered.Excused(rows), covered.Table(rows))
 	if tr.replayed > 0 {
 		lines = append(lines, quantity.Plural(tr.replayed, "regression case")+" replayed")
 	}

@@ -20,10 +20,21 @@ func reproduceWarning(row *campaign.Row, seed uint64, name scenarios.Warning) (f
 		return f, fmt.Errorf("it could not be run again: %w", err)
 	}
 	incident, shows := f.Outcome.Incidents[name]
-	if f.Choice = (runner.Choice{Property: checker.Errors, Violation: incident}); !shows {
+	if f.Choice = (runner.Choice{Property: propertyOf(incident), Violation: incident}); !shows {
 		return f, ErrNotReproduced
 	}
 	return f, nil
+}
+
+// propertyOf is the property that an incident would violate if it were no warning.
+func propertyOf(incident checker.Violation) checker.Property {
+	switch incident.Kind {
+	case checker.KindOverlap:
+		return checker.MutualExclusion
+	case checker.KindTwoLeaders, checker.KindTurns:
+		return checker.OneLeader
+	}
+	return checker.Errors
 }
 
 // warningRun has the counterexample of a warning. Its replay file records the run's verdict, of which a warning is no
