@@ -47,6 +47,8 @@ func (r *Run) SteadyState() *Summary {
 	s.Requests, s.WakeUps = within(r.Requests, from, r.End), within(r.WakeUps, from, r.End)
 	s.Busy = r.busiest(from, r.End)
 	s.JainGrants = blockFairness(grants, clients)
+	s.Window = &Window{Rounds: len(grants) / max(len(clients), 1)}
+	s.Window.Queued, s.Window.Waited = r.littlesLaw(from)
 	return s
 }
 

@@ -46,6 +46,10 @@ func TestSteadyState(t *testing.T) {
 	if s.Got != 40 || s.Span != 400*ms || s.Requests != 80 || s.Busy != 100*ms || s.JainGrants != 666_666 {
 		t.Errorf("%d grants in %v, %d requests, busy for %v, fairness %d", s.Got, s.Span, s.Requests, s.Busy, s.JainGrants)
 	}
+	// The window has 40 waits of 4 ms and one that is open after 94 ms.
+	if w := s.Window; w.Rounds != 13 || w.Queued != 254*ms || w.Waited.Round(ms) != 254*ms {
+		t.Errorf("the window is %+v", w)
+	}
 	if s.Waits.Quantile(1000) != int64(4*ms) || !slices.Equal(s.Unfinished, Distribution{int64(94 * ms)}) {
 		t.Errorf("the waits are %v, and %v unfinished", s.Waits, s.Unfinished)
 	}

@@ -42,6 +42,8 @@ type Summary struct {
 	Busy time.Duration `json:"busy,omitzero"`
 	// Steady says that these are the figures of Run.SteadyState.
 	Steady bool `json:"steady,omitzero"`
+	// Window is nil unless Steady is set.
+	Window *Window `json:"window,omitempty"`
 }
 
 // Summary takes the figures of the run.

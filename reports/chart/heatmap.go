@@ -180,7 +180,7 @@ func (h heat) note(s *sweep) string {
 
 // texts are the lines of a cell: its value, and what that rests on.
 func (h heat) texts(c *sweepCell, e estimate, full int) []placedText {
-	texts := []placedText{{text: h.text(e.value)}}
+	texts := []placedText{{text: h.text(e.value) + c.mark()}}
 	if e.atLeast {
 		texts[0].text = ">" + texts[0].text
 	}

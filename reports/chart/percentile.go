@@ -139,7 +139,7 @@ func (s *sweep) lackOfIntervals(k *sweepKind) string {
 	if k.quantile == 0 {
 		return ""
 	}
-	points := s.only(func(c *sweepCell) bool { return !c.Real && c.Waits.n+c.Unfinished.n > 0 })
+	points := s.only(func(c *sweepCell) bool { return !c.Real && c.hasWaits() })
 	switch without := len(points.only(func(c *sweepCell) bool { return c.waitFactor(k.quantile) == 0 }).cells); {
 	case without == 0:
 		return ""

@@ -44,6 +44,7 @@ const (
 	utilizationKind = "utilization"
 	violatedKind    = "violated"
 	jainKind        = "jain"
+	overtakesKind   = "overtakes"
 )
 
 const anOverlap = "an overlap"
@@ -117,7 +118,7 @@ var sweepKinds = []sweepKind{
 		ofRun: func(m *measure.Summary) (float64, bool) { return float64(m.JainGrants) / million, m.Got > 0 },
 	},
 	{
-		name: "overtakes", title: "Most overtakes of a waiter",
+		name: overtakesKind, title: "Most overtakes of a waiter",
 		y:      axis{label: "most overtakes of one waiter", ticks: decimals},
 		column: "most_overtakes", simulated: true,
 		note: "The largest number of later requests that were granted before one waiter. ",
@@ -130,7 +131,7 @@ var sweepKinds = []sweepKind{
 // point is what the kind draws of a cell. Tables show the same.
 func (k *sweepKind) point(c *sweepCell) (e estimate, known bool) {
 	if k.quantile == 0 {
-		return c.Figures[k.name].estimate(), c.Figures[k.name].N > 0
+		return c.figure(k.name).estimate(), c.figure(k.name).N > 0
 	}
 	ns, atLeast := c.waitQuantile(k.quantile)
 	e = exactly(onAxis(ns), c.Measured)
@@ -138,7 +139,7 @@ func (k *sweepKind) point(c *sweepCell) (e estimate, known bool) {
 		factor := max(c.waitFactor(k.quantile), 1)
 		e.low, e.high = e.value/factor, e.value*factor
 	}
-	return e, c.Waits.n+c.Unfinished.n > 0
+	return e, c.hasWaits()
 }
 
 // SweepKinds names the kinds of plots that [DrawSweep] can draw.
@@ -173,6 +174,9 @@ func (t *SweepTotals) Draw(kind string) (*Figure, error) {
 	s, err := newSweep(t)
 	if err != nil {
 		return nil, err
+	}
+	if check := checkOf(kind); check != rateCheck && len(s.only(check.fails).cells) == len(s.cells) {
+		return nil, errors.New("every run is too short for it; " + s.first.remedy())
 	}
 	draw := k.draw
 	if draw == nil {
@@ -284,7 +288,7 @@ func (s *sweep) finish(f *Figure, k *sweepKind) {
 	f.heading, f.remarks = strings.Replace(f.title, ": "+s.first.Scenario, "", 1), f.caption
 	f.caption += " " + s.conditions()
 	f.tell(s.tally)
-	f.warning = s.Incomplete()
+	f.warning = strings.TrimSpace(s.missingRuns() + " " + s.shortWindows(checkOf(k.name)))
 }
 
 // subject names in a title what all cells have in common and no legend says.
@@ -327,12 +331,13 @@ func (s *sweep) measuredLines() []sweepLine {
 	return slices.DeleteFunc(slices.Clone(s.lines), func(line sweepLine) bool { return line.cells[0] == nil })
 }
 
-// at begins a plot about one value of the quantity, and returns the values of each line.
+// at begins a plot about one value of the quantity, and returns the values of each line. The words that take
+// returns follow the name of the line.
 func (s *sweep) at(title string, take func(*sweepCell) pooled) (*Figure, []pooled) {
 	var all []pooled
 	for _, line := range s.measuredLines() {
 		d := take(line.cells[0])
-		d.name, d.words, d.look, d.runs = line.name, line.words, line.look, line.cells[0].Measured
+		d.name, d.words, d.look, d.runs = line.name, line.words+d.words, line.look, line.cells[0].Measured
 		all = append(all, d)
 	}
 	title = fmt.Sprintf("%s: %s, %s", title, s.subject(), s.onlyValue())

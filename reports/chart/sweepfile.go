@@ -67,6 +67,9 @@ func (c *sweepCell) plausible() bool {
 	if c.Planned < 0 || c.Planned > 0 && c.Planned < c.Runs || c.expected() > math.MaxInt/(8*mostSweepCells) {
 		return false
 	}
+	if w := c.Window; w != nil && (w.Rounds < 0 || w.Queued < 0 || w.Waited < 0) {
+		return false
+	}
 	if !c.WaitFactors.plausible() || !c.HandoffFactors.plausible() {
 		return false
 	}

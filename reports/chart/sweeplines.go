@@ -134,6 +134,9 @@ func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
 		at := plotter.XY{X: p.x, Y: p.value}
 		if p.cell.Real {
 			l.loose.marks = append(l.loose.marks, p.realMark(glyph(look.Color, markRadius, shape)))
+			if mark := p.cell.mark(); mark != "" {
+				l.loose.labels = append(l.loose.labels, looseLabel{at: at, text: mark, color: look.Color})
+			}
 			continue
 		}
 		line.dots = append(line.dots, at)
@@ -144,6 +147,9 @@ func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
 			l.fewer++
 		} else if n := len(line.dots); n == 1 || n == len(points) || points[n].cell.Real {
 			label.rank = endLabel
+		}
+		if mark := p.cell.mark(); mark != "" {
+			label.text, label.rank = label.text+mark, requiredLabel
 		}
 		if label.text != "" {
 			l.loose.labels = append(l.loose.labels, label)
@@ -312,6 +318,9 @@ func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
 // waitDistribution draws the share of waits that ended within a time.
 func waitDistribution(s *sweep, _ *sweepKind) (*Figure, error) {
 	f, all := s.at("Wait", func(c *sweepCell) pooled {
+		if waitCheck.fails(c) {
+			return pooled{histogram: &histogram{}, unfinished: &histogram{}, words: " (left out)"}
+		}
 		return pooled{histogram: &c.Waits, unfinished: &c.Unfinished, factors: c.waitFactors()}
 	})
 	f.caption = waitsNote + f.caption
@@ -320,6 +329,6 @@ func waitDistribution(s *sweep, _ *sweepKind) (*Figure, error) {
 
 func handoffDistribution(s *sweep, _ *sweepKind) (*Figure, error) {
 	return handoffs(s.at("Handoff time", func(c *sweepCell) pooled {
-		return pooled{histogram: &c.Handoffs, factors: c.handoffFactors()}
+		return pooled{histogram: &c.Handoffs, factors: c.handoffFactors(), words: c.mark()}
 	}))
 }

@@ -118,20 +118,20 @@ const (
 	mostNamedPoints = 4
 )
 
-// Incomplete says which runs of the sweep were not made, failed or have an unknown result; "" if there are none.
+// Incomplete says which runs of the sweep were not made, failed, have an unknown result or were too short for a
+// measure; "" if there are none.
 func (t *SweepTotals) Incomplete() string {
+	return strings.TrimSpace(t.missingRuns() + " " + cmp.Or(t.whole, t).shortWindows(windowChecks...))
+}
+
+func (t *SweepTotals) missingRuns() string {
 	t = cmp.Or(t.whole, t)
 	_, expected := t.Runs()
 	var sentences []string
 	for _, s := range shortfalls {
-		var places []string
 		runs, gaps := 0, t.gaps(s)
-		for i, g := range gaps {
-			if runs += g.runs; i < mostNamedGaps {
-				places = append(places, t.gapText(g))
-			} else if i == mostNamedGaps {
-				places = append(places, "some of "+quantity.Plural(len(gaps)-i, "further lock"))
-			}
+		for _, g := range gaps {
+			runs += g.runs
 		}
 		verb := s.several
 		if runs == 1 {
@@ -139,7 +139,7 @@ func (t *SweepTotals) Incomplete() string {
 		}
 		if runs > 0 {
 			sentences = append(sentences, fmt.Sprintf("%d of %s %s (%s).", runs, quantity.Plural(expected, "run"), verb,
-				strings.Join(places, "; ")))
+				listGaps(gaps, t.gapText)))
 		}
 	}
 	if len(sentences) == 0 {
@@ -151,16 +151,36 @@ func (t *SweepTotals) Incomplete() string {
 	return visible.Line("Incomplete sweep: " + strings.Join(sentences, " "))
 }
 
+func listGaps(gaps []gap, text func(gap) string) string {
+	var places []string
+	for _, g := range gaps[:min(len(gaps), mostNamedGaps)] {
+		places = append(places, text(g))
+	}
+	if rest := len(gaps) - len(places); rest > 0 {
+		places = append(places, "some of "+quantity.Plural(rest, "further lock"))
+	}
+	return strings.Join(places, "; ")
+}
+
 func (t *SweepTotals) gapText(g gap) string {
-	lock := t.label(g.lock, g.lock)
-	if g.real {
-		lock += " on the real server"
-	}
 	if g.all {
-		return "all of " + lock
+		return "all of " + t.lockText(g)
 	}
+	return fmt.Sprintf("%d of %s", g.runs, t.placeText(g))
+}
+
+func (t *SweepTotals) lockText(g gap) string {
+	if g.real {
+		return t.label(g.lock, g.lock) + " on the real server"
+	}
+	return t.label(g.lock, g.lock)
+}
+
+// placeText names the lock and the points of a gap.
+func (t *SweepTotals) placeText(g gap) string {
+	lock := t.lockText(g)
 	if len(g.points) > mostNamedPoints {
-		return fmt.Sprintf("%d of %s at %d points", g.runs, lock, len(g.points))
+		return fmt.Sprintf("%s at %d points", lock, len(g.points))
 	}
 	var values []string
 	for _, c := range g.points {
@@ -170,6 +190,6 @@ func (t *SweepTotals) gapText(g gap) string {
 		}
 		values = append(values, value)
 	}
-	return fmt.Sprintf("%d of %s at %s = %s", g.runs, lock, t.quantityLabel(g.points[0].Quantity),
+	return fmt.Sprintf("%s at %s = %s", lock, t.quantityLabel(g.points[0].Quantity),
 		quantity.List(slices.Compact(values)))
 }

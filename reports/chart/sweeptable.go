@@ -43,11 +43,15 @@ func sweepRows(runs []measure.SweepRun) [][]string {
 	rows := [][]string{append([]string{
 		"varied", "scenario", "implementation", "knobs", "clients", "lease_s", "latency_least_s", "latency_most_s", "seed",
 		"result", "shown", "error",
-	}, append(names, "server", "longest_overlap_s", "most_holders")...)}
+	}, append(names, "server", "longest_overlap_s", "most_holders", "rounds", "littles_law")...)}
 	for i := range runs {
 		r := &runs[i]
 		result, figures, longest, holders := "failed", none, "", ""
+		rounds, little := "", ""
 		if r.Summary != nil {
+			if w := r.Summary.Window; w != nil {
+				rounds, little = strconv.Itoa(w.Rounds), ratio(w.Waited.Seconds(), w.Queued.Seconds(), 3)
+			}
 			result = string(r.Result)
 			_, figures = sweepFigures(r.Summary)
 			if r.Summary.MostHolders > 0 {
@@ -58,7 +62,7 @@ func sweepRows(runs []measure.SweepRun) [][]string {
 			r.Varied(), r.Scenario, r.Implementation, r.Knobs, strconv.Itoa(r.Clients), quantity.Decimal(r.Lease, 9),
 			quantity.Decimal(r.LatencyLow, 9), quantity.Decimal(r.LatencyHigh, 9), strconv.FormatUint(r.Seed, 10), result,
 			strings.Join(r.Shown, " "), r.Error,
-		}, append(figures, serverText(r.Profile, r.Real, r.Saturated), longest, holders)...))
+		}, append(figures, serverText(r.Profile, r.Real, r.Saturated), longest, holders, rounds, little)...))
 	}
 	return rows
 }

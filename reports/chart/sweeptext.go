@@ -85,13 +85,13 @@ func rateDigits(v float64) int {
 // meanText shows the point of a kind of plot, with its number of runs if some have no value.
 func meanText(kind string, render func(float64) string) func(*sweepCell) string {
 	return func(c *sweepCell) string {
-		over := c.Figures[kind]
+		over := c.figure(kind)
 		if over.N == 0 || render(over.Mean) == "" {
 			return ""
 		} else if over.N < c.Measured {
-			return fmt.Sprintf("%s (%d)", render(over.Mean), over.N)
+			return fmt.Sprintf("%s (%d)", render(over.Mean)+c.mark(), over.N)
 		}
-		return render(over.Mean)
+		return render(over.Mean) + c.mark()
 	}
 }
 
@@ -181,13 +181,13 @@ func (t *SweepTotals) summary() [][]string {
 		"implementation", "varied", "runs", "grants_per_s", "wait_p50_s", "wait_p99_s", "requests_per_grant",
 		"jain_fairness", "found", "unknown", "failed", "waits", "unfinished", "lower_bounds", "utilization", "server",
 		"grants_per_s_runs", "requests_per_grant_runs", "jain_fairness_runs", "longest_overlap_s", "most_holders",
-		"overlap_runs", "planned_runs",
+		"overlap_runs", "planned_runs", "too_short_for",
 	}}
 	for _, c := range t.only(func(c *sweepCell) bool { return c.ran() || c.Planned > 0 }).cells {
 		var waits, bounds []string
 		for _, thousandths := range summaryPercentiles {
 			ns, atLeast := c.waitQuantile(thousandths)
-			if c.Waits.n+c.Unfinished.n == 0 {
+			if !c.hasWaits() {
 				waits = append(waits, "")
 			} else if waits = append(waits, decimal(time.Duration(ns).Seconds(), 6)); atLeast {
 				bounds = append(bounds, fmt.Sprint("p", thousandths/10))
@@ -201,14 +201,14 @@ func (t *SweepTotals) summary() [][]string {
 			busy = c.mean(utilizationKind, 4)
 		}
 		rate := c.mean(throughputKind, rateDigits(c.Figures[throughputKind].Mean))
-		runs := func(kind string) string { return strconv.Itoa(c.Figures[kind].N) }
+		runs := func(kind string) string { return strconv.Itoa(c.figure(kind).N) }
 		rows = append(rows, []string{
 			c.Lock, c.varied(), strconv.Itoa(c.Runs), rate, waits[0], waits[1],
 			c.mean(requestsKind, 2), c.mean(jainKind, 2), strconv.Itoa(c.Found), strconv.Itoa(c.Unknown),
 			strconv.Itoa(c.Runs - c.Measured), strconv.Itoa(c.Waits.n + c.Unfinished.n), strconv.Itoa(c.Unfinished.n),
 			strings.Join(bounds, " "), busy, serverText(c.Profile, c.Real, c.Saturated),
 			runs(throughputKind), runs(requestsKind), runs(jainKind), c.mean(overlapKind, 6), c.mean(holdersKind, 2),
-			runs(overlapKind), planned,
+			runs(overlapKind), planned, c.failedChecks(),
 		})
 	}
 	return rows
@@ -235,14 +235,14 @@ func percent(part, whole float64) string {
 
 // mean is the point of a kind of plot; empty if no run has a value.
 func (c *sweepCell) mean(kind string, digits int) string {
-	if c.Figures[kind].N == 0 {
+	if c.figure(kind).N == 0 {
 		return ""
 	}
 	return decimal(c.Figures[kind].Mean, digits)
 }
 
 func (c *sweepCell) waitText(thousandths int) string {
-	if c.Waits.n+c.Unfinished.n == 0 {
+	if !c.hasWaits() {
 		return ""
 	}
 	ns, atLeast := c.waitQuantile(thousandths)

@@ -69,6 +69,10 @@ type sweepCell struct {
 	Busy     time.Duration `json:"busy"`
 	Jain     int64         `json:"jain"`
 
+	// Window has the fewest rounds of a run, and the means for Little's law. It is nil for whole runs, and in the files
+	// of releases that did not record it.
+	Window *measure.Window `json:"window,omitempty"`
+
 	Waits      histogram         `json:"waits"`
 	Unfinished histogram         `json:"unfinished"`
 	Handoffs   histogram         `json:"handoffs"`
@@ -154,6 +158,7 @@ func (t *SweepTotals) count(r *measure.SweepRun) {
 		c.Shown[shown]++
 	}
 	c.Steady, c.Saturated = m.Steady, c.Saturated || r.Saturated
+	c.addWindow(m.Window)
 	c.Got += m.Got
 	c.Span += m.Span
 	c.Busy += m.Busy

@@ -49,3 +49,34 @@ func TestSteadyStateOfASaturatedServer(t *testing.T) {
 		t.Errorf("only %d waits are unfinished", len(long.Unfinished))
 	}
 }
+
+func windowOf(t *testing.T, lock string, grants int) *measure.Window {
+	t.Helper()
+	s, err := scenarios.Parse("turns.yaml", fmt.Appendf(nil, `{name: turns, server: zookeeper, clients: 2, grants: %d,
+  program: {others: [wait 2ms..20ms, lock, work 10ms, unlock, repeat]}}`, grants))
+	if err != nil {
+		t.Fatal(err)
+	}
+	sweep := &Sweep{
+		Entrants: []Entrant{{s, lock}}, Variations: [][]scenarios.Variation{variations(t, "clients=12")},
+		Seeds: scenarios.SeedsUpTo(1), Grants: grants,
+	}
+	runs, err := sweep.Run(t.Context())
+	if err != nil || len(runs) != 1 || runs[0].Summary == nil {
+		t.Fatalf("%+v, %v", runs, err)
+	}
+	return runs[0].Summary.Window
+}
+
+func TestShortRunIsLengthened(t *testing.T) {
+	if w := windowOf(t, "zk/herd", 3); !w.ObeysLittlesLaw() || w.Rounds != 2 {
+		t.Errorf("two rounds show the waits of a FIFO lock, but the window is %+v", w)
+	}
+	if w := windowOf(t, "zk/polling", 3); !w.ObeysLittlesLaw() || w.Rounds <= 2 {
+		t.Errorf("an unfair lock needs more than two rounds, but the window is %+v", w)
+	}
+	t.Setenv("PICKLOCK_MAX_EVENTS", "500")
+	if w := windowOf(t, "zk/herd", 3); w.ObeysLittlesLaw() || w.Rounds != 0 || w.Cut != measure.CutByEventLimit {
+		t.Errorf("under a low event limit the window is %+v", w)
+	}
+}

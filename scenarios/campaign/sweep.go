@@ -45,7 +45,8 @@ type Sweep struct {
 	// Find lists, with commas, the properties or mechanisms whose violations are counted; "" = any.
 	Find string
 	// Grants, if not zero, has each run measure a steady state: after a warm-up, so many grants per client, and more
-	// where clients are few. See CanBeSteady. A scenario that states its grants keeps them.
+	// where clients are few. See CanBeSteady. A scenario that states its grants keeps them. A run that contradicts
+	// Little's law is repeated with more.
 	Grants int
 	// Real, if set, is called for each lock and combination after all simulations. It fills in the run from a real
 	// server, and reports whether it has one for this lock.
@@ -109,23 +110,35 @@ func (s *Sweep) simulate(ctx context.Context, cells []sweepCell, each func(measu
 	seeds := s.Seeds.Len()
 	all, begun, done := len(cells)*seeds, 0, 0
 	waiting := map[int]*measure.SweepRun{}
+	doublings := map[int]int{} // by place
+	var again []int
+	taskAt := func(place int) task {
+		t := cells[place/seeds].doubled(doublings[place])
+		t.Place, t.Seeds = place, one(s.Seeds.At(place%seeds))
+		return t
+	}
 	err := s.Workers.run(ctx, s.Locks, func() (task, bool) {
+		if len(again) > 0 {
+			t := taskAt(again[0])
+			again = again[1:]
+			return t, true
+		}
 		if begun == all || begun-done == sweepWindow || closed(s.Enough) {
 			return task{}, false
 		}
-		t := cells[begun/seeds].task
-		t.Place, t.Seeds = begun, one(s.Seeds.At(begun%seeds))
 		begun++
-		return t, true
+		return taskAt(begun - 1), true
 	}, func(a answer) error {
 		if a.Workers != nil {
 			return nil
 		}
-		run := cells[a.Place/seeds].labels
-		run.Seed, run.Summary, run.Result, run.Shown = s.Seeds.At(a.Place%seeds), a.Summary, a.Result, a.shown()
-		if problems := slices.Concat(a.Failures.First, a.Crashes.First); len(problems) > 0 {
-			run.Error = problems[0].Text
+		if needsLongerRun(a.Summary) && doublings[a.Place] < mostDoublings && !closed(s.Enough) {
+			doublings[a.Place]++
+			again = append(again, a.Place)
+			return nil
 		}
+		delete(doublings, a.Place)
+		run := cells[a.Place/seeds].result(s.Seeds.At(a.Place%seeds), &a)
 		for waiting[a.Place] = &run; waiting[done] != nil; done++ {
 			if err := each(*waiting[done]); err != nil {
 				return err
@@ -153,6 +166,34 @@ type sweepCell struct {
 	scenario *scenarios.Scenario
 	task     task
 	labels   measure.SweepRun
+}
+
+func (c *sweepCell) result(seed uint64, a *answer) measure.SweepRun {
+	run := c.labels
+	run.Seed, run.Summary, run.Result, run.Shown = seed, a.Summary, a.Result, a.shown()
+	if problems := slices.Concat(a.Failures.First, a.Crashes.First); len(problems) > 0 {
+		run.Error = problems[0].Text
+	}
+	return run
+}
+
+// mostDoublings bounds the cost of a lock that starves a client, whose waits no window can measure.
+const mostDoublings = 3
+
+// needsLongerRun reports whether a steady state was too short for its waits, and more grants would lengthen it.
+func needsLongerRun(s *measure.Summary) bool {
+	return s != nil && s.Window != nil && s.Window.Cut == "" && !s.Window.ObeysLittlesLaw()
+}
+
+// doubled is the cell's task with its grants doubled so many times.
+func (c *sweepCell) doubled(times int) task {
+	t := c.task
+	if times > 0 {
+		longer := *c.scenario
+		longer.Grants <<= times
+		t.Scenario = string(longer.YAML())
+	}
+	return t
 }
 
 func (s *Sweep) plan() (cells []sweepCell, err error) {
@@ -302,7 +343,9 @@ func summarise(s *scenarios.Scenario, outcome *runner.Outcome) (*measure.Summary
 		run.Busy = append(run.Busy, periods)
 	}
 	if s.Grants > 0 {
-		return run.SteadyState(), nil
+		summary := run.SteadyState()
+		summary.Window.Cut = outcome.Cut
+		return summary, nil
 	}
 	return run.Summary(), nil
 }

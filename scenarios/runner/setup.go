@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
@@ -95,6 +96,8 @@ type Outcome struct {
 	Err               error      // the run could not be finished
 	// Busy has, for each server with a service time, the periods in which it worked.
 	Busy [][]sim.Range `json:"-"`
+	// Cut says why a run ended before it had made the Grants of its scenario.
+	Cut measure.Cut `json:",omitempty"`
 	// Origins tells for each fault of a drawn plan from which template of the scenario it was drawn.
 	Origins []int
 	// Swarmed and Targeted count the faults that follow those: from the scenario's swarm, then from its targets.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -31,8 +32,16 @@ func (w *window) closed(r *run) bool {
 	if w.stall == 0 {
 		w.stall = 2*r.scenario.Grace + longestRound(r.scenario)
 	}
-	return w.grants >= r.scenario.Grants*len(r.scenario.Programs) || r.world.Now() > w.latest+w.stall ||
-		len(events)+len(r.recorder.requests) > r.eventLimit/5*4
+	switch outcome := r.recording.outcome; {
+	case w.grants >= r.scenario.Grants*len(r.scenario.Programs):
+	case r.world.Now() > w.latest+w.stall:
+		outcome.Cut = measure.CutByStall
+	case len(events)+len(r.recorder.requests) > r.eventLimit/5*4:
+		outcome.Cut = measure.CutByEventLimit
+	default:
+		return false
+	}
+	return true
 }
 
 // longestRound bounds the time that a client spends on one round, apart from waiting for the lock.

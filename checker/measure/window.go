@@ -1,0 +1,61 @@
+package measure
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// Window has what is needed to check that a steady state was measured for long enough.
+type Window struct {
+	// Rounds is the number of grants per contender, rounded down.
+	Rounds int `json:"rounds"`
+	// Queued and Waited are the two sides of Little's law, times the length of the window. Queued is the integral of the
+	// number of waiters. Waited is the number of waits that began, times their estimated mean. It is too small if the
+	// window is too short to show how long waits last.
+	Queued time.Duration `json:"queued"`
+	Waited time.Duration `json:"waited"`
+	// Cut says what stopped the run before it had made its grants; "" if nothing did.
+	Cut Cut `json:"cut,omitempty"`
+}
+
+// ObeysLittlesLaw reports whether its two sides agree within a tenth.
+func (w *Window) ObeysLittlesLaw() bool { return (w.Waited - w.Queued).Abs() <= w.Queued/10 }
+
+// Cut is a reason why a run under load was stopped early.
+type Cut string
+
+// The reasons for a short window.
+const (
+	CutByEventLimit Cut = "event-limit"
+	CutByStall      Cut = "stall"
+)
+
+// littlesLaw returns Window.Queued and Window.Waited for the time after from.
+func (r *Run) littlesLaw(from time.Duration) (queued, waited time.Duration) {
+	var begun []*Call
+	for i := range r.Calls {
+		if c := &r.Calls[i]; c.Acquires() {
+			queued += max(c.Time+c.Took-max(c.Time, from), 0)
+			if c.Time >= from {
+				begun = append(begun, c)
+			}
+		}
+	}
+	return queued, time.Duration(len(begun)) * meanDuration(begun)
+}
+
+// meanDuration is the area under the Kaplan-Meier curve of calls, of which the open ones are censored. It sorts them.
+func meanDuration(calls []*Call) (mean time.Duration) {
+	slices.SortStableFunc(calls, func(a, b *Call) int { return cmp.Compare(a.Took, b.Took) })
+	const whole = 1 << 30
+	surviving, before := time.Duration(whole), time.Duration(0)
+	for i, c := range calls {
+		step := c.Took - before
+		mean += step/whole*surviving + step%whole*surviving/whole
+		if before = c.Took; c.Outcome != Open {
+			surviving -= surviving / time.Duration(len(calls)-i)
+		}
+	}
+	return mean
+}
