@@ -18,6 +18,7 @@ const (
 	expiryByClientClock   = "expiry-by-client-clock"
 	recordWithoutTTL      = "record-without-ttl"
 	renewalNeverStopped   = "renewal-never-stopped"
+	renewalNotRetried     = "renewal-not-retried"
 	deadlineUntold        = "deadline-untold"
 
 	subscribeLate             = "subscribe-late"

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/redis/go-redis/v9"
 
@@ -28,6 +27,11 @@ func FromGoRedis(client GoRedis) impl.Redis {
 	if single, ok := client.(*redis.Client); ok {
 		return goRedisSubscriber{goRedis{client}, single.Options()}
 	}
+	if _, isCluster := client.(clusterClient); isCluster {
+		if universal, ok := client.(redis.UniversalClient); ok {
+			return universalSubscriber{goRedis{client}, universal}
+		}
+	}
 	return goRedis{client}
 }
 
@@ -35,11 +39,23 @@ type goRedis struct{ client GoRedis }
 
 func (g goRedis) Do(ctx context.Context, args ...any) (any, error) {
 	reply, err := g.client.Do(ctx, args...).Result()
+	return g.result(ctx, reply, err)
+}
+
+// result converts a result of go-redis to one of impl.Redis.
+func (g goRedis) result(ctx context.Context, reply any, err error) (any, error) {
 	if err == nil {
 		return reply, nil
 	}
 	if errors.Is(err, redis.Nil) {
 		return nil, nil
+	}
+	if cluster, is := g.client.(clusterClient); is && !permanent(err) {
+		// A dead primary redirects nobody, so go-redis would find its successor only at the next periodic reload.
+		cluster.ReloadState(ctx)
+	}
+	if _, is := g.client.(singleClient); is && redirected(err) {
+		return nil, fmt.Errorf("%w: %w", impl.RedisError(err.Error()), errNotClusterClient)
 	}
 	// The error itself must be the server's. The library also has errors that wrap an answer of the server and mean
 	// that the connection is out of step: what those say of this command is unknown.
@@ -47,14 +63,6 @@ func (g goRedis) Do(ctx context.Context, args ...any) (any, error) {
 		return nil, impl.RedisError(refusal.Error())
 	}
 	return nil, err
-}
-
-// refused reports whether err is the server's final answer, so that the command had no effect. A server that is
-// temporarily unavailable counts as one that did not answer: a release must be sent again.
-func refused(err error) bool {
-	refusal, answered := errors.AsType[impl.RedisError](err)
-	code, _, _ := strings.Cut(string(refusal), " ")
-	return answered && code != "LOADING" && code != "BUSY" && code != "OOM"
 }
 
 // text reads a reply that is a string or nil.

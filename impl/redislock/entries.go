@@ -9,7 +9,9 @@ import (
 
 // Entries returns what the catalogue is to know of this package.
 func Entries() []impl.Entry {
-	return []impl.Entry{getSetEntry(), classicEntry(), repairedEntry(), setNXEntry(), pubSubEntry(), redlockEntry()}
+	return []impl.Entry{
+		getSetEntry(), classicEntry(), repairedEntry(), setNXEntry(), pubSubEntry(), redlockEntry(), lockerEntry(),
+	}
 }
 
 // checkSettings checks what all locks of this package ask of their settings.

@@ -371,6 +371,9 @@ func TestEveryAblationIsToBeFound(t *testing.T) {
 		}
 	})
 	for _, entry := range Catalogue().List() {
+		if strings.HasSuffix(entry.Name, "/locker") {
+			continue // internal/tests/locks has the suite kill each of its mutants
+		}
 		var missing []string
 		for _, ablation := range entry.Ablations {
 			if !found[entry.Name+"!"+ablation.Name] {

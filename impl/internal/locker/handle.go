@@ -55,7 +55,7 @@ func (h *Handle) TryLock(ctx context.Context) (bool, error) {
 	return err == nil, err
 }
 
-// TryLockFor calls Acquire with a timeout. A timeout is an error, because it does not show that the lock was taken.
+// TryLockFor calls Acquire with a timeout. A timeout is an error, unless the backend knew that the lock was taken.
 func (h *Handle) TryLockFor(ctx context.Context, wait time.Duration) (bool, error) {
 	if wait <= 0 {
 		return h.TryLock(ctx)
@@ -63,6 +63,9 @@ func (h *Handle) TryLockFor(ctx context.Context, wait time.Duration) (bool, erro
 	limited, cancel := impl.WithTimeout(ctx, h.locker.runtime.Clock, wait)
 	defer cancel()
 	err := h.Lock(limited)
+	if errors.Is(err, ErrTaken) && ctx.Err() == nil {
+		return false, nil
+	}
 	return err == nil, err
 }
 

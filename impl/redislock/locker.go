@@ -1,0 +1,133 @@
+package redislock
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"strings"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/internal/locker"
+)
+
+// The errors of a Locker, for errors.Is. Package zklock has the same values.
+var (
+	// ErrTaken means that the lock has another holder, or that a waiter is about to get it.
+	ErrTaken = locker.ErrTaken
+	// ErrLost means that a hold ended before its release, so a rival may have entered.
+	ErrLost = impl.ErrLost
+	// ErrReleased is the cause of the context of a hold that was released.
+	ErrReleased = locker.ErrReleased
+	// ErrClosed is the error of calls, and the cause of contexts, that Close has ended.
+	ErrClosed = locker.ErrClosed
+)
+
+// Locker provides named locks on one Redis server, behind Sentinel, or on a Redis Cluster. The locks are fair, renewed,
+// fenced, and reentrant through the context. A Locker is safe for concurrent use; a program needs only one.
+//
+// A paused holder, an evicted key or a failover can still let two holders overlap. Send the fencing token with each
+// write, and have the resource reject tokens below the highest that it has seen.
+type Locker struct{ core *locker.Locker }
+
+// Option configures a Locker.
+type Option func(*config)
+
+type config struct {
+	lease    time.Duration
+	replicas int
+	prefix   string
+}
+
+const (
+	defaultLease, minLease, maxLease = 10 * time.Second, 100 * time.Millisecond, 24 * time.Hour
+
+	defaultPrefix = "picklock:"
+)
+
+// WithLease sets how long a crashed holder keeps the lock: 100 ms to 24 h, by default 10 s. A hold is renewed after
+// each third of the lease, and survives an outage of about half of it.
+func WithLease(lease time.Duration) Option { return func(c *config) { c.lease = lease } }
+
+// WithReplicas makes each grant and renewal wait until n replicas have it, so that a hold survives the promotion of one
+// of those. Nobody can hold a lock while fewer are reachable. The default is 0.
+func WithReplicas(n int) Option { return func(c *config) { c.replicas = n } }
+
+// WithPrefix sets the prefix of all keys and channels, by default "picklock:". Only Lockers with the same prefix
+// exclude each other.
+func WithPrefix(prefix string) Option { return func(c *config) { c.prefix = prefix } }
+
+// New returns a Locker that uses client, which may have go-redis's default options. It does not connect yet.
+func New(client redis.UniversalClient, options ...Option) (*Locker, error) {
+	c := config{lease: defaultLease, prefix: defaultPrefix}
+	for _, option := range options {
+		if option != nil {
+			option(&c)
+		}
+	}
+	if err := c.check(client); err != nil {
+		return nil, fmt.Errorf("redislock: %w", err)
+	}
+	env := locker.Production()
+	env.Redis = universalSubscriber{goRedis{client}, client}
+	core, err := newQueueLocker(env, c, c.key, nil)
+	if err != nil {
+		return nil, fmt.Errorf("redislock: %w", err)
+	}
+	return &Locker{core}, nil
+}
+
+func (c config) check(client redis.UniversalClient) error {
+	_, isRing := client.(*redis.Ring)
+	switch value := reflect.ValueOf(client); {
+	case client == nil || value.Kind() == reflect.Pointer && value.IsNil():
+		return errors.New("the client is nil; pass one from redis.NewClient, NewFailoverClient or NewClusterClient")
+	case isRing:
+		return errors.New("a redis.Ring moves keys when a shard fails, which would admit two holders; " +
+			"pass a client of one shard")
+	case c.lease < minLease || c.lease > maxLease:
+		return fmt.Errorf("WithLease(%v): want 100ms to 24h", c.lease)
+	case c.replicas < 0:
+		return fmt.Errorf("WithReplicas(%d): want 0 or more", c.replicas)
+	case strings.ContainsAny(c.prefix, "{}"):
+		return fmt.Errorf("WithPrefix(%q): leave out the braces; the Locker sets its own hash tags", c.prefix)
+	}
+	return nil
+}
+
+var hashTagEscaper = strings.NewReplacer("%", "%25", "}", "%7D")
+
+// key makes the whole name a hash tag. All keys of a lock are then in one slot, and no two names share a key.
+func (c config) key(name string) string { return c.prefix + "{" + hashTagEscaper.Replace(name) + "}" }
+
+// Do waits for the named lock as Acquire does, runs work, and releases the lock when work returns or panics.
+//
+// The context of work ends when ctx does, when the hold may be lost, and when the Locker is closed; context.Cause says
+// which. A call that passes that context to this Locker with the same name re-enters at once, from any goroutine.
+//
+// Do returns the error of work. If the hold was lost, the error also matches ErrLost, even if work returned nil. A
+// release that Redis does not confirm is no error; it is retried in the background.
+func (l *Locker) Do(ctx context.Context, name string, work func(ctx context.Context, token int64) error) error {
+	return l.core.Do(ctx, name, work)
+}
+
+// Acquire waits for the named lock until ctx ends. ctx only limits the wait: the hold lasts until it is released or
+// lost, and the caller must release it in either case.
+//
+// Acquire retries after network errors, failovers and other transient errors. When ctx ends, the error matches both
+// that of ctx and the last of those. An error that will not pass, such as a wrong password, is returned at once.
+func (l *Locker) Acquire(ctx context.Context, name string) (impl.Hold, error) {
+	return l.core.Acquire(ctx, name)
+}
+
+// TryAcquire is like Acquire, but makes one attempt. The error matches ErrTaken only if Redis has said so.
+func (l *Locker) TryAcquire(ctx context.Context, name string) (impl.Hold, error) {
+	return l.core.TryAcquire(ctx, name)
+}
+
+// Close ends all waiting calls and the contexts of all holds. It then waits until each hold is released or past its
+// deadline, and up to 2 s for Redis to confirm the releases. It does not close the client; do that afterwards.
+func (l *Locker) Close() error { return l.core.Close() }
