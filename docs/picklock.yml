@@ -28,7 +28,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           repository: picklock-dev/picklock
-          ref: 4511a4a178518386b9508581ab8a7de24325bfc6 # replace with yours: git -C ../picklock rev-parse HEAD
+          ref: 2dcf382806e23ff4175181fe49d5a9b654924acb # replace with yours: git -C ../picklock rev-parse HEAD
           path: picklock
       - uses: actions/setup-go@v7
         with:

@@ -69,9 +69,14 @@ func TestGates(t *testing.T) {
 }
 
 // TestSignedEntries is TestGates for the entries of 136acdfb. They have signatures, so their runs are brief.
-func TestSignedEntries(t *testing.T) {
+func TestSignedEntries(t *testing.T) { runGates(t, "136acdfb") }
+
+// TestExactEntries is TestGates for the entries of 2dcf3828, which also say which fault a defect needs.
+func TestExactEntries(t *testing.T) { runGates(t, "2dcf3828") }
+
+func runGates(t *testing.T, release string) {
 	var gates map[string][]picklock.Defect
-	text, err := os.ReadFile(filepath.Join("testdata", "136acdfb.json"))
+	text, err := os.ReadFile(filepath.Join("testdata", release+".json"))
 	if err = errors.Join(err, json.Unmarshal(text, &gates)); err != nil || len(gates) == 0 {
 		t.Fatalf("read %d gates: %v", len(gates), err)
 	}

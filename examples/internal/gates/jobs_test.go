@@ -2,6 +2,8 @@ package gates
 
 import (
 	"cmp"
+	"fmt"
+	"hash/crc32"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -29,9 +31,7 @@ func TestJobGates(t *testing.T) {
 // TestHandlerGates is TestJobGates for 4511a4a1. It also installs the redis-py that they were recorded with.
 func TestHandlerGates(t *testing.T) {
 	directory, command := unpack(t, "4511a4a1")
-	python := filepath.Join(directory, "venv", "bin", "python")
-	run(t, directory, long.Program(t, "python3"), "-m", "venv", "venv")
-	run(t, directory, python, "-m", "pip", "install", "--quiet", "redis==8.2.1")
+	python := installRedisPy(t, directory)
 	t.Run("known_handler.py", func(t *testing.T) {
 		run(t, directory, command, "run", "--in", "known_handler.py", "--runtime", python, "--shrink-budget", "0s")
 	})
@@ -45,6 +45,42 @@ func TestHandlerGates(t *testing.T) {
 			"python-handler/shrunk.txt": "the run is as python-handler/shrunk.txt says",
 		}, "--in", "python-handler/job.py", "--runtime", python)
 	})
+}
+
+// TestExactJobGates is TestHandlerGates for 2dcf3828, whose entries say which fault a defect needs.
+func TestExactJobGates(t *testing.T) {
+	directory, command := unpack(t, "2dcf3828")
+	python := installRedisPy(t, directory)
+	for _, arguments := range [][]string{
+		{"handler.py", "--runtime", python, "--baseline", "baseline.yaml"},
+		{"known_handler.py", "--runtime", python},
+		{"draft/job.py", "--runtime", python},
+		{"known_job.js"},
+	} {
+		t.Run(arguments[0], func(t *testing.T) {
+			run(t, directory, command, append([]string{"run", "--shrink-budget", "0s", "--in"}, arguments...)...)
+		})
+	}
+	t.Run("last failures", func(t *testing.T) {
+		// The record is named after the absolute path of its program.
+		name := fmt.Sprintf("%08x.json", crc32.ChecksumIEEE([]byte(filepath.Join(directory, "handler.py")+"\npython/Job")))
+		records := filepath.Join(directory, "again", ".last-failures")
+		if err := cmp.Or(os.MkdirAll(records, 0o700),
+			os.Rename(filepath.Join(directory, "last-failures", "74048d77.json"), filepath.Join(records, name))); err != nil {
+			t.Fatal(err)
+		}
+		expectFailure(t, directory, "the last run's data/stale/unlocked-read still fails",
+			command, "run", "--in", "handler.py", "--runtime", python, "--out", "again", "--shrink-budget", "0s")
+	})
+}
+
+// installRedisPy returns a Python with the redis-py that the gates were recorded with.
+func installRedisPy(t *testing.T, directory string) string {
+	t.Helper()
+	python := filepath.Join(directory, "venv", "bin", "python")
+	run(t, directory, long.Program(t, "python3"), "-m", "venv", "venv")
+	run(t, directory, python, "-m", "pip", "install", "--quiet", "redis==8.2.1")
+	return python
 }
 
 // unpack copies the gates and the stored files of a release into a directory with their npm packages, and builds the
@@ -69,11 +105,17 @@ func unpack(t *testing.T, release string) (directory, command string) {
 func expectReplays(t *testing.T, directory, command string, wanted map[string]string, flags ...string) {
 	t.Helper()
 	for path, want := range wanted {
-		replay := exec.CommandContext(t.Context(), command, append([]string{"replay", path}, flags...)...)
-		replay.Dir = directory
-		output, err := replay.CombinedOutput()
-		if replay.ProcessState.ExitCode() != 1 || !strings.Contains(string(output), want) {
-			t.Errorf("%s: %v, want exit code 1 and %q\n%s", replay, err, want, output)
-		}
+		expectFailure(t, directory, want, command, append([]string{"replay", path}, flags...)...)
+	}
+}
+
+// expectFailure expects the program to exit with 1, and to print a text.
+func expectFailure(t *testing.T, directory, want, program string, args ...string) {
+	t.Helper()
+	command := exec.CommandContext(t.Context(), program, args...)
+	command.Dir = directory
+	output, err := command.CombinedOutput()
+	if command.ProcessState.ExitCode() != 1 || !strings.Contains(string(output), want) {
+		t.Errorf("%s: %v, want exit code 1 and %q\n%s", command, err, want, output)
 	}
 }

@@ -1,0 +1,27 @@
+// A gate that passed with 2dcf3828.
+const { randomUUID } = require('node:crypto');
+const { Redis } = require('ioredis');
+
+const FREE = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1])";
+
+exports.options = {
+  lease: 30_000,
+  longest: 10_000,
+  known: [
+    { name: 'overlap/unlocked/error', seeds: 21, signatures: 'connect failed; job: SET failed', needs: 'a fault', reason: 'the report is idempotent' },
+    { name: 'overlap/unlocked/no-request', seeds: 4, signatures: 'job', needs: 'a severe fault', reason: 'the report is idempotent' },
+  ],
+};
+exports.job = (m) => {
+  m.lockKeys('report');
+  const redis = new Redis(m.url, { commandTimeout: 2000, socketTimeout: 2000 }).on('error', () => {});
+  return async () => {
+    const id = randomUUID();
+    if (!(await redis.set('report', id, 'EX', 30, 'NX').catch(() => 'the bug: works without the lock'))) return;
+    try {
+      await m.work();
+    } finally {
+      await redis.eval(FREE, 1, 'report', id);
+    }
+  };
+};
