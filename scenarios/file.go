@@ -412,6 +412,8 @@ func readExpectations(s *Scenario, value document.Value) error {
 		Find   map[string]document.Text
 		Allow  []document.Text
 		Why    string
+
+		OptionsOnly bool `yaml:"options-only"`
 	}
 	if err := value.Decode(&all); err != nil {
 		return err
@@ -419,6 +421,7 @@ func readExpectations(s *Scenario, value document.Value) error {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		read := all[name]
 		e := Expectation{Implementation: name, Knobs: readKnobs(read.Knobs, s.Lease), Why: strings.TrimSpace(read.Why)}
+		e.OptionsOnly = read.OptionsOnly
 		var err error
 		if !read.Faults.IsNull() {
 			if e.Faults, err = readFaults(s, read.Faults); err != nil {
@@ -465,6 +468,9 @@ func writeExpectations(s *Scenario) string {
 		before := lines.Len()
 		if e.Knobs != nil {
 			fmt.Fprintf(&lines, "\n    knobs: %s", mapText(e.Knobs))
+		}
+		if e.OptionsOnly {
+			lines.WriteString("\n    options-only: true")
 		}
 		if e.Faults != nil {
 			fmt.Fprintf(&lines, "\n    faults: %s", faultsText("    ", e.Faults))

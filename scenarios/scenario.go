@@ -128,6 +128,8 @@ type Expectation struct {
 	// Allow lists the properties that may be violated, and "leaks" if goroutines may be left behind.
 	// It is nil if the scenario has no such list.
 	Allow []checker.Property `json:",omitzero"`
+	// OptionsOnly says that the entry only sets Knobs. The lock is checked like one that the scenario does not list.
+	OptionsOnly bool `json:",omitzero"`
 }
 
 // Allows reports whether Allow lists the property or its group.
@@ -146,7 +148,7 @@ type MustFind struct {
 func (s *Scenario) Expects(implementation string) (Expectation, bool) {
 	for _, e := range s.Implementations {
 		if e.Implementation == implementation {
-			return e, true
+			return e, !e.OptionsOnly
 		}
 	}
 	return Expectation{}, false

@@ -81,7 +81,8 @@ func ParseVariations(text string) ([]Variation, error) {
 		}
 		all = append(all, v)
 	}
-	slices.SortStableFunc(all, func(a, b Variation) int { return cmp.Compare(a.Number(), b.Number()) })
+	place := Places(all)
+	slices.SortStableFunc(all, func(a, b Variation) int { return cmp.Compare(place(a), place(b)) })
 	return all, nil
 }
 
@@ -108,6 +109,23 @@ func (v Variation) String() string { return string(v.Quantity) + "=" + v.Value }
 func (v Variation) Number() int64 {
 	n, _ := v.number()
 	return n
+}
+
+// Places returns where each of a quantity's values lies on an axis. That is its Number, or its billionths if one of
+// them is a fraction, as a user's parameter can be.
+func Places(values []Variation) func(Variation) int64 {
+	if !slices.ContainsFunc(values, func(v Variation) bool {
+		_, ok := quantity.ParseBillionths(v.Value)
+		return ok && strings.Contains(v.Value, ".")
+	}) {
+		return Variation.Number
+	}
+	return func(v Variation) int64 {
+		if n, ok := quantity.ParseBillionths(v.Value); ok {
+			return n
+		}
+		return v.Number()
+	}
 }
 
 func (v Variation) number() (n int64, ok bool) {

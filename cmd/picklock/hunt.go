@@ -113,6 +113,9 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+	if err := h.flags.SetOptions(c); err != nil {
+		return err
+	}
 	if h.isExhaustive() {
 		return h.exhaust(cmd, c)
 	}

@@ -210,7 +210,7 @@ func reproduce(in *source.LockSource, row *campaign.Row, reason campaign.Reason)
 	if violated {
 		words[0] = "hunt"
 	}
-	words = append(words, "--impl", row.Implementation, "--seeds", reason.Seeds.String())
+	words = append(words, "--impl", in.Written(row.Implementation, row.Scenario), "--seeds", reason.Seeds.String())
 	if violated {
 		words = append(words, "--property", string(reason.Property), "--strategy", row.Strategy)
 	}

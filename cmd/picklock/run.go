@@ -191,7 +191,7 @@ func (r *runCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Camp
 	if len(args) > 0 {
 		err = r.in.CheckFit(c)
 	}
-	return c, cmp.Or(r.read(cmd), err)
+	return c, cmp.Or(r.read(cmd), err, r.flags.SetOptions(c))
 }
 
 // follow shows how far the campaign is, and keeps the result of the rows that are finished in its folder while it runs,

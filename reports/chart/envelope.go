@@ -25,6 +25,8 @@ type Phase struct {
 	X, Y      PhaseAxis
 	Cells     []PhaseCell // an evenly spaced grid, in any order
 	Predicted *PhaseBound // may be nil
+	// FractionalX and FractionalY say that the values of an axis are billionths.
+	FractionalX, FractionalY bool
 }
 
 // PhaseAxis is a quantity that is varied.
@@ -54,14 +56,27 @@ type Probe struct {
 	Tested          int    // seeds that exercised the property; 0 = all, unless Untested
 }
 
-func (a PhaseAxis) number(value int64) float64 {
-	if a.Duration {
+// variedAxis is a PhaseAxis whose values may be billionths.
+type variedAxis struct {
+	PhaseAxis
+
+	fractional bool
+}
+
+func (p *Phase) x() variedAxis { return variedAxis{p.X, p.FractionalX} }
+func (p *Phase) y() variedAxis { return variedAxis{p.Y, p.FractionalY} }
+
+func (a variedAxis) number(value int64) float64 {
+	if a.Duration || a.fractional {
 		return time.Duration(value).Seconds()
 	}
 	return float64(value)
 }
 
-func (a PhaseAxis) text(value int64) string {
+func (a variedAxis) text(value int64) string {
+	if a.fractional {
+		return quantity.Billionths(value)
+	}
 	if a.Duration {
 		return quantity.Decimal(time.Duration(value), 9)
 	}
@@ -69,7 +84,7 @@ func (a PhaseAxis) text(value int64) string {
 }
 
 // axis covers the values, with half their mean distance on both sides.
-func (a PhaseAxis) axis(values []int64) (covering axis, half float64) {
+func (a variedAxis) axis(values []int64) (covering axis, half float64) {
 	values = slices.Compact(slices.Sorted(slices.Values(values)))
 	low, high, label := a.number(values[0]), a.number(values[len(values)-1]), variedFaultWords(a.Name)
 	if a.Duration {
@@ -81,6 +96,31 @@ func (a PhaseAxis) axis(values []int64) (covering axis, half float64) {
 
 // ThresholdPlot draws the values that a bisection tried, in ascending order, by their result.
 func ThresholdPlot(subject string, x PhaseAxis, probes []Probe) (*Figure, error) {
+	return (&Threshold{Subject: subject, X: x, Probes: probes}).Figure()
+}
+
+// Threshold is the data of a bisection.
+type Threshold struct {
+	Subject    string // property, lock and scenario
+	X          PhaseAxis
+	Fractional bool    // the values are billionths
+	Probes     []Probe // in ascending order
+}
+
+// edge returns the violation that is nearest to the safe end of the range, or -1, and its name.
+func (t *Threshold) edge() (index int, name string) {
+	if last := len(t.Probes) - 1; t.Probes[0].Broke && !t.Probes[last].Broke {
+		for !t.Probes[last].Broke {
+			last--
+		}
+		return last, "last violation at "
+	}
+	return slices.IndexFunc(t.Probes, func(p Probe) bool { return p.Broke }), "first violation at "
+}
+
+// Figure draws the values by their result.
+func (t *Threshold) Figure() (*Figure, error) {
+	x, probes := variedAxis{t.X, t.Fractional}, t.Probes
 	if len(probes) == 0 {
 		return nil, errors.New("no value was tried")
 	}
@@ -88,7 +128,7 @@ func ThresholdPlot(subject string, x PhaseAxis, probes []Probe) (*Figure, error)
 		return !slices.ContainsFunc(probes, func(p Probe) bool { return p.result() == result })
 	})
 	f := &Figure{
-		title: "Threshold: " + subject, y: laneAxis(lanes), height: frameHeight + 30*vg.Length(len(lanes)),
+		title: "Threshold: " + t.Subject, y: laneAxis(lanes), height: frameHeight + 30*vg.Length(len(lanes)),
 		rows: [][]string{{"value", "seeds", "broke", "seed"}}, caption: "Each mark is a value that was tried.",
 		series: []series{
 			{dot: glyph(vermillion, 3.5, cross{})}, {dot: circle(blue, 3)}, {dot: glyph(grey, 3, draw.RingGlyph{})},
@@ -96,7 +136,8 @@ func ThresholdPlot(subject string, x PhaseAxis, probes []Probe) (*Figure, error)
 	}
 	var values []int64
 	unseen := 0.0 // the highest rate that a value without violations may have
-	for _, p := range probes {
+	edge, edgeName := t.edge()
+	for i, p := range probes {
 		value, seed, at := x.text(p.Value), "", x.number(p.Value)
 		if x.Duration {
 			value = quantity.Literal(time.Duration(p.Value))
@@ -107,9 +148,9 @@ func ThresholdPlot(subject string, x PhaseAxis, probes []Probe) (*Figure, error)
 			_, high := wilson(0, tested)
 			unseen = max(unseen, high)
 		}
-		if p.Broke && len(f.series[0].dots) == 0 {
+		if i == edge {
 			f.series = append(f.series, series{
-				name: "first violation at " + valueWords(value), line: curve(1),
+				name: edgeName + valueWords(value), line: curve(1),
 				lines: []plotter.XYs{{{X: at, Y: f.y.low}, {X: at, Y: f.y.high}}},
 			})
 		}
@@ -169,8 +210,8 @@ func PhasePlot(phase *Phase) (*Figure, error) {
 	for _, c := range phase.Cells {
 		xs, ys = append(xs, c.X), append(ys, c.Y)
 	}
-	x, halfWidth := phase.X.axis(xs)
-	y, halfHeight := phase.Y.axis(ys)
+	x, halfWidth := phase.x().axis(xs)
+	y, halfHeight := phase.y().axis(ys)
 	f := &Figure{
 		title: "Violations of " + phase.Subject, x: x, y: y, series: make([]series, len(phaseShades)+1),
 		rows: [][]string{{phase.X.Name, phase.Y.Name, "seeds", "violated", "untested", "rate", "rate_low", "rate_high"}},
@@ -188,12 +229,12 @@ func PhasePlot(phase *Phase) (*Figure, error) {
 				unseen = max(unseen, high)
 			}
 		}
-		x, y := phase.X.number(c.X), phase.Y.number(c.Y)
+		x, y := phase.x().number(c.X), phase.y().number(c.Y)
 		look.line = draw.LineStyle{Color: color.White, Width: 0.5}
 		look.areas = append(f.series[class].areas, area{x - halfWidth, x + halfWidth, y - halfHeight, y + halfHeight})
 		f.series[class] = look
 		f.rows = append(f.rows, []string{
-			phase.X.text(c.X), phase.Y.text(c.Y), strconv.Itoa(c.Seeds), strconv.Itoa(c.Violated), strconv.Itoa(c.Untested),
+			phase.x().text(c.X), phase.y().text(c.Y), strconv.Itoa(c.Seeds), strconv.Itoa(c.Violated), strconv.Itoa(c.Untested),
 			rate, share(low), share(high),
 		})
 	}
@@ -227,7 +268,7 @@ func (p *Phase) prediction(x, y axis) series {
 	line := series{
 		name: "predicted: " + formula, line: draw.LineStyle{Color: black, Width: 1.6, Dashes: []vg.Length{6, 4}},
 	}
-	slope, offset := p.X.number(p.Predicted.Factor)/p.Y.number(1), p.X.number(p.Predicted.Offset)
+	slope, offset := p.x().number(p.Predicted.Factor)/p.y().number(1), p.x().number(p.Predicted.Offset)
 	left, right := (x.low-offset)/slope, (x.high-offset)/slope // infinite for a vertical line
 	if from, to := max(y.low, min(left, right)), min(y.high, max(left, right)); from < to {
 		line.lines = []plotter.XYs{{{X: slope*from + offset, Y: from}, {X: slope*to + offset, Y: to}}}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -198,8 +199,12 @@ func (c *sweepCell) doubled(times int) task {
 
 func (s *Sweep) plan() (cells []sweepCell, err error) {
 	for i, e := range s.Entrants {
+		lock, err := s.Locks.Catalogue().Lookup(e.Implementation)
+		if err != nil {
+			return nil, err
+		}
 		for _, values := range combinations(s.Variations) {
-			varied, err := e.vary(values, s.Options[i])
+			varied, err := e.vary(lock, values, s.Options[i])
 			if err == nil && s.Grants > 0 {
 				varied, err = steady(varied, e.Implementation, s.Grants)
 			}
@@ -212,14 +217,14 @@ func (s *Sweep) plan() (cells []sweepCell, err error) {
 			}
 			labels := measure.SweepRun{
 				Scenario: e.Scenario.Name, Implementation: e.Implementation, Knobs: s.knobsOf(i),
-				Quantity: string(values[0].Quantity), Value: values[0].Value, Number: values[0].Number(),
+				Quantity: string(values[0].Quantity), Value: values[0].Value,
+				Number:  scenarios.Places(s.Variations[0])(values[0]),
 				Besides: joined(values[1:]), Find: s.Find, Clients: varied.Clients, Lease: varied.Lease,
 				LatencyLow: varied.Latency.Min, LatencyHigh: varied.Latency.Max,
 			}
 			if varied.Profile.Covers(varied.Server) {
 				labels.Profile, labels.BusyProfile = varied.Profile.Name, varied.Profile.BusyMachine
 			}
-			lock, _ := s.Locks.Catalogue().Lookup(e.Implementation) // Check has found it
 			labels.Workload = workloadOf(varied, lock)
 			cells = append(cells, sweepCell{varied, task{
 				Scenario: string(varied.YAML()), Implementation: e.Implementation, Transport: s.Transport, Measured: true,
@@ -229,7 +234,9 @@ func (s *Sweep) plan() (cells []sweepCell, err error) {
 	return cells, nil
 }
 
-func (e Entrant) vary(values []scenarios.Variation, options map[string]string) (*scenarios.Scenario, error) {
+func (e Entrant) vary(
+	lock impl.Entry, values []scenarios.Variation, options map[string]string,
+) (*scenarios.Scenario, error) {
 	values = slices.Clone(values)
 	for _, name := range slices.Sorted(maps.Keys(options)) {
 		if !scenarios.Quantity(name).IsOption() {
@@ -237,7 +244,7 @@ func (e Entrant) vary(values []scenarios.Variation, options map[string]string) (
 		}
 		values = append(values, scenarios.Variation{Quantity: scenarios.Quantity(name), Value: options[name]})
 	}
-	return e.Scenario.Vary(e.Implementation, values...)
+	return e.Scenario.VaryFor(lock, values...)
 }
 
 // knobsOf renders the options of an entrant that are not varied.

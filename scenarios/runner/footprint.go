@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -44,12 +45,17 @@ type footprintKey struct {
 	servers, permits     int
 	read                 bool
 	keys                 string // of the workload
+	parameters           string
 }
+
+// parameters renders the lock's own settings, in the order of their names.
+func (c *testCase) parameters() string { return fmt.Sprintf("%q", c.expectation.Knobs) }
 
 // learn gives the case the footprint of its lock, in all the ways in which its programs acquire.
 func (c *testCase) learn(t *testing.T) error {
 	plain := footprintKey{
 		implementation: c.entry.Name, name: c.scenario.Lock, servers: c.scenario.Servers, permits: c.permits(),
+		parameters: c.parameters(),
 	}
 	subjects, gathers := []footprintKey{plain}, false
 	for _, name := range scenarios.ProgramNames(c.scenario.Programs) {

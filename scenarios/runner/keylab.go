@@ -33,12 +33,13 @@ func castOf(s lockkeys.Setting) (holder, rival string) {
 	return plan.Actor, plan.Rival
 }
 
-// newRun depends on nothing of the case but its lock and its servers. It returns nil after an error.
+// newRun depends on nothing of the case but its lock, parameters and servers. It returns nil after an error.
 func (x *keyExperiment) newRun(s lockkeys.Setting) *run {
 	if x.err != nil {
 		return nil
 	}
 	c := testCase{entry: x.entry, policy: x.policy, eventLimit: x.eventLimit}
+	c.expectation.Knobs = x.expectation.Knobs
 	c.setup = Setup{Implementation: x.entry.Name, Transport: Wire, Seed: 1, Oversleep: Oversleep{After: fewAttempts}}
 	if s.Varied {
 		c.setup.Seed, c.clockOffset = 2, otherDate

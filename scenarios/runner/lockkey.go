@@ -15,7 +15,8 @@ import (
 
 // learnApplication gives the case the footprint of its job or loop.
 func (c *testCase) learnApplication(t *testing.T) error {
-	learned, key := c.setup.Locks.footprints(), footprintKey{implementation: c.entry.Name, servers: c.scenario.Servers}
+	learned := c.setup.Locks.footprints()
+	key := footprintKey{implementation: c.entry.Name, servers: c.scenario.Servers, parameters: c.parameters()}
 	f, has := learned[key]
 	if !has {
 		x := &keyExperiment{testCase: c, t: t}

@@ -120,7 +120,10 @@ func (c *testCase) preliminaryRun(of footprintKey, e *experiment, lease time.Dur
 	if e.otherHolder {
 		setup.Seed++ // for other tokens too
 	}
-	return newRun(&testCase{setup: setup, scenario: s, entry: c.entry, policy: c.policy, eventLimit: defaultEventLimit})
+	return newRun(&testCase{
+		setup: setup, scenario: s, entry: c.entry, policy: c.policy, eventLimit: defaultEventLimit,
+		expectation: scenarios.Expectation{Knobs: c.expectation.Knobs},
+	})
 }
 
 // occupy has every client hold once, since what is made once is no part of a hold. Then all but the rival acquire. It

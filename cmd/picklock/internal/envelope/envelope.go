@@ -1,4 +1,4 @@
-// Package envelope finds the smallest fault that breaks a lock: by bisection over one number of a scenario, or on a
+// Package envelope finds the value at which a lock breaks: by bisection over one number of a scenario, or on a
 // grid over two.
 package envelope
 
@@ -12,12 +12,13 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
-// Envelope is a search for the smallest fault that violates a property.
+// Envelope is a search for the value at which a property is violated.
 type Envelope struct {
 	Scenario       *scenarios.Scenario
 	Implementation string
@@ -64,9 +65,10 @@ type Probe struct {
 
 // Bound is the result of a bisection.
 type Bound struct {
-	Held, Broke *Probe   // the two sides of the lowest threshold; nil if not in the range
+	Held, Broke *Probe   // the two sides of the threshold nearest to the safe end; nil if not in the range
 	Probes      []*Probe // in ascending order
-	Against     []*Probe // values that held above one that broke
+	Against     []*Probe // values that held beyond one that broke
+	Falling     bool     // the start of the range broke and its end held, as with a lease
 }
 
 // Confidence is what the values without a violation prove. Seeds is the fewest seeds that exercised the property at one
@@ -84,7 +86,7 @@ func Confidence(probes []*Probe) (seeds int, rate float64) {
 // checks is how many extra values are tried on each side of a threshold, to detect a second one.
 const checks = 4
 
-// Bisect finds the smallest value that violates the property.
+// Bisect finds the threshold between the values that violate the property and those that do not.
 func (e *Envelope) Bisect(ctx context.Context, axis Axis) (*Bound, error) {
 	if err := errors.Join(e.check(), axis.check()); err != nil {
 		return nil, err
@@ -126,10 +128,11 @@ func (b *bisection) run(ctx context.Context) error {
 	}
 	from, to := int64(0), b.last
 	if bound := b.bound(); bound.Held != nil && bound.Broke != nil {
-		if err := b.between(ctx, b.steps(bound.Broke), b.last); err != nil {
+		low, high := b.sides(bound)
+		if err := b.between(ctx, high, b.last); err != nil {
 			return err
 		}
-		to = b.steps(bound.Held)
+		to = low
 	}
 	if err := b.between(ctx, from, to); err != nil {
 		return err
@@ -137,14 +140,20 @@ func (b *bisection) run(ctx context.Context) error {
 	return b.narrow(ctx)
 }
 
-// narrow bisects until the two sides of the lowest threshold are one step apart.
+// sides returns the two sides of a threshold in ascending order.
+func (b *bisection) sides(bound *Bound) (low, high int64) {
+	held, broke := b.steps(bound.Held), b.steps(bound.Broke)
+	return min(held, broke), max(held, broke)
+}
+
+// narrow bisects until the two sides of the threshold are one step apart.
 func (b *bisection) narrow(ctx context.Context) error {
 	for {
 		bound := b.bound()
 		if bound.Held == nil || bound.Broke == nil {
 			return nil
 		}
-		low, high := b.steps(bound.Held), b.steps(bound.Broke)
+		low, high := b.sides(bound)
 		if high-low <= 1 {
 			return nil
 		}
@@ -192,8 +201,12 @@ func (b *bisection) progress(current campaign.Progress) {
 }
 
 func (b *bisection) bound() *Bound {
-	bound := &Bound{Probes: b.probes}
-	for _, p := range b.probes {
+	bound := &Bound{Probes: b.probes, Falling: b.probes[0].Broke && !b.probes[len(b.probes)-1].Broke}
+	fromSafeEnd := slices.All(b.probes)
+	if bound.Falling {
+		fromSafeEnd = slices.Backward(b.probes)
+	}
+	for _, p := range fromSafeEnd {
 		switch {
 		case p.Broke && bound.Broke == nil:
 			bound.Broke = p
@@ -326,6 +339,9 @@ func (e *Envelope) count(row *campaign.Row) (violated, tested int) {
 func unfinished(row *campaign.Row) error {
 	if bad := slices.Concat(row.Crashes.First, row.Failures.First, row.Unsupported.First); len(bad) > 0 {
 		headline, _, _ := strings.Cut(bad[0].Text, "\n")
+		if _, problem, unusable := strings.Cut(headline, declared.BadParameter); unusable {
+			return fmt.Errorf("%s: %s", row.Implementation, problem)
+		}
 		return fmt.Errorf("scenario %s with %s, seed %d could not be finished: %s", row.Scenario.Name, row.Implementation,
 			bad[0].Seed, headline)
 	}

@@ -13,15 +13,16 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
-// Magnitude is a scenarios.Quantity whose values lie on a line: they are nanoseconds or plain integers.
+// Magnitude is a scenarios.Quantity whose values lie on a line: they are nanoseconds, integers or billionths.
 type Magnitude struct {
-	name     scenarios.Quantity // as the user wrote it
-	quantity scenarios.Quantity // with a short name resolved
-	duration bool
+	name       scenarios.Quantity // as the user wrote it
+	quantity   scenarios.Quantity // with a short name resolved
+	duration   bool
+	fractional bool
 }
 
-// ParseMagnitude parses a quantity of a scenario or of a lock.
-func ParseMagnitude(text string, s *scenarios.Scenario, lock impl.Entry) (m *Magnitude, err error) {
+// ParseMagnitude parses a quantity of a scenario or of a lock. A user's parameter has the type of the values.
+func ParseMagnitude(text string, s *scenarios.Scenario, lock impl.Entry, values ...string) (m *Magnitude, err error) {
 	m = &Magnitude{}
 	if m.name, err = scenarios.ParseQuantity(text); err == nil {
 		m.quantity, err = m.name.Resolve(s, lock.Name)
@@ -30,7 +31,9 @@ func ParseMagnitude(text string, s *scenarios.Scenario, lock impl.Entry) (m *Mag
 	case err != nil:
 	case m.isFault():
 		err = m.settleFault(s)
-	case m.quantity.IsOption():
+	case m.quantity.IsOptionOf(lock) && lock.Library:
+		m.settleType(values...)
+	case m.quantity.IsOptionOf(lock):
 		err = m.settleOption(lock)
 	default:
 		m.duration = slices.Contains([]scenarios.Quantity{
@@ -62,6 +65,18 @@ func (m *Magnitude) settleFault(s *scenarios.Scenario) error {
 	return nil
 }
 
+// settleType chooses the type that can hold some values.
+func (m *Magnitude) settleType(values ...string) {
+	for _, text := range values {
+		if _, plain := quantity.ParseBillionths(text); plain {
+			m.fractional = m.fractional || strings.Contains(text, ".")
+		} else if text != "" {
+			m.duration = true
+		}
+	}
+	m.fractional = m.fractional && !m.duration
+}
+
 // settleOption takes the type of an option from its default.
 func (m *Magnitude) settleOption(lock impl.Entry) error {
 	var numeric []string
@@ -88,6 +103,9 @@ func (m *Magnitude) String() string { return string(m.name) }
 // Duration reports whether the values are nanoseconds.
 func (m *Magnitude) Duration() bool { return m.duration }
 
+// Fractional reports whether the values are billionths.
+func (m *Magnitude) Fractional() bool { return m.fractional }
+
 // ParseValue parses a value such as 1.73s, or 200 for parts per million.
 func (m *Magnitude) ParseValue(text string) (int64, error) {
 	if m.duration {
@@ -96,6 +114,13 @@ func (m *Magnitude) ParseValue(text string) (int64, error) {
 			return 0, fmt.Errorf("%q: want a duration up to %v, such as 1.73s", text, scenarios.MaxSpan)
 		}
 		return int64(d), nil
+	}
+	if m.fractional {
+		n, ok := quantity.ParseBillionths(text)
+		if !ok || max(n, -n) > 1e18 {
+			return 0, fmt.Errorf("%q: want a number up to a billion, such as 0.25", text)
+		}
+		return n, nil
 	}
 	value, err := strconv.ParseInt(strings.TrimSuffix(strings.TrimSuffix(text, "ppm"), "%"), 10, 32)
 	if err != nil {
@@ -109,6 +134,8 @@ func (m *Magnitude) ValueText(value int64) string {
 	switch {
 	case m.duration:
 		return quantity.Literal(time.Duration(value))
+	case m.fractional:
+		return quantity.Billionths(value)
 	case m.quantity == scenarios.VaryReaders:
 		return strconv.FormatInt(value, 10) + "%"
 	}
@@ -158,7 +185,11 @@ func (m *Magnitude) Beside(s *scenarios.Scenario, implementation string) (texts 
 
 // scenarioAt returns the scenario for the lock alone, with some quantities set.
 func (e *Envelope) scenarioAt(values ...scenarios.Variation) (*scenarios.Scenario, error) {
-	s, err := e.Scenario.Vary(e.Implementation, values...)
+	lock, err := e.Locks.Lookup(e.Implementation)
+	if err != nil {
+		return nil, err
+	}
+	s, err := e.Scenario.VaryFor(lock, values...)
 	if err != nil {
 		return nil, fmt.Errorf("vary %w", err)
 	}

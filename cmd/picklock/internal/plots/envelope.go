@@ -40,16 +40,16 @@ func NewEnvelope(in *source.LockSource) *cobra.Command {
 	e := &envelopeCommand{flags: source.SearchFlags{In: in}}
 	cmd := &cobra.Command{
 		Use:   "envelope SCENARIO --vary QUANTITY=FROM,TO",
-		Short: "Find the smallest fault that breaks a lock",
-		Long: `Envelope bisects one number of a scenario. It prints the largest value at which
-the property held in every seed, the smallest at which a seed violated it, and
-the failure rate that so many seeds can miss. It saves both runs, and plots all
-values that it tried.
+		Short: "Find the value at which a lock breaks",
+		Long: `Envelope bisects one number of a scenario, whether large or small values break
+the lock. It prints the last value at which the property held in every seed, the
+first at which a seed violated it, and the failure rate that so many seeds can
+miss. It saves both runs, and plots all values that it tried.
 
-A QUANTITY is any that "picklock sweep" varies: lease, latency, work, think,
-clients, a numeric option of the lock, "skew NODE", "drift NODE", "pause NODE",
-or a fault with ? for its number, such as "pause c1 for ? at 2s". The ends of
-its range follow it, or are given as --from and --to.
+A QUANTITY is any number that "picklock sweep" varies: lease, latency, work,
+think, clients, servers, an option or parameter of the lock, "skew NODE", "drift
+NODE", "pause NODE", or a fault with ? for its number, such as "pause c1 for ?
+at 2s". The ends of its range follow it, or are given as --from and --to.
 
 With two quantities, envelope runs all seeds for every pair of values and draws
 a phase diagram.
@@ -69,8 +69,8 @@ Exit codes:
 	e.figures.register(cmd)
 	flags := cmd.Flags()
 	flags.StringArrayVar(&e.vary, "vary", nil, "`quantity=from,to` to vary; give two for a phase diagram")
-	flags.StringArrayVar(&e.from, "from", nil, "smallest `value`, one for each --vary without =")
-	flags.StringArrayVar(&e.to, "to", nil, "largest `value`, one for each --vary without =")
+	flags.StringArrayVar(&e.from, "from", nil, "first `value`, one for each --vary without =")
+	flags.StringArrayVar(&e.to, "to", nil, "last `value`, one for each --vary without =")
 	flags.StringArrayVar(&e.labels, "label", nil, "`QUANTITY=LABEL` relabels an axis; repeatable")
 	flags.StringVar(&e.step, "step", "", "`resolution` of the bisection (default at most 1/10,000 of the range)")
 	flags.IntSliceVar(&e.points, "points", []int{11}, "`N` values per axis of a phase diagram, or N,M")
@@ -91,13 +91,15 @@ func (e *envelopeCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+	named := e.flags.Named[0]
+	scenario = scenario.WithOptions(lock, named.Options)
 	e.folder, err = cli.OutFolder(cmd, filepath.Join(cli.OutputFolder, scenario.Name, cli.FileName(lock), envelopeName))
 	if err != nil {
 		return err
 	}
 	axes, err := e.axes(cmd, scenario, lock)
 	if err == nil {
-		err = e.nameAxes(axes)
+		err = cmp.Or(e.nameAxes(axes), named.CheckNotVaried(e.vary), e.flags.In.CheckOptions(named, scenario))
 	}
 	if err != nil {
 		return err
@@ -139,7 +141,7 @@ func (e *envelopeCommand) axes(
 	}
 	var axes []envelope.Axis
 	for i, text := range e.vary {
-		m, err := envelope.ParseMagnitude(text, s, lock)
+		m, err := envelope.ParseMagnitude(text, s, lock, e.from[i], e.to[i], e.step)
 		if err != nil {
 			return nil, cli.Usage("--%w", err)
 		}
@@ -155,6 +157,7 @@ func (e *envelopeCommand) axes(
 				return nil, cli.Usage("--%s: %w", value.flag, err)
 			}
 		}
+		axis.From, axis.To = min(axis.From, axis.To), max(axis.From, axis.To)
 		if cmd.Flags().Changed("step") && axis.Step <= 0 {
 			return nil, cli.Usage("--step %q: want a step above zero, such as 1ms", e.step)
 		}

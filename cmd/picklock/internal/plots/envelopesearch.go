@@ -39,6 +39,10 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 		return err
 	}
 	code := cli.ExitExpected
+	safe, unsafe := "up to", "from"
+	if bound.Falling {
+		safe, unsafe = unsafe, safe
+	}
 	switch {
 	case bound.Held == nil:
 		fmt.Fprintf(out, "  already broken at the start of the range, %s\n", text(axis.From))
@@ -47,10 +51,10 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 			text(bound.Held.Value))
 		code = cli.ExitUnknown
 	default:
-		fmt.Fprintf(out, "  held up to %s, run it with: %s\n", text(bound.Held.Value), e.flags.In.Again("replay", held))
+		fmt.Fprintf(out, "  held %s %s, run it with: %s\n", safe, text(bound.Held.Value), e.flags.In.Again("replay", held))
 	}
 	if b := bound.Broke; b != nil {
-		fmt.Fprintf(out, "  breaks from %s (seed %d), run it with: %s\n", text(b.Value), b.Seed,
+		fmt.Fprintf(out, "  breaks %s %s (seed %d), run it with: %s\n", unsafe, text(b.Value), b.Seed,
 			e.flags.In.Again("replay", broke))
 	} else {
 		fmt.Fprintf(out, "no violation up to %s\n", text(axis.To))
@@ -67,7 +71,10 @@ func (e *envelopeCommand) bisect(cmd *cobra.Command, axis envelope.Axis) error {
 		})
 	}
 	return cmp.Or(e.figures.write(out, e.folder, envelopeName, func() (*chart.Figure, error) {
-		return chart.ThresholdPlot(e.subject(), e.phaseAxis(0, axis), probes)
+		threshold := chart.Threshold{
+			Subject: e.subject(), X: e.phaseAxis(0, axis), Fractional: axis.Magnitude.Fractional(), Probes: probes,
+		}
+		return threshold.Figure()
 	}), cli.Exit(code))
 }
 
@@ -81,7 +88,7 @@ func sayConfidence(out io.Writer, probes []*envelope.Probe) {
 }
 
 func (e *envelopeCommand) subject() string {
-	return fmt.Sprintf("%s of %s with %s", e.search.Property, e.search.Implementation, e.search.Scenario.Name)
+	return fmt.Sprintf("%s of %s with %s", e.search.Property, e.flags.Named[0], e.search.Scenario.Name)
 }
 
 func (e *envelopeCommand) phaseAxis(i int, a envelope.Axis) chart.PhaseAxis {
@@ -116,6 +123,7 @@ func (e *envelopeCommand) save(folder string, probe *envelope.Probe) error {
 // grid runs every pair of values and draws the phase diagram.
 func (e *envelopeCommand) grid(cmd *cobra.Command, x, y envelope.Axis) (err error) {
 	phase := &chart.Phase{Subject: e.subject(), X: e.phaseAxis(0, x), Y: e.phaseAxis(1, y)}
+	phase.FractionalX, phase.FractionalY = x.Magnitude.Fractional(), y.Magnitude.Fractional()
 	if e.paper != "" {
 		if phase.Predicted, err = parsePaper(e.paper, phase.X.Name, x, y); err != nil {
 			return err

@@ -56,7 +56,8 @@ Quantities are clients=2,4,8 (further clients do what the last one does),
 lease=1s,10s, latency=1ms,2ms..5ms (one-way), work=0s,10ms, think=1ms,1s, a
 lock's option such as retry=1ms,10ms, "skew c2", and a fault with ? for its
 number. It replaces the same fault of the scenario, or is added; 0s is none.
-A semaphore also has permits=1,2,4, and a read-write lock readers=0%,50%,100%.
+A semaphore also has permits=1,2,4, a read-write lock readers=0%,50%,100%, and
+a lock on several Redis servers has servers=3,5,7.
 With --in, an option is what the constructor reads as a parameter.
 A second --vary runs all combinations, and draws heat maps.
 
@@ -70,7 +71,7 @@ kept, and every figure says what is missing.`
 
 // NewSweep makes the command sweep.
 func NewSweep(in *source.LockSource) *cobra.Command {
-	s := &sweepCommand{flags: source.SearchFlags{In: in}}
+	s := &sweepCommand{flags: source.SearchFlags{In: in, Compares: true}}
 	cmd := &cobra.Command{
 		Use:   "sweep [SCENARIO] --vary clients=2,4,8",
 		Short: "Compare locks as clients, times, options or faults vary",
@@ -85,7 +86,7 @@ func NewSweep(in *source.LockSource) *cobra.Command {
 		RunE: s.run,
 	}
 	s.flags.Register(cmd, fmt.Sprintf("`seeds` of each combination (default 1-%d, or 1-%d for a steady state)", sweepSeeds,
-		steadySeeds), "`locks` to compare, with commas, each as LOCK or LOCK:OPTION=VALUE (default those that the "+
+		steadySeeds), "`locks` to compare, with commas (default those that the "+
 		"scenario names, or "+strings.Join(SweepLocks, ", ")+")",
 		"output `directory` (default "+cli.OutputFolder+"/sweep/SCENARIO/QUANTITY)")
 	s.flags.RegisterBudget(cmd)

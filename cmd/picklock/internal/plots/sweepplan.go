@@ -1,14 +1,12 @@
 package plots
 
 import (
-	"maps"
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -19,14 +17,6 @@ const mostGrants = 100_000
 
 // sweep reads the flags and loads the scenario, for each lock the one that is for its server.
 func (s *sweepCommand) sweep(cmd *cobra.Command, word string) (*campaign.Sweep, error) {
-	written := s.flags.Locks
-	s.flags.Locks = nil
-	for _, text := range written {
-		if lock, _ := splitOptions(text); lock == text || !slices.Contains(s.flags.Locks, lock) &&
-			!slices.Contains(written, lock) {
-			s.flags.Locks = append(s.flags.Locks, lock)
-		}
-	}
 	if err := s.flags.Read(cmd, sweepSeeds); err != nil {
 		return nil, err
 	}
@@ -35,7 +25,7 @@ func (s *sweepCommand) sweep(cmd *cobra.Command, word string) (*campaign.Sweep, 
 	} else if len(s.vary) == 0 {
 		s.vary, _ = s.another(sweepVariation)
 	}
-	locks, err := s.locks(word, written)
+	locks, err := s.locks(word)
 	if err != nil {
 		return nil, err
 	}
@@ -44,7 +34,7 @@ func (s *sweepCommand) sweep(cmd *cobra.Command, word string) (*campaign.Sweep, 
 		Find: s.find, Locks: s.flags.In.Locks, Options: map[int]map[string]string{},
 	}
 	for i, lock := range locks {
-		_, sweep.Options[i] = splitOptions(lock)
+		sweep.Options[i] = lock.Options
 		entrant, err := s.entrant(word, lock)
 		if err != nil {
 			return nil, err
@@ -57,22 +47,20 @@ func (s *sweepCommand) sweep(cmd *cobra.Command, word string) (*campaign.Sweep, 
 	return sweep, s.chooseMeasurement(cmd, sweep)
 }
 
-// locks lists what is compared, as the user writes it.
-func (s *sweepCommand) locks(word string, written []string) (locks []string, err error) {
+// locks lists what is compared.
+func (s *sweepCommand) locks(word string) (locks []source.NamedLock, err error) {
 	switch {
-	case len(written) > 0:
-		return written, nil
-	case len(s.flags.Locks) > 0: // those of --in
-		return s.flags.Locks, nil
+	case len(s.flags.Named) > 0:
+		return s.flags.Named, nil
 	case word == sweepScenario:
-		return SweepLocks, nil
+		return source.WithoutOptions(SweepLocks), nil
 	}
 	scenario, err := s.flags.In.LoadScenario(word)
 	if err != nil {
 		return nil, err
 	}
 	for _, e := range scenario.Implementations {
-		locks = append(locks, e.Implementation)
+		locks = append(locks, source.NamedLock{Name: e.Implementation})
 	}
 	if len(locks) == 0 {
 		return nil, cli.Usage("--impl: scenario %s names no lock; name some", scenario.Name)
@@ -80,24 +68,8 @@ func (s *sweepCommand) locks(word string, written []string) (locks []string, err
 	return locks, nil
 }
 
-// optionStart lets a value have colons, as an ACL does.
-var optionStart = regexp.MustCompile(`:([a-z][a-z0-9-]*)=`)
-
-// splitOptions reads "redis/setnx-px:retry=1ms:renew=on".
-func splitOptions(text string) (lock string, options map[string]string) {
-	parts, options := optionStart.Split(text, -1), map[string]string{}
-	for i, match := range optionStart.FindAllStringSubmatch(text, -1) {
-		options[match[1]] = parts[i+1]
-	}
-	if len(options) == 0 {
-		return text, nil
-	}
-	return parts[0], options
-}
-
-func (s *sweepCommand) entrant(word, written string) (campaign.Entrant, error) {
-	name, options := splitOptions(written)
-	entry, err := s.flags.In.Locks.Catalogue().Lookup(strings.TrimSpace(name))
+func (s *sweepCommand) entrant(word string, lock source.NamedLock) (campaign.Entrant, error) {
+	entry, err := s.flags.In.Locks.Catalogue().Lookup(lock.Name)
 	if err != nil {
 		return campaign.Entrant{}, err
 	}
@@ -105,12 +77,7 @@ func (s *sweepCommand) entrant(word, written string) (campaign.Entrant, error) {
 	if err != nil {
 		return campaign.Entrant{}, err
 	}
-	for _, option := range slices.Sorted(maps.Keys(options)) {
-		if slices.Contains(s.quantities(), option) {
-			return campaign.Entrant{}, cli.Usage("--impl %s: %s is also varied; give it once", written, option)
-		}
-	}
-	return campaign.Entrant{Scenario: scenario, Implementation: entry.Name}, nil
+	return campaign.Entrant{Scenario: scenario, Implementation: entry.Name}, lock.CheckNotVaried(s.quantities())
 }
 
 // jobSweep keeps calling a job, so that there are rivals however long its work takes. The number of rounds, which no

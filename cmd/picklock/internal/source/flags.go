@@ -27,6 +27,8 @@ type SearchFlags struct {
 	jobs      int
 	Budget    time.Duration
 	Locks     []string
+	Named     []NamedLock // Locks with their options, after Read
+	Compares  bool        // a lock may be named several times, with different options
 	Transport runner.Transport
 	Queue     string           // where other machines get seeds; "" = they do not
 	Workers   campaign.Workers // follow from jobs and queue
@@ -36,7 +38,7 @@ type SearchFlags struct {
 // Register adds the flags to a command. What a command does not register, it refuses.
 func (f *SearchFlags) Register(cmd *cobra.Command, seeds, locks, out string) {
 	flags := cmd.Flags()
-	flags.StringSliceVar(&f.Locks, "impl", nil, locks)
+	flags.StringSliceVar(&f.Locks, "impl", nil, locks+"; LOCK:OPTION=VALUE sets an option")
 	cli.Parse(cmd, &f.Seeds, "seeds", seeds, f.readSeeds)
 	f.registerJobs(cmd)
 	flags.String("out", "", out)
@@ -86,8 +88,8 @@ func (f *SearchFlags) readOversleep(cmd *cobra.Command) (err error) {
 
 // Read looks at what no flag shows by itself. Without --seeds it takes the first so many; 0 leaves that to the
 // scenarios.
-func (f *SearchFlags) Read(cmd *cobra.Command, seeds int) (err error) {
-	if f.Locks, err = f.In.LookUp(f.Locks); err != nil {
+func (f *SearchFlags) Read(cmd *cobra.Command, seeds int) error {
+	if err := f.readLocks(); err != nil {
 		return err
 	}
 	if f.Seeds.Len() == 1 && f.Seeds.At(0) > 0 && f.Seeds.At(0)%10 == 0 { // a round number is probably meant as a count

@@ -28,6 +28,8 @@ type LockSource struct {
 	Locks *runner.Locks
 	// chosen are the locks of --in that the command runs, once LookUp has been called.
 	chosen []campaign.Description
+	// named are the locks of --impl with their options.
+	named []NamedLock
 	// OnFailedTests is called instead of the command if failed tests have left no lock; it may be nil.
 	OnFailedTests func(cmd *cobra.Command, exitCode int) error
 	// unloadable says why the file of --in could not be loaded; nil if it was.
@@ -118,7 +120,8 @@ func (in *LockSource) Files() search.Files { return search.Files{Locks: in.Locks
 func (in *LockSource) WriteCrash(out io.Writer, crash *kept.Crash) bool {
 	if crash != nil {
 		fmt.Fprintf(out, "%s\nrun it again with: %s\n", crash,
-			in.Again("run", crash.Scenario.Word(), "--impl", crash.Implementation, "--seeds", fmt.Sprint(crash.Seed)))
+			in.Again("run", crash.Scenario.Word(), "--impl", in.Written(crash.Implementation, crash.Scenario),
+				"--seeds", fmt.Sprint(crash.Seed)))
 	}
 	return crash != nil
 }
