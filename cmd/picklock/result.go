@@ -284,6 +284,9 @@ func (r *reporter) writeText(
 	if skipped := result.LeftOut - result.OutOfBudget() - result.NotChecked(); skipped > 0 {
 		fmt.Fprintf(out, "%s skipped because of --max-failures\n", quantity.Plural(skipped, "row"))
 	}
+	if r.in.Pkg == nil && len(rows) > r.mostListed() {
+		writeOverview(out, rows)
+	}
 	r.writeExcused(out, rows, terse)
 	writeCampaignGaps(out, decided)
 	r.writeEntries(out, decided)
