@@ -134,6 +134,8 @@ func (r row) checkTwin(t *testing.T, w *worker, setup runner.Setup) error {
 		return fmt.Errorf("the twin: %w", err)
 	case r.warning != "" && res.warning(r.warning) != "":
 		return fmt.Errorf("the twin raises the warning %s too: %s", r.warning, res.warning(r.warning))
+	case r.isAudit() && (res.exemptedBy("") || slices.Contains(res.Strikes, 0)):
+		return fmt.Errorf("the twin has an excused overlap, or did not meet all faults: %v", res.Strikes)
 	case len(r.otherWarnings(res)) > 0:
 		return fmt.Errorf("the twin raises the warnings %v", r.otherWarnings(res))
 	case res.passes() && (res.defect == "" || res.defect != r.defect):

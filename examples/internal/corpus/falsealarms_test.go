@@ -46,7 +46,7 @@ var falseAlarmRows = []row{
 
 	// A follower may answer a client whose session the leader is about to expire, or has expired.
 	{
-		design: bareZooKeeper, label: "follower that is cut off", limitation: "session-expiry",
+		design: bareZooKeeper, label: "follower that is cut off", limitation: "stale-session",
 		scenario: holdsAtFollower("cut replica1-zookeeper for 4s silent at 1300ms"),
 	},
 	{

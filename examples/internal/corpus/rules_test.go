@@ -3,7 +3,7 @@ package corpus
 import "slices"
 
 // rules are the rows for limitations, allowances, probes, warnings and past false alarms.
-var rules = slices.Concat(limitationRows, allowanceRows, probeRows, warningRows, falseAlarmRows,
+var rules = slices.Concat(limitationRows, auditRows, allowanceRows, probeRows, warningRows, falseAlarmRows,
 	excusedAnswerRows, excuseRows, bareRows, serverRows, ownAlarmRows, marginRows, unwrittenRows, boundaryRows,
 	subjectRows)
 

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/go-zookeeper/zk"
+
+	"github.com/picklock-dev/picklock"
 )
 
 // keeper extends a hold until it is stopped, and knows how long the hold is certain.
@@ -14,12 +16,26 @@ type keeper struct {
 	lease   time.Duration
 	running context.Context // ends with the program
 	lacks   Lacks
+	unsure  bool // an extension may succeed after the hold has ended
 
 	mu    sync.Mutex
 	until time.Time
 	lost  chan struct{} // closed when the hold is over before its time
 	stop  context.CancelFunc
 	ended atomic.Bool // a hold was over before its time
+}
+
+// sessionKeeper checks a hold on ZooKeeper by reads. In an ensemble a partitioned server answers those too.
+func sessionKeeper(running context.Context, m *picklock.Machine, lacks Lacks) *keeper {
+	return &keeper{lease: m.SessionTimeout(), running: running, lacks: lacks, unsure: len(m.Servers()) > 1}
+}
+
+// promised is the deadline that the lock can state, or zero.
+func (k *keeper) promised() time.Time {
+	if k.unsure {
+		return time.Time{}
+	}
+	return k.Until()
 }
 
 // keep begins with a hold that was certain at start. extend asks for one more lease, and reports whether the hold is

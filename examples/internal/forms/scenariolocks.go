@@ -210,12 +210,12 @@ func newLatch(m *picklock.Machine, lacks Lacks) picklock.Mutex {
 	m.Cleanup(conn.Close)
 	awaitSession(running(m), events)
 	l := &zkQueue{conn: conn, dir: m.Key(), running: running(m), lacks: lacks}
-	l.keeper = &keeper{lease: m.SessionTimeout(), running: l.running, lacks: lacks}
+	l.keeper = sessionKeeper(l.running, m, lacks)
 	return picklock.Mutex{
 		Lock: func(ctx context.Context) error {
 			return poll(ctx, func(ctx context.Context) (bool, error) { return leadUnlessReset(ctx, l, events), nil })
 		},
-		Unlock: l.unlock, Until: l.keeper.Until, Lost: l.keeper.Lost,
+		Unlock: l.unlock, Until: l.keeper.promised, Lost: l.keeper.Lost,
 	}
 }
 

@@ -27,10 +27,10 @@ func zooKeeperShared(m *picklock.Machine, lacks Lacks) (*zkShared, picklock.Mute
 	for _, key := range m.Keys() {
 		l.keys = append(l.keys, url.QueryEscape(strings.TrimPrefix(key, "/"))) // a key may have a comma
 	}
-	l.keeper = &keeper{lease: m.SessionTimeout(), running: l.running, lacks: lacks}
+	l.keeper = sessionKeeper(l.running, m, lacks)
 	return l, picklock.Mutex{
 		Lock: func(ctx context.Context) error { return l.enter(ctx, "write") }, Unlock: l.unlock,
-		Until: l.keeper.Until, Lost: l.keeper.Lost,
+		Until: l.keeper.promised, Lost: l.keeper.Lost,
 		Taken: func(err error) bool { return errors.Is(err, context.DeadlineExceeded) },
 	}
 }

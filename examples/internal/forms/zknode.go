@@ -30,8 +30,8 @@ func newZooKeeperNode(m *picklock.Machine, lacks Lacks) picklock.Mutex {
 		conn: m.ZooKeeper(), path: "/" + strings.Trim(m.Key(), "/"), lease: m.SessionTimeout(),
 		running: running(m), lacks: lacks,
 	}
-	l.keeper = &keeper{lease: l.lease, running: l.running, lacks: lacks}
-	return picklock.Mutex{Lock: l.lock, Unlock: l.unlock, Until: l.keeper.Until, Lost: l.keeper.Lost}
+	l.keeper = sessionKeeper(l.running, m, lacks)
+	return picklock.Mutex{Lock: l.lock, Unlock: l.unlock, Until: l.keeper.promised, Lost: l.keeper.Lost}
 }
 
 func (l *zkNode) lock(ctx context.Context) error {

@@ -39,9 +39,9 @@ func zooKeeperQueue(m *picklock.Machine, lacks Lacks, foreign bool) picklock.Mut
 	l := &zkQueue{
 		conn: m.ZooKeeper(), dir: "/" + strings.Trim(m.Key(), "/"), running: running(m), lacks: lacks, foreign: foreign,
 	}
-	l.keeper = &keeper{lease: m.SessionTimeout(), running: l.running, lacks: lacks}
+	l.keeper = sessionKeeper(l.running, m, lacks)
 	mutex := picklock.Mutex{
-		Lock: l.lock, Unlock: l.unlock, Until: l.keeper.Until, Lost: l.keeper.Lost,
+		Lock: l.lock, Unlock: l.unlock, Until: l.keeper.promised, Lost: l.keeper.Lost,
 		Taken: func(err error) bool { return errors.Is(err, context.DeadlineExceeded) }, // the wait was in vain
 	}
 	if lacks(sessionLoss) {

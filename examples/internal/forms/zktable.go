@@ -48,7 +48,7 @@ func readEntry(node string) zkEntry {
 
 func newZooKeeperTable(m *picklock.Machine, lacks Lacks) *zkTable {
 	queue := zkQueue{conn: m.ZooKeeper(), dir: "/job", running: running(m), lacks: lacks}
-	queue.keeper = &keeper{lease: m.SessionTimeout()}
+	queue.keeper = sessionKeeper(queue.running, m, lacks)
 	return &zkTable{queue, m.Permits(), map[tableKey]*zkTableHold{}, ""}
 }
 
@@ -66,7 +66,7 @@ func newZooKeeperDowngrading(m *picklock.Machine, lacks Lacks) picklock.Mutex {
 func (t *zkTable) hold(key, mode string) *zkTableHold {
 	if t.holds[tableKey{key, mode}] == nil {
 		h := &zkTableHold{zkQueue: t.queue}
-		h.keeper = &keeper{lease: t.queue.keeper.lease, running: h.running, lacks: h.lacks}
+		h.keeper = &keeper{lease: t.queue.keeper.lease, running: h.running, lacks: h.lacks, unsure: t.queue.keeper.unsure}
 		t.holds[tableKey{key, mode}] = h
 	}
 	return t.holds[tableKey{key, mode}]
@@ -83,7 +83,7 @@ func (t *zkTable) side(r picklock.Request, mode string) picklock.Mutex {
 			}
 			return h.unlock(ctx)
 		},
-		Until: h.keeper.Until, Lost: h.keeper.Lost,
+		Until: h.keeper.promised, Lost: h.keeper.Lost,
 		Taken: func(err error) bool { return errors.Is(err, context.DeadlineExceeded) },
 	}
 }
