@@ -31,10 +31,15 @@ func (tl *Timeline) works() []claim {
 // waits and then works.
 func (tl *Timeline) judgeWork(options Options, f *findings) Verdict {
 	v := tl.withinPeriods(options, f)
-	for i := range v.Violations {
-		o := &v.Violations[i]
+	reword := func(o *Violation) {
 		o.Text = sentence("%s and %s both did the work %s", tl.Name(o.Processes[0]), tl.Name(o.Processes[1]),
 			quantity.Span(o.From, o.To))
+	}
+	for i := range v.Violations {
+		reword(&v.Violations[i])
+	}
+	for i := range v.ExcusedOverlaps {
+		reword(&v.ExcusedOverlaps[i].Overlap)
 	}
 	switch works := len(tl.works()); {
 	case v.GaveUp:
@@ -45,7 +50,7 @@ func (tl *Timeline) judgeWork(options Options, f *findings) Verdict {
 	case len(tl.clients) < 2:
 		v.Result, v.Why = Unknown, "only one machine called the job"
 	default:
-		v.Result, v.Why = Holds, "the work was done "+quantity.Plural(works, "time")+", and no overlap was avoidable"
+		v.Result, v.Why = Holds, "the work was done "+quantity.Plural(works, "time")+", with no unexcused overlap"
 	}
 	return v
 }

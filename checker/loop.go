@@ -43,7 +43,7 @@ const noDuty = "no loop did the duty"
 // leader is no violation, since it may have been paused after it had looked at its lease.
 func (tl *Timeline) judgeTurns(_ Options, f *findings) Verdict {
 	duties := tl.duties()
-	all, exempted := leaderChanges(duties), excuses{}
+	all, exempted, continues := leaderChanges(duties), excuses{}, none
 	for i := 0; i+2 < len(all); i++ {
 		first, last := all[i], all[i+2]
 		if first.from.client != last.from.client || first.to.client != last.to.client ||
@@ -57,11 +57,13 @@ func (tl *Timeline) judgeTurns(_ Options, f *findings) Verdict {
 				[]int{first.from.client, first.to.client}, "%s and %s did the duty in turns %s", tl.name(first.from.client),
 				tl.name(first.to.client), quantity.Span(turns.From, turns.To))
 		}
-		if row := tl.excuseOfTurns(first, last); row != nil {
-			exempted.add(row, describe)
-		} else {
+		row := tl.excuseOfTurns(first, last)
+		if row == nil {
 			describe(f)
+		} else if i != continues { // an unbroken series of turns is one overlap
+			exempted.add(row, describe)
 		}
+		continues = i + 1
 	}
 	if len(duties) == 0 {
 		return unknown(noDuty)

@@ -103,11 +103,11 @@ func kindNamed(word string) (Kind, error) {
 			return kind, nil
 		}
 	}
-	message := fmt.Sprintf("%q is not a kind of fault that swarm can draw", visible.Short(word))
+	message := fmt.Sprintf("%q is not a kind that swarm can draw", visible.Short(word))
 	if meant := near.Meant(word, names); meant != "" {
 		return 0, fmt.Errorf("%s; %s", message, meant)
 	}
-	return 0, fmt.Errorf("%s: want all, or of %s", message, strings.Join(names, ", "))
+	return 0, fmt.Errorf("%s: want all, %s", message, strings.Join(names, ", "))
 }
 
 // drawing draws the faults of one kind.

@@ -211,3 +211,16 @@ func TestDialDuringFailOverDoesNotReachAReplica(t *testing.T) {
 	})
 	wantNotes(t, got, []string{"redis [SET k 1]: <nil> dial redis: connection refused", "redis [SET k 2]: OK <nil>"})
 }
+
+func TestPartitionedSentinelNamesTheOldPrimary(t *testing.T) {
+	got := group(t, sim.Config{Seed: 1}, func(p *sim.Process, g *Group, note func(string, ...any)) {
+		p.Do(0, func() { g.FailOverUnnoticed(g.machines[1], false, 2*time.Second) })
+		for _, address := range []string{"10.0.0.1", "10.0.0.2", "10.0.0.1"} {
+			p.Clock().Sleep(800 * time.Millisecond)
+			reply, err := p.NewDirectClient(sim.DirectConfig{Address: address}).
+				Do(p.Context(), "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "redis")
+			note("%v %v", reply, err)
+		}
+	})
+	wantNotes(t, got, []string{"[10.0.0.1 6379] <nil>", "[10.0.0.2 6379] <nil>", "[10.0.0.2 6379] <nil>"})
+}

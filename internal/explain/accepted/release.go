@@ -25,7 +25,7 @@ var countedScenarios string
 var additions = [][]string{
 	{},                                   // 0f9f2e40
 	{"extremes"},                         // 136acdfb
-	{"steps", "job-steps", "loop-steps"}, // 4511a4a1
+	{"steps", "job-steps", "loop-steps"}, // 4511a4a1 and 2dcf3828
 }
 
 // Counts reports whether the default seeds of a scenario of the suite are part of an entry's count.

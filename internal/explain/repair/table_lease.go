@@ -75,8 +75,9 @@ var leaseRepairs = []Repair{
 	{
 		"overlap/expired/session",
 		"End the hold when the server has not answered for the session timeout that it granted, which can be " +
-			"shorter than the one you asked for.",
-		"A client that is cut off learns of its session's expiry only when it reconnects.",
+			"shorter than the one you asked for. In an ensemble, count only writes as answers, and allow half that time.",
+		"A partitioned client learns of its session's expiry only when it reconnects, and a partitioned server goes on " +
+			"answering reads.",
 	},
 	{
 		"overlap/expired/clock stuck/leaked/clock",

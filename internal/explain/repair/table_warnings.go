@@ -17,8 +17,7 @@ var warningRepairs = []Repair{
 	},
 	{
 		"stale-session",
-		"Confirm the hold with a write, which needs a quorum, and stop if none has succeeded for half a session. " +
-			"Or have the resource check a fencing token.",
+		"Confirm the hold with a write, which needs a quorum, and stop if none has succeeded for half a session.",
 		"A server without a quorum answers reads and pings for syncLimit ticks, so the client sees a live session.",
 	},
 	{
@@ -28,13 +27,13 @@ var warningRepairs = []Repair{
 	},
 	{
 		"unreplicated-hold",
-		"Confirm each acquire and renewal with WAIT on the same connection. Or have the resource check a fencing token.",
+		"Confirm each acquire and renewal with WAIT on the same connection.",
 		"Redis replicates asynchronously, and a replaced primary goes on taking writes until it learns of the failover.",
 	},
 	{
 		"no-lock-delay",
-		"Have the resource check a fencing token. Or leave a mark at each release, and wait one lease before entering " +
-			"if an acquire finds none.",
+		"Keep a new grant renewed for one lease before entering. If that is too slow, accept the warning and have the " +
+			"resource check a fencing token.",
 		"A holder whose key or session has ended early relies on it until its next renewal or its deadline.",
 	},
 	{

@@ -11,6 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
+	"github.com/picklock-dev/picklock/internal/harness/covered"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
@@ -38,6 +39,7 @@ func (tr *trial) failures(ctx context.Context, rows []*campaign.Row, result deci
 	if testing.Verbose() {
 		notes = append(notes, defects.CountDifferences(result.Defects)...)
 	}
+	notes = append(notes, covered.Excused(rows)...)
 	parts = append(parts, defects.Omitted(result.Defects), strings.Join(tr.incidents(result), "\n"),
 		defects.HowToAccept(result.Defects, tr.lock), strings.Join(append(objections, notes...), "\n"))
 	if !tr.failFast {
