@@ -57,6 +57,9 @@ func (z *zooKeeper) build() {
 	if z.machine = z.machines[0]; len(z.machines) > 1 {
 		z.ensemble = zookeeper.NewEnsemble(z.machines...)
 		z.ensemble.SetSyncLimit(cmp.Or(r.scenario.SyncLimit, zookeeper.DefaultSyncLimit))
+		if r.scenario.SyncLimit != 0 {
+			z.ensemble.RenewByPingOnly()
+		}
 		z.allowHandshake()
 	}
 }

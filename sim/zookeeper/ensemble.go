@@ -17,7 +17,8 @@ type Ensemble struct {
 	done    int              // transactions that some server has carried out
 	elected time.Duration    // simulated time at which the latest leader began to serve
 
-	syncLimit int // in ticks
+	syncLimit    int // in ticks
+	renewsByPing bool
 }
 
 // NewEnsemble makes an ensemble of machines that are still empty. The first leads.
@@ -101,6 +102,10 @@ const DefaultSyncLimit = 2
 // SetSyncLimit sets after how many ticks of silence a leader and a follower give each other up. A partitioned server
 // answers reads and pings for that long.
 func (e *Ensemble) SetSyncLimit(ticks int) { e.syncLimit = ticks }
+
+// RenewByPingOnly makes the leader renew the sessions of a follower only from its ping replies, as ZooKeeper does.
+// Otherwise a forwarded write renews its session too, on which stored runs depend.
+func (e *Ensemble) RenewByPingOnly() { e.renewsByPing = true }
 
 // member is a machine as one of an ensemble. It leads, or it follows, or it looks for somebody to follow, and others
 // for it.

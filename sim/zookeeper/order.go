@@ -89,6 +89,10 @@ func (m *member) refer(c *conn, frame []byte) bool {
 			// A server that applies the write late must not see identities that the client has added since.
 			ids := c.client.ids
 			leader.propose(c, func(s *Server) {
+				forwarded := s.member.leads && s != c.server
+				if session := s.sessions[c.client.Session]; session != nil && forwarded && m.ensemble.renewsByPing {
+					defer func(expiry int64) { session.Expiry = expiry }(session.Expiry)
+				}
 				replica := c.on(s)
 				current := replica.client.ids
 				replica.client.ids = ids
