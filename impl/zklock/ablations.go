@@ -22,7 +22,20 @@ const (
 	deadlineFromAnswer = "deadline-from-answer"
 	staleSearch        = "stale-search"
 	requestedTimeout   = "requested-timeout"
+	readProof          = "read-proof"
+	syncProof          = "sync-proof"
+	wholeTimeout       = "whole-timeout"
+	deleteByName       = "delete-by-name"
+	counterTrusted     = "counter-trusted"
+	stallIgnored       = "stall-ignored"
 )
+
+// protocolAblations are in the code that [Locker] shares with [Repaired].
+var protocolAblations = []string{
+	noRecheck, absentEnters, noDeadline, stringOrder, eventBeforeWait, createUntracked, triedNodeStays, foreignCounted,
+	deadlineFromAnswer, staleSearch, requestedTimeout, readProof, syncProof, wholeTimeout, deleteByName, counterTrusted,
+	stallIgnored,
+}
 
 var repairedAblations = []impl.Ablation{
 	{Name: errorEnters, About: "Lock reports success after an error or a cancelled context; two " +
@@ -57,4 +70,15 @@ var repairedAblations = []impl.Ablation{
 		"created twice and one is leaked (Z25)"},
 	{Name: requestedTimeout, About: "the deadline uses the requested session timeout although the server granted a " +
 		"shorter one; two holders"},
+	{Name: readProof, About: "a read extends the hold by a session timeout, although a partitioned server still " +
+		"serves reads; two holders (Z26)"},
+	{Name: syncProof, About: "a sync extends the hold, although a partitioned leader serves it without a quorum; " +
+		"two holders (Z27)"},
+	{Name: wholeTimeout, About: "a write extends the hold by a whole session timeout, although the follower may " +
+		"never report it to the leader; two holders (Z28)"},
+	{Name: deleteByName, About: "a late release deletes whichever node has its node's name by then; two holders (Z29)"},
+	{Name: counterTrusted, About: "sequence numbers are trusted at the end of the counter, where they repeat; " +
+		"failed calls and two holders (Z30)"},
+	{Name: stallIgnored, About: "a write right after a long stall starts a hold, although the session is about to " +
+		"expire; two holders (Z31)"},
 }

@@ -1,4 +1,10 @@
-// Package zklock has five locks on ZooKeeper.
+// Package zklock has distributed locks on ZooKeeper. Programs should use a [Locker]:
+//
+//	locks, err := zklock.Connect(servers)
+//	...
+//	err = locks.Do(ctx, "orders", func(ctx context.Context, token int64) error { ... })
+//
+// It is "zk/locker" in the catalogue, which has five more:
 //
 //   - [Fair], "zk/fair": the published fair lock on a queue of sequential nodes with watches, with its faults.
 //   - [Polling], "zk/polling": the simple lock that it was written to improve on: one node, and everybody tries.
@@ -12,7 +18,7 @@
 // [Entries] is what the catalogue is told of them. The name of a lock is the path of a directory, and the nodes of its
 // contenders are the children; a name without a leading slash gets one. One directory is one lock.
 //
-// A *zk.Conn of github.com/go-zookeeper/zk serves any of them. [Watch] passes the events of its session on to several
+// A *zk.Conn of github.com/go-zookeeper/zk serves those five. [Watch] passes the events of its session on to several
 // locks:
 //
 //	conn, events, err := zk.Connect(servers, 10*time.Second)

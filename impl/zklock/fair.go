@@ -8,6 +8,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/internal/locker"
 )
 
 // Fair is the published fair lock: a queue of ephemeral sequential nodes, each owner watching the node before its own.
@@ -62,7 +63,7 @@ func fairEntry() impl.Entry {
 
 // NewFair makes a handle on the published lock. It asks nothing of the server yet.
 func NewFair(env impl.Environment, settings impl.Settings) (*Fair, error) {
-	p, knobs, err := newPlace(fairEntry(), env, settings)
+	p, knobs, err := newPlace(fairEntry(), env, settings, locker.NeedGo)
 	if err != nil {
 		return nil, err
 	}

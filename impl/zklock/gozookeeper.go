@@ -9,6 +9,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/internal/locker"
 )
 
 // GoZooKeeper is the lock of the library github.com/go-zookeeper/zk, zk.Lock, unmodified. It wants a *zk.Conn as
@@ -39,7 +40,7 @@ func goZooKeeperEntry() impl.Entry {
 // NewGoZooKeeper makes a handle on the library's lock. It asks nothing of the server yet.
 func NewGoZooKeeper(env impl.Environment, settings impl.Settings) (*GoZooKeeper, error) {
 	entry := goZooKeeperEntry()
-	p, _, err := newPlace(entry, env, settings)
+	p, _, err := newPlace(entry, env, settings, locker.NeedGo)
 	if err != nil {
 		return nil, err
 	}

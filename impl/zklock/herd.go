@@ -41,14 +41,13 @@ func newHerd(env impl.Environment, settings impl.Settings) (impl.Lock, error) {
 
 // list returns the children of the lock's node. A waiter of zk/herd also watches them, unless its last watch is still
 // set: the client library keeps every watch until it fires.
-func (a *attempt) list() ([]string, error) {
+func (a *attempt) list() ([]string, *zk.Stat, error) {
 	if a.parent == nil || a.once || a.watch != nil && len(a.watch) == 0 {
-		names, _, err := a.zookeeper.Children(a.dir)
-		return names, err
+		return a.zookeeper.Children(a.dir)
 	}
-	names, _, watch, err := a.parent.ChildrenW(a.dir)
+	names, stat, watch, err := a.parent.ChildrenW(a.dir)
 	a.watch = watch
-	return names, err
+	return names, stat, err
 }
 
 // waitForChildren returns when the children may have changed since list. It first reads a new predecessor once, which

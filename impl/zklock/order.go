@@ -8,8 +8,7 @@ import (
 // sequence reads the number that the server appended to prefix. It returns false for a name that the server has not
 // made so.
 //
-// The server counts in 32 bits with a sign and goes on below zero after the highest number. It writes at least ten
-// characters, the minus among them.
+// The server counts in 32 bits with a sign and writes at least ten characters, the minus among them.
 func sequence(name, prefix string) (number int32, ok bool) {
 	digits, ok := strings.CutPrefix(name, prefix)
 	if !ok {
@@ -19,6 +18,15 @@ func sequence(name, prefix string) (number int32, ok bool) {
 	const width = 10
 	padded := len(digits) == width && digits[0] != '+' && (digits[0] != '-' || n < 0)
 	return int32(n), err == nil && (padded || len(digits) == width+1 && n <= -1e9)
+}
+
+// withoutID returns a name of the form ID-PREFIX-NUMBER without its id, and any other name unchanged.
+func withoutID(name, prefix string) string {
+	const idLength, numberLength = 32, 10
+	if len(name) > idLength+len(prefix)+numberLength && name[idLength] == '-' {
+		return name[idLength+1:]
+	}
+	return name
 }
 
 // before reports whether the server gave out a before b: the way from a up to b is shorter than the way down. That

@@ -41,9 +41,9 @@ type link struct {
 	p        *play
 	name     string
 	session  atomic.Int64
-	last     int64 // session that was given out last
-	cut      bool  // requests wait, nothing is heard of it
-	down     bool  // the client knows that there is no connection
+	last     int64       // session that was given out last
+	cut      bool        // requests wait, nothing is heard of it
+	down     atomic.Bool // the client knows that there is no connection
 	states   chan zk.Event
 	mutex    sync.Mutex
 	inbox    []*message           // just sent, in no order yet
@@ -162,16 +162,35 @@ func (l *link) Delete(path string, _ int32) error {
 	return l.send(m, func(int64) { m.err = l.p.server.delete(path) })
 }
 
-func (l *link) Children(path string) ([]string, *zk.Stat, error) {
-	var names []string
-	m := &message{text: "children " + path, render: func() string { return fmt.Sprint(names) }}
-	err := l.send(m, func(int64) {
-		names = l.p.server.children(path)
+func (l *link) State() zk.State {
+	if l.down.Load() {
+		return zk.StateDisconnected
+	}
+	return zk.StateHasSession
+}
+
+// Multi supports a single check.
+func (l *link) Multi(ops ...any) ([]zk.MultiResponse, error) {
+	path := ops[0].(*zk.CheckVersionRequest).Path
+	m := &message{text: "check " + path, render: func() string { return "done" }}
+	return nil, l.send(m, func(int64) {
 		if l.p.server.nodes[path] == nil {
 			m.err = zk.ErrNoNode
 		}
 	})
-	return names, &zk.Stat{}, err
+}
+
+func (l *link) Children(path string) ([]string, *zk.Stat, error) {
+	var names []string
+	var stat *zk.Stat
+	m := &message{text: "children " + path, render: func() string { return fmt.Sprint(names) }}
+	err := l.send(m, func(int64) {
+		names, stat = l.p.server.children(path), l.p.server.stat(path)
+		if l.p.server.nodes[path] == nil {
+			m.err = zk.ErrNoNode
+		}
+	})
+	return names, stat, err
 }
 
 // Sync has nothing to do: there is but one server.
@@ -286,7 +305,7 @@ func (l *link) execute() (*message, error) {
 // fetchEvents puts the fired events on their way.
 func (l *link) fetchEvents() {
 	session := l.p.server.sessions[l.session.Load()]
-	if session == nil || l.down {
+	if session == nil || l.down.Load() {
 		return
 	}
 	for _, e := range session.events {
@@ -361,6 +380,7 @@ func (l *link) fail(m *message, err error) {
 // disconnect breaks the connection: what is on the way is lost, and nobody knows of the requests.
 func (l *link) disconnect() {
 	pending := l.pending()
+	l.down.Store(true)
 	if session := l.p.server.sessions[l.session.Load()]; session != nil {
 		var kept []zk.Event
 		for _, i := range l.way {
@@ -381,7 +401,7 @@ func (l *link) disconnect() {
 			l.fail(i.answer, zk.ErrConnectionClosed)
 		}
 	}
-	l.way, l.down, l.cut = nil, true, false
+	l.way, l.cut = nil, false
 	l.states <- zk.Event{Type: zk.EventSession, State: zk.StateDisconnected}
 }
 
@@ -389,7 +409,7 @@ func (l *link) disconnect() {
 func (l *link) reconnect() {
 	l.states <- zk.Event{Type: zk.EventSession, State: zk.StateConnecting}
 	l.states <- zk.Event{Type: zk.EventSession, State: zk.StateConnected}
-	l.down = false
+	l.down.Store(false)
 	if session := l.p.server.sessions[l.session.Load()]; session != nil {
 		session.heard = l.p.clock.Now()
 		l.states <- zk.Event{Type: zk.EventSession, State: zk.StateHasSession}
@@ -413,7 +433,7 @@ func (l *link) reconnect() {
 func (p *play) pass(d time.Duration) {
 	synctest.Wait()
 	for _, l := range p.links {
-		if session := p.server.sessions[l.session.Load()]; session != nil && !l.cut && !l.down {
+		if session := p.server.sessions[l.session.Load()]; session != nil && !l.cut && !l.down.Load() {
 			session.heard = p.clock.Now().Add(d)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/internal/locker"
 )
 
 // Polling is the simple lock that the published fair lock was written to improve on: whoever makes the one ephemeral
@@ -40,7 +41,7 @@ func pollingEntry() impl.Entry {
 
 // NewPolling makes a handle on the polling lock. It asks nothing of the server yet.
 func NewPolling(env impl.Environment, settings impl.Settings) (*Polling, error) {
-	p, knobs, err := newPlace(pollingEntry(), env, settings)
+	p, knobs, err := newPlace(pollingEntry(), env, settings, locker.NeedGo|locker.NeedClock)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package zklock
 
 import (
+	"math"
 	"slices"
 	"strings"
 )
@@ -15,7 +16,7 @@ type numberedName struct {
 func (t *site) places(names []string) []numberedName {
 	var places []numberedName
 	for _, name := range names {
-		if number, ok := sequence(name, t.name); ok {
+		if number, ok := sequence(withoutID(name, t.name), t.name); ok {
 			places = append(places, numberedName{name, number})
 		}
 	}
@@ -28,22 +29,41 @@ func (t *site) places(names []string) []numberedName {
 	return places
 }
 
+// position returns the number of a node with the own prefix, and whether that number gives its place in the queue.
+//
+// ZooKeeper's counter stays at 2147483647 once it gets there. Creates that overlap then get negative numbers, which
+// repeat too.
+func (t *site) position(name string) (number int32, ordered bool) {
+	number, ok := sequence(withoutID(name, t.name), t.name)
+	return number, ok && (number >= 0 && number < math.MaxInt32 || t.off(counterTrusted))
+}
+
+// isYoungest reports whether the numbers show that no listed node was created after the own one.
+func (t *site) isYoungest(names []string, own string) bool {
+	number, _ := t.position(own)
+	return !slices.ContainsFunc(names, func(name string) bool {
+		other, ordered := t.position(name)
+		return !ordered || before(number, other)
+	})
+}
+
 // predecessor returns the name of the node that comes just before the own one, "" for none.
 //
 // Those of the own prefix are compared by number. Where there is none in front, nodes of other prefixes are asked for
-// when they were made: their names do not tell where the number begins.
+// when they were made: their names do not tell where the number begins. So are nodes from the counter's end.
 func (a *attempt) predecessor(names []string, own string) (string, error) {
 	if a.off(stringOrder) {
 		return lastBelow(names, own), nil
 	}
-	number, _ := sequence(own, a.name)
+	number, ordered := a.position(own)
 	last, foreign := "", []string(nil)
 	var lastNumber int32
 	for _, name := range names {
-		if a.permanent[name] {
+		if name == own || slices.Contains(a.permanent, name) {
 			continue
 		}
-		n, ok := sequence(name, a.name)
+		n, ok := a.position(name)
+		ok = ok && ordered
 		switch {
 		case !ok && numbered(name):
 			foreign = append(foreign, name)

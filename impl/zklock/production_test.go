@@ -1,6 +1,7 @@
 package zklock_test
 
 import (
+	"context"
 	"crypto/rand"
 	"errors"
 	"net"
@@ -14,7 +15,22 @@ import (
 	"github.com/picklock-dev/picklock/impl/zklock"
 )
 
-// docs/guides/production.md shows newLock.
+// docs/guides/production.md shows billOnce.
+
+func billOnce(ctx context.Context, servers []string, bill func(ctx context.Context, token int64) error) error {
+	locks, err := zklock.Connect(servers) // once for the whole program
+	if err != nil {
+		return err
+	}
+	defer locks.Close()
+	return locks.Do(ctx, "locks/billing", bill)
+}
+
+func TestLockerExample(t *testing.T) {
+	failure := errors.New("the work has run")
+	err := billOnce(t.Context(), []string{startOurs(t)}, func(context.Context, int64) error { return failure })
+	wantError(t, err, failure)
+}
 
 func newLock(servers []string, path string) (*zklock.Repaired, *zk.Conn, error) {
 	const timeout = 10 * time.Second

@@ -5,12 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/go-zookeeper/zk"
+
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // TestRandomInterleavings plays scripts drawn from seeds: three owners lock, enter again and unlock while messages are
@@ -30,10 +34,16 @@ func TestRandomInterleavings(t *testing.T) {
 		if ablation.Name == requestedTimeout {
 			continue // this model grants every timeout; the scenario zk-short-session covers it
 		}
-		if ablation.Name == staleSearch {
-			continue // it takes a second server: the scenario zk-behind has one
+		if slices.Contains([]string{staleSearch, readProof, syncProof, wholeTimeout, stallIgnored}, ablation.Name) {
+			continue // these need an ensemble, which the scenarios of the library have
+		}
+		if ablation.Name == deleteByName {
+			continue // too rare here; the scenario zk-name-reused covers it
 		}
 		t.Run(ablation.Name, func(t *testing.T) {
+			if ablation.Name == noDeadline || ablation.Name == deadlineFromAnswer {
+				long.Only(t) // these take thousands of seeds
+			}
 			for seed := range uint64(seedsToBreak) {
 				if law := playRandomly(t, entry.Name+"!"+ablation.Name, seed); law != "" {
 					t.Logf("seed %d: %s", seed, law)
@@ -73,6 +83,9 @@ func playRandomly(t *testing.T, entryName string, seed uint64) (law string) {
 		for range 80 {
 			r.turn(r.callers[r.random.IntN(len(r.callers))])
 			r.settle()
+			if seed%4 == 2 {
+				_ = r.server.delete("/job") // succeeds while it is empty, as for a container
+			}
 		}
 		r.finish(entryName)
 		law = r.broken
@@ -90,7 +103,7 @@ func (r *randomPlay) begin(entryName string, seed uint64) {
 	}
 	counter := []string{"/job", "2"}
 	if seed%4 == 1 {
-		counter[1] = "2147483646"
+		counter[1], r.server.sticks = "2147483646", seed%8 == 1
 	}
 	r.must(r.do("counter", counter))
 	r.must(r.create("A", entryName, nil))
@@ -129,13 +142,13 @@ func (r *randomPlay) turn(c *caller) {
 		l.cut = true
 	case l.cut && draw < 10:
 		l.cut = false
-	case draw == 6 && !l.down:
+	case draw == 6 && !l.down.Load():
 		l.disconnect()
-	case l.down && draw < 16:
+	case l.down.Load() && draw < 16:
 		l.reconnect()
 	case draw == 7 && c.what != "" && c.cancel != nil:
 		c.cancel()
-	case l.down || l.cut && draw < 30:
+	case l.down.Load() || l.cut && draw < 30:
 	case len(l.way) > 0 && draw < 28:
 		l.arrive()
 	case len(l.pending()) > 0 && !l.cut && draw < 36:
@@ -238,6 +251,8 @@ func (r *randomPlay) returned(c *caller, err error) {
 			r.breaks("%s begins a hold with token %d after %d", c.name, token, r.highest)
 		}
 		r.highest = max(r.highest, token)
+	case errors.Is(err, zk.ErrNodeExists):
+		r.breaks("%s cannot join the queue: %v", c.name, err)
 	case what == "unlock" && (err == nil || errors.Is(err, impl.ErrLost)):
 		c.levels--
 	case what == "unlock" && errors.Is(err, impl.ErrNotOwner):
@@ -269,7 +284,7 @@ func (r *randomPlay) finish(entryName string) {
 				r.settle()
 			}
 		}
-		r.pass(50 * time.Millisecond)
+		r.pass(250 * time.Millisecond)
 		r.settle()
 	}
 	r.must(r.create("D", entryName, nil))
@@ -297,7 +312,7 @@ func (r *randomPlay) finish(entryName string) {
 // heal connects a client and delivers whatever there is.
 func (r *randomPlay) heal(l *link) {
 	l.cut = false
-	if l.down {
+	if l.down.Load() {
 		l.reconnect()
 	}
 	for range 20 {

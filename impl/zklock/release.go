@@ -1,11 +1,16 @@
 package zklock
 
-import "github.com/go-zookeeper/zk"
+import (
+	"strings"
+	"time"
+
+	"github.com/go-zookeeper/zk"
+)
 
 // release deletes the node of a hold that was still good when its owner gave it up.
 func (c *contender) release(o *operation, h *hold) {
 	n := h.node
-	err := c.zookeeper.Delete(n.path, -1)
+	err := c.delete(n, h.Deadline())
 	switch {
 	case err == zk.ErrNoNode || err == zk.ErrSessionExpired:
 		c.keepStale(n)
@@ -24,7 +29,7 @@ func (c *contender) release(o *operation, h *hold) {
 		}
 		c.leaving = &n
 		o.answer(false, err)
-		c.remove(n)
+		c.remove(n, time.Time{})
 		return
 	default:
 		c.drop()
@@ -40,7 +45,7 @@ func (c *contender) release(o *operation, h *hold) {
 // releaseAgain repeats a release whose result was unknown. The hold was good when the first was sent, and the section
 // ended there, so any answer will do.
 func (c *contender) releaseAgain(o *operation, n node) {
-	if err := c.zookeeper.Delete(n.path, -1); !settled(err) {
+	if err := c.delete(n, time.Time{}); !settled(err) {
 		o.answer(false, err)
 		return
 	}
@@ -56,9 +61,41 @@ func (c *contender) keepStale(n node) {
 	}
 }
 
-// remove deletes a node that has become useless, if need be in the background.
-func (c *contender) remove(n node) {
-	c.insist(n.session, func() bool { return settled(c.zookeeper.Delete(n.path, -1)) })
+// delete deletes a node, and returns zk.ErrNoNode if it is gone. The node is known to exist until the given time.
+//
+// ZooKeeper deletes by name, and the name may belong to another client's node by now. A node that may be gone is
+// therefore identified first. That includes any node while the client is disconnected, because the client library
+// would keep the request and send it in its next session.
+func (c *contender) delete(n node, until time.Time) error {
+	if n.unique() || c.off(deleteByName) {
+		return c.zookeeper.Delete(n.path, -1)
+	}
+	c.deleting <- struct{}{}
+	defer c.deleting.leave()
+	if c.clock.Until(until) <= 0 || !c.attached(n.session) {
+		if _, err := c.zookeeper.Sync(c.dir); err != nil {
+			return err
+		}
+		if err := c.identify(n); err != nil {
+			return err
+		}
+	}
+	return c.zookeeper.Delete(n.path, -1)
+}
+
+// attached reports whether the client is known to be connected with the given session.
+func (t *site) attached(session int64) bool {
+	client, ok := t.zookeeper.(interface{ State() zk.State })
+	return ok && client.State() == zk.StateHasSession && t.zookeeper.SessionID() == session
+}
+
+// remove is delete with retries in the background.
+func (c *contender) remove(n node, until time.Time) {
+	c.insist(n.session, func() bool {
+		err := c.delete(n, until)
+		until = time.Time{} // a delete without a reply may have been executed
+		return settled(err)
+	})
 	if n.doubtful {
 		c.sweep(n)
 	}
@@ -67,6 +104,8 @@ func (c *contender) remove(n node) {
 // sweep deletes what was made with the id of a node, if need be in the background.
 func (c *contender) sweep(n node) {
 	c.insist(n.session, func() bool {
+		c.deleting <- struct{}{}
+		defer c.deleting.leave()
 		paths, err := c.find(n.id)
 		if err != nil {
 			return settled(err)
@@ -94,6 +133,9 @@ func (c *contender) find(id string) ([]string, error) {
 	}
 	var found []string
 	for _, p := range c.places(names) {
+		if withoutID(p.name, c.name) != p.name && !strings.HasPrefix(p.name, id) {
+			continue
+		}
 		data, _, err := c.zookeeper.Get(c.dir + "/" + p.name)
 		switch {
 		case err == zk.ErrNoNode || err == zk.ErrNoAuth:
@@ -113,9 +155,10 @@ func (c *contender) insist(session int64, do func() (done bool)) {
 		return
 	}
 	c.start(func() {
+		defer c.events.subscribe(c.sessionChanged)()
 		for pause := c.retry; ; pause = min(2*pause, c.retryMax) {
 			c.clock.Sleep(pause)
-			if c.closed.Load() || c.succeeded(session) || do() {
+			if c.events.closed.Load() || c.succeeded(session) || do() {
 				return
 			}
 		}

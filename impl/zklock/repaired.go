@@ -20,17 +20,16 @@ import (
 //   - A node holds an id as its data. When the answer to a creation is lost, the node is looked for by that id.
 //   - Whatever ends without the lock removes its node, in the background where the connection is lost, for as long as
 //     the session lives; so does an unlock. The next call on the handle waits until that has been answered once.
-//   - A hold has a deadline: the session's time-out, counted from when the last request was sent that the server has
-//     answered. While the hold lasts the own node is read three times per lease, which moves the deadline and finds out
-//     that the node is gone. Cut off from the servers an owner so knows in time that it must stop.
+//   - A hold has a deadline, before which its session cannot expire. Ten times per session timeout a quorum confirms
+//     the node, which moves the deadline. A holder therefore stops in time even if its server is partitioned.
 //   - Loss is told by Lost and by Unlock, and an owner that has lost its hold cannot enter it again.
 //   - Each owner has its own hold, also on one object. Calls of different owners do not wait for each other.
-//   - Numbers are compared as numbers, by the shorter way round the server's counter. Nodes of other prefixes are
+//   - Nodes are ordered by their numbers. Those of other prefixes, and those from the end of the server's counter, are
 //     ordered by their creation. Nodes that no session owns are no contenders.
 //   - The fencing token is the zxid of the node's creation, which rises with each hold and is equal inside one.
 //
-// A hold lasts for the shorter of Settings.Lease and Environment.SessionTimeout. Without the latter, Settings.Lease
-// must not exceed the session timeout that the server grants.
+// The deadline is at most 0.65 session timeouts ahead, and never more than Settings.Lease. Without
+// Environment.SessionTimeout, Settings.Lease must not exceed the session timeout that the server grants.
 // The knob drift is how much of it is kept back for clocks that run unequally.
 //
 // What no lease can do: a holder that is paused past its deadline learns of it when it wakes, after the harm. Only a
@@ -111,7 +110,6 @@ func (l *Repaired) acquire(ctx context.Context, once bool) (bool, error) {
 	if err := l.turn.enter(ctx); err != nil {
 		return false, l.wrap("lock", err)
 	}
-	l.listen()
 	if h := l.current.Load(); h != nil {
 		defer l.turn.leave()
 		if !h.Valid() {
@@ -156,7 +154,7 @@ func (l *Repaired) Unlock(ctx context.Context) error {
 		l.drop()
 		return l.request(ctx, func(o *operation) {
 			o.answer(false, l.lossError())
-			l.remove(h.node)
+			l.remove(h.node, time.Time{})
 		})
 	}
 }

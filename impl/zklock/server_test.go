@@ -3,6 +3,7 @@ package zklock
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -15,6 +16,7 @@ import (
 type server struct {
 	nodes    map[string]*stored
 	zxid     int64
+	sticks   bool // a counter stays at its highest number instead of wrapping
 	sessions map[int64]*session
 }
 
@@ -62,7 +64,9 @@ func (s *server) create(path, data string, flags int32, owner int64) (string, er
 	}
 	if flags&zk.FlagSequence != 0 {
 		path += fmt.Sprintf("%010d", above.counter)
-		above.counter++
+		if above.counter != math.MaxInt32 || !s.sticks {
+			above.counter++
+		}
 	}
 	if s.nodes[path] != nil {
 		return "", zk.ErrNodeExists

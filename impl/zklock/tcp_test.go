@@ -4,12 +4,8 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"io"
 	"net"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -23,6 +19,7 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/zklock"
 	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/dev/realserver"
 	"github.com/picklock-dev/picklock/sim/zookeeper"
 )
 
@@ -31,7 +28,7 @@ import (
 
 const (
 	tick         = 500 * time.Millisecond
-	sessionLimit = 2 * tick // the least that the servers grant
+	sessionLimit = 20 * tick // the most that the servers grant
 )
 
 func onEachServer(t *testing.T, test func(t *testing.T, address string)) {
@@ -44,7 +41,7 @@ func startOurs(t *testing.T) (address string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	options := zookeeper.Options{Settings: zookeeper.Settings{Tick: tick}}
+	options := zookeeper.Options{Settings: zookeeper.Settings{Tick: tick, Sweep: tick}}
 	server, err := servers.NewZooKeeper([]string{"client"}, options, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -61,43 +58,9 @@ func startOurs(t *testing.T) (address string) {
 	return listener.Addr().String()
 }
 
-// archive is where Debian's package puts ZooKeeper; its manifest names everything else that is needed.
-const archive = "/usr/share/java/zookeeper.jar"
-
 func startReal(t *testing.T) (address string) {
-	if !long.Tests() {
-		t.Skip("it starts a real ZooKeeper; PICKLOCK_LONG=1 has it run")
-	}
-	long.Program(t, "java")
-	if _, err := os.Stat(archive); err != nil {
-		long.Missing(t, "ZooKeeper is not installed: %v", err)
-	}
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	address = free.Addr().String()
-	_ = free.Close()
-	folder := t.TempDir()
-	file := filepath.Join(folder, "zoo.cfg")
-	_, port, _ := net.SplitHostPort(address)
-	config := fmt.Sprintf("tickTime=%d\ndataDir=%s\nclientPort=%s\nclientPortAddress=127.0.0.1\n"+
-		"admin.enableServer=false\n4lw.commands.whitelist=isro\n", tick.Milliseconds(), folder, port)
-	if err := os.WriteFile(file, []byte(config), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	process := exec.Command("java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-		"-Dzookeeper.forceSync=no", "-Dzookeeper.jmx.log4j.disable=true", "-Dzookeeper.preAllocSize=1024",
-		"-cp", archive, "org.apache.zookeeper.server.ZooKeeperServerMain", file)
-	process.Dir = folder
-	if err := process.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		_ = process.Process.Kill()
-		_ = process.Wait()
-	})
-	return address
+	long.Only(t)
+	return realserver.NewNetwork(t).ZooKeeper(tick).Addr
 }
 
 // silence is a logger for the client library.
@@ -108,7 +71,12 @@ func (silence) Printf(string, ...any) {}
 // connect makes a connection of its own and what a lock is given of it. It waits until there is a session.
 func connect(t *testing.T, address string) (*zk.Conn, impl.Environment) {
 	t.Helper()
-	conn, events, err := zk.Connect([]string{address}, sessionLimit, zk.WithLogger(silence{}), zk.WithLogInfo(false))
+	return connectFor(t, address, sessionLimit)
+}
+
+func connectFor(t *testing.T, address string, timeout time.Duration) (*zk.Conn, impl.Environment) {
+	t.Helper()
+	conn, events, err := zk.Connect([]string{address}, timeout, zk.WithLogger(silence{}), zk.WithLogInfo(false))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -125,6 +93,7 @@ func connect(t *testing.T, address string) (*zk.Conn, impl.Environment) {
 	}
 	return conn, impl.Environment{
 		Clock: clockwork.NewRealClock(), ZooKeeper: conn, SessionEvents: session.Events(), Random: rand.Reader, Go: started,
+		SessionTimeout: func() time.Duration { return timeout },
 	}
 }
 
@@ -152,7 +121,7 @@ func must(t *testing.T, err error) {
 // TestTakingTurns has four owners that enter ten times each, and nobody else inside.
 func TestTakingTurns(t *testing.T) {
 	onEachServer(t, func(t *testing.T, address string) {
-		for _, name := range []string{"zk/polling", "zk/fair-repaired", "zk/herd", "zk/go-zookeeper"} {
+		for _, name := range []string{"zk/polling", "zk/fair-repaired", "zk/herd", "zk/go-zookeeper", "zk/locker"} {
 			t.Run(strings.ReplaceAll(name, "/", " "), func(t *testing.T) {
 				const owners, turns = 4, 10
 				var inside, entered, token atomic.Int64
@@ -228,7 +197,7 @@ func TestPublishedLock(t *testing.T) {
 func TestCutOff(t *testing.T) {
 	onEachServer(t, func(t *testing.T, address string) {
 		relay := startRelay(t, address)
-		_, envA := connect(t, relay.address())
+		_, envA := connectFor(t, relay.address(), 4*tick)
 		_, envB := connect(t, address)
 		a, err := zklock.NewRepaired(envA, settings("/cut/off"))
 		must(t, err)

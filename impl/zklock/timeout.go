@@ -7,11 +7,17 @@ import (
 	"time"
 
 	"github.com/go-zookeeper/zk"
+	"github.com/jonboulle/clockwork"
+
+	"github.com/picklock-dev/picklock/impl/internal/locker"
 )
 
 // WatchTimeout wraps a dialer to learn the session timeout that the server grants, which may be shorter than requested
 // and which go-zookeeper does not expose. Pass the returned dialer to zk.WithDialer, and granted to
 // impl.Environment.SessionTimeout. granted returns zero before the first handshake. With TLS, wrap the TLS dialer.
+//
+// A connection on which nothing was sent for half of the timeout is closed at its next write. That happens after a
+// pause of the process, when the session may be about to expire; the reconnect makes the leader renew or reject it.
 func WatchTimeout(dial zk.Dialer) (watched zk.Dialer, granted func() time.Duration) {
 	millis := new(atomic.Int32)
 	watched = func(network, address string, timeout time.Duration) (net.Conn, error) {
@@ -19,7 +25,7 @@ func WatchTimeout(dial zk.Dialer) (watched zk.Dialer, granted func() time.Durati
 		if err != nil {
 			return nil, err
 		}
-		return &handshakeConn{Conn: conn, millis: millis}, nil
+		return &handshakeConn{Conn: conn, millis: millis, clock: locker.Production().Clock}, nil
 	}
 	return watched, func() time.Duration { return time.Duration(millis.Load()) * time.Millisecond }
 }
@@ -27,9 +33,22 @@ func WatchTimeout(dial zk.Dialer) (watched zk.Dialer, granted func() time.Durati
 // handshakeConn reads the timeout from the connect response, the first frame that a server sends.
 type handshakeConn struct {
 	net.Conn
-	millis *atomic.Int32
-	head   [12]byte // frame length, protocol version, timeout
-	filled int
+	millis  *atomic.Int32
+	head    [12]byte // frame length, protocol version, timeout
+	filled  int
+	clock   clockwork.Clock
+	written time.Time // the library has one writer at a time
+}
+
+func (c *handshakeConn) Write(p []byte) (int, error) {
+	now, timeout := c.clock.Now(), time.Duration(c.millis.Load())*time.Millisecond
+	if !c.written.IsZero() && timeout > 0 && now.Sub(c.written) > timeout/2 {
+		// The library's reader then fails the pending requests with zk.ErrConnectionClosed.
+		_ = c.Close()
+		return len(p), nil
+	}
+	c.written = now
+	return c.Conn.Write(p)
 }
 
 func (c *handshakeConn) Read(p []byte) (int, error) {

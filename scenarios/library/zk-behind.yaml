@@ -20,9 +20,7 @@ until: 8s
 grace: 10s
 implementations:
   zk/fair-repaired: {}
-  zk/fair-repaired!stale-search:
-    find: {reentrancy: 100}
-    why: a lagging server does not list the created node, so a second one is created
+  zk/locker: {}
   zk/polling:
     find: {mutual-exclusion: 50}
     why: an unlock without a reply is retried, and deletes the next holder's node

@@ -18,5 +18,6 @@ implementations:
     find: {Z4: 20, mutual-exclusion: 20}
     why: any event ends the wait
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/polling: {}
   zk/go-zookeeper: {}

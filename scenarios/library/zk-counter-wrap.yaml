@@ -17,6 +17,7 @@ implementations:
     find: {Z12: 20, mutual-exclusion: 20}
     why: the minus sign sorts before the digits
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/go-zookeeper:
     find: {mutual-exclusion: 20}
     why: the library compares signed numbers, so a node created after the overflow comes first

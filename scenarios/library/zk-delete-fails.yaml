@@ -18,5 +18,6 @@ implementations:
     find: {Z20: 20, liveness: 20}
     why: the error from the delete is ignored
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/fair-repaired!release-once:
     find: {liveness: 50}

@@ -18,5 +18,6 @@ implementations:
     find: {mutual-exclusion: 20}
     why: the holder is not notified when its session expires
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/fair-repaired!no-loss-report:
     find: {one-leader: 20}

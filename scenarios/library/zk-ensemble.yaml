@@ -16,3 +16,4 @@ until: 6s
 grace: 10s
 implementations:
   zk/fair-repaired: {}
+  zk/locker: {}

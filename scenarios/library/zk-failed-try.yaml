@@ -17,6 +17,7 @@ implementations:
     find: {Z18: 20, liveness: 20}
     why: a failed attempt does not delete its node
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/polling: {}
   zk/fair-repaired!tried-node-stays:
     find: {liveness: 50}

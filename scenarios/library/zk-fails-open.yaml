@@ -18,5 +18,6 @@ implementations:
     find: {Z1: 20, mutual-exclusion: 20}
     why: Lock reports success after any error
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/polling: {}
   zk/go-zookeeper: {}

@@ -15,5 +15,6 @@ implementations:
     find: {liveness: 20}
     why: a lost wake-up can block the queue
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/go-zookeeper: {}
   zk/polling: {}

@@ -16,6 +16,7 @@ implementations:
     find: {Z19: 20, liveness: 20}
     why: every child node counts as a contender
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/polling: {}
   zk/fair-repaired!foreign-nodes-counted:
     find: {liveness: 50}

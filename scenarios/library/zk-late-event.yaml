@@ -15,4 +15,5 @@ grace: 2s
 implementations:
   zk/fair: {}
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/go-zookeeper: {}

@@ -19,6 +19,7 @@ implementations:
     find: {Z3: 20, mutual-exclusion: 20}
     why: the queue is not checked again after a wake-up
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/polling: {}
   zk/go-zookeeper: {}
   zk/fair-repaired!no-recheck:

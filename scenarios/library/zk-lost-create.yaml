@@ -19,6 +19,7 @@ implementations:
     find: {Z17: 20, liveness: 20}
     why: the client learns its node's path only from the reply
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/go-zookeeper: {}
   zk/fair-repaired!create-untracked:
     find: {liveness: 50}

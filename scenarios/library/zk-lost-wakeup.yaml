@@ -15,6 +15,7 @@ implementations:
     find: {Z16: 100, liveness: 100}
     why: the watch can fire before the latch exists
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/go-zookeeper: {}
   zk/fair-repaired!event-before-wait-lost:
     find: {liveness: 200}

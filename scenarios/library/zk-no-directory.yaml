@@ -18,3 +18,4 @@ implementations:
     find: {Z15: 20, mutual-exclusion: 20}
     why: errors during initialization are ignored
   zk/fair-repaired: {}
+  zk/locker: {}

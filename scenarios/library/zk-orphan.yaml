@@ -18,3 +18,4 @@ implementations:
     find: {liveness: 20}
     why: an error after the create returns without deleting the node
   zk/fair-repaired: {}
+  zk/locker: {}

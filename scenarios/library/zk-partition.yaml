@@ -18,6 +18,7 @@ implementations:
     find: {Z8: 20, mutual-exclusion: 20}
     why: the hold has no deadline, so a partitioned holder continues
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/fair-repaired!no-deadline:
     find: {mutual-exclusion: 50}
   zk/fair-repaired!error-enters:

@@ -19,6 +19,7 @@ implementations:
     find: {Z5: 20, mutual-exclusion: 20}
     why: a missing predecessor is treated as a free lock
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/go-zookeeper: {}
   zk/fair-repaired!absent-predecessor-enters:
     find: {mutual-exclusion: 50}

@@ -19,3 +19,4 @@ implementations:
     find: {Z11: 20, mutual-exclusion: 20}
     why: b-0000000000 sorts after a-0000000001
   zk/fair-repaired: {}
+  zk/locker: {}

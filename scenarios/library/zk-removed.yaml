@@ -18,3 +18,4 @@ implementations:
     find: {mutual-exclusion: 20}
     why: the holder never checks its node again
   zk/fair-repaired: {}
+  zk/locker: {}

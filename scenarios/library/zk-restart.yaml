@@ -18,6 +18,7 @@ implementations:
     find: {mutual-exclusion: 50}
     why: the disconnect event ends every waiter's wait
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/polling:
     find: {liveness: 20}
     why: an unlock that fails with a lost connection is not retried

@@ -18,5 +18,6 @@ implementations:
     find: {Z8: 20, mutual-exclusion: 20}
     why: the lock does not monitor its session
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/fair-repaired!no-loss-report:
     find: {release: 50}

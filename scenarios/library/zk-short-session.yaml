@@ -15,5 +15,6 @@ heal: 6s
 until: 8s
 implementations:
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/fair-repaired!requested-timeout:
     find: {mutual-exclusion: 5}

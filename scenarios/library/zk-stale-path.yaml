@@ -18,6 +18,7 @@ implementations:
     find: {Z7: 20, mutual-exclusion: 20}
     why: the client does not check that its own node is in the queue
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/polling: {}
   zk/fair-repaired!own-node-unverified:
     find: {mutual-exclusion: 50}

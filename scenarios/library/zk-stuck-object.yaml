@@ -18,3 +18,4 @@ implementations:
     find: {G2: 20, mutual-exclusion: 20, liveness: 20}
     why: the holder is not notified when its session expires, and its lock object becomes unusable
   zk/fair-repaired: {}
+  zk/locker: {}

@@ -16,4 +16,5 @@ implementations:
     find: {mutual-exclusion: 50}
     why: the pool includes the faults that trigger its bugs
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/herd: {}

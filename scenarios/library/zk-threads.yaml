@@ -16,5 +16,6 @@ implementations:
     find: {Z9: 20, mutual-exclusion: 20}
     why: the hold count is not tracked per thread
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/fair-repaired!owner-blind:
     find: {mutual-exclusion: 50}

@@ -17,6 +17,7 @@ implementations:
     find: {Z2: 20, mutual-exclusion: 20}
     why: the result of the timed wait is ignored
   zk/fair-repaired: {}
+  zk/locker: {}
   zk/polling: {}
   zk/fair-repaired!wait-ignored:
     find: {mutual-exclusion: 50}

@@ -228,7 +228,7 @@ var capabilities = []capability{
 	},
 	{
 		name: "FOLLOWERLAG", does: "a follower lags and serves stale reads",
-		scenario: "zk-behind", implementation: "zk/fair-repaired!stale-search", shows: "reentrancy",
+		scenario: "zk-stale-search", implementation: "zk/fair-repaired!stale-search", shows: "liveness",
 		kinds: []faults.Kind{faults.Slow},
 	},
 	{

@@ -133,7 +133,7 @@ func TestHandshakeAfterAnElection(t *testing.T) {
 		t.Error("the client did not reconnect")
 	}
 	for _, e := range o.Evidence.Entries {
-		if len(e.Args) > 1 && !strings.HasPrefix(e.Args[1], "/lock") {
+		if len(e.Args) > 1 && !strings.HasPrefix(e.Args[1], "/lock") && e.Args[1] != "check" {
 			t.Errorf("the lock did not send %v", e.Args)
 		}
 	}

@@ -1,0 +1,58 @@
+package zklock_test
+
+import (
+	"io"
+	"net"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/zklock"
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/dev/realserver"
+)
+
+// A user's wrapper of the connection has no Multi. Its renewals must need a quorum too.
+func TestRenewalWithoutMulti(t *testing.T) {
+	long.Only(t)
+	network := realserver.NewNetwork(t)
+	servers := network.Ensemble(4 * tick)
+	conn, env := connect(t, servers[0].Direct)
+	env.ZooKeeper = struct{ impl.ZooKeeper }{conn}
+	lock, err := zklock.NewRepaired(env, settings("/job"))
+	must(t, err)
+	must(t, lock.Lock(t.Context()))
+	first := lock.Deadline()
+	realserver.Await(t, "a renewal", func() bool { return lock.Deadline().After(first) })
+	network.Partition(servers[0].Node)
+	partitioned := time.Now()
+	<-lock.Lost()
+	if kept := lock.Deadline().Sub(partitioned); kept > sessionLimit*3/4 {
+		t.Errorf("the leader alone has extended the hold until %v after the partition", kept)
+	}
+}
+
+func TestConnectionEndsAfterAPause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		client, server := net.Pipe()
+		received := make(chan string)
+		go func() {
+			_, _ = server.Write([]byte{11: 90}) // grants 90 ms
+			data, _ := io.ReadAll(server)
+			received <- string(data)
+		}()
+		dial, _ := zklock.WatchTimeout(func(string, string, time.Duration) (net.Conn, error) { return client, nil })
+		conn, err := dial("", "", 0)
+		must(t, err)
+		_, err = conn.Read(make([]byte, 12))
+		must(t, err)
+		for i, millis := range []time.Duration{0, 30, 30, 50} {
+			time.Sleep(millis * time.Millisecond)
+			_, _ = conn.Write([]byte{'a' + byte(i)})
+		}
+		if got := <-received; got != "abc" {
+			t.Errorf("the server has received %q, want abc", got)
+		}
+	})
+}
