@@ -1,4 +1,6 @@
 // Package forms keeps the released import path of a test fixture, which is in examples/internal/forms.
+//
+// Deprecated: This fixture serves picklock's own tests. For an example, see examples/textbook.
 package forms
 
 import "github.com/picklock-dev/picklock/examples/internal/forms"

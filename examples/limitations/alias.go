@@ -1,4 +1,6 @@
 // Package limitations keeps the released import path of a test fixture, which is in examples/internal/limitations.
+//
+// Deprecated: This fixture serves picklock's own tests. For an example, see examples/textbook.
 package limitations
 
 import "github.com/picklock-dev/picklock/examples/internal/limitations"

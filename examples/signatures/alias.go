@@ -1,4 +1,6 @@
 // Package signatures keeps the released import path of a test fixture, which is in examples/internal/signatures.
+//
+// Deprecated: This fixture serves picklock's own tests. For an example, see examples/textbook.
 package signatures
 
 import "github.com/picklock-dev/picklock/examples/internal/signatures"

@@ -1,4 +1,6 @@
 // Package trial keeps the released import path of a test fixture, which is in examples/internal/trial.
+//
+// Deprecated: This fixture serves picklock's own tests. For an example, see examples/textbook.
 package trial
 
 import (
