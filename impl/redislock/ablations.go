@@ -21,6 +21,12 @@ const (
 	renewalNotRetried     = "renewal-not-retried"
 	deadlineUntold        = "deadline-untold"
 
+	refusedUnlockKeepsHold = "refused-unlock-keeps-hold"
+	failedUnlockKeepsLevel = "failed-unlock-keeps-level"
+	resentReleaseLost      = "resent-release-lost"
+	contextIgnored         = "context-ignored"
+	errorIsTaken           = "error-is-taken"
+
 	subscribeLate             = "subscribe-late"
 	noFallbackTimer           = "no-fallback-timer"
 	messageIsGrant            = "message-is-grant"
@@ -60,6 +66,8 @@ var repairedAblations = []impl.Ablation{
 		"takes a valid lock; two holders (R12, R17)"},
 	{Name: recordWithoutTTL, About: "keys have no TTL, so a crashed holder's key stays until another client contends " +
 		"(R20)"},
+	{Name: failedUnlockKeepsLevel, About: "a failed inner unlock keeps its hold count, so the handle never works again"},
+	{Name: resentReleaseLost, About: "a release that the client resends finds no key, and reports a lost hold"},
 }
 
 var setNXAblations = []impl.Ablation{
@@ -73,6 +81,9 @@ var setNXAblations = []impl.Ablation{
 		"keeps it forever"},
 	{Name: deadlineUntold, About: "with renew=on: the holder gets only a loss signal and no deadline, and a late " +
 		"renewal timer delays that signal too; two holders"},
+	{Name: refusedUnlockKeepsHold, About: "with renew=on: after an error reply to the unlock, renewal goes on forever"},
+	{Name: renewalNotRetried, About: "with renew=on: one unanswered renewal loses the hold"},
+	{Name: contextIgnored, About: "with go-redis: a call outlasts its context until the client's timeout"},
 }
 
 var pubSubAblations = []impl.Ablation{
@@ -108,4 +119,5 @@ var redlockAblations = []impl.Ablation{
 		"holder's key; two holders (M9)"},
 	{Name: extensionWithoutQuorum, About: "with renew=on: a renewal on one server counts as success, while the other " +
 		"keys expire; two holders (M10)"},
+	{Name: errorIsTaken, About: "a try reports that the lock is taken when too few servers have replied"},
 }

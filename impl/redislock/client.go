@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/redis/go-redis/v9"
 
@@ -18,11 +19,11 @@ type GoRedis interface {
 
 // FromGoRedis makes a go-redis client serve a lock.
 //
-// Make the client with MaxRetries set to -1. By default it sends a command again when the answer was lost, and a
-// command that was executed twice tells the lock of its own first execution as if it were a rival's.
+// By default go-redis resends a command whose reply was lost. The two GETSET locks that keep their bugs then take their
+// own first execution for a rival's, unless MaxRetries is -1. The other locks work with any options.
 //
-// The client's read timeout bounds each call of a lock. Of a *redis.Client the result is an impl.RedisSubscriber: each
-// subscription has a connection of its own, by the client's options.
+// For a *redis.Client or a *redis.ClusterClient the result is an impl.RedisSubscriber. Each subscription has a
+// connection of its own.
 func FromGoRedis(client GoRedis) impl.Redis {
 	if single, ok := client.(*redis.Client); ok {
 		return goRedisSubscriber{goRedis{client}, single.Options()}
@@ -48,6 +49,10 @@ func (g goRedis) result(ctx context.Context, reply any, err error) (any, error) 
 		return reply, nil
 	}
 	if errors.Is(err, redis.Nil) {
+		// go-redis wraps the nil replies of Sentinels, which are no reply to this command, in an error without a type.
+		if strings.Contains(err.Error(), "sentinel") {
+			return nil, errUnknownPrimary
+		}
 		return nil, nil
 	}
 	if cluster, is := g.client.(clusterClient); is && !permanent(err) {

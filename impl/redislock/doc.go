@@ -1,4 +1,10 @@
-// Package redislock has locks on Redis: five on one server, and one on several.
+// Package redislock has distributed locks on Redis. Programs should use a [Locker]:
+//
+//	locks, err := redislock.New(client)
+//	...
+//	err = locks.Do(ctx, "orders", func(ctx context.Context, token int64) error { ... })
+//
+// The other locks have one handle for each name and goroutine:
 //
 //   - [GetSet], "redis/getset": the published reentrant lock on SETNX, GET and GETSET, with its faults.
 //   - "redis/getset-classic": the usual recipe on the same commands, with expiry times from the clients' clocks.
@@ -13,13 +19,11 @@
 // [Entries] is what the catalogue is told of them. [Record] is the value that GetSet and Repaired keep on the server.
 // [FromGoRedis] makes a go-redis client serve any of them:
 //
-//	client := redis.NewClient(&redis.Options{Addr: "127.0.0.1:6379", MaxRetries: -1})
+//	client := redis.NewClient(&redis.Options{Addr: "127.0.0.1:6379"})
 //	lock, err := redislock.NewRepaired(impl.Environment{
 //		Clock:  clockwork.NewRealClock(),
 //		Redis:  redislock.FromGoRedis(client),
 //		Random: rand.Reader,
 //		Go:     func(f func()) { go f() },
 //	}, impl.Settings{Name: "job", Owner: owner, Lease: 10 * time.Second})
-//
-// The client bounds how long one command may take; the locks put no time limit of their own on it.
 package redislock

@@ -17,7 +17,10 @@ var transientReplies = []string{
 	"CLUSTERDOWN", "TRYAGAIN", "MOVED", "ASK", "ERR max number of clients",
 }
 
-var errNotClusterClient = errors.New("the server is part of a Redis Cluster; use redis.NewClusterClient")
+var (
+	errNotClusterClient = errors.New("the server is part of a Redis Cluster; use redis.NewClusterClient")
+	errUnknownPrimary   = errors.New("a Sentinel knows no primary of that name; check MasterName")
+)
 
 // errorReply returns the text of the server's error reply in err, or "".
 func errorReply(err error) string {
@@ -45,7 +48,7 @@ func redirected(err error) bool { return replied(err, "MOVED", "ASK") }
 func permanent(err error) bool {
 	_, badCertificate := errors.AsType[*tls.CertificateVerificationError](err)
 	return badCertificate || errors.Is(err, redis.ErrClosed) || errors.Is(err, errNotClusterClient) ||
-		errorReply(err) != "" && !replied(err, transientReplies...)
+		errors.Is(err, errUnknownPrimary) || errorReply(err) != "" && !replied(err, transientReplies...)
 }
 
 // refused reports whether err is the server's final reply to this command, so that the command had no effect. A server

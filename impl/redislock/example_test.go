@@ -18,13 +18,12 @@ import (
 )
 
 // In production the client dials a Redis server; here it is given one in the same process.
-func Example() {
+func ExampleRepaired() {
 	server := miniredis.NewMiniRedis()
 	defer server.Close()
 	client := redis.NewClient(&redis.Options{
-		Addr:       "127.0.0.1:6379",
-		MaxRetries: -1, // never send a command twice
-		Dialer:     func(context.Context, string, string) (net.Conn, error) { return server.Dial() },
+		Addr:   "127.0.0.1:6379",
+		Dialer: func(context.Context, string, string) (net.Conn, error) { return server.Dial() },
 	})
 	defer client.Close()
 

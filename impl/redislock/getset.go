@@ -8,6 +8,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/internal/locker"
 	"github.com/picklock-dev/picklock/impl/timeserver"
 )
 
@@ -57,6 +58,9 @@ func getSetEntry() impl.Entry {
 func NewGetSet(env impl.Environment, settings impl.Settings) (*GetSet, error) {
 	entry := getSetEntry()
 	if err := checkSettings(entry, settings); err != nil {
+		return nil, err
+	}
+	if err := locker.CheckEnvironment(entry.Name, env, locker.NeedClock|locker.NeedRedis|locker.NeedDial); err != nil {
 		return nil, err
 	}
 	knobs := entry.ReadKnobs(settings)

@@ -1,6 +1,7 @@
 package redislock
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -9,11 +10,13 @@ import (
 	"math/bits"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/internal/locker"
 	"github.com/picklock-dev/picklock/impl/lease"
 )
 
@@ -24,6 +27,18 @@ var leaseKnobs = []impl.Knob{
 	{Name: "drift", Default: "10000", About: "the clock drift allowance, in parts per million of the lease"},
 }
 
+// tokensKnob is the knob of the fenced locks. Handles with either value can share a lock.
+var tokensKnob = impl.Knob{
+	Name: "tokens", Default: "counter",
+	About: "counter: 1, 2, 3, ...; clock: at least the server's time in microseconds, so that they rise after a failover",
+}
+
+var (
+	errSharedHandle = errors.New("another goroutine is using this handle; give each its own, or share a Locker")
+	errTooLate      = errors.New("the lock was granted too late to use; take a longer lease")
+	errCounterName  = errors.New("the key is the token counter of another lock; take a name that does not end in :token")
+)
+
 // leased is what the leased locks here have in common: their clock, how they wait, and the hold of one owner. Each says
 // by functions what it does in its own way.
 type leased struct {
@@ -31,6 +46,7 @@ type leased struct {
 	clock     clockwork.Clock
 	random    io.Reader
 	start     func(func())
+	machine   context.Context // ends when a simulated machine crashes
 	name      string
 	owner     impl.Owner
 	lease     time.Duration
@@ -48,8 +64,9 @@ type leased struct {
 	// free has the server end a hold, and reports whether it was there. It is nil where several servers keep the lock.
 	free func(ctx context.Context, id string) (bool, error)
 
-	hold *hold         // nil while nothing is held
-	stop chan struct{} // ends the renewal of the hold; nil = there is none
+	hold    *hold         // nil while nothing is held
+	renewal *renewal      // of the hold; nil = there is none
+	busy    chan struct{} // has one slot, which a call takes
 	// leaving is the id of a hold whose last Unlock had an unknown result, for the Unlock that repeats it.
 	leaving string
 }
@@ -69,9 +86,17 @@ func makeLeased(entry impl.Entry, env impl.Environment, settings impl.Settings) 
 	if err := checkSettings(entry, settings); err != nil {
 		return nil, nil, err
 	}
+	servers := locker.NeedRedis
+	if entry.Servers {
+		servers = locker.NeedRedises
+	}
+	if err := locker.CheckEnvironment(entry.Name, env, locker.NeedRuntime|servers); err != nil {
+		return nil, nil, err
+	}
 	knobs := entry.ReadKnobs(settings)
 	l := &leased{
 		redis: env.Redis, clock: env.Clock, random: env.Random, start: env.Go, name: settings.Name, owner: settings.Owner,
+		machine: cmp.Or(env.Context, context.Background()), busy: make(chan struct{}, 1),
 		lease:    settings.Lease.Truncate(time.Millisecond), // the server's unit
 		retry:    knobs.Duration("retry", time.Millisecond, time.Hour),
 		retryMax: knobs.Duration("retry-max", time.Millisecond, time.Hour),
@@ -127,12 +152,39 @@ func unlessHeld(entered bool, err error) (bool, error) {
 
 // enter begins a hold by seek, unless there is one to enter again.
 func (l *leased) enter(ctx context.Context, seek func() (bool, error)) (bool, error) {
+	if !l.occupy() {
+		return false, l.explain("lock", errSharedHandle)
+	}
+	defer func() { <-l.busy }()
 	if l.hold != nil {
 		if entered, err := l.reenter(ctx); entered || err != nil {
 			return entered, err
 		}
 	}
 	return seek()
+}
+
+func (l *leased) occupy() bool {
+	select {
+	case l.busy <- struct{}{}:
+		return true
+	default:
+		return false
+	}
+}
+
+// leave runs unlock. It waits for another goroutine's call, so that a misuse of the handle cannot fail a release.
+func (l *leased) leave(ctx context.Context, unlock func(context.Context) error) error {
+	if !l.occupy() {
+		// ranked: only a shared handle gets here, and either result is right
+		select {
+		case l.busy <- struct{}{}:
+		case <-ctx.Done():
+			return l.explain("unlock", errSharedHandle)
+		}
+	}
+	defer func() { <-l.busy }()
+	return unlock(ctx)
 }
 
 // refuseHolder is the reenter of a lock that is not reentrant: impl.ErrHeld while the hold is good, impl.ErrLost once
@@ -172,52 +224,39 @@ func (l *leased) explain(what string, err error) error {
 // drop forgets the hold and stops its renewal.
 func (l *leased) drop() {
 	l.hold.GiveUp()
-	if l.stop != nil && !l.off(renewalNeverStopped) {
-		close(l.stop)
+	if l.renewal != nil && !l.off(renewalNeverStopped) {
+		l.renewal.stop()
 	}
-	l.hold, l.stop = nil, nil
+	l.hold, l.renewal = nil, nil
 }
 
-// renew extends the hold in the background every third of the lease, until drop stops it or extend reports that it is
-// not worth extending any more.
-func (l *leased) renew(extend func(*hold) bool) {
-	h, stop := l.hold, make(chan struct{})
-	l.stop = stop
-	l.start(func() {
-		for {
-			timer := l.clock.NewTimer(l.lease / 3)
-			// ranked: a stop is looked for again below
-			select {
-			case <-timer.Chan():
-			case <-stop:
-			}
-			timer.Stop()
-			// A stop has precedence: what was unlocked is not to be extended.
-			select {
-			case <-stop:
-				return
-			default:
-			}
-			if !extend(h) && !l.off(renewalNeverStopped) {
-				return
-			}
-		}
-	})
+// renew calls extend, which reports its success, in the background until the hold ends.
+func (l *leased) renew(asked time.Time, extend func(*hold) bool) {
+	h, endless := l.hold, l.off(renewalNeverStopped)
+	l.renewal = &renewal{clock: l.clock, lease: l.lease, once: l.off(renewalNotRetried)}
+	l.renewal.start(asked, func() bool { return l.machine.Err() == nil && (endless || h.Valid()) },
+		func(time.Time) bool { return extend(h) || endless })
 }
 
-// settle makes of the answer of one server to an attempt its result. The answer is {granted, token, milliseconds left
-// of the lease that stands now}.
-func (l *leased) settle(ctx context.Context, id string, asked time.Time, answer []int64, err error) (
+// acquire is an attempt on one server. The request returns {granted, token, milliseconds left of the current lease}.
+func (l *leased) acquire(ctx context.Context, id string, asked time.Time, request func() ([]int64, error)) (
 	outcome, time.Duration, error,
 ) {
+	answer, err := interruptible(ctx, l, request, func([]int64) { l.clean(id) })
 	if err != nil {
 		if !refused(err) {
 			l.clean(id)
+		}
+		if replied(err, "TRYAGAIN", "CLUSTERDOWN") {
+			return withdrawn, 0, l.explain("lock", err)
 		}
 		return denied, 0, l.explain("lock", err)
 	}
 	rest := time.Duration(answer[2]) * time.Millisecond
 	if answer[0] == 0 {
+		if rest < 0 && strings.HasSuffix(l.name, ":token") {
+			return denied, 0, l.explain("lock", errCounterName)
+		}
 		return denied, rest + time.Millisecond, nil // a record lives through its last millisecond
 	}
 	deadline := l.checkedDeadline(asked, rest)
@@ -225,10 +264,24 @@ func (l *leased) settle(ctx context.Context, id string, asked time.Time, answer 
 		if _, err := l.free(ctx, id); err != nil {
 			l.clean(id)
 		}
-		return tooLate, 0, nil
+		return withdrawn, 0, l.explain("lock", errTooLate)
 	}
 	l.hold, l.leaving = &hold{lease.Begin(l.clock, deadline, l.off(noLossReport)), id, answer[1]}, ""
 	return granted, 0, nil
+}
+
+// release ends the hold on one server. Whatever the server replies, the hold is not renewed again.
+func (l *leased) release(ctx context.Context) (stood bool, err error) {
+	id := l.hold.id
+	stood, err = l.free(ctx, id)
+	if errorReply(err) != "" && l.off(refusedUnlockKeepsHold) {
+		return false, err
+	}
+	if l.drop(); err != nil {
+		l.leaving = id
+		l.clean(id)
+	}
+	return stood, err
 }
 
 // freeAgain repeats a release whose result was unknown. The hold was good when the first was sent, and the section
@@ -275,7 +328,8 @@ type outcome int
 const (
 	denied  outcome = iota // somebody else holds the lock
 	granted                // it is ours
-	tooLate                // granted, too late to be of use, and being given back
+	// withdrawn is an attempt that is being undone. A waiting call goes on, and reports the error only if it gives up.
+	withdrawn
 )
 
 // attempt tries once to begin a hold of the given id. With denied, hint is how long the rival's lease still runs, 0
@@ -287,6 +341,7 @@ type attempt func(ctx context.Context, id string) (came outcome, hint time.Durat
 func (l *leased) poll(ctx context.Context, limited bool, wait time.Duration) (bool, error) {
 	end := impl.End(l.clock, limited, wait)
 	var id string
+	var last error // of the previous attempt
 	for pause := l.retry; ; pause = min(2*pause, l.retryMax) {
 		if err := ctx.Err(); err != nil {
 			return false, err
@@ -298,14 +353,20 @@ func (l *leased) poll(ctx context.Context, limited bool, wait time.Duration) (bo
 			}
 		}
 		came, hint, err := l.attempt(ctx, id)
-		if came == granted || err != nil {
+		if came != granted && last != nil && ctx.Err() != nil {
+			return false, fmt.Errorf("%w; last error: %w", ctx.Err(), last)
+		}
+		if last = err; came == granted || err != nil && came != withdrawn {
 			return came == granted, err
 		}
-		if came == tooLate {
+		if came == withdrawn {
 			id = "" // a release of that id may still be under way, and would end the next hold of the same id
 		}
-		if due, err := l.rest(ctx, pause, hint, end); !due || err != nil {
-			return false, err
+		switch due, ended := l.rest(ctx, pause, hint, end); {
+		case ended != nil && err != nil:
+			return false, fmt.Errorf("%w; last error: %w", ended, err)
+		case ended != nil || !due:
+			return false, cmp.Or(ended, err)
 		}
 	}
 }

@@ -18,7 +18,8 @@ import (
 // more after it has subscribed and after each message, and it sleeps no longer than the lease that it was refused for
 // still ran. Where it cannot subscribe it polls as SetNX does.
 //
-// Each message wakes every waiter, and each of them sends one request. The client must be an impl.RedisSubscriber.
+// Each message wakes every waiter, and each of them sends one request. Each waiter has a connection of its own; those
+// of a [Locker] share one. The client must be an impl.RedisSubscriber.
 type PubSub struct {
 	*SetNX
 	subscriber impl.RedisSubscriber
@@ -51,7 +52,7 @@ func NewPubSub(env impl.Environment, settings impl.Settings) (*PubSub, error) {
 	var able bool
 	if l.subscriber, able = env.Redis.(impl.RedisSubscriber); !able {
 		return nil, fmt.Errorf("%s: Environment.Redis cannot subscribe; give it an impl.RedisSubscriber, such as "+
-			"FromGoRedis makes of a *redis.Client", entry.Name)
+			"FromGoRedis makes of a *redis.Client or a *redis.ClusterClient", entry.Name)
 	}
 	if l.off(publishBeforeDelete) {
 		l.announce = func(ctx context.Context, id string) error {
@@ -114,7 +115,14 @@ func (l *PubSub) listen(ctx context.Context, pause, hint time.Duration, end time
 
 // subscribe returns nil when the server cannot be reached now.
 func (l *PubSub) subscribe(ctx context.Context) *listener {
-	subscription, err := l.subscriber.Subscribe(ctx, l.channel)
+	subscription, err := interruptible(ctx, l.leased, func() (impl.Subscription, error) {
+		return l.subscriber.Subscribe(ctx, l.channel)
+	}, func(late impl.Subscription) {
+		if late != nil {
+			late.Close()
+			(&listener{subscription: late, over: make(chan struct{})}).run() // Receive frees what Close leaves
+		}
+	})
 	if err != nil {
 		return nil
 	}

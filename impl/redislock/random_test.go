@@ -57,6 +57,9 @@ var keepsEveryLaw = map[string]bool{
 	subscribeLate: true, noFallbackTimer: true, publishBeforeDelete: true, brokenSubscriptionIgnored: true,
 	wallClockValidity: true, noDriftAllowance: true,
 	answersCounted: true, idReused: true, extensionWithoutQuorum: true,
+	// TestRepairs notices these.
+	refusedUnlockKeepsHold: true, failedUnlockKeepsLevel: true, resentReleaseLost: true, renewalNotRetried: true,
+	contextIgnored: true, errorIsTaken: true,
 }
 
 // caller is what one owner knows and must be able to rely on.

@@ -22,9 +22,10 @@ import (
 // connection; it still has one vote.
 //
 // It has no fencing token: no server sees all holds. It is not reentrant: TryLock and TryLockFor by the holder return
-// false, Lock returns impl.ErrHeld. A refusal may also mean that nobody got a majority.
+// false, Lock returns impl.ErrHeld. A refusal may also mean that the votes were split. If no majority replies, a try
+// returns an error. Lock goes on then, unless the errors are permanent, as that of a wrong password is.
 //
-// With knob renew=on a goroutine extends the lease every third of it, by the same rule of majority and validity. A
+// With knob renew=on the lease is extended after each third of it, by the same rule of majority and validity. A
 // server that has lost the key gets it again but does not count: a majority that never let go is what keeps others out.
 //
 // It stands or falls with the servers' clocks and memories. One of a bare majority that forgets the key, because its
@@ -94,7 +95,7 @@ func (l *Redlock) now() time.Time {
 	return l.clock.Now()
 }
 
-// attempt asks all servers once to set the key to id. The result tooLate has the next attempt draw another id: a
+// attempt asks all servers once to set the key to id. The result withdrawn has the next attempt draw another id: a
 // release of this one may still be on its way to some server, and must not meet the key of the next.
 func (l *Redlock) attempt(ctx context.Context, id string) (outcome, time.Duration, error) {
 	asked := l.now()
@@ -110,18 +111,25 @@ func (l *Redlock) attempt(ctx context.Context, id string) (outcome, time.Duratio
 		l.leaving = ""
 		r.giveBackLate(id, l.hold.Over)
 		if l.renews {
-			l.renew(l.extend)
+			l.renew(asked, l.extend)
 		}
 		return granted, 0, nil
 	}
 	l.giveBack(r, id)
-	if err := ctx.Err(); err != nil {
-		return denied, 0, l.explain("lock", err)
-	}
-	if l.off(idReused) {
+	unavailable := len(l.servers)-r.unanswered() < l.quorum && !l.off(errorIsTaken)
+	switch {
+	case ctx.Err() != nil:
+		return denied, 0, l.explain("lock", ctx.Err())
+	case l.off(idReused):
 		return denied, 0, nil
+	case unavailable && len(l.servers)-r.count(rejected) < l.quorum:
+		return denied, 0, l.explain("lock", r.shortfall(ctx))
+	case unavailable:
+		return withdrawn, 0, l.explain("lock", r.shortfall(ctx))
+	case r.votes() >= l.quorum:
+		return withdrawn, 0, l.explain("lock", errTooLate)
 	}
-	return tooLate, 0, nil
+	return withdrawn, 0, nil
 }
 
 // one runs a script that is about this lock on one server.
@@ -149,7 +157,7 @@ func (l *Redlock) giveBack(r *round, id string) {
 	}
 	var have []int
 	for i, came := range r.replies {
-		if came == yes || !came.definite() && !l.off(cleanupOfGrantedOnly) {
+		if came == yes || !came.definite() && came != rejected && !l.off(cleanupOfGrantedOnly) {
 			have = append(have, i)
 		}
 	}
@@ -162,7 +170,7 @@ func (l *Redlock) giveBack(r *round, id string) {
 // release deletes the key of a hold on some servers, and goes on in the background where that is not answered.
 func (l *Redlock) release(ctx context.Context, servers []int, id string) *round {
 	r := l.ask(ctx, servers, func(ctx context.Context, server impl.Redis) (int64, error) {
-		return l.one(ctx, server, l.scripts.release, id)
+		return l.one(ctx, l.releasing(server), l.scripts.release, id)
 	}, false)
 	for _, i := range servers {
 		if !r.replies[i].definite() {
@@ -183,7 +191,9 @@ func (l *Redlock) cleanOne(server int, id string) {
 // Unlock frees the lock. impl.ErrNotOwner means that this handle holds nothing, impl.ErrLost that the hold had ended
 // before: its time was over, or a majority did not have its key any more. After any other error nobody knows; the
 // release is sent on in the background, and Unlock may be called again.
-func (l *Redlock) Unlock(ctx context.Context) error {
+func (l *Redlock) Unlock(ctx context.Context) error { return l.leave(ctx, l.unlock) }
+
+func (l *Redlock) unlock(ctx context.Context) error {
 	if l.hold == nil {
 		return l.unlockAgain(ctx)
 	}
@@ -217,7 +227,7 @@ func (l *Redlock) unlockAgain(ctx context.Context) error {
 	return nil
 }
 
-// extend renews the lease once and reports whether the hold is still worth renewing. What a majority extends is valid
+// extend renews the lease once and reports whether that has succeeded. What a majority extends is valid
 // for a lease from before it was asked; without one the deadline stays where it is.
 func (l *Redlock) extend(h *hold) bool {
 	l.extending <- struct{}{}
@@ -236,7 +246,6 @@ func (l *Redlock) extend(h *hold) bool {
 		return h.Extend(l.deadline(asked, l.lease), 0)
 	case extended+r.unanswered() < l.quorum:
 		h.Lose()
-		return false
 	}
-	return h.Valid()
+	return false
 }

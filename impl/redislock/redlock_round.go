@@ -17,11 +17,12 @@ type reply int
 
 // The replies. The definite ones are what scripts return.
 const (
-	no     reply = iota // the key is another's, or there is none
-	yes                 // the key is ours, or was
-	anew                // the key was gone and is ours again
-	silent              // nothing was heard yet
-	failed              // an error: nobody knows what the server did
+	no       reply = iota // the key is another's, or there is none
+	yes                   // the key is ours, or was
+	anew                  // the key was gone and is ours again
+	silent                // nothing was heard yet
+	failed                // an error: nobody knows what the server did
+	rejected              // a permanent error, which says nothing about the key
 )
 
 // definite reports whether the server has said what it did.
@@ -80,8 +81,8 @@ func (r *round) put(server int) {
 		switch a.err = err; {
 		case err == nil:
 			a.reply = reply(value)
-		case refused(err):
-			a.reply = no
+		case permanent(err):
+			a.reply = rejected
 		}
 	})
 }
@@ -165,7 +166,7 @@ func (r *round) count(what reply) int {
 }
 
 // unanswered is of how many servers nobody knows what they did.
-func (r *round) unanswered() int { return r.count(silent) + r.count(failed) }
+func (r *round) unanswered() int { return r.count(silent) + r.count(failed) + r.count(rejected) }
 
 // giveBackLate waits in the background for the answers that did not come in time and, once the hold is over that they
 // were for, has the key deleted where it may have been set since.
@@ -187,7 +188,7 @@ func (r *round) giveBackLate(id string, over func() bool) {
 }
 
 // errSilent is why a server did not answer of which nothing was heard.
-var errSilent = errors.New("nothing was heard in time")
+var errSilent = errors.New("no reply in time; if the servers are up, raise the option ask-timeout")
 
 // shortfall is the error of a round in which too few servers answered.
 func (r *round) shortfall(ctx context.Context) error {

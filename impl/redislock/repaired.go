@@ -12,6 +12,9 @@ import (
 // Repaired is a reentrant lock with the record and the calls of [GetSet] and without its faults, as far as a lease on
 // one Redis server can be without. It wants Redis 5 or later, and in a cluster a name with a hash tag, as in "{job}".
 //
+// A handle is one owner, and cannot tell goroutines apart: any goroutine that calls Lock during a hold re-enters. Use a
+// [Locker] for goroutines that must exclude each other.
+//
 // What it does differently:
 //
 //   - Every transition is one script: nothing happens between looking and writing, and a refused attempt writes
@@ -19,7 +22,7 @@ import (
 //   - A hold has an id of its own, kept beside the record under NAME:hold. Who merely has the same identity, or finds a
 //     record that an attempt of its own left behind, is not the holder. A hold thus belongs to one handle.
 //   - A handle counts its levels itself and writes the count as a value, so a transition sent twice does no harm. An
-//     Unlock with an unknown result has not given up its level: call it again, or let the lease end.
+//     inner Unlock gives up its level and returns nil even if the server cannot be told.
 //   - After a success the deadline is checked, on the monotonic clock and from before the request. A hold whose
 //     deadline has passed cannot be entered again; it has to be unlocked, level by level, each with impl.ErrLost.
 //   - Loss is told by Lost and by Unlock.
@@ -40,7 +43,7 @@ type Repaired struct {
 	scripts *repairedScripts
 	keys    []string
 	tail    string
-	level   int64 // levels of the hold; what the server's record shows, save while a call is under way
+	level   int64 // levels of the hold; the server's count is only for display
 }
 
 func repairedEntry() impl.Entry {
@@ -49,7 +52,7 @@ func repairedEntry() impl.Entry {
 		Backend:    "redis",
 		About:      "the GETSET lock's value format and API, with atomic scripts, validity checks and fencing tokens",
 		Guarantees: impl.Guarantees{Reentrant: true, Fenced: true, Leased: true, NotifiesLoss: true},
-		Knobs:      leaseKnobs,
+		Knobs:      append([]impl.Knob{tokensKnob}, leaseKnobs...),
 		Ablations:  repairedAblations,
 		New:        func(env impl.Environment, s impl.Settings) (impl.Lock, error) { return NewRepaired(env, s) },
 	}
@@ -57,16 +60,17 @@ func repairedEntry() impl.Entry {
 
 // NewRepaired makes a handle on the repaired lock. It connects nothing yet.
 func NewRepaired(env impl.Environment, settings impl.Settings) (*Repaired, error) {
-	base, _, err := makeLeased(repairedEntry(), env, settings)
+	base, knobs, err := makeLeased(repairedEntry(), env, settings)
 	if err != nil {
 		return nil, err
 	}
 	l := &Repaired{
-		leased: base, scripts: composeScripts(base.off), tail: recordTail(settings.Owner),
-		keys: []string{settings.Name, settings.Name + ":hold", settings.Name + ":token"},
+		leased: base, tail: recordTail(settings.Owner),
+		scripts: composeScripts(base.off, knobs.Choice("tokens", "counter", "clock") == "clock"),
+		keys:    []string{settings.Name, settings.Name + ":hold", settings.Name + ":token"},
 	}
 	l.leased.attempt, l.leased.reenter, l.leased.free = l.attempt, l.reenter, l.free
-	return l, nil
+	return l, knobs.Err()
 }
 
 // reenter adds a level to the hold.
@@ -79,7 +83,7 @@ func (l *Repaired) reenter(ctx context.Context) (bool, error) {
 		return false, l.explain("lock", impl.ErrLost)
 	}
 	asked := l.clock.Now()
-	reply, err := l.call(ctx, l.scripts.enter, 2, l.hold.id, l.level+1)
+	reply, err := l.update(ctx, l.scripts.enter, 2, l.hold.id, l.level+1)
 	if err != nil {
 		return false, l.explain("lock", err)
 	}
@@ -97,9 +101,8 @@ func (l *Repaired) reenter(ctx context.Context) (bool, error) {
 // attempt tries once to begin a hold of the given id.
 func (l *Repaired) attempt(ctx context.Context, id string) (outcome, time.Duration, error) {
 	asked := l.clock.Now()
-	answer, err := l.ask(ctx, id)
 	l.level = 1 // if it is granted
-	return l.settle(ctx, id, asked, answer, err)
+	return l.acquire(ctx, id, asked, func() ([]int64, error) { return l.ask(ctx, id) })
 }
 
 // ask sends the request for a hold and returns {granted, token, milliseconds left of the lease that stands now}.
@@ -118,9 +121,11 @@ func (l *Repaired) ask(ctx context.Context, id string) ([]int64, error) {
 }
 
 // Unlock gives up one level. impl.ErrNotOwner means that this handle holds nothing; impl.ErrLost that the hold had
-// ended before, and that this level is given up nevertheless. After any other error the level is still held, as far
-// as anybody knows, and Unlock may be called again.
-func (l *Repaired) Unlock(ctx context.Context) error {
+// ended before, and that this level is given up nevertheless. Only the last level can have another error. Its
+// release is then sent on in the background, and Unlock may be called again.
+func (l *Repaired) Unlock(ctx context.Context) error { return l.leave(ctx, l.unlock) }
+
+func (l *Repaired) unlock(ctx context.Context) error {
 	switch {
 	case l.hold == nil:
 		return l.freeAgain(ctx)
@@ -129,35 +134,29 @@ func (l *Repaired) Unlock(ctx context.Context) error {
 	case l.level > 1:
 		return l.lower(ctx)
 	default:
-		return l.release(ctx)
+		return l.unlockLast(ctx)
 	}
 }
 
-// lower gives up an inner level.
+// lower gives up an inner level. It hides a failed request: some callers repeat an Unlock after an error and some do
+// not, so the hold count would be wrong for one kind.
 func (l *Repaired) lower(ctx context.Context) error {
-	reply, err := l.call(ctx, l.scripts.lower, 1, l.hold.id, l.level-1)
-	if err != nil {
+	reply, err := l.update(ctx, l.scripts.lower, 1, l.hold.id, l.level-1)
+	if err != nil && (l.off(failedUnlockKeepsLevel) || l.off(relativeCount)) {
 		return l.explain("unlock", err)
 	}
 	l.level--
-	if reply[0] == 0 {
+	if err == nil && reply[0] == 0 {
 		l.hold.Lose()
 		return l.reportLoss()
 	}
 	return nil
 }
 
-// release gives up the last level.
-func (l *Repaired) release(ctx context.Context) error {
-	id := l.hold.id
-	stood, err := l.free(ctx, id)
-	if err != nil && refused(err) {
-		return l.explain("unlock", err)
-	}
-	l.drop()
+// unlockLast gives up the last level.
+func (l *Repaired) unlockLast(ctx context.Context) error {
+	stood, err := l.release(ctx)
 	if err != nil {
-		l.leaving = id
-		l.clean(id)
 		return l.explain("unlock", err)
 	}
 	if !stood {
@@ -176,7 +175,7 @@ func (l *Repaired) unlockLost(ctx context.Context) error {
 	id := l.hold.id
 	l.drop()
 	_, err := l.free(ctx, id)
-	if err != nil && !refused(err) {
+	if err != nil {
 		l.clean(id)
 	}
 	return errors.Join(l.reportLoss(), err)
@@ -184,7 +183,7 @@ func (l *Repaired) unlockLost(ctx context.Context) error {
 
 // free sends the release of a hold and reports whether it was alive.
 func (l *Repaired) free(ctx context.Context, id string) (bool, error) {
-	reply, err := l.call(ctx, l.scripts.release, 1, id, 0)
+	reply, err := l.update(ctx, l.scripts.release, 1, id, 0)
 	return err == nil && reply[0] == 1, err
 }
 
@@ -196,13 +195,22 @@ func (l *Repaired) Token() int64 {
 	return l.hold.token
 }
 
+// update is a call that ends with ctx.
+func (l *Repaired) update(ctx context.Context, s *script, n int, id string, level int64) ([]int64, error) {
+	return interruptible(ctx, l.leased, func() ([]int64, error) { return l.call(ctx, s, n, id, level) }, nil)
+}
+
 // call runs one of the scripts for the hold id; n is how many numbers it answers.
 func (l *Repaired) call(ctx context.Context, s *script, n int, id string, level int64) ([]int64, error) {
 	args := []string{id, l.tail, millis(l.lease), strconv.FormatInt(level, 10)}
 	if l.off(expiryByClientClock) {
 		args = append(args, strconv.FormatInt(l.clock.Now().UnixMilli(), 10))
 	}
-	return s.numbers(ctx, l.redis, n, l.keys, args...)
+	server := l.redis
+	if s == l.scripts.release {
+		server = l.releasing(server)
+	}
+	return s.numbers(ctx, server, n, l.keys, args...)
 }
 
 // reportLoss is what Unlock returns for a hold that had ended.

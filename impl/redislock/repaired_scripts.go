@@ -167,7 +167,7 @@ type repairedScripts struct {
 }
 
 // composeScripts puts the scripts together without the safeguards that off names.
-func composeScripts(off func(ablation string) bool) *repairedScripts {
+func composeScripts(off func(ablation string) bool, clockTokens bool) *repairedScripts {
 	pick := func(ablation, whole, ablated string) string {
 		if off(ablation) {
 			return ablated
@@ -177,6 +177,9 @@ func composeScripts(off func(ablation string) bool) *repairedScripts {
 	base := pick(expiryByClientClock, luaNow, luaNowOfClient) + luaRead + pick(ownerByNameOnly, luaMine, luaMineByName)
 	write := pick(recordWithoutTTL, luaWrite, luaWriteForGood)
 	token := pick(tokenReused, luaToken, luaTokenReused)
+	if clockTokens {
+		token = withClockTokens(token, "KEYS[3]")
+	}
 	enter := pick(reentryWithoutCompare, luaEnter, luaEnterAnyway)
 	lower := pick(reentryWithoutCompare, luaLower, luaLowerAnyway)
 	release := pick(releaseWithoutCompare, luaRelease, luaReleaseAnyway)

@@ -20,7 +20,7 @@ import (
 //
 // It is not reentrant: TryLock and TryLockFor by the holder return false, Lock returns impl.ErrHeld.
 //
-// With knob renew=on a goroutine extends the lease every third of it until the unlock. Renewal does not outlast a
+// With knob renew=on the lease is extended after each third of it until the unlock. Renewal does not outlast a
 // deadline: once that has passed the hold is lost, and Lost and Unlock tell so.
 //
 // The server's clock decides when the key goes. A step of it forward ends holds early, and a pause of the holder past
@@ -41,6 +41,7 @@ func setNXEntry() impl.Entry {
 		Guarantees: impl.Guarantees{Fenced: true, Leased: true, NotifiesLoss: true},
 		Knobs: append([]impl.Knob{
 			{Name: "renew", Default: "off", About: "on: renew in the background, three times per lease"},
+			tokensKnob,
 		}, leaseKnobs...),
 		Ablations: setNXAblations,
 		New:       func(env impl.Environment, s impl.Settings) (impl.Lock, error) { return NewSetNX(env, s) },
@@ -57,7 +58,8 @@ func newSetNX(entry impl.Entry, env impl.Environment, settings impl.Settings) (*
 	if err != nil {
 		return nil, err
 	}
-	l := &SetNX{leased: base, renews: knobs.Choice("renew", "on", "off") == "on", scripts: composeSetNX(base.off)}
+	l := &SetNX{leased: base, renews: knobs.Choice("renew", "on", "off") == "on"}
+	l.scripts = composeSetNX(base.off, knobs.Choice("tokens", "counter", "clock") == "clock")
 	l.leased.free = l.free
 	l.leased.attempt = func(ctx context.Context, id string) (outcome, time.Duration, error) {
 		return l.ask(ctx, l.scripts.acquire, id)
@@ -69,10 +71,11 @@ func newSetNX(entry impl.Entry, env impl.Environment, settings impl.Settings) (*
 func (l *SetNX) ask(ctx context.Context, acquire *script, id string) (outcome, time.Duration, error) {
 	asked := l.clock.Now()
 	keys := []string{l.name, l.name + ":token"}
-	answer, err := acquire.numbers(ctx, l.redis, 3, keys, id, millis(l.lease))
-	came, hint, err := l.settle(ctx, id, asked, answer, err)
+	came, hint, err := l.acquire(ctx, id, asked, func() ([]int64, error) {
+		return acquire.numbers(ctx, l.redis, 3, keys, id, millis(l.lease))
+	})
 	if came == granted && l.renews {
-		l.renew(l.extend)
+		l.renew(asked, l.extend)
 	}
 	return came, hint, err
 }
@@ -80,25 +83,19 @@ func (l *SetNX) ask(ctx context.Context, acquire *script, id string) (outcome, t
 // Unlock frees the lock. impl.ErrNotOwner means that this handle holds nothing, impl.ErrLost that the hold had ended
 // before. After any other error nobody knows; the release is sent on in the background, and Unlock may be called
 // again.
-func (l *SetNX) Unlock(ctx context.Context) error {
+func (l *SetNX) Unlock(ctx context.Context) error { return l.leave(ctx, l.unlock) }
+
+func (l *SetNX) unlock(ctx context.Context) error {
 	if l.hold == nil {
 		return l.freeAgain(ctx)
 	}
 	inTime := l.hold.Valid()
-	id := l.hold.id
-	freed, err := l.free(ctx, id)
-	if err != nil && refused(err) && inTime {
-		return l.explain("unlock", err) // certainly still held
-	}
-	l.drop()
-	if err != nil && !refused(err) {
-		l.clean(id)
-	}
+	freed, err := l.release(ctx)
 	switch {
 	case !inTime:
+		l.leaving = ""
 		return errors.Join(l.explain("unlock", impl.ErrLost), err)
 	case err != nil:
-		l.leaving = id
 		return l.explain("unlock", err)
 	case !freed:
 		return l.explain("unlock", impl.ErrLost)
@@ -113,17 +110,18 @@ func (l *SetNX) free(ctx context.Context, id string) (bool, error) {
 			return false, err
 		}
 	}
-	reply, err := l.scripts.release.numbers(ctx, l.redis, 1, []string{l.name}, id)
+	reply, err := interruptible(ctx, l.leased, func() ([]int64, error) {
+		return l.scripts.release.numbers(ctx, l.releasing(l.redis), 1, []string{l.name}, id)
+	}, nil)
 	return err == nil && reply[0] == 1, err
 }
 
-// extend renews the lease once and reports whether the hold is still worth renewing. An unknown result is not the end:
-// the next try may come in time, and if none does the deadline ends the hold.
+// extend renews the lease once and reports whether that has succeeded.
 func (l *SetNX) extend(h *hold) bool {
 	asked := l.clock.Now()
 	reply, err := l.scripts.extend.numbers(context.Background(), l.redis, 1, []string{l.name}, h.id, millis(l.lease))
 	if err != nil {
-		return h.Valid()
+		return false
 	}
 	if reply[0] == 0 {
 		h.Lose()

@@ -1,5 +1,7 @@
 package redislock
 
+import "strings"
+
 // The scripts of SetNX. KEYS[1] is the lock, KEYS[2] the counter of tokens; ARGV[1] is the value that names the hold,
 // ARGV[2] the lease in milliseconds.
 
@@ -52,11 +54,25 @@ redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2])
 return {1}
 `
 
+// withClockTokens makes a script raise its counter to the server's time when it increments it.
+func withClockTokens(source, counter string) string {
+	increment := "redis.call('INCR', " + counter + ")"
+	return strings.Replace(source, increment, `(function()
+  local time = redis.call('TIME')
+  local micros, token = time[1] * 1000000 + time[2], `+increment+`
+  if token < micros then redis.call('SET', `+counter+`, string.format('%.0f', micros)) end
+  return math.max(token, micros)
+end)()`, 1)
+}
+
 type setNXScripts struct{ acquire, release, extend *script }
 
 // composeSetNX puts the scripts together without the safeguards that off names.
-func composeSetNX(off func(ablation string) bool) setNXScripts {
+func composeSetNX(off func(ablation string) bool, clockTokens bool) setNXScripts {
 	acquire, release, extend := setNXAcquire, setNXRelease, setNXExtend
+	if clockTokens {
+		acquire = withClockTokens(acquire, "KEYS[2]")
+	}
 	if off(tokenReused) {
 		acquire = setNXAcquireReused
 	}

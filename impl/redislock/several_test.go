@@ -102,7 +102,7 @@ func TestRedlockHold(t *testing.T) {
 				if err := b.Unlock(ctx); err == nil || errors.Is(err, impl.ErrLost) || errors.Is(err, impl.ErrNotOwner) {
 					t.Errorf("unlock with two of five servers: %v, want that nobody knows", err)
 				}
-				if got, err := a.TryLockFor(ctx, 20*time.Millisecond); got || err != nil {
+				if got, err := a.TryLockFor(ctx, 20*time.Millisecond); got || err == nil {
 					t.Errorf("TryLockFor without a majority: %v, %v", got, err)
 				}
 			})

@@ -18,3 +18,4 @@ implementations:
     why: a message only triggers another attempt
   redis/pubsub!message-is-grant:
     find: {mutual-exclusion: 20}
+  redis/locker: {}

@@ -16,3 +16,4 @@ implementations:
     why: the waiter detects the broken subscription, retries and resubscribes
   redis/pubsub!broken-subscription-ignored:
     find: {liveness: 20}
+  redis/locker: {}

@@ -19,3 +19,4 @@ implementations:
     find: {liveness: 50}
   redis/pubsub!publish-before-delete:
     find: {liveness: 50}
+  redis/locker: {}

@@ -16,3 +16,4 @@ implementations:
     why: a waiter sleeps no longer than the holder's remaining lease
   redis/pubsub!no-fallback-timer:
     find: {liveness: 20}
+  redis/locker: {}

@@ -16,3 +16,4 @@ implementations:
     why: the waiter retries when the holder's lease would expire, at the latest
   redis/pubsub!no-fallback-timer:
     find: {liveness: 20}
+  redis/locker: {}

@@ -12,6 +12,7 @@ heal: 1s
 until: 5s
 grace: 1s
 implementations:
+  redis/locker: {}
   redis/setnx-px:
     knobs: {renew: "on"}
   redis/setnx-px!renewal-never-stopped:

@@ -14,7 +14,9 @@ heal: 300ms
 until: 3s
 grace: 500ms
 implementations:
-  redis/getset-repaired:
+  redis/getset-repaired: {}
+  redis/locker: {}
+  redis/getset-repaired!resent-release-lost:
     find: {linearizability: 20}
     why: the first execution releases the lock; the second finds no key, and its reply is returned
   redis/getset-repaired!relative-count:

@@ -16,3 +16,4 @@ implementations:
     why: the pool includes the faults that trigger its bugs
   redis/getset-repaired: {}
   redis/setnx-px: {}
+  redis/locker: {}

@@ -30,6 +30,7 @@ type storedRecord struct {
 // executed sees each command of the machine and records what became of the record.
 func (s *storedRecord) executed(e redis.Executed) {
 	if e.Nested {
+		s.noteDoorway(e)
 		return
 	}
 	r := s.recorder
@@ -54,6 +55,23 @@ func (s *storedRecord) executed(e redis.Executed) {
 			p.Winner = r.executing.Place
 		}
 		r.served(by, what, r.holder())
+	}
+}
+
+// noteDoorway records when an acquire of a fair lock joins the queue or takes the lock, for the property order.
+func (s *storedRecord) noteDoorway(e redis.Executed) {
+	r := s.recorder
+	if !r.history.Header.Checks.Fair || s.opaque || len(e.Args) < 2 {
+		return
+	}
+	command, key := strings.ToUpper(e.Args[0]), e.Args[1]
+	isDoorway := command == "ZADD" && key == r.lock+":queue" || command == "SET" && key == r.lock
+	if call := r.log.Arrived(e.Conn).Call; isDoorway && call != nil {
+		by := r.sender(e.Conn)
+		r.add(history.Event{
+			Process: history.ProcessServer, Type: history.Info, F: history.Request, Key: r.lock, Command: command,
+			Value: strings.Join(e.Args[1:], " "), Node: by.node.Name(), Owner: by.identity, Call: call.Index, CallID: call.ID,
+		})
 	}
 }
 

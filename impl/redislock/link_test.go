@@ -1,0 +1,97 @@
+package redislock
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"net"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/alicebob/miniredis/v2"
+	"github.com/redis/go-redis/v9"
+)
+
+// link is a miniredis in simulated time, behind connections that a test can disturb.
+type link struct {
+	*miniredis.Miniredis
+	t *testing.T
+
+	// Each of these hits the next script.
+	dropReply, dropRequest, delayRequest atomic.Bool
+	// dropMessages silences the next connection that receives a published message.
+	dropMessages atomic.Bool
+
+	scripts, subscriptions atomic.Int64
+}
+
+const requestDelay = 2 * time.Second
+
+func withLink(t *testing.T, test func(*testing.T, *link)) {
+	synctest.Test(t, func(t *testing.T) {
+		l := &link{Miniredis: miniredis.NewMiniRedis(), t: t}
+		t.Cleanup(func() {
+			l.Close()
+			time.Sleep(time.Hour) // for the retries in the background to end
+		})
+		test(t, l)
+	})
+}
+
+// client has go-redis's default timeouts. Its pool is never full, since go-redis shares that timer between tests.
+func (l *link) client(maxRetries int) *redis.Client {
+	client := redis.NewClient(&redis.Options{
+		Addr: "127.0.0.1:1", MaxRetries: maxRetries, PoolSize: 1000, Protocol: 2, DisableIdentity: true,
+		Dialer: func(context.Context, string, string) (net.Conn, error) {
+			conn, err := l.Dial()
+			return &linkConn{Conn: conn, link: l}, err
+		},
+	})
+	l.t.Cleanup(func() { _ = client.Close() })
+	return client
+}
+
+type linkConn struct {
+	net.Conn
+	link           *link
+	broken, silent bool
+}
+
+func (c *linkConn) Write(request []byte) (int, error) {
+	if bytes.Contains(request, []byte("subscribe")) {
+		c.link.subscriptions.Add(1)
+	}
+	if bytes.Contains(request, []byte("EVALSHA")) {
+		c.link.scripts.Add(1)
+		if c.broken = c.link.dropReply.Swap(false); c.link.dropRequest.Swap(false) {
+			return len(request), nil
+		} else if c.link.delayRequest.Swap(false) {
+			time.Sleep(requestDelay)
+		}
+	}
+	return c.Conn.Write(request)
+}
+
+func (c *linkConn) Read(reply []byte) (int, error) {
+	for {
+		n, err := c.Conn.Read(reply)
+		if c.broken {
+			return 0, io.EOF
+		}
+		c.silent = c.silent || bytes.Contains(reply[:n], []byte("message")) && c.link.dropMessages.Swap(false)
+		if err != nil || !c.silent {
+			return n, err
+		}
+	}
+}
+
+func succeed(t *testing.T, errs ...error) {
+	t.Helper()
+	for _, err := range errs {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+}

@@ -1,0 +1,181 @@
+package redislock
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock/impl"
+)
+
+func newLocker(t *testing.T, client redis.UniversalClient, options ...Option) *Locker {
+	t.Helper()
+	locks, err := New(client, options...)
+	succeed(t, err)
+	t.Cleanup(func() { _ = locks.Close() })
+	return locks
+}
+
+func mustAcquire(t *testing.T, locks *Locker, name string) impl.Hold {
+	t.Helper()
+	hold, err := locks.Acquire(t.Context(), name)
+	succeed(t, err)
+	return hold
+}
+
+func noWork(context.Context, int64) error { return nil }
+
+// handOver queues waiters behind a holder, and returns the time from its release until all have had their turn.
+func handOver(t *testing.T, locks *Locker, waiters int) time.Duration {
+	hold, entered := mustAcquire(t, locks, "job"), make(chan int, waiters)
+	var all sync.WaitGroup
+	for i := range waiters {
+		all.Go(func() {
+			if err := locks.Do(t.Context(), "job", func(context.Context, int64) error { entered <- i; return nil }); err != nil {
+				t.Error(err)
+			}
+		})
+		time.Sleep(33 * time.Millisecond)
+	}
+	released := time.Now()
+	succeed(t, hold.Release(t.Context()))
+	all.Wait()
+	for want := range len(entered) {
+		if got := <-entered; got != want {
+			t.Errorf("waiter %d had turn %d", got, want)
+		}
+	}
+	return time.Since(released)
+}
+
+func TestLockerWakesOnlyTheNextWaiter(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link) {
+		locks := newLocker(t, l.client(0))
+		if succeed(t, locks.Do(t.Context(), "job", noWork)); l.scripts.Swap(0) != 2 || l.subscriptions.Load() != 0 {
+			t.Error("a grant without contention takes more than two requests")
+		}
+		// The first waiter asks once more when the subscription stands.
+		if took := handOver(t, locks, 16); took != 0 || l.scripts.Load() != 2+16*3+1 || l.subscriptions.Load() != 1 {
+			t.Errorf("took %v, %d scripts and %d subscriptions", took, l.scripts.Load(), l.subscriptions.Load())
+		}
+	})
+}
+
+func TestLockerReplacesASilentSubscription(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link) {
+		locks := newLocker(t, l.client(0))
+		l.dropMessages.Store(true)
+		if first, second := handOver(t, locks, 1), handOver(t, locks, 3); first == 0 || first > time.Second || second != 0 {
+			t.Errorf("the handovers took %v and %v", first, second)
+		}
+	})
+}
+
+func TestLockerToleratesLostMessages(t *testing.T) {
+	for _, maxRetries := range []int{0, -1} {
+		withLink(t, func(t *testing.T, l *link) {
+			locks := newLocker(t, l.client(maxRetries), WithLease(3*time.Second))
+			succeed(t, locks.Do(t.Context(), "job", noWork))
+			l.dropReply.Store(true)
+			succeed(t, locks.Do(t.Context(), "job", func(ctx context.Context, _ int64) error {
+				l.dropRequest.Store(true)
+				time.Sleep(10500 * time.Millisecond)
+				l.dropReply.Store(true)
+				return context.Cause(ctx)
+			}), locks.Close())
+			if l.Exists("picklock:{job}") {
+				t.Error("the lock is still taken")
+			}
+		})
+	}
+}
+
+func TestLockerReportsADeletedKey(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link) {
+		locks := newLocker(t, l.client(0))
+		for _, work := range []time.Duration{0, defaultLease / 2} { // noticed by the release, and by a renewal
+			err := locks.Do(t.Context(), "job", func(ctx context.Context, _ int64) error {
+				l.FlushAll()
+				if time.Sleep(work); errors.Is(context.Cause(ctx), ErrLost) != (work > 0) {
+					t.Errorf("after %v the cause is %v", work, context.Cause(ctx))
+				}
+				return nil
+			})
+			if !errors.Is(err, ErrLost) {
+				t.Errorf("got %v", err)
+			}
+		}
+	})
+}
+
+// A copy of an acquire arrives when its hold is gone and a rival has been inside.
+func TestLockerIsNotRevivedByALateAcquire(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link) {
+		client := l.client(0)
+		locks := newLocker(t, client)
+		hold := mustAcquire(t, locks, "job")
+		id, _, _ := strings.Cut(client.GetDel(t.Context(), "picklock:{job}").Val(), " ")
+		succeed(t, locks.Do(t.Context(), "job", noWork),
+			client.Eval(t.Context(), queueAcquire, queueKeys("picklock:{job}"), id, 60000, 10000, 0).Err())
+		time.Sleep(defaultLease / 2)
+		if err := hold.Release(t.Context()); !errors.Is(err, ErrLost) || l.Exists("picklock:{job}") {
+			t.Errorf("got %v and the keys %v", err, l.Keys())
+		}
+	})
+}
+
+func TestLockerOutwaitsTransientErrors(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link) {
+		locks := newLocker(t, l.client(-1))
+		for _, reply := range []string{
+			"LOADING Redis is loading", "CLUSTERDOWN The cluster is down", "ERR max number of clients reached",
+			"ERR Error running script (call to f_1): @user_script:9: -OOM command not allowed",
+		} {
+			l.SetError(reply)
+			time.AfterFunc(3*time.Second, func() { l.SetError("") })
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			_, tried := locks.TryAcquire(ctx, "job")
+			_, waited := locks.Acquire(ctx, "job")
+			if cancel(); errorReply(tried) != reply || errorReply(waited) != reply || !errors.Is(waited, ctx.Err()) {
+				t.Errorf("got %v and %v", tried, waited)
+			}
+			succeed(t, locks.Do(t.Context(), "job", noWork))
+		}
+	})
+}
+
+func TestLockerRefusesBadOptions(t *testing.T) {
+	client := new(redis.Client)
+	for _, test := range []struct {
+		client redis.UniversalClient
+		option Option
+		want   string
+	}{
+		{nil, nil, "nil"},
+		{(*redis.Client)(nil), nil, "nil"},
+		{new(redis.Ring), nil, "Ring"},
+		{client, WithLease(30), "WithLease(30ns)"},
+		{client, WithReplicas(-1), "WithReplicas(-1)"},
+		{client, WithPrefix("{app}"), "WithPrefix"},
+		{struct{ redis.UniversalClient }{client}, WithReplicas(1), "replicas"},
+	} {
+		if _, err := New(test.client, test.option); err == nil || !strings.Contains(err.Error(), test.want) {
+			t.Errorf("got %v, want an error about %s", err, test.want)
+		}
+	}
+}
+
+func TestQueueMutationsApply(t *testing.T) {
+	for _, m := range queueMutations {
+		listed := slices.ContainsFunc(lockerAblations, func(a impl.Ablation) bool { return a.Name == m.ablation })
+		if !listed || !strings.Contains(queueAcquire+queueRelease+setNXExtend, m.old) {
+			t.Errorf("%s is not listed, or changes no script", m.ablation)
+		}
+	}
+}

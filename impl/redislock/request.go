@@ -1,0 +1,92 @@
+package redislock
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/picklock-dev/picklock/impl"
+)
+
+// This file shields the single-owner locks from two defaults of go-redis: a request outlasts its context, and is sent
+// again if its reply is lost.
+
+// contextIgnorer is a client whose requests do not end with their context.
+type contextIgnorer interface{ ignoresContext() }
+
+func (goRedis) ignoresContext() {}
+
+// interruptible returns the result of request, or the error of ctx as soon as that ends. The request may then still
+// take effect, so undo, unless it is nil, is called when it has returned.
+func interruptible[T any](ctx context.Context, l *leased, request func() (T, error), undo func(T)) (T, error) {
+	if _, ignores := l.redis.(contextIgnorer); !ignores || ctx.Done() == nil || l.off(contextIgnored) {
+		return request()
+	}
+	var (
+		result, zero T
+		err          error
+		decided      sync.Once
+		abandoned    bool
+	)
+	done := make(chan struct{})
+	l.start(func() {
+		result, err = request()
+		if decided.Do(func() { close(done) }); abandoned && undo != nil {
+			undo(result)
+		}
+	})
+	// ranked: a result that has come wins, below
+	select {
+	case <-done:
+	case <-ctx.Done():
+	}
+	if decided.Do(func() { abandoned = true }); abandoned {
+		return zero, ctx.Err()
+	}
+	return result, err
+}
+
+// resender is a client that may resend a request, and can say whether it has. The simulator's direct client is one too.
+type resender interface {
+	DoReportingResend(ctx context.Context, args ...any) (reply any, resent bool, err error)
+}
+
+// DoReportingResend counts how often go-redis encodes the last argument, which must be a string and not a key.
+func (g goRedis) DoReportingResend(ctx context.Context, args ...any) (any, bool, error) {
+	last := len(args) - 1
+	counted := &countedArgument{text: args[last].(string)}
+	reply, err := g.Do(ctx, append(slices.Clone(args[:last]), counted)...)
+	return reply, counted.encodings.Load() > 1, err
+}
+
+type countedArgument struct {
+	text      string
+	encodings atomic.Int32
+}
+
+func (a *countedArgument) String() string { return a.text }
+
+func (a *countedArgument) MarshalBinary() ([]byte, error) {
+	a.encodings.Add(1)
+	return []byte(a.text), nil
+}
+
+// releasing returns the client for a release script, which replies {1} if the hold was there.
+func (l *leased) releasing(server impl.Redis) impl.Redis {
+	if client, is := server.(resender); is && !l.off(resentReleaseLost) {
+		return releaseClient{client}
+	}
+	return server
+}
+
+// releaseClient takes any reply to a resent release for a success, since its first execution may have deleted the key.
+type releaseClient struct{ resender }
+
+func (c releaseClient) Do(ctx context.Context, args ...any) (any, error) {
+	reply, resent, err := c.DoReportingResend(ctx, args...)
+	if resent && err == nil {
+		return []any{int64(1)}, nil
+	}
+	return reply, err
+}

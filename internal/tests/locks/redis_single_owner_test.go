@@ -1,0 +1,55 @@
+package locks_test
+
+import (
+	"encoding/hex"
+	"testing"
+
+	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/redislock"
+	"github.com/picklock-dev/picklock/internal/dev/long"
+)
+
+// testSingleOwner runs the suite on one of the locks that need a handle for each goroutine, with the guide's options.
+func testSingleOwner[L impl.Lock](
+	t *testing.T, l picklock.Lock, construct func(impl.Environment, impl.Settings) (L, error),
+) {
+	long.Only(t)
+	l.Lease, l.CleansUp = redisLease, true
+	l.New = func(m *picklock.Machine) (picklock.Mutex, error) {
+		env := m.Environment()
+		settings := impl.Settings{Name: m.Key(), Lease: m.Lease(), Owner: m.Owner(), Knobs: map[string]string{}}
+		if l.Renews {
+			settings.Knobs["renew"] = "on"
+		}
+		if l.Servers <= 1 {
+			settings.Knobs["tokens"] = "clock"
+		}
+		if l.Cluster {
+			settings.Name, env.Redis = "{"+hex.EncodeToString([]byte(m.Key()))+"}", redislock.FromGoRedis(m.Cluster())
+		}
+		lock, err := construct(env, settings)
+		return picklock.Of(lock), err
+	}
+	picklock.Test(t, l)
+}
+
+func TestRedisSetNX(t *testing.T) {
+	testSingleOwner(t, picklock.Lock{Renews: true}, redislock.NewSetNX)
+}
+
+func TestRedisPubSub(t *testing.T) {
+	testSingleOwner(t, picklock.Lock{Renews: true}, redislock.NewPubSub)
+}
+
+func TestRedisPubSubCluster(t *testing.T) {
+	testSingleOwner(t, picklock.Lock{Renews: true, Cluster: true}, redislock.NewPubSub)
+}
+
+func TestRedisRepaired(t *testing.T) {
+	testSingleOwner(t, picklock.Lock{Reentrant: true}, redislock.NewRepaired)
+}
+
+func TestRedisRedlock(t *testing.T) {
+	testSingleOwner(t, picklock.Lock{Renews: true, Servers: 3}, redislock.NewRedlock)
+}
