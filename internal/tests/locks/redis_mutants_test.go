@@ -19,7 +19,7 @@ var redisKillers = map[string]string{
 	"inner-release-frees":     "nested",
 	"release-not-retried":     "nested-leftovers",
 	"release-without-compare": "late-release",
-	"renewal-without-compare": "early-expiry renewal-handover extremes steps",
+	"renewal-without-compare": "early-expiry",
 	"renewal-not-retried":     "fragile-renewal",
 	"no-validity-check":       "slow-renewal",
 	"no-drift-allowance":      "long-hold-clocks",

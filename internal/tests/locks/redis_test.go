@@ -78,5 +78,9 @@ func TestRedisLockerCluster(t *testing.T) {
 }
 
 func TestRedisLockerClusterReplicas(t *testing.T) {
-	testRedisLocker(t, picklock.Lock{Cluster: true, Replicated: true}, cluster, throughAcquire)
+	// Each periodic reload of go-redis may connect to one more of the six nodes, which would count as a leak.
+	connect := func(m *picklock.Machine) redis.UniversalClient {
+		return m.Cluster(func(o *redis.ClusterOptions) { o.ClusterStateReloadInterval = 24 * time.Hour })
+	}
+	testRedisLocker(t, picklock.Lock{Cluster: true, Replicated: true}, connect, throughAcquire)
 }
