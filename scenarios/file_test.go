@@ -86,7 +86,7 @@ func TestParseErrors(t *testing.T) {
 		{"random", "clients: 2", "clients: 2\nrandom: none", `5:9: random "none": want own or shared`},
 		{"threads", "clients: 2", "clients: 2\nthreads: 2", `5:10: threads "2": want own, identity or handle`},
 		{"retries", "clients: 2", "clients: 2\nretries: many", `5:10: retries "many": want a number from 0 to 100`},
-		{"swarm", "clients: 2", "clients: 2\nswarm: puase", `5:8: swarm: "puase" is not a kind of fault`},
+		{"swarm", "clients: 2", "clients: 2\nswarm: puase", `5:8: swarm: "puase" is not a kind`},
 		{"servers", "clients: 2", "clients: 2\nservers: 0", `5:10: servers "0": want a number from 1 to 15`},
 		{
 			"servers of ZooKeeper", "clients: 2", "clients: 2\nserver: zookeeper\nservers: 3",

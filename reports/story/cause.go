@@ -208,6 +208,10 @@ func (w wording) ofLeftovers() string {
 	case cause.Unbalanced:
 		return w.say("%s changed %s at %s, and by %s that thread's changes added up to %+d", e, v, e.Time, w.To, w.Count)
 	case cause.CounterFell:
+		if w.Other.Server != e.Server {
+			return w.say("%s had counted to %d on %s, and %s found less in %s at %s", w.Other, w.Count, w.Other.Server, e, v,
+				e.Time)
+		}
 		return w.say("%s had left %s at %d, and %s found less there at %s", w.Other, v, w.Count, e, e.Time)
 	}
 	return ""

@@ -61,6 +61,14 @@ var limitationRows = []row{
 		scenario: waitsForRenewer + faults("clock redis step +2s at 500ms"),
 	},
 	{
+		design: renewedSignal, bug: refusalIsLoss, label: "old primary", defect: "overlap/unrenewed/refused",
+		blames: "bareLock.prolong", scenario: waitsForRenewer + partitioned, seed: 9,
+	},
+	{
+		design: subject("renewing"), bug: "giveup", label: "old primary", defect: "overlap/unrenewed/gave-up",
+		blames: "renewing.extend", scenario: waitsForRenewer + partitioned, seed: 9,
+	},
+	{
 		design: renewedSignal, bug: monotonicClock, defect: "overlap/expired/clock", blames: "bareLock.prolong",
 		missed:   "it takes a step of the clock during a partition",
 		scenario: waitsForRenewer + faults(silentPartition, "clock c1 step -2s at 600ms"),

@@ -208,7 +208,8 @@ var checks = map[cause.Fact]func(claim) bool{
 			!setsTTL(change(c.request, c.key)) && c.valueAt(c.request.Server, c.key, c.request.Time) != nil
 	},
 	cause.Missed: func(c claim) bool {
-		return c.renews(c.request) && c.sentBy(c.request) && len(c.request.Changes) == 0 && c.made.After == nil &&
+		gone := c.made.After == nil || c.request.Server != c.by.Server // a promoted replica may never have had the key
+		return c.renews(c.request) && c.sentBy(c.request) && len(c.request.Changes) == 0 && gone &&
 			c.position(c.by) < c.position(c.request) && c.request.Arrived != 0 && c.request.Arrived < c.To && c.heldUntil()
 	},
 	cause.RenewedUnheld: func(c claim) bool {

@@ -66,7 +66,7 @@ func (a *analysis) overstayed(b ledger.Breach) []Clause {
 			return clauses
 		}
 	}
-	return nil
+	return a.outlivedPrimary(b)
 }
 
 // separateKeys finds two holders of a mutex whose acquires each created a key that the other's machine never asks for,

@@ -42,7 +42,8 @@ var dataRepairs = []Repair{
 	},
 	{
 		"token/counted/reset",
-		"Keep the counter in a key of its own that has no TTL and is never deleted.",
+		"Keep the counter in a key of its own that has no TTL and is never deleted. To survive a failover too, " +
+			"issue the larger of the next count and the server's time.",
 		"A counter that starts again issues tokens that the resource has already seen.",
 	},
 	{

@@ -1,0 +1,30 @@
+package cause
+
+import (
+	"slices"
+
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
+)
+
+// outlivedPrimary explains a renewed hold whose key has expired on a replaced primary that went on. The failover is
+// excused for one lease, so the defect is whatever kept the holder from renewing or stopping in that time.
+func (a *analysis) outlivedPrimary(b ledger.Breach) []Clause {
+	failover := a.Failover(a.at)
+	if b.How != ledger.Unreplicated || a.header.Replicated || !a.header.Renews || failover.Fault.For == 0 {
+		return nil
+	}
+	end := b.Own.End()
+	if end == nil || end.By.Kind != evidence.Expired || end.By.Time > a.at {
+		return nil
+	}
+	for _, e := range a.renewals(b.Holder, end.Previous.TTLSet) {
+		if e.Kind == evidence.Executed && e.Server != b.Own.Store && len(e.Versions) == 0 && e.Error == "" &&
+			e.Answered(a.at) {
+			c := a.of(Missed, e)
+			c.Value, c.Event, c.To = b.Own, a.Result(b.Holder.Op), b.Holder.End
+			return slices.Concat(a.breach(b), []Clause{c})
+		}
+	}
+	return a.expired(b.Holder, b.Own, end)
+}
