@@ -18,8 +18,10 @@ import (
 //
 // Nothing is said of a call that took a lease or longer: it may have got the lock and given it back, since the lease
 // was over on arrival. Nor where two calls may have split the servers of a lock, so that neither got a majority.
-func (tl *Timeline) judgeRefusals(_ Options, f *findings) Verdict {
-	refusals := 0
+//
+// A fair lock may also refuse a try while it is free, to keep it for a waiter.
+func (tl *Timeline) judgeRefusals(options Options, f *findings) Verdict {
+	refusals, had := 0, "had"
 	for _, log := range tl.locks {
 		var possible []stretch
 		if len(log.facts) == 0 {
@@ -37,6 +39,11 @@ func (tl *Timeline) judgeRefusals(_ Options, f *findings) Verdict {
 				continue
 			}
 			refusals++
+			if options.Guarantees.Fair && len(log.facts) > 0 && !tl.takenDuring(log, o.client, o.call, o.ret) &&
+				tl.requestedByAnother(log, o) {
+				had = "had or was waiting for"
+				continue
+			}
 			if len(log.facts) > 0 && !tl.takenDuring(log, o.client, o.call, o.ret) ||
 				len(log.facts) == 0 && !coveredDuring(possible, ends, o) {
 				f.add(v, []int{o.call, o.ret}, []int{o.client}, "%s was refused %s, which nobody else had %s", tl.name(o.client),
@@ -47,12 +54,16 @@ func (tl *Timeline) judgeRefusals(_ Options, f *findings) Verdict {
 	if refusals == 0 {
 		return unknown("no try was refused")
 	}
-	return holds("%s, each while another had the lock", quantity.Plural(refusals, "refusal"))
+	return holds("%s, each while another %s the lock", quantity.Plural(refusals, "refusal"), had)
 }
 
 // split reports whether several servers keep the lock and another client asked for it during an operation.
 func (tl *Timeline) split(log *lockLog, o *operation) bool {
-	return log.spread && slices.ContainsFunc(log.operations, func(id int) bool {
+	return log.spread && tl.requestedByAnother(log, o)
+}
+
+func (tl *Timeline) requestedByAnother(log *lockLog, o *operation) bool {
+	return slices.ContainsFunc(log.operations, func(id int) bool {
 		x := &tl.operations[id]
 		return x.acquires() && x.client != o.client && x.call < o.ret && (x.ret == none || x.ret > o.call)
 	})

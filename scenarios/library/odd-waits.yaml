@@ -17,3 +17,4 @@ implementations:
     why: with a negative timeout the acquire fails without contacting the server
   redis/getset-repaired: {}
   redis/setnx-px: {}
+  redis/locker: {}
