@@ -37,7 +37,8 @@ func handOver(t *testing.T, locks *Locker, waiters int) time.Duration {
 	var all sync.WaitGroup
 	for i := range waiters {
 		all.Go(func() {
-			if err := locks.Do(t.Context(), "job", func(context.Context, int64) error { entered <- i; return nil }); err != nil {
+			err := locks.Do(t.Context(), "job", func(context.Context, int64) error { entered <- i; return nil })
+			if err != nil {
 				t.Error(err)
 			}
 		})
@@ -92,6 +93,24 @@ func TestLockerToleratesLostMessages(t *testing.T) {
 			if l.Exists("picklock:{job}") {
 				t.Error("the lock is still taken")
 			}
+		})
+	}
+}
+
+func TestLockerResendsTheReleaseOfABusyLock(t *testing.T) {
+	for _, maxRetries := range []int{0, -1} {
+		withLink(t, func(t *testing.T, l *link) {
+			locks := newLocker(t, l.client(maxRetries))
+			succeed(t, locks.Do(t.Context(), "job", noWork))
+			hold, first := mustAcquire(t, locks, "job"), make(chan error)
+			l.dropReply.Store(true)
+			go func() { first <- hold.Release(t.Context()) }()
+			for range 110 { // more than there are tombstones, and before the retry
+				time.Sleep(time.Microsecond)
+				succeed(t, locks.Do(t.Context(), "job", noWork))
+			}
+			<-first
+			succeed(t, hold.Release(t.Context()))
 		})
 	}
 }

@@ -204,11 +204,13 @@ func (c claim) hold(token int64, sent time.Time) (grant *locker.Grant) {
 		replicas = 0
 	}
 	renewal := &renewal{clock: clock, lease: c.lease, once: c.runtime.Off(renewalNotRetried)}
+	again := false
 	grant = c.runtime.NewGrant(token, c.deadline(sent), func(ctx context.Context) (bool, error) {
 		renewal.stop()
-		held, err := c.release(ctx)
+		gone, err := c.release(ctx, again)
+		again = true
 		left := clock.Until(grant.Deadline())
-		if err == nil && !held && left > 0 { // later, the key may have expired after the work was done
+		if gone && left > 0 { // later, the key may have expired after the work was done
 			return false, locker.Lost(errKeyGone)
 		}
 		// An unanswered renewal can have extended the key by a lease beyond the deadline.
@@ -243,18 +245,21 @@ func (c claim) renew(ctx context.Context, token int64, replicas int) error {
 	return err
 }
 
-func (c claim) release(ctx context.Context) (held bool, err error) {
+// release reports whether the lock was certainly gone before. A request that is sent again may find neither the key
+// nor, on a busy lock, the tombstone of its first execution.
+func (c claim) release(ctx context.Context, again bool) (gone bool, err error) {
+	server := &resendWatcher{client: c.redis, resent: again}
 	reply, err := c.call(ctx, func(ctx context.Context) ([]int64, error) {
-		return c.scripts.release.numbers(ctx, c.redis, 1, c.keys, c.id, millis(c.retention), c.prefix)
+		return c.scripts.release.numbers(ctx, server, 2, c.keys, c.id, millis(c.retention), c.prefix)
 	})
-	return err == nil && reply[0] == 1, err
+	return err == nil && reply[0] == 0 && (reply[1] == 0 || !server.resent), err
 }
 
 // cleanUp removes the place or the grant of a failed call, in the background, until those have expired anyway.
 func (c claim) cleanUp() {
 	began, crowded := c.runtime.Clock.Now(), c.cleanups.Add(1) > maxCleanups
 	c.runtime.Retry(func(ctx context.Context) bool {
-		_, err := c.release(ctx)
+		_, err := c.release(ctx, false)
 		done := err == nil || crowded || permanent(err) || c.runtime.Clock.Since(began) > c.lease
 		if done {
 			c.cleanups.Add(-1)

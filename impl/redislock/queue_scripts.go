@@ -12,7 +12,7 @@ func queueKeys(lock string) []string {
 		lock + ":queue",  // sorted set: the IDs of the waiters, in order of arrival
 		lock + ":places", // hash: when each waiter loses its place, unless it asks again
 		lock + ":token",  // the latest token
-		lock + ":ended",  // sorted set: tombstones of the latest IDs that have released or given up
+		lock + ":ended",  // sorted set: tombstones of the latest 100 IDs that have released or given up
 	}
 }
 
@@ -72,23 +72,23 @@ redis.call('PEXPIRE', places, ARGV[2])
 return {0, ttl, rank}
 `
 
-// queueRelease removes an ID as holder or waiter, and wakes the next waiter. It returns {1} if the ID held the lock or
-// had been released before. ARGV[3] is the prefix of the channels.
+// queueRelease removes an ID as holder or waiter, and wakes the next waiter. It returns {held, trimmed}: 1 if the ID
+// held the lock or has a tombstone, and 1 if its tombstone may have been dropped. ARGV[3] is the prefix of the channels.
 //
 // Its first write is a removal, which Redis allows when it is out of memory. PUBLISH may be forbidden.
 const queueRelease = queuePrelude + `
 if mine then redis.call('DEL', lock) else leave(id) end
 local repeated = redis.call('ZADD', ended, integer(micros), id) == 0
 redis.call('PEXPIRE', ended, ARGV[2])
-redis.call('ZREMRANGEBYRANK', ended, 0, -1001)
+local trimmed = redis.call('ZREMRANGEBYRANK', ended, 0, -101)
 local head = (mine or not holder) and first()
 if head then redis.pcall('PUBLISH', ARGV[3] .. string.sub(head, 1, 32), head) end
-return {(mine or repeated) and 1 or 0}
+return {(mine or repeated) and 1 or 0, trimmed}
 `
 
 // queueMutations replace one piece of the scripts for each mutant.
 var queueMutations = []struct{ ablation, old, new string }{
-	{releaseWithoutCompare, "if mine then redis.call('DEL', lock) else leave(id) end", "redis.call('DEL', lock) leave(id)"},
+	{releaseWithoutCompare, "if mine then redis.call('DEL', lock) else", "do redis.call('DEL', lock)"},
 	{renewalWithoutCompare, "redis.call('GET', KEYS[1]) == ARGV[1]", "true"},
 	{tokenWithoutClock, "math.max(last + 1, micros)", "last + 1"},
 	{tokenWithoutCounter, "math.max(last + 1, micros)", "micros"},

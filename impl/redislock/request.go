@@ -9,7 +9,7 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 )
 
-// This file shields the single-owner locks from two defaults of go-redis: a request outlasts its context, and is sent
+// This file shields the locks from two defaults of go-redis: a request outlasts its context, and is sent
 // again if its reply is lost.
 
 // contextIgnorer is a client whose requests do not end with their context.
@@ -72,20 +72,36 @@ func (a *countedArgument) MarshalBinary() ([]byte, error) {
 	return []byte(a.text), nil
 }
 
+// resendWatcher notes whether its client has resent a request.
+type resendWatcher struct {
+	client impl.Redis
+	resent bool
+}
+
+func (w *resendWatcher) Do(ctx context.Context, args ...any) (any, error) {
+	client, is := w.client.(resender)
+	if !is {
+		return w.client.Do(ctx, args...)
+	}
+	reply, resent, err := client.DoReportingResend(ctx, args...)
+	w.resent = w.resent || resent
+	return reply, err
+}
+
 // releasing returns the client for a release script, which replies {1} if the hold was there.
 func (l *leased) releasing(server impl.Redis) impl.Redis {
-	if client, is := server.(resender); is && !l.off(resentReleaseLost) {
-		return releaseClient{client}
+	if l.off(resentReleaseLost) {
+		return server
 	}
-	return server
+	return &releaseClient{resendWatcher{client: server}}
 }
 
 // releaseClient takes any reply to a resent release for a success, since its first execution may have deleted the key.
-type releaseClient struct{ resender }
+type releaseClient struct{ watcher resendWatcher }
 
-func (c releaseClient) Do(ctx context.Context, args ...any) (any, error) {
-	reply, resent, err := c.DoReportingResend(ctx, args...)
-	if resent && err == nil {
+func (c *releaseClient) Do(ctx context.Context, args ...any) (any, error) {
+	reply, err := c.watcher.Do(ctx, args...)
+	if c.watcher.resent && err == nil {
 		return []any{int64(1)}, nil
 	}
 	return reply, err
