@@ -9,7 +9,6 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/impl/internal/locker"
 )
 
 // classic is the usual recipe on SETNX, GET and GETSET. The key holds only an expiry time in Unix milliseconds, which
@@ -40,10 +39,7 @@ func classicEntry() impl.Entry {
 
 func newClassic(env impl.Environment, settings impl.Settings) (impl.Lock, error) {
 	entry := classicEntry()
-	if err := checkSettings(entry, settings); err != nil {
-		return nil, err
-	}
-	if err := locker.CheckEnvironment(entry.Name, env, locker.NeedClock|locker.NeedRedis); err != nil {
+	if err := checkSettings(entry, env, settings); err != nil {
 		return nil, err
 	}
 	knobs := entry.ReadKnobs(settings)

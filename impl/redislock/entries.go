@@ -5,6 +5,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/internal/locker"
 )
 
 // Entries returns what the catalogue is to know of this package.
@@ -14,8 +15,8 @@ func Entries() []impl.Entry {
 	}
 }
 
-// checkSettings checks what all locks of this package ask of their settings.
-func checkSettings(entry impl.Entry, settings impl.Settings) error {
+// checkSettings checks what all locks of this package ask of their settings and environment.
+func checkSettings(entry impl.Entry, env impl.Environment, settings impl.Settings) error {
 	if err := entry.Validate(settings); err != nil {
 		return err
 	}
@@ -26,5 +27,14 @@ func checkSettings(entry impl.Entry, settings impl.Settings) error {
 		return fmt.Errorf("%s: Owner.Machine %q is not UTF-8 and cannot be part of a record", entry.Name,
 			settings.Owner.Machine)
 	}
-	return nil
+	needed := locker.NeedClock | locker.NeedRedis
+	switch {
+	case entry.Servers:
+		needed = locker.NeedRuntime | locker.NeedRedises
+	case entry.Guarantees.NotifiesLoss: // all but the two GETSET locks that keep their bugs
+		needed |= locker.NeedRuntime
+	case entry.TimeServer:
+		needed |= locker.NeedDial
+	}
+	return locker.CheckEnvironment(entry.Name, env, needed)
 }

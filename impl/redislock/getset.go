@@ -8,7 +8,6 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/impl/internal/locker"
 	"github.com/picklock-dev/picklock/impl/timeserver"
 )
 
@@ -57,10 +56,7 @@ func getSetEntry() impl.Entry {
 // NewGetSet makes a handle on the published lock. It connects nothing yet.
 func NewGetSet(env impl.Environment, settings impl.Settings) (*GetSet, error) {
 	entry := getSetEntry()
-	if err := checkSettings(entry, settings); err != nil {
-		return nil, err
-	}
-	if err := locker.CheckEnvironment(entry.Name, env, locker.NeedClock|locker.NeedRedis|locker.NeedDial); err != nil {
+	if err := checkSettings(entry, env, settings); err != nil {
 		return nil, err
 	}
 	knobs := entry.ReadKnobs(settings)

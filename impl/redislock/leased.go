@@ -16,7 +16,6 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/impl/internal/locker"
 	"github.com/picklock-dev/picklock/impl/lease"
 )
 
@@ -83,14 +82,7 @@ const expiryPrecision = 2 * time.Millisecond
 
 // makeLeased makes a lock that is not reentrant and asks again and again. Its attempt is to be set.
 func makeLeased(entry impl.Entry, env impl.Environment, settings impl.Settings) (*leased, *impl.KnobReader, error) {
-	if err := checkSettings(entry, settings); err != nil {
-		return nil, nil, err
-	}
-	servers := locker.NeedRedis
-	if entry.Servers {
-		servers = locker.NeedRedises
-	}
-	if err := locker.CheckEnvironment(entry.Name, env, locker.NeedRuntime|servers); err != nil {
+	if err := checkSettings(entry, env, settings); err != nil {
 		return nil, nil, err
 	}
 	knobs := entry.ReadKnobs(settings)

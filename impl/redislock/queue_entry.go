@@ -56,10 +56,7 @@ func lockerEntry() impl.Entry {
 
 func newLockerHandle(env impl.Environment, settings impl.Settings) (impl.Lock, error) {
 	entry := lockerEntry()
-	if err := checkSettings(entry, settings); err != nil {
-		return nil, err
-	}
-	if err := locker.CheckEnvironment(entry.Name, env, locker.NeedRuntime|locker.NeedRedis); err != nil {
+	if err := checkSettings(entry, env, settings); err != nil {
 		return nil, err
 	}
 	knobs := entry.ReadKnobs(settings)
