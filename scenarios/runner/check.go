@@ -31,8 +31,8 @@ func (c *testCase) check(rec *recording) *Outcome {
 	}
 	c.warn(rec)
 	o.Judging = checker.RecordedOptions(rec.history)
-	if e := c.setup.Explorer; e != nil {
-		o.Judging.Properties = e.Properties
+	if explored := c.setup.exploredProperties(); explored != nil {
+		o.Judging.Properties = explored
 	}
 	o.Verdicts = withinWindow(c.scenario, o.Timeline.Check(o.Judging))
 	if i := slices.IndexFunc(o.Verdicts, func(v checker.Verdict) bool { return v.Disagreement }); i >= 0 {

@@ -35,7 +35,7 @@ type run struct {
 	injector   *faults.Injector
 	schedule   *strategy.Schedule // nil = messages take what is drawn
 	marks      *strategy.Marks
-	memory     *memory     // nil without an Explorer
+	memory     stateKeeper // nil outside an exhaustive search
 	winners    *winners    // nil but in a dry run
 	steps      *stepLog    // nil but in a base run
 	enough     func() bool // ends an experiment; nil in any other run

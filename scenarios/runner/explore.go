@@ -4,13 +4,43 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"testing"
 
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/scenarios/strategy"
 	"github.com/picklock-dev/picklock/sim"
 )
 
-// explore applies the scenario's tick, and gives the run the schedule of its Explorer, if it has one.
+// stateKeeper follows the history for the states of an exhaustive search.
+type stateKeeper interface{ event(*history.Event) }
+
+// exploredProperties are those that an exhaustive search checks; nil outside one.
+func (s *Setup) exploredProperties() (all []checker.Property) {
+	if s.Explorer != nil {
+		return s.Explorer.Properties
+	} else if s.Route != nil {
+		for _, name := range s.Route.Properties {
+			all = append(all, checker.Property(name))
+		}
+	}
+	return all
+}
+
+// followRoute runs only the workload, without the recovery check and the reruns for warnings.
+func (c *testCase) followRoute(t *testing.T) *Outcome {
+	c.policy.afterwards = endThere
+	return c.check(c.record(t))
+}
+
+// explore applies the scenario's tick, and gives the run the schedule of its Route or Explorer, if it has one.
 func (r *run) explore(config *sim.Config) {
 	config.Tick = r.scenario.Tick
+	if route := r.setup.Route; route != nil {
+		t := newTranscript(r)
+		r.memory, r.schedule, r.recording.outcome.Trail = t, strategy.Along(*route, t.trail, t), t.trail
+		return
+	}
 	e := r.setup.Explorer
 	if e == nil {
 		return

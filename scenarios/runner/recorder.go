@@ -22,7 +22,7 @@ type recorder struct {
 	marks   *strategy.Marks
 	history history.History
 	closed  bool
-	memory  *memory // nil outside an exhaustive search
+	memory  stateKeeper // nil outside an exhaustive search
 
 	lock       string
 	timeServer *sim.Node          // judges the deadlines of JSON records; nil = redis does

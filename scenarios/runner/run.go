@@ -32,6 +32,9 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	if setup.isSurvey() {
 		return c.survey(t), nil
 	}
+	if setup.Route != nil {
+		return c.followRoute(t), nil
+	}
 	rec, outcome := c.decide(t)
 	outcome.Case = c.enumerated(rec)
 	c.warnOfCallErrors(t, rec)

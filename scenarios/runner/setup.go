@@ -9,6 +9,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/trail"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/survey"
@@ -62,6 +63,8 @@ type Setup struct {
 
 	// Explorer, if set, schedules the run as part of an exhaustive search. It needs a fixed plan and a built-in lock.
 	Explorer *strategy.Explorer `json:"-"`
+	// Route does the same for any lock, and asks for Outcome.Trail. It needs a fixed plan and a scenario with a Tick.
+	Route *trail.Route `json:",omitempty"`
 
 	// BreakAt is the instant at which a debugger stops; nil = there is no debugger.
 	BreakAt *time.Duration `json:",omitempty"`
@@ -96,6 +99,8 @@ type Outcome struct {
 	Err               error      // the run could not be finished
 	// Busy has, for each server with a service time, the periods in which it worked.
 	Busy [][]sim.Range `json:"-"`
+	// Trail answers Setup.Route.
+	Trail *trail.Trail `json:",omitempty"`
 	// Cut says why a run ended before it had made the Grants of its scenario.
 	Cut measure.Cut `json:",omitempty"`
 	// Origins tells for each fault of a drawn plan from which template of the scenario it was drawn.

@@ -184,20 +184,31 @@ type explored struct {
 	waits       int    // 1 + the receiver's deliveries when the message yielded; 0 = it has not
 }
 
+// chooser decides among the alternatives of a run.
+type chooser interface {
+	choose(ways int, state func() uint64) int
+	// narrow notes that a range was not enumerated.
+	narrow()
+	abandoned() bool
+}
+
+func (e *Explorer) narrow()         { e.Narrowed = true }
+func (e *Explorer) abandoned() bool { return e.givenUp }
+
 // search is the common part of an Explorer's policies.
 type search struct {
-	explorer *Explorer
+	explorer chooser
 	memory   Memory
 }
 
 func (p *search) span(_ *Schedule, pause *pause) time.Duration {
 	if pause.allowed.Min < pause.allowed.Max {
-		p.explorer.Narrowed = true
+		p.explorer.narrow()
 	}
 	return pause.allowed.Min
 }
 
-func (p *search) stopped() bool { return p.explorer.givenUp }
+func (p *search) stopped() bool { return p.explorer.abandoned() }
 
 func (p *search) sent(_ *Schedule, f *flight) { f.says, f.times = p.memory.Sent(f.message) }
 

@@ -21,14 +21,25 @@ var safety = []checker.Property{checker.MutualExclusion, checker.ReleaseByOwner,
 // minSession is long enough that no session expires by itself while requests are held back.
 const minSession = 20 * strategy.Works
 
+// ordersOnly reports whether the lock is known not to depend on time, so that only the order of requests matters.
+func (x *Search) ordersOnly() bool {
+	return x.Scenario.Server == scenarios.ZooKeeperMachine && !x.lock.Library
+}
+
 // obstacle returns what a complete search would need and this one lacks, or "".
 func (x *Search) obstacle() string {
 	s := x.Scenario
-	ordered := s.Server == scenarios.ZooKeeperMachine
+	ordered := x.ordersOnly()
 	switch {
 	case x.Wanted.Property != "" && !slices.Contains(safety, x.Wanted.Property):
 		return "one of the properties " + names(safety)
-	case x.Transport == runner.Wire:
+	case x.lock.Guarantees.IsJob() || x.lock.Guarantees.IsLoop():
+		return "a lock, not a job or a leader loop"
+	case x.lock.Library && x.PlainBuild:
+		return "the instrumented build"
+	case x.lock.Library && len(s.Conditions) > 0:
+		return "a scenario without conditions"
+	case x.Transport == runner.Wire && !x.lock.Library:
 		return "the direct transport"
 	case s.Replicas > 0 || len(s.Swarm) > 0 || len(s.Targets) > 0:
 		return "a scenario without replicas, swarm or target"
@@ -58,7 +69,7 @@ func (x *Search) model(complete bool) (model *scenarios.Scenario, schedules stri
 	if complete {
 		model.Heal = model.Until // a slow schedule must not escape its faults
 	}
-	if complete && model.Server == scenarios.ZooKeeperMachine {
+	if complete && x.ordersOnly() {
 		model.Tick, model.Latency.Max = 0, scenarios.MaxSpan
 		return model, "every order of requests"
 	}
