@@ -67,6 +67,15 @@ func TestOpensOnTheRace(t *testing.T) {
 	}
 }
 
+func TestDecisiveRequestsAreNotTruncated(t *testing.T) {
+	s := showSample(t, deadRecord(t), 1200, 800)
+	s.picture("race-narrow")
+	cited := strings.Join(s.texts("#picture .mark.cited .label"), " ")
+	if strings.Count(cited, "GETSET") != 2 || strings.Count(cited, "›") != 2 {
+		t.Errorf("the highlighted requests read %q", cited)
+	}
+}
+
 func TestStepShowsSource(t *testing.T) {
 	run, dir := deadRecord(t), t.TempDir()
 	const line = `del("</pre><b>job")`

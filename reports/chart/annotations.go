@@ -84,7 +84,11 @@ func (a *annotations) Plot(c draw.Canvas, p *plot.Plot) {
 	}
 	for _, s := range a.around {
 		for _, at := range s.dots {
-			taken = append(taken, square(place(at), 3))
+			box := square(place(at), 3)
+			if s.dot.Shape == (arrow{}) {
+				box.Max.Y += 2 * s.dot.Radius
+			}
+			taken = append(taken, box)
 		}
 		for _, line := range s.lines {
 			for i := 1; i < len(line); i++ {
@@ -98,10 +102,6 @@ func (a *annotations) Plot(c draw.Canvas, p *plot.Plot) {
 		look.Color = label.color
 		text := fit(label.text, look, 80)
 		box, free := bestBeside(&c, place(label.at), look.Width(text), taken, strokes)
-		if free && overlaps(box, strokes) > 0 {
-			c.SetColor(color.White)
-			c.Fill(box.Path())
-		}
 		if free || label.rank == requiredLabel {
 			c.FillText(look, vg.Point{X: box.Min.X + 1, Y: box.Min.Y - 0.5}, text)
 			taken = append(taken, box)
@@ -124,7 +124,7 @@ func freeBeside(c *draw.Canvas, at vg.Point, taken []vg.Rectangle) vg.Point {
 // along samples a line.
 func along(from, to vg.Point) (samples []vg.Rectangle) {
 	way := to.Sub(from)
-	n := int(min(math.Hypot(float64(way.X), float64(way.Y))/4, 200)) + 1
+	n := int(min(math.Hypot(float64(way.X), float64(way.Y))/2, 400)) + 1
 	for i := range n {
 		samples = append(samples, square(from.Add(way.Scale(vg.Length(i)/vg.Length(n))), 0.5))
 	}
@@ -132,7 +132,7 @@ func along(from, to vg.Point) (samples []vg.Rectangle) {
 }
 
 // bestBeside finds the box for a text beside a point that covers the fewest marks and labels, and then the fewest
-// lines. It reports whether that covers no mark or label.
+// lines. It reports whether that covers nothing.
 func bestBeside(c *draw.Canvas, at vg.Point, width vg.Length, taken, strokes []vg.Rectangle) (vg.Rectangle, bool) {
 	const covering, outside = 1 << 10, 1 << 20
 	half, best, least := vg.Point{X: width/2 + 1, Y: smallSize / 2}, vg.Rectangle{}, math.MaxInt
@@ -147,5 +147,5 @@ func bestBeside(c *draw.Canvas, at vg.Point, width vg.Length, taken, strokes []v
 			best, least = box, cost
 		}
 	}
-	return best, least < covering
+	return best, least == 0
 }

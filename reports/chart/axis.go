@@ -2,6 +2,7 @@ package chart
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -19,6 +20,7 @@ type axis struct {
 	ticks       plot.Ticker
 	logarithmic bool
 	shrinks     bool // high bounds the error bars, and the axis ends above the data
+	percent     bool // its values are shares
 	lanes       bool // it has names instead of a scale
 }
 
@@ -43,18 +45,14 @@ type spaced struct {
 
 // Ticks implements plot.Ticker.
 func (s spaced) Ticks(low, high float64) []plot.Tick {
-	ticks := s.axis.ticks.Ticks(low, high)
-	place := func(value float64) float64 { return (value - low) / (high - low) }
-	if s.axis.logarithmic {
-		place = func(value float64) float64 { return math.Log(value/low) / math.Log(high/low) }
-	}
+	ticks := slices.Clone(s.axis.ticks.Ticks(low, high)) // a figure is drawn at several widths
 	next := vg.Length(math.Inf(-1))
 	for i := range ticks {
 		if ticks[i].Label == "" {
 			continue
 		}
 		half := style(labelSize).Width(ticks[i].Label)/2 + 4
-		if at := s.width * vg.Length(place(ticks[i].Value)); at-half < next {
+		if at := s.width * vg.Length(s.axis.fraction(ticks[i].Value)); at-half < next {
 			ticks[i].Label = ""
 		} else {
 			next = at + half
@@ -90,7 +88,7 @@ func shareAxis(label string) axis {
 	for i := range 5 {
 		ticks = append(ticks, plot.Tick{Value: float64(i) / 4, Label: strconv.Itoa(25*i) + " %"})
 	}
-	return axis{label: label, high: 1, ticks: ticks}
+	return axis{label: label, high: 1, ticks: ticks, percent: true}
 }
 
 // percentTicks marks shares at round percentages.
@@ -149,7 +147,7 @@ func roundStep(least float64) (step float64, digits int) {
 }
 
 // logarithmicTicks marks 1, 2 and 5 times the powers of ten with a label, and what lies between without. Over many
-// decades only powers of ten have a label. An axis too short for two such labels is marked at round values.
+// decades only powers of ten have a label. An axis too short for three such labels is marked at round values.
 type logarithmicTicks func(value float64) string
 
 // Ticks implements plot.Ticker.
@@ -170,9 +168,20 @@ func (label logarithmicTicks) Ticks(low, high float64) []plot.Tick {
 			}
 		}
 	}
-	if labels < 2 && low < high {
-		ticks = roundTicks((high-low)/5).Ticks(low, high)
-		for i := range ticks {
+	if labels < 3 && low < high && all {
+		return labelledTicks(label).Ticks(low, high)
+	}
+	return ticks
+}
+
+// labelledTicks marks a few round values, each with its unit.
+type labelledTicks func(value float64) string
+
+// Ticks implements plot.Ticker.
+func (label labelledTicks) Ticks(low, high float64) []plot.Tick {
+	ticks := roundTicks((high-low)/5).Ticks(low, high)
+	for i := range ticks {
+		if ticks[i].Label = "0"; ticks[i].Value != 0 {
 			ticks[i].Label = label(ticks[i].Value)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 // colorBar is the scale of a heat map.
 type colorBar struct {
 	name        string
+	shade       func(depth float64) color.NRGBA
 	low, high   float64
 	logarithmic bool
 	text        func(float64) string
@@ -31,7 +32,18 @@ func (b *colorBar) value(depth float64) float64 {
 	return b.low + depth*(b.high-b.low)
 }
 
-func shade(depth float64) color.Color { return pale(darkBlue, 10+int(245*depth)) }
+// noViolation is the fill of a cell whose runs all passed.
+var noViolation = pale(grey, 20)
+
+// violationShade is the fill for a share of runs with a violation. Even the smallest differs visibly from none.
+func violationShade(share float64) color.NRGBA {
+	if share == 0 {
+		return noViolation
+	}
+	return pale(vermillion, 50+int(205*share))
+}
+
+func measureShade(depth float64) color.NRGBA { return pale(darkBlue, 10+int(245*depth)) }
 
 func (b *colorBar) caption(width vg.Length) []string {
 	if b.logarithmic {
@@ -59,7 +71,7 @@ func (b *colorBar) draw(c *draw.Canvas, y vg.Length) {
 	width, bottom := min(c.Size().X, 320), y-textRow+3
 	for i := range steps { // each reaches to the end, so that no seams show
 		left := c.Min.X + width*vg.Length(i)/steps
-		c.SetColor(shade(float64(i) / (steps - 1)))
+		c.SetColor(b.shade(float64(i) / (steps - 1)))
 		c.Fill(vg.Rectangle{Min: vg.Point{X: left, Y: bottom}, Max: vg.Point{X: c.Min.X + width, Y: y - 2}}.Path())
 	}
 	for i, align := range []draw.XAlignment{draw.XLeft, draw.XCenter, draw.XRight} {

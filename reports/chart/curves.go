@@ -50,9 +50,10 @@ func (c *Curves) Figure() (*Figure, error) {
 	if c.LogY {
 		f.y = logarithmic(c.YLabel, bottom, top)
 	}
+	colors := colorsOf(c.names)
 	for i, points := range c.points {
 		s := series{name: c.names[i], line: curve(i), lines: []plotter.XYs{points}}
-		if !c.Steps {
+		if s.line.Color = colors[s.name]; !c.Steps {
 			s.dot, s.dots = circle(s.line.Color, 2.5), points
 		}
 		f.series = append(f.series, s)

@@ -45,7 +45,7 @@ func waits(f *Figure, all []pooled) (*Figure, error) {
 		return nil, errors.New("no acquire succeeded")
 	}
 	f.x, f.y = durationsOf("wait for the lock", all), shareAxis("cumulative share of acquires")
-	f.y.high *= 1.04 // for the caps at the 99th percentile
+	f.y.high *= 1.04 // keeps the ends of the curves off the frame
 	columns := []string{"implementation", "wait_s", "count", "share"}
 	f.rows = [][]string{append(columns, intervalColumns(waitPercentiles)...)}
 	intervals := intervalBars{figure: f}
@@ -57,8 +57,9 @@ func waits(f *Figure, all []pooled) (*Figure, error) {
 			for _, q := range waitPercentiles {
 				factor := 0.0
 				if reaches(share, q) && !reaches(level, q) {
-					factor = d.factors[q]
-					intervals.add(&bars, ns, factor, float64(q)/1000)
+					if factor = d.factors[q]; q == median {
+						intervals.add(&bars, ns, factor, 0.5)
+					}
 				}
 				row = append(row, intervalCells(ns, factor)...)
 			}
@@ -67,7 +68,7 @@ func waits(f *Figure, all []pooled) (*Figure, error) {
 		}
 		f.series = append(f.series, series{name: d.words, line: d.look, lines: []plotter.XYs{line}}, bars)
 	}
-	intervals.explain(all, "the 50th, 90th and 99th percentile")
+	intervals.explain(all)
 	return f, nil
 }
 
@@ -129,11 +130,11 @@ func handoffs(f *Figure, all []pooled) (*Figure, error) {
 		return nil, errors.New("there was no handoff: no hold ended while a client waited")
 	}
 	whiskers := series{name: "5th to 95th percentile", line: draw.LineStyle{Color: black, Width: 1}}
-	boxes := series{name: "quartiles", fill: skyBlue, line: whiskers.line}
+	boxes := series{name: "quartiles", fill: paleGrey, line: whiskers.line}
 	medians := series{name: "median", line: draw.LineStyle{Color: black, Width: 2.5}}
 	extremes := series{name: "minimum and maximum", dot: circle(grey, 1.75)}
 	f.x, f.rows = durationsOf("handoff time", all), handoffRows(all)
-	intervals, bars := intervalBars{figure: f}, intervalSeries(vermillion)
+	intervals, bars := intervalBars{figure: f}, intervalSeries(grey)
 	var names, counts []string
 	for i, d := range all {
 		names, counts = append(names, d.words), append(counts, quantity.Plural(d.n, "handoff"))
@@ -141,12 +142,7 @@ func handoffs(f *Figure, all []pooled) (*Figure, error) {
 			continue
 		}
 		y, at := lane(i, len(all)), func(q int) float64 { return onAxis(d.Quantile(q)) }
-		for k, q := range []int{50, 250, 500, 750, 950} { // staggered, since the intervals of neighbours can overlap
-			intervals.add(&bars, d.Quantile(q), d.factors[q], y-0.1-0.14*math.Abs(float64(k-2)))
-		}
-		if d.factors[500] > 0 {
-			y += 0.22
-		}
+		intervals.add(&bars, d.Quantile(median), d.factors[median], y-0.32)
 		whiskers.lines = append(whiskers.lines, plotter.XYs{{X: at(50), Y: y}, {X: at(950), Y: y}})
 		for _, q := range []int{50, 950} {
 			whiskers.lines = append(whiskers.lines, plotter.XYs{{X: at(q), Y: y - 0.1}, {X: at(q), Y: y + 0.1}})
@@ -157,11 +153,11 @@ func handoffs(f *Figure, all []pooled) (*Figure, error) {
 	}
 	f.y, f.height = laneAxis(names, counts...), frameHeight+38*vg.Length(max(len(all), 2))
 	if intervals.drawn > 0 {
-		bars.name = "confidence interval"
+		bars.name = "interval of the median"
 	}
 	f.series = []series{whiskers, boxes, medians, extremes, bars}
 	f.caption = "From the end of a hold to the next grant, while a client waits." + f.caption
-	intervals.explain(all, "the percentiles above them")
+	intervals.explain(all)
 	return f, nil
 }
 
@@ -205,7 +201,7 @@ func fairnessPlot(samples []Sample) (*Figure, error) {
 	}
 	width := 0.8 / float64(len(all))
 	for i, d := range all {
-		bars := series{name: d.name, fill: curve(i).Color}
+		bars := series{name: d.name, fill: d.look.Color}
 		for v, n := range d.Counts {
 			left := float64(v) - 0.4 + float64(i)*width
 			bars.areas = append(bars.areas, area{left, left + width, 0, float64(n) / float64(d.n)})
@@ -258,7 +254,7 @@ func overlapPlot(samples []Sample) (*Figure, error) {
 		for v, n := range d.Counts {
 			counts[int(binOf(onAxis(v))-first)] += n
 		}
-		bars := series{name: d.name, fill: curve(i).Color}
+		bars := series{name: d.name, fill: d.look.Color}
 		for k, count := range counts {
 			share := func(i int) float64 { return edge(first + float64(k) + 0.95*float64(i)/float64(len(all))) }
 			if count > 0 {

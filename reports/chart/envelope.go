@@ -131,7 +131,7 @@ func (t *Threshold) Figure() (*Figure, error) {
 		title: "Threshold: " + t.Subject, y: laneAxis(lanes), height: frameHeight + 30*vg.Length(len(lanes)),
 		rows: [][]string{{"value", "seeds", "broke", "seed"}}, caption: "Each mark is a value that was tried.",
 		series: []series{
-			{dot: glyph(vermillion, 3.5, cross{})}, {dot: circle(blue, 3)}, {dot: glyph(grey, 3, draw.RingGlyph{})},
+			{dot: glyph(vermillion, 3.5, cross{})}, {dot: circle(grey, 3)}, {dot: glyph(grey, 3, draw.RingGlyph{})},
 		},
 	}
 	var values []int64
@@ -150,7 +150,7 @@ func (t *Threshold) Figure() (*Figure, error) {
 		}
 		if i == edge {
 			f.series = append(f.series, series{
-				name: edgeName + valueWords(value), line: curve(1),
+				name: edgeName + valueWords(value), line: draw.LineStyle{Color: vermillion, Width: 1.5, Dashes: curve(1).Dashes},
 				lines: []plotter.XYs{{{X: at, Y: f.y.low}, {X: at, Y: f.y.high}}},
 			})
 		}
@@ -194,10 +194,10 @@ var phaseShades = []struct {
 	name string
 	fill color.NRGBA
 }{
-	{0, "no violation", pale(blue, 30)},
-	{0.1, "up to 10 % of runs", pale(vermillion, 70)},
-	{0.5, "up to 50 % of runs", pale(vermillion, 140)},
-	{math.Nextafter(1, 0), "over 50 % of runs", pale(vermillion, 200)},
+	{0, "no violation", noViolation},
+	{0.1, "up to 10 % of runs", violationShade(0.1)},
+	{0.5, "up to 50 % of runs", violationShade(0.4)},
+	{math.Nextafter(1, 0), "over 50 % of runs", violationShade(0.75)},
 	{1, "every run", vermillion},
 }
 

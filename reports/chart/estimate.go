@@ -63,8 +63,13 @@ func wilson(found, n int) (low, high float64) {
 	return max(0, (middle-half)/(1+z*z/count)), min(1, (middle+half)/(1+z*z/count))
 }
 
+const mostWeight = 10
+
 // survival yields each length of a finished wait with the estimated share of waits that are no longer. This is the
 // Kaplan-Meier estimator: an unfinished wait counts for as long as it was observed.
+//
+// The curve ends where one wait would stand for more than mostWeight. Otherwise a single grant just after a timeout
+// would count for all the waiters that had given up.
 func survival(finished, unfinished *histogram) func(yield func(ns int64, share float64) bool) {
 	return func(yield func(int64, float64) bool) {
 		var cut [][2]int64
@@ -75,6 +80,9 @@ func survival(finished, unfinished *histogram) func(yield func(ns int64, share f
 		for ns, times := range finished.Counts {
 			for ; len(cut) > 0 && cut[0][0] < ns; cut = cut[1:] {
 				waiting -= int(cut[0][1])
+			}
+			if left*float64(finished.n+unfinished.n) > float64(mostWeight*waiting) {
+				return
 			}
 			left *= float64(waiting-times) / float64(waiting)
 			if waiting -= times; !yield(ns, 1-left) {

@@ -106,3 +106,13 @@ func TestPageKeepsLabelsAsText(t *testing.T) {
 		t.Error("the label is missing, or is markup")
 	}
 }
+
+func TestLateGrantDoesNotStandForTimeouts(t *testing.T) {
+	var finished, timedOut histogram
+	finished.add(10, 80)
+	finished.add(101, 1)
+	timedOut.add(100, 19)
+	if ns, atLeast := percentile(&finished, &timedOut, 990); ns != 101 || !atLeast {
+		t.Errorf("the 99th percentile is %d, a lower bound: %v", ns, atLeast)
+	}
+}

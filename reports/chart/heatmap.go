@@ -111,11 +111,11 @@ func shareText(share float64) string {
 func (h heat) scale(least, most float64) *colorBar {
 	switch {
 	case h.kind.name == violatedKind:
-		return &colorBar{high: 1, text: h.text}
+		return &colorBar{high: 1, text: h.text, shade: violationShade}
 	case h.kind.y.logarithmic:
-		return &colorBar{low: least, high: max(most, 2*least), logarithmic: true, text: h.text}
+		return &colorBar{low: least, high: max(most, 2*least), logarithmic: true, text: h.text, shade: measureShade}
 	}
-	return &colorBar{high: most, text: h.text}
+	return &colorBar{high: most, text: h.text, shade: measureShade}
 }
 
 // draw prints the value in each cell, on the shade that the scale has for it.
@@ -147,7 +147,7 @@ func (h heat) draw(s *sweep, scale *colorBar) *Figure {
 			fewer++
 		}
 		intervals = intervals || h.kind.quantile > 0 && e.low < e.high
-		f.series = append(f.series, heatCell(at, scale.depth(e.value), h.texts(c, e, s.full)))
+		f.series = append(f.series, scale.cell(at, e.value, h.texts(c, e, s.full)))
 		f.rows = append(f.rows, slices.Concat([]string{lock, c.Value, rows[row].text}, decimalsOf(e.value, e.low, e.high),
 			[]string{strconv.Itoa(e.runs)}))
 	}
@@ -200,16 +200,17 @@ func (h heat) texts(c *sweepCell, e estimate, full int) []placedText {
 	return texts
 }
 
-func heatCell(at plotter.XY, depth float64, texts []placedText) series {
+func (b *colorBar) cell(at plotter.XY, value float64, texts []placedText) series {
+	fill := b.shade(b.depth(value))
 	var ink color.Color = black
-	if depth > 0.7 {
+	if brightness(fill) < 110 {
 		ink = color.White
 	}
 	for i := range texts {
 		texts[i].at, texts[i].color, texts[i].raise = at, ink, smallSize*(vg.Length(len(texts)-1)/2-vg.Length(i))
 	}
 	return series{
-		fill: shade(depth), line: draw.LineStyle{Color: color.White, Width: 1},
+		fill: fill, line: draw.LineStyle{Color: color.White, Width: 1},
 		areas: []area{{at.X - 0.5, at.X + 0.5, at.Y - 0.5, at.Y + 0.5}}, texts: texts,
 	}
 }

@@ -46,7 +46,11 @@ func intervalCells(ns int64, factor float64) []string {
 	return []string{decimal(float64(ns)/factor/1e9, 9), decimal(float64(ns)*factor/1e9, 9)}
 }
 
-// intervalBars draws the intervals of percentiles along the time axis of a distribution.
+// median is that percentile in thousandths.
+const median = 500
+
+// intervalBars draws the intervals of medians along the time axis of a distribution. Its CSV has those of the other
+// percentiles.
 type intervalBars struct {
 	figure              *Figure
 	drawn, missing, cut int
@@ -74,13 +78,13 @@ func (b *intervalBars) add(s *series, ns int64, factor, y float64) {
 }
 
 // explain says in the caption and the note what the bars are, or why there are none.
-func (b *intervalBars) explain(all []pooled, percentiles string) {
+func (b *intervalBars) explain(all []pooled) {
 	var text string
 	switch {
 	case b.drawn > 0:
-		text = " Bars are 95 % confidence intervals of " + percentiles + "."
+		text = " Bars are 95 % confidence intervals of the median."
 		if b.missing > 0 {
-			text += " The runs allow no interval for " + quantity.Plural(b.missing, "percentile") + "."
+			text += " The runs allow no interval for " + quantity.Plural(b.missing, "median") + "."
 		}
 		if b.cut > 0 {
 			text += cutNote

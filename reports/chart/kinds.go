@@ -224,6 +224,7 @@ type pooled struct {
 // pool puts together what measures take of the runs of each lock, with intervals for the given percentiles.
 func pool(samples []Sample, take func(*measure.Run) measure.Distribution, percentiles ...int) []pooled {
 	var all []pooled
+	var names []string
 	for _, g := range groups(samples) {
 		values := &histogram{exact: true}
 		for _, s := range g.samples {
@@ -233,7 +234,11 @@ func pool(samples []Sample, take func(*measure.Run) measure.Distribution, percen
 		if len(percentiles) > 0 {
 			d.factors = factorsOf(g.samples, take, percentiles)
 		}
-		all = append(all, d)
+		all, names = append(all, d), append(names, g.name)
+	}
+	colors := colorsOf(names)
+	for i := range all {
+		all[i].look.Color = colors[names[i]]
 	}
 	return all
 }

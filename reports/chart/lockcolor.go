@@ -7,10 +7,11 @@ import (
 	"strings"
 )
 
-// lockColors has a colour for each of coloredLocks, and then those that other locks share.
+// lockColors has a colour for each of coloredLocks, and then those that other locks share. Vermillion is reserved for
+// violations.
 var lockColors = []color.NRGBA{
 	blue,
-	vermillion,
+	black,
 	green,
 	purple,
 	orange,
@@ -19,7 +20,7 @@ var lockColors = []color.NRGBA{
 	{51, 34, 136, 255},
 	{153, 153, 51, 255},
 	{17, 85, 51, 255},
-	black,
+	{0, 120, 130, 255},
 	{140, 86, 40, 255},
 	{120, 120, 120, 255},
 	{140, 60, 220, 255},
@@ -53,3 +54,19 @@ func colorsOf(locks []string) map[string]color.NRGBA {
 	}
 	return colors
 }
+
+// tint is a lock's colour for the i-th of n values of a quantity: the larger, the darker.
+func tint(c color.NRGBA, i, n int) color.NRGBA {
+	if n < 2 {
+		return c
+	}
+	const lightest, darkest = 165, 40
+	want, has := lightest-(lightest-darkest)*i/(n-1), brightness(c)
+	if want > has {
+		return pale(c, 255*(255-want)/(255-has))
+	}
+	dim := func(x uint8) uint8 { return uint8(int(x) * want / has) }
+	return color.NRGBA{R: dim(c.R), G: dim(c.G), B: dim(c.B), A: 255}
+}
+
+func brightness(c color.Color) int { return int(color.GrayModel.Convert(c).(color.Gray).Y) }

@@ -112,12 +112,18 @@ func (c *sweepCell) waitQuantile(thousandths int) (ns int64, atLeast bool) {
 	return percentile(&c.Waits, &c.Unfinished, thousandths)
 }
 
-// percentile estimates a percentile of waits. If too many are unfinished to tell, it is at least the longest that was
-// observed.
+// percentile estimates a percentile of waits. If too many are unfinished to tell, it lies at or beyond the end of the
+// curve.
 func percentile(finished, unfinished *histogram, thousandths int) (ns int64, atLeast bool) {
+	last := int64(-1)
 	for ns, share := range survival(finished, unfinished) {
-		if reaches(share, thousandths) {
+		if last = ns; reaches(share, thousandths) {
 			return ns, false
+		}
+	}
+	for ns := range finished.Counts {
+		if ns > last {
+			return ns, true
 		}
 	}
 	return max(finished.Quantile(1000), unfinished.Quantile(1000)), true

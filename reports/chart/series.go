@@ -57,11 +57,10 @@ func pale(c color.NRGBA, share int) color.NRGBA {
 	return color.NRGBA{R: mixed(c.R), G: mixed(c.G), B: mixed(c.B), A: 255}
 }
 
-// curve tells curves apart by colour and by dashes.
+// curve tells curves apart by their dashes. That of a lock or a client also gets its colour.
 func curve(i int) draw.LineStyle {
-	colors := []color.NRGBA{blue, vermillion, green, purple, orange, skyBlue, black}
 	dashes := [][]vg.Length{nil, {6, 2}, {2, 2}, {8, 2, 2, 2}, {3.5, 3.5}}
-	return draw.LineStyle{Color: colors[i%len(colors)], Width: 1.5, Dashes: dashes[i%len(dashes)]}
+	return draw.LineStyle{Color: darkBlue, Width: 1.5, Dashes: dashes[i%len(dashes)]}
 }
 
 func circle(c color.Color, radius vg.Length) draw.GlyphStyle {

@@ -34,6 +34,8 @@ type sweepKind struct {
 	having string
 	// greatest says that it shows the greatest value of the quantity alone.
 	greatest bool
+	// share says that its values lie between 0 and 1 whatever the load.
+	share bool
 	// simulated says that it is not measured on a real server.
 	simulated bool
 }
@@ -82,7 +84,7 @@ var sweepKinds = []sweepKind{
 	},
 	{
 		name: utilizationKind, title: "Server utilization", column: "utilization",
-		y:    axis{label: "server utilization", high: 1, ticks: percentTicks{}, shrinks: true},
+		y:    axis{label: "server utilization", high: 1, ticks: percentTicks{}, shrinks: true, percent: true},
 		note: "The share of the time in which the busiest server worked. ", simulated: true,
 		none:  "requests take no server time; see --profile",
 		ofRun: func(m *measure.Summary) (float64, bool) { return float64(m.Busy) / float64(max(m.Span, 1)), m.Span > 0 },
@@ -95,7 +97,7 @@ var sweepKinds = []sweepKind{
 			return float64(m.WakeUps) / float64(max(m.Handed, 1)), m.Handed > 0
 		},
 	},
-	{name: violatedKind, column: "share_of_runs", simulated: true, draw: violatedShare},
+	{name: violatedKind, column: "share_of_runs", share: true, simulated: true, draw: violatedShare},
 	{
 		name: overlapKind, title: "Duration of overlaps", column: "longest_overlap_s", simulated: true,
 		y:    axis{label: "longest overlap", ticks: logarithmicTicks(durationLabel), logarithmic: true},
@@ -113,7 +115,7 @@ var sweepKinds = []sweepKind{
 	},
 	{
 		name: jainKind, title: "Fairness", y: axis{label: "Jain's fairness index", high: 1, ticks: decimals},
-		column: "jain_grants", simulated: true,
+		column: "jain_grants", share: true, simulated: true,
 		note:  "Over grants per client: 1 means equal shares, 1/n that one of n clients got every grant. ",
 		ofRun: func(m *measure.Summary) (float64, bool) { return float64(m.JainGrants) / million, m.Got > 0 },
 	},
@@ -121,7 +123,7 @@ var sweepKinds = []sweepKind{
 		name: overtakesKind, title: "Most overtakes of a waiter",
 		y:      axis{label: "most overtakes of one waiter", ticks: decimals},
 		column: "most_overtakes", simulated: true,
-		note: "The largest number of later requests that were granted before one waiter. ",
+		note: "The largest number of later requests that were granted before one successful waiter. ",
 		ofRun: func(m *measure.Summary) (float64, bool) {
 			return float64(m.Overtakes.Quantile(1000)), len(m.Overtakes) > 0
 		},
@@ -234,10 +236,9 @@ func newSweep(t *SweepTotals) (*sweep, error) {
 	for _, c := range t.cells {
 		name, look := s.label(c.Lock, c.Lock), curve(len(s.lines))
 		words := name
-		if ofOneLock && c.Besides != "" {
+		if look.Color = colors[c.Lock]; ofOneLock && c.Besides != "" {
 			name, words = s.besidesLabel(c.Besides), s.besidesWords(c.Besides)
-		} else {
-			look.Color = colors[c.Lock]
+			look.Color = tint(colors[c.Lock], slices.Index(s.others, c.Besides), len(s.others))
 		}
 		k := slices.IndexFunc(s.lines, func(l sweepLine) bool { return l.name == name })
 		if k < 0 {

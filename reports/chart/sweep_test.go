@@ -168,8 +168,8 @@ func TestViolatedCaptionCountsWhatIsDrawn(t *testing.T) {
 	if !strings.Contains(f.y.label, "R1") {
 		t.Errorf("axis: %s", f.y.label)
 	}
-	if a, b := f.series[1], f.series[3]; a.caps == b.caps {
-		t.Errorf("the error bars of both locks have caps of %v", a.caps)
+	if a, b := f.series[1].lines[0][0], f.series[3].lines[0][0]; a.X == b.X {
+		t.Errorf("the error bars of both locks stand at %v", a.X)
 	}
 }
 

@@ -23,21 +23,37 @@ func (v sweepValue) label() string {
 	return valueWords(v.text)
 }
 
-// quantityAxis places the values: on a logarithmic scale if all are above zero, on a linear one if that keeps them
-// apart, and otherwise at equal distances.
-func quantityAxis(label string, values []sweepValue) (x axis, places []float64) {
+// closest is the least distance between values in rising order.
+func closest(values []sweepValue) float64 {
+	least := math.Inf(1)
+	for i := 1; i < len(values); i++ {
+		least = min(least, float64(values[i].number)-float64(values[i-1].number))
+	}
+	return least
+}
+
+func suitsLogarithm(values []sweepValue) bool {
+	return values[0].number > 0 && closest(values) > 0 && !strings.HasSuffix(values[0].text, "%")
+}
+
+// spreadEvenly reports whether a linear axis keeps the values apart.
+func spreadEvenly(values []sweepValue) bool {
+	span := float64(values[len(values)-1].number) - float64(values[0].number)
+	return span > 0 && closest(values) >= span/20
+}
+
+// quantityAxis places the values on a scale. By default that is logarithmic if all are above zero, and linear if that
+// keeps them apart. Otherwise they stand at equal distances.
+func quantityAxis(label string, values []sweepValue, scale Scale) (x axis, places []float64) {
 	first, last := float64(values[0].number), float64(values[len(values)-1].number)
-	closest := math.Inf(1)
-	for i, v := range values {
-		if places = append(places, float64(v.number)); i > 0 {
-			closest = min(closest, places[i]-places[i-1])
-		}
+	for _, v := range values {
+		places = append(places, float64(v.number))
 	}
 	switch {
-	case first > 0 && closest > 0 && !strings.HasSuffix(values[0].text, "%"):
+	case scale != Linear && suitsLogarithm(values):
 		room := max(1.12, math.Pow(last/first, 0.04))
 		x = axis{label: label + " (log scale)", low: first / room, high: last * room, logarithmic: true}
-	case last > first && closest >= (last-first)/20:
+	case spreadEvenly(values), scale == Linear && last > first && closest(values) > 0:
 		x = axis{label: label, low: first - (last-first)/25, high: last + (last-first)/25}
 	default:
 		if last > first {

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"gonum.org/v1/plot/plotter"
-	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 )
 
@@ -32,18 +31,19 @@ type lines struct {
 	*Figure
 
 	curves         []drawnLine
-	full           int    // see fullRuns
-	fewer, missing int    // simulated points with fewer runs, and with none
-	bars, cut      int    // error bars, and their ends that are not drawn
-	having         string // see sweepKind
-	lack           string // see lackOfIntervals
-	scattered      bool   // the points of different lines have different places
+	full           int       // see fullRuns
+	fewer, missing int       // simulated points with fewer runs, and with none
+	bars, cut      int       // error bars, and their ends that are not drawn
+	having         string    // see sweepKind
+	lack           string    // see lackOfIntervals
+	places         []float64 // of the quantity's values; nil if the horizontal axis shows a measure
+	refusedLog     bool      // a logarithmic scale was chosen, and cannot show the values
 }
 
 // drawnLine is a line with its error bars.
 type drawnLine struct {
-	line, bars series
-	points     []point
+	line, bars, bounds series
+	points             []point
 }
 
 // point is an estimate at its place on the horizontal axis.
@@ -67,9 +67,23 @@ func (s *sweep) newLines(k *sweepKind, title string, x, y axis, columns ...strin
 }
 
 // overQuantity begins a chart over the quantity that was varied, and returns the places of its values.
-func (s *sweep) overQuantity(k *sweepKind, title string, y axis) (*lines, []float64) {
-	x, places := quantityAxis(s.quantityLabel(s.first.Quantity), s.values)
-	return s.newLines(k, title, x, y, k.column, "least", "greatest", "ci_low", "ci_high"), places
+func (s *sweep) overQuantity(k *sweepKind, title string, y axis, measured []float64) (*lines, []float64) {
+	xScale, yScale := s.scales(k, measured)
+	x, places := quantityAxis(s.quantityLabel(s.first.Quantity), s.values, xScale)
+	l := s.newLines(k, title, x, y.on(yScale), k.column, "least", "greatest", "ci_low", "ci_high")
+	l.places = places
+	l.refusedLog = s.XScale == Logarithmic && !l.x.logarithmic || s.YScale == Logarithmic && !l.y.logarithmic
+	return l, places
+}
+
+// measured lists the values of all points.
+func (s *sweep) measured(of func(*sweepCell) (estimate, bool)) (values []float64) {
+	for _, c := range s.cells {
+		if e, known := of(c); known {
+			values = append(values, e.value)
+		}
+	}
+	return values
 }
 
 // points collects those of a line that are known, and counts the others.
@@ -125,11 +139,9 @@ func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
 	}
 	shape := shapes[i%len(shapes)]
 	line := series{name: name, line: look, dot: glyph(look.Color, 2.75, shape)}
-	// Bars stand at their true place. Caps of different widths tell those of several lines apart.
-	bars := series{line: draw.LineStyle{Color: look.Color, Width: 0.75}, caps: 2 + vg.Length(i%5)}
-	if shape.hollow = true; l.scattered {
-		bars.caps = 2
-	}
+	bars := series{line: draw.LineStyle{Color: look.Color, Width: 0.75}, caps: 1.5}
+	bounds := series{dot: glyph(look.Color, atLeastMark.dot.Radius, arrow{})}
+	shape.hollow = true
 	for _, p := range points {
 		at := plotter.XY{X: p.x, Y: p.value}
 		if p.cell.Real {
@@ -140,7 +152,9 @@ func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
 			continue
 		}
 		line.dots = append(line.dots, at)
-		l.addBar(&bars, p)
+		if l.addBar(&bars, p); p.atLeast {
+			bounds.dots = append(bounds.dots, at)
+		}
 		label := looseLabel{at: at, text: p.label, color: look.Color, rank: innerLabel}
 		if fewer := fewerRuns(p.runs, l.full); fewer != "" {
 			label.text, label.rank = strings.TrimPrefix(p.label+", "+fewer, ", "), requiredLabel
@@ -156,7 +170,7 @@ func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
 		}
 	}
 	line.lines = []plotter.XYs{line.dots}
-	l.curves = append(l.curves, drawnLine{line, bars, points})
+	l.curves = append(l.curves, drawnLine{line, bars, bounds, points})
 }
 
 // addBar draws a point's interval. On a logarithmic axis a very wide one is cut, or it would flatten all lines.
@@ -170,7 +184,8 @@ func (l *lines) addBar(bars *series, p point) {
 			ends[i].Y = shown
 			bars.uncapped = append(bars.uncapped, ends[i])
 			l.cut++
-		} else if !l.y.logarithmic && l.y.high > 0 {
+		}
+		if l.y.high > 0 {
 			ends[i].Y = min(ends[i].Y, l.y.high)
 		}
 	}
@@ -208,23 +223,20 @@ func (l *lines) fitted() (*Figure, error) {
 	for _, c := range l.curves {
 		l.series, points = append(l.series, c.line, c.bars), append(points, c.points...)
 	}
-	l.loose.around = l.series
-	low, high, bounds := math.Inf(1), math.Inf(-1), atLeastMark
-	for _, p := range points {
-		if low, high = min(low, p.value), max(high, p.value); p.atLeast && !p.cell.Real {
-			bounds.dots = append(bounds.dots, plotter.XY{X: p.x, Y: p.value})
+	for _, c := range l.curves {
+		if len(c.bounds.dots) > 0 {
+			l.series = append(l.series, c.bounds)
 		}
+	}
+	l.loose.around = l.series
+	low, high := math.Inf(1), math.Inf(-1)
+	for _, p := range points {
+		low, high = min(low, p.value), max(high, p.value)
 	}
 	for _, s := range l.series {
 		for _, at := range slices.Concat(s.lines...) {
 			low, high = min(low, at.Y), max(high, at.Y)
 		}
-	}
-	if l.explainRuns("point", l.having, l.full, l.fewer, l.missing); l.bars > 0 {
-		l.note += " Bars are 95 % confidence intervals."
-	}
-	if l.note += l.lack; l.cut > 0 {
-		l.caption, l.note = l.caption+cutNote, l.note+cutNote
 	}
 	if len(l.loose.marks) > 0 {
 		l.series, l.caption = append(l.series, realMark), l.caption+realNote
@@ -233,7 +245,7 @@ func (l *lines) fitted() (*Figure, error) {
 		l.series = append(l.series, saturatedMark)
 	}
 	if slices.ContainsFunc(points, func(p point) bool { return p.atLeast }) {
-		l.series = append(l.series, bounds)
+		l.series = append(l.series, atLeastMark)
 	}
 	switch {
 	case low > high || l.y.logarithmic && low <= 0:
@@ -246,12 +258,31 @@ func (l *lines) fitted() (*Figure, error) {
 	default:
 		l.y.high *= 1.04
 	}
+	l.explain(l.dodge())
 	return l.Figure, nil
+}
+
+// explain says in the caption and the note how to read the points and bars.
+func (l *lines) explain(dodged bool) {
+	if l.explainRuns("point", l.having, l.full, l.fewer, l.missing); l.bars > 0 {
+		l.note += " Bars are 95 % confidence intervals."
+	}
+	both := ""
+	if l.cut > 0 {
+		both += cutNote
+	}
+	if dodged {
+		both += dodgeNote
+	}
+	if l.refusedLog {
+		both += " These values do not suit a log scale."
+	}
+	l.caption, l.note = l.caption+both, l.note+l.lack+both
 }
 
 // againstQuantity draws a line for each lock.
 func againstQuantity(s *sweep, k *sweepKind) (*Figure, error) {
-	l, places := s.overQuantity(k, k.title, k.y)
+	l, places := s.overQuantity(k, k.title, k.y, s.measured(k.point))
 	what, nonzero := "", false
 	if l.caption = k.note + meansNote; k.quantile > 0 {
 		l.caption, what = s.percentilesNote(k), fmt.Sprint("p", k.quantile/10)
@@ -286,8 +317,7 @@ func medianWait(s *sweep, k *sweepKind) (*Figure, error) {
 // againstThroughput draws a quantile of the wait against throughput, with a point for each value of the quantity.
 func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
 	x := axis{label: s.label(throughputKind, "grants per second"), ticks: decimals}
-	l := s.newLines(k, k.title, x, k.y, "grants_per_s", "wait_s")
-	l.scattered = true
+	l := s.newLines(k, k.title, x, k.y.on(s.YScale), "grants_per_s", "wait_s")
 	least, most := math.Inf(1), 0.0
 	for i, line := range s.lines {
 		points := l.points(line, ordinals(len(s.values)), k.point)
@@ -295,6 +325,9 @@ func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
 			p := &points[j]
 			across := p.cell.Figures[throughputKind]
 			p.x, p.runs, p.label = across.Mean, min(p.runs, across.N), sweepValue{text: p.cell.Value}.label()
+			if len(s.lines) > 2 && j > 0 && j < len(points)-1 && !points[j+1].cell.Real {
+				p.label = "" // among many lines, only the ends have room
+			}
 			least, most = min(least, p.x), max(most, p.x)
 			l.rows = append(l.rows, p.row(line.name, fmt.Sprint("p", k.quantile/10), p.x, p.value))
 		}
@@ -310,7 +343,8 @@ func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
 		s.quantityLabel(s.first.Quantity), strings.Join(values, ", "), s.percentilesNote(k))
 	f, err := l.fitted()
 	if err == nil {
-		f.note = "Point labels: " + s.quantityLabel(s.first.Quantity) + ". " + f.note
+		f.note = fmt.Sprintf("Point labels: %s (%s). %s", s.quantityLabel(s.first.Quantity), strings.Join(values, ", "),
+			f.note)
 	}
 	return f, err
 }

@@ -20,6 +20,8 @@ type SweepTotals struct {
 	Table io.Writer
 	// Labels replaces names in figures; see ParseLabels.
 	Labels map[string]string
+	// XScale is that of the varied quantity, and YScale that of the measures in line charts.
+	XScale, YScale Scale
 
 	cells  []*sweepCell
 	failed *measure.SweepRun // the first
@@ -204,7 +206,7 @@ func (t *SweepTotals) distinct(label func(*sweepCell) string) (all []string) {
 
 func (t *SweepTotals) only(keep func(*sweepCell) bool) *SweepTotals {
 	cells := slices.DeleteFunc(slices.Clone(t.cells), func(c *sweepCell) bool { return !keep(c) })
-	return &SweepTotals{Labels: t.Labels, cells: cells, whole: cmp.Or(t.whole, t)}
+	return &SweepTotals{Labels: t.Labels, XScale: t.XScale, YScale: t.YScale, cells: cells, whole: cmp.Or(t.whole, t)}
 }
 
 func (t *SweepTotals) some(is func(*sweepCell) bool) bool { return slices.ContainsFunc(t.cells, is) }

@@ -68,7 +68,7 @@ var outcomes = []struct {
 	{measure.Done, "succeeded", "", circle(blue, 1.5)},
 	{measure.Reentered, "re-entry", "re-entries", glyph(skyBlue, 2.25, draw.RingGlyph{})},
 	{measure.Refused, "refused", "refused", glyph(orange, 2.5, draw.PlusGlyph{})},
-	{measure.Unknown, "failed", "failed", glyph(vermillion, 2.5, draw.CrossGlyph{})},
+	{measure.Unknown, "failed", "failed", glyph(black, 2.5, draw.CrossGlyph{})},
 	{measure.Open, "never returned", "never returned", glyph(purple, 2.5, draw.TriangleGlyph{})},
 }
 

@@ -31,7 +31,11 @@ func violatedShare(s *sweep, k *sweepKind) (*Figure, error) {
 	if y.low = -0.03; len(finds) > 1 { // keeps a line at zero off the axis
 		y.label = "share of runs"
 	}
-	l, places := s.overQuantity(k, "Runs "+what, y)
+	var shares []float64
+	for _, find := range finds {
+		shares = append(shares, s.measured(shareShowing(find))...)
+	}
+	l, places := s.overQuantity(k, "Runs "+what, y, shares)
 	var counts []string
 	for i, line := range s.lines {
 		for j, find := range finds {
@@ -43,8 +47,9 @@ func violatedShare(s *sweep, k *sweepKind) (*Figure, error) {
 			l.tabulate(line.name, figure, points)
 			look := line.look
 			if len(finds) > 1 && len(s.lines) == 1 {
-				name, look = counted, curve(j)
-			} else if len(finds) > 1 { // colour shows the lock, and dashes what is counted
+				name = counted
+			}
+			if len(finds) > 1 { // colour shows the lock, and dashes what is counted
 				look.Dashes = curve(j).Dashes
 			}
 			l.add(i*len(finds)+j, look, l.legendName(line, name, points), points)

@@ -15,6 +15,15 @@ function el(name, attributes, parent, text) {
   return e;
 }
 
+// breakText splits a label that is too wide into two lines, before its value if possible. If it fits, the first is empty.
+function breakText(text, width, character) {
+  const most = Math.floor(width / character);
+  if (text.length <= most) return ["", text];
+  const value = text.lastIndexOf(" ‹", most);
+  const at = value > 0 && text.length - value - 1 <= most ? value : text.lastIndexOf(" ", most);
+  return at > 0 ? [text.slice(0, at), text.slice(at + 1)] : ["", text];
+}
+
 // clipText makes a label fit into a width, for a font of fixed width.
 function clipText(text, width, character) {
   const most = Math.floor(width / character);
@@ -458,14 +467,23 @@ class Painter {
     const clockWidth = reading ? (reading.text.length + 1) * 5.8 : 0;
     const room = this.room(lane, y, left, text.length * 6.65 + clockWidth + indent) - indent;
     const toEdge = left ? Infinity : this.scene.right + 8 - this.scrollX - at;
-    const words = clipText(text, Math.min(room, toEdge) - clockWidth, 6.65);
-    const length = words.length * 6.65 + clockWidth + 4;
-    if (length > 4) el("rect", {class: "labelback", x: left ? at - length + 2 : at - 2, y: base - 9.5, width: length, height: 12}, m);
+    const width = Math.min(room, toEdge) - clockWidth;
+    let [above, rest] = cited.has(row) && raised ? breakText(text, width, 6.65) : ["", text];
+    if (above && !this.claim(side, y - 19)) [above, rest] = ["", text];
+    const words = clipText(rest, width, 6.65);
+    for (const [length, line] of [[words.length * 6.65 + clockWidth + 4, base], [above.length * 6.65 + 4, base - 12]]) {
+      if (length > 4) el("rect", {class: "labelback", x: left ? at - length + 2 : at - 2, y: line - 9.5, width: length, height: 12}, m);
+    }
     const t = el("text", {class: "label" + (left ? " left" : ""), x: at, y: base}, m);
     const clock = reading && el("tspan", {class: "clock" + (reading.off ? " off" : "")}, null, reading.text);
     if (clock && !left) t.append(clock);
     if (words) el("tspan", {}, t, (clock && !left ? " " : "") + words + (clock && left ? " " : ""));
     if (clock && left) t.append(clock);
+    if (above) {
+      t.firstChild?.setAttribute("x", at);
+      t.firstChild?.setAttribute("y", base);
+      t.prepend(el("tspan", {x: at, y: base - 12}, null, above + " "));
+    }
   }
 
   // claim takes a place for a line of text, if it is free.

@@ -86,7 +86,7 @@ func (x *Search) Run(ctx context.Context) (_ *Result, err error) {
 		return nil, err
 	}
 	if x.lock.Library && x.Scenario.Cases != "" {
-		return nil, fmt.Errorf("each seed of %s draws its own workload; search a scenario such as small-race", x.Scenario.Name)
+		return nil, fmt.Errorf("each seed of %s draws its own workload; search one such as small-race", x.Scenario.Name)
 	}
 	obstacle := x.obstacle()
 	model, schedules := x.model(obstacle == "")

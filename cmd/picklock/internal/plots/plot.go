@@ -34,6 +34,8 @@ type plotCommand struct {
 type figureFlags struct {
 	width vg.Length
 	title string
+	// xScale and yScale are for the figures of a sweep.
+	xScale, yScale chart.Scale
 
 	cmd   *cobra.Command // whose standard error gets notes
 	noted []string
@@ -79,6 +81,7 @@ It exits 0 if it drew something, and 2 if not.`,
 	registerLabels(cmd, &p.labels)
 	flags.String("out", "", "output `directory` (default "+filepath.ToSlash(plotFolder())+")")
 	p.figures.register(cmd)
+	p.figures.registerScales(cmd)
 	return cmd
 }
 
@@ -95,8 +98,11 @@ func (p *plotCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	if file := savedSweep(args[0]); file != "" && len(args) == 1 {
 		return p.redraw(cmd, file, folder)
-	} else if len(p.labels) > 0 {
-		return cli.Usage("--label: want the directory of one sweep, with its %s", savedSweepFile)
+	}
+	for _, flag := range []string{"label", "x-scale", "y-scale"} {
+		if cmd.Flags().Changed(flag) {
+			return cli.Usage("--%s: want the directory of one sweep, with its %s", flag, savedSweepFile)
+		}
 	}
 	if p.kinds, err = p.kindsAmong(cmd, chart.PlotKinds()); err != nil {
 		return err

@@ -91,6 +91,7 @@ func NewSweep(in *source.LockSource) *cobra.Command {
 		"output `directory` (default "+cli.OutputFolder+"/sweep/SCENARIO/QUANTITY)")
 	s.flags.RegisterBudget(cmd)
 	s.figures.register(cmd)
+	s.figures.registerScales(cmd)
 	s.real.register(cmd)
 	registerLabels(cmd, &s.labels)
 	cli.Parse(cmd, &s.find, "find", "count only runs that violate these `properties` or show these bug patterns, such as "+

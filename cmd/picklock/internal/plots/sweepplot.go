@@ -35,9 +35,17 @@ func registerLabels(cmd *cobra.Command, labels *[]string) {
 		"vertical axis of a kind of plot in a sweep's figures; repeatable")
 }
 
+func (f *figureFlags) registerScales(cmd *cobra.Command) {
+	cli.Parse(cmd, &f.xScale, "x-scale", "`scale` of a sweep's quantity: linear or log (default as --y-scale)",
+		chart.ParseScale)
+	cli.Parse(cmd, &f.yScale, "y-scale", "`scale` of a sweep's measures: linear or log (default as --x-scale, or log "+
+		"unless a value is 0)", chart.ParseScale)
+}
+
 // drawSweep writes the figures of a sweep and their page, and counts them. Where several quantities were varied and
 // there are several locks, each value of the others has a folder of plots.
 func (f *figureFlags) drawSweep(out io.Writer, folder string, totals *chart.SweepTotals, kinds []string) (int, error) {
+	totals.XScale, totals.YScale = f.xScale, f.yScale
 	maps, names := map[string]*chart.Figure{}, []string{}
 	for _, m := range totals.HeatMaps() {
 		if kind, _, _ := strings.Cut(m.Name, "-map"); slices.Contains(kinds, kind) {

@@ -1,0 +1,74 @@
+package chart
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+)
+
+// Scale is that of an axis. With the zero value the figure chooses.
+type Scale string
+
+// The scales that can be chosen.
+const (
+	Linear      Scale = "linear"
+	Logarithmic Scale = "log"
+)
+
+// ParseScale reads the name of a scale.
+func ParseScale(text string) (Scale, error) {
+	if s := Scale(text); s == Linear || s == Logarithmic {
+		return s, nil
+	}
+	return "", fmt.Errorf("%q: want %s or %s", text, Linear, Logarithmic)
+}
+
+// scales chooses those of a plot over the quantity. Both axes get the same by default, since linear growth looks
+// exponential over a logarithmic axis, and like saturation on one. Only a share, which cannot grow, stays linear.
+func (s *sweep) scales(k *sweepKind, values []float64) (x, y Scale) {
+	logX, logY := suitsLogarithm(s.values), !slices.ContainsFunc(values, func(v float64) bool { return v <= 0 })
+	switch both := cmp.Or(s.XScale, s.YScale); {
+	case k.share:
+		y = Linear
+	case both != Linear && logX && logY:
+		x, y = Logarithmic, Logarithmic
+	case both == Linear || logX || spreadEvenly(s.values):
+		x, y = Linear, Linear
+	}
+	if y = cmp.Or(s.YScale, y); !logY {
+		y = Linear
+	}
+	return cmp.Or(s.XScale, x), y
+}
+
+// on returns a vertical axis with another scale.
+func (a axis) on(scale Scale) axis {
+	label, logarithmic := a.ticks.(logarithmicTicks)
+	switch {
+	case scale == Linear && logarithmic:
+		a.ticks, a.logarithmic = labelledTicks(label), false
+	case scale == Logarithmic && !logarithmic:
+		if label = countLabel; a.percent {
+			label = func(share float64) string { return countLabel(100*share) + " %" }
+		}
+		a.ticks, a.logarithmic = label, true
+	}
+	return a
+}
+
+// fraction is a value's place on the axis, from 0 to 1.
+func (a axis) fraction(value float64) float64 {
+	if a.logarithmic {
+		return math.Log(value/a.low) / math.Log(a.high/a.low)
+	}
+	return (value - a.low) / (a.high - a.low)
+}
+
+// moved shifts a value by a fraction of the axis.
+func (a axis) moved(value, by float64) float64 {
+	if a.logarithmic {
+		return value * math.Pow(a.high/a.low, by)
+	}
+	return value + float64(by*(a.high-a.low))
+}
