@@ -1,6 +1,8 @@
 package main
 
 import (
+	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -25,6 +27,7 @@ func TestFigurePages(t *testing.T) {
 			if !blocks.MatchString(page) || !images.MatchString(page) {
 				t.Fatal("the page has no commands or no generated image")
 			}
+			writeShownFiles(t, page, folder)
 			for _, block := range blocks.FindAllStringSubmatch(page, -1) {
 				for _, example := range strings.Split(block[1], "\n$ ")[1:] {
 					checkConsoleExample(t, folder, example)
@@ -39,6 +42,21 @@ func TestFigurePages(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// writeShownFiles saves the blocks that begin with a file's name, and finds a Python with redis-py for them.
+func writeShownFiles(t *testing.T, page, folder string) {
+	t.Helper()
+	for _, file := range regexp.MustCompile("(?s)```(python|yaml)\n(# (\\S+)\n.*?)```").FindAllStringSubmatch(page, -1) {
+		write(t, filepath.Join(folder, file[3]), file[2])
+		if file[1] != "python" || exec.Command("python3", "-c", "import redis").Run() == nil {
+			continue
+		}
+		t.Setenv("PATH", "/usr/bin"+string(os.PathListSeparator)+os.Getenv("PATH"))
+		if err := exec.Command("python3", "-c", "import redis").Run(); err != nil {
+			long.Missing(t, "%s needs Python with redis-py: %v", file[3], err)
+		}
 	}
 }
 
