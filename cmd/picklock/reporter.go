@@ -14,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/explain/passing"
 	"github.com/picklock-dev/picklock/internal/explain/severity"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"
@@ -33,6 +34,8 @@ type reporter struct {
 	baselineFile string
 	baseline     *campaign.Baseline
 	newBaseline  string // file to write
+	recording    bool
+	records      passing.Records // beside the test of --in
 	shard        campaign.Shard
 	strict       []scenarios.Warning
 	ownSeeds     bool // the campaign does not have the default ones
@@ -51,6 +54,8 @@ func (r *reporter) register(cmd *cobra.Command) {
 		"output `formats`, such as text,junit=junit.xml: "+strings.Join(ci.Formats(), ", "))
 	flags.StringVar(&r.baselineFile, "baseline", "", "`file` of accepted defects: each must occur, and no other")
 	flags.StringVar(&r.newBaseline, "write-baseline", "", "accept this run's defects and write them to a `file`")
+	flags.BoolVar(&r.recording, "record", false,
+		"write the cases that pass beside the test of --in; they must then keep passing")
 	flags.DurationVar(&r.shrinkBudget, "shrink-budget", search.ShrinkTimeCap,
 		"`time` limit for shrinking the counterexamples of all defects; 0s for none")
 	cli.Parse(cmd, &r.strict, "strict", "`warnings` that fail the run: all, or names with commas", scenarios.ParseWarnings)
@@ -75,6 +80,9 @@ func (r *reporter) read(cmd *cobra.Command) (err error) {
 		if r.failOn, err = severity.ParseLevel(level); err != nil {
 			return cli.Usage("%s: %w", failOnVariable, err)
 		}
+	}
+	if err := r.readRecords(cmd); err != nil {
+		return err
 	}
 	if r.newBaseline != "" {
 		if err := disk.CheckFolder(filepath.Dir(r.newBaseline)); err != nil {
@@ -120,9 +128,9 @@ func (r *reporter) updateBaseline(rows []*campaign.Row) error {
 	if r.newBaseline == "" {
 		return nil
 	}
-	updated := decide.Accepting(r.baseline, rows, decide.Options{Locks: r.in.Described()},
+	updated := decide.Accepting(r.baseline, rows, r.deciding(),
 		"recorded by picklock "+kept.Version()+"; no reason given yet")
-	err := disk.ReplaceText(r.newBaseline, updated.String())
+	err := passing.WriteFile(r.newBaseline, updated.String())
 	if err == nil {
 		r.baseline, err = campaign.ReadBaselineFor(r.in.Locks, r.newBaseline)
 	}

@@ -40,6 +40,9 @@ func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, others []ci.Ro
 	options := r.deciding()
 	options.Besides = concludeBesides(others)
 	decided := decide.Rows(new(testing.T), rows, options)
+	if err := r.writeRecord(cmd.ErrOrStderr(), rows, decided); err != nil {
+		return err
+	}
 	gone := r.rememberFailures(cmd.ErrOrStderr(), rows, decided.Defects)
 	violations, err := r.keepRuns(cmd, rows)
 	if err != nil {
@@ -77,7 +80,10 @@ func (r *reporter) tell(cmd *cobra.Command, rows []*campaign.Row, others []ci.Ro
 }
 
 func (r *reporter) deciding() decide.Options {
-	return decide.Options{Locks: r.in.Described(), OwnSeeds: r.ownSeeds}
+	return decide.Options{
+		Locks: r.in.Described(), OwnSeeds: r.ownSeeds, Records: r.recorded(),
+		PlainBuild: r.in.Pkg != nil && !r.in.Pkg.Clocks,
+	}
 }
 
 // keepResult writes the result to the folder of the campaign, and brings the index up to date if asked to.
@@ -320,6 +326,9 @@ func (r *reporter) writeInterrupted(out io.Writer, result *ci.Campaign) {
 	}
 	if r.failOn != "" {
 		words = append(words, "--fail-on", string(r.failOn))
+	}
+	if r.recording {
+		words = append(words, "--record")
 	}
 	if r.baseline != nil {
 		words = append(words, "--baseline", r.baseline.Source)

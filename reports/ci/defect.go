@@ -6,7 +6,7 @@ import "github.com/picklock-dev/picklock/internal/base/visible"
 type Defect struct {
 	Name           string `json:"name"`
 	Implementation string `json:"implementation"`
-	Status         string `json:"status"` // new, new-signature, more-frequent, gone, waived or accepted
+	Status         string `json:"status"` // new, new-signature, more-frequent, regression, gone, waived or accepted
 	Seeds          int    `json:"seeds"`  // that show it
 	About          string `json:"about,omitempty"`
 	Source         string `json:"source,omitempty"` // such as lock.go:34

@@ -128,6 +128,7 @@ var descriptions = map[string]string{
 	"unexpected-pass":   "A violation in the baseline no longer occurs.",
 	"more-frequent":     "An accepted defect occurs far more often than its entry says.",
 	"new-signature":     "An accepted defect occurs with a signature that its entry does not list.",
+	"regression":        "An accepted defect occurs in a case that is recorded as passing.",
 	"warning":           "The lock has a defect outside its guarantees, and is strict about it.",
 	"test-failed":       "A test failed before its lock could run.",
 	"pinned":            "A regression case does not have its recorded result.",

@@ -11,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/internal/base/document"
+	"github.com/picklock-dev/picklock/internal/explain/passing"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/sampling"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -23,6 +24,8 @@ type Baseline struct {
 	Known  []KnownViolation
 	// Defects are accepted by name, in all scenarios.
 	Defects []KnownDefect
+	// Passing lists the enumerated cases in which none of them may occur.
+	Passing passing.Records
 }
 
 // KnownViolation is an entry of a baseline for one row.
@@ -55,12 +58,16 @@ func parseBaseline(locks *runner.Locks, name string, source []byte) (*Baseline, 
 	var d struct {
 		Known   []baselineEntry
 		Defects []defectEntry
+		Passing passing.Section
 	}
 	err := document.Decode(source, &d, "a baseline")
 	if err != nil && strings.TrimSpace(string(source)) != "" {
 		return nil, fmt.Errorf("%s:%w", name, err)
 	}
 	b := &Baseline{Source: name}
+	if b.Passing, err = d.Passing.Records(name); err != nil {
+		return nil, fmt.Errorf("%s:%w; restore it from version control, or delete it and use --write-baseline", name, err)
+	}
 	for _, entry := range d.Known {
 		k, err := entry.read(locks)
 		if i := slices.IndexFunc(b.Known, k.same); err == nil && i >= 0 {
@@ -144,7 +151,7 @@ func (b *Baseline) of(s *scenarios.Scenario, implementation string) []KnownViola
 func (b *Baseline) Updated(rows []*Row, reason string) *Baseline {
 	updated := &Baseline{}
 	if b != nil {
-		updated.Source, updated.Defects = b.Source, slices.Clone(b.Defects)
+		updated.Source, updated.Defects, updated.Passing = b.Source, slices.Clone(b.Defects), b.Passing
 		updated.Known = slices.DeleteFunc(slices.Clone(b.Known), func(k KnownViolation) bool {
 			return slices.ContainsFunc(rows, func(row *Row) bool {
 				return k.isFor(row.Scenario, row.Implementation) && row.complete() && !row.Shows(k.What)
@@ -220,9 +227,9 @@ func (b *Baseline) String() string {
 	}
 	if len(b.Known) == 0 {
 		text.WriteString("known: []\n")
-		return text.String()
+	} else {
+		text.WriteString("known:\n")
 	}
-	text.WriteString("known:\n")
 	for _, k := range b.Known {
 		fmt.Fprintf(&text, "  - scenario: %s\n    implementation: %s\n    find: %s\n    reason: %s\n",
 			document.Quote(k.Scenario), document.Quote(k.Implementation), k.What, document.Quote(k.Reason))
@@ -230,7 +237,7 @@ func (b *Baseline) String() string {
 			fmt.Fprintf(&text, "    file: %s\n", document.Quote(k.File))
 		}
 	}
-	return text.String()
+	return text.String() + b.Passing.String()
 }
 
 // Rejudge evaluates the row again under another baseline.

@@ -129,6 +129,8 @@ type Row struct {
 
 	// Locks are those of the campaign.
 	Locks *runner.Locks `json:"-"`
+
+	caseResults map[uint64]CaseResult // by seed
 }
 
 // Setup is the run of one of the row's seeds.

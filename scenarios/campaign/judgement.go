@@ -72,6 +72,7 @@ const (
 	KindPass        Kind = "unexpected-pass"   // an entry of the baseline did not occur
 	KindFrequent    Kind = "more-frequent"     // far more seeds show a defect than were accepted
 	KindSignature   Kind = "new-signature"     // an accepted defect has a signature that its entry does not list
+	KindRegression  Kind = "regression"        // an enumerated case fails that is recorded as passing
 	KindAlso        Kind = "also-violated"     // further violations of a lock that is expected to fail
 	KindFailed      Kind = "failed"            // a run could not be finished
 	KindCrashed     Kind = "crashed"           // the lock crashed or hung its process

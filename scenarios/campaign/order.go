@@ -8,6 +8,7 @@ import (
 // caseOrder runs a row's enumerated cases with the likely failures first. The campaign still goes through the places
 // one by one, but each stands for the seed of another. The results are counted and stored in the order of the seeds.
 type caseOrder struct {
+	cases      uint64 // how many there are
 	seedPlaces map[int]int
 	// likely is the place after the last likely case, and end that after the last case.
 	likely, end int
@@ -29,7 +30,7 @@ func (row *rowRun) orderCases() {
 		}
 	}
 	priority := func(place int) int { return cases[row.Seeds.At(place)-1].Priority() }
-	o.seedPlaces, o.held = map[int]int{}, map[int]*Tally{}
+	o.cases, o.seedPlaces, o.held = uint64(len(cases)), map[int]int{}, map[int]*Tally{}
 	for i, own := range slices.SortedStableFunc(slices.Values(places), func(a, b int) int {
 		return priority(a) - priority(b)
 	}) {
@@ -51,6 +52,7 @@ func (o *caseOrder) seedPlace(place int) int {
 
 // count adds the result of the block at a place. The places must come in rising order.
 func (row *rowRun) count(place int, t *Tally) {
+	row.noteCase(row.order.seedPlace(place), t)
 	if place < row.order.end {
 		row.order.held[row.order.seedPlace(place)] = t
 		return

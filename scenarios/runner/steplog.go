@@ -195,10 +195,23 @@ func (r loggedRequest) step(
 			id.Replies += fmt.Sprint(e.Error, len(e.Items) == 0 || e.Items[0] == "0", len(e.Versions) > 0)
 		}
 		step.Source, step.End = cmp.Or(step.Source, siteOf(l.Source(e))), max(step.End, e.Time)
+		step.Key = cmp.Or(step.Key, firstKey(e))
 		step.Watches = step.Watches || e.Watches() && l.OnZooKeeper()
 	}
 	step.Name = visible.Line(strings.Join(slices.Compact(verbs), "+"))
 	return step, id
+}
+
+// firstKey is the pattern of a request's first key, path or channel; "" if it has none.
+func firstKey(e *ledger.Entry) string {
+	args := e.Args[1:]
+	if verb := ledger.Verb(e.Args); strings.HasPrefix(verb, "EVAL") || strings.HasPrefix(verb, "FCALL") {
+		args = args[min(2, len(args)):] // the script and the number of keys
+	}
+	if len(args) == 0 {
+		return ""
+	}
+	return cause.KeyPattern(args[0])
 }
 
 func (r loggedRequest) storeStep(l *ledger.Ledger) (step plan.Step, id survey.Identity) {
@@ -206,7 +219,7 @@ func (r loggedRequest) storeStep(l *ledger.Ledger) (step plan.Step, id survey.Id
 		if stack := l.Log.Entered[e.Index]; e.F == history.Access && e.Node == plan.Actor {
 			return plan.Step{
 				Kind: plan.StoreStep, Name: "store-" + strings.ToLower(e.Command), Source: siteOf(l.Top(stack)),
-				Request: r.trigger, Begin: r.left, End: e.Time,
+				Key: cause.KeyPattern(e.Key), Request: r.trigger, Begin: r.left, End: e.Time,
 			}, survey.Identity{Action: fmt.Sprint(e.Command, stack)}
 		}
 	}

@@ -85,7 +85,7 @@ func Decode(source []byte, d any, something string) (err error) {
 
 // pageOf is the page of the manual that describes a kind of document.
 func pageOf(something string) string {
-	if something == "a baseline" {
+	if something == "a baseline" || something == "a record" {
 		return "docs/guides/defects.md"
 	}
 	return "docs/reference/scenarios.md"

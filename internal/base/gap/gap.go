@@ -28,6 +28,11 @@ const (
 	LeakUnnoticed Kind = "leak-unnoticed" // a leaked lock looks like a call that has nothing to do
 )
 
+// The kinds that concern the test of one lock.
+const (
+	OutdatedRecord Kind = "outdated-record" // its record of passing cases is from a release with other cases
+)
+
 // Gap is something that was to be checked, and was not.
 type Gap struct {
 	Kind Kind

@@ -3,6 +3,8 @@ package cause
 import (
 	"regexp"
 	"strings"
+
+	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
 // A signature must not change with the values that a test happens to use, so they are masked in keys and messages.
@@ -42,6 +44,9 @@ func keyPattern(key string, inputs []string) string {
 	pattern := []rune(strings.Join(words, "_"))
 	return string(pattern[:min(len(pattern), mostKeyRunes)])
 }
+
+// KeyPattern is a key as one printable word, without its generated values.
+func KeyPattern(key string) string { return visible.Line(keyPattern(key, nil)) }
 
 // gist is the start of a message without values. It ends before the first quotation, list or other printed data.
 func gist(message string, inputs []string) string {

@@ -8,8 +8,9 @@ import (
 )
 
 // Accepting returns the baseline under which the rows pass: b, which may be nil, with their new defects and present
-// names, counts and signatures, and without the entries that are gone.
+// names, counts and signatures, and without the entries that are gone. It records the cases that pass now.
 func Accepting(b *campaign.Baseline, rows []*campaign.Row, o Options, reason string) *campaign.Baseline {
+	o.Records = nil
 	updated := b.Updated(rows, reason)
 	remove := func(old campaign.KnownDefect) {
 		updated.Defects = slices.DeleteFunc(updated.Defects, func(k campaign.KnownDefect) bool {
@@ -39,5 +40,10 @@ func Accepting(b *campaign.Baseline, rows []*campaign.Row, o Options, reason str
 	slices.SortFunc(updated.Defects, func(a, b campaign.KnownDefect) int {
 		return cmp.Or(cmp.Compare(a.Implementation, b.Implementation), cmp.Compare(a.Name, b.Name))
 	})
+	updated.Passing = updated.Passing.With(o.Passing(where(rows, func(row *campaign.Row) bool {
+		return acceptsDefects(row) || slices.ContainsFunc(updated.Defects, func(k campaign.KnownDefect) bool {
+			return k.Implementation == row.Implementation
+		})
+	})...))
 	return updated
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/picklock-dev/picklock/internal/explain/passing"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -22,6 +23,10 @@ type Options struct {
 	Partial bool
 	// OwnSeeds says that the user chose the seeds. Otherwise a pass needs all the default ones, and a fault in some row.
 	OwnSeeds bool
+	// Records list the enumerated cases that must pass, whichever defects are accepted.
+	Records passing.Records
+	// PlainBuild says that the Go code under test is not instrumented.
+	PlainBuild bool
 }
 
 // Result is what a campaign comes to. It is a pass if its conclusion is AsExpected.
@@ -40,6 +45,8 @@ type Result struct {
 	Warnings []Defect
 	// Gaps are what was not checked. They are not known while the result is partial.
 	Gaps []Gap
+	// Unrecorded is known only for a pass.
+	Unrecorded []Unrecorded
 }
 
 // Problem is a reason for which a row does not pass.
@@ -68,6 +75,9 @@ func Rows(t *testing.T, rows []*campaign.Row, o Options) Result {
 	}
 	if r.Conclusion, r.Defects = max(r.Conclusion, o.Besides), defects; !o.Partial {
 		r.Gaps, r.Warnings = o.gaps(rows), incidents(rows)
+	}
+	if !o.Partial && r.Conclusion == campaign.AsExpected {
+		r.Unrecorded = o.unrecorded(rows)
 	}
 	return r
 }

@@ -53,7 +53,8 @@ var objections = map[Status]campaign.Kind{
 }
 
 func isObjection(kind campaign.Kind) bool {
-	return kind == objections[Unlisted] || kind == objections[Frequent] || kind == objections[Gone]
+	return kind == objections[Unlisted] || kind == objections[Frequent] || kind == objections[Gone] ||
+		kind == campaign.KindRegression
 }
 
 func (o Options) gateOf(rows []*campaign.Row, s sample) *gate {

@@ -40,7 +40,7 @@ func (o Options) gaps(rows []*campaign.Row) []Gap {
 	)
 	for _, lock := range locksOf(rows) {
 		own := Of(rows, lock)
-		found := slices.Concat(ofCases(own), o.withoutFaults(own), missedFaults(own))
+		found := slices.Concat(ofCases(own), o.withoutFaults(own), missedFaults(own), o.outdatedRecords(own))
 		found = append(o.ofReasons(own, found), found...)
 		if o.supplies(lock) {
 			found = append(found, notExercised(own)...)

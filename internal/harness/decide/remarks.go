@@ -32,6 +32,9 @@ func (d *Defect) Count() string {
 // Objection says what is wrong with the entry of an accepted defect; "" = nothing is.
 func (d *Defect) Objection() string {
 	switch {
+	case d.Status == Regressed:
+		return fmt.Sprintf("regression: %s is accepted, but now occurs in %s that %s lists as passing, such as %s",
+			d.Name, quantity.Plural(d.Seeds, "case"), d.record, d.Row.CaseOf(d.Seed))
 	case d.Status == Unlisted:
 		return fmt.Sprintf("%s is accepted for %q%s but also occurs as %q, first in seed %d of %s: look for a new bug "+
 			"with the same name", d.Listed.Name, d.Listed.Signatures, d.place(), d.Signatures, d.Seed, d.Row.Scenario.Name)

@@ -74,7 +74,8 @@ func (e *Example) reproduce(seen *FirstSeen) {
 func (e *Example) shrink(ctx context.Context, t *testing.T, limit time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	if ctx.Err() == nil && e.Found.Outcome != nil && e.Found.Warning == "" {
+	// Shrinking keeps only the name, so it could turn a regression into the accepted bug.
+	if ctx.Err() == nil && e.Found.Outcome != nil && e.Found.Warning == "" && e.Status != decide.Regressed {
 		shrink := e.Found.Shrink()
 		shrink.Enough = ctx.Done()
 		e.Shrunk, e.Err = shrink.Run(t)

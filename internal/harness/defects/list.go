@@ -66,6 +66,9 @@ func details(d decide.Defect, consequences []decide.Defect, verbose bool) (lines
 	} else if line != "" {
 		lines = append(lines, line)
 	}
+	if d.Status == decide.Regressed {
+		lines = append(lines, "a regression: the case "+d.Row.CaseOf(d.Seed)+" used to pass")
+	}
 	if verbose {
 		lines = append(lines, bookkeeping(d))
 	}

@@ -24,7 +24,7 @@ import (
 
 // failures say why the test fails.
 func (tr *trial) failures(ctx context.Context, rows []*campaign.Row, result decide.Result) []string {
-	objections := defects.Objections(result.Defects)
+	objections := append(defects.Objections(result.Defects), defects.RecordNotes(result, recordOption)...)
 	notes := defects.Notes(result.Defects, tr.lock)
 	list := defects.List(result.Defects, rows, testing.Verbose())
 	showing := defects.Showing(result.Defects)

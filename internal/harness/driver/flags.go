@@ -30,6 +30,8 @@ var (
 	failFastFlag    = setting("failfast", "true stops each lock at its first defect; unlike -failfast, other tests go on")
 	ignoreKnownFlag = setting("ignoreknown", "true disregards the Lock's Known, to show the accepted defects")
 	oversleepFlag   = setting("oversleep", "false makes waiters poll as often as they would, which is slower")
+
+	recordFlag = switchSetting("record", "write the cases that pass to picklock.cases.yaml; they must then keep passing")
 )
 
 // option is a flag that defaults to a variable. The variable is read when the value is needed: go test knows only of
@@ -37,6 +39,7 @@ var (
 type option struct {
 	variable string
 	value    *string // nil until the flag is set
+	isSwitch bool
 }
 
 func setting(name, about string) *option {
@@ -44,6 +47,15 @@ func setting(name, about string) *option {
 	flag.Var(o, "picklock."+name, about)
 	return o
 }
+
+// switchSetting is a setting whose flag needs no value.
+func switchSetting(name, about string) *option {
+	o := setting(name, about)
+	o.isSwitch = true
+	return o
+}
+
+func (o *option) IsBoolFlag() bool { return o.isSwitch }
 
 func (o *option) String() string {
 	if o.value != nil {

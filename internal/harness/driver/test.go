@@ -16,6 +16,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/chance"
+	"github.com/picklock-dev/picklock/internal/explain/passing"
 	"github.com/picklock-dev/picklock/internal/explain/severity"
 	"github.com/picklock-dev/picklock/internal/harness/budget"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
@@ -85,6 +86,8 @@ type trial struct {
 	strict            []scenarios.Warning
 	budget, shrinking time.Duration
 	failFast          bool
+	recording         bool
+	records           passing.Records
 	replayed          int // saved failures
 	firstSeen         defects.FirstSeen
 	log               live.Log
@@ -97,6 +100,9 @@ func (tr *trial) run() error {
 	tr.locks = single.Add(nil, tr.lock)
 	suite, err := tr.configure()
 	if err != nil {
+		return err
+	}
+	if err := tr.readRecords(); err != nil {
 		return err
 	}
 	ctx := tr.beforeTimeout(2)
@@ -138,6 +144,9 @@ func (tr *trial) test(ctx context.Context, suite campaign.Campaign) error {
 		fmt.Fprintln(os.Stderr, "picklock:", warning) // seen without -v too
 	}
 	tr.logAccount(rows)
+	if err := tr.record(rows, result); err != nil {
+		return err
+	}
 	if result.Conclusion != campaign.AsExpected {
 		var failures []string
 		tr.while("shrinking one seed of each defect", func() { failures = tr.failures(ctx, rows, result) })
@@ -165,13 +174,17 @@ func writeIndex(result decide.Result) error {
 	return index.Write(out)
 }
 
-// decide passes a seed that ran in two ways, since neither broke a guarantee, and goroutines that a real process would
-// take with it.
 func (tr *trial) decide(rows []*campaign.Row) decide.Result {
-	return decide.Rows(tr.t, rows, decide.Options{
+	return decide.Rows(tr.t, rows, tr.deciding())
+}
+
+// deciding passes a seed that ran in two ways, since neither broke a guarantee, and goroutines that a real process
+// would take with it.
+func (tr *trial) deciding() decide.Options {
+	return decide.Options{
 		Locks: []campaign.Description{tr.lock}, Tolerate: []campaign.Kind{campaign.KindUnstable, campaign.KindLeak},
-		OwnSeeds: choosesSeeds() || testing.Short(),
-	})
+		OwnSeeds: choosesSeeds() || testing.Short(), Records: tr.records, PlainBuild: tr.whyPlain != "",
+	}
 }
 
 // configure reads the options.

@@ -12,6 +12,8 @@ type Survey struct {
 	// Version is up to SurveyVersion, and 0 in a survey of 4511a4a1. Journals name cases by their seeds, so a survey
 	// keeps the cases of its release.
 	Version int `json:"version,omitzero"`
+	// Edition is that of the release that made the survey, and 0 if its steps lack their keys.
+	Edition int `json:"edition,omitzero"`
 
 	Steps []Step `json:"steps"`
 	// Lead is how long a call waits before its first request.
@@ -55,6 +57,8 @@ type Step struct {
 	Source string   `json:"source,omitzero"`
 	Kind   StepKind `json:"kind"`
 	Phase  Phase    `json:"phase"`
+	// Key is the first key of its request, with {id} for the parts that vary.
+	Key string `json:"key,omitzero"`
 	// Request is its request in the grammar of faults, such as "request #2 of acquire #1".
 	Request string `json:"request,omitzero"`
 	// Copies are the same request to the other servers.

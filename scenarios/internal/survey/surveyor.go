@@ -146,7 +146,7 @@ func (s *Surveyor) join(base plan.StepCase, a answer) error {
 		return a.err
 	case s.stage == Footprint:
 		f := a.Footprint
-		v.Version, v.Recovery, v.LongestLease = plan.SurveyVersion, f.Recovery, f.LongestLease
+		v.Version, v.Edition, v.Recovery, v.LongestLease = plan.SurveyVersion, plan.Edition, f.Recovery, f.LongestLease
 		v.NoKey, v.NoLeaks, s.worksOnce = f.NoKey, f.NoLeaks, f.WorksOnce
 	case s.stage == Period:
 		v.Period, v.Exits = a.Period.Period, a.Period.Exits
