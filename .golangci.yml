@@ -177,7 +177,7 @@ linters:
         - pattern: ^rand\.((Exp|Float|Int|Norm|Uint)\w*|N|Perm|Prime|Read|Seed|Shuffle|Text)$
           pkg: ^(crypto/rand|math/rand(/v2)?)$
           msg: it differs from run to run; draw from a keyed stream
-        - pattern: ^history\.(Event\.Fault|FaultApplied|LeaseClock)$
+        - pattern: ^(history\.(Event\.Fault|FaultApplied|LeaseClock)|faults\.Fault\.For)$
           msg: rules read the impacts of faults, which package impact derives once
         - pattern: ^(history\.(Event\.Effect|KeyState)|keys\.(New|Index|Version|Latest))$
           msg: rules read the ownership of keys, which package ownership derives once
@@ -207,9 +207,15 @@ linters:
     warn-unused: true
     rules:
       - {path: '_test\.go$', linters: [forbidigo, funlen]}
-      - {path-except: ^(sim|impl|checker|faults|scenarios|reports)/, linters: [forbidigo]}
+      - {path-except: ^(sim|impl|checker|faults|scenarios|reports|internal/explain)/, linters: [forbidigo]}
       - {path-except: ^impl/, linters: [forbidigo], text: held across}
-      - {path-except: '^checker/[^/]+\.go$', linters: [forbidigo], text: rules read the}
+      - {path-except: '^checker/[^/]+\.go$', linters: [forbidigo], text: rules read the ownership}
+      - path-except: '^(checker/[^/]+\.go$|internal/explain/|reports/|scenarios/(campaign|internal/warning)/)'
+        linters: [forbidigo]
+        text: rules read the impacts
+      # Reports list the events of faults. former.go repeats what 0f9f2e40 did, with its mistakes.
+      - {path: ^reports/, linters: [forbidigo], text: 'history\.(FaultApplied|LeaseClock)'}
+      - {path: '^internal/explain/cause/former\.go$', linters: [forbidigo], text: rules read the impacts}
       - {source: // never held across, linters: [forbidigo], text: held across}
       # A world lives in the bubble of a test; go-zookeeper takes GUIDs from crypto/rand, which a run seeds; workers are
       # processes.

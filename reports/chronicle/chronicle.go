@@ -9,6 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
@@ -138,13 +139,9 @@ func (c *Lock) OwnerName(r *history.Record, position int) string {
 
 // FaultEnd is when a fault that struck for a while was over: after its time, or when all was healed.
 func FaultEnd(tl *checker.Timeline, i int) time.Duration {
-	end := tl.Events[i].Time + ReadFault(tl.Events[i].Command).For
-	for k := i + 1; k < len(tl.Events) && tl.Events[k].Time < end; k++ {
-		if tl.Events[k].F == history.Healed {
-			return tl.Events[k].Time
-		}
-	}
-	return end
+	return impact.End(tl.History, i, func(text string) history.Fault {
+		return history.Fault{For: ReadFault(text).For} //nolint:forbidigo // package impact cannot parse the text
+	})
 }
 
 // jump is by how much two readings of one deadline may differ before the clock behind them must have been set.

@@ -20,6 +20,7 @@ func FaultWords(e *history.Event) (who, what string) {
 		if fault.Kind == faults.FailOver {
 			fault.By = e.Wait
 		}
+		//nolint:forbidigo // this words the event itself
 		if f := e.Fault; f != nil && f.From != "" { // the text may name a role, such as holder
 			fault.Link.From, fault.Link.To = faults.NodeRef(f.From), faults.NodeRef(f.To)
 		}

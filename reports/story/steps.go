@@ -25,6 +25,7 @@ func (t *teller) eventSteps() (steps []ranked) {
 		named := slices.Contains(t.named, i)
 		switch {
 		case e.F == history.FaultApplied:
+			//nolint:forbidigo // the planned end tells whether the heal cut the fault short
 			faulty, planned = true, max(planned, e.Time+chronicle.ReadFault(e.Command).For)
 			t.faultStep(i, &s)
 			s.fault = !stalls[e.Command]

@@ -24,8 +24,10 @@ type Defect struct {
 	Signature string `json:"signature,omitempty"`
 	// FormerSignature is the one that 4511a4a1 gave it, or "none", if that was a different one.
 	FormerSignature string `json:"former_signature,omitempty"`
-	// Needs classifies the faults of the run, as in [impl.KnownDefect]. Results of earlier releases lack it.
-	Needs string `json:"needs,omitempty"`
+	// Needs classifies the faults that reached the violation, as in [impl.KnownDefect], and Injected all faults of the
+	// run. Results of earlier releases lack Injected, or both.
+	Needs    string `json:"needs,omitempty"`
+	Injected string `json:"injected,omitempty"`
 	// Severity says how bad the run is, and Clues which repair it needs. Results of earlier releases lack them.
 	Severity severity.Severity `json:"severity,omitzero"`
 	Clues    repair.Clues      `json:"clues,omitzero"`
@@ -87,7 +89,6 @@ func defectOf(seed uint64, first, rerun *runner.Outcome, violated []checker.Prop
 		if choice, found := outcome.Defect(func(p checker.Property) bool { return slices.Contains(violated, p) }); found {
 			d := newDefect(choice.Defect, seed, choice.Property)
 			d.Hash, d.Properties = first.Hash, violated
-			d.Needs = needsOf(outcome.Plan, outcome.Strikes, outcome.Timeline.Header.Lease)
 			d.assess(outcome, choice.Violation)
 			return d.withVariant(), true
 		}

@@ -25,6 +25,7 @@ type Variant struct {
 
 	FormerSignature string `json:"former_signature,omitempty"`
 	Needs           string `json:"needs,omitempty"`
+	Injected        string `json:"injected,omitempty"`
 
 	Severity severity.Severity `json:"severity,omitzero"`
 	Clues    repair.Clues      `json:"clues,omitzero"`
@@ -35,7 +36,7 @@ func (d Defect) withVariant() Defect {
 	d.Variants = []Variant{{
 		Signature: d.Signature, Formerly: d.Formerly, Source: d.Source, About: d.About, First: d.First, Hash: d.Hash,
 		Property: d.Property, Seeds: d.Seeds, Properties: d.Properties, Previously: d.Previously,
-		FormerSignature: d.FormerSignature, Needs: d.Needs, Severity: d.Severity, Clues: d.Clues,
+		FormerSignature: d.FormerSignature, Needs: d.Needs, Severity: d.Severity, Clues: d.Clues, Injected: d.Injected,
 	}}
 	return d
 }
@@ -50,7 +51,7 @@ func (d Defect) Split() (parts []Defect) {
 			Name: d.Name, Crash: d.Crash, Signature: v.Signature, Formerly: v.Formerly, Source: v.Source, About: v.About,
 			First: v.First, Hash: v.Hash, Property: v.Property, Seeds: v.Seeds, Properties: v.Properties,
 			Previously: v.Previously, FormerSignature: v.FormerSignature, Needs: v.Needs, Variants: []Variant{v},
-			Severity: v.Severity, Clues: v.Clues,
+			Severity: v.Severity, Clues: v.Clues, Injected: v.Injected,
 		})
 	}
 	return parts
@@ -62,7 +63,7 @@ func joinVariants(all, next []Variant) []Variant {
 		i := slices.IndexFunc(all, func(known Variant) bool {
 			return known.Signature == v.Signature && known.Formerly == v.Formerly && known.Source == v.Source &&
 				known.Previously == v.Previously && known.FormerSignature == v.FormerSignature && known.Needs == v.Needs &&
-				known.Severity.Alike(v.Severity) && known.Clues == v.Clues
+				known.Severity.Alike(v.Severity) && known.Clues == v.Clues && known.Injected == v.Injected
 		})
 		if i < 0 {
 			v.Properties = slices.Clone(v.Properties)

@@ -1,7 +1,7 @@
 // Package impact says what each fault of a history did: whom it reached, for how long, and with what effect.
 //
-// The rules of the checker read these records, and never the events of faults. Histories of the first releases have
-// only the text of a fault. They are brought into the same form here, with the effect Unknown.
+// Rules, causes, warnings and levels read these records, and never the events of faults. Histories of the first
+// releases have only the text of a fault. They are brought into the same form here, with the effect Unknown.
 //
 // For example, "cut c1-redis for 3s" at 10 s reaches c1 and no other client. Its effect is Obstructs, from 10 s until
 // 13 s or the heal. "down redis for 3s" has the same effect on every client.
@@ -189,7 +189,7 @@ func (r reader) end(position int) time.Duration {
 	if e.Fault.Kind == history.FaultClockDrift {
 		end = r.Events[len(r.Events)-1].Time
 	}
-	if r.healed > position && e.Fault.Kind != history.FaultStall {
+	if r.healed > position && endsAtHeal(e.Fault.Kind) {
 		return min(end, r.Events[r.healed].Time)
 	}
 	return end

@@ -5,6 +5,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
@@ -83,7 +84,7 @@ func (a *analysis) brokenHandle(latest int) (clauses []Clause) {
 	case a.lossBefore(op, won) != nil:
 		clauses = a.lossBefore(op, won)
 	case a.Invocation(op).F != history.Release &&
-		a.LastEvent(a.Result(op).Time, func(e *history.Event) bool { return e.Fault != nil }) == nil:
+		a.LastFault(a.Result(op).Time, func(impact.Impact) bool { return true }) == nil:
 		return nil // it may never have worked
 	}
 	again := a.about(FailedAgain, latest)

@@ -103,6 +103,7 @@ func by(roles ...ledger.Role) test {
 
 func ofKind(kinds ...history.FaultKind) test {
 	return func(_ *history.Header, c *Clause) bool {
+		//nolint:forbidigo // the clause already cites this fault, and only its kind is read
 		return c.Event.Fault != nil && slices.Contains(kinds, c.Event.Fault.Kind)
 	}
 }

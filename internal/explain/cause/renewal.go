@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
@@ -107,12 +108,8 @@ func (a *analysis) hindered(holder *ledger.Grant, set *ledger.Version) bool {
 
 // pause is the latest fault that held up the threads or timers of a holder's machine while a TTL ran; nil if none did.
 func (a *analysis) pause(holder *ledger.Grant, set *ledger.Version) *history.Event {
-	kinds := []history.FaultKind{
-		history.FaultPause, history.FaultStall, history.FaultStarveTimers, history.FaultReorderTimers,
-	}
-	return a.LastEvent(min(a.at, a.leaseEnd(set)), func(e *history.Event) bool {
-		return e.F == history.FaultApplied && e.Fault != nil && slices.Contains(kinds, e.Fault.Kind) &&
-			e.Node == a.Machine(holder.Process) && e.Time+e.Fault.For >= set.By.Sent
+	return a.LastFault(min(a.at, a.leaseEnd(set)), func(i impact.Impact) bool {
+		return i.Effect == impact.Freezes && i.Machine == a.Machine(holder.Process) && i.To >= set.By.Sent
 	})
 }
 

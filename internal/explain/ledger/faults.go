@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
 
@@ -39,9 +40,19 @@ func (l *Ledger) Promoted(v *Version, until time.Duration) *Version {
 
 // ClockFault is the latest fault up to an instant that changed the clock of one of some machines; nil if none did.
 func (l *Ledger) ClockFault(until time.Duration, machines ...string) *history.Event {
-	return l.LastEvent(until, func(e *history.Event) bool {
-		return e.F == history.FaultApplied && e.Fault != nil && e.Fault.Kind.SetsClock() && slices.Contains(machines, e.Node)
+	return l.LastFault(until, func(i impact.Impact) bool {
+		return i.ChangesClock() && slices.Contains(machines, i.Machine)
 	})
+}
+
+// LastFault is the event of the latest fault up to an instant whose impact passes a test; nil if there is none.
+func (l *Ledger) LastFault(until time.Duration, test func(impact.Impact) bool) *history.Event {
+	for _, i := range slices.Backward(l.impacts().Until(until)) {
+		if test(i) {
+			return &l.History.Events[i.Position]
+		}
+	}
+	return nil
 }
 
 // Offset is how far a machine's wall clock was ahead at its last event up to an instant, from an arbitrary origin.

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
@@ -46,6 +47,7 @@ type Ledger struct {
 	lastUsed  map[string]time.Duration
 	byCall    map[int][]*Entry
 	helpers   map[evidence.Frame]bool
+	impacts   func() impact.List
 	tenures   func() *tenures
 	consulted func() map[string]bool
 
@@ -86,6 +88,7 @@ func join[Call ~call](h *history.History, calls []Call, lock string, mutex bool,
 		lastUsed: map[string]time.Duration{}, byCall: map[int][]*Entry{}, helpers: findHelpers(log), Index: keys.New(h),
 	}
 	l.tenures, l.consulted, l.asReleased = sync.OnceValue(l.deriveTenures), sync.OnceValue(l.findConsulted), old
+	l.impacts = sync.OnceValue(func() impact.List { return impact.In(h) })
 	for op, c := range calls {
 		l.calls = append(l.calls, call(c))
 		begin := l.Invocation(op)

@@ -168,10 +168,12 @@ func (g *gate) updated(k campaign.KnownDefect, owned occurrences) campaign.Known
 }
 
 // eased returns the enumerated cases that need least to show a defect, if that is less than its entry says. Other seeds
-// are left to the count, since chance decides whether one of them meets a narrow race.
+// are left to the count, since chance decides whether one of them meets a narrow race. All faults of a case count here,
+// also those that did not reach its violation, since the entries of 2dcf3828 counted them.
 func (g *gate) eased(k campaign.KnownDefect, owned occurrences) occurrences {
 	eased := owned.where(func(x occurrence) bool {
-		return g.whole && x.row.Scenario.Cases == scenarios.Enumerated && accepted.Eased(k.KnownDefect, x.Needs)
+		return g.whole && x.row.Scenario.Cases == scenarios.Enumerated &&
+			accepted.Eased(k.KnownDefect, cmp.Or(x.Injected, x.Needs))
 	})
 	least := eased.exact(k).Needs
 	return eased.where(func(x occurrence) bool { return x.Needs == least })

@@ -20,6 +20,7 @@ func rowsOfVariants(variants ...campaign.Variant) []*campaign.Row {
 	for i, v := range variants {
 		own := &rows[i].Defects[0].Variants[0]
 		own.Needs, own.FormerSignature, own.Previously = v.Needs, v.FormerSignature, v.Previously
+		own.Injected = v.Injected
 	}
 	enumerated := *rows[1].Scenario
 	enumerated.Cases, rows[1].Scenario = scenarios.Enumerated, &enumerated
@@ -37,6 +38,8 @@ func TestExactEntries(t *testing.T) {
 	}
 	corrected := variant("ship(): SET on a", fault)
 	corrected.Previously = release
+	unreached := variant(pay, noFault)
+	unreached.Injected = fault
 	for name, test := range map[string]struct {
 		written, enumerated campaign.Variant
 		want                Status
@@ -45,6 +48,7 @@ func TestExactEntries(t *testing.T) {
 		"a worse fault":                    {variant(pay, fault), variant(pay, severe), Accepted},
 		"a written seed needs less":        {variant(pay, noFault), variant(pay, fault), Accepted},
 		"a crash left no record":           {variant(pay, fault), variant(pay, accepted.NeedsUnknown), Accepted},
+		"a fault that 2dcf3828 counted":    {variant(pay, fault), unreached, Accepted},
 		"a case needs less":                {variant(pay, fault), variant(pay, noFault), Frequent},
 		"another entry point at that line": {variant(pay, fault), variant("ship(): DEL on lock:{id}", fault), Unlisted},
 		"another key at that line":         {variant(pay, fault), variant("pay(): DEL on mail", fault), Unlisted},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/impact"
 )
 
 // JobCall is a call of a job in the part of a run before anything was made to fail.
@@ -37,10 +38,10 @@ type CallError struct {
 // while another call is under way is not among the latter: that call may have the lock, so it can be a refusal.
 func CallErrors(h *history.History) (afterWork, raced []CallError) {
 	open, returned := map[int64]*JobCall{}, []*JobCall(nil)
-	for i := range h.Events {
+	for i := range impact.First(h) {
 		e := &h.Events[i]
 		switch c := open[e.CallID]; {
-		case e.F == history.FaultApplied || e.F == history.WorkloadEnd || e.Command == history.WorkFailed:
+		case e.F == history.WorkloadEnd || e.Command == history.WorkFailed:
 			return afterWork, raced
 		case e.CallID == e.Index:
 			open[e.CallID] = &JobCall{Begin: e}

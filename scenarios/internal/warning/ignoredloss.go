@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 )
@@ -46,9 +47,9 @@ func ignoredLoss(r *Recording) string {
 	return ""
 }
 
-// faultOn reports whether a fault was in effect on a machine at some time between two others.
+// faultOn reports whether a fault can have held up a machine at some time between two others.
 func (r *Recording) faultOn(machine string, from, to time.Duration) bool {
-	return slices.ContainsFunc(r.Events, func(e history.Event) bool {
-		return e.F == history.FaultApplied && e.Node == machine && e.Time < to && e.Time+e.Fault.For > from
+	return impact.In(r.History).Has(func(i impact.Impact) bool {
+		return i.Machine == machine && i.Effect != impact.Drifts && i.From < to && i.To > from
 	})
 }

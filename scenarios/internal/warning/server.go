@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -165,9 +166,9 @@ const hastyPart = 4
 // contention are accepted, since many locks report "taken" as one.
 func contendedError(r *Recording) (string, Site) {
 	called, sections := map[int]*history.Event{}, map[int]int{} // by process
-	for i := range r.Events {
+	for i := range impact.First(r.History) {
 		switch e := &r.Events[i]; {
-		case e.F == history.FaultApplied || e.F == history.WorkloadEnd:
+		case e.F == history.WorkloadEnd:
 			return "", Site{}
 		case e.F == history.Release && e.Type == history.Invoke:
 			sections[e.Process]--

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
@@ -83,6 +84,6 @@ func (r *Recording) first(f string) int {
 	return slices.IndexFunc(r.Events, func(e history.Event) bool { return e.F == f })
 }
 
-func (r *Recording) faulty() bool { return r.first(history.FaultApplied) >= 0 }
+func (r *Recording) faulty() bool { return impact.First(r.History) < len(r.Events) }
 
 func millis(d time.Duration) time.Duration { return d.Round(time.Millisecond) }
