@@ -30,7 +30,8 @@ const (
 
 // The kinds that concern the test of one lock.
 const (
-	OutdatedRecord Kind = "outdated-record" // its record of passing cases is from a release with other cases
+	OutdatedRecord   Kind = "outdated-record"   // its record of passing cases is from a release with other cases
+	SkippedInvariant Kind = "skipped-invariant" // its member of that name was taken for a helper
 )
 
 // Gap is something that was to be checked, and was not.

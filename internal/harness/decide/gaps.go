@@ -40,7 +40,8 @@ func (o Options) gaps(rows []*campaign.Row) []Gap {
 	)
 	for _, lock := range locksOf(rows) {
 		own := Of(rows, lock)
-		found := slices.Concat(ofCases(own), o.withoutFaults(own), missedFaults(own), o.outdatedRecords(own))
+		found := slices.Concat(ofCases(own), o.withoutFaults(own), missedFaults(own), o.outdatedRecords(own),
+			ofApplication(own))
 		found = append(o.ofReasons(own, found), found...)
 		if o.supplies(lock) {
 			found = append(found, notExercised(own)...)
@@ -130,6 +131,20 @@ func ofCases(rows []*campaign.Row) (all []Gap) {
 			text := "not reached: " + quantity.List(missed)
 			all = append(all, Gap{Gap: gap.Gap{Kind: gap.NotReached, Text: text}, Rows: first})
 		}
+	}
+	return all
+}
+
+// ofApplication has what the test of a job leaves unchecked in all its runs.
+func ofApplication(rows []*campaign.Row) (all []Gap) {
+	var calls tally.Calls
+	rows = where(rows, func(row *campaign.Row) bool { return row.Calls != nil })
+	for _, row := range rows {
+		calls.Add(row.Calls)
+	}
+	if why := calls.Invariant.Ignored; why != "" {
+		text := "not checked: the invariant, since " + why
+		all = append(all, Gap{Gap: gap.Gap{Kind: gap.SkippedInvariant, Text: text}, Rows: rows})
 	}
 	return all
 }

@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"testing"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/declared"
+	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // A member with the name invariant declares that option. A job that is older than the option may have one for a purpose
@@ -77,6 +80,7 @@ type InvariantUse struct {
 	UsesStore bool // the job, in any part
 	Evaluated bool
 	ReadsData bool // from the store, a server, or a file that a call has changed
+	Holds     bool // after calls that do not overlap; known only if the job calls it
 	Refused   bool // its evaluation had a programming error, or needed something that is not simulated
 }
 
@@ -85,10 +89,10 @@ func (u InvariantUse) whyOwn() string {
 	switch {
 	case u.UsesStore: // the store is as new as the option
 		return ""
-	case u.Called:
-		return "the job calls it"
 	case u.Evaluated && !u.ReadsData && !u.Refused:
 		return "it reads neither m.store nor the server"
+	case u.Called && !u.Holds: // such as an assertion that the caller has the lock
+		return "the job calls it, and it does not hold after calls that are made one at a time"
 	}
 	return ""
 }
@@ -115,9 +119,28 @@ func (g *Guest) ObserveInvariants() (map[string]InvariantUse, error) {
 		if _, err := g.sampleRun(i); err != nil {
 			return nil, err
 		}
+		if d.use.Called && !d.use.UsesStore {
+			d.use.Holds = holdsInSerialRuns(g.Locks[i])
+		}
 		uses[d.name] = d.use
 	}
 	return uses, nil
+}
+
+const serialScenario = "name: serial\nclients: 1\nprogram:\n  c1: [run 1 short]\nheal: 0s\nuntil: 3 leases\n"
+
+// holdsInSerialRuns evaluates a job's invariant after one call. The preliminary runs do so after two, and leave this run
+// without a verdict if it fails there.
+func holdsInSerialRuns(job Lock) bool {
+	setup, err := workloadSetup(job, serialScenario)
+	if err != nil {
+		return false
+	}
+	outcome, err := runner.Finish(new(testing.T), setup)
+	return err == nil && outcome.Timeline.Unsupported() == "" &&
+		slices.ContainsFunc(outcome.Timeline.Events, func(e history.Event) bool {
+			return e.F == history.Asserted && e.Error == ""
+		})
 }
 
 // SettleInvariants takes the result of ObserveInvariants. It updates Locks, Warnings and Launch, also after Close.

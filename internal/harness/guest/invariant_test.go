@@ -20,9 +20,9 @@ var invariantCases = map[string]struct{ isOption, told bool }{
 	"Job": {}, "Own": {},
 
 	"Arguments": {false, true}, "Property": {false, true}, "Memory": {false, true}, "Text": {false, true},
-	"Called": {false, true}, "CalledStatic": {false, true},
+	"CalledFalse": {false, true}, "CalledText": {false, true}, "CalledStatic": {false, true},
 
-	"Server": {true, true}, "Misspelled": {true, true}, "File": {true, true},
+	"Called": {true, true}, "Server": {true, true}, "Misspelled": {true, true}, "File": {true, true},
 	"Store": {true, false}, "Handler": {true, false}, "Option": {true, false},
 }
 

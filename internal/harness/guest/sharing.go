@@ -64,15 +64,20 @@ func (g *Guest) sampleRun(i int) (*runner.Outcome, error) {
 
 // runWorkload makes one run of a scenario, without experiments.
 func runWorkload(lock Lock, text string) (*runner.Outcome, error) {
-	s, err := scenarios.ParseFor("sample.yaml", []byte(text), lock.Entry, lock.Description.Servers,
-		lock.Description.Lease)
+	setup, err := workloadSetup(lock, text)
 	if err != nil {
 		return nil, err
 	}
-	return runner.Run(new(testing.T), runner.Setup{
+	setup.WorkloadOnly = true
+	return runner.Run(new(testing.T), setup)
+}
+
+func workloadSetup(lock Lock, text string) (runner.Setup, error) {
+	s, err := scenarios.ParseFor("sample.yaml", []byte(text), lock.Entry, lock.Description.Servers,
+		lock.Description.Lease)
+	return runner.Setup{
 		Scenario: s, Implementation: lock.Entry.Name, Locks: (*runner.Locks)(nil).With(lock.Entry), Seed: 1,
-		WorkloadOnly: true,
-	})
+	}, err
 }
 
 // Covers reports whether this sample completes all runs that the shared one does. A package may not survive being
