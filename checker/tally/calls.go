@@ -35,6 +35,8 @@ type Calls struct {
 	Invariant        Invariant `json:"invariant,omitzero"`
 	// LockKeys are the keys that the checks took for the lock.
 	LockKeys []LockKey `json:"lock_keys,omitempty"`
+	// LoopTimedOnce says that a draft's work is in a loop, and took time for only one item.
+	LoopTimedOnce bool `json:"loop_timed_once,omitempty"`
 }
 
 // LockKey is a key or node of an application's lock, or a family of them.
@@ -106,6 +108,7 @@ func (c *Calls) Add(next *Calls) {
 	if len(c.LockKeys) == 0 { // all runs that know them have the same
 		c.LockKeys = next.LockKeys
 	}
+	c.LoopTimedOnce = c.LoopTimedOnce || next.LoopTimedOnce
 	c.Invariant.Evaluations += next.Invariant.Evaluations
 	c.Invariant.Reading += next.Invariant.Reading
 	c.Invariant.Ignored = cmp.Or(c.Invariant.Ignored, next.Invariant.Ignored)

@@ -95,6 +95,7 @@ func (d *applicationData) report(calls *tally.Calls) {
 	var databases []string
 	changedBy := map[string]string{}
 	for _, p := range d.processes {
+		calls.LoopTimedOnce = calls.LoopTimedOnce || p.LoopTimedOnce()
 		for _, change := range p.Changes() {
 			if first, changed := changedBy[change.Path]; !changed {
 				changedBy[change.Path] = p.machine

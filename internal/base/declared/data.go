@@ -15,6 +15,8 @@ type Application struct {
 	Changes func() []FileChange
 	// IgnoredInvariant says why a member with the name invariant was not taken as the option.
 	IgnoredInvariant string
+	// LoopTimedOnce reports whether the process has had work in a loop that takes time for only one item.
+	LoopTimedOnce func() bool
 }
 
 // FileChange is a change of one private file.

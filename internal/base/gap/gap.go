@@ -32,6 +32,7 @@ const (
 const (
 	OutdatedRecord   Kind = "outdated-record"   // its record of passing cases is from a release with other cases
 	SkippedInvariant Kind = "skipped-invariant" // its member of that name was taken for a helper
+	LoopTimedOnce    Kind = "loop-timed-once"   // its work is in a loop, and took time for only one item
 )
 
 // Gap is something that was to be checked, and was not.

@@ -146,6 +146,11 @@ func ofApplication(rows []*campaign.Row) (all []Gap) {
 		text := "not checked: the invariant, since " + why
 		all = append(all, Gap{Gap: gap.Gap{Kind: gap.SkippedInvariant, Text: text}, Rows: rows})
 	}
+	if calls.LoopTimedOnce {
+		text := "the work is in a loop that was timed once, so a missing renewal can go unnoticed: add app.items(3), " +
+			"and set longest to the time for one item"
+		all = append(all, Gap{Gap: gap.Gap{Kind: gap.LoopTimedOnce, Text: text}, Rows: rows})
+	}
 	return all
 }
 

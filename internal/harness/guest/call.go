@@ -22,6 +22,7 @@ type call struct {
 	hold     *hold
 	result   chan action
 	finished bool
+	items    int                 // of work that it has begun
 	accesses int                 // to the store, that are under way
 	raised   *lockcode.Exception // what it is about to return with
 }

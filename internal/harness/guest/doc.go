@@ -71,6 +71,8 @@
 //	lost CALL
 //	work WORK CALL <STACK>        the application enters the stand-in for its work
 //	effect WORK CALL <STACK>      the same for a single write, which is short and never fails
+//	item WORK CALL <STACK>        the same for one item of a draft's work
+//	looped 0                      the work is in a loop, and is sent as an effect after the first item
 //	leave WORK                    it ends that early
 //	access ACCESS CALL GET|PUT|SWAP <KEY> <VALUE> <EXPECTED> <STACK>
 //	                              it uses the store; the VALUE of a GET is empty, or the span by which it lags

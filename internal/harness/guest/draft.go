@@ -89,6 +89,22 @@ func (g *Guest) runTrials(ctx context.Context) (*Draft, error) {
 // assumedLongest is so short that no finding about a draft depends on it.
 func (d *declaration) assumedLongest() time.Duration { return min(d.Lease/10, 10*time.Second) }
 
+// fewestTimedItems shows a lock that is renewed after the first item only.
+const fewestTimedItems = 3
+
+// timesItem counts an item of a call's work, and reports whether it takes time. Items do so until they can have
+// outlasted the lease. Further ones would only keep the call from ending within its run.
+func (m *machine) timesItem(call int64) bool {
+	c, d := m.callNumbered(call), m.declaration
+	if c == nil {
+		return true
+	}
+	if c.items++; d.job.Longest == 0 { // no finding may depend on the assumed time
+		return c.items == 1
+	}
+	return c.items <= fewestTimedItems || time.Duration(c.items-1)*d.job.Longest < d.Lease*3/2
+}
+
 // leftToDo says what makes a finished adapter of a draft; "" if it is none.
 func (d *declaration) leftToDo() string {
 	const rest = "check the work and each other GUESS, and delete picklock_draft"

@@ -68,7 +68,9 @@ func (m *machine) newApplication(d *declaration) (*handle, error) {
 		m.refuse(err.Error(), "")
 		return nil, err
 	}
-	m.dataSink().Constructed(declared.Application{Changes: m.fileChanges, IgnoredInvariant: d.ignoredInvariant})
+	m.dataSink().Constructed(declared.Application{
+		Changes: m.fileChanges, IgnoredInvariant: d.ignoredInvariant, LoopTimedOnce: m.loopTimedOnce.Load,
+	})
 	m.guest.mutex.Lock()
 	defer m.guest.mutex.Unlock()
 	m.isApplication, h.shared = true, d.job.Concurrent
@@ -96,7 +98,7 @@ func (m *machine) contextOf(a *action) (ctx context.Context, purpose any) {
 func (m *machine) work(a *action) {
 	id := a.id
 	ctx, purpose := m.contextOf(a)
-	if a.verb == "effect" {
+	if a.verb == "effect" || a.verb == "item" && !m.timesItem(a.number) {
 		ctx = declared.AsWrite(ctx)
 	}
 	ctx, m.works[id] = context.WithCancel(ctx)

@@ -41,6 +41,7 @@ type machine struct {
 	// isApplication says that a job or a leader loop has been constructed. Unlike a lock, that may end its process.
 	isApplication bool
 	exited        atomic.Bool
+	loopTimedOnce atomic.Bool
 	works         map[int64]context.CancelFunc // that are under way
 	workFailed    bool                         // the scenario has had one fail
 
@@ -207,8 +208,10 @@ func (m *machine) perform(a *action, now time.Time) {
 		} else {
 			m.process.Abort(a.word, a.text, a.detail)
 		}
-	case "work", "effect":
+	case "work", "effect", "item":
 		m.work(a)
+	case "looped":
+		m.loopTimedOnce.Store(true)
 	case "lockkey":
 		m.on.LockKeys(a.text)
 	case "drafted":

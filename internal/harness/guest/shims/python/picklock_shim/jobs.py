@@ -91,6 +91,10 @@ class Machine(calls.Machine):
         """The same machine, with work that is short and never fails."""
         return replace(self, _verb="effect")
 
+    def _per_item(self) -> Machine:
+        """The same machine, with work that is one of possibly many items."""
+        return replace(self, _verb="item")
+
     @property
     def work(self) -> Callable[..., Any]:
         if all(self._are_async):

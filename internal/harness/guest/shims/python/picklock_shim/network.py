@@ -21,6 +21,14 @@ _KEEP_IDLE = getattr(socket, "TCP_KEEPIDLE", None) or vars(socket)["TCP_KEEPALIV
 _PEEK, _DONT_WAIT, _WAIT_ALL = int(socket.MSG_PEEK), int(socket.MSG_DONTWAIT), int(socket.MSG_WAITALL)
 
 
+def _check_address(address: tuple[object, object]) -> None:
+    if not isinstance(address[0], str) or not isinstance(address[1], int):
+        error = TypeError(f"connect() wants a host name and a port number, not {address!r}")
+        if scheduler.machine.may_be_made_up(error):
+            stacks.refuse(f"{error}; add app.skip for that call, or app.provide for the stub")
+        raise error
+
+
 def _error(number: int) -> OSError:
     return OSError(number, os.strerror(number))
 
@@ -86,6 +94,7 @@ class Socket:
         self._check_tcp()
         if self._address:
             raise _error(errno.EISCONN if self._connected else errno.EALREADY)
+        _check_address(address)
         self._address = address
         if address not in self._home.servers:
             stacks.report("from 0", stacks.advice(), stacks.site())

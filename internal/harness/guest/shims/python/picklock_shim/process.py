@@ -8,6 +8,7 @@ import os
 import platform
 import signal
 import sys
+import threading
 from collections.abc import Callable
 from typing import Any
 
@@ -83,5 +84,6 @@ def install() -> None:
     patch(atexit, register=lambda function, *_, **__: function)  # machines crash; they never exit
     patch(signal, signal=lambda *_: signal.SIG_DFL, set_wakeup_fd=lambda *_, **__: -1)
     patch(signal, alarm=_refusing("signal.alarm"), setitimer=_refusing("signal.setitimer"))
+    patch(threading, _shutdown=_refusing("threading._shutdown"))  # it would wait for the shim's own threads
     patch(_posixsubprocess, fork_exec=_refusing("a subprocess"))
     sys.addaudithook(_audit)

@@ -33,6 +33,7 @@ class Line:
 class Draft:
     target: Target
     guesses: tuple[Line, ...] = ()
+    items: int = 1  # of a loop over a stub
 
     def adding(self, *lines: Line) -> "Draft":
         return replace(self, guesses=tuple({(g.function, g.name): g for g in self.guesses + lines}.values()))
@@ -90,6 +91,7 @@ def render(draft: Draft, findings: Findings) -> str:
     lines += [line for option, comment in findings.options for line in _statement(option, comment, 1)]
     lines += ["", "    def __init__(self, m):", *_section("", findings.keys)]
     lines += [f"        app = self.app = m.application({quoted(root) if root != '.' else ''})"]
+    lines += _statement(f"app.items({draft.items})", "GUESS: how many items a loop over a stub has", 2)
     if draft.guesses:
         lines += _section("GUESS: compare these with production.", list(draft.guesses))
     if findings.work:

@@ -16,6 +16,7 @@ _READS = re.compile(
 )
 _LOGS = re.compile(r"debug|info|warn|warning|error|exception|critical|inc|dec|update_state")
 _REDIS_WRITES = re.compile(r"[hm]?set(ex)?|hmset|h?(in|de)cr\w*|[lr]push|[lr]pop|[szx]add|[slz]rem|hdel|delete|publish")
+_PROCESS_CONTROL = re.compile(r"os\.(fork|_exit|wait\w*)|threading\._shutdown")
 _FILE_WRITES = re.compile(r"write(_text|_bytes|lines|rows?)?|dump|unlink|rmtree")
 
 WRITE = 3
@@ -26,6 +27,8 @@ def weight(call: Call, locks: list[str]) -> int:
     callee = call.site.name.partition(": ")[2]
     name = callee.rpartition(".")[2]
     if project.TELEMETRY.search(f"{callee}.{call.path}") or _LOGS.fullmatch(name) or project.LOCK.search(callee):
+        return 0
+    if _PROCESS_CONTROL.fullmatch(callee):
         return 0
     if call.kind == "client":
         if call.callers and re.search(r"acquire|release|unlock", call.site.name):  # the lock's own records

@@ -6,8 +6,8 @@ import re
 import sys
 
 from ..slicing import rewrite, stubs
-from . import effects
-from .adapter import Findings, Line
+from . import effects, stublocks
+from .adapter import Draft, Findings, Line
 from .keyspace import Key
 from .trial import Call, Trial, place
 
@@ -76,16 +76,20 @@ def _progress(trial: Trial) -> str:
     )
 
 
-def conclude(winner: Trial, rival: Trial | None) -> Findings:
+def conclude(winner: Trial, rival: Trial | None, draft: Draft) -> Findings:
     found, lock, caller, (lease, origin) = Findings(), winner.lock, winner.caller, _lease(winner)
+    main = effects.main(winner, effects.after_acquire(winner))
+    work = "one item of the work" if main and main.in_loop else "the work"
     found.options = [
         ("picklock_draft = True", "it cannot pass: delete this line when you have checked each GUESS"),
         (f"lease = {lease:g}", origin),
-        ("longest = None", "FILL IN: how many seconds the work can take in production"),
+        ("longest = None", f"FILL IN: how many seconds {work} can take in production"),
     ]
     if lock:
         found.summary.append(f"lock: {lock.name} ({lock.place}), " + (f"TTL {lock.ttl:g} s" if lock.ttl else "no TTL"))
         _add_work(found, winner, rival, lock)
+        if main and main.in_loop and draft.items == 1:
+            found.notes.append("a loop over a stub has one item: with more, the call failed or took a lock for each")
         if lock.ttl and not lock.released:
             advice = "GUESS: the call keeps its lock, so it runs once in this time. Delete this if it should release"
             kept = [key.ttl for key in winner.keyspace.locks() if key.conditional and not key.released]
@@ -93,9 +97,12 @@ def conclude(winner: Trial, rival: Trial | None) -> Findings:
     else:
         unloaded = caller.noted("needed", "unloaded")
         found.notes.append(_progress(winner))
+        found.notes += stublocks.notes(winner)
         found.notes += [f"the decorator {name} is a stub, and takes no lock" for name in caller.noted("decorator")]
         found.notes += [f"not loaded: {text.removeprefix(os.getcwd() + '/')}" for text in unloaded[:3]]
     found.notes += [f"{name} is not installed for {sys.executable}" for name in caller.noted("missing")]
+    if any(guess.function == "app.skip" and guess.name.endswith("fork") for guess in draft.guesses):
+        found.notes.append("fork is not simulated, so the draft runs either the parent's branch or the child's")
     if caller.problem or caller.raised:
         found.notes.append(f"the call met {caller.problem or caller.raised}")
     elif not caller.returned:

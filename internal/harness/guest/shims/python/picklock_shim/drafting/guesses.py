@@ -10,7 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from ..slicing import libraries, project, stubs
-from . import effects
+from . import effects, stublocks
 from .adapter import Draft, Line, quoted
 from .trial import Condition, Trial, place
 
@@ -175,5 +175,6 @@ def optional(trial: Trial) -> Iterator[Draft]:
         for choice in [*choices, ('app.stub("self")', *arguments)]:
             yield replace(draft, target=replace(draft.target, arguments=choice))
     reads = () if effects.has_work(trial) else _empty_reads(trial)
-    new = (line for line in (*_skips(trial), *_conditions(trial), *reads) if not draft.has(line.name))
+    lines = (*stublocks.owners(trial), *_skips(trial), *_conditions(trial), *reads)
+    new = (line for line in lines if not draft.has(line.name))
     yield from map(draft.adding, dict.fromkeys((*_other_clients(trial), *new)))

@@ -25,8 +25,9 @@ def _plan() -> Generator[Trial, None, dict[str, object]]:
         return {"Error": f"redis is not installed for {sys.executable}: install it, or use --runtime"}
     winner = yield from search.winner(draft)
     rival = yield from search.rival(winner)
-    found = findings.conclude(winner, rival)
-    text = adapter.render((rival or winner).draft, found)
+    draft = yield from search.with_items(winner, (rival or winner).draft)
+    found = findings.conclude(winner, rival, draft)
+    text = adapter.render(draft, found)
     return {"Text": text, "Summary": found.summary, "Notes": found.notes, "HasWork": bool(found.work)}
 
 

@@ -11,6 +11,7 @@ _MOST_TRIALS = 300
 _ENOUGH_TRIALS = 40  # once a draft runs cleanly
 _MOST_ROUNDS = 8  # of required changes
 _MOST_CHOICES = 40  # for one step
+_ITEMS = 3
 
 
 def _milestones(trial: Trial) -> tuple[bool, ...]:
@@ -70,6 +71,21 @@ class Search:
             if is_shorter and _milestones(trial) >= _milestones(best) and achieved(trial) >= achieved(best):
                 best = trial
         return best
+
+    def with_items(self, winner: Trial, draft: Draft) -> Generator[Trial, None, Draft]:
+        """Gives the loops over stubs several items, unless the call then fails or takes a lock for each.
+
+        Callers may hold the locks of different items at once, which the test of a job would report as an overlap.
+        """
+
+        def locks(trial: Trial) -> int:
+            return sum(key.place == winner.lock.place for key in trial.keyspace.locks()) if winner.lock else 0
+
+        yield (trial := Trial(replace(draft, items=_ITEMS)))
+        main = effects.main(winner, effects.after_acquire(winner))
+        works = not main or main.site.exact in trial.reached()
+        fits = works and _milestones(trial) >= _milestones(winner) and locks(trial) == locks(winner)
+        return trial.draft if fits else draft
 
     def rival(self, winner: Trial) -> Generator[Trial, None, Trial | None]:
         """Calls the function while the winner holds the lock. No made-up condition may be what lets the rival in."""

@@ -32,6 +32,7 @@ class Call:
     present: frozenset[str]  # the keys when it began
     created: frozenset[str]  # by then
     callers: list["Call"]  # of the application's functions, the outermost first
+    in_loop: bool
     requests: bool = False  # it has sent some
 
     def names(self, keys: list[str]) -> bool:
@@ -141,7 +142,7 @@ class Caller(hooks.Hooks):
             keys = frozenset(self._keyspace.present), frozenset(self._keyspace.keys)
             outer = [frame for frame in reversed(_frames()) if frame != (site.path, site.line)]
             callers = [self._entered[frame] for frame in outer if frame in self._entered]
-            self.calls.append(Call(site, kind, path, words, *keys, callers))
+            self.calls.append(Call(site, kind, path, words, *keys, callers, rewrite.is_in_loop()))
             if kind == "own":
                 self._entered[site.path, site.line] = self.calls[-1]
         return super().perform(site, function, args, options)

@@ -8,6 +8,8 @@ from .. import scheduler, stacks
 from . import hooks, libraries, project, rewrite
 from .cache import Cache
 
+_MOST_ITEMS = 100
+
 
 class Application:
     def __init__(self, behavior: hooks.Hooks, root: str) -> None:
@@ -16,6 +18,11 @@ class Application:
 
     def work(self, call: str) -> None:
         self._hooks.work.add(self._checked(call))
+
+    def items(self, count: int) -> None:
+        if type(count) is not int or not 1 <= count <= _MOST_ITEMS:
+            stacks.refuse(f"app.items({count!r}): want 1 to {_MOST_ITEMS}; for more items, raise longest in proportion")
+        self._hooks.items, self._hooks.times_each_item = count, True
 
     def write(self, call: str) -> None:
         self._hooks.writes.add(self._checked(call))

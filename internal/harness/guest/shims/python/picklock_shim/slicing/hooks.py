@@ -89,6 +89,8 @@ class Hooks:
         self.work: set[str] = set()
         self.writes: set[str] = set()
         self.skipped: set[str] = set()
+        self.items = 1  # of a loop over a stub
+        self.times_each_item = False
         self.loader = Loader(self, self, root, self.provided)
         self._counts: Counter[tuple[int, str]] = Counter()
         self._tokens: dict[tuple[int, str], str] = {}
@@ -158,8 +160,7 @@ class Hooks:
         works = not self.work.isdisjoint(names)
         if self.loader.depth or (not works and self.writes.isdisjoint(names)):
             return self._invoke(site, function, args, options)
-        # A loop must not multiply the time that the user has stated.
-        m = self.m if works and not self._count("") else self.m._briefly()
+        m = self._worker(site) if works else self.m._briefly()
 
         async def later() -> Any:
             await m.work_async(*args, **options)
@@ -169,6 +170,15 @@ class Hooks:
             return later()
         m.work_sync(*args, **options)
         return self._invoke(site, function, args, options)
+
+    def _worker(self, site: Site) -> jobs.Machine:
+        """Without app.items, longest is the time for all the work of a call, and the first item takes it."""
+        if self.times_each_item:
+            return self.m._per_item()
+        is_first = not self._count("")
+        if rewrite.is_in_loop() or self._count(f"work {site.exact}"):
+            scheduler.machine.send("looped 0")
+        return self.m if is_first else self.m._briefly()
 
     def _invoke(self, site: Site, function: Any, args: tuple[Any, ...], options: dict[str, Any]) -> Any:
         if stubs.is_stub(function):
@@ -202,6 +212,7 @@ class Hooks:
 
     def condition(self, number: int, value: Any, default: tuple[bool, ...]) -> Any:
         site = rewrite.sites[number]
+        default = default[:-1] * self.items + default[-1:]  # the last answer of a while loop ends it
         answers = self.assumed.get(site.name, default if stubs.is_stub(value) else ())
         return answers[self._count(site.exact) % len(answers)] if answers else value
 

@@ -87,6 +87,8 @@ def call(owner: stubs.Owner, function: Callable[..., Any], args: tuple[Any, ...]
         if not made_up:
             return function(*args, **options)
         stub = stubs.Stub(owner, made_up[1])
+    elif function is range and owner.items > 1:
+        return range(owner.items)
     elif function is getattr and stubs.is_stub(args[0]):
         value = function(*args)
         return args[2] if stubs.is_stub(value) and len(args) > 2 and type(args[2]) in (int, float) else value

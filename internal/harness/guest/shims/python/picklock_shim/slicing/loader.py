@@ -12,6 +12,7 @@ from .. import modules, replacements, scheduler, stacks
 from . import project, rewrite, stubs
 
 _MOST_PRELOADED = 30  # names; others are defined when they are first used
+_IMPORT_HOOKS = ("__path__", "__dir__")  # they would change how Python treats the module
 
 
 class _Builtins(dict[str, Any]):
@@ -89,7 +90,8 @@ class Loader:
 
     def _attribute(self, module: str, name: str) -> Any:
         source, path = project.source(self._root, module), f"{module}.{name}".lstrip(".")
-        if name.startswith("__") and name != "__version__":
+        is_defined = source and (name in source.bindings or name in source.imports) and name not in _IMPORT_HOOKS
+        if name.startswith("__") and name != "__version__" and not is_defined:  # Python probes for these
             raise AttributeError(name)
         if source and (module, name) not in self._importing:
             origin = project.resolve(self._root, module, name)

@@ -6,6 +6,8 @@ import ast
 import contextlib
 import functools
 import re
+import sys
+import traceback
 from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
@@ -39,6 +41,21 @@ class Site:
 
 
 sites: list[Site] = []
+
+_COMPREHENSIONS = ast.ListComp | ast.SetComp | ast.DictComp | ast.GeneratorExp
+_loop_lines: set[tuple[str, int]] = set()
+
+
+def _note_loops(path: str, statement: ast.stmt) -> None:
+    for node in ast.walk(statement):
+        body: list[Any] = node.body if isinstance(node, ast.For | ast.AsyncFor | ast.While) else []
+        for part in [node] if isinstance(node, _COMPREHENSIONS) else body:
+            _loop_lines.update((path, line) for line in range(part.lineno, (part.end_lineno or 0) + 1))
+
+
+def is_in_loop() -> bool:
+    """Whether the running call, or one that led to it, is in a loop of the application."""
+    return any((frame.f_code.co_filename, line) in _loop_lines for frame, line in traceback.walk_stack(sys._getframe()))
 
 
 def _callee(node: ast.expr) -> str:
@@ -162,6 +179,7 @@ def _body(path: str) -> list[ast.stmt]:
 @functools.cache
 def compiled(path: str, module: str, index: int) -> CodeType:
     """One top-level statement. Annotations are not evaluated."""
+    _note_loops(path, _body(path)[index])
     tree = ast.fix_missing_locations(ast.Module([_Rewriter(path, module).visit(_body(path)[index])], []))
     code: CodeType = compile(tree, path, "exec", __future__.annotations.compiler_flag, dont_inherit=True)
     return code

@@ -12,6 +12,8 @@ TEXT = re.compile(r"<~([^<>#]+)(?:#\w+)?>")
 
 
 class Owner(Protocol):
+    items: int
+
     def stub(self, path: str, inputs: str = "") -> Any: ...
     def result(self, stub: "Stub", args: tuple[Any, ...], options: dict[str, Any]) -> Any: ...
     def note(self, kind: str, name: str) -> None: ...
@@ -38,15 +40,16 @@ class Stub:
         return derive(self, f"[{label(key)}]")
 
     def __iter__(self) -> Iterator[Any]:
-        """Has one item, or as many as the caller unpacks."""
+        """Has as many items as the caller unpacks, or else as app.items says."""
         caller = sys._getframe(1)
         operation, count = caller.f_code.co_code[caller.f_lasti : caller.f_lasti + 2]
         if opcode.opname[operation] in ("UNPACK_SEQUENCE", "UNPACK_EX"):
             return iter([derive(self, f"[{i}]") for i in range(max(count, 1))])
-        return iter([derive(self, "[]")])
+        return iter(_items(self))
 
     async def __aiter__(self) -> AsyncIterator[Any]:
-        yield derive(self, "[]")
+        for item in _items(self):
+            yield item
 
     def __repr__(self) -> str:
         inputs = f"#{zlib.crc32(self._stub_inputs.encode(errors='replace')):x}" if self._stub_inputs else ""
@@ -68,6 +71,11 @@ def label(key: object) -> str:
 
 def derive(stub: Stub, suffix: str, inputs: str = "") -> Any:
     return stub._stub_owner.stub(stub._stub_path + suffix, stub._stub_inputs + inputs)
+
+
+def _items(stub: Stub) -> list[Any]:
+    """They differ in their inputs and share a path, so that one app.provide serves all."""
+    return [derive(stub, "[]", f"[{i}]" if i else "") for i in range(stub._stub_owner.items)]
 
 
 def within(value: Any, depth: int = 4) -> Iterator[Stub]:
@@ -98,11 +106,16 @@ def _calculate(stub: Stub, other: object = None) -> Any:
     return stub
 
 
+def _enter(stub: Stub) -> Stub:
+    stub._stub_owner.note("entered", stub._stub_path)
+    return stub
+
+
 def _special_methods() -> dict[str, Callable[..., object]]:
     binary = "sub mul matmul truediv floordiv pow lshift rshift and or xor"
     operators = [side + name for name in binary.split() for side in ("", "r")]
     return {
-        **dict.fromkeys([*operators, "rmod", "neg", "pos", "abs", "invert", "round", "enter"], _calculate),
+        **dict.fromkeys([*operators, "rmod", "neg", "pos", "abs", "invert", "round"], _calculate),
         **dict.fromkeys(["lt", "le", "gt", "ge"], _calculate),
         **dict.fromkeys(["setitem", "delitem", "delattr", "exit"], lambda *_: None),
         **dict.fromkeys(["len", "int", "index"], lambda _: 1),
@@ -118,7 +131,8 @@ def _special_methods() -> dict[str, Callable[..., object]]:
         "next": lambda stub: derive(stub, "[]"),
         "anext": lambda stub: awaitable(next(stub)),
         "await": lambda stub: awaitable(stub).__await__(),
-        "aenter": awaitable,
+        "enter": _enter,
+        "aenter": lambda stub: awaitable(_enter(stub)),
         "aexit": lambda *_: awaitable(None),
     }
 
