@@ -130,7 +130,8 @@ type Row struct {
 	// Locks are those of the campaign.
 	Locks *runner.Locks `json:"-"`
 
-	caseResults map[uint64]CaseResult // by seed
+	// FirstPass has the result of each enumerated case by its seed. CaseResults adds their identities.
+	FirstPass map[uint64]CaseResult `json:"-"`
 }
 
 // Setup is the run of one of the row's seeds.

@@ -21,10 +21,10 @@ func (row *rowRun) noteCase(place int, t *Tally) {
 	if i := slices.IndexFunc(t.Defects, func(d Defect) bool { return d.Property != Leaks }); i >= 0 {
 		result = CaseResult{Defect: new(t.Defects[i])}
 	}
-	if row.caseResults == nil {
-		row.caseResults = map[uint64]CaseResult{}
+	if row.FirstPass == nil {
+		row.FirstPass = map[uint64]CaseResult{}
 	}
-	row.caseResults[row.Seeds.At(place)] = result
+	row.FirstPass[row.Seeds.At(place)] = result
 }
 
 // CaseResults lists the enumerated cases that have run, except those at a source line. Results can be compared only
@@ -36,7 +36,7 @@ func (row *Row) CaseResults() (results []CaseResult, edition int, complete bool)
 	}
 	complete = e.Failure == "" || row.Crashes.Seeds > 0
 	for i, id := range e.Identities() {
-		result, ran := row.caseResults[uint64(i+1)]
+		result, ran := row.FirstPass[uint64(i+1)]
 		if !ran && i < row.Scenario.Seeds {
 			complete = false
 		} else if ran && id.Step != "" {

@@ -157,5 +157,6 @@ var faultNouns = map[faults.Kind]string{
 	faults.Cut: "a partition", faults.Down: "an outage", faults.FailOver: "a failover", faults.RollBack: "a rollback",
 	faults.ExpireSession: "an expired session", faults.Evict: "an evicted key", faults.RemovePath: "a removed key",
 	faults.Loading: "an error reply", faults.Busy: "an error reply", faults.OutOfMemory: "an error reply",
+	faults.NoReplicas: "an error reply", faults.Misconf: "an error reply", faults.ClusterDown: "an error reply",
 	faults.FailScript: "an error reply", faults.StarveTimers: "a timer delay", faults.ReorderTimers: "a timer delay",
 }

@@ -20,12 +20,12 @@ type seen struct {
 	seeds                             int
 }
 
-var passing = sync.OnceValue(func() []*campaign.Row { return suiteRows(nil)[:4] })
+var passingRows = sync.OnceValue(func() []*campaign.Row { return suiteRows(nil)[:4] })
 
 // rowsWith gives each variant a row of its own, in which its first seed is its place in the list.
 func rowsWith(variants []seen) []*campaign.Row {
 	var rows []*campaign.Row
-	for _, row := range passing() {
+	for _, row := range passingRows() {
 		own := *row
 		own.Properties = slices.Clone(row.Properties)
 		rows = append(rows, &own)
@@ -60,7 +60,7 @@ func baselineWith(entries []impl.KnownDefect) *campaign.Baseline {
 	b := &campaign.Baseline{}
 	for _, k := range entries {
 		b.Defects = append(b.Defects, campaign.KnownDefect{
-			KnownDefect: k, Implementation: renewing.Name, In: nameOf(passing()), Place: "b:1:1",
+			KnownDefect: k, Implementation: renewing.Name, In: nameOf(passingRows()), Place: "b:1:1",
 		})
 	}
 	return b
