@@ -16,7 +16,7 @@ import (
 const gatePage = "docs/tutorials/lock.md"
 
 // block finds the fenced blocks of a page, each with the file that the text before it names, if it does.
-var block = regexp.MustCompile("(?ms)(?:`([a-z_]+\\.go)`[^`]*)?^```([a-z]+)\n(.*?)^```$")
+var block = regexp.MustCompile("(?ms)(?:`([a-z_/]+\\.go)`[^`]*)?^```([a-z]+)\n(.*?)^```$")
 
 // TestGatePage follows the page about gates word by word, in a module of its own.
 func TestGatePage(t *testing.T) {
@@ -32,6 +32,8 @@ func TestGatePage(t *testing.T) {
 		t.Fatal(err)
 	}
 	dir, failed := t.TempDir(), 0
+	cwd := dir
+	t.Setenv("PICKLOCK", here)
 	for _, found := range block.FindAllStringSubmatch(string(text), -1) {
 		file, language, content := found[1], found[2], found[3]
 		switch language {
@@ -46,11 +48,13 @@ func TestGatePage(t *testing.T) {
 		case "sh":
 			for line := range strings.Lines(content) {
 				command, comment, _ := strings.Cut(strings.TrimSpace(line), "  # ")
-				if strings.HasPrefix(command, "git clone") {
-					continue // the page means this folder
+				if strings.Contains(command, " archive ") {
+					continue // a copy would lack uncommitted changes, and be compiled again
 				}
-				words := strings.Fields(strings.NewReplacer("../picklock", here, "budget=10m", "budget=5s").Replace(command))
-				out, err := run(t, dir, "", words...)
+				out, err := run(t, cwd, "", "sh", "-c", strings.ReplaceAll(command, "../third_party/picklock", `"$PICKLOCK"`))
+				if _, below, changes := strings.Cut(command, "&& cd "); changes {
+					cwd = filepath.Join(cwd, below)
+				}
 				t.Logf("%s\n%s", command, out)
 				if breaks := comment == "exits 1"; breaks != (err != nil) {
 					t.Fatalf("%s: %v, and the page says %q\n%s", command, err, comment, out)
@@ -67,6 +71,12 @@ func TestGatePage(t *testing.T) {
 	}
 	if failed != 1 {
 		t.Errorf("the broken lock failed %d times", failed)
+	}
+	if _, err := os.Stat(filepath.Join(cwd, "picklock.cases.yaml")); err != nil {
+		t.Error(err)
+	}
+	if module, _ := os.ReadFile(filepath.Join(dir, "go.mod")); !strings.Contains(string(module), "go-redis/v9 v9.7.3") {
+		t.Errorf("the application's client has another version:\n%s", module)
 	}
 }
 

@@ -1,4 +1,5 @@
-# Copy this file to .github/workflows/ in the module that has the lock.
+# Copy this file to .github/workflows/ in your repository. It expects the test's module in locktest/, and a committed
+# copy of picklock, as the lock tutorial sets them up.
 # Every change runs the default seeds. Every night runs fresh seeds for about half an hour.
 name: picklock
 
@@ -19,21 +20,13 @@ jobs:
     defaults:
       run:
         shell: bash
-        working-directory: module
+        working-directory: locktest
     steps:
       - uses: actions/checkout@v7
-        with:
-          path: module
-      # Needed only if go.mod replaces picklock with ../picklock.
-      - uses: actions/checkout@v7
-        with:
-          repository: picklock-dev/picklock
-          ref: 2dcf382806e23ff4175181fe49d5a9b654924acb # replace with yours: git -C ../picklock rev-parse HEAD
-          path: picklock
       - uses: actions/setup-go@v7
         with:
-          go-version-file: module/go.mod
-          cache-dependency-path: module/go.sum
+          go-version-file: locktest/go.mod
+          cache-dependency-path: locktest/go.sum
       - name: Tests
         timeout-minutes: 20
         env:
@@ -58,4 +51,4 @@ jobs:
         uses: actions/upload-artifact@v7
         with:
           name: picklock-out
-          path: module/**/picklock-out
+          path: locktest/**/picklock-out
