@@ -7,7 +7,7 @@ import sys
 
 from ..slicing import rewrite, stubs
 from . import effects, stublocks
-from .adapter import Draft, Findings, Line
+from .adapter import Findings, Line
 from .keyspace import Key
 from .trial import Call, Trial, place
 
@@ -76,8 +76,9 @@ def _progress(trial: Trial) -> str:
     )
 
 
-def conclude(winner: Trial, rival: Trial | None, draft: Draft) -> Findings:
-    found, lock, caller, (lease, origin) = Findings(), winner.lock, winner.caller, _lease(winner)
+def conclude(winner: Trial, rival: Trial | None, looped: Trial | None) -> Findings:
+    """looped is the trial with several items in each loop, if the draft gets those."""
+    found, lock, caller, (lease, origin) = Findings(), winner.lock, (looped or winner).caller, _lease(winner)
     main = effects.main(winner, effects.after_acquire(winner))
     work = "one item of the work" if main and main.in_loop else "the work"
     found.options = [
@@ -88,7 +89,7 @@ def conclude(winner: Trial, rival: Trial | None, draft: Draft) -> Findings:
     if lock:
         found.summary.append(f"lock: {lock.name} ({lock.place}), " + (f"TTL {lock.ttl:g} s" if lock.ttl else "no TTL"))
         _add_work(found, winner, rival, lock)
-        if main and main.in_loop and draft.items == 1:
+        if main and main.in_loop and not looped:
             found.notes.append("a loop over a stub has one item: with more, the call failed or took a lock for each")
         if lock.ttl and not lock.released:
             advice = "GUESS: the call keeps its lock, so it runs once in this time. Delete this if it should release"
@@ -101,7 +102,7 @@ def conclude(winner: Trial, rival: Trial | None, draft: Draft) -> Findings:
         found.notes += [f"the decorator {name} is a stub, and takes no lock" for name in caller.noted("decorator")]
         found.notes += [f"not loaded: {text.removeprefix(os.getcwd() + '/')}" for text in unloaded[:3]]
     found.notes += [f"{name} is not installed for {sys.executable}" for name in caller.noted("missing")]
-    if any(guess.function == "app.skip" and guess.name.endswith("fork") for guess in draft.guesses):
+    if any(guess.function == "app.skip" and guess.name.endswith("fork") for guess in winner.draft.guesses):
         found.notes.append("fork is not simulated, so the draft runs either the parent's branch or the child's")
     if caller.problem or caller.raised:
         found.notes.append(f"the call met {caller.problem or caller.raised}")

@@ -25,9 +25,9 @@ def _plan() -> Generator[Trial, None, dict[str, object]]:
         return {"Error": f"redis is not installed for {sys.executable}: install it, or use --runtime"}
     winner = yield from search.winner(draft)
     rival = yield from search.rival(winner)
-    draft = yield from search.with_items(winner, (rival or winner).draft)
-    found = findings.conclude(winner, rival, draft)
-    text = adapter.render(draft, found)
+    looped = yield from search.with_items(winner, (rival or winner).draft)
+    found = findings.conclude(winner, rival, looped)
+    text = adapter.render((looped or rival or winner).draft, found)
     return {"Text": text, "Summary": found.summary, "Notes": found.notes, "HasWork": bool(found.work)}
 
 

@@ -72,7 +72,7 @@ class Search:
                 best = trial
         return best
 
-    def with_items(self, winner: Trial, draft: Draft) -> Generator[Trial, None, Draft]:
+    def with_items(self, winner: Trial, draft: Draft) -> Generator[Trial, None, Trial | None]:
         """Gives the loops over stubs several items, unless the call then fails or takes a lock for each.
 
         Callers may hold the locks of different items at once, which the test of a job would report as an overlap.
@@ -85,7 +85,7 @@ class Search:
         main = effects.main(winner, effects.after_acquire(winner))
         works = not main or main.site.exact in trial.reached()
         fits = works and _milestones(trial) >= _milestones(winner) and locks(trial) == locks(winner)
-        return trial.draft if fits else draft
+        return trial if fits else None
 
     def rival(self, winner: Trial) -> Generator[Trial, None, Trial | None]:
         """Calls the function while the winner holds the lock. No made-up condition may be what lets the rival in."""
