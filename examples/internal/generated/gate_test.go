@@ -16,7 +16,10 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
-var limitFlag = flag.Duration("limit", time.Hour, "TestGates: skip a program whose first version takes longer")
+var (
+	limitFlag = flag.Duration("limit", time.Hour, "TestGates: skip a program that takes longer")
+	wordsFlag = flag.Int("words", 100, "TestGates: leave out a program with more words")
+)
 
 // version is a finished run of one version of a program. All versions have one name, so that one baseline fits them.
 type version struct {
@@ -82,9 +85,9 @@ func TestGates(t *testing.T) {
 	}
 	b, gates := newBench(t), 0
 	var harmless, worse [2]int                              // how many fail, without and with the record
-	for i, e := range point.Edits(*seedFlag, 3**drawFlag) { // some are skipped
-		if gates == *drawFlag {
-			break
+	for i, e := range point.Edits(*seedFlag, 10**drawFlag) { // some are left out
+		if gates == *drawFlag || len(e.Original.List()) > *wordsFlag {
+			continue
 		}
 		t.Run(fmt.Sprint(i+1), func(t *testing.T) {
 			original := b.version(t, e.Original, testing.Short(), *limitFlag)
