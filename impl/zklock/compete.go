@@ -43,17 +43,20 @@ var errRefused = errors.New("zklock: somebody else holds the lock")
 var errSlow = errors.New("ZooKeeper's replies take a third of the session timeout or longer; use a longer timeout")
 
 // compete tries to win the lock and answers its caller. Whatever it has made and nobody wants it removes. The turn is
-// held.
+// held, and compete leaves it.
 func (c *contender) compete(o *operation, once bool) {
 	defer c.events.subscribe(c.sessionChanged)()
 	a := &attempt{contender: c, operation: o, once: once}
 	h, err := a.win()
-	switch {
-	case err == nil && o.claim():
+	if err == nil && o.claim() {
 		c.enter(h)
+		c.turn.leave() // before the caller returns: an Unlock whose context has ended does not wait for the turn
 		o.deliver(true, nil)
 		return
-	case err == errRefused:
+	}
+	defer c.turn.leave()
+	switch err {
+	case errRefused:
 		o.answer(false, nil)
 		if c.off(triedNodeStays) {
 			return

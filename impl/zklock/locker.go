@@ -45,7 +45,8 @@ func (l *Locker) Acquire(ctx context.Context, name string) (impl.Hold, error) {
 	return l.core.Acquire(ctx, canonical(name))
 }
 
-// TryAcquire is Acquire without waiting or retrying. Its error matches [ErrTaken] only if the queue was not empty.
+// TryAcquire is Acquire without waiting for rivals, and without retries. Its error matches [ErrTaken] only
+// if the queue was not empty.
 func (l *Locker) TryAcquire(ctx context.Context, name string) (impl.Hold, error) {
 	return l.core.TryAcquire(ctx, canonical(name))
 }

@@ -119,10 +119,7 @@ func (l *Repaired) acquire(ctx context.Context, once bool) (bool, error) {
 		return true, nil
 	}
 	o := newOperation(ctx)
-	l.start(func() {
-		defer l.turn.leave()
-		l.compete(o, once)
-	})
+	l.start(func() { l.compete(o, once) })
 	won, err := o.wait()
 	return won, l.wrap("lock", err)
 }
