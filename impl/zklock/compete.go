@@ -4,7 +4,6 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/go-zookeeper/zk"
@@ -17,20 +16,19 @@ type attempt struct {
 	*contender
 	*operation
 	once        bool
-	patient     bool                  // it retries until its context ends
-	obstacle    atomic.Pointer[error] // a failed request, or errRefused while it waits in the queue
-	listed      int64                 // a valid fencing token from a listing, 0 = none
-	id          string                // of all the nodes that it makes
-	session     int64                 // when the last of them was asked for
-	doubtful    bool                  // a node may have been made without an answer
-	node        *node                 // in the queue, nil = none
-	czxid       int64                 // of the node, 0 = not known yet
-	directory   int64                 // czxid of the directory in which the node was listed, 0 = not listed yet
-	evidence    evidence              // about the session of the node
-	permanent   []string              // children of that directory that no session owns
-	inspected   string                // the path of the predecessor that zk/herd read last
-	directories int                   // how often the directory was made
-	running     time.Time             // see progress
+	patient     bool      // it retries until its context ends
+	listed      int64     // a valid fencing token from a listing, 0 = none
+	id          string    // of all the nodes that it makes
+	session     int64     // when the last of them was asked for
+	doubtful    bool      // a node may have been made without an answer
+	node        *node     // in the queue, nil = none
+	czxid       int64     // of the node, 0 = not known yet
+	directory   int64     // czxid of the directory in which the node was listed, 0 = not listed yet
+	evidence    evidence  // about the session of the node
+	permanent   []string  // children of that directory that no session owns
+	inspected   string    // the path of the predecessor that zk/herd read last
+	directories int       // how often the directory was made
+	running     time.Time // see progress
 	stalled     bool
 	failing     time.Time // since when no request was answered, zero = the last one was
 	pause       time.Duration

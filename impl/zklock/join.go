@@ -25,6 +25,9 @@ func (a *attempt) join() error {
 			return err
 		}
 	}
+	if err := a.ctx.Err(); err != nil {
+		return err
+	}
 	return a.create()
 }
 

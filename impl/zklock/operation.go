@@ -12,6 +12,8 @@ type operation struct {
 	ctx     context.Context
 	decided atomic.Bool
 	result  chan result
+	// obstacle is why an attempt has not won yet: a failed request, or errRefused while it waits in the queue.
+	obstacle atomic.Pointer[error]
 }
 
 type result struct {

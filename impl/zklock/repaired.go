@@ -91,7 +91,7 @@ func (l *Repaired) Lock(ctx context.Context) error {
 func (l *Repaired) TryLock(ctx context.Context) (bool, error) { return l.acquire(ctx, true) }
 
 // TryLockFor returns false when the lock was not won within wait on the machine's monotonic clock. Without a wait it
-// is TryLock.
+// is TryLock. If its latest request had failed by then, it returns that error too.
 func (l *Repaired) TryLockFor(ctx context.Context, wait time.Duration) (bool, error) {
 	if wait <= 0 {
 		return l.TryLock(ctx)
@@ -99,11 +99,13 @@ func (l *Repaired) TryLockFor(ctx context.Context, wait time.Duration) (bool, er
 	limited, cancel := impl.WithTimeout(ctx, l.clock, wait)
 	defer cancel()
 	won, err := l.acquire(limited, false)
-	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
+	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil && !errors.Is(err, errUnreachable) {
 		return l.off(waitIgnored), nil
 	}
 	return won, err
 }
+
+var errUnreachable = errors.New("while ZooKeeper was unreachable")
 
 // acquire enters the own hold again, or competes for one.
 func (l *Repaired) acquire(ctx context.Context, once bool) (bool, error) {
@@ -121,6 +123,9 @@ func (l *Repaired) acquire(ctx context.Context, once bool) (bool, error) {
 	o := newOperation(ctx)
 	l.start(func() { l.compete(o, once) })
 	won, err := o.wait()
+	if last := o.obstacle.Load(); err != nil && err == ctx.Err() && last != nil && *last != errRefused {
+		err = fmt.Errorf("%w %w: %w", err, errUnreachable, *last)
+	}
 	return won, l.wrap("lock", err)
 }
 

@@ -220,3 +220,29 @@ func TestEndedContext(t *testing.T) {
 		}
 	}
 }
+
+func TestOutageIsNoRefusal(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for _, entry := range []impl.Entry{repairedEntry(), lockerEntry()} {
+			env, events := environment(&refuser{err: zk.ErrNoServer}), make(chan zk.Event)
+			env.Clock, env.SessionEvents = clockwork.NewRealClock(), events
+			lock, err := entry.New(env, jobSettings())
+			if err != nil {
+				t.Fatal(err)
+			}
+			if _, err := lock.TryLockFor(t.Context(), time.Second); !errors.Is(err, zk.ErrNoServer) {
+				t.Errorf("%s: got %v, want the connection's error", entry.Name, err)
+			}
+			close(events)
+			time.Sleep(time.Minute)
+		}
+	})
+}
+
+func TestIncompleteEnvironment(t *testing.T) {
+	for _, entry := range Entries() {
+		if _, err := entry.New(impl.Environment{}, jobSettings()); err == nil || !strings.Contains(err.Error(), "set ") {
+			t.Errorf("%s: got %v, want an error that says what to set", entry.Name, err)
+		}
+	}
+}

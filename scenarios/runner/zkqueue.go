@@ -33,6 +33,7 @@ type queue struct {
 type queueNode struct {
 	path  string
 	owner *client // nil for a node of a third party
+	id    string  // the data by which a built-in lock tells its calls apart
 }
 
 // executed sees each request that a machine has carried out. What several do counts when the first does it.
@@ -56,8 +57,11 @@ func (q *queue) executed(machine *zookeeper.Machine, e zookeeper.Executed) {
 		q.request(e, op, owner)
 	}
 	if q.mutex && e.Err == zookeeper.OK && e.Created != "" && path.Dir(e.Created) == q.lock {
-		if _, stat, ok := q.latest().Peek(e.Created); ok && (stat.EphemeralOwner != 0 || owner == nil) {
-			q.nodes = append(q.nodes, queueNode{e.Created, owner})
+		if data, stat, ok := q.latest().Peek(e.Created); ok && (stat.EphemeralOwner != 0 || owner == nil) {
+			if q.recorder.history.Header.Opaque {
+				data = nil
+			}
+			q.nodes = append(q.nodes, queueNode{e.Created, owner, string(data)})
 		}
 	}
 	q.refresh(e, op, owner)
@@ -212,7 +216,8 @@ func (q *queue) refresh(e zookeeper.Executed, op string, by *client) {
 	q.head = &head
 	set := q.fact(history.RecordSet, op)
 	set.Record, set.Count, set.Value = head.record(), 1, head.path
-	if by != nil && by == head.owner {
+	// A release can uncover the node of its client's cancelled call, which is no level of the released hold.
+	if by != nil && by == head.owner && (before == nil || before.id == head.id) {
 		set.Node, set.Owner = by.node.Name(), by.identity
 		q.recorder.sentFor(&set, by)
 	}
