@@ -35,7 +35,7 @@ var allowanceRows = []row{
 	},
 	{
 		design: builtInQueue, label: "overdue", allowance: history.AllowOverdue,
-		scenario: acquiresAtHeal + "grace: 1s\nuntil: 5s\n" + faults("delay reply to acquire of c1 by 1900ms"),
+		scenario: acquiresAtHeal + "grace: 1500ms\nuntil: 6s\n" + faults("delay reply to acquire of c1 by 1900ms"),
 	},
 	{
 		design: builtInQueue, label: "lost handshake", allowance: history.AllowHandshake,

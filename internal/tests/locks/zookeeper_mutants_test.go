@@ -68,7 +68,8 @@ func TestZooKeeperMutants(t *testing.T) {
 				}
 				intact, mutant := zooKeeperSubject(t, lock, "intact"), zooKeeperSubject(t, name, "mutant")
 				suite := scenarios.Suite(mutant, 1, sessionTimeout)
-				i := slices.IndexFunc(suite, func(s *scenarios.Scenario) bool { return s.Name == zooKeeperKillers[ablation.Name] })
+				killer := zooKeeperKillers[ablation.Name]
+				i := slices.IndexFunc(suite, func(s *scenarios.Scenario) bool { return s.Name == killer })
 				if i < 0 {
 					t.Fatal("zooKeeperKillers names no scenario for this mutant")
 				}
