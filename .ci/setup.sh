@@ -53,6 +53,9 @@ go_test() {
 	! grep -F '[no tests to run]' "$log" >/dev/null
 }
 
+# real_faults ARGUMENT...: the locks on real servers. The trials mostly wait, so several run at a time.
+real_faults() { PICKLOCK_LONG=1 go_test . ./internal/tests/realfaults -count=1 -parallel 3 "$@"; }
+
 # lint_module DIRECTORY: in the modules beside the main one, only code that is newer than their check is linted.
 lint_module() {
 	local linter config=$PWD/.ci/modules.yml

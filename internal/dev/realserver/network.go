@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -33,6 +34,7 @@ type Network struct {
 	mutex   sync.Mutex
 	nodes   map[string]*Node // by IP address
 	cuts    map[link]bool
+	rejects []*Node
 	healed  chan struct{} // closed and replaced by Heal
 	streams map[*stream]bool
 	blocked int
@@ -99,10 +101,12 @@ func (n *Network) Partition(side ...*Node) {
 	}
 }
 
-// Reject closes a node's end of each connection that is cut, as its firewall might. The other end notices nothing.
+// Reject makes the cuts of a node visible to it, as its firewall might: its connections close, and new ones are
+// refused. The other side notices nothing.
 func (n *Network) Reject(node *Node) {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
+	n.rejects = append(n.rejects, node)
 	for s := range n.streams {
 		if n.cuts[s.link] && s.from == node {
 			_ = s.accepted.Close()
@@ -118,7 +122,7 @@ func (n *Network) Heal() {
 	defer n.mutex.Unlock()
 	clear(n.cuts)
 	close(n.healed)
-	n.healed = make(chan struct{})
+	n.healed, n.rejects = make(chan struct{}), nil
 }
 
 // Blocked counts the messages and connection attempts that a cut has held back.
@@ -152,6 +156,12 @@ func (n *Network) dial(ctx context.Context, dialer *net.Dialer, from *Node, addr
 	to := n.nodeAt(address)
 	if to == nil {
 		return nil, fmt.Errorf("dial %s: the address is outside the test's network", address)
+	}
+	n.mutex.Lock()
+	refused := n.cuts[link{from, to}] && slices.Contains(n.rejects, from)
+	n.mutex.Unlock()
+	if refused {
+		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
 	}
 	if err := n.awaitLink(ctx, link{from, to}); err != nil {
 		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: err}

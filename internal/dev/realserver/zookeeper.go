@@ -55,7 +55,7 @@ func (z *ZooKeeper) launch(tick time.Duration, config []string) {
 	file := z.writeFile("zoo.cfg", append([]string{
 		fmt.Sprint("tickTime=", tick.Milliseconds()), "initLimit=20", "syncLimit=5", "dataDir=" + z.Dir,
 		"clientPortAddress=" + z.ip, fmt.Sprint("clientPort=", directPort), "maxClientCnxns=0", "clientPortListenBacklog=512",
-		"admin.enableServer=false", "forceSync=no", "preAllocSize=1024",
+		"admin.enableServer=false", "forceSync=no", "preAllocSize=1024", "connectToLearnerMasterLimit=5",
 	}, config...)...)
 	z.command = []string{
 		long.Program(z.t, "java"), "-Xmx200m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData",
