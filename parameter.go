@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -67,6 +68,10 @@ func checkingParameters(entry impl.Entry) impl.Entry {
 		}
 		for _, name := range slices.Sorted(maps.Keys(settings.Knobs)) {
 			problem, read := readParameters().Load(name)
+			if !read && entry.Servers && name == string(scenarios.VaryServers) &&
+				settings.Knobs[name] == strconv.Itoa(len(env.Servers)) {
+				continue // it has set the number of servers
+			}
 			if !read {
 				problem = "the constructor does not read it; see docs/reference/plots.md#your-own-parameters"
 			}
