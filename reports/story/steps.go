@@ -292,7 +292,7 @@ func (t *teller) holdEnds() (steps []ranked) {
 			if !slices.ContainsFunc(t.c.Events, func(e history.Event) bool {
 				return e.Process == hold.Process && e.Deadline == hold.End
 			}) && t.c.Header.Opaque {
-				words = "its hold stops counting: an inherent limitation has ended it"
+				words = "its hold stops counting: a limitation excuses it"
 			}
 			words = cmp.Or(t.voice.Words.Excused, words)
 			step := derived(hold.End, t.c.Name(hold.Process), words, rounding)
