@@ -51,6 +51,7 @@ type hold struct {
 
 var (
 	renewing      = map[string]string{"renew": "on"}
+	clockLimits   = map[hazard]anomalies{dataLoss: overlap, failover: overlap}
 	counterLimits = map[hazard]anomalies{dataLoss: overlap | staleToken, failover: overlap | staleToken}
 
 	setNX = &lock{
@@ -61,11 +62,12 @@ var (
 		limits: map[hazard]anomalies{dataLoss: overlap},
 	}
 	redisLocks = []*lock{
-		{
-			label: "locker", entry: "redis/locker", connect: redisLocker(),
-			limits: map[hazard]anomalies{dataLoss: overlap, failover: overlap},
-		},
+		{label: "locker", entry: "redis/locker", limits: clockLimits, connect: redisLocker()},
 		setNX,
+		{
+			label: "setnx-px+clock", entry: "redis/setnx-px", options: map[string]string{"renew": "on", "tokens": "clock"},
+			limits: clockLimits, connect: redisHandle,
+		},
 		{label: "pubsub", entry: "redis/pubsub", options: renewing, limits: counterLimits, connect: redisHandle},
 		{label: "getset-repaired", entry: "redis/getset-repaired", limits: counterLimits, connect: redisHandle},
 	}
