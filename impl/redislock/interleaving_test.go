@@ -308,7 +308,7 @@ func (p *play) load(lock impl.Lock) error {
 			scripts = append(scripts, lock.seize)
 		}
 	case *Redlock:
-		scripts = []*script{lock.scripts.acquire, lock.scripts.release, lock.scripts.extend}
+		scripts = []*script{lock.scripts.acquire, lock.scripts.release, lock.scripts.extend, lock.scripts.restore}
 	}
 	for _, s := range scripts {
 		p.names[s.sha] = strings.TrimSuffix(strings.TrimPrefix(s.name, "the "), " script")

@@ -2,6 +2,7 @@ package redislock
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
@@ -26,7 +27,7 @@ import (
 // returns an error. Lock goes on then, unless the errors are permanent, as that of a wrong password is.
 //
 // With knob renew=on the lease is extended after each third of it, by the same rule of majority and validity. A
-// server that has lost the key gets it again but does not count: a majority that never let go is what keeps others out.
+// server that has lost the key gets it again, but only after a majority has confirmed the hold.
 //
 // It stands or falls with the servers' clocks and memories. One of a bare majority that forgets the key, because its
 // clock jumps or it restarts empty, lets the next one in: a server has to stay away for a lease after a crash. Pauses
@@ -243,9 +244,22 @@ func (l *Redlock) extend(h *hold) bool {
 	extended := r.count(yes)
 	switch {
 	case extended >= l.quorum || extended > 0 && l.off(extensionWithoutQuorum):
-		return h.Extend(l.deadline(asked, l.lease), 0)
+		renewed := h.Extend(l.deadline(asked, l.lease), 0)
+		if renewed {
+			l.restore(h, r)
+		}
+		return renewed
 	case extended+r.unanswered() < l.quorum:
 		h.Lose()
 	}
 	return false
+}
+
+// restore sets the key on the servers that a successful renewal found without it. If the renewal itself did that, its
+// retry would count those keys, and revive a hold that a rival had interrupted.
+func (l *Redlock) restore(h *hold, renewal *round) {
+	lacking := slices.DeleteFunc(l.everywhere(), func(i int) bool { return renewal.replies[i] != no })
+	l.ask(context.Background(), lacking, func(ctx context.Context, server impl.Redis) (int64, error) {
+		return l.one(ctx, server, l.scripts.restore, h.id, millis(l.lease))
+	}, false).giveBackLate(h.id, h.Over)
 }

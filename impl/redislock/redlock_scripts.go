@@ -21,7 +21,7 @@ redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2])
 return {2}
 `
 
-type redlockScripts struct{ acquire, release, extend *script }
+type redlockScripts struct{ acquire, release, extend, restore *script }
 
 // composeRedlock puts the scripts together without the safeguards that off names.
 func composeRedlock(off func(ablation string) bool) redlockScripts {
@@ -32,6 +32,7 @@ func composeRedlock(off func(ablation string) bool) redlockScripts {
 	return redlockScripts{
 		acquire: newScript("the acquire script", redlockAcquire),
 		release: newScript("the release script", release),
-		extend:  newScript("the renewal script", redlockExtend),
+		extend:  newScript("the renewal script", setNXExtend),
+		restore: newScript("the restore script", redlockExtend),
 	}
 }

@@ -105,6 +105,22 @@ func TestRepairs(t *testing.T) {
 	}
 }
 
+func TestResentRenewalDoesNotReviveAHold(t *testing.T) {
+	for _, name := range []string{"redis/setnx-px", "redis/redlock"} {
+		withLink(t, func(t *testing.T, l *link) {
+			lock := l.handle(name, 3)
+			succeed(t, lock.Lock(t.Context()))
+			time.Sleep(1500 * time.Millisecond)
+			l.Del("job")
+			l.dropReply.Store(true)
+			time.Sleep(10 * time.Second)
+			if err := lock.Unlock(t.Context()); !errors.Is(err, impl.ErrLost) {
+				t.Errorf("%s: got %v", name, err)
+			}
+		})
+	}
+}
+
 func TestLockOutwaitsASlotMigration(t *testing.T) {
 	for _, name := range singleOwnerLocks {
 		withLink(t, func(t *testing.T, l *link) {
@@ -159,7 +175,7 @@ func TestRollingUpgrade(t *testing.T) {
 	setNX, repaired, redlock := composeSetNX(intact, false), composeScripts(intact, false), composeRedlock(intact)
 	digests := ""
 	for _, s := range []*script{
-		setNX.acquire, setNX.release, setNX.extend, newScript("", pubSubRelease), redlock.acquire, redlock.extend,
+		setNX.acquire, setNX.release, setNX.extend, newScript("", pubSubRelease), redlock.acquire, redlock.restore,
 		repaired.acquire, repaired.enter, repaired.lower, repaired.release,
 	} {
 		digests += fmt.Sprintf("%.8s ", s.sha)

@@ -173,7 +173,7 @@ var capabilities = []capability{
 	},
 	{
 		name: "AUTORETRY", does: "the client library retries a request",
-		scenario: "resent-release", implementation: "redis/getset-repaired", shows: "linearizability",
+		scenario: "resent-release", implementation: "redis/getset-repaired!resent-release-lost", shows: "linearizability",
 		neutral: func(s *scenarios.Scenario) { s.Retries = 0 }, without: "no retries",
 	},
 	{
