@@ -65,6 +65,7 @@ type hold struct {
 	lock      int
 	number    int   // see history.Event.Hold
 	depth     int32 // levels of the open claim
+	disowned  bool  // its latest release was refused, and the client has outer levels left
 	stale     int32 // levels that the client has yet to release of claims that ended by themselves
 	inherited int32 // those of them that were a dead process's, which the client does not count
 	doubtful  int32
@@ -329,6 +330,7 @@ func (tl *Timeline) acquired(c, id int, now instant, written writes) {
 		tl.inherit(h, o)
 	}
 	o.before, o.stale, o.doubtful = h.depth, h.stale, h.doubtful
+	o.lapsed = h.depth == 0 && (h.disowned || h.stale > h.inherited)
 	if h.unsure = false; tl.severalHolds {
 		o.stale += tl.staleAround(o, now)
 	}
@@ -384,6 +386,7 @@ func (tl *Timeline) releaseReturned(c, id int, now instant) {
 	h := tl.holdOf(c, o.lock, tl.numberOf(o))
 	tl.outlived(h, o, o.outcome() != history.Info, now)
 	h.unsure = o.outcome() == history.Info
+	h.disowned = o.outcome() == history.Fail && tl.Events[o.ret].Count > 0
 	switch {
 	case o.outcome() == history.Fail:
 		tl.endAt(h, now, EndsRefused)

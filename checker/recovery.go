@@ -121,7 +121,7 @@ func (tl *Timeline) judgeErrors(log *lockLog, f *findings) {
 			asking = append(asking, o.client)
 		}
 		r.got = r.got || o.outcome() == history.OK
-		if o.call < tl.healed || tl.Events[o.call].Time < tl.Events[tl.healed].Time+tl.election+tl.recovery {
+		if o.lapsed || o.call < tl.healed || tl.Events[o.call].Time < tl.Events[tl.healed].Time+tl.election+tl.recovery {
 			continue
 		}
 		r.answered++
@@ -181,7 +181,7 @@ func (tl *Timeline) judgeFailures(options Options, f *findings) Verdict {
 		leftUntil := time.Duration(-1) // an acquire that did not succeed may leave something that a later one is refused for
 		for k, id := range log.operations {
 			o := &tl.operations[id]
-			alone := others.after(o.client) <= o.call && o.stale == 0 &&
+			alone := others.after(o.client) <= o.call && o.stale == 0 && !o.lapsed &&
 				(k+1 == len(log.operations) || tl.operations[log.operations[k+1]].call > o.ret)
 			others.add(o.client, tl.interestEnd(log, o))
 			refused := o.f() == history.TryAcquire && !o.timed && o.outcome() == history.Fail && o.before == 0 &&

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 	"sort"
+	"sync"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -27,6 +28,7 @@ func (tl *Timeline) judgeRefusals(options Options, f *findings) Verdict {
 		if len(log.facts) == 0 {
 			possible = tl.possibleHolds(log)
 		}
+		doorways := sync.OnceValue(func() map[int]int { return tl.changesOf(log) })
 		ends := latestEnds(possible, func(x *stretch) int { return x.to })
 		for _, id := range log.operations {
 			o := &tl.operations[id]
@@ -40,7 +42,7 @@ func (tl *Timeline) judgeRefusals(options Options, f *findings) Verdict {
 			}
 			refusals++
 			if options.Guarantees.Fair && len(log.facts) > 0 && !tl.takenDuring(log, o.client, o.call, o.ret) &&
-				tl.requestedByAnother(log, o) {
+				tl.queuedAhead(log, o, doorways()) {
 				had = "had or was waiting for"
 				continue
 			}
@@ -59,13 +61,18 @@ func (tl *Timeline) judgeRefusals(options Options, f *findings) Verdict {
 
 // split reports whether several servers keep the lock and another client asked for it during an operation.
 func (tl *Timeline) split(log *lockLog, o *operation) bool {
-	return log.spread && tl.requestedByAnother(log, o)
-}
-
-func (tl *Timeline) requestedByAnother(log *lockLog, o *operation) bool {
-	return slices.ContainsFunc(log.operations, func(id int) bool {
+	return log.spread && slices.ContainsFunc(log.operations, func(id int) bool {
 		x := &tl.operations[id]
 		return x.acquires() && x.client != o.client && x.call < o.ret && (x.ret == none || x.ret > o.call)
+	})
+}
+
+// queuedAhead reports whether the server has recorded a place for another client that waited during an operation.
+func (tl *Timeline) queuedAhead(log *lockLog, o *operation, doorways map[int]int) bool {
+	return slices.ContainsFunc(log.operations, func(id int) bool {
+		x := &tl.operations[id]
+		joined, has := doorways[x.call]
+		return has && x.acquires() && x.client != o.client && joined < o.ret && (x.ret == none || x.ret > o.call)
 	})
 }
 
@@ -190,7 +197,7 @@ func (tl *Timeline) phantomRecords(log *lockLog, f *findings) (open bool) {
 func (tl *Timeline) leftOver(log *lockLog, t *term, o *operation, since int, f *findings) (open bool) {
 	since, to := max(since, tl.healed), min(t.to, len(tl.Events)-1)
 	limit := tl.Header.Lease
-	if t.over == 0 && tl.Events[to].Command == history.CommandExpire {
+	if t.over == 0 { // it would end with its session, up to a tick late
 		limit += limit / sessionTickPart
 	}
 	if tl.Events[to].Time-tl.Events[since].Time > limit {

@@ -28,6 +28,7 @@ type operation struct {
 	word, result uint8
 	timed        bool // a try that was ready to wait
 	again        bool // a release of what the release before it, of unknown outcome, may have released already
+	lapsed       bool // an acquire inside a critical section whose hold has ended, which a lock may refuse
 
 	// The client's own view, see claims.go.
 	before int32 // levels held when it was called
