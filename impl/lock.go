@@ -118,8 +118,8 @@ type Environment struct {
 	// ZooKeeper is set for backend "zookeeper".
 	ZooKeeper ZooKeeper
 	// SessionEvents is how a ZooKeeper lock learns what becomes of its session: the channel that zk.Connect returned
-	// where one lock uses the connection, a channel of its own where several do (see zklock.Watch). A lock may read it only
-	// while it is held or requested, so its sender must not block.
+	// where one lock uses the connection, a channel of its own where several do (see zklock.Watch). A lock may read it
+	// only while it is held or requested, so its sender must not block.
 	SessionEvents <-chan zk.Event
 	// SessionTimeout returns the session timeout that ZooKeeper has granted (see zklock.WatchTimeout). If it is nil or
 	// returns zero, a lock has to assume Settings.Lease.

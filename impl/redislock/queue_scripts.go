@@ -73,7 +73,7 @@ return {0, ttl, rank}
 `
 
 // queueRelease removes an ID as holder or waiter, and wakes the next waiter. It returns {held, trimmed}: 1 if the ID
-// held the lock or has a tombstone, and 1 if its tombstone may have been dropped. ARGV[3] is the prefix of the channels.
+// held the lock or has a tombstone, and 1 if its tombstone may have been dropped. ARGV[3] is the channel prefix.
 //
 // Its first write is a removal, which Redis allows when it is out of memory. PUBLISH may be forbidden.
 const queueRelease = queuePrelude + `
