@@ -18,7 +18,9 @@ func runWith(t *testing.T, plan string) failedRun {
 	t.Helper()
 	r := failedRun{
 		History: &history.History{Header: history.Header{Lease: time.Minute}},
-		log:     &evidence.Log{Entries: []evidence.Entry{{Client: "c3", Changes: make([]evidence.Change, 1)}, {Client: "c4"}}},
+		log: &evidence.Log{Entries: []evidence.Entry{
+			{Client: "c3", Changes: make([]evidence.Change, 1)}, {Client: "c4"},
+		}},
 	}
 	for i, text := range strings.Split(plan, ", ") {
 		e := history.Event{Time: time.Duration(i) * time.Second, Process: history.ProcessFault, F: history.Healed}

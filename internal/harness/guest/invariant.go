@@ -129,8 +129,8 @@ func (g *Guest) ObserveInvariants() (map[string]InvariantUse, error) {
 
 const serialScenario = "name: serial\nclients: 1\nprogram:\n  c1: [run 1 short]\nheal: 0s\nuntil: 3 leases\n"
 
-// holdsInSerialRuns evaluates a job's invariant after one call. The preliminary runs do so after two, and leave this run
-// without a verdict if it fails there.
+// holdsInSerialRuns evaluates a job's invariant after one call. The preliminary runs do so after two, and leave this
+// run without a verdict if it fails there.
 func holdsInSerialRuns(job Lock) bool {
 	setup, err := workloadSetup(job, serialScenario)
 	if err != nil {
