@@ -236,6 +236,11 @@ func (m *member) accept(f *side) {
 
 // join follows who has agreed to lead, and takes over what that one has on record.
 func (m *member) join(epoch int64, log []transaction, applied int, serving bool) {
+	if m.leads { // it was elected after it had asked, and that log may lack what it has committed since
+		m.leader.close()
+		m.leader = nil
+		return
+	}
 	for _, f := range slices.Clone(m.followers) {
 		m.dismiss(f)
 	}
