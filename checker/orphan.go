@@ -154,7 +154,7 @@ func (tl *Timeline) judgeSessions(options Options, f *findings) Verdict {
 	}
 	ended, owning := 0, 0
 	for k, i := range tl.requests {
-		if e := &tl.Events[i]; e.Node == "" || !endsSession(e) {
+		if e := &tl.Events[i]; e.Node == "" || e.Aside || !endsSession(e) {
 			continue
 		}
 		ended++

@@ -165,9 +165,22 @@ func (q *queue) request(e zookeeper.Executed, op string, owner *client) {
 	}
 	if owner != nil {
 		event.Node, event.Owner = owner.node.Name(), owner.identity
+		event.Aside = op == "expire" && !q.recorder.history.Header.Opaque && q.onlySuccessorQueues(owner)
 	}
 	q.recorder.add(event)
 	q.fired(e)
+}
+
+// onlySuccessorQueues reports whether the nodes of a client's machine are all those of another process. A restarted
+// process has the same identity, so the history could not tell that otherwise.
+func (q *queue) onlySuccessorQueues(c *client) (queues bool) {
+	for _, n := range q.nodes {
+		if n.owner != nil && n.owner.process == c.process {
+			return false
+		}
+		queues = queues || n.owner != nil && n.owner.node == c.node
+	}
+	return queues
 }
 
 // fired records whom a request has woken.
