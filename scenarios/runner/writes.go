@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -44,7 +45,15 @@ func (writeWatcher) connect(*client, *impl.Environment) []func(context.Context) 
 // restarted looks at the keys of a new primary. A failover that has kept the lock keys as they were excuses nothing.
 func (w writeWatcher) restarted(machine *redis.Machine, server int) {
 	p, promoted := w.promotions[server]
-	if !promoted || machine != w.machines[server] {
+	if machine != w.machines[server] {
+		return
+	}
+	if !promoted {
+		// A key that the restart has lost counts as created when it is next written.
+		maps.DeleteFunc(w.expiries, func(k serverKey, _ int64) bool {
+			_, exists := machine.Expiry(k.key)
+			return k.server == server && !exists && w.cluster == nil
+		})
 		return
 	}
 	delete(w.promotions, server)

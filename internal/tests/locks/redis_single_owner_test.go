@@ -2,6 +2,7 @@ package locks_test
 
 import (
 	"encoding/hex"
+	"flag"
 	"testing"
 
 	"github.com/picklock-dev/picklock"
@@ -52,4 +53,16 @@ func TestRedisRepaired(t *testing.T) {
 
 func TestRedisRedlock(t *testing.T) {
 	testSingleOwner(t, picklock.Lock{Renews: true, Servers: 3}, redislock.NewRedlock)
+}
+
+// In this seed a server restarts empty, and a former holder then sets the key there. That renews nobody else's key.
+func TestRedlockAfterAnEmptyRestart(t *testing.T) {
+	for name, value := range map[string]string{"picklock.scenario": "generated", "picklock.seed": "100896"} {
+		before := flag.Lookup(name).Value.String()
+		if err := flag.Set(name, value); err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = flag.Set(name, before) })
+	}
+	TestRedisRedlock(t)
 }
