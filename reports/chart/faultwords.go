@@ -224,7 +224,7 @@ func differenceWords(one, two faults.Fault) string {
 		noun = fmt.Sprintf("%q fault", one.Kind)
 	}
 	switch noun = machineWords(who) + "'s " + noun; {
-	case one.For != two.For:
+	case one.For != two.For: //nolint:forbidigo // it names a planned quantity, and reads no run
 		return "length of " + noun
 	case !slices.Equal(one.When, two.When) && slices.EqualFunc(one.When, two.When, sameTime):
 		return "occurrence that triggers " + noun

@@ -3,6 +3,8 @@ package cause
 import (
 	"slices"
 
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
@@ -10,8 +12,8 @@ import (
 // outlivedPrimary explains a renewed hold whose key has expired on a replaced primary that went on. The failover is
 // excused for one lease, so the defect is whatever kept the holder from renewing or stopping in that time.
 func (a *analysis) outlivedPrimary(b ledger.Breach) []Clause {
-	failover := a.Failover(a.at)
-	if b.How != ledger.Unreplicated || a.header.Replicated || !a.header.Renews || failover.Fault.For == 0 {
+	wentOn := func(i impact.Impact) bool { return i.Kind == history.FaultFailOver && i.To > i.From }
+	if b.How != ledger.Unreplicated || a.header.Replicated || !a.header.Renews || a.LastFault(a.at, wentOn) == nil {
 		return nil
 	}
 	end := b.Own.End()
