@@ -58,10 +58,11 @@ func (s *Scenario) VaryFor(lock impl.Entry, values ...Variation) (*Scenario, err
 	} else if !lock.Servers {
 		return nil, fmt.Errorf("%s: %s keeps its lock on one server; name a lock such as redis/redlock", values[i], lock.Name)
 	}
-	if !lock.Library { // a user's lock may read a parameter of this name too
-		values = slices.Concat(values[:i], values[i+1:])
+	others := slices.Concat(values[:i], values[i+1:])
+	if lock.Library { // a user's lock may read a parameter of this name too
+		others = values
 	}
-	if s, err = s.Vary(lock.Name, values...); err != nil {
+	if s, err = s.Vary(lock.Name, others...); err != nil {
 		return nil, err
 	}
 	s = s.Alone(lock.Name)
