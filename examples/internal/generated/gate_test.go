@@ -84,7 +84,7 @@ func TestGates(t *testing.T) {
 		t.Skip("it needs -draw")
 	}
 	b, gates := newBench(t), 0
-	var harmless, worse [2]int                              // how many fail, without and with the record
+	var harmless, worse [2]int                               // how many fail, without and with the record
 	for i, e := range point.Edits(*seedFlag, 10**drawFlag) { // some are left out
 		if gates == *drawFlag || len(e.Original.List()) > *wordsFlag {
 			continue
