@@ -97,9 +97,10 @@ func TestExemptions(t *testing.T) {
 
 func TestNotExempt(t *testing.T) {
 	const fault = "2s fault info fault "
+	const staleSession = "2s fault info lease-clock kind=stale_session wait=9s"
 	for name, x := range map[string]takeover{
 		"step of the holder's wall clock": {signals, fault + "node=c1 kind=clock_step", "11s", "12s"},
-		"stale session with a deadline":   {"deadline=9s", "2s fault info lease-clock kind=stale_session wait=9s", "3s", "4s"},
+		"stale session with a deadline":   {"deadline=9s", staleSession, "3s", "4s"},
 		"pause of another machine":        {signals, fault + "node=c2 kind=pause for=8s", "11s", "12s"},
 		"pause with a stated deadline":    {"deadline=13s", fault + "node=c1 kind=pause for=12s", "11s", "14s"},
 		"pause that the heal ended":       {signals, fault + "node=c1 kind=pause for=30s;3s fault info healed", "11s", "20s"},
