@@ -424,7 +424,7 @@ func (c *client) nap(span time.Duration, done <-chan struct{}) {
 // lead passes time as an elected leader does, whose job ends when the lock tells that it is lost, and not before. A
 // lock without a signal for that elects nobody: then it is work.
 func (c *client) lead(span time.Duration) {
-	if c.lost == nil {
+	if c.lost == nil || c.isLost || closed(c.lost) { // a client that has been told of its loss does not begin to lead
 		c.work(span)
 		return
 	}

@@ -46,6 +46,11 @@ var falseAlarmRows = []row{
 
 	// A follower may answer a client whose session the leader is about to expire, or has expired.
 	{
+		design: renewedSignal, label: "no lead after the loss",
+		scenario: clients("lock, lead 50ms, wait 2500ms, lead 50ms, unlock", "wait 2s, lock, lead 1s, unlock") +
+			faults("evict * on redis at 10ms"),
+	},
+	{
 		design: bareZooKeeper, label: "follower that is cut off", limitation: "stale-session",
 		scenario: holdsAtFollower("cut replica1-zookeeper for 4s silent at 1300ms"),
 	},
