@@ -262,7 +262,7 @@ var OtherReports = []Unbuilt{
 	},
 	{
 		Report{"Spring", "spring-projects/spring-integration#2557", "each try leaves a node that nobody waits for"},
-		"leftovers count only if they block a client",
+		"leftovers that block nobody only raise the warning `leaked-nodes`",
 	},
 	{Report{"kazoo", "python-zk/kazoo#490", "watches for nodes that are gone pile up"}, "memory is not checked"},
 	{
