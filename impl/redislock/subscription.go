@@ -33,6 +33,7 @@ func (g goRedisSubscriber) Subscribe(ctx context.Context, channel string) (impl.
 	options := *g.options
 	options.Dialer = s.once(g.options.Dialer)
 	options.MinIdleConns = 0
+	options.MaxRetries = -1                 // a handshake on a broken connection would be repeated after random pauses
 	options.PushNotificationProcessor = nil // the other client's; and what it handles is about pools of connections
 	options.MaintNotificationsConfig = &maintnotifications.Config{Mode: maintnotifications.ModeDisabled}
 	s.client = redis.NewClient(&options)
