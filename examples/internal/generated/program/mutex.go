@@ -44,7 +44,8 @@ func newMutex(a *process, m *picklock.Machine) picklock.Mutex {
 	if a.Has("trylock") {
 		methods.TryLock = func(ctx context.Context) (bool, error) { return x.acquire(ctx, 0) }
 	}
-	if a.StatesDeadline() {
+	// It checks its node by reads, which prove no deadline on an ensemble.
+	if a.StatesDeadline() && (!a.OnZooKeeper() || len(m.Servers()) == 1) {
 		methods.Until = func() time.Time { return x.last.Load().deadline() }
 	}
 	if a.Has("stops") {
