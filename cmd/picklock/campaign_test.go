@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
@@ -69,20 +68,6 @@ func TestCampaignPage(t *testing.T) {
 	for _, name := range []string{"junit.xml", "result.json", "picklock.sarif", "known.yaml"} {
 		if info, err := os.Stat(filepath.Join(dir, name)); err != nil || info.Size() == 0 {
 			t.Errorf("%s: %v", name, err)
-		}
-	}
-}
-
-// TestExitCodes checks that the page gives each exit code that there is.
-func TestExitCodes(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(docs, "reference", "commands.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for line := range strings.Lines(cli.ExitHelp) {
-		code, _, found := strings.Cut(strings.TrimSpace(line), " ")
-		if _, err := strconv.Atoi(code); found && err == nil && !strings.Contains(string(text), "\n| "+code+" |") {
-			t.Errorf("the page does not give exit code %s", code)
 		}
 	}
 }

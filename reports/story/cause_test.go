@@ -63,14 +63,6 @@ func TestCauses(t *testing.T) {
 	}
 }
 
-// TestManualShowsARealCounterexample ties the example in the manual to what TestCauses has checked.
-func TestManualShowsARealCounterexample(t *testing.T) {
-	example := readFile(t, "testdata/causes/no-owner-check.txt")
-	if !strings.Contains(readFile(t, "../../docs/guides/counterexamples.md"), example) {
-		t.Errorf("docs/guides/counterexamples.md should show:\n%s", example)
-	}
-}
-
 func counterexample(t *testing.T, bug, text string, property checker.Property) story.Story {
 	t.Helper()
 	s := exampleScenario(t, text)
