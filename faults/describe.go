@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/base/faultkind"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
@@ -15,7 +16,7 @@ import (
 // one that it was injected into, where that is known.
 func (f Fault) Describe(machine string) (who, what string) {
 	from, to := string(f.Link.From), cmp.Or(string(f.Link.To), "a server")
-	if who = cmp.Or(from, machine, string(f.Node)); f.Kind.Has(ofLink) {
+	if who = cmp.Or(from, machine, string(f.Node)); f.Kind.row().Has(faultkind.OfLink) {
 		who = "network"
 	}
 	request, reply := "its request", "the reply from "+to
@@ -37,7 +38,7 @@ func (f Fault) Describe(machine string) (who, what string) {
 		"{replica}", cmp.Or(string(f.Link.To), "a replica"), "{heard}", f.heard(),
 		"{goes on}", either(f.For > 0, "; the old primary keeps serving for "+quantity.Length(f.For), ""),
 		"{list}", either(f.List, "the list ", ""), "{ends}", either(f.Timeout, "times out", "is cancelled"),
-	).Replace(formOf(f.Kind).effect)
+	).Replace(f.Kind.row().Sentence)
 }
 
 // heard says what the new primary has of what was written to the old one, as far as that is known.

@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"slices"
 	"time"
+
+	"github.com/picklock-dev/picklock/internal/base/faultkind"
 )
 
 // Fault is one thing that goes wrong once: what happens, to whom, how strongly and when.
@@ -42,7 +44,8 @@ type Fault struct {
 // Kind says what happens.
 type Kind int
 
-// The kinds of faults. docs/reference/faults.md has the syntax and an example of each.
+// The kinds of faults. docs/reference/faults.md has the syntax and an example of each, and
+// internal/base/faultkind its row.
 const (
 	Crash        Kind = iota + 1 // the process dies, its connections with it
 	Restart                      // a crashed or running machine comes back
@@ -97,6 +100,8 @@ const (
 	endOfKinds
 )
 
+func (k Kind) row() *faultkind.Row { return faultkind.Of(k) }
+
 // Kinds returns all kinds in their order.
 func Kinds() []Kind {
 	kinds := make([]Kind, 0, endOfKinds)
@@ -108,11 +113,11 @@ func Kinds() []Kind {
 
 // String returns the words that begin a fault of this kind, such as "pause" or "clock step".
 func (k Kind) String() string {
-	return cmp.Or(formOf(k).title(), fmt.Sprintf("Kind(%d)", int(k)))
+	return cmp.Or(k.row().Name, fmt.Sprintf("Kind(%d)", int(k)))
 }
 
 // Syntax returns how a fault of this kind is written, such as "pause NODE for DURATION WHEN".
-func (k Kind) Syntax() string { return formOf(k).syntax }
+func (k Kind) Syntax() string { return k.row().Syntax }
 
 // NodeRef is the name of a machine, or a role that some machine plays when the fault strikes.
 //
@@ -193,7 +198,7 @@ func (f Fault) Mentions() []NodeRef {
 // struck is the machine that the fault strikes, of a picked message the client. It is empty where that is no client:
 // for a whole link and for what only happens to servers.
 func (f Fault) struck() NodeRef {
-	if f.Kind.Has(ofLink | ofServer) {
+	if f.Kind.row().Has(faultkind.OfLink | faultkind.OfServer) {
 		return ""
 	}
 	return f.Node + f.Link.From // one of them is empty

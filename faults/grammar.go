@@ -3,7 +3,27 @@ package faults
 import (
 	"slices"
 	"strings"
+
+	"github.com/picklock-dev/picklock/internal/base/faultkind"
 )
+
+// form is one way to write a kind of fault.
+type form struct {
+	kind    Kind
+	syntax  string
+	clauses []clause // the parts of the syntax
+}
+
+// forms has the main form of each kind, in their order.
+var forms []form
+
+// The clauses refer to the forms, so they cannot be part of an initializer.
+func init() {
+	for i, row := range faultkind.Table {
+		forms = append(forms, form{kind: Kind(i + 1), syntax: row.Syntax})
+	}
+	withClauses(forms)
+}
 
 // requestForms are how faults are written that strike a message by what it is for. Their moment is that of the request,
 // so they have no WHEN.
@@ -62,17 +82,6 @@ func (f Fault) form() form {
 		return form
 	}
 	return *formOf(f.Kind)
-}
-
-// title returns the words that tell the form from others, such as "clock step".
-func (f form) title() string {
-	var words []string
-	for _, clause := range f.clauses {
-		if clause.word != "" && clause.word != "of" && clause.word != "on" {
-			words = append(words, clause.word)
-		}
-	}
-	return strings.Join(words, " ")
 }
 
 // writer collects the words of a line.

@@ -10,14 +10,28 @@ import (
 )
 
 func TestFormsListEveryKindOnceInOrder(t *testing.T) {
-	for i, form := range forms {
-		if want := Kind(i + 1); form.kind != want {
-			t.Errorf("form %d is for kind %d, want %d", i, form.kind, want)
+	for _, form := range forms {
+		if form.kind.String() != form.title() {
+			t.Errorf("%q is named %q, want %q", form.syntax, form.kind, form.title())
 		}
+	}
+	if got := ClusterDown.String(); got != "clusterdown" {
+		t.Errorf("ClusterDown has the row of %q: new rows go at the end", got)
 	}
 	if len(forms) != int(endOfKinds)-1 {
 		t.Errorf("%d forms for %d kinds", len(forms), int(endOfKinds)-1)
 	}
+}
+
+// title returns the words that tell the form from others, such as "clock step".
+func (f form) title() string {
+	var words []string
+	for _, clause := range f.clauses {
+		if clause.word != "" && clause.word != "of" && clause.word != "on" {
+			words = append(words, clause.word)
+		}
+	}
+	return strings.Join(words, " ")
 }
 
 // TestFormsPartAtWords checks what parser.fault relies on when it follows several forms at once.

@@ -222,32 +222,28 @@ func drawRequest(t *rapid.T, trigger Trigger) Trigger {
 }
 
 // usedBy tells which of the numbers By, Drift, For and Count a kind uses, in the order of values.
-func usedBy(kind Kind) [4]*measure {
-	switch kind {
-	case Gap, Pause, Cut, Down, StarveTimers, ReorderTimers, FailOver, Loading, OutOfMemory, Busy, MigrateSlots,
-		NoReplicas, Misconf, ClusterDown:
-		return [4]*measure{nil, nil, &length}
-	case Slow:
-		return [4]*measure{&length, nil, &length}
-	case DelayRequest, DelayReply, DelayEvent, RepeatEvent, RollBack, DelayExpiry:
-		return [4]*measure{&length}
-	case ClockStep, ClockOffset:
-		return [4]*measure{&shift}
-	case ClockJitter:
-		return [4]*measure{&spread}
-	case ClockUnit:
-		return [4]*measure{&unit}
-	case ClockDrift:
-		return [4]*measure{nil, &rate}
-	case PresetCounter:
-		return [4]*measure{3: &count}
-	case Stall:
-		return [4]*measure{2: &length, 3: &ordinal}
-	case FailScript:
-		return [4]*measure{3: &ordinal}
-	default:
-		return [4]*measure{}
+func usedBy(kind Kind) (used [4]*measure) {
+	for _, c := range formOf(kind).clauses {
+		switch c.syntax {
+		case latency.syntax, interval.syntax:
+			used[0] = &length
+		case signedAmount.syntax:
+			used[0] = &shift
+		case amount.syntax:
+			used[0] = &spread
+		case counted.syntax:
+			used[0] = &unit
+		case drift.syntax:
+			used[1] = &rate
+		case duration.syntax, goesOn.syntax:
+			used[2] = &length
+		case counter.syntax:
+			used[3] = &count
+		case site.syntax, write.syntax:
+			used[3] = &ordinal
+		}
 	}
+	return used
 }
 
 func drawLink(t *rapid.T, bothAllowed bool) Link {

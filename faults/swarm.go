@@ -52,12 +52,12 @@ const mostFaults = 3
 // ForSwarms lists the kinds that "all" means in the pool of a Swarm. A pool can also name the production conditions of
 // a Redis.
 func ForSwarms() []Kind {
-	return slices.DeleteFunc(Kinds(), func(k Kind) bool { return !formOf(k).swarm.inAll })
+	return slices.DeleteFunc(Kinds(), func(k Kind) bool { return !k.row().Swarm.InAll })
 }
 
 // drawable lists the kinds that a pool can name.
 func drawable() []Kind {
-	return slices.DeleteFunc(Kinds(), func(k Kind) bool { return formOf(k).swarm.draws == nil })
+	return slices.DeleteFunc(Kinds(), func(k Kind) bool { return k.row().Swarm.Draws == nil })
 }
 
 // ParseKinds reads the pool of a swarm: kinds by their words, with commas between them ("pause, lose reply"), "all", or
@@ -120,8 +120,8 @@ type drawing struct {
 // fault draws one fault.
 func (d *drawing) fault(kind Kind) Fault {
 	f := Fault{Kind: kind}
-	for _, draw := range formOf(kind).swarm.draws {
-		draw(d, &f)
+	for _, what := range kind.row().Swarm.Draws {
+		d.draw(what, &f)
 	}
 	f.When = When{d.trigger(&f)}
 	return f

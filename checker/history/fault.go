@@ -1,6 +1,10 @@
 package history
 
-import "time"
+import (
+	"time"
+
+	"github.com/picklock-dev/picklock/internal/base/faultkind"
+)
 
 // Fault describes an injected fault. The machine that it was injected into is the Node of its event.
 type Fault struct {
@@ -58,7 +62,4 @@ const (
 )
 
 // SetsClock reports whether the fault changes what a clock shows.
-func (k FaultKind) SetsClock() bool {
-	return k == FaultClockStep || k == FaultClockOffset || k == FaultClockDrift || k == FaultClockJitter ||
-		k == FaultClockUnit
-}
+func (k FaultKind) SetsClock() bool { return faultkind.Named(k).Effect.ChangesClock() }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/faultkind"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 )
 
@@ -185,15 +186,6 @@ func ordinalRange(low, high int64) string {
 	return rangeOf(ordinal(low), ordinal(high))
 }
 
-// faultNouns name the faults whose numbers are commonly varied, after "c1's".
-var faultNouns = map[faults.Kind]string{
-	faults.Crash: "crash", faults.Restart: "restart", faults.Pause: "pause", faults.Down: "outage", faults.Stall: "stall",
-	faults.ClockStep: "clock step", faults.ClockOffset: "clock offset", faults.ClockDrift: "clock drift",
-	faults.ClockJitter: "clock jitter", faults.DelayRequest: "request delay", faults.DelayReply: "reply delay",
-	faults.DelayEvent: "event delay", faults.Slow: "extra latency", faults.Cut: "partition",
-	faults.ExpireSession: "session expiry", faults.RollBack: "rollback", faults.FailOver: "failover",
-}
-
 // shortFaults are the short names of varied faults.
 var shortFaults = map[string]string{
 	"skew": "clock %s offset +?", "drift": "clock %s drift +?ppm", "pause": "pause %s for ? at 1s",
@@ -219,7 +211,8 @@ func variedFaultWords(text string) string {
 // differenceWords names the number in which two faults differ.
 func differenceWords(one, two faults.Fault) string {
 	who, _ := one.Describe("")
-	noun, named := faultNouns[one.Kind]
+	noun := faultkind.Of(one.Kind).Axis
+	named := noun != ""
 	if !named {
 		noun = fmt.Sprintf("%q fault", one.Kind)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/faultkind"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chronicle"
 	"github.com/picklock-dev/picklock/reports/spacetime"
@@ -180,9 +181,9 @@ func (m *pageMaker) settleOverlaps(order []int) {
 	}
 }
 
-// bandKinds are the faults that last.
-var bandKinds = map[faults.Kind]spacetime.BandKind{
-	faults.Pause: spacetime.Paused, faults.Down: spacetime.Down, faults.Cut: spacetime.Cut, faults.Slow: spacetime.Slow,
+var bandStyles = map[faultkind.Band]spacetime.BandKind{
+	faultkind.PausedBand: spacetime.Paused, faultkind.DownBand: spacetime.Down,
+	faultkind.CutBand: spacetime.Cut, faultkind.SlowBand: spacetime.Slow,
 }
 
 // addBands adds the faults that lasted: those that say how long, crashes until the machine is back, clocks that are
@@ -194,7 +195,7 @@ func (m *pageMaker) addBands(verdicts []checker.Verdict) {
 			continue
 		}
 		fault := chronicle.ReadFault(e.Command)
-		kind, lasts := bandKinds[fault.Kind]
+		kind, lasts := bandStyles[faultkind.Of(fault.Kind).Band]
 		band := spacetime.Band{
 			Kind: kind, From: e.Time, To: chronicle.FaultEnd(m.c.Timeline, i),
 			Label: chronicle.FaultLabel(e.Command, e.Node),
@@ -221,7 +222,7 @@ func (m *pageMaker) addBands(verdicts []checker.Verdict) {
 // struck lists the lanes that a fault is about: of a link both ends.
 func (m *pageMaker) struck(e *history.Event, fault faults.Fault) []int {
 	names := []string{e.Node}
-	if fault.Kind == faults.Cut || fault.Kind == faults.Slow {
+	if faultkind.Of(fault.Kind).Has(faultkind.OfLink) {
 		names = []string{string(fault.Link.From), string(fault.Link.To)}
 	}
 	var lanes []int

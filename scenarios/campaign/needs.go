@@ -10,6 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/faultkind"
 	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
@@ -136,27 +137,13 @@ func (r failedRun) faultOf(i impact.Impact) injectedFault {
 
 // isSevere reports whether a fault can cost a living holder its lease.
 func (f injectedFault) isSevere(lease time.Duration) bool {
-	losesData := f.empty || f.kind == faults.FailOver || f.kind == faults.RollBack
+	losesData := f.empty || faultkind.Of(f.kind).Has(faultkind.LosesWrites)
 	return losesData || f.kind.Has(faults.EndsLeases) || f.kind.SetsClock() || f.size >= lease
 }
 
 func (f injectedFault) noun() string {
-	if f.kind.SetsClock() {
-		return "a clock error"
-	} else if f.empty {
+	if f.empty {
 		return "a restart without data"
 	}
-	return cmp.Or(faultNouns[f.kind], "a fault")
-}
-
-// faultNouns words the kinds of faults. The others are "a fault".
-var faultNouns = map[faults.Kind]string{
-	faults.Crash: "a crash", faults.Restart: "a restart", faults.Pause: "a pause", faults.Stall: "a stall",
-	faults.LoseRequest: "a lost request", faults.LoseReply: "a lost reply", faults.LoseEvent: "a lost notification",
-	faults.DelayRequest: "a delay", faults.DelayReply: "a delay", faults.DelayEvent: "a delay", faults.Slow: "a slow link",
-	faults.Cut: "a partition", faults.Down: "an outage", faults.FailOver: "a failover", faults.RollBack: "a rollback",
-	faults.ExpireSession: "an expired session", faults.Evict: "an evicted key", faults.RemovePath: "a removed key",
-	faults.Loading: "an error reply", faults.Busy: "an error reply", faults.OutOfMemory: "an error reply",
-	faults.NoReplicas: "an error reply", faults.Misconf: "an error reply", faults.ClusterDown: "an error reply",
-	faults.FailScript: "an error reply", faults.StarveTimers: "a timer delay", faults.ReorderTimers: "a timer delay",
+	return cmp.Or(faultkind.Of(f.kind).Noun, "a fault")
 }

@@ -15,28 +15,23 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/faultkind"
 )
 
 // Never is the end of a fault whose duration is not known.
 const Never time.Duration = math.MaxInt64
 
 // Effect is what a fault does to the clients that it reaches.
-type Effect int
+type Effect = faultkind.Effect
 
 // The effects.
 const (
-	// Unknown can be any of the others, for any length of time.
-	Unknown Effect = iota
-	// Freezes stops a client's code, or a part of it such as its timers.
-	Freezes
-	// SetsClock changes what a clock shows.
-	SetsClock
-	// Drifts changes the rate of a clock, so that a renewal can come late.
-	Drifts
-	// Cancels ends the context of a call.
-	Cancels
-	// Obstructs keeps requests from being served, by a fault of the network, a server or the client's process.
-	Obstructs
+	Unknown   = faultkind.Unknown
+	Freezes   = faultkind.Freezes
+	SetsClock = faultkind.SetsClock
+	Drifts    = faultkind.Drifts
+	Cancels   = faultkind.Cancels
+	Obstructs = faultkind.Obstructs
 )
 
 // Impact is what one fault did.
@@ -62,7 +57,7 @@ type Impact struct {
 }
 
 // ChangesClock reports whether the fault changed the reading or the rate of a clock.
-func (i Impact) ChangesClock() bool { return i.Effect == SetsClock || i.Effect == Drifts }
+func (i Impact) ChangesClock() bool { return i.Effect.ChangesClock() }
 
 // InForceSince reports whether the fault can still have acted at a time or later. A wrong clock stays wrong.
 func (i Impact) InForceSince(t time.Duration) bool { return i.ChangesClock() || i.Cleared >= t }
@@ -131,12 +126,6 @@ type reader struct {
 // timeServer is the name of that machine in every scenario. It keeps no data.
 const timeServer = "timeserver"
 
-// keepData are the faults of a server after which its data is what the recorded writes have left.
-var keepData = []history.FaultKind{
-	history.FaultPause, history.FaultDown, history.FaultCut, history.FaultSlow, history.FaultLoading, history.FaultBusy,
-	history.FaultOutOfMemory, history.FaultNoReplicas, history.FaultMisconf, history.FaultClusterDown,
-}
-
 // untypedKinds are those that the text of a fault tells, by its first word.
 var untypedKinds = map[string]history.FaultKind{
 	"pause": history.FaultPause, "clock": history.FaultClockStep, "starve": history.FaultStarveTimers,
@@ -155,38 +144,29 @@ func (r reader) impact(position int) Impact {
 			i.clients = append(i.clients, machine)
 		}
 	}
-	i.Kind, i.Effect, i.To = f.Kind, r.effect(e), r.end(position)
+	row := faultkind.Named(f.Kind)
+	i.Kind, i.Effect, i.To = f.Kind, r.effect(row, e.Node), r.end(position)
 	i.Cleared = i.To + f.By
 	i.OnServer = len(i.clients) == 0 || f.Kind == history.FaultExpireSession
-	i.MayChangeData = i.OnServer && !slices.Contains(keepData, f.Kind)
+	i.MayChangeData = i.OnServer && row.Data != faultkind.Kept
 	i.ResetsConnections = f.Kind == history.FaultDown && i.OnServer && e.Node != timeServer
-	i.Noticed = (f.Kind == history.FaultLoseRequest || f.Kind == history.FaultLoseReply) && !f.Silent
+	i.Noticed = row.Has(faultkind.BreaksConnection) && !f.Silent
 	return i
 }
 
-func (r reader) effect(e *history.Event) Effect {
-	switch kind := e.Fault.Kind; kind {
-	case history.FaultPause, history.FaultStall, history.FaultStarveTimers, history.FaultReorderTimers:
-		if r.isClient(e.Node) { // to its clients, a frozen server is unavailable
-			return Freezes
-		}
-	case history.FaultCancelCall, history.FaultCancelCaller:
-		return Cancels
-	case history.FaultClockDrift:
-		return Drifts
-	default:
-		if kind.SetsClock() {
-			return SetsClock
-		}
+// effect is Obstructs for a kind without a row, and for a frozen server, which is unavailable to its clients.
+func (r reader) effect(row *faultkind.Row, machine string) Effect {
+	if row.Effect == Unknown || row.Effect == Freezes && !r.isClient(machine) {
+		return Obstructs
 	}
-	return Obstructs
+	return row.Effect
 }
 
 // end is when the fault at a position ended. The heal ends all but a stall.
 func (r reader) end(position int) time.Duration {
 	e := &r.Events[position]
 	end := e.Time + e.Fault.For
-	if e.Fault.Kind == history.FaultClockDrift {
+	if faultkind.Named(e.Fault.Kind).Effect == Drifts {
 		end = r.Events[len(r.Events)-1].Time
 	}
 	if r.healed > position && endsAtHeal(e.Fault.Kind) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/faultkind"
 )
 
 // In lists the impacts of a history, whose clients are the machines that made calls.
@@ -38,7 +39,10 @@ func End(h *history.History, position int, parse func(text string) history.Fault
 		f = new(parse(e.Command))
 	}
 	end := e.Time + f.For
-	for i := position; endsAtHeal(f.Kind) && i < len(h.Events) && h.Events[i].Time < end; i++ {
+	if !endsAtHeal(f.Kind) {
+		return end
+	}
+	for i := position; i < len(h.Events) && h.Events[i].Time < end; i++ {
 		if h.Events[i].F == history.Healed {
 			return h.Events[i].Time
 		}
@@ -46,7 +50,9 @@ func End(h *history.History, position int, parse func(text string) history.Fault
 	return end
 }
 
-func endsAtHeal(kind history.FaultKind) bool { return kind != history.FaultStall }
+func endsAtHeal(kind history.FaultKind) bool {
+	return !faultkind.Named(kind).Has(faultkind.OutlastsHeal)
+}
 
 // Size is how long the fault was in force, or by how much it delayed a message or moved a clock, whichever is more.
 // It is 0 for a change of a clock's rate or unit.

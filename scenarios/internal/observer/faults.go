@@ -7,6 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/faultkind"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -56,7 +57,7 @@ func (o *Observer) Hit(place int, m *sim.Message) {
 	if s := o.latest(func(s *strike) bool { return s.place == place }); s != nil {
 		c := o.conns[m.Conn()]
 		c.flight(m).faults = union(c.flight(m).faults, s.index)
-		if s.Kind == faults.LoseRequest || s.Kind == faults.LoseReply {
+		if faultkind.Of(s.Kind).Has(faultkind.BreaksConnection) {
 			c.brokenBy = cmp.Or(c.brokenBy, s.index)
 		}
 	}
@@ -82,8 +83,7 @@ func (o *Observer) FailOver(server, from, to string) {
 
 // stops reports whether the fault ends the process of a machine.
 func (s *strike) stops(machine string) bool {
-	return s.machine == machine &&
-		(s.Kind.Has(faults.StopsMachine) || s.Kind == faults.Restart || s.Kind == faults.RollBack)
+	return s.machine == machine && faultkind.Of(s.Kind).Has(faultkind.StopsMachine|faultkind.Restarts)
 }
 
 // covers reports whether the fault is one of this direction of a link.
@@ -135,18 +135,14 @@ func (o *Observer) culprits(fate sim.Fate, c *conn, f *flight, m *sim.Message) [
 	return []int64{c.brokenBy}
 }
 
-// refusals are the faults for which a Redis server answers with an error.
-var refusals = map[string]faults.Kind{
-	"LOADING": faults.Loading, "OOM": faults.OutOfMemory, "BUSY": faults.Busy,
-	"NOREPLICAS": faults.NoReplicas, "MISCONF": faults.Misconf, "CLUSTERDOWN": faults.ClusterDown,
-	"ASK": faults.MigrateSlots, "TRYAGAIN": faults.MigrateSlots,
-}
-
 // blameRefusal adds the faults for which a Redis server has answered a request, or a part of it, with an error.
 func (o *Observer) blameRefusal(server string, e *entry) {
 	for _, command := range append([]evidence.Command{e.Command}, e.Nested...) {
-		if kind, refused := refusals[command.Error]; refused {
-			e.Faults = union(e.Faults, o.inForce(kind, func(s *strike) bool { return s.machine == server })...)
+		for i := range o.strikes {
+			s := &o.strikes[i]
+			if s.machine == server && o.lasts(s) && slices.Contains(faultkind.Of(s.Kind).Errors, command.Error) {
+				e.Faults = union(e.Faults, s.index)
+			}
 		}
 		if command.Error == "READONLY" {
 			if s := o.latest(func(s *strike) bool { return s.deposed == server }); s != nil {
@@ -163,12 +159,14 @@ func (o *Observer) blameRefusal(server string, e *entry) {
 // inForce lists the faults of a kind that match and have not run out.
 func (o *Observer) inForce(kind faults.Kind, match func(*strike) bool) (indices []int64) {
 	for i := range o.strikes {
-		if s := &o.strikes[i]; s.Kind == kind && o.world.Now() <= s.at+s.For && match(s) {
+		if s := &o.strikes[i]; s.Kind == kind && o.lasts(s) && match(s) {
 			indices = append(indices, s.index)
 		}
 	}
 	return indices
 }
+
+func (o *Observer) lasts(s *strike) bool { return o.world.Now() <= s.at+s.For }
 
 func (o *Observer) latest(match func(*strike) bool) *strike {
 	for i := len(o.strikes) - 1; i >= 0; i-- {
