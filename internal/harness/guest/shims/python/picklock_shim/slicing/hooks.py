@@ -12,9 +12,9 @@ import uuid
 from collections import Counter
 from collections.abc import Callable
 from types import FunctionType, MethodType
-from typing import Any
+from typing import Any, Protocol
 
-from .. import jobs, scheduler, stacks
+from .. import scheduler, stacks
 from . import libraries, project, rewrite, stubs
 from .loader import Loader
 from .rewrite import Site
@@ -81,8 +81,23 @@ def _carries_lock(value: Any) -> bool:
     return not stubs.is_stub(value) and (libraries.is_client(value) or (inspect.isroutine(value) and is_own(value)))
 
 
+class Machine(Protocol):
+    """What the hooks need of a job's machine."""
+
+    @property
+    def url(self) -> str: ...
+    @property
+    def host(self) -> str: ...
+    @property
+    def port(self) -> int: ...
+    def work_sync(self, /, *args: object, **options: object) -> None: ...
+    async def work_async(self, /, *args: object, **options: object) -> None: ...
+    def _briefly(self) -> "Machine": ...
+    def _per_item(self) -> "Machine": ...
+
+
 class Hooks:
-    def __init__(self, m: jobs.Machine, root: str) -> None:
+    def __init__(self, m: Machine, root: str) -> None:
         self.m = m
         self.provided = dict(_EQUIVALENTS)
         self.assumed: dict[str, tuple[bool, ...]] = {}
@@ -171,7 +186,7 @@ class Hooks:
         m.work_sync(*args, **options)
         return self._invoke(site, function, args, options)
 
-    def _worker(self, site: Site) -> jobs.Machine:
+    def _worker(self, site: Site) -> Machine:
         """Without app.items, longest is the time for all the work of a call, and the first item takes it."""
         if self.times_each_item:
             return self.m._per_item()
