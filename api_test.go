@@ -10,6 +10,13 @@ import (
 	"github.com/picklock-dev/picklock"
 )
 
+// The examples use the plain build, which spares a first go test ./... a second build of the standard library.
+func init() {
+	if build := flag.Lookup("picklock.build").Value; build.String() == "" {
+		_ = build.Set("plain")
+	}
+}
+
 func TestReferenceIsComplete(t *testing.T) {
 	want := func(path, text string) {
 		if page, err := os.ReadFile(path); err != nil {

@@ -1,4 +1,4 @@
-package picklock_test
+package api_test
 
 import (
 	"os"
@@ -13,13 +13,13 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
 
-const gatePage = "docs/tutorials/lock.md"
+const gatePage = "../../../docs/tutorials/lock.md"
 
 // block finds the fenced blocks of a page, each with the file that the text before it names, if it does.
 var block = regexp.MustCompile("(?ms)(?:`([a-z_/]+\\.go)`[^`]*)?^```([a-z]+)\n(.*?)^```$")
 
-// TestGatePage follows the page about gates word by word, in a module of its own.
-func TestGatePage(t *testing.T) {
+// TestLockTutorial follows the tutorial word by word, in a module of its own.
+func TestLockTutorial(t *testing.T) {
 	if !long.Tests() {
 		t.Skip("it builds a module of its own; PICKLOCK_LONG=1 has it run")
 	}
@@ -27,7 +27,7 @@ func TestGatePage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	here, err := os.Getwd()
+	here, err := filepath.Abs("../../..")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package picklock
+package api_test
 
 import (
 	"context"
@@ -7,12 +7,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/picklock-dev/picklock"
 )
 
-// counting protects a read-then-write of a counter, whose TTL it also refreshes. The section lasts for a span, and
+// countingLock protects a read-then-write of a counter, whose TTL it also refreshes. The section lasts for a span, and
 // heeds its context or not.
-func counting(span time.Duration, heeds bool) Lock {
-	return Lock{Lease: time.Second, New: func(m *Machine) (Mutex, error) {
+func countingLock(span time.Duration, heeds bool) picklock.Lock {
+	return picklock.Lock{Lease: time.Second, New: func(m *picklock.Machine) (picklock.Mutex, error) {
 		db := m.Redis()
 		mutex := setNX(m, db)
 		mutex.Section = func(ctx context.Context) {
@@ -33,15 +35,15 @@ func counting(span time.Duration, heeds bool) Lock {
 func TestSection(t *testing.T) {
 	for _, test := range []struct {
 		name, want string
-		lock       Lock
+		lock       picklock.Lock
 	}{
-		{"short", "no guarantee broken", counting(100*time.Millisecond, false)},
-		{"cancelled", "no guarantee broken", counting(1500*time.Millisecond, true)},
-		{"overstays", "lost update: read 0, wrote 2", counting(1500*time.Millisecond, false)},
+		{"short", "no guarantee broken", countingLock(100*time.Millisecond, false)},
+		{"cancelled", "no guarantee broken", countingLock(1500*time.Millisecond, true)},
+		{"overstays", "lost update: read 0, wrote 2", countingLock(1500*time.Millisecond, false)},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			if os.Getenv("SECTION") != "" {
-				Test(t, test.lock)
+				picklock.Test(t, test.lock)
 				return
 			}
 			c := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestSection$/^"+test.name+"$", "-test.v",

@@ -1,4 +1,4 @@
-package picklock_test
+package api_test
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package picklock
+package api_test
 
 import (
 	"os"
@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
@@ -23,9 +24,7 @@ func TestFailoverIsReported(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			const chosen = "FAILOVER"
 			if os.Getenv(chosen) != "" {
-				Test(t, Lock{Lease: time.Second, Replicated: test.replicated, New: func(m *Machine) (Mutex, error) {
-					return setNX(m, m.Redis()), nil
-				}})
+				picklock.Test(t, picklock.Lock{Lease: time.Second, Replicated: test.replicated, New: newSetNX})
 				return
 			}
 			c := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestFailoverIsReported$/^"+test.name+"$",

@@ -1,10 +1,11 @@
-package picklock
+package api_test
 
 import (
 	"context"
 	"sync/atomic"
 	"testing"
 
+	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -13,7 +14,7 @@ import (
 // deterministic, so it cannot be a row of the corpus.
 func TestFailedRecoveryStandsIfItDoesNotRecur(t *testing.T) {
 	var failures atomic.Int32
-	setup := setupFor(t, Lock{New: func(m *Machine) (Mutex, error) {
+	setup := setupFor(t, picklock.Lock{New: func(m *picklock.Machine) (picklock.Mutex, error) {
 		mutex := setNX(m, m.Redis())
 		try := mutex.TryLock
 		mutex.TryLock = func(ctx context.Context) (bool, error) {

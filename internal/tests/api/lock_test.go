@@ -1,4 +1,6 @@
-package picklock
+// Package api_test drives the whole system through the API of the root package. Which locks pass and fail is pinned in
+// examples/internal/corpus.
+package api_test
 
 import (
 	"context"
@@ -9,23 +11,22 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
 )
 
-// The tests of this package are about the API. Which locks pass and fail is pinned in examples/internal/corpus.
-
 // setNX is a correct lock that polls with SET NX PX.
-func setNX(m *Machine, db redis.Cmdable) Mutex {
+func setNX(m *picklock.Machine, db redis.Cmdable) picklock.Mutex {
 	const release = `return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1]) or 0`
 	var token string
 	try := func(ctx context.Context) (bool, error) {
 		token = rand.Text()
 		return db.SetNX(ctx, m.Key(), token, m.Lease()).Result()
 	}
-	return Mutex{
+	return picklock.Mutex{
 		Lock: func(ctx context.Context) error {
 			for ; ; m.Clock().Sleep(m.Lease() / 20) {
 				if won, err := try(ctx); won || err != nil {
@@ -39,7 +40,7 @@ func setNX(m *Machine, db redis.Cmdable) Mutex {
 }
 
 // setupFor runs a lock in this process with a lease of 1s. c1 has the program, and c2 acquires after 100ms.
-func setupFor(t *testing.T, lock Lock, program string) runner.Setup {
+func setupFor(t *testing.T, lock picklock.Lock, program string) runner.Setup {
 	t.Helper()
 	scenario, err := scenarios.Parse("test.yaml", fmt.Appendf(nil, `{name: test, lock: {lease: 1s}, clients: 2,
   program: {c1: [%s], c2: [wait 100ms, lock, write, work 5s, unlock]}, heal: 6s, until: 7s, grace: 9s}`, program))
@@ -48,7 +49,11 @@ func setupFor(t *testing.T, lock Lock, program string) runner.Setup {
 	}
 	chance.Prepare(t)
 	lock.Lease = time.Second
-	locks := (*runner.Locks)(nil).With(*lock.entry(t.Name()))
+	entry, err := lock.Entry(t.Name())
+	if err != nil {
+		t.Fatal(err)
+	}
+	locks := (*runner.Locks)(nil).With(entry)
 	return runner.Setup{Scenario: scenario, Implementation: t.Name(), Locks: locks, Seed: 1, Trace: sim.Full}
 }
 
@@ -60,3 +65,5 @@ func finish(t *testing.T, setup runner.Setup) *runner.Outcome {
 	}
 	return outcome
 }
+
+func newSetNX(m *picklock.Machine) (picklock.Mutex, error) { return setNX(m, m.Redis()), nil }

@@ -1,16 +1,17 @@
-package picklock
+package api_test
 
 import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 func TestBriefRunEndsSoonAfterItsLastFault(t *testing.T) {
-	setup := setupFor(t, Lock{New: func(m *Machine) (Mutex, error) { return setNX(m, m.Redis()), nil }}, "lock, unlock")
+	setup := setupFor(t, picklock.Lock{New: newSetNX}, "lock, unlock")
 	setup.Oversleep = runner.Oversleep{After: 2, Brief: true}
 	for _, c := range []struct {
 		fault string

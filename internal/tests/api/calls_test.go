@@ -1,4 +1,4 @@
-package picklock
+package api_test
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -17,9 +18,9 @@ type offline struct{}
 //go:noinline
 func (*offline) lock(context.Context) error { return errors.New("offline") }
 
-func offlineLock() Lock {
-	return Lock{New: func(*Machine) (Mutex, error) {
-		return Mutex{
+func offlineLock() picklock.Lock {
+	return picklock.Lock{New: func(*picklock.Machine) (picklock.Mutex, error) {
+		return picklock.Mutex{
 			Lock:    new(offline).lock,
 			TryLock: func(context.Context) (bool, error) { return true, errors.New("offline") },
 			Unlock:  func(context.Context) error { return nil },
@@ -53,8 +54,8 @@ func TestTryLockWithErrorHasNotAcquired(t *testing.T) {
 func idleWatchdog(machine context.Context) { <-machine.Done() }
 
 func TestOverlapShowsTheWatchdog(t *testing.T) {
-	lock := Lock{Renews: true, New: func(m *Machine) (Mutex, error) {
-		go idleWatchdog(m.env.Context)
+	lock := picklock.Lock{Renews: true, New: func(m *picklock.Machine) (picklock.Mutex, error) {
+		go idleWatchdog(m.Environment().Context)
 		return setNX(m, m.Redis()), nil
 	}}
 	outcome := finish(t, setupFor(t, lock, "lock, work 3s, unlock"))
