@@ -3,6 +3,7 @@
 # of the repository.
 
 export CI=true # a test fails instead of skipping if a program is missing
+export PICKLOCK_ALL=1 # go test includes the slow tests, see internal/dev/long
 export GOGC=400 # the compiler and the linters then need less time, and more memory
 scratch=${PICKLOCK_CI_SCRATCH:-$(mktemp -d)}
 export PICKLOCK_CI_SCRATCH=$scratch

@@ -140,6 +140,7 @@ func TestSearchLimits(t *testing.T) {
 // TestManyClients checks histories that a search without the lock's structure does not finish: many clients whose
 // tries fail, and many lost replies.
 func TestManyClients(t *testing.T) {
+	long.Slow(t)
 	for _, g := range []generator{
 		{clients: 100, operations: 3000},
 		{clients: 100, operations: 3000, blocking: true},

@@ -90,6 +90,7 @@ func TestMatrix(t *testing.T) {
 // holder in ten works longer than its lease: how many runs of a correct server it flags, and how many of one with a
 // double grant.
 func TestLeases(t *testing.T) {
+	long.Slow(t)
 	const runs = 100
 	base := generator{clients: 5, operations: 400, lease: 3 * time.Second, pauses: 10}
 	told := base

@@ -9,11 +9,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // TestParallelCheck compares the verdicts of a parallel check with those of each property alone. CI runs it with the
 // race detector.
 func TestParallelCheck(t *testing.T) {
+	long.Slow(t)
 	for name, g := range map[string]generator{
 		"correct": {clients: 5, reentrant: true, tokens: true, served: true, writes: true},
 		"double grant": {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/linearizability"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // The benchmarks below are about one lock with a million operations. Machines differ, so each also reports how often
@@ -170,6 +171,7 @@ func peakHeap(work func()) uint64 {
 // TestMuchLost judges what no search over orders finishes: a hundred clients nearly all of whose tries fail, a fifth of
 // the replies lost. The order of the server settles it.
 func TestMuchLost(t *testing.T) {
+	long.Slow(t)
 	for _, g := range []generator{
 		{clients: 100, operations: 10_000, lost: 20, served: true},
 		{clients: 100, operations: 10_000, lost: 20, dropped: 5, crashes: 10, served: true, reentrant: true},

@@ -27,6 +27,7 @@ import (
 // nothing in particular: a scenario may change. What holds is that every violation is told in steps that begin with
 // a cause, and that the text has no word of the machinery in it.
 func TestRunsOfScenarios(t *testing.T) {
+	long.Slow(t)
 	seeds, told := uint64(1), 0
 	if long.Tests() {
 		seeds = 3
@@ -62,6 +63,7 @@ func TestRunsOfScenarios(t *testing.T) {
 
 // TestPagesOfScenarios makes the page of each fifth row, or of all when there is time. It must fit together.
 func TestPagesOfScenarios(t *testing.T) {
+	long.Slow(t)
 	rows := 0
 	for _, scenario := range scenarios.Library() {
 		for _, expected := range scenario.Implementations {

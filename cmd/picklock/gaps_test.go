@@ -143,6 +143,7 @@ var cuts = []struct {
 
 // TestEveryFormatShowsWhatWasCutShort cuts a campaign of each subject short in each way.
 func TestEveryFormatShowsWhatWasCutShort(t *testing.T) {
+	long.Slow(t)
 	chance.Prepare(t)
 	for name, subject := range testSubjects {
 		for _, test := range cuts {

@@ -24,6 +24,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/textfile"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -61,6 +62,7 @@ func fixture(t *testing.T, name string) string {
 }
 
 func TestReadersIgnoreEncodingAndSpacing(t *testing.T) {
+	long.Slow(t)
 	readHistory := func(name string) (any, error) {
 		r, _, err := cli.ReadRecording(nil, name, foreign.Auto)
 		return r, err

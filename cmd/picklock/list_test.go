@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
 func TestListHasTheWholeSuite(t *testing.T) {
+	long.Slow(t)
 	files, _ := filepath.Glob("../../scenarios/suite/*.yaml")
 	if len(files) == 0 {
 		t.Fatal("the suite's files have moved")

@@ -56,6 +56,9 @@ func TestScripts(t *testing.T) {
 		Dir:                 filepath.Join("testdata", "script"),
 		RequireExplicitExec: true,
 		Condition: func(name string) (bool, error) {
+			if name == "all" {
+				return long.All(), nil
+			}
 			if name == "long" {
 				return long.Tests(), nil
 			}
@@ -338,6 +341,7 @@ func askTime(t *testing.T, address string, published bool) {
 
 // TestPanic checks that a panic is one line and an exit code.
 func TestPanic(t *testing.T) {
+	long.Slow(t)
 	var stderr strings.Builder
 	code := execute(t.Context(), []string{"list"}, streams{strings.NewReader(""), panicking{}, &stderr})
 	if code != cli.ExitInternal {

@@ -16,11 +16,13 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/servers"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // TestReleasedCommandLines checks that the scripts of the releases use each released command with each of its flags.
 // TestScripts runs the scripts.
 func TestReleasedCommandLines(t *testing.T) {
+	long.Slow(t)
 	lists, _ := filepath.Glob(filepath.Join("testdata", "stored", "*", "commands.txt"))
 	if len(lists) < 4 {
 		t.Fatalf("found only %v", lists)

@@ -6,10 +6,13 @@ import (
 	"os/exec"
 	"testing"
 	"time"
+
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // The input stays open here, because a busy worker would not see its end.
 func TestWorkerEndsWithItsParent(t *testing.T) {
+	long.Slow(t)
 	pipe := func() (r, w *os.File) {
 		r, w, err := os.Pipe()
 		if err != nil {

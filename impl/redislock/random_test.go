@@ -19,6 +19,7 @@ import (
 // executed, lost, held back and delayed past the lease. The locks must keep every law below; each lock that lacks a
 // safeguard must be seen to break one, or the laws would prove nothing.
 func TestRandomInterleavings(t *testing.T) {
+	long.Slow(t)
 	const seedsToBreak = 500
 	seeds := uint64(15)
 	if long.Tests() {

@@ -21,6 +21,7 @@ import (
 // executed, lost, held back and delayed past the end of a session. The repaired lock must keep every law below; each
 // lock that lacks a safeguard must be seen to break one, or the laws would prove nothing.
 func TestRandomInterleavings(t *testing.T) {
+	long.Slow(t)
 	const seeds, seedsToBreak = 300, 10_000
 	entry := repairedEntry()
 	t.Run("whole", func(t *testing.T) {

@@ -195,6 +195,7 @@ func TestPublishedLock(t *testing.T) {
 
 // TestCutOff has a holder that nobody hears of any more. When the next one gets in, the holder knows that it is out.
 func TestCutOff(t *testing.T) {
+	long.Slow(t)
 	onEachServer(t, func(t *testing.T, address string) {
 		relay := startRelay(t, address)
 		_, envA := connectFor(t, relay.address(), 4*tick)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/sample"
 	"github.com/picklock-dev/picklock/reports"
 )
@@ -25,6 +26,7 @@ func violationIn(h *history.History) *checker.Violation {
 
 // TestWritePlots writes the plots of a run into its folder, and why there are no others.
 func TestWritePlots(t *testing.T) {
+	long.Slow(t)
 	malformed := &history.History{Events: []history.Event{{Index: 1, Process: 1, Type: history.OK, F: history.Release}}}
 	for _, test := range []struct {
 		name    string
@@ -68,6 +70,7 @@ func TestWritePlots(t *testing.T) {
 // TestWriteFigure checks that a figure replaces an older one and leaves nothing else behind, also where it cannot be
 // written.
 func TestWriteFigure(t *testing.T) {
+	long.Slow(t)
 	figure, err := DrawSweep("jain", sweepOf(t))
 	if err != nil {
 		t.Fatal(err)

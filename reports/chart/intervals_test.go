@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // intervalIn reads the interval of a percentile, such as "p50", from a figure's CSV. Without one it returns zeros.
@@ -35,6 +36,7 @@ func drawSweep(t *testing.T, totals *SweepTotals, kind string) *Figure {
 }
 
 func TestDistributionIntervalsCover(t *testing.T) {
+	long.Slow(t)
 	const trials = 200
 	for kind, normal := range map[string]map[string]float64{
 		"handoff":  {"p5": -1.6449, "p25": -0.6745, "p50": 0, "p75": 0.6745, "p95": 1.6449},

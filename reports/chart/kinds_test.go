@@ -105,6 +105,7 @@ func feed(header history.Header, clients, rounds int, add func(e *history.Event)
 
 // TestPlotKinds compares SVG and CSV of each kind of plot with what was looked at before. Each is drawn twice.
 func TestPlotKinds(t *testing.T) {
+	long.Slow(t)
 	one := []Sample{sampleOf(t, busy(6, 90, "some/queue"), checker.Holds)}
 	story := []Sample{sampleOf(t, sample.Read(t, "loser-enters").History, checker.Violated)}
 	several := []Sample{

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // waitsCell has runs with log-normal waits. Each run has a level of its own, so that its waits depend on each other.
@@ -25,6 +26,7 @@ func waitsCell(random *rand.Rand, runs, waits int) *sweepCell {
 }
 
 func TestPercentileIntervalsCover(t *testing.T) {
+	long.Slow(t)
 	const trials = 200
 	for _, test := range []struct {
 		runs, waits, thousandths int

@@ -16,6 +16,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/sample"
 )
 
@@ -44,6 +45,7 @@ func sweepOf(t testing.TB) []measure.SweepRun {
 }
 
 func TestSweepPlots(t *testing.T) {
+	long.Slow(t)
 	runs := sweepOf(t)
 	for _, kind := range SweepKinds() {
 		t.Run(kind, func(t *testing.T) {

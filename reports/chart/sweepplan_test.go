@@ -10,6 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // completeSweep is sweepOf without its failed run, and with a real server for the first lock.
@@ -50,6 +51,7 @@ func gapsOf(totals *SweepTotals) (all []string) {
 }
 
 func TestIncompleteSweep(t *testing.T) {
+	long.Slow(t)
 	type runs = []measure.SweepRun
 	without := func(drop func(measure.SweepRun) bool) func(runs) runs {
 		return func(all runs) runs { return slices.DeleteFunc(all, drop) }

@@ -35,6 +35,7 @@ const shrinkRuns = 1000
 // faults, 10 operations of clients and 12 steps of the story, those included that the story leaves out. How long it
 // may take is counted in runs. With -shrink.all it takes the whole library.
 func TestShrunkRunsAreSmall(t *testing.T) {
+	long.Slow(t)
 	var faults, operations, steps []int
 	var times []time.Duration
 	number := 0

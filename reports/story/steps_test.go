@@ -13,6 +13,7 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/verify"
 	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -115,6 +116,7 @@ func TestSteps(t *testing.T) {
 // TestOmittedStepsLeaveNoGap reads long counterexamples as a user would: a key that expires was given a TTL, and one
 // that is set anew had gone.
 func TestOmittedStepsLeaveNoGap(t *testing.T) {
+	long.Slow(t)
 	const scenario = "clients: 3\nprogram: {others: [wait 1ms..50ms, lock, work 10ms..150ms, unlock, repeat]}\n" +
 		"faults: |\n  pause holder for 1100ms at 100ms..300ms\n  delay c1>redis by 540ms on c1 before PEXPIRE #2..4\n"
 	expiries := 0

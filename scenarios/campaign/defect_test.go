@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -54,6 +55,7 @@ func TestCrashingWorker(*testing.T) {
 }
 
 func TestCrashCostsOnlyItsSeed(t *testing.T) {
+	long.Slow(t)
 	for _, test := range []struct{ every, seeds, ran, crashes int }{
 		{every: 199, seeds: 1000, ran: 1000, crashes: 5}, // blocks have up to five seeds
 		{every: 1, seeds: 1000, ran: mostCrashes, crashes: mostCrashes},

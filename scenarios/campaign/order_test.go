@@ -8,12 +8,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // The campaign is interrupted among the likely cases, and resumed.
 func TestOrderOfCasesChangesNoResult(t *testing.T) {
+	long.Slow(t)
 	const first = 25
 	c, dir := stepsCampaign(t, Workers{}), t.TempDir()
 	c.Seeds = nil

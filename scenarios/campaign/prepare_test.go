@@ -12,6 +12,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/internal/base/gap"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -43,6 +44,7 @@ func countedBinary(t *testing.T, mode string) (*TestBinary, *atomic.Int64) {
 }
 
 func TestWorkersOfTheSurveyRunTheSeeds(t *testing.T) {
+	long.Slow(t)
 	want := runCampaign(t, stepsCampaign(t, Workers{}))[0]
 	if want.Scenario.Seeds < 20 {
 		t.Fatalf("only %d cases: %s", want.Scenario.Seeds, want.Scenario.Survey)
@@ -64,6 +66,7 @@ func TestWorkersOfTheSurveyRunTheSeeds(t *testing.T) {
 
 // The workers never answer, so only the clock can report progress and only the cut can end the campaign.
 func TestPreparationIsShownAndCutShort(t *testing.T) {
+	long.Slow(t)
 	for _, byBudget := range []bool{true, false} {
 		b, started := countedBinary(t, "never answer")
 		c, enough := stepsCampaign(t, b.Workers(2)), make(chan struct{})
@@ -96,6 +99,7 @@ func TestPreparationIsShownAndCutShort(t *testing.T) {
 }
 
 func TestShardThatEndedWhileItPrepared(t *testing.T) {
+	long.Slow(t)
 	must := func(err error) {
 		t.Helper()
 		if err != nil {

@@ -9,11 +9,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
 // TestShardsProperty checks that merged shards equal an unsharded run, for any seeds, shard count and order.
 func TestShardsProperty(t *testing.T) {
+	long.Slow(t)
 	base := t.TempDir()
 	rapid.Check(t, func(rt *rapid.T) {
 		first := rapid.Uint64Range(0, 100).Draw(rt, "first")

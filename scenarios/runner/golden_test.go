@@ -64,6 +64,7 @@ func mustRun(t *testing.T, setup Setup) *Outcome {
 // TestGoldenHashes pins what every scenario does, over versions of the program and of its libraries: a changed hash is
 // a changed run, and must be meant. Run it with -rewrite then, and read the difference.
 func TestGoldenHashes(t *testing.T) {
+	long.Slow(t)
 	var got strings.Builder
 	all := (long.Tests() || *rewrite) && !testing.Short()
 	seeds := uint64(1)
@@ -123,6 +124,7 @@ func TestProcessorsDoNotMatter(t *testing.T) {
 // TestTransportsAgree runs every row over both transports. As long as no connection has to be opened anew, which takes
 // a greeting over the wire, everything happens at the same instants, and the hashes are equal.
 func TestTransportsAgree(t *testing.T) {
+	long.Slow(t)
 	seeds := uint64(3)
 	if !long.Tests() {
 		seeds = 1

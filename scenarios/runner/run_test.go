@@ -69,6 +69,7 @@ func summary(events []history.Event) string {
 }
 
 func TestARunIsAFunctionOfItsSetup(t *testing.T) {
+	long.Slow(t)
 	for _, transport := range []Transport{Direct, Wire} {
 		someRows(func(s *scenarios.Scenario, implementation string) {
 			setup := Setup{Scenario: s, Implementation: implementation, Seed: 7, Trace: sim.HashOnly, Transport: transport}
@@ -134,6 +135,7 @@ func TestSetupsThatCannotRun(t *testing.T) {
 
 // TestHistoriesMakeSense looks at many histories for what must be true of each.
 func TestHistoriesMakeSense(t *testing.T) {
+	long.Slow(t)
 	for _, transport := range []Transport{Direct, Wire} {
 		someRows(func(s *scenarios.Scenario, implementation string) {
 			seeds := uint64(20)

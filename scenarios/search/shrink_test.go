@@ -82,6 +82,7 @@ func TestShrink(t *testing.T) {
 
 // A script that kept the target would draw a second fault beside the one that it lists.
 func TestShrunkScriptHasNoTarget(t *testing.T) {
+	long.Slow(t)
 	file := t.TempDir() + "/targeted.yaml"
 	writeTestFile(t, file, "{name: targeted, lock: {lease: 200ms}, target: acquire, clients: 3, heal: 1s, until: 2s,\n"+
 		"program: {others: [wait 1ms..9ms, lock, work 20ms, unlock, repeat 4]}}\n")
@@ -122,6 +123,7 @@ func asFile(t *testing.T, name string, shrunk *Shrunk) {
 // TestShrunkScenarioIsLikeAnyOther checks that the scenario of a shrunk run states what it shows, so that a campaign
 // passes it.
 func TestShrunkScenarioIsLikeAnyOther(t *testing.T) {
+	long.Slow(t)
 	shrunk := mustShrink(t, firstShrink(t, "dead-record", "redis/getset", runner.Wanted{Mechanism: "R1"}, ""))
 	s, err := scenarios.Parse("scenario.yaml", shrunk.Setup.Scenario.Text)
 	if err != nil {
@@ -138,6 +140,7 @@ func TestShrunkScenarioIsLikeAnyOther(t *testing.T) {
 
 // TestShrunkHasNothingToSpare leaves out by hand what is left, one thing at a time: none of it can go.
 func TestShrunkHasNothingToSpare(t *testing.T) {
+	long.Slow(t)
 	shrink := firstShrink(t, "late-getset", "redis/getset", runner.Wanted{Mechanism: "R2"}, "")
 	shrunk := mustShrink(t, shrink)
 	shows := func(c *candidate) bool {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
@@ -80,6 +81,7 @@ func firstFailure(t *testing.T, setup *runner.Setup) (*runner.Outcome, runner.Ch
 
 // Each fault is late in a busy run, so its trigger counts calls or requests that shrinking drops.
 func TestShrinkingNeedsFewRuns(t *testing.T) {
+	long.Slow(t)
 	for _, test := range []struct {
 		fault      string
 		operations int
@@ -113,6 +115,7 @@ func TestShrinkingNeedsFewRuns(t *testing.T) {
 }
 
 func TestExpectingFailedRecoveryChangesNoResult(t *testing.T) {
+	long.Slow(t)
 	for fault, unrecovered := range map[string]bool{"": false, "crash c3 on c3 before PEXPIRE #6": true} {
 		var outcomes [2]*runner.Outcome
 		for i := range outcomes {

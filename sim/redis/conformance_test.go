@@ -395,6 +395,7 @@ func withinASecond(our, their string) bool {
 // TestConformanceRandom sends the same random commands to this server and to a real one, with every second seed in the
 // newer protocol and with client-side caching.
 func TestConformanceRandom(t *testing.T) {
+	long.Slow(t)
 	theirs := startReal(t)
 	seeds := uint64(6)
 	if long.Tests() {

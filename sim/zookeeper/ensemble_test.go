@@ -164,6 +164,7 @@ func TestMinorityStops(t *testing.T) {
 // TestEnsembleKeepsWhatItSaid has clients create nodes while servers crash, pause, fall behind and part. Whatever was
 // acknowledged is there in the end, in the order in which it was, and on all servers alike.
 func TestEnsembleKeepsWhatItSaid(t *testing.T) {
+	long.Slow(t)
 	seeds := uint64(10)
 	if long.Tests() {
 		seeds = 150

@@ -4,12 +4,14 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
 func TestLaterScenariosAreNotCounted(t *testing.T) {
+	long.Slow(t)
 	for name, test := range map[string]struct {
 		shown      int    // in each of two counted scenarios
 		added      string // the scenario with 100 more

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // flawed deletes the key without checking its owner. In some seeds it also crashes its process.
@@ -46,6 +47,7 @@ until: 20s
 `
 
 func TestDefects(t *testing.T) {
+	long.Slow(t)
 	const release, crash = "overlap/deleted/release", "code/failed/process"
 	if known, isChild := os.LookupEnv("KNOWN"); isChild {
 		picklock.Test(t, flawed(strings.Fields(known)...))

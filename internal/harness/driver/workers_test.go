@@ -14,6 +14,7 @@ import (
 // TestWorkersCleanUp checks that the processes that run the seeds of a test come to its end, where a test stops the
 // servers that it has started for itself.
 func TestWorkersCleanUp(t *testing.T) {
+	long.Slow(t)
 	const variable = "STARTED"
 	folder := os.Getenv(variable)
 	if folder == "" {

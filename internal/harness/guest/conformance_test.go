@@ -30,7 +30,17 @@ type subject struct {
 	launch Launch
 }
 
+// needRuntime marks a test that starts a guest as slow. A plain go test starts them only in TestConformance.
 func needRuntime(t testing.TB, file string) {
+	t.Helper()
+	long.Slow(t)
+	if languageOf(file).name == "java" {
+		long.Only(t) // compiling takes seconds
+	}
+	needInstalled(t, file)
+}
+
+func needInstalled(t testing.TB, file string) {
 	t.Helper()
 	l := languageOf(file)
 	program := l.runtime
@@ -41,14 +51,16 @@ func needRuntime(t testing.TB, file string) {
 		t.Skip("guests need a Unix system")
 	}
 	long.Program(t, program)
-	if l.name == "java" && !long.Tests() {
-		t.Skip("compiling takes seconds: set PICKLOCK_LONG=1")
-	}
 }
 
 func prepare(t testing.TB, file File) Launch {
 	t.Helper()
 	needRuntime(t, file.Path)
+	return launchOf(t, file)
+}
+
+func launchOf(t testing.TB, file File) Launch {
+	t.Helper()
 	launch, err := file.Prepare(t.Context(), t.TempDir())
 	skipOtherVersion(t, err)
 	if err != nil {
@@ -149,7 +161,8 @@ var conformanceCases = []struct{ key, program, fault, want string }{
 func TestConformance(t *testing.T) {
 	for _, file := range conformanceFiles {
 		t.Run(file, func(t *testing.T) {
-			s := start(t, prepare(t, File{Path: filepath.Join("testdata", file)}))
+			needInstalled(t, file)
+			s := start(t, launchOf(t, File{Path: filepath.Join("testdata", file)}))
 			if d := s.Locks[0].Description; d.Lease != 2500*time.Millisecond || !d.Guarantees.CleansUp || d.Guarantees.Fair {
 				t.Errorf("declared %+v", d)
 			}
@@ -161,6 +174,9 @@ func TestConformance(t *testing.T) {
 				})
 			}
 			t.Run("source", s.testSource)
+			if !long.All() {
+				return
+			}
 			t.Run("containers", s.testContainers)
 			t.Run("network", s.testNetwork)
 			other := start(t, s.launch)

@@ -11,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/internal/base/chance"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -62,6 +63,7 @@ func runScenario(t *testing.T, job picklock.Job, name string) []*campaign.Row {
 
 // A correct job has a guarantee listed as checked only in scenarios that find the bug which breaks it.
 func TestCheckedMeansThatTheBugWouldBeFound(t *testing.T) {
+	long.Slow(t)
 	chance.Prepare(t)
 	properties := []checker.Property{checker.MutualExclusion, checker.ReleaseByOwner, checker.Orphan, checker.Recovery}
 	listed := map[checker.Property][]bool{}

@@ -9,10 +9,12 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
 func TestHowCasesWaitForThePeriod(t *testing.T) {
+	long.Slow(t)
 	type waiting struct{ Period, Exits bool }
 	for name, test := range map[string]struct {
 		every time.Duration

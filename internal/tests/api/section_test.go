@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // countingLock protects a read-then-write of a counter, whose TTL it also refreshes. The section lasts for a span, and
@@ -33,6 +34,7 @@ func countingLock(span time.Duration, heeds bool) picklock.Lock {
 }
 
 func TestSection(t *testing.T) {
+	long.Slow(t)
 	for _, test := range []struct {
 		name, want string
 		lock       picklock.Lock

@@ -47,6 +47,7 @@ func concrete(t *testing.T, s *scenarios.Scenario, l tested, seed uint64) (*scen
 
 // The pairs that are wanted are listed here anew, and a condition counts only if the drawn case really has it.
 func TestDefaultSeedsCoverAllPairs(t *testing.T) {
+	long.Slow(t)
 	met := map[string]bool{}
 	for kind, l := range subjects() {
 		crossed, seen := l.scenario("crossed"), map[[2]string]bool{}
@@ -133,6 +134,7 @@ func TestDrawnCasesAreFiles(t *testing.T) {
 }
 
 func TestLiftRemovesOneCondition(t *testing.T) {
+	long.Slow(t)
 	for kind, l := range subjects() {
 		for seed := uint64(1); seed <= 20; seed++ {
 			s, plan := concrete(t, l.scenario("crossed"), l, seed)

@@ -4,12 +4,14 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
 )
 
 // A shrunk run is saved as a scenario, which must not draw further faults in any of the three ways.
 func TestFixedScenarioDrawsNothing(t *testing.T) {
+	long.Slow(t)
 	for kind, suite := range suites() {
 		for _, s := range suite {
 			for _, e := range append(s.Implementations, scenarios.Expectation{}) {

@@ -92,6 +92,7 @@ var everyScenario = flag.Bool("every-scenario", false, "compare with random sear
 // TestAgreesWithRandomSearch checks that the search breaks every lock and mutant that random search breaks in the
 // same scenario, with other seeds than those of the cross-check.
 func TestAgreesWithRandomSearch(t *testing.T) {
+	long.Slow(t)
 	worlds, family, seeds := []string{tiny}, "redis/setnx-px", 20
 	if long.Tests() {
 		worlds, family, seeds = []string{tiny, tinyZooKeeper}, "", 40
@@ -146,6 +147,7 @@ func locksFor(s *scenarios.Scenario, family string) (locks []string) {
 }
 
 func TestCorrectLocksAreComplete(t *testing.T) {
+	long.Slow(t)
 	cases := [][2]string{{tiny, "redis/setnx-px"}}
 	if long.Tests() {
 		cases = append(cases, [2]string{tiny, "redis/getset-repaired"}, [2]string{tinyZooKeeper, "zk/fair-repaired"})
@@ -163,6 +165,7 @@ func TestCorrectLocksAreComplete(t *testing.T) {
 }
 
 func TestIncomplete(t *testing.T) {
+	long.Slow(t)
 	entry, err := runner.Catalogue().Lookup("redis/setnx-px")
 	if err != nil {
 		t.Fatal(err)

@@ -127,6 +127,7 @@ func hostileRun() export.Run {
 
 // TestLibrary validates both exports of built-in scenarios, and that doc.go lists every category that they use.
 func TestLibrary(t *testing.T) {
+	long.Slow(t)
 	listed := documented(t)
 	for i, scenario := range scenarios.Library() {
 		if scenario.Name == "reentrant-test" || !long.Tests() && i%12 != 0 {
