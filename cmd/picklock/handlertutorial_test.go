@@ -20,8 +20,8 @@ const debianPython = "/usr/bin/python3"
 
 var tutorialPython = flag.String("python", debianPython, "the interpreter for TestHandlerTutorial")
 
-// TestHandlerTutorial follows docs/tutorials/handler.md with the enumerated cases, and compares the headline and the
-// steps of each counterexample with those that it shows.
+// TestHandlerTutorial follows docs/tutorials/handler.md, and compares the headline and the steps of each
+// counterexample with those that it shows.
 func TestHandlerTutorial(t *testing.T) {
 	long.Only(t)
 	python := *tutorialPython
@@ -38,7 +38,7 @@ func TestHandlerTutorial(t *testing.T) {
 		t.Helper()
 		write(t, filepath.Join(folder, "shop.py"), shop)
 		write(t, filepath.Join(folder, "job.py"), job)
-		printed, code := run(t, folder, append(strings.Fields(blocks["sh"][0])[1:], "--runtime", python, "job-steps")...)
+		printed, code := run(t, folder, append(strings.Fields(blocks["sh"][0])[1:], "--runtime", python)...)
 		if code != want {
 			t.Fatalf("the command exits %d, want %d\n%s", code, want, printed)
 		}
