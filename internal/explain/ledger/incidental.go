@@ -17,6 +17,7 @@ func (l *Ledger) findConsulted() map[string]bool {
 	if l.History.Header.Function() != "" {
 		return consulted
 	}
+	overwrites := Filter(l.Entries, func(e *Entry) bool { return Verb(e.Args) == "SETDATA" })
 	consult := func(key string) {
 		if _, known := consulted[key]; known {
 			consulted[key] = true
@@ -28,7 +29,7 @@ func (l *Ledger) findConsulted() map[string]bool {
 		}
 		for _, c := range e.Commands() {
 			for _, arg := range c.Args {
-				if !c.Writes || e.Listens() || !l.Index.LockKnown() && l.wasRefused(e, arg) {
+				if !c.Writes || e.Listens() || !l.Index.LockKnown() && wasRefused(e, arg, overwrites) {
 					consult(arg)
 				}
 			}
@@ -43,13 +44,11 @@ func (l *Ledger) findConsulted() map[string]bool {
 }
 
 // wasRefused reports whether a write changed nothing, and its client did not go on to overwrite the key.
-func (l *Ledger) wasRefused(e *Entry, key string) bool {
+func wasRefused(e *Entry, key string, overwrites []*Entry) bool {
 	if len(e.Versions) > 0 || len(e.Args) == 0 || slices.Contains([]string{"SETDATA", "DELETE"}, Verb(e.Args)) {
 		return false
 	}
-	return !slices.ContainsFunc(l.Entries, func(other *Entry) bool {
-		return Verb(other.Args) == "SETDATA" && other.Mentions(key)
-	})
+	return !slices.ContainsFunc(overwrites, func(other *Entry) bool { return other.Mentions(key) })
 }
 
 // Consulted reports whether an acquire can depend on a key. No acquire depends on a statistics counter or a log.
