@@ -48,12 +48,12 @@ func (w writeWatcher) restarted(machine *redis.Machine, server int) {
 	if machine != w.machines[server] {
 		return
 	}
+	// A key that the restart or the promotion has lost counts as created when it is next written.
+	maps.DeleteFunc(w.expiries, func(k serverKey, _ int64) bool {
+		has := func(m *redis.Machine) bool { _, exists := m.Expiry(k.key); return exists }
+		return k.server == server && !has(machine) && !slices.ContainsFunc(w.shards, has)
+	})
 	if !promoted {
-		// A key that the restart has lost counts as created when it is next written.
-		maps.DeleteFunc(w.expiries, func(k serverKey, _ int64) bool {
-			_, exists := machine.Expiry(k.key)
-			return k.server == server && !exists && w.cluster == nil
-		})
 		return
 	}
 	delete(w.promotions, server)
