@@ -9,7 +9,7 @@ program:
   others: [wait 1ms..100ms, lock for 3s, write, work 10ms..300ms, write, unlock until answered, repeat 4]
 heal: 4s
 until: 5s
-grace: 2s
+grace: 2500ms # the client's timeout for a reply that is lost just before the heal, and one lease
 implementations:
   redis/getset:
     find: {mutual-exclusion: 50}
