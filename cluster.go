@@ -7,6 +7,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	simredis "github.com/picklock-dev/picklock/sim/redis"
 )
@@ -37,9 +38,13 @@ func (m *Machine) Cluster(change ...func(*redis.ClusterOptions)) *redis.ClusterC
 // checkRedis validates the fields that describe the Redis deployment.
 func (l Lock) checkRedis(subject string) error {
 	const mostServers = 15
-	switch _, err := simredis.ParseVersion(l.ServerVersion); {
-	case l.ZooKeeper && (l.Cluster || l.ServerVersion != ""):
-		return fmt.Errorf("the %s has ZooKeeper, but Cluster and ServerVersion are for Redis: leave them out", subject)
+	_, err := simredis.ParseVersion(l.ServerVersion)
+	if l.ZooKeeper && l.ServerVersion != "" {
+		_, err = declared.CounterSticks(l.ServerVersion)
+	}
+	switch {
+	case l.ZooKeeper && l.Cluster:
+		return fmt.Errorf("the %s has ZooKeeper and Cluster, which is for Redis: leave Cluster out", subject)
 	case l.ZooKeeper && l.Servers > 1:
 		return fmt.Errorf("the %s has ZooKeeper and several Servers, which are for Redis: leave Servers out", subject)
 	case l.Cluster && l.Servers > 1:

@@ -48,7 +48,7 @@ func TestRedisDeploymentIsValidated(t *testing.T) {
 	for want, lock := range map[string]Lock{
 		`unknown server version "redis 6.2": want redis 7.0|`: {ServerVersion: "redis 6.2"},
 		"leave Servers out": {Cluster: true, Servers: 3},
-		"are for Redis":     {Cluster: true, ZooKeeper: true},
+		"is for Redis":      {Cluster: true, ZooKeeper: true},
 	} {
 		if err := lock.check(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)

@@ -42,6 +42,7 @@ type Lock struct {
 	Cluster bool
 	// ServerVersion is the flavour and release of Redis, such as "redis 7.2", "redis 8.8" or "valkey 9.1". When it is
 	// empty, the server accepts the commands of all releases and reports Redis 7.0.15.
+	// A release of ZooKeeper, such as "zookeeper 3.8", only decides whether a sequence counter wraps or stays at its end.
 	ServerVersion string
 
 	Renews    bool // a hold is extended until its unlock, for as long as its holder lives

@@ -19,6 +19,12 @@ const (
 	KindNoDuty        = "no-duty"         // nobody does the duty once the faults are over
 )
 
+// The kinds of incidents that only a warning reports.
+const (
+	KindLeftover     = "leftover"      // something remains of a call or a hold that has ended
+	KindNeedlessWait = "needless-wait" // a caller loses time or its turn, without a fault
+)
+
 // jobJudges and loopJudges take the place of judges for these subjects, in the order of Properties.
 var (
 	jobJudges = []propertyJudge{

@@ -55,6 +55,20 @@ const (
 	UnreplicatedHold Warning = "unreplicated-hold" // a promoted replica lacks the hold
 	NoLockDelay      Warning = "no-lock-delay"     // the server ends a hold early, and a rival enters at once
 
+	// What the audit after a run finds. These and the next two groups are newer than "all".
+	Leftover       Warning = "leftover"        // a key without its TTL, a node or a watch remains of a call
+	EndlessRenewal Warning = "endless-renewal" // requests go on for a hold that has ended
+	SkippedRelease Warning = "skipped-release" // a release leaves its key to expire, although it can reach the server
+
+	// Needless waiting.
+	MissedTimeout   Warning = "missed-timeout"   // some timed acquires outlast their timeouts
+	ExpiredGrant    Warning = "expired-grant"    // an acquire returns a hold whose deadline has passed
+	NeedlessRefusal Warning = "needless-refusal" // several tries of a free lock all fail
+
+	// A guarantee is broken only on a server with old state, which few libraries allow for.
+	SequenceOverflow Warning = "sequence-overflow" // ZooKeeper's sequence counter has reached its end
+	RemovedNode      Warning = "removed-node"      // an operator has deleted a waiter's node or an empty directory
+
 	// Something accumulates.
 	LeakedKeys          Warning = "leaked-keys"
 	LeakedSubscriptions Warning = "leaked-subscriptions"
@@ -74,6 +88,8 @@ func Warnings() []Warning {
 		AssumedDeadline, LateLossSignal, IgnoredLoss, UnknownLockKeys,
 		LeakedKeys, LeakedSubscriptions, LeakedSessions, LeakedNodes, LeakedWatches, LeakedConnections, LeakedGoroutines,
 		StaleSession, UnsignalledLoss, UnreplicatedHold, NoLockDelay,
+		Leftover, EndlessRenewal, SkippedRelease, MissedTimeout, ExpiredGrant, NeedlessRefusal,
+		SequenceOverflow, RemovedNode,
 	}
 }
 
@@ -81,6 +97,8 @@ func Warnings() []Warning {
 var onlyByName = []Warning{
 	AssumedDeadline, LateLossSignal, IgnoredLoss, InterleavingError, ErrorAfterWork, UnknownLockKeys,
 	StaleSession, UnsignalledLoss, UnreplicatedHold, NoLockDelay,
+	Leftover, EndlessRenewal, SkippedRelease, MissedTimeout, ExpiredGrant, NeedlessRefusal,
+	SequenceOverflow, RemovedNode,
 }
 
 // ParseWarnings reads names of warnings with commas between them, or "all". That leaves out the warnings that many

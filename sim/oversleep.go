@@ -18,6 +18,11 @@ type Oversleep struct {
 	// Step bounds one oversleep, for changes that no event announces, such as a deadline inside a value. It grows to an
 	// eighth of the time for which nothing has changed.
 	Step time.Duration
+	// LongestStep ends that growth, for clients that must keep a session alive; 0 = nothing does.
+	LongestStep time.Duration
+	// ThroughAttempts lets a thread sleep through the attempts of another one of its machine. Otherwise two threads with
+	// short sleeps keep each other awake.
+	ThroughAttempts bool
 	// MayBeLate reports whether nothing depends on a timer of a waiting machine. purpose is that of the goroutine that
 	// started it, see Process.Work; nil if that is not known.
 	MayBeLate func(n *Node, purpose any) bool
@@ -68,6 +73,11 @@ type waiter struct {
 // attemptsAtomically reports whether the latest attempt was one request, which has been answered.
 func (s *waiter) attemptsAtomically() bool {
 	return s.threads == 1 && s.unpaused == 0 && s.repliedAt != never
+}
+
+// isSleep is false of a timer that is longer than all sleeps before. That is a timeout, or a backoff that still grows.
+func (s *waiter) isSleep(t *timer) bool {
+	return t.library && t.span <= s.longest+int64(time.Microsecond)
 }
 
 type lateTimer struct {
@@ -185,7 +195,9 @@ func (n *Node) oversleeps(t *timer) bool {
 		w.noteOversleep(n)
 		return true
 	}
-	n.rouse()
+	if !w.over.ThroughAttempts || !s.isSleep(t) || s.reply != nil {
+		n.rouse()
+	}
 	if t.library {
 		s.wokeAt, s.slept = now, t.span
 	}
@@ -195,8 +207,7 @@ func (n *Node) oversleeps(t *timer) bool {
 func (n *Node) periodsToSkip(t *timer) int64 {
 	w := n.world
 	now := w.now.Load()
-	// A sleep that is longer than all before is no repetition: it is another timer, or a backoff that still grows.
-	repeated := t.library && t.span > 0 && t.span <= n.waiter.longest+int64(time.Microsecond)
+	repeated := n.waiter.isSleep(t) && t.span > 0
 	inWait, sinceChange, rest := w.over.After, refusals, refusals*t.span
 	once := w.over.OncePerChange && n.waiter.attemptsAtomically()
 	if once {
@@ -245,7 +256,9 @@ func (w *World) holdsBack(e event) bool {
 			return true
 		}
 	}
-	n.rouse()
+	if w.over.Oversleep == nil || !w.over.ThroughAttempts || m.Unasked {
+		n.rouse()
+	}
 	s.repliedAt = now
 	return false
 }
@@ -298,6 +311,9 @@ func (o *oversleeping) leavesAlone(n *Node, attempts int) bool {
 func (o *oversleeping) stepAfter(now int64) (end, step int64) {
 	for end = o.changedAt; end <= now; end += step {
 		step = max(int64(o.Step), (end-o.changedAt)/8, 1)
+		if longest := int64(o.LongestStep); longest > 0 && step >= longest {
+			return end + periodsTo(now+1-end, longest)*longest, longest
+		}
 	}
 	return end, step
 }
@@ -331,7 +347,7 @@ func (w *World) nextChange(n *Node, limit int64) int64 {
 func (n *Node) nextTimeout(limit int64) int64 {
 	s := &n.waiter
 	for _, t := range n.process.active {
-		if !t.library || t.span > s.longest+int64(time.Microsecond) {
+		if !s.isSleep(t) {
 			limit = min(limit, t.at)
 		}
 	}

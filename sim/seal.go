@@ -45,5 +45,16 @@ func (p *Process) Connections() (n int) {
 	return n
 }
 
+// Peers counts the machines to which those connections lead.
+func (p *Process) Peers() int {
+	peers := map[*Node]bool{}
+	for _, e := range p.node.ends {
+		if e.process == p && !e.gone {
+			peers[e.peer.node] = true
+		}
+	}
+	return len(peers)
+}
+
 // Timers counts those of the process that are running.
 func (p *Process) Timers() int { return len(p.active) }

@@ -55,7 +55,7 @@ func (r *reporter) writeExcused(out io.Writer, rows []*campaign.Row, terse bool)
 	for _, line := range covered.Excused(rows) {
 		cli.WriteLine(out, "", line)
 	}
-	warnings, several := decide.AvoidableOverlaps(rows), len(lockNames(rows)) > 1
+	warnings, several := decide.ShownOnRequest(rows), len(lockNames(rows)) > 1
 	if terse || len(warnings) == 0 || several && r.in.Pkg == nil && !r.verbose {
 		return
 	}

@@ -83,7 +83,9 @@ func (r *reporter) keepRuns(cmd *cobra.Command, rows []*campaign.Row) (map[*camp
 	p := save.NewProgress(errOut, "writing directories")
 	latest, written, missed := "", 0, []string(nil)
 	keep := func(row *campaign.Row, seed uint64, property checker.Property) *keptRun {
-		k, err := r.keepRun(cli.RowFolder(r.out, rows, row, seed), row, seed, property)
+		k, err := cli.UntilInterrupted(cmd.Context(), func() (*keptRun, error) { // a long run can take minutes
+			return r.keepRun(cli.RowFolder(r.out, rows, row, seed), row, seed, property)
+		})
 		if err != nil {
 			missed = append(missed, fmt.Sprintf("seed %d of %s could not be saved: %v", seed, row.Implementation, err))
 			return nil

@@ -247,7 +247,7 @@ func (r *reporter) writeText(
 	for _, w := range decided.Warnings {
 		warned[[2]string{w.Row.Implementation, "warning " + w.Name}] = result.Complete // it has had its counterexample
 	}
-	for _, w := range decide.AvoidableOverlaps(rows) {
+	for _, w := range decide.ShownOnRequest(rows) {
 		warned[[2]string{w.Row.Implementation, "warning " + string(w.Name)}] = true // see writeExcused
 	}
 	for _, row := range own {

@@ -79,6 +79,18 @@ func BenchmarkSuite(b *testing.B) {
 	}
 }
 
+// BenchmarkStuck compares the suite of a lock that gets stuck in most scenarios with that of one that passes.
+func BenchmarkStuck(b *testing.B) {
+	const in = "cmd/picklock/testdata/stuck"
+	for b.Loop() {
+		passing, _ := suiteSubject{in: in, impl: "TestPassing"}.cost(b, "../..", "", "")
+		seconds, megabytes := suiteSubject{in: in, impl: "TestPolling", finds: true}.cost(b, "../..", "", "")
+		b.ReportMetric(seconds, "CPU-s")
+		b.ReportMetric(megabytes, "MB")
+		b.ReportMetric(seconds/passing, "ratio")
+	}
+}
+
 func (s suiteSubject) inGo() bool { return s.in != "" && filepath.Ext(s.in) == "" }
 
 // cost runs the suite with the command and the sources of a checkout.

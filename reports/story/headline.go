@@ -70,6 +70,9 @@ var labels = map[string]string{
 	checker.KindDutyAfterStop:   "A stopped loop did the duty",
 	checker.KindNoDuty:          "Nobody leads",
 
+	checker.KindLeftover:     "Something was left behind",
+	checker.KindNeedlessWait: "A needless wait",
+
 	lockcode.Panic:     "The lock's code failed",
 	lockcode.Exit:      "The lock's code failed",
 	lockcode.Assertion: "An assertion failed",

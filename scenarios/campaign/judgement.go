@@ -10,6 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 )
 
 // Conclusion is what is to be said of a row, or of a whole campaign. The constants come in rising order of weight.
@@ -193,7 +194,8 @@ func (j *judging) tests() {
 		if p.GaveUp > 0 {
 			j.add(Inconclusive, KindUntested, nil, "the checker gave up on %s in %d of %d seeds", p.Property,
 				p.GaveUp, j.row.Ran)
-		} else if p.Property == checker.MutualExclusion && p.Untested() && !j.row.expectsFailure() {
+		} else if p.Property == checker.MutualExclusion && p.Untested() && !j.row.expectsFailure() &&
+			!plan.OnlyWarns(j.row.Scenario) {
 			// Where something else must be found, such as a queue that does not move, there may be no second holder.
 			j.addObstacles(j.add(Inconclusive, KindUntested, nil, "%s", unexercised(j.row)))
 		}

@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -123,7 +124,8 @@ func (p performer) run(setup runner.Setup, t task) (*runner.Outcome, Tally) {
 	if len(violated) > 0 {
 		setup.Trace = sim.Full
 	}
-	setup.Unrecovered = outcome.Unrecovered
+	// These spare the second run the attempts that the first has discarded.
+	setup.Unrecovered, setup.Oversleep = outcome.Unrecovered, cmp.Or(outcome.Oversleep, setup.Oversleep)
 	again := p.attempt(setup)
 	// ErrShared names what the first run left. A starved rerun is no evidence of nondeterminism.
 	if errors.Is(again.Err, lockcode.ErrShared) || errors.Is(again.Err, lockcode.ErrStarved) {

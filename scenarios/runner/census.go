@@ -184,25 +184,12 @@ func (d *director) nameCensus(names int) warning.Census {
 	return n
 }
 
-// compareSessions looks for sessions and ephemeral nodes that faults have left behind. Other counts vary too much
-// among correct locks: a pool may keep dead connections, and an error may be counted in a key.
-func (d *director) compareSessions(*client) {
-	usual := warning.Census{}
-	for name, n := range d.footprint.idle { // order-free: fills a map
-		usual[name] = n * len(d.survivors())
-	}
-	if d.footprint.idle == nil || d.backend.sessionCensus().Exceeds(usual) == nil {
-		return
-	}
-	d.pass(d.bound())
-	d.recording.growth = warning.Growth{Before: usual, After: d.backend.sessionCensus()}
-}
-
 func (r *run) census() warning.Census {
 	n := r.backend.census()
 	for i, c := range r.clients {
 		if !c.calls.Dead && (i == 0 || r.clients[i-1].node != c.node) {
-			n[scenarios.LeakedConnections] += c.process.Connections()
+			// A client of a Cluster may take hours to meet all nodes, so the first connection to each does not count.
+			n[scenarios.LeakedConnections] += c.process.Connections() - c.process.Peers()
 			n[scenarios.LeakedGoroutines] += len(c.process.Goroutines())
 		}
 	}

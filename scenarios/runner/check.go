@@ -29,7 +29,6 @@ func (c *testCase) check(rec *recording) *Outcome {
 	if o.Err != nil {
 		return rec.endAborted()
 	}
-	c.warn(rec)
 	o.Judging = checker.RecordedOptions(rec.history)
 	if explored := c.setup.exploredProperties(); explored != nil {
 		o.Judging.Properties = explored
@@ -38,6 +37,7 @@ func (c *testCase) check(rec *recording) *Outcome {
 	if i := slices.IndexFunc(o.Verdicts, func(v checker.Verdict) bool { return v.Disagreement }); i >= 0 {
 		o.Err = errors.New(o.Verdicts[i].Why)
 	}
+	c.warn(rec)
 	rec.warnOfAvoidableOverlaps()
 	if o.violates(checker.Recovery) { // the calls of a job may be waiting, and not hung
 		rec.warnings = slices.DeleteFunc(rec.warnings, func(w warning.Finding) bool { return w.Name == scenarios.HungCall })
@@ -49,11 +49,18 @@ func (c *testCase) check(rec *recording) *Outcome {
 }
 
 func (c *testCase) warn(rec *recording) {
-	rec.warnings = warning.Find(&warning.Recording{
+	seen := &warning.Recording{
 		History: rec.history, Scenario: c.scenario, Requests: rec.requests,
 		Observed: c.footprint.Observed, Growth: rec.growth, Inspected: c.inspected(), LateSignal: rec.lateSignal,
-		Candidates: c.footprint.locks.Candidates,
-	})
+		Candidates: c.footprint.locks.Candidates, Leftovers: rec.leftovers, Overslept: rec.oversleptAt >= 0,
+	}
+	rec.warnings = warning.Find(seen)
+	if checker.Overall(rec.outcome.Verdicts) == checker.Violated {
+		return // an incident would mostly report the same bug again
+	}
+	for name, incident := range warning.Incidents(seen) {
+		rec.raise(name, incident, incident.Text)
+	}
 }
 
 // warnOfAvoidableOverlaps reports the excused overlaps that a better lock would not have had.

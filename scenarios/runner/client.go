@@ -49,12 +49,14 @@ type client struct {
 	constructed chan struct{} // closed once lock is set
 	owed        []belief      // inner releases that failed, and were not tried again with success
 	quietHolds  int           // see noteAcquired
+	gaveUp      bool          // its latest acquire has failed, and was no re-entry
 	turns       turns
 	started     []StepStart
 
 	// Engine's:
 	finished bool  // its program has ended
 	invoked  int64 // the index of its latest invocation in the history
+	burst    burst
 
 	belief           // of the present hold
 	parked  []belief // its other holds, by slot, see turnTo
@@ -294,6 +296,7 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 		held, err = lock.TryLock(ctx)
 	}
 	held = held && err == nil // a caller looks at the error first
+	c.gaveUp = !held && c.depth == 0
 	end(held)
 	if c.stopped() {
 		return false, errStop

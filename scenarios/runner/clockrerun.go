@@ -24,7 +24,9 @@ func (c *testCase) rerunWithoutClockFaults(t *testing.T, o *Outcome) {
 		return
 	}
 	without.setup.Exchanges = false
-	if rerun := without.check(without.record(t)); rerun.Err == nil && rerun.Evidence != nil {
+	rec := without.record(t)
+	without.check(rec)
+	if _, rerun := without.withProbeCalls(t, rec); rerun.Err == nil && rerun.Evidence != nil {
 		shapes, _ := rerun.shapes()
 		o.Evidence.WithoutClockFaults = &evidence.Rerun{Shapes: shapes}
 	}

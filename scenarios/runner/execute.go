@@ -47,6 +47,9 @@ type run struct {
 	settling   settling
 	exposed    exposure
 	runaway    runaway
+	spun       bool // a client has been slowed down outside of a wait
+	// idleRequests are the latest that were sent outside of calls and holds.
+	idleRequests []idleRequest
 	// These say that a fault of the plan ends calls, or their callers.
 	cancelsCalls, cancelsCallers bool
 
@@ -60,6 +63,7 @@ type recording struct {
 	requests   []requests.Request // in a scenario with a Warning
 	blocked    []lockcode.Blocked
 	growth     warning.Growth
+	leftovers  []warning.Leftover
 	lateSignal *history.Event // see warning.Recording
 	warnings   []warning.Finding
 	recovery   recovery

@@ -39,7 +39,7 @@ var experiments = []experiment{
 	{stage: forFootprint, script: (*director).inspectLongHold, applies: onRedis, long: true, otherHolder: true},
 	{stage: forFootprint, script: (*director).deleteKey, eachKey: true},
 
-	{stage: forWarnings, script: (*director).waitLong, applies: onRedis, long: true},
+	{stage: forWarnings, script: (*director).waitLong, long: true},
 	{stage: forWarnings, script: (*director).crashHolders, applies: mayOutlastLease},
 	{stage: forWarnings, script: (*director).prolongAndCrash, applies: mayAddLeases},
 	{stage: forWarnings, script: (*director).tryHeldLock, applies: hasTry, long: true},
@@ -49,6 +49,7 @@ var experiments = []experiment{
 	{stage: forWarnings, script: (*director).repeatRelease, applies: canRepeatRelease, long: true},
 	{stage: forWarnings, script: (*director).releaseDuringRenewal, applies: renews},
 
+	{stage: afterWorkload, script: (*director).probeIdleHandle, on: exposedHandles, applies: queriesAfterFaults},
 	{stage: afterWorkload, script: (*director).probeWriter, on: everyHandle},
 	{stage: afterWorkload, script: (*director).probeReader, on: everyHandle, applies: hasReaders},
 	{stage: afterWorkload, script: (*director).probeRefusal, on: exposedHandles, applies: refusesWithoutFaults},
@@ -59,7 +60,7 @@ var experiments = []experiment{
 	{stage: afterWorkload, script: (*director).probeHandover, on: exposedHandles, applies: hadFaults},
 	{stage: afterWorkload, script: (*director).probeRenewal, on: exposedHandles, applies: renewsAfterFaults},
 	{stage: afterWorkload, script: (*director).probeTokens, on: oneHandle, applies: inspectsTokens},
-	{stage: afterWorkload, script: (*director).compareSessions, on: oneHandle, applies: notInspected},
+	{stage: afterWorkload, script: (*director).audit, on: oneHandle},
 	{stage: afterWorkload, script: (*director).measureGrowth, on: oneHandle, applies: (*director).inspected},
 	{stage: afterWorkload, script: (*director).measureNames, on: oneHandle, applies: (*director).inspected},
 }
@@ -79,7 +80,7 @@ func hadFaults(d *director) bool  { return d.settling.injected > 0 }
 func handleTries(d *director) bool          { return declared.Of(d.survivors()[0].lock).TryLock }
 func refusesWithoutFaults(d *director) bool { return handleTries(d) && !hadFaults(d) && !hasPermits(d) }
 func renewsAfterFaults(d *director) bool    { return renews(d) && hadFaults(d) }
-func notInspected(d *director) bool         { return !d.inspected() }
+func queriesAfterFaults(d *director) bool   { return hasQueries(d) && hadFaults(d) }
 func inspectsTokens(d *director) bool {
 	return d.inspected() && d.recorder.history.Header.Checks.Fenced
 }

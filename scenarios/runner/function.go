@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/tally"
@@ -30,6 +31,7 @@ type functions struct {
 	settledWorks atomic.Int64
 	// awaitsDuty says that the run goes on until a loop does the duty at the end of the workload.
 	awaitsDuty bool
+	lastDuty   time.Duration
 	// workIsDone says that a call of an aimed run has worked and returned without an error.
 	workIsDone bool
 	database   *database
@@ -67,7 +69,7 @@ type functionCall struct {
 // no deadline for it.
 func forFunction(entry *impl.Entry) policy {
 	p := userSupplied(entry)
-	p.learn, p.afterwards = (*testCase).learnApplication, endThere
+	p.learn, p.afterwards = (*testCase).learnApplication, (*run).auditApplication
 	p.report, p.options = (*run).reportCalls, declared.OptionsOf(entry.Guarantees.Job)
 	p.explains = func(*scenarios.Scenario) bool { return false }
 	p.cancel, p.drains, p.ownKeys = (*run).cancelFunction, false, true

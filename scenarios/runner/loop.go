@@ -47,6 +47,7 @@ func (s standIn) Duty(ctx context.Context) error {
 			c.function.enteredStandIn = true
 			r.doubtLockKeys(c.function)
 		}
+		r.lastDuty, c.burst = r.world.Now(), burst{}
 		r.recorder.waits(c, false) // for good: a former leader must not oversleep the news either
 		for _, other := range r.clients {
 			other.calls.Holds = other == c

@@ -8,6 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock/scenarios/internal/warning"
 
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/timeserver"
@@ -51,6 +52,13 @@ type backend interface {
 	// census counts what the servers keep for clients, sessionCensus only what ends with a session.
 	census() warning.Census
 	sessionCensus() warning.Census
+	// nextExpiry is sim.Oversleep.Expiry.
+	nextExpiry(after time.Duration) (time.Duration, bool)
+	// leftovers lists what the servers keep for calls that have ended.
+	leftovers() []warning.Leftover
+	// endedHold finds the write by which the sender of a request took the hold that it names. It is nil if there is
+	// none, or if the servers still have that hold.
+	endedHold(idleRequest) *history.Event
 	// finish is called when the world has ended.
 	finish()
 }

@@ -12,10 +12,12 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 	"github.com/picklock-dev/picklock/sim"
+	"github.com/picklock-dev/picklock/sim/zookeeper"
 )
 
-// Oversleep says whether the waiters of a user-supplied lock on Redis skip attempts that can only be refused again, see
+// Oversleep says whether the waiters of a user-supplied lock skip attempts that can only be refused again, see
 // sim.Oversleep. The zero value skips none.
 type Oversleep struct {
 	// After is how many attempts of each call are never skipped.
@@ -25,6 +27,9 @@ type Oversleep struct {
 	// Brief leaves out more of what only repeats itself: a waiter tries once for each change, and endless programs stop
 	// soon after the last fault, also on ZooKeeper. Jobs and loops ignore it.
 	Brief bool `json:",omitempty"`
+	// Anywhere extends it to ZooKeeper, and to a client that spins outside of an acquire. Replay files of earlier
+	// releases lack it.
+	Anywhere bool `json:",omitempty"`
 }
 
 const (
@@ -35,18 +40,17 @@ const (
 	// A Sparing run leaves spinningAttempts of each call alone, and has sparingSteps within the liveness bound.
 	spinningAttempts, sparingSteps = 2048, 32
 
-	afterPrefix, briefSuffix, untilHealSuffix = "after-", "-brief", "-until-heal"
+	afterPrefix, anywhereSuffix, briefSuffix, untilHealSuffix = "after-", "-anywhere", "-brief", "-until-heal"
 )
 
 // OversleepOf is how a seed of a search oversleeps.
 func OversleepOf(s *scenarios.Scenario, seed uint64) Oversleep {
-	if s.Cases == scenarios.Enumerated { // as in its base runs
-		return Oversleep{After: fewAttempts}
+	o := Oversleep{After: fewAttempts, Anywhere: true}
+	// An enumerated case follows its base run. The name shifts the choice, since most scenarios have only a few seeds.
+	if s.Cases != scenarios.Enumerated && (seed+uint64(crc32.ChecksumIEEE([]byte(s.Name))))%countingSeeds == 0 {
+		o.After = countedAttempts
 	}
-	if (seed+uint64(crc32.ChecksumIEEE([]byte(s.Name))))%countingSeeds == 0 { // most scenarios have only a few seeds
-		return Oversleep{After: countedAttempts}
-	}
-	return Oversleep{After: fewAttempts}
+	return o
 }
 
 // String is the form in replay files and scripts, such as "after-2-until-heal"; "" for the zero value.
@@ -55,6 +59,9 @@ func (o Oversleep) String() string {
 		return ""
 	}
 	text := afterPrefix + strconv.Itoa(o.After)
+	if o.Anywhere {
+		text += anywhereSuffix
+	}
 	if o.Brief {
 		text += briefSuffix
 	}
@@ -68,6 +75,7 @@ func (o Oversleep) String() string {
 func ParseOversleep(text string) (o Oversleep, err error) {
 	number, untilHeal := strings.CutSuffix(strings.TrimPrefix(text, afterPrefix), untilHealSuffix)
 	number, o.Brief = strings.CutSuffix(number, briefSuffix)
+	number, o.Anywhere = strings.CutSuffix(number, anywhereSuffix)
 	o.After, err = strconv.Atoi(number)
 	if o.UntilHeal = untilHeal; err != nil || o.After < 1 || o.String() != text {
 		return Oversleep{}, fmt.Errorf("want a number of attempts, as in %s or %s", Oversleep{After: fewAttempts},
@@ -81,7 +89,7 @@ func (o Oversleep) Sparing() Oversleep {
 	if o.After == 0 {
 		return o
 	}
-	return Oversleep{After: max(o.After, spinningAttempts)}
+	return Oversleep{After: max(o.After, spinningAttempts), Anywhere: o.Anywhere}
 }
 
 // beginOversleep lets the waiters oversleep as the setup says.
@@ -92,24 +100,35 @@ func (r *run) beginOversleep() {
 	}
 }
 
-// oversleep changes how waiters oversleep. Scenarios that look at a lock's requests or measure it need all attempts,
-// and a client of ZooKeeper has a session to lose.
+// mayOversleep leaves out the scenarios that look at a lock's requests or measure it, which need all attempts.
+func (c *testCase) mayOversleep() bool {
+	s, o := c.scenario, c.setup.Oversleep
+	return o.After > 0 && c.policy.opaque && (s.Warning == "" || plan.OnlyWarns(s)) && s.Grants == 0 &&
+		(s.Server == scenarios.RedisMachine || o.Anywhere)
+}
+
+// oversleep changes how waiters oversleep.
 func (r *run) oversleep(o Oversleep, oneWaiter bool) {
-	servers, onRedis := r.backend.(*redises)
-	s := r.scenario
-	if o.After == 0 || !onRedis || !r.policy.opaque || s.Warning != "" || s.Grants > 0 {
+	if !r.mayOversleep() {
 		return
 	}
+	s, longestStep := r.scenario, time.Duration(0)
 	step := min(s.Lease, cmp.Or(r.footprint.TTL, s.Lease)) / stepsPerLease
 	if o == o.Sparing() {
 		step = min(step, s.Grace/sparingSteps)
+	}
+	if s.Server == scenarios.ZooKeeperMachine {
+		// The attempts keep the session alive if a ping is late too. The liveness bound is long and the step is short, so
+		// even a sparing run needs fewer attempts on time.
+		longestStep, o.After = s.SessionTimeout()/stepsPerLease, min(o.After, countedAttempts)
 	}
 	if r.footprint.budget > countedAttempts { // so long a wait is too rare to be left to some of the seeds
 		o.After = max(o.After, r.footprint.budget)
 	}
 	r.world.SetOversleep(&sim.Oversleep{
-		After: o.After, OneWaiter: oneWaiter, Step: step, MayBeLate: r.mayBeLate, Expiry: servers.nextExpiry,
-		OncePerChange: o.Brief,
+		After: o.After, OneWaiter: oneWaiter, Step: step, MayBeLate: r.mayBeLate, Expiry: r.backend.nextExpiry,
+		OncePerChange: o.Brief, LongestStep: longestStep,
+		ThroughAttempts: s.Server == scenarios.ZooKeeperMachine, // released seeds on Redis keep their traces
 	})
 }
 
@@ -118,6 +137,7 @@ func (r *run) noteOversleep() (at time.Duration) {
 	at, overslept := r.world.Overslept()
 	if overslept || r.settling.cutShort {
 		r.recording.outcome.Oversleep = r.setup.Oversleep
+		r.recording.outcome.Oversleep.Anywhere = overslept && (r.spun || r.scenario.Server == scenarios.ZooKeeperMachine)
 	}
 	return at
 }
@@ -126,7 +146,7 @@ func (r *run) noteOversleep() (at time.Duration) {
 func (r *run) mayBeLate(node *sim.Node, purpose any) bool {
 	g := r.entry.Guarantees
 	return !g.Renewed && !g.NotifiesLoss ||
-		!slices.ContainsFunc(r.clients, func(c *client) bool { return c.node == node && c.calls.Holds }) ||
+		!slices.ContainsFunc(r.clients, func(c *client) bool { return c.node == node && c.calls.Holds && !c.burst.slowed }) ||
 		slices.ContainsFunc(r.recorder.waiting, func(c *client) bool { return purpose == c.calls.Latest() })
 }
 
@@ -150,21 +170,33 @@ func (r *redises) nextExpiry(after time.Duration) (next time.Duration, expires b
 	return next, expires
 }
 
+// nextExpiry announces none, since each ping moves the end of a session. An expiry counts as a change when it happens.
+func (*zooKeeper) nextExpiry(time.Duration) (time.Duration, bool) { return 0, false }
+
+// changesTree reports whether a request, or the server itself, may have created, changed or removed a node.
+func changesTree(e zookeeper.Executed) bool {
+	switch e.Op.String() {
+	case "setData", "setACL", "delete", "deleteContainer", "closeSession", "expire":
+		return e.Err == zookeeper.OK
+	}
+	return e.Created != "" || slices.ContainsFunc(e.Nested(), changesTree)
+}
+
 // decide records and checks the case. A violation that a late waiter can have caused does not count: the case is run
 // again, sparingly for the time in which the property is checked. For liveness that keeps the run up to the heal.
 func (c *testCase) decide(t *testing.T) (*recording, *Outcome) {
 	for {
 		rec := c.record(t)
 		o, used := c.check(rec), c.setup.Oversleep
-		switch {
+		switch c.setup.Unrecovered = o.Unrecovered; {
 		case o.Oversleep.After == 0 || used == used.Sparing():
-			return rec, o
+			return c.withProbeCalls(t, rec)
 		case o.violates(checker.Errors) || o.violates(checker.Order):
 			c.setup.Oversleep = used.Sparing()
 		case !used.UntilHeal && rec.oversleptAt >= c.scenario.Heal && o.violates(checker.Liveness):
 			c.setup.Oversleep.UntilHeal = true
 		default:
-			return rec, o
+			return c.withProbeCalls(t, rec)
 		}
 	}
 }

@@ -7,7 +7,9 @@ import (
 )
 
 func TestParseOversleep(t *testing.T) {
-	for _, want := range []Oversleep{{After: 2}, {After: 128, UntilHeal: true}, {After: 2, Brief: true}} {
+	for _, want := range []Oversleep{
+		{After: 2}, {After: 128, UntilHeal: true}, {After: 2, Brief: true}, {After: 2, Brief: true, Anywhere: true},
+	} {
 		if got, err := ParseOversleep(want.String()); got != want || err != nil {
 			t.Errorf("%q is read as %v (%v)", want, got, err)
 		}

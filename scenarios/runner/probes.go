@@ -77,6 +77,19 @@ func (d *director) probeRefusal(c *client) {
 	d.lookForLeftovers(latestCall(rivals[0]), s, history.ProbeRefusal, history.ProbeClobber)
 }
 
+// probeIdleHandle asks a handle whose last acquire has failed, before the next one can repair its state. It can
+// rightly claim a hold that the servers still have, so a rival takes the lock first.
+func (d *director) probeIdleHandle(c *client) {
+	rivals := d.rivals(c, 1)
+	if !c.gaveUp || len(rivals) == 0 || hasPermits(d) || c.threaded || !declared.Of(c.lock).IsHeld ||
+		!d.acquire(lockStep, rivals...) {
+		return
+	}
+	if call := d.start(c, func() (bool, error) { return c.ask(c.program.Keys(), true) }); d.finish(call) && call.ok {
+		d.blame(call, heldAfterFailure)
+	}
+}
+
 // probeQueries asks a handle during its hold, and after the release.
 func (d *director) probeQueries(c *client) {
 	if !d.prompt(c) || !d.acquire(lockStep, c) {

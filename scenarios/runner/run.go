@@ -38,38 +38,41 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	rec, outcome := c.decide(t)
 	outcome.Case = c.enumerated(rec)
 	c.warnOfCallErrors(t, rec)
+	c.warnOfOldState(t, rec)
 	c.citeWarnings(t, rec)
 	c.rerunWithoutClockFaults(t, outcome)
 	return outcome, nil
 }
 
-// record executes the case. The calls of the recovery check are recorded only if it fails, which takes a second run
-// unless the setup expects that.
+// record executes the case. It has the calls of the recovery check only if that fails, and the setup expects so.
 func (c *testCase) record(t *testing.T) *recording {
-	execute := func(recordsRecovery bool) *recording {
-		c.recordsRecovery = recordsRecovery
-		rec := newRun(c).execute(t)
-		if rec.doubtsLockKeys {
-			c.footprint.keys, c.footprint.locks.Locks = nil, nil
-			rec = newRun(c).execute(t)
-		}
-		rec.outcome.Unrecovered = rec.failedRecovery()
-		return rec
-	}
-	if c.setup.Unrecovered {
-		if rec := execute(true); rec.failedRecovery() {
-			return rec
-		}
-		return execute(false)
-	}
-	rec := execute(false)
-	if rec.failedRecovery() {
-		// A lock that is not deterministic may pass the second time. Its failure stands, without the calls.
-		if again := execute(true); again.failedRecovery() {
-			return again
-		}
+	rec := c.recordOnce(t, c.setup.Unrecovered)
+	if c.setup.Unrecovered && !rec.outcome.Unrecovered {
+		return c.recordOnce(t, false)
 	}
 	return rec
+}
+
+func (c *testCase) recordOnce(t *testing.T, recordsRecovery bool) *recording {
+	c.recordsRecovery = recordsRecovery
+	rec := newRun(c).execute(t)
+	if rec.doubtsLockKeys {
+		c.footprint.keys, c.footprint.locks.Locks = nil, nil
+		rec = newRun(c).execute(t)
+	}
+	rec.outcome.Unrecovered = rec.failedRecovery()
+	return rec
+}
+
+// withProbeCalls repeats a checked run whose recovery check has failed without a record of its calls. A lock that is
+// not deterministic may pass the second time. Its failure stands, without the calls.
+func (c *testCase) withProbeCalls(t *testing.T, rec *recording) (*recording, *Outcome) {
+	if rec.outcome.Unrecovered && !rec.recovery.recorded {
+		if again := c.recordOnce(t, true); again.outcome.Unrecovered {
+			return again, c.check(again)
+		}
+	}
+	return rec, rec.outcome
 }
 
 func (rec *recording) failedRecovery() bool {

@@ -26,6 +26,7 @@ var (
 	replacedByRefusal = symptom{history.ProbeClobber, "was refused and overwrote the holder's data, so " + inTheWay}
 	wrongDuringHold   = symptom{history.ProbeQuery, "was told %t by %s during its hold"}
 	wrongAfterRelease = symptom{history.ProbeQuery, "was told %t by %s after its release"}
+	heldAfterFailure  = symptom{history.ProbeQuery, "was told true by IsHeld after its acquire had failed"}
 	failedToExtend    = symptom{history.ProbeExtend, "could not extend a valid hold"}
 	notExtended       = symptom{history.ProbeExtend, "extended its hold without an error, but the deadline did not move"}
 	permitMissing     = symptom{history.ProbePermits, "could not get a permit while %d of %d were held"}

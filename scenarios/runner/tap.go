@@ -25,6 +25,10 @@ func (r *run) tap(point sim.Point, m *sim.Message) {
 		if request.Place > 0 {
 			m.Client().Attempted()
 		}
+		if request.Role == faults.CleanUp && r.policy.opaque {
+			r.noteIdleRequest(m)
+		}
+		r.followBurst(m.Client())
 	}
 	if r.injector != nil {
 		r.injector.Tap(point, m)

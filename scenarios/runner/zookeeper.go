@@ -67,7 +67,7 @@ func (z *zooKeeper) build() {
 func (z *zooKeeper) newMachine(name string) (machine *zookeeper.Machine) {
 	q := z.queue
 	settings := zookeeper.Settings{
-		Tick: z.run.scenario.SessionTimeout() / ticksPerLease, CounterSticks: z.run.scenario.CounterSticks,
+		Tick: z.run.scenario.SessionTimeout() / ticksPerLease, CounterSticks: z.run.counterSticks(),
 	}
 	if sweep := z.run.scenario.ContainerSweep; sweep != 0 {
 		settings.Sweep = max(sweep, time.Millisecond)
@@ -82,6 +82,9 @@ func (z *zooKeeper) newMachine(name string) (machine *zookeeper.Machine) {
 				z.run.unsupported("ZooKeeper", e.Unsupported)
 			}
 			z.usesTTLs = z.usesTTLs || createsTTLNode(e)
+			if changesTree(e) {
+				z.run.world.Changed()
+			}
 			z.noteStaleSession(e)
 			q.executed(machine, e)
 		},
@@ -192,7 +195,7 @@ func (z *zooKeeper) connect(c *client, environment *impl.Environment, elder []*c
 	return l, nil
 }
 
-func (z *zooKeeper) act(machine string, fault *faults.Fault) bool {
+func (z *zooKeeper) strike(machine string, fault *faults.Fault) bool {
 	client := z.run.world.Node(machine)
 	if fault.Kind == faults.RemovePath { // a directory can be removed only while it is empty, so no hold ends with it
 		_, stat, _ := z.latest().Peek(fault.Path)

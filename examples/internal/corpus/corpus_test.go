@@ -108,9 +108,10 @@ func (r row) otherWarnings(res *result) []scenarios.Warning {
 	})
 }
 
-// strictWarnings are those that "all" stands for, and the errors of a job.
+// strictWarnings are those that "all" stands for, and the newer ones that no quiet design has.
 func strictWarnings() []scenarios.Warning {
-	all, _ := scenarios.ParseWarnings("all, interleaving-error, error-after-work")
+	all, _ := scenarios.ParseWarnings(
+		"all, interleaving-error, error-after-work, endless-renewal, missed-timeout, expired-grant, needless-refusal")
 	return all
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/examples/internal/forms"
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -60,7 +61,7 @@ var reachRows = []row{
 	},
 	{
 		design: pythonOnce, bug: "Job", label: "finished", step: "submit/refused/EXPIRE/lost-request",
-		missed: "the key stays, but every later call finds the receipt and has nothing to do",
+		warning: scenarios.Leftover, // every later call finds the receipt and has nothing to do
 	},
 }
 

@@ -15,7 +15,7 @@ func allRows() []row {
 	return slices.Concat(
 		formsRows, kindRows, operationRows, scenarioRows, conditionRows, defectsRows, trialRows, guestRows, guestJobRows,
 		names, rules, misleading, extremeRows, jobRows, jobMarginRows, stepRows, handlerRows, loopRows, reachRows,
-		callErrorRows, lockKeyRows,
+		callErrorRows, lockKeyRows, usedRows,
 	)
 }
 

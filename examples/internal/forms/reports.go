@@ -235,7 +235,7 @@ type Unbuilt struct {
 
 const (
 	countsNoRequests = "extra requests break no guarantee; a waiter that never pauses gets a warning"
-	noOverflow       = "the suite does not begin near the largest sequence number"
+	noOverflow       = "it only raises the warning `sequence-overflow`"
 )
 
 // OtherReports are those.
@@ -264,7 +264,7 @@ var OtherReports = []Unbuilt{
 		Report{"Spring", "spring-projects/spring-integration#2557", "each try leaves a node that nobody waits for"},
 		"leftovers that block nobody only raise the warning `leaked-nodes`",
 	},
-	{Report{"kazoo", "python-zk/kazoo#490", "watches for nodes that are gone pile up"}, "memory is not checked"},
+	{Report{"kazoo", "python-zk/kazoo#490", "watches for nodes that are gone pile up"}, "it only raises the warning `leftover`"},
 	{
 		Report{"Accumulo", "apache/accumulo#6197", "an event that comes late makes its handler fail"},
 		"the lock itself is right; its program dies",

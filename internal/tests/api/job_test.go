@@ -34,7 +34,7 @@ func TestBadJobsAndLeadersAreRefused(t *testing.T) {
 		"the Job's Recovery is -1s": picklock.Job{New: idle, Lease: s, Longest: s, Recovery: -s},
 		"the Job's Strict":          picklock.Job{New: idle, Lease: s, Longest: s, Strict: []string{"none"}},
 		"the Job's ServerVersion":   picklock.Job{New: idle, Lease: s, Longest: s, ServerVersion: "7"},
-		"the Job has ZooKeeper":     picklock.Job{New: idle, Lease: s, Longest: s, ServerVersion: "7", ZooKeeper: true},
+		"the Job has ZooKeeper":     picklock.Job{New: idle, Lease: s, Longest: s, Cluster: true, ZooKeeper: true},
 
 		"the Leader has no Within":      picklock.Leader{New: idle, Lease: s},
 		"the Leader has a Within of 1s": picklock.Leader{New: idle, Lease: s, Within: s},

@@ -78,9 +78,5 @@ func TestRedisLockerCluster(t *testing.T) {
 }
 
 func TestRedisLockerClusterReplicas(t *testing.T) {
-	// Each periodic reload of go-redis may connect to one more of the six nodes, which would count as a leak.
-	connect := func(m *picklock.Machine) redis.UniversalClient {
-		return m.Cluster(func(o *redis.ClusterOptions) { o.ClusterStateReloadInterval = 24 * time.Hour })
-	}
-	testRedisLocker(t, picklock.Lock{Cluster: true, Replicated: true}, connect, throughAcquire)
+	testRedisLocker(t, picklock.Lock{Cluster: true, Replicated: true}, cluster, throughAcquire)
 }

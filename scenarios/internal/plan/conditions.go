@@ -53,7 +53,7 @@ const (
 var jitter = sim.Range{Min: 500 * time.Microsecond, Max: 2 * time.Millisecond}
 
 // allConditions are those that a scenario can name. Their settings are made in this order.
-var allConditions = slices.Concat(conditions, extremeConditions, []condition{replicaPartition})
+var allConditions = slices.Concat(conditions, extremeConditions, []condition{replicaPartition, counterEnd})
 
 // conditions are those that crossed and generated cases draw. A new row changes the cases of released seeds.
 var conditions = []condition{

@@ -24,7 +24,11 @@ type disturbance struct {
 type precondition func(*Enumeration, StepCase) bool
 
 func (d *disturbance) meets(e *Enumeration, c StepCase) bool {
-	return d.at&c.Step.Kind != 0 && !slices.ContainsFunc(d.needs, func(holds precondition) bool { return !holds(e, c) })
+	return d.at&c.Step.Kind != 0 && e.allHold(d.needs, c)
+}
+
+func (e *Enumeration) allHold(needs []precondition, c StepCase) bool {
+	return !slices.ContainsFunc(needs, func(holds precondition) bool { return !holds(e, c) })
 }
 
 // Stop is the disturbance that cancels a call or stops a loop.
@@ -72,6 +76,9 @@ var disturbances = []disturbance{
 	{name: "thread-overtakes", at: RequestStep, needs: only(concurrent), apply: localOvertakes},
 	{name: "error-reply", at: RequestStep, needs: only(withRedis), reveals: true, apply: func(s *script, at *Step) {
 		s.inject("busy server for %s %s", 2*s.gap/messagesPerGap, at.before()) // less than the next request needs
+		if s.Version > 2 && s.lock.IsJob() && s.isWorking(at) && s.long > s.lease && at.Under == "" {
+			s.call(Actor, s.lease) // its renewals show the checker how soon the failed one was due again
+		}
 	}},
 	{name: "lost-request", at: RequestStep, apply: func(s *script, at *Step) {
 		s.inject("lose %s of %s silent", at.Request, Actor)
@@ -99,6 +106,11 @@ var disturbances = []disturbance{
 	}},
 	{name: "waiter-leaves", at: RequestStep, needs: only(behindHolder, queues), apply: waiterLeaves},
 	{name: "expires-waiting", at: RequestStep, needs: only(behindHolder, queues), apply: expiresWaiting},
+	{name: "same-instant", at: WorkStep, needs: only(firstRole), apply: sameInstant},
+	{name: "same-instant-try", at: WorkStep, needs: only(firstRole, isLock), apply: func(s *script, at *Step) {
+		s.programs[Actor][0] = "try"
+		sameInstant(s, at)
+	}},
 }
 
 func only(all ...precondition) []precondition { return all }
@@ -187,6 +199,16 @@ func holderChanges(s *script, at *Step) {
 	s.rivalDelay = s.gap / 2
 }
 
+func firstRole(e *Enumeration, c StepCase) bool {
+	return e.Version > 2 && path.Base(c.Role()) == e.style.roles[0].name
+}
+
+func isLock(e *Enumeration, _ StepCase) bool { return e.style.ends && !e.lock.IsJob() }
+
+// sameInstant starts the rival with the actor, as cron does. All messages take equally long, so the two race at every
+// step and on every server at once.
+func sameInstant(s *script, _ *Step) { s.programs[Rival] = slices.Clone(s.programs[Actor]) }
+
 func loseLease(s *script, at *Step) {
 	if s.lock.onRedis() {
 		s.inject("%s %s", evictKeys, at.after())
@@ -223,6 +245,11 @@ func expiresWaiting(s *script, at *Step) {
 	s.inject("%s %s at %s", expireSession, Actor, at.End+s.gap/4)
 	s.rivalWork = s.long
 	s.lasts(at, s.long)
+	// A job often waits for only a part of its lease. The holder lets go before then, once the actor has reconnected.
+	if brief := max(s.lease/3, 2*clientTimeout); s.Version > 2 && s.lock.IsJob() && s.long > brief {
+		s.programs[Holder] = nil
+		s.call(Holder, brief)
+	}
 	if s.options.Remembers { // work that succeeds may leave the waiters nothing to do
 		work, _, _ := strings.Cut(s.programs[Holder][0], " as ")
 		s.programs[Holder] = nil

@@ -89,7 +89,7 @@ func (d *draft) meetConditions() error {
 	var under []*condition
 	for i := range allConditions {
 		if c := &allConditions[i]; slices.Contains(d.Conditions, c.name) {
-			if under = append(under, c); c.set != nil && (d.drawn || !c.holds(d.Scenario)) {
+			if under = append(under, c); c.set != nil && (d.drawn || c.holds == nil || !c.holds(d.Scenario)) {
 				c.set(d)
 			}
 		}

@@ -81,6 +81,7 @@ type StepCase struct {
 
 	role        role
 	disturbance *disturbance
+	use         *use // nil in most cases
 	// rivalCall is that of the role, or another one of the job's calls.
 	rivalCall string
 }
@@ -92,6 +93,9 @@ func (c StepCase) Role() string { return c.role.name }
 func (c StepCase) Disturbance() string {
 	if c.Step == nil {
 		return Undisturbed
+	}
+	if c.use != nil {
+		return c.disturbance.name + "+" + c.use.name
 	}
 	if c.rivalCall != c.role.call {
 		return c.disturbance.name + " as " + c.rivalCall
@@ -109,7 +113,7 @@ func (c StepCase) Name() string {
 
 // Reveals reports whether the program may take new steps in this case, which then get cases of their own.
 func (c StepCase) Reveals() bool {
-	return c.Step != nil && c.Step.Under == "" && c.Step.Kind != ThreadStep && c.disturbance.reveals
+	return c.Step != nil && c.Step.Under == "" && c.Step.Kind != ThreadStep && c.disturbance.reveals && c.use == nil
 }
 
 // Races reports whether the case is about what another machine sends during a gap.
@@ -149,7 +153,7 @@ func (e *Enumeration) Cases() (all []StepCase) {
 			}
 		}
 	}
-	if e.Version > 1 && len(all) > defaultCases {
+	if all = append(all, e.usedCases(all)...); e.Version > 1 && len(all) > defaultCases {
 		return repeatsLast(all)
 	}
 	return all
@@ -175,6 +179,10 @@ func (e *Enumeration) BaseRun(c StepCase) (*scenarios.Scenario, faults.Plan, err
 func (e *Enumeration) script(c StepCase) *script {
 	s := newScript(e)
 	s.ownCall, s.rivalCall = c.role.call, cmp.Or(c.rivalCall, c.role.call)
+	if c.use != nil && c.use.past != nil {
+		c.Step = s.begin(c)
+	}
+	s.step = c.Step
 	var disturbed []StepCase // the case in which the step has appeared, and then its own
 	if c.Step != nil {
 		disturbed = append(slices.DeleteFunc(e.Cases(), func(first StepCase) bool {
@@ -205,7 +213,9 @@ func (d *draft) enumerate() error {
 
 func (e *Enumeration) wholeScript(c StepCase) *script {
 	s := e.script(c)
-	s.startRival(c.Step)
+	if s.startRival(s.step); c.use != nil && c.use.sequel != nil {
+		c.use.sequel(s, c)
+	}
 	e.style.finish(s)
 	return s
 }

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -32,25 +33,37 @@ func TestEveryDisturbanceMakesAFile(t *testing.T) {
 	met, survey := map[string]bool{}, everyKindOfStep()
 	survey.Version, survey.Steps[0].Watches = SurveyVersion, true
 	for _, backend := range []string{scenarios.RedisMachine, scenarios.ZooKeeperMachine} {
-		entry := impl.Entry{Library: true, Backend: backend, Guarantees: enumeratedJob}
-		s := WithSurvey(scenarios.Suite(entry, 1, time.Second)[0], enumeratedJob, survey.String())
-		e, _ := NewEnumeration(s, enumeratedJob)
-		names := map[string]bool{}
-		for i, c := range e.Cases() {
-			concrete, added, err := Concrete(s, enumeratedJob, uint64(i+1))
-			if err == nil {
-				_, err = scenarios.Parse("case", Fixed(concrete, added).YAML())
-			}
-			if names[c.Name()], met[c.Disturbance()] = true, true; err != nil {
-				t.Errorf("%s: %v", c.Name(), err)
-			}
+		writeCases(t, impl.Entry{Library: true, Backend: backend, Guarantees: enumeratedJob}, survey, met)
+	}
+	for _, g := range []impl.Guarantees{enumeratedJob, {}, {Loop: impl.Loop{Within: time.Second}}} {
+		work := Step{Role: styleOf(g).roles[0].name, Name: "work", Kind: WorkStep, Phase: DuringWork, Leased: true}
+		entry := impl.Entry{Library: true, Backend: scenarios.RedisMachine, Guarantees: g}
+		writeCases(t, entry, &Survey{Version: SurveyVersion, Steps: []Step{work}}, met)
+	}
+	if len(met) != len(disturbances)+len(uses)+1 {
+		t.Errorf("the cases have the disturbances and uses %v", met)
+	}
+}
+
+// writeCases expects each case to be a valid scenario with a name of its own, and notes its disturbance and its use.
+func writeCases(t *testing.T, entry impl.Entry, survey *Survey, met map[string]bool) {
+	s := WithSurvey(scenarios.Suite(entry, 1, time.Second)[0], entry.Guarantees, survey.String())
+	e, _ := NewEnumeration(s, entry.Guarantees)
+	names := map[string]bool{}
+	for i, c := range e.Cases() {
+		concrete, added, err := Concrete(s, entry.Guarantees, uint64(i+1))
+		if err == nil {
+			_, err = scenarios.Parse("case", Fixed(concrete, added).YAML())
 		}
-		if len(names) != s.Seeds {
-			t.Errorf("%d seeds on %s have %d names", s.Seeds, backend, len(names))
+		if names[c.Name()] = true; err != nil {
+			t.Errorf("%s: %v", c.Name(), err)
+		}
+		for part := range strings.SplitSeq(c.Disturbance(), "+") {
+			met[part] = true
 		}
 	}
-	if len(met) != len(disturbances)+1 {
-		t.Errorf("the cases have the disturbances %v", met)
+	if len(names) != s.Seeds {
+		t.Errorf("%d seeds on %s have %d names", s.Seeds, entry.Backend, len(names))
 	}
 }
 

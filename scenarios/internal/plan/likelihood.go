@@ -37,7 +37,7 @@ func (c StepCase) Priority() int {
 	i := slices.IndexFunc(likely, func(k likelyKind) bool {
 		return k.disturbance == c.disturbance.name && k.at&c.Step.Kind != 0
 	})
-	if i < 0 || c.Step.Under != "" {
+	if i < 0 || c.Step.Under != "" || c.use != nil {
 		return len(likely)
 	}
 	return i

@@ -138,7 +138,7 @@ var jobRoles = []role{
 		needs: func(l tested) bool { return l.Job.Longest > l.lease/10 },
 	},
 	{name: "later", cast: afterFirstCall, needs: func(l tested) bool { return declared.OptionsOf(l.Job).Remembers }},
-	{name: failing, cast: func(s *script) { s.add(Actor, "run "+quantity.Literal(s.short)+" and fail") }},
+	{name: failing, cast: func(s *script) { s.failWork(s.short) }},
 	{name: "successor", cast: succeeding},
 	{name: "starting", cast: starting, contended: true},
 }

@@ -38,6 +38,7 @@ type script struct {
 	// short and long are lengths of work, and outage is long enough for a lease or a session to expire.
 	lease, bound, gap, short, long, outage time.Duration
 
+	step     *Step // that is disturbed; nil if none is
 	programs map[string][]string
 	faults   []string
 	// horizon is by when the role has taken its steps.
@@ -172,6 +173,8 @@ func (s *script) startRival(at *Step) {
 		lead = 0
 	}
 	switch {
+	case s.programs[Rival] != nil: // the disturbance has started it
+		return
 	case at == nil:
 		s.heal, s.nextPeriod = s.horizon, true
 		s.add(Rival, wait(s.horizon))

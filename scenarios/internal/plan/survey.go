@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"encoding/json"
 	"strconv"
 	"strings"
@@ -45,7 +46,7 @@ type Survey struct {
 }
 
 // SurveyVersion is that of new surveys.
-const SurveyVersion = 2
+const SurveyVersion = 3
 
 // Step is a point of the program at which a disturbance can meet it.
 type Step struct {
@@ -75,6 +76,9 @@ type Step struct {
 	// Begin and End are its times in the base run. They size a case; its disturbance is tied to the step itself.
 	Begin time.Duration `json:"begin"`
 	End   time.Duration `json:"end"`
+
+	// cue replaces its triggers, in a case in which the actor has a past.
+	cue string
 }
 
 // StepKind is a set of the things that a step can be.
@@ -135,7 +139,7 @@ func (s *Step) after() string  { return s.trigger("after") }
 func (s *Step) trigger(when string) string {
 	switch s.Kind {
 	case WorkStep:
-		return "in section of " + Actor
+		return cmp.Or(s.cue, "in section of "+Actor)
 	case ThreadStep:
 		return "in stall of " + Actor
 	}

@@ -41,8 +41,8 @@ const (
 	// A waiter pauses for less than a latePart of the lease between attempts, or else for less than leastLate.
 	latePart  = 2
 	leastLate = time.Second / 4
-	// burstGap is a round trip and the time between two requests, in one-way latencies.
-	burstGap = 3
+	// BurstGap is a round trip and the time between two requests, in one-way latencies.
+	BurstGap = 3
 	// expiryPercent of a lease is a wait for the expiry of a key that was set at the start of the call.
 	expiryPercent = 90
 )
@@ -70,7 +70,7 @@ func busyWaiting(r *Recording) (string, Site) {
 	bursts := map[string]burst{}
 	for _, request := range r.Requests {
 		b := bursts[request.Client]
-		if b.requests == 0 || request.Left-b.last > burstGap*r.Scenario.Latency.Max {
+		if b.requests == 0 || request.Left-b.last > BurstGap*r.Scenario.Latency.Max {
 			b = burst{first: request.Left}
 		}
 		if b.last, b.requests = request.Left, b.requests+1; b.requests == busyBurst*r.Scenario.Servers {

@@ -27,6 +27,10 @@ type Recording struct {
 	LateSignal *history.Event
 	// Candidates are the keys that an application writes before its work.
 	Candidates []string
+	// Leftovers are what the audit after the run has found.
+	Leftovers []Leftover
+	// Overslept says that a waiter of the workload was made late.
+	Overslept bool
 }
 
 // Finding is a warning with its evidence.

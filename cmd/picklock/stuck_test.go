@@ -1,0 +1,43 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	counts "github.com/picklock-dev/picklock/internal/base/effort"
+	"github.com/picklock-dev/picklock/internal/dev/long"
+)
+
+// Without oversleeping, each simulation of this seed has tens of thousands of requests, and there are several.
+func TestStuckSeedsSendFewRequests(t *testing.T) {
+	long.Only(t)
+	program, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, lock := range []struct {
+		name, defect string
+		requests     int
+	}{
+		{"TestPolling", "stuck/leaked/failed-release", 20_000},
+		{"TestSpinning", "stuck/retrying/release", 80_000},
+		{"TestChurning", "code/spin-loop/no-wait", 80_000},
+	} {
+		t.Run(lock.name, func(t *testing.T) {
+			log, command := filepath.Join(t.TempDir(), "effort"), exec.CommandContext(t.Context(), program)
+			command.Args = []string{
+				"picklock", "run", "lost-release", "--in", "./testdata/stuck", "--impl", lock.name, "--seeds", "1",
+				"--jobs", "1", "--shrink-budget", "0s", "--out", t.TempDir(),
+			}
+			command.Env = append(os.Environ(), counts.Variable+"="+log)
+			output, _ := command.CombinedOutput() // it exits with 1
+			if _, requests, err := counts.Sum(log); err != nil || requests > lock.requests ||
+				!strings.Contains(string(output), lock.defect) {
+				t.Errorf("want %s within %d requests, got %d (%v):\n%s", lock.defect, lock.requests, requests, err, output)
+			}
+		})
+	}
+}

@@ -1,0 +1,88 @@
+package runner
+
+import (
+	"cmp"
+	"slices"
+	"testing"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/declared"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/plan"
+)
+
+// This file gives ZooKeeper the state of a server that has long been in use, and reports what that alone breaks.
+
+// counterSticks follows the release that the lock states, or else the scenario.
+func (c *testCase) counterSticks() bool {
+	if sticks, err := declared.CounterSticks(c.entry.ServerVersion); err == nil {
+		return sticks
+	}
+	return c.scenario.CounterSticks
+}
+
+func (z *zooKeeper) act(machine string, fault *faults.Fault) (struck bool) {
+	for _, path := range z.pathsOf(fault) {
+		one := *fault
+		one.Path = path
+		struck = z.strike(machine, &one) || struck
+	}
+	return struck
+}
+
+func (z *zooKeeper) pathsOf(fault *faults.Fault) []string {
+	switch {
+	case fault.Kind == faults.PresetCounter && fault.Path == plan.EmptyDirectories:
+		return slices.DeleteFunc(z.candidates(), func(node string) bool {
+			_, stat, _ := z.latest().Peek(node)
+			return stat.Cversion == 0
+		})
+	case fault.Kind == faults.RemovePath && fault.Path == plan.NewestNode:
+		created := func(node string) int64 { _, stat, _ := z.latest().Peek(node); return stat.Czxid }
+		nodes := z.candidates()
+		slices.SortStableFunc(nodes, func(a, b string) int { return cmp.Compare(created(b), created(a)) })
+		return nodes[:min(len(nodes), 1)]
+	}
+	return []string{fault.Path}
+}
+
+// warnOfOldState makes a violation the scenario's warning, if the same run on a new server has none. If that has one
+// too, the old state is not its cause, and it is left to the scenarios that test for it.
+func (c *testCase) warnOfOldState(t *testing.T, rec *recording) {
+	o := rec.outcome
+	if !plan.OnlyWarns(c.scenario) || o.Err != nil {
+		return
+	}
+	rec.warnings, o.Incidents, o.Leaks = nil, nil, nil // the old state may have caused these too
+	violations := cause.Candidates(o.Verdicts, nil, 1)
+	if len(violations) == 0 {
+		return
+	}
+	control := *c
+	control.setup.Plan, control.setup.BreakAt = plan.WithoutOldState(c.scenario, c.setup.Plan), nil
+	if _, fresh := control.decide(t); fresh.Err == nil && checker.Overall(fresh.Verdicts) != checker.Violated {
+		incident := violations[0].Violation
+		incident.Text = c.oldState() + ", " + incident.Text
+		rec.raise(c.scenario.Warning, incident, incident.Text)
+	}
+	o.Mechanisms = nil
+	for i, v := range o.Verdicts {
+		if v.Result == checker.Violated {
+			o.Verdicts[i] = checker.Verdict{
+				Property: v.Property, Result: checker.Unknown, Skipped: true, Why: "this scenario only warns: " + v.Why,
+			}
+		}
+	}
+}
+
+func (c *testCase) oldState() string {
+	switch {
+	case c.scenario.Warning == scenarios.RemovedNode:
+		return "after a third party had deleted a node"
+	case c.counterSticks():
+		return "with the sequence counter stuck at its end, as since ZooKeeper 3.6"
+	}
+	return "after the sequence counter had wrapped, as up to ZooKeeper 3.5"
+}
