@@ -213,9 +213,8 @@ linters:
       - path-except: '^(checker/[^/]+\.go$|internal/explain/|reports/|scenarios/(campaign|internal/warning)/)'
         linters: [forbidigo]
         text: rules read the impacts
-      # Reports list the events of faults. former.go repeats what 0f9f2e40 did, with its mistakes.
+      # Reports list the events of faults.
       - {path: ^reports/, linters: [forbidigo], text: 'history\.(FaultApplied|LeaseClock)'}
-      - {path: '^internal/explain/cause/former\.go$', linters: [forbidigo], text: rules read the impacts}
       - {source: // never held across, linters: [forbidigo], text: held across}
       # A world lives in the bubble of a test; go-zookeeper takes GUIDs from crypto/rand, which a run seeds; workers are
       # processes.

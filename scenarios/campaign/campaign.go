@@ -355,7 +355,7 @@ func (r *underway) next() (task, bool) {
 	}
 	if r.Until == nil || slices.Equal(r.Until, []runner.Wanted{{}}) { // a search for one violation takes it by any name
 		t.Named = r.NameDefects || len(row.Accepted) > 0 || row.FailOn != ""
-		t.Accepted, t.Corrected, t.Inherited = row.acceptedNames()
+		t.Entries = row.entries()
 	}
 	if t.Strategies == nil {
 		t.Strategies = []string{row.Strategy}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
@@ -31,9 +32,10 @@ type Defect struct {
 	// Severity says how bad the run is, and Clues which repair it needs. Results of earlier releases lack them.
 	Severity severity.Severity `json:"severity,omitzero"`
 	Clues    repair.Clues      `json:"clues,omitzero"`
-	// Formerly is the name that an earlier release gave such a seed, if that was a different one.
-	Formerly string `json:"formerly,omitempty"`
-	// Previously is the name that 136acdfb gave it, if the name or the signature was a different one.
+	// Aliases has the names that earlier releases can have given such a seed, as "RELEASE:NAME" with spaces between them.
+	// Formerly is the first that fits 0f9f2e40, and Previously the first that fits 136acdfb.
+	Aliases    string `json:"aliases,omitempty"`
+	Formerly   string `json:"formerly,omitempty"`
 	Previously string `json:"previously,omitempty"`
 	tally.First
 	Hash     uint64           `json:"hash,omitempty"`
@@ -51,7 +53,7 @@ func newDefect(d cause.Defect, seed uint64, p checker.Property) Defect {
 	return Defect{
 		Name: d.Name, About: d.About, Source: d.Site(), First: tally.First{Seed: seed}, Property: p, Seeds: 1,
 		Properties: []checker.Property{p}, Signature: d.Signature, Formerly: d.Formerly, Previously: d.Previously,
-		FormerSignature: d.FormerSignature, Needs: accepted.NeedsUnknown,
+		FormerSignature: d.FormerSignature, Aliases: d.Aliases, Needs: accepted.NeedsUnknown,
 	}.withVariant()
 }
 
@@ -132,24 +134,22 @@ func (row *Row) Accepts(name string) bool {
 
 // AcceptsVariant reports whether an entry has the name of a defect's first seed, or its former name. Counts and
 // signatures can be compared only over all rows of the lock.
-func (row *Row) AcceptsVariant(d Defect) bool {
-	return slices.ContainsFunc(row.Accepted, func(k KnownDefect) bool {
-		return k.Name == d.Name || accepted.Corrected(k.KnownDefect, d.Previously) ||
-			accepted.Inherits(k.KnownDefect, d.Formerly)
-	})
+func (row *Row) AcceptsVariant(d Defect) bool { return anyNames(row.entries(), d) }
+
+func (row *Row) entries() (all []impl.KnownDefect) {
+	for _, k := range row.Accepted {
+		all = append(all, k.KnownDefect)
+	}
+	return all
 }
 
-// acceptedNames is what a worker needs for the answer of AcceptsVariant.
-func (row *Row) acceptedNames() (names, corrected, former []string) {
-	for _, k := range row.Accepted {
-		if accepted.Corrected(k.KnownDefect, k.Name) {
-			corrected = append(corrected, k.Name)
-		}
-		if names = append(names, k.Name); accepted.Inherits(k.KnownDefect, k.Name) {
-			former = append(former, k.Name)
-		}
+func anyNames(entries []impl.KnownDefect, d Defect) bool {
+	seed := cause.Defect{
+		Name: d.Name, Signature: d.Signature, Aliases: d.Aliases, Formerly: d.Formerly, Previously: d.Previously,
 	}
-	return names, corrected, former
+	return slices.ContainsFunc(entries, func(k impl.KnownDefect) bool {
+		return accepted.Match(k, seed) != accepted.OtherName
+	})
 }
 
 // variants lists those of all defects.

@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"io"
 	"runtime"
-	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/explain/severity"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -34,12 +34,9 @@ type task struct {
 	Sparing        bool             `json:"sparing,omitempty"`
 	Until          []runner.Wanted  `json:"until,omitempty"`    // the first seed that shows one of these ends the block
 	Measured       bool             `json:"measured,omitempty"` // the figures of the one seed are wanted
-	// Named has each failing seed named after its defect. Those with a name in Accepted, or an earlier name in
-	// Corrected or Inherited, do not end the block.
-	Named     bool     `json:"named,omitempty"`
-	Accepted  []string `json:"accepted,omitempty"`
-	Corrected []string `json:"corrected,omitempty"`
-	Inherited []string `json:"inherited,omitempty"`
+	// Named has each failing seed named after its defect. Those that an entry names do not end the block.
+	Named   bool               `json:"named,omitempty"`
+	Entries []impl.KnownDefect `json:"entries,omitempty"`
 	// FailOn is the level below which a defect does not end the block either.
 	FailOn severity.Level `json:"fail_on,omitempty"`
 	// Loops have hung earlier workers, see lockcode.ExpectLoops.
@@ -60,10 +57,7 @@ func (t task) goesOnAfter(d Defect) bool {
 }
 
 // accepts is Row.AcceptsVariant in a worker.
-func (t task) accepts(d Defect) bool {
-	return slices.Contains(t.Accepted, d.Name) || slices.Contains(t.Corrected, d.Previously) ||
-		slices.Contains(t.Inherited, d.Formerly)
-}
+func (t task) accepts(d Defect) bool { return anyNames(t.Entries, d) }
 
 // strategyOf is the strategy with which a seed is run: always the same, whatever other seeds are.
 func strategyOf(seed uint64, strategies []string) string {

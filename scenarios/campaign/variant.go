@@ -24,6 +24,7 @@ type Variant struct {
 	Properties []checker.Property `json:"properties"`
 
 	FormerSignature string `json:"former_signature,omitempty"`
+	Aliases         string `json:"aliases,omitempty"`
 	Needs           string `json:"needs,omitempty"`
 	Injected        string `json:"injected,omitempty"`
 
@@ -35,7 +36,7 @@ type Variant struct {
 func (d Defect) withVariant() Defect {
 	d.Variants = []Variant{{
 		Signature: d.Signature, Formerly: d.Formerly, Source: d.Source, About: d.About, First: d.First, Hash: d.Hash,
-		Property: d.Property, Seeds: d.Seeds, Properties: d.Properties, Previously: d.Previously,
+		Property: d.Property, Seeds: d.Seeds, Properties: d.Properties, Previously: d.Previously, Aliases: d.Aliases,
 		FormerSignature: d.FormerSignature, Needs: d.Needs, Severity: d.Severity, Clues: d.Clues, Injected: d.Injected,
 	}}
 	return d
@@ -51,7 +52,7 @@ func (d Defect) Split() (parts []Defect) {
 			Name: d.Name, Crash: d.Crash, Signature: v.Signature, Formerly: v.Formerly, Source: v.Source, About: v.About,
 			First: v.First, Hash: v.Hash, Property: v.Property, Seeds: v.Seeds, Properties: v.Properties,
 			Previously: v.Previously, FormerSignature: v.FormerSignature, Needs: v.Needs, Variants: []Variant{v},
-			Severity: v.Severity, Clues: v.Clues, Injected: v.Injected,
+			Severity: v.Severity, Clues: v.Clues, Injected: v.Injected, Aliases: v.Aliases,
 		})
 	}
 	return parts
@@ -63,7 +64,8 @@ func joinVariants(all, next []Variant) []Variant {
 		i := slices.IndexFunc(all, func(known Variant) bool {
 			return known.Signature == v.Signature && known.Formerly == v.Formerly && known.Source == v.Source &&
 				known.Previously == v.Previously && known.FormerSignature == v.FormerSignature && known.Needs == v.Needs &&
-				known.Severity.Alike(v.Severity) && known.Clues == v.Clues && known.Injected == v.Injected
+				known.Severity.Alike(v.Severity) && known.Clues == v.Clues && known.Injected == v.Injected &&
+				known.Aliases == v.Aliases
 		})
 		if i < 0 {
 			v.Properties = slices.Clone(v.Properties)

@@ -62,7 +62,7 @@ func TestSearchPassesOverFormerNames(t *testing.T) {
 	} {
 		entry := impl.KnownDefect{Name: "old", Signatures: test.signatures, Needs: test.needs}
 		row, search := &Row{Accepted: []KnownDefect{{KnownDefect: entry}}}, task{Named: true, Until: []runner.Wanted{{}}}
-		search.Accepted, search.Corrected, search.Inherited = row.acceptedNames()
+		search.Entries = row.entries()
 		if search.goesOnAfter(test.seed) != test.want || row.AcceptsVariant(test.seed) != test.want {
 			t.Errorf("%+v under %+v: want %v", test.seed, entry, test.want)
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
@@ -13,38 +14,18 @@ import (
 // Defect picks the violation that names a failing run, among the properties that count; nil counts all. It is the
 // first whose cause has a name, or else the first. The run must have had a full trace.
 func (o *Outcome) Defect(counts func(checker.Property) bool) (choice Choice, found bool) {
-	name, former, previous := o.namer(), "", cause.Defect{}
 	candidates := cause.Candidates(o.Verdicts, counts, cause.MostCandidates)
-	for _, v := range candidates {
-		next := name(v)
-		if !found || !cause.HasCause(choice.Defect.Name) && cause.HasCause(next.Defect.Name) {
-			choice = next
-		}
-		// An earlier release chose in the same way among its own names, so it may have chosen another violation.
-		if was := cmp.Or(next.Defect.Formerly, next.Defect.Name); !found || !cause.HasCause(former) && cause.HasCause(was) {
-			former = was
-		}
-		if !found || !cause.HasCause(previousName(previous)) && cause.HasCause(previousName(next.Defect)) {
-			previous = next.Defect
-		}
-		found = true
-		if cause.HasCause(choice.Defect.Name) && cause.HasCause(former) && cause.HasCause(previousName(previous)) {
-			break
-		}
+	if len(candidates) == 0 {
+		return Choice{}, false
 	}
-	if previous != choice.Defect {
-		choice.Defect.Previously = previousName(previous)
-	}
-	if found && !slices.ContainsFunc(candidates, cause.Violated.WasReported) {
-		former = cause.Unreported
-	}
-	if choice.Defect.Formerly = former; former == choice.Defect.Name {
-		choice.Defect.Formerly = ""
-	}
-	return choice, found
+	name, named := o.namer(), []Choice(nil)
+	i, defect := accepted.OfRun(candidates, func(v cause.Violated) cause.Defect {
+		named = append(named, name(v))
+		return named[len(named)-1].Defect
+	})
+	named[i].Defect = defect
+	return named[i], true
 }
-
-func previousName(d cause.Defect) string { return cmp.Or(d.Previously, d.Name) }
 
 func (o *Outcome) findDefect(w Wanted) (Choice, bool) {
 	name := o.namer()
@@ -78,7 +59,7 @@ func (o *Outcome) namer() func(cause.Violated) Choice {
 		if o.Evidence != nil || v.Property == checker.LockCode {
 			c = data.Explain(v.Violation)
 		}
-		choice.Defect = c.Defect(v.Property, v.Violation)
+		choice.Defect = accepted.WithAliases(c.Defect(v.Property, v.Violation), data.Facts(v, c))
 		if f := choice.Finding; f != nil && !o.Timeline.Header.Opaque {
 			choice.Defect = cause.OfPattern(v.Property, v.Violation, f.Mechanism.Name, f.Mechanism.About)
 			choice.Defect.Source = c.Source

@@ -22,8 +22,8 @@ import (
 
 var rewriteCauses = flag.Bool("rewrite-causes", false, "write "+causesFile+" anew for the rows that run")
 
-// causesFile has, for each row that is written for a name, its bug patterns, the name that 0f9f2e40 gave it if that was
-// another, and its cause without line numbers.
+// causesFile has the bug patterns, the aliases and the cause, without line numbers, of each row that is written for a
+// name or that has aliases. An alias that goes away breaks the gates that use it.
 const causesFile = "testdata/causes.tsv"
 
 // checkCause verifies a counterexample, and that the verifier would notice a false clause in it.
@@ -94,10 +94,13 @@ var (
 // checkWording compares a row's patterns and cause with causesFile.
 func (r row) checkWording(t *testing.T, res *result) {
 	t.Helper()
-	if !res.violated || r.design.guest != nil ||
-		!slices.ContainsFunc(slices.Concat(names, misleading, boundaryRows, subjectRows), func(x row) bool {
+	causesLock.Lock()
+	defer causesLock.Unlock()
+	pinned := res.choice.Defect.Aliases != "" || causes()[r.name()] != "" ||
+		slices.ContainsFunc(slices.Concat(names, misleading, boundaryRows, subjectRows), func(x row) bool {
 			return x.name() == r.name()
-		}) {
+		})
+	if !res.violated || r.design.guest != nil || !pinned {
 		return
 	}
 	var patterns []string
@@ -105,9 +108,7 @@ func (r row) checkWording(t *testing.T, res *result) {
 		patterns = append(patterns, f.Mechanism.Ref)
 	}
 	text := lineNumber.ReplaceAllString(kept.Story(res.Outcome, res.choice).Conclusion, "$1")
-	line := r.name() + "\t" + strings.Join(patterns, " ") + "\t" + res.choice.Defect.Formerly + "\t" + text + "\n"
-	causesLock.Lock()
-	defer causesLock.Unlock()
+	line := r.name() + "\t" + strings.Join(patterns, " ") + "\t" + res.choice.Defect.Aliases + "\t" + text + "\n"
 	switch lines := causes(); {
 	case *rewriteCauses:
 		lines[r.name()] = line

@@ -7,6 +7,7 @@ import (
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/internal/dev/verify"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
 var (
@@ -97,21 +98,30 @@ var subjectRows = []row{
 	},
 }
 
-// checkSubject expects the verifier to refuse the causes that 136acdfb built on another session, call, server or key,
-// and one that omits the renewals of a leftover.
+// checkSubject expects the verifier to refuse a cause that is about another session, call or server, and one that
+// omits the renewals of a leftover.
 func (r row) checkSubject(t *testing.T, res *result) {
 	t.Helper()
-	misled := []string{heartbeatTimeout, "yields-to-self", placesLapse, renewsOnlyHold}
-	if !res.violated || !slices.Contains(misled, r.bug) {
+	if !res.violated || !slices.Contains([]string{"yields-to-self", placesLapse, renewsOnlyHold}, r.bug) {
 		return
 	}
 	tl, v := res.Timeline, res.choice.Violation
-	c := cause.Join(tl, tl.Header.Lock, res.Evidence).ExplainAsReleased(v)
-	c.Clauses = slices.DeleteFunc(c.Clauses, func(x cause.Clause) bool { return x.Fact == cause.Prolonged })
-	if verify.Cause(tl, res.Evidence, c.Clauses) == nil && verify.Headline(tl, res.Evidence, v, c) == nil {
-		t.Errorf("the verifier accepts the earlier cause %s", c.Kind.Name)
+	data := cause.Join(tl, tl.Header.Lock, res.Evidence)
+	c := data.Explain(v)
+	switch own := c.Clauses[0]; {
+	case r.bug == renewsOnlyHold:
+		c.Clauses = slices.DeleteFunc(c.Clauses, func(x cause.Clause) bool { return x.Fact == cause.Prolonged })
+	case r.label == "failover":
+		c.Clauses[0].Value = own.Request.Written(own.Value.Key)
+	case r.bug == placesLapse:
+		c.Kind = &cause.Kind{Name: "stuck/asleep/notified"}
+		c.Clauses = []cause.Clause{{Fact: cause.Silent, Request: own.Request}}
+	default:
+		orphan := slices.IndexFunc(data.Entries, func(e *ledger.Entry) bool { return e.Orphaned })
+		c.Kind = &cause.Kind{Name: "stuck/asleep/session"}
+		c.Clauses = []cause.Clause{{Fact: cause.SessionExpired, Request: data.Entries[orphan]}}
 	}
-	if was := c.Defect(res.choice.Property, v).Name; was != res.defect && was != res.choice.Defect.Previously {
-		t.Errorf("the previous name is %q, want %s", res.choice.Defect.Previously, was)
+	if verify.Headline(tl, res.Evidence, v, c) == nil {
+		t.Errorf("the verifier accepts the false cause %s", c.Kind.Name)
 	}
 }

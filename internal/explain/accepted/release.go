@@ -9,10 +9,10 @@ import (
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
 
-// Users do not update their entries. This file has every rule that keeps those of releases up to 4511a4a1 valid, which
+// Users do not update their entries. This file has the rules that keep those of releases up to 4511a4a1 valid, which
 // do not say which release printed them. examples/internal/gates tests the rules with recorded entries.
 
-// IsExact reports whether an entry was printed after 4511a4a1. No rule of this file applies to it.
+// IsExact reports whether an entry was printed after 4511a4a1.
 func IsExact(entry impl.KnownDefect) bool { return entry.Needs != "" }
 
 // countedScenarios has a line for each scenario that an entry's count refers to, with the most default seeds that it
@@ -44,40 +44,31 @@ func Suites() (suites []func(scenario string) bool) {
 	return suites
 }
 
-// predatesSignatures reports whether an entry may be from 0f9f2e40, which wrote none.
-func predatesSignatures(entry impl.KnownDefect) bool { return entry.Signatures == "" }
+// form is all that an entry tells of the release that printed it.
+type form int
 
-// Inherits reports whether an entry accepts the seeds that 0f9f2e40 gave the name formerly.
-func Inherits(entry impl.KnownDefect, formerly string) bool {
-	return predatesSignatures(entry) && entry.Name == formerly
-}
+const (
+	namesOnly form = iota
+	withSignatures
+	withNeeds
+)
 
-// Corrected reports whether an entry accepts a seed whose cause has been corrected since 136acdfb, which gave it the
-// name previously. The seed's signature is that of another request now, and is not compared.
-func Corrected(entry impl.KnownDefect, previously string) bool {
-	return !IsExact(entry) && entry.Name == previously
+// lastReleases has, for each form, the last release whose names have been corrected since.
+var lastReleases = [...]string{namesOnly: "0f9f2e40", withSignatures: "4511a4a1", withNeeds: "2dcf3828"}
+
+func formOf(entry impl.KnownDefect) form {
+	if IsExact(entry) {
+		return withNeeds
+	} else if entry.Signatures != "" {
+		return withSignatures
+	}
+	return namesOnly
 }
 
 // CountsSeed reports whether a seed with that former name counts against an entry's limit. It does not if the entry's
 // release may have lacked the check that fails it.
 func CountsSeed(entry impl.KnownDefect, formerly string) bool {
-	return !predatesSignatures(entry) || formerly != cause.Unreported
-}
-
-// Owner names the entry for which a seed counts. If both its name and an earlier one are accepted,
-// either may be right, and preferFormer decides.
-func Owner(entries []impl.KnownDefect, seed cause.Defect, preferFormer bool) string {
-	named := func(k impl.KnownDefect) bool { return k.Name == seed.Name && Covers(k, seed) }
-	if slices.ContainsFunc(entries, func(k impl.KnownDefect) bool { return Corrected(k, seed.Previously) }) &&
-		(preferFormer || !slices.ContainsFunc(entries, named)) {
-		return seed.Previously
-	}
-	inherits := func(k impl.KnownDefect) bool { return Inherits(k, seed.Formerly) }
-	claims := func(k impl.KnownDefect) bool { return named(k) && (!predatesSignatures(k) || !preferFormer) }
-	if slices.ContainsFunc(entries, inherits) && !slices.ContainsFunc(entries, claims) {
-		return seed.Formerly
-	}
-	return seed.Name
+	return formOf(entry) != namesOnly || formerly != unreported
 }
 
 // PredateOversleep reports whether a lock's entries may all be from 0f9f2e40, whose waiters skipped no attempts. Other
@@ -85,7 +76,7 @@ func Owner(entries []impl.KnownDefect, seed cause.Defect, preferFormer bool) str
 func PredateOversleep(entries []impl.KnownDefect) bool {
 	defects := slices.DeleteFunc(slices.Clone(entries), func(k impl.KnownDefect) bool { return IsWarning(k.Name) })
 	return len(defects) > 0 && !slices.ContainsFunc(defects, func(k impl.KnownDefect) bool {
-		return !predatesSignatures(k)
+		return formOf(k) != namesOnly
 	})
 }
 

@@ -8,7 +8,6 @@ package cause
 
 import (
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -26,8 +25,6 @@ type Data struct {
 	header  *history.Header
 	subject explainer
 	holds   []checker.Claim
-	// released is made when it is first needed.
-	released func() *ledger.Ledger
 }
 
 // Join ties the evidence about a lock to its history.
@@ -35,7 +32,7 @@ func Join(tl *checker.Timeline, lock string, log *evidence.Log) *Data {
 	own := explainerOf(&tl.Header)
 	l := ledger.Join(tl.History, tl.Calls(), lock, tl.IsMutex() || own.exclusive, log)
 	return &Data{
-		Ledger: l, released: sync.OnceValue(l.AsReleased), header: &l.History.Header, subject: own,
+		Ledger: l, header: &l.History.Header, subject: own,
 		holds: ledger.Filter(tl.Claims(), func(c checker.Claim) bool { return c.Lock == lock }),
 	}
 }
@@ -45,9 +42,9 @@ type Cause struct {
 	Clauses []Clause
 	// Kind is the row whose condition the clauses satisfy; nil if there is none.
 	Kind *Kind
-	// Source is the line of the lock to look at first. The strings are those of [Defect].
-	Source                          evidence.Frame
-	Signature, Formerly, Previously string
+	// Source is the line of the lock to look at first.
+	Source    evidence.Frame
+	Signature string
 	// Exact is Signature with the entry point and the key of a job or a loop.
 	Exact string
 
@@ -88,21 +85,12 @@ type analysis struct {
 	grants []*ledger.Grant
 	// clock is set by a finder if a clock fault is large enough to explain what it has found.
 	clock *Clause
-	// The finders note these for formerName: a hold whose renewals they looked at, a fencing token that equalled a
-	// reply by chance, clauses that would have blamed the wrong request or node, and those of a waiter whose call
-	// had returned.
-	withheld          []Clause
-	firstSleeper      []Clause
-	unrenewedHold     *ledger.Grant
-	fenceInOtherReply bool
 	// lostLocks are the versions by which calls lost their locks before they accessed data.
 	lostLocks []*ledger.Version
 	// raced are the keys whose outdated values a call had when it wrote. The clauses cite only one of them.
 	raced []string
 	// focus is the one of several locks that the finders of a job look at, see keys.Place; "" = all.
 	focus string
-	// See corrects.
-	asReleased, corrected bool
 }
 
 // finder lists the facts of one way in which a violation comes about; nil if the ledger does not show that way.
@@ -111,16 +99,7 @@ type finder func() []Clause
 // Explain finds the cause of a violation.
 func (d *Data) Explain(v checker.Violation) Cause {
 	a := &analysis{Data: d, v: v, at: StateTime(v)}
-	c := a.explain()
-	if a.corrected || d.released() != d.Ledger {
-		c.inherit(d.ExplainAsReleased(v))
-	}
-	c.inheritFromField()
-	return c
-}
-
-func (a *analysis) explain() Cause {
-	d, c := a.Data, Cause{Clauses: a.find()}
+	c := Cause{Clauses: a.find()}
 	if c.Clauses == nil && d.header.Opaque {
 		c.Clauses = d.subject.fallback(a)
 	}
@@ -141,9 +120,6 @@ func (a *analysis) explain() Cause {
 		if c.shown = append(c.shown, end.Previous.Writer, end.By); end.Next.Exists() {
 			c.shown = append(c.shown, end.Next.By)
 		}
-	}
-	if d.header.Function() == "" {
-		c.Formerly = a.formerName(c)
 	}
 	return c
 }

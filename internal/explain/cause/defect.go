@@ -25,10 +25,11 @@ type Defect struct {
 	Signature string `json:",omitempty"`
 	// FormerSignature is the one that 4511a4a1 gave it, or NoSignature, if that was a different one.
 	FormerSignature string `json:",omitempty"`
-	// Formerly is the name that an earlier release gave such a seed, if that was a different one.
-	Formerly string `json:",omitempty"`
-	// Previously is the name that 136acdfb gave it, if the name or the signature was a different one.
+	// Aliases has the names that earlier releases can have given such a seed, as "RELEASE:NAME" with spaces between them.
+	// Formerly is the first that fits 0f9f2e40, and Previously the first that fits 136acdfb. Package accepted sets them.
+	Formerly   string `json:",omitempty"`
 	Previously string `json:",omitempty"`
+	Aliases    string `json:",omitempty"`
 }
 
 // Site renders the source as "lock.go:45", and an unknown one as "".
@@ -41,24 +42,22 @@ func (d Defect) Site() string {
 
 // Defect names the cause of a violation. Facts that fit no name are grouped by the kind of violation.
 func (c Cause) Defect(p checker.Property, v checker.Violation) Defect {
-	class := classOf(p, v.Kind)
-	unnamed := class + "/" + unknown + "/" + v.Kind
-	d := Defect{Name: unnamed, About: string(p) + " is violated", Source: c.Source}.signed(c.Exact, c.Signature)
+	name, about := unknown, string(p)+" is violated"
 	if c.Kind != nil {
-		d.Name, d.About = c.Kind.nameIn(class), c.Kind.About
+		name, about = c.Kind.Name, c.Kind.About
 	}
-	inClass := func(name string) string {
-		if i := slices.IndexFunc(table, func(k *Kind) bool { return k.Name == name }); i >= 0 {
-			return table[i].nameIn(class)
-		} else if name == unknown {
-			return unnamed
-		}
-		return ""
+	return Defect{Name: Violated{p, v}.NameFor(name), About: about, Source: c.Source}.signed(c.Exact, c.Signature)
+}
+
+// NameFor is the name that the violation gets from a row of the table, or from "unknown". Other text stays as it is.
+func (v Violated) NameFor(name string) string {
+	class := classOf(v.Property, v.Violation.Kind)
+	if i := slices.IndexFunc(table, func(k *Kind) bool { return k.Name == name }); i >= 0 {
+		return table[i].nameIn(class)
+	} else if name == unknown {
+		return class + "/" + unknown + "/" + v.Violation.Kind
 	}
-	if d.Formerly, d.Previously = inClass(c.Formerly), inClass(c.Previously); d.Formerly == d.Name {
-		d.Formerly = ""
-	}
-	return d
+	return name
 }
 
 // signed gives a defect its signatures. Either is "" if it blames nothing.

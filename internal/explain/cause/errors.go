@@ -116,7 +116,7 @@ func (a *analysis) lossBefore(op, won int) []Clause {
 		if e.Kind != evidence.Expired || e.Time < since || e.Time > a.Result(op).Time {
 			continue
 		}
-		if e.Client == call.Node && !a.corrects(e.Orphaned) {
+		if e.Client == call.Node && !e.Orphaned {
 			return []Clause{a.of(SessionExpired, e)}
 		}
 		for _, v := range e.Versions {

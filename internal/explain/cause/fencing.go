@@ -24,9 +24,7 @@ func (a *analysis) fencing() (apart []Clause) {
 			return nil // ZooKeeper's counters are not on record
 		case from == nil && !a.countsOnServer(op):
 			return []Clause{a.about(FenceAbsent, op)}
-		case from != nil && from != won && !counts(from, r.Token):
-			a.fenceInOtherReply = true
-		case from != nil && from != won:
+		case from != nil && from != won && counts(from, r.Token):
 			c := a.of(FenceApart, from)
 			c.Other, c.Event = won, r
 			apart = []Clause{c}

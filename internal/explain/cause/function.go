@@ -16,11 +16,10 @@ import (
 func (a *analysis) ofFunction() []Clause {
 	clauses, checks := a.functionFacts(), a.header.Checks
 	namesKey := func(c Clause) bool { return c.Value != nil }
-	if !a.corrects(checks != nil && checks.NoLockKey && slices.ContainsFunc(clauses, namesKey)) {
-		return clauses
+	if checks != nil && checks.NoLockKey && slices.ContainsFunc(clauses, namesKey) {
+		clauses, a.clock = nil, nil
 	}
-	a.clock = nil
-	return nil
+	return clauses
 }
 
 func (a *analysis) functionFacts() []Clause {
@@ -86,14 +85,14 @@ func (a *analysis) ownKeys(before *history.Event) (own []*ledger.Version) {
 		for _, v := range e.Versions {
 			if a.Keeps(v) && !a.Directories[v.Key] && a.MayBeLock(v) && a.inFocus(v.Key) {
 				own = append(slices.DeleteFunc(own, func(w *ledger.Version) bool {
-					return w.Key == v.Key && !a.corrects(w.Store != v.Store && a.Log.Servers > 1)
+					return w.Key == v.Key && (w.Store == v.Store || a.Log.Servers <= 1)
 				}), v)
 			}
 		}
 	}
 	return a.LockKeys(slices.DeleteFunc(own, func(v *ledger.Version) bool {
 		end, _ := a.Loss(v)
-		return call != nil && (end != nil && end.By.After < call.Index || a.corrects(a.isForAnother(v, call, before)))
+		return call != nil && (end != nil && end.By.After < call.Index || a.isForAnother(v, call, before))
 	}))
 }
 
@@ -160,7 +159,7 @@ func (a *analysis) obstacle() []Clause {
 		if isData && (a.subject.lasting || a.header.Job.MaySkip || v.IsNode() && !a.onlyRead(v)) {
 			return false // a receipt is meant to stay
 		}
-		return v.Writer.IsRequest() && (v.Writer.Process != none || a.corrects(endless)) && !a.Demoted(v.Store, a.at) &&
+		return v.Writer.IsRequest() && (v.Writer.Process != none || endless) && !a.Demoted(v.Store, a.at) &&
 			a.lasts(v.Created.By.Time, gone) &&
 			slices.ContainsFunc(a.Entries[v.Created.By.Number+1:], func(e *ledger.Entry) bool {
 				return e.Kind == evidence.Executed && e.Time <= a.v.To && (e.Mentions(v.Key) || e.Shows(v)) &&
@@ -169,10 +168,10 @@ func (a *analysis) obstacle() []Clause {
 	})
 	slices.SortStableFunc(found, func(x, y *ledger.Version) int { return x.Created.By.Number - y.Created.By.Number })
 	found = a.LockKeys(found)
-	if met := ledger.Filter(found, a.blocks); a.corrects(len(found) > 1 && len(met) == 1 && !a.OnZooKeeper()) {
+	if met := ledger.Filter(found, a.blocks); len(found) > 1 && len(met) == 1 && !a.OnZooKeeper() {
 		found = met
 	}
-	if len(found) == 0 || len(found) > 1 && !a.OnZooKeeper() && !a.corrects(a.Index.IsLock(found[0].Key)) {
+	if len(found) == 0 || len(found) > 1 && !a.OnZooKeeper() && !a.Index.IsLock(found[0].Key) {
 		return nil // nobody knows which key is the lock
 	}
 	v, writer := found[0], a.taker(found[0])
@@ -206,8 +205,8 @@ func (a *analysis) obstacle() []Clause {
 // taker is the writer of a key, or the request that added the member whose score or value that one has renewed.
 func (a *analysis) taker(v *ledger.Version) *ledger.Entry {
 	for _, m := range v.Members() {
-		if added, _ := v.Span(m.Name); a.corrects(added.By != v.Writer && added.By.Op != none && v.NewMember() == "" &&
-			v.Writer.Names(m.Name) && ledger.SameClient(added.By, v.Writer)) {
+		if added, _ := v.Span(m.Name); added.By != v.Writer && added.By.Op != none && v.NewMember() == "" &&
+			v.Writer.Names(m.Name) && ledger.SameClient(added.By, v.Writer) {
 			return added.By
 		}
 	}

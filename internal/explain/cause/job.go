@@ -33,7 +33,7 @@ func (a *analysis) workOverlap() []Clause {
 			places = append(places, keys.Place(v.Key))
 		}
 	}
-	if !a.corrects(len(places) > 1 && len(x) > 0 && len(y) > 0 && a.Index.LockKnown()) {
+	if len(places) < 2 || len(x) == 0 || len(y) == 0 || !a.Index.LockKnown() {
 		return all()
 	}
 	var finders []finder
@@ -87,7 +87,7 @@ func (a *analysis) overlapUnder(place string, works ...*history.Event) []Clause 
 		return nil
 	case b.How != ledger.Removed:
 		return a.breach(b)
-	case b.Change.By.IsRequest() && (!a.From(b.Change.By, b.Holder.Process) || a.corrects(a.wasDeleted(b.Own))):
+	case b.Change.By.IsRequest() && (!a.From(b.Change.By, b.Holder.Process) || a.wasDeleted(b.Own)):
 		clauses := a.breach(b)
 		if r := a.Result(b.Change.By.Op); r != nil && r.Type == history.Fail {
 			clauses = append(clauses, Clause{Fact: Skipped, Event: a.latest(r.Process, r.Index, isReturn)})
@@ -175,11 +175,11 @@ func (a *analysis) unlocked(work *history.Event) []Clause {
 		}))
 		switch {
 		case how == ownership.Released && v.By.Answered(end.By.Sent):
-			if !a.corrects(a.withdrew(own, end, sent)) {
+			if !a.withdrew(own, end, sent) {
 				return []Clause{a.on(LetGo, end), a.working(work)}
 			}
 			sent = ledger.Filter(sent, func(e *ledger.Entry) bool { return e.Sent < end.By.Sent })
-		case how == ownership.Released && v.By.SentAfter >= call.Index && a.corrects(true): // a cleanup is no retry
+		case how == ownership.Released && v.By.SentAfter >= call.Index: // a cleanup is no retry
 			sent = ledger.Filter(sent, func(e *ledger.Entry) bool { return e.Sent <= v.By.Sent })
 		case !v.By.Answered(work.Time) || v.By.SentAfter < call.Index: // the call was never told that it had the key
 		case asked == nil || end.By.IsRequest():
@@ -269,7 +269,7 @@ func (a *analysis) outlived(holder *ledger.Grant, end *ledger.Version) []Clause 
 		alone.From = tried.Sent
 		between = slices.Concat([]Clause{a.replied(tried, a.at)}, a.faultsOf(tried, a.at), []Clause{alone})
 	}
-	if tried != nil && a.corrects(a.Log.Servers > 1 && tried.Server != set.Store && tried.Sent >= work.Time) {
+	if tried != nil && a.Log.Servers > 1 && tried.Server != set.Store && tried.Sent >= work.Time {
 		between = nil // the reply of another server says nothing about this key
 	} else if tried != nil && tried.Answered(end.By.Time) && tried.Error == "" && tried.Sent >= work.Time {
 		between = []Clause{a.of(Ineffective, tried)}
@@ -286,7 +286,7 @@ func (a *analysis) releasedEarly() []Clause {
 	for _, v := range a.ownKeys(work) {
 		switch end, how := a.Loss(v); {
 		case end == nil || end.By.Time != a.at:
-		case how == ownership.Deleted && a.corrects(true):
+		case how == ownership.Deleted:
 			return a.deleted(end)
 		case how == ownership.Released:
 			working := a.working(work)
@@ -308,9 +308,6 @@ func (a *analysis) foreignWrite() []Clause {
 			}
 			if v.Exists() {
 				return a.changed(v)
-			}
-			if e.Process == owner && !a.corrects(true) {
-				return []Clause{a.on(LetGo, v), a.working(a.workOf(e.Process))}
 			}
 			return a.deleted(v)
 		}

@@ -21,9 +21,7 @@ func (a *analysis) leaked() []Clause {
 
 // current is the data in the middle of the violation, without what only a former primary has.
 func (a *analysis) current() []*ledger.Version {
-	return slices.DeleteFunc(a.State(a.at), func(v *ledger.Version) bool {
-		return a.corrects(a.Superseded(v.Store, a.at))
-	})
+	return slices.DeleteFunc(a.State(a.at), func(v *ledger.Version) bool { return a.Superseded(v.Store, a.at) })
 }
 
 // leakedOnMinority finds a leftover that matters because other servers are unavailable.
@@ -49,7 +47,7 @@ func (a *analysis) leakedKey(servers int) []Clause {
 	case !a.Mutex && v.Writer != v.Created.By:
 		return nil // the last writer of a shared key need not be the one that leaked it
 	}
-	if field := v.Leased(); a.corrects(field != v && v.Value.Deadline == 0) {
+	if field := v.Leased(); field != v && v.Value.Deadline == 0 {
 		v = field
 	}
 	clauses := a.leftover(v, v.Writer)
@@ -118,7 +116,6 @@ func (a *analysis) leakedNode() []Clause {
 			})
 			switch stayed := a.stayed(v, "", v.Created.Writer); {
 			case seen && !foreign:
-				a.withheld = persistent
 				return a.leftover(v, v.Created.Writer)
 			case seen && persistent == nil:
 				persistent = []Clause{stayed, {Fact: AmongEphemeral, Value: v, To: a.at, Source: stayed.Source}}
@@ -159,7 +156,7 @@ func (a *analysis) leftMember(v *ledger.Version, member string) []Clause {
 	if gone != nil && !a.lasts(added.By.Time, gone.By.Time) {
 		return nil
 	}
-	if origin := a.Origin(added, member); a.corrects(origin != added) {
+	if origin := a.Origin(added, member); origin != added {
 		stayed := a.stayed(added, member, origin.By)
 		if _, end := origin.Span(member); end != nil && end.By.IsRequest() && end.By.Time <= a.at &&
 			a.unclaimed(origin.By, member) {
@@ -168,7 +165,7 @@ func (a *analysis) leftMember(v *ledger.Version, member string) []Clause {
 			return append([]Clause{stayed}, a.writerEnd(origin, origin.By)...)
 		}
 	} else if a.stale(added, member) {
-		if w := a.MemberRenewedUnheld(added, member, a.v.To); a.corrects(w != nil) {
+		if w := a.MemberRenewedUnheld(added, member, a.v.To); w != nil {
 			return []Clause{a.stayed(added, member, added.By), a.of(RenewedUnheld, w.By)}
 		}
 		return append([]Clause{a.stayed(added, member, added.By)}, a.writerEnd(added, added.By)...)

@@ -18,8 +18,8 @@ func (a *analysis) leaseOf(holder *ledger.Grant, own *ledger.Version) *ledger.Ve
 		return own
 	}
 	for _, v := range a.State(a.Result(holder.Op).Time) {
-		if a.corrects(v.Store == own.Store && v.Value.Deadline != 0 && v.TTLSet.By.Client == a.Machine(holder.Process) &&
-			(strings.Contains(own.Value.Data, v.Key) || strings.Contains(v.Key, own.Value.Data))) {
+		if v.Store == own.Store && v.Value.Deadline != 0 && v.TTLSet.By.Client == a.Machine(holder.Process) &&
+			(strings.Contains(own.Value.Data, v.Key) || strings.Contains(v.Key, own.Value.Data)) {
 			return v
 		}
 	}
@@ -28,7 +28,7 @@ func (a *analysis) leaseOf(holder *ledger.Grant, own *ledger.Version) *ledger.Ve
 
 // leaseEnd is when the lease that a write began runs out.
 func (a *analysis) leaseEnd(set *ledger.Version) time.Duration {
-	if a.corrects(set.Value.Deadline == 0) {
+	if set.Value.Deadline == 0 {
 		return set.By.Time + a.header.Lease
 	}
 	return set.By.Time + set.Value.TTL
@@ -64,8 +64,8 @@ func (a *analysis) takenOver(b ledger.Breach) []Clause {
 		if end := session.End(); end != nil && end.By.Kind == evidence.Expired && end.By.Number < b.Change.By.Number {
 			return append(a.outlasted(b.Holder, end.Previous.TTLSet, end), rival)
 		}
-	} else if a.corrects(last.By.Sent+a.header.Lease <= b.Change.By.Time && a.firstRenewal(last.Key) != nil &&
-		a.delayed(b.Holder, last.By, a.header.Lease) == nil) {
+	} else if last.By.Sent+a.header.Lease <= b.Change.By.Time && a.firstRenewal(last.Key) != nil &&
+		a.delayed(b.Holder, last.By, a.header.Lease) == nil {
 		return slices.Concat([]Clause{a.lastWrote(last)}, a.unrenewed(b.Holder, last), []Clause{rival})
 	}
 	return nil

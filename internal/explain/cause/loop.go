@@ -18,7 +18,7 @@ func (a *analysis) leaderChanged() []Clause {
 	old, next := duties[len(duties)-2], duties[len(duties)-1]
 	own, theirs := a.standingKeys(old), a.standingKeys(next)
 	took := a.entered(DidDuty, next)
-	if a.corrects(len(own) > 0 && len(theirs) > 0 && a.Index.LockKnown() && !shareLock(own, theirs)) {
+	if len(own) > 0 && len(theirs) > 0 && a.Index.LockKnown() && !shareLock(own, theirs) {
 		return append(a.otherKey(own[0], theirs[0]), a.entered(DidDuty, old), took)
 	}
 	for _, duty := range slices.Backward(duties) {
@@ -49,7 +49,7 @@ func (a *analysis) leaderChanged() []Clause {
 // joined finds the write by which a second leader added its member to the key of the first.
 func (a *analysis) joined(v *ledger.Version, took Clause) []Clause {
 	for v = a.At(v.Slot, took.Event.Time); len(v.Members()) > 1; v = v.Previous {
-		if a.corrects(v.NewMember() != "" && v.By.IsRequest() && v.Previous.Exists()) {
+		if v.NewMember() != "" && v.By.IsRequest() && v.Previous.Exists() {
 			return append(a.changed(v), took)
 		}
 	}
@@ -83,7 +83,7 @@ func (a *analysis) firstAfterLoss(duty *history.Event, sent []*ledger.Entry) []C
 		}
 	}
 	for _, e := range sent {
-		if a.corrects(end != nil && e.Number > end.By.Number && e.Answered(duty.Time) && e.Error == "") {
+		if end != nil && e.Number > end.By.Number && e.Answered(duty.Time) && e.Error == "" {
 			c := a.replied(e, duty.Time)
 			c.Value = end
 			return []Clause{c}

@@ -40,16 +40,13 @@ func (a *analysis) overlap() []Clause {
 		}
 		grants = append(grants, g)
 	}
-	a.grants = grants
-	clauses := a.first(a.falselyExtended, a.cutShort, a.separateKeys, func() []Clause {
+	if a.grants = grants; slices.ContainsFunc(grants, a.uncertain) {
+		return nil
+	}
+	return a.first(a.falselyExtended, a.cutShort, a.separateKeys, func() []Clause {
 		b := a.Breach(grants, a.at)
 		return a.first(func() []Clause { return a.overstayed(b) }, func() []Clause { return a.breach(b) })
 	})
-	if slices.ContainsFunc(grants, a.uncertain) {
-		a.withheld, a.clock = clauses, nil
-		return nil
-	}
-	return clauses
 }
 
 // overstayed explains a breach that a correct lock has too: a failover, or the removal of an old member. The defect is
@@ -91,9 +88,6 @@ func (a *analysis) separateKeys() []Clause {
 			return nil
 		}
 		own = append(own, released[0])
-	}
-	if !a.corrects(true) {
-		return nil
 	}
 	return append(a.otherKey(own[0], own[1]), a.about(Acquired, a.grants[1].Op))
 }
@@ -142,9 +136,7 @@ func (a *analysis) overlapInRecovery() []Clause {
 		a.grants = append(a.grants, a.Grant(a.Op(r), r.Time, inner.at, inner.at))
 	}
 	clauses := inner.breach(a.Breach(a.grants, inner.at))
-	if a.corrects(inner.clock != nil) {
-		a.clock = inner.clock
-	}
+	a.clock = inner.clock
 	return clauses
 }
 
@@ -175,7 +167,7 @@ func (a *analysis) passedAsOwner(e *ledger.Entry, owner int) []Clause {
 	}
 	for _, v := range e.Versions {
 		if v.Previous.Exists() && a.MayBeLock(v.Previous) && !triesToWrite(e, v.Key) {
-			if same := a.token(e, v.Previous, &ledger.Grant{Process: owner}); a.corrects(same != nil) {
+			if same := a.token(e, v.Previous, &ledger.Grant{Process: owner}); same != nil {
 				return same
 			}
 		}
@@ -279,7 +271,7 @@ func (a *analysis) admitted(b ledger.Breach) []Clause {
 		c.Member, c.Count = g.Writes[0].NewMember(), len(b.Others)
 		clauses = append(clauses, c)
 	}
-	if last := a.lastLook(b.Rival.Op); a.corrects(own.IsNode() && a.has(last, Watched)) {
+	if last := a.lastLook(b.Rival.Op); own.IsNode() && a.has(last, Watched) {
 		return append(clauses, last...)
 	}
 	return clauses
@@ -287,7 +279,6 @@ func (a *analysis) admitted(b ledger.Breach) []Clause {
 
 // replaced blames the write to a holder's data, unless the holder's session had ended before it.
 func (a *analysis) replaced(b ledger.Breach) []Clause {
-	clauses := slices.Concat(a.changed(b.Change), a.ownerOf(b), a.acquired(b))
 	for _, e := range a.Requests(b.Holder.Op) {
 		for _, own := range e.Versions {
 			if !own.Exists() || !own.Value.Ephemeral {
@@ -295,12 +286,11 @@ func (a *analysis) replaced(b ledger.Breach) []Clause {
 			}
 			end := own.End()
 			if end != nil && !end.By.IsRequest() && b.Own.By.Number < end.By.Number && end.By.Number < b.Change.By.Number {
-				a.withheld, a.clock = clauses, nil
 				return a.removed(ledger.Breach{How: ledger.Removed, Holder: b.Holder, Rival: b.Rival, Own: own, Change: end})
 			}
 		}
 	}
-	return clauses
+	return slices.Concat(a.changed(b.Change), a.ownerOf(b), a.acquired(b))
 }
 
 func (a *analysis) unwritten(b ledger.Breach) []Clause {
@@ -328,8 +318,8 @@ func (a *analysis) removed(b ledger.Breach) (clauses []Clause) {
 		c := a.on(Deleted, end)
 		c.Role, c.Member, c.Other = a.RoleOfRemoval(end.By, holder), b.Member, end.Previous.Writer
 		// On Redis an error reply means that the attempt has failed. On ZooKeeper it can be a refusal.
-		if e := a.Before(end.By); a.corrects(c.Role == ledger.Acquire && e != nil && e.Error != "" && !end.IsNode() &&
-			a.header.Function() == "") {
+		if e := a.Before(end.By); c.Role == ledger.Acquire && e != nil && e.Error != "" && !end.IsNode() &&
+			a.header.Function() == "" {
 			c.Role = ledger.CleanUp
 		}
 		if b.Member != "" {
@@ -365,10 +355,7 @@ func (a *analysis) lateMember(b ledger.Breach) []Clause {
 		b.Change.By.Time < b.Own.By.Time+lease-tolerance.Clock(lease) {
 		return nil
 	}
-	if delayed := a.delayed(b.Holder, b.Own.By, lease); a.corrects(delayed != nil) {
-		return delayed
-	}
-	return nil
+	return a.delayed(b.Holder, b.Own.By, lease)
 }
 
 // changed says that a request wrote to what another client had written.
@@ -376,8 +363,8 @@ func (a *analysis) changed(v *ledger.Version) []Clause {
 	c := a.on(Changed, v)
 	c.Other = v.Previous.Writer
 	// All that a job sends before or after its work counts as its acquire or release, also the requests of its watchdog.
-	if a.corrects(a.header.Function() != "" && !v.Shortens() &&
-		(c.Role == ledger.Release && v.Writer != v.By || c.Role == ledger.Acquire && a.followsGrant(v))) {
+	if a.header.Function() != "" && !v.Shortens() &&
+		(c.Role == ledger.Release && v.Writer != v.By || c.Role == ledger.Acquire && a.followsGrant(v)) {
 		c.Role = ledger.Renewal
 	}
 	return slices.Concat([]Clause{c}, a.prior(v), a.faultsOf(v.By, v.By.Time))
@@ -424,7 +411,7 @@ func (a *analysis) ownerOf(b ledger.Breach) []Clause {
 // token finds that a request presented the token of a hold which it did not belong to.
 func (a *analysis) token(e *ledger.Entry, v *ledger.Version, holder *ledger.Grant) []Clause {
 	token := a.Presents(e, v)
-	if token == "" || !a.From(v.Writer, holder.Process) || a.corrects(a.blindWrite(e, v)) {
+	if token == "" || !a.From(v.Writer, holder.Process) || a.blindWrite(e, v) {
 		return nil
 	}
 	c := a.of(SameToken, e)

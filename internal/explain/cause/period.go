@@ -9,7 +9,7 @@ import (
 func (a *analysis) repeated() []Clause {
 	first, second := a.Event(a.v.Events[0]), a.Event(a.v.Events[1])
 	for _, work := range []*history.Event{second, first} {
-		if clauses := a.unlocked(work); a.corrects(a.Index.LockKnown() && has(Present).find(a.header, clauses) != nil) {
+		if clauses := a.unlocked(work); a.Index.LockKnown() && has(Present).find(a.header, clauses) != nil {
 			return clauses // the marker was there, and the call went on all the same
 		}
 	}
@@ -31,7 +31,7 @@ func (a *analysis) repeated() []Clause {
 func (a *analysis) outdatedInStore(work *history.Event) []Clause {
 	before := ledger.Filter(a.dataAccesses(), func(x dataAccess) bool { return x.Request == nil && x.To <= work.Time })
 	for _, r := range races(append(before, dataAccess{Clause: Clause{Fact: DataWrite}, call: a.callOf(work)})) {
-		if a.corrects(r.write.call == a.callOf(work) && !r.readAgain) {
+		if r.write.call == a.callOf(work) && !r.readAgain {
 			return []Clause{r.read.Clause, r.change.Clause}
 		}
 	}

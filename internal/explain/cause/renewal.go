@@ -27,7 +27,7 @@ func (a *analysis) notRenewed() []Clause {
 		return a.removed(ledger.Breach{How: ledger.Removed, Holder: holder, Own: own, Change: end})
 	}
 	set, clauses := latest.TTLSet, []Clause{a.on(TTLSet, latest.TTLSet)}
-	if a.corrects(latest.Value.Deadline == 0) {
+	if latest.Value.Deadline == 0 {
 		for set = latest; set != own && !a.From(set.By, holder.Process); {
 			set = set.Previous
 		}
@@ -37,7 +37,6 @@ func (a *analysis) notRenewed() []Clause {
 		return append(clauses, missed...)
 	}
 	if early := a.endedEarly(holder, set); early != nil {
-		a.unrenewedHold = holder
 		return append(clauses, early...)
 	}
 	return append(clauses, a.unrenewed(holder, set)...)
@@ -115,7 +114,6 @@ func (a *analysis) pause(holder *ledger.Grant, set *ledger.Version) *history.Eve
 
 // unrenewed lists what a renewing lock did, and did not do, while the TTL of its key ran out.
 func (a *analysis) unrenewed(holder *ledger.Grant, set *ledger.Version) (clauses []Clause) {
-	a.unrenewedHold = holder
 	due := min(a.at, a.leaseEnd(set))
 	if end := set.End(); end != nil {
 		due = min(due, end.By.Time)
@@ -176,7 +174,7 @@ func (a *analysis) attempts(holder *ledger.Grant, set *ledger.Version, due time.
 	}
 	machine := a.Machine(holder.Process)
 	failed := a.FailedConnections(machine, set.By.Sent, holder.End-1)
-	if writes := a.FailedWrites(machine, set.By.Sent, due); a.corrects(len(all)+len(failed) == 0 && len(writes) > 0) {
+	if writes := a.FailedWrites(machine, set.By.Sent, due); len(all)+len(failed) == 0 && len(writes) > 0 {
 		failed = writes
 	}
 	for _, dial := range failed {
@@ -207,7 +205,7 @@ func (a *analysis) attempts(holder *ledger.Grant, set *ledger.Version, due time.
 // period cites a renewal that had come sooner than the holder then stayed without one. Timers leave no other trace of
 // having stopped.
 func (a *analysis) period(holder *ledger.Grant, set *ledger.Version, tried *ledger.Entry) []Clause {
-	if a.corrects(set.Value.Deadline == 0) {
+	if set.Value.Deadline == 0 {
 		return nil // no TTL dates the renewals
 	}
 	c, silent := Clause{Fact: RenewalPeriod}, set.By.Sent
@@ -274,7 +272,7 @@ func (a *analysis) unearnedDeadline(holder *ledger.Grant) []Clause {
 		return nil
 	}
 	tried, _ := a.attempts(holder, set, stated.Time)
-	if !a.corrects(tried != nil && (tried.Error != "" || !tried.Answered(stated.Time))) {
+	if tried == nil || tried.Error == "" && tried.Answered(stated.Time) {
 		return nil
 	}
 	failed := a.replied(tried, stated.Time)

@@ -12,8 +12,8 @@ import (
 )
 
 // asleep finds a waiter that sent no request for most of the violation, and tells what it had last learned.
-// Its call must be under way. What was said of one that had returned only gives the earlier names.
-func (a *analysis) asleep() (ofReturned []Clause) {
+// Its call must be under way.
+func (a *analysis) asleep() []Clause {
 	for _, process := range a.v.Processes {
 		var last *ledger.Entry
 		var freed *ledger.Version
@@ -31,24 +31,14 @@ func (a *analysis) asleep() (ofReturned []Clause) {
 				}
 			}
 		}
-		if last == nil || !a.waits(last) || !a.lasts(last.Sent, woke) || a.corrects(!a.open(last.Op)) {
+		if last == nil || !a.waits(last) || !a.lasts(last.Sent, woke) || !a.open(last.Op) {
 			continue
 		}
-		clauses := a.beforeSilence(a.lastForLock(last), freed, woke)
-		if clauses == nil {
-			continue
-		}
-		if clauses = append(clauses, a.silence(last, woke)...); a.open(last.Op) {
-			return clauses
-		}
-		if a.firstSleeper == nil {
-			a.firstSleeper = clauses
-		}
-		if ofReturned == nil && a.lostReply(last) == nil {
-			ofReturned = clauses
+		if clauses := a.beforeSilence(a.lastForLock(last), freed, woke); clauses != nil {
+			return append(clauses, a.silence(last, woke)...)
 		}
 	}
-	return ofReturned
+	return nil
 }
 
 // lastForLock goes back from the last request of a call over those that were answered and do not concern the lock.
@@ -76,8 +66,8 @@ func (a *analysis) beforeSilence(last *ledger.Entry, freed *ledger.Version, woke
 		return lost
 	}
 	for _, e := range a.Entries[last.Number:] {
-		if e.Kind == evidence.Expired && e.Client == last.Client && e.Time <= a.at && a.open(last.Op) &&
-			!a.corrects(e.Orphaned || last.Session != 0 && last.Session != e.Session) {
+		if e.Kind == evidence.Expired && e.Client == last.Client && e.Time <= a.at && !e.Orphaned &&
+			(last.Session == 0 || last.Session == e.Session) {
 			return []Clause{a.of(SessionExpired, e)}
 		}
 	}

@@ -53,7 +53,7 @@ func wasRefused(e *Entry, key string, overwrites []*Entry) bool {
 
 // Consulted reports whether an acquire can depend on a key. No acquire depends on a statistics counter or a log.
 func (l *Ledger) Consulted(key string) bool {
-	if l.asReleased || !l.Index.LockKnown() && (!l.OnZooKeeper() || l.History.Header.Function() != "") {
+	if !l.Index.LockKnown() && (!l.OnZooKeeper() || l.History.Header.Function() != "") {
 		return true
 	}
 	consulted := l.consulted()

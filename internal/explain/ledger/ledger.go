@@ -17,7 +17,6 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/internal/base/keys"
-	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
 
@@ -50,10 +49,6 @@ type Ledger struct {
 	impacts   func() impact.List
 	tenures   func() *tenures
 	consulted func() map[string]bool
-
-	recorded   *history.History // before Log.Aligned
-	asReleased bool
-	rewritten  bool // see Version.rewrites
 }
 
 // call has the positions of a call's invocation and return. End is None while it is open.
@@ -61,33 +56,13 @@ type call = struct{ Begin, End int }
 
 // Join ties the evidence about a lock to the calls of its history.
 func Join[Call ~call](h *history.History, calls []Call, lock string, mutex bool, log *evidence.Log) *Ledger {
-	l := join(log.Aligned(h), calls, lock, mutex, log, false)
-	l.recorded = h
-	return l
-}
-
-// AsReleased returns the ledger as 136acdfb made it, which is l itself if there is no difference. That release knew no
-// application's lock keys, took a write of an equal value for a renewal, and did not recognize binary keys or those of
-// other databases.
-func (l *Ledger) AsReleased() *Ledger {
-	h := *l.recorded
-	isData := func(s Slot) bool { return !l.Directories[s.Key] && !l.Index.IsLock(s.Key) }
-	renamed := l.Log.Qualified != nil || l.Log.LockKeys != nil
-	if subject.Of(&h.Header).HasData && l.Index.LockKnown() && (renamed || slices.ContainsFunc(l.Slots, isData)) {
-		h.Header.LockKeys = nil
-	} else if !l.rewritten && !renamed && !slices.ContainsFunc(l.Slots, func(s Slot) bool { return !l.Consulted(s.Key) }) {
-		return l
-	}
-	return join(&h, l.calls, l.lock, l.Mutex, l.Log, true)
-}
-
-func join[Call ~call](h *history.History, calls []Call, lock string, mutex bool, log *evidence.Log, old bool) *Ledger {
+	h = log.Aligned(h)
 	l := &Ledger{
 		History: h, Log: log, Directories: map[string]bool{}, Mutex: mutex, lock: lock, ops: map[int64]int{},
 		machines: map[int]string{}, versions: map[Slot][]*Version{}, used: map[string]time.Duration{},
 		lastUsed: map[string]time.Duration{}, byCall: map[int][]*Entry{}, helpers: findHelpers(log), Index: keys.New(h),
 	}
-	l.tenures, l.consulted, l.asReleased = sync.OnceValue(l.deriveTenures), sync.OnceValue(l.findConsulted), old
+	l.tenures, l.consulted = sync.OnceValue(l.deriveTenures), sync.OnceValue(l.findConsulted)
 	l.impacts = sync.OnceValue(func() impact.List { return impact.In(h) })
 	for op, c := range calls {
 		l.calls = append(l.calls, call(c))
@@ -101,15 +76,12 @@ func join[Call ~call](h *history.History, calls []Call, lock string, mutex bool,
 	for i := range log.Entries {
 		e := l.addEntry(&log.Entries[i])
 		for _, c := range e.Changes {
-			if old {
-				c.Key = cmp.Or(log.Qualified[c.Key], c.Key)
-			}
 			v := l.addVersion(e, c)
 			if !v.Exists() {
 				continue
 			}
-			if !old && v.rewrites() {
-				v.Writer, l.rewritten = e, true
+			if v.rewrites() {
+				v.Writer = e
 			}
 			content := [2]string{c.Key, c.After.Data}
 			if original := originals[content]; e.Kind == evidence.Restored && original != nil {

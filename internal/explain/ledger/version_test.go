@@ -21,9 +21,8 @@ func TestWriterOfAnEqualValue(t *testing.T) {
 	}{{"c2", "SETEX job 60 1", 1}, {"c2", "EXPIRE job 60", 0}, {"c1", "SETEX job 60 1", 0}} {
 		entries := []evidence.Entry{write("c1", "SETEX job 60 1", 1), write(second.client, second.command, 2)}
 		l := Join(&history.History{}, []call{}, "job", true, &evidence.Log{Entries: entries})
-		now, released := l.Entries[1].Written("job").Writer, l.AsReleased().Entries[1].Written("job").Writer
-		if now.Number != second.writer || released.Number != 0 {
-			t.Errorf("%v: the writer is request %d, and %d as released", second, now.Number, released.Number)
+		if writer := l.Entries[1].Written("job").Writer; writer.Number != second.writer {
+			t.Errorf("%v: the writer is request %d", second, writer.Number)
 		}
 	}
 }

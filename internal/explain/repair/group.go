@@ -3,6 +3,7 @@ package repair
 import (
 	"slices"
 
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/severity"
 )
 
@@ -48,7 +49,7 @@ func Group(all []Defect) []int {
 
 // sharesRepair is false for general advice, which is no single change.
 func sharesRepair(a, b string) bool {
-	return Of(a) != nil && Of(a) == Of(b) && !matches("*/unknown/* */pattern/* code/*/* leaked-*", a)
+	return Of(a) != nil && Of(a) == Of(b) && !cause.Matches("*/unknown/* */pattern/* code/*/* leaked-*", a)
 }
 
 // origin finds the group that a group follows from. Several may have to explain its runs; it is then the first.
@@ -80,7 +81,7 @@ func (d Defect) explains(name string, run Run) bool {
 	// Only the runs that needed least stand for the defect. In the others, a second bug may have got the same name.
 	least := slices.MinFunc(d.Runs, func(a, b Run) int { return a.Needs.Compare(b.Needs) }).Needs
 	return least.Compare(run.Needs) <= 0 && slices.ContainsFunc(consequences, func(c consequence) bool {
-		return matches(c.from, d.Name) && matches(c.names, name) && slices.ContainsFunc(d.Runs, func(own Run) bool {
+		return cause.Matches(c.from, d.Name) && cause.Matches(c.names, name) && slices.ContainsFunc(d.Runs, func(own Run) bool {
 			return own.Needs == least && (c.when == nil || c.when(own, run))
 		})
 	})

@@ -2,10 +2,11 @@
 package repair
 
 import (
-	"path"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
 
 // Repair is one change to a program. Names share one only if that change removes them all.
@@ -23,17 +24,10 @@ var table = slices.Concat(acquireRepairs, releaseRepairs, leaseRepairs, dataRepa
 
 // Of finds the repair of a defect or a warning; nil if there is no such name.
 func Of(name string) *Repair {
-	if i := slices.IndexFunc(table, func(r Repair) bool { return matches(r.names, name) }); i >= 0 {
+	if i := slices.IndexFunc(table, func(r Repair) bool { return cause.Matches(r.names, name) }); i >= 0 {
 		return &table[i]
 	}
 	return nil
-}
-
-func matches(patterns, name string) bool {
-	return slices.ContainsFunc(strings.Fields(patterns), func(pattern string) bool {
-		matched, _ := path.Match(pattern, name)
-		return matched
-	})
 }
 
 var (

@@ -42,7 +42,7 @@ func TestEveryPatternFitsAName(t *testing.T) {
 		patterns = append(patterns, strings.Fields(c.from+" "+c.names)...)
 	}
 	for _, pattern := range patterns {
-		if !slices.ContainsFunc(allNames(), func(name string) bool { return matches(pattern, name) }) {
+		if !slices.ContainsFunc(allNames(), func(name string) bool { return cause.Matches(pattern, name) }) {
 			t.Errorf("no name fits %s", pattern)
 		}
 	}

@@ -132,7 +132,7 @@ func (g *gate) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
 		d.Uncounted = owned.uncounted()
 	}
 	inherited := g.all.where(func(x occurrence) bool {
-		return accepted.Inherits(k.KnownDefect, x.Formerly) || accepted.Corrected(k.KnownDefect, x.Previously)
+		return accepted.Match(k.KnownDefect, x.seed()) == accepted.Renamed
 	})
 	if len(owned) == 0 {
 		d.Successors = g.successors(k, inherited)
@@ -181,8 +181,8 @@ func (g *gate) eased(k campaign.KnownDefect, owned occurrences) occurrences {
 
 // recurs reports whether the name of an entry occurs with a listed signature, for whichever entry that counts.
 func (g *gate) recurs(k campaign.KnownDefect) bool {
-	return g.all.named(k.Name).where(func(x occurrence) bool {
-		return accepted.Covers(k.KnownDefect, x.seed())
+	return g.all.where(func(x occurrence) bool {
+		return accepted.Match(k.KnownDefect, x.seed()) == accepted.Listed
 	}).inSuite()
 }
 
@@ -194,9 +194,7 @@ func (g *gate) unlisted(k campaign.KnownDefect, owned occurrences) (unlisted, re
 	if !g.whole {
 		return nil, nil
 	}
-	covers := func(x occurrence) bool {
-		return accepted.Covers(k.KnownDefect, x.seed()) || accepted.Corrected(k.KnownDefect, x.Previously)
-	}
+	covers := func(x occurrence) bool { return accepted.Match(k.KnownDefect, x.seed()) >= accepted.Renamed }
 	signature := func(x occurrence) string { return accepted.SignatureFor(k.KnownDefect, x.seed()) }
 	listed := owned.where(func(x occurrence) bool {
 		return covers(x) && signature(x) != "" && signature(x) != cause.Unattributed && x.Source != ""

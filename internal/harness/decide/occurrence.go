@@ -88,7 +88,7 @@ func (all occurrences) uncounted() string {
 func (x occurrence) seed() cause.Defect {
 	return cause.Defect{
 		Name: x.Name, Signature: x.Signature, FormerSignature: x.FormerSignature, Formerly: x.Formerly,
-		Previously: x.Previously,
+		Previously: x.Previously, Aliases: x.Aliases,
 	}
 }
 

@@ -47,12 +47,12 @@ func (tr *trial) accepts(d cause.Defect) (remark string, accepts bool) {
 		return "", false
 	}
 	for _, k := range *tr.lock.Known {
-		switch {
-		case k.Name == d.Name && (accepted.Covers(k, d) || accepted.Corrected(k, d.Previously)):
+		switch fit := accepted.Match(k, d); {
+		case fit >= accepted.Renamed && k.Name == d.Name:
 			return "shows the accepted defect " + d.Name, true
-		case accepted.Inherits(k, d.Formerly), accepted.Corrected(k, d.Previously):
+		case fit == accepted.Renamed:
 			remark, accepts = fmt.Sprintf("shows the accepted defect %s, which is now named %s", k.Name, d.Name), true
-		case k.Name == d.Name && !accepts:
+		case fit == accepted.OtherSignature && !accepts:
 			remark = fmt.Sprintf("; %s is accepted, but not with the signature %q", d.Name,
 				accepted.Add("", accepted.Uncovered(k, d)...))
 		}
