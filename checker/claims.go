@@ -90,8 +90,7 @@ func (tl *Timeline) findClaims() {
 		if e.F == history.Request && !e.Aside && len(tl.earlyEnds) > 0 {
 			// Those of Redis are on record because they changed something, of ZooKeeper all are: there a node is the place.
 			if e.Call != 0 && (e.Command == commandCreate || e.Command == strings.ToUpper(e.Command)) {
-				first := written[e.Call].first
-				written[e.Call] = writes{cmp.Or(first, e.Time), e.Time, ownership.KeyEnd(e)}
+				written[e.Call] = written[e.Call].with(e)
 			}
 		}
 		if !e.ByClient() {
@@ -294,7 +293,16 @@ func (tl *Timeline) start(h *hold, now instant, acquire int) {
 }
 
 // writes has the times of a call's first and last write, and when the key of the last one ends; 0 = not known.
-type writes struct{ first, last, ends time.Duration }
+type writes struct {
+	first, last, ends time.Duration
+	// latest has the last write on each server.
+	latest []*history.Event
+}
+
+func (w writes) with(e *history.Event) writes {
+	others := slices.DeleteFunc(w.latest, func(earlier *history.Event) bool { return earlier.Server == e.Server })
+	return writes{cmp.Or(w.first, e.Time), e.Time, ownership.KeyEnd(e), append(others, e)}
+}
 
 // leaseBegan is the earliest time at which the lease can have begun that an acquire relies on until its deadline.
 func (tl *Timeline) leaseBegan(o *operation, deadline time.Duration, written writes) time.Duration {
@@ -305,6 +313,11 @@ func (tl *Timeline) leaseBegan(o *operation, deadline time.Duration, written wri
 	lease := cmp.Or(tl.Events[o.ret].Lease, tl.Header.Lease)
 	began := deadline - lease
 	since := written.last
+	for _, e := range written.latest { // a majority is as old as its oldest key
+		if e.Time >= began && ownership.KeyEnd(e) > written.last {
+			since = min(since, e.Time)
+		}
+	}
 	if written.first >= began {
 		since = written.first // it may have been that of a session, and not that of the lock
 	}
