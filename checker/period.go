@@ -6,6 +6,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/keys"
+	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 )
 
@@ -63,7 +64,7 @@ func (tl *Timeline) completed(c *keys.Call) bool {
 		})
 }
 
-// withinPeriods is judgeExclusion for a job. With Every, a job may have a lock key for each period, and the work of
+// withinPeriods is judgeExclusion for a job. With Every, a job may claim each period separately, and the work of
 // two periods may then overlap.
 func (tl *Timeline) withinPeriods(options Options, f *findings) Verdict {
 	if tl.Header.Job.Every == 0 {
@@ -83,7 +84,7 @@ func (tl *Timeline) withinPeriods(options Options, f *findings) Verdict {
 
 func (tl *Timeline) ofTwoPeriods(overlap Violation) bool {
 	var positions []int
-	var locked []string
+	var claims []*ownership.Write
 	for _, process := range overlap.Processes {
 		var call *keys.Call
 		for _, c := range tl.owners.Calls() {
@@ -95,10 +96,31 @@ func (tl *Timeline) ofTwoPeriods(overlap Violation) bool {
 			return false
 		}
 		own := tl.owners.Kept(call.Node, call.Begin, call.Work)
-		if len(own) == 0 || slices.Contains(locked, keys.Place(own[len(own)-1].Key)) {
+		if len(own) == 0 || len(claims) > 0 && !tl.separateClaims(claims[0], own[len(own)-1]) {
 			return false
 		}
-		locked, positions = append(locked, keys.Place(own[len(own)-1].Key)), append(positions, call.Begin, call.Work)
+		claims, positions = append(claims, own[len(own)-1]), append(positions, call.Begin, call.Work)
 	}
 	return tl.mayDifferInPeriod(positions...)
+}
+
+// separateClaims reports whether two writes took different keys, or put different data into a marker. Unlike a lock, a
+// marker is written while it exists, and is not released after work that has completed.
+func (tl *Timeline) separateClaims(x, y *ownership.Write) bool {
+	if keys.Place(x.Key) != keys.Place(y.Key) {
+		return true
+	}
+	request := func(w *ownership.Write) (data string) {
+		for _, own := range w.Tenure.Writes {
+			if own.Position <= w.Position && !own.OnlyTTL {
+				data = tl.Events[own.Position].Value
+			}
+		}
+		return data
+	}
+	return x.Tenure.Life == y.Tenure.Life && request(x) != request(y) &&
+		!slices.ContainsFunc(tl.owners.Tenures(), func(t *ownership.Tenure) bool {
+			end := t.EndedBy
+			return end != nil && end.Key == x.Key && !end.Keeps() && end.Call != nil && tl.completed(end.Call)
+		})
 }

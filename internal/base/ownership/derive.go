@@ -30,7 +30,7 @@ func Derive(writes []*Write) (all []*Tenure) {
 type slot struct {
 	life *Span // nil while the key does not exist
 	open []*Tenure
-	// latest is the tenure whose owner wrote last.
+	// latest is the tenure whose owner wrote last. Setting the TTL of data that another has written does not count.
 	latest *Tenure
 }
 
@@ -91,7 +91,10 @@ func (s *slot) keep(w *Write) {
 		s.open = append(s.open, w.Tenure)
 	}
 	if t := w.Tenure; w.Keeps() {
-		t.Writes, t.members, s.latest = append(t.Writes, w), append(t.members, w.Added...), t
+		t.Writes, t.members = append(t.Writes, w), append(t.members, w.Added...)
+		if !w.OnlyTTL || len(t.members) > 0 || s.latest == nil {
+			s.latest = t
+		}
 	}
 }
 

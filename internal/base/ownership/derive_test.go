@@ -46,6 +46,14 @@ func TestDerive(t *testing.T) {
 			[]Write{take, {Machine: "c2", Time: 5, Expires: 35, Leased: true, OnlyTTL: true}},
 			[]tenure{{"c1", Expired, 35, 1, 1}, {"c2", Expired, 35, 1, 0}},
 		},
+		"released after another has set its TTL": {
+			[]Write{
+				take,
+				{Machine: "c2", Time: 5, Expires: 35, Leased: true, OnlyTTL: true},
+				{Machine: "c1", Sent: 6, Time: 6, Gone: true},
+			},
+			[]tenure{{"c1", Released, 6, 1, 1}, {"c2", Deleted, 6, 1, 0}},
+		},
 		"lost by the server": {
 			[]Write{take, {Machine: "c2", Time: 5, Created: true}},
 			[]tenure{{"c1", Lost, 5, 1, 0}, {"c2", Standing, keys.Forever, 1, 0}},
