@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"runtime"
 	"runtime/debug"
 	"sync"
@@ -278,6 +279,7 @@ type Process struct {
 	nextTimer   func(after, before time.Duration) time.Duration // see Proxy.SetNextTimer
 	timersFirst bool                                            // see Proxy.SetTimersFirst
 	localServer atomic.Pointer[string]                          // see SetLocalServer
+	wrapConn    atomic.Pointer[func(string, net.Conn) net.Conn]
 }
 
 // Node is the machine.

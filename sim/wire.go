@@ -26,7 +26,15 @@ func (p *Process) Dial(ctx context.Context, network, address string) (net.Conn, 
 	if err := c.await(ctx); err != nil {
 		return nil, opError("dial", address, err)
 	}
+	if wrap := p.wrapConn.Load(); wrap != nil {
+		return (*wrap)(c.end.peer.node.name, c), nil
+	}
 	return c, nil
+}
+
+// WrapConnections has Dial return what wrap makes of each connection to a machine, also when a library dials by itself.
+func (p *Process) WrapConnections(wrap func(machine string, c net.Conn) net.Conn) {
+	p.wrapConn.Store(&wrap)
 }
 
 type address string

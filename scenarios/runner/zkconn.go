@@ -6,6 +6,7 @@ import (
 	"hash/fnv"
 	"io"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -52,26 +53,22 @@ type ownSessions struct {
 
 func (l ownSessions) session() (time.Time, bool) { return l.sessions.Until(leaseKept), true }
 
-// followOwnSessions gives a client a dialer whose connections are observed.
-func followOwnSessions(c *client, environment *impl.Environment, elder []*client) link {
-	l := ownSessions{sessions: session.NewTracker(c.process.Clock())}
-	if len(elder) > 0 {
-		l = elder[0].link.(ownSessions)
-	}
-	environment.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
-		conn, err := c.process.Dial(ctx, network, address)
-		if err != nil {
-			return nil, err
+// followSessions observes all connections of a process to ZooKeeper, whoever dials them.
+func (c *client) followSessions() *session.Tracker {
+	sessions, ensemble := session.NewTracker(c.process.Clock()), c.run.scenario.Ensemble()
+	c.process.WrapConnections(func(machine string, conn net.Conn) net.Conn {
+		if !slices.Contains(ensemble, machine) {
+			return conn
 		}
-		return l.sessions.Follow(conn), nil
-	}
-	return l
+		return sessions.Follow(conn)
+	})
+	return sessions
 }
 
 // dial connects with an unmodified client library.
 func (l *zooKeeperLink) dial() error {
 	c, p := l.client, l.client.process
-	l.sessions = session.NewTracker(p.Clock())
+	l.sessions = c.followSessions()
 	provider := c.hosts()
 	conn, events, err := zk.Connect([]string{scenarios.ZooKeeperMachine}, c.run.scenario.Lease,
 		zk.WithDialer(func(network, address string, timeout time.Duration) (net.Conn, error) {
@@ -87,7 +84,7 @@ func (l *zooKeeperLink) dial() error {
 			if err != nil {
 				return nil, err
 			}
-			return zkConn{Conn: l.sessions.Follow(conn), process: p}, nil
+			return zkConn{Conn: conn, process: p}, nil
 		}),
 		zk.WithHostProvider(provider),
 		zk.WithLogger(zkSilence{}), zk.WithLogInfo(false),

@@ -179,8 +179,10 @@ func (z *zooKeeper) connect(c *client, environment *impl.Environment, elder []*c
 	for _, name := range z.run.scenario.Ensemble() {
 		environment.Servers = append(environment.Servers, name+zooKeeperPort)
 	}
-	if z.run.entry.OwnSession {
-		return followOwnSessions(c, environment, elder), nil
+	if z.run.entry.OwnSession && len(elder) > 0 {
+		return elder[0].link, nil
+	} else if z.run.entry.OwnSession {
+		return ownSessions{sessions: c.followSessions()}, nil
 	}
 	l := &zooKeeperLink{client: c}
 	if len(elder) > 0 {

@@ -24,6 +24,7 @@ type session struct {
 	timeout  time.Duration // as granted
 	answered time.Time     // when the latest answered request left
 	conn     *conn         // the latest
+	creates  bool          // it has asked to create a node
 }
 
 // NewTracker makes the tracker of a machine with this clock.
@@ -32,13 +33,14 @@ func NewTracker(clock clockwork.Clock) *Tracker { return &Tracker{clock: clock} 
 // Follow returns a connection to use in place of c.
 func (t *Tracker) Follow(c net.Conn) net.Conn { return &conn{Conn: c, tracker: t} }
 
-// Until is the earliest end among the sessions, since nothing says which of them a hold depends on; zero if there is
-// none. kept is the part of a timeout that can be relied on.
+// Until is the earliest end among the sessions that a hold can depend on; zero if there is none. Those are the ones
+// that have created nodes, or else all. kept is the part of a timeout that can be relied on.
 func (t *Tracker) Until(kept func(timeout time.Duration) time.Duration) (until time.Time) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
+	used := slices.ContainsFunc(t.sessions, func(s *session) bool { return s.creates })
 	for _, s := range t.sessions {
-		if end := s.answered.Add(kept(s.timeout)); until.IsZero() || end.Before(until) {
+		if end := s.answered.Add(kept(s.timeout)); s.creates == used && (until.IsZero() || end.Before(until)) {
 			until = end
 		}
 	}
@@ -83,10 +85,15 @@ func (c *conn) Read(p []byte) (int, error) {
 }
 
 func (c *conn) request(frame []byte) {
-	const closeSession = -11
-	c.sent = append(c.sent, c.tracker.clock.Now())
-	if len(frame) == 8 && int32(binary.BigEndian.Uint32(frame[4:])) == closeSession {
+	const closeSession, create, multi, create2 = -11, 1, 14, 15
+	if c.sent = append(c.sent, c.tracker.clock.Now()); len(frame) < 8 || c.session == nil {
+		return
+	}
+	switch int32(binary.BigEndian.Uint32(frame[4:])) {
+	case closeSession:
 		c.tracker.sessions = slices.DeleteFunc(c.tracker.sessions, func(s *session) bool { return s == c.session })
+	case create, multi, create2:
+		c.session.creates = true
 	}
 }
 
