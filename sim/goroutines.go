@@ -17,7 +17,12 @@ func goroutineProfile(records []stackRecord, labels []unsafe.Pointer) (n int, ok
 
 // Goroutines lists the goroutines of this incarnation, in no fixed order. Call it on the engine's goroutine, where they
 // are all blocked. It is slow.
-func (p *Process) Goroutines() (all []Origin) {
+func (p *Process) Goroutines() []Origin {
+	return goroutinesOf(func(q *Process) bool { return q == p })[p]
+}
+
+func goroutinesOf(wanted func(*Process) bool) map[*Process][]Origin {
+	all := map[*Process][]Origin{}
 	for {
 		room := runtime.NumGoroutine() + 16
 		records, sets := make([]stackRecord, room), make([]unsafe.Pointer, room)
@@ -26,8 +31,8 @@ func (p *Process) Goroutines() (all []Origin) {
 			continue
 		}
 		for i := range n {
-			if t := taskOf((*labels)(sets[i])); t != nil && t.process == p {
-				all = append(all, Origin{Stack: framesAt(records[i].stack), Purpose: t.purpose})
+			if t := taskOf((*labels)(sets[i])); t != nil && wanted(t.process) {
+				all[t.process] = append(all[t.process], Origin{Stack: framesAt(records[i].stack), Purpose: t.purpose})
 			}
 		}
 		return all

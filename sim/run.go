@@ -24,6 +24,8 @@ type Result struct {
 	End    time.Duration // simulated time at the end
 	// Leaks names the goroutines that were still blocked after the world had ended, as machine/label.
 	Leaks []string
+	// LeakSource is where one of them waits in the code under test, as "lock.go:45"; "" = it is not known.
+	LeakSource string
 	// Err is set when the run could not be finished: a panic on a machine, no progress, too many events.
 	Err error
 	// Output is what the machines logged and printed, with Config.Contain and a full trace.
@@ -111,7 +113,7 @@ func (r *run) inBubble(t *testing.T) {
 		case !r.finished:
 			r.result.Err = fmt.Errorf("the run's own goroutine waits for something outside the simulation: %v", cause)
 		case len(r.result.Leaks) == 0:
-			r.result.Leaks = []string{fmt.Sprintf("a library's goroutine (%v)", cause)}
+			r.result.Leaks, r.result.LeakSource = r.world.Load().strays()
 		}
 	}()
 	synctest.Test(t, func(*testing.T) {

@@ -64,9 +64,9 @@ func crashDefect(seed uint64, crash *lockcode.Crash) Defect {
 	return d.withVariant()
 }
 
-func leakDefect(seed uint64) Defect {
+func leakDefect(seed uint64, source string) Defect {
 	d := newDefect(cause.OfCrash(cause.Leak), seed, Leaks)
-	d.Severity.Effect = severity.Leak
+	d.Source, d.Severity.Effect = source, severity.Leak
 	return d.withVariant()
 }
 

@@ -91,6 +91,8 @@ type Outcome struct {
 	End    time.Duration // when the workload ended, in simulated time
 	Trace  sim.Trace
 	Leaks  []string
+	// LeakSource is that of [sim.Result].
+	LeakSource string `json:",omitempty"`
 	// Requests is when Redis executed a command of a client, WakeUps when it woke one. What ZooKeeper did is in the
 	// history.
 	Requests, WakeUps []time.Duration

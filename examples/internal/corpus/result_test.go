@@ -57,6 +57,7 @@ func play(l *testedLock, setup runner.Setup, trace sim.TraceMode) (*result, erro
 		return nil, fmt.Errorf("no verdict: %v", outcome.Verdicts[i])
 	} else if len(outcome.Leaks) > 0 {
 		res.defect = cause.OfCrash(cause.Leak).Name
+		res.blames, _, _ = strings.Cut(outcome.LeakSource, ":")
 	}
 	return res, err
 }

@@ -80,9 +80,9 @@ func PredateOversleep(entries []impl.KnownDefect) bool {
 	})
 }
 
-// OnlyOfLocks reports whether a job or a loop can no longer have a defect that 136acdfb reported for it. Its entry is
-// then not stale, since the user has fixed nothing.
-func OnlyOfLocks(name string) bool { return name == cause.OfCrash(cause.Leak).Name }
+// WasOverreported reports whether releases up to 2dcf3828 reported a defect for code that does not have it. Its entry
+// must not fail for being stale, since the user has fixed nothing.
+func WasOverreported(name string) bool { return name == cause.OfCrash(cause.Leak).Name }
 
 // SignatureFor is the signature of a seed in the form in which an entry lists it.
 func SignatureFor(entry impl.KnownDefect, seed cause.Defect) string {

@@ -141,9 +141,8 @@ func (g *gate) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
 	} else if exact := owned.exact(d.Entry); !d.Fails() && !accepted.IsExact(d.Listed) && exact.Needs != "" {
 		d.Exact = &exact
 	}
-	removed := row.Calls != nil && accepted.OnlyOfLocks(k.Name)
-	if !d.Fails() && !removed && d.Counted && !inherited.inSuite() && !g.recurs(k) {
-		if d.absent = true; k.Seeds >= accepted.Recurring {
+	if !d.Fails() && d.Counted && !inherited.inSuite() && !g.recurs(k) {
+		if d.absent = true; k.Seeds >= accepted.Recurring && !accepted.WasOverreported(k.Name) {
 			d.Status = Gone
 		}
 	}

@@ -54,4 +54,6 @@ func TestTrackerFollowsTheWire(t *testing.T) {
 	want(3, "a new session replaces the disconnected one")
 	ask(second, -11)
 	want(5, "a closed session no longer counts")
+	ask(connect(4000, 4), 1)
+	want(7, "a session that creates nodes is the lock's, and the idle one is not")
 }
