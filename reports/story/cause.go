@@ -277,7 +277,13 @@ func (w wording) result(e *history.Event) string {
 func (w wording) ofRequests() string {
 	e := w.Request
 	switch w.Fact {
-	case cause.Replied:
+	case cause.Declined:
+		text := w.say("%s found the value %s", w.request(e), w.value(w.Value.Value.Data))
+		if w.Member != "" {
+			text += ", which does not match its argument " + w.value(w.Member)
+		}
+		return text + ", and left the key as it was"
+	case cause.Replied, cause.Unsuccessful:
 		return w.request(e) + " " + w.reply(e)
 	case cause.Read:
 		return w.say("before that, %s had got %s", w.request(e), w.value(e.Reply))

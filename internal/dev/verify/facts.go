@@ -139,6 +139,15 @@ var checks = map[cause.Fact]func(claim) bool{
 	cause.LossSignal: func(c claim) bool { return c.Event.F == history.Lost },
 	cause.Aborted:    func(c claim) bool { return c.Event.F == history.Abort },
 
+	cause.Declined: func(c claim) bool {
+		found := c.valueAfter(c.request, c.key)
+		return c.request.Changes == nil && slices.Contains(words(c.request), c.key) && found.Data == c.made.After.Data &&
+			(c.Member == "" || slices.Contains(c.request.Args, c.Member) && !slices.Contains(c.request.Args, found.Data))
+	},
+	cause.Unsuccessful: func(c claim) bool {
+		e := c.request
+		return slices.Contains(words(e), c.key) && e.Sent <= c.To && (e.Error != "" || e.Arrived == 0 || e.Arrived > c.To)
+	},
 	cause.Replied: func(c claim) bool { return isRequest(c.request) && c.request.Sent <= c.To },
 	cause.Read: func(c claim) bool {
 		return c.request.Kind == evidence.Executed && len(c.request.Changes) == 0 && c.request.Call == c.other.Call &&

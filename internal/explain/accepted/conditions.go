@@ -38,6 +38,7 @@ func exclusive(f facts) bool              { return f.Mutex }
 func renews(f facts) bool                 { return f.History.Header.Renews }
 func onZooKeeper(f facts) bool            { return f.OnZooKeeper() }
 func failedOver(f facts) bool             { return len(f.Log.Failovers) > 0 }
+func usesUnlistedClient(f facts) bool     { return f.Log.Libraries != nil }
 func noLockKey(f facts) bool              { return ofApplication(f) && !f.Index.LockKnown() }
 func jobOnSeveralServers(f facts) bool    { return ofApplication(f) && f.Log.Servers > 1 }
 func keyWasSpelledOtherwise(f facts) bool { return f.Log.Qualified != nil || f.Log.LockKeys != nil }
@@ -93,6 +94,9 @@ var (
 	})
 	wroteSameValue = where(cause.Changed, func(f facts, c *clause) bool {
 		return f.Presents(c.Request, c.Value.Previous) != ""
+	})
+	rewroteWithoutTTL = where(cause.Changed, func(_ facts, c *clause) bool {
+		return c.Value.Value.Deadline == 0 && c.Value.Value.Data == c.Value.Previous.Value.Data
 	})
 	expiredAlmostOnTime = where(cause.Expired, func(_ facts, c *clause) bool {
 		set := c.Value.Previous.TTLSet

@@ -17,7 +17,11 @@ const sameName = "="
 // renamings has the corrected causes, under the last release that had each mistake. A correction adds a row here and
 // leaves no trace in the rules. The rows of a release also apply to the names that later ones have given.
 var renamings = [...][]renaming{
-	withNeeds: {},
+	withNeeds: {
+		{"unknown stuck/asleep/no-request */*/background " + sameName, "*/*/*", usesUnlistedClient},
+		{"overlap/unlocked/refused overlap/unchecked/no-write", "overlap/overwritten/acquire", rewroteWithoutTTL},
+		{"overlap/lost/failover", "overlap/outlived/not-renewed", cites(cause.Fault).and(not(cites(cause.Expired)))},
+	},
 	withSignatures: {
 		// Locks.
 		{"overlap/overwritten/acquire", "*/*/*", fieldExpired},

@@ -111,6 +111,7 @@ func (d *Data) Explain(v checker.Violation) Cause {
 		c.Source, c.Signature = blamed.Source, d.signature(blamed)
 	}
 	c.Kind, c.Exact = d.subject.worded(c.Kind), a.exactSignature(c, blamed)
+	c.Clauses = append(c.Clauses, a.vainAttempt(c.Clauses)...)
 	for _, g := range a.grants {
 		for _, w := range g.Writes {
 			c.shown = append(c.shown, w.By, w.Writer)

@@ -30,3 +30,21 @@ func (a *analysis) outlivedPrimary(b ledger.Breach) []Clause {
 	}
 	return a.expired(b.Holder, b.Own, end)
 }
+
+// outlivedBesideFailover explains work whose key a failover has lost, and that went on without a renewal for longer
+// than the key would have lasted.
+func (a *analysis) outlivedBesideFailover(b ledger.Breach) []Clause {
+	failover := a.Failover(a.at)
+	lost := b.How == ledger.Unreplicated || b.How == ledger.Removed && b.Change.By.Kind == evidence.Restored
+	if failover == nil || !lost {
+		return nil
+	}
+	set, work := b.Own.TTLSet, a.Result(b.Holder.Op)
+	alone := Clause{Fact: LeftAlone, Event: work, Value: set, From: set.By.Sent, To: a.leaseEnd(set)}
+	asks := func(e *ledger.Entry) bool { return e.Addresses(set.Key) }
+	if set.Value.Deadline == 0 || alone.To > a.at ||
+		slices.ContainsFunc(a.sentBetween(b.Holder.Process, alone.From, alone.To), asks) {
+		return nil
+	}
+	return []Clause{a.on(TTLSet, set), alone, {Fact: Fault, Event: failover}, a.working(work)}
+}

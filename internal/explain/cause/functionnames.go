@@ -53,7 +53,8 @@ var jobRows = []*Kind{
 		has(Replied), has(LeftAlone), has(Expired), has(Working)).
 		or(has(Renewed), has(LeftAlone), has(Expired), has(Working)),
 	row("overlap/outlived/not-renewed", "the work outlasts the lease, and nothing renews it in time",
-		has(TTLSet), has(LeftAlone), has(Expired), has(Working)),
+		has(TTLSet), has(LeftAlone), has(Expired), has(Working)).
+		or(has(TTLSet), has(LeftAlone), has(Fault, ofKind(history.FaultFailOver)), has(Working)),
 
 	row("data/stale/lagging-read", "a call reads before the write of the call before it is visible",
 		has(DataRead, lagged)),

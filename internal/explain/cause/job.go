@@ -80,6 +80,9 @@ func (a *analysis) overlapUnder(place string, works ...*history.Event) []Clause 
 		}
 	}
 	b := a.Breach(a.grants, a.at)
+	if clauses := a.outlivedBesideFailover(b); clauses != nil {
+		return clauses
+	}
 	switch x, y := a.grants[0].Writes, a.grants[1].Writes; {
 	case b.How == 0 && len(x) == 1 && len(y) == 1 && x[0].Key != y[0].Key:
 		return append(a.otherKey(x[0], y[0]), a.working(works[0]), a.entered(Acquired, works[1]))

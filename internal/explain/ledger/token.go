@@ -78,3 +78,26 @@ func (l *Ledger) SentBefore(writer *Entry, token string) *Entry {
 	}
 	return nil
 }
+
+// OtherToken is what a request sent for a comparison with a value that does not have it. It is "" if the request sent
+// nothing of the kind, or something that matches.
+func (e *Entry) OtherToken(v *Version) (token string) {
+	sent := e.Args[min(2, len(e.Args)):]
+	if Verb(e.Args) == "EVAL" && len(sent) > 0 {
+		keys, _ := strconv.Atoi(sent[0])
+		sent = sent[min(1+max(keys, 0), len(sent)):]
+	} else if !e.Writes {
+		return ""
+	}
+	for _, arg := range sent {
+		if arg == v.Value.Data || v.Value.Collection && slices.Contains(v.tokens(), arg) {
+			return ""
+		} else if token == "" && !isNumber(arg) && !slices.Contains(conditions, strings.ToUpper(arg)) {
+			token = arg
+		}
+	}
+	return token
+}
+
+// conditions are the arguments that make a write depend on its key.
+var conditions = []string{"IFEQ", "NX", "XX", "GT", "LT"}

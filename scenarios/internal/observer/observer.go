@@ -36,6 +36,7 @@ type Observer struct {
 	stores     map[string]store
 	sessions   map[int64]*conn         // the latest connection of each ZooKeeper session
 	sites      map[*runtime.Frame]site // by the first frame of a stack
+	libraries  []string                // see noteLibrary
 	background []evidence.Goroutine
 	spawned    bool
 	looks      int // for a spawned goroutine
@@ -255,7 +256,7 @@ func (o *Observer) Finish() *evidence.Log {
 	}
 	o.ended = true
 	return &evidence.Log{
-		Entries: finished(o.entries), Handshakes: finished(handshakes), Failovers: o.failovers,
+		Entries: finished(o.entries), Handshakes: finished(handshakes), Failovers: o.failovers, Libraries: o.libraries,
 		Blocked: o.blocked(), Background: o.background, Spawned: o.spawned, Qualified: o.keys.qualified(),
 	}
 }

@@ -97,7 +97,7 @@ func (s *redisServer) command(x redis.Executed) {
 	s.nested = nil
 }
 
-// withEqualWrites adds a write to another client's key that has left it as it was: two equal TTLs within a millisecond.
+// withEqualWrites adds a write to another client's key that has left it as it was, with the same value and expiry.
 func (s *redisServer) withEqualWrites(client string, own evidence.Command, all []evidence.Change) []evidence.Change {
 	for _, c := range append(slices.Clip(s.nested), own) {
 		if success, leases := leasing[strings.ToUpper(c.Args[0])]; len(all) > 0 || !leases || c.Reply != success {
@@ -105,7 +105,7 @@ func (s *redisServer) withEqualWrites(client string, own evidence.Command, all [
 		}
 		key := c.Args[1]
 		before, by := s.stores[s.name][key], s.changedBy[key]
-		if before != nil && before.Deadline != 0 && by != "" && by != client {
+		if before != nil && by != "" && by != client {
 			s.stores[s.name][key] = new(*before)
 			all = append(all, evidence.Change{Store: s.name, Key: key, Before: before, After: s.stores[s.name][key]})
 		}

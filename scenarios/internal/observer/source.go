@@ -35,11 +35,22 @@ func (o *Observer) siteOf(stack []runtime.Frame) site {
 	}
 	p, known := o.sites[&stack[0]]
 	if !known {
-		own, library := lockcode.Request(stack)
+		own, library := lockcode.Request(stack, o.libraries...)
 		p = site{slices.Clip(frames(own)), library, inCall(stack)}
 		o.sites[&stack[0]] = p
 	}
 	return p
+}
+
+// noteLibrary takes the package that writes to a connection for a client library. Only on Redis, whose protocol is
+// simple, can the user's own code be both the client and the lock.
+func (o *Observer) noteLibrary(s server, stack []runtime.Frame) {
+	_, onZooKeeper := s.(*zooKeeperServer)
+	if name, dependency := lockcode.Speaker(stack); name != "" && (dependency || onZooKeeper) &&
+		!slices.Contains(o.libraries, name) {
+		o.libraries = append(o.libraries, name)
+		clear(o.sites)
+	}
 }
 
 // source finds the code and the call that a request is from.
@@ -56,6 +67,7 @@ func (o *Observer) source(s server, m sending, e *entry, request requests.Reques
 		}
 		return frames(origin.Stack), indexOf(request.Call)
 	}
+	o.noteLibrary(s, origin.Stack)
 	if own := o.siteOf(origin.Stack).own; own != nil {
 		if waiting := o.waitingFor(m, request); waiting != nil {
 			return waiting, request.Call.Index
@@ -155,9 +167,9 @@ func (o *Observer) NoteSpawned(machine string) {
 
 func (o *Observer) goroutines(machine string) (found []evidence.Goroutine) {
 	for _, g := range o.world.Node(machine).Process().Goroutines() {
-		if own, _ := lockcode.Request(g.Stack); own != nil && !inCall(g.Stack) {
+		if own := o.siteOf(g.Stack).own; own != nil && !inCall(g.Stack) {
 			found = append(found, evidence.Goroutine{
-				Time: o.world.Now(), Machine: machine, Stack: frames(own), Call: indexOf(g.Purpose),
+				Time: o.world.Now(), Machine: machine, Stack: own, Call: indexOf(g.Purpose),
 			})
 		}
 	}
@@ -187,8 +199,8 @@ func (o *Observer) blocked() map[int64][]evidence.Frame {
 	machines := slices.Compact(slices.Sorted(maps.Values(open)))
 	for _, machine := range machines[:min(len(machines), most)] {
 		for _, g := range o.world.Node(machine).Process().Goroutines() {
-			if own, _ := lockcode.Request(g.Stack); inCall(g.Stack) && own != nil && indexOf(g.Purpose) != 0 {
-				stacks[indexOf(g.Purpose)] = frames(own)
+			if own := o.siteOf(g.Stack).own; inCall(g.Stack) && own != nil && indexOf(g.Purpose) != 0 {
+				stacks[indexOf(g.Purpose)] = own
 			}
 		}
 	}
