@@ -45,6 +45,8 @@ type Run struct {
 	Story  *story.Story // nil when nothing was violated
 	// Defect is the name of the defect that Story shows; empty = it has none.
 	Defect string
+	// Fix says what to change for that defect; empty = its usual fix.
+	Fix string
 	// Rating is the level, effect and precondition of that defect over its campaign; empty = unknown.
 	Rating string
 	// Evidence is that of a fully traced run, and nil otherwise.
@@ -255,7 +257,7 @@ func fill(dir string, run Run) error {
 	page := page.WithEvidence(run.Timeline, run.Verdicts, run.Story, trace, run.Evidence)
 	if page.Story != nil {
 		page.Story.Defect, page.Story.Rating = run.Defect, run.Rating
-		page.Story.Fix = repair.Fix(run.Defect, repair.LanguageOf(run.Timeline.Header.Implementation))
+		page.Story.Fix = cmp.Or(run.Fix, repair.Usual(run.Defect, run.Evidence != nil && run.Evidence.ZooKeeper))
 	}
 	if run.Hash != 0 {
 		page.Facts = append(page.Facts, spacetime.Fact{"hash", fmt.Sprintf("%016x", run.Hash)})

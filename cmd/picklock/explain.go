@@ -23,7 +23,7 @@ func newExplain() *cobra.Command {
 	return &cobra.Command{
 		Use:   "explain [NAME...]",
 		Short: "Say why a defect happens and how to fix it",
-		Long: `Explain prints the reason for a defect or a warning, and what to change. Common
+		Long: `Explain prints the reason for a defect or a warning, and its usual fix. Common
 defects come with a broken and a repaired example. The end of a name is enough
 if only one name has it. Without a NAME, it lists them all.`,
 		Example: `  picklock explain overlap/deleted/release
@@ -78,7 +78,12 @@ func writeExplanation(out io.Writer, name string) {
 		}
 	}
 	table.Wrap(out, "Why:  ", "      ", repair.Of(name).Why)
-	table.Wrap(out, "Fix:  ", "      ", repair.Fix(name, "go"))
+	onRedis, onZooKeeper := repair.Usual(name, false), repair.Usual(name, true)
+	table.Wrap(out, "Fix:  ", "      ", cmp.Or(onRedis, onZooKeeper, repair.NoFix))
+	if onRedis != "" && onZooKeeper != "" && onZooKeeper != strings.ReplaceAll(onRedis, "key", "node") &&
+		onZooKeeper != onRedis {
+		table.Wrap(out, "      ", "      ", "On ZooKeeper: "+onZooKeeper)
+	}
 	if example := fixes.Example(name); example != "" {
 		fmt.Fprintf(out, "\nAn example in Python, in which m.work stands for the work and m.store for a database:\n\n%s",
 			example)

@@ -32,6 +32,8 @@ type Defect struct {
 	// Severity says how bad the run is, and Clues which repair it needs. Results of earlier releases lack them.
 	Severity severity.Severity `json:"severity,omitzero"`
 	Clues    repair.Clues      `json:"clues,omitzero"`
+	// Fix is the advice that fits the facts of the run. It is "" if the run left no evidence.
+	Fix string `json:"fix,omitempty"`
 	// Aliases has the names that earlier releases can have given such a seed, as "RELEASE:NAME" with spaces between them.
 	// Formerly is the first that fits 0f9f2e40, and Previously the first that fits 136acdfb.
 	Aliases    string `json:"aliases,omitempty"`

@@ -15,8 +15,10 @@ func (d *Defect) assess(outcome *runner.Outcome, v checker.Violation) {
 	tl, facts := outcome.Timeline, []cause.Clause(nil)
 	if outcome.Evidence != nil {
 		data := cause.Join(tl, tl.Header.Lock, outcome.Evidence)
-		facts = data.Explain(v).Clauses
+		explained := data.Explain(v)
+		facts = explained.Clauses
 		d.Clues = repair.CluesOf(data, v, facts)
+		d.Fix = repair.Observed(data.Facts(cause.Violated{Property: d.Property, Violation: v}, explained)).Fix(d.Name)
 	}
 	counts := func(p checker.Property) bool { return slices.Contains(d.Properties, p) }
 	d.Severity = severity.Of(tl.History, v, facts, cause.Candidates(outcome.Verdicts, counts, cause.MostCandidates))

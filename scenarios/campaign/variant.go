@@ -30,6 +30,7 @@ type Variant struct {
 
 	Severity severity.Severity `json:"severity,omitzero"`
 	Clues    repair.Clues      `json:"clues,omitzero"`
+	Fix      string            `json:"fix,omitempty"`
 }
 
 // withVariant gives the defect of one seed its only variant.
@@ -38,6 +39,7 @@ func (d Defect) withVariant() Defect {
 		Signature: d.Signature, Formerly: d.Formerly, Source: d.Source, About: d.About, First: d.First, Hash: d.Hash,
 		Property: d.Property, Seeds: d.Seeds, Properties: d.Properties, Previously: d.Previously, Aliases: d.Aliases,
 		FormerSignature: d.FormerSignature, Needs: d.Needs, Severity: d.Severity, Clues: d.Clues, Injected: d.Injected,
+		Fix: d.Fix,
 	}}
 	return d
 }
@@ -52,7 +54,7 @@ func (d Defect) Split() (parts []Defect) {
 			Name: d.Name, Crash: d.Crash, Signature: v.Signature, Formerly: v.Formerly, Source: v.Source, About: v.About,
 			First: v.First, Hash: v.Hash, Property: v.Property, Seeds: v.Seeds, Properties: v.Properties,
 			Previously: v.Previously, FormerSignature: v.FormerSignature, Needs: v.Needs, Variants: []Variant{v},
-			Severity: v.Severity, Clues: v.Clues, Injected: v.Injected, Aliases: v.Aliases,
+			Severity: v.Severity, Clues: v.Clues, Injected: v.Injected, Aliases: v.Aliases, Fix: v.Fix,
 		})
 	}
 	return parts

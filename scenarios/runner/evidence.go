@@ -46,6 +46,7 @@ func (r *run) finishEvidence() {
 	if log == nil {
 		return
 	}
+	_, log.ZooKeeper = r.backend.(*zooKeeper)
 	log.Servers, log.Function, log.Entered = max(r.scenario.Servers, 1), r.recorder.history.Header.Function(), r.entered
 	if granted := r.scenario.SessionTimeout(); granted < r.scenario.Lease {
 		log.GrantedTimeout = granted

@@ -5,12 +5,13 @@ import (
 	"fmt"
 
 	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/repair"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
-// Outcome checks a fully traced run: the steps of its counterexample, and the cause of each violation by which it may
-// be named.
+// Outcome checks a fully traced run: the steps of its counterexample, and the cause and the fix of each violation by
+// which it may be named.
 func Outcome(o *runner.Outcome) error {
 	choice, violated := o.Defect(nil)
 	if !violated {
@@ -26,6 +27,10 @@ func Outcome(o *runner.Outcome) error {
 		err := Cause(o.Timeline, o.Evidence, c.Clauses)
 		if err == nil {
 			err = Headline(o.Timeline, o.Evidence, v.Violation, c)
+		}
+		if err == nil {
+			name := c.Defect(v.Property, v.Violation).Name
+			err = Fix(o.Timeline, o.Evidence, c.Clauses, repair.Observed(data.Facts(v, c)).Fix(name))
 		}
 		if err != nil {
 			all = append(all, fmt.Errorf("the cause of %q: %w", v.Violation.Text, err))

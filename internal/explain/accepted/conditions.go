@@ -81,6 +81,7 @@ var (
 	})
 	repliedAfterLoss    = where(cause.Replied, func(_ facts, c *clause) bool { return c.Value != nil })
 	connectionWasBroken = where(cause.Replied, func(_ facts, c *clause) bool { return c.Request.IsFailedWrite() })
+	requestNeverLeft    = where(cause.Replied, func(_ facts, c *clause) bool { return c.Request.IsHandshake() })
 	lostSilently        = where(cause.Replied, func(_ facts, c *clause) bool {
 		return c.Request.Arrived == 0 && !c.Request.Failed(c.To)
 	})

@@ -20,6 +20,7 @@ var renamings = [...][]renaming{
 	withNeeds: {
 		{"unknown stuck/asleep/no-request */*/background " + sameName, "*/*/*", usesUnlistedClient},
 		{"overlap/unlocked/refused overlap/unchecked/no-write", "overlap/overwritten/acquire", rewroteWithoutTTL},
+		{"overlap/outlived/not-renewed", "overlap/outlived/renewal-ended", requestNeverLeft},
 		{"overlap/lost/failover", "overlap/outlived/not-renewed", cites(cause.Fault).and(not(cites(cause.Expired)))},
 	},
 	withSignatures: {

@@ -1,7 +1,9 @@
 package cause
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
@@ -16,7 +18,14 @@ func (a *analysis) vainAttempt(clauses []Clause) []Clause {
 	case f.Has(Ineffective):
 		found = a.declined(f.Find(Ineffective).Request, f.Find(Ineffective).Value.Key)
 	case f.Has(LetGo):
-		found = a.failedRenewal(f.Find(LetGo).Value)
+		if e := a.lastAttempt(f.Find(LetGo).Value); e != nil {
+			found = a.unsuccessful(e, f.Find(LetGo).Value)
+		}
+	case f.Has(Expired) && f.Has(DidDuty):
+		end := f.Find(Expired).Value
+		if e := a.lastAttempt(end); e != nil {
+			found = cmp.Or(a.unsuccessful(e, end), a.declined(e, end.Key))
+		}
 	case f.Has(Stayed) && f.Find(Stayed).Request.Op != none:
 		found = a.failedRelease(f.Find(Stayed))
 	case faulted != nil && f.Has(Replied) && !f.Has(Changed, Deleted, Expired) && len(a.header.LockKeys) > 0:
@@ -43,22 +52,16 @@ func (a *analysis) failedRelease(stayed *Clause) *Clause {
 	}
 	if last == nil || last.Versions != nil {
 		return nil
-	} else if failed := a.unsuccessful(last, stayed.Value); failed != nil {
-		return failed
 	}
-	return a.declined(last, stayed.Value.Key)
+	return cmp.Or(a.unsuccessful(last, stayed.Value), a.declined(last, stayed.Value.Key))
 }
 
-// failedRenewal finds that the holder's last request for its key had failed when it deleted the key.
-func (a *analysis) failedRenewal(end *ledger.Version) *Clause {
-	last := ledger.Last(ledger.Filter(a.Entries[end.Previous.Created.By.Number+1:], func(e *ledger.Entry) bool {
-		return e.IsRequest() && e.Client == end.By.Client && e.Sent < end.By.Sent && e.Addresses(end.Key) &&
+// lastAttempt is the holder's last request for its key between the acquire and the end; nil if there is none.
+func (a *analysis) lastAttempt(end *ledger.Version) *ledger.Entry {
+	return ledger.Last(ledger.Filter(a.Entries[end.Previous.Created.By.Number+1:], func(e *ledger.Entry) bool {
+		return e.IsRequest() && e.Client == end.Previous.Writer.Client && e.Sent < end.By.Sent && e.Addresses(end.Key) &&
 			!e.Uncached() && ledger.Action(e.Args) != ledger.Action(end.By.Args)
 	}))
-	if last == nil {
-		return nil
-	}
-	return a.unsuccessful(last, end)
 }
 
 func (a *analysis) unsuccessful(e *ledger.Entry, v *ledger.Version) *Clause {
@@ -80,4 +83,16 @@ func (a *analysis) declined(e *ledger.Entry, key string) *Clause {
 	c := a.of(Declined, e)
 	c.Value, c.Member = v, e.OtherToken(v)
 	return &c
+}
+
+// unsentRenewal finds a request that failed on its connection during some work, and can only have been a renewal: the
+// machine had no other call, and sends nothing but requests for the lock.
+func (a *analysis) unsentRenewal(work *history.Event, from, to time.Duration) *ledger.Entry {
+	unrelated := func(e *ledger.Entry) bool {
+		return e.IsRequest() && e.Client == work.Node && len(e.Args) > 1 && !a.namesLock(e) && ledger.Verb(e.Args) != "SCRIPT"
+	}
+	if slices.ContainsFunc(a.Entries, unrelated) || slices.ContainsFunc(a.Index.Calls(), a.Index.CallOf(work).RunsBeside) {
+		return nil
+	}
+	return cmp.Or(ledger.Last(a.FailedConnections(work.Node, from, to)), ledger.Last(a.FailedWrites(work.Node, from, to)))
 }

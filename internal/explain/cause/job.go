@@ -268,6 +268,9 @@ func (a *analysis) outlived(holder *ledger.Grant, end *ledger.Version) []Clause 
 		return e.Addresses(set.Key)
 	}))
 	between := []Clause{alone}
+	if tried == nil {
+		tried = a.unsentRenewal(work, max(alone.From, work.Time), alone.To)
+	}
 	if tried != nil {
 		alone.From = tried.Sent
 		between = slices.Concat([]Clause{a.replied(tried, a.at)}, a.faultsOf(tried, a.at), []Clause{alone})

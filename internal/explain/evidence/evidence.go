@@ -14,6 +14,8 @@ type Log struct {
 	Entries []Entry
 	// Servers is the number of independent servers that keep the lock, without replicas.
 	Servers int
+	// ZooKeeper says that they are not Redis.
+	ZooKeeper bool `json:",omitempty"`
 	// GrantedTimeout is the session timeout that ZooKeeper granted, if that is less than the lease.
 	GrantedTimeout time.Duration `json:",omitempty"`
 	// Handshakes are the requests that set up a connection and got no reply. Those that did are not recorded. A

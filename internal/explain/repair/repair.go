@@ -2,10 +2,10 @@
 package repair
 
 import (
-	"regexp"
+	"cmp"
 	"slices"
-	"strings"
 
+	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 )
 
@@ -13,14 +13,13 @@ import (
 type Repair struct {
 	// names has the defects, with spaces between them. "*" stands for any part of a name.
 	names string
-	// fix says what to change. Options stand in braces, as Go spells them.
-	fix string
+	steps []step
 	// Why is the reason for which the program fails without the change.
 	Why string
 }
 
 var table = slices.Concat(acquireRepairs, releaseRepairs, leaseRepairs, dataRepairs, waitRepairs, loopRepairs,
-	callRepairs, warningRepairs, generalRepairs)
+	callRepairs, warningRepairs, patternRepairs(), generalRepairs)
 
 // Of finds the repair of a defect or a warning; nil if there is no such name.
 func Of(name string) *Repair {
@@ -30,30 +29,48 @@ func Of(name string) *Repair {
 	return nil
 }
 
-var (
-	option    = regexp.MustCompile(`\{\w+\}`)
-	wordStart = regexp.MustCompile(`\B[A-Z]`)
-)
+// step is advice for a program with certain traits. Options stand in braces, as Go spells them, and the words of
+// [Program.spell] in brackets.
+type step struct {
+	needs traits
+	text  string
+	// extra steps follow the first other one that fits.
+	extra bool
+}
 
-// Fix says what to change for a name, with options spelled for "python", "node", "java" or else Go.
-func Fix(name, language string) string {
-	r := Of(name)
+func on(needs traits, text string) step   { return step{needs, text, false} }
+func otherwise(text string) step          { return on(0, text) }
+func only(text string) []step             { return []step{otherwise(text)} }
+func also(needs traits, text string) step { return step{needs, text, true} }
+
+// NoFix takes the place of advice if none fits.
+const NoFix = "No known fix fits; the counterexample has the facts."
+
+// Fix says what to change in a program that has a defect or a warning. It is "" if there is no such name.
+func (p Program) Fix(name string) string {
+	r, text := Of(name), ""
 	if r == nil {
 		return ""
 	}
-	return option.ReplaceAllStringFunc(r.fix, func(word string) string {
-		switch word = strings.Trim(word, "{}"); language {
-		case "python":
-			word = strings.ToLower(wordStart.ReplaceAllString(word, "_$0"))
-		case "node", "java":
-			word = strings.ToLower(word[:1]) + word[1:]
+	for _, s := range r.steps {
+		switch {
+		case !p.has(s.needs), p.has(builtIn) && option.MatchString(s.text):
+		case text == "" && !s.extra:
+			text = s.text
+		case text != "" && s.extra:
+			text += " " + s.text
 		}
-		return "`" + word + "`"
-	})
+	}
+	return cmp.Or(p.spell(text), NoFix)
 }
 
-// LanguageOf is the first part of a lock's name, which is the language of one that is not written in Go.
-func LanguageOf(lock string) string {
-	language, _, _ := strings.Cut(lock, "/")
-	return language
+// Usual is the fix for a name on one kind of server, without the facts of a run. It is "" if there is none.
+func Usual(name string, zooKeeper bool) string {
+	for _, s := range []*subject.Subject{subject.Lock, subject.Job, subject.Loop} {
+		p := Declared("", s, zooKeeper)
+		if p.traits &^= inGo; p.Fix(name) != NoFix {
+			return p.Fix(name)
+		}
+	}
+	return ""
 }

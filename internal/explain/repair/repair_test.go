@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/mechanism"
+	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/severity"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -17,7 +19,10 @@ func allNames() []string {
 		names = append(names, string(w))
 	}
 	for _, class := range cause.Classes() {
-		names = append(names, class+"/unknown/any", class+"/pattern/any")
+		names = append(names, class+"/unknown/any")
+	}
+	for _, m := range mechanism.All() {
+		names = append(names, "overlap/pattern/"+m.Name)
 	}
 	for _, kind := range []string{checker.KindNoDuty, checker.KindTurns, checker.KindLeaderChanged} {
 		names = append(names, "leader/unknown/"+kind)
@@ -27,7 +32,7 @@ func allNames() []string {
 
 func TestEveryNameHasAFix(t *testing.T) {
 	for _, name := range allNames() {
-		if Fix(name, "go") == "" || Of(name).Why == "" {
+		if Of(name) == nil || Of(name).Why == "" || cause.HasCause(name) && Usual(name, false)+Usual(name, true) == "" {
 			t.Errorf("%s has no repair: add it to a table of this package", name)
 		}
 	}
@@ -48,11 +53,23 @@ func TestEveryPatternFitsAName(t *testing.T) {
 	}
 }
 
+func TestEveryStepCanBeChosen(t *testing.T) {
+	for _, r := range table {
+		for i, s := range r.steps {
+			if !s.extra && slices.ContainsFunc(r.steps[:i], func(earlier step) bool { return s.needs.has(earlier.needs) }) {
+				t.Errorf("%s: an earlier step hides %q", r.names, s.text)
+			}
+		}
+	}
+}
+
 func TestOptionsAreSpelledForTheLanguage(t *testing.T) {
 	for _, test := range [][2]string{
 		{"TestJob", "`FailsOpen`"}, {"python/Job", "`fails_open`"}, {"node/job", "`failsOpen`"}, {"java/Job", "`failsOpen`"},
 	} {
-		if fix := Fix("overlap/unlocked/error", LanguageOf(test[0])); !strings.Contains(fix, test[1]) {
+		p := Declared(test[0], subject.Job, false)
+		p.traits |= knewItHadNoLock
+		if fix := p.Fix("overlap/unlocked/error"); !strings.Contains(fix, test[1]) {
 			t.Errorf("%s: %q lacks %s", test[0], fix, test[1])
 		}
 	}

@@ -4,75 +4,89 @@ package repair
 var callRepairs = []Repair{
 	{
 		"errors/handle/*",
-		"Reset the handle's state on every path out of a hold or an acquire, and open a new session after an " +
-			"expiry.",
+		[]step{
+			otherwise("Reset the handle's state on every path out of a hold or an acquire."),
+			also(onZooKeeper, "Allow for a node that has ended with its session."),
+		},
 		"A handle that remembers a hold which is over refuses all later calls.",
 	},
 	{
 		"query/answered/locally",
-		"Ask the server in each query, and compare the owner token.",
+		only("Ask the server in each query, and compare the owner token."),
 		"The client is not told when its key expires or is taken over.",
 	},
 	{
 		"query/answered/misread",
-		"Derive the answer from the reply: locked if any holder is there, and held only if the token is yours.",
+		only("Derive the answer from the reply: locked if any holder is there, and held only if the token is yours."),
 		"A key that exists can be another's.",
 	},
 	{
 		"query/answered/after-error",
-		"Return the error of a failed query, and no answer.",
+		only("Return the error of a failed query, and no answer."),
 		"A request that fails says nothing about the lock.",
 	},
 	{
 		"errors/needless/acquire contended-error",
-		"Retry when a rival's request gets in between, and refuse only while another client holds the lock.",
+		[]step{
+			on(sentNothing, "The acquire fails without a request. Do not let the handle's own state, or an earlier "+
+				"result, refuse a free lock."),
+			on(errorReply, "Correct the request that gets the error, or handle that error and try again."),
+			otherwise("Refuse only while another client holds the lock, and try again when a rival's request gets in " +
+				"between."),
+		},
 		"An aborted transaction, or a key that has just gone, is normal under contention.",
 	},
 	{
 		"errors/needless/release errors/needless/extend",
-		"Send the key and the token of this very hold, and check how the reply is compared.",
+		[]step{
+			on(sentNothing, "The call fails without a request. Keep what it needs with the hold, and do not reuse the "+
+				"acquire's context."),
+			on(otherToken, matchTheToken),
+			on(requestFailed, "Correct the request that gets the error, or handle that error."),
+			otherwise("Use the [key] and the token of this very hold, and check how the reply is compared."),
+		},
 		"A valid holder is refused if another attempt has replaced its token, or if a success is misread.",
 	},
 	{
 		"errors/needless/query",
-		"Treat a missing key or node as the answer \"free\", and not as an error.",
+		only("Treat a missing [key] as the answer \"free\", and not as an error."),
 		"A free lock often has no data on the server.",
 	},
 	{
 		"errors/needless/loss-signal",
-		"Signal a loss only after a refused renewal or at the deadline, and stop the timers of earlier holds.",
+		only("Signal a loss only after a refused renewal or at the deadline, and stop the timers of earlier holds."),
 		"A holder that is told of a loss gives up its work.",
 	},
 	{
 		"code/panic/* code/failed/exit",
-		"Handle the error at the cited line, also in timers and background tasks, and return it to the caller.",
+		only("Handle the error at the cited line, also in timers and background tasks, and return it to the caller."),
 		"Any request can fail or find its key gone, and an error that nothing handles ends the process.",
 	},
 	{
 		"code/failed/assertion",
-		"Correct the code that the assertion checks, or let the assertion allow for a hold that a fault has " +
-			"ended.",
+		only("Correct the code that the assertion checks, or let the assertion allow for a hold that a fault has " +
+			"ended."),
 		"Assertions also run under faults, which can end any hold early.",
 	},
 	{
 		"code/failed/data-race",
-		"Guard the variable in the report with a mutex, or keep it for each hold.",
+		only("Guard the variable in the report with a mutex, or keep it for each hold."),
 		"Renewals, timers and callers run on different threads.",
 	},
 	{
 		"code/spin-loop/no-wait",
-		"Sleep or block in each round of the loop at the cited line, also after an error.",
+		only("Sleep or block in each round of the loop at the cited line, also after an error."),
 		"A loop that never waits uses a whole processor, and simulated time cannot pass.",
 	},
 	{
 		"code/leaked/goroutines leaked-goroutines",
-		"End each goroutine at the release, or when its context ends.",
+		only("End each goroutine at the release, or when its context ends."),
 		"A goroutine that waits for something that cannot come any more is never freed.",
 	},
 	{
 		"code/failed/process",
-		"Remove what ends or blocks the process according to its last output, such as endless recursion or a call " +
-			"into native code.",
+		only("Remove what ends or blocks the process according to its last output, such as endless recursion or a " +
+			"call into native code."),
 		"The process left no history, so its output is the only evidence.",
 	},
 }

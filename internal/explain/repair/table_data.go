@@ -4,52 +4,67 @@ package repair
 var dataRepairs = []Repair{
 	{
 		"data/stale/unlocked-read period/repeated/stale-read",
-		"Read the data, or repeat the check, after the lock is acquired, and use only that value.",
+		only("Read the data, or repeat the check, after the lock is acquired, and use only that value."),
 		"Another call can run from start to end between a read and the acquire. The lock is then free, and the " +
 			"value is out of date.",
 	},
 	{
 		"data/stale/unlocked-write",
-		"Take the lock on every path that writes this data, and finish the write or commit before the release.",
+		only("Take the lock on every path that writes this data, and finish the write or commit before the release."),
 		"The next holder reads the old value if the write is still to come.",
 	},
 	{
 		"data/stale/lost-lock",
-		"Make the write conditional, with a compare-and-swap, a fencing token or an idempotency key. Unless you " +
-			"declare {Fenced}, a TTL that outlasts the whole call is enough.",
+		[]step{
+			otherwise("Make the write conditional, with a compare-and-swap, a fencing token or an idempotency key."),
+			also(onRedis|unfenced, "Or let the lock outlast the whole call, by a longer TTL or by renewals."),
+		},
 		"A pause can outlast any lease, so only the store can refuse a write that comes too late.",
 	},
 	{
 		"data/stale/lagging-read",
-		"Read from the primary under the lock, or keep the lock until the write is visible.",
+		only("Read from the primary under the lock, or keep the lock until the write is visible."),
 		"A replica or a search index can still have the old value when the next call gets the lock.",
 	},
 	{
 		"data/stale/read",
-		"Hold one and the same lock from before the read until after the write, or make them one atomic update.",
+		only("Hold one and the same lock from before the read until after the write, or make them one atomic " +
+			"update."),
 		"A write that is computed from an outdated read undoes or repeats the other call's.",
 	},
 	{
 		"period/repeated/not-marked",
-		"Mark the period as done before the release, and check the mark under the lock; or keep the lock until " +
-			"the period ends. If the work may repeat, remove {Every}.",
+		[]step{
+			on(markerExpired, "Let the [key] that marks the period last until the period ends."),
+			otherwise("Mark the period as done before the release, and check the mark under the lock; or keep the lock " +
+				"until the period ends."),
+		},
 		"A lock keeps calls apart, but a machine that starts a moment later finds it free again.",
 	},
 	{
 		"unknown-lock-keys",
-		"Declare the keys of the lock in the constructor: m.LockKeys in Go, m.lock_keys in Python, or m.lockKeys.",
+		[]step{
+			on(inGo, "Declare the lock's keys in the constructor, with m.LockKeys."),
+			on(inPython, "Declare the lock's keys in the constructor, with m.lock_keys."),
+			otherwise("Declare the lock's keys in the constructor, with m.lockKeys."),
+		},
 		"Without them picklock cannot tell the lock from the data, and leaves out the checks that need to.",
 	},
 	{
 		"token/counted/reset",
-		"Keep the counter in a key of its own that has no TTL and is never deleted. To survive a failover too, " +
-			"issue the larger of the next count and the server's time.",
+		[]step{
+			on(onRedis|failedOver, "Issue the larger of the next count and the server's time, since a promoted replica "+
+				"can have an older count."),
+			on(onRedis, "Keep the counter in a key of its own that has no TTL and is never deleted."),
+		},
 		"A counter that starts again issues tokens that the resource has already seen.",
 	},
 	{
 		"token/counted/separately token/counted/on-client",
-		"Take the fencing token from the server, in the request that grants the lock: INCR in the script, or the " +
-			"node's zxid.",
+		[]step{
+			on(onZooKeeper, "Use the zxid of the node's creation as the fencing token."),
+			otherwise("Take the fencing token from the server, with INCR in the script that grants the lock."),
+		},
 		"Otherwise the order of the tokens can differ from that of the holds.",
 	},
 }

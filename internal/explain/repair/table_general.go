@@ -1,50 +1,69 @@
 package repair
 
-// generalRepairs are for names without a cause, and for the bug patterns of built-in locks.
+// generalRepairs are for names without a cause. They give advice only where the violation itself tells it.
 var generalRepairs = []Repair{
 	{
 		"*/pattern/*",
-		"Restore the safeguard that this built-in lock lacks; \"picklock list\" shows its repaired designs.",
-		"The lock has this bug on purpose, to show the pattern.",
+		nil,
+		"No bug pattern has this name.",
 	},
 	{
 		"overlap/unknown/* leader/unknown/turns leader/unknown/leader-changed",
-		"Check that all callers use the same key, that one atomic request takes it, and that they go on only " +
-			"while they hold it.",
-		"No known cause fits the run. These are the conditions of mutual exclusion.",
+		nil,
+		"No known cause fits the run. Mutual exclusion needs one name for all callers, one atomic request that " +
+			"takes it, and callers that go on only while they hold it.",
 	},
 	{
 		"data/unknown/* period/unknown/*",
-		"Put the reads and writes of the counterexample under one lock, and make writes that belong together one " +
-			"atomic update.",
-		"No outdated read was found, so look for writes that interleave, or for a call that ends between two of " +
-			"them.",
+		nil,
+		"No known cause fits the run. No outdated read was found. Writes can also interleave, or a call can end " +
+			"between two of them.",
 	},
 	{
 		"stuck/unknown/* leader/unknown/*",
-		"Check that every key expires, that every path releases, and that every wait has a timeout.",
+		nil,
 		"No known cause fits the run. Its counterexample shows what was on the server, and where the calls were " +
 			"waiting.",
 	},
 	{
 		"lease/unknown/*",
-		"Check that each renewal verifies the owner and sets a full lease, and that a refusal ends the hold.",
-		"No known cause fits the run. These are the conditions of a safe renewal.",
+		nil,
+		"No known cause fits the run. A safe renewal verifies the owner and sets a full lease, and its refusal ends " +
+			"the hold.",
 	},
 	{
 		"order/unknown/*",
-		"Grant the lock only to the first waiter of a queue on the server. If any order will do, do not declare " +
-			"{Fair}.",
+		[]step{
+			on(onZooKeeper, "Grant the lock only to the waiter with the lowest sequence number, and let waiters keep "+
+				"their nodes."),
+			on(fair, "Grant the lock only to the first waiter of a queue on the server."),
+			otherwise("The lock promises no order, so a waiter can lose every race. Use a lock with a queue, or fewer " +
+				"contenders."),
+			also(fair|noQueue, "If any order will do, do not declare {Fair}."),
+		},
 		"Without a queue, the client that has just released is the quickest to ask again.",
 	},
 	{
 		"token/unknown/*",
-		"Issue one rising token for each hold, in the request that grants the lock.",
+		only("Issue one rising token for each hold, in the request that grants the lock."),
 		"The resource can refuse a former holder only if the order of the tokens is that of the holds.",
 	},
 	{
 		"errors/unknown/* query/unknown/* code/unknown/*",
-		"Compare the result of the cited call with the server's last reply, and handle that reply.",
-		"No known cause fits the run, and no fault explains the result.",
+		nil,
+		"No known cause fits the run. Its counterexample shows the call's result and the server's last reply.",
 	},
 }
+
+// Several repairs share these steps.
+const (
+	matchTheToken = "The request is sent, and refused because its token is not the stored value; the cause shows both. " +
+		"Send exactly what the acquire has stored: use the same lock object, and the same encoding."
+	correctTheRelease = "The release is sent and leaves the [key]; the cause shows what it got. Correct how it compares " +
+		"the owner, or repeat it after an error."
+	undoTheAcquire = "Make the release undo all that the call has acquired: each count, each member and each server."
+	sendTheLease   = "Send the declared lease as the TTL, in the acquire and in each renewal. Check its unit, and a " +
+		"library's default."
+	stopTheDuty        = "On a stop, cancel the duty's timer or thread and wait for it; then release the lock and return."
+	stopWithTheSession = "At a disconnect, and before the session can have expired, [stop]."
+)

@@ -4,41 +4,62 @@ package repair
 var loopRepairs = []Repair{
 	{
 		"leader/two/not-owner",
-		"Lead only after a successful acquire, renew with an owner check, and step down when a renewal is refused " +
-			"or none has succeeded for a lease.",
+		[]step{
+			on(wasStopped, stopTheDuty),
+			on(wasDeleted, "Another machine deletes the leader's [key]. Let each machine release only a lock that it "+
+				"still owns."),
+			on(onZooKeeper, "Do the duty only after an acquire has succeeded, and check before each one that your node "+
+				"still exists. Stop at an error or a disconnect, and then acquire again."),
+			on(renewedForeign, "Renew with one script that sets the TTL only if the key still has your token, as a "+
+				"library's own method does, and step down if it is refused."),
+			on(wasRefused, "Check the result of each acquire and renewal. After a refusal, do no duty until a new "+
+				"acquire has succeeded."),
+			on(requestFailed, "Do not count an error as a success. Do the duty only while the last successful acquire "+
+				"or renewal is less than a lease old."),
+			otherwise("Renew or check the lock before each duty, and step down when that is refused or none has " +
+				"succeeded for a lease."),
+		},
 		"A leader can lose its lock at any time, and only its own renewals tell it so.",
 	},
 	{
 		"leader/stopped/duty",
-		"On a stop, cancel the duty's timer or thread and wait for it; then release the lock and return.",
+		only(stopTheDuty),
 		"The next leader starts as soon as the lock is free.",
 	},
 	{
 		"leader/changed/released",
-		"Keep and renew the lock between the duties. If it is meant to be taken for each duty, test the code as a " +
-			"job.",
+		only("Keep and renew the lock between the duties. If it is meant to be taken for each duty, test the code " +
+			"as a job."),
 		"Whenever the lock is free, another machine can take it.",
 	},
 	{
 		"leader/none/kept",
-		"Stop renewing and remove your own key or node whenever the loop does not lead, also after an acquire " +
-			"that failed.",
+		only("Stop renewing and remove your own [key] whenever the loop does not lead, also after an acquire that " +
+			"failed."),
 		"No other machine can take over while the lock is held.",
 	},
 	{
 		"leader/none/ended",
-		"Catch errors inside the loop, step down, and try again after a pause. If a supervisor restarts the " +
-			"process, declare {Restarts}.",
+		[]step{
+			otherwise("Catch errors inside the loop, step down, and try again after a pause. Return only when the loop " +
+				"is stopped."),
+			also(ofLoop|exitsWithError, "If a supervisor restarts the process, declare {Restarts}."),
+		},
 		"One outage fails a request on every machine, and so ends all the loops.",
 	},
 	{
 		"leader/none/silent",
-		"Keep trying to acquire after a refusal, an error or a lost lock, and give each request a timeout.",
+		[]step{
+			on(requestFailed, "Give each request a timeout, and keep trying to acquire after one has failed."),
+			otherwise("Keep trying to acquire after a refusal, an error or a lost lock."),
+		},
 		"A follower that has stopped asking cannot replace the leader.",
 	},
 	{
 		"leader/none/late",
-		"Shorten the TTL or the pause between attempts, or raise {Within} above their sum.",
+		[]step{
+			on(ofLoop, "Shorten the lease or the pause between attempts, or raise {Within} above their sum."),
+		},
 		"After a crash, the next leader has to wait for the TTL and then for its own next attempt.",
 	},
 }

@@ -4,80 +4,153 @@ package repair
 var releaseRepairs = []Repair{
 	{
 		"overlap/overwritten/release",
-		"Write to the key only in a script that first checks your token, also during the release.",
+		[]step{
+			on(onZooKeeper, "Write only to a node of your own session, also during the release."),
+			on(inScript, "Let the script change the key only if it still has your token."),
+			otherwise("Write to the key only in a script that first checks your token, also during the release."),
+		},
 		"The lease can end before the request arrives, and the key is then the next holder's.",
 	},
 	{
 		"overlap/deleted/release",
-		"Store a random token in the lock, and release with one script that deletes the key only if it still has " +
-			"that token. On ZooKeeper, delete only a sequential node of your own.",
+		[]step{
+			on(onZooKeeper, "Delete only a node that this call has created, and whose name no later holder can have, "+
+				"such as a sequential node with a random prefix."),
+			on(inScript, "Let the script delete the key only if it still has the token of this hold, and make a new "+
+				"random token for each acquire."),
+			on(readFirst|uniqueTokens, "Compare the token and delete the key in one script, and not in two requests."),
+			on(uniqueTokens, "Release with one script that deletes the key only if it still has your token, as a "+
+				"library's own method does."),
+			otherwise("Store a random token in the lock, and release with one script that deletes the key only if it " +
+				"still has that token."),
+		},
 		"The lease can end before the release arrives, also right after a GET. A plain delete then frees the next " +
 			"holder's lock.",
 	},
 	{
 		"overlap/deleted/skip overlap/deleted/clean-up",
-		"Release only if this call has acquired the lock, and with a script that checks its token.",
+		[]step{
+			on(onZooKeeper, "Delete only a node that this call has created."),
+			on(inScript, "Release only what this call has acquired: make a new random token for each attempt, and "+
+				"compare it in the script."),
+			otherwise("Do not delete the key in a call that has not acquired it, and release with a script that checks " +
+				"the token."),
+		},
 		"A finally or defer that also covers the refusal deletes the lock of the call that won.",
 	},
 	{
 		"overlap/deleted/inner-release",
-		"Count the nested acquires, and free the lock only in the release that brings the count to zero.",
+		[]step{
+			on(requestFailed, "Make a release safe to repeat: send the count that is to remain, and not a decrement."),
+			otherwise("Count the nested acquires, and free the lock only in the release that brings the count to zero."),
+		},
 		"The outer critical section still relies on the lock after the inner one has ended.",
 	},
 	{
 		"overlap/deleted/background overlap/deleted/renewal",
-		"Let timers and renewals delete the key only in a script that checks the token, and stop them at the " +
-			"release.",
+		[]step{
+			on(onZooKeeper, "Let background tasks delete only the node of their own hold or attempt."),
+			on(ownLock, "Do not let a timer or a renewal delete the key of a hold that goes on, and stop those of "+
+				"earlier holds."),
+			otherwise("Let timers and renewals delete the key only in a script that checks the token, and stop them at " +
+				"the release."),
+		},
 		"A request from the background can arrive after the lock has passed to another holder.",
 	},
 	{
 		"overlap/unlocked/released",
-		"Release only after all the work has ended: await it, and join its threads first.",
+		[]step{
+			on(sentInVain, "The lock is released after a renewal has failed; some libraries do that by themselves. "+
+				"Renew with a request that leaves the [key] alone when it fails, or stop the work before the release."),
+			on(beforeTheWork, "Move the release behind the work. It is sent before the work begins, as by a block, a "+
+				"helper or an async function that has already returned."),
+			otherwise("Release only after all the work has ended: await it, and join its threads first."),
+		},
 		"Work that was started but not awaited goes on without the lock.",
 	},
 	{
 		"stuck/left/failed-work",
-		"Release in a finally block or a defer, so that it also happens when the work fails. If the key is meant " +
-			"to delay the next attempt, declare {Every}.",
+		[]step{
+			on(otherToken, matchTheToken),
+			on(sentInVain, correctTheRelease),
+			otherwise("Release in a [finally], so that it also happens when the work fails."),
+			also(ofJob|notPeriodic|delaysRetry, "If the [key] is meant to delay the next attempt, declare {Every}."),
+		},
 		"An error skips the lines after the work, so later calls are refused until the lock expires.",
 	},
 	{
 		"stuck/left/cancelled cancelled-release",
-		"Release in a finally block or a defer, shielded from the cancellation: with context.WithoutCancel in Go, " +
-			"or asyncio.shield in Python.",
+		[]step{
+			on(otherToken, matchTheToken),
+			on(sentInVain, correctTheRelease),
+			on(inGo, "Release in a defer, with a context that the cancellation does not end, such as one from "+
+				"context.WithoutCancel."),
+			on(inPython, "Release in a finally block, and protect it from the cancellation with asyncio.shield."),
+			otherwise("Release in a finally block, in a way that the cancellation does not prevent."),
+		},
 		"A client does not send a request whose context has ended, so the lock stays until it expires.",
 	},
 	{
 		"stuck/left/returned",
-		"Release the lock after the work, on every server, and repeat a release that fails. If the key is meant " +
-			"to stay, as a cooldown or the mark of a period, declare that period as {Every}.",
+		[]step{
+			on(otherToken, matchTheToken),
+			on(prolonged, "Stop the renewal before the release, also if the release then fails."),
+			on(sentInVain, correctTheRelease),
+			on(releasedLate, "The release comes long after the call has returned. Send it as soon as the work has "+
+				"ended."),
+			on(partlyReleased, undoTheAcquire),
+			otherwise("No release of this [key] is sent. Release after the work on every path, with the object that " +
+				"has acquired, and check the release's error."),
+			also(inGo|noRelease, "Give it a context that has not ended."),
+			also(ofJob|notPeriodic|neverReleases, "If it is meant to stay, as a cooldown or the mark of a period, "+
+				"declare that period as {Every}."),
+		},
 		"A key that is kept refuses later calls although nobody is working.",
 	},
 	{
 		"stuck/idle/marker",
-		"If the job is meant to run once in a period, declare that period as {Every}. Otherwise delete the " +
-			"marker, or shorten its TTL.",
+		[]step{
+			on(ofJob|notPeriodic, "If the job is meant to run once in a period, declare that period as {Every}. "+
+				"Otherwise delete the marker, or let it expire sooner."),
+			otherwise("Let the marker end with its period, or put the period into its name."),
+		},
 		"Without a declared period, every call is expected to work unless another is working.",
 	},
 	{
 		"stuck/left/skipped stuck/leaked/abandoned stuck/leaked/lost-reply",
-		"Let a refused acquire write nothing, as with NX, and remove your own key or node on every early return, " +
-			"timeout or error. After a lost reply, find the node by a unique prefix, after a sync.",
+		[]step{
+			on(onZooKeeper|requestFailed, "Give the node a unique prefix. After a create has failed, sync, list the "+
+				"children, and delete or use the node with that prefix."),
+			on(onZooKeeper, "Delete your own node on every early return, timeout or error, and repeat a delete that "+
+				"fails."),
+			on(requestFailed, "After an acquire has failed or timed out, remove what it can have written, with a "+
+				"request that checks your token."),
+			otherwise("Remove what the call has written on every early return, timeout or error, also after it has " +
+				"acquired the lock."),
+		},
 		"A request that seems to have failed can have been executed, and what it wrote keeps others out.",
 	},
 	{
 		"stuck/leaked/release stuck/leaked/permit",
-		"Make the release undo all that the acquire wrote, on every server, and report an error if it could not.",
+		[]step{
+			on(otherToken, matchTheToken),
+			on(requestFailed, "Repeat a release whose request fails, or return its error."),
+			otherwise(undoTheAcquire),
+		},
 		"Whatever a release leaves still counts as a holder.",
 	},
 	{
 		"stuck/leaked/failed-release unretryable-release",
-		"Keep the token or the node's path until the release has succeeded, and repeat a release that fails.",
+		[]step{
+			on(otherToken, matchTheToken),
+			on(onZooKeeper, "Keep the node's path until the release has succeeded, and repeat a release that fails."),
+			otherwise("Keep the token until the release has succeeded, and repeat a release that fails."),
+		},
 		"The session or the renewal outlives a failed release, and keeps the lock taken.",
 	},
 	{
 		"stuck/retrying/release",
-		"End the release when the key is gone or is another's, and bound its retries.",
+		only("End the release when the [key] is gone or is another's, and bound its retries."),
 		"A lock that has been lost can never be released with success.",
 	},
 }

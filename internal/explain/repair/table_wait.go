@@ -4,39 +4,49 @@ package repair
 var waitRepairs = []Repair{
 	{
 		"stuck/asleep/no-reply hung-call",
-		"Give the client a timeout for connecting and for each request, well below the lease.",
+		only("Give the client a timeout for connecting and for each request, well below the lease."),
 		"A request or a reply can be lost without any error, and many clients wait for ever by default.",
 	},
 	{
 		"stuck/asleep/session",
-		"Wake the waiters when the session expires, and let them fail or queue again.",
+		[]step{
+			on(onZooKeeper, "Wake the waiters when the session expires, and let them fail or queue again."),
+		},
 		"The waiter's node and its watch end with the session, so no event will come.",
 	},
 	{
 		"stuck/asleep/wrong-node",
-		"Sort the nodes by sequence number, and watch the one just before your own.",
+		[]step{
+			on(onZooKeeper, "Sort the nodes by sequence number, and watch the one just before your own."),
+		},
 		"A node behind yours waits for you, and will not go away first.",
 	},
 	{
 		"stuck/asleep/notified stuck/asleep/missed-release stuck/asleep/no-retry",
-		"Wait in a loop: try again once the subscription or watch is set, after each notification, and after a " +
-			"timeout of at most the key's TTL.",
+		[]step{
+			on(onZooKeeper, "Wait in a loop: look again after each event, and at once if the node to watch is already "+
+				"gone."),
+			otherwise("Wait in a loop: try again once the subscription is set, after each notification, and after a " +
+				"timeout of at most the key's TTL."),
+		},
 		"The release can come before the waiter listens, a message can be lost, and an expiry sends none.",
 	},
 	{
 		"stuck/asleep/no-request stuck/idle/no-request code/deadlock/local",
-		"Reset the process's own flags and mutexes in a finally block or a defer, and give each request a " +
-			"timeout.",
+		only("Reset the process's own flags and mutexes in a [finally], and give each request a timeout."),
 		"A flag or a mutex that an error leaves set keeps every later call from reaching the server.",
 	},
 	{
 		"stuck/retrying/livelock busy-waiting",
-		"Sleep for a random time between attempts.",
+		only("Sleep for a random time between attempts."),
 		"Waiters that retry at once load the server, and keep getting in each other's way.",
 	},
 	{
 		"stuck/retrying/free-lock",
-		"Send a complete, new acquire in each attempt, and reconnect or reload the script after an error.",
+		[]step{
+			otherwise("Send a complete, new acquire in each attempt, and reconnect after an error."),
+			also(onRedis, "Send a script in full if the server does not know it."),
+		},
 		"A retry that reuses the state of a failed attempt fails in the same way.",
 	},
 }

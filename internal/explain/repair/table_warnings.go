@@ -4,36 +4,43 @@ package repair
 var warningRepairs = []Repair{
 	{
 		"error-after-work",
-		"Catch and log errors that come after the work, such as that of a release whose lease has ended, and " +
-			"return the work's result.",
+		only("Catch and log errors that come after the work, such as that of a release whose lease has ended, and " +
+			"return the work's result."),
 		"The caller takes the error for a failure, and repeats work that is complete.",
 	},
 	{
 		"interleaving-error",
-		"Read the state again before raising the error, or read it in one atomic request: another call can finish " +
-			"between two reads.",
-		"The call succeeds before, during and after another one, and fails only if that one moves on between two " +
-			"of its steps.",
+		only("Read the state again before raising the error, or read it in one atomic request: another call can " +
+			"finish between two reads."),
+		"The call succeeds before, during and after another one, and fails only if that one moves on between two of " +
+			"its steps.",
 	},
 	{
 		"stale-session",
-		"Confirm the hold with a write, which needs a quorum, and stop if none has succeeded for half a session.",
+		[]step{
+			on(onZooKeeper, "Confirm the hold with a write, which needs a quorum, and stop if none has succeeded for "+
+				"half a session."),
+		},
 		"A server without a quorum answers reads and pings for syncLimit ticks, so the client sees a live session.",
 	},
 	{
 		"unsignalled-loss",
-		"Stop the work when no renewal has succeeded for a lease, counted from when the last successful one was sent.",
+		only("Stop the work when no renewal has succeeded for a lease, counted from when the last successful one " +
+			"was sent."),
 		"A holder that cannot reach its server is never told that its lease has ended.",
 	},
 	{
 		"unreplicated-hold",
-		"Confirm each acquire and renewal with WAIT on the same connection.",
-		"Redis replicates asynchronously, and a replaced primary goes on taking writes until it learns of the failover.",
+		[]step{
+			on(onRedis, "Confirm each acquire and renewal with WAIT on the same connection."),
+		},
+		"Redis replicates asynchronously, and a replaced primary goes on taking writes until it learns of the " +
+			"failover.",
 	},
 	{
 		"no-lock-delay",
-		"Keep a new grant renewed for one lease before entering. If that is too slow, accept the warning and have the " +
-			"resource check a fencing token.",
+		only("Keep a new grant renewed for one lease before entering. If that is too slow, accept the warning and " +
+			"have the resource check a fencing token."),
 		"A holder whose key or session has ended early relies on it until its next renewal or its deadline.",
 	},
 	{
@@ -80,52 +87,59 @@ var warningRepairs = []Repair{
 	},
 	{
 		"ignores-context",
-		"Select on ctx.Done() wherever the acquire waits.",
+		only("Select on ctx.Done() wherever the acquire waits."),
 		"A caller that has given up stays blocked, and may still get the lock.",
 	},
 	{
 		"minority-stall",
-		"Ask the servers in parallel, each with a timeout well below the lease.",
+		only("Ask the servers in parallel, each with a timeout well below the lease."),
 		"One silent server otherwise uses up the lease that the others have granted.",
 	},
 	{
 		"self-blocking",
-		"Treat a key that has your own token as a successful acquire.",
+		only("Treat a [key] that has your own token as a successful acquire."),
 		"The client resends a request whose reply was lost, and the second attempt meets the key of the first.",
 	},
 	{
 		"fixed-lease",
-		"Take the lease from the machine.",
+		only("Take the lease from the machine."),
 		"Some scenarios need a long lease to tell a cleanup from an expiry.",
 	},
 	{
 		"slow-polling",
-		"Poll at a short, bounded interval, or listen for the release.",
+		only("Poll at a short, bounded interval, or listen for the release."),
 		"The lock stays unused until a waiter looks again.",
 	},
 	{
 		"unknown-deadline assumed-deadline",
-		"Report the hold's deadline with {Until}, or its loss with {Lost}.",
+		[]step{
+			on(ofLock, "Report the hold's deadline with {Until}, or its loss with {Lost}."),
+		},
 		"A holder can stop in time only if it knows when its lease ends.",
 	},
 	{
 		"waiting-try",
-		"Make a single attempt in {TryLock}.",
+		[]step{
+			on(ofLock, "Make a single attempt in {TryLock}."),
+		},
 		"Its callers expect an immediate answer.",
 	},
 	{
 		"leaked-keys leaked-nodes",
-		"Delete the lock's auxiliary keys and nodes on every path, or let them expire.",
+		only("Delete each auxiliary [key] of the lock on every path, or let it expire."),
 		"What each use leaves behind fills the server.",
 	},
 	{
 		"leaked-subscriptions leaked-watches",
-		"Unsubscribe or remove the watch on every path out of a wait.",
+		[]step{
+			on(onZooKeeper, "Remove the watch on every path out of a wait."),
+			otherwise("Unsubscribe on every path out of a wait."),
+		},
 		"The server keeps each one for as long as the connection or session lasts.",
 	},
 	{
 		"leaked-sessions leaked-connections",
-		"Reuse one client, or close each on every path.",
+		only("Reuse one client, or close each on every path."),
 		"A server accepts only so many connections.",
 	},
 }

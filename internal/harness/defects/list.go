@@ -2,6 +2,7 @@
 package defects
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/repair"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -105,8 +107,11 @@ func Impact(d decide.Defect) string {
 	return d.Severity.Describe(decide.SubjectOf([]*campaign.Row{d.Row}))
 }
 
-// Fix says what to change, with options in the spelling of the lock's language.
-func Fix(d decide.Defect) string { return repair.Fix(d.Name, repair.LanguageOf(d.Row.Implementation)) }
+// Fix says what to change. Without the facts of a run, as for a warning, it goes by what the program declares.
+func Fix(d decide.Defect) string {
+	subject, zooKeeper := decide.SubjectOf([]*campaign.Row{d.Row}), d.Row.Scenario.Server == scenarios.ZooKeeperMachine
+	return cmp.Or(d.Fix, repair.Declared(d.Row.Implementation, subject, zooKeeper).Fix(d.Name))
+}
 
 // Next is the one thing to do after a failure. It is empty if no defect fails a lock by occurring.
 func Next(all []decide.Defect) string {

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/repair"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -51,8 +53,19 @@ func Of(setup runner.Setup, outcome *runner.Outcome, choice runner.Choice) repor
 	if !replay.Holds {
 		story := Story(outcome, choice)
 		run.Story, run.Defect = &story, defectName(outcome, choice)
+		run.Fix = Fix(outcome, choice, run.Defect)
 	}
 	return run
+}
+
+// Fix is the advice for a violation with a name. It is "" if the run has no evidence.
+func Fix(outcome *runner.Outcome, choice runner.Choice, name string) string {
+	if outcome.Evidence == nil {
+		return ""
+	}
+	data := cause.Join(outcome.Timeline, outcome.Timeline.Header.Lock, outcome.Evidence)
+	v := cause.Violated{Property: choice.Property, Violation: choice.Violation}
+	return repair.Observed(data.Facts(v, data.Explain(v.Violation))).Fix(name)
 }
 
 // defectName is the name of a violation's defect. One that was chosen by its property, as in a replay, gets the run's

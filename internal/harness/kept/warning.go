@@ -47,5 +47,6 @@ func (f Finding) warningRun() reports.Run {
 	run, story := Of(f.Setup, f.Outcome, verdict), Story(f.Outcome, f.Choice)
 	story.Title = "warning " + string(f.Warning)
 	run.Story, run.Defect = &story, string(f.Warning)
+	run.Fix = Fix(f.Outcome, runner.Choice{}, run.Defect)
 	return run
 }

@@ -1,0 +1,130 @@
+package verify
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+)
+
+// Fix reports where the printed text of a fix contradicts a run or its declarations. It reads the words and the record,
+// and shares nothing with the code that chose them.
+func Fix(tl *checker.Timeline, log *evidence.Log, clauses []cause.Clause, text string) error {
+	all := []error{Vocabulary(&tl.Header, log.ZooKeeper, text)}
+	for _, clause := range clauses {
+		for _, rule := range contradictions {
+			if slices.Contains(rule.facts, clause.Fact) && rule.says.MatchString(text) &&
+				rule.shown(newClaim(tl, log, clause)) {
+				all = append(all, fmt.Errorf("the run contradicts %q in the fix %q", rule.says.FindString(text), text))
+			}
+		}
+	}
+	return errors.Join(all...)
+}
+
+var (
+	ofRedis     = regexp.MustCompile(`\b(TTL|script|SET|GETSET|P?EXPIRE|WAIT|INCR|Redis)\b|[Ss]ubscri`)
+	ofZooKeeper = regexp.MustCompile(`\b(nodes?|session|ZooKeeper|watch|ephemeral|ensemble|listing)\b`)
+	option      = regexp.MustCompile("(do not declare|declare(?: that period as)?)? `(\\w+)`")
+)
+
+// Vocabulary reports the words of another server in a fix, and the options that do not apply.
+func Vocabulary(h *history.Header, zooKeeper bool, text string) error {
+	foreign := ofZooKeeper
+	if zooKeeper {
+		foreign = ofRedis
+	}
+	if word := foreign.FindString(text); word != "" {
+		return fmt.Errorf("%q belongs to another server, in the fix %q", word, text)
+	}
+	for _, m := range option.FindAllStringSubmatch(text, -1) {
+		declared, exists := optionsOf(h)[strings.ToLower(strings.ReplaceAll(m[2], "_", ""))]
+		if !exists || m[1] != "" && declared != strings.HasPrefix(m[1], "do not") {
+			return fmt.Errorf("%q does not fit the declarations, in the fix %q", m[0], text)
+		}
+	}
+	return nil
+}
+
+// optionsOf says of each option of the subject whether it is declared.
+func optionsOf(h *history.Header) map[string]bool {
+	switch {
+	case !h.Opaque:
+		return nil
+	case h.Job != nil:
+		return map[string]bool{"lease": true, "every": h.Job.Every > 0, "failsopen": h.Checks.FailsOpen}
+	case h.Loop != nil:
+		return map[string]bool{"lease": true, "within": true, "restarts": h.Loop.Restarts > 0}
+	}
+	return map[string]bool{
+		"lease": true, "fair": h.Checks.Fair, "renews": h.Renews, "replicated": h.Replicated,
+		"until": false, "lost": false, "trylock": false,
+	}
+}
+
+type contradiction struct {
+	says  *regexp.Regexp
+	shown func(claim) bool
+	facts []cause.Fact
+}
+
+func never(says string, shown func(claim) bool, facts ...cause.Fact) contradiction {
+	return contradiction{regexp.MustCompile(says), shown, facts}
+}
+
+// contradictions has what a fix must not say if a clause shows that the code does it, or does the opposite.
+var contradictions = []contradiction{
+	never(`(with|in|or) one script|(with|in) a script`, claim.isScript, cause.Deleted, cause.Changed),
+	never(`the script`, func(c claim) bool { return !c.isScript() }, cause.Deleted, cause.Changed),
+	never(`give it a TTL`, func(c claim) bool { return c.made.Before.Deadline != 0 }, cause.Deleted),
+	never(`Store a random token`, claim.valuesDiffer, cause.Deleted),
+	never(`Set the TTL in the request`, claim.createdWithTTL, cause.Stayed),
+	never(`Make the node ephemeral`, func(c claim) bool { return c.made.After.Ephemeral }, cause.Stayed),
+	never(`No release|Release in a|meant to stay`, claim.triedToRelease, cause.Stayed),
+	never(`The release is sent`, func(c claim) bool { return !c.triedToRelease() }, cause.Stayed),
+	never(`Check the result of (the|each) acquire`, claim.granted, cause.Replied),
+	never(`await it`, func(claim) bool { return true }, cause.Unsuccessful),
+	never(`Confirm the write with WAIT`, claim.waitsForReplicas, cause.Wrote),
+	never(`Send the declared lease`, claim.hasDeclaredTTL, cause.TTLSet, cause.Renewed),
+}
+
+func (c claim) isScript() bool { return strings.HasPrefix(strings.ToUpper(c.request.Args[0]), "EVAL") }
+
+func (c claim) granted() bool { return c.request.Reply == "OK" && c.request.Writes }
+
+func (c claim) hasDeclaredTTL() bool {
+	return c.made.After.TTL == c.Header.Lease && (c.Event == nil || c.Event.Lease == 0)
+}
+
+func (c claim) waitsForReplicas() bool {
+	return c.any(func(e *evidence.Entry) bool { return isRequest(e) && strings.EqualFold(e.Args[0], "WAIT") })
+}
+
+func (c claim) valuesDiffer() bool {
+	return c.any(func(e *evidence.Entry) bool {
+		return change(e, c.key).After != nil && change(e, c.key).After.Data != c.made.Before.Data
+	})
+}
+
+func (c claim) createdWithTTL() bool {
+	return !c.any(func(e *evidence.Entry) bool {
+		x := change(e, c.key)
+		return x.Before == nil && x.After != nil && x.After.Deadline == 0
+	})
+}
+
+// triedToRelease reports whether the call that wrote the key asked for it after its work, and not to renew it.
+func (c claim) triedToRelease() bool {
+	writer, _ := c.call(c.request)
+	return writer != nil && c.any(func(e *evidence.Entry) bool {
+		call, _ := c.call(e)
+		return call != nil && call.F == history.Release && call.CallID == writer.CallID && e.Server == c.request.Server &&
+			slices.Contains(words(e), c.key) && change(e, c.key).After == nil
+	})
+}

@@ -1,0 +1,171 @@
+package repair
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/ledger"
+)
+
+func ofRun(f cause.Facts) traits {
+	queues := anyVersion(f, func(v *ledger.Version) bool { return v.IsNode() || v.Key != f.Slots[0].Key })
+	return failedOver.when(len(f.Log.Failovers) > 0) | noRenewer.when(!f.Log.Spawned) | noQueue.when(!queues) |
+		sentWait.when(anyRequest(f, func(e *ledger.Entry) bool { return ledger.Verb(e.Args) == "WAIT" }))
+}
+
+func ofClause(f cause.Facts, c *cause.Clause) traits {
+	switch h := &f.History.Header; c.Fact {
+	case cause.Deleted, cause.Changed:
+		return ofWrite(f, c) | wasDeleted.when(c.Fact == cause.Deleted)
+	case cause.Replied:
+		return ofReply(c)
+	case cause.TTLSet, cause.Renewed:
+		return ofLease(f, c)
+	case cause.Stayed:
+		return ofLeftover(f, c)
+	case cause.OtherKey:
+		return ofNames(c)
+	case cause.Unlocked:
+		return knewItHadNoLock.when(f.Has(cause.Replied) && !h.Checks.FailsOpen && skipsRelease(f, c.Event))
+	case cause.Declined, cause.Unsuccessful:
+		return sentInVain | otherToken.when(c.Member != "")
+	case cause.Interrupted:
+		return noRenewalCited.when(!f.Has(cause.Wrote, cause.Returned))
+	case cause.NotOwner:
+		return wasStopped.when(f.LastEvent(c.Event.Time, func(e *history.Event) bool {
+			return e.F == history.Stop && e.Process == c.Event.Process
+		}) != nil)
+	case cause.Silent:
+		return sentNothing
+	case cause.Prolonged:
+		return prolonged
+	case cause.Wrote:
+		return recreated.when(c.Role == ledger.Renewal && f.Has(cause.Interrupted))
+	case cause.SameToken:
+		return sharedInProcess.when(c.Request.Client == c.Other.Client)
+	case cause.Acquired:
+		return inScript.when(f.Has(cause.Present) && slices.ContainsFunc(f.Requests(f.Op(c.Event)), testsAndAdds))
+	case cause.LetGo:
+		return beforeTheWork.when(f.Has(cause.Working) && c.Request.Sent < f.Find(cause.Working).Event.Time)
+	case cause.CallEnded:
+		return exitsWithError.when(c.Event.Error != "" && h.Loop != nil && h.Loop.Restarts == 0)
+	case cause.Worked:
+		return markerExpired.when(anyVersion(f, func(v *ledger.Version) bool {
+			return v.By.Kind == evidence.Expired && f.Violation.From < v.By.Time && v.By.Time <= c.Event.Time &&
+				f.IsLockKey(v.Key)
+		}))
+	}
+	return 0
+}
+
+func ofWrite(f cause.Facts, c *cause.Clause) traits {
+	e, old := c.Request, c.Value.Previous
+	refused := slices.ContainsFunc(f.Requests(e.Op), func(x *ledger.Entry) bool {
+		return x.Number < e.Number && x.Writes && x.Versions == nil && x.Nested == nil && x.Mentions(old.Key)
+	})
+	unique := anyVersion(f, func(v *ledger.Version) bool {
+		return v.Key == old.Key && v.Exists() && v.Value.Data != old.Value.Data
+	})
+	expires := old.Value.Deadline != 0
+	return inScript.when(ledger.Verb(e.Args) == "EVAL") | readFirst.when(f.Has(cause.Read)) | hasTTL.when(expires) |
+		afterRefusal.when(refused && (expires || old.Value.Ephemeral)) | uniqueTokens.when(unique) |
+		setOnlyTTL.when(c.Value.Exists() && c.Value.Writer != e && !old.IsNode()) | ownLock.when(e.Client == c.Other.Client)
+}
+
+func ofReply(c *cause.Clause) traits {
+	e := c.Request
+	switch {
+	case !e.Answered(c.To) || e.Error != "" && e.Error != "NodeExists":
+		return requestFailed | errorReply.when(e.Error != "" && e.Faults == nil)
+	case e.Versions == nil:
+		return wasRefused
+	}
+	return renewedForeign.when(c.Value != nil)
+}
+
+func ofLease(f cause.Facts, c *cause.Clause) traits {
+	const thousandfold = 500 // the nearest that rounding brings seconds to milliseconds
+	lease, ttl, key := f.History.Header.Lease, c.Value.Value.TTL, c.Value.Key
+	unit := ttl < lease/thousandfold || ttl/thousandfold > lease
+	varies := anyVersion(f, func(v *ledger.Version) bool {
+		return v.Key == key && v.Exists() && v.TTLSet == v && v.By.IsRequest() && (v.Value.TTL-ttl).Abs() > ttl/10
+	})
+	late := f.Has(cause.LeftAlone) && anyRequest(f, func(e *ledger.Entry) bool {
+		return e.Op == c.Request.Op && e.Op != ledger.None && e.Sent >= c.Request.Time+ttl && e.Addresses(key)
+	})
+	return shortTTL.when(ttl > 0 && ttl < lease-lease/10) | wrongUnit.when(unit) | steadyTTL.when(!unit && !varies) |
+		relativeTTL.when(!c.Request.AbsoluteExpiry()) | renewsTooLate.when(late) |
+		prolonged.when(c.Fact == cause.Renewed && c.Request.Time > f.Violation.From)
+}
+
+func ofLeftover(f cause.Facts, c *cause.Clause) (t traits) {
+	v, writer := c.Value, c.Request
+	t = inCollection.when(v.Value.Collection)
+	for earlier := v.Previous; v.Value.Deadline == 0 && earlier.Exists(); earlier = earlier.Previous {
+		t |= ttlRemoved.when(earlier.Value.Deadline != 0)
+	}
+	if writer.Op == ledger.None {
+		return t
+	}
+	own := releases(f, f.Invocation(writer.Op))
+	for _, e := range own {
+		w := e.Written(v.Key)
+		t |= partlyReleased.when(w != nil) | delaysRetry.when(w.Exists() && w.TTLSet == w && e.Direct) |
+			releasedLate.when(w != nil && w == v.End())
+	}
+	tries := anyRequest(f, func(e *ledger.Entry) bool {
+		return f.RoleOf(e) == ledger.Release && e.Addresses(v.Key) ||
+			slices.ContainsFunc(e.Versions, func(w *ledger.Version) bool { return !w.Exists() && f.IsLockKey(w.Key) })
+	})
+	ended := f.Find(cause.CallEnded)
+	return t | noRelease.when(len(own) == 0) |
+		neverReleases.when(!tries && v.Value.Deadline != 0 && ended != nil && ended.Event.Error == "")
+}
+
+// timeInName matches a date, or a number that is too long for a host or a process.
+var timeInName = regexp.MustCompile(`\d{4}\D\d\d\D\d\d|\b\d{6,19}\b`)
+
+func ofNames(c *cause.Clause) traits {
+	x, y := c.Value.Key, c.Member
+	if strings.ReplaceAll(x, c.Request.Client, c.Other.Client) == y {
+		return nameHasHost
+	}
+	return nameHasTime.when(!c.Value.IsNode() && timeInName.FindString(x) != timeInName.FindString(y))
+}
+
+// releases lists what the call of an event sent for its lock after its work.
+func releases(f cause.Facts, of *history.Event) []*ledger.Entry {
+	return ledger.Filter(f.Entries, func(e *ledger.Entry) bool {
+		return e.Process == of.Process && f.Invocation(e.Op).CallID == of.CallID && f.RoleOf(e) == ledger.Release &&
+			slices.ContainsFunc(f.History.Header.LockKeys, e.Addresses)
+	})
+}
+
+// skipsRelease reports whether a call returned without an error, and without having tried to release.
+func skipsRelease(f cause.Facts, work *history.Event) bool {
+	call := f.Index.CallOf(work)
+	if call == nil || !call.Returned {
+		return false
+	}
+	end := &f.History.Events[call.End]
+	return end.Error == "" && len(releases(f, work)) == 0 && len(f.FailedConnections(work.Node, work.Time, end.Time)) == 0
+}
+
+// testsAndAdds reports whether a script read a key and wrote it.
+func testsAndAdds(e *ledger.Entry) bool {
+	return len(e.Versions) > 0 && slices.ContainsFunc(e.Nested, func(c evidence.Command) bool {
+		return !c.Writes && slices.Contains(c.Args, e.Versions[0].Key)
+	})
+}
+
+func anyRequest(f cause.Facts, test func(*ledger.Entry) bool) bool {
+	return slices.ContainsFunc(f.Entries, func(e *ledger.Entry) bool { return e.IsRequest() && test(e) })
+}
+
+func anyVersion(f cause.Facts, test func(*ledger.Version) bool) bool {
+	return slices.ContainsFunc(f.Entries, func(e *ledger.Entry) bool { return slices.ContainsFunc(e.Versions, test) })
+}
