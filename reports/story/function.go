@@ -153,6 +153,8 @@ func (w wording) ofFunction() string {
 			return w.say("no request had left %s since the call", w.thread())
 		}
 		return w.say("%s sent no request after %s and before %s", w.thread(), w.From, w.To)
+	case cause.OnlyRead:
+		return w.say("%s only read%s after %s and before %s", w.thread(), at, w.From, w.To)
 	case cause.LeftAlone:
 		return w.say("%s sent no further request for that key before %s", w.thread(), w.To)
 	case cause.Renewed, cause.Refreshed:

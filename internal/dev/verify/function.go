@@ -46,6 +46,9 @@ var functionChecks = map[cause.Fact]func(claim) bool{
 			return isRequest(e) && e.Client == c.Event.Node && e.Sent == c.From
 		}))
 	},
+	cause.OnlyRead: func(c claim) bool {
+		return c.any(c.sentMeanwhile) && !c.any(func(e *evidence.Entry) bool { return c.sentMeanwhile(e) && e.Writes })
+	},
 	cause.LeftAlone: func(c claim) bool {
 		return !c.any(func(e *evidence.Entry) bool { return c.sentMeanwhile(e) && slices.Contains(words(e), c.key) })
 	},

@@ -39,17 +39,11 @@ func (a *analysis) vainAttempt(clauses []Clause) []Clause {
 	return []Clause{*found}
 }
 
-// failedRelease finds the last request for a key that stayed, in the first release of its writer that sent any.
+// failedRelease finds why the last request of a release left a key.
 func (a *analysis) failedRelease(stayed *Clause) *Clause {
-	var last *ledger.Entry
-	writer := stayed.Request
-	for _, e := range a.Entries[writer.Number+1:] {
-		if e.Process == writer.Process && e.Sent <= a.at && a.Invocation(e.Op).F == history.Release &&
-			a.Invocation(e.Op).CallID == a.Invocation(writer.Op).CallID && e.Server == writer.Server &&
-			e.Addresses(stayed.Value.Key) && (last == nil || last.Op == e.Op) {
-			last = e
-		}
-	}
+	last := ledger.Last(ledger.Filter(a.ReleaseOf(stayed.Request.Op), func(e *ledger.Entry) bool {
+		return e.Sent <= a.at && e.Server == stayed.Request.Server && e.Addresses(stayed.Value.Key)
+	}))
 	if last == nil || last.Versions != nil {
 		return nil
 	}

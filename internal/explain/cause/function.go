@@ -312,7 +312,10 @@ func (a *analysis) idleMachines() (clauses []Clause) {
 		if sent != nil {
 			c.Request, c.From = sent, sent.Sent
 		}
-		if !a.lasts(c.From, c.To) {
+		if !a.lasts(c.From, c.To) && a.onlyReads(process) {
+			clauses = append(clauses, Clause{Fact: OnlyRead, Event: last, From: a.at, To: a.v.To, Source: source})
+			continue
+		} else if !a.lasts(c.From, c.To) {
 			return []Clause{a.replied(sent, a.v.To)}
 		}
 		if clauses = append(clauses, c); sent != nil && !sent.Answered(a.v.To) {

@@ -13,6 +13,7 @@ const (
 	LetGo       Fact = "let-go"       // Request deleted Value, which its own machine had written
 	OtherKey    Fact = "other-key"    // Request wrote Value, and Other, of another machine, had written another key
 	SentNothing Fact = "sent-nothing" // the machine of Event sent no request after From and before To
+	OnlyRead    Fact = "only-read"    // the same, but of the requests that can write
 	LeftAlone   Fact = "left-alone"   // the same, but of the requests that name Value's key
 	Renewed     Fact = "renewed"      // Request gave Value a new TTL, and its key had existed before
 	DidDuty     Fact = "did-duty"     // Event is a duty
@@ -97,8 +98,9 @@ var loopRows = []*Kind{
 	row("leader/none/kept", "a machine keeps the lock and does no duty",
 		has(Stayed, ofLoop), lacks(Crashed), lacks(NoTTL)),
 	row("leader/none/ended", "the loops have ended, and nothing starts them again",
-		has(CallEnded, ofLoop), lacks(SentNothing), lacks(Stayed)),
-	row("leader/none/silent", "no loop that still runs asks for the lock any more", has(SentNothing, ofLoop)),
+		has(CallEnded, ofLoop), lacks(SentNothing), lacks(OnlyRead), lacks(Stayed)),
+	row("leader/none/silent", "no loop that still runs asks for the lock any more", has(SentNothing, ofLoop)).
+		or(has(OnlyRead)),
 	row("leader/none/late", "the duty is done again, but later than promised", has(LateDuty)),
 }
 

@@ -148,3 +148,11 @@ func (a *analysis) lateDuty() (clauses []Clause) {
 	}
 	return append(clauses, a.entered(LateDuty, duty))
 }
+
+// onlyReads reports whether a loop kept looking at a free lock in the second half of the violation, and tried no write.
+func (a *analysis) onlyReads(process int) bool {
+	return a.subject.lasting && len(a.locksAt(a.at)) == 0 &&
+		!slices.ContainsFunc(a.sentBetween(process, a.at, a.v.To), func(e *ledger.Entry) bool {
+			return e.Writes || e.Nested != nil || e.Faults != nil
+		})
+}

@@ -212,7 +212,7 @@ func (a *analysis) silent() []Clause {
 		}
 		dials := a.FailedConnections(call.Node, call.Time, a.at)
 		clauses := a.firstLost(dials)
-		if clauses == nil && dials != nil {
+		if clauses == nil && len(dials) > 0 {
 			clauses = []Clause{a.replied(ledger.Last(dials), a.v.To)}
 		}
 		return slices.Concat(a.firstFailure(op), clauses, []Clause{c}, waits)

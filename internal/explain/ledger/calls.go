@@ -67,6 +67,20 @@ func (l *Ledger) Requests(op int) []*Entry {
 	return slices.DeleteFunc(slices.Clone(l.byCall[op]), l.Late)
 }
 
+// ReleaseOf lists the requests of the release that followed a call. For a job that is all after its last work.
+func (l *Ledger) ReleaseOf(op int) (requests []*Entry) {
+	call := l.Invocation(op)
+	for ; op < len(l.calls); op++ {
+		next := l.Invocation(op)
+		if next.F == history.Release && next.Process == call.Process && next.CallID == call.CallID {
+			if requests = l.byCall[op]; call.CallID == 0 {
+				break
+			}
+		}
+	}
+	return requests
+}
+
 // Before is the request that the same call had sent to the same server before; nil if there is none.
 func (l *Ledger) Before(e *Entry) (found *Entry) {
 	for _, other := range l.byCall[e.Op] {

@@ -139,9 +139,8 @@ func ofNames(c *cause.Clause) traits {
 
 // releases lists what the call of an event sent for its lock after its work.
 func releases(f cause.Facts, of *history.Event) []*ledger.Entry {
-	return ledger.Filter(f.Entries, func(e *ledger.Entry) bool {
-		return e.Process == of.Process && f.Invocation(e.Op).CallID == of.CallID && f.RoleOf(e) == ledger.Release &&
-			slices.ContainsFunc(f.History.Header.LockKeys, e.Addresses)
+	return ledger.Filter(f.ReleaseOf(f.Op(of)), func(e *ledger.Entry) bool {
+		return slices.ContainsFunc(f.History.Header.LockKeys, e.Addresses)
 	})
 }
 
