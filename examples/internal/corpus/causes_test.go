@@ -22,8 +22,8 @@ import (
 
 var rewriteCauses = flag.Bool("rewrite-causes", false, "write "+causesFile+" anew for the rows that run")
 
-// causesFile has the bug patterns, the aliases and the cause, without line numbers, of each row that is written for a
-// name or that has aliases. An alias that goes away breaks the gates that use it.
+// causesFile has the bug patterns, the aliases, the cause without line numbers, and the fix of each row that is
+// written for a name or that has aliases. An alias that goes away breaks the gates that use it.
 const causesFile = "testdata/causes.tsv"
 
 // checkCause verifies a counterexample, and that the verifier would notice a false clause in it.
@@ -97,7 +97,7 @@ func (r row) checkWording(t *testing.T, res *result) {
 	causesLock.Lock()
 	defer causesLock.Unlock()
 	pinned := res.choice.Defect.Aliases != "" || causes()[r.name()] != "" ||
-		slices.ContainsFunc(slices.Concat(names, misleading, boundaryRows, subjectRows), func(x row) bool {
+		slices.ContainsFunc(slices.Concat(names, misleading, boundaryRows, subjectRows, idiomRows), func(x row) bool {
 			return x.name() == r.name()
 		})
 	if !res.violated || r.design.guest != nil || !pinned {
@@ -108,6 +108,7 @@ func (r row) checkWording(t *testing.T, res *result) {
 		patterns = append(patterns, f.Mechanism.Ref)
 	}
 	text := lineNumber.ReplaceAllString(kept.Story(res.Outcome, res.choice).Conclusion, "$1")
+	text += "\t" + kept.Fix(res.Outcome, res.choice, res.defect)
 	line := r.name() + "\t" + strings.Join(patterns, " ") + "\t" + res.choice.Defect.Aliases + "\t" + text + "\n"
 	switch lines := causes(); {
 	case *rewriteCauses:

@@ -50,6 +50,7 @@ func TestRows(t *testing.T) {
 		r.snapshot(t, l, res)
 		checkCause(t, res)
 		r.checkSubject(t, res)
+		r.checkLeaks(t, res)
 		checkCallIDs(t, res)
 		r.checkWording(t, res)
 		if r.bug != "" && *twinsFlag {

@@ -483,7 +483,10 @@ var codeNames = []row{
 		design: withStatistics, bug: "relocks", defect: "code/deadlock/local", blames: "statistics.count",
 		scenario: oneHold,
 	},
-	{design: withStatistics, bug: "never-stops", defect: "code/leaked/goroutines", scenario: oneHold},
+	{
+		design: withStatistics, bug: "never-stops", defect: "code/leaked/goroutines", blames: "stringlock.go",
+		scenario: oneHold,
+	},
 	{
 		design: withStatistics, bug: "unlocks-twice", defect: "code/failed/process", blames: "failing.go",
 		scenario: oneHold + faults("lose acquire of c1"),

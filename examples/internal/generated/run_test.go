@@ -175,7 +175,7 @@ func resultOf(decided decide.Result) (r Result, err error) {
 		if err != nil {
 			return r, fmt.Errorf("%s in seed %d of %s: %w", d.Name, d.Seed, d.Row.Scenario.Name, err)
 		}
-		defect := citations(f)
+		defect := citations(f, d.Fix)
 		defect.Name, defect.Scenario = d.Name, d.Row.Scenario.Name
 		r.Defects, r.LockKeys = append(r.Defects, defect), append(r.LockKeys, f.Outcome.Timeline.Header.LockKeys...)
 		r.Report += fmt.Sprintf("%s in seed %d of %s %s\n%s\n", d.Name, d.Seed, defect.Scenario, d.Row.CaseOf(d.Seed),
@@ -199,10 +199,13 @@ func resultOf(decided decide.Result) (r Result, err error) {
 }
 
 // citations lists the file that a finding's cause blames, and the stacks and keys of the requests in its facts.
-func citations(f kept.Finding) (d Defect) {
+func citations(f kept.Finding, fix string) (d Defect) {
 	tl := f.Outcome.Timeline
 	explained := cause.Join(tl, tl.Header.Lock, f.Outcome.Evidence).Explain(f.Choice.Violation)
 	d.Files, d.Refuted = []string{explained.Source.File}, verify.Cause(tl, f.Outcome.Evidence, explained.Clauses)
+	if d.Refuted == nil {
+		d.Refuted = verify.Fix(tl, f.Outcome.Evidence, explained.Clauses, fix)
+	}
 	for _, c := range explained.Clauses {
 		if c.Value != nil {
 			d.Keys = append(d.Keys, c.Value.Key)

@@ -61,6 +61,9 @@ var acquireBugs = []Bug{
 	bug("getset", "overlap/overwritten/acquire overlap/unchecked/limit leader/changed/taken",
 		anyOf(plainAcquire, allOf(Point.OnRedis, beside("semaphore"))), unless("pipeline")),
 	bug("setnxexpire", "stuck/leaked/no-ttl", plainAcquire, unless("pipeline"), oneKey, noMark),
+	// It also sets the TTL when it is refused.
+	bug("refusedexpire", "stuck/leaked/refreshed", beside("job"), plainAcquire, noMark,
+		unless("pipeline", "hash", "peek", "servers3")),
 	bug("nottl", "stuck/leaked/no-ttl",
 		anyOf(plainAcquire, Point.OnZooKeeper, beside("semaphore")), unless("pipeline"), oneKey, noMark),
 	bug("erroracquire", "overlap/unlocked/error overlap/unlocked/no-request overlap/unchecked/no-write "+
@@ -93,6 +96,11 @@ var releaseBugs = []Bug{
 	bug("cancelrelease", "stuck/left/cancelled", beside("job", "handler"), Point.OnRedis, unless("asyncrelease"), noMark),
 	bug("earlyrelease", "overlap/unlocked/released data/stale/unlocked-*",
 		beside("job", "periodic", "handler"), not(Point.Renews)),
+	// The release compares an encoded token with the plain one.
+	bug("encodedtoken", kept, beside("job", "lock"), plainAcquire, unless("watchrelease", "servers3")),
+	// It releases when a renewal fails, and goes on working.
+	bug("dropsonerror", "overlap/unlocked/released", beside("job"), beside("watchdog"), beside("longwork"), oneLock,
+		unless("pieces", "servers3")),
 	// It releases only the first server of three.
 	bug("firstserver", kept, beside("servers3"), beside("job", "handler", "lock"), noMark),
 }

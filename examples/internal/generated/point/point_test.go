@@ -39,7 +39,7 @@ func TestParse(t *testing.T) {
 }
 
 func TestSampleHasEveryWord(t *testing.T) {
-	for language, size := range map[string]int{"": 300, "python": 200} {
+	for language, size := range map[string]int{"": 600, "python": 200} {
 		missing := slices.DeleteFunc(Words(), func(w string) bool {
 			return slices.Contains(Languages(), w) || language != "" && !slices.Contains(portable, w)
 		})

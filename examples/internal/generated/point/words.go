@@ -78,6 +78,10 @@ var dimensions = []dimension{
 		word{"reentrant", allOf(beside("lock"), Point.StatesDeadline)}),
 	oneOf(40, word{"trylock", Point.IsLibrary}),
 
+	oneOf(30, word{"ownsession", Point.OnZooKeeper}), // it dials ZooKeeper itself
+	// One key has the latest hour that was claimed.
+	oneOf(40, word{"periodvalue", allOf(beside("claim"), plainAcquire, unless("hash", "watchrelease", "hashedkey"))}),
+
 	surrounding("metrics", always),
 	surrounding("cache", Point.OnRedis),
 	surrounding("status", always),
@@ -90,8 +94,8 @@ var dimensions = []dimension{
 	surrounding("lastrun", always),
 	surrounding("otherdb", Point.OnRedis),
 	surrounding("inner", unless("loop")), // a short lock after the work
-	surrounding("pipeline", allOf(plainAcquire, unless("hash", "servers3"))),
-	surrounding("peek", allOf(Point.OnRedis, unless("semaphore"))),
+	surrounding("pipeline", allOf(plainAcquire, unless("hash", "servers3", "periodvalue"))),
+	surrounding("peek", allOf(Point.OnRedis, unless("semaphore", "periodvalue"))),
 	surrounding("retry", always),
 	surrounding("alwaysrelease", always),
 	surrounding("asyncnotes", beside("metrics", "status", "info", "log", "lastrun")),

@@ -122,10 +122,10 @@ func (a *process) increment(ctx context.Context, key string) error {
 
 // readNode gives no stat for a missing node.
 func (a *process) readNode(key string) (int, *zk.Stat, error) {
-	if _, err := a.m.ZooKeeper().Sync("/"); err != nil {
+	if _, err := a.session.Sync("/"); err != nil {
 		return 0, nil, err
 	}
-	value, stat, err := a.m.ZooKeeper().Get("/" + key)
+	value, stat, err := a.session.Get("/" + key)
 	if errors.Is(err, zk.ErrNoNode) {
 		return 0, nil, nil
 	}
@@ -133,9 +133,9 @@ func (a *process) readNode(key string) (int, *zk.Stat, error) {
 }
 
 func (a *process) writeNode(key, value string, flags int32) error {
-	_, err := a.m.ZooKeeper().Create("/"+key, []byte(value), flags, anyone())
+	_, err := a.session.Create("/"+key, []byte(value), flags, anyone())
 	if errors.Is(err, zk.ErrNodeExists) {
-		_, err = a.m.ZooKeeper().Set("/"+key, []byte(value), -1)
+		_, err = a.session.Set("/"+key, []byte(value), -1)
 	}
 	return err
 }
@@ -146,9 +146,9 @@ func (a *process) incrementNode(key string) error {
 		switch value := []byte(stored(n + 1)); {
 		case err != nil:
 		case stat == nil:
-			_, err = a.m.ZooKeeper().Create("/"+key, value, 0, anyone())
+			_, err = a.session.Create("/"+key, value, 0, anyone())
 		default:
-			_, err = a.m.ZooKeeper().Set("/"+key, value, stat.Version)
+			_, err = a.session.Set("/"+key, value, stat.Version)
 		}
 		if !errors.Is(err, zk.ErrNodeExists) && !errors.Is(err, zk.ErrBadVersion) {
 			return err

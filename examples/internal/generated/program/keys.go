@@ -25,7 +25,7 @@ func (a *process) lockKey(lock string, call picklock.Call, stamp string) string 
 	case a.Has("bug-midnightkey"):
 		rest += ":" + time.Now().UTC().Format(time.DateOnly)
 	}
-	if a.Has("datedkey", "claim") {
+	if a.Has("datedkey", "claim") && !a.Has("periodvalue") {
 		rest += ":" + stamp
 	}
 	if a.Has("hashedkey") {

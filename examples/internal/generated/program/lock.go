@@ -201,6 +201,9 @@ func (l *lock) keep(ctx context.Context) (held context.Context, stop func()) {
 			case err == nil:
 				lost()
 				return
+			case l.Has("bug-dropsonerror"):
+				_ = l.release(l.life)
+				return
 			case l.Has("bug-renewgivesup"):
 				return
 			default:
@@ -231,7 +234,7 @@ func (l *lock) release(ctx context.Context) error {
 // remove deletes the lock, whoever has it.
 func (l *lock) remove(ctx context.Context) {
 	if l.OnZooKeeper() {
-		_ = l.m.ZooKeeper().Delete(l.path(), -1)
+		_ = l.session.Delete(l.path(), -1)
 	}
 	for _, db := range l.servers {
 		db.Del(ctx, l.key)

@@ -7,6 +7,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/go-zookeeper/zk"
 	"github.com/redis/go-redis/v9"
 
 	"github.com/picklock-dev/picklock"
@@ -129,6 +130,7 @@ type process struct {
 	// servers have the locks, and side has everything else. Both are nil on ZooKeeper.
 	servers []*redis.Client
 	side    *redis.Client
+	session *zk.Conn
 }
 
 func processOf(p point.Point, m *picklock.Machine) *process {
@@ -138,6 +140,8 @@ func processOf(p point.Point, m *picklock.Machine) *process {
 		a := &process{Point: p, twin: p.Twin(), m: m, lease: declaredLease(p), life: life}
 		if p.OnRedis() {
 			a.connect()
+		} else {
+			a.openSession()
 		}
 		if p.Has("declared") {
 			m.LockKeys(a.lockPatterns()...)
@@ -161,6 +165,18 @@ func (a *process) connect() {
 	if a.Has("otherdb") {
 		a.side = open(1)[0]
 	}
+}
+
+func (a *process) openSession() {
+	if a.session = a.m.ZooKeeper(); !a.Has("ownsession") {
+		return
+	}
+	conn, _, err := zk.Connect(a.m.Servers(), a.m.Lease(), zk.WithLogInfo(false))
+	if err != nil {
+		panic(err)
+	}
+	a.session = conn
+	a.m.Cleanup(conn.Close)
 }
 
 // sleep reports whether ctx is still live afterwards.

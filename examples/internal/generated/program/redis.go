@@ -30,6 +30,9 @@ return redis.call('PEXPIRE', KEYS[1], ARGV[2])`
 	succeed    = `return 1`
 )
 
+const advancePeriod = `if tonumber(redis.call('GET', KEYS[1]) or 0) >= tonumber(ARGV[1]) then return 0 end
+redis.call('SET', KEYS[1], ARGV[1]) return 1`
+
 // ignoreNil takes a missing key for no error.
 func ignoreNil(err error) error {
 	if errors.Is(err, redis.Nil) {
@@ -102,7 +105,9 @@ func (l *lock) now() string {
 
 // take tries to acquire on one server.
 func (l *lock) take(ctx context.Context, db *redis.Client) (bool, error) {
-	if l.Has("peek") || l.Has("bug-getset") && !l.InSortedSet() {
+	if l.Has("periodvalue") && RoleOf(l.key).Use == Lock {
+		return l.advance(ctx, db)
+	} else if l.Has("peek") || l.Has("bug-getset") && !l.InSortedSet() {
 		if n, err := db.Exists(ctx, l.key).Result(); n > 0 || err != nil {
 			return false, err
 		}
@@ -115,6 +120,8 @@ func (l *lock) take(ctx context.Context, db *redis.Client) (bool, error) {
 		return err == nil, err
 	case l.Has("bug-setnxexpire", "bug-nottl"):
 		return l.takeWithoutTTL(ctx, db)
+	case l.Has("bug-refusedexpire"):
+		return l.script(ctx, db, `local n = redis.call('SETNX', KEYS[1], ARGV[1]) `+setTTL+`return n`)
 	case l.Has("lua"):
 		return l.script(ctx, db, luaAcquire)
 	case l.Has("luasetnx"):
@@ -135,6 +142,18 @@ func (l *lock) take(ctx context.Context, db *redis.Client) (bool, error) {
 		return true, nil
 	}
 	return db.SetNX(ctx, l.key, l.token, l.lease).Result()
+}
+
+// advance claims the present period, unless the key has reached it.
+func (l *lock) advance(ctx context.Context, db *redis.Client) (bool, error) {
+	now := time.Now().Truncate(period).Unix()
+	if !l.Has("bug-getset") {
+		return db.Eval(ctx, advancePeriod, []string{l.key}, now).Bool()
+	} else if last, err := db.Get(ctx, l.key).Int64(); ignoreNil(err) != nil || last >= now {
+		return false, ignoreNil(err)
+	}
+	err := db.Set(ctx, l.key, now, 0).Err()
+	return err == nil, err
 }
 
 func (l *lock) takePermit(ctx context.Context, db *redis.Client) (bool, error) {
@@ -212,6 +231,9 @@ func (l *lock) free(ctx context.Context, db *redis.Client) (bool, error) {
 	switch {
 	case l.Has("bug-plaindel"):
 		return deleted(db.Del(ctx, l.key))
+	case l.Has("bug-encodedtoken"):
+		encoded := &lock{Point: l.Point, key: l.key, token: fmt.Sprintf("%q", l.token)}
+		return encoded.asOwner(ctx, db, `redis.call('DEL', KEYS[1])`)
 	case l.Has("bug-getdel"):
 		if owner, err := l.owner(ctx, db); owner != l.token {
 			return false, ignoreNil(err)

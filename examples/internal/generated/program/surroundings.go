@@ -40,7 +40,7 @@ func (a *process) forget(ctx context.Context, key string) {
 		if a.OnRedis() {
 			a.side.Del(ctx, key)
 		} else {
-			_ = a.m.ZooKeeper().Delete("/"+key, -1)
+			_ = a.session.Delete("/"+key, -1)
 		}
 	})
 }
@@ -62,7 +62,7 @@ func (a *process) log(ctx context.Context, line string) {
 	}
 	a.send(ctx, func(ctx context.Context) {
 		if a.OnZooKeeper() {
-			_, _ = a.m.ZooKeeper().Create("/log-", []byte(line), zk.FlagSequence, anyone())
+			_, _ = a.session.Create("/log-", []byte(line), zk.FlagSequence, anyone())
 			return
 		}
 		_, _ = a.side.Pipelined(ctx, func(batch redis.Pipeliner) error {

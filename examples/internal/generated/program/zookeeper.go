@@ -27,7 +27,7 @@ func (l *lock) flags() int32 {
 
 // tryNode leaves no node unless it succeeds.
 func (l *lock) tryNode(ctx context.Context, watch bool) (bool, error) {
-	_, err := l.m.ZooKeeper().Multi(
+	_, err := l.session.Multi(
 		&zk.CreateRequest{Path: l.path(), Acl: anyone(), Flags: l.flags()},
 		&zk.CreateRequest{Path: l.proof(), Acl: anyone(), Flags: l.flags()})
 	switch {
@@ -58,7 +58,7 @@ func (l *lock) tryQueue(ctx context.Context, watch bool) (ok bool, err error) {
 }
 
 func (l *lock) join() error {
-	conn := l.m.ZooKeeper()
+	conn := l.session
 	for {
 		created, err := conn.Create(l.path()+"/"+l.token+"-", nil, l.flags()|zk.FlagSequence, anyone())
 		if !errors.Is(err, zk.ErrNoNode) {
@@ -117,9 +117,9 @@ func (l *lock) awaitTurn(ctx context.Context, watch bool) (bool, error) {
 
 func (l *lock) list(watch bool) (nodes []string, changed <-chan zk.Event, err error) {
 	if watch {
-		nodes, _, changed, err = l.m.ZooKeeper().ChildrenW(l.path())
+		nodes, _, changed, err = l.session.ChildrenW(l.path())
 	} else {
-		nodes, _, err = l.m.ZooKeeper().Children(l.path())
+		nodes, _, err = l.session.Children(l.path())
 	}
 	return nodes, changed, err
 }
@@ -134,7 +134,7 @@ func (l *lock) compare(a, b string) int {
 }
 
 func (l *lock) awaitEnd(ctx context.Context, path string) (wait, error) {
-	_, _, event, err := l.m.ZooKeeper().GetW(path)
+	_, _, event, err := l.session.GetW(path)
 	switch gone := errors.Is(err, zk.ErrNoNode); {
 	case gone && !l.Has("bug-missedwatch"):
 		return absent, nil
@@ -170,7 +170,7 @@ func (l *lock) hasNode() (bool, error) {
 	if l.Has("zkqueue") {
 		own = l.path() + "/" + l.node
 	}
-	exists, _, err := l.m.ZooKeeper().Exists(own)
+	exists, _, err := l.session.Exists(own)
 	return exists && err == nil, err
 }
 
@@ -179,15 +179,15 @@ func (l *lock) releaseNode() {
 	case l.Has("bug-deleteonce"):
 		_ = l.deleteOwn()
 	case l.Has("bug-plaindel"):
-		l.insist(func() error { return l.m.ZooKeeper().Delete(l.path(), -1) })
-		l.insist(func() error { return l.m.ZooKeeper().Delete(l.proof(), -1) })
+		l.insist(func() error { return l.session.Delete(l.path(), -1) })
+		l.insist(func() error { return l.session.Delete(l.proof(), -1) })
 	default:
 		l.insist(l.deleteOwn)
 	}
 }
 
 func (l *lock) deleteOwn() error {
-	conn := l.m.ZooKeeper()
+	conn := l.session
 	if l.Has("zknode") {
 		_, err := conn.Multi(&zk.DeleteRequest{Path: l.proof(), Version: -1}, &zk.DeleteRequest{Path: l.path(), Version: -1})
 		return err
@@ -203,7 +203,7 @@ func (l *lock) deleteOwn() error {
 // findNode looks for the node of a create that got no reply.
 func (l *lock) findNode() error {
 	if !l.Has("bug-nosync") {
-		if _, err := l.m.ZooKeeper().Sync(l.path()); err != nil {
+		if _, err := l.session.Sync(l.path()); err != nil {
 			return err
 		}
 	}

@@ -1,0 +1,48 @@
+package corpus
+
+import (
+	"testing"
+
+	"github.com/picklock-dev/picklock"
+)
+
+var (
+	piecesJob = jobDesign("job-pieces", (*billing).inPieces, nil)
+	valueJob  = jobDesign("job-period-in-value", (*billing).claimInValue, func(j *picklock.Job) { j.Every = jobLease })
+	untended  = warned(guarded("untended", renews, newUntended))
+)
+
+// idiomRows have causes and fixes that a similar, more common bug would suggest wrongly.
+var idiomRows = []row{
+	{
+		design: piecesJob, bug: storesEncoded, scenario: clients("run 10ms", "wait 800ms, run 10ms"),
+		defect: "stuck/left/returned", blames: "billing.take",
+	},
+	{
+		design: piecesJob, bug: comparesEncoded, scenario: clients("run 10ms", "wait 800ms, run 10ms"),
+		defect: "stuck/left/returned", blames: "billing.take",
+	},
+	{
+		design: piecesJob, bug: dropsAfterError, defect: "overlap/unlocked/released", blames: "billing.release",
+		scenario: clients("run 300ms", "wait 2s, run 10ms") + faults("lose request of c1>redis reset on c1 before EVAL #1"),
+	},
+	{
+		design: piecesJob, bug: skipsRenewals, defect: "overlap/outlived/not-renewed", blames: "billing.take",
+		scenario: clients("run 650ms", "wait 1200ms, run 10ms") + "replicas: 1\n" +
+			faults("fail over server after winning request of acquire of c1"),
+	},
+	{design: valueJob, label: "two periods", scenario: clients("wait 700ms, run 600ms", "wait 1100ms, run 100ms")},
+	{
+		design: valueJob, bug: advancesInTwo, scenario: clients("wait 100ms, run 100ms", "wait 100ms, run 100ms"),
+		defect: "overlap/overwritten/acquire", blames: "billing.claimInValue",
+	},
+	{design: untended, label: "crash", scenario: lateRival + faults("crash c1 at 600ms")},
+}
+
+// checkLeaks expects a crash to end the renewer. Other rows may leak, as in picklock.Test.
+func (r row) checkLeaks(t *testing.T, res *result) {
+	t.Helper()
+	if r.design == untended && len(res.Leaks) > 0 {
+		t.Errorf("the run leaks %v", res.Leaks)
+	}
+}
