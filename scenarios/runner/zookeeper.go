@@ -206,6 +206,8 @@ func (z *zooKeeper) strike(machine string, fault *faults.Fault) bool {
 	switch {
 	case z.ensemble == nil:
 		return servers.StrikeZooKeeper(z.machine, client, *fault)
+	case fault.Kind.Needs()&faults.WithRedis != 0:
+		return false
 	case z.ensemble.Leader() == nil, fault.Kind == faults.ExpireSession && len(z.latest().SessionsOf(client)) == 0:
 		return false
 	}
