@@ -45,44 +45,53 @@ var warningRepairs = []Repair{
 	},
 	{
 		"leftover",
-		"Set a key and its TTL in one request. Delete a node on every path out of a call. Watch a predecessor with " +
-			"getData, which sets no watch on a missing node.",
+		[]step{
+			on(onZooKeeper, "Delete a node on every path out of a call. Watch a predecessor with getData, which sets "+
+				"no watch on a missing node."),
+			otherwise("Set a key and its TTL in one request."),
+		},
 		"The server keeps such a key for ever, and a node or a watch for as long as the client stays connected.",
 	},
 	{
 		"endless-renewal",
-		"Stop the renewer at the release, and when the server says that the hold is gone.",
+		only("Stop the renewer at the release, and when the server says that the hold is gone."),
 		"Each such hold leaves a renewer that loads the server until its process ends.",
 	},
 	{
 		"skipped-release",
-		"Send the release on every path, with a timeout of its own that the caller's cancellation does not end.",
+		only("Send the release on every path, with a timeout of its own that the caller's cancellation does not " +
+			"end."),
 		"Everybody else waits for the rest of the lease.",
 	},
 	{
 		"missed-timeout",
-		"Compute one deadline at the start of the acquire, on the monotonic clock, and bound each wait by it.",
+		only("Compute one deadline at the start of the acquire, on the monotonic clock, and bound each wait by it."),
 		"A timeout that follows the wall clock, or starts again with each wake-up, can last for any time.",
 	},
 	{
 		"expired-grant",
-		"Count the lease from the start of the attempt that succeeded.",
+		only("Count the lease from the start of the attempt that succeeded."),
 		"After a long wait, the caller gets a lock that it may not use and that keeps the others out.",
 	},
 	{
 		"needless-refusal",
-		"Decide among simultaneous tries in one atomic request, or by an order on which all agree.",
+		only("Decide among simultaneous tries in one atomic request, or by an order on which all agree."),
 		"If each backs off on seeing another, the lock stays free and the work is not done.",
 	},
 	{
 		"sequence-overflow",
-		"Order the nodes by their czxid once a sequence number is negative or 2147483647. Or accept the warning, and " +
-			"recreate the directory before it has had that many children.",
+		[]step{
+			on(onZooKeeper, "Order the nodes by their czxid once a sequence number is negative or 2147483647. Or "+
+				"accept the warning, and recreate the directory before it has had that many children."),
+		},
 		"The counter has 32 bits, which last for 248 days at 100 acquires a second.",
 	},
 	{
 		"removed-node",
-		"Check that each listing has your own node, and create the directory again if a create finds none.",
+		[]step{
+			on(onZooKeeper, "Check that each listing has your own node, and create the directory again if a create "+
+				"finds none."),
+		},
 		"Operators and cleanup jobs delete nodes that look unused.",
 	},
 	{
