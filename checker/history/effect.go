@@ -5,6 +5,8 @@ import "time"
 // Effect is what a Request left of the keys or nodes that it changed.
 type Effect struct {
 	Keys []KeyState `json:"keys"`
+	// Demoted says that a replaced primary executed it. Its keys are no longer those of the new one.
+	Demoted bool `json:"demoted,omitzero"`
 }
 
 // KeyState is a key or node right after a write.

@@ -117,7 +117,8 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 	}
 	*w.wrote, checks.Effects = true, true
 	w.run.world.Changed()
-	if changed && w.groups != nil && machine != w.machines[server] && !slices.Contains(w.elsewhere, machine) {
+	demoted := w.groups != nil && machine != w.machines[server] && !slices.Contains(w.elsewhere, machine)
+	if changed && demoted {
 		w.unreplicated(server) // what a demoted primary grants is worth nothing
 	}
 	r, f := w.run.recorder, &w.run.footprint
@@ -126,7 +127,7 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 	}
 	request, effect := r.log.Arrived(e.Conn), w.effect(machine, server, e)
 	by, call := r.clients[e.Conn], request.Call
-	if changed {
+	if effect.Demoted = demoted; changed {
 		w.date(server, effect, request)
 	}
 	w.addOwnership(machine, server, e, effect)

@@ -264,7 +264,10 @@ var OtherReports = []Unbuilt{
 		Report{"Spring", "spring-projects/spring-integration#2557", "each try leaves a node that nobody waits for"},
 		"leftovers that block nobody only raise the warning `leaked-nodes`",
 	},
-	{Report{"kazoo", "python-zk/kazoo#490", "watches for nodes that are gone pile up"}, "it only raises the warning `leftover`"},
+	{
+		Report{"kazoo", "python-zk/kazoo#490", "watches for nodes that are gone pile up"},
+		"it only raises the warning `leftover`",
+	},
 	{
 		Report{"Accumulo", "apache/accumulo#6197", "an event that comes late makes its handler fail"},
 		"the lock itself is right; its program dies",

@@ -165,7 +165,7 @@ var queueBugs = []Bug{
 		queueWatch, Point.IsLibrary),
 	// The winner does not notice that its own node is gone (etcd-io/etcd#11456). Without a wait, the end of the
 	// session fails the listing.
-	bug("ownnode", "overlap/unchecked/own-node overlap/unlocked/lost", queueWatch, unless("loop"), noMark),
+	bug("ownnode", "overlap/unchecked/own-node overlap/unlocked/lost", queueWatch, unless("loop"), noMark, oneLock),
 	// The nodes are sorted by their whole names (ZOOKEEPER-2931).
 	bug("nameorder", "overlap/unchecked/order overlap/unchecked/limit", beside("zkqueue"), unless("loop"), noMark),
 	// A caller that gives up leaves its node (zk-ruby/zk#49).
