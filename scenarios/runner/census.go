@@ -42,7 +42,9 @@ func (d *director) measureGrowth(c *client) {
 		}
 	}
 	growing := slices.DeleteFunc(counts[2].Exceeds(counts[1]), func(name scenarios.Warning) bool {
-		return counts[1][name] <= counts[0][name]
+		// A pool also grows now and then, when a periodic request of the client library meets one of the lock.
+		rarely := name == scenarios.LeakedConnections && counts[2][name]-counts[0][name] < censusRounds
+		return counts[1][name] <= counts[0][name] || rarely
 	})
 	if len(growing) == 0 {
 		return
