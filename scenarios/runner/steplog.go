@@ -132,6 +132,8 @@ func (l *stepLog) steps(rec *recording) (all []survey.Step) {
 	for i, request := range l.requests {
 		if step, id := request.step(joined, sent, states[request.after].phase); id.Action != "" {
 			step.Copies = request.copies(l.requests[i+1:])
+			// A library or a loop takes each lock from the same line, and a rival must get in between them.
+			id.Nested = tl.Header.Job != nil && states[request.after].phase == plan.BeforeWork && hasTwoLocks(joined, step.End)
 			add(step, request.after, id)
 		}
 	}
@@ -152,6 +154,13 @@ func (l *stepLog) steps(rec *recording) (all []survey.Step) {
 	}
 	slices.SortStableFunc(all, func(a, b survey.Step) int { return cmp.Compare(a.Begin, b.Begin) })
 	return all
+}
+
+func hasTwoLocks(l *ledger.Ledger, at time.Duration) bool {
+	own := ledger.Filter(l.State(at), func(v *ledger.Version) bool {
+		return v.Writer.Client == plan.Actor && l.Index.IsLock(v.Key)
+	})
+	return slices.ContainsFunc(own, func(v *ledger.Version) bool { return keys.Place(v.Key) != keys.Place(own[0].Key) })
 }
 
 // copies lists the triggers of the next requests, for as long as they repeat this one on further servers.

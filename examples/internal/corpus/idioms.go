@@ -3,6 +3,7 @@ package corpus
 import (
 	"context"
 	"crypto/rand"
+	"slices"
 	"strconv"
 	"time"
 
@@ -15,6 +16,8 @@ const (
 	storesEncoded    = "stores an encoded token"
 	comparesEncoded  = "compares an encoded token"
 	dropsAfterError  = "releases after a failed renewal"
+	renewsForZero    = "renews for no time"
+	sendsNoToken     = "releases without its token"
 	skipsRenewals    = "skips its renewals"
 	advancesInTwo    = "reads and writes the period"
 	advanceIfEarlier = `if tonumber(redis.call('get', KEYS[1]) or 0) >= tonumber(ARGV[1]) then return 0 end
@@ -27,6 +30,8 @@ func (b *billing) inPieces(ctx context.Context) error {
 	stored := owner
 	if b.bug == storesEncoded {
 		stored = strconv.Quote(owner)
+	} else if b.bug == sendsNoToken {
+		owner = ""
 	}
 	if mine, err := b.take(ctx, stored); !mine {
 		return err
@@ -37,7 +42,9 @@ func (b *billing) inPieces(ctx context.Context) error {
 		}
 	}()
 	for piece := range 3 {
-		if piece > 0 && b.bug != skipsRenewals {
+		if piece > 0 && b.bug == renewsForZero {
+			b.db.Eval(ctx, expireIfMine, []string{b.key}, owner, 0)
+		} else if piece > 0 && b.bug != skipsRenewals {
 			if mine, err := b.extend(ctx, stored); !mine && b.bug == dropsAfterError {
 				b.release(ctx, owner)
 			} else if !mine {
@@ -62,6 +69,28 @@ func (b *billing) claimInValue(ctx context.Context) error {
 	}
 	if !won {
 		return nil
+	}
+	return b.m.Work(ctx)
+}
+
+// eachInput locks its inputs from one line, so that only their keys tell the requests apart.
+func (b *billing) eachInput(ctx context.Context) error {
+	owner, inputs, began := rand.Text(), picklock.CallOf(ctx).Inputs, time.Now()
+	if b.bug == "" {
+		inputs = slices.Sorted(slices.Values(inputs))
+	}
+	for _, input := range inputs {
+		one := billing{db: b.db, key: b.key + ":" + input}
+		defer one.release(ctx, owner)
+		for {
+			mine, err := one.take(ctx, owner)
+			if err != nil || time.Since(began) > jobLease*7/10 {
+				return err
+			} else if mine {
+				break
+			}
+			time.Sleep(jobLease / 10)
+		}
 	}
 	return b.m.Work(ctx)
 }

@@ -9,7 +9,10 @@ import (
 var (
 	piecesJob = jobDesign("job-pieces", (*billing).inPieces, nil)
 	valueJob  = jobDesign("job-period-in-value", (*billing).claimInValue, func(j *picklock.Job) { j.Every = jobLease })
-	untended  = warned(guarded("untended", renews, newUntended))
+	inputsJob = jobDesign("job-inputs", (*billing).eachInput, func(j *picklock.Job) {
+		j.Longest, j.Calls = jobLease/10, []picklock.Call{{Inputs: []string{"a", "b"}}, {Inputs: []string{"b", "a"}}}
+	})
+	untended = warned(guarded("untended", renews, newUntended))
 )
 
 // idiomRows have causes and fixes that a similar, more common bug would suggest wrongly.
@@ -30,6 +33,22 @@ var idiomRows = []row{
 		design: piecesJob, bug: skipsRenewals, defect: "overlap/outlived/not-renewed", blames: "billing.take",
 		scenario: clients("run 650ms", "wait 1200ms, run 10ms") + "replicas: 1\n" +
 			faults("fail over server after winning request of acquire of c1"),
+	},
+	{
+		design: piecesJob, bug: skipsRenewals, label: "no fault", step: "renewer/work/lease-ends",
+		defect: "overlap/outlived/not-renewed", blames: "billing.take",
+	},
+	{
+		design: piecesJob, bug: sendsNoToken, scenario: clients("run 10ms", "wait 800ms, run 10ms"),
+		defect: "stuck/left/returned", blames: "billing.take",
+	},
+	{
+		design: piecesJob, bug: renewsForZero, scenario: clients("run 100ms", "wait 150ms, run 10ms"),
+		defect: "overlap/expired/short-ttl", blames: "billing.inPieces",
+	},
+	{
+		design: inputsJob, bug: "does not sort its inputs", step: "run/winner/SET#2/rival-works as run b a",
+		defect: "stuck/deadlock/key-order", blames: "billing.take",
 	},
 	{design: valueJob, label: "two periods", scenario: clients("wait 700ms, run 600ms", "wait 1100ms, run 100ms")},
 	{

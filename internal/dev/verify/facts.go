@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -140,9 +141,9 @@ var checks = map[cause.Fact]func(claim) bool{
 	cause.Aborted:    func(c claim) bool { return c.Event.F == history.Abort },
 
 	cause.Declined: func(c claim) bool {
-		found := c.valueAfter(c.request, c.key)
+		found, sent := c.valueAfter(c.request, c.key), func(arg string) bool { return cmp.Or(arg, `""`) == c.Member }
 		return c.request.Changes == nil && slices.Contains(words(c.request), c.key) && found.Data == c.made.After.Data &&
-			(c.Member == "" || slices.Contains(c.request.Args, c.Member) && !slices.Contains(c.request.Args, found.Data))
+			(c.Member == "" || slices.ContainsFunc(c.request.Args, sent) && !slices.Contains(c.request.Args, found.Data))
 	},
 	cause.Unsuccessful: func(c claim) bool {
 		e := c.request

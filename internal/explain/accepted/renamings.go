@@ -21,6 +21,7 @@ var renamings = [...][]renaming{
 		{"unknown stuck/asleep/no-request */*/background " + sameName, "*/*/*", usesUnlistedClient},
 		{"overlap/unlocked/refused overlap/unchecked/no-write", "overlap/overwritten/acquire", rewroteWithoutTTL},
 		{"overlap/outlived/not-renewed", "overlap/outlived/renewal-ended", requestNeverLeft},
+		{"overlap/unlocked/released", "overlap/expired/short-ttl", cites(cause.ExpiredAtOnce).and(cites(cause.Working))},
 		{"unknown leader/none/late", "leader/none/silent", cites(cause.OnlyRead)},
 		{"overlap/lost/failover", "overlap/outlived/not-renewed", cites(cause.Fault).and(not(cites(cause.Expired)))},
 	},

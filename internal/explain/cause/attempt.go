@@ -54,7 +54,7 @@ func (a *analysis) failedRelease(stayed *Clause) *Clause {
 func (a *analysis) lastAttempt(end *ledger.Version) *ledger.Entry {
 	return ledger.Last(ledger.Filter(a.Entries[end.Previous.Created.By.Number+1:], func(e *ledger.Entry) bool {
 		return e.IsRequest() && e.Client == end.Previous.Writer.Client && e.Sent < end.By.Sent && e.Addresses(end.Key) &&
-			!e.Uncached() && ledger.Action(e.Args) != ledger.Action(end.By.Args)
+			e.Sent > end.Previous.Created.By.Sent && !e.Uncached() && ledger.Action(e.Args) != ledger.Action(end.By.Args)
 	}))
 }
 

@@ -179,7 +179,7 @@ func (a *analysis) unlocked(work *history.Event) []Clause {
 		switch {
 		case how == ownership.Released && v.By.Answered(end.By.Sent):
 			if !a.withdrew(own, end, sent) {
-				return []Clause{a.on(LetGo, end), a.working(work)}
+				return append(a.ending(end), a.working(work))
 			}
 			sent = ledger.Filter(sent, func(e *ledger.Entry) bool { return e.Sent < end.By.Sent })
 		case how == ownership.Released && v.By.SentAfter >= call.Index: // a cleanup is no retry
@@ -297,7 +297,7 @@ func (a *analysis) releasedEarly() []Clause {
 		case how == ownership.Released:
 			working := a.working(work)
 			working.To = a.v.To
-			return []Clause{a.on(LetGo, end), working}
+			return append(a.ending(end), working)
 		}
 	}
 	return nil

@@ -1,7 +1,10 @@
 package cause
 
 import (
+	"slices"
+
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
 
@@ -24,7 +27,25 @@ func (a *analysis) repeated() []Clause {
 			return append([]Clause{c}, works...)
 		}
 	}
-	return append(a.outdatedInStore(second), works...)
+	return slices.Concat(a.outdatedInStore(second), works, a.expiredMarker(first, second, sent))
+}
+
+// expiredMarker finds a key that one call had left, and that had expired when the next one asked for it. A key that is
+// written before the work counts only if it is the lock, since it may be a cache.
+func (a *analysis) expiredMarker(first, second *history.Event, sent []*ledger.Entry) []Clause {
+	for _, e := range sent {
+		for _, key := range e.Args {
+			end := a.At(ledger.Slot{Store: e.Server, Key: key}, e.Time-1)
+			if end == nil || end.Exists() || end.By.Kind != evidence.Expired || end.By.Time < first.Time {
+				continue
+			}
+			if by := end.Previous.Writer; a.From(by, first.Process) && a.From(e, second.Process) &&
+				(a.IsLockKey(key) || by.Sent > first.Time && !e.Writes) {
+				return a.ending(end)
+			}
+		}
+	}
+	return nil
 }
 
 // outdatedInStore finds a marker in the store that another call wrote between the last read of a call and its work.

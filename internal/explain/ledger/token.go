@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -80,7 +81,7 @@ func (l *Ledger) SentBefore(writer *Entry, token string) *Entry {
 }
 
 // OtherToken is what a request sent for a comparison with a value that does not have it. It is "" if the request sent
-// nothing of the kind, or something that matches.
+// nothing of the kind, or something that matches. An empty token is returned in quotes.
 func (e *Entry) OtherToken(v *Version) (token string) {
 	sent := e.Args[min(2, len(e.Args)):]
 	if Verb(e.Args) == "EVAL" && len(sent) > 0 {
@@ -93,7 +94,7 @@ func (e *Entry) OtherToken(v *Version) (token string) {
 		if arg == v.Value.Data || v.Value.Collection && slices.Contains(v.tokens(), arg) {
 			return ""
 		} else if token == "" && !isNumber(arg) && !slices.Contains(conditions, strings.ToUpper(arg)) {
-			token = arg
+			token = cmp.Or(arg, `""`)
 		}
 	}
 	return token

@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -50,14 +51,14 @@ func ofClause(f cause.Facts, c *cause.Clause) traits {
 	case cause.Acquired:
 		return inScript.when(f.Has(cause.Present) && slices.ContainsFunc(f.Requests(f.Op(c.Event)), testsAndAdds))
 	case cause.LetGo:
-		return beforeTheWork.when(f.Has(cause.Working) && c.Request.Sent < f.Find(cause.Working).Event.Time)
+		return beforeTheWork.when(f.Has(cause.Working) && c.Request.Sent < f.Find(cause.Working).Event.Time) |
+			earlierAttempt.when(c.Request.Sent <= c.Value.Previous.Writer.Sent)
+	case cause.ExpiredAtOnce:
+		return zeroTTL.when(!c.Request.AbsoluteExpiry())
 	case cause.CallEnded:
 		return exitsWithError.when(c.Event.Error != "" && h.Loop != nil && h.Loop.Restarts == 0)
 	case cause.Worked:
-		return markerExpired.when(anyVersion(f, func(v *ledger.Version) bool {
-			return v.By.Kind == evidence.Expired && f.Violation.From < v.By.Time && v.By.Time <= c.Event.Time &&
-				f.IsLockKey(v.Key)
-		}))
+		return markerExpired.when(f.Has(cause.Expired))
 	}
 	return 0
 }
@@ -73,6 +74,7 @@ func ofWrite(f cause.Facts, c *cause.Clause) traits {
 	expires := old.Value.Deadline != 0
 	return inScript.when(ledger.Verb(e.Args) == "EVAL") | readFirst.when(f.Has(cause.Read)) | hasTTL.when(expires) |
 		afterRefusal.when(refused && (expires || old.Value.Ephemeral)) | uniqueTokens.when(unique) |
+		sentTheirToken.when(!old.IsNode() && e.Client == c.Other.Client && slices.Contains(e.Args, old.Value.Data)) |
 		setOnlyTTL.when(c.Value.Exists() && c.Value.Writer != e && !old.IsNode()) | ownLock.when(e.Client == c.Other.Client)
 }
 
@@ -98,8 +100,7 @@ func ofLease(f cause.Facts, c *cause.Clause) traits {
 		return e.Op == c.Request.Op && e.Op != ledger.None && e.Sent >= c.Request.Time+ttl && e.Addresses(key)
 	})
 	return shortTTL.when(ttl > 0 && ttl < lease-lease/10) | wrongUnit.when(unit) | steadyTTL.when(!unit && !varies) |
-		relativeTTL.when(!c.Request.AbsoluteExpiry()) | renewsTooLate.when(late) |
-		prolonged.when(c.Fact == cause.Renewed && c.Request.Time > f.Violation.From)
+		relativeTTL.when(!c.Request.AbsoluteExpiry()) | renewsTooLate.when(late) | longTTL.when(ttl > 2*lease)
 }
 
 func ofLeftover(f cause.Facts, c *cause.Clause) (t traits) {
@@ -121,7 +122,11 @@ func ofLeftover(f cause.Facts, c *cause.Clause) (t traits) {
 		return f.RoleOf(e) == ledger.Release && e.Addresses(v.Key) ||
 			slices.ContainsFunc(e.Versions, func(w *ledger.Version) bool { return !w.Exists() && f.IsLockKey(w.Key) })
 	})
-	ended := f.Find(cause.CallEnded)
+	ended := cmp.Or(f.Find(cause.CallEnded), f.Find(cause.Skipped))
+	for w := v; ended != nil && w.Exists(); w = w.Next {
+		t |= stillRenewed.when(w.TTLSet == w && w.By != writer && w.By.Sent > ended.Event.Time &&
+			w.By.Client == writer.Client && f.InBackground(w.By))
+	}
 	return t | noRelease.when(len(own) == 0) |
 		neverReleases.when(!tries && v.Value.Deadline != 0 && ended != nil && ended.Event.Error == "")
 }

@@ -46,6 +46,8 @@ const (
 	uniqueTokens
 	sharedInProcess
 	recreated
+	sentTheirToken
+	earlierAttempt
 	beforeTheWork
 	wasDeleted
 
@@ -60,7 +62,9 @@ const (
 	otherToken
 
 	// The lease.
+	zeroTTL
 	shortTTL
+	longTTL
 	wrongUnit
 	relativeTTL
 	renewsTooLate
@@ -73,6 +77,7 @@ const (
 	inCollection
 	ttlRemoved
 	prolonged
+	stillRenewed
 	partlyReleased
 	releasedLate
 	noRelease

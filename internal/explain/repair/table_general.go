@@ -62,8 +62,10 @@ const (
 	correctTheRelease = "The release is sent and leaves the [key]; the cause shows what it got. Correct how it compares " +
 		"the owner, or repeat it after an error."
 	undoTheAcquire = "Make the release undo all that the call has acquired: each count, each member and each server."
-	sendTheLease   = "Send the declared lease as the TTL, in the acquire and in each renewal. Check its unit, and a " +
-		"library's default."
+	sendTheLease   = "Send the declared lease as the TTL, in the acquire and in each renewal. Check its unit, a " +
+		"library's default, and that a renewal does not add to the TTL."
+	stopTheRenewer = "The lock is still renewed after the call has returned. Stop the renewer on every path, in a " +
+		"[finally], and then release."
 	stopTheDuty        = "On a stop, cancel the duty's timer or thread and wait for it; then release the lock and return."
 	stopWithTheSession = "At a disconnect, and before the session can have expired, [stop]."
 )

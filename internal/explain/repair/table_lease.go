@@ -8,8 +8,8 @@ var leaseRepairs = []Repair{
 			on(shortTTL, sendTheLease),
 			on(renewsTooLate, "The renewal comes after the TTL has ended. Renew every third of the TTL, also while a "+
 				"piece of work runs."),
-			on(onRedis|ofJob, "Make the TTL, and the declared {Lease}, much longer than all the work of a call, or "+
-				"renew the lock while the work runs."),
+			on(onRedis|ofJob, "No renewal reaches the server. If the job has a renewer, look for its error. "+
+				"Otherwise add one, or make the TTL and the declared {Lease} much longer than all the work of a call."),
 		},
 		"The server frees the lock when its TTL ends, whether or not the work has. Each piece of work takes up to " +
 			"the declared longest time.",
@@ -106,6 +106,7 @@ var leaseRepairs = []Repair{
 	{
 		"overlap/expired/short-ttl stuck/leaked/long-ttl errors/needless/own-lease long-lease",
 		[]step{
+			on(zeroTTL, "The cited request sends a TTL of zero. Check the unit in which the client takes the lease."),
 			on(onZooKeeper, "Ask for the declared lease as the session timeout."),
 			on(wrongUnit, "The TTL is in the wrong unit. EX and EXPIRE take seconds, and PX and PEXPIRE take "+
 				"milliseconds."),

@@ -34,8 +34,11 @@ var loopRepairs = []Repair{
 	},
 	{
 		"leader/none/kept",
-		only("Stop renewing and remove your own [key] whenever the loop does not lead, also after an acquire that " +
-			"failed."),
+		[]step{
+			on(longTTL, sendTheLease),
+			otherwise("Stop renewing and remove your own [key] whenever the loop does not lead, also after an acquire that " +
+				"failed."),
+		},
 		"No other machine can take over while the lock is held.",
 	},
 	{

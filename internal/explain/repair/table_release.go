@@ -14,6 +14,8 @@ var releaseRepairs = []Repair{
 	{
 		"overlap/deleted/release",
 		[]step{
+			on(sentTheirToken, "The release sends the token of the other hold. Give each call its own lock object and "+
+				"token, and keep them in local variables."),
 			on(onZooKeeper, "Delete only a node that this call has created, and whose name no later holder can have, "+
 				"such as a sequential node with a random prefix."),
 			on(inScript, "Let the script delete the key only if it still has the token of this hold, and make a new "+
@@ -60,6 +62,8 @@ var releaseRepairs = []Repair{
 	{
 		"overlap/unlocked/released",
 		[]step{
+			on(earlierAttempt, "The cleanup of a failed attempt arrives after the next one has won. Use a new token for "+
+				"each attempt; with a library, turn off its retries and call it again yourself."),
 			on(sentInVain, "The lock is released after a renewal has failed; some libraries do that by themselves. "+
 				"Renew with a request that leaves the [key] alone when it fails, or stop the work before the release."),
 			on(beforeTheWork, "Move the release behind the work. It is sent before the work begins, as by a block, a "+
@@ -71,6 +75,7 @@ var releaseRepairs = []Repair{
 	{
 		"stuck/left/failed-work",
 		[]step{
+			on(stillRenewed, stopTheRenewer),
 			on(otherToken, matchTheToken),
 			on(sentInVain, correctTheRelease),
 			otherwise("Release in a [finally], so that it also happens when the work fails."),
@@ -81,6 +86,7 @@ var releaseRepairs = []Repair{
 	{
 		"stuck/left/cancelled cancelled-release",
 		[]step{
+			on(stillRenewed, stopTheRenewer),
 			on(otherToken, matchTheToken),
 			on(sentInVain, correctTheRelease),
 			on(inGo, "Release in a defer, with a context that the cancellation does not end, such as one from "+
@@ -93,8 +99,8 @@ var releaseRepairs = []Repair{
 	{
 		"stuck/left/returned",
 		[]step{
+			on(stillRenewed, stopTheRenewer),
 			on(otherToken, matchTheToken),
-			on(prolonged, "Stop the renewal before the release, also if the release then fails."),
 			on(sentInVain, correctTheRelease),
 			on(releasedLate, "The release comes long after the call has returned. Send it as soon as the work has "+
 				"ended."),
@@ -119,6 +125,7 @@ var releaseRepairs = []Repair{
 	{
 		"stuck/left/skipped stuck/leaked/abandoned stuck/leaked/lost-reply",
 		[]step{
+			on(stillRenewed, stopTheRenewer),
 			on(onZooKeeper|requestFailed, "Give the node a unique prefix. After a create has failed, sync, list the "+
 				"children, and delete or use the node with that prefix."),
 			on(onZooKeeper, "Delete your own node on every early return, timeout or error, and repeat a delete that "+

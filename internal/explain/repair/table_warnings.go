@@ -4,8 +4,8 @@ package repair
 var warningRepairs = []Repair{
 	{
 		"error-after-work",
-		only("Catch and log errors that come after the work, such as that of a release whose lease has ended, and " +
-			"return the work's result."),
+		only("If the error says that the lock was lost, let the lease outlast the work. Log any other error that " +
+			"comes after the work, and return the work's result."),
 		"The caller takes the error for a failure, and repeats work that is complete.",
 	},
 	{

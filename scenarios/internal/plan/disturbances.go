@@ -55,6 +55,10 @@ var disturbances = []disturbance{
 	{name: "holder-changes", at: RequestStep, needs: only(behindHolder), races: true, apply: holderChanges},
 	{name: "work-ends", at: RequestStep | ThreadStep, needs: only(returns, whileWorking), apply: workEnds},
 	{name: "next-call", at: RequestStep | WorkStep, needs: only(returns, hasWorked), apply: nextCall},
+	{name: "lease-ends", at: WorkStep, needs: only(jobWithTTL, longestWork), apply: func(s *script, at *Step) {
+		s.lasts(at, s.lease)
+		s.rivalDelay = s.lease + s.gap/2 // several pieces of work can outlast the lease, although each one fits
+	}},
 	{name: "midnight", at: WorkStep, apply: func(s *script, at *Step) { s.midnight = at.Begin + s.gap/4 }},
 
 	{name: "lost-reply", at: RequestStep, reveals: true, apply: func(s *script, at *Step) {
@@ -201,6 +205,10 @@ func holderChanges(s *script, at *Step) {
 
 func firstRole(e *Enumeration, c StepCase) bool {
 	return e.Version > 2 && path.Base(c.Role()) == e.style.roles[0].name
+}
+
+func jobWithTTL(e *Enumeration, c StepCase) bool {
+	return e.Version > 2 && e.lock.IsJob() && c.Step.Leased
 }
 
 func isLock(e *Enumeration, _ StepCase) bool { return e.style.ends && !e.lock.IsJob() }

@@ -67,6 +67,9 @@ type Step struct {
 
 // Identity is equal for the repetitions of one step, such as the polls of a waiter.
 type Identity struct {
+	// Nested says that a job has more than one lock after the step.
+	Nested bool
+
 	// Action has the commands and their stacks, and Replies the kinds of their replies.
 	Action, Replies string
 	Phase           plan.Phase
