@@ -56,9 +56,10 @@ const (
 	NoLockDelay      Warning = "no-lock-delay"     // the server ends a hold early, and a rival enters at once
 
 	// What the audit after a run finds. These and the next two groups are newer than "all".
-	Leftover       Warning = "leftover"        // a key without its TTL, a node or a watch remains of a call
-	EndlessRenewal Warning = "endless-renewal" // requests go on for a hold that has ended
-	SkippedRelease Warning = "skipped-release" // a release leaves its key to expire, although it can reach the server
+	Leftover        Warning = "leftover"         // a key without its TTL, a node or a watch remains of a call
+	EndlessRenewal  Warning = "endless-renewal"  // requests go on for a hold that has ended
+	SkippedRelease  Warning = "skipped-release"  // a release leaves its key to expire, although it can reach the server
+	CancelledUnlock Warning = "cancelled-unlock" // it does so because its caller was cancelled
 
 	// Needless waiting.
 	MissedTimeout   Warning = "missed-timeout"   // some timed acquires outlast their timeouts
@@ -88,7 +89,7 @@ func Warnings() []Warning {
 		AssumedDeadline, LateLossSignal, IgnoredLoss, UnknownLockKeys,
 		LeakedKeys, LeakedSubscriptions, LeakedSessions, LeakedNodes, LeakedWatches, LeakedConnections, LeakedGoroutines,
 		StaleSession, UnsignalledLoss, UnreplicatedHold, NoLockDelay,
-		Leftover, EndlessRenewal, SkippedRelease, MissedTimeout, ExpiredGrant, NeedlessRefusal,
+		Leftover, EndlessRenewal, SkippedRelease, CancelledUnlock, MissedTimeout, ExpiredGrant, NeedlessRefusal,
 		SequenceOverflow, RemovedNode,
 	}
 }
@@ -97,7 +98,7 @@ func Warnings() []Warning {
 var onlyByName = []Warning{
 	AssumedDeadline, LateLossSignal, IgnoredLoss, InterleavingError, ErrorAfterWork, UnknownLockKeys,
 	StaleSession, UnsignalledLoss, UnreplicatedHold, NoLockDelay,
-	Leftover, EndlessRenewal, SkippedRelease, MissedTimeout, ExpiredGrant, NeedlessRefusal,
+	Leftover, EndlessRenewal, SkippedRelease, CancelledUnlock, MissedTimeout, ExpiredGrant, NeedlessRefusal,
 	SequenceOverflow, RemovedNode,
 }
 

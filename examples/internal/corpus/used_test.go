@@ -69,7 +69,11 @@ var usedRows = []row{
 		warning: scenarios.EndlessRenewal, scenario: afterWork,
 	},
 	{
-		design: registeringLock, bug: releaseOutlivesCaller, warning: scenarios.SkippedRelease,
+		design: port("sharedBucket"), bug: "reported", warning: scenarios.SkippedRelease,
+		scenario: clients("lock on an, lock on c0, unlock, unlock"),
+	},
+	{
+		design: registeringLock, bug: releaseOutlivesCaller, warning: scenarios.CancelledUnlock,
 		scenario: inTurn + faults("cancel caller of c1 in its section"),
 	},
 

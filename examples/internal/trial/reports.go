@@ -10,6 +10,8 @@ type report struct {
 
 	found string // the first defect of the broken port, if it has one
 	miss  string // why the report does not count as found; with a defect, its twin must fail
+	// since is the defect or warning by which a later suite tells a missed port from its twin. It does not count.
+	since string
 }
 
 // Port returns the port of that name, or nil. With broken set to false it makes the repaired twin.
@@ -85,7 +87,8 @@ var reports = []report{
 		url:       "https://github.com/redisson/redisson/issues/2037",
 		mechanism: "renewal goes on for ever after the key is gone",
 		name:      "endlessRenewal", port: endlessRenewal,
-		miss: "no check counts the requests that follow a loss",
+		miss:  "no check counts the requests that follow a loss",
+		since: "warning endless-renewal",
 	},
 	{
 		url:       "https://github.com/ujeenet/rustango/pull/1265",
@@ -127,7 +130,8 @@ var reports = []report{
 		url:       "https://github.com/mike-marcacci/node-redlock/issues/299",
 		mechanism: "the deadline counts from the first of an acquire's attempts",
 		name:      "deadlineBeforeRetries", port: deadlineBeforeRetries,
-		miss: "a deadline that is too early breaks no guarantee",
+		miss:  "a deadline that is too early breaks no guarantee",
+		since: "warning expired-grant",
 	},
 	{
 		url:       "https://github.com/apache/curator/issues/878",
@@ -169,6 +173,7 @@ var reports = []report{
 		url:       "https://github.com/Ahoo-Wang/Simba/pull/440",
 		mechanism: "an election that is won after its stop makes the client the owner again",
 		name:      "lateCallback", port: lateCallback,
-		miss: "the wrong state shows only in a query between a late grant and the next acquire",
+		miss:  "the wrong state shows only in a query between a late grant and the next acquire",
+		since: "query/answered/locally",
 	},
 }

@@ -57,7 +57,11 @@ func TestTrial(t *testing.T) {
 	found, tried := 0, 0
 	for _, r := range reports {
 		t.Run(r.label(), func(t *testing.T) {
-			tried++
+			if tried++; r.since != "" {
+				expect(t, r.name+"/broken", !strings.HasPrefix(r.since, "warning "), r.since)
+				expect(t, r.name+"/twin", false, passed)
+				return
+			}
 			expect(t, r.name+"/broken", r.found != "", cmp.Or(r.found, passed))
 			switch {
 			case r.found == "":

@@ -58,7 +58,7 @@ var warningRepairs = []Repair{
 		"Each such hold leaves a renewer that loads the server until its process ends.",
 	},
 	{
-		"skipped-release",
+		"skipped-release cancelled-unlock",
 		only("Send the release on every path, with a timeout of its own that the caller's cancellation does not " +
 			"end."),
 		"Everybody else waits for the rest of the lease.",

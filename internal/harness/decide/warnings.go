@@ -17,7 +17,7 @@ var (
 	}
 	shownOnRequest = []scenarios.Warning{
 		scenarios.Leftover, scenarios.SkippedRelease, scenarios.MissedTimeout, scenarios.SequenceOverflow,
-		scenarios.RemovedNode,
+		scenarios.RemovedNode, scenarios.CancelledUnlock,
 	}
 )
 

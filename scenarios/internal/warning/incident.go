@@ -19,6 +19,7 @@ var incidentFinders = []struct {
 	{scenarios.Leftover, leftOnServer},
 	{scenarios.EndlessRenewal, endlessRenewal},
 	{scenarios.SkippedRelease, skippedRelease},
+	{scenarios.CancelledUnlock, cancelledUnlock},
 	{scenarios.MissedTimeout, missedTimeout},
 	{scenarios.ExpiredGrant, expiredGrant},
 	{scenarios.NeedlessRefusal, needlessRefusal},

@@ -72,11 +72,24 @@ func (w *workload) leftover(kinds ...LeftoverKind) *checker.Violation {
 		millis(l.Seen))
 }
 
-// skippedRelease finds a release that left all keys of its hold to expire, with nothing in its way but a cancellation.
-// On ZooKeeper that makes the lock stuck, and of a job it is a defect too.
-func skippedRelease(w *workload) *checker.Violation {
-	if w.Header.Function() != "" || w.Scenario.Server != scenarios.RedisMachine || w.Header.Checks.SessionLease ||
-		w.Observed.KeptByCancel { // cancelled-release reports it
+func skippedRelease(w *workload) *checker.Violation { return w.idleRelease(false) }
+
+// cancelledUnlock has a name of its own because many locks have it, which would hide a skipped release.
+func cancelledUnlock(w *workload) *checker.Violation {
+	if w.Observed.KeptByCancel { // cancelled-release reports it
+		return nil
+	}
+	v := w.idleRelease(true)
+	if v != nil {
+		v.Text = "after a cancellation, " + v.Text
+	}
+	return v
+}
+
+// idleRelease finds a release that left all keys of its hold to expire, with no fault in its way or with only a
+// cancellation. On ZooKeeper that makes the lock stuck, and of a job it is a defect too.
+func (w *workload) idleRelease(cancelled bool) *checker.Violation {
+	if w.Header.Function() != "" || w.Scenario.Server != scenarios.RedisMachine || w.Header.Checks.SessionLease {
 		return nil
 	}
 	var owners *ownership.Record
@@ -88,7 +101,7 @@ func skippedRelease(w *workload) *checker.Violation {
 		}
 		hold, held := holds[slot]
 		if !held || o.invoke.F != history.Release || o.invoke.Count > 0 || !o.returned() || w.wroteDuring(o) ||
-			w.disturbed(o.result, impact.Cancels) {
+			w.disturbed(o.result, impact.Cancels) || w.disturbed(o.result) != cancelled {
 			continue
 		}
 		if owners == nil {
@@ -112,10 +125,13 @@ func (w *workload) wroteDuring(o operation) bool {
 	return false
 }
 
-// keptToExpiry returns one of the tenures of an acquire, if all of them outlasted its release by half a lease and then
+// releasePart divides the lease into the time that a release in the background gets.
+const releasePart = 4
+
+// keptToExpiry returns one of the tenures of an acquire, if all of them outlasted its release by that time and then
 // expired. If somebody acquires meanwhile, the keys were in nobody's way or were passed on among threads.
 func (w *workload) keptToExpiry(owners *ownership.Record, acquire, release operation) (kept *ownership.Tenure) {
-	machine, due := acquire.invoke.Node, release.result.Time+w.Header.Lease/latePart
+	machine, due := acquire.invoke.Node, release.result.Time+w.Header.Lease/releasePart
 	for _, write := range owners.Kept(machine, int(acquire.invoke.Index-1), int(acquire.result.Index-1)) {
 		kept = write.Tenure
 		if kept == nil || kept.Ending != ownership.Expired || kept.End < due ||
