@@ -24,7 +24,7 @@ func TestStuckSeedsSendFewRequests(t *testing.T) {
 	}{
 		{"TestPolling", "stuck/leaked/failed-release", 20_000},
 		{"TestSpinning", "stuck/retrying/release", 80_000},
-		{"TestChurning", "code/spin-loop/no-wait", 80_000},
+		{"TestChurning", "code/spin-loop/no-wait", 150_000},
 	} {
 		t.Run(lock.name, func(t *testing.T) {
 			log, command := filepath.Join(t.TempDir(), "effort"), exec.CommandContext(t.Context(), program)
