@@ -76,7 +76,7 @@ func (tl *Timeline) foreignRenewals(f *findings) {
 	}
 	reported := map[int]bool{} // by the position of the request that created the key
 	for renewed, created := range tl.owners.ForeignTTLs() {
-		if tl.Events[renewed].Effect.Demoted != tl.Events[created].Effect.Demoted {
+		if !tl.owners.OnSamePrimary(renewed, created) {
 			continue // two primaries can each have a key of that name
 		}
 		reported[created] = reported[created] || tl.foreignRenewal(renewed, created, f)

@@ -99,6 +99,11 @@ func (r *Record) GaveUp(machine string, after, upTo int) bool {
 		})
 }
 
+// OnSamePrimary is false if a replaced primary executed only one of the writes at two positions.
+func (r *Record) OnSamePrimary(x, y int) bool {
+	return r.history.Events[x].Effect.Demoted == r.history.Events[y].Effect.Demoted
+}
+
 // Requests lists the positions of a machine's recorded requests.
 func (r *Record) Requests(machine string) []int { return r.sent[machine] }
 

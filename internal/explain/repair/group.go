@@ -81,8 +81,7 @@ func (d Defect) explains(name string, run Run) bool {
 	// Only the runs that needed least stand for the defect. In the others, a second bug may have got the same name.
 	least := slices.MinFunc(d.Runs, func(a, b Run) int { return a.Needs.Compare(b.Needs) }).Needs
 	return least.Compare(run.Needs) <= 0 && slices.ContainsFunc(consequences, func(c consequence) bool {
-		return cause.Matches(c.from, d.Name) && cause.Matches(c.names, name) && slices.ContainsFunc(d.Runs, func(own Run) bool {
-			return own.Needs == least && (c.when == nil || c.when(own, run))
-		})
+		return cause.Matches(c.from, d.Name) && cause.Matches(c.names, name) &&
+			slices.ContainsFunc(d.Runs, func(own Run) bool { return own.Needs == least && (c.when == nil || c.when(own, run)) })
 	})
 }
