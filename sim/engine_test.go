@@ -369,7 +369,8 @@ func TestLeakOfALibrary(t *testing.T) {
 		p.Go("main", func() { go func() { <-make(chan int) }() })
 		w.RunUntil(time.Second, nil)
 	})
-	if len(r.Leaks) != 1 || !strings.Contains(r.Leaks[0], "a library's goroutine") || r.Err != nil {
+	if len(r.Leaks) != 1 || r.Leaks[0] != "c1/"+r.LeakSource || !strings.HasPrefix(r.LeakSource, "engine_test.go:") ||
+		r.Err != nil {
 		t.Errorf("error %v, leaks %v", r.Err, r.Leaks)
 	}
 }
