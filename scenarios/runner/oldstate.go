@@ -49,7 +49,7 @@ func (z *zooKeeper) pathsOf(fault *faults.Fault) []string {
 }
 
 // warnOfOldState makes a violation the scenario's warning, if the same run on a new server has none. If that has one
-// too, the old state is not its cause, and it is left to the scenarios that test for it.
+// too, the old state is not its cause, and the run fails as any other does.
 func (c *testCase) warnOfOldState(t *testing.T, rec *recording) {
 	o := rec.outcome
 	if !plan.OnlyWarns(c.scenario) || o.Err != nil {
@@ -62,11 +62,12 @@ func (c *testCase) warnOfOldState(t *testing.T, rec *recording) {
 	}
 	control := *c
 	control.setup.Plan, control.setup.BreakAt = plan.WithoutOldState(c.scenario, c.setup.Plan), nil
-	if _, fresh := control.decide(t); fresh.Err == nil && checker.Overall(fresh.Verdicts) != checker.Violated {
-		incident := violations[0].Violation
-		incident.Text = c.oldState() + ", " + incident.Text
-		rec.raise(c.scenario.Warning, incident, incident.Text)
+	if _, fresh := control.decide(t); fresh.Err != nil || checker.Overall(fresh.Verdicts) == checker.Violated {
+		return
 	}
+	incident := violations[0].Violation
+	incident.Text = c.oldState() + ", " + incident.Text
+	rec.raise(c.scenario.Warning, incident, incident.Text)
 	o.Mechanisms = nil
 	for i, v := range o.Verdicts {
 		if v.Result == checker.Violated {

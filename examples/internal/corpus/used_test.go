@@ -49,6 +49,12 @@ var usedRows = []row{
 		scenario: "warning: removed-node\n" + clients(holds("0s", "1s"), holds("100ms", "1ms")) +
 			faults("remove newest on zookeeper at 500ms"),
 	},
+	{ // A new server shows this bug too, so it is no mere warning.
+		design: tickets, bug: "sorts-by-name", label: "old state", defect: "overlap/unchecked/order",
+		blames: "ticketQueue.confirm",
+		scenario: "warning: removed-node\n" + clients(holds("100ms", "5ms"), holds("0s", "500ms")) +
+			faults("remove newest on zookeeper at 1900ms"),
+	},
 
 	{design: agingLock, bug: watchesByRead, warning: scenarios.Leftover, step: "waiter/EXISTS/holder-releases"},
 	{
