@@ -38,12 +38,16 @@ func exclusive(f facts) bool              { return f.Mutex }
 func renews(f facts) bool                 { return f.History.Header.Renews }
 func onZooKeeper(f facts) bool            { return f.OnZooKeeper() }
 func failedOver(f facts) bool             { return len(f.Log.Failovers) > 0 }
-func usesUnlistedClient(f facts) bool     { return f.Log.Libraries != nil }
 func noLockKey(f facts) bool              { return ofApplication(f) && !f.Index.LockKnown() }
 func jobOnSeveralServers(f facts) bool    { return ofApplication(f) && f.Log.Servers > 1 }
 func keyWasSpelledOtherwise(f facts) bool { return f.Log.Qualified != nil || f.Log.LockKeys != nil }
 func failedRelease(f facts) bool          { return f.Find(cause.Faulted, ledger.Release) != nil }
 func clockCleared(f facts) bool           { return f.ClockSuspected && !f.Has(cause.NeedsClock) }
+
+// hadNoCalls is true of an unlisted client that writes from its own goroutine. Its requests counted as background ones.
+func hadNoCalls(f facts) bool {
+	return f.Log.Libraries != nil && !slices.ContainsFunc(f.Entries, func(e *ledger.Entry) bool { return e.Direct })
+}
 
 func failedExtend(f facts) bool {
 	return f.Find(cause.Faulted, ledger.Renewal) != nil ||

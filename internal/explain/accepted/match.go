@@ -2,6 +2,7 @@ package accepted
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
@@ -23,7 +24,7 @@ func Match(entry impl.KnownDefect, seed cause.Defect) Fit {
 	switch {
 	case entry.Name == seed.Name && Covers(entry, seed):
 		return Listed
-	case hadName(seed, entry.Name, formOf(entry)) && (!IsExact(entry) || sharesEntryPoint(entry, seed)):
+	case hadName(seed, entry.Name, formOf(entry)) && (!IsExact(entry) || mayHaveListed(entry, seed)):
 		return Renamed
 	case entry.Name == seed.Name:
 		return OtherSignature
@@ -35,10 +36,14 @@ func hadName(seed cause.Defect, name string, in form) bool {
 	return slices.ContainsFunc(aliasesOf(seed), func(a alias) bool { return in <= a.upTo && cause.Matches(a.name, name) })
 }
 
-// sharesEntryPoint is also true if a listed signature names none.
-func sharesEntryPoint(entry impl.KnownDefect, seed cause.Defect) bool {
-	own := parse(normal(seed.Signature)).entry
-	return anyListed(entry, func(listed parts) bool { return own == "" || listed.entry == "" || listed.entry == own })
+// mayHaveListed keeps aliases from widening new entries, which look like those of 2dcf3828. A correction changes
+// neither the entry point nor the key. Under the same name, it only gives a background request its call.
+func mayHaveListed(entry impl.KnownDefect, seed cause.Defect) bool {
+	own, agree := parse(normal(seed.Signature)), func(x, y string) bool { return x == "" || y == "" || x == y }
+	return anyListed(entry, func(listed parts) bool {
+		return agree(listed.entry, own.entry) && agree(listed.key, own.key) &&
+			(entry.Name != seed.Name || strings.HasPrefix(listed.action, cause.Background))
+	})
 }
 
 // Owner names the entry for which a seed counts. If one release can have printed both the entry with its name and one

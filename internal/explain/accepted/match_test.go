@@ -36,6 +36,20 @@ func TestMatch(t *testing.T) {
 	}
 }
 
+func TestAliasesDoNotWidenExactEntries(t *testing.T) {
+	seed := cause.Defect{Name: "a/b/now", Signature: "job: DEL on x", Aliases: "2dcf3828:a/b/now 2dcf3828:a/b/old"}
+	for listed, want := range map[[2]string]Fit{
+		{"a/b/now", "background: DEL on x"}: Renamed,
+		{"a/b/now", "job: SET on x"}:        OtherSignature,
+		{"a/b/old", "job: SET on x"}:        Renamed,
+		{"a/b/old", "job: SET on y"}:        OtherName,
+	} {
+		if got := Match(impl.KnownDefect{Name: listed[0], Signatures: listed[1], Needs: NeedsFault}, seed); got != want {
+			t.Errorf("%q has the fit %d, want %d", listed, got, want)
+		}
+	}
+}
+
 func TestReleaseWithoutACauseChoseTheNextViolation(t *testing.T) {
 	names := []cause.Defect{
 		{Name: "a/unknown/x"}, {Name: "a/b/first", Aliases: "0f9f2e40:a/unknown/y"}, {Name: "a/b/next"}, {Name: "a/b/last"},

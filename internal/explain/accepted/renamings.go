@@ -18,7 +18,10 @@ const sameName = "="
 // leaves no trace in the rules. The rows of a release also apply to the names that later ones have given.
 var renamings = [...][]renaming{
 	withNeeds: {
-		{"unknown stuck/asleep/no-request */*/background " + sameName, "*/*/*", usesUnlistedClient},
+		{"unknown " + sameName, "*/*/*", hadNoCalls},
+		{"stuck/asleep/no-request", "stuck/*/*", hadNoCalls},
+		{"overlap/deleted/background", "overlap/deleted/*", hadNoCalls},
+		{"overlap/overwritten/background", "overlap/overwritten/*", hadNoCalls},
 		{"overlap/unlocked/refused overlap/unchecked/no-write", "overlap/overwritten/acquire", rewroteWithoutTTL},
 		{"overlap/outlived/not-renewed", "overlap/outlived/renewal-ended", requestNeverLeft},
 		{"overlap/unlocked/released", "overlap/expired/short-ttl", cites(cause.ExpiredAtOnce).and(cites(cause.Working))},
