@@ -86,7 +86,7 @@ var contradictions = []contradiction{
 	never(`Store a random token`, claim.valuesDiffer, cause.Deleted),
 	never(`Set the TTL in the request`, claim.createdWithTTL, cause.Stayed),
 	never(`Make the node ephemeral`, func(c claim) bool { return c.made.After.Ephemeral }, cause.Stayed),
-	never(`No release|Release in a|meant to stay`, claim.triedToRelease, cause.Stayed),
+	never(`Release after the work|Release in a|meant to stay`, claim.triedToRelease, cause.Stayed),
 	never(`The release is sent`, func(c claim) bool { return !c.triedToRelease() }, cause.Stayed),
 	never(`Check the result of (the|each) acquire`, claim.granted, cause.Replied),
 	never(`await it`, func(claim) bool { return true }, cause.Unsuccessful),

@@ -105,8 +105,8 @@ var releaseRepairs = []Repair{
 			on(releasedLate, "The release comes long after the call has returned. Send it as soon as the work has "+
 				"ended."),
 			on(partlyReleased, undoTheAcquire),
-			otherwise("No release of this [key] is sent. Release after the work on every path, with the object that " +
-				"has acquired, and check the release's error."),
+			otherwise("Release after the work on every path, with the object that has acquired, and check the " +
+				"release's error."),
 			also(inGo|noRelease, "Give it a context that has not ended."),
 			also(ofJob|notPeriodic|neverReleases, "If it is meant to stay, as a cooldown or the mark of a period, "+
 				"declare that period as {Every}."),
