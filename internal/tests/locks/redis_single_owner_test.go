@@ -56,8 +56,13 @@ func TestRedisRedlock(t *testing.T) {
 }
 
 // In this seed a server restarts empty, and a former holder then sets the key there. That renews nobody else's key.
-func TestRedlockAfterAnEmptyRestart(t *testing.T) {
-	for name, value := range map[string]string{"picklock.scenario": "generated", "picklock.seed": "100896"} {
+func TestRedlockAfterAnEmptyRestart(t *testing.T) { testRedlockSeed(t, "100896") }
+
+// In this seed a key is evicted between two servers' writes of one attempt, which is not the call's first.
+func TestRedlockWithAnEvictionInItsAcquire(t *testing.T) { testRedlockSeed(t, "108207") }
+
+func testRedlockSeed(t *testing.T, seed string) {
+	for name, value := range map[string]string{"picklock.scenario": "generated", "picklock.seed": seed} {
 		before := flag.Lookup(name).Value.String()
 		if err := flag.Set(name, value); err != nil {
 			t.Fatal(err)
