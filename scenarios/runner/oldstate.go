@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
@@ -48,33 +49,52 @@ func (z *zooKeeper) pathsOf(fault *faults.Fault) []string {
 	return []string{fault.Path}
 }
 
-// warnOfOldState makes a violation the scenario's warning, if the same run on a new server has none. If that has one
-// too, the old state is not its cause, and the run fails as any other does.
+// warnOfOldState makes a violation the scenario's warning, if the same run on a new server has none of its kind.
+// Any other violation does not need the old state, and fails the run.
 func (c *testCase) warnOfOldState(t *testing.T, rec *recording) {
 	o := rec.outcome
 	if !plan.OnlyWarns(c.scenario) || o.Err != nil {
 		return
 	}
 	rec.warnings, o.Incidents, o.Leaks = nil, nil, nil // the old state may have caused these too
-	violations := cause.Candidates(o.Verdicts, nil, 1)
-	if len(violations) == 0 {
+	if checker.Overall(o.Verdicts) != checker.Violated {
 		return
 	}
 	control := *c
 	control.setup.Plan, control.setup.BreakAt = plan.WithoutOldState(c.scenario, c.setup.Plan), nil
-	if _, fresh := control.decide(t); fresh.Err != nil || checker.Overall(fresh.Verdicts) == checker.Violated {
+	_, fresh := control.decide(t)
+	if fresh.Err != nil {
 		return
 	}
-	incident := violations[0].Violation
-	incident.Text = c.oldState() + ", " + incident.Text
-	rec.raise(c.scenario.Warning, incident, incident.Text)
-	o.Mechanisms = nil
+	anyway := cause.Candidates(fresh.Verdicts, nil, 0)
+	needsOldState := func(v checker.Violation) bool {
+		return !slices.ContainsFunc(anyway, func(other cause.Violated) bool { return other.Violation.Kind == v.Kind })
+	}
+	for _, v := range cause.Candidates(o.Verdicts, nil, 0) {
+		if incident := v.Violation; needsOldState(incident) {
+			incident.Text = c.oldState() + ", " + incident.Text
+			rec.raise(c.scenario.Warning, incident, incident.Text)
+			break
+		}
+	}
+	o.withdraw(needsOldState)
+}
+
+// withdraw removes the violations that have become a warning. A property that has no others is skipped.
+func (o *Outcome) withdraw(warned func(checker.Violation) bool) {
+	o.Mechanisms = slices.DeleteFunc(o.Mechanisms, func(f mechanism.Finding) bool { return warned(f.Violation) })
 	for i, v := range o.Verdicts {
-		if v.Result == checker.Violated {
-			o.Verdicts[i] = checker.Verdict{
+		if !slices.ContainsFunc(v.Violations, warned) {
+			continue
+		}
+		if rest := slices.DeleteFunc(slices.Clone(v.Violations), warned); len(rest) > 0 {
+			v.Violations, v.Found, v.Why = rest, len(rest), rest[0].Text
+		} else {
+			v = checker.Verdict{
 				Property: v.Property, Result: checker.Unknown, Skipped: true, Why: "this scenario only warns: " + v.Why,
 			}
 		}
+		o.Verdicts[i] = v
 	}
 }
 
