@@ -195,6 +195,9 @@ func (c *wireConn) tryRead(p []byte, waited int) (n int, more bool, err error) {
 	case c.closed:
 		return 0, false, net.ErrClosed
 	case c.late:
+		if len(c.pending) > 0 {
+			c.end.noteFailedWrite()
+		}
 		return 0, false, os.ErrDeadlineExceeded
 	case c.taken < len(c.inbox):
 		n = copy(p, c.inbox[c.taken:])
@@ -249,6 +252,7 @@ func (c *wireConn) put(p []byte) error {
 		c.end.noteFailedWrite()
 		return c.err
 	case c.end.process.passed(c.write):
+		c.end.noteFailedWrite()
 		return os.ErrDeadlineExceeded
 	}
 	c.pending = append(c.pending, p...)

@@ -242,6 +242,31 @@ func TestWireWriteDeadlines(t *testing.T) {
 	})
 }
 
+func TestRequestFailsBeforeItLeaves(t *testing.T) {
+	for _, test := range []struct {
+		name        string
+		write, read time.Duration
+		want        bool
+	}{
+		{"past the write deadline", -time.Second, time.Second, true},
+		{"past the read deadline", time.Second, -time.Second, true},
+		{"no reply in time", time.Second, time.Second, false},
+	} {
+		onPipe(t, func(t *testing.T, p *Process, a, _ net.Conn) {
+			a.SetWriteDeadline(p.Clock().Now().Add(test.write))
+			a.SetReadDeadline(p.Clock().Now().Add(test.read))
+			_, err := a.Write([]byte("x"))
+			if err == nil {
+				_, err = a.Read(make([]byte, 1))
+			}
+			isTimeout(t, err)
+			if _, failed := p.Node().world.FailedWrite(a.(*wireConn).end.conn.id); failed != test.want {
+				t.Errorf("%s: FailedWrite = %t", test.name, failed)
+			}
+		})
+	}
+}
+
 func TestWireCloseWhileReading(t *testing.T) {
 	onPipe(t, func(t *testing.T, p *Process, a, b net.Conn) {
 		p.Go("closer", func() {

@@ -16,6 +16,8 @@ type Traffic struct {
 	RoundTrip time.Duration
 	// IsLock, if set, knows the lock keys. Only a request for one of them then makes up for one that failed.
 	IsLock func(key string) bool
+	// FailedWrite, if set, is sim.World.FailedWrite. A request that could not be sent then counts as unanswered.
+	FailedWrite func(conn uint64) (time.Duration, bool)
 
 	now      func() time.Duration
 	isServer func(machine string) bool
@@ -23,6 +25,7 @@ type Traffic struct {
 	watches  map[string][]*Watch    // by machine
 	leased   map[[2]string]bool     // by machine and key
 	recent   map[string][]*exchange // by machine, see Watch
+	conns    map[string][]uint64    // by machine, if FailedWrite is set
 	open     []openSummary
 }
 
@@ -48,7 +51,7 @@ type exchange struct {
 func NewTraffic(now func() time.Duration, isServer func(machine string) bool) *Traffic {
 	return &Traffic{
 		now: now, isServer: isServer, pending: map[uint64][]*exchange{}, watches: map[string][]*Watch{},
-		recent: map[string][]*exchange{},
+		recent: map[string][]*exchange{}, conns: map[string][]uint64{},
 	}
 }
 
@@ -118,6 +121,9 @@ func (t *Traffic) sent(m *sim.Message) {
 	if len(m.Args) > 1 && (x.command == "EVAL" || x.command == "EVALSHA") {
 		x.command = m.Args[1]
 	}
+	if dial && t.FailedWrite != nil {
+		t.conns[m.Client().Name()] = append(t.conns[m.Client().Name()], m.Conn())
+	}
 	if t.NamesServers {
 		x.Server = m.Server().Name()
 	}
@@ -143,6 +149,7 @@ func (t *Traffic) Broken(conn uint64) {
 // Watch collects the requests of a machine.
 type Watch struct {
 	machine            string
+	since              time.Duration
 	exchanges, earlier []*exchange
 }
 
@@ -152,7 +159,7 @@ func (t *Traffic) Watch(machine string, before time.Duration) *Watch {
 	t.recent[machine] = slices.DeleteFunc(t.recent[machine], func(x *exchange) bool {
 		return x.Ended != 0 && (!x.Failed || x.Ended < t.now()-before)
 	})
-	w := &Watch{machine: machine, earlier: slices.Clone(t.recent[machine])}
+	w := &Watch{machine: machine, since: t.now(), earlier: slices.Clone(t.recent[machine])}
 	t.watches[machine] = append(t.watches[machine], w)
 	return w
 }
@@ -164,14 +171,26 @@ func (t *Traffic) Stop(w *Watch) {
 
 func (x *exchange) failed() bool { return x.Failed || x.Ended == 0 }
 
+// makesUp reports whether a request can have taken the place of one that failed.
+func (x *exchange) makesUp() bool { return !x.failed() && !x.Dial && !x.aside }
+
+// leftUnsent reports whether a write has failed during a watch, and no request has succeeded since.
+func (t *Traffic) leftUnsent(w *Watch) bool {
+	return slices.ContainsFunc(t.conns[w.machine], func(conn uint64) bool {
+		at, failed := t.FailedWrite(conn)
+		return failed && at >= w.since &&
+			!slices.ContainsFunc(w.exchanges, func(x *exchange) bool { return x.Sent >= at && x.makesUp() })
+	})
+}
+
 // Summary says what has become of the requests so far, and forgets those that were answered.
 func (t *Traffic) Summary(w *Watch) *history.Traffic {
-	sum := &history.Traffic{Unanswered: len(w.exchanges) == 0}
+	sum := &history.Traffic{Unanswered: len(w.exchanges) == 0 || t.leftUnsent(w)}
 	for i, x := range w.exchanges {
 		if x.failed() {
 			sum.Disturbed = true
 			sum.Unanswered = sum.Unanswered || !slices.ContainsFunc(w.exchanges[i+1:], func(later *exchange) bool {
-				return !later.failed() && !later.Dial && !later.aside && (x.Dial || x.aside || later.command == x.command)
+				return later.makesUp() && (x.Dial || x.aside || later.command == x.command)
 			})
 		}
 	}
