@@ -22,10 +22,15 @@ var rewrite = flag.Bool("rewrite", false, "write files of expected results anew"
 // rows calls f for every scenario and implementation that it says something of; with -short for scenarios that are not
 // long.
 func rows(f func(s *scenarios.Scenario, implementation string)) {
-	for _, s := range scenarios.Library() {
-		if testing.Short() && s.Until > 10*time.Second {
-			continue
+	allRows(func(s *scenarios.Scenario, implementation string) {
+		if !testing.Short() || s.Until <= 10*time.Second {
+			f(s, implementation)
 		}
+	})
+}
+
+func allRows(f func(s *scenarios.Scenario, implementation string)) {
+	for _, s := range scenarios.Library() {
 		for _, e := range s.Implementations {
 			f(s, e.Implementation)
 		}

@@ -370,7 +370,7 @@ func TestEveryAblationIsToBeFound(t *testing.T) {
 		"redis/setnx-px!context-ignored": true, "redis/redlock!error-is-taken": true,
 		"redis/getset-repaired!failed-unlock-keeps-level": true,
 	}
-	rows(func(s *scenarios.Scenario, implementation string) {
+	allRows(func(s *scenarios.Scenario, implementation string) {
 		e, _ := s.Expects(implementation)
 		if len(e.Find) > 0 {
 			found[implementation] = true
@@ -396,7 +396,7 @@ func TestEveryAblationIsToBeFound(t *testing.T) {
 // begin with L, are for locks from elsewhere, which no scenario names.
 func TestEveryMechanismIsToBeFound(t *testing.T) {
 	found := map[string]string{}
-	rows(func(s *scenarios.Scenario, implementation string) {
+	allRows(func(s *scenarios.Scenario, implementation string) {
 		e, _ := s.Expects(implementation)
 		for _, find := range e.Find {
 			if m, ok := mechanism.Named(find.What); ok {
