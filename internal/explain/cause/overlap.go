@@ -87,7 +87,9 @@ func (a *analysis) separateKeys() []Clause {
 		if len(released) == 0 || slices.ContainsFunc(released, shared) || a.searches(g) {
 			return nil
 		}
-		own = append(own, released[0])
+		// A heartbeat also writes a key for each machine.
+		inCall := slices.IndexFunc(released, func(v *ledger.Version) bool { return !a.InBackground(v.By) })
+		own = append(own, released[max(inCall, 0)])
 	}
 	return append(a.otherKey(own[0], own[1]), a.about(Acquired, a.grants[1].Op))
 }
