@@ -253,6 +253,7 @@ type underway struct {
 	done, all int
 	workers   int // of a queue
 	failed    int // rows that are finished and did not come out as expected
+	violated  int // rows that are finished and have a violation
 	// crashes counts the crashed seeds of each lock; -1 once another seed has ended.
 	crashes map[string]int
 	sighted map[lockDefect]bool
@@ -515,6 +516,9 @@ func (r *underway) finish(row *rowRun) {
 	if row.Judgement.Conclusion != AsExpected {
 		r.failed++
 	}
+	if row.hasViolation() {
+		r.violated++
+	}
 	r.tell(row.Row)
 }
 
@@ -526,12 +530,17 @@ func (r *underway) tell(finished *Row) {
 	}
 }
 
+func (row *rowRun) hasViolation() bool {
+	return slices.ContainsFunc(row.Properties, func(p tally.Property) bool { return p.Violated > 0 })
+}
+
+// progress is asked after each block, so it reads only the tallies that can have changed.
 func (r *underway) progress() Progress {
-	violated, failing := 0, r.failed
+	violated, failing := r.violated, r.failed
 	for _, row := range r.rows {
-		if slices.ContainsFunc(row.Properties, func(p tally.Property) bool { return p.Violated > 0 }) {
+		if !row.finished && row.Ran > 0 && row.hasViolation() {
 			violated++
-			if !row.finished && row.failing() {
+			if row.failing() {
 				failing++
 			}
 		}
