@@ -253,10 +253,11 @@ func (b *billing) renewing(ctx context.Context, stops bool) error {
 	go func() {
 		for time.Sleep(jobLease / 4); held.Err() == nil && b.bug != "never renews"; time.Sleep(jobLease / 4) {
 			sent := time.Now()
-			if mine, _ := b.extend(held, owner); mine {
+			mine, err := b.extend(held, owner)
+			if mine {
 				expiry.Reset(time.Until(sent.Add(safe)))
 			}
-			if b.bug == "renews once" {
+			if b.bug == "renews once" || err != nil && b.bug == "renews until an error" {
 				return
 			}
 		}

@@ -124,6 +124,10 @@ var jobRows = []row{
 		design: renewJob, bug: "renews once", scenario: pastLease,
 		defect: "overlap/outlived/renewal-ended", blames: "billing.extend",
 	},
+	{ // the renewal fails before it is sent
+		design: renewJob, bug: "renews until an error", scenario: pastLease + faults("down redis for 20ms at 100ms"),
+		defect: "overlap/outlived/renewal-ended", blames: "billing.take",
+	},
 
 	// A job that promises to stop is excused by a pause, and not by a partition.
 	{
@@ -195,6 +199,10 @@ var loopRows = []row{
 	{
 		design: askLoop, bug: "asks only once", scenario: twoLoops + faults("crash leader silent at 1s"),
 		defect: "leader/none/silent", blames: "reaper.claim",
+	},
+	{
+		design: askLoop, bug: "only watches after a refusal", scenario: twoLoops + faults("crash leader silent at 1s"),
+		defect: "leader/none/silent", blames: "reaper.ask",
 	},
 	{
 		design: askLoop, bug: "asks rarely", scenario: twoLoops + faults("crash leader silent at 1s"),

@@ -67,6 +67,10 @@ func (r *reaper) ask(ctx context.Context) error {
 			time.Sleep(7 * jobLease)
 		case !leads && r.bug == "asks only once":
 			<-ctx.Done()
+		case !leads && r.bug == "only watches after a refusal":
+			for sleepUnlessDone(ctx, reaperTick) {
+				r.db.Get(ctx, reaperKey)
+			}
 		}
 	}
 	return ctx.Err()

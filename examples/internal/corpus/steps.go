@@ -88,7 +88,10 @@ func (b *billing) nightly(ctx context.Context) error {
 	if err := b.m.Work(ctx); err != nil || b.bug == "does not mark" {
 		return err
 	}
-	return b.db.Set(ctx, "done:"+day, 1, 48*time.Hour).Err()
+	if b.bug != "marks briefly" {
+		ttl = 48 * time.Hour
+	}
+	return b.db.Set(ctx, "done:"+day, 1, ttl).Err()
 }
 
 // watched renews in the background, and stops its work when that is refused.

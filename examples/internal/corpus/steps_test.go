@@ -114,6 +114,10 @@ var stepRows = []row{
 		defect: "period/repeated/not-marked", blames: "billing.nightly",
 	},
 	{
+		design: nightlyJob, bug: "marks briefly", step: "later/undisturbed",
+		defect: "period/repeated/not-marked", blames: "billing.nightly",
+	},
+	{
 		design: nightlyJob, bug: "has no TTL", step: "winner/work/crash",
 		defect: "stuck/leaked/no-ttl", blames: "billing.nightly",
 	},

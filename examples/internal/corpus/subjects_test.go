@@ -98,19 +98,21 @@ var subjectRows = []row{
 	},
 }
 
-// checkSubject expects the verifier to refuse a cause that is about another session, call or server, and one that
-// omits the renewals of a leftover.
+// checkSubject expects the verifier to refuse a cause that is about another session, call, server or key, and one
+// that omits the renewals of a leftover.
 func (r row) checkSubject(t *testing.T, res *result) {
 	t.Helper()
-	if !res.violated || !slices.Contains([]string{"yields-to-self", placesLapse, renewsOnlyHold}, r.bug) {
+	if !res.violated || !slices.Contains([]string{"fixed-ttl", "yields-to-self", placesLapse, renewsOnlyHold}, r.bug) {
 		return
 	}
 	tl, v := res.Timeline, res.choice.Violation
 	data := cause.Join(tl, tl.Header.Lock, res.Evidence)
-	c := data.Explain(v)
+	c, log := data.Explain(v), *res.Evidence
 	switch own := c.Clauses[0]; {
 	case r.bug == renewsOnlyHold:
 		c.Clauses = slices.DeleteFunc(c.Clauses, func(x cause.Clause) bool { return x.Fact == cause.Prolonged })
+	case r.bug == "fixed-ttl":
+		log.LockKeys = []string{"unrelated"}
 	case r.label == "failover":
 		c.Clauses[0].Value = own.Request.Written(own.Value.Key)
 	case r.bug == placesLapse:
@@ -121,7 +123,7 @@ func (r row) checkSubject(t *testing.T, res *result) {
 		c.Kind = &cause.Kind{Name: "stuck/asleep/session"}
 		c.Clauses = []cause.Clause{{Fact: cause.SessionExpired, Request: data.Entries[orphan]}}
 	}
-	if verify.Headline(tl, res.Evidence, v, c) == nil {
+	if verify.Headline(tl, &log, v, c) == nil {
 		t.Errorf("the verifier accepts the false cause %s", c.Kind.Name)
 	}
 }

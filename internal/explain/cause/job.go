@@ -274,6 +274,7 @@ func (a *analysis) outlived(holder *ledger.Grant, end *ledger.Version) []Clause 
 	if tried != nil {
 		alone.From = tried.Sent
 		between = slices.Concat([]Clause{a.replied(tried, a.at)}, a.faultsOf(tried, a.at), []Clause{alone})
+		between[0].Source = cmp.Or(between[0].Source, a.Source(set.By)) // a request that was not sent has no stack
 	}
 	if tried != nil && a.Log.Servers > 1 && tried.Server != set.Store && tried.Sent >= work.Time {
 		between = nil // the reply of another server says nothing about this key
