@@ -151,7 +151,7 @@ func lostIfLate(until func() time.Time, lost func() <-chan struct{}) func() <-ch
 		return lost
 	}
 	return func() <-chan struct{} {
-		if time.Until(until()) > 0 {
+		if deadline := until(); deadline.IsZero() || time.Until(deadline) > 0 { // zero states no deadline
 			return lost()
 		}
 		over := make(chan struct{})
