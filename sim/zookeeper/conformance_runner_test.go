@@ -35,6 +35,7 @@ type session struct {
 	xid        int32
 	over       bool // the session that id and password are of has ended
 	quiet      bool // sends no pings
+	notified   bool // an event has come since its last request
 	server     int  // of an ensemble
 }
 
@@ -205,6 +206,9 @@ func (r *runner) step(s *session, op operation) {
 		r.ended(s, false)
 		s.over = true
 	case "await":
+		if s.notified { // a real server's timer can fire before the line begins
+			return
+		}
 		if frame, err := s.wire.receive(); err == nil {
 			r.showEvent(s, frame)
 		} else {
@@ -413,6 +417,7 @@ func (r *runner) request(op operation) request {
 
 // send sends a request and returns the number that its reply will have.
 func (r *runner) send(s *session, op operation) int32 {
+	s.notified = false
 	kind := r.request(op)
 	xid := kind.xid
 	if xid == 0 {
@@ -514,6 +519,7 @@ func (r *runner) showEvent(s *session, frame []byte) {
 		r.print("%s: unexpected reply %d z%d %s and %d bytes", s.name, xid, zxid-r.base, errorName(code), len(in.b))
 		return
 	}
+	s.notified = true
 	kind, state, path := in.int(), in.int(), in.string()
 	text := fmt.Sprintf("%s: event %s %s", s.name, eventNames[kind], r.outside(path))
 	if zxid != -1 || code != 0 || state != 3 || len(in.b) != 0 || in.err != nil {
