@@ -4,7 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net"
 	"regexp"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -82,7 +84,7 @@ func withClusterClient(t *testing.T, l *lock) *runner.Locks {
 		client := redis.NewClusterClient(&redis.ClusterOptions{
 			Addrs: env.Servers, MinRetryBackoff: -1, MaxRetryBackoff: -1,
 			NewClient: func(node *redis.Options) *redis.Client {
-				options := runner.RedisOptions(env.Context, env.Dial, node.Addr)
+				options := runner.RedisOptions(env.Context, withoutResubscribing(env.Dial), node.Addr)
 				options.Addr = node.Addr
 				return redis.NewClient(options)
 			},
@@ -92,6 +94,19 @@ func withClusterClient(t *testing.T, l *lock) *runner.Locks {
 		return builtIn.New(env, settings)
 	}
 	return (*runner.Locks)(nil).With(entry)
+}
+
+type dialer = func(ctx context.Context, network, address string) (net.Conn, error)
+
+// withoutResubscribing refuses the connection by which go-redis replaces a broken subscription, and which the locks
+// close unused. go-redis holds a mutex meanwhile, and only the instrumented build can simulate a wait for that.
+func withoutResubscribing(dial dialer) dialer {
+	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		if strings.Contains(string(debug.Stack()), "(*PubSub).reconnect") {
+			return nil, net.ErrClosed
+		}
+		return dial(ctx, network, address)
+	}
 }
 
 var leasesAfterStart = regexp.MustCompile(`\$\d+(\.\d+)?`)
