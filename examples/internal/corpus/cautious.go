@@ -3,6 +3,7 @@ package corpus
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"sync/atomic"
 	"time"
 
@@ -139,7 +140,12 @@ func cautiousOnZooKeeper(m *picklock.Machine, lacks forms.Lacks) picklock.Mutex 
 	}
 	l.take = func(token string) bool { return commits(create(m.Key()), create(m.Key()+token)) }
 	l.release = func(token string) bool {
-		return commits(&zk.DeleteRequest{Path: m.Key() + token}, &zk.DeleteRequest{Path: m.Key()})
+		for { // the nodes would last for as long as the session
+			_, err := conn.Multi(&zk.DeleteRequest{Path: m.Key() + token}, &zk.DeleteRequest{Path: m.Key()})
+			if err == nil || errors.Is(err, zk.ErrNoNode) || !sleepUnlessDone(l.running, session/10) {
+				return err == nil
+			}
+		}
 	}
 	l.confirm = func(token string) bool {
 		if lacks(quorumConfirms) || lacks(quorumSetsUntil) {
