@@ -18,6 +18,8 @@ import (
 type footprint struct {
 	// keys are the lock on Redis: deleting one lets a rival in. Nil if they are not known.
 	keys []string
+	// expiring are the keys that have a TTL during a hold without faults.
+	expiring []string
 	// locks has the patterns of the keys of a job or a loop.
 	locks lockkeys.Set
 	// onlyCall is nil, unless the job does its work in the first call and skips the next.

@@ -25,9 +25,8 @@ func (r *redises) leftovers() (found []warning.Leftover) {
 	for _, key := range lasting.names() {
 		// A key that has had its TTL and lost it was made to last, as a lock that becomes a receipt is.
 		made, leased := run.lastWrite(key, creates), run.lastWrite(key, setsTTL)
-		expires := func(l lockkeys.Lock) bool { return l.Lease > 0 && l.Matches(key) }
 		if made == nil || leased != nil && leased.Index >= made.Index ||
-			leased == nil && !slices.ContainsFunc(run.footprint.locks.Locks, expires) || run.wroteResult(made) {
+			leased == nil && !run.footprint.expires(key) || run.wroteResult(made) {
 			continue
 		}
 		found = append(found, warning.Leftover{
@@ -35,6 +34,12 @@ func (r *redises) leftovers() (found []warning.Leftover) {
 		})
 	}
 	return found
+}
+
+// expires reports whether a key had a TTL in the preliminary runs.
+func (f *footprint) expires(key string) bool {
+	return slices.Contains(f.expiring, key) ||
+		slices.ContainsFunc(f.locks.Locks, func(l lockkeys.Lock) bool { return l.Lease > 0 && l.Matches(key) })
 }
 
 // wroteResult reports whether a job sent a write after its work.

@@ -38,6 +38,7 @@ type observations struct {
 func (o *observations) footprint() footprint {
 	f := footprint{Observed: o.Observed, keys: o.freeing, idle: o.sessions, valid: o.won.valid, budget: o.budget}
 	f.relayed = o.won.call != nil && o.won.call.Own == 0
+	f.expiring = slices.DeleteFunc(o.held.names(), func(key string) bool { return o.ttls[key] <= 0 })
 	f.TTL, f.session = shortest(o.ttls, f.keys), o.free.sharesLease(maps.Clone(o.held).of(f.keys))
 	if long := shortest(o.longTTLs, f.keys); f.TTL > 0 && f.TTL <= ttlSlack*f.Lease && long > 0 && long < ttlSlack*f.TTL {
 		f.Fixed = true
