@@ -196,7 +196,7 @@ func (c *wireConn) tryRead(p []byte, waited int) (n int, more bool, err error) {
 		return 0, false, net.ErrClosed
 	case c.late:
 		if len(c.pending) > 0 {
-			c.end.noteFailedWrite()
+			c.end.noteEarlyTimeout()
 		}
 		return 0, false, os.ErrDeadlineExceeded
 	case c.taken < len(c.inbox):
@@ -252,7 +252,7 @@ func (c *wireConn) put(p []byte) error {
 		c.end.noteFailedWrite()
 		return c.err
 	case c.end.process.passed(c.write):
-		c.end.noteFailedWrite()
+		c.end.noteEarlyTimeout()
 		return os.ErrDeadlineExceeded
 	}
 	c.pending = append(c.pending, p...)

@@ -260,8 +260,11 @@ func TestRequestFailsBeforeItLeaves(t *testing.T) {
 				_, err = a.Read(make([]byte, 1))
 			}
 			isTimeout(t, err)
-			if _, failed := p.Node().world.FailedWrite(a.(*wireConn).end.conn.id); failed != test.want {
-				t.Errorf("%s: FailedWrite = %t", test.name, failed)
+			if _, failed := p.Node().world.EarlyTimeout(a.(*wireConn).end.conn.id); failed != test.want {
+				t.Errorf("%s: EarlyTimeout = %t", test.name, failed)
+			}
+			if _, broken := p.Node().world.FailedWrite(a.(*wireConn).end.conn.id); broken {
+				t.Errorf("%s: a timeout counts as a broken connection", test.name)
 			}
 		})
 	}

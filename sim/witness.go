@@ -73,8 +73,8 @@ func (e *end) tellBroken() {
 	}
 }
 
-// FailedWrite tells when a client first saw a request fail before it had left: the connection was broken already, or a
-// deadline had passed. No message shows such an attempt by then.
+// FailedWrite tells when a client first wrote to a connection that was broken already. No message shows such an
+// attempt, and only a run with a full trace records it.
 func (w *World) FailedWrite(conn uint64) (time.Duration, bool) {
 	value, _ := w.failedWrites.Load(conn)
 	at, failed := value.(time.Duration)
@@ -82,7 +82,21 @@ func (w *World) FailedWrite(conn uint64) (time.Duration, bool) {
 }
 
 func (e *end) noteFailedWrite() {
-	if w := e.node.world; e == &e.conn.client {
+	if w := e.node.world; w.config.Trace == Full && e == &e.conn.client {
 		w.failedWrites.LoadOrStore(e.conn.id, w.Now())
+	}
+}
+
+// EarlyTimeout tells when a request on a connection last timed out before it had left its client, as after a clock
+// error. No message shows the request by then.
+func (w *World) EarlyTimeout(conn uint64) (time.Duration, bool) {
+	value, _ := w.earlyTimeouts.Load(conn)
+	at, failed := value.(time.Duration)
+	return at, failed
+}
+
+func (e *end) noteEarlyTimeout() {
+	if w := e.node.world; e == &e.conn.client {
+		w.earlyTimeouts.Store(e.conn.id, w.Now())
 	}
 }

@@ -78,10 +78,11 @@ type World struct {
 
 	unreachable []string // see Result; guarded by mutex
 
-	onReply      func(*Message)
-	witness      Witness
-	failedWrites sync.Map // see FailedWrite
-	over         oversleeping
+	onReply       func(*Message)
+	witness       Witness
+	failedWrites  sync.Map // see FailedWrite
+	earlyTimeouts sync.Map // see EarlyTimeout
+	over          oversleeping
 }
 
 // Numbers of event streams that no machine or link has. They come first in their instant, in this order.

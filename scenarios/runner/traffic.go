@@ -38,7 +38,10 @@ func (r *run) followTraffic() {
 	traffic := requests.NewTraffic(r.world.Now, func(machine string) bool { return !clients[machine] })
 	traffic.RoundTrip = 2 * r.scenario.Latency.Max
 	if r.entry.Guarantees.Job.FailsOpen && r.footprint.known() && r.scenario.Server == scenarios.RedisMachine {
-		traffic.IsLock, traffic.FailedWrite = r.isLockKey, r.world.FailedWrite
+		traffic.IsLock = r.isLockKey
+	}
+	if r.entry.Guarantees.Job.FailsOpen {
+		traffic.EarlyTimeout = r.world.EarlyTimeout
 	}
 	if r.scenario.Servers > 1 {
 		traffic.NamesServers, r.recorder.history.Header.Checks.Servers = true, r.scenario.Servers

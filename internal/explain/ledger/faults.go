@@ -91,7 +91,7 @@ func (l *Ledger) FailedConnections(machine string, from, to time.Duration) []*En
 	return Filter(l.handshakes(machine, from, to), func(e *Entry) bool { return !e.IsFailedWrite() })
 }
 
-// FailedWrites lists its requests that failed before they had left.
+// FailedWrites lists its writes to broken connections.
 func (l *Ledger) FailedWrites(machine string, from, to time.Duration) []*Entry {
 	return Filter(l.handshakes(machine, from, to), (*Entry).IsFailedWrite)
 }

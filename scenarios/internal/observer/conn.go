@@ -158,7 +158,7 @@ func (o *Observer) Broken(id uint64) {
 	}
 }
 
-// failedWrites lists the requests that failed before they had left their clients.
+// failedWrites lists the requests that never left their clients, since the connection had been reset while it was idle.
 func (o *Observer) failedWrites() (all []*entry) {
 	for _, id := range slices.Sorted(maps.Keys(o.conns)) {
 		if at, failed := o.world.FailedWrite(id); failed && at > 0 {

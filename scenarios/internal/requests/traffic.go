@@ -16,8 +16,8 @@ type Traffic struct {
 	RoundTrip time.Duration
 	// IsLock, if set, knows the lock keys. Only a request for one of them then makes up for one that failed.
 	IsLock func(key string) bool
-	// FailedWrite, if set, is sim.World.FailedWrite. A request that could not be sent then counts as unanswered.
-	FailedWrite func(conn uint64) (time.Duration, bool)
+	// EarlyTimeout, if set, is sim.World.EarlyTimeout. Such a request then counts as unanswered.
+	EarlyTimeout func(conn uint64) (time.Duration, bool)
 
 	now      func() time.Duration
 	isServer func(machine string) bool
@@ -25,7 +25,7 @@ type Traffic struct {
 	watches  map[string][]*Watch    // by machine
 	leased   map[[2]string]bool     // by machine and key
 	recent   map[string][]*exchange // by machine, see Watch
-	conns    map[string][]uint64    // by machine, if FailedWrite is set
+	conns    map[string][]uint64    // by machine, if EarlyTimeout is set
 	open     []openSummary
 }
 
@@ -121,7 +121,7 @@ func (t *Traffic) sent(m *sim.Message) {
 	if len(m.Args) > 1 && (x.command == "EVAL" || x.command == "EVALSHA") {
 		x.command = m.Args[1]
 	}
-	if dial && t.FailedWrite != nil {
+	if dial && t.EarlyTimeout != nil {
 		t.conns[m.Client().Name()] = append(t.conns[m.Client().Name()], m.Conn())
 	}
 	if t.NamesServers {
@@ -174,10 +174,10 @@ func (x *exchange) failed() bool { return x.Failed || x.Ended == 0 }
 // makesUp reports whether a request can have taken the place of one that failed.
 func (x *exchange) makesUp() bool { return !x.failed() && !x.Dial && !x.aside }
 
-// leftUnsent reports whether a write has failed during a watch, and no request has succeeded since.
+// leftUnsent reports whether a request of a watch has timed out before it left, and none has succeeded since.
 func (t *Traffic) leftUnsent(w *Watch) bool {
 	return slices.ContainsFunc(t.conns[w.machine], func(conn uint64) bool {
-		at, failed := t.FailedWrite(conn)
+		at, failed := t.EarlyTimeout(conn)
 		return failed && at >= w.since &&
 			!slices.ContainsFunc(w.exchanges, func(x *exchange) bool { return x.Sent >= at && x.makesUp() })
 	})
