@@ -219,6 +219,8 @@ func reproduce(in *source.LockSource, row *campaign.Row, reason campaign.Reason)
 	words = append(words, "--impl", in.Written(row.Implementation, row.Scenario), "--seeds", reason.Seeds.String())
 	if violated {
 		words = append(words, "--property", string(reason.Property), "--strategy", row.Strategy)
+	} else if reason.Kind == campaign.KindWarning && len(reason.Defects) > 0 { // otherwise the command would pass
+		words = append(words, "--strict", strings.Join(reason.Defects, ","))
 	}
 	if row.Transport != runner.Direct {
 		words = append(words, "--transport", string(row.Transport))
