@@ -71,6 +71,8 @@ type link interface {
 	settle(err error)
 	// session is until when the client can rely on its session; false where the servers have none.
 	session() (until time.Time, has bool)
+	// unused reports whether the client's holds depend on other sessions than this one.
+	unused(session uint64) bool
 }
 
 // noLink is the link of a thread that uses the lock of another one, and of a lock that connects by itself.
@@ -79,6 +81,7 @@ type noLink struct{}
 func (noLink) open(context.Context)       {}
 func (noLink) settle(error)               {}
 func (noLink) session() (time.Time, bool) { return time.Time{}, false }
+func (noLink) unused(uint64) bool         { return false }
 
 // timeService is the time server as a machine of the world: its protocol is the real one, its clock the machine's.
 type timeService struct {

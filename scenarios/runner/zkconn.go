@@ -44,6 +44,8 @@ func (l *zooKeeperLink) session() (time.Time, bool) {
 	return l.sessions.Until(leaseKept), true
 }
 
+func (l *zooKeeperLink) unused(id uint64) bool { return l.sessions.Unused(id) }
+
 // ownSessions is the link of a lock that connects to ZooKeeper by itself.
 type ownSessions struct {
 	noLink
@@ -52,6 +54,7 @@ type ownSessions struct {
 }
 
 func (l ownSessions) session() (time.Time, bool) { return l.sessions.Until(leaseKept), true }
+func (l ownSessions) unused(id uint64) bool      { return l.sessions.Unused(id) }
 
 // followSessions observes all connections of a process to ZooKeeper, whoever dials them.
 func (c *client) followSessions() *session.Tracker {

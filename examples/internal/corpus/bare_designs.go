@@ -104,6 +104,7 @@ var (
 	bareZooKeeper = guarded("bare-node", inSessions, newBareNode,
 		signalCanCome, deletesNode, anySession, oneWatch, oneMarker)
 	checkingNode = guarded("checking-node", inSessions, newCheckingNode, sessionIsClosed)
+	diallingNode = guarded("dialling-node", inSessions, newDiallingNode)
 )
 
 // nativeOn is newBareNative on a server version, such as "redis 8.4".

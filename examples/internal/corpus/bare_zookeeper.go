@@ -101,11 +101,8 @@ func (l *bareNode) unlock(context.Context) error {
 func newCheckingNode(m *picklock.Machine, lacks forms.Lacks) picklock.Mutex {
 	mutex := newBareNode(m, lacks)
 	lock := mutex.Lock
-	dial := zk.WithDialer(func(network, address string, _ time.Duration) (net.Conn, error) {
-		return m.Dial(context.Background(), network, address)
-	})
 	mutex.Lock = func(ctx context.Context) error {
-		conn, _, err := zk.Connect(m.Servers(), m.Lease(), dial, zk.WithHostProvider(&firstHost{}), zk.WithLogInfo(false))
+		conn, err := dialSession(m, m.Servers()[0])
 		if err != nil {
 			return err
 		}
@@ -120,6 +117,29 @@ func newCheckingNode(m *picklock.Machine, lacks forms.Lacks) picklock.Mutex {
 		return lock(ctx)
 	}
 	return mutex
+}
+
+// newDiallingNode leaves the machine's session idle. c1 has its own at a follower.
+func newDiallingNode(m *picklock.Machine, lacks forms.Lacks) picklock.Mutex {
+	server := m.Servers()[0]
+	if m.Name() == "c1" {
+		server = m.Servers()[min(1, len(m.Servers())-1)]
+	}
+	conn, err := dialSession(m, server)
+	if err != nil {
+		m.Failf("connect: %v", err)
+	}
+	m.Cleanup(conn.Close)
+	l := &bareNode{conn: conn, path: m.Key(), running: processContext(m), lacks: lacks}
+	return picklock.Mutex{Lock: l.lock, Unlock: l.unlock}
+}
+
+func dialSession(m *picklock.Machine, server string) (*zk.Conn, error) {
+	dial := zk.WithDialer(func(network, address string, _ time.Duration) (net.Conn, error) {
+		return m.Dial(context.Background(), network, address)
+	})
+	conn, _, err := zk.Connect([]string{server}, m.Lease(), dial, zk.WithHostProvider(&firstHost{}), zk.WithLogInfo(false))
+	return conn, err
 }
 
 // firstHost is a zk.HostProvider that resolves no names.

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -82,6 +83,7 @@ func (r row) differences(res *result) (wrong []string) {
 	expect(r.violates == "" || res.violates(r.violates), "%s is not violated", r.violates)
 	expect(r.warning == "" || res.warning(r.warning) != "", "the warning %s is not raised", r.warning)
 	expect(r.limitation == "" || res.exemptedBy(r.limitation), "the limitation %s exempts nothing", r.limitation)
+	expect(r.limitation != "stale-session" || res.endsLeaseWithLastSession(), "an idle session ends the lease")
 	expect(r.excused == slices.ContainsFunc(res.Verdicts, func(v checker.Verdict) bool {
 		return v.Property == checker.Invariant && v.Exempted > 0
 	}) || !res.passes(), "that the invariant is excused is not %v", r.excused)
@@ -100,6 +102,15 @@ func (r row) differences(res *result) (wrong []string) {
 		expect(len(others) == 0, "the correct lock raises the warnings %v", others)
 	}
 	return wrong
+}
+
+// endsLeaseWithLastSession reports whether no lease ends early before the last session of its machine has expired.
+func (res *result) endsLeaseWithLastSession() bool {
+	end, ended := res.event(func(e history.Event) bool { return e.F == history.LeaseClock })
+	_, later := res.event(func(e history.Event) bool {
+		return e.Command == "expire" && e.Node == end.Node && e.Time > end.Time
+	})
+	return ended && !later
 }
 
 // otherWarnings lists those that a run of the correct lock must not have raised.

@@ -6,7 +6,11 @@ var slowAfterWinning = clients(holds("0s", "2s"), holds("100ms", "100ms")) +
 
 // holdsAtFollower has c1 hold through replica1 of an ensemble, while c2 waits at another server.
 func holdsAtFollower(lines ...string) string {
-	return "replicas: 2\nheal: 6s\nuntil: 7s\n" + clients(holds("0s", "5s"), holds("100ms", "4s")) + faults(append(lines,
+	return atFollower(clients(holds("0s", "5s"), holds("100ms", "4s")), lines...)
+}
+
+func atFollower(workload string, lines ...string) string {
+	return "replicas: 2\nheal: 6s\nuntil: 7s\n" + workload + faults(append(lines,
 		"cut c1-zookeeper for 6s reset at start", "cut c1-replica2 for 6s reset at start",
 		"cut c2-replica1 for 6s reset at start")...)
 }
@@ -53,6 +57,11 @@ var falseAlarmRows = []row{
 	{
 		design: bareZooKeeper, label: "follower that is cut off", limitation: "stale-session",
 		scenario: holdsAtFollower("cut replica1-zookeeper for 4s silent at 1300ms"),
+	},
+	{ // The idle session expires first, and ends no lease.
+		design: diallingNode, label: "follower that is cut off", limitation: "stale-session",
+		scenario: atFollower(clients(holds("1100ms", "4s"), holds("1200ms", "2s")),
+			"cut replica1-zookeeper for 4s silent at 1300ms"),
 	},
 	{
 		design: form("zk-node"), label: "follower that lags", limitation: "session-expiry",

@@ -38,13 +38,23 @@ func (t *Tracker) Follow(c net.Conn) net.Conn { return &conn{Conn: c, tracker: t
 func (t *Tracker) Until(kept func(timeout time.Duration) time.Duration) (until time.Time) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
-	used := slices.ContainsFunc(t.sessions, func(s *session) bool { return s.creates })
 	for _, s := range t.sessions {
-		if end := s.answered.Add(kept(s.timeout)); s.creates == used && (until.IsZero() || end.Before(until)) {
+		if end := s.answered.Add(kept(s.timeout)); !t.unused(s) && (until.IsZero() || end.Before(until)) {
 			until = end
 		}
 	}
 	return until
+}
+
+// Unused reports whether no hold can depend on a session, because only others have created nodes.
+func (t *Tracker) Unused(id uint64) bool {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	return slices.ContainsFunc(t.sessions, func(s *session) bool { return s.id == id && t.unused(s) })
+}
+
+func (t *Tracker) unused(s *session) bool {
+	return !s.creates && slices.ContainsFunc(t.sessions, func(other *session) bool { return other.creates })
 }
 
 // attach finds a session. A new one takes the place of one that has lost its connection.

@@ -54,6 +54,12 @@ func TestTrackerFollowsTheWire(t *testing.T) {
 	want(3, "a new session replaces the disconnected one")
 	ask(second, -11)
 	want(5, "a closed session no longer counts")
+	if l.Unused(3) {
+		t.Error("a session is unused although none has created a node")
+	}
 	ask(connect(4000, 4), 1)
+	if !l.Unused(3) || l.Unused(4) || l.Unused(1) {
+		t.Errorf("unused: idle %t, creating %t, forgotten %t", l.Unused(3), l.Unused(4), l.Unused(1))
+	}
 	want(7, "a session that creates nodes is the lock's, and the idle one is not")
 }
