@@ -75,6 +75,7 @@ type hold struct {
 	resume    int   // the acquire to go on from when a renewal comes after the deadline
 	resumes   int32 // the levels that are held again then; further stale ones may be those of a dead process
 	lost      bool  // the lock reported the loss: no renewal brings the hold back
+	left      bool  // the release of its last level was called: no renewal brings it back either
 	deadline  time.Duration
 	// confirmed is when the last lease began that the lock itself has won or stated.
 	confirmed time.Duration
@@ -353,7 +354,7 @@ func (tl *Timeline) acquired(c, id int, now instant, written writes) {
 		h.doubtful++
 	case history.OK:
 		h.depth++
-		h.lost = false
+		h.lost, h.left = false, false
 		e, inner := &tl.Events[o.ret], h.claim != none
 		if !inner {
 			tl.start(h, now, id)
@@ -381,6 +382,7 @@ func (tl *Timeline) releaseCalled(c, id int, now instant) {
 	}
 	o.before, o.stale, o.doubtful, o.claim = h.depth, h.stale, h.doubtful, h.claim
 	o.again = h.unsure && o.before == 0
+	h.left = tl.Events[o.call].Count == 0 && h.depth+h.stale-h.inherited <= 1
 	if h.depth == 1 {
 		tl.endAt(h, now, EndsReleased)
 	}
@@ -452,7 +454,7 @@ func (tl *Timeline) renew(h *hold, e *history.Event, now instant) {
 	}
 	h.deadline = max(e.Deadline, now.time)
 	lapsed, uninformed := h.claim == none, e.Assumed && e.F == history.Renew
-	if levels := min(h.resumes, h.stale); h.claim == none && h.resume != none && levels > 0 && e.Deadline > now.time {
+	if levels := min(h.resumes, h.stale); lapsed && !h.left && h.resume != none && levels > 0 && e.Deadline > now.time {
 		h.depth, h.stale = levels, h.stale-levels
 		tl.start(h, now, h.resume)
 	}
