@@ -4,7 +4,6 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/examples/internal/forms"
@@ -15,7 +14,7 @@ import (
 
 var (
 	watchedNode    = &design{name: "zk-watched", lock: watchedQueueLock}
-	nightlyNodeJob = sessionJob("job-nightly-node", 24*time.Hour)
+	nightlyNodeJob = sessionJob("job-nightly-node", 24*60*60*jobLease) // a day, which has to scale with the keep-alives
 	oftenNodeJob   = sessionJob("job-often-node", 1000*jobLease)
 	pythonOnce     = guestJob("python-once", "python/jobs/once_per_key.py", "Repaired")
 )
