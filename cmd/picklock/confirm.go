@@ -19,7 +19,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/confirm"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -93,7 +93,7 @@ func (c *confirmCommand) run(cmd *cobra.Command, name string) error {
 		return fmt.Errorf("%s: the violation no longer occurs: there is nothing to confirm", name)
 	}
 	choice := played.Choice
-	told := kept.Story(played.Outcome, choice)
+	told := artifact.Story(played.Outcome, choice)
 	cli.WriteLine(cmd.OutOrStdout(), "", told.Headline)
 	ask := c.askRedis
 	if setup.Scenario.Server == scenarios.ZooKeeperMachine {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
@@ -53,7 +53,7 @@ func debugRun(in *source.LockSource, cmd *cobra.Command, name string, step int) 
 	}
 	stops := []locktest.Stop{{}}
 	if choice, fails := outcome.Find(runner.Wanted{}); fails {
-		story := kept.Story(outcome, choice)
+		story := artifact.Story(outcome, choice)
 		fmt.Fprintln(cmd.OutOrStdout(), story)
 		for _, s := range story.Steps {
 			stop := locktest.Stop{At: s.Time, Machine: s.Machine, File: s.Source.File, Line: s.Source.Line}

@@ -19,7 +19,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
@@ -149,7 +149,7 @@ func (h *huntCommand) reportSearch(cmd *cobra.Command, x *exhaustive.Search, r *
 	default:
 		say("found after %s", size)
 	}
-	found, shows := kept.Finding{Setup: *r.Found}, false
+	found, shows := artifact.Finding{Setup: *r.Found}, false
 	found.Setup.Trace = sim.Full
 	if found.Outcome, err = runner.Finish(new(testing.T), found.Setup); err != nil {
 		return cli.Internal(err)

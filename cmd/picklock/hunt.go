@@ -18,9 +18,9 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -267,8 +267,8 @@ func writeNotFound(out io.Writer, c *campaign.Campaign, rows []*campaign.Row, ra
 func (h *huntCommand) report(cmd *cobra.Command, c *campaign.Campaign, row *campaign.Row) error {
 	out, catch := cmd.OutOrStdout(), row.Catch
 	place := cli.SeedFolder(h.runs, row.Scenario, row.Implementation, catch.Seed)
-	found, err := kept.Reproduce(row, c.Until...)
-	if err != nil && !errors.Is(err, kept.ErrNotReproduced) {
+	found, err := artifact.Reproduce(row, c.Until...)
+	if err != nil && !errors.Is(err, artifact.ErrNotReproduced) {
 		return cli.Internal(fmt.Errorf("seed %d failed, but %w", catch.Seed, err))
 	}
 	if found.Nondeterministic {
@@ -287,7 +287,7 @@ func (h *huntCommand) report(cmd *cobra.Command, c *campaign.Campaign, row *camp
 
 // explain writes the folder of the run that was found, shrinks it and tells the story. Without --out the folder has its
 // place among all runs.
-func (h *huntCommand) explain(cmd *cobra.Command, place string, found kept.Finding) error {
+func (h *huntCommand) explain(cmd *cobra.Command, place string, found artifact.Finding) error {
 	folder := cmp.Or(h.folder, filepath.Join(h.runs, place))
 	run := found.Run()
 	err := save.WriteRun(folder, run)

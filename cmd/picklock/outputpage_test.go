@@ -23,7 +23,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/dev/long"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/ci"
@@ -166,7 +166,7 @@ until: 9s
 		t.Fatal(err)
 	}
 	choice, _ := outcome.Find(runner.Wanted{})
-	return kept.Of(setup, outcome, choice)
+	return artifact.Of(setup, outcome, choice)
 }
 
 // listing finds all files of a folder: their places by their names with slashes. Links are files.

@@ -17,7 +17,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/textfile"
 	"github.com/picklock-dev/picklock/internal/base/visible"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
@@ -165,7 +165,7 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	}
 	if played.Shows {
 		choice := played.Choice
-		fmt.Fprintf(out, "%s\n", kept.Story(played.Outcome, choice).Wrapped(save.TerminalWidth(out)))
+		fmt.Fprintf(out, "%s\n", artifact.Story(played.Outcome, choice).Wrapped(save.TerminalWidth(out)))
 	}
 	sameProgram := isThisBuild(file.Program) && r.in.Pkg == nil // the lock of a test changes without a version
 	r.writeSameness(out, file, played, setup.Transport)
@@ -192,7 +192,7 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	}
 }
 
-var thisVersion = kept.Version()
+var thisVersion = artifact.Version()
 
 // isThisBuild reports whether a version identifies this very program. Unversioned builds all share one name.
 func isThisBuild(version string) bool {

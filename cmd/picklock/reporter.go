@@ -16,9 +16,9 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/explain/passing"
 	"github.com/picklock-dev/picklock/internal/explain/severity"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/recheck"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -129,7 +129,7 @@ func (r *reporter) updateBaseline(rows []*campaign.Row) error {
 		return nil
 	}
 	updated := decide.Accepting(r.baseline, rows, r.deciding(),
-		"recorded by picklock "+kept.Version()+"; no reason given yet")
+		"recorded by picklock "+artifact.Version()+"; no reason given yet")
 	err := passing.WriteFile(r.newBaseline, updated.String())
 	if err == nil {
 		r.baseline, err = campaign.ReadBaselineFor(r.in.Locks, r.newBaseline)

@@ -19,8 +19,8 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -104,7 +104,7 @@ func (r *reporter) keepResult(result *ci.Campaign, indexed bool) error {
 func (r *reporter) resultOf(
 	rows []*campaign.Row, violations map[*campaign.Row]*keptRun, decided decide.Result,
 ) *ci.Campaign {
-	result := &ci.Campaign{Schema: ci.Schema, Version: kept.Version(), Complete: decided.Complete, Rows: []ci.Row{}}
+	result := &ci.Campaign{Schema: ci.Schema, Version: artifact.Version(), Complete: decided.Complete, Rows: []ci.Row{}}
 	var counted []*campaign.Row
 	result.Applications = applicationsOf(rows)
 	seen := causes{}

@@ -17,7 +17,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/starter"
 	"github.com/picklock-dev/picklock/internal/base/visible"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 )
 
 // streams are the standard streams.
@@ -109,6 +109,6 @@ func newRoot(std streams) *cobra.Command {
 
 // version names this program, the format of its histories and what it was built with.
 func version() string {
-	return fmt.Sprintf("%s (history schema %d, %s %s/%s)", kept.Version(), history.Schema, runtime.Version(), runtime.GOOS,
-		runtime.GOARCH)
+	return fmt.Sprintf("%s (history schema %d, %s %s/%s)", artifact.Version(), history.Schema, runtime.Version(),
+		runtime.GOOS, runtime.GOARCH)
 }

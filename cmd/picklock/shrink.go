@@ -16,7 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios/search"
 )
@@ -103,7 +103,7 @@ func (f *shrinkFlags) shrink(cmd *cobra.Command, shrink *search.Shrink, name, fo
 	} else if err != nil {
 		return cli.Internal(fmt.Errorf("%s could not be shrunk: %w", name, err))
 	}
-	run := kept.Shrunk(shrunk)
+	run := artifact.Shrunk(shrunk)
 	if err := save.WriteRun(folder, run); err != nil {
 		return cli.Internal(err)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/dev/sample"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -91,7 +91,7 @@ func explain(t *testing.T, lock string, s *scenarios.Scenario, property checker.
 		t.Fatalf("%s is not violated", property)
 	}
 	checkAgainstTrace(t, outcome)
-	return kept.Story(outcome, choice)
+	return artifact.Story(outcome, choice)
 }
 
 // checkAgainstTrace finds each executed request, with its times, among the messages that the engine traced.

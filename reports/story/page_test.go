@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/reports/page"
@@ -30,7 +30,7 @@ func TestPageOfTwoThreads(t *testing.T) {
 		t.Fatal(err)
 	}
 	choice, found := outcome.Find(runner.Wanted{Property: checker.MutualExclusion})
-	run, text := kept.Of(setup, outcome, choice), new(bytes.Buffer)
+	run, text := artifact.Of(setup, outcome, choice), new(bytes.Buffer)
 	if err := run.Trace(text); err != nil || !found {
 		t.Fatalf("overlap: %t, error: %v", found, err)
 	}

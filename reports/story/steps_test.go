@@ -15,7 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/verify"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -167,7 +167,7 @@ func verifiedSteps(
 			if !found {
 				continue
 			}
-			s, text := kept.Story(outcome, choice), ""
+			s, text := artifact.Story(outcome, choice), ""
 			if err := verify.Steps(outcome, s); err != nil {
 				t.Errorf("seed %d: %v\n%s", setup.Seed, err, s)
 			}

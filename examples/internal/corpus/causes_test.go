@@ -16,7 +16,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -107,8 +107,8 @@ func (r row) checkWording(t *testing.T, res *result) {
 	for _, f := range res.Mechanisms {
 		patterns = append(patterns, f.Mechanism.Ref)
 	}
-	text := lineNumber.ReplaceAllString(kept.Story(res.Outcome, res.choice).Conclusion, "$1")
-	text += "\t" + kept.Fix(res.Outcome, res.choice, res.defect)
+	text := lineNumber.ReplaceAllString(artifact.Story(res.Outcome, res.choice).Conclusion, "$1")
+	text += "\t" + artifact.Fix(res.Outcome, res.choice, res.defect)
 	line := r.name() + "\t" + strings.Join(patterns, " ") + "\t" + res.choice.Defect.Aliases + "\t" + text + "\n"
 	switch lines := causes(); {
 	case *rewriteCauses:

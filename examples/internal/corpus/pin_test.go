@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	injected "github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/search"
 	"github.com/picklock-dev/picklock/sim"
@@ -114,7 +114,7 @@ func (r row) checkPinned(t *testing.T, l *testedLock, w *worker) error {
 
 // shrink searches for a smaller run with the same defect, within so many runs and simulated events.
 func (res *result) shrink(runs int, events uint64) (*search.Shrunk, error) {
-	shrink := kept.Finding{Setup: res.setup, Outcome: res.Outcome, Choice: res.choice}.Shrink()
+	shrink := artifact.Finding{Setup: res.setup, Outcome: res.Outcome, Choice: res.choice}.Shrink()
 	shrink.Runs, shrink.Events = runs, events
 	return shrink.Run(new(testing.T))
 }

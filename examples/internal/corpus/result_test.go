@@ -13,7 +13,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
@@ -153,7 +153,7 @@ func (res *result) story() string {
 	case res.crash != nil:
 		return res.crash.Report + "\n"
 	case res.violated:
-		text = kept.Story(res.Outcome, res.choice).String()
+		text = artifact.Story(res.Outcome, res.choice).String()
 	case len(res.Leaks) > 0:
 		text = "leaked goroutines: " + strings.Join(res.Leaks, "\n") + "\n"
 	default:

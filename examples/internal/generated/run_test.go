@@ -15,9 +15,9 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/verify"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/driver"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -171,7 +171,7 @@ func resultOf(decided decide.Result) (r Result, err error) {
 		if d.Crash != "" {
 			return r, fmt.Errorf("the program crashed in seed %d of %s: %s", d.Seed, d.Row.Scenario.Name, d.Crash)
 		}
-		f, err := kept.ReproduceDefect(d.Row, d.Defect)
+		f, err := artifact.ReproduceDefect(d.Row, d.Defect)
 		if err != nil {
 			return r, fmt.Errorf("%s in seed %d of %s: %w", d.Name, d.Seed, d.Row.Scenario.Name, err)
 		}
@@ -179,7 +179,7 @@ func resultOf(decided decide.Result) (r Result, err error) {
 		defect.Name, defect.Scenario = d.Name, d.Row.Scenario.Name
 		r.Defects, r.LockKeys = append(r.Defects, defect), append(r.LockKeys, f.Outcome.Timeline.Header.LockKeys...)
 		r.Report += fmt.Sprintf("%s in seed %d of %s %s\n%s\n", d.Name, d.Seed, defect.Scenario, d.Row.CaseOf(d.Seed),
-			kept.Story(f.Outcome, f.Choice))
+			artifact.Story(f.Outcome, f.Choice))
 		if defect.Refuted != nil {
 			r.Report += defect.Refuted.Error() + "\n"
 		}
@@ -199,7 +199,7 @@ func resultOf(decided decide.Result) (r Result, err error) {
 }
 
 // citations lists the file that a finding's cause blames, and the stacks and keys of the requests in its facts.
-func citations(f kept.Finding, fix string) (d Defect) {
+func citations(f artifact.Finding, fix string) (d Defect) {
 	tl := f.Outcome.Timeline
 	explained := cause.Join(tl, tl.Header.Lock, f.Outcome.Evidence).Explain(f.Choice.Violation)
 	d.Files, d.Refuted = []string{explained.Source.File}, verify.Cause(tl, f.Outcome.Evidence, explained.Clauses)

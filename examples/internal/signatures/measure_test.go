@@ -15,8 +15,8 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/internal/base/chance"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -80,7 +80,7 @@ func measure(t *testing.T, s Subject, changes []string) {
 		for _, d := range with {
 			fmt.Printf("    %s %s in %d seeds: %s %q\n", d.Status, d.Name, d.Seeds, d.Signatures, d.Notes())
 			if d.Shows() && kind == "harmless" { // the reader must judge whether it is a real defect
-				found, err := kept.ReproduceDefect(d.Row, d.Defect)
+				found, err := artifact.ReproduceDefect(d.Row, d.Defect)
 				if err != nil {
 					t.Fatal(err)
 				}

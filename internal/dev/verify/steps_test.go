@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/internal/dev/long"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -27,7 +27,7 @@ func firstViolation(t *testing.T, setup runner.Setup) (*runner.Outcome, story.St
 			if !violated {
 				break
 			} else if o.Evidence != nil {
-				return o, kept.Story(o, choice)
+				return o, artifact.Story(o, choice)
 			}
 		}
 	}

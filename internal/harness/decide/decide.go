@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/internal/explain/passing"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -35,7 +35,7 @@ type Result struct {
 	// Complete says that no row was interrupted.
 	Complete bool
 	// Crash is the first seed that cost a worker, and Catch the row of the first that ended a search; nil if none did.
-	Crash *kept.Crash
+	Crash *artifact.Crash
 	Catch *campaign.Row
 	// Problems are the reasons against a pass, in the order of the rows.
 	Problems []Problem
@@ -101,7 +101,7 @@ func Of(rows []*campaign.Row, lock string) []*campaign.Row {
 }
 
 func (o Options) sum(rows []*campaign.Row) Result {
-	r := Result{Complete: true, Crash: kept.FirstCrash(rows), Catch: campaign.FirstCatch(rows)}
+	r := Result{Complete: true, Crash: artifact.FirstCrash(rows), Catch: campaign.FirstCatch(rows)}
 	var counted []*campaign.Row
 	for _, row := range rows {
 		conclusion := campaign.AsExpected

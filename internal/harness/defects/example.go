@@ -8,8 +8,8 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/search"
@@ -22,7 +22,7 @@ const MaxExamples = 10
 type Example struct {
 	decide.Defect
 	// Found is the seed as it ran; its Outcome is nil if there is no history to show.
-	Found kept.Finding
+	Found artifact.Finding
 	// Shrunk is nil if the seed was not shrunk, and Err then says why, unless there was no time for it.
 	Shrunk *search.Shrunk
 	Err    error
@@ -62,7 +62,7 @@ func Examples(
 func (e *Example) reproduce(seen *FirstSeen) {
 	first := seen.Examples([]decide.Defect{e.Defect})
 	if len(first) == 0 || first[0].Row != e.Row || first[0].Seed != e.Seed {
-		if e.Found, e.Err = kept.ReproduceDefect(e.Row, e.Defect.Defect); e.Err == nil {
+		if e.Found, e.Err = artifact.ReproduceDefect(e.Row, e.Defect.Defect); e.Err == nil {
 			return
 		}
 	}
@@ -86,7 +86,7 @@ func (e *Example) shrink(ctx context.Context, t *testing.T, limit time.Duration)
 func (e *Example) Run() (run reports.Run, exists bool) {
 	switch {
 	case e.Shrunk != nil:
-		run = kept.Shrunk(e.Shrunk)
+		run = artifact.Shrunk(e.Shrunk)
 	case e.Found.Outcome != nil:
 		run = e.Found.Run()
 	default:
@@ -120,16 +120,16 @@ func (e *Example) Text(number int, run reports.Run, columns int) string {
 		}
 	case run.Story != nil:
 		if body, size = run.Story.Wrapped(columns), ", not shrunk"; e.Err != nil {
-			size += ": " + kept.Lines(e.Err.Error())
+			size += ": " + artifact.Lines(e.Err.Error())
 		}
 	case e.Err != nil:
-		body = kept.Lines(fmt.Sprintf("%s, but %v", e.About, e.Err)) + "\n"
+		body = artifact.Lines(fmt.Sprintf("%s, but %v", e.About, e.Err)) + "\n"
 	case e.Crash != "":
-		body = kept.Lines(e.Crash) + "\n"
+		body = artifact.Lines(e.Crash) + "\n"
 	case e.Property == campaign.Leaks:
-		body = kept.Lines("leaked goroutines: "+e.Row.Leaks.First[0].Text) + "\n"
+		body = artifact.Lines("leaked goroutines: "+e.Row.Leaks.First[0].Text) + "\n"
 	default:
-		body = kept.Lines("warning "+e.Name+": "+e.About) + "\n"
+		body = artifact.Lines("warning "+e.Name+": "+e.About) + "\n"
 	}
 	if name := e.Row.CaseOf(e.Seed); name != "" {
 		size = ", the case " + visible.Line(name) + size

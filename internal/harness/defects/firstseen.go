@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -32,7 +32,7 @@ func (f *FirstSeen) Save(s *campaign.Sighting) error {
 	if s == nil || !HasHistory(decide.Defect{Defect: s.Defect}) {
 		return nil
 	}
-	found, err := kept.ReproduceDefect(s.Row, s.Defect)
+	found, err := artifact.ReproduceDefect(s.Row, s.Defect)
 	if err != nil {
 		return nil // the final counterexample tries again, and says why it cannot
 	}

@@ -11,10 +11,10 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/covered"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -128,7 +128,7 @@ func (tr *trial) unfinished(ctx context.Context, rows []*campaign.Row, result de
 		if wanted += row.Seeds.Len(); row.Failures.Seeds > 0 {
 			first := row.Failures.First[0]
 			return fmt.Sprintf("incomplete: seed %d of %s could not be finished: %s\n%s", first.Seed,
-				row.Scenario.Name, kept.Lines(first.Text), tr.footer(row.Scenario, first.Seed))
+				row.Scenario.Name, artifact.Lines(first.Text), tr.footer(row.Scenario, first.Seed))
 		}
 	}
 	switch {
@@ -167,7 +167,7 @@ func (tr *trial) incomplete(ctx context.Context, rows []*campaign.Row, result de
 		if len(where[text]) == len(rows) && len(rows) > 1 {
 			names = "every scenario"
 		}
-		problems[i] = "incomplete: " + names + ": " + kept.Lines(text)
+		problems[i] = "incomplete: " + names + ": " + artifact.Lines(text)
 	}
 	return problems
 }

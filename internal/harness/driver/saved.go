@@ -10,7 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/scenarios/search"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -75,7 +75,7 @@ func (tr *trial) replay(path string) (failure string, err error) {
 	c.Trace = sim.Full
 	_, outcome, err := c.Play(tr.t) // whatever the file has recorded, the lock must now pass
 	if err != nil {
-		return "", errors.New(kept.Lines(err.Error()))
+		return "", errors.New(artifact.Lines(err.Error()))
 	}
 	tr.replayed++
 	if choice, fails := outcome.Defect(nil); fails {
@@ -84,7 +84,7 @@ func (tr *trial) replay(path string) (failure string, err error) {
 			tr.t.Logf("%s %s", visible.Line(path), remark)
 			return "", nil
 		}
-		story := kept.Of(c.Setup, outcome, choice).Story
+		story := artifact.Of(c.Setup, outcome, choice).Story
 		return fmt.Sprintf("%s\n(regression case %s%s)", story, visible.Line(path), remark), nil
 	}
 	if i := slices.Index(outcome.Strikes, 0); i >= 0 {

@@ -9,10 +9,10 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/harness/account"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/covered"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -80,10 +80,10 @@ func (tr *trial) output(rows []*campaign.Row) (lines []string) {
 	setup.Trace = sim.Full
 	outcome, err := runner.Finish(tr.t, setup)
 	if err != nil {
-		return []string{"the output could not be collected: " + kept.Lines(err.Error())}
+		return []string{"the output could not be collected: " + artifact.Lines(err.Error())}
 	}
 	for _, o := range outcome.Output {
-		lines = append(lines, fmt.Sprintf("%s  %s  %s", quantity.Seconds(max(o.At, 0)), o.Machine, kept.Lines(o.Text)))
+		lines = append(lines, fmt.Sprintf("%s  %s  %s", quantity.Seconds(max(o.At, 0)), o.Machine, artifact.Lines(o.Text)))
 	}
 	return lines
 }

@@ -18,10 +18,10 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/internal/explain/passing"
 	"github.com/picklock-dev/picklock/internal/explain/severity"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/budget"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/defects"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/live"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/reports/index"
@@ -45,7 +45,7 @@ func Test(t *testing.T, entry impl.Entry, servers int, lease time.Duration) {
 	}
 	chance.Prepare(t)
 	description := campaign.DescriptionOf(entry, servers, lease)
-	description.Version, description.Test = kept.Version(), t.Name()
+	description.Version, description.Test = artifact.Version(), t.Name()
 	switch {
 	case os.Getenv(campaign.DescribeVariable) != "":
 		err = campaign.Describe(description)

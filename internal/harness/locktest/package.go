@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -168,7 +168,7 @@ func (p *Package) describe(ctx context.Context, tests []string, messages io.Writ
 		return errors.New("its tests crashed or timed out while their locks were listed, so some may be missing")
 	}
 	for _, f := range p.Failed {
-		fmt.Fprintln(messages, kept.Lines("--- FAIL: "+f.Name+"\n"+f.Output))
+		fmt.Fprintln(messages, artifact.Lines("--- FAIL: "+f.Name+"\n"+f.Output))
 	}
 	var err error
 	if p.Locks, err = campaign.ReadDescriptions(file); err != nil {
@@ -182,7 +182,7 @@ func (p *Package) describe(ctx context.Context, tests []string, messages io.Writ
 		return fmt.Errorf("%s: the tests %s before they call picklock.Test", strings.Join(tests, ", "), why)
 	}
 	const built = "devel" // from source: its version says nothing
-	theirs, ours := p.Locks[0], kept.Version()
+	theirs, ours := p.Locks[0], artifact.Version()
 	if theirs.Protocol != campaign.Protocol || theirs.Version != ours && theirs.Version != built && ours != built {
 		return fmt.Errorf("its module requires picklock %s and this is %s; run "+
 			"\"go run github.com/picklock-dev/picklock/cmd/picklock\" in its directory", theirs.Version, ours)

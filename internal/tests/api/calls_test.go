@@ -9,7 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -36,7 +36,7 @@ func TestCallWithoutRequestHasSource(t *testing.T) {
 	for program, want := range map[string]string{"lock, unlock": "func (*offline) lock", "try, unlock": "TryLock: func"} {
 		outcome := finish(t, setupFor(t, offlineLock(), program))
 		choice, _ := outcome.Find(runner.Wanted{})
-		s := kept.Story(outcome, choice)
+		s := artifact.Story(outcome, choice)
 		if s.Source.Line == 0 || !strings.Contains(strings.Split(string(source), "\n")[s.Source.Line-1], want) {
 			t.Errorf("want the line of %q:\n%s", want, s)
 		}
@@ -60,7 +60,7 @@ func TestOverlapShowsTheWatchdog(t *testing.T) {
 	}}
 	outcome := finish(t, setupFor(t, lock, "lock, work 3s, unlock"))
 	choice, _ := outcome.Find(runner.Wanted{})
-	if s := kept.Story(outcome, choice).String(); !strings.Contains(s, "c1  idleWatchdog calls_test.go:") {
+	if s := artifact.Story(outcome, choice).String(); !strings.Contains(s, "c1  idleWatchdog calls_test.go:") {
 		t.Error(s)
 	}
 }

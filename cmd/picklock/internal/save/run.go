@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/reports/story"
@@ -26,7 +26,7 @@ func KeepOutcome(
 			choice.Property = outcome.Verdicts[held].Property
 		}
 	}
-	run := kept.Of(setup, outcome, choice)
+	run := artifact.Of(setup, outcome, choice)
 	return run.Story, WriteRun(folder, run)
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/base/visible"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -51,7 +51,7 @@ func (in *LockSource) FailedTests() (rows []ci.Row) {
 	for _, f := range in.Pkg.Failed {
 		add(f.Name, ci.Problem{
 			Text:  "the test fails without running a lock, so its locks may be missing; correct it",
-			Story: kept.Lines(f.Output) + "\n",
+			Story: artifact.Lines(f.Output) + "\n",
 		})
 	}
 	if e := in.unloadable; e != nil {

@@ -17,7 +17,7 @@ import (
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/visible"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -156,5 +156,5 @@ func (in *LockSource) Build() campaign.Build {
 	if in.Pkg != nil {
 		program = in.Pkg.Build
 	}
-	return campaign.BuildOf(kept.Version(), program)
+	return campaign.BuildOf(artifact.Version(), program)
 }

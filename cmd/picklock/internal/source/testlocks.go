@@ -14,8 +14,8 @@ import (
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/guest"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -117,7 +117,7 @@ func (in *LockSource) Described() []campaign.Description {
 func (in *LockSource) Files() search.Files { return search.Files{Locks: in.Locks} }
 
 // WriteCrash reports the first seed in which a lock cost its worker, and whether there was one.
-func (in *LockSource) WriteCrash(out io.Writer, crash *kept.Crash) bool {
+func (in *LockSource) WriteCrash(out io.Writer, crash *artifact.Crash) bool {
 	if crash != nil {
 		fmt.Fprintf(out, "%s\nrun it again with: %s\n", crash,
 			in.Again("run", crash.Scenario.Word(), "--impl", in.Written(crash.Implementation, crash.Scenario),

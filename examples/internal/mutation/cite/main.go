@@ -19,7 +19,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
-	"github.com/picklock-dev/picklock/internal/harness/kept"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -80,7 +80,7 @@ func run() error {
 		} else if err != nil {
 			return err
 		}
-		s := kept.Story(&runner.Outcome{Timeline: checker.NewTimeline(f.History), Evidence: f.Evidence}, f.Choice)
+		s := artifact.Story(&runner.Outcome{Timeline: checker.NewTimeline(f.History), Evidence: f.Evidence}, f.Choice)
 		if err := errors.Join(scores.add(m, f, s), save(m.ID+".txt", []byte(s.String()))); err != nil {
 			return err
 		}
@@ -127,7 +127,7 @@ func shrink(tests *locktest.Package, m mutant) (f *failure, err error) {
 	}}
 	defer worker.Close()
 	worker.Register(lock)
-	found := kept.Finding{Setup: runner.Setup{Implementation: lock.Name, Seed: m.Kills[0].Seed, Trace: sim.HashOnly}}
+	found := artifact.Finding{Setup: runner.Setup{Implementation: lock.Name, Seed: m.Kills[0].Seed, Trace: sim.HashOnly}}
 	for _, s := range lock.Suite() {
 		if s.Name == m.Kills[0].Scenario {
 			found.Setup.Scenario, found.Setup.Strategy = s, s.Strategy
