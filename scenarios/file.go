@@ -48,6 +48,7 @@ var keys = unlessDrawn([]key{
 		return document.Quote(s.About)
 	}),
 	scalar("needs", readNeeds, func(s *Scenario) string { return s.Needs }),
+	choice("black-box", func(s *Scenario) *bool { return &s.BlackBox }, false, true),
 	choice("cases", func(s *Scenario) *Cases { return &s.Cases }, "", Crossed, Extreme, Generated, Enumerated),
 	surveyKey,
 	conditionsKey,

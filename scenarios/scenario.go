@@ -10,6 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/sim"
 )
 
@@ -25,6 +26,10 @@ type Scenario struct {
 	origin *origin
 	// units are those of a job or a loop, while its file is read.
 	units map[string]time.Duration
+
+	// BlackBox has a built-in lock checked as a user-supplied one is: by its calls and the effects of its requests,
+	// without decoding its data on the server.
+	BlackBox bool
 
 	// Cases, unless it is empty, has each seed draw the workload, the faults and the settings.
 	Cases Cases
@@ -143,6 +148,9 @@ type MustFind struct {
 	What   string
 	Within int
 }
+
+// IsBlackBox reports whether the scenario checks a lock without decoding its data on the server.
+func (s *Scenario) IsBlackBox(lock impl.Entry) bool { return lock.Library || s.BlackBox }
 
 // Expects finds the expectation for an implementation.
 func (s *Scenario) Expects(implementation string) (Expectation, bool) {

@@ -33,7 +33,7 @@ func (t *Tally) joinErrors(next *Tally) {
 
 // locate gives a reason the cause and the line of a seed without a verdict.
 func (j *judging) locate(r *Reason, first Remark) {
-	if userSupplied(j.row) {
+	if isBlackBox(j.row) {
 		r.Cause = first.Text
 	}
 	if b := j.row.Blame; b.Seed == first.Seed {

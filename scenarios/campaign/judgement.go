@@ -201,7 +201,7 @@ func (j *judging) tests() {
 		}
 	}
 	for _, f := range j.row.Faults {
-		if f.Planned > 0 && f.Struck == 0 && !f.Optional && (f.Planned >= enoughToStrike || !userSupplied(j.row)) {
+		if f.Planned > 0 && f.Struck == 0 && !f.Optional && (f.Planned >= enoughToStrike || !isBlackBox(j.row)) {
 			j.add(Inconclusive, KindUntested, nil, "a fault was never injected (%d seeds planned it): %s", f.Planned, f.Text)
 		}
 	}
@@ -230,9 +230,9 @@ func (row *Row) expectsFailure() bool {
 // elsewhere. The scenarios of this module are made for their locks; those of the suite are for any.
 const enoughToStrike = 20
 
-func userSupplied(row *Row) bool {
+func isBlackBox(row *Row) bool {
 	entry, err := row.Locks.Lookup(row.Implementation)
-	return err == nil && entry.Library
+	return err == nil && row.Scenario.IsBlackBox(entry)
 }
 
 // ended judges a row that was not run to its end.

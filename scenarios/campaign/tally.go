@@ -310,7 +310,7 @@ func newTally(row *Row) Tally {
 // mayBeAbsent reports whether a fault aims at what this lock need not have. A built-in lock has the preemption points
 // that its scenarios name.
 func mayBeAbsent(f faults.Fault, row *Row) bool {
-	return f.MayMiss() && (f.Kind != faults.Stall || userSupplied(row))
+	return f.MayMiss() && (f.Kind != faults.Stall || isBlackBox(row))
 }
 
 // inOrder puts the mechanisms of a row into the order in which they are known.

@@ -49,7 +49,7 @@ func newCase(setup Setup) (*testCase, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &testCase{setup: setup, scenario: concrete, entry: entry, policy: policyFor(&entry)}
+	c := &testCase{setup: setup, scenario: concrete, entry: entry, policy: policyFor(&entry, concrete)}
 	c.seed, c.setup.Seed = setup.Seed, cmp.Or(uint64(concrete.FixedSeed), setup.Seed)
 	c.setup.Transport = cmp.Or(c.policy.transport, setup.Transport)
 	c.setup.Oversleep.Brief = setup.Oversleep.Brief && c.mayBeBrief()

@@ -18,12 +18,13 @@ import (
 type Locks struct {
 	catalogue *impl.Catalogue
 	remotes   map[string]func(Setup) (*Outcome, error) // run the locks that this program does not have
-	learned   map[footprintKey]footprint               // a cache; user-supplied locks make one run at a time
+	learned   *sync.Map                                // a cache, see footprint
 	surveys   *sync.Map                                // a cache too, see Enumerate
 }
 
 var global = &Locks{
-	catalogue: impl.NewCatalogue(append(redislock.Entries(), zklock.Entries()...)...), surveys: &sync.Map{},
+	catalogue: impl.NewCatalogue(append(redislock.Entries(), zklock.Entries()...)...),
+	learned:   &sync.Map{}, surveys: &sync.Map{},
 }
 
 // Catalogue lists the locks.
@@ -38,7 +39,7 @@ func (l *Locks) WithRemote(entry impl.Entry, run func(Setup) (*Outcome, error)) 
 	remotes := map[string]func(Setup) (*Outcome, error){}
 	maps.Copy(remotes, cmp.Or(l, global).remotes)
 	remotes[entry.Name] = run
-	return &Locks{impl.NewCatalogue(append(others, entry)...), remotes, map[footprintKey]footprint{}, &sync.Map{}}
+	return &Locks{impl.NewCatalogue(append(others, entry)...), remotes, &sync.Map{}, &sync.Map{}}
 }
 
 // Lookup finds a lock that a file names.
@@ -54,7 +55,18 @@ func (l *Locks) Lookup(name string) (impl.Entry, error) {
 
 func (l *Locks) lookup(name string) (impl.Entry, error) { return l.Catalogue().Lookup(name) }
 
-func (l *Locks) footprints() map[footprintKey]footprint { return cmp.Or(l, global).learned }
+// footprint returns the cached footprint of a key, or else has it found.
+func (l *Locks) footprint(key footprintKey, find func() (footprint, error)) (footprint, error) {
+	cache := cmp.Or(l, global).learned
+	if f, has := cache.Load(key); has {
+		return f.(footprint), nil
+	}
+	f, err := find()
+	if err == nil {
+		cache.Store(key, f)
+	}
+	return f, err
+}
 
 func (l *Locks) remote(name string) func(Setup) (*Outcome, error) {
 	return cmp.Or(l, global).remotes[name]

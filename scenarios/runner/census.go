@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/tolerance"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/warning"
@@ -71,7 +70,7 @@ func (d *director) round(c *client) bool {
 // contendInEveryMode has each way of acquiring both hold and wait. Empty keys are those of the clients' programs.
 func (d *director) contendInEveryMode(c *client, keys string) bool {
 	modes := [][2]scenarios.Step{{lockStep, lockStep}}
-	if declared.Of(c.lock).TryLock {
+	if c.traits().TryLock {
 		// It may be refused, since a waiter that gave up in an earlier round can still have its place.
 		if !d.serve(d.lock(c, scenarios.Step{Verb: scenarios.Try, Keys: keys})) {
 			return false

@@ -124,7 +124,10 @@ func (r *run) newClient(node *sim.Node, program string, owner impl.Owner, before
 		}
 		return err
 	}
-	return c, r.policy.construct(c)
+	if r.entry.Library { // its constructor may connect, so its machine calls it
+		return c, nil
+	}
+	return c, c.newLock()
 }
 
 // randomness is where the lock of one thread takes its unique tokens from.
@@ -328,6 +331,13 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 	c.dismissCaller()
 	c.settled(err)
 	return held, err
+}
+
+// traits are those that the lock declares. Every built-in lock has a TryLock of its own.
+func (c *client) traits() declared.Traits {
+	traits := declared.Of(c.lock)
+	traits.TryLock = traits.TryLock || !c.run.entry.Library
+	return traits
 }
 
 // timeoutOf is the timeout that the lock's code gets for a step, see history.Event.Wait. A Mutex makes a single attempt

@@ -11,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/internal/base/effort"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -92,7 +93,9 @@ func newRun(c *testCase) *run {
 
 // execute runs the world.
 func (r *run) execute(t *testing.T) *recording {
-	r.policy.seed(t, r.setup.Seed) // again for each dry run, or it would be another run
+	if r.entry.Library { // a built-in lock draws only from its Environment
+		chance.Seed(t, r.setup.Seed) // again for each dry run, or it would be another run
+	}
 	defer r.backend.prepare()()
 	config := sim.Config{
 		Seed: r.setup.Seed, Trace: r.setup.Trace, Latency: r.scenario.Latency, Preparation: preparation,

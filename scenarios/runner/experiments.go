@@ -3,7 +3,6 @@ package runner
 import (
 	"slices"
 
-	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -77,7 +76,7 @@ func hasPermits(d *director) bool { return d.permits() > 1 }
 func renews(d *director) bool     { return d.entry.Guarantees.Renewed }
 func hadFaults(d *director) bool  { return d.settling.injected > 0 }
 
-func handleTries(d *director) bool          { return declared.Of(d.survivors()[0].lock).TryLock }
+func handleTries(d *director) bool          { return d.survivors()[0].traits().TryLock }
 func refusesWithoutFaults(d *director) bool { return handleTries(d) && !hadFaults(d) && !hasPermits(d) }
 func renewsAfterFaults(d *director) bool    { return renews(d) && hadFaults(d) }
 func queriesAfterFaults(d *director) bool   { return hasQueries(d) && hadFaults(d) }

@@ -74,15 +74,10 @@ func (c *testCase) learn(t *testing.T) error {
 			}
 		}
 	}
-	learned := c.setup.Locks.footprints()
 	for i, s := range subjects {
-		f, has := learned[s]
-		if !has {
-			var err error
-			if f, err = c.observe(t, s); err != nil {
-				return err
-			}
-			learned[s] = f
+		f, err := c.setup.Locks.footprint(s, func() (footprint, error) { return c.observe(t, s) })
+		if err != nil {
+			return err
 		}
 		switch {
 		case i == 0:

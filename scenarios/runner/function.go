@@ -68,7 +68,7 @@ type functionCall struct {
 // forFunction is the policy for a job or a loop. It has no handle to probe, and picklock's workload assumes
 // no deadline for it.
 func forFunction(entry *impl.Entry) policy {
-	p := userSupplied(entry)
+	p := blackBox(entry)
 	p.learn, p.afterwards = (*testCase).learnApplication, (*run).auditApplication
 	p.report, p.options = (*run).reportCalls, declared.OptionsOf(entry.Guarantees.Job)
 	p.explains = func(*scenarios.Scenario) bool { return false }

@@ -14,19 +14,14 @@ import (
 // This file tells the lock keys of a job or a loop from its data during a run. Package lockkeys has found them.
 
 // learnApplication gives the case the footprint of its job or loop.
-func (c *testCase) learnApplication(t *testing.T) error {
-	learned := c.setup.Locks.footprints()
+func (c *testCase) learnApplication(t *testing.T) (err error) {
 	key := footprintKey{implementation: c.entry.Name, servers: c.scenario.Servers, parameters: c.parameters()}
-	f, has := learned[key]
-	if !has {
+	c.footprint, err = c.setup.Locks.footprint(key, func() (footprint, error) {
 		x := &keyExperiment{testCase: c, t: t}
-		if f = x.footprint(); x.err != nil {
-			return x.err
-		}
-		learned[key] = f
-	}
-	c.footprint = f
-	return nil
+		f := x.footprint()
+		return f, x.err
+	})
+	return err
 }
 
 func (x *keyExperiment) footprint() footprint {

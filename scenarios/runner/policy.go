@@ -8,15 +8,13 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/internal/base/declared"
 	"github.com/picklock-dev/picklock/internal/base/subject"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/sim"
 )
 
-// policy is all that a run does differently for a built-in lock, a user-supplied one, a job and a loop. It is chosen
-// once.
+// policy is all that a run does differently for a lock, a job and a loop. It is chosen once.
 type policy struct {
 	subject *subject.Subject
 	options declared.Options
@@ -45,10 +43,6 @@ type policy struct {
 	transport Transport
 	// contain makes the lock's panics and exits verdicts; opaque is history.Header.Opaque.
 	contain, opaque bool
-	// seed makes the randomness of the process that of the run.
-	seed func(t *testing.T, seed uint64)
-	// construct makes a client's lock at once, or leaves that to its machine if it may connect.
-	construct func(c *client) error
 	// watch makes what records the lock's state on Redis.
 	watch func(r *redises) watcher
 	// learn finds the lock's footprint before the run. afterwards goes on when the workload is over.
@@ -77,9 +71,12 @@ const (
 	afterRelease             // renewals may be tied to it
 )
 
-func policyFor(entry *impl.Entry) policy {
+func policyFor(entry *impl.Entry, scenario *scenarios.Scenario) policy {
 	s := subject.Declared(entry.Guarantees)
 	p := subject.Table[func(*impl.Entry) policy]{Lock: forLock, Job: forJob, Loop: forLoop}.For(s)(entry)
+	if !scenario.IsBlackBox(*entry) {
+		p.decodeRecords(entry)
+	}
 	if p.subject = s; p.store == nil {
 		p.store = func(r *run) sim.Service { return &storeService{applied: r.recorder.applied} }
 	}
@@ -87,38 +84,29 @@ func policyFor(entry *impl.Entry) policy {
 }
 
 func forLock(entry *impl.Entry) policy {
-	if entry.Library {
-		p := userSupplied(entry)
-		p.abridges = true
-		return p
-	}
-	p := policy{
-		describe: func(*history.Header) {}, cancel: (*run).cancelLock, drains: true,
-		seed:       func(*testing.T, uint64) {},
-		construct:  func(c *client) error { return c.newLock() },
-		watch:      watchRecords,
-		report:     (*run).reportLeaks,
-		learn:      learnNothing,
-		afterwards: endThere,
-		entered:    func(*client) {},
-		acquired:   func(*client) {},
-		assume:     func(*client, bool) time.Time { return time.Time{} },
-		leasesEnd:  entry.Guarantees.Leased,
-		explains:   func(*scenarios.Scenario) bool { return true },
-	}
-	if entry.Backend == scenarios.ZooKeeperMachine {
-		p.transport = Wire
-	}
+	p := blackBox(entry)
+	p.abridges = true
 	return p
 }
 
-// userSupplied is the policy for a lock that brings its own client library.
-func userSupplied(entry *impl.Entry) policy {
+// decodeRecords has a built-in lock checked by its data on the server too, which shows the bug patterns of its design.
+// The workload then relies on the lock exactly as far as the lock says, since some of those bugs are in what it says.
+func (p *policy) decodeRecords(entry *impl.Entry) {
+	p.watch, p.learn, p.afterwards = watchRecords, learnNothing, endThere
+	p.opaque, p.contain, p.abridges, p.leasesEnd = false, false, false, entry.Guarantees.Leased
+	p.entered, p.acquired = func(*client) {}, func(*client) {}
+	p.assume, p.contextEnd = func(*client, bool) time.Time { return time.Time{} }, onReturn
+	p.explains = func(*scenarios.Scenario) bool { return true }
+	if entry.Backend == scenarios.RedisMachine {
+		p.transport = ""
+	}
+}
+
+// blackBox is the policy for code of which only the calls and the requests are known.
+func blackBox(entry *impl.Entry) policy {
 	p := policy{
 		describe: func(*history.Header) {}, cancel: (*run).cancelLock, cancelled: func(*client) {}, drains: true,
 		transport: Wire, contain: true, opaque: true, leasesEnd: true,
-		seed:       chance.Seed,
-		construct:  func(*client) error { return nil },
 		watch:      watchWrites,
 		report:     (*run).reportLeaks,
 		learn:      (*testCase).learn,

@@ -154,7 +154,7 @@ func (d *director) inspectHold(rival *client) {
 	for name, n := range o.sessions { // order-free: each by itself
 		o.sessions[name] = (n + d.scenario.Clients - 1) / d.scenario.Clients
 	}
-	o.traits, o.won = declared.Of(d.holders[0].lock), *d.latest
+	o.traits, o.won = d.holders[0].traits(), *d.latest
 	o.Fixed, o.Callback = o.traits.IgnoresLease && onRedis(d), o.traits.Callback
 	if o.excludes = !d.getsIn(rival); !d.latest.returned && !d.over() {
 		o.Patience = d.briefWait()

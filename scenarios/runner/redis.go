@@ -169,8 +169,14 @@ func (r *redises) connect(c *client, environment *impl.Environment, _ []*client)
 	}
 	for _, machine := range r.run.scenario.ServerMachines() {
 		environment.Servers = append(environment.Servers, machine+redisPort)
+		if !r.run.entry.Library { // that one brings its own client
+			server, open := c.redis(machine)
+			environment.Redises, links.opens = append(environment.Redises, server), append(links.opens, open)
+		}
 	}
-	links.opens = r.watcher.connect(c, environment)
+	if len(environment.Redises) == 1 {
+		environment.Redis = environment.Redises[0]
+	}
 	return links, nil
 }
 

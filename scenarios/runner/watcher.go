@@ -1,18 +1,14 @@
 package runner
 
 import (
-	"context"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
-	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/sim/redis"
 )
 
-// watcher is the part of a run on Redis that depends on whose lock it is.
+// watcher is the part of a run on Redis that depends on whether the lock's data is decoded.
 type watcher interface {
-	// connect puts the clients that the lock does not bring into its environment, and returns what opens them.
-	connect(c *client, environment *impl.Environment) (opens []func(context.Context))
 	// failed is told of each error of the lock, on the goroutine of its client.
 	failed(c *client, err error)
 	// executed sees each command of a machine of a server.
@@ -37,17 +33,6 @@ func watchRecords(r *redises) watcher {
 		recorder.stored = append(recorder.stored, stored)
 	}
 	return recordWatcher{r}
-}
-
-func (w recordWatcher) connect(c *client, environment *impl.Environment) (opens []func(context.Context)) {
-	for _, machine := range w.run.scenario.ServerMachines() {
-		server, open := c.redis(machine)
-		environment.Redises, opens = append(environment.Redises, server), append(opens, open)
-	}
-	if len(environment.Redises) == 1 {
-		environment.Redis = environment.Redises[0]
-	}
-	return opens
 }
 
 func (recordWatcher) failed(*client, error)              {}

@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"context"
 	"maps"
 	"net/url"
 	"slices"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
-	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
@@ -39,8 +37,6 @@ func watchWrites(r *redises) watcher {
 	r.run.recorder.history.Header.Checks.Effects = true
 	return writeWatcher{r, map[serverKey]int64{}, map[serverKey][]string{}, map[int]promotion{}, new(false), origins{}}
 }
-
-func (writeWatcher) connect(*client, *impl.Environment) []func(context.Context) { return nil }
 
 // restarted looks at the keys of a new primary. A failover that has kept the lock keys as they were excuses nothing.
 func (w writeWatcher) restarted(machine *redis.Machine, server int) {

@@ -130,7 +130,7 @@ type shrinking struct {
 // begin makes sure that the run can be repeated, in the form in which it is going to be changed.
 func (r *shrinking) begin(first *candidate) error {
 	setup := first.Setup
-	if entry, _ := setup.Locks.Lookup(setup.Implementation); r.Defect != "" || entry.Library {
+	if entry, _ := setup.Locks.Lookup(setup.Implementation); r.Defect != "" || setup.Scenario.IsBlackBox(entry) {
 		setup.Trace = sim.Full
 	}
 	outcome, err := r.spend(setup)

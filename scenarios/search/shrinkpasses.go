@@ -299,7 +299,7 @@ func (r *shrinking) plain() {
 		r.change(func(c *candidate) { c.Scenario.TimeServer = false })
 	}
 	r.withoutReplicas()
-	if entry.Library {
+	if r.best.Scenario.IsBlackBox(entry) {
 		r.change((*candidate).patient)
 	}
 	r.change(func(c *candidate) { c.Scenario.Identity = scenarios.OwnIdentity })

@@ -34,8 +34,7 @@ func (in *LockSource) LoadScenario(word string) (*scenarios.Scenario, error) {
 		scenario, err := scenarios.Load(word)
 		named := func(s *scenarios.Scenario) bool { return s.Name == word }
 		if err != nil && !isFile(word) && slices.ContainsFunc(WholeSuite(), named) {
-			err = cli.Usage("%s is a scenario of the suite for user-supplied locks: name the lock's package "+
-				"or file with --in", word)
+			return in.loadFromSuite(word)
 		}
 		return scenario, err
 	}
@@ -101,7 +100,7 @@ func (in *LockSource) CheckFit(c *campaign.Campaign) error {
 // ScenarioFor finds a scenario for one lock: as loadScenario does, or for a lock that comes with picklock in the suite.
 // Beside locks of --in that has their lease. A file without a server has the lock's.
 func (in *LockSource) ScenarioFor(word, lock string) (*scenarios.Scenario, error) {
-	lease := time.Second
+	lease := suiteLease
 	if in.Pkg != nil {
 		i := slices.IndexFunc(in.Pkg.Locks, func(d campaign.Description) bool { return d.Name == lock })
 		if lease = in.Pkg.Locks[0].Lease; i >= 0 && isFile(word) {
@@ -122,11 +121,7 @@ func (in *LockSource) ScenarioFor(word, lock string) (*scenarios.Scenario, error
 	if err == nil {
 		return scenario, nil
 	}
-	servers := 1
-	if entry.Servers {
-		servers = 5
-	}
-	for _, s := range scenarios.Suite(entry, servers, lease) {
+	for _, s := range builtInSuite(entry, lease) {
 		if s.Name == word {
 			return s, nil
 		}
