@@ -36,6 +36,7 @@ linters:
             - github.com/go-zookeeper/zk
             - github.com/jonboulle/clockwork
             - github.com/redis/go-redis/v9
+            - golang.org/x/sys/unix
         # Judges any history, also one that was recorded elsewhere.
         checker:
           files: ["${config-path}/checker/**", "!$test"]
@@ -145,7 +146,7 @@ linters:
           deny:
             - {pkg: C, desc: "what is not Go has goroutines and clocks of its own"}
             - {pkg: crypto/rand, desc: "it differs from run to run"}
-            - {pkg: log, desc: "what there is to say is an error, a result or a trace"}
+            - {pkg: log$, desc: "what there is to say is an error, a result or a trace"}
             - {pkg: math/rand$, desc: "use math/rand/v2"}
             - {pkg: net/http, desc: "only reports/server serves"}
             - {pkg: os/exec, desc: "a run needs no other program"}

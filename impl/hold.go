@@ -24,3 +24,15 @@ type Hold interface {
 	// Any other error means that the server has not confirmed the release, which is then retried in the background.
 	Release(ctx context.Context) error
 }
+
+// Status is what the server said of a lock at one moment. It is for monitoring, and may be out of date when it arrives.
+type Status struct {
+	// Held reports whether the lock has a holder. A crashed holder counts until its lease or session expires.
+	Held bool
+	// Holder is the host name and process ID of the holder, as "host:pid". It is empty if the holder did not record them.
+	Holder string
+	// Token is the holder's fencing token, or 0.
+	Token int64
+	// Waiters is the number of calls in the server's queue, without the holder.
+	Waiters int
+}

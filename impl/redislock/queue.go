@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"sync/atomic"
 	"time"
@@ -25,6 +26,7 @@ type queueBackend struct {
 	lockKey func(name string) string
 	scripts queueScripts
 	wakeups *wakeups
+	off     func(ablation string) bool
 
 	id       string
 	serial   atomic.Int64
@@ -68,10 +70,11 @@ func newQueueLocker(
 	if b.id, err = lease.NewID(env.Random); err != nil {
 		return nil, err
 	}
-	b.runtime = locker.NewRuntime(env, ablations)
-	b.scripts = composeQueue(b.runtime.Off)
+	b.runtime = locker.NewRuntime(env, locker.Options{})
+	b.off = func(name string) bool { return slices.Contains(ablations, name) }
+	b.scripts = composeQueue(b.off)
 	b.wakeups = newWakeups(b.runtime, env.Redis, c.prefix+b.id)
-	if b.runtime.Off(noDriftAllowance) {
+	if b.off(noDriftAllowance) {
 		b.validity = c.lease
 	}
 	return locker.New("redislock", b.runtime, b), nil
@@ -102,7 +105,7 @@ func (b *queueBackend) Acquire(ctx context.Context, name string, wait bool) (gra
 	} else if grant, _, err = c.attempt(ctx, 0); err == ErrTaken {
 		return nil, err
 	}
-	if err != nil && !b.runtime.Off(noCleanup) {
+	if err != nil && !b.off(noCleanup) {
 		c.cleanUp()
 	}
 	return grant, err
@@ -153,7 +156,7 @@ func (c claim) pause(at position, stalls int, subscribed bool) time.Duration {
 	pause := c.heartbeat
 	if !subscribed {
 		pause = min(pause, pollStep*time.Duration(1+at.rank+int64(stalls)))
-	} else if c.runtime.Off(noFallbackTimer) {
+	} else if c.off(noFallbackTimer) {
 		return forEver
 	}
 	if at.ttl >= 0 {
@@ -168,7 +171,7 @@ func (c claim) attempt(ctx context.Context, place time.Duration) (*locker.Grant,
 	reply, err := c.call(ctx, func(ctx context.Context) ([]int64, error) {
 		reply, err := c.scripts.acquire.numbers(ctx, c.redis, 3, c.keys, c.id, millis(c.retention), millis(c.lease),
 			millis(place))
-		if err == nil && reply[0] != 0 && c.replicas > 0 && !c.runtime.Off(grantNotReplicated) {
+		if err == nil && reply[0] != 0 && c.replicas > 0 && !c.off(grantNotReplicated) {
 			// Replication keeps the order of writes, so a replica that has this renewal has the grant and its token.
 			err = c.renew(ctx, reply[0], c.replicas)
 		}
@@ -191,7 +194,7 @@ func (c claim) call(ctx context.Context, request func(context.Context) ([]int64,
 }
 
 func (c claim) deadline(sent time.Time) time.Time {
-	if c.runtime.Off(noValidityCheck) {
+	if c.off(noValidityCheck) {
 		sent = c.runtime.Clock.Now()
 	}
 	return sent.Add(c.validity)
@@ -200,10 +203,10 @@ func (c claim) deadline(sent time.Time) time.Time {
 // hold starts to renew a grant whose request was sent at the given time.
 func (c claim) hold(token int64, sent time.Time) (grant *locker.Grant) {
 	clock, replicas := c.runtime.Clock, c.replicas
-	if c.runtime.Off(renewalNotReplicated) {
+	if c.off(renewalNotReplicated) {
 		replicas = 0
 	}
-	renewal := &renewal{clock: clock, lease: c.lease, once: c.runtime.Off(renewalNotRetried)}
+	renewal := &renewal{clock: clock, lease: c.lease, once: c.off(renewalNotRetried)}
 	again := false
 	grant = c.runtime.NewGrant(token, c.deadline(sent), func(ctx context.Context) (bool, error) {
 		renewal.stop()

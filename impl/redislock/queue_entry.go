@@ -69,5 +69,5 @@ func newLockerHandle(env impl.Environment, settings impl.Settings) (impl.Lock, e
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", entry.Name, err)
 	}
-	return core.Handle(settings.Name), nil
+	return core.MutantHandle(settings.Name, settings.Ablations), nil
 }

@@ -41,7 +41,7 @@ func lockerEntry() impl.Entry {
 		if err != nil {
 			return nil, err
 		}
-		return locker.New("zklock", b.runtime, b).Handle(settings.Name), nil
+		return locker.New("zklock", b.runtime, b).MutantHandle(settings.Name, settings.Ablations), nil
 	}
 	return entry
 }
@@ -52,7 +52,7 @@ func newBackend(env impl.Environment, settings impl.Settings) (*backend, error) 
 		return nil, err
 	}
 	template.containers, _ = env.ZooKeeper.(containerCreator)
-	return &backend{locker.NewRuntime(env, settings.Ablations), template, func() {}}, nil
+	return &backend{locker.NewRuntime(env, locker.Options{}), template, func() {}}, nil
 }
 
 func (b *backend) Close() error {

@@ -3,9 +3,9 @@ package locker
 import (
 	"crypto/rand" //nolint:depguard // only for Production
 	"fmt"
+	"os"
+	"strconv"
 	"strings"
-
-	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/impl"
 )
@@ -13,10 +13,16 @@ import (
 // Production returns the real clock, randomness and goroutines.
 func Production() impl.Environment {
 	return impl.Environment{
-		Clock:  clockwork.NewRealClock(), //nolint:forbidigo // the catalogue passes a simulated one instead
+		Clock:  newSystemClock(),
 		Random: rand.Reader,
 		Go:     func(f func()) { go f() }, // production: the simulation sets Go
 	}
+}
+
+// Process returns "host:pid", by which Inspect names a holder.
+func Process() string {
+	host, _ := os.Hostname() // without one, the process ID still helps
+	return host + ":" + strconv.Itoa(os.Getpid())
 }
 
 // Fields is a set of fields of impl.Environment.

@@ -2,15 +2,12 @@ package locker
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/jonboulle/clockwork"
-
-	"github.com/picklock-dev/picklock/impl"
 )
 
 // Grant is the ownership of a lock on the server. A hold and its re-entries share one. The Backend extends it or
@@ -24,21 +21,15 @@ type Grant struct {
 	vacated chan struct{} // closed when no hold is left
 
 	mutex    sync.Mutex // never held across a wait
+	name     string     // for the log; set by the first hold
 	deadline time.Time
 	timer    clockwork.Timer
 	holds    []*hold
-	failure  error // of the latest renewal
+	closing  bool
+	onStop   func() // takes the grant out of its Renewals
+	failure  error  // of the latest renewal
 	loss     error
 	release  *releaseAttempt // the current or final one; nil before the last hold is released
-}
-
-// Free makes one attempt, of bounded duration, to free a lock on the server. It is called again while it asks for a
-// retry. An error made by Lost says that the server had certainly ended the grant before.
-type Free func(ctx context.Context) (retry bool, err error)
-
-type releaseAttempt struct {
-	done chan struct{}
-	err  error
 }
 
 // NewGrant starts to watch a deadline, which must come before the server can admit a rival. free is called after the
@@ -50,7 +41,8 @@ func (r *Runtime) NewGrant(token int64, deadline time.Time, free Free) *Grant {
 	return g
 }
 
-// Context ends when renewal must stop: the grant is lost or released, or the Locker is closing.
+// Context ends when renewal must stop: the grant is lost or released, or the Locker is closing and no Do runs
+// under the grant.
 func (g *Grant) Context() context.Context { return g.live }
 
 // Deadline is when the grant is lost unless it is extended.
@@ -77,6 +69,10 @@ func (g *Grant) Extend(deadline time.Time) bool {
 func (g *Grant) RenewalFailed(err error) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
+	if g.failure == nil && g.live.Err() == nil {
+		g.runtime.Warn("lock renewal failed, retrying", "lock", g.name, "token", g.token, "deadline", g.deadline,
+			"error", err)
+	}
 	g.failure = err
 }
 
@@ -92,14 +88,20 @@ func (g *Grant) loseLocked(reason error) {
 		return
 	}
 	g.loss = Lost(reason)
-	if g.stopLocked(); !g.runtime.Off(noLossSignal) {
-		g.cancelHoldsLocked(g.loss)
+	g.stopLocked()
+	g.cancelHoldsLocked(g.loss)
+	if len(g.holds) > 0 {
+		g.runtime.Warn("lock lost", "lock", g.name, "token", g.token, "error", reason)
 	}
 }
 
 func (g *Grant) stopLocked() {
 	if g.endLive(); g.timer != nil {
 		g.timer.Stop()
+	}
+	if g.onStop != nil {
+		g.onStop()
+		g.onStop = nil
 	}
 }
 
@@ -109,19 +111,36 @@ func (g *Grant) cancelHoldsLocked(cause error) {
 	}
 }
 
-// interrupt stops renewal and asks the holders to stop. The grant stays valid until its deadline.
-func (g *Grant) interrupt() {
+// interrupt asks the holders to stop, and returns the present deadline.
+func (g *Grant) interrupt() time.Time {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	g.stopLocked()
+	g.closing = true
+	g.stopIfAbandonedLocked()
 	g.cancelHoldsLocked(ErrClosed)
+	return g.deadline
+}
+
+// stopIfAbandonedLocked ends the renewal after Close, unless a Do is running. Do is certain to release, whereas a hold
+// from Acquire may have been forgotten. The grant stays valid until its deadline.
+func (g *Grant) stopIfAbandonedLocked() {
+	if g.closing && !slices.ContainsFunc(g.holds, func(h *hold) bool { return h.scoped }) {
+		g.stopLocked()
+	}
+}
+
+// awaitVacated waits until no hold is left, but not beyond limit, and not for a lost grant.
+func (g *Grant) awaitVacated(limit time.Time) {
+	if r := g.runtime; g.check() == nil {
+		r.Await(r.Context, g.vacated, r.Until(limit))
+	}
 }
 
 func (g *Grant) watchDeadline() {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	if clock := g.runtime.Clock; g.checkLocked() == nil && g.live.Err() == nil {
-		g.timer = clock.AfterFunc(max(clock.Until(g.deadline), time.Microsecond), g.watchDeadline)
+	if g.checkLocked() == nil && g.live.Err() == nil {
+		g.timer = g.runtime.Clock.AfterFunc(g.runtime.nextCheck(g.deadline), g.watchDeadline)
 	}
 }
 
@@ -134,7 +153,7 @@ func (g *Grant) check() error {
 
 func (g *Grant) checkLocked() error {
 	switch {
-	case g.loss != nil || g.runtime.Clock.Until(g.deadline) > 0:
+	case g.loss != nil || g.runtime.Until(g.deadline) > 0:
 	case g.failure != nil:
 		g.loseLocked(fmt.Errorf("%w: %w", errExpired, g.failure))
 	default:
@@ -153,71 +172,25 @@ func (g *Grant) join(h *hold) error {
 	if err := g.checkLocked(); err != nil {
 		return err
 	}
-	g.holds = append(g.holds, h)
+	g.name, g.holds = h.name, append(g.holds, h)
 	return nil
 }
 
 // leave removes a hold, unless that was done before. If it was the last one, leave returns the attempt to wait for.
-func (g *Grant) leave(h *hold) (attempt *releaseAttempt, loss error) {
+// With first, the caller must make that attempt.
+func (g *Grant) leave(h *hold) (attempt *releaseAttempt, first bool, loss error) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	if !h.released {
 		h.released, h.loss = true, g.checkLocked()
 		h.cancel(ErrReleased)
 		g.holds = slices.DeleteFunc(g.holds, func(other *hold) bool { return other == h })
-		if h.last = len(g.holds) == 0 || g.runtime.Off(innerReleaseFrees); h.last && g.release == nil {
-			g.startReleaseLocked()
-		}
+		first = len(g.holds) == 0 && g.beginReleaseLocked()
+		h.last = g.release != nil
+		g.stopIfAbandonedLocked()
 	}
 	if h.last {
 		attempt = g.release
 	}
-	return attempt, h.loss
-}
-
-// discard frees a grant that no caller has received.
-func (g *Grant) discard() {
-	g.mutex.Lock()
-	defer g.mutex.Unlock()
-	g.startReleaseLocked()
-}
-
-func (g *Grant) startReleaseLocked() {
-	g.stopLocked()
-	g.release = &releaseAttempt{done: make(chan struct{})}
-	g.runtime.Retry(func(ctx context.Context) bool {
-		retry, err := g.free(ctx)
-		retry = retry && !g.runtime.Off(releaseNotRetried)
-		g.mutex.Lock()
-		defer g.mutex.Unlock()
-		g.release.err = err
-		if close(g.release.done); retry {
-			g.release = &releaseAttempt{done: make(chan struct{})}
-		}
-		return !retry
-	})
-	close(g.vacated)
-}
-
-// wait returns the result of the attempt, or the reason for not waiting any longer.
-func (a *releaseAttempt) wait(ctx context.Context, r *Runtime) error {
-	// ranked: the result wins, below
-	select {
-	case <-a.done:
-	case <-ctx.Done():
-	case <-r.Context.Done():
-	}
-	err := ErrClosed
-	select {
-	case <-a.done:
-		err = a.err
-	default:
-		if ctx.Err() != nil {
-			err = ctx.Err()
-		}
-	}
-	if err == nil || errors.Is(err, impl.ErrLost) {
-		return err
-	}
-	return fmt.Errorf("not confirmed by the server: %w", err)
+	return attempt, first, h.loss
 }

@@ -9,25 +9,11 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 )
 
-const (
-	noLossSignal      = "no-loss-signal"
-	innerReleaseFrees = "inner-release-frees"
-	releaseNotRetried = "release-not-retried"
-)
-
-// Ablations returns the mutants of this package, for the catalogue entry of a Locker.
-func Ablations() []impl.Ablation {
-	return []impl.Ablation{
-		{Name: noLossSignal, About: "the context of a lost hold stays live; two leaders"},
-		{Name: innerReleaseFrees, About: "the release of a re-entry frees the lock; two holders"},
-		{Name: releaseNotRetried, About: "a failed release is not retried, so the lock stays taken"},
-	}
-}
-
 // Handle is one thread's use of one name of a Locker, as the impl.Lock that scenarios drive.
 type Handle struct {
 	locker *Locker
 	name   string
+	wrap   func(*hold) impl.Hold // makes the hold that the handle uses
 
 	mutex       sync.Mutex  // never held across a wait
 	holds       []impl.Hold // the innermost last
@@ -35,10 +21,14 @@ type Handle struct {
 }
 
 // Handle returns a handle that holds nothing.
-func (l *Locker) Handle(name string) *Handle { return &Handle{locker: l, name: name} }
+func (l *Locker) Handle(name string) *Handle {
+	return &Handle{locker: l, name: name, wrap: func(h *hold) impl.Hold { return h }}
+}
 
 // For returns a handle for another thread that shares the Locker.
-func (h *Handle) For(impl.Owner) impl.Lock { return h.locker.Handle(h.name) }
+func (h *Handle) For(impl.Owner) impl.Lock {
+	return &Handle{locker: h.locker, name: h.name, wrap: h.wrap}
+}
 
 // Close closes the Locker.
 func (h *Handle) Close() error { return h.locker.Close() }
@@ -60,7 +50,7 @@ func (h *Handle) TryLockFor(ctx context.Context, wait time.Duration) (bool, erro
 	if wait <= 0 {
 		return h.TryLock(ctx)
 	}
-	limited, cancel := impl.WithTimeout(ctx, h.locker.runtime.Clock, wait)
+	limited, cancel := h.locker.runtime.withTimeout(ctx, wait)
 	defer cancel()
 	err := h.Lock(limited)
 	if errors.Is(err, ErrTaken) && ctx.Err() == nil {
@@ -71,13 +61,14 @@ func (h *Handle) TryLockFor(ctx context.Context, wait time.Duration) (bool, erro
 
 func (h *Handle) enter(ctx context.Context, acquire func(context.Context, string) (impl.Hold, error)) error {
 	if outer := h.outermost(); outer != nil {
-		ctx = context.WithValue(ctx, holdKey{h.locker, h.name}, outer)
+		key := holdKey{h.locker, h.name}
+		ctx = context.WithValue(ctx, key, outer.Context().Value(key))
 	}
 	held, err := acquire(ctx, h.name)
 	if err == nil {
 		h.mutex.Lock()
 		defer h.mutex.Unlock()
-		h.holds, h.unconfirmed = append(h.holds, held), nil
+		h.holds, h.unconfirmed = append(h.holds, h.wrap(held.(*hold))), nil
 	}
 	return err
 }

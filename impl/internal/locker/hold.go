@@ -16,6 +16,7 @@ type hold struct {
 	holdKey
 	grant  *Grant
 	outer  *hold // through which it has re-entered
+	scoped bool  // it belongs to a Do
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 
@@ -30,11 +31,16 @@ func (h *hold) Token() int64             { return h.grant.token }
 func (h *hold) Deadline() time.Time      { return h.grant.Deadline() }
 
 func (h *hold) Release(ctx context.Context) error {
-	attempt, err := h.grant.leave(h)
+	attempt, first, err := h.grant.leave(h)
 	if attempt != nil {
 		h.locker.forget(h.grant)
 		if ctx.Done() == h.ctx.Done() {
 			ctx = context.WithoutCancel(ctx) // the hold's own context has just ended, which is no reason not to wait
+		}
+		if first && ctx.Done() == nil {
+			h.grant.runRelease() // the caller waits for it in any case
+		} else if first {
+			h.locker.runtime.Go(h.grant.runRelease)
 		}
 		if result := attempt.wait(ctx, h.locker.runtime); err == nil {
 			err = result

@@ -1,17 +1,16 @@
 // Package locker is the part of redislock.Locker and zklock.Locker that does not depend on the server.
 //
 // A [Backend] obtains a [Grant] from its server and keeps it alive. The [Locker] turns grants into holds: it adds
-// contexts, re-entry, final releases and Close. [Handle] adapts a Locker to the catalogue.
+// contexts, re-entry, final releases and Close. [Handle] adapts a Locker to the catalogue, and mutants.go breaks it on
+// purpose; a program runs neither.
 package locker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"sync"
-	"time"
 
 	"github.com/picklock-dev/picklock/impl"
 )
@@ -22,7 +21,8 @@ type Backend interface {
 	// and may return ErrTaken. As soon as ctx ends it returns why it was waiting: ErrTaken, a transient error, or else
 	// the error of ctx. After any error it removes what it may have left on the server, through Runtime.Retry.
 	Acquire(ctx context.Context, name string, wait bool) (*Grant, error)
-	// Close frees the connections. It is called once, after Runtime.Context has ended.
+	// Close frees the connections. It is called once, after Runtime.Context has ended. That is after Locker.Close has
+	// returned if a Do was still running.
 	Close() error
 }
 
@@ -55,7 +55,7 @@ func (l *Locker) Do(ctx context.Context, name string, work func(context.Context,
 	if work == nil {
 		return l.describe("acquire", name, errors.New("work is nil; pass the function to run under the lock"))
 	}
-	h, err := l.acquire(ctx, ctx, name, true)
+	h, err := l.acquire(ctx, request{name: name, wait: true, scoped: true})
 	if err != nil {
 		return l.describe("acquire", name, err)
 	}
@@ -76,47 +76,84 @@ func (l *Locker) Do(ctx context.Context, name string, work func(context.Context,
 
 // Acquire waits for the lock. The hold outlives ctx.
 func (l *Locker) Acquire(ctx context.Context, name string) (impl.Hold, error) {
-	h, err := l.acquire(ctx, context.WithoutCancel(ctx), name, true)
+	h, err := l.acquire(ctx, request{name: name, wait: true})
 	return h, l.describe("acquire", name, err)
 }
 
 // TryAcquire makes one attempt. The hold outlives ctx.
 func (l *Locker) TryAcquire(ctx context.Context, name string) (impl.Hold, error) {
-	h, err := l.acquire(ctx, context.WithoutCancel(ctx), name, false)
+	h, err := l.acquire(ctx, request{name: name})
 	return h, l.describe("acquire", name, err)
 }
 
-// acquire returns a hold whose context is derived from parent.
-func (l *Locker) acquire(ctx, parent context.Context, name string, wait bool) (impl.Hold, error) {
-	if name == "" {
-		return nil, errEmptyName
+// Inspect calls read, which is the backend's query, until ctx ends or the Locker closes.
+func (l *Locker) Inspect(
+	ctx context.Context, name string, read func(ctx context.Context, name string) (impl.Status, error),
+) (impl.Status, error) {
+	if err := l.checkCall(ctx, name); err != nil {
+		return impl.Status{}, l.describe("inspect", name, err)
 	}
-	defer l.runtime.Track()()
-	if err := l.interrupted(ctx); err != nil {
+	reading, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(l.open, cancel)()
+	status, err := read(reading, name)
+	if err != nil {
+		return impl.Status{}, l.describe("inspect", name, cmp.Or(l.interrupted(ctx), err))
+	}
+	return status, nil
+}
+
+type request struct {
+	name   string
+	wait   bool
+	scoped bool // by Do, whose hold ends with its context
+}
+
+func (l *Locker) checkCall(ctx context.Context, name string) error {
+	if name == "" {
+		return errEmptyName
+	}
+	return l.interrupted(ctx)
+}
+
+func (l *Locker) acquire(ctx context.Context, r request) (impl.Hold, error) {
+	l.runtime.begin()
+	defer l.runtime.end()
+	if err := l.checkCall(ctx, r.name); err != nil {
 		return nil, err
 	}
-	key := holdKey{l, name}
+	key := holdKey{l, r.name}
 	// A context can outlive its hold, through context.WithoutCancel. Its caller then queues like any other.
-	for outer, _ := ctx.Value(key).(*hold); outer != nil; outer = outer.outer {
-		if h, err := l.admit(parent, &hold{holdKey: key, grant: outer.grant, outer: outer}); err != ErrReleased {
+	for outer := l.enclosing(ctx, key); outer != nil; outer = outer.outer {
+		h, err := l.admit(ctx, &hold{holdKey: key, grant: outer.grant, outer: outer, scoped: r.scoped})
+		if err != ErrReleased {
 			return h, err
 		}
 	}
 	for {
-		grant, err := l.obtain(ctx, name, wait)
+		grant, err := l.obtain(ctx, r.name, r.wait)
 		if err != nil {
 			return nil, err
 		}
-		h, err := l.admit(parent, &hold{holdKey: key, grant: grant})
+		h, err := l.admit(ctx, &hold{holdKey: key, grant: grant, scoped: r.scoped})
 		if err == nil {
 			return h, nil
 		}
 		if grant.discard(); err == ErrClosed {
 			return nil, err
-		} else if !wait {
+		} else if !r.wait {
 			return nil, errLateGrant
 		}
 	}
+}
+
+// enclosing returns the hold through which a call with ctx may re-enter, or nil.
+func (l *Locker) enclosing(ctx context.Context, key holdKey) *hold {
+	if l.runtime.options.NoReentry {
+		return nil
+	}
+	outer, _ := ctx.Value(key).(*hold)
+	return outer
 }
 
 // obtain calls the backend, until ctx ends or the Locker closes.
@@ -146,6 +183,9 @@ func (l *Locker) interrupted(ctx context.Context) error {
 
 // admit gives h its context and adds it to its grant.
 func (l *Locker) admit(parent context.Context, h *hold) (impl.Hold, error) {
+	if !h.scoped {
+		parent = context.WithoutCancel(parent)
+	}
 	h.ctx, h.cancel = context.WithCancelCause(parent)
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
@@ -165,41 +205,6 @@ func (l *Locker) forget(g *Grant) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	delete(l.grants, g)
-}
-
-// closeGrace is how long Close waits for the server to confirm releases.
-const closeGrace = 2 * time.Second
-
-// Close ends all waits and the contexts of all holds. It frees no lock under a holder that may still be working: it
-// waits until each hold is released or past its deadline.
-func (l *Locker) Close() error {
-	l.mutex.Lock()
-	again, grants := l.closing, slices.Collect(maps.Keys(l.grants)) // order-free: all are treated alike
-	l.closing = true
-	l.mutex.Unlock()
-	if again {
-		<-l.closed
-		return l.closeErr
-	}
-	defer close(l.closed)
-	l.beginClose()
-	for _, g := range grants {
-		g.interrupt()
-	}
-	r := l.runtime
-	for _, g := range grants {
-		if g.check() == nil {
-			r.Await(r.Context, g.vacated, r.Clock.Until(g.Deadline()))
-		}
-	}
-	drained := r.drain(closeGrace)
-	r.stop()
-	if err := l.backend.Close(); err != nil {
-		l.closeErr = fmt.Errorf("%s: close: %w", l.prefix, err)
-	} else if !drained {
-		l.closeErr = fmt.Errorf("%s: close: the server has not confirmed every release; those locks will expire", l.prefix)
-	}
-	return l.closeErr
 }
 
 func (l *Locker) describe(operation, name string, err error) error {

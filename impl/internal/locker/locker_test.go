@@ -55,8 +55,8 @@ func (s *server) Acquire(ctx context.Context, _ string, wait bool) (*locker.Gran
 func (s *server) Close() error { return nil }
 func (s *server) taken() bool  { return len(s.slot) > 0 }
 
-func start(t *testing.T, env impl.Environment) (*locker.Locker, *server) {
-	s := &server{runtime: locker.NewRuntime(env, nil), slot: make(chan struct{}, 1)}
+func start(t *testing.T, env impl.Environment, options locker.Options) (*locker.Locker, *server) {
+	s := &server{runtime: locker.NewRuntime(env, options), slot: make(chan struct{}, 1)}
 	l := locker.New("test", s.runtime, s)
 	t.Cleanup(func() { _ = l.Close() })
 	return l, s
@@ -64,7 +64,7 @@ func start(t *testing.T, env impl.Environment) (*locker.Locker, *server) {
 
 func run(t *testing.T, test func(*testing.T, *locker.Locker, *server)) {
 	synctest.Test(t, func(t *testing.T) {
-		l, s := start(t, locker.Production())
+		l, s := start(t, locker.Production(), locker.Options{})
 		test(t, l, s)
 	})
 }
@@ -169,7 +169,7 @@ func TestErrDoesNotWaitForTheTimer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		env := locker.Production()
 		env.Clock = lateTimers{env.Clock}
-		l, _ := start(t, env)
+		l, _ := start(t, env, locker.Options{})
 		h := acquire(t.Context(), t, l)
 		time.Sleep(lease)
 		wantError(t, h.Context().Err(), context.Canceled)

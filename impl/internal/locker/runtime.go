@@ -5,7 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
+	"log/slog"
 	"sync"
 	"time"
 
@@ -18,46 +18,76 @@ import (
 type Runtime struct {
 	Clock clockwork.Clock
 	Go    func(func())
-	// Context ends at the end of Close, or when a simulated machine crashes. Every wait must end with it.
+	// Context ends once the Locker is closed and its last Do has returned, or when a simulated machine crashes. Every
+	// wait must end with it.
 	Context context.Context
 
+	options   Options
 	stop      context.CancelFunc
-	ablations []string
+	suspender suspender // nil if the Clock cannot tell
 
 	mutex   sync.Mutex // never held across a wait
 	pending int
-	idle    chan struct{} // closed when pending falls to zero
+	idle    chan struct{} // made by drain, and closed when pending falls to zero
 }
 
-// NewRuntime returns a Runtime on the Clock, Go and optional Context of env. ablations are nil in production.
-func NewRuntime(env impl.Environment, ablations []string) *Runtime {
-	r := &Runtime{Clock: env.Clock, Go: env.Go, ablations: ablations}
+// Options are the options that both Lockers have.
+type Options struct {
+	Logger    *slog.Logger // nil for silence
+	NoReentry bool
+}
+
+// NewRuntime returns a Runtime on the Clock, Go and optional Context of env.
+func NewRuntime(env impl.Environment, options Options) *Runtime {
+	r := &Runtime{Clock: env.Clock, Go: env.Go, options: options}
+	r.suspender, _ = env.Clock.(suspender)
 	r.Context, r.stop = context.WithCancel(cmp.Or(env.Context, context.Background()))
 	return r
 }
 
-// Off reports whether this is a mutant that lacks the safeguard.
-func (r *Runtime) Off(ablation string) bool { return slices.Contains(r.ablations, ablation) }
+// Warn logs in the background, so that a slow handler delays no renewal and may call the Locker.
+func (r *Runtime) Warn(message string, args ...any) {
+	if logger := r.options.Logger; logger != nil {
+		done := r.Track()
+		r.Go(func() {
+			defer done()
+			logger.Warn(message, args...)
+		})
+	}
+}
+
+// Retrying logs that an acquire goes on after an error.
+func (r *Runtime) Retrying(name string, err error) {
+	r.Warn("lock acquire failed, retrying", "lock", name, "error", err)
+}
 
 // Track makes Close wait, for a limited time, until done is called.
 func (r *Runtime) Track() (done func()) {
+	r.begin()
+	return r.end
+}
+
+func (r *Runtime) begin() {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	if r.pending++; r.pending == 1 {
-		r.idle = make(chan struct{})
-	}
-	return func() {
-		r.mutex.Lock()
-		defer r.mutex.Unlock()
-		if r.pending--; r.pending == 0 {
-			close(r.idle)
-		}
+	r.pending++
+}
+
+func (r *Runtime) end() {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	if r.pending--; r.pending == 0 && r.idle != nil {
+		close(r.idle)
+		r.idle = nil
 	}
 }
 
 // drain reports whether the tracked work has finished within limit.
 func (r *Runtime) drain(limit time.Duration) bool {
 	r.mutex.Lock()
+	if r.pending > 0 && r.idle == nil {
+		r.idle = make(chan struct{})
+	}
 	idle := r.idle
 	r.mutex.Unlock()
 	return idle == nil || r.Await(r.Context, idle, limit)
@@ -87,15 +117,20 @@ func Backoff(failures int) time.Duration { return 10 * time.Millisecond << min(m
 
 // Retry calls attempt in the background until it reports that it is done or the Runtime ends. Close waits for it.
 func (r *Runtime) Retry(attempt func(ctx context.Context) (done bool)) {
-	finished := r.Track()
+	r.begin()
 	r.Go(func() {
-		defer finished()
-		for failures := 1; !attempt(r.Context); failures++ {
-			if impl.Sleep(r.Context, r.Clock, Backoff(failures)) != nil {
-				return
-			}
+		defer r.end()
+		if !attempt(r.Context) {
+			r.repeat(attempt)
 		}
 	})
+}
+
+// repeat calls an attempt that has failed once, with growing pauses.
+func (r *Runtime) repeat(attempt func(ctx context.Context) (done bool)) {
+	for failures := 1; impl.Sleep(r.Context, r.Clock, Backoff(failures)) == nil && !attempt(r.Context); {
+		failures++
+	}
 }
 
 // ErrNoReply is the error of a Call that ran out of time.
