@@ -221,7 +221,7 @@ func TestStoredVerdictsAreReadWhole(t *testing.T) {
 		"136acdfb/run", "136acdfb/run/shrunk", "136acdfb/python-lock", "136acdfb/user-lock/extremes",
 		"136acdfb/python-job", "136acdfb/node-leader",
 		"4511a4a1/run", "4511a4a1/run/shrunk", "4511a4a1/python-handler",
-		"2dcf3828/run", "2dcf3828/run/shrunk",
+		"2dcf3828/run", "2dcf3828/run/shrunk", "09924f68/run", "09924f68/run/shrunk",
 	} {
 		run, err := reports.ReadRun(filepath.Join("testdata", "stored", dir))
 		if err != nil {

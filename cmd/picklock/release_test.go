@@ -16,7 +16,11 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/servers"
+	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/explain/passing"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // TestReleasedCommandLines checks that the scripts of the releases use each released command with each of its flags.
@@ -58,6 +62,19 @@ func TestReleasedCommandLines(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestStoredRecordsAreReadWhole(t *testing.T) {
+	const gates = "stored/09924f68/gates/"
+	beside, err := passing.ReadFile("testdata/" + gates + "known_handler.cases.yaml")
+	if err != nil || beside.String() != fixture(t, gates+"known_handler.cases.yaml") {
+		t.Errorf("the record beside a test was read as:\n%s%v", beside, err)
+	}
+	locks := (*runner.Locks)(nil).With(impl.Entry{Name: "python/Job"})
+	baseline, err := campaign.ReadBaselineFor(locks, "testdata/"+gates+"baseline.yaml")
+	if err != nil || baseline.String() != fixture(t, gates+"baseline.yaml") {
+		t.Errorf("the baseline was read as:\n%s%v", baseline, err)
 	}
 }
 

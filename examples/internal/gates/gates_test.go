@@ -71,7 +71,8 @@ func TestGates(t *testing.T) {
 // TestSignedEntries is TestGates for the entries of 136acdfb. They have signatures, so their runs are brief.
 func TestSignedEntries(t *testing.T) { runGates(t, "136acdfb") }
 
-// TestExactEntries is TestGates for the entries of 2dcf3828, which also say which fault a defect needs.
+// TestExactEntries is TestGates for the entries of 2dcf3828, which also say which fault a defect needs. 09924f68
+// printed the same entries for these locks.
 func TestExactEntries(t *testing.T) { runGates(t, "2dcf3828") }
 
 func runGates(t *testing.T, release string) {
@@ -136,12 +137,14 @@ func TestGuestGates(t *testing.T) {
 	}
 }
 
-// run fails the test unless the program exits with 0.
-func run(t *testing.T, directory, program string, args ...string) {
+// run fails the test unless the program exits with 0, and returns its output.
+func run(t *testing.T, directory, program string, args ...string) string {
 	t.Helper()
 	command := exec.CommandContext(t.Context(), program, args...)
 	command.Dir = directory
-	if output, err := command.CombinedOutput(); err != nil {
+	output, err := command.CombinedOutput()
+	if err != nil {
 		t.Fatalf("%s: %v\n%s", command, err, output)
 	}
+	return string(output)
 }

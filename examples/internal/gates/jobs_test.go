@@ -74,6 +74,24 @@ func TestExactJobGates(t *testing.T) {
 	})
 }
 
+// TestRecordedGates is TestHandlerGates for 09924f68, whose gates have records of their passing cases.
+func TestRecordedGates(t *testing.T) {
+	directory, command := unpack(t, "09924f68")
+	python := installRedisPy(t, directory)
+	directory = filepath.Join(directory, "gates")
+	for _, arguments := range [][]string{{"handler.py", "--baseline", "baseline.yaml"}, {"known_handler.py"}} {
+		t.Run(arguments[0], func(t *testing.T) {
+			output := run(t, directory, command,
+				append([]string{"run", "--shrink-budget", "0s", "--runtime", python, "--in"}, arguments...)...)
+			for _, unused := range []string{"has no record", "regressions were not checked"} {
+				if strings.Contains(output, unused) {
+					t.Errorf("the record was not used:\n%s", output)
+				}
+			}
+		})
+	}
+}
+
 // installRedisPy returns a Python with the redis-py that the gates were recorded with.
 func installRedisPy(t *testing.T, directory string) string {
 	t.Helper()
@@ -91,13 +109,17 @@ func unpack(t *testing.T, release string) (directory, command string) {
 		long.Missing(t, "PICKLOCK_GUEST_EXAMPLES is not set, so the guests' runtimes may be missing")
 	}
 	directory = t.TempDir()
-	if err := cmp.Or(os.CopyFS(directory, os.DirFS("testdata/"+release)),
-		os.CopyFS(directory, os.DirFS("../../../cmd/picklock/testdata/stored/"+release))); err != nil {
+	if err := os.CopyFS(directory, os.DirFS("../../../cmd/picklock/testdata/stored/"+release)); err != nil {
 		t.Fatal(err)
 	}
 	command = filepath.Join(directory, "picklock")
 	run(t, "../../..", "go", "build", "-o", command, "./cmd/picklock")
-	run(t, directory, long.Program(t, "npm"), "ci", "--ignore-scripts", "--no-audit", "--prefer-offline")
+	if _, err := os.Stat("testdata/" + release); err == nil {
+		if err := os.CopyFS(directory, os.DirFS("testdata/"+release)); err != nil {
+			t.Fatal(err)
+		}
+		run(t, directory, long.Program(t, "npm"), "ci", "--ignore-scripts", "--no-audit", "--prefer-offline")
+	}
 	return directory, command
 }
 

@@ -26,12 +26,21 @@ var additions = [][]string{
 	{},                                   // 0f9f2e40
 	{"extremes"},                         // 136acdfb
 	{"steps", "job-steps", "loop-steps"}, // 4511a4a1 and 2dcf3828
+	{ // 09924f68
+		"cluster-down", "empty-directory", "missed-timeout", "refused-writes", "removed-node", "replica-partition",
+		"sequence-overflow", "job-replica-partition", "job-sequence-overflow", "loop-replica-partition",
+		"loop-sequence-overflow",
+	},
 }
 
 // Counts reports whether the default seeds of a scenario of the suite are part of an entry's count.
 func Counts(scenario string) bool {
-	file := strings.TrimSuffix(strings.TrimSuffix(scenario, "-read"), "-keys") // its variants for other kinds of locks
-	return strings.Contains("\n"+countedScenarios, "\n"+file+" ")
+	return strings.Contains("\n"+countedScenarios, "\n"+baseName(scenario)+" ")
+}
+
+// baseName removes the suffix of a scenario's variants for other kinds of locks.
+func baseName(scenario string) string {
+	return strings.TrimSuffix(strings.TrimSuffix(scenario, "-read"), "-keys")
 }
 
 // Suites returns, for each release, a test of whether its suite had a scenario. An entry for other seeds than the
@@ -39,7 +48,9 @@ func Counts(scenario string) bool {
 func Suites() (suites []func(scenario string) bool) {
 	for i := range additions {
 		added := slices.Concat(additions[:i+1]...)
-		suites = append(suites, func(scenario string) bool { return Counts(scenario) || slices.Contains(added, scenario) })
+		suites = append(suites, func(scenario string) bool {
+			return Counts(scenario) || slices.Contains(added, baseName(scenario))
+		})
 	}
 	return suites
 }
