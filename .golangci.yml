@@ -137,6 +137,12 @@ linters:
             - "!${config-path}/{cmd,examples,internal/harness,queue}/**"
           deny:
             - {pkg: github.com/picklock-dev/picklock/internal/harness, desc: "it is built on scenarios and reports"}
+        # Decides and words a result. Whatever has to run for it is run by package gate.
+        verdict:
+          files: ["${config-path}/internal/harness/{decide,summary}/**", "!$test"]
+          deny:
+            - {pkg: testing, desc: "every run needs a testing.T, and these packages start none"}
+            - {pkg: github.com/picklock-dev/picklock/internal/harness/gate, desc: "it is built on these packages"}
         # What a run and its verdict depend on stays away from the process and from the world outside.
         guarded:
           files:

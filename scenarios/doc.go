@@ -4,6 +4,7 @@
 //	s, err := scenarios.Load("dead-record")
 //	fmt.Println(s.Clients, s.Faults, s.Programs["c1"])
 //
-// The scenarios that come with the program are in the folder library, those that any lock must stand in the folder
-// suite. Package runner runs one once, package campaign with many seeds, and package search shrinks what breaks a lock.
+// The directory library has the scenarios for the built-in locks. suite, jobs and loops have those that any lock, job
+// and leader loop must pass. Package runner runs one once, package campaign with many seeds, and package search shrinks
+// what breaks a lock.
 package scenarios

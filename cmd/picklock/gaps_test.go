@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/internal/base/gap"
@@ -210,7 +211,7 @@ func (c *cutCampaign) report(ctx context.Context) outputs {
 		t.Fatal(err)
 	}
 	in := &source.LockSource{Pkg: &locktest.Package{Locks: []campaign.Description{c.lock}}, Locks: c.Locks}
-	r := &reporter{in: in, out: dir, ownSeeds: len(c.Seeds) > 0, formatNames: []string{"text"}}
+	r := &reporter{in: in, out: dir, formatNames: []string{"text"}}
 	for _, format := range []string{"json", "junit", "sarif", "github"} {
 		r.formatNames = append(r.formatNames, format+"="+filepath.Join(dir, format))
 	}
@@ -222,7 +223,9 @@ func (c *cutCampaign) report(ctx context.Context) outputs {
 	cmd.SetContext(ctx)
 	cmd.SetOut(&text)
 	cmd.SetErr(io.Discard)
-	_, exit := cli.Outcome(r.tell(cmd, rows, nil))
+	o := r.options(cmd, &c.Campaign, save.NewProgress(io.Discard, ""))
+	o.Rows = rows
+	_, exit := cli.Outcome(r.runGate(cmd, o))
 	file := func(name string) string { return read(t, filepath.Join(dir, name)) }
 	return outputs{exit, text.String(), file("json"), file("junit"), file("sarif"), file("github"), file("index.html")}
 }

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"testing"
 
 	"github.com/jonboulle/clockwork"
 	"github.com/spf13/cobra"
@@ -20,7 +19,8 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
-	"github.com/picklock-dev/picklock/internal/harness/defects"
+	"github.com/picklock-dev/picklock/internal/harness/gate"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -146,27 +146,30 @@ func (h *huntCommand) run(cmd *cobra.Command, args []string) error {
 		return cli.Fail(cli.ExitUnknown, fmt.Sprintf("interrupted after %d of %s, nothing found", ran,
 			quantity.Plural(own, "seed")))
 	}
-	writeNotFound(cmd.OutOrStdout(), c, rows, ran)
+	writeNotFound(cmd.OutOrStdout(), c, result.Rows, ran)
 	if len(rows) > 1 {
 		writeCampaignGaps(cmd.OutOrStdout(), result)
 	}
-	for _, line := range defects.Objections(result.Defects) {
+	for _, line := range summary.Objections(result.Defects) {
 		fmt.Fprintln(cmd.OutOrStdout(), line)
 	}
 	writeBesides(cmd.OutOrStdout(), h.flags.In.FailedTests())
-	return cli.Exit(cli.ExitCode(result.Conclusion))
+	return cli.Exit(summary.ExitCode(result.Conclusion))
 }
+
+// notHunted are the kinds of reasons that a hunt lists, and does not fail for: it fails for its catch.
+var notHunted = []campaign.Kind{campaign.KindViolated, campaign.KindLeak}
 
 // decide tolerates what the hunt is not for.
 func (h *huntCommand) decide(rows []*campaign.Row, ownSeeds bool) decide.Result {
 	o := decide.Options{
-		Locks: h.flags.In.Described(), Besides: concludeBesides(h.flags.In.FailedTests()),
-		Tolerate: []campaign.Kind{campaign.KindViolated, campaign.KindLeak}, OwnSeeds: ownSeeds,
+		Locks: h.flags.In.Described(), Besides: summary.ConcludeBesides(h.flags.In.FailedTests()),
+		Tolerate: slices.Clone(notHunted), OwnSeeds: ownSeeds,
 	}
 	if h.property != "" || h.mechanism != "" {
 		o.Tolerate = append(o.Tolerate, campaign.KindWarning)
 	}
-	return decide.Rows(new(testing.T), rows, o)
+	return gate.Decide(rows, o)
 }
 
 // campaign reads the flags and loads the scenario, or the suite of --in.
@@ -239,15 +242,16 @@ func writeNotFound(out io.Writer, c *campaign.Campaign, rows []*campaign.Row, ra
 	what, end := "nothing found", ""
 	for _, row := range rows {
 		for _, reason := range row.Judgement.Reasons {
-			if reason.Kind == campaign.KindWarning && reason.Conclusion != campaign.AsExpected && end == "" {
+			if reason.Kind == campaign.KindWarning && len(reason.Defects) > 0 && end == "" {
 				end = ", but a strict warning:"
 			}
 			if reason.Kind == campaign.KindViolated && wants[0] != "" {
 				what, end = strings.Join(wants, ", ")+" not found", ", but other violations:"
 			}
+			matters := reason.Conclusion != campaign.AsExpected || slices.Contains(notHunted, reason.Kind)
 			if text := reason.Text; len(rows) == 1 {
 				besides = append(besides, text)
-			} else if reason.Conclusion != campaign.AsExpected && row.Ran > 0 && reason.Kind != campaign.KindEndedEarly {
+			} else if matters && row.Ran > 0 && reason.Kind != campaign.KindEndedEarly {
 				besides = append(besides, row.Scenario.Name+": "+text)
 			}
 		}

@@ -27,6 +27,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/servers"
 	"github.com/picklock-dev/picklock/impl/timeserver"
 	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -363,7 +364,7 @@ func TestExitCode(t *testing.T) {
 		campaign.AsExpected: 0, campaign.Violation: 1, campaign.Inconclusive: 2, campaign.Unexpected: 3,
 		campaign.NothingRan: 4, campaign.NotDeterministic: 5, campaign.Broken: 70,
 	} {
-		if got := cli.ExitCode(conclusion); got != want {
+		if got := summary.ExitCode(conclusion); got != want {
 			t.Errorf("%q has exit code %d, want %d", conclusion, got, want)
 		}
 	}

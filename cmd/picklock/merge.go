@@ -10,7 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/reports/index"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -61,18 +63,18 @@ func (r *reporter) merge(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	c.Baseline, c.Strict, c.FailOn, c.Locks = r.baseline, r.strict, r.failOn, r.in.Locks
-	r.ownSeeds = len(c.Seeds) > 0
-	others, complete := shardResults(journals)
-	rows, err := c.Judge(complete)
-	if err != nil {
+	c.Locks = r.in.Locks
+	o := r.options(cmd, c, save.NewProgress(cmd.ErrOrStderr(), "merging"))
+	besides, complete := shardResults(journals)
+	o.Besides = besides
+	if o.Rows, err = o.Campaign.Judge(complete); err != nil {
 		return fmt.Errorf("%s: %w; a campaign that ran with --in needs it here too", merged.Dir(), err)
 	}
 	build := r.in.Build()
 	if i := slices.IndexFunc(journals, func(j *campaign.Journal) bool { return j.Build() != build }); i >= 0 {
 		cli.WriteLine(cmd.ErrOrStderr(), "note: ", journals[i].Dir()+" was recorded by another build; reporting its results")
 	}
-	return r.tell(cmd, rows, others)
+	return r.runGate(cmd, o)
 }
 
 // shardResults reads what journals lack from the result files next to them: the regression cases and failed tests,
@@ -87,12 +89,11 @@ func shardResults(journals []*campaign.Journal) (others []ci.Row, complete bool)
 			continue
 		}
 		complete = complete && result.Complete && result.LeftOut == result.OutOfBudget()+result.NotChecked()
-		for _, row := range result.Rows {
+		for _, row := range summary.BesidesOf(result) {
 			same := func(other ci.Row) bool {
 				return other.File == row.File && other.Implementation == row.Implementation && other.Passed == row.Passed
 			}
-			if len(row.Problems) > 0 && source.Besides[row.Problems[0].Kind] != 0 && !slices.ContainsFunc(others, same) {
-				row.Problems[0].Weight = int(source.Besides[row.Problems[0].Kind])
+			if !slices.ContainsFunc(others, same) {
 				others = append(others, row)
 			}
 		}

@@ -10,8 +10,8 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/internal/base/table"
-	"github.com/picklock-dev/picklock/internal/harness/covered"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -25,7 +25,7 @@ func writeOverview(out io.Writer, rows []*campaign.Row) {
 	for _, name := range lockNames(rows) {
 		if own := decide.Of(rows, name); !strings.Contains(name, "!") {
 			histories, result := overviewOf(own)
-			cells = append(cells, []string{name, strconv.Itoa(histories), strconv.Itoa(covered.ExcusedOverlaps(own)), result})
+			cells = append(cells, []string{name, strconv.Itoa(histories), strconv.Itoa(summary.ExcusedOverlaps(own)), result})
 		}
 	}
 	if len(cells) == 0 {

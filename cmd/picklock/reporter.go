@@ -1,10 +1,9 @@
 package main
 
 import (
-	"fmt"
-	"io"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"time"
 
@@ -16,17 +15,13 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/explain/passing"
 	"github.com/picklock-dev/picklock/internal/explain/severity"
-	"github.com/picklock-dev/picklock/internal/harness/artifact"
-	"github.com/picklock-dev/picklock/internal/harness/decide"
-	"github.com/picklock-dev/picklock/internal/harness/defects"
-	"github.com/picklock-dev/picklock/internal/harness/recheck"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/search"
 )
 
-// reporter reports the result of a campaign, for run and merge.
+// reporter has the flags that run and merge share.
 type reporter struct {
 	in           *source.LockSource
 	formatNames  []string
@@ -38,14 +33,11 @@ type reporter struct {
 	records      passing.Records // beside the test of --in
 	shard        campaign.Shard
 	strict       []scenarios.Warning
-	ownSeeds     bool // the campaign does not have the default ones
 	verbose      bool
 	keeping      string
 	out          string // output directory
 	shrinkBudget time.Duration
 	failOn       severity.Level
-	firstSeen    defects.FirstSeen
-	lastFailures []*recheck.Memory
 }
 
 func (r *reporter) register(cmd *cobra.Command) {
@@ -123,44 +115,31 @@ func (r *reporter) readFormats() (err error) {
 	return nil
 }
 
-// updateBaseline implements --write-baseline, and evaluates the rows under the new baseline.
-func (r *reporter) updateBaseline(rows []*campaign.Row) error {
-	if r.newBaseline == "" {
-		return nil
-	}
-	updated := decide.Accepting(r.baseline, rows, r.deciding(),
-		"recorded by picklock "+artifact.Version()+"; no reason given yet")
-	err := passing.WriteFile(r.newBaseline, updated.String())
-	if err == nil {
-		r.baseline, err = campaign.ReadBaselineFor(r.in.Locks, r.newBaseline)
-	}
-	if err != nil {
-		return cli.Internal(fmt.Errorf("--write-baseline: %w", err))
-	}
-	for _, row := range rows {
-		row.Rejudge(r.baseline)
-	}
-	return nil
-}
+// recordVariable is the default of --record, as it is of the option in a test.
+const recordVariable = "PICKLOCK_RECORD"
 
-func (r *reporter) writeBaselineSummary(out io.Writer, rows []*campaign.Row) {
-	if r.baseline == nil || len(r.baseline.Known) == 0 && len(r.baseline.Defects) > 0 {
-		return
-	}
-	tried, occurred := 0, 0
-	for _, row := range rows {
-		for _, k := range row.Known {
-			if row.Ran > 0 {
-				tried++
-			}
-			if row.Shows(k.What) {
-				occurred++
-			}
+// readRecords reads the file of passing cases beside the test of --in, and checks that --record can replace it.
+func (r *reporter) readRecords(cmd *cobra.Command) (err error) {
+	if text := os.Getenv(recordVariable); text != "" && !cmd.Flags().Changed("record") {
+		if r.recording, err = strconv.ParseBool(text); err != nil {
+			return cli.Usage("%s %s: want true or false", recordVariable, text)
 		}
 	}
-	text := fmt.Sprintf("%s: %d of %d known violations occurred", r.baseline.Source, occurred, tried)
-	if rest := len(r.baseline.Known) - tried; rest > 0 {
-		text += fmt.Sprintf(", %d more in rows that were not run", rest)
+	switch {
+	case r.recording && (r.in.Pkg == nil || r.baselineFile != "" || r.newBaseline != ""):
+		return cli.Usage("--record needs --in and no baseline; --write-baseline puts the record into the baseline")
+	case r.recording && !r.shard.Whole():
+		return cli.Usage(`--record needs all shards: give it to "picklock merge"`)
+	case r.in.Pkg == nil:
+		return nil
 	}
-	cli.WriteLine(out, "baseline ", text)
+	file := r.in.Pkg.RecordFile()
+	if r.records, err = passing.ReadFile(file); err != nil || !r.recording {
+		return err
+	}
+	r.records = nil
+	if err := disk.CheckFolder(filepath.Dir(file)); err != nil {
+		return cli.Usage("--record: %w", err)
+	}
+	return nil
 }

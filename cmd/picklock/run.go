@@ -2,11 +2,9 @@ package main
 
 import (
 	"cmp"
-	"context"
-	"io"
+	"os"
 	"slices"
 	"strings"
-	"testing"
 	"time"
 
 	"github.com/jonboulle/clockwork"
@@ -15,8 +13,9 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
-	"github.com/picklock-dev/picklock/internal/harness/budget"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/internal/harness/gate"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -98,10 +97,7 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 	if r.newBaseline == "" { // a new one has signatures
 		c.SpareEarlierGates(r.baseline)
 	}
-	var pinned []ci.Row
-	save.NewProgress(cmd.ErrOrStderr(), "").While("running the regression cases", func() {
-		pinned, err = r.playPinned(cmd, c.Implementations)
-	})
+	cases, err := r.regressionCases(cmd, c.Implementations)
 	if err != nil {
 		return err
 	}
@@ -109,51 +105,26 @@ func (r *runCommand) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	defer c.Journal.Close()
-	r.ownSeeds = len(c.Seeds) > 0
-	c.MostFailures, c.Baseline, c.Strict, c.FailOn = r.mostFailures, r.baseline, r.strict, r.failOn
-	r.firstSeen.Out = r.shard.Folder(r.out)
 	enough, cancel := r.flags.Enough(cmd.Context())
 	defer cancel()
-	c.Enough, c.NameDefects = enough, true
-	p := save.NewProgress(cmd.ErrOrStderr(), "running").Within(r.flags.Left()).Promptly(r.in.Pkg != nil)
-	c.Progress = r.follow(cmd.ErrOrStderr(), p)
-	r.tryLastFailures(cmd, c, p)
-	rows, err := c.Run(cmd.Context())
-	if err == nil && r.spendsBudget(args) {
-		rows, err = r.spend(cmd.Context(), *c, rows, p)
+	bar := save.NewProgress(cmd.ErrOrStderr(), "running").Within(r.flags.Left()).Promptly(r.in.Pkg != nil)
+	defer bar.End()
+	c.MostFailures, c.Enough, c.NameDefects, c.Progress = r.mostFailures, enough, true, r.followRows(bar)
+
+	o := r.options(cmd, c, bar)
+	o.Besides, o.RegressionCases, o.Program = r.in.FailedTests(), cases, cmd.Flag("in").Value.String()
+	// A campaign with a budget has no time to spare, and one that resumes has the same code.
+	o.RetryFailures = r.flags.Budget == 0 && !r.resume && c.Seeds.Len() != 1
+	if r.spendsBudget(args) {
+		o.SpendUntil = time.Now().Add(r.flags.Left())
 	}
-	p.End()
-	if err != nil {
-		return err
-	}
-	return r.tell(cmd, rows, append(r.in.FailedTests(), pinned...))
+	return r.runGate(cmd, o)
 }
 
 // spendsBudget reports whether the budget adds to the default seeds of the suite. Otherwise it only limits the run.
 func (r *runCommand) spendsBudget(args []string) bool {
 	return r.flags.Budget > 0 && r.in.Pkg != nil && len(args) == 0 && len(r.flags.Seeds) == 0 && !r.next &&
 		r.shard.Whole() && !r.resume && r.flags.Queue == "" && r.newBaseline == ""
-}
-
-// spend adds the rows for which the rest of the budget is enough, if those of the default seeds pass.
-func (r *runCommand) spend(
-	ctx context.Context, suite campaign.Campaign, rows []*campaign.Row, p *save.Progress,
-) ([]*campaign.Row, error) {
-	pass := func(more []*campaign.Row) bool {
-		result := decide.Rows(new(testing.T), slices.Concat(rows, more), r.deciding())
-		return result.Conclusion == campaign.AsExpected
-	}
-	spent, cancel := context.WithTimeout(ctx, r.flags.Left())
-	defer cancel()
-	if spent.Err() != nil || !pass(nil) {
-		return rows, nil
-	}
-	suite.Progress = func(now campaign.Progress) {
-		_ = r.firstSeen.Save(now.Sighted) // the final counterexample reports a directory that cannot be written
-		p.Campaign(now)
-	}
-	more, err := budget.Spend(ctx, spent, suite, pass)
-	return append(rows, more...), err
 }
 
 // campaign reads the flags and loads the scenarios.
@@ -194,16 +165,38 @@ func (r *runCommand) campaign(cmd *cobra.Command, args []string) (*campaign.Camp
 	return c, cmp.Or(r.read(cmd), err, r.flags.SetOptions(c))
 }
 
-// follow shows how far the campaign is, and keeps the result of the rows that are finished in its folder while it runs,
-// so that "picklock serve" can show that too.
-func (r *runCommand) follow(errOut io.Writer, p *save.Progress) func(campaign.Progress) {
+// regressionCases reads the replay files and scripts of --pinned, without those of locks that are not chosen.
+func (r *runCommand) regressionCases(cmd *cobra.Command, locks []string) (all []gate.RegressionCase, err error) {
+	if r.pinned == "" {
+		return nil, nil
+	}
+	if info, err := os.Stat(r.pinned); cmd.Flags().Changed("pinned") && (err != nil || !info.IsDir()) {
+		return nil, cli.Usage("--pinned: there is no directory %s", r.pinned)
+	}
+	files, err := search.Pinned(r.pinned)
+	if err != nil {
+		return nil, err
+	}
+	for _, file := range files {
+		c, err := r.in.Files().ReadCase(file)
+		if err != nil {
+			return nil, err
+		}
+		if len(locks) == 0 || slices.Contains(locks, c.Implementation) {
+			all = append(all, gate.RegressionCase{Case: c, Command: r.in.Again("replay", file)})
+		}
+	}
+	return all, nil
+}
+
+// followRows logs the rows that are finished, and keeps their result in the campaign's directory while it runs, so
+// that "picklock serve" can show that too.
+func (r *runCommand) followRows(bar *save.Progress) func(campaign.Progress) {
 	var finished []*campaign.Row
 	written := time.Time{}
 	return func(now campaign.Progress) {
-		note(errOut, r.firstSeen.Save(now.Sighted))
-		p.Campaign(now)
 		if now.Finished != nil {
-			p.Row(now.Finished, r.deciding().Standing(now.Finished), r.verbose)
+			bar.Row(now.Finished, r.verbose)
 			finished = append(finished, now.Finished)
 		}
 		if time.Since(written) < time.Second {
@@ -211,9 +204,14 @@ func (r *runCommand) follow(errOut io.Writer, p *save.Progress) func(campaign.Pr
 		}
 		first := written.IsZero() // the index may still show the pass of an earlier campaign
 		written = time.Now()
-		result := r.resultOf(finished, nil, decide.Rows(nil, finished, decide.Options{Partial: true}))
-		result.Complete, result.Seeds, result.AllSeeds = false, now.Done, now.All
-		result.Now = &ci.Now{Speed: p.Speed(now.Done), Workers: now.Workers, Violated: now.Violated}
+		partial := summary.Summary{
+			Result: decide.Rows(finished, decide.Options{Partial: true}), Locks: r.in.Described(), Rerun: r.rerun,
+			Timed: r.verbose,
+		}
+		partial.Defects, partial.Complete = nil, false // the defects have no counterexamples yet
+		result := partial.Campaign()
+		result.Seeds, result.AllSeeds = now.Done, now.All
+		result.Now = &ci.Now{Speed: bar.Speed(now.Done), Workers: now.Workers, Violated: now.Violated}
 		_ = r.keepResult(result, first) // the last one counts
 	}
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/picklock-dev/picklock/examples/internal/generated/point"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
-	"github.com/picklock-dev/picklock/internal/harness/defects"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -51,9 +51,9 @@ func (b *bench) defects(t *testing.T, p point.Point) []decide.Defect {
 	if err != nil {
 		t.Fatal(err)
 	}
-	all := decide.Rows(t, rows, decide.Options{Tolerate: []campaign.Kind{campaign.KindLeak}, OwnSeeds: true}).Defects
+	all := decide.Rows(rows, decide.Options{Tolerate: []campaign.Kind{campaign.KindLeak}, OwnSeeds: true}).Defects
 	for _, d := range all {
-		t.Logf("%s in %d seeds (%s), under %q: %s", d.Name, d.Seeds, d.Source, d.Under, defects.Impact(d))
+		t.Logf("%s in %d seeds (%s), under %q: %s", d.Name, d.Seeds, d.Source, d.Under, summary.Impact(d))
 	}
 	return all
 }
@@ -73,7 +73,7 @@ const (
 func (b *bench) count(t *testing.T, p point.Point) count {
 	t.Helper()
 	all, bugs := b.defects(t, p), p.Bugs()
-	findings := defects.Showing(all)
+	findings := decide.Showing(all)
 	lacking := func(among []decide.Defect) []point.Bug {
 		return slices.DeleteFunc(slices.Clone(bugs), func(bug point.Bug) bool {
 			return slices.ContainsFunc(among, func(d decide.Defect) bool { return bug.NamedBy(d.Name) })

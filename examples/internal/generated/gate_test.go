@@ -61,14 +61,14 @@ func (b *bench) version(t *testing.T, p point.Point, onlyCases bool, limit time.
 }
 
 // failures lists the defects by which a version fails a gate.
-func (v version) failures(t *testing.T, gate *campaign.Baseline, withRecord bool) (all []string) {
+func (v version) failures(baseline *campaign.Baseline, withRecord bool) (all []string) {
 	for _, row := range v.rows {
-		row.Rejudge(gate)
+		row.Rejudge(baseline)
 	}
 	if withRecord {
-		v.options.Records = gate.Passing
+		v.options.Records = baseline.Passing
 	}
-	for _, d := range decide.Rows(t, v.rows, v.options).Defects {
+	for _, d := range decide.Rows(v.rows, v.options).Defects {
 		if d.Fails() {
 			all = append(all, fmt.Sprintf("%s %s in %d (%s %d %s)", d.Status, d.Name, d.Seeds, d.Row.Scenario.Name, d.Seed,
 				d.Row.CaseOf(d.Seed)))
@@ -94,13 +94,13 @@ func TestGates(t *testing.T) {
 			gate := decide.Accepting(nil, original.rows, original.options, "later")
 			if len(gate.Defects) == 0 {
 				t.Skipf("%s has no defect to accept", e.Original)
-			} else if failures := original.failures(t, gate, true); failures != nil {
+			} else if failures := original.failures(gate, true); failures != nil {
 				t.Fatalf("%s fails its own gate: %q", e.Original, failures)
 			}
 			limit := 3 * *limitFlag
 			edited, broken := b.version(t, e.Harmless, testing.Short(), limit), b.version(t, e.Worse, testing.Short(), limit)
 			count := func(edit string, p point.Point, v version, red *[2]int) {
-				without, with := v.failures(t, gate, false), v.failures(t, gate, true)
+				without, with := v.failures(gate, false), v.failures(gate, true)
 				red[0], red[1] = red[0]+min(len(without), 1), red[1]+min(len(with), 1)
 				t.Logf("%s: %s: %s", edit, p, strings.Join(with, "; "))
 			}

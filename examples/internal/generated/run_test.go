@@ -18,6 +18,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/driver"
+	"github.com/picklock-dev/picklock/internal/harness/gate"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -144,7 +145,7 @@ func (s subject) test(t *testing.T, in scope) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	r, err := resultOf(decide.Rows(t, rows, decide.Options{
+	r, err := resultOf(gate.Decide(rows, decide.Options{
 		Locks: []campaign.Description{s.lock}, Tolerate: []campaign.Kind{campaign.KindUnstable, campaign.KindLeak},
 		OwnSeeds: in.scenario != "" || in.seeds > 0,
 	}))

@@ -107,7 +107,7 @@ func compare(rows []*campaign.Row, entries *campaign.Baseline) []decide.Defect {
 	for _, row := range rows {
 		row.Rejudge(&campaign.Baseline{Defects: entries.Defects})
 	}
-	return decide.Rows(nil, rows, decide.Options{Tolerate: []campaign.Kind{campaign.KindLeak}}).Defects
+	return decide.Rows(rows, decide.Options{Tolerate: []campaign.Kind{campaign.KindLeak}}).Defects
 }
 
 // suite returns the campaign of a lock with one change.

@@ -11,7 +11,7 @@ import (
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/internal/base/chance"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
-	"github.com/picklock-dev/picklock/internal/harness/defects"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -88,7 +88,7 @@ func TestPairs(t *testing.T) {
 				}
 			}
 			first, job := run(nil, pair.first)
-			known := printedEntries(t, defects.HowToAccept(first.Defects, job))
+			known := printedEntries(t, summary.HowToAccept(first.Defects, job))
 			if edited, _ := run(known, pair.first, pair.harmless); edited.Conclusion != campaign.AsExpected {
 				t.Errorf("after the edit %q: %s", pair.harmless, describe(edited))
 			}
@@ -119,7 +119,7 @@ func gate(t *testing.T, job picklock.Job) (decide.Result, campaign.Description) 
 	if err != nil {
 		t.Fatal(err)
 	}
-	return decide.Rows(t, rows, decide.Options{Locks: []campaign.Description{described}}), described
+	return decide.Rows(rows, decide.Options{Locks: []campaign.Description{described}}), described
 }
 
 var printedEntry = regexp.MustCompile(`\{Name: "(.*)", Seeds: (\d+), Signatures: "(.*)", Needs: "(.*)", Reason: ""\}`)
@@ -139,7 +139,7 @@ func printedEntries(t *testing.T, failure string) (known []picklock.Defect) {
 func describe(r decide.Result) string {
 	lines := []string{r.Conclusion.String()}
 	for _, d := range r.Defects {
-		lines = append(lines, strings.Join([]string{string(d.Status), defects.Summary(d), d.Signatures, d.Needs}, "; "))
+		lines = append(lines, strings.Join([]string{string(d.Status), summary.DefectLine(d), d.Signatures, d.Needs}, "; "))
 	}
 	for _, p := range r.Problems {
 		if len(p.Defects) == 0 {

@@ -18,7 +18,7 @@ func Accepting(b *campaign.Baseline, rows []*campaign.Row, o Options, reason str
 		})
 	}
 	var entries, successors []campaign.KnownDefect
-	for _, d := range o.defects(rows) {
+	for _, d := range o.defects(o.copies(rows)) {
 		switch {
 		case d.Status == Waived:
 		case d.Status != New && d.Entry.Place == "": // the lock lists it

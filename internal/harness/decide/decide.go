@@ -1,20 +1,23 @@
-// Package decide turns the rows of a campaign into its result, for picklock.Test and the command alike.
+// Package decide turns the rows of a campaign into a verdict. It is a pure function of its input: it starts no
+// simulation, and changes no row that it is given.
 package decide
 
 import (
-	"cmp"
 	"slices"
-	"testing"
 
 	"github.com/picklock-dev/picklock/internal/explain/passing"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// Options are all that differs between the entry points.
+// Options are what a decision needs to know beside the rows.
 type Options struct {
 	// Locks are the user-supplied ones. Each passes only if it has declared what it does.
 	Locks []campaign.Description
+	// LongHolds has, by its name, what each lock did in one long hold. NeedsLongHold says for which locks.
+	LongHolds map[string]LongHold
+	// Extra are the rows with the further seeds of a budget.
+	Extra []*campaign.Row
 	// Tolerate lists the kinds of reasons that do not keep a row from passing.
 	Tolerate []campaign.Kind
 	// Besides is the conclusion about what has no row, such as regression cases.
@@ -32,6 +35,9 @@ type Options struct {
 // Result is what a campaign comes to. It is a pass if its conclusion is AsExpected.
 type Result struct {
 	Conclusion campaign.Conclusion
+	// Rows are copies of the campaign's rows and the extra ones, with their final judgements. All other fields point to
+	// these.
+	Rows []*campaign.Row
 	// Complete says that no row was interrupted.
 	Complete bool
 	// Crash is the first seed that cost a worker, and Catch the row of the first that ended a search; nil if none did.
@@ -55,25 +61,19 @@ type Problem struct {
 	campaign.Reason
 }
 
-// Rows decides the result. If a lock passes only because a check was switched off, its first row is given that
-// as a reason. So is a row for an accepted defect that is gone, or does not fit its entry.
-func Rows(t *testing.T, rows []*campaign.Row, o Options) Result {
+// Rows decides the result. The campaign has compared each row with its scenario. This adds what only all rows
+// together can show, such as an accepted defect that is gone, or a pass that checked nothing.
+func Rows(rows []*campaign.Row, o Options) Result {
+	rows = append(o.copies(rows), asFarAsTheyRan(o.copies(o.Extra))...)
 	defects := o.defects(rows)
 	if !o.Partial {
 		o.requireEvidence(rows)
 	}
-	r := o.sum(rows)
-	for _, lock := range o.Locks {
-		own := Of(rows, lock.Name)
-		if r.Catch != nil || o.sum(own).Conclusion != campaign.AsExpected {
-			continue
-		}
-		if err := cmp.Or(checkDraft(lock), checkRenewal(t, own[0].Locks, lock), checkCleanUp(own, lock)); err != nil {
-			object(own[0], campaign.Reason{Conclusion: campaign.Inconclusive, Kind: campaign.KindUntested, Text: err.Error()})
-			r = o.sum(rows)
-		}
-	}
-	if r.Conclusion, r.Defects = max(r.Conclusion, o.Besides), defects; !o.Partial {
+	o.requireDeclarations(rows)
+
+	r := sum(rows)
+	r.Conclusion, r.Defects = max(r.Conclusion, o.Besides), defects
+	if !o.Partial {
 		r.Gaps, r.Warnings = o.gaps(rows), incidents(rows)
 	}
 	if !o.Partial && r.Conclusion == campaign.AsExpected {
@@ -82,17 +82,17 @@ func Rows(t *testing.T, rows []*campaign.Row, o Options) Result {
 	return r
 }
 
-// object gives a row a reason against a pass, unless an earlier decision has.
-func object(row *campaign.Row, reason campaign.Reason) {
-	j := &row.Judgement
-	if slices.ContainsFunc(j.Reasons, func(r campaign.Reason) bool { return r.Text == reason.Text }) {
-		return
-	}
-	i := 0
-	for i < len(j.Reasons) && j.Reasons[i].Conclusion > reason.Conclusion {
-		i++
-	}
-	j.Conclusion, j.Reasons = max(j.Conclusion, reason.Conclusion), slices.Insert(j.Reasons, i, reason)
+// RowsPass reports whether the result is a pass, apart from what has no row.
+func (r *Result) RowsPass() bool { return sum(r.Rows).Conclusion == campaign.AsExpected }
+
+// Join combines the results of different locks.
+func Join(a, b Result) Result {
+	r := sum(slices.Concat(a.Rows, b.Rows))
+	r.Conclusion = max(a.Conclusion, b.Conclusion)
+	r.Defects, r.Warnings = slices.Concat(a.Defects, b.Defects), slices.Concat(a.Warnings, b.Warnings)
+	r.Gaps, r.Unrecorded = slices.Concat(a.Gaps, b.Gaps), slices.Concat(a.Unrecorded, b.Unrecorded)
+	rank(r.Defects)
+	return r
 }
 
 // Of returns the rows of one lock.
@@ -100,21 +100,19 @@ func Of(rows []*campaign.Row, lock string) []*campaign.Row {
 	return where(rows, func(row *campaign.Row) bool { return row.Implementation == lock })
 }
 
-func (o Options) sum(rows []*campaign.Row) Result {
-	r := Result{Complete: true, Crash: artifact.FirstCrash(rows), Catch: campaign.FirstCatch(rows)}
-	var counted []*campaign.Row
+// sum collects the judgements that the rows have.
+func sum(rows []*campaign.Row) Result {
+	r := Result{Rows: rows, Complete: true, Crash: artifact.FirstCrash(rows), Catch: campaign.FirstCatch(rows)}
+	r.Conclusion = campaign.Conclude(rows)
 	for _, row := range rows {
-		conclusion := campaign.AsExpected
-		for _, reason := range o.problems(row) {
+		for _, reason := range problems(row) {
 			r.Problems = append(r.Problems, Problem{row, reason})
-			conclusion = max(conclusion, reason.Conclusion)
 		}
 		if row.Interrupted {
-			r.Complete, conclusion = false, max(conclusion, campaign.Inconclusive)
+			r.Complete, r.Conclusion = false, max(r.Conclusion, campaign.Inconclusive)
 		}
-		counted = append(counted, &campaign.Row{Judgement: campaign.Judgement{Conclusion: conclusion}})
 	}
-	if r.Conclusion = campaign.Conclude(counted); r.Catch != nil {
+	if r.Catch != nil {
 		r.Conclusion = campaign.Violation // the search ended there, so the other rows are partial
 	}
 	return r

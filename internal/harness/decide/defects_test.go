@@ -120,11 +120,7 @@ func TestDefects(t *testing.T) {
 			for _, row := range r {
 				row.Rejudge(b)
 			}
-			first := Rows(t, r, o)
-			if again := Rows(t, r, o); len(again.Problems) != len(first.Problems) || len(again.Defects) != len(first.Defects) {
-				t.Errorf("%s: a second decision differs", name)
-			}
-			return first
+			return Rows(r, o)
 		}
 		result, got := decide(b), statuses{}
 		for _, d := range result.Defects {
@@ -149,8 +145,9 @@ func TestDefectSumsItsRows(t *testing.T) {
 	for _, row := range rows {
 		row.Rejudge(nil)
 	}
-	d := Rows(t, rows, Options{Locks: []campaign.Description{renewing}}).Defects[0]
-	if d.Name != cleanUp || d.Seeds != 8 || d.Entry.Seeds != 8 || d.Entry.In != "" || d.Row != rows[1] || d.Seed != 1 {
+	r := Rows(rows, Options{Locks: []campaign.Description{renewing}})
+	d := r.Defects[0]
+	if d.Name != cleanUp || d.Seeds != 8 || d.Entry.Seeds != 8 || d.Entry.In != "" || d.Row != r.Rows[1] || d.Seed != 1 {
 		t.Errorf("got %+v", d)
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// gate compares the entries for one lock with what occurred.
-type gate struct {
+// entryCheck compares the entries for one lock with what occurred.
+type entryCheck struct {
 	sample
 	entries []campaign.KnownDefect
 	all     occurrences
@@ -27,12 +27,12 @@ func (o Options) acceptedDefects(rows []*campaign.Row) (all []Defect) {
 	if len(rows[0].Accepted) == 0 {
 		return nil
 	}
-	gates := map[string]*gate{} // by the name of the sample
+	checks := map[string]*entryCheck{} // by the name of the sample
 	for _, k := range rows[0].Accepted {
-		if gates[k.In] == nil {
-			gates[k.In] = o.gateOf(rows, o.sampleNamed(k.In, rows))
+		if checks[k.In] == nil {
+			checks[k.In] = o.entryCheckOf(rows, o.sampleNamed(k.In, rows))
 		}
-		d := gates[k.In].compare(k, rows[0])
+		d := checks[k.In].compare(k, rows[0])
 		if d.Fails() {
 			reason := campaign.Reason{
 				Conclusion: campaign.Unexpected, Kind: objections[d.Status], Text: d.Objection(), Defects: []string{k.Name},
@@ -52,37 +52,32 @@ var objections = map[Status]campaign.Kind{
 	Unlisted: campaign.KindSignature, Frequent: campaign.KindFrequent, Gone: campaign.KindPass,
 }
 
-func isObjection(kind campaign.Kind) bool {
-	return kind == objections[Unlisted] || kind == objections[Frequent] || kind == objections[Gone] ||
-		kind == campaign.KindRegression
-}
-
-func (o Options) gateOf(rows []*campaign.Row, s sample) *gate {
-	g := &gate{sample: s, entries: rows[0].Accepted, whole: !o.Partial}
+func (o Options) entryCheckOf(rows []*campaign.Row, s sample) *entryCheck {
+	c := &entryCheck{sample: s, entries: rows[0].Accepted, whole: !o.Partial}
 	var names []string
-	for _, k := range g.entries {
+	for _, k := range c.entries {
 		names = append(names, k.Name)
 	}
 	for _, row := range rows {
-		g.whole = g.whole && row.Shard.Whole() && !row.Interrupted && row.Catch == nil
+		c.whole = c.whole && row.Shard.Whole() && !row.Interrupted && row.Catch == nil
 		for _, d := range row.Defects {
 			names = append(names, d.Name)
 		}
 	}
 	slices.Sort(names)
-	g.all = g.occurrences(rows, slices.Compact(names)...)
+	c.all = c.occurrences(rows, slices.Compact(names)...)
 	// Entries without signatures do not say which release counted their seeds, so either way of counting may fit.
-	former := *g
-	if former.byFormerName = true; former.exceeded() < g.exceeded() {
+	former := *c
+	if former.byFormerName = true; former.exceeded() < c.exceeded() {
 		return &former
 	}
-	return g
+	return c
 }
 
 // exceeded counts the entries that are over their limits.
-func (g *gate) exceeded() (n int) {
-	for _, k := range g.entries {
-		if g.overLimit(k) {
+func (c *entryCheck) exceeded() (n int) {
+	for _, k := range c.entries {
+		if c.overLimit(k) {
 			n++
 		}
 	}
@@ -90,58 +85,58 @@ func (g *gate) exceeded() (n int) {
 }
 
 // overLimit reports whether an entry has too many seeds.
-func (g *gate) overLimit(k campaign.KnownDefect) bool {
-	counted := g.owned(k).where(func(x occurrence) bool { return accepted.CountsSeed(k.KnownDefect, x.Formerly) })
-	return g.counts(k) && counted.sampledFor(k) > accepted.Limit(k.Seeds)
+func (c *entryCheck) overLimit(k campaign.KnownDefect) bool {
+	counted := c.owned(k).where(func(x occurrence) bool { return accepted.CountsSeed(k.KnownDefect, x.Formerly) })
+	return c.counts(k) && counted.sampledFor(k) > accepted.Limit(k.Seeds)
 }
 
 // counts reports whether all the seeds ran to which an entry's count refers.
-func (g *gate) counts(k campaign.KnownDefect) bool { return g.complete && g.name == k.In }
+func (c *entryCheck) counts(k campaign.KnownDefect) bool { return c.complete && c.name == k.In }
 
 // owned returns the occurrences that count for an entry.
-func (g *gate) owned(k campaign.KnownDefect) occurrences {
+func (c *entryCheck) owned(k campaign.KnownDefect) occurrences {
 	var entries []impl.KnownDefect
-	for _, entry := range g.entries {
+	for _, entry := range c.entries {
 		entries = append(entries, entry.KnownDefect)
 	}
-	return g.all.where(func(x occurrence) bool {
-		return accepted.Owner(entries, x.seed(), g.byFormerName) == k.Name
+	return c.all.where(func(x occurrence) bool {
+		return accepted.Owner(entries, x.seed(), c.byFormerName) == k.Name
 	})
 }
 
 // compare says how an entry fits. If its defect did not occur, the result has the given row.
-func (g *gate) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
-	owned := g.owned(k)
-	unlisted, related := g.unlisted(k, owned)
-	status, shown, eased := Accepted, owned, g.eased(k, owned)
+func (c *entryCheck) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
+	owned := c.owned(k)
+	unlisted, related := c.unlisted(k, owned)
+	status, shown, eased := Accepted, owned, c.eased(k, owned)
 	switch {
 	case len(unlisted) > 0:
 		status, shown = Unlisted, unlisted
 	case len(eased) > 0:
 		status, shown = Frequent, eased
-	case g.overLimit(k):
+	case c.overLimit(k):
 		status = Frequent
 	}
 	d := shown.defect(row, k.Name)
-	d.Status, d.Listed, d.Counted, d.eased = status, k.KnownDefect, g.counts(k), len(eased) > 0
-	d.Entry, d.Signatures, d.Related = g.updated(k, owned), shown.signaturesFor(k), related.uncovered(k)
+	d.Status, d.Listed, d.Counted, d.eased = status, k.KnownDefect, c.counts(k), len(eased) > 0
+	d.Entry, d.Signatures, d.Related = c.updated(k, owned), shown.signaturesFor(k), related.uncovered(k)
 	if status == Unlisted {
 		d.Signatures = unlisted.uncovered(k)
 	}
 	if d.Counted {
 		d.Uncounted = owned.uncounted()
 	}
-	inherited := g.all.where(func(x occurrence) bool {
+	inherited := c.all.where(func(x occurrence) bool {
 		return accepted.Match(k.KnownDefect, x.seed()) == accepted.Renamed
 	})
 	if len(owned) == 0 {
-		d.Successors = g.successors(k, inherited)
+		d.Successors = c.successors(k, inherited)
 	} else if len(owned.named(k.Name)) < len(owned) {
-		d.Successors = g.successors(k, owned)
+		d.Successors = c.successors(k, owned)
 	} else if exact := owned.exact(d.Entry); !d.Fails() && !accepted.IsExact(d.Listed) && exact.Needs != "" {
 		d.Exact = &exact
 	}
-	if !d.Fails() && d.Counted && !inherited.inSuite() && !g.recurs(k) {
+	if !d.Fails() && d.Counted && !inherited.inSuite() && !c.recurs(k) {
 		if d.absent = true; k.Seeds >= accepted.Recurring && !accepted.WasOverreported(k.Name) {
 			d.Status = Gone
 		}
@@ -154,9 +149,9 @@ func (g *gate) compare(k campaign.KnownDefect, row *campaign.Row) Defect {
 
 // updated changes an entry so that it accepts its seeds. One of an earlier release becomes exact only if all seeds of
 // its count have run, since it may also accept signatures that the other seeds have.
-func (g *gate) updated(k campaign.KnownDefect, owned occurrences) campaign.KnownDefect {
+func (c *entryCheck) updated(k campaign.KnownDefect, owned occurrences) campaign.KnownDefect {
 	switch {
-	case g.counts(k):
+	case c.counts(k):
 		return owned.entry(k, k.Name)
 	case accepted.IsExact(k.KnownDefect):
 		return owned.exact(k)
@@ -169,9 +164,9 @@ func (g *gate) updated(k campaign.KnownDefect, owned occurrences) campaign.Known
 // eased returns the enumerated cases that need least to show a defect, if that is less than its entry says. Other seeds
 // are left to the count, since chance decides whether one of them meets a narrow race. All faults of a case count here,
 // also those that did not reach its violation, since the entries of 2dcf3828 counted them.
-func (g *gate) eased(k campaign.KnownDefect, owned occurrences) occurrences {
+func (c *entryCheck) eased(k campaign.KnownDefect, owned occurrences) occurrences {
 	eased := owned.where(func(x occurrence) bool {
-		return g.whole && x.row.Scenario.Cases == scenarios.Enumerated &&
+		return c.whole && x.row.Scenario.Cases == scenarios.Enumerated &&
 			accepted.Eased(k.KnownDefect, cmp.Or(x.Injected, x.Needs))
 	})
 	least := eased.exact(k).Needs
@@ -179,8 +174,8 @@ func (g *gate) eased(k campaign.KnownDefect, owned occurrences) occurrences {
 }
 
 // recurs reports whether the name of an entry occurs with a listed signature, for whichever entry that counts.
-func (g *gate) recurs(k campaign.KnownDefect) bool {
-	return g.all.where(func(x occurrence) bool {
+func (c *entryCheck) recurs(k campaign.KnownDefect) bool {
+	return c.all.where(func(x occurrence) bool {
 		return accepted.Match(k.KnownDefect, x.seed()) == accepted.Listed
 	}).inSuite()
 }
@@ -189,8 +184,8 @@ func (g *gate) recurs(k campaign.KnownDefect) bool {
 // timing or other seeds bring out, such as a TryLock that shares its code with Lock. So a signature is only related if
 // it blames the same lines as the listed ones do in this run, is within the limit of an entry with no seeds, has
 // dropped no check, and has the entry point and the key of a listed one.
-func (g *gate) unlisted(k campaign.KnownDefect, owned occurrences) (unlisted, related occurrences) {
-	if !g.whole {
+func (c *entryCheck) unlisted(k campaign.KnownDefect, owned occurrences) (unlisted, related occurrences) {
+	if !c.whole {
 		return nil, nil
 	}
 	covers := func(x occurrence) bool { return accepted.Match(k.KnownDefect, x.seed()) >= accepted.Renamed }
@@ -203,7 +198,7 @@ func (g *gate) unlisted(k campaign.KnownDefect, owned occurrences) (unlisted, re
 	}
 	for _, x := range owned.where(func(x occurrence) bool { return !covers(x) }) {
 		same := owned.where(func(other occurrence) bool { return signature(other) == signature(x) })
-		if slices.ContainsFunc(same, elsewhere) || g.counts(k) && same.sampledFor(k) > accepted.Limit(0) ||
+		if slices.ContainsFunc(same, elsewhere) || c.counts(k) && same.sampledFor(k) > accepted.Limit(0) ||
 			!accepted.MayBeRelated(k.KnownDefect, x.seed()) {
 			unlisted = append(unlisted, x)
 		} else {
@@ -214,17 +209,17 @@ func (g *gate) unlisted(k campaign.KnownDefect, owned occurrences) (unlisted, re
 }
 
 // successors returns an entry for each name that the seeds of an entry have now.
-func (g *gate) successors(k campaign.KnownDefect, seeds occurrences) (all []campaign.KnownDefect) {
+func (c *entryCheck) successors(k campaign.KnownDefect, seeds occurrences) (all []campaign.KnownDefect) {
 	for _, x := range seeds {
 		named := func(other campaign.KnownDefect) bool { return other.Name == x.Name }
 		if slices.ContainsFunc(all, named) {
 			continue
 		}
 		next := k
-		if i := slices.IndexFunc(g.entries, named); i >= 0 {
-			next.KnownDefect = g.entries[i].KnownDefect
+		if i := slices.IndexFunc(c.entries, named); i >= 0 {
+			next.KnownDefect = c.entries[i].KnownDefect
 		}
-		all = append(all, g.all.named(x.Name).entry(next, x.Name))
+		all = append(all, c.all.named(x.Name).entry(next, x.Name))
 	}
 	slices.SortFunc(all, func(a, b campaign.KnownDefect) int { return cmp.Compare(a.Name, b.Name) })
 	return all

@@ -45,11 +45,11 @@ func rowsWith(variants []seen) []*campaign.Row {
 	return rows
 }
 
-func decideUnder(t *testing.T, rows []*campaign.Row, b *campaign.Baseline) Result {
+func decideUnder(rows []*campaign.Row, b *campaign.Baseline) Result {
 	for _, row := range rows {
 		row.Rejudge(b)
 	}
-	return Rows(t, rows, Options{})
+	return Rows(rows, Options{})
 }
 
 func entry(name string, seeds int, signatures string) impl.KnownDefect {
@@ -224,7 +224,7 @@ func TestEntries(t *testing.T) {
 			if test.change != nil {
 				test.change(rows)
 			}
-			result, got, notes, fails := decideUnder(t, rows, b), statuses{}, 0, false
+			result, got, notes, fails := decideUnder(rows, b), statuses{}, 0, false
 			for _, d := range result.Defects {
 				got[d.Entry.Name], notes, fails = d.Status, notes+len(d.Notes()), fails || d.Fails()
 			}
@@ -236,7 +236,7 @@ func TestEntries(t *testing.T) {
 				t.Errorf("the counterexample is seed %d, want %d", d.Seed, test.seed)
 			}
 			written, err := campaign.ParseBaseline("b.yaml", []byte(Accepting(b, rows, Options{}, "later").String()))
-			if err != nil || decideUnder(t, rows, written).Conclusion != campaign.AsExpected {
+			if err != nil || decideUnder(rows, written).Conclusion != campaign.AsExpected {
 				t.Fatalf("the written baseline does not pass (%v):\n%s", err, written)
 			}
 			own := entries{}
@@ -258,7 +258,7 @@ func TestGroupsByRepair(t *testing.T) {
 		"a consequence at another line": {[]seen{{release, "", "a:1", "", 9}, {cleanUp, "", "a:2", "", 2}}, release},
 		"another repair at one line":    {[]seen{{release, "", "a:1", "", 9}, {"stuck/leaked/no-ttl", "", "a:1", "", 2}}, ""},
 	} {
-		all := decideUnder(t, rowsWith(test.seen), nil).Defects
+		all := decideUnder(rowsWith(test.seen), nil).Defects
 		if got := []string{all[0].Under, all[1].Under}; !slices.Equal(got, []string{"", test.under}) {
 			t.Errorf("%s: the defects are under %q", name, got)
 		}

@@ -57,15 +57,15 @@ func TestExactEntries(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			rows, b := rowsOfVariants(test.written, test.enumerated), baselineWith([]impl.KnownDefect{exact})
-			if d := decideUnder(t, rows, b).Defects[0]; d.Status != test.want || d.Shows() && d.Seed != 2 || d.Exact != nil {
+			if d := decideUnder(rows, b).Defects[0]; d.Status != test.want || d.Shows() && d.Seed != 2 || d.Exact != nil {
 				t.Errorf("got %s in seed %d, and the replacement %v; want %s", d.Status, d.Seed, d.Exact, test.want)
 			}
 			written, err := campaign.ParseBaseline("b.yaml", []byte(Accepting(b, rows, Options{}, "later").String()))
-			if err != nil || decideUnder(t, rows, written).Conclusion != campaign.AsExpected {
+			if err != nil || decideUnder(rows, written).Conclusion != campaign.AsExpected {
 				t.Errorf("the written baseline does not pass (%v):\n%s", err, written)
 			}
 			for _, signatures := range []string{"", "job: DEL"} {
-				d := decideUnder(t, rows, baselineWith([]impl.KnownDefect{entry(release, 8, signatures)})).Defects[0]
+				d := decideUnder(rows, baselineWith([]impl.KnownDefect{entry(release, 8, signatures)})).Defects[0]
 				if d.Fails() || d.Exact == nil || len(d.Notes()) != 1 {
 					t.Fatalf("an older entry with %q is %s, with the notes %q", signatures, d.Status, d.Notes())
 				}
@@ -82,7 +82,7 @@ func TestOlderEntryDoesNotCountAimedRows(t *testing.T) {
 	for needs, want := range map[string]Status{"": Accepted, accepted.NeedsFault: Frequent} {
 		rows, k := rowsWith([]seen{{release, "job: DEL", "a:1", "", 11}}), entry(release, 0, "job: DEL")
 		rows[0].Calls, k.Needs = &tally.Calls{AimedRuns: 1}, needs
-		if got := decideUnder(t, rows, baselineWith([]impl.KnownDefect{k})).Defects[0].Status; got != want {
+		if got := decideUnder(rows, baselineWith([]impl.KnownDefect{k})).Defects[0].Status; got != want {
 			t.Errorf("with the needs %q the defect is %s, want %s", needs, got, want)
 		}
 	}
@@ -94,7 +94,7 @@ func TestExactEntryInheritsNoName(t *testing.T) {
 	} {
 		rows, k := rowsWith([]seen{{cleanUp, "Lock: DEL", "a:1", "", 3}}), entry(release, 3, "Lock: DEL")
 		rows[0].Defects[0].Variants[0].Previously, k.Needs = release, needs
-		if got := decideUnder(t, rows, baselineWith([]impl.KnownDefect{k})).Conclusion; got != want {
+		if got := decideUnder(rows, baselineWith([]impl.KnownDefect{k})).Conclusion; got != want {
 			t.Errorf("with the needs %q the result is %s, want %s", needs, got, want)
 		}
 	}

@@ -33,16 +33,16 @@ func (r *Result) GapsOf(lock string) []Gap {
 // gaps lists those of the campaign, and then those of each lock.
 func (o Options) gaps(rows []*campaign.Row) []Gap {
 	all := slices.Concat(
-		o.cutShort(rows, gap.Interrupted, func(row *campaign.Row) bool { return row.Interrupted }),
-		o.cutShort(rows, gap.Budget, func(row *campaign.Row) bool {
+		cutShort(rows, gap.Interrupted, func(row *campaign.Row) bool { return row.Interrupted }),
+		cutShort(rows, gap.Budget, func(row *campaign.Row) bool {
 			return row.EndedEarly && !row.Interrupted && row.Ran < row.OwnSeeds().Len()
 		}),
 	)
 	for _, lock := range locksOf(rows) {
 		own := Of(rows, lock)
-		found := slices.Concat(ofCases(own), o.withoutFaults(own), missedFaults(own), o.outdatedRecords(own),
+		found := slices.Concat(ofCases(own), withoutFaults(own), missedFaults(own), o.outdatedRecords(own),
 			ofApplication(own))
-		found = append(o.ofReasons(own, found), found...)
+		found = append(ofReasons(own, found), found...)
 		if o.supplies(lock) {
 			found = append(found, notExercised(own)...)
 		}
@@ -55,7 +55,7 @@ func (o Options) gaps(rows []*campaign.Row) []Gap {
 }
 
 // cutShort sums up the rows that an interrupt or the budget has ended.
-func (o Options) cutShort(rows []*campaign.Row, kind gap.Kind, ended func(*campaign.Row) bool) []Gap {
+func cutShort(rows []*campaign.Row, kind gap.Kind, ended func(*campaign.Row) bool) []Gap {
 	cut := where(rows, ended)
 	if len(cut) == 0 {
 		return nil
@@ -69,7 +69,7 @@ func (o Options) cutShort(rows []*campaign.Row, kind gap.Kind, ended func(*campa
 		g.Text = "the budget ended"
 	}
 	g.Text += fmt.Sprintf(" after %d of %s", ran, quantity.Plural(wanted, "seed"))
-	if unfinished := where(cut, o.stands(Unfinished)); len(unfinished) > 0 {
+	if unfinished := where(cut, hasStatus(Unfinished)); len(unfinished) > 0 {
 		g.Rows, g.Blocking = unfinished, true
 		if g.Text += " and left " + quantity.Plural(len(unfinished), "row") + " unfinished"; kind == gap.Budget {
 			g.Text += ": raise it"
@@ -79,9 +79,9 @@ func (o Options) cutShort(rows []*campaign.Row, kind gap.Kind, ended func(*campa
 }
 
 // ofReasons has the reasons for which finished rows are unknown, each once, unless a more exact gap is known.
-func (o Options) ofReasons(rows []*campaign.Row, known []Gap) (all []Gap) {
+func ofReasons(rows []*campaign.Row, known []Gap) (all []Gap) {
 	place := map[string]int{}
-	for _, row := range where(rows, o.stands(Failed)) {
+	for _, row := range where(rows, hasStatus(Failed)) {
 		for _, r := range row.Judgement.Reasons {
 			kind, isGap := gapKinds[r.Kind]
 			if !isGap || r.Conclusion == campaign.AsExpected || r.Kind == campaign.KindInterrupted && row.Interrupted ||
@@ -155,10 +155,10 @@ func ofApplication(rows []*campaign.Row) (all []Gap) {
 }
 
 // withoutFaults names the scenarios in which no seed injected a fault.
-func (o Options) withoutFaults(rows []*campaign.Row) []Gap {
+func withoutFaults(rows []*campaign.Row) []Gap {
 	var names []string
 	idle := where(rows, func(row *campaign.Row) bool {
-		return row.Ran > 0 && o.noneChecked(where(rows, sameScenario(row)))
+		return row.Ran > 0 && noneChecked(where(rows, sameScenario(row)))
 	})
 	for _, row := range idle {
 		if !slices.Contains(names, row.Scenario.Name) {

@@ -40,7 +40,7 @@ func TestLaterScenariosAreNotCounted(t *testing.T) {
 		for _, row := range rows {
 			row.Rejudge(b)
 		}
-		d := Rows(t, rows, Options{Locks: []campaign.Description{renewing}}).Defects[0]
+		d := Rows(rows, Options{Locks: []campaign.Description{renewing}}).Defects[0]
 		if d.Status != test.want || !d.Counted || d.Entry.Seeds != 2*test.shown || d.Seeds != 2*test.shown+100 ||
 			d.Uncounted != "100 in "+test.added || d.Notes() != nil {
 			t.Errorf("%s: got %+v", name, d)

@@ -2,50 +2,46 @@ package driver
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
-	"github.com/picklock-dev/picklock/internal/harness/covered"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
-	"github.com/picklock-dev/picklock/internal/harness/defects"
-	"github.com/picklock-dev/picklock/internal/harness/locktest"
-	"github.com/picklock-dev/picklock/reports"
-	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/internal/harness/gate"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/scenarios/search"
 )
 
 // failures say why the test fails.
-func (tr *trial) failures(ctx context.Context, rows []*campaign.Row, result decide.Result) []string {
-	objections := append(defects.Objections(result.Defects), defects.RecordNotes(result, recordOption)...)
-	notes := defects.Notes(result.Defects, tr.lock)
-	list := defects.List(result.Defects, rows, testing.Verbose())
-	showing := defects.Showing(result.Defects)
-	if len(showing) == 0 {
-		return nonEmpty(slices.Concat(objections, tr.incomplete(ctx, rows, result), notes, []string{list}))
+func (tr *trial) failures(r *gate.Result) []string {
+	objections := append(summary.Objections(r.Defects), summary.RecordNotes(r.Result, recordOption)...)
+	notes := summary.EntryNotes(r.Defects, tr.lock)
+	list := summary.Defects(r.Defects, r.Rows, testing.Verbose())
+	if len(decide.Showing(r.Defects)) == 0 {
+		return nonEmpty(slices.Concat(objections, tr.incomplete(r.Result), notes, []string{list}))
 	}
 	parts := []string{"the counterexamples come first, and the list of defects last"}
-	for i, e := range defects.Examples(tr.beforeTimeout(1), tr.t, showing, tr.shrinking, &tr.firstSeen) {
-		parts = append(parts, tr.counterexample(i+1, &e))
+	for _, c := range r.Counterexamples {
+		if c.Number > 0 {
+			parts = append(parts, tr.counterexample(&c))
+		}
 	}
-	tr.firstSeen.Discard()
 	if testing.Verbose() {
-		notes = append(notes, defects.CountDifferences(result.Defects)...)
+		notes = append(notes, summary.CountDifferences(r.Defects)...)
 	}
-	notes = append(notes, covered.Excused(rows)...)
-	parts = append(parts, defects.Omitted(result.Defects), strings.Join(tr.incidents(result), "\n"),
-		defects.HowToAccept(result.Defects, tr.lock), strings.Join(append(objections, notes...), "\n"))
+	notes = append(notes, summary.Excused(r.Rows)...)
+	parts = append(parts, summary.Omitted(r.Defects), strings.Join(tr.incidents(r.Result), "\n"),
+		summary.HowToAccept(r.Defects, tr.lock), strings.Join(append(objections, notes...), "\n"))
 	if !tr.failFast {
-		parts = append(parts, tr.unfinished(ctx, rows, result))
+		parts = append(parts, tr.unfinished(r.Result))
 	}
-	return []string{strings.Join(nonEmpty(append(parts, list, defects.Next(result.Defects))), "\n\n")}
+	return []string{strings.Join(nonEmpty(append(parts, list, summary.NextStep(r.Defects))), "\n\n")}
 }
 
 func nonEmpty(parts []string) []string {
@@ -55,8 +51,8 @@ func nonEmpty(parts []string) []string {
 // incidents has the warnings that come with a counterexample, each with the command that shows and saves it.
 func (tr *trial) incidents(result decide.Result) (lines []string) {
 	for _, w := range result.Warnings {
-		lines = append(lines, visible.Line("warning "+w.Name+": "+w.About), "fix: "+defects.Fix(w),
-			tr.footer(w.Row.Scenario, w.Seed)+" -picklock.strict="+w.Name)
+		lines = append(lines, visible.Line("warning "+w.Name+": "+w.About), "fix: "+summary.Fix(w),
+			tr.footer(w.Row, w.Seed, []string{w.Name}, false))
 	}
 	return lines
 }
@@ -69,72 +65,41 @@ func (tr *trial) nondeterminism() string {
 	return "the code is nondeterministic: look for state that outlives a run, and for addresses in what it sends"
 }
 
-// counterexample saves the example of a defect and describes it.
-func (tr *trial) counterexample(number int, e *defects.Example) string {
-	run, exists := e.Run()
-	lines := []string{e.Text(number, run, 0)}
-	if e.Found.Nondeterministic {
+// counterexample adds to the text of one where it was saved, and how to run it again.
+func (tr *trial) counterexample(c *summary.Counterexample) string {
+	lines := []string{c.Text}
+	if c.Found.Nondeterministic {
 		lines = append(lines, "the seed does not always run like this; "+tr.nondeterminism())
 	}
-	if exists {
-		lines = append(lines, tr.save(run, e))
+	if c.Saved != nil {
+		lines = append(lines, "report: "+visible.Line(filepath.Join(outFolder(), c.Saved.Place, "report.html")))
 	}
-	footer := tr.footer(e.Row.Scenario, e.Seed)
-	if accepted.IsWarning(e.Name) {
-		footer += " -picklock.strict=" + e.Name
+	if c.Saved != nil && c.Shrunk != nil {
+		lines = append(lines,
+			fmt.Sprintf("to keep it as a regression case, copy %s from there into %s", search.ScriptFile, savedFolder))
 	}
-	if e.Status != decide.New || ignoreKnownFlag.String() != "" {
-		footer += " -picklock.ignoreknown=true"
-		if e.Row.Sparing {
-			footer += " -picklock.oversleep=false"
-		}
+	var warnings []string
+	if accepted.IsWarning(c.Name) {
+		warnings = []string{c.Name}
 	}
+	footer := tr.footer(c.Row, c.Seed, warnings, c.Status != decide.New || ignoreKnownFlag.String() != "")
 	return strings.Join(append(lines, footer), "\n")
 }
 
-// save writes a failure's directory and says where it is.
-func (tr *trial) save(run reports.Run, e *defects.Example) string {
-	lock := strings.ReplaceAll(tr.lock.Name, "/", "-")
-	folder := filepath.Join(outFolder(), e.Row.Scenario.Name, lock, fmt.Sprintf("seed-%d%s", e.Seed, e.FolderSuffix()))
-	if err := reports.WriteFolder(folder, run); err != nil {
-		return err.Error()
-	}
-	text := "report: " + visible.Line(filepath.Join(folder, "report.html"))
-	if run.Script != "" {
-		text += fmt.Sprintf("\nto keep it as a regression case, copy %s from there into %s", search.ScriptFile, savedFolder)
-	}
-	return text
-}
-
-// footer ends a failure with what may have distorted it, and with the command that runs its seed again.
-func (tr *trial) footer(s *scenarios.Scenario, seed uint64) string {
-	words := slices.Concat([]string{"go", "test"}, locktest.VisibleFlags(), []string{
-		"-run", campaign.TestPattern(tr.lock.Test), ".", "-picklock.scenario=" + s.Word(),
-		fmt.Sprintf("-picklock.seed=%d", seed),
-	})
-	if text := oversleepFlag.String(); text != "" {
-		words = append(words, "-picklock.oversleep="+text)
-	}
-	if tr.whyPlain != "" {
-		words = append(words, "-picklock.build="+locktest.Plain)
-	}
-	return strings.Join(append(tr.build.Notes(), "run it again: "+visible.Shell(words...)), "\n")
-}
-
 // unfinished says why seeds have no result; "" = all have one.
-func (tr *trial) unfinished(ctx context.Context, rows []*campaign.Row, result decide.Result) string {
-	wanted := 0
+func (tr *trial) unfinished(result decide.Result) string {
+	rows, wanted := result.Rows, 0
 	for _, row := range rows {
 		if wanted += row.Seeds.Len(); row.Failures.Seeds > 0 {
 			first := row.Failures.First[0]
 			return fmt.Sprintf("incomplete: seed %d of %s could not be finished: %s\n%s", first.Seed,
-				row.Scenario.Name, artifact.Lines(first.Text), tr.footer(row.Scenario, first.Seed))
+				row.Scenario.Name, artifact.Lines(first.Text), tr.footer(row, first.Seed, nil, false))
 		}
 	}
 	switch {
 	case result.Complete:
 		return ""
-	case ctx.Err() == nil:
+	case tr.deadline.IsZero() || time.Now().Before(tr.deadline):
 		return fmt.Sprintf("incomplete: the code crashed in each of its first %d seeds, so the other %d were not run",
 			seedsRun(rows), wanted-seedsRun(rows))
 	default:
@@ -144,8 +109,8 @@ func (tr *trial) unfinished(ctx context.Context, rows []*campaign.Row, result de
 }
 
 // incomplete lists what kept scenarios from a result, each reason once.
-func (tr *trial) incomplete(ctx context.Context, rows []*campaign.Row, result decide.Result) (problems []string) {
-	if why := tr.unfinished(ctx, rows, result); why != "" {
+func (tr *trial) incomplete(result decide.Result) (problems []string) {
+	if why := tr.unfinished(result); why != "" {
 		return []string{why}
 	}
 	where, first := map[string][]string{}, map[string]string{}
@@ -164,7 +129,7 @@ func (tr *trial) incomplete(ctx context.Context, rows []*campaign.Row, result de
 	}
 	for i, text := range problems {
 		names := strings.Join(where[text], ", ")
-		if len(where[text]) == len(rows) && len(rows) > 1 {
+		if len(where[text]) == len(result.Rows) && len(result.Rows) > 1 {
 			names = "every scenario"
 		}
 		problems[i] = "incomplete: " + names + ": " + artifact.Lines(text)

@@ -26,6 +26,7 @@ var (
 	failOnFlag   = setting("failon", "the level from which a defect fails: critical, high, medium or low (default)")
 	outFlag      = setting("out", "the directory for failure reports (default picklock-out beside the test)")
 	buildFlag    = setting("build", "instrumented or plain (default instrumented, or plain where that cannot be built)")
+	formatFlag   = setting("result-format", "files for the result of the package's locks, such as junit=junit.xml")
 
 	failFastFlag    = setting("failfast", "true stops each lock at its first defect; unlike -failfast, other tests go on")
 	ignoreKnownFlag = setting("ignoreknown", "true disregards the Lock's Known, to show the accepted defects")
@@ -43,7 +44,7 @@ type option struct {
 }
 
 func setting(name, about string) *option {
-	o := &option{variable: "PICKLOCK_" + strings.ToUpper(name)}
+	o := &option{variable: "PICKLOCK_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_"))}
 	flag.Var(o, "picklock."+name, about)
 	return o
 }
@@ -73,8 +74,6 @@ func (o *option) Set(value string) error {
 
 // shortSeeds is how many seeds of each scenario run with -short.
 const shortSeeds = 5
-
-func choosesSeeds() bool { return seedFlag.String() != "" || seedsFlag.String() != "" }
 
 // choose picks what the flags name.
 func choose(c *campaign.Campaign, lock campaign.Description) error {

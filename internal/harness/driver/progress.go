@@ -2,10 +2,13 @@ package driver
 
 import (
 	"fmt"
+	"os"
 	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/harness/gate"
 	"github.com/picklock-dev/picklock/internal/harness/live"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -24,18 +27,38 @@ func (tr *trial) progress(stage, state string) {
 	}
 }
 
-// while notes a stage until work returns.
-func (tr *trial) while(stage string, work func()) {
-	live.While(work, func() { tr.progress(stage, stage) })
+// announce prints a line at once, also without -v.
+func (tr *trial) announce(line string) {
+	if testing.Verbose() {
+		tr.note("%s", visible.Line(line))
+	} else {
+		tell(visible.Line(line))
+	}
 }
 
-// follow saves and prints each defect when it is first seen and, with -v, how far the campaign has come.
-func (tr *trial) follow(now campaign.Progress) {
+// tell prints lines that are seen without -v too, also if the test passes.
+func tell(lines ...string) {
+	for _, line := range lines {
+		fmt.Fprintln(os.Stderr, "picklock:", line)
+	}
+}
+
+// The methods below make a trial the console of its gate.
+
+func (tr *trial) While(stage gate.Stage, work func()) {
+	live.While(work, func() { tr.progress(string(stage), string(stage)) })
+}
+
+func (tr *trial) Retried(f gate.LastFailure) { tr.announce(f.String()) }
+
+func (tr *trial) Warn(err error) { tr.announce(err.Error()) }
+
+// Progress prints each defect when it is first seen and, with -v, how far the campaign has come.
+func (tr *trial) Progress(now campaign.Progress) {
 	switch {
 	case now.Preparing != nil:
 		tr.progress(live.Preparation(now.Preparing))
 	case now.Sighted != nil:
-		tr.announce(tr.firstSeen.Save(now.Sighted))
 		tr.announce(live.Sighting(now.Sighted))
 	case tr.budget > 0: // it decides how many run
 		tr.progress("running", "ran "+quantity.Plural(now.Done, "seed"))

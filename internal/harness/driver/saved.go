@@ -1,28 +1,32 @@
 package driver
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/picklock-dev/picklock/internal/base/visible"
-	"github.com/picklock-dev/picklock/internal/explain/accepted"
-	"github.com/picklock-dev/picklock/internal/explain/cause"
-	"github.com/picklock-dev/picklock/internal/harness/artifact"
+	"github.com/picklock-dev/picklock/internal/harness/gate"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
+	"github.com/picklock-dev/picklock/reports"
+	"github.com/picklock-dev/picklock/reports/index"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/search"
-	"github.com/picklock-dev/picklock/sim"
 )
 
 // savedFolder is where regression cases belong. Every text file in it must be one; elsewhere in testdata, files that
 // are not are the user's own business.
 const savedFolder = "testdata/picklock"
 
-// replaySaved runs this lock's saved failures, and describes the first that still fails.
-func (tr *trial) replaySaved() (failure string, err error) {
+// regressionCases reads this lock's saved failures.
+func (tr *trial) regressionCases() (all []gate.RegressionCase, err error) {
 	if scenarioFlag.String() != "" || seedFlag.String() != "" {
-		return "", nil
+		return nil, nil
 	}
 	err = filepath.WalkDir("testdata", func(path string, entry fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {
@@ -32,64 +36,52 @@ func (tr *trial) replaySaved() (failure string, err error) {
 		} else if err != nil || entry.IsDir() || filepath.Ext(path) != ".txt" {
 			return err
 		}
-		if failure, err = tr.replay(path); failure != "" {
-			return fs.SkipAll
+		lock, _, err := search.LockOf(path)
+		if err != nil && filepath.Dir(path) == filepath.FromSlash(savedFolder) {
+			return err
+		} else if err != nil || lock != tr.lock.Name {
+			return nil
 		}
+		c, err := search.Files{Locks: tr.locks}.ReadCase(path)
+		all = append(all, gate.RegressionCase{Case: c, Command: tr.command()})
 		return err
 	})
-	return failure, err
+	return all, err
 }
 
-// accepts compares the defect of a regression case with the lock's entries. The remark says which entry accepts it, or
-// why the entry with its name does not.
-func (tr *trial) accepts(d cause.Defect) (remark string, accepts bool) {
-	if tr.lock.Known == nil {
-		return "", false
-	}
-	for _, k := range *tr.lock.Known {
-		switch fit := accepted.Match(k, d); {
-		case fit >= accepted.Renamed && k.Name == d.Name:
-			return "shows the accepted defect " + d.Name, true
-		case fit == accepted.Renamed:
-			remark, accepts = fmt.Sprintf("shows the accepted defect %s, which is now named %s", k.Name, d.Name), true
-		case fit == accepted.OtherSignature && !accepts:
-			remark = fmt.Sprintf("; %s is accepted, but not with the signature %q", d.Name,
-				accepted.Add("", accepted.Uncovered(k, d)...))
+// logReplays logs the remarks on regression cases that pass, and describes the one that fails; "" if none does.
+func (tr *trial) logReplays(replays []gate.Replay) (failure string) {
+	tr.t.Helper()
+	for _, r := range replays {
+		switch file := visible.Line(r.File); {
+		case !r.Passed:
+			failure = fmt.Sprintf("%s\n(regression case %s)", r.Story, strings.Join(nonEmpty([]string{file, r.Remark}), "; "))
+		case r.Remark != "":
+			tr.t.Logf("%s %s", file, r.Remark)
 		}
 	}
-	return remark, accepts
+	return failure
 }
 
-// replay runs a file if it is a regression case of this lock.
-func (tr *trial) replay(path string) (failure string, err error) {
-	lock, _, err := search.LockOf(path)
-	if err != nil && filepath.Dir(path) == filepath.FromSlash(savedFolder) {
-		return "", err
-	} else if err != nil || lock != tr.lock.Name {
-		return "", nil
+// store saves the counterexamples of a test. It draws no plots, which importers would have to compile.
+type store struct{}
+
+func (store) SaveRuns(context.Context, []*campaign.Row) (map[*campaign.Row]*summary.SavedRun, error) {
+	return nil, nil
+}
+
+func (store) SaveCounterexample(c *summary.Counterexample, run reports.Run) (place string, err error) {
+	lock := strings.ReplaceAll(c.Row.Implementation, "/", "-")
+	place = filepath.Join(c.Row.Scenario.Name, lock, fmt.Sprintf("seed-%d%s", c.Seed, c.FolderSuffix()))
+	return place, reports.WriteFolder(filepath.Join(outFolder(), place), run)
+}
+
+func outFolder() string { return cmp.Or(outFlag.String(), "picklock-out") }
+
+// writeIndex lists the reports that this and earlier tests have saved.
+func writeIndex(r *gate.Result) error {
+	if !slices.ContainsFunc(r.Counterexamples, func(c summary.Counterexample) bool { return c.Saved != nil }) {
+		return nil
 	}
-	c, err := search.Files{Locks: tr.locks}.ReadCase(path)
-	if err != nil {
-		return "", err
-	}
-	c.Trace = sim.Full
-	_, outcome, err := c.Play(tr.t) // whatever the file has recorded, the lock must now pass
-	if err != nil {
-		return "", errors.New(artifact.Lines(err.Error()))
-	}
-	tr.replayed++
-	if choice, fails := outcome.Defect(nil); fails {
-		remark, accepts := tr.accepts(choice.Defect)
-		if accepts {
-			tr.t.Logf("%s %s", visible.Line(path), remark)
-			return "", nil
-		}
-		story := artifact.Of(c.Setup, outcome, choice).Story
-		return fmt.Sprintf("%s\n(regression case %s%s)", story, visible.Line(path), remark), nil
-	}
-	if i := slices.Index(outcome.Strikes, 0); i >= 0 {
-		tr.t.Logf("%s passes, but its fault %q was not injected; that is expected if a fix removed the request",
-			visible.Line(path), outcome.Plan[i])
-	}
-	return "", nil
+	return index.Write(outFolder())
 }

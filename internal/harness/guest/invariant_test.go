@@ -8,7 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/checker/tally"
-	"github.com/picklock-dev/picklock/internal/harness/account"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -105,7 +105,7 @@ func playInTurns(t *testing.T, l Lock) *runner.Outcome {
 }
 
 func doubtsOf(calls *tally.Calls) (kinds []string) {
-	for _, d := range account.Of([]*campaign.Row{{Tally: campaign.Tally{Calls: calls}}})[0].Doubts {
+	for _, d := range summary.Applications([]*campaign.Row{{Tally: campaign.Tally{Calls: calls}}})[0].Doubts {
 		kinds = append(kinds, d.Kind)
 	}
 	return kinds

@@ -13,7 +13,7 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/checker/tally"
-	"github.com/picklock-dev/picklock/internal/harness/account"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/reports/ci"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -77,7 +77,7 @@ func TestCallsAreCounted(t *testing.T) {
 			stage += e.Stage
 		}
 		doubt := ""
-		for _, d := range account.Of([]*campaign.Row{{Tally: campaign.Tally{Calls: calls}}})[0].Doubts {
+		for _, d := range summary.Applications([]*campaign.Row{{Tally: campaign.Tally{Calls: calls}}})[0].Doubts {
 			doubt += d.Kind
 		}
 		counts := [4]int{calls.Worked, calls.Skipped, calls.Raised, calls.Interrupted}

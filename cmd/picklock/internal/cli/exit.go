@@ -9,10 +9,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/internal/base/visible"
-	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// The exit codes.
+// The exit codes. summary.ExitCode gives that of a result.
 const (
 	ExitExpected         = 0
 	ExitViolation        = 1
@@ -34,15 +33,6 @@ const ExitHelp = `Exit codes:
   5   two runs of one seed differed
   64  invalid command line or input file
   70  internal error`
-
-// ExitCode is the exit code for a conclusion.
-func ExitCode(c campaign.Conclusion) int {
-	return [...]int{
-		campaign.AsExpected: ExitExpected, campaign.NothingRan: ExitNothingRan, campaign.Inconclusive: ExitUnknown,
-		campaign.Violation: ExitViolation, campaign.Unexpected: ExitDiffers,
-		campaign.NotDeterministic: ExitNotDeterministic, campaign.Broken: ExitInternal,
-	}[c]
-}
 
 // ExitError ends the command with a code. An empty message means that all has been said.
 type ExitError struct {

@@ -22,7 +22,6 @@ const (
 	HistoryFile = "history.jsonl"
 	TraceFile   = "trace.jsonl"
 	VerdictFile = "verdict.json"
-	DiagramFile = "story.mmd"
 	ReportFile  = "report.html"
 )
 

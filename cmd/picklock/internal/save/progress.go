@@ -14,9 +14,8 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
-	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/live"
-	"github.com/picklock-dev/picklock/reports/ci"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -169,21 +168,13 @@ func (p *Progress) Speed(done int) int {
 }
 
 // Row logs a finished row if all rows are wanted, or if it failed and no line for a defect has said so.
-func (p *Progress) Row(row *campaign.Row, standing decide.Standing, all bool) {
+func (p *Progress) Row(row *campaign.Row, all bool) {
 	unnamed := slices.ContainsFunc(row.Judgement.Reasons, func(r campaign.Reason) bool {
 		return r.Conclusion > campaign.Inconclusive && r.Kind != campaign.KindViolated
 	})
 	if !row.Interrupted && (all && !row.EndedEarly || unnamed && p.columns == 0) {
 		p.End()
 		fmt.Fprintf(p.out, "%s %s: %s after %s in %.1fs\n", row.Scenario.Name, row.Implementation,
-			ResultWord(row, standing), quantity.Plural(row.Ran, "seed"), row.Elapsed.Seconds())
+			summary.ResultWord(row), quantity.Plural(row.Ran, "seed"), row.Elapsed.Seconds())
 	}
-}
-
-// ResultWord is a row's result as the user sees it.
-func ResultWord(row *campaign.Row, standing decide.Standing) string {
-	if standing == decide.NotChecked {
-		return ci.NotChecked
-	}
-	return row.Judgement.Conclusion.String()
 }

@@ -1,0 +1,85 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// writeCoverage says what the applications of --in did, and what a pass did not check. Unless verbose, it only counts
+// what was checked: the steps, and the runs of an invariant.
+func writeCoverage(in *source.LockSource, out io.Writer, rows []*campaign.Row, decided decide.Result, verbose bool) {
+	describe := summary.Invariant
+	if verbose {
+		describe = summary.Coverage
+	}
+	for _, lock := range in.Described() {
+		own := decide.Of(rows, lock.Name)
+		failsIt := func(d decide.Defect) bool { return d.Shows() && d.Row.Implementation == lock.Name }
+		var lines []string
+		for _, a := range summary.Applications(own) {
+			if lines = summary.Calls(&a, own, verbose); !verbose && slices.ContainsFunc(decided.Defects, failsIt) {
+				lines = summary.CallErrors(&a, own, verbose)
+			}
+		}
+		if campaign.Conclude(own) == campaign.AsExpected {
+			lines = slices.Concat(lines, summary.Steps(own, decided.GapsOf(lock.Name)), describe(own))
+		}
+		if len(lines) == 0 {
+			continue
+		}
+		fmt.Fprintf(out, "\n%s:\n", visible.Line(lock.Name))
+		for _, line := range lines {
+			cli.WriteLine(out, "  ", line)
+		}
+		if table := summary.StepTable(own); verbose && len(table) > 0 {
+			fmt.Fprintf(out, "\n  %s\n", strings.Join(table, "\n  "))
+		}
+	}
+}
+
+// writeExcused counts the excused overlaps, and warns of those that a better lock avoids. Defects come first, so a
+// terse result has only the count.
+func (r *reporter) writeExcused(out io.Writer, rows []*campaign.Row, terse bool) {
+	for _, line := range summary.Excused(rows) {
+		cli.WriteLine(out, "", line)
+	}
+	warnings, several := decide.ShownOnRequest(rows), len(lockNames(rows)) > 1
+	if terse || len(warnings) == 0 || several && r.in.Pkg == nil && !r.verbose {
+		return
+	}
+	for _, w := range warnings {
+		where := w.Row.Scenario.Name
+		if several {
+			where += ", " + w.Row.Implementation
+		}
+		cli.WriteLine(out, "  ", fmt.Sprintf("%s (%s)", w, where))
+	}
+	fmt.Fprintln(out, "  --strict NAME makes a warning a failure, with a counterexample and a fix")
+}
+
+// lockNames lists the locks of some rows, sorted.
+func lockNames(rows []*campaign.Row) (names []string) {
+	for _, row := range rows {
+		names = append(names, row.Implementation)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// writeCampaignGaps prints the gaps that belong to no lock.
+func writeCampaignGaps(out io.Writer, decided decide.Result) {
+	for _, g := range decided.Gaps {
+		if g.Lock == "" {
+			cli.WriteLine(out, "", g.Text)
+		}
+	}
+}

@@ -1,0 +1,171 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
+	"github.com/picklock-dev/picklock/reports"
+	"github.com/picklock-dev/picklock/reports/index"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// mostKept is how many violations of a campaign are kept in folders: the first of each row that has one.
+const mostKept = 5
+
+// store writes the directories of a gate's runs, with their plots.
+type store struct {
+	out     string
+	keeping string // the value of --keep
+	errOut  io.Writer
+
+	// SaveRuns sets these.
+	rows       []*campaign.Row
+	violations map[*campaign.Row]*summary.SavedRun
+}
+
+// rowSetup is the run of one seed of a row, with all that there is to see of it.
+func rowSetup(row *campaign.Row, seed uint64) runner.Setup {
+	setup := row.Setup(seed)
+	setup.Trace = sim.Full
+	return setup
+}
+
+// The runs of a campaign that get a folder.
+const (
+	keepUnexpected = "unexpected" // the first violation that nobody expects of each row, up to mostKept
+	keepFirst      = "first"      // the first run of each row besides
+	keepAll        = "all"        // every run
+)
+
+func parseKeeping(text string) (string, error) {
+	if !slices.Contains([]string{keepUnexpected, keepFirst, keepAll}, text) {
+		return "", cli.Usage("--keep %q: want %s, %s or %s", text, keepUnexpected, keepFirst, keepAll)
+	}
+	return text, nil
+}
+
+// toKeep lists the seeds of a row that get a folder whatever they show. A single run does: nothing else can be wanted
+// of it.
+func (s *store) toKeep(rows []*campaign.Row, row *campaign.Row) (seeds []uint64) {
+	single := len(rows) == 1 && row.Seeds.Len() == 1
+	for seed := range row.OwnSeeds().Part(0, row.Ran).All() {
+		if s.keeping == keepAll || s.keeping == keepFirst && len(seeds) == 0 || s.keeping == "" && single {
+			seeds = append(seeds, seed)
+		}
+	}
+	return seeds
+}
+
+// SaveRuns runs what is to be kept again, and writes the folders. It returns the violations among them. It tells on the
+// standard error how far it is, where everything is, and which runs could not be kept.
+func (s *store) SaveRuns(ctx context.Context, rows []*campaign.Row) (map[*campaign.Row]*summary.SavedRun, error) {
+	errOut, violations := s.errOut, map[*campaign.Row]*summary.SavedRun{}
+	s.rows, s.violations = rows, violations
+	p := save.NewProgress(errOut, "writing directories")
+	latest, written, missed := "", 0, []string(nil)
+	keep := func(row *campaign.Row, seed uint64, property checker.Property) *summary.SavedRun {
+		k, err := cli.UntilInterrupted(ctx, func() (*summary.SavedRun, error) { // a long run can take minutes
+			return s.keepRun(cli.RowFolder(s.out, rows, row, seed), row, seed, property)
+		})
+		if err != nil {
+			missed = append(missed, fmt.Sprintf("seed %d of %s could not be saved: %v", seed, row.Implementation, err))
+			return nil
+		}
+		latest = k.Place
+		return k
+	}
+	for _, row := range rows {
+		violated := slices.IndexFunc(row.Judgement.Reasons, func(reason campaign.Reason) bool {
+			return reason.Kind == campaign.KindViolated
+		})
+		if violated >= 0 && len(violations) < mostKept && ctx.Err() == nil {
+			reason := row.Judgement.Reasons[violated]
+			violations[row] = keep(row, reason.Seeds.At(0), reason.Property)
+		}
+		seeds := s.toKeep(rows, row)
+		for i, seed := range seeds {
+			if ctx.Err() != nil {
+				break
+			}
+			if k := violations[row]; k != nil && k.Seed == seed || keep(row, seed, "") != nil {
+				written++
+			}
+			p.Show(fmt.Sprintf("%d of %d of %s", i+1, len(seeds), row.Scenario.Name))
+		}
+	}
+	p.End()
+	for _, text := range missed {
+		fmt.Fprintln(errOut, visible.Line(text))
+	}
+	if written > 0 {
+		where := "to " + filepath.Join(s.out, latest)
+		if written > 1 {
+			where = "to directories in " + s.out + ", indexed in " + filepath.Join(s.out, index.File)
+		}
+		fmt.Fprintf(errOut, "%s written %s\n", quantity.Plural(written, "run"), visible.Line(where))
+	}
+	if latest == "" {
+		return violations, nil
+	}
+	if err := save.Publish(s.out, latest); err != nil {
+		return nil, cli.Internal(err)
+	}
+	return violations, nil
+}
+
+// keepRun runs a seed again and writes its folder, with the story of how the property is violated if one is named.
+func (s *store) keepRun(
+	place string, row *campaign.Row, seed uint64, property checker.Property,
+) (*summary.SavedRun, error) {
+	setup := rowSetup(row, seed)
+	outcome, err := runner.Finish(new(testing.T), setup)
+	if err != nil {
+		return nil, err
+	}
+	story, err := save.KeepOutcome(filepath.Join(s.out, place), setup, outcome, property)
+	if err != nil {
+		return nil, err
+	} else if story == nil && property != "" {
+		return nil, fmt.Errorf("%s was not violated when the seed was rerun", property)
+	}
+	return summary.NewSavedRun(s.out, place, seed, outcome.Plan, story), nil
+}
+
+// SaveCounterexample writes a seed as it was found, unless the row's violation is there already, and the shrunk run
+// below it.
+func (s *store) SaveCounterexample(c *summary.Counterexample, run reports.Run) (place string, err error) {
+	place = cli.RowFolder(s.out, s.rows, c.Row, c.Seed) + c.FolderSuffix()
+	if violation := s.violations[c.Row]; c.Shrunk == nil || violation == nil || violation.Seed != c.Seed {
+		found := c.Found.Run()
+		found.Rating = run.Rating
+		err = save.WriteRun(filepath.Join(s.out, place), found)
+	}
+	if err == nil && c.Shrunk != nil {
+		place = filepath.Join(place, cli.ShrunkFolder)
+		err = save.WriteRun(filepath.Join(s.out, place), run)
+	}
+	return place, err
+}
+
+// publishFirst makes the first counterexample that was saved the latest run of the output directory.
+func publishFirst(out string, all []summary.Counterexample) error {
+	for _, c := range all {
+		if c.Saved != nil {
+			return save.Publish(out, strings.TrimSuffix(c.Saved.Place, string(filepath.Separator)+cli.ShrunkFolder))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,110 @@
+package driver
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/internal/harness/gate"
+	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// report logs the result, and fails the test unless it is a pass. It returns the text of the verdict.
+func (tr *trial) report(r *gate.Result) string {
+	tr.t.Helper()
+	if failure := tr.logReplays(r.Replays); failure != "" {
+		tr.t.Error(failure)
+		return failure
+	}
+	for _, failure := range r.Gone {
+		tr.Retried(failure)
+	}
+	tell(summary.Vague(r.Defects)...)
+	for _, a := range summary.Applications(r.Rows) {
+		tell(summary.Doubts(&a)...)
+		tr.t.Log(strings.Join(summary.Calls(&a, r.Rows, testing.Verbose()), "\n"))
+	}
+	if r.Recorded != "" {
+		tell(r.Recorded)
+	} else if r.Conclusion == campaign.AsExpected && !testing.Short() {
+		tell(summary.RecordNotes(r.Result, recordOption)...)
+	}
+	if r.Conclusion == campaign.AsExpected {
+		text := tr.pass(r)
+		tr.t.Log(text)
+		return text
+	}
+	failures := tr.failures(r)
+	for _, failure := range failures {
+		tr.t.Error(failure)
+	}
+	tr.t.Fail()
+	return strings.Join(failures, "\n")
+}
+
+func seedsRun(rows []*campaign.Row) (seeds int) {
+	for _, row := range rows {
+		seeds += row.Ran
+	}
+	return seeds
+}
+
+// pass says what a pass covered and what it did not.
+func (tr *trial) pass(result *gate.Result) string {
+	rows := result.Rows
+	all := summary.Scenarios(rows, func(*campaign.Row) bool { return true })
+	verdict := "no guarantee broken"
+	if slices.ContainsFunc(result.Defects, func(d decide.Defect) bool { return d.Seeds > 0 }) {
+		verdict = "only accepted defects"
+	}
+	waived := summary.Defects(result.Defects, rows, testing.Verbose())
+	if waived != "" {
+		verdict = fmt.Sprintf("no new defect of the level %s or above", rows[0].FailOn)
+	}
+	lines := append([]string{fmt.Sprintf("%s of %s: %s (hash %016x)", quantity.Plural(seedsRun(rows), "seed"),
+		quantity.Plural(len(all), "scenario"), verdict, campaign.Hash(rows))}, summary.Accepted(result.Defects)...)
+	lines = append(lines, summary.EntryNotes(result.Defects, tr.lock)...)
+	for _, w := range campaign.Warnings(rows) {
+		if !w.Row.Accepts(string(w.Name)) && !decide.AlwaysShown(string(w.Name)) {
+			lines = append(lines, fmt.Sprintf("%s (-picklock.strict=%s makes this a failure)", w, w.Name))
+		}
+	}
+	gaps := slices.Concat(result.GapsOf(""), result.GapsOf(tr.lock.Name))
+	lines = slices.Concat(lines, tr.incidents(result.Result), summary.Steps(rows, gaps), summary.Coverage(rows),
+		summary.Excused(rows), summary.StepTable(rows))
+	if len(result.Replays) > 0 {
+		lines = append(lines, quantity.Plural(len(result.Replays), "regression case")+" replayed")
+	}
+	if tr.whyPlain != "" {
+		lines = append(lines, tr.plainNote())
+	}
+	if names := summary.Scenarios(rows, func(row *campaign.Row) bool { return row.Unstable.Seeds > 0 }); len(names) > 0 {
+		lines = append(lines, "a seed ran differently the second time in "+locktest.Some(names)+"; "+tr.nondeterminism())
+	}
+	return strings.Join(slices.Concat(lines, tr.build.Notes(), tr.output(rows), nonEmpty([]string{waived})), "\n")
+}
+
+// output is what the lock logged and printed, if a single run was asked for.
+func (tr *trial) output(rows []*campaign.Row) (lines []string) {
+	if seedsRun(rows) != 1 || !testing.Verbose() {
+		return nil
+	}
+	setup := rows[0].Setup(rows[0].Seeds.At(0))
+	setup.Trace = sim.Full
+	outcome, err := runner.Finish(tr.t, setup)
+	if err != nil {
+		return []string{"the output could not be collected: " + artifact.Lines(err.Error())}
+	}
+	for _, o := range outcome.Output {
+		lines = append(lines, fmt.Sprintf("%s  %s  %s", quantity.Seconds(max(o.At, 0)), o.Machine, artifact.Lines(o.Text)))
+	}
+	return lines
+}

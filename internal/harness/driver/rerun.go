@@ -1,0 +1,54 @@
+package driver
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/harness/locktest"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// command is the command line that runs this test again, with further flags.
+func (tr *trial) command(flags ...string) string {
+	words := slices.Concat([]string{"go", "test"}, locktest.VisibleFlags(),
+		[]string{"-run", campaign.TestPattern(tr.lock.Test), "."}, flags)
+	if text := oversleepFlag.String(); text != "" {
+		words = append(words, "-picklock.oversleep="+text)
+	}
+	if tr.whyPlain != "" {
+		words = append(words, "-picklock.build="+locktest.Plain)
+	}
+	return visible.Shell(words...)
+}
+
+// seedCommand runs some seeds of a row again. warnings are those that must fail the test, and ignoreKnown is for a
+// defect that the lock's entries could accept.
+func (tr *trial) seedCommand(row *campaign.Row, seeds string, warnings []string, ignoreKnown bool) string {
+	line := tr.command("-picklock.scenario="+row.Scenario.Word(), "-picklock.seed="+seeds)
+	if len(warnings) > 0 {
+		line += " -picklock.strict=" + strings.Join(warnings, ",")
+	}
+	if ignoreKnown {
+		if line += " -picklock.ignoreknown=true"; row.Sparing {
+			line += " -picklock.oversleep=false"
+		}
+	}
+	return line
+}
+
+// rerun is the command of a problem in the machine-readable formats.
+func (tr *trial) rerun(row *campaign.Row, reason campaign.Reason) string {
+	var warnings []string
+	if reason.Kind == campaign.KindWarning {
+		warnings = reason.Defects
+	}
+	return tr.seedCommand(row, reason.Seeds.String(), warnings, len(row.Accepted) > 0 || ignoreKnownFlag.String() != "")
+}
+
+// footer ends a failure with what may have distorted it, and with the command that runs its seed again.
+func (tr *trial) footer(row *campaign.Row, seed uint64, warnings []string, ignoreKnown bool) string {
+	command := tr.seedCommand(row, fmt.Sprint(seed), warnings, ignoreKnown)
+	return strings.Join(append(tr.build.Notes(), "run it again: "+command), "\n")
+}

@@ -1,0 +1,46 @@
+package gate
+
+import (
+	"context"
+	"time"
+
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// runCampaign retries the last failures, and then runs the seeds.
+func (g *gate) runCampaign(ctx context.Context) ([]*campaign.Row, error) {
+	if g.Rows != nil {
+		return g.Rows, nil
+	}
+	ctx, cancel := g.untilDeadline(ctx)
+	defer cancel()
+	own := g.Campaign.Progress
+	g.Campaign.Progress = func(now campaign.Progress) {
+		if g.follow(now); own != nil {
+			own(now)
+		}
+	}
+	g.retryLastFailures(ctx)
+	return g.Campaign.Run(ctx)
+}
+
+// follow saves each defect when it is first seen, and shows the progress.
+func (g *gate) follow(now campaign.Progress) {
+	if now.Sighted != nil {
+		g.warn(g.firstSeen.save(g.FirstSeen, now.Sighted))
+	}
+	g.Console.Progress(now)
+}
+
+// untilDeadline cancels a context at the deadline. A campaign takes only a cancellation for an interrupt.
+func (g *gate) untilDeadline(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	if g.Deadline.IsZero() {
+		return ctx, cancel
+	}
+	timer := time.AfterFunc(time.Until(g.Deadline), cancel)
+	return ctx, func() {
+		timer.Stop()
+		cancel()
+	}
+}

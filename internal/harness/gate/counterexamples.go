@@ -1,0 +1,106 @@
+package gate
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/internal/harness/summary"
+)
+
+// shrink finds a counterexample for each defect that needs a fix, and shrinks it. After an interrupt nothing can be
+// run, so the seeds that were seen first take their place.
+func (g *gate) shrink(ctx context.Context, decided decide.Result) (all []summary.Counterexample) {
+	major, minor := decide.Showing(decided.Defects), []decide.Defect(nil)
+	if g.SaveMinor {
+		minor = slices.DeleteFunc(slices.Concat(decided.Warnings, decided.Defects), func(d decide.Defect) bool {
+			return d.Under == "" && d.Status != decide.Waived
+		})
+	}
+	g.firstSeen.adopt(decided.Rows)
+	if ctx.Err() != nil {
+		all = g.firstSeen.of(slices.Concat(major, minor)...)
+	} else if len(major)+len(minor) > 0 {
+		g.Console.While(Shrinking, func() {
+			all = append(g.reproduceAll(ctx, major, g.ShrinkBudget), g.reproduceAll(ctx, minor, 0)...)
+		})
+	}
+	for i := range all {
+		all[i].Number = 1 + slices.IndexFunc(major, all[i].Same)
+	}
+	return all
+}
+
+// reproduceAll runs the seeds of the first defects again and shrinks them. Each gets an equal part of the time that is
+// left of the limit.
+func (g *gate) reproduceAll(
+	ctx context.Context, defects []decide.Defect, limit time.Duration,
+) (all []summary.Counterexample) {
+	defects = defects[:min(len(defects), summary.MaxCounterexamples)]
+	end, left := time.Now().Add(limit), 0
+	for _, d := range defects {
+		if d.HasHistory() {
+			left++
+		}
+	}
+	for _, d := range defects {
+		c := summary.Counterexample{Defect: d}
+		if d.HasHistory() {
+			c = g.reproduce(d)
+			shrinkWithin(ctx, &c, time.Until(end)/time.Duration(left))
+			left--
+		}
+		all = append(all, c)
+	}
+	return all
+}
+
+// reproduce takes the run that was seen first if it is of the same seed, or if this one does not fail again.
+func (g *gate) reproduce(d decide.Defect) summary.Counterexample {
+	first := g.firstSeen.of(d)
+	if len(first) > 0 && first[0].Row == d.Row && first[0].Seed == d.Seed {
+		return first[0]
+	}
+	found, err := artifact.ReproduceDefect(d.Row, d.Defect)
+	if err != nil && len(first) > 0 {
+		return first[0]
+	} else if err != nil {
+		found.Outcome = nil
+	}
+	return summary.Counterexample{Defect: d, Found: found, Err: err}
+}
+
+func shrinkWithin(ctx context.Context, c *summary.Counterexample, limit time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	// Shrinking keeps only the name, so it could turn a regression into the accepted bug.
+	if ctx.Err() == nil && c.Found.Outcome != nil && c.Found.Warning == "" && c.Status != decide.Regressed {
+		shrink := c.Found.Shrink()
+		shrink.Enough = ctx.Done()
+		c.Shrunk, c.Err = shrink.Run(new(testing.T))
+	}
+}
+
+// save words the counterexamples and writes their directories. If all are written, they replace those seen first.
+func (g *gate) save(all []summary.Counterexample) {
+	allSaved := true
+	for i := range all {
+		c := &all[i]
+		run, exists := c.Run()
+		if c.Text = c.Format(run, g.Columns); !exists {
+			continue
+		}
+		if place, err := g.Store.SaveCounterexample(c, run); err != nil {
+			c.Text, allSaved = c.Text+"\n"+visible.Line("it could not be saved: "+err.Error()), false
+		} else {
+			c.Saved = summary.NewSavedRun(g.Out, place, c.Seed, c.Plan(), run.Story)
+		}
+	}
+	if allSaved {
+		g.firstSeen.discard()
+	}
+}

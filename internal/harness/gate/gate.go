@@ -1,0 +1,70 @@
+// Package gate runs a CI check from its regression cases to its summary. picklock.Test, "picklock run" and "picklock
+// merge" all call Run. They supply the Options, and print the Result.
+package gate
+
+import (
+	"context"
+	"slices"
+
+	"github.com/picklock-dev/picklock/internal/harness/summary"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// Result is what a gate has found.
+type Result struct {
+	summary.Summary
+	// Replays are the regression cases that ran. The summary has a row for each.
+	Replays []Replay
+	// Baseline is the one that applied, which is the new one after Options.WriteBaseline. It may be nil.
+	Baseline *campaign.Baseline
+	// Recorded says what Options.WriteRecord has done.
+	Recorded string
+	// Gone are the failures of the last run that no longer occur.
+	Gone []LastFailure
+}
+
+// gate is one call of Run.
+type gate struct {
+	Options
+
+	firstSeen    firstSeen
+	lastFailures []*failureFile
+}
+
+// Run runs a gate. An error says that there is no result; a defect is no error. The end of ctx is an interrupt: Run
+// then starts no further seed, and reports what it has.
+func Run(ctx context.Context, o Options) (r Result, err error) {
+	g := &gate{Options: o}
+	r.Summary = summary.Summary{Locks: o.Locks, Rerun: o.Rerun, Timed: o.Timed}
+
+	if r.Replays, err = g.replayRegressionCases(); err != nil {
+		return r, err
+	}
+	if r.Besides = append(slices.Clone(o.Besides), rowsOf(r.Replays)...); g.endsAfter(r.Replays) {
+		r.Conclusion, r.Complete = summary.ConcludeBesides(r.Besides), true
+		return r, nil
+	}
+
+	rows, err := g.runCampaign(ctx)
+	if err != nil {
+		return r, err
+	}
+	if r.Baseline, err = g.writeBaseline(rows); err != nil {
+		return r, err
+	}
+	if r.Result, err = g.decideAndSpendBudget(ctx, rows, r.Besides); err != nil {
+		return r, err
+	}
+
+	if r.Recorded, err = g.writeRecord(r.Result); err != nil {
+		return r, err
+	}
+	r.Gone = g.rememberFailures(r.Result)
+
+	if r.Violations, err = g.Store.SaveRuns(ctx, r.Rows); err != nil {
+		return r, err
+	}
+	r.Counterexamples = g.shrink(ctx, r.Result)
+	g.save(r.Counterexamples)
+	return r, nil
+}

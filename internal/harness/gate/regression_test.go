@@ -1,0 +1,28 @@
+package gate
+
+import (
+	"testing"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+)
+
+func TestRegressionCaseAndEntries(t *testing.T) {
+	shown := cause.Defect{Name: "new", Formerly: "old", Signature: "TryLock: SET"}
+	for _, test := range []struct {
+		known []impl.KnownDefect
+		want  bool
+	}{
+		{nil, false},
+		{[]impl.KnownDefect{{Name: "new"}}, true},
+		{[]impl.KnownDefect{{Name: "new", Signatures: "Lock: SET; TryLock: SET"}}, true},
+		{[]impl.KnownDefect{{Name: "new", Signatures: "Lock: SET"}}, false},
+		{[]impl.KnownDefect{{Name: "old"}}, true},
+		{[]impl.KnownDefect{{Name: "old", Signatures: "TryLock: SET"}}, false},
+		{[]impl.KnownDefect{{Name: "old"}, {Name: "new", Signatures: "Lock: SET"}}, true},
+	} {
+		if remark, got := accepts(test.known, shown); got != test.want {
+			t.Errorf("%+v: got %v: %s", test.known, got, remark)
+		}
+	}
+}

@@ -1,0 +1,132 @@
+package summary
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/table"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/explain/repair"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// under returns the defects that are listed under one.
+func under(all []decide.Defect, d decide.Defect) []decide.Defect {
+	return slices.DeleteFunc(slices.Clone(all), func(other decide.Defect) bool {
+		return other.Under != d.Name || other.Row.Implementation != d.Row.Implementation
+	})
+}
+
+// Defects ranks the defects that are not accepted, each with its effect and its fix. It is empty if there is none.
+// verbose adds counts and signatures.
+func Defects(all []decide.Defect, rows []*campaign.Row, verbose bool) string {
+	heads := slices.DeleteFunc(slices.Clone(all), func(d decide.Defect) bool { return !d.Open() || d.Under != "" })
+	if len(heads) == 0 {
+		return ""
+	}
+	seeds, several := 0, false
+	for _, row := range rows {
+		seeds, several = seeds+row.Ran, several || row.Implementation != rows[0].Implementation
+	}
+	var text strings.Builder
+	fmt.Fprintf(&text, "%s in %s", quantity.Plural(len(heads), "defect"), quantity.Plural(seeds, "seed"))
+	if campaign.FirstCatch(rows) != nil {
+		text.WriteString("; the run stopped at the first")
+	}
+	text.WriteString("\n")
+	for i, d := range heads {
+		title := d.Name
+		if several {
+			title += "  " + d.Row.Implementation
+		}
+		fmt.Fprintf(&text, "\n%d. %s\n", i+1, visible.Line(title+"  "+About(d)))
+		for _, line := range details(d, under(all, d), verbose) {
+			fmt.Fprintf(&text, "   %s\n", visible.Line(line))
+		}
+		table.Wrap(&text, "   fix: ", "        ", Fix(d))
+	}
+	return strings.TrimSuffix(text.String(), "\n")
+}
+
+func details(d decide.Defect, consequences []decide.Defect, verbose bool) (lines []string) {
+	if line := rating(d); d.Status == decide.Waived {
+		lines = append(lines, fmt.Sprintf("%s (passes: below %s)", line, d.Row.FailOn))
+	} else if line != "" {
+		lines = append(lines, line)
+	}
+	if d.Status == decide.Regressed {
+		lines = append(lines, "a regression: the case "+d.Row.CaseOf(d.Seed)+" used to pass")
+	}
+	if verbose {
+		lines = append(lines, bookkeeping(d))
+	}
+	for _, other := range consequences {
+		line := "also shows as " + other.Name
+		if other.Source != "" && other.Source != d.Source {
+			line += " (" + other.Source + ")"
+		}
+		if verbose {
+			line += ", " + bookkeeping(other)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+func bookkeeping(d decide.Defect) string {
+	text := fmt.Sprintf("in %s, such as %d of %s", quantity.Plural(d.Seeds, "seed"), d.Seed, d.Row.Scenario.Name)
+	if d.Signatures != "" {
+		text += "; signatures: " + d.Signatures
+	}
+	return text
+}
+
+func rating(d decide.Defect) string {
+	if d.Severity.Level() == "" {
+		return ""
+	}
+	return string(d.Severity.Level()) + ": " + Impact(d)
+}
+
+// Impact says what a defect does and what that needs. It is "" for a warning.
+func Impact(d decide.Defect) string {
+	return d.Severity.Describe(decide.SubjectOf([]*campaign.Row{d.Row}))
+}
+
+// Fix says what to change. Without the facts of a run, as for a warning, it goes by what the program declares.
+func Fix(d decide.Defect) string {
+	subject, zooKeeper := decide.SubjectOf([]*campaign.Row{d.Row}), d.Row.Scenario.Server == scenarios.ZooKeeperMachine
+	return cmp.Or(d.Fix, repair.Declared(d.Row.Implementation, subject, zooKeeper).Fix(d.Name))
+}
+
+// NextStep is the one thing to do after a failure. It is empty if no defect fails a lock by occurring.
+func NextStep(all []decide.Defect) string {
+	showing := decide.Showing(all)
+	if len(showing) == 0 {
+		return ""
+	}
+	first, place := showing[0], ""
+	if first.Source != "" {
+		place = " (" + first.Source + ")"
+	}
+	return visible.Line(fmt.Sprintf("next: fix defect 1%s and run again; for the reason, see: picklock explain %s", place,
+		first.Name))
+}
+
+// About is a defect's cause with its source line.
+func About(d decide.Defect) string {
+	if d.Source == "" {
+		return d.About
+	}
+	return d.About + " (" + d.Source + ")"
+}
+
+// DefectLine is a defect in one line.
+func DefectLine(d decide.Defect) string {
+	return fmt.Sprintf("%s in %s: %s", d.Name, quantity.Plural(d.Seeds, "seed"), About(d))
+}
