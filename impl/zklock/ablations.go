@@ -30,13 +30,6 @@ const (
 	stallIgnored       = "stall-ignored"
 )
 
-// protocolAblations are in the code that [Locker] shares with [Repaired].
-var protocolAblations = []string{
-	noRecheck, absentEnters, noDeadline, stringOrder, eventBeforeWait, createUntracked, triedNodeStays, foreignCounted,
-	deadlineFromAnswer, staleSearch, requestedTimeout, readProof, syncProof, wholeTimeout, deleteByName, counterTrusted,
-	stallIgnored,
-}
-
 var repairedAblations = []impl.Ablation{
 	{Name: errorEnters, About: "Lock reports success after an error or a cancelled context; two " +
 		"holders (Z1, Z13, Z15)"},

@@ -2,8 +2,6 @@ package zklock
 
 import (
 	"context"
-
-	"github.com/go-zookeeper/zk"
 )
 
 // await runs a request, which knows no context, and returns its answer, or the end of ctx if that comes first. The
@@ -40,17 +38,6 @@ func await[T any](ctx context.Context, p *place, request func() (T, error)) (T, 
 func awaitDone(ctx context.Context, p *place, request func() error) error {
 	_, err := await(ctx, p, func() (struct{}, error) { return struct{}{}, request() })
 	return err
-}
-
-// refused reports whether err is the server's answer, so that the request certainly had no effect.
-func refused(err error) bool {
-	switch err {
-	case zk.ErrAPIError, zk.ErrNoNode, zk.ErrNoAuth, zk.ErrBadVersion, zk.ErrNoChildrenForEphemerals, zk.ErrNodeExists,
-		zk.ErrNotEmpty, zk.ErrInvalidACL, zk.ErrAuthFailed, zk.ErrBadArguments,
-		zk.ErrInvalidPath, zk.ErrInvalidFlags:
-		return true
-	}
-	return false
 }
 
 // monitor is what a Java monitor is to threads, as one slot of a channel: it may be held across a wait.

@@ -9,6 +9,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/zklock/internal/recipe"
 )
 
 // attempt is one try to win the lock, from the making of a node to the hold or the removal of the node.
@@ -16,19 +17,18 @@ type attempt struct {
 	*contender
 	*operation
 	once        bool
-	patient     bool      // it retries until its context ends
-	listed      int64     // a valid fencing token from a listing, 0 = none
-	id          string    // of all the nodes that it makes
-	session     int64     // when the last of them was asked for
-	doubtful    bool      // a node may have been made without an answer
-	node        *node     // in the queue, nil = none
-	czxid       int64     // of the node, 0 = not known yet
-	directory   int64     // czxid of the directory in which the node was listed, 0 = not listed yet
-	evidence    evidence  // about the session of the node
-	permanent   []string  // children of that directory that no session owns
-	inspected   string    // the path of the predecessor that zk/herd read last
-	directories int       // how often the directory was made
-	running     time.Time // see progress
+	listed      int64           // a valid fencing token from a listing, 0 = none
+	id          string          // of all the nodes that it makes
+	session     int64           // when the last of them was asked for
+	doubtful    bool            // a node may have been made without an answer
+	node        *node           // in the queue, nil = none
+	czxid       int64           // of the node, 0 = not known yet
+	directory   int64           // czxid of the directory in which the node was listed, 0 = not listed yet
+	evidence    recipe.Evidence // about the session of the node
+	permanent   []string        // children of that directory that no session owns
+	inspected   string          // the path of the predecessor that zk/herd read last
+	directories int             // how often the directory was made
+	running     time.Time       // see progress
 	stalled     bool
 	failing     time.Time // since when no request was answered, zero = the last one was
 	pause       time.Duration
@@ -103,7 +103,7 @@ func (a *attempt) bear(err error) error {
 	switch {
 	case a.ctx.Err() != nil:
 		return a.ctx.Err()
-	case a.once || refused(err) || a.events.closed.Load() || !a.patient && now.Sub(a.failing) >= a.lease:
+	case a.once || recipe.Refused(err) || a.events.closed.Load() || now.Sub(a.failing) >= a.timing.Lease:
 		return err
 	}
 	a.obstacle.Store(&err)
@@ -116,7 +116,7 @@ func (a *attempt) bear(err error) error {
 // abandonNode forgets a node that is gone, or will be with the session that it was made in.
 func (a *attempt) abandonNode() {
 	a.node, a.czxid, a.directory, a.listed = nil, 0, 0, 0
-	a.evidence, a.permanent, a.inspected = evidence{}, nil, ""
+	a.evidence, a.permanent, a.inspected = recipe.Evidence{}, nil, ""
 }
 
 // advance makes one step towards the lock: into the queue, on to the next wait, or to the hold.
@@ -262,7 +262,7 @@ func (a *attempt) wait(predecessor string) (*hold, error) {
 func (a *attempt) block(watch <-chan zk.Event) {
 	a.obstacle.Store(&errRefused)
 	a.progress(0)
-	interval := a.pingInterval()
+	interval := a.timing.PingInterval()
 	defer a.progress(interval)
 	timer := a.clock.NewTimer(interval) // shows a pause of the process
 	defer timer.Stop()
@@ -288,7 +288,7 @@ func (a *attempt) moveTo(path string) error {
 	later, until := *a.node, a.deadline(&a.evidence)
 	a.abandonNode()
 	a.node = &node{path: path, id: a.id, session: a.session, doubtful: true}
-	if err := a.delete(later, until); !settled(err) {
+	if err := a.delete(later, until); !recipe.Settled(err) {
 		return err // what is left of it goes with the id, at the end
 	}
 	return nil

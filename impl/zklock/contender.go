@@ -12,14 +12,13 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/internal/locker"
 	"github.com/picklock-dev/picklock/impl/lease"
+	"github.com/picklock-dev/picklock/impl/zklock/internal/recipe"
 )
 
 // site is what all owners on one object of the repaired lock have in common.
 type site struct {
 	place
-	lease    time.Duration
-	granted  func() time.Duration // may be nil
-	drift    int64                // parts per million
+	timing   recipe.Timing
 	retry    time.Duration
 	retryMax time.Duration
 	name     string // of a node, without its number
@@ -38,9 +37,7 @@ func newSite(entry impl.Entry, env impl.Environment, s impl.Settings) (*site, er
 	drift := knobs.Integer("drift", 0, 999_999)
 	t := &site{
 		place:    p,
-		lease:    s.Lease,
-		granted:  env.SessionTimeout,
-		drift:    drift,
+		timing:   recipe.Timing{Lease: s.Lease, Granted: env.SessionTimeout, Drift: drift},
 		retry:    knobs.Duration("retry", time.Millisecond, longest),
 		retryMax: knobs.Duration("retry-max", time.Millisecond, longest),
 		name:     p.prefix[len(p.dir)+1:],
@@ -52,9 +49,9 @@ func newSite(entry impl.Entry, env impl.Environment, s impl.Settings) (*site, er
 	if err := knobs.Err(); err != nil {
 		return nil, err
 	}
-	if span := t.lease / 3; span <= t.allowance(span) {
+	if span := s.Lease / 3; span <= t.timing.Allowance(span) {
 		return nil, fmt.Errorf("%s: of a lease of %v, %v are kept back for safety and nothing is left; "+
-			"take a longer lease", entry.Name, t.lease, t.lease-span+t.allowance(span))
+			"take a longer lease", entry.Name, s.Lease, s.Lease-span+t.timing.Allowance(span))
 	}
 	return t, nil
 }
@@ -94,7 +91,7 @@ type hold struct {
 	node        node
 	token       int64
 	renewing    atomic.Bool // guards evidence
-	evidence    evidence
+	evidence    recipe.Evidence
 	unsubscribe func()
 }
 
@@ -168,7 +165,11 @@ func (c *contender) renew(h *hold) {
 	if !h.renewing.CompareAndSwap(false, true) {
 		return // a refused release has restarted the timer during a renewal
 	}
+	sent := c.clock.Now()
 	err := c.confirm(h.node, &h.evidence)
+	if now := c.clock.Now(); now.Sub(sent) > c.timing.Tolerance() {
+		c.timing.AddStall(&h.evidence, sent, now)
+	}
 	deadline, next := c.deadline(&h.evidence), c.untilRenewal(&h.evidence)
 	h.renewing.Store(false)
 	switch err {

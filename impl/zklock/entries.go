@@ -22,17 +22,12 @@ var nodeKnob = impl.Knob{Name: "node", Default: "lock-", About: "the name prefix
 
 // place is where a lock stands and what it stands on: what all locks here are made from.
 type place struct {
-	zookeeper  impl.ZooKeeper
-	clock      clockwork.Clock
-	start      func(func())
-	acl        []zk.ACL
-	dir        string           // the path of the lock, whose children its nodes are
-	prefix     string           // the path of its nodes, without the number that the server appends
-	containers containerCreator // if set, directories are container nodes
-}
-
-type containerCreator interface {
-	CreateContainer(path string, data []byte, flags int32, acl []zk.ACL) (string, error)
+	zookeeper impl.ZooKeeper
+	clock     clockwork.Clock
+	start     func(func())
+	acl       []zk.ACL
+	dir       string // the path of the lock, whose children its nodes are
+	prefix    string // the path of its nodes, without the number that the server appends
 }
 
 func newPlace(
@@ -60,23 +55,16 @@ func (p *place) locate(name, node string) {
 	p.prefix = p.dir + "/" + node
 }
 
-func (p *place) createDirectory(path string) (string, error) {
-	if p.containers != nil {
-		return p.containers.CreateContainer(path, nil, zk.FlagContainer, p.acl)
-	}
-	return p.zookeeper.Create(path, nil, 0, p.acl)
-}
-
 // makeDirectory makes the node of the lock, and those above it as far as they are missing.
 func (p *place) makeDirectory() error { return p.makePath(p.dir) }
 
 func (p *place) makePath(path string) error {
-	_, err := p.createDirectory(path)
+	_, err := p.zookeeper.Create(path, nil, 0, p.acl)
 	if parent := path[:strings.LastIndex(path, "/")]; err == zk.ErrNoNode && parent != "" {
 		if err := p.makePath(parent); err != nil {
 			return err
 		}
-		_, err = p.createDirectory(path)
+		_, err = p.zookeeper.Create(path, nil, 0, p.acl)
 	}
 	if err == zk.ErrNodeExists {
 		return nil

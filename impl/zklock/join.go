@@ -1,6 +1,10 @@
 package zklock
 
-import "github.com/go-zookeeper/zk"
+import (
+	"github.com/go-zookeeper/zk"
+
+	"github.com/picklock-dev/picklock/impl/zklock/internal/recipe"
+)
 
 // join puts a node into the queue. After a creation without an answer it looks for the node first.
 func (a *attempt) join() error {
@@ -52,12 +56,12 @@ func (a *attempt) create() error {
 		return nil
 	case err == zk.ErrNodeExists && a.uniqueNames && a.doubtful:
 		return nil // an earlier create of this attempt has arrived late
-	case err == zk.ErrNoNode && (a.directories < maxDirectories || a.patient && !a.once):
+	case err == zk.ErrNoNode && a.directories < maxDirectories:
 		a.directories++
 		if err = a.makeDirectory(); err == zk.ErrNoNode { // an empty parent was removed meanwhile
 			return nil
 		}
-	case !refused(err) && err != zk.ErrSessionExpired:
+	case !recipe.Refused(err) && err != zk.ErrSessionExpired:
 		a.doubtful = !a.off(createUntracked)
 	}
 	return err
@@ -71,9 +75,5 @@ func (a *attempt) withdraw() {
 		a.remove(*a.node, a.deadline(&a.evidence))
 	case n.doubtful:
 		a.sweep(n)
-	}
-	if a.containers != nil && a.directories > 0 {
-		// ZooKeeper never removes a container that has had no child. It refuses this delete if there is one.
-		a.insist(0, func() bool { return settled(a.zookeeper.Delete(a.dir, -1)) })
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/internal/locker"
+	"github.com/picklock-dev/picklock/impl/zklock/internal/backend"
 )
 
 // Errors of a [Locker], and causes of its contexts. Test for them with errors.Is.
@@ -24,10 +25,19 @@ var (
 // fenced. A Locker is safe for concurrent use, and a program needs only one. Create it with [Connect].
 //
 // A name is a ZooKeeper path, whose leading slash is optional. Missing parts of it are created as container nodes,
-// which the server removes once they are empty.
+// which are removed once they are empty.
+//
+// Calls are served in the order of their nodes. A Locker keeps at most 16 waiting nodes for one name. Its further calls
+// wait in the process, where those of other processes can overtake them.
 //
 // If the session expires, its holds are lost, and waiting calls join the queue again in a new session.
-type Locker struct{ core *locker.Locker }
+type Locker struct {
+	core    *locker.Locker
+	backend *backend.Backend
+}
+
+// Status is the result of [Locker.Inspect].
+type Status = impl.Status
 
 // Do waits for the lock, calls work, and releases the lock when work returns or panics.
 //
@@ -46,13 +56,20 @@ func (l *Locker) Acquire(ctx context.Context, name string) (impl.Hold, error) {
 }
 
 // TryAcquire is Acquire without waiting for rivals, and without retries. Its error matches [ErrTaken] only
-// if the queue was not empty.
+// if the queue was not empty, or if 16 other calls of this Locker were asking for the name.
 func (l *Locker) TryAcquire(ctx context.Context, name string) (impl.Hold, error) {
 	return l.core.TryAcquire(ctx, canonical(name))
 }
 
-// Close ends the waiting calls and the contexts of all holds. It waits until each hold is released or past its
-// deadline, and then closes the session.
+// Inspect reports who holds a name and how many wait, for people and monitoring. Waiters counts the nodes behind the
+// holder, and the calls that wait inside this Locker. Token is always 0, because only the holder knows it.
+func (l *Locker) Inspect(ctx context.Context, name string) (Status, error) {
+	return l.core.Inspect(ctx, canonical(name), l.backend.Inspect)
+}
+
+// Close ends the waiting calls and the contexts of all holds. It waits until each hold is released or past its current
+// deadline, and then closes the session. A Do whose work has not returned by then keeps its lock, and with it the
+// session, until the work returns.
 func (l *Locker) Close() error { return l.core.Close() }
 
 // canonical drops the optional slash, so that "/a" re-enters "a" instead of waiting for it.

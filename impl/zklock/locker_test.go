@@ -124,6 +124,7 @@ func TestConnectErrors(t *testing.T) {
 		{"a", zklock.WithSessionTimeout(10), "is 10ns"},
 		{"a", zklock.WithACL(zk.WorldACL(zk.PermRead | zk.PermCreate)...), "must grant"},
 		{"a", zklock.WithDialer(nil), "is nil"},
+		{"a", nil, "option 2 is nil"},
 		{"a b", refuse, "refused by the test"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -208,7 +209,7 @@ func TestLockerLeavesNothing(t *testing.T) {
 		all.Go(func() { wantError(t, locks.Do(t.Context(), "orders/busy", section.work), nil) })
 		all.Go(func() { wantError(t, locks.Do(impatient, "orders/busy", section.work), context.Canceled) })
 	}
-	awaitChildren(t, conn, "/orders/busy", waiters+1)
+	awaitChildren(t, conn, "/orders/busy", 17)
 	cancel()
 	must(t, hold.Release(t.Context()))
 	all.Wait()

@@ -1,9 +1,10 @@
 package zklock
 
 import (
-	"math"
 	"slices"
 	"strings"
+
+	"github.com/picklock-dev/picklock/impl/zklock/internal/recipe"
 )
 
 // numberedName is the name of a node with the own prefix and its number.
@@ -16,12 +17,12 @@ type numberedName struct {
 func (t *site) places(names []string) []numberedName {
 	var places []numberedName
 	for _, name := range names {
-		if number, ok := sequence(withoutID(name, t.name), t.name); ok {
+		if number, ok := recipe.Sequence(recipe.WithoutID(name, t.name), t.name); ok {
 			places = append(places, numberedName{name, number})
 		}
 	}
 	slices.SortFunc(places, func(a, b numberedName) int {
-		if before(a.number, b.number) {
+		if recipe.Before(a.number, b.number) {
 			return -1
 		}
 		return 1
@@ -30,12 +31,14 @@ func (t *site) places(names []string) []numberedName {
 }
 
 // position returns the number of a node with the own prefix, and whether that number gives its place in the queue.
-//
-// ZooKeeper's counter stays at 2147483647 once it gets there. Creates that overlap then get negative numbers, which
-// repeat too.
 func (t *site) position(name string) (number int32, ordered bool) {
-	number, ok := sequence(withoutID(name, t.name), t.name)
-	return number, ok && (number >= 0 && number < math.MaxInt32 || t.off(counterTrusted))
+	number, ok := recipe.Sequence(recipe.WithoutID(name, t.name), t.name)
+	return number, ok && (recipe.Ordered(number) || t.off(counterTrusted))
+}
+
+// numbered reports whether a name of any prefix may end in a number of the server.
+func numbered(name string) bool {
+	return name != "" && strings.ContainsRune("0123456789", rune(name[len(name)-1]))
 }
 
 // isYoungest reports whether the numbers show that no listed node was created after the own one.
@@ -43,7 +46,7 @@ func (t *site) isYoungest(names []string, own string) bool {
 	number, _ := t.position(own)
 	return !slices.ContainsFunc(names, func(name string) bool {
 		other, ordered := t.position(name)
-		return !ordered || before(number, other)
+		return !ordered || recipe.Before(number, other)
 	})
 }
 
@@ -67,7 +70,7 @@ func (a *attempt) predecessor(names []string, own string) (string, error) {
 		switch {
 		case !ok && numbered(name):
 			foreign = append(foreign, name)
-		case ok && before(n, number) && (last == "" || before(lastNumber, n)):
+		case ok && recipe.Before(n, number) && (last == "" || recipe.Before(lastNumber, n)):
 			last, lastNumber = name, n
 		}
 	}

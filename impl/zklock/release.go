@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/go-zookeeper/zk"
+
+	"github.com/picklock-dev/picklock/impl/zklock/internal/recipe"
 )
 
 // release deletes the node of a hold that was still good when its owner gave it up.
@@ -16,7 +18,7 @@ func (c *contender) release(o *operation, h *hold) {
 		c.keepStale(n)
 		c.drop()
 		err = c.lossError()
-	case refused(err):
+	case recipe.Refused(err):
 		h.TakeBack(c.period())
 		o.answer(false, err)
 		return
@@ -45,7 +47,7 @@ func (c *contender) release(o *operation, h *hold) {
 // releaseAgain repeats a release whose result was unknown. The hold was good when the first was sent, and the section
 // ended there, so any answer will do.
 func (c *contender) releaseAgain(o *operation, n node) {
-	if err := c.delete(n, time.Time{}); !settled(err) {
+	if err := c.delete(n, time.Time{}); !recipe.Settled(err) {
 		o.answer(false, err)
 		return
 	}
@@ -94,7 +96,7 @@ func (c *contender) remove(n node, until time.Time) {
 	c.insist(n.session, func() bool {
 		err := c.delete(n, until)
 		until = time.Time{} // a delete without a reply may have been executed
-		return settled(err)
+		return recipe.Settled(err)
 	})
 	if n.doubtful {
 		c.sweep(n)
@@ -108,10 +110,10 @@ func (c *contender) sweep(n node) {
 		defer c.deleting.leave()
 		paths, err := c.find(n.id)
 		if err != nil {
-			return settled(err)
+			return recipe.Settled(err)
 		}
 		for _, path := range paths {
-			if !settled(c.zookeeper.Delete(path, -1)) {
+			if !recipe.Settled(c.zookeeper.Delete(path, -1)) {
 				return false
 			}
 		}
@@ -133,7 +135,7 @@ func (c *contender) find(id string) ([]string, error) {
 	}
 	var found []string
 	for _, p := range c.places(names) {
-		if withoutID(p.name, c.name) != p.name && !strings.HasPrefix(p.name, id) {
+		if recipe.WithoutID(p.name, c.name) != p.name && !strings.HasPrefix(p.name, id) {
 			continue
 		}
 		data, _, err := c.zookeeper.Get(c.dir + "/" + p.name)
@@ -170,6 +172,3 @@ func (c *contender) succeeded(session int64) bool {
 	now := c.zookeeper.SessionID()
 	return session != 0 && now != 0 && now != session
 }
-
-// settled reports whether an answer to a delete leaves nothing to be done by asking again.
-func settled(err error) bool { return err == nil || refused(err) || err == zk.ErrSessionExpired }

@@ -13,7 +13,7 @@ import (
 // progress records that the attempt is running, and whether it took much longer than expected to get here.
 func (a *attempt) progress(expected time.Duration) {
 	now := a.clock.Now()
-	if !a.running.IsZero() && now.Sub(a.running) > expected+a.timeout()/12 {
+	if !a.running.IsZero() && now.Sub(a.running) > expected+a.timing.Tolerance() {
 		a.stalled = true
 	}
 	a.running = now
@@ -25,8 +25,8 @@ func (a *attempt) outlastStall() (waited bool, err error) {
 	if a.progress(0); !a.stalled || a.off(stallIgnored) || a.off(readProof) || a.off(deadlineFromAnswer) {
 		return false, nil
 	}
-	err = impl.Sleep(a.ctx, a.clock, a.pingInterval())
+	err = impl.Sleep(a.ctx, a.clock, a.timing.PingInterval())
 	a.stalled = false
-	a.progress(a.pingInterval())
+	a.progress(a.timing.PingInterval())
 	return true, err
 }

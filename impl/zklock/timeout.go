@@ -10,13 +10,14 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/impl/internal/locker"
+	"github.com/picklock-dev/picklock/impl/zklock/internal/recipe"
 )
 
 // WatchTimeout wraps a dialer to learn the session timeout that the server grants, which may be shorter than requested
 // and which go-zookeeper does not expose. Pass the returned dialer to zk.WithDialer, and granted to
 // impl.Environment.SessionTimeout. granted returns zero before the first handshake. With TLS, wrap the TLS dialer.
 //
-// A connection on which nothing was sent for half of the timeout is closed at its next write. That happens after a
+// A connection on which nothing was sent for 5/12 of the timeout is closed at its next write. That happens after a
 // pause of the process, when the session may be about to expire; the reconnect makes the leader renew or reject it.
 func WatchTimeout(dial zk.Dialer) (watched zk.Dialer, granted func() time.Duration) {
 	millis := new(atomic.Int32)
@@ -42,7 +43,7 @@ type handshakeConn struct {
 
 func (c *handshakeConn) Write(p []byte) (int, error) {
 	now, timeout := c.clock.Now(), time.Duration(c.millis.Load())*time.Millisecond
-	if !c.written.IsZero() && timeout > 0 && now.Sub(c.written) > timeout/2 {
+	if !c.written.IsZero() && timeout > 0 && now.Sub(c.written) > (recipe.Timing{Lease: timeout}).Silence() {
 		// The library's reader then fails the pending requests with zk.ErrConnectionClosed.
 		_ = c.Close()
 		return len(p), nil

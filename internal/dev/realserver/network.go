@@ -3,6 +3,7 @@ package realserver
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"net"
 	"runtime"
@@ -123,6 +124,15 @@ func (n *Network) Heal() {
 	clear(n.cuts)
 	close(n.healed)
 	n.healed, n.rejects = make(chan struct{}), nil
+}
+
+// Reconnect ends the cuts of one node for new connections. The connections that have sent something meanwhile stay
+// silent until Heal, as if TCP had backed off.
+func (n *Network) Reconnect(node *Node) {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	maps.DeleteFunc(n.cuts, func(l link, _ bool) bool { return l.from == node || l.to == node })
+	n.rejects = slices.DeleteFunc(n.rejects, func(other *Node) bool { return other == node })
 }
 
 // Blocked counts the messages and connection attempts that a cut has held back.

@@ -37,6 +37,7 @@ var zooKeeperKillers = map[string]string{
 
 // zooKeeperLibraryKillers names a scenario of the library for each mutant that needs what the suite does not do.
 var zooKeeperLibraryKillers = map[string]string{
+	"zk/locker!absent-predecessor-enters":    "zk-predecessor-gone",
 	"zk/locker!counter-trusted":              "zk-counter-end",
 	"zk/locker!foreign-nodes-counted":        "zk-foreign-child",
 	"zk/locker!stale-search":                 "zk-stale-search",

@@ -1,0 +1,144 @@
+package backend
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/go-zookeeper/zk"
+
+	"github.com/picklock-dev/picklock/internal/dev/long"
+)
+
+func neverUrgent(b *Backend)    { b.transport.urgent = func() bool { return false } }
+func silenceIgnored(b *Backend) { b.transport = nil }
+
+// throughoutAPeriod runs a fault at five moments between two renewals, and returns the first loss of a hold.
+func throughoutAPeriod(r *rig, age time.Duration, addresses []string, fault func(process)) error {
+	period := r.timeout / 10
+	for i, phase := range []time.Duration{period - time.Millisecond, 0, period / 4, period / 2, period * 3 / 4} {
+		p := r.connect(addresses...)
+		hold := r.acquire(p, fmt.Sprint(i))
+		time.Sleep(age + phase - 2*r.roundTrip) // the hold's first write was sent two round trips before it began
+		fault(p)
+		if time.Sleep(r.timeout); lost(hold) != nil {
+			return fmt.Errorf("%v after a renewal: %w", phase, lost(hold))
+		}
+		r.must(hold.Release(r.t.Context()))
+		r.must(p.Close())
+	}
+	return nil
+}
+
+// TestOutages has the promises of WithSessionTimeout at their limits.
+func TestOutages(t *testing.T) {
+	long.Slow(t)
+	for _, timeout := range []time.Duration{4 * time.Second, 10 * time.Second} {
+		for name, test := range map[string]struct {
+			kind        outage
+			age, length time.Duration
+			mutations   []func(*Backend) // that the shorter timeout shows
+		}{
+			"new, closed":  {closed, 0, timeout / 6, []func(*Backend){neverUrgent}},
+			"new, dropped": {dropped, 0, timeout / 6, []func(*Backend){neverUrgent, silenceIgnored}},
+			"old, closed":  {closed, timeout / 2, timeout * 2 / 5, []func(*Backend){neverUrgent}},
+			"old, dropped": {dropped, timeout / 2, timeout * 2 / 5, []func(*Backend){silenceIgnored}},
+		} {
+			if timeout > 4*time.Second {
+				test.mutations = nil
+			}
+			t.Run(fmt.Sprint(name, ", ", timeout), func(t *testing.T) {
+				safeguard(t, func(r *rig) error {
+					r.timeout, r.roundTrip = timeout, timeout/100
+					return throughoutAPeriod(r, test.age, nil, func(p process) {
+						p.set(test.kind)
+						time.Sleep(test.length)
+						p.set(none)
+					})
+				}, test.mutations...)
+			})
+		}
+	}
+}
+
+func TestFrozenServerIsReplaced(t *testing.T) {
+	safeguard(t, func(r *rig) error {
+		r.roundTrip = r.timeout / 100
+		return throughoutAPeriod(r, 0, []string{"b:1", "c:1"}, process.freezeServer)
+	}, silenceIgnored)
+}
+
+func TestFrozenServerIsSkipped(t *testing.T) {
+	safeguard(t, func(r *rig) error {
+		return throughoutAPeriod(r, 0, []string{"b:1", "c:1"}, func(p process) {
+			p.frozen = p.backend.transport.servers[1]
+			p.set(closed)
+			p.set(none)
+		})
+	}, neverUrgent)
+}
+
+// A slow server is not a silent one.
+func TestSlowServerKeepsItsConnection(t *testing.T) {
+	safeguard(t, func(r *rig) error {
+		r.roundTrip = r.timeout / 7
+		p := r.connect()
+		hold := r.acquire(p, "job")
+		if time.Sleep(3 * r.timeout); len(p.wires) > 1 {
+			return errors.New("the Locker has reconnected")
+		}
+		return lost(hold)
+	})
+}
+
+func TestCallsFailFastWithoutAHold(t *testing.T) {
+	safeguard(t, func(r *rig) error {
+		p := r.connect()
+		hold := r.acquire(p, "job")
+		p.set(closed)
+		time.Sleep(time.Second)
+		began := time.Now()
+		released := hold.Release(r.t.Context())
+		_, tried := p.TryAcquire(r.t.Context(), "job")
+		if took := time.Since(began); !errors.Is(released, zk.ErrNoServer) || !errors.Is(tried, zk.ErrNoServer) ||
+			took > 2*time.Second {
+			return fmt.Errorf("after %v: %v, %v", took, released, tried)
+		}
+		p.set(none)
+		return p.Do(r.t.Context(), "job", noWork)
+	})
+}
+
+func TestRebuiltServer(t *testing.T) {
+	safeguard(t, func(r *rig) error {
+		p := r.connect()
+		r.must(p.Do(r.t.Context(), "job", noWork))
+		old := r.server.Load()
+		r.startServer()
+		old.stop()
+		ctx, cancel := context.WithTimeout(r.t.Context(), r.timeout+3*time.Second)
+		defer cancel()
+		return p.Do(ctx, "job", noWork)
+	}, func(b *Backend) { b.transport.patience = func() time.Duration { return forever } })
+}
+
+// The release falls into the outage, so the waiter depends on its restored watch.
+func TestWaiterKeepsItsPlaceAcrossAReconnect(t *testing.T) {
+	safeguard(t, func(r *rig) error {
+		holder, first, second := r.connect(), r.connect(), r.connect()
+		hold, order := r.acquire(holder, "job"), make(chan process, 2)
+		for _, p := range []process{first, second} {
+			go p.Do(r.t.Context(), "job", func(context.Context, int64) error { order <- p; return nil })
+			r.settle()
+		}
+		first.set(closed)
+		r.must(hold.Release(r.t.Context()))
+		time.Sleep(r.timeout / 2)
+		if first.set(none); <-order != first || <-order != second {
+			return errors.New("the second waiter has overtaken the first")
+		}
+		return nil
+	})
+}

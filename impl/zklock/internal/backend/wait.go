@@ -1,0 +1,111 @@
+package backend
+
+import (
+	"maps"
+	"sync"
+	"time"
+
+	"github.com/go-zookeeper/zk"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/internal/locker"
+)
+
+// wait returns when the predecessor may be gone. Only a handoff says that the contender is first: a predecessor that
+// gives up its place also fires the watch.
+func (c *contender) wait(ahead predecessor) (handedOver bool, err error) {
+	path := c.dir + "/" + ahead.name
+	w, found := c.backend.watches.find(path)
+	if !found {
+		if w, err = c.client.watch(path); err != nil {
+			return false, ignoreNoNode(err)
+		}
+	}
+	defer c.backend.watches.keep(path, w)
+	// At the counter's end a younger node can have taken the predecessor's name, and waiting for it would deadlock.
+	_, ordered := c.backend.position(ahead.name)
+	if c.ignoreIfPersistent(ahead.name, w.stat) || !ordered && !c.isOlder(w.stat) {
+		return false, nil
+	}
+	offer := &handoff{from: path, to: c.node.path, done: make(chan struct{})}
+	if ahead.adjacent {
+		c.offer.Store(offer)
+		defer c.offer.Store(nil)
+	}
+	c.blocker.Store(&locker.ErrTaken)
+	c.awaitEvent(w)
+	return offer.await(c.ctx), nil
+}
+
+// awaitEvent returns when the watch fires or the context ends. Its timer shows a pause of the process.
+func (c *contender) awaitEvent(w watch) {
+	b := c.backend
+	interval := b.Timing.PingInterval()
+	for waiting := true; waiting; {
+		began, timer := b.runtime.Clock.Now(), b.runtime.Clock.NewTimer(interval)
+		// ranked: the timer changes nothing, and the caller looks at the context first
+		select {
+		case <-timer.Chan():
+		case <-w.events:
+			waiting = false
+		case <-c.ctx.Done():
+			waiting = false
+		}
+		timer.Stop()
+		b.checkStall(began, interval)
+	}
+}
+
+// sleep returns after pause, or when the context ends.
+func (c *contender) sleep(pause time.Duration) {
+	if b := c.backend; pause > 0 {
+		defer b.checkStall(b.runtime.Clock.Now(), pause)
+		_ = impl.Sleep(c.ctx, b.runtime.Clock, pause)
+	}
+}
+
+// watch is a watch on a node. Its channel gets one event and is then closed, so several contenders can share it.
+type watch struct {
+	events <-chan zk.Event
+	stat   *zk.Stat
+}
+
+func (w watch) fired() bool {
+	select {
+	case <-w.events:
+		return true
+	default:
+		return false
+	}
+}
+
+// watches has the watches that contenders have left before they fired. The client library cannot remove a watch, so
+// calls that time out behind one holder would otherwise pile them up.
+type watches struct {
+	mutex   sync.Mutex // never held across a wait
+	byPath  map[string]watch
+	pruneAt int
+}
+
+func (s *watches) find(path string) (w watch, found bool) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	w, found = s.byPath[path]
+	return w, found && !w.fired()
+}
+
+func (s *watches) keep(path string, w watch) {
+	if w.fired() {
+		return
+	}
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if s.byPath == nil {
+		s.byPath = map[string]watch{}
+	}
+	if len(s.byPath) >= s.pruneAt {
+		maps.DeleteFunc(s.byPath, func(_ string, w watch) bool { return w.fired() })
+		s.pruneAt = 2*len(s.byPath) + 1
+	}
+	s.byPath[path] = w
+}

@@ -1,0 +1,158 @@
+package recipe
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// This file computes how long a session with timeout T is certain to last. The facts are those of ZooKeeper 3.8.
+//
+// The leader expires a session no earlier than T after it last heard of it, and a new leader restarts all timeouts.
+// A follower reports its active sessions only in its reply to the leader's ping (Learner.ping), not when it forwards
+// a request. The leader pings twice per tick, and a session has at least two ticks, so pings are at most T/4 apart.
+// That assumes that minSessionTimeout was not lowered, and that the leader's pings are sent and arrive on time. An
+// observer behind observerMasterPort reports through a follower, so its sessions need four ticks.
+//
+// A read proves nothing, because a partitioned follower serves reads for syncLimit ticks. Neither does a sync, which
+// a partitioned leader serves without a quorum (Leader.processSync). A committed write proves that no newer leader
+// existed when it was sent, and that the leader has received all earlier ping replies of the client's server.
+// That gives two bounds, of which the later one is the deadline:
+//
+//   - One write, sent at s. The client library pings every T/3, and its pings up to s - T/4 have been reported, so
+//     the session lasts until s + 5T/12. The lock relies on s + T/3, which leaves T/12 for late pings.
+//     A stall of the network or the process delays pings by more. For a write that was sent less than T/4 after a
+//     stall, only the last ping or write before that stall counts.
+//   - Three writes a, b and c, where b was sent at least T/4 after the reply to a, and c after the reply to b. The
+//     leader pinged between a and b. The follower replied to that ping before it committed b, and that reply reached
+//     the leader before c. So the session lasts until T after a was sent, however long the client was stalled.
+//
+// With a write every T/10, the second bound is 0.58 T after the latest write.
+
+const (
+	renewalsPerTimeout = 10
+	// leastMargin is subtracted from every deadline, because ZooKeeper counts whole milliseconds.
+	leastMargin = 2 * time.Millisecond
+)
+
+// Timing derives a lock's intervals from the session timeout.
+type Timing struct {
+	Lease   time.Duration        // the requested session timeout; no deadline is further ahead
+	Granted func() time.Duration // may be nil, or return zero
+	Drift   int64                // how much the clock rates may differ, in parts per million
+}
+
+// Timeout is the session timeout that the server has granted.
+func (t Timing) Timeout() time.Duration {
+	if t.Granted == nil {
+		return t.Lease
+	}
+	return cmp.Or(t.Granted(), t.Lease)
+}
+
+// Period is the time between two renewals.
+func (t Timing) Period() time.Duration { return min(t.Timeout()/renewalsPerTimeout, t.Lease/3) }
+
+// PingInterval is the longest time between two pings of the leader, by the client's clock.
+func (t Timing) PingInterval() time.Duration { return t.Timeout()/4 + t.Allowance(t.Timeout()/4) }
+
+// Tolerance is the longest delay that is not a stall.
+func (t Timing) Tolerance() time.Duration { return t.Timeout() / 12 }
+
+// Silence is the longest time for which a client without a stall sends nothing.
+func (t Timing) Silence() time.Duration { return t.Timeout()/3 + t.Tolerance() }
+
+// Allowance is the part of a span that is reserved for clock drift.
+func (t Timing) Allowance(span time.Duration) time.Duration {
+	return span/1_000_000*time.Duration(t.Drift) + leastMargin
+}
+
+// Usable is the part of a span on which a hold may rely.
+func (t Timing) Usable(span time.Duration) time.Duration {
+	span = min(span, t.Lease)
+	return (span - t.Allowance(span)).Truncate(time.Microsecond)
+}
+
+// Write is a committed write of a session, timed by the client's clock.
+type Write struct{ Sent, Replied time.Time }
+
+// stall is a time in which the client's pings may not have reached the server.
+type stall struct {
+	heard time.Time // the last message before it was sent at or after this time
+	ended time.Time
+}
+
+// Evidence is what a client knows about one session.
+type Evidence struct {
+	Last Write // the write that was sent last
+
+	stalls     []stall
+	previous   Write     // the write b for the next write c
+	unreported []Write   // those that the leader may not have counted as activity yet
+	reported   time.Time // the leader has heard of the session at or after this time
+}
+
+// AddWrite records a write whose reply has just arrived.
+func (t Timing) AddWrite(e *Evidence, w Write) {
+	if !w.Sent.Before(e.Last.Sent) {
+		e.Last = w
+	}
+	if w.Sent.Before(e.previous.Replied) {
+		return
+	}
+	for len(e.unreported) > 0 && e.previous.Sent.Sub(e.unreported[0].Replied) >= t.PingInterval() {
+		e.reported, e.unreported = e.unreported[0].Sent, e.unreported[1:]
+	}
+	e.previous = w
+	// Any write can serve as a, so a busy session keeps only a few.
+	if n := len(e.unreported); n == 0 || w.Sent.Sub(e.unreported[n-1].Sent) >= t.Period()/4 {
+		e.unreported = append(e.unreported, w)
+	}
+}
+
+// AddStall records a stall that has just ended. It drops those that it covers, and those that are too old to matter.
+func (t Timing) AddStall(e *Evidence, began, ended time.Time) {
+	s := stall{began.Add(-t.Silence()), ended}
+	if !e.Last.Replied.After(began) && e.Last.Sent.After(s.heard) {
+		s.heard = e.Last.Sent
+	}
+	e.stalls = append(slices.DeleteFunc(e.stalls, func(old stall) bool {
+		return !old.heard.Before(s.heard) && !old.ended.After(ended) || ended.Sub(old.ended) > t.Timeout()
+	}), s)
+}
+
+// Deadline is the time until which the session cannot expire. It is long past if there is no evidence.
+func (t Timing) Deadline(e *Evidence) time.Time { return t.DeadlineWith(e, t.Timeout()/3) }
+
+// DeadlineWith is Deadline for the given span of the first bound.
+func (t Timing) DeadlineWith(e *Evidence, span time.Duration) time.Time {
+	if e.Last.Sent.IsZero() {
+		return time.Time{}
+	}
+	for _, s := range e.stalls {
+		span = min(span, t.spanAfter(s, e.Last.Sent))
+	}
+	if timeout := t.Timeout(); !e.reported.IsZero() {
+		span = max(span, timeout-t.Allowance(timeout)-e.Last.Sent.Sub(e.reported))
+	}
+	return e.Last.Sent.Add(t.Usable(span))
+}
+
+// spanAfter is the limit that a stall puts on the first bound of a write.
+func (t Timing) spanAfter(s stall, sent time.Time) time.Duration {
+	timeout := t.Timeout()
+	if sent.Sub(s.ended) >= t.PingInterval() {
+		return timeout
+	}
+	return timeout - t.Allowance(timeout) - sent.Sub(s.heard)
+}
+
+// UntilUnstalled is how long a write must wait, so that no stall shortens its first bound.
+func (t Timing) UntilUnstalled(e *Evidence, now time.Time) (wait time.Duration) {
+	for _, s := range e.stalls {
+		if t.spanAfter(s, now) < t.Timeout()/3 {
+			wait = max(wait, s.ended.Sub(now)+t.PingInterval())
+		}
+	}
+	return wait
+}

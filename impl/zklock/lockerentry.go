@@ -1,0 +1,75 @@
+package zklock
+
+import (
+	"math"
+
+	"github.com/go-zookeeper/zk"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/internal/locker"
+	"github.com/picklock-dev/picklock/impl/zklock/internal/backend"
+)
+
+// lockerEntry is the [Locker] in the catalogue. It runs on the environment's connection, and takes the knobs of
+// [Repaired].
+func lockerEntry() impl.Entry {
+	entry := repairedEntry()
+	entry.Name = "zk/locker"
+	entry.About = "zklock.Locker, the ZooKeeper lock for production: fair, reentrant, renewed and fenced"
+	entry.Guarantees.CleansUp = true
+	entry.Ablations = locker.Ablations()
+	for _, ablation := range repairedAblations {
+		if backend.HasMutant(ablation.Name) {
+			entry.Ablations = append(entry.Ablations, ablation)
+		}
+	}
+	entry.New = newLockerHandle
+	return entry
+}
+
+func newLockerHandle(env impl.Environment, settings impl.Settings) (impl.Lock, error) {
+	s, err := newSite(lockerEntry(), env, settings)
+	if err != nil {
+		return nil, err
+	}
+	runtime := locker.NewRuntime(env, locker.Options{})
+	b := backend.NewMutant(runtime, backend.Config{
+		Client: completeClient{env.ZooKeeper}, Events: env.SessionEvents, Random: env.Random, Timing: s.timing,
+		ACL: s.acl, Prefix: s.name, Retry: s.retry, RetryMax: s.retryMax,
+	}, settings.Ablations)
+	return locker.New("zklock", runtime, b).MutantHandle(settings.Name, settings.Ablations), nil
+}
+
+// completeClient supplies the methods of *zk.Conn that impl.ZooKeeper lacks, if the client does not have them.
+type completeClient struct{ impl.ZooKeeper }
+
+func (c completeClient) CreateContainer(path string, data []byte, flags int32, acl []zk.ACL) (string, error) {
+	if client, ok := c.ZooKeeper.(interface {
+		CreateContainer(path string, data []byte, flags int32, acl []zk.ACL) (string, error)
+	}); ok {
+		return client.CreateContainer(path, data, flags, acl)
+	}
+	return c.Create(path, data, 0, acl)
+}
+
+// Multi takes checks and deletes. Without transactions it sends them one by one, up to the first that fails.
+func (c completeClient) Multi(ops ...any) (results []zk.MultiResponse, err error) {
+	if client, ok := c.ZooKeeper.(interface {
+		Multi(ops ...any) ([]zk.MultiResponse, error)
+	}); ok {
+		return client.Multi(ops...)
+	}
+	for i := 0; i < len(ops) && err == nil; i++ {
+		switch op := ops[i].(type) {
+		case *zk.DeleteRequest:
+			err = c.Delete(op.Path, op.Version)
+		case *zk.CheckVersionRequest:
+			// A quorum also commits the failure of a write, and no node has this version.
+			if err = c.Delete(op.Path, math.MaxInt32); err == zk.ErrBadVersion {
+				err = nil
+			}
+		}
+		results = append(results, zk.MultiResponse{Error: err})
+	}
+	return results, err
+}
