@@ -55,10 +55,10 @@ func (tl *Timeline) excluded() Verdict {
 	case tl.readersAlone():
 		return unknown("there were only readers and no two held the lock at once, so sharing was not exercised")
 	case !tl.IsMutex():
-		return holds("%s, none in conflict with another", quantity.Plural(claims, "hold"))
+		return holds("%s, %s", quantity.Plural(claims, "hold"), tl.exempted.or("none in conflict with another"))
 	}
-	return holds("%s with %s between clients, no two at once", quantity.Plural(claims, "hold"),
-		quantity.Plural(handovers, "handoff"))
+	return holds("%s with %s between clients, %s", quantity.Plural(claims, "hold"),
+		quantity.Plural(handovers, "handoff"), tl.exempted.or("no two at once"))
 }
 
 // countHolds counts claims that lasted, and how often one was followed by that of another client.

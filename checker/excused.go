@@ -1,6 +1,10 @@
 package checker
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+)
 
 // ExcusedOverlap is an overlap that a Limitation covers, described as if it were a violation.
 type ExcusedOverlap struct {
@@ -23,6 +27,14 @@ func (x *excuses) add(row *exemption, describe func(*findings)) {
 	if x.count++; !slices.ContainsFunc(x.first, func(e excusedBy) bool { return e.row == row }) {
 		x.first = append(x.first, excusedBy{row, describe})
 	}
+}
+
+// or counts the excused overlaps in the place of a sentence that says there were none.
+func (x excuses) or(none string) string {
+	if x.count == 0 {
+		return none
+	}
+	return quantity.Plural(x.count, "overlap") + " excused after a fault"
 }
 
 // withExcuses adds excused overlaps to a verdict.

@@ -47,7 +47,8 @@ func (tl *Timeline) judgeLeaders(_ Options, f *findings) Verdict {
 	if changes == 0 {
 		return unknown("the leader never changed, so the property was not exercised")
 	}
-	return tl.withExcuses(holds("%s of leader, no two led at once", quantity.Plural(changes, "change")), exempted)
+	v := holds("%s of leader, %s", quantity.Plural(changes, "change"), exempted.or("no two led at once"))
+	return tl.withExcuses(v, exempted)
 }
 
 // twoLeaders describes two reigns that overlap from a time on.

@@ -68,7 +68,7 @@ func (tl *Timeline) judgeTurns(_ Options, f *findings) Verdict {
 	if len(duties) == 0 {
 		return unknown(noDuty)
 	}
-	return tl.withExcuses(holds("no two machines took turns at the duty"), exempted)
+	return tl.withExcuses(holds("%s", exempted.or("no two machines took turns at the duty")), exempted)
 }
 
 // excuseOfTurns is the limitation of a server that ended a lease early, if the former leader cannot have noticed yet.
