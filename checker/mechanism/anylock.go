@@ -111,6 +111,8 @@ func (l *lock) inferReplaced(b ledger.Breach) inference {
 		return infer(v, "L3")
 	case role != ledger.Acquire || !v.By.Runs(v.Key, "GETSET"):
 		return infer(v, "L6")
+	case l.ledger.ClockFault(v.By.Time, v.By.Client, b.Own.By.Client) != nil:
+		return infer(v, "L6") // the GETSET need not have been in a race: a wrong clock can make any key look expired
 	case b.Own.By.Runs(v.Key, "GETSET"):
 		return infer(v, "R1", "L6")
 	}

@@ -15,14 +15,19 @@ import (
 // The commands of requests that tell these mechanisms apart, and the command under which a watch event is recorded.
 const (
 	commandCreate   = "create"
+	commandDelete   = "delete"
 	commandExists   = "exists"
 	commandRead     = "getData"
 	commandChildren = "getChildren"
 	commandEvent    = "event"
 )
 
-// isQueue reports whether the requests for this lock are on record, as those of queue locks are.
-func (l *lock) isQueue() bool { return len(l.requests) > 0 }
+// isQueue reports whether the lock is a queue of nodes on ZooKeeper. A fair lock on Redis has requests on record too.
+func (l *lock) isQueue() bool {
+	return slices.ContainsFunc(l.requests, func(r *history.Event) bool {
+		return slices.Contains([]string{commandCreate, commandDelete, commandExists, commandRead, commandChildren}, r.Command)
+	})
+}
 
 // requested are the requests of a machine, and the events that it was sent, from the call of c to its return.
 func (l *lock) requested(c *call) []*history.Event {
@@ -296,8 +301,8 @@ func (l *lock) listedAfter(c *call, made *history.Event) bool {
 	return false
 }
 
-// uselessHandle explains a client that is told of an error each time it asks although nothing is wrong: an unlock of it
-// failed before, and nothing was sent to the server since.
+// uselessHandle explains a handle whose release failed, whose node is gone, and that has failed each acquire since
+// without waiting for the server. A client that cannot connect fails too, but only after it has tried.
 func (l *lock) uselessHandle(v checker.Violation) *Finding {
 	if len(v.Processes) == 0 {
 		return nil
@@ -309,21 +314,26 @@ func (l *lock) uselessHandle(v checker.Violation) *Finding {
 		}
 		if c.releases() && c.outcome() != history.OK {
 			failed = c
-		} else if failed != nil && c.acquires() && len(l.requested(c)) > 0 {
+		} else if c.acquires() && (c.end == nil || c.end.Time-c.begin.Time > atOnce || len(l.requested(c)) > 0) {
 			failed = nil
 		}
 	}
 	if failed == nil {
 		return nil
 	}
-	events := []*history.Event{failed.begin}
-	for _, f := range slices.Backward(l.between(0, failed.begin.Index)) {
-		if f.Previous != nil && f.Previous.Owner == failed.begin.Owner {
-			events = append(events, f) // by which its node went away
-			break
+	for _, f := range slices.Backward(l.facts) {
+		switch owner := failed.begin.Owner; {
+		case f.Time > v.To:
+		case names(f, owner):
+			return nil // the node is still there
+		case f.Previous != nil && f.Previous.Owner == owner:
+			return finding(StuckHandle, []*history.Event{failed.begin, f},
+				"%s's release at %s failed, and none of its calls has reached the server since",
+				failed.node(), failed.begin.Time)
 		}
 	}
-	return finding(StuckHandle, events,
-		"%s's release at %s failed, and none of its calls has reached the server since",
-		failed.node(), failed.begin.Time)
+	return nil
 }
+
+// atOnce is the longest that a call takes which does not wait for the network.
+const atOnce = time.Millisecond

@@ -171,6 +171,9 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	r.writeSameness(out, file, played, setup.Transport)
 	switch {
 	case played.Shows:
+		if played.Choice.Wanted().Mechanism != file.Mechanism { // the file names a pattern that was wrong
+			file.Mechanism = ""
+		}
 		cli.WriteLine(out, "violation reproduced: ", file.Violation())
 	case file.Holds:
 		cli.WriteLine(out, "not violated, as the file says: ", file.Violation())

@@ -145,6 +145,8 @@ func (w wording) ofData() string {
 		return w.say("%s moved the expiry of %s earlier at %s", e, v, e.Time)
 	case cause.Expired:
 		return w.say("%s expired at %s", v, e.Time) + w.elsewhere()
+	case cause.Lapsed:
+		return w.say("the lease that %s had stored ended at %s", w.Clause.Event.Node, w.To)
 	case cause.ExpiredAtOnce:
 		return w.request(e) + " set an expiry that had already passed"
 	case cause.SessionExpired:

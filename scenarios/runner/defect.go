@@ -59,9 +59,11 @@ func (o *Outcome) namer() func(cause.Violated) Choice {
 		if o.Evidence != nil || v.Property == checker.LockCode {
 			c = data.Explain(v.Violation)
 		}
-		choice.Defect = accepted.WithAliases(c.Defect(v.Property, v.Violation), data.Facts(v, c))
+		facts := data.Facts(v, c)
+		choice.Defect = accepted.WithAliases(c.Defect(v.Property, v.Violation), facts)
 		if f := choice.Finding; f != nil && !o.Timeline.Header.Opaque {
-			choice.Defect = cause.OfPattern(v.Property, v.Violation, f.Mechanism.Name, f.Mechanism.About)
+			byPattern := cause.OfPattern(v.Property, v.Violation, f.Mechanism.Name, f.Mechanism.About)
+			choice.Defect = accepted.OfPattern(byPattern, choice.Defect, facts)
 			choice.Defect.Source = c.Source
 		}
 		return choice

@@ -34,6 +34,9 @@ func subset(some, all []string) bool {
 // newer checker may find further violations in a run that was already recorded as violating.
 func (s *Script) Matches(events string) bool {
 	want, got := expectationOf(s.Expected), expectationOf(events)
+	want.patterns = slices.DeleteFunc(want.patterns, func(line string) bool {
+		return mayBeWithdrawn(strings.Fields(line)[1], s.Setup)
+	})
 	return slices.Equal(want.events, got.events) && (len(want.violations) == 0) == (len(got.violations) == 0) &&
 		subset(want.violations, got.violations) && subset(want.patterns, got.patterns)
 }

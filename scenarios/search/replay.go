@@ -292,6 +292,10 @@ func (r *Replay) Play(t *testing.T, setup runner.Setup) (*Played, error) {
 	}
 	played := &Played{Outcome: outcome, Same: outcome.Hash == r.Hash}
 	played.Choice, played.Shows = outcome.Find(r.Wanted)
+	if wanted := r.Wanted; !played.Shows && played.Same && !r.Holds && mayBeWithdrawn(r.Mechanism, setup) {
+		wanted.Mechanism = ""
+		played.Choice, played.Shows = outcome.Find(wanted)
+	}
 	return played, nil
 }
 

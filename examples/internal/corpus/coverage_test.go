@@ -24,12 +24,14 @@ func TestEveryRuleHasARow(t *testing.T) {
 	for _, w := range scenarios.Warnings() {
 		warnings = append(warnings, string(w))
 	}
+	// Only the decoded data of a built-in lock shows these. TestCausesOfBuiltInLocks in package runner has their cases.
+	defects := slices.DeleteFunc(cause.Names(), func(name string) bool { return cause.Matches("errors/lost/*", name) })
 	for _, table := range []struct {
 		kind  string
 		names []string
 		of    func(row) string
 	}{
-		{"defect", cause.Names(), func(r row) string { return r.defect }},
+		{"defect", defects, func(r row) string { return r.defect }},
 		{"limitation", limitations, func(r row) string { return r.limitation }},
 		{"allowance", historyConstants(t, "Allow"), func(r row) string { return r.allowance }},
 		{"probe", historyConstants(t, "Probe"), func(r row) string { return r.probe }},

@@ -44,6 +44,11 @@ var checks = map[cause.Fact]func(claim) bool{
 	cause.Expired: func(c claim) bool {
 		return c.request == c.by && c.by.Kind == evidence.Expired && c.made.After == nil && c.made.Before.Deadline != 0
 	},
+	cause.Lapsed: func(c claim) bool {
+		record := c.Event.Record
+		return record != nil && record.Expires != 0 &&
+			c.To.Milliseconds()-c.Event.Time.Milliseconds() == record.Expires-record.Now
+	},
 	cause.ExpiredAtOnce: func(c claim) bool {
 		return slices.ContainsFunc(append(slices.Clone(c.request.Nested), c.request.Command), func(x evidence.Command) bool {
 			return x.Error == "" && slices.ContainsFunc(x.Args, isExpiry) && c.valueAfter(c.request, x.Args[1]) == nil

@@ -63,13 +63,21 @@ func WithAliases(seed cause.Defect, f cause.Facts) cause.Defect {
 			for was := range strings.FieldsSeq(r.was) {
 				if was == sameName {
 					all = append(all, alias{upTo, seed.Name})
-				} else if f.NameFor(was) != seed.Name {
-					all = append(all, alias{upTo, f.NameFor(was)})
+				} else if name := formerName(f, was); name != seed.Name {
+					all = append(all, alias{upTo, name})
 				}
 			}
 		}
 	}
 	return withAliases(seed, all)
+}
+
+// OfPattern adds the earlier names of a defect that is named after a bug pattern. byFacts is its name without that.
+func OfPattern(seed, byFacts cause.Defect, f cause.Facts) cause.Defect {
+	if !takenForZooKeeper(f) {
+		return seed
+	}
+	return withAliases(seed, append(aliasesOf(WithAliases(seed, f)), alias{withNeeds, byFacts.Name}))
 }
 
 // OfRun picks the violation that names a run: the first with a cause, or else the first. Earlier releases chose in the
@@ -80,6 +88,10 @@ func OfRun(candidates []cause.Violated, name func(cause.Violated) cause.Defect) 
 	for i := 0; i < len(candidates) && searching >= namesOnly; i++ {
 		next := name(candidates[i])
 		if i == 0 || !cause.HasCause(seed.Name) && cause.HasCause(next.Name) {
+			lackedCause := func(a alias) bool { return a.upTo == withNeeds && !cause.HasCause(a.name) }
+			if i > 0 && slices.ContainsFunc(aliasesOf(next), lackedCause) {
+				all = append(all, alias{withNeeds, seed.Name})
+			}
 			chosen, seed = i, next
 		} else if next.Name != seed.Name && cause.HasCause(next.Name) {
 			all = append(all, alias{searching, next.Name})

@@ -44,6 +44,22 @@ func keyWasSpelledOtherwise(f facts) bool { return f.Log.Qualified != nil || f.L
 func failedRelease(f facts) bool          { return f.Find(cause.Faulted, ledger.Release) != nil }
 func clockCleared(f facts) bool           { return f.ClockSuspected && !f.Has(cause.NeedsClock) }
 
+func reclassified(f facts) bool { return formerClasses[f.Violation.Kind] != "" }
+
+// hadNoFinder is true of the causes that were not looked for in the runs of a built-in lock.
+func hadNoFinder(f facts) bool {
+	return f.Has(cause.Faulted, cause.Lapsed) || slices.Contains([]string{
+		checker.KindClobbered, checker.KindEarlyGrant, checker.KindWrongCount, checker.KindUngranted,
+		checker.KindIllegalDenial, checker.KindHolderRefused,
+	}, f.Violation.Kind)
+}
+
+// takenForZooKeeper is true of a fair built-in lock on Redis, which was given the bug patterns of ZooKeeper.
+func takenForZooKeeper(f facts) bool {
+	checks := f.History.Header.Checks
+	return decoded(f) && checks != nil && checks.Fair && !f.OnZooKeeper()
+}
+
 // hadNoCalls is true of an unlisted client that writes from its own goroutine. Its requests counted as background ones.
 func hadNoCalls(f facts) bool {
 	return f.Log.Libraries != nil && !slices.ContainsFunc(f.Entries, func(e *ledger.Entry) bool { return e.Direct })
@@ -71,6 +87,7 @@ func hitOwnMachine(f facts) bool {
 }
 
 var (
+	decoded       condition = func(f facts) bool { return !f.History.Header.Opaque }
 	ofApplication condition = func(f facts) bool { return f.History.Header.Function() != "" }
 	// Early releases took an application's data for its lock.
 	severalKeys = ofApplication.and(func(f facts) bool {

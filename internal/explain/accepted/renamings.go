@@ -27,6 +27,14 @@ var renamings = [...][]renaming{
 		{"overlap/unlocked/released", "overlap/expired/short-ttl", cites(cause.ExpiredAtOnce).and(cites(cause.Working))},
 		{"unknown leader/none/late", "leader/none/silent", cites(cause.OnlyRead)},
 		{"overlap/lost/failover", "overlap/outlived/not-renewed", cites(cause.Fault).and(not(cites(cause.Expired)))},
+
+		// These names lasted until 09924f68, whose entries look the same.
+		{"unknown", "errors/unknown/* lease/unknown/*", reclassified},
+		{"unknown", "*/*/*", decoded.and(hadNoFinder)},
+		{"stuck/leaked/* errors/handle/*", "errors/lost/* overlap/expired/*", decoded.and(violates(checker.KindHolderRefused))},
+		{"overlap/pattern/fails-open overlap/pattern/session-lost overlap/pattern/thread-blind", "overlap/*/*", takenForZooKeeper},
+		{"errors/pattern/stuck-handle", "errors/*/* stuck/*/*", decoded.and(violates(checker.KindErrors))},
+		{"stuck/asleep/no-retry", "stuck/unknown/*", cites(cause.Vanished).and(onZooKeeper)},
 	},
 	withSignatures: {
 		// Locks.
@@ -106,6 +114,17 @@ var renamings = [...][]renaming{
 		{"overlap/unrenewed/unanswered", renewalNames, renewalWas("unanswered")},
 		{"overlap/unrenewed/too-late", renewalNames, renewalWas("too-late")},
 	},
+}
+
+// formerClasses has the first parts that names without a cause had until 09924f68, where those were wrong.
+var formerClasses = map[string]string{checker.KindIllegalDenial: "overlap", checker.KindClobbered: "stuck"}
+
+// formerName spells out a word of renaming.was for a seed.
+func formerName(f cause.Facts, was string) string {
+	if class := formerClasses[f.Violation.Kind]; was == "unknown" && class != "" {
+		return class + "/unknown/" + f.Violation.Kind
+	}
+	return f.NameFor(was)
 }
 
 const renewalNames = "*/unrenewed/* errors/needless/loss-signal lease/unknown/not-renewed"

@@ -155,8 +155,16 @@ func (a *analysis) ofLock() []Clause {
 		return a.deadlock()
 	case checker.KindBlocked:
 		return a.first(a.leftInQueue, a.leakedNode, a.asleep)
-	case checker.KindStuck, checker.KindPending, checker.KindOrphan, checker.KindPhantomEffect, checker.KindClobbered:
+	case checker.KindStuck, checker.KindPending, checker.KindOrphan, checker.KindPhantomEffect:
 		return a.stuck()
+	case checker.KindClobbered:
+		return a.first(a.clobbered, a.stuck)
+	case checker.KindEarlyGrant:
+		return a.earlyGrant()
+	case checker.KindLateWrite:
+		return a.lateWrite()
+	case checker.KindWrongCount:
+		return a.wrongCount()
 	case checker.KindErrors, checker.KindFalseRefusal:
 		return a.errors()
 	case checker.KindIllegalRefusal:
@@ -164,8 +172,10 @@ func (a *analysis) ofLock() []Clause {
 	case checker.KindIllegalQuery:
 		return a.wrongAnswer()
 	case checker.KindHolderRefused:
-		return a.first(a.lostDuringHold, a.errors)
-	case checker.KindFreedInside, checker.KindIllegalDenial:
+		return a.first(a.lostDuringHold, a.refusedHolder, a.errors)
+	case checker.KindIllegalDenial:
+		return a.first(a.interference, a.refusedHolder)
+	case checker.KindFreedInside:
 		return a.interference()
 	case checker.KindNeedlessError:
 		return a.needless()

@@ -28,8 +28,8 @@ func classOf(p checker.Property, kind string) string {
 	case kind == checker.KindTurns, kind == checker.KindLeaderChanged, kind == checker.KindDutyAfterStop,
 		kind == checker.KindNoDuty:
 		return classLeader
-	case kind == checker.KindErrors, kind == checker.KindHolderRefused, p == checker.Errors,
-		p == checker.TruthfulRefusal:
+	case kind == checker.KindErrors, kind == checker.KindHolderRefused, kind == checker.KindIllegalDenial,
+		p == checker.Errors, p == checker.TruthfulRefusal:
 		return classErrors
 	case kind == checker.KindIllegalQuery:
 		return classQuery
@@ -39,13 +39,13 @@ func classOf(p checker.Property, kind string) string {
 		return classData
 	case p == checker.LockCode:
 		return classCode
-	case p == checker.Renewal, kind == checker.KindLostExtended:
+	case p == checker.Renewal, p == checker.Clobber, kind == checker.KindLostExtended:
 		return classLease
 	case p == checker.TokenOrder, p == checker.ResourceFenced:
 		return classToken
 	case p == checker.Order, p == checker.Starvation:
 		return classOrder
-	case checker.Liveness.Covers(p), p == checker.PhantomEffect, p == checker.Clobber:
+	case checker.Liveness.Covers(p), p == checker.PhantomEffect:
 		return classStuck
 	}
 	return classOverlap

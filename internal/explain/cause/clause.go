@@ -38,6 +38,7 @@ const (
 	TTLKept        Fact = "ttl-kept"        // the call that returned success with Event set no TTL of Value's key
 	ExpiryAdvanced Fact = "expiry-advanced" // Request moved the expiry of Value, or the score of its Member, earlier
 	Expired        Fact = "expired"         // the key reached its TTL; the same on Count more servers
+	Lapsed         Fact = "lapsed"          // the lease in the decoded key that Event has set ended at To
 	ExpiredAtOnce  Fact = "expired-at-once" // Request set an expiry that left no key
 	SessionExpired Fact = "session-expired" // the entry Request ended a session, and with it Value if that is set
 	Vanished       Fact = "vanished"        // the key was gone, and neither a client nor its TTL had removed it

@@ -28,12 +28,7 @@ func (a *analysis) errors() []Clause {
 	if r == nil || a.Op(r) == none {
 		return leftover()
 	}
-	return a.first(leftover, func() []Clause { return a.brokenHandle(a.Op(r)) }, func() []Clause {
-		if !a.header.Opaque {
-			return nil
-		}
-		return a.faulted(r)
-	})
+	return a.first(leftover, func() []Clause { return a.brokenHandle(a.Op(r)) }, func() []Clause { return a.faulted(r) })
 }
 
 // faulted says how the call ended that the violation objects to.

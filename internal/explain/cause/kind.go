@@ -30,8 +30,11 @@ func row(name, about string, needs ...need) *Kind {
 
 // leaseRow is a kind that may end a hold early without letting a rival in.
 func leaseRow(name, about string, needs ...need) *Kind {
-	k := row(name, about, needs...)
-	k.Also = classLease
+	return row(name, about, needs...).also(classLease)
+}
+
+func (k *Kind) also(class string) *Kind {
+	k.Also = class
 	return k
 }
 

@@ -72,8 +72,9 @@ var overlapRows = []*Kind{
 
 	leaseRow("overlap/unrenewed/refused", "a renewal finds the key gone, and the hold goes on", has(Missed)),
 	row("overlap/lost/failover", "a promoted replica does not have the holder's key",
-		has(Wrote), has(Fault, ofKind(history.FaultFailOver))),
-	row("overlap/lost/server", "the server loses a holder's key, as in a restart", has(Wrote), has(Vanished)),
+		has(Wrote), has(Fault, ofKind(history.FaultFailOver))).also(classErrors),
+	row("overlap/lost/server", "the server loses a holder's key, as in a restart", has(Wrote), has(Vanished)).
+		also(classErrors),
 
 	row("overlap/expired/session", "a holder relies on the lock after its session has expired",
 		has(Held), has(SessionExpired)),
@@ -86,9 +87,10 @@ var overlapRows = []*Kind{
 	row("overlap/expired/short-ttl", "the key's TTL is shorter than the lease", has(TTLSet, short), has(Expired)).
 		or(has(ExpiredAtOnce, relative)),
 	row("overlap/expired/late-start", "the holder does not count its lease from the request, whose reply came late",
-		has(Delayed), has(Expired)).or(has(Delayed), has(Deleted)),
+		has(Delayed), has(Expired)).or(has(Delayed), has(Deleted)).or(has(Delayed), has(Lapsed)),
 	row("overlap/expired/deadline", "the holder's deadline is later than the key's expiry",
-		has(Deadline), has(Expired)).or(has(Replied, by(ledger.Renewal), noAnswer), has(Deadline)),
+		has(Deadline), has(Expired)).or(has(Replied, by(ledger.Renewal), noAnswer), has(Deadline)).
+		or(has(Lapsed), has(Held)),
 
 	leaseRow("overlap/unrenewed/never-started", "no renewal is ever sent", has(NeverRenewed)),
 	leaseRow("overlap/unrenewed/no-effect", "a renewal reaches the key in time and does not prolong it",

@@ -12,15 +12,16 @@ import (
 // ungranted explains an acquire that succeeded without a lock key.
 func (a *analysis) ungranted() []Clause {
 	won := a.cited(func(e *history.Event) bool { return e.Type == history.OK })
-	if won == nil || !a.header.Opaque {
+	if won == nil {
 		return nil
 	}
 	g := a.Grant(a.Op(won), a.at, a.at, a.at)
 	if len(g.Writes) > 0 {
-		return nil
+		return a.outOfTurn(g)
 	}
 	clauses := a.unwritten(ledger.Breach{How: ledger.Unwritten, Rival: g})
-	if rival := a.cited(func(e *history.Event) bool { return e.Process != won.Process }); rival != nil {
+	ofRival := func(e *history.Event) bool { return e.ByClient() && e.Process != won.Process }
+	if rival := a.cited(ofRival); rival != nil {
 		clauses = append(clauses, a.held(a.Grant(a.Op(rival), rival.Time, a.at, a.at)))
 	}
 	return clauses

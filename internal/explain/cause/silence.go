@@ -83,6 +83,10 @@ func (a *analysis) beforeSilence(last *ledger.Entry, freed *ledger.Version, woke
 		r != nil && r.Time <= freed.By.Time {
 		return nil // the lock was not free, or the waiter had left by then
 	}
+	if freed.IsNode() && freed.By.Kind == evidence.Restored {
+		// A server that has lost its data refuses the clients that know more, so this waiter cannot be notified.
+		return []Clause{a.lost(freed)}
+	}
 	clauses := []Clause{a.on(Gone, freed)}
 	if notified := a.notified(last, freed); notified != nil {
 		return append(clauses, notified...)

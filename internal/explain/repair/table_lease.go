@@ -156,7 +156,7 @@ var leaseRepairs = []Repair{
 		"A TTL of the whole key is renewed by the living clients, so an entry without an owner stays.",
 	},
 	{
-		"overlap/lost/failover",
+		"*/lost/failover",
 		[]step{
 			on(replicated|sentWait, "Send WAIT on the connection of each acquire and renewal, and fail unless its "+
 				"reply counts every replica that can be promoted."),
@@ -167,7 +167,7 @@ var leaseRepairs = []Repair{
 		"Redis replicates asynchronously, so a promoted replica can lack a key that was granted.",
 	},
 	{
-		"overlap/lost/server empty-restart",
+		"*/lost/server empty-restart",
 		[]step{
 			on(onRedis, "Sync every write to disk, or keep a restarted server out of service for one lease; and do not "+
 				"let it evict lock keys."),
