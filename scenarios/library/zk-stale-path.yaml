@@ -19,7 +19,9 @@ implementations:
     why: the client does not check that its own node is in the queue
   zk/fair-repaired: {}
   zk/locker: {}
-  zk/polling: {}
+  zk/polling:
+    find: {G2: 20}
+    why: the handle keeps its hold after a release that failed, and refuses every later acquire
   zk/fair-repaired!own-node-unverified:
     find: {mutual-exclusion: 50}
   zk/fair-repaired!token-reused:

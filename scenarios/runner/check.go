@@ -20,6 +20,9 @@ func (c *testCase) check(rec *recording) *Outcome {
 	if rec.unsupported != "" {
 		return rec.endUnsupported(rec.unsupported)
 	}
+	if !c.policy.opaque {
+		rec.keepOnlyNewFailure()
+	}
 	rec.addProbes()
 	room.Store(int64(len(rec.history.Events)) * 5 / 4)
 	o.Timeline = checker.NewTimeline(rec.history)

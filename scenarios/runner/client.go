@@ -333,10 +333,10 @@ func (c *client) attempt(step scenarios.Step) (bool, error) {
 	return held, err
 }
 
-// traits are those that the lock declares. Every built-in lock has a TryLock of its own.
+// traits are those that the lock declares. A built-in lock has a TryLock, unless that has said it is unsupported.
 func (c *client) traits() declared.Traits {
 	traits := declared.Of(c.lock)
-	traits.TryLock = traits.TryLock || !c.run.entry.Library
+	traits.TryLock = traits.TryLock || !c.run.entry.Library && !c.run.footprint.noTry
 	return traits
 }
 

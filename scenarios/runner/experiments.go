@@ -6,7 +6,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
-// An experiment is a script in which the engine itself makes the calls of a user-supplied lock's clients, one at a
+// An experiment is a script in which the engine itself makes the calls of a lock's clients, one at a
 // time. It only records what happens: observations.footprint and recording.addProbes draw the conclusions.
 type experiment struct {
 	stage stage
@@ -16,6 +16,8 @@ type experiment struct {
 
 	// on picks the clients of a probe.
 	on func(*director) []*client
+	// everyLock marks a probe that finds what decoded data cannot show: a lock or a handle that stays stuck.
+	everyLock bool
 	// A preliminary run has the declared lease, unless it asks for a long one. With otherHolder its clients swap their
 	// roles, and with eachKey it is made for each key that may be the lock's.
 	long, otherHolder, eachKey bool
@@ -49,14 +51,14 @@ var experiments = []experiment{
 	{stage: forWarnings, script: (*director).releaseDuringRenewal, applies: renews},
 
 	{stage: afterWorkload, script: (*director).probeIdleHandle, on: exposedHandles, applies: queriesAfterFaults},
-	{stage: afterWorkload, script: (*director).probeWriter, on: everyHandle},
+	{stage: afterWorkload, script: (*director).probeWriter, on: everyHandle, everyLock: true},
 	{stage: afterWorkload, script: (*director).probeReader, on: everyHandle, applies: hasReaders},
 	{stage: afterWorkload, script: (*director).probeRefusal, on: exposedHandles, applies: refusesWithoutFaults},
 	{stage: afterWorkload, script: (*director).probeTry, on: everyHandle, applies: handleTries},
 	{stage: afterWorkload, script: (*director).probeQueries, on: exposedHandles, applies: hasQueries},
 	{stage: afterWorkload, script: (*director).probeExtend, on: exposedHandles, applies: hasExtend},
 	{stage: afterWorkload, script: (*director).probePermits, on: oneHandle, applies: hasPermits},
-	{stage: afterWorkload, script: (*director).probeHandover, on: exposedHandles, applies: hadFaults},
+	{stage: afterWorkload, script: (*director).probeHandover, on: exposedHandles, applies: hadFaults, everyLock: true},
 	{stage: afterWorkload, script: (*director).probeRenewal, on: exposedHandles, applies: renewsAfterFaults},
 	{stage: afterWorkload, script: (*director).probeTokens, on: oneHandle, applies: inspectsTokens},
 	{stage: afterWorkload, script: (*director).audit, on: oneHandle},
@@ -64,7 +66,9 @@ var experiments = []experiment{
 	{stage: afterWorkload, script: (*director).measureNames, on: oneHandle, applies: (*director).inspected},
 }
 
-func (e *experiment) isFor(d *director) bool { return e.applies == nil || e.applies(d) }
+func (e *experiment) isFor(d *director) bool {
+	return (d.policy.opaque || e.everyLock) && (e.applies == nil || e.applies(d))
+}
 
 func onRedis(d *director) bool    { return d.entry.Backend == scenarios.RedisMachine }
 func hasTry(d *director) bool     { return d.seen.traits.TryLock }

@@ -26,7 +26,7 @@ func TestCausesOfTheClassicLock(t *testing.T) {
 		{"skew within the slack of the lease", hold, "clock c2 offset +2ms..3ms", nil, false},
 		{"waiter ahead", hold, "clock c2 offset +15ms..1s", []string{"R36"}, false},
 		{"holder behind", hold, "clock c1 offset -1s..-15ms", []string{"R36"}, false},
-		{"both ahead", hold, "clock c1 offset +1s\n  clock c2 offset +1s", nil, false},
+		{"all ahead", hold, "clock c1 offset +1s\n  clock c2 offset +1s\n  clock c3 offset +1s", nil, false},
 		{"server ahead", hold, "clock redis offset +1s", nil, false},
 		{
 			"late GETSET",

@@ -32,6 +32,8 @@ type footprint struct {
 	valid bool
 	// session says that an acquire relies on a lock key whose lease it does not set.
 	session bool
+	// noTry says that TryLock returns errors.ErrUnsupported.
+	noTry bool
 	// budget is after how many requests a waiter stops by itself; 0 if it was not seen to.
 	budget int
 	// idle is the sessions and ephemeral nodes of one handle that holds nothing.

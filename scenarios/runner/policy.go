@@ -89,10 +89,10 @@ func forLock(entry *impl.Entry) policy {
 	return p
 }
 
-// decodeRecords has a built-in lock checked by its data on the server too, which shows the bug patterns of its design.
-// The workload then relies on the lock exactly as far as the lock says, since some of those bugs are in what it says.
+// decodeRecords has a built-in lock checked by its data on the server, which takes the place of a footprint and shows
+// the bug patterns of its design. The workload assumes no deadline, since to state none is one of those bugs.
 func (p *policy) decodeRecords(entry *impl.Entry) {
-	p.watch, p.learn, p.afterwards = watchRecords, learnNothing, endThere
+	p.watch, p.learn = watchRecords, learnNothing
 	p.opaque, p.contain, p.abridges, p.leasesEnd = false, false, false, entry.Guarantees.Leased
 	p.entered, p.acquired = func(*client) {}, func(*client) {}
 	p.assume, p.contextEnd = func(*client, bool) time.Time { return time.Time{} }, onReturn

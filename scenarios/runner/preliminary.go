@@ -37,6 +37,7 @@ type observations struct {
 // footprint draws the conclusions.
 func (o *observations) footprint() footprint {
 	f := footprint{Observed: o.Observed, keys: o.freeing, idle: o.sessions, valid: o.won.valid, budget: o.budget}
+	f.noTry = errors.Is(o.try.err, errors.ErrUnsupported)
 	f.relayed = o.won.call != nil && o.won.call.Own == 0
 	f.expiring = slices.DeleteFunc(o.held.names(), func(key string) bool { return o.ttls[key] <= 0 })
 	f.TTL, f.session = shortest(o.ttls, f.keys), o.free.sharesLease(maps.Clone(o.held).of(f.keys))

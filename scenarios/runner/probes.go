@@ -16,7 +16,7 @@ func (d *director) probeWriter(c *client) { d.cycle(c, lockStep) }
 func (d *director) probeReader(c *client) { d.cycle(c, readStep) }
 
 func (d *director) cycle(c *client, step scenarios.Step) {
-	if d.acquire(step, c) && d.release(c) {
+	if d.acquire(step, c) && d.release(c) && d.policy.opaque { // decoded data shows leftovers by itself
 		d.exercised(history.ProbeAcquire, history.ProbeRelease)
 		d.lookForLeftovers(latestCall(c), leftByRelease, history.ProbeLeftover)
 	}

@@ -4,10 +4,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/faults"
 )
 
-// recovery is the record of the check that every surviving handle of a user-supplied lock works like a new one.
+// recovery is the record of the check that every surviving handle of a lock works like a new one.
 type recovery struct {
 	leftOut string // why it was not made
 	// begun says that the run's hash is sealed, recorded that the check's calls are in the history.
@@ -113,6 +115,20 @@ func (d *director) exercised(probes ...string) {
 			*all = append(*all, probe)
 		}
 	}
+}
+
+// keepOnlyNewFailure drops the result of the recovery check, unless it fails a run that would pass otherwise. Saved
+// scripts of built-in locks list every event, so a run that has its verdict from the workload must keep its history.
+func (rec *recording) keepOnlyNewFailure() {
+	if rec.recovery.recorded || rec.recovery.failure != nil && !workloadViolates(rec.history) {
+		return
+	}
+	rec.recovery, rec.outcome.Unrecovered = recovery{}, false
+}
+
+func workloadViolates(h *history.History) bool {
+	tl := checker.NewTimeline(h)
+	return tl.Err == nil && checker.Overall(tl.Check(checker.RecordedOptions(h))) == checker.Violated
 }
 
 // exposure says which client machines a fault can have affected.

@@ -1,0 +1,91 @@
+package runner
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// The workloads of c1 and c2. No wait is longer than the grace, so only the recovery check can find a stuck lock.
+const (
+	alone    = `{c1: [lock for 3s, write, work 200ms, write, unlock], c2: [wait 2s, lock for 1s, unlock]}`
+	together = `{c1: [lock for 3s, work 200ms, unlock], c2: [wait 50ms, lock for 3s, work 200ms, unlock]}`
+	twice    = `{c1: [lock for 3s, work 50ms, unlock, wait 50ms, lock for 3s, unlock], c2: [wait 2s, lock for 1s, unlock]}`
+)
+
+func runBuiltIn(t *testing.T, lock, program, fault, more string) *Outcome {
+	t.Helper()
+	entry, err := Lookup(lock)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := scenarios.Parse("test.yaml", fmt.Appendf(nil,
+		"name: test\nserver: %s\nlock: {lease: 1s}\nclients: 2\nprogram: %s\nfaults: %q\nheal: 3s\nuntil: 5s\ngrace: 9s\n%s",
+		entry.Backend, program, fault, more))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return mustRun(t, Setup{Scenario: s, Implementation: lock, Seed: 1, Trace: sim.Full})
+}
+
+func TestStuckBuiltInLockFails(t *testing.T) {
+	for _, more := range []string{"", "black-box: true"} {
+		for lock, want := range map[string]bool{"zk/go-zookeeper": true, "zk/fair-repaired": false} {
+			o := runBuiltIn(t, lock, alone, "lose release #1 of c1", more)
+			if _, stuck := o.Find(Wanted{Property: checker.Recovery}); stuck != want {
+				t.Errorf("%s, %q: recovery is violated: %t", lock, more, stuck)
+			}
+		}
+	}
+}
+
+func TestLockWithoutTryIsNotProbedWithIt(t *testing.T) {
+	if choice, found := runBuiltIn(t, "zk/go-zookeeper", together, "", "black-box: true").Find(Wanted{}); found {
+		t.Error(choice.Violation.Text)
+	}
+}
+
+// Each case also has the name that 09924f68 gave it, which an accepted entry may still use.
+func TestCausesOfBuiltInLocks(t *testing.T) {
+	const (
+		failover = "fail over redis after winning request of acquire #1 of c1"
+		race     = `{c1: [lock for 3s, work 200ms, unlock], c2: [wait 50ms, lock for 3s, unlock]}`
+	)
+	for _, test := range []struct{ lock, program, fault, more, want, was string }{
+		{"redis/locker", together, failover, "replicas: 1", "overlap/pattern/replica-behind", "overlap/pattern/fails-open"},
+		{"redis/getset", alone, failover, "replicas: 1", "errors/lost/failover", "overlap/unknown/illegal-denial"},
+		{
+			"redis/getset", alone, "restart redis empty in section #1 of c1", "",
+			"errors/lost/server", "overlap/unknown/illegal-denial",
+		},
+		{"redis/getset", twice, "lose release #1 of c1", "", "stuck/leaked/failed-release", "overlap/unknown/wrong-count"},
+		{
+			"redis/getset-classic", alone, "delay request #1 of acquire #1 of c1 by 900ms", "",
+			"overlap/expired/late-start", "overlap/unknown/late-write",
+		},
+		{"zk/polling", alone, "lose reply to release #1 of c1", "", "errors/pattern/stuck-handle", ""},
+		// The node of this handle is not gone, and the next client cannot connect at all.
+		{"zk/polling", alone, "lose release #1 of c1", "", "errors/handle/failed-release", "errors/pattern/stuck-handle"},
+		{"zk/herd", alone, "restart zookeeper empty in section #1 of c1", "", "errors/needless/acquire", ""},
+		{"redis/getset-classic", race, "clock c2 offset +2 leases", "black-box: true", "overlap/expired/clock", ""},
+	} {
+		o := runBuiltIn(t, test.lock, test.program, test.fault, test.more)
+		choice, _ := o.Defect(nil)
+		if choice.Defect.Name != test.want {
+			t.Errorf("%s, %s: the defect is %q, want %s", test.lock, test.fault, choice.Defect.Name, test.want)
+		}
+		entry := impl.KnownDefect{Name: test.was, Needs: "a fault", Signatures: cause.Unattributed}
+		if test.was != "" && accepted.Match(entry, choice.Defect) != accepted.Renamed {
+			t.Errorf("%s: an entry for %s does not accept it; its aliases are %q", test.want, test.was, choice.Defect.Aliases)
+		}
+		if _, raced := o.Find(Wanted{Mechanism: "R3"}); raced {
+			t.Errorf("%s, %s: there was no race of GETSETs", test.lock, test.fault)
+		}
+	}
+}
