@@ -18,33 +18,36 @@ import (
 // namedBreaks is how many of the things that broke a lock fit into its row.
 const namedBreaks = 2
 
-// writeOverview has one row for each built-in lock. A scenario passes if it finds the bug that it is written for, so
-// the count of passes does not say which locks are safe. Mutants are left out.
+// writeOverview says what was found in each built-in lock. A scenario passes if it finds the bug that it is written
+// for, so the count of passes does not say which locks are safe. Mutants are left out.
 func writeOverview(out io.Writer, rows []*campaign.Row) {
 	var cells [][]string
+	histories := 0
 	for _, name := range lockNames(rows) {
 		if own := decide.Of(rows, name); !strings.Contains(name, "!") {
-			histories, result := overviewOf(own)
-			cells = append(cells, []string{name, strconv.Itoa(histories), strconv.Itoa(summary.ExcusedOverlaps(own)), result})
+			checked, found := overviewOf(own)
+			histories += checked
+			cells = append(cells, []string{name, strconv.Itoa(len(own)), strconv.Itoa(summary.ExcusedOverlaps(own)), found})
 		}
 	}
 	if len(cells) == 0 {
 		return
 	}
-	table.Text(out, []string{"LOCK", "HISTORIES", "EXCUSED", "RESULT"}, cells)
-	fmt.Fprint(out, `HISTORIES were checked by Porcupine, and EXCUSED counts overlaps after faults.
-Some scenarios break a safe lock on purpose, as by a server that loses its data.
+	table.Text(out, []string{"LOCK", "SCENARIOS", "EXCUSED", "FOUND"}, cells)
+	fmt.Fprintf(out, `Porcupine checked %d histories, and EXCUSED counts overlaps after faults.
+This table does not rank the locks: each has its own scenarios, and some of them
+break a safe lock on purpose, as by a server that loses its data.
 
-see the GETSET race:    picklock hunt dead-record --impl redis/getset --find R1
-draw contention plots:  picklock sweep
+same faults for every lock:  picklock compare
+see the GETSET race:  picklock hunt dead-record --impl redis/getset --find R1
 
-`)
+`, histories)
 }
 
-// overviewOf counts the histories of one lock that Porcupine checked, and says whether the lock held.
-func overviewOf(rows []*campaign.Row) (histories int, result string) {
+// overviewOf counts the histories of one lock that Porcupine checked, and says what they showed.
+func overviewOf(rows []*campaign.Row) (histories int, found string) {
 	var patterns, properties []string
-	result = "not exercised"
+	found = "not exercised"
 	for _, row := range rows {
 		for _, p := range row.Properties {
 			if p.Violated > 0 {
@@ -52,7 +55,7 @@ func overviewOf(rows []*campaign.Row) (histories int, result string) {
 			}
 			if p.Property == checker.MutualExclusion {
 				if histories += p.Porcupine; p.Holds > 0 {
-					result = "held"
+					found = "nothing in these scenarios"
 				}
 			}
 		}
@@ -62,13 +65,13 @@ func overviewOf(rows []*campaign.Row) (histories int, result string) {
 	}
 	switch {
 	case len(properties) > 0 && len(patterns) > 0:
-		result = "broken by " + mostFrequent(patterns)
+		found = mostFrequent(patterns)
 	case len(properties) > 0:
-		result = "violates " + mostFrequent(properties)
+		found = "violates " + mostFrequent(properties)
 	case campaign.Conclude(rows) != campaign.AsExpected:
-		result = "see its failed rows"
+		found = "see its failed rows"
 	}
-	return histories, result
+	return histories, found
 }
 
 // mostFrequent lists the most frequent words, and counts the others.

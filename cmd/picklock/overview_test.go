@@ -26,12 +26,12 @@ func TestOverviewHasARowForEachLock(t *testing.T) {
 		row("odd", tally.Property{Holds: 1, Violated: 1, Porcupine: 2}),
 		row("idle", tally.Property{Unknown: 1}),
 	})
-	want := regexp.MustCompile(`RESULT
-idle +0 +0 +not exercised
-odd +2 +0 +violates mutual-exclusion
-racy +1 +0 +broken by loser-enters \(R1\)
-safe +7 +2 +held
-HISTORIES `)
+	want := regexp.MustCompile(`FOUND
+idle +1 +0 +not exercised
+odd +1 +0 +violates mutual-exclusion
+racy +1 +0 +loser-enters \(R1\)
+safe +2 +2 +nothing in these scenarios
+Porcupine checked 10 histories`)
 	if !want.MatchString(out.String()) {
 		t.Error(out.String())
 	}
