@@ -24,6 +24,7 @@ func findHelpers(log *evidence.Log) map[evidence.Frame]bool {
 		callers []evidence.Frame
 	}
 	first, helpers := map[use]sending{}, map[evidence.Frame]bool{}
+	names := map[string]string{} // FunctionName is slow, and a poller sends thousands of requests from the same frames
 	for i := range log.Entries {
 		e := &log.Entries[i]
 		command, path := Action(e.Args), ""
@@ -34,7 +35,12 @@ func findHelpers(log *evidence.Log) map[evidence.Frame]bool {
 			} else if known.command != command && !slices.Equal(known.callers, callers) {
 				helpers[frame] = true
 			}
-			if strings.EqualFold(FunctionName(frame), Verb(e.Args)) || FunctionName(frame) == "SetNX" {
+			name, known := names[frame.Function]
+			if !known {
+				name = FunctionName(frame)
+				names[frame.Function] = name
+			}
+			if strings.EqualFold(name, Verb(e.Args)) || name == "SetNX" {
 				helpers[frame] = true
 			}
 			path += frame.File + ":" + strconv.Itoa(frame.Line)
