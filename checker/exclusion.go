@@ -24,6 +24,7 @@ func (tl *Timeline) judgeExclusion(_ Options, f *findings) Verdict {
 		v = f.verdict()
 		v.Why = sentence("%s; %s in all, %s in total, the longest %s",
 			v.Violations[0].Text, quantity.Plural(f.found, "overlap"), f.sum, f.longest)
+		v.Exempted = tl.exempted.count
 	} else {
 		v = tl.withExcuses(tl.excluded(), tl.exempted)
 		if v.Exempted == 0 && len(tl.earlyEnds) > 0 && v.Result == Holds {
