@@ -49,6 +49,14 @@ linters:
             - github.com/picklock-dev/picklock/internal/explain/ledger
             - github.com/anishathalye/porcupine
             - github.com/go-json-experiment/json
+        # A second opinion on the checker, so it shares only the events of a history.
+        anomaly:
+          files: ["${config-path}/internal/anomaly/**", "!$test"]
+          list-mode: strict
+          allow:
+            - $gostd
+            - github.com/picklock-dev/picklock/checker/history
+            - github.com/anishathalye/porcupine
         # Knows no lock, no plan of faults and no property.
         sim:
           files: ["${config-path}/sim/**", "!$test"]
@@ -79,6 +87,7 @@ linters:
             - github.com/picklock-dev/picklock/checker
             - github.com/picklock-dev/picklock/faults
             - github.com/picklock-dev/picklock/impl
+            - github.com/picklock-dev/picklock/internal/anomaly
             - github.com/picklock-dev/picklock/internal/base
             - github.com/picklock-dev/picklock/internal/explain
             - github.com/picklock-dev/picklock/scenarios
@@ -125,7 +134,10 @@ linters:
             - {pkg: github.com/picklock-dev/picklock/internal/dev, desc: "it is for the project's own tests"}
         # Any other directory of internal has no layer, and gets none of the project's packages.
         unlayered:
-          files: ["${config-path}/internal/**", "!${config-path}/internal/{base,dev,explain,harness}/**", "!$test"]
+          files:
+            - "${config-path}/internal/**"
+            - "!${config-path}/internal/{anomaly,base,dev,explain,harness}/**"
+            - "!$test"
           list-mode: strict
           allow:
             - $gostd

@@ -11,6 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/dev/verify"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -50,6 +51,9 @@ func TestRows(t *testing.T) {
 		}
 		r.snapshot(t, l, res)
 		checkCause(t, res)
+		if err := verify.Overlaps(res.Outcome); err != nil {
+			t.Error(err)
+		}
 		r.checkSubject(t, res)
 		r.checkLeaks(t, res)
 		checkCallIDs(t, res)

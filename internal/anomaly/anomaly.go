@@ -1,0 +1,99 @@
+// Package anomaly says what happened in a run: whether a lock had two holders, whether the resource accepted a stale
+// write, and whether the lock stayed stuck after the faults.
+//
+// It excuses nothing, since it does not know which faults there were or what the lock promises. It reads only the
+// clients' calls and the resource's log, and shares no rule with package checker. That makes it a second opinion on
+// that package, and the check behind the table of "picklock compare".
+package anomaly
+
+import (
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+)
+
+// Kind is a kind of anomaly.
+type Kind string
+
+// The kinds of anomalies.
+const (
+	// Overlap says that more clients relied on the lock at once than it admits.
+	Overlap Kind = "overlap"
+	// StaleWrite says that the resource accepted a write of one hold after a write of a later hold.
+	StaleWrite Kind = "stale write"
+	// Stuck says that a client waited in vain after the faults, although nobody held the lock.
+	Stuck Kind = "stuck"
+)
+
+// Anomaly is the first occurrence of its kind in a run.
+type Anomaly struct {
+	Kind     Kind
+	From, To time.Duration
+	// Events show it. For an overlap they are the grants, and for a stuck lock the call that was not served. For a stale
+	// write they are its grant and its call, the grant and the write of the later hold, and its arrival.
+	Events []history.Event
+}
+
+// Report is the result of Check.
+type Report struct {
+	Anomalies []Anomaly
+	// ContendedUntil is the last time before the heal at which two clients wanted or held the lock; negative if none did.
+	ContendedUntil time.Duration
+}
+
+// Check finds the anomalies of a history.
+func Check(h *history.History) Report {
+	calls := readCalls(h)
+	report := Report{ContendedUntil: calls.contendedUntil}
+	permits := max(h.Header.Permits, 1)
+	if permits > 1 { // the holders of a semaphore write in any order
+		calls.writes = nil
+	}
+	for _, a := range []*Anomaly{
+		findOverlap(calls.holds, permits),
+		findStaleWrite(calls.writes),
+		findStuck(calls, h.Header.Checks),
+	} {
+		if a != nil {
+			report.Anomalies = append(report.Anomalies, *a)
+		}
+	}
+	return report
+}
+
+// findStaleWrite reads the resource's log. Say c1 sends a write and is paused, and c2 then acquires and writes. If the
+// resource accepts c1's write after that, it has overwritten newer data. A resource that checks tokens refuses it,
+// provided that c2's token is higher.
+func findStaleWrite(writes []write) *Anomaly {
+	newest := map[string]write{} // by the keys that the write's hold has
+	for _, w := range writes {
+		before, written := newest[w.hold.call.Keys]
+		if written && w.hold.grant.Index < before.hold.grant.Index {
+			events := []history.Event{*w.hold.grant, *w.sent, *before.hold.grant, *before.accepted, *w.accepted}
+			return &Anomaly{Kind: StaleWrite, From: w.accepted.Time, To: w.accepted.Time, Events: events}
+		}
+		newest[w.hold.call.Keys] = w
+	}
+	return nil
+}
+
+// findStuck looks for a client that was never served, and that kept asking for the whole grace period of the run while
+// there was no fault and no holder.
+func findStuck(calls *calls, checks *history.Checks) *Anomaly {
+	if checks == nil || calls.healed == nil {
+		return nil
+	}
+	free := calls.healed.Time
+	for _, h := range calls.holds {
+		free = max(free, h.end.time)
+	}
+	for _, c := range calls.clients {
+		if c.waiting == nil {
+			continue
+		}
+		if from := max(free, c.waiting.Time); c.askedUntil-from >= checks.Grace {
+			return &Anomaly{Kind: Stuck, From: from, To: c.askedUntil, Events: []history.Event{*c.waiting}}
+		}
+	}
+	return nil
+}

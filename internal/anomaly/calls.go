@@ -1,0 +1,202 @@
+package anomaly
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+)
+
+// instant is a point in a history. Events have the even orders, so that a deadline can pass between two of them.
+type instant struct {
+	order int64
+	time  time.Duration
+}
+
+func at(e *history.Event) instant { return instant{2 * e.Index, e.Time} }
+
+// hold is a time in which a client relied on the lock. It begins when an acquire returns. It ends when the client
+// calls the release, reaches its deadline, is told of a loss, or crashes.
+type hold struct {
+	call *history.Event // the acquire, which says what is held
+	// grant began the hold, in reply to request. Both are the renewal if that has revived an expired hold.
+	request, grant *history.Event
+	end            instant
+}
+
+// write is a write to the resource, with the hold under which its client sent it.
+type write struct {
+	sent, accepted *history.Event
+	hold           *hold
+}
+
+// client is what one process believes of one of its holds.
+type client struct {
+	process, slot int
+	// call is its latest call of the lock, and acquired the acquire that it has not released yet.
+	call, acquired *history.Event
+	// hold is nil while it does not rely on the lock, and latest is its latest hold.
+	hold, latest *hold
+	deadline     time.Duration
+	// waiting is its first call since it was last served. It has asked until askedUntil, and still does if inCall.
+	waiting    *history.Event
+	askedUntil time.Duration
+	inCall     bool
+}
+
+// calls is all that the checks need of a history.
+type calls struct {
+	clients        []*client
+	holds          []*hold         // in the order of their grants
+	writes         []write         // those that the resource accepted, in the order of its log
+	inFlight       map[int][]write // by process
+	healed         *history.Event
+	contendedUntil time.Duration
+}
+
+func readCalls(h *history.History) *calls {
+	r := &calls{inFlight: map[int][]write{}, contendedUntil: -1}
+	last, ended := instant{}, false
+	for i := range h.Events {
+		e := &h.Events[i]
+		if e.F == history.Applied {
+			r.readApplied(e)
+		}
+		if ended { // what follows are late writes, and calls with which the checker probes the lock
+			continue
+		}
+		r.passTime(e)
+		switch last = at(e); {
+		case e.F == history.WorkloadEnd:
+			ended = true
+		case e.F == history.Healed:
+			r.healed = e
+		case e.F == history.Crash:
+			r.readCrash(e)
+		case e.ByClient():
+			r.readCall(r.client(e), e)
+		}
+	}
+	for _, c := range r.clients {
+		c.endHold(instant{math.MaxInt64, last.time})
+	}
+	// A client that learns of a loss as its acquire returns has never relied on the lock.
+	r.holds = slices.DeleteFunc(r.holds, func(h *hold) bool { return h.end == at(h.grant) })
+	return r
+}
+
+func (r *calls) client(e *history.Event) *client {
+	i := slices.IndexFunc(r.clients, func(c *client) bool { return c.process == e.Process && c.slot == e.Hold })
+	if i < 0 {
+		i, r.clients = len(r.clients), append(r.clients, &client{process: e.Process, slot: e.Hold})
+	}
+	return r.clients[i]
+}
+
+// passTime accounts for the time up to an event.
+func (r *calls) passTime(e *history.Event) {
+	contenders := 0
+	for _, c := range r.clients {
+		if c.deadline != 0 && c.deadline <= e.Time {
+			c.endHold(instant{at(e).order - 1, c.deadline})
+		}
+		if c.inCall {
+			c.askedUntil = e.Time
+		}
+		if c.inCall || c.acquired != nil {
+			contenders++
+		}
+	}
+	if contenders > 1 && r.healed == nil {
+		r.contendedUntil = e.Time
+	}
+}
+
+func (r *calls) readCall(c *client, e *history.Event) {
+	switch e.F {
+	case history.Acquire, history.TryAcquire:
+		if c.track(e, e.Type == history.OK); e.Type == history.OK {
+			c.acquired = c.call
+			r.rely(c, c.call, e)
+		}
+	case history.Release:
+		c.track(e, true)
+		// A client can re-acquire after its hold has expired. That new hold ends with the matching inner release.
+		if e.Type == history.Invoke && c.hold != nil && e.Count < max(c.hold.grant.Count, 1) {
+			c.endHold(at(e))
+		}
+		if e.Type == history.Invoke && e.Count == 0 {
+			c.acquired = nil
+		}
+	case history.Renew, history.Extend:
+		if e.F == history.Renew || e.Type == history.OK {
+			r.rely(c, e, e)
+		} else if e.Type != history.Invoke {
+			c.endHold(at(e))
+		}
+	case history.Lost:
+		if c.hold != nil && c.hold.grant.Time == e.Time {
+			c.endHold(at(c.hold.grant))
+		}
+		c.endHold(at(e))
+		c.acquired = nil
+	case history.Write:
+		if e.Type == history.Invoke && c.latest != nil {
+			r.inFlight[e.Process] = append(r.inFlight[e.Process], write{sent: e, hold: c.latest})
+		}
+	}
+}
+
+// track follows a call of the lock. served says whether its return ends the client's wait.
+func (c *client) track(e *history.Event, served bool) {
+	c.inCall, c.askedUntil = e.Type == history.Invoke, e.Time
+	switch {
+	case c.inCall && c.waiting == nil:
+		c.call, c.waiting = e, e
+	case c.inCall:
+		c.call = e
+	case served:
+		c.waiting = nil
+	}
+}
+
+// rely has a client rely on the lock until the deadline of a grant or a renewal, unless that has already passed.
+func (r *calls) rely(c *client, request, grant *history.Event) {
+	if c.acquired == nil {
+		return
+	}
+	c.deadline = grant.Deadline
+	if c.hold == nil && (c.deadline == 0 || c.deadline > grant.Time) {
+		c.hold = &hold{call: c.acquired, request: request, grant: grant}
+		c.latest, r.holds = c.hold, append(r.holds, c.hold)
+	}
+}
+
+func (c *client) endHold(end instant) {
+	if c.hold != nil {
+		c.hold.end, c.hold = end, nil
+	}
+}
+
+func (r *calls) readCrash(e *history.Event) {
+	for _, c := range r.clients {
+		if c.process == e.Process {
+			c.endHold(at(e))
+			c.acquired, c.waiting, c.inCall = nil, nil, false
+		}
+	}
+}
+
+// readApplied matches an entry of the resource's log with the latest write of its process that had not arrived yet. An
+// earlier one has timed out, and may never arrive.
+func (r *calls) readApplied(e *history.Event) {
+	writes := r.inFlight[e.Process]
+	if len(writes) == 0 {
+		return
+	}
+	w := writes[len(writes)-1]
+	if w.accepted, r.inFlight[e.Process] = e, writes[:len(writes)-1]; e.Accepted {
+		r.writes = append(r.writes, w)
+	}
+}

@@ -1,0 +1,81 @@
+package anomaly
+
+import (
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/anishathalye/porcupine"
+)
+
+// operation is the input of the model: a hold begins or ends.
+type operation struct {
+	hold    *hold
+	release bool
+}
+
+// lockModel is the sequential specification of a lock with so many permits. Its state is the set of open holds.
+func lockModel(permits int) porcupine.Model {
+	return porcupine.Model{
+		Init: func() any { return []*hold(nil) },
+		Step: func(state, input, _ any) (bool, any) {
+			open, op := state.([]*hold), input.(operation)
+			if op.release {
+				i := slices.Index(open, op.hold)
+				return i >= 0, slices.DeleteFunc(slices.Clone(open), func(h *hold) bool { return h == op.hold })
+			}
+			taken := op.hold.permits()
+			for _, h := range open {
+				if h.competesWith(op.hold) {
+					taken += h.permits()
+				}
+			}
+			return taken <= permits, append(slices.Clip(open), op.hold)
+		},
+		Equal: func(a, b any) bool {
+			x, y := a.([]*hold), b.([]*hold)
+			return len(x) == len(y) && !slices.ContainsFunc(x, func(h *hold) bool { return !slices.Contains(y, h) })
+		},
+	}
+}
+
+func (h *hold) permits() int { return max(h.call.Permits, 1) }
+
+// competesWith reports whether two holds want the same thing. Readers share, and a writer may also read.
+func (h *hold) competesWith(other *hold) bool {
+	a, b := h.call, other.call
+	if a.Read && b.Read || a.Read != b.Read && a.Process == b.Process {
+		return false
+	}
+	keys := strings.Fields(a.Keys)
+	return a.Keys == "" || b.Keys == "" ||
+		slices.ContainsFunc(strings.Fields(b.Keys), func(key string) bool { return slices.Contains(keys, key) })
+}
+
+// linearizable asks Porcupine whether one lock can have given these holds. Each was granted at some time during its
+// acquire, and kept at least until it ended.
+func linearizable(holds []*hold, permits int) bool {
+	var operations []porcupine.Operation
+	for _, h := range holds {
+		operations = append(operations,
+			porcupine.Operation{Input: operation{hold: h}, Call: at(h.request).order, Return: at(h.grant).order},
+			porcupine.Operation{Input: operation{hold: h, release: true}, Call: h.end.order, Return: h.end.order})
+	}
+	return porcupine.CheckOperations(lockModel(permits), operations)
+}
+
+// findOverlap finds the first hold that no order of the operations can admit, and its rivals.
+func findOverlap(holds []*hold, permits int) *Anomaly {
+	if linearizable(holds, permits) {
+		return nil
+	}
+	n := sort.Search(len(holds), func(i int) bool { return !linearizable(holds[:i+1], permits) })
+	last := holds[n]
+	a := &Anomaly{Kind: Overlap, From: last.grant.Time, To: last.end.time}
+	for _, h := range holds[:n+1] {
+		if h == last || h.competesWith(last) && h.end.order > at(last.grant).order {
+			a.To, a.Events = min(a.To, h.end.time), append(a.Events, *h.grant)
+		}
+	}
+	return a
+}
