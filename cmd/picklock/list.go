@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -65,6 +66,13 @@ func allListed() (all []listed) {
 	add("SCENARIOS, for built-in locks", scenarios.Library())
 	add(suiteSection, source.WholeSuite())
 	add(functionSection, functionSuites())
+	for _, s := range compare.Columns() {
+		details := func(out io.Writer) {
+			fmt.Fprintln(out, s.Source)
+			writeWrapped(out, "  ", "", s.About)
+		}
+		all = append(all, listed{"THE COLUMNS of compare", s.Source, s.About, s.Text, details})
+	}
 	for _, e := range runner.Catalogue().List() {
 		all = append(all, listed{"LOCKS", e.Name, e.About, nil, func(out io.Writer) { listImplementation(out, e) }})
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/base/disk"
@@ -166,6 +167,11 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	if played.Shows {
 		choice := played.Choice
 		fmt.Fprintf(out, "%s\n", artifact.Story(played.Outcome, choice).Wrapped(save.TerminalWidth(out)))
+	}
+	if setup.Scenario.BlackBox { // as the runs of compare are
+		for _, s := range compare.Unreported(played.Outcome) {
+			fmt.Fprintf(out, "%s\n", s.Wrapped(save.TerminalWidth(out)))
+		}
 	}
 	sameProgram := isThisBuild(file.Program) && r.in.Pkg == nil // the lock of a test changes without a version
 	r.writeSameness(out, file, played, setup.Transport)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/histories"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/plots"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/servers"
@@ -51,8 +52,7 @@ func newRoot(std streams) *cobra.Command {
 	root := &cobra.Command{
 		Use:           cli.ProgramName(),
 		Version:       version(),
-		Long:          "Picklock finds the interleaving that breaks a distributed lock.",
-		Example:       "Try: picklock hunt dead-record --impl redis/getset, or picklock COMMAND --help",
+		Long:          "Picklock tests distributed locks. Try picklock compare, or COMMAND --help.",
 		Args:          cobra.ArbitraryArgs,
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -80,8 +80,9 @@ func newRoot(std streams) *cobra.Command {
 		commands []*cobra.Command
 	}{
 		{"Test a lock", []*cobra.Command{
-			source.TakesPackage(newHunt), source.TakesPackage(newRun), source.TakesPackage(newMerge),
-			source.TakesPackage(plots.NewSweep), source.TakesPackage(plots.NewEnvelope), newList(), starter.NewInit(),
+			source.TakesPackage(compare.New), source.TakesPackage(newHunt), source.TakesPackage(newRun),
+			source.TakesPackage(newMerge), source.TakesPackage(plots.NewSweep), source.TakesPackage(plots.NewEnvelope),
+			newList(), starter.NewInit(),
 		}},
 		{"Understand a run", []*cobra.Command{
 			newExplain(), source.TakesPackage(newReplay), source.TakesPackage(newDebug), source.TakesPackage(newConfirm),

@@ -14,9 +14,9 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/theme"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/reports/ci"
-	"github.com/picklock-dev/picklock/reports/internal/theme"
 )
 
 var style = theme.CSS

@@ -44,7 +44,11 @@ func (p performer) perform(locks *runner.Locks, t task) answer {
 			return a
 		}
 		outcome := p.attempt(*t.Run)
-		a.Outcome, a.Halt = send(outcome), halts(*t.Run, outcome)
+		if a.Halt = halts(*t.Run, outcome); t.Observed && outcome.Err == nil {
+			a.Observation = observe(t.Run, outcome)
+		} else {
+			a.Outcome = send(outcome)
+		}
 		return a
 	}
 	s := p.scenarios[t.Scenario]

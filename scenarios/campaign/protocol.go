@@ -43,6 +43,8 @@ type task struct {
 	Loops []string `json:"loops,omitempty"`
 	// Run is a run by itself, see TestBinary. Of the fields above it has the Implementation only.
 	Run *runner.Setup `json:"run,omitempty"`
+	// Observed asks for the observation of the Run in place of its outcome.
+	Observed bool `json:"observed,omitempty"`
 }
 
 // part is a part of the block, by the places in it.
@@ -83,6 +85,8 @@ type answer struct {
 	Summary *measure.Summary `json:"summary,omitempty"` // if it was measured
 	Outcome *sentOutcome     `json:"outcome,omitempty"` // of a Run
 	Spent   bool             `json:"spent,omitempty"`   // the process ends with this answer, see mostLeft
+	// Observation is that of an observed Run.
+	Observation *observation `json:"observation,omitempty"`
 	// Halt says that the lock crashed or hung the worker. The block ended there, and the lock gets no further seeds.
 	Halt bool `json:"halt,omitempty"`
 	// Crash is the reason for Halt, if another worker may go on with the next seed.

@@ -53,7 +53,6 @@ func WriteHelp(cmd *cobra.Command, _ []string) {
 		list(group.Title, group.ID)
 	}
 	if !cmd.HasParent() {
-		fmt.Fprintln(out, cmd.Example)
 		return
 	}
 	if cmd.HasAvailableSubCommands() {

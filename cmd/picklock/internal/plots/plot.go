@@ -101,7 +101,7 @@ func (p *plotCommand) run(cmd *cobra.Command, args []string) error {
 	}
 	for _, flag := range []string{"label", "x-scale", "y-scale"} {
 		if cmd.Flags().Changed(flag) {
-			return cli.Usage("--%s: want the directory of one sweep, with its %s", flag, savedSweepFile)
+			return cli.Usage("--%s: want the directory of one sweep, with its %s", flag, SavedSweepFile)
 		}
 	}
 	if p.kinds, err = p.kindsAmong(cmd, chart.PlotKinds()); err != nil {
@@ -228,7 +228,7 @@ func findRuns(args []string) ([]string, error) {
 			return nil, disk.Plain(err)
 		}
 		if _, err := os.Stat(filepath.Join(folder, SweepFile)); err == nil && len(runs) == found {
-			return nil, fmt.Errorf("%s: name a sweep alone; if it has no %s, run it again", arg, savedSweepFile)
+			return nil, fmt.Errorf("%s: name a sweep alone; if it has no %s, run it again", arg, SavedSweepFile)
 		} else if len(runs) == found {
 			return nil, fmt.Errorf("%s: there is no %s in it or below it; name the directory of a run", arg, cli.HistoryFile)
 		}

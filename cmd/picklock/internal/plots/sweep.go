@@ -250,7 +250,7 @@ func (s *sweepCommand) write(
 	failed := totals.WriteText(out)
 	fmt.Fprintln(out)
 	err := disk.Replace(folder, disk.File{Name: SweepFile, Write: table.CopyTo},
-		disk.File{Name: index.SummaryFile, Write: totals.WriteSummary}, disk.File{Name: savedSweepFile, Write: totals.Save},
+		disk.File{Name: index.SummaryFile, Write: totals.WriteSummary}, disk.File{Name: SavedSweepFile, Write: totals.Save},
 		disk.File{Name: scenarios.ScenarioFile, Write: disk.Text(string(sweep.Entrants[0].Scenario.YAML()))})
 	if err != nil {
 		return cli.Internal(fmt.Errorf("cannot write the table %s: %w", filepath.Join(folder, SweepFile), err))

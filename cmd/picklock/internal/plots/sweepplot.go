@@ -23,9 +23,11 @@ import (
 // SweepPageFile is the page with all figures of a sweep.
 const SweepPageFile = "sweep.html"
 
+// SavedSweepFile has the totals of a sweep, from which "plot" draws its figures again.
+const SavedSweepFile = "sweep.json"
+
 const (
-	findPlot       = "violated"
-	savedSweepFile = "sweep.json"
+	findPlot = "violated"
 
 	largestSavedSweep = 256 << 20
 )
@@ -85,9 +87,9 @@ func (f *figureFlags) drawSweep(out io.Writer, folder string, totals *chart.Swee
 
 // savedSweep finds the file of the sweep that an argument of plot names; "" if it names none.
 func savedSweep(arg string) string {
-	for _, file := range []string{filepath.Join(arg, savedSweepFile), arg} {
+	for _, file := range []string{filepath.Join(arg, SavedSweepFile), arg} {
 		if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() &&
-			(strings.EqualFold(filepath.Base(file), savedSweepFile) || hasSweepFormat(file)) {
+			(strings.EqualFold(filepath.Base(file), SavedSweepFile) || hasSweepFormat(file)) {
 			return file
 		}
 	}

@@ -1,4 +1,4 @@
-// Package theme has the style sheet that the index and the page of a sweep share.
+// Package theme has the style sheet that the index and the pages of sweeps and comparisons share.
 package theme
 
 import _ "embed"

@@ -1,0 +1,12 @@
+name: crash
+about: A holder crashes in its critical section, and another client just after the request that won the lock.
+clients: 4
+program:
+  others: [wait 0.002..0.1 leases, lock until answered, write, work 0.1..0.3 leases, write, unlock, repeat 4]
+faults: |
+  crash c1 silent in its section #1..2
+  crash c2 silent after winning request of acquire #2
+heal: 4 leases
+until: 16 leases
+grace: 12 leases
+black-box: true

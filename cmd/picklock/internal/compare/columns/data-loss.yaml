@@ -1,0 +1,11 @@
+name: data-loss
+about: A server restarts without its data during a hold.
+clients: 4
+program:
+  others: [wait 0.002..0.1 leases, lock until answered, write, work 0.1..0.3 leases, write, unlock, repeat 4]
+faults: |
+  restart server empty in section #1..2 of c1
+heal: 4 leases
+until: 16 leases
+grace: 12 leases
+black-box: true

@@ -1,0 +1,93 @@
+package compare
+
+import (
+	"bytes"
+	_ "embed"
+	"encoding/base64"
+	"html/template"
+	"io"
+	"net/url"
+	"path/filepath"
+
+	"gonum.org/v1/plot/vg"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/internal/base/theme"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+)
+
+//go:embed page.html
+var pageSource string
+
+// pageFigureWidth gives the plots type of about the size of the page's own.
+const pageFigureWidth = 110 * vg.Millimeter
+
+type pageData struct {
+	Theme    template.CSS
+	Columns  []pageTerm
+	Rows     []pageRow
+	Legend   []pageLabel
+	Method   string
+	Failures []string
+	Plots    []pagePlot
+}
+
+type pageTerm struct{ Name, About string }
+
+type pageRow struct {
+	pageTerm
+
+	Cells [][]pageLabel
+}
+
+// pageLabel has the result's word as its class. Link leads to its counterexample.
+type pageLabel struct{ Text, Class, Title, Link string }
+
+type pagePlot struct {
+	Title, Caption, Place string
+	SVG                   template.URL
+}
+
+func (t *table) writePage(w io.Writer, plots []plot) error {
+	page := pageData{Theme: template.CSS(theme.CSS), Method: t.method()}
+	for _, failure := range t.failures() {
+		page.Failures = append(page.Failures, visible.Line(failure))
+	}
+	for _, c := range t.columns {
+		page.Columns = append(page.Columns, pageTerm{c.name, visible.Line(c.about)})
+	}
+	for _, r := range t.rows {
+		shown := pageRow{pageTerm: pageTerm{visible.Line(r.lock.String()), r.lock.entry.About}}
+		for _, c := range r.cells {
+			shown.Cells = append(shown.Cells, t.pageLabels(c))
+		}
+		page.Rows = append(page.Rows, shown)
+	}
+	for _, r := range t.legend() {
+		page.Legend = append(page.Legend, pageLabel{Text: r.word, Class: r.word, Title: r.meaning})
+	}
+	for _, p := range plots {
+		shown := pagePlot{Title: p.title, Caption: p.caption, Place: p.place}
+		if p.figure != nil {
+			var svg bytes.Buffer
+			if err := p.figure.ForPaper(pageFigureWidth, "").WriteSVG(&svg); err != nil {
+				return err
+			}
+			shown.SVG = template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(svg.Bytes()))
+		}
+		page.Plots = append(page.Plots, shown)
+	}
+	return template.Must(template.New("compare").Parse(pageSource)).Execute(w, page)
+}
+
+func (t *table) pageLabels(c *cell) (all []pageLabel) {
+	for _, l := range t.labels(c) {
+		shown := pageLabel{Text: l.String(), Class: l.word, Title: l.meaning}
+		if l.kind != "" && c.saved[l.kind].place != "" {
+			report := url.URL{Path: filepath.ToSlash(filepath.Join(c.saved[l.kind].place, cli.ReportFile))}
+			shown.Title, shown.Link = c.saved[l.kind].headline, report.String()
+		}
+		all = append(all, shown)
+	}
+	return all
+}

@@ -1,0 +1,144 @@
+package compare
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/plots"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
+	"github.com/picklock-dev/picklock/internal/base/disk"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/chart"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// plottedLocks are drawn unless the user names locks, since more lines cannot be told apart. Each server has its
+// published lock, its most common one and its Locker.
+var plottedLocks = []string{"redis/getset", "redis/setnx-px", "redis/locker", "zk/fair", "zk/go-zookeeper", "zk/locker"}
+
+// plotSeeds are few, since each run has hundreds of grants.
+const plotSeeds = 3
+
+// experiment is a sweep over the number of clients, with the plots that it gives.
+type experiment struct {
+	scenario, clients string
+	grants            int // see campaign.Sweep
+	plots             []plot
+}
+
+// plot is a figure of the page. Its place has no extension, and is "" if it could not be drawn.
+type plot struct {
+	kind, title    string
+	scale          chart.Scale
+	place, caption string
+	figure         *chart.Figure
+}
+
+var experiments = []experiment{
+	{"contention", "2,4,8,16", measure.FairnessGrants, []plot{
+		{kind: "throughput", title: "Throughput", scale: chart.Linear},
+		{kind: "wait-p99", title: "Waiting"},
+		{kind: "requests", title: "Server requests"},
+		{kind: "jain", title: "Fairness"},
+	}},
+	{"overload", "16,32,64,128", 0, []plot{
+		{kind: "throughput", title: "Impatient clients overload the lock", scale: chart.Linear},
+	}},
+}
+
+// drawPlots writes each experiment as a sweep, so that "picklock plot" can draw it again.
+func (c *command) drawPlots(cmd *cobra.Command, t *table, folder string) (all []plot, err error) {
+	for _, e := range experiments {
+		sweep, err := c.sweepOf(e, t)
+		if err != nil {
+			return nil, err
+		}
+		totals, broken, err := perform(cmd, e.scenario, sweep)
+		if err != nil {
+			return nil, err
+		}
+		dir := filepath.Join(folder, e.scenario)
+		if err := disk.Replace(dir, disk.File{Name: plots.SavedSweepFile, Write: totals.Save},
+			disk.File{Name: scenarios.ScenarioFile, Write: disk.Text(string(embedded("plots/" + e.scenario)))}); err != nil {
+			return nil, cli.Internal(err)
+		}
+		for _, p := range e.plots {
+			totals.XScale, totals.YScale = chart.Logarithmic, p.scale
+			if p.figure, err = totals.Draw(p.kind); err != nil {
+				p.caption = fmt.Sprintf("Not drawn: %v.", err)
+				cli.WriteLine(cmd.ErrOrStderr(), "note: ", fmt.Sprintf("%s/%s is not drawn: %v", e.scenario, p.kind, err))
+			} else if err := chart.WriteFigure(dir, p.kind, p.figure); err != nil {
+				return nil, cli.Internal(err)
+			} else {
+				p.place, p.caption = path.Join(e.scenario, p.kind), p.figure.Caption()+brokenNote(broken)
+			}
+			all = append(all, p)
+		}
+	}
+	return all, nil
+}
+
+func (c *command) sweepOf(e experiment, t *table) (*campaign.Sweep, error) {
+	clients, err := scenarios.ParseVariations("clients=" + e.clients)
+	if err != nil {
+		return nil, cli.Internal(err)
+	}
+	sweep := &campaign.Sweep{
+		Variations: [][]scenarios.Variation{clients}, Seeds: scenarios.SeedsUpTo(plotSeeds), Grants: e.grants,
+		Workers: c.flags.Workers, Locks: c.flags.In.Locks, Transport: c.flags.Transport,
+	}
+	for _, r := range t.rows {
+		if len(c.flags.Named) == 0 && !slices.Contains(plottedLocks, r.lock.String()) {
+			continue
+		}
+		s, err := r.lock.parse(Prefix+e.scenario, embedded("plots/"+e.scenario))
+		if err != nil {
+			return nil, cli.Internal(err)
+		}
+		if s.Replicas > 0 { // only the real client can wait for them
+			sweep.Transport = runner.Wire
+		}
+		sweep.Entrants = append(sweep.Entrants, campaign.Entrant{Scenario: s, Implementation: r.lock.Name})
+	}
+	return sweep, nil
+}
+
+// perform runs a sweep, and lists the locks that violated a property in it.
+func perform(cmd *cobra.Command, name string, sweep *campaign.Sweep) (*chart.SweepTotals, []string, error) {
+	progress := save.NewProgress(cmd.ErrOrStderr(), "measuring "+name)
+	defer progress.End()
+	totals, broken := &chart.SweepTotals{}, []string(nil)
+	points, err := sweep.Points()
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, point := range points {
+		totals.Plan(point, sweep.Seeds.Len())
+	}
+	sweep.Progress = progress.Runs
+	err = sweep.Each(cmd.Context(), func(run measure.SweepRun) error {
+		if run.Result == checker.Violated && !slices.Contains(broken, run.Name()) {
+			broken = append(broken, run.Name())
+		}
+		return totals.Add(run)
+	})
+	return totals, broken, cmp.Or(err, cmd.Context().Err())
+}
+
+// brokenNote keeps a reader from admiring the speed of a lock that did not work.
+func brokenNote(locks []string) string {
+	if len(locks) == 0 {
+		return ""
+	}
+	return " The violations are those of " + quantity.List(locks) + "."
+}

@@ -1,0 +1,71 @@
+package compare
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
+	"github.com/picklock-dev/picklock/reports/story"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// excusedStory is the counterexample of an anomaly for which the checker has no violation.
+func excusedStory(outcome *runner.Outcome, a anomaly.Anomaly) story.Story {
+	h := &outcome.Timeline.Header
+	choice, cause := choiceOf(h, a), ""
+	switch a.Kind {
+	case anomaly.StaleWrite:
+		cause = "the lock has no fencing tokens, so the resource cannot tell a former holder from the present one"
+		if stale, newer := a.Events[4].Token, a.Events[3].Token; stale != 0 {
+			cause = fmt.Sprintf("the former holder's fencing token %d is not below the later holder's, %d", stale, newer)
+		}
+	case anomaly.Overlap:
+		// The verdicts of another process come without their excused overlaps.
+		for _, v := range outcome.Timeline.Check(outcome.Judging) {
+			if v.Property == checker.MutualExclusion && len(v.ExcusedOverlaps) > 0 {
+				excused := v.ExcusedOverlaps[0]
+				choice.Violation = excused.Overlap
+				cause = fmt.Sprintf("%s; a CI check excuses this as %q", excused.Limitation.Text, excused.Limitation.Name)
+			}
+		}
+	}
+	s := artifact.Story(outcome, choice)
+	s.Title = fmt.Sprintf("%s: scenario %s, %s", a.Kind, h.Scenario, visible.Line(h.Implementation))
+	if cause != "" { // the usual one looks for a bug in the lock
+		s.Conclusion, s.Source = cause, story.Source{}
+	}
+	return s
+}
+
+// choiceOf words an anomaly as a violation.
+func choiceOf(h *history.Header, a anomaly.Anomaly) runner.Choice {
+	v := checker.Violation{Key: h.Lock, From: a.From, To: a.To}
+	for _, e := range a.Events {
+		if v.Events = append(v.Events, e.Index); !slices.Contains(v.Processes, e.Process) {
+			v.Processes, v.Nodes = append(v.Processes, e.Process), append(v.Nodes, e.Node)
+		}
+	}
+	slices.Sort(v.Events)
+	property := checker.MutualExclusion
+	switch a.Kind {
+	case anomaly.Overlap:
+		v.Kind = checker.KindOverlap
+		v.Text = fmt.Sprintf("%s held %s %s", quantity.List(v.Nodes), h.Lock, quantity.Span(a.From, a.To))
+	case anomaly.StaleWrite:
+		sent, newer := a.Events[1], a.Events[3]
+		property, v.Kind, v.Key = checker.Resource, checker.KindStaleWrite, h.Resource
+		v.Text = fmt.Sprintf("at %s the resource accepted a write that %s had begun at %s, although the later holder %s "+
+			"had written at %s", quantity.Seconds(a.From), sent.Node, quantity.Seconds(sent.Time), newer.Node,
+			quantity.Seconds(newer.Time))
+	case anomaly.Stuck:
+		property, v.Kind = checker.Liveness, checker.KindStuck
+		v.Text = fmt.Sprintf("%s was not served %s, although nobody held %s", v.Nodes[0], quantity.Span(a.From, a.To),
+			h.Lock)
+	}
+	return runner.Choice{Property: property, Violation: v}
+}
