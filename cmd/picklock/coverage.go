@@ -46,24 +46,9 @@ func writeCoverage(in *source.LockSource, out io.Writer, rows []*campaign.Row, d
 	}
 }
 
-// writeExcused counts the excused overlaps, and warns of those that a better lock avoids. Defects come first, so a
-// terse result has only the count.
-func (r *reporter) writeExcused(out io.Writer, rows []*campaign.Row, terse bool) {
-	for _, line := range summary.Excused(rows) {
-		cli.WriteLine(out, "", line)
-	}
-	warnings, several := decide.ShownOnRequest(rows), len(lockNames(rows)) > 1
-	if terse || len(warnings) == 0 || several && r.in.Pkg == nil && !r.verbose {
-		return
-	}
-	for _, w := range warnings {
-		where := w.Row.Scenario.Name
-		if several {
-			where += ", " + w.Row.Implementation
-		}
-		cli.WriteLine(out, "  ", fmt.Sprintf("%s (%s)", w, where))
-	}
-	fmt.Fprintln(out, "  --strict NAME makes a warning a failure, with a counterexample and a fix")
+// listsWarnings reports whether the warnings get their own list. Those of many built-in locks stay with their rows.
+func (r *reporter) listsWarnings(decided decide.Result) bool {
+	return decided.Complete && (r.in.Pkg != nil || r.verbose || len(lockNames(decided.Rows)) == 1)
 }
 
 // lockNames lists the locks of some rows, sorted.

@@ -27,7 +27,7 @@ import (
 func (r *reporter) writeText(ctx context.Context, out io.Writer, found *gate.Result, result *ci.Campaign) {
 	writeDoubts(out, result)
 	r.writeCounterexamples(out, found)
-	r.writeCampaign(ctx, out, found.Result, result)
+	r.writeCampaign(ctx, out, found, result)
 	if r.writeRanking(out, found); result.Complete {
 		fmt.Fprintln(out, result.Closing()) // scripts read the last line
 	} else {
@@ -36,8 +36,8 @@ func (r *reporter) writeText(ctx context.Context, out io.Writer, found *gate.Res
 }
 
 // writeCampaign has the rows, and all that is no defect.
-func (r *reporter) writeCampaign(ctx context.Context, out io.Writer, decided decide.Result, result *ci.Campaign) {
-	rows := decided.Rows
+func (r *reporter) writeCampaign(ctx context.Context, out io.Writer, found *gate.Result, result *ci.Campaign) {
+	decided, rows := found.Result, found.Rows
 	own := result.Rows[:len(rows)]
 	writeBesides(out, result.Rows[len(rows):])
 	own = slices.DeleteFunc(slices.Clone(own), func(row ci.Row) bool { return row.LeftOut && row.Result != ci.NotChecked })
@@ -46,10 +46,8 @@ func (r *reporter) writeCampaign(ctx context.Context, out io.Writer, decided dec
 	repeated := 0
 	warned := map[[2]string]bool{} // many scenarios show the same warning
 	for _, w := range decided.Warnings {
-		warned[[2]string{w.Row.Implementation, "warning " + w.Name}] = result.Complete // it has had its counterexample
-	}
-	for _, w := range decide.ShownOnRequest(rows) {
-		warned[[2]string{w.Row.Implementation, "warning " + string(w.Name)}] = true // see writeExcused
+		warned[[2]string{w.Row.Implementation, "warning " + w.Name}] = r.listsWarnings(decided) ||
+			result.Complete && decide.HasIncident(w.Name)
 	}
 	for _, row := range own {
 		if onlyRepeats(row) && !r.verbose {
@@ -94,7 +92,12 @@ func (r *reporter) writeCampaign(ctx context.Context, out io.Writer, decided dec
 	if r.in.Pkg == nil && len(rows) > r.mostListed() {
 		writeOverview(out, rows)
 	}
-	r.writeExcused(out, rows, terse)
+	for _, line := range summary.Excused(rows) {
+		cli.WriteLine(out, "", line)
+	}
+	if list := found.WarningList("--strict NAME", r.verbose); list != "" && r.listsWarnings(decided) {
+		fmt.Fprintf(out, "\n%s\n\n", list)
+	}
 	writeCampaignGaps(out, decided)
 	r.writeEntries(out, decided)
 	r.writeBaselineSummary(out, rows)

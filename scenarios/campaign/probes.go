@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
 // Warning is a defect outside the lock's declared guarantees, with the first seed that showed it.
@@ -53,6 +55,8 @@ func (row *Row) Fails(name scenarios.Warning) bool {
 type Warned struct {
 	Name scenarios.Warning `json:"name"`
 	Remarks
+	// WithoutFault is the lowest seed in which its counterexample needs no fault; zero if there is none.
+	WithoutFault Remark `json:"without_fault,omitzero"`
 }
 
 // Showing returns the seeds of the row that showed a warning.
@@ -72,10 +76,26 @@ func (t *Tally) findWarning(name scenarios.Warning) (int, bool) {
 	})
 }
 
-func (t *Tally) warn(name scenarios.Warning, next Remarks) {
-	i, found := t.findWarning(name)
+func (t *Tally) warn(next Warned) {
+	i, found := t.findWarning(next.Name)
 	if !found {
-		t.Warnings = slices.Insert(t.Warnings, i, Warned{Name: name})
+		t.Warnings = slices.Insert(t.Warnings, i, Warned{Name: next.Name})
 	}
-	t.Warnings[i].join(next)
+	w := &t.Warnings[i]
+	w.join(next.Remarks)
+	if seed := next.WithoutFault.Seed; seed != 0 && (w.WithoutFault.Seed == 0 || seed < w.WithoutFault.Seed) {
+		w.WithoutFault = next.WithoutFault
+	}
+}
+
+// warnedIn is a warning of one run. What it needs is found as for a defect.
+func warnedIn(seed uint64, outcome *runner.Outcome, name scenarios.Warning) Warned {
+	w := Warned{Name: name, Remarks: remark(seed, outcome.Warnings[name])}
+	if incident, has := outcome.Incidents[name]; has && outcome.Timeline != nil {
+		var d Defect
+		if d.setNeeds(failedRun{outcome.Timeline.History, outcome.Plan, nil}, incident); d.Needs == accepted.NeedsNoFault {
+			w.WithoutFault = w.First[0]
+		}
+	}
+	return w
 }

@@ -109,8 +109,8 @@ func tallyOf(seed uint64, outcome *runner.Outcome, faults int) Tally {
 	if outcome.Warned != "" {
 		t.Warned = remark(seed, outcome.Warned)
 	}
-	for name, text := range outcome.Warnings { // order-free: warn sorts
-		t.warn(name, remark(seed, text))
+	for name := range outcome.Warnings { // order-free: warn sorts
+		t.warn(warnedIn(seed, outcome, name))
 	}
 	if len(outcome.Leaks) > 0 {
 		t.Leaks = remark(seed, strings.Join(outcome.Leaks, ", "))
@@ -242,7 +242,7 @@ func (t *Tally) join(next *Tally) {
 	t.Unsupported.join(next.Unsupported)
 	t.Warned.join(next.Warned)
 	for _, w := range next.Warnings {
-		t.warn(w.Name, w.Remarks)
+		t.warn(w)
 	}
 	for _, d := range next.Defects {
 		t.joinDefect(d)

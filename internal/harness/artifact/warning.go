@@ -1,11 +1,14 @@
 package artifact
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/reports"
+	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -46,7 +49,21 @@ func (f Finding) warningRun() reports.Run {
 	}
 	run, story := Of(f.Setup, f.Outcome, verdict), Story(f.Outcome, f.Choice)
 	story.Title = "warning " + string(f.Warning)
+	if f.Warning == scenarios.Leftover {
+		story.Source = cmp.Or(f.leftBy(story.Steps), story.Source)
+	}
 	run.Story, run.Defect = &story, string(f.Warning)
 	run.Fix = Fix(f.Outcome, runner.Choice{}, run.Defect)
 	return run
+}
+
+// leftBy is the line of the request that left something on the server. That is the last server event of the incident;
+// its other events are the calls that failed to clean up.
+func (f Finding) leftBy(steps []story.Step) (source story.Source) {
+	for _, step := range steps {
+		if slices.Contains(f.Choice.Violation.Events, step.Event) && !f.Outcome.Timeline.Events[step.Event-1].ByClient() {
+			source = step.Source
+		}
+	}
+	return source
 }

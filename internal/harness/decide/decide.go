@@ -47,8 +47,8 @@ type Result struct {
 	Problems []Problem
 	// Defects are those that fail a lock, the worst first, and then the waived and the accepted ones.
 	Defects []Defect
-	// Warnings are those that fail nothing and have a counterexample.
-	Warnings []Defect
+	// Warnings are those that fail nothing, the strongest first.
+	Warnings []Warning
 	// Gaps are what was not checked. They are not known while the result is partial.
 	Gaps []Gap
 	// Unrecorded is known only for a pass.
@@ -74,7 +74,7 @@ func Rows(rows []*campaign.Row, o Options) Result {
 	r := sum(rows)
 	r.Conclusion, r.Defects = max(r.Conclusion, o.Besides), defects
 	if !o.Partial {
-		r.Gaps, r.Warnings = o.gaps(rows), incidents(rows)
+		r.Gaps, r.Warnings = o.gaps(rows), warnings(rows)
 	}
 	if !o.Partial && r.Conclusion == campaign.AsExpected {
 		r.Unrecorded = o.unrecorded(rows)
@@ -92,6 +92,7 @@ func Join(a, b Result) Result {
 	r.Defects, r.Warnings = slices.Concat(a.Defects, b.Defects), slices.Concat(a.Warnings, b.Warnings)
 	r.Gaps, r.Unrecorded = slices.Concat(a.Gaps, b.Gaps), slices.Concat(a.Unrecorded, b.Unrecorded)
 	rank(r.Defects)
+	rankWarnings(r.Warnings)
 	return r
 }
 

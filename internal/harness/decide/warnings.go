@@ -8,9 +8,32 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// The warnings that have an incident, beside those of the checker's limitations. Many locks have those that are shown
-// on request, so their counterexamples would bury the result.
+// Warning is one that neither fails its lock nor is accepted.
+type Warning struct {
+	// Defect describes a seed that shows it: one without a fault, if there is one.
+	Defect
+	Strength Strength
+}
+
+// Strength says how likely a warning is to be a bug.
+type Strength int
+
+// The strengths, the strongest first.
+const (
+	// WithoutFault is a warning with a counterexample that needs no fault.
+	WithoutFault Strength = iota
+	// Serious is one whose counterexample is always shown.
+	Serious
+	Ordinary
+	// Common is one that many correct locks get.
+	Common
+)
+
+// IsStrong reports whether a warning is listed with its source line and its fix.
+func (w *Warning) IsStrong() bool { return w.Strength <= Serious }
+
 var (
+	// These warnings have an incident, and so do those of the checker's limitations.
 	alwaysShown = []scenarios.Warning{
 		scenarios.InterleavingError, scenarios.ErrorAfterWork, scenarios.StaleSession, scenarios.EndlessRenewal,
 		scenarios.ExpiredGrant, scenarios.NeedlessRefusal,
@@ -18,6 +41,12 @@ var (
 	shownOnRequest = []scenarios.Warning{
 		scenarios.Leftover, scenarios.SkippedRelease, scenarios.MissedTimeout, scenarios.SequenceOverflow,
 		scenarios.RemovedNode, scenarios.CancelledUnlock,
+	}
+
+	// common are about the lock's interface, or about a safeguard that few libraries have.
+	common = []scenarios.Warning{
+		scenarios.AssumedDeadline, scenarios.LateLossSignal, scenarios.IgnoredLoss, scenarios.CancelledUnlock,
+		scenarios.NoLockDelay, scenarios.UnreplicatedHold, scenarios.SequenceOverflow, scenarios.RemovedNode,
 	}
 )
 
@@ -29,25 +58,40 @@ func HasIncident(name string) bool {
 		})
 }
 
-// AlwaysShown reports whether a warning gets its counterexample even if it fails nothing.
+// AlwaysShown reports whether a warning's counterexample is printed even if it fails nothing.
 func AlwaysShown(name string) bool { return slices.Contains(alwaysShown, scenarios.Warning(name)) }
 
-// incidents lists the warnings of that kind that neither fail their lock nor are accepted.
-func incidents(rows []*campaign.Row) (all []Defect) {
+// warnings lists those of all locks, the strongest first.
+func warnings(rows []*campaign.Row) (all []Warning) {
 	for _, w := range campaign.Warnings(rows) {
-		if name := string(w.Name); AlwaysShown(name) && !w.Row.Fails(w.Name) && !w.Row.Accepts(name) {
-			d := sample{}.occurrences(Of(rows, w.Row.Implementation), name).defect(w.Row, name)
-			d.Status = Waived
-			all = append(all, d)
+		if !w.Row.Fails(w.Name) && !w.Row.Accepts(string(w.Name)) {
+			all = append(all, warningOf(Of(rows, w.Row.Implementation), w.Name))
 		}
 	}
+	rankWarnings(all)
 	return all
 }
 
-// ShownOnRequest lists the other warnings with an incident that neither fail their lock nor are accepted.
-func ShownOnRequest(rows []*campaign.Row) []campaign.Warning {
-	return slices.DeleteFunc(campaign.Warnings(rows), func(w campaign.Warning) bool {
-		name := string(w.Name)
-		return !HasIncident(name) || AlwaysShown(name) || w.Row.Fails(w.Name) || w.Row.Accepts(name)
-	})
+func rankWarnings(all []Warning) {
+	slices.SortStableFunc(all, func(a, b Warning) int { return int(a.Strength - b.Strength) })
+}
+
+// warningOf sums a warning over the rows of one lock.
+func warningOf(rows []*campaign.Row, name scenarios.Warning) Warning {
+	w := Warning{Defect: sample{}.occurrences(rows, string(name)).defect(rows[0], string(name)), Strength: Ordinary}
+	if w.Status = Waived; slices.Contains(common, name) {
+		w.Strength = Common
+		return w
+	} else if AlwaysShown(w.Name) {
+		w.Strength = Serious
+	}
+	for _, row := range rows {
+		for _, seen := range row.Warnings {
+			if first := seen.WithoutFault; seen.Name == name && first.Seed != 0 {
+				w.Strength, w.Row, w.Seed, w.About = WithoutFault, row, first.Seed, first.Text
+				return w
+			}
+		}
+	}
+	return w
 }

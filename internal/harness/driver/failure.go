@@ -24,7 +24,7 @@ func (tr *trial) failures(r *gate.Result) []string {
 	notes := summary.EntryNotes(r.Defects, tr.lock)
 	list := summary.Defects(r.Defects, r.Rows, testing.Verbose())
 	if len(decide.Showing(r.Defects)) == 0 {
-		return nonEmpty(slices.Concat(objections, tr.incomplete(r.Result), notes, []string{list}))
+		return nonEmpty(slices.Concat(objections, tr.incomplete(r.Result), notes, []string{tr.warnings(r), list}))
 	}
 	parts := []string{"the counterexamples come first, and the list of defects last"}
 	for _, c := range r.Counterexamples {
@@ -36,7 +36,7 @@ func (tr *trial) failures(r *gate.Result) []string {
 		notes = append(notes, summary.CountDifferences(r.Defects)...)
 	}
 	notes = append(notes, summary.Excused(r.Rows)...)
-	parts = append(parts, summary.Omitted(r.Defects), strings.Join(tr.incidents(r.Result), "\n"),
+	parts = append(parts, summary.Omitted(r.Defects), tr.warnings(r),
 		summary.HowToAccept(r.Defects, tr.lock), strings.Join(append(objections, notes...), "\n"))
 	if !tr.failFast {
 		parts = append(parts, tr.unfinished(r.Result))
@@ -44,17 +44,12 @@ func (tr *trial) failures(r *gate.Result) []string {
 	return []string{strings.Join(nonEmpty(append(parts, list, summary.NextStep(r.Defects))), "\n\n")}
 }
 
-func nonEmpty(parts []string) []string {
-	return slices.DeleteFunc(parts, func(part string) bool { return part == "" })
+func (tr *trial) warnings(r *gate.Result) string {
+	return r.WarningList("-picklock.strict=NAME", testing.Verbose())
 }
 
-// incidents has the warnings that come with a counterexample, each with the command that shows and saves it.
-func (tr *trial) incidents(result decide.Result) (lines []string) {
-	for _, w := range result.Warnings {
-		lines = append(lines, visible.Line("warning "+w.Name+": "+w.About), "fix: "+summary.Fix(w),
-			tr.footer(w.Row, w.Seed, []string{w.Name}, false))
-	}
-	return lines
+func nonEmpty(parts []string) []string {
+	return slices.DeleteFunc(parts, func(part string) bool { return part == "" })
 }
 
 // nondeterminism says why runs of one seed differ, and what to do.

@@ -72,14 +72,9 @@ func (tr *trial) pass(result *gate.Result) string {
 	lines := append([]string{fmt.Sprintf("%s of %s: %s (hash %016x)", quantity.Plural(seedsRun(rows), "seed"),
 		quantity.Plural(len(all), "scenario"), verdict, campaign.Hash(rows))}, summary.Accepted(result.Defects)...)
 	lines = append(lines, summary.EntryNotes(result.Defects, tr.lock)...)
-	for _, w := range campaign.Warnings(rows) {
-		if !w.Row.Accepts(string(w.Name)) && !decide.AlwaysShown(string(w.Name)) {
-			lines = append(lines, fmt.Sprintf("%s (-picklock.strict=%s makes this a failure)", w, w.Name))
-		}
-	}
 	gaps := slices.Concat(result.GapsOf(""), result.GapsOf(tr.lock.Name))
-	lines = slices.Concat(lines, tr.incidents(result.Result), summary.Steps(rows, gaps), summary.Coverage(rows),
-		summary.Excused(rows), summary.StepTable(rows))
+	lines = slices.Concat(lines, nonEmpty([]string{tr.warnings(result)}), summary.Steps(rows, gaps),
+		summary.Coverage(rows), summary.Excused(rows), summary.StepTable(rows))
 	if len(result.Replays) > 0 {
 		lines = append(lines, quantity.Plural(len(result.Replays), "regression case")+" replayed")
 	}

@@ -12,21 +12,26 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/summary"
 )
 
-// shrink finds a counterexample for each defect that needs a fix, and shrinks it. After an interrupt nothing can be
-// run, so the seeds that were seen first take their place.
+// shrink finds a counterexample for each defect that needs a fix, and shrinks it. Those of strong warnings and of minor
+// defects are not shrunk. After an interrupt nothing can be run, so the seeds that were seen first take their place.
 func (g *gate) shrink(ctx context.Context, decided decide.Result) (all []summary.Counterexample) {
-	major, minor := decide.Showing(decided.Defects), []decide.Defect(nil)
-	if g.SaveMinor {
-		minor = slices.DeleteFunc(slices.Concat(decided.Warnings, decided.Defects), func(d decide.Defect) bool {
-			return d.Under == "" && d.Status != decide.Waived
-		})
+	major := decide.Showing(decided.Defects)
+	minor := slices.DeleteFunc(slices.Clone(decided.Defects), func(d decide.Defect) bool {
+		return !g.SaveMinor || d.Under == "" && d.Status != decide.Waived
+	})
+	var warnings []decide.Defect
+	for _, w := range decided.Warnings {
+		if w.IsStrong() {
+			warnings = append(warnings, w.Defect)
+		}
 	}
 	g.firstSeen.adopt(decided.Rows)
 	if ctx.Err() != nil {
 		all = g.firstSeen.of(slices.Concat(major, minor)...)
-	} else if len(major)+len(minor) > 0 {
+	} else if len(major)+len(warnings)+len(minor) > 0 {
 		g.Console.While(Shrinking, func() {
-			all = append(g.reproduceAll(ctx, major, g.ShrinkBudget), g.reproduceAll(ctx, minor, 0)...)
+			all = slices.Concat(g.reproduceAll(ctx, major, g.ShrinkBudget), g.reproduceAll(ctx, warnings, 0),
+				g.reproduceAll(ctx, minor, 0))
 		})
 	}
 	for i := range all {
@@ -92,6 +97,9 @@ func (g *gate) save(all []summary.Counterexample) {
 		c := &all[i]
 		run, exists := c.Run()
 		if c.Text = c.Format(run, g.Columns); !exists {
+			continue
+		}
+		if c.Cites = run.Story.Source; c.Number == 0 && !g.SaveMinor {
 			continue
 		}
 		if place, err := g.Store.SaveCounterexample(c, run); err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/reports"
+	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/search"
 )
@@ -25,8 +26,9 @@ type Counterexample struct {
 	// Shrunk is nil if the seed was not shrunk, and Err then says why, unless there was no time for it.
 	Shrunk *search.Shrunk
 	Err    error
-	// Text is what to print.
-	Text string
+	// Text is what to print, and Cites the source line that it blames, if any.
+	Text  string
+	Cites story.Source
 	// Saved is nil if it has no directory.
 	Saved *SavedRun
 }

@@ -55,6 +55,9 @@ func (w *workload) leftover(kinds ...LeftoverKind) *checker.Violation {
 	for k := range w.Events {
 		if e := &w.Events[k]; l.Kind == Watch && e.F == history.Request && e.Value == l.What {
 			from = e.Index // the watch was set after the node's deletion
+			if e.Node == l.Machine {
+				events = append(events[:1], e)
+			}
 		}
 	}
 	for _, o := range w.operations {
