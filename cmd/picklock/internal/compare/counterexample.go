@@ -97,7 +97,7 @@ func reproduce(setup runner.Setup, kind anomaly.Kind) (reports.Run, error) {
 		verdict, _ := outcome.Find(runner.Wanted{})
 		verdict.Property = cmp.Or(verdict.Property, checker.MutualExclusion)
 		run := artifact.Of(setup, outcome, verdict)
-		run.Story, run.Defect, run.Fix = new(excusedStory(outcome, found[i])), "", ""
+		run.Story, run.Defect, run.Fix = new(storyOf(outcome, found[i])), "", ""
 		return run, nil
 	}
 	return reports.Run{}, errNotRepeated
@@ -105,24 +105,24 @@ func reproduce(setup runner.Setup, kind anomaly.Kind) (reports.Run, error) {
 
 // violationOf finds the checker's violation for an anomaly, which has the best explanation.
 func violationOf(outcome *runner.Outcome, a anomaly.Anomaly) (runner.Choice, bool) {
-	wanted := map[anomaly.Kind]runner.Wanted{
-		anomaly.Overlap:    {Property: checker.MutualExclusion, Kind: checker.KindOverlap},
-		anomaly.StaleWrite: {Property: checker.Resource, Kind: checker.KindStaleWrite},
-		anomaly.Stuck:      {Property: checker.Liveness, Lasting: (a.To - a.From) / 2},
+	var wanted runner.Wanted
+	switch a.Kind {
+	case anomaly.Overlap:
+		wanted = runner.Wanted{Property: checker.MutualExclusion, Kind: checker.KindOverlap}
+	case anomaly.Stuck:
+		wanted = runner.Wanted{Property: checker.Liveness, Lasting: (a.To - a.From) / 2}
+	case anomaly.StaleWrite: // the checker asks when a write was sent, and not whether it overwrote a later one
+		return runner.Choice{}, false
 	}
-	choice, found := outcome.Find(wanted[a.Kind])
-	v := choice.Violation
-	if a.Kind == anomaly.StaleWrite { // the checker's stale write need not have overwritten anything
-		found = found && slices.Contains(v.Events, a.Events[len(a.Events)-1].Index)
-	}
-	return choice, found && v.From <= outcome.End // a later one is from the recovery check
+	choice, found := outcome.Find(wanted)
+	return choice, found && choice.Violation.From <= outcome.End // a later one is from the recovery check
 }
 
 // Unreported has a counterexample for each anomaly of a run that none of the checker's violations shows.
 func Unreported(outcome *runner.Outcome) (all []story.Story) {
 	for _, a := range anomaly.Check(outcome.Timeline.History).Anomalies {
 		if _, violated := violationOf(outcome, a); !violated {
-			all = append(all, excusedStory(outcome, a))
+			all = append(all, storyOf(outcome, a))
 		}
 	}
 	return all

@@ -14,8 +14,8 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
-// excusedStory is the counterexample of an anomaly for which the checker has no violation.
-func excusedStory(outcome *runner.Outcome, a anomaly.Anomaly) story.Story {
+// storyOf is the counterexample of an anomaly for which the checker has no violation.
+func storyOf(outcome *runner.Outcome, a anomaly.Anomaly) story.Story {
 	h := &outcome.Timeline.Header
 	choice, cause := choiceOf(h, a), ""
 	switch a.Kind {
