@@ -75,7 +75,7 @@ const (
 var exemptions = []exemption{
 	{
 		Limitation: Limitation{
-			"server-clock", "all", "the end of the lease less the step", untilAware,
+			"server-clock", "all", "the early end of the lease", untilAware,
 			"a forward step of the server's clock ends a lease early, and its holder cannot know",
 		},
 		manner: cutsShort, faults: []history.FaultKind{history.FaultClockStep}, warning: noLockDelay,

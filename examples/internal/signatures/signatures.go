@@ -1,5 +1,5 @@
 // Package signatures has three locks with accepted defects, and switches for harmless changes and further bugs. They
-// measure how well a test with accepted defects tells the two apart; see docs/internals/measurements.md.
+// measure how well a test with accepted defects tells the two apart: go test -run TestMeasure -measure .
 package signatures
 
 import (
