@@ -132,8 +132,9 @@ func (c *command) cellFor(l lock, s *scenarios.Scenario) (*cell, error) {
 	if s.Cases != "" {
 		return nil, fmt.Errorf("%s: each lock would get cases of its own; remove the key \"cases\"", s.Word())
 	}
-	if !s.BlackBox {
-		s.BlackBox = true
+	// With less grace, a client library that waits for its timeout would look like a stuck lock.
+	if grace := max(s.Grace, s.RecoveryBound()); !s.BlackBox || grace != s.Grace {
+		s.BlackBox, s.Grace = true, grace
 		s.Text = s.YAML()
 	}
 	if err := runner.Check(runner.Setup{Scenario: s, Implementation: l.Name, Locks: c.flags.In.Locks}); err != nil {
