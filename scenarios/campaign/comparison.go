@@ -138,7 +138,7 @@ func observe(setup *runner.Setup, outcome *runner.Outcome) *observation {
 // count only if the plan has no other.
 func firstInjection(outcome *runner.Outcome) (at time.Duration, injected bool) {
 	for _, e := range outcome.Timeline.Events {
-		if e.F == history.FaultApplied && e.Time > 0 {
+		if e.F == history.FaultApplied && e.Time > 0 { //nolint:forbidigo // the injection counts, whatever its impact
 			return e.Time, true
 		}
 	}

@@ -96,7 +96,8 @@ func TestAgreesWithRealServers(t *testing.T) {
 		{"partition", "Redis", []string{"holder partitioned"}, redis},
 		{"data-loss", "Redis", []string{"restarted empty, holder partitioned"}, redis},
 		{
-			"failover", "Sentinel", []string{"primary partitioned with the holder", "planned failover"},
+			"failover", "Sentinel",
+			[]string{"primary partitioned with the holder", "planned failover"},
 			append(slices.Clip(redis), "redis/locker:replicas=1"),
 		},
 		{"data-loss", "Three Redis", []string{"all restarted empty, holder partitioned"}, []string{"redis/redlock"}},

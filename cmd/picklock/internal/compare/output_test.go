@@ -15,14 +15,21 @@ import (
 // sample has every kind of cell in all built-in columns.
 func sample(name string) *table {
 	t := &table{seeds: scenarios.SeedsUpTo(10)}
-	all := map[anomaly.Kind]campaign.Occurrence{anomaly.Overlap: {Runs: 8}, anomaly.StaleWrite: {Runs: 2}, anomaly.Stuck: {Runs: 1}}
+	all := map[anomaly.Kind]campaign.Occurrence{
+		anomaly.Overlap: {Runs: 8}, anomaly.StaleWrite: {Runs: 2}, anomaly.Stuck: {Runs: 1},
+	}
 	kinds := []campaign.Observations{
-		{Runs: 10}, {Runs: 8}, {}, {Runs: 8, Anomalies: all}, {Runs: 9, Failed: campaign.Occurrence{Runs: 1, Seed: 4}, Why: name},
+		{Runs: 10},
+		{Runs: 8},
+		{},
+		{Runs: 8, Anomalies: all},
+		{Runs: 9, Failed: campaign.Occurrence{Runs: 1, Seed: 4}, Why: name},
 	}
 	r := row{lock: lock{NamedLock: source.NamedLock{Name: name}}}
 	for i, s := range Columns() {
 		t.columns = append(t.columns, column{name: s.Name, about: name})
-		r.cells = append(r.cells, &cell{Observations: kinds[i%len(kinds)], entrant: campaign.Entrant{Scenario: s}, lock: name})
+		c := &cell{Observations: kinds[i%len(kinds)], entrant: campaign.Entrant{Scenario: s}, lock: name}
+		r.cells = append(r.cells, c)
 	}
 	r.cells[len(r.cells)-1] = nil
 	t.rows = []row{r}
