@@ -222,6 +222,11 @@ func TestHTML(t *testing.T) {
 	if empty := html(t, fstest.MapFS{}); !strings.Contains(empty, "There is no run yet") {
 		t.Error("an empty folder has no word about it")
 	}
+	var passed strings.Builder
+	if err := (&Index{Campaign: &Campaign{Result: &ci.Campaign{Complete: true}}}).WriteHTML(&passed); err != nil ||
+		strings.Contains(passed.String(), "There is no run yet") {
+		t.Errorf("a campaign without saved runs is said to have made none; error: %v", err)
+	}
 }
 
 // TestPolicy checks that the page states the policy that names its own script and style, and nothing that allows more.

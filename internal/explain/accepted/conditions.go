@@ -95,6 +95,7 @@ var (
 		return slices.ContainsFunc(all, func(s ledger.Slot) bool { return keys.Place(s.Key) != keys.Place(all[0].Key) })
 	})
 
+	refusedHolder = violates(checker.KindHolderRefused)
 	fieldExpired  = where(cause.Expired, func(_ facts, c *clause) bool { return c.Value.Field != "" })
 	memberStayed  = where(cause.Stayed, func(_ facts, c *clause) bool { return c.Member != "" })
 	cleanupStayed = where(cause.Stayed, func(_ facts, c *clause) bool {

@@ -31,8 +31,8 @@ var renamings = [...][]renaming{
 		// These names lasted until 09924f68, whose entries look the same.
 		{"unknown", "errors/unknown/* lease/unknown/*", reclassified},
 		{"unknown", "*/*/*", decoded.and(hadNoFinder)},
-		{"stuck/leaked/* errors/handle/*", "errors/lost/* overlap/expired/*", decoded.and(violates(checker.KindHolderRefused))},
-		{"overlap/pattern/fails-open overlap/pattern/session-lost overlap/pattern/thread-blind", "overlap/*/*", takenForZooKeeper},
+		{"stuck/leaked/* errors/handle/*", "errors/lost/* overlap/expired/*", decoded.and(refusedHolder)},
+		{zooKeeperPatterns, "overlap/*/*", takenForZooKeeper},
 		{"errors/pattern/stuck-handle", "errors/*/* stuck/*/*", decoded.and(violates(checker.KindErrors))},
 		{"stuck/asleep/no-retry", "stuck/unknown/*", cites(cause.Vanished).and(onZooKeeper)},
 	},
@@ -126,5 +126,7 @@ func formerName(f cause.Facts, was string) string {
 	}
 	return f.NameFor(was)
 }
+
+const zooKeeperPatterns = "overlap/pattern/fails-open overlap/pattern/session-lost overlap/pattern/thread-blind"
 
 const renewalNames = "*/unrenewed/* errors/needless/loss-signal lease/unknown/not-renewed"
