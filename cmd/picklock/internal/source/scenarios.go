@@ -121,7 +121,8 @@ func (in *LockSource) ScenarioFor(word, lock string) (*scenarios.Scenario, error
 	if err == nil {
 		return scenario, nil
 	}
-	for _, s := range builtInSuite(entry, lease) {
+	// A measurement needs no black box, which would cost it the direct transport.
+	for _, s := range scenarios.Suite(entry, serversOf(entry), lease) {
 		if s.Name == word {
 			return s, nil
 		}

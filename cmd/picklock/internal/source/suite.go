@@ -16,14 +16,17 @@ const (
 	suiteServers = 5
 )
 
+func serversOf(lock impl.Entry) int {
+	if lock.Servers {
+		return suiteServers
+	}
+	return 1
+}
+
 // builtInSuite is the suite that a user-supplied lock with the same guarantees would get.
 func builtInSuite(lock impl.Entry, lease time.Duration) []*scenarios.Scenario {
-	servers := 1
-	if lock.Servers {
-		servers = suiteServers
-	}
 	lock.Library = true
-	suite := scenarios.Suite(lock, servers, lease)
+	suite := scenarios.Suite(lock, serversOf(lock), lease)
 	for _, s := range suite {
 		s.BlackBox = true
 		s.Text = s.YAML()
