@@ -4,6 +4,9 @@
 //	...
 //	err = locks.Do(ctx, "orders", func(ctx context.Context, token int64) error { ... })
 //
+// The Locker is in locker.go and the files queue*.go; queue.go states the rule on which its safety rests. Its mutants
+// are in queue_mutants.go, which a program does not run.
+//
 // The other locks have one handle for each name and goroutine:
 //
 //   - [GetSet], "redis/getset": the published reentrant lock on SETNX, GET and GETSET, with its faults.

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -25,6 +26,36 @@ type link struct {
 	dropMessages atomic.Bool
 
 	scripts, subscriptions atomic.Int64
+
+	outage, outages atomic.Int32 // the present kind, and how many have begun
+	resets          atomic.Bool  // whether the latest closed its connections
+}
+
+// outage is a fault of the whole link. The connections that it hits never recover.
+type outage int32
+
+const (
+	noOutage outage = iota
+	closedConnections
+	droppedPackets
+)
+
+func (l *link) begin(kind outage) {
+	l.outage.Store(int32(kind))
+	l.outages.Add(1)
+	l.resets.Store(kind == closedConnections)
+}
+
+func (l *link) dial(ctx context.Context, _, _ string) (net.Conn, error) {
+	switch outage(l.outage.Load()) {
+	case closedConnections:
+		return nil, &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}
+	case droppedPackets:
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	conn, err := l.Dial()
+	return &linkConn{Conn: conn, link: l, outages: l.outages.Load()}, err
 }
 
 const requestDelay = 2 * time.Second
@@ -44,10 +75,7 @@ func withLink(t *testing.T, test func(*testing.T, *link)) {
 func (l *link) client(maxRetries int) *redis.Client {
 	client := redis.NewClient(&redis.Options{
 		Addr: "127.0.0.1:1", MaxRetries: maxRetries, PoolSize: 1000, Protocol: 2, DisableIdentity: true,
-		Dialer: func(context.Context, string, string) (net.Conn, error) {
-			conn, err := l.Dial()
-			return &linkConn{Conn: conn, link: l}, err
-		},
+		Dialer: l.dial,
 	})
 	l.t.Cleanup(func() { _ = client.Close() })
 	return client
@@ -57,13 +85,21 @@ type linkConn struct {
 	net.Conn
 	link           *link
 	broken, silent bool
+	outages        int32 // before it was opened
 }
 
 func (c *linkConn) Write(request []byte) (int, error) {
+	if c.outages != c.link.outages.Load() {
+		c.broken = c.link.resets.Load()
+		if c.broken {
+			return 0, io.EOF
+		}
+		return len(request), nil
+	}
 	if bytes.Contains(request, []byte("subscribe")) {
 		c.link.subscriptions.Add(1)
 	}
-	if bytes.Contains(request, []byte("EVALSHA")) {
+	if bytes.Contains(request, []byte("EVALSHA")) || bytes.Contains(request, []byte(queueRenew)) {
 		c.link.scripts.Add(1)
 		if c.broken = c.link.dropReply.Swap(false); c.link.dropRequest.Swap(false) {
 			return len(request), nil

@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"reflect"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -31,7 +33,13 @@ var (
 //
 // A paused holder, an evicted key or a failover can still let two holders overlap. Send the fencing token with each
 // write, and have the resource reject tokens below the highest that it has seen.
-type Locker struct{ core *locker.Locker }
+type Locker struct {
+	core    *locker.Locker
+	backend *queueBackend
+}
+
+// Status is the result of [Locker.Inspect].
+type Status = impl.Status
 
 // Option configures a Locker.
 type Option func(*config)
@@ -40,6 +48,10 @@ type config struct {
 	lease    time.Duration
 	replicas int
 	prefix   string
+	shared   locker.Options
+
+	process   string // the holder's name for Inspect
+	pipelined bool   // renewals go through go-redis's pipelines, which the simulator's direct transport lacks
 }
 
 const (
@@ -60,9 +72,19 @@ func WithReplicas(n int) Option { return func(c *config) { c.replicas = n } }
 // exclude each other.
 func WithPrefix(prefix string) Option { return func(c *config) { c.prefix = prefix } }
 
+// WithLogger reports failed renewals, lost holds and retries to logger, as warnings. By default nothing is logged.
+func WithLogger(logger *slog.Logger) Option { return func(c *config) { c.shared.Logger = logger } }
+
+// WithoutReentry makes a call that has the context of a hold wait like any other. Goroutines that share that context
+// then exclude each other, and a nested call waits for itself until its context ends.
+func WithoutReentry() Option { return func(c *config) { c.shared.NoReentry = true } }
+
 // New returns a Locker that uses client, which may have go-redis's default options. It does not connect yet.
+//
+// A renewal that fails or gets no reply is repeated over a new connection, with the dialer and credentials of client
+// but without its hooks. That needs a *redis.Client or a *redis.ClusterClient, or a type that embeds one.
 func New(client redis.UniversalClient, options ...Option) (*Locker, error) {
-	c := config{lease: defaultLease, prefix: defaultPrefix}
+	c := config{lease: defaultLease, prefix: defaultPrefix, process: locker.Process(), pipelined: true}
 	for _, option := range options {
 		if option != nil {
 			option(&c)
@@ -73,11 +95,26 @@ func New(client redis.UniversalClient, options ...Option) (*Locker, error) {
 	}
 	env := locker.Production()
 	env.Redis = universalSubscriber{goRedis{client}, client}
-	core, err := newQueueLocker(env, c, c.key, nil)
+	b, err := newQueueBackend(env, c, c.key)
 	if err != nil {
 		return nil, fmt.Errorf("redislock: %w", err)
 	}
-	return &Locker{core}, nil
+	b.prompt, b.admission.client = withTimeout(client, b.timeout), client
+	return &Locker{locker.New("redislock", b.runtime, b), b}, nil
+}
+
+// withTimeout returns a client with the same pool and hooks that waits at most limit for a connection to answer. It
+// returns nil if go-redis cannot make one.
+func withTimeout(client redis.UniversalClient, limit time.Duration) func() impl.Redis {
+	single, is := client.(*redis.Client)
+	if !is {
+		return nil
+	}
+	if own := single.Options().ReadTimeout; own > 0 {
+		limit = min(limit, own)
+	}
+	// The copy is made late, since the application may add its hooks after New.
+	return sync.OnceValue(func() impl.Redis { return goRedis{single.WithTimeout(limit)} })
 }
 
 func (c config) check(client redis.UniversalClient) error {
@@ -117,8 +154,11 @@ func (l *Locker) Do(ctx context.Context, name string, work func(ctx context.Cont
 // Acquire waits for the named lock until ctx ends. ctx only limits the wait: the hold lasts until it is released or
 // lost, and the caller must release it in either case.
 //
+// A hold that had to wait can start with a deadline of 3 s or less. It gets its whole lease 10 ms later.
+//
 // Acquire retries after network errors, failovers and other transient errors. When ctx ends, the error matches both
-// that of ctx and the last of those. An error that will not pass, such as a wrong password, is returned at once.
+// that of ctx and the last of those. Only an error that is known to last, such as a refused password or command, is
+// returned at once.
 func (l *Locker) Acquire(ctx context.Context, name string) (impl.Hold, error) {
 	return l.core.Acquire(ctx, name)
 }
@@ -128,6 +168,14 @@ func (l *Locker) TryAcquire(ctx context.Context, name string) (impl.Hold, error)
 	return l.core.TryAcquire(ctx, name)
 }
 
+// Inspect reports who holds the named lock and how many calls wait for it. It makes one request and changes nothing.
+func (l *Locker) Inspect(ctx context.Context, name string) (Status, error) {
+	return l.core.Inspect(ctx, name, l.backend.inspect)
+}
+
 // Close ends all waiting calls and the contexts of all holds. It then waits until each hold is released or past its
-// deadline, and up to 2 s for Redis to confirm the releases. It does not close the client; do that afterwards.
+// present deadline, and up to 2 s for Redis to confirm the releases. It does not close the client; do that afterwards.
+//
+// A Do whose work is still running keeps its lock until the work returns, even after Close has returned. A hold from
+// Acquire is no longer renewed.
 func (l *Locker) Close() error { return l.core.Close() }

@@ -3,7 +3,8 @@ package redislock
 import (
 	"context"
 	"errors"
-	"slices"
+	"fmt"
+	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -55,14 +56,14 @@ func handOver(t *testing.T, locks *Locker, waiters int) time.Duration {
 	return time.Since(released)
 }
 
-func TestLockerWakesOnlyTheNextWaiter(t *testing.T) {
+func TestLockerHandsOverWithoutARequest(t *testing.T) {
 	withLink(t, func(t *testing.T, l *link) {
 		locks := newLocker(t, l.client(0))
 		if succeed(t, locks.Do(t.Context(), "job", noWork)); l.scripts.Swap(0) != 2 || l.subscriptions.Load() != 0 {
 			t.Error("a grant without contention takes more than two requests")
 		}
 		// The first waiter asks once more when the subscription stands.
-		if took := handOver(t, locks, 16); took != 0 || l.scripts.Load() != 2+16*3+1 || l.subscriptions.Load() != 1 {
+		if took := handOver(t, locks, 16); took != 0 || l.scripts.Load() != 2+16*2+1 || l.subscriptions.Load() != 1 {
 			t.Errorf("took %v, %d scripts and %d subscriptions", took, l.scripts.Load(), l.subscriptions.Load())
 		}
 	})
@@ -105,7 +106,7 @@ func TestLockerResendsTheReleaseOfABusyLock(t *testing.T) {
 			hold, first := mustAcquire(t, locks, "job"), make(chan error)
 			l.dropReply.Store(true)
 			go func() { first <- hold.Release(t.Context()) }()
-			for range 110 { // more than there are tombstones, and before the retry
+			for range 10 { // before the retry
 				time.Sleep(time.Microsecond)
 				succeed(t, locks.Do(t.Context(), "job", noWork))
 			}
@@ -139,9 +140,10 @@ func TestLockerIsNotRevivedByALateAcquire(t *testing.T) {
 		client := l.client(0)
 		locks := newLocker(t, client)
 		hold := mustAcquire(t, locks, "job")
+		keys := queueKeys("picklock:{job}")
 		id, _, _ := strings.Cut(client.GetDel(t.Context(), "picklock:{job}").Val(), " ")
 		succeed(t, locks.Do(t.Context(), "job", noWork),
-			client.Eval(t.Context(), queueAcquire, queueKeys("picklock:{job}"), id, 60000, 10000, 0).Err())
+			client.Eval(t.Context(), queueAcquire, keys[:], id, 60000, 10000, 0, 0, 1).Err())
 		time.Sleep(defaultLease / 2)
 		if err := hold.Release(t.Context()); !errors.Is(err, ErrLost) || l.Exists("picklock:{job}") {
 			t.Errorf("got %v and the keys %v", err, l.Keys())
@@ -154,6 +156,7 @@ func TestLockerOutwaitsTransientErrors(t *testing.T) {
 		locks := newLocker(t, l.client(-1))
 		for _, reply := range []string{
 			"LOADING Redis is loading", "CLUSTERDOWN The cluster is down", "ERR max number of clients reached",
+			"ERR Attempted to access a non local key in a cluster node", "NEWCODE of a later server",
 			"ERR Error running script (call to f_1): @user_script:9: -OOM command not allowed",
 		} {
 			l.SetError(reply)
@@ -167,6 +170,85 @@ func TestLockerOutwaitsTransientErrors(t *testing.T) {
 			succeed(t, locks.Do(t.Context(), "job", noWork))
 		}
 	})
+}
+
+func TestLockerReturnsKnownRefusalsAtOnce(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link) {
+		locks := newLocker(t, l.client(-1))
+		for _, reply := range []string{
+			"NOAUTH Authentication required.", "ERR invalid password", "ERR unknown command 'EVALSHA'",
+			"ERR ACL failure in script: User a has no permissions to run the 'time' command", "ERR max requests limit exceeded",
+		} {
+			l.SetError(reply)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+			if _, err := locks.Acquire(ctx, "job"); errorReply(err) != reply || ctx.Err() != nil {
+				t.Errorf("got %v, want %s at once", err, reply)
+			}
+			cancel()
+		}
+	})
+}
+
+// An acquire arrives after its call has given up. Its tombstone refuses it, or else its reply has it released.
+func TestLateAcquireWinsForNobody(t *testing.T) {
+	for _, test := range []struct{ tombstone, reply bool }{{true, false}, {false, true}, {false, false}} {
+		withLink(t, func(t *testing.T, l *link) {
+			locks := newLocker(t, l.client(-1))
+			succeed(t, locks.Do(t.Context(), "job", noWork))
+			l.delayRequest.Store(true)
+			l.dropReply.Store(!test.reply)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			defer cancel()
+			if locks.Do(ctx, "job", noWork) == nil {
+				t.Fatal("the request was not delayed")
+			}
+			if time.Sleep(time.Millisecond); !test.tombstone {
+				l.Del("picklock:{job}:ended")
+			}
+			if time.Sleep(requestDelay); l.Exists("picklock:{job}") == (test.tombstone || test.reply) {
+				t.Errorf("%+v: the keys are %v", test, l.Keys())
+			}
+		})
+	}
+}
+
+func TestInspect(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link) {
+		locks := newLocker(t, l.client(0))
+		want := func(want Status) {
+			t.Helper()
+			if got, err := locks.Inspect(t.Context(), "job"); got != want || err != nil {
+				t.Errorf("got %+v and %v, want %+v", got, err, want)
+			}
+		}
+		want(Status{})
+		hold := mustAcquire(t, locks, "job")
+		go locks.Do(t.Context(), "job", noWork)
+		_, _, _ = locks.backend.newClaim("job").attempt(t.Context(), true) // a waiter that then crashes
+		host, _ := os.Hostname()
+		held := Status{Held: true, Holder: fmt.Sprint(host, ":", os.Getpid()), Token: hold.Token(), Waiters: 2}
+		time.Sleep(time.Millisecond)
+		want(held)
+		time.Sleep(placeHeartbeats * time.Second)
+		held.Waiters = 1
+		want(held)
+		succeed(t, hold.Release(t.Context()))
+		time.Sleep(time.Millisecond)
+		succeed(t, l.Set("picklock:{job}", "0123456789abcdef0123456789abcdef1 7")) // of an earlier release
+		want(Status{Held: true, Token: 7})
+	})
+}
+
+func TestRedirectFindsTheTarget(t *testing.T) {
+	for reply, want := range map[impl.RedisError]string{
+		"ASK 1 10.0.0.2:7000": "10.0.0.2:7000", "ASK 1 ::1:7000": "[::1]:7000", "ASK 1 [::1]:7000": "[::1]:7000",
+		"MOVED 1 :7000": "source:7000",
+	} {
+		b := redirect(nil, &redis.Options{Addr: "source:6379"}, keyCommand{}, reply)[0]
+		if b.server.Addr != want || b.asking != (reply[0] == 'A') {
+			t.Errorf("%s: got %s, asking: %v", reply, b.server.Addr, b.asking)
+		}
+	}
 }
 
 func TestLockerRefusesBadOptions(t *testing.T) {
@@ -186,15 +268,6 @@ func TestLockerRefusesBadOptions(t *testing.T) {
 	} {
 		if _, err := New(test.client, test.option); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("got %v, want an error about %s", err, test.want)
-		}
-	}
-}
-
-func TestQueueMutationsApply(t *testing.T) {
-	for _, m := range queueMutations {
-		listed := slices.ContainsFunc(lockerAblations, func(a impl.Ablation) bool { return a.Name == m.ablation })
-		if !listed || !strings.Contains(queueAcquire+queueRelease+setNXExtend, m.old) {
-			t.Errorf("%s is not listed, or changes no script", m.ablation)
 		}
 	}
 }

@@ -1,118 +1,178 @@
 package redislock
 
-import "strings"
-
 // The scripts of the Locker. Each is harmless if it is executed twice or late, so go-redis may resend them.
-// Every call of Acquire has an ID: the 32 characters of its Locker's ID, and a serial number.
+//
+// Every call of Acquire has an ID: the 32 characters of its Locker's ID, a serial number, and "@host:pid".
+//
+// Earlier releases run their own scripts on the same keys. Their waiters make no offer, so they are only woken, and
+// their releases only wake the next waiter. Either way the waiter then takes the free lock with the acquire script.
 
 // queueKeys returns the keys of the acquire and release scripts. All have a TTL.
-func queueKeys(lock string) []string {
-	return []string{
+func queueKeys(lock string) [5]string {
+	return [...]string{
 		lock,             // "ID token" of the holder
 		lock + ":queue",  // sorted set: the IDs of the waiters, in order of arrival
-		lock + ":places", // hash: when each waiter loses its place, unless it asks again
+		lock + ":places", // hash; see queuePrelude
 		lock + ":token",  // the latest token
-		lock + ":ended",  // sorted set: tombstones of the latest 100 IDs that have released or given up
+		lock + ":ended",  // sorted set: tombstones of the latest 1,000 calls that ended with a request unaccounted for
 	}
 }
 
+// queueHolder reads the lock key, and whether the caller has it.
+const queueHolder = `
+local holder = redis.call('GET', KEYS[1])
+local mine = holder and string.sub(holder, 1, #ARGV[1] + 1) == ARGV[1] .. ' '
+`
+
+// queuePrelude has what the acquire and release scripts share. ARGV[1] is the ID, and ARGV[2] the TTL of all keys but
+// the lock key. Times are milliseconds on the server's clock. The hash of places has these fields:
+//
+//	ID           when the waiter loses its place, unless it asks again
+//	ID offer     "time attempt": when a key that is handed to the waiter expires, and which of its attempts said so
+//	unannounced  until when waiters should poll, because a release was not allowed to publish
+//
 // Numbers are formatted with %.0f, because Lua would round them to 14 digits.
 const queuePrelude = `
 local lock, queue, places, counter, ended = KEYS[1], KEYS[2], KEYS[3], KEYS[4], KEYS[5]
-local id, retention = ARGV[1], tonumber(ARGV[2])
-local time = redis.call('TIME')
-local micros = time[1] * 1000000 + time[2]
-local now = math.floor(micros / 1000)
-local holder = redis.call('GET', lock)
-local mine = holder and string.sub(holder, 1, #id + 1) == id .. ' '
+local id, retention = ARGV[1], ARGV[2]
+local reading
+local function micros()
+  if not reading then
+    local time = redis.call('TIME')
+    reading = time[1] * 1000000 + time[2]
+  end
+  return reading
+end
+local function now() return math.floor(micros() / 1000) end
 local function integer(n) return string.format('%.0f', n) end
+local function grant(owner, ttl)
+  local last = tonumber(redis.call('GET', counter) or 0)
+  local token = math.max(last + 1, micros())
+  redis.call('SET', counter, integer(token), 'PX', integer(math.max(token - micros(), 0) / 1000 + retention))
+  redis.call('SET', lock, owner .. ' ' .. integer(token), 'PX', ttl)
+  return token
+end
 local function leave(waiter)
   redis.call('ZREM', queue, waiter)
-  redis.call('HDEL', places, waiter)
+  redis.call('HDEL', places, waiter, waiter .. ' offer')
 end
 local function first()
   while true do
     local waiter = redis.call('ZRANGE', queue, 0, 0)[1]
     if not waiter then return nil, 0 end
-    local ttl = tonumber(redis.call('HGET', places, waiter) or 0) - now
+    local ttl = tonumber(redis.call('HGET', places, waiter) or 0) - now()
     if ttl > 0 then return waiter, ttl end
     leave(waiter)
   end
 end
 `
 
-// queueAcquire returns {token, 0, 0} for a grant. Otherwise it returns {0, ttl, rank}: the milliseconds until the lock
-// key or the first place expires, and the number of waiters ahead. ARGV[3] is the lease, and ARGV[4] the TTL of a
-// place, or 0 for a call that does not queue.
-const queueAcquire = queuePrelude + `
+// queueAcquire returns the token of a grant. Otherwise it returns {ttl, rank, poll}: the time until the lock key or the
+// first place expires, the number of waiters ahead, and 1 if the release may not be announced.
+//
+// ARGV[3] is the lease, and ARGV[4] the TTL of the place, or 0 for a call that does not queue. ARGV[5] is the TTL of
+// the offer, and ARGV[6] the number of the attempt.
+//
+// The part before the prelude is a shortcut for an idle name, which does what grant would do. It tolerates an ACL that
+// was written for an earlier release and forbids EXISTS.
+const queueAcquire = `
+if redis.pcall('EXISTS', KEYS[1], KEYS[2], KEYS[5]) == 0 then
+  local time = redis.call('TIME')
+  local text = time[1] .. string.sub('00000' .. time[2], -6)
+  local token = tonumber(text)
+  if token > tonumber(redis.call('GET', KEYS[4]) or 0) then
+    redis.call('SET', KEYS[4], text, 'PX', ARGV[2])
+    redis.call('SET', KEYS[1], ARGV[1] .. ' ' .. text, 'PX', ARGV[3])
+    return token
+  end
+end
+` + queueHolder + queuePrelude + `
 if redis.call('ZSCORE', ended, id) then return {0, 0, 0} end
 if mine then
   redis.call('PEXPIRE', lock, ARGV[3])
-  return {tonumber(string.sub(holder, #id + 2)), 0, 0}
+  return tonumber(string.sub(holder, #id + 2))
 end
 local head, ttl
 if holder then ttl = redis.call('PTTL', lock) else head, ttl = first() end
 if not holder and (not head or head == id) then
-  local last = tonumber(redis.call('GET', counter) or 0)
-  local token = math.max(last + 1, micros)
-  redis.call('SET', counter, integer(token), 'PX', integer(math.max(token - micros, 0) / 1000 + retention))
-  redis.call('SET', lock, id .. ' ' .. integer(token), 'PX', ARGV[3])
+  local token = grant(id, ARGV[3])
   if head then leave(id) end
-  return {token, 0, 0}
+  return token
 end
-if ARGV[4] == '0' then return {0, ttl, 0} end
+if ARGV[4] == '0' then return {ttl, 0, 0} end
 local rank = redis.call('ZRANK', queue, id)
 if not rank then
   rank = redis.call('ZCARD', queue)
   redis.call('ZADD', queue, integer((redis.call('ZRANGE', queue, -1, -1, 'WITHSCORES')[2] or 0) + 1), id)
 end
-redis.call('PEXPIRE', queue, ARGV[2])
-redis.call('HSET', places, id, integer(now + ARGV[4]))
-redis.call('PEXPIRE', places, ARGV[2])
-return {0, ttl, rank}
+redis.call('PEXPIRE', queue, retention)
+redis.call('HSET', places, id, integer(now() + ARGV[4]), id .. ' offer', integer(now() + ARGV[5]) .. ' ' .. ARGV[6])
+redis.call('PEXPIRE', places, retention)
+return {ttl, rank, tonumber(redis.call('HGET', places, 'unannounced') or 0) > now() and 1 or 0}
 `
 
-// queueRelease removes an ID as holder or waiter, and wakes the next waiter. It returns {held, trimmed}: 1 if the ID
-// held the lock or has a tombstone, and 1 if its tombstone may have been dropped. ARGV[3] is the channel prefix.
+// queueRelease removes an ID as holder or waiter, and hands a free lock to the next waiter. It returns 1 if the ID
+// held the lock. ARGV[3] is the prefix of the channels, and ARGV[4] is 1 if the ID needs a tombstone.
 //
-// Its first write is a removal, which Redis allows when it is out of memory. PUBLISH may be forbidden.
-const queueRelease = queuePrelude + `
-if mine then redis.call('DEL', lock) else leave(id) end
-local repeated = redis.call('ZADD', ended, integer(micros), id) == 0
-redis.call('PEXPIRE', ended, ARGV[2])
-local trimmed = redis.call('ZREMRANGEBYRANK', ended, 0, -101)
+// The waiter's key lasts only as long as its offer, so a dead waiter blocks the lock no longer than its place would.
+// The message is "ID token ttl attempt", or only the ID if the waiter has to ask.
+//
+// The first write is a removal, which Redis allows when it is out of memory. PUBLISH may be forbidden.
+const queueRelease = queueHolder + `
+if mine then
+  redis.call('DEL', KEYS[1])
+  if ARGV[4] == '0' and redis.call('ZCARD', KEYS[2]) == 0 then return 1 end
+end
+` + queuePrelude + `
+if not mine then leave(id) end
+if ARGV[4] == '1' then
+  redis.call('ZADD', ended, integer(micros()), id)
+  redis.call('PEXPIRE', ended, retention)
+  redis.call('ZREMRANGEBYRANK', ended, 0, -1001)
+end
 local head = (mine or not holder) and first()
-if head then redis.pcall('PUBLISH', ARGV[3] .. string.sub(head, 1, 32), head) end
-return {(mine or repeated) and 1 or 0, trimmed}
+if head then
+  local message = head
+  local expiry, attempt = string.match(redis.call('HGET', places, head .. ' offer') or '', '^(%d+) (%d+)$')
+  if expiry and expiry - now() > 0 then
+    local ttl = integer(expiry - now())
+    message = head .. ' ' .. integer(grant(head, ttl)) .. ' ' .. ttl .. ' ' .. attempt
+    leave(head)
+  end
+  if type(redis.pcall('PUBLISH', ARGV[3] .. string.sub(head, 1, 32), message)) ~= 'number' then
+    redis.call('HSET', places, 'unannounced', integer(now() + retention))
+    redis.call('PEXPIRE', places, retention)
+  end
+end
+return mine and 1 or 0
 `
 
-// queueMutations replace one piece of the scripts for each mutant.
-var queueMutations = []struct{ ablation, old, new string }{
-	{releaseWithoutCompare, "if mine then redis.call('DEL', lock) else", "do redis.call('DEL', lock)"},
-	{renewalWithoutCompare, "redis.call('GET', KEYS[1]) == ARGV[1]", "true"},
-	{tokenWithoutClock, "math.max(last + 1, micros)", "last + 1"},
-	{tokenWithoutCounter, "math.max(last + 1, micros)", "micros"},
-	{queueIgnored, " and (not head or head == id)", ""},
-	{placeNeverExpires, "if ttl > 0", "if true"},
-	{ownGrantRefused, "if mine then\n", "if false then\n"},
-	{noTombstone, "redis.call('ZSCORE', ended, id)", "false"},
-}
+// queueRenew returns {1} if the lock key has the value ARGV[1], and then gives it the TTL ARGV[2]. It compares the
+// token too, because a late copy of an acquire can win the lock for the same ID after a rival has had it.
+//
+// It names only the lock key, so it also works while a Cluster migrates the slot.
+const queueRenew = `
+if redis.call('GET', KEYS[1]) == ARGV[1] then return {redis.call('PEXPIRE', KEYS[1], ARGV[2])} end
+return {0}
+`
 
-type queueScripts struct{ acquire, release, renew *script }
+// queueInspect returns the value of the lock key, or "", and the number of waiters that still have their places.
+const queueInspect = `
+local time = redis.call('TIME')
+local now, waiters = time[1] * 1000 + math.floor(time[2] / 1000), 0
+for _, waiter in ipairs(redis.call('ZRANGE', KEYS[2], 0, -1)) do
+  if tonumber(redis.call('HGET', KEYS[3], waiter) or 0) > now then waiters = waiters + 1 end
+end
+return {redis.call('GET', KEYS[1]) or '', waiters}
+`
 
-func composeQueue(off func(ablation string) bool) queueScripts {
-	compose := func(name, source string) *script {
-		for _, m := range queueMutations {
-			if off(m.ablation) {
-				source = strings.Replace(source, m.old, m.new, 1)
-			}
-		}
-		return newScript(name, source)
-	}
+type queueScripts struct{ acquire, release, renew, inspect *script }
+
+func newQueueScripts() queueScripts {
 	return queueScripts{
-		acquire: compose("the acquire script", queueAcquire),
-		release: compose("the release script", queueRelease),
-		// It names only the lock key, so it also works while a Cluster migrates the slot.
-		renew: compose("the renewal script", setNXExtend),
+		acquire: newScript("the acquire script", queueAcquire),
+		release: newScript("the release script", queueRelease),
+		renew:   newScript("the renewal script", queueRenew),
+		inspect: newScript("the inspection script", queueInspect),
 	}
 }

@@ -81,7 +81,7 @@ func (r *round) put(server int) {
 		switch a.err = err; {
 		case err == nil:
 			a.reply = reply(value)
-		case permanent(err):
+		case presumedPermanent(err):
 			a.reply = rejected
 		}
 	})

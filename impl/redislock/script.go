@@ -37,16 +37,21 @@ func newScript(name, source string) *script {
 // one command, or two after a restart of the server. Replies are as of impl.Redis.
 func (s *script) run(ctx context.Context, server impl.Redis, keys []string, args ...string) (any, error) {
 	command := make([]any, 0, 3+len(keys)+len(args))
-	command = append(command, "EVALSHA", s.sha, strconv.Itoa(len(keys)))
+	command = append(command, "EVALSHA", nil, strconv.Itoa(len(keys)))
 	for _, key := range keys {
 		command = append(command, key)
 	}
 	for _, arg := range args {
 		command = append(command, arg)
 	}
+	return s.send(ctx, server, command)
+}
+
+// send is run for a whole EVALSHA command, into which it writes the digest.
+func (s *script) send(ctx context.Context, server impl.Redis, command []any) (any, error) {
+	command[1] = s.sha
 	reply, err := server.Do(ctx, command...)
-	var refusal impl.RedisError
-	if errors.As(err, &refusal) && strings.HasPrefix(string(refusal), "NOSCRIPT") {
+	if refusal, is := errors.AsType[impl.RedisError](err); is && strings.HasPrefix(string(refusal), "NOSCRIPT") {
 		command[0], command[1] = "EVAL", s.source
 		reply, err = server.Do(ctx, command...)
 	}

@@ -22,9 +22,10 @@ type storedRecord struct {
 	opaque   bool            // nobody knows what its value means; the tokens say whose it is
 	record   *history.Record // what the lock's key says
 	value    string
-	expires  int64         // reading of the machine's clock after which the key is gone; 0 = it stays
-	jitter   time.Duration // by how much two readings of that clock at one instant can differ
-	leased   string        // the client machine whose lease the record is
+	expires  int64          // reading of the machine's clock after which the key is gone; 0 = it stays
+	jitter   time.Duration  // by how much two readings of that clock at one instant can differ
+	leased   string         // the client machine whose lease the record is
+	handedTo *queuedAcquire // the waiter for which the script under way has written the key
 }
 
 // executed sees each command of the machine and records what became of the record.
@@ -40,6 +41,10 @@ func (s *storedRecord) executed(e redis.Executed) {
 	command := strings.ToUpper(e.Args[0])
 	if e.Conn == 0 && command == "DEL" {
 		command = history.CommandRemove
+	}
+	if s.handedTo != nil {
+		s.recordHandoff(command, by)
+		return
 	}
 	switch {
 	case mayChange(e):
@@ -61,7 +66,7 @@ func (s *storedRecord) executed(e redis.Executed) {
 // noteDoorway records when an acquire of a fair lock joins the queue or takes the lock, for the property order.
 func (s *storedRecord) noteDoorway(e redis.Executed) {
 	r := s.recorder
-	if !r.history.Header.Checks.Fair || s.opaque || len(e.Args) < 2 {
+	if !r.history.Header.Checks.Fair || s.opaque || len(e.Args) < 2 || s.noteHandoff(e) {
 		return
 	}
 	command, key := strings.ToUpper(e.Args[0]), e.Args[1]

@@ -25,11 +25,12 @@ type recorder struct {
 	memory  stateKeeper // nil outside an exhaustive search
 
 	lock       string
-	timeServer *sim.Node          // judges the deadlines of JSON records; nil = redis does
-	clients    map[uint64]*client // who opened a connection to a Redis machine
-	tokens     map[string]*client // who put a plain token into the lock's key
-	stored     []*storedRecord    // what the Redis machines have of the lock, in their order
-	majority   *majority          // what they agree on; nil where there is one
+	timeServer *sim.Node                 // judges the deadlines of JSON records; nil = redis does
+	clients    map[uint64]*client        // who opened a connection to a Redis machine
+	tokens     map[string]*client        // who put a plain token into the lock's key
+	queued     map[string]*queuedAcquire // by the ID in the queue of a fair lock
+	stored     []*storedRecord           // what the Redis machines have of the lock, in their order
+	majority   *majority                 // what they agree on; nil where there is one
 	// holds has who believes it holds, until its last unlock has returned.
 	holds    map[*client][]belief
 	signals  []signal // of those holds, while they are open

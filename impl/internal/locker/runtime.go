@@ -133,6 +133,15 @@ func (r *Runtime) repeat(attempt func(ctx context.Context) (done bool)) {
 	}
 }
 
+// growStack gives a new goroutine the stack that a client library needs. Growing it later, with the library's frames on
+// it, takes a seventh of the CPU time of a grant.
+//
+//go:noinline
+func growStack(i int) byte {
+	var frame [12 << 10]byte
+	return frame[i]
+}
+
 // ErrNoReply is the error of a Call that ran out of time.
 var ErrNoReply = errors.New("no reply from the server")
 
@@ -153,6 +162,7 @@ func Call[T any](
 	}
 	done := make(chan struct{})
 	r.Go(func() {
+		growStack(0)
 		if result, err = request(); first() {
 			close(done)
 		} else if late != nil {

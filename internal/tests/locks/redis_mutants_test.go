@@ -7,13 +7,15 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
-// redisKillers names, for each mutant of the Locker, the scenarios of the suite that are to fail it.
+// redisKillers names, for each mutant of the Locker, the scenarios that are to fail it: those of the suite, or
+// files in testdata.
 var redisKillers = map[string]string{
 	"no-loss-signal":          "election",
 	"inner-release-frees":     "nested",
@@ -33,6 +35,51 @@ var redisKillers = map[string]string{
 	"own-grant-refused":       "self-blocking",
 	"no-cleanup":              "cancel-leftovers",
 	"no-tombstone":            "cancel-leftovers",
+	"stale-handoff":           "redis-stale-handoff.yaml",
+	"handoff-counts-lease":    "redis-unconfirmed-handoff.yaml",
+}
+
+// redisMeasured are the mutants that break no guarantee. TestRedisGrantCounts shows what they cost.
+var redisMeasured = []string{"no-cutoff", "handoff-lasts-lease"}
+
+func redisScenario(t *testing.T, lock impl.Entry, name string) *scenarios.Scenario {
+	if !strings.HasSuffix(name, ".yaml") {
+		suite := scenarios.Suite(lock, 1, redisLease)
+		return suite[slices.IndexFunc(suite, func(s *scenarios.Scenario) bool { return s.Name == name })]
+	}
+	s, err := scenarios.Load("testdata/" + name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+// TestRedisGrantCounts requires a number of grants from the Locker, which the mutant must miss.
+func TestRedisGrantCounts(t *testing.T) {
+	long.Only(t)
+	for _, test := range []struct {
+		scenario, mutant string
+		least            int
+	}{
+		{"redis-overload.yaml", "no-cutoff", 200}, // 0.8 of one grant in each round trip
+		{"redis-dead-waiter.yaml", "handoff-lasts-lease", 2},
+		{"redis-late-acquire.yaml", "no-tombstone", 131},
+	} {
+		for lock, enough := range map[string]bool{"redis/locker": true, "redis/locker!" + test.mutant: false} {
+			s := redisScenario(t, impl.Entry{}, test.scenario)
+			outcome, err := runner.Finish(t, runner.Setup{Scenario: s, Implementation: lock, Seed: 1})
+			if err != nil {
+				t.Fatal(err)
+			}
+			run, err := measure.Of(outcome.Timeline)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if t.Logf("%s, %s: %d grants", s.Name, lock, len(run.Holds)); len(run.Holds) >= test.least != enough {
+				t.Errorf("the limit is %d", test.least)
+			}
+		}
+	}
 }
 
 // TestRedisMutants requires for each safeguard a default seed that fails without it, and passes with it.
@@ -43,13 +90,15 @@ func TestRedisMutants(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, ablation := range locker.Ablations {
+		if slices.Contains(redisMeasured, ablation.Name) {
+			continue
+		}
 		t.Run(ablation.Name, func(t *testing.T) {
 			replicated := strings.HasSuffix(ablation.Name, "-replicated")
 			intact, mutant := redisSubject(t, locker, replicated), redisSubject(t, locker, replicated, ablation.Name)
 			locks := (*runner.Locks)(nil).With(intact).With(mutant)
-			suite := scenarios.Suite(mutant, 1, redisLease)
 			for name := range strings.FieldsSeq(redisKillers[ablation.Name]) {
-				s := suite[slices.IndexFunc(suite, func(s *scenarios.Scenario) bool { return s.Name == name })]
+				s := redisScenario(t, mutant, name)
 				for seed := range uint64(s.Seeds) {
 					setup := runner.Setup{Scenario: s, Locks: locks, Seed: seed + 1, Strategy: s.Strategy}
 					if found := redisFailures(t, setup, mutant); found != nil {

@@ -3,7 +3,10 @@ package redislock
 import (
 	"maps"
 	"slices"
+	"strconv"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
@@ -13,14 +16,53 @@ import (
 // forbiddenPause is how long waiters poll before a subscription that the server has refused is tried again.
 const forbiddenPause = time.Minute
 
-// wakeups is the one subscription of a Locker. Each message is the ID of a waiter whose turn has come.
+// handoff is the message of a release that has written the key for a waiter; see queueRelease.
+type handoff struct {
+	token   int64
+	ttl     time.Duration
+	attempt int64
+}
+
+// parseMessage returns the waiter that a message is for, and its handoff if it has one.
+func parseMessage(message string) (id string, h *handoff) {
+	id, rest, _ := strings.Cut(message, " ")
+	var numbers [3]int64
+	for i := range numbers {
+		var field string
+		var err error
+		field, rest, _ = strings.Cut(rest, " ")
+		if numbers[i], err = strconv.ParseInt(field, 10, 64); err != nil {
+			return id, nil
+		}
+	}
+	return id, &handoff{numbers[0], time.Duration(numbers[1]) * time.Millisecond, numbers[2]}
+}
+
+// mailbox has the messages for one waiter.
+type mailbox struct {
+	signal   chan struct{}
+	called   chan struct{}           // closed by the first message
+	isCalled bool                    // guarded by the mutex of wakeups
+	handoff  atomic.Pointer[handoff] // the latest
+}
+
+func (m *mailbox) wake() {
+	select {
+	case m.signal <- struct{}{}:
+	default:
+	}
+}
+
+// wakeups is the one subscription of a Locker. Each message is for a waiter whose turn has come.
 type wakeups struct {
 	runtime *locker.Runtime
 	client  impl.RedisSubscriber // nil if the client cannot subscribe
 	channel string
 
+	messages atomic.Int64 // how many have arrived
+
 	mutex        sync.Mutex // never held across a wait
-	waiters      map[string]chan struct{}
+	waiters      map[string]*mailbox
 	subscription impl.Subscription
 	listening    bool // a goroutine has the subscription, or is making it
 	failures     int  // since the last message
@@ -29,14 +71,14 @@ type wakeups struct {
 
 func newWakeups(runtime *locker.Runtime, client impl.Redis, channel string) *wakeups {
 	subscriber, _ := client.(impl.RedisSubscriber)
-	return &wakeups{runtime: runtime, client: subscriber, channel: channel, waiters: map[string]chan struct{}{}}
+	return &wakeups{runtime: runtime, client: subscriber, channel: channel, waiters: map[string]*mailbox{}}
 }
 
-func (w *wakeups) add(id string) <-chan struct{} {
+func (w *wakeups) add(id string, m *mailbox) {
+	m.signal, m.called = make(chan struct{}, 1), make(chan struct{})
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	w.waiters[id] = make(chan struct{}, 1)
-	return w.waiters[id]
+	w.waiters[id] = m
 }
 
 func (w *wakeups) remove(id string) {
@@ -45,13 +87,24 @@ func (w *wakeups) remove(id string) {
 	delete(w.waiters, id)
 }
 
-func (w *wakeups) wake(id string) {
+// deliver drops a message for a call that has ended. The cleanup of that call has passed the lock on.
+func (w *wakeups) deliver(message string) {
+	w.messages.Add(1)
+	id, h := parseMessage(message)
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	select {
-	case w.waiters[id] <- struct{}{}:
-	default:
+	m := w.waiters[id]
+	if m == nil {
+		return
 	}
+	if h != nil {
+		m.handoff.Store(h)
+	}
+	if !m.isCalled {
+		m.isCalled = true
+		close(m.called)
+	}
+	m.wake()
 }
 
 // connect reports whether there is a subscription. If not, it has one made in the background.
@@ -80,9 +133,9 @@ func (w *wakeups) listen() {
 		if w.setSubscription(subscription); w.runtime.Context.Err() != nil {
 			subscription.Close()
 		}
-		for id, err := subscription.Receive(); err == nil; id, err = subscription.Receive() {
+		for message, err := subscription.Receive(); err == nil; message, err = subscription.Receive() {
 			w.failures = 0
-			w.wake(id)
+			w.deliver(message)
 		}
 		subscription.Close()
 		w.setSubscription(nil)
@@ -91,6 +144,7 @@ func (w *wakeups) listen() {
 	pause := locker.Backoff(w.failures)
 	if permanent(err) {
 		pause = forbiddenPause
+		w.runtime.Warn("lock subscription refused, waiters poll", "error", err)
 	}
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
@@ -103,6 +157,6 @@ func (w *wakeups) setSubscription(subscription impl.Subscription) {
 	defer w.mutex.Unlock()
 	w.subscription = subscription
 	for _, id := range slices.Sorted(maps.Keys(w.waiters)) {
-		w.runtime.Go(func() { w.wake(id) }) // the simulator runs these in turn, which keeps a run deterministic
+		w.runtime.Go(w.waiters[id].wake) // the simulator runs these in turn, which keeps a run deterministic
 	}
 }

@@ -1,0 +1,93 @@
+package redislock
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// poolShare limits one kind of request to half of the client's pool for each server.
+type poolShare struct {
+	mutex sync.Mutex               // never held across a wait
+	slots map[string]chan struct{} // by address
+}
+
+// of returns a channel that has an element for each request in progress.
+func (s *poolShare) of(server *redis.Options) chan struct{} {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if s.slots == nil {
+		s.slots = map[string]chan struct{}{}
+	}
+	if s.slots[server.Addr] == nil {
+		s.slots[server.Addr] = make(chan struct{}, max(server.PoolSize/2, 1))
+	}
+	return s.slots[server.Addr]
+}
+
+// admission keeps the requests of waiters from filling the pool. Otherwise a crowd of them would delay the
+// application's commands, and the release that they are all waiting for.
+type admission struct {
+	client   GoRedis // nil admits everything
+	share    poolShare
+	answered atomic.Bool // from then on, a ClusterClient finds a node without a request
+}
+
+var errBacklog = errors.New("too many calls are waiting for a connection to Redis")
+
+// slotsFor returns nil if there is no limit.
+func (a *admission) slotsFor(ctx context.Context, key string) chan struct{} {
+	switch client := a.client.(type) {
+	case singleClient:
+		return a.share.of(client.Options())
+	case clusterClient:
+		if !a.answered.Load() {
+			return nil
+		}
+		if node, err := client.MasterForKey(ctx, key); err == nil {
+			return a.share.of(node.Options())
+		}
+	}
+	return nil
+}
+
+// slot is the right to send one request. The zero value needs no release, but allows it.
+type slot struct {
+	taken   chan struct{}
+	delayed bool
+}
+
+func (s slot) release() {
+	if s.taken != nil {
+		<-s.taken
+	}
+}
+
+// admit waits for a slot. A claim whose turn has come needs none, because the others are waiting for it.
+func (c *claim) admit(ctx context.Context) (slot, error) {
+	slots := c.admission.slotsFor(ctx, c.key)
+	if slots == nil {
+		return slot{}, nil
+	}
+	select {
+	case slots <- struct{}{}:
+		return slot{taken: slots}, nil
+	default:
+	}
+	timer := c.runtime.Clock.NewTimer(c.timeout)
+	defer timer.Stop()
+	// ranked: each outcome is right, whichever else is ready
+	select {
+	case slots <- struct{}{}:
+		return slot{taken: slots, delayed: true}, nil
+	case <-c.mailbox.called:
+		return slot{}, nil
+	case <-timer.Chan():
+		return slot{}, errBacklog
+	case <-ctx.Done():
+		return slot{}, ctx.Err()
+	}
+}

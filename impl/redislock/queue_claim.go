@@ -1,0 +1,236 @@
+package redislock
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"sync/atomic"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/internal/locker"
+)
+
+// claim is one call of Acquire, and the hold that it may lead to.
+type claim struct {
+	*queueBackend
+	name, key, id string
+	head          [10]any // how the commands of the acquire and release scripts begin
+
+	mailbox mailbox // empty for a call that does not wait
+	// lastTurn is the last moment at which the lock would reach the caller before its timeout. Zero is none.
+	lastTurn time.Time
+
+	attempts int64
+	sent     time.Time // when the latest attempt was sent
+	queued   bool      // an attempt may have left a place
+
+	// inDoubt is set once an attempt may still be on its way: it has failed, or the client has resent it. The claim
+	// may then have the lock without knowing it.
+	inDoubt atomic.Bool
+	ended   atomic.Bool
+}
+
+// position is what a refused attempt has learned; see queueAcquire.
+type position struct {
+	ttl  time.Duration
+	rank int64
+	poll bool
+}
+
+// maxCleanups bounds the retries that pile up when calls keep failing during an outage.
+const maxCleanups = 1000
+
+var errKeyGone = errors.New("its key on Redis is gone or has another owner")
+
+func (b *queueBackend) newClaim(name string) *claim {
+	keys, id := queueKeys(b.lockKey(name)), b.id+strconv.FormatInt(b.serial.Add(1), 36)+b.signature
+	return &claim{
+		queueBackend: b, name: name, key: keys[0], id: id,
+		head: [...]any{"EVALSHA", nil, "5", keys[0], keys[1], keys[2], keys[3], keys[4], id, b.retentionArg},
+	}
+}
+
+// scriptReply is the reply to the acquire or release script.
+type scriptReply struct {
+	value  any
+	resent bool // the script may have run before, and may run again
+}
+
+// send runs the acquire or release script. The client does not resend it after ctx has ended.
+func (c *claim) send(ctx context.Context, client impl.Redis, s *script, args ...any) (scriptReply, error) {
+	command := make([]any, 0, len(c.head)+len(args))
+	server := resendWatcher{client: client}
+	reply, err := s.send(ctx, &server, append(append(command, c.head[:]...), args...))
+	return scriptReply{reply, server.resent}, err
+}
+
+// call waits for a request until ctx ends or the timeout passes. late gets a reply that comes after that.
+func call[T any](
+	ctx context.Context, b *queueBackend, request func(context.Context) (T, error), late func(T, error),
+) (T, error) {
+	sending, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	return locker.Call(ctx, b.runtime, b.timeout, func() (T, error) { return request(sending) }, late)
+}
+
+// attempt runs the acquire script once. A refusal is ErrTaken, and with wait it keeps a place in the queue.
+func (c *claim) attempt(ctx context.Context, wait bool) (*locker.Grant, position, error) {
+	reply, err := c.ask(ctx, wait)
+	if err != nil {
+		return nil, position{}, err
+	}
+	if token, granted := reply.(int64); granted {
+		grant, err := c.accept(ctx, token, c.lease)
+		return grant, position{}, err
+	}
+	n, err := integers(c.scripts.acquire.name, reply, 3)
+	if err != nil {
+		return nil, position{}, err
+	}
+	c.noteRoundTrip(c.runtime.Clock.Since(c.sent))
+	return nil, position{time.Duration(n[0]) * time.Millisecond, n[1], n[2] == 1}, ErrTaken
+}
+
+// ask sends the request of an attempt, unless the caller's time runs out before a connection is free.
+func (c *claim) ask(ctx context.Context, wait bool) (any, error) {
+	slot, err := c.admit(ctx)
+	defer slot.release()
+	if err != nil {
+		return nil, err
+	}
+	if slot.delayed && c.tooLate() {
+		return nil, errBacklog
+	}
+	var place time.Duration
+	if wait {
+		place, c.queued = c.placeTTL(), true
+	}
+	c.attempts, c.sent = c.attempts+1, c.runtime.Clock.Now()
+	number := strconv.FormatInt(c.attempts, 10)
+	reply, err := call(ctx, c.queueBackend, func(ctx context.Context) (scriptReply, error) {
+		return c.send(ctx, c.redis, c.scripts.acquire, c.leaseArg, millis(place), c.offerArg, number)
+	}, c.undoLateGrant)
+	if err != nil || reply.resent {
+		c.inDoubt.Store(true)
+	}
+	if err == nil {
+		c.admission.answered.Store(true)
+	}
+	return reply.value, err
+}
+
+// undoLateGrant frees a lock that an abandoned attempt has won in spite of the cleanup, whose tombstone can be dropped.
+func (c *claim) undoLateGrant(reply scriptReply, _ error) {
+	if _, granted := reply.value.(int64); granted && c.ended.Load() {
+		c.cleanUp(c)
+	}
+}
+
+// accept makes a grant of a key that got the given TTL at or after the latest attempt.
+func (c *claim) accept(ctx context.Context, token int64, ttl time.Duration) (*locker.Grant, error) {
+	since := c.sent
+	if c.replicas > 0 {
+		since, ttl = c.runtime.Clock.Now(), c.lease
+		if err := c.confirm(ctx, c, token); err != nil {
+			c.inDoubt.Store(true)
+			return nil, err
+		}
+	}
+	h := &heldKey{claim: c, token: token}
+	h.grant = c.runtime.NewGrant(token, c.deadline(since, ttl), h.free)
+	c.renewals.add(h, since, ttl)
+	return h.grant, nil
+}
+
+// confirmOnReplicas renews a new key and waits for the replicas. Replication keeps the order of writes, so a replica
+// that has this renewal has the grant and its token.
+func confirmOnReplicas(ctx context.Context, c *claim, token int64) error {
+	return c.renewNow(ctx, token, c.replicas)
+}
+
+func (c *claim) renewNow(ctx context.Context, token int64, replicas int) error {
+	_, err := call(ctx, c.queueBackend, func(ctx context.Context) (struct{}, error) {
+		result := make(chan error, 1)
+		c.renewals.sender.send(ctx, []keyCommand{c.renewal(token, func(err error) { result <- err })}, replicas)
+		return struct{}{}, <-result
+	}, nil)
+	return err
+}
+
+// renewal returns the command that gives the key a whole lease. It is sent in full, so it needs no second round trip on
+// a server that has just started or been promoted.
+func (c *claim) renewal(token int64, done func(error)) keyCommand {
+	s, value := c.scripts.renew, c.id+" "+strconv.FormatInt(token, 10)
+	return keyCommand{c.key, []any{"EVAL", s.source, "1", c.key, value, c.leaseArg}, func(reply any, err error) {
+		var numbers []int64
+		if err == nil {
+			numbers, err = integers(s.name, reply, 1)
+		}
+		if err == nil && numbers[0] == 0 {
+			err = errKeyGone
+		}
+		done(err)
+	}}
+}
+
+// release removes the claim as holder or waiter. It reports whether the claim certainly did not hold the lock.
+func (c *claim) release(ctx context.Context) (gone bool, err error) {
+	c.ended.Store(true)
+	var tombstone any = "0"
+	if c.inDoubt.Load() {
+		tombstone = "1"
+	}
+	var reply scriptReply
+	if c.prompt != nil { // ctx ends only with the Locker, so this request needs no goroutine of its own
+		ctx, cancel := impl.WithTimeout(ctx, c.runtime.Clock, c.timeout)
+		defer cancel()
+		reply, err = c.send(ctx, c.prompt(), c.scripts.release, c.prefixArg, tombstone)
+	} else {
+		reply, err = call(ctx, c.queueBackend, func(ctx context.Context) (scriptReply, error) {
+			return c.send(ctx, c.redis, c.scripts.release, c.prefixArg, tombstone)
+		}, nil)
+	}
+	return err == nil && reply.value == int64(0) && !reply.resent, err
+}
+
+// withdraw removes the place or the key of a failed call, in the background, until those have expired anyway.
+func (c *claim) withdraw() {
+	began, crowded := c.runtime.Clock.Now(), c.cleanups.Add(1) > maxCleanups
+	c.runtime.Retry(func(ctx context.Context) bool {
+		if !c.inDoubt.Load() {
+			slot, _ := c.admit(ctx) // after too long a wait it goes ahead without one
+			defer slot.release()
+		}
+		_, err := c.release(ctx)
+		done := err == nil || crowded || permanent(err) || c.runtime.Clock.Since(began) > c.lease
+		if done {
+			c.cleanups.Add(-1)
+			c.wakeups.remove(c.id)
+		}
+		return done
+	})
+}
+
+// heldKey is a claim that has the lock.
+type heldKey struct {
+	*claim
+	token    int64
+	grant    *locker.Grant
+	released bool // an earlier release may have deleted the key
+	schedule
+}
+
+// free implements locker.Free.
+func (h *heldKey) free(ctx context.Context) (retry bool, err error) {
+	gone, err := h.release(ctx)
+	left := h.runtime.Until(h.grant.Deadline())
+	if gone && !h.released && left > 0 { // later, the key may have expired after the work was done
+		return false, locker.Lost(errKeyGone)
+	}
+	h.released = true
+	// An unanswered renewal can have extended the key by a lease beyond the deadline.
+	return err != nil && left > -h.lease && !errors.Is(err, redis.ErrClosed), err
+}

@@ -1,0 +1,264 @@
+package redislock
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net"
+	"strings"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+	"github.com/redis/go-redis/v9/maintnotifications"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/internal/locker"
+)
+
+// keyCommand is a command on one key, and the function that gets its result.
+type keyCommand struct {
+	key  string
+	args []any
+	done func(reply any, err error)
+}
+
+// sender carries renewals to Redis. With replicas, a command fails unless that many acknowledge it in time. send
+// returns when each command has had its result.
+type sender interface {
+	send(ctx context.Context, commands []keyCommand, replicas int)
+}
+
+// spareSender is a sender that can do without the connections of the application's client.
+type spareSender interface {
+	sendOnNewConnections(ctx context.Context, commands []keyCommand, replicas int)
+}
+
+// singleSender sends each command by itself, through a client of which nothing else is known. It has no replicas.
+type singleSender struct {
+	runtime *locker.Runtime
+	redis   impl.Redis
+}
+
+func (s singleSender) send(ctx context.Context, commands []keyCommand, _ int) {
+	concurrently(s.runtime, commands, func(c keyCommand) { c.done(s.redis.Do(ctx, c.args...)) })
+}
+
+// concurrently calls f for all items at once, and waits for the calls.
+func concurrently[T any](r *locker.Runtime, items []T, f func(T)) {
+	if len(items) == 1 {
+		f(items[0])
+		return
+	}
+	finished := make(chan struct{}, len(items))
+	for _, item := range items {
+		r.Go(func() {
+			defer func() { finished <- struct{}{} }()
+			f(item)
+		})
+	}
+	for range items {
+		// ranked: either way the function only returns
+		select {
+		case <-finished:
+		case <-r.Context.Done():
+		}
+	}
+}
+
+// singleClient and clusterClient match go-redis's clients, and types that embed them.
+type singleClient interface {
+	Options() *redis.Options
+	Pipeline() redis.Pipeliner
+}
+
+type clusterClient interface {
+	MasterForKey(ctx context.Context, key string) (*redis.Client, error)
+	SlaveForKey(ctx context.Context, key string) (*redis.Client, error)
+	Pipeline() redis.Pipeliner
+	Options() *redis.ClusterOptions
+	ReloadState(ctx context.Context)
+}
+
+// pipelines sends one pipeline to each primary, so that a silent one delays no other. A pipeline can end with WAIT,
+// which counts only for the writes of its own connection.
+type pipelines struct {
+	goRedis
+	cluster           clusterClient // nil for one server and behind Sentinel
+	runtime           *locker.Runtime
+	timeout, waitTime time.Duration
+	share             poolShare // WAIT blocks its connection for as long as a replica is missing
+}
+
+// maxRedirections lets a command pass from a replica to its primary, and on to the target of a migration.
+const maxRedirections = 2
+
+func (g goRedis) library() goRedis { return g }
+
+// newPipelines returns nil unless the backend has one of go-redis's clients.
+func newPipelines(b *queueBackend) *pipelines {
+	adapter, is := b.redis.(interface{ library() goRedis })
+	if !is {
+		return nil
+	}
+	p := &pipelines{
+		goRedis: adapter.library(), runtime: b.runtime, timeout: b.timeout, waitTime: b.heartbeat,
+	}
+	p.cluster, _ = p.client.(clusterClient)
+	if _, isSingle := p.client.(singleClient); !isSingle && p.cluster == nil {
+		return nil
+	}
+	return p
+}
+
+// batch is the commands for one server.
+type batch struct {
+	server   *redis.Options
+	client   interface{ Pipeline() redis.Pipeliner }
+	asking   bool // the server is importing their slots
+	commands []keyCommand
+}
+
+func (p *pipelines) send(ctx context.Context, commands []keyCommand, replicas int) {
+	concurrently(p.runtime, p.byPrimary(ctx, commands), func(b *batch) {
+		if p.cluster != nil && replicas == 0 {
+			b.client = p.cluster // only WAIT needs to stay with a node, and this way the application's hooks apply
+		}
+		slots := p.share.of(b.server)
+		// ranked: a pipeline whose context has ended fails with the same error
+		select {
+		case slots <- struct{}{}:
+			defer func() { <-slots }()
+			p.exec(ctx, b, replicas, maxRedirections)
+		case <-ctx.Done():
+			for _, c := range b.commands {
+				c.done(nil, ctx.Err())
+			}
+		}
+	})
+}
+
+// sendOnNewConnections finds the present primary. Behind Sentinel the dialer asks for it. A Cluster's client may not
+// have heard of a failover yet, so a replica gets the commands too: it has been promoted, or redirects them.
+func (p *pipelines) sendOnNewConnections(ctx context.Context, commands []keyCommand, replicas int) {
+	concurrently(p.runtime, p.byPrimary(ctx, commands), func(b *batch) {
+		routes := []func(){func() { p.dial(ctx, *b, replicas, maxRedirections) }}
+		if p.cluster != nil {
+			p.cluster.ReloadState(ctx)
+		}
+		// With ClusterSlots the servers need not be a Cluster, and a writable replica would renew only its own copy.
+		if p.cluster != nil && p.cluster.Options().ClusterSlots == nil {
+			routes = append(routes, func() {
+				if node, err := p.cluster.SlaveForKey(ctx, b.commands[0].key); err == nil && node.Options() != b.server {
+					p.dial(ctx, batch{server: node.Options(), commands: b.commands}, replicas, maxRedirections)
+				}
+			})
+		}
+		concurrently(p.runtime, routes, func(route func()) { route() })
+	})
+}
+
+// byPrimary splits the commands among their servers. One whose server is unknown fails at once.
+func (p *pipelines) byPrimary(ctx context.Context, commands []keyCommand) (batches []*batch) {
+	if p.cluster == nil {
+		client := p.client.(singleClient)
+		return []*batch{{server: client.Options(), client: client, commands: commands}}
+	}
+	byNode := map[*redis.Client]*batch{}
+	for _, c := range commands {
+		node, err := p.cluster.MasterForKey(ctx, c.key)
+		if err != nil {
+			c.done(p.result(ctx, nil, err))
+			continue
+		}
+		if byNode[node] == nil {
+			byNode[node] = &batch{server: node.Options(), client: node}
+			batches = append(batches, byNode[node])
+		}
+		byNode[node].commands = append(byNode[node].commands, c)
+	}
+	return batches
+}
+
+// dial sends a batch over a connection of its own, with the application's dialer and credentials.
+func (p *pipelines) dial(ctx context.Context, b batch, replicas, redirections int) {
+	o := b.server
+	client := redis.NewClient(&redis.Options{
+		Network: o.Network, Addr: o.Addr, Dialer: o.Dialer, TLSConfig: o.TLSConfig, OnConnect: o.OnConnect,
+		ClientName: o.ClientName, Protocol: o.Protocol, DB: o.DB, Username: o.Username, Password: o.Password,
+		CredentialsProvider: o.CredentialsProvider, CredentialsProviderContext: o.CredentialsProviderContext,
+		StreamingCredentialsProvider: o.StreamingCredentialsProvider,
+
+		DialTimeout: p.timeout, ReadTimeout: p.timeout + p.waitTime, DialerRetries: 1, MaxRetries: -1,
+		PoolSize:        2, // after as many failed dials as it has places, a pool goes on dialling by itself
+		DisableIdentity: true, MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
+	})
+	defer client.Close()
+	b.client = client
+	p.exec(ctx, &b, replicas, redirections)
+}
+
+// exec sends a batch as one pipeline, and follows a Cluster's redirections.
+func (p *pipelines) exec(ctx context.Context, b *batch, replicas, redirections int) {
+	pipeline, sent := b.client.Pipeline(), make([]*redis.Cmd, len(b.commands))
+	for i, c := range b.commands {
+		if b.asking {
+			pipeline.Do(ctx, "ASKING")
+		}
+		sent[i] = pipeline.Do(ctx, c.args...)
+	}
+	var wait *redis.Cmd
+	if replicas > 0 {
+		wait = pipeline.Do(ctx, "WAIT", replicas, p.waitTime.Milliseconds())
+	}
+	_, failure := pipeline.Exec(ctx)
+	unreplicated := p.checkReplicas(wait, replicas, failure)
+	var next []*batch
+	for i, c := range b.commands {
+		reply, err := sent[i].Result()
+		if reply == nil {
+			err = cmp.Or(err, failure) // a refused handshake is no command's own error
+		}
+		reply, err = p.result(ctx, reply, cmp.Or(err, unreplicated))
+		if p.cluster != nil && redirections > 0 && redirected(err) {
+			next = redirect(next, b.server, c, err)
+		} else {
+			c.done(reply, err)
+		}
+	}
+	concurrently(p.runtime, next, func(b *batch) { p.dial(ctx, *b, replicas, redirections-1) })
+}
+
+// checkReplicas returns nil if there was no WAIT, or if enough replicas have acknowledged it.
+func (p *pipelines) checkReplicas(wait *redis.Cmd, replicas int, failure error) error {
+	if wait == nil {
+		return nil
+	}
+	count, err := wait.Int()
+	if err != nil {
+		return cmp.Or(wait.Err(), failure, err)
+	}
+	if count < replicas {
+		return fmt.Errorf("%d of %d replicas acknowledged the write within %v", count, replicas, p.waitTime)
+	}
+	return nil
+}
+
+// redirect adds a command to the batch for the server that the reply names, as in "ASK 3999 ::1:6381". The client need
+// not know that server: a new shard has no slot before its first migration has ended.
+func redirect(batches []*batch, from *redis.Options, c keyCommand, err error) []*batch {
+	reply := errorReply(err)
+	target := reply[strings.LastIndex(reply, " ")+1:]
+	colon := strings.LastIndex(target, ":")
+	sameHost, _, _ := net.SplitHostPort(from.Addr)
+	host := cmp.Or(strings.Trim(target[:max(colon, 0)], "[]"), sameHost)
+	address, asking := net.JoinHostPort(host, target[colon+1:]), replied(err, "ASK")
+	for _, b := range batches {
+		if b.server.Addr == address && b.asking == asking {
+			b.commands = append(b.commands, c)
+			return batches
+		}
+	}
+	server := *from
+	server.Addr = address
+	return append(batches, &batch{server: &server, asking: asking, commands: []keyCommand{c}})
+}

@@ -1,0 +1,133 @@
+package redislock
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/internal/locker"
+)
+
+// confirmationDelay is when a key that was handed over gets its whole lease. A shorter hold saves that request.
+const confirmationDelay = 10 * time.Millisecond
+
+// renewals renews all holds of a Locker, in one pipeline for those that are due at about the same time.
+//
+// A hold is due a third of the lease after its last successful renewal was sent. Until one succeeds, it is retried
+// after each tenth of the lease, and more often near the deadline. A retry does not wait for an unanswered request,
+// because the client's timeout can be longer than the lease; a slow reply still counts. Each retry is also sent over a
+// new connection, in case those of the client are all busy or silent.
+type renewals struct {
+	backend  *queueBackend
+	job      *locker.Renewals[*heldKey]
+	sender   sender
+	replicas int
+
+	mutex sync.Mutex // never held across a wait
+}
+
+// schedule is the state of one hold's renewal. The mutex of renewals guards it.
+type schedule struct {
+	renewed       time.Time // when the latest successful renewal was sent
+	earliest, due time.Time
+	pending       bool // a renewal has been sent since
+	failed        bool // and has had an error
+}
+
+// plan lets the renewal come a little early, so that it can join others.
+func (s *schedule) plan(from time.Time, pause time.Duration) {
+	s.earliest, s.due = from.Add(pause-pause/4), from.Add(pause)
+}
+
+func newRenewals(b *queueBackend) (*renewals, error) {
+	r := &renewals{backend: b, sender: singleSender{b.runtime, b.redis}, replicas: b.replicas}
+	if p := newPipelines(b); p != nil && (b.pipelined || b.replicas > 0) {
+		r.sender = p
+	} else if b.replicas > 0 {
+		return nil, errors.New("waiting for replicas needs a *redis.Client or a *redis.ClusterClient")
+	}
+	r.job = locker.NewRenewals(b.runtime, r.round)
+	return r, nil
+}
+
+// add starts to renew a key that got the given TTL after the time since.
+func (r *renewals) add(h *heldKey, since time.Time, ttl time.Duration) {
+	now := h.runtime.Clock.Now()
+	if h.renewed = since; ttl < h.lease {
+		h.plan(now, min(confirmationDelay, h.heartbeat/10))
+	} else {
+		h.plan(since, h.lease/3)
+	}
+	r.job.Add(h.grant, h, h.due.Sub(now))
+}
+
+// round sends the renewals that are due, and returns the time until the next are.
+func (r *renewals) round(holds []*heldKey) time.Duration {
+	b := r.backend
+	now, next := b.runtime.Clock.Now(), b.lease
+	var due, overdue []*heldKey
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	for _, h := range holds {
+		if !now.Before(h.earliest) {
+			if due = append(due, h); h.pending {
+				overdue = append(overdue, h)
+			}
+			if h.pending && !h.failed {
+				h.grant.RenewalFailed(locker.ErrNoReply)
+			}
+			h.pending = true
+			h.plan(now, b.retryRenewalIn(h.grant.Deadline().Sub(now)))
+		}
+		next = min(next, h.due.Sub(now))
+	}
+	r.start(r.sender.send, due, now)
+	if spare, has := r.sender.(spareSender); has {
+		r.start(spare.sendOnNewConnections, overdue, now)
+	}
+	return next
+}
+
+func (b *queueBackend) renewalRetryPause(left time.Duration) time.Duration {
+	return max(min(b.lease/10, left/3), b.heartbeat/10)
+}
+
+// start sends renewals in the background. Their leases count from the time sent.
+func (r *renewals) start(send func(context.Context, []keyCommand, int), holds []*heldKey, sent time.Time) {
+	if len(holds) == 0 {
+		return
+	}
+	runtime := r.backend.runtime
+	runtime.Go(func() {
+		commands := make([]keyCommand, len(holds))
+		for i, h := range holds {
+			commands[i] = h.renewal(h.token, func(err error) { r.record(h, sent, err) })
+		}
+		wanted := runtime.Context
+		if len(holds) == 1 {
+			wanted = holds[0].grant.Context() // the client does not resend it after the release
+		}
+		ctx, cancel := impl.WithTimeout(wanted, runtime.Clock, r.backend.lease)
+		defer cancel()
+		send(ctx, commands, r.replicas)
+	})
+}
+
+// record applies the result of one renewal.
+func (r *renewals) record(h *heldKey, sent time.Time, err error) {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	switch {
+	case err == errKeyGone:
+		h.grant.Lose(err)
+	case !sent.After(h.renewed): // another request has succeeded meanwhile
+	case err != nil:
+		h.failed = true
+		h.grant.RenewalFailed(err)
+	case h.grant.Extend(h.deadline(sent, h.lease)):
+		h.renewed, h.pending, h.failed = sent, false, false
+		h.plan(sent, h.lease/3)
+	}
+}

@@ -1,0 +1,50 @@
+package redislock
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+
+	"github.com/picklock-dev/picklock/impl"
+)
+
+// resender is a client that may resend a request, and can say whether it has. The simulator's direct client is one too.
+type resender interface {
+	DoReportingResend(ctx context.Context, args ...any) (reply any, resent bool, err error)
+}
+
+// DoReportingResend counts how often go-redis encodes the last argument, which must be a string and not a key.
+func (g goRedis) DoReportingResend(ctx context.Context, args ...any) (any, bool, error) {
+	last := len(args) - 1
+	counted := &countedArgument{text: args[last].(string)}
+	reply, err := g.Do(ctx, append(slices.Clone(args[:last]), counted)...)
+	return reply, counted.encodings.Load() > 1, err
+}
+
+type countedArgument struct {
+	text      string
+	encodings atomic.Int32
+}
+
+func (a *countedArgument) String() string { return a.text }
+
+func (a *countedArgument) MarshalBinary() ([]byte, error) {
+	a.encodings.Add(1)
+	return []byte(a.text), nil
+}
+
+// resendWatcher notes whether its client has resent a request.
+type resendWatcher struct {
+	client impl.Redis
+	resent bool
+}
+
+func (w *resendWatcher) Do(ctx context.Context, args ...any) (any, error) {
+	client, is := w.client.(resender)
+	if !is {
+		return w.client.Do(ctx, args...)
+	}
+	reply, resent, err := client.DoReportingResend(ctx, args...)
+	w.resent = w.resent || resent
+	return reply, err
+}
