@@ -26,11 +26,14 @@ import (
 
 const lease = 10 * time.Second
 
-// library makes contenders. Each has a client of its own, as if it were a process.
+// library makes clients, as a process would.
 type library struct {
 	name    string
-	connect func(s *servers, name string) (contender, error)
+	connect func(s *servers) (client, error)
 }
+
+// client makes a contender for a name. Its contenders share its connections.
+type client func(name string) contender
 
 // contender runs work under the lock.
 type contender func(ctx context.Context, work func()) error
@@ -41,67 +44,76 @@ var backends = [][]library{
 	{{"`zklock.Connect`", zooKeeperLocker}, {"go-zookeeper", zooKeeperRecipe}},
 }
 
+var backendNames = []string{"redis", "zookeeper"}
+
 type locker interface {
 	Do(ctx context.Context, name string, work func(context.Context, int64) error) error
 	Close() error
 }
 
-func fromLocker(s *servers, locks locker, name string) contender {
+func fromLocker(s *servers, locks locker) client {
 	s.closers = append(s.closers, func() { _ = locks.Close() })
-	return func(ctx context.Context, work func()) error {
-		return locks.Do(ctx, name, func(context.Context, int64) error {
-			work()
-			return nil
-		})
+	return func(name string) contender {
+		return func(ctx context.Context, work func()) error {
+			return locks.Do(ctx, name, func(context.Context, int64) error {
+				work()
+				return nil
+			})
+		}
 	}
 }
 
-func redisLocker(s *servers, name string) (contender, error) {
+func redisLocker(s *servers) (client, error) {
 	locks, err := redislock.New(s.goRedis(), redislock.WithLease(lease))
 	if err != nil {
 		return nil, err
 	}
-	return fromLocker(s, locks, name), nil
+	return fromLocker(s, locks), nil
 }
 
-func zooKeeperLocker(s *servers, name string) (contender, error) {
+func zooKeeperLocker(s *servers) (client, error) {
 	locks, err := zklock.Connect([]string{s.zooKeeper}, zklock.WithSessionTimeout(lease), zklock.WithDialer(s.dialZooKeeper))
 	if err != nil {
 		return nil, err
 	}
-	return fromLocker(s, locks, name), nil
+	return fromLocker(s, locks), nil
 }
 
 // redsyncMutex has the default pauses of 50 to 250 ms, but never gives up.
-func redsyncMutex(s *servers, name string) (contender, error) {
-	mutex := redsync.New(goredis.NewPool(s.goRedis())).NewMutex(name, redsync.WithExpiry(lease), redsync.WithTries(math.MaxInt))
-	return func(ctx context.Context, work func()) error {
-		if err := mutex.LockContext(ctx); err != nil {
+func redsyncMutex(s *servers) (client, error) {
+	pools := redsync.New(goredis.NewPool(s.goRedis()))
+	return func(name string) contender {
+		mutex := pools.NewMutex(name, redsync.WithExpiry(lease), redsync.WithTries(math.MaxInt))
+		return func(ctx context.Context, work func()) error {
+			if err := mutex.LockContext(ctx); err != nil {
+				return err
+			}
+			work()
+			_, err := mutex.Unlock()
 			return err
 		}
-		work()
-		_, err := mutex.Unlock()
-		return err
 	}, nil
 }
 
 // bsmLock needs a retry strategy, since by default it does not wait.
-func bsmLock(s *servers, name string) (contender, error) {
-	client := bsm.New(s.goRedis())
-	return func(ctx context.Context, work func()) error {
-		backoff := bsm.ExponentialBackoff(16*time.Millisecond, 128*time.Millisecond)
-		lock, err := client.Obtain(ctx, name, lease, &bsm.Options{RetryStrategy: backoff})
-		if err != nil {
-			return err
+func bsmLock(s *servers) (client, error) {
+	locks := bsm.New(s.goRedis())
+	return func(name string) contender {
+		return func(ctx context.Context, work func()) error {
+			backoff := bsm.ExponentialBackoff(16*time.Millisecond, 128*time.Millisecond)
+			lock, err := locks.Obtain(ctx, name, lease, &bsm.Options{RetryStrategy: backoff})
+			if err != nil {
+				return err
+			}
+			work()
+			return lock.Release(context.Background())
 		}
-		work()
-		return lock.Release(context.Background())
 	}, nil
 }
 
 // rueidisLock has the options that its README gives for one server. Its timeout of 20 ms for a request is too short for
 // 160 contenders on a small machine.
-func rueidisLock(s *servers, name string) (contender, error) {
+func rueidisLock(s *servers) (client, error) {
 	locks, err := rueidislock.NewLocker(rueidislock.LockerOption{
 		KeyMajority: 1, NoLoopTracking: true, KeyValidity: lease, TryNextAfter: time.Second,
 		ClientOption: rueidis.ClientOption{
@@ -115,30 +127,34 @@ func rueidisLock(s *servers, name string) (contender, error) {
 		return nil, err
 	}
 	s.closers = append(s.closers, locks.Close)
-	return func(ctx context.Context, work func()) error {
-		_, release, err := locks.WithContext(ctx, name)
-		if err == nil {
-			work()
-			release()
+	return func(name string) contender {
+		return func(ctx context.Context, work func()) error {
+			_, release, err := locks.WithContext(ctx, name)
+			if err == nil {
+				work()
+				release()
+			}
+			return err
 		}
-		return err
 	}, nil
 }
 
-func zooKeeperRecipe(s *servers, name string) (contender, error) {
+func zooKeeperRecipe(s *servers) (client, error) {
 	quiet := zk.WithLogger(log.New(io.Discard, "", 0))
 	conn, _, err := zk.Connect([]string{s.zooKeeper}, lease, zk.WithDialer(s.dialZooKeeper), quiet)
 	if err != nil {
 		return nil, err
 	}
 	s.closers = append(s.closers, conn.Close)
-	lock := zk.NewLock(conn, "/"+name, zk.WorldACL(zk.PermAll))
-	return func(_ context.Context, work func()) error {
-		if err := lock.Lock(); err != nil {
-			return err
+	return func(name string) contender {
+		lock := zk.NewLock(conn, "/"+name, zk.WorldACL(zk.PermAll))
+		return func(_ context.Context, work func()) error {
+			if err := lock.Lock(); err != nil {
+				return err
+			}
+			work()
+			return lock.Unlock()
 		}
-		work()
-		return lock.Unlock()
 	}, nil
 }
 

@@ -13,6 +13,7 @@ import (
 // load has contenders that each acquire one name, hold it, release it, and pause for as long as they have held it.
 type load struct {
 	contenders int
+	shared     bool // they have one client, as goroutines of one process; otherwise each has its own
 	hold       time.Duration
 	window     time.Duration // is measured, after a quarter as much for warming up
 }
@@ -77,12 +78,16 @@ func (l load) measure(b *testing.B, s *servers, lib library) (result sample) {
 // connect returns contenders that have each held a new name once, and so have their connections.
 func (l load) connect(ctx context.Context, b *testing.B, s *servers, lib library) (contenders []contender) {
 	name := rand.Text()
+	var c client
 	for range l.contenders {
-		contend, err := lib.connect(s, name)
-		if err == nil {
-			err = contend(ctx, func() {})
+		var err error
+		if c == nil || !l.shared {
+			if c, err = lib.connect(s); err != nil {
+				b.Fatalf("%s: %v", lib.name, err)
+			}
 		}
-		if err != nil {
+		contend := c(name)
+		if err := contend(ctx, func() {}); err != nil {
 			b.Fatalf("%s: %v", lib.name, err)
 		}
 		contenders = append(contenders, contend)

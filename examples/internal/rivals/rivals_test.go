@@ -18,15 +18,19 @@ var loads = []load{
 	{contenders: 160, hold: 5 * time.Millisecond, window: 4 * time.Second},
 }
 
-// BenchmarkRivals lets the libraries take turns in each round, so that other work on the machine affects them alike.
-func BenchmarkRivals(b *testing.B) {
+func startServers(b *testing.B) *servers {
 	logging.Disable()
 	network := realserver.NewNetwork(b)
 	s := &servers{redis: network.Redis().Direct, zooKeeper: network.ZooKeeper(2 * time.Second).Direct}
-	libraries := slices.Concat(backends...)
-	for _, lib := range libraries {
+	for _, lib := range slices.Concat(backends...) {
 		loads[1].measure(b, s, lib) // lets the JVM compile
 	}
+	return s
+}
+
+// BenchmarkRivals lets the libraries take turns in each round, so that other work on the machine affects them alike.
+func BenchmarkRivals(b *testing.B) {
+	s, libraries := startServers(b), slices.Concat(backends...)
 	for _, l := range loads {
 		b.Run(fmt.Sprintf("contenders=%d,hold=%v", l.contenders, l.hold), func(b *testing.B) {
 			rounds := map[string][]sample{}
@@ -52,7 +56,7 @@ func (l load) report(b *testing.B, rounds map[string][]sample) {
 				m[grantsPerSecond], m[requestsPerGrant], m[jainIndex], m[longestWait], m[allocated], m[retained])
 			label, rates = "", append(rates, m[grantsPerSecond])
 		}
-		b.ReportMetric(rates[0]/slices.Max(rates[1:]), [...]string{"redis", "zookeeper"}[i]+"/best-rival")
+		b.ReportMetric(rates[0]/slices.Max(rates[1:]), backendNames[i]+"/best-rival")
 	}
 	b.ReportMetric(0, "ns/op")
 	b.Log("\n" + table)

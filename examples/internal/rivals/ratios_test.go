@@ -1,0 +1,116 @@
+package rivals
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+// comparison measures the grants per second of a backend's Locker, and the rate to which those are compared.
+type comparison func(b *testing.B, s *servers, l load, libraries []library) (rates []float64, names []string)
+
+// BenchmarkRatios compares each Locker's rate with that of its best rival, or under overload with its own capacity.
+// Critical sections are empty. A ratio is that of the medians of the rounds.
+func BenchmarkRatios(b *testing.B) {
+	const roundTrip = 2 * time.Millisecond
+	near := startServers(b)
+	far := &servers{redis: relay(b, near.redis, roundTrip), zooKeeper: relay(b, near.zooKeeper, roundTrip)}
+	sixteen := load{contenders: 16, window: 800 * time.Millisecond}
+	for _, row := range []struct {
+		name     string
+		servers  *servers
+		load     load
+		compare  comparison
+		backends []int
+	}{
+		{"distant", far, sixteen, againstRivals, []int{0, 1}},
+		{"alone", near, load{contenders: 1, window: 600 * time.Millisecond}, againstRivals, []int{0, 1}},
+		{"crowd", near, load{contenders: 200, window: 1600 * time.Millisecond}, againstRivals, []int{1}},
+		{"overload", far, sixteen, againstCapacity, []int{0, 1}},
+	} {
+		for _, backend := range row.backends {
+			for _, l := range row.load.variants() {
+				name := fmt.Sprintf("%s/%s/contenders=%d,shared=%v", row.name, backendNames[backend], l.contenders, l.shared)
+				b.Run(name, func(b *testing.B) { reportRatio(b, row.servers, l, row.compare, backends[backend]) })
+			}
+		}
+	}
+}
+
+// variants returns the load with one shared client, and with a client for each contender.
+func (l load) variants() []load {
+	shared := l
+	if shared.shared = true; l.contenders == 1 {
+		return []load{shared}
+	}
+	return []load{shared, l}
+}
+
+func reportRatio(b *testing.B, s *servers, l load, compare comparison, libraries []library) {
+	var rounds [][]float64
+	var names []string
+	for b.Loop() {
+		var rates []float64
+		rates, names = compare(b, s, l, libraries)
+		rounds = append(rounds, rates)
+	}
+	medians, line := make([]float64, len(names)), "grants/s:"
+	for i, name := range names {
+		samples := make([]sample, len(rounds))
+		for round, rates := range rounds {
+			samples[round][grantsPerSecond] = rates[i]
+		}
+		medians[i] = median(samples)[grantsPerSecond]
+		line += fmt.Sprintf(" %s %.0f;", name, medians[i])
+	}
+	b.ReportMetric(0, "ns/op")
+	b.ReportMetric(medians[0]/slices.Max(medians[1:]), "ratio")
+	b.Log(line)
+}
+
+func againstRivals(b *testing.B, s *servers, l load, libraries []library) (rates []float64, names []string) {
+	for _, lib := range libraries {
+		rates, names = append(rates, l.measure(b, s, lib)[grantsPerSecond]), append(names, lib.name)
+	}
+	return rates, names
+}
+
+func againstCapacity(b *testing.B, s *servers, l load, libraries []library) (rates []float64, names []string) {
+	capacity := l.measure(b, s, libraries[0])[grantsPerSecond]
+	return []float64{l.overload(b, s, libraries[0], 4*capacity), capacity}, []string{"overloaded", "capacity"}
+}
+
+// overload starts calls at a fixed rate, each with a timeout of a second, and returns the grants per second once the
+// first have timed out.
+func (l load) overload(b *testing.B, s *servers, lib library, callsPerSecond float64) float64 {
+	const timeout, warmUp, window = time.Second, 1200 * time.Millisecond, 1300 * time.Millisecond
+	defer s.closeClients()
+	ctx, stop := context.WithTimeout(b.Context(), time.Minute)
+	defer stop()
+	contenders := l.connect(ctx, b, s, lib)
+	var running sync.WaitGroup
+	var grants atomic.Int64
+	start := time.Now()
+	count := func() {
+		if since := time.Since(start); since >= warmUp && since < warmUp+window {
+			grants.Add(1)
+		}
+	}
+	for i := range int(callsPerSecond * (warmUp + window).Seconds()) {
+		time.Sleep(time.Duration(float64(i)/callsPerSecond*float64(time.Second)) - time.Since(start))
+		running.Go(func() {
+			waiting, cancel := context.WithTimeout(ctx, timeout)
+			defer cancel()
+			if err := contenders[i%len(contenders)](waiting, count); err != nil && waiting.Err() == nil {
+				b.Error(err)
+			}
+		})
+	}
+	stop()
+	running.Wait()
+	return float64(grants.Load()) / window.Seconds()
+}
