@@ -124,10 +124,7 @@ func TestLongQueueKeepsItsOwnOrder(t *testing.T) {
 		if got := received(order); len(got) != 40 || !slices.IsSorted(got) || len(names) != 17 {
 			return fmt.Errorf("%d nodes, and the order %v", len(names), got)
 		}
-		if b := p.backend; len(b.queues) > 0 || b.pathBytes != 0 {
-			return fmt.Errorf("%d queues and %d bytes are left", len(b.queues), b.pathBytes)
-		}
-		return nil
+		return wantIdle(p.backend)
 	}, unboundedNodes)
 }
 
