@@ -56,3 +56,21 @@ func TestConnectionEndsAfterAPause(t *testing.T) {
 		}
 	})
 }
+
+// The catalogue's Locker also runs on a wrapper that has neither Multi nor CreateContainer.
+func TestLockerWithoutMulti(t *testing.T) {
+	long.Slow(t)
+	conn, env := connect(t, startOurs(t))
+	env.ZooKeeper = struct{ impl.ZooKeeper }{conn}
+	lock, err := lookUp(t, "zk/locker").New(env, settings("/job"))
+	must(t, err)
+	must(t, lock.Lock(t.Context()))
+	leased := lock.(impl.Leased)
+	first := leased.Deadline()
+	next, acquired := lock.(interface{ For(impl.Owner) impl.Lock }).For(impl.Owner{}), make(chan error)
+	go func() { acquired <- next.Lock(t.Context()) }()
+	realserver.Await(t, "a renewal", func() bool { return leased.Deadline().After(first) })
+	must(t, lock.Unlock(t.Context()))
+	must(t, <-acquired)
+	must(t, next.Unlock(t.Context()))
+}

@@ -173,6 +173,7 @@ const (
 	none    outage = iota
 	closed         // connections are closed, and new ones are refused
 	dropped        // packets are dropped, and TCP never repeats them in time
+	delayed        // packets are dropped, and TCP repeats them as soon as the outage ends
 )
 
 // link is the network of one machine.
@@ -205,6 +206,14 @@ func (l *link) set(o outage) {
 	}
 }
 
+// stall holds back what is sent on the current connection for a while.
+func (l *link) stall(length time.Duration) {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	until := time.Now().Add(length)
+	l.wires[len(l.wires)-1].stalled.Store(&until)
+}
+
 // freezeServer stops the server of the current connection.
 func (l *link) freezeServer() {
 	l.mutex.Lock()
@@ -218,7 +227,7 @@ func (l *link) dial(_, address string, timeout time.Duration) (net.Conn, error) 
 	l.mutex.Lock()
 	o := l.outage
 	l.mutex.Unlock()
-	if o == dropped {
+	if o == dropped || o == delayed {
 		time.Sleep(timeout)
 		return nil, errors.New("timeout")
 	}

@@ -27,9 +27,9 @@ func wantWaitForPing(r *rig, p process) error {
 func TestStallBeforeTheCall(t *testing.T) {
 	safeguard(t, func(r *rig) error {
 		p := r.connect()
-		until := time.Now().Add(r.timeout * 6 / 10)
-		p.wires[0].stalled.Store(&until)
-		time.Sleep(time.Until(until) + 2*r.roundTrip)
+		length := r.timeout * 6 / 10
+		p.stall(length)
+		time.Sleep(length + 2*r.roundTrip)
 		return wantWaitForPing(r, p)
 	}, func(b *Backend) { b.transport.checkStall = func(time.Time, time.Duration) {} })
 }

@@ -43,6 +43,8 @@ func TestOutages(t *testing.T) {
 		}{
 			"new, closed":  {closed, 0, timeout / 6, []func(*Backend){neverUrgent}},
 			"new, dropped": {dropped, 0, timeout / 6, []func(*Backend){neverUrgent, silenceIgnored}},
+			"new, delayed": {delayed, 0, timeout / 6, nil},
+			"old, delayed": {delayed, timeout / 2, timeout * 2 / 5, nil},
 			"old, closed":  {closed, timeout / 2, timeout * 2 / 5, []func(*Backend){neverUrgent}},
 			"old, dropped": {dropped, timeout / 2, timeout * 2 / 5, []func(*Backend){silenceIgnored}},
 		} {
@@ -53,7 +55,9 @@ func TestOutages(t *testing.T) {
 				safeguard(t, func(r *rig) error {
 					r.timeout, r.roundTrip = timeout, timeout/100
 					return throughoutAPeriod(r, test.age, nil, func(p process) {
-						p.set(test.kind)
+						if p.set(test.kind); test.kind == delayed {
+							p.stall(test.length)
+						}
 						time.Sleep(test.length)
 						p.set(none)
 					})
