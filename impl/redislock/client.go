@@ -55,7 +55,7 @@ func (g goRedis) result(ctx context.Context, reply any, err error) (any, error) 
 		}
 		return nil, nil
 	}
-	if cluster, is := g.client.(clusterClient); is && !permanent(err) {
+	if cluster, is := g.client.(clusterClient); is && !permanent(err) && !replied(err, "NOSCRIPT") {
 		// A dead primary redirects nobody, so go-redis would find its successor only at the next periodic reload.
 		cluster.ReloadState(ctx)
 	}
