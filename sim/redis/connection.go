@@ -1,8 +1,6 @@
 package redis
 
 import (
-	"fmt"
-	"maps"
 	"strconv"
 	"strings"
 	"time"
@@ -124,42 +122,6 @@ func clientID(c *conn, _ []string) { c.writeInt(c.clientID) }
 
 // accept answers OK to a setting that changes nothing here.
 func accept(c *conn, _ []string) { c.writeOK() }
-
-// settings are the answers to CONFIG GET.
-var settings = map[string]string{
-	"appendonly": "yes", "databases": strconv.Itoa(databases), "maxmemory": "0", "maxmemory-policy": "noeviction",
-	"cluster-enabled": "no", "notify-keyspace-events": "", "save": "", "timeout": "0",
-}
-
-func configGet(c *conn, args []string) {
-	values := maps.Clone(settings)
-	values["notify-keyspace-events"] = c.server.events.wanted
-	values["cluster-enabled"] = either(c.server.shard == nil, "no", "yes")
-	var found []string
-	for _, name := range args[2:] {
-		if value, known := values[strings.ToLower(name)]; known {
-			found = append(found, strings.ToLower(name), value)
-		} else {
-			c.server.unsupported(fmt.Sprintf("CONFIG GET %.40q", name))
-		}
-	}
-	c.writeLen('%', len(found)/2)
-	c.writeBulk(found...)
-}
-
-func configSet(c *conn, args []string) {
-	switch {
-	case len(args)%2 != 0:
-		c.writeError(errSyntax)
-	case len(args) > 4:
-		c.refuseUnsupported("CONFIG SET with several parameters")
-	case strings.EqualFold(args[2], "notify-keyspace-events"):
-		c.setEvents(args[3])
-	default:
-		c.server.unsupported(fmt.Sprintf("CONFIG SET %.40q", args[2]))
-		c.writeError("ERR Unknown option or number of arguments for CONFIG SET - '" + strings.ToLower(args[2]) + "'")
-	}
-}
 
 // timeOfDay is TIME: the machine's wall clock.
 func timeOfDay(c *conn, _ []string) {

@@ -21,7 +21,8 @@ func TestUnsupportedIsReported(t *testing.T) {
 		{"", `EVAL "pcall(cjson.new) return 1" 0`, "the Lua function cjson.new"},
 		{"", `EVAL "pcall(redis.setresp, 3) return 1" 0`, "redis.setresp(3)"},
 		{"", "CLIENT TRACKING ON REDIRECT 1", "the option REDIRECT of CLIENT TRACKING"},
-		{"", "CONFIG GET hz", `CONFIG GET "hz"`},
+		{"", "CONFIG GET dir", `CONFIG GET "dir"`},
+		{"", "CONFIG GET max*", `CONFIG GET "max*"`},
 		{"", "XADD k KEEPREF * f v", "the option KEEPREF of XADD"},
 		{"", "XTRIM k MAXLEN 1 ACKED", "the option ACKED of XTRIM"},
 		{"", "ZUNIONSTORE k 1 z AGGREGATE COUNT", "the option COUNT of ZUNIONSTORE"},
@@ -33,6 +34,7 @@ func TestUnsupportedIsReported(t *testing.T) {
 		{"", "XADD k * KEEPREF v", ""},
 		{"", "CLIENT MAINT_NOTIFICATIONS ON", ""},
 		{"", "CLUSTER LINKS", ""},
+		{"", "CONFIG GET cluster-require-full-coverage", ""},
 	} {
 		got := ""
 		newBench(t, config{version: mustParse(t, test.version), onUnsupported: func(f string) { got += f }}).do(test.request)
@@ -96,7 +98,7 @@ func TestManual(t *testing.T) {
 	for _, key := range sortedKeys(supported) {
 		text += fmt.Sprintf("| %s | %s |\n", key, code(supported[key]))
 	}
-	golden(t, path, text)
+	golden(t, path, text+"\n## Supported settings\n\n`CONFIG GET` answers for "+code(sortedKeys(settings))+".\n")
 	text, _, _ = strings.Cut(readFile(t, gaps), marker)
 	text += marker + "\n## Unsupported Redis options\n\n" +
 		"| Since Redis | Since Valkey | Commands | Options |\n| --- | --- | --- | --- |\n"
