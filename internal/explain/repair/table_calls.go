@@ -75,7 +75,7 @@ var callRepairs = []Repair{
 	},
 	{
 		"code/spin-loop/no-wait",
-		only("Sleep or block in each round of the loop at the cited line, also after an error."),
+		only("Sleep or block in each round of the loop, also after an error."),
 		"A loop that never waits uses a whole processor, and floods the server if it sends requests.",
 	},
 	{
