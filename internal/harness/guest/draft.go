@@ -26,6 +26,7 @@ const (
 	probeJob = `from picklock_shim.drafting import probe
 class Job:
     lease = longest = 3600
+    zookeeper = probe.needs_zookeeper()
     def __init__(self, m): self.m = m
     def run(self): probe.run(self.m)
 `

@@ -84,7 +84,7 @@ def _run(target: Target) -> list[str]:
 
 def render(draft: Draft, findings: Findings) -> str:
     target, root = draft.target, os.path.relpath(draft.target.root)
-    lines = _comment(f"Tests {target.label}. Code that does not lead to Redis is replaced by stubs.", 0)
+    lines = _comment(f"Tests {target.label}. Code that does not lead to {target.server.name} is replaced by stubs.", 0)
     lines += [line for note in findings.notes for line in _comment(f"CHECK: {note}", 0)]
     lines += ["import os"] * any(guess.function == "os.environ" for guess in draft.guesses)
     lines += ["", "", "class Job:"]

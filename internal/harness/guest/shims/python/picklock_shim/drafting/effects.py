@@ -15,7 +15,9 @@ _READS = re.compile(
     r"|close|dispose|disconnect|rollback|refresh_from|raise|append|extend|sleep|retry|cancel)($|_)|_*[A-Z]"
 )
 _LOGS = re.compile(r"debug|info|warn|warning|error|exception|critical|inc|dec|update_state")
-_REDIS_WRITES = re.compile(r"[hm]?set(ex)?|hmset|h?(in|de)cr\w*|[lr]push|[lr]pop|[szx]add|[slz]rem|hdel|delete|publish")
+_SERVER_WRITES = re.compile(
+    r"[hm]?set(ex)?|hmset|h?(in|de)cr\w*|[lr]push|[lr]pop|[szx]add|[slz]rem|hdel|delete|publish|create"
+)
 _PROCESS_CONTROL = re.compile(r"os\.(fork|_exit|wait\w*)|threading\._shutdown")
 _FILE_WRITES = re.compile(r"write(_text|_bytes|lines|rows?)?|dump|unlink|rmtree")
 
@@ -33,7 +35,7 @@ def weight(call: Call, locks: list[str]) -> int:
     if call.kind == "client":
         if call.callers and re.search(r"acquire|release|unlock", call.site.name):  # the lock's own records
             return 0
-        return WRITE if _REDIS_WRITES.fullmatch(name) and not call.names(locks) and "nx" not in call.words else 0
+        return WRITE if _SERVER_WRITES.fullmatch(name) and not call.names(locks) and "nx" not in call.words else 0
     if call.kind == "library":
         return WRITE if _FILE_WRITES.fullmatch(name) else int(name in ("sleep", "print"))
     if call.kind == "own":

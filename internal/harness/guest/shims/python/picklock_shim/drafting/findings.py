@@ -5,7 +5,7 @@ import os
 import re
 import sys
 
-from ..slicing import rewrite, stubs
+from ..slicing import project, rewrite, stubs
 from . import effects, stublocks
 from .adapter import Findings, Line
 from .keyspace import Key
@@ -24,6 +24,8 @@ def _pattern(key: Key, trial: Trial) -> str:
 
 def _lease(trial: Trial) -> tuple[float, str]:
     lock = trial.lock
+    if lock and lock.ttl and project.server is project.ZOOKEEPER:
+        return min(lock.ttl, _LONGEST_LEASE), "GUESS: seconds of the session timeout; compare it with production"
     if lock and lock.ttl:
         made_up = any(guess.comment == "made up" and guess.value != '"1"' for guess in trial.draft.guesses)
         doubt = "; GUESS: it may follow from a made-up number below" * made_up
@@ -61,7 +63,7 @@ def _add_work(found: Findings, winner: Trial, rival: Trial | None, lock: Key) ->
     found.summary += [f"{line.function[4:]}: {line.name.partition(': ')[2]} ({line.comment})" for line in found.work]
     held = [key for key in winner.keyspace.locks() if key.conditional and key.released and key.name in main.present]
     patterns = {_pattern(key, winner): key.place for key in (lock, *held)}
-    if "" not in patterns:  # or the suite finds them by experiment
+    if "" not in patterns and project.server is project.REDIS:  # or the suite finds them by experiment
         found.keys = [Line("m.lock_keys", pattern, comment=f"taken at {at}") for pattern, at in patterns.items()]
 
 
@@ -70,7 +72,7 @@ def _progress(trial: Trial) -> str:
     sites = [call.site for call in caller.calls] + [each.site for each in caller.conditions]
     lines = [site.line for site in sites if site.path == target.path and site.line in target.lines]
     reached = place(target.path, max(lines, default=target.lines.start))
-    traffic = "used Redis" if trial.keyspace.requests else "sent nothing to Redis"
+    traffic = ("used " if trial.keyspace.requests else "sent nothing to ") + target.server.name
     return (
         f"no lock was taken: the call got as far as {reached} and {traffic}; lead it on with app.provide or app.assume"
     )
@@ -86,12 +88,16 @@ def conclude(winner: Trial, rival: Trial | None, looped: Trial | None) -> Findin
         (f"lease = {lease:g}", origin),
         ("longest = None", f"FILL IN: how many seconds {work} can take in production"),
     ]
+    on_redis = project.server is project.REDIS
+    found.options += [] if on_redis else [("zookeeper = True", "")]
     if lock:
-        found.summary.append(f"lock: {lock.name} ({lock.place}), " + (f"TTL {lock.ttl:g} s" if lock.ttl else "no TTL"))
+        timed, untimed = ("TTL", "no TTL") if on_redis else ("session timeout", "not ephemeral")
+        expiry = f"{timed} {lock.ttl:g} s" if lock.ttl else untimed
+        found.summary.append(f"lock: {lock.name} ({lock.place}), {expiry}")
         _add_work(found, winner, rival, lock)
         if main and main.in_loop and not looped:
             found.notes.append("a loop over a stub has one item: with more, the call failed or took a lock for each")
-        if lock.ttl and not lock.released:
+        if lock.ttl and not lock.released and on_redis:
             advice = "GUESS: the call keeps its lock, so it runs once in this time. Delete this if it should release"
             kept = [key.ttl for key in winner.keyspace.locks() if key.conditional and not key.released]
             found.options.append((f"every = {max([lease, *kept]):.10g}", advice))
@@ -101,6 +107,9 @@ def conclude(winner: Trial, rival: Trial | None, looped: Trial | None) -> Findin
         found.notes += stublocks.notes(winner)
         found.notes += [f"the decorator {name} is a stub, and takes no lock" for name in caller.noted("decorator")]
         found.notes += [f"not loaded: {text.removeprefix(os.getcwd() + '/')}" for text in unloaded[:3]]
+    for name in winner.draft.target.other_clients:
+        advice = "" if lock else '; if it has the lock, "picklock init python --job" writes a test to fill in'
+        found.notes.append(f"the function uses {name}, which a draft does not run{advice}")
     found.notes += [f"{name} is not installed for {sys.executable}" for name in caller.noted("missing")]
     if any(guess.function == "app.skip" and guess.name.endswith("fork") for guess in winner.draft.guesses):
         found.notes.append("fork is not simulated, so the draft runs either the parent's branch or the child's")

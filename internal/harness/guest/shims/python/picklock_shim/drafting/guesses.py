@@ -15,7 +15,7 @@ from .adapter import Draft, Line, quoted
 from .trial import Condition, Trial, place
 
 _COMMANDS = re.compile(r"a?(get|set|add|delete|touch)|setex|exists|p?expire|p?ttl|incr|eval|pipeline|ping|lock|hset")
-_DATA_READS = re.compile(r"h?m?get|hgetall|smembers|[lz]range\w*|[lrs]pop|keys|scan_iter")
+_DATA_READS = re.compile(r"h?m?get|hgetall|smembers|[lz]range\w*|[lrs]pop|keys|scan_iter|get_children")
 _SWITCH = re.compile(r"enable|disable|redis|settings|config|environ|getenv|running|connected|initiali[sz]ed", re.I)
 _ADDRESS = re.compile(r"\w*(?:REDIS|VALKEY|BROKER|CACHE)\w*?(URL|URI|DSN|HOST|PORT)(?:NAME)?")
 
@@ -68,6 +68,8 @@ def _numbers(trial: Trial) -> Iterator[Line]:
 
 def _tokens(trial: Trial) -> Iterator[Line]:
     """A token that is equal on all machines would be a defect of the draft."""
+    if project.server is project.ZOOKEEPER:  # the session owns the node
+        return
     inputs = stubs.TEXT.findall(" ".join(trial.keyspace.keys))
     for key in trial.keyspace.locks():
         for path in stubs.TEXT.findall(key.value) if key.conditional or key is trial.lock else ():
@@ -87,21 +89,21 @@ def _variables(trial: Trial) -> Iterator[Line]:
 
 
 def _client(path: str, is_async: bool) -> Line:
-    value = "app.async_redis()" if is_async else "app.redis()"
+    value = "app.async_redis()" if is_async and project.server is project.REDIS else f"app.{project.server.client}()"
     return Line("app.provide", path, value, "pass the options of your own client")
 
 
 def _clients(trial: Trial) -> Iterator[Line]:
-    """A stub that is used like a Redis client is one."""
+    """A stub that is used like a client of the server is one."""
     is_async = trial.draft.target.is_async
     for call in trial.caller.calls:
         owner, _, method = call.path.rpartition(".")
         name, is_command = _last_name(re.sub(r"'.*?'", "", owner)), _COMMANDS.fullmatch(method)
         is_django = re.fullmatch(r"django\.core\.cache\.cache(s\[[^]]*\])?", owner)
-        if is_django or (name.endswith("cache") and method == "add"):
+        if project.server is project.REDIS and (is_django or (name.endswith("cache") and method == "add")):
             yield Line("app.provide", owner, "app.django_cache()", "the cache is taken to be Redis")
         elif owner in trial.caller.noted("acquire") or (
-            is_command and project.REDIS.search(name + call.site.name.partition(": ")[2])
+            is_command and project.server.words.search(name + call.site.name.partition(": ")[2])
         ):
             yield _client(owner, call.site.awaited or (is_async and method in ("lock", "pipeline")))
             return  # later stubs may be the replies of this one
@@ -149,13 +151,14 @@ def _is_part_of_lock(site: str) -> bool:
 
 
 def _empty_reads(trial: Trial) -> Iterator[Line]:
-    """A function may need data on Redis to reach its lock or its work, and the simulated server has none."""
+    """A function may need data on the server to reach its lock or its work, and the simulated server has none."""
     locks = [key.name for key in trial.keyspace.locks()]
     for call in reversed(trial.caller.calls):
         reads = call.kind == "client" and _DATA_READS.fullmatch(call.site.name.rpartition(".")[2])
         if reads and not _is_part_of_lock(" ".join([call.site.name, *call.words])) and not call.names(locks):
             at = place(call.site.path, call.site.line)
-            yield Line("app.skip", call.site.exact, comment=f"{at} reads data that the simulated Redis does not have")
+            comment = f"{at} reads data that the simulated {project.server.name} does not have"
+            yield Line("app.skip", call.site.exact, comment=comment)
 
 
 def _skips(trial: Trial) -> Iterator[Line]:

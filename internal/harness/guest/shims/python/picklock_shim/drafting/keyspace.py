@@ -2,6 +2,7 @@
 
 import importlib
 import re
+from abc import ABC, abstractmethod
 from dataclasses import dataclass
 from typing import Any
 
@@ -36,40 +37,55 @@ class Key:
         return 2 * self.conditional + self.checked + self.released + bool(project.LOCK.search(self.name))
 
 
-class Keyspace:
-    def __init__(self, url: str) -> None:
-        self._client = importlib.import_module("redis").from_url(url)
-        self._sent = self._earlier = b""
+class Keyspace(ABC):
+    def __init__(self) -> None:
+        self._unobserved: list[Any] = []  # requests
         self._place = ""
         self._reading = False
         self.keys: dict[str, Key] = {}  # all that there have been
-        self.present: dict[str, Any] = {}
+        self.present: set[str] = set()
         self.requests = 0
 
-    def sending(self, data: bytes, place: str) -> None:
+    @abstractmethod
+    def _read(self, requests: list[Any]) -> set[str]:
+        """Adds to keys what these requests have made, and returns the names of all that exist."""
+
+    def sending(self, request: object, place: str) -> None:
         if not self._reading:
             self.refresh()
-            self._sent, self._place = self._sent + data, place
+            self._unobserved.append(request)
+            self._place = place
             self.requests += 1
 
     def refresh(self) -> None:
-        if self._reading or not self._sent:
+        if self._reading or not self._unobserved:
             return
         self._reading = True
         scheduler.block(bool, 0.002)  # the request may be under way
+        present = self._read(self._unobserved)
+        for name in self.present - present:
+            self.keys[name].released |= scheduler.machine.monotonic / 1e6 < self.keys[name].expires
+        self.present, self._unobserved, self._reading = present, [], False
+
+    def locks(self) -> list[Key]:
+        """The keys that may be a lock, the likeliest first."""
+        return sorted((key for key in self.keys.values() if key.evidence >= 2), key=lambda key: -key.evidence)
+
+
+class RedisKeys(Keyspace):
+    def __init__(self, url: str) -> None:
+        super().__init__()
+        self._client = importlib.import_module("redis").from_url(url)
+        self._earlier = b""
+
+    def _read(self, requests: list[bytes]) -> set[str]:
         rows = {key.decode(errors="replace"): rest for key, *rest in sorted(self._client.eval(_DUMP, 0))}
-        sent, self._sent, self._reading = self._sent, b"", False
-        now = scheduler.machine.monotonic / 1e6
-        for name in self.present.keys() - rows.keys():
-            self.keys[name].released |= now < self.keys[name].expires
+        sent, now = b"".join(requests), scheduler.machine.monotonic / 1e6
         for name, (ttl, value) in rows.items():
             checked = bool(_SCRIPT.search(sent)) or f"\n{name}\r".encode() in self._earlier
             text = value.decode(errors="replace") if isinstance(value, bytes) else str(value)
             key = self.keys.setdefault(name, Key(name, text, self._place, bool(_CONDITIONAL.search(sent)), checked))
             if ttl > 0:
                 key.ttl, key.expires = key.ttl or max(round(ttl / 1000, 1), 0.1), now + ttl / 1000
-        self.present, self._earlier = rows, self._earlier + sent
-
-    def locks(self) -> list[Key]:
-        """The keys that may be a lock, the likeliest first."""
-        return sorted((key for key in self.keys.values() if key.evidence >= 2), key=lambda key: -key.evidence)
+        self._earlier += sent
+        return set(rows)

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..slicing import project
+from . import clients
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
 
@@ -29,6 +30,8 @@ class Target:
     arguments: tuple[str, ...]
     is_async: bool
     is_generator: bool
+    server: project.Server
+    other_clients: tuple[str, ...]  # the packages that it uses for a server, and that will be stubs
 
 
 def _root(path: Path, tree: ast.Module) -> Path:
@@ -71,7 +74,7 @@ def _wraps_client(root: str, cls: project.Name) -> bool:
     """An interface has no code to run, so it stays a stub."""
     for node in project.statements(root, cls):
         if isinstance(node, ast.ClassDef) and not re.search(r"Protocol|Model", str([*map(ast.unparse, node.bases)])):
-            return project.leads_to_redis(root, cls, 0) and "abstractmethod" not in ast.unparse(node)
+            return project.leads_to_server(root, cls, 0) and "abstractmethod" not in ast.unparse(node)
     return False
 
 
@@ -81,7 +84,7 @@ def _arguments(root: str, module: str, function: Function, depth: int = 0) -> li
     defaults = [*[None] * (len(positional) - len(a.defaults)), *a.defaults, *a.kw_defaults]
     for parameter, default in zip(positional + a.kwonlyargs, defaults, strict=True):
         # A framework fills in a default such as Depends(get_db), and an optional client is there in production.
-        is_client = default and ast.unparse(default) == "None" and project.REDIS.search(ast.unparse(parameter))
+        is_client = default and ast.unparse(default) == "None" and project.server.words.search(ast.unparse(parameter))
         if default is None or isinstance(default, ast.Call) or is_client:
             keyword = "" if default is None and parameter in positional else f"{parameter.arg}="
             texts.append(keyword + _value(root, module, parameter.arg, parameter.annotation, depth))
@@ -119,8 +122,10 @@ def find(file: str, name: str) -> Target:
     if "contextmanager" in decorators:
         raise TargetError(f"{name} is a context manager: name a function that does its work inside it")
     module = ".".join(path.relative_to(root).with_suffix("").parts).removesuffix(".__init__")
-    arguments, (top, dot, method) = _arguments(str(root), module, function), name.partition(".")
-    access = dot + method
+    top, dot, method = name.partition(".")
+    server, other_clients = clients.used_by(str(root), (module, top))
+    project.use_server(server)
+    arguments, access = _arguments(str(root), module, function), dot + method
     if method and "staticmethod" not in decorators:
         arguments = arguments[1:]
         if "classmethod" not in decorators:
@@ -135,4 +140,6 @@ def find(file: str, name: str) -> Target:
         arguments=tuple(arguments),
         is_async=isinstance(function, ast.AsyncFunctionDef),
         is_generator=_yields(function),
+        server=server,
+        other_clients=other_clients,
     )

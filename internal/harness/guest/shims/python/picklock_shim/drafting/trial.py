@@ -14,7 +14,8 @@ from ..slicing import hooks, libraries, project, rewrite, stubs
 from ..slicing.application import Application
 from ..slicing.rewrite import Site
 from . import adapter
-from .keyspace import Key, Keyspace
+from .keyspace import Key, Keyspace, RedisKeys
+from .nodes import Nodes
 
 _MOST_STEPS = 20_000
 _MOST_REQUESTS = 300
@@ -147,13 +148,13 @@ class Caller(hooks.Hooks):
                 self._entered[site.path, site.line] = self.calls[-1]
         return super().perform(site, function, args, options)
 
-    def sending(self, data: bytes) -> None:
+    def sending(self, request: object) -> None:
         frames = _frames()
         for call in self.calls:
             call.requests |= (call.site.path, call.site.line) in frames
         own = [frame for frame in frames if stacks.is_own(frame[0]) and not stacks.installed_name(frame[0])]
         own += [(call.site.path, call.site.line) for call in self.calls[-1:]]
-        self._keyspace.sending(data, place(*own[0]) if own else "")
+        self._keyspace.sending(request, place(*own[0]) if own else "")
 
     def noted(self, *kinds: str) -> list[str]:
         return [name for kind, name in self.notes if kind in kinds]
@@ -166,7 +167,8 @@ class Trial:
         self.draft, self._freezes_at = draft, freezes_at
 
     def play(self, m: jobs.Machine) -> None:
-        self.keyspace, self.began = Keyspace(m.url), scheduler.machine.wall / 1e6
+        self.keyspace = Nodes(m.url) if self.draft.target.server is project.ZOOKEEPER else RedisKeys(m.url)
+        self.began = scheduler.machine.wall / 1e6
         self.caller = Caller(m, self.draft, self.keyspace, self._freezes_at)
         self.caller.play(_LONGEST_CALL)
         if self._freezes_at >= 0:

@@ -51,6 +51,11 @@ class Application:
     def async_redis(self, **options: object) -> Any:
         return self._client("redis.asyncio", options)
 
+    def zookeeper(self, **options: object) -> Any:
+        client = importlib.import_module("kazoo.client").KazooClient(self._hooks.m.url, **options)
+        client.start()
+        return client
+
     def django_cache(self, **options: object) -> Any:
         return Cache(self.redis(**options))
 

@@ -81,6 +81,14 @@ def _carries_lock(value: Any) -> bool:
     return not stubs.is_stub(value) and (libraries.is_client(value) or (inspect.isroutine(value) and is_own(value)))
 
 
+def _acquires(client: str, method: str, options: dict[str, Any]) -> bool:
+    """Whether the call of a stub's method looks like a request for a lock."""
+    if project.server is project.ZOOKEEPER:
+        is_recipe = method in ("Lock", "WriteLock") and bool(re.search(r"kazoo|zookeeper|zk|client", client, re.I))
+        return is_recipe or (method == "create" and "ephemeral" in options)
+    return method == "setnx" or (method == "set" and "nx" in options) or (method == "lock" and "timeout" in options)
+
+
 class Machine(Protocol):
     """What the hooks need of a job's machine."""
 
@@ -98,6 +106,7 @@ class Machine(Protocol):
 
 class Hooks:
     def __init__(self, m: Machine, root: str) -> None:
+        project.use_server(project.REDIS if m.url.startswith("redis:") else project.ZOOKEEPER)
         self.m = m
         self.provided = dict(_EQUIVALENTS)
         self.assumed: dict[str, tuple[bool, ...]] = {}
@@ -116,7 +125,8 @@ class Hooks:
         if kind == "missing":
             stacks.refuse(f"the application needs {name}: install it for {sys.executable}, or use --runtime")
         if kind == "acquire":  # the work would seem to run without a lock
-            stacks.refuse(f"the Redis client is a stub: add app.provide({name!r}, app.redis())")
+            server = project.server
+            stacks.refuse(f"the {server.name} client is a stub: add app.provide({name!r}, app.{server.client}())")
 
     def _count(self, name: str) -> int:
         """How often the running call of the job has been here before."""
@@ -138,7 +148,7 @@ class Hooks:
         if callable(real := self.provided.get(path)) and not stubs.is_stub(real):
             return real(*args, **options)
         client, _, method = path.rpartition(".")
-        if method == "setnx" or (method == "set" and "nx" in options) or (method == "lock" and "timeout" in options):
+        if _acquires(client, method, options):
             self.note("acquire", client)
         if len(args) == 1 and type(args[0]) is FunctionType and (self.loader.depth or "wraps" in path):
             return self._undecorated(args[0])

@@ -1,7 +1,8 @@
-"""Calls the standard library and the Redis clients with arguments that may be stubs."""
+"""Calls the standard library and the server's clients with arguments that may be stubs."""
 
 import contextlib
 import datetime
+import functools
 import inspect
 import re
 import time
@@ -16,6 +17,7 @@ DURATION = re.compile(r"^[ep]x$|ttl|time_?out|expir|lease|duration|interval|slee
 SOCKET_TIMEOUT = 5  # seconds, for a client whose settings are not known
 
 _ADDRESS = re.compile(r"host|port|db|username|password|credential_provider|unix_socket_path|ssl.*")
+_KAZOO_ADDRESS = re.compile(r"hosts|client_id|default_acl|auth_data|sasl_options|keyfile.*|certfile|ca|use_ssl")
 _NUMERIC = (int, float, round, abs, min, max, datetime.timedelta)
 _UNKNOWN_RESULT = (*_NUMERIC, bool, len, sum, isinstance, issubclass, hasattr, dict, open)
 
@@ -26,8 +28,10 @@ def package_of(function: Any) -> str:
 
 
 def is_client(value: Any) -> bool:
-    """Whether a function, class or object belongs to a Redis client or a lock library."""
-    return package_of(value) in project.LOCK_LIBRARIES or getattr(value, "__module__", "") == f"{__package__}.cache"
+    """Whether a function, class or object belongs to a client or a lock library."""
+    if type(value) is functools.partial and project.server is project.ZOOKEEPER:  # as kazoo's client.Lock is
+        value = value.func
+    return package_of(value) in project.server.libraries or getattr(value, "__module__", "") == f"{__package__}.cache"
 
 
 def made_up_number(name: str) -> int:
@@ -56,10 +60,19 @@ def _connect(function: Any, args: tuple[Any, ...], options: dict[str, Any]) -> A
     return function(host=host, port=port, **kept)
 
 
+def _connect_kazoo(function: Any, args: tuple[Any, ...], options: dict[str, Any]) -> Any:
+    """Points a client at the simulated server, without credentials. It keeps its session timeout and retries."""
+    given = dict(zip(_named(function, args), args, strict=True)) | options
+    kept = {key: value for key, value in given.items() if not (_KAZOO_ADDRESS.fullmatch(key) or stubs.is_stub(value))}
+    return function(hosts=",".join(f"{host}:{port}" for host, port in scheduler.machine.servers), **kept)
+
+
 def call_client(owner: stubs.Owner, function: Any, args: tuple[Any, ...], options: dict[str, Any]) -> Any:
     name = getattr(function, "__qualname__", "")
     if re.fullmatch(r"(\w+\.)?from_url|(Redis|Valkey|\w*ConnectionPool)(\.__init__)?", name):
         return _connect(function, args, options)
+    if name.removesuffix(".__init__") == "KazooClient":
+        return _connect_kazoo(function, args, options)
 
     def convert(parameter: str, value: Any) -> Any:
         if not stubs.is_stub(value):
@@ -71,6 +84,8 @@ def call_client(owner: stubs.Owner, function: Any, args: tuple[Any, ...], option
         if parameter in ("time", "amount") or DURATION.search(parameter or path.rpartition(".")[2]):
             owner.note("milliseconds" if parameter == "px" or name.endswith("pexpire") else "seconds", path)
             return made_up_number(f"{parameter} {path}")
+        if parameter == "value" and project.server is project.ZOOKEEPER:
+            return repr(value).encode()
         return {"field": repr(value)} if parameter == "mapping" else repr(value)
 
     if any(stubs.within((args, options))):

@@ -69,7 +69,7 @@ class Loader:
             try:
                 return importlib.import_module(name)
             except ImportError:
-                if package in project.LOCK_LIBRARIES:
+                if package in project.server.libraries:
                     self._owner.note("missing", package)
         elif package == "aioredis":  # which has become part of redis-py
             return self._imported("redis.asyncio")
@@ -147,7 +147,7 @@ class Loader:
                 self._executed.discard((module, index))
                 raise
             statement = source.body[index]
-            is_client = not isinstance(statement, ast.ClassDef) and project.REDIS.search(ast.unparse(statement))
+            is_client = not isinstance(statement, ast.ClassDef) and project.server.words.search(ast.unparse(statement))
             kind = "needed" if is_client else "unloaded"
             self._owner.note(kind, f"{source.path}:{statement.lineno} ({stacks.describe(error)})")
         finally:

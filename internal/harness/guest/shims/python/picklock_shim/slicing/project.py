@@ -1,4 +1,4 @@
-"""Reads a project's source without running it, to tell which definitions lead to Redis."""
+"""Reads a project's source without running it, to tell which definitions lead to the server."""
 
 import ast
 import functools
@@ -10,14 +10,12 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 LOCK = re.compile(r"(?<![bcBC])(lock|LOCK)|Lock|(?i:mutex|(?<![a-z])lease)")
-REDIS = re.compile(r"redis(?!t[r])|valkey", re.I)
 SETTINGS = re.compile(r"(^|[._/])(settings?|config\w*|conf|cfg|constants?|consts?|env)($|[._/(\[])", re.I)
 TELEMETRY = re.compile(
     r"(^|[._])(log|logger|getlogger|logging|structlog|loguru|logfire|sentry|metrics?|statsd|span|tracer?|stdout|stderr"
     r"|opentelemetry|prometheus|labels|observe|gettext|capture_exception|capture_message)($|[._(])",
     re.I,
 )
-LOCK_LIBRARIES = ("redis", "valkey", "redis_lock", "redlock", "aioredlock", "pottery", "sherlock", "walrus")
 
 _HELPERS = ("async_timeout", "attr", "attrs", "backoff", "dateutil", "pytz", "six", "tenacity", "typing_extensions")
 _EXTERNAL = re.compile(r"(subprocess|multiprocessing|sqlite3|(smtp|ftp|imap|pop)lib|urllib\.request|http\.client)\b")
@@ -28,10 +26,41 @@ Definition = ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef
 Name = tuple[str, str]  # a module, and a name in it or ""
 
 
+@dataclass(frozen=True)
+class Server:
+    name: str
+    words: re.Pattern[str]  # in the names that an application gives its client
+    libraries: tuple[str, ...]  # the client that picklock uses itself comes first
+    client: str  # the method of Application that makes one
+
+
+REDIS = Server(
+    "Redis",
+    re.compile(r"redis(?!t[r])|valkey", re.I),
+    ("redis", "valkey", "redis_lock", "redlock", "aioredlock", "pottery", "sherlock", "walrus"),
+    "redis",
+)
+ZOOKEEPER = Server(
+    "ZooKeeper", re.compile(r"kazoo|zookeeper|(?<![a-z])zk(client)?(?![a-z])", re.I), ("kazoo",), "zookeeper"
+)
+
+server = REDIS
+"""The simulated server. The clients of any other are stubs."""
+
+
+def use_server(wanted: Server) -> None:
+    global server
+    if wanted is not server:
+        server = wanted
+        for cached in (leads_to_server, _is_self_contained, is_kept):
+            cached.cache_clear()
+
+
 def is_library(module: str) -> bool:
     """Whether a module is imported as usual, if it is installed."""
     package = module.partition(".")[0]
-    return not _EXTERNAL.match(module) and (package in sys.stdlib_module_names or package in LOCK_LIBRARIES + _HELPERS)
+    is_known = package in sys.stdlib_module_names or package in server.libraries + _HELPERS
+    return is_known and not _EXTERNAL.match(module)
 
 
 @dataclass
@@ -159,14 +188,27 @@ def _is_incidental(name: Name) -> bool:
     return bool(SETTINGS.search(".".join(name)) or TELEMETRY.search(".".join(name)))
 
 
+def words(root: str, name: Name) -> set[str]:
+    """The identifiers in a name and in its definition."""
+    nodes = [node for statement in statements(root, name) for node in ast.walk(statement)]
+    return {getattr(node, kind, None) or "" for node in nodes for kind in ("id", "attr", "arg")} | {*name}
+
+
+def reachable(root: str, name: Name) -> list[Name]:
+    """A name, and those that it leads to other than through settings and logging."""
+    found = [name]
+    for _ in range(_DEPTH):
+        others = (other for each in found for other in references(root, each) if not _is_incidental(other))
+        found = list(dict.fromkeys([*found, *others]))
+    return found
+
+
 @functools.cache
-def leads_to_redis(root: str, name: Name, depth: int = _DEPTH) -> bool:
+def leads_to_server(root: str, name: Name, depth: int = _DEPTH) -> bool:
     if depth:
         others = (each for each in references(root, name) if not _is_incidental(each))
-        return leads_to_redis(root, name, 0) or any(leads_to_redis(root, each, depth - 1) for each in others)
-    nodes = [node for statement in statements(root, name) for node in ast.walk(statement)]
-    words = {getattr(node, kind, None) or "" for node in nodes for kind in ("id", "attr", "arg")} | {*name}
-    return any(REDIS.search(word) or LOCK.search(word) or _COMMAND.fullmatch(word) for word in words)
+        return leads_to_server(root, name, 0) or any(leads_to_server(root, each, depth - 1) for each in others)
+    return any(server.words.search(word) or LOCK.search(word) or _COMMAND.fullmatch(word) for word in words(root, name))
 
 
 @functools.cache
@@ -188,4 +230,4 @@ def is_kept(root: str, name: Name) -> bool:
         lineage = " ".join([definition.name, *map(ast.unparse, definition.bases)])
         if re.search(r"Error|Exception|Settings", lineage):
             return True
-    return leads_to_redis(root, name) or (_is_self_contained(root, name) and not TELEMETRY.search(".".join(name)))
+    return leads_to_server(root, name) or (_is_self_contained(root, name) and not TELEMETRY.search(".".join(name)))

@@ -21,7 +21,7 @@ HOOKS = "__picklock__"
 _READ_THEIR_FRAME = ("super", "locals", "globals", "vars", "dir", "eval", "exec")
 _AWAIT_THEIR_ARGUMENTS = re.compile(r"\b(gather|wait_for|shield|create_task|ensure_future|asyncio\.run|\w+_complete)$")
 _USUALLY_FALSE = (ast.Is, ast.Eq, ast.Lt, ast.LtE, ast.NotIn)  # as in a guard clause
-_CLIENT = re.compile(r"redis|valkey|client|conn|\br$", re.I)
+_CLIENT = re.compile(r"redis|valkey|kazoo|zookeeper|zk$|client|conn|\br$", re.I)
 
 
 @dataclass(frozen=True)
