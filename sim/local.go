@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"reflect"
 	_ "unsafe" // for go:linkname
 
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
@@ -41,10 +42,19 @@ func (p *Process) local(key any, create func() any) any {
 	return l.value
 }
 
-// machineVariable returns a pointer to the process's own copy of a package-level variable.
+// machineVariable returns a pointer to the process's own copy of a package-level variable. It also takes the
+// notices of rewritten packages.
 func machineVariable(original any, initialize func()) any {
+	if v, is := original.(*lockcode.CommentedVariable); is {
+		commented = append(commented, reflect.ValueOf(v.Commented).Pointer())
+		return original
+	}
 	p := contained()
 	if p == nil {
+		return original
+	}
+	if use, is := original.(*lockcode.ServedChannelUse); is {
+		p.checkServedChannel(use)
 		return original
 	}
 	fresh := false

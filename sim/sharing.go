@@ -2,7 +2,9 @@ package sim
 
 import (
 	"fmt"
+	"reflect"
 	"runtime"
+	"slices"
 	"unsafe"
 
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
@@ -47,9 +49,38 @@ func (p *Process) sharesState(what string, address uintptr) {
 		return
 	}
 	remedy := ": make it in New, or keep it in picklock.PerProcess"
-	if variable := lockcode.VariableLeadingTo(address, runtimeObject); variable != "" {
+	if variable, at := lockcode.VariableLeadingTo(address, runtimeObject); slices.Contains(commented, at) {
+		remedy = " through the package variable " + variable + ", which picklock cannot make again for each process: " +
+			"set it in its declaration or in an init that does nothing else, or keep it in picklock.PerProcess"
+	} else if variable != "" {
 		remedy = " through the package variable " + variable + ": comment its declaration with " +
 			lockcode.PerProcessDirective + " (for a dependency, in a local copy that go.mod replaces it with)"
 	}
 	w.fail(fmt.Errorf("%w: %s uses %s%s", lockcode.ErrShared, p.node.name, what, remedy))
+}
+
+// commented has the addresses of the variables with lockcode.PerProcessDirective. Only init functions add to it.
+var commented []uintptr
+
+// checkServedChannel ends the run without a verdict if an operation needs the goroutine that serves the original
+// channel. A copy has none, and its buffer has zero values in place of the original ones.
+func (p *Process) checkServedChannel(use *lockcode.ServedChannelUse) {
+	c := reflect.ValueOf(use.Channel)
+	isEmpty, hasValues := c.Len() == 0, c.Type().Elem().Size() > 0
+	var needsServer bool
+	switch use.Operation {
+	case lockcode.Send:
+		needsServer = c.Len() == c.Cap()
+	case lockcode.Await:
+		needsServer = isEmpty
+	case lockcode.Receive:
+		needsServer = isEmpty || hasValues
+	case lockcode.SelectReceive:
+		needsServer = !isEmpty && hasValues
+	}
+	if needsServer {
+		p.abort(lockcode.Unsupported, "each simulated process has a copy of the channel "+use.Name+", but not of the "+
+			"goroutine that serves it: start that goroutine in New, and end it in Machine.Cleanup")
+		runtime.Goexit()
+	}
 }

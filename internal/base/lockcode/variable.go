@@ -24,21 +24,22 @@ const (
 )
 
 // VariableLeadingTo names the package-level variable, outside Go and picklock, from which the fewest pointers lead to
-// an address. It is "" if there is none, if the program has no symbol table, or if memory is nil.
-func VariableLeadingTo(address uintptr, memory Memory) string {
+// an address, and says where it is. The name is "" if there is none, if the program has no symbol table, or if memory
+// is nil.
+func VariableLeadingTo(address uintptr, memory Memory) (name string, at uintptr) {
 	if memory == nil {
-		return ""
+		return "", 0
 	}
 	type node struct {
 		words    []uintptr
-		variable string
+		variable symbol
 	}
 	var queue []node
 	all := symbols()
 	foreign := foreignPackages(all)
 	for _, s := range all {
 		if _, words, static := memory(s.address); static && foreign[packageOf(s.name)] && !strings.Contains(s.name, "..") {
-			queue = append(queue, node{words[:min(len(words), int(s.size/unsafe.Sizeof(address)))], s.name})
+			queue = append(queue, node{words[:min(len(words), int(s.size/unsafe.Sizeof(address)))], s})
 		}
 	}
 	target, _, _ := memory(address)
@@ -50,7 +51,7 @@ func VariableLeadingTo(address uintptr, memory Memory) string {
 				continue
 			}
 			if seen[base] = true; base == target {
-				return queue[0].variable
+				return queue[0].variable.name, queue[0].variable.address
 			}
 			if static {
 				words = words[:min(len(words), staticWords, int(unnamed(all, base)/unsafe.Sizeof(address)))]
@@ -58,7 +59,7 @@ func VariableLeadingTo(address uintptr, memory Memory) string {
 			queue = append(queue, node{words, queue[0].variable})
 		}
 	}
-	return ""
+	return "", 0
 }
 
 // peek reads memory that other goroutines own.

@@ -42,7 +42,7 @@ type Build struct {
 
 // Variables says what became of the mutable package-level variables of the user's packages.
 type Variables struct {
-	Isolated, Shared []string
+	Isolated, Shared, Uncopyable []string // see overlay.Sources
 }
 
 // Notes describes them for a result.
@@ -50,9 +50,13 @@ func (v Variables) Notes() (notes []string) {
 	if len(v.Isolated) > 0 {
 		notes = append(notes, "package variables copied for each simulated process: "+Some(v.Isolated))
 	}
+	const shared = "package variables that all simulated processes share, which can hide or cause a failure: "
 	if len(v.Shared) > 0 {
-		notes = append(notes, "package variables that all simulated processes share, which can hide or cause a failure: "+
-			Some(v.Shared)+"; comment them with "+lockcode.PerProcessDirective+", or use picklock.PerProcess")
+		notes = append(notes,
+			shared+Some(v.Shared)+"; comment them with "+lockcode.PerProcessDirective+", or use picklock.PerProcess")
+	}
+	if len(v.Uncopyable) > 0 {
+		notes = append(notes, shared+Some(v.Uncopyable)+"; picklock cannot copy them, so use picklock.PerProcess")
 	}
 	return notes
 }
@@ -79,6 +83,7 @@ func (b Build) Compile(ctx context.Context, program string, messages io.Writer) 
 		files := map[string][]byte{}
 		for _, p := range packages {
 			all.Isolated, all.Shared = append(all.Isolated, p.Isolated...), append(all.Shared, p.Shared...)
+			all.Uncopyable = append(all.Uncopyable, p.Uncopyable...)
 			maps.Copy(files, p.Files)
 		}
 		if len(files) == 0 {
@@ -101,9 +106,10 @@ type rewritten struct {
 // share gives the instrumentation up.
 func (p *rewritten) share(why string) {
 	for _, name := range p.Isolated {
-		p.Shared, why = append(p.Shared, name+why), ""
+		p.Uncopyable, why = append(p.Uncopyable, name+why), ""
 	}
-	p.Isolated, p.Files = nil, nil
+	p.Uncopyable = append(p.Uncopyable, p.Shared...)
+	p.Isolated, p.Shared, p.Files = nil, nil, nil
 }
 
 // shareBroken gives up the packages that the compiler has refused, or all if it names none. The rewriting does not know
@@ -211,7 +217,7 @@ func (b Build) sources(ctx context.Context) (all []*rewritten) {
 		replaced := slices.ContainsFunc(paths, func(path string) bool { _, is := b.Overlay[path]; return is })
 		sources := &rewritten{importPath: p.ImportPath, Sources: overlay.Sources{Imports: imports}}
 		if all = append(all, sources); replaced || sources.Add(paths, p.Module.GoVersion) != nil {
-			sources.Shared = append(sources.Shared, "all of "+p.Dir)
+			sources.Uncopyable = append(sources.Uncopyable, "all of "+p.Dir)
 		}
 		path, _, _ := strings.Cut(p.ImportPath, " [")
 		imports[path] = sources.Exports

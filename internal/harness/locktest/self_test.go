@@ -134,6 +134,10 @@ func TestNoBlameForTheHarness(t *testing.T) {
 		"CachedPerProcess":   passes,
 		"CachedClient":       `incomplete: [^\n]*run through the package variable locks.clients` + remedy,
 		"CachedChannel":      `incomplete: [^\n]*earlier run through the package variable locks.lastChannel` + remedy,
+
+		"CachedDespiteComment": `incomplete: [^\n]*locks.commentedClients, which picklock cannot make again.*--- FAIL`,
+		"FedChannel":           `no verdict in seed.*unknown: [^\n]*channel owners \(harness_test.go:\d+\).*--- FAIL`,
+		"DrainedChannel":       passes,
 	})
 }
 

@@ -22,6 +22,8 @@ type Sources struct {
 	Files    map[string][]byte // the rewritten files, by path
 	Isolated []string          // variables that each process has a copy of, as "tries (lock.go:12)"
 	Shared   []string          // variables that should have copies and do not
+	// Uncopyable are shared too, and lockcode.PerProcessDirective would not change that.
+	Uncopyable []string
 
 	// Exports are the exported ones of Isolated. Imports has those of the other packages by import path, for Add.
 	Exports Exports
@@ -55,22 +57,15 @@ func (s *Sources) Add(paths []string, language string) error {
 		files = append(files, &sourceFile{File: parsed, path: path, text: text})
 	}
 	scope := analyze(files)
-	var isolated []*variable
-	for _, v := range scope.variables {
-		name := fmt.Sprintf("%s (%s:%d)", v.name, filepath.Base(v.file.path), fset.Position(v.spec.Pos()).Line)
-		if v.perProcess() && v.isolable() {
-			isolated, s.Isolated = append(isolated, v), append(s.Isolated, name)
-			s.Exports.add(v)
-		} else if v.perProcess() {
-			s.Shared = append(s.Shared, name)
-		}
-	}
+	isolated := s.sort(scope.variables, fset)
 	maps.DeleteFunc(scope.uses, func(_ *ast.Ident, v *variable) bool { return !slices.Contains(isolated, v) })
 	if s.Files == nil {
 		s.Files = map[string][]byte{}
 	}
+	served := scope.servedOperations(files)
 	for _, file := range files {
-		file.hookUses(scope)
+		file.hookUses(scope, served)
+		file.declareNotices(scope, served)
 		file.hookImported(s.Imports)
 		for _, v := range isolated {
 			file.hookInitializer(v, isolated)
@@ -82,6 +77,41 @@ func (s *Sources) Add(paths []string, language string) error {
 		}
 	}
 	return nil
+}
+
+// sort lists each variable by what becomes of it, and returns those that are isolated.
+func (s *Sources) sort(variables []*variable, fset *token.FileSet) (isolated []*variable) {
+	for _, v := range variables {
+		v.label = fmt.Sprintf("%s (%s:%d)", v.name, filepath.Base(v.file.path), fset.Position(v.spec.Pos()).Line)
+		switch {
+		case !v.perProcess():
+		case v.isolable():
+			isolated, s.Isolated = append(isolated, v), append(s.Isolated, v.label)
+			s.Exports.add(v)
+		case v.canBeSetAgain():
+			s.Shared = append(s.Shared, v.label)
+		default:
+			s.Uncopyable = append(s.Uncopyable, v.label+" (its init has other effects)")
+		}
+	}
+	return isolated
+}
+
+// declareNotices adds the code that tells the simulator about the variables of this file.
+func (f *sourceFile) declareNotices(s *scope, served map[*ast.Ident]string) {
+	isServed := map[*variable]bool{}
+	for use := range served { // order-free: it fills a set
+		isServed[s.uses[use]] = true
+	}
+	for _, v := range s.variables {
+		if v.file == f && isServed[v] {
+			f.declareServed(v)
+		}
+		if v.file == f && v.declaredOwn {
+			const notice = "struct{ Commented interface{} }" // lockcode.CommentedVariable
+			f.tail += fmt.Sprintf("\nfunc init() { %s.MachineVariable(&%s{&%s}) }\n", hooks, notice, v.name)
+		}
+	}
 }
 
 // allowGenerics raises the language of a file that is too old for the hooks. Up to Go 1.21 no version has changed the
@@ -106,11 +136,13 @@ func local(name string) string { return "(*" + hooks + ".MachineVariable(&" + na
 
 var atomicFunction = regexp.MustCompile(`^atomic\.(Load|Store|Add|Swap|CompareAndSwap|And|Or)(Int|Uint|Pointer)`)
 
-func (f *sourceFile) hookUses(s *scope) {
+func (f *sourceFile) hookUses(s *scope, served map[*ast.Ident]string) {
 	for n := range ast.Preorder(f.File) {
 		switch n := n.(type) {
 		case *ast.Ident:
-			if s.uses[n] != nil {
+			if operation := served[n]; operation != "" {
+				f.hookServed(n, operation)
+			} else if s.uses[n] != nil {
 				f.hook(n)
 			}
 		case *ast.CallExpr:

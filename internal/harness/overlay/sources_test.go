@@ -10,7 +10,7 @@ import (
 )
 
 func TestSources(t *testing.T) {
-	const isolated, shared, untouched = "isolated", "shared", "untouched"
+	const isolated, shared, uncopyable, untouched = "isolated", "shared", "uncopyable", "untouched"
 	for _, test := range []struct{ name, declaration, use, want string }{
 		{"counter", "var x int", "func f() { x++ }", isolated},
 		{"mutex", "var x sync.Mutex", "func f() { x.Lock() }", isolated},
@@ -19,7 +19,7 @@ func TestSources(t *testing.T) {
 		{"random", "var x = id()", "func id() string { return uuid.NewString() }", isolated},
 		{"two results", "var x, _ = os.Hostname()", "", isolated},
 		{"set by init", "var x int", "func init() { x = os.Getpid() }", isolated},
-		{"set by an init with effects", "var x int", "func init() { x = os.Getpid(); register(x) }", shared},
+		{"set by an init with effects", "var x int", "func init() { x = os.Getpid(); register(x) }", uncopyable},
 		{"numbers the machines", "var x atomic.Int64", "func f() (picklock.Mutex, error) { x.Add(1) }", shared},
 		{"exported", "var X int", "func f() { X++ }", shared},
 		{"exported and per process", "var X int //picklock:per-process", "func f() { X++ }", isolated},
@@ -43,7 +43,8 @@ func TestSources(t *testing.T) {
 			if err := s.Add(paths, "1.26.0"); err != nil {
 				t.Fatal(err)
 			}
-			got := strings.Repeat(isolated, len(s.Isolated)) + strings.Repeat(shared, len(s.Shared))
+			got := strings.Repeat(isolated, len(s.Isolated)) + strings.Repeat(shared, len(s.Shared)) +
+				strings.Repeat(uncopyable, len(s.Uncopyable))
 			if got != strings.TrimPrefix(test.want, untouched) || len(s.Files) > 0 != (got == isolated) {
 				t.Errorf("%q with %d rewritten files, want %s", got, len(s.Files), test.want)
 			}

@@ -15,9 +15,10 @@ const sharedDirective = "//picklock:shared"
 
 // variable is a package-level variable and what the package does with it.
 type variable struct {
-	name string
-	file *sourceFile
-	spec *ast.ValueSpec
+	name  string
+	label string // as in "tries (lock.go:12)"
+	file  *sourceFile
+	spec  *ast.ValueSpec
 
 	declaredShared bool
 	declaredOwn    bool // by lockcode.PerProcessDirective
@@ -41,8 +42,10 @@ func (v *variable) perProcess() bool {
 // package of the module cache could use it too.
 func (v *variable) isolable() bool {
 	return (v.declaredOwn || !token.IsExported(v.name) && !v.numbersClients && (!v.aliased || v.unique)) &&
-		(v.setBy == nil || repeatable(v.setBy))
+		v.canBeSetAgain()
 }
+
+func (v *variable) canBeSetAgain() bool { return v.setBy == nil || repeatable(v.setBy) }
 
 // madeElsewhere reports whether another package constructs the value, as for errors, scripts, flags and metrics.
 func (v *variable) madeElsewhere() bool {

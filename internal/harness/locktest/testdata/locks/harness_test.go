@@ -96,3 +96,40 @@ func TestCachedChannel(t *testing.T) {
 		}
 	})
 }
+
+// The function that a copy of this variable holds still refers to the original's registry.
+var commentedClients func() *ring.Ring //picklock:per-process
+
+func TestCachedDespiteComment(t *testing.T) {
+	registry := ring.New(1)
+	commentedClients = func() *ring.Ring { return registry }
+	cachesClient(t, func() *ring.Ring { return commentedClients() })
+}
+
+var (
+	owners = make(chan string, 4)
+	events = make(chan string, 1000)
+)
+
+func init() {
+	go func() {
+		for n := 0; ; n++ {
+			owners <- fmt.Sprint("owner-", n)
+		}
+	}()
+	go func() {
+		for range events {
+		}
+	}()
+}
+
+func TestFedChannel(t *testing.T) {
+	in(t, "contention")
+	test(t, func(*picklock.Machine, *Lock, *picklock.Mutex) { _ = (<-owners)[:len("owner")] })
+}
+
+// The buffer never fills up, so the goroutine is not needed.
+func TestDrainedChannel(t *testing.T) {
+	in(t, "contention")
+	test(t, func(m *picklock.Machine, _ *Lock, _ *picklock.Mutex) { events <- m.Name() })
+}
