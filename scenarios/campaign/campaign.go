@@ -86,6 +86,8 @@ type Progress struct {
 	Finished  *Row // the row that is finished now, nil = none
 	// Sighted is a defect that was seen just now for the first time; nil = none.
 	Sighted *Sighting
+	// Untestable is the first seed of a lock that came back without a verdict; nil = none did just now.
+	Untestable *Untestable
 	// Preparing is set, and nothing else, until the first seed can run.
 	Preparing *Preparation
 }
@@ -257,6 +259,8 @@ type underway struct {
 	// crashes counts the crashed seeds of each lock; -1 once another seed has ended.
 	crashes map[string]int
 	sighted map[lockDefect]bool
+	// untestable has the locks for which such a seed has been announced.
+	untestable map[string]bool
 	// last is the seed that the campaign ends with, as far as it is known: the first that has shown what was looked for,
 	// in the order in which rows take turns. Blocks behind it do not count. nil = none has.
 	last *position
@@ -290,7 +294,7 @@ func (c *Campaign) begin(ctx context.Context) (*underway, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &underway{Campaign: c, crashes: map[string]int{}, sighted: map[lockDefect]bool{}}
+	r := &underway{Campaign: c, crashes: map[string]int{}, sighted: map[lockDefect]bool{}, untestable: map[string]bool{}}
 	for i, row := range rows {
 		from, to := c.Shard.places(row.Seeds.Len())
 		row.Tally = newTally(row)
@@ -465,6 +469,9 @@ func (r *underway) absorb(a answer) error {
 	row.Elapsed += a.took
 	r.done += a.Ran
 	r.announce(row, &a.Tally)
+	if !a.Halt { // or the result follows at once
+		r.announceUntestable(row, &a.Tally)
+	}
 	r.tell(nil)
 	r.settle()
 	missing := func(row *rowRun) bool { return row.counted < row.to && r.counts(row, row.counted) }

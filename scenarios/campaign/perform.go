@@ -186,13 +186,14 @@ func (p performer) attempt(setup runner.Setup) (outcome *runner.Outcome) {
 }
 
 // halts reports whether a user-supplied lock has hung the simulation. Its goroutines cannot be ended, so this process
-// runs no further seed. A run that exceeds the event limit halts its row too.
+// runs no further seed. A run that exceeds the event limit halts its row too, and so does code that does not load.
 func halts(setup runner.Setup, outcome *runner.Outcome) bool {
 	if errors.Is(outcome.Err, runner.ErrTooLong) {
 		return true
 	}
 	_, crashed := errors.AsType[*lockcode.Crash](outcome.Err)
-	unfit := lockcode.Abandoned(outcome.Err) || errors.Is(outcome.Err, lockcode.ErrShared)
+	unfit := lockcode.Abandoned(outcome.Err) || errors.Is(outcome.Err, lockcode.ErrShared) ||
+		errors.Is(outcome.Err, lockcode.ErrUnloadable)
 	return (crashed || unfit) && ofTest(setup.Locks, setup.Implementation)
 }
 

@@ -35,3 +35,25 @@ func (r *underway) announce(row *rowRun, block *Tally) {
 		r.Progress(now)
 	}
 }
+
+// Untestable is a seed that has no verdict, since its lock does something that is not simulated or cannot be set up.
+type Untestable struct {
+	Row    *Row
+	Seed   uint64
+	Reason string
+}
+
+// announceUntestable reports the first such seed of a lock. The campaign goes on, since other seeds may show defects.
+func (r *underway) announceUntestable(row *rowRun, block *Tally) {
+	remarks := block.Unsupported.First
+	if len(remarks) == 0 && block.Starved == 0 && block.Crashes.Seeds == 0 {
+		remarks = block.Failures.First
+	}
+	if r.Progress == nil || len(remarks) == 0 || r.untestable[row.Implementation] {
+		return
+	}
+	r.untestable[row.Implementation] = true
+	now := r.progress()
+	now.Untestable = &Untestable{row.Row, remarks[0].Seed, remarks[0].Text}
+	r.Progress(now)
+}

@@ -23,6 +23,9 @@ func Abandoned(err error) bool { return errors.Is(err, ErrHung) || errors.Is(err
 // ErrShared marks a run in which simulated processes shared what real ones cannot.
 var ErrShared = errors.New("the code cannot be tested")
 
+// ErrUnloadable marks a run whose code failed to load before it had used a server. Every other run would fail too.
+var ErrUnloadable = errors.New("the code does not load")
+
 // PerProcessDirective in a variable's comment has each simulated process run the variable's initializer for itself.
 const PerProcessDirective = "//picklock:per-process"
 

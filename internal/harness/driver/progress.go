@@ -60,6 +60,8 @@ func (tr *trial) Progress(now campaign.Progress) {
 		tr.progress(live.Preparation(now.Preparing))
 	case now.Sighted != nil:
 		tr.announce(live.Sighting(now.Sighted))
+	case now.Untestable != nil:
+		tr.announce(live.Untestable(now.Untestable))
 	case tr.budget > 0: // it decides how many run
 		tr.progress("running", "ran "+quantity.Plural(now.Done, "seed"))
 	default:

@@ -27,7 +27,7 @@ type conn struct {
 
 func (m *machine) dial(a *action) {
 	port, from := decimal(a.number), m.dialer
-	m.dialer = action{}
+	m.dialer, m.hasDialed = action{}, true
 	host, isServer := m.process.Route(net.JoinHostPort(strings.Trim(a.text, "[]"), port))
 	address := net.JoinHostPort(host, port)
 	if !m.process.Resolves(host) {

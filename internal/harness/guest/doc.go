@@ -88,6 +88,7 @@
 //	log 0 <TEXT>
 //	abort 0 KIND <TEXT> <STACK>   the lock's code has failed; KIND is one of package lockcode.
 //	                              For a job or a leader loop, exit only ends the process
+//	unloaded 0 <TEXT> <STACK>     precedes an abort or a refusal whose error arose while code was being loaded
 //	refuse 0 <TEXT> <STACK>       the file cannot be tested as it is
 //	idle TIME                     its earliest timer, or -1
 //

@@ -2,6 +2,7 @@ package guest
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 
 	"github.com/picklock-dev/picklock/internal/base/declared"
@@ -48,4 +49,28 @@ func (c *call) constructorError(err error) error {
 	}
 	e.Err = errors.New(strings.Join(strings.Fields(e.Text), " ") + stackEnds(stack))
 	return &e
+}
+
+// unloaded ends the test of code that fails to load before its first connection. After that, a fault or another process
+// may be the cause, and the failure can be a defect.
+func (m *machine) unloaded(a *action) {
+	if m.hasDialed {
+		return
+	}
+	err := fmt.Errorf("%w: %s", lockcode.ErrUnloadable, loadErrorOf(*a).Message)
+	m.process.Fail(&lockcode.Exception{Err: err, Text: err.Error(), At: lockcode.Blame(lockcode.Parse(a.detail))})
+}
+
+func loadErrorOf(a action) *LoadError { return &LoadError{a.text + stackEnds(a.detail), a.detail} }
+
+// constructionFailure finds what would end every run, among the actions of a construction; nil if nothing does.
+func constructionFailure(actions []action) *LoadError {
+	hasDialed := false
+	for _, a := range actions {
+		if a.verb == "refuse" || a.verb == "unloaded" && !hasDialed {
+			return loadErrorOf(a)
+		}
+		hasDialed = hasDialed || a.verb == "dial"
+	}
+	return nil
 }

@@ -173,8 +173,8 @@ func (g *Guest) Rehearse() error {
 				g.Sources = append(g.Sources, a.text)
 			}
 		}
-		if i := slices.IndexFunc(actions, func(a action) bool { return a.verb == "refuse" }); i >= 0 {
-			refusals = append(refusals, &LoadError{actions[i].text + stackEnds(actions[i].detail), actions[i].detail})
+		if failure := constructionFailure(actions); failure != nil {
+			refusals = append(refusals, failure)
 		}
 	}
 	if len(refusals) == len(g.declarations) {

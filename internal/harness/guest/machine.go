@@ -38,6 +38,7 @@ type machine struct {
 
 	changes     int64 // steps after which a refusal may not recur
 	preemptible bool  // the guest has been told so
+	hasDialed   bool
 	// isApplication says that a job or a leader loop has been constructed. Unlike a lock, that may end its process.
 	isApplication bool
 	exited        atomic.Bool
@@ -226,6 +227,8 @@ func (m *machine) perform(a *action, now time.Time) {
 		m.leave(a.id)
 	case "duty":
 		m.duty(a)
+	case "unloaded":
+		m.unloaded(a)
 	case "refuse":
 		m.refuse(a.text, a.detail)
 	}

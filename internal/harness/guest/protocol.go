@@ -58,7 +58,7 @@ var shapes = map[string]string{
 	"backoff": "i", "point": "it", "return": "iwt", "until": "in", "token": "in", "lost": "i",
 	"job": "it", "leader": "it", "work": "ind", "leave": "i", "duty": "id", "access": "inwtved",
 	"effect": "ind", "item": "ind", "looped": "i", "lockkey": "it", "drafted": "it",
-	"log": "it", "raised": "itd", "abort": "iwtd", "refuse": "itd", "idle": "i",
+	"log": "it", "raised": "itd", "abort": "iwtd", "refuse": "itd", "unloaded": "itd", "idle": "i",
 }
 
 func parseAction(line string) (a action, err error) {

@@ -3,6 +3,7 @@ package live
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -82,4 +83,11 @@ func Sighting(s *campaign.Sighting) string {
 	}
 	return visible.Line(fmt.Sprintf("%s: found %s in seed %d of %s: %s", s.Row.Implementation, s.Name, s.Seed,
 		s.Row.Scenario.Name, about))
+}
+
+// Untestable is the line for a lock's first seed without a verdict.
+func Untestable(u *campaign.Untestable) string {
+	reason, _, _ := strings.Cut(u.Reason, "\n")
+	return visible.Line(fmt.Sprintf("%s: no verdict in seed %d of %s: %s", u.Row.Implementation, u.Seed,
+		u.Row.Scenario.Name, reason))
 }

@@ -146,6 +146,10 @@ func (p *Progress) Campaign(now campaign.Progress) {
 		p.End()
 		fmt.Fprintln(p.out, live.Sighting(now.Sighted))
 	}
+	if now.Untestable != nil {
+		p.End()
+		fmt.Fprintln(p.out, live.Untestable(now.Untestable))
+	}
 	var details []string
 	if now.Failing > 0 {
 		details = append(details, quantity.Plural(now.Failing, "row")+" failing")

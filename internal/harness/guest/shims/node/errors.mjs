@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { inspect } from 'node:util';
 import { encode } from './host.mjs';
 import { machine } from './machine.mjs';
-import { format, framesOf, isOwn, NativeAddonError, origins, refusal, stackOf } from './stacks.mjs';
+import { format, framesOf, isOwn, loadErrors, NativeAddonError, origins, refusal, stackOf } from './stacks.mjs';
 
 // What these say is wrong with the code, like a panic in Go. Any other exception is the error result of a call.
 const DEFECTS = ['AssertionError', 'RangeError', 'ReferenceError', 'SyntaxError', 'TypeError'];
@@ -91,8 +91,15 @@ export function isDefect(error) {
  */
 export function abort(error, kind = error?.name === 'AssertionError' ? 'assertion' : 'panic') {
   const native = nativeCause(error);
-  if (native) refusal(native.message, stackOf(native));
-  else machine.send(`abort 0 ${kind} ${fieldsOf(error)}`);
+  if (native) {
+    refusal(native.message, stackOf(native));
+    return;
+  }
+  if (loadErrors.has(error)) {
+    const remedy = 'correct that, or set up what the module needs before the import';
+    machine.send(`unloaded 0 ${encode(`${headline(error)}; ${remedy}`)} ${encode(stackOf(error))}`);
+  }
+  machine.send(`abort 0 ${kind} ${fieldsOf(error)}`);
 }
 
 /**

@@ -14,7 +14,7 @@ import * as pristine from './pristine.mjs';
 import * as replacements from './replacements.mjs';
 import { fileOf, importResolver, isInstalled, nodeResolver, requireResolver, unlessMissing, urlOf } from './resolution.mjs';
 import { COMMONJS_VARIABLES, filesRead, isESModule, read, syntaxError } from './sources.mjs';
-import { LIBRARIES, NativeAddonError, refusal, replacing } from './stacks.mjs';
+import { asLoadError, LIBRARIES, NativeAddonError, refusal, replacing } from './stacks.mjs';
 import { isTypeScript } from './typescript.mjs';
 
 const { createRequire, isBuiltin } = Module;
@@ -236,7 +236,7 @@ function requireFile(file) {
     else load();
   } catch (error) {
     delete commonJS[file];
-    throw error;
+    throw asLoadError(error);
   }
   module.loaded = true;
   return module.exports;
@@ -265,7 +265,7 @@ function requireESModule(file) {
 function evaluateNow(/** @type {vm.Module} */ module) {
   linking.instantiate(module);
   if (module.status === 'linked') module.evaluate().catch(() => {}); // a failure is thrown below
-  if (module.status === 'errored') throw module.error;
+  if (module.status === 'errored') throw asLoadError(module.error);
   return module;
 }
 
@@ -322,7 +322,7 @@ class Graph {
         const { esModules } = registryOf(file);
         if (esModules.get(file)?.status === 'unlinked') esModules.delete(file);
       }
-      throw error;
+      throw asLoadError(error);
     }
   }
 
@@ -376,7 +376,11 @@ class Graph {
 async function importModule(found, parent) {
   await null; // the importer runs to its end first
   const module = new Graph().load(found, parent);
-  await module.evaluate();
+  try {
+    await module.evaluate();
+  } catch (error) {
+    throw asLoadError(error);
+  }
   return module;
 }
 

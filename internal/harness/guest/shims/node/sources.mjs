@@ -72,5 +72,5 @@ export function syntaxError(/** @type {string} */ file, /** @type {unknown} */ e
   if (isTypeScript(file)) return refusal(`${error} in the JavaScript that tsc has made of ${file}`);
   const args = ['--check', `--input-type=${isESModule(file) ? 'module' : 'commonjs'}`];
   const [excerpt] = spawnSync(process.execPath, args, { input: read(file), encoding: 'utf8' }).stderr.split('\n\n');
-  return refusal(String(error), excerpt.replace('[stdin]', file));
+  return refusal(`${error}; correct it, or name another Node with --runtime`, excerpt.replace('[stdin]', file));
 }

@@ -94,6 +94,15 @@ export function advice() {
   return module ? `${module} needs it, so ${replacing(module)}` : '';
 }
 
+/** @type {WeakSet<object>} */
+export const loadErrors = new WeakSet();
+
+/** Notes that an error arose while a module was linked or its top level ran, and returns it. */
+export function asLoadError(/** @type {unknown} */ error) {
+  if (error instanceof Error) loadErrors.add(error);
+  return error;
+}
+
 /** Hides a native addon, so that an optional require falls back on JavaScript. */
 export class NativeAddonError extends Error {
   code = 'MODULE_NOT_FOUND';

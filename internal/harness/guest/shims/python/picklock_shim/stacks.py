@@ -215,7 +215,7 @@ def describe(error: BaseException) -> str:
 def follows_fault(error: BaseException) -> bool:
     """Whether a failed request or failed work has led to an error."""
     return any(
-        isinstance(cause, WorkError) or type(cause).__module__.startswith(("redis.", "valkey."))
+        isinstance(cause, WorkError) or type(cause).__module__.startswith(("redis.", "valkey.", "kazoo."))
         for cause in chain(error, suppressed=True)
     )
 
@@ -240,6 +240,22 @@ def raised(call: int, error: BaseException) -> None:
         report(f"raised {call}", explain(error), of_error(error))
 
 
+def _unusable_module(error: BaseException) -> str:
+    """Describes a module that is missing or cannot be parsed. An import that only a fault leads to is a defect."""
+    if follows_fault(error):
+        return ""
+    if isinstance(error, SyntaxError) and str(error.filename).endswith(".py"):  # unlike that of eval
+        remedies = "correct it, or name another interpreter with --runtime"
+        return f"{describe(error)}; Python {sys.version.split()[0]} cannot parse that file: {remedies}"
+    return explain(error) if isinstance(error, ModuleNotFoundError) else ""
+
+
+def _arose_in_import(error: BaseException) -> bool:
+    codes = (frame.f_code for frame, _ in traceback.walk_tb(error.__traceback__))
+    at_top_level = any(code.co_name == "<module>" and not _is_runtime(code.co_filename) for code in codes)
+    return at_top_level or isinstance(error, ImportError)
+
+
 def abort(error: BaseException) -> None:
     """Ends the run with a failure of the lock's code."""
     kind = "exit" if isinstance(error, SystemExit) else "assertion" if isinstance(error, AssertionError) else "panic"
@@ -251,7 +267,13 @@ def abort(error: BaseException) -> None:
     elif isinstance(error, TypeError) and _INERT.search(describe(error)):
         remedy = "the value is from a module that m.replace has left inert: give that module what the application needs"
         report("refuse 0", f"{describe(error)}; {remedy}", of_error(error))
+    elif problem := _unusable_module(error):
+        report("unloaded 0", problem, of_error(error))
+        report("refuse 0", problem, of_error(error))
     else:
+        if kind != "exit" and _arose_in_import(error):
+            remedy = "correct that, or set up what the module needs before the import"
+            report("unloaded 0", f"{explain(error)}; {remedy}", of_error(error))
         report(f"abort 0 {kind}", describe(error) if kind == "exit" else explain(error), of_error(error))
 
 

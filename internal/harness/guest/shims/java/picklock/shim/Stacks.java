@@ -202,6 +202,10 @@ final class Stacks {
         } else if (error instanceof OutOfMemoryError) { // all machines and runs share the memory
             Scheduler.node.send("refuse 0 " + Host.encode(error.toString()) + " " + stack);
         } else {
+            if (thrown instanceof ExceptionInInitializerError) {
+                String advice = "; correct that, or set up what the static initializer needs before it runs";
+                Scheduler.node.send("unloaded 0 " + Host.encode(withCauses(error) + advice) + " " + stack);
+            }
             String kind = error instanceof AssertionError ? "assertion" : "panic";
             Scheduler.node.send("abort 0 " + kind + " " + Host.encode(withCauses(error)) + " " + stack);
         }
