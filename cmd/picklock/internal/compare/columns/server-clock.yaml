@@ -1,11 +1,12 @@
 name: server-clock
-about: The clocks of the servers jump ahead by more than the lease during a hold.
+about: The clocks of the servers jump ahead by more than the lease, in the middle of a hold.
 clients: 4
 program:
-  others: [wait 0.002..0.1 leases, lock until answered, write, work 0.1..0.3 leases, write, unlock, repeat 4]
+  c1: [wait 0.002..0.02 leases, lock until answered, write, work 0.6..0.8 leases, write, unlock]
+  others: [wait 0.03..0.2 leases, lock until answered, write, work 0.1..0.3 leases, write, unlock, repeat 4]
 faults: |
-  clock server step +1.2..3 leases in section #2 of c1
-  clock timeserver step +1.2..3 leases in section #2 of c1
+  clock server step +1.2..3 leases at 0.1 leases
+  clock timeserver step +1.2..3 leases at 0.1 leases
 heal: 4 leases
 until: 16 leases
 grace: 12 leases
