@@ -20,8 +20,22 @@ func row(t *testing.T, lock picklock.Lock) {
 	picklock.Test(t, lock)
 }
 
-func TestRedsync(t *testing.T)      { row(t, picklock.Lock{New: libraries.Redsync}) }
-func TestRedsyncThree(t *testing.T) { row(t, picklock.Lock{New: libraries.Redsync, Servers: 3}) }
-func TestBsmRedislock(t *testing.T) { row(t, picklock.Lock{New: libraries.Redislock}) }
-func TestRueidislock(t *testing.T)  { row(t, picklock.Lock{New: libraries.Rueidislock, Renews: true}) }
-func TestGoZooKeeper(t *testing.T)  { row(t, picklock.Lock{New: libraries.ZooKeeper, ZooKeeper: true}) }
+func TestRedsync(t *testing.T) {
+	row(t, picklock.Lock{New: libraries.Redsync})
+}
+
+func TestRedsyncThree(t *testing.T) {
+	row(t, picklock.Lock{New: libraries.Redsync, Servers: 3})
+}
+
+func TestBsmRedislock(t *testing.T) {
+	row(t, picklock.Lock{New: libraries.Redislock})
+}
+
+func TestRueidislock(t *testing.T) {
+	row(t, picklock.Lock{New: libraries.Rueidislock, Renews: true})
+}
+
+func TestGoZooKeeper(t *testing.T) {
+	row(t, picklock.Lock{New: libraries.ZooKeeper, ZooKeeper: true})
+}
