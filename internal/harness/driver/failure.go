@@ -24,7 +24,11 @@ func (tr *trial) failures(r *gate.Result) []string {
 	notes := summary.EntryNotes(r.Defects, tr.lock)
 	list := summary.Defects(r.Defects, r.Rows, testing.Verbose())
 	if len(decide.Showing(r.Defects)) == 0 {
-		return nonEmpty(slices.Concat(objections, tr.incomplete(r.Result), notes, []string{tr.warnings(r), list}))
+		incomplete := tr.incomplete(r.Result)
+		if len(incomplete) == 0 { // a wrong declaration causes warnings of its own, which would bury its message
+			notes = append(notes, tr.warnings(r))
+		}
+		return nonEmpty(slices.Concat(objections, incomplete, notes, []string{list}))
 	}
 	parts := []string{"the counterexamples come first, and the list of defects last"}
 	for _, c := range r.Counterexamples {
