@@ -44,8 +44,8 @@ type pageRow struct {
 type pageLabel struct{ Text, Class, Title, Link string }
 
 type pagePlot struct {
-	Title, Caption, Place string
-	SVG                   template.URL
+	Title, Note, Method, Place string
+	SVG                        template.URL
 }
 
 func (t *table) writePage(w io.Writer, plots []plot) error {
@@ -67,8 +67,9 @@ func (t *table) writePage(w io.Writer, plots []plot) error {
 		page.Legend = append(page.Legend, pageLabel{Text: r.word, Class: r.word, Title: r.meaning})
 	}
 	for _, p := range plots {
-		shown := pagePlot{Title: p.title, Caption: p.caption, Place: p.place}
+		shown := pagePlot{Title: p.title, Note: p.note, Place: p.place}
 		if p.figure != nil {
+			shown.Method = p.figure.Caption()
 			var svg bytes.Buffer
 			if err := p.figure.ForPaper(pageFigureWidth, "").WriteSVG(&svg); err != nil {
 				return err

@@ -38,10 +38,10 @@ type experiment struct {
 
 // plot is a figure of the page. Its place has no extension, and is "" if it could not be drawn.
 type plot struct {
-	kind, title    string
-	scale          chart.Scale
-	place, caption string
-	figure         *chart.Figure
+	kind, title string
+	scale       chart.Scale
+	place, note string
+	figure      *chart.Figure
 }
 
 var experiments = []experiment{
@@ -75,12 +75,12 @@ func (c *command) drawPlots(cmd *cobra.Command, t *table, folder string) (all []
 		for _, p := range e.plots {
 			totals.XScale, totals.YScale = chart.Logarithmic, p.scale
 			if p.figure, err = totals.Draw(p.kind); err != nil {
-				p.caption = fmt.Sprintf("Not drawn: %v.", err)
+				p.note = fmt.Sprintf("Not drawn: %v.", err)
 				cli.WriteLine(cmd.ErrOrStderr(), "note: ", fmt.Sprintf("%s/%s is not drawn: %v", e.scenario, p.kind, err))
 			} else if err := chart.WriteFigure(dir, p.kind, p.figure); err != nil {
 				return nil, cli.Internal(err)
 			} else {
-				p.place, p.caption = path.Join(e.scenario, p.kind), p.figure.Caption()+brokenNote(broken)
+				p.place, p.note = path.Join(e.scenario, p.kind), brokenNote(broken)
 			}
 			all = append(all, p)
 		}
@@ -140,5 +140,5 @@ func brokenNote(locks []string) string {
 	if len(locks) == 0 {
 		return ""
 	}
-	return " The violations are those of " + quantity.List(locks) + "."
+	return "Some runs of " + quantity.List(locks) + " violated a property."
 }
