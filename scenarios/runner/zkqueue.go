@@ -42,6 +42,7 @@ func (q *queue) executed(machine *zookeeper.Machine, e zookeeper.Executed) {
 		q.fired(e)
 		return
 	}
+	e = q.releaseIn(e)
 	q.recorder.executing = q.recorder.log.Arrived(e.Conn)
 	owner := q.thread(q.owners[e.Conn], e)
 	if owner != nil && e.Session != 0 {
@@ -67,6 +68,21 @@ func (q *queue) executed(machine *zookeeper.Machine, e zookeeper.Executed) {
 	q.refresh(e, op, owner)
 	q.served(e, owner, before)
 	q.follow(machine, e)
+}
+
+// releaseIn returns a transaction of a built-in lock as its deletion of a queued node, if it has one. The Locker
+// releases in that way when it hands the lock to another thread.
+func (q *queue) releaseIn(e zookeeper.Executed) zookeeper.Executed {
+	if q.recorder.history.Header.Opaque || e.Failure() != zookeeper.OK {
+		return e
+	}
+	for _, op := range e.Nested() {
+		if op.Op.String() == "delete" && slices.ContainsFunc(q.nodes, func(n queueNode) bool { return n.path == op.Path }) {
+			e.Op, e.Path = op.Op, op.Path
+			break
+		}
+	}
+	return e
 }
 
 // served records what the server decided by a request. Whoever becomes the first of the queue has been let in, whatever
