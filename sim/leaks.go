@@ -2,31 +2,65 @@ package sim
 
 import (
 	"cmp"
+	"runtime"
 	"slices"
+	"strings"
 
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 )
 
-// strays lists the goroutines that have outlived the world, other than those of Process.Go, and the first of their
-// lines in the code under test. A crash would have ended those of its process, so they are no leak.
-func (w *World) strays() (names []string, source string) {
-	all := goroutinesOf(func(p *Process) bool { return p.node.world == w })
-	if len(all) == 0 {
-		return []string{"a library's goroutine"}, ""
+const libraryGoroutine = "a library's goroutine"
+
+// Stray is a goroutine that has outlived its world.
+type Stray struct {
+	Origin
+	Process *Process
+}
+
+// Managed reports whether Process.Go started the goroutine, which obliges it to end with its machine.
+func (s Stray) Managed() bool {
+	return slices.ContainsFunc(s.Stack, func(f runtime.Frame) bool {
+		return strings.HasSuffix(f.Function, "/sim.(*goroutine).run")
+	})
+}
+
+// Source is where the goroutine waits in the code under test, as "lock.go:45"; "" = it runs none of that code.
+func (s Stray) Source() string {
+	if i := slices.IndexFunc(s.Stack, lockcode.Owns); i >= 0 {
+		return lockcode.Site(s.Stack[i])
 	}
-	for p, goroutines := range all { // order-free: the names are sorted, and the least source is kept
-		if p != p.node.process || p.node.crashed {
-			continue
+	return ""
+}
+
+// NameStrays returns the values of Result.Leaks and Result.LeakSource for some goroutines.
+func NameStrays(strays []Stray) (names []string, source string) {
+	for _, s := range strays {
+		own := s.Source()
+		if own != "" {
+			source = min(cmp.Or(source, own), own)
 		}
-		for _, g := range goroutines {
-			name := "a library's goroutine"
-			if i := slices.IndexFunc(g.Stack, lockcode.Owns); i >= 0 {
-				name = lockcode.Site(g.Stack[i])
-				source = min(cmp.Or(source, name), name)
-			}
-			names = append(names, p.node.name+"/"+name)
-		}
+		names = append(names, s.Process.node.name+"/"+cmp.Or(own, libraryGoroutine))
 	}
 	slices.Sort(names)
 	return slices.Compact(names), source
+}
+
+// addStrays lists the goroutines that have outlived the world. A crash would have ended those of its process, so they
+// count only if they are managed.
+func (r *Result) addStrays(w *World) {
+	all := goroutinesOf(func(p *Process) bool { return p.node.world == w })
+	for p, goroutines := range all { // order-free: Strays promises no order
+		for _, g := range goroutines {
+			if s := (Stray{g, p}); s.Managed() || p == p.node.process && !p.node.crashed {
+				r.Strays = append(r.Strays, s)
+			}
+		}
+	}
+	switch {
+	case len(r.Leaks) > 0: // managed goroutines are named by their labels
+	case len(all) == 0:
+		r.Leaks = []string{libraryGoroutine}
+	default:
+		r.Leaks, r.LeakSource = NameStrays(r.Strays)
+	}
 }

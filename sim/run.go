@@ -26,6 +26,8 @@ type Result struct {
 	Leaks []string
 	// LeakSource is where one of them waits in the code under test, as "lock.go:45"; "" = it is not known.
 	LeakSource string
+	// Strays are the blocked goroutines whose machine is known, in no fixed order.
+	Strays []Stray
 	// Err is set when the run could not be finished: a panic on a machine, no progress, too many events.
 	Err error
 	// Output is what the machines logged and printed, with Config.Contain and a full trace.
@@ -112,8 +114,8 @@ func (r *run) inBubble(t *testing.T) {
 		case cause == nil:
 		case !r.finished:
 			r.result.Err = fmt.Errorf("the run's own goroutine waits for something outside the simulation: %v", cause)
-		case len(r.result.Leaks) == 0:
-			r.result.Leaks, r.result.LeakSource = r.world.Load().strays()
+		default:
+			r.result.addStrays(r.world.Load())
 		}
 	}()
 	synctest.Test(t, func(*testing.T) {

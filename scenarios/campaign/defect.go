@@ -48,6 +48,7 @@ type Defect struct {
 	// Properties are all that these seeds violate against the scenario's expectation.
 	Properties []checker.Property `json:"properties"`
 	// Variants divides the seeds, in the order of their first ones. Results of earlier releases have none.
+	// A seed that leaks goroutines at several sites counts for the variant of each.
 	Variants []Variant `json:"variants,omitempty"`
 }
 
@@ -63,12 +64,6 @@ func crashDefect(seed uint64, crash *lockcode.Crash) Defect {
 	d := newDefect(cause.OfCrash(crash.Kind), seed, checker.LockCode)
 	d.Source, d.Crash = crash.Source, crash.Report
 	d.Severity.Effect = severity.Crash
-	return d.withVariant()
-}
-
-func leakDefect(seed uint64, source string) Defect {
-	d := newDefect(cause.OfCrash(cause.Leak), seed, Leaks)
-	d.Source, d.Severity.Effect = source, severity.Leak
 	return d.withVariant()
 }
 

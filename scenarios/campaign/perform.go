@@ -120,7 +120,7 @@ func (p performer) run(setup runner.Setup, t task) (*runner.Outcome, Tally) {
 		violated = unexpected(&one, expectation)
 	}
 	if t.Named && one.Leaks.Seeds > 0 {
-		one.joinDefect(leakDefect(setup.Seed, outcome.LeakSource))
+		one.joinDefect(leakDefect(setup.Seed, outcome.LeakSites))
 	}
 	if outcome.Err != nil || !p.isNew(setup, &one) && !t.Twice && len(violated) == 0 {
 		return outcome, one

@@ -70,11 +70,6 @@ func (r *run) disturbed() bool {
 // Raised implements declared.ErrorSink.
 func (s standIn) Raised(err error) { s.do(func() { s.run.noteError(tally.InBackground, err, false) }) }
 
-// reportLeaks ends the outcome of a lock, whose goroutines should end with its holds and handles.
-func (r *run) reportLeaks(result *sim.Result) {
-	r.recording.outcome.Leaks, r.recording.outcome.LeakSource = result.Leaks, result.LeakSource
-}
-
 // reportCalls ends the outcome of an application, whose goroutines may live as long as its process.
 func (r *run) reportCalls(result *sim.Result) {
 	calls, events := new(r.account), r.recorder.history.Events

@@ -116,7 +116,8 @@ func (rec *recording) endWith(e history.Event) *Outcome {
 		e.Index, e.Time = h.Events[n-1].Index+1, max(e.Time, h.Events[n-1].Time)
 	}
 	h.Events = append(h.Events, e)
-	o.Err, o.Leaks, o.Mechanisms = nil, nil, nil
+	o.Err, o.Mechanisms = nil, nil
+	o.dropLeaks()
 	o.Timeline = checker.NewTimeline(h)
 	o.Verdicts = o.Timeline.Check(o.Judging)
 	return o

@@ -43,6 +43,7 @@ type client struct {
 	store    *sim.DirectClient
 	lock     impl.Lock
 	newLock  func() error     // sets lock
+	handles  int              // calls of newLock
 	machine  int              // place among the client machines
 	thread   *strategy.Thread // decides how long it waits; nil = as drawn
 
@@ -116,6 +117,7 @@ func (r *run) newClient(node *sim.Node, program string, owner impl.Owner, before
 	p.SetLocalServer(environment.Servers[0])
 	announce := sync.OnceFunc(func() { close(c.constructed) })
 	c.newLock = func() (err error) {
+		c.handles++
 		c.lock, err = r.entry.New(environment, c.withKind(impl.Settings{
 			Name: r.scenario.Lock, Owner: owner, Lease: r.scenario.LeaseOf(node.Name()), Knobs: r.knobs(node.Name()),
 		}))

@@ -56,7 +56,8 @@ func (c *testCase) warnOfOldState(t *testing.T, rec *recording) {
 	if !plan.OnlyWarns(c.scenario) || o.Err != nil {
 		return
 	}
-	rec.warnings, o.Incidents, o.Leaks = nil, nil, nil // the old state may have caused these too
+	rec.warnings, o.Incidents = nil, nil // the old state may have caused these too, and the leaks
+	o.dropLeaks()
 	if checker.Overall(o.Verdicts) != checker.Violated {
 		return
 	}

@@ -91,8 +91,10 @@ type Outcome struct {
 	End    time.Duration // when the workload ended, in simulated time
 	Trace  sim.Trace
 	Leaks  []string
-	// LeakSource is that of [sim.Result].
+	// LeakSource and Leaks are those of [sim.Result], without what lives once for each process or handle.
 	LeakSource string `json:",omitempty"`
+	// LeakSites are the places at which those goroutines wait, as far as they are known.
+	LeakSites []LeakSite `json:",omitempty"`
 	// Requests is when Redis executed a command of a client, WakeUps when it woke one. What ZooKeeper did is in the
 	// history.
 	Requests, WakeUps []time.Duration

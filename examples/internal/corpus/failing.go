@@ -22,7 +22,7 @@ var withStatistics = &design{
 		"exits",         // a failed acquire exits the process
 		"unlocks-twice", // a failed acquire unlocks the free mutex, which is a fatal error
 		"spins",         // the reporter does not sleep
-		"never-stops",   // the reporter ignores the end of its process
+		"never-stops",   // each hold starts another reporter, which nothing ends
 	},
 	lock: func(bug string) picklock.Lock {
 		return picklock.Lock{Extends: true, New: func(m *picklock.Machine) (picklock.Mutex, error) {
@@ -49,6 +49,9 @@ func (s *statistics) lock(ctx context.Context) error {
 	case err == nil:
 		s.held = true
 		s.count("acquire")
+		if s.bug == "never-stops" {
+			go s.report(context.Background())
+		}
 	case s.bug == "exits":
 		os.Exit(1)
 	case s.bug == "unlocks-twice":
@@ -90,9 +93,6 @@ func (s *statistics) count(event string) {
 }
 
 func (s *statistics) report(ctx context.Context) {
-	if s.bug == "never-stops" {
-		ctx = context.Background()
-	}
 	for s.bug == "spins" || sleepUnlessDone(ctx, time.Second) {
 		s.count("reporter")
 		s.check()

@@ -77,9 +77,9 @@ func formOf(entry impl.KnownDefect) form {
 }
 
 // CountsSeed reports whether a seed with that former name counts against an entry's limit. It does not if the entry's
-// release may have lacked the check that fails it.
+// release may have lacked the check that fails it, or counted leaks in another way.
 func CountsSeed(entry impl.KnownDefect, formerly string) bool {
-	return formOf(entry) != namesOnly || formerly != unreported
+	return (formOf(entry) != namesOnly || formerly != unreported) && !acceptsAllLeaks(entry)
 }
 
 // PredateOversleep reports whether a lock's entries may all be from 0f9f2e40, whose waiters skipped no attempts. Other
@@ -91,7 +91,7 @@ func PredateOversleep(entries []impl.KnownDefect) bool {
 	})
 }
 
-// WasOverreported reports whether releases up to 2dcf3828 reported a defect for code that does not have it. Its entry
+// WasOverreported reports whether releases up to 09924f68 reported a defect for code that does not have it. Its entry
 // must not fail for being stale, since the user has fixed nothing.
 func WasOverreported(name string) bool { return name == cause.OfCrash(cause.Leak).Name }
 

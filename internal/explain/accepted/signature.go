@@ -99,6 +99,8 @@ func Uncovered(entry impl.KnownDefect, seed cause.Defect) []string {
 	switch signature := SignatureFor(entry, seed); {
 	case signature == "", signature == cause.Unattributed, !IsExact(entry) && coveredFormerly(entry, signature):
 		return nil
+	case cause.IsLeakSignature(signature) && acceptsAllLeaks(entry):
+		return nil
 	case !IsExact(entry):
 		return []string{signature}
 	}
@@ -117,6 +119,8 @@ func Uncovered(entry impl.KnownDefect, seed cause.Defect) []string {
 func MayBeRelated(entry impl.KnownDefect, seed cause.Defect) bool {
 	if !IsExact(entry) {
 		return !widenedFormerly(entry, SignatureFor(entry, seed))
+	} else if cause.IsLeakSignature(seed.Signature) { // different goroutines can wait at one line of a helper
+		return false
 	}
 	return !slices.ContainsFunc(Uncovered(entry, seed), func(signature string) bool {
 		own := parse(normal(signature))

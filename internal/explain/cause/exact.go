@@ -32,8 +32,10 @@ var exactSyntax = regexp.MustCompile(`^(` + Unattributed + `|` + Invariant + `.*
 	ConnectFailed + `|(` + entrySyntax + `|job|loop|` + Background + `)(:|:` + commandSyntax + CommandFailed +
 	`|:( ` + race + `|` + commandSyntax + `( after` + commandSyntax + `)?)(` + KeyMark + `\S+)?)?)$`)
 
-// IsExactSignature is IsSignature, with the entry points and keys of jobs and loops.
-func IsExactSignature(text string) bool { return IsSignature(text) || exactSyntax.MatchString(text) }
+// IsExactSignature is IsSignature, with the entry points and keys of jobs and loops, and the functions of leaks.
+func IsExactSignature(text string) bool {
+	return IsSignature(text) || exactSyntax.MatchString(text) || IsLeakSignature(text)
+}
 
 // exactSignature adds the entry point and the key to the signature of a job or a loop. A lock has neither: picklock
 // calls its methods and chooses its name. The blamed clause may be nil.
