@@ -143,6 +143,8 @@ var loopBugs = []Bug{
 		anyOf(beside("loop"), allOf(Point.IsLibrary, beside("stops")))),
 	bug("exitonerror", "leader/none/ended", beside("loop"), unless("retry")),
 	bug("dutyafterstop", "leader/stopped/duty"+notOwner, beside("loop"), beside("stops")),
+	// A leader that is stopped releases the lock, and then finishes its pending duties.
+	bug("dutyafterrelease", "leader/stopped/duty"+notOwner, beside("loop")),
 }
 
 var handleBugs = []Bug{

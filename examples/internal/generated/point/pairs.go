@@ -17,7 +17,7 @@ var entangled = []string{
 	"ignorerefusal refuseddel",
 	"nottl shortlease", "nottl latestart", "nottl clientclock", "nottl requestedtimeout", "nottl renewgivesup",
 	"readfirst norecheck", "writelast asyncwrite",
-	"neverstepdown leadsonerror", "neverstepdown renewforeign",
+	"neverstepdown leadsonerror", "neverstepdown renewforeign", "dutyafterstop dutyafterrelease",
 	"wakeup absent timeoutwins", "absent missedwatch",
 	"leavenode lostcreate lostlisting nosync",
 }

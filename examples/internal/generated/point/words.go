@@ -81,6 +81,9 @@ var dimensions = []dimension{
 	oneOf(30, word{"ownsession", Point.OnZooKeeper}), // it dials ZooKeeper itself
 	// One key has the latest hour that was claimed.
 	oneOf(40, word{"periodvalue", allOf(beside("claim"), plainAcquire, unless("hash", "watchrelease", "hashedkey"))}),
+	oneOf(30, word{"futures", Point.OnZooKeeper}), // the threads write asynchronously on the session of their process
+	oneOf(40, word{"existswatch", allOf(Point.OnZooKeeper, beside("subscribe"), unless("semaphore"))}),
+	oneOf(15, word{"tokenfeed", always}), // one goroutine of each process makes the tokens
 
 	surrounding("metrics", always),
 	surrounding("cache", Point.OnRedis),
@@ -93,7 +96,8 @@ var dimensions = []dimension{
 	surrounding("alert", Point.OnRedis),
 	surrounding("lastrun", always),
 	surrounding("otherdb", Point.OnRedis),
-	surrounding("inner", unless("loop")), // a short lock after the work
+	surrounding("configget", Point.OnRedis), // it reads a setting when it connects
+	surrounding("inner", unless("loop")),    // a short lock after the work
 	surrounding("pipeline", allOf(plainAcquire, unless("hash", "servers3", "periodvalue"))),
 	surrounding("peek", allOf(Point.OnRedis, unless("semaphore", "periodvalue"))),
 	surrounding("retry", always),

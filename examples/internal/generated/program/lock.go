@@ -78,7 +78,7 @@ func (l *lock) acquire(ctx context.Context, patience time.Duration) (bool, error
 
 // try makes one attempt. With watch, one on ZooKeeper waits for the nodes in its way.
 func (l *lock) try(ctx context.Context, watch bool) (ok bool, err error) {
-	if l.token, l.node = rand.Text(), ""; l.Has("bug-sharedtoken") {
+	if l.token, l.node = l.newToken(), ""; l.Has("bug-sharedtoken") {
 		l.token = "locked"
 	}
 	l.leasedAt(time.Now())

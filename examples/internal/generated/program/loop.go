@@ -17,6 +17,9 @@ func (a *process) loop(ctx context.Context) error {
 			err = l.lead(ctx)
 			a.beforeRelease(ctx, l)
 			_ = l.release(context.WithoutCancel(ctx))
+			if ctx.Err() != nil && a.Has("bug-dutyafterrelease") {
+				a.flush()
+			}
 			a.afterRelease(ctx)
 		} else {
 			l.giveUp(ctx)
@@ -27,6 +30,13 @@ func (a *process) loop(ctx context.Context) error {
 		sleep(ctx, a.lease/4)
 	}
 	return nil
+}
+
+// flush does the pending duties, which takes long enough for a rival to take a free lock.
+func (a *process) flush() {
+	for i := 0; i < 3 && sleep(a.life, a.lease/5); i++ {
+		_ = a.m.Duty(a.life)
+	}
 }
 
 // lead does the duty until the lock is lost, and renews between the duties.

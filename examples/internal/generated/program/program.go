@@ -131,6 +131,7 @@ type process struct {
 	servers []*redis.Client
 	side    *redis.Client
 	session *zk.Conn
+	tokens  chan string // see feedTokens
 }
 
 func processOf(p point.Point, m *picklock.Machine) *process {
@@ -145,6 +146,9 @@ func processOf(p point.Point, m *picklock.Machine) *process {
 		}
 		if p.Has("declared") {
 			m.LockKeys(a.lockPatterns()...)
+		}
+		if p.Has("tokenfeed") {
+			a.feedTokens()
 		}
 		if p.Has("heartbeat") {
 			go a.heartbeat()
@@ -165,6 +169,7 @@ func (a *process) connect() {
 	if a.Has("otherdb") {
 		a.side = open(1)[0]
 	}
+	a.afterConnect()
 }
 
 func (a *process) openSession() {

@@ -78,6 +78,12 @@ func (a *process) heartbeat() {
 	}
 }
 
+func (a *process) afterConnect() {
+	if a.Has("configget") {
+		a.side.ConfigGet(a.life, "cluster-require-full-coverage")
+	}
+}
+
 // beforeLock is false beyond a rate limit that no run reaches.
 func (a *process) beforeLock(ctx context.Context) bool {
 	a.tally(ctx, "calls")

@@ -25,11 +25,26 @@ func (l *lock) flags() int32 {
 	return zk.FlagEphemeral
 }
 
-// tryNode leaves no node unless it succeeds.
-func (l *lock) tryNode(ctx context.Context, watch bool) (bool, error) {
+// submit makes a write. With "futures" another goroutine sends it, and the caller waits for the result.
+func (l *lock) submit(write func() error) error {
+	if !l.Has("futures") {
+		return write()
+	}
+	result := make(chan error, 1)
+	go func() { result <- write() }()
+	return <-result
+}
+
+func (l *lock) createNode() error {
 	_, err := l.session.Multi(
 		&zk.CreateRequest{Path: l.path(), Acl: anyone(), Flags: l.flags()},
 		&zk.CreateRequest{Path: l.proof(), Acl: anyone(), Flags: l.flags()})
+	return err
+}
+
+// tryNode leaves no node unless it succeeds.
+func (l *lock) tryNode(ctx context.Context, watch bool) (bool, error) {
+	err := l.submit(l.createNode)
 	switch {
 	case errors.Is(err, zk.ErrNodeExists) && watch:
 		_, err = l.awaitEnd(ctx, l.path())
@@ -45,7 +60,7 @@ func (l *lock) tryNode(ctx context.Context, watch bool) (bool, error) {
 // tryQueue leaves no node unless it succeeds.
 func (l *lock) tryQueue(ctx context.Context, watch bool) (ok bool, err error) {
 	forgets := "bug-lostcreate"
-	if err = l.join(); err == nil {
+	if err = l.submit(l.join); err == nil {
 		ok, err = l.awaitTurn(ctx, watch)
 		if forgets = "bug-leavenode"; err != nil && ctx.Err() == nil {
 			forgets = "bug-lostlisting"
@@ -134,7 +149,7 @@ func (l *lock) compare(a, b string) int {
 }
 
 func (l *lock) awaitEnd(ctx context.Context, path string) (wait, error) {
-	_, _, event, err := l.session.GetW(path)
+	event, err := l.watchNode(path)
 	switch gone := errors.Is(err, zk.ErrNoNode); {
 	case gone && !l.Has("bug-missedwatch"):
 		return absent, nil
@@ -142,6 +157,19 @@ func (l *lock) awaitEnd(ctx context.Context, path string) (wait, error) {
 		return timedOut, err
 	}
 	return l.await(ctx, event)
+}
+
+// watchNode fails for a node that is gone. With "existswatch" that leaves a watch behind, which blocks nobody.
+func (l *lock) watchNode(path string) (<-chan zk.Event, error) {
+	if !l.Has("existswatch") {
+		_, _, event, err := l.session.GetW(path)
+		return event, err
+	}
+	exists, _, event, err := l.session.ExistsW(path)
+	if err == nil && !exists {
+		return nil, zk.ErrNoNode
+	}
+	return event, err
 }
 
 // await waits for a watch. An application gives up after half a lease.
@@ -177,7 +205,7 @@ func (l *lock) hasNode() (bool, error) {
 func (l *lock) releaseNode() {
 	switch {
 	case l.Has("bug-deleteonce"):
-		_ = l.deleteOwn()
+		_ = l.submit(l.deleteOwn)
 	case l.Has("bug-plaindel"):
 		l.insist(func() error { return l.session.Delete(l.path(), -1) })
 		l.insist(func() error { return l.session.Delete(l.proof(), -1) })
@@ -223,7 +251,7 @@ func (l *lock) findNode() error {
 // insist repeats a deletion until the node is gone, since it would stay for as long as the session.
 func (l *lock) insist(remove func() error) {
 	for {
-		if err := remove(); err == nil || errors.Is(err, zk.ErrNoNode) || !sleep(l.life, l.process.lease/10) {
+		if err := l.submit(remove); err == nil || errors.Is(err, zk.ErrNoNode) || !sleep(l.life, l.process.lease/10) {
 			return
 		}
 	}
