@@ -120,6 +120,10 @@ type Entry struct {
 	Arrived time.Duration `json:",omitempty"`
 	// Reset is when the client's connection reported an error in place of the reply; 0 = never.
 	Reset time.Duration `json:",omitempty"`
+	// Closed is when the client closed the connection without the reply, as many do at a timeout; 0 = never.
+	Closed time.Duration `json:",omitempty"`
+	// Conn is the same for the requests of one connection; 0 = unknown.
+	Conn uint64 `json:",omitempty"`
 	// Faults are the indices in the history of the faults that lost, delayed or refused the request or its reply.
 	// What a fault does to the messages between servers is not traced to requests.
 	Faults []int64 `json:",omitempty"`

@@ -23,7 +23,7 @@ func ofClause(f cause.Facts, c *cause.Clause) traits {
 	case cause.Deleted, cause.Changed:
 		return ofWrite(f, c) | wasDeleted.when(c.Fact == cause.Deleted)
 	case cause.Replied:
-		return ofReply(c)
+		return ofReply(c) | waitEnded.when(stoppedWaiting(f, c)) | keptConnection.when(followsTimeout(f, c))
 	case cause.TTLSet, cause.Renewed:
 		return ofLease(f, c)
 	case cause.Stayed:
@@ -87,6 +87,24 @@ func ofReply(c *cause.Clause) traits {
 		return wasRefused
 	}
 	return renewedForeign.when(c.Value != nil)
+}
+
+// stoppedWaiting reports whether the client got past a failed request, so that it needs no further timeout.
+func stoppedWaiting(f cause.Facts, c *cause.Clause) bool {
+	e := c.Request
+	return ofReply(c).has(requestFailed) &&
+		(e.Failed(c.To) || e.Closed != 0 && e.Closed <= c.To || f.Has(cause.RenewerEnded))
+}
+
+// followsTimeout reports whether a request used a connection on which an earlier call had failed without its reply.
+// Unless the client discards that reply, it reads it as the next one. A refusal explains a failure by itself.
+func followsTimeout(f cause.Facts, c *cause.Clause) bool {
+	e := c.Request
+	return e.Conn != 0 && !ofReply(c).has(wasRefused) && anyRequest(f, func(earlier *ledger.Entry) bool {
+		end := f.Result(earlier.Op)
+		return earlier.Conn == e.Conn && f.Failed(earlier.Op) && !f.Late(earlier) && end.Index <= e.SentAfter &&
+			!earlier.Answered(end.Time)
+	})
 }
 
 func ofLease(f cause.Facts, c *cause.Clause) traits {

@@ -54,6 +54,8 @@ const (
 	// What became of the cited request.
 	sentNothing
 	requestFailed
+	waitEnded
+	keptConnection
 	errorReply
 	wasRefused
 	noRenewalCited

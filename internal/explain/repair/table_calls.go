@@ -26,14 +26,22 @@ var callRepairs = []Repair{
 		"A request that fails says nothing about the lock.",
 	},
 	{
-		"errors/needless/acquire contended-error",
+		"errors/needless/acquire",
 		[]step{
 			on(sentNothing, "The acquire fails without a request. Do not let the handle's own state, or an earlier "+
 				"result, refuse a free lock."),
 			on(errorReply, "Correct the request that gets the error, or handle that error and try again."),
-			otherwise("Refuse only while another client holds the lock, and try again when a rival's request gets in " +
-				"between."),
+			on(onRedis|keptConnection, dropTheConnection),
+			on(requestFailed, "The request does not get through although the server is reachable. Connect again after a "+
+				"failure, and repeat the request."),
+			on(wasRefused, retryAfterRival),
+			otherwise("Wait or fail only while another holder has the lock, and check how the reply is read."),
 		},
+		"Callers rely on getting a lock that is free, whatever has happened to earlier attempts.",
+	},
+	{
+		"contended-error",
+		only(retryAfterRival),
 		"An aborted transaction, or a key that has just gone, is normal under contention.",
 	},
 	{
@@ -42,6 +50,7 @@ var callRepairs = []Repair{
 			on(sentNothing, "The call fails without a request. Keep what it needs with the hold, and do not reuse the "+
 				"acquire's context."),
 			on(otherToken, matchTheToken),
+			on(onRedis|keptConnection, dropTheConnection),
 			on(requestFailed, "Correct the request that gets the error, or handle that error."),
 			otherwise("Use the [key] and the token of this very hold, and check how the reply is compared."),
 		},

@@ -66,6 +66,15 @@ const (
 		"library's default, and that a renewal does not add to the TTL."
 	stopTheRenewer = "The lock is still renewed after the call has returned. Stop the renewer on every path, in a " +
 		"[finally], and then release."
+	keepRenewing    = "Keep renewing after a renewal has failed: catch its error, and try again."
+	resetTheFlags   = "Reset the process's own flags and mutexes in a [finally]."
+	retryAfterRival = "Refuse only while another client holds the lock, and try again when a rival's request gets in " +
+		"between."
+	keepAcquiring = "Keep trying to acquire after a request has failed."
+	// A timeout that leaves the connection open is not on record, so this cannot claim that there is none.
+	limitTheWait      = "If nothing ends the wait for a lost reply well within the lease, set a timeout that does."
+	dropTheConnection = "The connection is used again after a request on it has timed out. Close it at a timeout or an " +
+		"error, and open a new one."
 	stopTheDuty        = "On a stop, cancel the duty's timer or thread and wait for it; then release the lock and return."
 	stopWithTheSession = "At a disconnect, and before the session can have expired, [stop]."
 )

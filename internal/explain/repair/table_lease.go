@@ -18,8 +18,8 @@ var leaseRepairs = []Repair{
 		"overlap/outlived/renewal-ended */unrenewed/gave-up */unrenewed/stopped fragile-renewal",
 		[]step{
 			on(shortTTL, sendTheLease),
-			on(requestFailed, "Keep renewing after a renewal has failed: give it a short timeout, catch its error, and "+
-				"try again."),
+			on(waitEnded, keepRenewing),
+			on(requestFailed, keepRenewing+" "+limitTheWait),
 			otherwise("Keep renewing until the release, also after an error. Start a new renewer for each hold, and do " +
 				"not let it end with the acquire."),
 		},
@@ -31,8 +31,8 @@ var leaseRepairs = []Repair{
 			on(onZooKeeper, stopWithTheSession),
 			on(errorReply, "Correct the renewal, or handle the error that it gets. If none succeeds for a lease, "+
 				"[stop]."),
-			otherwise("Give each renewal a short timeout, and [stop] before a lease has passed since the last " +
-				"successful one was sent."),
+			otherwise("Set a timer that does not wait for the renewals, and [stop] before a lease has passed since " +
+				"the last successful one was sent."),
 		},
 		"A holder that cannot reach the server is not told that its lease has ended, so it has to keep the time " +
 			"itself.",

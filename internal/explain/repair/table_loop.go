@@ -53,7 +53,8 @@ var loopRepairs = []Repair{
 	{
 		"leader/none/silent",
 		[]step{
-			on(requestFailed, "Give each request a timeout, and keep trying to acquire after one has failed."),
+			on(waitEnded, keepAcquiring),
+			on(requestFailed, keepAcquiring+" "+limitTheWait),
 			otherwise("Keep trying to acquire after a refusal, an error or a lost lock."),
 		},
 		"A follower that has stopped asking cannot replace the leader.",

@@ -4,7 +4,10 @@ package repair
 var waitRepairs = []Repair{
 	{
 		"stuck/asleep/no-reply hung-call",
-		only("Give the client a timeout for connecting and for each request, well below the lease."),
+		[]step{
+			on(waitEnded, "The client gives the request up, and the call goes on waiting. Return that error, or try again."),
+			otherwise("Give the client a timeout for connecting and for each request, well below the lease."),
+		},
 		"A request or a reply can be lost without any error, and many clients wait for ever by default.",
 	},
 	{
@@ -33,7 +36,11 @@ var waitRepairs = []Repair{
 	},
 	{
 		"stuck/asleep/no-request stuck/idle/no-request code/deadlock/local",
-		only("Reset the process's own flags and mutexes in a [finally], and give each request a timeout."),
+		[]step{
+			on(waitEnded, resetTheFlags),
+			on(requestFailed, resetTheFlags+" "+limitTheWait),
+			otherwise(resetTheFlags),
+		},
 		"A flag or a mutex that an error leaves set keeps every later call from reaching the server.",
 	},
 	{

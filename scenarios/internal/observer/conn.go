@@ -127,6 +127,9 @@ func (o *Observer) written(c *conn, f *flight, m *sim.Message) {
 		c.granted = true
 	case m.What() == "end" && !m.Reply:
 		c.closed = true
+		for _, e := range c.awaited {
+			e.Closed = max(o.world.Now(), 1)
+		}
 	case m.What() == "end" && !c.closed:
 		c.hungUp = true
 		c.end(c.doomedBy)

@@ -107,7 +107,7 @@ func (o *Observer) sent(s server, c *conn, m *sim.Message, request requests.Requ
 	o.findSenders(c, from.goroutines)
 	for _, args := range m.Requests() {
 		e := o.entry(evidence.Unanswered, c.server)
-		e.Client, e.Args, e.flights = c.client, printable(args), []*flight{c.flight(m)}
+		e.Client, e.Conn, e.Args, e.flights = c.client, m.Conn(), printable(args), []*flight{c.flight(m)}
 		if e.housekeeping = isHousekeeping(args...); e.housekeeping {
 			e.handshake = !c.used || !strings.EqualFold(args[0], "PING")
 			e.Call = indexOf(m.Purpose)
