@@ -1,6 +1,7 @@
 package guest
 
 import (
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -59,13 +60,31 @@ func TestRequestsKeepTheirCalls(t *testing.T) {
 			checkReleases(t, start(t, prepare(t, File{Path: writeFile(t, file, text)})).Locks[0], twoThreads, "DEL")
 		})
 	}
-	for _, file := range []string{"latch.py", "Latch.java"} {
+	for _, file := range []string{"latch.py", "Latch.java", "callbacks.py", "Callbacks.java"} {
 		t.Run(file, func(t *testing.T) {
 			needLibraries(t)
 			lock := start(t, prepare(t, File{Path: filepath.Join("testdata", file)})).named("Lock")
 			checkReleases(t, lock, twoThreads+"server: zookeeper\nlock: {name: /job, lease: 4s}\n", "delete")
 		})
 	}
+}
+
+// Its release waits in the queue of a client that is still connecting.
+const queuedRelease = `const Redis = require('ioredis');
+const { setTimeout: sleep } = require('node:timers/promises');
+class Lock {
+  constructor(m) { this.connect = () => new Redis(m.server); this.redis = this.connect(); }
+  async lock() { while (!(await this.redis.setnx('job', 'x'))) await sleep(50); }
+  async unlock() { await this.connect().del('job'); }
+}
+exports.lock = (m) => new Lock(m);`
+
+func TestQueuedCommandsKeepTheirCalls(t *testing.T) {
+	libraries, file := filepath.Join(needLibraries(t), "node", "node_modules"), writeFile(t, "queued.js", queuedRelease)
+	if err := os.Symlink(libraries, filepath.Join(filepath.Dir(file), "node_modules")); err != nil {
+		t.Fatal(err)
+	}
+	checkReleases(t, start(t, prepare(t, File{Path: file})).Locks[0], twoThreads, "del")
 }
 
 // checkReleases wants each release of twoThreads to have sent one request with a command, from a line of the lock.

@@ -6,6 +6,7 @@ import { dirname, extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import vm from 'node:vm';
 import * as frameworks from './frameworks.mjs';
+import { followCommands } from './handoffs.mjs';
 import { newModuleClass } from './hooks.mjs';
 import * as linking from './linking.mjs';
 import { drawingFrom, forAllMachines, local, machine, patch } from './machine.mjs';
@@ -37,7 +38,7 @@ const isUnshared = (/** @type {string} */ file) => unsharedImports.has(file) || 
 const isFramework = memoize(
   (file) => isIn(frameworks.PACKAGES, file.slice(file.lastIndexOf('/node_modules/'))) && !isShared(file) && !isUnshared(file),
 );
-const requireShared = memoize((id) => forAllMachines(() => pristine.loading(id, () => nodeRequire(id))));
+const requireShared = memoize((id) => forAllMachines(() => pristine.loading(id, () => followCommands(id, nodeRequire(id)))));
 
 /** The modules of the running machine. */
 const own = local(() => ({

@@ -64,13 +64,41 @@ public final class Handoffs {
     @Hook(value = ZOOKEEPER, receiver = true, at = ENTRY)
     public static void queuePacket(Object connection, Object header, Object replyHeader, Object request, Object response,
             Object callback, String clientPath, String serverPath, Object context, Object watch, Object unwatch) {
+        if (take(header) != null) { // a newer client passes through both overloads
+            take(replyHeader);
+        }
         put(header);
+        if (callback != null) {
+            put(replyHeader);
+        }
+    }
+
+    /** The only overload in ZooKeeper 3.4. */
+    @Hook(value = ZOOKEEPER, receiver = true, at = ENTRY)
+    public static void queuePacket(Object connection, Object header, Object replyHeader, Object request, Object response,
+            Object callback, String clientPath, String serverPath, Object context, Object watch) {
+        queuePacket(connection, header, replyHeader, request, response, callback, clientPath, serverPath, context, watch,
+                null);
     }
 
     /** The send thread serializes a packet just before it writes it. */
     @Hook(value = ZOOKEEPER + "$Packet", name = "createBB", receiver = true, at = ENTRY)
     public static void serialize(Object packet) {
-        Origin origin = take(UNSAFE.getReference(packet, UNSAFE.objectFieldOffset(packet.getClass(), "requestHeader")));
+        resume(packet, "requestHeader");
+    }
+
+    /** A callback continues the work that made its request. A watcher can serve any call, and so works for none. */
+    @Hook(value = ZOOKEEPER + "$EventThread", receiver = true, at = ENTRY)
+    public static void processEvent(Object thread, Object event) {
+        if (event.getClass().getName().endsWith("$Packet")) {
+            resume(event, "replyHeader");
+        } else {
+            Origin.NONE.enter();
+        }
+    }
+
+    private static void resume(Object packet, String header) {
+        Origin origin = take(UNSAFE.getReference(packet, UNSAFE.objectFieldOffset(packet.getClass(), header)));
         (origin == null ? Origin.NONE : origin).enter();
     }
 }
