@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"maps"
 	"net/url"
 	"slices"
@@ -134,9 +135,11 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 	}
 	switch {
 	case call != nil:
-		if by = r.threads[call.Thread.Process]; request.Place > 0 && changed {
+		if request.Place > 0 && changed {
 			call.Winner = request.Place
 		}
+		call = cmp.Or(request.Sender, call) // the rules for jobs pass over a write without a call
+		by = r.threads[call.Thread.Process]
 		fact.Owner, fact.Call, fact.CallID = by.identity, call.Index, call.ID
 	case by == nil: // a third party, or a replica
 		r.removedAside = fact.Aside && (r.removedAside || r.removedAt != r.world.Now())
@@ -168,8 +171,7 @@ func (w writeWatcher) meetsLock(e redis.Executed) bool {
 func (w writeWatcher) addOwnership(machine *redis.Machine, server int, e redis.Executed, effect *history.Effect) {
 	for i := range effect.Keys {
 		k := &effect.Keys[i]
-		// Two holders can set the same expiry within a millisecond.
-		if k.Leased = k.Leased || k.Expires != 0 && keys.SetsOnlyTTL(e.Args[0]); k.Aside || !w.run.policy.ownKeys ||
+		if k.Leased = k.Leased || k.Expires != 0 && keys.SetsTTL(e.Args); k.Aside || !w.run.policy.ownKeys ||
 			!w.run.footprint.known() {
 			continue
 		}

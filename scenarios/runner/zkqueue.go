@@ -136,7 +136,7 @@ func (q *queue) follow(machine *zookeeper.Machine, e zookeeper.Executed) {
 }
 
 // thread finds which thread of a machine sent a request: they share a connection. Who removes a node is who made it.
-// Who made one is known by its data; where it has none it is who waits first.
+// Who made one is known by its data, or else by the request's call. Without either it is who waits first.
 func (q *queue) thread(first *client, e zookeeper.Executed) *client {
 	if first == nil {
 		return nil
@@ -152,6 +152,10 @@ func (q *queue) thread(first *client, e zookeeper.Executed) *client {
 				return c
 			}
 		}
+	}
+	if request := q.recorder.executing; request.Sender != nil && request.Sender == request.Call && request.Place > 0 &&
+		q.recorder.history.Header.Opaque {
+		return q.recorder.threads[request.Sender.Thread.Process]
 	}
 	for _, c := range q.recorder.waiting {
 		if c.process == first.process {

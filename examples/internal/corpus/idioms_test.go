@@ -12,6 +12,7 @@ var (
 	inputsJob = jobDesign("job-inputs", (*billing).eachInput, func(j *picklock.Job) {
 		j.Longest, j.Calls = jobLease/10, []picklock.Call{{Inputs: []string{"a", "b"}}, {Inputs: []string{"b", "a"}}}
 	})
+	batonJob = jobDesign("job-baton", (*billing).passBaton, nil)
 	untended = warned(guarded("untended", renews, newUntended))
 )
 
@@ -54,6 +55,15 @@ var idiomRows = []row{
 	{
 		design: valueJob, bug: advancesInTwo, scenario: clients("wait 100ms, run 100ms", "wait 100ms, run 100ms"),
 		defect: "overlap/overwritten/acquire", blames: "billing.claimInValue",
+	},
+	{ // c2 takes the key over within a millisecond of c1's release, so both set the same expiry
+		design: batonJob, label: "paused after the handover", limitation: "pause",
+		scenario: clients("run 100ms", "wait 50ms, run 600ms", "wait 1300ms, run 100ms") + "network: 10us\n" +
+			faults("pause c2 for 1500ms in its section"),
+	},
+	{
+		design: batonJob, bug: "releases with its context", defect: "stuck/left/cancelled", blames: "billing.passBaton",
+		scenario: afterWork + faults("cancel caller of c1 in its section"),
 	},
 	{design: untended, label: "crash", scenario: lateRival + faults("crash c1 at 600ms")},
 }

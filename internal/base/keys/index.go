@@ -108,6 +108,20 @@ func SetsOnlyTTL(command string) bool {
 	return slices.Contains([]string{"EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT", "GETEX"}, strings.ToUpper(command))
 }
 
+// SetsTTL reports whether a command of Redis, if it takes effect, replaces the expiry of its key. The expiry itself
+// does not always show that: two holders can set the same one within a millisecond.
+func SetsTTL(args []string) bool {
+	switch strings.ToUpper(args[0]) {
+	case "SETEX", "PSETEX":
+		return true
+	case "SET":
+		return slices.ContainsFunc(args[min(3, len(args)):], func(option string) bool {
+			return slices.Contains([]string{"EX", "PX", "EXAT", "PXAT"}, strings.ToUpper(option))
+		})
+	}
+	return SetsOnlyTTL(args[0])
+}
+
 // written is what a request wrote. Without its Effect that is the first argument, with no TTL.
 func written(e *history.Event) []history.KeyState {
 	switch {

@@ -22,7 +22,7 @@ var checks = map[cause.Fact]func(claim) bool{
 		return c.request == c.by && isRequest(c.by) && c.made.After != nil && c.writtenByOther(c.made.Before) &&
 			(c.request.Call != c.other.Call || c.request.Call == 0)
 	},
-	cause.TTLSet: func(c claim) bool { return c.request == c.by && setsTTL(c.made) && c.made.After.Deadline != 0 },
+	cause.TTLSet: func(c claim) bool { return c.request == c.by && c.gaveTTL() && c.made.After.Deadline != 0 },
 	cause.LastWrote: func(c claim) bool {
 		return c.request == c.by && c.made.After.Deadline == 0 && c.valueAt(c.store, c.key, c.To-1) == c.made.After
 	},

@@ -52,7 +52,7 @@ var functionChecks = map[cause.Fact]func(claim) bool{
 	cause.LeftAlone: func(c claim) bool {
 		return !c.any(func(e *evidence.Entry) bool { return c.sentMeanwhile(e) && slices.Contains(words(e), c.key) })
 	},
-	cause.Renewed:  func(c claim) bool { return c.request == c.by && c.made.Before != nil && setsTTL(c.made) },
+	cause.Renewed:  func(c claim) bool { return c.request == c.by && c.made.Before != nil && c.gaveTTL() },
 	cause.DidDuty:  func(c claim) bool { return c.Event.F == history.Duty },
 	cause.LateDuty: func(c claim) bool { return c.Event.F == history.Duty },
 	cause.NotOwner: func(c claim) bool {
@@ -114,7 +114,7 @@ func (c claim) accessed(writes bool) bool {
 }
 
 func (c claim) sentMeanwhile(e *evidence.Entry) bool {
-	return isRequest(e) && e.Client == c.Event.Node && c.From < e.Sent && e.Sent < c.To
+	return c.sentBy(e) && c.From < e.Sent && e.Sent < c.To
 }
 
 // hasKey reports whether, at the clause's event, a key with a TTL or an ephemeral node was as its process had left it.

@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"regexp"
 	"slices"
 	"time"
 
@@ -161,6 +162,13 @@ func items(e *evidence.Entry) []string {
 func acquires(e *history.Event) bool { return e.F == history.Acquire || e.F == history.TryAcquire }
 
 func won(e *history.Event) bool { return acquires(e) && e.Type == history.OK }
+
+// gaveTTL is setsTTL for the clause's change, and allows for a request that set the expiry which the key had.
+func (c claim) gaveTTL() bool {
+	return setsTTL(c.made) || c.made.After != nil && slices.ContainsFunc(words(c.by), expiryWord.MatchString)
+}
+
+var expiryWord = regexp.MustCompile(`(?i)^(([EP]X|P?EXPIRE)(AT)?|P?SETEX)$`)
 
 func setsTTL(c evidence.Change) bool {
 	return c.After != nil && (c.Before == nil || c.Before.Deadline != c.After.Deadline)

@@ -1,6 +1,7 @@
 package accepted
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -65,6 +66,38 @@ func hadNoCalls(f facts) bool {
 	return f.Log.Libraries != nil && !slices.ContainsFunc(f.Entries, func(e *ledger.Entry) bool { return e.Direct })
 }
 
+// besideOtherCall is true if another call of the same machine asked for the lock during the cited one. Its requests
+// counted as those of both.
+func besideOtherCall(f facts) bool {
+	work := cmp.Or(f.Find(cause.Unlocked), f.Find(cause.Working))
+	if work == nil {
+		return false
+	}
+	return slices.ContainsFunc(f.Entries, func(e *ledger.Entry) bool {
+		return e.IsRequest() && e.Client == work.Event.Node && !f.From(e, work.Event.Process) &&
+			e.SentAfter >= work.Event.CallID && e.Sent <= max(work.Event.Time, work.To) &&
+			slices.ContainsFunc(f.History.Header.LockKeys, e.Addresses)
+	})
+}
+
+// guestSharedSession is true if threads in Java or Python used one ZooKeeper session. A request from a callback, or
+// through the Java client 3.4, counted for the first thread that was in a call.
+func guestSharedSession(f facts) bool {
+	if !cause.Matches("java/* python/*", f.History.Header.Implementation) {
+		return false
+	}
+	threads := map[int64]int{} // by session
+	for _, e := range f.Entries {
+		if e.Session == 0 || e.Process == ledger.None {
+			continue
+		} else if other, used := threads[e.Session]; used && other != e.Process {
+			return true
+		}
+		threads[e.Session] = e.Process
+	}
+	return false
+}
+
 func failedExtend(f facts) bool {
 	return f.Find(cause.Faulted, ledger.Renewal) != nil ||
 		f.Violation.Kind == checker.KindNotExtended && f.Has(cause.Deleted, cause.Changed)
@@ -108,6 +141,14 @@ var (
 		return c.Request.Arrived == 0 && !c.Request.Failed(c.To)
 	})
 
+	tookKeyOver = where(cause.TTLSet, func(_ facts, c *clause) bool {
+		return c.Value.Previous.Exists() && c.Value.Previous.Value.Deadline != 0
+	})
+	repeatedExpiry = where(cause.TTLSet, func(_ facts, c *clause) bool {
+		return c.Value.Previous.Exists() && c.Value.Previous.Value.Deadline == c.Value.Value.Deadline
+	})
+
+	senderWasGuessed   = anyEntry(func(e *ledger.Entry) bool { return e.Ambiguous })
 	orphanExpired      = anyEntry(func(e *ledger.Entry) bool { return e.Orphaned })
 	writerUnknown      = anyEntry(func(e *ledger.Entry) bool { return e.IsRequest() && e.Call == 0 && e.Versions != nil })
 	nodeWasOverwritten = anyEntry(func(e *ledger.Entry) bool { return ledger.Verb(e.Args) == "SETDATA" })

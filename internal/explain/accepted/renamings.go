@@ -35,6 +35,13 @@ var renamings = [...][]renaming{
 		{zooKeeperPatterns, "overlap/*/*", takenForZooKeeper},
 		{"errors/pattern/stuck-handle", "errors/*/* stuck/*/*", decoded.and(violates(checker.KindErrors))},
 		{"stuck/asleep/no-retry", "stuck/unknown/*", cites(cause.Vanished).and(onZooKeeper)},
+		{"overlap/outlived/renewal-ended", "overlap/outlived/not-renewed", tookKeyOver},
+		{"overlap/expired/inherited", "overlap/expired/* overlap/unrenewed/*", repeatedExpiry},
+		{"unknown overlap/outlived/* overlap/unlocked/lost", "overlap/outlived/*", besideOtherCall},
+		{"unknown overlap/unlocked/error overlap/unlocked/refused", "overlap/unlocked/*", besideOtherCall},
+		{"overlap/unchecked/no-write", "overlap/deleted/*", guestSharedSession},
+		{"overlap/*/*", "overlap/unknown/*", senderWasGuessed},
+		{"stuck/*/*", "stuck/unknown/*", senderWasGuessed},
 	},
 	withSignatures: {
 		// Locks.

@@ -108,7 +108,9 @@ func (d *Data) Explain(v checker.Violation) Cause {
 	}
 	var blamed *Clause
 	if c.Kind, blamed = d.name(c.Clauses); blamed != nil {
-		c.Source, c.Signature = blamed.Source, d.signature(blamed)
+		if c.Source = blamed.Source; !blamed.isAmbiguous() {
+			c.Signature = d.signature(blamed)
+		}
 	}
 	c.Kind, c.Exact = d.subject.worded(c.Kind), a.exactSignature(c, blamed)
 	c.Clauses = append(c.Clauses, a.vainAttempt(c.Clauses)...)

@@ -115,10 +115,10 @@ func (a *analysis) stands(v *ledger.Version, at *history.Event) bool {
 	return end == nil || end.By.Time > at.Time || end.By.Time == at.Time && end.By.After >= at.Index
 }
 
-// sentBetween lists what the machine of a process sent after one time and before another.
+// sentBetween lists what a process can have sent after one time and before another.
 func (a *analysis) sentBetween(process int, from, to time.Duration) []*ledger.Entry {
 	sent := ledger.Filter(a.Entries, func(e *ledger.Entry) bool {
-		return e.IsRequest() && e.Client == a.Machine(process) && from < e.Sent && e.Sent < to
+		return a.From(e, process) && from < e.Sent && e.Sent < to
 	})
 	slices.SortStableFunc(sent, func(x, y *ledger.Entry) int { return int(x.Sent - y.Sent) })
 	return sent
@@ -127,7 +127,7 @@ func (a *analysis) sentBetween(process int, from, to time.Duration) []*ledger.En
 // ttlOf says who gave a key the TTL with which it ended, and whether that was a renewal.
 func (a *analysis) ttlOf(end *ledger.Version) Clause {
 	set := end.Previous.TTLSet
-	if set.Previous.Exists() && set.Previous.Value.Deadline != 0 && set.By.IsRequest() {
+	if set.Previous.Exists() && set.Previous.Value.Deadline != 0 && set.By.IsRequest() && a.Continues(set) {
 		return a.on(Renewed, set)
 	}
 	return a.on(TTLSet, set)

@@ -53,9 +53,7 @@ func (a *analysis) wanted(place string, work *history.Event) bool {
 	a.focus = place
 	defer func() { a.focus = "" }()
 	return len(a.ownKeys(work)) > 0 ||
-		slices.ContainsFunc(a.sentBetween(work.Process, a.callOf(work).Time-1, work.Time), func(e *ledger.Entry) bool {
-			return a.From(e, work.Process) && a.namesLock(e)
-		})
+		slices.ContainsFunc(a.sentBetween(work.Process, a.callOf(work).Time-1, work.Time), a.namesLock)
 }
 
 // overlapUnder is workOverlap for one lock.

@@ -101,8 +101,11 @@ func (n need) find(h *history.Header, clauses []Clause) *Clause {
 type test func(*history.Header, *Clause) bool
 
 func by(roles ...ledger.Role) test {
-	return func(_ *history.Header, c *Clause) bool { return slices.Contains(roles, c.Role) }
+	return func(_ *history.Header, c *Clause) bool { return slices.Contains(roles, c.Role) && !c.isAmbiguous() }
 }
+
+// isAmbiguous reports whether several calls can have sent the clause's request, so that its role is not known.
+func (c *Clause) isAmbiguous() bool { return c.Request != nil && c.Request.Ambiguous }
 
 func ofKind(kinds ...history.FaultKind) test {
 	return func(_ *history.Header, c *Clause) bool {

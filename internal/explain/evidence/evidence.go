@@ -114,6 +114,8 @@ type Entry struct {
 	Call       int64 `json:",omitempty"`
 	Direct     bool  `json:",omitempty"` // the goroutine of the call itself sent it
 	Sent, Time time.Duration
+	// Ambiguous says that Call is unknown because several open calls can have sent the request.
+	Ambiguous bool `json:",omitempty"`
 	// Blocked is when the server found nothing to serve the request with, and made it wait; 0 = never.
 	Blocked time.Duration `json:",omitempty"`
 	// Arrived is when the reply, or what was pushed, reached the client's connection; 0 = never.

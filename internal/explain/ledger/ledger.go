@@ -138,8 +138,7 @@ func (l *Ledger) At(s Slot, instant time.Duration) *Version {
 // TTL of zero, or an instant in the past.
 func (l *Ledger) ExpiresAtOnce(e *Entry) bool {
 	return slices.ContainsFunc(e.Commands(), func(c evidence.Command) bool {
-		accepted := slices.Equal(c.Items, []string{"OK"}) || slices.Equal(c.Items, []string{"1"})
-		if !accepted || !isAbsoluteExpiry(c) && !strings.HasSuffix(Verb(c.Args), "EXPIRE") {
+		if !isAccepted(c) || !isAbsoluteExpiry(c) && !strings.HasSuffix(Verb(c.Args), "EXPIRE") {
 			return false
 		}
 		v := l.At(Slot{e.Server, c.Args[1]}, e.Time)

@@ -66,3 +66,9 @@ func (l *Ledger) Loss(v *Version) (*Version, ownership.Ending) {
 	}
 	return nil, ownership.Standing
 }
+
+// Continues reports whether the writer of a version had the key already, and has not taken it over by this write.
+func (l *Ledger) Continues(v *Version) bool {
+	w := l.tenures().writes[v]
+	return w != nil && w.Tenure != nil && w.Tenure.Taken() != w
+}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
 
@@ -39,9 +40,21 @@ func (v *Version) follows(previous *Version) {
 	if v.Value.Data == previous.Value.Data || v.By.Kind == evidence.Expired {
 		v.Writer = previous.Writer
 	}
-	if v.Value.Deadline == previous.Value.Deadline {
+	if v.Value.Deadline == previous.Value.Deadline && !v.repeatsExpiry() {
 		v.TTLSet = previous.TTLSet
 	}
+}
+
+// repeatsExpiry reports whether the request set a TTL, given that the key's expiry is the same as before.
+func (v *Version) repeatsExpiry() bool {
+	return v.Value.Deadline != 0 && slices.ContainsFunc(v.By.Commands(), func(c evidence.Command) bool {
+		return len(c.Args) > 1 && c.Args[1] == v.Key && keys.SetsTTL(c.Args) && isAccepted(c)
+	})
+}
+
+// isAccepted reports whether Redis replied that a command had set a value or an expiry.
+func isAccepted(c evidence.Command) bool {
+	return slices.Equal(c.Items, []string{"OK"}) || slices.Equal(c.Items, []string{"1"})
 }
 
 // rewrites reports whether another machine has replaced the value by an equal one.

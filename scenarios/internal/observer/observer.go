@@ -114,6 +114,7 @@ func (o *Observer) sent(s server, c *conn, m *sim.Message, request requests.Requ
 		} else {
 			c.used = true
 			e.Stack, e.Call = o.source(s, from, e, request)
+			e.Ambiguous = e.Call == 0 && request.IsAmbiguous() && (request.Relayed || e.Stack == nil || m.Origin().Foreign)
 			e.Direct = m.Origin() != nil && o.siteOf(m.Origin().Stack).inCall
 			e.Caller = o.caller(from, &e.Entry)
 		}

@@ -20,6 +20,8 @@ func (s sender) is(other sender) bool {
 	return s.call == other.call && slices.Equal(s.stack, other.stack)
 }
 
+func (e *entry) sentBy(s sender) { e.Stack, e.Call, e.Ambiguous = s.stack, s.call, false }
+
 // findSenders settles the requests of a connection whose sender has moved on since the last look. It must be called
 // before each reply is delivered.
 func (o *Observer) findSenders(c *conn, goroutines func() []sim.Origin) {
@@ -34,10 +36,10 @@ func (o *Observer) findSenders(c *conn, goroutines func() []sim.Origin) {
 	if len(moved) != 1 {
 		return
 	}
-	e.Stack, e.Call = moved[0].stack, moved[0].call
+	e.sentBy(moved[0])
 	c.unattributed = slices.DeleteFunc(c.unattributed, func(later *entry) bool {
 		if later.senders = slices.DeleteFunc(later.senders, moved[0].is); len(later.senders) == 1 {
-			later.Stack, later.Call = later.senders[0].stack, later.senders[0].call
+			later.sentBy(later.senders[0])
 		}
 		return len(later.senders) <= 1
 	})

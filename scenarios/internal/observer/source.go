@@ -57,27 +57,24 @@ func (o *Observer) noteLibrary(s server, stack []runtime.Frame) {
 func (o *Observer) source(s server, m sending, e *entry, request requests.Request) ([]evidence.Frame, int64) {
 	origin := m.Origin()
 	if origin == nil {
-		return nil, indexOf(request.Call)
+		return nil, indexOf(request.Sender)
 	}
 	if origin.Foreign {
-		// The log takes a busy background thread for the writer of an open call, even if that call sends for itself.
-		if own, named := origin.Purpose.(*requests.Call); named && request.Call != nil && request.Call.Own > 0 &&
-			own.Thread != request.Call.Thread {
-			return frames(origin.Stack), own.Index
-		}
-		return frames(origin.Stack), indexOf(request.Call)
+		return frames(origin.Stack), indexOf(request.Sender)
 	}
 	o.noteLibrary(s, origin.Stack)
 	if own := o.siteOf(origin.Stack).own; own != nil {
-		if waiting := o.waitingFor(m, request); waiting != nil {
-			return waiting, request.Call.Index
+		if request.Relayed && request.Sender == nil {
+			return own, 0
+		} else if waiting := o.waitingFor(m, request); waiting != nil {
+			return waiting, request.Sender.Index
 		}
 		return own, indexOf(origin.Purpose)
 	}
 	// The client library writes from a goroutine of its own, so the sender is blocked inside the library.
 	callers := o.callers(s, m, e.Args)
 	if len(callers) == 0 {
-		return nil, indexOf(request.Call)
+		return nil, indexOf(request.Sender)
 	}
 	// Where several goroutines may have sent it, only what they have in common is known.
 	if _, uncancellable := s.(*zooKeeperServer); uncancellable && len(callers) > 1 {
@@ -103,7 +100,7 @@ func (o *Observer) waitingFor(m sending, request requests.Request) []evidence.Fr
 		return nil
 	}
 	for _, g := range m.goroutines() {
-		if p := o.siteOf(g.Stack); g.Purpose == request.Call && p.inCall {
+		if p := o.siteOf(g.Stack); g.Purpose == request.Sender && p.inCall {
 			return p.own
 		}
 	}

@@ -1,7 +1,7 @@
 // Package requests is the request log of a run. It ties each request to the call of the lock that it was sent for.
 //
 // A goroutine carries the call that started it (see sim.Process.Work), so most requests name their call. The others
-// come from a goroutine of a client library, and belong to the call that their machine is in.
+// come from a goroutine of a client library, and have a known sender only if one call alone can have made them.
 package requests
 
 import (

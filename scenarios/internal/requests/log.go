@@ -23,8 +23,10 @@ type Message struct {
 type Request struct {
 	Client, Server string
 	Left           time.Duration
-	// Call is nil if nobody knows.
+	// Call is the call that the triggers of faults count it for. Among several threads that can be a guess.
 	Call *Call
+	// Sender is the call that is known to have made it; nil if none is.
+	Sender *Call
 	// Role is what the triggers of faults call the request; 0 for housekeeping.
 	Role faults.Call
 	// Place and AtServer number it among the requests of its call, from 1; 0 = it was sent after the call returned.
@@ -37,6 +39,9 @@ type Request struct {
 	// library such as rueidis may start its writer during one call, and send the requests of the next from there.
 	Beside []*Call
 }
+
+// IsAmbiguous reports whether the request can be that of any of several open calls.
+func (r Request) IsAmbiguous() bool { return r.Sender == nil && r.Call != nil && r.Call.Own == 0 }
 
 // Log follows the requests of one run, on the engine's goroutine. The zero value is an empty log.
 type Log struct {
@@ -88,7 +93,7 @@ func (l *Log) attribute(r *Request, m Message) {
 		m.Purpose = call.Current()
 	}
 	if call := l.callOf(m); call != nil && !call.Thread.Dead {
-		r.Call, r.Sent = call, call.Thread.Clock()
+		r.Call, r.Sender, r.Sent = call, l.senderOf(m, call), call.Thread.Clock()
 		if call.open() {
 			call.Requests++
 			r.Role, r.Place, r.AtServer = call.role(), call.Requests, call.count(m.Server)
@@ -111,7 +116,8 @@ func (l *Log) attribute(r *Request, m Message) {
 		return
 	}
 	if r.Beside = l.idle(m.Client); l.Relayed && len(r.Beside) == 1 {
-		r.Call, r.Relayed = r.Beside[0], true // Role and Place stay, as the triggers of released seeds count by them
+		// Role and Place stay, as the triggers of released seeds count by them.
+		r.Call, r.Sender, r.Relayed = r.Beside[0], r.Beside[0], true
 	}
 }
 
@@ -119,7 +125,7 @@ func (l *Log) attribute(r *Request, m Message) {
 // for one of the client library, which that call happened to start. The triggers of released seeds count by this rule.
 const mostLate = 8
 
-// callOf is the call that a request is sent for; nil when nobody knows.
+// callOf is the call that a request counts for; nil if there is none.
 func (l *Log) callOf(m Message) *Call {
 	call, named := m.Purpose.(*Call)
 	if named && call.Thread.won.Load() == call {
@@ -139,6 +145,24 @@ func (l *Log) callOf(m Message) *Call {
 		}
 	}
 	return call
+}
+
+// senderOf checks the call that a request counts for against the evidence. That the call is open is not enough: the
+// request can be that of another open call, or the renewal of another thread's hold.
+func (l *Log) senderOf(m Message, counted *Call) *Call {
+	named, _ := m.Purpose.(*Call)
+	switch {
+	case named == counted, named != nil && named.Thread == counted.Thread && (counted.delegated || counted.Own > 0):
+		return counted
+	case named != nil && counted.Own > 0: // that call needs no other goroutine to send for it
+		return named
+	}
+	for _, t := range l.threads[m.Client] {
+		if t != counted.Thread && (t.Latest().open() || t.Holds && counted.Own > 0) {
+			return nil
+		}
+	}
+	return counted
 }
 
 // idle lists the open calls of a machine that have sent nothing themselves.

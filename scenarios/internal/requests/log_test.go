@@ -122,3 +122,24 @@ func TestWriterThatAnEarlierCallStarted(t *testing.T) {
 		t.Errorf("the lock is known to have a writer: got %+v", r)
 	}
 }
+
+func TestSenderNeedsEvidence(t *testing.T) {
+	m := boot(t, 2)
+	check := func(what string, purpose any, want *Call) {
+		t.Helper()
+		if got := m.send("redis", purpose).Sender; got != want {
+			t.Errorf("%s: the sender is %+v, want %+v", what, got, want)
+		}
+	}
+	holder := m.threads[1].Begin(faults.Acquire, false)
+	check("the only open call", nil, holder)
+	waiter := m.threads[0].Begin(faults.Acquire, false)
+	check("two open calls", nil, nil)
+	check("a request that names its call", waiter, waiter)
+	holder.Return()
+	m.threads[1].Holds = true
+	for range 2 * mostLate {
+		check("a renewal while another thread waits", holder, holder)
+	}
+	check("a renewer that the threads share", nil, nil)
+}
