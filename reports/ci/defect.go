@@ -1,6 +1,10 @@
 package ci
 
-import "github.com/picklock-dev/picklock/internal/base/visible"
+import (
+	"fmt"
+
+	"github.com/picklock-dev/picklock/internal/base/visible"
+)
 
 // Defect is a defect or a warning of one lock, over all its rows.
 type Defect struct {
@@ -24,8 +28,11 @@ type Defect struct {
 	Impact       string `json:"impact,omitempty"`
 	// Fix says what to change.
 	Fix string `json:"fix,omitempty"`
-	// Under names the defect of the same lock whose fix also removes this one.
-	Under string `json:"under,omitempty"`
+	// Part numbers the defects of one lock that share a name and need different fixes, from 1. It is 0 if there is one.
+	Part int `json:"part,omitempty"`
+	// Under and UnderPart identify the defect of the same lock whose fix also removes this one.
+	Under     string `json:"under,omitempty"`
+	UnderPart int    `json:"under_part,omitempty"`
 	// Note says what has changed about an accepted defect without failing the lock.
 	Note string `json:"note,omitempty"`
 	// Row is the index of the row with the seed of its counterexample.
@@ -36,6 +43,14 @@ type Defect struct {
 
 // Fails reports whether the defect keeps its lock from passing.
 func (d Defect) Fails() bool { return d.Problem != nil && d.Status != "waived" }
+
+// label is unique among the defects of a lock. Tools that track results by name know the first part by that alone.
+func (d Defect) label() string {
+	if d.Part > 1 {
+		return fmt.Sprintf("%s #%d", d.Name, d.Part)
+	}
+	return d.Name
+}
 
 // rating is the level with its reason; "" if there is none.
 func (d Defect) rating() string {

@@ -94,7 +94,7 @@ func WriteJUnit(w io.Writer, c *Campaign) error {
 // junitOfDefect is the suite of a defect. An accepted or waived one is skipped, as expected failures usually are.
 func junitOfDefect(d *Defect) junitSuite {
 	lock := visible.Line(d.Implementation)
-	suite := junitSuite{Name: d.Name + " " + lock, Tests: 1, Case: junitCase{Name: d.Name, Class: lock}}
+	suite := junitSuite{Name: d.label() + " " + lock, Tests: 1, Case: junitCase{Name: d.label(), Class: lock}}
 	suite.property("defect", d.Name)
 	suite.property("implementation", d.Implementation)
 	suite.property("status", d.Status)

@@ -229,7 +229,7 @@ func sarifOf(x placed, rule string, index int) sarifResult {
 		},
 	}
 	if d := x.defect; d != nil {
-		result.Properties.Defect, result.Fingerprints[defectKey] = d.Name, digest(d.Implementation, d.Name)
+		result.Properties.Defect, result.Fingerprints[defectKey] = d.Name, digest(d.Implementation, d.label())
 		bag := &result.Properties
 		bag.Signatures, bag.Under, result.Rank = d.Signatures, d.Under, sarifRanks[d.Level]
 		bag.Level, bag.Effect, bag.Precondition = d.Level, d.Effect, d.Precondition

@@ -9,6 +9,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
+	"github.com/picklock-dev/picklock/internal/explain/repair"
 )
 
 // Defect picks the violation that names a failing run, among the properties that count; nil counts all. It is the
@@ -33,8 +34,10 @@ func (o *Outcome) findDefect(w Wanted) (Choice, bool) {
 		if !w.fits(v.Property, v.Violation) {
 			continue
 		}
-		if choice := name(v); choice.Defect.Name == w.Defect &&
-			(w.Signature == "" || w.Signature == choice.Defect.Signature || w.Signature == choice.Defect.FormerSignature) {
+		choice := name(v)
+		d := choice.Defect
+		place, _ := cause.CutMistake(d.Signature)
+		if d.Name == w.Defect && slices.Contains([]string{"", d.Signature, place, d.FormerSignature}, w.Signature) {
 			return choice, true
 		}
 	}
@@ -61,6 +64,7 @@ func (o *Outcome) namer() func(cause.Violated) Choice {
 		}
 		facts := data.Facts(v, c)
 		choice.Defect = accepted.WithAliases(c.Defect(v.Property, v.Violation), facts)
+		choice.Defect = choice.Defect.With(repair.MistakeOf(choice.Defect.Name, facts))
 		if f := choice.Finding; f != nil && !o.Timeline.Header.Opaque {
 			byPattern := cause.OfPattern(v.Property, v.Violation, f.Mechanism.Name, f.Mechanism.About)
 			choice.Defect = accepted.OfPattern(byPattern, choice.Defect, facts)

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/examples/internal/generated/point"
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/repair"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -34,7 +36,7 @@ func lean(p point.Point) point.Point {
 	return p
 }
 
-func (b *bench) defects(t *testing.T, p point.Point) []decide.Defect {
+func (b *bench) defects(t *testing.T, p point.Point, whole bool) []decide.Defect {
 	t.Helper()
 	s := b.start(t, p)
 	defer s.close()
@@ -43,6 +45,9 @@ func (b *bench) defects(t *testing.T, p point.Point) []decide.Defect {
 		NameDefects: true, Oversleep: true, Brief: true,
 	}
 	for _, scenario := range c.Scenarios {
+		if whole {
+			break
+		}
 		if scenario.Seeds = writtenSeeds; scenario.Cases == scenarios.Enumerated {
 			scenario.Seeds = mostCases
 		}
@@ -53,7 +58,8 @@ func (b *bench) defects(t *testing.T, p point.Point) []decide.Defect {
 	}
 	all := decide.Rows(rows, decide.Options{Tolerate: []campaign.Kind{campaign.KindLeak}, OwnSeeds: true}).Defects
 	for _, d := range all {
-		t.Logf("%s in %d seeds (%s), under %q: %s", d.Name, d.Seeds, d.Source, d.Under, summary.Impact(d))
+		t.Logf("%s in %d seeds (%s; %s), under %q: %s", d.Name, d.Seeds, d.Source, d.Signatures, d.Under,
+			summary.Impact(d))
 	}
 	return all
 }
@@ -63,36 +69,77 @@ type count string
 
 const (
 	exact    count = "one finding for each bug"
-	misnamed count = "as many findings as bugs, but a bug has none that fits it"
-	split    count = "more findings than bugs"
+	split    count = "a finding for each bug, and further ones"
+	misnamed count = "at least as many findings as bugs, but a bug has none that fits it"
 	merged   count = "a bug is listed under the other"
 	masked   count = "a bug shows only without the other"
-	missed   count = "a bug does not show in this part of the suite, even alone"
+	missed   count = "a bug does not show, even alone"
 )
 
+// fixedBugs has the bugs that the fix for a mistake removes, among those with a fitting name.
+var fixedBugs = map[cause.Mistake]string{
+	cause.AfterRelease:  "dutyafterstop dutyafterrelease",
+	cause.SharedToken:   "sharedtoken",
+	cause.NotHeld:       "erroracquire renewforeign neverstepdown leadsonerror",
+	cause.StillRenewed:  "renewforever keeponerror",
+	cause.WrongToken:    "encodedtoken",
+	cause.FailedRelease: "firstserver deleteonce encodedtoken",
+	cause.NoRelease:     "keeponerror cancelrelease",
+	cause.FailedRenewal: "dropsonerror",
+	cause.EarlyRelease:  "earlyrelease",
+	cause.NoRequest:     "threadblind",
+	cause.IgnoredReply:  "erroracquire",
+}
+
+func fits(bug point.Bug, d decide.Defect) bool {
+	_, mistake := cause.CutMistake(d.Signature)
+	return bug.NamedBy(d.Name) && d.Fix != repair.NoFix &&
+		(mistake == "" || slices.Contains(strings.Fields(fixedBugs[mistake]), strings.TrimPrefix(bug.Word, "bug-")))
+}
+
+// eachFits reports whether every bug has a fitting finding of its own.
+func eachFits(bugs []point.Bug, findings []decide.Defect) bool {
+	if len(bugs) == 0 {
+		return true
+	}
+	for i, d := range findings {
+		if fits(bugs[0], d) && eachFits(bugs[1:], slices.Concat(findings[:i], findings[i+1:])) {
+			return true
+		}
+	}
+	return false
+}
+
+// count runs a part of the suite, and the whole of it if that part is too small for one of the bugs.
 func (b *bench) count(t *testing.T, p point.Point) count {
 	t.Helper()
-	all, bugs := b.defects(t, p), p.Bugs()
-	findings := decide.Showing(all)
-	lacking := func(among []decide.Defect) []point.Bug {
-		return slices.DeleteFunc(slices.Clone(bugs), func(bug point.Bug) bool {
-			return slices.ContainsFunc(among, func(d decide.Defect) bool { return bug.NamedBy(d.Name) })
-		})
+	if result := b.countIn(t, p, false); result != missed {
+		return result
 	}
-	switch {
-	case len(findings) > len(bugs):
-		return split
-	case len(findings) == len(bugs) && len(lacking(findings)) == 0:
+	t.Log("the whole suite:")
+	return b.countIn(t, p, true)
+}
+
+func (b *bench) countIn(t *testing.T, p point.Point, whole bool) count {
+	t.Helper()
+	all, bugs := b.defects(t, p, whole), p.Bugs()
+	switch findings := decide.Showing(all); {
+	case eachFits(bugs, findings) && len(findings) == len(bugs):
 		return exact
-	case len(findings) == len(bugs):
+	case eachFits(bugs, findings):
+		return split
+	case len(findings) >= len(bugs):
 		return misnamed
 	case len(bugs) == 1:
 		return missed
 	}
 	result := merged
-	for _, bug := range lacking(all) {
+	for _, bug := range bugs {
+		if eachFits([]point.Bug{bug}, all) {
+			continue
+		}
 		t.Log(bug.Word, "alone:")
-		alone := b.defects(t, parse(t, p.Twin().String()+"."+bug.Word))
+		alone := b.defects(t, parse(t, p.Twin().String()+"."+bug.Word), whole)
 		if len(alone) == 0 {
 			return missed
 		} else if !slices.ContainsFunc(all, func(d decide.Defect) bool { return d.Name == alone[0].Name }) {
@@ -109,6 +156,11 @@ func TestOneFindingForEachBug(t *testing.T) {
 		"job.bug-setnxexpire.bug-keeponerror", // both cite the acquire
 		"job.bug-plaindel.bug-refuseddel",     // both delete another's key
 		"handler.bug-getset.bug-readfirst",    // both break the invariant
+
+		"loop.bug-neverstepdown.bug-dutyafterrelease", // one name
+		"loop.bug-sharedtoken",                        // one bug in the renewal and the release
+		"job.bug-refusedexpire.bug-encodedtoken",      // both keep the key
+		"job.zkqueue.bug-midnightkey.bug-nameorder",   // both overlook an older node
 	} {
 		t.Run(text, func(t *testing.T) {
 			if got := b.count(t, parse(t, text)); got != exact {

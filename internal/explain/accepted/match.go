@@ -41,7 +41,7 @@ func hadName(seed cause.Defect, name string, in form) bool {
 func mayHaveListed(entry impl.KnownDefect, seed cause.Defect) bool {
 	own, agree := parse(normal(seed.Signature)), func(x, y string) bool { return x == "" || y == "" || x == y }
 	return anyListed(entry, func(listed parts) bool {
-		return agree(listed.entry, own.entry) && agree(listed.key, own.key) &&
+		return listed.mistake == "" && agree(listed.entry, own.entry) && agree(listed.key, own.key) &&
 			(entry.Name != seed.Name || strings.HasPrefix(listed.action, cause.Background))
 	})
 }

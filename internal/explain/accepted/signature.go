@@ -63,9 +63,12 @@ type parts struct {
 	entry  string // "pay()"; "" = it names no entry point
 	action string // "pay(): DEL after GET"
 	key    string // "lock:{id}"; "" = it names none
+	// mistake is "" if it names none.
+	mistake cause.Mistake
 }
 
 func parse(signature string) (p parts) {
+	signature, p.mistake = cause.CutMistake(signature)
 	if !strings.HasPrefix(signature, cause.Invariant) && !strings.HasPrefix(signature, cause.FatalError) {
 		signature, p.key, _ = strings.Cut(signature, cause.KeyMark)
 	}
@@ -81,10 +84,13 @@ func parse(signature string) (p parts) {
 // further check narrows a bug, whereas a dropped one widens it. A signature without a key covers every key, and a
 // method with only its colon covers every command.
 func (p parts) covers(other parts) bool {
-	return (p.key == "" || p.key == other.key) && (p.action == other.action ||
+	return p.coversMistake(other) && (p.key == "" || p.key == other.key) && (p.action == other.action ||
 		strings.HasPrefix(other.action, p.action+" after ") ||
 		strings.HasSuffix(p.action, ":") && strings.HasPrefix(other.action, p.action+" "))
 }
+
+// coversMistake is true of all mistakes for a signature that names none, such as one from an earlier release.
+func (p parts) coversMistake(other parts) bool { return p.mistake == "" || p.mistake == other.mistake }
 
 // anyListed reports whether a signature of an entry passes a test.
 func anyListed(entry impl.KnownDefect, test func(parts) bool) bool {
@@ -109,13 +115,23 @@ func Uncovered(entry impl.KnownDefect, seed cause.Defect) []string {
 		return anyListed(entry, func(listed parts) bool {
 			// Any command can fail for want of a connection.
 			return listed.covers(own) || listed.entry == own.entry && strings.HasSuffix(own.action, cause.ConnectFailed) &&
-				strings.HasSuffix(listed.action, cause.CommandFailed)
+				strings.HasSuffix(listed.action, cause.CommandFailed) && listed.coversMistake(own)
 		})
 	})
 }
 
+// CoversPlace is Covers, whichever mistakes the entry lists.
+func CoversPlace(entry impl.KnownDefect, seed cause.Defect) bool {
+	places := Split(entry.Signatures)
+	for i := range places {
+		places[i], _ = cause.CutMistake(places[i])
+	}
+	entry.Signatures = strings.Join(places, separator)
+	return Covers(entry, seed)
+}
+
 // MayBeRelated reports whether a seed that an entry does not cover can still show the accepted bug. It cannot if it has
-// dropped a check of a listed signature, or if none has its entry point and key.
+// dropped a check of a listed signature, or if none has its entry point, key and mistake.
 func MayBeRelated(entry impl.KnownDefect, seed cause.Defect) bool {
 	if !IsExact(entry) {
 		return !widenedFormerly(entry, SignatureFor(entry, seed))
@@ -124,7 +140,10 @@ func MayBeRelated(entry impl.KnownDefect, seed cause.Defect) bool {
 	}
 	return !slices.ContainsFunc(Uncovered(entry, seed), func(signature string) bool {
 		own := parse(normal(signature))
-		return anyListed(entry, own.covers) ||
-			!anyListed(entry, func(listed parts) bool { return listed.entry == own.entry && listed.key == own.key })
+		place := own
+		place.mistake = ""
+		return anyListed(entry, place.covers) || !anyListed(entry, func(listed parts) bool {
+			return listed.entry == own.entry && listed.key == own.key && listed.coversMistake(own)
+		})
 	})
 }

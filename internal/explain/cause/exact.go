@@ -32,8 +32,9 @@ var exactSyntax = regexp.MustCompile(`^(` + Unattributed + `|` + Invariant + `.*
 	ConnectFailed + `|(` + entrySyntax + `|job|loop|` + Background + `)(:|:` + commandSyntax + CommandFailed +
 	`|:( ` + race + `|` + commandSyntax + `( after` + commandSyntax + `)?)(` + KeyMark + `\S+)?)?)$`)
 
-// IsExactSignature is IsSignature, with the entry points and keys of jobs and loops, and the functions of leaks.
+// IsExactSignature is IsSignature, with entry points, keys, mistakes, and the functions of leaks.
 func IsExactSignature(text string) bool {
+	text, _ = CutMistake(text)
 	return IsSignature(text) || exactSyntax.MatchString(text) || IsLeakSignature(text)
 }
 

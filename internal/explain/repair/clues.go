@@ -5,6 +5,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
 )
@@ -19,6 +20,8 @@ type Clues struct {
 	OnlyTTL bool `json:"only_ttl,omitempty"`
 	// Stopped says that a loop of the violation had been told to stop.
 	Stopped bool `json:"stopped,omitempty"`
+	// OneQueue says that the node which an acquire has overlooked shared its queue with one of another machine.
+	OneQueue bool `json:"one_queue,omitempty"`
 	// Fenced says that the job declares that option.
 	Fenced bool `json:"fenced,omitempty"`
 }
@@ -45,6 +48,12 @@ func CluesOf(data *cause.Data, v checker.Violation, facts []cause.Clause) Clues 
 		Stopped: data.LastEvent(at, func(e *history.Event) bool {
 			return e.F == history.Stop && slices.Contains(v.Processes, e.Process)
 		}) != nil,
+		OneQueue: slices.ContainsFunc(facts, func(c cause.Clause) bool {
+			return c.Fact == cause.Present && c.Value.IsNode() &&
+				slices.ContainsFunc(data.State(at), func(v *ledger.Version) bool {
+					return keys.Place(v.Key) == keys.Place(c.Value.Key) && v.Writer.Client != c.Value.Writer.Client
+				})
+		}),
 		Fenced: job != nil && job.Fenced,
 	}
 }

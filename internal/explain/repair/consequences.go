@@ -1,6 +1,9 @@
 package repair
 
-import "github.com/picklock-dev/picklock/internal/explain/severity"
+import (
+	"github.com/picklock-dev/picklock/internal/explain/cause"
+	"github.com/picklock-dev/picklock/internal/explain/severity"
+)
 
 // consequence says that one bug also shows under other names, which its repair then removes.
 type consequence struct {
@@ -22,12 +25,13 @@ var consequences = []consequence{
 	{from: "overlap/*/*", names: "errors/needless/release errors/needless/extend"},
 	{from: "overlap/unlocked/* overlap/unchecked/* overlap/outlived/* overlap/identity/*", names: "data/stale/read"},
 	{from: "overlap/deleted/* overlap/overwritten/*", names: "data/stale/* period/repeated/*", when: afterTakeover},
-	{from: "overlap/unlocked/* overlap/unchecked/* overlap/identity/*", names: "leader/two/not-owner"},
+	{from: "overlap/unlocked/* overlap/unchecked/* overlap/identity/*", names: "leader/two/not-owner", when: whileLeading},
 	{from: "overlap/*/* leader/changed/taken", names: "leader/two/not-owner", when: afterTakeover},
 	{from: "leader/stopped/duty", names: "leader/two/not-owner", when: afterStop},
 	{from: "overlap/outlived/*", names: "data/stale/lost-lock", when: notFenced},
 	{from: "overlap/unlocked/released", names: "data/stale/unlocked-write period/repeated/*"},
-	{from: "overlap/unlocked/other-key", names: "period/repeated/not-marked overlap/unchecked/order"},
+	{from: "overlap/unlocked/other-key", names: "period/repeated/not-marked"},
+	{from: "overlap/unlocked/other-key", names: "overlap/unchecked/order", when: inSeparateQueues},
 
 	// One request gets its name from the kind of call that happened to send it.
 	{from: "overlap/deleted/*", names: "overlap/deleted/* leader/changed/taken", when: sameRequest},
@@ -58,10 +62,10 @@ var consequences = []consequence{
 	{from: "stuck/leaked/*", names: "errors/needless/acquire leader/none/late"},
 	{from: "stuck/leaked/abandoned stuck/leaked/lost-reply stuck/leaked/renewed", names: "leader/none/kept"},
 	{from: "stuck/leaked/renewed", names: "stuck/left/* stuck/leaked/release stuck/leaked/failed-release"},
-	{from: "stuck/leaked/refreshed", names: "stuck/left/returned stuck/left/skipped"},
+	{from: "stuck/leaked/refreshed", names: "stuck/left/returned stuck/left/skipped", when: withOwnToken},
 	{from: "stuck/leaked/release", names: "stuck/leaked/failed-release"},
-	{from: "stuck/left/returned", names: "stuck/left/*"},
-	{from: "stuck/left/failed-work", names: "stuck/left/cancelled"},
+	{from: "stuck/left/returned", names: "stuck/left/*", when: sameRelease},
+	{from: "stuck/left/failed-work", names: "stuck/left/cancelled", when: sameRelease},
 	{from: "stuck/left/cancelled", names: "stuck/left/skipped", when: afterFailedCall},
 }
 
@@ -74,9 +78,17 @@ const (
 func sameRequest(origin, run Run) bool { return run.Source != "" && run.Source == origin.Source }
 func afterTakeover(_, run Run) bool    { return run.Clues.Taken && !run.Clues.Fenced }
 func onlyTTL(_, run Run) bool          { return run.Clues.OnlyTTL }
-func afterStop(_, run Run) bool        { return run.Clues.Stopped }
+func afterStop(_, run Run) bool        { return run.Clues.Stopped || run.mistake() == cause.AfterRelease }
+func whileLeading(_, run Run) bool     { return run.mistake() != cause.AfterRelease }
+func withOwnToken(_, run Run) bool     { return run.mistake() != cause.WrongToken }
+func inSeparateQueues(_, run Run) bool { return !run.Clues.OneQueue }
 func afterFailedCall(_, run Run) bool  { return run.Needs == severity.FailedCall }
 func withoutTTL(_, run Run) bool       { return run.Clues.NoTTL }
+
+// sameRelease is false if the facts show another mistake, as when one path sends the wrong token and another sends none.
+func sameRelease(origin, run Run) bool {
+	return run.mistake() == "" || run.mistake() == origin.mistake() || run.isInconclusive(origin)
+}
 
 // notFenced is false if the data is promised to survive any loss of the lock, which no repair of the lock achieves.
 func notFenced(_, run Run) bool { return !run.Clues.Fenced }

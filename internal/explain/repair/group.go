@@ -12,10 +12,11 @@ type Run struct {
 	Needs severity.Precondition
 	Clues Clues
 	// Source is the line that its cause blames.
-	Source string
+	Source         string
+	Signature, Fix string
 }
 
-// Defect is the failing seeds of one program that have one name.
+// Defect is the failing seeds of one program that have one name. For Group they also show one bug, see Split.
 type Defect struct {
 	Name string
 	Runs []Run
@@ -28,41 +29,39 @@ type Defect struct {
 func Group(all []Defect) []int {
 	under := make([]int, len(all))
 	for i, d := range all {
-		under[i] = slices.IndexFunc(all, func(other Defect) bool {
-			return other.Name == d.Name || sharesRepair(other.Name, d.Name)
-		})
+		under[i] = i
+		if j := slices.IndexFunc(all[:i], d.sharesRepair); j >= 0 && all[under[j]].Name != d.Name {
+			under[i] = under[j]
+		}
 	}
 	for i := range slices.Backward(all) {
 		if under[i] != i {
 			continue
 		}
 		if head, found := origin(all, under, i); found {
-			for j := range under {
-				if under[j] == i {
-					under[j] = head
-				}
-			}
+			relabel(under, i, head)
 		}
 	}
 	return under
 }
 
 // sharesRepair is false for general advice, which is no single change.
-func sharesRepair(a, b string) bool {
-	return Of(a) != nil && Of(a) == Of(b) && !cause.Matches("*/unknown/* */pattern/* code/*/* leaked-*", a)
+func (d Defect) sharesRepair(other Defect) bool {
+	a, b := d.Name, other.Name
+	return a != b && Of(a) != nil && Of(a) == Of(b) && !cause.Matches("*/unknown/* */pattern/* code/*/* leaked-*", a)
 }
 
 // origin finds the group that a group follows from. Several may have to explain its runs; it is then the first.
 func origin(all []Defect, under []int, group int) (head int, found bool) {
 	head = len(all)
 	for i, d := range all {
-		if under[i] != group || i != group && !sharesRepair(d.Name, all[group].Name) {
+		if under[i] != group || i != group && !d.sharesRepair(all[group]) {
 			continue
 		}
 		for _, run := range d.Runs {
 			first := len(all)
 			for j, other := range all {
-				if under[j] != group && len(other.Runs) > 0 && other.explains(d.Name, run) {
+				if under[j] != group && other.Name != d.Name && len(other.Runs) > 0 && other.explains(d.Name, run) {
 					first = min(first, under[j])
 				}
 			}

@@ -37,9 +37,7 @@ func ofClause(f cause.Facts, c *cause.Clause) traits {
 	case cause.Interrupted:
 		return noRenewalCited.when(!f.Has(cause.Wrote, cause.Returned))
 	case cause.NotOwner:
-		return wasStopped.when(f.LastEvent(c.Event.Time, func(e *history.Event) bool {
-			return e.F == history.Stop && e.Process == c.Event.Process
-		}) != nil)
+		return ofDuty(f, c)
 	case cause.Silent:
 		return sentNothing
 	case cause.Prolonged:

@@ -71,7 +71,7 @@ const (
 	relativeTTL
 	renewsTooLate
 	markerExpired
-	wasStopped
+	steppedDown
 	failedOver
 	sentWait
 

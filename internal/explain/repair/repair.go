@@ -36,12 +36,34 @@ type step struct {
 	text  string
 	// extra steps follow the first other one that fits.
 	extra bool
+	// mistake is set for all other steps of a repair, or for none if they only word one change in several ways.
+	mistake cause.Mistake
 }
 
-func on(needs traits, text string) step   { return step{needs, text, false} }
+func on(needs traits, text string) step   { return step{needs: needs, text: text} }
 func otherwise(text string) step          { return on(0, text) }
 func only(text string) []step             { return []step{otherwise(text)} }
-func also(needs traits, text string) step { return step{needs, text, true} }
+func also(needs traits, text string) step { return step{needs: needs, text: text, extra: true} }
+
+func (s step) fixes(m cause.Mistake) step {
+	s.mistake = m
+	return s
+}
+
+// MistakeOf says which of the bugs with a name the facts show. It is "" if one change fixes them all.
+func MistakeOf(name string, f cause.Facts) cause.Mistake {
+	r := Of(name)
+	if r == nil || len(r.steps) == 0 || r.steps[0].mistake == "" {
+		return ""
+	}
+	p := Observed(f)
+	for _, s := range r.steps {
+		if p.has(s.needs) {
+			return s.mistake
+		}
+	}
+	return ""
+}
 
 // NoFix takes the place of advice if none fits.
 const NoFix = "No known fix fits; the counterexample has the facts."

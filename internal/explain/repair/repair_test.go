@@ -63,6 +63,17 @@ func TestEveryStepCanBeChosen(t *testing.T) {
 	}
 }
 
+func TestAllStepsOrNoneNameAMistake(t *testing.T) {
+	for _, r := range table {
+		for _, s := range r.steps {
+			signed := cause.Defect{Signature: "job"}.With(s.mistake).Signature
+			if _, read := cause.CutMistake(signed); read != s.mistake || !s.extra && (read == "") != (r.steps[0].mistake == "") {
+				t.Errorf("%s: %q has the signature %q", r.names, s.text, signed)
+			}
+		}
+	}
+}
+
 func TestOptionsAreSpelledForTheLanguage(t *testing.T) {
 	for _, test := range [][2]string{
 		{"TestJob", "`FailsOpen`"}, {"python/Job", "`fails_open`"}, {"node/job", "`failsOpen`"}, {"java/Job", "`failsOpen`"},

@@ -1,5 +1,7 @@
 package repair
 
+import "github.com/picklock-dev/picklock/internal/explain/cause"
+
 // acquireRepairs are about how the lock is taken.
 var acquireRepairs = []Repair{
 	{
@@ -67,10 +69,12 @@ var acquireRepairs = []Repair{
 	{
 		"overlap/unchecked/no-write",
 		[]step{
-			on(requestFailed, "Return the error of a request that has failed or timed out, and not success."),
+			on(requestFailed, "Return the error of a request that has failed or timed out, and not success.").
+				fixes(cause.IgnoredReply),
 			on(sentNothing, "Return success without a request only to the thread that holds the lock, and only while "+
-				"its hold is valid."),
-			otherwise("Return success only if the reply says that the server has granted the lock to this thread."),
+				"its hold is valid.").fixes(cause.NoRequest),
+			otherwise("Return success only if the reply says that the server has granted the lock to this thread.").
+				fixes(cause.IgnoredReply),
 		},
 		"Nothing on the server keeps a rival out of a hold that wrote nothing.",
 	},

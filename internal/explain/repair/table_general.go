@@ -75,6 +75,5 @@ const (
 	limitTheWait      = "If nothing ends the wait for a lost reply well within the lease, set a timeout that does."
 	dropTheConnection = "The connection is used again after a request on it has timed out. Close it at a timeout or an " +
 		"error, and open a new one."
-	stopTheDuty        = "On a stop, cancel the duty's timer or thread and wait for it; then release the lock and return."
 	stopWithTheSession = "At a disconnect, and before the session can have expired, [stop]."
 )

@@ -1,29 +1,34 @@
 package repair
 
+import "github.com/picklock-dev/picklock/internal/explain/cause"
+
 // loopRepairs are about leader loops.
 var loopRepairs = []Repair{
 	{
 		"leader/two/not-owner",
 		[]step{
-			on(wasStopped, stopTheDuty),
+			on(steppedDown, "Do no duty after the loop has stepped down. Finish the last one before the release, and "+
+				"cancel and wait for any timer or thread that does them.").fixes(cause.AfterRelease),
+			on(sentTheirToken, "All machines send the same token. Make a new random one for each acquire.").
+				fixes(cause.SharedToken),
 			on(wasDeleted, "Another machine deletes the leader's [key]. Let each machine release only a lock that it "+
-				"still owns."),
+				"still owns.").fixes(cause.DeletedByPeer),
 			on(onZooKeeper, "Do the duty only after an acquire has succeeded, and check before each one that your node "+
-				"still exists. Stop at an error or a disconnect, and then acquire again."),
+				"still exists. Stop at an error or a disconnect, and then acquire again.").fixes(cause.NotHeld),
 			on(renewedForeign, "Renew with one script that sets the TTL only if the key still has your token, as a "+
-				"library's own method does, and step down if it is refused."),
+				"library's own method does, and step down if it is refused.").fixes(cause.NotHeld),
 			on(wasRefused, "Check the result of each acquire and renewal. After a refusal, do no duty until a new "+
-				"acquire has succeeded."),
+				"acquire has succeeded.").fixes(cause.NotHeld),
 			on(requestFailed, "Do not count an error as a success. Do the duty only while the last successful acquire "+
-				"or renewal is less than a lease old."),
+				"or renewal is less than a lease old.").fixes(cause.NotHeld),
 			otherwise("Renew or check the lock before each duty, and step down when that is refused or none has " +
-				"succeeded for a lease."),
+				"succeeded for a lease.").fixes(cause.NotHeld),
 		},
 		"A leader can lose its lock at any time, and only its own renewals tell it so.",
 	},
 	{
 		"leader/stopped/duty",
-		only(stopTheDuty),
+		only("On a stop, cancel the duty's timer or thread and wait for it; then release the lock and return."),
 		"The next leader starts as soon as the lock is free.",
 	},
 	{

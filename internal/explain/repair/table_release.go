@@ -1,5 +1,7 @@
 package repair
 
+import "github.com/picklock-dev/picklock/internal/explain/cause"
+
 // releaseRepairs are about how the lock is given up.
 var releaseRepairs = []Repair{
 	{
@@ -63,22 +65,24 @@ var releaseRepairs = []Repair{
 		"overlap/unlocked/released",
 		[]step{
 			on(earlierAttempt, "The cleanup of a failed attempt arrives after the next one has won. Use a new token for "+
-				"each attempt; with a library, turn off its retries and call it again yourself."),
+				"each attempt; with a library, turn off its retries and call it again yourself.").fixes(cause.LateCleanup),
 			on(sentInVain, "The lock is released after a renewal has failed; some libraries do that by themselves. "+
-				"Renew with a request that leaves the [key] alone when it fails, or stop the work before the release."),
+				"Renew with a request that leaves the [key] alone when it fails, or stop the work before the release.").
+				fixes(cause.FailedRenewal),
 			on(beforeTheWork, "Move the release behind the work. It is sent before the work begins, as by a block, a "+
-				"helper or an async function that has already returned."),
-			otherwise("Release only after all the work has ended: await it, and join its threads first."),
+				"helper or an async function that has already returned.").fixes(cause.EarlyRelease),
+			otherwise("Release only after all the work has ended: await it, and join its threads first.").
+				fixes(cause.EarlyRelease),
 		},
 		"Work that was started but not awaited goes on without the lock.",
 	},
 	{
 		"stuck/left/failed-work",
 		[]step{
-			on(stillRenewed, stopTheRenewer),
-			on(otherToken, matchTheToken),
-			on(sentInVain, correctTheRelease),
-			otherwise("Release in a [finally], so that it also happens when the work fails."),
+			on(stillRenewed, stopTheRenewer).fixes(cause.StillRenewed),
+			on(otherToken, matchTheToken).fixes(cause.WrongToken),
+			on(sentInVain, correctTheRelease).fixes(cause.FailedRelease),
+			otherwise("Release in a [finally], so that it also happens when the work fails.").fixes(cause.NoRelease),
 			also(ofJob|notPeriodic|delaysRetry, "If the [key] is meant to delay the next attempt, declare {Every}."),
 		},
 		"An error skips the lines after the work, so later calls are refused until the lock expires.",
@@ -86,27 +90,29 @@ var releaseRepairs = []Repair{
 	{
 		"stuck/left/cancelled cancelled-release",
 		[]step{
-			on(stillRenewed, stopTheRenewer),
-			on(otherToken, matchTheToken),
-			on(sentInVain, correctTheRelease),
+			on(stillRenewed, stopTheRenewer).fixes(cause.StillRenewed),
+			on(otherToken, matchTheToken).fixes(cause.WrongToken),
+			on(sentInVain, correctTheRelease).fixes(cause.FailedRelease),
 			on(inGo, "Release in a defer, with a context that the cancellation does not end, such as one from "+
-				"context.WithoutCancel."),
-			on(inPython, "Release in a finally block, and protect it from the cancellation with asyncio.shield."),
-			otherwise("Release in a finally block, in a way that the cancellation does not prevent."),
+				"context.WithoutCancel.").fixes(cause.NoRelease),
+			on(inPython, "Release in a finally block, and protect it from the cancellation with asyncio.shield.").
+				fixes(cause.NoRelease),
+			otherwise("Release in a finally block, in a way that the cancellation does not prevent.").
+				fixes(cause.NoRelease),
 		},
 		"A client does not send a request whose context has ended, so the lock stays until it expires.",
 	},
 	{
 		"stuck/left/returned",
 		[]step{
-			on(stillRenewed, stopTheRenewer),
-			on(otherToken, matchTheToken),
-			on(sentInVain, correctTheRelease),
+			on(stillRenewed, stopTheRenewer).fixes(cause.StillRenewed),
+			on(otherToken, matchTheToken).fixes(cause.WrongToken),
+			on(sentInVain, correctTheRelease).fixes(cause.FailedRelease),
 			on(releasedLate, "The release comes long after the call has returned. Send it as soon as the work has "+
-				"ended."),
-			on(partlyReleased, undoTheAcquire),
+				"ended.").fixes(cause.FailedRelease),
+			on(partlyReleased, undoTheAcquire).fixes(cause.FailedRelease),
 			otherwise("Release after the work on every path, with the object that has acquired, and check the " +
-				"release's error."),
+				"release's error.").fixes(cause.NoRelease),
 			also(inGo|noRelease, "Give it a context that has not ended."),
 			also(ofJob|notPeriodic|neverReleases, "If it is meant to stay, as a cooldown or the mark of a period, "+
 				"declare that period as {Every}."),

@@ -32,8 +32,10 @@ func (o Options) acceptedDefects(rows []*campaign.Row) (all []Defect) {
 		if checks[k.In] == nil {
 			checks[k.In] = o.entryCheckOf(rows, o.sampleNamed(k.In, rows))
 		}
-		d := checks[k.In].compare(k, rows[0])
-		if d.Fails() {
+		for _, d := range checks[k.In].findings(k, rows[0]) {
+			if all = append(all, d); !d.Fails() {
+				continue
+			}
 			reason := campaign.Reason{
 				Conclusion: campaign.Unexpected, Kind: objections[d.Status], Text: d.Objection(), Defects: []string{k.Name},
 			}
@@ -42,7 +44,6 @@ func (o Options) acceptedDefects(rows []*campaign.Row) (all []Defect) {
 			}
 			object(d.Row, reason)
 		}
-		all = append(all, d)
 	}
 	return all
 }
@@ -102,6 +103,22 @@ func (c *entryCheck) owned(k campaign.KnownDefect) occurrences {
 	return c.all.where(func(x occurrence) bool {
 		return accepted.Owner(entries, x.seed(), c.byFormerName) == k.Name
 	})
+}
+
+// findings is compare, with a defect for each bug that the entry does not list.
+func (c *entryCheck) findings(k campaign.KnownDefect, row *campaign.Row) (parts []Defect) {
+	whole := c.compare(k, row)
+	if whole.Status != Unlisted {
+		return []Defect{whole}
+	}
+	listed := c.owned(k).where(func(x occurrence) bool { return !whole.runs.has(x.Defect) })
+	for _, part := range whole.runs.byBug(k.Name) {
+		d, worst := whole, part.defect(row, k.Name)
+		d.Defect, d.Row, d.runs = worst.Defect, worst.Row, part
+		d.Signatures, d.Alone = part.uncovered(k), new(c.updated(k, slices.Concat(listed, part)))
+		parts = append(parts, d)
+	}
+	return numberParts(parts)
 }
 
 // compare says how an entry fits. If its defect did not occur, the result has the given row.
@@ -183,7 +200,8 @@ func (c *entryCheck) recurs(k campaign.KnownDefect) bool {
 // unlisted returns the seeds with a signature that an entry does not cover. A bug often has a rare signature that other
 // timing or other seeds bring out, such as a TryLock that shares its code with Lock. So a signature is only related if
 // it blames the same lines as the listed ones do in this run, is within the limit of an entry with no seeds, has
-// dropped no check, and has the entry point and the key of a listed one.
+// dropped no check, and has the entry point and the key of a listed one. A mistake that is not listed is related if it
+// would be reported as one defect with a listed one.
 func (c *entryCheck) unlisted(k campaign.KnownDefect, owned occurrences) (unlisted, related occurrences) {
 	if !c.whole {
 		return nil, nil
@@ -196,7 +214,14 @@ func (c *entryCheck) unlisted(k campaign.KnownDefect, owned occurrences) (unlist
 	elsewhere := func(x occurrence) bool {
 		return !slices.ContainsFunc(listed, func(known occurrence) bool { return known.Source == x.Source })
 	}
+	listedBugs := slices.Concat(slices.DeleteFunc(owned.named(k.Name).byBug(k.Name), func(bug occurrences) bool {
+		return !slices.ContainsFunc(listed, func(x occurrence) bool { return bug.has(x.Defect) })
+	})...)
 	for _, x := range owned.where(func(x occurrence) bool { return !covers(x) }) {
+		if listedBugs.has(x.Defect) && accepted.CoversPlace(k.KnownDefect, x.seed()) {
+			related = append(related, x)
+			continue
+		}
 		same := owned.where(func(other occurrence) bool { return signature(other) == signature(x) })
 		if slices.ContainsFunc(same, elsewhere) || c.counts(k) && same.sampledFor(k) > accepted.Limit(0) ||
 			!accepted.MayBeRelated(k.KnownDefect, x.seed()) {

@@ -39,24 +39,16 @@ func group(all []Defect) {
 	var open []repair.Defect
 	for _, d := range all {
 		if d.Open() { // these come first, so the indices are those of all
-			open = append(open, d.forGrouping())
+			open = append(open, d.runs.forRepair(d.Name))
 		}
 	}
 	for i, j := range repair.Group(open) {
 		d, head := &all[i], &all[j]
-		if d.Name == head.Name || d.Fails() && !head.Fails() {
+		if d.Name == head.Name && d.Part == head.Part || d.Fails() && !head.Fails() {
 			continue
 		}
-		if d.Under = head.Name; d.Severity.Compare(head.Severity) < 0 {
+		if d.Under, d.UnderPart = head.Name, head.Part; d.Severity.Compare(head.Severity) < 0 {
 			head.Severity = d.Severity
 		}
 	}
-}
-
-func (d *Defect) forGrouping() repair.Defect {
-	own := repair.Defect{Name: d.Name}
-	for _, x := range d.runs {
-		own.Runs = append(own.Runs, repair.Run{Needs: x.Severity.Needs, Clues: x.Clues, Source: x.Source})
-	}
-	return own
 }

@@ -63,7 +63,7 @@ func (d *Defect) Notes() (notes []string) {
 			d.Listed.Name, d.place()))
 	}
 	if d.Related != "" {
-		notes = append(notes, fmt.Sprintf("%s also occurs as %q, at a source line of its accepted signatures",
+		notes = append(notes, fmt.Sprintf("%s also occurs as %q, which is taken for the accepted bug",
 			d.Listed.Name, d.Related))
 	}
 	if d.Exact != nil {

@@ -57,7 +57,7 @@ func (f *firstSeen) adopt(decided []*campaign.Row) {
 func (f *firstSeen) of(defects ...decide.Defect) (all []summary.Counterexample) {
 	for _, d := range defects {
 		if i := slices.IndexFunc(f.examples, func(c summary.Counterexample) bool {
-			return c.Name == d.Name && c.Row.Implementation == d.Row.Implementation
+			return d.Includes(c.Defect.Defect) && c.Row.Implementation == d.Row.Implementation
 		}); i >= 0 {
 			first := f.examples[i]
 			d.First, d.Property, d.Row = first.First, first.Property, first.Row

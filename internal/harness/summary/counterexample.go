@@ -85,7 +85,7 @@ func (c *Counterexample) Format(run reports.Run, columns int) string {
 	case c.Crash != "":
 		body = artifact.Lines(c.Crash) + "\n"
 	case c.Property == campaign.Leaks:
-		body = artifact.Lines("leaked goroutines: "+c.Row.Leaks.First[0].Text) + "\n"
+		body = artifact.Lines("leaked goroutines: "+c.leak()) + "\n"
 	default:
 		body = artifact.Lines("warning "+c.Name+": "+c.About) + "\n"
 	}
@@ -98,6 +98,14 @@ func (c *Counterexample) Format(run reports.Run, columns int) string {
 	}
 	return fmt.Sprintf("== %s %s\n\n%s\n(found in seed %d of %s%s)", label, c.Name, body, c.Seed, c.Row.Scenario.Name,
 		size)
+}
+
+// leak describes the goroutines. The row's text is about all sites of its first seed, which may be another defect's.
+func (c *Counterexample) leak() string {
+	if first := c.Row.Leaks.First[0]; first.Seed == c.Seed && c.Part == 0 && c.Status != decide.Unlisted {
+		return first.Text
+	}
+	return About(c.Defect)
 }
 
 // Omitted says how many defects have no counterexample, or is empty.

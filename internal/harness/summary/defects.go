@@ -17,9 +17,7 @@ import (
 
 // under returns the defects that are listed under one.
 func under(all []decide.Defect, d decide.Defect) []decide.Defect {
-	return slices.DeleteFunc(slices.Clone(all), func(other decide.Defect) bool {
-		return other.Under != d.Name || other.Row.Implementation != d.Row.Implementation
-	})
+	return slices.DeleteFunc(slices.Clone(all), func(other decide.Defect) bool { return !other.IsUnder(d) })
 }
 
 // Defects ranks the defects that are not accepted, each with its effect and its fix. It is empty if there is none.
@@ -73,7 +71,9 @@ func details(d decide.Defect, consequences []decide.Defect, verbose bool) (lines
 		if verbose {
 			line += ", " + bookkeeping(other)
 		}
-		lines = append(lines, line)
+		if !slices.Contains(lines, line) {
+			lines = append(lines, line)
+		}
 	}
 	return lines
 }

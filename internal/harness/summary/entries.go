@@ -87,20 +87,28 @@ func (s syntax) line(k campaign.KnownDefect) string {
 func HowToAccept(all []decide.Defect, lock campaign.Description) string {
 	s := syntaxOf(lock)
 	lines, counted := []string{"to accept a defect, give its line a reason and put it into " + s.where}, true
+	line := func(d decide.Defect, k campaign.KnownDefect) string {
+		if d.Status == decide.New && (!d.Counted || k.In != "") {
+			k.Seeds, counted = 0, false
+		}
+		return s.line(k)
+	}
+	var alternatives []string
 	for _, d := range all {
 		if !d.Shows() || d.Row.Implementation != lock.Name || d.Entry.Place != "" {
 			continue
 		}
 		for _, k := range d.Entries() {
-			if d.Status == decide.New && (!d.Counted || k.In != "") {
-				k.Seeds, counted = 0, false
-			}
-			if line := s.line(k); !slices.Contains(lines, line) {
-				lines = append(lines, line)
+			if text := line(d, k); !slices.Contains(lines, text) {
+				lines = append(lines, text)
 			}
 		}
+		if i := slices.IndexFunc(decide.Showing(all), d.Same); i >= 0 && d.Alone != nil {
+			alternatives = append(alternatives, fmt.Sprintf("to accept defect %d and no other of its name, use instead: %s",
+				i+1, strings.TrimSpace(line(d, *d.Alone))))
+		}
 	}
-	if len(lines) == 1 {
+	if lines = append(lines, alternatives...); len(lines) == 1 {
 		return ""
 	} else if !counted {
 		lines = append(lines, "the count is that of the suite's default seeds; a run of all of them prints it")
@@ -111,7 +119,7 @@ func HowToAccept(all []decide.Defect, lock campaign.Description) string {
 // CountDifferences has a line for each entry of HowToAccept whose count is not the defect's number of seeds.
 func CountDifferences(all []decide.Defect) (lines []string) {
 	for _, d := range all {
-		if d.Shows() && d.Entry.Place == "" && d.Counted && d.Entry.In == "" && d.Entry.Seeds != d.Seeds {
+		if d.Shows() && d.Entry.Place == "" && d.Counted && d.Entry.In == "" && d.Entry.Seeds != d.Seeds && d.Part <= 1 {
 			lines = append(lines, countDifference(d))
 		}
 	}
@@ -121,7 +129,9 @@ func CountDifferences(all []decide.Defect) (lines []string) {
 // countDifference says why an entry has another count than the list of defects.
 func countDifference(d decide.Defect) string {
 	text := fmt.Sprintf("the entry for %s has the count %s", d.Entry.Name, d.Count())
-	if d.Status == decide.Unlisted || d.Entry.Seeds > d.Seeds {
+	if d.Part > 0 {
+		text += "; it includes all defects of that name"
+	} else if d.Status == decide.Unlisted || d.Entry.Seeds > d.Seeds {
 		text += "; it includes the seeds that are already accepted"
 	}
 	return visible.Line(text)
@@ -131,6 +141,9 @@ func countDifference(d decide.Defect) string {
 // replace those of earlier releases. locks are the user-supplied ones.
 func EntryNotes(all []decide.Defect, locks ...campaign.Description) (lines []string) {
 	for _, d := range all {
+		if d.Part > 1 { // the notes are about the entry, which the parts share
+			continue
+		}
 		for _, note := range d.Notes() {
 			lines = append(lines, visible.Line("note: "+note))
 		}

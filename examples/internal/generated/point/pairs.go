@@ -11,7 +11,7 @@ import (
 var entangled = []string{
 	"getset setnxexpire nottl",
 	"hostkey entrykey midnightkey",
-	"plaindel getdel sharedtoken",
+	"plaindel getdel sharedtoken", "plaindel encodedtoken",
 	"sharedtoken renewforeign",
 	"keeponerror cancelrelease earlyrelease",
 	"ignorerefusal refuseddel",

@@ -1,0 +1,55 @@
+package cause
+
+import (
+	"cmp"
+	"strings"
+)
+
+// Mistake tells apart the bugs that can have one name in one call, and that need different fixes. It ends a signature,
+// as in "loop [after release]". Entries list these words, so they are never renamed.
+type Mistake string
+
+// The mistakes. Package repair says which facts show each.
+const (
+	AfterRelease  Mistake = "after release"
+	DeletedByPeer Mistake = "deleted by a rival"
+	SharedToken   Mistake = "shared token"
+	NotHeld       Mistake = "not held"
+
+	StillRenewed  Mistake = "still renewed"
+	WrongToken    Mistake = "wrong token"
+	FailedRelease Mistake = "failed release"
+	NoRelease     Mistake = "no release"
+
+	LateCleanup   Mistake = "late cleanup"
+	FailedRenewal Mistake = "failed renewal"
+	EarlyRelease  Mistake = "early release"
+
+	NoRequest    Mistake = "no request"
+	IgnoredReply Mistake = "ignored reply"
+)
+
+var mistakes = []Mistake{
+	AfterRelease, DeletedByPeer, SharedToken, NotHeld, StillRenewed, WrongToken, FailedRelease, NoRelease, LateCleanup,
+	FailedRenewal, EarlyRelease, NoRequest, IgnoredReply,
+}
+
+func (m Mistake) suffix() string { return " [" + string(m) + "]" }
+
+// With adds a mistake, which may be "", to the signature of a defect that blames a call.
+func (d Defect) With(m Mistake) Defect {
+	if m != "" && d.Signature != Unattributed {
+		d.Signature, d.FormerSignature = d.Signature+m.suffix(), cmp.Or(d.FormerSignature, d.Signature)
+	}
+	return d
+}
+
+// CutMistake divides a signature into its place and its mistake. Releases up to 09924f68 printed only the place.
+func CutMistake(signature string) (place string, m Mistake) {
+	for _, m := range mistakes {
+		if place, found := strings.CutSuffix(signature, m.suffix()); found {
+			return place, m
+		}
+	}
+	return signature, ""
+}

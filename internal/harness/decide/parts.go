@@ -1,0 +1,68 @@
+package decide
+
+import (
+	"slices"
+
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
+	"github.com/picklock-dev/picklock/internal/explain/repair"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+// byBug divides the occurrences of one name into those that need different fixes. There is always at least one part.
+func (all occurrences) byBug(name string) []occurrences {
+	if len(all) == 0 {
+		return []occurrences{nil}
+	}
+	parts := make([]occurrences, len(all))
+	for i, bug := range repair.Split(all.forRepair(name)) {
+		parts[bug] = append(parts[bug], all[i])
+	}
+	return slices.DeleteFunc(parts, func(part occurrences) bool { return part == nil })
+}
+
+func (all occurrences) forRepair(name string) repair.Defect {
+	d := repair.Defect{Name: name}
+	for _, x := range all {
+		d.Runs = append(d.Runs, repair.Run{
+			Needs: x.Severity.Needs, Clues: x.Clues, Source: x.Source, Signature: x.Signature, Fix: x.Fix,
+		})
+	}
+	return d
+}
+
+// numberParts ranks and numbers the defects of one name. It drops each entry Alone that would accept a second one too.
+func numberParts(parts []Defect) []Defect {
+	if len(parts) == 1 {
+		parts[0].Alone = nil
+		return parts
+	}
+	rank(parts)
+	for i := range parts {
+		d := &parts[i]
+		d.Part = i + 1
+		entry := d.Alone.KnownDefect
+		stillFails := func(x occurrence) bool { return !accepted.Covers(entry, x.seed()) }
+		for j, other := range parts {
+			if j != i && !slices.ContainsFunc(other.runs, stillFails) {
+				d.Alone = nil
+			}
+		}
+	}
+	return parts
+}
+
+// Includes reports whether a seed of the same lock shows this defect, and not another of its name.
+func (d *Defect) Includes(seed campaign.Defect) bool {
+	return d.Name == seed.Name && (d.Part == 0 || d.runs.has(seed))
+}
+
+func (all occurrences) has(seed campaign.Defect) bool {
+	return slices.ContainsFunc(all, func(x occurrence) bool {
+		return x.Signature == seed.Signature && x.Source == seed.Source
+	})
+}
+
+// IsUnder reports whether the defect is listed under another.
+func (d *Defect) IsUnder(head Defect) bool {
+	return d.Under == head.Name && d.UnderPart == head.Part && d.Row.Implementation == head.Row.Implementation
+}
