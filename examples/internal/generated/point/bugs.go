@@ -84,13 +84,13 @@ var acquireBugs = []Bug{
 
 var releaseBugs = []Bug{
 	bug("plaindel", foreignDelete, oneLease, noMark,
-		unless("loop", "claim", "zkqueue", "alwaysrelease", "watchrelease", "servers3")),
+		unless("loop", "claim", "zkqueue", "alwaysrelease", "watchrelease", "servers3", "baton")),
 	bug("getdel", foreignDelete, Point.OnRedis, not(Point.InSortedSet), oneLease, noMark,
-		unless("loop", "claim", "watchrelease")),
+		unless("loop", "claim", "watchrelease", "baton")),
 	bug("refuseddel", "overlap/deleted/skip", Point.IsCall, not(Point.Waits), noMark,
 		unless("zkqueue", "alwaysrelease")),
 	bug("sharedtoken", "overlap/identity/shared overlap/deleted/release overlap/overwritten/renewal"+notOwner,
-		Point.OnRedis, oneLease, noMark, unless("claim", "alwaysrelease", "servers3")),
+		Point.OnRedis, oneLease, noMark, unless("claim", "alwaysrelease", "servers3", "baton")),
 	bug("keeponerror", "stuck/left/failed-work stuck/left/cancelled stuck/left/skipped", // a read can fail first
 		beside("job", "handler"), noMark),
 	bug("cancelrelease", "stuck/left/cancelled", beside("job", "handler"), Point.OnRedis, unless("asyncrelease"), noMark),
@@ -114,7 +114,7 @@ var leaseBugs = []Bug{
 		anyOf(beside("loop"), allOf(Point.Renews, beside("longwork", "lock")))),
 	// The watchdog goes on after the release, and so keeps a key whose release has failed.
 	bug("renewforever", kept+"stuck/leaked/renewed", Point.OnRedis, beside("watchdog", "stops"),
-		unless("periodic", "once", "loop", "servers3")),
+		unless("periodic", "once", "loop", "servers3", "baton")),
 	bug("renewgivesup", "overlap/outlived/renewal-ended */unrenewed/gave-up", beside("watchdog"),
 		beside("longwork", "lock", "semaphore"), unless("pieces", "servers3"), oneLease, noMark),
 	// The lease is counted from the reply.

@@ -40,14 +40,16 @@ var dimensions = []dimension{
 		word{"token", unless("semaphore")}, // also counts a fencing token
 		word{"hash", unless("semaphore")},
 		word{"zset", unless("semaphore")},
+		word{"baton", beside("job", "handler")}, // a release keeps the key, and lets one waiter take it over
 		word{"zknode", unless("semaphore", "claim")},
 		word{"zkqueue", unless("claim")}),
-	oneOf(20, word{"servers3", allOf(Point.OnRedis, unless("claim", "semaphore", "watchacquire", "watchrelease", "token"))}),
+	oneOf(20, word{"servers3", allOf(Point.OnRedis,
+		unless("claim", "semaphore", "watchacquire", "watchrelease", "token", "baton"))}),
 	oneOf(70, // waiting; by default an application tries once, and a library polls
-		word{"poll", beside("job", "periodic", "handler")},
-		word{"backoff", unless("claim", "loop")},
-		word{"subscribe", unless("claim", "servers3")}, // on ZooKeeper, a watch
-		word{"blpop", allOf(Point.OnRedis, unless("claim", "loop", "servers3"))}),
+		word{"poll", allOf(beside("job", "periodic", "handler"), unless("baton"))},
+		word{"backoff", unless("claim", "loop", "baton")},
+		word{"subscribe", unless("claim", "servers3", "baton")}, // on ZooKeeper, a watch
+		word{"blpop", allOf(Point.OnRedis, unless("claim", "loop", "servers3", "baton"))}),
 	oneOf(50, word{"pieces", Point.IsCall}, word{"parallel", Point.IsCall}),
 	oneOf(60, // renewal
 		word{"watchdog", allOf(Point.OnRedis, unless("claim", "loop"))},
@@ -70,7 +72,8 @@ var dimensions = []dimension{
 	oneOf(20, word{"mark", beside("once", "periodic")}), // the marker is written before the work
 	oneOf(35, word{"fenced", allOf(beside("handler"), unless("redisdata", "nodedata", "receipt", "mark"))}),
 	oneOf(25, word{"failsopen", allOf(Point.IsCall, not(Point.Renews), unless("servers3", "fenced"))}),
-	oneOf(20, word{"nested", beside("job", "periodic", "handler")}),      // a second lock inside the first
+	// A second lock inside the first. It never waits, so it would get no baton.
+	oneOf(20, word{"nested", allOf(beside("job", "periodic", "handler"), unless("baton"))}),
 	oneOf(40, word{"twoleases", allOf(Point.OnRedis, beside("nested"))}), // the outer one lasts four leases
 	oneOf(15, word{"asyncrelease", beside("job", "periodic", "handler")}),
 	oneOf(55,
@@ -96,10 +99,10 @@ var dimensions = []dimension{
 	surrounding("alert", Point.OnRedis),
 	surrounding("lastrun", always),
 	surrounding("otherdb", Point.OnRedis),
-	surrounding("configget", Point.OnRedis), // it reads a setting when it connects
-	surrounding("inner", unless("loop")),    // a short lock after the work
+	surrounding("configget", Point.OnRedis),       // it reads a setting when it connects
+	surrounding("inner", unless("loop", "baton")), // a short lock after the work
 	surrounding("pipeline", allOf(plainAcquire, unless("hash", "servers3", "periodvalue"))),
-	surrounding("peek", allOf(Point.OnRedis, unless("semaphore", "periodvalue"))),
+	surrounding("peek", allOf(Point.OnRedis, unless("semaphore", "periodvalue", "baton"))),
 	surrounding("retry", always),
 	surrounding("alwaysrelease", always),
 	surrounding("asyncnotes", beside("metrics", "status", "info", "log", "lastrun")),
@@ -142,7 +145,9 @@ func (p Point) OnRedis() bool { return !p.OnZooKeeper() }
 func (p Point) InSortedSet() bool { return p.OnRedis() && p.Has("zset", "semaphore") }
 
 // Waits reports whether a caller that is refused tries again.
-func (p Point) Waits() bool { return p.IsLibrary() || p.Has("poll", "backoff", "subscribe", "blpop") }
+func (p Point) Waits() bool {
+	return p.IsLibrary() || p.Has("poll", "backoff", "subscribe", "blpop", "baton")
+}
 
 // Renews reports whether a call or a library prolongs its lease.
 func (p Point) Renews() bool { return p.Has("watchdog", "stops", "extends") }
@@ -152,7 +157,7 @@ func (p Point) StatesDeadline() bool { return p.Has("stops") || p.OnRedis() && !
 
 // plainAcquire reports whether the acquire is one that sets a string or a field, and that a bug can replace.
 func plainAcquire(p Point) bool {
-	return p.OnRedis() && !p.Has("watchacquire", "lua", "luasetnx", "token", "zset", "semaphore")
+	return p.OnRedis() && !p.Has("watchacquire", "lua", "luasetnx", "token", "zset", "baton", "semaphore")
 }
 
 func always(Point) bool { return true }

@@ -84,7 +84,7 @@ var roles = []struct {
 }{
 	{regexp.MustCompile(`:(holder)$`), Harmless},
 	{regexp.MustCompile(`lock:(report)`), Harmless},
-	{regexp.MustCompile(`:(fence|signal|free)$`), Auxiliary},
+	{regexp.MustCompile(`:(fence|signal|free|baton)$`), Auxiliary},
 	{regexp.MustCompile(`lock:(billing|ledger|leader|mutex)`), Lock},
 	{regexp.MustCompile(`(owner)-`), Auxiliary},
 	{regexp.MustCompile(`(done|balance|charges):`), Data},

@@ -31,6 +31,8 @@ type lock struct {
 	token string
 	// node is its place in a queue, if that is known.
 	node string
+	// baton is the token of a holder that has released, for the next attempt.
+	baton string
 	// until is when the holder ceases to rely on the lock.
 	until atomic.Pointer[time.Time]
 }
@@ -136,6 +138,8 @@ func (w *waiter) pause(ctx context.Context) error {
 			return err
 		}
 	case w.Has("subscribe"): // the attempt has watched a node
+	case w.Has("baton"):
+		return w.awaitBaton(ctx)
 	case w.Has("blpop"):
 		return ignoreNil(w.servers[0].BLPop(ctx, max(w.scale/5, time.Second), w.key+":signal").Err())
 	case w.Has("backoff"):

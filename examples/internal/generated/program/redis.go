@@ -122,6 +122,8 @@ func (l *lock) take(ctx context.Context, db *redis.Client) (bool, error) {
 		return l.takeWithoutTTL(ctx, db)
 	case l.Has("bug-refusedexpire"):
 		return l.script(ctx, db, `local n = redis.call('SETNX', KEYS[1], ARGV[1]) `+setTTL+`return n`)
+	case l.Has("baton"):
+		return l.takeOver(ctx, db)
 	case l.Has("lua"):
 		return l.script(ctx, db, luaAcquire)
 	case l.Has("luasetnx"):
@@ -239,6 +241,8 @@ func (l *lock) free(ctx context.Context, db *redis.Client) (bool, error) {
 			return false, ignoreNil(err)
 		}
 		return deleted(db.Del(ctx, l.key))
+	case l.Has("baton"):
+		return l.batonScript(ctx, db, batonRelease)
 	case l.Has("watchrelease"):
 		return l.swap(ctx, db, l.token, func(tx redis.Pipeliner) { tx.Del(ctx, l.key) })
 	case l.InSortedSet():
