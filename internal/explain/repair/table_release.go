@@ -78,45 +78,33 @@ var releaseRepairs = []Repair{
 	},
 	{
 		"stuck/left/failed-work",
-		[]step{
-			on(stillRenewed, stopTheRenewer).fixes(cause.StillRenewed),
-			on(otherToken, matchTheToken).fixes(cause.WrongToken),
-			on(sentInVain, correctTheRelease).fixes(cause.FailedRelease),
+		unlessReleased(
 			otherwise("Release in a [finally], so that it also happens when the work fails.").fixes(cause.NoRelease),
 			also(ofJob|notPeriodic|delaysRetry, "If the [key] is meant to delay the next attempt, declare {Every}."),
-		},
+		),
 		"An error skips the lines after the work, so later calls are refused until the lock expires.",
 	},
 	{
 		"stuck/left/cancelled cancelled-release",
-		[]step{
-			on(stillRenewed, stopTheRenewer).fixes(cause.StillRenewed),
-			on(otherToken, matchTheToken).fixes(cause.WrongToken),
-			on(sentInVain, correctTheRelease).fixes(cause.FailedRelease),
+		unlessReleased(
 			on(inGo, "Release in a defer, with a context that the cancellation does not end, such as one from "+
 				"context.WithoutCancel.").fixes(cause.NoRelease),
 			on(inPython, "Release in a finally block, and protect it from the cancellation with asyncio.shield.").
 				fixes(cause.NoRelease),
 			otherwise("Release in a finally block, in a way that the cancellation does not prevent.").
 				fixes(cause.NoRelease),
-		},
+		),
 		"A client does not send a request whose context has ended, so the lock stays until it expires.",
 	},
 	{
 		"stuck/left/returned",
-		[]step{
-			on(stillRenewed, stopTheRenewer).fixes(cause.StillRenewed),
-			on(otherToken, matchTheToken).fixes(cause.WrongToken),
-			on(sentInVain, correctTheRelease).fixes(cause.FailedRelease),
-			on(releasedLate, "The release comes long after the call has returned. Send it as soon as the work has "+
-				"ended.").fixes(cause.FailedRelease),
-			on(partlyReleased, undoTheAcquire).fixes(cause.FailedRelease),
-			otherwise("Release after the work on every path, with the object that has acquired, and check the " +
+		unlessReleased(
+			otherwise("Release after the work on every path, with the object that has acquired, and check the "+
 				"release's error.").fixes(cause.NoRelease),
 			also(inGo|noRelease, "Give it a context that has not ended."),
 			also(ofJob|notPeriodic|neverReleases, "If it is meant to stay, as a cooldown or the mark of a period, "+
 				"declare that period as {Every}."),
-		},
+		),
 		"A key that is kept refuses later calls although nobody is working.",
 	},
 	{
@@ -166,4 +154,16 @@ var releaseRepairs = []Repair{
 		only("End the release when the [key] is gone or is another's, and bound its retries."),
 		"A lock that has been lost can never be released with success.",
 	},
+}
+
+// unlessReleased gives the advice for a missing release only if nothing shows that the call has one.
+func unlessReleased(missing ...step) []step {
+	return append([]step{
+		on(stillRenewed, stopTheRenewer).fixes(cause.StillRenewed),
+		on(otherToken, matchTheToken).fixes(cause.WrongToken),
+		on(sentInVain, correctTheRelease).fixes(cause.FailedRelease),
+		on(releasedLate, "The release comes long after the call has returned. Send it as soon as the work has "+
+			"ended.").fixes(cause.FailedRelease),
+		on(partlyReleased, undoTheAcquire).fixes(cause.FailedRelease),
+	}, missing...)
 }
