@@ -157,10 +157,12 @@ func TestOneFindingForEachBug(t *testing.T) {
 		"job.bug-plaindel.bug-refuseddel",     // both delete another's key
 		"handler.bug-getset.bug-readfirst",    // both break the invariant
 
-		"loop.bug-neverstepdown.bug-dutyafterrelease", // one name
-		"loop.bug-sharedtoken",                        // one bug in the renewal and the release
-		"job.bug-refusedexpire.bug-encodedtoken",      // both keep the key
-		"job.zkqueue.bug-midnightkey.bug-nameorder",   // both overlook an older node
+		"loop.bug-neverstepdown.bug-dutyafterrelease",  // one name
+		"loop.bug-sharedtoken",                         // one bug in the renewal and the release
+		"job.bug-refusedexpire.bug-encodedtoken",       // both keep the key
+		"job.zkqueue.bug-midnightkey.bug-nameorder",    // both overlook an older node
+		"job.token.asyncrelease.declared.bug-plaindel", // a late release deletes its own thread's next key
+		"job.servers3.halfwork.bug-firstserver",        // each path releases, but only in part
 	} {
 		t.Run(text, func(t *testing.T) {
 			if got := b.count(t, parse(t, text)); got != exact {

@@ -37,6 +37,8 @@ type Write struct {
 	Leased, OnlyTTL bool
 	// Lapses says that the key is gone by its TTL or with its session.
 	Lapses bool
+	// AfterWork says that the code which follows the work of Call is known to have sent it.
+	AfterWork bool
 	// Added and Removed are members of a collection.
 	Added, Removed []string
 
@@ -105,9 +107,10 @@ func (t *Tenure) StandsAt(position int, now time.Duration) bool {
 }
 
 // isOwn reports whether a write is the owner's. A request that an earlier call had sent before the key was taken is
-// not, although it comes from the same thread.
+// not, although it comes from the same thread. Nor is the release of an earlier call, whenever that is sent.
 func (t *Tenure) isOwn(w *Write) bool {
 	taken := t.Taken()
-	late := w.Gone && w.Sent < taken.Sent && w.Call != taken.Call
+	earlierRelease := w.AfterWork && taken.Call != nil && w.Call.Begin < taken.Call.Begin
+	late := w.Gone && (earlierRelease || w.Sent < taken.Sent && w.Call != taken.Call)
 	return w.Machine == taken.Machine && (w.Thread == 0 || taken.Thread == 0 || w.Thread == taken.Thread) && !late
 }

@@ -148,6 +148,11 @@ var (
 		return c.Value.Previous.Exists() && c.Value.Previous.Value.Deadline == c.Value.Value.Deadline
 	})
 
+	// A release that was sent after the next call of its thread had asked for the lock counted as that call's.
+	releasedNextHold = where(cause.Deleted, func(f facts, c *clause) bool {
+		return f.History.Header.Job != nil && c.Request.Process == c.Other.Process && c.Request.Sent >= c.Other.Sent
+	})
+
 	senderWasGuessed   = anyEntry(func(e *ledger.Entry) bool { return e.Ambiguous })
 	orphanExpired      = anyEntry(func(e *ledger.Entry) bool { return e.Orphaned })
 	writerUnknown      = anyEntry(func(e *ledger.Entry) bool { return e.IsRequest() && e.Call == 0 && e.Versions != nil })

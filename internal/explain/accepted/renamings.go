@@ -40,6 +40,7 @@ var renamings = [...][]renaming{
 		{"unknown overlap/outlived/* overlap/unlocked/lost", "overlap/outlived/*", besideOtherCall},
 		{"unknown overlap/unlocked/error overlap/unlocked/refused", "overlap/unlocked/*", besideOtherCall},
 		{"overlap/unchecked/no-write", "overlap/deleted/*", guestSharedSession},
+		{"unknown overlap/unlocked/*", "overlap/deleted/* overlap/identity/*", releasedNextHold},
 		{"overlap/*/*", "overlap/unknown/*", senderWasGuessed},
 		{"stuck/*/*", "stuck/unknown/*", senderWasGuessed},
 	},

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/internal/base/ownership"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
@@ -41,6 +42,7 @@ func (l *Ledger) writeOf(v *Version) *ownership.Write {
 	}
 	if by.Op != None {
 		w.Call = l.Index.CallOf(l.Invocation(by.Op))
+		w.AfterWork = w.Call != nil && l.History.Header.Job != nil && l.Invocation(by.Op).F == history.Release
 	}
 	return w
 }
