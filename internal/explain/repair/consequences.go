@@ -85,7 +85,7 @@ func inSeparateQueues(_, run Run) bool { return !run.Clues.OneQueue }
 func afterFailedCall(_, run Run) bool  { return run.Needs == severity.FailedCall }
 func withoutTTL(_, run Run) bool       { return run.Clues.NoTTL }
 
-// sameRelease is false if the facts show another mistake, as when one path sends the wrong token and another sends none.
+// sameRelease is false if the facts show another mistake, as when one path sends the wrong token and another none.
 func sameRelease(origin, run Run) bool {
 	return run.mistake() == "" || run.mistake() == origin.mistake() || run.isInconclusive(origin)
 }

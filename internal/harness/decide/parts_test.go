@@ -10,7 +10,7 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// twoVariants has a frequent variant that needs no fault, and a rare one that needs a severe fault. Both blame one line.
+// twoVariants has a frequent variant that needs no fault, and a rare one that needs a severe fault, at one line.
 func twoVariants(name, frequent, rare string) []*campaign.Row {
 	rows := rowsWith([]seen{{name, frequent, "a:1", "", 6}, {name, rare, "a:1", "", 2}})
 	for i, needs := range []severity.Precondition{severity.NoFault, severity.SevereFault} {
