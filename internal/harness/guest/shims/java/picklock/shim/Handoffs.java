@@ -64,13 +64,14 @@ public final class Handoffs {
     @Hook(value = ZOOKEEPER, receiver = true, at = ENTRY)
     public static void queuePacket(Object connection, Object header, Object replyHeader, Object request, Object response,
             Object callback, String clientPath, String serverPath, Object context, Object watch, Object unwatch) {
-        if (take(header) != null) { // a newer client passes through both overloads
-            take(replyHeader);
+        var queued = Scheduler.node.queued;
+        if (!queued.isEmpty() && queued.get(queued.size() - 1).work() == header) {
+            return; // a newer client passes through both overloads
         }
-        put(header);
         if (callback != null) {
             put(replyHeader);
         }
+        put(header);
     }
 
     /** The only overload in ZooKeeper 3.4. */
@@ -91,6 +92,7 @@ public final class Handoffs {
     @Hook(value = ZOOKEEPER + "$EventThread", receiver = true, at = ENTRY)
     public static void processEvent(Object thread, Object event) {
         if (event.getClass().getName().endsWith("$Packet")) {
+            resume(event, "requestHeader"); // a request that failed unsent would stay queued, and slow every search
             resume(event, "replyHeader");
         } else {
             Origin.NONE.enter();
