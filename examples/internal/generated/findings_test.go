@@ -163,6 +163,7 @@ func TestOneFindingForEachBug(t *testing.T) {
 		"job.zkqueue.bug-midnightkey.bug-nameorder",    // both overlook an older node
 		"job.token.asyncrelease.declared.bug-plaindel", // a late release deletes its own thread's next key
 		"job.servers3.halfwork.bug-firstserver",        // each path releases, but only in part
+		"loop.bug-sharedtoken.bug-neverstepdown",       // one name and one line
 	} {
 		t.Run(text, func(t *testing.T) {
 			if got := b.count(t, parse(t, text)); got != exact {

@@ -17,11 +17,12 @@ func ofDuty(f cause.Facts, c *cause.Clause) traits {
 	wroteTheSame := anyVersion(f, func(v *ledger.Version) bool {
 		return v.Key == owner.Key && v.Exists() && v.Writer.Client == duty.Node && v.Value.Data == owner.Value.Data
 	})
-	inOwnerCheck := slices.ContainsFunc(f.Clauses, func(x cause.Clause) bool {
+	passedAsOwner := slices.ContainsFunc(f.Clauses, func(x cause.Clause) bool {
 		e := x.Request
-		return e != nil && e.IsRequest() && ledger.Verb(e.Args) == "EVAL" && slices.Contains(e.Args, owner.Value.Data)
+		return e != nil && e.IsRequest() && len(e.Versions) > 0 && ledger.Verb(e.Args) == "EVAL" &&
+			slices.Contains(e.Args, owner.Value.Data)
 	})
-	return steppedDown.when(stopped || leftLeadersCode(f, duty)) | sentTheirToken.when(wroteTheSame && inOwnerCheck)
+	return steppedDown.when(stopped || leftLeadersCode(f, duty)) | sentTheirToken.when(wroteTheSame && passedAsOwner)
 }
 
 // leftLeadersCode reports whether a machine has led from other lines than that of a duty, and no owner of the lock ever
