@@ -9,7 +9,7 @@ public class Callbacks {
 
     static synchronized ZooKeeper session(picklock.Machine m) throws Exception {
         if (shared == null) {
-            shared = new ZooKeeper(m.servers(), (int) m.leaseMillis(), event -> {});
+            shared = new ZooKeeper(m.servers(), m.leaseMillis(), event -> {});
         }
         return shared;
     }
