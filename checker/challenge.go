@@ -2,7 +2,6 @@ package checker
 
 import (
 	"slices"
-	"time"
 
 	"github.com/picklock-dev/picklock/internal/base/keys"
 	"github.com/picklock-dev/picklock/internal/base/ownership"
@@ -75,8 +74,7 @@ func (tl *Timeline) calledAfterReleaseWasDue() bool {
 	calls, firstFault := tl.owners.Calls(), tl.firstObstruction()
 	return tl.owners.Complete() && tl.explainsSkips() && slices.ContainsFunc(calls, func(c *keys.Call) bool {
 		return c.Work != none && c.Returned && slices.ContainsFunc(calls, func(later *keys.Call) bool {
-			return later.Begin < firstFault && later.Time > tl.timeAt(c.End)+tl.releaseDue() &&
-				tl.inputsOf(later)&tl.inputsOf(c) != 0
+			return later.Begin < firstFault && tl.testsRelease(c, later)
 		})
 	})
 }
@@ -87,7 +85,11 @@ func (tl *Timeline) owedWorkAfterFault() bool {
 		tl.timeAt(len(tl.Events))-tl.impacts[0].From >= tl.Header.Job.Every/markerPart
 }
 
-// releaseDue is how long after a call's return its lock may still refuse.
-func (tl *Timeline) releaseDue() time.Duration {
-	return max(tl.Header.Lease/releasePart, tl.Header.Job.Every)
+// testsRelease reports whether a later call wanted the lock of c when c had to have released it.
+func (tl *Timeline) testsRelease(c, later *keys.Call) bool {
+	due := tl.timeAt(c.End) + max(tl.Header.Lease/releasePart, tl.Header.Job.Every)
+	return later.Time > due && tl.inputsOf(later)&tl.inputsOf(c) != 0 && !tl.ignoredLock(later)
 }
+
+// ignoredLock reports whether a call returned without a request for the lock, such as one for an order that is paid.
+func (tl *Timeline) ignoredLock(c *keys.Call) bool { return c.Returned && tl.Events[c.End].Aside }

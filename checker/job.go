@@ -79,15 +79,12 @@ func (tl *Timeline) judgeLeftBehind(_ Options, f *findings) Verdict {
 		return skipped(noOwnership)
 	}
 	calls, calm, judged := tl.owners.Calls(), tl.firstObstruction(), 0
-	stays := tl.releaseDue()
 	for _, c := range calls {
 		if !c.Returned || c.End > calm {
 			continue
 		}
 		returned, next := tl.timeAt(c.End), tl.nextWork(c.End, tl.inputsOf(c))
-		k := slices.IndexFunc(calls, func(later *keys.Call) bool {
-			return later.Time > returned+stays && tl.inputsOf(later)&tl.inputsOf(c) != 0
-		})
+		k := slices.IndexFunc(calls, func(later *keys.Call) bool { return tl.testsRelease(c, later) })
 		if k >= 0 && calls[k].Begin < calm || next > c.End && next < calm {
 			judged++
 		}

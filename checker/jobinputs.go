@@ -35,7 +35,7 @@ func decidedAt(c *keys.Call) int {
 // skip of a job that may have nothing to do says nothing by itself. For example, a call that finds its receipt and
 // returns was not kept out, whatever has become of the lock.
 func (tl *Timeline) metStandingLock(since time.Duration, c *keys.Call) bool {
-	return tl.followsLock() && !tl.Events[c.End].Aside &&
+	return tl.followsLock() && !tl.ignoredLock(c) &&
 		slices.ContainsFunc(tl.owners.Tenures(), func(t *ownership.Tenure) bool {
 			l, by := t.Life, t.Taken().Call
 			return l.From <= since && c.Time < l.To && (by == nil || tl.inputsOf(by)&tl.inputsOf(c) != 0) &&

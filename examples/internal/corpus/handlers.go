@@ -147,6 +147,25 @@ func (s *shop) order(ctx context.Context) error {
 	})
 }
 
+// settle leaves the key of a paid order to expire, since no later call asks for it.
+func (s *shop) settle(ctx context.Context) error {
+	paid := func() bool { return s.store.Get(ctx, "invoices") != "" }
+	if paid() {
+		return nil
+	}
+	owner := rand.Text()
+	if mine, err := s.db.SetNX(ctx, jobKey, owner, jobLease).Result(); !mine || paid() {
+		return err
+	}
+	err := s.m.Work(ctx)
+	if err == nil {
+		s.issue(ctx, "order")
+	} else if s.bug != "keeps the key of an unpaid order" {
+		s.db.Eval(context.WithoutCancel(ctx), deleteIfMine, []string{jobKey}, owner)
+	}
+	return err
+}
+
 // numbered draws from one counter for all orders.
 func (s *shop) numbered(ctx context.Context) error {
 	lock := ""

@@ -20,6 +20,7 @@ var (
 	invoiceHandler  = handlerDesign("job-invoice", (*shop).invoice, nil)
 	orderHandler    = handlerDesign("job-order", (*shop).order, calls("pay A-1", "pay A-2", "remind A-1"))
 	numberedHandler = handlerDesign("job-numbered", (*shop).numbered, calls("pay A-1", "pay A-2"))
+	settleHandler   = handlerDesign("job-settle", (*shop).settle, nil)
 	fillHandler     = handlerDesign("job-fill", (*shop).fill, nil)
 	fencedHandler   = handlerDesign("job-fenced", (*shop).fenced, func(j *picklock.Job) { j.Fenced = true })
 	openHandler     = handlerDesign("job-degrading", (*shop).degrading, func(j *picklock.Job) { j.FailsOpen = true })
@@ -74,6 +75,14 @@ var handlerRows = []row{
 		design: transferHandler, bug: "locks in the order of its inputs",
 		step:   "send/winner/SET#2/rival-works as send bob alice",
 		defect: "stuck/deadlock/key-order", blames: "shop.locked",
+	},
+
+	// A key that stays is a defect only if a later call asks for it.
+	{design: settleHandler, label: "paid", scenario: clients("run 10ms", "wait 800ms, run 10ms")},
+	{
+		design: settleHandler, bug: "keeps the key of an unpaid order",
+		scenario: afterWork + faults("cancel caller of c1 in its section"),
+		defect:   "stuck/left/cancelled", blames: "shop.settle",
 	},
 
 	// The lock is found in another database, and among data that the job needs.
