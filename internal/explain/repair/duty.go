@@ -25,8 +25,8 @@ func ofDuty(f cause.Facts, c *cause.Clause) traits {
 	return steppedDown.when(stopped || leftLeadersCode(f, duty)) | sentTheirToken.when(wroteTheSame && passedAsOwner)
 }
 
-// leftLeadersCode reports whether a machine has led from other lines than that of a duty, and no owner of the lock ever
-// reached this one. A loop that overlooks the loss of its lock goes on at the lines from which it has led.
+// leftLeadersCode reports whether a loop has had the lock, and then does a duty at a line that no owner of the lock has
+// reached. One that overlooks the loss of its lock goes on at the lines from which owners lead.
 func leftLeadersCode(f cause.Facts, duty *history.Event) bool {
 	stack, led := f.Log.Entered[duty.Index], false
 	for i := range f.History.Events {
@@ -42,15 +42,19 @@ func leftLeadersCode(f cause.Facts, duty *history.Event) bool {
 			if hadLock(f, e) {
 				return false
 			}
-		case !led && e.Process == duty.Process && e.Index < duty.Index:
+		case !led:
 			led = hadLock(f, e)
 		}
 	}
-	return led
+	return led && anyVersion(f, func(v *ledger.Version) bool {
+		return v.Exists() && isLockOf(f, v, duty.Node) && duty.CallID <= v.By.SentAfter && v.By.Time <= duty.Time
+	})
 }
 
 func hadLock(f cause.Facts, duty *history.Event) bool {
-	return slices.ContainsFunc(f.State(duty.Time), func(v *ledger.Version) bool {
-		return f.MayBeLock(v) && !f.Directories[v.Key] && v.Writer.Client == duty.Node
-	})
+	return slices.ContainsFunc(f.State(duty.Time), func(v *ledger.Version) bool { return isLockOf(f, v, duty.Node) })
+}
+
+func isLockOf(f cause.Facts, v *ledger.Version, machine string) bool {
+	return f.MayBeLock(v) && !f.Directories[v.Key] && v.Writer.Client == machine
 }
