@@ -28,9 +28,15 @@ func (r *reporter) writeText(ctx context.Context, out io.Writer, found *gate.Res
 	writeDoubts(out, result)
 	r.writeCounterexamples(out, found)
 	r.writeCampaign(ctx, out, found, result)
-	if r.writeRanking(out, found); result.Complete {
+	r.writeRanking(out, found)
+	hasError := func(row *campaign.Row) bool { return row.Failures.Seeds > 0 }
+	switch {
+	case result.Complete:
 		fmt.Fprintln(out, result.Closing()) // scripts read the last line
-	} else {
+	case ctx.Err() == nil && slices.ContainsFunc(found.Rows, hasError): // a resumed campaign would keep the error
+		fmt.Fprintf(out, "stopped after %d of %s; correct the error above, and run again\n", result.Seeds,
+			quantity.Plural(result.AllSeeds, "seed"))
+	default:
 		r.writeInterrupted(out, result)
 	}
 }
