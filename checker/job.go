@@ -91,7 +91,7 @@ func (tl *Timeline) judgeLeftBehind(_ Options, f *findings) Verdict {
 		if k < 0 || next < calls[k].Begin {
 			continue
 		}
-		if key, until := tl.keptKey(c, calls[k].Begin); key != "" && tl.keptOut(calls[k], until, next, calm) {
+		if key, until := tl.keptKey(c, calls[k].Begin); key != "" && tl.keptOut(calls[k], key, until, next, calm) {
 			later := calls[k]
 			v := Violation{Kind: KindLeftBehind, Key: tl.Header.Lock, From: returned, To: tl.timeAt(min(later.End, next))}
 			f.add(v, []int{c.Begin, c.End, later.Begin}, []int{tl.caller(c), tl.caller(later)},
@@ -129,7 +129,10 @@ func (tl *Timeline) isOnlyOf(c *keys.Call, w *ownership.Write, at int) bool {
 }
 
 // keptOut reports whether a call skipped, or waited, for as long as a key lasted. next is where the next work began.
-func (tl *Timeline) keptOut(c *keys.Call, until time.Duration, next, calm int) bool {
+func (tl *Timeline) keptOut(c *keys.Call, key string, until time.Duration, next, calm int) bool {
+	if tl.Header.Job.MaySkip && c.Work == none && tl.owners.TookOver(c, key) { // it had nothing to do
+		return false
+	}
 	if c.Returned && c.End < min(next, calm) { // unless another call was about to work
 		return next == len(tl.Events) || tl.timeAt(next) >= min(until, tl.timeAt(c.End)+tl.Header.Lease/handoverPart)
 	}

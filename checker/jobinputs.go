@@ -33,13 +33,13 @@ func decidedAt(c *keys.Call) int {
 
 // metStandingLock reports whether a call asked for the lock, and a lock key of its inputs had existed since a time. A
 // skip of a job that may have nothing to do says nothing by itself. For example, a call that finds its receipt and
-// returns was not kept out, whatever has become of the lock.
+// returns was not kept out, whatever has become of the lock. Nor was one that took the key over.
 func (tl *Timeline) metStandingLock(since time.Duration, c *keys.Call) bool {
 	return tl.followsLock() && !tl.ignoredLock(c) &&
 		slices.ContainsFunc(tl.owners.Tenures(), func(t *ownership.Tenure) bool {
 			l, by := t.Life, t.Taken().Call
 			return l.From <= since && c.Time < l.To && (by == nil || tl.inputsOf(by)&tl.inputsOf(c) != 0) &&
-				tl.jumped(none, l.From, c.Time) == 0
+				tl.jumped(none, l.From, c.Time) == 0 && !tl.owners.TookOver(c, t.Taken().Key)
 		})
 }
 

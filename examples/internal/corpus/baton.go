@@ -18,8 +18,8 @@ return 1`
 redis.call('del', KEYS[2]) redis.call('set', KEYS[1], ARGV[1], 'PX', ARGV[2]) return 1`
 )
 
-// passBaton never deletes its key. A release prolongs it and pushes a baton, with which one waiter takes the key over.
-func (b *billing) passBaton(ctx context.Context) error {
+// withBaton never deletes its key. A release prolongs it and pushes a baton, with which one waiter takes the key over.
+func (b *billing) withBaton(ctx context.Context, work func(context.Context) error) error {
 	owner, keys, ttl := rand.Text(), []string{b.key, "baton"}, jobLease.Milliseconds()
 	for {
 		won, err := b.db.Eval(ctx, takeIfFree, keys, owner, ttl).Bool()
@@ -40,5 +40,21 @@ func (b *billing) passBaton(ctx context.Context) error {
 		end = context.WithoutCancel(ctx)
 	}
 	defer b.db.Eval(end, dropBaton, keys, owner, ttl)
-	return b.m.Work(ctx)
+	return work(ctx)
+}
+
+func (b *billing) passBaton(ctx context.Context) error { return b.withBaton(ctx, b.m.Work) }
+
+// passBatonOnce finds out only under the lock that its work is done.
+func (b *billing) passBatonOnce(ctx context.Context) error {
+	return b.withBaton(ctx, func(ctx context.Context) error {
+		if b.m.Store().Get(ctx, "paid") != "" {
+			return nil
+		}
+		err := b.m.Work(ctx)
+		if err == nil {
+			b.m.Store().Put(ctx, "paid", "yes")
+		}
+		return err
+	})
 }

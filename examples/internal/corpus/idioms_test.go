@@ -1,6 +1,7 @@
 package corpus
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/picklock-dev/picklock"
@@ -12,8 +13,9 @@ var (
 	inputsJob = jobDesign("job-inputs", (*billing).eachInput, func(j *picklock.Job) {
 		j.Longest, j.Calls = jobLease/10, []picklock.Call{{Inputs: []string{"a", "b"}}, {Inputs: []string{"b", "a"}}}
 	})
-	batonJob = jobDesign("job-baton", (*billing).passBaton, nil)
-	untended = warned(guarded("untended", renews, newUntended))
+	batonJob  = jobDesign("job-baton", (*billing).passBaton, nil)
+	batonOnce = jobDesign("job-baton-once", (*billing).passBatonOnce, calls("pay A-1"))
+	untended  = warned(guarded("untended", renews, newUntended))
 )
 
 // idiomRows have causes and fixes that a similar, more common bug would suggest wrongly.
@@ -62,7 +64,16 @@ var idiomRows = []row{
 			faults("pause c2 for 1500ms in its section"),
 	},
 	{
-		design: batonJob, bug: "releases with its context", defect: "stuck/left/cancelled", blames: "billing.passBaton",
+		design: batonJob, bug: "releases with its context", defect: "stuck/left/cancelled", blames: "billing.withBaton",
+		scenario: afterWork + faults("cancel caller of c1 in its section"),
+	},
+	{ // the key never ends, but each call gets it
+		design: batonOnce, label: "nothing to do",
+		scenario: clients("run 10ms"+strings.Repeat(", wait 700ms, run 10ms", 20), "wait 800ms, run 10ms") +
+			"until: 16s\n",
+	},
+	{
+		design: batonOnce, bug: "releases with its context", defect: "stuck/left/cancelled", blames: "billing.withBaton",
 		scenario: afterWork + faults("cancel caller of c1 in its section"),
 	},
 	{design: untended, label: "crash", scenario: lateRival + faults("crash c1 at 600ms")},

@@ -76,6 +76,15 @@ func (r *Record) Writes(machine string, after, upTo int) []*Write {
 	return slices.Clip(all[sort.Search(len(all), func(i int) bool { return all[i].Position > after }):])
 }
 
+// TookOver reports whether a call gave a key that still stood a new value and a new lease in one command, as the next
+// holder does if a release keeps the key. Other writes prove nothing: a refused caller can count or set the TTL.
+func (r *Record) TookOver(c *keys.Call, key string) bool {
+	return slices.ContainsFunc(r.Writes(c.Node, c.Begin, c.End), func(w *Write) bool {
+		return w.Key == key && (w.Call == c || w.Call == nil) && !w.Created && w.Leased &&
+			slices.Contains([]string{"SET", "SETEX", "PSETEX"}, r.history.Events[w.Position].Command)
+	})
+}
+
 // Kept has the last of those writes for each key, unless it gave the key up. The machine has no reason of its own to
 // doubt these tenures, although they may have ended.
 func (r *Record) Kept(machine string, after, upTo int) (kept []*Write) {
