@@ -163,10 +163,12 @@ func makesSense(s *scenarios.Scenario, o *Outcome) error {
 	type identity struct{ node, owner string }
 	who := map[int]identity{}
 	ended := false
+	// The calls of a failed recovery check follow the end.
+	probed := slices.ContainsFunc(eventsOf(h, history.Probe), func(e history.Event) bool { return e.Type == history.Fail })
 	for _, e := range h.Events {
 		byClient := e.Process >= 0 && e.F != history.Applied
 		switch {
-		case ended && (byClient || e.Process == history.ProcessFault):
+		case ended && (e.F == history.FaultApplied || !probed && (byClient || e.Process == history.ProcessFault)):
 			return fmt.Errorf("event %d, %s of %s, comes after the end", e.Index, e.F, e.Node)
 		case byClient && who[e.Process] == identity{}:
 			who[e.Process] = identity{e.Node, e.Owner}
