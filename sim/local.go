@@ -44,7 +44,7 @@ func (p *Process) local(key any, create func() any) any {
 
 // machineVariable returns a pointer to the process's own copy of a package-level variable. It also takes the
 // notices of rewritten packages.
-func machineVariable(original any, initialize func()) any {
+func machineVariable(original any, initializers map[any]func()) any {
 	if v, is := original.(*lockcode.CommentedVariable); is {
 		commented = append(commented, reflect.ValueOf(v.Commented).Pointer())
 		return original
@@ -62,8 +62,8 @@ func machineVariable(original any, initialize func()) any {
 		fresh = true
 		return lockcode.Fork(original)
 	})
-	if fresh && initialize != nil {
-		initialize() // it assigns the variable, which exists by now
+	if fresh && initializers[original] != nil {
+		initializers[original]() // it assigns the variable, which exists by now
 	}
 	return local
 }

@@ -103,9 +103,10 @@ func Stack(buf []byte, all bool) int {
 import _ "unsafe"
 
 //go:linkname machineVariable
-var machineVariable func(original any, initialize func()) (local any)
+var machineVariable func(original any, initializers map[any]func()) (local any)
 
-// machineInitializers is written only while packages are initialized.
+// machineInitializers is written while packages are initialized. A goroutine that an init function has started runs
+// meanwhile, so only a simulated process may read it.
 var machineInitializers = map[any]func(){}
 
 // MachineVariable returns the calling process's copy of a package-level variable.
@@ -113,7 +114,7 @@ func MachineVariable[T any](original *T) *T {
 	if machineVariable == nil {
 		return original
 	}
-	return machineVariable(original, machineInitializers[original]).(*T)
+	return machineVariable(original, machineInitializers).(*T)
 }
 
 // MachineInitializer has each process run initialize before it first uses a variable.
