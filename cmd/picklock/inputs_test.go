@@ -222,6 +222,8 @@ func TestStoredVerdictsAreReadWhole(t *testing.T) {
 		"136acdfb/python-job", "136acdfb/node-leader",
 		"4511a4a1/run", "4511a4a1/run/shrunk", "4511a4a1/python-handler",
 		"2dcf3828/run", "2dcf3828/run/shrunk", "09924f68/run", "09924f68/run/shrunk",
+		"821d2c2b/run", "821d2c2b/run/shrunk",
+		"821d2c2b/compare/assumed-deadline", "821d2c2b/compare/redial", "821d2c2b/compare/stale",
 	} {
 		run, err := reports.ReadRun(filepath.Join("testdata", "stored", dir))
 		if err != nil {

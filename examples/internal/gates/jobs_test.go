@@ -92,12 +92,25 @@ func TestRecordedGates(t *testing.T) {
 	}
 }
 
+// TestLeaderGate runs a leader loop that passed with 821d2c2b. Its entry has signatures that name a mistake.
+func TestLeaderGate(t *testing.T) {
+	directory, command := unpack(t, "821d2c2b")
+	python := install(t, directory, "kazoo==2.11.0")
+	run(t, directory, command, "run", "--in", "gates/known_leader.py", "--runtime", python, "--shrink-budget", "0s")
+}
+
 // installRedisPy returns a Python with the redis-py that the gates were recorded with.
 func installRedisPy(t *testing.T, directory string) string {
 	t.Helper()
+	return install(t, directory, "redis==8.2.1")
+}
+
+// install returns a Python that has one package.
+func install(t *testing.T, directory, requirement string) string {
+	t.Helper()
 	python := filepath.Join(directory, "venv", "bin", "python")
 	run(t, directory, long.Program(t, "python3"), "-m", "venv", "venv")
-	run(t, directory, python, "-m", "pip", "install", "--quiet", "redis==8.2.1")
+	run(t, directory, python, "-m", "pip", "install", "--quiet", requirement)
 	return python
 }
 
