@@ -3,7 +3,7 @@
 // A lock is a [Lock]: four calls, each with a context. What only some locks can do is asked for by a type assertion
 // to [Fenced], [Leased], [LossNotifier] or [Shared]. A lock is made from an [Environment], which is what its machine
 // offers (a clock, a Redis connection, a dialer, randomness, goroutines), and from [Settings], which are its user's
-// choices. Everything below this package is production code: it does not know whether its environment is real.
+// choices. No lock knows whether its environment is real. Some are for production, and others are faulty on purpose.
 //
 // # The catalogue
 //

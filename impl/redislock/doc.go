@@ -4,8 +4,7 @@
 //	...
 //	err = locks.Do(ctx, "orders", func(ctx context.Context, token int64) error { ... })
 //
-// The Locker is in locker.go and the files queue*.go; queue.go states the rule on which its safety rests. Its mutants
-// are in queue_mutants.go, which a program does not run.
+// The Locker is in locker.go and in internal/backend, whose doc.go states the rule on which its safety rests.
 //
 // The other locks have one handle for each name and goroutine:
 //

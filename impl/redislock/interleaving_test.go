@@ -21,6 +21,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
 // TestInterleavings plays scripts in which every message between a handle and a server moves only when the script
@@ -295,25 +296,25 @@ func (p *play) option(pl *player, option string, settings *impl.Settings) (err e
 
 // load gives the server the scripts of a lock ahead, so that each transition is one message.
 func (p *play) load(lock impl.Lock) error {
-	var scripts []*script
+	var scripts []*goredis.Script
 	switch lock := lock.(type) {
 	case *Repaired:
 		s := lock.scripts
-		scripts = []*script{s.acquire, s.take, s.enter, s.lower, s.release, s.inspect}
+		scripts = []*goredis.Script{s.acquire, s.take, s.enter, s.lower, s.release, s.inspect}
 	case *SetNX:
-		scripts = []*script{lock.scripts.acquire, lock.scripts.release, lock.scripts.extend}
+		scripts = []*goredis.Script{lock.scripts.acquire, lock.scripts.release, lock.scripts.extend}
 	case *PubSub:
-		scripts = []*script{lock.scripts.acquire, lock.scripts.release, lock.scripts.extend}
+		scripts = []*goredis.Script{lock.scripts.acquire, lock.scripts.release, lock.scripts.extend}
 		if lock.seize != nil {
 			scripts = append(scripts, lock.seize)
 		}
 	case *Redlock:
-		scripts = []*script{lock.scripts.acquire, lock.scripts.release, lock.scripts.extend, lock.scripts.restore}
+		scripts = []*goredis.Script{lock.scripts.acquire, lock.scripts.release, lock.scripts.extend, lock.scripts.restore}
 	}
 	for _, s := range scripts {
-		p.names[s.sha] = strings.TrimSuffix(strings.TrimPrefix(s.name, "the "), " script")
+		p.names[s.SHA] = strings.TrimSuffix(strings.TrimPrefix(s.Name, "the "), " script")
 		for _, server := range p.all() {
-			if err := server.client.ScriptLoad(context.Background(), s.source).Err(); err != nil {
+			if err := server.client.ScriptLoad(context.Background(), s.Source).Err(); err != nil {
 				return err
 			}
 		}

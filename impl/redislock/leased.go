@@ -9,7 +9,6 @@ import (
 	"io"
 	"math/bits"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/lease"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
 // leaseKnobs are the knobs of every leased lock here.
@@ -77,9 +77,6 @@ type hold struct {
 	token int64
 }
 
-// expiryPrecision is how inexactly a server ends a lease: it counts milliseconds, and one more is for good measure.
-const expiryPrecision = 2 * time.Millisecond
-
 // makeLeased makes a lock that is not reentrant and asks again and again. Its attempt is to be set.
 func makeLeased(entry impl.Entry, env impl.Environment, settings impl.Settings) (*leased, *impl.KnobReader, error) {
 	if err := checkSettings(entry, env, settings); err != nil {
@@ -96,7 +93,7 @@ func makeLeased(entry impl.Entry, env impl.Environment, settings impl.Settings) 
 	}
 	l.seek, l.rest, l.reenter = l.poll, l.idle, l.refuseHolder
 	drift := knobs.Integer("drift", 0, 999_999)
-	l.allowance = l.lease/1_000_000*time.Duration(drift) + expiryPrecision
+	l.allowance = l.lease/1_000_000*time.Duration(drift) + goredis.ExpiryPrecision
 	if err := knobs.Err(); err != nil {
 		return nil, nil, err
 	}
@@ -239,7 +236,7 @@ func (l *leased) acquire(ctx context.Context, id string, asked time.Time, reques
 		if !refused(err) {
 			l.clean(id)
 		}
-		if replied(err, "TRYAGAIN", "CLUSTERDOWN") {
+		if goredis.Replied(err, "TRYAGAIN", "CLUSTERDOWN") {
 			return withdrawn, 0, l.explain("lock", err)
 		}
 		return denied, 0, l.explain("lock", err)
@@ -266,7 +263,7 @@ func (l *leased) acquire(ctx context.Context, id string, asked time.Time, reques
 func (l *leased) release(ctx context.Context) (stood bool, err error) {
 	id := l.hold.id
 	stood, err = l.free(ctx, id)
-	if errorReply(err) != "" && l.off(refusedUnlockKeepsHold) {
+	if goredis.ErrorReply(err) != "" && l.off(refusedUnlockKeepsHold) {
 		return false, err
 	}
 	if l.drop(); err != nil {
@@ -399,5 +396,3 @@ func (l *leased) insist(send func(ctx context.Context) error) {
 		}
 	})
 }
-
-func millis(d time.Duration) string { return strconv.FormatInt(d.Milliseconds(), 10) }

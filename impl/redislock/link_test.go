@@ -13,6 +13,8 @@ import (
 
 	"github.com/alicebob/miniredis/v2"
 	"github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock/impl/redislock/internal/backend"
 )
 
 // link is a miniredis in simulated time, behind connections that a test can disturb.
@@ -99,7 +101,7 @@ func (c *linkConn) Write(request []byte) (int, error) {
 	if bytes.Contains(request, []byte("subscribe")) {
 		c.link.subscriptions.Add(1)
 	}
-	if bytes.Contains(request, []byte("EVALSHA")) || bytes.Contains(request, []byte(queueRenew)) {
+	if bytes.Contains(request, []byte("EVALSHA")) || bytes.Contains(request, []byte(backend.RenewScript)) {
 		c.link.scripts.Add(1)
 		if c.broken = c.link.dropReply.Swap(false); c.link.dropRequest.Swap(false) {
 			return len(request), nil

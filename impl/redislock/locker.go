@@ -7,13 +7,14 @@ import (
 	"log/slog"
 	"reflect"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/internal/locker"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/backend"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
 // The errors of a Locker, for errors.Is. Package zklock has the same values.
@@ -35,7 +36,7 @@ var (
 // write, and have the resource reject tokens below the highest that it has seen.
 type Locker struct {
 	core    *locker.Locker
-	backend *queueBackend
+	backend *backend.Backend
 }
 
 // Status is the result of [Locker.Inspect].
@@ -45,13 +46,8 @@ type Status = impl.Status
 type Option func(*config)
 
 type config struct {
-	lease    time.Duration
-	replicas int
-	prefix   string
-	shared   locker.Options
-
-	process   string // the holder's name for Inspect
-	pipelined bool   // renewals go through go-redis's pipelines, which the simulator's direct transport lacks
+	backend.Config
+	options locker.Options
 }
 
 const (
@@ -62,29 +58,30 @@ const (
 
 // WithLease sets how long a crashed holder keeps the lock: 100 ms to 24 h, by default 10 s. A hold is renewed after
 // each third of the lease, and survives an outage of about half of it.
-func WithLease(lease time.Duration) Option { return func(c *config) { c.lease = lease } }
+func WithLease(lease time.Duration) Option { return func(c *config) { c.Lease = lease } }
 
 // WithReplicas makes each grant and renewal wait until n replicas have it, so that a hold survives the promotion of one
 // of those. Nobody can hold a lock while fewer are reachable. The default is 0.
-func WithReplicas(n int) Option { return func(c *config) { c.replicas = n } }
+func WithReplicas(n int) Option { return func(c *config) { c.Replicas = n } }
 
 // WithPrefix sets the prefix of all keys and channels, by default "picklock:". Only Lockers with the same prefix
 // exclude each other.
-func WithPrefix(prefix string) Option { return func(c *config) { c.prefix = prefix } }
+func WithPrefix(prefix string) Option { return func(c *config) { c.Prefix = prefix } }
 
 // WithLogger reports failed renewals, lost holds and retries to logger, as warnings. By default nothing is logged.
-func WithLogger(logger *slog.Logger) Option { return func(c *config) { c.shared.Logger = logger } }
+func WithLogger(logger *slog.Logger) Option { return func(c *config) { c.options.Logger = logger } }
 
 // WithoutReentry makes a call that has the context of a hold wait like any other. Goroutines that share that context
 // then exclude each other, and a nested call waits for itself until its context ends.
-func WithoutReentry() Option { return func(c *config) { c.shared.NoReentry = true } }
+func WithoutReentry() Option { return func(c *config) { c.options.NoReentry = true } }
 
 // New returns a Locker that uses client, which may have go-redis's default options. It does not connect yet.
 //
 // A renewal that fails or gets no reply is repeated over a new connection, with the dialer and credentials of client
 // but without its hooks. That needs a *redis.Client or a *redis.ClusterClient, or a type that embeds one.
 func New(client redis.UniversalClient, options ...Option) (*Locker, error) {
-	c := config{lease: defaultLease, prefix: defaultPrefix, process: locker.Process(), pipelined: true}
+	var c config
+	c.Config = backend.Config{Lease: defaultLease, Prefix: defaultPrefix, Process: locker.Process(), Pool: client}
 	for _, option := range options {
 		if option != nil {
 			option(&c)
@@ -94,27 +91,13 @@ func New(client redis.UniversalClient, options ...Option) (*Locker, error) {
 		return nil, fmt.Errorf("redislock: %w", err)
 	}
 	env := locker.Production()
-	env.Redis = universalSubscriber{goRedis{client}, client}
-	b, err := newQueueBackend(env, c, c.key)
+	env.Redis = goredis.Subscriber{Adapter: goredis.Adapter{Client: client}, Universal: client}
+	runtime := locker.NewRuntime(env, c.options)
+	b, err := backend.New(runtime, env, c.Config, c.key)
 	if err != nil {
 		return nil, fmt.Errorf("redislock: %w", err)
 	}
-	b.prompt, b.admission.client = withTimeout(client, b.timeout), client
-	return &Locker{locker.New("redislock", b.runtime, b), b}, nil
-}
-
-// withTimeout returns a client with the same pool and hooks that waits at most limit for a connection to answer. It
-// returns nil if go-redis cannot make one.
-func withTimeout(client redis.UniversalClient, limit time.Duration) func() impl.Redis {
-	single, is := client.(*redis.Client)
-	if !is {
-		return nil
-	}
-	if own := single.Options().ReadTimeout; own > 0 {
-		limit = min(limit, own)
-	}
-	// The copy is made late, since the application may add its hooks after New.
-	return sync.OnceValue(func() impl.Redis { return goRedis{single.WithTimeout(limit)} })
+	return &Locker{locker.New("redislock", runtime, b), b}, nil
 }
 
 func (c config) check(client redis.UniversalClient) error {
@@ -125,12 +108,12 @@ func (c config) check(client redis.UniversalClient) error {
 	case isRing:
 		return errors.New("a redis.Ring moves keys when a shard fails, which would admit two holders; " +
 			"pass a client of one shard")
-	case c.lease < minLease || c.lease > maxLease:
-		return fmt.Errorf("WithLease(%v): want 100ms to 24h", c.lease)
-	case c.replicas < 0:
-		return fmt.Errorf("WithReplicas(%d): want 0 or more", c.replicas)
-	case strings.ContainsAny(c.prefix, "{}"):
-		return fmt.Errorf("WithPrefix(%q): leave out the braces; the Locker sets its own hash tags", c.prefix)
+	case c.Lease < minLease || c.Lease > maxLease:
+		return fmt.Errorf("WithLease(%v): want 100ms to 24h", c.Lease)
+	case c.Replicas < 0:
+		return fmt.Errorf("WithReplicas(%d): want 0 or more", c.Replicas)
+	case strings.ContainsAny(c.Prefix, "{}"):
+		return fmt.Errorf("WithPrefix(%q): leave out the braces; the Locker sets its own hash tags", c.Prefix)
 	}
 	return nil
 }
@@ -138,7 +121,7 @@ func (c config) check(client redis.UniversalClient) error {
 var hashTagEscaper = strings.NewReplacer("%", "%25", "}", "%7D")
 
 // key makes the whole name a hash tag. All keys of a lock are then in one slot, and no two names share a key.
-func (c config) key(name string) string { return c.prefix + "{" + hashTagEscaper.Replace(name) + "}" }
+func (c config) key(name string) string { return c.Prefix + "{" + hashTagEscaper.Replace(name) + "}" }
 
 // Do waits for the named lock as Acquire does, runs work, and releases the lock when work returns or panics.
 //
@@ -170,7 +153,7 @@ func (l *Locker) TryAcquire(ctx context.Context, name string) (impl.Hold, error)
 
 // Inspect reports who holds the named lock and how many calls wait for it. It makes one request and changes nothing.
 func (l *Locker) Inspect(ctx context.Context, name string) (Status, error) {
-	return l.core.Inspect(ctx, name, l.backend.inspect)
+	return l.core.Inspect(ctx, name, l.backend.Inspect)
 }
 
 // Close ends all waiting calls and the contexts of all holds. It then waits until each hold is released or past its

@@ -59,12 +59,21 @@ func TestHandoffSurvivesAShortOutage(t *testing.T) {
 	}
 }
 
+// knowingThePool(false) removes the safeguards that depend on go-redis's pool.
+func knowingThePool(known bool) Option {
+	return func(c *config) {
+		if !known {
+			c.Pool = nil
+		}
+	}
+}
+
 // A firewall forgets the pool's connections. Without new ones, each retry would go to another of those.
 func TestHoldSurvivesSilentConnections(t *testing.T) {
 	for _, spare := range []bool{true, false} {
 		withLink(t, func(t *testing.T, l *link) {
 			client := l.client(0)
-			hold := mustAcquire(t, newLocker(t, client, func(c *config) { c.pipelined = spare }), "job")
+			hold := mustAcquire(t, newLocker(t, client, knowingThePool(spare)), "job")
 			for range 50 {
 				go client.BLPop(t.Context(), time.Second, "jobs")
 			}

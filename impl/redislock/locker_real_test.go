@@ -13,6 +13,8 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/picklock-dev/picklock/impl/redislock/internal/backend"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/realserver"
 )
@@ -28,7 +30,7 @@ func connect(t *testing.T, options redis.UniversalOptions) redis.UniversalClient
 
 // crowd queues waiters behind a holder, cancels every fifth, and checks that the others enter one at a time.
 func crowd(t *testing.T, client redis.UniversalClient, locks *Locker, name string, waiters int) {
-	hold, key := mustAcquire(t, locks, name), config{prefix: defaultPrefix}.key(name)
+	hold, key := mustAcquire(t, locks, name), config{Config: backend.Config{Prefix: defaultPrefix}}.key(name)
 	impatient, cancel := context.WithCancel(t.Context())
 	var staying, leaving sync.WaitGroup
 	var inside, last atomic.Int64
@@ -108,7 +110,7 @@ func TestLockerWithAccessControl(t *testing.T) {
 		locks := newLocker(t, client, patientLease)
 		if code == "" {
 			crowd(t, client, locks, user, 10)
-		} else if err := locks.Do(t.Context(), user, noWork); !replied(err, code) {
+		} else if err := locks.Do(t.Context(), user, noWork); !goredis.Replied(err, code) {
 			t.Errorf("%s: got %v, want %s", user, err, code)
 		}
 	}
@@ -126,7 +128,7 @@ func TestLockerBehindSentinel(t *testing.T) {
 	options.MasterName = "typo"
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	if err := newLocker(t, connect(t, options)).Do(ctx, "job", noWork); !errors.Is(err, errUnknownPrimary) {
+	if err := newLocker(t, connect(t, options)).Do(ctx, "job", noWork); !errors.Is(err, goredis.ErrUnknownPrimary) {
 		t.Errorf("an unknown MasterName: %v", err)
 	}
 }
@@ -140,7 +142,7 @@ func TestOnARealCluster(t *testing.T) {
 	for _, name := range []string{"a", "a:token", "a}:token", "}", "%7D", "{}", "{a}", "a b\n\x00\xff"} {
 		crowd(t, client, locks, name, 3)
 		defer mustAcquire(t, locks, name).Release(t.Context()) // a later name must not collide with it
-		if _, err := mistaken.TryAcquire(t.Context(), name); errors.Is(err, errNotClusterClient) {
+		if _, err := mistaken.TryAcquire(t.Context(), name); errors.Is(err, goredis.ErrNotClusterClient) {
 			redirections++
 		}
 	}

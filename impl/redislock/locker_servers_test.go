@@ -14,6 +14,8 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/backend"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/realserver"
 )
@@ -24,7 +26,7 @@ const troubledLease = 18 * time.Second
 // awaitRenewal fails the test unless a renewal that is sent from now on succeeds.
 func awaitRenewal(t *testing.T, hold impl.Hold) {
 	t.Helper()
-	beyond := time.Now().Add(validity(troubledLease))
+	beyond := time.Now().Add(backend.Validity(troubledLease))
 	realserver.Await(t, "a renewal", func() bool { return hold.Deadline().After(beyond) || hold.Context().Err() != nil })
 	succeed(t, context.Cause(hold.Context()))
 }
@@ -98,13 +100,10 @@ func TestWaitersLeaveConnectionsForTheRelease(t *testing.T) {
 				conn.Conn, err = net.Dial(network, address)
 				return conn, err
 			},
-		}), patientLease)
-		if !limited {
-			locks.backend.admission.client = nil
-		}
+		}), patientLease, knowingThePool(limited))
 		name := fmt.Sprint(limited)
 		hold := mustAcquire(t, locks, name)
-		stall.text.Store(&locks.backend.scripts.acquire.sha)
+		stall.text.Store(&goredis.NewScript("", backend.AcquireScript).SHA)
 		for range 20 {
 			go locks.Do(t.Context(), name, noWork)
 		}
@@ -206,7 +205,7 @@ func TestLockerNeedsOnlyTheListedCommands(t *testing.T) {
 	}
 	crowd(t, server.Admin, lockers["listed"], "a", 10)
 	crowd(t, server.Admin, lockers["earlier"], "b", 10)
-	if err := lockers["timeless"].Do(t.Context(), "c", noWork); !permanent(err) {
+	if err := lockers["timeless"].Do(t.Context(), "c", noWork); !goredis.Permanent(err) {
 		t.Errorf("without TIME: %v", err)
 	}
 
@@ -215,10 +214,9 @@ func TestLockerNeedsOnlyTheListedCommands(t *testing.T) {
 		hold := mustAcquire(t, lockers[holder], holder)
 		var waiter sync.WaitGroup
 		waiter.Go(func() {
-			if err := lockers["listed"].Do(t.Context(), holder, func(ctx context.Context, _ int64) error {
-				_, at, _ := lockers["listed"].backend.newClaim(holder).attempt(ctx, true)
-				if at.poll != want {
-					t.Errorf("after a release by %s, a waiter polls: %v", holder, at.poll)
+			if err := lockers["listed"].Do(t.Context(), holder, func(context.Context, int64) error {
+				if poll := queueAndCrash(t, server.Admin, holder); poll != want {
+					t.Errorf("after a release by %s, a waiter polls: %v", holder, poll)
 				}
 				return nil
 			}); err != nil {

@@ -13,6 +13,8 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/backend"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
 func newLocker(t *testing.T, client redis.UniversalClient, options ...Option) *Locker {
@@ -28,6 +30,15 @@ func mustAcquire(t *testing.T, locks *Locker, name string) impl.Hold {
 	hold, err := locks.Acquire(t.Context(), name)
 	succeed(t, err)
 	return hold
+}
+
+// queueAndCrash leaves a place in the queue for 3 s, and reports whether that waiter was told to poll.
+func queueAndCrash(t *testing.T, client *redis.Client, name string) (poll bool) {
+	keys := backend.Keys(defaultPrefix + "{" + name + "}")
+	reply, err := client.Eval(t.Context(), backend.AcquireScript, keys[:],
+		"crashed", 60000, 10000, 3000, 3000, 1).Int64Slice()
+	succeed(t, err)
+	return reply[2] == 1
 }
 
 func noWork(context.Context, int64) error { return nil }
@@ -140,10 +151,10 @@ func TestLockerIsNotRevivedByALateAcquire(t *testing.T) {
 		client := l.client(0)
 		locks := newLocker(t, client)
 		hold := mustAcquire(t, locks, "job")
-		keys := queueKeys("picklock:{job}")
+		keys := backend.Keys("picklock:{job}")
 		id, _, _ := strings.Cut(client.GetDel(t.Context(), "picklock:{job}").Val(), " ")
 		succeed(t, locks.Do(t.Context(), "job", noWork),
-			client.Eval(t.Context(), queueAcquire, keys[:], id, 60000, 10000, 0, 0, 1).Err())
+			client.Eval(t.Context(), backend.AcquireScript, keys[:], id, 60000, 10000, 0, 0, 1).Err())
 		time.Sleep(defaultLease / 2)
 		if err := hold.Release(t.Context()); !errors.Is(err, ErrLost) || l.Exists("picklock:{job}") {
 			t.Errorf("got %v and the keys %v", err, l.Keys())
@@ -164,7 +175,8 @@ func TestLockerOutwaitsTransientErrors(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 			_, tried := locks.TryAcquire(ctx, "job")
 			_, waited := locks.Acquire(ctx, "job")
-			if cancel(); errorReply(tried) != reply || errorReply(waited) != reply || !errors.Is(waited, ctx.Err()) {
+			cancel()
+			if goredis.ErrorReply(tried) != reply || goredis.ErrorReply(waited) != reply || !errors.Is(waited, ctx.Err()) {
 				t.Errorf("got %v and %v", tried, waited)
 			}
 			succeed(t, locks.Do(t.Context(), "job", noWork))
@@ -181,7 +193,7 @@ func TestLockerReturnsKnownRefusalsAtOnce(t *testing.T) {
 		} {
 			l.SetError(reply)
 			ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
-			if _, err := locks.Acquire(ctx, "job"); errorReply(err) != reply || ctx.Err() != nil {
+			if _, err := locks.Acquire(ctx, "job"); goredis.ErrorReply(err) != reply || ctx.Err() != nil {
 				t.Errorf("got %v, want %s at once", err, reply)
 			}
 			cancel()
@@ -224,12 +236,12 @@ func TestInspect(t *testing.T) {
 		want(Status{})
 		hold := mustAcquire(t, locks, "job")
 		go locks.Do(t.Context(), "job", noWork)
-		_, _, _ = locks.backend.newClaim("job").attempt(t.Context(), true) // a waiter that then crashes
+		queueAndCrash(t, l.client(0), "job")
 		host, _ := os.Hostname()
 		held := Status{Held: true, Holder: fmt.Sprint(host, ":", os.Getpid()), Token: hold.Token(), Waiters: 2}
 		time.Sleep(time.Millisecond)
 		want(held)
-		time.Sleep(placeHeartbeats * time.Second)
+		time.Sleep(3 * time.Second)
 		held.Waiters = 1
 		want(held)
 		succeed(t, hold.Release(t.Context()))
@@ -237,18 +249,6 @@ func TestInspect(t *testing.T) {
 		succeed(t, l.Set("picklock:{job}", "0123456789abcdef0123456789abcdef1 7")) // of an earlier release
 		want(Status{Held: true, Token: 7})
 	})
-}
-
-func TestRedirectFindsTheTarget(t *testing.T) {
-	for reply, want := range map[impl.RedisError]string{
-		"ASK 1 10.0.0.2:7000": "10.0.0.2:7000", "ASK 1 ::1:7000": "[::1]:7000", "ASK 1 [::1]:7000": "[::1]:7000",
-		"MOVED 1 :7000": "source:7000",
-	} {
-		b := redirect(nil, &redis.Options{Addr: "source:6379"}, keyCommand{}, reply)[0]
-		if b.server.Addr != want || b.asking != (reply[0] == 'A') {
-			t.Errorf("%s: got %s, asking: %v", reply, b.server.Addr, b.asking)
-		}
-	}
 }
 
 func TestLockerRefusesBadOptions(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
 // PubSub is SetNX with waiters that listen instead of asking again and again: the script that frees the key also
@@ -24,9 +25,9 @@ type PubSub struct {
 	*SetNX
 	subscriber impl.RedisSubscriber
 	channel    string
-	seize      *script   // an ablation's
-	ear        *listener // of the call under way; nil while there is no subscription
-	woken      bool      // by a message
+	seize      *goredis.Script // an ablation's
+	ear        *listener       // of the call under way; nil while there is no subscription
+	woken      bool            // by a message
 }
 
 func pubSubEntry() impl.Entry {
@@ -60,7 +61,7 @@ func NewPubSub(env impl.Environment, settings impl.Settings) (*PubSub, error) {
 			return err
 		}
 	} else {
-		l.scripts.release = newScript("the release script", pubSubRelease)
+		l.scripts.release = goredis.NewScript("the release script", pubSubRelease)
 	}
 	l.rest = l.listen
 	l.seek = func(ctx context.Context, limited bool, wait time.Duration) (bool, error) {
@@ -71,7 +72,7 @@ func NewPubSub(env impl.Environment, settings impl.Settings) (*PubSub, error) {
 		return l.poll(ctx, limited, wait)
 	}
 	if l.off(messageIsGrant) {
-		l.seize = newScript("the seizing script", pubSubSeize)
+		l.seize = goredis.NewScript("the seizing script", pubSubSeize)
 		l.leased.attempt = func(ctx context.Context, id string) (outcome, time.Duration, error) {
 			if l.woken {
 				return l.ask(ctx, l.seize, id)

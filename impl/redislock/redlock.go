@@ -7,6 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/lease"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
 // Redlock is the lock on several Redis servers that know nothing of each other: it is held by whoever has the key on a
@@ -101,7 +102,7 @@ func (l *Redlock) now() time.Time {
 func (l *Redlock) attempt(ctx context.Context, id string) (outcome, time.Duration, error) {
 	asked := l.now()
 	r := l.ask(ctx, l.everywhere(), func(ctx context.Context, server impl.Redis) (int64, error) {
-		return l.one(ctx, server, l.scripts.acquire, id, millis(l.lease))
+		return l.one(ctx, server, l.scripts.acquire, id, goredis.Millis(l.lease))
 	}, true)
 	deadline := l.deadline(asked, l.lease)
 	if l.off(noValidityCheck) {
@@ -134,8 +135,8 @@ func (l *Redlock) attempt(ctx context.Context, id string) (outcome, time.Duratio
 }
 
 // one runs a script that is about this lock on one server.
-func (l *Redlock) one(ctx context.Context, server impl.Redis, s *script, args ...string) (int64, error) {
-	reply, err := s.numbers(ctx, server, 1, []string{l.name}, args...)
+func (l *Redlock) one(ctx context.Context, server impl.Redis, s *goredis.Script, args ...string) (int64, error) {
+	reply, err := s.Numbers(ctx, server, 1, []string{l.name}, args...)
 	if err != nil {
 		return 0, err
 	}
@@ -238,7 +239,7 @@ func (l *Redlock) extend(h *hold) bool {
 	}
 	asked := l.now()
 	r := l.ask(context.Background(), l.everywhere(), func(ctx context.Context, server impl.Redis) (int64, error) {
-		return l.one(ctx, server, l.scripts.extend, h.id, millis(l.lease))
+		return l.one(ctx, server, l.scripts.extend, h.id, goredis.Millis(l.lease))
 	}, false)
 	r.giveBackLate(h.id, h.Over)
 	extended := r.count(yes)
@@ -260,6 +261,6 @@ func (l *Redlock) extend(h *hold) bool {
 func (l *Redlock) restore(h *hold, renewal *round) {
 	lacking := slices.DeleteFunc(l.everywhere(), func(i int) bool { return renewal.replies[i] != no })
 	l.ask(context.Background(), lacking, func(ctx context.Context, server impl.Redis) (int64, error) {
-		return l.one(ctx, server, l.scripts.restore, h.id, millis(l.lease))
+		return l.one(ctx, server, l.scripts.restore, h.id, goredis.Millis(l.lease))
 	}, false).giveBackLate(h.id, h.Over)
 }

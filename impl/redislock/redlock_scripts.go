@@ -1,5 +1,7 @@
 package redislock
 
+import "github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
+
 // The scripts of Redlock, for each server alike. KEYS[1] is the lock; ARGV[1] is the value that names the hold, ARGV[2]
 // the lease in milliseconds. They answer with one number, a reply.
 
@@ -21,7 +23,7 @@ redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2])
 return {2}
 `
 
-type redlockScripts struct{ acquire, release, extend, restore *script }
+type redlockScripts struct{ acquire, release, extend, restore *goredis.Script }
 
 // composeRedlock puts the scripts together without the safeguards that off names.
 func composeRedlock(off func(ablation string) bool) redlockScripts {
@@ -30,9 +32,9 @@ func composeRedlock(off func(ablation string) bool) redlockScripts {
 		release = setNXReleaseAnyway
 	}
 	return redlockScripts{
-		acquire: newScript("the acquire script", redlockAcquire),
-		release: newScript("the release script", release),
-		extend:  newScript("the renewal script", setNXExtend),
-		restore: newScript("the restore script", redlockExtend),
+		acquire: goredis.NewScript("the acquire script", redlockAcquire),
+		release: goredis.NewScript("the release script", release),
+		extend:  goredis.NewScript("the renewal script", setNXExtend),
+		restore: goredis.NewScript("the restore script", redlockExtend),
 	}
 }

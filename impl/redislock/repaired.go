@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
 // Repaired is a reentrant lock with the record and the calls of [GetSet] and without its faults, as far as a lease on
@@ -196,13 +197,13 @@ func (l *Repaired) Token() int64 {
 }
 
 // update is a call that ends with ctx.
-func (l *Repaired) update(ctx context.Context, s *script, n int, id string, level int64) ([]int64, error) {
+func (l *Repaired) update(ctx context.Context, s *goredis.Script, n int, id string, level int64) ([]int64, error) {
 	return interruptible(ctx, l.leased, func() ([]int64, error) { return l.call(ctx, s, n, id, level) }, nil)
 }
 
 // call runs one of the scripts for the hold id; n is how many numbers it answers.
-func (l *Repaired) call(ctx context.Context, s *script, n int, id string, level int64) ([]int64, error) {
-	args := []string{id, l.tail, millis(l.lease), strconv.FormatInt(level, 10)}
+func (l *Repaired) call(ctx context.Context, s *goredis.Script, n int, id string, level int64) ([]int64, error) {
+	args := []string{id, l.tail, goredis.Millis(l.lease), strconv.FormatInt(level, 10)}
 	if l.off(expiryByClientClock) {
 		args = append(args, strconv.FormatInt(l.clock.Now().UnixMilli(), 10))
 	}
@@ -210,7 +211,7 @@ func (l *Repaired) call(ctx context.Context, s *script, n int, id string, level 
 	if s == l.scripts.release {
 		server = l.releasing(server)
 	}
-	return s.numbers(ctx, server, n, l.keys, args...)
+	return s.Numbers(ctx, server, n, l.keys, args...)
 }
 
 // reportLoss is what Unlock returns for a hold that had ended.

@@ -1,5 +1,7 @@
 package redislock
 
+import "github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
+
 // The scripts of the repaired lock. Each is one transition of the lock and all of it: the server runs nothing else
 // meanwhile. They share their keys and arguments:
 //
@@ -163,7 +165,7 @@ return {live and 1 or 0, mine and 1 or 0, tonumber(redis.call('GET', KEYS[3]) or
 
 // repairedScripts are the transitions of one lock.
 type repairedScripts struct {
-	acquire, take, enter, lower, release, inspect *script
+	acquire, take, enter, lower, release, inspect *goredis.Script
 }
 
 // composeScripts puts the scripts together without the safeguards that off names.
@@ -187,11 +189,11 @@ func composeScripts(off func(ablation string) bool, clockTokens bool) *repairedS
 		enter, lower, release = luaCountUp, luaCountDown, luaCountDown
 	}
 	return &repairedScripts{
-		acquire: newScript("the acquire script", base+write+token+luaAcquire),
-		take:    newScript("the take-over script", base+write+token+luaTake),
-		enter:   newScript("the re-entry script", base+write+enter),
-		lower:   newScript("the level script", base+write+lower),
-		release: newScript("the release script", base+write+release),
-		inspect: newScript("the inspect script", base+luaInspect),
+		acquire: goredis.NewScript("the acquire script", base+write+token+luaAcquire),
+		take:    goredis.NewScript("the take-over script", base+write+token+luaTake),
+		enter:   goredis.NewScript("the re-entry script", base+write+enter),
+		lower:   goredis.NewScript("the level script", base+write+lower),
+		release: goredis.NewScript("the release script", base+write+release),
+		inspect: goredis.NewScript("the inspect script", base+luaInspect),
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
 var singleOwnerLocks = []string{"redis/setnx-px", "redis/pubsub", "redis/getset-repaired", "redis/redlock"}
@@ -86,11 +87,11 @@ func TestRepairs(t *testing.T) {
 			ctx, cancel := context.WithTimeout(ctx, time.Minute)
 			defer cancel()
 			l.SetError("WRONGPASS invalid username-password pair")
-			refusedAtOnce := replied(lock.Lock(ctx), "WRONGPASS") && ctx.Err() == nil
+			refusedAtOnce := goredis.Replied(lock.Lock(ctx), "WRONGPASS") && ctx.Err() == nil
 			l.SetError("LOADING Redis is loading the dataset in memory")
 			_, once := lock.TryLock(ctx)
 			_, timed := lock.TryLockFor(ctx, time.Second)
-			return refusedAtOnce && replied(once, "LOADING") && replied(timed, "LOADING")
+			return refusedAtOnce && goredis.Replied(once, "LOADING") && goredis.Replied(timed, "LOADING")
 		},
 	} {
 		for _, name := range append([]string{mutant}, singleOwnerLocks...) {
@@ -174,11 +175,11 @@ func TestRollingUpgrade(t *testing.T) {
 	intact := func(string) bool { return false }
 	setNX, repaired, redlock := composeSetNX(intact, false), composeScripts(intact, false), composeRedlock(intact)
 	digests := ""
-	for _, s := range []*script{
-		setNX.acquire, setNX.release, setNX.extend, newScript("", pubSubRelease), redlock.acquire, redlock.restore,
+	for _, s := range []*goredis.Script{
+		setNX.acquire, setNX.release, setNX.extend, goredis.NewScript("", pubSubRelease), redlock.acquire, redlock.restore,
 		repaired.acquire, repaired.enter, repaired.lower, repaired.release,
 	} {
-		digests += fmt.Sprintf("%.8s ", s.sha)
+		digests += fmt.Sprintf("%.8s ", s.SHA)
 	}
 	if digests != "b09fafcc f31f9622 3961d673 378e867f 75860d7f 3a68c5ef 5b9d7ad5 7968b171 637eb88b 747f9488 " {
 		t.Errorf("the released scripts have changed: %s", digests)

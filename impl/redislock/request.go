@@ -5,15 +5,14 @@ import (
 	"sync"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
 // This file shields the locks from two defaults of go-redis: a request outlasts its context, and is sent
 // again if its reply is lost.
 
 // contextIgnorer is a client whose requests do not end with their context.
-type contextIgnorer interface{ ignoresContext() }
-
-func (goRedis) ignoresContext() {}
+type contextIgnorer interface{ Library() goredis.Adapter }
 
 // interruptible returns the result of request, or the error of ctx as soon as that ends. The request may then still
 // take effect, so undo, unless it is nil, is called when it has returned.
@@ -50,15 +49,15 @@ func (l *leased) releasing(server impl.Redis) impl.Redis {
 	if l.off(resentReleaseLost) {
 		return server
 	}
-	return &releaseClient{resendWatcher{client: server}}
+	return &releaseClient{goredis.ResendWatcher{Client: server}}
 }
 
 // releaseClient takes any reply to a resent release for a success, since its first execution may have deleted the key.
-type releaseClient struct{ watcher resendWatcher }
+type releaseClient struct{ watcher goredis.ResendWatcher }
 
 func (c *releaseClient) Do(ctx context.Context, args ...any) (any, error) {
 	reply, err := c.watcher.Do(ctx, args...)
-	if c.watcher.resent && err == nil {
+	if c.watcher.Resent && err == nil {
 		return []any{int64(1)}, nil
 	}
 	return reply, err

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
 // SetNX is the canonical lock on one Redis server: SET key value NX PX to take it, a script that compares and deletes
@@ -68,11 +69,11 @@ func newSetNX(entry impl.Entry, env impl.Environment, settings impl.Settings) (*
 }
 
 // ask is an attempt by the given script: it tries once to set the key to id.
-func (l *SetNX) ask(ctx context.Context, acquire *script, id string) (outcome, time.Duration, error) {
+func (l *SetNX) ask(ctx context.Context, acquire *goredis.Script, id string) (outcome, time.Duration, error) {
 	asked := l.clock.Now()
 	keys := []string{l.name, l.name + ":token"}
 	came, hint, err := l.acquire(ctx, id, asked, func() ([]int64, error) {
-		return acquire.numbers(ctx, l.redis, 3, keys, id, millis(l.lease))
+		return acquire.Numbers(ctx, l.redis, 3, keys, id, goredis.Millis(l.lease))
 	})
 	if came == granted && l.renews {
 		l.renew(asked, l.extend)
@@ -111,7 +112,7 @@ func (l *SetNX) free(ctx context.Context, id string) (bool, error) {
 		}
 	}
 	reply, err := interruptible(ctx, l.leased, func() ([]int64, error) {
-		return l.scripts.release.numbers(ctx, l.releasing(l.redis), 1, []string{l.name}, id)
+		return l.scripts.release.Numbers(ctx, l.releasing(l.redis), 1, []string{l.name}, id)
 	}, nil)
 	return err == nil && reply[0] == 1, err
 }
@@ -119,7 +120,8 @@ func (l *SetNX) free(ctx context.Context, id string) (bool, error) {
 // extend renews the lease once and reports whether that has succeeded.
 func (l *SetNX) extend(h *hold) bool {
 	asked := l.clock.Now()
-	reply, err := l.scripts.extend.numbers(context.Background(), l.redis, 1, []string{l.name}, h.id, millis(l.lease))
+	reply, err := l.scripts.extend.Numbers(context.Background(), l.redis, 1, []string{l.name}, h.id,
+		goredis.Millis(l.lease))
 	if err != nil {
 		return false
 	}

@@ -1,6 +1,10 @@
 package redislock
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
+)
 
 // The scripts of SetNX. KEYS[1] is the lock, KEYS[2] the counter of tokens; ARGV[1] is the value that names the hold,
 // ARGV[2] the lease in milliseconds.
@@ -65,7 +69,7 @@ func withClockTokens(source, counter string) string {
 end)()`, 1)
 }
 
-type setNXScripts struct{ acquire, release, extend *script }
+type setNXScripts struct{ acquire, release, extend *goredis.Script }
 
 // composeSetNX puts the scripts together without the safeguards that off names.
 func composeSetNX(off func(ablation string) bool, clockTokens bool) setNXScripts {
@@ -83,8 +87,8 @@ func composeSetNX(off func(ablation string) bool, clockTokens bool) setNXScripts
 		extend = setNXExtendOrSet
 	}
 	return setNXScripts{
-		acquire: newScript("the acquire script", acquire),
-		release: newScript("the release script", release),
-		extend:  newScript("the renewal script", extend),
+		acquire: goredis.NewScript("the acquire script", acquire),
+		release: goredis.NewScript("the release script", release),
+		extend:  goredis.NewScript("the renewal script", extend),
 	}
 }

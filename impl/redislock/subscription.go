@@ -2,7 +2,6 @@ package redislock
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"sync"
@@ -12,16 +11,14 @@ import (
 	"github.com/redis/go-redis/v9/maintnotifications"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
 // goRedisSubscriber is a go-redis client that can also listen.
 type goRedisSubscriber struct {
-	goRedis
+	goredis.Adapter
 	options *redis.Options
 }
-
-// errSubscriptionOver is what go-redis gets when it tries to mend a subscription.
-var errSubscriptionOver = errors.New("redislock: the subscription is over")
 
 // Subscribe listens over a client of its own with one connection. The library would mend a broken connection without a
 // word, and its user would not know that messages were missed; this client cannot dial a second time.
@@ -64,7 +61,7 @@ type dialer = func(ctx context.Context, network, address string) (net.Conn, erro
 func (s *goRedisSubscription) once(dial dialer) dialer {
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
 		if s.dialled() {
-			return nil, errSubscriptionOver
+			return nil, goredis.ErrSubscriptionOver
 		}
 		conn, err := dial(ctx, network, address)
 		if err != nil {

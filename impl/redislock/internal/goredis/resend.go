@@ -1,4 +1,4 @@
-package redislock
+package goredis
 
 import (
 	"context"
@@ -14,7 +14,7 @@ type resender interface {
 }
 
 // DoReportingResend counts how often go-redis encodes the last argument, which must be a string and not a key.
-func (g goRedis) DoReportingResend(ctx context.Context, args ...any) (any, bool, error) {
+func (g Adapter) DoReportingResend(ctx context.Context, args ...any) (any, bool, error) {
 	last := len(args) - 1
 	counted := &countedArgument{text: args[last].(string)}
 	reply, err := g.Do(ctx, append(slices.Clone(args[:last]), counted)...)
@@ -33,18 +33,19 @@ func (a *countedArgument) MarshalBinary() ([]byte, error) {
 	return []byte(a.text), nil
 }
 
-// resendWatcher notes whether its client has resent a request.
-type resendWatcher struct {
-	client impl.Redis
-	resent bool
+// ResendWatcher notes whether its client has resent a request.
+type ResendWatcher struct {
+	Client impl.Redis
+	Resent bool
 }
 
-func (w *resendWatcher) Do(ctx context.Context, args ...any) (any, error) {
-	client, is := w.client.(resender)
+// Do implements impl.Redis.
+func (w *ResendWatcher) Do(ctx context.Context, args ...any) (any, error) {
+	client, is := w.Client.(resender)
 	if !is {
-		return w.client.Do(ctx, args...)
+		return w.Client.Do(ctx, args...)
 	}
 	reply, resent, err := client.DoReportingResend(ctx, args...)
-	w.resent = w.resent || resent
+	w.Resent = w.Resent || resent
 	return reply, err
 }

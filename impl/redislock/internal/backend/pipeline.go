@@ -1,4 +1,4 @@
-package redislock
+package backend
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/internal/locker"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
 // keyCommand is a command on one key, and the function that gets its result.
@@ -65,25 +66,11 @@ func concurrently[T any](r *locker.Runtime, items []T, f func(T)) {
 	}
 }
 
-// singleClient and clusterClient match go-redis's clients, and types that embed them.
-type singleClient interface {
-	Options() *redis.Options
-	Pipeline() redis.Pipeliner
-}
-
-type clusterClient interface {
-	MasterForKey(ctx context.Context, key string) (*redis.Client, error)
-	SlaveForKey(ctx context.Context, key string) (*redis.Client, error)
-	Pipeline() redis.Pipeliner
-	Options() *redis.ClusterOptions
-	ReloadState(ctx context.Context)
-}
-
 // pipelines sends one pipeline to each primary, so that a silent one delays no other. A pipeline can end with WAIT,
 // which counts only for the writes of its own connection.
 type pipelines struct {
-	goRedis
-	cluster           clusterClient // nil for one server and behind Sentinel
+	goredis.Adapter
+	cluster           goredis.Cluster // nil for one server and behind Sentinel
 	runtime           *locker.Runtime
 	timeout, waitTime time.Duration
 	share             poolShare // WAIT blocks its connection for as long as a replica is missing
@@ -92,19 +79,17 @@ type pipelines struct {
 // maxRedirections lets a command pass from a replica to its primary, and on to the target of a migration.
 const maxRedirections = 2
 
-func (g goRedis) library() goRedis { return g }
-
 // newPipelines returns nil unless the backend has one of go-redis's clients.
-func newPipelines(b *queueBackend) *pipelines {
-	adapter, is := b.redis.(interface{ library() goRedis })
+func newPipelines(b *Backend) *pipelines {
+	adapter, is := b.redis.(interface{ Library() goredis.Adapter })
 	if !is {
 		return nil
 	}
 	p := &pipelines{
-		goRedis: adapter.library(), runtime: b.runtime, timeout: b.timeout, waitTime: b.heartbeat,
+		Adapter: adapter.Library(), runtime: b.runtime, timeout: b.timeout, waitTime: b.heartbeat,
 	}
-	p.cluster, _ = p.client.(clusterClient)
-	if _, isSingle := p.client.(singleClient); !isSingle && p.cluster == nil {
+	p.cluster, _ = p.Client.(goredis.Cluster)
+	if _, isSingle := p.Client.(goredis.Single); !isSingle && p.cluster == nil {
 		return nil
 	}
 	return p
@@ -160,14 +145,14 @@ func (p *pipelines) sendOnNewConnections(ctx context.Context, commands []keyComm
 // byPrimary splits the commands among their servers. One whose server is unknown fails at once.
 func (p *pipelines) byPrimary(ctx context.Context, commands []keyCommand) (batches []*batch) {
 	if p.cluster == nil {
-		client := p.client.(singleClient)
+		client := p.Client.(goredis.Single)
 		return []*batch{{server: client.Options(), client: client, commands: commands}}
 	}
 	byNode := map[*redis.Client]*batch{}
 	for _, c := range commands {
 		node, err := p.cluster.MasterForKey(ctx, c.key)
 		if err != nil {
-			c.done(p.result(ctx, nil, err))
+			c.done(p.Result(ctx, nil, err))
 			continue
 		}
 		if byNode[node] == nil {
@@ -218,8 +203,8 @@ func (p *pipelines) exec(ctx context.Context, b *batch, replicas, redirections i
 		if reply == nil {
 			err = cmp.Or(err, failure) // a refused handshake is no command's own error
 		}
-		reply, err = p.result(ctx, reply, cmp.Or(err, unreplicated))
-		if p.cluster != nil && redirections > 0 && redirected(err) {
+		reply, err = p.Result(ctx, reply, cmp.Or(err, unreplicated))
+		if p.cluster != nil && redirections > 0 && goredis.Redirected(err) {
 			next = redirect(next, b.server, c, err)
 		} else {
 			c.done(reply, err)
@@ -246,12 +231,12 @@ func (p *pipelines) checkReplicas(wait *redis.Cmd, replicas int, failure error) 
 // redirect adds a command to the batch for the server that the reply names, as in "ASK 3999 ::1:6381". The client need
 // not know that server: a new shard has no slot before its first migration has ended.
 func redirect(batches []*batch, from *redis.Options, c keyCommand, err error) []*batch {
-	reply := errorReply(err)
+	reply := goredis.ErrorReply(err)
 	target := reply[strings.LastIndex(reply, " ")+1:]
 	colon := strings.LastIndex(target, ":")
 	sameHost, _, _ := net.SplitHostPort(from.Addr)
 	host := cmp.Or(strings.Trim(target[:max(colon, 0)], "[]"), sameHost)
-	address, asking := net.JoinHostPort(host, target[colon+1:]), replied(err, "ASK")
+	address, asking := net.JoinHostPort(host, target[colon+1:]), goredis.Replied(err, "ASK")
 	for _, b := range batches {
 		if b.server.Addr == address && b.asking == asking {
 			b.commands = append(b.commands, c)

@@ -1,7 +1,8 @@
-package redislock
+package goredis
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -12,15 +13,19 @@ import (
 
 const subscribeTimeout = 5 * time.Second
 
-// universalSubscriber subscribes through the client itself, which finds the server behind Sentinel or in a Cluster.
+// ErrSubscriptionOver is what go-redis gets when it tries to mend a subscription.
+var ErrSubscriptionOver = errors.New("redislock: the subscription is over")
+
+// Subscriber subscribes through the client itself, which finds the server behind Sentinel or in a Cluster.
 // go-redis then holds a mutex while it reconnects, so only the instrumented build can simulate it.
-type universalSubscriber struct {
-	goRedis
-	universal redis.UniversalClient
+type Subscriber struct {
+	Adapter
+	Universal redis.UniversalClient
 }
 
-func (u universalSubscriber) Subscribe(ctx context.Context, channel string) (impl.Subscription, error) {
-	messages := u.universal.Subscribe(ctx, channel)
+// Subscribe implements impl.RedisSubscriber.
+func (u Subscriber) Subscribe(ctx context.Context, channel string) (impl.Subscription, error) {
+	messages := u.Universal.Subscribe(ctx, channel)
 	if _, err := messages.ReceiveTimeout(ctx, subscribeTimeout); err != nil {
 		_ = messages.Close()
 		return nil, fmt.Errorf("redislock: subscribe to %q: %w", channel, err)
@@ -36,7 +41,7 @@ func (s universalSubscription) Receive() (string, error) {
 		return message.Payload, nil
 	}
 	if _ = s.messages.Close(); err == nil {
-		err = errSubscriptionOver // go-redis has subscribed again, and messages may have been missed
+		err = ErrSubscriptionOver // go-redis has subscribed again, and messages may have been missed
 	}
 	return "", err
 }

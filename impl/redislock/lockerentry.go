@@ -5,6 +5,7 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/internal/locker"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/backend"
 )
 
 func lockerEntry() impl.Entry {
@@ -18,7 +19,7 @@ func lockerEntry() impl.Entry {
 		Knobs: []impl.Knob{
 			{Name: "replicas", Default: "0", About: "how many replicas must have each grant; needs the wire transport"},
 		},
-		Ablations: append(locker.Ablations(), lockerAblations()...),
+		Ablations: append(locker.Ablations(), backend.Ablations()...),
 		New:       newLockerHandle,
 	}
 }
@@ -29,15 +30,16 @@ func newLockerHandle(env impl.Environment, settings impl.Settings) (impl.Lock, e
 		return nil, err
 	}
 	knobs := entry.ReadKnobs(settings)
-	c := config{lease: settings.Lease, prefix: defaultPrefix, replicas: int(knobs.Integer("replicas", 0, 100))}
+	c := backend.Config{Lease: settings.Lease, Prefix: defaultPrefix, Replicas: int(knobs.Integer("replicas", 0, 100))}
 	if err := knobs.Err(); err != nil {
 		return nil, err
 	}
+	runtime := locker.NewRuntime(env, locker.Options{})
 	// Scenarios and their faults name the lock key itself.
-	b, err := newQueueBackend(env, c, func(name string) string { return name })
+	b, err := backend.New(runtime, env, c, func(name string) string { return name })
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", entry.Name, err)
 	}
-	mutate(b, settings.Ablations)
-	return locker.New("redislock", b.runtime, b).MutantHandle(settings.Name, settings.Ablations), nil
+	b.Mutate(settings.Ablations)
+	return locker.New("redislock", runtime, b).MutantHandle(settings.Name, settings.Ablations), nil
 }

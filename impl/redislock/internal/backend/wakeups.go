@@ -1,4 +1,4 @@
-package redislock
+package backend
 
 import (
 	"maps"
@@ -11,12 +11,13 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/internal/locker"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
 // forbiddenPause is how long waiters poll before a subscription that the server has refused is tried again.
 const forbiddenPause = time.Minute
 
-// handoff is the message of a release that has written the key for a waiter; see queueRelease.
+// handoff is the message of a release that has written the key for a waiter; see releaseScript.
 type handoff struct {
 	token   int64
 	ttl     time.Duration
@@ -142,7 +143,7 @@ func (w *wakeups) listen() {
 	}
 	w.failures++
 	pause := locker.Backoff(w.failures)
-	if permanent(err) {
+	if goredis.Permanent(err) {
 		pause = forbiddenPause
 		w.runtime.Warn("lock subscription refused, waiters poll", "error", err)
 	}

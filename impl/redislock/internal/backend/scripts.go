@@ -1,4 +1,6 @@
-package redislock
+package backend
+
+import "github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 
 // The scripts of the Locker. Each is harmless if it is executed twice or late, so go-redis may resend them.
 //
@@ -7,8 +9,8 @@ package redislock
 // Earlier releases run their own scripts on the same keys. Their waiters make no offer, so they are only woken, and
 // their releases only wake the next waiter. Either way the waiter then takes the free lock with the acquire script.
 
-// queueKeys returns the keys of the acquire and release scripts. All have a TTL.
-func queueKeys(lock string) [5]string {
+// Keys returns the keys of the acquire and release scripts. All have a TTL.
+func Keys(lock string) [5]string {
 	return [...]string{
 		lock,             // "ID token" of the holder
 		lock + ":queue",  // sorted set: the IDs of the waiters, in order of arrival
@@ -67,15 +69,15 @@ local function first()
 end
 `
 
-// queueAcquire returns the token of a grant. Otherwise it returns {ttl, rank, poll}: the time until the lock key or the
-// first place expires, the number of waiters ahead, and 1 if the release may not be announced.
+// AcquireScript returns the token of a grant. Otherwise it returns {ttl, rank, poll}: the time until the lock key or
+// the first place expires, the number of waiters ahead, and 1 if the release may not be announced.
 //
 // ARGV[3] is the lease, and ARGV[4] the TTL of the place, or 0 for a call that does not queue. ARGV[5] is the TTL of
 // the offer, and ARGV[6] the number of the attempt.
 //
 // The part before the prelude is a shortcut for an idle name, which does what grant would do. It tolerates an ACL that
 // was written for an earlier release and forbids EXISTS.
-const queueAcquire = `
+const AcquireScript = `
 if redis.pcall('EXISTS', KEYS[1], KEYS[2], KEYS[5]) == 0 then
   local time = redis.call('TIME')
   local text = time[1] .. string.sub('00000' .. time[2], -6)
@@ -111,14 +113,14 @@ redis.call('PEXPIRE', places, retention)
 return {ttl, rank, tonumber(redis.call('HGET', places, 'unannounced') or 0) > now() and 1 or 0}
 `
 
-// queueRelease removes an ID as holder or waiter, and hands a free lock to the next waiter. It returns 1 if the ID
+// releaseScript removes an ID as holder or waiter, and hands a free lock to the next waiter. It returns 1 if the ID
 // held the lock. ARGV[3] is the prefix of the channels, and ARGV[4] is 1 if the ID needs a tombstone.
 //
 // The waiter's key lasts only as long as its offer, so a dead waiter blocks the lock no longer than its place would.
 // The message is "ID token ttl attempt", or only the ID if the waiter has to ask.
 //
 // The first write is a removal, which Redis allows when it is out of memory. PUBLISH may be forbidden.
-const queueRelease = queueHolder + `
+const releaseScript = queueHolder + `
 if mine then
   redis.call('DEL', KEYS[1])
   if ARGV[4] == '0' and redis.call('ZCARD', KEYS[2]) == 0 then return 1 end
@@ -147,17 +149,17 @@ end
 return mine and 1 or 0
 `
 
-// queueRenew returns {1} if the lock key has the value ARGV[1], and then gives it the TTL ARGV[2]. It compares the
+// RenewScript returns {1} if the lock key has the value ARGV[1], and then gives it the TTL ARGV[2]. It compares the
 // token too, because a late copy of an acquire can win the lock for the same ID after a rival has had it.
 //
 // It names only the lock key, so it also works while a Cluster migrates the slot.
-const queueRenew = `
+const RenewScript = `
 if redis.call('GET', KEYS[1]) == ARGV[1] then return {redis.call('PEXPIRE', KEYS[1], ARGV[2])} end
 return {0}
 `
 
-// queueInspect returns the value of the lock key, or "", and the number of waiters that still have their places.
-const queueInspect = `
+// inspectScript returns the value of the lock key, or "", and the number of waiters that still have their places.
+const inspectScript = `
 local time = redis.call('TIME')
 local now, waiters = time[1] * 1000 + math.floor(time[2] / 1000), 0
 for _, waiter in ipairs(redis.call('ZRANGE', KEYS[2], 0, -1)) do
@@ -166,13 +168,13 @@ end
 return {redis.call('GET', KEYS[1]) or '', waiters}
 `
 
-type queueScripts struct{ acquire, release, renew, inspect *script }
+type queueScripts struct{ acquire, release, renew, inspect *goredis.Script }
 
 func newQueueScripts() queueScripts {
 	return queueScripts{
-		acquire: newScript("the acquire script", queueAcquire),
-		release: newScript("the release script", queueRelease),
-		renew:   newScript("the renewal script", queueRenew),
-		inspect: newScript("the inspection script", queueInspect),
+		acquire: goredis.NewScript("the acquire script", AcquireScript),
+		release: goredis.NewScript("the release script", releaseScript),
+		renew:   goredis.NewScript("the renewal script", RenewScript),
+		inspect: goredis.NewScript("the inspection script", inspectScript),
 	}
 }

@@ -1,4 +1,4 @@
-package redislock
+package backend
 
 import (
 	"context"
@@ -7,6 +7,8 @@ import (
 	"sync/atomic"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
 // poolShare limits one kind of request to half of the client's pool for each server.
@@ -31,7 +33,7 @@ func (s *poolShare) of(server *redis.Options) chan struct{} {
 // admission keeps the requests of waiters from filling the pool. Otherwise a crowd of them would delay the
 // application's commands, and the release that they are all waiting for.
 type admission struct {
-	client   GoRedis // nil admits everything
+	client   goredis.Doer // nil admits everything
 	share    poolShare
 	answered atomic.Bool // from then on, a ClusterClient finds a node without a request
 }
@@ -41,9 +43,9 @@ var errBacklog = errors.New("too many calls are waiting for a connection to Redi
 // slotsFor returns nil if there is no limit.
 func (a *admission) slotsFor(ctx context.Context, key string) chan struct{} {
 	switch client := a.client.(type) {
-	case singleClient:
+	case goredis.Single:
 		return a.share.of(client.Options())
-	case clusterClient:
+	case goredis.Cluster:
 		if !a.answered.Load() {
 			return nil
 		}

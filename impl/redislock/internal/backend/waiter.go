@@ -1,4 +1,4 @@
-package redislock
+package backend
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/impl/internal/locker"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
 // pollStep is the pause of a waiter that gets no message, for itself and each waiter ahead of it.
@@ -33,13 +34,13 @@ func (c *claim) await(ctx context.Context) (*locker.Grant, error) {
 			return grant, nil
 		case ctx.Err() != nil:
 			return nil, cmp.Or(failure, ctx.Err())
-		case err == ErrTaken:
+		case err == locker.ErrTaken:
 			if stalls++; at.rank != previous.rank {
 				stalls = 0
 			}
 			failure, failures, previous, subscribed = nil, 0, at, c.wakeups.connect() && !at.poll
 			pause = c.pause(at, stalls, subscribed)
-		case permanent(err):
+		case goredis.Permanent(err):
 			return nil, err
 		default:
 			if failure, failures = err, failures+1; failures == 1 && !c.tooLate() {
@@ -109,19 +110,19 @@ func (c *claim) sleep(ctx context.Context, pause time.Duration) (woken bool) {
 //
 // Under overload the oldest waiter is always about to give up. If it got the lock, it would have to pass it on unused,
 // and so would the next one. So its place ends two slow round trips before its timeout.
-func (b *queueBackend) waiterCutoff(left time.Duration) time.Duration {
-	return left - min(2*time.Duration(b.roundTrip.Load())+expiryPrecision, left/4)
+func (b *Backend) waiterCutoff(left time.Duration) time.Duration {
+	return left - min(2*time.Duration(b.roundTrip.Load())+goredis.ExpiryPrecision, left/4)
 }
 
 // noteRoundTrip follows the slowest recent requests, since the late handoffs are those that are wasted. The limit keeps
 // an outage from counting for much.
-func (b *queueBackend) noteRoundTrip(took time.Duration) {
+func (b *Backend) noteRoundTrip(took time.Duration) {
 	slow := b.roundTrip.Load()
 	b.roundTrip.Store(max(slow-slow/128, int64(min(took, b.heartbeat/8))))
 }
 
 // waiterPause is how long a refused waiter sleeps if nothing wakes it.
-func (b *queueBackend) waiterPause(at position, stalls int, subscribed bool) time.Duration {
+func (b *Backend) waiterPause(at position, stalls int, subscribed bool) time.Duration {
 	pause := b.heartbeat
 	if !subscribed {
 		pause = min(pause, pollStep*time.Duration(1+at.rank+int64(stalls)))

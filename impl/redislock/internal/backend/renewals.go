@@ -1,4 +1,4 @@
-package redislock
+package backend
 
 import (
 	"context"
@@ -20,7 +20,7 @@ const confirmationDelay = 10 * time.Millisecond
 // because the client's timeout can be longer than the lease; a slow reply still counts. Each retry is also sent over a
 // new connection, in case those of the client are all busy or silent.
 type renewals struct {
-	backend  *queueBackend
+	backend  *Backend
 	job      *locker.Renewals[*heldKey]
 	sender   sender
 	replicas int
@@ -41,11 +41,11 @@ func (s *schedule) plan(from time.Time, pause time.Duration) {
 	s.earliest, s.due = from.Add(pause-pause/4), from.Add(pause)
 }
 
-func newRenewals(b *queueBackend) (*renewals, error) {
-	r := &renewals{backend: b, sender: singleSender{b.runtime, b.redis}, replicas: b.replicas}
-	if p := newPipelines(b); p != nil && (b.pipelined || b.replicas > 0) {
+func newRenewals(b *Backend) (*renewals, error) {
+	r := &renewals{backend: b, sender: singleSender{b.runtime, b.redis}, replicas: b.Replicas}
+	if p := newPipelines(b); p != nil && (b.Pool != nil || b.Replicas > 0) {
 		r.sender = p
-	} else if b.replicas > 0 {
+	} else if b.Replicas > 0 {
 		return nil, errors.New("waiting for replicas needs a *redis.Client or a *redis.ClusterClient")
 	}
 	r.job = locker.NewRenewals(b.runtime, r.round)
@@ -55,10 +55,10 @@ func newRenewals(b *queueBackend) (*renewals, error) {
 // add starts to renew a key that got the given TTL after the time since.
 func (r *renewals) add(h *heldKey, since time.Time, ttl time.Duration) {
 	now := h.runtime.Clock.Now()
-	if h.renewed = since; ttl < h.lease {
+	if h.renewed = since; ttl < h.Lease {
 		h.plan(now, min(confirmationDelay, h.heartbeat/10))
 	} else {
-		h.plan(since, h.lease/3)
+		h.plan(since, h.Lease/3)
 	}
 	r.job.Add(h.grant, h, h.due.Sub(now))
 }
@@ -66,7 +66,7 @@ func (r *renewals) add(h *heldKey, since time.Time, ttl time.Duration) {
 // round sends the renewals that are due, and returns the time until the next are.
 func (r *renewals) round(holds []*heldKey) time.Duration {
 	b := r.backend
-	now, next := b.runtime.Clock.Now(), b.lease
+	now, next := b.runtime.Clock.Now(), b.Lease
 	var due, overdue []*heldKey
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
@@ -90,8 +90,8 @@ func (r *renewals) round(holds []*heldKey) time.Duration {
 	return next
 }
 
-func (b *queueBackend) renewalRetryPause(left time.Duration) time.Duration {
-	return max(min(b.lease/10, left/3), b.heartbeat/10)
+func (b *Backend) renewalRetryPause(left time.Duration) time.Duration {
+	return max(min(b.Lease/10, left/3), b.heartbeat/10)
 }
 
 // start sends renewals in the background. Their leases count from the time sent.
@@ -109,7 +109,7 @@ func (r *renewals) start(send func(context.Context, []keyCommand, int), holds []
 		if len(holds) == 1 {
 			wanted = holds[0].grant.Context() // the client does not resend it after the release
 		}
-		ctx, cancel := impl.WithTimeout(wanted, runtime.Clock, r.backend.lease)
+		ctx, cancel := impl.WithTimeout(wanted, runtime.Clock, r.backend.Lease)
 		defer cancel()
 		send(ctx, commands, r.replicas)
 	})
@@ -126,8 +126,8 @@ func (r *renewals) record(h *heldKey, sent time.Time, err error) {
 	case err != nil:
 		h.failed = true
 		h.grant.RenewalFailed(err)
-	case h.grant.Extend(h.deadline(sent, h.lease)):
+	case h.grant.Extend(h.deadline(sent, h.Lease)):
 		h.renewed, h.pending, h.failed = sent, false, false
-		h.plan(sent, h.lease/3)
+		h.plan(sent, h.Lease/3)
 	}
 }

@@ -1,4 +1,4 @@
-package redislock
+package backend
 
 import (
 	"context"
@@ -11,11 +11,12 @@ import (
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/internal/locker"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
 // claim is one call of Acquire, and the hold that it may lead to.
 type claim struct {
-	*queueBackend
+	*Backend
 	name, key, id string
 	head          [10]any // how the commands of the acquire and release scripts begin
 
@@ -33,7 +34,7 @@ type claim struct {
 	ended   atomic.Bool
 }
 
-// position is what a refused attempt has learned; see queueAcquire.
+// position is what a refused attempt has learned; see AcquireScript.
 type position struct {
 	ttl  time.Duration
 	rank int64
@@ -45,10 +46,10 @@ const maxCleanups = 1000
 
 var errKeyGone = errors.New("its key on Redis is gone or has another owner")
 
-func (b *queueBackend) newClaim(name string) *claim {
-	keys, id := queueKeys(b.lockKey(name)), b.id+strconv.FormatInt(b.serial.Add(1), 36)+b.signature
+func (b *Backend) newClaim(name string) *claim {
+	keys, id := Keys(b.lockKey(name)), b.id+strconv.FormatInt(b.serial.Add(1), 36)+b.signature
 	return &claim{
-		queueBackend: b, name: name, key: keys[0], id: id,
+		Backend: b, name: name, key: keys[0], id: id,
 		head: [...]any{"EVALSHA", nil, "5", keys[0], keys[1], keys[2], keys[3], keys[4], id, b.retentionArg},
 	}
 }
@@ -60,16 +61,16 @@ type scriptReply struct {
 }
 
 // send runs the acquire or release script. The client does not resend it after ctx has ended.
-func (c *claim) send(ctx context.Context, client impl.Redis, s *script, args ...any) (scriptReply, error) {
+func (c *claim) send(ctx context.Context, client impl.Redis, s *goredis.Script, args ...any) (scriptReply, error) {
 	command := make([]any, 0, len(c.head)+len(args))
-	server := resendWatcher{client: client}
-	reply, err := s.send(ctx, &server, append(append(command, c.head[:]...), args...))
-	return scriptReply{reply, server.resent}, err
+	server := goredis.ResendWatcher{Client: client}
+	reply, err := s.Send(ctx, &server, append(append(command, c.head[:]...), args...))
+	return scriptReply{reply, server.Resent}, err
 }
 
 // call waits for a request until ctx ends or the timeout passes. late gets a reply that comes after that.
 func call[T any](
-	ctx context.Context, b *queueBackend, request func(context.Context) (T, error), late func(T, error),
+	ctx context.Context, b *Backend, request func(context.Context) (T, error), late func(T, error),
 ) (T, error) {
 	sending, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
@@ -83,15 +84,15 @@ func (c *claim) attempt(ctx context.Context, wait bool) (*locker.Grant, position
 		return nil, position{}, err
 	}
 	if token, granted := reply.(int64); granted {
-		grant, err := c.accept(ctx, token, c.lease)
+		grant, err := c.accept(ctx, token, c.Lease)
 		return grant, position{}, err
 	}
-	n, err := integers(c.scripts.acquire.name, reply, 3)
+	n, err := goredis.Integers(c.scripts.acquire.Name, reply, 3)
 	if err != nil {
 		return nil, position{}, err
 	}
 	c.noteRoundTrip(c.runtime.Clock.Since(c.sent))
-	return nil, position{time.Duration(n[0]) * time.Millisecond, n[1], n[2] == 1}, ErrTaken
+	return nil, position{time.Duration(n[0]) * time.Millisecond, n[1], n[2] == 1}, locker.ErrTaken
 }
 
 // ask sends the request of an attempt, unless the caller's time runs out before a connection is free.
@@ -110,8 +111,8 @@ func (c *claim) ask(ctx context.Context, wait bool) (any, error) {
 	}
 	c.attempts, c.sent = c.attempts+1, c.runtime.Clock.Now()
 	number := strconv.FormatInt(c.attempts, 10)
-	reply, err := call(ctx, c.queueBackend, func(ctx context.Context) (scriptReply, error) {
-		return c.send(ctx, c.redis, c.scripts.acquire, c.leaseArg, millis(place), c.offerArg, number)
+	reply, err := call(ctx, c.Backend, func(ctx context.Context) (scriptReply, error) {
+		return c.send(ctx, c.redis, c.scripts.acquire, c.leaseArg, goredis.Millis(place), c.offerArg, number)
 	}, c.undoLateGrant)
 	if err != nil || reply.resent {
 		c.inDoubt.Store(true)
@@ -132,8 +133,8 @@ func (c *claim) undoLateGrant(reply scriptReply, _ error) {
 // accept makes a grant of a key that got the given TTL at or after the latest attempt.
 func (c *claim) accept(ctx context.Context, token int64, ttl time.Duration) (*locker.Grant, error) {
 	since := c.sent
-	if c.replicas > 0 {
-		since, ttl = c.runtime.Clock.Now(), c.lease
+	if c.Replicas > 0 {
+		since, ttl = c.runtime.Clock.Now(), c.Lease
 		if err := c.confirm(ctx, c, token); err != nil {
 			c.inDoubt.Store(true)
 			return nil, err
@@ -148,11 +149,11 @@ func (c *claim) accept(ctx context.Context, token int64, ttl time.Duration) (*lo
 // confirmOnReplicas renews a new key and waits for the replicas. Replication keeps the order of writes, so a replica
 // that has this renewal has the grant and its token.
 func confirmOnReplicas(ctx context.Context, c *claim, token int64) error {
-	return c.renewNow(ctx, token, c.replicas)
+	return c.renewNow(ctx, token, c.Replicas)
 }
 
 func (c *claim) renewNow(ctx context.Context, token int64, replicas int) error {
-	_, err := call(ctx, c.queueBackend, func(ctx context.Context) (struct{}, error) {
+	_, err := call(ctx, c.Backend, func(ctx context.Context) (struct{}, error) {
 		result := make(chan error, 1)
 		c.renewals.sender.send(ctx, []keyCommand{c.renewal(token, func(err error) { result <- err })}, replicas)
 		return struct{}{}, <-result
@@ -164,10 +165,10 @@ func (c *claim) renewNow(ctx context.Context, token int64, replicas int) error {
 // a server that has just started or been promoted.
 func (c *claim) renewal(token int64, done func(error)) keyCommand {
 	s, value := c.scripts.renew, c.id+" "+strconv.FormatInt(token, 10)
-	return keyCommand{c.key, []any{"EVAL", s.source, "1", c.key, value, c.leaseArg}, func(reply any, err error) {
+	return keyCommand{c.key, []any{"EVAL", s.Source, "1", c.key, value, c.leaseArg}, func(reply any, err error) {
 		var numbers []int64
 		if err == nil {
-			numbers, err = integers(s.name, reply, 1)
+			numbers, err = goredis.Integers(s.Name, reply, 1)
 		}
 		if err == nil && numbers[0] == 0 {
 			err = errKeyGone
@@ -189,7 +190,7 @@ func (c *claim) release(ctx context.Context) (gone bool, err error) {
 		defer cancel()
 		reply, err = c.send(ctx, c.prompt(), c.scripts.release, c.prefixArg, tombstone)
 	} else {
-		reply, err = call(ctx, c.queueBackend, func(ctx context.Context) (scriptReply, error) {
+		reply, err = call(ctx, c.Backend, func(ctx context.Context) (scriptReply, error) {
 			return c.send(ctx, c.redis, c.scripts.release, c.prefixArg, tombstone)
 		}, nil)
 	}
@@ -205,7 +206,7 @@ func (c *claim) withdraw() {
 			defer slot.release()
 		}
 		_, err := c.release(ctx)
-		done := err == nil || crowded || permanent(err) || c.runtime.Clock.Since(began) > c.lease
+		done := err == nil || crowded || goredis.Permanent(err) || c.runtime.Clock.Since(began) > c.Lease
 		if done {
 			c.cleanups.Add(-1)
 			c.wakeups.remove(c.id)
@@ -232,5 +233,5 @@ func (h *heldKey) free(ctx context.Context) (retry bool, err error) {
 	}
 	h.released = true
 	// An unanswered renewal can have extended the key by a lease beyond the deadline.
-	return err != nil && left > -h.lease && !errors.Is(err, redis.ErrClosed), err
+	return err != nil && left > -h.Lease && !errors.Is(err, redis.ErrClosed), err
 }

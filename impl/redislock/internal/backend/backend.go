@@ -1,0 +1,169 @@
+package backend
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/internal/locker"
+	"github.com/picklock-dev/picklock/impl/lease"
+	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
+)
+
+// Config has the options of a Locker.
+type Config struct {
+	Lease    time.Duration
+	Replicas int
+	Prefix   string
+	Process  string // the holder's name for Inspect
+	// Pool is the client whose connections the Locker shares with the application. The catalogue has none, because the
+	// simulator's direct transport has no pool and no pipelines.
+	Pool redis.UniversalClient
+}
+
+// Backend implements locker.Backend.
+type Backend struct {
+	Config
+	runtime   *locker.Runtime
+	redis     impl.Redis
+	prompt    func() impl.Redis // the same client with a read timeout of at most timeout; nil if there is none
+	lockKey   func(name string) string
+	scripts   queueScripts
+	wakeups   *wakeups
+	renewals  *renewals
+	admission admission
+
+	id        string
+	signature string // ends the ID of each call
+	serial    atomic.Int64
+	cleanups  atomic.Int64 // in progress
+	roundTrip atomic.Int64 // a slowly decaying maximum, in nanoseconds
+
+	heartbeat time.Duration
+	timeout   time.Duration // of a request, whatever the client's options are
+
+	// Arguments of the scripts, converted once.
+	leaseArg, retentionArg, offerArg, prefixArg any
+
+	steps
+}
+
+// steps are decisions of the protocol that tests replace, one at a time, to show that each is needed.
+type steps struct {
+	deadline       func(sent time.Time, ttl time.Duration) time.Time
+	confirm        func(ctx context.Context, c *claim, token int64) error
+	cleanUp        func(c *claim)
+	pause          func(at position, stalls int, subscribed bool) time.Duration
+	cutoff         func(left time.Duration) time.Duration
+	usable         func(c *claim, h handoff) bool
+	retryRenewalIn func(left time.Duration) time.Duration
+}
+
+// placeHeartbeats is for how many heartbeats a silent waiter keeps its place.
+const placeHeartbeats = 3
+
+// New returns a Backend on the Redis and Random of env. lockKey gives the key of a name.
+func New(r *locker.Runtime, env impl.Environment, c Config, lockKey func(string) string) (*Backend, error) {
+	c.Lease = c.Lease.Truncate(time.Millisecond)
+	if Validity(c.Lease) <= c.Lease/2 {
+		return nil, fmt.Errorf("a lease of %v leaves no time to renew it; take a longer one", c.Lease)
+	}
+	id, err := lease.NewID(env.Random)
+	if err != nil {
+		return nil, err
+	}
+	b := &Backend{
+		Config: c, runtime: r, redis: env.Redis, lockKey: lockKey, id: id,
+		scripts: newQueueScripts(), heartbeat: min(c.Lease/3, time.Second), timeout: max(c.Lease/3, 2*time.Second),
+	}
+	if c.Process != "" {
+		b.signature = "@" + strings.ReplaceAll(c.Process, " ", "_")
+	}
+	b.leaseArg, b.retentionArg = goredis.Millis(c.Lease), goredis.Millis(max(2*c.Lease, time.Minute))
+	b.offerArg, b.prefixArg = goredis.Millis(placeHeartbeats*b.heartbeat), c.Prefix
+	b.steps = steps{
+		deadline: keyDeadline, confirm: confirmOnReplicas, cleanUp: (*claim).withdraw, pause: b.waiterPause,
+		cutoff: b.waiterCutoff, usable: (*claim).canUse, retryRenewalIn: b.renewalRetryPause,
+	}
+	b.wakeups = newWakeups(b.runtime, env.Redis, c.Prefix+id)
+	if b.renewals, err = newRenewals(b); err != nil {
+		return nil, err
+	}
+	if c.Pool != nil {
+		b.prompt, b.admission.client = withTimeout(c.Pool, b.timeout), c.Pool
+	}
+	return b, nil
+}
+
+// withTimeout returns a client with the same pool and hooks that waits at most limit for a connection to answer. It
+// returns nil if go-redis cannot make one.
+func withTimeout(client redis.UniversalClient, limit time.Duration) func() impl.Redis {
+	single, is := client.(*redis.Client)
+	if !is {
+		return nil
+	}
+	if own := single.Options().ReadTimeout; own > 0 {
+		limit = min(limit, own)
+	}
+	// The copy is made late, since the application may add its hooks after New.
+	return sync.OnceValue(func() impl.Redis { return goredis.Adapter{Client: single.WithTimeout(limit)} })
+}
+
+// Validity is the part of a TTL that a holder relies on. The rest allows for clock drift, a late timer, and the time
+// that the work needs to stop.
+func Validity(ttl time.Duration) time.Duration { return ttl - ttl/20 - goredis.ExpiryPrecision }
+
+// keyDeadline returns until when a key is certain to last that got its TTL after the time sent.
+func keyDeadline(sent time.Time, ttl time.Duration) time.Time { return sent.Add(Validity(ttl)) }
+
+// Acquire implements locker.Backend.
+func (b *Backend) Acquire(ctx context.Context, name string, wait bool) (grant *locker.Grant, err error) {
+	c := b.newClaim(name)
+	if wait {
+		c.wakeups.add(c.id, &c.mailbox)
+		grant, err = c.await(ctx)
+	} else {
+		grant, _, err = c.attempt(ctx, false)
+	}
+	if err != nil && (c.queued || c.inDoubt.Load()) {
+		b.cleanUp(c)
+	} else {
+		c.wakeups.remove(c.id)
+	}
+	return grant, err
+}
+
+// Close implements locker.Backend.
+func (b *Backend) Close() error {
+	b.wakeups.disconnect()
+	return nil
+}
+
+// Inspect reports who holds a name and how many wait.
+func (b *Backend) Inspect(ctx context.Context, name string) (impl.Status, error) {
+	keys := Keys(b.lockKey(name))
+	reply, err := call(ctx, b, func(ctx context.Context) (any, error) {
+		return b.scripts.inspect.Run(ctx, b.redis, keys[:3])
+	}, nil)
+	if err != nil {
+		return impl.Status{}, err
+	}
+	fields, _ := reply.([]any)
+	if len(fields) != 2 {
+		return impl.Status{}, fmt.Errorf("unexpected reply to %s: %v", b.scripts.inspect.Name, reply)
+	}
+	value, _ := fields[0].(string)
+	waiters, _ := fields[1].(int64)
+	id, token, _ := strings.Cut(value, " ")
+	status := impl.Status{Held: value != "", Waiters: int(waiters)}
+	_, status.Holder, _ = strings.Cut(id, "@")
+	status.Token, _ = strconv.ParseInt(token, 10, 64) // 0 for a free lock
+	return status, nil
+}

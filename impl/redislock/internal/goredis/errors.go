@@ -1,0 +1,62 @@
+package goredis
+
+import (
+	"crypto/tls"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/picklock-dev/picklock/impl"
+)
+
+// permanentCodes begin the error replies that refuse a user, or a key.
+var permanentCodes = []string{"NOAUTH", "WRONGPASS", "NOPERM", "DENIED", "WRONGTYPE", "CROSSSLOT"}
+
+// permanentPhrases are in the refusals that have only the code ERR.
+var permanentPhrases = []string{
+	"invalid password", "no password is set", "without any password configured", // credentials
+	"the user executing the script", "acl failure in script", // a script's command, key or channel
+	"unknown command", "unknown redis command", "not allowed from script", "after non deterministic commands",
+	"db index is out of range", "select is not allowed", "cluster support disabled", // the client's options
+	"quota", "limit exceeded", // of a hosted service
+}
+
+// Mistakes in the configuration of a client.
+var (
+	ErrNotClusterClient = errors.New("the server is part of a Redis Cluster; use redis.NewClusterClient")
+	ErrUnknownPrimary   = errors.New("a Sentinel knows no primary of that name; check MasterName")
+)
+
+// ErrorReply returns the text of the server's error reply in err, or "".
+func ErrorReply(err error) string {
+	if reply, is := errors.AsType[impl.RedisError](err); is {
+		return string(reply)
+	}
+	if reply, is := errors.AsType[redis.Error](err); is && reply != redis.Nil {
+		return reply.Error()
+	}
+	return ""
+}
+
+// Replied reports whether err is an error reply with one of the codes. Before Redis 7, a script that fails quotes the
+// code after a hyphen.
+func Replied(err error, codes ...string) bool {
+	reply := ErrorReply(err) + " "
+	return slices.ContainsFunc(codes, func(code string) bool {
+		return strings.HasPrefix(reply, code+" ") || strings.Contains(reply, " -"+code+" ")
+	})
+}
+
+// Redirected reports whether a Cluster has named another server for the key.
+func Redirected(err error) bool { return Replied(err, "MOVED", "ASK") }
+
+// Permanent reports whether a retry is known to be pointless until somebody corrects the configuration or the data.
+func Permanent(err error) bool {
+	_, badCertificate := errors.AsType[*tls.CertificateVerificationError](err)
+	reply := strings.ToLower(ErrorReply(err))
+	return badCertificate || errors.Is(err, redis.ErrClosed) || errors.Is(err, ErrNotClusterClient) ||
+		errors.Is(err, ErrUnknownPrimary) || Replied(err, permanentCodes...) ||
+		slices.ContainsFunc(permanentPhrases, func(phrase string) bool { return strings.Contains(reply, phrase) })
+}
