@@ -10,7 +10,8 @@ import (
 
 // Summary is the figures of one run.
 type Summary struct {
-	// Span is the time from the first call for a lock to the end of the last hold.
+	// Span lasts from the first acquire until no client waits or holds any more. So the rates of a lock that gets stuck
+	// cover the time in which its clients waited in vain.
 	Span time.Duration `json:"span"`
 	// The results of the calls that asked for a lock.
 	Got       int `json:"got"`
@@ -59,7 +60,7 @@ func (r *Run) Summary() *Summary {
 	grants, held := map[string]int64{}, map[string]int64{} // by machine
 	for i := range r.Calls {
 		if c := &r.Calls[i]; c.Acquires() {
-			first = min(first, c.Time)
+			first, last = min(first, c.Time), max(last, c.Time+c.Took)
 			*counts[c.Outcome]++
 			machine := cmp.Or(c.Node, r.Name(c.Process)) // other tools record no machines
 			grants[machine] += map[bool]int64{true: 1}[c.Outcome == Done]

@@ -32,6 +32,8 @@ type looseLabel struct {
 	text  string
 	color color.Color
 	rank  labelRank
+	// clearance is the room that a mark around the point needs, beyond the usual.
+	clearance vg.Length
 }
 
 // labelRank orders the labels' claims to room.
@@ -101,7 +103,7 @@ func (a *annotations) Plot(c draw.Canvas, p *plot.Plot) {
 		look := style(smallSize)
 		look.Color = label.color
 		text := fit(label.text, look, 80)
-		box, free := bestBeside(&c, place(label.at), look.Width(text), taken, strokes)
+		box, free := bestBeside(&c, place(label.at), 3.5+label.clearance, look.Width(text), taken, strokes)
 		if free || label.rank == requiredLabel {
 			c.FillText(look, vg.Point{X: box.Min.X + 1, Y: box.Min.Y - 0.5}, text)
 			taken = append(taken, box)
@@ -133,11 +135,11 @@ func along(from, to vg.Point) (samples []vg.Rectangle) {
 
 // bestBeside finds the box for a text beside a point that covers the fewest marks and labels, and then the fewest
 // lines. It reports whether that covers nothing.
-func bestBeside(c *draw.Canvas, at vg.Point, width vg.Length, taken, strokes []vg.Rectangle) (vg.Rectangle, bool) {
+func bestBeside(c *draw.Canvas, at vg.Point, gap, width vg.Length, taken, strokes []vg.Rectangle) (vg.Rectangle, bool) {
 	const covering, outside = 1 << 10, 1 << 20
 	half, best, least := vg.Point{X: width/2 + 1, Y: smallSize / 2}, vg.Rectangle{}, math.MaxInt
 	for _, side := range [][2]vg.Length{{1, 0}, {0, 1}, {0, -1}, {-1, 0}, {1, 1}, {1, -1}, {-1, 1}, {-1, -1}} {
-		middle := at.Add(vg.Point{X: side[0] * (half.X + 3.5), Y: side[1] * (half.Y + 3.5)})
+		middle := at.Add(vg.Point{X: side[0] * (half.X + gap), Y: side[1] * (half.Y + gap)})
 		box := vg.Rectangle{Min: middle.Sub(half), Max: middle.Add(half)}
 		cost := covering*overlaps(box, taken) + overlaps(box, strokes)
 		if !c.Contains(box.Min) || !c.Contains(box.Max) {

@@ -30,7 +30,11 @@ func (l *lines) dodge() bool {
 				move(&label.at)
 			}
 		}
-		for _, points := range append([]plotter.XYs{c.line.dots, c.bounds.dots, c.bars.uncapped}, c.bars.lines...) {
+		all := append([]plotter.XYs{c.line.dots, c.bounds.dots, c.bars.uncapped}, c.bars.lines...)
+		for _, mark := range c.marks {
+			all = append(all, mark.dots)
+		}
+		for _, points := range all {
 			for k := range points {
 				move(&points[k])
 			}

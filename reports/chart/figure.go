@@ -63,6 +63,7 @@ type Figure struct {
 	caption string
 	note    string     // in place of the caption in print: what the numbers rest on
 	warning string     // what the data lack; every form of the figure shows it
+	flaws   string     // where a lock did not work; every form shows it too
 	rows    [][]string // of the CSV, the names of the columns first
 
 	// heading and remarks are the title and the caption without what a sweep's page says once for all its figures.
@@ -86,7 +87,10 @@ func (f *Figure) ForPaper(width vg.Length, title string) *Figure {
 }
 
 // Caption is what a publication has to say of the figure.
-func (f *Figure) Caption() string { return strings.TrimSpace(f.title+". "+f.warning) + " " + f.caption }
+func (f *Figure) Caption() string {
+	warnings := strings.TrimSpace(f.warning + " " + f.flaws)
+	return strings.TrimSpace(f.title+". "+warnings) + " " + f.caption
+}
 
 // WriteSVG writes the figure as SVG. Equal figures give equal bytes.
 func (f *Figure) WriteSVG(w io.Writer) error {
@@ -291,7 +295,7 @@ func (f *Figure) lines() (lines []textLine) {
 		below.text = f.note + f.unlabelled()
 	}
 	s, width := style(smallSize), f.inner()
-	for _, paragraph := range []textLine{{f.warning, darkRed}, below} {
+	for _, paragraph := range []textLine{{f.warning, darkRed}, {f.flaws, darkRed}, below} {
 		first := len(lines)
 		for _, word := range wordWithUnit.FindAllString(visible.Line(paragraph.text), -1) {
 			word = fit(word, s, width)

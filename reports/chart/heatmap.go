@@ -43,10 +43,8 @@ func (t *SweepTotals) HeatMaps() (all []NamedFigure) {
 	}
 	for _, h := range whole.heats() {
 		least, most := math.Inf(1), 0.0 // all locks share one scale
-		for _, c := range whole.cells {
-			if e, known := h.point(c); known {
-				least, most = min(least, e.value), max(most, e.value)
-			}
+		for _, value := range whole.only(whole.scaleSetters(h.kind)).measured(h.point) {
+			least, most = min(least, value), max(most, value)
 		}
 		for _, lock := range t.locks() {
 			s, err := newSweep(t.only(func(c *sweepCell) bool { return c.Lock == lock }))
@@ -67,10 +65,7 @@ func (t *SweepTotals) HeatMaps() (all []NamedFigure) {
 func (s *sweep) heats() (all []heat) {
 	for _, name := range mappedKinds {
 		k := &sweepKinds[slices.Index(SweepKinds(), name)]
-		h := heat{kind: k, name: name + "-map", title: s.label(name, k.y.label), point: k.point, text: threeDigits}
-		if k.quantile > 0 {
-			h.text = func(seconds float64) string { return durationLabel(rounded(seconds, 2)) }
-		}
+		h := heat{kind: k, name: name + "-map", title: s.label(name, k.y.label), point: k.point, text: k.valueText}
 		if name != violatedKind {
 			all = append(all, h)
 			continue
@@ -190,7 +185,9 @@ func (h heat) texts(c *sweepCell, e estimate, full int) []placedText {
 			text: fmt.Sprintf("%d of %d", found, e.runs), narrow: fmt.Sprintf("%d/%d", found, e.runs),
 		})
 	}
-	if h.kind.quantile > 0 && e.low < e.high {
+	if words := flawWords(h.kind.flawsOf(c)); words != "" { // there is no room for the interval too
+		texts = append(texts, placedText{text: words})
+	} else if h.kind.quantile > 0 && e.low < e.high {
 		interval := spanWords(h.text(e.low), h.text(e.high))
 		texts = append(texts, placedText{text: interval, narrow: strings.Replace(interval, " to ", "-", 1), optional: true})
 	}
@@ -201,7 +198,7 @@ func (h heat) texts(c *sweepCell, e estimate, full int) []placedText {
 }
 
 func (b *colorBar) cell(at plotter.XY, value float64, texts []placedText) series {
-	fill := b.shade(b.depth(value))
+	fill := b.shade(b.depth(min(max(value, b.low), b.high))) // a marked cell can lie beyond the scale
 	var ink color.Color = black
 	if brightness(fill) < 110 {
 		ink = color.White

@@ -38,6 +38,8 @@ type sweepKind struct {
 	share bool
 	// simulated says that it is not measured on a real server.
 	simulated bool
+	// ofViolations says that violations are what it shows, so it marks no point for having one.
+	ofViolations bool
 }
 
 const (
@@ -97,9 +99,9 @@ var sweepKinds = []sweepKind{
 			return float64(m.WakeUps) / float64(max(m.Handed, 1)), m.Handed > 0
 		},
 	},
-	{name: violatedKind, column: "share_of_runs", share: true, simulated: true, draw: violatedShare},
+	{name: violatedKind, column: "share_of_runs", share: true, simulated: true, ofViolations: true, draw: violatedShare},
 	{
-		name: overlapKind, title: "Duration of overlaps", column: "longest_overlap_s", simulated: true,
+		name: overlapKind, title: "Duration of overlaps", column: "longest_overlap_s", simulated: true, ofViolations: true,
 		y:    axis{label: "longest overlap", ticks: logarithmicTicks(durationLabel), logarithmic: true},
 		note: "The longest overlap of each run that has one. ", none: "no overlap was measured", having: anOverlap,
 		ofRun: func(m *measure.Summary) (float64, bool) {
@@ -107,7 +109,7 @@ var sweepKinds = []sweepKind{
 		},
 	},
 	{
-		name: holdersKind, title: "Simultaneous holders", column: "most_holders", simulated: true,
+		name: holdersKind, title: "Simultaneous holders", column: "most_holders", simulated: true, ofViolations: true,
 		y:    axis{label: "most holders at once", ticks: decimals},
 		note: "The most holders at once in each run that has an overlap. ", none: "no overlap was measured",
 		having: anOverlap,
@@ -142,6 +144,21 @@ func (k *sweepKind) point(c *sweepCell) (e estimate, known bool) {
 		e.low, e.high = e.value/factor, e.value*factor
 	}
 	return e, c.hasWaits()
+}
+
+// showsRate reports whether one of the kind's axes has a quantity per time.
+func (k *sweepKind) showsRate() bool {
+	return strings.HasSuffix(k.name, throughputKind) || k.name == utilizationKind
+}
+
+func (k *sweepKind) valueText(value float64) string {
+	switch {
+	case k.quantile > 0:
+		return durationLabel(rounded(value, 2))
+	case k.y.percent:
+		return shareText(value)
+	}
+	return threeDigits(value)
 }
 
 // SweepKinds names the kinds of plots that [DrawSweep] can draw.
@@ -290,6 +307,7 @@ func (s *sweep) finish(f *Figure, k *sweepKind) {
 	f.caption += " " + s.conditions()
 	f.tell(s.tally)
 	f.warning = strings.TrimSpace(s.missingRuns() + " " + s.shortWindows(checkOf(k.name)))
+	f.flaws = s.flawWarning(k)
 }
 
 // subject names in a title what all cells have in common and no legend says.
@@ -338,6 +356,9 @@ func (s *sweep) at(title string, take func(*sweepCell) pooled) (*Figure, []poole
 	var all []pooled
 	for _, line := range s.measuredLines() {
 		d := take(line.cells[0])
+		if words := flawWords(line.cells[0].flaws()); words != "" {
+			d.words += " (" + words + ")"
+		}
 		d.name, d.words, d.look, d.runs = line.name, line.words+d.words, line.look, line.cells[0].Measured
 		all = append(all, d)
 	}

@@ -134,6 +134,8 @@ func TestPaper(t *testing.T) {
 func TestEqualCurves(t *testing.T) {
 	runs := sweepOf(t)
 	runs[8].Summary = nil // as runs[2], since points that rest on different numbers of runs are not equal
+	// Nor are points with different marks.
+	runs[7].Summary.MostHolders = runs[1].Summary.MostHolders
 	for _, r := range runs {
 		if r.Implementation == "some/queue" {
 			r.Implementation = "some/twin"

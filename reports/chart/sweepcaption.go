@@ -207,7 +207,10 @@ func (t *SweepTotals) byLock(say func(lock *SweepTotals) string) string {
 func (t *SweepTotals) windowNote() string {
 	simulated := t.only(func(c *sweepCell) bool { return !c.Real && c.Measured > 0 })
 	if !simulated.some(func(c *sweepCell) bool { return c.Steady }) {
-		return "Whole runs, from the first acquire to the end of the last hold."
+		if simulated.some((*sweepCell).endsAtLastHold) {
+			return "Whole runs, from the first acquire to the end of the last hold."
+		}
+		return "Whole runs, from the first acquire to the end of the last wait or hold."
 	}
 	var perClient []float64
 	for _, c := range simulated.cells {

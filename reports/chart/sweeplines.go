@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -16,6 +17,7 @@ const (
 	meansNote = "Means over runs; bars are 95 % confidence intervals."
 	waitsNote = "Over the waits of all runs. An unfinished wait counts for as long as it lasted (Kaplan-Meier estimate)."
 	cutNote   = " A bar without a cap goes on beyond a factor of 10."
+	edgeNote  = " A bar without a cap is cut off."
 	realNote  = " Hollow marks are one run each on a real server; one that was moved aside is tied to its place."
 )
 
@@ -30,11 +32,15 @@ var (
 type lines struct {
 	*Figure
 
+	kind      *sweepKind
+	setsScale func(*sweepCell) bool // see scaleSetters
+	ceiling   float64               // no value can exceed it
+
 	curves         []drawnLine
+	beyond, atEdge int       // marked points that lie beyond the axes, and bars that the axis cuts
 	full           int       // see fullRuns
 	fewer, missing int       // simulated points with fewer runs, and with none
 	bars, cut      int       // error bars, and their ends that are not drawn
-	having         string    // see sweepKind
 	lack           string    // see lackOfIntervals
 	places         []float64 // of the quantity's values; nil if the horizontal axis shows a measure
 	refusedLog     bool      // a logarithmic scale was chosen, and cannot show the values
@@ -44,6 +50,8 @@ type lines struct {
 type drawnLine struct {
 	line, bars, bounds series
 	points             []point
+	shape              polygon
+	marks              []series // of flaws
 }
 
 // point is an estimate at its place on the horizontal axis.
@@ -60,10 +68,14 @@ func (s *sweep) newLines(k *sweepKind, title string, x, y axis, columns ...strin
 	if y.label = s.label(k.name, y.label); y.logarithmic {
 		y.label += " (log scale)"
 	}
-	return &lines{full: s.full, having: k.having, lack: s.lackOfIntervals(k), Figure: &Figure{
+	f := &Figure{
 		title: title + ": " + s.subject(), x: x, y: y,
 		rows: [][]string{slices.Concat([]string{"implementation", s.first.Quantity, "figure"}, columns, []string{"runs"})},
-	}}
+	}
+	return &lines{
+		Figure: f, kind: k, setsScale: s.scaleSetters(k), ceiling: cmp.Or(y.high, math.Inf(1)), full: s.full,
+		lack: s.lackOfIntervals(k),
+	}
 }
 
 // overQuantity begins a chart over the quantity that was varied, and returns the places of its values.
@@ -77,8 +89,8 @@ func (s *sweep) overQuantity(k *sweepKind, title string, y axis, measured []floa
 }
 
 // measured lists the values of all points.
-func (s *sweep) measured(of func(*sweepCell) (estimate, bool)) (values []float64) {
-	for _, c := range s.cells {
+func (t *SweepTotals) measured(of func(*sweepCell) (estimate, bool)) (values []float64) {
+	for _, c := range t.cells {
 		if e, known := of(c); known {
 			values = append(values, e.value)
 		}
@@ -127,66 +139,92 @@ func decimalsOf(values ...float64) (texts []string) {
 	return texts
 }
 
-// add draws the i-th line. One that equals an earlier line is not drawn over it: the legend says so.
+// add adds the i-th line. One that equals an earlier line is not drawn over it: the legend says so.
 func (l *lines) add(i int, look draw.LineStyle, name string, points []point) {
 	for k := range l.curves {
 		if len(points) > 0 && slices.EqualFunc(l.curves[k].points, points, func(a, b point) bool {
-			return a.x == b.x && a.estimate == b.estimate && a.cell.Real == b.cell.Real
+			return a.x == b.x && a.estimate == b.estimate && a.cell.Real == b.cell.Real &&
+				slices.Equal(l.kind.flawsOf(a.cell), l.kind.flawsOf(b.cell))
 		}) {
 			l.curves[k].line.name += " = " + name
 			return
 		}
 	}
 	shape := shapes[i%len(shapes)]
-	line := series{name: name, line: look, dot: glyph(look.Color, 2.75, shape)}
-	bars := series{line: draw.LineStyle{Color: look.Color, Width: 0.75}, caps: 1.5}
-	bounds := series{dot: glyph(look.Color, atLeastMark.dot.Radius, arrow{})}
-	shape.hollow = true
-	for _, p := range points {
-		at := plotter.XY{X: p.x, Y: p.value}
+	l.curves = append(l.curves, drawnLine{
+		line:   series{name: name, line: look, dot: glyph(look.Color, 2.75, shape)},
+		bars:   series{line: draw.LineStyle{Color: look.Color, Width: 0.75}, caps: 1.5},
+		bounds: series{dot: glyph(look.Color, atLeastMark.dot.Radius, arrow{})},
+		points: points, shape: shape,
+	})
+}
+
+// drawPoints gives a line its dots, bars, marks and labels. The axes must be final.
+func (l *lines) drawPoints(c *drawnLine) {
+	color, hollow := c.line.line.Color, c.shape
+	hollow.hollow = true
+	for i, p := range c.points {
+		at, value := l.place(p)
+		label := looseLabel{at: at, color: color}
+		for _, f := range l.kind.flawsOf(p.cell) {
+			c.marks = append(c.marks, series{name: f.legend, dot: f.mark, dots: plotter.XYs{at}})
+			label.clearance = 4
+		}
+		if value != "" {
+			label.text = value
+			l.loose.labels = append(l.loose.labels, label)
+			l.beyond++
+		}
 		if p.cell.Real {
-			l.loose.marks = append(l.loose.marks, p.realMark(glyph(look.Color, markRadius, shape)))
-			if mark := p.cell.mark(); mark != "" {
-				l.loose.labels = append(l.loose.labels, looseLabel{at: at, text: mark, color: look.Color})
+			l.loose.marks = append(l.loose.marks, p.realMark(at, glyph(color, markRadius, hollow)))
+			label.text = p.cell.mark()
+		} else {
+			c.line.dots = append(c.line.dots, at)
+			if value == "" {
+				l.addBar(&c.bars, p)
 			}
-			continue
-		}
-		line.dots = append(line.dots, at)
-		if l.addBar(&bars, p); p.atLeast {
-			bounds.dots = append(bounds.dots, at)
-		}
-		label := looseLabel{at: at, text: p.label, color: look.Color, rank: innerLabel}
-		if fewer := fewerRuns(p.runs, l.full); fewer != "" {
-			label.text, label.rank = strings.TrimPrefix(p.label+", "+fewer, ", "), requiredLabel
-			l.fewer++
-		} else if n := len(line.dots); n == 1 || n == len(points) || points[n].cell.Real {
-			label.rank = endLabel
-		}
-		if mark := p.cell.mark(); mark != "" {
-			label.text, label.rank = label.text+mark, requiredLabel
+			if p.atLeast {
+				c.bounds.dots = append(c.bounds.dots, at)
+			}
+			if p.runs < l.full {
+				l.fewer++
+			}
+			label.text, label.rank = l.labelOf(p, i == 0 || i == len(c.points)-1 || c.points[i+1].cell.Real)
 		}
 		if label.text != "" {
 			l.loose.labels = append(l.loose.labels, label)
 		}
 	}
-	line.lines = []plotter.XYs{line.dots}
-	l.curves = append(l.curves, drawnLine{line, bars, bounds, points})
+	c.line.lines = []plotter.XYs{c.line.dots}
 }
 
-// addBar draws a point's interval. On a logarithmic axis a very wide one is cut, or it would flatten all lines.
+// labelOf words the label of a simulated point.
+func (l *lines) labelOf(p point, endsLine bool) (string, labelRank) {
+	switch fewer, mark := fewerRuns(p.runs, l.full), p.cell.mark(); {
+	case fewer != "":
+		return strings.TrimPrefix(p.label+", "+fewer, ", ") + mark, requiredLabel
+	case mark != "":
+		return p.label + mark, requiredLabel
+	case endsLine:
+		return p.label, endLabel
+	}
+	return p.label, innerLabel
+}
+
+// addBar draws a point's interval, without a cap where it is cut.
 func (l *lines) addBar(bars *series, p point) {
 	if p.low >= p.high {
 		return
 	}
-	ends := plotter.XYs{{X: p.x, Y: p.low}, {X: p.x, Y: p.high}}
-	for i := range ends {
-		if shown := min(max(ends[i].Y, p.value/10), p.value*10); l.y.logarithmic && shown != ends[i].Y {
-			ends[i].Y = shown
+	low, high := l.bar(p)
+	if low < l.y.low || high > l.y.high {
+		l.atEdge++
+	}
+	ends := plotter.XYs{{X: p.x, Y: max(low, l.y.low)}, {X: p.x, Y: min(high, l.y.high)}}
+	for i, whole := range []float64{p.low, min(p.high, l.ceiling)} {
+		if ends[i].Y != whole {
 			bars.uncapped = append(bars.uncapped, ends[i])
 			l.cut++
-		}
-		if l.y.high > 0 {
-			ends[i].Y = min(ends[i].Y, l.y.high)
 		}
 	}
 	bars.lines = append(bars.lines, ends)
@@ -200,14 +238,14 @@ func (l *lines) legendName(line sweepLine, name string, points []point) string {
 		return name
 	case !line.ran:
 		return name + " (not run)"
-	case l.having != "" && slices.ContainsFunc(line.cells, func(c *sweepCell) bool { return c != nil }):
-		return name + " (no run with " + l.having + ")"
+	case l.kind.having != "" && slices.ContainsFunc(line.cells, func(c *sweepCell) bool { return c != nil }):
+		return name + " (no run with " + l.kind.having + ")"
 	}
 	return name + " (no value)"
 }
 
-func (p point) realMark(shape draw.GlyphStyle) looseMark {
-	mark := looseMark{plotter.XY{X: p.x, Y: p.value}, []draw.GlyphStyle{shape}}
+func (p point) realMark(at plotter.XY, shape draw.GlyphStyle) looseMark {
+	mark := looseMark{at, []draw.GlyphStyle{shape}}
 	if p.cell.Saturated {
 		mark.glyphs = append(mark.glyphs, saturatedMark.dot)
 	}
@@ -217,27 +255,27 @@ func (p point) realMark(shape draw.GlyphStyle) looseMark {
 	return mark
 }
 
-// fitted completes the figure, and gives its vertical axis room for all points.
+// fitted fits the vertical axis and completes the figure.
 func (l *lines) fitted() (*Figure, error) {
 	var points []point
 	for _, c := range l.curves {
-		l.series, points = append(l.series, c.line, c.bars), append(points, c.points...)
+		points = append(points, c.points...)
+	}
+	if err := l.fitVertical(points); err != nil {
+		return nil, err
+	}
+	for i := range l.curves {
+		c := &l.curves[i]
+		l.drawPoints(c)
+		l.series = append(l.series, c.line, c.bars)
 	}
 	for _, c := range l.curves {
 		if len(c.bounds.dots) > 0 {
 			l.series = append(l.series, c.bounds)
 		}
+		l.series = append(l.series, c.marks...)
 	}
 	l.loose.around = l.series
-	low, high := math.Inf(1), math.Inf(-1)
-	for _, p := range points {
-		low, high = min(low, p.value), max(high, p.value)
-	}
-	for _, s := range l.series {
-		for _, at := range slices.Concat(s.lines...) {
-			low, high = min(low, at.Y), max(high, at.Y)
-		}
-	}
 	if len(l.loose.marks) > 0 {
 		l.series, l.caption = append(l.series, realMark), l.caption+realNote
 	}
@@ -247,29 +285,23 @@ func (l *lines) fitted() (*Figure, error) {
 	if slices.ContainsFunc(points, func(p point) bool { return p.atLeast }) {
 		l.series = append(l.series, atLeastMark)
 	}
-	switch {
-	case low > high || l.y.logarithmic && low <= 0:
-		return nil, errors.New("no run has this measurement")
-	case l.y.logarithmic:
-		room := max(1.25, math.Pow(high/low, 0.07), math.Sqrt(2.5*low/high)) // the last leaves room for a labelled tick
-		l.y.low, l.y.high = low/room, high*room
-	case l.y.high == 0, l.y.shrinks:
-		l.y.high = max(high, 1e-3) * 1.08
-	default:
-		l.y.high *= 1.04
-	}
 	l.explain(l.dodge())
 	return l.Figure, nil
 }
 
 // explain says in the caption and the note how to read the points and bars.
 func (l *lines) explain(dodged bool) {
-	if l.explainRuns("point", l.having, l.full, l.fewer, l.missing); l.bars > 0 {
+	if l.explainRuns("point", l.kind.having, l.full, l.fewer, l.missing); l.bars > 0 {
 		l.note += " Bars are 95 % confidence intervals."
 	}
 	both := ""
-	if l.cut > 0 {
+	if l.atEdge > 0 {
+		both += edgeNote
+	} else if l.cut > 0 {
 		both += cutNote
+	}
+	if l.beyond > 0 {
+		both += beyondNote
 	}
 	if dodged {
 		both += dodgeNote
@@ -282,7 +314,7 @@ func (l *lines) explain(dodged bool) {
 
 // againstQuantity draws a line for each lock.
 func againstQuantity(s *sweep, k *sweepKind) (*Figure, error) {
-	l, places := s.overQuantity(k, k.title, k.y, s.measured(k.point))
+	l, places := s.overQuantity(k, k.title, k.y, s.only(s.scaleSetters(k)).measured(k.point))
 	what, nonzero := "", false
 	if l.caption = k.note + meansNote; k.quantile > 0 {
 		l.caption, what = s.percentilesNote(k), fmt.Sprint("p", k.quantile/10)
@@ -328,7 +360,9 @@ func againstThroughput(s *sweep, k *sweepKind) (*Figure, error) {
 			if len(s.lines) > 2 && j > 0 && j < len(points)-1 && !points[j+1].cell.Real {
 				p.label = "" // among many lines, only the ends have room
 			}
-			least, most = min(least, p.x), max(most, p.x)
+			if l.setsScale(p.cell) {
+				least, most = min(least, p.x), max(most, p.x)
+			}
 			l.rows = append(l.rows, p.row(line.name, fmt.Sprint("p", k.quantile/10), p.x, p.value))
 		}
 		l.add(i, line.look, l.legendName(line, line.words, points), points)

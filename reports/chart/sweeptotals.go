@@ -71,6 +71,9 @@ type sweepCell struct {
 	Busy     time.Duration `json:"busy"`
 	Jain     int64         `json:"jain"`
 
+	// SpansWaits says that the spans include the waits after the last hold. Up to 821d2c2b, those of whole runs did not.
+	SpansWaits bool `json:"spans_waits,omitzero"`
+
 	// Window has the fewest rounds of a run, and the means for Little's law. It is nil for whole runs, and in the files
 	// of releases that did not record it.
 	Window *measure.Window `json:"window,omitempty"`
@@ -93,6 +96,8 @@ func (c *sweepCell) varied() string {
 
 // decided counts the runs that finished with a known result.
 func (c *sweepCell) decided() int { return c.Measured - c.Unknown }
+
+func (c *sweepCell) endsAtLastHold() bool { return !c.Steady && !c.SpansWaits }
 
 func (c *sweepCell) finds() []string { return strings.Split(c.Find, ",") }
 
@@ -128,7 +133,7 @@ func (t *SweepTotals) cellOf(r *measure.SweepRun) *sweepCell {
 		Find: r.Find, Profile: r.Profile, Timing: fmt.Sprint(r.Lease, r.LatencyLow, r.LatencyHigh), Clients: r.Clients,
 		Real: r.Real, Results: map[checker.Result]int{}, Shown: map[string]int{}, FoundBy: map[string]int{},
 		Seeds: seedSet{}, Figures: map[string]spread{},
-		BusyProfile: r.BusyProfile, RoundTrip: r.RoundTrip, Workload: r.Workload,
+		BusyProfile: r.BusyProfile, RoundTrip: r.RoundTrip, Workload: r.Workload, SpansWaits: true,
 	}
 	t.cells = append(t.cells, c)
 	return c

@@ -9,13 +9,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/measure"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/plots"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/internal/base/disk"
-	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/reports/chart"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -63,7 +61,7 @@ func (c *command) drawPlots(cmd *cobra.Command, t *table, folder string) (all []
 		if err != nil {
 			return nil, err
 		}
-		totals, broken, err := perform(cmd, e.scenario, sweep)
+		totals, err := perform(cmd, e.scenario, sweep)
 		if err != nil {
 			return nil, err
 		}
@@ -80,7 +78,7 @@ func (c *command) drawPlots(cmd *cobra.Command, t *table, folder string) (all []
 			} else if err := chart.WriteFigure(dir, p.kind, p.figure); err != nil {
 				return nil, cli.Internal(err)
 			} else {
-				p.place, p.note = path.Join(e.scenario, p.kind), brokenNote(broken)
+				p.place = path.Join(e.scenario, p.kind)
 			}
 			all = append(all, p)
 		}
@@ -113,32 +111,18 @@ func (c *command) sweepOf(e experiment, t *table) (*campaign.Sweep, error) {
 	return sweep, nil
 }
 
-// perform runs a sweep, and lists the locks that violated a property in it.
-func perform(cmd *cobra.Command, name string, sweep *campaign.Sweep) (*chart.SweepTotals, []string, error) {
+func perform(cmd *cobra.Command, name string, sweep *campaign.Sweep) (*chart.SweepTotals, error) {
 	progress := save.NewProgress(cmd.ErrOrStderr(), "measuring "+name)
 	defer progress.End()
-	totals, broken := &chart.SweepTotals{}, []string(nil)
+	totals := &chart.SweepTotals{}
 	points, err := sweep.Points()
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	for _, point := range points {
 		totals.Plan(point, sweep.Seeds.Len())
 	}
 	sweep.Progress = progress.Runs
-	err = sweep.Each(cmd.Context(), func(run measure.SweepRun) error {
-		if run.Result == checker.Violated && !slices.Contains(broken, run.Name()) {
-			broken = append(broken, run.Name())
-		}
-		return totals.Add(run)
-	})
-	return totals, broken, cmp.Or(err, cmd.Context().Err())
-}
-
-// brokenNote keeps a reader from admiring the speed of a lock that did not work.
-func brokenNote(locks []string) string {
-	if len(locks) == 0 {
-		return ""
-	}
-	return "Some runs of " + quantity.List(locks) + " violated a property."
+	err = sweep.Each(cmd.Context(), totals.Add)
+	return totals, cmp.Or(err, cmd.Context().Err())
 }

@@ -1,0 +1,118 @@
+package chart
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/checker/measure"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+)
+
+// flaw is a reason not to compare a point with the others: in some of its runs the lock did not work. The figure
+// itself shows it, since figures get copied without their page.
+type flaw struct {
+	word   string // beside a value or a lock's name
+	legend string
+	// lead begins the sentence that names the points.
+	lead string
+	mark draw.GlyphStyle
+}
+
+// The marks surround a point, so its own shape stays visible, and a point can have two.
+var (
+	unsafeFlaw = &flaw{
+		"unsafe", "unsafe in some run", "Unsafe", glyph(vermillion, 5.5, polygon{corners: 4, hollow: true}),
+	}
+	stuckFlaw = &flaw{
+		"stuck", "stuck in some run", "Stuck", glyph(vermillion, 5.5, polygon{corners: 4, turn: 0.125, hollow: true}),
+	}
+	otherFlaw = &flaw{
+		"violation", "a violation in some run", "With a violation", glyph(vermillion, 6, polygon{hollow: true}),
+	}
+	flaws = []*flaw{unsafeFlaw, stuckFlaw, otherFlaw}
+)
+
+// flawOfProperty lacks the properties whose violation is an otherFlaw.
+var flawOfProperty = map[checker.Property]*flaw{
+	checker.MutualExclusion: unsafeFlaw, checker.OneLeader: unsafeFlaw, checker.GrantExclusivity: unsafeFlaw,
+	checker.Resource: unsafeFlaw, checker.ResourceFenced: unsafeFlaw, checker.Invariant: unsafeFlaw,
+	checker.LostWakeUp: stuckFlaw, checker.Orphan: stuckFlaw, checker.Recovery: stuckFlaw,
+}
+
+// flaws reads only what earlier releases saved too, so their sweeps get the marks.
+func (c *sweepCell) flaws() []*flaw {
+	has := map[*flaw]bool{
+		unsafeFlaw: c.Figures[holdersKind].N > 0, // also where a fault excuses the overlap
+		stuckFlaw:  c.Window != nil && c.Window.Cut == measure.CutByStall,
+	}
+	for shown := range c.Shown { // order-free: a set
+		has[flawOfProperty[checker.Property(shown)]] = true
+	}
+	has[otherFlaw] = c.Results[checker.Violated] > 0 && !has[unsafeFlaw] && !has[stuckFlaw]
+	return slices.DeleteFunc(slices.Clone(flaws), func(f *flaw) bool { return !has[f] })
+}
+
+// flawsOf lists the flaws that the kind marks at a point.
+func (k *sweepKind) flawsOf(c *sweepCell) []*flaw {
+	if k.ofViolations {
+		return nil
+	}
+	return c.flaws()
+}
+
+func flawWords(flaws []*flaw) string {
+	var words []string
+	for _, f := range flaws {
+		words = append(words, f.word)
+	}
+	return strings.Join(words, ", ")
+}
+
+// scaleSetters returns a test of whether a point counts for the axes and the colour scale. A marked one does not,
+// unless the others give no scale: they are all zero, or make less than half a line.
+func (s *sweep) scaleSetters(k *sweepKind) func(*sweepCell) bool {
+	unmarked := func(c *sweepCell) bool { return len(k.flawsOf(c)) == 0 }
+	values := s.only(unmarked).measured(k.point)
+	if 2*len(values) < len(s.values) || slices.Max(values) == 0 {
+		return func(*sweepCell) bool { return true }
+	}
+	return unmarked
+}
+
+// flawWarning names the points with each flaw, also those that have no value to mark; "" if there are none.
+func (s *sweep) flawWarning(k *sweepKind) string {
+	var sentences []string
+	for _, f := range flaws {
+		flawed := s.only(func(c *sweepCell) bool { return slices.Contains(k.flawsOf(c), f) })
+		gaps := flawed.gaps(shortfall{runs: func(c *sweepCell) int { return c.Measured }})
+		if len(gaps) == 0 {
+			continue
+		}
+		place := func(g gap) string { return s.placeText(g) + f.properties(g.points) }
+		sentences = append(sentences, f.lead+": "+listGaps(gaps, place)+".")
+		if f == stuckFlaw && k.showsRate() && flawed.some((*sweepCell).endsAtLastHold) {
+			sentences = append(sentences, "An earlier release measured these rates only up to the last hold, so they can "+
+				"be too high; run the sweep again.")
+		}
+	}
+	return visible.Line(strings.Join(sentences, " "))
+}
+
+// properties names the violated properties that give points the flaw, in parentheses after a space.
+func (f *flaw) properties(points []*sweepCell) string {
+	shown := map[string]int{}
+	for _, c := range points {
+		maps.Copy(shown, c.Shown)
+	}
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(shown)), func(name string) bool {
+		return f != otherFlaw && flawOfProperty[checker.Property(name)] != f
+	})
+	if len(names) == 0 {
+		return ""
+	}
+	return " (" + strings.Join(names, ", ") + ")"
+}
