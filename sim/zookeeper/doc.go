@@ -58,7 +58,8 @@
 // twice in a tick, with the answers to its pings, and a new one lets the time of every session start anew.
 //
 // A client that goes on with another server brings its session and password. A server that has seen less than the
-// client refuses it, and the leader refuses what still comes in over the old connection.
+// client refuses it, and the leader refuses what still comes from the old server, unless a late handshake has
+// taken the session back there.
 //
 // Requests that a server hands to its leader have the command FORWARD, all else between servers has QUORUM.
 //

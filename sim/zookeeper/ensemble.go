@@ -25,7 +25,7 @@ type Ensemble struct {
 func NewEnsemble(machines ...*Machine) *Ensemble {
 	e := &Ensemble{epoch: 1, dialled: map[uint64]*side{}, syncLimit: DefaultSyncLimit}
 	for i, machine := range machines {
-		m := &member{Machine: machine, ensemble: e, rank: i, epoch: e.epoch, serving: true}
+		m := &member{Machine: machine, ensemble: e, rank: i, epoch: e.epoch, serving: true, handshakes: map[int64]int{}}
 		machine.member, machine.clients = m, machines[0].clients
 		machine.state.number = int64(i) + 1
 		machine.state.boot(machine.now())
@@ -131,6 +131,8 @@ type member struct {
 	abstains time.Duration // it does not stand before this reading of its clock
 	touched  []peer        // sessions that it has heard of and the leader has not
 	stalled  []*conn       // whose next request waits for what their session has asked before, see isPending
+
+	handshakes map[int64]int // by session: how many it has passed to a leader
 
 	begins int64 // the zxid before the next transaction; 0 = the present one
 

@@ -69,11 +69,15 @@ func (m *member) refer(c *conn, frame []byte) bool {
 	if r.Op != opSync {
 		text = forward + strings.Join(r.words(), " ")
 	}
+	handshakes := m.handshakes[c.client.Session]
 	m.ask(text, func(leader *member, answer func(text string, do func())) {
 		session := leader.sessions[c.client.Session]
-		if session != nil && session.owner == 0 {
-			session.owner = c.client.Conn
+		if session != nil && session.owner == nil {
+			session.owner = m
 		}
+		// A handshake gives the session to its server, even if the client has abandoned it (Leader.revalidateSession).
+		// A follower sends it at once but queues writes, so it can overtake them, as after a pause. Here it always does.
+		overtaken := m.handshakes[c.client.Session] != handshakes
 		switch {
 		case r.Op == opSync:
 			leader.syncs = append(leader.syncs, await{len(leader.log), func() {
@@ -83,7 +87,7 @@ func (m *member) refer(c *conn, frame []byte) bool {
 				})
 			}})
 			leader.commit(leader.applied)
-		case session != nil && session.owner != c.client.Conn:
+		case session != nil && session.owner != m && !overtaken:
 			answer("session moved", c.close)
 		default:
 			// A server that applies the write late must not see identities that the client has added since.
@@ -119,10 +123,11 @@ func (m *member) referConnect(c *conn, frame []byte) bool {
 		})
 		return true
 	}
+	m.handshakes[r.Session]++
 	m.ask(fmt.Sprintf("session %x", r.Session), func(leader *member, answer func(text string, do func())) {
 		session := leader.sessions[r.Session]
 		if r.over = session == nil || session.closing; !r.over {
-			session.owner = c.client.Conn
+			session.owner = m
 			leader.touch(&peer{Session: r.Session, timeout: leader.grant(r.Timeout)}, leader.now())
 		}
 		answer(fmt.Sprintf("session %x, over %v", r.Session, r.over), func() {

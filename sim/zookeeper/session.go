@@ -11,9 +11,9 @@ type session struct {
 	SessionInfo // but for the ephemeral nodes
 	ephemerals  hashSet
 
-	// What the leader of an ensemble knows: the connection whose requests count (0 = whichever comes first), and that it
+	// What the leader of an ensemble knows: the server whose requests count (nil = whichever comes first), and that it
 	// has begun to end the session.
-	owner   uint64
+	owner   *member
 	closing bool
 }
 

@@ -142,7 +142,7 @@ func (s *state) restart(empty bool, now moment) {
 func (s *state) renewSessions(now moment) {
 	for _, id := range s.order {
 		session := s.sessions[id]
-		session.owner, session.Attached, session.closing = 0, false, false
+		session.owner, session.Attached, session.closing = nil, false, false
 		session.Expiry = s.bucket(now.Elapsed + session.Timeout)
 	}
 }
