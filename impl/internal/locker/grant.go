@@ -21,10 +21,11 @@ type Grant struct {
 	vacated chan struct{} // closed when no hold is left
 
 	mutex    sync.Mutex // never held across a wait
-	name     string     // for the log; set by the first hold
+	name     string     // for the log; set by the first hold, or by discard
 	deadline time.Time
 	timer    clockwork.Timer
 	holds    []*hold
+	held     bool // it has had a hold
 	closing  bool
 	onStop   func() // takes the grant out of its Renewals
 	failure  error  // of the latest renewal
@@ -172,7 +173,7 @@ func (g *Grant) join(h *hold) error {
 	if err := g.checkLocked(); err != nil {
 		return err
 	}
-	g.name, g.holds = h.name, append(g.holds, h)
+	g.name, g.held, g.holds = h.name, true, append(g.holds, h)
 	return nil
 }
 

@@ -139,7 +139,8 @@ func (l *Locker) acquire(ctx context.Context, r request) (impl.Hold, error) {
 		if err == nil {
 			return h, nil
 		}
-		if grant.discard(); err == ErrClosed {
+		grant.discard(r.name)
+		if err == ErrClosed {
 			return nil, err
 		} else if !r.wait {
 			return nil, errLateGrant
@@ -167,7 +168,7 @@ func (l *Locker) obtain(ctx context.Context, name string, wait bool) (*Grant, er
 	case reason == nil:
 		return grant, err
 	case err == nil:
-		grant.discard()
+		grant.discard(name)
 	case err != waiting.Err():
 		reason = fmt.Errorf("%w; last error: %w", reason, err)
 	}

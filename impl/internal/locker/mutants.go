@@ -64,7 +64,7 @@ type freeingHold struct{ *hold }
 
 func (h freeingHold) Release(ctx context.Context) error {
 	if h.outer != nil && h.grant.check() == nil {
-		h.grant.discard()
+		h.grant.discard(h.name)
 	}
 	return h.hold.Release(ctx)
 }

@@ -18,10 +18,11 @@ type releaseAttempt struct {
 }
 
 // discard frees the lock in the background, without regard to holds. It is for a grant that no caller has received.
-func (g *Grant) discard() {
+func (g *Grant) discard(name string) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	if g.beginReleaseLocked() {
+		g.name = name
 		g.runtime.Go(g.runRelease)
 	}
 }
@@ -43,6 +44,7 @@ func (g *Grant) runRelease() {
 	r := g.runtime
 	retry, err := g.attemptRelease(r.Context)
 	if !retry {
+		g.logRelease(err)
 		r.end()
 		return
 	}
@@ -50,10 +52,25 @@ func (g *Grant) runRelease() {
 	r.Go(func() {
 		defer r.end()
 		r.repeat(func(ctx context.Context) bool {
-			retry, _ := g.attemptRelease(ctx)
+			retry, err = g.attemptRelease(ctx)
 			return !retry
 		})
+		g.logRelease(err)
 	})
+}
+
+// logRelease logs the result of the last attempt, unless it is a loss that was known before.
+func (g *Grant) logRelease(err error) {
+	if err == nil {
+		return
+	}
+	loss, lost := errors.AsType[lostError](err)
+	switch {
+	case !lost:
+		g.runtime.Warn("lock release failed", "lock", g.name, "token", g.token, "error", err)
+	case g.held && g.check() == nil:
+		g.runtime.Warn("lock lost", "lock", g.name, "token", g.token, "error", loss.reason)
+	}
 }
 
 func (g *Grant) attemptRelease(ctx context.Context) (retry bool, err error) {

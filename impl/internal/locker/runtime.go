@@ -61,6 +61,11 @@ func (r *Runtime) Retrying(name string, err error) {
 	r.Warn("lock acquire failed, retrying", "lock", name, "error", err)
 }
 
+// CleanupFailed logs that a call has ended, and that what it had on the server may still block the lock.
+func (r *Runtime) CleanupFailed(name string, err error) {
+	r.Warn("lock cleanup failed", "lock", name, "error", err)
+}
+
 // Track makes Close wait, for a limited time, until done is called.
 func (r *Runtime) Track() (done func()) {
 	r.begin()
