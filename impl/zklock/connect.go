@@ -1,6 +1,7 @@
 package zklock
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -25,6 +26,7 @@ type config struct {
 	credentials []backend.Credential
 	acl         []zk.ACL
 	dial        zk.Dialer
+	lookup      func(ctx context.Context, host string) ([]string, error)
 	options     locker.Options
 }
 
@@ -45,10 +47,11 @@ func WithAuth(scheme string, secret []byte) Option {
 func WithACL(acl ...zk.ACL) Option { return func(c *config) { c.acl = slices.Clone(acl) } }
 
 // WithDialer sets the function that opens connections, for example with TLS. It receives unresolved host names, and
-// can be called from several goroutines at once.
-func WithDialer(dial zk.Dialer) Option { return func(c *config) { c.dial = dial } }
+// can be called from several goroutines at once. If one name stands for several servers, it must vary the address.
+func WithDialer(dial zk.Dialer) Option { return func(c *config) { c.dial, c.lookup = dial, nil } }
 
-// WithLogger reports failed renewals, lost holds, retries and reconnects as warnings. The default, nil, logs nothing.
+// WithLogger reports failed renewals and releases, lost holds, retries and reconnects as warnings. The default, nil,
+// logs nothing.
 func WithLogger(logger *slog.Logger) Option { return func(c *config) { c.options.Logger = logger } }
 
 // WithoutReentry makes a call with a hold's context queue like any other, so goroutines that share that context exclude
@@ -76,6 +79,7 @@ func Connect(servers []string, options ...Option) (*Locker, error) {
 
 func connect(servers []string, options []Option) (*Locker, error) {
 	c := config{timeout: defaultTimeout, acl: zk.WorldACL(zk.PermAll), dial: net.DialTimeout}
+	c.lookup = net.DefaultResolver.LookupHost
 	for i, option := range options {
 		if option == nil {
 			return nil, fmt.Errorf("option %d is nil; leave it out", i+1)
@@ -90,7 +94,7 @@ func connect(servers []string, options []Option) (*Locker, error) {
 	b, err := backend.Connect(runtime, backend.Config{
 		Random: env.Random, Timing: recipe.Timing{Lease: c.timeout, Drift: clockDrift}, ACL: c.acl, Prefix: nodePrefix,
 		Holder: locker.Process(), Retry: retryPause, RetryMax: longestRetryPause,
-	}, backend.Ensemble{Servers: servers, Dial: c.dial, Credentials: c.credentials})
+	}, backend.Ensemble{Servers: servers, Dial: c.dial, Lookup: c.lookup, Credentials: c.credentials})
 	if err != nil {
 		return nil, err
 	}

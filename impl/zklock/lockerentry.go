@@ -73,3 +73,16 @@ func (c completeClient) Multi(ops ...any) (results []zk.MultiResponse, err error
 	}
 	return results, err
 }
+
+// ChildrenW returns a watch that has already fired, if the client cannot watch children.
+func (c completeClient) ChildrenW(path string) ([]string, *zk.Stat, <-chan zk.Event, error) {
+	if client, ok := c.ZooKeeper.(interface {
+		ChildrenW(path string) ([]string, *zk.Stat, <-chan zk.Event, error)
+	}); ok {
+		return client.ChildrenW(path)
+	}
+	fired := make(chan zk.Event)
+	close(fired)
+	names, stat, err := c.Children(path)
+	return names, stat, fired, err
+}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/internal/locker"
 	"github.com/picklock-dev/picklock/impl/zklock/internal/recipe"
 )
@@ -41,10 +42,13 @@ type limits struct {
 	renewalBytes int
 	// directories bounds the directories that are left for the server to remove, which manages 10,000 a minute.
 	directories int
+	// orphans bounds the ended contenders whose nodes may still appear. A lost connection adds at most its requests.
+	orphans int
 }
 
 var defaultLimits = limits{
 	nameBytes: 4096, nodesPerName: 16, sessionBytes: 1_000_000, requests: 128, renewalBytes: 32 << 10, directories: 1000,
+	orphans: 4096,
 }
 
 // Backend implements locker.Backend.
@@ -56,7 +60,9 @@ type Backend struct {
 	transport *transport // nil if the connection belongs to the caller
 	renewals  *locker.Renewals[*hold]
 	watches   watches
-	closed    atomic.Bool // the connection was closed
+	orphans   orphans
+	latency   atomic.Int64 // of a write, in nanoseconds
+	closed    atomic.Bool  // the connection was closed
 
 	// The rules for deadlines, names and order.
 	deadline  func(*recipe.Evidence) time.Time
@@ -64,6 +70,7 @@ type Backend struct {
 	nodeName  func(id string) string // without the number
 	ordered   func(number int32) bool
 	ahead     func(c *contender, names []string) (predecessor, error)
+	turn      func() time.Duration // see overload.go
 
 	nextCheck int // the index of the hold that the next renewal checks first; only renew uses it
 
@@ -87,6 +94,8 @@ func newBackend(r *locker.Runtime, config Config) *Backend {
 	b.ordered, b.ahead = recipe.Ordered, (*contender).findPredecessor
 	b.nodeName = func(id string) string { return id + "-" + config.Prefix }
 	b.renewals = locker.NewRenewals(r, b.renew)
+	b.orphans = orphans{backend: b, watches: map[string]watch{}}
+	b.turn = b.usualTurn
 	b.current = &session{backend: b}
 	return b
 }
@@ -99,7 +108,7 @@ func (b *Backend) start() {
 // Close closes the connection, if it is the Backend's own. That ends the session and deletes its nodes.
 func (b *Backend) Close() error {
 	if b.transport != nil {
-		b.transport.library.Close()
+		b.transport.close()
 	}
 	return nil
 }
@@ -111,6 +120,20 @@ func (b *Backend) Acquire(ctx context.Context, name string, wait bool) (*locker.
 		return nil, err
 	}
 	c := b.newCall(ctx)
+	b.await(ctx, dir, c, wait)
+	if c.err == errHopeless {
+		// A call waits until its context ends. One whose context outlives its deadline queues again.
+		if impl.Sleep(ctx, b.runtime.Clock, b.runtime.Clock.Until(c.deadline)+b.RetryMax) != nil {
+			return nil, locker.ErrTaken
+		}
+		c = b.newCall(context.Background())
+		b.await(ctx, dir, c, wait)
+	}
+	return c.grant, withAdvice(c.err)
+}
+
+// await returns when the call has been answered.
+func (b *Backend) await(ctx context.Context, dir string, c *call, wait bool) {
 	q := b.enter(dir, c, wait)
 	// ranked: leave does nothing if the call has been answered
 	select {
@@ -119,7 +142,6 @@ func (b *Backend) Acquire(ctx context.Context, name string, wait bool) (*locker.
 		q.leave(c, ctx.Err())
 		<-c.done
 	}
-	return c.grant, withAdvice(c.err)
 }
 
 func (b *Backend) directory(name string) (string, error) {

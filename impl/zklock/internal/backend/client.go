@@ -9,6 +9,7 @@ import (
 // Client is the part of *zk.Conn that a Backend uses.
 type Client interface {
 	impl.ZooKeeper
+	ChildrenW(path string) ([]string, *zk.Stat, <-chan zk.Event, error)
 	CreateContainer(path string, data []byte, flags int32, acl []zk.ACL) (string, error)
 	Multi(ops ...any) ([]zk.MultiResponse, error)
 }
@@ -40,11 +41,17 @@ func (m *meteredClient) write(request func(Client) error) error {
 func (m *meteredClient) writeNow(request func(Client) error) error {
 	b := m.backend
 	s, sent := b.session(), b.runtime.Clock.Now()
+	used := b.transport.connection()
 	err := request(b.Client)
+	if err == zk.ErrSessionMoved && used != nil {
+		// Only a new handshake takes the session back, and ZooKeeper 3.5 keeps the connection after a transaction.
+		_ = used.Close()
+	}
 	b.checkStall(sent, 0)
 	// The client library may keep a request, and send it in its next session.
 	if err == nil && b.session() == s {
 		s.committed(sent)
+		b.noteLatency(b.runtime.Clock.Since(sent))
 	}
 	return err
 }
@@ -109,4 +116,16 @@ func (m *meteredClient) get(path string) (data []byte, stat *zk.Stat, err error)
 func (m *meteredClient) watch(path string) (w watch, err error) {
 	m.read(func(c Client) { _, w.stat, w.events, err = c.GetW(path) })
 	return w, err
+}
+
+// watchChildren lists a directory, which need not exist. The watch fires when the listing is no longer true.
+func (m *meteredClient) watchChildren(dir string) (names []string, w watch, err error) {
+	for exists := true; exists && err == nil; {
+		m.read(func(c Client) { names, _, w.events, err = c.ChildrenW(dir) })
+		if err != zk.ErrNoNode {
+			return names, w, err
+		}
+		m.read(func(c Client) { exists, _, w.events, err = c.ExistsW(dir) })
+	}
+	return nil, w, err
 }

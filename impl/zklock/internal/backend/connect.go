@@ -17,6 +17,8 @@ type Ensemble struct {
 	Servers     []string
 	Dial        zk.Dialer
 	Credentials []Credential
+	// Lookup returns the addresses of a host. If it is nil, Dial gets the host names.
+	Lookup func(ctx context.Context, host string) ([]string, error)
 }
 
 // Credential is an argument of zk.Conn.AddAuth.
@@ -35,7 +37,7 @@ const (
 // Connect returns a Backend on a connection of its own, once that has a session. It fills in the Client and the Events
 // of config, and the granted timeout.
 func Connect(r *locker.Runtime, config Config, e Ensemble) (*Backend, error) {
-	t := &transport{runtime: r, dial: e.Dial}
+	t := &transport{runtime: r, dial: e.Dial, addresses: addresses{runtime: r, lookup: e.Lookup}}
 	config.Timing.Granted = t.grantedTimeout
 	b := newBackend(r, config)
 	t.timing, t.patience, t.checkStall = b.Timing, b.Timing.Timeout, b.checkStall
@@ -47,7 +49,7 @@ func Connect(r *locker.Runtime, config Config, e Ensemble) (*Backend, error) {
 	}
 	t.library, b.transport, b.Client, b.Events = library, t, library, events
 	if err := t.awaitSession(e.Credentials); err != nil {
-		library.Close()
+		t.close()
 		return nil, err
 	}
 	b.start()

@@ -30,9 +30,11 @@ type contender struct {
 	offer   atomic.Pointer[handoff] // set while it waits
 
 	node            node
-	doubtful        bool // a create without a reply may have made another node
-	madeDirectories int  // since its last node
-	released        bool // a release was sent
+	creates         creates
+	leftovers       []string // the paths of nodes that are still to be deleted
+	doubtful        bool     // a create without a reply may have made another node
+	madeDirectories int      // since its last node
+	released        bool     // a release was sent
 }
 
 // node is a contender's node. The zero value is none.
@@ -74,7 +76,7 @@ func (c *contender) run() {
 	defer c.cancel()
 	err := c.compete()
 	// A refused try deletes its node first, or the caller's next try could be refused because of it.
-	removed := err == locker.ErrTaken && recipe.Settled(c.removeNodes())
+	removed := err == locker.ErrTaken && c.removeNodes() == nil && !c.creates.outstanding()
 	switch receiver := c.queue.claim(c, err == nil); {
 	case receiver == nil:
 	case err == nil:
@@ -155,6 +157,7 @@ func (c *contender) list() ([]string, error) {
 	c.node.directory = stat.Czxid
 	for _, name := range names {
 		if c.doubtful && name != own && strings.HasPrefix(name, c.id) {
+			c.creates.saw(c.dir + "/" + name)
 			// An earlier create has taken effect after all. Nobody would ever release that node.
 			return nil, ignoreNoNode(c.client.delete(c.dir + "/" + name))
 		}

@@ -10,5 +10,6 @@
 //  3. A node's name contains a random ID, so a late delete cannot remove another contender's node.
 //
 // The remaining files keep the lock available. queue.go bounds the nodes of a name, renewal.go renews all holds with
-// one write, and transport.go replaces a failed connection in time. A Locker never runs mutants.go.
+// one write, and transport.go replaces a failed connection in time. overload.go keeps the queue short, and orphans.go
+// removes the nodes that no call owns. A Locker never runs mutants.go.
 package backend

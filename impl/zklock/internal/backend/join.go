@@ -26,10 +26,13 @@ func (c *contender) join() error {
 	b := c.backend
 	s := b.session()
 	path, err := c.client.createNode(c.dir+"/"+b.nodeName(c.id), nodeData(c.id, b.Holder))
+	c.creates.session = b.session()
 	switch {
 	case err == nil:
+		c.creates.sent++
+		c.creates.saw(path)
 		c.node, c.madeDirectories = node{path: path}, 0
-		if s == b.session() {
+		if s == c.creates.session {
 			c.node.session = s
 		}
 	case err == zk.ErrNodeExists && c.doubtful:
@@ -38,6 +41,7 @@ func (c *contender) join() error {
 		c.madeDirectories++
 		return ignoreNoNode(b.makeDirectory(c.dir)) // the server may remove an empty parent meanwhile
 	case !recipe.Refused(err) && err != zk.ErrNoServer: // the client library has not sent that request
+		c.creates.sent++
 		c.doubtful = true
 	}
 	return err
@@ -46,13 +50,19 @@ func (c *contender) join() error {
 // findNodes returns the paths of all nodes of this contender, ordered by their names.
 func (c *contender) findNodes() (paths []string, err error) {
 	names, err := c.client.latestChildren(c.dir)
+	return c.ownNodes(names), ignoreNoNode(err)
+}
+
+// ownNodes finds the contender's nodes in a listing, and accounts for them.
+func (c *contender) ownNodes(names []string) (paths []string) {
 	for _, name := range names {
 		if strings.HasPrefix(name, c.id) {
 			paths = append(paths, c.dir+"/"+name)
+			c.creates.saw(c.dir + "/" + name)
 		}
 	}
 	slices.Sort(paths)
-	return paths, ignoreNoNode(err)
+	return paths
 }
 
 // makeDirectory creates a container node and its missing parents.

@@ -194,6 +194,11 @@ func (c *staleSearcher) Children(dir string) ([]string, *zk.Stat, error) {
 	}), stat, err
 }
 
+func (c *staleSearcher) ChildrenW(dir string) ([]string, *zk.Stat, <-chan zk.Event, error) {
+	names, stat, err := c.Children(dir)
+	return names, stat, nil, err
+}
+
 // untidyBackend makes its client skip the deletes that a try sends before it returns.
 type untidyBackend struct {
 	locker.Backend

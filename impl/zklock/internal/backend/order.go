@@ -13,6 +13,7 @@ import (
 type predecessor struct {
 	name     string // "" if the contender is first
 	adjacent bool   // no other node can lie between the two
+	nodes    int    // in front of the contender, as far as their numbers show
 }
 
 // position returns the number of a node, and whether that gives its place in the queue. It does not for a node with
@@ -50,8 +51,11 @@ func (c *contender) findPredecessor(names []string) (predecessor, error) {
 			if sequential(name) {
 				unordered = append(unordered, name)
 			}
-		case recipe.Before(number, own) && (ahead.name == "" || recipe.Before(highest, number)):
-			ahead.name, highest = name, number
+		case recipe.Before(number, own):
+			ahead.nodes++
+			if ahead.name == "" || recipe.Before(highest, number) {
+				ahead.name, highest = name, number
+			}
 		}
 	}
 	if ahead.adjacent = len(unordered) == 0; ahead.adjacent || ahead.name != "" {

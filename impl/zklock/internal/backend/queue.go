@@ -16,7 +16,9 @@ type call struct {
 	done  chan struct{} // closed when grant or err is set
 	grant *locker.Grant
 	err   error
-	late  time.Time // when the last tenth of its time begins; zero if it has no limit
+
+	timeout  time.Duration // zero if it has no limit
+	deadline time.Time
 
 	// The Backend's mutex guards these.
 	taken   bool          // somebody is answering it
@@ -27,7 +29,7 @@ type call struct {
 func (b *Backend) newCall(ctx context.Context) *call {
 	c := &call{done: make(chan struct{})}
 	if left, limited := b.runtime.TimeLeft(ctx); limited {
-		c.late = b.runtime.Clock.Now().Add(left - left/10)
+		c.timeout, c.deadline = left, b.runtime.Clock.Now().Add(left)
 	}
 	return c
 }
@@ -40,7 +42,7 @@ func (c *call) answer(grant *locker.Grant, err error) {
 // queue has this Locker's calls for one name. The Backend's mutex guards it.
 //
 // The first waiter belongs to the first contender, the second to the second, and so on. While each has one, they are
-// served in the order of the server's queue. Waiters beyond limits.nodesPerName have none. When a waiter then gives up,
+// served in the order of the server's queue. Waiters beyond the places have none. When a waiter then gives up,
 // the others move up and no node is deleted. So under overload every node that wins still finds a waiter.
 type queue struct {
 	backend    *Backend
@@ -48,6 +50,8 @@ type queue struct {
 	waiters    list.List
 	contenders []*contender // never more than waiters
 	active     []*contender // those, the contenders of tries, and those that are withdrawing
+	places     int          // limits.nodesPerName, or fewer under overload
+	abandoned  bool         // a waiter has given up since the last grant
 }
 
 // enter adds a call to the queue of a directory.
@@ -56,14 +60,14 @@ func (b *Backend) enter(dir string, c *call, wait bool) *queue {
 	defer b.mutex.Unlock()
 	q := b.queues[dir]
 	if q == nil {
-		q = &queue{backend: b, dir: dir}
+		q = &queue{backend: b, dir: dir, places: b.limits.nodesPerName}
 		b.queues[dir] = q
 	}
 	var err error
 	switch {
 	case wait:
 		c.element = q.waiters.PushBack(c)
-	case q.full():
+	case len(q.active) >= b.limits.nodesPerName:
 		err = cmp.Or(q.active[0].obstacle(), locker.ErrTaken)
 	default:
 		c.try, err = q.startContender(c)
@@ -75,11 +79,11 @@ func (b *Backend) enter(dir string, c *call, wait bool) *queue {
 	return q
 }
 
-func (q *queue) full() bool { return len(q.active) >= q.backend.limits.nodesPerName }
+func (q *queue) crowded() bool { return q.waiters.Len() > q.places }
 
 // balance starts contenders for the waiters that have none, and forgets the queue once it is empty.
 func (q *queue) balance() {
-	for len(q.contenders) < q.waiters.Len() && !q.full() {
+	for len(q.contenders) < q.waiters.Len() && len(q.active) < q.places {
 		c, err := q.startContender(nil)
 		if err == nil {
 			q.contenders = append(q.contenders, c)
@@ -146,8 +150,14 @@ func (q *queue) leave(c *call, contextErr error) {
 	q.take(c).answer(nil, cmp.Or(own.obstacle(), contextErr))
 	if c.try != nil {
 		own.cancel()
-	} else if len(q.contenders) > q.waiters.Len() {
-		own.cancel()
+		return
+	}
+	q.abandoned = true
+	if len(q.contenders) > q.waiters.Len() {
+		if len(q.contenders) > q.places {
+			position = len(q.contenders) - 1 // the nodes near the front are worth more
+		}
+		q.contenders[position].cancel()
 		q.contenders = slices.Delete(q.contenders, position, position+1)
 	}
 }
@@ -159,7 +169,7 @@ func (q *queue) claim(c *contender, won bool) *call {
 	receiver, position := c.try, slices.Index(q.contenders, c)
 	if position >= 0 {
 		receiver = q.waiter(position)
-		if won && q.waiters.Len() > q.backend.limits.nodesPerName {
+		if won && q.crowded() {
 			receiver = q.oldestWithTime()
 		}
 		q.contenders = slices.Delete(q.contenders, position, position+1)
@@ -167,7 +177,9 @@ func (q *queue) claim(c *contender, won bool) *call {
 	if receiver == nil || receiver.taken {
 		return nil
 	}
-	if q.take(receiver); won {
+	q.take(receiver)
+	if won {
+		q.widen()
 		q.retire(c)
 	} else {
 		q.balance()
@@ -180,7 +192,7 @@ func (q *queue) claim(c *contender, won bool) *call {
 func (q *queue) oldestWithTime() *call {
 	now := q.backend.runtime.Clock.Now()
 	for element := q.waiters.Front(); element != nil; element = element.Next() {
-		if c := element.Value.(*call); c.late.IsZero() || now.Before(c.late) {
+		if c := element.Value.(*call); c.deadline.IsZero() || c.deadline.Sub(now) > c.timeout/10 {
 			return c
 		}
 	}

@@ -64,7 +64,7 @@ func TestOverload(t *testing.T) {
 	long.Slow(t)
 	safeguard(t, func(r *rig) error {
 		return overload(r, func(ctx context.Context) context.Context { return ctx })
-	}, unboundedNodes)
+	}, func(b *Backend) { unboundedNodes(b); neverLeaves(b) })
 	if run(t, func(r *rig) error {
 		return overload(r, func(ctx context.Context) context.Context { return noDeadline{ctx} })
 	}, func(*Backend) {}) == nil {
@@ -183,7 +183,7 @@ func TestNoHandoffPastAForeignNode(t *testing.T) {
 	}, func(b *Backend) {
 		b.ahead = func(c *contender, names []string) (predecessor, error) {
 			ahead, err := c.findPredecessor(names)
-			return predecessor{ahead.name, true}, err
+			return predecessor{name: ahead.name, adjacent: true}, err
 		}
 	})
 }

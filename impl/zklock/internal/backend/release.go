@@ -22,7 +22,7 @@ func (c *contender) release(ctx context.Context) (retry bool, err error) {
 		return true, err
 	}
 	loss := c.node.session.loss(err)
-	c.finish()
+	c.finish(err != nil && loss == nil)
 	switch {
 	case loss == nil:
 		return false, withAdvice(err)
@@ -32,11 +32,14 @@ func (c *contender) release(ctx context.Context) (retry bool, err error) {
 	return false, locker.Lost(loss)
 }
 
-// finish removes what a holder may have created besides its node.
-func (c *contender) finish() {
+// finish removes what a holder may have created besides its node, and that node too if its delete was refused.
+func (c *contender) finish(refused bool) {
 	b := c.backend
 	if c.doubtful {
 		b.runtime.Go(c.withdraw)
+	} else if refused {
+		c.leftovers = []string{c.node.path}
+		b.orphans.adopt(c)
 	}
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
@@ -95,12 +98,18 @@ func (c *contender) deleteAndHandOver() error {
 	return c.client.delete(c.node.path)
 }
 
-// withdraw removes the contender's nodes, and retries until that is done or the Locker is closed.
+// withdraw removes the contender's nodes, and retries until the server has answered or the Locker is closed.
 func (c *contender) withdraw() {
 	b := c.backend
 	for failures := 1; ; failures++ {
 		err := c.removeNodes()
+		if recipe.Refused(err) {
+			b.runtime.CleanupFailed(c.dir[1:], withAdvice(err))
+		}
 		if recipe.Settled(err) || b.closed.Load() {
+			if len(c.leftovers) > 0 || c.creates.outstanding() {
+				b.orphans.adopt(c)
+			}
 			return
 		}
 		c.blocker.Store(&err)
@@ -110,23 +119,33 @@ func (c *contender) withdraw() {
 	}
 }
 
-func (c *contender) removeNodes() (err error) {
-	var paths []string
+func (c *contender) removeNodes() error {
+	if c.node.path != "" {
+		c.leftovers = []string{c.node.path}
+	}
 	if c.doubtful {
-		if paths, err = c.findNodes(); err != nil {
+		found, err := c.findNodes()
+		if err != nil {
 			return err
 		}
-	} else if c.node.path != "" {
-		paths = append(paths, c.node.path)
+		c.leftovers = found
 	}
-	if c.madeDirectories > 0 {
-		// ZooKeeper never removes a container that has had no child. It refuses this delete if there is one.
-		paths = append(paths, c.dir)
+	if err := c.deleteLeftovers(); err != nil || c.madeDirectories == 0 {
+		return err
 	}
-	for _, path := range paths {
-		if err := c.client.delete(path); !recipe.Settled(err) {
+	// ZooKeeper never removes a container that has had no child. It refuses this delete if there is one.
+	if err := c.client.delete(c.dir); !recipe.Settled(err) {
+		return err
+	}
+	return nil
+}
+
+func (c *contender) deleteLeftovers() error {
+	for len(c.leftovers) > 0 {
+		if err := ignoreNoNode(c.client.delete(c.leftovers[0])); err != nil {
 			return err
 		}
+		c.leftovers = c.leftovers[1:]
 	}
 	return nil
 }

@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"io"
+	"log/slog"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -54,6 +57,8 @@ type rig struct {
 	timeout   time.Duration
 	roundTrip time.Duration
 	service   time.Duration // how long the server takes for each request
+	lookup    func(context.Context, string) ([]string, error)
+	log       logged
 	server    atomic.Pointer[listener]
 }
 
@@ -84,15 +89,20 @@ type process struct {
 	counts  *countingClient
 }
 
+func testConfig(random io.Reader, timeout time.Duration) Config {
+	return Config{
+		Random: random, Timing: recipe.Timing{Lease: timeout, Drift: 10_000}, ACL: zk.WorldACL(zk.PermAll),
+		Prefix: "lock-", Retry: 50 * time.Millisecond, RetryMax: time.Second,
+	}
+}
+
 // connect returns a Locker that reaches the server under each of the addresses.
 func (r *rig) connect(addresses ...string) process {
 	env, l := locker.Production(), &link{rig: r}
 	env.Clock = cmp.Or(r.clock, env.Clock)
-	runtime := locker.NewRuntime(env, locker.Options{})
-	b, err := Connect(runtime, Config{
-		Random: env.Random, Timing: recipe.Timing{Lease: r.timeout, Drift: 10_000}, ACL: zk.WorldACL(zk.PermAll),
-		Prefix: "lock-", Retry: 50 * time.Millisecond, RetryMax: time.Second,
-	}, Ensemble{Servers: append(addresses, "a:1"), Dial: l.dial})
+	runtime := locker.NewRuntime(env, locker.Options{Logger: slog.New(&r.log)})
+	b, err := Connect(runtime, testConfig(env.Random, r.timeout),
+		Ensemble{Servers: append(addresses, "a:1"), Dial: l.dial, Lookup: r.lookup})
 	r.must(err)
 	synctest.Wait()
 	p := process{locker.New("zklock", runtime, b), l, b, &countingClient{Client: b.Client}}
@@ -129,6 +139,37 @@ func lost(hold impl.Hold) error { return context.Cause(hold.Context()) }
 
 func noWork(context.Context, int64) error { return nil }
 
+// logged is a slog.Handler that keeps the errors of its records.
+type logged struct {
+	slog.Handler
+	mutex sync.Mutex
+	err   error
+}
+
+func (l *logged) Enabled(context.Context, slog.Level) bool { return true }
+
+func (l *logged) Handle(_ context.Context, record slog.Record) error {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	for attribute := range record.Attrs {
+		err, _ := attribute.Value.Any().(error)
+		l.err = errors.Join(l.err, err)
+	}
+	return nil
+}
+
+// want fails unless an error has been logged since the last call.
+func (l *logged) want(target error) error {
+	synctest.Wait()
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	if !errors.Is(l.err, target) {
+		return fmt.Errorf("the log has %v; want %v", l.err, target)
+	}
+	l.err = nil
+	return nil
+}
+
 type countingClient struct {
 	Client
 	watches, listings, transactions atomic.Int64
@@ -142,6 +183,11 @@ func (c *countingClient) GetW(path string) ([]byte, *zk.Stat, <-chan zk.Event, e
 func (c *countingClient) Children(path string) ([]string, *zk.Stat, error) {
 	c.listings.Add(1)
 	return c.Client.Children(path)
+}
+
+func (c *countingClient) ChildrenW(path string) ([]string, *zk.Stat, <-chan zk.Event, error) {
+	c.listings.Add(1)
+	return c.Client.ChildrenW(path)
 }
 
 func (c *countingClient) Multi(ops ...any) ([]zk.MultiResponse, error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -31,11 +32,14 @@ type transport struct {
 	granted atomic.Int64 // the session timeout
 	zxid    atomic.Int64 // the latest that the session has seen
 	failure atomic.Pointer[string]
+	closed  atomic.Bool
 
 	// Only the library's connection loop uses these.
+	addresses    addresses
 	servers      []string
 	next, tried  int
-	rest         bool // before the next dial
+	rest         bool      // before the next dial
+	dialed       time.Time // when the latest dial began
 	abort        clockwork.Timer
 	refusals     int // handshakes without a reply, in a row
 	refusedSince time.Time
@@ -49,10 +53,31 @@ func (t *transport) grantedTimeout() time.Duration { return time.Duration(t.gran
 // Init receives the servers in random order.
 func (t *transport) Init(servers []string) error {
 	t.servers = servers
+	for _, server := range servers {
+		t.addresses.add(server)
+	}
 	return nil
 }
 
-func (t *transport) Len() int { return len(t.servers) }
+func (t *transport) Len() int { return len(t.addresses.hosts) }
+
+// connection returns the present connection, if there is one. t may be nil.
+func (t *transport) connection() *conn {
+	if t == nil {
+		return nil
+	}
+	return t.current.Load()
+}
+
+// close ends the session, or else lets it expire. The library alone drops its request to close if its queue stays full,
+// and then reconnects and pings for good.
+func (t *transport) close() {
+	t.library.Close()
+	t.closed.Store(true)
+	if c := t.connection(); c != nil {
+		_ = c.Close()
+	}
+}
 
 // Next is called before each dial. If it asks for a pause, the library fails the requests that wait to be sent, and
 // sleeps for a second.
@@ -66,7 +91,7 @@ func (t *transport) Next() (server string, pause bool) {
 		t.tried, t.rest = 0, t.urgent()
 		pause = !t.rest
 	}
-	return t.servers[t.next], pause
+	return t.servers[t.next], pause || t.closed.Load() // a closed library ends at a pause
 }
 
 // ended records how a connection has ended.
@@ -97,6 +122,9 @@ func (t *transport) open(network, _ string, timeout time.Duration) (net.Conn, er
 	c := newConn(t, d.conn, t.servers[d.server])
 	t.current.Store(c)
 	t.abort = t.runtime.Clock.AfterFunc(t.handshakeLimit(), func() { _ = c.Close() })
+	if t.closed.Load() {
+		_ = c.Close()
+	}
 	return c, nil
 }
 
@@ -125,9 +153,23 @@ func (t *transport) dialOrGiveUp(network string, timeout time.Duration) dialed {
 	}
 	if t.rest {
 		t.rest = false
-		_ = impl.Sleep(t.runtime.Context, t.runtime.Clock, t.timing.Timeout()/dialsPerTimeout)
+		if pause := t.timing.Timeout()/dialsPerTimeout - t.runtime.Clock.Since(t.dialed); pause > 0 {
+			_ = impl.Sleep(t.runtime.Context, t.runtime.Clock, pause)
+		}
+	}
+	if t.tried == 0 && t.addresses.lookup != nil {
+		t.resolve(timeout)
 	}
 	return t.dialAny(network, timeout)
+}
+
+// resolve updates the servers before a round of dials. A hold does not wait for DNS.
+func (t *transport) resolve(limit time.Duration) {
+	if t.urgent() {
+		limit = 0
+	}
+	t.addresses.refresh(limit)
+	t.servers, t.next = t.addresses.inTurn(slices.Concat(t.servers[t.next:], t.servers[:t.next])), 0
 }
 
 // dialAny dials the next server. For a hold it starts further dials meanwhile and takes the first that succeeds,
@@ -138,6 +180,7 @@ func (t *transport) dialAny(network string, timeout time.Duration) dialed {
 	t.startDial(network, timeout, results, decided)
 	ticker := t.runtime.Clock.NewTicker(t.timing.Timeout() / dialsPerTimeout)
 	defer ticker.Stop()
+	end := t.runtime.Clock.Now().Add(timeout + max(t.timing.Timeout()/3, timeout))
 	for pending := 1; ; {
 		// ranked: a dial that was started in vain is closed
 		select {
@@ -145,6 +188,8 @@ func (t *transport) dialAny(network string, timeout time.Duration) dialed {
 			if t.urgent() {
 				pending++
 				t.startDial(network, timeout, results, decided)
+			} else if t.runtime.Clock.Until(end) <= 0 {
+				return dialed{err: locker.ErrNoReply} // the dialer ignores its timeout, perhaps in a TLS handshake
 			}
 		case d := <-results:
 			if d.err == nil {
@@ -158,10 +203,11 @@ func (t *transport) dialAny(network string, timeout time.Duration) dialed {
 }
 
 func (t *transport) startDial(network string, timeout time.Duration, results chan<- dialed, decided <-chan struct{}) {
-	d := dialed{server: t.next}
+	d, address := dialed{server: t.next}, t.servers[t.next]
 	t.next, t.tried = (t.next+1)%len(t.servers), t.tried+1
+	t.dialed = t.runtime.Clock.Now()
 	t.runtime.Go(func() {
-		d.conn, d.err = t.dial(network, t.servers[d.server], timeout)
+		d.conn, d.err = t.dial(network, address, timeout)
 		// ranked: nobody receives once decided is closed
 		select {
 		case results <- d:

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -144,5 +146,110 @@ func TestWaiterKeepsItsPlaceAcrossAReconnect(t *testing.T) {
 			return errors.New("the second waiter has overtaken the first")
 		}
 		return nil
+	})
+}
+
+// The requests of the calls fill the library's queue during a slow handshake, so it drops its request to close.
+func TestCloseDuringAReconnectEndsTheSession(t *testing.T) {
+	for _, libraryOnly := range []bool{false, true} {
+		err := run(t, func(r *rig) error {
+			r.timeout = 30 * time.Second
+			p := r.connect()
+			transport, library := p.backend.transport, p.backend.transport.library
+			if libraryOnly {
+				p.backend.transport = nil
+			}
+			hold := r.acquire(p, "job")
+			transport.dial = func(network, address string, timeout time.Duration) (net.Conn, error) {
+				time.Sleep(6 * time.Second)
+				return p.dial(network, address, timeout)
+			}
+			p.set(closed)
+			p.set(none)
+			r.settle()
+			for i := range 20 {
+				go p.Do(r.t.Context(), fmt.Sprint(i), noWork)
+			}
+			r.settle()
+			go hold.Release(r.t.Context())
+			r.settle()
+			_ = p.Close()
+			library.Close()
+			time.Sleep(2 * r.timeout)
+			return wantFree(r, "job")
+		}, func(*Backend) {})
+		if (err != nil) != libraryOnly {
+			t.Errorf("closing only the library: %v; a rival gets %v", libraryOnly, err)
+		}
+	}
+}
+
+func TestDialerWithoutATimeout(t *testing.T) {
+	safeguard(t, func(r *rig) error {
+		p := r.connect()
+		var hung atomic.Bool
+		p.backend.transport.dial = func(network, address string, timeout time.Duration) (net.Conn, error) {
+			if !hung.Swap(true) {
+				<-r.t.Context().Done()
+			}
+			return p.dial(network, address, timeout)
+		}
+		p.set(closed)
+		p.set(none)
+		ctx, cancel := context.WithTimeout(r.t.Context(), r.timeout)
+		defer cancel()
+		return p.Do(ctx, "job", noWork)
+	})
+}
+
+// DNS keeps its order, and is silent together with the server.
+func TestFrozenAddressOfAHostIsSkipped(t *testing.T) {
+	safeguard(t, func(r *rig) error {
+		var silent atomic.Bool
+		r.lookup = func(ctx context.Context, _ string) ([]string, error) {
+			if silent.Swap(false) {
+				<-ctx.Done()
+			}
+			return []string{"127.0.0.1", "127.0.0.2"}, ctx.Err()
+		}
+		return throughoutAPeriod(r, 0, nil, func(p process) {
+			silent.Store(true)
+			p.freezeServer()
+		})
+	}, func(b *Backend) { b.transport.addresses.hosts[0].ips.Store(&[]string{"127.0.0.1"}) })
+}
+
+func TestHostGetsANewAddress(t *testing.T) {
+	safeguard(t, func(r *rig) error {
+		var lookups atomic.Int32
+		r.lookup = func(context.Context, string) ([]string, error) {
+			return []string{fmt.Sprint("127.0.0.", lookups.Add(1))}, nil
+		}
+		return throughoutAPeriod(r, r.timeout, nil, process.freezeServer)
+	})
+}
+
+// movedSession answers transactions as ZooKeeper 3.5 does, until the connection is replaced.
+type movedSession struct {
+	Client
+	transport *transport
+	stale     *conn
+}
+
+func (c movedSession) Multi(ops ...any) ([]zk.MultiResponse, error) {
+	if c.transport.connection() == c.stale {
+		return []zk.MultiResponse{{Error: zk.ErrSessionMoved}}, zk.ErrSessionMoved
+	}
+	return c.Client.Multi(ops...)
+}
+
+func TestMovedSessionIsTakenBack(t *testing.T) {
+	safeguard(t, func(r *rig) error {
+		p := r.connect()
+		b := p.backend
+		b.Client = movedSession{b.Client, b.transport, b.transport.connection()}
+		hold := r.acquire(p, "job")
+		time.Sleep(r.timeout)
+		return lost(hold)
 	})
 }

@@ -1,6 +1,7 @@
 package backend
 
 import (
+	"context"
 	"maps"
 	"sync"
 	"time"
@@ -11,9 +12,18 @@ import (
 	"github.com/picklock-dev/picklock/impl/internal/locker"
 )
 
-// wait returns when the predecessor may be gone. Only a handoff says that the contender is first: a predecessor that
-// gives up its place also fires the watch.
+// wait returns when the predecessor may be gone, or the queue must be counted again. Only a handoff says that the
+// contender is first: a predecessor that gives up its place also fires the watch.
 func (c *contender) wait(ahead predecessor) (handedOver bool, err error) {
+	waiting := c.ctx
+	patience, limited := c.queue.keepPlace(c, ahead.nodes)
+	if limited && patience <= 0 {
+		return false, nil
+	} else if limited {
+		var cancel context.CancelFunc
+		waiting, cancel = impl.WithTimeout(c.ctx, c.backend.runtime.Clock, patience)
+		defer cancel()
+	}
 	path := c.dir + "/" + ahead.name
 	w, found := c.backend.watches.find(path)
 	if !found {
@@ -33,12 +43,12 @@ func (c *contender) wait(ahead predecessor) (handedOver bool, err error) {
 		defer c.offer.Store(nil)
 	}
 	c.blocker.Store(&locker.ErrTaken)
-	c.awaitEvent(w)
+	c.awaitEvent(waiting, w)
 	return offer.await(c.ctx), nil
 }
 
 // awaitEvent returns when the watch fires or the context ends. Its timer shows a pause of the process.
-func (c *contender) awaitEvent(w watch) {
+func (c *contender) awaitEvent(ctx context.Context, w watch) {
 	b := c.backend
 	interval := b.Timing.PingInterval()
 	for waiting := true; waiting; {
@@ -48,7 +58,7 @@ func (c *contender) awaitEvent(w watch) {
 		case <-timer.Chan():
 		case <-w.events:
 			waiting = false
-		case <-c.ctx.Done():
+		case <-ctx.Done():
 			waiting = false
 		}
 		timer.Stop()
