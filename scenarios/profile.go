@@ -48,7 +48,7 @@ const (
 	DefaultProfile = "loopback"
 )
 
-// loopback was measured with "picklock calibrate"; docs/internals/measurements.md has the method.
+// loopback was measured with "picklock calibrate"; docs/reference/benchmarks.md has the method.
 var loopback = Profile{
 	Name: DefaultProfile,
 	Redis: RedisTimes{

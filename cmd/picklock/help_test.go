@@ -37,6 +37,7 @@ var givenCommands = regexp.MustCompile("(?m)^ {4}picklock ([a-z].*)$|`picklock (
 // TestGivenCommands parses each command that a document or an example of the help gives.
 func TestGivenCommands(t *testing.T) {
 	files := []string{filepath.Join(docs, "..", "README.md"), filepath.Join(docs, "..", "ARCHITECTURE.md"), "doc.go"}
+	files = append(files, filepath.Join(docs, "..", "CONTRIBUTING.md"))
 	pages, err := filepath.Glob(filepath.Join(docs, "*", "*.md"))
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("there are no pages in %s: %v", docs, err)

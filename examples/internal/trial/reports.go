@@ -26,23 +26,23 @@ func Port(name string) func(broken bool) picklock.Lock {
 
 // developedWith has the ports of reports that the suite was developed with. They do not count towards the rate.
 var developedWith = map[string]func(broken bool) picklock.Lock{
-	"doubledPrefix":        doubledPrefix,
-	"sharedBucket":         sharedBucket,
-	"popThenRecord":        popThenRecord,
-	"shortLivedSet":        shortLivedSet,
-	"resetByConstructor":   resetByConstructor,
-	"missingArgument":      missingArgument,
-	"firstReadersGate":     firstReadersGate,
-	"refusedWinner":        refusedWinner,
-	"leaderAfterLoss":      leaderAfterLoss,
-	"fixedDeadline":        fixedDeadline,
-	"swapAfterRelease":     swapAfterRelease,
-	"lateSubscription":     lateSubscription,
-	"countThenJoin":        countThenJoin,
-	"readOfDeletedNode":    readOfDeletedNode,
-	"releaseOnNewObject":   releaseOnNewObject,
-	"watchOnDeletedNode":   watchOnDeletedNode,
-	"candidateWithoutNode": candidateWithoutNode,
+	"doubledPrefix":        doubledPrefix,        // https://github.com/AlphaYu/adnc/pull/22
+	"sharedBucket":         sharedBucket,         // https://github.com/spring-projects/spring-integration/issues/11146
+	"popThenRecord":        popThenRecord,        // https://github.com/dv/redis-semaphore/issues/49
+	"shortLivedSet":        shortLivedSet,        // https://github.com/symfony/symfony/pull/37977
+	"resetByConstructor":   resetByConstructor,   // https://github.com/bluele/redis-semaphore/issues/2
+	"missingArgument":      missingArgument,      // https://github.com/wangfeiing/rwlock/issues/2
+	"firstReadersGate":     firstReadersGate,     // https://github.com/ctfer-io/ctfd-chall-manager/pull/167
+	"refusedWinner":        refusedWinner,        // https://github.com/wolph/portalocker/issues/143
+	"leaderAfterLoss":      leaderAfterLoss,      // https://github.com/triggerdotdev/trigger.dev/pull/4918
+	"fixedDeadline":        fixedDeadline,        // https://github.com/1024pix/pix/issues/12490
+	"swapAfterRelease":     swapAfterRelease,     // https://github.com/kenn/redis-mutex/issues/5
+	"lateSubscription":     lateSubscription,     // https://github.com/redisson/redisson/pull/93
+	"countThenJoin":        countThenJoin,        // https://github.com/bloomberg/pybossa/pull/753
+	"readOfDeletedNode":    readOfDeletedNode,    // https://github.com/xing4git/blog/issues/1
+	"releaseOnNewObject":   releaseOnNewObject,   // https://github.com/Netflix/conductor/pull/1791
+	"watchOnDeletedNode":   watchOnDeletedNode,   // https://github.com/shayhatsor/zookeeper/issues/26
+	"candidateWithoutNode": candidateWithoutNode, // https://github.com/Dataman-Cloud/swan/pull/924
 }
 
 // reports are in the order of their selection.
