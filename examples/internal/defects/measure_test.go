@@ -14,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/examples/internal/forms"
 	"github.com/picklock-dev/picklock/internal/base/chance"
+	"github.com/picklock-dev/picklock/internal/dev/threshold"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -27,7 +28,7 @@ var (
 	estimate = flag.Bool("estimate", false, "derive the combinations of bugs from the runs with one bug")
 )
 
-// TestMeasure prints the names of each bug, and how often a third bug fails a test that accepts two.
+// TestMeasure checks that each bug has few names, and that a third bug fails a test that accepts two.
 func TestMeasure(t *testing.T) {
 	if *measured == "" {
 		t.Skip("it takes minutes; see the README")
@@ -43,6 +44,10 @@ func TestMeasure(t *testing.T) {
 	}
 	fmt.Printf("%d names for %d bugs: %.2f per bug\n", sum.names, sum.bugs, float64(sum.names)/float64(sum.bugs))
 	fmt.Printf("third bug caught in %d of %d cases, %d of them by a new name\n", sum.caught, sum.cases, sum.byName)
+	if sum.names > 2*sum.bugs {
+		t.Error("want at most 2 names per bug")
+	}
+	threshold.AtLeast(t, 90, sum.caught, sum.cases, "third bugs are caught")
 }
 
 // runInstrumented repeats the test in the instrumented build. It runs its seeds itself, to learn the name of each.
@@ -166,6 +171,9 @@ func (sum *score) add(t *testing.T, s Subject) {
 		counts := tr.found[bug].counts()
 		sum.bugs, sum.names = sum.bugs+1, sum.names+len(counts)
 		fmt.Printf("%s, %s: %v\n", s.Name, bug, counts)
+		if len(counts) == 0 {
+			t.Errorf("%s: %q is not found", s.Name, bug)
+		}
 	}
 	if !*estimate {
 		all := run(t, s.With(s.Bugs...), nil)

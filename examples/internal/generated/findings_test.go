@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/examples/internal/generated/point"
+	"github.com/picklock-dev/picklock/internal/dev/threshold"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/repair"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
@@ -185,15 +186,21 @@ func TestCountFindings(t *testing.T) {
 	if len(points) == 0 {
 		t.Skip("it needs -draw or -points")
 	}
-	b, counts := newBench(t), map[count]int{}
+	b, counts, ran := newBench(t), map[count]int{}, 0
 	for _, p := range points {
 		t.Run(lean(p).String(), func(t *testing.T) {
 			result := b.count(t, lean(p))
 			counts[result]++
+			ran++
 			t.Log("=>", result)
 		})
 	}
 	for _, result := range slices.Sorted(maps.Keys(counts)) {
 		t.Logf("%3d  %s", counts[result], result)
 	}
+	percent := 85
+	if *bugsFlag == 2 { // one bug often masks the other
+		percent = 50
+	}
+	threshold.AtLeast(t, percent, counts[exact], ran, "programs have "+string(exact))
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/examples/internal/generated/point"
+	"github.com/picklock-dev/picklock/internal/dev/threshold"
 )
 
 var (
@@ -72,7 +73,7 @@ func TestSample(t *testing.T) {
 	}
 }
 
-// TestScore prints the mistakes and the score of any points. It fails only if a program cannot be run.
+// TestScore prints the mistakes and the score of any points. It fails if too many verdicts are wrong.
 func TestScore(t *testing.T) {
 	if *languageFlag != "" && !slices.Contains(point.Languages(), *languageFlag) {
 		t.Fatalf("-language %s: want one of %v", *languageFlag, point.Languages())
@@ -116,6 +117,8 @@ func TestScore(t *testing.T) {
 		}
 	}
 	fmt.Println(score)
+	threshold.AtLeast(t, 85, score.Found, score.Broken, "bugs are found")
+	threshold.AtLeast(t, 90, score.Correct-score.FalseAlarms, score.Correct, "correct programs have no false alarm")
 }
 
 // withTwins puts its twin before each broken point, and leaves out repetitions.

@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/internal/base/chance"
+	"github.com/picklock-dev/picklock/internal/dev/threshold"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
@@ -30,7 +31,7 @@ var (
 	failing  = flag.String("failing", "", "a directory that remembers the failing seeds, so that only they run next time")
 )
 
-// TestMeasure accepts the defects of each lock as a failure prints them, and says which changes then fail the test.
+// TestMeasure accepts the defects of each lock as a failure prints them, and checks which changes then fail the test.
 func TestMeasure(t *testing.T) {
 	if *measured == "" {
 		t.Skip("it takes minutes; -measure . runs it")
@@ -53,17 +54,25 @@ func TestMeasure(t *testing.T) {
 		t.Fatalf("-measure: %v", err)
 	}
 	chance.Prepare(t)
+	var sum score
 	for _, s := range Subjects {
 		changes := slices.DeleteFunc(slices.Concat(s.Harmless, s.Bugs), func(change string) bool {
 			return !chosen.MatchString(s.Name + "/" + change)
 		})
 		if len(changes) > 0 {
-			measure(t, s, changes)
+			sum.measure(t, s, changes)
 		}
 	}
+	if sum.bugs+sum.harmless == 0 {
+		t.Errorf("-measure: no change matches %s", chosen)
+	}
+	threshold.AtLeast(t, 80, sum.caught, sum.bugs, "new bugs fail the test")
+	threshold.AtLeast(t, 90, sum.harmless-sum.alarms, sum.harmless, "harmless changes pass it")
 }
 
-func measure(t *testing.T, s Subject, changes []string) {
+type score struct{ bugs, caught, harmless, alarms int }
+
+func (sum *score) measure(t *testing.T, s Subject, changes []string) {
 	signed := accept(runSuite(t, s, ""))
 	unsigned := &campaign.Baseline{Defects: slices.Clone(signed.Defects)}
 	for i, k := range signed.Defects {
@@ -72,10 +81,15 @@ func measure(t *testing.T, s Subject, changes []string) {
 	}
 	for _, change := range changes {
 		kind, rows := "harmless", runSuite(t, s, change)
+		tried, failed := &sum.harmless, &sum.alarms
 		if slices.Contains(s.Bugs, change) {
-			kind = "bug"
+			kind, tried, failed = "bug", &sum.bugs, &sum.caught
 		}
 		without, with := compare(rows, unsigned), compare(rows, signed)
+		*tried++
+		if verdict(with) == "fails" {
+			*failed++
+		}
 		fmt.Printf("%s %s/%s: %s; without signatures it %s\n", kind, s.Name, change, verdict(with), verdict(without))
 		for _, d := range with {
 			fmt.Printf("    %s %s in %d seeds: %s %q\n", d.Status, d.Name, d.Seeds, d.Signatures, d.Notes())

@@ -173,13 +173,3 @@ func (l *Ledger) RoleOfRemoval(e *Entry, holder *Grant) Role {
 	}
 	return Acquire
 }
-
-// IsClient reports whether a machine has made a call.
-func (l *Ledger) IsClient(machine string) bool {
-	for _, m := range l.machines { // order-free: any will do
-		if m == machine {
-			return true
-		}
-	}
-	return false
-}
