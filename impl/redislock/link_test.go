@@ -2,6 +2,7 @@ package redislock
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"io"
 	"net"
@@ -26,6 +27,10 @@ type link struct {
 	dropReply, dropRequest, delayRequest atomic.Bool
 	// dropMessages silences the next connection that receives a published message.
 	dropMessages atomic.Bool
+
+	// deaf drops the replies to all scripts, and latency delays all replies.
+	deaf    atomic.Bool
+	latency atomic.Int64
 
 	scripts, subscriptions atomic.Int64
 
@@ -75,13 +80,21 @@ func withLink(t *testing.T, test func(*testing.T, *link)) {
 
 // client has go-redis's default timeouts. Its pool is never full, since go-redis shares that timer between tests.
 func (l *link) client(maxRetries int) *redis.Client {
-	client := redis.NewClient(&redis.Options{
-		Addr: "127.0.0.1:1", MaxRetries: maxRetries, PoolSize: 1000, Protocol: 2, DisableIdentity: true,
-		Dialer: l.dial,
-	})
+	return l.clientWith(redis.Options{MaxRetries: maxRetries})
+}
+
+func (l *link) clientWith(o redis.Options) *redis.Client {
+	o.Addr, o.PoolSize, o.Protocol, o.DisableIdentity = "127.0.0.1:1", cmp.Or(o.PoolSize, 1000), 2, true
+	if o.Dialer == nil {
+		o.Dialer = l.dial
+	}
+	client := redis.NewClient(&o)
 	l.t.Cleanup(func() { _ = client.Close() })
 	return client
 }
+
+// beside returns an independent link to the same server.
+func (l *link) beside() *link { return &link{Miniredis: l.Miniredis, t: l.t} }
 
 type linkConn struct {
 	net.Conn
@@ -103,7 +116,8 @@ func (c *linkConn) Write(request []byte) (int, error) {
 	}
 	if bytes.Contains(request, []byte("EVALSHA")) || bytes.Contains(request, []byte(backend.RenewScript)) {
 		c.link.scripts.Add(1)
-		if c.broken = c.link.dropReply.Swap(false); c.link.dropRequest.Swap(false) {
+		c.broken = c.link.dropReply.Swap(false) || c.link.deaf.Load()
+		if c.link.dropRequest.Swap(false) {
 			return len(request), nil
 		} else if c.link.delayRequest.Swap(false) {
 			time.Sleep(requestDelay)
@@ -115,6 +129,7 @@ func (c *linkConn) Write(request []byte) (int, error) {
 func (c *linkConn) Read(reply []byte) (int, error) {
 	for {
 		n, err := c.Conn.Read(reply)
+		time.Sleep(time.Duration(c.link.latency.Load()))
 		if c.broken {
 			return 0, io.EOF
 		}

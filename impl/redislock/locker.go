@@ -2,7 +2,6 @@ package redislock
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"reflect"
@@ -68,14 +67,15 @@ func WithReplicas(n int) Option { return func(c *config) { c.Replicas = n } }
 // exclude each other.
 func WithPrefix(prefix string) Option { return func(c *config) { c.Prefix = prefix } }
 
-// WithLogger reports failed renewals, lost holds and retries to logger, as warnings. By default nothing is logged.
+// WithLogger reports failed renewals and releases, lost holds and retries as warnings. By default nothing is logged.
 func WithLogger(logger *slog.Logger) Option { return func(c *config) { c.options.Logger = logger } }
 
 // WithoutReentry makes a call that has the context of a hold wait like any other. Goroutines that share that context
 // then exclude each other, and a nested call waits for itself until its context ends.
 func WithoutReentry() Option { return func(c *config) { c.options.NoReentry = true } }
 
-// New returns a Locker that uses client, which may have go-redis's default options. It does not connect yet.
+// New returns a Locker that uses client, which may have go-redis's default options. It does not connect yet. It
+// refuses a redis.Ring, and any type that embeds one.
 //
 // A renewal that fails or gets no reply is repeated over a new connection, with the dialer and credentials of client
 // but without its hooks. That needs a *redis.Client or a *redis.ClusterClient, or a type that embeds one.
@@ -101,13 +101,10 @@ func New(client redis.UniversalClient, options ...Option) (*Locker, error) {
 }
 
 func (c config) check(client redis.UniversalClient) error {
-	_, isRing := client.(*redis.Ring)
-	switch value := reflect.ValueOf(client); {
-	case client == nil || value.Kind() == reflect.Pointer && value.IsNil():
-		return errors.New("the client is nil; pass one from redis.NewClient, NewFailoverClient or NewClusterClient")
-	case isRing:
-		return errors.New("a redis.Ring moves keys when a shard fails, which would admit two holders; " +
-			"pass a client of one shard")
+	if err := checkClient(reflect.ValueOf(client), 0); err != nil {
+		return err
+	}
+	switch {
 	case c.Lease < minLease || c.Lease > maxLease:
 		return fmt.Errorf("WithLease(%v): want 100ms to 24h", c.Lease)
 	case c.Replicas < 0:

@@ -228,3 +228,46 @@ func TestLockerNeedsOnlyTheListedCommands(t *testing.T) {
 		waiter.Wait()
 	}
 }
+
+func TestMissingReplicaBlocksNoOtherLocker(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	server := realserver.NewNetwork(t).Redis()
+	go newLocker(t, server.Admin, patientLease, WithReplicas(1)).Do(t.Context(), "job", noWork)
+	realserver.Await(t, "the grant", func() bool { return server.Do("EXISTS", "picklock:{job}") == int64(1) })
+	succeed(t, newLocker(t, server.Admin, patientLease).Do(within(t, time.Minute), "job", noWork))
+}
+
+// One machine has the primary and the Sentinel that the client asks.
+func TestHoldSurvivesASilentSentinel(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	for fault, readTimeout := range map[string]time.Duration{"frozen": time.Second, "unreachable": 0} {
+		t.Run(fault, func(t *testing.T) {
+			t.Parallel()
+			network := realserver.NewNetwork(t)
+			servers := network.Sentinel(1500 * time.Millisecond)
+			hold := troubledHold(t, connect(t, redis.UniversalOptions{
+				Addrs: servers.Addrs[:1], MasterName: realserver.PrimaryName, Dialer: network.Node().Dial,
+				ReadTimeout: readTimeout,
+			}), "leader")
+			realserver.Await(t, "the replica to have the key", func() bool {
+				return servers.Replica.Do("EXISTS", "picklock:{leader}") == int64(1)
+			})
+			for _, server := range []*realserver.Redis{servers.Primary, servers.Sentinels[0]} {
+				defer server.Kill()
+				server.Pause()
+				if fault == "unreachable" {
+					network.Partition(server.Node)
+				}
+			}
+			realserver.Await(t, "the promotion", func() bool {
+				return servers.Replica.Info("role") == "master" || hold.Context().Err() != nil
+			})
+			if time.Until(hold.Deadline()) < troubledLease/4 {
+				t.Skip("the two Sentinels have taken too long to agree")
+			}
+			awaitRenewal(t, hold)
+		})
+	}
+}

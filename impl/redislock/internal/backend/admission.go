@@ -11,21 +11,21 @@ import (
 	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
-// poolShare limits one kind of request to half of the client's pool for each server.
+// poolShare limits one kind of request to a part of the client's pool for each server.
 type poolShare struct {
 	mutex sync.Mutex               // never held across a wait
 	slots map[string]chan struct{} // by address
 }
 
-// of returns a channel that has an element for each request in progress.
-func (s *poolShare) of(server *redis.Options) chan struct{} {
+// of returns a channel that has an element for each request in progress. It has room for PoolSize/part.
+func (s *poolShare) of(server *redis.Options, part int) chan struct{} {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	if s.slots == nil {
 		s.slots = map[string]chan struct{}{}
 	}
 	if s.slots[server.Addr] == nil {
-		s.slots[server.Addr] = make(chan struct{}, max(server.PoolSize/2, 1))
+		s.slots[server.Addr] = make(chan struct{}, max(server.PoolSize/part, 1))
 	}
 	return s.slots[server.Addr]
 }
@@ -34,23 +34,24 @@ func (s *poolShare) of(server *redis.Options) chan struct{} {
 // application's commands, and the release that they are all waiting for.
 type admission struct {
 	client   goredis.Doer // nil admits everything
-	share    poolShare
-	answered atomic.Bool // from then on, a ClusterClient finds a node without a request
+	attempts poolShare    // half of the pool
+	cleanups poolShare    // a quarter, for those that may free a lock and so must not wait behind attempts
+	answered atomic.Bool  // from then on, a ClusterClient finds a node without a request
 }
 
 var errBacklog = errors.New("too many calls are waiting for a connection to Redis")
 
 // slotsFor returns nil if there is no limit.
-func (a *admission) slotsFor(ctx context.Context, key string) chan struct{} {
+func (a *admission) slotsFor(ctx context.Context, key string, share *poolShare, part int) chan struct{} {
 	switch client := a.client.(type) {
 	case goredis.Single:
-		return a.share.of(client.Options())
+		return share.of(client.Options(), part)
 	case goredis.Cluster:
 		if !a.answered.Load() {
 			return nil
 		}
 		if node, err := client.MasterForKey(ctx, key); err == nil {
-			return a.share.of(node.Options())
+			return share.of(node.Options(), part)
 		}
 	}
 	return nil
@@ -70,7 +71,19 @@ func (s slot) release() {
 
 // admit waits for a slot. A claim whose turn has come needs none, because the others are waiting for it.
 func (c *claim) admit(ctx context.Context) (slot, error) {
-	slots := c.admission.slotsFor(ctx, c.key)
+	return c.awaitSlot(ctx, c.admission.slotsFor(ctx, c.key, &c.admission.attempts, 2))
+}
+
+func (c *claim) admitCleanup(ctx context.Context) (slot, error) {
+	if !c.inDoubt.Load() {
+		if s, err := c.admit(ctx); err != errBacklog {
+			return s, err
+		}
+	}
+	return c.awaitSlot(ctx, c.admission.slotsFor(ctx, c.key, &c.admission.cleanups, 4))
+}
+
+func (c *claim) awaitSlot(ctx context.Context, slots chan struct{}) (slot, error) {
 	if slots == nil {
 		return slot{}, nil
 	}

@@ -3,9 +3,9 @@ package backend
 import (
 	"context"
 	"fmt"
+	"io"
 	"strconv"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -33,21 +33,24 @@ type Backend struct {
 	Config
 	runtime   *locker.Runtime
 	redis     impl.Redis
-	prompt    func() impl.Redis // the same client with a read timeout of at most timeout; nil if there is none
+	prompt    bool // the client gives up a silent connection soon enough for a release to be retried
 	lockKey   func(name string) string
 	scripts   queueScripts
 	wakeups   *wakeups
 	renewals  *renewals
 	admission admission
+	sentinel  sentinelWatch
 
 	id        string
-	signature string // ends the ID of each call
+	signature string    // ends the ID of each call
+	random    io.Reader // for the IDs of calls; nil in the catalogue, whose processes are never cloned
 	serial    atomic.Int64
 	cleanups  atomic.Int64 // in progress
 	roundTrip atomic.Int64 // a slowly decaying maximum, in nanoseconds
 
-	heartbeat time.Duration
-	timeout   time.Duration // of a request, whatever the client's options are
+	heartbeat    time.Duration
+	timeout      time.Duration // of a request, whatever the client's options are
+	contextLimit time.Duration // see requestContext
 
 	// Arguments of the scripts, converted once.
 	leaseArg, retentionArg, offerArg, prefixArg any
@@ -57,13 +60,12 @@ type Backend struct {
 
 // steps are decisions of the protocol that tests replace, one at a time, to show that each is needed.
 type steps struct {
-	deadline       func(sent time.Time, ttl time.Duration) time.Time
-	confirm        func(ctx context.Context, c *claim, token int64) error
-	cleanUp        func(c *claim)
-	pause          func(at position, stalls int, subscribed bool) time.Duration
-	cutoff         func(left time.Duration) time.Duration
-	usable         func(c *claim, h handoff) bool
-	retryRenewalIn func(left time.Duration) time.Duration
+	deadline func(sent time.Time, ttl time.Duration) time.Time
+	confirm  func(ctx context.Context, c *claim, token int64) error
+	cleanUp  func(c *claim)
+	pause    func(at position, stalls int, subscribed bool) time.Duration
+	cutoff   func(left time.Duration) time.Duration
+	usable   func(c *claim, h handoff) bool
 }
 
 // placeHeartbeats is for how many heartbeats a silent waiter keeps its place.
@@ -90,30 +92,21 @@ func New(r *locker.Runtime, env impl.Environment, c Config, lockKey func(string)
 	b.offerArg, b.prefixArg = goredis.Millis(placeHeartbeats*b.heartbeat), c.Prefix
 	b.steps = steps{
 		deadline: keyDeadline, confirm: confirmOnReplicas, cleanUp: (*claim).withdraw, pause: b.waiterPause,
-		cutoff: b.waiterCutoff, usable: (*claim).canUse, retryRenewalIn: b.renewalRetryPause,
+		cutoff: b.waiterCutoff, usable: (*claim).canUse,
 	}
-	b.wakeups = newWakeups(b.runtime, env.Redis, c.Prefix+id)
+	if c.Pool != nil {
+		b.admission.client, b.random = c.Pool, env.Random
+		b.limitRequests()
+		b.sentinel.watch(r, c.Pool)
+	}
+	b.wakeups = newWakeups(r, c.Prefix+id)
+	if _, subscribes := env.Redis.(impl.RedisSubscriber); subscribes {
+		b.wakeups.subscribe = b.subscribe
+	}
 	if b.renewals, err = newRenewals(b); err != nil {
 		return nil, err
 	}
-	if c.Pool != nil {
-		b.prompt, b.admission.client = withTimeout(c.Pool, b.timeout), c.Pool
-	}
 	return b, nil
-}
-
-// withTimeout returns a client with the same pool and hooks that waits at most limit for a connection to answer. It
-// returns nil if go-redis cannot make one.
-func withTimeout(client redis.UniversalClient, limit time.Duration) func() impl.Redis {
-	single, is := client.(*redis.Client)
-	if !is {
-		return nil
-	}
-	if own := single.Options().ReadTimeout; own > 0 {
-		limit = min(limit, own)
-	}
-	// The copy is made late, since the application may add its hooks after New.
-	return sync.OnceValue(func() impl.Redis { return goredis.Adapter{Client: single.WithTimeout(limit)} })
 }
 
 // Validity is the part of a TTL that a holder relies on. The rest allows for clock drift, a late timer, and the time
@@ -124,19 +117,13 @@ func Validity(ttl time.Duration) time.Duration { return ttl - ttl/20 - goredis.E
 func keyDeadline(sent time.Time, ttl time.Duration) time.Time { return sent.Add(Validity(ttl)) }
 
 // Acquire implements locker.Backend.
-func (b *Backend) Acquire(ctx context.Context, name string, wait bool) (grant *locker.Grant, err error) {
-	c := b.newClaim(name)
+func (b *Backend) Acquire(ctx context.Context, name string, wait bool) (*locker.Grant, error) {
 	if wait {
-		c.wakeups.add(c.id, &c.mailbox)
-		grant, err = c.await(ctx)
-	} else {
-		grant, _, err = c.attempt(ctx, false)
+		return b.await(ctx, name)
 	}
-	if err != nil && (c.queued || c.inDoubt.Load()) {
-		b.cleanUp(c)
-	} else {
-		c.wakeups.remove(c.id)
-	}
+	c := b.newClaim(name)
+	grant, _, err := c.attempt(ctx, false)
+	c.finish(err)
 	return grant, err
 }
 

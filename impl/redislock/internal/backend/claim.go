@@ -2,6 +2,7 @@ package backend
 
 import (
 	"context"
+	"encoding/hex"
 	"errors"
 	"strconv"
 	"sync/atomic"
@@ -24,9 +25,12 @@ type claim struct {
 	// lastTurn is the last moment at which the lock would reach the caller before its timeout. Zero is none.
 	lastTurn time.Time
 
+	failingSince time.Time // when the first of its latest attempts failed; zero after a refusal
+
 	attempts int64
-	sent     time.Time // when the latest attempt was sent
-	queued   bool      // an attempt may have left a place
+	sent     time.Time     // when the latest attempt was sent
+	took     time.Duration // the round trip of the latest refusal
+	queued   bool          // an attempt may have left a place
 
 	// inDoubt is set once an attempt may still be on its way: it has failed, or the client has resent it. The claim
 	// may then have the lock without knowing it.
@@ -47,10 +51,30 @@ const maxCleanups = 1000
 var errKeyGone = errors.New("its key on Redis is gone or has another owner")
 
 func (b *Backend) newClaim(name string) *claim {
-	keys, id := Keys(b.lockKey(name)), b.id+strconv.FormatInt(b.serial.Add(1), 36)+b.signature
+	keys, id := Keys(b.lockKey(name)), b.newCallID()
 	return &claim{
 		Backend: b, name: name, key: keys[0], id: id,
 		head: [...]any{"EVALSHA", nil, "5", keys[0], keys[1], keys[2], keys[3], keys[4], id, b.retentionArg},
+	}
+}
+
+// newCallID has a random part, because the clones of a process snapshot share the Locker's ID and its serial number.
+func (b *Backend) newCallID() string {
+	id := strconv.AppendInt(append(make([]byte, 0, 128), b.id...), b.serial.Add(1), 36)
+	if b.random != nil {
+		var draw [8]byte
+		_, _ = b.random.Read(draw[:]) // crypto/rand never fails
+		id = hex.AppendEncode(id, draw[:])
+	}
+	return string(append(id, b.signature...))
+}
+
+// finish ends a claim's attempts. After an error it removes what they may have left.
+func (c *claim) finish(err error) {
+	if err != nil && (c.queued || c.inDoubt.Load()) {
+		c.cleanUp(c)
+	} else {
+		c.wakeups.remove(c.id)
 	}
 }
 
@@ -61,20 +85,11 @@ type scriptReply struct {
 }
 
 // send runs the acquire or release script. The client does not resend it after ctx has ended.
-func (c *claim) send(ctx context.Context, client impl.Redis, s *goredis.Script, args ...any) (scriptReply, error) {
+func (c *claim) send(ctx context.Context, s *goredis.Script, args ...any) (scriptReply, error) {
 	command := make([]any, 0, len(c.head)+len(args))
-	server := goredis.ResendWatcher{Client: client}
+	server := goredis.ResendWatcher{Client: c.redis}
 	reply, err := s.Send(ctx, &server, append(append(command, c.head[:]...), args...))
 	return scriptReply{reply, server.Resent}, err
-}
-
-// call waits for a request until ctx ends or the timeout passes. late gets a reply that comes after that.
-func call[T any](
-	ctx context.Context, b *Backend, request func(context.Context) (T, error), late func(T, error),
-) (T, error) {
-	sending, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	defer cancel()
-	return locker.Call(ctx, b.runtime, b.timeout, func() (T, error) { return request(sending) }, late)
 }
 
 // attempt runs the acquire script once. A refusal is ErrTaken, and with wait it keeps a place in the queue.
@@ -91,18 +106,19 @@ func (c *claim) attempt(ctx context.Context, wait bool) (*locker.Grant, position
 	if err != nil {
 		return nil, position{}, err
 	}
-	c.noteRoundTrip(c.runtime.Clock.Since(c.sent))
+	c.took = c.runtime.Clock.Since(c.sent)
+	c.noteRoundTrip(c.took)
 	return nil, position{time.Duration(n[0]) * time.Millisecond, n[1], n[2] == 1}, locker.ErrTaken
 }
 
 // ask sends the request of an attempt, unless the caller's time runs out before a connection is free.
 func (c *claim) ask(ctx context.Context, wait bool) (any, error) {
 	slot, err := c.admit(ctx)
-	defer slot.release()
 	if err != nil {
 		return nil, err
 	}
 	if slot.delayed && c.tooLate() {
+		slot.release()
 		return nil, errBacklog
 	}
 	var place time.Duration
@@ -112,7 +128,8 @@ func (c *claim) ask(ctx context.Context, wait bool) (any, error) {
 	c.attempts, c.sent = c.attempts+1, c.runtime.Clock.Now()
 	number := strconv.FormatInt(c.attempts, 10)
 	reply, err := call(ctx, c.Backend, func(ctx context.Context) (scriptReply, error) {
-		return c.send(ctx, c.redis, c.scripts.acquire, c.leaseArg, goredis.Millis(place), c.offerArg, number)
+		defer slot.release() // only now, since an abandoned request keeps its connection
+		return c.send(ctx, c.scripts.acquire, c.leaseArg, goredis.Millis(place), c.offerArg, number)
 	}, c.undoLateGrant)
 	if err != nil || reply.resent {
 		c.inDoubt.Store(true)
@@ -164,17 +181,20 @@ func (c *claim) renewNow(ctx context.Context, token int64, replicas int) error {
 // renewal returns the command that gives the key a whole lease. It is sent in full, so it needs no second round trip on
 // a server that has just started or been promoted.
 func (c *claim) renewal(token int64, done func(error)) keyCommand {
-	s, value := c.scripts.renew, c.id+" "+strconv.FormatInt(token, 10)
-	return keyCommand{c.key, []any{"EVAL", s.Source, "1", c.key, value, c.leaseArg}, func(reply any, err error) {
-		var numbers []int64
-		if err == nil {
-			numbers, err = goredis.Integers(s.Name, reply, 1)
-		}
-		if err == nil && numbers[0] == 0 {
-			err = errKeyGone
-		}
-		done(err)
-	}}
+	value := c.id + " " + strconv.FormatInt(token, 10)
+	return keyCommand{key: c.key, args: []any{"EVAL", c.scripts.renew.Source, "1", c.key, value, c.leaseArg}, done: done}
+}
+
+// renewalError interprets the result of a renewal.
+func renewalError(reply any, err error) error {
+	if err != nil {
+		return err
+	}
+	numbers, err := goredis.Integers("the renewal script", reply, 1)
+	if err == nil && numbers[0] == 0 {
+		return errKeyGone
+	}
+	return err
 }
 
 // release removes the claim as holder or waiter. It reports whether the claim certainly did not hold the lock.
@@ -185,13 +205,13 @@ func (c *claim) release(ctx context.Context) (gone bool, err error) {
 		tombstone = "1"
 	}
 	var reply scriptReply
-	if c.prompt != nil { // ctx ends only with the Locker, so this request needs no goroutine of its own
+	if c.prompt { // ctx ends only with the Locker, so this request needs no goroutine of its own
 		ctx, cancel := impl.WithTimeout(ctx, c.runtime.Clock, c.timeout)
 		defer cancel()
-		reply, err = c.send(ctx, c.prompt(), c.scripts.release, c.prefixArg, tombstone)
+		reply, err = c.send(ctx, c.scripts.release, c.prefixArg, tombstone)
 	} else {
 		reply, err = call(ctx, c.Backend, func(ctx context.Context) (scriptReply, error) {
-			return c.send(ctx, c.redis, c.scripts.release, c.prefixArg, tombstone)
+			return c.send(ctx, c.scripts.release, c.prefixArg, tombstone)
 		}, nil)
 	}
 	return err == nil && reply.value == int64(0) && !reply.resent, err
@@ -199,14 +219,18 @@ func (c *claim) release(ctx context.Context) (gone bool, err error) {
 
 // withdraw removes the place or the key of a failed call, in the background, until those have expired anyway.
 func (c *claim) withdraw() {
+	c.ended.Store(true)
 	began, crowded := c.runtime.Clock.Now(), c.cleanups.Add(1) > maxCleanups
 	c.runtime.Retry(func(ctx context.Context) bool {
-		if !c.inDoubt.Load() {
-			slot, _ := c.admit(ctx) // after too long a wait it goes ahead without one
-			defer slot.release()
+		slot, err := c.admitCleanup(ctx)
+		defer slot.release()
+		if err == nil {
+			_, err = c.release(ctx)
 		}
-		_, err := c.release(ctx)
 		done := err == nil || crowded || goredis.Permanent(err) || c.runtime.Clock.Since(began) > c.Lease
+		if done && err != nil && !goredis.Permanent(err) { // the caller has got a permanent error itself
+			c.runtime.CleanupFailed(c.name, err)
+		}
 		if done {
 			c.cleanups.Add(-1)
 			c.wakeups.remove(c.id)

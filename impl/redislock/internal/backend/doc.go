@@ -6,5 +6,6 @@
 // later than it set the key's TTL, and is shorter than that TTL. An audit can check that in scripts.go, and then for a
 // grant (claim.go), a handoff (waiter.go) and a renewal (renewals.go).
 //
-// The remaining files keep the lock available. A Locker never runs mutants.go.
+// The remaining files keep the lock available. requests.go and admission.go bound the use of the application's pool.
+// pipeline.go, spare.go and sentinel.go get a renewal to the primary. A Locker never runs mutants.go.
 package backend

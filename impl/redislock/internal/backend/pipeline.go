@@ -3,24 +3,26 @@ package backend
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/redis/go-redis/v9"
-	"github.com/redis/go-redis/v9/maintnotifications"
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/internal/locker"
 	"github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 )
 
-// keyCommand is a command on one key, and the function that gets its result.
+// keyCommand is the renewal of one key, and the function that gets its result.
 type keyCommand struct {
-	key  string
-	args []any
-	done func(reply any, err error)
+	key      string
+	args     []any
+	done     func(err error)
+	obsolete func() bool // may be nil; such a command is dropped without a result
 }
 
 // sender carries renewals to Redis. With replicas, a command fails unless that many acknowledge it in time. send
@@ -41,7 +43,7 @@ type singleSender struct {
 }
 
 func (s singleSender) send(ctx context.Context, commands []keyCommand, _ int) {
-	concurrently(s.runtime, commands, func(c keyCommand) { c.done(s.redis.Do(ctx, c.args...)) })
+	concurrently(s.runtime, commands, func(c keyCommand) { c.done(renewalError(s.redis.Do(ctx, c.args...))) })
 }
 
 // concurrently calls f for all items at once, and waits for the calls.
@@ -70,6 +72,8 @@ func concurrently[T any](r *locker.Runtime, items []T, f func(T)) {
 // which counts only for the writes of its own connection.
 type pipelines struct {
 	goredis.Adapter
+	sentinel          *sentinelWatch
+	spares            spares
 	cluster           goredis.Cluster // nil for one server and behind Sentinel
 	runtime           *locker.Runtime
 	timeout, waitTime time.Duration
@@ -87,6 +91,7 @@ func newPipelines(b *Backend) *pipelines {
 	}
 	p := &pipelines{
 		Adapter: adapter.Library(), runtime: b.runtime, timeout: b.timeout, waitTime: b.heartbeat,
+		sentinel: &b.sentinel, spares: spares{open: map[string][]*spare{}},
 	}
 	p.cluster, _ = p.Client.(goredis.Cluster)
 	if _, isSingle := p.Client.(goredis.Single); !isSingle && p.cluster == nil {
@@ -99,6 +104,7 @@ func newPipelines(b *Backend) *pipelines {
 type batch struct {
 	server   *redis.Options
 	client   interface{ Pipeline() redis.Pipeliner }
+	spare    bool // the connection is not one of the client
 	asking   bool // the server is importing their slots
 	commands []keyCommand
 }
@@ -108,15 +114,19 @@ func (p *pipelines) send(ctx context.Context, commands []keyCommand, replicas in
 		if p.cluster != nil && replicas == 0 {
 			b.client = p.cluster // only WAIT needs to stay with a node, and this way the application's hooks apply
 		}
-		slots := p.share.of(b.server)
+		slots := p.share.of(b.server, 2)
 		// ranked: a pipeline whose context has ended fails with the same error
 		select {
 		case slots <- struct{}{}:
 			defer func() { <-slots }()
-			p.exec(ctx, b, replicas, maxRedirections)
+			// Retries pile up here during an outage. Sending them all afterwards would delay those that still matter.
+			b.commands = slices.DeleteFunc(b.commands, func(c keyCommand) bool { return c.obsolete != nil && c.obsolete() })
+			if len(b.commands) > 0 {
+				p.exec(ctx, b, replicas, maxRedirections)
+			}
 		case <-ctx.Done():
 			for _, c := range b.commands {
-				c.done(nil, ctx.Err())
+				c.done(ctx.Err())
 			}
 		}
 	})
@@ -152,7 +162,7 @@ func (p *pipelines) byPrimary(ctx context.Context, commands []keyCommand) (batch
 	for _, c := range commands {
 		node, err := p.cluster.MasterForKey(ctx, c.key)
 		if err != nil {
-			c.done(p.Result(ctx, nil, err))
+			c.done(renewalError(p.Result(ctx, nil, err)))
 			continue
 		}
 		if byNode[node] == nil {
@@ -162,24 +172,6 @@ func (p *pipelines) byPrimary(ctx context.Context, commands []keyCommand) (batch
 		byNode[node].commands = append(byNode[node].commands, c)
 	}
 	return batches
-}
-
-// dial sends a batch over a connection of its own, with the application's dialer and credentials.
-func (p *pipelines) dial(ctx context.Context, b batch, replicas, redirections int) {
-	o := b.server
-	client := redis.NewClient(&redis.Options{
-		Network: o.Network, Addr: o.Addr, Dialer: o.Dialer, TLSConfig: o.TLSConfig, OnConnect: o.OnConnect,
-		ClientName: o.ClientName, Protocol: o.Protocol, DB: o.DB, Username: o.Username, Password: o.Password,
-		CredentialsProvider: o.CredentialsProvider, CredentialsProviderContext: o.CredentialsProviderContext,
-		StreamingCredentialsProvider: o.StreamingCredentialsProvider,
-
-		DialTimeout: p.timeout, ReadTimeout: p.timeout + p.waitTime, DialerRetries: 1, MaxRetries: -1,
-		PoolSize:        2, // after as many failed dials as it has places, a pool goes on dialling by itself
-		DisableIdentity: true, MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
-	})
-	defer client.Close()
-	b.client = client
-	p.exec(ctx, &b, replicas, redirections)
 }
 
 // exec sends a batch as one pipeline, and follows a Cluster's redirections.
@@ -206,12 +198,20 @@ func (p *pipelines) exec(ctx context.Context, b *batch, replicas, redirections i
 		reply, err = p.Result(ctx, reply, cmp.Or(err, unreplicated))
 		if p.cluster != nil && redirections > 0 && goredis.Redirected(err) {
 			next = redirect(next, b.server, c, err)
-		} else {
-			c.done(reply, err)
+			continue
 		}
+		err = renewalError(reply, err)
+		if b.spare && err == errKeyGone {
+			err = errKeyUnseen
+		} else if b.spare && (errors.Is(err, redis.ErrClosed) || errors.Is(err, context.Canceled)) {
+			err = locker.ErrNoReply // the spare has made room for another; the application's client is still open
+		}
+		c.done(err)
 	}
 	concurrently(p.runtime, next, func(b *batch) { p.dial(ctx, *b, replicas, redirections-1) })
 }
+
+var errUnreplicated = errors.New("too few replicas acknowledged the write")
 
 // checkReplicas returns nil if there was no WAIT, or if enough replicas have acknowledged it.
 func (p *pipelines) checkReplicas(wait *redis.Cmd, replicas int, failure error) error {
@@ -223,7 +223,7 @@ func (p *pipelines) checkReplicas(wait *redis.Cmd, replicas int, failure error) 
 		return cmp.Or(wait.Err(), failure, err)
 	}
 	if count < replicas {
-		return fmt.Errorf("%d of %d replicas acknowledged the write within %v", count, replicas, p.waitTime)
+		return fmt.Errorf("%w: %d of %d within %v", errUnreplicated, count, replicas, p.waitTime)
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package backend
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -33,6 +34,7 @@ type schedule struct {
 	renewed       time.Time // when the latest successful renewal was sent
 	earliest, due time.Time
 	pending       bool // a renewal has been sent since
+	retried       bool // and another one
 	failed        bool // and has had an error
 }
 
@@ -70,21 +72,26 @@ func (r *renewals) round(holds []*heldKey) time.Duration {
 	var due, overdue []*heldKey
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
+	// All retries go together, because their new connection may take the place of an earlier one.
+	retrying := slices.ContainsFunc(holds, func(h *heldKey) bool { return h.pending && !now.Before(h.earliest) })
 	for _, h := range holds {
-		if !now.Before(h.earliest) {
-			if due = append(due, h); h.pending {
+		if !now.Before(h.earliest) || retrying && h.retried {
+			due = append(due, h)
+			h.retried = h.pending
+			if h.retried {
 				overdue = append(overdue, h)
 			}
 			if h.pending && !h.failed {
 				h.grant.RenewalFailed(locker.ErrNoReply)
 			}
 			h.pending = true
-			h.plan(now, b.retryRenewalIn(h.grant.Deadline().Sub(now)))
+			h.plan(now, b.renewalRetryPause(h.grant.Deadline().Sub(now)))
 		}
 		next = min(next, h.due.Sub(now))
 	}
 	r.start(r.sender.send, due, now)
-	if spare, has := r.sender.(spareSender); has {
+	if spare, has := r.sender.(spareSender); has && retrying {
+		b.sentinel.check()
 		r.start(spare.sendOnNewConnections, overdue, now)
 	}
 	return next
@@ -104,6 +111,7 @@ func (r *renewals) start(send func(context.Context, []keyCommand, int), holds []
 		commands := make([]keyCommand, len(holds))
 		for i, h := range holds {
 			commands[i] = h.renewal(h.token, func(err error) { r.record(h, sent, err) })
+			commands[i].obsolete = func() bool { return r.obsolete(h, sent) }
 		}
 		wanted := runtime.Context
 		if len(holds) == 1 {
@@ -111,8 +119,19 @@ func (r *renewals) start(send func(context.Context, []keyCommand, int), holds []
 		}
 		ctx, cancel := impl.WithTimeout(wanted, runtime.Clock, r.backend.Lease)
 		defer cancel()
+		if r.backend.contextLimit > 0 {
+			ctx, cancel = r.backend.requestContext(ctx)
+			defer cancel()
+		}
 		send(ctx, commands, r.replicas)
 	})
+}
+
+// obsolete reports whether a renewal has succeeded since this one was due, or the hold has ended.
+func (r *renewals) obsolete(h *heldKey, sent time.Time) bool {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	return !h.pending || !sent.After(h.renewed) || h.grant.Context().Err() != nil
 }
 
 // record applies the result of one renewal.
@@ -127,7 +146,7 @@ func (r *renewals) record(h *heldKey, sent time.Time, err error) {
 		h.failed = true
 		h.grant.RenewalFailed(err)
 	case h.grant.Extend(h.deadline(sent, h.Lease)):
-		h.renewed, h.pending, h.failed = sent, false, false
+		h.renewed, h.pending, h.retried, h.failed = sent, false, false, false
 		h.plan(sent, h.Lease/3)
 	}
 }

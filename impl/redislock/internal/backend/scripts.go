@@ -4,7 +4,7 @@ import "github.com/picklock-dev/picklock/impl/redislock/internal/goredis"
 
 // The scripts of the Locker. Each is harmless if it is executed twice or late, so go-redis may resend them.
 //
-// Every call of Acquire has an ID: the 32 characters of its Locker's ID, a serial number, and "@host:pid".
+// Every call of Acquire has an ID: the 32 characters of its Locker's ID, a part of its own, and "@host:pid".
 //
 // Earlier releases run their own scripts on the same keys. Their waiters make no offer, so they are only woken, and
 // their releases only wake the next waiter. Either way the waiter then takes the free lock with the acquire script.

@@ -3,6 +3,7 @@ package backend
 import (
 	"cmp"
 	"context"
+	"errors"
 	"time"
 
 	"github.com/picklock-dev/picklock/impl/internal/locker"
@@ -13,7 +14,9 @@ import (
 const pollStep = 5 * time.Millisecond
 
 // await repeats attempts until the lock is granted or handed over, an error is permanent, or ctx ends.
-func (c *claim) await(ctx context.Context) (*locker.Grant, error) {
+func (b *Backend) await(ctx context.Context, name string) (_ *locker.Grant, result error) {
+	c := b.newWaiter(name)
+	defer func() { c.finish(result) }()
 	if left, limited := c.runtime.TimeLeft(ctx); limited {
 		c.lastTurn = c.runtime.Clock.Now().Add(c.cutoff(left))
 	}
@@ -39,7 +42,7 @@ func (c *claim) await(ctx context.Context) (*locker.Grant, error) {
 				stalls = 0
 			}
 			failure, failures, previous, subscribed = nil, 0, at, c.wakeups.connect() && !at.poll
-			pause = c.pause(at, stalls, subscribed)
+			pause, c.failingSince = c.pause(at, stalls, subscribed), time.Time{}
 		case goredis.Permanent(err):
 			return nil, err
 		default:
@@ -47,6 +50,7 @@ func (c *claim) await(ctx context.Context) (*locker.Grant, error) {
 				c.runtime.Retrying(c.name, err)
 			}
 			pause = min(pause, locker.Backoff(failures))
+			c = c.afterFailure(err)
 		}
 		heard = c.wakeups.messages.Load()
 		if c.sleep(ctx, pause) || !subscribed {
@@ -56,6 +60,32 @@ func (c *claim) await(ctx context.Context) (*locker.Grant, error) {
 			return nil, err
 		}
 	}
+}
+
+func (b *Backend) newWaiter(name string) *claim {
+	c := b.newClaim(name)
+	b.wakeups.add(c.id, &c.mailbox)
+	return c
+}
+
+// afterFailure returns the claim for the next attempt. Each attempt prolongs a key that the claim has won, even if it
+// cannot use that key, because a replica is missing or no reply arrives. So it passes the lock on after as long as a
+// crashed waiter or holder would keep it, and a new claim queues at the end.
+func (c *claim) afterFailure(err error) *claim {
+	if c.failingSince.IsZero() {
+		c.failingSince = c.runtime.Clock.Now()
+	}
+	limit := max(c.Lease, c.timeout)
+	if errors.Is(err, errUnreplicated) {
+		limit = (placeHeartbeats - 1) * c.heartbeat // the first WAIT has taken one
+	}
+	if !c.inDoubt.Load() || c.runtime.Clock.Since(c.failingSince) < limit {
+		return c
+	}
+	c.finish(err)
+	next := c.newWaiter(c.name)
+	next.lastTurn = c.lastTurn
+	return next
 }
 
 // try takes the lock if it has been handed over, and otherwise asks for it.
@@ -84,9 +114,10 @@ func (c *claim) tooLate() bool { return !c.lastTurn.IsZero() && c.runtime.Clock.
 // A message can be delayed for any time, so the key's TTL cannot be counted from its arrival. But it names the attempt
 // whose offer the release has read, and so the key was written after that attempt was sent. If the claim has made a
 // later attempt, the key may have expired before that one. The hold must also last long enough to be renewed, which it
-// does if the waiter has kept its heartbeat.
+// does if the waiter has kept its heartbeat and the link is fast. Otherwise the next attempt takes the key with a whole
+// lease.
 func (c *claim) canUse(h handoff) bool {
-	return h.attempt == c.attempts && c.runtime.Until(c.deadline(c.sent, h.ttl)) >= c.heartbeat*3/4
+	return h.attempt == c.attempts && c.runtime.Until(c.deadline(c.sent, h.ttl)) >= c.heartbeat*3/4+2*c.took
 }
 
 // sleep reports whether a message has ended the pause.

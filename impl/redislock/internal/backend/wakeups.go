@@ -56,9 +56,9 @@ func (m *mailbox) wake() {
 
 // wakeups is the one subscription of a Locker. Each message is for a waiter whose turn has come.
 type wakeups struct {
-	runtime *locker.Runtime
-	client  impl.RedisSubscriber // nil if the client cannot subscribe
-	channel string
+	runtime   *locker.Runtime
+	subscribe func(channel string) (impl.Subscription, error) // nil if the client cannot subscribe
+	channel   string
 
 	messages atomic.Int64 // how many have arrived
 
@@ -70,9 +70,8 @@ type wakeups struct {
 	notBefore    time.Time
 }
 
-func newWakeups(runtime *locker.Runtime, client impl.Redis, channel string) *wakeups {
-	subscriber, _ := client.(impl.RedisSubscriber)
-	return &wakeups{runtime: runtime, client: subscriber, channel: channel, waiters: map[string]*mailbox{}}
+func newWakeups(runtime *locker.Runtime, channel string) *wakeups {
+	return &wakeups{runtime: runtime, channel: channel, waiters: map[string]*mailbox{}}
 }
 
 func (w *wakeups) add(id string, m *mailbox) {
@@ -112,7 +111,7 @@ func (w *wakeups) deliver(message string) {
 func (w *wakeups) connect() bool {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	if w.client != nil && !w.listening && w.runtime.Clock.Until(w.notBefore) <= 0 {
+	if w.subscribe != nil && !w.listening && w.runtime.Clock.Until(w.notBefore) <= 0 {
 		w.listening = true
 		w.runtime.Go(w.listen)
 	}
@@ -129,7 +128,7 @@ func (w *wakeups) disconnect() {
 }
 
 func (w *wakeups) listen() {
-	subscription, err := w.client.Subscribe(w.runtime.Context, w.channel)
+	subscription, err := w.subscribe(w.channel)
 	if err == nil {
 		if w.setSubscription(subscription); w.runtime.Context.Err() != nil {
 			subscription.Close()
