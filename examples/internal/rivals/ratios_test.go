@@ -31,6 +31,7 @@ func BenchmarkRatios(b *testing.B) {
 		{"alone", near, load{contenders: 1, window: 600 * time.Millisecond}, againstRivals, []int{0, 1}},
 		{"crowd", near, load{contenders: 200, window: 1600 * time.Millisecond}, againstRivals, []int{1}},
 		{"overload", far, sixteen, againstCapacity, []int{0, 1}},
+		{"replicas", far, load{contenders: 100, window: 1600 * time.Millisecond}, againstCapacity, []int{1}},
 	} {
 		for _, backend := range row.backends {
 			for _, l := range row.load.variants() {
@@ -87,7 +88,7 @@ func againstCapacity(b *testing.B, s *servers, l load, libraries []library) (rat
 // overload starts calls at a fixed rate, each with a timeout of a second, and returns the grants per second once the
 // first have timed out.
 func (l load) overload(b *testing.B, s *servers, lib library, callsPerSecond float64) float64 {
-	const timeout, warmUp, window = time.Second, 1200 * time.Millisecond, 1300 * time.Millisecond
+	const timeout, warmUp, window = time.Second, 1200 * time.Millisecond, 10 * time.Second
 	defer s.closeClients()
 	ctx, stop := context.WithTimeout(b.Context(), time.Minute)
 	defer stop()
