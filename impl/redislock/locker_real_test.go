@@ -103,7 +103,8 @@ func TestLockerLeavesNothingBehind(t *testing.T) {
 func TestLockerWithAccessControl(t *testing.T) {
 	long.Only(t)
 	server := realserver.NewNetwork(t).Redis(
-		"user all on >secret ~picklock:* &picklock:* +@all", "user mute on >secret ~picklock:* resetchannels +@all",
+		"user all on >secret ~picklock:* resetchannels &picklock:* +@all",
+		"user mute on >secret ~picklock:* resetchannels +@all",
 		"user stranger on >secret ~other:* +@all", "user other on >different +@all")
 	for user, code := range map[string]string{"all": "", "mute": "", "stranger": "NOPERM", "other": "WRONGPASS"} {
 		client := connect(t, redis.UniversalOptions{Addrs: []string{server.Addr}, Username: user, Password: "secret"})

@@ -16,9 +16,6 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/released"
 )
 
-// previousRelease is the last one whose release only woke the next waiter.
-const previousRelease = "09924f68"
-
 // mixedFleet has a Locker of each release on the name "job". Their work logs its beginning and its end.
 type mixedFleet struct {
 	t      *testing.T
@@ -75,8 +72,14 @@ func (f *mixedFleet) turns(n int) (labels []string) {
 
 func TestLockerRollingUpgrade(t *testing.T) {
 	long.Only(t)
-	program := released.Build(t, previousRelease, "testdata/previous/main.go")
 	servers := realserver.NewNetwork(t).Sentinel(time.Minute)
+	// In 09924f68 a release only wakes the next waiter.
+	for _, commit := range []string{"09924f68", "821d2c2b"} {
+		t.Run(commit, func(t *testing.T) { shareAName(t, servers, released.Build(t, commit, "testdata/previous/main.go")) })
+	}
+}
+
+func shareAName(t *testing.T, servers *realserver.Sentinel, program string) {
 	for replicas := range 2 {
 		t.Run(fmt.Sprint("replicas=", replicas), func(t *testing.T) {
 			servers.Primary.Do("FLUSHALL")

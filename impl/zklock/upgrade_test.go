@@ -18,13 +18,18 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/released"
 )
 
-// TestRollingUpgrade shares a name between a Locker of release 09924f68 and today's. Each has more callers than today's
-// keeps nodes for, and never lets its queue run empty.
+// TestRollingUpgrade shares a name between a Locker of an earlier release and today's. Each has more callers than
+// today's keeps nodes for, and never lets its queue run empty.
 func TestRollingUpgrade(t *testing.T) {
 	long.Only(t)
-	const goroutines, grantsEach = 24, 200
-	program := released.Build(t, "09924f68", "testdata/released/main.go")
 	server := realserver.NewNetwork(t).ZooKeeper(2 * time.Second)
+	for _, commit := range []string{"09924f68", "821d2c2b"} {
+		t.Run(commit, func(t *testing.T) { shareAName(t, server, released.Build(t, commit, "testdata/released/main.go")) })
+	}
+}
+
+func shareAName(t *testing.T, server *realserver.ZooKeeper, program string) {
+	const goroutines, grantsEach = 24, 200
 	file, err := os.OpenFile(filepath.Join(t.TempDir(), "sections"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	must(t, err)
 	defer file.Close()

@@ -24,7 +24,7 @@ func (n *Network) Redis(config ...string) *Redis { return startRedis(n.newServer
 func startRedis(s *Server, config []string, flags ...string) *Redis {
 	s.t.Helper()
 	file := s.writeFile("redis.conf", append([]string{
-		"bind " + s.ip, fmt.Sprint("port ", directPort), "bind-source-addr " + s.ip, "protected-mode no",
+		"bind " + s.ip, fmt.Sprint("port ", directPort), since7("bind-source-addr " + s.ip), "protected-mode no",
 		"replica-announce-ip " + s.ip, fmt.Sprint("replica-announce-port ", clientPort),
 		`save ""`, "repl-diskless-sync-delay 0",
 	}, config...)...)
@@ -113,7 +113,7 @@ func (n *Network) Cluster(nodeTimeout time.Duration, slots int) *Cluster {
 	for i := range 3 {
 		s := n.clusterNode(nodeTimeout)
 		s.Do("CLUSTER", "SET-CONFIG-EPOCH", i+1)
-		s.Do("CLUSTER", "ADDSLOTSRANGE", bounds[i], bounds[i+1]-1)
+		s.addSlots(bounds[i], bounds[i+1])
 		c.Primaries, c.Addrs, all = append(c.Primaries, s), append(c.Addrs, s.Addr), append(all, s)
 	}
 	for _, s := range all {
@@ -140,10 +140,10 @@ func (n *Network) Cluster(nodeTimeout time.Duration, slots int) *Cluster {
 
 func (n *Network) clusterNode(timeout time.Duration) *Redis {
 	s := n.newServer()
-	s.relays = append(s.relays, s.inbound(busPort, directBusPort))
+	s.relays = append(s.relays, s.inbound(busPort, ownBusPort()))
 	return startRedis(s, []string{
 		"cluster-enabled yes", fmt.Sprint("cluster-node-timeout ", timeout.Milliseconds()),
-		fmt.Sprint("cluster-port ", directBusPort), "cluster-announce-ip " + s.ip,
+		since7(fmt.Sprint("cluster-port ", directBusPort)), "cluster-announce-ip " + s.ip,
 		fmt.Sprint("cluster-announce-port ", clientPort), fmt.Sprint("cluster-announce-bus-port ", busPort),
 		"cluster-replica-validity-factor 0", "cluster-allow-replica-migration no", "repl-ping-replica-period 1",
 	})

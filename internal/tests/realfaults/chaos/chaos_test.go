@@ -1,0 +1,190 @@
+// Package chaos_test runs the two Lockers on real servers under random faults. It needs none of the simulator, so it is
+// quick to build with the race detector.
+package chaos_test
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+	"github.com/redis/go-redis/v9/logging"
+
+	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/impl/redislock"
+	"github.com/picklock-dev/picklock/impl/zklock"
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/dev/realserver"
+)
+
+var (
+	faults = flag.Int("faults", 12, "how many faults each Locker meets")
+	seed   = flag.Uint64("seed", 1, "chooses the faults; the timing of real servers still varies")
+)
+
+const (
+	lease                     = 3 * time.Second
+	processes, callers, names = 3, 8, 4
+)
+
+type namedLocks interface {
+	Acquire(ctx context.Context, name string) (impl.Hold, error)
+	TryAcquire(ctx context.Context, name string) (impl.Hold, error)
+	Inspect(ctx context.Context, name string) (impl.Status, error)
+	Close() error
+}
+
+func TestRedis(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	logging.Disable()
+	network := realserver.NewNetwork(t)
+	server := network.Redis("appendonly yes", "appendfsync no") // a killed process loses no write
+	run(t, network, []*realserver.Server{server.Server}, func(node *realserver.Node) (namedLocks, error) {
+		client := redis.NewClient(&redis.Options{Addr: server.Addr, Dialer: node.Dial, PoolSize: callers})
+		t.Cleanup(func() { _ = client.Close() })
+		return redislock.New(client, redislock.WithLease(lease))
+	})
+}
+
+func TestZooKeeper(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	network := realserver.NewNetwork(t)
+	var servers []*realserver.Server
+	for _, member := range network.Ensemble(lease / 6) {
+		servers = append(servers, member.Server)
+	}
+	run(t, network, servers, func(node *realserver.Node) (namedLocks, error) {
+		// A balancer can send a reconnect to the server that has just been given up.
+		balancer := func(network, _ string, timeout time.Duration) (net.Conn, error) {
+			return node.DialTimeout(network, servers[rand.N(len(servers))].Addr, timeout)
+		}
+		return zklock.Connect([]string{"balancer"}, zklock.WithDialer(balancer), zklock.WithSessionTimeout(lease))
+	})
+}
+
+func run(
+	t *testing.T, network *realserver.Network, servers []*realserver.Server,
+	connect func(*realserver.Node) (namedLocks, error),
+) {
+	nodes, lockers := make([]*realserver.Node, processes), make([]namedLocks, processes)
+	for i := range processes {
+		nodes[i] = network.Node()
+		realserver.Await(t, "a Locker", func() bool {
+			var err error
+			lockers[i], err = connect(nodes[i])
+			return err == nil
+		})
+		t.Cleanup(func() { _ = lockers[i].Close() })
+	}
+	w := &workload{t: t}
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	for i := range processes * callers {
+		running.Go(func() { w.call(ctx, lockers[i%processes]) })
+	}
+	random := rand.New(rand.NewPCG(*seed, 0))
+	for range *faults {
+		before := w.grants.Load()
+		realserver.Await(t, "grants between two faults", func() bool { return w.grants.Load() > before+2*names })
+		heal := inject(random.IntN(5), network, nodes[random.IntN(processes)], servers[random.IntN(len(servers))])
+		time.Sleep(time.Duration(random.Int64N(int64(2*lease))) >> random.IntN(3))
+		heal()
+	}
+	stop()
+	running.Wait()
+	t.Logf("%d faults, %d grants, %d lost holds", *faults, w.grants.Load(), w.losses.Load())
+
+	// The Lockers are still open, so whatever they have left behind would stay.
+	for name := range names {
+		realserver.Await(t, fmt.Sprintf("lock %d to be free", name), func() bool {
+			status, err := lockers[0].Inspect(t.Context(), fmt.Sprint(name))
+			return err == nil && status == impl.Status{}
+		})
+		for _, locks := range lockers {
+			realserver.Await(t, fmt.Sprintf("each Locker to get lock %d", name), func() bool {
+				hold, err := locks.TryAcquire(t.Context(), fmt.Sprint(name))
+				return err == nil && hold.Release(t.Context()) == nil
+			})
+		}
+	}
+}
+
+func inject(kind int, network *realserver.Network, client *realserver.Node, server *realserver.Server) (heal func()) {
+	switch kind {
+	case 0:
+		server.Pause()
+		return server.Resume
+	case 1:
+		server.Kill()
+		return func() {
+			server.Start()
+			server.AwaitServing()
+		}
+	case 2:
+		network.Partition(server.Node, client)
+	case 3:
+		network.Partition(client)
+		network.Reject(client)
+	default: // what the client has sent arrives after it has gone on over new connections
+		network.Partition(client)
+		time.Sleep(lease / 6)
+		network.Reconnect(client)
+	}
+	return network.Heal
+}
+
+type workload struct {
+	t              *testing.T
+	grants, losses atomic.Int64
+
+	mutex  sync.Mutex
+	latest [names]impl.Hold
+}
+
+// call tries, waits, gives up and holds, until ctx ends.
+func (w *workload) call(ctx context.Context, locks namedLocks) {
+	for ctx.Err() == nil {
+		time.Sleep(rand.N(lease / 10))
+		name, acquire := rand.N(names), locks.Acquire
+		if rand.N(5) == 0 {
+			acquire = locks.TryAcquire
+		}
+		waiting, cancel := context.WithTimeout(ctx, rand.N(2*lease)>>rand.N(8))
+		hold, err := acquire(waiting, fmt.Sprint(name))
+		if err == nil {
+			w.enter(name, hold)
+			time.Sleep(rand.N(lease) >> rand.N(12))
+			err = hold.Release(waiting)
+		}
+		cancel()
+		if errors.Is(err, impl.ErrLost) {
+			w.losses.Add(1)
+		}
+	}
+}
+
+// enter checks that the previous hold has ended, and had a lower token.
+func (w *workload) enter(name int, hold impl.Hold) {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	if hold.Context().Err() != nil { // on a slow machine its successor can have come first
+		return
+	}
+	if old := w.latest[name]; old != nil && (old.Context().Err() == nil || old.Token() >= hold.Token()) {
+		w.t.Errorf("lock %d: the token %d follows %d, whose hold has the cause %v",
+			name, hold.Token(), old.Token(), context.Cause(old.Context()))
+	}
+	w.latest[name] = hold
+	w.grants.Add(1)
+}
