@@ -156,8 +156,9 @@ func (c *conn) runTracked(cmd *command, args []string) {
 // noteChanges runs f for a connection, and then tells of those keys that it has changed. The store counts changes, and
 // says of a watched key only whether there was one.
 func (s *server) noteChanges(by *conn, cmd *command, args []string, f func()) {
-	if !s.tracked {
+	if !s.tracked || s.follows() && !s.hasListeners() {
 		f()
+		s.events.named = nil
 		return
 	}
 	keys := keysOf(cmd, args)
@@ -271,5 +272,12 @@ func (s *server) cycle() {
 		s.tick()
 		s.settle()
 		s.cycle()
+	})
+}
+
+// hasListeners reports whether a client is told of changed keys.
+func (s *server) hasListeners() bool {
+	return s.events.wanted != "" || slices.ContainsFunc(s.conns, func(c *conn) bool {
+		return c.tracking.on || len(c.cached) > 0
 	})
 }
