@@ -37,6 +37,8 @@ type Entry struct {
 	Guest bool `json:",omitzero"`
 	// OwnSession says that a ZooKeeper lock opens its sessions by itself, through Environment.Dial.
 	OwnSession bool
+	// CanConnect says that it does so if Environment.ZooKeeper is nil. New then waits for the session.
+	CanConnect bool `json:"-"`
 	// Strict names the warnings that fail the lock, with commas between them, or is "all".
 	Strict string `json:",omitzero"`
 	// Known lists the defects and warnings that do not fail it.

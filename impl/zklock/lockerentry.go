@@ -10,13 +10,13 @@ import (
 	"github.com/picklock-dev/picklock/impl/zklock/internal/backend"
 )
 
-// lockerEntry is the [Locker] in the catalogue. It runs on the environment's connection, and takes the knobs of
-// [Repaired].
+// lockerEntry is the [Locker] in the catalogue. It runs on the environment's connection, or else on one as
+// [Connect] opens it. It takes the knobs of [Repaired].
 func lockerEntry() impl.Entry {
 	entry := repairedEntry()
 	entry.Name = "zk/locker"
 	entry.About = "zklock.Locker, the ZooKeeper lock for production: fair, reentrant, renewed and fenced"
-	entry.Guarantees.CleansUp = true
+	entry.Guarantees.CleansUp, entry.CanConnect = true, true
 	entry.Ablations = locker.Ablations()
 	for _, ablation := range repairedAblations {
 		if backend.HasMutant(ablation.Name) {
@@ -28,15 +28,29 @@ func lockerEntry() impl.Entry {
 }
 
 func newLockerHandle(env impl.Environment, settings impl.Settings) (impl.Lock, error) {
+	connects := env.ZooKeeper == nil && env.Dial != nil && env.Context != nil && len(env.Servers) > 0
+	if connects {
+		env.ZooKeeper = completeClient{} // newSite asks for one
+	}
 	s, err := newSite(lockerEntry(), env, settings)
 	if err != nil {
 		return nil, err
 	}
 	runtime := locker.NewRuntime(env, locker.Options{})
-	b := backend.NewMutant(runtime, backend.Config{
+	config := backend.Config{
 		Client: completeClient{env.ZooKeeper}, Events: env.SessionEvents, Random: env.Random, Timing: s.timing,
 		ACL: s.acl, Prefix: s.name, Retry: s.retry, RetryMax: s.retryMax,
-	}, settings.Ablations)
+	}
+	var b locker.Backend
+	if connects {
+		ensemble := backend.Ensemble{Servers: env.Servers, Dial: (&environmentDialer{env: env}).dial, ReplyBytes: 64 << 10}
+		b, err = backend.ConnectMutant(runtime, config, ensemble, settings.Ablations)
+	} else {
+		b = backend.NewMutant(runtime, config, settings.Ablations)
+	}
+	if err != nil {
+		return nil, err
+	}
 	return locker.New("zklock", runtime, b).MutantHandle(settings.Name, settings.Ablations), nil
 }
 

@@ -19,6 +19,11 @@ type Ensemble struct {
 	Credentials []Credential
 	// Lookup returns the addresses of a host. If it is nil, Dial gets the host names.
 	Lookup func(ctx context.Context, host string) ([]string, error)
+	// ReplyBytes limits a reply, and so the buffer of each connection; 0 = no limit.
+	ReplyBytes int
+
+	// crashed is closed when a simulated machine ends. It starts no dial from then on, so nothing must wait for one.
+	crashed <-chan struct{}
 }
 
 // Credential is an argument of zk.Conn.AddAuth.
@@ -37,13 +42,22 @@ const (
 // Connect returns a Backend on a connection of its own, once that has a session. It fills in the Client and the Events
 // of config, and the granted timeout.
 func Connect(r *locker.Runtime, config Config, e Ensemble) (*Backend, error) {
-	t := &transport{runtime: r, dial: e.Dial, addresses: addresses{runtime: r, lookup: e.Lookup}}
+	b, err := dialBackend(r, config, e)
+	if err == nil {
+		b.start()
+	}
+	return b, err
+}
+
+// dialBackend returns a Backend that has a session, and has yet to be started.
+func dialBackend(r *locker.Runtime, config Config, e Ensemble) (*Backend, error) {
+	t := &transport{runtime: r, dial: e.Dial, crashed: e.crashed, addresses: addresses{runtime: r, lookup: e.Lookup}}
 	config.Timing.Granted = t.grantedTimeout
 	b := newBackend(r, config)
 	t.timing, t.patience, t.checkStall = b.Timing, b.Timing.Timeout, b.checkStall
 	t.urgent = func() bool { return len(b.renewals.Holds()) > 0 }
 	library, events, err := zk.Connect(e.Servers, config.Timing.Lease, zk.WithDialer(t.open), zk.WithHostProvider(t),
-		zk.WithLogger(t), zk.WithLogInfo(false), zk.WithMaxConnBufferSize(requestBytes))
+		zk.WithLogger(t), zk.WithLogInfo(false), zk.WithMaxConnBufferSize(requestBytes), zk.WithMaxBufferSize(e.ReplyBytes))
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +66,6 @@ func Connect(r *locker.Runtime, config Config, e Ensemble) (*Backend, error) {
 		t.close()
 		return nil, err
 	}
-	b.start()
 	return b, nil
 }
 

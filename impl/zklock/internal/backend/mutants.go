@@ -67,7 +67,21 @@ func HasMutant(ablation string) bool { return mutations[ablation] != nil }
 
 // NewMutant is New without those of the named safeguards that this package has.
 func NewMutant(r *locker.Runtime, config Config, ablations []string) locker.Backend {
-	b := newBackend(r, config)
+	return startMutant(newBackend(r, config), ablations)
+}
+
+// ConnectMutant is the same for Connect. The connection ends with the runtime.
+func ConnectMutant(r *locker.Runtime, config Config, e Ensemble, ablations []string) (locker.Backend, error) {
+	e.crashed = r.Context.Done()
+	b, err := dialBackend(r, config, e)
+	if err != nil {
+		return nil, err
+	}
+	context.AfterFunc(r.Context, b.transport.close)
+	return startMutant(b, ablations), nil
+}
+
+func startMutant(b *Backend, ablations []string) locker.Backend {
 	m := &mutant{b, b}
 	for _, name := range ablations {
 		if HasMutant(name) {

@@ -26,6 +26,7 @@ type transport struct {
 	urgent     func() bool          // reports whether a hold depends on the connection
 	patience   func() time.Duration // for how long servers may refuse the session
 	checkStall func(began time.Time, expected time.Duration)
+	crashed    <-chan struct{} // see Ensemble
 	library    *zk.Conn
 
 	current atomic.Pointer[conn]
@@ -191,6 +192,9 @@ func (t *transport) dialAny(network string, timeout time.Duration) dialed {
 			} else if t.runtime.Clock.Until(end) <= 0 {
 				return dialed{err: locker.ErrNoReply} // the dialer ignores its timeout, perhaps in a TLS handshake
 			}
+		case <-t.crashed:
+			t.closed.Store(true)
+			return dialed{err: net.ErrClosed}
 		case d := <-results:
 			if d.err == nil {
 				t.next = (d.server + 1) % len(t.servers)
