@@ -1,6 +1,9 @@
 package faults
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // Names that stand for the lock's servers in a scenario, whatever their number and backend.
 const (
@@ -12,6 +15,7 @@ const (
 //
 // "server" is the first server and, with even odds, each further one; a template with odds of its own keeps them for
 // all. "minority" is each server that a majority can do without, so with fewer than three the result is empty.
+// A replica that is named beside "server" is that server's own.
 func (t Template) ForServers(servers []string) []Template {
 	var all []Template
 	switch mentions := t.low.Mentions(); {
@@ -24,7 +28,13 @@ func (t Template) ForServers(servers []string) []Template {
 			if i > 0 && t.odds.Total == 0 {
 				t.odds = Odds{Wins: 1, Total: 2}
 			}
-			all = append(all, t.renamed(anyServer, NodeRef(server)))
+			each := t.renamed(anyServer, NodeRef(server))
+			for _, name := range mentions {
+				if len(servers) > 1 && strings.HasPrefix(string(name), "replica") {
+					each = each.renamed(name, NodeRef(server)+"."+name)
+				}
+			}
+			all = append(all, each)
 		}
 	default:
 		all = append(all, t)
