@@ -142,7 +142,7 @@ var exemptions = []exemption{
 	{
 		Limitation: Limitation{
 			"no-loss-signal", "user-supplied locks with neither a deadline nor `Lost`", leaseEnd, "the release",
-			"a renewing lock with neither Until nor Lost cannot tell its holder that a fault cost it the lease",
+			"a lock with neither Until nor Lost cannot tell its holder that a fault cost it the lease",
 		},
 		manner: obstructs, warning: "unsignalled-loss",
 	},

@@ -49,6 +49,7 @@ var keys = unlessDrawn([]key{
 	}),
 	scalar("needs", readNeeds, func(s *Scenario) string { return s.Needs }),
 	choice("black-box", func(s *Scenario) *bool { return &s.BlackBox }, false, true),
+	choice("as-deployed", func(s *Scenario) *bool { return &s.AsDeployed }, false, true),
 	choice("cases", func(s *Scenario) *Cases { return &s.Cases }, "", Crossed, Extreme, Generated, Enumerated),
 	surveyKey,
 	conditionsKey,
@@ -141,6 +142,8 @@ var keys = unlessDrawn([]key{
 	span("grace", func(s *Scenario) *time.Duration { return &s.Grace },
 		func(s *Scenario) time.Duration { return 2 * s.Lease }),
 	{"implementations", readExpectations, writeExpectations},
+	// The further cases of a column, which only the command compare reads.
+	{"compare", func(*Scenario, document.Value) error { return nil }, func(*Scenario) string { return "" }},
 })
 
 func keyNames() []string {

@@ -30,6 +30,9 @@ type Scenario struct {
 	// BlackBox has a built-in lock checked as a user-supplied one is: by its calls and the effects of its requests,
 	// without decoding its data on the server.
 	BlackBox bool
+	// AsDeployed takes away the help that a CI check gives its clients. A holder stops only if its lock tells it to, and
+	// the client libraries keep their defaults.
+	AsDeployed bool
 
 	// Cases, unless it is empty, has each seed draw the workload, the faults and the settings.
 	Cases Cases

@@ -176,7 +176,7 @@ func (s *Scenario) RecoveryBound() time.Duration {
 	switch {
 	case s.Server == ZooKeeperMachine:
 		return ZooKeeperBound(s.Lease)
-	case s.Production:
+	case s.Production, s.AsDeployed:
 		return 2*s.Lease + productionGrace
 	}
 	return 2*s.Lease + redisGrace

@@ -14,7 +14,7 @@ import (
 
 // waiting lists the goroutines of Process.Go that wait in the code under test on a running machine.
 func (w *World) waiting() (waiting []lockcode.Blocked) {
-	if !w.config.Contain || w.Failed() != nil {
+	if !w.config.Contain || w.config.IgnoreBlocked || w.Failed() != nil {
 		return nil
 	}
 	var dump []lockcode.Goroutine

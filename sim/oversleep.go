@@ -23,6 +23,9 @@ type Oversleep struct {
 	// ThroughAttempts lets a thread sleep through the attempts of another one of its machine. Otherwise two threads with
 	// short sleeps keep each other awake.
 	ThroughAttempts bool
+	// MachineTimers says that the waiters take all their timers from their machines' clocks, so that they can oversleep
+	// in a build that is not instrumented.
+	MachineTimers bool
 	// MayBeLate reports whether nothing depends on a timer of a waiting machine. purpose is that of the goroutine that
 	// started it, see Process.Work; nil if that is not known.
 	MayBeLate func(n *Node, purpose any) bool
@@ -295,7 +298,7 @@ func (n *Node) repeats(inWait, sinceChange int, purpose any) bool {
 		o.expiry = int64(at)
 	}
 	return s.changes == o.changes && s.repeats >= sinceChange && o.expiry > w.now.Load() &&
-		!o.leavesAlone(n, inWait) && n.showsTimers() && o.MayBeLate(n, purpose)
+		!o.leavesAlone(n, inWait) && (o.MachineTimers || n.showsTimers()) && o.MayBeLate(n, purpose)
 }
 
 // leavesAlone reports whether a waiter has yet to make so many attempts on time.

@@ -36,6 +36,8 @@ type Config struct {
 	// Contain says that the machines run code under test: its panics, exits and test failures end the run and not the
 	// program, and its output is collected. Most of that takes the instrumented build.
 	Contain bool
+	// IgnoreBlocked leaves out Result.Blocked, which takes two dumps of all goroutines.
+	IgnoreBlocked bool
 	// CoalesceReads has the reader of a wire connection get the messages that arrive back to back in one read. Otherwise
 	// it is woken for each.
 	CoalesceReads bool

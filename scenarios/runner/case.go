@@ -87,6 +87,8 @@ func (c *testCase) fits() error {
 		return fmt.Errorf("%s keeps its lock on one server and scenario %s has %d", name, s.Name, s.Servers)
 	case s.Misfit(c.entry.Guarantees) != "":
 		return fmt.Errorf("scenario %s does not fit %s: %s", s.Name, name, s.Misfit(c.entry.Guarantees))
+	case s.AsDeployed && (c.entry.Guarantees.IsJob() || c.entry.Guarantees.IsLoop()):
+		return fmt.Errorf("scenario %s: as-deployed is for locks, and %s is none; remove the key", s.Name, name)
 	case lacks != "":
 		return fmt.Errorf("scenario %s needs a lock that declares %s, and %s does not", s.Name, lacks, c.entry.Name)
 	case c.entry.TimeServer && !s.TimeServer:

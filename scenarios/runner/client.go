@@ -126,7 +126,7 @@ func (r *run) newClient(node *sim.Node, program string, owner impl.Owner, before
 		}
 		return err
 	}
-	if r.entry.Library { // its constructor may connect, so its machine calls it
+	if r.entry.Library || r.connectsItself() { // its constructor may connect, so its machine calls it
 		return c, nil
 	}
 	return c, c.newLock()
@@ -207,6 +207,7 @@ func (c *client) steps(steps []scenarios.Step) error {
 			return errStop
 		}
 		c.noteStep(i - 1)
+		c.run.progress.note(c.run.world.Now(), step)
 		switch step.Verb {
 		case scenarios.Wait:
 			if !c.resumesLoop {

@@ -27,7 +27,7 @@ func applyScenario(machine context.Context, o *goredis.Options) *goredis.Options
 	if !ok {
 		return o
 	}
-	if s.Production { // zero selects the default of the user's version of go-redis
+	if s.Production || s.AsDeployed { // zero selects the default of the user's version of go-redis
 		o.Protocol, o.MaxRetries, o.DialerRetries, o.ReadTimeout, o.WriteTimeout, o.DialTimeout = 0, 0, 0, 0, 0, 0
 		o.MinRetryBackoff, o.MaxRetryBackoff = retryBackoff, retryBackoff
 	}

@@ -39,6 +39,7 @@ type run struct {
 	memory     stateKeeper // nil outside an exhaustive search
 	winners    *winners    // nil but in a dry run
 	steps      *stepLog    // nil but in a base run
+	turn       *firstTurn  // nil but in an unchecked run
 	enough     func() bool // ends an experiment; nil in any other run
 	sent       int         // requests
 	hasCues    bool
@@ -46,6 +47,7 @@ type run struct {
 	observer   *observer.Observer // nil without a full trace
 	window     window
 	settling   settling
+	progress   progress
 	exposed    exposure
 	runaway    runaway
 	spun       bool // a client has been slowed down outside of a wait
@@ -100,7 +102,7 @@ func (r *run) execute(t *testing.T) *recording {
 	config := sim.Config{
 		Seed: r.setup.Seed, Trace: r.setup.Trace, Latency: r.scenario.Latency, Preparation: preparation,
 		RuntimeTimers: r.setup.Transport == Wire, Taps: []sim.Tap{r.tap}, Contain: r.policy.contain,
-		CoalesceReads: r.scenario.Reads == scenarios.CoalescedReads,
+		CoalesceReads: r.scenario.Reads == scenarios.CoalescedReads, IgnoreBlocked: r.turn != nil,
 	}
 	if r.explore(&config); r.schedule != nil {
 		config.Scheduler = r.schedule
@@ -158,12 +160,15 @@ func (r *run) play(w *sim.World) {
 	})
 	w.At(r.scenario.Heal, r.heal)
 	r.beginOversleep()
+	if r.turn != nil {
+		r.playUnchecked()
+		return
+	}
 	done := func() bool { return r.over() || r.unfinished == 0 && w.Now() >= r.scenario.Heal }
-	end := r.scenario.Until + r.scenario.Grace
-	w.RunUntil(end, done)
-	for !done() && end < r.scenario.Until+r.bounds().Overtime {
-		end = r.scenario.Until + r.bounds().Overtime
-		w.RunUntil(end, done)
+	if r.scenario.AsDeployed {
+		r.awaitClients(done, func() time.Duration { return max(r.bounds().Overtime, r.scenario.Grace) })
+	} else {
+		r.awaitEnd(done)
 	}
 	r.recording.oversleptAt = r.noteOversleep()
 	r.oversleep(r.setup.Oversleep.Sparing(), false)
@@ -174,7 +179,7 @@ func (r *run) play(w *sim.World) {
 	r.endWorkload()
 	// What is still on its way when the last program has ended arrives: a write that was sent under a hold may be
 	// executed long after.
-	if r.policy.drains {
+	if r.policy.drains && (!r.scenario.AsDeployed || r.hasWritesUnderWay()) {
 		w.RunUntil(r.scenario.Until+r.scenario.Grace, r.over)
 	}
 	r.recorder.closed = true
@@ -183,6 +188,15 @@ func (r *run) play(w *sim.World) {
 	}
 	r.recording.outcome.Marks, r.recording.outcome.Steps = r.marks.Counts(), r.stepStarts()
 	r.policy.afterwards(r)
+}
+
+func (r *run) awaitEnd(done func() bool) {
+	end := r.scenario.Until + r.scenario.Grace
+	r.world.RunUntil(end, done)
+	for !done() && end < r.scenario.Until+r.bounds().Overtime {
+		end = r.scenario.Until + r.bounds().Overtime
+		r.world.RunUntil(end, done)
+	}
 }
 
 func (r *run) heal() {

@@ -77,6 +77,9 @@ func policyFor(entry *impl.Entry, scenario *scenarios.Scenario) policy {
 	if !scenario.IsBlackBox(*entry) {
 		p.decodeRecords(entry)
 	}
+	if scenario.AsDeployed {
+		p.assume = assumeNothing
+	}
 	if p.subject = s; p.store == nil {
 		p.store = func(r *run) sim.Service { return &storeService{applied: r.recorder.applied} }
 	}
@@ -95,7 +98,7 @@ func (p *policy) decodeRecords(entry *impl.Entry) {
 	p.watch, p.learn = watchRecords, learnNothing
 	p.opaque, p.contain, p.abridges, p.leasesEnd = false, false, false, entry.Guarantees.Leased
 	p.entered, p.acquired = func(*client) {}, func(*client) {}
-	p.assume, p.contextEnd = func(*client, bool) time.Time { return time.Time{} }, onReturn
+	p.assume, p.contextEnd = assumeNothing, onReturn
 	p.explains = func(*scenarios.Scenario) bool { return true }
 	if entry.Backend == scenarios.RedisMachine {
 		p.transport = ""

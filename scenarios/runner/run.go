@@ -35,6 +35,9 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	if setup.Route != nil {
 		return c.followRoute(t), nil
 	}
+	if setup.Unchecked {
+		return c.recordUnchecked(t), nil
+	}
 	rec, outcome := c.decide(t)
 	outcome.Case = c.enumerated(rec)
 	c.warnOfCallErrors(t, rec)

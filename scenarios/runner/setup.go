@@ -9,6 +9,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/mechanism"
 	"github.com/picklock-dev/picklock/checker/tally"
 	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/base/moment"
 	"github.com/picklock-dev/picklock/internal/base/trail"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -49,6 +50,10 @@ type Setup struct {
 
 	// WorkloadOnly leaves out the runs that learn the keys of a user-supplied lock, and its recovery check.
 	WorkloadOnly bool `json:",omitempty"`
+
+	// Unchecked asks only for the history of the workload and for Outcome.Moments. The outcome has no verdicts, and its
+	// Timeline nothing but the History.
+	Unchecked bool `json:",omitempty"`
 
 	// SurveyRounds, if set, asks for Outcome.Survey in place of a run; see Enumerate.
 	SurveyRounds int `json:",omitempty"`
@@ -130,6 +135,10 @@ type Outcome struct {
 	Survey string      `json:",omitempty"`
 	// SurveyReply answers Setup.SurveyRequest.
 	SurveyReply survey.Reply `json:",omitzero"`
+	// Moments are the requests of c1's first turn, and AwaitedReplicas is the most that one of them waited for. Both
+	// answer Setup.Unchecked.
+	Moments         []moment.Moment `json:",omitempty"`
+	AwaitedReplicas int             `json:",omitempty"`
 	// Instrumented says that the instrumented build made the run.
 	Instrumented bool
 	// Evidence is what counterexamples show of requests, replies and source lines; nil without a full trace.

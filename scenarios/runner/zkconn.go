@@ -76,7 +76,7 @@ func (l *zooKeeperLink) dial() error {
 	conn, events, err := zk.Connect([]string{scenarios.ZooKeeperMachine}, c.run.scenario.Lease,
 		zk.WithDialer(func(network, address string, timeout time.Duration) (net.Conn, error) {
 			ctx := p.Context()
-			if provider.Len() > 1 { // who has but one server waits for it
+			if provider.Len() > 1 || c.run.scenario.AsDeployed { // who has but one server waits for it
 				limited, cancel := impl.WithTimeout(ctx, p.Clock(), timeout)
 				defer cancel()
 				if ctx = limited; ctx.Err() != nil {
@@ -126,28 +126,34 @@ func (c *client) hosts() zk.HostProvider {
 			c.settle(librarySettles)
 		}
 	}
+	return &hosts{names: c.shuffledEnsemble(), next: -1, last: -1, settle: settle, eager: !c.run.scenario.AsDeployed}
+}
+
+func (c *client) shuffledEnsemble() []string {
 	names := c.run.scenario.Ensemble()
 	for i := len(names) - 1; i > 0; i-- {
 		k := c.run.world.Stream("servers/"+c.node.Name()).Between(0, int64(i))
 		names[i], names[k] = names[k], names[i]
 	}
-	return &hosts{names: names, next: -1, last: -1, settle: settle}
+	return names
 }
 
 // hosts is a zk.HostProvider. Servers have their turns as with that of the library: it pauses when it is back at the
 // one that it was connected to last, and refuses what waits to be sent. Before that it lets those that have just been
-// told of a loss send what they want to. One server that is alone is tried again at once after a loss.
+// told of a loss send what they want to.
 type hosts struct {
 	names      []string
 	next, last int
 	settle     func()
+	// eager redials a lone server at once, where the library waits for a second.
+	eager bool
 }
 
 func (h *hosts) Init([]string) error { return nil }
 func (h *hosts) Len() int            { return len(h.names) }
 
 func (h *hosts) Connected() {
-	if h.last = h.next; len(h.names) == 1 {
+	if h.last = h.next; len(h.names) == 1 && h.eager {
 		h.last = -1
 	}
 }

@@ -57,7 +57,7 @@ func (z *zooKeeper) build() {
 	if z.machine = z.machines[0]; len(z.machines) > 1 {
 		z.ensemble = zookeeper.NewEnsemble(z.machines...)
 		z.ensemble.SetSyncLimit(cmp.Or(r.scenario.SyncLimit, zookeeper.DefaultSyncLimit))
-		if r.scenario.SyncLimit != 0 {
+		if r.scenario.SyncLimit != 0 || r.scenario.AsDeployed {
 			z.ensemble.RenewByPingOnly()
 		}
 		z.allowHandshake()
@@ -176,12 +176,16 @@ func (z *zooKeeper) finish() {
 
 // connect has all threads of a machine share one session.
 func (z *zooKeeper) connect(c *client, environment *impl.Environment, elder []*client) (link, error) {
-	for _, name := range z.run.scenario.Ensemble() {
+	names, ownSession := z.run.scenario.Ensemble(), z.run.entry.OwnSession
+	if z.run.connectsItself() {
+		names, ownSession = c.shuffledEnsemble(), true
+	}
+	for _, name := range names {
 		environment.Servers = append(environment.Servers, name+zooKeeperPort)
 	}
-	if z.run.entry.OwnSession && len(elder) > 0 {
+	if ownSession && len(elder) > 0 {
 		return elder[0].link, nil
-	} else if z.run.entry.OwnSession {
+	} else if ownSession {
 		return ownSessions{sessions: c.followSessions()}, nil
 	}
 	l := &zooKeeperLink{client: c}

@@ -52,7 +52,7 @@ func Concrete(s *scenarios.Scenario, g impl.Guarantees, seed uint64) (*scenarios
 	if err != nil {
 		return nil, nil, fmt.Errorf("scenario %s: %w", s.Name, err)
 	}
-	d.BlackBox = s.BlackBox // the workload may be that of another scenario
+	d.BlackBox, d.AsDeployed = s.BlackBox, s.AsDeployed // the workload may be that of another scenario
 	d.Text = d.YAML()
 	return d.Scenario, d.added, nil
 }
