@@ -134,3 +134,15 @@ func (tl *Timeline) reassign(log *lockLog) {
 		}
 	}
 }
+
+// Unexcused is the timeline for drawing what happened: its Claims are the whole holds. It cannot be checked.
+func (tl *Timeline) Unexcused() *Timeline {
+	whole := *tl
+	whole.locks = nil
+	for _, log := range tl.locks {
+		copied := *log
+		copied.claims = log.holds
+		whole.locks = append(whole.locks, &copied)
+	}
+	return &whole
+}

@@ -49,6 +49,9 @@ type Run struct {
 	Fix string
 	// Rating is the level, effect and precondition of that defect over its campaign; empty = unknown.
 	Rating string
+	// Result is what the run shows in the table of compare, which excuses nothing. The page then has it in place of the
+	// verdicts, and draws the excused parts of holds too.
+	Result string
 	// Evidence is that of a fully traced run, and nil otherwise.
 	Evidence *evidence.Log
 	// Plots makes the folder of the run's plots; nil = there are none. The command uses chart.WritePlots.
@@ -254,7 +257,7 @@ func fill(dir string, run Run) error {
 		return f.err
 	}
 	trace, unread := spacetime.ReadTrace(&traced)
-	page := page.WithEvidence(run.Timeline, run.Verdicts, run.Story, trace, run.Evidence)
+	page := run.page(trace)
 	if page.Story != nil {
 		page.Story.Defect, page.Story.Rating = run.Defect, run.Rating
 		page.Story.Fix = cmp.Or(run.Fix, repair.Usual(run.Defect, run.Evidence != nil && run.Evidence.ZooKeeper))
@@ -283,6 +286,16 @@ func fill(dir string, run Run) error {
 		}
 	}
 	return f.err
+}
+
+func (run *Run) page(trace []spacetime.Entry) *spacetime.Page {
+	if run.Result == "" || run.Story == nil {
+		return page.WithEvidence(run.Timeline, run.Verdicts, run.Story, trace, run.Evidence)
+	}
+	shown := []checker.Verdict{{Violations: []checker.Violation{run.Story.Violation}}}
+	p := page.WithEvidence(run.Timeline.Unexcused(), shown, run.Story, trace, run.Evidence)
+	p.Result, p.Verdicts = run.Result, nil
+	return p
 }
 
 // writeSearch writes Porcupine's page of the first lock whose answers fit no order, if there is one.

@@ -20,7 +20,8 @@ type Matrix struct {
 	Data [][]string
 }
 
-// MatrixRow has a cell for each column. The labels of one cell share its height.
+// MatrixRow has a cell for each column. The labels of one cell share its height. A second line of its Name is
+// grey, and a row without cells is a heading.
 type MatrixRow struct {
 	Name  string
 	Cells [][]MatrixLabel
@@ -51,7 +52,12 @@ func (m *Matrix) ForPaper(width vg.Length) *Figure {
 		}
 	}
 	for _, row := range m.Rows {
-		widen(0, row.Name)
+		if len(row.Cells) == 0 {
+			continue
+		}
+		for _, line := range row.nameLines() {
+			widen(0, line)
+		}
 		for i, cell := range row.Cells {
 			for _, label := range cell {
 				widen(i+1, label.Text)
@@ -81,8 +87,25 @@ func (d *matrixDiagram) leastWidth() (sum vg.Length) {
 	return sum
 }
 
+func (r MatrixRow) nameLines() []string { return strings.SplitN(r.Name, "\n", 2) }
+
+func (r MatrixRow) drawName(c *draw.Canvas, top vg.Length) {
+	if len(r.Cells) == 0 {
+		band := vg.Rectangle{Min: vg.Point{X: c.Min.X, Y: top - r.height()}, Max: vg.Point{X: c.Max.X, Y: top}}
+		c.SetColor(color.Gray{Y: 225})
+		c.Fill(band.Path())
+	}
+	name, lines := style(smallSize), r.nameLines()
+	name.YAlign = text.YCenter
+	y := top - r.height()/2 + matrixPadding + vg.Length(len(lines)-1)*matrixLine/2
+	for _, line := range lines {
+		c.FillText(name, vg.Point{X: c.Min.X, Y: y}, matrixText(line))
+		name.Color, y = grey, y-matrixLine
+	}
+}
+
 func (r MatrixRow) height() vg.Length {
-	lines := 1
+	lines := len(r.nameLines())
 	for _, cell := range r.Cells {
 		lines = max(lines, len(cell))
 	}
@@ -116,9 +139,7 @@ func (d *matrixDiagram) draw(c draw.Canvas) {
 		}
 	}
 	for _, row := range d.Rows {
-		name := style(smallSize)
-		name.YAlign = text.YCenter
-		c.FillText(name, vg.Point{X: c.Min.X, Y: top - row.height()/2 + matrixPadding}, matrixText(row.Name))
+		row.drawName(&c, top)
 		for i, cell := range row.Cells {
 			for k, label := range cell {
 				height := row.height() / vg.Length(len(cell))

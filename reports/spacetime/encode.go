@@ -7,6 +7,7 @@ import "time"
 type encoded struct {
 	Title    string       `json:"title"`
 	Facts    []Fact       `json:"facts"`
+	Result   string       `json:"result,omitempty"`
 	Verdicts []Verdict    `json:"verdicts"`
 	Story    *Story       `json:"story"`
 	Notices  []string     `json:"notices"`
@@ -69,7 +70,8 @@ func (t *table) number(text string) int {
 func (p *Page) encoded() encoded {
 	texts := &table{texts: []string{""}, numbers: map[string]int{"": 0}}
 	e := encoded{
-		Title: p.Title, Facts: list(p.Facts), Verdicts: list(p.Verdicts), Story: p.Story, Notices: p.Notices,
+		Result: p.Result,
+		Title:  p.Title, Facts: list(p.Facts), Verdicts: list(p.Verdicts), Story: p.Story, Notices: p.Notices,
 		Lanes: list(p.Lanes), Events: p.columns(texts), Bars: []encodedBar{}, Bands: list(p.Bands), Works: p.Works,
 		Folded: p.Folded,
 	}

@@ -19,6 +19,8 @@ type Page struct {
 	Events []Event
 	Bars   []Bar
 	Bands  []Band
+	// Result, unless it is empty, stands in the heading in place of the worst verdict.
+	Result string
 	// Works says that a Hold is the work of a job, which may run without the lock.
 	Works bool
 	// Folded are events that only repeat an earlier one. They are hidden when the page opens.

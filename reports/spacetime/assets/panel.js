@@ -33,9 +33,9 @@ function fillTop(select) {
   $("title").textContent = title;
   const results = source.verdicts.map(v => v.result);
   const worst = ["violated", "unknown", "holds"].find(r => results.includes(r));
-  if (worst) {
-    $("result").textContent = worst;
-    $("result").classList.add(worst);
+  if (source.result || worst) {
+    $("result").textContent = source.result || worst;
+    $("result").classList.add(source.result ? "violated" : worst);
   }
   const sheet = $("properties");
   sheet.hidden = !worst;
