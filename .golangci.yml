@@ -80,7 +80,7 @@ linters:
             - github.com/picklock-dev/picklock/internal/base
             - github.com/picklock-dev/picklock/sim
         scenarios:
-          files: ["${config-path}/scenarios/**", "!$test"]
+          files: ["${config-path}/scenarios/**", "${config-path}/internal/trial/**", "!$test"]
           list-mode: strict
           allow:
             - $gostd
@@ -90,6 +90,7 @@ linters:
             - github.com/picklock-dev/picklock/internal/anomaly
             - github.com/picklock-dev/picklock/internal/base
             - github.com/picklock-dev/picklock/internal/explain
+            - github.com/picklock-dev/picklock/internal/trial
             - github.com/picklock-dev/picklock/scenarios
             - github.com/picklock-dev/picklock/sim
             - github.com/go-zookeeper/zk
@@ -136,7 +137,7 @@ linters:
         unlayered:
           files:
             - "${config-path}/internal/**"
-            - "!${config-path}/internal/{anomaly,base,dev,explain,harness}/**"
+            - "!${config-path}/internal/{anomaly,base,dev,explain,harness,trial}/**"
             - "!$test"
           list-mode: strict
           allow:

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
@@ -66,7 +66,7 @@ func allListed() (all []listed) {
 	add("SCENARIOS, for built-in locks", scenarios.Library())
 	add(suiteSection, source.WholeSuite())
 	add(functionSection, functionSuites())
-	for _, s := range compare.Columns() {
+	for _, s := range cases.BuiltIn() {
 		details := func(out io.Writer) {
 			fmt.Fprintln(out, s.Source)
 			writeWrapped(out, "  ", "", s.About)
@@ -82,6 +82,13 @@ func allListed() (all []listed) {
 func list(out io.Writer, name string, verbose bool) error {
 	if text, err := scenarios.LibraryText(name); err == nil && !verbose { // listing the suite takes half a second
 		_, err = out.Write(text)
+		return err
+	}
+	if word, ofTable := strings.CutPrefix(name, cases.Prefix); ofTable && cases.IsCase(word) {
+		text, err := cases.File(word)
+		if err == nil {
+			_, err = out.Write(text)
+		}
 		return err
 	}
 	name, ofSuite := strings.CutPrefix(name, "suite/")

@@ -165,11 +165,16 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 		return cli.Internal(fmt.Errorf("replay %s: %w", name, err))
 	}
 	if played.Shows {
-		choice := played.Choice
-		fmt.Fprintf(out, "%s\n", artifact.Story(played.Outcome, choice).Wrapped(save.TerminalWidth(out)))
+		explain := artifact.Story
+		if setup.Scenario.AsDeployed {
+			explain = compare.Story
+		}
+		fmt.Fprintf(out, "%s\n", explain(played.Outcome, played.Choice).Wrapped(save.TerminalWidth(out)))
 	}
+	ofTable := setup.Scenario.AsDeployed
 	if setup.Scenario.BlackBox { // as the runs of compare are
 		for _, s := range compare.Unreported(played.Outcome) {
+			ofTable = true
 			fmt.Fprintf(out, "%s\n", s.Wrapped(save.TerminalWidth(out)))
 		}
 	}
@@ -181,6 +186,8 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 			file.Mechanism = ""
 		}
 		cli.WriteLine(out, "violation reproduced: ", file.Violation())
+	case file.Holds && ofTable:
+		cli.WriteLine(out, "a CI check reports no violation of ", file.Violation())
 	case file.Holds:
 		cli.WriteLine(out, "not violated, as the file says: ", file.Violation())
 	default:
@@ -188,6 +195,9 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	}
 	if err := r.keep(out, setup, played.Outcome); err != nil {
 		return err
+	}
+	if ofTable {
+		cli.WriteLine(out, "result with nothing excused: ", cmp.Or(strings.Join(compare.Results(played.Outcome), ", "), "ok"))
 	}
 	switch {
 	case !played.Same && sameProgram && setup.Transport == file.Transport && !file.Holds:

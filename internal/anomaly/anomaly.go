@@ -1,5 +1,5 @@
 // Package anomaly says what happened in a run: whether a lock had two holders, whether the resource accepted a stale
-// write, and whether the lock stayed stuck after the faults.
+// write or refused a rightful one, and whether the lock stayed stuck after the faults.
 //
 // It excuses nothing, since it does not know which faults there were or what the lock promises. It reads only the
 // clients' calls and the resource's log, and shares no rule with package checker. That makes it a second opinion on
@@ -23,6 +23,8 @@ const (
 	StaleWrite Kind = "stale write"
 	// Stuck says that a client waited in vain after the faults, although nobody held the lock.
 	Stuck Kind = "stuck"
+	// Refused says that the resource rejected a write of the rightful holder, because an earlier one had a higher token.
+	Refused Kind = "refused"
 )
 
 // Anomaly is the first occurrence of its kind in a run.
@@ -30,7 +32,8 @@ type Anomaly struct {
 	Kind     Kind
 	From, To time.Duration
 	// Events show it. For an overlap they are the grants, and for a stuck lock the call that was not served. For a stale
-	// write they are its grant and its call, the grant and the write of the later hold, and its arrival.
+	// write they are its grant and its call, the grant and the write of the later hold, and its arrival. A refused
+	// write has the same, with the earlier hold in place of the later one.
 	Events []history.Event
 }
 
@@ -39,6 +42,8 @@ type Report struct {
 	Anomalies []Anomaly
 	// ContendedUntil is the last time before the heal at which two clients wanted or held the lock; negative if none did.
 	ContendedUntil time.Duration
+	// LongestOverlap is the longest time for which a hold was one too many.
+	LongestOverlap time.Duration
 }
 
 // Check finds the anomalies of a history.
@@ -46,6 +51,7 @@ func Check(h *history.History) Report {
 	calls := readCalls(h)
 	report := Report{ContendedUntil: calls.contendedUntil}
 	permits := max(h.Header.Permits, 1)
+	report.LongestOverlap = longestOverlap(calls.holds, permits)
 	if permits > 1 { // the holders of a semaphore write in any order
 		calls.writes = nil
 	}
@@ -53,6 +59,7 @@ func Check(h *history.History) Report {
 		findOverlap(calls.holds, permits),
 		findStaleWrite(calls.writes),
 		findStuck(calls, h.Header.Checks),
+		findRefusedWrite(calls.writes),
 	} {
 		if a != nil {
 			report.Anomalies = append(report.Anomalies, *a)
@@ -67,14 +74,37 @@ func Check(h *history.History) Report {
 func findStaleWrite(writes []write) *Anomaly {
 	newest := map[string]write{} // by the keys that the write's hold has
 	for _, w := range writes {
+		if !w.arrived.Accepted {
+			continue
+		}
 		before, written := newest[w.hold.call.Keys]
 		if written && w.hold.grant.Index < before.hold.grant.Index {
-			events := []history.Event{*w.hold.grant, *w.sent, *before.hold.grant, *before.accepted, *w.accepted}
-			return &Anomaly{Kind: StaleWrite, From: w.accepted.Time, To: w.accepted.Time, Events: events}
+			return w.after(before, StaleWrite)
 		}
 		newest[w.hold.call.Keys] = w
 	}
 	return nil
+}
+
+// findRefusedWrite looks for tokens that have started again. Say c1 writes with token 7, the server loses its counter,
+// and c2 then acquires and gets token 1. The resource refuses c2, although it is the rightful holder. If c2 had asked
+// before c1's grant, its own grant might be the older one with a slow reply, which the resource must refuse.
+func findRefusedWrite(writes []write) *Anomaly {
+	var newest write
+	for _, w := range writes {
+		switch {
+		case w.arrived.Accepted:
+			newest = w
+		case newest.hold != nil && newest.hold.call.Keys == w.hold.call.Keys && newest.hold.grant.Index < w.hold.call.Index:
+			return w.after(newest, Refused)
+		}
+	}
+	return nil
+}
+
+func (w write) after(before write, kind Kind) *Anomaly {
+	events := []history.Event{*w.hold.grant, *w.sent, *before.hold.grant, *before.arrived, *w.arrived}
+	return &Anomaly{Kind: kind, From: w.arrived.Time, To: w.arrived.Time, Events: events}
 }
 
 // findStuck looks for a client that was never served, and that kept asking for the whole grace period of the run while

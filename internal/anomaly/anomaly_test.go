@@ -146,3 +146,33 @@ func TestContendedUntil(t *testing.T) {
 		}
 	}
 }
+
+func TestRefused(t *testing.T) {
+	granted := history.Event{Count: 1}
+	for name, test := range map[string]struct {
+		run  *script
+		want bool
+	}{
+		"a later holder":  {run(1).lock(1, 1).write(2, 1).unlock(3, 1).lock(4, 2).send(5, 2).arrive(6, 2, false), true},
+		"a former holder": {run(1).lease(1, 1, 3).send(2, 1).lock(4, 2).write(5, 2).arrive(6, 1, false), false},
+		"a slow grant": {run(1).ask(1, 1).lock(2, 2).write(3, 2).unlock(4, 2).
+			add(5, 1, history.OK, history.Acquire, granted).send(6, 1).arrive(7, 1, false), false},
+	} {
+		found := Check(&test.run.History).Anomalies
+		if slices.ContainsFunc(found, func(a Anomaly) bool { return a.Kind == Refused }) != test.want {
+			t.Errorf("%s: %v", name, found)
+		}
+	}
+}
+
+func TestLongestOverlap(t *testing.T) {
+	for want, s := range map[time.Duration]*script{
+		0: run(1).lock(1, 1).unlock(2, 1).lock(3, 2).end(50),
+		7: run(1).lock(1, 1).lock(2, 2).unlock(3, 2).lock(10, 3).unlock(17, 1).end(50),
+		2: run(2).lock(1, 1).lock(2, 2).lock(3, 3).unlock(5, 2).end(50),
+	} {
+		if got := Check(&s.History).LongestOverlap; got != want {
+			t.Errorf("%d, want %d", got, want)
+		}
+	}
+}

@@ -27,8 +27,8 @@ type hold struct {
 
 // write is a write to the resource, with the hold under which its client sent it.
 type write struct {
-	sent, accepted *history.Event
-	hold           *hold
+	sent, arrived *history.Event
+	hold          *hold
 }
 
 // client is what one process believes of one of its holds.
@@ -49,7 +49,7 @@ type client struct {
 type calls struct {
 	clients        []*client
 	holds          []*hold         // in the order of their grants
-	writes         []write         // those that the resource accepted, in the order of its log
+	writes         []write         // those that reached the resource, in the order of its log
 	inFlight       map[int][]write // by process
 	healed         *history.Event
 	contendedUntil time.Duration
@@ -196,7 +196,6 @@ func (r *calls) readApplied(e *history.Event) {
 		return
 	}
 	w := writes[len(writes)-1]
-	if w.accepted, r.inFlight[e.Process] = e, writes[:len(writes)-1]; e.Accepted {
-		r.writes = append(r.writes, w)
-	}
+	w.arrived = e
+	r.writes, r.inFlight[e.Process] = append(r.writes, w), writes[:len(writes)-1]
 }

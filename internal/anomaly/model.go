@@ -1,9 +1,11 @@
 package anomaly
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 	"strings"
+	"time"
 
 	"github.com/anishathalye/porcupine"
 )
@@ -78,4 +80,25 @@ func findOverlap(holds []*hold, permits int) *Anomaly {
 		}
 	}
 	return a
+}
+
+// longestOverlap measures each hold from its grant until it fits beside the earlier holds that are still open.
+func longestOverlap(holds []*hold, permits int) (longest time.Duration) {
+	var open []*hold // the last to end comes first
+	for _, h := range holds {
+		open = slices.DeleteFunc(open, func(other *hold) bool { return other.end.order < at(h.grant).order })
+		taken := h.permits()
+		for _, other := range open {
+			if other.competesWith(h) {
+				taken += other.permits()
+			}
+			if taken > permits {
+				longest = max(longest, min(h.end.time, other.end.time)-h.grant.Time)
+				break
+			}
+		}
+		open = append(open, h)
+		slices.SortFunc(open, func(a, b *hold) int { return cmp.Compare(b.end.order, a.end.order) })
+	}
+	return longest
 }

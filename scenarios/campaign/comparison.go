@@ -2,11 +2,9 @@ package campaign
 
 import (
 	"context"
-	"slices"
-	"time"
 
-	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -48,13 +46,6 @@ func (o Occurrence) with(seed uint64) Occurrence {
 	return o
 }
 
-// observation is what a worker says of one run.
-type observation struct {
-	Counts    bool           `json:"counts,omitempty"`
-	Anomalies []anomaly.Kind `json:"anomalies,omitempty"`
-	Failure   string         `json:"failure,omitempty"`
-}
-
 // Setup is the run of an entrant with a seed.
 func (c *Comparison) Setup(e Entrant, seed uint64) runner.Setup {
 	return runner.Setup{
@@ -73,33 +64,49 @@ func (c *Comparison) Run(ctx context.Context) ([]Observations, error) {
 		all[i].Anomalies = map[anomaly.Kind]Occurrence{}
 	}
 	seeds, begun, done := c.Seeds.Len(), 0, 0
-	err := c.Workers.run(ctx, c.Locks, func() (task, bool) {
+	return all, c.Observe(ctx, func() (trial.Trial, bool) {
 		if begun == len(all)*seeds {
+			return trial.Trial{}, false
+		}
+		entrant, seed := begun/seeds, c.Seeds.At(begun%seeds)
+		begun++
+		return trial.Trial{Setup: c.Setup(c.Entrants[entrant], seed), Then: func(seen *trial.Result) {
+			all[entrant].add(seed, seen)
+			done++
+			if c.Progress != nil {
+				c.Progress(done, len(all)*seeds)
+			}
+		}}, true
+	})
+}
+
+// Observe makes the runs that next offers, in place of those of the entrants. It asks again after each result, so one
+// run can lead to others.
+func (c *Comparison) Observe(ctx context.Context, next func() (trial.Trial, bool)) error {
+	pending, begun := map[int]func(*trial.Result){}, 0
+	return c.Workers.run(ctx, c.Locks, func() (task, bool) {
+		t, more := next()
+		if !more {
 			return task{}, false
 		}
-		e, place := c.Entrants[begun/seeds], begun
 		begun++
-		setup := c.Setup(e, c.Seeds.At(place%seeds))
-		return task{Place: place, Implementation: e.Implementation, Run: &setup, Observed: true}, true
+		pending[begun] = t.Then
+		return observedTask(begun, t), true
 	}, func(a answer) error {
-		seen := a.Observation
-		if seen == nil {
+		if a.Observation == nil {
 			outcome, err := a.Outcome.receive()
 			if err != nil {
 				return err
 			}
-			seen = &observation{Failure: outcome.Err.Error()}
+			a.Observation = &trial.Result{Failure: outcome.Err.Error()}
 		}
-		all[a.Place/seeds].add(c.Seeds.At(a.Place%seeds), seen)
-		if done++; c.Progress != nil {
-			c.Progress(done, len(all)*seeds)
-		}
+		pending[a.Place](a.Observation)
+		delete(pending, a.Place)
 		return nil
 	})
-	return all, err
 }
 
-func (o *Observations) add(seed uint64, seen *observation) {
+func (o *Observations) add(seed uint64, seen *trial.Result) {
 	switch {
 	case seen.Failure != "":
 		if o.Failed = o.Failed.with(seed); o.Failed.Seed == seed {
@@ -111,36 +118,4 @@ func (o *Observations) add(seed uint64, seen *observation) {
 			o.Anomalies[kind] = o.Anomalies[kind].with(seed)
 		}
 	}
-}
-
-func observe(setup *runner.Setup, outcome *runner.Outcome) *observation {
-	h := outcome.Timeline.History
-	for _, e := range slices.Backward(h.Events) {
-		switch e.F {
-		case history.Abort:
-			return &observation{Failure: h.Header.AbortKind(&e) + ": " + e.Error}
-		case history.Unsupported:
-			return &observation{Failure: "not simulated: " + e.Error}
-		}
-	}
-	report := anomaly.Check(h)
-	expectation, _ := setup.Scenario.Expects(setup.Implementation)
-	faultless := len(setup.Scenario.FaultsFor(expectation))+len(setup.Scenario.Swarm)+len(outcome.Plan) == 0
-	injected, hit := firstInjection(outcome)
-	seen := &observation{Counts: (hit || faultless) && report.ContendedUntil >= injected}
-	for _, a := range report.Anomalies {
-		seen.Anomalies = append(seen.Anomalies, a.Kind)
-	}
-	return seen
-}
-
-// firstInjection is the time of a run's first fault. Faults at the start often only set the stage for another, so they
-// count only if the plan has no other.
-func firstInjection(outcome *runner.Outcome) (at time.Duration, injected bool) {
-	for _, e := range outcome.Timeline.Events {
-		if e.F == history.FaultApplied && e.Time > 0 { //nolint:forbidigo // the injection counts, whatever its impact
-			return e.Time, true
-		}
-	}
-	return 0, len(outcome.Strikes) > 0 && !slices.Contains(outcome.Strikes, 0)
 }

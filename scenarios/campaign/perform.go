@@ -39,29 +39,29 @@ func (p performer) perform(locks *runner.Locks, t task) answer {
 	a := answer{block: block{Row: t.Row, Place: t.Place}}
 	if t.Run != nil {
 		t.Run.Locks = locks
-		if err := runner.Check(*t.Run); err != nil {
+		if err := p.completeRun(t); err != nil {
 			a.Outcome = &sentOutcome{Refused: err.Error()}
 			return a
 		}
-		outcome := p.attempt(*t.Run)
-		if a.Halt = halts(*t.Run, outcome); t.Observed && outcome.Err == nil {
-			a.Observation = observe(t.Run, outcome)
+		var outcome *runner.Outcome
+		if t.Observed != nil {
+			outcome, a.Observation = p.observe(*t.Run, t.Observed.Stage)
 		} else {
+			outcome = p.attempt(*t.Run)
+		}
+		a.Halt = halts(*t.Run, outcome)
+		if a.Observation == nil {
 			a.Outcome = send(outcome)
 		}
 		return a
 	}
-	s := p.scenarios[t.Scenario]
-	if s == nil {
-		var err error
-		if s, err = scenarios.Parse(scenarios.ScenarioFile, []byte(t.Scenario)); err != nil {
-			for seed := range t.Seeds.All() {
-				wrong := failed(seed, err.Error())
-				a.join(&wrong)
-			}
-			return a
+	s, err := p.parse(t.Scenario)
+	if err != nil {
+		for seed := range t.Seeds.All() {
+			wrong := failed(seed, err.Error())
+			a.join(&wrong)
 		}
-		p.scenarios[t.Scenario] = s
+		return a
 	}
 	for seed := range t.Seeds.All() {
 		setup := runner.Setup{

@@ -14,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/explain/severity"
+	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/scenarios/strategy"
@@ -43,8 +44,8 @@ type task struct {
 	Loops []string `json:"loops,omitempty"`
 	// Run is a run by itself, see TestBinary. Of the fields above it has the Implementation only.
 	Run *runner.Setup `json:"run,omitempty"`
-	// Observed asks for the observation of the Run in place of its outcome.
-	Observed bool `json:"observed,omitempty"`
+	// Observed asks for the observation of the Run in place of its outcome. That run has a Scenario too.
+	Observed *observed `json:"observed,omitempty"`
 }
 
 // part is a part of the block, by the places in it.
@@ -86,7 +87,7 @@ type answer struct {
 	Outcome *sentOutcome     `json:"outcome,omitempty"` // of a Run
 	Spent   bool             `json:"spent,omitempty"`   // the process ends with this answer, see mostLeft
 	// Observation is that of an observed Run.
-	Observation *observation `json:"observation,omitempty"`
+	Observation *trial.Result `json:"observation,omitempty"`
 	// Halt says that the lock crashed or hung the worker. The block ended there, and the lock gets no further seeds.
 	Halt bool `json:"halt,omitempty"`
 	// Crash is the reason for Halt, if another worker may go on with the next seed.

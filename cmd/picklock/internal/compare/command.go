@@ -3,6 +3,7 @@
 package compare
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 
@@ -11,24 +12,26 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
-	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
 const defaultSeeds = 10
 
-const help = `Compare gives each lock the same workload and the same faults, and prints one
-table of what happened. It excuses nothing. A cell counts the runs with
+const help = `Compare gives each lock the same faults, at every moment of an acquire, a hold
+and a release, and prints one table of what happened. It excuses nothing, and a
+holder stops only if its lock tells it to. A cell is "ok", or says
 
   overlap   two clients relied on the lock at once
   stale     the resource accepted a write of an earlier holder after one of a
             later holder; it checks fencing tokens where the lock has them
   stuck     after the faults, a client waited in vain while nobody held the lock
+  refused   the resource rejected the token of the rightful holder
 
-A run counts only if its fault hit a contended lock. Each bad cell has a
+A case that is bad without its fault does not count. Each bad result has a
 counterexample that "picklock replay" repeats.
 
-Each column is a scenario. Name some to run only those, or print one with
-"picklock list compare/pause", change it, and pass the file.
+Name some columns to run only those. Or print one with "picklock list
+compare/pause", change it, and pass the file. That works for a single case too,
+such as compare/pause/after/waiter/acquire-1.
 
 The exit code is 0 whatever the locks do.`
 
@@ -45,12 +48,12 @@ func New(in *source.LockSource) *cobra.Command {
 		Short: "Show which lock survives which fault, and plot their contention",
 		Long:  help,
 		Example: `  picklock compare
-  picklock compare pause failover --impl redis/setnx-px,redis/locker
+  picklock compare pause,failover --impl redis/setnx-px,redis/locker
   picklock compare --in ./mylock --impl TestMyLock,redis/locker
   picklock compare long-pause.yaml --seeds 1-100 --plots=false`,
 		RunE: c.run,
 	}
-	c.flags.Register(cmd, fmt.Sprintf("`seeds` of each cell (default 1-%d)", defaultSeeds),
+	c.flags.Register(cmd, fmt.Sprintf("`seeds`; a case at a fixed moment takes one in ten (default 1-%d)", defaultSeeds),
 		"`locks` to compare, with commas (default all built-in ones, or all of --in)",
 		"output `directory` (default "+cli.OutputFolder+"/compare)")
 	cmd.Flags().Lookup("transport").Hidden = true
@@ -70,50 +73,43 @@ func (c *command) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	t, err := c.plan(cmd, args)
-	if err != nil {
-		return err
+	if err == nil {
+		err = c.fill(cmd, t)
 	}
-	if err := c.fill(cmd, t); err != nil {
-		return interrupted(cmd, err)
+	if err != nil {
+		return interrupted(cmd, err, "the table was not finished, and nothing was written")
 	}
 	t.writeText(cmd.OutOrStdout(), save.TerminalWidth(cmd.OutOrStdout()))
-	if err := c.saveCounterexamples(cmd, t, folder); err != nil {
-		return interrupted(cmd, err)
-	}
-	var plots []plot
-	if c.plots {
-		if plots, err = c.drawPlots(cmd, t, folder); err != nil {
-			return interrupted(cmd, err)
-		}
-	}
-	if err := t.writeFiles(folder, plots); err != nil {
-		return cli.Internal(err)
+	if err := c.write(cmd, t, folder); err != nil {
+		return interrupted(cmd, err, folder+" has the table, but not all of its counterexamples and plots")
 	}
 	c.sayWritten(cmd.OutOrStdout(), t, folder)
 	return nil
 }
 
-// fill makes the runs of all cells.
 func (c *command) fill(cmd *cobra.Command, t *table) error {
 	progress := save.NewProgress(cmd.ErrOrStderr(), "comparing")
 	defer progress.End()
-	t.runs = &campaign.Comparison{
-		Locks: c.flags.In.Locks, Seeds: c.flags.Seeds, Workers: c.flags.Workers, Progress: progress.Runs,
-	}
-	cells := t.applicable()
-	for _, cell := range cells {
-		t.runs.Entrants = append(t.runs.Entrants, cell.entrant)
-	}
-	observed, err := t.runs.Run(cmd.Context())
-	for i := range observed {
-		cells[i].Observations = observed[i]
-	}
-	return err
+	return t.fill(cmd.Context(), func(begun, all int) { progress.Count(begun, all, "case group") })
 }
 
-func interrupted(cmd *cobra.Command, err error) error {
+// write begins with the table, and renews its page after each further part, also after one that has failed.
+func (c *command) write(cmd *cobra.Command, t *table, folder string) error {
+	if err := cmp.Or(t.writeFiles(folder), removeOutdated(folder)); err != nil {
+		return cli.Internal(err)
+	}
+	err := c.saveCounterexamples(cmd, t, folder)
+	err = cmp.Or(err, t.savePage(folder, nil))
+	if err != nil || !c.plots {
+		return err
+	}
+	plots, err := c.drawPlots(cmd, t, folder)
+	return cmp.Or(err, t.savePage(folder, plots))
+}
+
+func interrupted(cmd *cobra.Command, err error, state string) error {
 	if cmd.Context().Err() != nil {
-		return cli.Fail(cli.ExitUnknown, "interrupted; the table and its page were not written")
+		return cli.Fail(cli.ExitUnknown, "interrupted; "+state)
 	}
 	return err
 }

@@ -11,13 +11,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
-	"github.com/picklock-dev/picklock/internal/anomaly"
 	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
 // filled makes a table in this process. A lock is written as LOCK or LOCK:OPTION=VALUE.
-func filled(t *testing.T, seeds int, locks []string, faults ...string) *table {
+func filled(t testing.TB, seeds int, locks []string, faults ...string) *table {
 	t.Helper()
 	c := &command{flags: source.SearchFlags{In: &source.LockSource{}, Seeds: scenarios.SeedsUpTo(seeds)}}
 	for _, text := range locks {
@@ -41,50 +40,43 @@ func filled(t *testing.T, seeds int, locks []string, faults ...string) *table {
 	return table
 }
 
-func survived(c *cell) bool { return c.Runs > 0 && c.Failed.Runs == 0 && len(c.Anomalies) == 0 }
+var cells = map[[2]string]*cell{}
 
-// TestEachFaultDoesHarm names, for each column, a lock that only its fault breaks, and one that survives it.
-func TestEachFaultDoesHarm(t *testing.T) {
-	witnesses := []struct {
-		fault, broken string
-		by            anomaly.Kind
-		survivor      string
-	}{
-		{"crash", "redis/getset", anomaly.Overlap, "redis/setnx-px"},
-		{"pause", "redis/redlock", anomaly.StaleWrite, "redis/setnx-px"},
-		{"slow-request", "redis/getset-classic", anomaly.Overlap, "redis/setnx-px"},
-		{"lost-request", "zk/go-zookeeper", anomaly.Stuck, "zk/locker"},
-		{"lost-reply", "zk/go-zookeeper", anomaly.Stuck, "zk/locker"},
-		{"partition", "redis/getset-classic", anomaly.Overlap, "redis/locker"},
-		{"client-skew", "redis/getset-classic", anomaly.Overlap, "redis/locker"},
-		{"server-clock", "redis/locker", anomaly.Overlap, "zk/locker"},
-		{"expiry-race", "redis/getset", anomaly.Overlap, "redis/getset-repaired"},
-		{"failover", "redis/locker", anomaly.Overlap, "redis/locker:replicas=1"},
-		// Only a lock that waits a lease before it enters survives this, and no built-in one does.
-		{"data-loss", "redis/locker:replicas=1", anomaly.Overlap, ""},
-		{"session-expiry", "zk/go-zookeeper", anomaly.Overlap, "zk/fair-repaired"},
-		{"isolated-server", "zk/locker!read-proof", anomaly.Overlap, "zk/locker"},
+// cellOf makes one cell with the default seeds, once for all tests.
+func cellOf(t testing.TB, lock, fault string) *cell {
+	t.Helper()
+	key := [2]string{lock, fault}
+	if cells[key] == nil {
+		cells[key] = filled(t, defaultSeeds, []string{lock}, fault).rows[0].cells[0]
 	}
-	for i, name := range columnNames[1:] {
-		w := witnesses[i]
-		if w.fault != name {
-			t.Fatalf("the column %s has no witness", name)
-		}
-		cells := filled(t, 3, []string{w.broken}, "none", w.fault).rows[0].cells
-		if !survived(cells[0]) || cells[1].Anomalies[w.by].Runs == 0 {
-			t.Errorf("%s: %+v without a fault, and %+v with %s", w.broken, cells[0].Observations, cells[1].Observations, name)
-		}
-		if w.survivor == "" {
-			continue
-		}
-		if c := filled(t, 3, []string{w.survivor}, w.fault).rows[0].cells[0]; !survived(c) {
-			t.Errorf("%s with %s: %+v", w.survivor, name, c.Observations)
-		}
+	return cells[key]
+}
+
+func columnFile(t *testing.T, text string) string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "column.yaml")
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return file
+}
+
+// BenchmarkRow shows which locks the table spends its time on.
+func BenchmarkRow(b *testing.B) {
+	if testing.Short() {
+		b.Skip("it takes a minute")
+	}
+	for _, lock := range defaultLocks() {
+		b.Run(lock.String(), func(b *testing.B) {
+			for b.Loop() {
+				filled(b, defaultSeeds, []string{lock.String()})
+			}
+		})
 	}
 }
 
-// TestAgreesWithRealServers reads the manual's table of real faults. A lock has two holders in a column exactly if it
-// had them on real servers, under one of the faults of that kind.
+// TestAgreesWithRealServers reads the manual's table of real faults. A lock has two holders in a column, or in one
+// form of it, exactly if it had them on real servers under a fault of that kind.
 func TestAgreesWithRealServers(t *testing.T) {
 	long.Slow(t)
 	redis := []string{"redis/locker", "redis/getset-repaired", "redis/pubsub", "redis/setnx-px"}
@@ -98,23 +90,27 @@ func TestAgreesWithRealServers(t *testing.T) {
 		{
 			"failover", "Sentinel",
 			[]string{"primary partitioned with the holder", "planned failover"},
-			append(slices.Clip(redis), "redis/locker:replicas=1"),
+			append(slices.Clip(redis), "redis/locker:replicas=2"),
 		},
 		{"data-loss", "Three Redis", []string{"all restarted empty, holder partitioned"}, []string{"redis/redlock"}},
-		{"partition", "ZooKeeper", []string{"holder partitioned"}, zooKeeper},
+		{"partition/silent", "ZooKeeper", []string{"holder partitioned"}, zooKeeper},
 		{"failover", "ZooKeeper", []string{"leader killed"}, zooKeeper},
-		{"isolated-server", "ZooKeeper", []string{"follower partitioned with the holder"}, zooKeeper},
+		{"isolated-server/follower", "ZooKeeper", []string{"follower partitioned with the holder"}, zooKeeper},
+		{"isolated-server/leader", "ZooKeeper", []string{"leader partitioned, and replaced at once"}, zooKeeper},
 	} {
 		var onServers []string
 		for _, fault := range test.faults {
 			onServers = append(onServers, realOverlaps(t, test.servers, fault)...)
 		}
-		for _, r := range filled(t, 4, test.locks, test.column).rows {
-			name := r.lock.String()
-			name = strings.Replace(name[strings.LastIndexAny(name, "/!")+1:], ":replicas=1", "+replica", 1)
-			c := r.cells[0]
-			if got, want := c.Anomalies[anomaly.Overlap].Runs > 0, slices.Contains(onServers, name); got != want || c.Runs == 0 {
-				t.Errorf("%s with %s: %+v, but an overlap on real servers is %v", r.lock, test.column, c.Observations, want)
+		for _, name := range test.locks {
+			column, form, _ := strings.Cut(test.column, "/")
+			c := cellOf(t, name, column)
+			got := slices.ContainsFunc(c.cases(), func(tried *triedCase) bool {
+				return strings.HasPrefix(tried.name, form) && tried.bad[resultOverlap] > 0
+			})
+			name = strings.Replace(name[strings.LastIndexAny(name, "/!")+1:], ":replicas=2", "+replica", 1)
+			if want := slices.Contains(onServers, name); got != want || c.runs == 0 {
+				t.Errorf("%s with %s: %+v, but an overlap on real servers is %v", c.lock, test.column, c.tally, want)
 			}
 		}
 	}
@@ -150,12 +146,9 @@ func TestOnlyContendedFaultsCount(t *testing.T) {
 		{"after-the-contention", contended + "faults: [pause c1 for 1ms at 900ms]", resultNotTested},
 		{"alone", strings.Replace(contended, "clients: 2", "clients: 1", 1), resultNotTested},
 	} {
-		file := filepath.Join(t.TempDir(), "column.yaml")
-		if err := os.WriteFile(file, []byte("name: "+test.name+"\n"+test.text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		file := columnFile(t, "name: "+test.name+"\n"+test.text)
 		table := filled(t, 2, []string{"redis/setnx-px"}, file)
-		if got := table.labels(table.rows[0].cells[0]); len(got) != 1 || got[0].result != test.want {
+		if got := table.rows[0].cells[0].results(); len(got) != 1 || got[0] != test.want {
 			t.Errorf("%s: %v, want %s", test.name, got, test.want.word)
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -15,6 +14,7 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/save"
 	"github.com/picklock-dev/picklock/internal/anomaly"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
+	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/reports"
 	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -24,43 +24,42 @@ import (
 // counterexample is a saved run with an anomaly.
 type counterexample struct {
 	place    string // seen from the output directory; "" if the run did not repeat
+	name     string // of its case
 	headline string
 }
 
-// mostReruns is how often a seed is run to see its anomaly again. A lock that is not deterministic may need several.
+// mostReruns is how many runs are made to see an anomaly again. A lock that is not deterministic may need several.
 const mostReruns = 10
 
 var errNotRepeated = errors.New("it did not happen when the seed was run again, so the lock is not deterministic")
 
-// saveCounterexamples writes the first run of each anomaly of each cell.
+// saveCounterexamples writes the simplest run for each bad result of each cell.
 func (c *command) saveCounterexamples(cmd *cobra.Command, t *table, folder string) error {
 	progress := save.NewProgress(cmd.ErrOrStderr(), "saving counterexamples")
 	defer progress.End()
 	cells, taken := t.applicable(), map[string]bool{}
 	for i, cell := range cells {
-		cell.saved = map[anomaly.Kind]counterexample{}
+		var latest rerun
 		for _, r := range anomalyResults {
-			seen := cell.Anomalies[r.kind]
-			if seen.Runs == 0 {
+			if cell.bad[r] == 0 {
 				continue
 			}
-			run, err := cli.UntilInterrupted(cmd.Context(), func() (reports.Run, error) {
-				return reproduce(t.runs.Setup(cell.entrant, seen.Seed), r.kind)
+			run, err := cli.UntilInterrupted(cmd.Context(), func() (reproduced, error) {
+				return t.reproduce(cell, r, &latest)
 			})
 			if cmd.Context().Err() != nil {
-				return err
+				return cmd.Context().Err()
 			} else if err != nil {
 				progress.End()
-				cli.WriteLine(cmd.ErrOrStderr(), "note: ", fmt.Sprintf("%s has no counterexample for %s in seed %d of %s: %v",
-					cell.lock, r.kind, seen.Seed, cell.entrant.Scenario.Name, err))
+				cli.WriteLine(cmd.ErrOrStderr(), "note: ", fmt.Sprintf("%s has no counterexample for %q under %s: %v",
+					cell.lock, r.word, cell.fault, err))
 				continue
 			}
-			place := freePlace(folder, filepath.Join("runs", cell.entrant.Scenario.Name, cli.FileName(cell.lock), r.word), taken)
-			run.Trace = nil // most of a run's size, and "replay --out" makes it again
-			if err := reports.WriteFolder(filepath.Join(folder, place), run); err != nil {
+			place := freePlace(folder, filepath.Join(runsFolder, cell.fault, cli.FileName(cell.lock.String()), r.word), taken)
+			if err := reports.WriteFolder(filepath.Join(folder, place), run.Run); err != nil {
 				return cli.Internal(err)
 			}
-			cell.saved[r.kind] = counterexample{place, run.Story.Headline}
+			cell.saved[r] = counterexample{place, run.name, run.Story.Headline}
 		}
 		progress.Count(i+1, len(cells), "cell")
 	}
@@ -71,36 +70,69 @@ func (c *command) saveCounterexamples(cmd *cobra.Command, t *table, folder strin
 func freePlace(folder, base string, taken map[string]bool) string {
 	const most = 100
 	place := base
-	for n := 2; n <= most && (taken[place] || reports.Replaceable(filepath.Join(folder, place)) != nil); n++ {
+	for n := 2; n <= most && (taken[place] || !untouched(filepath.Join(folder, place))); n++ {
 		place = fmt.Sprintf("%s-%d", base, n)
 	}
 	taken[place] = true
 	return place
 }
 
-// reproduce runs a seed with a full trace. Its replay file records the checker's verdict, whichever that is.
-func reproduce(setup runner.Setup, kind anomaly.Kind) (reports.Run, error) {
-	setup.Trace = sim.Full
-	for range mostReruns {
-		outcome, err := runner.Finish(new(testing.T), setup)
-		if err != nil {
-			return reports.Run{}, err
+type reproduced struct {
+	reports.Run
+
+	name string
+}
+
+// rerun is a witness with its full trace.
+type rerun struct {
+	of      *trial.Result
+	outcome *runner.Outcome
+}
+
+// reproduce runs a witness again, unless it is that of the cell's previous result.
+func (t *table) reproduce(c *cell, r result, latest *rerun) (reproduced, error) {
+	for i := range mostReruns {
+		w := c.witnesses[r][i%len(c.witnesses[r])]
+		s := *w.Scenario
+		s.About = fmt.Sprintf("The case %s/%s.", c.fault, w.Name)
+		s.AsFile()
+		setup := t.setup(c.lock, &s, w.seed)
+		setup.Trace, setup.Oversleep = sim.Full, w.Oversleep
+		if latest.of != w.Result || i > 0 {
+			outcome, err := runner.Finish(new(testing.T), setup)
+			if err != nil {
+				return reproduced{}, err
+			}
+			*latest = rerun{w.Result, outcome}
 		}
-		found := anomaly.Check(outcome.Timeline.History).Anomalies
-		i := slices.IndexFunc(found, func(a anomaly.Anomaly) bool { return a.Kind == kind })
-		if i < 0 {
-			continue
+		outcome := latest.outcome
+		for _, a := range anomaly.Check(outcome.Timeline.History).Anomalies {
+			if a.Kind == r.kind {
+				run := runOf(setup, outcome, a)
+				run.Result = r.word
+				return reproduced{run, w.Name}, nil
+			}
 		}
-		if choice, violated := violationOf(outcome, found[i]); violated {
-			return artifact.Of(setup, outcome, choice), nil
-		}
-		verdict, _ := outcome.Find(runner.Wanted{})
-		verdict.Property = cmp.Or(verdict.Property, checker.MutualExclusion)
-		run := artifact.Of(setup, outcome, verdict)
-		run.Story, run.Defect, run.Fix = new(storyOf(outcome, found[i])), "", ""
-		return run, nil
 	}
-	return reports.Run{}, errNotRepeated
+	return reproduced{}, errNotRepeated
+}
+
+// runOf makes the files that show an anomaly. The replay file records the checker's verdict, whichever that is.
+func runOf(setup runner.Setup, outcome *runner.Outcome, a anomaly.Anomaly) reports.Run {
+	if choice, violated := violationOf(outcome, a); violated {
+		if outlastedLease(outcome, choice.Violation) == "" {
+			return artifact.Of(setup, outcome, choice)
+		}
+		choice.Finding = nil
+		run := artifact.Of(setup, outcome, choice)
+		run.Story, run.Defect, run.Fix = new(Story(outcome, choice)), "", ""
+		return run
+	}
+	verdict, _ := outcome.Find(runner.Wanted{})
+	verdict.Property = cmp.Or(verdict.Property, checker.MutualExclusion)
+	run := artifact.Of(setup, outcome, verdict)
+	run.Story, run.Defect, run.Fix = new(storyOf(outcome, a)), "", ""
+	return run
 }
 
 // violationOf finds the checker's violation for an anomaly, which has the best explanation.
@@ -111,7 +143,7 @@ func violationOf(outcome *runner.Outcome, a anomaly.Anomaly) (runner.Choice, boo
 		wanted = runner.Wanted{Property: checker.MutualExclusion, Kind: checker.KindOverlap}
 	case anomaly.Stuck:
 		wanted = runner.Wanted{Property: checker.Liveness, Lasting: (a.To - a.From) / 2}
-	case anomaly.StaleWrite: // the checker asks when a write was sent, and not whether it overwrote a later one
+	case anomaly.StaleWrite, anomaly.Refused: // the checker asks when a write was sent, and not what became of it
 		return runner.Choice{}, false
 	}
 	choice, found := outcome.Find(wanted)
@@ -126,4 +158,12 @@ func Unreported(outcome *runner.Outcome) (all []story.Story) {
 		}
 	}
 	return all
+}
+
+// Results has the words that a cell would have for the anomalies of a run.
+func Results(outcome *runner.Outcome) (words []string) {
+	for _, a := range anomaly.Check(outcome.Timeline.History).Anomalies {
+		words = append(words, resultOf(a.Kind).word)
+	}
+	return words
 }

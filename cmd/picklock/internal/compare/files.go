@@ -9,6 +9,7 @@ import (
 
 	"gonum.org/v1/plot/vg"
 
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/disk"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/visible"
@@ -28,26 +29,42 @@ var fills = map[result]color.Color{
 	resultOverlap: color.NRGBA{R: 238, G: 156, B: 110, A: 255},
 	resultStale:   color.NRGBA{R: 247, G: 214, B: 120, A: 255},
 	resultStuck:   color.NRGBA{R: 150, G: 205, B: 240, A: 255},
-	resultFailed:  color.NRGBA{R: 225, G: 175, B: 205, A: 255},
+	resultRefused: color.NRGBA{R: 225, G: 175, B: 205, A: 255},
+	resultFailed:  color.NRGBA{R: 200, G: 200, B: 200, A: 255},
 }
 
-func (t *table) writeFiles(folder string, plots []plot) error {
+func (t *table) writeFiles(folder string) error {
 	if err := chart.WriteFigure(folder, tableName, t.matrix().ForPaper(paperWidth)); err != nil {
 		return err
 	}
-	return disk.Replace(folder, disk.File{Name: tableName + ".md", Write: t.writeMarkdown},
-		disk.File{Name: pageFile, Write: func(w io.Writer) error { return t.writePage(w, plots) }})
+	if err := disk.Replace(folder, disk.File{Name: tableName + ".md", Write: t.writeMarkdown}); err != nil {
+		return err
+	}
+	return t.savePage(folder, nil)
+}
+
+func (t *table) savePage(folder string, plots []plot) error {
+	page := disk.File{Name: pageFile, Write: func(w io.Writer) error { return t.writePage(w, plots) }}
+	if err := disk.Replace(folder, page); err != nil {
+		return cli.Internal(err)
+	}
+	return nil
 }
 
 // records are the rows of the CSV file: one for each cell that applies.
 func (t *table) records() [][]string {
-	rows := [][]string{{"lock", "fault", "runs", "overlap", "stale_write", "stuck", "failed", "seeds"}}
+	rows := [][]string{{
+		"lock", "fault", "runs", "overlap", "stale_write", "stuck", "failed", "seeds", "refused", "longest_overlap_seconds",
+	}}
 	for _, c := range t.applicable() {
-		record := []string{c.lock, c.entrant.Scenario.Name, strconv.Itoa(c.Runs)}
-		for _, r := range anomalyResults {
-			record = append(record, strconv.Itoa(c.Anomalies[r.kind].Runs))
+		record := []string{c.lock.String(), c.fault}
+		for _, n := range []int{
+			c.runs, c.bad[resultOverlap], c.bad[resultStale], c.bad[resultStuck], c.bad[resultFailed], t.seeds.Len(),
+			c.bad[resultRefused],
+		} {
+			record = append(record, strconv.Itoa(n))
 		}
-		rows = append(rows, append(record, strconv.Itoa(c.Failed.Runs), strconv.Itoa(t.seeds.Len())))
+		rows = append(rows, append(record, quantity.Decimal(c.longestOverlap, 6)))
 	}
 	return rows
 }
@@ -61,22 +78,21 @@ func (t *table) note() string {
 	return strings.Join(parts, " ")
 }
 
-// matrix is the figure. It has fewer numbers than the other forms, so that the built-in table fits the paper.
 func (t *table) matrix() *chart.Matrix {
-	m := &chart.Matrix{Data: t.records(), Note: fmt.Sprintf(
-		"%s Each cell had %s. A result without a number is that of every run in which the fault hit a contended lock.",
-		t.note(), quantity.Plural(t.seeds.Len(), "seed"))}
+	m := &chart.Matrix{Data: t.records(), Note: strings.Join(append([]string{t.note()}, t.summary()...), " ")}
 	for _, c := range t.columns {
 		m.Columns = append(m.Columns, c.name)
 	}
-	for _, r := range t.rows {
-		drawn := chart.MatrixRow{Name: r.lock.String(), Cells: make([][]chart.MatrixLabel, len(r.cells))}
-		for i, c := range r.cells {
-			for _, l := range t.labels(c) {
-				if l.count = ""; l.result == resultFailed || l.runs > 0 && l.runs < c.Runs {
-					l.count = strconv.Itoa(l.runs)
-				}
-				drawn.Cells[i] = append(drawn.Cells[i], chart.MatrixLabel{Text: l.String(), Fill: fills[l.result]})
+	for i, r := range t.rows {
+		if heading := t.heading(i); heading != "" {
+			m.Rows = append(m.Rows, chart.MatrixRow{Name: heading})
+		}
+		drawn := chart.MatrixRow{
+			Name: visible.Line(r.lock.String()) + "\n" + r.lock.about, Cells: make([][]chart.MatrixLabel, len(r.cells)),
+		}
+		for k, c := range r.cells {
+			for _, result := range c.results() {
+				drawn.Cells[k] = append(drawn.Cells[k], chart.MatrixLabel{Text: result.word, Fill: fills[result]})
 			}
 		}
 		m.Rows = append(m.Rows, drawn)
@@ -91,18 +107,21 @@ func (t *table) writeMarkdown(w io.Writer) error {
 		text.WriteString(" " + c.name + " |")
 	}
 	text.WriteString("\n|" + strings.Repeat(" --- |", len(t.columns)+1) + "\n")
-	for _, r := range t.rows {
-		text.WriteString("| " + markdownText(r.lock.String()) + " |")
+	for i, r := range t.rows {
+		if heading := t.heading(i); heading != "" {
+			text.WriteString("| **" + heading + "** |" + strings.Repeat(" |", len(t.columns)) + "\n")
+		}
+		text.WriteString("| " + markdownText(r.lock.String()) + " (" + r.lock.about + ") |")
 		for _, c := range r.cells {
-			var labels []string
-			for _, l := range t.labels(c) {
-				labels = append(labels, l.String())
-			}
-			text.WriteString(" " + strings.Join(labels, ", ") + " |")
+			text.WriteString(" " + strings.Join(wordsOf(c.results()), ", ") + " |")
 		}
 		text.WriteString("\n")
 	}
-	_, err := io.WriteString(w, text.String()+"\n"+t.note()+" "+t.method()+"\n")
+	text.WriteString("\n" + t.note() + "\n")
+	if summary := t.summary(); summary != nil {
+		text.WriteString("\n" + markdownText(strings.Join(summary, " ")) + "\n")
+	}
+	_, err := io.WriteString(w, text.String())
 	return err
 }
 

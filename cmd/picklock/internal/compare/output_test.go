@@ -1,59 +1,113 @@
 package compare
 
 import (
+	"context"
+	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"
-	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// sample has every kind of cell in all built-in columns.
-func sample(name string) *table {
+// sample makes a table of Redis locks from a name and the letters of its cells for each row.
+func sample(rows ...[2]string) *table {
 	t := &table{seeds: scenarios.SeedsUpTo(10)}
-	all := map[anomaly.Kind]campaign.Occurrence{
-		anomaly.Overlap: {Runs: 8}, anomaly.StaleWrite: {Runs: 2}, anomaly.Stuck: {Runs: 1},
+	for i := range strings.Fields(rows[0][1]) {
+		t.columns = append(t.columns, column{name: cases.Names[i], about: rows[0][0]})
 	}
-	kinds := []campaign.Observations{
-		{Runs: 10},
-		{Runs: 8},
-		{},
-		{Runs: 8, Anomalies: all},
-		{Runs: 9, Failed: campaign.Occurrence{Runs: 1, Seed: 4}, Why: name},
+	for _, written := range rows {
+		r := row{lock: lock{NamedLock: source.NamedLock{Name: written[0]}}}
+		r.lock.entry.Backend = scenarios.RedisMachine
+		for i, letters := range strings.Fields(written[1]) {
+			r.cells = append(r.cells, sampleCell(r.lock, cases.Names[i], letters))
+		}
+		t.rows = append(t.rows, r)
 	}
-	r := row{lock: lock{NamedLock: source.NamedLock{Name: name}}}
-	for i, s := range Columns() {
-		t.columns = append(t.columns, column{name: s.Name, about: name})
-		c := &cell{Observations: kinds[i%len(kinds)], entrant: campaign.Entrant{Scenario: s}, lock: name}
-		r.cells = append(r.cells, c)
-	}
-	r.cells[len(r.cells)-1] = nil
-	t.rows = []row{r}
 	return t
 }
 
-func TestTextFitsItsWidth(t *testing.T) {
-	var out strings.Builder
-	sample("redis/locker:replicas=1").writeText(&out, 0)
-	for line := range strings.Lines(out.String()) {
-		if len(line) > defaultWidth+1 && !strings.Contains(line, "failed in seed") {
-			t.Errorf("a line has %d columns: %s", len(line)-1, line)
+func sampleCell(l lock, fault, letters string) *cell {
+	if letters == "-" {
+		return nil
+	}
+	var kinds []anomaly.Kind
+	for _, r := range anomalyResults {
+		if strings.Contains(letters, r.letter) {
+			kinds = append(kinds, r.kind)
 		}
 	}
-	for _, want := range []string{"ok 8/8", "not tested", "O8/8 W2/8 S1/8", "F1", "failed in seed 4 of lost-request"} {
-		if !strings.Contains(out.String(), want) {
-			t.Errorf("%q is missing:\n%s", want, &out)
+	c, seen := newCell(l, fault), &trial.Result{Counts: letters != "?" && letters != "F", Anomalies: kinds}
+	if letters == "F" {
+		seen.Failure = l.Name
+	}
+	c.groups = []*cases.Group{{Name: "mixed"}}
+	c.add(0, cases.Case{Name: "mixed"}, 4, seen)
+	return c
+}
+
+const everyKind = "ok ? OWS F OWS OWS OWS OWS OWS OW OW OW OWR OWSR OWS -"
+
+func TestTextFitsItsWidth(t *testing.T) {
+	for width, blocks := range map[int]int{0: 1, 72: 2, 300: 1} {
+		var out strings.Builder
+		sample([2]string{"redis/getset-repaired", everyKind}).writeText(&out, width)
+		var cells []string
+		grid, _, _ := strings.Cut(out.String(), "overlap:")
+		for line := range strings.Lines(grid) {
+			if len(line)-1 > max(width, defaultWidth*(2-blocks)) {
+				t.Errorf("a line has %d columns: %s", len(line)-1, line)
+			}
+			if rest, isRow := strings.CutPrefix(line, "redis/getset-repaired"); isRow && strings.TrimSpace(rest) != "" {
+				cells = append(cells, strings.Join(strings.Fields(rest), " "))
+			}
+		}
+		if len(cells) != blocks || strings.Join(cells, " ") != everyKind {
+			t.Errorf("want all cells on %d lines:\n%s", blocks, &out)
+		}
+	}
+}
+
+// What was not tested is neither survived nor fatal.
+func TestSummary(t *testing.T) {
+	table := sample([2]string{"a", "ok O O ? S ok"}, [2]string{"b", "ok W F O - ?"}, [2]string{"c", "O R O O - ?"})
+	if got := table.fatalFaults(); !slices.Equal(got, []string{"long-work", "pause"}) {
+		t.Errorf("no lock survives %v", got)
+	}
+	if best, most := leaders(table.rows); !slices.Equal(best, []string{"a"}) || most != 2 {
+		t.Errorf("%v survive %d", best, most)
+	}
+}
+
+func TestInterruptKeepsTheTable(t *testing.T) {
+	table, dir := filled(t, 1, []string{"redis/getset-classic"}, "long-work"), t.TempDir()
+	ctx, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	cmd := &cobra.Command{}
+	cmd.SetContext(ctx)
+	cmd.SetErr(io.Discard)
+	if (&command{plots: true}).write(cmd, table, dir) == nil {
+		t.Error("the interrupt is not reported")
+	}
+	for _, file := range []string{pageFile, "compare.csv", "compare.md"} {
+		text, err := os.ReadFile(filepath.Join(dir, file))
+		if !strings.Contains(string(text), "redis/getset-classic") || strings.Contains(string(text), "report.html") {
+			t.Errorf("%s lacks the row, or links to a counterexample that was not saved: %v", file, err)
 		}
 	}
 }
 
 func TestNamesStayText(t *testing.T) {
 	dir := t.TempDir()
-	if err := sample("=<script>|*x*\x1b[2J").writeFiles(dir, nil); err != nil {
+	if err := sample([2]string{"=<script>|*x*\x1b[2J", everyKind}).writeFiles(dir); err != nil {
 		t.Fatal(err)
 	}
 	for file, want := range map[string]string{

@@ -4,14 +4,12 @@ import (
 	"bytes"
 	_ "embed"
 	"encoding/base64"
+	"fmt"
 	"html/template"
 	"io"
-	"net/url"
-	"path/filepath"
 
 	"gonum.org/v1/plot/vg"
 
-	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/internal/base/theme"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 )
@@ -27,7 +25,8 @@ type pageData struct {
 	Columns  []pageTerm
 	Rows     []pageRow
 	Legend   []pageLabel
-	Method   string
+	Summary  []string
+	Details  []pageDetails
 	Failures []string
 	Plots    []pagePlot
 }
@@ -37,10 +36,11 @@ type pageTerm struct{ Name, About string }
 type pageRow struct {
 	pageTerm
 
-	Cells [][]pageLabel
+	Heading string
+	Cells   [][]pageLabel
 }
 
-// pageLabel has the result's word as its class. Link leads to its counterexample.
+// pageLabel has the result's word as its class. Link leads to the details of its cell.
 type pageLabel struct{ Text, Class, Title, Link string }
 
 type pagePlot struct {
@@ -49,17 +49,22 @@ type pagePlot struct {
 }
 
 func (t *table) writePage(w io.Writer, plots []plot) error {
-	page := pageData{Theme: template.CSS(theme.CSS), Method: t.method()}
+	page := pageData{Theme: template.CSS(theme.CSS), Summary: t.summary()}
 	for _, failure := range t.failures() {
 		page.Failures = append(page.Failures, visible.Line(failure))
 	}
 	for _, c := range t.columns {
 		page.Columns = append(page.Columns, pageTerm{c.name, visible.Line(c.about)})
 	}
-	for _, r := range t.rows {
-		shown := pageRow{pageTerm: pageTerm{visible.Line(r.lock.String()), r.lock.entry.About}}
-		for _, c := range r.cells {
-			shown.Cells = append(shown.Cells, t.pageLabels(c))
+	for i, r := range t.rows {
+		shown := pageRow{pageTerm: pageTerm{visible.Line(r.lock.String()), r.lock.about}, Heading: t.heading(i)}
+		for k, c := range r.cells {
+			id := ""
+			if c != nil {
+				id = fmt.Sprintf("%s-%d", c.fault, i+1)
+				page.Details = append(page.Details, c.details(id, page.Columns[k].About))
+			}
+			shown.Cells = append(shown.Cells, pageLabels(c, id))
 		}
 		page.Rows = append(page.Rows, shown)
 	}
@@ -81,14 +86,9 @@ func (t *table) writePage(w io.Writer, plots []plot) error {
 	return template.Must(template.New("compare").Parse(pageSource)).Execute(w, page)
 }
 
-func (t *table) pageLabels(c *cell) (all []pageLabel) {
-	for _, l := range t.labels(c) {
-		shown := pageLabel{Text: l.String(), Class: l.word, Title: l.meaning}
-		if l.kind != "" && c.saved[l.kind].place != "" {
-			report := url.URL{Path: filepath.ToSlash(filepath.Join(c.saved[l.kind].place, cli.ReportFile))}
-			shown.Title, shown.Link = c.saved[l.kind].headline, report.String()
-		}
-		all = append(all, shown)
+func pageLabels(c *cell, id string) (all []pageLabel) {
+	for _, r := range c.results() {
+		all = append(all, pageLabel{Text: r.word, Class: r.word, Title: r.meaning, Link: id})
 	}
 	return all
 }

@@ -54,21 +54,22 @@ var experiments = []experiment{
 	}},
 }
 
-// drawPlots writes each experiment as a sweep, so that "picklock plot" can draw it again.
+// drawPlots writes each experiment as a sweep, so that "picklock plot" can draw it again. With an error it returns
+// the plots that were finished.
 func (c *command) drawPlots(cmd *cobra.Command, t *table, folder string) (all []plot, err error) {
 	for _, e := range experiments {
 		sweep, err := c.sweepOf(e, t)
 		if err != nil {
-			return nil, err
+			return all, err
 		}
 		totals, err := perform(cmd, e.scenario, sweep)
 		if err != nil {
-			return nil, err
+			return all, err
 		}
 		dir := filepath.Join(folder, e.scenario)
 		if err := disk.Replace(dir, disk.File{Name: plots.SavedSweepFile, Write: totals.Save},
 			disk.File{Name: scenarios.ScenarioFile, Write: disk.Text(string(embedded("plots/" + e.scenario)))}); err != nil {
-			return nil, cli.Internal(err)
+			return all, cli.Internal(err)
 		}
 		for _, p := range e.plots {
 			totals.XScale, totals.YScale = chart.Logarithmic, p.scale
@@ -76,7 +77,7 @@ func (c *command) drawPlots(cmd *cobra.Command, t *table, folder string) (all []
 				p.note = fmt.Sprintf("Not drawn: %v.", err)
 				cli.WriteLine(cmd.ErrOrStderr(), "note: ", fmt.Sprintf("%s/%s is not drawn: %v", e.scenario, p.kind, err))
 			} else if err := chart.WriteFigure(dir, p.kind, p.figure); err != nil {
-				return nil, cli.Internal(err)
+				return all, cli.Internal(err)
 			} else {
 				p.place = path.Join(e.scenario, p.kind)
 			}

@@ -8,6 +8,7 @@ import (
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/anomaly"
 	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/tolerance"
 	"github.com/picklock-dev/picklock/internal/base/visible"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/reports/story"
@@ -24,6 +25,9 @@ func storyOf(outcome *runner.Outcome, a anomaly.Anomaly) story.Story {
 		if stale, newer := a.Events[4].Token, a.Events[3].Token; stale != 0 {
 			cause = fmt.Sprintf("the former holder's fencing token %d is not below the later holder's, %d", stale, newer)
 		}
+	case anomaly.Refused:
+		cause = fmt.Sprintf("the holder's fencing token %d is below an earlier holder's, %d", a.Events[4].Token,
+			a.Events[3].Token)
 	case anomaly.Overlap:
 		// The verdicts of another process come without their excused overlaps.
 		for _, v := range outcome.Timeline.Check(outcome.Judging) {
@@ -40,6 +44,35 @@ func storyOf(outcome *runner.Outcome, a anomaly.Anomaly) story.Story {
 		s.Conclusion, s.Source = cause, story.Source{}
 	}
 	return s
+}
+
+// Story is the counterexample of a violation in a run of the table.
+func Story(outcome *runner.Outcome, choice runner.Choice) story.Story {
+	s := artifact.Story(outcome, choice)
+	if cause := outlastedLease(outcome, choice.Violation); cause != "" {
+		s.Conclusion, s.Mechanism, s.Source = cause, "", story.Source{}
+	}
+	return s
+}
+
+// outlastedLease explains an overlap whose first holder has worked on beyond its lease; "" for any other violation. In
+// a CI check such a holder stops, so the usual causes look for another mistake.
+func outlastedLease(outcome *runner.Outcome, v checker.Violation) string {
+	h := outcome.Timeline.History
+	if v.Kind != checker.KindOverlap || h.Header.Renews || len(h.Header.Plan) > 0 ||
+		outcome.Evidence == nil || outcome.Evidence.ZooKeeper {
+		return ""
+	}
+	lease := h.Header.Lease
+	for _, a := range anomaly.Check(h).Anomalies {
+		grant := a.Events[0]
+		if a.Kind == anomaly.Overlap && a.From == v.From && grant.Deadline == 0 && !grant.Notifies &&
+			a.From-grant.Time >= lease-tolerance.Clock(lease) {
+			return fmt.Sprintf("%s had held for %s with a lease of %s, and its lock gave it neither a deadline nor a "+
+				"loss signal", grant.Node, quantity.Length(a.From-grant.Time), quantity.Length(lease))
+		}
+	}
+	return ""
 }
 
 // choiceOf words an anomaly as a violation.
@@ -62,6 +95,11 @@ func choiceOf(h *history.Header, a anomaly.Anomaly) runner.Choice {
 		v.Text = fmt.Sprintf("at %s the resource accepted a write that %s had begun at %s, although the later holder %s "+
 			"had written at %s", quantity.Seconds(a.From), sent.Node, quantity.Seconds(sent.Time), newer.Node,
 			quantity.Seconds(newer.Time))
+	case anomaly.Refused:
+		sent, earlier := a.Events[1], a.Events[3]
+		property, v.Kind = checker.TokenOrder, checker.KindTokenFell
+		v.Text = fmt.Sprintf("at %s the resource refused a write of %s, whose hold is later than the one in which %s "+
+			"had written at %s", quantity.Seconds(a.From), sent.Node, earlier.Node, quantity.Seconds(earlier.Time))
 	case anomaly.Stuck:
 		property, v.Kind = checker.Liveness, checker.KindStuck
 		v.Text = fmt.Sprintf("%s was not served %s, although nobody held %s", v.Nodes[0], quantity.Span(a.From, a.To),

@@ -13,43 +13,40 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/visible"
 )
 
-const (
-	defaultWidth = 80
-	headerLines  = 2
-	columnGap    = 2
-)
+const defaultWidth = 80
 
-// textColumn has the lines of one column, the header first.
-type textColumn []string
-
-func (c textColumn) width() (width int) {
-	for _, line := range c {
-		width = max(width, utf8.RuneCountInString(line))
-	}
-	return width + columnGap
+// textColumn has a line for each row of the table.
+type textColumn struct {
+	name  string
+	lines []string
+	width int // with the gap that follows
 }
 
-// writeText writes the table in as many blocks of columns as the width needs; 0 is the default width.
+func newTextColumn(name string, lines []string, gap int) textColumn {
+	c := textColumn{name: name, lines: lines}
+	for _, line := range lines {
+		c.width = max(c.width, utf8.RuneCountInString(line)+gap)
+	}
+	return c
+}
+
+// writeText writes the table for a terminal of some width; 0 is the default.
 func (t *table) writeText(out io.Writer, width int) {
-	names, columns := t.textColumns()
-	for len(columns) > 0 {
-		block, room := []textColumn{names}, cmp.Or(width, defaultWidth)+columnGap-names.width()
-		for len(columns) > 0 && (len(block) == 1 || columns[0].width() <= room) {
-			block, room, columns = append(block, columns[0]), room-columns[0].width(), columns[1:]
+	width = cmp.Or(width, defaultWidth)
+	names := newTextColumn("", t.shortNames(), 1)
+	for i, r := range t.rows {
+		fmt.Fprintf(out, "%-*s %s\n", names.width, names.lines[i], r.lock.about)
+	}
+	fmt.Fprintln(out)
+	if wide := t.textColumns(true); fitting(wide, width-names.width) == len(wide) {
+		header := strings.Repeat(" ", names.width)
+		for _, c := range wide {
+			header += fmt.Sprintf("%-*s", c.width, c.name)
 		}
-		for i := range names {
-			if !slices.ContainsFunc(block[1:], func(c textColumn) bool { return c[i] != resultElsewhere.word }) {
-				continue
-			}
-			var line strings.Builder
-			for _, c := range block {
-				fmt.Fprintf(&line, "%-*s", c.width(), c[i])
-			}
-			if text := strings.TrimRight(line.String(), " "); text != "" {
-				fmt.Fprintln(out, text)
-			}
-		}
-		fmt.Fprintln(out)
+		fmt.Fprintln(out, strings.TrimRight(header, " "))
+		t.writeRows(out, names, wide)
+	} else {
+		t.writeNarrow(out, names, width)
 	}
 	for _, r := range t.legend() {
 		if r.letter != r.word {
@@ -57,34 +54,95 @@ func (t *table) writeText(out io.Writer, width int) {
 		}
 		fmt.Fprintf(out, "%-2s  %s\n", r.letter, r.meaning)
 	}
-	fmt.Fprintln(out, strings.ReplaceAll(t.method(), ". ", ".\n"))
-	for _, failure := range t.failures() {
-		texttable.Wrap(out, "", "  ", visible.Line(failure))
+	for i, sentence := range append(t.summary(), t.failures()...) {
+		if i == 0 {
+			fmt.Fprintln(out)
+		}
+		texttable.Wrap(out, "", "  ", visible.Line(sentence))
 	}
 }
 
-func (t *table) textColumns() (names textColumn, columns []textColumn) {
-	names = make(textColumn, headerLines)
+// shortNames gives a lock only its options if it stands below the same lock without them.
+func (t *table) shortNames() (names []string) {
+	plain := ""
 	for _, r := range t.rows {
-		names = append(names, visible.Line(r.lock.String()))
-	}
-	for i, c := range t.columns {
-		header := strings.SplitAfterN(c.name, "-", headerLines)
-		lines := append(make(textColumn, headerLines-len(header)), header...)
-		for _, r := range t.rows {
-			var parts []string
-			for _, l := range t.labels(r.cells[i]) {
-				if l.letter == l.word {
-					parts = append(parts, l.String())
-				} else {
-					parts = append(parts, l.letter+l.count)
-				}
-			}
-			lines = append(lines, strings.Join(parts, " "))
+		name := r.lock.String()
+		if options, same := strings.CutPrefix(name, plain+":"); same && r.lock.Name == plain {
+			name = "  with " + options
+		} else {
+			plain = name
 		}
-		columns = append(columns, lines)
+		names = append(names, visible.Line(name))
 	}
-	return names, columns
+	return names
+}
+
+// textColumns are as wide as their cells, or also as their names.
+func (t *table) textColumns(wide bool) (columns []textColumn) {
+	for i, c := range t.columns {
+		lines := make([]string, len(t.rows))
+		for k, r := range t.rows {
+			for _, result := range r.cells[i].results() {
+				lines[k] += result.letter
+			}
+		}
+		if wide {
+			columns = append(columns, newTextColumn(c.name, append(lines, c.name), 2))
+		} else {
+			columns = append(columns, newTextColumn(c.name, lines, 1))
+		}
+	}
+	return columns
+}
+
+// fitting counts the first columns for which there is room. The last needs no gap.
+func fitting(columns []textColumn, room int) int {
+	for i, c := range columns {
+		room -= c.width
+		if room < -1 {
+			return i
+		}
+	}
+	return len(columns)
+}
+
+// writeNarrow names the columns on a staircase. It needs several blocks only if the cells alone are too wide.
+func (t *table) writeNarrow(out io.Writer, names textColumn, width int) {
+	const corner = " -+"
+	for columns := t.textColumns(false); len(columns) > 0; {
+		end := 0
+		for _, c := range columns { // each name must fit to the left of its column
+			names.width = max(names.width, len(c.name+corner)-1-end)
+			end += c.width
+		}
+		block := columns[:max(fitting(columns, width-names.width), 1)]
+		columns, end = columns[len(block):], names.width
+		for _, c := range block {
+			end += c.width
+		}
+		bars := ""
+		for _, c := range slices.Backward(block) {
+			end -= c.width
+			gap := strings.Repeat(" ", c.width-1)
+			fmt.Fprintln(out, strings.TrimRight(fmt.Sprintf("%*s%s%s", end+1, c.name+corner, gap, bars), " "))
+			bars = "|" + gap + bars
+		}
+		t.writeRows(out, names, block)
+	}
+}
+
+func (t *table) writeRows(out io.Writer, names textColumn, columns []textColumn) {
+	for i := range t.rows {
+		if heading := t.heading(i); heading != "" {
+			fmt.Fprintf(out, "%s:\n", heading)
+		}
+		var line strings.Builder
+		for _, c := range append([]textColumn{names}, columns...) {
+			fmt.Fprintf(&line, "%-*s", c.width, c.lines[i])
+		}
+		fmt.Fprintln(out, strings.TrimRight(line.String(), " "))
+	}
+	fmt.Fprintln(out)
 }
 
 func (c *command) sayWritten(out io.Writer, t *table, folder string) {
@@ -96,7 +154,7 @@ func (c *command) sayWritten(out io.Writer, t *table, folder string) {
 		visible.Line(folder), pageFile, page, tableName+".csv")
 	for _, cell := range t.applicable() {
 		for _, r := range anomalyResults {
-			if saved := cell.saved[r.kind]; saved.place != "" {
+			if saved := cell.saved[r]; saved.place != "" {
 				fmt.Fprintf(out, "replay a counterexample, such as:\n  %s\n",
 					c.flags.In.Again("replay", filepath.Join(folder, saved.place)))
 				return

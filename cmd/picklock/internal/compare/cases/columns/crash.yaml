@@ -1,5 +1,5 @@
 name: crash
-about: A holder crashes in its critical section, and another client just after the request that won the lock.
+about: A client crashes, for good or with a restart.
 clients: 4
 program:
   others: [wait 0.002..0.1 leases, lock until answered, write, work 0.1..0.3 leases, write, unlock, repeat 4]
@@ -10,3 +10,9 @@ heal: 4 leases
 until: 16 leases
 grace: 12 leases
 black-box: true
+as-deployed: true
+compare:
+  - name: for-good
+    faults: crash c1 silent WHEN
+  - name: restart
+    faults: restart c1 WHEN

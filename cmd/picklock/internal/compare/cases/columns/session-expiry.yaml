@@ -1,5 +1,5 @@
 name: session-expiry
-about: ZooKeeper expires the session of a holder early, and later that of a waiter.
+about: ZooKeeper expires a client's session early.
 server: zookeeper
 clients: 4
 program:
@@ -11,3 +11,7 @@ heal: 4 leases
 until: 16 leases
 grace: 12 leases
 black-box: true
+as-deployed: true
+compare:
+  - name: early
+    faults: expire session of c1 WHEN

@@ -1,0 +1,36 @@
+name: failover
+about: The primary fails, and one of two replicas is promoted. On Redis that one may lag, or the old primary may go on.
+replicas: 2
+clients: 4
+program:
+  c1: [wait 0.002..0.02 leases, lock until answered, write, work 0.1..0.3 leases, write, unlock, repeat 4]
+  others: [wait 0.002..0.1 leases, lock until answered, write, work 0.1..0.3 leases, write, unlock, repeat 4]
+faults: |
+  fail over server after winning request of acquire #1 of c1
+heal: 4 leases
+until: 16 leases
+grace: 12 leases
+black-box: true
+as-deployed: true
+compare:
+  - name: prompt
+    faults: fail over server WHEN
+  - name: lagging
+    server: redis
+    faults: |
+      slow server>replica2 by 0.2 leases for 4 leases at start
+      fail over server to replica2 WHEN
+  - name: split
+    server: redis
+    faults: fail over server while the old one goes on for 1.4 leases WHEN
+  # The tokens have risen by then.
+  - name: used
+    server: redis
+    during: [work]
+    program:
+      c1: [wait 0.3 leases, lock until answered, write, work 0.3 leases, write, unlock]
+      c2: [wait 0.02 leases, lock until answered, write, work 0s, write, unlock, repeat 4]
+      c3: [wait 0.7 leases, lock until answered, write, work 0.1 leases, write, unlock]
+    faults: |
+      cut server-replica2 for 1 leases silent at 0.01 leases
+      fail over server to replica2 WHEN

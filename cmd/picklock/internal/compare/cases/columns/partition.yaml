@@ -1,0 +1,38 @@
+name: partition
+about: A client cannot reach its servers for longer than its lease.
+clients: 4
+program:
+  c1: [wait 0.002..0.02 leases, lock until answered, write, work 2..2.5 leases, write, unlock]
+  others: [wait 0.002..0.1 leases, lock until answered, write, work 0.1..0.3 leases, write, unlock, repeat 6]
+faults: |
+  cut c1-server for 2..2.5 leases silent in section of c1
+  cut c2-server for 1.5..2 leases silent in section #3 of c2
+heal: 7 leases
+until: 16 leases
+grace: 12 leases
+black-box: true
+as-deployed: true
+compare:
+  - name: silent
+    faults: cut c1-server for 1.4 leases silent WHEN
+  - name: reset
+    faults: cut c1-server for 1.4 leases WHEN
+  - name: majority
+    server: redis
+    servers: 3
+    during: [wait, work]
+    faults: |
+      cut c1-redis1 for 1.4 leases silent WHEN
+      cut c1-redis2 for 1.4 leases silent WHEN
+  # In an ensemble, a session can expire just after its follower has heard from the client again.
+  - name: one-way
+    server: zookeeper
+    replicas: 2
+    program:
+      c1: [wait 0.3 leases, lock until answered, write, work 0.3 leases, write, unlock]
+      c2: [wait 0.2 leases, lock until answered, write, work 0.65 leases, write, unlock]
+      c3: [wait 0.4 leases, lock until answered, write, work 0.3 leases, write, unlock]
+    faults: |
+      cut c1-zookeeper for 4 leases at start
+      cut c1-replica2 for 4 leases at start
+      cut c1>replica1 for 1..1.1 leases silent at 0.4 leases

@@ -1,0 +1,84 @@
+package cases
+
+import (
+	"fmt"
+	"os"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/internal/base/moment"
+)
+
+// IsCase reports whether a word is meant as a case of a built-in column, such as pause/long/waiter/acquire-1.
+func IsCase(word string) bool {
+	column, rest, _ := strings.Cut(word, "/")
+	_, err := os.Stat(word)
+	return slices.Contains(Names, column) && rest != "" && !strings.Contains(rest, ".") && err != nil
+}
+
+// File writes such a case as a scenario file, which fits any lock.
+func File(word string) ([]byte, error) {
+	column, name, _ := strings.Cut(word, "/")
+	text := embedded(column)
+	if name == mixed {
+		return []byte(without(text, "compare")), nil
+	}
+	forms, err := readForms(text)
+	if err != nil {
+		return nil, err
+	}
+	var names []string
+	for _, f := range forms {
+		names = append(names, f.name.Value)
+		for _, s := range f.situations {
+			if m, has := f.find(&s, name); has {
+				return f.file(word, &s, m, text), nil
+			}
+		}
+	}
+	return nil, cli.Usage("%s has no case %q: want one that the page of compare lists; its forms are %s", column, name,
+		strings.Join(append(names, mixed), ", "))
+}
+
+func (f *form) find(s *situation, name string) (m moment.Moment, has bool) {
+	group := path.Join(f.name.Value, s.name)
+	if !f.hasMoments() {
+		return m, name == group
+	}
+	m, valid := moment.Parse(path.Base(name))
+	return m, valid && path.Dir(name) == group && f.applies(s, m)
+}
+
+func (f *form) file(word string, s *situation, m moment.Moment, column []byte) []byte {
+	const longestName = 64
+	name := strings.ReplaceAll(word, "/", "-")
+	text := fmt.Appendf(nil, "name: %s\nabout: The case %s.\n", name[:min(len(name), longestName)], word)
+	if f.server != "" {
+		text = fmt.Appendf(text, "server: %s\n", f.server)
+	}
+	if f.replicas > 0 {
+		text = fmt.Appendf(text, "replicas: %d\n", f.replicas)
+	}
+	text = append(text, s.workload...)
+	if lines := slices.Concat(s.faults, onEveryServer(f.stage), f.at(s, m)); len(lines) > 0 {
+		text = fmt.Appendf(text, "faults: |\n  %s\n", strings.Join(lines, "\n  "))
+	}
+	return append(text, without(column, "name", "about", "clients", "program", "faults", "compare")...)
+}
+
+// without removes keys from a built-in file, in which a key's further lines are indented.
+func without(text []byte, keys ...string) string {
+	var kept strings.Builder
+	key := ""
+	for line := range strings.Lines(string(text)) {
+		if line[0] != ' ' {
+			key, _, _ = strings.Cut(line, ":")
+		}
+		if !slices.Contains(keys, key) {
+			kept.WriteString(line)
+		}
+	}
+	return kept.String()
+}

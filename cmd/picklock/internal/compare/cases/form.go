@@ -1,0 +1,208 @@
+package cases
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/picklock-dev/picklock/internal/base/document"
+	"github.com/picklock-dev/picklock/internal/base/moment"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/scenarios"
+)
+
+// The placeholders in the faults of a form.
+const (
+	anyMoment  = "WHEN"
+	anyRequest = "REQUEST"
+)
+
+// mixed names the case that the other keys of a column's file describe.
+const mixed = "mixed"
+
+const mostForms = 100
+
+// form is one way in which a column's fault can happen: an entry under the key "compare" of its file.
+type form struct {
+	name   document.Text
+	server string // "" = both kinds
+	// servers limits it to the locks that have at least so many, and replicas is the least that its cases get.
+	servers, replicas int
+	situations        []situation
+	phases            []moment.Phase
+	// stage are the faults that prepare for the others, which have a placeholder if any has.
+	stage, faults []string
+}
+
+type formFile struct {
+	Name, Server, Clients document.Text
+	Servers, Replicas     document.Text
+	Situations, During    []document.Text
+	Program               map[string][]document.Text
+	Faults                document.Lines
+}
+
+func readForms(text []byte) (all []form, err error) {
+	var keys map[string]document.Value
+	if document.Decode(text, &keys, "a scenario") != nil {
+		return nil, nil //nolint:nilerr // the parser of scenarios has the better message
+	}
+	var written []formFile
+	if err := keys["compare"].Decode(&written); err != nil {
+		return nil, err
+	}
+	if len(written) > mostForms {
+		return nil, keys["compare"].At(fmt.Errorf("compare: %d forms; want at most %d", len(written), mostForms))
+	}
+	taken := map[string]bool{mixed: true}
+	for _, w := range written {
+		if w.Name.Value == "" {
+			return nil, keys["compare"].At(errors.New(`compare: each form needs a name, such as "name: silent"`))
+		}
+		if !scenarios.IsName(w.Name.Value) || taken[w.Name.Value] {
+			return nil, document.At(w.Name, fmt.Errorf(
+				"name %q: want lowercase letters, digits and dashes, and neither %q nor another form's name", w.Name.Value, mixed))
+		}
+		taken[w.Name.Value] = true
+		f, err := w.read()
+		if err != nil {
+			return nil, document.At(w.Name, err)
+		}
+		all = append(all, f)
+	}
+	return all, nil
+}
+
+func (w *formFile) read() (f form, err error) {
+	f = form{name: w.Name, server: strings.ToLower(w.Server.Value)}
+	if f.server != "" && f.server != scenarios.RedisMachine && f.server != scenarios.ZooKeeperMachine {
+		return f, document.At(w.Server, fmt.Errorf("server %q: want redis or zookeeper", w.Server.Value))
+	}
+	err = cmp.Or(readCount("servers", w.Servers, &f.servers), readCount("replicas", w.Replicas, &f.replicas))
+	if err != nil {
+		return f, err
+	}
+	f.setFaults(w.Faults)
+	var phaseNames []string
+	for _, phase := range moment.Phases {
+		phaseNames = append(phaseNames, string(phase))
+	}
+	f.phases, err = choose("during", w.During, phaseNames, moment.Phases)
+	switch {
+	case err != nil:
+	case w.During != nil && !f.hasMoments():
+		err = fmt.Errorf("during: no fault has %s or %s; add one, or remove the key", anyMoment, anyRequest)
+	case w.Program != nil && w.Situations != nil:
+		err = errors.New(`a form has either a "program" or "situations"; remove one`)
+	case w.Program != nil:
+		f.situations = []situation{{workload: w.workload()}}
+	case w.Clients.Value != "":
+		err = errors.New(`clients: the situations have three; add a "program", or remove the key`)
+	default:
+		f.situations, err = choose("situations", w.Situations, situationNames(), situations)
+	}
+	return f, err
+}
+
+func (f *form) setFaults(lines document.Lines) {
+	for _, line := range lines {
+		switch fault := strings.TrimSpace(line.Value); {
+		case fault == "" || fault[0] == '#':
+		case hasPlaceholder(fault):
+			f.faults = append(f.faults, fault)
+		default:
+			f.stage = append(f.stage, fault)
+		}
+	}
+	if f.faults == nil {
+		f.stage, f.faults = nil, f.stage
+	}
+}
+
+func readCount(key string, written document.Text, count *int) (err error) {
+	const most = 15
+	*count, err = strconv.Atoi(cmp.Or(written.Value, "0"))
+	if err != nil || *count < 0 || *count > most {
+		return document.At(written, fmt.Errorf("%s %q: want a number up to %d", key, written.Value, most))
+	}
+	return nil
+}
+
+// choose returns the items that a key names, or all of them if it names none.
+func choose[T any](key string, written []document.Text, names []string, items []T) (chosen []T, err error) {
+	named := map[string]bool{}
+	for _, word := range written {
+		if !slices.Contains(names, strings.ToLower(word.Value)) {
+			return nil, document.At(word, fmt.Errorf("%s %q: want %s", key, word.Value, quantity.Choice(names)))
+		}
+		named[strings.ToLower(word.Value)] = true
+	}
+	for i, item := range items {
+		if len(written) == 0 || named[names[i]] {
+			chosen = append(chosen, item)
+		}
+	}
+	return chosen, nil
+}
+
+func (w *formFile) workload() string {
+	var text strings.Builder
+	fmt.Fprintf(&text, "clients: %s\nprogram:\n", document.Quote(cmp.Or(w.Clients.Value, "3")))
+	for _, client := range slices.Sorted(maps.Keys(w.Program)) {
+		var steps []string
+		for _, step := range w.Program[client] {
+			steps = append(steps, document.Quote(step.Value))
+		}
+		fmt.Fprintf(&text, "  %s: [%s]\n", document.Quote(client), strings.Join(steps, ", "))
+	}
+	return text.String()
+}
+
+func hasPlaceholder(fault string) bool {
+	return strings.Contains(fault, anyMoment) || strings.Contains(fault, anyRequest)
+}
+
+func (f *form) hasMoments() bool { return slices.ContainsFunc(f.faults, hasPlaceholder) }
+
+var (
+	onMessage   = regexp.MustCompile(`^(?i:lose|delay) (?i:reply to )?` + anyRequest)
+	namesServer = regexp.MustCompile(`(?i)\bserver\b`)
+)
+
+// applies reports whether the form has a case at a moment of a situation.
+func (f *form) applies(s *situation, m moment.Moment) bool {
+	needsRequest := func(fault string) bool { return strings.Contains(fault, anyRequest) }
+	switch {
+	case !slices.Contains(f.phases, m.Phase), s.only != nil && !slices.Contains(s.only, m.Phase):
+		return false
+	case m.Everywhere: // only a fault on a message can name its server
+		return !slices.ContainsFunc(f.faults, func(fault string) bool { return !onMessage.MatchString(fault) })
+	case m.Phase == moment.Wait && s.waitsAt == "":
+		return false
+	}
+	return m.Number > 0 || !slices.ContainsFunc(f.faults, needsRequest)
+}
+
+// at returns the faults of one case, without the stage.
+func (f *form) at(s *situation, m moment.Moment) (lines []string) {
+	for _, fault := range f.faults {
+		lines = append(lines, s.place(fault, m))
+	}
+	return onEveryServer(lines)
+}
+
+// onEveryServer has "server" mean all of a lock's servers. A case has too few seeds to draw some of them.
+func onEveryServer(faults []string) (lines []string) {
+	for _, fault := range faults {
+		if namesServer.MatchString(fault) && !strings.HasPrefix(strings.ToLower(fault), "maybe") {
+			fault = "maybe 1/1 " + fault
+		}
+		lines = append(lines, fault)
+	}
+	return lines
+}

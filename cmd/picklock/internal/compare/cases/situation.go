@@ -1,0 +1,84 @@
+package cases
+
+import (
+	"strings"
+
+	"github.com/picklock-dev/picklock/internal/base/moment"
+)
+
+// situation is a workload in which c1 meets the fault.
+type situation struct {
+	name string
+	// workload has the keys "clients" and "program" of a scenario.
+	workload string
+	// faults bring the situation about, so the run without the column's fault has them too.
+	faults []string
+	// waitsAt is a time at which c1 waits for the lock; "" if there is none.
+	waitsAt string
+	// only limits it to the phases in which it differs from another situation.
+	only []moment.Phase
+}
+
+// The lengths of work, in leases. Two rivals with ordinary work keep the lock busy until a fault of 1.4 leases is over.
+const ordinary, long = "0.6", "2"
+
+// A second turn shows whether c1 has recovered. It can also remove what the first has left, so only some have one.
+var again = ", " + turn("0.02", "0.02")
+
+// The first situation has all phases. A release sends the same requests however the hold began.
+var situations = []situation{
+	{
+		name:     "first",
+		workload: threeClients(turn("0.05", ordinary)+again, turn("0.1", ordinary), turn("0.15", ordinary)),
+	},
+	{
+		name: "waiter", waitsAt: "0.3 leases",
+		only: []moment.Phase{moment.Acquire, moment.Wait, moment.Work, moment.Renewal, moment.CleanUp},
+		// c2 comes back, so that c1 still has a rival if c3 overtakes it.
+		workload: threeClients(turn("0.1", ordinary)+again, turn("0.05", ordinary)+", "+turn("0.85", "0.02"),
+			turn("0.15", ordinary)),
+	},
+	{
+		name: "worker", only: []moment.Phase{moment.Acquire, moment.Work, moment.Renewal, moment.Release},
+		workload: threeClients(turn("0.05", long), turn("0.1", ordinary), turn("0.15", ordinary)),
+	},
+	{
+		name: "long-waiter", waitsAt: "0.3 leases", only: []moment.Phase{moment.Wait},
+		workload: threeClients(turn("0.1", ordinary), turn("0.05", long), turn("0.15", ordinary)),
+	},
+	{
+		name: "successor", faults: []string{"crash c2 silent in its section"},
+		only:     []moment.Phase{moment.Acquire, moment.Work},
+		workload: threeClients(turn("1.35", ordinary), turn("0.05", ordinary), turn("1.4", ordinary)),
+	},
+}
+
+// turn begins after so many leases.
+func turn(after, work string) string {
+	return "wait " + after + " leases, lock until answered, write, work " + work + " leases, write, unlock"
+}
+
+func threeClients(c1, c2, c3 string) string {
+	return "clients: 3\nprogram:\n  c1: [" + c1 + "]\n  c2: [" + c2 + "]\n  c3: [" + c3 + "]\n"
+}
+
+func situationNames() (names []string) {
+	for _, s := range situations {
+		names = append(names, s.name)
+	}
+	return names
+}
+
+// place puts a moment into the text of a fault.
+func (s *situation) place(fault string, m moment.Moment) string {
+	when := "after " + m.Request()
+	switch m.Phase {
+	case moment.Wait:
+		when = "at " + s.waitsAt
+	case moment.Work:
+		when = "in section of " + moment.Actor
+	case moment.WorkEnd:
+		when = "before release of " + moment.Actor
+	}
+	return strings.NewReplacer(anyMoment, when, anyRequest, m.Request()).Replace(fault)
+}

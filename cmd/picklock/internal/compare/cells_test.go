@@ -1,0 +1,163 @@
+package compare
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
+	"github.com/picklock-dev/picklock/internal/base/moment"
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// TestEachFaultDoesHarm names, for each column, a lock that it breaks and one that survives it.
+func TestEachFaultDoesHarm(t *testing.T) {
+	long.Slow(t)
+	witnesses := map[string]struct {
+		broken   string
+		by       result
+		survivor string
+	}{
+		"none":         {"zk/fair", resultStuck, "zk/fair-repaired"},
+		"long-work":    {"redis/getset-classic", resultOverlap, "redis/setnx-px"},
+		"timeout":      {"zk/fair", resultOverlap, "zk/fair-repaired"},
+		"crash":        {"redis/getset", resultOverlap, "redis/setnx-px"},
+		"pause":        {"redis/redlock", resultStale, "redis/setnx-px"},
+		"slow-request": {"redis/setnx-px!no-validity-check", resultOverlap, "redis/setnx-px"},
+		"lost-request": {"zk/go-zookeeper", resultStuck, "zk/locker"},
+		"lost-reply":   {"redis/getset-classic", resultOverlap, "redis/setnx-px"},
+		"partition":    {"zk/go-zookeeper", resultOverlap, "zk/locker"},
+		"client-skew":  {"redis/getset-classic", resultOverlap, "redis/locker"},
+		"server-clock": {"redis/locker", resultOverlap, "zk/locker"},
+		"expiry-race":  {"redis/getset", resultOverlap, "redis/getset-repaired"},
+		"failover":     {"redis/locker:replicas=1", resultOverlap, "redis/locker:replicas=2"},
+		// Only a lock that waits a lease before it enters survives these two, and no built-in one does.
+		"data-loss":       {"redis/locker:replicas=1", resultOverlap, ""},
+		"session-expiry":  {"zk/fair-repaired", resultOverlap, ""},
+		"isolated-server": {"zk/locker!read-proof", resultOverlap, "zk/locker"},
+	}
+	for _, fault := range cases.Names {
+		w := witnesses[fault]
+		if c := cellOf(t, w.broken, fault); c.bad[w.by] == 0 {
+			t.Errorf("%s under %s: %v, want %s", w.broken, fault, wordsOf(c.results()), w.by.word)
+		}
+		if w.survivor != "" && !cellOf(t, w.survivor, fault).survived() {
+			t.Errorf("%s does not survive %s", w.survivor, fault)
+		}
+	}
+}
+
+// TestCells has those that a client better than a real one, or a fault at a single moment, would get wrong.
+func TestCells(t *testing.T) {
+	for _, test := range []struct{ lock, fault, want string }{
+		{"zk/go-zookeeper", "pause", "overlap stale stuck"},
+		{"zk/polling", "failover", "stuck"},
+		{"zk/locker", "data-loss", "overlap refused"},
+		{"zk/fair-repaired", "data-loss", "overlap stuck refused"},
+		{"redis/setnx-px", "data-loss", "overlap stale refused"},
+		{"redis/setnx-px:tokens=clock", "data-loss", "overlap"},
+		{"redis/locker:replicas=2", "none", "ok"},
+		{"redis/getset-classic", "lost-request", "overlap stale"},
+		{"redis/getset-classic", "crash", "ok"}, // long work breaks it with or without a crash
+	} {
+		if got := strings.Join(wordsOf(cellOf(t, test.lock, test.fault).results()), " "); got != test.want {
+			t.Errorf("%s under %s: %s, want %s", test.lock, test.fault, got, test.want)
+		}
+	}
+}
+
+// Each request that a survey has shown must meet its fault.
+func TestEveryMomentIsReached(t *testing.T) {
+	for _, lock := range []string{"redis/redlock", "redis/getset", "zk/locker"} {
+		all := cellOf(t, lock, "lost-request").cases()
+		if len(all) < 20 {
+			t.Errorf("%s has only %d cases", lock, len(all))
+		}
+		for _, c := range all {
+			if c.runs+c.badControls == 0 {
+				t.Errorf("%s: %s was not tested", lock, c.name)
+			}
+		}
+	}
+}
+
+func TestPrintedCaseIsTheSameRun(t *testing.T) {
+	for _, test := range [][2]string{{"redis/redlock", "failover"}, {"redis/getset-classic", "pause"}} {
+		c := cellOf(t, test[0], test[1])
+		for _, w := range slices.Concat(c.witnesses[resultOverlap], c.witnesses[resultStale]) {
+			alone := filled(t, 1, test[:1], test[1]+"/"+w.Name)
+			printed, err := alone.rows[0].cells[0].groups[0].Cases(nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var hashes []uint64
+			for _, each := range append(printed, w.Case) {
+				outcome, err := runner.Finish(t, alone.setup(c.lock, each.Scenario, w.seed))
+				if err != nil {
+					t.Fatal(err)
+				}
+				hashes = append(hashes, outcome.Hash)
+			}
+			if hashes[0] != hashes[1] {
+				t.Errorf("%v: the file of %s gives another run", test, w.Name)
+			}
+		}
+	}
+}
+
+func TestSeedsAddRuns(t *testing.T) {
+	const lock, fault = "redis/setnx-px", "crash"
+	few, many := cellOf(t, lock, fault), filled(t, 2*defaultSeeds, []string{lock}, fault).rows[0].cells[0]
+	const name = "for-good/first/work"
+	if few.tried[name].runs != 1 || many.tried[name].runs != 2 {
+		t.Errorf("%d and %d runs", few.tried[name].runs, many.tried[name].runs)
+	}
+}
+
+// The wait begins so late that the scenario's own end would cut it short.
+func TestLateWaitIsStuck(t *testing.T) {
+	file := columnFile(t, "name: late\nclients: 2\nheal: 1s\nuntil: 1s\nfaults: lose release of c1\n"+
+		"program: {c1: [lock, unlock], c2: [wait 5 leases, lock, unlock]}\n")
+	if c := filled(t, 1, []string{"zk/go-zookeeper"}, file).rows[0].cells[0]; c.bad[resultStuck] != 1 {
+		t.Errorf("%+v", c.tally)
+	}
+}
+
+func TestEachBuiltInLockHasARow(t *testing.T) {
+	rows := map[string]bool{}
+	for _, lock := range defaultLocks() {
+		rows[lock.Name] = true
+	}
+	for _, entry := range runner.Catalogue().List() {
+		if !rows[entry.Name] {
+			t.Errorf("add %s to builtInRows", entry.Name)
+		}
+	}
+}
+
+// On its own connection, the Locker has none of the runner's help in repeating a run and in ending it.
+func TestConnectRepeats(t *testing.T) {
+	for _, fault := range []string{"crash", "failover"} {
+		if differ := unrepeatable(t, cellOf(t, "zk/locker", fault)); differ != nil {
+			t.Errorf("%s: %v differ, or leave goroutines", fault, differ)
+		}
+	}
+}
+
+func unrepeatable(t *testing.T, c *cell) (names []string) {
+	t.Helper()
+	for _, tried := range c.cases() {
+		all, err := c.groups[tried.group].Cases([]moment.Moment{tried.moment})
+		if err != nil {
+			t.Fatal(err)
+		}
+		setup := runner.Setup{Scenario: all[len(all)-1].Scenario, Implementation: c.lock.Name, Seed: 1, Unchecked: true}
+		first, errFirst := runner.Finish(t, setup)
+		second, errSecond := runner.Finish(t, setup)
+		if errFirst != nil || errSecond != nil || first.Hash != second.Hash || len(first.Leaks) > 0 {
+			names = append(names, tried.name)
+		}
+	}
+	return names
+}

@@ -1,0 +1,140 @@
+package compare
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// TestOtherScenariosAgree tries to break the good cells with cases that were not written for the table: the library's
+// scenarios and the enumerated cases. If one kind of fault breaks a lock there, its column must say so.
+func TestOtherScenariosAgree(t *testing.T) {
+	long.Only(t)
+	for _, name := range defaultLocks() {
+		t.Run(name.String(), func(t *testing.T) {
+			l, runs := cellOf(t, name.String(), "none").lock, 0
+			for _, s := range challenges(t, l) {
+				for seed := range scenarios.SeedsUpTo(s.Seeds).All() {
+					runs++
+					setup := runner.Setup{Scenario: s, Implementation: l.Name, Seed: seed, Unchecked: true}
+					concrete := *setup.Concrete()
+					concrete.Grace = max(concrete.Grace, 12*s.Lease, s.RecoveryBound())
+					setup.Scenario, setup.Oversleep = &concrete, runner.OversleepOf(s, seed)
+					challenge(t, l, setup)
+				}
+			}
+			t.Logf("%d runs", runs)
+			if runs < 100 {
+				t.Error("too few scenarios fit the lock")
+			}
+		})
+	}
+}
+
+// challenges leaves out clients that are set up differently from the table's.
+func challenges(t *testing.T, l lock) (all []*scenarios.Scenario) {
+	t.Helper()
+	entry := l.entry
+	entry.Library = true
+	enumerated := slices.DeleteFunc(scenarios.Suite(entry, l.servers, l.lease), func(s *scenarios.Scenario) bool {
+		return s.Cases != scenarios.Enumerated
+	})
+	for _, s := range append(enumerated, scenarios.Library()...) {
+		s = s.Alone(l.Name)
+		s.Implementations[0].Knobs = l.Options
+		s.BlackBox, s.AsDeployed, s.Seeds = true, true, 3
+		if l.replicas > 0 {
+			s.Replicas = max(s.Replicas, l.replicas)
+		}
+		setup := runner.Setup{Scenario: s, Implementation: l.Name, Seed: 1}
+		if s.Identity != scenarios.SharedIdentity && s.Random != scenarios.SharedIdentity && s.Differ == nil &&
+			len(s.Programs) <= s.Clients && s.Name != "reentrant-test" && runner.Check(setup) == nil {
+			all = append(all, runner.Enumerate(t, setup))
+		}
+	}
+	return all
+}
+
+func challenge(t *testing.T, l lock, setup runner.Setup) {
+	t.Helper()
+	outcome, err := runner.Finish(t, setup)
+	if err != nil {
+		t.Errorf("%s, seed %d: %v", setup.Scenario.Name, setup.Seed, err)
+		return
+	}
+	found := anomaly.Check(outcome.Timeline.History).Anomalies
+	if found == nil || reenters(outcome.Timeline.History) {
+		return
+	}
+	var columns []string
+	control := setup
+	control.FixedPlan = true
+	for i, f := range outcome.Plan {
+		if f.Kind.Has(faults.Schedules) {
+			control.Plan = append(control.Plan, f)
+		} else if outcome.Strikes[i] > 0 && !slices.Contains(columns, columnOf(f)) {
+			columns = append(columns, columnOf(f))
+		}
+	}
+	if len(columns) > 1 || slices.Contains(columns, "") {
+		return
+	}
+	without, err := runner.Finish(t, control)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if anyway := anomaly.Check(without.Timeline.History).Anomalies; anyway != nil {
+		found, columns = anyway, []string{"none", "long-work", "timeout"}
+	}
+	for _, a := range found {
+		says := func(column string) bool { return cellOf(t, l.String(), column).bad[resultOf(a.Kind)] > 0 }
+		if !slices.ContainsFunc(columns, says) {
+			t.Errorf("%v lacks %s: %s, seed %d: %q", columns, a.Kind, setup.Scenario.Name, setup.Seed, outcome.Plan.String())
+		}
+	}
+}
+
+// reenters reports whether a holder has asked for the lock again, which the table's clients never do.
+func reenters(h *history.History) bool {
+	holds := map[int]bool{}
+	for _, e := range h.Events {
+		switch acquires := e.F == history.Acquire || e.F == history.TryAcquire; {
+		case acquires && holds[e.Process]:
+			return true
+		case acquires, e.F == history.Release:
+			holds[e.Process] = acquires && e.Type == history.OK
+		}
+	}
+	return false
+}
+
+// columnOf is "" if the table has no column for a fault.
+func columnOf(f faults.Fault) string {
+	if max(f.Drift, -f.Drift) > 9000 { // some drift breaks any lease, so the columns state how much they try
+		return ""
+	}
+	who := f.Node + f.Link.From
+	if who.IsRole() || strings.HasPrefix(string(who), "c") {
+		return map[faults.Kind]string{
+			faults.Crash: "crash", faults.Restart: "crash", faults.Pause: "pause", faults.CancelCall: "timeout",
+			faults.DelayRequest: "slow-request", faults.DelayReply: "slow-request", faults.DelayEvent: "slow-request",
+			faults.Slow: "slow-request", faults.LoseRequest: "lost-request", faults.LoseReply: "lost-reply",
+			faults.Cut: "partition", faults.ExpireSession: "session-expiry",
+			faults.ClockStep: "client-skew", faults.ClockOffset: "client-skew", faults.ClockDrift: "client-skew",
+		}[f.Kind]
+	}
+	if f.Empty {
+		return "data-loss"
+	}
+	return map[faults.Kind]string{
+		faults.ClockStep: "server-clock", faults.ClockOffset: "server-clock", faults.ClockDrift: "server-clock",
+		faults.FailOver: "failover", faults.RollBack: "data-loss",
+	}[f.Kind]
+}

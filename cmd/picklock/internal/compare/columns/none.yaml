@@ -1,9 +1,0 @@
-name: none
-about: Four clients contend without a fault.
-clients: 4
-program:
-  others: [wait 0.002..0.1 leases, lock until answered, write, work 0.1..0.3 leases, write, unlock, repeat 4]
-heal: 4 leases
-until: 16 leases
-grace: 12 leases
-black-box: true

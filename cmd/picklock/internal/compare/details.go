@@ -1,0 +1,89 @@
+package compare
+
+import (
+	"fmt"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/internal/base/visible"
+)
+
+// pageDetails is what the page says of one cell on demand.
+type pageDetails struct {
+	ID, Lock, Fault, About, Effort string
+	Findings                       []pageFinding
+	Groups                         []pageGroup
+}
+
+// pageFinding is a bad result. Link leads to its counterexample, once that has been saved.
+type pageFinding struct{ Word, Count, Case, Headline, Link string }
+
+type pageGroup struct {
+	Name     string
+	Outcomes []pageOutcome
+}
+
+// pageOutcome lists the moments of a group that had the same results.
+type pageOutcome struct {
+	Text, Moments string
+	Bad           bool
+}
+
+func (c *cell) details(id, about string) pageDetails {
+	d := pageDetails{ID: id, Lock: visible.Line(c.lock.String()), Fault: c.fault, About: about}
+	counted := 0
+	for _, tried := range c.cases() {
+		counted += min(tried.runs, 1)
+		if name := c.groups[tried.group].Name; len(d.Groups) == 0 || d.Groups[len(d.Groups)-1].Name != name {
+			d.Groups = append(d.Groups, pageGroup{Name: name})
+		}
+		d.Groups[len(d.Groups)-1].add(tried)
+	}
+	d.Effort = fmt.Sprintf("Tested in %s of %s.", quantity.Plural(c.runs, "run"), quantity.Plural(counted, "case"))
+	for _, r := range c.results() {
+		if c.bad[r] > 0 {
+			d.Findings = append(d.Findings, c.finding(r))
+		}
+	}
+	return d
+}
+
+func (c *cell) finding(r result) pageFinding {
+	f := pageFinding{Word: r.word, Count: "in " + quantity.Plural(c.bad[r], "run")}
+	if r == resultOverlap {
+		f.Count += ", for up to " + quantity.Length(c.longestOverlap) + " with a lease of " + quantity.Length(c.lease)
+	}
+	if saved := c.saved[r]; saved.place != "" {
+		report := url.URL{Path: filepath.ToSlash(filepath.Join(saved.place, cli.ReportFile))}
+		f.Case, f.Headline, f.Link = c.fault+"/"+saved.name, saved.headline, report.String()
+	}
+	return f
+}
+
+func (g *pageGroup) add(c *triedCase) {
+	o := pageOutcome{Text: c.outcome(), Bad: c.bad != nil}
+	i := slices.IndexFunc(g.Outcomes, func(other pageOutcome) bool { return other.Text == o.Text })
+	if i < 0 {
+		i, g.Outcomes = len(g.Outcomes), append(g.Outcomes, o)
+	}
+	name := c.moment.String()
+	if c.longestOverlap > 0 {
+		name += " (" + quantity.Length(c.longestOverlap) + ")"
+	}
+	g.Outcomes[i].Moments = strings.TrimLeft(g.Outcomes[i].Moments+", "+name, ", ")
+}
+
+func (c *triedCase) outcome() string {
+	var parts []string
+	if c.runs > 0 || c.bad != nil || c.badControls == 0 {
+		parts = append(parts, quantity.List(wordsOf(c.results())))
+	}
+	if c.badControls > 0 {
+		parts = append(parts, quantity.Plural(c.badControls, "seed")+" left out as bad without the fault")
+	}
+	return strings.Join(parts, "; ")
+}

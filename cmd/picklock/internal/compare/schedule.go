@@ -1,0 +1,144 @@
+package compare
+
+import (
+	"cmp"
+	"context"
+	"iter"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
+	"github.com/picklock-dev/picklock/internal/trial"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// batch is a group of cases with one seed. Its runs are
+//
+//	control -> survey -> a case for each moment
+//
+// If the control is bad, the cases would say nothing about their fault, and are not run.
+type batch struct {
+	cell  *cell
+	group int
+	seed  uint64
+	// shared has the controls and surveys of the lock with this seed, since most columns have the same ones.
+	shared map[string]*sharedRun
+}
+
+type sharedRun struct {
+	result  *trial.Result
+	waiting []func(*trial.Result)
+}
+
+// schedule hands out the runs of a table.
+type schedule struct {
+	table *table
+	ready []trial.Trial
+	err   error
+}
+
+// fill makes the runs of all cells, and tells how many batches of all it has begun.
+func (t *table) fill(ctx context.Context, progress func(begun, all int)) error {
+	all, begun := 0, 0
+	for _, c := range t.applicable() {
+		for _, g := range c.groups {
+			all += (t.seeds.Len() + g.SeedsPerRun - 1) / g.SeedsPerRun
+		}
+	}
+	s := &schedule{table: t}
+	nextBatch, stop := iter.Pull(t.batches)
+	defer stop()
+	err := t.runs.Observe(ctx, func() (next trial.Trial, more bool) {
+		for len(s.ready) == 0 {
+			b, more := nextBatch()
+			if !more || s.err != nil {
+				return next, false
+			}
+			begun++
+			progress(begun, all)
+			s.begin(b)
+		}
+		next, s.ready = s.ready[0], s.ready[1:]
+		return next, true
+	})
+	return cmp.Or(err, s.err)
+}
+
+// batches go lock by lock, since the worker of a Go test has one lock at hand at a time.
+func (t *table) batches(yield func(batch) bool) {
+	for _, r := range t.rows {
+		for place := range t.seeds.Len() {
+			shared := map[string]*sharedRun{}
+			for _, c := range r.applicable() {
+				for i, g := range c.groups {
+					if place%g.SeedsPerRun == 0 && !yield(batch{c, i, t.seeds.At(place), shared}) {
+						return
+					}
+				}
+			}
+		}
+	}
+}
+
+func (s *schedule) begin(b batch) {
+	g := b.cell.groups[b.group]
+	s.share(b, g.Control, func(control *trial.Result) {
+		if control.Anomalies != nil {
+			b.cell.record(b.group, cases.Case{Name: g.Name}).badControls++
+			return
+		}
+		s.share(b, g.Survey, func(survey *trial.Result) {
+			all, err := g.Cases(survey.Moments)
+			s.err = cmp.Or(s.err, err)
+			for _, c := range all {
+				s.ready = append(s.ready, trial.Trial{
+					Setup: s.table.setup(b.cell.lock, c.Scenario, b.seed), Stage: c.Stage,
+					Then: func(r *trial.Result) { b.cell.add(b.group, c, b.seed, r) },
+				})
+			}
+		})
+	})
+}
+
+// share calls then with the result of a run that is made only once. Without a scenario the result is empty. A run that
+// fails does so for the whole batch.
+func (s *schedule) share(b batch, scenario *scenarios.Scenario, then func(*trial.Result)) {
+	if scenario == nil {
+		then(&trial.Result{})
+		return
+	}
+	unlessFailed := func(r *trial.Result) {
+		if r.Failure != "" {
+			b.cell.add(b.group, cases.Case{Name: b.cell.groups[b.group].Name}, b.seed, &trial.Result{Failure: r.Failure})
+		} else {
+			then(r)
+		}
+	}
+	nameless := *scenario
+	nameless.Name, nameless.About = "", ""
+	key := string(nameless.YAML())
+	switch run := b.shared[key]; {
+	case run == nil:
+		run = &sharedRun{waiting: []func(*trial.Result){unlessFailed}}
+		b.shared[key] = run
+		s.ready = append(s.ready, trial.Trial{Setup: s.table.setup(b.cell.lock, scenario, b.seed), Then: run.finish})
+	case run.result == nil:
+		run.waiting = append(run.waiting, unlessFailed)
+	default:
+		unlessFailed(run.result)
+	}
+}
+
+func (run *sharedRun) finish(r *trial.Result) {
+	run.result = r
+	for _, then := range run.waiting {
+		then(r)
+	}
+}
+
+// setup does not depend on the scenario's name. So up to its fault, a case is the same run as its survey.
+func (t *table) setup(l lock, s *scenarios.Scenario, seed uint64) runner.Setup {
+	setup := t.runs.Setup(campaign.Entrant{Scenario: s, Implementation: l.Name}, seed)
+	setup.Oversleep = runner.OversleepOf(&scenarios.Scenario{}, seed)
+	return setup
+}

@@ -1,0 +1,97 @@
+// Package trial is one run of a comparison: what a worker is asked, and what it reports.
+package trial
+
+import (
+	"slices"
+	"time"
+
+	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/faults"
+	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/internal/base/moment"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+)
+
+// Trial is a run to make.
+type Trial struct {
+	Setup runner.Setup
+	// Stage counts the first faults of the scenario, which only prepare for the others.
+	Stage int
+	Then  func(*Result)
+}
+
+// Result is what a run has shown.
+type Result struct {
+	// Counts says that the fault was injected, and that the lock was then contended or had an anomaly.
+	Counts         bool           `json:",omitempty"`
+	Anomalies      []anomaly.Kind `json:",omitempty"`
+	LongestOverlap time.Duration  `json:",omitempty"`
+	// Failure says why the run did not finish. The anomalies before that still count.
+	Failure string `json:",omitempty"`
+	// Faults counts those that were injected, and Events is the length of the history.
+	Faults, Events int
+	// Oversleep is that of the setup that gave this result.
+	Oversleep runner.Oversleep
+
+	Moments         []moment.Moment `json:",omitempty"`
+	AwaitedReplicas int             `json:",omitempty"`
+}
+
+// Read checks the history of a run.
+func Read(setup *runner.Setup, o *runner.Outcome, stage int) *Result {
+	h := o.Timeline.History
+	report := anomaly.Check(h)
+	r := &Result{
+		LongestOverlap: report.LongestOverlap, Events: len(h.Events), Oversleep: setup.Oversleep, Moments: o.Moments,
+		AwaitedReplicas: o.AwaitedReplicas, Failure: failure(h),
+	}
+	for _, a := range report.Anomalies {
+		r.Anomalies = append(r.Anomalies, a.Kind)
+	}
+	for _, strikes := range o.Strikes {
+		r.Faults += strikes
+	}
+	expectation, _ := setup.Scenario.Expects(setup.Implementation)
+	faultless := len(setup.Scenario.FaultsFor(expectation))+len(setup.Scenario.Swarm)+len(o.Plan) == 0
+	tested := r.Failure == "" && report.ContendedUntil >= firstInjection(h)
+	r.Counts = (faultless || injected(o, stage)) && (tested || r.Anomalies != nil)
+	return r
+}
+
+func failure(h *history.History) string {
+	for _, e := range slices.Backward(h.Events) {
+		switch e.F {
+		case history.Abort:
+			return h.Header.AbortKind(&e) + ": " + e.Error
+		case history.Unsupported:
+			return "not simulated: " + e.Error
+		}
+	}
+	return ""
+}
+
+// injected reports whether a fault after the stage was. Faults at the start often prepare for another too, so they
+// count only if the plan has no other.
+func injected(o *runner.Outcome, stage int) bool {
+	some, all := false, true
+	for i, strikes := range o.Strikes {
+		if i < len(o.Origins) && o.Origins[i] < stage {
+			continue
+		}
+		if strikes > 0 && !slices.Contains(o.Plan[i].When, faults.Trigger{Moment: faults.AtTime}) {
+			return true
+		}
+		some, all = true, all && strikes > 0
+	}
+	return some && all
+}
+
+// firstInjection is the time of the first fault after the start, or 0.
+func firstInjection(h *history.History) time.Duration {
+	for i := range h.Events {
+		if e := &h.Events[i]; e.F == history.FaultApplied && e.Time > 0 {
+			return e.Time
+		}
+	}
+	return 0
+}

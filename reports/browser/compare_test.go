@@ -1,0 +1,89 @@
+package browser
+
+import (
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+)
+
+// comparePage has all columns, and between them its two locks have each kind of result.
+func comparePage(t *testing.T) (address string) {
+	t.Helper()
+	dir := t.TempDir()
+	command := exec.CommandContext(t.Context(), "go", "run", "./cmd/picklock", "compare", "--plots=false", "--seeds", "1",
+		"--impl", "redis/getset-repaired,zk/go-zookeeper", "--out", dir)
+	command.Dir = "../.."
+	if out, err := command.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	return "file://" + filepath.ToSlash(filepath.Join(dir, "index.html"))
+}
+
+// brokenWords lists the words of the table that stand on two lines, or reach out of their cells.
+const brokenWords = `(() => {
+  const broken = [], texts = document.createTreeWalker(document.querySelector("#table"), NodeFilter.SHOW_TEXT);
+  while (texts.nextNode()) {
+    const text = texts.currentNode;
+    for (const word of text.data.matchAll(/\w+/g)) {
+      const range = new Range(), cell = text.parentElement.closest("td, th").getBoundingClientRect();
+      range.setStart(text, word.index);
+      range.setEnd(text, word.index + word[0].length);
+      if (range.getClientRects().length > 1 || range.getBoundingClientRect().right > cell.right) broken.push(word[0]);
+    }
+  }
+  return broken;
+})()`
+
+func TestComparePage(t *testing.T) {
+	findChromium(t)
+	address := comparePage(t)
+	for _, width := range []int{400, 1024, 1300, 1920} {
+		t.Run(fmt.Sprint(width), func(t *testing.T) {
+			b := newWindow(t)
+			b.visit(address, "#table", width, 900)
+			b.picture(fmt.Sprint("compare-", width))
+			if broken := eval[[]string](b, brokenWords); len(broken) > 0 {
+				t.Errorf("broken words: %q", broken)
+			}
+			if eval[bool](b, `document.documentElement.scrollWidth > document.documentElement.clientWidth`) {
+				t.Error("the page is wider than its window")
+			}
+			b.openCell("ok")
+			if b.count(".cell:target dd") == 0 || b.count(".cell:target .broken") > 0 {
+				t.Errorf("the cases of a good cell: %s", b.text(".cell:target"))
+			}
+			for _, result := range []string{"overlap", "stale", "stuck", "refused"} {
+				b.visit(address, "#table", width, 900)
+				b.followResult(result)
+			}
+		})
+	}
+}
+
+// openCell scrolls the first such cell away from the names of the locks, which would cover it.
+func (b *browser) openCell(result string) {
+	b.t.Helper()
+	eval[bool](b, `!document.querySelector("#table a.`+result+`").scrollIntoView({inline: "end", block: "center"})`)
+	b.click("#table a." + result)
+}
+
+func (b *browser) followResult(result string) {
+	b.t.Helper()
+	b.openCell(result)
+	b.picture("compare-cell-" + result)
+	b.do(chromedp.Click(chromedp.CSS(".cell:target a."+result)),
+		chromedp.WaitReady(chromedp.CSS(`#picture[data-ready="true"]`)))
+	b.settle()
+	b.picture("compare-" + result)
+	if got := b.text("#result.violated"); got != result || b.count(".holds") > 0 {
+		b.t.Errorf("the counterexample of %q has the heading %q, or says that something holds", result, got)
+	}
+	b.press("0")
+	if b.count("#picture .arrow") == 0 || result != "stuck" && b.count("#picture .bar.hold") < 2 ||
+		result == "overlap" && b.count("#picture .bar.overlap") < 2 {
+		b.t.Errorf("the diagram of %q lacks its messages or holds", result)
+	}
+}
