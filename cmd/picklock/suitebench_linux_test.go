@@ -11,7 +11,7 @@ import (
 	counts "github.com/picklock-dev/picklock/internal/base/effort"
 )
 
-var beside = flag.String("beside", "", "a checkout of another release, for the ratios of BenchmarkSuite")
+var beside = flag.String("beside", "", "a checkout of another release, for the ratios of the benchmarks")
 
 // suiteSubject is a starter or an example with its default suite.
 type suiteSubject struct {
