@@ -164,7 +164,7 @@ func (w *workload) call(ctx context.Context, locks namedLocks) {
 		hold, err := acquire(waiting, fmt.Sprint(name))
 		if err == nil {
 			w.enter(name, hold)
-			time.Sleep(rand.N(lease) >> rand.N(12))
+			time.Sleep(rand.N(3*lease) >> rand.N(14))
 			err = hold.Release(waiting)
 		}
 		cancel()
