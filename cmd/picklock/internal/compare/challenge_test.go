@@ -49,7 +49,10 @@ func challenges(t *testing.T, l lock) (all []*scenarios.Scenario) {
 	for _, s := range append(enumerated, scenarios.Library()...) {
 		s = s.Alone(l.Name)
 		s.Implementations[0].Knobs = l.Options
-		s.BlackBox, s.AsDeployed, s.Seeds = true, true, 3
+		s.BlackBox, s.AsDeployed = true, true
+		if s.Cases == "" {
+			s.Seeds = 3
+		}
 		if l.replicas > 0 {
 			s.Replicas = max(s.Replicas, l.replicas)
 		}
@@ -58,6 +61,9 @@ func challenges(t *testing.T, l lock) (all []*scenarios.Scenario) {
 			len(s.Programs) <= s.Clients && s.Name != "reentrant-test" && runner.Check(setup) == nil {
 			all = append(all, runner.Enumerate(t, setup))
 		}
+	}
+	if !l.entry.TimeServer && (all[0].Survey == "" || all[0].Seeds < 20) { // those cases have no time server
+		t.Fatal("the enumerated cases are missing")
 	}
 	return all
 }
