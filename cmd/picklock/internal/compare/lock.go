@@ -62,7 +62,7 @@ var builtInRows = []struct {
 	family         family
 	about          string
 }{
-	{"redis/locker", "", lockers, "redislock.New"},
+	{"redis/locker", "", lockers, "redislock.Locker"},
 	{"redis/locker", "1", lockers, "waits for one replica"},
 	{"redis/locker", "2", lockers, "waits for all replicas"},
 	{"zk/locker", "", lockers, "zklock.Connect"},
