@@ -1,0 +1,74 @@
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import org.redisson.Redisson;
+import org.redisson.api.RFencedLock;
+import org.redisson.api.RLock;
+import org.redisson.api.RedissonClient;
+import org.redisson.config.Config;
+import picklock.Lock;
+import picklock.Machine;
+import picklock.Options;
+
+/** The rows of Redisson in docs/guides/libraries.md. */
+public class RedissonRows {
+    static final int LEASE = 30_000;
+    static final long NO_LIMIT = Integer.MAX_VALUE;
+
+    static RedissonClient connect(Machine m) {
+        Config config = new Config().setLockWatchdogTimeout(m.leaseMillis());
+        config.useSingleServer().setAddress(m.url());
+        if (System.getenv("SMALL_POOL") != null) { // idle connections and threads are slow to simulate
+            config.setNettyThreads(2).setThreads(2).useSingleServer().setConnectionMinimumIdleSize(2)
+                    .setDnsMonitoringInterval(-1);
+        }
+        return Redisson.create(config);
+    }
+
+    @Options(lease = LEASE, renews = true)
+    public static class Plain implements Lock {
+        private final RLock mutex;
+
+        public Plain(Machine m) {
+            mutex = connect(m).getLock(m.key());
+        }
+
+        @Override
+        public boolean lock(long wait, Runnable lost) throws InterruptedException {
+            if (wait != NO_LIMIT) {
+                return mutex.tryLock(wait, MILLISECONDS);
+            }
+            mutex.lock();
+            return true;
+        }
+
+        @Override
+        public void unlock() {
+            mutex.unlock();
+        }
+    }
+
+    @Options(lease = LEASE, renews = true)
+    public static class Fenced implements Lock {
+        private final Machine machine;
+        private final RFencedLock mutex;
+
+        public Fenced(Machine m) {
+            machine = m;
+            mutex = connect(m).getFencedLock(m.key());
+        }
+
+        @Override
+        public boolean lock(long wait, Runnable lost) {
+            Long token = wait == NO_LIMIT ? mutex.lockAndGetToken() : mutex.tryLockAndGetToken(wait, MILLISECONDS);
+            if (token != null) {
+                machine.token(token);
+            }
+            return token != null;
+        }
+
+        @Override
+        public void unlock() {
+            mutex.unlock();
+        }
+    }
+}
