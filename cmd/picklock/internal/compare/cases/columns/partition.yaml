@@ -36,3 +36,4 @@ compare:
       cut c1-zookeeper for 4 leases at start
       cut c1-replica2 for 4 leases at start
       cut c1>replica1 for 1..1.1 leases silent at 0.4 leases
+      slow replica1>c1 by 10ms for 4 leases at start

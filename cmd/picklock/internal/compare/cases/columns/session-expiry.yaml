@@ -15,3 +15,10 @@ as-deployed: true
 compare:
   - name: early
     faults: expire session of c1 WHEN
+  # The holder's link is slower than the next client's, so its news of the expiry comes later too.
+  - name: distant
+    situations: [waiter]
+    during: [work]
+    faults: |
+      slow c1-zookeeper by 10ms for 4 leases at start
+      expire session of c1 WHEN
