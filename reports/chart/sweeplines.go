@@ -291,7 +291,8 @@ func (l *lines) fitted() (*Figure, error) {
 
 // explain says in the caption and the note how to read the points and bars.
 func (l *lines) explain(dodged bool) {
-	if l.explainRuns("point", l.kind.having, l.full, l.fewer, l.missing); l.bars > 0 {
+	l.explainRuns("point", l.kind.having, l.full, l.fewer, l.missing)
+	if l.bars > 0 {
 		l.note += " Bars are 95 % confidence intervals."
 	}
 	both := ""
