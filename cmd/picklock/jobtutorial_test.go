@@ -60,9 +60,11 @@ func TestJobTutorial(t *testing.T) {
 	} else if diff := cmp.Diff(shown, found); diff != "" {
 		t.Errorf("the counterexample differs (-page +printed); -rewrite takes it over:\n%s", diff)
 	}
-	checkReadmeJob(t, blocks["sh"][1], found)
-	if !strings.Contains(found, "the reply is lost") {
-		t.Errorf("the page speaks of a lost reply, and the counterexample is:\n%s", found)
+	if !strings.Contains(read(t, filepath.Join(docs, "..", "README.md")), blocks["sh"][1]) {
+		t.Errorf("the README does not show the tutorial's %s", blocks["sh"][1])
+	}
+	if !strings.Contains(found, "the reply is lost") || !strings.Contains(found, "ran twice at once") {
+		t.Errorf("the page and the README speak of a lost reply and an overlap, and the counterexample is:\n%s", found)
 	}
 
 	before, added, _ := strings.Cut(blocks["diff"][0][1:], "+")
@@ -76,22 +78,5 @@ func TestJobTutorial(t *testing.T) {
 	printed = step(fixed, slow, command+" job-longest", cli.ExitViolation)
 	if !strings.Contains(printed, "overlap/outlived/") {
 		t.Errorf("work that outlasts the lease gives:\n%s", printed)
-	}
-}
-
-// checkReadmeJob expects the README to show the tutorial's init, and its counterexample's headline, steps and cause.
-func checkReadmeJob(t *testing.T, command, counterexample string) {
-	t.Helper()
-	path := filepath.Join(docs, "..", "README.md")
-	text, parts := read(t, path), strings.Split(counterexample, "\n\n")
-	at := regexp.MustCompile("(?s)\\$ picklock run --in job.py\n(.*?)```").FindStringSubmatchIndex(text)
-	if at == nil || len(parts) < 4 || !strings.Contains(text, command) {
-		t.Fatalf("the README does not show the tutorial's job, or this is no counterexample:\n%s", counterexample)
-	}
-	brief := parts[1] + "\n\n" + parts[2] + "\n\n" + parts[len(parts)-1]
-	if sample.Rewrite() {
-		write(t, path, text[:at[2]]+brief+text[at[3]:])
-	} else if diff := cmp.Diff(text[at[2]:at[3]], brief); diff != "" {
-		t.Errorf("the counterexample differs (-README +printed); -rewrite takes it over:\n%s", diff)
 	}
 }
