@@ -8,23 +8,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/examples/internal/forms"
 )
 
 const readme = "../forms/README.md"
 
 var rewrite = flag.Bool("rewrite", false, "generate "+readme)
-
-// symptoms are what the users of a lock see of a violation.
-var symptoms = map[checker.Property]string{
-	checker.MutualExclusion: "two holders",
-	checker.Liveness:        "clients are stuck",
-	checker.Renewal:         "a hold ends early",
-	checker.Errors:          "a call fails needlessly",
-	checker.TokenOrder:      "tokens go backwards",
-	checker.Order:           "waiters are overtaken",
-}
 
 func mutantRow(t testing.TB, form, safeguard string) row {
 	t.Helper()
@@ -48,61 +37,23 @@ func TestFormsPage(t *testing.T) {
 }
 
 func formsPage(t *testing.T) string {
-	var known, other, refuted, unreported, undetected strings.Builder
-	line := func(form, safeguard string) string {
-		return fmt.Sprintf("| %s | %s | %s |\n", form, safeguard, symptoms[mutantRow(t, form, safeguard).violates])
-	}
 	reports, modelled, mutants := len(forms.OtherReports), 0, 0
-	reported := make(map[string]bool)
 	for _, bug := range forms.KnownBugs {
-		reported[bug.Form+bug.Safeguard] = true
 		reports += len(bug.Reports)
-		why := mutantRow(t, bug.Form, bug.Safeguard).missed
-		if why == "" {
+		if mutantRow(t, bug.Form, bug.Safeguard).missed == "" {
 			modelled += len(bug.Reports)
 			mutants++
 		}
-		for _, r := range bug.Reports {
-			if why != "" {
-				fmt.Fprintf(&other, "| %s | %s |\n", linked(r), why)
-			} else {
-				fmt.Fprintf(&known, "| %s %s", linked(r), line(bug.Form, bug.Safeguard))
-			}
-		}
 	}
-	for _, r := range forms.OtherReports {
-		fmt.Fprintf(&other, "| %s | %s |\n", linked(r.Report), r.Why)
-	}
-	for _, r := range forms.RefutedReports {
-		fmt.Fprintf(&refuted, "| %s | %s | %s |\n", linked(r.Report), r.Form, r.Why)
-	}
+	var undetected strings.Builder
 	for _, form := range forms.Forms {
 		for _, safeguard := range form.Safeguards {
 			if why := mutantRow(t, form.Name, safeguard).missed; why != "" {
 				fmt.Fprintf(&undetected, "| %s | %s | %s |\n", form.Name, safeguard, why)
-			} else if !reported[form.Name+safeguard] {
-				unreported.WriteString(line(form.Name, safeguard))
 			}
 		}
 	}
-	return fmt.Sprintf(pageText, len(forms.Forms), mutants, modelled, reports,
-		&known, &unreported, &undetected, &other, &refuted)
-}
-
-// linked is the report with links to its threads.
-func linked(r forms.Report) string {
-	var links []string
-	for thread := range strings.FieldsSeq(r.Threads) {
-		repository, numbers, ok := strings.Cut(thread, "#")
-		if !ok {
-			links = append(links, fmt.Sprintf("[page](%s)", thread))
-			continue
-		}
-		for number := range strings.SplitSeq(numbers, ",") {
-			links = append(links, fmt.Sprintf("[#%s](https://github.com/%s/issues/%[1]s)", number, repository))
-		}
-	}
-	return fmt.Sprintf("%s: %s (%s)", r.Product, r.Bug, strings.Join(links, ", "))
+	return fmt.Sprintf(pageText, len(forms.Forms), mutants, modelled, reports, &undetected)
 }
 
 const pageText = `# Lock designs and known bugs
@@ -123,30 +74,16 @@ Each mutant is a row of the [corpus](../corpus/README.md), with a pinned case, i
     go test ../corpus -run 'TestSuiteFinds/^deadline$' -find -v       # the suite finds this lock's mutants; logs the seeds
     go test ../corpus -run 'TestRows/^deadline$' -stories /tmp/found  # writes their counterexamples
 
-## Mutants that model a report
+## The reports
 
-| report | lock | missing safeguard | symptom |
-|---|---|---|---|
-%s
-## Other detected mutants
+[reports.go](reports.go) has the product, the threads and the bug of each report, in three lists:
 
-| lock | missing safeguard | symptom |
-|---|---|---|
-%s
+* The known bugs, each with the mutant that models it.
+* The reports without a mutant, each with the reason. Most of them break no guarantee, or only raise a warning.
+* Reports of impossible interleavings, which are not counted. A simulator that finds one of these is wrong.
+
 ## Undetected mutants
 
 | lock | missing safeguard | reason |
-|---|---|---|
-%s
-## Reports without a detected mutant
-
-| report | reason |
-|---|---|
-%s
-## Reports of impossible interleavings
-
-A simulator that finds one of these is wrong. The named lock works in the same way and passes.
-
-| report | lock | why it cannot happen |
 |---|---|---|
 %s`
