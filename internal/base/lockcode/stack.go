@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"regexp"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,8 +20,10 @@ var clients = []string{
 	"github.com/redis/go-redis", "github.com/go-redis/redis/", "github.com/go-redis/redis.", "github.com/gomodule/redigo",
 	"github.com/redis/rueidis.", "github.com/redis/rueidis/internal", "github.com/valkey-io/valkey-go.",
 	"github.com/valkey-io/valkey-go/internal", "github.com/go-zookeeper/zk.", "github.com/samuel/go-zookeeper",
-	"go.uber.org/atomic",
 }
+
+// clientAtomics is how go-redis uses sync/atomic. It counts as a part of that client, but reaches no server.
+const clientAtomics = "go.uber.org/atomic"
 
 // standardSources is the directory of the standard library, or "." in a build with -trimpath.
 var standardSources = func() string {
@@ -35,8 +38,21 @@ var patched = regexp.MustCompile(`/picklock/clocks-[0-9a-f]+/go/src/`)
 
 func isStandard(f runtime.Frame) bool {
 	return strings.HasPrefix(f.File, standardSources+"/") || patched.MatchString(f.File) ||
-		standardSources == "." && !strings.Contains(strings.Split(f.File, "/")[0], ".")
+		standardSources == "." && !inTrimmedModule(f.File)
 }
+
+// inTrimmedModule reports whether a path of a build with -trimpath is in a module. A module's name needs no dot.
+func inTrimmedModule(file string) bool {
+	first, _, _ := strings.Cut(file, "/")
+	return strings.Contains(first, ".") || strings.Contains(file, "@v") || strings.HasPrefix(file, mainModule+"/")
+}
+
+var mainModule = func() string {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		return info.Main.Path
+	}
+	return ""
+}()
 
 func isHarness(f runtime.Frame) bool {
 	rest, ours := strings.CutPrefix(f.Function, module)
@@ -49,7 +65,14 @@ func Owns(f runtime.Frame) bool { return !isStandard(f) && !isHarness(f) && !InC
 
 // InClient reports whether a frame is in a client library.
 func InClient(f runtime.Frame) bool {
-	return slices.ContainsFunc(clients, func(prefix string) bool { return strings.HasPrefix(f.Function, prefix) })
+	return hasClientPrefix(f.Function) || strings.HasPrefix(f.Function, clientAtomics)
+}
+
+// IsClient reports whether a package belongs to a client library of Redis or ZooKeeper.
+func IsClient(importPath string) bool { return hasClientPrefix(importPath + ".") }
+
+func hasClientPrefix(function string) bool {
+	return slices.ContainsFunc(clients, func(prefix string) bool { return strings.HasPrefix(function, prefix) })
 }
 
 // Caller is the first frame outside the standard library, above the skip frames from the calling function on.

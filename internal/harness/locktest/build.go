@@ -1,15 +1,12 @@
 package locktest
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -40,9 +37,13 @@ type Build struct {
 	Verbatim bool
 }
 
-// Variables says what became of the mutable package-level variables of the user's packages.
+// Variables says what became of the mutable package-level variables of the lock's packages.
 type Variables struct {
 	Isolated, Shared, Uncopyable []string // see overlay.Sources
+	// Failed are the packages of the lock that could not be instrumented, each with the reason.
+	Failed []string
+	// Skipped are dependencies that were taken for no part of the lock; see selectLock.
+	Skipped []string
 }
 
 // Notes describes them for a result.
@@ -58,6 +59,13 @@ func (v Variables) Notes() (notes []string) {
 	if len(v.Uncopyable) > 0 {
 		notes = append(notes, shared+Some(v.Uncopyable)+"; picklock cannot copy them, so use picklock.PerProcess")
 	}
+	const untested = ", so their variables are shared and their calls of sync/atomic functions are not preempted: "
+	if len(v.Failed) > 0 {
+		notes = append(notes, "packages that could not be instrumented"+untested+Some(v.Failed))
+	}
+	if len(v.Skipped) > 0 {
+		notes = append(notes, "modules that are not treated as part of the lock"+untested+Some(v.Skipped))
+	}
 	return notes
 }
 
@@ -72,25 +80,20 @@ func Some(names []string) string {
 
 // Compile writes the binary to program. What the compiler says of a failure goes to messages.
 func (b Build) Compile(ctx context.Context, program string, messages io.Writer) (Variables, error) {
-	packages := b.sources(ctx)
+	packages, skipped := b.sources(ctx)
 	if b.Verbatim {
 		for _, p := range packages {
 			p.share("")
 		}
 	}
 	for {
-		var all Variables
-		files := map[string][]byte{}
-		for _, p := range packages {
-			all.Isolated, all.Shared = append(all.Isolated, p.Isolated...), append(all.Shared, p.Shared...)
-			all.Uncopyable = append(all.Uncopyable, p.Uncopyable...)
-			maps.Copy(files, p.Files)
-		}
-		if len(files) == 0 {
-			return all, b.compile(ctx, program, nil, messages)
+		all, changes := combine(packages)
+		all.Skipped = skipped
+		if len(changes.Files) == 0 {
+			return all, b.compile(ctx, program, changes, messages)
 		}
 		var said strings.Builder
-		if err := b.compile(ctx, program, files, &said); !errors.Is(err, errCompile) {
+		if err := b.compile(ctx, program, changes, &said); !errors.Is(err, errCompile) {
 			return all, err
 		}
 		shareBroken(packages, said.String())
@@ -100,11 +103,55 @@ func (b Build) Compile(ctx context.Context, program string, messages io.Writer) 
 // rewritten is the instrumentation of one package.
 type rewritten struct {
 	importPath string
+	module     overlay.Module
+	failure    []string // for Variables.Failed
 	overlay.Sources
+}
+
+// combine lists the user's own variables first, since a note has room for only a few.
+func combine(packages []*rewritten) (all Variables, changes overlay.Rewriting) {
+	changes.Files = map[string][]byte{}
+	own, dependencies := byOrigin(packages)
+	for _, p := range slices.Concat(own, dependencies) {
+		all.Isolated, all.Shared = append(all.Isolated, p.Isolated...), append(all.Shared, p.Shared...)
+		all.Uncopyable, all.Failed = append(all.Uncopyable, p.Uncopyable...), append(all.Failed, p.failure...)
+		maps.Copy(changes.Files, p.Files)
+		if p.isChanged() {
+			changes.Modules = append(changes.Modules, &p.module)
+		}
+		if p.module.Main {
+			changes.GoMod = p.module.GoMod
+		}
+	}
+	return all, changes
+}
+
+func byOrigin(packages []*rewritten) (own, dependencies []*rewritten) {
+	for _, p := range packages {
+		if p.module.IsLocal() {
+			own = append(own, p)
+		} else {
+			dependencies = append(dependencies, p)
+		}
+	}
+	return own, dependencies
+}
+
+func (p *rewritten) isChanged() bool { return len(p.Files) > 0 }
+
+func (p *rewritten) exports() bool { return len(p.Exports.Names) > 0 }
+
+// path is the import path without the name of a test's variant.
+func (p *rewritten) path() string {
+	path, _, _ := strings.Cut(p.importPath, " [")
+	return path
 }
 
 // share gives the instrumentation up.
 func (p *rewritten) share(why string) {
+	if p.isChanged() {
+		p.failure = []string{p.path() + why}
+	}
 	for _, name := range p.Isolated {
 		p.Uncopyable, why = append(p.Uncopyable, name+why), ""
 	}
@@ -112,27 +159,37 @@ func (p *rewritten) share(why string) {
 	p.Isolated, p.Shared, p.Files = nil, nil, nil
 }
 
-// shareBroken gives up the packages that the compiler has refused, or all if it names none. The rewriting does not know
-// types, so it can break a build.
+// shareBroken gives up the packages that the compiler has refused. If it names none, the dependencies go first, and
+// then all. The rewriting does not know types, so it can break a build.
 func shareBroken(packages []*rewritten, messages string) {
-	found := false
+	_, dependencies := byOrigin(packages)
+	found, affected := false, dependencies
 	for _, p := range packages {
-		if _, rest, named := strings.Cut("\n"+messages, "\n# "+p.importPath+"\n"); named && len(p.Files) > 0 {
+		if _, rest, named := strings.Cut("\n"+messages, "\n# "+p.importPath+"\n"); named && p.isChanged() {
 			first, _, _ := strings.Cut(rest, "\n")
 			p.share(" (its rewritten package does not compile: " + first + ")")
 			found = true
+			if p.module.IsLocal() {
+				affected = packages
+			}
 		}
 	}
+	if !found && slices.ContainsFunc(dependencies, (*rewritten).isChanged) {
+		first, _, _ := strings.Cut(messages, "\n")
+		for _, p := range dependencies {
+			p.share(" (the rewritten program does not build: " + first + ")")
+		}
+		found = true
+	}
 	// All users of an exported variable must see the same copy.
-	exports := slices.ContainsFunc(packages, func(p *rewritten) bool { return len(p.Exports.Names) > 0 })
-	for _, p := range packages {
-		if !found || exports {
+	if !found || slices.ContainsFunc(affected, (*rewritten).exports) {
+		for _, p := range packages {
 			p.share(" (the rewritten program does not build)")
 		}
 	}
 }
 
-func (b Build) compile(ctx context.Context, program string, files map[string][]byte, messages io.Writer) error {
+func (b Build) compile(ctx context.Context, program string, changes overlay.Rewriting, messages io.Writer) error {
 	scratch, err := os.MkdirTemp(filepath.Dir(program), "build-") // what an interrupt leaves goes with the program
 	if err != nil {
 		return err
@@ -143,6 +200,11 @@ func (b Build) compile(ctx context.Context, program string, files map[string][]b
 		slices.Concat([]string{"-c", "-vet=off", "-o", built}, b.compilerFlags(ctx), b.Flags)...)
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrUnavailable, err)
+	}
+	files, err := changes.OutsideCache(command, b.Overlay)
+	if err != nil {
+		fmt.Fprintln(messages, err)
+		return errCompile
 	}
 	earlier := b.earlierBinary(command)
 	if earlier.isFirst() {
@@ -170,39 +232,13 @@ func (b Build) compilerFlags(ctx context.Context) []string {
 	return overlay.CompilerFlags()
 }
 
-// listed is a package as go list describes it.
-type listed struct {
-	Dir, ImportPath   string
-	GoFiles, CgoFiles []string
-	Module            *struct {
-		Path, GoVersion string
-		Main            bool
-		Replace         *struct{ Version string }
-	}
-}
-
-// editable reports whether the package is the user's: the go command allows no overlay in the module cache.
-func (p listed) editable() bool {
-	m := p.Module
-	return m != nil && (m.Main || m.Replace != nil && m.Replace.Version == "") && !strings.HasSuffix(p.ImportPath, ".test")
-}
-
-// sources instruments the user's packages. A package that cannot be read is named as shared.
-func (b Build) sources(ctx context.Context) (all []*rewritten) {
-	arguments := []string{"list", "-e", "-deps", "-test", "-json=Dir,ImportPath,GoFiles,CgoFiles,Module"}
-	list := exec.CommandContext(ctx, "go", append(arguments, b.Flags...)...)
-	list.Dir = b.Folder
-	out, err := list.Output()
-	var packages []listed
-	for stream := json.NewDecoder(bytes.NewReader(out)); err == nil && stream.More(); {
-		var p listed
-		if err = stream.Decode(&p); p.editable() {
-			packages = append(packages, p)
-		}
-	}
+// sources instruments the lock's packages. skipped is that of selectLock.
+func (b Build) sources(ctx context.Context) (all []*rewritten, skipped []string) {
+	packages, err := b.list(ctx)
 	if err != nil {
-		return []*rewritten{{Sources: overlay.Sources{Shared: []string{"all (go list: " + err.Error() + ")"}}}}
+		return []*rewritten{{failure: []string{"all (go list: " + err.Error() + ")"}}}, nil
 	}
+	packages, skipped = selectLock(packages)
 	imports := map[string]overlay.Exports{}
 	for _, p := range packages { // a package comes after those that it imports
 		if slices.ContainsFunc(packages, func(q listed) bool { return strings.HasPrefix(q.ImportPath, p.ImportPath+" [") }) {
@@ -215,19 +251,25 @@ func (b Build) sources(ctx context.Context) (all []*rewritten) {
 			}
 		}
 		replaced := slices.ContainsFunc(paths, func(path string) bool { _, is := b.Overlay[path]; return is })
-		sources := &rewritten{importPath: p.ImportPath, Sources: overlay.Sources{Imports: imports}}
-		if all = append(all, sources); replaced || sources.Add(paths, p.Module.GoVersion) != nil {
-			sources.Uncopyable = append(sources.Uncopyable, "all of "+p.Dir)
+		sources := &rewritten{importPath: p.ImportPath, module: *p.Module, Sources: overlay.Sources{Imports: imports}}
+		all = append(all, sources)
+		if replaced {
+			sources.failure = []string{sources.path() + " (-overlay replaces a file of it)"}
+		} else if err := sources.Add(paths, p.Module.GoVersion); err != nil {
+			sources.failure = []string{sources.path() + " (" + err.Error() + ")"}
 		}
-		path, _, _ := strings.Cut(p.ImportPath, " [")
-		imports[path] = sources.Exports
+		imports[sources.path()] = sources.Exports
 	}
-	return all
+	return all, skipped
 }
 
-// Rewrites reports whether the build changes a file that is no test.
-func (b Build) Rewrites(ctx context.Context) bool {
-	for _, p := range b.sources(ctx) {
+// Rewrites reports whether the build changes a file that is no test, in the user's packages or in the further ones.
+func (b Build) Rewrites(ctx context.Context, further []string) bool {
+	packages, _ := b.sources(ctx)
+	for _, p := range packages {
+		if !p.module.IsLocal() && !slices.Contains(further, p.path()) {
+			continue
+		}
 		for path := range p.Files {
 			if !strings.HasSuffix(path, "_test.go") {
 				return true

@@ -52,7 +52,8 @@ func BuildSelf(ctx context.Context, temporary func() string) (*Self, error) {
 	}
 	var messages strings.Builder
 	covering := build
-	if covering.Flags = slices.Concat(build.Flags, coverFlags()); testing.CoverMode() != "" && build.Rewrites(ctx) {
+	covering.Flags = slices.Concat(build.Flags, coverFlags())
+	if testing.CoverMode() != "" && build.Rewrites(ctx, coveredPackages()) {
 		covering.Verbatim, self.Covering = true, filepath.Join(folder, "picklock-coverage.exe")
 		_, err = covering.Compile(ctx, self.Covering, &messages)
 	} else {
@@ -179,11 +180,17 @@ func coverFlags() []string {
 		return nil
 	}
 	flags := []string{"-covermode=" + testing.CoverMode()}
-	var selected struct{ ImportPaths []string } // go test writes this file for -coverpkg
-	if readJSON(filepath.Join(flag.Lookup("test.gocoverdir").Value.String(), "metafiles.txt"), &selected) == nil {
-		flags = append(flags, "-coverpkg="+strings.Join(selected.ImportPaths, ","))
+	if covered := coveredPackages(); covered != nil {
+		flags = append(flags, "-coverpkg="+strings.Join(covered, ","))
 	}
 	return flags
+}
+
+// coveredPackages are those that -coverpkg has selected; nil without that flag.
+func coveredPackages() []string {
+	var selected struct{ ImportPaths []string }
+	_ = readJSON(filepath.Join(flag.Lookup("test.gocoverdir").Value.String(), "metafiles.txt"), &selected)
+	return selected.ImportPaths
 }
 
 func readJSON(name string, into any) error {

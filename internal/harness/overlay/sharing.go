@@ -1,7 +1,7 @@
 package overlay
 
 // sharing lets sim/sharing.go notice that a process uses a channel of another one, and search the heap for the
-// package-level variable that leads to it. The hooks reach libraries in the module cache, which cannot be rewritten.
+// package-level variable that leads to it. The hooks reach client libraries, which are not rewritten.
 var sharing = patch{
 	changes: map[string][]change{
 		"runtime/chan.go": {

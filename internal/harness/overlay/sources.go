@@ -16,7 +16,7 @@ import (
 	"strings"
 )
 
-// Sources is the instrumentation of the user's own packages. Each simulated process gets its own copy of their mutable
+// Sources is the instrumentation of the lock's packages. Each simulated process gets its own copy of their mutable
 // package-level variables, and their calls of sync/atomic functions become preemption points. Line numbers are kept.
 type Sources struct {
 	Files    map[string][]byte // the rewritten files, by path
@@ -129,7 +129,7 @@ func (f *sourceFile) allowGenerics(language string) []edit {
 		}
 	}
 	mark := len(f.text) - len(bytes.TrimPrefix(f.text, []byte("\ufeff")))
-	return []edit{{f.FileStart, f.FileStart + token.Pos(mark), raised + "\n\n//line " + f.path + ":1:1\n"}}
+	return []edit{{f.FileStart, f.FileStart + token.Pos(mark), raised + "\n\n//line :1:1\n"}}
 }
 
 func local(name string) string { return "(*" + hooks + ".MachineVariable(&" + name + "))" }

@@ -39,7 +39,7 @@ func (v *variable) perProcess() bool {
 }
 
 // isolable reports whether the rewriting keeps what the test meant. An exported variable must ask for it, since a
-// package of the module cache could use it too.
+// package that is not rewritten could use it too.
 func (v *variable) isolable() bool {
 	return (v.declaredOwn || !token.IsExported(v.name) && !v.numbersClients && (!v.aliased || v.unique)) &&
 		v.canBeSetAgain()
