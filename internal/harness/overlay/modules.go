@@ -60,7 +60,7 @@ func (r Rewriting) OutsideCache(command *exec.Cmd, replaced map[string]string) (
 	if workspace != "" && workspace != "off" {
 		manifest, arguments[0] = workspace, "work"
 	}
-	var directives []byte // go work edit -replace would take the "@" in a directory for a version
+	var directives []byte      // go work edit -replace would take the "@" in a directory for a version
 	for _, m := range cached { // order-free: each replacement stands alone
 		arguments = append(arguments, "-dropreplace="+m.Path+"@"+m.Version)
 		directives = fmt.Appendf(directives, "\nreplace %s %s => %q\n", m.Path, m.Version, linked(m.Dir))
