@@ -33,6 +33,9 @@ var idioms = map[string]map[string]string{
 		"files":       `^The Node\nENOENT\n`,
 		"misplaced":   `unsupported .*fair is set on the lock object`,
 		"addresses":   `^127\.0\.0\.1 10\.1\.0\.1 00:00:00:00:63:31 \{\} 10\.1\.0\.1\n`,
+		"nowhere":     `abort info .* panic TypeError.*ERR_MISSING_ARGS`,
+		"somewhere":   `acquire ok`,
+		"unix":        `unsupported .*a Unix socket`,
 		"handle":      `unsupported .*fs.promises.open is not simulated .*idioms.cjs`,
 	},
 	"app/Idioms.java": {

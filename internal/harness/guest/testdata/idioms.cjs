@@ -1,6 +1,7 @@
 // The Node cases of TestIdioms, by the lock's key.
 const fs = require('node:fs');
 const dns = require('node:dns/promises');
+const net = require('node:net');
 const os = require('node:os');
 const { promisify } = require('node:util');
 const { next } = require('./sequence.mjs');
@@ -20,6 +21,9 @@ const cases = {
     const { lo, eth0, ...others } = os.networkInterfaces();
     console.log(lo[0].address, eth0[0].address, eth0[0].mac, others, (await dns.lookup(os.hostname())).address);
   },
+  nowhere: () => net.connect(undefined),
+  somewhere: () => void net.connect(6379, 'redis').destroy(),
+  unix: () => net.connect('redis.sock'),
   handle: () => fs.promises.open(__filename),
 };
 

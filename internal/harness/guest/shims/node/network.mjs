@@ -4,6 +4,7 @@ import net from 'node:net';
 import os from 'node:os';
 import { Duplex } from 'node:stream';
 import tls from 'node:tls';
+import { optionsOf, validate, validateTimeout } from './addresses.mjs';
 import { encode } from './host.mjs';
 import { machine, patch, purpose } from './machine.mjs';
 import { advice, here, refusal, site, unsupported } from './stacks.mjs';
@@ -39,9 +40,12 @@ export class Socket extends Duplex {
 
   /** @param {any[]} args (options) or (port, host), and a listener */
   connect(...args) {
-    if (typeof args.at(-1) === 'function') this.once('connect', args.pop());
-    const { port, host = 'localhost', path } = typeof args[0] === 'object' ? args[0] : { port: args[0], host: args[1] };
-    if (path || !Number.isInteger(Number(port))) throw unsupported('a Unix socket');
+    if (typeof args.at(-1) === 'function') this.once('connect', args.at(-1));
+    const options = optionsOf(args);
+    validate(options);
+    const { port = 0, path } = options;
+    const host = String(options.host || 'localhost');
+    if (path) throw unsupported('a Unix socket');
     if (this.#home.sockets.has(this.#id)) throw unsupported('connecting a socket for the second time');
     this.remoteAddress = host;
     this.remotePort = Number(port);
@@ -158,7 +162,9 @@ export class Socket extends Duplex {
 
 /** @param {any[]} args */
 function connect(...args) {
-  return new Socket(typeof args[0] === 'object' ? args[0] : {}).connect(...args);
+  const options = optionsOf(args);
+  validateTimeout(options.timeout || 0);
+  return new Socket(options).connect(...args);
 }
 
 /**
@@ -166,8 +172,7 @@ function connect(...args) {
  * @param {any[]} args a port, a host, options and a listener, each optional
  */
 function connectSecurely(...args) {
-  const [port, host] = args.filter((arg) => Object(arg) !== arg);
-  const options = { port, host, ...args.find((arg) => typeof arg === 'object') };
+  const options = { ...optionsOf(args), ...args.slice(1).find((arg) => arg && typeof arg === 'object') };
   const socket = Object.assign(options.socket ?? connect(options), { encrypted: true, authorized: true });
   if (typeof args.at(-1) === 'function') socket.once('secureConnect', args.at(-1));
   const secure = () => socket.emit('secureConnect');
