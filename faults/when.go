@@ -276,7 +276,7 @@ func (p Plan) any(such func(Trigger) bool) bool {
 
 // requestForm finds the form of a fault that strikes one request of a call, or the reply to it.
 func (f Fault) requestForm() (found form, ok bool) {
-	if len(f.When) == 1 && f.When[0].Moment == BeforeRequest && f.When[0].Call != 0 {
+	if len(f.When) == 1 && f.When[0].Moment == BeforeRequest && (f.When[0].Call != 0 || f.Link.To == "") {
 		for _, form := range requestForms {
 			if form.kind == f.Kind {
 				return form, true
@@ -299,7 +299,7 @@ func (p *parser) forms() []form {
 	}
 	reply := words[1] == "reply" && words[2] == "to"
 	byCall := words[1] == "winning" || words[1] == "request" && strings.HasPrefix(words[2], "#") ||
-		slices.Contains(callNames, words[1])
+		words[1] == byCommand || slices.Contains(callNames, words[1])
 	for i, f := range requestForms {
 		if f.clauses[0].word == words[0] && (reply || byCall) && f.kind.StrikesReply() == reply {
 			return requestForms[i : i+1]
@@ -332,10 +332,17 @@ var picked = clause{
 	},
 }
 
+// byCommand begins a REQUEST that is counted by its command, as one without a role must be.
+const byCommand = "command"
+
 // request reads a REQUEST up to its call and the number of that, as the trigger that waits for it.
 func (p *parser) request() Trigger {
 	start := p.token()
 	p.article()
+	if strings.EqualFold(p.token().text, byCommand) {
+		p.advance()
+		return Trigger{Moment: BeforeRequest, Command: p.command(), Nth: p.nth()}
+	}
 	t := Trigger{Moment: BeforeRequest, Request: 1}
 	place, named := p.accept("winning", "request")
 	switch {
@@ -368,6 +375,8 @@ func (p *parser) request() Trigger {
 func requestText(low, high Trigger) string {
 	text := low.Call.String()
 	switch {
+	case low.Call == 0:
+		text = byCommand + " " + low.Command
 	case low.Request == Winning:
 		text = "winning request of " + text
 	case low.Request != 1 || high.Request != 1:

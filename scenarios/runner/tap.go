@@ -1,8 +1,12 @@
 package runner
 
 import (
+	"fmt"
+	"slices"
+
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/internal/plan"
 	"github.com/picklock-dev/picklock/scenarios/internal/requests"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -35,12 +39,26 @@ func (r *run) tap(point sim.Point, m *sim.Message) {
 		r.injector.Tap(point, m)
 	}
 	r.observer.Tap(point, m, request)
+	if r.steps != nil && request.Client == plan.Actor && request.Role == 0 {
+		r.logAsked(m)
+	}
 	if point == sim.PointArrive {
 		if !isHousekeeping(m) {
 			r.recorder.log.Arrive(m.Conn())
 			r.recording.gap.arrived(m.Client().Name(), r.world.Now())
 		}
 		r.marks.Request(m.Client().Name(), m.Server().Name(), m.Command(), r.world.Now())
+	}
+}
+
+// logAsked makes a step of a housekeeping command that the lock's code has asked for. Its trigger names the command,
+// since those of stored replays do not count it among the requests of its call.
+func (r *run) logAsked(m *sim.Message) {
+	if n := r.observer.Asked(m); n > 0 {
+		r.steps.requests = append(r.steps.requests, loggedRequest{
+			server: m.Server().Name(), trigger: fmt.Sprintf("command %s #%d", m.Command(), n), left: r.world.Now(),
+			after: len(r.recorder.history.Events), commands: [][]string{slices.Clone(m.Args)},
+		})
 	}
 }
 

@@ -53,7 +53,7 @@ var extremeRows = []row{
 	// A lock that refuses the name runs under the usual one.
 	{design: barePicky, suite: "extremes", scenario: "conditions: unusual-name\n" + inTurn},
 	{
-		design: bareRaw, bug: keepsReadBuffer, defect: "errors/needless/acquire", blames: "send",
+		design: bareRaw, bug: keepsReadBuffer, defect: "errors/needless/acquire", blames: "rawLock.try",
 		suite: "extremes", conditions: []string{"coalesced-reads"},
 		scenario: "reads: coalesced\n" + clients(holds("0s", "10ms"), holds("2500ms", "10ms")),
 	},

@@ -113,6 +113,11 @@ func Uncovered(entry impl.KnownDefect, seed cause.Defect) []string {
 	return slices.DeleteFunc(cause.ForEachKey(seed.Signature), func(signature string) bool {
 		own := parse(normal(signature))
 		return anyListed(entry, func(listed parts) bool {
+			// Releases up to 821d2c2b took a lock's PING for a part of connecting.
+			if strings.HasSuffix(own.action, " PING"+cause.CommandFailed) && listed.entry == own.entry &&
+				strings.HasSuffix(listed.action, cause.ConnectFailed) && listed.coversMistake(own) {
+				return true
+			}
 			// Any command can fail for want of a connection.
 			return listed.covers(own) || listed.entry == own.entry && strings.HasSuffix(own.action, cause.ConnectFailed) &&
 				strings.HasSuffix(listed.action, cause.CommandFailed) && listed.coversMistake(own)

@@ -60,8 +60,11 @@ func (l *Ledger) Consulted(key string) bool {
 	return consulted[key] || l.Directories[key] || path.Dir(key) != "/" && l.OnZooKeeper() && consulted[path.Dir(key)]
 }
 
-// Incidental reports whether a request is only about keys on which no acquire depends.
+// Incidental reports whether a request is a PING, or only about keys on which no acquire depends.
 func (l *Ledger) Incidental(e *Entry) bool {
+	if len(e.Args) > 0 && Verb(e.Args) == "PING" {
+		return true
+	}
 	var named []string
 	for _, s := range l.Slots {
 		if e.Addresses(s.Key) || e.Written(s.Key) != nil {

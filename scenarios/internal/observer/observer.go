@@ -42,14 +42,16 @@ type Observer struct {
 	looks      int // for a spawned goroutine
 	ended      bool
 
-	keys keyNames
+	keys   keyNames
+	asking asking
 }
 
 // entry is an entry of the log in the making.
 type entry struct {
 	evidence.Entry
 
-	// housekeeping says that a client library has sent it by itself, and handshake that this was to set up a connection.
+	// housekeeping says that client libraries send this command by themselves, and handshake that it can set up a
+	// connection.
 	housekeeping, handshake bool
 	flights                 []*flight // of the request and of its reply
 	senders                 []sender  // that may have sent it, while that is not known
@@ -80,6 +82,7 @@ func New(world *sim.World, h *history.History) *Observer {
 	o := &Observer{
 		world: world, history: h, servers: map[string]server{}, conns: map[uint64]*conn{},
 		sessions: map[int64]*conn{}, stores: map[string]store{}, sites: map[*runtime.Frame]site{},
+		asking: asking{map[string]bool{}, map[[2]string]int{}},
 	}
 	world.SetWitness(o)
 	return o
@@ -105,18 +108,24 @@ func (o *Observer) Tap(point sim.Point, m *sim.Message, request requests.Request
 func (o *Observer) sent(s server, c *conn, m *sim.Message, request requests.Request) {
 	from := sending{m, sync.OnceValue(m.Client().Process().Goroutines)}
 	o.findSenders(c, from.goroutines)
+	o.asking.counts[[2]string{c.client, m.Command()}]++
 	for _, args := range m.Requests() {
 		e := o.entry(evidence.Unanswered, c.server)
 		e.Client, e.Conn, e.Args, e.flights = c.client, m.Conn(), printable(args), []*flight{c.flight(m)}
 		if e.housekeeping = isHousekeeping(args...); e.housekeeping {
 			e.handshake = !c.used || !strings.EqualFold(args[0], "PING")
 			e.Call = indexOf(m.Purpose)
+			if o.mayBeAsked(s, c, m, args) {
+				e.Stack, _ = o.source(s, from, e, request)
+				e.Direct = o.siteOf(m.Origin().Stack).inCall
+			}
 		} else {
 			c.used = true
 			e.Stack, e.Call = o.source(s, from, e, request)
 			e.Ambiguous = e.Call == 0 && request.IsAmbiguous() && (request.Relayed || e.Stack == nil || m.Origin().Foreign)
 			e.Direct = m.Origin() != nil && o.siteOf(m.Origin().Stack).inCall
 			e.Caller = o.caller(from, &e.Entry)
+			o.asking.ordinary[stackKey(e)] = true
 		}
 		c.pending = append(c.pending, e)
 		c.await(e)
@@ -188,7 +197,7 @@ func (o *Observer) executed(c *conn, command evidence.Command, before int64) *en
 	e.Command = command
 	e.Reply = bounded(command.Reply)
 	c.due = append(c.due, e)
-	if !e.housekeeping {
+	if !o.asking.hides(e) {
 		o.entries = append(o.entries, e)
 	}
 	return e
@@ -245,16 +254,18 @@ func (o *Observer) Finish() *evidence.Log {
 			if ahead != nil && ahead.Time > e.Time { // it waits behind a blocked request
 				e.Time, e.After, e.Through = ahead.Time, ahead.After, ahead.Through
 			}
-			if ahead = e; !e.housekeeping {
+			if ahead = e; !o.asking.hides(e) {
 				o.entries = append(o.entries, e)
 			}
 		}
 		for _, e := range o.conns[id].awaited {
-			if e.handshake {
+			if e.handshake && (!e.housekeeping || o.asking.hides(e)) {
+				e.Stack, e.Direct = nil, false
 				handshakes = append(handshakes, e)
 			}
 		}
 	}
+	o.entries = slices.DeleteFunc(o.entries, o.asking.hides)
 	o.ended = true
 	return &evidence.Log{
 		Entries: finished(o.entries), Handshakes: finished(handshakes), Failovers: o.failovers, Libraries: o.libraries,

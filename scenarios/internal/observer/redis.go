@@ -85,7 +85,10 @@ func (s *redisServer) command(x redis.Executed) {
 		s.changed(evidence.Restored, s.name, changes)
 	case isHousekeeping(x.Args[0]):
 		s.changed(evidence.Restored, s.name, changes)
-		s.executed(c, command, s.began)
+		e := s.executed(c, command, s.began)
+		if !s.asking.hides(e) {
+			s.blameRefusal(s.name, e)
+		}
 	default:
 		e := s.executed(c, command, s.began)
 		e.Nested, e.Changes = s.nested, s.withEqualWrites(c.client, command, changes)

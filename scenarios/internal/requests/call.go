@@ -111,3 +111,6 @@ func (c *Call) role() faults.Call {
 	}
 	return c.Kind
 }
+
+// IsUnderWay reports whether the call, or the one that continues it, has not returned.
+func (c *Call) IsUnderWay() bool { return c.Current().open() }
