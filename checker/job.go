@@ -114,7 +114,7 @@ func (tl *Timeline) keptKey(c *keys.Call, at int) (key string, until time.Durati
 		t := last.Tenure
 		touched := len(t.Foreign) > 0 && t.Foreign[0].Position <= at
 		if t.StandsAt(at, tl.timeAt(at)) && !touched && tl.isOnlyOf(c, last, at) && slices.ContainsFunc(t.Writes, tookIt) &&
-			(key == "" || last.Expiry() < until) {
+			!tl.owners.HasResult(t, at) && (key == "" || last.Expiry() < until) {
 			key, until = last.Key, last.Expiry()
 		}
 	}

@@ -39,7 +39,8 @@ func (tl *Timeline) metStandingLock(since time.Duration, c *keys.Call) bool {
 		slices.ContainsFunc(tl.owners.Tenures(), func(t *ownership.Tenure) bool {
 			l, by := t.Life, t.Taken().Call
 			return l.From <= since && c.Time < l.To && (by == nil || tl.inputsOf(by)&tl.inputsOf(c) != 0) &&
-				tl.jumped(none, l.From, c.Time) == 0 && !tl.owners.TookOver(c, t.Taken().Key)
+				tl.jumped(none, l.From, c.Time) == 0 && !tl.owners.TookOver(c, t.Taken().Key) &&
+				!tl.owners.HasResult(t, c.End)
 		})
 }
 

@@ -26,6 +26,8 @@ type KeyState struct {
 	// in the query of a URL, and separated by spaces.
 	Added   string `json:"added,omitzero"`
 	Removed string `json:"removed,omitzero"`
+	// Result says that a job which may skip has put new data into its lock key, after work that succeeded.
+	Result bool `json:"result,omitzero"`
 }
 
 // Traffic is what became of the requests that a machine sent to the lock's servers during a call. A request has failed

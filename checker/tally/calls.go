@@ -35,6 +35,8 @@ type Calls struct {
 	Invariant        Invariant `json:"invariant,omitzero"`
 	// LockKeys are the keys that the checks took for the lock.
 	LockKeys []LockKey `json:"lock_keys,omitempty"`
+	// ResultInLock says that a call has stored data in one of them after its work.
+	ResultInLock bool `json:"result_in_lock,omitempty"`
 	// LoopTimedOnce says that a draft's work is in a loop, and took time for only one item.
 	LoopTimedOnce bool `json:"loop_timed_once,omitempty"`
 }
@@ -108,6 +110,7 @@ func (c *Calls) Add(next *Calls) {
 	if len(c.LockKeys) == 0 { // all runs that know them have the same
 		c.LockKeys = next.LockKeys
 	}
+	c.ResultInLock = c.ResultInLock || next.ResultInLock
 	c.LoopTimedOnce = c.LoopTimedOnce || next.LoopTimedOnce
 	c.Invariant.Evaluations += next.Invariant.Evaluations
 	c.Invariant.Reading += next.Invariant.Reading

@@ -78,16 +78,20 @@ func (r *run) reportCalls(result *sim.Result) {
 	}
 	r.data.report(calls)
 	calls.LockKeys = r.usedLockKeys()
+	results, worked := resultKeys(events), false
+	calls.ResultInLock = results != nil
 	if i := slices.IndexFunc(events, func(e history.Event) bool { return e.F == history.FaultApplied }); i >= 0 {
 		events = events[:i] // a server's clock may be wrong from then on
 	}
 	for i := range events {
 		e := &events[i]
+		worked = worked || e.F == history.Release
 		if e.Effect == nil {
 			continue
 		}
 		for _, k := range e.Effect.Keys {
-			if k.Leased && !k.Aside && k.Expires > 0 {
+			ofResult := worked && slices.Contains(results, k.Key)
+			if k.Leased && !k.Aside && k.Expires > 0 && !ofResult {
 				calls.Add(&tally.Calls{TTL: tally.TTL{Key: k.Key, Sent: sentTTL(e, k), Lease: r.entry.Lease}})
 			}
 		}

@@ -20,8 +20,9 @@ import (
 type writeWatcher struct {
 	*redises
 
-	expiries map[serverKey]int64    // of the keys that the latest write left in place
-	members  map[serverKey][]string // of an application's lock keys
+	expiries map[serverKey]int64          // of the keys that the latest write left in place
+	members  map[serverKey][]string       // of an application's lock keys
+	values   map[serverKey][]redis.Member // of those that can get a result
 	// promotions has, by server, the failover that is under way.
 	promotions map[int]promotion
 	wrote      *bool // whether any client has
@@ -36,7 +37,10 @@ type promotion struct {
 
 func watchWrites(r *redises) watcher {
 	r.run.recorder.history.Header.Checks.Effects = true
-	return writeWatcher{r, map[serverKey]int64{}, map[serverKey][]string{}, map[int]promotion{}, new(false), origins{}}
+	return writeWatcher{
+		redises: r, expiries: map[serverKey]int64{}, members: map[serverKey][]string{},
+		values: map[serverKey][]redis.Member{}, promotions: map[int]promotion{}, wrote: new(false), origins: origins{},
+	}
 }
 
 // restarted looks at the keys of a new primary. A failover that has kept the lock keys as they were excuses nothing.
@@ -146,6 +150,7 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 		r.removedAt = r.world.Now()
 		return
 	}
+	w.markResults(machine, server, by, effect)
 	if fact.Node = by.node.Name(); request.Client != "" {
 		fact.Wait = r.world.Now() - request.Left
 	}

@@ -75,6 +75,18 @@ func (m *Machine) MemberNames(key string) (names []string) {
 	return names
 }
 
+// Values lists the members of a key in all databases. A string is one member without a name.
+func (m *Machine) Values(key string) (all []Member) {
+	for _, db := range m.dbs[:databases] {
+		if db != nil && db.Type(key) == "string" {
+			all = append(all, Member{Value: valueText(db, key)})
+		} else if db != nil {
+			all = append(all, membersOf(db, key)...)
+		}
+	}
+	return all
+}
+
 // NextExpiry is a simulated time before which nothing expires; false if nothing will. It has no effect on the run.
 func (m *Machine) NextExpiry() (time.Duration, bool) {
 	if m.clock.earliest == math.MaxInt64 {

@@ -85,6 +85,27 @@ func (r *Record) TookOver(c *keys.Call, key string) bool {
 	})
 }
 
+// HasResult reports whether the key of a tenure had a result at a position, and had not been taken again since. A call
+// that skips may then have found the result, and not a lock.
+func (r *Record) HasResult(t *Tenure, at int) bool {
+	result, taken := keys.None, keys.None
+	for _, other := range r.Tenures() {
+		if other.Life != t.Life {
+			continue
+		}
+		for _, w := range other.Writes {
+			switch {
+			case w.Position > at:
+			case w.Result:
+				result = max(result, w.Position)
+			case w.Call != nil && w.Position < w.Call.Work, w == other.Taken() && w.Leased && !w.OnlyTTL:
+				taken = max(taken, w.Position)
+			}
+		}
+	}
+	return result > taken
+}
+
 // Kept has the last of those writes for each key, unless it gave the key up. The machine has no reason of its own to
 // doubt these tenures, although they may have ended.
 func (r *Record) Kept(machine string, after, upTo int) (kept []*Write) {
@@ -159,8 +180,8 @@ func writeOf(v *keys.Version) *Write {
 	w := &Write{
 		Slot: v.Slot(), Position: v.Position, Machine: e.Node, Call: v.Call, Sent: e.Time - e.Wait, Time: e.Time,
 		Expires: v.Expires, Created: v.Created, Gone: v.Gone, Ephemeral: v.Ephemeral, Leased: v.Leased,
-		OnlyTTL: keys.SetsOnlyTTL(e.Command),
-		Added:   slices.Collect(strings.FieldsSeq(v.Added)), Removed: slices.Collect(strings.FieldsSeq(v.Removed)),
+		OnlyTTL: keys.SetsOnlyTTL(e.Command), Result: v.Result,
+		Added: slices.Collect(strings.FieldsSeq(v.Added)), Removed: slices.Collect(strings.FieldsSeq(v.Removed)),
 	}
 	// An expiry in the past removes a key too, but is no release.
 	if w.Lapses = v.Gone && (w.OnlyTTL || e.Command == "SET"); endsSession(e) {

@@ -39,6 +39,8 @@ type Write struct {
 	Lapses bool
 	// AfterWork says that the code which follows the work of Call is known to have sent it.
 	AfterWork bool
+	// Result is as in history.KeyState.
+	Result bool
 	// Added and Removed are members of a collection.
 	Added, Removed []string
 

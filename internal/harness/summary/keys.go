@@ -21,5 +21,9 @@ func lockKeys(calls *tally.Calls) string {
 		}
 		all = append(all, fmt.Sprintf("%.80s (%s)", k.Pattern, facts))
 	}
-	return "lock keys: " + cmp.Or(strings.Join(all, ", "), "none known")
+	text := "lock keys: " + cmp.Or(strings.Join(all, ", "), "none known")
+	if calls.ResultInLock {
+		text += "; the job stores data in a lock key after its work, so a lock that is left beside that data goes unnoticed"
+	}
+	return text
 }
