@@ -2,6 +2,7 @@ package picklock
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
@@ -29,14 +30,14 @@ type Defect struct {
 
 // known validates the accepted defects.
 func (l Lock) known() (all []impl.KnownDefect, err error) {
-	seen := map[string]bool{}
 	for _, d := range l.Known {
-		if err := accepted.Check(impl.KnownDefect(d), scenarios.Warnings()); err != nil {
+		entry := impl.KnownDefect(d)
+		if err := accepted.Check(entry, scenarios.Warnings()); err != nil {
 			return nil, err
-		} else if seen[d.Name] {
+		} else if slices.ContainsFunc(all, func(k impl.KnownDefect) bool { return accepted.Duplicates(k, entry) }) {
 			return nil, fmt.Errorf("%s is listed twice: remove one entry", d.Name)
 		}
-		seen[d.Name], all = true, append(all, impl.KnownDefect(d))
+		all = append(all, entry)
 	}
 	return all, nil
 }

@@ -341,3 +341,26 @@ func TestSummaryHasNoMarkup(t *testing.T) {
 		t.Error("a hostile text has opened a block of code")
 	}
 }
+
+func TestFingerprintSurvivesAnotherFix(t *testing.T) {
+	c := withDefects("a cause")
+	fingerprints := func() (all []string) {
+		var log sarifLog
+		if err := json.Unmarshal(written(t, "picklock.sarif", c), &log); err != nil {
+			t.Fatal(err)
+		}
+		for _, r := range log.Runs[0].Results {
+			all = append(all, r.Fingerprints["picklockDefect/v2"])
+		}
+		return all
+	}
+	for i, identity := range []string{"after release", "not held"} {
+		c.Defects[i].Name, c.Defects[i].Part, c.Defects[i].Identity = "leader/two/not-owner", i+1, identity
+	}
+	before := fingerprints()
+	c.Defects = c.Defects[1:]
+	c.Defects[0].Part = 0
+	if after := fingerprints(); before[0] == before[1] || after[0] != before[1] {
+		t.Errorf("%q became %q", before, after)
+	}
+}

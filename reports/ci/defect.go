@@ -30,6 +30,8 @@ type Defect struct {
 	Fix string `json:"fix,omitempty"`
 	// Part numbers the defects of one lock that share a name and need different fixes, from 1. It is 0 if there is one.
 	Part int `json:"part,omitempty"`
+	// Identity tells it from other defects of its name, and stays the same when one of them is fixed. It can be empty.
+	Identity string `json:"identity,omitempty"`
 	// Under and UnderPart identify the defect of the same lock whose fix also removes this one.
 	Under     string `json:"under,omitempty"`
 	UnderPart int    `json:"under_part,omitempty"`

@@ -112,6 +112,8 @@ const (
 	fingerprintKey = "picklock/v1"
 	// defectKey has a fingerprint that does not depend on the scenario either.
 	defectKey = "picklockDefect/v1"
+	// identityKey has one that does not depend on the other defects of its name either.
+	identityKey = "picklockDefect/v2"
 	// githubKey is the only fingerprint by which GitHub matches alerts. Without it, they follow the text of a line.
 	githubKey = "primaryLocationLineHash"
 	// mostResults is GitHub's limit per run.
@@ -230,6 +232,7 @@ func sarifOf(x placed, rule string, index int) sarifResult {
 	}
 	if d := x.defect; d != nil {
 		result.Properties.Defect, result.Fingerprints[defectKey] = d.Name, digest(d.Implementation, d.label())
+		result.Fingerprints[identityKey] = digest(d.Implementation, d.Name, d.Identity)
 		bag := &result.Properties
 		bag.Signatures, bag.Under, result.Rank = d.Signatures, d.Under, sarifRanks[d.Level]
 		bag.Level, bag.Effect, bag.Precondition = d.Level, d.Effect, d.Precondition

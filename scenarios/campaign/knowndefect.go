@@ -57,7 +57,7 @@ func (e *defectEntry) read(locks *runner.Locks, file string, before []KnownDefec
 }
 
 func (k KnownDefect) same(other KnownDefect) bool {
-	return k.Implementation == other.Implementation && k.Name == other.Name
+	return k.Implementation == other.Implementation && accepted.Duplicates(k.KnownDefect, other.KnownDefect)
 }
 
 func (k KnownDefect) write(text *strings.Builder) {
@@ -85,7 +85,8 @@ func (b *Baseline) acceptedFor(row *Row) (all []KnownDefect) {
 		return all
 	}
 	for _, k := range b.Defects {
-		if k.Implementation == row.Implementation && !slices.ContainsFunc(all, k.same) {
+		overridden := slices.ContainsFunc(entry.Known, func(own impl.KnownDefect) bool { return own.Name == k.Name })
+		if k.Implementation == row.Implementation && !overridden {
 			all = append(all, k)
 		}
 	}

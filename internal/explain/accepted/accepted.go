@@ -69,3 +69,14 @@ func checkSignatures(d impl.KnownDefect) error {
 	}
 	return nil
 }
+
+// Duplicates reports whether two entries of a lock are for one defect. They can share a name if both are exact, and
+// each lists a signature that the other does not.
+func Duplicates(a, b impl.KnownDefect) bool {
+	adds := func(x, y impl.KnownDefect) bool {
+		return IsExact(x) && anyListed(x, func(own parts) bool {
+			return !anyListed(y, func(other parts) bool { return other == own })
+		})
+	}
+	return a.Name == b.Name && (!adds(a, b) || !adds(b, a))
+}

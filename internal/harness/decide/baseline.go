@@ -14,7 +14,8 @@ func Accepting(b *campaign.Baseline, rows []*campaign.Row, o Options, reason str
 	updated := b.Updated(rows, reason)
 	remove := func(old campaign.KnownDefect) {
 		updated.Defects = slices.DeleteFunc(updated.Defects, func(k campaign.KnownDefect) bool {
-			return k.Implementation == old.Implementation && k.Name == old.Name
+			return k.Implementation == old.Implementation && k.Name == old.Name &&
+				(old.Place == "" || k.Place == old.Place)
 		})
 	}
 	var entries, successors []campaign.KnownDefect
@@ -32,13 +33,18 @@ func Accepting(b *campaign.Baseline, rows []*campaign.Row, o Options, reason str
 			entries = append(entries, d.Entry)
 		}
 	}
-	for _, k := range append(entries, successors...) { // a successor counts all seeds of its name, so it prevails
-		remove(k)
+	for i, k := range append(entries, successors...) {
+		replaced := k
+		if i >= len(entries) { // a successor counts all seeds of its name, so it replaces each entry of that name
+			replaced.Place = ""
+		}
+		remove(replaced)
 		k.Reason = cmp.Or(k.Reason, reason)
 		updated.Defects = append(updated.Defects, k)
 	}
 	slices.SortFunc(updated.Defects, func(a, b campaign.KnownDefect) int {
-		return cmp.Or(cmp.Compare(a.Implementation, b.Implementation), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(cmp.Compare(a.Implementation, b.Implementation), cmp.Compare(a.Name, b.Name),
+			cmp.Compare(a.Signatures, b.Signatures))
 	})
 	updated.Passing = updated.Passing.With(o.Passing(where(rows, func(row *campaign.Row) bool {
 		return acceptsDefects(row) || slices.ContainsFunc(updated.Defects, func(k campaign.KnownDefect) bool {

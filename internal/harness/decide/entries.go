@@ -45,6 +45,7 @@ func (o Options) acceptedDefects(rows []*campaign.Row) (all []Defect) {
 			object(d.Row, reason)
 		}
 	}
+	numberNamesakes(all)
 	return all
 }
 
@@ -100,9 +101,18 @@ func (c *entryCheck) owned(k campaign.KnownDefect) occurrences {
 	for _, entry := range c.entries {
 		entries = append(entries, entry.KnownDefect)
 	}
-	return c.all.where(func(x occurrence) bool {
+	named := c.all.where(func(x occurrence) bool {
 		return accepted.Owner(entries, x.seed(), c.byFormerName) == k.Name
 	})
+	namesakes := slices.DeleteFunc(entries, func(other impl.KnownDefect) bool { return other.Name != k.Name })
+	if len(namesakes) == 1 {
+		return named
+	}
+	var own occurrences
+	for _, bug := range named.byBug(k.Name) {
+		own = append(own, bug.where(func(x occurrence) bool { return bug.closest(namesakes, x) == k.KnownDefect })...)
+	}
+	return own
 }
 
 // findings is compare, with a defect for each bug that the entry does not list.

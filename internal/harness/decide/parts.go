@@ -1,8 +1,10 @@
 package decide
 
 import (
+	"cmp"
 	"slices"
 
+	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/explain/repair"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -49,6 +51,37 @@ func numberParts(parts []Defect) []Defect {
 		}
 	}
 	return parts
+}
+
+// numberNamesakes numbers the defects of a name that has several entries.
+func numberNamesakes(all []Defect) {
+	last := map[string]int{}
+	for i, d := range all {
+		name := d.Listed.Name
+		if slices.ContainsFunc(all, func(x Defect) bool { return x.Listed.Name == name && x.Listed != d.Listed }) {
+			last[name]++
+			all[i].Part = last[name]
+		}
+	}
+}
+
+// closest chooses among the entries of one name for an occurrence of this bug: the one that lists it, or else the one
+// that lists most of the bug.
+func (all occurrences) closest(entries []impl.KnownDefect, x occurrence) impl.KnownDefect {
+	listed := func(k impl.KnownDefect) int {
+		return all.where(func(y occurrence) bool { return accepted.Covers(k, y.seed()) }).seeds()
+	}
+	return slices.MaxFunc(entries, func(a, b impl.KnownDefect) int {
+		return cmp.Or(cmp.Compare(accepted.Match(a, x.seed()), accepted.Match(b, x.seed())), listed(a)-listed(b))
+	})
+}
+
+// Identity tells the defect from others of its name. Unlike Part, it stays the same when one of them is fixed.
+func (d *Defect) Identity() string {
+	if len(d.runs) == 0 {
+		return d.Listed.Signatures
+	}
+	return repair.Identity(d.runs.forRepair(d.Name))
 }
 
 // Includes reports whether a seed of the same lock shows this defect, and not another of its name.

@@ -1,6 +1,8 @@
 package decide
 
 import (
+	"fmt"
+	"maps"
 	"slices"
 	"testing"
 
@@ -70,5 +72,63 @@ func TestEntryAcceptsItsBugUnderAFault(t *testing.T) {
 	}
 	if got := failingUnder(twoVariants(name, lost, token), k); !slices.Equal(got, []string{lost}) {
 		t.Errorf("%q fail, want the release that is missing without a fault", got)
+	}
+}
+
+func TestIdentitySurvivesAnotherFix(t *testing.T) {
+	for name, bugs := range map[string][2]string{
+		"leader/two/not-owner": {"loop [after release]", "loop [not held]"},
+		"stuck/leaked/no-ttl":  {"Lock: SETNX", "Extend: SET"},
+	} {
+		both := decideUnder(rowsWith([]seen{{name, bugs[0], "a:1", "", 6}, {name, bugs[1], "a:2", "", 2}}), nil).Defects
+		if len(both) != 2 || both[0].Identity() == both[1].Identity() {
+			t.Fatalf("want two identities: %+v", both)
+		}
+		for _, d := range both {
+			alone := decideUnder(rowsWith([]seen{{name, d.Signature, "a:9", "", 3}}), nil).Defects[0]
+			if alone.Identity() != d.Identity() {
+				t.Errorf("%q became %q", d.Identity(), alone.Identity())
+			}
+		}
+	}
+}
+
+func TestTwoEntriesWithOneName(t *testing.T) {
+	const name, late, lost = "leader/two/not-owner", "loop [after release]", "loop [not held]"
+	parse := func(first, second string) (*campaign.Baseline, error) {
+		text := "defects:\n"
+		for _, signatures := range []string{first, second} {
+			text += fmt.Sprintf("- {implementation: redis/getset, name: %s, seeds: 10, needs: a fault, "+
+				"signatures: %q, reason: %[2]q}\n", name, signatures)
+		}
+		return campaign.ParseBaseline("b.yaml", []byte(text))
+	}
+	if _, err := parse(late, late+"; "+lost); err == nil {
+		t.Error("an entry that another includes is not refused")
+	}
+	b, err := parse(late, lost)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i := range b.Defects {
+		like := baselineWith([]impl.KnownDefect{b.Defects[i].KnownDefect}).Defects[0]
+		b.Defects[i].Implementation, b.Defects[i].In = like.Implementation, like.In
+	}
+	for second, want := range map[string]map[string]Status{
+		lost:                  {late: Accepted, lost: Accepted},
+		late:                  {late: Accepted, lost: Gone},
+		"loop [shared token]": {late: Unlisted, lost: Gone},
+	} {
+		result, got := decideUnder(twoVariants(name, late, second), b), map[string]Status{}
+		for _, d := range result.Defects {
+			got[d.Entry.Reason] = d.Status
+		}
+		if !maps.Equal(got, want) || result.Defects[0].Part == result.Defects[1].Part {
+			t.Errorf("with %s: got %v, want %v in two parts", second, got, want)
+		}
+	}
+	updated := Accepting(b, decideUnder(twoVariants(name, late, lost), b).Rows, Options{}, "new").Defects
+	if len(updated) != 2 || updated[0].Reason != late || updated[0].Seeds != 6 || updated[1].Seeds != 2 {
+		t.Errorf("want both entries with their own counts: %+v", updated)
 	}
 }

@@ -119,18 +119,30 @@ func HowToAccept(all []decide.Defect, lock campaign.Description) string {
 // CountDifferences has a line for each entry of HowToAccept whose count is not the defect's number of seeds.
 func CountDifferences(all []decide.Defect) (lines []string) {
 	for _, d := range all {
-		if d.Shows() && d.Entry.Place == "" && d.Counted && d.Entry.In == "" && d.Entry.Seeds != d.Seeds && d.Part <= 1 {
-			lines = append(lines, countDifference(d))
+		parts := partsOfEntry(all, d)
+		if d.Shows() && d.Entry.Place == "" && d.Counted && d.Entry.In == "" && d.Entry.Seeds != d.Seeds &&
+			d.Part == slices.Min(parts) {
+			lines = append(lines, countDifference(d, len(parts) > 1))
 		}
 	}
 	return lines
 }
 
+// partsOfEntry lists the parts of the defects that have the same entry as one of them.
+func partsOfEntry(all []decide.Defect, d decide.Defect) (parts []int) {
+	for _, other := range all {
+		if other.Entry == d.Entry {
+			parts = append(parts, other.Part)
+		}
+	}
+	return parts
+}
+
 // countDifference says why an entry has another count than the list of defects.
-func countDifference(d decide.Defect) string {
+func countDifference(d decide.Defect, shared bool) string {
 	text := fmt.Sprintf("the entry for %s has the count %s", d.Entry.Name, d.Count())
-	if d.Part > 0 {
-		text += "; it includes all defects of that name"
+	if d.Part > 0 && shared {
+		text += "; it includes several defects of that name"
 	} else if d.Status == decide.Unlisted || d.Entry.Seeds > d.Seeds {
 		text += "; it includes the seeds that are already accepted"
 	}
@@ -141,7 +153,7 @@ func countDifference(d decide.Defect) string {
 // replace those of earlier releases. locks are the user-supplied ones.
 func EntryNotes(all []decide.Defect, locks ...campaign.Description) (lines []string) {
 	for _, d := range all {
-		if d.Part > 1 { // the notes are about the entry, which the parts share
+		if d.Part > slices.Min(partsOfEntry(all, d)) { // the notes are about the entry, which the parts share
 			continue
 		}
 		for _, note := range d.Notes() {

@@ -80,7 +80,7 @@ func (s *Summary) defects() (all []ci.Defect) {
 			About: d.About, Source: d.Source, Reason: d.Entry.Reason, Row: slices.Index(s.Rows, d.Row),
 			Signatures: d.Signatures, Needs: d.Needs, Note: strings.Join(d.Notes(), "; "),
 			Level: string(d.Severity.Level()), Effect: string(d.Severity.Effect), Precondition: string(d.Severity.Needs),
-			Impact: Impact(d), Part: d.Part, Under: d.Under, UnderPart: d.UnderPart,
+			Impact: Impact(d), Part: d.Part, Identity: d.Identity(), Under: d.Under, UnderPart: d.UnderPart,
 		}
 		if d.Seeds > 0 {
 			own.Fix = Fix(d)
