@@ -32,7 +32,7 @@ const ExitHelp = `Exit codes:
   4   nothing ran
   5   two runs of one seed differed
   64  invalid command line or input file
-  70  internal error`
+  70  a run could not be finished, or an internal error occurred`
 
 // ExitError ends the command with a code. An empty message means that all has been said.
 type ExitError struct {

@@ -171,10 +171,11 @@ func (p *Progress) Speed(done int) int {
 	return int(float64(done-p.resumed) / max(p.now().Sub(p.begin), redrawEvery).Seconds())
 }
 
-// Row logs a finished row if all rows are wanted, or if it failed and no line for a defect has said so.
+// Row logs a finished row if all rows are wanted, or if it failed by something other than a defect.
 func (p *Progress) Row(row *campaign.Row, all bool) {
 	unnamed := slices.ContainsFunc(row.Judgement.Reasons, func(r campaign.Reason) bool {
-		return r.Conclusion > campaign.Inconclusive && r.Kind != campaign.KindViolated
+		named := r.Kind == campaign.KindViolated || r.Kind == campaign.KindLeak && len(r.Defects) > 0
+		return r.Conclusion > campaign.Inconclusive && !named
 	})
 	if !row.Interrupted && (all && !row.EndedEarly || unnamed && p.columns == 0) {
 		p.End()

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -62,5 +63,19 @@ running: 0 of 9 seeds
 `
 	if out.String() != want {
 		t.Errorf("got\n%s", &out)
+	}
+}
+
+func TestNamedLeakGetsNoLineForEachRow(t *testing.T) {
+	for lines, defects := range [][]string{{"a name"}, nil} {
+		var out strings.Builder
+		row := &campaign.Row{Scenario: &scenarios.Scenario{}}
+		row.Judgement.Reasons = []campaign.Reason{
+			{Conclusion: campaign.Unexpected, Kind: campaign.KindLeak, Defects: defects},
+		}
+		NewProgress(&out, "work").Row(row, false)
+		if strings.Count(out.String(), "\n") != lines {
+			t.Errorf("with the defects %q: got %q", defects, out.String())
+		}
 	}
 }
