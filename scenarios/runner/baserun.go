@@ -52,7 +52,7 @@ func (s *baseRunner) takeSteps(base plan.StepCase) (facts survey.BaseRunFacts, e
 	if err != nil {
 		return facts, err
 	}
-	r.setup.Trace, r.steps = sim.Full, &stepLog{preempts: base.Preempts()}
+	r.setup.Trace, r.steps = sim.Full, &stepLog{lines: s.Lines(base)}
 	r.enough = r.steps.full
 	rec := r.execute(s.t)
 	if err := rec.harnessError(); err != nil || rec.outcome.Evidence == nil {

@@ -195,7 +195,9 @@ func (c *client) main() {
 }
 
 // do hands f to the engine's goroutine, in this client's order.
-func (c *client) do(f func()) { c.process.Do(uint64(c.number)<<1|1, f) }
+func (c *client) do(f func()) { c.process.Do(laneOf(c.number), f) }
+
+func laneOf(client int) uint64 { return uint64(client)<<1 | 1 }
 
 func (c *client) stopped() bool { return c.process.Context().Err() != nil }
 

@@ -27,7 +27,7 @@ const mostLogged = 3000
 
 // stepLog follows the actor of a base run. A nil log records nothing.
 type stepLog struct {
-	preempts bool
+	lines plan.StepKind // see Enumeration.Lines
 
 	requests []loggedRequest
 	counts   map[requestPlace]int
@@ -58,12 +58,16 @@ func (l *stepLog) full() bool { return max(len(l.requests), l.others) > mostLogg
 
 // follow notes the lines at which the actor's threads can stall.
 func (l *stepLog) follow(r *run) {
-	if l == nil || !l.preempts {
+	if l == nil || l.lines == 0 {
 		return
 	}
 	seen, node := map[loggedSite]bool{}, r.world.Node(plan.Actor)
+	lane := uint64(0) // before the calls of its instant; the released cases of jobs and loops depend on that
+	if l.lines == plan.LineStep {
+		lane = laneOf(0)
+	}
 	node.Preempt(func(line string) time.Duration {
-		node.Process().Do(0, func() {
+		node.Process().Do(lane, func() {
 			site := loggedSite{line: line, after: len(r.recorder.history.Events)}
 			if !seen[site] && r.world.Now() >= 0 {
 				seen[site] = true
@@ -121,6 +125,9 @@ func (l *stepLog) steps(rec *recording) (all []survey.Step) {
 		})
 		id.Phase, id.Behind = step.Phase, step.Behind
 		id.Waited = step.Phase == plan.BeforeWork && !step.Behind && len(all) > 0 && all[0].Behind
+		if step.Kind == plan.LineStep && id.Waited { // a waiter stalls each time that it reaches the line
+			id.Behind, id.Waited = true, false
+		}
 		all = append(all, survey.Step{Step: step, Identity: id})
 	}
 	sent := map[time.Duration][]*ledger.Entry{}
@@ -139,6 +146,7 @@ func (l *stepLog) steps(rec *recording) (all []survey.Step) {
 	}
 	if i := slices.IndexFunc(tl.Events, func(e history.Event) bool { return e.Node == plan.Actor && enters(&e) }); i >= 0 {
 		e := &tl.Events[i]
+		l.countAsAcquire(e.Time, i)
 		step := plan.Step{Kind: plan.WorkStep, Name: "work", Begin: e.Time, End: e.Time}
 		if step.Source = siteOf(joined.Top(joined.Log.Entered[e.Index])); e.F == history.Duty {
 			step.Name = "duty"
@@ -146,14 +154,24 @@ func (l *stepLog) steps(rec *recording) (all []survey.Step) {
 		add(step, i+1, survey.Identity{})
 	}
 	for _, site := range l.sites {
-		if states[site.after].phase == plan.AfterWork { // neither a stop nor the end of the work can meet it
-			continue
+		if l.lines == plan.ThreadStep && states[site.after].phase == plan.AfterWork {
+			continue // neither a stop nor the end of the work can meet it
 		}
-		add(plan.Step{Kind: plan.ThreadStep, Name: site.line, Source: site.line, Begin: site.at, End: site.at},
+		add(plan.Step{Kind: l.lines, Name: site.line, Source: site.line, Begin: site.at, End: site.at},
 			site.after, survey.Identity{Action: site.line})
 	}
 	slices.SortStableFunc(all, func(a, b survey.Step) int { return cmp.Compare(a.Begin, b.Begin) })
 	return all
+}
+
+// countAsAcquire moves the lines of a lock that ran in the instant of its grant before that event. A stall that begins
+// with the work would miss them.
+func (l *stepLog) countAsAcquire(granted time.Duration, event int) {
+	for i, site := range l.sites {
+		if l.lines == plan.LineStep && site.at == granted {
+			l.sites[i].after = min(site.after, event)
+		}
+	}
 }
 
 func hasTwoLocks(l *ledger.Ledger, at time.Duration) bool {

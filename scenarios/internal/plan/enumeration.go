@@ -122,8 +122,18 @@ func (c StepCase) Races() bool { return c.Step != nil && c.Step.Request != "" &&
 // Fails reports whether the actor's work fails.
 func (c StepCase) Fails() bool { return path.Base(c.role.name) == failing }
 
-// Preempts reports whether the lines at which a thread can stall are steps in this base run.
-func (c StepCase) Preempts() bool { return c.Step == nil && c.role.preempts }
+// Lines is the kind of step that the lines at which a thread can stall are in a base run; 0 if they are none.
+func (e *Enumeration) Lines(c StepCase) StepKind {
+	switch {
+	case c.Step != nil:
+		return 0
+	case c.role.preempts:
+		return ThreadStep
+	case isLock(e, c) && !c.role.afterCrash:
+		return LineStep
+	}
+	return 0
+}
 
 // OwnWork reports whether the work is a step of a base run. It is the same step in most roles of an entry point.
 func (e *Enumeration) OwnWork(c StepCase) bool {
@@ -138,10 +148,20 @@ func (e *Enumeration) Cases() (all []StepCase) {
 	for _, r := range e.roles() {
 		all, roles[r.name] = append(all, StepCase{role: r}), r
 	}
+	all = append(all, e.cross(disturbances, roles)...)
+	all = slices.Concat(all, e.usedCases(all), e.cross(preemptions, roles))
+	if e.Version > 1 && len(all) > defaultCases {
+		return repeatsLast(all)
+	}
+	return all
+}
+
+// cross has each step meet each row of a table that applies to it.
+func (e *Enumeration) cross(table []disturbance, roles map[string]role) (all []StepCase) {
 	for _, secondRound := range []bool{false, true} {
-		for i := range disturbances {
+		for i := range table {
 			for k := range e.Steps {
-				c := StepCase{Step: &e.Steps[k], role: roles[e.Steps[k].Role], disturbance: &disturbances[i]}
+				c := StepCase{Step: &e.Steps[k], role: roles[e.Steps[k].Role], disturbance: &table[i]}
 				if (c.Step.Under != "") != secondRound || !c.disturbance.meets(e, c) {
 					continue
 				}
@@ -152,9 +172,6 @@ func (e *Enumeration) Cases() (all []StepCase) {
 				}
 			}
 		}
-	}
-	if all = append(all, e.usedCases(all)...); e.Version > 1 && len(all) > defaultCases {
-		return repeatsLast(all)
 	}
 	return all
 }
@@ -192,6 +209,9 @@ func (e *Enumeration) script(c StepCase) *script {
 	if slices.ContainsFunc(disturbed, s.outlastsLoss) {
 		s.ownWork, s.rivalWork = s.long, s.long
 		s.horizon += s.long
+	}
+	if c.Step != nil && c.Step.Kind == LineStep && c.Step.Phase == BeforeWork {
+		s.ownWork = s.gap / 4 // the release overtakes a thread that the acquire has started
 	}
 	c.role.cast(s)
 	for _, one := range disturbed {

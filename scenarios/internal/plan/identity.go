@@ -42,7 +42,7 @@ func (e *Enumeration) nameSteps(names map[*Step]string, prefixOf func(*Step) (st
 	equal := map[string][]*Step{}
 	for i := range e.Steps {
 		s := &e.Steps[i]
-		if prefix, has := prefixOf(s); has && s.Kind != ThreadStep {
+		if prefix, has := prefixOf(s); has && !s.Kind.IsLine() {
 			name := prefix + s.describe()
 			equal[name] = append(equal[name], s)
 		}

@@ -71,11 +71,13 @@ type role struct {
 	name  string
 	cast  func(*script)
 	needs func(tested) bool // nil = nothing
-	// ownWork and preempts say that its work, and its threads' lines, are steps.
+	// ownWork and preempts say that its work, and its threads' lines, are steps. For locks, see Enumeration.Lines.
 	ownWork, preempts bool
 	call              string // see script.ownCall
 	// contended says that the holder lives.
 	contended bool
+	// afterCrash says that the situation of a lock takes a fault.
+	afterCrash bool
 }
 
 func alone(s *script) { s.call(Actor, s.ownWork) }
@@ -158,8 +160,8 @@ var lockRoles = []role{
 		taking("try", "unlock")(s)
 	}},
 	{name: "renewer", cast: working, ownWork: true, needs: func(l tested) bool { return l.Renewed }},
-	{name: "successor", cast: succeeding},
-	{name: "starting", cast: starting, contended: true},
+	{name: "successor", cast: succeeding, afterCrash: true},
+	{name: "starting", cast: starting, contended: true, afterCrash: true},
 	{name: "reentrant", cast: taking("lock, lock", "unlock, unlock"), needs: func(l tested) bool { return l.Reentrant }},
 	{name: "extender", cast: taking("lock", "extend, unlock"), needs: func(l tested) bool { return l.Extends }},
 	{name: "reader", cast: taking("read lock", "unlock"), needs: func(l tested) bool { return l.ReadWrite }},

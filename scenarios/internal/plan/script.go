@@ -155,9 +155,10 @@ func (s *script) disturb(c StepCase) {
 	at := c.Step
 	s.cue, s.rivalDelay = at.after(), s.gap/2
 	s.lasts(at, 0)
-	if at.Kind == ThreadStep {
+	if at.Kind.IsLine() {
 		from := "at start"
-		if at.Phase != BeforeWork {
+		reenters := at.Kind == LineStep && at.Phase == DuringWork && at.InCall // that can be before the section
+		if at.Phase != BeforeWork && !reenters {
 			from = "in its section"
 		}
 		s.inject("stall %s before %s for %s %s", Actor, at.Source, s.gap, from)

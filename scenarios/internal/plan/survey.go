@@ -88,9 +88,13 @@ type StepKind int
 const (
 	RequestStep StepKind = 1 << iota // a request to the lock's server
 	WorkStep                         // the work, or a duty
-	ThreadStep                       // a line at which a thread can be preempted
+	ThreadStep                       // a line of a job or a loop at which a thread can be preempted
 	StoreStep                        // an access to the store
+	LineStep                         // a line of a lock at which a thread can be preempted
 )
+
+// IsLine reports whether the step is a source line.
+func (k StepKind) IsLine() bool { return k == ThreadStep || k == LineStep }
 
 // Phase places a step relative to the work.
 type Phase int
@@ -103,7 +107,7 @@ const (
 )
 
 // mostSteps bounds the steps of each kind in a survey.
-var mostSteps = map[StepKind]int{RequestStep: 40, WorkStep: 16, ThreadStep: 24, StoreStep: 40}
+var mostSteps = map[StepKind]int{RequestStep: 40, WorkStep: 16, ThreadStep: 24, StoreStep: 40, LineStep: 200}
 
 // Add adds a step under a unique name, or counts it as omitted.
 func (v *Survey) Add(step Step) {
@@ -140,7 +144,7 @@ func (s *Step) trigger(when string) string {
 	switch s.Kind {
 	case WorkStep:
 		return cmp.Or(s.cue, "in section of "+Actor)
-	case ThreadStep:
+	case ThreadStep, LineStep:
 		return "in stall of " + Actor
 	}
 	return when + " " + s.Request + " of " + Actor
