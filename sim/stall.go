@@ -23,12 +23,18 @@ var (
 // the instrumented build and a Proxy ask.
 func (n *Node) Preempt(stall func(site string) time.Duration) { n.preemption.stall = stall }
 
+// ObservePreemption has observe told of each answer of the function of Preempt. That does not change the run.
+func (n *Node) ObservePreemption(observe func(site string, span time.Duration)) {
+	n.preemption.observe = observe
+}
+
 // preemption needs no mutex: the instrumented build runs one goroutine of a world at a time.
 type preemption struct {
-	stall  func(site string) time.Duration
-	asking bool          // the hook's own operations are no preemption points
-	until  time.Duration // when the latest stall ends
-	passed int           // preemption points since it began
+	stall   func(site string) time.Duration
+	observe func(site string, span time.Duration)
+	asking  bool          // the hook's own operations are no preemption points
+	until   time.Duration // when the latest stall ends
+	passed  int           // preemption points since it began
 }
 
 // maxPassed is how many preemption points a machine passes during a stall before the caller waits for the stall to end.
@@ -60,7 +66,11 @@ func machinePreempt() {
 
 //go:norace
 func (s *preemption) at(site string, now time.Duration) time.Duration {
-	if span := s.stall(site); span > 0 {
+	span := s.stall(site)
+	if s.observe != nil {
+		s.observe(site, span)
+	}
+	if span > 0 {
 		s.until, s.passed = max(s.until, now+span), 0
 		return span
 	}

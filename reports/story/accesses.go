@@ -9,7 +9,9 @@ import (
 // withAccesses gives a cause that has nothing to say the last reads and writes, so that the steps show them too. That
 // of a lock has its last replies already.
 func (d *dataLog) withAccesses(c cause.Cause) cause.Cause {
-	says := slices.ContainsFunc(c.Clauses, func(x cause.Clause) bool { return x.Fact != cause.Broken })
+	says := slices.ContainsFunc(c.Clauses, func(x cause.Clause) bool {
+		return x.Fact != cause.Broken && x.Fact != cause.Preempted
+	})
 	if !says && c.Kind == nil && d.t.c.Header.Function() != "" {
 		c.Clauses = append(d.LastAccesses(d.t.violation), c.Clauses...)
 	}

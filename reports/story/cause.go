@@ -16,13 +16,16 @@ import (
 // word is the headline of a cause, if it has a name, and then its clauses. It is "" if the violation says it all.
 func (d *dataLog) word(c cause.Cause) string {
 	var clauses []string
+	aborted := slices.ContainsFunc(c.Clauses, func(x cause.Clause) bool { return x.Fact == cause.Aborted })
 	for _, clause := range c.Clauses {
-		if clause.Fact == cause.Aborted {
-			return ""
+		if !aborted || clause.Fact == cause.Preempted {
+			clauses = append(clauses, wording{d, clause}.text())
 		}
-		clauses = append(clauses, wording{d, clause}.text())
 	}
-	if c.Kind == nil {
+	if n := len(c.Clauses); n > 0 && c.Clauses[n-1].Fact == cause.Preempted {
+		clauses = append(clauses, "without preemption the run passes")
+	}
+	if c.Kind == nil || aborted {
 		return strings.Join(clauses, "; ")
 	}
 	return c.Kind.About + ": " + strings.Join(clauses, "; ")
@@ -374,6 +377,8 @@ func (w wording) ofOthers() string {
 	case cause.Fault:
 		who, what := chronicle.FaultWords(event)
 		return w.say("fault at %s, %s: %s", event.Time, who, what)
+	case cause.Preempted:
+		return w.preempted()
 	case cause.NeedsClock:
 		who, what := chronicle.FaultWords(event)
 		return w.say("this does not happen without the clock faults (at %s, %s: %s)", event.Time, who, what)

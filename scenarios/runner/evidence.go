@@ -52,6 +52,7 @@ func (r *run) finishEvidence() {
 		log.GrantedTimeout = granted
 	}
 	log.LockKeys = r.observer.KeyNames(r.recorder.history.Header.LockKeys)
+	log.Stalls = r.stalls.all()
 	decodeRecords(log)
 	r.locateMethods(log)
 	r.recording.outcome.Evidence = log

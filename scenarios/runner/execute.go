@@ -45,6 +45,7 @@ type run struct {
 	hasCues    bool
 	answered   bool               // a dry run has shown what it was made for
 	observer   *observer.Observer // nil without a full trace
+	stalls     stallLog           // empty without one
 	window     window
 	settling   settling
 	progress   progress
@@ -264,6 +265,9 @@ func (r *run) build() {
 	var nodes []*sim.Node
 	for i := 1; i <= s.Clients; i++ {
 		nodes = append(nodes, r.addClient(i))
+		if r.observer != nil {
+			r.stalls.follow(r.world, nodes[i-1])
+		}
 	}
 	r.setClocks()
 	r.steps.follow(r)

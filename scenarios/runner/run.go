@@ -44,6 +44,7 @@ func Run(t *testing.T, setup Setup) (*Outcome, error) {
 	c.warnOfOldState(t, rec)
 	c.citeWarnings(t, rec)
 	c.rerunWithoutClockFaults(t, outcome)
+	c.rerunWithoutStalls(t, outcome)
 	return outcome, nil
 }
 

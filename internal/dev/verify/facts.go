@@ -234,6 +234,7 @@ var checks = map[cause.Fact]func(claim) bool{
 	cause.Fault: func(c claim) bool {
 		return c.Event.F == history.FaultApplied && (c.request == nil || slices.Contains(c.request.Faults, c.Event.Index))
 	},
+	cause.Preempted:  claim.wasPreempted,
 	cause.NeedsClock: func(c claim) bool { return c.Event.Fault.Kind.SetsClock() && c.log.WithoutClockFaults != nil },
 }
 

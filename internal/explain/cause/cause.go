@@ -114,6 +114,10 @@ func (d *Data) Explain(v checker.Violation) Cause {
 	}
 	c.Kind, c.Exact = d.subject.worded(c.Kind), a.exactSignature(c, blamed)
 	c.Clauses = append(c.Clauses, a.vainAttempt(c.Clauses)...)
+	c.Clauses = append(c.Clauses, a.preemptions()...)
+	if race := ThreadRace(d.History, c.Clauses); race != nil && Abort(d.History) == nil {
+		c.Source = race.Source
+	}
 	for _, g := range a.grants {
 		for _, w := range g.Writes {
 			c.shown = append(c.shown, w.By, w.Writer)

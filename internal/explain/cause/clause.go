@@ -19,6 +19,7 @@ type Clause struct {
 	Value          *ledger.Version
 	Member         string
 	Event          *history.Event
+	Stall          *evidence.Stall
 	From, To       time.Duration
 	Count          int
 	// Source is the line of the lock that the clause points at; zero if none is known.
@@ -116,6 +117,7 @@ const (
 const (
 	Fault      Fact = "fault"       // Event was injected, and hit Request if that is set
 	NeedsClock Fact = "needs-clock" // Event set a clock, and a run without the clock faults does not show these facts
+	Preempted  Fact = "preempted"   // Other happened during Stall, which Event began; a run without stalls passes
 )
 
 // of makes a clause about a request.

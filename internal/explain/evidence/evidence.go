@@ -39,6 +39,9 @@ type Log struct {
 	Spawned bool `json:",omitempty"`
 	// WithoutClockFaults is nil unless a cause suspects a clock, and the case was repeated without its clock faults.
 	WithoutClockFaults *Rerun `json:",omitempty"`
+	// Stalls are the preemptions, in order. PassesWithoutStalls says that the case was repeated without them, and passed.
+	Stalls              []Stall `json:",omitempty"`
+	PassesWithoutStalls bool    `json:",omitempty"`
 	// Function is "job" or "loop" if the subject is no lock.
 	Function string `json:",omitempty"`
 	// Entered has the stacks from which a job began its work or a loop did its duty, by the index of that event.
@@ -59,6 +62,14 @@ const Dial = "dial"
 type Rerun struct {
 	// Shapes says for each of its violations what happened to the data, see package cause.
 	Shapes []string
+}
+
+// Stall is one preemption of a thread before a line, such as "lock.go:45".
+type Stall struct {
+	Machine, Line string
+	From, To      time.Duration
+	// Meanwhile has the preemption points that other threads of the machine passed, each once.
+	Meanwhile []string `json:",omitempty"`
 }
 
 // Aligned returns a history whose header names the lock keys as the entries do.

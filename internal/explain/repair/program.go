@@ -13,6 +13,8 @@ type Program struct {
 	traits
 
 	language string
+	// raceFix replaces the fix that the name has.
+	raceFix string
 }
 
 // traits is a set of things that are true of a program. observe.go finds those that a run shows.
@@ -115,7 +117,7 @@ func Declared(name string, s *subject.Subject, zooKeeper bool) Program {
 	return Program{
 		subject.Table[traits]{Lock: ofLock, Job: ofJob, Loop: ofLoop}.For(s) | inGo.when(!guest) |
 			inPython.when(language == "python") | onZooKeeper.when(zooKeeper) | onRedis.when(!zooKeeper),
-		language,
+		language, "",
 	}
 }
 
@@ -129,6 +131,7 @@ func Observed(f cause.Facts) Program {
 	for i := range f.Clauses {
 		p.traits |= ofClause(f, &f.Clauses[i])
 	}
+	p.raceFix = raceFix(f)
 	return p
 }
 
