@@ -76,7 +76,9 @@ func (r failedRun) classify(s severity.Severity, impacts impact.List, by time.Du
 		s.Needs, s.Fault = severity.SeveralFaults, "several faults"
 	case len(injected) == 1:
 		s.Needs, s.Fault = severity.OneFault, injected[0].noun()
-	case len(impacts) > 0: // only cancellations
+	case len(impacts) > 0 && !impacts.Has(isCancellation) && r.failedCall(by) == "":
+		s.Needs, s.Fault = severity.Preemption, "only a preemption"
+	case len(impacts) > 0:
 		s.Needs, s.Fault = severity.FailedCall, cmp.Or(r.failedCall(by), "a cancelled call")
 	default:
 		if s.Needs, s.Fault = severity.NoFault, r.failedCall(by); s.Fault != "" {
@@ -99,19 +101,28 @@ func (r failedRun) failedCall(by time.Duration) (words string) {
 	return words
 }
 
-// distinct leaves out cancellations. Faults of one kind in one instant count once, as the cuts of a partition do, and
-// so does a crash with its restart.
+func isCancellation(i impact.Impact) bool { return i.Effect == impact.Cancels }
+
+// longestPreemption is the period for which Linux, by default, throttles a container that has used up its CPU quota.
+const longestPreemption = 100 * time.Millisecond
+
+// distinct leaves out cancellations and preemptions. Faults of one kind in one instant count once, as the cuts of a
+// partition do. So does a crash with its restart, and a longer stall however often a thread reaches its line.
 func (r failedRun) distinct(impacts impact.List) (all []injectedFault) {
 	crashed, last := map[string]bool{}, time.Duration(-1)
+	stalled := map[string]bool{}
 	for _, i := range impacts {
+		text := r.Events[i.Position].Command
 		switch f := r.faultOf(i); {
-		case i.Effect == impact.Cancels:
+		case isCancellation(i), stalled[text]:
+		case f.kind == faults.Stall && f.size <= min(longestPreemption, r.Header.Lease/10):
 		case f.kind == faults.Restart && !f.empty && crashed[i.Machine]:
 		case len(all) > 0 && i.From == last && f.kind == all[len(all)-1].kind:
 			same := &all[len(all)-1]
 			same.size, same.empty = max(same.size, f.size), same.empty || f.empty
 		default:
 			all, last, crashed[i.Machine] = append(all, f), i.From, f.kind == faults.Crash
+			stalled[text] = f.kind == faults.Stall
 		}
 	}
 	return all

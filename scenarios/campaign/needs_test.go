@@ -65,7 +65,14 @@ func TestNeeds(t *testing.T) {
 		"evict job on redis":                    {severity.SevereFault, 0, severe, severe},
 		"expire session of c1":                  {severity.SevereFault, 0, severe, severe},
 		"restart redis empty":                   {severity.SevereFault, 0, severe, severe},
-		"fail over redis":                       {severity.SevereFault, 0, severe, severe},
+
+		"stall c1 before a.go:1 for 20ms, stall c2 before a.go:2 for 90ms": {severity.Preemption, 0, fault, fault},
+		"stall c1 before a.go:1 for 20ms, crash c2":                        {severity.OneFault, 0, fault, fault},
+		"stall c1 before a.go:1 for 20ms, cancel caller of c1":             {severity.FailedCall, 0, fault, fault},
+		"stall c1 before a.go:1 for 1s, stall c1 before a.go:1 for 1s":     {severity.OneFault, 0, fault, fault},
+		"stall c1 before a.go:1 for 1s, stall c1 before a.go:2 for 1s":     {severity.SeveralFaults, 0, fault, fault},
+
+		"fail over redis": {severity.SevereFault, 0, severe, severe},
 	} {
 		var d Defect
 		d.setNeeds(runWith(t, plan), overlap)

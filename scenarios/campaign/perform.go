@@ -143,6 +143,9 @@ func (p performer) run(setup runner.Setup, t task) (*runner.Outcome, Tally) {
 		if !named {
 			return outcome, failed(setup.Seed, fmt.Sprintf("its violation of %s could not be named", violated[0]))
 		}
+		if !t.accepts(d) {
+			d = p.withFewerFaults(d, setup, again, t.FailOn)
+		}
 		one.joinDefect(d)
 	}
 	return outcome, one

@@ -11,7 +11,8 @@ import (
 )
 
 // assess records how bad a seed is, and the clues to its repair. v is the violation that gave it its name.
-func (d *Defect) assess(outcome *runner.Outcome, v checker.Violation) {
+// It returns the race between threads that explains the violation, if one does.
+func (d *Defect) assess(outcome *runner.Outcome, v checker.Violation) (race *cause.Clause) {
 	tl, facts := outcome.Timeline, []cause.Clause(nil)
 	if outcome.Evidence != nil {
 		data := cause.Join(tl, tl.Header.Lock, outcome.Evidence)
@@ -23,6 +24,22 @@ func (d *Defect) assess(outcome *runner.Outcome, v checker.Violation) {
 	counts := func(p checker.Property) bool { return slices.Contains(d.Properties, p) }
 	d.Severity = severity.Of(tl.History, v, facts, cause.Candidates(outcome.Verdicts, counts, cause.MostCandidates))
 	d.setNeeds(failedRun{tl.History, outcome.Plan, outcome.Evidence}, v)
+	return cause.ThreadRace(tl.History, facts)
+}
+
+// ShownBy returns the defect with the level of a smaller, fully traced run of it, if that needs less. If that run shows
+// a race between threads, the defect also gets its line and its fix. What an entry lists stays the same.
+func (d Defect) ShownBy(smaller *runner.Outcome, choice runner.Choice) Defect {
+	own := d
+	race := own.assess(smaller, choice.Violation)
+	d.Severity = d.Severity.Eased(own.Severity)
+	if race != nil {
+		d.Fix = own.Fix
+		if d.Property != checker.LockCode {
+			d.Source = race.Stall.Line
+		}
+	}
+	return d
 }
 
 // Waives reports whether a variant of a defect is below the level from which the row fails.

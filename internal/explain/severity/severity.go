@@ -35,6 +35,7 @@ type Precondition string
 // The preconditions.
 const (
 	NoFault       Precondition = "no-fault"
+	Preemption    Precondition = "preemption"  // threads were held up briefly, as on any busy machine
 	FailedCall    Precondition = "failed-call" // the work failed, or the caller gave up
 	OneFault      Precondition = "one-fault"
 	SeveralFaults Precondition = "several-faults"
@@ -42,7 +43,7 @@ const (
 )
 
 // preconditions has the most common first.
-var preconditions = []Precondition{NoFault, FailedCall, OneFault, SeveralFaults, SevereFault}
+var preconditions = []Precondition{NoFault, Preemption, FailedCall, OneFault, SeveralFaults, SevereFault}
 
 // Compare is negative if p is the more common one. An unrecorded precondition comes first.
 func (p Precondition) Compare(other Precondition) int {
@@ -93,7 +94,7 @@ const longDelay = time.Hour
 func (s Severity) Level() Level {
 	rank := slices.Index(effects, s.Effect)
 	harmful := rank <= slices.Index(effects, Unprotected) || s.Delay >= longDelay
-	switch unprovoked := s.Needs.Compare(NoFault) <= 0; {
+	switch unprovoked := s.Needs.Compare(Preemption) <= 0; {
 	case rank < 0:
 		return ""
 	case harmful && unprovoked:
@@ -143,6 +144,22 @@ func (s Severity) Alike(other Severity) bool {
 func (s Severity) Join(other Severity) Severity {
 	if cmp.Or(cmp.Compare(other.Length, s.Length), cmp.Compare(s.Delay, other.Delay)) < 0 {
 		return other
+	}
+	return s
+}
+
+// Eased gives a severity the precondition of a smaller run of its defect, if that needs no more. A worse effect is not
+// taken over, since a wait can look endless in a run that was cut short. A milder one is, unless the level would fall.
+func (s Severity) Eased(smaller Severity) Severity {
+	eased := s
+	eased.Needs, eased.Fault, eased.Length, eased.Among = smaller.Needs, smaller.Fault, smaller.Length, smaller.Among
+	switch {
+	case cmp.Or(eased.Compare(s), cmp.Compare(eased.Length, s.Length)) > 0:
+		return s
+	case smaller.OfRun().Compare(eased) <= 0:
+		return eased
+	case place(levels, smaller.Level()) <= place(levels, s.Level()) && eased.Compare(s) < 0:
+		return smaller
 	}
 	return s
 }

@@ -58,3 +58,18 @@ func TestEffects(t *testing.T) {
 		}
 	}
 }
+
+func TestEased(t *testing.T) {
+	of := func(effect Effect, needs Precondition) Severity { return Severity{Effect: effect, Needs: needs} }
+	for _, test := range []struct{ seed, smaller, want Severity }{
+		{of(Blocked, SevereFault), of(Blocked, OneFault), of(Blocked, OneFault)},
+		{of(Blocked, OneFault), of(Blocked, SeveralFaults), of(Blocked, OneFault)},
+		{of(Delayed, SeveralFaults), of(Blocked, Preemption), of(Delayed, Preemption)},
+		{of(Duplicate, SeveralFaults), of(Unprotected, OneFault), of(Unprotected, OneFault)},
+		{of(Blocked, SeveralFaults), of(Delayed, OneFault), of(Blocked, SeveralFaults)},
+	} {
+		if got := test.seed.Eased(test.smaller); got != test.want {
+			t.Errorf("%+v with %+v: got %+v", test.seed, test.smaller, got)
+		}
+	}
+}

@@ -16,6 +16,9 @@ func rank(all []Defect) {
 	})
 }
 
+// Rank sorts the defects of a result again, after their levels have changed.
+func Rank(all []Defect) { rank(all) }
+
 // escalate gives a defect of one lock the worst effect of its runs, unless another defect already reports that. A run
 // has only one name, so a broken invariant could otherwise hide behind a lock that was kept too long.
 func escalate(all []Defect) {

@@ -34,9 +34,6 @@ func (g *gate) shrink(ctx context.Context, decided decide.Result) (all []summary
 				g.reproduceAll(ctx, minor, 0))
 		})
 	}
-	for i := range all {
-		all[i].Number = 1 + slices.IndexFunc(major, all[i].Same)
-	}
 	return all
 }
 

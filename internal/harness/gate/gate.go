@@ -65,6 +65,7 @@ func Run(ctx context.Context, o Options) (r Result, err error) {
 		return r, err
 	}
 	r.Counterexamples = g.shrink(ctx, r.Result)
+	rerank(r.Defects, r.Counterexamples)
 	g.save(r.Counterexamples)
 	return r, nil
 }
