@@ -88,6 +88,7 @@ type Case struct {
 	runner.Setup
 	// compare reports whether an outcome is the expected one, and what was seen.
 	compare func(*runner.Outcome) (bool, string)
+	finish  func(*testing.T, runner.Setup) (*runner.Outcome, error)
 }
 
 // ReadCase reads a replay file or a script.
@@ -97,18 +98,18 @@ func (f Files) ReadCase(name string) (*Case, error) {
 		if err != nil {
 			return nil, err
 		}
-		return &Case{name, script.Setup, script.compare}, nil
+		return &Case{name, script.Setup, script.compare, runner.Finish}, nil
 	}
 	replay, setup, err := f.ReadReplay(name)
 	if err != nil {
 		return nil, err
 	}
-	return &Case{name, setup, replay.compare}, nil
+	return &Case{name, setup, replay.compare, replay.finish}, nil
 }
 
 // Play runs the case.
 func (c *Case) Play(t *testing.T) (*PinnedRun, *runner.Outcome, error) {
-	outcome, err := runner.Finish(t, c.Setup)
+	outcome, err := c.finish(t, c.Setup)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", c.File, err)
 	}

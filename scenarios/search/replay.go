@@ -286,7 +286,7 @@ func (r *Replay) load(folder string) (runner.Setup, error) {
 
 // Play runs it again, in the setup that ReadReplay made, or another one like that.
 func (r *Replay) Play(t *testing.T, setup runner.Setup) (*Played, error) {
-	outcome, err := runner.Finish(t, setup)
+	outcome, err := r.finish(t, setup)
 	if err != nil {
 		return nil, err
 	}
@@ -297,6 +297,28 @@ func (r *Replay) Play(t *testing.T, setup runner.Setup) (*Played, error) {
 		played.Choice, played.Shows = outcome.Find(wanted)
 	}
 	return played, nil
+}
+
+// finish runs a setup. A recorded plan has the source line of each stall that struck, so one that still has a number did
+// not. It can strike now if this release preempts the lock in more places. Then the run without it is the recorded
+// one, provided that its hash says so.
+func (r *Replay) finish(t *testing.T, setup runner.Setup) (*runner.Outcome, error) {
+	isNumbered := func(f faults.Fault) bool { return f.Kind == faults.Stall && f.Path == "" }
+	outcome, err := runner.Finish(t, setup)
+	if err != nil || outcome.Hash == r.Hash || !slices.ContainsFunc(setup.Plan, isNumbered) {
+		return outcome, err
+	}
+	const unreachedSite = 1_000_000 // the fault stays, since its trigger is an event of the run
+	setup.Plan = slices.Clone(setup.Plan)
+	for i, f := range setup.Plan {
+		if isNumbered(f) {
+			setup.Plan[i].Count = unreachedSite
+		}
+	}
+	if recorded, err := runner.Finish(t, setup); err == nil && recorded.Hash == r.Hash {
+		return recorded, nil
+	}
+	return outcome, nil
 }
 
 // ReadReplay reads a replay file, or the one in a folder, and makes the setup of its run.
