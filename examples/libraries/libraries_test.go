@@ -45,6 +45,10 @@ var libraries = []struct {
 		flaw: `Two holders at once.* between c. and redis .* still held by`,
 	},
 	{
+		name: "rueidislock", lock: picklock.Lock{New: Rueidislock, Renews: true}, scenario: "preempted-threads", seed: 1,
+		flaw: `stuck/asleep/.* The lock is stuck.* stalls before lock.go:343`,
+	},
+	{
 		name: "zookeeper", lock: picklock.Lock{New: ZooKeeper, ZooKeeper: true}, scenario: "cut-waiting", seed: 1,
 		flaw: `stuck/leaked/.* The lock is stuck.* returns the error`,
 	},
