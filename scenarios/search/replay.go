@@ -299,7 +299,7 @@ func (r *Replay) Play(t *testing.T, setup runner.Setup) (*Played, error) {
 	return played, nil
 }
 
-// finish runs a setup. A recorded plan has the source line of each stall that struck, so one that still has a number did
+// finish runs a setup. A recorded plan has the source line of each stall that struck, so one with a number did
 // not. It can strike now if this release preempts the lock in more places. Then the run without it is the recorded
 // one, provided that its hash says so.
 func (r *Replay) finish(t *testing.T, setup runner.Setup) (*runner.Outcome, error) {
