@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/base/impact"
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 	"github.com/picklock-dev/picklock/internal/explain/ledger"
@@ -48,14 +49,10 @@ func (a *analysis) preemptions() (clauses []Clause) {
 }
 
 func (d *Data) stallEvent(s *evidence.Stall) *history.Event {
-	for i := range d.History.Events {
-		e := &d.History.Events[i]
-		if e.Fault != nil && e.Fault.Kind == history.FaultStall && e.Node == s.Machine && e.Time == s.From &&
-			slices.Contains(strings.Fields(e.Command), s.Line) {
-			return e
-		}
-	}
-	return nil
+	return d.LastFault(s.From, func(i impact.Impact) bool {
+		return i.Kind == history.FaultStall && i.Machine == s.Machine && i.From == s.From && i.To == s.To &&
+			slices.Contains(strings.Fields(d.History.Events[i.Position].Command), s.Line)
+	})
 }
 
 // newsDuring is the first request that changed data during a stall, or the first notification that reached its machine.
@@ -95,9 +92,7 @@ func (d *Data) frameAt(line string) evidence.Frame {
 func ThreadRace(h *history.History, clauses []Clause) *Clause {
 	i := slices.IndexFunc(clauses, func(c Clause) bool { return c.Fact == Preempted && c.Stall.Meanwhile != nil })
 	if i < 0 || slices.ContainsFunc(clauses, func(c Clause) bool { return slices.Contains(blamesRequest, c.Fact) }) ||
-		slices.ContainsFunc(h.Events, func(e history.Event) bool {
-			return e.F == history.FaultApplied && e.Fault != nil && e.Fault.Kind != history.FaultStall
-		}) {
+		impact.In(h).Has(func(i impact.Impact) bool { return i.Kind != history.FaultStall }) {
 		return nil
 	}
 	return &clauses[i]

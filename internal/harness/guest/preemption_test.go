@@ -12,8 +12,8 @@ import (
 	"github.com/picklock-dev/picklock/sim"
 )
 
-// racesOf runs the enumerated cases at the lines of a lock, which are the last ones. For each that fails, it returns the
-// case and the first line that its cause says another thread ran.
+// racesOf runs the enumerated cases at the lines of a lock, which are the last ones. For each that fails, it returns
+// the case and the first line that its cause says another thread ran.
 func racesOf(t *testing.T, lock Lock) (races []string) {
 	t.Helper()
 	setup := setupOf((*runner.Locks)(nil).With(lock.Entry), lock, lock.scenario("steps"), 1)
