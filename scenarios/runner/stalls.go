@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
@@ -59,7 +60,12 @@ func (c *testCase) rerunWithoutStalls(t *testing.T, o *Outcome) {
 		return f.Kind == faults.Stall
 	})
 	without.setup.Trace, without.setup.Exchanges, without.setup.Unrecovered = sim.HashOnly, false, false
-	if _, rerun := without.decide(t); rerun.Err == nil {
-		o.Evidence.PassesWithoutStalls = !rerun.hasViolation()
-	}
+	_, rerun := without.decide(t)
+	o.Evidence.PassesWithoutStalls = rerun.passes()
+}
+
+// passes reports whether the run ended, and its checks finished without a violation.
+func (o *Outcome) passes() bool {
+	gaveUp := slices.ContainsFunc(o.Verdicts, func(v checker.Verdict) bool { return v.GaveUp })
+	return o.Err == nil && !gaveUp && !o.hasViolation()
 }
