@@ -32,25 +32,23 @@ func (c Checkout) Page() string { return c.Path("docs/guides/libraries.md") }
 type ecosystem struct {
 	manifests []string
 	version   string // finds the version of a package in the first manifest
-	install   []string
+	install   string
 }
 
 var ecosystems = map[Language]ecosystem{
 	Go: {manifests: []string{"examples/go.mod"}, version: `\s%s v(\S+)`},
 	Python: {
 		manifests: []string{"examples/guests/python/requirements.txt"}, version: `(?m)^%s==(\S+)`,
-		install: []string{"python3 -m venv .", "bin/python -m pip install -r requirements.txt"},
+		install: "bin/python -m pip install -r requirements.txt",
 	},
 	Node: {
 		manifests: []string{"examples/guests/node/package.json", "examples/guests/node/package-lock.json"},
 		version:   `"%s": "(?:npm:\S+@)?([^"]+)"`,
-		install:   []string{"npm ci --ignore-scripts --no-audit --no-fund"},
+		install:   "npm ci --ignore-scripts --no-audit --no-fund",
 	},
 	Java: {
 		manifests: []string{"examples/guests/maven/pom.xml"}, version: `>%s</artifactId>\s*<version>([^<]+)`,
-		install: []string{
-			"mvn -q -B org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies -DoutputDirectory=lib",
-		},
+		install: "mvn -q -B org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies -DoutputDirectory=lib",
 	},
 }
 
@@ -128,7 +126,12 @@ func (c Checkout) installPackages(language Language) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	dir := filepath.Join(cache, "picklock", "libraries", fmt.Sprintf("%s-%.8x", language, sha256.Sum256(pinned)))
+	commands, err := installCommands(language)
+	if err != nil {
+		return "", err
+	}
+	key := sha256.Sum256(fmt.Append(pinned, commands))
+	dir := filepath.Join(cache, "picklock", "libraries", fmt.Sprintf("%s-%.8x", language, key))
 	if _, err := os.Stat(dir); err == nil {
 		return dir, nil
 	}
@@ -137,8 +140,8 @@ func (c Checkout) installPackages(language Language) (string, error) {
 	if err := c.copyInto(partial, e.manifests...); err != nil {
 		return "", err
 	}
-	for _, command := range e.install {
-		if err := Run(partial, strings.Fields(command)...); err != nil {
+	for _, command := range commands {
+		if err := Run(partial, command...); err != nil {
 			return "", err
 		}
 	}
@@ -146,6 +149,19 @@ func (c Checkout) installPackages(language Language) (string, error) {
 		return "", err
 	}
 	return dir, nil
+}
+
+// installCommands names Python by its real path. A virtual environment links to its interpreter, and the cache can
+// outlive a link on PATH.
+func installCommands(language Language) (commands [][]string, err error) {
+	if language == Python {
+		path, err := exec.Command("python3", "-c", "import os, sys; print(os.path.realpath(sys.executable))").Output()
+		if err != nil {
+			return nil, fmt.Errorf("python3: %w", err)
+		}
+		commands = append(commands, []string{strings.TrimSpace(string(path)), "-m", "venv", "."})
+	}
+	return append(commands, strings.Fields(ecosystems[language].install)), nil
 }
 
 func (c Checkout) copyInto(dir string, files ...string) error {
