@@ -35,9 +35,7 @@ func judge(g generator, runs int) (map[Property]tally, map[string]int) {
 // that the checkers are worth anything: a correct server is never accused, and each bug is found by the property whose
 // it is.
 func TestDefects(t *testing.T) {
-	if !long.Tests() {
-		t.Skip("it takes a while; PICKLOCK_LONG=1 has it run")
-	}
+	long.ForRelease(t)
 	const runs = 300
 	tests := []struct {
 		name    string

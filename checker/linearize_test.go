@@ -23,7 +23,7 @@ var differential = flag.Int("checker.differential", 20_000, "random histories to
 // replies, lapses and deadlines among them. The two share the sequential lock but nothing of the search.
 func TestAgainstPorcupine(t *testing.T) {
 	runs := *differential
-	if !long.Tests() {
+	if !long.IsRelease() {
 		runs /= 10
 	}
 	count := make(map[linearizability.Result]int)
@@ -140,7 +140,7 @@ func TestSearchLimits(t *testing.T) {
 // TestManyClients checks histories that a search without the lock's structure does not finish: many clients whose
 // tries fail, and many lost replies.
 func TestManyClients(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for _, g := range []generator{
 		{clients: 100, operations: 3000},
 		{clients: 100, operations: 3000, blocking: true},
@@ -244,7 +244,7 @@ func randomAnswers(rng *rand.Rand, reentrant bool) *history.History {
 // with a defect has one.
 func TestWitnessAgainstSearch(t *testing.T) {
 	runs := *differential
-	if !long.Tests() {
+	if !long.IsRelease() {
 		runs /= 10
 	}
 	agreed, abstained := make(map[Result]int), 0

@@ -32,9 +32,7 @@ var (
 // checker flags. No checker that is used here may flag a correct server; what each has to find is what it found when
 // the matrix was made, so that none gets weaker unnoticed.
 func TestMatrix(t *testing.T) {
-	if !long.Tests() {
-		t.Skip("it takes a while; PICKLOCK_LONG=1 has it run")
-	}
+	long.ForRelease(t)
 	const runs = 300
 	columns := []column{searched, byClaims, byReplay}
 	tests := []struct {
@@ -90,7 +88,7 @@ func TestMatrix(t *testing.T) {
 // holder in ten works longer than its lease: how many runs of a correct server it flags, and how many of one with a
 // double grant.
 func TestLeases(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	const runs = 100
 	base := generator{clients: 5, operations: 400, lease: 3 * time.Second, pauses: 10}
 	told := base

@@ -15,7 +15,7 @@ import (
 // TestParallelCheck compares the verdicts of a parallel check with those of each property alone. CI runs it with the
 // race detector.
 func TestParallelCheck(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for name, g := range map[string]generator{
 		"correct": {clients: 5, reentrant: true, tokens: true, served: true, writes: true},
 		"double grant": {

@@ -171,7 +171,7 @@ func peakHeap(work func()) uint64 {
 // TestMuchLost judges what no search over orders finishes: a hundred clients nearly all of whose tries fail, a fifth of
 // the replies lost. The order of the server settles it.
 func TestMuchLost(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for _, g := range []generator{
 		{clients: 100, operations: 10_000, lost: 20, served: true},
 		{clients: 100, operations: 10_000, lost: 20, dropped: 5, crashes: 10, served: true, reentrant: true},

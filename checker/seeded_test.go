@@ -267,7 +267,7 @@ func TestBugOfEachProperty(t *testing.T) {
 			options := seededOptions
 			options.Properties = []Property{bug.property}
 			right, wrong, runs := 0, 0, seededRuns
-			if !long.Tests() {
+			if !long.IsRelease() {
 				runs /= 10
 			}
 			for seed := range uint64(runs) {

@@ -24,7 +24,7 @@ func checkTimes(t *testing.T, times int, property func(*rapid.T)) {
 	t.Helper()
 	checks := flag.Lookup("rapid.checks")
 	if checks.Value.String() == checks.DefValue {
-		if !long.Tests() {
+		if !long.IsRelease() {
 			times = min(times, 1000)
 		}
 		if err := checks.Value.Set(strconv.Itoa(times)); err != nil {

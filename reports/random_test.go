@@ -137,7 +137,7 @@ func hasEvent(h *history.History, step story.Step) bool {
 
 // TestPlotsOfAnything draws arbitrary histories.
 func TestPlotsOfAnything(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	rapid.Check(t, func(t *rapid.T) {
 		h := randomHistory(t)
 		var violation *checker.Violation

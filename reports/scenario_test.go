@@ -27,9 +27,9 @@ import (
 // nothing in particular: a scenario may change. What holds is that every violation is told in steps that begin with
 // a cause, and that the text has no word of the machinery in it.
 func TestRunsOfScenarios(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	seeds, told := uint64(1), 0
-	if long.Tests() {
+	if long.IsRelease() {
 		seeds = 3
 	}
 	for _, scenario := range scenarios.Library() {
@@ -63,11 +63,11 @@ func TestRunsOfScenarios(t *testing.T) {
 
 // TestPagesOfScenarios makes the page of each fifth row, or of all when there is time. It must fit together.
 func TestPagesOfScenarios(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	rows := 0
 	for _, scenario := range scenarios.Library() {
 		for _, expected := range scenario.Implementations {
-			if rows++; rows%25 != 0 && !long.Tests() {
+			if rows++; rows%25 != 0 && !long.IsRelease() {
 				continue
 			}
 			outcome, err := runner.Run(t, runner.Setup{

@@ -123,7 +123,7 @@ func runStormWith(t *testing.T, seed uint64, mode TraceMode, timers bool, schedu
 // the scheduler does.
 func TestRunsAreReproducible(t *testing.T) {
 	seeds := uint64(200)
-	if !long.Tests() {
+	if !long.IsRelease() {
 		seeds = 20
 	}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))

@@ -72,7 +72,7 @@ func poisson(n int, meanGap time.Duration) (times []time.Duration) {
 
 // TestProcessorMatchesMD1 compares the mean wait with the Pollaczek-Khinchine formula.
 func TestProcessorMatchesMD1(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	const n, cost = 60_000, 10 * time.Millisecond
 	for _, load := range []float64{0.3, 0.5, 0.8} {
 		service, times := &costly{cost: cost}, poisson(n, time.Duration(float64(cost)/load))

@@ -21,9 +21,7 @@ var blocks = regexp.MustCompile("(?ms)^```([a-z]+)\n(.*?)^```$")
 // TestCampaignPage runs the commands of the page about large searches, one after another in one folder, with the file
 // that it shows.
 func TestCampaignPage(t *testing.T) {
-	if !long.Tests() {
-		t.Skip("it runs a dozen campaigns; PICKLOCK_LONG=1 has it run")
-	}
+	long.ForChange(t)
 	text, err := os.ReadFile(filepath.Join(docs, "guides", "campaign.md"))
 	if err != nil {
 		t.Fatal(err)

@@ -33,7 +33,7 @@ const exampleInvariant = `
 // TestExplainedExamples expects each broken example to have its defect as the only finding, and each repaired one to
 // pass, in all enumerated cases.
 func TestExplainedExamples(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	if err := exec.Command(debianPython, "-c", "import redis").Run(); err != nil {
 		long.Missing(t, "the test needs %s with redis: %v", debianPython, err)
 	}

@@ -18,7 +18,7 @@ import (
 // TestFigurePages runs the console blocks of the pages about figures. An image whose title is a path must equal the
 // file that the commands wrote there; -rewrite copies it.
 func TestFigurePages(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	blocks := regexp.MustCompile("(?s)```console(\n.*?)\n```")
 	images := regexp.MustCompile(`(?:\(|src=")\.\./(images/[\w-]+\.png)(?: |" title=)"(\S+)"`)
 	for _, name := range []string{"tutorials/getset-race.md", "tutorials/contention.md", "guides/production.md"} {
@@ -69,12 +69,9 @@ func checkConsoleExample(t *testing.T, folder, example string) {
 		words[i] = strings.Trim(words[i], "'")
 	}
 	printed, code, want := "", cli.ExitExpected, cli.ExitExpected
-	switch {
-	case words[0] == "cat":
+	if words[0] == "cat" {
 		printed = read(t, filepath.Join(folder, words[1]))
-	case words[1] == "sweep" && !long.Tests():
-		t.Skip("the rest of the page sweeps; set PICKLOCK_LONG=1")
-	default:
+	} else {
 		printed, code = run(t, folder, words[1:]...)
 	}
 	if words[1] == "hunt" && !strings.HasPrefix(shown, "complete ") || words[1] == "replay" {

@@ -144,14 +144,11 @@ var cuts = []struct {
 
 // TestEveryFormatShowsWhatWasCutShort cuts a campaign of each subject short in each way.
 func TestEveryFormatShowsWhatWasCutShort(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	chance.Prepare(t)
 	for name, subject := range testSubjects {
 		for _, test := range cuts {
 			t.Run(name+"/"+test.name, func(t *testing.T) {
-				if name != "job" {
-					long.Only(t)
-				}
 				ctx, interrupt := context.WithCancel(t.Context())
 				defer interrupt()
 				c := newCutCampaign(t, subject, test.before, interrupt)

@@ -23,7 +23,7 @@ var tutorialPython = flag.String("python", debianPython, "the interpreter for Te
 // TestHandlerTutorial follows docs/tutorials/handler.md, and compares the headline and the steps of each
 // counterexample with those that it shows.
 func TestHandlerTutorial(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	python := *tutorialPython
 	if err := exec.Command(python, "-c", "import redis").Run(); err != nil {
 		long.Missing(t, "the test needs %s with redis: %v", python, err)

@@ -62,7 +62,7 @@ func fixture(t *testing.T, name string) string {
 }
 
 func TestReadersIgnoreEncodingAndSpacing(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	readHistory := func(name string) (any, error) {
 		r, _, err := cli.ReadRecording(nil, name, foreign.Auto)
 		return r, err

@@ -17,7 +17,7 @@ import (
 
 // TestJobTutorial follows docs/tutorials/job.md, and compares the counterexample with the one that it shows.
 func TestJobTutorial(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	const python = "/usr/bin/python3" // the page shows the messages of Debian's redis-py
 	if err := exec.Command(python, "-c", "import redis").Run(); err != nil {
 		long.Missing(t, "the test needs %s with redis: %v", python, err)

@@ -47,9 +47,7 @@ var killedFormats = []string{"result.json", "junit.xml"}
 // TestKilled kills a campaign at random moments, each time after so many of its results have reached the disk, and lets
 // it go on. In the end it tells the same as one that nobody has disturbed, byte for byte, in every format.
 func TestKilled(t *testing.T) {
-	if !long.Tests() {
-		t.Skip("short tests leave the long campaign out")
-	}
+	long.ForChange(t)
 	calm, disturbed := killedFolder(t), killedFolder(t)
 	seeds := "1-" + strconv.Itoa(*killSeeds)
 	want := tellKilled(t, calm, "killed.yaml", "--seeds", seeds)

@@ -12,7 +12,7 @@ import (
 )
 
 func TestListHasTheWholeSuite(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	files, _ := filepath.Glob("../../scenarios/suite/*.yaml")
 	if len(files) == 0 {
 		t.Fatal("the suite's files have moved")

@@ -50,6 +50,7 @@ func TestMain(m *testing.M) {
 //	freeport VARIABLE              set the variable to a free loopback port
 //	await PORT [REQUEST REPLY]     wait for a server on loopback; send it a line and expect a reply with this prefix
 //
+// The conditions [change] and [release] hold from that tier on; see package long.
 // The condition [exists:NAME] asks for a file or a program. In CI it always holds, so a script fails if one is missing.
 func TestScripts(t *testing.T) {
 	t.Parallel()
@@ -57,11 +58,11 @@ func TestScripts(t *testing.T) {
 		Dir:                 filepath.Join("testdata", "script"),
 		RequireExplicitExec: true,
 		Condition: func(name string) (bool, error) {
-			if name == "all" {
-				return long.All(), nil
+			if name == "change" || name == "all" || name == "long" {
+				return !long.IsQuick(), nil
 			}
-			if name == "long" {
-				return long.Tests(), nil
+			if name == "release" {
+				return long.RunsReleaseTests(), nil
 			}
 			if path, exists := strings.CutPrefix(name, "exists:"); exists {
 				return installed(path) || long.Required(), nil
@@ -249,7 +250,7 @@ func start(t *testing.T, args ...string) (process *exec.Cmd, stdout, stderr *buf
 
 // TestInterrupt checks that an interrupt ends a run with what was done.
 func TestInterrupt(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	process, stdout, stderr := start(t, "run", "dead-record", "--impl", "redis/getset-repaired,redis/setnx-px",
 		"--seeds", "1-1500", "--jobs", "2", "-v")
 	line, err := stderr.ReadString('\n')
@@ -342,7 +343,7 @@ func askTime(t *testing.T, address string, published bool) {
 
 // TestPanic checks that a panic is one line and an exit code.
 func TestPanic(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	var stderr strings.Builder
 	code := execute(t.Context(), []string{"list"}, streams{strings.NewReader(""), panicking{}, &stderr})
 	if code != cli.ExitInternal {

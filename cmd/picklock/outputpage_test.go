@@ -190,7 +190,7 @@ func listing(t *testing.T, folder string) map[string]string {
 // TestOutputPage compares the page about the output with what is written: files of a run, columns of its tables, keys
 // of its JSON.
 func TestOutputPage(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	page := outputPage(t)
 	files := everyFile(t)
 	same(t, "the folder of a run", page["The run directory"], slices.Collect(maps.Keys(files)))
@@ -230,9 +230,7 @@ func TestOutputPage(t *testing.T) {
 
 // TestOutputPageOfCommands compares the page with what commands leave in their folders.
 func TestOutputPageOfCommands(t *testing.T) {
-	if !long.Tests() {
-		t.Skip("it sweeps and searches; PICKLOCK_LONG=1 has it run")
-	}
+	long.ForChange(t)
 	page := outputPage(t)
 	program, err := os.Executable()
 	if err != nil {

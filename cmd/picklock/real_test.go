@@ -52,9 +52,7 @@ func realServers(tb testing.TB) plots.AddressFlags {
 
 // TestRealServersAreLeftAsFound calibrates and sweeps servers that hold other data.
 func TestRealServersAreLeftAsFound(t *testing.T) {
-	if !long.Tests() {
-		t.Skip("it starts real servers; PICKLOCK_LONG=1 has it run")
-	}
+	long.ForChange(t)
 	servers, folder := realServers(t), t.TempDir()
 	client := redis.NewClient(&redis.Options{Addr: servers.Redis})
 	defer client.Close()

@@ -26,7 +26,7 @@ import (
 // TestReleasedCommandLines checks that the scripts of the releases use each released command with each of its flags.
 // TestScripts runs the scripts.
 func TestReleasedCommandLines(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	lists, _ := filepath.Glob(filepath.Join("testdata", "stored", "*", "commands.txt"))
 	if len(lists) < 4 {
 		t.Fatalf("found only %v", lists)

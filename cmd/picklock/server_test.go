@@ -114,7 +114,7 @@ func TestServerRedis(t *testing.T) {
 }
 
 func TestServerZooKeeper(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	t.Parallel() // it waits for a session to end
 	s := startServer(t, "zookeeper")
 	c, events, err := zk.Connect([]string{s.address}, 10*time.Second, zk.WithLogInfo(false), zk.WithLogger(quiet{}))

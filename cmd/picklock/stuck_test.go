@@ -13,7 +13,7 @@ import (
 
 // Without oversleeping, each simulation of this seed has tens of thousands of requests, and there are several.
 func TestStuckSeedsSendFewRequests(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	program, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

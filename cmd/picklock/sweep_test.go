@@ -13,7 +13,7 @@ import (
 )
 
 func TestInterruptedSweep(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	folder := t.TempDir()
 	process, stdout, stderr := start(t, "sweep", "zk-herd", "--impl", "zk/polling,zk/herd", "--vary", "clients=2",
 		"--seeds", "1-1000000", "--jobs", "1", "--width", "85mm", "--out", folder)

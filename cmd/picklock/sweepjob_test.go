@@ -27,7 +27,7 @@ class Job:
 `
 
 func TestSweepOfAJob(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	long.Program(t, "python3")
 	folder := t.TempDir()
 	write(t, filepath.Join(folder, "job.py"), sweptJob)

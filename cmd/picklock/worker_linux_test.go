@@ -12,7 +12,7 @@ import (
 
 // The input stays open here, because a busy worker would not see its end.
 func TestWorkerEndsWithItsParent(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	pipe := func() (r, w *os.File) {
 		r, w, err := os.Pipe()
 		if err != nil {

@@ -67,7 +67,7 @@ func lockerGoroutines() int {
 }
 
 func TestLockerLeavesNothingBehind(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	server := realserver.NewNetwork(t).Redis()
 	client := connect(t, redis.UniversalOptions{Addrs: []string{server.Direct}})
 	locks := newLocker(t, client, patientLease)
@@ -101,7 +101,7 @@ func TestLockerLeavesNothingBehind(t *testing.T) {
 }
 
 func TestLockerWithAccessControl(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	server := realserver.NewNetwork(t).Redis(
 		"user all on >secret ~picklock:* resetchannels &picklock:* +@all",
 		"user mute on >secret ~picklock:* resetchannels +@all",
@@ -118,7 +118,7 @@ func TestLockerWithAccessControl(t *testing.T) {
 }
 
 func TestLockerBehindSentinel(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	servers := realserver.NewNetwork(t).Sentinel(time.Minute)
 	options := redis.UniversalOptions{Addrs: servers.Addrs, MasterName: realserver.PrimaryName}
 	client := connect(t, options)
@@ -135,7 +135,7 @@ func TestLockerBehindSentinel(t *testing.T) {
 }
 
 func TestOnARealCluster(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	servers := realserver.NewNetwork(t).Cluster(time.Minute, realserver.Slots/3)
 	client := connect(t, redis.UniversalOptions{Addrs: servers.Addrs})
 	locks := newLocker(t, client, patientLease)

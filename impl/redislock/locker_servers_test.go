@@ -38,7 +38,7 @@ func troubledHold(t *testing.T, client redis.UniversalClient, name string, optio
 }
 
 func TestHoldSurvivesABusyPool(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	t.Parallel()
 	server := realserver.NewNetwork(t).Redis()
 	client := connect(t, redis.UniversalOptions{Addrs: []string{server.Direct}, PoolSize: 2})
@@ -52,7 +52,7 @@ func TestHoldSurvivesABusyPool(t *testing.T) {
 }
 
 func TestMissingReplicaLeavesHalfOfThePool(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	t.Parallel()
 	server := realserver.NewNetwork(t).Redis()
 	client := connect(t, redis.UniversalOptions{Addrs: []string{server.Direct}, PoolSize: 8})
@@ -88,7 +88,7 @@ func (c stallingConn) Write(request []byte) (int, error) {
 }
 
 func TestWaitersLeaveConnectionsForTheRelease(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	t.Parallel()
 	server := realserver.NewNetwork(t).Redis()
 	for limited, want := range map[bool]int64{true: 2, false: 4} {
@@ -119,7 +119,7 @@ func TestWaitersLeaveConnectionsForTheRelease(t *testing.T) {
 
 // The client's own connections never time out, so only a new one finds the new primary.
 func TestHoldSurvivesASilentPrimary(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	t.Parallel()
 	survive := func(t *testing.T, primary *realserver.Redis, options redis.UniversalOptions) {
 		options.ReadTimeout = time.Hour
@@ -148,7 +148,7 @@ func TestHoldSurvivesASilentPrimary(t *testing.T) {
 }
 
 func TestHoldFollowsItsSlotToANewShard(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	t.Parallel()
 	servers := realserver.NewNetwork(t).Cluster(time.Minute, realserver.Slots-2)
 	source, target := servers.Primaries[0], servers.AddShard(time.Minute)
@@ -173,7 +173,7 @@ func TestHoldFollowsItsSlotToANewShard(t *testing.T) {
 
 // Valkey 9 answers a ReadOnly client's script on a demoted primary with an error that has no code.
 func TestLockerFollowsAPlannedFailover(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	t.Parallel()
 	servers := realserver.NewNetwork(t).Cluster(time.Minute, realserver.Slots-2)
 	locks := newLocker(t, connect(t, redis.UniversalOptions{Addrs: servers.Addrs, ReadOnly: true}), patientLease)
@@ -191,7 +191,7 @@ const lockerCommands = "+eval +evalsha +time +exists +get +set +del +pexpire +pt
 	"+zadd +zcard +zrange +zrank +zrem +zremrangebyrank +zscore +wait"
 
 func TestLockerNeedsOnlyTheListedCommands(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	t.Parallel()
 	user := func(name, rights string) string {
 		return "user " + name + " on >secret ~picklock:* resetchannels " + lockerCommands + " " + rights
@@ -230,7 +230,7 @@ func TestLockerNeedsOnlyTheListedCommands(t *testing.T) {
 }
 
 func TestMissingReplicaBlocksNoOtherLocker(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	t.Parallel()
 	server := realserver.NewNetwork(t).Redis()
 	go newLocker(t, server.Admin, patientLease, WithReplicas(1)).Do(t.Context(), "job", noWork)
@@ -240,7 +240,7 @@ func TestMissingReplicaBlocksNoOtherLocker(t *testing.T) {
 
 // One machine has the primary and the Sentinel that the client asks.
 func TestHoldSurvivesASilentSentinel(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	t.Parallel()
 	for fault, readTimeout := range map[string]time.Duration{"frozen": time.Second, "unreachable": 0} {
 		t.Run(fault, func(t *testing.T) {

@@ -71,7 +71,7 @@ func (f *mixedFleet) turns(n int) (labels []string) {
 }
 
 func TestLockerRollingUpgrade(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	servers := realserver.NewNetwork(t).Sentinel(time.Minute)
 	// In 09924f68 a release only wakes the next waiter.
 	for _, commit := range []string{"09924f68", "821d2c2b"} {

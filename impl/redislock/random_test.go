@@ -19,10 +19,10 @@ import (
 // executed, lost, held back and delayed past the lease. The locks must keep every law below; each lock that lacks a
 // safeguard must be seen to break one, or the laws would prove nothing.
 func TestRandomInterleavings(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	const seedsToBreak = 500
 	seeds := uint64(15)
-	if long.Tests() {
+	if long.IsRelease() {
 		seeds = 60
 	}
 	for _, entry := range []impl.Entry{repairedEntry(), setNXEntry(), pubSubEntry(), redlockEntry()} {
@@ -34,7 +34,7 @@ func TestRandomInterleavings(t *testing.T) {
 			}
 		})
 		for i, ablation := range entry.Ablations {
-			if keepsEveryLaw[ablation.Name] || i > 0 && !long.Tests() {
+			if keepsEveryLaw[ablation.Name] || i > 0 && !long.IsRelease() {
 				continue
 			}
 			name := entry.Name + "!" + ablation.Name

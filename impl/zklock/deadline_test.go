@@ -15,7 +15,7 @@ import (
 
 // A user's wrapper of the connection has no Multi. Its renewals must need a quorum too.
 func TestRenewalWithoutMulti(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	network := realserver.NewNetwork(t)
 	servers := network.Ensemble(4 * tick)
 	conn, env := connect(t, servers[0].Direct)
@@ -59,7 +59,7 @@ func TestConnectionEndsAfterAPause(t *testing.T) {
 
 // The catalogue's Locker also runs on a wrapper that has neither Multi nor CreateContainer.
 func TestLockerWithoutMulti(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	conn, env := connect(t, startOurs(t))
 	env.ZooKeeper = struct{ impl.ZooKeeper }{conn}
 	lock, err := lookUp(t, "zk/locker").New(env, settings("/job"))

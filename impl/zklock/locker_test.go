@@ -137,7 +137,7 @@ func TestConnectErrors(t *testing.T) {
 }
 
 func TestConnectSkipsAFrozenServer(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	frozen, other := net.Pipe()
 	defer other.Close()
 	var dials atomic.Int32
@@ -152,7 +152,7 @@ func TestConnectSkipsAFrozenServer(t *testing.T) {
 }
 
 func TestLockerSurvivesAnExpiredSession(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	network := realserver.NewNetwork(t)
 	server, machine := network.ZooKeeper(tick), network.Node()
 	conn, _ := connect(t, server.Addr)
@@ -182,7 +182,7 @@ func TestLockerSurvivesAnExpiredSession(t *testing.T) {
 }
 
 func TestLockerLeavesNothing(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	const names, waiters, workers = 10_000, 500, 20
 	server := realserver.NewNetwork(t).ZooKeeper(2 * time.Second)
 	conn, _ := connect(t, server.Direct)

@@ -68,7 +68,7 @@ func TestLocksShareADirectory(t *testing.T) {
 }
 
 func TestCounterEnd(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	server := realserver.NewNetwork(t).ZooKeeper(tick)
 	server.Kill()
 	must(t, os.RemoveAll(filepath.Join(server.Dir, "version-2")))
@@ -89,7 +89,7 @@ func TestCounterEnd(t *testing.T) {
 }
 
 func TestLateUnlock(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	network := realserver.NewNetwork(t)
 	server := network.ZooKeeper(tick)
 	conn, env := connect(t, server.Addr)

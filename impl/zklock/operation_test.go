@@ -94,7 +94,7 @@ func TestLoggerReportsALoss(t *testing.T) {
 }
 
 func TestQuotaIsFinal(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	server := realserver.NewNetwork(t).ZooKeeper(tick, "enforceQuota=true")
 	conn, _ := connect(t, server.Direct)
 	for _, node := range [][2]string{
@@ -115,7 +115,7 @@ func TestQuotaIsFinal(t *testing.T) {
 
 // TestServerSurvivesTheLargestSession has the server log the end of a full session, and read that log again.
 func TestServerSurvivesTheLargestSession(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	network := realserver.NewNetwork(t)
 	server, machine := network.ZooKeeper(tick), network.Node()
 	locks := newLocker(t, server.Addr, zklock.WithDialer(machine.DialTimeout))
@@ -136,7 +136,7 @@ func TestServerSurvivesTheLargestSession(t *testing.T) {
 }
 
 func TestLockerWorksAfterARebuild(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	server := realserver.NewNetwork(t).ZooKeeper(tick)
 	locks := newLocker(t, server.Addr, zklock.WithSessionTimeout(4*time.Second))
 	for range 50 {
@@ -154,7 +154,7 @@ func TestLockerWorksAfterARebuild(t *testing.T) {
 // TestRealOutages has the promised outages begin just before a renewal. The session is long, so that a busy machine
 // does not use up the margin.
 func TestRealOutages(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	const timeout = 40 * time.Second
 	network := realserver.NewNetwork(t)
 	server := network.ZooKeeper(timeout / 20)
@@ -191,7 +191,7 @@ func TestRealOutages(t *testing.T) {
 }
 
 func TestHoldSurvivesAFrozenFollower(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	const timeout = 20 * time.Second
 	servers := realserver.NewNetwork(t).Ensemble(timeout / 20)
 	follower := servers[1]

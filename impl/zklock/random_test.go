@@ -21,7 +21,7 @@ import (
 // executed, lost, held back and delayed past the end of a session. The repaired lock must keep every law below; each
 // lock that lacks a safeguard must be seen to break one, or the laws would prove nothing.
 func TestRandomInterleavings(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	const seeds, seedsToBreak = 300, 10_000
 	entry := repairedEntry()
 	t.Run("whole", func(t *testing.T) {
@@ -42,9 +42,6 @@ func TestRandomInterleavings(t *testing.T) {
 			continue // too rare here; the scenario zk-name-reused covers it
 		}
 		t.Run(ablation.Name, func(t *testing.T) {
-			if ablation.Name == noDeadline || ablation.Name == deadlineFromAnswer {
-				long.Only(t) // these take thousands of seeds
-			}
 			for seed := range uint64(seedsToBreak) {
 				if law := playRandomly(t, entry.Name+"!"+ablation.Name, seed); law != "" {
 					t.Logf("seed %d: %s", seed, law)

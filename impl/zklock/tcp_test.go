@@ -59,7 +59,7 @@ func startOurs(t *testing.T) (address string) {
 }
 
 func startReal(t *testing.T) (address string) {
-	long.Only(t)
+	long.ForChange(t)
 	return realserver.NewNetwork(t).ZooKeeper(tick).Addr
 }
 
@@ -195,7 +195,7 @@ func TestPublishedLock(t *testing.T) {
 
 // TestCutOff has a holder that nobody hears of any more. When the next one gets in, the holder knows that it is out.
 func TestCutOff(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	onEachServer(t, func(t *testing.T, address string) {
 		relay := startRelay(t, address)
 		_, envA := connectFor(t, relay.address(), 4*tick)

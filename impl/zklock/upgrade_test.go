@@ -21,7 +21,7 @@ import (
 // TestRollingUpgrade shares a name between a Locker of an earlier release and today's. Each has more callers than
 // today's keeps nodes for, and never lets its queue run empty.
 func TestRollingUpgrade(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	server := realserver.NewNetwork(t).ZooKeeper(2 * time.Second)
 	for _, commit := range []string{"09924f68", "821d2c2b"} {
 		t.Run(commit, func(t *testing.T) { shareAName(t, server, released.Build(t, commit, "testdata/released/main.go")) })

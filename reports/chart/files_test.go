@@ -26,7 +26,7 @@ func violationIn(h *history.History) *checker.Violation {
 
 // TestWritePlots writes the plots of a run into its folder, and why there are no others.
 func TestWritePlots(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	malformed := &history.History{Events: []history.Event{{Index: 1, Process: 1, Type: history.OK, F: history.Release}}}
 	for _, test := range []struct {
 		name    string
@@ -70,7 +70,7 @@ func TestWritePlots(t *testing.T) {
 // TestWriteFigure checks that a figure replaces an older one and leaves nothing else behind, also where it cannot be
 // written.
 func TestWriteFigure(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	figure, err := DrawSweep("jain", sweepOf(t))
 	if err != nil {
 		t.Fatal(err)

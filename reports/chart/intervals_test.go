@@ -36,7 +36,7 @@ func drawSweep(t *testing.T, totals *SweepTotals, kind string) *Figure {
 }
 
 func TestDistributionIntervalsCover(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	const trials = 200
 	for kind, normal := range map[string]map[string]float64{
 		"handoff":  {"p5": -1.6449, "p25": -0.6745, "p50": 0, "p75": 0.6745, "p95": 1.6449},

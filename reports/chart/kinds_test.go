@@ -105,7 +105,7 @@ func feed(header history.Header, clients, rounds int, add func(e *history.Event)
 
 // TestPlotKinds compares SVG and CSV of each kind of plot with what was looked at before. Each is drawn twice.
 func TestPlotKinds(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	one := []Sample{sampleOf(t, busy(6, 90, "some/queue"), checker.Holds)}
 	story := []Sample{sampleOf(t, sample.Read(t, "loser-enters").History, checker.Violated)}
 	several := []Sample{
@@ -137,7 +137,7 @@ func sameTwice(t *testing.T, name string, figure func() (*Figure, error)) {
 	t.Helper()
 	f, err := figure()
 	first := drawFigure(t, f, err)
-	if long.Tests() {
+	if long.IsRelease() {
 		f, err = figure()
 		if second := drawFigure(t, f, err); !first.equal(second) {
 			t.Error("the second time it looks different")
@@ -208,7 +208,7 @@ func TestPlotsRefuse(t *testing.T) {
 
 // TestHostileNames draws names that would be mark-up, end lines or paint over terminals, and that are too long.
 func TestHostileNames(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	names := []string{
 		"<script>alert(\"1\")</script>&amp;", "two\nlines", "\x1b[31mred\x1b[0m\u202etfel", "../../etc/passwd",
 		strings.Repeat("long name ", 30), strings.Repeat("W", 400), "nul\x00", "",
@@ -360,9 +360,7 @@ func drawAll(t testing.TB, s Sample) int {
 // TestPlotsOfLongHistories checks by what is allocated that plots do not grow with the history beyond some words for
 // each call.
 func TestPlotsOfLongHistories(t *testing.T) {
-	if !long.Tests() {
-		t.Skip("it draws long histories; PICKLOCK_LONG=1 has it run")
-	}
+	long.ForRelease(t)
 	var before, after runtime.MemStats
 	cost := func(operations int) int64 {
 		s := lengthy(t, operations)

@@ -26,7 +26,7 @@ func waitsCell(random *rand.Rand, runs, waits int) *sweepCell {
 }
 
 func TestPercentileIntervalsCover(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	const trials = 200
 	for _, test := range []struct {
 		runs, waits, thousandths int

@@ -44,7 +44,7 @@ func drawFigure(t testing.TB, f *Figure, err error) drawn {
 
 // TestPlots compares the SVG and the CSV of a few plots with what was looked at before. Each is drawn twice.
 func TestPlots(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	crowd := crowd(20, 12)
 	for _, test := range []struct {
 		name string

@@ -45,7 +45,7 @@ func sweepOf(t testing.TB) []measure.SweepRun {
 }
 
 func TestSweepPlots(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	runs := sweepOf(t)
 	for _, kind := range SweepKinds() {
 		t.Run(kind, func(t *testing.T) {

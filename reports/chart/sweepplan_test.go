@@ -51,7 +51,7 @@ func gapsOf(totals *SweepTotals) (all []string) {
 }
 
 func TestIncompleteSweep(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	type runs = []measure.SweepRun
 	without := func(drop func(measure.SweepRun) bool) func(runs) runs {
 		return func(all runs) runs { return slices.DeleteFunc(all, drop) }

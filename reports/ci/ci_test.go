@@ -188,7 +188,7 @@ func TestGoldens(t *testing.T) {
 
 // TestFull writes an empty campaign, and one with more rows than anybody reads, in each format.
 func TestFull(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for name := range writers {
 		written(t, name, &Campaign{Schema: Schema})
 		if got := written(t, name, crowd(300)); name == "summary.md" && len(got) > mostSummary {

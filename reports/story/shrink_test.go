@@ -21,7 +21,7 @@ func shrinkEvery() int {
 	switch {
 	case *shrinkAll:
 		return 1
-	case long.Tests():
+	case long.IsRelease():
 		return 12
 	default:
 		return 48
@@ -35,7 +35,7 @@ const shrinkRuns = 1000
 // faults, 10 operations of clients and 12 steps of the story, those included that the story leaves out. How long it
 // may take is counted in runs. With -shrink.all it takes the whole library.
 func TestShrunkRunsAreSmall(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	var faults, operations, steps []int
 	var times []time.Duration
 	number := 0

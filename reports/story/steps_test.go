@@ -116,7 +116,7 @@ func TestSteps(t *testing.T) {
 // TestOmittedStepsLeaveNoGap reads long counterexamples as a user would: a key that expires was given a TTL, and one
 // that is set anew had gone.
 func TestOmittedStepsLeaveNoGap(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	const scenario = "clients: 3\nprogram: {others: [wait 1ms..50ms, lock, work 10ms..150ms, unlock, repeat]}\n" +
 		"faults: |\n  pause holder for 1100ms at 100ms..300ms\n  delay c1>redis by 540ms on c1 before PEXPIRE #2..4\n"
 	expiries := 0

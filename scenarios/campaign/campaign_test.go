@@ -113,7 +113,7 @@ func testQueue(mode string) Workers {
 // TestQueue checks that a campaign comes to the same when its blocks are run elsewhere, also if the queue dies now and
 // then, and that a hunt ends at once.
 func TestQueue(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	run := func(workers Workers) []*Row {
 		c := testCampaign(t, workers, calm)
 		c.Seeds = scenarios.SeedsUpTo(60)
@@ -380,7 +380,7 @@ func TestCampaignConfirms(t *testing.T) {
 
 // TestWorkerDies checks that a worker takes one seed with it and no more.
 func TestWorkerDies(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for _, number := range []int{1, 2} {
 		c := testCampaign(t, testWorkers(number, "die at seed 3"), calm)
 		c.Implementations = []string{"redis/setnx-px"}
@@ -522,7 +522,7 @@ func mustLoad(t *testing.T, word string) *scenarios.Scenario {
 
 // TestHunt checks that a hunt finds the first seed, however many look for it.
 func TestHunt(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	s := mustLoad(t, "dead-record")
 	prey := func(property, by string) []runner.Wanted {
 		t.Helper()

@@ -55,7 +55,7 @@ func TestCrashingWorker(*testing.T) {
 }
 
 func TestCrashCostsOnlyItsSeed(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for _, test := range []struct{ every, seeds, ran, crashes int }{
 		{every: 199, seeds: 1000, ran: 1000, crashes: 5}, // blocks have up to five seeds
 		{every: 1, seeds: 1000, ran: mostCrashes, crashes: mostCrashes},

@@ -94,7 +94,7 @@ var ignoreWhatDiffersInParts = cmpopts.IgnoreFields(Row{}, "Scenario", "Expectat
 // TestResumeProperty breaks campaigns off at any place, up to five times, and lets them go on: the rows are those of
 // one that was not disturbed, with or without a line that was not finished.
 func TestResumeProperty(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	campaign := func(twice bool) *Campaign {
 		c := testCampaign(t, Workers{}, calm, withFault("pause c1 for 100ms on c1 before EVAL"))
 		c.Seeds, c.Twice = scenarios.SeedsUpTo(320), twice

@@ -15,7 +15,7 @@ import (
 
 // The campaign is interrupted among the likely cases, and resumed.
 func TestOrderOfCasesChangesNoResult(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	const first = 25
 	c, dir := stepsCampaign(t, Workers{}), t.TempDir()
 	c.Seeds = nil

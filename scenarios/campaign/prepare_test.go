@@ -44,7 +44,7 @@ func countedBinary(t *testing.T, mode string) (*TestBinary, *atomic.Int64) {
 }
 
 func TestWorkersOfTheSurveyRunTheSeeds(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	want := runCampaign(t, stepsCampaign(t, Workers{}))[0]
 	if want.Scenario.Seeds < 20 {
 		t.Fatalf("only %d cases: %s", want.Scenario.Seeds, want.Scenario.Survey)
@@ -66,7 +66,7 @@ func TestWorkersOfTheSurveyRunTheSeeds(t *testing.T) {
 
 // The workers never answer, so only the clock can report progress and only the cut can end the campaign.
 func TestPreparationIsShownAndCutShort(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for _, byBudget := range []bool{true, false} {
 		b, started := countedBinary(t, "never answer")
 		c, enough := stepsCampaign(t, b.Workers(2)), make(chan struct{})
@@ -99,7 +99,7 @@ func TestPreparationIsShownAndCutShort(t *testing.T) {
 }
 
 func TestShardThatEndedWhileItPrepared(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	must := func(err error) {
 		t.Helper()
 		if err != nil {

@@ -15,7 +15,7 @@ import (
 
 // TestShardsProperty checks that merged shards equal an unsharded run, for any seeds, shard count and order.
 func TestShardsProperty(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	base := t.TempDir()
 	rapid.Check(t, func(rt *rapid.T) {
 		first := rapid.Uint64Range(0, 100).Draw(rt, "first")

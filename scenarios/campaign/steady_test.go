@@ -35,7 +35,7 @@ func polling(t *testing.T, until string, grants int) *measure.Summary {
 }
 
 func TestSteadyStateOfASaturatedServer(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	short, long := polling(t, "100ms", 7), polling(t, "100ms", 14)
 	if diff := cmp.Diff(short, polling(t, "40s", 7)); diff != "" {
 		t.Errorf("the result depends on until:\n%s", diff)

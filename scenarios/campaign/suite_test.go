@@ -19,7 +19,7 @@ var correctLocks = map[string]int{
 // TestSuite holds the correct locks of this module to the suite. Unlike a lock from elsewhere they are judged by their
 // records too. Over the wire the tests of the front door run the same locks.
 func TestSuite(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	for _, lock := range slices.Sorted(maps.Keys(correctLocks)) {
 		suiteHolds(t, lock, "", scenarios.SeedsUpTo(5), runner.Direct, runner.Wire)
 	}
@@ -27,7 +27,7 @@ func TestSuite(t *testing.T) {
 
 // TestOnceBlamed runs seeds in which a correct lock was blamed for what it cannot help.
 func TestOnceBlamed(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for _, test := range []struct {
 		lock, scenario string
 		seed           uint64

@@ -75,8 +75,8 @@ func TestRedisConfirms(t *testing.T) {
 		{"redis-clock-step", "redis/setnx-px", 1, 1, true}, // the server's clock jumps
 	} {
 		t.Run(test.scenario, func(t *testing.T) {
-			if test.slow && !long.Tests() {
-				t.Skip("it takes as long as the run; PICKLOCK_LONG=1 has it run")
+			if test.slow {
+				long.ForChange(t) // it takes as long as the run
 			}
 			exchanges := exchangesOf(t, test.scenario, test.implementation, test.seed)
 			result, err := confirm.Redis(t.Context(), clockwork.NewRealClock(), servers[:test.servers], exchanges)

@@ -372,9 +372,7 @@ func TestEveryKindOfFaultIsUsed(t *testing.T) {
 
 // TestCapabilities proves every capability and keeps the table of capabilities.md. Write it anew with -rewrite.
 func TestCapabilities(t *testing.T) {
-	if !long.Tests() {
-		t.Skip("it runs every capability with and without, which takes some seconds")
-	}
+	long.ForRelease(t)
 	var table strings.Builder
 	table.WriteString(capabilityHead)
 	for _, c := range capabilities {

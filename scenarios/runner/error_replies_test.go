@@ -9,7 +9,7 @@ import (
 
 // A release that was answered with LOADING or BUSY must not leave the handle holding.
 func TestBuiltInLocksRecoverFromErrorReplies(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for lock, servers := range map[string]string{
 		"redis/setnx-px": "1", "redis/getset-repaired": "1", "redis/pubsub": "1", "redis/redlock": "3",
 	} {

@@ -22,7 +22,7 @@ func TestEvidence(t *testing.T) {
 	requests, located := map[string]int{}, map[string]int{}
 	quick := []string{"dead-record", "lost-reply", "zk-behind", "zk-short-session"}
 	for _, s := range scenarios.Library() {
-		if !long.Tests() && !slices.Contains(quick, s.Name) || len(s.Implementations) == 0 {
+		if !long.IsRelease() && !slices.Contains(quick, s.Name) || len(s.Implementations) == 0 {
 			continue
 		}
 		setup := Setup{Scenario: s, Implementation: s.Implementations[0].Implementation, Seed: 1}
@@ -64,7 +64,7 @@ func TestEvidenceOfFaults(t *testing.T) {
 	quick := []string{"lost-reply", "failover-split", "failed-script", "pubsub-lost-message", "zk-partition", "zk-blip"}
 	hit, failovers := 0, 0
 	for _, s := range scenarios.Library() {
-		if !long.Tests() && !slices.Contains(quick, s.Name) || len(s.Implementations) == 0 || len(s.Ensemble()) > 1 &&
+		if !long.IsRelease() && !slices.Contains(quick, s.Name) || len(s.Implementations) == 0 || len(s.Ensemble()) > 1 &&
 			s.Server == scenarios.ZooKeeperMachine {
 			continue
 		}

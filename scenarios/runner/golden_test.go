@@ -40,7 +40,7 @@ func allRows(f func(s *scenarios.Scenario, implementation string)) {
 // someRows visits every eighth row, and every fourth where tests take their time.
 func someRows(f func(s *scenarios.Scenario, implementation string)) {
 	n, each := 0, 8
-	if long.Tests() {
+	if long.IsRelease() {
 		each = 4
 	}
 	rows(func(s *scenarios.Scenario, implementation string) {
@@ -69,9 +69,9 @@ func mustRun(t *testing.T, setup Setup) *Outcome {
 // TestGoldenHashes pins what every scenario does, over versions of the program and of its libraries: a changed hash is
 // a changed run, and must be meant. Run it with -rewrite then, and read the difference.
 func TestGoldenHashes(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	var got strings.Builder
-	all := (long.Tests() || *rewrite) && !testing.Short()
+	all := (long.IsRelease() || *rewrite) && !testing.Short()
 	seeds := uint64(1)
 	if all {
 		seeds = 3
@@ -108,7 +108,7 @@ func TestProcessorsDoNotMatter(t *testing.T) {
 	before := runtime.GOMAXPROCS(0)
 	defer runtime.GOMAXPROCS(before)
 	seeds := *seedsEach
-	if !long.Tests() {
+	if !long.IsRelease() {
 		seeds = 1
 	}
 	someRows(func(s *scenarios.Scenario, implementation string) {
@@ -129,9 +129,9 @@ func TestProcessorsDoNotMatter(t *testing.T) {
 // TestTransportsAgree runs every row over both transports. As long as no connection has to be opened anew, which takes
 // a greeting over the wire, everything happens at the same instants, and the hashes are equal.
 func TestTransportsAgree(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	seeds := uint64(3)
-	if !long.Tests() {
+	if !long.IsRelease() {
 		seeds = 1
 	}
 	compared := 0

@@ -69,7 +69,7 @@ func summary(events []history.Event) string {
 }
 
 func TestARunIsAFunctionOfItsSetup(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for _, transport := range []Transport{Direct, Wire} {
 		someRows(func(s *scenarios.Scenario, implementation string) {
 			setup := Setup{Scenario: s, Implementation: implementation, Seed: 7, Trace: sim.HashOnly, Transport: transport}
@@ -81,7 +81,7 @@ func TestARunIsAFunctionOfItsSetup(t *testing.T) {
 			if historyText(t, one.Timeline.History) != historyText(t, other.Timeline.History) {
 				t.Errorf("%s with %s over %s: two histories", s.Name, implementation, transport)
 			}
-			if !long.Tests() {
+			if !long.IsRelease() {
 				return
 			}
 			// The plan that the seed drew, given by hand, is the same run.
@@ -135,12 +135,12 @@ func TestSetupsThatCannotRun(t *testing.T) {
 
 // TestHistoriesMakeSense looks at many histories for what must be true of each.
 func TestHistoriesMakeSense(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for _, transport := range []Transport{Direct, Wire} {
 		someRows(func(s *scenarios.Scenario, implementation string) {
 			seeds := uint64(20)
 			switch {
-			case s.Until > 10*time.Second || !long.Tests():
+			case s.Until > 10*time.Second || !long.IsRelease():
 				seeds = 1
 			case transport == Wire:
 				seeds = 2

@@ -49,7 +49,7 @@ func mustShrink(t *testing.T, s *Shrink) *Shrunk {
 // TestShrink shrinks runs of different kinds and checks that the result is small, that it is a file by itself, and that
 // it still shows the same.
 func TestShrink(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	for _, test := range []struct {
 		scenario, implementation string
 		wanted                   runner.Wanted
@@ -82,7 +82,7 @@ func TestShrink(t *testing.T) {
 
 // A script that kept the target would draw a second fault beside the one that it lists.
 func TestShrunkScriptHasNoTarget(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	file := t.TempDir() + "/targeted.yaml"
 	writeTestFile(t, file, "{name: targeted, lock: {lease: 200ms}, target: acquire, clients: 3, heal: 1s, until: 2s,\n"+
 		"program: {others: [wait 1ms..9ms, lock, work 20ms, unlock, repeat 4]}}\n")
@@ -123,7 +123,7 @@ func asFile(t *testing.T, name string, shrunk *Shrunk) {
 // TestShrunkScenarioIsLikeAnyOther checks that the scenario of a shrunk run states what it shows, so that a campaign
 // passes it.
 func TestShrunkScenarioIsLikeAnyOther(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	shrunk := mustShrink(t, firstShrink(t, "dead-record", "redis/getset", runner.Wanted{Mechanism: "R1"}, ""))
 	s, err := scenarios.Parse("scenario.yaml", shrunk.Setup.Scenario.Text)
 	if err != nil {
@@ -140,7 +140,7 @@ func TestShrunkScenarioIsLikeAnyOther(t *testing.T) {
 
 // TestShrunkHasNothingToSpare leaves out by hand what is left, one thing at a time: none of it can go.
 func TestShrunkHasNothingToSpare(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	shrink := firstShrink(t, "late-getset", "redis/getset", runner.Wanted{Mechanism: "R2"}, "")
 	shrunk := mustShrink(t, shrink)
 	shows := func(c *candidate) bool {
@@ -186,7 +186,7 @@ func TestShrunkHasNothingToSpare(t *testing.T) {
 // TestShrinkKeepsTheCause shrinks violations that no mechanism explains, but that follow from one that the run shows
 // besides: no other may take its place.
 func TestShrinkKeepsTheCause(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	for _, test := range []struct {
 		scenario, implementation string
 		property                 checker.Property

@@ -81,7 +81,7 @@ func firstFailure(t *testing.T, setup *runner.Setup) (*runner.Outcome, runner.Ch
 
 // Each fault is late in a busy run, so its trigger counts calls or requests that shrinking drops.
 func TestShrinkingNeedsFewRuns(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for _, test := range []struct {
 		fault      string
 		operations int
@@ -115,7 +115,7 @@ func TestShrinkingNeedsFewRuns(t *testing.T) {
 }
 
 func TestExpectingFailedRecoveryChangesNoResult(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for fault, unrecovered := range map[string]bool{"": false, "crash c3 on c3 before PEXPIRE #6": true} {
 		var outcomes [2]*runner.Outcome
 		for i := range outcomes {

@@ -26,7 +26,7 @@ func shows(o *runner.Outcome, what string) bool {
 // TestDecisionsRepeatTheRun runs the library with the strategies that decide, and again with what they decided, written
 // down and read back: each run has to be the same, byte for byte.
 func TestDecisionsRepeatTheRun(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	seeds := uint64(2) // one for each strategy
 	decided := 0
 	for _, s := range scenarios.Library() {
@@ -153,9 +153,7 @@ func TestDeadlineMeetsDeadlines(t *testing.T) {
 // TestDeadlineNeedsAFifth holds the deadline strategy to its guarantee: on races with the end of a lease it finds what
 // there is to find with at most a fifth of the seeds that the uniform strategy takes.
 func TestDeadlineNeedsAFifth(t *testing.T) {
-	if !long.Tests() {
-		t.Skip("it runs some thousand seeds")
-	}
+	long.ForRelease(t)
 	for _, name := range []string{"race-dead-record", "race-unlock"} {
 		s, err := scenarios.Load(name)
 		if err != nil {

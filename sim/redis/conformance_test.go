@@ -395,13 +395,9 @@ func withinASecond(our, their string) bool {
 // TestConformanceRandom sends the same random commands to this server and to a real one, with every second seed in the
 // newer protocol and with client-side caching.
 func TestConformanceRandom(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	theirs := startReal(t)
-	seeds := uint64(6)
-	if long.Tests() {
-		seeds = 60
-	}
-	for seed := range seeds {
+	for seed := range uint64(60) {
 		ours := newSimulated(config{now: time.Now, version: debian})
 		theirs.send(999, []string{"FLUSHALL"})
 		theirs.receive(999)

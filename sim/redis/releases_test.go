@@ -79,7 +79,7 @@ func eachRecording(t *testing.T, f func(t *testing.T, path string, lines []strin
 }
 
 func TestReleases(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	eachRecording(t, func(t *testing.T, path string, lines []string, recorded []map[string]string) {
 		for _, version := range recordedVersions {
 			result := sim.Run(t, sim.Config{Seed: 1}, func(w *sim.World) {

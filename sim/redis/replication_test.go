@@ -145,12 +145,9 @@ $1\r\na\r\n
 // TestReplicationRandom sends random commands to a pair of each kind. What the replicas have then is the same, and the
 // same as on their primaries.
 func TestReplicationRandom(t *testing.T) {
+	long.ForChange(t)
 	theirs := startRealPair(t)
-	seeds := uint64(4)
-	if long.Tests() {
-		seeds = 40
-	}
-	for seed := range seeds {
+	for seed := range uint64(40) {
 		ours, generator := newSimulatedPair(time.Now, time.Now), newGenerator(1000+seed)
 		for _, args := range [][]string{{"FLUSHALL"}, {"SCRIPT", "FLUSH"}} {
 			theirs.send(9, args)

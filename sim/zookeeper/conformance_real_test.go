@@ -51,9 +51,7 @@ func startReal(t *testing.T, sweep time.Duration) *realServer {
 // freeAddresses finds loopback addresses for a ZooKeeper, if there is one on this machine and it is wanted.
 func freeAddresses(t *testing.T, n int) (addresses []string) {
 	t.Helper()
-	if !long.Tests() {
-		t.Skip("it starts a real ZooKeeper; PICKLOCK_LONG=1 has it run")
-	}
+	long.ForChange(t)
 	long.Program(t, "java")
 	if _, err := os.Stat(archive); err != nil {
 		long.Missing(t, "ZooKeeper is not installed: %v", err)

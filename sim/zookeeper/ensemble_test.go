@@ -164,9 +164,9 @@ func TestMinorityStops(t *testing.T) {
 // TestEnsembleKeepsWhatItSaid has clients create nodes while servers crash, pause, fall behind and part. Whatever was
 // acknowledged is there in the end, in the order in which it was, and on all servers alike.
 func TestEnsembleKeepsWhatItSaid(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	seeds := uint64(10)
-	if long.Tests() {
+	if long.IsRelease() {
 		seeds = 150
 	}
 	changes, made := 0, 0

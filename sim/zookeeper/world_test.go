@@ -244,7 +244,7 @@ func holdInTurn(p *sim.Process, held func()) {
 
 // TestWorldsRepeat: the unmodified client library gives the same world again, however many processors there are.
 func TestWorldsRepeat(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
 	for _, clients := range []int{3, 8, 50} {
 		for seed := range uint64(3) {

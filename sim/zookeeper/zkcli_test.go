@@ -17,7 +17,7 @@ import (
 // TestZkCli has the command line client of the ZooKeeper distribution create, list, watch, read, change and delete
 // nodes on a server in this process.
 func TestZkCli(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	const script = "/usr/share/zookeeper/bin/zkCli.sh"
 	_, err := os.Stat(script)
 	if err == nil {

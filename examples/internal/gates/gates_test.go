@@ -61,6 +61,9 @@ func TestGates(t *testing.T) {
 	gates := recorded(t).Go
 	for _, name := range slices.Sorted(maps.Keys(gates)) {
 		t.Run(name, func(t *testing.T) {
+			if name != "plain/owner" {
+				long.ForRelease(t)
+			}
 			lock := lockNamed(t, name)
 			lock.Known = gates[name].entries()
 			picklock.Test(t, lock)
@@ -76,6 +79,7 @@ func TestSignedEntries(t *testing.T) { runGates(t, "136acdfb") }
 func TestExactEntries(t *testing.T) { runGates(t, "2dcf3828") }
 
 func runGates(t *testing.T, release string) {
+	long.ForRelease(t)
 	var gates map[string][]picklock.Defect
 	text, err := os.ReadFile(filepath.Join("testdata", release+".json"))
 	if err = errors.Join(err, json.Unmarshal(text, &gates)); err != nil || len(gates) == 0 {
@@ -114,6 +118,7 @@ func lockNamed(t *testing.T, name string) picklock.Lock {
 //	npm ci --prefix guests/node
 //	PICKLOCK_GUEST_EXAMPLES=$PWD/guests go test ./internal/gates -run TestGuestGates/python
 func TestGuestGates(t *testing.T) {
+	long.ForRelease(t)
 	examples := os.Getenv("PICKLOCK_GUEST_EXAMPLES")
 	if examples == "" {
 		long.Missing(t, "PICKLOCK_GUEST_EXAMPLES does not name examples/guests with its libraries")

@@ -118,6 +118,7 @@ func install(t *testing.T, directory, requirement string) string {
 // command.
 func unpack(t *testing.T, release string) (directory, command string) {
 	t.Helper()
+	long.ForRelease(t)
 	if os.Getenv("PICKLOCK_GUEST_EXAMPLES") == "" {
 		long.Missing(t, "PICKLOCK_GUEST_EXAMPLES is not set, so the guests' runtimes may be missing")
 	}

@@ -24,7 +24,7 @@ var (
 
 // TestCells has a subtest LIBRARY/ADAPTER/COLUMN/FAULT for each trial.
 func TestCells(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	checkout, err := catalog.FindCheckout()
 	check(t, err)
 	labels, err := checkout.Labels()

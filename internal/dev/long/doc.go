@@ -1,9 +1,9 @@
-// Package long tells tests how much time to take. A plain go test runs the quick ones, and PICKLOCK_ALL=1 adds the
-// [Slow] ones. With PICKLOCK_LONG=1 they all go through many more seeds and histories, and others start a real
-// ZooKeeper, a browser or the Go tool.
+// Package long assigns tests to tiers. PICKLOCK_TIER selects one, and each tier includes those before it:
 //
-//	seeds := 5
-//	if long.Tests() {
-//		seeds = 500
-//	}
+//	quick      tests without a mark; the default
+//	change     tests that call [ForChange]; the default with -bench or -rewrite
+//	release    tests that call [ForRelease], and more seeds where a test asks [IsRelease]
+//
+// Without the variable, the tests that -run names run whatever their tier.
+// PICKLOCK_ALL=1 is another way to select change, and PICKLOCK_LONG=1 to select release.
 package long

@@ -12,9 +12,9 @@ import (
 )
 
 func TestOverlapsOfTheLibrary(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	seeds := uint64(1)
-	if long.Tests() {
+	if long.IsRelease() {
 		seeds = 3
 	}
 	runs, violated, excused := 0, 0, 0

@@ -39,7 +39,7 @@ func TestStepsOfTheLibrary(t *testing.T) {
 	verified := 0
 	for _, s := range scenarios.Library() {
 		i := slices.IndexFunc(s.Implementations, func(e scenarios.Expectation) bool { return len(e.Find) > 0 })
-		if i < 0 || !long.Tests() && !slices.Contains(quick, s.Name) {
+		if i < 0 || !long.IsRelease() && !slices.Contains(quick, s.Name) {
 			continue
 		}
 		setup := runner.Setup{Scenario: s, Implementation: s.Implementations[i].Implementation}

@@ -69,7 +69,7 @@ func baselineOf(listed map[string]int) *campaign.Baseline {
 }
 
 func TestDefects(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	type (
 		counts   = map[string]int
 		statuses = map[string]Status

@@ -11,7 +11,7 @@ import (
 )
 
 func TestLaterScenariosAreNotCounted(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for name, test := range map[string]struct {
 		shown      int    // in each of two counted scenarios
 		added      string // the scenario with 100 more

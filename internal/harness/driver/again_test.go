@@ -69,7 +69,7 @@ func TestRunAgainByChance(t *testing.T) {
 
 // TestChanceIsToldOnce has a sound lock wait as long as chance will have it, in each scenario of the suite.
 func TestChanceIsToldOnce(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	if os.Getenv(chosen) != "" {
 		lock := soundLock()
 		sound := lock.New

@@ -42,7 +42,7 @@ func TestConfined(t *testing.T) {
 		})
 		return
 	}
-	long.Only(t)
+	long.ForChange(t)
 	if err := confine.Available(); err != nil {
 		long.Missing(t, "%v", err)
 	}

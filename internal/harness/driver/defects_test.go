@@ -47,7 +47,7 @@ until: 20s
 `
 
 func TestDefects(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	const release, crash = "overlap/deleted/release", "code/failed/process"
 	if known, isChild := os.LookupEnv("KNOWN"); isChild {
 		picklock.Test(t, flawed(strings.Fields(known)...))

@@ -14,7 +14,7 @@ import (
 )
 
 func TestResultFormats(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	if locks, isChild := os.LookupEnv("LOCKS"); isChild {
 		for name := range strings.FieldsSeq(locks) {
 			t.Run(name, func(t *testing.T) {

@@ -170,7 +170,7 @@ var message = regexp.MustCompile(`(?m)^ +\w+_test\.go:\d+: `)
 
 // TestMisuse runs each misuse in a process of its own, where it fails with one line.
 func TestMisuse(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	const chosen = "MISUSE"
 	for _, misuse := range misuses {
 		t.Run(misuse.name, func(t *testing.T) {

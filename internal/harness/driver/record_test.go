@@ -54,7 +54,7 @@ func TestRecord(t *testing.T) {
 		picklock.Test(t, checkedLock(edit))
 		return
 	}
-	long.Only(t)
+	long.ForChange(t)
 	directory := t.TempDir()
 	expect := func(edit, flags, want string) {
 		t.Helper()

@@ -79,7 +79,7 @@ func TestDefectDoesNotHideAWarning(t *testing.T) {
 		picklock.Test(t, queueLock(watch == "exists"))
 		return
 	}
-	long.Slow(t)
+	long.ForChange(t)
 	source, err := os.ReadFile("warnings_test.go")
 	if err != nil {
 		t.Fatal(err)

@@ -14,7 +14,7 @@ import (
 // TestWorkersCleanUp checks that the processes that run the seeds of a test come to its end, where a test stops the
 // servers that it has started for itself.
 func TestWorkersCleanUp(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	const variable = "STARTED"
 	folder := os.Getenv(variable)
 	if folder == "" {
@@ -36,7 +36,7 @@ func TestWorkersCleanUp(t *testing.T) {
 // TestRefusedLock has a lock with a long lease refuse at once: asked a thousand times a second, it would take most of
 // the time of a test.
 func TestRefusedLock(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	runOneSeed(t)
 	lock := soundLock()
 	lock.Lease = 10 * time.Second

@@ -33,10 +33,7 @@ type subject struct {
 // needRuntime marks a test that starts a guest as slow. A plain go test starts them only in TestConformance.
 func needRuntime(t testing.TB, file string) {
 	t.Helper()
-	long.Slow(t)
-	if languageOf(file).name == "java" {
-		long.Only(t) // compiling takes seconds
-	}
+	long.ForChange(t)
 	needInstalled(t, file)
 }
 
@@ -174,7 +171,7 @@ func TestConformance(t *testing.T) {
 				})
 			}
 			t.Run("source", s.testSource)
-			if !long.All() {
+			if long.IsQuick() {
 				return
 			}
 			t.Run("containers", s.testContainers)

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 const application = "./application"
@@ -21,6 +23,7 @@ func TestApplications(t *testing.T) {
 }
 
 func TestDeployments(t *testing.T) {
+	long.ForRelease(t)
 	newModule(t).expect(map[string]string{
 		"Cluster":       passes,
 		"ClusterBroken": `overlap/` + replays,

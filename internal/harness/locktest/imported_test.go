@@ -15,6 +15,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 )
 
@@ -154,6 +155,7 @@ func TestUninstrumentedDependencyIsNamed(t *testing.T) {
 
 // With -trimpath the three places share their compiled packages.
 func TestSameResultWhereverTheLockLies(t *testing.T) {
+	long.ForRelease(t)
 	template := newModule(t)
 	command := filepath.Join(t.TempDir(), "picklock.exe")
 	template.run("go", "build", "-o", command, "github.com/picklock-dev/picklock/cmd/picklock")

@@ -21,9 +21,7 @@ type module struct {
 }
 
 func newModule(t *testing.T) *module {
-	if !long.Tests() {
-		t.Skip("it builds the standard library again; PICKLOCK_LONG=1 runs it")
-	}
+	long.ForChange(t)
 	repository, err := filepath.Abs("../../..")
 	m := &module{T: t, folder: t.TempDir()}
 	m.check(err)
@@ -179,6 +177,7 @@ func TestPreemption(t *testing.T) {
 }
 
 func TestSpinLoop(t *testing.T) {
+	long.ForRelease(t)
 	m := newModule(t)
 	m.expect(map[string]string{"TimerSpin": `spin-loop on c\d` + withStack}, "-picklock.seed=1", "-picklock.shrink=0s")
 	// The seeds after a spin run too. Only the first may take the watchdog's 20 s, or the timeout ends the run.
@@ -214,6 +213,7 @@ func TestRace(t *testing.T) {
 }
 
 func TestCoverage(t *testing.T) {
+	long.ForRelease(t)
 	m := newModule(t)
 	m.expect(map[string]string{"Correct": passes}, "-short", "-coverprofile=profile", "-coverpkg=./...")
 	m.match(m.run("go", "tool", "cover", "-func=profile"), `pause\s+100.0%`)
@@ -223,6 +223,7 @@ func TestCoverage(t *testing.T) {
 }
 
 func TestUsersOverlay(t *testing.T) {
+	long.ForRelease(t)
 	m := newModule(t)
 	m.write("mutant.txt", strings.Replace(m.read("testdata/locks/lock.go"), "won ||", "won || true ||", 1))
 	m.write("overlay.json", `{"Replace": {"lock.go": "mutant.txt"}}`)
@@ -231,6 +232,7 @@ func TestUsersOverlay(t *testing.T) {
 }
 
 func TestDelve(t *testing.T) {
+	long.ForRelease(t)
 	m := newModule(t)
 	long.Program(t, "dlv")
 	program := filepath.Join(m.folder, "picklock.exe")
@@ -263,6 +265,7 @@ func TestOutputOfOneSeed(t *testing.T) {
 }
 
 func TestBinaryOlderThanItsSources(t *testing.T) {
+	long.ForRelease(t)
 	m := newModule(t)
 	program := filepath.Join(m.folder, "locks.exe")
 	m.run("go", "test", "-c", "-o", program)
@@ -274,6 +277,7 @@ func TestBinaryOlderThanItsSources(t *testing.T) {
 }
 
 func TestWithoutToolchain(t *testing.T) {
+	long.ForRelease(t)
 	m := newModule(t)
 	program := filepath.Join(m.folder, "locks.exe")
 	m.run("go", "test", "-c", "-o", program)

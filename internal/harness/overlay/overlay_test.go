@@ -13,9 +13,7 @@ import (
 
 // TestMachineClocks builds the tests in testdata/clocks with machine clocks and runs them on one and two processors.
 func TestMachineClocks(t *testing.T) {
-	if !long.Tests() {
-		t.Skip("it builds the standard library anew; PICKLOCK_LONG=1 has it run")
-	}
+	long.ForChange(t)
 	long.Program(t, "go")
 	sources, err := filepath.Glob("testdata/clocks/*.go")
 	if err != nil || len(sources) == 0 {

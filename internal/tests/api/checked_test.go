@@ -63,7 +63,7 @@ func runScenario(t *testing.T, job picklock.Job, name string) []*campaign.Row {
 
 // A correct job has a guarantee listed as checked only in scenarios that find the bug which breaks it.
 func TestCheckedMeansThatTheBugWouldBeFound(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	chance.Prepare(t)
 	properties := []checker.Property{checker.MutualExclusion, checker.ReleaseByOwner, checker.Orphan, checker.Recovery}
 	listed := map[checker.Property][]bool{}

@@ -13,7 +13,7 @@ import (
 
 // TestFailoverIsReported expects a lost hold to be logged as a limitation, unless the lock claims to be Replicated.
 func TestFailoverIsReported(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	for _, test := range []struct {
 		name, want string
 		replicated bool

@@ -20,9 +20,7 @@ var block = regexp.MustCompile("(?ms)(?:`([a-z_/]+\\.go)`[^`]*)?^```([a-z]+)\n(.
 
 // TestLockTutorial follows the tutorial word by word, in a module of its own.
 func TestLockTutorial(t *testing.T) {
-	if !long.Tests() {
-		t.Skip("it builds a module of its own; PICKLOCK_LONG=1 has it run")
-	}
+	long.ForRelease(t)
 	text, err := os.ReadFile(gatePage)
 	if err != nil {
 		t.Fatal(err)

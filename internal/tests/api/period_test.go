@@ -14,7 +14,7 @@ import (
 )
 
 func TestHowCasesWaitForThePeriod(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	type waiting struct{ Period, Exits bool }
 	for name, test := range map[string]struct {
 		every time.Duration

@@ -34,7 +34,7 @@ func countingLock(span time.Duration, heeds bool) picklock.Lock {
 }
 
 func TestSection(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for _, test := range []struct {
 		name, want string
 		lock       picklock.Lock

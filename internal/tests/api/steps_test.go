@@ -46,7 +46,7 @@ func getThenSet(t *testing.T, lease time.Duration, repaired bool) *campaign.Camp
 }
 
 func TestStepsHitTheWindowAtEveryLease(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for _, lease := range []time.Duration{100 * time.Millisecond, 10 * time.Minute, 7 * 24 * time.Hour} {
 		for _, repaired := range []bool{false, true} {
 			rows, err := getThenSet(t, lease, repaired).Run(t.Context())
@@ -67,7 +67,7 @@ func TestStepsHitTheWindowAtEveryLease(t *testing.T) {
 }
 
 func TestShardsOfStepsAddUp(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	c := getThenSet(t, time.Minute, true)
 	whole, err := c.Run(t.Context())
 	if err != nil || len(whole[0].Omissions()) > 0 {
@@ -103,7 +103,7 @@ func TestShardsOfStepsAddUp(t *testing.T) {
 
 // A follower of this loop exits, so only its restart within the declared time gives a leader.
 func TestStepsRestartALoopInTime(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	loop := picklock.Leader{Lease: time.Second, Within: 2 * time.Second, Restarts: 200 * time.Millisecond}
 	loop.New = func(m *picklock.Machine) (func(context.Context) error, error) {
 		db := m.Redis()
@@ -166,7 +166,7 @@ func TestSurveyOfACallThatSpinsEndsEarly(t *testing.T) {
 }
 
 func TestStepsAfterALongBaseRunAreReported(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for requests, want := range map[int]bool{10: false, 4000: true} {
 		job := picklock.Job{Lease: time.Hour, Longest: time.Minute}
 		job.New = func(m *picklock.Machine) (func(context.Context) error, error) {

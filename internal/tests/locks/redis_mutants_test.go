@@ -56,7 +56,7 @@ func redisScenario(t *testing.T, lock impl.Entry, name string) *scenarios.Scenar
 
 // TestRedisGrantCounts requires a number of grants from the Locker, which the mutant must miss.
 func TestRedisGrantCounts(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	for _, test := range []struct {
 		scenario, mutant string
 		least            int
@@ -84,7 +84,7 @@ func TestRedisGrantCounts(t *testing.T) {
 
 // TestRedisMutants requires for each safeguard a default seed that fails without it, and passes with it.
 func TestRedisMutants(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	locker, err := runner.Lookup("redis/locker")
 	if err != nil {
 		t.Fatal(err)

@@ -15,7 +15,6 @@ import (
 func testSingleOwner[L impl.Lock](
 	t *testing.T, l picklock.Lock, construct func(impl.Environment, impl.Settings) (L, error),
 ) {
-	long.Only(t)
 	l.Lease, l.CleansUp = redisLease, true
 	l.New = func(m *picklock.Machine) (picklock.Mutex, error) {
 		env := m.Environment()
@@ -36,22 +35,31 @@ func testSingleOwner[L impl.Lock](
 }
 
 func TestRedisSetNX(t *testing.T) {
+	long.ForRelease(t)
 	testSingleOwner(t, picklock.Lock{Renews: true}, redislock.NewSetNX)
 }
 
 func TestRedisPubSub(t *testing.T) {
+	long.ForRelease(t)
 	testSingleOwner(t, picklock.Lock{Renews: true}, redislock.NewPubSub)
 }
 
 func TestRedisPubSubCluster(t *testing.T) {
+	long.ForRelease(t)
 	testSingleOwner(t, picklock.Lock{Renews: true, Cluster: true}, redislock.NewPubSub)
 }
 
 func TestRedisRepaired(t *testing.T) {
+	long.ForRelease(t)
 	testSingleOwner(t, picklock.Lock{Reentrant: true}, redislock.NewRepaired)
 }
 
 func TestRedisRedlock(t *testing.T) {
+	long.ForRelease(t)
+	testRedlock(t)
+}
+
+func testRedlock(t *testing.T) {
 	testSingleOwner(t, picklock.Lock{Renews: true, Servers: 3}, redislock.NewRedlock)
 }
 
@@ -62,6 +70,7 @@ func TestRedlockAfterAnEmptyRestart(t *testing.T) { testRedlockSeed(t, "100896")
 func TestRedlockWithAnEvictionInItsAcquire(t *testing.T) { testRedlockSeed(t, "108207") }
 
 func testRedlockSeed(t *testing.T, seed string) {
+	long.ForChange(t)
 	for name, value := range map[string]string{"picklock.scenario": "generated", "picklock.seed": seed} {
 		before := flag.Lookup(name).Value.String()
 		if err := flag.Set(name, value); err != nil {
@@ -69,5 +78,5 @@ func testRedlockSeed(t *testing.T, seed string) {
 		}
 		t.Cleanup(func() { _ = flag.Set(name, before) })
 	}
-	TestRedisRedlock(t)
+	testRedlock(t)
 }

@@ -48,7 +48,6 @@ func throughDo(m *picklock.Machine, locks *redislock.Locker) picklock.Mutex {
 func testRedisLocker(
 	t *testing.T, l picklock.Lock, connect redisClient, adapt func(*picklock.Machine, *redislock.Locker) picklock.Mutex,
 ) {
-	long.Only(t)
 	l.New = func(m *picklock.Machine) (picklock.Mutex, error) {
 		options := []redislock.Option{redislock.WithLease(m.Lease())}
 		if l.Replicated {
@@ -66,17 +65,27 @@ func testRedisLocker(
 	picklock.Test(t, withLockerGuarantees(l))
 }
 
-func TestRedisLocker(t *testing.T)   { testRedisLocker(t, picklock.Lock{}, standalone, throughAcquire) }
-func TestRedisLockerDo(t *testing.T) { testRedisLocker(t, picklock.Lock{}, standalone, throughDo) }
+func TestRedisLocker(t *testing.T) {
+	long.ForChange(t)
+	testRedisLocker(t, picklock.Lock{}, standalone, throughAcquire)
+}
+
+func TestRedisLockerDo(t *testing.T) {
+	long.ForRelease(t)
+	testRedisLocker(t, picklock.Lock{}, standalone, throughDo)
+}
 
 func TestRedisLockerSentinel(t *testing.T) {
+	long.ForRelease(t)
 	testRedisLocker(t, picklock.Lock{Replicated: true}, sentinel, throughAcquire)
 }
 
 func TestRedisLockerCluster(t *testing.T) {
+	long.ForRelease(t)
 	testRedisLocker(t, picklock.Lock{Cluster: true}, cluster, throughAcquire)
 }
 
 func TestRedisLockerClusterReplicas(t *testing.T) {
+	long.ForRelease(t)
 	testRedisLocker(t, picklock.Lock{Cluster: true, Replicated: true}, cluster, throughAcquire)
 }

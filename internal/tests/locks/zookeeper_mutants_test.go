@@ -54,7 +54,7 @@ var zooKeeperLibraryKillers = map[string]string{
 
 // TestZooKeeperMutants requires for each safeguard a default seed that fails without it, and passes with it.
 func TestZooKeeperMutants(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	for _, lock := range []string{"zk/locker", "zk/fair-repaired"} {
 		for _, ablation := range builtIn(t, lock).Ablations {
 			name := lock + "!" + ablation.Name

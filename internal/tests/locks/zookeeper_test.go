@@ -25,7 +25,6 @@ func builtIn(t *testing.T, name string) impl.Entry {
 
 // zooKeeperLock declares all that a ZooKeeper lock of the catalogue promises. It runs on the machine's connection.
 func zooKeeperLock(t *testing.T, name string) picklock.Lock {
-	long.Only(t)
 	entry := builtIn(t, name)
 	return picklock.Lock{
 		ZooKeeper: true, Lease: sessionTimeout, Renews: true, Reentrant: true, Fair: true, CleansUp: true, Keys: 1,
@@ -45,19 +44,29 @@ func onEnsemble(l picklock.Lock) picklock.Lock {
 	return l
 }
 
-func TestZooKeeperRepaired(t *testing.T) { picklock.Test(t, zooKeeperLock(t, "zk/fair-repaired")) }
-func TestZooKeeperLocker(t *testing.T)   { picklock.Test(t, zooKeeperLock(t, "zk/locker")) }
+func TestZooKeeperRepaired(t *testing.T) {
+	long.ForRelease(t)
+	picklock.Test(t, zooKeeperLock(t, "zk/fair-repaired"))
+}
+
+func TestZooKeeperLocker(t *testing.T) {
+	long.ForChange(t)
+	picklock.Test(t, zooKeeperLock(t, "zk/locker"))
+}
 
 func TestZooKeeperRepairedEnsemble(t *testing.T) {
+	long.ForRelease(t)
 	picklock.Test(t, onEnsemble(zooKeeperLock(t, "zk/fair-repaired")))
 }
 
 func TestZooKeeperLockerEnsemble(t *testing.T) {
+	long.ForRelease(t)
 	picklock.Test(t, onEnsemble(zooKeeperLock(t, "zk/locker")))
 }
 
 // TestZooKeeperConnect uses only the public API, with a connection of the Locker's own.
 func TestZooKeeperConnect(t *testing.T) {
+	long.ForRelease(t)
 	l := zooKeeperLock(t, "zk/locker")
 	l.New = func(m *picklock.Machine) (picklock.Mutex, error) {
 		dial := func(network, address string, timeout time.Duration) (net.Conn, error) {

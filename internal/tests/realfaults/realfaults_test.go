@@ -34,13 +34,13 @@ func (o outcome) union() (all anomalies) {
 }
 
 func TestFaults(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	logging.Disable()
 	for _, tr := range trials {
-		if testing.Short() && !tr.short {
-			continue
-		}
 		t.Run(tr.on.name+"/"+tr.name, func(t *testing.T) {
+			if !tr.forChange {
+				long.ForRelease(t)
+			}
 			var predicted outcome
 			step(t, "simulated", func(t *testing.T) { predicted = tr.predict(t) })
 			t.Parallel() // only now, because a simulation seeds the random generators of the process

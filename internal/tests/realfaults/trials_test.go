@@ -12,7 +12,7 @@ type trial struct {
 	control *lock
 	// available says that the rivals must get the lock while the fault lasts, unless the holder keeps it.
 	available bool
-	short     bool // it also runs with -short
+	forChange bool // the other trials run only for a release
 }
 
 const silently = "for 4 leases silent at $0"
@@ -26,14 +26,14 @@ var (
 
 var trials = []trial{
 	{
-		on: oneRedis, name: "holder partitioned", fault: partitionHolder{}, available: true, short: true,
+		on: oneRedis, name: "holder partitioned", fault: partitionHolder{}, available: true, forChange: true,
 		simulated: cuts("c1", "redis", silently),
 	},
 	{on: oneRedis, name: "paused", fault: pauseServer{}, simulated: "pause redis for 3 leases at $0"},
 	{on: oneRedis, name: "writes refused", fault: refuseWrites{}, simulated: "noreplicas redis for 0.33 leases at $0"},
 	{on: oneRedis, name: "restarted with its data", fault: restartServers{}, simulated: "restart redis at $0"},
 	{
-		on: oneRedis, name: "restarted empty, holder partitioned", fault: restartServers{empty: true}, short: true,
+		on: oneRedis, name: "restarted empty, holder partitioned", fault: restartServers{empty: true}, forChange: true,
 		simulated: cuts("c1", "redis", silently) + "restart redis empty at $0", hazard: dataLoss, control: setNX,
 	},
 
@@ -90,7 +90,8 @@ var trials = []trial{
 		simulated: cuts("c1", "zookeeper replica1 replica2", silently),
 	},
 	{
-		on: atFollower, name: "follower partitioned with the holder", fault: partitionServer{}, available: true, short: true,
+		on: atFollower, name: "follower partitioned with the holder", fault: partitionServer{}, available: true,
+		forChange: true,
 		simulated: cuts("c1 replica1", "c2 c3 zookeeper replica2", silently), hazard: staleServer, control: readProof,
 	},
 	{

@@ -47,7 +47,7 @@ func concrete(t *testing.T, s *scenarios.Scenario, l tested, seed uint64) (*scen
 
 // The pairs that are wanted are listed here anew, and a condition counts only if the drawn case really has it.
 func TestDefaultSeedsCoverAllPairs(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	met := map[string]bool{}
 	for kind, l := range subjects() {
 		crossed, seen := l.scenario("crossed"), map[[2]string]bool{}
@@ -110,7 +110,7 @@ func TestWorkloadsAreInTheSuite(t *testing.T) {
 
 // A saved failure is the concrete scenario and the plan, so both must be read back to the same case.
 func TestDrawnCasesAreFiles(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	for kind, l := range subjects() {
 		for _, name := range []string{"crossed", "extremes", "generated"} {
 			for seed := uint64(1); seed <= 40; seed++ {
@@ -134,7 +134,7 @@ func TestDrawnCasesAreFiles(t *testing.T) {
 }
 
 func TestLiftRemovesOneCondition(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for kind, l := range subjects() {
 		for seed := uint64(1); seed <= 20; seed++ {
 			s, plan := concrete(t, l.scenario("crossed"), l, seed)

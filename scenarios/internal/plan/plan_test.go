@@ -11,7 +11,7 @@ import (
 
 // A shrunk run is saved as a scenario, which must not draw further faults in any of the three ways.
 func TestFixedScenarioDrawsNothing(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for kind, suite := range suites() {
 		for _, s := range suite {
 			for _, e := range append(s.Implementations, scenarios.Expectation{}) {

@@ -56,7 +56,7 @@ func digest(s *scenarios.Scenario, implementation string, seeds uint64) string {
 // and is never rewritten. Its columns are the kind of lock, the scenario, the lock if it has faults of its own, the
 // number of default seeds and the digest.
 func TestReleasedSeedsKeepTheirFaults(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	released, err := os.ReadFile("testdata/released-plans.txt")
 	if err != nil {
 		t.Fatal(err)

@@ -13,7 +13,7 @@ import (
 
 // TestEachFaultDoesHarm names, for each column, a lock that it breaks and one that survives it.
 func TestEachFaultDoesHarm(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	witnesses := map[string]struct {
 		broken   string
 		by       result

@@ -16,7 +16,7 @@ import (
 // TestOtherScenariosAgree tries to break the good cells with cases that were not written for the table: the library's
 // scenarios and the enumerated cases. If one kind of fault breaks a lock there, its column must say so.
 func TestOtherScenariosAgree(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	for _, name := range defaultLocks() {
 		t.Run(name.String(), func(t *testing.T) {
 			l, runs := cellOf(t, name.String(), "none").lock, 0

@@ -34,7 +34,7 @@ var beyondTheTable = map[string][]string{
 // TestMutantsGetWorseRows measures how hard the table tries: nine in ten mutants must have a result that their lock has
 // not.
 func TestMutantsGetWorseRows(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	tried, missed := 0, []string(nil)
 	for _, entry := range runner.Catalogue().List() {
 		for _, a := range entry.Ablations {

@@ -24,7 +24,7 @@ import (
 // TestPlottedRates draws the plots of the default command. It repeats the runs of each point, and counts the grants in
 // their raw events.
 func TestPlottedRates(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	c := &command{flags: source.SearchFlags{In: &source.LockSource{}, Seeds: scenarios.SeedsUpTo(1)}}
 	cmd := &cobra.Command{}
 	cmd.SetContext(t.Context())

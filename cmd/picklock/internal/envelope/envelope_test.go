@@ -73,7 +73,7 @@ var papers = []paper{
 
 // TestEnvelopeAgreesWithPaper checks measured thresholds against derived ones, to within one latency.
 func TestEnvelopeAgreesWithPaper(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	for _, p := range papers {
 		for _, lease := range p.leases {
 			for _, latency := range []time.Duration{time.Millisecond, 4 * time.Millisecond} {

@@ -92,9 +92,9 @@ var everyScenario = flag.Bool("every-scenario", false, "compare with random sear
 // TestAgreesWithRandomSearch checks that the search breaks every lock and mutant that random search breaks in the
 // same scenario, with other seeds than those of the cross-check.
 func TestAgreesWithRandomSearch(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	worlds, family, seeds := []string{tiny}, "redis/setnx-px", 20
-	if long.Tests() {
+	if long.IsRelease() {
 		worlds, family, seeds = []string{tiny, tinyZooKeeper}, "", 40
 	}
 	if *everyScenario {
@@ -147,9 +147,9 @@ func locksFor(s *scenarios.Scenario, family string) (locks []string) {
 }
 
 func TestCorrectLocksAreComplete(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	cases := [][2]string{{tiny, "redis/setnx-px"}}
-	if long.Tests() {
+	if long.IsRelease() {
 		cases = append(cases, [2]string{tiny, "redis/getset-repaired"}, [2]string{tinyZooKeeper, "zk/fair-repaired"})
 	}
 	for _, c := range cases {
@@ -165,7 +165,7 @@ func TestCorrectLocksAreComplete(t *testing.T) {
 }
 
 func TestIncomplete(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	entry, err := runner.Catalogue().Lookup("redis/setnx-px")
 	if err != nil {
 		t.Fatal(err)
@@ -205,7 +205,7 @@ func TestIncomplete(t *testing.T) {
 // TestEnumerationFinds does not rely on the cross-check.
 func TestEnumerationFinds(t *testing.T) {
 	cases := [][2]string{{tiny, "redis/setnx-px!token-reused"}, {"small-crash", "redis/setnx-px!no-validity-check"}}
-	if long.Tests() {
+	if long.IsRelease() {
 		cases = append(cases, [2]string{"small-lost", "redis/setnx-px!release-without-compare"},
 			[2]string{tinyZooKeeper, "zk/fair"})
 	}

@@ -74,7 +74,7 @@ func supplied(t *testing.T, scenario string, gullible func(*timed, bool) bool) S
 
 // The counter outlives each call, and no message shows it.
 func TestPrivateCounter(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	afterSlowAttempts := func(n int) Search {
 		return supplied(t, retries, func(l *timed, _ bool) bool {
 			slow := 0
@@ -100,7 +100,7 @@ func TestPrivateCounter(t *testing.T) {
 }
 
 func TestMergingLosesNoObservation(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	const race = `{name: race, clients: 2, network: 1ms..2ms, until: 100ms,
   program: {c1: [try, work 1ms, unlock], c2: [try, unlock, try, unlock]}}`
 	observe := func(unmerged bool) (seen map[string]bool, runs int) {

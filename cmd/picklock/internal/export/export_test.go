@@ -127,10 +127,10 @@ func hostileRun() export.Run {
 
 // TestLibrary validates both exports of built-in scenarios, and that doc.go lists every category that they use.
 func TestLibrary(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	listed := documented(t)
 	for i, scenario := range scenarios.Library() {
-		if scenario.Name == "reentrant-test" || !long.Tests() && i%12 != 0 {
+		if scenario.Name == "reentrant-test" || !long.IsRelease() && i%12 != 0 {
 			continue
 		}
 		t.Run(scenario.Name, func(t *testing.T) {

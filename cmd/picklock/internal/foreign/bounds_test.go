@@ -29,7 +29,7 @@ func (e *endless) Read(p []byte) (int, error) {
 
 // TestEndlessLine checks that a 1 GB line is refused in bounded memory.
 func TestEndlessLine(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	const mostMemory = 256 << 20
 	for _, test := range []struct {
 		name, beginning, rest, want string

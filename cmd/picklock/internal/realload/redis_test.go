@@ -17,7 +17,7 @@ import (
 )
 
 func TestCalibratesANodeOfACluster(t *testing.T) {
-	long.Only(t)
+	long.ForChange(t)
 	if _, err := exec.LookPath("redis-server"); err != nil {
 		t.Skip("it needs redis-server")
 	}

@@ -73,7 +73,7 @@ func TestPorcupineHistories(t *testing.T) {
 		"c01-ok": checker.Holds, "c10-ok": checker.Holds, "c50-ok": checker.Holds,
 		"c01-bad": checker.Violated, "c10-bad": checker.Violated, "c50-bad": checker.Violated,
 	} {
-		if strings.HasPrefix(name, "c50") && !long.Tests() {
+		if strings.HasPrefix(name, "c50") && !long.IsRelease() {
 			continue
 		}
 		r := open(t, filepath.Join(folder, "kv", name+".txt"), foreign.Auto)

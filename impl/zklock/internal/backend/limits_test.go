@@ -14,7 +14,7 @@ import (
 )
 
 func TestOneWriteRenewsAllHolds(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	safeguard(t, func(r *rig) error {
 		p, admin := r.connect(), r.admin()
 		holds := make([]impl.Hold, 200) // their paths fill seven renewals
@@ -43,7 +43,7 @@ func TestOneWriteRenewsAllHolds(t *testing.T) {
 
 // The server needs a third of the session timeout to answer one request of each call.
 func TestRenewalOvertakesABurstOfCalls(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	safeguard(t, func(r *rig) error {
 		const calls = 600
 		r.service = r.timeout / 3 / calls
@@ -62,7 +62,7 @@ func TestRenewalOvertakesABurstOfCalls(t *testing.T) {
 }
 
 func TestPathsFitIntoOneTransaction(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	safeguard(t, func(r *rig) error {
 		const nameBytes, serverLimit = 4000, 1<<20 - 1
 		p := r.connect()

@@ -57,7 +57,7 @@ func (l crowdLoad) rate(r *rig) float64 {
 }
 
 func TestOverloadFromManyProcesses(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	safeguard(t, func(r *rig) error {
 		if rate := (crowdLoad{20, 6, 5 * time.Millisecond, 400 * time.Millisecond}).rate(r); rate < 0.8 {
 			return fmt.Errorf("%.2f of the capacity is left", rate)

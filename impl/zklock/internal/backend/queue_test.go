@@ -61,7 +61,7 @@ func overload(r *rig, wrap func(context.Context) context.Context) error {
 }
 
 func TestOverload(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	safeguard(t, func(r *rig) error {
 		return overload(r, func(ctx context.Context) context.Context { return ctx })
 	}, func(b *Backend) { unboundedNodes(b); neverLeaves(b) })

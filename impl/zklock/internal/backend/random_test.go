@@ -35,7 +35,7 @@ func (s *section) enter(hold impl.Hold) {
 // TestCrowdUnderFaults has more callers than nodes, which no scenario of the suite has. They try, wait and give up
 // while connections fail and sessions expire.
 func TestCrowdUnderFaults(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for seed := range *seeds {
 		if err := run(t, func(r *rig) error { return crowd(r, seed) }, func(*Backend) {}); err != nil {
 			t.Errorf("seed %d: %v", seed, err)

@@ -36,7 +36,7 @@ func throughoutAPeriod(r *rig, age time.Duration, addresses []string, fault func
 
 // TestOutages has the promises of WithSessionTimeout at their limits.
 func TestOutages(t *testing.T) {
-	long.Slow(t)
+	long.ForChange(t)
 	for _, timeout := range []time.Duration{4 * time.Second, 10 * time.Second} {
 		for name, test := range map[string]struct {
 			kind        outage

@@ -42,7 +42,7 @@ type namedLocks interface {
 }
 
 func TestRedis(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	t.Parallel()
 	logging.Disable()
 	network := realserver.NewNetwork(t)
@@ -55,7 +55,7 @@ func TestRedis(t *testing.T) {
 }
 
 func TestZooKeeper(t *testing.T) {
-	long.Only(t)
+	long.ForRelease(t)
 	t.Parallel()
 	network := realserver.NewNetwork(t)
 	var servers []*realserver.Server
