@@ -224,6 +224,8 @@ func TestStoredVerdictsAreReadWhole(t *testing.T) {
 		"2dcf3828/run", "2dcf3828/run/shrunk", "09924f68/run", "09924f68/run/shrunk",
 		"821d2c2b/run", "821d2c2b/run/shrunk",
 		"821d2c2b/compare/assumed-deadline", "821d2c2b/compare/redial", "821d2c2b/compare/stale",
+		"ca5355ba/run", "ca5355ba/run/shrunk",
+		"ca5355ba/compare/failover", "ca5355ba/compare/refused", "ca5355ba/compare/resent",
 	} {
 		run, err := reports.ReadRun(filepath.Join("testdata", "stored", dir))
 		if err != nil {

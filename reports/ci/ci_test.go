@@ -358,6 +358,9 @@ func TestFingerprintSurvivesAnotherFix(t *testing.T) {
 		c.Defects[i].Name, c.Defects[i].Part, c.Defects[i].Identity = "leader/two/not-owner", i+1, identity
 	}
 	before := fingerprints()
+	if released := "b8bd990c1abbb1ba69a095bdd4936d3f"; before[0] != released {
+		t.Errorf("got %s, but the alerts of ca5355ba have %s", before[0], released)
+	}
 	c.Defects = c.Defects[1:]
 	c.Defects[0].Part = 0
 	if after := fingerprints(); before[0] == before[1] || after[0] != before[1] {

@@ -99,6 +99,20 @@ func TestLeaderGate(t *testing.T) {
 	run(t, directory, command, "run", "--in", "gates/known_leader.py", "--runtime", python, "--shrink-budget", "0s")
 }
 
+// TestPeriodicJobAndLeaderBaseline runs two gates that passed with ca5355ba: a correct hourly job, and a leader loop
+// whose baseline accepts two defects of one name and records its passing cases.
+func TestPeriodicJobAndLeaderBaseline(t *testing.T) {
+	directory, command := unpack(t, "ca5355ba")
+	installRedisPy(t, directory)
+	python := install(t, directory, "kazoo==2.11.0")
+	for _, arguments := range [][]string{{"hourly.py"}, {"leader.py", "--baseline", "baseline.yaml"}} {
+		t.Run(arguments[0], func(t *testing.T) {
+			run(t, filepath.Join(directory, "gates"), command,
+				append([]string{"run", "--shrink-budget", "0s", "--runtime", python, "--in"}, arguments...)...)
+		})
+	}
+}
+
 // installRedisPy returns a Python with the redis-py that the gates were recorded with.
 func installRedisPy(t *testing.T, directory string) string {
 	t.Helper()

@@ -26,7 +26,7 @@ var additions = [][]string{
 	{},                                   // 0f9f2e40
 	{"extremes"},                         // 136acdfb
 	{"steps", "job-steps", "loop-steps"}, // 4511a4a1 and 2dcf3828
-	{ // 09924f68 and 821d2c2b
+	{ // 09924f68, 821d2c2b and ca5355ba
 		"cluster-down", "empty-directory", "missed-timeout", "refused-writes", "removed-node", "replica-partition",
 		"sequence-overflow", "job-replica-partition", "job-sequence-overflow", "loop-replica-partition",
 		"loop-sequence-overflow",
