@@ -18,26 +18,31 @@ func init() {
 }
 
 func TestReferenceIsComplete(t *testing.T) {
-	want := func(path, text string) {
-		if page, err := os.ReadFile(path); err != nil {
-			t.Fatal(err)
-		} else if !strings.Contains(string(page), text) {
-			t.Errorf("%s lacks %s", path, text)
+	want := func(text string, paths ...string) {
+		for _, path := range paths {
+			page, err := os.ReadFile(path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if strings.Contains(string(page), text) {
+				return
+			}
 		}
+		t.Errorf("%s is missing from %v", text, paths)
 	}
 	for _, value := range []any{picklock.Lock{}, picklock.Mutex{}, picklock.Job{}, picklock.Leader{}} {
 		for field := range reflect.TypeOf(value).Fields() {
 			if field.IsExported() {
-				want("docs/reference/options.md", "`"+field.Name+"`")
+				want("`"+field.Name+"`", "docs/reference/options.md")
 			}
 		}
 	}
 	for method := range reflect.TypeFor[*picklock.Machine]().Methods() {
-		want("docs/guides/go.md", "`"+method.Name+"`")
+		want("`"+method.Name+"`", "docs/guides/go.md", "docs/reference/options.md")
 	}
 	flag.VisitAll(func(f *flag.Flag) {
 		if strings.HasPrefix(f.Name, "picklock.") {
-			want("docs/guides/go.md", "`-"+f.Name+"=")
+			want("`-"+f.Name+"=", "docs/guides/go.md")
 		}
 	})
 }

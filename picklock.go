@@ -73,7 +73,7 @@ type Lock struct {
 	// thread may hold several keys at once.
 	LeasePerCall, PermitsPerCall, KeyPerCall bool
 
-	// Strict names the warnings that fail the test, such as "ignores-context", or "all". See docs/reference/suite.md.
+	// Strict names the warnings that fail the test, such as "ignores-context", or "all". See docs/reference/verdicts.md.
 	Strict []string
 	// Known lists the defects and warnings that are accepted for now. Any other fails the test. See
 	// docs/guides/defects.md.

@@ -18,11 +18,10 @@ var docs = filepath.Join("..", "..", "docs")
 // blocks are the fenced blocks of a page, with their languages.
 var blocks = regexp.MustCompile("(?ms)^```([a-z]+)\n(.*?)^```$")
 
-// TestCampaignPage runs the commands of the page about large searches, one after another in one folder, with the file
-// that it shows.
+// TestCampaignPage runs the commands of the page about CI, one after another in one directory.
 func TestCampaignPage(t *testing.T) {
 	long.ForChange(t)
-	text, err := os.ReadFile(filepath.Join(docs, "guides", "campaign.md"))
+	text, err := os.ReadFile(filepath.Join(docs, "guides", "ci.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,12 +32,6 @@ func TestCampaignPage(t *testing.T) {
 	dir := t.TempDir()
 	commands := 0
 	for _, block := range blocks.FindAllStringSubmatch(string(text), -1) {
-		if block[1] == "yaml" {
-			if err := os.WriteFile(filepath.Join(dir, "gate.yaml"), []byte(block[2]), 0o644); err != nil {
-				t.Fatal(err)
-			}
-			continue
-		}
 		for line := range strings.Lines(block[2]) {
 			command, comment, _ := strings.Cut(strings.TrimSpace(line), "#")
 			words := strings.Fields(command)

@@ -20,7 +20,7 @@ const debianPython = "/usr/bin/python3"
 
 var tutorialPython = flag.String("python", debianPython, "the interpreter for TestHandlerTutorial")
 
-// TestHandlerTutorial follows docs/tutorials/handler.md, and compares the headline and the steps of each
+// TestHandlerTutorial follows docs/tutorials/handler.md, and compares the headline and the steps of its first
 // counterexample with those that it shows.
 func TestHandlerTutorial(t *testing.T) {
 	long.ForRelease(t)
@@ -67,7 +67,9 @@ func TestHandlerTutorial(t *testing.T) {
 		t.Errorf("the pass does not mention the excused runs:\n%s", printed)
 	}
 	job = applyHunk(job, blocks["diff"][1])
-	fails("data/stale/lost-lock", blocks["text"][1])
+	if printed := step(cli.ExitViolation); !strings.Contains(printed, "== 1. data/stale/lost-lock") {
+		t.Errorf("the fenced job does not fail with data/stale/lost-lock:\n%s", printed)
+	}
 	shop = applyHunk(shop, blocks["diff"][2])
 	if printed := step(cli.ExitExpected); !strings.Contains(printed, "concurrent, 1 call, invariant, fenced") {
 		t.Errorf("the pass does not list the declarations:\n%s", printed)

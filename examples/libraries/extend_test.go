@@ -14,7 +14,7 @@ import (
 	"github.com/picklock-dev/picklock"
 )
 
-// TestRedsyncExtend makes one try for each call, which avoids the late cleanup of the README's first finding.
+// TestRedsyncExtend makes one try for each call, which avoids the late cleanup of a failed attempt.
 func TestRedsyncExtend(t *testing.T) {
 	picklock.Test(t, picklock.Lock{Lease: time.Second, Extends: true, New: func(m *picklock.Machine) (picklock.Mutex, error) {
 		mutex := redsync.New(goredis.NewPool(m.Redis())).NewMutex(m.Key(), redsync.WithExpiry(m.Lease()))

@@ -13,7 +13,7 @@ import (
 )
 
 // libraries are the locks with what picklock says of them. Those without a flaw pass. Of the others, flaw is what their
-// story must say: the guarantee that breaks, and the steps that decide. README.md has the reasons.
+// story must say: the guarantee that breaks, and the steps that decide. See docs/reference/track-record.md.
 var libraries = []struct {
 	name     string
 	lock     picklock.Lock

@@ -40,8 +40,8 @@ func TestValkeyrieZooKeeper(t *testing.T) {
 		`The lock is stuck.* Unlock.* error`)
 }
 
-// flawed requires that a seed shows a finding of README.md. With FLAWED=1, and for the command's --in, the lock is
-// tested as a user would test it.
+// flawed requires that a seed shows a finding of docs/reference/track-record.md. With FLAWED=1, and for the command's
+// --in, the lock is tested as a user would test it.
 func flawed(t *testing.T, lock picklock.Lock, scenario, seed, finding string) {
 	if os.Getenv("FLAWED")+os.Getenv(campaign.DescribeVariable)+os.Getenv(campaign.ServeVariable) != "" {
 		picklock.Test(t, lock)

@@ -45,6 +45,6 @@
 //
 // # Differences from Redis
 //
-// docs/reference/redis.md lists the supported commands and the known differences. A server reports the use of anything
-// else that the real one has to [Options].OnUnsupported.
+// docs/reference/simulated-servers.md lists the supported commands and the known differences. A server reports the use
+// of anything else that the real one has to [Options].OnUnsupported.
 package redis

@@ -74,38 +74,32 @@ func TestReplicaGetsFieldsStreamsAndFunctions(t *testing.T) {
 	}
 }
 
-// TestManual generates the lists at the end of docs/reference/redis.md and docs/internals/conformance.md.
+// TestManual generates the lists at the end of docs/reference/simulated-servers.md.
 func TestManual(t *testing.T) {
-	const path, gaps = "../../docs/reference/redis.md", "../../docs/internals/conformance.md"
+	const path = "../../docs/reference/simulated-servers.md"
 	const marker = "<!-- Generated from here on: go test ./sim/redis -run Manual -rewrite -->\n"
 	since := func(redis, valkey int) string {
 		return strings.ReplaceAll(fmt.Sprintf("%d.%d | %d.%d", redis/100, redis%100, valkey/100, valkey%100), "99.99", "no")
 	}
 	code := func(names []string) string { return "`" + strings.Join(names, "`, `") + "`" }
 	supported := map[string][]string{}
-	var missing []string
 	for _, s := range catalogue {
-		parent, sub, _ := strings.Cut(s.name, "|")
-		switch cmd, key := cmp.Or(commands[s.name], subcommands[s.name]), since(s.redis, s.valkey); {
-		case cmd != nil && cmd.run != nil:
+		if cmd := cmp.Or(commands[s.name], subcommands[s.name]); cmd != nil && cmd.run != nil {
+			key := since(s.redis, s.valkey)
 			supported[key] = append(supported[key], title(s.name))
-		case cmd == nil && (sub == "" || commands[parent] != nil):
-			missing = append(missing, title(s.name))
 		}
 	}
 	text, _, _ := strings.Cut(readFile(t, path), marker)
-	text += marker + "\n## Supported commands\n\n| Since Redis | Since Valkey | Commands |\n| --- | --- | --- |\n"
+	text += marker + "\n### Supported commands\n\n| Since Redis | Since Valkey | Commands |\n| --- | --- | --- |\n"
 	for _, key := range sortedKeys(supported) {
 		text += fmt.Sprintf("| %s | %s |\n", key, code(supported[key]))
 	}
-	golden(t, path, text+"\n## Supported settings\n\n`CONFIG GET` answers for "+code(sortedKeys(settings))+".\n")
-	text, _, _ = strings.Cut(readFile(t, gaps), marker)
-	text += marker + "\n## Unsupported Redis options\n\n" +
+	text += "\n### Supported settings\n\n`CONFIG GET` answers for " + code(sortedKeys(settings)) + ".\n"
+	text += "\n### Unsupported Redis options\n\n" +
 		"| Since Redis | Since Valkey | Commands | Options |\n| --- | --- | --- | --- |\n"
 	for _, m := range missingOptions {
 		text += fmt.Sprintf("| %s | %s | %s |\n", since(m.redis, m.valkey), title(code(strings.Fields(m.commands))),
 			code(strings.Fields(m.options)))
 	}
-	golden(t, gaps, text+"\n## Unsupported Lua functions\n\n"+code(missingLua)+"\n\n## Unsupported Redis commands\n\n"+
-		code(missing)+"\n")
+	golden(t, path, text+"\n### Unsupported Lua functions\n\n"+code(missingLua)+"\n")
 }

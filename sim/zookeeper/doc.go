@@ -69,6 +69,6 @@
 //
 // # Differences from ZooKeeper
 //
-// docs/reference/zookeeper.md lists the supported operations and the known differences. testdata holds replies recorded
-// from ZooKeeper 3.8.0, which the tests compare with this server and with an installed one.
+// docs/reference/simulated-servers.md lists the supported operations and the known differences. testdata holds
+// replies recorded from ZooKeeper 3.8.0, which the tests compare with this server and with an installed one.
 package zookeeper

@@ -14,7 +14,7 @@ import picklock.Options;
 public class RedissonLocks {
     static final int LEASE = 30_000; // its default; some scenarios choose another
 
-    // Its defects; ../README.md describes each.
+    // Its defects; docs/reference/track-record.md describes each.
     static final String INTERRUPTED = "an interrupted acquire goes on, and is renewed for ever (RedissonLock.java:190)";
     static final String STALE_RENEWAL = "the refusal of an earlier hold's renewal ends the next one's (LockTask.java:100)";
     static final String QUEUED = "a waiter that has gone keeps its place until its wait is over (RedissonFairLock.java:153)";

@@ -63,7 +63,7 @@ This package has correct locks of %d designs. Each mutant is one of them with on
 The suite detects %d mutants that model %d of %d public bug reports. **The suite was developed against this list, so
 this is a regression figure and not a detection rate**; see [mutation](../mutation/README.md) for a held-out one.
 No code of the reported products runs here. The mapping from reports to mutants and symptoms is
-[model-labelled](../../../docs/internals/detection.md#model-labelled), and
+[model-labelled](../../../docs/reference/glossary.md), and
 loose in places: bugs of etcd, Consul and Hazelcast are modelled on Redis or ZooKeeper, and one of redis-py on ZooKeeper.
 
     go test -run TestForms . -lease 1s                            # every correct lock passes

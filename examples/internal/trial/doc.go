@@ -1,4 +1,4 @@
 // Package trial measures how many bugs of public reports the default suite finds. Each port is a small lock with the
-// mechanism of one report; with broken set to false it is the repaired twin. docs/internals/detection.md has the
+// mechanism of one report; with broken set to false it is the repaired twin. docs/reference/benchmarks.md has the
 // method.
 package trial

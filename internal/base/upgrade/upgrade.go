@@ -1,5 +1,5 @@
 // Package upgrade holds everything that readers need to know about earlier releases. Readers pass names through it and
-// then deal with current names only. Stored files are never altered. See docs/reference/compatibility.md.
+// then deal with current names only. Stored files are never altered. See docs/reference/limits.md.
 package upgrade
 
 import "strings"

@@ -13,7 +13,7 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "write the results into the manual")
 
-const manual = "../../../docs/internals/real-servers.md"
+const manual = "../../../docs/reference/benchmarks.md"
 
 var manualMutex sync.Mutex
 

@@ -119,7 +119,7 @@ func TestAgreesWithRealServers(t *testing.T) {
 // realOverlaps lists the locks that had two holders in a row of that table.
 func realOverlaps(t *testing.T, servers, fault string) (locks []string) {
 	t.Helper()
-	page, err := os.ReadFile("../../../../docs/internals/real-servers.md")
+	page, err := os.ReadFile("../../../../docs/reference/benchmarks.md")
 	_, row, found := strings.Cut(string(page), "| "+servers+" | "+fault+" | ")
 	if !found {
 		t.Fatalf("the manual has no row for %s, %s: %v", servers, fault, err)

@@ -1,4 +1,4 @@
-"""The object that m.application returns. docs/guides/drafts.md describes it."""
+"""The object that m.application returns. docs/guides/python.md describes it."""
 
 import importlib
 import os
