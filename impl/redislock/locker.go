@@ -35,7 +35,7 @@ var (
 // write, and have the resource reject tokens below the highest that it has seen.
 type Locker struct {
 	core    *locker.Locker
-	backend *backend.Backend
+	backend *checkedBackend
 }
 
 // Status is the result of [Locker.Inspect].
@@ -75,10 +75,11 @@ func WithLogger(logger *slog.Logger) Option { return func(c *config) { c.options
 func WithoutReentry() Option { return func(c *config) { c.options.NoReentry = true } }
 
 // New returns a Locker that uses client, which may have go-redis's default options. It does not connect yet. It
-// refuses a redis.Ring, and any type that embeds one.
+// refuses a redis.Ring or MultiDBClient, and any type that embeds one.
 //
 // A renewal that fails or gets no reply is repeated over a new connection, with the dialer and credentials of client
-// but without its hooks. That needs a *redis.Client or a *redis.ClusterClient, or a type that embeds one.
+// but without its hooks. That needs a *redis.Client or a *redis.ClusterClient, or a type that embeds one. Behind
+// Sentinel it is done only while all connections of the pool are in use.
 func New(client redis.UniversalClient, options ...Option) (*Locker, error) {
 	var c config
 	c.Config = backend.Config{Lease: defaultLease, Prefix: defaultPrefix, Process: locker.Process(), Pool: client}
@@ -97,11 +98,12 @@ func New(client redis.UniversalClient, options ...Option) (*Locker, error) {
 	if err != nil {
 		return nil, fmt.Errorf("redislock: %w", err)
 	}
-	return &Locker{locker.New("redislock", runtime, b), b}, nil
+	checked := &checkedBackend{Backend: b, client: client}
+	return &Locker{locker.New("redislock", runtime, checked), checked}, nil
 }
 
 func (c config) check(client redis.UniversalClient) error {
-	if err := checkClient(reflect.ValueOf(client), 0); err != nil {
+	if err := checkClient(reflect.ValueOf(client), 0); err != nil && err != errUnsetClient {
 		return err
 	}
 	switch {

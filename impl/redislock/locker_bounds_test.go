@@ -172,7 +172,20 @@ func (h tenant) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.Proces
 	}
 }
 
-func TestSpareConnectionEndsNoHold(t *testing.T) {
+func TestRivalSeenOnASpareConnectionEndsTheHold(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link) {
+		client := l.client(0)
+		hold := mustAcquire(t, newLocker(t, client), "job")
+		l.silencePool(client, 30)
+		succeed(t, l.Set("picklock:{job}", "rival 1"))
+		time.Sleep(defaultLease / 3)
+		if err := context.Cause(hold.Context()); !errors.Is(err, ErrLost) {
+			t.Errorf("after the first retry, the hold has %v", err)
+		}
+	})
+}
+
+func TestKeyUnseenOnASpareConnectionEndsNoHold(t *testing.T) {
 	withLink(t, func(t *testing.T, l *link) {
 		client := l.client(0)
 		locks := newLocker(t, client)

@@ -3,9 +3,11 @@ package redislock
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -24,11 +26,13 @@ import (
 const troubledLease = 18 * time.Second
 
 // awaitRenewal fails the test unless a renewal that is sent from now on succeeds.
-func awaitRenewal(t *testing.T, hold impl.Hold) {
+func awaitRenewal(t *testing.T, holds ...impl.Hold) {
 	t.Helper()
 	beyond := time.Now().Add(backend.Validity(troubledLease))
-	realserver.Await(t, "a renewal", func() bool { return hold.Deadline().After(beyond) || hold.Context().Err() != nil })
-	succeed(t, context.Cause(hold.Context()))
+	for _, hold := range holds {
+		realserver.Await(t, "a renewal", func() bool { return hold.Deadline().After(beyond) || hold.Context().Err() != nil })
+		succeed(t, context.Cause(hold.Context()))
+	}
 }
 
 func troubledHold(t *testing.T, client redis.UniversalClient, name string, options ...Option) impl.Hold {
@@ -40,15 +44,21 @@ func troubledHold(t *testing.T, client redis.UniversalClient, name string, optio
 func TestHoldSurvivesABusyPool(t *testing.T) {
 	long.ForChange(t)
 	t.Parallel()
-	server := realserver.NewNetwork(t).Redis()
-	client := connect(t, redis.UniversalOptions{Addrs: []string{server.Direct}, PoolSize: 2})
-	hold := troubledHold(t, client, "leader")
-	for range 2 {
-		go client.BLPop(t.Context(), 0, "jobs")
+	servers := realserver.NewNetwork(t).Sentinel(time.Minute)
+	var holds []impl.Hold
+	for name, options := range map[string]redis.UniversalOptions{
+		"direct":   {Addrs: []string{servers.Primary.Direct}, PoolSize: 2},
+		"Sentinel": {Addrs: servers.Addrs, MasterName: realserver.PrimaryName, PoolSize: 2},
+	} {
+		client := connect(t, options)
+		holds = append(holds, troubledHold(t, client, name))
+		for range 2 {
+			go client.BLPop(t.Context(), 0, "jobs")
+		}
 	}
-	realserver.Await(t, "the pool to fill", func() bool { return server.Info("blocked_clients") == "2" })
-	awaitRenewal(t, hold)
-	server.Do("RPUSH", "jobs", 1, 2)
+	realserver.Await(t, "the pools to fill", func() bool { return servers.Primary.Info("blocked_clients") == "4" })
+	awaitRenewal(t, holds...)
+	servers.Primary.Do("RPUSH", "jobs", 1, 2, 3, 4)
 }
 
 func TestMissingReplicaLeavesHalfOfThePool(t *testing.T) {
@@ -238,36 +248,28 @@ func TestMissingReplicaBlocksNoOtherLocker(t *testing.T) {
 	succeed(t, newLocker(t, server.Admin, patientLease).Do(within(t, time.Minute), "job", noWork))
 }
 
-// One machine has the primary and the Sentinel that the client asks.
-func TestHoldSurvivesASilentSentinel(t *testing.T) {
-	long.ForRelease(t)
+func TestMissingReplicaWithShortReadTimeout(t *testing.T) {
+	long.ForChange(t)
 	t.Parallel()
-	for fault, readTimeout := range map[string]time.Duration{"frozen": time.Second, "unreachable": 0} {
-		t.Run(fault, func(t *testing.T) {
-			t.Parallel()
-			network := realserver.NewNetwork(t)
-			servers := network.Sentinel(1500 * time.Millisecond)
-			hold := troubledHold(t, connect(t, redis.UniversalOptions{
-				Addrs: servers.Addrs[:1], MasterName: realserver.PrimaryName, Dialer: network.Node().Dial,
-				ReadTimeout: readTimeout,
-			}), "leader")
-			realserver.Await(t, "the replica to have the key", func() bool {
-				return servers.Replica.Do("EXISTS", "picklock:{leader}") == int64(1)
-			})
-			for _, server := range []*realserver.Redis{servers.Primary, servers.Sentinels[0]} {
-				defer server.Kill()
-				server.Pause()
-				if fault == "unreachable" {
-					network.Partition(server.Node)
-				}
-			}
-			realserver.Await(t, "the promotion", func() bool {
-				return servers.Replica.Info("role") == "master" || hold.Context().Err() != nil
-			})
-			if time.Until(hold.Deadline()) < troubledLease/4 {
-				t.Skip("the two Sentinels have taken too long to agree")
-			}
-			awaitRenewal(t, hold)
-		})
+	server := realserver.NewNetwork(t).Redis()
+	client := connect(t, redis.UniversalOptions{Addrs: []string{server.Direct}, ReadTimeout: 900 * time.Millisecond})
+	locks := newLocker(t, client, WithReplicas(1))
+	realserver.Await(t, "an error that names the replicas", func() bool {
+		_, err := locks.TryAcquire(t.Context(), "job")
+		return err != nil && strings.Contains(err.Error(), "too few replicas")
+	})
+}
+
+// A promoted replica has no replica of its own, so WAIT fails just when a rival is most likely.
+func TestRivalEndsAHoldWhoseReplicaIsMissing(t *testing.T) {
+	long.ForChange(t)
+	t.Parallel()
+	servers := realserver.NewNetwork(t).Sentinel(time.Minute)
+	hold := troubledHold(t, servers.Primary.Admin, "job", WithReplicas(1))
+	servers.Replica.Kill()
+	servers.Primary.Do("SET", "picklock:{job}", "rival 1")
+	<-hold.Context().Done()
+	if err := context.Cause(hold.Context()); !errors.Is(err, ErrLost) || !strings.Contains(err.Error(), "another owner") {
+		t.Errorf("the hold has ended with %v", err)
 	}
 }

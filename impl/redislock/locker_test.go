@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"reflect"
 	"strings"
 	"sync"
 	"testing"
@@ -274,4 +275,36 @@ func TestLockerRefusesBadOptions(t *testing.T) {
 			t.Errorf("got %v, want an error about %s", err, test.want)
 		}
 	}
+}
+
+func TestWrapperGetsItsClientLater(t *testing.T) {
+	withLink(t, func(t *testing.T, l *link) {
+		wrapper := &struct{ *redis.Client }{}
+		locks := newLocker(t, wrapper)
+		_, inspected := locks.Inspect(t.Context(), "job")
+		for _, err := range []error{inspected, locks.Do(t.Context(), "job", noWork)} {
+			if !errors.Is(err, errUnsetClient) {
+				t.Errorf("without a client: %v", err)
+			}
+		}
+		wrapper.Client = l.client(0)
+		succeed(t, locks.Do(t.Context(), "job", noWork))
+
+		hidden := new(opaque)
+		locks = newLocker(t, hidden)
+		hidden.UniversalClient = new(redis.Ring)
+		if err := locks.Do(t.Context(), "job", noWork); err == nil || !strings.Contains(err.Error(), "Ring") {
+			t.Errorf("with a Ring: %v", err)
+		}
+	})
+}
+
+// A Conn stands for the clients that later versions of go-redis add, such as MultiDBClient.
+func TestOnlyKnownClientsAreAccepted(t *testing.T) {
+	if checkClient(reflect.ValueOf(new(redis.Conn)), 0) == nil {
+		t.Error("an unknown client is accepted")
+	}
+	pipeliner, err := connect(t, redis.UniversalOptions{Addrs: []string{"127.0.0.1:1"}}).AutoPipeline()
+	succeed(t, err)
+	newLocker(t, pipeliner)
 }

@@ -33,13 +33,11 @@ type Backend struct {
 	Config
 	runtime   *locker.Runtime
 	redis     impl.Redis
-	prompt    bool // the client gives up a silent connection soon enough for a release to be retried
 	lockKey   func(name string) string
 	scripts   queueScripts
 	wakeups   *wakeups
 	renewals  *renewals
 	admission admission
-	sentinel  sentinelWatch
 
 	id        string
 	signature string    // ends the ID of each call
@@ -48,9 +46,8 @@ type Backend struct {
 	cleanups  atomic.Int64 // in progress
 	roundTrip atomic.Int64 // a slowly decaying maximum, in nanoseconds
 
-	heartbeat    time.Duration
-	timeout      time.Duration // of a request, whatever the client's options are
-	contextLimit time.Duration // see requestContext
+	heartbeat time.Duration
+	timeout   time.Duration // of a request, whatever the client's options are
 
 	// Arguments of the scripts, converted once.
 	leaseArg, retentionArg, offerArg, prefixArg any
@@ -96,8 +93,6 @@ func New(r *locker.Runtime, env impl.Environment, c Config, lockKey func(string)
 	}
 	if c.Pool != nil {
 		b.admission.client, b.random = c.Pool, env.Random
-		b.limitRequests()
-		b.sentinel.watch(r, c.Pool)
 	}
 	b.wakeups = newWakeups(r, c.Prefix+id)
 	if _, subscribes := env.Redis.(impl.RedisSubscriber); subscribes {

@@ -182,7 +182,7 @@ func (c *claim) renewNow(ctx context.Context, token int64, replicas int) error {
 // a server that has just started or been promoted.
 func (c *claim) renewal(token int64, done func(error)) keyCommand {
 	value := c.id + " " + strconv.FormatInt(token, 10)
-	return keyCommand{key: c.key, args: []any{"EVAL", c.scripts.renew.Source, "1", c.key, value, c.leaseArg}, done: done}
+	return keyCommand{script: c.scripts.renew.Source, key: c.key, value: value, ttl: c.leaseArg, done: done}
 }
 
 // renewalError interprets the result of a renewal.
@@ -193,6 +193,8 @@ func renewalError(reply any, err error) error {
 	numbers, err := goredis.Integers("the renewal script", reply, 1)
 	if err == nil && numbers[0] == 0 {
 		return errKeyGone
+	} else if err == nil && numbers[0] < 0 {
+		return errKeyUnseen
 	}
 	return err
 }
@@ -205,7 +207,7 @@ func (c *claim) release(ctx context.Context) (gone bool, err error) {
 		tombstone = "1"
 	}
 	var reply scriptReply
-	if c.prompt { // ctx ends only with the Locker, so this request needs no goroutine of its own
+	if c.prompt() { // ctx ends only with the Locker, so this request needs no goroutine of its own
 		ctx, cancel := impl.WithTimeout(ctx, c.runtime.Clock, c.timeout)
 		defer cancel()
 		reply, err = c.send(ctx, c.scripts.release, c.prefixArg, tombstone)

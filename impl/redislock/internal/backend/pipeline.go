@@ -19,11 +19,14 @@ import (
 
 // keyCommand is the renewal of one key, and the function that gets its result.
 type keyCommand struct {
-	key      string
-	args     []any
+	script, key, value string
+	ttl                any
+
 	done     func(err error)
 	obsolete func() bool // may be nil; such a command is dropped without a result
 }
+
+func (c keyCommand) args() []any { return []any{"EVAL", c.script, "1", c.key, c.value, c.ttl} }
 
 // sender carries renewals to Redis. With replicas, a command fails unless that many acknowledge it in time. send
 // returns when each command has had its result.
@@ -43,7 +46,7 @@ type singleSender struct {
 }
 
 func (s singleSender) send(ctx context.Context, commands []keyCommand, _ int) {
-	concurrently(s.runtime, commands, func(c keyCommand) { c.done(renewalError(s.redis.Do(ctx, c.args...))) })
+	concurrently(s.runtime, commands, func(c keyCommand) { c.done(renewalError(s.redis.Do(ctx, c.args()...))) })
 }
 
 // concurrently calls f for all items at once, and waits for the calls.
@@ -72,7 +75,6 @@ func concurrently[T any](r *locker.Runtime, items []T, f func(T)) {
 // which counts only for the writes of its own connection.
 type pipelines struct {
 	goredis.Adapter
-	sentinel          *sentinelWatch
 	spares            spares
 	cluster           goredis.Cluster // nil for one server and behind Sentinel
 	runtime           *locker.Runtime
@@ -91,7 +93,7 @@ func newPipelines(b *Backend) *pipelines {
 	}
 	p := &pipelines{
 		Adapter: adapter.Library(), runtime: b.runtime, timeout: b.timeout, waitTime: b.heartbeat,
-		sentinel: &b.sentinel, spares: spares{open: map[string][]*spare{}},
+		spares: spares{open: map[string][]*spare{}},
 	}
 	p.cluster, _ = p.Client.(goredis.Cluster)
 	if _, isSingle := p.Client.(goredis.Single); !isSingle && p.cluster == nil {
@@ -136,6 +138,9 @@ func (p *pipelines) send(ctx context.Context, commands []keyCommand, replicas in
 // have heard of a failover yet, so a replica gets the commands too: it has been promoted, or redirects them.
 func (p *pipelines) sendOnNewConnections(ctx context.Context, commands []keyCommand, replicas int) {
 	concurrently(p.runtime, p.byPrimary(ctx, commands), func(b *batch) {
+		if !p.mayDial(b.server) {
+			return
+		}
 		routes := []func(){func() { p.dial(ctx, *b, replicas, maxRedirections) }}
 		if p.cluster != nil {
 			p.cluster.ReloadState(ctx)
@@ -181,19 +186,29 @@ func (p *pipelines) exec(ctx context.Context, b *batch, replicas, redirections i
 		if b.asking {
 			pipeline.Do(ctx, "ASKING")
 		}
-		sent[i] = pipeline.Do(ctx, c.args...)
+		if b.spare {
+			c.script = sparePrelude + c.script
+		}
+		sent[i] = pipeline.Do(ctx, c.args()...)
+	}
+	waitTime := p.waitTime
+	if !b.spare && b.server.ReadTimeout > 0 { // WAIT must reply before the client gives up the connection
+		waitTime = max(min(waitTime, b.server.ReadTimeout/2), time.Millisecond)
 	}
 	var wait *redis.Cmd
 	if replicas > 0 {
-		wait = pipeline.Do(ctx, "WAIT", replicas, p.waitTime.Milliseconds())
+		wait = pipeline.Do(ctx, "WAIT", replicas, waitTime.Milliseconds())
 	}
 	_, failure := pipeline.Exec(ctx)
-	unreplicated := p.checkReplicas(wait, replicas, failure)
+	unreplicated := checkReplicas(wait, replicas, waitTime, failure)
 	var next []*batch
 	for i, c := range b.commands {
 		reply, err := sent[i].Result()
 		if reply == nil {
 			err = cmp.Or(err, failure) // a refused handshake is no command's own error
+		} else if renewalError(reply, nil) == errKeyGone {
+			c.done(errKeyGone) // whatever has become of WAIT
+			continue
 		}
 		reply, err = p.Result(ctx, reply, cmp.Or(err, unreplicated))
 		if p.cluster != nil && redirections > 0 && goredis.Redirected(err) {
@@ -201,9 +216,7 @@ func (p *pipelines) exec(ctx context.Context, b *batch, replicas, redirections i
 			continue
 		}
 		err = renewalError(reply, err)
-		if b.spare && err == errKeyGone {
-			err = errKeyUnseen
-		} else if b.spare && (errors.Is(err, redis.ErrClosed) || errors.Is(err, context.Canceled)) {
+		if b.spare && (errors.Is(err, redis.ErrClosed) || errors.Is(err, context.Canceled)) {
 			err = locker.ErrNoReply // the spare has made room for another; the application's client is still open
 		}
 		c.done(err)
@@ -214,7 +227,7 @@ func (p *pipelines) exec(ctx context.Context, b *batch, replicas, redirections i
 var errUnreplicated = errors.New("too few replicas acknowledged the write")
 
 // checkReplicas returns nil if there was no WAIT, or if enough replicas have acknowledged it.
-func (p *pipelines) checkReplicas(wait *redis.Cmd, replicas int, failure error) error {
+func checkReplicas(wait *redis.Cmd, replicas int, waitTime time.Duration, failure error) error {
 	if wait == nil {
 		return nil
 	}
@@ -223,7 +236,7 @@ func (p *pipelines) checkReplicas(wait *redis.Cmd, replicas int, failure error) 
 		return cmp.Or(wait.Err(), failure, err)
 	}
 	if count < replicas {
-		return fmt.Errorf("%w: %d of %d within %v", errUnreplicated, count, replicas, p.waitTime)
+		return fmt.Errorf("%w: %d of %d within %v", errUnreplicated, count, replicas, waitTime)
 	}
 	return nil
 }

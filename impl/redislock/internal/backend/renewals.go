@@ -91,7 +91,6 @@ func (r *renewals) round(holds []*heldKey) time.Duration {
 	}
 	r.start(r.sender.send, due, now)
 	if spare, has := r.sender.(spareSender); has && retrying {
-		b.sentinel.check()
 		r.start(spare.sendOnNewConnections, overdue, now)
 	}
 	return next
@@ -119,7 +118,7 @@ func (r *renewals) start(send func(context.Context, []keyCommand, int), holds []
 		}
 		ctx, cancel := impl.WithTimeout(wanted, runtime.Clock, r.backend.Lease)
 		defer cancel()
-		if r.backend.contextLimit > 0 {
+		if r.backend.contextLimit() > 0 {
 			ctx, cancel = r.backend.requestContext(ctx)
 			defer cancel()
 		}

@@ -2,7 +2,6 @@ package backend
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -30,26 +29,30 @@ func timeouts(client redis.UniversalClient) (read, write time.Duration) {
 	return 0, 0
 }
 
-// limitRequests decides how requests through the application's pool are bounded.
-func (b *Backend) limitRequests() {
+// contextLimit bounds a request through a client whose own timeouts are missing, unknown or too long. Zero is no limit.
+func (b *Backend) contextLimit() time.Duration {
 	read, write := timeouts(b.Pool)
 	limit := usualReadTimeout
 	if read > 0 {
 		limit = min(read, max(b.timeout, usualReadTimeout))
 	}
-	if read != limit || write <= 0 {
-		b.contextLimit = limit
+	if b.Pool == nil || read == limit && write > 0 {
+		return 0
 	}
-	_, bare := b.Pool.(*redis.Client)
-	b.prompt = bare && b.contextLimit == 0 && read <= max(b.timeout, b.Lease/2)
+	return limit
 }
 
-// requestContext has a deadline if the client's own timeouts are missing, unknown or too long.
+// prompt reports whether the client gives up a silent connection soon enough for a release to be retried.
+func (b *Backend) prompt() bool {
+	client, bare := b.Pool.(*redis.Client)
+	return bare && b.contextLimit() == 0 && client.Options().ReadTimeout <= max(b.timeout, b.Lease/2)
+}
+
 func (b *Backend) requestContext(ctx context.Context) (context.Context, context.CancelFunc) {
-	if b.contextLimit == 0 {
-		return context.WithCancel(ctx)
+	if limit := b.contextLimit(); limit > 0 {
+		return context.WithTimeout(ctx, limit) //nolint:forbidigo // go-redis needs a deadline on the real clock
 	}
-	return context.WithTimeout(ctx, b.contextLimit) //nolint:forbidigo // go-redis needs a deadline on the real clock
+	return context.WithCancel(ctx)
 }
 
 // call waits for a request until ctx ends or the timeout passes. late gets a reply that comes after that.
@@ -58,16 +61,12 @@ func call[T any](
 ) (T, error) {
 	sending, cancel := b.requestContext(context.WithoutCancel(ctx))
 	defer cancel()
-	reply, err := locker.Call(ctx, b.runtime, b.timeout, func() (T, error) { return request(sending) }, late)
-	if errors.Is(err, locker.ErrNoReply) {
-		b.sentinel.check()
-	}
-	return reply, err
+	return locker.Call(ctx, b.runtime, b.timeout, func() (T, error) { return request(sending) }, late)
 }
 
 func (b *Backend) subscribe(channel string) (impl.Subscription, error) {
 	ctx := b.runtime.Context
-	if b.contextLimit > 0 {
+	if b.contextLimit() > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = b.requestContext(ctx)
 		defer cancel()

@@ -158,6 +158,9 @@ if redis.call('GET', KEYS[1]) == ARGV[1] then return {redis.call('PEXPIRE', KEYS
 return {0}
 `
 
+// sparePrelude precedes RenewScript on a spare connection, to tell a missing key from a rival's; see errKeyUnseen.
+const sparePrelude = `if not redis.call('GET', KEYS[1]) then return {-1} end`
+
 // inspectScript returns the value of the lock key, or "", and the number of waiters that still have their places.
 const inspectScript = `
 local time = redis.call('TIME')

@@ -1,6 +1,7 @@
 package backend
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -58,11 +59,26 @@ func (all *spares) remove(address string, s *spare) {
 	}
 }
 
+// failoverAddress is the Addr of a client from redis.NewFailoverClient.
+const failoverAddress = "FailoverClient"
+
+// mayDial allows a spare connection behind Sentinel only if the pool is exhausted. That dialer is part of the client:
+// if it reaches no Sentinel, the client hears of no failover until it dials again, which idle connections put off.
+func (p *pipelines) mayDial(server *redis.Options) bool {
+	client, has := p.Client.(redis.UniversalClient)
+	if !has || server.Addr != failoverAddress {
+		return true
+	}
+	pool := client.PoolStats()
+	size := min(server.PoolSize, cmp.Or(server.MaxActiveConns, server.PoolSize))
+	return pool.IdleConns == 0 && int(pool.TotalConns) >= size
+}
+
 // dial sends a batch over a connection of its own, with the application's dialer and credentials.
 func (p *pipelines) dial(ctx context.Context, b batch, replicas, redirections int) {
 	ctx, cancel := context.WithCancel(ctx)
 	limit := min(p.timeout, 2*usualReadTimeout)
-	s := &spare{redis.NewClient(spareOptions(b.server, p.dialer(ctx, b.server), limit, limit+p.waitTime)), cancel}
+	s := &spare{redis.NewClient(spareOptions(b.server, dialWhile(ctx, b.server), limit, limit+p.waitTime)), cancel}
 	evicted := p.spares.add(b.server.Addr, s)
 	if evicted != nil {
 		evicted.close()
@@ -78,21 +94,12 @@ func (p *pipelines) dial(ctx context.Context, b batch, replicas, redirections in
 
 type dialer = func(ctx context.Context, network, address string) (net.Conn, error)
 
-// dialer ends a dial once it is no longer wanted. go-redis would let it outlive its request and its client.
-func (p *pipelines) dialer(wanted context.Context, o *redis.Options) dialer {
+// dialWhile ends a dial once it is no longer wanted. go-redis would let it outlive its request and its client.
+func dialWhile(wanted context.Context, o *redis.Options) dialer {
 	return func(limited context.Context, network, address string) (net.Conn, error) {
-		parent := limited
-		if p.sentinel.client != nil && o.ReadTimeout > 0 { // otherwise only the deadline ends a request to a Sentinel
-			parent = context.WithoutCancel(limited)
-		}
-		ctx, cancel := context.WithCancel(parent)
+		ctx, cancel := context.WithCancel(limited)
 		defer cancel()
-		abort := func() {
-			p.sentinel.awaitSwitch()
-			cancel()
-		}
-		defer context.AfterFunc(limited, abort)()
-		defer context.AfterFunc(wanted, abort)()
+		defer context.AfterFunc(wanted, cancel)()
 		return o.Dialer(ctx, network, address)
 	}
 }
