@@ -33,6 +33,8 @@ type limits struct {
 	nameBytes int
 	// nodesPerName bounds the waiting nodes of one name, and with them the listings that each handoff needs.
 	nodesPerName int
+	// longQueue is the least number of nodes that can show an overload.
+	longQueue int
 	// sessionBytes bounds the paths of all nodes. The server logs them in one transaction when the session ends, and
 	// cannot start again if that exceeds jute.maxbuffer (ZOOKEEPER-4306).
 	sessionBytes int
@@ -48,7 +50,7 @@ type limits struct {
 
 var defaultLimits = limits{
 	nameBytes: 4096, nodesPerName: 16, sessionBytes: 1_000_000, requests: 128, renewalBytes: 32 << 10, directories: 1000,
-	orphans: 4096,
+	orphans: 4096, longQueue: 8,
 }
 
 // Backend implements locker.Backend.
@@ -70,13 +72,13 @@ type Backend struct {
 	nodeName  func(id string) string // without the number
 	ordered   func(number int32) bool
 	ahead     func(c *contender, names []string) (predecessor, error)
-	turn      func() time.Duration // see overload.go
 
 	nextCheck int // the index of the hold that the next renewal checks first; only renew uses it
 
 	mutex       sync.Mutex // never held across a wait
 	current     *session
-	queues      map[string]*queue // by directory; only names with calls or waiting nodes
+	queues      map[string]*queue    // by directory; only names with calls or waiting nodes
+	overloads   map[string]*overload // by directory
 	pathBytes   int
 	directories []string // that this Locker has created, the oldest first
 }
@@ -95,7 +97,7 @@ func newBackend(r *locker.Runtime, config Config) *Backend {
 	b.nodeName = func(id string) string { return id + "-" + config.Prefix }
 	b.renewals = locker.NewRenewals(r, b.renew)
 	b.orphans = orphans{backend: b, watches: map[string]watch{}}
-	b.turn = b.usualTurn
+	b.overloads = map[string]*overload{}
 	b.current = &session{backend: b}
 	return b
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"github.com/go-zookeeper/zk"
 
@@ -28,6 +29,10 @@ type contender struct {
 
 	blocker atomic.Pointer[error]   // see obstacle
 	offer   atomic.Pointer[handoff] // set while it waits
+
+	started   time.Time
+	mostAhead int   // the number of nodes that it has queued behind
+	timedOut  *call // the call whose timeout has cancelled it, outside an overload
 
 	node            node
 	creates         creates
@@ -68,6 +73,7 @@ func (c *contender) obstacle() error {
 }
 
 func (c *contender) start() {
+	c.started = c.backend.runtime.Clock.Now()
 	c.ctx, c.cancel = context.WithCancel(c.backend.runtime.Context)
 	c.backend.runtime.Go(c.run)
 }
@@ -89,6 +95,9 @@ func (c *contender) run() {
 		c.withdraw()
 	}
 	c.queue.withdrawn(c)
+	if c.missedTurn() {
+		c.queue.noteMissedTurn(c.timedOut)
+	}
 }
 
 // compete returns nil when the contender has won. It retries after every error that is not known to be final.

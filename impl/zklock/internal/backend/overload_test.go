@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -14,7 +16,14 @@ import (
 	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
-func neverLeaves(b *Backend) { b.turn = func() time.Duration { return 0 } }
+func neverSheds(b *Backend) { b.limits.longQueue = math.MaxInt }
+
+// alwaysSheds starts with an overload that does not lapse.
+func alwaysSheds(b *Backend) {
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	b.overloads["/job"] = &overload{missed: new(call), until: time.Now().Add(time.Hour), places: b.limits.nodesPerName}
+}
 
 // crowdLoad is an overload from many processes, in multiples of the lock's capacity.
 type crowdLoad struct {
@@ -63,7 +72,7 @@ func TestOverloadFromManyProcesses(t *testing.T) {
 			return fmt.Errorf("%.2f of the capacity is left", rate)
 		}
 		return nil
-	}, neverLeaves)
+	}, neverSheds)
 }
 
 // A long wait alone is no overload.
@@ -77,11 +86,30 @@ func TestWaitersOutlastALongHold(t *testing.T) {
 		for range waiters {
 			go func() { results <- p.Do(ctx, "job", noWork) }()
 		}
-		time.Sleep(timeout * 98 / 100)
+		time.Sleep(timeout * 99 / 100)
 		err := hold.Release(ctx)
 		for range waiters {
 			err = cmp.Or(err, <-results)
 		}
 		return err
-	}, func(b *Backend) { b.turn = func() time.Duration { return time.Second } })
+	}, alwaysSheds)
+}
+
+func TestImpatientCallerCostsNobodyTheirPlace(t *testing.T) {
+	safeguard(t, func(r *rig) error {
+		a, b := r.connect(), r.connect()
+		hold, stays := r.acquire(b, "job"), func(int) bool { return false }
+		enqueue(r, slices.Repeat([]process{a, b}, 5), stays)
+		for range 5 {
+			ctx, cancel := context.WithTimeout(r.t.Context(), time.Second)
+			_ = a.Do(ctx, "job", noWork)
+			cancel()
+		}
+		order := enqueue(r, []process{a, a, a, b, b, b}, stays)
+		r.must(hold.Release(r.t.Context()))
+		if got := received(order); len(got) != 6 || !slices.IsSorted(got) {
+			return fmt.Errorf("the order is %v", got)
+		}
+		return nil
+	}, alwaysSheds)
 }

@@ -34,6 +34,10 @@ func (b *Backend) newCall(ctx context.Context) *call {
 	return c
 }
 
+func (c *call) nearDeadline(now time.Time) bool {
+	return !c.deadline.IsZero() && c.deadline.Sub(now) <= c.timeout/10
+}
+
 func (c *call) answer(grant *locker.Grant, err error) {
 	c.grant, c.err = grant, err
 	close(c.done)
@@ -50,8 +54,6 @@ type queue struct {
 	waiters    list.List
 	contenders []*contender // never more than waiters
 	active     []*contender // those, the contenders of tries, and those that are withdrawing
-	places     int          // limits.nodesPerName, or fewer under overload
-	abandoned  bool         // a waiter has given up since the last grant
 }
 
 // enter adds a call to the queue of a directory.
@@ -60,7 +62,7 @@ func (b *Backend) enter(dir string, c *call, wait bool) *queue {
 	defer b.mutex.Unlock()
 	q := b.queues[dir]
 	if q == nil {
-		q = &queue{backend: b, dir: dir, places: b.limits.nodesPerName}
+		q = &queue{backend: b, dir: dir}
 		b.queues[dir] = q
 	}
 	var err error
@@ -79,11 +81,11 @@ func (b *Backend) enter(dir string, c *call, wait bool) *queue {
 	return q
 }
 
-func (q *queue) crowded() bool { return q.waiters.Len() > q.places }
+func (q *queue) crowded() bool { return q.waiters.Len() > q.places() }
 
 // balance starts contenders for the waiters that have none, and forgets the queue once it is empty.
 func (q *queue) balance() {
-	for len(q.contenders) < q.waiters.Len() && len(q.active) < q.places {
+	for len(q.contenders) < q.waiters.Len() && len(q.active) < q.places() {
 		c, err := q.startContender(nil)
 		if err == nil {
 			q.contenders = append(q.contenders, c)
@@ -147,15 +149,20 @@ func (q *queue) leave(c *call, contextErr error) {
 			}
 		}
 	}
+	timedOut := c.nearDeadline(q.backend.runtime.Clock.Now())
+	if timedOut {
+		q.prolongOverload(c)
+	}
 	q.take(c).answer(nil, cmp.Or(own.obstacle(), contextErr))
 	if c.try != nil {
 		own.cancel()
 		return
 	}
-	q.abandoned = true
 	if len(q.contenders) > q.waiters.Len() {
-		if len(q.contenders) > q.places {
+		if len(q.contenders) > q.places() {
 			position = len(q.contenders) - 1 // the nodes near the front are worth more
+		} else if timedOut && q.overload() == nil {
+			own.timedOut = c
 		}
 		q.contenders[position].cancel()
 		q.contenders = slices.Delete(q.contenders, position, position+1)
@@ -179,7 +186,7 @@ func (q *queue) claim(c *contender, won bool) *call {
 	}
 	q.take(receiver)
 	if won {
-		q.widen()
+		q.noteGrant(c, receiver)
 		q.retire(c)
 	} else {
 		q.balance()
@@ -192,7 +199,7 @@ func (q *queue) claim(c *contender, won bool) *call {
 func (q *queue) oldestWithTime() *call {
 	now := q.backend.runtime.Clock.Now()
 	for element := q.waiters.Front(); element != nil; element = element.Next() {
-		if c := element.Value.(*call); c.deadline.IsZero() || c.deadline.Sub(now) > c.timeout/10 {
+		if c := element.Value.(*call); !c.nearDeadline(now) {
 			return c
 		}
 	}

@@ -25,8 +25,8 @@ type noDeadline struct{ context.Context }
 
 func (noDeadline) Deadline() (time.Time, bool) { return time.Time{}, false }
 
-// overload has each process ask twice as often as the lock can change hands. It counts the work that finishes.
-func overload(r *rig, wrap func(context.Context) context.Context) error {
+// overloadTwice has each process ask twice as often as the lock can change hands. It counts the work that finishes.
+func overloadTwice(r *rig, wrap func(context.Context) context.Context) error {
 	const work, patience, span = 10 * time.Millisecond, time.Second, 4 * time.Second
 	r.roundTrip = 4 * time.Millisecond
 	turn := work + 2*r.roundTrip
@@ -63,10 +63,10 @@ func overload(r *rig, wrap func(context.Context) context.Context) error {
 func TestOverload(t *testing.T) {
 	long.ForChange(t)
 	safeguard(t, func(r *rig) error {
-		return overload(r, func(ctx context.Context) context.Context { return ctx })
-	}, func(b *Backend) { unboundedNodes(b); neverLeaves(b) })
+		return overloadTwice(r, func(ctx context.Context) context.Context { return ctx })
+	}, func(b *Backend) { unboundedNodes(b); neverSheds(b) })
 	if run(t, func(r *rig) error {
-		return overload(r, func(ctx context.Context) context.Context { return noDeadline{ctx} })
+		return overloadTwice(r, func(ctx context.Context) context.Context { return noDeadline{ctx} })
 	}, func(*Backend) {}) == nil {
 		t.Error("the test passes without skipping the waiters that have no time left")
 	}

@@ -226,10 +226,11 @@ const (
 type link struct {
 	rig *rig
 
-	mutex  sync.Mutex
-	outage outage
-	frozen string // an address that accepts connections and never replies
-	wires  []*wire
+	mutex   sync.Mutex
+	outage  outage
+	frozen  string // an address that accepts connections and never replies
+	removed string // an address whose packets are dropped
+	wires   []*wire
 }
 
 type wire struct {
@@ -269,9 +270,21 @@ func (l *link) freezeServer() {
 	current.silent.Store(true)
 }
 
+// removeServer closes the current connection, and drops all further packets to its address.
+func (l *link) removeServer() {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	current := l.wires[len(l.wires)-1]
+	l.removed = current.address
+	_ = current.client.Close()
+}
+
 func (l *link) dial(_, address string, timeout time.Duration) (net.Conn, error) {
 	l.mutex.Lock()
 	o := l.outage
+	if address == l.removed {
+		o = dropped
+	}
 	l.mutex.Unlock()
 	if o == dropped || o == delayed {
 		time.Sleep(timeout)

@@ -120,7 +120,7 @@ func (t *transport) open(network, _ string, timeout time.Duration) (net.Conn, er
 	if d.err != nil {
 		return nil, d.err
 	}
-	c := newConn(t, d.conn, t.servers[d.server])
+	c := newConn(t, d.conn, d.server)
 	t.current.Store(c)
 	t.abort = t.runtime.Clock.AfterFunc(t.handshakeLimit(), func() { _ = c.Close() })
 	if t.closed.Load() {
@@ -140,7 +140,7 @@ func (t *transport) handshakeLimit() time.Duration {
 
 // dialed is the result of a dial.
 type dialed struct {
-	server int
+	server string
 	conn   net.Conn
 	err    error
 }
@@ -150,7 +150,7 @@ type dialed struct {
 func (t *transport) dialOrGiveUp(network string, timeout time.Duration) dialed {
 	if t.refusals > 1 && t.zxid.Load() != 0 && t.runtime.Since(t.refusedSince) >= t.patience() {
 		t.runtime.Warn("ZooKeeper refuses the session, starting a new one; if it has lost its data, tokens start again")
-		return dialed{server: t.next, conn: expiredSession(t.runtime)}
+		return dialed{server: t.servers[t.next], conn: expiredSession(t.runtime)}
 	}
 	if t.rest {
 		t.rest = false
@@ -158,14 +158,17 @@ func (t *transport) dialOrGiveUp(network string, timeout time.Duration) dialed {
 			_ = impl.Sleep(t.runtime.Context, t.runtime.Clock, pause)
 		}
 	}
-	if t.tried == 0 && t.addresses.lookup != nil {
+	if t.tried == 0 {
 		t.resolve(timeout)
 	}
 	return t.dialAny(network, timeout)
 }
 
-// resolve updates the servers before a round of dials. A hold does not wait for DNS.
+// resolve updates the servers, and puts new addresses first. A hold does not wait for DNS.
 func (t *transport) resolve(limit time.Duration) {
+	if t.addresses.lookup == nil {
+		return
+	}
 	if t.urgent() {
 		limit = 0
 	}
@@ -187,6 +190,7 @@ func (t *transport) dialAny(network string, timeout time.Duration) dialed {
 		select {
 		case <-ticker.Chan():
 			if t.urgent() {
+				t.resolve(0) // this loop does not end while the known addresses are silent
 				pending++
 				t.startDial(network, timeout, results, decided)
 			} else if t.runtime.Clock.Until(end) <= 0 {
@@ -197,7 +201,7 @@ func (t *transport) dialAny(network string, timeout time.Duration) dialed {
 			return dialed{err: net.ErrClosed}
 		case d := <-results:
 			if d.err == nil {
-				t.next = (d.server + 1) % len(t.servers)
+				t.next = (slices.Index(t.servers, d.server) + 1) % len(t.servers)
 			}
 			if pending--; d.err == nil || pending == 0 {
 				return d
@@ -207,11 +211,11 @@ func (t *transport) dialAny(network string, timeout time.Duration) dialed {
 }
 
 func (t *transport) startDial(network string, timeout time.Duration, results chan<- dialed, decided <-chan struct{}) {
-	d, address := dialed{server: t.next}, t.servers[t.next]
+	d := dialed{server: t.servers[t.next]}
 	t.next, t.tried = (t.next+1)%len(t.servers), t.tried+1
 	t.dialed = t.runtime.Clock.Now()
 	t.runtime.Go(func() {
-		d.conn, d.err = t.dial(network, address, timeout)
+		d.conn, d.err = t.dial(network, d.server, timeout)
 		// ranked: nobody receives once decided is closed
 		select {
 		case results <- d:

@@ -229,6 +229,25 @@ func TestHostGetsANewAddress(t *testing.T) {
 	})
 }
 
+func TestNewAddressIsFoundWhileTheOldOneIsSilent(t *testing.T) {
+	safeguard(t, func(r *rig) error {
+		var moved atomic.Bool
+		r.lookup = func(context.Context, string) ([]string, error) {
+			time.Sleep(r.roundTrip)
+			if moved.Load() {
+				return []string{"127.0.0.2"}, nil
+			}
+			return []string{"127.0.0.1"}, nil
+		}
+		p := r.connect()
+		hold := r.acquire(p, "job")
+		moved.Store(true)
+		p.removeServer()
+		time.Sleep(r.timeout)
+		return lost(hold)
+	}, func(b *Backend) { b.transport.addresses.hosts[0].resolving.Store(true) })
+}
+
 // movedSession answers transactions as ZooKeeper 3.5 does, until the connection is replaced.
 type movedSession struct {
 	Client

@@ -15,6 +15,7 @@ import (
 // wait returns when the predecessor may be gone, or the queue must be counted again. Only a handoff says that the
 // contender is first: a predecessor that gives up its place also fires the watch.
 func (c *contender) wait(ahead predecessor) (handedOver bool, err error) {
+	c.mostAhead = max(c.mostAhead, ahead.nodes)
 	waiting := c.ctx
 	patience, limited := c.queue.keepPlace(c, ahead.nodes)
 	if limited && patience <= 0 {
