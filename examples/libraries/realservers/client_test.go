@@ -16,13 +16,14 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/dev/realhistory"
 	"github.com/picklock-dev/picklock/internal/dev/realserver"
 )
 
 // client is the application of one contender. It relies on a hold until its library says otherwise.
 type client struct {
 	id       int
-	recorder *recorder
+	recorder *realhistory.Recorder
 	node     *realserver.Node
 	gateways []*realserver.Gateway
 	command  *exec.Cmd
@@ -94,7 +95,7 @@ func (c *client) learn(word, numbers string) {
 		c.hold.token = value
 		return
 	case "until":
-		c.hold.deadline = max(time.UnixMilli(value).Sub(c.recorder.start), 1) // 0 would be none
+		c.hold.deadline = max(time.UnixMilli(value).Sub(c.recorder.Start), 1) // 0 would be none
 		e.F, e.Deadline = history.Renew, c.hold.deadline
 	case "lost":
 		c.hold.lost, e.F = true, history.Lost
@@ -106,7 +107,7 @@ func (c *client) learn(word, numbers string) {
 
 func (c *client) record(e history.Event) {
 	e.Process, e.Node = c.id, fmt.Sprint("c", c.id)
-	c.recorder.add(e)
+	c.recorder.Add(e)
 }
 
 func (c *client) current() hold {
@@ -150,7 +151,7 @@ func (c *client) tryAcquire() bool {
 
 func (c *client) relies() bool {
 	h := c.current()
-	return h.granted && !h.lost && !c.exited.Load() && (h.deadline == 0 || c.recorder.now() < h.deadline)
+	return h.granted && !h.lost && !c.exited.Load() && (h.deadline == 0 || c.recorder.Now() < h.deadline)
 }
 
 // sendWrite checks the hold and sends a write. The returned function makes it arrive.

@@ -22,6 +22,9 @@ var (
 	hanging = flag.Bool("hanging", false, "also try the libraries that often get stuck without a fault")
 )
 
+// tries is how often the trials of a cell may run until each of its published results has recurred.
+const tries = 3
+
 // TestCells has a subtest LIBRARY/ADAPTER/COLUMN/FAULT for each trial.
 func TestCells(t *testing.T) {
 	long.ForRelease(t)
@@ -31,36 +34,93 @@ func TestCells(t *testing.T) {
 	check(t, err)
 	simulated, err := manual.Read(checkout.Page(), manual.Simulated)
 	check(t, err)
+	published, err := manual.Read(checkout.Page(), manual.Real)
+	check(t, err)
 	seen := &observations{results: map[[2]string][]string{}}
 	if *rewrite {
 		t.Cleanup(func() { seen.publish(t, checkout.Page(), labels) })
 	}
 	programs := &programs{checkout: checkout, dir: t.TempDir(), built: map[string][]string{}}
 	for i, row := range catalog.Rows {
-		for _, f := range faults {
-			if f.only != nil && !f.only(row) {
-				continue
-			}
-			t.Run(row.Name()+"/"+f.column+"/"+f.name, func(t *testing.T) {
+		for _, column := range columnsOf(row) {
+			t.Run(row.Name()+"/"+column, func(t *testing.T) {
 				if row.Hangs && !*hanging {
 					t.Skip("it often gets stuck before the fault; -hanging tries it")
 				}
-				program := programs.contender(t, row.Library)
-				t.Parallel()
-				results := newTrial(t, row, program).run(f)
-				seen.add(labels[i], f.column, results)
-				shown, cell := manual.Cell(results), simulated.Get(labels[i], f.column)
-				t.Logf("real: %s; table: %s", shown, cell)
-				if len(manual.Lacks(cell, shown)) > 0 {
-					t.Error("the real servers show a result that the table lacks")
+				c := cell{
+					row: row, column: column, program: programs.contender(t, row.Library),
+					simulated: simulated.Get(labels[i], column), published: published.Get(labels[i], column),
 				}
-				// This control keeps a test that can see nothing from passing.
-				if row.Expires && f.column == "long-work" && !slices.Contains(results, manual.Overlap) {
-					t.Error("work beyond the lease had no overlap")
+				t.Parallel()
+				results, complete := c.confirm(t)
+				if complete {
+					seen.add(labels[i], column, results)
 				}
 			})
 		}
 	}
+}
+
+func (f fault) appliesTo(row catalog.Row) bool { return f.only == nil || f.only(row) }
+
+func columnsOf(row catalog.Row) (columns []string) {
+	for _, f := range faults {
+		if f.appliesTo(row) && !slices.Contains(columns, f.column) {
+			columns = append(columns, f.column)
+		}
+	}
+	return columns
+}
+
+// cell is one library under one kind of fault, with what the manual says of the simulation and of real servers.
+type cell struct {
+	row                  catalog.Row
+	column               string
+	program              []string
+	simulated, published string
+}
+
+// confirm repeats the cell's trials until they have shown all its published results. The results are incomplete if
+// a trial did not finish, or if -run left it out.
+func (c cell) confirm(t *testing.T) (results []string, complete bool) {
+	var missing []string
+	for range tries {
+		shown, finished := c.runTrials(t)
+		results = append(results, shown...)
+		missing = manual.Lacks(manual.Cell(results), c.published)
+		if !finished || len(missing) == 0 {
+			return results, finished
+		}
+	}
+	if !*rewrite {
+		t.Errorf("the manual says that real servers show %v, which did not recur in %d tries", missing, tries)
+	}
+	return results, true
+}
+
+func (c cell) runTrials(t *testing.T) (all []string, finished bool) {
+	unfinished := 0
+	for _, f := range faults {
+		if f.column != c.column || !f.appliesTo(c.row) {
+			continue
+		}
+		unfinished++
+		t.Run(f.name, func(t *testing.T) {
+			results := newTrial(t, c.row, c.program).run(f)
+			unfinished--
+			all = append(all, results...)
+			shown := manual.Cell(results)
+			t.Logf("real: %s; table: %s", shown, c.simulated)
+			if len(manual.Lacks(c.simulated, shown)) > 0 {
+				t.Error("the real servers show a result that the table lacks")
+			}
+			// This control keeps a test that can see nothing from passing, even with -rewrite.
+			if c.row.Expires && c.column == "long-work" && !slices.Contains(results, manual.Overlap) {
+				t.Error("work beyond the lease had no overlap")
+			}
+		})
+	}
+	return all, unfinished == 0
 }
 
 // observations has the bad results of all finished trials, by row and column.
@@ -72,8 +132,7 @@ type observations struct {
 func (o *observations) add(row, column string, results []string) {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
-	cell := [2]string{row, column}
-	o.results[cell] = append(o.results[cell], results...)
+	o.results[[2]string{row, column}] = results
 }
 
 func (o *observations) publish(t *testing.T, page string, labels []string) {

@@ -15,6 +15,7 @@ import (
 	"github.com/picklock-dev/picklock/examples/libraries/internal/catalog"
 	"github.com/picklock-dev/picklock/examples/libraries/internal/manual"
 	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/internal/dev/realhistory"
 	"github.com/picklock-dev/picklock/internal/dev/realserver"
 )
 
@@ -41,7 +42,7 @@ type trial struct {
 	lease         time.Duration
 	network       *realserver.Network
 	servers       []server
-	recorder      *recorder
+	recorder      *realhistory.Recorder
 	clients       []*client
 	victim, rival *client
 
@@ -53,7 +54,7 @@ type trial struct {
 func newTrial(test *testing.T, row catalog.Row, program []string) *trial {
 	starting.Lock()
 	defer starting.Unlock()
-	t := &trial{T: test, row: row, program: program, network: realserver.NewNetwork(test), recorder: &recorder{start: time.Now()}}
+	t := &trial{T: test, row: row, program: program, network: realserver.NewNetwork(test), recorder: &realhistory.Recorder{Start: time.Now()}}
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Log(t.recorder)
@@ -133,14 +134,14 @@ func (t *trial) contend(c *client, first ...func()) {
 
 // injected records that the fault has taken effect.
 func (t *trial) injected() {
-	t.injectedAt = t.recorder.now()
-	t.recorder.note(history.FaultApplied)
+	t.injectedAt = t.recorder.Now()
+	t.recorder.Note(history.FaultApplied)
 }
 
 // run returns the bad results of the trial.
 func (t *trial) run(f fault) (results []string) {
 	f.inject(t)
-	t.recorder.note(history.Healed)
+	t.recorder.Note(history.Healed)
 	t.healed.Store(true)
 	report := t.awaitEnd()
 	if t.injectedAt == 0 || report.ContendedUntil < t.injectedAt {
@@ -160,15 +161,15 @@ func (t *trial) run(f fault) (results []string) {
 }
 
 // awaitEnd waits until all clients have finished, or one is stuck.
-func (t *trial) awaitEnd() anomaly.Report {
+func (t *trial) awaitEnd() realhistory.Finding {
 	grace := max(t.leases(graceLeases), leastGrace)
 	for end := time.Now().Add(3 * grace); time.Now().Before(end); time.Sleep(time.Second) {
 		finished := t.unfinished.Load() == 0
-		report := t.recorder.check(grace)
-		if finished || slices.ContainsFunc(report.Anomalies, func(a anomaly.Anomaly) bool { return a.Kind == anomaly.Stuck }) {
+		report := t.recorder.Check(grace)
+		if finished || report.Has(anomaly.Stuck) {
 			return report
 		}
 	}
 	t.Fatal("the clients have neither finished nor got stuck")
-	return anomaly.Report{}
+	return realhistory.Finding{}
 }

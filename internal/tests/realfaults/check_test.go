@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/anishathalye/porcupine"
-
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/internal/dev/realhistory"
 )
 
 // anomalies is a set of the ways in which a lock can be unsafe.
@@ -30,7 +30,7 @@ type finding struct {
 	exclusion, tokens checker.Verdict
 }
 
-// check looks only at what the clients saw. The checker learns of no fault, and so excuses nothing.
+// check looks only at what the clients saw. The checker is a second opinion; it learns of no fault to excuse.
 func check(t *testing.T, events []history.Event) finding {
 	t.Helper()
 	events = slices.DeleteFunc(slices.Clone(events), func(e history.Event) bool { return !e.ByClient() })
@@ -43,41 +43,23 @@ func check(t *testing.T, events []history.Event) finding {
 	if f.exclusion.GaveUp || !slices.Contains(f.exclusion.By, checker.ByPorcupine) {
 		t.Fatalf("Porcupine and the checker have no common verdict: %v", f.exclusion)
 	}
-	if f.exclusion.Result == checker.Violated {
+	shared := realhistory.Check(events, 0)
+	if shared.Has(anomaly.Overlap) != (f.exclusion.Result == checker.Violated) {
+		t.Fatalf("the history has the anomalies %v, but the checker says: %v", shared.Anomalies, f.exclusion)
+	}
+	if shared.Has(anomaly.Overlap) {
 		f.anomalies |= overlap
 	}
-	if f.tokens.Result == checker.Violated || !tokensRise(events) {
+	if shared.StaleToken || f.tokens.Result == checker.Violated {
 		f.anomalies |= staleToken
 	}
 	return f
 }
 
-// tokensRise asks Porcupine whether the grants of each name are linearizable as draws from a rising counter.
-func tokensRise(events []history.Event) bool {
-	calls, grants := map[int]int64{}, map[string][]porcupine.Operation{}
-	for _, e := range events {
-		if e.Type == history.Invoke {
-			calls[e.Process] = e.Index
-		} else if e.Type == history.OK && e.F == history.Acquire && e.Token != 0 {
-			grants[e.Key] = append(grants[e.Key], porcupine.Operation{Call: calls[e.Process], Return: e.Index, Output: e.Token})
-		}
-	}
-	counter := porcupine.Model{
-		Init: func() any { return int64(0) },
-		Step: func(last, _, token any) (bool, any) { return token.(int64) > last.(int64), token },
-	}
-	for _, operations := range grants {
-		if !porcupine.CheckOperations(counter, operations) {
-			return false
-		}
-	}
-	return true
-}
-
 // contendedAt reports whether, at that time, a client waited for a name of which another had a long hold.
 func (w *workload) contendedAt(at time.Duration, claims []checker.Claim) bool {
 	waiting := map[string]int{}
-	for _, e := range w.events {
+	for _, e := range w.Events() {
 		switch {
 		case e.Time > at || e.F != history.Acquire:
 		case e.Type == history.Invoke:

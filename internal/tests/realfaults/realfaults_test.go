@@ -82,7 +82,7 @@ func (tr trial) attempt(t *testing.T, lease time.Duration) outcome {
 	workloads, injected := tr.execute(r)
 	observed, exercised := outcome{}, true
 	for _, w := range workloads {
-		l, f := w.lock, check(t, w.events)
+		l, f := w.lock, check(t, w.Events())
 		observed[l] = f.anomalies
 		t.Logf("%s: %v: %s; %s", l.label, f.anomalies, f.exclusion.Why, f.tokens.Why)
 		switch admitted := l.limits[tr.hazard]; {
@@ -152,6 +152,6 @@ func (tr trial) execute(r *rig) (workloads []*workload, injected time.Duration) 
 
 func (w *workload) save(r *rig) {
 	var text bytes.Buffer
-	r.must(history.Encode(&text, &history.History{Header: history.Header{Lease: w.lease}, Events: w.events}))
+	r.must(history.Encode(&text, &history.History{Header: history.Header{Lease: w.lease}, Events: w.Events()}))
 	r.must(os.WriteFile(filepath.Join(r.t.ArtifactDir(), w.lock.label+".jsonl"), text.Bytes(), 0o600))
 }

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/internal/dev/realhistory"
 )
 
 // longHolds is how many names of each lock are held throughout the fault. They are acquired at different times, so that
@@ -20,12 +20,10 @@ const longHolds = 3
 type workload struct {
 	lock    *lock
 	lease   time.Duration
-	start   time.Time
 	clients []*client
 	healed  atomic.Bool // ends the long holds
 
-	mutex  sync.Mutex
-	events []history.Event
+	*realhistory.Recorder
 }
 
 // client acquires and releases one name in a loop, through connections of its own.
@@ -42,7 +40,7 @@ type client struct {
 }
 
 func newWorkload(r *rig, l *lock, start time.Time) *workload {
-	w := &workload{lock: l, lease: r.lease, start: start}
+	w := &workload{lock: l, lease: r.lease, Recorder: &realhistory.Recorder{Start: start}}
 	for i := range longHolds + 1 {
 		name := fmt.Sprint(l.label, "-", i)
 		holder := w.add(&client{name: name, acquire: l.connect(r, l, r.holder, name), long: i < longHolds})
@@ -111,14 +109,10 @@ func (c *client) work(ctx context.Context, h hold) {
 }
 
 // timeOf is never 0, which would mean that there is no deadline.
-func (w *workload) timeOf(deadline time.Time) time.Duration { return max(deadline.Sub(w.start), 1) }
+func (w *workload) timeOf(deadline time.Time) time.Duration { return max(deadline.Sub(w.Start), 1) }
 
 // record returns the time of the event.
 func (c *client) record(e history.Event) time.Duration {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	e.Index, e.Time = int64(len(c.events)), time.Since(c.start)
 	e.Process, e.Node, e.Key = c.id, fmt.Sprint("c", c.id+1), c.name
-	c.events = append(c.events, e)
-	return e.Time
+	return c.Add(e)
 }

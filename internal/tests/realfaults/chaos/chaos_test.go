@@ -3,6 +3,7 @@
 package chaos_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -17,10 +18,12 @@ import (
 	"github.com/redis/go-redis/v9"
 	"github.com/redis/go-redis/v9/logging"
 
+	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/impl"
 	"github.com/picklock-dev/picklock/impl/redislock"
 	"github.com/picklock-dev/picklock/impl/zklock"
 	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/dev/realhistory"
 	"github.com/picklock-dev/picklock/internal/dev/realserver"
 )
 
@@ -85,7 +88,8 @@ func run(
 		})
 		t.Cleanup(func() { _ = lockers[i].Close() })
 	}
-	w := &workload{t: t}
+	w := &workload{recorder: &realhistory.Recorder{Start: time.Now()}}
+	defer w.check(t)
 	var running sync.WaitGroup
 	defer running.Wait()
 	ctx, stop := context.WithCancel(t.Context())
@@ -145,11 +149,17 @@ func inject(kind int, network *realserver.Network, client *realserver.Node, serv
 }
 
 type workload struct {
-	t              *testing.T
+	recorder       *realhistory.Recorder
 	grants, losses atomic.Int64
 
 	mutex  sync.Mutex
-	latest [names]impl.Hold
+	latest [names]grant
+}
+
+// grant is a hold, which is a process of its own in the history.
+type grant struct {
+	hold    impl.Hold
+	process int
 }
 
 // call tries, waits, gives up and holds, until ctx ends.
@@ -174,17 +184,31 @@ func (w *workload) call(ctx context.Context, locks namedLocks) {
 	}
 }
 
-// enter checks that the previous hold has ended, and had a lower token.
+// enter records a grant as an instant, so that its token must be above the previous one. The previous hold counts as
+// open unless its context has ended, even if its release has begun.
 func (w *workload) enter(name int, hold impl.Hold) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	if hold.Context().Err() != nil { // on a slow machine its successor can have come first
 		return
 	}
-	if old := w.latest[name]; old != nil && (old.Context().Err() == nil || old.Token() >= hold.Token()) {
-		w.t.Errorf("lock %d: the token %d follows %d, whose hold has the cause %v",
-			name, hold.Token(), old.Token(), context.Cause(old.Context()))
+	key := fmt.Sprint(name)
+	if old := w.latest[name]; old.hold != nil && old.hold.Context().Err() != nil {
+		w.recorder.Add(history.Event{Process: old.process, Type: history.Info, F: history.Lost, Key: key})
 	}
-	w.latest[name] = hold
-	w.grants.Add(1)
+	process := int(w.grants.Add(1))
+	w.latest[name] = grant{hold, process}
+	token := cmp.Or(hold.Token(), -1) // the check would take 0 for a lock without tokens
+	w.recorder.Add(history.Event{Process: process, Type: history.Invoke, F: history.Acquire, Key: key})
+	w.recorder.Add(history.Event{Process: process, Type: history.OK, F: history.Acquire, Key: key, Token: token})
+}
+
+func (w *workload) check(t *testing.T) {
+	finding := w.recorder.Check(0)
+	for _, a := range finding.Anomalies {
+		t.Errorf("lock %s: %s at %v", a.Events[0].Key, a.Kind, a.From)
+	}
+	if finding.StaleToken {
+		t.Errorf("a token is not above the previous one of its lock:%v", w.recorder)
+	}
 }
