@@ -60,8 +60,8 @@ func TestBugUnderAcceptedName(t *testing.T) {
 	}
 }
 
-// TestTutorialLockHasTwoHolders shows what docs/tutorials/lock.md says of its final lock: a resent PEXPIRE reaches a
-// rival's key.
+// TestTutorialLockHasTwoHolders shows what docs/tutorials/lock.md says of its lock before the second fix: a resent
+// PEXPIRE reaches a rival's key.
 func TestTutorialLockHasTwoHolders(t *testing.T) {
 	chance.Prepare(t)
 	resent, err := scenarios.Parse("resent.yaml", []byte(`name: resent

@@ -44,10 +44,11 @@ func TestLockTutorial(t *testing.T) {
 				t.Fatalf("the diff does not apply: %v\n%s", err, out)
 			}
 		case "sh":
-			for line := range strings.Lines(content) {
+			for line := range strings.Lines(strings.ReplaceAll(content, "\\\n", "")) {
 				command, comment, _ := strings.Cut(strings.TrimSpace(line), "  # ")
 				if strings.Contains(command, " archive ") {
-					continue // a copy would lack uncommitted changes, and be compiled again
+					checkCopy(t, command)
+					continue // the copy lacks uncommitted changes, and would be compiled again
 				}
 				out, err := run(t, cwd, "", "sh", "-c", strings.ReplaceAll(command, "../third_party/picklock", `"$PICKLOCK"`))
 				if _, below, changes := strings.Cut(command, "&& cd "); changes {
@@ -70,11 +71,23 @@ func TestLockTutorial(t *testing.T) {
 	if failed != 1 {
 		t.Errorf("the broken lock failed %d times", failed)
 	}
-	if _, err := os.Stat(filepath.Join(cwd, "picklock.cases.yaml")); err != nil {
-		t.Error(err)
+	if test, err := os.ReadFile(filepath.Join(cwd, "mylock_test.go")); err != nil || pastedEntry.Match(test) {
+		t.Errorf("the final test must accept no defect (%v):\n%s", err, test)
 	}
 	if module, _ := os.ReadFile(filepath.Join(dir, "go.mod")); !strings.Contains(string(module), "go-redis/v9 v9.7.3") {
 		t.Errorf("the application's client has another version:\n%s", module)
+	}
+}
+
+// checkCopy makes the page's copy of picklock, which must have every package and embedded file that a test imports.
+func checkCopy(t *testing.T, command string) {
+	if _, err := os.Stat("../../../.git"); err != nil {
+		t.Logf("the copy is not checked, since it needs a clone: %v", err)
+		return
+	}
+	out, err := run(t, t.TempDir(), "", "sh", "-c", command+" && go -C third_party/picklock list -deps . >/dev/null")
+	if err != nil {
+		t.Errorf("the copy is incomplete: %v\n%s", err, out)
 	}
 }
 
