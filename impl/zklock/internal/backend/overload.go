@@ -40,7 +40,8 @@ func (q *queue) places() int {
 	return q.backend.limits.nodesPerName
 }
 
-// missedTurn reports whether a withdrawn contender has timed out at the front of a long queue that is not draining.
+// missedTurn reports whether a withdrawn contender has timed out in a long queue that is not draining, and either at its
+// front, or behind nodes that were giving up too. Those leave faster than the one write that a handoff takes.
 func (c *contender) missedTurn() bool {
 	if c.timedOut == nil || c.mostAhead < c.backend.limits.longQueue || c.node.path == "" {
 		return false
@@ -50,11 +51,11 @@ func (c *contender) missedTurn() bool {
 		return false
 	}
 	ahead, err := c.findPredecessor(names)
-	return err == nil && ahead.name == ""
+	handoffs := time.Duration(c.mostAhead-ahead.nodes) * time.Duration(c.backend.latency.Load())
+	return err == nil && (ahead.name == "" || handoffs > c.timedOut.timeout)
 }
 
-// noteMissedTurn begins an overload if an earlier call has missed its turn too, and none was granted in between. The
-// calls of one burst count as one.
+// noteMissedTurn begins an overload if an earlier call has missed its turn too. The calls of one burst count as one.
 func (q *queue) noteMissedTurn(c *call) {
 	b := q.backend
 	b.mutex.Lock()
@@ -77,12 +78,19 @@ func (q *queue) prolongOverload(c *call) {
 	}
 }
 
-// noteGrant ends an overload if a call was served promptly, and gives a place back if at least its node was.
+// noteGrant forgets a missed turn if a call was served with time to spare. An overload ends only if the call was served
+// promptly, and gives a place back if at least its node was.
 func (q *queue) noteGrant(winner *contender, c *call) {
 	b, o := q.backend, q.overload()
-	if o == nil || c.timeout > 0 && b.runtime.Clock.Since(c.arrival()) < o.missed.timeout/4 {
+	now := b.runtime.Clock.Now()
+	switch {
+	case o == nil:
+		if c.timeout == 0 || c.deadline.Sub(now) > c.timeout/4 {
+			delete(b.overloads, q.dir)
+		}
+	case c.timeout > 0 && now.Sub(c.arrival()) < o.missed.timeout/4:
 		delete(b.overloads, q.dir)
-	} else if b.runtime.Clock.Since(winner.started) < o.missed.timeout/2 {
+	case now.Sub(winner.started) < o.missed.timeout/2:
 		o.places = min(o.places+1, b.limits.nodesPerName)
 	}
 }
