@@ -14,29 +14,31 @@ import (
 type comparison func(b *testing.B, s *servers, l load, libraries []library) (rates []float64, names []string)
 
 // BenchmarkRatios compares each Locker's rate with that of its best rival, or under overload with its own capacity.
-// Critical sections are empty. A ratio is that of the medians of the rounds.
+// Critical sections are empty. A ratio is the median of those of the rounds, which are short so that other work on the
+// machine affects both rates alike.
 func BenchmarkRatios(b *testing.B) {
 	const roundTrip = 2 * time.Millisecond
 	near := startServers(b)
 	far := &servers{redis: relay(b, near.redis, roundTrip), zooKeeper: relay(b, near.zooKeeper, roundTrip)}
-	sixteen := load{contenders: 16, window: 800 * time.Millisecond}
+	sixteen := load{contenders: 16, window: 1600 * time.Millisecond}
 	for _, row := range []struct {
 		name     string
 		servers  *servers
 		load     load
 		compare  comparison
 		backends []int
+		rounds   int
 	}{
-		{"distant", far, sixteen, againstRivals, []int{0, 1}},
-		{"alone", near, load{contenders: 1, window: 600 * time.Millisecond}, againstRivals, []int{0, 1}},
-		{"crowd", near, load{contenders: 200, window: 1600 * time.Millisecond}, againstRivals, []int{1}},
-		{"overload", far, sixteen, againstCapacity, []int{0, 1}},
-		{"replicas", far, load{contenders: 100, window: 1600 * time.Millisecond}, againstCapacity, []int{1}},
+		{"distant", far, load{contenders: 16, window: 300 * time.Millisecond}, againstRivals, []int{0, 1}, 11},
+		{"alone", near, load{contenders: 1, window: 60 * time.Millisecond}, againstRivals, []int{0, 1}, 61},
+		{"crowd", near, load{contenders: 200, window: 1600 * time.Millisecond}, againstRivals, []int{1}, 7},
+		{"overload", far, sixteen, againstCapacity, []int{0, 1}, 5},
+		{"replicas", far, load{contenders: 100, window: 1600 * time.Millisecond}, againstCapacity, []int{1}, 5},
 	} {
 		for _, backend := range row.backends {
 			for _, l := range row.load.variants() {
 				name := fmt.Sprintf("%s/%s/contenders=%d,shared=%v", row.name, backendNames[backend], l.contenders, l.shared)
-				b.Run(name, func(b *testing.B) { reportRatio(b, row.servers, l, row.compare, backends[backend]) })
+				b.Run(name, func(b *testing.B) { reportRatio(b, row.servers, l, row.compare, backends[backend], row.rounds) })
 			}
 		}
 	}
@@ -51,26 +53,27 @@ func (l load) variants() []load {
 	return []load{shared, l}
 }
 
-func reportRatio(b *testing.B, s *servers, l load, compare comparison, libraries []library) {
-	var rounds [][]float64
+func reportRatio(b *testing.B, s *servers, l load, compare comparison, libraries []library, rounds int) {
+	ratios := map[string][]float64{} // by what the Locker is compared with
 	var names []string
 	for b.Loop() {
-		var rates []float64
-		rates, names = compare(b, s, l, libraries)
-		rounds = append(rounds, rates)
-	}
-	medians, line := make([]float64, len(names)), "grants/s:"
-	for i, name := range names {
-		samples := make([]sample, len(rounds))
-		for round, rates := range rounds {
-			samples[round][grantsPerSecond] = rates[i]
+		for range rounds {
+			var rates []float64
+			rates, names = compare(b, s, l, libraries)
+			for i, name := range names[1:] {
+				ratios[name] = append(ratios[name], rates[0]/rates[i+1])
+			}
 		}
-		medians[i] = median(samples)[grantsPerSecond]
-		line += fmt.Sprintf(" %s %.0f;", name, medians[i])
+	}
+	var medians []float64
+	for _, name := range names[1:] {
+		sorted := slices.Sorted(slices.Values(ratios[name]))
+		n := len(sorted)
+		medians = append(medians, sorted[n/2])
+		b.Logf("against %s: quartiles %.2f, %.2f, %.2f", name, sorted[n/4], sorted[n/2], sorted[3*n/4])
 	}
 	b.ReportMetric(0, "ns/op")
-	b.ReportMetric(medians[0]/slices.Max(medians[1:]), "ratio")
-	b.Log(line)
+	b.ReportMetric(slices.Min(medians), "ratio")
 }
 
 func againstRivals(b *testing.B, s *servers, l load, libraries []library) (rates []float64, names []string) {
