@@ -1,10 +1,6 @@
 package main
 
 import (
-	"fmt"
-	"net"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,37 +13,16 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/plots"
 	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/dev/realserver"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
 // realServers starts Debian's Redis and ZooKeeper on loopback, or skips.
-func realServers(tb testing.TB) plots.AddressFlags {
+func realServers(tb testing.TB, zooKeeperSettings ...string) plots.AddressFlags {
 	tb.Helper()
-	_, noRedis := exec.LookPath("redis-server")
-	if _, noZooKeeper := os.Stat(zooKeeperArchive); noRedis != nil || noZooKeeper != nil {
-		long.Missing(tb, "it needs redis-server and Debian's ZooKeeper")
-	}
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		tb.Fatal(err)
-	}
-	servers := plots.AddressFlags{Redis: free.Addr().String()}
-	port := fmt.Sprint(free.Addr().(*net.TCPAddr).Port)
-	_ = free.Close()
-	stop, err := launch(tb.Context(), exec.Command("redis-server", "--bind", "127.0.0.1", "--port", port, "--save", ""),
-		tb.TempDir(), func() bool {
-			conn, err := net.Dial("tcp", servers.Redis)
-			return err == nil && conn.Close() == nil
-		})
-	if err != nil {
-		tb.Fatal(err)
-	}
-	tb.Cleanup(stop)
-	if servers.ZooKeeper, stop, err = startZooKeeper(tb.Context()); err != nil {
-		tb.Fatal(err)
-	}
-	tb.Cleanup(stop)
-	return servers
+	network := realserver.NewNetwork(tb)
+	zooKeeper := network.ZooKeeper(3*time.Second, append(zooKeeperSettings, "maxSessionTimeout=3600000")...)
+	return plots.AddressFlags{Redis: network.Redis().Direct, ZooKeeper: zooKeeper.Direct}
 }
 
 // TestRealServersAreLeftAsFound calibrates and sweeps servers that hold other data.

@@ -45,7 +45,9 @@ func BenchmarkAgainstRealServers(b *testing.B) {
 	if realload.MachineIsBusy() {
 		fmt.Println("the machine is busy, so the load generator will be the bottleneck")
 	}
-	addresses := realServers(b)
+	// As in production, ZooKeeper flushes its log and has the optimizing compiler.
+	addresses := realServers(b, "forceSync=yes", "preAllocSize=65536", "-Xmx512m", "-XX:TieredStopAtLevel=4",
+		"-Dznode.container.checkIntervalMs=60000")
 	var points []*realPoint
 	profile := scenarios.Profile{Name: "calibrated"}
 	for _, server := range addresses.Servers() {

@@ -2,9 +2,6 @@ package confirm_test
 
 import (
 	"errors"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -13,37 +10,13 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/dev/realserver"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/confirm"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
-// startRedis starts a redis-server and returns its socket.
-func startRedis(t *testing.T) string {
-	t.Helper()
-	program := long.Program(t, "redis-server")
-	dir, err := os.MkdirTemp("", "confirm") // the path of a socket must be short
-	if err != nil {
-		t.Fatal(err)
-	}
-	socket := filepath.Join(dir, "redis")
-	server := exec.Command(program, "--port", "0", "--unixsocket", socket, "--save", "", "--dir", dir)
-	if err := server.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		_ = server.Process.Kill()
-		_ = server.Wait()
-		_ = os.RemoveAll(dir)
-	})
-	for limit := time.Now().Add(10 * time.Second); ; time.Sleep(5 * time.Millisecond) {
-		if _, err := os.Stat(socket); err == nil {
-			return socket
-		} else if time.Now().After(limit) {
-			t.Fatal("redis-server is not ready in time")
-		}
-	}
-}
+func startRedis(t *testing.T) string { return realserver.NewNetwork(t).Redis().Direct }
 
 // exchangesOf runs a seed of a scenario.
 func exchangesOf(t *testing.T, scenario, implementation string, seed uint64) []runner.Exchange {

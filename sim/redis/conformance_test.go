@@ -21,6 +21,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/dev/realserver"
 )
 
 // target is a Redis under test: this package's or a real one. Connections are numbered from 1 and opened by use.
@@ -129,7 +130,7 @@ type real struct {
 	readers map[int]*bufio.Reader
 }
 
-// startReal starts the redis-server that this package is compared with, on a free port of loopback.
+// startReal starts the redis-server that this package is compared with.
 func startReal(t *testing.T, options ...string) *real {
 	t.Helper()
 	path := long.Program(t, "redis-server")
@@ -142,45 +143,10 @@ func startReal(t *testing.T, options ...string) *real {
 // debian is the version that startReal starts.
 var debian = Version{release: 700, patch: 15}
 
-func freePort(t *testing.T) string {
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer free.Close()
-	_, port, _ := net.SplitHostPort(free.Addr().String())
-	return port
-}
-
 func startProgram(t *testing.T, path string, options ...string) *real {
 	t.Helper()
-	port := freePort(t)
-	address := "127.0.0.1:" + port
-	arguments := append([]string{
-		"--port", port, "--bind", "127.0.0.1", "--save", "", "--appendonly", "no",
-		"--dir", t.TempDir(),
-	}, options...)
-	process := osexec.Command(path, arguments...)
-	output, err := process.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := process.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		_ = process.Process.Kill()
-		_ = process.Wait()
-	})
-	lines := bufio.NewScanner(output)
-	for lines.Scan() {
-		if strings.Contains(lines.Text(), "Ready to accept connections") {
-			go func() { _, _ = io.Copy(io.Discard, output) }()
-			return &real{t, address, map[int]net.Conn{}, map[int]*bufio.Reader{}}
-		}
-	}
-	t.Fatal("redis-server ended before it was ready")
-	return nil
+	server := realserver.NewNetwork(t).RedisProgram(path, options...)
+	return &real{t, server.Direct, map[int]net.Conn{}, map[int]*bufio.Reader{}}
 }
 
 func (r *real) conn(n int) net.Conn {

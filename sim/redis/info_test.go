@@ -29,7 +29,7 @@ func TestRealInfo(t *testing.T) {
 	numeric := regexp.MustCompile(`^-?\d{1,20}(\.\d+)?$`)
 	for _, p := range programs(t) {
 		primary := startProgram(t, p.path, "--appendonly", "yes", "--repl-diskless-sync-delay", "0")
-		replica := startProgram(t, p.path, "--replicaof", "127.0.0.1", strings.TrimPrefix(primary.address, "127.0.0.1:"))
+		replica := startProgram(t, p.path, "--replicaof", primary.host(), primary.port())
 		replica.await("master_link_status:up", "INFO")
 		ours := newSimulatedPair(time.Now, time.Now)
 		for theirs, ours := range map[target]target{primary: ours.primary, replica: ours.replica} {

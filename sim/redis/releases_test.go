@@ -195,6 +195,7 @@ func (s *simulation) do(action, argument string) {
 
 type realNodes []*real
 
+func (r *real) host() string { return r.address[:strings.Index(r.address, ":")] }
 func (r *real) port() string { return r.address[strings.Index(r.address, ":")+1:] }
 func (r *real) id() string   { return fmt.Sprint(ask(r, "CLUSTER", "MYID")) }
 
@@ -206,14 +207,14 @@ func deploy(t *testing.T, p program, cluster bool) (nodes realNodes) {
 			"--busy-reply-threshold", "500", "--loading-process-events-interval-bytes", "1024", "--rdbcompression", "no")}
 	}
 	for i := range 4 {
-		bus := freePort(t)
+		const bus = "23799" // each node has an address of its own
 		node := startProgram(t, p.path, "--cluster-enabled", "yes", "--cluster-port", bus, "--cluster-node-timeout", "4000",
 			"--repl-diskless-sync-delay", "0", "--cluster-allow-replica-migration", "no")
 		if ask(node, "CLUSTER", "SET-CONFIG-EPOCH", strconv.Itoa(i+1)); i < 3 {
 			ask(node, "CLUSTER", "ADDSLOTSRANGE", strconv.Itoa((i*slots+2)/3), strconv.Itoa(((i+1)*slots+2)/3-1))
 		}
 		for _, other := range nodes {
-			ask(other, "CLUSTER", "MEET", "127.0.0.1", node.port(), bus)
+			ask(other, "CLUSTER", "MEET", node.host(), node.port(), bus)
 		}
 		nodes = append(nodes, node)
 	}
@@ -275,7 +276,7 @@ func (r realNodes) do(action, argument string) {
 		r[1].await("OK", "CLUSTER", "SETSLOT", slot, "IMPORTING", first.id())
 		first.await("OK", "CLUSTER", "SETSLOT", slot, "MIGRATING", r[1].id())
 	case "move":
-		first.await("OK", "MIGRATE", "127.0.0.1", r[1].port(), argument, "0", "5000")
+		first.await("OK", "MIGRATE", r[1].host(), r[1].port(), argument, "0", "5000")
 	case "finish":
 		for _, node := range []*real{r[1], first, r[2]} {
 			node.await("OK", "CLUSTER", "SETSLOT", slot, "NODE", r[1].id())

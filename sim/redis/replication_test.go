@@ -2,7 +2,6 @@ package redis
 
 import (
 	"fmt"
-	"net"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -80,8 +79,7 @@ func (p *simulatedPair) send(conn int, args []string) {
 func startRealPair(t *testing.T) pair {
 	t.Helper()
 	primary := startReal(t, "--repl-diskless-sync-delay", "0")
-	_, port, _ := net.SplitHostPort(primary.address)
-	replica := startReal(t, "--replicaof", "127.0.0.1 "+port)
+	replica := startReal(t, "--replicaof", primary.host(), primary.port())
 	for deadline := time.Now().Add(10 * time.Second); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
 		primary.send(1000, []string{"INFO", "replication"})
 		if strings.Contains(primary.receive(1000), "state=online") {

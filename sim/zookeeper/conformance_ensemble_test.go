@@ -3,9 +3,7 @@ package zookeeper_test
 import (
 	"context"
 	"fmt"
-	"io"
 	"net"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,6 +13,8 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/dev/realserver"
 	"github.com/picklock-dev/picklock/sim"
 	"github.com/picklock-dev/picklock/sim/zookeeper"
 )
@@ -194,68 +194,26 @@ type realEnsemble struct {
 }
 
 func startRealEnsemble(t *testing.T) *realEnsemble {
+	long.ForChange(t)
 	e := &realEnsemble{}
-	members, addresses := "", freeAddresses(t, 9)
-	for i := range 3 {
-		members += fmt.Sprintf("server.%d=%s:%s\n", i+1, addresses[3+2*i], portOf(addresses[4+2*i]))
+	for _, member := range realserver.NewNetwork(t).Ensemble(ensembleTick, realSettings(time.Minute)...) {
+		e.servers = append(e.servers, &realServer{member})
 	}
-	for i := range 3 {
-		s := &realServer{t: t, address: addresses[i], folder: t.TempDir(), sweep: time.Minute}
-		s.main = "quorum.QuorumPeerMain"
-		s.configure(ensembleTick, "initLimit=10\nsyncLimit=5\n"+members)
-		if err := os.WriteFile(filepath.Join(s.folder, "myid"), fmt.Appendf(nil, "%d\n", i+1), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		e.servers = append(e.servers, s)
-		s.launch()
-		t.Cleanup(func() { s.stop() })
-	}
-	for _, s := range e.servers {
-		s.await()
-	}
-	slices.Reverse(e.servers) // of equals the one with the highest number leads, here the first
-	slices.SortStableFunc(e.servers, func(a, b *realServer) int { return strings.Compare(b.mode(), a.mode()) })
+	// Among equals, the member with the highest number leads. It has the highest address, and comes first here.
+	slices.SortFunc(e.servers[1:], func(a, b *realServer) int { return strings.Compare(b.Direct, a.Direct) })
 	e.realServer = e.servers[0]
 	return e
 }
 
-func portOf(address string) string {
-	_, port, _ := net.SplitHostPort(address)
-	return port
-}
-
 func (e *realEnsemble) dialTo(server int) (net.Conn, error) { return e.servers[server].dial() }
-func (e *realEnsemble) stop(server int)                     { e.servers[server].stop() }
+func (e *realEnsemble) stop(server int)                     { e.servers[server].Kill() }
 func (e *realEnsemble) start(server int)                    { e.servers[server].start() }
 
 func (e *realEnsemble) modes() (modes []string) {
 	for _, s := range e.servers {
-		modes = append(modes, s.mode())
+		modes = append(modes, s.Stat("Mode"))
 	}
 	return modes
-}
-
-// word asks a server something in four letters.
-func (s *realServer) word(word string) string {
-	conn, err := s.dial()
-	if err != nil {
-		return ""
-	}
-	defer conn.Close()
-	_ = conn.SetDeadline(time.Now().Add(time.Second)) // one that comes too early may stay without an answer
-	_, _ = conn.Write([]byte(word))
-	answer, _ := io.ReadAll(conn)
-	return string(answer)
-}
-
-// mode is what a server says that it is.
-func (s *realServer) mode() string {
-	for line := range strings.Lines(s.word("srvr")) {
-		if mode, found := strings.CutPrefix(strings.TrimSpace(line), "Mode: "); found {
-			return mode
-		}
-	}
-	return ""
 }
 
 // lead changes an ensemble, or says what its servers are.

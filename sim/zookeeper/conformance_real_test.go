@@ -8,7 +8,6 @@ import (
 	"hash/adler32"
 	"net"
 	"os"
-	osexec "os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -17,20 +16,11 @@ import (
 	"time"
 
 	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/dev/realserver"
 )
 
-// realServer is a standalone ZooKeeper process with a data folder and a loopback port of its own.
-type realServer struct {
-	t       *testing.T
-	address string
-	folder  string
-	sweep   time.Duration
-	main    string // the class that runs, in the package of the server
-	stop    func()
-}
-
-// archive is where Debian's package puts ZooKeeper; its manifest names everything else that is needed.
-const archive = "/usr/share/java/zookeeper.jar"
+// realServer is a ZooKeeper process as a target.
+type realServer struct{ *realserver.ZooKeeper }
 
 // realTick is the tick of both servers in milliseconds: a session's time-out lies between 2 and 20 of them.
 const realTick = 500
@@ -39,89 +29,32 @@ const realTick = 500
 // sweep, so that a script decides whether that happens while it runs.
 func startReal(t *testing.T, sweep time.Duration) *realServer {
 	t.Helper()
-	s := &realServer{
-		t: t, address: freeAddresses(t, 1)[0], folder: t.TempDir(), sweep: sweep, main: "ZooKeeperServerMain",
-	}
-	s.configure(realTick*time.Millisecond, "")
-	s.start()
-	t.Cleanup(func() { s.stop() })
-	return s
-}
-
-// freeAddresses finds loopback addresses for a ZooKeeper, if there is one on this machine and it is wanted.
-func freeAddresses(t *testing.T, n int) (addresses []string) {
-	t.Helper()
 	long.ForChange(t)
-	long.Program(t, "java")
-	if _, err := os.Stat(archive); err != nil {
-		long.Missing(t, "ZooKeeper is not installed: %v", err)
-	}
-	for range n {
-		free, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer free.Close()
-		addresses = append(addresses, free.Addr().String())
-	}
-	return addresses
+	return &realServer{realserver.NewNetwork(t).ZooKeeper(realTick*time.Millisecond, realSettings(sweep)...)}
 }
 
-// configure writes what the server reads when it starts.
-func (s *realServer) configure(tick time.Duration, more string) {
-	_, port, _ := net.SplitHostPort(s.address)
-	config := fmt.Sprintf("tickTime=%d\ndataDir=%s\nclientPort=%s\nclientPortAddress=127.0.0.1\nmaxClientCnxns=0\n"+
-		"admin.enableServer=false\n4lw.commands.whitelist=ruok,srvr,stat,isro\n%s", tick.Milliseconds(), s.folder, port, more)
-	if err := os.WriteFile(filepath.Join(s.folder, "zoo.cfg"), []byte(config), 0o600); err != nil {
-		s.t.Fatal(err)
+func realSettings(sweep time.Duration) []string {
+	return []string{
+		"4lw.commands.whitelist=ruok,srvr,stat,isro", "-Xmx512m", "-Dzookeeper.extendedTypesEnabled=true",
+		"-Dzookeeper.digest.enabled=false", fmt.Sprint("-Dznode.container.checkIntervalMs=", sweep.Milliseconds()),
 	}
 }
 
 func (s *realServer) start() {
-	s.launch()
-	s.await()
+	s.Start()
+	s.AwaitServing()
 }
 
-// launch starts the process.
-func (s *realServer) launch() {
-	process := osexec.Command("java", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-		"-Dzookeeper.extendedTypesEnabled=true", "-Dzookeeper.admin.enableServer=false", "-Dzookeeper.forceSync=no",
-		"-Dzookeeper.digest.enabled=false",
-		"-Dzookeeper.jmx.log4j.disable=true", "-Dzookeeper.preAllocSize=1024",
-		fmt.Sprintf("-Dznode.container.checkIntervalMs=%d", s.sweep.Milliseconds()),
-		"-cp", archive, "org.apache.zookeeper.server."+s.main, filepath.Join(s.folder, "zoo.cfg"))
-	process.Dir = s.folder
-	if err := process.Start(); err != nil {
-		s.t.Fatal(err)
-	}
-	s.stop = func() {
-		_ = process.Process.Kill()
-		_ = process.Wait()
-	}
-}
-
-// await waits until the server takes requests.
-func (s *realServer) await() {
-	for limit := time.Now().Add(6 * patience); time.Now().Before(limit); {
-		if s.word("isro") == "rw" {
-			return
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	s.stop()
-	s.t.Fatal("ZooKeeper is not ready in time")
-}
-
-func (s *realServer) dial() (net.Conn, error) { return net.Dial("tcp", s.address) }
+func (s *realServer) dial() (net.Conn, error) { return net.Dial("tcp", s.Direct) }
 
 // setCounter changes the counter behind a node's sequential children in the server's data, while the server is down. A
 // server that starts writes a snapshot of everything; the changed one is what it reads when it starts again.
 func (s *realServer) setCounter(path string, n int32) error {
 	s.restart()
-	s.stop()
-	snapshots, err := filepath.Glob(filepath.Join(s.folder, "version-2", "snapshot.*"))
+	s.Kill()
+	snapshots, err := filepath.Glob(filepath.Join(s.Dir, "version-2", "snapshot.*"))
 	if err != nil || len(snapshots) == 0 {
-		return fmt.Errorf("no snapshot in %s", s.folder)
+		return fmt.Errorf("no snapshot in %s", s.Dir)
 	}
 	newest := slices.MaxFunc(snapshots, func(a, b string) int { return cmp.Compare(snapshotZxid(a), snapshotZxid(b)) })
 	data, err := os.ReadFile(newest)
@@ -165,6 +98,6 @@ func presetCounter(snapshot []byte, path string, n int32) bool {
 
 // restart kills the process, as a crash would, and starts it again on the same data.
 func (s *realServer) restart() {
-	s.stop()
+	s.Kill()
 	s.start()
 }

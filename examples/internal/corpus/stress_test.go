@@ -6,8 +6,6 @@ import (
 	"errors"
 	"math/rand/v2"
 	"net"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"sync"
 	"testing"
@@ -17,6 +15,7 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/dev/realserver"
 )
 
 // The stress test is what one would write without a simulator: real time, a real Redis, and random faults.
@@ -35,25 +34,7 @@ var (
 
 // startRedis returns the socket of a server that lasts as long as the benchmark.
 func startRedis(b *testing.B) string {
-	directory, err := os.MkdirTemp("", "redis") // the path of a socket has to be short
-	if err != nil {
-		b.Fatal(err)
-	}
-	b.Cleanup(func() { _ = os.RemoveAll(directory) })
-	socket := filepath.Join(directory, "socket")
-	server := exec.CommandContext(b.Context(), "redis-server", "--port", "0", "--unixsocket", socket, "--save", "")
-	if err := server.Start(); err != nil {
-		b.Skip(err)
-	}
-	b.Cleanup(func() { _ = server.Wait() })
-	for range 1000 {
-		if _, err = os.Stat(socket); err == nil {
-			return socket
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	b.Fatal(err)
-	return ""
+	return filepath.Join(realserver.NewNetwork(b).Redis("unixsocket socket").Dir, "socket")
 }
 
 // forward copies one direction of a connection, with faults.

@@ -21,14 +21,24 @@ type Redis struct {
 // Redis starts a server without persistence. The arguments are further lines of its configuration.
 func (n *Network) Redis(config ...string) *Redis { return startRedis(n.newServer(), config) }
 
+// RedisProgram is Redis for another program than the redis-server on PATH, and with flags as its configuration.
+func (n *Network) RedisProgram(path string, flags ...string) *Redis {
+	return startRedisProgram(n.newServer(), path, nil, flags)
+}
+
 func startRedis(s *Server, config []string, flags ...string) *Redis {
+	s.t.Helper()
+	return startRedisProgram(s, long.Program(s.t, "redis-server"), config, flags)
+}
+
+func startRedisProgram(s *Server, path string, config, flags []string) *Redis {
 	s.t.Helper()
 	file := s.writeFile("redis.conf", append([]string{
 		"bind " + s.ip, fmt.Sprint("port ", directPort), since7("bind-source-addr " + s.ip), "protected-mode no",
 		"replica-announce-ip " + s.ip, fmt.Sprint("replica-announce-port ", clientPort),
 		`save ""`, "repl-diskless-sync-delay 0",
 	}, config...)...)
-	s.command = append([]string{long.Program(s.t, "redis-server"), file}, flags...)
+	s.command = append([]string{path, file}, flags...)
 	s.serving = func() bool {
 		reply := s.ask("PING\r\nQUIT\r\n")
 		return strings.HasPrefix(reply, "+PONG") || strings.HasPrefix(reply, "-NOAUTH")

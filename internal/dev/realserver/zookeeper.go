@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/picklock-dev/picklock/internal/dev/long"
@@ -17,7 +18,7 @@ const zooKeeperJar = "/usr/share/java/zookeeper.jar"
 type ZooKeeper struct{ *Server }
 
 // ZooKeeper starts a standalone server, which grants sessions of 2 to 20 ticks. The further arguments are lines of its
-// configuration.
+// configuration, or options of the JVM if they begin with a hyphen.
 func (n *Network) ZooKeeper(tick time.Duration, config ...string) *ZooKeeper {
 	z := &ZooKeeper{n.newServer()}
 	z.launch(tick, config)
@@ -52,19 +53,26 @@ func (z *ZooKeeper) launch(tick time.Duration, config []string) {
 	if _, err := os.Stat(zooKeeperJar); err != nil {
 		long.Missing(z.t, "ZooKeeper is not installed: %v", err)
 	}
+	var lines, options []string
+	for _, setting := range config {
+		if strings.HasPrefix(setting, "-") {
+			options = append(options, setting)
+		} else {
+			lines = append(lines, setting)
+		}
+	}
 	file := z.writeFile("zoo.cfg", append([]string{
 		fmt.Sprint("tickTime=", tick.Milliseconds()), "initLimit=20", "syncLimit=5", "dataDir=" + z.Dir,
 		"clientPortAddress=" + z.ip, fmt.Sprint("clientPort=", directPort), "maxClientCnxns=0", "clientPortListenBacklog=512",
 		"admin.enableServer=false", "forceSync=no", "preAllocSize=1024", "connectToLearnerMasterLimit=5",
-	}, config...)...)
-	z.command = []string{
+	}, lines...)...)
+	z.command = slices.Concat([]string{
 		long.Program(z.t, "java"), "-Xmx200m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData",
 		"-Djdk.net.hosts.file=" + z.writeFile("hosts"), // no DNS queries
 		"-DsocksProxyHost=" + z.ip, fmt.Sprint("-DsocksProxyPort=", proxyPort), "-DsocksProxyVersion=4",
 		"-DsocksNonProxyHosts=", "-Dzookeeper.jmx.log4j.disable=true",
 		fmt.Sprint("-Dznode.container.checkIntervalMs=", tick.Milliseconds()), "-Dznode.container.maxPerMinute=1000000",
-		"-cp", zooKeeperJar, "org.apache.zookeeper.server.quorum.QuorumPeerMain", file,
-	}
+	}, options, []string{"-cp", zooKeeperJar, "org.apache.zookeeper.server.quorum.QuorumPeerMain", file})
 	z.serving = func() bool { return z.Stat("Mode") != "" }
 	z.Start()
 }

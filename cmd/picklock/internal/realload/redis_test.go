@@ -1,8 +1,6 @@
 package realload
 
 import (
-	"net"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -10,41 +8,20 @@ import (
 
 	"github.com/alicebob/miniredis/v2"
 	miniserver "github.com/alicebob/miniredis/v2/server"
-	"github.com/redis/go-redis/v9"
 
 	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/internal/dev/realserver"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
 func TestCalibratesANodeOfACluster(t *testing.T) {
 	long.ForChange(t)
-	if _, err := exec.LookPath("redis-server"); err != nil {
-		t.Skip("it needs redis-server")
-	}
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, bus, _ := net.SplitHostPort(free.Addr().String())
-	_ = free.Close()
-	dir := t.TempDir()
-	socket := filepath.Join(dir, "s")
-	server := exec.CommandContext(t.Context(), "redis-server", "--port", "0", "--unixsocket", socket, "--dir", dir,
-		"--save", "", "--bind", "127.0.0.1", "--cluster-enabled", "yes", "--cluster-port", bus)
-	if err := server.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = server.Wait() })
-	client := redis.NewClient(&redis.Options{Addr: socket})
-	defer client.Close()
-	for end := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
-		client.ClusterAddSlotsRange(t.Context(), 0, 16383) // fails until the server is up, and once it has succeeded
-		if info := client.ClusterInfo(t.Context()); strings.Contains(info.Val(), "cluster_state:ok") {
-			break
-		} else if time.Now().After(end) {
-			t.Fatal(info)
-		}
-	}
+	server := realserver.NewNetwork(t).Redis("unixsocket s", "cluster-enabled yes", "cluster-port 23799")
+	socket, client := filepath.Join(server.Dir, "s"), server.Admin
+	server.Do("CLUSTER", "ADDSLOTSRANGE", 0, realserver.Slots-1)
+	realserver.Await(t, "the Cluster to form", func() bool {
+		return strings.Contains(client.ClusterInfo(t.Context()).Val(), "cluster_state:ok")
+	})
 	var profile scenarios.Profile
 	if err := (Server{scenarios.RedisMachine, socket}).Calibrate(t.Context(), time.Second, &profile); err != nil {
 		t.Error(err)
