@@ -51,7 +51,7 @@ func TestServerOrderDecides(t *testing.T) {
 		}
 	})
 	t.Log(by)
-	if by["witness"] < all*2/3 {
+	if all == 0 || by["witness"] < all*2/3 {
 		t.Errorf("the order of the server decides %d of %d runs: %v", by["witness"], all, by)
 	}
 }

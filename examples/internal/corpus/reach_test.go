@@ -7,6 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/examples/internal/forms"
+	"github.com/picklock-dev/picklock/internal/dev/threshold"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
@@ -75,9 +76,8 @@ var reachSample = map[*design]int{
 func TestCasesAreReached(t *testing.T) {
 	var planned, reached atomic.Int64
 	t.Cleanup(func() {
-		if t.Logf("%d of %d cases were reached", reached.Load(), planned.Load()); reached.Load()*100 < planned.Load()*99 {
-			t.Errorf("only %d of %d cases were reached", reached.Load(), planned.Load())
-		}
+		t.Logf("%d of %d cases were reached", reached.Load(), planned.Load())
+		threshold.AtLeast(t, 99, int(reached.Load()), int(planned.Load()), "cases were reached")
 	})
 	least, seen := map[string]int{}, map[string]bool{}
 	for d, cases := range reachSample {

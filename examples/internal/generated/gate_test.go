@@ -112,4 +112,7 @@ func TestGates(t *testing.T) {
 	}
 	t.Logf("%d gates; green after a harmless edit: %d without the record, %d with it; red after a second bug: %d, %d",
 		gates, gates-harmless[0], gates-harmless[1], worse[0], worse[1])
+	if worse[1] <= harmless[1] {
+		t.Error("the gates do not tell a second bug from a harmless edit")
+	}
 }

@@ -117,8 +117,13 @@ func TestScore(t *testing.T) {
 		}
 	}
 	fmt.Println(score)
-	threshold.AtLeast(t, 85, score.Found, score.Broken, "bugs are found")
-	threshold.AtLeast(t, 90, score.Correct-score.FalseAlarms, score.Correct, "correct programs have no false alarm")
+	// The flags can choose programs that are all correct or all broken.
+	if *drawFlag > 0 || score.Broken > 0 {
+		threshold.AtLeast(t, 85, score.Found, score.Broken, "bugs are found")
+	}
+	if *twinsFlag || score.Correct > 0 {
+		threshold.AtLeast(t, 90, score.Correct-score.FalseAlarms, score.Correct, "correct programs have no false alarm")
+	}
 }
 
 // withTwins puts its twin before each broken point, and leaves out repetitions.

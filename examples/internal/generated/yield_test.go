@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/examples/internal/generated/point"
+	"github.com/picklock-dev/picklock/internal/dev/threshold"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -31,6 +32,7 @@ func TestYield(t *testing.T) {
 		s.close()
 	}
 	fmt.Printf("%d bugs: %d found by enumerated cases, %d more by written seeds\n", len(points), len(places), written)
+	threshold.AtLeast(t, 85, len(places)+written, len(points), "bugs are found") // as in TestScore
 	if slices.Sort(places); len(places) > 0 {
 		fmt.Printf("cases until the first failure: median %d, 90th percentile %d\n",
 			places[len(places)/2], places[len(places)*9/10])

@@ -26,7 +26,7 @@ import (
 )
 
 var (
-	measured = flag.String("measure", "", "run TestMeasure on the changes that match, as LOCK/CHANGE; . is all")
+	measured = flag.String("measure", "", "run TestMeasure on the changes that match, as LOCK/CHANGE; . is all. A score needs a bug and a harmless change")
 	part     = flag.Int("part", 1, "run the first 1/N of each scenario's default seeds")
 	failing  = flag.String("failing", "", "a directory that remembers the failing seeds, so that only they run next time")
 )
@@ -62,9 +62,6 @@ func TestMeasure(t *testing.T) {
 		if len(changes) > 0 {
 			sum.measure(t, s, changes)
 		}
-	}
-	if sum.bugs+sum.harmless == 0 {
-		t.Errorf("-measure: no change matches %s", chosen)
 	}
 	threshold.AtLeast(t, 80, sum.caught, sum.bugs, "new bugs fail the test")
 	threshold.AtLeast(t, 90, sum.harmless-sum.alarms, sum.harmless, "harmless changes pass it")
