@@ -3,7 +3,7 @@
 # of the repository.
 
 export CI=true # a test fails instead of skipping if a program is missing
-export PICKLOCK_ALL=1 # go test includes the slow tests, see internal/dev/long
+export PICKLOCK_TIER=change # see internal/dev/long; .ci/full raises it for its release tests
 export GOGC=400 # the compiler and the linters then need less time, and more memory
 scratch=${PICKLOCK_CI_SCRATCH:-$(mktemp -d)}
 export PICKLOCK_CI_SCRATCH=$scratch
@@ -53,9 +53,6 @@ go_test() {
 	go -C "$directory" test -vet=off -timeout 30m "$@" | tee "$log" || return
 	! grep -F '[no tests to run]' "$log" >/dev/null
 }
-
-# real_faults ARGUMENT...: the locks on real servers. The trials mostly wait, so several run at a time.
-real_faults() { PICKLOCK_LONG=1 go_test . ./internal/tests/realfaults -count=1 -parallel 3 "$@"; }
 
 # lint_module DIRECTORY: in the modules beside the main one, only code that is newer than their check is linted.
 lint_module() {

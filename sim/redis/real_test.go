@@ -20,8 +20,7 @@ type program struct {
 	version Version
 }
 
-// programs returns the servers that PICKLOCK_REDIS_SERVERS lists, oldest first. .ci/servers installs them and runs the
-// tests whose names begin with TestReal.
+// programs returns the servers that PICKLOCK_REDIS_SERVERS lists, oldest first. .ci/servers installs them.
 func programs(t *testing.T) (all []program) {
 	t.Helper()
 	for _, path := range filepath.SplitList(os.Getenv("PICKLOCK_REDIS_SERVERS")) {

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	tier "github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -20,7 +21,7 @@ var rewriteVerdicts = flag.Bool("rewrite-verdicts", false, "write the files that
 // must violate the recorded properties, in each variant that PICKLOCK_CORPUS_VARIANT can name.
 func TestApplications(t *testing.T) {
 	if !*findFlag {
-		t.Skip("needs -find")
+		tier.ForRelease(t)
 	}
 	const file = "testdata/applications.json"
 	want := map[string]string{}
@@ -38,7 +39,8 @@ func TestApplications(t *testing.T) {
 			writeFile(t, file, string(text)+"\n")
 		}
 	})
-	forEachRow(t, func(t *testing.T, r row, w *worker) {
+	isJobOrLoop := func(r row) bool { return strings.HasPrefix(r.name(), "job-") || strings.HasPrefix(r.name(), "loop-") }
+	forSomeRows(t, isJobOrLoop, func(t *testing.T, r row, w *worker) {
 		for _, bug := range []string{r.bug, ""} {
 			name := r.lockName(bug)
 			if _, seen := done.LoadOrStore(name, ""); seen || r.design.function == nil {

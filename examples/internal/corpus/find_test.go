@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/impl"
+	tier "github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -20,7 +21,7 @@ var findFlag = flag.Bool("find", false, "run TestSuiteFinds")
 // TestSuiteFinds expects the default seeds of the suite to find each bug.
 func TestSuiteFinds(t *testing.T) {
 	if !*findFlag {
-		t.Skip("needs -find")
+		tier.ForRelease(t)
 	}
 	forEachRow(t, func(t *testing.T, r row, w *worker) {
 		if r.missed != "" {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/examples/internal/forms"
+	tier "github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/threshold"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -88,7 +89,7 @@ func TestCasesAreReached(t *testing.T) {
 		seen[r.design.name] = true
 		isExample := r.design.function != nil || slices.ContainsFunc(slices.Concat(forms.Forms, forms.Kinds),
 			func(f forms.Form) bool { return f.Name == r.design.name })
-		return first && (*findFlag && isExample || least[r.design.name] > 0)
+		return first && ((*findFlag || tier.IsRelease()) && isExample || least[r.design.name] > 0)
 	}
 	forSomeRows(t, isFirst, func(t *testing.T, r row, w *worker) {
 		cases := runSteps(t, w.lock(t, r, "")).Cases

@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 var lease = flag.Duration("lease", 0, "the lease in TestForms (default 10s); shorter is cheaper")
 
 func TestForms(t *testing.T) {
+	long.ForRelease(t)
 	for _, form := range Forms {
 		t.Run(form.Name, func(t *testing.T) {
 			lock := form.Without("")
@@ -23,6 +25,7 @@ func TestForms(t *testing.T) {
 }
 
 func TestKinds(t *testing.T) {
+	long.ForRelease(t)
 	for _, kind := range Kinds {
 		t.Run(kind.Name, func(t *testing.T) { picklock.Test(t, kind.Without("")) })
 	}

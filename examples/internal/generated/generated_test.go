@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/examples/internal/generated/point"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/dev/threshold"
 )
 
@@ -37,7 +38,7 @@ const shortSeeds = 5
 func TestSample(t *testing.T) {
 	b, wrong := newBench(t), readList(t, wrongFile)
 	sample := readList(t, "testdata/quick.txt")
-	if *fullFlag {
+	if *fullFlag || long.IsRelease() {
 		maps.Copy(sample, readList(t, "testdata/full.txt"))
 		maps.Copy(sample, wrong)
 	}

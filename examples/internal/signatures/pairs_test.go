@@ -10,6 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/internal/base/chance"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/internal/harness/summary"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -72,8 +73,9 @@ var pairs = []struct {
 // fail with a second bug, and pass after a harmless edit.
 func TestPairs(t *testing.T) {
 	chance.Prepare(t)
+	all := *allPairs || long.IsRelease()
 	for _, pair := range pairs {
-		if !pair.quick && !*allPairs {
+		if !pair.quick && !all {
 			continue
 		}
 		t.Run(strings.Join(append(pair.base, pair.first, pair.second), ","), func(t *testing.T) {
@@ -82,7 +84,7 @@ func TestPairs(t *testing.T) {
 				job.Known = known
 				return gate(t, job)
 			}
-			if *allPairs {
+			if all {
 				if correct, _ := run(nil, pair.harmless); correct.Conclusion != campaign.AsExpected {
 					t.Errorf("without bugs: %s", describe(correct))
 				}

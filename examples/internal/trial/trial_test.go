@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
@@ -52,7 +53,7 @@ func expect(t *testing.T, version string, fails bool, want string) {
 // TestTrial measures the rate, and fails if a result differs from the recorded one.
 func TestTrial(t *testing.T) {
 	if !*trialFlag {
-		t.Skip("needs -trial")
+		long.ForRelease(t)
 	}
 	found, tried := 0, 0
 	for _, r := range reports {
