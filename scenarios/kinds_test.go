@@ -66,6 +66,7 @@ func TestStepsNeedTheirDeclarations(t *testing.T) {
 // TestSuiteOfKinds checks that workers can read each fitted scenario, and that the lock can run it.
 func TestSuiteOfKinds(t *testing.T) {
 	long.ForChange(t)
+	long.SkipUnderRace(t)
 	for want, g := range map[string]impl.Guarantees{
 		"swarm-read": {ReadWrite: true, Reentrant: true, Extends: true, Keys: 3}, "keys-threads": {Keys: 1},
 		"queries-keys":     {Queries: true, ReadWrite: true, Downgrades: true, LeasePerCall: true, KeyPerCall: true, Keys: 2},

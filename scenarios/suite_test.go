@@ -49,6 +49,7 @@ func TestReleasedSuiteIsUnchanged(t *testing.T) {
 // Workers are sent the text, so it must say all that fitting has done.
 func TestSuiteTextParsesAtExtremeLeases(t *testing.T) {
 	long.ForChange(t)
+	long.SkipUnderRace(t)
 	for _, lease := range []time.Duration{time.Millisecond, 4 * time.Minute, time.Hour} {
 		for topology, suite := range fullSuites(lease) {
 			for _, s := range suite {

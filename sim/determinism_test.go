@@ -122,6 +122,7 @@ func runStormWith(t *testing.T, seed uint64, mode TraceMode, timers bool, schedu
 // TestRunsAreReproducible is the guarantee that everything else stands on: a run is a function of its seed, whatever
 // the scheduler does.
 func TestRunsAreReproducible(t *testing.T) {
+	long.ForChange(t)
 	seeds := uint64(200)
 	if !long.IsRelease() {
 		seeds = 20

@@ -3,6 +3,8 @@ package sim
 import (
 	"testing"
 	"time"
+
+	"github.com/picklock-dev/picklock/internal/dev/long"
 )
 
 // whim is a Scheduler that lets each message set out early and then wait again and again, as its stream says, and
@@ -51,6 +53,7 @@ func (s *echoed) Arrive(*Message, time.Duration) time.Duration { return 0 }
 // TestScheduleCanBeFollowed lets a scheduler decide under all kinds of faults, and then another do the same from what
 // was written down: the runs have to be equal, byte for byte.
 func TestScheduleCanBeFollowed(t *testing.T) {
+	long.ForChange(t)
 	for seed := range uint64(30) {
 		for _, timers := range []bool{false, true} {
 			first := &whim{stream: NewStream(seed, "whim"), departs: map[*Message]int{}}

@@ -210,6 +210,7 @@ func deadRecord(t *testing.T) string {
 
 // TestCampaign checks that what a campaign counts does not depend on the number of workers.
 func TestCampaign(t *testing.T) {
+	long.SkipUnderRace(t)
 	var want []*Row
 	for _, number := range []int{1, 3} {
 		c := testCampaign(t, testWorkers(number, "serve"), calm, deadRecord(t))
@@ -338,6 +339,7 @@ func TestFaultThatNeverStrikes(t *testing.T) {
 // TestCampaignConfirms checks that the first seed of a row is run again and the first one that shows something, also
 // when its block comes a second time or after a later one, and that a seed whose second run is another one is told of.
 func TestCampaignConfirms(t *testing.T) {
+	long.SkipUnderRace(t)
 	c := testCampaign(t, Workers{}, calm)
 	r, err := c.begin(t.Context())
 	if err != nil {

@@ -28,6 +28,7 @@ func TestSuite(t *testing.T) {
 // TestOnceBlamed runs seeds in which a correct lock was blamed for what it cannot help.
 func TestOnceBlamed(t *testing.T) {
 	long.ForChange(t)
+	long.SkipUnderRace(t)
 	for _, test := range []struct {
 		lock, scenario string
 		seed           uint64

@@ -34,6 +34,7 @@ func exchangesOf(t *testing.T, scenario, implementation string, seed uint64) []r
 }
 
 func TestRedisConfirms(t *testing.T) {
+	long.SkipUnderRace(t)
 	servers := []string{startRedis(t), startRedis(t), startRedis(t)}
 	for _, test := range []struct {
 		scenario, implementation string

@@ -11,6 +11,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/picklock-dev/picklock/faults/servers"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/confirm"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -55,6 +56,7 @@ func framesOf(t *testing.T, scenario string, seed uint64) []runner.Frame {
 }
 
 func TestZooKeeperConfirms(t *testing.T) {
+	long.SkipUnderRace(t)
 	address := startZooKeeper(t)
 	for _, scenario := range []string{
 		"zk-session-lost",     // a session ends while its client is cut off

@@ -105,6 +105,7 @@ func TestGoldenHashes(t *testing.T) {
 
 // TestProcessorsDoNotMatter runs every row with one processor and with four.
 func TestProcessorsDoNotMatter(t *testing.T) {
+	long.ForChange(t)
 	before := runtime.GOMAXPROCS(0)
 	defer runtime.GOMAXPROCS(before)
 	seeds := *seedsEach

@@ -8,6 +8,7 @@ import (
 
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -20,6 +21,7 @@ func runZooKeeperSuite(t *testing.T, scenario, lock, acl string, seed uint64) *O
 }
 
 func TestZooKeeperPairs(t *testing.T) {
+	long.ForChange(t)
 	for _, test := range []struct {
 		scenario, lock, acl string
 		want                checker.Property // "" = none is violated

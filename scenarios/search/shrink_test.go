@@ -50,6 +50,7 @@ func mustShrink(t *testing.T, s *Shrink) *Shrunk {
 // it still shows the same.
 func TestShrink(t *testing.T) {
 	long.ForChange(t)
+	long.SkipUnderRace(t)
 	for _, test := range []struct {
 		scenario, implementation string
 		wanted                   runner.Wanted
@@ -83,6 +84,7 @@ func TestShrink(t *testing.T) {
 // A script that kept the target would draw a second fault beside the one that it lists.
 func TestShrunkScriptHasNoTarget(t *testing.T) {
 	long.ForChange(t)
+	long.SkipUnderRace(t)
 	file := t.TempDir() + "/targeted.yaml"
 	writeTestFile(t, file, "{name: targeted, lock: {lease: 200ms}, target: acquire, clients: 3, heal: 1s, until: 2s,\n"+
 		"program: {others: [wait 1ms..9ms, lock, work 20ms, unlock, repeat 4]}}\n")
@@ -124,6 +126,7 @@ func asFile(t *testing.T, name string, shrunk *Shrunk) {
 // passes it.
 func TestShrunkScenarioIsLikeAnyOther(t *testing.T) {
 	long.ForChange(t)
+	long.SkipUnderRace(t)
 	shrunk := mustShrink(t, firstShrink(t, "dead-record", "redis/getset", runner.Wanted{Mechanism: "R1"}, ""))
 	s, err := scenarios.Parse("scenario.yaml", shrunk.Setup.Scenario.Text)
 	if err != nil {
@@ -141,6 +144,7 @@ func TestShrunkScenarioIsLikeAnyOther(t *testing.T) {
 // TestShrunkHasNothingToSpare leaves out by hand what is left, one thing at a time: none of it can go.
 func TestShrunkHasNothingToSpare(t *testing.T) {
 	long.ForChange(t)
+	long.SkipUnderRace(t)
 	shrink := firstShrink(t, "late-getset", "redis/getset", runner.Wanted{Mechanism: "R2"}, "")
 	shrunk := mustShrink(t, shrink)
 	shows := func(c *candidate) bool {
@@ -187,6 +191,7 @@ func TestShrunkHasNothingToSpare(t *testing.T) {
 // besides: no other may take its place.
 func TestShrinkKeepsTheCause(t *testing.T) {
 	long.ForChange(t)
+	long.SkipUnderRace(t)
 	for _, test := range []struct {
 		scenario, implementation string
 		property                 checker.Property

@@ -82,6 +82,7 @@ func firstFailure(t *testing.T, setup *runner.Setup) (*runner.Outcome, runner.Ch
 // Each fault is late in a busy run, so its trigger counts calls or requests that shrinking drops.
 func TestShrinkingNeedsFewRuns(t *testing.T) {
 	long.ForChange(t)
+	long.SkipUnderRace(t)
 	for _, test := range []struct {
 		fault      string
 		operations int

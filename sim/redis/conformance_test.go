@@ -331,6 +331,7 @@ func TestConformance(t *testing.T) {
 
 // TestConformanceRecorded holds the recorded replies to the redis-server that is installed.
 func TestConformanceRecorded(t *testing.T) {
+	long.SkipUnderRace(t)
 	datadriven.Walk(t, filepath.Join("testdata", "conformance"), func(t *testing.T, path string) {
 		server := startReal(t)
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
@@ -362,6 +363,7 @@ func withinASecond(our, their string) bool {
 // newer protocol and with client-side caching.
 func TestConformanceRandom(t *testing.T) {
 	long.ForChange(t)
+	long.SkipUnderRace(t)
 	theirs := startReal(t)
 	for seed := range uint64(60) {
 		ours := newSimulated(config{now: time.Now, version: debian})

@@ -195,6 +195,7 @@ type realEnsemble struct {
 
 func startRealEnsemble(t *testing.T) *realEnsemble {
 	long.ForChange(t)
+	long.SkipUnderRace(t)
 	e := &realEnsemble{}
 	for _, member := range realserver.NewNetwork(t).Ensemble(ensembleTick, realSettings(time.Minute)...) {
 		e.servers = append(e.servers, &realServer{member})

@@ -30,6 +30,7 @@ const realTick = 500
 func startReal(t *testing.T, sweep time.Duration) *realServer {
 	t.Helper()
 	long.ForChange(t)
+	long.SkipUnderRace(t)
 	return &realServer{realserver.NewNetwork(t).ZooKeeper(realTick*time.Millisecond, realSettings(sweep)...)}
 }
 

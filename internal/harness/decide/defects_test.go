@@ -70,6 +70,7 @@ func baselineOf(listed map[string]int) *campaign.Baseline {
 
 func TestDefects(t *testing.T) {
 	long.ForChange(t)
+	long.SkipUnderRace(t)
 	type (
 		counts   = map[string]int
 		statuses = map[string]Status

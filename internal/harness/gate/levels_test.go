@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/explain/severity"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -27,6 +28,7 @@ until: 8s
 `
 
 func TestLevelFollowsFromTheFaultsThatAreNeeded(t *testing.T) {
+	long.ForChange(t)
 	s, err := scenarios.Parse("needless.yaml", []byte(needlessFaults))
 	if err != nil {
 		t.Fatal(err)

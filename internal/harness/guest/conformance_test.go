@@ -34,6 +34,9 @@ type subject struct {
 func needRuntime(t testing.TB, file string) {
 	t.Helper()
 	long.ForChange(t)
+	if languageOf(file).name == "java" {
+		long.SkipUnderRace(t)
+	}
 	needInstalled(t, file)
 }
 

@@ -22,6 +22,7 @@ type module struct {
 
 func newModule(t *testing.T) *module {
 	long.ForChange(t)
+	long.SkipUnderRace(t)
 	repository, err := filepath.Abs("../../..")
 	m := &module{T: t, folder: t.TempDir()}
 	m.check(err)

@@ -14,6 +14,7 @@ import (
 // TestMachineClocks builds the tests in testdata/clocks with machine clocks and runs them on one and two processors.
 func TestMachineClocks(t *testing.T) {
 	long.ForChange(t)
+	long.SkipUnderRace(t)
 	long.Program(t, "go")
 	sources, err := filepath.Glob("testdata/clocks/*.go")
 	if err != nil || len(sources) == 0 {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/scenarios"
@@ -96,6 +97,7 @@ func leakRows(t *testing.T, seeds int, known []picklock.Defect, starters ...star
 }
 
 func TestLeaksAreToldApart(t *testing.T) {
+	long.ForChange(t)
 	type site struct{ source, signature string }
 	renews := site{lineOf(renewForever), "goroutine: renewForever"}
 	watches := site{lineOf(watchForever), "goroutine: watchForever"}
@@ -127,6 +129,7 @@ func TestLeaksAreToldApart(t *testing.T) {
 }
 
 func TestEntriesForTwoLeaks(t *testing.T) {
+	long.ForChange(t)
 	const renews, watches = "goroutine: renewForever", "goroutine: watchForever"
 	for name, test := range map[string]struct {
 		signatures, needs string

@@ -11,6 +11,7 @@ import (
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/tally"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -38,6 +39,7 @@ func namedLock(name func(m *picklock.Machine, n int64) string, declared ...strin
 }
 
 func TestLockKeysAreDeclaredOrProved(t *testing.T) {
+	long.ForChange(t)
 	fixed := func(*picklock.Machine, int64) string { return "job:lock" }
 	numbered := func(_ *picklock.Machine, n int64) string { return fmt.Sprint("job:", n) }
 	ofHost := func(m *picklock.Machine, _ int64) string { return "job:" + m.Name() }

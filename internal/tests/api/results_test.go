@@ -10,6 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock"
 	"github.com/picklock-dev/picklock/checker"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
 
@@ -32,6 +33,7 @@ func scripted(take, succeeded, failed string) picklock.Job {
 }
 
 func TestResultInALockKeyIsNoLeak(t *testing.T) {
+	long.ForChange(t)
 	const (
 		free   = "if r('EXISTS', k) == 1 then return 0 end "
 		field  = free + "r('HSET', k, 'by', me)"

@@ -148,6 +148,7 @@ func stepsOf(t *testing.T, job picklock.Job) *scenarios.Scenario {
 }
 
 func TestSurveyOfACallThatSpinsEndsEarly(t *testing.T) {
+	long.ForChange(t)
 	requests := 0
 	job := picklock.Job{Lease: time.Second, Longest: time.Second / 10}
 	job.New = func(m *picklock.Machine) (func(context.Context) error, error) {
@@ -187,6 +188,7 @@ func TestStepsAfterALongBaseRunAreReported(t *testing.T) {
 }
 
 func TestSurveyReportsACallThatOutlastsItsBaseRun(t *testing.T) {
+	long.ForChange(t)
 	for sleep, want := range map[time.Duration]bool{time.Second: false, time.Hour: true} {
 		job := picklock.Job{Lease: time.Second, Longest: time.Second / 10}
 		job.New = func(m *picklock.Machine) (func(context.Context) error, error) {
@@ -204,6 +206,7 @@ func TestSurveyReportsACallThatOutlastsItsBaseRun(t *testing.T) {
 // A job that is kept out only by a mark in the store has no lock key. Beside a lock, a mark and many keys are no
 // obstacle.
 func TestSurveyReportsALockThatWasNotFound(t *testing.T) {
+	long.ForChange(t)
 	for _, locks := range []bool{false, true} {
 		job := picklock.Job{Lease: time.Second, Longest: time.Second / 10, Calls: make([]picklock.Call, 1)}
 		job.New = func(m *picklock.Machine) (func(context.Context) error, error) {

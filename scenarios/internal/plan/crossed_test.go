@@ -111,6 +111,7 @@ func TestWorkloadsAreInTheSuite(t *testing.T) {
 // A saved failure is the concrete scenario and the plan, so both must be read back to the same case.
 func TestDrawnCasesAreFiles(t *testing.T) {
 	long.ForChange(t)
+	long.SkipUnderRace(t)
 	for kind, l := range subjects() {
 		for _, name := range []string{"crossed", "extremes", "generated"} {
 			for seed := uint64(1); seed <= 40; seed++ {
@@ -185,6 +186,7 @@ func TestConditionsOfOwnFile(t *testing.T) {
 // Replay commands name a scenario and a seed. Once they are released, a new condition, workload or verb needs a new
 // scenario, with this one left as it is.
 func TestDrawnSeedsKeepTheirCases(t *testing.T) {
+	long.ForChange(t)
 	for name, want := range map[string]string{
 		"crossed": "66a793ec92e5", "extremes": "046565fcd658", "generated": "8708f941a003",
 	} {

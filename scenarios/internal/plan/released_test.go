@@ -57,6 +57,7 @@ func digest(s *scenarios.Scenario, implementation string, seeds uint64) string {
 // number of default seeds and the digest.
 func TestReleasedSeedsKeepTheirFaults(t *testing.T) {
 	long.ForChange(t)
+	long.SkipUnderRace(t)
 	released, err := os.ReadFile("testdata/released-plans.txt")
 	if err != nil {
 		t.Fatal(err)

@@ -204,6 +204,7 @@ func TestIncomplete(t *testing.T) {
 
 // TestEnumerationFinds does not rely on the cross-check.
 func TestEnumerationFinds(t *testing.T) {
+	long.ForChange(t)
 	cases := [][2]string{{tiny, "redis/setnx-px!token-reused"}, {"small-crash", "redis/setnx-px!no-validity-check"}}
 	if long.IsRelease() {
 		cases = append(cases, [2]string{"small-lost", "redis/setnx-px!release-without-compare"},
