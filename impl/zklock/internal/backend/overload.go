@@ -40,8 +40,8 @@ func (q *queue) places() int {
 	return q.backend.limits.nodesPerName
 }
 
-// missedTurn reports whether a withdrawn contender has timed out in a long queue that is not draining, and either at its
-// front, or behind nodes that were giving up too. Those leave faster than the one write that a handoff takes.
+// missedTurn reports whether a withdrawn contender has timed out in a long queue that is not draining: at its front,
+// or behind nodes that were giving up too. Those leave faster than the one write that a handoff takes.
 func (c *contender) missedTurn() bool {
 	if c.timedOut == nil || c.mostAhead < c.backend.limits.longQueue || c.node.path == "" {
 		return false
