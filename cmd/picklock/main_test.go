@@ -58,7 +58,7 @@ func TestScripts(t *testing.T) {
 		Dir:                 filepath.Join("testdata", "script"),
 		RequireExplicitExec: true,
 		Condition: func(name string) (bool, error) {
-			if name == "change" || name == "all" || name == "long" {
+			if name == "change" {
 				return !long.IsQuick(), nil
 			}
 			if name == "release" {
