@@ -37,6 +37,8 @@ func (tr *trial) chooseBuild(ctx context.Context) (err error) {
 		case ctx.Err() != nil:
 			return errors.New("incomplete: -timeout ended during the instrumented build, which compiles the standard " +
 				"library the first time: raise -timeout")
+		case errors.Is(err, locktest.ErrNotLinked):
+			return fmt.Errorf("unknown: %w", err)
 		case buildFlag.String() != "" || !errors.Is(err, locktest.ErrUnavailable):
 			return fmt.Errorf("the instrumented build failed (-picklock.build=plain runs without it): %w", err)
 		}

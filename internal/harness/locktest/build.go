@@ -35,6 +35,8 @@ type Build struct {
 	Overlay map[string]string
 	// Verbatim leaves the user's files as they are. The cover tool needs that: it ignores overlays.
 	Verbatim bool
+
+	overlayFile string // has Overlay
 }
 
 // Variables says what became of the mutable package-level variables of the lock's packages.
@@ -93,7 +95,11 @@ func (b Build) Compile(ctx context.Context, program string, messages io.Writer) 
 			return all, b.compile(ctx, program, changes, messages)
 		}
 		var said strings.Builder
-		if err := b.compile(ctx, program, changes, &said); !errors.Is(err, errCompile) {
+		err := b.compile(ctx, program, changes, &said)
+		if err == nil {
+			return all, checkLinked(program, packages)
+		}
+		if !errors.Is(err, errCompile) {
 			return all, err
 		}
 		shareBroken(packages, said.String())
@@ -197,7 +203,7 @@ func (b Build) compile(ctx context.Context, program string, changes overlay.Rewr
 	defer os.RemoveAll(scratch)
 	built := filepath.Join(scratch, filepath.Base(program))
 	command, err := overlay.Command(b.Folder, "test",
-		slices.Concat([]string{"-c", "-vet=off", "-o", built}, b.compilerFlags(ctx), b.Flags)...)
+		slices.Concat([]string{"-c", "-vet=off", "-o", built}, withoutCoverage, b.compilerFlags(ctx), b.Flags)...)
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
@@ -250,12 +256,11 @@ func (b Build) sources(ctx context.Context) (all []*rewritten, skipped []string)
 				paths = append(paths, filepath.Join(p.Dir, name))
 			}
 		}
-		replaced := slices.ContainsFunc(paths, func(path string) bool { _, is := b.Overlay[path]; return is })
-		sources := &rewritten{importPath: p.ImportPath, module: *p.Module, Sources: overlay.Sources{Imports: imports}}
+		sources := &rewritten{importPath: p.ImportPath, module: *p.Module}
+		sources.Sources = overlay.Sources{Imports: imports, ImportPath: sources.path(), Replaced: b.Overlay}
 		all = append(all, sources)
-		if replaced {
-			sources.failure = []string{sources.path() + " (-overlay replaces a file of it)"}
-		} else if err := sources.Add(paths, p.Module.GoVersion); err != nil {
+		err := sources.Add(paths, p.Module.GoVersion)
+		if err != nil {
 			sources.failure = []string{sources.path() + " (" + err.Error() + ")"}
 		}
 		imports[sources.path()] = sources.Exports

@@ -5,6 +5,8 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -20,10 +22,10 @@ const lockTest = "picklock.Test"
 // testFunctions all count as lockTest.
 var testFunctions = []string{"Test", "TestJob", "TestLeader"}
 
-// testsOfLocks lists the tests in a folder that call picklock.Test, by themselves or through other functions of the
-// test files.
-func testsOfLocks(folder string) ([]string, error) {
-	files, err := filepath.Glob(filepath.Join(folder, "*_test.go"))
+// testsOfLocks lists the tests of the package that call picklock.Test, by themselves or through other functions of
+// the test files.
+func (b Build) testsOfLocks() ([]string, error) {
+	files, err := b.testFiles()
 	if err != nil {
 		return nil, err
 	}
@@ -54,6 +56,23 @@ func testsOfLocks(folder string) ([]string, error) {
 	return tests, nil
 }
 
+// testFiles lists the files that have the text of the package's tests, given the user's overlay.
+func (b Build) testFiles() (files []string, err error) {
+	entries, err := os.ReadDir(b.Folder)
+	sources := map[string]string{}
+	for _, entry := range entries {
+		path := filepath.Join(b.Folder, entry.Name())
+		sources[path] = path
+	}
+	maps.Copy(sources, b.Overlay)
+	for _, path := range slices.Sorted(maps.Keys(sources)) {
+		if filepath.Dir(path) == filepath.Clean(b.Folder) && strings.HasSuffix(path, "_test.go") && sources[path] != "" {
+			files = append(files, sources[path])
+		}
+	}
+	return files, err
+}
+
 const howToDescribe = "write one: func TestMyLock(t *testing.T) { picklock.Test(t, picklock.Lock{New: ...}) }"
 
 // testCalls adds to mentions which names each function of a file mentions.
@@ -79,6 +98,9 @@ func testCalls(file *ast.File, mentions map[string][]string) {
 					names = append(names, lockTest)
 				}
 			case *ast.Ident:
+				if imported == "." && slices.Contains(testFunctions, n.Name) {
+					names = append(names, lockTest)
+				}
 				if n != function.Name {
 					names = append(names, n.Name)
 				}

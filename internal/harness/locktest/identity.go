@@ -17,14 +17,6 @@ import (
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// goFlags are the flags that the go command adds to every build in a folder.
-func goFlags(ctx context.Context, folder string) string {
-	env := exec.CommandContext(ctx, "go", "env", "GOFLAGS")
-	env.Dir = folder
-	flags, _ := env.Output() // the build reports a go command that does not work
-	return string(flags)
-}
-
 // sumSources lists the packages that the tests in a folder are built from, with a checksum of each file. It names no
 // directory, so all checkouts of the same code give the same text.
 func sumSources(ctx context.Context, folder string) ([]byte, error) {
@@ -64,14 +56,13 @@ func sumSources(ctx context.Context, folder string) ([]byte, error) {
 
 // buildAndIdentify makes Program and Build. The binary holds the paths of its checkout, so Build describes what it was
 // made from instead. Where that cannot be known, Build is the binary.
-func (p *Package) buildAndIdentify(ctx context.Context, messages io.Writer) error {
+func (p *Package) buildAndIdentify(ctx context.Context, build Build, flags string, messages io.Writer) error {
 	sources := make(chan []byte, 1)
 	go func() {
 		sums, _ := sumSources(ctx, p.folder)
 		sources <- sums
 	}()
-	flags := goFlags(ctx, p.folder)
-	err := p.build(ctx, flags, messages)
+	err := p.build(ctx, build, messages)
 	identity := <-sources
 	if err != nil {
 		return err

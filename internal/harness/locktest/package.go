@@ -44,15 +44,26 @@ func (p *Package) Open(ctx context.Context, messages io.Writer) error {
 	if err := p.find(ctx); err != nil {
 		return err
 	}
-	tests, err := testsOfLocks(p.folder)
+	var err error
+	p.temporary, err = os.MkdirTemp("", "picklock-")
 	if err != nil {
 		return err
 	}
-	if p.temporary, err = os.MkdirTemp("", "picklock-"); err != nil {
+	workingFolder, err := os.Getwd()
+	if err != nil {
+		return err
+	}
+	build, flags := Build{Folder: absolute(workingFolder, p.folder)}, goFlags(ctx, p.folder)
+	err = build.inherit(splitGoFlags(flags), workingFolder, p.temporary)
+	if err != nil {
+		return err
+	}
+	tests, err := build.testsOfLocks()
+	if err != nil {
 		return err
 	}
 	p.Program = filepath.Join(p.temporary, "locks.test.exe") // Windows wants the ending
-	if err := p.buildAndIdentify(ctx, messages); err != nil {
+	if err := p.buildAndIdentify(ctx, build, flags, messages); err != nil {
 		return err
 	}
 	if err := p.describe(ctx, tests, messages); err != nil {
@@ -113,22 +124,20 @@ func (p *Package) find(ctx context.Context) error {
 }
 
 // build makes the test binary.
-func (p *Package) build(ctx context.Context, goFlags string, messages io.Writer) (err error) {
+func (p *Package) build(ctx context.Context, build Build, messages io.Writer) (err error) {
 	if p.Clocks {
 		flags := []string{"-ldflags=-w"}
 		if p.Debug {
 			flags = []string{"-ldflags=", "-gcflags=-N -l"}
 		}
-		if strings.Contains(goFlags, "-ldflags") {
-			flags = flags[1:] // ours would replace the user's
-		}
-		p.Variables, err = Build{Folder: p.folder, Flags: flags}.Compile(ctx, p.Program, messages)
+		build.Flags = append(flags, build.Flags...) // the user's -ldflags replace ours
+		p.Variables, err = build.Compile(ctx, p.Program, messages)
 		if errors.Is(err, ErrUnavailable) {
 			return fmt.Errorf("%w; --build plain uses the plain build", err)
 		}
 		return err
 	}
-	compile := exec.Command("go", "test", "-c", "-o", p.Program, ".")
+	compile := exec.Command("go", append([]string{"test", "-c", "-o", p.Program}, build.plainFlags()...)...)
 	compile.Dir = p.folder
 	compile.Env = append(compile.Environ(), "GOTMPDIR="+p.temporary) // what an interrupt leaves goes with it
 	if err := run(ctx, compile, messages); err != nil {

@@ -25,7 +25,7 @@ type listed struct {
 // list returns the packages of the test binary outside the standard library, each after those that it imports.
 func (b Build) list(ctx context.Context) (packages []listed, err error) {
 	arguments := []string{"list", "-e", "-deps", "-test", "-json=Dir,ImportPath,GoFiles,CgoFiles,Imports,Module"}
-	list := exec.CommandContext(ctx, "go", append(arguments, b.Flags...)...)
+	list := exec.CommandContext(ctx, "go", append(arguments, b.plainFlags()...)...)
 	list.Dir = b.Folder
 	out, err := list.Output()
 	for stream := json.NewDecoder(bytes.NewReader(out)); err == nil && stream.More(); {

@@ -43,7 +43,7 @@ func BuildSelf(ctx context.Context, temporary func() string) (*Self, error) {
 	if text, err := os.ReadFile(record); err == nil && json.Unmarshal(text, self) == nil {
 		return self, nil
 	}
-	build, err := ownBuild(ctx)
+	build, err := ownBuild(ctx, folder)
 	if err == nil && byHand {
 		err = build.checkSources(ctx, executable, folder)
 	}
@@ -73,7 +73,7 @@ func BuildSelf(ctx context.Context, temporary func() string) (*Self, error) {
 const smallBinary = "-ldflags=-w"
 
 // ownBuild reconstructs how the running binary was built.
-func ownBuild(ctx context.Context) (Build, error) {
+func ownBuild(ctx context.Context, scratch string) (Build, error) {
 	b := Build{Folder: StartFolder}
 	if _, err := exec.LookPath("go"); err != nil {
 		return b, fmt.Errorf("%w: the go command is not in PATH", ErrUnavailable)
@@ -97,10 +97,12 @@ func ownBuild(ctx context.Context) (Build, error) {
 	if recorded {
 		b.Flags = append(b.Flags, linker)
 	}
-	if err := b.inherit(goCommandLine()); err != nil {
+	arguments, workingFolder := goCommandLine()
+	err := b.inherit(append(splitGoFlags(goFlags(ctx, b.Folder)), arguments...), workingFolder, scratch)
+	if err != nil {
 		return b, err
 	}
-	list := exec.CommandContext(ctx, "go", append([]string{"list", "-find"}, b.Flags...)...)
+	list := exec.CommandContext(ctx, "go", append([]string{"list", "-find"}, b.plainFlags()...)...)
 	list.Dir = b.Folder
 	out, err := list.Output()
 	if ctx.Err() != nil {
@@ -122,56 +124,6 @@ func VisibleFlags() (flags []string) {
 		}
 	}
 	return flags
-}
-
-// goCommandLine is GOFLAGS and, where /proc shows them, the arguments and directory of the go command that started this
-// process.
-func goCommandLine() (words []string, folder string) {
-	words = strings.Fields(os.Getenv("GOFLAGS"))
-	parent := fmt.Sprintf("/proc/%d/", os.Getppid())
-	line, _ := os.ReadFile(parent + "cmdline")
-	arguments := strings.Split(string(line), "\x00")
-	folder, err := os.Readlink(parent + "cwd")
-	if err != nil || filepath.Base(arguments[0]) != "go" {
-		return words, StartFolder
-	}
-	return append(words, arguments...), folder
-}
-
-// inherit takes the flags that decide which code is tested but that a binary does not record.
-func (b *Build) inherit(words []string, folder string) error {
-	absolute := func(path string) string {
-		if path == "" || filepath.IsAbs(path) {
-			return path
-		}
-		return filepath.Join(folder, path)
-	}
-	for i, word := range words {
-		name, value, joined := strings.Cut(word, "=")
-		if !joined && i+1 < len(words) {
-			value = words[i+1]
-		}
-		switch strings.Replace(name, "--", "-", 1) {
-		case "-args":
-			return nil
-		case "-mod":
-			b.Flags = append(b.Flags, "-mod="+value)
-		case "-ldflags":
-			b.Flags = append(b.Flags, "-ldflags="+value)
-		case "-modfile":
-			b.Flags = append(b.Flags, "-modfile="+absolute(value))
-		case "-overlay":
-			var list struct{ Replace map[string]string }
-			if err := readJSON(absolute(value), &list); err != nil {
-				return fmt.Errorf("-overlay: %w", err)
-			}
-			b.Overlay = map[string]string{}
-			for path, replacement := range list.Replace {
-				b.Overlay[absolute(path)] = absolute(replacement)
-			}
-		}
-	}
-	return nil
 }
 
 // coverFlags instrument the same packages as in the running binary. Only then does it merge the workers' counters.

@@ -221,6 +221,8 @@ func TestCoverage(t *testing.T) {
 	// A package variable outside the tests takes a second binary.
 	m.expect(map[string]string{"Correct": passes, "TaggedCounter": twoHolders}, "-tags=counter", "-coverprofile=profile")
 	m.match(m.run("go", "tool", "cover", "-func=profile"), `pause\s+100.0%`)
+	m.env = []string{"GOFLAGS=-cover -tags=counter"}
+	m.expect(map[string]string{"TaggedCounter": twoHolders})
 }
 
 func TestUsersOverlay(t *testing.T) {

@@ -32,7 +32,8 @@ func (f *sourceFile) hookImported(imports map[string]Exports) {
 	}
 	for n := range ast.Preorder(f.File) {
 		if use, is := n.(*ast.SelectorExpr); is {
-			if x, is := use.X.(*ast.Ident); is && x.Obj == nil && slices.Contains(names[x.Name], use.Sel.Name) {
+			x, is := use.X.(*ast.Ident)
+			if is && (x.Obj == nil || isImported(x)) && slices.Contains(names[x.Name], use.Sel.Name) {
 				f.hook(use)
 			}
 		}

@@ -56,9 +56,10 @@ func (r Rewriting) OutsideCache(command *exec.Cmd, replaced map[string]string) (
 	for path, text := range r.Files { // order-free: it fills a map
 		files[linked(path)] = text
 	}
-	manifest, arguments := r.GoMod, []string{"mod", "edit", "-print"}
+	// An -overlay in GOFLAGS can be relative to another folder. go work has no such flag.
+	manifest, arguments := r.GoMod, []string{"mod", "edit", "-print", "-overlay="}
 	if workspace != "" && workspace != "off" {
-		manifest, arguments[0] = workspace, "work"
+		manifest, arguments = workspace, []string{"work", "edit", "-print"}
 	}
 	var directives []byte      // go work edit -replace would take the "@" in a directory for a version
 	for _, m := range cached { // order-free: each replacement stands alone

@@ -2,6 +2,7 @@ package overlay
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/build/constraint"
@@ -28,6 +29,11 @@ type Sources struct {
 	// Exports are the exported ones of Isolated. Imports has those of the other packages by import path, for Add.
 	Exports Exports
 	Imports map[string]Exports
+	// ImportPath is that of the package, and Replaced is the user's overlay. Both are for Add.
+	ImportPath string
+	Replaced   map[string]string
+
+	stamps map[string]string // of Files
 }
 
 // hooks is the name under which a rewritten file imports package sync, which has the hooks.
@@ -46,7 +52,7 @@ func (s *Sources) Add(paths []string, language string) error {
 	fset := token.NewFileSet()
 	var files []*sourceFile
 	for _, path := range paths {
-		text, err := os.ReadFile(path)
+		text, err := os.ReadFile(cmp.Or(s.Replaced[path], path))
 		if err != nil {
 			return err
 		}
@@ -56,6 +62,7 @@ func (s *Sources) Add(paths []string, language string) error {
 		}
 		files = append(files, &sourceFile{File: parsed, path: path, text: text})
 	}
+	resolveImports(files)
 	scope := analyze(files)
 	isolated := s.sort(scope.variables, fset)
 	maps.DeleteFunc(scope.uses, func(_ *ast.Ident, v *variable) bool { return !slices.Contains(isolated, v) })
@@ -73,7 +80,8 @@ func (s *Sources) Add(paths []string, language string) error {
 		if len(file.edits) > 0 || file.tail != "" {
 			imports := edit{file.Name.End(), file.Name.End(), "; import " + hooks + ` "sync"`}
 			edits := append(file.allowGenerics(language), append(file.edits, imports)...)
-			s.Files[file.path] = append(apply(file.FileStart, file.text, edits), file.tail...)
+			text := append(apply(file.FileStart, file.text, edits), file.tail...)
+			s.Files[file.path] = append(text, s.stamp(file.path, text)...)
 		}
 	}
 	return nil

@@ -57,3 +57,31 @@ func TestSources(t *testing.T) {
 		})
 	}
 }
+
+func TestPackagesAreKnownByTheirImportPaths(t *testing.T) {
+	const preempted, recomputed = "MachinePreempt", "MachineInitializer"
+	for _, test := range []struct {
+		source, hook string
+		want         bool
+	}{
+		{`import std "sync/atomic"; func f(x *int32) { std.LoadInt32(x) }`, preempted, true},
+		{`import (. "math/rand"; . "sync/atomic"); func f(x *int32) { LoadInt32(x) }`, preempted, true},
+		{`import atomic "example.com/codec"; func f() { atomic.LoadInt(nil) }`, preempted, false},
+		{`import std "sync/atomic"; func f(std T) { std.LoadInt32(nil) }`, preempted, false},
+		{`import dice "math/rand/v2"; var x = dice.Int()`, recomputed, true},
+		{`import ids "github.com/satori/go.uuid"; var x = ids.NewV4()`, recomputed, true},
+		{`import . "os"; var x = Getpid()`, recomputed, true},
+		{`import . "os"; var x = Getenv("X")`, recomputed, false},
+		{`import brand "strings"; var x = brand.ToUpper("x")`, recomputed, false},
+	} {
+		path := filepath.Join(t.TempDir(), "a.go")
+		if err := os.WriteFile(path, []byte("package p\n"+test.source+"\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		var s Sources
+		err := s.Add([]string{path}, "1.26.0")
+		if got := strings.Contains(string(s.Files[path]), test.hook); err != nil || got != test.want {
+			t.Errorf("%s: calls %s: %t, %v", test.source, test.hook, got, err)
+		}
+	}
+}

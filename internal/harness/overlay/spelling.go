@@ -12,7 +12,7 @@ import (
 func typeName(e ast.Expr) string {
 	switch e := e.(type) {
 	case *ast.Ident:
-		return e.Name
+		return canonicalName(e)
 	case *ast.StarExpr:
 		return typeName(e.X)
 	case *ast.SelectorExpr:

@@ -66,10 +66,10 @@ var (
 func callee(call *ast.CallExpr) string {
 	switch f := call.Fun.(type) {
 	case *ast.Ident:
-		return f.Name
+		return canonicalName(f)
 	case *ast.SelectorExpr:
 		if x := root(f.X); x != nil {
-			return x.Name + "." + f.Sel.Name
+			return canonicalName(x) + "." + f.Sel.Name
 		}
 	}
 	return ""
@@ -269,6 +269,8 @@ func counter(n ast.Node) []ast.Expr {
 	return nil
 }
 
+const mutexType = "picklock.Mutex"
+
 // inNew reports whether the innermost function of a stack is the New of a picklock.Lock.
 func inNew(stack []ast.Node) bool {
 	var results *ast.FieldList
@@ -280,7 +282,7 @@ func inNew(stack []ast.Node) bool {
 			results = n.Type.Results
 		}
 	}
-	return results.NumFields() > 0 && typeName(results.List[0].Type) == "picklock.Mutex"
+	return results.NumFields() > 0 && typeName(results.List[0].Type) == mutexType
 }
 
 func (s *scope) each(operands []ast.Expr, mark func(*variable)) {

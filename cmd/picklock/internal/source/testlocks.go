@@ -92,6 +92,9 @@ func (in *LockSource) failToOpen(cmd *cobra.Command, err error) error {
 	if err = fmt.Errorf("--in %s: %w", in.Pkg.Name, err); errors.Is(err, errBudget) {
 		code, err = cli.ExitNothingRan, cli.Fail(cli.ExitNothingRan, err.Error())
 	}
+	if errors.Is(err, locktest.ErrNotLinked) {
+		code, err = cli.ExitUnknown, cli.Fail(cli.ExitUnknown, "unknown: "+err.Error())
+	}
 	if len(in.FailedTests()) > 0 && in.OnFailedTests != nil {
 		err = errors.Join(err, in.OnFailedTests(cmd, code))
 	}

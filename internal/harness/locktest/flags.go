@@ -1,0 +1,121 @@
+package locktest
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// goFlagsWord matches one flag of GOFLAGS. The go command allows quotes only around a whole flag.
+var goFlagsWord = regexp.MustCompile(`'([^']*)'|"([^"]*)"|(\S+)`)
+
+// goFlags are the flags that the go command adds to every build in a folder, including those of go env -w.
+func goFlags(ctx context.Context, folder string) string {
+	env := exec.CommandContext(ctx, "go", "env", "GOFLAGS")
+	env.Dir = folder
+	flags, _ := env.Output() // the build reports a go command that does not work
+	return string(flags)
+}
+
+func splitGoFlags(text string) (words []string) {
+	for _, match := range goFlagsWord.FindAllStringSubmatch(text, -1) {
+		words = append(words, match[1]+match[2]+match[3])
+	}
+	return words
+}
+
+// goCommandLine has the arguments and the directory of the go command that started this process, where /proc shows
+// them.
+func goCommandLine() (arguments []string, folder string) {
+	parent := fmt.Sprintf("/proc/%d/", os.Getppid())
+	line, _ := os.ReadFile(parent + "cmdline")
+	arguments = strings.Split(string(line), "\x00")
+	folder, err := os.Readlink(parent + "cwd")
+	if err != nil || filepath.Base(arguments[0]) != "go" {
+		return nil, StartFolder
+	}
+	// /proc resolves symbolic links, but the go command compares an overlay's paths with unresolved ones.
+	for above := StartFolder; above != filepath.Dir(above); above = filepath.Dir(above) {
+		if resolved, _ := filepath.EvalSymlinks(above); resolved == folder {
+			return arguments, above
+		}
+	}
+	return arguments, folder
+}
+
+// inherit takes the flags that decide which code is tested but that a binary does not record. The user has given them
+// in workingFolder, and the build runs in the package's, so their paths become absolute.
+func (b *Build) inherit(words []string, workingFolder, scratch string) error {
+	overlayFile := ""
+	for i := 0; i < len(words) && words[i] != "-args" && words[i] != "--args"; i++ {
+		name, value, joined := strings.Cut(words[i], "=")
+		if !joined && i+1 < len(words) {
+			value = words[i+1]
+		}
+		name = strings.Replace(name, "--", "-", 1)
+		switch name {
+		case "-mod", "-ldflags", "-asmflags", "-toolexec":
+			b.Flags = append(b.Flags, name+"="+value)
+		case "-modfile":
+			b.Flags = append(b.Flags, name+"="+absolute(b.baseOf(value, workingFolder), value))
+		case "-overlay":
+			overlayFile = value
+		}
+	}
+	if overlayFile == "" {
+		return nil
+	}
+	return b.readOverlay(b.baseOf(overlayFile, workingFolder), overlayFile, scratch)
+}
+
+// baseOf is the folder to which a flag's path is relative: the working folder, or the package's if only that has it.
+func (b *Build) baseOf(path, workingFolder string) string {
+	for _, folder := range []string{workingFolder, b.Folder} {
+		if _, err := os.Stat(absolute(folder, path)); err == nil {
+			return folder
+		}
+	}
+	return workingFolder
+}
+
+func absolute(folder, path string) string {
+	if path == "" || filepath.IsAbs(path) {
+		return path
+	}
+	return filepath.Join(folder, path)
+}
+
+// readOverlay reads the user's overlay, and writes it to scratch with absolute paths.
+func (b *Build) readOverlay(folder, file, scratch string) error {
+	var list struct{ Replace map[string]string }
+	err := readJSON(absolute(folder, file), &list)
+	if err != nil {
+		return fmt.Errorf("-overlay=%s: %w", file, err)
+	}
+	b.Overlay = map[string]string{}
+	for path, replacement := range list.Replace { // order-free: it fills a map
+		b.Overlay[absolute(folder, path)] = absolute(folder, replacement)
+	}
+	list.Replace = b.Overlay
+	text, err := json.Marshal(list)
+	if err != nil {
+		return err
+	}
+	b.overlayFile = filepath.Join(scratch, "picklock-overlay.json")
+	return os.WriteFile(b.overlayFile, text, 0o600)
+}
+
+// withoutCoverage overrides GOFLAGS, since the cover tool ignores overlays. A later -covermode turns coverage on again.
+// The order matters: -coverpkg instruments its packages even without -cover, and clearing it sets -cover.
+var withoutCoverage = []string{"-coverpkg=", "-cover=false"}
+
+// plainFlags make a go command see the user's code as the build does, without the instrumentation.
+func (b Build) plainFlags() []string {
+	return slices.Concat(withoutCoverage, []string{"-overlay=" + b.overlayFile}, b.Flags)
+}
