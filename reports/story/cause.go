@@ -283,6 +283,9 @@ func (w wording) ofRequests() string {
 	e := w.Request
 	switch w.Fact {
 	case cause.Declined:
+		if e.OnlyReads() && !slices.Contains(e.Items, w.Value.Value.Data) {
+			return w.say("%s only read the key, and got the reply %s", w.request(e), w.value(e.Reply))
+		}
 		text := w.say("%s found the value %s", w.request(e), w.value(w.Value.Value.Data))
 		if w.Member != "" {
 			text += ", which does not match its argument " + w.value(w.Member)
@@ -315,6 +318,8 @@ func (w wording) ofRequests() string {
 		return w.say("%s asked for %s, which was created after its own node", e, w.Value)
 	case cause.Repeated:
 		return w.say("%s sent %d requests %s", e, w.Count, quantity.Span(w.From, w.To))
+	case cause.RetriedLate:
+		return w.say("after that, %s repeated the refused attempt of that call, and wrote %s at %s", e, w.Value, e.Time)
 	case cause.Withdrew:
 		return w.say("waiters removed their own write %d times, first %s at %s", w.Count, e, e.Time)
 	case cause.Wanted:

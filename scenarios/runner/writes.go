@@ -20,9 +20,9 @@ import (
 type writeWatcher struct {
 	*redises
 
-	expiries map[serverKey]int64          // of the keys that the latest write left in place
-	members  map[serverKey][]string       // of an application's lock keys
-	values   map[serverKey][]redis.Member // of those that can get a result
+	expiries map[serverKey]int64      // of the keys that the latest write left in place
+	members  map[serverKey][]string   // of an application's lock keys
+	values   map[serverKey]keyContent // of those that can get a result
 	// promotions has, by server, the failover that is under way.
 	promotions map[int]promotion
 	wrote      *bool // whether any client has
@@ -39,7 +39,7 @@ func watchWrites(r *redises) watcher {
 	r.run.recorder.history.Header.Checks.Effects = true
 	return writeWatcher{
 		redises: r, expiries: map[serverKey]int64{}, members: map[serverKey][]string{},
-		values: map[serverKey][]redis.Member{}, promotions: map[int]promotion{}, wrote: new(false), origins: origins{},
+		values: map[serverKey]keyContent{}, promotions: map[int]promotion{}, wrote: new(false), origins: origins{},
 	}
 }
 
@@ -150,7 +150,7 @@ func (w writeWatcher) executed(machine *redis.Machine, server int, e redis.Execu
 		r.removedAt = r.world.Now()
 		return
 	}
-	w.markResults(machine, server, by, effect)
+	w.markResults(machine, server, by, fact, request.Place > 0)
 	if fact.Node = by.node.Name(); request.Client != "" {
 		fact.Wait = r.world.Now() - request.Left
 	}

@@ -195,6 +195,12 @@ var checks = map[cause.Fact]func(claim) bool{
 			return e.Call != c.request.Call || e.Sent < c.From || e.Sent > c.To || e.Arrived == 0
 		}))
 	},
+	cause.RetriedLate: func(c claim) bool {
+		call, result := c.call(c.request)
+		return c.request == c.by && c.made.After != nil && acquires(call) && !won(result) &&
+			result.Index <= c.request.SentAfter && c.other.Call == c.request.Call && c.other.Changes == nil &&
+			c.other.Arrived != 0 && c.other.Arrived <= c.request.Sent
+	},
 	cause.Withdrew: func(c claim) bool {
 		removals := slices.DeleteFunc(c.entries()[c.position(c.request):], func(e *evidence.Entry) bool {
 			return !isRequest(e) || !slices.ContainsFunc(e.Changes, func(x evidence.Change) bool { return x.After == nil })

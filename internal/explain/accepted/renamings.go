@@ -43,6 +43,9 @@ var renamings = [...][]renaming{
 		{"unknown overlap/unlocked/*", "overlap/deleted/* overlap/identity/*", releasedNextHold},
 		{"overlap/*/*", "overlap/unknown/*", senderWasGuessed},
 		{"stuck/*/*", "stuck/unknown/*", senderWasGuessed},
+
+		// These lasted until ca5355ba.
+		{"unknown stuck/leaked/abandoned stuck/retrying/livelock", "stuck/leaked/late-retry", always},
 	},
 	withSignatures: {
 		// Locks.

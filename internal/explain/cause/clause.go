@@ -96,6 +96,7 @@ const (
 	WatchedLater  Fact = "watched-later"  // Request watched Value, which is not older than the node that Other created
 	Repeated      Fact = "repeated"       // Request is the last of Count that its call sent from From to To
 	Withdrew      Fact = "withdrew"       // waiters removed their own writes Count times, first by Request
+	RetriedLate   Fact = "retried-late"   // Request wrote Value after its acquire had failed; Other had been refused
 	Declined      Fact = "declined"       // Request read Value and left it; Member is its token, which Value lacks
 	Unsuccessful  Fact = "unsuccessful"   // Request named Value's key, and had got an error or no reply by To
 	Wanted        Fact = "wanted"         // the call of Request had Value, and asked for the key Member

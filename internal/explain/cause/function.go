@@ -41,7 +41,7 @@ func (a *analysis) functionFacts() []Clause {
 	case checker.KindLeftBehind:
 		return a.leftBehind()
 	case checker.KindNoWork, checker.KindNoDuty:
-		return a.first(a.obstacle, a.idleMachines, a.lateDuty)
+		return a.first(a.obstacle, a.idleMachines, a.lateDuty, a.takenForNobody)
 	case checker.KindTurns, checker.KindLeaderChanged:
 		return a.leaderChanged()
 	case checker.KindDutyAfterStop:

@@ -91,6 +91,10 @@ func (a *analysis) writerEnd(v *ledger.Version, writer *ledger.Entry) []Clause {
 		return append([]Clause{c}, a.ended(ending)...)
 	case ending != nil && ending.F == history.Release:
 		return a.outcome(Returned, a.Op(ending))
+	default:
+		if retry := a.lateRetry(writer.Written(v.Key)); retry != nil {
+			return retry
+		}
 	}
 	return a.ended(ending)
 }

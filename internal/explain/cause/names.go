@@ -28,6 +28,8 @@ var leakRows = []*Kind{
 		has(Stayed), has(Replied, by(ledger.Acquire, ledger.Reentry), unanswered)),
 	row("stuck/leaked/clobbered", "a failed acquire replaces the holder's value, which then stays",
 		has(Stayed), has(Changed), has(Returned, by(ledger.Acquire), failure)),
+	row("stuck/leaked/late-retry", "an acquire goes on after it has given up, and takes the lock for nobody",
+		has(RetriedLate)),
 	row("stuck/leaked/abandoned", "an acquire that fails or gives up leaves what it wrote",
 		has(Stayed), has(Returned, by(ledger.Acquire), failure)),
 	row("stuck/leaked/permit", "a permit is taken and never returned", has(Unbalanced)).

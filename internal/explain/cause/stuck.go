@@ -15,9 +15,10 @@ func (a *analysis) stuck() []Clause {
 		a.v.Processes = a.waiters() // the violation names who left something behind
 	}
 	if a.Mutex && slices.ContainsFunc(a.holds, func(h checker.Claim) bool { return h.Start <= a.at && a.at < h.End }) {
-		return a.first(a.endlessRelease, a.unanswered)
+		return a.first(a.endlessRelease, a.unanswered, a.takenForNobody)
 	}
-	clauses := a.first(a.endlessRelease, a.leaked, a.asleep, a.leftInQueue, a.leakedOnMinority, a.unanswered, a.silent)
+	clauses := a.first(a.endlessRelease, a.leaked, a.asleep, a.leftInQueue, a.leakedOnMinority, a.unanswered, a.silent,
+		a.takenForNobody)
 	if clauses != nil { // behind a leftover, too, waiters come and go
 		return clauses
 	}

@@ -44,6 +44,11 @@ func (e *Entry) Runs(key string, verbs ...string) bool {
 	})
 }
 
+// OnlyReads reports whether the server executed a request that cannot change data. A script always can.
+func (e *Entry) OnlyReads() bool {
+	return e.Kind == evidence.Executed && e.Error == "" && !e.Writes && e.Nested == nil && Verb(e.Args) != "EVAL"
+}
+
 // Answered reports whether the reply had reached the client by an instant.
 func (e *Entry) Answered(by time.Duration) bool { return e.Arrived != 0 && e.Arrived <= by }
 

@@ -5,49 +5,11 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/explain/evidence"
 )
-
-// findHelpers finds the lines that send different commands for different callers, or whose function is named
-// after its command: wrappers around the client library. Their callers are the lines to show.
-func findHelpers(log *evidence.Log) map[evidence.Frame]bool {
-	type use struct {
-		at   evidence.Frame
-		path string // the frames inside of it
-	}
-	type sending struct {
-		command string
-		callers []evidence.Frame
-	}
-	first, helpers := map[use]sending{}, map[evidence.Frame]bool{}
-	names := map[string]string{} // FunctionName is slow, and a poller sends thousands of requests from the same frames
-	for i := range log.Entries {
-		e := &log.Entries[i]
-		command, path := Action(e.Args), ""
-		for k, frame := range e.Stack {
-			u, callers := use{frame, path}, e.Stack[k+1:]
-			if known, seen := first[u]; !seen {
-				first[u] = sending{command, callers}
-			} else if known.command != command && !slices.Equal(known.callers, callers) {
-				helpers[frame] = true
-			}
-			name, known := names[frame.Function]
-			if !known {
-				name = FunctionName(frame)
-				names[frame.Function] = name
-			}
-			if strings.EqualFold(name, Verb(e.Args)) || name == "SetNX" {
-				helpers[frame] = true
-			}
-			path += frame.File + ":" + strconv.Itoa(frame.Line)
-		}
-	}
-	return helpers
-}
 
 // Action is the name of a command, or the digest of the script that it runs.
 func Action(args []string) string {

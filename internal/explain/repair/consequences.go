@@ -63,6 +63,7 @@ var consequences = []consequence{
 	{from: "stuck/leaked/abandoned stuck/leaked/lost-reply stuck/leaked/renewed", names: "leader/none/kept"},
 	{from: "stuck/leaked/renewed", names: "stuck/left/* stuck/leaked/release stuck/leaked/failed-release"},
 	{from: "stuck/leaked/refreshed", names: "stuck/left/returned stuck/left/skipped", when: withOwnToken},
+	{from: "stuck/leaked/late-retry", names: "stuck/leaked/abandoned"},
 	{from: "stuck/leaked/release", names: "stuck/leaked/failed-release"},
 	{from: "stuck/left/returned", names: "stuck/left/*", when: sameRelease},
 	{from: "stuck/left/failed-work", names: "stuck/left/cancelled", when: sameRelease},

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
@@ -106,9 +107,8 @@ func followsTimeout(f cause.Facts, c *cause.Clause) bool {
 }
 
 func ofLease(f cause.Facts, c *cause.Clause) traits {
-	const thousandfold = 500 // the nearest that rounding brings seconds to milliseconds
 	lease, ttl, key := f.History.Header.Lease, c.Value.Value.TTL, c.Value.Key
-	unit := ttl < lease/thousandfold || ttl/thousandfold > lease
+	unit := isInOtherUnit(ttl, lease)
 	varies := anyVersion(f, func(v *ledger.Version) bool {
 		return v.Key == key && v.Exists() && v.TTLSet == v && v.By.IsRequest() && (v.Value.TTL-ttl).Abs() > ttl/10
 	})
@@ -117,6 +117,17 @@ func ofLease(f cause.Facts, c *cause.Clause) traits {
 	})
 	return shortTTL.when(ttl > 0 && ttl < lease-lease/10) | wrongUnit.when(unit) | steadyTTL.when(!unit && !varies) |
 		relativeTTL.when(!c.Request.AbsoluteExpiry()) | renewsTooLate.when(late) | longTTL.when(ttl > 2*lease)
+}
+
+// isInOtherUnit reports whether a TTL is the lease's number in another unit. One that is only far longer, such as a day
+// for a lease of 30 s, is not.
+func isInOtherUnit(ttl, lease time.Duration) bool {
+	for scaled := ttl / 1000; scaled > 0; scaled /= 1000 {
+		if (scaled - lease).Abs() <= lease/50 {
+			return true
+		}
+	}
+	return ttl < lease/500 // the nearest that rounding brings seconds to milliseconds
 }
 
 func ofLeftover(f cause.Facts, c *cause.Clause) (t traits) {
@@ -143,7 +154,10 @@ func ofLeftover(f cause.Facts, c *cause.Clause) (t traits) {
 		t |= stillRenewed.when(w.TTLSet == w && w.By != writer && w.By.Sent > ended.Event.Time &&
 			w.By.Client == writer.Client && f.InBackground(w.By))
 	}
-	return t | noRelease.when(len(own) == 0) |
+	sent := slices.ContainsFunc(f.ReleaseOf(writer.Op), func(e *ledger.Entry) bool {
+		return (e.Addresses(v.Key) || slices.Contains(own, e)) && !e.OnlyReads()
+	})
+	return t | noRelease.when(!sent) |
 		neverReleases.when(!tries && v.Value.Deadline != 0 && ended != nil && ended.Event.Error == "")
 }
 

@@ -49,3 +49,14 @@ func TestFixFollowsTheFateOfTheRequest(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheLeasesNumberIsInAnotherUnit(t *testing.T) {
+	for ttl, want := range map[time.Duration]bool{
+		30 * time.Millisecond: true, 30_000 * time.Second: true, 30_000_000 * time.Second: true,
+		30 * time.Second: false, 12 * time.Hour: false, 24 * time.Hour: false,
+	} {
+		if got := isInOtherUnit(ttl, 30*time.Second); got != want {
+			t.Errorf("a TTL of %v for a lease of 30s: %t", ttl, got)
+		}
+	}
+}

@@ -42,6 +42,12 @@ var acquireRepairs = []Repair{
 		"A client can crash or lose a reply after any request. If the key has no TTL then, nothing ever removes it.",
 	},
 	{
+		"stuck/leaked/late-retry",
+		only("Stop the retries when the acquire times out or is cancelled, and release the lock if an attempt that was " +
+			"under way then still wins it."),
+		"A timeout that only races against the retry loop does not end that loop, and nobody releases what it takes.",
+	},
+	{
 		"stuck/leaked/refreshed overlap/expired/shortened",
 		[]step{
 			on(inScript, "Let the script set the TTL only if it grants the lock, and never lower another holder's."),

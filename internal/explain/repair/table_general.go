@@ -61,6 +61,8 @@ const (
 		"Send exactly what the acquire has stored: use the same lock object, and the same encoding."
 	correctTheRelease = "The release is sent and leaves the [key]; the cause shows what it got. Correct how it compares " +
 		"the owner, or repeat it after an error."
+	releaseOnEveryPath = "Release after the work on every path, with the object that has acquired, and check the " +
+		"release's error."
 	undoTheAcquire = "Make the release undo all that the call has acquired: each count, each member and each server."
 	sendTheLease   = "Send the declared lease as the TTL, in the acquire and in each renewal. Check its unit, a " +
 		"library's default, and that a renewal does not add to the TTL."

@@ -99,9 +99,8 @@ var releaseRepairs = []Repair{
 	{
 		"stuck/left/returned",
 		unlessReleased(
-			otherwise("Release after the work on every path, with the object that has acquired, and check the "+
-				"release's error.").fixes(cause.NoRelease),
-			also(inGo|noRelease, "Give it a context that has not ended."),
+			on(inGo|noRelease, releaseOnEveryPath+" Give it a context that has not ended.").fixes(cause.NoRelease),
+			otherwise(releaseOnEveryPath).fixes(cause.NoRelease),
 			also(ofJob|notPeriodic|neverReleases, "If it is meant to stay, as a cooldown or the mark of a period, "+
 				"declare that period as {Every}."),
 		),
@@ -161,6 +160,8 @@ func unlessReleased(missing ...step) []step {
 	return append([]step{
 		on(stillRenewed, stopTheRenewer).fixes(cause.StillRenewed),
 		on(otherToken, matchTheToken).fixes(cause.WrongToken),
+		on(sentInVain|noRelease, "No release is sent: after the work, the call only reads the [key]. Look for an "+
+			"error, an early return or a wrong comparison between that read and the release.").fixes(cause.FailedRelease),
 		on(sentInVain, correctTheRelease).fixes(cause.FailedRelease),
 		on(releasedLate, "The release comes long after the call has returned. Send it as soon as the work has "+
 			"ended.").fixes(cause.FailedRelease),

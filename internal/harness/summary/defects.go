@@ -9,7 +9,9 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/internal/base/table"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
 	"github.com/picklock-dev/picklock/internal/explain/repair"
+	"github.com/picklock-dev/picklock/internal/explain/severity"
 	"github.com/picklock-dev/picklock/internal/harness/decide"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
@@ -95,7 +97,15 @@ func rating(d decide.Defect) string {
 
 // Impact says what a defect does and what that needs. It is "" for a warning.
 func Impact(d decide.Defect) string {
-	return d.Severity.Describe(decide.SubjectOf([]*campaign.Row{d.Row}))
+	text := d.Severity.Describe(decide.SubjectOf([]*campaign.Row{d.Row}))
+	// The severity is that of the worst seed, whereas the entry has the least that any seed needs.
+	switch worst := d.Severity.Needs; {
+	case d.Needs == accepted.NeedsNoFault && worst.Compare(severity.OneFault) >= 0:
+		text += "; a milder effect needs no fault"
+	case d.Needs == accepted.NeedsFault && worst == severity.SevereFault:
+		text += "; a milder effect needs no severe fault"
+	}
+	return text
 }
 
 // Fix says what to change. Without the facts of a run, as for a warning, it goes by what the program declares.

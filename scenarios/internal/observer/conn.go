@@ -138,6 +138,9 @@ func (o *Observer) written(c *conn, f *flight, m *sim.Message) {
 
 // replied takes a message from the server for the reply to all that it has executed since the last one.
 func (o *Observer) replied(c *conn, f *flight, m *sim.Message) {
+	if s, onZooKeeper := o.servers[c.server].(*zooKeeperServer); onZooKeeper {
+		s.answeredWord(c, m)
+	}
 	if !m.Unasked {
 		f.carries, c.due = c.due, nil
 	}

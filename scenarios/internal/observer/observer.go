@@ -42,8 +42,9 @@ type Observer struct {
 	looks      int // for a spawned goroutine
 	ended      bool
 
-	keys   keyNames
-	asking asking
+	keys     keyNames
+	asking   asking
+	attempts map[attempt]bool
 }
 
 // entry is an entry of the log in the making.
@@ -82,7 +83,7 @@ func New(world *sim.World, h *history.History) *Observer {
 	o := &Observer{
 		world: world, history: h, servers: map[string]server{}, conns: map[uint64]*conn{},
 		sessions: map[int64]*conn{}, stores: map[string]store{}, sites: map[*runtime.Frame]site{},
-		asking: asking{map[string]bool{}, map[[2]string]int{}},
+		asking: asking{map[string]bool{}, map[[2]string]int{}}, attempts: map[attempt]bool{},
 	}
 	world.SetWitness(o)
 	return o

@@ -60,7 +60,7 @@ func (o *Observer) source(s server, m sending, e *entry, request requests.Reques
 		return nil, indexOf(request.Sender)
 	}
 	if origin.Foreign {
-		return frames(origin.Stack), indexOf(request.Sender)
+		return frames(origin.Stack), indexOf(o.guestSender(m, e, request))
 	}
 	o.noteLibrary(s, origin.Stack)
 	if own := o.siteOf(origin.Stack).own; own != nil {
@@ -92,6 +92,29 @@ func (o *Observer) source(s server, m sending, e *entry, request requests.Reques
 		}
 	}
 	return stack, call
+}
+
+// attempt is a request that a call's own thread or task sent while the call was under way.
+type attempt struct {
+	call *requests.Call
+	args string
+}
+
+// guestSender corrects the request log, which takes a task that long outlives its call for one of the client library.
+// If the task repeats an attempt of an acquire that has given up, and the open call has made no such attempt, the
+// request is that acquire's.
+func (o *Observer) guestSender(m sending, e *entry, request requests.Request) *requests.Call {
+	call, _ := m.Purpose.(*requests.Call)
+	args := strings.Join(e.Args, " ")
+	switch open := request.Sender; {
+	case call == nil:
+	case call.IsUnderWay():
+		o.attempts[attempt{call, args}] = true
+	case call.GaveUp() && open != nil && open.Own > 0 && o.attempts[attempt{call, args}] &&
+		!o.attempts[attempt{open, args}]:
+		return call
+	}
+	return request.Sender
 }
 
 // waitingFor is where a call waits while a writer goroutine of the lock sends its request; nil for other requests.

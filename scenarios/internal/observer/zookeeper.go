@@ -72,6 +72,16 @@ func (s *zooKeeperServer) request(x zookeeper.Executed, before int64) {
 	}
 }
 
+// answeredWord records a four-letter word, such as srvr, when its reply is written. A word takes the place of the
+// handshake, and the server does not report it as a request.
+func (s *zooKeeperServer) answeredWord(c *conn, reply *sim.Message) {
+	if reply.Number != 1 || len(c.due) > 0 || len(c.pending) == 0 || c.pending[0].housekeeping {
+		return
+	}
+	firstLine, _, _ := strings.Cut(string(reply.Payload()), "\n")
+	s.executed(c, evidence.Command{Args: c.pending[0].Args, Reply: text(firstLine)}, s.position())
+}
+
 func operation(x zookeeper.Executed) evidence.Command {
 	command := evidence.Command{
 		Args: printable(x.Words()), Reply: visible.Text(x.ReplyText()), Items: items(slices.Values(x.Items())),

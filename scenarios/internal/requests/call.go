@@ -36,7 +36,12 @@ func (t *Thread) Begin(kind faults.Call, nested bool) *Call {
 func (t *Thread) Latest() *Call { return t.latest.Load() }
 
 // Keep names the call that has begun the thread's present hold.
-func (t *Thread) Keep(won *Call) { t.won.Store(won) }
+func (t *Thread) Keep(won *Call) {
+	t.won.Store(won)
+	if won != nil {
+		won.won.Store(true)
+	}
+}
 
 // Call is one call of a thread to its lock. Its fields after Of are the engine's.
 type Call struct {
@@ -57,6 +62,7 @@ type Call struct {
 	Lease Lease
 
 	returned  atomic.Bool
+	won       atomic.Bool
 	next      atomic.Pointer[Call]
 	atServer  []serverCount
 	late      int  // requests sent after it returned
@@ -114,3 +120,11 @@ func (c *Call) role() faults.Call {
 
 // IsUnderWay reports whether the call, or the one that continues it, has not returned.
 func (c *Call) IsUnderWay() bool { return c.Current().open() }
+
+// GaveUp reports whether the call, which may be nil, is an outer acquire that has returned without a hold or work.
+func (c *Call) GaveUp() bool {
+	if c == nil || c.Kind != faults.Acquire || c.Nested || c.open() || c.won.Load() || c.next.Load() != nil {
+		return false
+	}
+	return c.ID == 0 || c.Thread.Latest() != c || !c.Thread.Holds // or it is a job at work
+}

@@ -1,0 +1,26 @@
+package summary
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/picklock-dev/picklock/internal/explain/accepted"
+	"github.com/picklock-dev/picklock/internal/explain/severity"
+	"github.com/picklock-dev/picklock/internal/harness/decide"
+	"github.com/picklock-dev/picklock/scenarios"
+	"github.com/picklock-dev/picklock/scenarios/campaign"
+)
+
+func TestImpactAgreesWithTheEntry(t *testing.T) {
+	d := decide.Defect{Row: &campaign.Row{Scenario: &scenarios.Scenario{}, Implementation: "redis/getset"}}
+	d.Severity = severity.Severity{Effect: severity.Blocked, Needs: severity.SeveralFaults, Fault: "several faults"}
+	for needs, want := range map[string]string{
+		accepted.NeedsFault:   "needs several faults",
+		accepted.NeedsNoFault: "needs several faults; a milder effect needs no fault",
+	} {
+		d.Needs = needs
+		if got := Impact(d); !strings.HasSuffix(got, want) {
+			t.Errorf("an entry that needs %s: %q", needs, got)
+		}
+	}
+}
