@@ -59,6 +59,7 @@ type oversleeping struct {
 type waiter struct {
 	threads  int    // that wait
 	attempts int    // since the wait began
+	waived   bool   // see WaiveAttempts
 	repeats  int    // since the change with the number below
 	changes  uint64 // see oversleeping
 	unpaused int    // attempts in a row that followed a reply at once
@@ -127,6 +128,9 @@ func (n *Node) SetWaiting(threads int) {
 		s.wokeAt, s.slept = n.world.now.Load(), s.usual // its sleep is known, so its first request counts as an attempt
 	}
 }
+
+// WaiveAttempts exempts the present wait from Oversleep.After, since nobody expects its result.
+func (n *Node) WaiveAttempts() { n.waiter.waived = true }
 
 // Attempted tells that the machine sends a request for what it waits for. Each dial counts as one.
 func (n *Node) Attempted() {
@@ -303,6 +307,9 @@ func (n *Node) repeats(inWait, sinceChange int, purpose any) bool {
 
 // leavesAlone reports whether a waiter has yet to make so many attempts on time.
 func (o *oversleeping) leavesAlone(n *Node, attempts int) bool {
+	if n.waiter.waived {
+		return false
+	}
 	if o.OneWaiter && (o.punctual == nil || o.punctual.waiter.threads == 0) {
 		o.punctual = n
 	}

@@ -88,6 +88,8 @@ type Progress struct {
 	Sighted *Sighting
 	// Untestable is the first seed of a lock that came back without a verdict; nil = none did just now.
 	Untestable *Untestable
+	// Slow is a seed that has just turned out to run for long; nil = none has.
+	Slow *SlowSeed
 	// Preparing is set, and nothing else, until the first seed can run.
 	Preparing *Preparation
 }
@@ -161,7 +163,8 @@ func (c *Campaign) Run(ctx context.Context) ([]*Row, error) {
 		return nil, err
 	}
 	workers := c.Workers
-	workers.ticks = c.ticks(func() { r.tell(nil) })
+	running := &runningSeeds{ticks: c.ticks(nil)}
+	workers.running, workers.ticks = running, c.ticks(func() { r.tick(running) })
 	err = workers.run(ctx, c.Locks, r.next, r.absorb)
 	if err != nil && !errors.Is(err, context.Canceled) {
 		return nil, err

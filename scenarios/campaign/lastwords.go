@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 
 	"github.com/picklock-dev/picklock/internal/base/lockcode"
 	"github.com/picklock-dev/picklock/internal/explain/cause"
@@ -13,6 +14,9 @@ import (
 
 // seedMark begins the line by which a worker announces a seed on its standard error.
 const seedMark = "picklock worker: seed "
+
+// elsewhereMark ends that line if the user's code runs in another process, and so cannot cause the worker's death.
+const elsewhereMark = " in a guest"
 
 // raceMark is the first line of the race detector's report.
 const raceMark = "WARNING: DATA RACE"
@@ -32,6 +36,8 @@ type lastWords struct {
 	output  []string // since then
 	report  []string // of the runtime or the race detector
 	line    []byte   // not yet complete
+
+	announced *atomic.Pointer[uint64] // gets seed for other goroutines; may be nil
 }
 
 // text is the reason in one line.
@@ -58,8 +64,12 @@ func (w *lastWords) add(line string) {
 	seed, announces := strings.CutPrefix(line, seedMark)
 	switch {
 	case announces:
+		seed, elsewhere := strings.CutSuffix(seed, elsewhereMark)
 		w.seed, _ = strconv.ParseUint(seed, 10, 64)
-		w.running, w.first, w.output, w.report = true, "", nil, nil
+		w.running, w.first, w.output, w.report = !elsewhere, "", nil, nil
+		if w.announced != nil {
+			w.announced.Store(new(w.seed))
+		}
 	case len(w.report) > 0, strings.HasPrefix(line, "panic: "), strings.HasPrefix(line, "fatal error: "),
 		line == raceMark:
 		if len(w.report) < maxReportLines {

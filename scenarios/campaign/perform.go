@@ -19,6 +19,7 @@ import (
 type performer struct {
 	scenarios map[string]*scenarios.Scenario // by their text
 	shown     map[shown]uint64               // the first seed here that showed something
+	confirmed map[shown]uint64               // see runSparingOnce
 	afterRun  func()
 	afresh    func(run func()) error // see Worker.Afresh
 	doubts    map[failure]string     // the results of repeat
@@ -31,7 +32,10 @@ type shown struct {
 }
 
 func newPerformer() performer {
-	return performer{scenarios: map[string]*scenarios.Scenario{}, shown: map[shown]uint64{}, doubts: map[failure]string{}}
+	return performer{
+		scenarios: map[string]*scenarios.Scenario{}, shown: map[shown]uint64{}, doubts: map[failure]string{},
+		confirmed: map[shown]uint64{},
+	}
 }
 
 // perform runs the task.
@@ -130,6 +134,10 @@ func (p performer) run(setup runner.Setup, t task) (*runner.Outcome, Tally) {
 	}
 	// These spare the second run the attempts that the first has discarded.
 	setup.Unrecovered, setup.Oversleep = outcome.Unrecovered, cmp.Or(outcome.Oversleep, setup.Oversleep)
+	setup.Rerun = runner.RerunAlways
+	if outcome.Unconfirmed {
+		setup.Rerun = runner.RerunNever
+	}
 	again := p.attempt(setup)
 	// ErrShared names what the first run left. A starved rerun is no evidence of nondeterminism.
 	if errors.Is(again.Err, lockcode.ErrShared) || errors.Is(again.Err, lockcode.ErrStarved) {
@@ -175,6 +183,8 @@ func (p performer) attempt(setup runner.Setup) (outcome *runner.Outcome) {
 	if p.afterRun != nil && setup.BreakAt == nil { // under a debugger no parent reads this
 		fmt.Fprintf(os.Stderr, "\n%s%d\n", seedMark, setup.Seed)
 		defer p.afterRun()
+	} else if p.afresh != nil && setup.BreakAt == nil {
+		fmt.Fprintf(os.Stderr, "\n%s%d%s\n", seedMark, setup.Seed, elsewhereMark)
 	}
 	defer func() {
 		if value := recover(); value != nil {

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os/exec"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -19,6 +20,8 @@ type workerProcess struct {
 	*process
 	stop  func()
 	loops []string // that have hung earlier processes
+	// announced is the seed that it runs, if that is of user code.
+	announced atomic.Pointer[uint64]
 }
 
 // process is a program that reads tasks and writes answers, both as JSON lines.
@@ -32,8 +35,8 @@ type process struct {
 	unconfirmed bool
 }
 
-func startProcess(command *exec.Cmd) (*process, error) {
-	p := &process{command: command}
+func startProcess(command *exec.Cmd, announced *atomic.Pointer[uint64]) (*process, error) {
+	p := &process{command: command, errors: lastWords{announced: announced}}
 	command.Stderr = &p.errors
 	in, err := command.StdinPipe()
 	if err != nil {
@@ -158,7 +161,7 @@ func (p *workerProcess) exchange(ctx context.Context, t *task, reply any) error 
 	}
 	if p.process == nil {
 		life, stop := context.WithCancel(context.WithoutCancel(ctx))
-		started, err := startProcess(p.start(life))
+		started, err := startProcess(p.start(life), &p.announced)
 		if err != nil {
 			stop()
 			return fmt.Errorf("%w: %w", errNoWorker, err)

@@ -58,7 +58,7 @@ type queue struct {
 
 // openQueue starts the program. It is ready when it has told for the first time how many workers there are.
 func openQueue(command *exec.Cmd) (*queue, error) {
-	started, err := startProcess(command)
+	started, err := startProcess(command, nil)
 	if err != nil {
 		return nil, fmt.Errorf("the queue cannot be started: %w", err)
 	}

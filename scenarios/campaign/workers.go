@@ -27,8 +27,9 @@ type Workers struct {
 	// Where there is one, nothing is run here.
 	Queue func() *exec.Cmd
 
-	pool  *pool // nil unless they are those of a TestBinary
-	ticks ticks
+	pool    *pool // nil unless they are those of a TestBinary
+	ticks   ticks
+	running *runningSeeds
 }
 
 // local returns the workers for runs by themselves. Only those of a TestBinary are known to have the campaign's locks.
@@ -164,7 +165,9 @@ func (w Workers) work(ctx context.Context, tasks <-chan task, answers chan<- ans
 				process.loops = nil // the hang that a campaign reports has had its whole time
 			}
 			elapsed := w.ticks.stopwatch()
+			done := w.running.follow(process, t.Row)
 			a, err := process.block(ctx, t)
+			done()
 			if a.took = elapsed(); ctx.Err() != nil {
 				return nil
 			} else if err != nil {

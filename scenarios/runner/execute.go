@@ -72,6 +72,7 @@ type recording struct {
 	warnings   []warning.Finding
 	recovery   recovery
 	gap        gap
+	steps      int // the simulator's events
 	// oversleptAt is when a waiter of the workload last began to oversleep.
 	oversleptAt time.Duration
 	// doubtsLockKeys says that a call has worked under a key that may be a lock, and is not known as one.
@@ -118,6 +119,7 @@ func (r *run) execute(t *testing.T) *recording {
 	if r.injector != nil {
 		o.Strikes = r.injector.Strikes()
 	}
+	rec.steps = r.runaway.steps
 	r.measureLoad(o)
 	r.backend.finish()
 	rec.history, rec.requests, rec.blocked = &r.recorder.history, r.recorder.log.All, result.Blocked
@@ -252,6 +254,7 @@ func (r *run) build() {
 		history: history.History{Header: r.header(), Events: make([]history.Event, 0, room.Load())},
 		log:     requests.Log{Keeps: s.Warning != "", Relayed: r.footprint.relayed && s.Server == scenarios.RedisMachine},
 	}
+	r.recorder.abandoned = map[*sim.Node]*abandonedAcquires{}
 	r.followTraffic()
 	r.backend.build()
 	if s.TimeServer {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker"
@@ -158,6 +157,9 @@ func (r *recorder) tellWaiting(node *sim.Node) {
 			threads++
 		}
 	}
+	if abandoned := r.abandoned[node]; abandoned != nil {
+		abandoned.waiters = 0
+	}
 	node.SetWaiting(threads)
 }
 
@@ -180,25 +182,6 @@ func changesTree(e zookeeper.Executed) bool {
 		return e.Err == zookeeper.OK
 	}
 	return e.Created != "" || slices.ContainsFunc(e.Nested(), changesTree)
-}
-
-// decide records and checks the case. A violation that a late waiter can have caused does not count: the case is run
-// again, sparingly for the time in which the property is checked. For liveness that keeps the run up to the heal.
-func (c *testCase) decide(t *testing.T) (*recording, *Outcome) {
-	for {
-		rec := c.record(t)
-		o, used := c.check(rec), c.setup.Oversleep
-		switch c.setup.Unrecovered = o.Unrecovered; {
-		case o.Oversleep.After == 0 || used == used.Sparing():
-			return c.withProbeCalls(t, rec)
-		case o.violates(checker.Errors) || o.violates(checker.Order):
-			c.setup.Oversleep = used.Sparing()
-		case !used.UntilHeal && rec.oversleptAt >= c.scenario.Heal && o.violates(checker.Liveness):
-			c.setup.Oversleep.UntilHeal = true
-		default:
-			return c.withProbeCalls(t, rec)
-		}
-	}
 }
 
 // violates reports whether the workload violates a property, or one of a group.

@@ -61,6 +61,8 @@ type recorder struct {
 	requests []time.Duration
 	// wakeUps is when one has woken a client, as often as it has.
 	wakeUps []time.Duration
+
+	abandoned map[*sim.Node]*abandonedAcquires
 }
 
 func (r *recorder) add(e history.Event) {

@@ -18,7 +18,16 @@ import (
 const (
 	firstCensusPart = 10
 	mostStepsFactor = 20
+	// guestStepCost is about how much longer an event takes in Python, Node or Java.
+	guestStepCost = 10
 )
+
+func (c *testCase) stepLimit() int {
+	if c.entry.Guest {
+		return c.eventLimit * mostStepsFactor / guestStepCost
+	}
+	return c.eventLimit * mostStepsFactor
+}
 
 // A lock that starts a renewer for each attempt makes a run's cost quadratic. One acquire has then started at least
 // leastPile goroutines, each with a timer. They either outlast all calls and holds, or grow by one part in pileGrowth
@@ -47,10 +56,13 @@ type pile struct {
 func (r *run) stopRunaway() {
 	w := &r.runaway
 	w.steps++
+	if w.steps == r.stepBudget {
+		r.fail(errCostlyRerun)
+	}
 	if w.steps < max(w.nextCensus, r.eventLimit/firstCensusPart) || !r.policy.contain || r.scenario.Grants > 0 {
 		return
 	}
-	before, limit := w.piles, r.eventLimit*mostStepsFactor
+	before, limit := w.piles, r.stepLimit()
 	w.nextCensus, w.piles = min(2*w.steps, limit), map[*client]pile{}
 	var largest pile
 	for _, c := range r.clients {

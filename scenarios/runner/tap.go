@@ -34,6 +34,9 @@ func (r *run) tap(point sim.Point, m *sim.Message) {
 			r.noteIdleRequest(m)
 		}
 		r.followBurst(m.Client())
+		if request.Role == faults.CleanUp || request.Role == faults.Acquire {
+			r.followAbandoned(m)
+		}
 	}
 	if r.injector != nil {
 		r.injector.Tap(point, m)

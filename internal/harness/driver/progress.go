@@ -62,6 +62,8 @@ func (tr *trial) Progress(now campaign.Progress) {
 		tr.announce(live.Sighting(now.Sighted))
 	case now.Untestable != nil:
 		tr.announce(live.Untestable(now.Untestable))
+	case now.Slow != nil:
+		tr.announce(live.Slow(now.Slow))
 	case tr.budget > 0: // it decides how many run
 		tr.progress("running", "ran "+quantity.Plural(now.Done, "seed"))
 	default:

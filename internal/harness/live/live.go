@@ -91,3 +91,9 @@ func Untestable(u *campaign.Untestable) string {
 	return visible.Line(fmt.Sprintf("%s: no verdict in seed %d of %s: %s", u.Row.Implementation, u.Seed,
 		u.Row.Scenario.Name, reason))
 }
+
+// Slow is the line for a seed that keeps its worker busy.
+func Slow(s *campaign.SlowSeed) string {
+	return visible.Line(fmt.Sprintf("%s: seed %d of %s is still running after %v", s.Row.Implementation, s.Seed,
+		s.Row.Scenario.Name, s.Elapsed.Round(time.Second)))
+}

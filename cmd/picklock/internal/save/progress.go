@@ -146,6 +146,10 @@ func (p *Progress) Campaign(now campaign.Progress) {
 		p.End()
 		fmt.Fprintln(p.out, live.Sighting(now.Sighted))
 	}
+	if now.Slow != nil {
+		p.End()
+		fmt.Fprintln(p.out, live.Slow(now.Slow))
+	}
 	if now.Untestable != nil {
 		p.End()
 		fmt.Fprintln(p.out, live.Untestable(now.Untestable))
