@@ -12,6 +12,7 @@ import (
 	"github.com/picklock-dev/picklock/checker"
 	"github.com/picklock-dev/picklock/checker/history"
 	"github.com/picklock-dev/picklock/internal/dev/verify"
+	"github.com/picklock-dev/picklock/internal/harness/artifact"
 	"github.com/picklock-dev/picklock/internal/harness/locktest"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -84,6 +85,8 @@ func (r row) differences(res *result) (wrong []string) {
 	}
 	expect(res.defect == r.defect || r.defect == "" && res.passes(), "the defect is %q, want %q", res.defect, r.defect)
 	expect(res.blames == r.blames, "it blames %q, want %q", res.blames, r.blames)
+	expect(r.says == "" || res.violated &&
+		strings.Contains(res.story()+artifact.Fix(res.Outcome, res.choice, res.defect), r.says), "it does not say %q", r.says)
 	expect(r.violates == "" || res.violates(r.violates), "%s is not violated", r.violates)
 	expect(r.warning == "" || res.warning(r.warning) != "", "the warning %s is not raised", r.warning)
 	expect(r.limitation == "" || res.exemptedBy(r.limitation), "the limitation %s exempts nothing", r.limitation)

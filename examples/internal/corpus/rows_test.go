@@ -13,7 +13,7 @@ import (
 // allRows joins the rows of all files.
 func allRows() []row {
 	return slices.Concat(
-		idiomRows,
+		idiomRows, statementRows,
 		formsRows, kindRows, operationRows, scenarioRows, conditionRows, defectsRows, trialRows, guestRows, guestJobRows,
 		names, rules, misleading, extremeRows, jobRows, jobMarginRows, stepRows, handlerRows, loopRows, reachRows,
 		callErrorRows, lockKeyRows, usedRows,
@@ -40,6 +40,8 @@ type row struct {
 	// blames is the function of the defect's source line, such as "plain.unlock"; "" = no line is blamed. Of a lock
 	// that kills its worker only the file is known, such as "plain.go".
 	blames string
+	// says is a text that the counterexample or the fix must have.
+	says string
 	// lockKeys are those that the experiment must find.
 	lockKeys []string
 	// violates is a property that must be violated, where the defect's name does not imply it.

@@ -1,0 +1,89 @@
+package corpus
+
+import (
+	"testing"
+
+	"github.com/picklock-dev/picklock/internal/dev/long"
+	"github.com/picklock-dev/picklock/scenarios/runner"
+	"github.com/picklock-dev/picklock/sim"
+)
+
+// localGuest is a design in a file below this directory.
+func localGuest(name, path, twin string) *design {
+	return &design{name: name, guest: &guestFile{path: path, twin: twin, libraries: true}}
+}
+
+var (
+	abandonedPoller = localGuest("node-abandoned-poller", "node/ghost_poller.cjs", "lockRepaired")
+	tightPoller     = localGuest("python-tight-poller", "python/tight_poll_job.py", "Repaired")
+	numericResult   = localGuest("python-numeric-result", "python/numeric_result.py", "Numbers")
+	textResult      = localGuest("python-text-result", "python/numeric_result.py", "Job")
+)
+
+// statementRows are programs of which a report easily says something false.
+var statementRows = []row{
+	{
+		design: abandonedPoller, bug: "lockBroken", defect: "stuck/leaked/late-retry", blames: "poll",
+		scenario: clients(holds("0s", "520ms"), "wait 30ms, lock for 5ms, unlock, repeat 12", holds("480ms", "5ms")),
+		says:     "Stop the retries",
+	},
+	{
+		design: localGuest("python-check-before-release", "python/check_before_release.py", "Repaired"),
+		bug:    "Job", step: "winner/undisturbed", defect: "stuck/left/returned", blames: "run",
+		says: "No release is sent",
+	},
+	{
+		design: localGuest("python-breaker", "python/line_in_breaker.py", "Repaired"),
+		bug:    "Lock", defect: "overlap/deleted/release", blames: "unlock",
+		scenario: clients(holds("0s", "100ms"), holds("1100ms", "600ms"), holds("1400ms", "100ms")) +
+			faults("delay release of c1 by 1200ms"),
+	},
+	{
+		design: localGuest("python-probe", "python/answered_probe.py", "Repaired"),
+		bug:    "Lock", defect: "stuck/leaked/release", scenario: twoHolds, says: "SRVR -> Zookeeper version",
+	},
+	{design: numericResult, step: "pay/winner/undisturbed"},
+	{design: textResult, step: "pay/winner/undisturbed"},
+	{design: numericResult, label: "stored twice", step: "pay/winner/SET/lease-lost", limitation: "eviction"},
+	{
+		design: numericResult, bug: "Heartbeat", step: "pay/winner/undisturbed", defect: "stuck/left/returned",
+		blames: "pay",
+	},
+	{design: tightPoller, bug: "Job", scenario: keptWhenIdle, defect: "stuck/left/skipped", blames: "enrol"},
+}
+
+var keptWhenIdle = clients("run 100ms, wait 100ms, run 100ms", "wait 6s, run 100ms, run 100ms, run 100ms") +
+	"until: 10s"
+
+// TestPollersAreAffordable compares the events of a run with those that it has if nobody oversleeps.
+func TestPollersAreAffordable(t *testing.T) {
+	long.ForRelease(t)
+	polls := func(r row) bool { return r.design == abandonedPoller || r.design == tightPoller }
+	forSomeRows(t, polls, func(t *testing.T, r row, w *worker) {
+		if r.design == abandonedPoller {
+			r.bug = "lockBusy"
+			r.scenario = clients(holds("0s", "25s"), "wait 10ms, lock for 5ms, unlock, repeat 6") +
+				"lock: {lease: 30s}\nuntil: 26s"
+		}
+		l := w.lock(t, r, r.bug)
+		setup, err := r.setup(l)
+		if err != nil {
+			t.Fatal(err)
+		}
+		punctual, err := play(l, setup, sim.HashOnly)
+		if err != nil {
+			t.Fatal(err)
+		}
+		setup.Oversleep, setup.Rerun = runner.Oversleep{After: 2, Anywhere: true}, runner.RerunIfCheap
+		late, err := play(l, setup, sim.HashOnly)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if late.violated != punctual.violated || late.Unconfirmed != (r.design == tightPoller) {
+			t.Errorf("violated: %t, want %t; unconfirmed: %t", late.violated, punctual.violated, late.Unconfirmed)
+		}
+		if 2*late.Events > punctual.Events {
+			t.Errorf("%d events, and %d without oversleeping", late.Events, punctual.Events)
+		}
+	})
+}
