@@ -3,7 +3,7 @@ package corpus
 import (
 	"testing"
 
-	"github.com/picklock-dev/picklock/internal/dev/long"
+	tier "github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 	"github.com/picklock-dev/picklock/sim"
 )
@@ -57,7 +57,7 @@ var keptWhenIdle = clients("run 100ms, wait 100ms, run 100ms", "wait 6s, run 100
 
 // TestPollersAreAffordable compares the events of a run with those that it has if nobody oversleeps.
 func TestPollersAreAffordable(t *testing.T) {
-	long.ForRelease(t)
+	tier.ForRelease(t)
 	polls := func(r row) bool { return r.design == abandonedPoller || r.design == tightPoller }
 	forSomeRows(t, polls, func(t *testing.T, r row, w *worker) {
 		if r.design == abandonedPoller {
