@@ -386,13 +386,14 @@ func (l *leased) shorten(pause, hint time.Duration) (time.Duration, error) {
 // insist sends something that must reach the server, in the background and apart from any caller's context, until it
 // is answered or the lease that it is about is over anyway.
 func (l *leased) insist(send func(ctx context.Context) error) {
-	l.start(func() {
-		started := l.clock.Now()
-		for pause := l.retry; ; pause = min(2*pause, l.retryMax) {
-			if send(context.Background()) == nil || l.clock.Since(started) >= l.lease {
-				return
-			}
-			l.clock.Sleep(pause)
+	l.start(func() { l.repeatUntilAnswered(l.clock.Now(), send) })
+}
+
+func (l *leased) repeatUntilAnswered(started time.Time, send func(ctx context.Context) error) {
+	for pause := l.retry; ; pause = min(2*pause, l.retryMax) {
+		if send(context.Background()) == nil || l.clock.Since(started) >= l.lease {
+			return
 		}
-	})
+		l.clock.Sleep(pause)
+	}
 }

@@ -3,6 +3,7 @@ package redislock
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
@@ -42,7 +43,9 @@ type Redlock struct {
 	sequential, renews bool
 	scripts            redlockScripts
 	// extending has one slot, taken by an extension under way: an unlock comes after it.
-	extending chan struct{}
+	extending  chan struct{}
+	cleanups   []cleanupQueue // by server
+	unanswered []atomic.Int32 // by server
 }
 
 func redlockEntry() impl.Entry {
@@ -77,6 +80,8 @@ func NewRedlock(env impl.Environment, settings impl.Settings) (*Redlock, error) 
 		renews:     knobs.Choice("renew", "on", "off") == "on",
 		scripts:    composeRedlock(base.off),
 		extending:  make(chan struct{}, 1),
+		cleanups:   make([]cleanupQueue, len(env.Redises)),
+		unanswered: make([]atomic.Int32, len(env.Redises)),
 	}
 	l.leased.attempt = l.attempt
 	if l.off(halfIsEnough) {
@@ -180,14 +185,6 @@ func (l *Redlock) release(ctx context.Context, servers []int, id string) *round 
 		}
 	}
 	return r
-}
-
-// cleanOne sends the release to one server until it is answered.
-func (l *Redlock) cleanOne(server int, id string) {
-	l.insist(func(ctx context.Context) error {
-		_, err := l.one(ctx, l.servers[server], l.scripts.release, id)
-		return err
-	})
 }
 
 // Unlock frees the lock. impl.ErrNotOwner means that this handle holds nothing, impl.ErrLost that the hold had ended

@@ -71,13 +71,23 @@ func (l *Redlock) ask(ctx context.Context, servers []int, q question, again bool
 	return r
 }
 
+// mostUnanswered bounds the requests to one server. Each attempt would add to those that wait for a silent server,
+// until they had used up the client's pool.
+const mostUnanswered = 64
+
 // put asks one server. The request does not end with its asker's context or patience: what became of it must be known.
 func (r *round) put(server int) {
+	unanswered := &r.lock.unanswered[server]
+	if unanswered.Load() >= mostUnanswered {
+		return
+	}
+	unanswered.Add(1)
 	r.pending[server]++
 	r.lock.start(func() {
 		a := answer{server: server, reply: failed}
 		defer func() { r.answers <- a }() // also when the goroutine is ended: somebody counts on it
 		value, err := r.question(context.Background(), r.lock.servers[server])
+		unanswered.Add(-1)
 		switch a.err = err; {
 		case err == nil:
 			a.reply = reply(value)
