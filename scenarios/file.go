@@ -71,6 +71,7 @@ var keys = unlessDrawn([]key{
 	}},
 	maxSessionTimeoutKey,
 	syncLimitKey,
+	syncTimeoutKey,
 	counterSticksKey,
 	containerSweepKey,
 	number("seeds", func(s *Scenario) *int { return &s.Seeds }, leastSeeds, 1, maxSeeds),

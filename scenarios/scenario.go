@@ -59,6 +59,8 @@ type Scenario struct {
 	MaxSessionTimeout time.Duration
 	// SyncLimit is the syncLimit of a ZooKeeper ensemble, in ticks; 0 = two ticks.
 	SyncLimit int
+	// SyncTimeout is that limit as a time, which does not depend on the session; 0 = SyncLimit applies.
+	SyncTimeout time.Duration
 	// CounterSticks keeps ZooKeeper's sequence counter at its largest value, as since 3.6. Otherwise it wraps.
 	CounterSticks bool
 	// ContainerSweep is how often ZooKeeper removes empty container nodes; 0 = every minute.

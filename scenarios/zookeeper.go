@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"errors"
 	"fmt"
 	"time"
 )
@@ -10,6 +11,19 @@ const mostSyncTicks = 20
 
 var syncLimitKey = onZooKeeper(number("sync-limit", func(s *Scenario) *int { return &s.SyncLimit },
 	0, 0, mostSyncTicks))
+
+var syncTimeoutKey = onZooKeeper(span("sync-timeout",
+	func(s *Scenario) *time.Duration { return &s.SyncTimeout },
+	func(*Scenario) time.Duration { return 0 },
+)).and(func(s *Scenario) error {
+	switch {
+	case s.SyncTimeout != 0 && s.SyncLimit != 0:
+		return errors.New(`sync-timeout: "sync-limit" sets the same; remove one`)
+	case s.SyncTimeout != 0 && s.SyncTimeout < time.Second:
+		return errors.New("sync-timeout: want at least 1s")
+	}
+	return nil
+})
 
 var counterSticksKey = onZooKeeper(choice("counter-sticks", func(s *Scenario) *bool { return &s.CounterSticks },
 	false, true))

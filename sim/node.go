@@ -113,6 +113,9 @@ func (n *Node) Process() *Process { return n.process }
 // Paused reports whether the machine is paused.
 func (n *Node) Paused() bool { return n.paused }
 
+// CrashedSilently reports whether the machine's latest crash has reset no connection.
+func (n *Node) CrashedSilently() bool { return n.silent }
+
 // Crashed reports whether the machine is down.
 func (n *Node) Crashed() bool { return n.crashed }
 

@@ -58,7 +58,15 @@ func (p Proxy) Resolves(host string) bool { return p.node.world.behind(host) != 
 // it. That is what TCP keep-alive probes find out.
 func (p Proxy) HalfOpen(local net.Addr) bool {
 	return slices.ContainsFunc(p.node.ends, func(e *end) bool {
-		return e.broken && e.wire != nil && e.wire.LocalAddr() == local
+		return e.wire != nil && e.wire.LocalAddr() == local && (e.broken || p.node.world.config.LinuxTCP && e.peer.gone)
+	})
+}
+
+// Retransmits reports whether data that is written to a half-open connection gets no reply, not even a reset. It is
+// false without Config.LinuxTCP.
+func (p Proxy) Retransmits(local net.Addr) bool {
+	return p.node.world.config.LinuxTCP && slices.ContainsFunc(p.node.ends, func(e *end) bool {
+		return e.wire != nil && e.wire.LocalAddr() == local && (e.broken || e.peer.node.crashed)
 	})
 }
 

@@ -41,6 +41,9 @@ type Config struct {
 	// CoalesceReads has the reader of a wire connection get the messages that arrive back to back in one read. Otherwise
 	// it is woken for each.
 	CoalesceReads bool
+	// LinuxTCP keeps the keep-alive probes of a Proxy from ending a connection that has unacknowledged data, and lets
+	// them notice a peer that has lost its power.
+	LinuxTCP bool
 }
 
 // World is one simulated world. All methods are for the goroutine that Run gave it to (the engine's goroutine: the

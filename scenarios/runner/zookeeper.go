@@ -56,18 +56,31 @@ func (z *zooKeeper) build() {
 	}
 	if z.machine = z.machines[0]; len(z.machines) > 1 {
 		z.ensemble = zookeeper.NewEnsemble(z.machines...)
-		z.ensemble.SetSyncLimit(cmp.Or(r.scenario.SyncLimit, zookeeper.DefaultSyncLimit))
-		if r.scenario.SyncLimit != 0 || r.scenario.AsDeployed {
+		syncLimit := cmp.Or(r.scenario.SyncLimit, int(r.scenario.SyncTimeout/max(z.tick(), time.Millisecond)))
+		z.ensemble.SetSyncLimit(cmp.Or(syncLimit, zookeeper.DefaultSyncLimit))
+		if syncLimit != 0 || r.scenario.AsDeployed {
 			z.ensemble.RenewByPingOnly()
 		}
 		z.allowHandshake()
 	}
 }
 
+// ZooKeeper's usual syncLimit and maxSessionTimeout.
+const usualSyncTicks, mostSessionTicks = 5, 20
+
+func (z *zooKeeper) tick() time.Duration {
+	tick := z.run.scenario.SessionTimeout() / ticksPerLease
+	if timeout := z.run.scenario.SyncTimeout; timeout != 0 {
+		return min(tick, timeout/usualSyncTicks)
+	}
+	return tick
+}
+
 func (z *zooKeeper) newMachine(name string) (machine *zookeeper.Machine) {
 	q := z.queue
-	settings := zookeeper.Settings{
-		Tick: z.run.scenario.SessionTimeout() / ticksPerLease, CounterSticks: z.run.counterSticks(),
+	settings := zookeeper.Settings{Tick: z.tick(), CounterSticks: z.run.counterSticks()}
+	if session := z.run.scenario.SessionTimeout(); session > mostSessionTicks*settings.Tick {
+		settings.MaxSessionTimeout = session
 	}
 	if sweep := z.run.scenario.ContainerSweep; sweep != 0 {
 		settings.Sweep = max(sweep, time.Millisecond)

@@ -172,6 +172,15 @@ func (silent) Close()            {}
 func (m *Machine) Restart(empty bool) {
 	m.server.Restart(empty)
 	m.join()
+	if m.group == nil || !m.node.CrashedSilently() {
+		return
+	}
+	// A real replica acknowledges once a second. That matters only here, where the reset tells it of the restart.
+	for _, replica := range m.group.machines {
+		if replica.primary == m && !replica.node.Crashed() {
+			replica.node.After(time.Second, replica.replication.source.acknowledge)
+		}
+	}
 }
 
 // switched is the channel on which Sentinel tells of a new primary.

@@ -1,6 +1,7 @@
 package guest
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -23,7 +24,13 @@ type conn struct {
 	wire      net.Conn           // nil until it is open
 	keepAlive time.Duration
 	probe     clockwork.Timer
+	// unansweredSince is the time of the first write since anything has arrived; zero if there was none.
+	unansweredSince time.Duration
 }
+
+// retransmissionLimit is when Linux gives up on unacknowledged data, with the default tcp_retries2. It sends no
+// keep-alive probe meanwhile.
+const retransmissionLimit = 925 * time.Second
 
 func (m *machine) dial(a *action) {
 	port, from := decimal(a.number), m.dialer
@@ -74,6 +81,7 @@ func (c *conn) deliver(wire net.Conn, verb string, fields ...string) {
 		c.close() // the guest gave up during the dial
 		return
 	}
+	c.unansweredSince = 0
 	c.restartProbe()
 	m.stepLocked(newEvent(verb, c.id, fields...))
 }
@@ -103,6 +111,7 @@ func (c *conn) write(a *action) {
 		defer sim.SentFrom(c.machine.framesOf(a.detail))()
 	}
 	_, _ = c.wire.Write([]byte(a.text)) // an error shows in the read
+	c.unansweredSince = cmp.Or(c.unansweredSince, max(c.machine.process.Elapsed(), 1))
 }
 
 func (c *conn) close() {
@@ -138,6 +147,11 @@ func (c *conn) probed() {
 	defer m.guest.mutex.Unlock()
 	if !m.process.HalfOpen(c.wire.LocalAddr()) {
 		c.restartProbe()
+		return
+	}
+	rest := c.unansweredSince + retransmissionLimit - m.process.Elapsed()
+	if c.unansweredSince != 0 && rest > 0 && m.process.Retransmits(c.wire.LocalAddr()) {
+		c.probe.Reset(rest)
 		return
 	}
 	c.close()
