@@ -17,9 +17,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/harness/artifact"
+	"github.com/picklock-dev/picklock/reports/story"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/confirm"
 	"github.com/picklock-dev/picklock/scenarios/runner"
@@ -89,12 +91,19 @@ func (c *confirmCommand) run(cmd *cobra.Command, name string) error {
 	if err != nil {
 		return cli.Internal(fmt.Errorf("confirm %s: %w", name, err))
 	}
-	if !played.Shows {
+	var shown []story.Story
+	if played.Shows {
+		shown = append(shown, artifact.Story(played.Outcome, played.Choice))
+	}
+	if setup.Scenario.AsDeployed || setup.Scenario.BlackBox && file.Holds { // a run of compare needs no violation
+		shown = append(shown, compare.Unreported(setup, played.Outcome)...)
+	}
+	if shown == nil {
 		return fmt.Errorf("%s: the violation no longer occurs: there is nothing to confirm", name)
 	}
-	choice := played.Choice
-	told := artifact.Story(played.Outcome, choice)
-	cli.WriteLine(cmd.OutOrStdout(), "", told.Headline)
+	for _, s := range shown {
+		cli.WriteLine(cmd.OutOrStdout(), "", s.Headline)
+	}
 	ask := c.askRedis
 	if setup.Scenario.Server == scenarios.ZooKeeperMachine {
 		ask = c.askZooKeeper

@@ -173,7 +173,7 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 	}
 	ofTable := setup.Scenario.AsDeployed
 	if setup.Scenario.BlackBox { // as the runs of compare are
-		for _, s := range compare.Unreported(played.Outcome) {
+		for _, s := range compare.Unreported(setup, played.Outcome) {
 			ofTable = true
 			fmt.Fprintf(out, "%s\n", s.Wrapped(save.TerminalWidth(out)))
 		}
@@ -197,7 +197,8 @@ func (r *replayCommand) replay(out io.Writer, name string) error {
 		return err
 	}
 	if ofTable {
-		cli.WriteLine(out, "result with nothing excused: ", cmp.Or(strings.Join(compare.Results(played.Outcome), ", "), "ok"))
+		results := strings.Join(compare.Results(setup, played.Outcome), ", ")
+		cli.WriteLine(out, "result with nothing excused: ", cmp.Or(results, "ok"))
 	}
 	switch {
 	case !played.Same && sameProgram && setup.Transport == file.Transport && !file.Holds:

@@ -7,6 +7,7 @@
 package anomaly
 
 import (
+	"slices"
 	"time"
 
 	"github.com/picklock-dev/picklock/checker/history"
@@ -44,17 +45,22 @@ type Report struct {
 	ContendedUntil time.Duration
 	// LongestOverlap is the longest time for which a hold was one too many.
 	LongestOverlap time.Duration
+	// Fenced says that the resource rejected a write, and CutShort that a hold had ended before its client released it.
+	Fenced, CutShort bool
+
+	calls *calls
 }
 
 // Check finds the anomalies of a history.
 func Check(h *history.History) Report {
 	calls := readCalls(h)
-	report := Report{ContendedUntil: calls.contendedUntil}
+	report := Report{ContendedUntil: calls.contendedUntil, CutShort: calls.cutShort, calls: calls}
 	permits := max(h.Header.Permits, 1)
 	report.LongestOverlap = longestOverlap(calls.holds, permits)
 	if permits > 1 { // the holders of a semaphore write in any order
 		calls.writes = nil
 	}
+	report.Fenced = slices.ContainsFunc(calls.writes, func(w write) bool { return !w.arrived.Accepted })
 	for _, a := range []*Anomaly{
 		findOverlap(calls.holds, permits),
 		findStaleWrite(calls.writes),
@@ -64,6 +70,19 @@ func Check(h *history.History) Report {
 		if a != nil {
 			report.Anomalies = append(report.Anomalies, *a)
 		}
+	}
+	return report
+}
+
+// CheckWithLateService is Check, but a client that has waited for the whole grace period is stuck even if it is served
+// later, as when TCP gives up after 15 minutes. The result then does not depend on how long the run goes on.
+func CheckWithLateService(h *history.History) Report {
+	report := Check(h)
+	if slices.ContainsFunc(report.Anomalies, func(a Anomaly) bool { return a.Kind == Stuck }) {
+		return report
+	}
+	if late := findLateService(report.calls, h.Header.Checks); late != nil {
+		report.Anomalies = append(report.Anomalies, *late)
 	}
 	return report
 }
@@ -123,6 +142,27 @@ func findStuck(calls *calls, checks *history.Checks) *Anomaly {
 		}
 		if from := max(free, c.waiting.Time); c.askedUntil-from >= checks.Grace {
 			return &Anomaly{Kind: Stuck, From: from, To: c.askedUntil, Events: []history.Event{*c.waiting}}
+		}
+	}
+	return nil
+}
+
+func findLateService(calls *calls, checks *history.Checks) *Anomaly {
+	if checks == nil || calls.healed == nil {
+		return nil
+	}
+	for _, c := range calls.clients {
+		for _, wait := range c.served {
+			asked, served := wait[0], wait[1]
+			from := max(calls.healed.Time, asked.Time)
+			for _, h := range calls.holds {
+				if h.grant.Index < served.Index {
+					from = max(from, h.end.time)
+				}
+			}
+			if served.Time-from >= checks.Grace {
+				return &Anomaly{Kind: Stuck, From: from, To: served.Time, Events: []history.Event{*asked}}
+			}
 		}
 	}
 	return nil

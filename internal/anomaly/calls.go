@@ -1,6 +1,7 @@
 package anomaly
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -43,6 +44,10 @@ type client struct {
 	waiting    *history.Event
 	askedUntil time.Duration
 	inCall     bool
+	// served has the first call and the last return of each wait that has ended.
+	served [][2]*history.Event
+	// asking is the first of its acquires since one had a result.
+	asking *history.Event
 }
 
 // calls is all that the checks need of a history.
@@ -53,6 +58,8 @@ type calls struct {
 	inFlight       map[int][]write // by process
 	healed         *history.Event
 	contendedUntil time.Duration
+	waits          []Span // for the lock; an acquire that fails with an error does not end one
+	cutShort       bool
 }
 
 func readCalls(h *history.History) *calls {
@@ -80,6 +87,7 @@ func readCalls(h *history.History) *calls {
 	}
 	for _, c := range r.clients {
 		c.endHold(instant{math.MaxInt64, last.time})
+		r.endWait(c)
 	}
 	// A client that learns of a loss as its acquire returns has never relied on the lock.
 	r.holds = slices.DeleteFunc(r.holds, func(h *hold) bool { return h.end == at(h.grant) })
@@ -120,7 +128,12 @@ func (r *calls) readCall(c *client, e *history.Event) {
 			c.acquired = c.call
 			r.rely(c, c.call, e)
 		}
+		c.asking = cmp.Or(c.asking, e)
+		if e.Type == history.OK || e.Type == history.Fail {
+			r.endWait(c)
+		}
 	case history.Release:
+		r.cutShort = r.cutShort || e.Type == history.Invoke && c.acquired != nil && c.hold == nil
 		c.track(e, true)
 		// A client can re-acquire after its hold has expired. That new hold ends with the matching inner release.
 		if e.Type == history.Invoke && c.hold != nil && e.Count < max(c.hold.grant.Count, 1) {
@@ -136,6 +149,7 @@ func (r *calls) readCall(c *client, e *history.Event) {
 			c.endHold(at(e))
 		}
 	case history.Lost:
+		r.cutShort = r.cutShort || c.acquired != nil
 		if c.hold != nil && c.hold.grant.Time == e.Time {
 			c.endHold(at(c.hold.grant))
 		}
@@ -148,6 +162,13 @@ func (r *calls) readCall(c *client, e *history.Event) {
 	}
 }
 
+func (r *calls) endWait(c *client) {
+	if c.asking != nil {
+		r.waits = append(r.waits, Span{c.asking.Node, c.asking.Time, c.askedUntil})
+		c.asking = nil
+	}
+}
+
 // track follows a call of the lock. served says whether its return ends the client's wait.
 func (c *client) track(e *history.Event, served bool) {
 	c.inCall, c.askedUntil = e.Type == history.Invoke, e.Time
@@ -156,7 +177,8 @@ func (c *client) track(e *history.Event, served bool) {
 		c.call, c.waiting = e, e
 	case c.inCall:
 		c.call = e
-	case served:
+	case served && c.waiting != nil:
+		c.served = append(c.served, [2]*history.Event{cmp.Or(c.asking, c.call), e})
 		c.waiting = nil
 	}
 }

@@ -22,6 +22,8 @@ type Trial struct {
 
 // Result is what a run has shown.
 type Result struct {
+	Cost
+
 	// Counts says that the fault was injected, and that the lock was then contended or had an anomaly.
 	Counts         bool           `json:",omitempty"`
 	Anomalies      []anomaly.Kind `json:",omitempty"`
@@ -35,15 +37,24 @@ type Result struct {
 
 	Moments         []moment.Moment `json:",omitempty"`
 	AwaitedReplicas int             `json:",omitempty"`
+	FixedLease      bool            `json:",omitempty"`
+}
+
+// Check finds the anomalies of a run. Outside the table, a grace period is too short to call late service stuck.
+func Check(setup *runner.Setup, o *runner.Outcome) anomaly.Report {
+	if setup.Scenario.AsDeployed {
+		return anomaly.CheckWithLateService(o.Timeline.History)
+	}
+	return anomaly.Check(o.Timeline.History)
 }
 
 // Read checks the history of a run.
 func Read(setup *runner.Setup, o *runner.Outcome, stage int) *Result {
 	h := o.Timeline.History
-	report := anomaly.Check(h)
+	report := Check(setup, o)
 	r := &Result{
 		LongestOverlap: report.LongestOverlap, Events: len(h.Events), Oversleep: setup.Oversleep, Moments: o.Moments,
-		AwaitedReplicas: o.AwaitedReplicas, Failure: failure(h),
+		AwaitedReplicas: o.AwaitedReplicas, FixedLease: o.FixedLease, Failure: failure(h), Cost: costOf(h, &report),
 	}
 	for _, a := range report.Anomalies {
 		r.Anomalies = append(r.Anomalies, a.Kind)

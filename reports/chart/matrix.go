@@ -20,7 +20,7 @@ type Matrix struct {
 	Data [][]string
 }
 
-// MatrixRow has a cell for each column. The labels of one cell share its height. A second line of its Name is
+// MatrixRow has a cell for each column. The labels of one cell share its height. Further lines of its Name are
 // grey, and a row without cells is a heading.
 type MatrixRow struct {
 	Name  string
@@ -87,7 +87,7 @@ func (d *matrixDiagram) leastWidth() (sum vg.Length) {
 	return sum
 }
 
-func (r MatrixRow) nameLines() []string { return strings.SplitN(r.Name, "\n", 2) }
+func (r MatrixRow) nameLines() []string { return strings.SplitN(r.Name, "\n", 4) }
 
 func (r MatrixRow) drawName(c *draw.Canvas, top vg.Length) {
 	if len(r.Cells) == 0 {

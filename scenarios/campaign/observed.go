@@ -47,7 +47,11 @@ func (p performer) completeRun(t task) error {
 }
 
 func (p performer) parse(text string) (s *scenarios.Scenario, err error) {
+	const mostKept = 256 // each drawn case has a workload of its own
 	if p.scenarios[text] == nil {
+		if len(p.scenarios) >= mostKept {
+			clear(p.scenarios)
+		}
 		p.scenarios[text], err = scenarios.Parse(scenarios.ScenarioFile, []byte(text))
 	}
 	return p.scenarios[text], err

@@ -142,6 +142,8 @@ type Outcome struct {
 	// answer Setup.Unchecked.
 	Moments         []moment.Moment `json:",omitempty"`
 	AwaitedReplicas int             `json:",omitempty"`
+	// FixedLease says that the lock keeps its own lease, whatever the scenario has. It answers Setup.Unchecked too.
+	FixedLease bool `json:",omitempty"`
 	// Instrumented says that the instrumented build made the run.
 	Instrumented bool
 	// Evidence is what counterexamples show of requests, replies and source lines; nil without a full trace.

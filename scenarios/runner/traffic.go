@@ -31,6 +31,9 @@ func (r *run) followTraffic() {
 	if r.recorder.history.Header.Checks.Traffic = r.policy.opaque; !r.policy.opaque || len(r.setup.Plan) == 0 {
 		return
 	}
+	if r.turn != nil { // only the checker reads it
+		return
+	}
 	clients := map[string]bool{scenarios.StoreMachine: true, scenarios.TimeServerMachine: true}
 	for i := 1; i <= r.scenario.Clients; i++ {
 		clients[scenarios.Client(i)] = true

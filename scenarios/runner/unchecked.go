@@ -25,6 +25,7 @@ func (c *testCase) recordUnchecked(t *testing.T) *Outcome {
 	rec := r.execute(t)
 	o := rec.outcome
 	o.Moments, o.AwaitedReplicas = r.turn.log.Moments(), r.turn.replicas
+	o.FixedLease = c.footprint.Fixed
 	if _, aborted := errors.AsType[*lockcode.Abort](o.Err); aborted {
 		return rec.endAborted()
 	} else if rec.unsupported != "" {

@@ -66,9 +66,9 @@ func Parse(name string) (m Moment, valid bool) {
 	return m, err == nil && number > 0 && slices.Contains(Phases, m.Phase) && m.String() == name
 }
 
-// Request selects the moment's request in the fault grammar.
-func (m Moment) Request() string {
-	request := fmt.Sprintf("request #%d of %s of %s", m.Number, m.Phase, Actor)
+// RequestOfTurn selects the moment's request in the fault grammar. Turns count from 1.
+func (m Moment) RequestOfTurn(turn int) string {
+	request := fmt.Sprintf("request #%d of %s #%d of %s", m.Number, m.Phase, turn, Actor)
 	if m.Phase == Renewal || m.Phase == CleanUp { // each of these counts as a call of its own
 		request = fmt.Sprintf("%s #%d of %s", m.Phase, m.Number, Actor)
 	}

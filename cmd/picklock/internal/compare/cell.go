@@ -20,7 +20,12 @@ type cell struct {
 	fault  string
 	lease  time.Duration
 	groups []*cases.Group
-	tried  map[string]*triedCase
+	search searchState
+	// pending counts the batches that have not begun, and the runs that have not finished.
+	pending int
+	// withinLease says that the lock cannot be held for longer than its lease, even without a fault.
+	withinLease bool
+	tried       map[string]*triedCase
 	// witnesses are the simplest runs with each result, and saved has the counterexample that was made of them.
 	witnesses map[result][]witness
 	saved     map[result]counterexample
@@ -31,6 +36,11 @@ type tally struct {
 	runs           int // that count, see trial.Result
 	bad            map[result]int
 	longestOverlap time.Duration
+	// fenced and cutShort count the runs with that cost, and gaveUp those that were cut short without a fault.
+	fenced, cutShort, gaveUp int
+	longestIdle              time.Duration
+	// leftOut counts the groups and the drawn cases that were bad without their fault.
+	leftOut int
 }
 
 type triedCase struct {
@@ -39,8 +49,8 @@ type triedCase struct {
 	name   string
 	group  int
 	moment moment.Moment
-	// badControls counts the seeds that were left out, because they are bad without the fault.
-	badControls int
+	// drawn says that it stands for all drawn cases of a form.
+	drawn bool
 }
 
 type witness struct {
@@ -68,11 +78,22 @@ func (c *cell) record(group int, of cases.Case) *triedCase {
 	return c.tried[of.Name]
 }
 
-func (c *cell) add(group int, of cases.Case, seed uint64, r *trial.Result) {
+func (c *cell) recordDrawn(name string) *triedCase {
+	tried := c.record(len(c.groups), cases.Case{Name: name})
+	tried.drawn = true
+	return tried
+}
+
+func (c *cell) leaveOut(tried *triedCase) {
+	c.leftOut++
+	tried.leftOut++
+}
+
+func (c *cell) add(tried *triedCase, of cases.Case, seed uint64, r *trial.Result) {
 	c.count(r)
-	c.record(group, of).count(r)
+	tried.count(r)
 	for _, bad := range badResultsOf(r) {
-		all := append(slices.Clone(c.witnesses[bad]), witness{of, r, group, seed})
+		all := append(slices.Clone(c.witnesses[bad]), witness{of, r, tried.group, seed})
 		slices.SortFunc(all, func(a, b witness) int {
 			return cmp.Or(a.Faults-b.Faults, a.group-b.group, a.Events-b.Events, cmp.Compare(a.seed, b.seed),
 				cmp.Compare(a.Name, b.Name))
@@ -85,12 +106,26 @@ func (t *tally) count(r *trial.Result) {
 	if r.Counts {
 		t.runs++
 		t.longestOverlap = max(t.longestOverlap, r.LongestOverlap)
+		t.countCost(r)
 	}
 	for _, bad := range badResultsOf(r) {
 		if t.bad == nil {
 			t.bad = map[result]int{}
 		}
 		t.bad[bad]++
+	}
+}
+
+func (t *tally) countCost(r *trial.Result) {
+	t.longestIdle = max(t.longestIdle, r.LongestIdle)
+	if r.Fenced && !slices.Contains(r.Anomalies, anomaly.Refused) {
+		t.fenced++
+	}
+	if r.CutShort {
+		t.cutShort++
+	}
+	if r.CutShort && r.Faults == 0 {
+		t.gaveUp++
 	}
 }
 
@@ -110,7 +145,7 @@ func resultOf(kind anomaly.Kind) result {
 	return anomalyResults[slices.IndexFunc(anomalyResults, func(r result) bool { return r.kind == kind })]
 }
 
-// results is the verdict: whatever went wrong, or else whether anything was tested.
+// results is the verdict: whatever went wrong, or else whether anything was tested and what safety has cost.
 func (t *tally) results() (all []result) {
 	for _, r := range append(slices.Clip(anomalyResults), resultFailed) {
 		if t.bad[r] > 0 {
@@ -122,6 +157,10 @@ func (t *tally) results() (all []result) {
 		return all
 	case t.runs == 0:
 		return []result{resultNotTested}
+	case t.fenced > 0:
+		return []result{resultFenced}
+	case t.gaveUp > 0:
+		return []result{resultGivesUp}
 	}
 	return []result{resultOK}
 }
@@ -134,12 +173,21 @@ func (c *cell) results() []result {
 	return c.tally.results()
 }
 
-func (c *cell) survived() bool { return c.results()[0] == resultOK }
+func (c *cell) survived() bool { return slices.Contains(goodResults, c.results()[0]) }
 func (c *cell) broken() bool   { return c.results()[0].kind != "" }
 
 // cases lists what was tried, in the order of the column's file.
 func (c *cell) cases() []*triedCase {
 	return slices.SortedFunc(maps.Values(c.tried), func(a, b *triedCase) int {
-		return cmp.Or(a.group-b.group, moment.Compare(a.moment, b.moment))
+		return cmp.Or(a.group-b.group, moment.Compare(a.moment, b.moment), cmp.Compare(a.name, b.name))
 	})
+}
+
+func (c *cell) drawnRuns() (runs int) {
+	for _, tried := range c.cases() {
+		if tried.drawn {
+			runs += tried.runs
+		}
+	}
+	return runs
 }

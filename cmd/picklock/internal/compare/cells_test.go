@@ -19,19 +19,20 @@ func TestEachFaultDoesHarm(t *testing.T) {
 		by       result
 		survivor string
 	}{
-		"none":         {"zk/fair", resultStuck, "zk/fair-repaired"},
-		"long-work":    {"redis/getset-classic", resultOverlap, "redis/setnx-px"},
-		"timeout":      {"zk/fair", resultOverlap, "zk/fair-repaired"},
-		"crash":        {"redis/getset", resultOverlap, "redis/setnx-px"},
-		"pause":        {"redis/redlock", resultStale, "redis/setnx-px"},
-		"slow-request": {"redis/setnx-px!no-validity-check", resultOverlap, "redis/setnx-px"},
-		"lost-request": {"zk/go-zookeeper", resultStuck, "zk/locker"},
-		"lost-reply":   {"redis/getset-classic", resultOverlap, "redis/setnx-px"},
-		"partition":    {"zk/go-zookeeper", resultOverlap, "zk/locker"},
-		"client-skew":  {"redis/getset-classic", resultOverlap, "redis/locker"},
-		"server-clock": {"redis/locker", resultOverlap, "zk/locker"},
-		"expiry-race":  {"redis/getset", resultOverlap, "redis/getset-repaired"},
-		"failover":     {"redis/locker:replicas=1", resultOverlap, "redis/locker:replicas=2"},
+		"none":          {"zk/fair", resultStuck, "zk/fair-repaired"},
+		"long-work":     {"redis/getset-classic", resultOverlap, "redis/setnx-px"},
+		"timeout":       {"zk/fair", resultOverlap, "zk/fair-repaired"},
+		"crash":         {"redis/getset", resultOverlap, "redis/setnx-px"},
+		"pause":         {"redis/redlock", resultStale, "redis/setnx-px"},
+		"slow-request":  {"redis/setnx-px!no-validity-check", resultOverlap, "redis/setnx-px"},
+		"lost-request":  {"zk/go-zookeeper", resultStuck, "zk/locker"},
+		"lost-reply":    {"redis/getset-classic", resultOverlap, "redis/setnx-px"},
+		"partition":     {"zk/go-zookeeper", resultOverlap, "zk/locker"},
+		"client-skew":   {"redis/getset-classic", resultOverlap, "redis/locker"},
+		"server-clock":  {"redis/locker", resultOverlap, "zk/locker"},
+		"expiry-race":   {"redis/getset", resultOverlap, "redis/getset-repaired"},
+		"server-outage": {"redis/locker:replicas=2", resultStuck, "redis/locker:replicas=1"},
+		"failover":      {"redis/locker:replicas=1", resultOverlap, "zk/locker"},
 		// Only a lock that waits a lease before it enters survives these two, and no built-in one does.
 		"data-loss":       {"redis/locker:replicas=1", resultOverlap, ""},
 		"session-expiry":  {"zk/fair-repaired", resultOverlap, ""},
@@ -50,6 +51,7 @@ func TestEachFaultDoesHarm(t *testing.T) {
 
 // TestCells has those that a client better than a real one, or a fault at a single moment, would get wrong.
 func TestCells(t *testing.T) {
+	long.ForChange(t)
 	for _, test := range []struct{ lock, fault, want string }{
 		{"zk/go-zookeeper", "pause", "overlap stale stuck"},
 		{"zk/polling", "failover", "stuck"},
@@ -58,6 +60,10 @@ func TestCells(t *testing.T) {
 		{"redis/setnx-px", "data-loss", "overlap stale refused"},
 		{"redis/setnx-px:tokens=clock", "data-loss", "overlap"},
 		{"redis/locker:replicas=2", "none", "ok"},
+		{"redis/locker:replicas=1", "data-loss", "overlap"}, // the replica returns after a loss of power
+		{"redis/setnx-px", "long-work", "gives up"},
+		{"redis/setnx-px", "pause", "fenced"},
+		{"redis/locker", "long-work", "ok"},
 		{"redis/getset-classic", "lost-request", "overlap stale"},
 		{"redis/getset-classic", "crash", "ok"}, // long work breaks it with or without a crash
 	} {
@@ -69,13 +75,14 @@ func TestCells(t *testing.T) {
 
 // Each request that a survey has shown must meet its fault.
 func TestEveryMomentIsReached(t *testing.T) {
+	long.ForChange(t)
 	for _, lock := range []string{"redis/redlock", "redis/getset", "zk/locker"} {
 		all := cellOf(t, lock, "lost-request").cases()
 		if len(all) < 20 {
 			t.Errorf("%s has only %d cases", lock, len(all))
 		}
 		for _, c := range all {
-			if c.runs+c.badControls == 0 {
+			if c.runs+c.leftOut == 0 && !c.drawn {
 				t.Errorf("%s: %s was not tested", lock, c.name)
 			}
 		}
@@ -83,35 +90,36 @@ func TestEveryMomentIsReached(t *testing.T) {
 }
 
 func TestPrintedCaseIsTheSameRun(t *testing.T) {
+	long.ForChange(t)
 	for _, test := range [][2]string{{"redis/redlock", "failover"}, {"redis/getset-classic", "pause"}} {
 		c := cellOf(t, test[0], test[1])
-		for _, w := range slices.Concat(c.witnesses[resultOverlap], c.witnesses[resultStale]) {
-			alone := filled(t, 1, test[:1], test[1]+"/"+w.Name)
-			printed, err := alone.rows[0].cells[0].groups[0].Cases(nil)
-			if err != nil {
-				t.Fatal(err)
-			}
-			var hashes []uint64
-			for _, each := range append(printed, w.Case) {
-				outcome, err := runner.Finish(t, alone.setup(c.lock, each.Scenario, w.seed))
-				if err != nil {
-					t.Fatal(err)
-				}
-				hashes = append(hashes, outcome.Hash)
-			}
-			if hashes[0] != hashes[1] {
-				t.Errorf("%v: the file of %s gives another run", test, w.Name)
-			}
+		witnesses := slices.Concat(c.witnesses[resultOverlap], c.witnesses[resultStale])
+		if len(witnesses) != 2*mostWitnesses {
+			t.Fatalf("%v has %d witnesses", test, len(witnesses))
+		}
+		for _, w := range witnesses {
+			requireSameAsPrinted(t, c, w.Case, w.seed)
 		}
 	}
 }
 
-func TestSeedsAddRuns(t *testing.T) {
-	const lock, fault = "redis/setnx-px", "crash"
-	few, many := cellOf(t, lock, fault), filled(t, 2*defaultSeeds, []string{lock}, fault).rows[0].cells[0]
-	const name = "for-good/first/work"
-	if few.tried[name].runs != 1 || many.tried[name].runs != 2 {
-		t.Errorf("%d and %d runs", few.tried[name].runs, many.tried[name].runs)
+func requireSameAsPrinted(t *testing.T, c *cell, of cases.Case, seed uint64) {
+	t.Helper()
+	alone := filled(t, 1, []string{c.lock.String()}, c.fault+"/"+of.Name)
+	printed, err := alone.rows[0].cells[0].groups[0].Cases(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var hashes []uint64
+	for _, each := range append(printed, of) {
+		outcome, err := runner.Finish(t, alone.setup(c.lock, each.Scenario, seed))
+		if err != nil {
+			t.Fatal(err)
+		}
+		hashes = append(hashes, outcome.Hash)
+	}
+	if hashes[0] != hashes[1] {
+		t.Errorf("%s: the file of %s/%s gives another run", c.lock, c.fault, of.Name)
 	}
 }
 
@@ -138,6 +146,7 @@ func TestEachBuiltInLockHasARow(t *testing.T) {
 
 // On its own connection, the Locker has none of the runner's help in repeating a run and in ending it.
 func TestConnectRepeats(t *testing.T) {
+	long.ForChange(t)
 	for _, fault := range []string{"crash", "failover"} {
 		if differ := unrepeatable(t, cellOf(t, "zk/locker", fault)); differ != nil {
 			t.Errorf("%s: %v differ, or leave goroutines", fault, differ)
@@ -148,6 +157,9 @@ func TestConnectRepeats(t *testing.T) {
 func unrepeatable(t *testing.T, c *cell) (names []string) {
 	t.Helper()
 	for _, tried := range c.cases() {
+		if tried.drawn {
+			continue
+		}
 		all, err := c.groups[tried.group].Cases([]moment.Moment{tried.moment})
 		if err != nil {
 			t.Fatal(err)
@@ -160,4 +172,14 @@ func unrepeatable(t *testing.T, c *cell) (names []string) {
 		}
 	}
 	return names
+}
+
+// Without bounds, its requests and cleanups pile up during an outage until the run is given up.
+func TestRedlockDoesNotFloodAServer(t *testing.T) {
+	long.ForChange(t)
+	for _, name := range []string{"server-outage/restart/drawn-1001/work", "partition/majority/drawn-5001/acquire-5"} {
+		if c := filled(t, 2, []string{"redis/redlock"}, name).rows[0].cells[0]; !c.survived() {
+			t.Errorf("%s: %+v", name, c.tally)
+		}
+	}
 }

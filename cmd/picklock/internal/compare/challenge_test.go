@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/picklock-dev/picklock/checker/history"
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/faults"
 	"github.com/picklock-dev/picklock/internal/anomaly"
 	"github.com/picklock-dev/picklock/internal/dev/long"
@@ -53,6 +54,9 @@ func challenges(t *testing.T, l lock) (all []*scenarios.Scenario) {
 		if s.Cases == "" {
 			s.Seeds = 3
 		}
+		if s.SyncLimit > 0 { // the table's limit is one session
+			s.SyncLimit = 4
+		}
 		if l.replicas > 0 {
 			s.Replicas = max(s.Replicas, l.replicas)
 		}
@@ -79,17 +83,18 @@ func challenge(t *testing.T, l lock, setup runner.Setup) {
 	if found == nil || reenters(outcome.Timeline.History) {
 		return
 	}
-	var columns []string
+	var injected faults.Plan
 	control := setup
 	control.FixedPlan = true
 	for i, f := range outcome.Plan {
 		if f.Kind.Has(faults.Schedules) {
 			control.Plan = append(control.Plan, f)
-		} else if outcome.Strikes[i] > 0 && !slices.Contains(columns, columnOf(f)) {
-			columns = append(columns, columnOf(f))
+		} else if outcome.Strikes[i] > 0 {
+			injected = append(injected, f)
 		}
 	}
-	if len(columns) > 1 || slices.Contains(columns, "") {
+	columns := columnsOf(injected, setup.Scenario.Server)
+	if columns == nil {
 		return
 	}
 	without, err := runner.Finish(t, control)
@@ -121,6 +126,43 @@ func reenters(h *history.History) bool {
 	return false
 }
 
+// columnsOf lists the columns of which one has to show what some faults have done; nil if none combines them.
+func columnsOf(injected faults.Plan, server string) (columns []string) {
+	for _, f := range injected {
+		columns = append(columns, columnOf(f))
+	}
+	slices.Sort(columns)
+	columns = slices.Compact(columns)
+	switch {
+	case len(columns) == 0:
+		return []string{"none"}
+	case slices.Contains(columns, "isolated-server"): // its cases also cut clients off and restart servers
+		others := slices.DeleteFunc(columns, func(c string) bool { return c == "partition" || c == "server-outage" })
+		if server == scenarios.ZooKeeperMachine && len(others) == 1 {
+			return others
+		}
+		return nil
+	case len(columns) > 1 || columns[0] == "":
+		return nil
+	case len(injected) == 1 && injected[0].Kind == faults.Crash && injected[0].When[0].Moment == faults.InSection:
+		return []string{"expiry-race"}
+	}
+	return columns
+}
+
+// Each column with a fault must be the one that answers for its own mixed case, or nothing could challenge it.
+func TestEachColumnCanBeChallenged(t *testing.T) {
+	for _, s := range cases.BuiltIn() {
+		var plan faults.Plan
+		for _, template := range s.Faults {
+			plan = append(plan, template.Low())
+		}
+		if got := columnsOf(plan, s.Server); plan != nil && !slices.Equal(got, []string{s.Name}) {
+			t.Errorf("the faults of %s challenge %v", s.Name, got)
+		}
+	}
+}
+
 // columnOf is "" if the table has no column for a fault.
 func columnOf(f faults.Fault) string {
 	if max(f.Drift, -f.Drift) > 9000 { // some drift breaks any lease, so the columns state how much they try
@@ -136,11 +178,18 @@ func columnOf(f faults.Fault) string {
 			faults.ClockStep: "client-skew", faults.ClockOffset: "client-skew", faults.ClockDrift: "client-skew",
 		}[f.Kind]
 	}
+	if f.Kind == faults.Cut && (f.Link.To.IsRole() || strings.HasPrefix(string(f.Link.To), "c")) {
+		return "partition"
+	}
+	outage := f.Kind == faults.Down || f.Kind == faults.Pause || f.Kind == faults.Restart && !f.Empty
+	if outage && f.Node != scenarios.TimeServerMachine && f.Node != scenarios.StoreMachine {
+		return "server-outage"
+	}
 	if f.Empty {
 		return "data-loss"
 	}
 	return map[faults.Kind]string{
 		faults.ClockStep: "server-clock", faults.ClockOffset: "server-clock", faults.ClockDrift: "server-clock",
-		faults.FailOver: "failover", faults.RollBack: "data-loss",
+		faults.FailOver: "failover", faults.RollBack: "data-loss", faults.Cut: "isolated-server",
 	}[f.Kind]
 }

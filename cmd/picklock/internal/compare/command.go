@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -17,9 +18,12 @@ import (
 const defaultSeeds = 10
 
 const help = `Compare gives each lock the same faults, at every moment of an acquire, a hold
-and a release, and prints one table of what happened. It excuses nothing, and a
-holder stops only if its lock tells it to. A cell is "ok", or says
+and a release. It then searches the good cells with drawn cases, and prints one
+table of what happened. It excuses nothing, and a holder stops only if its lock
+tells it to. A cell is "ok", or says
 
+  fenced    ok, but only the resource's token check stopped a late write
+  gives up  ok, but without any fault the holder had to give up its work
   overlap   two clients relied on the lock at once
   stale     the resource accepted a write of an earlier holder after one of a
             later holder; it checks fencing tokens where the lock has them
@@ -38,6 +42,7 @@ The exit code is 0 whatever the locks do.`
 type command struct {
 	flags source.SearchFlags
 	plots bool
+	lease time.Duration // 0 without --lease
 }
 
 // New makes the command compare.
@@ -49,14 +54,16 @@ func New(in *source.LockSource) *cobra.Command {
 		Long:  help,
 		Example: `  picklock compare
   picklock compare pause,failover --impl redis/setnx-px,redis/locker
-  picklock compare --in ./mylock --impl TestMyLock,redis/locker
+  picklock compare --in ./mylock --impl TestMyLock,redis/locker --lease 30s
   picklock compare long-pause.yaml --seeds 1-100 --plots=false`,
 		RunE: c.run,
 	}
-	c.flags.Register(cmd, fmt.Sprintf("`seeds`; a case at a fixed moment takes one in ten (default 1-%d)", defaultSeeds),
+	c.flags.Register(cmd,
+		fmt.Sprintf("`seeds`; each draws %d cases for each good cell (default 1-%d)", drawsPerSeed, defaultSeeds),
 		"`locks` to compare, with commas (default all built-in ones, or all of --in)",
 		"output `directory` (default "+cli.OutputFolder+"/compare)")
 	cmd.Flags().Lookup("transport").Hidden = true
+	cli.Parse(cmd, &c.lease, "lease", "`lease` of every lock (default 10s, or what a lock of --in declares)", parseLease)
 	cmd.Flags().BoolVar(&c.plots, "plots", true, "also measure and plot contention and overload")
 	return cmd
 }
@@ -64,6 +71,9 @@ func New(in *source.LockSource) *cobra.Command {
 func (c *command) run(cmd *cobra.Command, args []string) error {
 	if cmd.Flags().Changed("transport") {
 		return cli.Usage("--transport: compare runs each lock with its real client; leave the flag out")
+	}
+	if err := c.pointToLibraries(); err != nil {
+		return err
 	}
 	if err := c.flags.Read(cmd, defaultSeeds); err != nil {
 		return err

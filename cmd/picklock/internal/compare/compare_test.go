@@ -16,7 +16,13 @@ import (
 )
 
 // filled makes a table in this process. A lock is written as LOCK or LOCK:OPTION=VALUE.
+// It draws as few cases as the default table.
 func filled(t testing.TB, seeds int, locks []string, faults ...string) *table {
+	t.Helper()
+	return searched(t, seeds, builtInDrawsPerSeed, locks, faults...)
+}
+
+func searched(t testing.TB, seeds, draws int, locks []string, faults ...string) *table {
 	t.Helper()
 	c := &command{flags: source.SearchFlags{In: &source.LockSource{}, Seeds: scenarios.SeedsUpTo(seeds)}}
 	for _, text := range locks {
@@ -32,6 +38,7 @@ func filled(t testing.TB, seeds int, locks []string, faults ...string) *table {
 	cmd.SetErr(&bytes.Buffer{})
 	table, err := c.plan(cmd, faults)
 	if err == nil {
+		table.drawsPerSeed = draws
 		err = c.fill(cmd, table)
 	}
 	if err != nil {

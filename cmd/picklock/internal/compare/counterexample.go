@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"runtime"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -37,6 +38,8 @@ var errNotRepeated = errors.New("it did not happen when the seed was run again, 
 func (c *command) saveCounterexamples(cmd *cobra.Command, t *table, folder string) error {
 	progress := save.NewProgress(cmd.ErrOrStderr(), "saving counterexamples")
 	defer progress.End()
+	processors := runtime.GOMAXPROCS(1) // a simulation is fastest on one
+	defer runtime.GOMAXPROCS(processors)
 	cells, taken := t.applicable(), map[string]bool{}
 	for i, cell := range cells {
 		var latest rerun
@@ -106,7 +109,7 @@ func (t *table) reproduce(c *cell, r result, latest *rerun) (reproduced, error) 
 			*latest = rerun{w.Result, outcome}
 		}
 		outcome := latest.outcome
-		for _, a := range anomaly.Check(outcome.Timeline.History).Anomalies {
+		for _, a := range trial.Check(&setup, outcome).Anomalies {
 			if a.Kind == r.kind {
 				run := runOf(setup, outcome, a)
 				run.Result = r.word
@@ -121,7 +124,9 @@ func (t *table) reproduce(c *cell, r result, latest *rerun) (reproduced, error) 
 func runOf(setup runner.Setup, outcome *runner.Outcome, a anomaly.Anomaly) reports.Run {
 	if choice, violated := violationOf(outcome, a); violated {
 		if outlastedLease(outcome, choice.Violation) == "" {
-			return artifact.Of(setup, outcome, choice)
+			run := artifact.Of(setup, outcome, choice)
+			run.Story = new(unexcused(outcome, *run.Story))
+			return run
 		}
 		choice.Finding = nil
 		run := artifact.Of(setup, outcome, choice)
@@ -151,8 +156,8 @@ func violationOf(outcome *runner.Outcome, a anomaly.Anomaly) (runner.Choice, boo
 }
 
 // Unreported has a counterexample for each anomaly of a run that none of the checker's violations shows.
-func Unreported(outcome *runner.Outcome) (all []story.Story) {
-	for _, a := range anomaly.Check(outcome.Timeline.History).Anomalies {
+func Unreported(setup runner.Setup, outcome *runner.Outcome) (all []story.Story) {
+	for _, a := range trial.Check(&setup, outcome).Anomalies {
 		if _, violated := violationOf(outcome, a); !violated {
 			all = append(all, storyOf(outcome, a))
 		}
@@ -161,8 +166,8 @@ func Unreported(outcome *runner.Outcome) (all []story.Story) {
 }
 
 // Results has the words that a cell would have for the anomalies of a run.
-func Results(outcome *runner.Outcome) (words []string) {
-	for _, a := range anomaly.Check(outcome.Timeline.History).Anomalies {
+func Results(setup runner.Setup, outcome *runner.Outcome) (words []string) {
+	for _, a := range trial.Check(&setup, outcome).Anomalies {
 		words = append(words, resultOf(a.Kind).word)
 	}
 	return words

@@ -14,9 +14,9 @@ import (
 
 // pageDetails is what the page says of one cell on demand.
 type pageDetails struct {
-	ID, Lock, Fault, About, Effort string
-	Findings                       []pageFinding
-	Groups                         []pageGroup
+	ID, Lock, Fault, About, Effort, Cost string
+	Findings                             []pageFinding
+	Groups                               []pageGroup
 }
 
 // pageFinding is a bad result. Link leads to its counterexample, once that has been saved.
@@ -37,13 +37,23 @@ func (c *cell) details(id, about string) pageDetails {
 	d := pageDetails{ID: id, Lock: visible.Line(c.lock.String()), Fault: c.fault, About: about}
 	counted := 0
 	for _, tried := range c.cases() {
-		counted += min(tried.runs, 1)
-		if name := c.groups[tried.group].Name; len(d.Groups) == 0 || d.Groups[len(d.Groups)-1].Name != name {
+		name := tried.name
+		if !tried.drawn {
+			counted += min(tried.runs, 1)
+			name = c.groups[tried.group].Name
+		}
+		if len(d.Groups) == 0 || d.Groups[len(d.Groups)-1].Name != name {
 			d.Groups = append(d.Groups, pageGroup{Name: name})
 		}
 		d.Groups[len(d.Groups)-1].add(tried)
 	}
-	d.Effort = fmt.Sprintf("Tested in %s of %s.", quantity.Plural(c.runs, "run"), quantity.Plural(counted, "case"))
+	d.Effort = fmt.Sprintf("Tested in %s of %s, and in %s.", quantity.Plural(c.runs-c.drawnRuns(), "run"),
+		quantity.Plural(counted, "enumerated case"), quantity.Plural(c.drawnRuns(), "drawn case"))
+	if c.survived() {
+		d.Cost = fmt.Sprintf("Healthy clients waited for the unused lock for up to %s s. A holder lost its hold in %s, "+
+			"and the token check stopped a write in %s.", c.idleSeconds(), quantity.Plural(c.cutShort, "run"),
+			quantity.Plural(c.fenced, "run"))
+	}
 	for _, r := range c.results() {
 		if c.bad[r] > 0 {
 			d.Findings = append(d.Findings, c.finding(r))
@@ -71,6 +81,9 @@ func (g *pageGroup) add(c *triedCase) {
 		i, g.Outcomes = len(g.Outcomes), append(g.Outcomes, o)
 	}
 	name := c.moment.String()
+	if c.drawn {
+		name = quantity.Plural(c.runs, "case")
+	}
 	if c.longestOverlap > 0 {
 		name += " (" + quantity.Length(c.longestOverlap) + ")"
 	}
@@ -79,11 +92,11 @@ func (g *pageGroup) add(c *triedCase) {
 
 func (c *triedCase) outcome() string {
 	var parts []string
-	if c.runs > 0 || c.bad != nil || c.badControls == 0 {
+	if c.runs > 0 || c.bad != nil || c.leftOut == 0 {
 		parts = append(parts, quantity.List(wordsOf(c.results())))
 	}
-	if c.badControls > 0 {
-		parts = append(parts, quantity.Plural(c.badControls, "seed")+" left out as bad without the fault")
+	if c.leftOut > 0 {
+		parts = append(parts, "left out "+quantity.Plural(c.leftOut, "time")+" as bad without the fault")
 	}
 	return strings.Join(parts, "; ")
 }

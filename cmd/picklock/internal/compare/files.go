@@ -1,11 +1,13 @@
 package compare
 
 import (
+	"encoding/json"
 	"fmt"
 	"image/color"
 	"io"
 	"strconv"
 	"strings"
+	"time"
 
 	"gonum.org/v1/plot/vg"
 
@@ -17,8 +19,9 @@ import (
 )
 
 const (
-	tableName = "compare"
-	pageFile  = "index.html"
+	tableName     = "compare"
+	witnessesFile = "cases.json"
+	pageFile      = "index.html"
 	// paperWidth is that of a figure across two columns of a journal.
 	paperWidth = 180 * vg.Millimeter
 )
@@ -26,6 +29,8 @@ const (
 // fills are tints of the colours of Okabe and Ito. Each label also has its word, so print in grey loses nothing.
 var fills = map[result]color.Color{
 	resultOK:      color.NRGBA{R: 226, G: 242, B: 237, A: 255},
+	resultFenced:  color.NRGBA{R: 185, G: 224, B: 211, A: 255},
+	resultGivesUp: color.NRGBA{R: 185, G: 224, B: 211, A: 255},
 	resultOverlap: color.NRGBA{R: 238, G: 156, B: 110, A: 255},
 	resultStale:   color.NRGBA{R: 247, G: 214, B: 120, A: 255},
 	resultStuck:   color.NRGBA{R: 150, G: 205, B: 240, A: 255},
@@ -35,6 +40,12 @@ var fills = map[result]color.Color{
 
 func (t *table) writeFiles(folder string) error {
 	if err := chart.WriteFigure(folder, tableName, t.matrix().ForPaper(paperWidth)); err != nil {
+		return err
+	}
+	if err := chart.WriteFigure(folder, downtimeName, t.downtime().ForPaper(paperWidth)); err != nil {
+		return err
+	}
+	if err := disk.Replace(folder, disk.File{Name: witnessesFile, Write: t.writeWitnesses}); err != nil {
 		return err
 	}
 	if err := disk.Replace(folder, disk.File{Name: tableName + ".md", Write: t.writeMarkdown}); err != nil {
@@ -55,6 +66,7 @@ func (t *table) savePage(folder string, plots []plot) error {
 func (t *table) records() [][]string {
 	rows := [][]string{{
 		"lock", "fault", "runs", "overlap", "stale_write", "stuck", "failed", "seeds", "refused", "longest_overlap_seconds",
+		"fenced", "cut_short", "left_out", "longest_idle_seconds", "lease_seconds", "drawn",
 	}}
 	for _, c := range t.applicable() {
 		record := []string{c.lock.String(), c.fault}
@@ -64,9 +76,35 @@ func (t *table) records() [][]string {
 		} {
 			record = append(record, strconv.Itoa(n))
 		}
-		rows = append(rows, append(record, quantity.Decimal(c.longestOverlap, 6)))
+		rows = append(rows, append(record, seconds(c.longestOverlap), strconv.Itoa(c.fenced), strconv.Itoa(c.cutShort),
+			strconv.Itoa(c.leftOut), seconds(c.longestIdle), seconds(c.lease), strconv.Itoa(c.drawnRuns())))
 	}
 	return rows
+}
+
+func seconds(d time.Duration) string { return quantity.Decimal(d, 6) }
+
+// writeWitnesses names the simplest run with each bad result of each cell.
+func (t *table) writeWitnesses(w io.Writer) error {
+	type entry struct {
+		Lock   string `json:"lock"`
+		Fault  string `json:"fault"`
+		Result string `json:"result"`
+		Case   string `json:"case"`
+		Seed   uint64 `json:"seed"`
+	}
+	all := []entry{}
+	for _, c := range t.applicable() {
+		for _, r := range c.results() {
+			if c.bad[r] > 0 {
+				simplest := c.witnesses[r][0]
+				all = append(all, entry{c.lock.String(), c.fault, r.word, c.fault + "/" + simplest.Name, simplest.seed})
+			}
+		}
+	}
+	encoder := json.NewEncoder(w)
+	encoder.SetIndent("", "  ")
+	return encoder.Encode(all)
 }
 
 // note is the legend as a paragraph.
@@ -79,7 +117,20 @@ func (t *table) note() string {
 }
 
 func (t *table) matrix() *chart.Matrix {
-	m := &chart.Matrix{Data: t.records(), Note: strings.Join(append([]string{t.note()}, t.summary()...), " ")}
+	m := t.matrixOf((*cell).labels)
+	m.Data, m.Note = t.records(), strings.Join(append([]string{t.note()}, t.summary()...), " ")
+	return m
+}
+
+func (c *cell) labels() (all []chart.MatrixLabel) {
+	for _, r := range c.results() {
+		all = append(all, chart.MatrixLabel{Text: r.word, Fill: fills[r]})
+	}
+	return all
+}
+
+func (t *table) matrixOf(labels func(*cell) []chart.MatrixLabel) *chart.Matrix {
+	m := &chart.Matrix{}
 	for _, c := range t.columns {
 		m.Columns = append(m.Columns, c.name)
 	}
@@ -87,13 +138,9 @@ func (t *table) matrix() *chart.Matrix {
 		if heading := t.heading(i); heading != "" {
 			m.Rows = append(m.Rows, chart.MatrixRow{Name: heading})
 		}
-		drawn := chart.MatrixRow{
-			Name: visible.Line(r.lock.String()) + "\n" + r.lock.about, Cells: make([][]chart.MatrixLabel, len(r.cells)),
-		}
-		for k, c := range r.cells {
-			for _, result := range c.results() {
-				drawn.Cells[k] = append(drawn.Cells[k], chart.MatrixLabel{Text: result.word, Fill: fills[result]})
-			}
+		drawn := chart.MatrixRow{Name: visible.Line(r.lock.String()) + "\n" + strings.Join(t.notes(r), "\n")}
+		for _, c := range r.cells {
+			drawn.Cells = append(drawn.Cells, labels(c))
 		}
 		m.Rows = append(m.Rows, drawn)
 	}
@@ -111,7 +158,7 @@ func (t *table) writeMarkdown(w io.Writer) error {
 		if heading := t.heading(i); heading != "" {
 			text.WriteString("| **" + heading + "** |" + strings.Repeat(" |", len(t.columns)) + "\n")
 		}
-		text.WriteString("| " + markdownText(r.lock.String()) + " (" + r.lock.about + ") |")
+		text.WriteString("| " + markdownText(r.lock.String()) + " (" + strings.Join(t.notes(r), "; ") + ") |")
 		for _, c := range r.cells {
 			text.WriteString(" " + strings.Join(wordsOf(c.results()), ", ") + " |")
 		}

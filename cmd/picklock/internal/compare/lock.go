@@ -2,8 +2,6 @@ package compare
 
 import (
 	"cmp"
-	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -13,22 +11,12 @@ import (
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/source"
 	"github.com/picklock-dev/picklock/impl"
-	"github.com/picklock-dev/picklock/internal/base/quantity"
-	"github.com/picklock-dev/picklock/internal/trial"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
 
-// What a built-in lock gets where a scenario leaves it open. A user's lock declares its own.
-const (
-	builtInLease = time.Second
-	// builtInSession is the default of zklock.Connect. It must be well above the second for which go-zookeeper waits
-	// before it redials.
-	builtInSession = 10 * time.Second
-	// renewedLease is twice as long as the Redis Locker's handoff, which a shorter lease would hide.
-	renewedLease  = 6 * time.Second
-	quorumServers = 3
-)
+// quorumServers is what a built-in lock for several servers gets. A user's lock declares its own.
+const quorumServers = 3
 
 // lock is the subject of a row.
 type lock struct {
@@ -39,6 +27,8 @@ type lock struct {
 	about             string
 	servers, replicas int
 	lease             time.Duration
+	// declaredLease is 0 for a built-in lock.
+	declaredLease time.Duration
 }
 
 type family int
@@ -119,24 +109,19 @@ func defaultLocks() (all []source.NamedLock) {
 }
 
 func (c *command) describe(name source.NamedLock) (l lock, err error) {
-	l = lock{NamedLock: name, servers: 1, lease: builtInLease}
+	l = lock{NamedLock: name, servers: 1, lease: cmp.Or(c.lease, builtInLease)}
 	l.entry, err = c.flags.In.Locks.Lookup(name.Name)
 	if err != nil {
 		return l, err
 	}
 	described := c.flags.In.Described()
 	if i := slices.IndexFunc(described, func(d campaign.Description) bool { return d.Name == name.Name }); i >= 0 {
-		l.servers, l.lease = described[i].Servers, described[i].Lease
-		l.about = "a lease of " + quantity.Literal(l.lease)
+		l.servers, l.lease = described[i].Servers, cmp.Or(c.lease, described[i].Lease)
+		l.declaredLease = described[i].Lease
 		return l, nil
 	}
 	if l.entry.Servers {
 		l.servers = quorumServers
-	}
-	if l.entry.Backend == scenarios.ZooKeeperMachine {
-		l.lease = builtInSession
-	} else if l.entry.Guarantees.Renewed {
-		l.lease = renewedLease
 	}
 	l.family, l.about = introduce(name)
 	return l, nil
@@ -172,41 +157,4 @@ func (l lock) parse(word string, text []byte) (*scenarios.Scenario, error) {
 		s.Text = s.YAML()
 	}
 	return s.WithOptions(l.Name, l.Options), nil
-}
-
-const loneAcquire = `name: lone-acquire
-clients: 1
-program: {c1: [lock, unlock]}
-heal: 0s
-black-box: true
-as-deployed: true
-`
-
-// countReplicas finds out for how many replicas each lock waits, from the requests of one acquire.
-func (t *table) countReplicas(ctx context.Context, locks []lock) error {
-	var trials []trial.Trial
-	var tooMany error
-	for i, l := range locks {
-		if l.entry.Backend != scenarios.RedisMachine {
-			continue
-		}
-		s, err := l.parse("", []byte(loneAcquire+"replicas: 5")) // as many as a scenario can have
-		if err != nil {
-			return err
-		}
-		trials = append(trials, trial.Trial{Setup: t.setup(l, s, 1), Then: func(r *trial.Result) {
-			locks[i].replicas = r.AwaitedReplicas
-			locks[i].entry.Guarantees.Replicated = l.entry.Guarantees.Replicated || r.AwaitedReplicas > 0
-			if r.AwaitedReplicas > s.Replicas {
-				tooMany = fmt.Errorf("%s waits for %d replicas; want at most %d", l, r.AwaitedReplicas, s.Replicas)
-			}
-		}})
-	}
-	err := t.runs.Observe(ctx, func() (next trial.Trial, more bool) {
-		if len(trials) > 0 {
-			next, more, trials = trials[0], true, trials[1:]
-		}
-		return next, more
-	})
-	return cmp.Or(err, tooMany)
 }

@@ -31,28 +31,29 @@ var beyondTheTable = map[string][]string{
 	},
 }
 
-// TestMutantsGetWorseRows measures how hard the table tries: nine in ten mutants must have a result that their lock has
-// not.
+// missedMutants are those that the manual names.
+var missedMutants = []string{
+	"redis/locker!renewal-without-compare", "redis/locker!no-drift-allowance", "redis/locker!stale-handoff",
+	"zk/fair-repaired!stale-search", "zk/locker!stale-search",
+}
+
+// TestMutantsGetWorseRows measures how hard the table tries: a mutant must have a result that its lock has not.
 func TestMutantsGetWorseRows(t *testing.T) {
 	long.ForRelease(t)
-	tried, missed := 0, []string(nil)
 	for _, entry := range runner.Catalogue().List() {
 		for _, a := range entry.Ablations {
 			if isBeyondTheTable(entry.Name, a.Name) {
 				continue
 			}
-			mutant := entry.Name + "!" + a.Name + optionFor(a)
+			mutant, lock := entry.Name+"!"+a.Name+optionFor(a), entry.Name+optionFor(a)
 			t.Run(strings.ReplaceAll(mutant, "/", "-"), func(t *testing.T) {
-				tried++
-				if !hasWorseRow(t, mutant, entry.Name+optionFor(a)) {
-					missed = append(missed, mutant)
+				// The first seed finds most of them, at a fraction of the cost.
+				found := hasWorseRow(t, mutant, lock, 1) || hasWorseRow(t, mutant, lock, defaultSeeds)
+				if want := !slices.Contains(missedMutants, mutant); found != want {
+					t.Errorf("a worse row: %v, want %v", found, want)
 				}
 			})
 		}
-	}
-	t.Logf("%d of %d have a worse row; not so %v", tried-len(missed), tried, missed)
-	if 10*len(missed) > tried {
-		t.Fail()
 	}
 }
 
@@ -71,17 +72,28 @@ func optionFor(a impl.Ablation) string {
 	return map[string]string{"with renew=on": ":renew=on", "with replicas": ":replicas=2"}[condition]
 }
 
-func hasWorseRow(t *testing.T, mutant, lock string) bool {
+// columnsByYield begins with those that show the most mutants.
+func columnsByYield() []string {
+	first := []string{"none", "long-work", "timeout", "pause", "slow-request", "lost-reply"}
+	rest := slices.DeleteFunc(slices.Clone(cases.Names), func(name string) bool { return slices.Contains(first, name) })
+	return append(first, rest...)
+}
+
+func hasWorseRow(t *testing.T, mutant, lock string, seeds int) bool {
 	t.Helper()
-	// Most mutants show in the first of these.
-	for _, column := range slices.Concat([]string{"none", "timeout", "pause", "lost-reply"}, cases.Names) {
+	for _, column := range columnsByYield() {
 		if strings.HasPrefix(lock, "redis/") && (column == "session-expiry" || column == "isolated-server") {
 			continue
 		}
-		c := cellOf(t, mutant, column)
+		c := searched(t, seeds, drawsPerSeed, []string{mutant}, column).rows[0].cells[0]
 		for _, r := range anomalyResults {
-			if c.bad[r] > 0 && cellOf(t, lock, column).bad[r] == 0 {
-				t.Logf("%s in %s/%s", r.word, column, c.witnesses[r][0].Name)
+			if c.bad[r] == 0 || cellOf(t, lock, column).bad[r] > 0 {
+				continue
+			}
+			// The lock's cell has fewer draws, so the lock has to pass this very case too.
+			w := c.witnesses[r][0]
+			if filled(t, int(w.seed), []string{lock}, column+"/"+w.Name).rows[0].cells[0].bad[r] == 0 {
+				t.Logf("%s in %s/%s", r.word, column, w.Name)
 				return true
 			}
 		}

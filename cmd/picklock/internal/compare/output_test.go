@@ -50,18 +50,19 @@ func sampleCell(l lock, fault, letters string) *cell {
 		seen.Failure = l.Name
 	}
 	c.groups = []*cases.Group{{Name: "mixed"}}
-	c.add(0, cases.Case{Name: "mixed"}, 4, seen)
+	c.add(c.record(0, cases.Case{Name: "mixed"}), cases.Case{Name: "mixed"}, 4, seen)
 	return c
 }
 
 const everyKind = "ok ? OWS F OWS OWS OWS OWS OWS OW OW OW OWR OWSR OWS -"
 
 func TestTextFitsItsWidth(t *testing.T) {
-	for width, blocks := range map[int]int{0: 1, 72: 2, 300: 1} {
+	for width, blocks := range map[int]int{0: 1, 68: 2, 300: 1} {
 		var out strings.Builder
 		sample([2]string{"redis/getset-repaired", everyKind}).writeText(&out, width)
 		var cells []string
 		grid, _, _ := strings.Cut(out.String(), "overlap:")
+		_, grid, _ = strings.Cut(grid, "\n\n") // the list of the locks comes first
 		for line := range strings.Lines(grid) {
 			if len(line)-1 > max(width, defaultWidth*(2-blocks)) {
 				t.Errorf("a line has %d columns: %s", len(line)-1, line)
@@ -76,14 +77,20 @@ func TestTextFitsItsWidth(t *testing.T) {
 	}
 }
 
+func TestLongNameKeepsOneBlock(t *testing.T) {
+	var out strings.Builder
+	sample([2]string{"redis/getset-repaired", everyKind + " OWS"}).writeText(&out, 76)
+	_, below, _ := strings.Cut(out.String(), "\nredis/getset-repaired\n")
+	if row, _, _ := strings.Cut(below, "\n"); strings.TrimSpace(row) != everyKind+" OWS" || len(row) > 76 {
+		t.Error(&out)
+	}
+}
+
 // What was not tested is neither survived nor fatal.
 func TestSummary(t *testing.T) {
 	table := sample([2]string{"a", "ok O O ? S ok"}, [2]string{"b", "ok W F O - ?"}, [2]string{"c", "O R O O - ?"})
 	if got := table.fatalFaults(); !slices.Equal(got, []string{"long-work", "pause"}) {
 		t.Errorf("no lock survives %v", got)
-	}
-	if best, most := leaders(table.rows); !slices.Equal(best, []string{"a"}) || most != 2 {
-		t.Errorf("%v survive %d", best, most)
 	}
 }
 

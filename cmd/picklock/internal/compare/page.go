@@ -12,6 +12,7 @@ import (
 
 	"github.com/picklock-dev/picklock/internal/base/theme"
 	"github.com/picklock-dev/picklock/internal/base/visible"
+	"github.com/picklock-dev/picklock/reports/chart"
 )
 
 //go:embed page.html
@@ -28,16 +29,16 @@ type pageData struct {
 	Summary  []string
 	Details  []pageDetails
 	Failures []string
+	Downtime template.URL
 	Plots    []pagePlot
 }
 
 type pageTerm struct{ Name, About string }
 
 type pageRow struct {
-	pageTerm
-
-	Heading string
-	Cells   [][]pageLabel
+	Name, Heading string
+	Notes         []string
+	Cells         [][]pageLabel
 }
 
 // pageLabel has the result's word as its class. Link leads to the details of its cell.
@@ -49,7 +50,11 @@ type pagePlot struct {
 }
 
 func (t *table) writePage(w io.Writer, plots []plot) error {
-	page := pageData{Theme: template.CSS(theme.CSS), Summary: t.summary()}
+	downtime, err := inline(t.downtime().ForPaper(paperWidth))
+	if err != nil {
+		return err
+	}
+	page := pageData{Theme: template.CSS(theme.CSS), Summary: t.summary(), Downtime: downtime}
 	for _, failure := range t.failures() {
 		page.Failures = append(page.Failures, visible.Line(failure))
 	}
@@ -57,7 +62,7 @@ func (t *table) writePage(w io.Writer, plots []plot) error {
 		page.Columns = append(page.Columns, pageTerm{c.name, visible.Line(c.about)})
 	}
 	for i, r := range t.rows {
-		shown := pageRow{pageTerm: pageTerm{visible.Line(r.lock.String()), r.lock.about}, Heading: t.heading(i)}
+		shown := pageRow{Name: visible.Line(r.lock.String()), Notes: t.notes(r), Heading: t.heading(i)}
 		for k, c := range r.cells {
 			id := ""
 			if c != nil {
@@ -75,15 +80,20 @@ func (t *table) writePage(w io.Writer, plots []plot) error {
 		shown := pagePlot{Title: p.title, Note: p.note, Place: p.place}
 		if p.figure != nil {
 			shown.Method = p.figure.Caption()
-			var svg bytes.Buffer
-			if err := p.figure.ForPaper(pageFigureWidth, "").WriteSVG(&svg); err != nil {
+			shown.SVG, err = inline(p.figure.ForPaper(pageFigureWidth, ""))
+			if err != nil {
 				return err
 			}
-			shown.SVG = template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(svg.Bytes()))
 		}
 		page.Plots = append(page.Plots, shown)
 	}
 	return template.Must(template.New("compare").Parse(pageSource)).Execute(w, page)
+}
+
+func inline(figure *chart.Figure) (template.URL, error) {
+	var svg bytes.Buffer
+	err := figure.WriteSVG(&svg)
+	return template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(svg.Bytes())), err
 }
 
 func pageLabels(c *cell, id string) (all []pageLabel) {

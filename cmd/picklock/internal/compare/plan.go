@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/cli"
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
+	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 	"github.com/picklock-dev/picklock/scenarios/runner"
 )
@@ -24,13 +26,17 @@ func (c *command) plan(cmd *cobra.Command, words []string) (*table, error) {
 		return nil, err
 	}
 	t := &table{seeds: c.flags.Seeds, runs: &campaign.Comparison{Locks: c.flags.In.Locks, Workers: c.flags.Workers}}
+	t.drawsPerSeed = drawsPerSeed
+	if len(c.flags.Named)+len(words) == 0 && c.lease == 0 && !cmd.Flags().Changed("seeds") {
+		t.drawsPerSeed = builtInDrawsPerSeed
+	}
 	for _, file := range files {
 		t.columns = append(t.columns, column{Column: file})
 	}
 	if err := c.checkOptions(locks); err != nil {
 		return nil, err
 	}
-	if err := t.countReplicas(cmd.Context(), locks); err != nil {
+	if err := t.probe(cmd.Context(), locks); err != nil {
 		return nil, err
 	}
 	maker := &cases.Maker{}
@@ -43,6 +49,11 @@ func (c *command) plan(cmd *cobra.Command, words []string) (*table, error) {
 			}
 		}
 		t.rows = append(t.rows, r)
+	}
+	for _, cell := range t.applicable() {
+		if c.lease != 0 && cell.lease != c.lease {
+			return nil, cli.Usage("--lease: the file of %s states another lease; remove it there", cell.fault)
+		}
 	}
 	return t, t.checkColumns(len(words) > 0)
 }
@@ -74,6 +85,9 @@ func (t *table) cellFor(l lock, col *column, maker *cases.Maker) (*cell, error) 
 		return nil, fmt.Errorf("%s: each lock would get cases of its own; remove the key \"cases\"", s.Word())
 	}
 	s.BlackBox, s.AsDeployed = true, true
+	if s.Server == scenarios.ZooKeeperMachine && s.SyncLimit == 0 {
+		s.SyncTimeout = cmp.Or(s.SyncTimeout, syncTimeout)
+	}
 	// With less grace, a client library that waits for its timeout would look like a stuck lock.
 	s.Grace = max(s.Grace, s.RecoveryBound())
 	if err := runner.Check(t.setup(l, s, 1)); err != nil {
@@ -82,6 +96,10 @@ func (t *table) cellFor(l lock, col *column, maker *cases.Maker) (*cell, error) 
 	c := newCell(l, s.Name)
 	c.lease = s.Lease
 	c.groups, err = maker.Groups(col.Column, s, l.Name)
+	if err != nil {
+		return nil, err
+	}
+	c.search.Search, err = maker.Search(col.Column, s, l.Name)
 	return c, err
 }
 

@@ -40,10 +40,9 @@ type schedule struct {
 // fill makes the runs of all cells, and tells how many batches of all it has begun.
 func (t *table) fill(ctx context.Context, progress func(begun, all int)) error {
 	all, begun := 0, 0
-	for _, c := range t.applicable() {
-		for _, g := range c.groups {
-			all += (t.seeds.Len() + g.SeedsPerRun - 1) / g.SeedsPerRun
-		}
+	for b := range t.batches {
+		b.cell.pending++
+		all++
 	}
 	s := &schedule{table: t}
 	nextBatch, stop := iter.Pull(t.batches)
@@ -57,6 +56,7 @@ func (t *table) fill(ctx context.Context, progress func(begun, all int)) error {
 			begun++
 			progress(begun, all)
 			s.begin(b)
+			s.settle(b.cell)
 		}
 		next, s.ready = s.ready[0], s.ready[1:]
 		return next, true
@@ -70,6 +70,9 @@ func (t *table) batches(yield func(batch) bool) {
 		for place := range t.seeds.Len() {
 			shared := map[string]*sharedRun{}
 			for _, c := range r.applicable() {
+				if c.search.Search != nil && place >= defaultSeeds { // further seeds are better spent on draws
+					continue
+				}
 				for i, g := range c.groups {
 					if place%g.SeedsPerRun == 0 && !yield(batch{c, i, t.seeds.At(place), shared}) {
 						return
@@ -81,23 +84,51 @@ func (t *table) batches(yield func(batch) bool) {
 }
 
 func (s *schedule) begin(b batch) {
-	g := b.cell.groups[b.group]
+	c, g := b.cell, b.cell.groups[b.group]
+	if c.search.Search != nil && b.group == 0 && b.seed == s.table.seeds.At(0) {
+		s.surveyForSearch(b)
+	}
 	s.share(b, g.Control, func(control *trial.Result) {
 		if control.Anomalies != nil {
-			b.cell.record(b.group, cases.Case{Name: g.Name}).badControls++
+			c.leaveOut(c.record(b.group, cases.Case{Name: g.Name}))
 			return
 		}
 		s.share(b, g.Survey, func(survey *trial.Result) {
 			all, err := g.Cases(survey.Moments)
 			s.err = cmp.Or(s.err, err)
-			for _, c := range all {
-				s.ready = append(s.ready, trial.Trial{
-					Setup: s.table.setup(b.cell.lock, c.Scenario, b.seed), Stage: c.Stage,
-					Then: func(r *trial.Result) { b.cell.add(b.group, c, b.seed, r) },
+			for _, each := range all {
+				s.run(c, each, b.seed, func(r *trial.Result) {
+					r.Cost = r.Beyond(control.Cost)
+					if g.SeveralFaults {
+						r.LongestIdle = 0
+					}
+					c.add(c.record(b.group, each), each, b.seed, r)
 				})
 			}
 		})
 	})
+}
+
+func (s *schedule) run(c *cell, of cases.Case, seed uint64, then func(*trial.Result)) {
+	s.ready = append(s.ready, trial.Trial{
+		Setup: s.table.setup(c.lock, of.Scenario, seed), Stage: of.Stage, Then: s.await(c, then),
+	})
+}
+
+// await keeps a cell's search from going on until the returned function has been called.
+func (s *schedule) await(c *cell, then func(*trial.Result)) func(*trial.Result) {
+	c.pending++
+	return func(r *trial.Result) {
+		then(r)
+		s.settle(c)
+	}
+}
+
+func (s *schedule) settle(c *cell) {
+	c.pending--
+	if c.pending == 0 {
+		s.searchOn(c)
+	}
 }
 
 // share calls then with the result of a run that is made only once. Without a scenario the result is empty. A run that
@@ -107,13 +138,14 @@ func (s *schedule) share(b batch, scenario *scenarios.Scenario, then func(*trial
 		then(&trial.Result{})
 		return
 	}
-	unlessFailed := func(r *trial.Result) {
-		if r.Failure != "" {
-			b.cell.add(b.group, cases.Case{Name: b.cell.groups[b.group].Name}, b.seed, &trial.Result{Failure: r.Failure})
-		} else {
+	unlessFailed := s.await(b.cell, func(r *trial.Result) {
+		if r.Failure == "" {
 			then(r)
+			return
 		}
-	}
+		whole := cases.Case{Name: b.cell.groups[b.group].Name}
+		b.cell.add(b.cell.record(b.group, whole), whole, b.seed, &trial.Result{Failure: r.Failure})
+	})
 	nameless := *scenario
 	nameless.Name, nameless.About = "", ""
 	key := string(nameless.YAML())
@@ -140,5 +172,6 @@ func (run *sharedRun) finish(r *trial.Result) {
 func (t *table) setup(l lock, s *scenarios.Scenario, seed uint64) runner.Setup {
 	setup := t.runs.Setup(campaign.Entrant{Scenario: s, Implementation: l.Name}, seed)
 	setup.Oversleep = runner.OversleepOf(&scenarios.Scenario{}, seed)
+	setup.Oversleep.Brief = true
 	return setup
 }

@@ -34,11 +34,14 @@ func storyOf(outcome *runner.Outcome, a anomaly.Anomaly) story.Story {
 			if v.Property == checker.MutualExclusion && len(v.ExcusedOverlaps) > 0 {
 				excused := v.ExcusedOverlaps[0]
 				choice.Violation = excused.Overlap
-				cause = fmt.Sprintf("%s; a CI check excuses this as %q", excused.Limitation.Text, excused.Limitation.Name)
+				cause = excused.Limitation.Text
+				if excused.Limitation.Name == "no-loss-signal" {
+					cause = uninformedHolder(outcome.Timeline.History, a)
+				}
 			}
 		}
 	}
-	s := artifact.Story(outcome, choice)
+	s := unexcused(outcome, artifact.Story(outcome, choice))
 	s.Title = fmt.Sprintf("%s: scenario %s, %s", a.Kind, h.Scenario, visible.Line(h.Implementation))
 	if cause != "" { // the usual one looks for a bug in the lock
 		s.Conclusion, s.Source = cause, story.Source{}
@@ -48,11 +51,41 @@ func storyOf(outcome *runner.Outcome, a anomaly.Anomaly) story.Story {
 
 // Story is the counterexample of a violation in a run of the table.
 func Story(outcome *runner.Outcome, choice runner.Choice) story.Story {
-	s := artifact.Story(outcome, choice)
+	s := unexcused(outcome, artifact.Story(outcome, choice))
 	if cause := outlastedLease(outcome, choice.Violation); cause != "" {
 		s.Conclusion, s.Mechanism, s.Source = cause, "", story.Source{}
 	}
 	return s
+}
+
+// unexcused makes the counterexample of a CI check into one of the table.
+func unexcused(outcome *runner.Outcome, s story.Story) story.Story {
+	if outcome.Oversleep.After > 0 {
+		s.Sections = append(s.Sections, story.Section{Title: "timing", Lines: []string{
+			"Waiters skipped attempts that could only be refused, so a retry or its reply",
+			"can be late without a fault.",
+		}})
+	}
+	return s.WithoutExcuses()
+}
+
+// uninformedHolder explains an overlap whose first holder had no way to know that its lease was over.
+func uninformedHolder(h *history.History, a anomaly.Anomaly) string {
+	grant := a.Events[0]
+	cause := fmt.Sprintf("%s had held for %s with a lease of %s, and its lock gave it neither a deadline nor a "+
+		"loss signal", grant.Node, quantity.Length(a.From-grant.Time), quantity.Length(h.Header.Lease))
+	for _, e := range slices.Backward(h.Events) {
+		if e.Index > grant.Index || e.F != history.Request || e.Node != grant.Node || e.Effect == nil || e.Aside {
+			continue
+		}
+		// The delay explains the overlap only if the lease would otherwise have sufficed.
+		if a.From-grant.Time < h.Header.Lease-tolerance.Clock(h.Header.Lease) && a.From-e.Time >= h.Header.Lease {
+			cause += fmt.Sprintf("; the grant came late, %s after the server had executed its %s",
+				quantity.Length(grant.Time-e.Time), visible.Line(e.Command))
+		}
+		break
+	}
+	return cause
 }
 
 // outlastedLease explains an overlap whose first holder has worked on beyond its lease; "" for any other violation. In
@@ -68,8 +101,7 @@ func outlastedLease(outcome *runner.Outcome, v checker.Violation) string {
 		grant := a.Events[0]
 		if a.Kind == anomaly.Overlap && a.From == v.From && grant.Deadline == 0 && !grant.Notifies &&
 			a.From-grant.Time >= lease-tolerance.Clock(lease) {
-			return fmt.Sprintf("%s had held for %s with a lease of %s, and its lock gave it neither a deadline nor a "+
-				"loss signal", grant.Node, quantity.Length(a.From-grant.Time), quantity.Length(lease))
+			return uninformedHolder(h, a)
 		}
 	}
 	return ""

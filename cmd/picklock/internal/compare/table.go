@@ -6,6 +6,7 @@ import (
 
 	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
 	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/internal/base/quantity"
 	"github.com/picklock-dev/picklock/scenarios"
 	"github.com/picklock-dev/picklock/scenarios/campaign"
 )
@@ -16,6 +17,8 @@ type table struct {
 	rows    []row // those of one family stand together
 	seeds   scenarios.Seeds
 	runs    *campaign.Comparison
+
+	drawsPerSeed int
 }
 
 type column struct {
@@ -31,6 +34,27 @@ type row struct {
 
 func (r row) applicable() []*cell {
 	return slices.DeleteFunc(slices.Clone(r.cells), func(c *cell) bool { return c == nil })
+}
+
+// withinLeaseNote is said of a row whose lock cannot be held for longer.
+const withinLeaseNote = "only work within a lease"
+
+func (r row) withinLease() bool {
+	return slices.ContainsFunc(r.applicable(), func(c *cell) bool { return c.withinLease })
+}
+
+// notes say what the lock of a row is, and what its cells are about.
+func (t *table) notes(r row) (notes []string) {
+	if r.lock.about != "" {
+		notes = append(notes, r.lock.about)
+	}
+	if leases := leasesOf(r.applicable()); leases != nil && (notes == nil || t.leaseSentence() == "") {
+		notes = append(notes, "a lease of "+quantity.Choice(leases))
+	}
+	if r.withinLease() {
+		notes = append(notes, withinLeaseNote)
+	}
+	return notes
 }
 
 // applicable lists the cells that have runs, row by row.
@@ -65,9 +89,13 @@ var (
 	resultRefused = result{"refused", "R", "the resource rejected the token of the rightful holder", anomaly.Refused}
 	resultFailed  = result{word: "failed", letter: "F", meaning: "a run did not finish"}
 
+	resultFenced  = result{"fenced", "fe", "ok, but only the resource's token check stopped a late write", ""}
+	resultGivesUp = result{"gives up", "gu", "ok, but without any fault the holder had to give up its work", ""}
+
 	resultNotTested = result{"not tested", "?", "no fault hit a contended lock that works without it", ""}
 	resultElsewhere = result{word: "-", letter: "-", meaning: "the fault is for the other kind of server"}
 
+	goodResults    = []result{resultOK, resultFenced, resultGivesUp}
 	anomalyResults = []result{resultOverlap, resultStale, resultStuck, resultRefused}
 )
 
@@ -88,7 +116,7 @@ func (t *table) legend() []result {
 			}
 		}
 	}
-	others := []result{resultOK, resultFailed, resultNotTested, resultElsewhere}
+	others := append(slices.Clone(goodResults), resultFailed, resultNotTested, resultElsewhere)
 	return append(slices.Clone(anomalyResults), slices.DeleteFunc(others, func(r result) bool { return !used[r] })...)
 }
 

@@ -35,7 +35,7 @@ func (t *table) writeText(out io.Writer, width int) {
 	width = cmp.Or(width, defaultWidth)
 	names := newTextColumn("", t.shortNames(), 1)
 	for i, r := range t.rows {
-		fmt.Fprintf(out, "%-*s %s\n", names.width, names.lines[i], r.lock.about)
+		fmt.Fprintf(out, "%-*s %s\n", names.width, names.lines[i], strings.Join(t.notes(r), "; "))
 	}
 	fmt.Fprintln(out)
 	if wide := t.textColumns(true); fitting(wide, width-names.width) == len(wide) {
@@ -109,6 +109,15 @@ func fitting(columns []textColumn, room int) int {
 // writeNarrow names the columns on a staircase. It needs several blocks only if the cells alone are too wide.
 func (t *table) writeNarrow(out io.Writer, names textColumn, width int) {
 	const corner = " -+"
+	// A few long names get a line of their own, if the table then fits into one block.
+	const leastNameWidth = 16
+	room := width + 1
+	for _, c := range t.textColumns(false) {
+		room -= c.width
+	}
+	if room >= leastNameWidth {
+		names.width = min(names.width, room)
+	}
 	for columns := t.textColumns(false); len(columns) > 0; {
 		end := 0
 		for _, c := range columns { // each name must fit to the left of its column
@@ -137,7 +146,13 @@ func (t *table) writeRows(out io.Writer, names textColumn, columns []textColumn)
 			fmt.Fprintf(out, "%s:\n", heading)
 		}
 		var line strings.Builder
-		for _, c := range append([]textColumn{names}, columns...) {
+		name := names.lines[i]
+		if utf8.RuneCountInString(name) >= names.width {
+			fmt.Fprintln(out, name)
+			name = ""
+		}
+		fmt.Fprintf(&line, "%-*s", names.width, name)
+		for _, c := range columns {
 			fmt.Fprintf(&line, "%-*s", c.width, c.lines[i])
 		}
 		fmt.Fprintln(out, strings.TrimRight(line.String(), " "))
@@ -150,8 +165,9 @@ func (c *command) sayWritten(out io.Writer, t *table, folder string) {
 	if c.plots {
 		page = "the table, its counterexamples and the plots"
 	}
-	fmt.Fprintf(out, "\nwritten to %s:\n  %-11s  %s\n  %-11s  the table, also as .md, .pdf, .png and .svg\n",
+	fmt.Fprintf(out, "\nwritten to %s:\n  %-12s  %s\n  %-12s  the table, also as .md, .pdf, .png and .svg\n",
 		visible.Line(folder), pageFile, page, tableName+".csv")
+	fmt.Fprintf(out, "  %-12s  for how long each fault blocks each lock\n", downtimeName+".png")
 	for _, cell := range t.applicable() {
 		for _, r := range anomalyResults {
 			if saved := cell.saved[r]; saved.place != "" {

@@ -3,6 +3,7 @@
 //	form of the fault x situation of the client x moment of its turn
 //
 // A column's file has the forms. The situations are built in, and the moments come from a run without the fault.
+// Beside these enumerated cases, a [Search] draws cases with other workloads, lengths and deployments.
 package cases
 
 import (
@@ -26,7 +27,8 @@ const Prefix = "compare/"
 // Names are the built-in columns in the order of the table: workloads, clients, network, clocks, servers.
 var Names = []string{
 	"none", "long-work", "timeout", "crash", "pause", "slow-request", "lost-request", "lost-reply", "partition",
-	"client-skew", "server-clock", "expiry-race", "failover", "data-loss", "session-expiry", "isolated-server",
+	"client-skew", "server-clock", "expiry-race", "server-outage", "failover", "data-loss", "session-expiry",
+	"isolated-server",
 }
 
 // Column is a scenario file. Each lock fills in what that omits, such as the server.

@@ -11,7 +11,7 @@ import (
 	"github.com/picklock-dev/picklock/internal/base/moment"
 )
 
-// IsCase reports whether a word is meant as a case of a built-in column, such as pause/long/waiter/acquire-1.
+// IsCase reports whether a word is meant as a case of a built-in column, such as pause/after/waiter/acquire-1.
 func IsCase(word string) bool {
 	column, rest, _ := strings.Cut(word, "/")
 	_, err := os.Stat(word)
@@ -32,6 +32,10 @@ func File(word string) ([]byte, error) {
 	var names []string
 	for _, f := range forms {
 		names = append(names, f.name.Value)
+		if d := f.findDraw(name); d != nil {
+			settings := fmt.Appendf(nil, "heal: %s\n%s", d.heal, without(text, "heal"))
+			return d.concrete().file(word, &d.situation, d.target(), settings), nil
+		}
 		for _, s := range f.situations {
 			if m, has := f.find(&s, name); has {
 				return f.file(word, &s, m, text), nil
@@ -57,12 +61,17 @@ func (f *form) file(word string, s *situation, m moment.Moment, column []byte) [
 	text := fmt.Appendf(nil, "name: %s\nabout: The case %s.\n", name[:min(len(name), longestName)], word)
 	if f.server != "" {
 		text = fmt.Appendf(text, "server: %s\n", f.server)
+		column = []byte(without(column, "server"))
 	}
 	if f.replicas > 0 {
 		text = fmt.Appendf(text, "replicas: %d\n", f.replicas)
+		column = []byte(without(column, "replicas"))
+	}
+	if f.syncLimit > 0 {
+		text = fmt.Appendf(text, "sync-limit: %d\n", f.syncLimit)
 	}
 	text = append(text, s.workload...)
-	if lines := slices.Concat(s.faults, onEveryServer(f.stage), f.at(s, m)); len(lines) > 0 {
+	if lines := slices.Concat(s.faults, f.stageFaults(), f.at(s, m)); len(lines) > 0 {
 		text = fmt.Appendf(text, "faults: |\n  %s\n", strings.Join(lines, "\n  "))
 	}
 	return append(text, without(column, "name", "about", "clients", "program", "faults", "compare")...)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,7 +19,11 @@ import (
 const (
 	anyMoment  = "WHEN"
 	anyRequest = "REQUEST"
+	anyLength  = "LENGTH"
 )
+
+// usualLength is that of a fault in the enumerated cases.
+const usualLength = "1.4 leases"
 
 // mixed names the case that the other keys of a column's file describe.
 const mixed = "mixed"
@@ -33,18 +36,31 @@ type form struct {
 	server string // "" = both kinds
 	// servers limits it to the locks that have at least so many, and replicas is the least that its cases get.
 	servers, replicas int
-	situations        []situation
-	phases            []moment.Phase
+	// syncLimit replaces that of the column, unless it is 0.
+	syncLimit int
+	// mostServers is 0 if there is no such limit.
+	mostServers int
+	// statesReplicas keeps the drawn cases from choosing an ensemble.
+	statesReplicas bool
+	length         string
+	// draws is "" if it has no drawn cases. The situations and the phases are those of the enumerated ones.
+	draws      workloadKind
+	drawnOnly  bool
+	situations []situation
+	phases     []moment.Phase
 	// stage are the faults that prepare for the others, which have a placeholder if any has.
 	stage, faults []string
 }
 
 type formFile struct {
-	Name, Server, Clients document.Text
-	Servers, Replicas     document.Text
-	Situations, During    []document.Text
-	Program               map[string][]document.Text
-	Faults                document.Lines
+	Name, Server, Clients   document.Text
+	Servers, Replicas       document.Text
+	MostServers             document.Text `yaml:"most-servers"`
+	SyncLimit               document.Text `yaml:"sync-limit"`
+	Length, Draw, Enumerate document.Text
+	Situations, During      []document.Text
+	Program                 map[string][]document.Text
+	Faults                  document.Lines
 }
 
 func readForms(text []byte) (all []form, err error) {
@@ -83,16 +99,14 @@ func (w *formFile) read() (f form, err error) {
 	if f.server != "" && f.server != scenarios.RedisMachine && f.server != scenarios.ZooKeeperMachine {
 		return f, document.At(w.Server, fmt.Errorf("server %q: want redis or zookeeper", w.Server.Value))
 	}
-	err = cmp.Or(readCount("servers", w.Servers, &f.servers), readCount("replicas", w.Replicas, &f.replicas))
+	err = cmp.Or(readCount("servers", w.Servers, &f.servers), readCount("replicas", w.Replicas, &f.replicas),
+		readCount("most-servers", w.MostServers, &f.mostServers), readCount("sync-limit", w.SyncLimit, &f.syncLimit),
+		w.readDraws(&f))
 	if err != nil {
 		return f, err
 	}
 	f.setFaults(w.Faults)
-	var phaseNames []string
-	for _, phase := range moment.Phases {
-		phaseNames = append(phaseNames, string(phase))
-	}
-	f.phases, err = choose("during", w.During, phaseNames, moment.Phases)
+	f.phases, err = choose("during", w.During, namesOf(moment.Phases), moment.Phases)
 	switch {
 	case err != nil:
 	case w.During != nil && !f.hasMoments():
@@ -107,6 +121,37 @@ func (w *formFile) read() (f form, err error) {
 		f.situations, err = choose("situations", w.Situations, situationNames(), situations)
 	}
 	return f, err
+}
+
+func (w *formFile) readDraws(f *form) error {
+	f.length, f.statesReplicas = cmp.Or(w.Length.Value, usualLength), w.Replicas.Value != ""
+	f.draws = workloadKind(strings.ToLower(w.Draw.Value))
+	enumerate := strings.ToLower(cmp.Or(w.Enumerate.Value, "true"))
+	f.drawnOnly = enumerate == "false"
+	hasLength := slices.ContainsFunc(w.Faults, func(line document.Text) bool {
+		return strings.Contains(line.Value, anyLength)
+	})
+	switch {
+	case f.draws != "" && !slices.Contains(workloadKinds, f.draws):
+		return document.At(w.Draw, fmt.Errorf("draw %q: want %s", w.Draw.Value, quantity.Choice(namesOf(workloadKinds))))
+	case f.draws != "" && w.Program != nil:
+		return document.At(w.Draw, errors.New(`a form has either a "program" or "draw"; remove one`))
+	case !f.drawnOnly && enumerate != "true":
+		return document.At(w.Enumerate, fmt.Errorf("enumerate %q: want true or false", w.Enumerate.Value))
+	case f.drawnOnly && (f.draws == "" || w.Situations != nil || w.During != nil || w.Length.Value != ""):
+		return document.At(w.Enumerate,
+			errors.New(`enumerate: false needs "draw", and leaves no use for "situations", "during" and "length"`))
+	case w.Length.Value != "" && !hasLength:
+		return document.At(w.Length, fmt.Errorf("length: no fault has %s; add it, or remove the key", anyLength))
+	}
+	return nil
+}
+
+func namesOf[T ~string](items []T) (names []string) {
+	for _, item := range items {
+		names = append(names, string(item))
+	}
+	return names
 }
 
 func (f *form) setFaults(lines document.Lines) {
@@ -163,46 +208,8 @@ func (w *formFile) workload() string {
 	return text.String()
 }
 
-func hasPlaceholder(fault string) bool {
-	return strings.Contains(fault, anyMoment) || strings.Contains(fault, anyRequest)
-}
-
-func (f *form) hasMoments() bool { return slices.ContainsFunc(f.faults, hasPlaceholder) }
-
-var (
-	onMessage   = regexp.MustCompile(`^(?i:lose|delay) (?i:reply to )?` + anyRequest)
-	namesServer = regexp.MustCompile(`(?i)\bserver\b`)
-)
-
-// applies reports whether the form has a case at a moment of a situation.
-func (f *form) applies(s *situation, m moment.Moment) bool {
-	needsRequest := func(fault string) bool { return strings.Contains(fault, anyRequest) }
-	switch {
-	case !slices.Contains(f.phases, m.Phase), s.only != nil && !slices.Contains(s.only, m.Phase):
-		return false
-	case m.Everywhere: // only a fault on a message can name its server
-		return !slices.ContainsFunc(f.faults, func(fault string) bool { return !onMessage.MatchString(fault) })
-	case m.Phase == moment.Wait && s.waitsAt == "":
-		return false
-	}
-	return m.Number > 0 || !slices.ContainsFunc(f.faults, needsRequest)
-}
-
-// at returns the faults of one case, without the stage.
-func (f *form) at(s *situation, m moment.Moment) (lines []string) {
-	for _, fault := range f.faults {
-		lines = append(lines, s.place(fault, m))
-	}
-	return onEveryServer(lines)
-}
-
-// onEveryServer has "server" mean all of a lock's servers. A case has too few seeds to draw some of them.
-func onEveryServer(faults []string) (lines []string) {
-	for _, fault := range faults {
-		if namesServer.MatchString(fault) && !strings.HasPrefix(strings.ToLower(fault), "maybe") {
-			fault = "maybe 1/1 " + fault
-		}
-		lines = append(lines, fault)
-	}
-	return lines
+// fits reports whether the form is for the servers of a lock.
+func (f *form) fits(s *scenarios.Scenario) bool {
+	return cmp.Or(f.server, s.Server) == s.Server && s.Servers >= f.servers &&
+		(f.mostServers == 0 || s.Servers <= f.mostServers)
 }

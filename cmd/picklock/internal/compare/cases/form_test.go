@@ -1,11 +1,14 @@
 package cases
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/picklock-dev/picklock/impl"
+	"github.com/picklock-dev/picklock/internal/dev/long"
 	"github.com/picklock-dev/picklock/scenarios"
 )
 
@@ -19,10 +22,20 @@ func groupsOf(text []byte, backend string, servers int) ([]*Group, error) {
 	if err != nil {
 		return nil, err
 	}
-	return new(Maker).Groups(&Column{Word: "file", forms: forms}, s, "lock")
+	maker, column := new(Maker), &Column{Word: "file", forms: forms}
+	groups, err := maker.Groups(column, s, "lock")
+	if err != nil {
+		return nil, err
+	}
+	search, err := maker.Search(column, s, "lock")
+	for number := uint64(0); search != nil && err == nil && number < 10; number++ {
+		_, _, err = search.Case(search.Draw(number, samples))
+	}
+	return groups, err
 }
 
 func TestBuiltInColumnsAreValid(t *testing.T) {
+	long.ForChange(t)
 	for _, s := range BuiltIn() {
 		for backend, servers := range map[string]int{scenarios.RedisMachine: 3, scenarios.ZooKeeperMachine: 1} {
 			if s.Server == scenarios.ZooKeeperMachine && backend != s.Server {
@@ -38,6 +51,12 @@ func TestBuiltInColumnsAreValid(t *testing.T) {
 const head = "name: a\nclients: 2\nprogram: {others: [lock, unlock]}\ncompare:\n"
 
 var mistakes = map[string]string{
+	"- {name: a, draw: yes}":                                   `draw "yes": want any-work, `,
+	"- {name: a, enumerate: false}":                            `needs "draw"`,
+	"- {name: a, draw: timeouts, enumerate: no}":               "want true or false",
+	"- {name: a, draw: timeouts, program: {others: [x]}}":      "remove one",
+	"- {name: a, length: 1s}":                                  "no fault has LENGTH",
+	"- {name: a, length: x, faults: pause c1 for LENGTH WHEN}": "5:10: form a: ",
 	"- {faults: crash c1 WHEN}":                                "each form needs a name",
 	"- {name: mixed}":                                          `5:10: name "mixed"`,
 	"- {name: a}\n- {name: a}":                                 `6:10: name "a"`,
@@ -69,10 +88,42 @@ func FuzzForms(f *testing.F) {
 		f.Add(forms)
 	}
 	f.Add("- name: a\n  during: [wait]\n  faults: |\n    crash c3 at start\n    pause c1 for 1 leases WHEN\n")
+	f.Add("- {name: a, draw: any-work, length: 2s, most-servers: 1, faults: delay REQUEST by LENGTH}")
 	f.Fuzz(func(t *testing.T, forms string) {
 		groups, err := groupsOf([]byte(head+forms), scenarios.RedisMachine, 1)
 		if err == nil && len(groups) == 0 || err != nil && strings.Contains(err.Error(), "\n") {
 			t.Errorf("%d groups: %q", len(groups), err)
 		}
 	})
+}
+
+// Published tables name drawn cases, so a number must keep its meaning.
+func TestDrawnCaseKeepsItsMeaning(t *testing.T) {
+	all := sha256.New()
+	for _, form := range []string{
+		"none/ordinary/drawn-%d", "long-work/two-leases/drawn-%d-ensemble", "timeout/impatient/drawn-%d",
+		"expiry-race/rush/drawn-%d", "pause/after/drawn-%d/wait", "slow-request/reply/drawn-%d/renewal-1",
+	} {
+		for number := range 20 {
+			text, err := File(fmt.Sprintf(form, number))
+			if err != nil {
+				t.Fatal(err)
+			}
+			all.Write(text)
+		}
+	}
+	if got := fmt.Sprintf("%.8x", all.Sum(nil)); got != "94897b84ad8934c4" {
+		t.Errorf("the drawn cases have changed to %s; give other draws another name", got)
+	}
+}
+
+func TestWrongDrawnNames(t *testing.T) {
+	for _, name := range []string{
+		"pause/after/drawn-1", "pause/after/drawn-01/work", "pause/before/drawn-1/work", "pause/write/drawn-1/work",
+		"pause/after/drawn-99999999999999999999/work", "pause/after/drawn-1/ping-2", "timeout/try/drawn-1",
+	} {
+		if _, err := File(name); err == nil {
+			t.Errorf("%s is accepted", name)
+		}
+	}
 }

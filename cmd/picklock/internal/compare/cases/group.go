@@ -35,6 +35,8 @@ type Group struct {
 	Survey *scenarios.Scenario
 	// SeedsPerRun says that it takes one of so many seeds.
 	SeedsPerRun int
+	// SeveralFaults marks a mixed case beside forms. Its costs are not those of one fault.
+	SeveralFaults bool
 
 	staged    *scenarios.Scenario
 	form      *form // nil for the mixed case
@@ -56,12 +58,11 @@ type workloadKey struct {
 
 // Groups lists the groups of a column for one lock, to which its scenario has been fitted.
 func (m *Maker) Groups(c *Column, fitted *scenarios.Scenario, lock string) (all []*Group, err error) {
-	plain := fitted.Alone(lock)
-	faultless := len(plain.Faults)+len(plain.Swarm)+len(plain.Targets) == 0
-	plain.Faults, plain.Swarm, plain.Targets = nil, nil, nil
+	plain := withoutFaults(fitted, lock)
+	faultless := len(fitted.Alone(lock).Faults)+len(fitted.Swarm)+len(fitted.Targets) == 0
 	for i := range c.forms {
 		f := &c.forms[i]
-		if f.server != "" && f.server != fitted.Server || fitted.Servers < f.servers {
+		if !f.fits(fitted) {
 			continue
 		}
 		groups, err := m.groupsOf(plain, f)
@@ -72,16 +73,27 @@ func (m *Maker) Groups(c *Column, fitted *scenarios.Scenario, lock string) (all 
 			err = fmt.Errorf("form %s: %s", f.name.Value, position.ReplaceAllString(err.Error(), ""))
 			return nil, fmt.Errorf("%s:%w", c.Word, document.At(f.name, err))
 		}
-		all = append(all, groups...)
+		if !f.drawnOnly {
+			all = append(all, groups...)
+		}
 	}
 	own := &Group{Name: mixed, SeedsPerRun: 1, staged: fitted}
 	if !faultless {
 		own.Control = plain
 	}
 	if slices.ContainsFunc(all, func(g *Group) bool { return g.Survey != nil }) {
-		own.SeedsPerRun = seedsPerMixedCase
+		own.SeedsPerRun, own.SeveralFaults = seedsPerMixedCase, true
+	}
+	if own.SeveralFaults && slices.ContainsFunc(c.forms, func(f form) bool { return f.draws != "" }) {
+		own.SeedsPerRun = seedsPerSituation // the drawn cases vary more
 	}
 	return append(all, own), nil
+}
+
+func withoutFaults(fitted *scenarios.Scenario, lock string) *scenarios.Scenario {
+	plain := fitted.Alone(lock)
+	plain.Faults, plain.Swarm, plain.Targets = nil, nil, nil
+	return plain
 }
 
 // position begins an error about a text that was generated, and that the user has never seen.
@@ -117,12 +129,15 @@ func (m *Maker) group(s scenarios.Scenario, f *form, in *situation) (*Group, err
 		return nil, err
 	}
 	s.Clients, s.Programs, s.Replicas = workload.Clients, workload.Programs, max(s.Replicas, f.replicas)
+	if f.syncLimit > 0 {
+		s.SyncLimit, s.SyncTimeout = f.syncLimit, 0
+	}
 	control, err := withFaults(s, in.faults)
 	if err != nil {
 		return nil, err
 	}
 	g := &Group{Name: path.Join(f.name.Value, in.name), SeedsPerRun: 1, form: f, situation: in}
-	g.staged, err = withFaults(*control, onEveryServer(f.stage))
+	g.staged, err = withFaults(*control, f.stageFaults())
 	if f.faults != nil {
 		g.Control = control
 	}
@@ -187,15 +202,20 @@ func (g *Group) Cases(requests []moment.Moment) (all []Case, err error) {
 		return []Case{{Name: g.Name, Scenario: g.staged}}, nil
 	}
 	for _, m := range g.moments(requests) {
-		c := Case{Name: path.Join(g.Name, m.String()), Moment: m}
-		if g.Control != nil {
-			c.Stage = len(g.staged.Faults)
-		}
-		c.Scenario, err = withFaults(*g.staged, g.form.at(g.situation, m))
+		c, err := g.caseAt(m)
 		if err != nil {
 			return nil, err
 		}
 		all = append(all, c)
 	}
 	return all, nil
+}
+
+func (g *Group) caseAt(m moment.Moment) (c Case, err error) {
+	c = Case{Name: path.Join(g.Name, m.String()), Moment: m}
+	if g.Control != nil {
+		c.Stage = len(g.staged.Faults)
+	}
+	c.Scenario, err = withFaults(*g.staged, g.form.at(g.situation, m))
+	return c, err
 }

@@ -1,6 +1,8 @@
 package cases
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/picklock-dev/picklock/internal/base/moment"
@@ -17,6 +19,8 @@ type situation struct {
 	waitsAt string
 	// only limits it to the phases in which it differs from another situation.
 	only []moment.Phase
+	// earlierTurns counts those that c1 takes before the one that meets the fault.
+	earlierTurns int
 }
 
 // The lengths of work, in leases. Two rivals with ordinary work keep the lock busy until a fault of 1.4 leases is over.
@@ -69,16 +73,26 @@ func situationNames() (names []string) {
 	return names
 }
 
+func situationNamed(name string) *situation { return &situations[slices.Index(situationNames(), name)] }
+
 // place puts a moment into the text of a fault.
 func (s *situation) place(fault string, m moment.Moment) string {
-	when := "after " + m.Request()
+	turn := s.earlierTurns + 1
+	request := m.RequestOfTurn(turn)
+	switch m.Phase {
+	case grant.Phase:
+		request = fmt.Sprintf("winning request of acquire #%d of %s", turn, moment.Actor)
+	case ping.Phase:
+		request = fmt.Sprintf("command PING #%d of %s", m.Number, moment.Actor)
+	}
+	when := "after " + request
 	switch m.Phase {
 	case moment.Wait:
 		when = "at " + s.waitsAt
 	case moment.Work:
-		when = "in section of " + moment.Actor
+		when = fmt.Sprintf("in section #%d of %s", turn, moment.Actor)
 	case moment.WorkEnd:
-		when = "before release of " + moment.Actor
+		when = fmt.Sprintf("before release #%d of %s", turn, moment.Actor)
 	}
-	return strings.NewReplacer(anyMoment, when, anyRequest, m.Request()).Replace(fault)
+	return strings.NewReplacer(anyMoment, when, anyRequest, request).Replace(fault)
 }

@@ -1,5 +1,5 @@
 name: client-skew
-about: A client's clock jumps forward or back by three leases, or drifts by 0.9 %.
+about: A client's clock jumps forward or back by up to four leases, or drifts by 0.9 %.
 clients: 4
 program:
   others: [wait 0.002..0.1 leases, lock until answered, write, work 0.1..0.3 leases, write, unlock, repeat 4]
@@ -13,9 +13,13 @@ black-box: true
 as-deployed: true
 compare:
   - name: forward
-    faults: clock c1 step +3 leases WHEN
+    draw: any-work
+    length: 3 leases
+    faults: clock c1 step +LENGTH WHEN
   - name: back
-    faults: clock c1 step -3 leases WHEN
+    draw: any-work
+    length: 3 leases
+    faults: clock c1 step -LENGTH WHEN
   - name: fast
     situations: [waiter, long-waiter]
     faults: clock c1 drift +9000ppm

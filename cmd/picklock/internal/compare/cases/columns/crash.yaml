@@ -13,6 +13,8 @@ black-box: true
 as-deployed: true
 compare:
   - name: for-good
+    draw: any-work
     faults: crash c1 silent WHEN
   - name: restart
+    draw: any-work
     faults: restart c1 WHEN

@@ -20,3 +20,7 @@ compare:
       c1: [lock until answered, write, work 0.1 leases, write, unlock]
       others: [wait 1.5 leases, wait 0s..4ms, lock until answered, write, work 0s..4ms, write, unlock, repeat 2]
     faults: crash c1 silent in its section
+  - name: rush
+    draw: late-rush
+    enumerate: false
+    faults: crash c2 silent in its section

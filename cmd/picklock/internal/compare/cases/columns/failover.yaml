@@ -1,5 +1,5 @@
 name: failover
-about: The primary fails, and one of two replicas is promoted. On Redis that one may lag, or the old primary may go on.
+about: One of two replicas is promoted, and the old primary may stay dead. On Redis the replica may lag, or the old primary may go on.
 replicas: 2
 clients: 4
 program:
@@ -14,15 +14,33 @@ black-box: true
 as-deployed: true
 compare:
   - name: prompt
+    draw: any-work
     faults: fail over server WHEN
+  - name: killed
+    draw: any-work
+    situations: [waiter]
+    during: [wait, work]
+    faults: |
+      fail over server WHEN
+      crash server WHEN
+  - name: power-loss
+    draw: any-work
+    situations: [waiter]
+    during: [wait, work]
+    faults: |
+      fail over server WHEN
+      crash server silent WHEN
   - name: lagging
+    draw: any-work
+    length: 0.2 leases
     server: redis
     faults: |
-      slow server>replica2 by 0.2 leases for 4 leases at start
+      slow server>replica2 by LENGTH for 15 leases at start
       fail over server to replica2 WHEN
   - name: split
+    draw: any-work
     server: redis
-    faults: fail over server while the old one goes on for 1.4 leases WHEN
+    faults: fail over server while the old one goes on for LENGTH WHEN
   # The tokens have risen by then.
   - name: used
     server: redis

@@ -2,17 +2,17 @@ name: isolated-server
 about: A client and its ZooKeeper server are partitioned from the quorum, and that server goes on answering reads.
 server: zookeeper
 replicas: 2
-sync-limit: 8
+sync-timeout: 10s
 clients: 4
 program:
   c1: [wait 0.2..0.45 leases, lock until answered, write, work 3 leases, write, unlock]
   others: [wait 0.5..0.7 leases, lock until answered, write, work 0.1..0.3 leases, write, unlock, repeat 4]
 faults: |
-  cut c1-zookeeper for 5 leases at start
-  cut c1-replica2 for 5 leases at start
-  cut c2-replica1 for 5 leases at start
-  cut c3-replica1 for 5 leases at start
-  cut c4-replica1 for 5 leases at start
+  cut c1-zookeeper for 15 leases at start
+  cut c1-replica2 for 15 leases at start
+  cut c2-replica1 for 15 leases at start
+  cut c3-replica1 for 15 leases at start
+  cut c4-replica1 for 15 leases at start
   cut replica1-replica2 for 4 leases silent in section of c1
   cut replica1-zookeeper for 4 leases silent in section of c1
 heal: 5 leases
@@ -21,22 +21,29 @@ grace: 12 leases
 black-box: true
 as-deployed: true
 compare:
+  # The cuts at the start choose the server of each client. The later one of c1 marks it as hit by the fault.
   - name: follower
+    draw: any-work
+    length: 4 leases
     faults: |
-      cut c1-zookeeper for 5 leases at start
-      cut c1-replica2 for 5 leases at start
-      cut c2-replica1 for 5 leases at start
-      cut c3-replica1 for 5 leases at start
-      cut replica1-zookeeper for 4 leases silent WHEN
-      cut replica1-replica2 for 4 leases silent WHEN
+      cut c1-zookeeper for 15 leases at start
+      cut c1-replica2 for 15 leases at start
+      cut c2-replica1 for 15 leases at start
+      cut c3-replica1 for 15 leases at start
+      cut c1-zookeeper for LENGTH silent WHEN
+      cut replica1-zookeeper for LENGTH silent WHEN
+      cut replica1-replica2 for LENGTH silent WHEN
   # The followers restart, and so elect a new leader before the old one has stepped down.
   - name: leader
+    draw: any-work
+    length: 4 leases
     faults: |
-      cut c1-replica1 for 5 leases at start
-      cut c1-replica2 for 5 leases at start
-      cut c2-zookeeper for 5 leases at start
-      cut c3-zookeeper for 5 leases at start
-      cut zookeeper-replica1 for 4 leases silent WHEN
-      cut zookeeper-replica2 for 4 leases silent WHEN
+      cut c1-replica1 for 15 leases at start
+      cut c1-replica2 for 15 leases at start
+      cut c2-zookeeper for 15 leases at start
+      cut c3-zookeeper for 15 leases at start
+      cut c1-replica1 for LENGTH silent WHEN
+      cut zookeeper-replica1 for LENGTH silent WHEN
+      cut zookeeper-replica2 for LENGTH silent WHEN
       down replica1 for 10ms WHEN
       down replica2 for 10ms WHEN

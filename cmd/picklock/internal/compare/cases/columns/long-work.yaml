@@ -11,4 +11,5 @@ black-box: true
 as-deployed: true
 compare:
   - name: two-leases
+    draw: long-work
     situations: [worker, long-waiter]

@@ -13,8 +13,10 @@ black-box: true
 as-deployed: true
 compare:
   - name: reset
+    draw: any-work
     faults: lose REQUEST
   - name: silent
+    draw: any-work
     faults: lose REQUEST silent
   # A client's timeout can be several leases, so here the rivals are still busy when it sends the request again.
   - name: resent

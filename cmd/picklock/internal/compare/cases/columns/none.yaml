@@ -10,6 +10,7 @@ black-box: true
 as-deployed: true
 compare:
   - name: ordinary
+    draw: short-work
     situations: [first, waiter]
   - name: brief-pair
     clients: 2

@@ -1,5 +1,5 @@
 name: partition
-about: A client cannot reach its servers for longer than its lease.
+about: A client cannot reach its servers for up to four leases, in one direction or both.
 clients: 4
 program:
   c1: [wait 0.002..0.02 leases, lock until answered, write, work 2..2.5 leases, write, unlock]
@@ -14,20 +14,33 @@ black-box: true
 as-deployed: true
 compare:
   - name: silent
-    faults: cut c1-server for 1.4 leases silent WHEN
+    draw: any-work
+    faults: cut c1-server for LENGTH silent WHEN
   - name: reset
-    faults: cut c1-server for 1.4 leases WHEN
+    draw: any-work
+    faults: cut c1-server for LENGTH WHEN
+  - name: outbound
+    draw: any-work
+    enumerate: false
+    faults: cut c1>server for LENGTH silent WHEN
+  - name: inbound
+    draw: any-work
+    enumerate: false
+    faults: cut server>c1 for LENGTH silent WHEN
   - name: majority
+    draw: any-work
     server: redis
     servers: 3
     during: [wait, work]
     faults: |
-      cut c1-redis1 for 1.4 leases silent WHEN
-      cut c1-redis2 for 1.4 leases silent WHEN
-  # In an ensemble, a session can expire just after its follower has heard from the client again.
+      cut c1-redis1 for LENGTH silent WHEN
+      cut c1-redis2 for LENGTH silent WHEN
+  # In an ensemble, a session can expire just after its follower has heard from the client again. That window
+  # is half a tick, so the form takes ticks that grow with the session.
   - name: one-way
     server: zookeeper
     replicas: 2
+    sync-limit: 2
     program:
       c1: [wait 0.3 leases, lock until answered, write, work 0.3 leases, write, unlock]
       c2: [wait 0.2 leases, lock until answered, write, work 0.65 leases, write, unlock]

@@ -1,5 +1,5 @@
 name: server-clock
-about: The clocks of the servers jump forward or back by three leases, or drift by 0.9 %.
+about: The clocks of the servers jump forward or back by up to four leases, or drift by 0.9 %.
 clients: 4
 program:
   c1: [wait 0.002..0.02 leases, lock until answered, write, work 0.6..0.8 leases, write, unlock]
@@ -14,13 +14,17 @@ black-box: true
 as-deployed: true
 compare:
   - name: forward
+    draw: any-work
+    length: 3 leases
     faults: |
-      clock server step +3 leases WHEN
-      clock timeserver step +3 leases WHEN
+      clock server step +LENGTH WHEN
+      clock timeserver step +LENGTH WHEN
   - name: back
+    draw: any-work
+    length: 3 leases
     faults: |
-      clock server step -3 leases WHEN
-      clock timeserver step -3 leases WHEN
+      clock server step -LENGTH WHEN
+      clock timeserver step -LENGTH WHEN
   # Drift shows only if a rival asks just as the lease ends.
   - name: fast
     clients: 2

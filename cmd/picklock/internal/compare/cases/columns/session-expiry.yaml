@@ -14,6 +14,7 @@ black-box: true
 as-deployed: true
 compare:
   - name: early
+    draw: any-work
     faults: expire session of c1 WHEN
   # The holder's link is slower than the next client's, so its news of the expiry comes later too.
   - name: distant

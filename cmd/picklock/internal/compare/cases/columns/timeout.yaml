@@ -43,3 +43,10 @@ compare:
     faults: |
       gap of c1 for 20ms WHEN
       cancel call of c3 as timeout WHEN
+  - name: impatient
+    draw: timeouts
+    enumerate: false
+  - name: cancelled
+    draw: timeouts
+    enumerate: false
+    faults: cancel call of waiter as timeout WHEN

@@ -1,0 +1,63 @@
+package compare
+
+import (
+	"image/color"
+	"strconv"
+	"time"
+
+	"github.com/picklock-dev/picklock/internal/base/quantity"
+	"github.com/picklock-dev/picklock/reports/chart"
+)
+
+const downtimeName = "downtime"
+
+const downtimeNote = `The longest time, in seconds, for which a fault kept healthy clients from a lock that nobody used. ` +
+	`Each lock met the same enumerated cases, and a darker cell is a larger part of its lease. ` +
+	`"cut": a holder lost its hold before its work was done. "unsafe": the cell has an overlap or a stale write. ` +
+	`"stuck": some client could not get the free lock after the faults.`
+
+// downtime is the figure of what each cell costs.
+func (t *table) downtime() *chart.Matrix {
+	m := t.matrixOf((*cell).downtimeLabels)
+	m.Note = downtimeNote + " " + t.leaseSentence()
+	m.Data = [][]string{{"lock", "fault", "longest_idle_seconds", "cut_short", "stuck", "lease_seconds"}}
+	for _, c := range t.applicable() {
+		m.Data = append(m.Data, []string{
+			c.lock.String(), c.fault, seconds(c.longestIdle), strconv.Itoa(c.cutShort), strconv.Itoa(c.bad[resultStuck]),
+			seconds(c.lease),
+		})
+	}
+	return m
+}
+
+func (c *cell) downtimeLabels() []chart.MatrixLabel {
+	if c == nil || c.runs == 0 {
+		return c.labels()
+	}
+	idle := chart.MatrixLabel{Text: c.idleSeconds(), Fill: shade(c.longestIdle, c.lease)}
+	if c.bad[resultStuck] > 0 {
+		idle = chart.MatrixLabel{Text: resultStuck.word, Fill: fills[resultStuck]}
+	}
+	switch {
+	case c.bad[resultOverlap]+c.bad[resultStale] > 0: // so that a lock does not look good for being broken
+		return []chart.MatrixLabel{idle, {Text: "unsafe", Fill: fills[resultOverlap]}}
+	case c.cutShort > 0:
+		return []chart.MatrixLabel{idle, {Text: "cut", Fill: idle.Fill}}
+	}
+	return []chart.MatrixLabel{idle}
+}
+
+// idleSeconds is exact to a hundredth of the lease.
+func (c *cell) idleSeconds() string {
+	digits, unit := 1, 100*time.Millisecond
+	for unit > c.lease/100 && unit > time.Millisecond {
+		digits, unit = digits+1, unit/10
+	}
+	return quantity.Decimal(c.longestIdle.Round(unit), digits)
+}
+
+// shade is darkest from two leases on.
+func shade(idle, lease time.Duration) color.Color {
+	depth := uint8(100 * min(idle, 2*lease) / max(2*lease, 1))
+	return color.NRGBA{R: 250 - depth, G: 250 - depth, B: 252 - depth/2, A: 255}
+}

@@ -1,0 +1,104 @@
+package compare
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/picklock-dev/picklock/cmd/picklock/internal/compare/cases"
+	"github.com/picklock-dev/picklock/internal/anomaly"
+	"github.com/picklock-dev/picklock/internal/base/moment"
+	"github.com/picklock-dev/picklock/internal/trial"
+)
+
+const (
+	drawsPerSeed = 10
+	// builtInDrawsPerSeed is for the default table, whose good cells TestDeepSearch has searched much further.
+	builtInDrawsPerSeed = 1
+	// numbersPerSeed leaves room for draws that replace others.
+	numbersPerSeed = 1000
+	// attemptsPerDraw replaces a draw whose fault found nothing to hit.
+	attemptsPerDraw = 2
+)
+
+// searchState is that of a cell's drawn cases. They follow its enumerated ones seed by seed, so the point at which the
+// search ends does not depend on the order in which runs finish.
+type searchState struct {
+	*cases.Search
+
+	requests []moment.Moment
+	// seeds counts those that have been begun.
+	seeds int
+	// breaksOnLongWork says that such work would only be left out.
+	breaksOnLongWork bool
+}
+
+// surveyForSearch finds out what the draws need to know of the lock.
+func (s *schedule) surveyForSearch(b batch) {
+	c := b.cell
+	learn := func(r *trial.Result) {
+		all := slices.Concat(c.search.requests, r.Moments)
+		slices.SortFunc(all, moment.Compare)
+		c.search.requests = slices.Compact(all)
+	}
+	s.share(b, c.search.Waiter, learn)
+	s.share(b, c.search.Worker, func(r *trial.Result) {
+		learn(r)
+		c.search.breaksOnLongWork = slices.Contains(r.Anomalies, anomaly.Overlap)
+		c.withinLease = c.search.breaksOnLongWork || r.CutShort
+	})
+}
+
+// worthSearching is false once a cell has the worst result. With a lesser one it gets no more than the default seeds.
+func (c *cell) worthSearching() bool {
+	if c.search.Search == nil || c.bad[resultOverlap] > 0 || c.runs == 0 && c.bad[resultFailed] > 0 {
+		return false
+	}
+	return c.bad == nil || c.search.seeds < defaultSeeds
+}
+
+// searchOn begins the draws of the next seed.
+func (s *schedule) searchOn(c *cell) {
+	if !c.worthSearching() || c.search.seeds == s.table.seeds.Len() {
+		return
+	}
+	seed := s.table.seeds.At(c.search.seeds)
+	c.search.seeds++
+	for place := range uint64(s.table.drawsPerSeed) {
+		s.draw(c, seed, seed*numbersPerSeed+place, attemptsPerDraw)
+	}
+}
+
+// draw runs one case, and its control only if the result depends on that.
+func (s *schedule) draw(c *cell, seed, number uint64, attempts int) {
+	d := c.search.Draw(number, c.search.requests)
+	for c.search.breaksOnLongWork && d.OutlastsLease() && number%numbersPerSeed < numbersPerSeed/2 {
+		number += drawsPerSeed
+		d = c.search.Draw(number, c.search.requests)
+	}
+	drawn, control, err := c.search.Case(d)
+	if err != nil {
+		s.err = cmp.Or(s.err, err)
+		return
+	}
+	tried := c.recordDrawn(d.Group())
+	s.run(c, drawn, seed, func(r *trial.Result) {
+		// The idle time would measure the drawn length, and how far this cell was searched.
+		r.LongestIdle = 0
+		r.CutShort = r.CutShort && !(c.withinLease && d.OutlastsLease())
+		switch {
+		case !r.Counts && r.Failure == "" && attempts > 1:
+			s.draw(c, seed, number+drawsPerSeed, attempts-1)
+		case control == nil || r.Anomalies == nil && !r.Fenced:
+			c.add(tried, drawn, seed, r)
+		default:
+			s.run(c, cases.Case{Scenario: control}, seed, func(without *trial.Result) {
+				if without.Anomalies != nil {
+					c.leaveOut(tried)
+					return
+				}
+				r.Cost = r.Beyond(without.Cost)
+				c.add(tried, drawn, seed, r)
+			})
+		}
+	})
+}

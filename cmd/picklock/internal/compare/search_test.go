@@ -1,0 +1,99 @@
+package compare
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/picklock-dev/picklock/internal/dev/long"
+)
+
+// TestDeepSearch justifies the few draws of the default table.
+func TestDeepSearch(t *testing.T) {
+	long.ForRelease(t)
+	const draws = 500
+	for _, lock := range defaultLocks() {
+		t.Run(lock.String(), func(t *testing.T) {
+			locks := []string{lock.String()}
+			for _, c := range filled(t, defaultSeeds, locks).applicable() {
+				if !c.survived() {
+					continue
+				}
+				deep := searched(t, draws/drawsPerSeed, drawsPerSeed, locks, c.fault).rows[0].cells[0]
+				if !slices.Equal(deep.results(), c.results()) || deep.drawnRuns() < draws/2 {
+					t.Errorf("%s is %v, but %v after %d drawn cases", c.fault, wordsOf(c.results()),
+						wordsOf(deep.results()), deep.drawnRuns())
+				}
+			}
+		})
+	}
+}
+
+// drawnColumn has one form, without enumerated cases, and a mixed case that tests nothing.
+func drawnColumn(t *testing.T, fault string) string {
+	t.Helper()
+	return columnFile(t, "name: drawn\nclients: 1\nprogram: {c1: [lock, unlock]}\n"+
+		"compare: [{name: a, draw: any-work, enumerate: false, faults: "+fault+"}]\n")
+}
+
+// The mutant counts its lease from the reply. That shows only if the reply is late, but within the client's timeout.
+func TestSearchFindsALateGrant(t *testing.T) {
+	locks := []string{"redis/setnx-px", "redis/setnx-px!no-validity-check"}
+	table := searched(t, defaultSeeds, drawsPerSeed, locks, drawnColumn(t, "delay reply to REQUEST by LENGTH"))
+	sound, broken := table.rows[0].cells[0], table.rows[1].cells[0]
+	if !sound.survived() || sound.drawnRuns() < 80 {
+		t.Errorf("the sound lock: %+v", sound.tally)
+	}
+	if broken.bad[resultOverlap] == 0 || broken.search.seeds == defaultSeeds {
+		t.Errorf("the search did not end at an overlap of the mutant: %+v", broken.tally)
+	}
+}
+
+func TestDrawThatIsBadWithoutItsFaultIsLeftOut(t *testing.T) {
+	long.ForChange(t)
+	file := drawnColumn(t, "clock store step +1ms WHEN")
+	c := searched(t, defaultSeeds, drawsPerSeed, []string{"redis/redlock!half-is-enough"}, file).rows[0].cells[0]
+	if !c.survived() || c.leftOut == 0 {
+		t.Errorf("%+v", c.tally)
+	}
+}
+
+func TestSeedsAddRuns(t *testing.T) {
+	long.ForChange(t)
+	const lock, fault = "redis/setnx-px", "crash"
+	few, many := cellOf(t, lock, fault), filled(t, 2*defaultSeeds, []string{lock}, fault).rows[0].cells[0]
+	if added := many.drawnRuns() - few.drawnRuns(); added < defaultSeeds/2 || many.runs != few.runs+added {
+		t.Errorf("%d and %d runs, with %d more drawn ones", few.runs, many.runs, added)
+	}
+}
+
+func TestPrintedDrawIsTheSameRun(t *testing.T) {
+	long.ForChange(t)
+	ensembles := 0
+	for _, test := range [][2]string{{"zk/locker", "partition"}, {"redis/redlock", "lost-request"}, {"zk/herd", "none"}} {
+		c := cellOf(t, test[0], test[1])
+		for number := range uint64(6) {
+			drawn, _, err := c.search.Case(c.search.Draw(number, c.search.requests))
+			if err != nil {
+				t.Fatal(err)
+			}
+			ensembles += strings.Count(drawn.Name, "ensemble")
+			requireSameAsPrinted(t, c, drawn, 1)
+		}
+	}
+	if ensembles == 0 {
+		t.Error("no case had an ensemble")
+	}
+}
+
+// A crashed holder blocks the lock for the rest of its lease. Long work cuts a hold short with or without the crash.
+func TestCostsAreThoseOfTheFault(t *testing.T) {
+	c := cellOf(t, "redis/setnx-px", "crash")
+	if c.longestIdle < 9*time.Second || c.longestIdle > c.lease || c.cutShort > 0 || !c.withinLease {
+		t.Errorf("%+v, only work within a lease: %v", c.tally, c.withinLease)
+	}
+	if cellOf(t, "redis/locker", "long-work").withinLease {
+		t.Error("a lock that renews can be held for longer than its lease")
+	}
+}
