@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"log"
 	"os"
 	"os/exec"
@@ -22,6 +23,8 @@ type comparer struct {
 	dir      string
 	jobs     int
 	columns  []string // none means all
+	flags    []string
+	show     bool
 }
 
 func (c comparer) picklock() string { return filepath.Join(c.dir, "picklock") }
@@ -30,13 +33,13 @@ func (c comparer) build() error {
 	return catalog.Run(string(c.checkout), "go", "build", "-o", c.picklock(), "./cmd/picklock")
 }
 
-// source installs a row's library, and returns the flags that name its lock.
+// source installs a row's library, and returns the flags that load its adapters.
 func (c comparer) source(row catalog.Row) ([]string, error) {
 	if row.Language == catalog.Go {
-		return []string{"--in", "./libraries/compare", "--impl", row.Adapter}, nil
+		return []string{"--in", "./libraries/compare"}, nil
 	}
 	in, err := c.checkout.Install(row.Library, filepath.Join(c.dir, row.ID))
-	flags := []string{"--in", in.Adapters, "--impl", string(row.Language) + "/" + row.Adapter}
+	flags := []string{"--in", in.Adapters}
 	switch row.Language {
 	case catalog.Python:
 		flags = append(flags, "--runtime", in.Python)
@@ -52,13 +55,17 @@ func (c comparer) addRow(table *manual.Table, label string, row catalog.Row) err
 		return err
 	}
 	dir := filepath.Join(c.dir, row.Name())
-	command := exec.Command(c.picklock(), "compare", "--plots=false", "--jobs", strconv.Itoa(c.jobs), "--out", dir)
-	command.Args = slices.Concat(command.Args, source, c.columns)
-	command.Dir, command.Stdout, command.Stderr = c.checkout.Path("examples"), os.Stderr, os.Stderr
-	command.Env = append(command.Environ(), "COMPARE=1", "SMALL_POOL=1") // for the Go rows, and for Redisson
+	lock := row.Adapter
+	if row.Language != catalog.Go {
+		lock = string(row.Language) + "/" + lock
+	}
+	flags := []string{"compare", "--impl", lock, "--plots=false", "--jobs", strconv.Itoa(c.jobs), "--out", dir}
 	log.Print(label)
-	if err := command.Run(); err != nil {
+	if err := c.command(flags, source, c.flags, c.columns).Run(); err != nil {
 		return fmt.Errorf("picklock compare: %w", err)
+	}
+	if err := c.showCounterexamples(dir, source); err != nil {
+		return err
 	}
 	file, err := os.Open(filepath.Join(dir, "compare.csv"))
 	if err != nil {
@@ -67,6 +74,33 @@ func (c comparer) addRow(table *manual.Table, label string, row catalog.Row) err
 	defer file.Close()
 	if err := readRow(table, label, file); err != nil {
 		return fmt.Errorf("%s: %w", file.Name(), err)
+	}
+	return nil
+}
+
+func (c comparer) command(arguments ...[]string) *exec.Cmd {
+	command := exec.Command(c.picklock(), slices.Concat(arguments...)...)
+	command.Dir, command.Stdout, command.Stderr = c.checkout.Path("examples"), os.Stderr, os.Stderr
+	command.Env = append(command.Environ(), "COMPARE=1", "SMALL_POOL=1") // for the Go rows, and for Redisson
+	return command
+}
+
+func (c comparer) showCounterexamples(dir string, source []string) error {
+	if !c.show {
+		return nil
+	}
+	runs, err := fs.Glob(os.DirFS(dir), "runs/*/*/*")
+	if err != nil {
+		return err
+	}
+	for _, run := range runs {
+		fmt.Printf("\n== %s\n", run)
+		command := c.command([]string{"replay", filepath.Join(dir, run)}, source)
+		command.Stdout = os.Stdout
+		err := command.Run()
+		if err != nil && command.ProcessState.ExitCode() != 1 { // 1 says that the run violates a property
+			return fmt.Errorf("picklock replay %s: %w", run, err)
+		}
 	}
 	return nil
 }

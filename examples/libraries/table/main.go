@@ -20,6 +20,9 @@ var (
 	check   = flag.Bool("check", false, "fail if the manual's rows differ")
 	rewrite = flag.Bool("rewrite", false, "put each row into the manual as soon as it is computed")
 	columns = flag.String("columns", "", "compute only these `faults`, with commas")
+	lease   = flag.String("lease", "", "give every row this `lease`, such as 30s, in place of its default")
+	seeds   = flag.String("seeds", "", "`seeds` of the search, such as 1-50")
+	show    = flag.Bool("show", false, "print the counterexample of each bad result")
 	out     = flag.String("out", "picklock-out/libraries", "`directory` for the page and the counterexamples of each row")
 	jobs    = flag.Int("jobs", runtime.GOMAXPROCS(0), "`number` of worker processes")
 )
@@ -40,6 +43,9 @@ func run() error {
 	if *check && *rewrite {
 		return errors.New("-check and -rewrite exclude each other")
 	}
+	if *lease != "" && (*check || *rewrite) {
+		return errors.New("the manual has the default leases; leave out -lease")
+	}
 	rows, err := catalog.Select(flag.Args())
 	if err != nil {
 		return err
@@ -57,6 +63,13 @@ func run() error {
 		return err
 	}
 	c := comparer{checkout: checkout, dir: dir, jobs: *jobs, columns: strings.Fields(strings.ReplaceAll(*columns, ",", " "))}
+	c.show = *show
+	if *lease != "" {
+		c.flags = append(c.flags, "--lease", *lease)
+	}
+	if *seeds != "" {
+		c.flags = append(c.flags, "--seeds", *seeds)
+	}
 	if err := c.build(); err != nil {
 		return err
 	}
